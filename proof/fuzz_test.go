@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
 
-// FuzzParse reads what strangers send as a proof: what is read is written again as it
-// was, and no check of it fails otherwise than by refusing.
+// FuzzParse reads what strangers send as a proof: what is read is written again in its
+// canonical form, and no check of it fails otherwise than by refusing.
 func FuzzParse(f *testing.F) {
 	text, err := os.ReadFile("evidence/testdata/genesis.json")
 	if err != nil {
@@ -23,6 +24,7 @@ func FuzzParse(f *testing.F) {
 	}
 	const leaf = `{"hash":"6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d","index":0,"note":"deliberd/a\n1\nAA==\n","path":[],"text":{"index":0}}`
 	f.Add([]byte(`{"cluster":"` + genesis.Hash() + `","leaf":` + leaf + `,"links":[],"v":1}`))
+	f.Add([]byte(`{ "v": 1, "links": [], "leaf": ` + leaf + `, "cluster": "` + genesis.Hash() + `" }` + "\n"))
 	f.Add([]byte(`{"links":[` + leaf + `],"note":"","path":[]}`))
 	f.Add((&proof.State{Links: []proof.Leaf{}, Signed: []attest.Signed{{Statement: attest.Statement{View: attest.View{Epoch: 1}, Kind: attest.Dump}}}}).Encode())
 	f.Fuzz(func(t *testing.T, text []byte) {
@@ -31,7 +33,7 @@ func FuzzParse(f *testing.F) {
 			t.Fatal(err)
 		}
 		same := func(again []byte) {
-			if !bytes.Equal(again, text) {
+			if want, err := canon.Canonicalize(text); err != nil || !bytes.Equal(again, want) {
 				t.Errorf("%s is written as %s", text, again)
 			}
 		}

@@ -48,7 +48,8 @@ type Leaf struct {
 	Note  string          `json:"note"` // see [attest.Voters.Note]
 }
 
-// Parse reads a proof, which is canonical JSON. It refuses with malformed.
+// Parse reads a proof, whatever its white space and the order of its members. It
+// refuses with malformed.
 func Parse(text []byte) (*Proof, error) {
 	p := &Proof{}
 	if err := canon.DecodeExact(text, p); err != nil {

@@ -13,11 +13,11 @@ import (
 )
 
 // TestTheJavaScriptSDKTakesPart has a member of another make in a Coalition:
-// .ci/clients installs A2A's SDK and sets A2A_JS to the folder.
+// .ci/clients installs A2A's SDK and sets NPM_PREFIX to the folder.
 func TestTheJavaScriptSDKTakesPart(t *testing.T) {
-	dir := os.Getenv("A2A_JS")
+	dir := os.Getenv("NPM_PREFIX")
 	if dir == "" {
-		t.Skip("A2A_JS names no folder with @a2a-js/sdk in it")
+		t.Skip("NPM_PREFIX names no folder with @a2a-js/sdk in it")
 	}
 	script, err := os.ReadFile("testdata/member.mjs")
 	if err != nil {

@@ -1,0 +1,55 @@
+package mcp
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Result is a tool's answer. Some clients show a model the text only and some the
+// structured content only, which must encode as a JSON object: each must suffice.
+func Result(text string, structured any) *sdk.CallToolResult {
+	return &sdk.CallToolResult{Content: []sdk.Content{&sdk.TextContent{Text: text}}, StructuredContent: structured}
+}
+
+// Failure is an error as a tool's answer, so that the model reads it: isError, a
+// text, and {"error": {code, message, fix, data}}. A [*machine.Refusal] and a
+// [*client.Error] keep their code.
+func Failure(err error) *sdk.CallToolResult {
+	e := describe(err)
+	text := fmt.Sprintf("Error: %s (%s).", strings.TrimSuffix(e.Message, "."), e.Code)
+	if e.Fix != "" {
+		text += "\nWhat to do: " + e.Fix + "."
+	}
+	result := Result(text, failure{e})
+	result.IsError = true
+	return result
+}
+
+// failure is the structured content of a [Failure].
+type failure struct {
+	Error client.Error `json:"error"`
+}
+
+// codeFailed is the code of an error that has none of its own.
+const codeFailed = "failed"
+
+func describe(err error) client.Error {
+	if known, ok := errors.AsType[*client.Error](err); ok {
+		return *known
+	}
+	if r, ok := machine.IsRefusal(err); ok {
+		return client.Error{Code: r.Code, Message: r.Message, Fix: r.Fix, Data: r.Data}
+	}
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
+		return client.Error{Code: api.CodeTimeout, Message: "the call ended before it had an answer", Fix: "read whether it took effect before you call again"}
+	}
+	return client.Error{Code: codeFailed, Message: err.Error(), Fix: "tell the user"}
+}

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/hosting"
@@ -39,7 +40,7 @@ func EnsureAdminToken(dir, given string) (string, error) {
 	if given == "" {
 		given = rand.Text() + rand.Text()
 	}
-	return given, writeFile(path, []byte(given+"\n"))
+	return given, disk.Replace(path, []byte(given+"\n"))
 }
 
 // hostCoalitions makes the node's part in hosting Coalitions: every voter has one,

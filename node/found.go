@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 
 	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/machine"
@@ -60,7 +59,7 @@ func saveGenesis(dir string, g membership.Genesis) error {
 	if r, ok := machine.IsRefusal(err); !ok || r.Code != CodeNotFounded {
 		return err
 	}
-	return writeFile(Config{Dir: dir}.path(genesisFile), append(g.Encode(), '\n'))
+	return disk.Replace(Config{Dir: dir}.path(genesisFile), append(g.Encode(), '\n'))
 }
 
 // LoadGenesis reads and checks a data folder's genesis. It refuses with
@@ -78,17 +77,4 @@ func LoadGenesis(dir string) (membership.Genesis, error) {
 		return membership.Genesis{}, err
 	}
 	return g, g.Check()
-}
-
-// writeFile replaces a file so that a crash leaves the old or the new one whole.
-func writeFile(path string, text []byte) error {
-	f, err := disk.Create(path + ".new")
-	if err != nil {
-		return err
-	}
-	err = disk.WriteAt(f, text, 0)
-	if err := errors.Join(err, disk.Sync(f), f.Close()); err != nil {
-		return err
-	}
-	return errors.Join(disk.Rename(path+".new", path), disk.SyncDir(filepath.Dir(path)))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -96,7 +97,7 @@ func Join(ctx context.Context, cfg Config, inv membership.Invitation) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(saveGenesis(cfg.Dir, g), writeFile(cfg.path(peersFile), append(text, '\n')))
+	return errors.Join(saveGenesis(cfg.Dir, g), disk.Replace(cfg.path(peersFile), append(text, '\n')))
 }
 
 // checkStillMember refuses a folder that joined by the invitation when a member

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/internal/sign"
 )
 
@@ -85,7 +86,7 @@ func (k Keys) Save(dir string) error {
 	if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
 		return errors.Join(err, fmt.Errorf("%s: %w", path, fs.ErrExist))
 	}
-	return writeFile(path, append(text, '\n'))
+	return disk.Replace(path, append(text, '\n'))
 }
 
 // EnsureKeys loads a data folder's keys, or makes and saves them.

@@ -3,6 +3,7 @@ package node
 import (
 	"encoding/json"
 
+	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -56,5 +57,5 @@ func (k Keys) replace(dir string) error {
 	if err != nil {
 		return err
 	}
-	return writeFile(Config{Dir: dir}.path(keysFile), append(text, '\n'))
+	return disk.Replace(Config{Dir: dir}.path(keysFile), append(text, '\n'))
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"path/filepath"
 	"sync/atomic"
 )
 
@@ -113,4 +114,17 @@ func SyncDir(dir string) error {
 		}
 		return nil
 	})
+}
+
+// Replace writes a file so that a crash leaves the old or the new one whole.
+func Replace(path string, text []byte) error {
+	f, err := Create(path + ".new")
+	if err != nil {
+		return err
+	}
+	err = WriteAt(f, text, 0)
+	if err := errors.Join(err, Sync(f), f.Close()); err != nil {
+		return err
+	}
+	return errors.Join(Rename(path+".new", path), SyncDir(filepath.Dir(path)))
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"net/http"
 	"strings"
 	"sync"
@@ -16,6 +17,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/api/door"
+	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/api/webhooks"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bftpath"
@@ -55,6 +57,7 @@ type Node struct {
 	bft        *bftpath.Driver
 	finality   *finality.Service
 	door       *door.Listener
+	tokens     *hosted.Store                   // nil without doors
 	coalitions atomic.Pointer[hosting.Service] // nil without doors
 	webhooks   atomic.Pointer[webhooks.Sender]
 	peers      atomic.Pointer[peerSet]
@@ -347,7 +350,11 @@ func (n *Node) serve() error {
 	if err != nil {
 		return err
 	}
+	if err := n.openTokens(); err != nil {
+		return err
+	}
 	routes := coalitions.Routes()
+	maps.Copy(routes, n.tokens.Routes(coalitions.Admin))
 	routes["GET "+keysOfWebhooks] = http.HandlerFunc(n.serveWebhookKeys)
 	n.wg.Go(func() {
 		if err := door.Serve(n.ctx, n.door, n, n.cluster, routes); err != nil {

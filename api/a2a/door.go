@@ -86,14 +86,14 @@ func (d *Door) Routes() map[string]http.Handler {
 		"GET /coalitions":                            http.HandlerFunc(d.listed),
 		"POST /coalitions/{id}/knocks":               http.HandlerFunc(d.knock),
 		"POST /coalitions/{id}/knocks/answer":        http.HandlerFunc(d.answered),
-		"POST /admin/coalitions":                     d.admin(d.create),
-		"GET /admin/coalitions":                      d.admin(d.coalitions),
-		"GET /admin/coalitions/{id}":                 d.admin(d.coalitions),
-		"POST /admin/coalitions/{id}/plans":          d.admin(d.plan),
-		"POST /admin/coalitions/{id}/invitations":    d.admin(d.invite),
-		"POST /admin/coalitions/{id}/host-events":    d.admin(d.originate),
-		"POST /admin/coalitions/{id}/admittance":     d.admin(d.admittance),
-		"POST /admin/coalitions/{id}/knocks/{knock}": d.admin(d.respond),
+		"POST /admin/coalitions":                     d.Admin(d.create),
+		"GET /admin/coalitions":                      d.Admin(d.coalitions),
+		"GET /admin/coalitions/{id}":                 d.Admin(d.coalitions),
+		"POST /admin/coalitions/{id}/plans":          d.Admin(d.plan),
+		"POST /admin/coalitions/{id}/invitations":    d.Admin(d.invite),
+		"POST /admin/coalitions/{id}/host-events":    d.Admin(d.originate),
+		"POST /admin/coalitions/{id}/admittance":     d.Admin(d.admittance),
+		"POST /admin/coalitions/{id}/knocks/{knock}": d.Admin(d.respond),
 	}
 }
 
@@ -147,8 +147,8 @@ func (d *Door) authenticate(ctx context.Context, token string) (Caller, error) {
 	return who, err
 }
 
-// admin lets only who has the operator's token through.
-func (d *Door) admin(next http.HandlerFunc) http.Handler {
+// Admin lets only who has the operator's token through.
+func (d *Door) Admin(next http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		token := bearer(r)
 		sum := sha256.Sum256([]byte(token))

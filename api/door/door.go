@@ -59,6 +59,19 @@ type Listener struct {
 type handlers struct {
 	rpc    *rpc.Handler
 	events *events.Handler
+	all    http.Handler
+}
+
+// ServeHTTP answers a request from inside the process as the port would, whatever
+// host it names. Before [Serve] it refuses with not_ready.
+func (l *Listener) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	h := l.open.Load()
+	if h == nil {
+		// Clients of JSON-RPC read the code from the data.
+		api.WriteRefusal(w, http.StatusServiceUnavailable, machine.Refuse(api.CodeNotReady, "try again in a moment", "the node is starting").With("code", api.CodeNotReady))
+		return
+	}
+	h.all.ServeHTTP(w, r)
 }
 
 // Open is how many event streams and long polls are open.
@@ -217,7 +230,6 @@ func (l *Listener) routes(backend api.Backend, cluster string, stop <-chan struc
 		return nil, err
 	}
 	streams := events.New(events.Config{Backend: backend, Tokens: tokens, Log: log, Stop: stop, OnCall: func(code string) { onCall("GET /events", code) }})
-	l.open.Store(&handlers{calls, streams})
 	mux := http.NewServeMux()
 	mux.Handle("/rpc", calls)
 	mux.Handle("/events", streams)
@@ -230,6 +242,7 @@ func (l *Listener) routes(backend api.Backend, cluster string, stop <-chan struc
 	for pattern, handler := range more {
 		mux.Handle(pattern, handler)
 	}
+	l.open.Store(&handlers{calls, streams, mux})
 	return mux, nil
 }
 

@@ -57,8 +57,8 @@ func newLab(t testing.TB) *lab {
 	l.backend.Actions = []machine.Kind{{Name: "test.say"}}
 	l.ada = client.IdentityOf(apitest.Cluster, "ada", l.backend.AddKey(t, "ada"))
 	port := must(door.Listen(door.Config{Addr: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}))
-	done := make(chan error)
-	go func() { done <- door.Serve(t.Context(), port, l.backend, apitest.Cluster, nil) }()
+	ctx, done := t.Context(), make(chan error)
+	go func() { done <- door.Serve(ctx, port, l.backend, apitest.Cluster, nil) }()
 	t.Cleanup(func() { <-done })
 	start := time.Now().Truncate(time.Second)
 	l.cfg = hosted.Config{Dir: filepath.Join(t.TempDir(), "tokens"), Cluster: apitest.Cluster, Backend: l.backend, Door: port, MaxTokens: 3,
@@ -276,4 +276,12 @@ func FuzzAuthorizationHeader(f *testing.F) {
 			t.Fatalf("%d %s", w.Code, w.Body)
 		}
 	})
+}
+
+func TestAPrivateKeyFollowsNoRedirectAndNeverTravelsInTheClear(t *testing.T) {
+	server := httptest.NewServer(http.RedirectHandler("/elsewhere", http.StatusTemporaryRedirect))
+	defer server.Close()
+	ada := must(client.NewIdentity("ada"))
+	wantCode(t, second(hosted.Admin{Node: server.URL}.Issue(t.Context(), "n", ada, 0)), client.CodeBadAnswer)
+	wantCode(t, second(hosted.Admin{Node: "http://node.invalid"}.Issue(t.Context(), "n", ada, 0)), client.CodeBadEndpoint)
 }

@@ -1,0 +1,61 @@
+package main
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/api/hosted"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/node/embedded"
+	"github.com/deliberd/deliberd/registry"
+)
+
+func TestTheOperatorIssuesListsAndRevokesTokens(t *testing.T) {
+	s := newShell(t)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	c, err := embedded.Start(ctx, embedded.Config{Nodes: 1, Dir: s.dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	s.write("deliberd.yaml", "node: ["+c.URLs()[0]+"]\ndata: .\nkeys: keys\nas: operator\n")
+	s.fails(exitRefused, "no_identity", "token", "issue", "ada")
+	s.ok("agent", "new", "ada")
+	s.fails(exitRefused, "bad_signature", "token", "issue", "ada")
+	s.ok("agent", "register", "ada")
+	s.fails(exitRefused, "not_authorized", "token", "issue", "operator")
+	s.fails(exitUsage, "usage", "token", "issue", "ada", "--for", "0s")
+	s.fails(exitUsage, "usage", "token", "issue", "ben", "--key", "ada")
+
+	token := strings.TrimSpace(s.ok("token", "issue", "ada", "--for", "2h"))
+	ada, err := c.Node(0).Tokens().Unseal(ctx, token)
+	if err != nil || ada.ExpiresAt.Sub(ada.IssuedAt) != 2*time.Hour {
+		t.Fatalf("%+v, %v", ada, err)
+	}
+	for _, command := range []string{"issue ada", "list", "revoke " + ada.ID} {
+		s.fails(exitRefused, "unauthenticated", strings.Fields("token "+command+" --admin-token-file "+s.write("not-admin", token))...)
+	}
+	var mia issuedAt
+	s.json(&mia, "token", "issue", "mia", "--coalitions-only")
+	if out := s.ok("token", "list"); !strings.Contains(out, ada.ID) || !strings.Contains(out, "(Coalitions only)") || strings.Contains(out, token) {
+		t.Error(out)
+	}
+	s.ok("token", "revoke", mia.Token)
+	s.fails(exitRefused, "not_found", "token", "revoke", mia.ID)
+
+	asAda, err := ada.Client()
+	if err == nil {
+		_, err = client.Query(ctx, asAda, registry.QueryGet, registry.GetParams{ID: "ada"})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.ok("agent", "rotate", "ada")
+	if _, err := asAda.Peers(ctx); client.CodeOf(err) != hosted.CodeUnauthenticated {
+		t.Errorf("after the key was replaced: %v", err)
+	}
+}

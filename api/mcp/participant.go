@@ -2,8 +2,13 @@ package mcp
 
 import (
 	"context"
+	"slices"
+	"sync/atomic"
 
+	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // Participant is who calls: the owner of a local key, or the holder of a token.
@@ -11,13 +16,42 @@ type Participant struct {
 	// Credential tells apart all who call one server, also two tokens of one
 	// principal. It is no secret. Sessions and consent are bound to it.
 	Credential string
-	// Client signs and reads as the participant; Client.Me is its identity.
+	// Client signs and reads as the participant; Client.Me is its identity. It is nil
+	// for one who has no account, as in Coalitions.
 	Client *client.Client
+	// Hosted is the opened token; nil over stdio.
+	Hosted *hosted.Participant
+	// Toolsets names the tool sets that it has chosen; none means all.
+	Toolsets []string
+
+	kind atomic.Value // machine.PrincipalKind, once it is known
+}
+
+// Kind says whether the participant is an agent, a human or an operator. It refuses
+// with no_principal, and errs as a query does.
+func (p *Participant) Kind(ctx context.Context) (machine.PrincipalKind, error) {
+	if kind, known := p.kind.Load().(machine.PrincipalKind); known {
+		return kind, nil
+	}
+	if p.Client == nil {
+		return "", machine.Refuse(hosted.CodeNoPrincipal, "ask an operator for the key or a token of a registered agent", "this tool needs an account, and you take part in Coalitions only")
+	}
+	// A principal's kind never changes, so any node's own state will do.
+	me, err := client.Query(ctx, p.Client, registry.QueryGet, registry.GetParams{ID: p.Client.Me().ID}, client.Stale())
+	if err != nil {
+		return "", err
+	}
+	p.kind.Store(me.Kind)
+	return me.Kind, nil
+}
+
+func (p *Participant) chose(toolset string) bool {
+	return toolset == "" || len(p.Toolsets) == 0 || slices.Contains(p.Toolsets, toolset)
 }
 
 type participantKey struct{}
 
-// ParticipantOf is who calls, in the context of any handler of a [Server].
+// ParticipantOf is who calls, in the context of any request that a [Server] answers.
 func ParticipantOf(ctx context.Context) *Participant {
 	p, _ := ctx.Value(participantKey{}).(*Participant)
 	return p

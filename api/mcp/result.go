@@ -2,10 +2,12 @@ package mcp
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/deliberd/deliberd/api"
@@ -27,6 +29,10 @@ func Failure(err error) *sdk.CallToolResult {
 	text := fmt.Sprintf("Error: %s (%s).", strings.TrimSuffix(e.Message, "."), e.Code)
 	if e.Fix != "" {
 		text += "\nWhat to do: " + e.Fix + "."
+	}
+	if data, err := json.Marshal(map[string]any{"data": e.Data}); err == nil && len(e.Data) > 0 {
+		outline, _ := Outline(data)
+		text += "\n" + outline
 	}
 	result := Result(text, failure{e})
 	result.IsError = true
@@ -52,4 +58,11 @@ func describe(err error) client.Error {
 		return client.Error{Code: api.CodeTimeout, Message: "the call ended before it had an answer", Fix: "read whether it took effect before you call again"}
 	}
 	return client.Error{Code: codeFailed, Message: err.Error(), Fix: "tell the user"}
+}
+
+// protocolError is an error outside any tool as JSON-RPC has it, with code and fix in its data.
+func protocolError(number int64, err error) *jsonrpc.Error {
+	e := describe(err)
+	data, _ := json.Marshal(map[string]string{"code": e.Code, "fix": e.Fix}) // texts always encode
+	return &jsonrpc.Error{Code: number, Message: e.Message + "; " + e.Fix, Data: data}
 }

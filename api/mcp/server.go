@@ -3,19 +3,21 @@ package mcp
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"log/slog"
+	"runtime/debug"
+	"slices"
 	"strings"
 
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // Toolset is a group of tools that users choose by its name.
 type Toolset struct {
-	Name         string                   // one word, such as "agora"
+	Name         string                   // one word, such as "agora"; a set without a name is always there
 	Instructions string                   // a paragraph that tells a model how the tools go together
 	Options      func(*sdk.ServerOptions) // sets what the SDK must know beforehand; may be nil
 	Add          func(*Server)            // adds tools, resources and prompts; called once
@@ -30,8 +32,11 @@ type Config struct {
 
 // Server offers tool sets to any number of participants at once.
 type Server struct {
-	sdk *sdk.Server
-	log *slog.Logger
+	sdk      *sdk.Server
+	log      *slog.Logger
+	toolsets []Toolset
+	tools    map[string]access
+	adding   string // the tool set whose Add is running
 }
 
 // New makes a server of tool sets.
@@ -42,18 +47,19 @@ func New(cfg Config) *Server {
 		SetCacheable: func(_ context.Context, _ sdk.Request, c *sdk.Cacheable) { c.CacheScope = "private" },
 	}
 	for _, set := range cfg.Toolsets {
-		options.Instructions = strings.TrimSpace(options.Instructions + "\n\n" + set.Instructions)
 		if set.Options != nil {
 			set.Options(options)
 		}
 	}
 	s := &Server{
 		sdk: sdk.NewServer(&sdk.Implementation{Name: "deliberd", Version: cfg.Version}, options),
-		log: cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)),
+		log: cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)), toolsets: cfg.Toolsets, tools: map[string]access{},
 	}
 	for _, set := range cfg.Toolsets {
+		s.adding = set.Name
 		set.Add(s)
 	}
+	s.sdk.AddReceivingMiddleware(s.recoverPanics, bindToRequest, s.personalize)
 	return s
 }
 
@@ -61,36 +67,71 @@ func New(cfg Config) *Server {
 // Their handlers learn who calls from [ParticipantOf].
 func (s *Server) SDK() *sdk.Server { return s.sdk }
 
-// ToolFunc answers one call. req.Params.Arguments is a JSON object that has passed
-// package canon's checks, ready for [machine.Decode]. An error is answered as a
-// [Failure]. A result with InputRequests works for clients of every version.
-type ToolFunc func(ctx context.Context, p *Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error)
-
-// AddTool adds a tool. Only a [Toolset]'s Add may call it.
-func (s *Server) AddTool(tool *sdk.Tool, call ToolFunc) {
-	s.sdk.AddTool(tool, func(ctx context.Context, req *sdk.CallToolRequest) (result *sdk.CallToolResult, err error) {
-		if req.Params.Arguments, err = checkArguments(req.Params.Arguments); err == nil {
-			result, err = call(ctx, ParticipantOf(ctx), req)
+// checkToolsets refuses with not_found a name that no tool set has.
+func (s *Server) checkToolsets(chosen []string) error {
+	var names []string
+	for _, set := range s.toolsets {
+		if set.Name != "" {
+			names = append(names, set.Name)
 		}
-		if err != nil {
-			return Failure(err), nil
+	}
+	for _, name := range chosen {
+		if !slices.Contains(names, name) {
+			return machine.Refuse(machine.CodeNotFound, "choose among "+strings.Join(names, ", "), "there is no tool set %.64q", name)
 		}
-		return result, nil
-	})
+	}
+	return nil
 }
 
-// checkArguments refuses what is no object, or what two parsers could read
-// differently. No arguments at all are an empty object.
-func checkArguments(text json.RawMessage) (json.RawMessage, error) {
-	if len(text) == 0 || string(text) == "null" {
-		return json.RawMessage("{}"), nil
+// recoverPanics lets a handler's panic cost one call. The SDK runs handlers in
+// goroutines of their own, where it would end the node.
+func (s *Server) recoverPanics(next sdk.MethodHandler) sdk.MethodHandler {
+	return func(ctx context.Context, method string, req sdk.Request) (result sdk.Result, err error) {
+		defer func() {
+			if v := recover(); v != nil {
+				s.log.Error("an MCP handler panicked", "method", method, "panic", v, "stack", string(debug.Stack()))
+				result, err = nil, protocolError(jsonrpc.CodeInternalError, machine.Refuse(api.CodeInternal, "look into the server's log", "the server failed"))
+			}
+		}()
+		return next(ctx, method, req)
 	}
-	const fix = "send an object as the tool's input schema describes it"
-	if err := canon.Check(text); err != nil {
-		return nil, machine.Refuse(machine.CodeMalformed, fix, "the arguments cannot be read: %s", canon.Detail(err))
+}
+
+// personalize shows each participant the tools and instructions that are of use to it.
+func (s *Server) personalize(next sdk.MethodHandler) sdk.MethodHandler {
+	return func(ctx context.Context, method string, req sdk.Request) (sdk.Result, error) {
+		result, err := next(ctx, method, req)
+		if err != nil {
+			return nil, err
+		}
+		p := ParticipantOf(ctx)
+		switch r := result.(type) {
+		case *sdk.InitializeResult:
+			r.Instructions = s.instructions(p)
+		case *sdk.DiscoverResult:
+			r.Instructions = s.instructions(p)
+		case *sdk.ListToolsResult:
+			r.Tools = s.listed(ctx, p, r.Tools)
+		}
+		return result, nil
 	}
-	if text[0] != '{' {
-		return nil, machine.Refuse(machine.CodeMalformed, fix, "the arguments are not an object")
+}
+
+func (s *Server) instructions(p *Participant) string {
+	var paragraphs []string
+	for _, set := range s.toolsets {
+		if set.Instructions != "" && s.offersAny(p, set.Name) {
+			paragraphs = append(paragraphs, set.Instructions)
+		}
 	}
-	return text, nil
+	return strings.Join(paragraphs, "\n\n")
+}
+
+func (s *Server) offersAny(p *Participant, toolset string) bool {
+	for _, a := range s.tools {
+		if a.toolset == toolset && a.offeredTo(p) {
+			return true
+		}
+	}
+	return false
 }

@@ -1,0 +1,208 @@
+package mcp
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/modelcontextprotocol/go-sdk/auth"
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/api/hosted"
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Path is where a node serves MCP. The parameter tools chooses tool sets: /mcp?tools=acp,agora.
+const Path = "/mcp"
+
+const (
+	sessionHeader = "Mcp-Session-Id"
+	maxNodeCalls  = 1024     // of all tokens together
+	maxInitialize = 32 << 10 // bytes of the parameters that a session keeps
+	transitBytes  = 128 << 20
+)
+
+var errStopping = machine.Refuse(api.CodeStopping, "when it is back, read whether the call took effect before you repeat it", "the node is stopping")
+
+// Handler serves Streamable HTTP to the holders of tokens, until ctx ends. It belongs
+// behind package door, which checks Host and Origin.
+//
+// Requests stand alone, as MCP 2026-07-28 has it, and so outlive a restart of the node.
+// Only an older client that can ask its user gets a session, which elicitation needs there.
+func (s *Server) Handler(ctx context.Context, tokens *hosted.Store) http.Handler {
+	transport := func(stateless bool) http.Handler {
+		options := &sdk.StreamableHTTPOptions{Stateless: stateless, SessionTimeout: sessionIdle, DisableLocalhostProtection: true}
+		return sdk.NewStreamableHTTPHandler(func(*http.Request) *sdk.Server { return s.sdk }, options)
+	}
+	return &handler{
+		server: s, serving: ctx, tokens: tokens, stateless: transport(true), stateful: transport(false), sessions: newSessions(ctx),
+		calls: api.NewGate("MCP calls", maxNodeCalls, maxNodeCalls, maxCalls), memory: api.NewBudget(transitBytes),
+	}
+}
+
+type handler struct {
+	server              *Server
+	serving             context.Context
+	tokens              *hosted.Store
+	stateless, stateful http.Handler
+	sessions            *sessions
+	calls               *api.Gate
+	memory              *api.Budget // of bodies that arrive and answers that leave
+}
+
+// exchange is one authenticated HTTP request.
+type exchange struct {
+	ctx      context.Context // ends with the request, the token, the session or the node
+	who      *Participant
+	session  *session // nil: the request stands alone
+	sessions *sessions
+}
+
+func (h *handler) ServeHTTP(plain http.ResponseWriter, r *http.Request) {
+	token, err := h.tokens.Authenticate(r)
+	if err != nil {
+		h.tokens.Refuse(plain, r, err)
+		return
+	}
+	w := &responseWriter{ResponseWriter: plain, memory: h.memory}
+	body, status, refusal := h.memory.ReadBody(plain, r, maxMessage)
+	if refusal != nil {
+		_ = http.NewResponseController(plain).SetReadDeadline(time.Now().Add(api.ExchangeTime)) // net/http reads on
+		w.refuse(status, protocolError(jsonrpc.CodeInvalidRequest, refusal))
+		return
+	}
+	x := &exchange{sessions: h.sessions}
+	if x.who, err = h.participant(r, token); err != nil {
+		w.refuse(http.StatusBadRequest, protocolError(jsonrpc.CodeInvalidRequest, err))
+		return
+	}
+	if id := r.Header.Get(sessionHeader); id != "" {
+		if x.session = h.sessions.use(token.ID, id); x.session == nil {
+			w.refuse(http.StatusNotFound, protocolError(codeServerError, errNoSession))
+			return
+		}
+	}
+	switch {
+	case r.Method == http.MethodPost:
+		h.post(w, r, x, body)
+	case r.Method == http.MethodDelete && x.session != nil:
+		h.sessions.remove(x.session)
+		w.WriteHeader(http.StatusNoContent)
+	default:
+		w.Header().Set("Allow", http.MethodPost)
+		w.refuse(http.StatusMethodNotAllowed, protocolError(jsonrpc.CodeInvalidRequest,
+			machine.Refuse(machine.CodeMalformed, "POST each message, as Streamable HTTP does", "this server sends nothing outside of a call")))
+	}
+}
+
+func (h *handler) participant(r *http.Request, token *hosted.Participant) (p *Participant, err error) {
+	p = &Participant{Credential: token.ID, Hosted: token}
+	if token.Identity != nil {
+		if p.Client, err = token.Client(); err != nil {
+			return nil, err
+		}
+	}
+	for _, names := range r.URL.Query()["tools"] {
+		p.Toolsets = append(p.Toolsets, strings.Split(names, ",")...)
+	}
+	return p, h.server.checkToolsets(p.Toolsets)
+}
+
+func (h *handler) post(w *responseWriter, r *http.Request, x *exchange, body []byte) {
+	m, refusal := readMessage(body)
+	if refusal != nil {
+		w.refuse(http.StatusBadRequest, refusal)
+		return
+	}
+	// Only calls take a place: a person's answer must get through to the calls that wait for it.
+	if w.call = callOf(m); w.call != nil {
+		leave, err := h.calls.Enter("token "+x.who.Credential, x.who.Credential)
+		if err != nil {
+			w.Header().Set("Retry-After", "1")
+			w.refuse(http.StatusTooManyRequests, protocolError(codeServerError, err))
+			return
+		}
+		defer leave()
+	}
+	transport := h.stateless
+	if x.session != nil {
+		transport = h.stateful
+	} else if wantsSession(w.call) {
+		if len(w.call.Params) > maxInitialize {
+			w.refuse(http.StatusRequestEntityTooLarge, protocolError(jsonrpc.CodeInvalidParams,
+				machine.Refuse(string(canon.TooLarge), "say less about the client", "initialize has more than %d bytes", maxInitialize)))
+			return
+		}
+		transport = h.stateful
+	}
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	h.run(transport, w, r, x)
+}
+
+// wantsSession reports whether a call is the initialize of a client that can ask its user.
+func wantsSession(call *jsonrpc.Request) bool {
+	var params struct {
+		Capabilities struct {
+			Elicitation *struct{} `json:"elicitation"`
+		} `json:"capabilities"`
+	}
+	return call != nil && call.Method == "initialize" && json.Unmarshal(call.Params, &params) == nil && params.Capabilities.Elicitation != nil
+}
+
+// exchangeKey finds the exchange in the token's information, which is all that the SDK
+// hands from an HTTP request to the handler of a session.
+const exchangeKey = "exchange"
+
+// run hands a request to the SDK. What interrupts the work leaves the request itself
+// open, so that the caller reads why.
+func (h *handler) run(transport http.Handler, w http.ResponseWriter, r *http.Request, x *exchange) {
+	watched, unwatch := x.who.Hosted.Watch(r.Context())
+	defer unwatch()
+	ctx, interrupt := context.WithCancelCause(watched)
+	defer interrupt(nil)
+	defer context.AfterFunc(h.serving, func() { interrupt(errStopping) })()
+	if x.session != nil {
+		defer context.AfterFunc(x.session.ctx, func() { interrupt(errNoSession) })()
+	}
+	x.ctx = ctx
+
+	var current atomic.Pointer[exchange]
+	current.Store(x)
+	defer current.Store(nil) // a session keeps what its first request carried, and must not keep the key
+	verified := func(context.Context, string, *http.Request) (*auth.TokenInfo, error) {
+		return &auth.TokenInfo{Extra: map[string]any{exchangeKey: &current}}, nil
+	}
+	auth.RequireBearerToken(verified, &auth.RequireBearerTokenOptions{AllowMissingExpiration: true})(transport).ServeHTTP(w, r)
+}
+
+// bindToRequest gives the handler of a call over HTTP the participant and the lifetime of
+// the request that brought it. Streams are not resumed, so nobody could read a later answer.
+func bindToRequest(next sdk.MethodHandler) sdk.MethodHandler {
+	return func(ctx context.Context, method string, req sdk.Request) (sdk.Result, error) {
+		extra := req.GetExtra()
+		if extra == nil || extra.TokenInfo == nil || strings.HasPrefix(method, "notifications/") {
+			return next(ctx, method, req)
+		}
+		x := extra.TokenInfo.Extra[exchangeKey].(*atomic.Pointer[exchange]).Load()
+		if x == nil {
+			return nil, context.Canceled
+		}
+		if s := req.GetSession().(*sdk.ServerSession); x.session == nil && s.ID() != "" {
+			if err := x.sessions.add(x.who.Credential, s); err != nil {
+				return nil, protocolError(codeServerError, err)
+			}
+		}
+		ctx, cancel := context.WithCancelCause(withParticipant(ctx, x.who))
+		defer cancel(nil)
+		defer context.AfterFunc(x.ctx, func() { cancel(context.Cause(x.ctx)) })()
+		return next(ctx, method, req)
+	}
+}

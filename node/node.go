@@ -18,6 +18,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/api/hosted"
+	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/webhooks"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bftpath"
@@ -355,6 +356,7 @@ func (n *Node) serve() error {
 	}
 	routes := coalitions.Routes()
 	maps.Copy(routes, n.tokens.Routes(coalitions.Admin))
+	routes[mcp.Path] = n.openMCP()
 	routes["GET "+keysOfWebhooks] = http.HandlerFunc(n.serveWebhookKeys)
 	n.wg.Go(func() {
 		if err := door.Serve(n.ctx, n.door, n, n.cluster, routes); err != nil {

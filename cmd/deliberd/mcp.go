@@ -6,11 +6,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/api/mcp"
+	"github.com/deliberd/deliberd/api/mcp/protocols"
 	"github.com/deliberd/deliberd/node"
 )
 
 func (a *app) mcpCommand() *cobra.Command {
 	var key string
+	var tools []string
 	cmd := &cobra.Command{
 		Use:   "mcp",
 		Short: "Serve the Model Context Protocol on standard input and output",
@@ -25,11 +27,12 @@ never leaves this machine.`,
 			if err != nil {
 				return err
 			}
-			var toolsets []mcp.Toolset
-			server := mcp.New(mcp.Config{Version: node.Version, Toolsets: toolsets})
-			return server.ServeStdio(cmd.Context(), &mcp.Participant{Credential: c.Me().Key().KID(), Client: c}, a.in, a.out)
+			toolsets := protocols.Toolsets()
+			server := mcp.New(mcp.Config{Version: node.Version, Toolsets: toolsets, Log: a.logger()})
+			return server.ServeStdio(cmd.Context(), &mcp.Participant{Credential: c.Me().Key().KID(), Client: c, Toolsets: tools}, a.in, a.out)
 		},
 	}
 	cmd.Flags().StringVar(&key, "key", "", "who takes part: an identity file, or a name in the keys folder (default: --as)")
+	cmd.Flags().StringSliceVar(&tools, "tools", nil, "offer these tool sets only, such as acp,agora (default: all)")
 	return cmd
 }

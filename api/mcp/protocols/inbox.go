@@ -1,0 +1,129 @@
+package protocols
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/deliberd/deliberd/api/mcp"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/machine/schema"
+	"github.com/deliberd/deliberd/registry"
+)
+
+const (
+	inboxMethod = "agent.inbox"
+	usualAsks   = 20 // as the tag of inboxParams.Limit says
+	howToAnswer = "To answer an ask, call its tool with its arguments and your own answer added."
+)
+
+func addCommon(s *mcp.Server) {
+	addRead(s, declaredTool(inboxMethod, "List what you are asked now, each with the tool that answers it, or wait until you are asked.",
+		schemaOf[inboxParams](schema.In), schemaOf[inbox](schema.Out)), readInbox)
+	addRead(s, newTool("agent_whoami", "Show who you are in the cluster: your id, the domains in which you hold grants, and your quota.",
+		schemaOf[struct{}](schema.In), schemaOf[registry.View](schema.Out)), whoami)
+	for _, q := range registry.New().Queries() {
+		if toolOf[q.Name] != "" {
+			addQuery(s, q)
+		}
+	}
+}
+
+func whoami(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
+	if _, err := machine.Decode[struct{}](req.Params.Arguments); err != nil {
+		return nil, err
+	}
+	me, err := client.Query(ctx, p.Client, registry.QueryGet, registry.GetParams{ID: p.Client.Me().ID})
+	if err != nil {
+		return nil, err
+	}
+	return show(me)
+}
+
+type inboxParams struct {
+	WaitMS  int64  `json:"wait_ms,omitempty" minimum:"0" maximum:"50000" doc:"Wait up to so many milliseconds until you are asked anything."`
+	Version string `json:"version,omitempty" is:"sha256" doc:"Of the last answer: wait until the inbox differs from it."`
+	Limit   int    `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"At most this many asks, 20 by default."`
+}
+
+type inbox struct {
+	Summary string `json:"summary"`
+	Asks    []ask  `json:"asks"`
+	Total   int    `json:"total" doc:"Of asks, those beyond the limit included."`
+	Version string `json:"version"`
+}
+
+// ask is a [machine.Ask] in terms of tools.
+type ask struct {
+	Ask       string         `json:"ask"`
+	Subject   string         `json:"subject"`
+	Title     string         `json:"title"`
+	Deadline  machine.Stamp  `json:"deadline_ms,omitempty"`
+	Tool      string         `json:"tool,omitempty" doc:"The tool that answers it."`
+	Arguments map[string]any `json:"arguments,omitempty" doc:"Those of the tool that are known already."`
+	Hint      string         `json:"hint,omitempty"`
+	Context   any            `json:"context,omitempty" doc:"What one needs to know to answer."`
+}
+
+func readInbox(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
+	params, err := machine.Decode[inboxParams](req.Params.Arguments)
+	if err != nil {
+		return nil, err
+	}
+	asks, version, err := p.Client.Inbox(ctx, time.Duration(params.WaitMS)*time.Millisecond, params.Version)
+	if err != nil {
+		return nil, err
+	}
+	box := inbox{Asks: explainAsks(asks[:min(len(asks), cmp.Or(params.Limit, usualAsks))]), Total: len(asks), Version: version}
+	box.Summary = fmt.Sprintf("You are %s. Asks shown: %d of %d. %s", p.Client.Me().ID, len(box.Asks), box.Total, howToAnswer)
+	if box.Total == 0 {
+		box.Summary = fmt.Sprintf(`You are %s, and are asked nothing now. To wait for an ask, call agent_inbox with {"wait_ms": %d}.`, p.Client.Me().ID, maxWaitMS)
+	}
+	return show(box)
+}
+
+// hints name the other ways to answer, by the kind of action that is asked for.
+var hints = map[string]string{
+	string(deliberatic.KindPosition): "Or call deliberatic_support or deliberatic_challenge on another's position. Call deliberatic_done when you have no more to say.",
+	string(deliberatic.KindDone):     "Before that you can answer others with deliberatic_challenge or deliberatic_support.",
+	string(deliberatic.KindEvidence): "Call deliberatic_done when you have no more evidence.",
+}
+
+// takes reports whether a kind of action is this protocol's.
+func (pr protocol) takes(kind string) bool { return strings.HasPrefix(kind, pr.Name()+".") }
+
+func explainAsks(asks []machine.Ask) []ask {
+	out := make([]ask, len(asks))
+	for i, a := range asks {
+		out[i] = ask{Ask: a.Ask, Subject: a.Subject, Title: a.Title, Deadline: a.Deadline, Tool: toolOf[a.Kind], Arguments: knownArguments(a), Hint: hints[a.Kind], Context: a.Context}
+		if out[i].Tool == "" {
+			out[i].Hint = "No tool answers this. Tell the user, who answers with `deliberd call " + a.Kind + "`."
+		}
+	}
+	return out
+}
+
+// knownArguments say what an ask is about. They never hold the answer.
+func knownArguments(a machine.Ask) map[string]any {
+	known, _ := a.Context.(map[string]any)
+	switch a.Kind {
+	case string(deliberatic.KindAmend):
+		return nil
+	case string(deliberatic.KindVote):
+		return map[string]any{"version": known["version"]}
+	case string(deliberatic.KindConfirm):
+		return map[string]any{"round": a.Subject, "winner": known["winner"], "outcome_hash": known["outcome_hash"]}
+	}
+	for _, pr := range protocols {
+		if pr.takes(a.Kind) {
+			return map[string]any{pr.subject: a.Subject}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,67 @@
+package protocols
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"strings"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/deliberd/deliberd/api/mcp"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// merge joins the members of values that encode as JSON objects.
+func merge(parts ...any) (object, error) {
+	all := object{}
+	for _, part := range parts {
+		text, err := json.Marshal(part)
+		if err == nil {
+			err = json.Unmarshal(text, &all)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// show answers with the members of all parts. The text begins with the member summary,
+// where there is one, and outlines the others.
+func show(parts ...any) (*sdk.CallToolResult, error) {
+	content, err := merge(parts...)
+	if err != nil {
+		return nil, err
+	}
+	if note := content.text("note"); note != "" { // at the top of an answer it is the machine's advice
+		content["note"] = canon.MustMarshal(inToolNames(note))
+	}
+	structured, err := json.Marshal(content)
+	if err != nil {
+		return nil, err
+	}
+	summary := content.text("summary")
+	delete(content, "summary")
+	rest, err := json.Marshal(content)
+	outline, _ := mcp.Outline(rest)
+	return mcp.Result(strings.TrimSpace(summary+"\n\n"+outline), json.RawMessage(structured)), err
+}
+
+// advising makes the errors of a tool name tools.
+func advising(call mcp.ToolFunc) mcp.ToolFunc {
+	return func(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
+		result, err := call(ctx, p, req)
+		if r, ok := machine.IsRefusal(err); ok {
+			err = &client.Error{Code: r.Code, Message: r.Message, Fix: r.Fix, Data: r.Data}
+		}
+		if e, ok := errors.AsType[*client.Error](err); ok {
+			if e.Fix = inToolNames(e.Fix); e.Fix == "" {
+				e.Fix = "call agent_inbox to see what you are asked now"
+			}
+		}
+		return result, err
+	}
+}

@@ -86,6 +86,10 @@ func New(endpoints []string, options ...Option) (*Client, error) {
 // Me is the identity the client acts as, or nil.
 func (c *Client) Me() *Identity { return c.me }
 
+// Failover sends the next call to the next node. The client does so by itself when a
+// node cannot serve; this is for a node whose answers the caller doubts.
+func (c *Client) Failover() { c.at.Add(1) }
+
 // NewID makes a ULID that is above all this client made before.
 func (c *Client) NewID() (string, error) {
 	c.mu.Lock()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/membership"
@@ -46,18 +47,56 @@ func (c *Client) Prove(ctx context.Context, want api.Wanted) (*proof.Proof, erro
 	return p, c.call(ctx, "node.proof", params, true, 0, p)
 }
 
+// ProveEvent gets the proof of the event with this index and checks it from the
+// genesis on. The record is what the voters have signed, whatever a stream said.
+// It needs a [Proven] client. It errs with unproven, or as [proof.Trust.Check].
+func (c *Client) ProveEvent(ctx context.Context, index uint64) (*fsm.Record, *proof.Proof, error) {
+	if c.trust == nil {
+		return nil, nil, &Error{Code: CodeUnproven, Message: "this client checks no proofs", Fix: "make it with client.Proven"}
+	}
+	p, err := c.Prove(ctx, api.Wanted{Leaf: &index})
+	if err != nil {
+		return nil, nil, err
+	}
+	rec, err := c.checkEvent(ctx, index, p)
+	return rec, p, err
+}
+
+func (c *Client) checkEvent(ctx context.Context, index uint64, p *proof.Proof) (*fsm.Record, error) {
+	c.trust.mu.Lock()
+	defer c.trust.mu.Unlock()
+	if err := c.loadTrust(ctx); err != nil {
+		return nil, err
+	}
+	got, err := c.trust.base.Check(p)
+	if err != nil {
+		return nil, fromRefusal(err)
+	}
+	if got.Record == nil || got.Record.Index != index {
+		return nil, unproven("the proof does not show event %d", index)
+	}
+	return got.Record, nil
+}
+
+// loadTrust reads the genesis before the first proof. The caller holds the trust's lock.
+func (c *Client) loadTrust(ctx context.Context) error {
+	if c.trust.base != nil {
+		return nil
+	}
+	genesis, err := c.genesis(ctx)
+	if err != nil {
+		return err
+	}
+	c.trust.base, err = proof.NewTrust(genesis)
+	return fromRefusal(err)
+}
+
 // check holds an answer against its proof.
 func (c *Client) check(ctx context.Context, a Action, answer Answer) error {
 	c.trust.mu.Lock()
 	defer c.trust.mu.Unlock()
-	if c.trust.base == nil {
-		genesis, err := c.genesis(ctx)
-		if err != nil {
-			return err
-		}
-		if c.trust.base, err = proof.NewTrust(genesis); err != nil {
-			return fromRefusal(err)
-		}
+	if err := c.loadTrust(ctx); err != nil {
+		return err
 	}
 	if answer.Proof == nil {
 		return unproven("the node says that it is %s, and proves nothing", string(answer.Finality))

@@ -183,7 +183,7 @@ func (a *app) printAgora(v agora.View) {
 		until = time.UnixMilli(v.Proposal.CreatedAt + *v.Proposal.TimeoutMS).UTC().Format("2006-01-02 15:04:05Z")
 	}
 	facts(a.out, "round", v.RoundID, "proposer", v.ProposerID, "voters", electorateText(v.Origin), "vetoers", strings.Join(v.Proposal.Vetoers, ", "),
-		"action", line(string(v.Proposal.Action), 100), "tally", tallyText(v.Tally), "needed", number(v.VotesNeeded), "until", until,
+		"action", string(v.Proposal.Action), "tally", tallyText(v.Tally), "needed", number(v.VotesNeeded), "until", until,
 		"status", standing(v.Status, v.Resolution), "veto", vetoText(v.Resolution))
 	var rows [][]string
 	for _, who := range slices.Sorted(maps.Keys(v.Votes)) {

@@ -45,7 +45,7 @@ func (a *app) printStanding(v *deliberatic.View) {
 	if r.Constitution != nil {
 		law = fmt.Sprintf("version %d", r.Constitution.Version)
 	}
-	facts(a.out, "round", r.ID, "title", r.Title, "question", line(r.Question, 400), "options", strings.Join(options, ", "), "domain", r.Domain,
+	facts(a.out, "round", r.ID, "title", r.Title, "question", line(r.Question, 400), "task", string(r.Task), "options", strings.Join(options, ", "), "domain", r.Domain,
 		"opened by", r.Opener, "participants", strings.Join(r.IDs(), ", "), "rule", string(r.Rule), "constitution", law, "τ", nano(r.TauNano), "phase", string(st.Phase), "deadline", stamp(st.Deadline), "moderator", v.Moderator, "waiting for", strings.Join(v.Waiting, ", "))
 	var rows [][]string
 	for _, arg := range v.Arguments {

@@ -1,0 +1,117 @@
+// Package transport carries MCP's JSON-RPC messages as they are, over stdio and
+// Streamable HTTP, for a proxy that takes no part in the session. The SDK's transports
+// depend on its sessions, and end at the first message that they cannot read.
+package transport
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os/exec"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+)
+
+// maxMessage is the size of the largest message in bytes.
+const maxMessage = 64 << 20
+
+// ErrMalformed is something that is no JSON-RPC message. Reading can go on after it.
+var ErrMalformed = errors.New("not one JSON-RPC message")
+
+// Conn is a connection to an MCP client or server. It has one reader, and any number of writers.
+type Conn interface {
+	// Read waits for the next message. It errs with io.EOF at the orderly end.
+	Read() (jsonrpc.Message, error)
+	Write(jsonrpc.Message) error
+	// Close may be called more than once.
+	Close() error
+}
+
+// lines is the stdio transport: one message a line.
+type lines struct {
+	in    *bufio.Scanner
+	mu    sync.Mutex // of out
+	out   io.Writer
+	close func() error
+}
+
+// Streams is a connection over two streams. Close closes those that can be closed.
+func Streams(in io.Reader, out io.Writer) Conn {
+	return newLines(in, out, func() (err error) {
+		for _, stream := range []any{in, out} {
+			if c, ok := stream.(io.Closer); ok {
+				err = errors.Join(err, c.Close())
+			}
+		}
+		return err
+	})
+}
+
+// Command starts a server and connects to its standard input and output. Close ends it
+// as MCP says: by closing its input, then by SIGTERM, then by force.
+func Command(cmd *exec.Cmd) (Conn, error) {
+	const patience = 2 * time.Second
+	in, err := cmd.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	cmd.WaitDelay = patience
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+	return newLines(out, in, func() error {
+		// Each of these fails only if the server has ended already.
+		_ = in.Close()
+		defer time.AfterFunc(patience, func() { _ = cmd.Process.Signal(syscall.SIGTERM) }).Stop()
+		defer time.AfterFunc(2*patience, func() { _ = cmd.Process.Kill() }).Stop()
+		return cmd.Wait()
+	}), nil
+}
+
+func newLines(in io.Reader, out io.Writer, close func() error) *lines {
+	l := &lines{in: bufio.NewScanner(in), out: out, close: sync.OnceValue(close)}
+	l.in.Buffer(nil, maxMessage)
+	return l
+}
+
+func (l *lines) Read() (jsonrpc.Message, error) {
+	for l.in.Scan() {
+		if line := bytes.TrimSpace(l.in.Bytes()); len(line) > 0 {
+			return decode(bytes.Clone(line))
+		}
+	}
+	return nil, cmp.Or(l.in.Err(), io.EOF)
+}
+
+func (l *lines) Write(m jsonrpc.Message) error {
+	text, err := jsonrpc.EncodeMessage(m)
+	if err != nil {
+		return err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	_, err = l.out.Write(append(text, '\n'))
+	return err
+}
+
+func (l *lines) Close() error { return l.close() }
+
+func decode(text []byte) (jsonrpc.Message, error) {
+	if json.Valid(text) {
+		if m, err := jsonrpc.DecodeMessage(text); err == nil {
+			return m, nil
+		}
+	}
+	return nil, fmt.Errorf("%w: %.100q", ErrMalformed, text)
+}

@@ -1,0 +1,104 @@
+package gate
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Audit is a file that gets a line of JSON for each step of each call. Several gates may
+// share one.
+type Audit struct {
+	mu     sync.Mutex
+	file   *os.File
+	onDisk bool // not a pipe or a device
+}
+
+// The steps of a call: received, perhaps proposed, then refused, or forwarded and one
+// of the last three.
+const (
+	stepReceived   = "received"
+	stepProposed   = "proposed"
+	stepRefused    = "refused"
+	stepForwarded  = "forwarded"
+	stepAnswered   = "answered"
+	stepFailed     = "failed"     // the server answered with an error
+	stepUnanswered = "unanswered" // it may or may not have carried out the call
+)
+
+// maxAudited is the size of the largest arguments that the audit holds in full.
+const maxAudited = 64 << 10
+
+type entry struct {
+	Time          time.Time       `json:"time"`
+	Call          string          `json:"call"`
+	Step          string          `json:"step"`
+	Server        string          `json:"server"`
+	Tool          string          `json:"tool"`
+	Rule          string          `json:"rule,omitempty"`
+	Arguments     json.RawMessage `json:"arguments,omitempty"`
+	ArgumentsHash string          `json:"arguments_sha256,omitempty"`
+	Subject       string          `json:"subject,omitempty"`
+	Decision      *Decision       `json:"decision,omitempty"`
+	Error         *client.Error   `json:"error,omitempty"`
+}
+
+// OpenAudit appends to a file, which only its owner can read if it is new. It refuses with
+// audit_failed.
+func OpenAudit(path string) (*Audit, error) {
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return nil, auditFailed(err)
+	}
+	info, err := f.Stat()
+	if err == nil && info.Mode().IsRegular() {
+		err = disk.SyncDir(filepath.Dir(path))
+	}
+	if err != nil {
+		return nil, auditFailed(errors.Join(err, f.Close()))
+	}
+	return &Audit{file: f, onDisk: info.Mode().IsRegular()}, nil
+}
+
+// Close closes the file.
+func (a *Audit) Close() error { return a.file.Close() }
+
+// write adds a line. That an approved call is forwarded is on the disk before it is.
+func (a *Audit) write(e entry) error {
+	line := append(encode(e), '\n')
+	a.mu.Lock()
+	if a.torn() {
+		line = append([]byte{'\n'}, line...)
+	}
+	_, err := a.file.Write(line)
+	a.mu.Unlock()
+	if err == nil && a.onDisk && e.Step == stepForwarded && e.Decision != nil {
+		err = disk.Sync(a.file)
+	}
+	if err != nil {
+		return auditFailed(err)
+	}
+	return nil
+}
+
+// torn reports whether a crash or a full disk has left half a line.
+func (a *Audit) torn() bool {
+	info, err := a.file.Stat()
+	if err != nil {
+		return false
+	}
+	var last [1]byte
+	_, err = a.file.ReadAt(last[:], info.Size()-1)
+	return err == nil && last[0] != '\n'
+}
+
+func auditFailed(err error) error {
+	return machine.Refuse(CodeAuditFailed, "make room for the audit file, or name another with --audit", "the audit cannot be written: %v", err)
+}

@@ -1,0 +1,166 @@
+package gate
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+	"github.com/oklog/ulid/v2"
+
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// callMembers are the parameters of tools/call. A server might take another, such as
+// "Name", for one of them.
+var callMembers = []string{"name", "arguments", "_meta", "task", "inputResponses", "requestState"}
+
+// call is one request of tools/call on its way through the gate.
+type call struct {
+	Call
+	params   object
+	rule     *policy.Rule         // once it is known
+	decision *Decision            // likewise
+	progress func(message string) // tells the client that the call still waits
+}
+
+// receive reads a call as far as it can be read, and records it.
+func (s *session) receive(params json.RawMessage) (*call, error) {
+	c := &call{params: objectOf(params)}
+	c.Call = Call{Type: "tool_call", ID: ulid.Make().String(), Server: s.cfg.Policy.Server, Tool: c.params.text("name"), Arguments: c.params["arguments"]}
+	if c.Arguments == nil || string(c.Arguments) == "null" {
+		c.Arguments = json.RawMessage("{}")
+	}
+	c.progress = s.progress(objectOf(c.params["_meta"])["progressToken"])
+	e := entry{Step: stepReceived, Arguments: c.Arguments}
+	if len(c.Arguments) > maxAudited {
+		e.Arguments, e.ArgumentsHash = nil, fmt.Sprintf("%x", canon.Hash(c.Arguments))
+	}
+	return c, s.record(c, e)
+}
+
+// progress keeps a client waiting that has asked for progress. The number has to rise,
+// and stays small so that the server's own can follow.
+func (s *session) progress(token json.RawMessage) func(string) {
+	sent := 0
+	return func(message string) {
+		if sent++; token != nil {
+			s.tell(&jsonrpc.Request{Method: "notifications/progress", Params: encode(map[string]any{"progressToken": token, "progress": float64(sent) / 1e6, "message": message})})
+		}
+	}
+}
+
+// callTool is the only way by which a call reaches the server.
+func (s *session) callTool(ctx context.Context, params json.RawMessage) (json.RawMessage, error) {
+	c, err := s.receive(params)
+	if err == nil {
+		err = s.admit(ctx, c)
+	}
+	if ctx.Err() != nil {
+		err = errCancelled
+	}
+	if err == nil {
+		err = s.record(c, entry{Step: stepForwarded, Decision: c.decision})
+	}
+	if err != nil {
+		s.recordEnd(c, entry{Step: stepRefused, Decision: c.decision, Error: describe(err)})
+		return c.refusal(err)
+	}
+	return s.forward(ctx, c)
+}
+
+// admit returns nil for a call that is allowed or approved.
+func (s *session) admit(ctx context.Context, c *call) error {
+	for name := range c.params {
+		if !slices.Contains(callMembers, name) {
+			return machine.Refuse(machine.CodeMalformed, "leave it out", "tools/call has no parameter %.64q", name)
+		}
+	}
+	if c.Arguments[0] != '{' {
+		return machine.Refuse(machine.CodeMalformed, "send an object", "the arguments are no JSON object")
+	}
+	tool, err := s.tool(ctx, c)
+	if err != nil {
+		return err
+	}
+	if c.rule, c.Arguments, err = s.cfg.Policy.Match(tool, c.Arguments); err != nil {
+		return err
+	}
+	c.Reason = c.rule.Reason
+	switch {
+	case s.cfg.DryRun:
+		return machine.Refuse(CodeDryRun, "start the gate without --dry-run", "this is a dry run; the policy would %s (%s)", c.rule, c.rule.Name)
+	case c.rule.Then == policy.Allow:
+		return nil
+	case c.rule.Then == policy.Deny:
+		return machine.Refuse(CodeDenied, "do without this call, or ask who keeps the policy", "the policy denies it (%s)", cmp.Or(c.Reason, c.rule.Name))
+	case c.params["requestState"] != nil || c.params["inputResponses"] != nil:
+		return s.continuations.resume(c)
+	}
+	if c.decision, err = s.decide(ctx, c); err != nil || c.decision.Approved {
+		return err
+	}
+	return machine.Refuse(CodeNotApproved, "meet the objections or reach those who were silent, then call again", "it was not approved (%s %s: %s)", c.decision.Protocol, c.decision.Subject, c.decision.Outcome)
+}
+
+// forward makes the call as it was judged, and adds the decision to its result.
+func (s *session) forward(ctx context.Context, c *call) (json.RawMessage, error) {
+	c.params["name"], c.params["arguments"] = encode(c.Tool), c.Arguments
+	if c.decision != nil && c.params["_meta"] != nil { // nobody has approved what else stands there
+		meta := objectOf(c.params["_meta"])
+		maps.DeleteFunc(meta, func(name string, _ json.RawMessage) bool {
+			return !protocolMeta(name) && name != "progressToken" && name != "traceparent"
+		})
+		c.params["_meta"] = encode(meta)
+	}
+	res, err := s.ask(ctx, methodCall, encode(c.params))
+	if err != nil {
+		err = machine.Refuse(CodeServerGone, "find out whether it took effect before you call again", "the call was sent and has no result: %v", err)
+		s.recordEnd(c, entry{Step: stepUnanswered, Error: describe(err)})
+		return nil, err
+	}
+	result, step := objectOf(res.Result), stepAnswered
+	if res.Error != nil || string(result["isError"]) == "true" {
+		step = stepFailed
+	}
+	s.recordEnd(c, entry{Step: step})
+	if res.Error != nil {
+		return nil, res.Error
+	}
+	if c.decision != nil && result.text("resultType") == "input_required" {
+		result["requestState"] = encode(s.continuations.suspend(c, result["requestState"]))
+	}
+	return c.result(result, nil), nil
+}
+
+// protocolMeta reports whether a member of _meta is MCP's own.
+func protocolMeta(name string) bool { return strings.HasPrefix(name, "io.modelcontextprotocol/") }
+
+// auditRefused records a call that is refused before it is looked at.
+func (s *session) auditRefused(req *jsonrpc.Request, why error) {
+	c, _ := s.receive(req.Params) // recordEnd logs an audit that fails
+	s.recordEnd(c, entry{Step: stepRefused, Error: describe(why)})
+}
+
+// record adds a step of a call to the audit.
+func (g *Gate) record(c *call, e entry) error {
+	e.Time, e.Call, e.Server, e.Tool = time.Now().UTC(), c.ID, c.Server, fmt.Sprintf("%.256s", c.Tool)
+	if c.rule != nil {
+		e.Rule = c.rule.Name
+	}
+	return g.cfg.Audit.write(e)
+}
+
+// recordEnd records a call's last step. The client is answered even if that fails.
+func (g *Gate) recordEnd(c *call, e entry) {
+	if err := g.record(c, e); err != nil {
+		g.cfg.Log.Error("the end of a call is not recorded", "call", c.ID, "step", e.Step, "error", err)
+	}
+}

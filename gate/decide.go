@@ -1,0 +1,186 @@
+package gate
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/proof"
+)
+
+const (
+	pollInterval = time.Second      // a decision is looked at so often even if no event tells of a change
+	attemptTime  = 15 * time.Second // for one look; then another node is asked
+	proofTime    = 15 * time.Second // beyond a rule's timeout, to prove what was decided at its end
+	proposeTries = 5
+	withdrawTime = 15 * time.Second
+)
+
+// Call is what those who decide are shown: Agora's action, ACP's payload, Deliberatic's task.
+type Call struct {
+	Type      string          `json:"type"` // "tool_call"
+	ID        string          `json:"id"`   // a ULID, also in the audit
+	Server    string          `json:"server"`
+	Tool      string          `json:"tool"`
+	Arguments json.RawMessage `json:"arguments"`
+	Reason    string          `json:"reason,omitempty"` // the rule's
+}
+
+// Decision is what the cluster has decided on a call.
+type Decision struct {
+	Protocol string `json:"protocol"` // agora, acp or deliberatic
+	Subject  string `json:"subject"`  // the round or the proposal
+	CallID   string `json:"call"`
+	CallHash string `json:"call_sha256"` // of the [Call] as canonical JSON
+	Approved bool   `json:"approved"`
+	Outcome  string `json:"outcome"` // in words
+	// Objections are as one node told them. All else is proven.
+	Objections []Objection  `json:"objections,omitempty"`
+	Proof      *proof.Proof `json:"proof"` // of the event that ended the round or the proposal
+}
+
+// Objection is who was against a call, and why.
+type Objection struct {
+	By     string `json:"by"`
+	Kind   string `json:"kind"` // no, abstain, veto, challenge, deny or reject
+	Reason string `json:"reason,omitempty"`
+}
+
+// pending is a call that has been proposed.
+type pending struct {
+	Decision
+	protocol protocol
+	since    uint64 // the leaf of the entry that holds the proposal
+}
+
+// decide proposes a call and waits for the proof of the decision.
+func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
+	me := g.cfg.Client.Me().ID
+	text, err := canon.Marshal(c.Call)
+	if err != nil {
+		return nil, err
+	}
+	kind, body := c.rule.Proposal(me, fmt.Sprintf("May %.100s be called at %.100s?", c.Tool, c.Server), text)
+	action, err := g.cfg.Client.Sign(ctx, kind, body)
+	if err != nil {
+		return nil, err
+	}
+	p := &pending{Decision: Decision{CallID: c.ID, CallHash: fmt.Sprintf("%x", canon.Hash(text))}}
+	p.Protocol, _, _ = strings.Cut(kind, ".")
+	p.protocol, p.Subject = protocolOf(c.rule, g.cfg.Client, action.ID)
+	changed, stop := g.changes.watch(p.Subject)
+	defer stop()
+
+	if p.since, err = g.propose(ctx, action); err == nil {
+		g.cfg.Log.Info("a call waits", "tool", c.Tool, p.Protocol, p.Subject)
+		if err = g.record(c, entry{Step: stepProposed, Subject: p.Subject}); err == nil {
+			err = g.await(ctx, c, p, changed)
+		}
+	}
+	if err == nil {
+		return &p.Decision, nil
+	}
+	if p.since > 0 || ctx.Err() != nil {
+		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), withdrawTime)
+		defer cancel()
+		p.protocol.withdraw(last)
+	}
+	return nil, err
+}
+
+// propose submits an action until its answer is proven. Without that proof the subject
+// could be somebody else's, who took the id first.
+func (g *Gate) propose(ctx context.Context, action client.Action) (leaf uint64, err error) {
+	for try := 1; ; try++ {
+		answer, err := g.cfg.Client.Submit(ctx, action)
+		if err == nil && answer.Proof == nil {
+			err = errors.New("the gate's client asks for no proofs")
+		}
+		if err == nil {
+			return answer.Proof.Leaf.Index, nil
+		}
+		if try == proposeTries || ctx.Err() != nil || !passing(client.CodeOf(err)) {
+			return 0, err
+		}
+		g.cfg.Client.Failover()
+	}
+}
+
+// passing reports whether another node may answer otherwise.
+func passing(code string) bool {
+	return api.Unavailable(code) || code == client.CodeUnproven || code == attest.CodeWrongProof || code == client.CodeBadAnswer
+}
+
+// await fills in the decision, through any trouble of the nodes, or errs when time is up.
+func (g *Gate) await(ctx context.Context, c *call, p *pending, changed <-chan struct{}) error {
+	ctx, cancel := context.WithTimeout(ctx, c.rule.Timeout+proofTime)
+	defer cancel()
+	for trouble := ""; ; {
+		c.progress(fmt.Sprintf("%s: %s", p.Subject, c.rule))
+		err := g.look(ctx, p)
+		switch {
+		case p.Proof != nil:
+			return nil
+		case err == nil:
+			trouble = ""
+		case ctx.Err() == nil:
+			g.cfg.Log.Warn("the decision cannot be read", p.Protocol, p.Subject, "error", err)
+			trouble = ": " + err.Error()
+			g.cfg.Client.Failover()
+		}
+		select {
+		case <-changed:
+		case <-time.After(pollInterval):
+		case <-ctx.Done():
+			return machine.Refuse(CodeUndecided, "call again when those who decide can answer; a late approval does not count",
+				"no decision on %s was proven within %s%s", p.Subject, c.rule.Timeout, trouble)
+		}
+	}
+}
+
+// look fills in the decision if there is one. What a node says only tells where to look.
+func (g *Gate) look(ctx context.Context, p *pending) error {
+	ctx, cancel := context.WithTimeout(ctx, attemptTime)
+	defer cancel()
+	ended, objections, err := p.protocol.advance(ctx)
+	if err != nil || !ended {
+		return err
+	}
+	index, err := g.findEnd(ctx, p)
+	if err != nil {
+		return err
+	}
+	event, proven, err := g.cfg.Client.ProveEvent(ctx, index)
+	if err != nil {
+		return err
+	}
+	approved, outcome := p.protocol.judge(event.Type, event.Data)
+	if event.Subject != p.Subject || outcome == "" {
+		return fmt.Errorf("event %d is not the decision that the node says it is", index)
+	}
+	p.Approved, p.Outcome, p.Objections, p.Proof = approved, outcome, objections, proven
+	return nil
+}
+
+// findEnd asks for the index of the event that ended a round or a proposal.
+func (g *Gate) findEnd(ctx context.Context, p *pending) (uint64, error) {
+	select {
+	case g.scans <- struct{}{}:
+		defer func() { <-g.scans }()
+	case <-ctx.Done():
+	}
+	for event, err := range g.cfg.Client.EventsOf(ctx, p.Subject, p.since) {
+		if _, outcome := p.protocol.judge(event.Type, event.Data); err != nil || outcome != "" {
+			return event.Index, err
+		}
+	}
+	return 0, ctx.Err()
+}

@@ -1,0 +1,14 @@
+package gate
+
+import (
+	"encoding/json"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/gate/policy"
+)
+
+// Judge is what the gate makes of an event under a rule.
+func Judge(r *policy.Rule, c *client.Client, event, data string) (approved bool, outcome string) {
+	p, _ := protocolOf(r, c, "")
+	return p.judge(event, json.RawMessage(data))
+}

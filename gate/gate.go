@@ -1,0 +1,74 @@
+// Package gate makes tool calls wait for a decision. A [Gate] stands between an MCP
+// client and an MCP server and passes on everything but tools/call. Its policy allows a
+// call, denies it, or has a cluster decide on it by Agora, ACP or Deliberatic.
+//
+// A call that needs a decision reaches the server only after the gate has checked the
+// proof of its approval, with exactly the arguments that were approved, and at most
+// once: an approval belongs to one waiting request and is kept nowhere else. No single
+// node is believed. docs/gate.md is the guide.
+package gate
+
+import (
+	"cmp"
+	"log/slog"
+	"slices"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Codes of the gate's refusals, besides those of package policy and of the cluster.
+const (
+	CodeDenied      = "denied"       // by the policy
+	CodeNotApproved = "not_approved" // by those who decide
+	CodeUndecided   = "undecided"    // no decision was proven in time
+	CodeCancelled   = "cancelled"    // the client no longer waits
+	CodeDryRun      = "dry_run"
+	CodeStaleState  = "stale_state"  // a call goes on from a requestState that was used, or is not the gate's
+	CodeAuditFailed = "audit_failed" // what cannot be recorded is not done
+	CodeServerGone  = "server_gone"
+)
+
+// Members that the gate adds to the _meta of a tool's result.
+const (
+	MetaDecision = "deliberd/decision" // a [Decision]
+	MetaError    = "deliberd/error"    // a [client.Error]: why the call was not made
+)
+
+// Config of a gate.
+type Config struct {
+	Policy *policy.Policy
+	// Client proposes the calls. It is [client.Proven], and its identity names its
+	// cluster. A dry run needs none.
+	Client *client.Client
+	Audit  *Audit
+	DryRun bool         // say what would happen to each call; propose nothing and call nothing
+	Log    *slog.Logger // nil: none
+}
+
+// Gate applies one policy. It is safe for concurrent use.
+type Gate struct {
+	cfg     Config
+	changes changes
+	scans   chan struct{} // places for event streams, of which a node grants a principal few
+}
+
+// New makes a gate. It refuses with no_identity, or with bad_policy if the gate itself is
+// to decide.
+func New(cfg Config) (*Gate, error) {
+	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
+	g := &Gate{cfg: cfg, changes: changes{client: cfg.Client}, scans: make(chan struct{}, 4)}
+	if cfg.DryRun {
+		return g, nil
+	}
+	if cfg.Client == nil || cfg.Client.Me() == nil || cfg.Client.Me().Cluster == "" {
+		return nil, machine.Refuse(client.CodeNoIdentity, "make one with `deliberd agent new NAME --cluster ID`; `deliberd status` shows the id", "the gate needs an identity that names its cluster, or any cluster could approve its calls")
+	}
+	for _, r := range cfg.Policy.Rules {
+		if me := cfg.Client.Me().ID; slices.Contains(r.Deciders(), me) {
+			return nil, machine.Refuse(policy.CodeBadPolicy, "give the gate an identity of its own with --as", "the gate acts as %s, who decides on its calls in %s", me, r.Name)
+		}
+	}
+	return g, nil
+}

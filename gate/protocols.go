@@ -1,0 +1,203 @@
+package gate
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/gate/policy"
+)
+
+// protocol is one round or proposal, as its proposer deals with it.
+type protocol interface {
+	// advance reads how it stands, and does what is the proposer's to do.
+	advance(ctx context.Context) (ended bool, objections []Objection, err error)
+	// judge reads one of its events. The outcome is empty unless the event ends it.
+	judge(event string, data json.RawMessage) (approved bool, outcome string)
+	// withdraw spares the others a decision that nobody waits for, if the protocol
+	// has a way. Otherwise it ends with its timeout.
+	withdraw(ctx context.Context)
+}
+
+// protocolOf is what the action with this id opens, and its subject.
+func protocolOf(r *policy.Rule, c *client.Client, id string) (protocol, string) {
+	switch {
+	case r.Agora != nil:
+		id = c.Me().ID + "/" + id
+		return agoraRound{c, id, float64(r.Agora.Approvals)}, id
+	case r.ACP != nil:
+		return acpProposal{c, id}, id
+	}
+	return deliberaticRound{c, id}, id
+}
+
+// agoraRound is evaluated as soon as it is clear. Agora's quorum counts all votes: to
+// evaluate when that is met would end "two of three" at one yes and one no.
+type agoraRound struct {
+	client    *client.Client
+	id        string
+	approvals float64
+}
+
+func (r agoraRound) enough(t agora.Tally) bool { return t.YesWeight >= r.approvals && t.Approves() }
+
+func (r agoraRound) advance(ctx context.Context) (bool, []Objection, error) {
+	v, err := client.Query(ctx, r.client, agora.QueryGet, agora.GetParams{RoundID: r.id})
+	if err != nil {
+		return false, nil, err
+	}
+	best := v.Tally // if all who are silent said yes
+	best.YesWeight += float64(best.VotersRegistered - best.VotesCast)
+	switch {
+	case v.Resolution != nil:
+		return true, r.objections(v), nil
+	case v.Veto != nil, r.enough(v.Tally), !r.enough(best) && v.Decidable && !v.Tally.Approves():
+		err = r.evaluate(ctx)
+	case !r.enough(best):
+		err = r.veto(ctx, fmt.Sprintf("%v approvals cannot be reached any more", r.approvals))
+	}
+	return false, nil, err
+}
+
+func (r agoraRound) objections(v agora.View) (out []Objection) {
+	for _, veto := range v.Vetoes {
+		if veto.AgentID != r.client.Me().ID {
+			out = append(out, Objection{veto.AgentID, "veto", veto.Reason})
+		}
+	}
+	for _, voter := range v.Proposal.Voters {
+		if vote, ok := v.Votes[voter]; ok && vote.Choice != agora.Yes {
+			out = append(out, Objection{voter, string(vote.Choice), vote.Reason})
+		}
+	}
+	return out
+}
+
+func (r agoraRound) evaluate(ctx context.Context) error {
+	_, _, err := client.Do(ctx, r.client, agora.KindEvaluate, agora.EvaluateBody{RoundID: r.id})
+	return err
+}
+
+func (r agoraRound) veto(ctx context.Context, reason string) error {
+	if _, _, err := client.Do(ctx, r.client, agora.KindVeto, agora.VetoBody{RoundID: r.id, Reason: reason}); err != nil {
+		return err
+	}
+	return r.evaluate(ctx)
+}
+
+func (r agoraRound) withdraw(ctx context.Context) {
+	_ = r.veto(ctx, "the caller no longer waits") // or its timeout ends it
+}
+
+func (r agoraRound) judge(event string, data json.RawMessage) (bool, string) {
+	var e struct{ Resolution agora.Resolution }
+	if event != "agora.resolved" || json.Unmarshal(data, &e) != nil {
+		return false, ""
+	}
+	switch res := e.Resolution; {
+	case res.Veto != nil && res.Veto.AgentID == r.client.Me().ID:
+		return false, res.Veto.Reason
+	case res.Tally == nil:
+		return false, string(res.Outcome)
+	case res.Outcome == agora.Approved && !r.enough(*res.Tally): // abstentions met the quorum
+		return false, fmt.Sprintf("only %v of %v approvals", res.Tally.YesWeight, r.approvals)
+	default:
+		return res.Outcome == agora.Approved, fmt.Sprintf("%s, %v yes and %v no", res.Outcome, res.Tally.YesWeight, res.Tally.NoWeight)
+	}
+}
+
+// acpProposal waits for a human too, once it is escalated.
+type acpProposal struct {
+	client *client.Client
+	id     string
+}
+
+func (p acpProposal) advance(ctx context.Context) (ended bool, objections []Objection, err error) {
+	v, err := client.Query(ctx, p.client, acp.QueryGet, acp.GetParams{ProposalID: p.id})
+	for _, r := range v.Responses {
+		if r.ResponseType == acp.Challenge {
+			o := Objection{By: r.ParticipantID, Kind: "challenge"}
+			if r.Reason != nil {
+				o.Reason = *r.Reason
+			}
+			objections = append(objections, o)
+		}
+	}
+	for _, d := range v.Decisions {
+		if d.Outcome == acp.Rejected && d.Trigger == acp.ByHand {
+			objections = append(objections, Objection{d.Actor, "reject", v.ResolutionNote})
+		}
+	}
+	return v.Status == acp.Resolved || v.Status == acp.Expired, objections, err
+}
+
+func (acpProposal) withdraw(context.Context) {}
+
+func (acpProposal) judge(event string, data json.RawMessage) (bool, string) {
+	var e acp.DecisionEvent
+	switch {
+	case event != "acp.decided" || json.Unmarshal(data, &e) != nil || e.Outcome == acp.OutcomeEscalated:
+		return false, ""
+	case e.Trigger == acp.ByTimeout: // ACP §8.2 would approve on a single response
+		return false, "the quorum was not met in time"
+	case e.Trigger == acp.ByHand:
+		return e.Outcome == acp.Approved, fmt.Sprintf("%s by %s", e.Outcome, e.Actor)
+	}
+	return e.Outcome == acp.Approved, fmt.Sprintf("%s, %s for and %s against", e.Outcome, e.VotesFor, e.VotesAgainst)
+}
+
+// deliberaticRound approves by the verdict "allow".
+type deliberaticRound struct {
+	client *client.Client
+	id     string
+}
+
+const answerAllow = `"` + string(policy.Allow) + `"`
+
+func (r deliberaticRound) advance(ctx context.Context) (ended bool, objections []Objection, err error) {
+	v, err := client.Query(ctx, r.client, deliberatic.QueryGet, deliberatic.RoundParams{Round: r.id})
+	if err != nil || v.Verdict == nil {
+		return false, nil, err
+	}
+	allows, denies := map[string]bool{}, map[string]bool{} // by position
+	for _, a := range v.Arguments {
+		allows[a.ID] = string(a.Answer) == answerAllow
+		denies[a.ID] = a.Kind == deliberatic.PositionKind && !allows[a.ID]
+	}
+	for _, a := range v.Arguments {
+		switch {
+		case a.Withdrawn != 0:
+		case denies[a.ID], a.Kind == deliberatic.SupportKind && denies[a.Target]:
+			objections = append(objections, Objection{a.Author, "deny", a.Text})
+		case a.Kind == deliberatic.ChallengeKind && allows[a.Target]:
+			objections = append(objections, Objection{a.Author, "challenge", a.Text})
+		}
+	}
+	for _, m := range v.Members {
+		if m != nil && m.Vote != nil && !m.Vote.Accept && allows[m.Vote.Winner] {
+			objections = append(objections, Objection{By: m.Agent, Kind: "reject"})
+		}
+	}
+	if v.Verdict.Reviewer != "" && !allows[v.Verdict.Winner] {
+		objections = append(objections, Objection{By: v.Verdict.Reviewer, Kind: "reject"})
+	}
+	return true, objections, nil
+}
+
+func (deliberaticRound) withdraw(context.Context) {}
+
+func (r deliberaticRound) judge(event string, data json.RawMessage) (bool, string) {
+	var v deliberatic.Verdict
+	switch {
+	case event != deliberatic.DecidedEvent || json.Unmarshal(data, &v) != nil:
+		return false, ""
+	case v.Status != deliberatic.PhaseVerdict:
+		return false, "no verdict: " + strings.ReplaceAll(v.Reason, "_", " ")
+	}
+	return string(v.Answer) == answerAllow, "the verdict is " + string(v.Answer)
+}

@@ -1,0 +1,243 @@
+package gate
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"io"
+	"strings"
+	"sync"
+
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/gate/transport"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// What one client may have under way at once.
+const (
+	maxOpen      = 256
+	maxOpenBytes = 128 << 20
+)
+
+const (
+	methodCall = "tools/call"
+	methodList = "tools/list"
+	ownID      = "deliberd-gate-" // begins the ids of the gate's requests
+)
+
+// session relays between one client and one server. Every message is decoded and
+// encoded again, so that the server cannot read another method into it than the gate did.
+type session struct {
+	*Gate
+	client, server transport.Conn
+	tools          catalog
+	continuations  continuations
+	handlers       sync.WaitGroup
+
+	mu        sync.Mutex
+	open      map[jsonrpc.ID]context.CancelFunc // the client's requests that the gate handles
+	openBytes int
+	sent      map[jsonrpc.ID]chan *jsonrpc.Response // the gate's requests to the server
+}
+
+// Serve relays between a client and a server until one of them or ctx ends, and closes
+// both. Calls that still wait then are never made. It refuses with server_gone if the
+// server ends first.
+func (g *Gate) Serve(ctx context.Context, client, server transport.Conn) error {
+	s := &session{Gate: g, client: client, server: server, open: map[jsonrpc.ID]context.CancelFunc{}, sent: map[jsonrpc.ID]chan *jsonrpc.Response{}}
+	running, end := context.WithCancelCause(ctx)
+	go func() { end(s.readClient(running)) }()
+	go func() { end(s.readServer()) }()
+	<-running.Done()
+	s.mu.Lock()
+	s.open = nil // no handler starts any more
+	s.mu.Unlock()
+	_, _ = server.Close(), client.Close() // the first cause is the one to tell
+	s.handlers.Wait()
+	if cause := context.Cause(running); ctx.Err() == nil && !errors.Is(cause, io.EOF) {
+		return cause
+	}
+	return nil
+}
+
+func (s *session) readClient(ctx context.Context) error {
+	for {
+		m, err := s.client.Read()
+		switch {
+		case errors.Is(err, transport.ErrMalformed):
+			s.tell(&jsonrpc.Response{Error: &jsonrpc.Error{Code: jsonrpc.CodeParseError, Message: err.Error()}})
+		case err != nil:
+			return err
+		default:
+			s.fromClient(ctx, m)
+		}
+	}
+}
+
+func (s *session) fromClient(ctx context.Context, m jsonrpc.Message) {
+	req, ok := m.(*jsonrpc.Request)
+	if !ok {
+		req = &jsonrpc.Request{}
+	}
+	var err error
+	switch {
+	case req.IsCall() && req.Method == methodCall:
+		if err = s.start(ctx, req, s.callTool); err != nil {
+			s.auditRefused(req, err)
+		}
+	case req.IsCall() && req.Method == methodList:
+		err = s.start(ctx, req, s.listTools)
+	case strings.Contains(strings.ToUpper(req.Method), strings.ToUpper(methodCall)): // a lenient server might run it
+		err = machine.Refuse(machine.CodeMalformed, "send tools/call with an id", "%.64q is not a request that calls a tool", req.Method)
+		s.auditRefused(req, err)
+	case !s.cancel(m):
+		err = s.server.Write(m)
+	}
+	if err != nil && req.IsCall() {
+		s.tell(&jsonrpc.Response{ID: req.ID, Error: wireError(err)})
+	} else if err != nil {
+		s.cfg.Log.Warn("a message is not passed on", "error", err)
+	}
+}
+
+// start handles a request beside the others. One that is cancelled gets no response.
+func (s *session) start(ctx context.Context, req *jsonrpc.Request, handle func(context.Context, json.RawMessage) (json.RawMessage, error)) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case s.open == nil:
+		return errCancelled
+	case s.open[req.ID] != nil:
+		return machine.Refuse(machine.CodeMalformed, "give each request an id of its own", "a request with this id is under way")
+	case len(s.open) >= maxOpen || s.openBytes+len(req.Params) > maxOpenBytes:
+		return machine.Refuse(api.CodeBusy, "wait for other calls to end", "%d calls are under way", len(s.open))
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	s.open[req.ID] = cancel
+	s.openBytes += len(req.Params)
+	s.handlers.Go(func() {
+		defer cancel()
+		result, err := handle(ctx, req.Params)
+		s.mu.Lock()
+		delete(s.open, req.ID)
+		s.openBytes -= len(req.Params)
+		s.mu.Unlock()
+		if ctx.Err() == nil {
+			s.tell(&jsonrpc.Response{ID: req.ID, Result: result, Error: wireError(err)})
+		}
+	})
+	return nil
+}
+
+// cancel reports whether a message has cancelled a request that the gate handles.
+func (s *session) cancel(m jsonrpc.Message) bool {
+	id, ok := transport.Cancelled(m)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !ok || s.open[id] == nil {
+		return false
+	}
+	s.open[id]()
+	return true
+}
+
+func (s *session) readServer() error {
+	for {
+		m, err := s.server.Read()
+		switch {
+		case errors.Is(err, transport.ErrMalformed):
+			s.cfg.Log.Warn("the server's output is left out", "error", err)
+		case err != nil:
+			if exit := s.server.Close(); exit != nil {
+				err = exit
+			}
+			return machine.Refuse(CodeServerGone, "see whether the server runs without the gate", "the MCP server has gone: %v", err)
+		default:
+			s.fromServer(m)
+		}
+	}
+}
+
+func (s *session) fromServer(m jsonrpc.Message) {
+	switch m := m.(type) {
+	case *jsonrpc.Request:
+		if m.Method == "notifications/tools/list_changed" {
+			s.tools.known.Store(nil)
+		}
+	case *jsonrpc.Response:
+		if id, _ := m.ID.Raw().(string); strings.HasPrefix(id, ownID) {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			select {
+			case s.sent[m.ID] <- m:
+			default: // cancelled meanwhile
+			}
+			return
+		}
+	}
+	s.tell(m)
+}
+
+// ask sends the server a request, once, under an id that the client cannot guess. It errs
+// if no response comes.
+func (s *session) ask(ctx context.Context, method string, params json.RawMessage) (*jsonrpc.Response, error) {
+	id, _ := jsonrpc.MakeID(ownID + rand.Text()) // any string is an id
+	answer := make(chan *jsonrpc.Response, 1)
+	s.mu.Lock()
+	s.sent[id] = answer
+	s.mu.Unlock()
+	defer func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		delete(s.sent, id)
+	}()
+	if err := s.server.Write(&jsonrpc.Request{ID: id, Method: method, Params: params}); err != nil {
+		return nil, err
+	}
+	select {
+	case res := <-answer:
+		if errors.Is(res.Error, transport.ErrNoAnswer) {
+			return nil, res.Error
+		}
+		return res, nil
+	case <-ctx.Done():
+		_ = s.server.Write(&jsonrpc.Request{Method: "notifications/cancelled", Params: encode(map[string]any{"requestId": id.Raw()})}) // it may be gone
+		return nil, context.Cause(ctx)
+	}
+}
+
+// tell sends the client a message. That it has gone shows where its messages are read.
+func (s *session) tell(m jsonrpc.Message) { _ = s.client.Write(m) }
+
+// object is a JSON object whose members stay as they were written.
+type object map[string]json.RawMessage
+
+// objectOf reads an object; anything else has no members.
+func objectOf(text json.RawMessage) object {
+	var o object
+	if json.Unmarshal(text, &o) != nil || o == nil {
+		return object{}
+	}
+	return o
+}
+
+// text is a member that is a string, or empty.
+func (o object) text(name string) (s string) {
+	_ = json.Unmarshal(o[name], &s)
+	return s
+}
+
+// encode writes a value whose raw parts have been read as JSON, and leaves their texts as they are.
+func encode(v any) json.RawMessage {
+	var out bytes.Buffer
+	enc := json.NewEncoder(&out)
+	enc.SetEscapeHTML(false)
+	if err := enc.Encode(v); err != nil {
+		panic(err)
+	}
+	return bytes.TrimSpace(out.Bytes())
+}

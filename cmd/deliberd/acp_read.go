@@ -18,7 +18,7 @@ func (a *app) printProposal(v acp.View) {
 	if v.ExpiresAt != nil {
 		expires = v.ExpiresAt.String()
 	}
-	payload := line(string(v.Payload), 100)
+	payload := string(v.Payload)
 	if v.Withheld {
 		payload = "withheld, like reasons and notes: one's clearance is too low"
 	}

@@ -40,8 +40,7 @@ func (a *app) me() (*client.Identity, error) {
 // the status.
 func (a *app) dial(anonymous bool) (*client.Client, error) { return a.dialTo(a.cfg.Node, anonymous) }
 
-func (a *app) dialTo(nodes []string, anonymous bool) (*client.Client, error) {
-	var options []client.Option
+func (a *app) dialTo(nodes []string, anonymous bool, options ...client.Option) (*client.Client, error) {
 	if a.cfg.CACert != "" {
 		h, err := trusting(a.cfg.CACert)
 		if err != nil {

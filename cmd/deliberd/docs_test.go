@@ -47,6 +47,7 @@ func follow(t *testing.T, docs ...string) string {
 	commands := strings.NewReplacer(
 		"go run ./cmd/deliberd dev --demo --exit", "go run -C "+root+" ./cmd/deliberd dev --demo --exit --http 127.0.0.1:0 --timeout 2m",
 		"go build -o deliberd", "go build -C "+root+" -o "+filepath.Join(dir, "deliberd"),
+		"go build -o notes-server", "go build -C "+root+" -o "+filepath.Join(dir, "notes-server"),
 		"127.0.0.1:7700", "127.0.0.1:0", "./deliberd ", "./deliberd --timeout 2m ", " examples/", " "+root+"/examples/",
 	).Replace(script.String())
 	ctx, cancel := context.WithTimeout(context.Background(), 8*time.Minute)
@@ -64,7 +65,7 @@ func follow(t *testing.T, docs ...string) string {
 func TestTheCommandsOfTheReadmeWork(t *testing.T) {
 	t.Parallel()
 	out := follow(t, "README.md")
-	for _, want := range []string{"fast path", "conflict path", "all nodes agree: true", "running  [1 2 3 4]", "gap", "done and dissolved", "Find two hours next week"} {
+	for _, want := range []string{"approved, 2 yes and 1 no", "wrote plan", "agora.resolved", "fast path", "conflict path", "all nodes agree: true", "running  [1 2 3 4]", "gap", "done and dissolved", "Find two hours next week"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)
 		}

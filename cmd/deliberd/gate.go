@@ -1,0 +1,139 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/gate/transport"
+)
+
+// gateOptions are the flags of deliberd gate, and what follows "--".
+type gateOptions struct {
+	policy, url, audit string
+	headers, command   []string
+	dryRun             bool
+}
+
+func (a *app) gateCommand() *cobra.Command {
+	o := &gateOptions{}
+	cmd := &cobra.Command{
+		Use:   "gate [flags] -- COMMAND...",
+		Short: "Stand in front of an MCP server, and make tool calls wait for a decision",
+		Long: `Stand in front of an MCP server: give this command to the MCP client in place of the
+server's. A call that the policy names waits until the cluster has decided. It is made
+once if it is approved; otherwise the client learns who objected and why. A policy:
+
+  server: files
+  rules:
+    - tools: [read_*, list_*]
+      then: allow
+    - tools: [write_file]
+      when: args.path.within("/srv/docs")
+      agora: {voters: [ada, ben, cyd], approvals: 2}
+    - tools: [move_file]
+      acp: {domain: ops.files, human: true}
+  otherwise: deny`,
+		Example: `  deliberd gate --policy gate.yaml --as gate -- npx -y @modelcontextprotocol/server-filesystem /srv
+  deliberd gate --policy gate.yaml --as gate --url https://tools.example/mcp --header 'Authorization: Bearer $TOKEN'`,
+		Args: o.beforeCommand(args()),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.serveGate(cmd.Context(), o, transport.Streams(a.in, a.out))
+		},
+	}
+	f := cmd.PersistentFlags()
+	f.StringVar(&o.policy, "policy", "gate.yaml", "which calls pass, and who decides on the others")
+	f.StringVar(&o.url, "url", "", "a server that speaks Streamable HTTP, instead of a command")
+	f.StringArrayVar(&o.headers, "header", nil, "'Name: value' for --url; $VARIABLES are read from the environment")
+	f.StringVar(&o.audit, "audit", "", "file that records every call (default: beside the policy, NAME.audit.jsonl)")
+	f.BoolVar(&o.dryRun, "dry-run", false, "answer each call with what would happen; propose nothing and call nothing")
+	cmd.AddCommand(a.gateCheckCommand(o), a.gateCallCommand(o))
+	return cmd
+}
+
+// beforeCommand takes the server's command from behind "--" and checks the arguments before it.
+func (o *gateOptions) beforeCommand(check cobra.PositionalArgs) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, given []string) error {
+		if at := cmd.ArgsLenAtDash(); at >= 0 {
+			given, o.command = given[:at], given[at:]
+		}
+		switch {
+		case (len(o.command) == 0) == (o.url == ""):
+			return &usageError{cmd.CommandPath() + " needs one MCP server", "end the line with -- and the server's command, or add --url"}
+		case len(o.headers) > 0 && o.url == "":
+			return usage("--header goes with --url")
+		}
+		return check(cmd, given)
+	}
+}
+
+func (o *gateOptions) readPolicy() (*policy.Policy, error) {
+	text, err := readBounded(o.policy, policy.MaxBytes)
+	if err != nil {
+		return nil, err
+	}
+	return policy.Parse(text)
+}
+
+// serveGate serves one client.
+func (a *app) serveGate(ctx context.Context, o *gateOptions, caller transport.Conn) (err error) {
+	cfg := gate.Config{DryRun: o.dryRun, Log: slog.New(slog.NewTextHandler(a.err, nil))}
+	if cfg.Policy, err = o.readPolicy(); err != nil {
+		return err
+	}
+	if !o.dryRun {
+		if cfg.Client, err = a.dialTo(a.cfg.Node, false, client.Proven()); err != nil {
+			return err
+		}
+	}
+	if cfg.Audit, err = gate.OpenAudit(cmp.Or(o.audit, strings.TrimSuffix(o.policy, filepath.Ext(o.policy))+".audit.jsonl")); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, cfg.Audit.Close()) }()
+	g, err := gate.New(cfg)
+	if err != nil {
+		return err
+	}
+	server, err := o.connect()
+	if err != nil {
+		return err
+	}
+	return g.Serve(ctx, caller, server)
+}
+
+// connect starts the server, or prepares to reach it.
+func (o *gateOptions) connect() (transport.Conn, error) {
+	if o.url == "" {
+		cmd := exec.Command(o.command[0], o.command[1:]...)
+		cmd.Stderr = os.Stderr
+		conn, err := transport.Command(cmd)
+		if err != nil {
+			return nil, &usageError{"cannot start " + o.command[0] + ": " + rootCause(err).Error(), "name the server's program behind --"}
+		}
+		return conn, nil
+	}
+	header := http.Header{}
+	for _, line := range o.headers {
+		name, value, ok := strings.Cut(line, ":")
+		if !ok {
+			return nil, usage("a --header is not of the form 'Name: value'")
+		}
+		header.Add(strings.TrimSpace(name), os.ExpandEnv(strings.TrimSpace(value)))
+	}
+	conn, err := transport.HTTP(o.url, header)
+	if err != nil {
+		return nil, usage("--url: %v", err)
+	}
+	return conn, nil
+}

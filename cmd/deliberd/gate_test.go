@@ -1,0 +1,39 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestTheCommandsOfTheGateGuideWork(t *testing.T) {
+	t.Parallel()
+	out := follow(t, "docs/gate.md")
+	for _, want := range []string{"wait for a human in ops.notes", "(dry_run)", "wrote plan.draft", "cannot be restored", `kim (reject): "we still need it"`, "(not_approved)", "ship it"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the commands do not print %q:\n%s", want, out)
+		}
+	}
+}
+
+func TestAGateThatCannotStartSaysWhy(t *testing.T) {
+	s := newShell(t)
+	s.write("gate.yaml", "{server: files, otherwise: deny}")
+	for line, want := range map[string]string{
+		"gate":                                       "needs one MCP server",
+		"gate --url http://a -- b":                   "needs one MCP server",
+		"gate chek -- b":                             `no argument "chek"`,
+		"gate --header a:b -- b":                     "goes with --url",
+		"gate --dry-run --url a":                     "no http or https URL",
+		"gate --dry-run --url http://a --header b":   "Name: value",
+		"gate --policy none.yaml -- b":               "cannot read none.yaml",
+		"gate -- b":                                  "(no_identity)",
+		"gate --dry-run --audit none/audit -- b":     "(audit_failed)",
+		"gate check -- ./none":                       "cannot start ./none",
+		"gate check --url http://127.0.0.1:1":        "(server_gone)",
+		"gate call a rubbish --url http://127.0.0.1": "no valid JSON",
+	} {
+		if code, out, errs := s.run(strings.Fields(line)...); code == exitDone || out != "" || !strings.Contains(errs, want) {
+			t.Errorf("%s: exit %d\n%s%s", line, code, out, errs)
+		}
+	}
+}

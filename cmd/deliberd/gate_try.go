@@ -1,0 +1,140 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+	"github.com/modelcontextprotocol/go-sdk/mcp"
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/gate/transport"
+	"github.com/deliberd/deliberd/node"
+)
+
+// gatedTool is one rule that can apply to a tool.
+type gatedTool struct {
+	Tool string `json:"tool"`
+	Rule string `json:"rule"`
+	When string `json:"when,omitempty"`
+	Then string `json:"then"`
+}
+
+func (a *app) gateCheckCommand(o *gateOptions) *cobra.Command {
+	return &cobra.Command{
+		Use:     "check [flags] -- COMMAND...",
+		Short:   "Hold a policy against the server's tools, and show what happens to each",
+		Example: "  deliberd gate check --policy gate.yaml -- npx -y @modelcontextprotocol/server-filesystem /srv",
+		Args:    o.beforeCommand(args()),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			p, err := o.readPolicy()
+			if err != nil {
+				return err
+			}
+			o.dryRun, o.audit = true, os.DevNull
+			tools, rows := []gatedTool{}, [][]string{}
+			return a.throughGate(cmd.Context(), o, func(s *mcp.ClientSession) error {
+				for tool, err := range s.Tools(cmd.Context(), nil) {
+					if err != nil {
+						return err
+					}
+					for _, r := range p.RulesOf(tool.Name) {
+						tools, rows = append(tools, gatedTool{tool.Name, r.Name, r.When, r.String()}), append(rows, []string{tool.Name, r.Name, line(r.When, 60), r.String()})
+					}
+				}
+				return a.show(tools, func(w io.Writer) { table(w, "the server has no tools", []string{"TOOL", "RULE", "WHEN", "THEN"}, rows) })
+			})
+		},
+	}
+}
+
+func (a *app) gateCallCommand(o *gateOptions) *cobra.Command {
+	var proofFile string
+	cmd := &cobra.Command{
+		Use:     "call TOOL ARGUMENTS [flags] -- COMMAND...",
+		Short:   "Call one tool through the gate, as an MCP client would",
+		Example: `  deliberd gate call write_file '{"path":"/srv/a","content":"hi"}' --as gate -- npx -y @modelcontextprotocol/server-filesystem /srv`,
+		Args:    o.beforeCommand(args("TOOL", "ARGUMENTS")),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			arguments, err := jsonValue("ARGUMENTS", given[1], false)
+			if err != nil {
+				return err
+			}
+			return a.throughGate(cmd.Context(), o, func(s *mcp.ClientSession) error {
+				result, err := s.CallTool(cmd.Context(), &mcp.CallToolParams{Name: given[0], Arguments: arguments})
+				if err != nil {
+					return err
+				}
+				return a.showGated(result, proofFile)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&proofFile, "proof", "", "file to write the decision's proof to, for deliberd proof verify")
+	return cmd
+}
+
+// showGated prints a tool's result with its decision, and errs if the call was not made or has failed.
+func (a *app) showGated(result *mcp.CallToolResult, proofFile string) error {
+	d, refused, err := gate.ReadResult(result)
+	if err != nil {
+		return err
+	}
+	err = a.show(result, func(w io.Writer) {
+		if d != nil {
+			fmt.Fprintf(w, "%s %s: %s\n", d.Protocol, d.Subject, d.Outcome)
+			for _, o := range d.Objections {
+				fmt.Fprintln(w, " ", visible(o.String()))
+			}
+		}
+		for _, c := range result.Content {
+			if text, ok := c.(*mcp.TextContent); ok && refused == nil {
+				fmt.Fprintln(w, visible(text.Text))
+			}
+		}
+	})
+	if err == nil && d != nil && proofFile != "" {
+		err = os.WriteFile(proofFile, d.Proof.Encode(), 0o644)
+	}
+	switch {
+	case err != nil:
+		return err
+	case refused != nil:
+		return refused
+	case result.IsError:
+		return &client.Error{Code: "tool_failed", Message: "the call was made, and the tool has failed", Fix: "read its answer"}
+	}
+	return nil
+}
+
+// throughGate runs a gate, and f as its client.
+func (a *app) throughGate(ctx context.Context, o *gateOptions, f func(*mcp.ClientSession) error) error {
+	near, far := net.Pipe()
+	served := make(chan error, 1)
+	go func() {
+		defer far.Close()
+		served <- a.serveGate(ctx, o, transport.Streams(far, far))
+	}()
+	starting, cancel := context.WithTimeout(ctx, a.timeout)
+	defer cancel()
+	s, err := mcp.NewClient(&mcp.Implementation{Name: "deliberd", Version: node.Version}, nil).Connect(starting, &mcp.IOTransport{Reader: near, Writer: near}, nil)
+	if err != nil {
+		err = &client.Error{Code: gate.CodeServerGone, Message: "the MCP server does not answer: " + rootCause(err).Error(), Fix: "see whether it runs without the gate, or wait longer with --timeout"}
+	} else {
+		err = f(s)
+	}
+	_ = near.Close() // a pipe closes without fail
+	if wire, ok := errors.AsType[*jsonrpc.Error](err); ok {
+		if e := (&client.Error{}); json.Unmarshal(wire.Data, e) == nil && e.Code != "" {
+			err = e
+		}
+	}
+	return cmp.Or(<-served, err)
+}

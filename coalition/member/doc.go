@@ -33,4 +33,5 @@
 // The folder of a membership holds member.json (keys and token) and journal.jsonl
 // (envelopes before they are sent, their answers, how far the events were
 // handled). An envelope without an answer is sent again, the same to the byte.
+// A [Storage] can take the folder's place.
 package member

@@ -39,6 +39,10 @@ type Event struct {
 	Shared *Shared `json:"shared,omitempty"`
 	// Problem is why the vault could not react to a query or a match.
 	Problem error `json:"-"`
+
+	// Only a log tells these, and only of originals.
+	at    time.Time
+	scope coalition.Scope
 }
 
 // feed is an open connection to the host's events.

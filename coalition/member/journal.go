@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"os"
 	"slices"
 	"sync"
 
@@ -28,7 +27,7 @@ type entry struct {
 // line is written at once, and read by the others when they look.
 type journal struct {
 	mu   sync.Mutex
-	file *os.File
+	file appendFile
 	read int64 // bytes understood so far
 
 	waiting  []coalition.Message // sent, not answered
@@ -50,8 +49,8 @@ type accepted struct {
 	whole   bool              // it was shown as the original
 }
 
-func openJournal(path string) (*journal, error) {
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
+func openJournal(cfg Config) (*journal, error) {
+	file, err := cfg.openJournalFile()
 	if err != nil {
 		return nil, err
 	}

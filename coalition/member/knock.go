@@ -7,8 +7,6 @@ import (
 	"io/fs"
 	"net/http"
 	"net/url"
-	"os"
-	"path/filepath"
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/machine"
@@ -77,12 +75,11 @@ func Knock(ctx context.Context, cfg Config, coalitionID, name string) (Answer, e
 	if err != nil {
 		return Answer{}, err
 	}
-	path := filepath.Join(cfg.Dir, knockFile)
 	var k knock
-	err = readFile(path, &k)
+	err = cfg.load(knockFile, &k)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && !k.Taken && k.Coalition != coalitionID {
 		k = knock{Coalition: coalitionID, Key: newSecretKey("knock")}
-		err = writeFile(path, k)
+		err = cfg.save(knockFile, k)
 	}
 	if err == nil && k.Coalition != coalitionID {
 		err = machine.Refuse(machine.CodeAlreadyExists, "choose another folder", "the folder %s holds a knock at another Coalition", cfg.Dir)
@@ -90,7 +87,7 @@ func Knock(ctx context.Context, cfg Config, coalitionID, name string) (Answer, e
 	if err == nil && !k.Taken {
 		err = k.send(ctx, d, name)
 		if k.Taken = err == nil; k.Taken {
-			err = writeFile(path, k)
+			err = cfg.save(knockFile, k)
 		}
 	}
 	if err != nil {
@@ -107,7 +104,7 @@ func Knock(ctx context.Context, cfg Config, coalitionID, name string) (Answer, e
 		card := d.nodes[0].JoinPath(".well-known", "agent-card.json").String()
 		return Answer{said.Answer, Invitation{HostCard: card, Code: said.Invitation, Nodes: d.others(card)}.String()}, nil
 	case "no":
-		err = os.Remove(path)
+		err = cfg.remove(knockFile)
 	default:
 		err = &Breach{Reason: BadAnswer, Detail: "the answer to a knock is neither waiting nor yes nor no"}
 	}

@@ -22,7 +22,7 @@ func (m *Member) Export(ctx context.Context, out io.Writer) error {
 	defer stop()
 	defer res.Body.Close()
 	if _, err = io.Copy(out, res.Body); err != nil {
-		return machine.Refuse(CodeUnreachable, "try again", "the log broke off: %v", err)
+		return brokeOff(err)
 	}
 	return nil
 }
@@ -66,33 +66,75 @@ func (m *Member) checkLog(log io.ReadSeeker, visit func(coalition.ExportLine, co
 	return head, m.blame(b)
 }
 
-// signedEvents are the events that the member sees, out of a log that was checked.
-func (m *Member) signedEvents(ctx context.Context) ([]Event, error) {
+// Log reads the Coalition's log as this member may see it, and checks it as
+// [Member.CheckLog] does. visit is told of each line with its place in the log; what it
+// has been told holds only if Log returns nil.
+func (m *Member) Log(ctx context.Context, visit func(coalition.ExportLine, coalition.Stub) error) error {
+	if m.cfg.Storage != nil {
+		return m.streamLog(ctx, visit)
+	}
 	f, err := os.CreateTemp(m.cfg.Dir, ".log-*") // made with mode 0600
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { _ = errors.Join(f.Close(), os.Remove(f.Name())) }() // a copy
 	if err := m.Export(ctx, f); err != nil {
-		return nil, err
+		return err
 	}
 	if _, err := f.Seek(0, io.SeekStart); err != nil {
-		return nil, err
+		return err
 	}
-	var events []Event
-	_, err = m.checkLog(f, func(line coalition.ExportLine, at coalition.Stub) error {
+	_, err = m.checkLog(f, visit)
+	return err
+}
+
+// streamLog checks the log as it arrives. A breach comes with the receipt alone.
+func (m *Member) streamLog(ctx context.Context, visit func(coalition.ExportLine, coalition.Stub) error) error {
+	res, stop, err := m.door.stream(ctx, "log")
+	if err != nil {
+		return err
+	}
+	defer stop()
+	defer res.Body.Close()
+	in := &download{body: res.Body}
+	if _, err = m.checkLog(in, visit); in.err != nil && in.err != io.EOF {
+		return brokeOff(in.err) // no fault of the log's
+	}
+	return err
+}
+
+func brokeOff(err error) error {
+	return machine.Refuse(CodeUnreachable, "try again", "the log broke off: %v", err)
+}
+
+// download is a log that can be read once. It remembers how it ended.
+type download struct {
+	body io.Reader
+	err  error
+}
+
+func (d *download) Read(p []byte) (n int, err error) {
+	n, d.err = d.body.Read(p)
+	return n, d.err
+}
+
+func (*download) Seek(int64, int) (int64, error) { return 0, errors.ErrUnsupported }
+
+// signedEvents hands out the events that the member sees, as [Member.Log] does lines.
+func (m *Member) signedEvents(ctx context.Context, visit func(Event)) error {
+	return m.Log(ctx, func(line coalition.ExportLine, at coalition.Stub) error {
 		if line.Event == nil {
 			return nil
 		}
 		e, err := coalition.Read(line.Event)
 		if p, ok := e.Body().(coalition.Projection); ok {
-			events = append(events, Event{ID: p.Source.EventID, Seq: at.Seq, Type: p.Source.Type, From: p.Source.OnBehalfOf, Payload: p.Payload, Body: bodyOf(p.Source.Type, p.Payload)})
+			visit(Event{ID: p.Source.EventID, Seq: at.Seq, Type: p.Source.Type, From: p.Source.OnBehalfOf, Payload: p.Payload, Body: bodyOf(p.Source.Type, p.Payload)})
 			return err
 		}
-		events = append(events, Event{ID: e.EventID, Seq: at.Seq, Type: e.Type, From: e.OnBehalfOf, Payload: e.Payload, Body: bodyOf(e.Type, e.Payload)})
+		accepted, _ := coalition.ParseTime(e.TS) // without one the time is unknown
+		visit(Event{ID: e.EventID, Seq: at.Seq, Type: e.Type, From: e.OnBehalfOf, Payload: e.Payload, Body: bodyOf(e.Type, e.Payload), at: accepted, scope: e.Scope})
 		return err
 	})
-	return events, err
 }
 
 // prove looks for what the host signed in the log itself and what contradicts the

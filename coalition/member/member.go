@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"net/http"
 	"net/url"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"sync"
@@ -24,6 +23,7 @@ import (
 // Config is what a membership needs beside its invitation.
 type Config struct {
 	Dir     string       // folder of this one membership; made when joining
+	Storage Storage      // takes the place of Dir, if there is one
 	Owner   Owner        // whom the agent speaks for
 	Vault   *Vault       // nil: every query stays without an answer
 	Nodes   []string     // further nodes of the host's cluster, such as https://node-2.example:7700; those named when joining are remembered
@@ -51,13 +51,26 @@ type Member struct {
 // Join redeems an invitation and joins its Coalition in the roles, which the
 // opener names. Interrupted, it goes on where it was when it is called again.
 func Join(ctx context.Context, cfg Config, invitation string, roles ...string) (*Member, error) {
+	m, err := Redeem(ctx, cfg, invitation)
+	if err != nil {
+		return nil, err
+	}
+	if err := m.Join(ctx, roles...); err != nil {
+		return nil, errors.Join(err, m.Close())
+	}
+	return m, nil
+}
+
+// Redeem is the first half of [Join]: it takes the seat that an invitation is for.
+// The member sees and says nothing before [Member.Join].
+func Redeem(ctx context.Context, cfg Config, invitation string) (*Member, error) {
 	i, err := ParseInvitation(invitation)
 	if err != nil {
 		return nil, err
 	}
 	cfg.Nodes = slices.Concat(cfg.Nodes, i.Nodes)
 	var s seat
-	switch err := readFile(filepath.Join(cfg.Dir, seatFile), &s); {
+	switch err := cfg.load(seatFile, &s); {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return nil, err
 	case s.Invitation == i.Code: // go on
@@ -73,14 +86,7 @@ func Join(ctx context.Context, cfg Config, invitation string, roles ...string) (
 			return nil, err
 		}
 	}
-	m, err := Open(cfg)
-	if err != nil {
-		return nil, err
-	}
-	if err := m.join(ctx, roles); err != nil {
-		return nil, errors.Join(err, m.Close())
-	}
-	return m, nil
+	return Open(cfg)
 }
 
 // meet pins the host's key and makes the agent's.
@@ -113,7 +119,7 @@ func meet(ctx context.Context, cfg Config, i Invitation) (seat, error) {
 		return seat{}, machine.Refuse(CodeNotServed, "ask the opener for the host's address", "the host's card names no endpoint for JSON-RPC 1.0")
 	}
 	s := newSeat(i, host, key.PublicKey, cfg)
-	return s, writeFile(filepath.Join(cfg.Dir, seatFile), s)
+	return s, cfg.save(seatFile, s)
 }
 
 // on is a URL's path at another node.
@@ -158,13 +164,13 @@ func redeem(ctx context.Context, cfg Config, i Invitation, s *seat) error {
 	if n := len(s.Participant); !id26.MatchString(s.Coalition) || n == 0 || n > 128*4 || s.Participant == coalition.HostParticipant || s.Token == "" {
 		return &Breach{Reason: BadAnswer, Detail: "the host admits to no Coalition, or as nobody"}
 	}
-	return writeFile(filepath.Join(cfg.Dir, seatFile), s)
+	return cfg.save(seatFile, s)
 }
 
 // Open takes up a membership that [Join] has begun.
 func Open(cfg Config) (*Member, error) {
 	m := &Member{cfg: cfg, lag: 10 * time.Second, matches: map[string]*match{}}
-	err := readFile(filepath.Join(cfg.Dir, seatFile), &m.seat)
+	err := cfg.load(seatFile, &m.seat)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && m.seat.Token == "" {
 		return nil, machine.Refuse(machine.CodeNotFound, "join with an invitation first", "the folder %s holds no membership", cfg.Dir)
 	}
@@ -184,8 +190,18 @@ func Open(cfg Config) (*Member, error) {
 		return nil, err
 	}
 	m.door.token = m.seat.Token
-	m.book, err = openJournal(filepath.Join(cfg.Dir, journalFile))
+	m.book, err = openJournal(cfg)
 	return m, err
+}
+
+// CoalitionOf is the id of the Coalition that [Open] would take up, at less cost;
+// "" where no invitation has been redeemed.
+func CoalitionOf(cfg Config) (string, error) {
+	var s seat
+	if err := cfg.load(seatFile, &s); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", err
+	}
+	return s.Coalition, nil
 }
 
 // Close lets go of the folder.
@@ -209,8 +225,8 @@ func (m *Member) Format(f fmt.State, _ rune) {
 	_, _ = fmt.Fprintf(f, "member %s of Coalition %s", m.seat.Participant, m.seat.Coalition) // as fmt does
 }
 
-// join sends the coalition.join, unless it was sent before.
-func (m *Member) join(ctx context.Context, roles []string) error {
+// Join sends the coalition.join, unless it was sent before.
+func (m *Member) Join(ctx context.Context, roles ...string) error {
 	if err := m.Resume(ctx); err != nil {
 		return err
 	}

@@ -14,16 +14,19 @@ import (
 
 // Question is a decision that only the owner can make.
 type Question struct {
-	CoalitionID string            `json:"coalition_id"`
-	Participant string            `json:"participant"`
-	Subject     coalition.Subject `json:"subject"`
-	Choice      string            `json:"choice"`             // of a tension, the option; otherwise the subject's id
-	About       string            `json:"about,omitempty"`    // what the host says the subject is
-	Terms       []string          `json:"terms,omitempty"`    // what consent is given to, as far as the member sees it
-	Deadline    string            `json:"deadline,omitempty"` // RFC 3339
-	Answer      string            `json:"answer,omitempty"`   // yes or no, once this member has sent it
-	Decided     []string          `json:"decided,omitempty"`  // whose answers the member has seen
-	Waits       []string          `json:"waits_for,omitempty"`
+	CoalitionID string             `json:"coalition_id"`
+	Participant string             `json:"participant"`
+	Subject     coalition.Subject  `json:"subject"`
+	Choice      string             `json:"choice"`             // of a tension, the option; otherwise the subject's id
+	About       string             `json:"about,omitempty"`    // what the host says the subject is
+	Terms       []string           `json:"terms,omitempty"`    // what consent is given to, as far as the member sees it
+	Deadline    string             `json:"deadline,omitempty"` // RFC 3339
+	Answer      string             `json:"answer,omitempty"`   // yes or no, once this member has sent it
+	Decided     []string           `json:"decided,omitempty"`  // whose answers the member has seen
+	Waits       []string           `json:"waits_for,omitempty"`
+	Options     []coalition.Option `json:"options,omitempty"` // of a tension
+	Tasks       []string           `json:"tasks,omitempty"`   // that it is about, as far as the member sees
+	Closed      bool               `json:"closed,omitempty"`  // decided, refused, superseded or expired: it takes no more answers
 }
 
 // Lines say for people what is to be decided. They hold nothing that could steer a

@@ -31,8 +31,12 @@ func (m *Member) Resent() (all []Resent) {
 // message that [Member.Resume] has just sent again and that says the same is taken
 // for this one. It returns the payload that counts, with its ids.
 func (m *Member) Repeat(ctx context.Context, body any, to ...string) (any, Accepted, error) {
+	return m.RepeatScoped(ctx, m.scope(body, to), body)
+}
+
+// RepeatScoped is [Member.Repeat] with a scope of one's own.
+func (m *Member) RepeatScoped(ctx context.Context, scope coalition.Scope, body any) (any, Accepted, error) {
 	body = complete(body)
-	scope := m.scope(body, to)
 	old := m.take(func(r Resent) bool {
 		return bytes.Equal(canon.MustMarshal(r.Message.Scope), canon.MustMarshal(scope)) &&
 			bytes.Equal(bare(r.Message.Body(), madeAt(r.Message.EventID)), bare(body, time.Now()))

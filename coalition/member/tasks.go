@@ -18,9 +18,15 @@ type Task struct {
 	Assignee string `json:"assignee,omitempty"`
 	Offers   int    `json:"offers"`
 	Waits    string `json:"waits_for,omitempty"`
+	// Commitment is the id of the active one.
+	Commitment string `json:"commitment,omitempty"`
+	// Revision counts the changes of status that the member saw. The host's is higher
+	// if a plan has held the task for somebody else.
+	Revision uint64 `json:"revision"`
+	// Scope is that of the need, where the member was shown it.
+	Scope coalition.Scope `json:"-"`
 
-	commitment string
-	seen       uint64 // seq of the last event that said something of its status
+	seen uint64 // seq of the last event that said something of its status
 }
 
 const (
@@ -33,164 +39,155 @@ const (
 	taskHidden      = "hidden" // a plan may hold it for somebody else
 )
 
-// plan is one that was proposed, with the answers to it.
-type plan struct {
-	coalition.Plan
-	deadline string
-	consents map[string]bool
-	seq      uint64
-}
-
 // follow notes what an event does to tasks.
 func (v *View) follow(e Event) {
+	v.expire(e.at)
 	switch said := e.Body.(type) {
 	case coalition.Need:
-		v.Tasks = append(v.Tasks, Task{ID: said.NeedID, What: said.Description, Status: taskOpen, seen: e.Seq})
+		v.Tasks = append(v.Tasks, Task{ID: said.NeedID, What: said.Description, Status: taskOpen, Revision: 1, Scope: e.scope, seen: e.Seq})
 	case coalition.Offer:
 		v.costs[said.Target.ID+" "+e.From] = said.Cost
 		v.update(said.Target.ID, func(t *Task) { t.Offers++ })
 	case coalition.Query:
-		v.update(said.TaskID, func(t *Task) {
-			if t.Status == taskOpen {
-				t.Status = taskNegotiating
-			}
-		})
+		v.update(said.TaskID, (*Task).beginPlanning)
 	case coalition.Propose:
-		for _, p := range said.Plans {
-			v.plans[coalition.Subject{Kind: coalition.SubjectPlan, ID: p.PlanID, Revision: p.Revision}] = plan{p, said.DecisionDeadline, map[string]bool{}, e.Seq}
-			v.move(p.Assignments, taskProposed)
-		}
+		v.proposed(e.Seq, said)
 	case coalition.Tension:
-		v.deciders[said.TensionID] = said.Deciders
+		subject := coalition.Subject{Kind: coalition.SubjectTension, ID: said.TensionID, Revision: said.Revision}
+		v.submit(&proposal{subject: subject, tasks: said.TaskIDs, deciders: said.Deciders, deadline: said.DecisionDeadline})
 	case coalition.Commit:
-		to := taskDecided
 		if said.Status == "withdrawn" {
-			to = taskNegotiating
+			v.reopen(e.Seq, said.TaskID)
+			return
 		}
-		v.move([]coalition.Assignment{{TaskID: said.TaskID, Assignee: e.From}}, to)
-		if to == taskDecided {
-			v.update(said.TaskID, func(t *Task) { t.commitment = said.CommitmentID })
-		}
+		v.infer(coalition.Assignment{TaskID: said.TaskID, Assignee: e.From})
+		v.update(said.TaskID, func(t *Task) { t.Commitment = said.CommitmentID })
 	case coalition.Ripple:
-		for _, id := range said.Invalidates {
-			v.move([]coalition.Assignment{{TaskID: id}}, taskNegotiating)
-			v.update(id, func(t *Task) { t.seen = e.Seq })
-		}
+		v.reopen(e.Seq, said.Invalidates...)
 	case coalition.Done:
-		v.update(said.TaskID, func(t *Task) { t.Status = taskDone })
+		v.update(said.TaskID, func(t *Task) { t.move(taskDone, e.From) })
 	case coalition.Decide:
-		v.decided(e.From, said)
+		v.decided(e.Seq, said)
 	}
 }
 
-func (v *View) decided(from string, d coalition.Decide) {
+func (v *View) decided(seq uint64, d coalition.Decide) {
 	switch d.Subject.Kind {
-	case coalition.SubjectPlan:
-		p, ok := v.plans[d.Subject]
-		if !ok {
-			return
-		}
-		p.consents[from] = d.Consent
+	case coalition.SubjectPlan, coalition.SubjectTension:
+		v.count(seq, d)
+	case coalition.SubjectTask:
 		if !d.Consent {
-			v.move(p.Assignments, taskNegotiating)
-		} else if len(p.consents) == len(v.Charter.Deciders) {
-			v.move(p.Assignments, taskDecided)
+			v.reopen(seq, d.Subject.ID)
 		}
 	case coalition.SubjectCommitment:
-		i := slices.IndexFunc(v.Tasks, func(t Task) bool { return t.commitment == d.Subject.ID })
-		if i < 0 {
-			return
-		}
-		v.Tasks[i].Status = taskCommitted
-		if !d.Consent {
-			v.move([]coalition.Assignment{{TaskID: v.Tasks[i].ID}}, taskNegotiating)
+		if t := v.committedBy(d.Subject.ID); t != nil && d.Consent {
+			t.move(taskCommitted, t.Assignee)
+		} else if t != nil {
+			v.reopen(seq, t.ID)
 		}
 	}
+}
+
+// committedBy is the task whose active commitment has this id; nil if there is none.
+func (v *View) committedBy(commitment string) *Task {
+	if i := slices.IndexFunc(v.Tasks, func(t Task) bool { return t.Commitment == commitment }); i >= 0 {
+		return &v.Tasks[i]
+	}
+	return nil
+}
+
+// Task is the task with this id; nil if the member sees none.
+func (v *View) Task(id string) *Task {
+	if i := slices.IndexFunc(v.Tasks, func(t Task) bool { return t.ID == id }); i >= 0 {
+		return &v.Tasks[i]
+	}
+	return nil
 }
 
 func (v *View) update(task string, f func(*Task)) {
-	if i := slices.IndexFunc(v.Tasks, func(t Task) bool { return t.ID == task }); i >= 0 {
-		f(&v.Tasks[i])
+	if t := v.Task(task); t != nil {
+		f(t)
 	}
 }
 
-// move changes the status of tasks; somebody is to do them from decided on.
-func (v *View) move(to []coalition.Assignment, status string) {
-	for _, a := range to {
-		v.update(a.TaskID, func(t *Task) {
-			t.Status, t.Assignee, t.commitment = status, "", ""
-			if status == taskDecided {
-				t.Assignee = a.Assignee
-			}
-		})
+func (t *Task) beginPlanning() {
+	if t.Status == taskOpen {
+		t.move(taskNegotiating, "")
+	}
+}
+
+// move changes a task's status and who does it.
+func (t *Task) move(status, assignee string) {
+	if t.Status != status {
+		t.Revision++
+	}
+	t.Status, t.Assignee = status, assignee
+	if assignee == "" {
+		t.Commitment = ""
 	}
 }
 
 // wait says what everything waits for at a time.
 func (v *View) wait(now time.Time) {
+	v.expire(now)
+	v.Queries = slices.DeleteFunc(v.Queries, func(q Query) bool { return v.Ended != "" || q.Until.Before(now) })
 	for i := range v.Questions {
 		q := &v.Questions[i]
-		deciders := v.Charter.Deciders
-		switch q.Subject.Kind {
-		case coalition.SubjectCharter:
-			deciders = v.Members
-		case coalition.SubjectCommitment:
-			deciders = []string{q.Participant}
-		case coalition.SubjectTension:
-			deciders = v.deciders[q.Subject.ID]
-		}
-		if !past(q.Deadline, now) {
+		deciders, open := v.deciders(q)
+		if q.Closed = !open || v.Ended != ""; !q.Closed {
 			q.Waits = slices.DeleteFunc(slices.Clone(deciders), func(d string) bool { return slices.Contains(q.Decided, d) })
-		}
-	}
-	for _, p := range v.plans { // order: a task is in one plan that is not over, or in plans of one set
-		for _, a := range p.Assignments {
-			v.update(a.TaskID, func(t *Task) {
-				switch {
-				case t.Status != taskProposed:
-				case past(p.deadline, now):
-					t.Status = taskNegotiating
-				default:
-					t.Waits = "the deciders"
-				}
-			})
-		}
-		if !p.over(len(v.Charter.Deciders), now) {
-			for i := range v.Tasks {
-				if t := &v.Tasks[i]; t.seen < p.seq && (t.Status == taskOpen || t.Status == taskNegotiating) {
-					t.Status = taskHidden
-				}
-			}
 		}
 	}
 	for i := range v.Tasks {
 		t := &v.Tasks[i]
-		switch {
-		case v.Ended != "" || t.Status == taskDone:
-			t.Waits = ""
-		case t.Status == taskOpen && t.Offers == 0:
-			t.Waits = "offers"
-		case t.Status == taskOpen || t.Status == taskNegotiating:
-			t.Waits = "a plan"
-		case t.Status == taskDecided && t.commitment == "":
-			t.Waits = t.Assignee + " to commit"
-		case t.Status == taskDecided:
-			t.Waits = "the owner of " + t.Assignee + " to approve"
-		case t.Status == taskCommitted:
-			t.Waits = t.Assignee + " to do it"
+		if v.hides(t) {
+			t.Status = taskHidden
+		}
+		if v.Ended == "" {
+			t.Waits = t.waitsFor()
 		}
 	}
 }
 
-// over reports whether a plan will never count, or does not any more: somebody said
-// no, or not everybody answered in time.
-func (p plan) over(deciders int, now time.Time) bool {
-	for _, yes := range p.consents { // order: any no
-		if !yes {
-			return true
-		}
+// deciders are who is asked a question, and whether it still takes answers.
+func (v *View) deciders(q *Question) (who []string, open bool) {
+	switch q.Subject.Kind {
+	case coalition.SubjectCharter:
+		return v.Members, true
+	case coalition.SubjectCommitment:
+		return []string{q.Participant}, q.Answer == "" && v.committedBy(q.Subject.ID) != nil
 	}
-	return len(p.consents) < deciders && past(p.deadline, now)
+	p := v.proposal(q.Subject.ID)
+	return p.deciders, p.state == proposalPending
+}
+
+// hides reports whether a plan may hold a task for somebody else.
+func (v *View) hides(t *Task) bool {
+	switch t.Status {
+	case taskOpen, taskNegotiating:
+		return slices.ContainsFunc(v.proposals, func(p *proposal) bool { return p.state != proposalOver && t.seen < p.seq })
+	case taskProposed: // by a plan that has lost to another
+		return !slices.ContainsFunc(v.proposals, func(p *proposal) bool { return p.state == proposalPending && holding(t.ID)(p) })
+	}
+	return t.Assignee == ""
+}
+
+func (t *Task) waitsFor() string {
+	switch {
+	case t.Status == taskOpen && t.Offers == 0:
+		return "offers"
+	case t.Status == taskOpen || t.Status == taskNegotiating:
+		return "a plan"
+	case t.Status == taskProposed:
+		return "the deciders"
+	case t.Status == taskDecided && t.Commitment == "":
+		return t.Assignee + " to commit"
+	case t.Status == taskDecided:
+		return "the owner of " + t.Assignee + " to approve"
+	case t.Status == taskCommitted:
+		return t.Assignee + " to do it"
+	}
+	return ""
 }
 
 func past(deadline string, now time.Time) bool {
@@ -207,13 +204,16 @@ func charterTerms(c coalition.Charter) []string {
 	if c.Budget != nil {
 		out = append(out, fmt.Sprintf("budget: %d %s, in hundredths", c.Budget.Amount, c.Budget.Currency))
 	}
+	if len(c.CountTrusted) > 0 {
+		out = append(out, "trusted to count what private sets share: "+strings.Join(c.CountTrusted, ", "))
+	}
 	return append(out, "decided by "+strings.Join(c.Deciders, ", "), "ends at "+c.Deadline)
 }
 
-// planTerms are when a plan's tasks are to be done, and at what cost.
-func (v *View) planTerms(p coalition.Plan) []string {
+// Terms say for people when tasks are to be done, and at what cost.
+func (v *View) Terms(assignments ...coalition.Assignment) []string {
 	var out []string
-	for _, a := range p.Assignments {
+	for _, a := range assignments {
 		text := a.Assignee + ": " + v.task(a.TaskID)
 		for _, n := range v.Needs {
 			if n.NeedID == a.TaskID {

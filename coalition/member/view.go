@@ -23,10 +23,17 @@ type View struct {
 	Questions []Question        `json:"questions"` // what the owner can decide, decided or not
 	Ended     string            `json:"ended,omitempty"`
 	Events    int               `json:"events"`
+	Roles     []string          `json:"roles,omitempty"`   // that this member holds
+	Queries   []Query           `json:"queries,omitempty"` // that wait for this member's answer
 
-	plans    map[coalition.Subject]plan
-	costs    map[string]coalition.Cost // by task and who offered
-	deciders map[string][]string       // of tensions
+	proposals []*proposal
+	costs     map[string]coalition.Cost // by task and who offered
+}
+
+// Query is a coalition.query with the time at which it expires.
+type Query struct {
+	coalition.Query
+	Until time.Time `json:"until"`
 }
 
 // View reads the Coalition as it is now, from its log: so the owner decides about
@@ -36,12 +43,18 @@ func (m *Member) View(ctx context.Context) (View, error) {
 	r := reader{m: m, places: map[uint64]string{}}
 	for {
 		begun := time.Now()
-		events, err := m.signedEvents(ctx)
+		v := View{Members: []string{}, Needs: []coalition.Need{}, Tasks: []Task{}, costs: map[string]coalition.Cost{}, Offers: []coalition.Offer{}, Questions: []Question{}}
+		err := m.signedEvents(ctx, func(e Event) { v.add(m, e) })
 		if no, ok := machine.IsRefusal(err); ok && no.Code == CodeNotServed {
+			var events []Event
 			events, err = r.snapshot(ctx)
+			for _, e := range events {
+				v.add(m, e)
+			}
 		}
 		if err == nil {
-			return m.view(events), nil
+			v.wait(time.Now())
+			return v, nil
 		}
 		if err := r.goOn(ctx, begun, err); err != nil {
 			return View{}, m.blame(err)
@@ -79,51 +92,65 @@ func (f *feed) snapshot() (news, error) {
 	}
 }
 
-func (m *Member) view(events []Event) View {
-	v := View{Events: len(events), Members: []string{}, Needs: []coalition.Need{}, Tasks: []Task{}, plans: map[coalition.Subject]plan{}, costs: map[string]coalition.Cost{}, deciders: map[string][]string{}, Offers: []coalition.Offer{}, Questions: []Question{}}
-	for _, e := range events {
-		v.follow(e)
-		switch said := e.Body.(type) {
-		case coalition.Charter:
-			v.Charter = said
-			v.ask(m, coalition.Subject{Kind: coalition.SubjectCharter, ID: m.seat.Coalition, Revision: said.Revision}, said.Goal, "", charterTerms(said)...)
-		case coalition.Join:
-			v.Members = append(v.Members, e.From)
-		case coalition.Leave:
-			v.Members = slices.DeleteFunc(v.Members, func(p string) bool { return p == e.From })
-		case coalition.Need:
-			v.Needs = append(v.Needs, said)
-		case coalition.Offer:
-			v.Offers = append(v.Offers, said)
-		case coalition.Propose:
-			for _, p := range said.Plans {
-				v.ask(m, coalition.Subject{Kind: coalition.SubjectPlan, ID: p.PlanID, Revision: p.Revision}, v.about(p), said.DecisionDeadline, v.planTerms(p)...)
-			}
-		case coalition.Tension:
-			v.ask(m, coalition.Subject{Kind: coalition.SubjectTension, ID: said.TensionID, Revision: said.Revision}, options(said), said.DecisionDeadline)
-		case coalition.Commit:
-			if e.From != m.seat.Participant {
-				continue
-			}
-			v.drop(said.CommitmentID)
-			if said.Status == "pending" {
-				said.Revision = cmp.Or(said.Revision, 1)
-				v.ask(m, coalition.Subject{Kind: coalition.SubjectCommitment, ID: said.CommitmentID, Revision: said.Revision}, "to do: "+v.task(said.TaskID), "")
-			}
-		case coalition.Decide:
-			v.answered(m, e.From, said)
-		case coalition.Dissolve:
-			v.Ended = said.Reason
+// add takes in the next event.
+func (v *View) add(m *Member, e Event) {
+	v.Events++
+	v.follow(e)
+	mine := e.From == m.seat.Participant
+	switch said := e.Body.(type) {
+	case coalition.Charter:
+		v.Charter = said
+		v.ask(m, Question{Subject: coalition.Subject{Kind: coalition.SubjectCharter, ID: m.seat.Coalition, Revision: said.Revision}, About: said.Goal, Terms: charterTerms(said)})
+	case coalition.Join:
+		v.Members = append(v.Members, e.From)
+		if mine {
+			v.Roles = said.RolesRequested
 		}
+	case coalition.Leave:
+		v.Members = slices.DeleteFunc(v.Members, func(p string) bool { return p == e.From })
+	case coalition.Need:
+		v.Needs = append(v.Needs, said)
+	case coalition.Offer:
+		v.Offers = append(v.Offers, said)
+	case coalition.Query:
+		if slices.Contains(v.Members, m.seat.Participant) { // an earlier one was for somebody else
+			v.Queries = append(v.Queries, Query{said, cmp.Or(e.at, madeAt(e.ID)).Add(deadline(said)).UTC()})
+		}
+	case coalition.Answer:
+		v.Queries = slices.DeleteFunc(v.Queries, func(q Query) bool { return q.QueryID == said.QueryID })
+	case coalition.Propose:
+		for _, p := range said.Plans {
+			v.ask(m, Question{Subject: v.proposal(p.PlanID).subject, About: v.about(p), Deadline: said.DecisionDeadline, Terms: v.Terms(p.Assignments...), Tasks: assigned(p)})
+		}
+	case coalition.Tension:
+		v.ask(m, Question{Subject: v.proposal(said.TensionID).subject, About: options(said), Deadline: said.DecisionDeadline, Terms: said.Tradeoffs, Options: said.Options, Tasks: said.TaskIDs})
+	case coalition.Commit:
+		if mine {
+			v.committed(m, said)
+		}
+	case coalition.Decide:
+		v.answered(m, e.From, said)
+	case coalition.Dissolve:
+		v.Ended = said.Reason
 	}
-	v.wait(time.Now())
-	return v
+}
+
+// committed asks the owner about a commitment of the member's, or no longer.
+func (v *View) committed(m *Member, c coalition.Commit) {
+	v.drop(c.CommitmentID)
+	if c.Status == "pending" {
+		v.ask(m, Question{
+			Subject: coalition.Subject{Kind: coalition.SubjectCommitment, ID: c.CommitmentID, Revision: cmp.Or(c.Revision, 1)},
+			About:   "to do: " + v.task(c.TaskID), Terms: v.Terms(coalition.Assignment{TaskID: c.TaskID, Assignee: m.seat.Participant}), Tasks: []string{c.TaskID},
+		})
+	}
 }
 
 // ask adds a question, or renews it at a later revision.
-func (v *View) ask(m *Member, s coalition.Subject, about, deadline string, terms ...string) {
-	v.drop(s.ID)
-	v.Questions = append(v.Questions, Question{CoalitionID: m.seat.Coalition, Participant: m.seat.Participant, Subject: s, Choice: s.ID, About: about, Terms: terms, Deadline: deadline})
+func (v *View) ask(m *Member, q Question) {
+	v.drop(q.Subject.ID)
+	q.CoalitionID, q.Participant, q.Choice = m.seat.Coalition, m.seat.Participant, q.Subject.ID
+	v.Questions = append(v.Questions, q)
 }
 
 func (v *View) drop(subject string) {

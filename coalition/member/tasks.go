@@ -220,10 +220,18 @@ func (v *View) Terms(assignments ...coalition.Assignment) []string {
 				text += fmt.Sprintf(", between %s and %s", n.Window.Start, n.Window.End)
 			}
 		}
-		if c, ok := v.costs[a.TaskID+" "+a.Assignee]; ok {
+		if c := v.Offered(a.TaskID, a.Assignee); c != nil {
 			text += fmt.Sprintf(", offered for %d minutes, %d money, %s effort", c.Minutes, c.Money, c.Effort)
 		}
 		out = append(out, text)
 	}
 	return out
+}
+
+// Offered is the cost in a participant's latest offer for a task; nil if the member saw none.
+func (v *View) Offered(task, participant string) *coalition.Cost {
+	if c, ok := v.costs[task+" "+participant]; ok {
+		return &c
+	}
+	return nil
 }

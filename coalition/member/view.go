@@ -18,7 +18,7 @@ type View struct {
 	Charter   coalition.Charter `json:"charter"`
 	Members   []string          `json:"members"` // who joined and has not left
 	Needs     []coalition.Need  `json:"needs"`
-	Tasks     []Task            `json:"tasks"`     // what has become of the needs
+	Tasks     []Task            `json:"tasks"`     // what has become of the needs, in their order
 	Offers    []coalition.Offer `json:"offers"`    // of all members, withdrawn ones included
 	Questions []Question        `json:"questions"` // what the owner can decide, decided or not
 	Ended     string            `json:"ended,omitempty"`

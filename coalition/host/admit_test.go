@@ -36,7 +36,7 @@ func TestAnInvitationAdmitsOneParticipantOnce(t *testing.T) {
 		t.Errorf("%+v", again)
 	}
 	w.Refused("bad_invitation", w.nodes[0], host.KindRedeem, w.redeem(w.person("eve"), key))
-	if err := w.read().Admits(x(key), false); codeOf(err) != host.CodeBadInvitation {
+	if _, err := w.read().Admits(x(key), false); codeOf(err) != host.CodeBadInvitation {
 		t.Error("a used invitation admits somebody", err)
 	}
 }
@@ -84,10 +84,10 @@ func TestAShortCodeAdmitsManyUntilItsSeatsAreTaken(t *testing.T) {
 	w.Refused("malformed", opener, host.KindAdmit, host.Admit{Coalition: id, Code: x(code)})
 	w.Must(opener, host.KindAdmit, host.Admit{Coalition: id, Code: x(code), Seats: new(2)})
 	w.Refused("bad_invitation", w.nodes[0], host.KindRedeem, w.redeem(w.person("a"), secret(t, "a guess")))
-	if err := w.read().Admits(x(code), true); err != nil {
+	if _, err := w.read().Admits(x(code), true); err != nil {
 		t.Error("the code admits nobody", err)
 	}
-	if err := w.read().Admits(x(code), false); codeOf(err) != host.CodeBadInvitation {
+	if _, err := w.read().Admits(x(code), false); codeOf(err) != host.CodeBadInvitation {
 		t.Error("a code can be guessed as an invitation", err)
 	}
 	a, b := w.redeem(w.person("a"), code), w.redeem(w.person("b"), code)
@@ -101,7 +101,7 @@ func TestAShortCodeAdmitsManyUntilItsSeatsAreTaken(t *testing.T) {
 		}
 	}
 	refuse("c")
-	if err := w.read().Admits(x(code), true); codeOf(err) != host.CodeBadInvitation {
+	if _, err := w.read().Admits(x(code), true); codeOf(err) != host.CodeBadInvitation {
 		t.Error("the code still admits somebody", err)
 	}
 	w.Must(opener, host.KindAdmit, host.Admit{Coalition: id, Code: x(code), Seats: new(9)})

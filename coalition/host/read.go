@@ -128,20 +128,24 @@ func (r Reader) Head(id string) (*Head, error) {
 // View is a Coalition's state by the rules.
 func (r Reader) View(id string) (*lifecycle.View, error) { return r.step().life(id).View(r.Now) }
 
-// Admits refuses where nobody would be seated by the key of an invitation now, or
-// with byCode by that of a short code. A node asks before it orders a
-// coalition.redeem, so that guesses cost the cluster nothing.
-func (r Reader) Admits(x string, byCode bool) error {
+// Admits is the Coalition in which the key of an invitation would seat somebody now, or
+// with byCode that of a short code; it refuses where there is none. A node asks before
+// it orders a coalition.redeem, so that guesses cost the cluster nothing.
+func (r Reader) Admits(x string, byCode bool) (id string, err error) {
+	var i *invitationRecord
 	if byCode {
 		t, _ := r.step().trial()
-		_, err := t.byCode(x)
-		return err
+		i, err = t.byCode(x)
+	} else {
+		i, err = machine.Load[invitationRecord](r.Tx, prefixInvitation+x)
 	}
-	i, err := machine.Load[invitationRecord](r.Tx, prefixInvitation+x)
-	if err == nil && (i == nil || i.Used) {
-		err = admitsNobody()
+	if err != nil {
+		return "", err
 	}
-	return err
+	if i == nil || i.Used {
+		return "", admitsNobody()
+	}
+	return i.Coalition, nil
 }
 
 // Knock refuses as coalition.knock would in this state, and changes nothing.

@@ -23,12 +23,9 @@ import (
 
 // Redeem implements a2a.Host.
 func (s *Service) Redeem(ctx context.Context, r a2a.Redemption) (a2a.Admission, error) {
-	key, err := invitationKey(r.Invitation)
-	if r.Code != "" {
-		key, err = s.codeKey(r.Code)
-	}
+	key, err := s.redemptionKey(r)
 	if err != nil {
-		return a2a.Admission{}, machine.Refuse(host.CodeBadInvitation, "copy the whole invitation or code again", "this is no invitation, or only a part of one: %v", err)
+		return a2a.Admission{}, err
 	}
 	if len(r.Card) == 0 {
 		return a2a.Admission{}, machine.Refuse(host.CodeBadInvitation, "send your agent's signed card with it", "the invitation came without a card")
@@ -48,7 +45,8 @@ func (s *Service) Redeem(ctx context.Context, r a2a.Redemption) (a2a.Admission, 
 			at = host.Seated{Coalition: seat.Coalition, Participant: seat.Participant}
 			return nil
 		}
-		return state.Admits(body.Invitation, r.Code != "")
+		_, err = state.Admits(body.Invitation, r.Code != "")
+		return err
 	})
 	if err == nil && at.Coalition == "" {
 		at, err = s.redeem(ctx, key, body)
@@ -58,6 +56,18 @@ func (s *Service) Redeem(ctx context.Context, r a2a.Redemption) (a2a.Admission, 
 	}
 	known, err := s.invited(at.Coalition, nil)
 	return a2a.Admission{CoalitionID: at.Coalition, HostCardURL: known.HostCardURL, Participant: at.Participant, Token: token}, err
+}
+
+// redemptionKey is the key that an invitation or a short code stands for.
+func (s *Service) redemptionKey(r a2a.Redemption) (sign.Key, error) {
+	key, err := invitationKey(r.Invitation)
+	if r.Code != "" {
+		key, err = s.codeKey(r.Code)
+	}
+	if err != nil {
+		return key, machine.Refuse(host.CodeBadInvitation, "copy the whole invitation or code again", "this is no invitation, or only a part of one: %v", err)
+	}
+	return key, nil
 }
 
 // redeem orders a redemption with the proof that its key was there.

@@ -60,6 +60,18 @@ func (v *View) proposed(seq uint64, said coalition.Propose) {
 	}
 }
 
+// raised notes a tension. The plans that its options name differ on its tasks, so they
+// hold them, also where the member was not shown that.
+func (v *View) raised(t coalition.Tension) {
+	for _, o := range t.Options {
+		if plan := v.proposal(o.OptionID); plan != nil {
+			plan.tasks = slices.Concat(plan.tasks, t.TaskIDs)
+		}
+	}
+	subject := coalition.Subject{Kind: coalition.SubjectTension, ID: t.TensionID, Revision: t.Revision}
+	v.submit(&proposal{subject: subject, tasks: t.TaskIDs, deciders: t.Deciders, deadline: t.DecisionDeadline})
+}
+
 func (v *View) submit(p *proposal) {
 	v.supersede(func(old *proposal) bool { return old.subject.ID == p.subject.ID })
 	v.proposals = append(v.proposals, p)

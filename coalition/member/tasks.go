@@ -53,8 +53,7 @@ func (v *View) follow(e Event) {
 	case coalition.Propose:
 		v.proposed(e.Seq, said)
 	case coalition.Tension:
-		subject := coalition.Subject{Kind: coalition.SubjectTension, ID: said.TensionID, Revision: said.Revision}
-		v.submit(&proposal{subject: subject, tasks: said.TaskIDs, deciders: said.Deciders, deadline: said.DecisionDeadline})
+		v.raised(said)
 	case coalition.Commit:
 		if said.Status == "withdrawn" {
 			v.reopen(e.Seq, said.TaskID)

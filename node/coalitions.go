@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/a2a"
+	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/disk"
@@ -83,7 +84,7 @@ func (n *Node) openCoalitions() (*a2a.Door, error) {
 		return nil, fmt.Errorf("%s: %w", AdminTokenFile, err)
 	}
 	return a2a.New(a2a.Config{Host: n.coalitions.Load(), Log: n.log, Admin: sha256.Sum256([]byte(token)), Stop: n.ctx.Done(),
-		OnCall: n.metrics.Call}), nil
+		Cardless: coalitions.NewGuests(n.coalitions.Load(), n.tokens).Redeem, OnCall: n.metrics.Call}), nil
 }
 
 // shown is the state of machine coalition as the host's doors read it. A hostile

@@ -40,6 +40,8 @@ type Config struct {
 	// StewardURL is asked for a verdict on each message in a Coalition that enters at
 	// this node: set the same at all. Empty: only the core policies judge.
 	StewardURL string
+	// SearchURL is the provider behind the MCP tool web_search; "": there is no search.
+	SearchURL string
 	// HTTPNames are host names by which clients call the doors, besides
 	// localhost, addresses and those of the certificate.
 	HTTPNames []string

@@ -4,11 +4,19 @@ import (
 	"net/http"
 
 	"github.com/deliberd/deliberd/api/mcp"
+	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/api/mcp/protocols"
 )
 
 // openMCP makes the MCP door's handler, for the holders of this node's tokens.
-func (n *Node) openMCP() http.Handler {
-	toolsets := protocols.Toolsets()
-	return mcp.New(mcp.Config{Version: Version, Toolsets: toolsets, Log: n.log}).Handler(n.ctx, n.tokens)
+func (n *Node) openMCP() (http.Handler, error) {
+	search, err := coalitions.NewProvider(n.cfg.SearchURL)
+	if err != nil {
+		return nil, err
+	}
+	toolsets := append(protocols.Toolsets(), coalitions.Toolset(coalitions.Config{
+		Account: func(p *mcp.Participant) coalitions.Account { return coalitions.Hosted(p.Hosted) },
+		Search:  search, Record: n.coalitions.Load().Record,
+	}))
+	return mcp.New(mcp.Config{Version: Version, Toolsets: toolsets, Log: n.log}).Handler(n.ctx, n.tokens), nil
 }

@@ -347,16 +347,18 @@ func (n *Node) serve() error {
 	if n.door == nil {
 		return nil
 	}
+	if err := n.openTokens(); err != nil {
+		return err
+	}
 	coalitions, err := n.openCoalitions()
 	if err != nil {
 		return err
 	}
-	if err := n.openTokens(); err != nil {
-		return err
-	}
 	routes := coalitions.Routes()
 	maps.Copy(routes, n.tokens.Routes(coalitions.Admin))
-	routes[mcp.Path] = n.openMCP()
+	if routes[mcp.Path], err = n.openMCP(); err != nil {
+		return err
+	}
 	routes["GET "+keysOfWebhooks] = http.HandlerFunc(n.serveWebhookKeys)
 	n.wg.Go(func() {
 		if err := door.Serve(n.ctx, n.door, n, n.cluster, routes); err != nil {

@@ -33,6 +33,8 @@ type Config struct {
 	// Admin is the SHA-256 of the bearer token for /admin; zero: nobody has one.
 	Admin [sha256.Size]byte
 	Stop  <-chan struct{} // closed when the node stops, to end feeds; nil is never
+	// Cardless redeems for who brings no card, and keeps their keys; nil: Host is asked.
+	Cardless func(context.Context, Redemption) (Admission, error)
 	// OnCall hears of each call, by its path, and the code of its refusal, or "".
 	OnCall func(path, code string)
 

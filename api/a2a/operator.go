@@ -31,7 +31,11 @@ func (d *Door) redeem(w http.ResponseWriter, r *http.Request) {
 	done() // what is dear is over: the host may wait for the others
 	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Timeout)
 	defer cancel()
-	admission, err := d.cfg.Host.Redeem(ctx, ask)
+	redeem := d.cfg.Host.Redeem
+	if len(ask.Card) == 0 && d.cfg.Cardless != nil {
+		redeem = d.cfg.Cardless
+	}
+	admission, err := redeem(ctx, ask)
 	d.answer(w, r, admission, err)
 }
 

@@ -20,6 +20,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/deliberd/deliberd/api/door"
+	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
 )
@@ -37,6 +38,7 @@ type settings struct {
 	PublicURL     string   `yaml:"public_url"`
 	PrivateAgents bool     `yaml:"private_agents"`
 	StewardURL    string   `yaml:"steward_url"`
+	SearchURL     string   `yaml:"search_url"`
 	WebhookNets   []string `yaml:"webhook_networks"`
 	HTTPNames     []string `yaml:"http_names"`
 	PublicMetrics bool     `yaml:"public_metrics"`
@@ -79,6 +81,7 @@ var knobs = []knob{
 	{"public_url", "where members of Coalitions reach the cluster from outside, such as https://deliberd.example; the same at every voter", func(s *settings) any { return &s.PublicURL }, false},
 	{"private_agents", "let the Coalition Host call members' agents in private networks and on this machine, also without TLS", func(s *settings) any { return &s.PrivateAgents }, false},
 	{"steward_url", "URL that judges each message in a Coalition, besides the core policies; the same at every node", func(s *settings) any { return &s.StewardURL }, false},
+	{"search_url", "search engine with the JSON interface of SearXNG, for the MCP tool web_search; empty: no search", func(s *settings) any { return &s.SearchURL }, false},
 	{"webhook_networks", "networks besides the public ones in which webhooks may be, such as 10.1.0.0/16; also without TLS; the same at every voter", func(s *settings) any { return &s.WebhookNets }, false},
 	{"http_names", "host names by which clients call the HTTP door, besides those of its certificate", func(s *settings) any { return &s.HTTPNames }, false},
 	{"public_metrics", "let everybody who reaches the HTTP door read /metrics; without it they need a token, unless the door is on loopback", func(s *settings) any { return &s.PublicMetrics }, false},
@@ -261,6 +264,9 @@ func (s *settings) check() error {
 			where = "the default"
 		}
 		return usage("%s (%s): %s", key, where, fmt.Sprintf(format, args...))
+	}
+	if _, err := coalitions.NewProvider(s.SearchURL); err != nil {
+		return bad("search_url", "this is no http or https URL")
 	}
 	for _, text := range s.Listen {
 		if err := p2p.CheckListen(text); err != nil {

@@ -13,6 +13,7 @@ import (
 func (a *app) mcpCommand() *cobra.Command {
 	var key string
 	var tools []string
+	var seats seatOptions
 	cmd := &cobra.Command{
 		Use:   "mcp",
 		Short: "Serve the Model Context Protocol on standard input and output",
@@ -23,16 +24,22 @@ never leaves this machine.`,
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			a.cfg.As = cmp.Or(key, a.cfg.As)
-			c, err := a.dial(false)
+			p, err := a.mcpParticipant(seats)
 			if err != nil {
 				return err
 			}
-			toolsets := protocols.Toolsets()
+			coalitions, err := a.coalitionTools(seats, p)
+			if err != nil {
+				return err
+			}
+			p.Toolsets = tools
+			toolsets := append(protocols.Toolsets(), coalitions)
 			server := mcp.New(mcp.Config{Version: node.Version, Toolsets: toolsets, Log: a.logger()})
-			return server.ServeStdio(cmd.Context(), &mcp.Participant{Credential: c.Me().Key().KID(), Client: c, Toolsets: tools}, a.in, a.out)
+			return server.ServeStdio(cmd.Context(), p, a.in, a.out)
 		},
 	}
 	cmd.Flags().StringVar(&key, "key", "", "who takes part: an identity file, or a name in the keys folder (default: --as)")
 	cmd.Flags().StringSliceVar(&tools, "tools", nil, "offer these tool sets only, such as acp,agora (default: all)")
+	a.seatFlags(cmd.Flags(), &seats)
 	return cmd
 }

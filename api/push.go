@@ -43,6 +43,7 @@ func (p *Push) Write(text []byte) error {
 	if time.Since(start) > p.patience {
 		return ErrSlow
 	}
+	_ = p.conn.SetWriteDeadline(time.Time{}) // HTTP/2 resets a stream at its deadline, even an idle one
 	return nil
 }
 

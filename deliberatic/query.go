@@ -24,16 +24,26 @@ type View struct {
 }
 
 func (s *step) show(p RoundParams) (View, error) {
-	if err := s.open(p.Round); err != nil {
+	return s.view(p.Round, func(string) bool { return true })
+}
+
+// view is a round with the arguments that wanted accepts; nil wants none.
+func (s *step) view(round string, wanted func(argument string) bool) (_ View, err error) {
+	if err := s.open(round); err != nil {
 		return View{}, err
 	}
 	v := View{Round: s.round, State: s.state, Members: []*Member{}, Arguments: []ArgumentRecord{}}
-	args, err := s.record()
-	if err != nil {
-		return View{}, err
+	var args []*Argument
+	if wanted != nil {
+		if args, err = s.record(); err != nil {
+			return View{}, err
+		}
 	}
 	for _, a := range args {
-		c, err := s.content(p.Round, a.ID, a.Author)
+		if !wanted(a.ID) {
+			continue
+		}
+		c, err := s.content(round, a.ID, a.Author)
 		if err != nil {
 			return View{}, err
 		}
@@ -48,7 +58,7 @@ func (s *step) show(p RoundParams) (View, error) {
 	if s.state.Phase == PhaseCollecting {
 		v.Moderator = s.round.Moderator(withPosition(members))
 	}
-	v.Verdict, err = s.verdict(p.Round)
+	v.Verdict, err = s.verdict(round)
 	return v, err
 }
 

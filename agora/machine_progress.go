@@ -1,0 +1,48 @@
+package agora
+
+import (
+	"strings"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Progress is one round for one reader: its view, and what the reader is asked in
+// it. The asks lack their schemas. tx is the machine's. It refuses with not_found.
+func Progress(tx machine.Tx, reader, round string) (View, []machine.Ask, error) {
+	s := &step{&machine.Step{Tx: tx}}
+	v, err := s.get(GetParams{RoundID: round})
+	if err != nil {
+		return View{}, nil, err
+	}
+	var asks []machine.Ask
+	for _, index := range []string{keyToVote, keyToVeto, keyToEvaluate} {
+		asked, err := machine.Has(tx, index+reader+nul+round)
+		if asked {
+			var ask machine.Ask
+			ask, err = s.ask(round, index)
+			asks = append(asks, ask)
+		}
+		if err != nil {
+			return View{}, nil, err
+		}
+	}
+	return v, asks, nil
+}
+
+// RoundsOf lists by name the rounds of which a principal is the proposer, a voter or
+// a vetoer. There is no index for this: it scans all names. tx is the machine's.
+func RoundsOf(tx machine.Tx, principal string) (ids []string, err error) {
+	err = machine.Each(tx, keyRound, "", func(id string, _ []byte) (_ bool, err error) {
+		in := id[:strings.LastIndexByte(id, '/')+1] == principal+"/"
+		for _, seats := range []string{keyVoter, keyVetoer} {
+			if !in && err == nil {
+				in, err = machine.Has(tx, seats+id+nul+principal)
+			}
+		}
+		if in {
+			ids = append(ids, id)
+		}
+		return true, err
+	})
+	return ids, err
+}

@@ -10,7 +10,9 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -30,6 +32,27 @@ type Policy struct {
 func (p Policy) allows(a netip.Addr, plain bool) bool {
 	a = a.Unmap().WithZone("")
 	return p.Private || slices.ContainsFunc(p.Networks, func(n netip.Prefix) bool { return n.Contains(a) }) || !(plain && p.Secure) && public(a)
+}
+
+// CheckURL errs for a URL that cannot be called, as far as its text shows: what a name
+// leads to is judged with each connection.
+func (p Policy) CheckURL(text string) error {
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil {
+		return errors.New("it is not an http or https URL with a host and without a user")
+	}
+	host, plain := u.Hostname(), u.Scheme == "http"
+	if strings.EqualFold(host, "localhost") {
+		host = "127.0.0.1"
+	}
+	addr, err := netip.ParseAddr(host)
+	switch literal := err == nil; {
+	case literal && !p.allows(addr, false):
+		return ErrPrivate
+	case literal && !p.allows(addr, plain), plain && p.Secure && !p.Private && len(p.Networks) == 0:
+		return errors.New("a public address needs https")
+	}
+	return nil
 }
 
 // Client makes a client for what a policy allows. There are no proxies and no

@@ -34,9 +34,13 @@ type Config struct {
 	// PrivateAgents lets the Coalition Host call members' agents in private networks
 	// and on this machine, also without TLS. Who joins a Coalition chooses the address.
 	PrivateAgents bool
-	// WebhookNetworks are networks besides the public ones in which webhooks may be, also
-	// without TLS. Any agent can name a URL: it must not reach what only this node can.
+	// WebhookNetworks are networks besides the public ones in which receivers of webhooks
+	// and A2A push notifications may be, also without TLS.
+	// Any agent can name a URL: it must not reach what only this node can.
 	WebhookNetworks []netip.Prefix
+	// A2ATestKit answers A2A calls without a token as the A2A test kit expects. HTTP must
+	// be a loopback address.
+	A2ATestKit bool
 	// StewardURL is asked for a verdict on each message in a Coalition that enters at
 	// this node: set the same at all. Empty: only the core policies judge.
 	StewardURL string

@@ -16,6 +16,7 @@ import (
 
 	"github.com/oklog/ulid/v2"
 
+	"github.com/deliberd/deliberd/api/a2a/rounds"
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/api/mcp"
@@ -61,6 +62,7 @@ type Node struct {
 	tokens     *hosted.Store                   // nil without doors
 	coalitions atomic.Pointer[hosting.Service] // nil without doors
 	webhooks   atomic.Pointer[webhooks.Sender]
+	changes    rounds.Changes
 	peers      atomic.Pointer[peerSet]
 	introduced []knownPeer // who let this node join
 	standings  standings
@@ -130,7 +132,7 @@ func (n *Node) start() (err error) {
 	n.feed = newFeed(n.store, n.fsm, func() uint64 { return n.finality.Size() }, func() bool { return n.finality.Late() })
 	n.metrics = metrics.New(n.reading)
 	if n.cfg.HTTP != "" { // the port first: everything after it is slower to undo
-		n.door, err = door.Listen(door.Config{Addr: n.cfg.HTTP, CertFile: n.cfg.TLSCert, KeyFile: n.cfg.TLSKey, Insecure: n.cfg.InsecureHTTP, Names: n.cfg.HTTPNames, Log: n.log,
+		n.door, err = door.Listen(door.Config{Addr: n.cfg.HTTP, CertFile: n.cfg.TLSCert, KeyFile: n.cfg.TLSKey, Insecure: n.cfg.InsecureHTTP, LoopbackOnly: n.cfg.A2ATestKit, Names: n.cfg.HTTPNames, Log: n.log,
 			Metrics: n.metrics.Handler(), PublicMetrics: n.cfg.PublicMetrics, OnCall: n.metrics.Call})
 		if err != nil {
 			return err
@@ -355,6 +357,9 @@ func (n *Node) serve() error {
 		return err
 	}
 	routes := coalitions.Routes()
+	if err := n.serveRounds(routes); err != nil {
+		return err
+	}
 	maps.Copy(routes, n.tokens.Routes(coalitions.Admin))
 	if routes[mcp.Path], err = n.openMCP(); err != nil {
 		return err
@@ -382,6 +387,7 @@ func (n *Node) onApplied(outcomes []raftpath.Outcome) {
 		for _, r := range out.Records {
 			members = members || changesMembers(r)
 			coalitions = coalitions || strings.HasPrefix(r.Type, host.Name+".")
+			n.changes.Notify(r.Subject)
 			n.follow(r)
 		}
 	}

@@ -3,6 +3,7 @@
 // need.
 //
 //	GET  /.well-known/agent-card.json         the host's signed card
+//	GET  /.well-known/agent.json              the card for clients of A2A 0.3
 //	POST /a2a                                 SendMessage with one envelope
 //	GET  /v1/feed                             a viewer's events, as AG-UI
 //	GET  /v1/log                              the same as a log that can be checked
@@ -23,4 +24,6 @@
 // event as its sender may see it and the receipt, or rejected with one
 // coalition.error. Tasks are not kept. All the door knows of the cluster is the
 // interface [Host].
+//
+// The card's other skill, deliberation/v1, is served by the packages tasks and rounds.
 package a2a

@@ -1,12 +1,10 @@
 package a2a
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/subtle"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"log/slog"
@@ -80,7 +78,8 @@ func (d *Door) Feeds() int { return d.feeds.Open() }
 // Routes are the door's handlers by ServeMux pattern.
 func (d *Door) Routes() map[string]http.Handler {
 	return map[string]http.Handler{
-		"GET /.well-known/agent-card.json":           http.HandlerFunc(d.card),
+		"GET /.well-known/agent-card.json":           &cardHandler{Door: d},
+		"GET /.well-known/agent.json":                &cardHandler{Door: d, legacy: true},
 		"POST /a2a":                                  http.HandlerFunc(d.exchange),
 		"GET /v1/feed":                               http.HandlerFunc(d.feed),
 		"GET /v1/log":                                http.HandlerFunc(d.log),
@@ -97,23 +96,6 @@ func (d *Door) Routes() map[string]http.Handler {
 		"POST /admin/coalitions/{id}/admittance":     d.Admin(d.admittance),
 		"POST /admin/coalitions/{id}/knocks/{knock}": d.Admin(d.respond),
 	}
-}
-
-// card serves the host's card to anybody.
-func (d *Door) card(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Timeout)
-	defer cancel()
-	text, err := d.cfg.Host.Card(ctx)
-	if err != nil {
-		d.fail(w, r, err)
-		return
-	}
-	sum := sha256.Sum256(text)
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Cache-Control", "public, max-age=60")
-	w.Header().Set("ETag", `"`+hex.EncodeToString(sum[:16])+`"`)
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(text))
 }
 
 // bearer is the token of a request; "" where there is none.

@@ -150,7 +150,7 @@ func TestACallThatIsNoExchangeGetsAnErrorOfA2A(t *testing.T) {
 		"CancelTask":              {method("CancelTask", `{"id":"t"}`), "1.0", "-32001"},
 		"ListTasks":               {method("ListTasks", `{}`), "1.0", ""},
 		"GetExtendedAgentCard":    {method("GetExtendedAgentCard", `{}`), "1.0", "-32007"},
-		"SendStreamingMessage":    {bytes.Replace(good, []byte("SendMessage"), []byte("SendStreamingMessage"), 1), "1.0", "-32004"},
+		"SubscribeToTask":         {method("SubscribeToTask", `{"id":"t"}`), "1.0", "-32001"},
 		"no such method":          {method("message/send", `{}`), "1.0", "-32601"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -163,6 +163,14 @@ func TestACallThatIsNoExchangeGetsAnErrorOfA2A(t *testing.T) {
 	if _, text := l.call("POST", "/a2a", p1.Token, frame(p1.CoalitionID, `{"text":"hi"}`), "A2A-Version", "1.0"); !bytes.Contains(text, []byte("-32005")) {
 		t.Errorf("a stranger to the extension got %s", text)
 	}
+}
+
+func TestAnExchangeThatIsStreamedEndsWithItsReceipt(t *testing.T) {
+	l := start(t, nil)
+	p1 := l.admit(l.open(), 0).join()
+	body := frame(p1.CoalitionID, part(p1.sign(chat("x"), everybody).Text()))
+	_, text := l.call("POST", "/a2a", p1.Token, bytes.Replace(body, []byte("SendMessage"), []byte("SendStreamingMessage"), 1), active...)
+	contains(t, text, "data: ", "TASK_STATE_COMPLETED", "coalition.receipt")
 }
 
 func TestWhoHasNoTokenGetsNoFurtherThanTheCard(t *testing.T) {

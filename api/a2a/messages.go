@@ -8,7 +8,7 @@ import (
 )
 
 // messages is the door as a2a-go calls it. Tasks are finished when they are
-// answered and not kept, so only SendMessage has something to do.
+// answered and not kept, so only sending has something to do.
 type messages struct{ d *Door }
 
 // called is what the door knows of the call, and err unless a method may answer it.
@@ -23,13 +23,6 @@ func called(ctx context.Context, err error) (*exchange, error) {
 func none[T any](ctx context.Context, err error) (t T, _ error) {
 	_, err = called(ctx, err)
 	return t, err
-}
-
-func noStream(ctx context.Context) iter.Seq2[sdk.Event, error] {
-	return func(yield func(sdk.Event, error) bool) {
-		_, err := called(ctx, sdk.ErrUnsupportedOperation)
-		yield(nil, err)
-	}
 }
 
 func (m messages) SendMessage(ctx context.Context, r *sdk.SendMessageRequest) (sdk.SendMessageResult, error) {
@@ -58,27 +51,28 @@ func (messages) CancelTask(ctx context.Context, _ *sdk.CancelTaskRequest) (*sdk.
 }
 
 func (messages) SubscribeToTask(ctx context.Context, _ *sdk.SubscribeToTaskRequest) iter.Seq2[sdk.Event, error] {
-	return noStream(ctx)
+	return func(yield func(sdk.Event, error) bool) { yield(none[sdk.Event](ctx, sdk.ErrTaskNotFound)) }
 }
 
-func (messages) SendStreamingMessage(ctx context.Context, _ *sdk.SendMessageRequest) iter.Seq2[sdk.Event, error] {
-	return noStream(ctx)
+// SendStreamingMessage is what clients call when a card offers streams: its one event is the task.
+func (m messages) SendStreamingMessage(ctx context.Context, r *sdk.SendMessageRequest) iter.Seq2[sdk.Event, error] {
+	return func(yield func(sdk.Event, error) bool) { yield(m.SendMessage(ctx, r)) }
 }
 
 func (messages) GetTaskPushConfig(ctx context.Context, _ *sdk.GetTaskPushConfigRequest) (*sdk.PushConfig, error) {
-	return none[*sdk.PushConfig](ctx, sdk.ErrPushNotificationNotSupported)
+	return none[*sdk.PushConfig](ctx, sdk.ErrTaskNotFound)
 }
 
 func (messages) ListTaskPushConfigs(ctx context.Context, _ *sdk.ListTaskPushConfigRequest) (*sdk.ListTaskPushConfigResponse, error) {
-	return none[*sdk.ListTaskPushConfigResponse](ctx, sdk.ErrPushNotificationNotSupported)
+	return none[*sdk.ListTaskPushConfigResponse](ctx, sdk.ErrTaskNotFound)
 }
 
 func (messages) CreateTaskPushConfig(ctx context.Context, _ *sdk.PushConfig) (*sdk.PushConfig, error) {
-	return none[*sdk.PushConfig](ctx, sdk.ErrPushNotificationNotSupported)
+	return none[*sdk.PushConfig](ctx, sdk.ErrTaskNotFound)
 }
 
 func (messages) DeleteTaskPushConfig(ctx context.Context, _ *sdk.DeleteTaskPushConfigRequest) error {
-	_, err := called(ctx, sdk.ErrPushNotificationNotSupported)
+	_, err := called(ctx, sdk.ErrTaskNotFound)
 	return err
 }
 

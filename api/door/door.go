@@ -35,8 +35,10 @@ type Config struct {
 	Addr     string // host:port; port 0 takes a free one
 	CertFile string // PEM; with KeyFile turns TLS on
 	KeyFile  string
-	Insecure bool     // allow a non-loopback address without TLS
-	Names    []string // host names by which clients call the door, besides those of the certificate
+	Insecure bool // allow a non-loopback address without TLS
+	// LoopbackOnly refuses any other address, with TLS too: a route authenticates nobody.
+	LoopbackOnly bool
+	Names        []string // host names by which clients call the door, besides those of the certificate
 	// Metrics answers GET /metrics: to anybody on a loopback address, and
 	// otherwise to readers with a token, unless PublicMetrics; nil: nothing does.
 	Metrics       http.Handler
@@ -98,6 +100,9 @@ func (cfg Config) certificate() (*tls.Certificate, error) {
 	}
 	if _, err := net.LookupPort("tcp", port); err != nil {
 		return nil, machine.Refuse(CodeBadAddress, "use a port from 0 to 65535, such as 127.0.0.1:7700", "the HTTP address %q names no port", cfg.Addr)
+	}
+	if cfg.LoopbackOnly && !loopback(host) {
+		return nil, machine.Refuse(CodeInsecureListen, "listen on 127.0.0.1", "the test mode asks for no token, and the HTTP address %s can be reached from other machines", cfg.Addr)
 	}
 	secure := cfg.CertFile != "" || cfg.KeyFile != ""
 	if !secure && !cfg.Insecure && !loopback(host) {

@@ -16,6 +16,11 @@ const (
 	sealOverhead = chacha20poly1305.NonceSizeX + chacha20poly1305.Overhead
 )
 
+// IsToken reports whether a text has the form of this package's tokens.
+func IsToken(text string) bool {
+	return len(text) == len(tokenPrefix)+64 && text[:len(tokenPrefix)] == tokenPrefix
+}
+
 func newToken() string { return tokenPrefix + hex.EncodeToString(random(32)) }
 
 func random(n int) []byte {

@@ -36,29 +36,49 @@ func Sign(raw []byte, key coalition.Key) ([]byte, error) {
 	return canon.Marshal(all)
 }
 
-// ForHost is the signed card of a Coalition Host that takes messages at the
+const (
+	// HostSkill is the id of the skill under which a cluster hosts Coalitions.
+	HostSkill = "coalition-host"
+	// RESTPath leads from a cluster's endpoint to its HTTP+JSON interface.
+	RESTPath = "/rest"
+)
+
+// ForHost is the signed card of a cluster: a Coalition Host with the skill
+// deliberation/v1 (Deliberatic §7.1). It takes messages at the
 // endpoint, a URL in ASCII. It declares no securitySchemes, though there is a
 // bearer token: @a2a-js/sdk 1.3.0 drops them before it verifies.
 func ForHost(endpoint, version string, key coalition.Key) ([]byte, error) {
 	type obj = map[string]any
 	public := key.Public().JWK()
+	modes := []string{MediaType, "application/json", "text/plain"}
 	raw, err := canon.Marshal(obj{
-		"name":                "deliberd",
-		"description":         "Hosts Coalitions: orders, checks and acknowledges envelopes, on a replicated log",
-		"version":             version,
-		"supportedInterfaces": []obj{{"url": endpoint, "protocolBinding": "JSONRPC", "protocolVersion": "1.0"}},
-		"capabilities": obj{"extensions": []obj{{
+		"name":        "deliberd",
+		"description": "Agents decide together, in rounds and in Coalitions, on a replicated log. Every call needs a bearer token",
+		"version":     version,
+		"supportedInterfaces": []obj{
+			{"url": endpoint, "protocolBinding": "JSONRPC", "protocolVersion": "1.0"},
+			{"url": endpoint + RESTPath, "protocolBinding": "HTTP+JSON", "protocolVersion": "1.0"},
+		},
+		"capabilities": obj{"streaming": true, "pushNotifications": true, "extensions": []obj{{
 			"uri":         Extension,
 			"description": "Hosts multi-party Coalitions",
 			"params":      obj{"roles": []string{"host"}, "keys": []coalition.OwnerKey{public}},
 		}}},
-		"defaultInputModes":  []string{MediaType},
-		"defaultOutputModes": []string{MediaType},
+		"defaultInputModes":  modes,
+		"defaultOutputModes": modes,
 		"skills": []obj{{
-			"id":          "coalition-host",
+			"id":          HostSkill,
 			"name":        "Coalition Host",
 			"description": "Takes Coalition envelopes and answers each with its receipt, or with why it was refused",
 			"tags":        []string{"coalition"},
+		}, {
+			"id":          "deliberation/v1",
+			"name":        "Deliberation",
+			"description": "A round is a task, positions, challenges and votes are data parts, verdict and evidence are artifacts. Send any text to get the types and their schemas",
+			"tags":        []string{"deliberation", "deliberatic", "agora"},
+			"examples":    []string{`{"type": "deliberation_round", "title": "Which pump?", "participants": ["ada", "ben", "cy"]}`, `{"type": "position", "answer": "pump A"}`},
+			"inputModes":  modes[1:],
+			"outputModes": modes[1:],
 		}},
 	})
 	if err != nil {

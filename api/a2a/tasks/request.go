@@ -1,0 +1,164 @@
+package tasks
+
+import (
+	"encoding/json"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// The operations, by their names in JSON-RPC of A2A 1.0.
+const (
+	opSend         = "SendMessage"
+	opStream       = "SendStreamingMessage"
+	opGet          = "GetTask"
+	opList         = "ListTasks"
+	opCancel       = "CancelTask"
+	opSubscribe    = "SubscribeToTask"
+	opCreatePush   = "CreateTaskPushNotificationConfig"
+	opGetPush      = "GetTaskPushNotificationConfig"
+	opListPush     = "ListTaskPushNotificationConfigs"
+	opDeletePush   = "DeleteTaskPushNotificationConfig"
+	opExtendedCard = "GetExtendedAgentCard"
+)
+
+// request is an operation with its parameters, in whichever binding it came.
+type request struct {
+	op     string
+	legacy bool // it came in A2A 0.3
+
+	pushConfig             // its ID names the task in operations on tasks
+	Message       *Message `json:"message"`
+	Configuration struct {
+		ReturnImmediately bool        `json:"returnImmediately"`
+		HistoryLength     *int        `json:"historyLength"`
+		Push              *pushConfig `json:"taskPushNotificationConfig"`
+	} `json:"configuration"`
+	Metadata         object    `json:"metadata"`
+	HistoryLength    *int      `json:"historyLength"`
+	ContextID        string    `json:"contextId"`
+	Status           State     `json:"status"`
+	After            time.Time `json:"statusTimestampAfter"`
+	PageSize         int       `json:"pageSize"`
+	PageToken        string    `json:"pageToken"`
+	IncludeArtifacts bool      `json:"includeArtifacts"`
+}
+
+const (
+	maxID       = 1024 // bytes of any id
+	defaultPage = 50
+	maxPage     = 100
+)
+
+func malformed(fix, format string, args ...any) error {
+	return machine.Refuse(machine.CodeMalformed, fix, format, args...)
+}
+
+// checkJSON refuses text that two parsers might read differently.
+func checkJSON(body []byte) error {
+	if err := canon.Check(body); err != nil {
+		return parseError.Refuse(machine.CodeMalformed, "send one JSON object without repeated members", "the body is refused: %s", canon.Detail(err))
+	}
+	return nil
+}
+
+// readParams decodes parameters. Unknown members are ignored, as A2A asks.
+func readParams(params []byte, v any) error {
+	if len(params) == 0 {
+		return nil
+	}
+	err := json.Unmarshal(camelCase(params, 2), v)
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return malformed("see the A2A specification for its type", "%.100s must not be a JSON %.40s", strings.TrimSuffix("params."+wrong.Field, "."), wrong.Value)
+	}
+	if err != nil {
+		return malformed("write times in RFC 3339 and bytes in base64", "the parameters cannot be read")
+	}
+	return nil
+}
+
+// camelCase renames members that are written in snake_case, which ProtoJSON allows:
+// those of the parameters, their message and their configuration. Parts stay as they are.
+func camelCase(text json.RawMessage, depth int) json.RawMessage {
+	var given map[string]json.RawMessage
+	if depth == 0 || json.Unmarshal(text, &given) != nil || given == nil {
+		return text
+	}
+	out := map[string]json.RawMessage{}
+	for name, value := range given {
+		words := strings.Split(name, "_")
+		for i, word := range words {
+			if i > 0 && word != "" {
+				words[i] = strings.ToUpper(word[:1]) + word[1:]
+			}
+		}
+		if name == "message" || name == "configuration" {
+			value = camelCase(value, depth-1)
+		}
+		if camel := strings.Join(words, ""); camel == name || given[camel] == nil {
+			out[camel] = value
+		}
+	}
+	return marshal(out)
+}
+
+// check refuses parameters that no agent could use, and fills in defaults.
+func (q *request) check() error {
+	if q.Configuration.HistoryLength != nil {
+		q.HistoryLength = q.Configuration.HistoryLength
+	}
+	if q.PageSize == 0 {
+		q.PageSize = defaultPage
+	}
+	if q.Status == "TASK_STATE_UNSPECIFIED" {
+		q.Status = ""
+	}
+	switch {
+	case q.HistoryLength != nil && *q.HistoryLength < 0:
+		return malformed("leave it out for the whole history", "historyLength is negative")
+	case q.PageSize < 0 || q.PageSize > maxPage:
+		return malformed("ask for 1 to 100", "pageSize is %d", q.PageSize)
+	case q.Status != "" && !q.Status.settled() && q.Status != Working && q.Status != Submitted:
+		return malformed("use a state such as "+string(InputRequired), "status is %.40q", q.Status)
+	case q.op == opSend || q.op == opStream:
+		return q.Message.check()
+	case q.ID == "" && (q.op == opGet || q.op == opCancel || q.op == opSubscribe):
+		return malformed("name the task in id", "id is missing")
+	}
+	return nil
+}
+
+func (q *request) detail() Detail {
+	return Detail{History: q.HistoryLength == nil || *q.HistoryLength > 0, Artifacts: q.op != opList || q.IncludeArtifacts}
+}
+
+// roles are accepted in both spellings at both versions: Agora's messages use the old one.
+var roles = map[string]string{RoleUser: RoleUser, RoleAgent: RoleAgent, "user": RoleUser, "agent": RoleAgent}
+
+func (m *Message) check() error {
+	switch {
+	case m == nil || m.ID == "" || len(m.Parts) == 0 || roles[m.Role] == "":
+		return malformed(`send {"message": {"messageId": …, "role": "ROLE_USER", "parts": […]}}`, "the message, or its messageId, role or parts are missing")
+	case max(len(m.ID), len(m.TaskID), len(m.ContextID)) > maxID:
+		return malformed("use a UUID", "an id of the message has more than %d bytes", maxID)
+	}
+	m.Role = roles[m.Role]
+	for i, p := range m.Parts {
+		if string(p.Data) == "null" {
+			m.Parts[i].Data = nil
+		}
+		contents := 0
+		for _, has := range []bool{p.Text != nil, p.Raw != nil, p.URL != "", m.Parts[i].Data != nil} {
+			if has {
+				contents++
+			}
+		}
+		if contents != 1 {
+			return malformed("give each part one of text, raw, url and data", "part %d has %d kinds of content", i, contents)
+		}
+	}
+	return nil
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/demo"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -26,6 +27,7 @@ type devOptions struct {
 	nodes      int
 	dir, http  string
 	demo, exit bool
+	testKit    bool
 }
 
 func (a *app) devCommand() *cobra.Command {
@@ -44,10 +46,11 @@ leaves the agents' keys and waits for you.`,
 	}
 	f := cmd.Flags()
 	f.IntVar(&o.nodes, "nodes", 4, "number of nodes")
-	f.StringVar(&o.dir, "dir", "", "data folder (default "+devDir+", with --exit a temporary one)")
+	f.StringVar(&o.dir, "dir", "", "data folder (default "+devDir+", with --exit or --a2a-tck a temporary one)")
 	f.StringVar(&o.http, "http", "127.0.0.1:7700", "HTTP door of the first node; the others take the ports above it, or free ones with port 0")
 	f.BoolVar(&o.demo, "demo", false, "let agents deliberate, and tell what happens")
 	f.BoolVar(&o.exit, "exit", false, "stop when the demo is over")
+	f.BoolVar(&o.testKit, "a2a-tck", false, "answer A2A calls without a token as the A2A test kit expects; on loopback only")
 	cmd.AddCommand(a.devKillCommand(), a.devHealCommand())
 	return cmd
 }
@@ -57,7 +60,7 @@ func (a *app) dev(ctx context.Context, o devOptions) (err error) {
 	if o.nodes < 1 || o.nodes > membership.MaxVoters {
 		return &usageError{fmt.Sprintf("--nodes is %d; a cluster has 1 to %d nodes", o.nodes, membership.MaxVoters), "add --nodes 4"}
 	}
-	if o.dir == "" && o.exit {
+	if o.dir == "" && (o.exit || o.testKit) {
 		if o.dir, err = os.MkdirTemp("", "deliberd-dev-"); err != nil {
 			return err
 		}
@@ -68,11 +71,17 @@ func (a *app) dev(ctx context.Context, o devOptions) (err error) {
 	log := slog.New(slog.NewTextHandler(a.err, &slog.HandlerOptions{Level: slog.LevelError}))
 	starting, cancel := context.WithTimeout(ctx, a.timeout)
 	defer cancel()
-	c, err := embedded.Start(starting, embedded.Config{Nodes: o.nodes, Dir: o.dir, HTTP: o.http, Logger: log})
+	c, err := embedded.Start(starting, embedded.Config{Nodes: o.nodes, Dir: o.dir, HTTP: o.http, Logger: log,
+		Tune: func(_ int, n *node.Config) { n.A2ATestKit = o.testKit }})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
+	if o.testKit {
+		if err := a.announceTestKit(ctx, c.Node(0).URL()); err != nil {
+			return err
+		}
+	}
 	if err := a.devPlay(ctx, c, o); err != nil || o.exit {
 		return err
 	}

@@ -129,3 +129,26 @@ func equal(t *testing.T, a, b agora.Content) bool {
 	}
 	return string(x) == string(y)
 }
+
+// FuzzMCPResult wants a result refused as malformed, or read the same after it was sent on.
+func FuzzMCPResult(f *testing.F) {
+	f.Add(`{"result":{"structuredContent":{"acknowledged":true}}}`)
+	f.Add(`{"result":{"structuredContent":{"outcome":"approved","resolvedAt":1,"tally":{"yesWeight":1e17,"noWeight":1e21,"votesCast":2}}}}`)
+	f.Add(`{"result":{"content":[{"type":"text","text":"{\"outcome\":\"vetoed\",\"veto\":{\"agentId\":\"s\"}}"}]}}`)
+	f.Fuzz(func(t *testing.T, text string) {
+		r, err := agora.DecodeMCPResult([]byte(text))
+		if err != nil && refusal(err) != machine.CodeMalformed {
+			t.Fatal(err)
+		}
+		if err != nil || len(text) > 1<<16 { // escaped and written twice, a longer one may exceed the bound of a message
+			return
+		}
+		again, err := agora.EncodeMCPResult(json.RawMessage(`1`), r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := agora.DecodeMCPResult(again); err != nil || !reflect.DeepEqual(got, r) {
+			t.Fatalf("%+v, then %+v, %v", r, got, err)
+		}
+	})
+}

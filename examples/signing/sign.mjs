@@ -2,9 +2,11 @@
 // Sign one action and send it: sign.mjs --url URL --identity FILE KIND BODY
 //
 // FILE is an identity as `deliberd agent new` writes it: {cluster, id, key}.
+// As a module it has sign(identity, kind, body), and token(identity) for reading.
 // Needs nothing but Node.
-import { createHash, createPrivateKey, randomBytes, sign } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { createHash, createPrivateKey, randomBytes, sign as ed25519 } from "node:crypto";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 
 const b64 = (data) => Buffer.from(data).toString("base64url");
@@ -23,32 +25,48 @@ function ulid() {
   return text;
 }
 
-function signAction(identity, kind, body) {
-  const { crv, kty, x } = identity.key;
-  const kid = createHash("sha256").update(canonical({ crv, kty, x })).digest("base64url");
-  const action = { cluster: identity.cluster, id: ulid(), kind, actor: identity.id, kid, v: 1, body };
-  const header = b64(canonical({ alg: "EdDSA", kid, typ: "deliberd-action" }));
-  const key = createPrivateKey({ key: identity.key, format: "jwk" });
-  const signature = sign(null, Buffer.from(`${header}.${b64(canonical(action))}`), key);
-  return { ...action, sig: `${header}..${b64(signature)}` };
+const kid = ({ crv, kty, x }) => createHash("sha256").update(canonical({ crv, kty, x })).digest("base64url");
+
+function jws(key, typ, payload) {
+  const text = `${b64(canonical({ alg: "EdDSA", kid: kid(key), typ }))}.${b64(canonical(payload))}`;
+  return `${text}.${b64(ed25519(null, Buffer.from(text), createPrivateKey({ key, format: "jwk" })))}`;
 }
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: { url: { type: "string", default: "http://127.0.0.1:7700" }, identity: { type: "string" } },
-});
-const [kind, body] = positionals;
-if (!values.identity || !kind || !body) {
-  console.error("usage: sign.mjs --url URL --identity FILE KIND BODY");
-  process.exit(2);
+// A signed action: the params of the JSON-RPC method `kind`.
+export function sign(identity, kind, body) {
+  body = JSON.parse(JSON.stringify(body)); // as it will be sent: no undefined, dates as text
+  const action = { cluster: identity.cluster, id: ulid(), kind, actor: identity.id, kid: kid(identity.key), v: 1, body };
+  const [header, , signature] = jws(identity.key, "deliberd-action", action).split(".");
+  return { ...action, sig: `${header}..${signature}` };
 }
-const identity = JSON.parse(readFileSync(values.identity, "utf8"));
-if (!identity.cluster) {
-  console.error(`${values.identity} names no cluster yet: \`deliberd agent register ${identity.id}\` writes it`);
-  process.exit(2);
+
+// A bearer token for queries, the inbox and events.
+export function token(identity, seconds = 600) {
+  const iat = Math.floor(Date.now() / 1000);
+  return jws(identity.key, "deliberd-token", { cluster: identity.cluster, sub: identity.id, iat, exp: iat + seconds });
 }
-const call = { jsonrpc: "2.0", id: 1, method: kind, params: signAction(identity, kind, JSON.parse(body)) };
-const response = await fetch(`${values.url}/rpc`, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(call) });
-const answer = await response.json();
-console.log(JSON.stringify(answer.result ?? answer.error, null, 2));
-process.exit("result" in answer ? 0 : 1);
+
+async function main() {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { url: { type: "string", default: "http://127.0.0.1:7700" }, identity: { type: "string" } },
+  });
+  const [kind, body] = positionals;
+  if (!values.identity || !kind || !body) {
+    console.error("usage: sign.mjs --url URL --identity FILE KIND BODY");
+    process.exit(2);
+  }
+  const identity = JSON.parse(readFileSync(values.identity, "utf8"));
+  if (!identity.cluster) {
+    console.error(`${values.identity} names no cluster yet: \`deliberd agent register ${identity.id}\` writes it`);
+    process.exit(2);
+  }
+  const call = { jsonrpc: "2.0", id: 1, method: kind, params: sign(identity, kind, JSON.parse(body)) };
+  const response = await fetch(`${values.url}/rpc`, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(call) });
+  const answer = await response.json();
+  console.log(JSON.stringify(answer.result ?? answer.error, null, 2));
+  process.exit("result" in answer ? 0 : 1);
+}
+
+const script = process.argv[1] ?? "";
+if (existsSync(script) && realpathSync(script) === fileURLToPath(import.meta.url)) await main();

@@ -2,7 +2,8 @@
 """Sign one action and send it: sign.py --url URL --identity FILE KIND BODY
 
 FILE is an identity as `deliberd agent new` writes it: {cluster, id, key}.
-Needs the package "cryptography" for Ed25519.
+As a module it has sign(identity, kind, body), and token(identity) for reading.
+Needs nothing but Python; uses the package "cryptography" where it is installed.
 """
 import argparse
 import base64
@@ -12,8 +13,7 @@ import os
 import sys
 import time
 import urllib.request
-
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from decimal import Decimal
 
 
 def b64(data: bytes) -> str:
@@ -25,9 +25,50 @@ def unb64(text: str) -> bytes:
 
 
 def canonical(value) -> bytes:
-    """RFC 8785, for values without fractions: Python writes floats otherwise
-    than RFC 8785 wants, so send fractions as the shortest decimal, like 0.9."""
-    return json.dumps(value, sort_keys=True, separators=(",", ":"), ensure_ascii=False).encode()
+    """RFC 8785: members in the order of UTF-16, numbers as JavaScript writes them."""
+    if isinstance(value, dict):
+        names = sorted(value, key=lambda name: name.encode("utf-16-be"))
+        return b"{" + b",".join(canonical(name) + b":" + canonical(value[name]) for name in names) + b"}"
+    if isinstance(value, (list, tuple)):
+        return b"[" + b",".join(map(canonical, value)) + b"]"
+    text = json.dumps(value, ensure_ascii=False, allow_nan=False)
+    if isinstance(value, float):
+        text = format(Decimal(text).normalize(), "f" if 1e-6 <= abs(value) < 1e21 else "e") if value else "0"
+    return text.encode()
+
+
+def ed25519(seed: bytes, message: bytes) -> bytes:
+    try:
+        from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+    except ImportError:
+        return plain_ed25519(seed, message)
+    return Ed25519PrivateKey.from_private_bytes(seed).sign(message)
+
+
+def plain_ed25519(seed: bytes, message: bytes) -> bytes:
+    """RFC 8032. Its time depends on secrets: install "cryptography" for keys that matter."""
+    p, order = 2**255 - 19, 2**252 + 27742317777372353535851937790883648493
+    d = -121665 * pow(121666, -1, p)
+    base = (0x216936D3CD6E53FEC0A4E231FDD6DC5C692CC7609525A7B2C9562D608F25D51A, 4 * pow(5, -1, p))
+
+    def add(x, y, u, v):
+        t = d * x * y * u * v
+        return (x * v + y * u) * pow(1 + t, -1, p) % p, (y * v + x * u) * pow(1 - t, -1, p) % p
+
+    def times_base(n):
+        x, y = 0, 1
+        for bit in f"{n:0255b}":
+            x, y = add(x, y, x, y)
+            x, y = ((x, y), add(x, y, *base))[int(bit)]
+        return (y | x % 2 << 255).to_bytes(32, "little")
+
+    def number(data):
+        return int.from_bytes(hashlib.sha512(data).digest(), "little")
+
+    secret = number(seed) & 2**254 - 8 | 2**254
+    nonce = number(hashlib.sha512(seed).digest()[32:] + message) % order
+    r = times_base(nonce)
+    return r + ((nonce + number(r + times_base(secret) + message) * secret) % order).to_bytes(32, "little")
 
 
 def ulid() -> str:
@@ -35,15 +76,26 @@ def ulid() -> str:
     return "".join("0123456789ABCDEFGHJKMNPQRSTVWXYZ"[n >> shift & 31] for shift in range(125, -1, -5))
 
 
+def kid(jwk: dict) -> str:
+    return b64(hashlib.sha256(canonical({"crv": jwk["crv"], "kty": jwk["kty"], "x": jwk["x"]})).digest())
+
+
+def jws(jwk: dict, typ: str, payload: dict) -> str:
+    text = b64(canonical({"alg": "EdDSA", "kid": kid(jwk), "typ": typ})) + "." + b64(canonical(payload))
+    return text + "." + b64(ed25519(unb64(jwk["d"]), text.encode()))
+
+
 def sign(identity: dict, kind: str, body: dict) -> dict:
-    jwk = identity["key"]
-    thumbprint = canonical({"crv": jwk["crv"], "kty": jwk["kty"], "x": jwk["x"]})
-    kid = b64(hashlib.sha256(thumbprint).digest())
-    action = {"cluster": identity["cluster"], "id": ulid(), "kind": kind, "actor": identity["id"], "kid": kid, "v": 1, "body": body}
-    header = b64(canonical({"alg": "EdDSA", "kid": kid, "typ": "deliberd-action"}))
-    key = Ed25519PrivateKey.from_private_bytes(unb64(jwk["d"]))
-    signature = key.sign(f"{header}.{b64(canonical(action))}".encode())
-    return action | {"sig": f"{header}..{b64(signature)}"}
+    """A signed action: the params of the JSON-RPC method `kind`."""
+    action = {"cluster": identity["cluster"], "id": ulid(), "kind": kind, "actor": identity["id"], "kid": kid(identity["key"]), "v": 1, "body": body}
+    header, _, signature = jws(identity["key"], "deliberd-action", action).split(".")
+    return action | {"sig": f"{header}..{signature}"}
+
+
+def token(identity: dict, seconds: int = 600) -> str:
+    """A bearer token for queries, the inbox and events."""
+    now = int(time.time())
+    return jws(identity["key"], "deliberd-token", {"cluster": identity["cluster"], "sub": identity["id"], "iat": now, "exp": now + seconds})
 
 
 def main() -> int:

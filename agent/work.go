@@ -1,0 +1,176 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// maxActions bounds what is sent for an ask that stays open, as "argue" does.
+const maxActions = 8
+
+var errOver = errors.New("the ask is over")
+
+// work puts an ask to the handler until it is over, declined or given up. open ends
+// when the ask leaves the inbox, ctx when the agent stops.
+func (r *runner) work(ctx, open context.Context, t *task) {
+	var retry *Retry
+	ask, err := r.current(open, t.id)
+	for err == nil && revisionOf(ask) != t.left {
+		if refusal := t.unanswerable(); refusal != nil {
+			t.left = revisionOf(ask)
+			r.report(ask, Report{Outcome: Failed, Error: describe(refusal)})
+			return
+		}
+		asked := ask
+		report, text, failure := r.attempt(ctx, open, asked, retry)
+		if failure == nil {
+			r.report(asked, report)
+		}
+		ask, err = r.current(open, t.id)
+		switch {
+		case ctx.Err() != nil:
+			return
+		case report.Outcome == Answered:
+			t.actions, retry = t.actions+1, nil
+		case report.Outcome == Declined:
+			t.left, retry = revisionOf(asked), nil
+		case errors.Is(failure, errOver) || errors.Is(err, errOver):
+			r.report(asked, Report{Outcome: Over})
+			return
+		case retry == nil && err == nil:
+			retry = &Retry{Answer: fmt.Sprintf("%.4096s", text), Error: describe(failure)}
+			r.report(asked, Report{Outcome: Retrying, Error: retry.Error})
+		default:
+			t.left, retry = revisionOf(asked), nil
+			r.report(asked, Report{Outcome: Failed, Error: describe(failure)})
+		}
+	}
+}
+
+// unanswerable is why an ask is not put to the handler.
+func (t *task) unanswerable() error {
+	if _, known := forms[t.id.kind]; !known {
+		return machine.Refuse(machine.CodeUnknownKind, "answer it with `deliberd call`, or use a build of the node's version", "this build does not answer asks for %.64q", t.id.kind)
+	}
+	if t.actions >= maxActions {
+		return machine.Refuse(CodeTooManyActions, `end with "final": true or deliberatic.done`, "the ask is still open after %d actions", t.actions)
+	}
+	return nil
+}
+
+// current reads an ask as it stands now. It errs with errOver.
+func (r *runner) current(open context.Context, id askID) (client.Ask, error) {
+	var asks []client.Ask
+	err := r.persist(open, func() (err error) {
+		asks, _, err = r.Client.Inbox(open, 0, "")
+		return err
+	})
+	if err != nil && open.Err() == nil {
+		return client.Ask{}, err
+	}
+	for _, ask := range asks {
+		if idOf(ask) == id {
+			return ask, nil
+		}
+	}
+	return client.Ask{}, errOver
+}
+
+// attempt calls the handler once and carries out its answer. text is what it said.
+func (r *runner) attempt(ctx, open context.Context, ask client.Ask, retry *Retry) (_ Report, text []byte, err error) {
+	if text, err = r.consult(open, ask, retry); err != nil {
+		return Report{}, text, err
+	}
+	said, err := parseAnswer(text, forms[ask.Kind].actions(ask))
+	if err != nil {
+		return Report{}, text, err
+	}
+	if said.kind == "" {
+		return Report{Outcome: Declined, Reason: said.reason}, text, nil
+	}
+	if _, err := r.current(open, idOf(ask)); err != nil {
+		return Report{}, text, err
+	}
+	// It is signed once and sent until some node answers, so it counts once. Not under
+	// open: the action itself takes the ask out of the inbox.
+	action, err := r.Client.Sign(ctx, said.kind, said.body)
+	if err == nil {
+		err = r.persist(ctx, func() error {
+			_, err := r.Client.Submit(ctx, action)
+			return err
+		})
+	}
+	if err != nil {
+		return Report{}, text, err
+	}
+	return Report{Outcome: Answered, Kind: said.kind, ActionID: action.ID, Body: said.body}, text, nil
+}
+
+// consult reads an ask's details and calls the handler.
+func (r *runner) consult(open context.Context, ask client.Ask, retry *Retry) ([]byte, error) {
+	f := forms[ask.Kind]
+	request := Request{Agent: r.Client.Me().ID, Ask: ask.Ask, Kind: ask.Kind, Subject: ask.Subject, Title: ask.Title,
+		Deadline: ask.Deadline, Context: ask.Context, Actions: f.actions(ask), Retry: retry}
+	if f.query != "" {
+		if err := r.persist(open, func() error { return r.Client.Query(open, f.query, f.params(ask), &request.Details) }); err != nil {
+			return nil, err
+		}
+	}
+	limited, cancel := context.WithTimeoutCause(open, r.Timeout,
+		machine.Refuse(CodeAnswerTimeout, "answer sooner, or allow more time with --exec-timeout", "there was no answer within %s", r.Timeout))
+	defer cancel()
+	text, err := r.Handler(limited, request)
+	if limited.Err() != nil {
+		err = context.Cause(limited)
+	}
+	return text, err
+}
+
+func (r *runner) report(ask client.Ask, report Report) {
+	if r.Report == nil {
+		return
+	}
+	report.Ask, report.Subject = ask.Ask, ask.Subject
+	r.reporting.Lock()
+	defer r.reporting.Unlock()
+	r.Report(report)
+}
+
+// persist repeats a call while its failure may pass. The client has tried all nodes each time.
+func (r *runner) persist(ctx context.Context, call func() error) error {
+	for failures := 0; ; failures++ {
+		err := call()
+		if err == nil && failures > 0 {
+			r.Log.Info("the cluster answers again")
+		}
+		e, ok := errors.AsType[*client.Error](err)
+		if !ok || ctx.Err() != nil || !passing(e.Code, failures) {
+			return err
+		}
+		if failures == 0 {
+			r.Log.Warn("trying again", "err", err, "fix", e.Fix)
+		}
+		told, _ := e.Data["wait_ms"].(float64)
+		select {
+		case <-time.After(max(pause<<min(failures, 3), time.Duration(min(told, 60_000))*time.Millisecond)):
+		case <-ctx.Done():
+			return err
+		}
+	}
+}
+
+func passing(code string, failures int) bool {
+	switch code {
+	case machine.CodeOverQuota, api.CodeInternal, client.CodeBadAnswer, "read_too_long":
+		return true
+	case machine.CodeBadSignature: // a node that is behind does not know a new key yet
+		return failures < 3
+	}
+	return api.Unavailable(code)
+}

@@ -4,9 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
@@ -15,6 +17,8 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -25,6 +29,14 @@ func TestAWriteWaitsForTwoOfThreeAndHappensOnceAsItWasApproved(t *testing.T) {
 	l := c.gate(t, twoOfThree).connect(&mcp.ClientOptions{ProgressNotificationHandler: func(context.Context, *mcp.ProgressNotificationClientRequest) { progress.Add(1) }})
 	params := tool("write", `{"path": "<a>", "n": 1.50}`)
 	params.Meta = mcp.Meta{"progressToken": 7, "run-as": "root"}
+	var synced atomic.Bool
+	disk.Watch(func(change disk.Change, do func() error) error {
+		if change.Kind == disk.Syncs && change.Path == l.audit && len(l.called()) == 1 {
+			synced.Store(true)
+		}
+		return do()
+	})
+	defer disk.Watch(nil)
 	round, ended := l.propose(t.Context(), params)
 	c.vote(t, round, "ada:yes ben:no")
 	looked := progress.Load()
@@ -36,6 +48,9 @@ func TestAWriteWaitsForTwoOfThreeAndHappensOnceAsItWasApproved(t *testing.T) {
 	o := (<-ended).want(t, "", "done")
 	l.wantCalls(2)
 	l.wantSteps("received proposed received forwarded answered forwarded answered")
+	if !synced.Load() {
+		t.Error("the approval was not on disk before the call")
+	}
 	var shown gate.Call
 	json.Unmarshal(must(client.Query(t.Context(), c.as("ada"), agora.QueryGet, agora.GetParams{RoundID: round})).Proposal.Action, &shown)
 	if got := l.called()[1]; string(got.Arguments) != `{"n":1.5,"path":"<a>"}` || string(shown.Arguments) != string(got.Arguments) || got.Meta["run-as"] != nil || got.Meta["progressToken"] == nil {
@@ -234,4 +249,25 @@ func TestAnApprovedCallThatNeedsInputGoesOnOnce(t *testing.T) {
 	}
 	resume("write", `{"path":"a"}`, state).want(t, gate.CodeStaleState)
 	l.wantCalls(2)
+}
+
+func TestAnApprovalDoesNotWaitForInputBeyondTheTimeout(t *testing.T) {
+	if early, late := gate.Continue(&policy.Rule{Timeout: time.Hour}), gate.Continue(&policy.Rule{}); early != nil || late == nil {
+		t.Errorf("in time: %v, too late: %v", early, late)
+	}
+}
+
+func TestATieWaitsForThoseWhoCanBreakIt(t *testing.T) {
+	c := newCluster(t, 1)
+	var looks atomic.Int64
+	l := c.gate(t, "agora: {voters: [ada, ben, cyd], approvals: 1}", tamper(func(_ *http.Request, body string) func(string) string {
+		looks.Add(int64(strings.Count(body, "agora.get")))
+		return nil
+	}).option()).connect(nil)
+	round, ended := l.propose(t.Context(), tool("write", `{}`))
+	c.vote(t, round, "ben:no ada:yes")
+	looked := looks.Load()
+	eventually(t, "the gate looks again", func() bool { return len(ended) > 0 || looks.Load() > looked+1 })
+	c.vote(t, round, "cyd:yes")
+	(<-ended).want(t, "")
 }

@@ -12,3 +12,11 @@ func Judge(r *policy.Rule, c *client.Client, event, data string) (approved bool,
 	p, _ := protocolOf(r, c, "")
 	return p.judge(event, json.RawMessage(data))
 }
+
+// Continue suspends a call under a rule and resumes it at once.
+func Continue(r *policy.Rule) error {
+	var cs continuations
+	c := &call{rule: r, params: object{}}
+	c.params["requestState"] = encode(cs.suspend(c, nil))
+	return cs.resume(c)
+}

@@ -38,17 +38,21 @@ type session struct {
 	continuations  continuations
 	handlers       sync.WaitGroup
 
-	mu        sync.Mutex
-	open      map[jsonrpc.ID]context.CancelFunc // the client's requests that the gate handles
-	openBytes int
-	sent      map[jsonrpc.ID]chan *jsonrpc.Response // the gate's requests to the server
+	mu   sync.Mutex
+	open map[jsonrpc.ID]request                // the client's requests that the gate handles
+	sent map[jsonrpc.ID]chan *jsonrpc.Response // the gate's requests to the server
+}
+
+type request struct {
+	cancel context.CancelFunc
+	size   int
 }
 
 // Serve relays between a client and a server until one of them or ctx ends, and closes
 // both. Calls that still wait then are never made. It refuses with server_gone if the
 // server ends first.
 func (g *Gate) Serve(ctx context.Context, client, server transport.Conn) error {
-	s := &session{Gate: g, client: client, server: server, open: map[jsonrpc.ID]context.CancelFunc{}, sent: map[jsonrpc.ID]chan *jsonrpc.Response{}}
+	s := &session{Gate: g, client: client, server: server, open: map[jsonrpc.ID]request{}, sent: map[jsonrpc.ID]chan *jsonrpc.Response{}}
 	running, end := context.WithCancelCause(ctx)
 	go func() { end(s.readClient(running)) }()
 	go func() { end(s.readServer()) }()
@@ -108,23 +112,25 @@ func (s *session) fromClient(ctx context.Context, m jsonrpc.Message) {
 func (s *session) start(ctx context.Context, req *jsonrpc.Request, handle func(context.Context, json.RawMessage) (json.RawMessage, error)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	switch {
+	size := len(req.Params)
+	for _, r := range s.open {
+		size += r.size
+	}
+	switch _, taken := s.open[req.ID]; {
 	case s.open == nil:
 		return errCancelled
-	case s.open[req.ID] != nil:
+	case taken:
 		return machine.Refuse(machine.CodeMalformed, "give each request an id of its own", "a request with this id is under way")
-	case len(s.open) >= maxOpen || s.openBytes+len(req.Params) > maxOpenBytes:
+	case len(s.open) >= maxOpen || size > maxOpenBytes:
 		return machine.Refuse(api.CodeBusy, "wait for other calls to end", "%d calls are under way", len(s.open))
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	s.open[req.ID] = cancel
-	s.openBytes += len(req.Params)
+	s.open[req.ID] = request{cancel, len(req.Params)}
 	s.handlers.Go(func() {
 		defer cancel()
 		result, err := handle(ctx, req.Params)
 		s.mu.Lock()
 		delete(s.open, req.ID)
-		s.openBytes -= len(req.Params)
 		s.mu.Unlock()
 		if ctx.Err() == nil {
 			s.tell(&jsonrpc.Response{ID: req.ID, Result: result, Error: wireError(err)})
@@ -138,10 +144,11 @@ func (s *session) cancel(m jsonrpc.Message) bool {
 	id, ok := transport.Cancelled(m)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !ok || s.open[id] == nil {
+	r, open := s.open[id]
+	if !ok || !open {
 		return false
 	}
-	s.open[id]()
+	r.cancel()
 	return true
 }
 

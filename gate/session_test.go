@@ -112,6 +112,42 @@ func TestCallsAreBoundedAndCancellingReachesTheServer(t *testing.T) {
 	eventually(t, "there is room", func() bool { return l.call(t.Context(), tool("wipe", `{}`)).code == gate.CodeDenied })
 }
 
+func TestAToolThatFailsOrGoesAwayIsSeenToDoSo(t *testing.T) {
+	l := newLab(t, withoutCluster())
+	l.add("read", func(context.Context, *mcp.CallToolRequest) (*mcp.CallToolResult, error) {
+		return &mcp.CallToolResult{IsError: true}, nil
+	})
+	l.connect(&mcp.ClientOptions{ToolListChangedHandler: func(context.Context, *mcp.ToolListChangedRequest) {}}).call(t.Context(), tool("read", `{}`))
+	l.wantSteps("received forwarded failed")
+	polls := 0
+	eventually(t, "the gate misses the tool", func() bool {
+		if polls++; polls%20 == 1 { // again, in case the client did not listen yet
+			l.add("wipe", nil)
+			l.RemoveTools("wipe")
+		}
+		return l.call(t.Context(), tool("wipe", `{}`)).code == "rpc"
+	})
+}
+
+func TestRequestsThatCannotHaveAResultGetAnErrorOfJSONRPC(t *testing.T) {
+	const call = `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"wipe","task":{}}}` + "\n"
+	silent, _ := io.Pipe()
+	for _, tc := range []struct {
+		server     transport.Conn
+		sent, want string
+	}{
+		{newLenient(), call, `"error":{"code":-32602,"message":"wipe was not called`},
+		{newLenient(), "rubbish\n", `"error":{"code":-32700`},
+		{transport.Streams(silent, io.Discard), call + call, "this id is under way"},
+	} {
+		l := serve(t, gate.Config{Client: offline(), Policy: &policy.Policy{Otherwise: policy.Deny}}, tc.server)
+		go io.WriteString(l.conn, tc.sent)
+		if got := must(bufio.NewReader(l.conn).ReadString('\n')); !strings.Contains(got, tc.want) {
+			t.Errorf("%s: %s", tc.sent, got)
+		}
+	}
+}
+
 func TestTheGateEndsWithItsServer(t *testing.T) {
 	l := serve(t, withoutCluster(), transport.Streams(strings.NewReader("a banner\n"), io.Discard))
 	io.Copy(io.Discard, l.conn)
@@ -168,6 +204,10 @@ type lenient struct {
 	harmed  atomic.Bool
 }
 
+func newLenient() *lenient {
+	return &lenient{answers: make(chan jsonrpc.Message), closed: make(chan struct{})}
+}
+
 func (s *lenient) Read() (jsonrpc.Message, error) {
 	select {
 	case m := <-s.answers:
@@ -219,7 +259,7 @@ func FuzzSession(f *testing.F) {
 		`{server: files, otherwise: allow, rules: [{tools: [wipe], then: deny}, {tools: [read], when: 'has(args.path) && args.path == "secret"', then: deny}]}`)))}
 	f.Fuzz(func(t *testing.T, line string) {
 		line = strings.ReplaceAll(line, "\n", " ") + "\n"
-		server := &lenient{answers: make(chan jsonrpc.Message), closed: make(chan struct{})}
+		server := newLenient()
 		cfg.Audit = must(gate.OpenAudit(os.DevNull))
 		l := serve(t, cfg, server)
 		answers := 1 // to the ping, which shows that the line has been read

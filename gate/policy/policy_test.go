@@ -126,6 +126,18 @@ func TestRulesThatCanNeverApplyAreRefused(t *testing.T) {
 	}
 }
 
+func TestAProposalSaysWhatItsRuleSays(t *testing.T) {
+	for text, want := range map[string]string{
+		"acp: {domain: a, quorum: 2, classification: 3}": `"quorum":2,"expires_in_ms":300000,"classification":3`,
+		"deliberatic: {domain: a, reviewers: [kim]}":     `"reviewers":["kim"],"rule":"supermajority","windows":{"collect_ms":120000,"confirm_ms":60000,"evidence_ms":60000,"review_ms":300000},"on_rejected":"human"`,
+	} {
+		_, body := parse(t, rule("{tools: [a], "+text+"}")).Rules[0].Proposal("gate", "May it?", json.RawMessage("{}"))
+		if got, _ := json.Marshal(body); !strings.Contains(string(got), want) {
+			t.Errorf("%s: %s", text, got)
+		}
+	}
+}
+
 // FuzzPolicy wants a refusal or a rule for any policy, schema and arguments.
 func FuzzPolicy(f *testing.F) {
 	f.Add(files, []byte(write.InputSchema), []byte(`{"path":"/a","edits":[{"old":1}]}`))

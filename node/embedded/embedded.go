@@ -11,9 +11,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"log/slog"
-	"math/big"
 	"net"
 	"net/netip"
 	"os"
@@ -24,6 +24,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/freeport"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
@@ -56,6 +57,7 @@ type Cluster struct {
 	cfg      Config
 	plan     plan
 	operator *client.Identity
+	ports    []io.Closer // reservations, so that no other cluster takes a port while its node is down
 
 	mu    sync.Mutex
 	nodes []*node.Node // nil: killed
@@ -94,7 +96,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	}
 	c := &Cluster{cfg: cfg}
 	if err := c.load(); err != nil {
-		return nil, err
+		return nil, errors.Join(err, c.Close())
 	}
 	c.nodes = make([]*node.Node, len(c.plan.Nodes))
 	for i := range c.nodes {
@@ -185,10 +187,6 @@ func (c *Cluster) genesis(operator *client.Identity) (membership.Genesis, error)
 		Operators: []membership.Operator{{ID: OperatorID, JWK: operator.PublicJWK()}},
 		Params:    c.cfg.Params,
 	}
-	ports, err := freePorts(c.cfg.Nodes)
-	if err != nil {
-		return g, err
-	}
 	for i := range c.cfg.Nodes {
 		keys, err := node.EnsureKeys(c.nodeDir(i), rand.Reader)
 		if err != nil {
@@ -198,7 +196,12 @@ func (c *Cluster) genesis(operator *client.Identity) (membership.Genesis, error)
 		if err != nil {
 			return g, err
 		}
-		listen := fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", ports[i])
+		port, reservation, err := freeport.Reserve()
+		if err != nil {
+			return g, err
+		}
+		c.ports = append(c.ports, reservation)
+		listen := fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", port)
 		c.plan.Nodes = append(c.plan.Nodes, planned{Listen: listen, HTTP: http})
 		g.Voters = append(g.Voters, membership.Voter{Node: keys.ID(), Operator: OperatorID, Addrs: []string{listen},
 			PBFTKey: keys.PBFT.Public().X(), AttestKey: keys.Attest})
@@ -223,37 +226,6 @@ func (c *Cluster) httpOf(i int) (string, error) {
 		first += i
 	}
 	return net.JoinHostPort(host, strconv.Itoa(first)), nil
-}
-
-// Nodes listen below the ports from which systems serve outgoing connections:
-// theirs stay free while they are down.
-const (
-	firstPort = 20000
-	portRange = 12000
-)
-
-// freePorts finds ports that nobody listens on now.
-func freePorts(n int) ([]int, error) {
-	var ports []int
-	var last error
-	for tries := 0; len(ports) < n; tries++ {
-		if tries == 1000 {
-			return nil, fmt.Errorf("no free ports between %d and %d: %w", firstPort, firstPort+portRange-1, last)
-		}
-		k, err := rand.Int(rand.Reader, big.NewInt(portRange))
-		if err != nil {
-			return nil, err
-		}
-		port := firstPort + int(k.Int64())
-		l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
-		if err != nil {
-			last = err
-			continue
-		}
-		defer l.Close() // all at once at the end, so that no port is found twice
-		ports = append(ports, port)
-	}
-	return ports, nil
 }
 
 func (c *Cluster) nodeDir(i int) string { return filepath.Join(c.cfg.Dir, fmt.Sprintf("node%d", i+1)) }
@@ -427,6 +399,9 @@ func (c *Cluster) sameHead(ctx context.Context) (size uint64, root string, ok bo
 
 // Close stops all nodes.
 func (c *Cluster) Close() error {
+	for _, reservation := range c.ports {
+		defer reservation.Close()
+	}
 	var errs []error
 	for i := range c.nodes {
 		errs = append(errs, c.Kill(i))

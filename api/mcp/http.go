@@ -89,6 +89,7 @@ func (h *handler) ServeHTTP(plain http.ResponseWriter, r *http.Request) {
 			w.refuse(http.StatusNotFound, protocolError(codeServerError, errNoSession))
 			return
 		}
+		defer x.session.requests.Done()
 	}
 	switch {
 	case r.Method == http.MethodPost:
@@ -168,10 +169,17 @@ func (h *handler) run(transport http.Handler, w http.ResponseWriter, r *http.Req
 	defer unwatch()
 	ctx, interrupt := context.WithCancelCause(watched)
 	defer interrupt(nil)
-	defer context.AfterFunc(h.serving, func() { interrupt(errStopping) })()
+	within := h.serving
 	if x.session != nil {
-		defer context.AfterFunc(x.session.ctx, func() { interrupt(errNoSession) })()
+		within = x.session.ctx
 	}
+	defer context.AfterFunc(within, func() {
+		if h.serving.Err() != nil {
+			interrupt(errStopping)
+		} else {
+			interrupt(errNoSession)
+		}
+	})()
 	x.ctx = ctx
 
 	var current atomic.Pointer[exchange]

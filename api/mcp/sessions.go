@@ -25,6 +25,7 @@ type session struct {
 	id, token string
 	ctx       context.Context // ends with the session
 	end       context.CancelFunc
+	requests  sync.WaitGroup
 }
 
 // sessions binds sessions to their tokens and bounds their number.
@@ -55,7 +56,11 @@ func (all *sessions) add(token string, inner *sdk.ServerSession) error {
 	s.ctx, s.end = context.WithCancel(all.serving)
 	all.byToken[token] = append(all.byToken[token], s)
 	all.room--
-	context.AfterFunc(s.ctx, func() { _ = inner.Close() }) // there is nobody to tell of an error
+	context.AfterFunc(s.ctx, func() {
+		all.remove(s)
+		s.requests.Wait() // once it closes, the SDK drops the answers of interrupted calls
+		_ = inner.Close() // there is nobody to tell of an error
+	})
 	go func() {
 		_ = inner.Wait() // the SDK ends sessions that are idle or fail to initialize
 		all.remove(s)
@@ -63,7 +68,8 @@ func (all *sessions) add(token string, inner *sdk.ServerSession) error {
 	return nil
 }
 
-// use finds a session of this token; nil if it has none with the id.
+// use finds a session of this token; nil if it has none with the id. The caller calls
+// requests.Done when it has answered.
 func (all *sessions) use(token, id string) *session {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -73,6 +79,7 @@ func (all *sessions) use(token, id string) *session {
 		return nil
 	}
 	s := own[i]
+	s.requests.Add(1)
 	all.byToken[token] = append(slices.Delete(own, i, i+1), s)
 	return s
 }

@@ -31,7 +31,8 @@ func (s *Server) ServeStdio(ctx context.Context, p *Participant, in io.Reader, o
 	c.open, c.end = context.WithCancelCause(ctx)
 	defer c.end(io.EOF)
 	go c.receive(bufio.NewReaderSize(in, maxMessage+1))
-	if err := s.sdk.Run(withParticipant(ctx, p), c); ctx.Err() == nil {
+	err := s.sdk.Run(withParticipant(ctx, p), c)
+	if ctx.Err() == nil && !errors.Is(context.Cause(c.open), io.EOF) {
 		return err
 	}
 	return nil
@@ -125,9 +126,16 @@ func (c *lineConn) owesAnswers() bool {
 func (c *lineConn) refuse(call *jsonrpc.Request, e *jsonrpc.Error) {
 	c.writing.Lock()
 	defer c.writing.Unlock()
-	if _, err := c.out.Write(append(errorResponse(call, e), '\n')); err != nil {
+	_ = c.writeLine(errorResponse(call, e)) // Read reports it
+}
+
+// writeLine ends the connection if it fails. The caller holds writing.
+func (c *lineConn) writeLine(text []byte) error {
+	_, err := c.out.Write(append(text, '\n'))
+	if err != nil {
 		c.end(err)
 	}
+	return err
 }
 
 // Connect implements sdk.Transport.
@@ -154,8 +162,7 @@ func (c *lineConn) Write(_ context.Context, m jsonrpc.Message) error {
 	if response, ok := m.(*jsonrpc.Response); ok {
 		c.release(response.ID) // before the client can read it and call again
 	}
-	_, err = c.out.Write(append(text, '\n'))
-	return err
+	return c.writeLine(text)
 }
 
 func (c *lineConn) release(id jsonrpc.ID) {

@@ -1,15 +1,18 @@
 package protocols
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/elicit"
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
@@ -45,6 +48,11 @@ func (a action) question(ctx context.Context, p *mcp.Participant, body object) (
 		return q, err
 	}
 	q.Message = fmt.Sprintf("Sign this as %s? It stays on record.\n%s: %s\n\n%s", p.Client.Me().ID, q.Subject, a.kind.Summary, signed)
+	if hash := body.text("hash"); a.kind.Name == string(deliberatic.KindVote) && hash != "" {
+		text, err := amendment(ctx, p.Client, hash)
+		q.Message += "\n\nThe text with this hash:\n\n" + text
+		return q, err
+	}
 	id := body.text(a.subject)
 	if id == "" {
 		return q, nil
@@ -65,6 +73,27 @@ func (a action) question(ctx context.Context, p *mcp.Participant, body object) (
 	q.Subject, q.Revision = fmt.Sprintf("%q", id), stands.revision
 	q.Message += fmt.Sprintf("\n\nIt is about %s, revision %d:\n\n%s", q.Subject, q.Revision, facts)
 	return q, err
+}
+
+// amendment outlines a text of the open vote on the constitution.
+func amendment(ctx context.Context, c *client.Client, hash string) (string, error) {
+	now, err := client.Query(ctx, c, deliberatic.QueryConstitution, deliberatic.ConstitutionParams{})
+	if err != nil {
+		return "", err
+	}
+	for _, text := range cmp.Or(now.Vote, &deliberatic.Ballot{}).Texts {
+		if text.Hash != hash {
+			continue
+		}
+		v, err := client.Query(ctx, c, deliberatic.QueryConstitution, deliberatic.ConstitutionParams{Author: text.Author})
+		if err != nil {
+			return "", err
+		}
+		if v.Shown.Hash == hash { // its author may have replaced it meanwhile
+			return inFull(map[string]any{"author": text.Author, "lines": strings.Split(v.Shown.Text, "\n")})
+		}
+	}
+	return "", machine.Refuse(machine.CodeNotFound, "deliberatic.constitution shows the vote and its texts", "no open vote has a text with this hash")
 }
 
 // inFull outlines a value, or refuses: nobody consents to a part that was not shown.

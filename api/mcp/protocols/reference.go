@@ -63,7 +63,8 @@ func referenceBody(ctx context.Context, c *client.Client, call *sdk.CallToolPara
 	switch m := content.(type) {
 	case agora.Proposal:
 		// The reference has no call that evaluates: a vote's result is the resolution.
-		author, body = m.ProposerID, referenceProposal{m.ID, m.Action, m.Voters, m.Quorum, m.Vetoers, m.Weights, m.TimeoutMS, true}
+		id := strings.TrimPrefix(m.ID, m.ProposerID+"/")
+		author, body = m.ProposerID, referenceProposal{id, m.Action, m.Voters, m.Quorum, m.Vetoers, m.Weights, m.TimeoutMS, true}
 	case agora.Vote:
 		round, err = fullName(ctx, c, round)
 		author, body = m.AgentID, agora.VoteBody{RoundID: round, Choice: m.Choice, Reason: m.Reason}

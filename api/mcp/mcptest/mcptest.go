@@ -2,11 +2,15 @@
 package mcptest
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"io"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +22,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/demo"
 	"github.com/deliberd/deliberd/node/embedded"
+	"github.com/deliberd/deliberd/raftpath"
 )
 
 // The versions of MCP on either side of its change to requests that stand alone.
@@ -37,7 +42,8 @@ type Lab struct {
 // Start starts a lab.
 func Start(t testing.TB) *Lab {
 	t.Helper()
-	cluster, err := embedded.Start(t.Context(), embedded.Config{Nodes: 1, Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
+	alone := raftpath.Timing{Heartbeat: 250 * time.Millisecond, Election: 250 * time.Millisecond, Lease: 250 * time.Millisecond} // nobody contests its place
+	cluster, err := embedded.Start(t.Context(), embedded.Config{Nodes: 1, Timing: alone, Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
 	Must(t, err)
 	t.Cleanup(func() { Must(t, cluster.Close()) })
 	l := &Lab{cluster, map[string]*client.Identity{embedded.OperatorID: cluster.Operator()}, t}
@@ -84,6 +90,22 @@ func (token bearer) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	r.Header.Set("Authorization", "Bearer "+string(token))
 	return NewHTTP().Transport.RoundTrip(r)
+}
+
+// Buffered is the address of a proxy that hands a door whole requests. On a busy machine
+// Node.js can take longer to send one than a door waits.
+func Buffered(t testing.TB, door string) string {
+	target, err := url.Parse(door)
+	Must(t, err)
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy.Transport = NewHTTP().Transport
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body) // the proxy fails on one that is cut off
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		proxy.ServeHTTP(w, r)
+	}))
+	t.Cleanup(server.Close)
+	return server.URL
 }
 
 // Stdio leads to a server through pipes.

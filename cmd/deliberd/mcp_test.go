@@ -1,0 +1,57 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/api/mcp/mcptest"
+	"github.com/deliberd/deliberd/internal/canon"
+)
+
+func TestMCPSaysWhatIsWrongBeforeItServes(t *testing.T) {
+	s := newShell(t)
+	s.fails(exitRefused, "no_identity", "mcp", "--key", "ada")
+	s.ok("agent", "new", "ada")
+	s.fails(exitRefused, "not_found", "mcp", "--key", "ada", "--tools", "acp,angora")
+	if out := s.ok("mcp", "--key", "keys/ada.json", "--as", "nobody", "--tools", "acp,agora"); out != "" {
+		t.Errorf("it wrote %q unasked", out)
+	}
+}
+
+func TestTheCommandsOfTheMCPGuideWork(t *testing.T) {
+	if _, err := exec.LookPath("curl"); err != nil {
+		t.Skip("the guide uses curl")
+	}
+	t.Parallel()
+	out := follow(t, "docs/mcp.md")
+	for _, want := range []string{"You are ada. Asks shown: 1 of 1", "tool: deliberatic_submit_position", "You are ben. Asks shown: 1 of 1"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the commands do not print %q:\n%s", want, out)
+		}
+	}
+}
+
+func TestTheJavaScriptClientsOfMCPDecideOverStdioAndHTTP(t *testing.T) {
+	prefix := os.Getenv("NPM_PREFIX")
+	if prefix == "" {
+		t.Skip("NPM_PREFIX names no folder with @modelcontextprotocol/client and /sdk in it")
+	}
+	l := newLab(t)
+	cluster := mcptest.Start(t)
+	tokens := map[string]string{}
+	for _, who := range []string{"ada", "ben", "cyd", "dee", "kim"} {
+		tokens[who] = cluster.Token(who).Token
+		mcptest.Must(t, cluster.Cast[who].Create(filepath.Join(l.dir, who+".json")))
+	}
+	script, err := os.ReadFile("testdata/mcp-clients.mjs")
+	mcptest.Must(t, err)
+	clients := exec.CommandContext(t.Context(), "node", "--input-type=module", "--eval", string(script))
+	clients.Dir = prefix // where node looks for packages
+	clients.Env = append(os.Environ(), "LAB="+string(canon.MustMarshal(map[string]any{"program": l.bin, "node": mcptest.Buffered(t, cluster.URLs()[0]), "keys": l.dir, "tokens": tokens})))
+	if out, err := clients.CombinedOutput(); err != nil || strings.Count(string(out), ": pump 2, approved, rejected") != 4 {
+		t.Fatalf("%v\n%s", err, out)
+	}
+}

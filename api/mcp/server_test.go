@@ -148,3 +148,29 @@ func FuzzStdio(f *testing.F) {
 		}
 	})
 }
+
+// The SDK decodes parameters in goroutines of its own, before any handler could recover.
+func TestNoParametersCrashTheServer(t *testing.T) {
+	var logged bytes.Buffer
+	s := mcp.New(mcp.Config{Toolsets: []mcp.Toolset{who, {Add: suiteResources}}, Log: slog.New(slog.NewTextHandler(&logged, nil))})
+	const stateless = `"_meta":{"io.modelcontextprotocol/protocolVersion":"2026-07-28","io.modelcontextprotocol/clientCapabilities":{}},`
+	params := []string{`null`, `[]`, `{}`, `{"_meta":null}`, `{"_meta":{"io.modelcontextprotocol/protocolVersion":"2026-07-28","io.modelcontextprotocol/clientCapabilities":null}}`}
+	for _, members := range []string{`"capabilities":null,"clientInfo":null,"ref":null,"notifications":null,"requestId":{}`, `"inputResponses":{"a":null}`,
+		`"inputResponses":{"a":{"role":"user","content":null}}`, `"inputResponses":{"a":{"role":"user","content":[null]}}`, `"inputResponses":{"a":{"roots":[null]}}`,
+		`"inputResponses":{"a":{"role":"user","content":{"type":"tool_result","content":[null]}}}`} {
+		params = append(params, `{"name":"who",`+members+`}`, `{"name":"who",`+stateless+members+`}`)
+	}
+	for method := range strings.FieldsSeq(`initialize server/discover ping tools/list tools/call prompts/get resources/read resources/subscribe completion/complete logging/setLevel
+		subscriptions/listen notifications/initialized notifications/cancelled notifications/progress notifications/roots/list_changed`) {
+		for _, p := range params {
+			message := fmt.Sprintf(`"jsonrpc":"2.0","method":%q,"params":%s}`+"\n", method, p)
+			input := `{` + message + `{"id":1,` + message + initialize + "\n{" + message + `{"id":2,` + message + ping
+			var out bytes.Buffer
+			must(t, s.ServeStdio(t.Context(), &mcp.Participant{}, strings.NewReader(input), &out))
+			has(t, out.String(), `"id":"p"`)
+		}
+	}
+	if logged.Len() > 0 {
+		t.Errorf("%.2000s", &logged)
+	}
+}

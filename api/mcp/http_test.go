@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/api/mcp"
@@ -21,6 +22,9 @@ type site struct {
 	url  string
 	held <-chan context.Context
 	stop context.CancelFunc
+
+	server  *mcp.Server
+	handler http.Handler
 }
 
 func newSite(t *testing.T, sessions int) *site {
@@ -32,7 +36,7 @@ func newSite(t *testing.T, sessions int) *site {
 	mcp.LimitSessions(h, sessions)
 	server := httptest.NewServer(h)
 	t.Cleanup(server.Close)
-	return &site{l, t, server.URL, held, stop}
+	return &site{l, t, server.URL, held, stop, s, h}
 }
 
 // caller speaks plain HTTP.
@@ -147,6 +151,49 @@ func TestATokenWithTooManySessionsLosesItsOwn(t *testing.T) {
 	s.open(last)
 	has(t, last.post(ping), "404 ")
 	has(t, other.post(ping), pong)
+}
+
+func TestAnExpiredSessionGivesItsPlaceBack(t *testing.T) {
+	s := newSite(t, 1)
+	s.open(s.caller())
+	for session := range s.server.SDK().Sessions() {
+		must(t, session.Close()) // as the SDK does with an idle one
+	}
+	for c, began := s.caller(), time.Now(); !strings.Contains(c.post(initialize), "serverInfo"); time.Sleep(10 * time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			t.Fatal("there is still no room")
+		}
+	}
+}
+
+// timedWriter drops what is written without a deadline.
+type timedWriter struct {
+	*httptest.ResponseRecorder
+	deadline time.Time
+}
+
+func (w *timedWriter) SetWriteDeadline(at time.Time) error {
+	w.deadline = at
+	return nil
+}
+
+func (w *timedWriter) Write(b []byte) (int, error) {
+	if w.deadline.IsZero() {
+		return len(b), nil
+	}
+	return w.ResponseRecorder.Write(b)
+}
+
+func TestWritesHaveADeadlineAndSilenceHasNone(t *testing.T) {
+	s := newSite(t, 1)
+	r := httptest.NewRequest(http.MethodPost, mcp.Path, strings.NewReader(ping))
+	r.Header = http.Header{"Authorization": {"Bearer " + s.caller().Token}, "Content-Type": {"application/json"}, "Accept": {"*/*"}}
+	w := &timedWriter{ResponseRecorder: httptest.NewRecorder()}
+	s.handler.ServeHTTP(w, r)
+	has(t, w.Body.String(), pong)
+	if !w.deadline.IsZero() {
+		t.Error("the deadline outlasts the write")
+	}
 }
 
 func TestATokensCallsAreBoundedAndItsOtherMessagesGetThrough(t *testing.T) {

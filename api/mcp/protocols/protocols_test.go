@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"regexp"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/santhosh-tekuri/jsonschema/v6"
@@ -80,6 +82,17 @@ func answer(s *mcptest.Session, asked mcptest.Answer, ask int, more string) mcpt
 	return s.Call(asked.At(f("asks.%d.tool", ask)), strings.TrimSuffix(asked.At(f("asks.%d.arguments", ask)), "}")+more+"}")
 }
 
+// waits calls a tool that has no reason to answer before its wait is over.
+func waits(t *testing.T, s *mcptest.Session, tool, arguments string) mcptest.Answer {
+	t.Helper()
+	began := time.Now()
+	a := s.Call(tool, `{"wait_ms":400,`+arguments+`}`)
+	if took := time.Since(began); took < 400*time.Millisecond {
+		t.Errorf("%s answers after %v", tool, took)
+	}
+	return a
+}
+
 func fits(t *testing.T, schema any, a mcptest.Answer) {
 	t.Helper()
 	c := jsonschema.NewCompiler()
@@ -95,7 +108,8 @@ func TestAgentsFollowTheirAsksToAVerdict(t *testing.T) {
 	is(t, ada.Call("deliberatic_get", get), "round.windows", `{"collect_ms":300000,"confirm_ms":400000,"evidence_ms":300000,"review_ms":86400000}`)
 
 	answer(ada, ada.Call("agent_inbox", `{}`), 0, `,"answer":"pump <A>",`+strong)
-	has(t, ada.Call("deliberatic_get", f(`{"round":%q,"wait_ms":1}`, round)).Text(), "Not all have spoken")
+	has(t, waits(t, ada, "deliberatic_get", f(`"round":%q`, round)).Text(), "Not all have spoken")
+	waits(t, ada, "agent_inbox", f(`"version":%q`, ada.Call("agent_inbox", `{}`).At("version")))
 	has(t, ben.Fails("same_answer", "deliberatic_submit_position", f(`{"round":%q,"answer":"pump <A>"}`, round)).Text(), "deliberatic_support", "support: 0")
 	weak := answer(ben, ben.Call("agent_inbox", `{}`), 0, `,"answer":"pump B"`)
 	has(t, weak.At("note"), "deliberatic_add_evidence")
@@ -167,6 +181,9 @@ func TestAWaitHearsADecisionThatFallsJustBeforeItListens(t *testing.T) {
 	ada.Fails("malformed", "acp_get", f(`{"proposal_id":%q,"wait":1}`, id))
 	has(t, ada.Call("acp_get", f(`{"proposal_id":%q,"wait_ms":50000}`, id)).Text(), "It has ended: approved")
 	has(t, listening.Context().Err().Error(), "canceled") // and not at its deadline
+
+	id = ada.Call("acp_submit", strings.Replace(proposal, "{", `{"expires_in_ms":1,`, 1)).At("proposal_id")
+	has(t, ada.Call("acp_get", f(`{"proposal_id":%q,"wait_ms":50000}`, id)).Text(), "It has ended", "status: expired")
 }
 
 func TestTheInboxIsPagedAndClassifiedPayloadsStayHidden(t *testing.T) {
@@ -254,7 +271,13 @@ func TestToolsSuitLanguageModelsAndAreListedWithoutANode(t *testing.T) {
 }
 
 func TestCallsInTheShapeOfAgorasReferenceAreUnderstood(t *testing.T) {
-	ada, ben, cyd := agents(t, start(t))
+	l := start(t)
+	_, ben, cyd := agents(t, l)
+	ada := intercepted(t, l, "ada", func(r *http.Request) (*http.Response, error) { // she reads one round a page
+		body, _ := io.ReadAll(r.Body)
+		r.Body = io.NopCloser(bytes.NewReader(bytes.Replace(body, []byte(`"limit":500`), []byte(`"limit":  1`), 1)))
+		return mcptest.NewHTTP().Transport.RoundTrip(r)
+	})
 	const propose = `{"id":%q,"proposerId":%q,"action":{"do":"x"},"voters":["ada","ben"],"quorum":{"type":"count","value":2},"vetoers":["cyd"],"weights":{"ben":%v},"timeoutMs":600000,"createdAt":1800000000000}`
 	const vote = `{"roundId":%q,"agentId":%q,"choice":%q,"reason":"why not","castAt":1800000000500}`
 	ada.Fails("not_authorized", "agora.propose", f(propose, "r7", "ben", 3))

@@ -20,6 +20,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/apitest"
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/api/hosted"
@@ -180,6 +181,44 @@ func TestCallsAndStreamsEndWithTheirToken(t *testing.T) {
 				wantCode(t, err, hosted.CodeUnauthenticated)
 			}
 		})
+	}
+}
+
+func TestEveryRequestOfARevokedTokenGetsTheWholeRefusal(t *testing.T) {
+	l := newLab(t)
+	_, p := l.issue(nil)
+	must(l.Revoke(p.ID))
+	for range 200 {
+		res := must(p.HTTP().Get("http://localhost/healthz"))
+		if text := must(io.ReadAll(res.Body)); !bytes.Contains(text, []byte("has been revoked")) {
+			t.Fatalf("%s %s", res.Status, text)
+		}
+		res.Body.Close()
+	}
+}
+
+func TestATokenVouchesForItsConnectionInItsOwnClusterOnly(t *testing.T) {
+	l := newLab(t)
+	token, _ := l.issue(nil)
+	for cluster, want := range map[string]bool{apitest.Cluster: true, strings.Repeat("a", 64): false} {
+		l.cfg.Cluster = cluster
+		l.restart()
+		ctx := api.WithConnection(t.Context(), func() {})
+		if _, err := l.Unseal(ctx, token); (err == nil) != want || api.Vouched(ctx) != want {
+			t.Errorf("%s: vouched %v, %v", cluster, api.Vouched(ctx), err)
+		}
+	}
+}
+
+func TestTheSameBlobIsNeverSealedAlike(t *testing.T) {
+	l := newLab(t)
+	_, p := l.issue(nil)
+	sealed := func() []byte {
+		check(p.Put("a", []byte("one")))
+		return must(os.ReadFile(filepath.Join(l.cfg.Dir, p.ID, "61.blob")))
+	}
+	if first, again := sealed(), sealed(); bytes.Equal(first, again) {
+		t.Error("a nonce is used twice")
 	}
 }
 

@@ -18,7 +18,11 @@ type transport struct{ who *Participant }
 // RoundTrip implements http.RoundTripper. The handler runs until it is done, the
 // body is closed, or the request's context or the token ends.
 func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
-	ctx, cancel := t.who.Watch(api.WithConnection(req.Context(), func() {}))
+	handler, watch := t.who.store.cfg.Door, t.who.Watch
+	if err := t.who.Check(req.Context()); err != nil {
+		handler, watch = t.refusing(err), context.WithCancel // Watch would cut the refusal off
+	}
+	ctx, cancel := watch(api.WithConnection(req.Context(), func() {}))
 	api.Vouch(ctx)
 	inner := req.Clone(ctx)
 	inner.RemoteAddr, inner.RequestURI = "127.0.0.1:0", req.URL.RequestURI()
@@ -28,7 +32,7 @@ func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	out, in := io.Pipe()
 	context.AfterFunc(ctx, func() { in.CloseWithError(context.Cause(ctx)) })
 	w := &pipeWriter{pipe: in, header: http.Header{}, head: make(chan *http.Response, 1)}
-	go t.serve(w, inner)
+	go t.serve(handler, w, inner)
 	select {
 	case res := <-w.head:
 		res.Request, res.Body = req, responseBody{out, cancel}
@@ -39,7 +43,7 @@ func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 }
 
-func (t transport) serve(w *pipeWriter, r *http.Request) {
+func (t transport) serve(handler http.Handler, w *pipeWriter, r *http.Request) {
 	defer func() {
 		_ = r.Body.Close() // nobody reads it any more
 		// As with net/http, a handler's panic costs one request and not the node.
@@ -51,13 +55,15 @@ func (t transport) serve(w *pipeWriter, r *http.Request) {
 		w.WriteHeader(http.StatusOK)
 		w.pipe.CloseWithError(context.Cause(r.Context()))
 	}()
-	if err := t.who.Check(r.Context()); err != nil {
+	handler.ServeHTTP(w, r)
+}
+
+func (t transport) refusing(err error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
 		status, why := t.who.store.shown(r, err)
 		// Clients of /events read code and fix from the error, those of JSON-RPC from its data.
 		api.WriteRefusal(w, status, machine.Refuse(why.Code, why.Fix, "%s", why.Message).With("code", why.Code).With("fix", why.Fix))
-		return
 	}
-	t.who.store.cfg.Door.ServeHTTP(w, r)
 }
 
 // pipeWriter is an http.ResponseWriter without a buffer.

@@ -132,6 +132,25 @@ func TestAnAgentWaitsForNodesThatAreDown(t *testing.T) {
 	l.asked("agora.vote", l.propose(""))
 }
 
+func TestAUsedUpQuotaIsWaitedOutAndCostsNoAttempt(t *testing.T) {
+	l := newLab(t)
+	var refused atomic.Bool
+	l.intercept(func(body string, r *http.Request) (*http.Response, error) {
+		if strings.Contains(body, `"sig"`) && !refused.Swap(true) {
+			text := `{"error":{"message":"used up","data":{"code":"over_quota","details":{"wait_ms":700}}}}`
+			return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(text))}, nil
+		}
+		return http.DefaultTransport.RoundTrip(r)
+	})
+	l.run(Config{})
+	c := l.asked("agora.vote", l.propose(""))
+	began := time.Now()
+	c.reply <- yes
+	if l.reported(Answered, ""); time.Since(began) < 700*time.Millisecond {
+		t.Error("it did not wait as long as it was told")
+	}
+}
+
 func TestTheVetoIsAskedBeforeTheVoteAndADeclineStands(t *testing.T) {
 	l := newLab(t)
 	l.run(Config{})

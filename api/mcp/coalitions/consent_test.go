@@ -1,9 +1,11 @@
 package coalitions_test
 
 import (
+	"net/http"
 	"os"
 	"os/exec"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
@@ -72,6 +74,21 @@ func TestAnAnswerServesNoOtherTokenAndNoLaterRevision(t *testing.T) {
 	ada.call(elicit.CodeBadState, yes)
 	ada.call(elicit.CodeStale, spare)
 	ada.reads("log").counts("consent_sig", 1)
+}
+
+func TestARevisionAtTheLastMomentIsNotSignedOver(t *testing.T) {
+	r := open(t, "ada")
+	var answered atomic.Bool
+	client := &http.Client{Transport: roundTrip(func(req *http.Request) (*http.Response, error) {
+		res, err := http.DefaultTransport.RoundTrip(req)
+		if answered.Swap(false) { // the log against which the answer is checked is on its way
+			r.revise("Ada pays")
+		}
+		return res, err
+	})}
+	ada := r.connect(r.overStdio(t.TempDir(), coalitions.Config{}, client), stateless).joins("ada")
+	ada.next(func() *sdk.ElicitResult { answered.Store(true); return answer("yes") })
+	ada.fails("stale_subject", "accept_charter", nil).has("is at revision 2, not 1") // the host words it otherwise
 }
 
 func TestWhoDoesNotDecideIsNotAsked(t *testing.T) {

@@ -17,6 +17,8 @@ import (
 	"strings"
 	"testing"
 
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
@@ -173,6 +175,15 @@ func TestAnInvitationWithoutACardBecomesAToken(t *testing.T) {
 	if tools, err := ada.session.ListTools(t.Context(), nil); err != nil || len(tools.Tools) != 14 {
 		t.Errorf("a guest's tools: %v, %v", tools, err)
 	}
+	without := r.overHTTP(token)
+	without.Endpoint += "?tools=acp"
+	if _, err := r.connect(without, stateless).session.ReadResource(t.Context(), &sdk.ReadResourceParams{URI: "coalition://" + r.id + "/charter"}); err == nil {
+		t.Error("the resources are there without the tool set")
+	}
+
+	unused := r.connect(r.overHTTP(r.redeem(obj{"invitation": r.invitation("bob").Code}).get("token")), stateless)
+	unused.does("leave_coalition", nil)
+	unused.does("list_coalitions", nil).is("coalitions", "[]")
 }
 
 // lenientHost takes every invitation for one to the Coalition "new".

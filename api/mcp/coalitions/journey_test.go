@@ -153,7 +153,10 @@ func TestNothingOutsideTheCallersScopeComesOut(t *testing.T) {
 		seen.lacks("CANARY", party, "mcp:make_offer", "mcp:report_ripple")
 	}
 
+	stage := r.need("Stage", "ada", "bob", "cyd")
 	cyd.does("leave_coalition", nil)
+	ada.does("make_offer", offer(stage))
+	bob.does("my_view", nil).is("tasks.1.offers", "1") // the offer reaches those who are left
 	ada.does("my_view", nil).is("members", "[ada bob]")
 	for _, outsider := range []*agent{cyd, r.stranger()} {
 		none := outsider.fails("unknown_participant", "my_view", obj{"coalition_id": party})

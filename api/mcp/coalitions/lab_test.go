@@ -186,7 +186,7 @@ type roundTrip func(*http.Request) (*http.Response, error)
 func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
 // overHTTP leads to the node's /mcp.
-func (r *room) overHTTP(token string) sdk.Transport {
+func (r *room) overHTTP(token string) *sdk.StreamableClientTransport {
 	return &sdk.StreamableClientTransport{Endpoint: r.cluster.URLs()[0] + mcp.Path, HTTPClient: &http.Client{Transport: roundTrip(func(req *http.Request) (*http.Response, error) {
 		req = req.Clone(req.Context())
 		req.Header.Set("Authorization", "Bearer "+token)

@@ -10,6 +10,8 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -130,6 +132,9 @@ func TestOneCallersOpenCallsAreBounded(t *testing.T) {
 }
 
 func TestAPageOfLargeTasksEndsEarly(t *testing.T) {
+	if testing.Short() {
+		t.Skip("parses megabytes, which is slow under the race detector")
+	}
 	c, _ := serve(t, tasks.Config{})
 	for range 6 {
 		c.Call("SendMessage", O{"message": O{"messageId": "m", "role": "user", "parts": []O{{"text": strings.Repeat("x", 900_000)}}}, "configuration": O{"history_length": 0}})
@@ -186,6 +191,31 @@ func TestANotificationIsRepeatedUntilTheReceiverTakesItOrIsGone(t *testing.T) {
 		}
 		taskstest.Eventually(t, "no credentials on disk", files(dir, 0))
 		c.Call("ListTaskPushNotificationConfigs", O{"taskId": id.V}).Want("configs.#", 1)
+	}
+}
+
+func TestAnUndeliveredEndGoesToTheCorrectedURL(t *testing.T) {
+	c, _ := serve(t, tasks.Config{PushPolicy: anywhere})
+	wrong, _ := taskstest.Receive(t, slices.Repeat([]int{404}, 100)...)
+	right, next := taskstest.Receive(t)
+	id := c.Call("SendMessage", say("x", nil, O{"id": "p", "url": wrong})).At("task.id").V
+	c.Call("CreateTaskPushNotificationConfig", O{"taskId": id, "id": "p", "url": right})
+	next().Want("body.statusUpdate.status.state", tasks.Completed)
+}
+
+func TestTheOldestFinishedConfigurationsAreForgotten(t *testing.T) {
+	c, _ := serve(t, tasks.Config{})
+	id := c.Call("SendMessage", say("x", nil, nil)).At("task.id").V
+	for i := range 1025 {
+		c.Call("CreateTaskPushNotificationConfig", O{"taskId": id, "id": strconv.Itoa(i), "url": "https://hooks.invalid"})
+	}
+	c.Call("ListTaskPushNotificationConfigs", O{"taskId": id}).Want("configs.0.id", "1")
+}
+
+func TestWhatIsNotOneRequestWithAnIDIsRefused(t *testing.T) {
+	c, _ := serve(t, tasks.Config{})
+	for _, body := range []string{`[]`, `{"jsonrpc":"2.0","method":"ListTasks"}`, `{"jsonrpc":"2.0","id":{},"method":"ListTasks"}`, `{"id":7,"method":"ListTasks"}`} {
+		c.Do("POST", "", body).Want("error.code", -32600)
 	}
 }
 

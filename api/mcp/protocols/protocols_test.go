@@ -225,7 +225,9 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 func TestEachKindOfPrincipalIsListedItsOwnTools(t *testing.T) {
 	l := start(t)
 	for who, want := range map[string]string{"ada": "deliberatic_confirm", "kim": "deliberatic_confirm acp_resolve deliberatic_review", "operator": "deliberatic_review deliberatic_ratify"} {
-		tools := mcptest.Connect(t, stdio(t, l.As(who)), mcptest.Stateless, nil).Tools()
+		s := mcptest.Connect(t, stdio(t, l.As(who)), mcptest.Stateless, nil)
+		is(t, s.Call("agent_whoami", `{}`), "id", who) // the listing need not wait for the node now
+		tools := s.Tools()
 		for name := range strings.FieldsSeq("deliberatic_confirm acp_resolve deliberatic_review deliberatic_ratify") {
 			if listed := tools[name] != nil; listed != strings.Contains(want, name) {
 				t.Errorf("%s is listed for %s: %v", name, who, listed)

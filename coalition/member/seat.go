@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"net/url"
 	"os"
@@ -15,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -215,16 +215,7 @@ func writeFile(path string, v any) error {
 		err = os.Rename(f.Name(), path)
 	}
 	if err == nil {
-		return syncDir(filepath.Dir(path))
+		return disk.SyncDir(filepath.Dir(path))
 	}
 	return errors.Join(err, os.Remove(f.Name()))
-}
-
-// syncDir makes a new name in a folder last.
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return fmt.Errorf("the folder of a file just written: %w", err)
-	}
-	return errors.Join(dir.Sync(), dir.Close())
 }

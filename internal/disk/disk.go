@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync/atomic"
 )
 
@@ -104,6 +105,9 @@ func MkdirAll(dir string) error {
 // SyncDir makes the names in a folder durable.
 func SyncDir(dir string) error {
 	return Do(Change{Kind: SyncsDir, Path: dir}, func() error {
+		if runtime.GOOS == "windows" { // which refuses to sync a folder
+			return nil
+		}
 		d, err := os.Open(dir)
 		if err != nil {
 			return err

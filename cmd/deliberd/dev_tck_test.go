@@ -1,16 +1,12 @@
 package main
 
 import (
-	"os/exec"
 	"strings"
 	"testing"
 )
 
 func TestTheCommandsOfTheA2AGuideWork(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("curl is not installed")
-	}
 	out := follow(t, "docs/a2a.md")
 	for _, want := range []string{"You are asked: position", `"artifactId":"verdict"`, "the position of ada", "ready for the A2A test kit", "Hello from TCK"} {
 		if !strings.Contains(out, want) {

@@ -39,6 +39,13 @@ func follow(t *testing.T, docs ...string) string {
 	for _, b := range blocks {
 		script.Write(b[1])
 	}
+	if _, err := exec.LookPath("curl"); err != nil && strings.Contains(script.String(), "curl ") {
+		t.Skip("the commands use curl")
+	}
+	bin, err := buildOnce()
+	if err != nil {
+		t.Fatal(err)
+	}
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
@@ -46,7 +53,7 @@ func follow(t *testing.T, docs ...string) string {
 	dir := t.TempDir()
 	commands := strings.NewReplacer(
 		"go run ./cmd/deliberd dev --demo --exit", "go run -C "+root+" ./cmd/deliberd dev --demo --exit --http 127.0.0.1:0 --timeout 2m",
-		"go build -o deliberd", "go build -C "+root+" -o "+filepath.Join(dir, "deliberd"),
+		"go build -o deliberd ./cmd/deliberd", "ln -sf "+bin+" deliberd", // linked once for all documents
 		"go build -o notes-server", "go build -C "+root+" -o "+filepath.Join(dir, "notes-server"),
 		"127.0.0.1:7700", "127.0.0.1:0", "./deliberd ", "./deliberd --timeout 2m ", " examples/", " "+root+"/examples/",
 	).Replace(script.String())

@@ -3,7 +3,6 @@ package main
 import (
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -55,9 +54,6 @@ func TestASeatOfTheMCPCommandNeedsNoAccountAndServesTheOtherCommands(t *testing.
 
 func TestTheCommandsOfTheGuideToCoalitionsOverMCPWork(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("the guide uses curl")
-	}
 	if out := follow(t, "docs/mcp-coalitions.md"); !strings.Contains(out, `"participant":"mia"`) {
 		t.Errorf("nobody has joined:\n%s", out)
 	}

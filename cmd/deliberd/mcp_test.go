@@ -22,9 +22,6 @@ func TestMCPSaysWhatIsWrongBeforeItServes(t *testing.T) {
 }
 
 func TestTheCommandsOfTheMCPGuideWork(t *testing.T) {
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("the guide uses curl")
-	}
 	t.Parallel()
 	out := follow(t, "docs/mcp.md")
 	for _, want := range []string{"You are ada. Asks shown: 1 of 1", "tool: deliberatic_submit_position", "You are ben. Asks shown: 1 of 1"} {

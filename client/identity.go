@@ -71,7 +71,7 @@ func ReadIdentity(path string) (*Identity, error) {
 	text, err := os.ReadFile(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, &Error{Code: "no_identity", Message: fmt.Sprintf("there is no identity file %s", path), Fix: "make one with `deliberd agent new`, or name another"}
+		return nil, &Error{Code: "no_identity", Message: fmt.Sprintf("there is no identity file %s", path), Fix: "make one with `deliberd agent new`, name another, or say with --config or --keys where the keys are"}
 	case err != nil:
 		return nil, err
 	}

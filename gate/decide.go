@@ -50,7 +50,7 @@ type Decision struct {
 // Objection is who was against a call, and why.
 type Objection struct {
 	By     string `json:"by"`
-	Kind   string `json:"kind"` // no, abstain, veto, challenge, deny or reject
+	Kind   string `json:"kind"` // no, abstain, silent, veto, challenge, deny or reject
 	Reason string `json:"reason,omitempty"`
 }
 

@@ -79,7 +79,7 @@ func TestAWriteThatLacksItsVotesSaysWhoObjectedAndWhy(t *testing.T) {
 		{twoOfThree, "ada:yes ben:abstain cyd:abstain", "2 approvals cannot be reached"},
 		{"agora: {voters: [ada, ben, cyd], approvals: 3}", "ben:no", "3 approvals cannot be reached", "ben (no)"},
 		{"agora: {domain: ops.files, approvals: 6}", "dee:no", "dee (no)"},
-		{twoOfThree + ", timeout: 1s", "", "timed-out"},
+		{twoOfThree + ", timeout: 1s", "", "timed-out", "cyd (silent)"},
 	} {
 		l := c.gate(t, tc[0]).connect(nil)
 		round, ended := l.propose(t.Context(), tool("write", `{}`))

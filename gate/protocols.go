@@ -73,6 +73,8 @@ func (r agoraRound) objections(v agora.View) (out []Objection) {
 	for _, voter := range v.Proposal.Voters {
 		if vote, ok := v.Votes[voter]; ok && vote.Choice != agora.Yes {
 			out = append(out, Objection{voter, string(vote.Choice), vote.Reason})
+		} else if !ok && v.Resolution.Outcome == agora.TimedOut {
+			out = append(out, Objection{By: voter, Kind: "silent"})
 		}
 	}
 	return out

@@ -21,9 +21,9 @@ import (
 
 // gateOptions are the flags of deliberd gate, and what follows "--".
 type gateOptions struct {
-	policy, url, audit string
-	headers, command   []string
-	dryRun             bool
+	policy, url, audit, key string
+	headers, command        []string
+	dryRun                  bool
 }
 
 func (a *app) gateCommand() *cobra.Command {
@@ -54,6 +54,7 @@ once if it is approved; otherwise the client learns who objected and why. A poli
 	}
 	f := cmd.PersistentFlags()
 	f.StringVar(&o.policy, "policy", "gate.yaml", "which calls pass, and who decides on the others")
+	f.StringVar(&o.key, "key", "", "who proposes the calls: an identity file, or a name in the keys folder (default: --as)")
 	f.StringVar(&o.url, "url", "", "a server that speaks Streamable HTTP, instead of a command")
 	f.StringArrayVar(&o.headers, "header", nil, "'Name: value' for --url; $VARIABLES are read from the environment")
 	f.StringVar(&o.audit, "audit", "", "file that records every call (default: beside the policy, NAME.audit.jsonl)")
@@ -93,6 +94,7 @@ func (a *app) serveGate(ctx context.Context, o *gateOptions, caller transport.Co
 		return err
 	}
 	if !o.dryRun {
+		a.cfg.As = cmp.Or(o.key, a.cfg.As)
 		if cfg.Client, err = a.dialTo(a.cfg.Node, false, client.Proven()); err != nil {
 			return err
 		}

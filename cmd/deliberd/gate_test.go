@@ -6,9 +6,11 @@ import (
 )
 
 func TestTheCommandsOfTheGateGuideWork(t *testing.T) {
+	needInterpreters(t)
 	t.Parallel()
 	out := follow(t, "docs/gate.md")
-	for _, want := range []string{"wait for a human in ops.notes", "(dry_run)", "wrote plan.draft", "cannot be restored", `kim (reject): "we still need it"`, "(not_approved)", "ship it"} {
+	for _, want := range []string{"wait for a human in ops.notes", "(dry_run)", "wrote plan.draft", "cannot be restored", `kim (reject): "we still need it"`, "(not_approved)", "ship it",
+		`the verdict is "allow"`, `cyd (deny): "the arguments mention a password"`} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)
 		}
@@ -26,6 +28,7 @@ func TestAGateThatCannotStartSaysWhy(t *testing.T) {
 		"gate --dry-run --url a":                     "no http or https URL",
 		"gate --dry-run --url http://a --header b":   "Name: value",
 		"gate --policy none.yaml -- b":               "cannot read none.yaml",
+		"gate --key nobody -- b":                     "nobody.json",
 		"gate -- b":                                  "(no_identity)",
 		"gate --dry-run --audit none/audit -- b":     "(audit_failed)",
 		"gate check -- ./none":                       "cannot start ./none",

@@ -9,7 +9,7 @@ import (
 )
 
 func proposal(id string) O {
-	return O{"id": id, "proposerId": "ada", "action": O{"tool": "deploy"}, "voters": []string{"ben"}, "vetoers": []string{"cy"}, "quorum": O{"type": "count", "value": 1}, "createdAt": 5}
+	return O{"id": id, "proposerId": "ada", "action": O{"tool": "deploy"}, "voters": []string{"ben"}, "vetoers": []string{"cyd"}, "quorum": O{"type": "count", "value": 1}, "createdAt": 5}
 }
 
 func TestAgorasOwnMessagesDecideARoundInBothVersions(t *testing.T) {
@@ -25,7 +25,7 @@ func TestAgorasOwnMessagesDecideARoundInBothVersions(t *testing.T) {
 	reference(l.ada, "propose", "r8", proposal("r7")).Want(code, "wrong_context")
 	reference(l.ada, "propose", "r7", proposal("r7")).Want("id", "ada/r7", "status.state", "working", "history.0.metadata.agoraType", "propose")
 	reference(l.ben, "vote", "r7", yes).Want("error.code", -32001)
-	reference(l.cy, "vote", "ada/r7", yes).Want(code, "not_authorized")
+	reference(l.cyd, "vote", "ada/r7", yes).Want(code, "not_authorized")
 	reference(l.ada, "resolution", "ada/r7", O{"outcome": "approved"}).Want(code, "not_authorized")
 	vote := reference(l.ben, "vote", "ada/r7", yes).At("history.1")
 	if round, c, err := agora.DecodeA2A(agora.A2A03, []byte(vote.String())); err != nil || round != "ada/r7" || c.(agora.Vote).CastAt == 7 {
@@ -41,12 +41,12 @@ func TestAgorasOwnMessagesDecideARoundInBothVersions(t *testing.T) {
 		l.ada.send(nil, proposal(id), "metadata", O{"agoraType": "propose", "autoEvaluate": true}).Want("error", "null")
 	}
 	l.ben.send("ada/no", O{"agentId": "ben", "choice": "no"}, "metadata", O{"agoraType": "vote"}).Want(state, tasks.Rejected)
-	reference(l.cy, "veto", "ada/veto", O{"agentId": "cy", "reason": "freeze"}).Want("status.state", "canceled", "history.1.metadata.agoraType", "veto")
+	reference(l.cyd, "veto", "ada/veto", O{"agentId": "cyd", "reason": "freeze"}).Want("status.state", "canceled", "history.1.metadata.agoraType", "veto")
 	late := proposal("late")
 	late["timeoutMs"] = 20
 	l.ada.Call("SendMessage", O{"message": message(nil, late, "metadata", O{"agoraType": "propose"})}).Want(state, tasks.Failed)
 	l.ben.Call("ListTasks", nil).Want("totalSize", 4)
-	l.cy.Call("ListTasks", nil).Want("totalSize", 4)
+	l.cyd.Call("ListTasks", nil).Want("totalSize", 4)
 	l.register("ad").Call("ListTasks", nil).Want("totalSize", 0)
 }
 
@@ -55,9 +55,9 @@ func TestOnlyAVetoerWithAReasonCancelsARound(t *testing.T) {
 	l.ada.send(nil, proposal("r"), "metadata", O{"agoraType": "propose"})
 	cancel := O{"id": "ada/r", "metadata": O{"reason": "freeze"}}
 	l.ada.Call("CancelTask", cancel).Want("error.code", -32002, code, "not_a_vetoer")
-	l.cy.Call("CancelTask", O{"id": "ada/r"}).Want("error.code", -32002, code, "veto_reason_required")
-	l.cy.URL += "/rest"
-	l.cy.Do("GET", "/tasks/ada/r", "").Want("status.state", tasks.InputRequired)
-	l.cy.Call("CancelTask", cancel).Want("status.state", tasks.Canceled, "artifacts.0.parts.0.data.veto.reason", "freeze")
-	l.cy.Call("CancelTask", cancel).Want("error.code", 409)
+	l.cyd.Call("CancelTask", O{"id": "ada/r"}).Want("error.code", -32002, code, "veto_reason_required")
+	l.cyd.URL += "/rest"
+	l.cyd.Do("GET", "/tasks/ada/r", "").Want("status.state", tasks.InputRequired)
+	l.cyd.Call("CancelTask", cancel).Want("status.state", tasks.Canceled, "artifacts.0.parts.0.data.veto.reason", "freeze")
+	l.cyd.Call("CancelTask", cancel).Want("error.code", 409)
 }

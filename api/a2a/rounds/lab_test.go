@@ -41,9 +41,9 @@ func must[T any](v T, err error) T {
 // lab is a cluster with three agents, whose keys its first node hosts.
 type lab struct {
 	*embedded.Cluster
-	t            *testing.T
-	dir          string // of the first node
-	ada, ben, cy agent
+	t             *testing.T
+	dir           string // of the first node
+	ada, ben, cyd agent
 }
 
 type agent struct {
@@ -62,7 +62,7 @@ func start(t *testing.T, nodes int) *lab {
 			}
 		}}))
 	t.Cleanup(func() { _ = l.Close() })
-	l.ada, l.ben, l.cy = l.register("ada"), l.register("ben"), l.register("cy")
+	l.ada, l.ben, l.cyd = l.register("ada"), l.register("ben"), l.register("cyd")
 	return l
 }
 

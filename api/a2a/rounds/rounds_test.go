@@ -20,10 +20,10 @@ func TestARoundGoesFromMessagesToEvidenceThatVerifies(t *testing.T) {
 	l := start(t, 1)
 	url, notified := taskstest.Receive(t)
 	opening := message(nil, round("ada", "ben"), "contextId", "plant-7")
-	stream := l.cy.Call("SendStreamingMessage", O{"message": opening, "configuration": O{"taskPushNotificationConfig": O{"url": url}}})
+	stream := l.cyd.Call("SendStreamingMessage", O{"message": opening, "configuration": O{"taskPushNotificationConfig": O{"url": url}}})
 	id := stream.Next().Want(state, tasks.Working, "task.contextId", "plant-7", "task.metadata.type", "deliberation_round").At("task.id").V
 	blocked := make(chan taskstest.Answer, 1)
-	go func() { defer close(blocked); blocked <- l.cy.Call("SendMessage", O{"message": opening}) }()
+	go func() { defer close(blocked); blocked <- l.cyd.Call("SendMessage", O{"message": opening}) }()
 
 	l.ada.Call("ListTasks", O{"status": tasks.InputRequired, "contextId": "plant-7"}).Want("tasks.#", 1).At("tasks.0").
 		Want("id", id, facts+"asks.0.kind", "deliberatic.position", facts+"asks.0.body_schema.type", "object")
@@ -56,10 +56,10 @@ func TestARoundGoesFromMessagesToEvidenceThatVerifies(t *testing.T) {
 func TestARoundThatEndsWithoutAVerdictFails(t *testing.T) {
 	l := start(t, 1)
 	silent := round("ben")
-	silent["windows"], silent["question"] = O{"collect_ms": 50}, "cy"
+	silent["windows"], silent["question"] = O{"collect_ms": 50}, "cyd"
 	l.ada.Call("SendMessage", O{"message": message(nil, silent)}).Want(state, tasks.Failed, "task.artifacts.0.parts.0.data.reason", "no_positions")
 	l.ada.Call("ListTasks", nil).Want("totalSize", 1)
-	l.cy.Call("ListTasks", nil).Want("totalSize", 0)
+	l.cyd.Call("ListTasks", nil).Want("totalSize", 0)
 }
 
 func TestBadMessagesAreRefusedAndChangeNothing(t *testing.T) {
@@ -78,7 +78,7 @@ func TestBadMessagesAreRefusedAndChangeNothing(t *testing.T) {
 	l.ada.send(id, O{"type": "done", "round": other}).Want(code, "wrong_task")
 	l.ada.send(id, round("ada")).Want(code, "wrong_task")
 	l.ada.send(id, good, "contextId", other).Want(code, "wrong_context")
-	l.cy.send(id, good).Want(code, "not_a_participant")
+	l.cyd.send(id, good).Want(code, "not_a_participant")
 	l.ada.reader(l.URLs()[0]).send(id, good).Want("error.code", -31403)
 	l.ada.Call("CancelTask", O{"id": id, "metadata": O{"reason": "x"}}).Want("error.code", -32002, code, "not_cancelable")
 	l.ada.send(nil, nil, "parts", []O{{"text": "Hello"}}).Want("message.role", "ROLE_AGENT", "message.parts.#", 2)
@@ -100,12 +100,12 @@ func TestBadMessagesAreRefusedAndChangeNothing(t *testing.T) {
 func TestOnlyTheSameMessageOfTheSameSenderIsARepetition(t *testing.T) {
 	l := start(t, 1)
 	for range 2 {
-		l.ada.send(nil, round("cy"), "messageId", "1").Want("error", "null")
-		l.ben.send(nil, round("cy"), "messageId", "1").Want("error", "null")
-		l.ada.send(nil, round("cy"), "messageId", "2").Want("error", "null")
-		l.ada.send(nil, round("cy", "ben"), "messageId", "1").Want("error", "null")
+		l.ada.send(nil, round("cyd"), "messageId", "1").Want("error", "null")
+		l.ben.send(nil, round("cyd"), "messageId", "1").Want("error", "null")
+		l.ada.send(nil, round("cyd"), "messageId", "2").Want("error", "null")
+		l.ada.send(nil, round("cyd", "ben"), "messageId", "1").Want("error", "null")
 	}
-	l.cy.Call("ListTasks", nil).Want("totalSize", 4)
+	l.cyd.Call("ListTasks", nil).Want("totalSize", 4)
 }
 
 func TestAgentsWithTheirOwnKeysGoOnAtAnotherNode(t *testing.T) {
@@ -113,7 +113,7 @@ func TestAgentsWithTheirOwnKeysGoOnAtAnotherNode(t *testing.T) {
 	id := ulid.Make().String()
 	l.ada.send(nil, round("ben"), "messageId", id).Want("task.id", id)
 	status := l.ben.Call("GetTask", O{"id": id}).At("status")
-	ben, cy := l.ben.reader(l.Node(1).URL()), l.cy.reader(l.Node(2).URL())
+	ben, cyd := l.ben.reader(l.Node(1).URL()), l.cyd.reader(l.Node(2).URL())
 	if err := l.Kill(0); err != nil {
 		t.Fatal(err)
 	}
@@ -124,10 +124,10 @@ func TestAgentsWithTheirOwnKeysGoOnAtAnotherNode(t *testing.T) {
 		return must(ben.me.Key().Sign(ben.me.Cluster, ulid.Make().String(), kind, "ben", body))
 	}
 	signed := sign("deliberatic.position", position("<ä>\u2028", 0.9))
-	cy.send(id, signed).Want(code, "not_authorized")
+	cyd.send(id, signed).Want(code, "not_authorized")
 	won := ben.send(id, signed).Want(state, tasks.InputRequired).At("task.history.0.messageId").V
 	ben.send(nil, sign("deliberatic.confirm", O{"winner": won, "accept": true})).Want(state, tasks.Completed)
-	cy.Call("GetTask", O{"id": id}).Want("artifacts.0.parts.0.data.answer", "<ä>\u2028")
+	cyd.Call("GetTask", O{"id": id}).Want("artifacts.0.parts.0.data.answer", "<ä>\u2028")
 }
 
 func TestRevokingEndsStreamsAndNotifications(t *testing.T) {
@@ -135,7 +135,7 @@ func TestRevokingEndsStreamsAndNotifications(t *testing.T) {
 	id := l.ada.open("ada")
 	url, notified := taskstest.Receive(t)
 	var streams []taskstest.Answer
-	for _, a := range []agent{l.ben, l.cy.reader(l.URLs()[0])} {
+	for _, a := range []agent{l.ben, l.cyd.reader(l.URLs()[0])} {
 		a.Call("CreateTaskPushNotificationConfig", O{"taskId": id, "url": url})
 		notified().Want("body.statusUpdate.taskId", id)
 		streams = append(streams, a.Call("SubscribeToTask", O{"id": id}))
@@ -145,7 +145,7 @@ func TestRevokingEndsStreamsAndNotifications(t *testing.T) {
 		t.Fatal(active(), "configurations are on disk")
 	}
 	must(l.Node(0).Tokens().Revoke(l.ben.tokenID))
-	l.operate("registry.revoke", O{"id": "cy", "reason": "stolen"})
+	l.operate("registry.revoke", O{"id": "cyd", "reason": "stolen"})
 	l.ada.send(id, position("A", 1)).Want(state, tasks.InputRequired)
 	streams[0].Rest().Want("#", 2, "1."+code, "unauthenticated")
 	streams[1].Rest().Want("#", 2, "1."+code, "revoked")
@@ -159,7 +159,7 @@ func TestTheJavaScriptSDKTakesARoundToItsVerdict(t *testing.T) {
 	}
 	l := start(t, 1)
 	l.card("agent-card.json")
-	cmd := exec.CommandContext(t.Context(), "node", "--input-type=module", "-", l.URLs()[0], l.ada.Token, l.ben.Token, l.cy.Token)
+	cmd := exec.CommandContext(t.Context(), "node", "--input-type=module", "-", l.URLs()[0], l.ada.Token, l.ben.Token, l.cyd.Token)
 	cmd.Dir, cmd.Stdin = dir, strings.NewReader(string(must(os.ReadFile("testdata/round.mjs"))))
 	var problems strings.Builder
 	cmd.Stderr = &problems

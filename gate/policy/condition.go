@@ -3,6 +3,7 @@ package policy
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"strings"
 	"sync"
 
@@ -33,15 +34,23 @@ var language = sync.OnceValues(func() (*cel.Env, error) {
 	)
 })
 
+// unclearPath matches what servers read differently: a home folder, a
+// backslash, a NUL, and quotes or spaces around the path, which some trim.
+var unclearPath = regexp.MustCompile(`^~|[\\\x00]|^[\s"']|[\s"']$`)
+
 // within reports whether a path is a folder or lies below it, after . and .. are
-// resolved. Where that depends on the server's working folder, it is an error.
+// resolved. Where that depends on the server or its working folder, it is an error.
 func within(file, folder ref.Val) ref.Val {
-	f, d := path.Clean(string(file.(types.String))), path.Clean(string(folder.(types.String)))
-	if path.IsAbs(f) != path.IsAbs(d) || strings.HasPrefix(f+"/", "../") || strings.HasPrefix(f, "~") || strings.Contains(f, `\`) {
-		return types.NewErr("cannot tell whether %.200q is within %q", f, d)
+	written := string(file.(types.String))
+	f, d := path.Clean(written), path.Clean(string(folder.(types.String)))
+	if root(written) != root(d+"/") || strings.HasPrefix(f+"/", "../") || strings.HasPrefix(f, "~") || unclearPath.MatchString(written) {
+		return types.NewErr("cannot tell whether %.200q is within %q", written, d)
 	}
 	return types.Bool(d == "." || strings.HasPrefix(f+"/", strings.TrimSuffix(d, "/")+"/"))
 }
+
+// root is what makes a path absolute: a slash, a drive or a URL's scheme; or empty.
+var root = regexp.MustCompile(`^(/|[A-Za-z]:|[^/]*:/)`).FindString
 
 func compile(text string) (*condition, error) {
 	env, err := language()

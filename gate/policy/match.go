@@ -2,13 +2,10 @@ package policy
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/google/jsonschema-go/jsonschema"
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
@@ -18,15 +15,6 @@ import (
 type Tool struct {
 	Name        string          `json:"name"`
 	InputSchema json.RawMessage `json:"inputSchema"`
-}
-
-// schema is the tool's input schema; one that cannot be read declares nothing.
-func (t Tool) schema() *jsonschema.Schema {
-	s := &jsonschema.Schema{}
-	if json.Unmarshal(t.InputSchema, s) != nil {
-		return &jsonschema.Schema{}
-	}
-	return s
 }
 
 // RulesOf lists the rules that can apply to calls of a tool, in order. The last one,
@@ -60,7 +48,8 @@ func (p *Policy) Match(tool Tool, arguments json.RawMessage) (*Rule, json.RawMes
 		err = json.Unmarshal(text, &args)
 	}
 	if err == nil {
-		err = unambiguous("args", args, tool.schema())
+		s := tool.schema()
+		err = s.unambiguous("args", args, []any{s.resolve("#")})
 	}
 	if err != nil {
 		return nil, nil, machine.Refuse(CodeBadArguments, fix, "the arguments cannot be judged: %v", err)
@@ -75,65 +64,6 @@ func (p *Policy) Match(tool Tool, arguments json.RawMessage) (*Rule, json.RawMes
 		}
 	}
 	return last, text, nil
-}
-
-// unambiguous refuses what lenient servers read otherwise than it is written: a member
-// in another case than the declared one, and a value of another type, such as "true" for true.
-func unambiguous(at string, value any, s *jsonschema.Schema) error {
-	if s == nil {
-		s = &jsonschema.Schema{}
-	}
-	if !hasType(s, value) {
-		return fmt.Errorf("%.200s is not of the declared type", at)
-	}
-	switch value := value.(type) {
-	case []any:
-		for _, item := range value {
-			if err := unambiguous(at+"[]", item, s.Items); err != nil {
-				return err
-			}
-		}
-	case map[string]any:
-		spelling := map[string]string{}
-		for name := range s.Properties {
-			spelling[fold(name)] = name
-		}
-		for name, member := range value {
-			if other, taken := spelling[fold(name)]; taken && s.Properties[name] == nil && other != name {
-				return fmt.Errorf("%.64q and %.64q differ in case only", name, other)
-			}
-			spelling[fold(name)] = name
-			if err := unambiguous(fmt.Sprintf("%.200s.%.64s", at, name), member, s.Properties[name]); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-func fold(name string) string { return strings.ToLower(strings.ToUpper(name)) }
-
-// hasType reports whether a schema, or one of its alternatives, allows the type of a value.
-func hasType(s *jsonschema.Schema, value any) bool {
-	if alternatives := slices.Concat(s.AnyOf, s.OneOf); len(alternatives) > 0 {
-		return slices.ContainsFunc(alternatives, func(a *jsonschema.Schema) bool { return a == nil || hasType(a, value) })
-	}
-	allows := func(name string) bool {
-		return s.Type == name || slices.Contains(s.Types, name) || s.Type == "" && len(s.Types) == 0
-	}
-	switch value.(type) {
-	case bool:
-		return allows("boolean")
-	case float64:
-		return allows("number") || allows("integer")
-	case string:
-		return allows("string")
-	case []any:
-		return allows("array")
-	case map[string]any:
-		return allows("object")
-	}
-	return allows("null")
 }
 
 // Check holds the policy against a server's tools, since a rule that never applies lets
@@ -162,9 +92,13 @@ func (p *Policy) Check(tools []Tool) error {
 }
 
 func (r *Rule) checkArguments(tools []Tool) error {
-	declared := map[string]*jsonschema.Schema{}
+	declared := map[string]any{}
 	for _, t := range tools {
-		maps.Copy(declared, t.schema().Properties)
+		s := t.schema()
+		found, _ := s.describing(map[string]any{}, []any{s.resolve("#")})
+		for _, part := range found {
+			maps.Copy(declared, schemaOf(part["properties"]))
+		}
 	}
 	if r.condition == nil || len(declared) == 0 {
 		return nil

@@ -84,6 +84,45 @@ func TestArgumentsThatCanBeReadInTwoWaysAreRefused(t *testing.T) {
 	}
 }
 
+func TestAPathIsJudgedAsItIsWritten(t *testing.T) {
+	for _, tc := range []struct {
+		path, folder string
+		clear        bool
+	}{
+		{`/etc/passwd\u0000/../../tmp/a`, "/tmp", false}, {`/tmp/..\\..\\x/../a`, "/tmp", false}, {"/tmp/.. ", "/tmp", false},
+		{"~/../a", ".", false}, {"C:/a", ".", false}, {"file:///etc", ".", false}, {" /etc", ".", false},
+		{"C:/tmp/a", "C:/tmp", true}, {"/tmp/~a b:c", "/", true}, {"at 12:30", ".", true},
+	} {
+		r, _, err := parse(t, rule(`{tools: [write], then: allow, when: 'args.path.within("`+tc.folder+`")'}`)).Match(write, json.RawMessage(`{"path":"`+tc.path+`"}`))
+		if !tc.clear {
+			wantRefusal(t, tc.path, err, policy.CodeBadArguments, "cannot tell")
+		} else if err != nil || r.Then != policy.Allow {
+			t.Errorf("%s: %v, %v", tc.path, r, err)
+		}
+	}
+}
+
+func TestDeclarationsCountBehindReferencesAndAlternatives(t *testing.T) {
+	const options, ref = `{"type":"object","properties":{"force":{"type":"boolean"}}}`, `{"$ref":"#/$defs/a~1b"}`
+	p := parse(t, rule("{tools: [write], agora: {voters: [ada]}}"))
+	for _, tc := range [][2]string{
+		{ref, "X"},
+		{`{"anyOf":[` + options + `,{"type":"null"}]}`, "X"},
+		{`{"allOf":[` + ref + `,{"$ref":"#/properties/o"}]}`, "X"},
+		{`{"additionalProperties":` + ref + `}`, `{"k":X}`},
+		{`{"prefixItems":[{},` + ref + `]}`, "[1,X]"},
+		{`{"items":[` + ref + `,{"$ref":"#/properties/o/items/0"}]}`, "[{},X,1]"},
+		{`{"exclusiveMinimum":true,"items":` + options + `}`, "[X]"}, // draft 4
+	} {
+		tool := policy.Tool{Name: "write", InputSchema: json.RawMessage(`{"$defs":{"a/b":` + options + `},"properties":{"o":` + tc[0] + `}}`)}
+		for value, clear := range map[string]bool{`{"force":true}`: true, `{"force":"true"}`: false, `{"Force":true}`: false, `"{}"`: false} {
+			if _, _, err := p.Match(tool, json.RawMessage(`{"o":`+strings.Replace(tc[1], "X", value, 1)+`}`)); (err == nil) != clear {
+				t.Errorf("%s with %s: %v", tc[0], value, err)
+			}
+		}
+	}
+}
+
 func TestMistakesInAPolicyAreNamed(t *testing.T) {
 	for _, tc := range [][2]string{
 		{"", "empty"}, {"server: a", "`otherwise`"}, {"otherwise: deny", "`server`"}, {files + "---\n" + files, "second document"}, {strings.Repeat("#", policy.MaxBytes+1), "bytes"},

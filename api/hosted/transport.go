@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/netip"
 	"runtime/debug"
 	"sync"
 
@@ -25,7 +26,7 @@ func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	ctx, cancel := watch(api.WithConnection(req.Context(), func() {}))
 	api.Vouch(ctx)
 	inner := req.Clone(ctx)
-	inner.RemoteAddr, inner.RequestURI = "127.0.0.1:0", req.URL.RequestURI()
+	inner.RemoteAddr, inner.RequestURI = t.address(), req.URL.RequestURI()
 	if inner.Body == nil {
 		inner.Body = http.NoBody
 	}
@@ -41,6 +42,14 @@ func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
 		cancel()
 		return nil, context.Cause(ctx)
 	}
+}
+
+// address is a private IPv6 network of the token's own. Doors count short codes and knocks
+// by address, and one token must not use up what the others may try.
+func (t transport) address() string {
+	addr := [16]byte(t.who.Secret("address"))
+	addr[0] = 0xfd
+	return netip.AddrPortFrom(netip.AddrFrom16(addr), 0).String()
 }
 
 func (t transport) serve(handler http.Handler, w *pipeWriter, r *http.Request) {

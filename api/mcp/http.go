@@ -2,9 +2,11 @@ package mcp
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"io"
+	"math"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -24,10 +26,12 @@ import (
 const Path = "/mcp"
 
 const (
-	sessionHeader = "Mcp-Session-Id"
-	maxNodeCalls  = 1024     // of all tokens together
-	maxInitialize = 32 << 10 // bytes of the parameters that a session keeps
-	transitBytes  = 128 << 20
+	sessionHeader   = "Mcp-Session-Id"
+	maxNodeCalls    = 1024         // of all tokens together; half for one principal, and for all without one
+	maxInitialize   = 32 << 10     // bytes of the parameters that a session keeps
+	maxNotification = 8 << 10      // bytes; the SDK queues them
+	maxRequests     = 3 * maxCalls // of one token: each call with an answer and a cancellation
+	transitBytes    = 128 << 20
 )
 
 var errStopping = machine.Refuse(api.CodeStopping, "when it is back, read whether the call took effect before you repeat it", "the node is stopping")
@@ -44,7 +48,8 @@ func (s *Server) Handler(ctx context.Context, tokens *hosted.Store) http.Handler
 	}
 	return &handler{
 		server: s, serving: ctx, tokens: tokens, stateless: transport(true), stateful: transport(false), sessions: newSessions(ctx),
-		calls: api.NewGate("MCP calls", maxNodeCalls, maxNodeCalls, maxCalls), memory: api.NewBudget(transitBytes),
+		calls: api.NewGate("MCP calls", maxNodeCalls, maxNodeCalls/2, maxCalls), memory: api.NewBudget(transitBytes),
+		requests: api.NewGate("MCP requests", math.MaxInt, maxRequests, maxRequests),
 	}
 }
 
@@ -54,7 +59,7 @@ type handler struct {
 	tokens              *hosted.Store
 	stateless, stateful http.Handler
 	sessions            *sessions
-	calls               *api.Gate
+	requests, calls     *api.Gate
 	memory              *api.Budget // of bodies that arrive and answers that leave
 }
 
@@ -73,7 +78,17 @@ func (h *handler) ServeHTTP(plain http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w := &responseWriter{ResponseWriter: plain, memory: h.memory}
+	leave, err := h.requests.Enter("token "+token.ID, token.ID)
+	if err != nil {
+		_ = http.NewResponseController(plain).SetReadDeadline(time.Now().Add(api.ExchangeTime)) // net/http reads on
+		w.busy(err)
+		return
+	}
+	defer leave()
 	body, status, refusal := h.memory.ReadBody(plain, r, maxMessage)
+	if refusal == nil {
+		status, refusal = http.StatusRequestEntityTooLarge, api.CheckShape(body)
+	}
 	if refusal != nil {
 		_ = http.NewResponseController(plain).SetReadDeadline(time.Now().Add(api.ExchangeTime)) // net/http reads on
 		w.refuse(status, protocolError(jsonrpc.CodeInvalidRequest, refusal))
@@ -123,12 +138,16 @@ func (h *handler) post(w *responseWriter, r *http.Request, x *exchange, body []b
 		w.refuse(http.StatusBadRequest, refusal)
 		return
 	}
+	if req, ok := m.(*jsonrpc.Request); ok && !req.IsCall() && len(body) > maxNotification {
+		w.refuse(http.StatusRequestEntityTooLarge, protocolError(jsonrpc.CodeInvalidParams,
+			machine.Refuse(string(canon.TooLarge), "say less", "the notification has more than %d bytes", maxNotification)))
+		return
+	}
 	// Only calls take a place: a person's answer must get through to the calls that wait for it.
 	if w.call = callOf(m); w.call != nil {
-		leave, err := h.calls.Enter("token "+x.who.Credential, x.who.Credential)
+		leave, err := h.calls.Enter("token "+x.who.Credential, cmp.Or(x.who.Hosted.Principal, "the host of Coalitions"))
 		if err != nil {
-			w.Header().Set("Retry-After", "1")
-			w.refuse(http.StatusTooManyRequests, protocolError(codeServerError, err))
+			w.busy(err)
 			return
 		}
 		defer leave()

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -101,6 +102,8 @@ func TestBadRequestsGetErrorsOfJSONRPC(t *testing.T) {
 	has(t, c.post("["+ping+"]"), "400 ", "-32600")
 	has(t, c.post(strings.Repeat(" ", 1<<20+1)), "413 ", "too_large")
 	has(t, c.post(strings.Replace(initialize, "test", strings.Repeat("x", 40000), 1)), "413 ", "too_large")
+	has(t, c.post(`{"id":`+strings.Repeat("[", 900)+strings.Repeat("]", 900)+`}`), "413 ", "levels")
+	has(t, c.post(`{"jsonrpc":"2.0","method":"notifications/progress","params":{"message":"`+strings.Repeat("x", 9000)+`"}}`), "413 ", "too_large")
 	has(t, c.post(strings.Replace(ping, "ping", "pong", 1)), "200 OK", "-32601", `"id":"p"`)
 	has(t, c.post(ping, "Content-Type", "text/plain"), "415 ", "-32600")
 	has(t, c.post(ping, "Mcp-Protocol-Version", "1999-01-01"), "400 ", "2026-07-28", `"jsonrpc"`)
@@ -207,6 +210,43 @@ func TestATokensCallsAreBoundedAndItsOtherMessagesGetThrough(t *testing.T) {
 	has(t, s.caller().post(ping), pong)
 	has(t, c.post(`{"jsonrpc":"2.0","method":"notifications/cancelled","params":{"requestId":1}}`), "202 ")
 	next(t, first.Done())
+}
+
+// begin hands the handler a request without a connection. It ends with the test.
+func (s *site) begin(token string, body io.Reader) {
+	r := httptest.NewRequestWithContext(s.t.Context(), http.MethodPost, mcp.Path, body)
+	r.Header = http.Header{"Authorization": {"Bearer " + token}, "Content-Type": {"application/json"}, "Accept": {"*/*"}}
+	var served sync.WaitGroup
+	served.Go(func() { s.handler.ServeHTTP(httptest.NewRecorder(), r) })
+	s.t.Cleanup(served.Wait)
+}
+
+func TestATokensRequestsAreCountedBeforeTheyAreRead(t *testing.T) {
+	s := newSite(t, 1)
+	c := s.caller()
+	for range 96 {
+		body, sender := io.Pipe()
+		defer sender.Close()
+		s.begin(c.Token, body)
+		io.WriteString(sender, "{") // returns once it is read
+	}
+	has(t, c.post(ping), "429 ", "busy")
+	has(t, s.caller().post(ping), pong)
+}
+
+func TestTokensWithoutAnAccountLeaveHalfOfTheCallsToOthers(t *testing.T) {
+	s := newSite(t, 1)
+	for range 16 {
+		guest := s.Token("guest")
+		for id := range 32 {
+			s.begin(guest.Token, strings.NewReader(call(id, "hold")))
+			next(t, s.held)
+		}
+	}
+	c := s.caller()
+	has(t, c.post(ping), pong)
+	c.Issued = s.Token("guest")
+	has(t, c.post(ping), "429 ", "over_quota")
 }
 
 func TestACallEndsWithItsRequestItsTokenAndTheNode(t *testing.T) {

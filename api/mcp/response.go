@@ -27,6 +27,11 @@ func (w *responseWriter) refuse(status int, e *jsonrpc.Error) {
 	_, _ = w.send(errorResponse(w.call, e)) // the client is gone: nobody to tell
 }
 
+func (w *responseWriter) busy(err error) {
+	w.Header().Set("Retry-After", "1")
+	w.refuse(http.StatusTooManyRequests, protocolError(codeServerError, err))
+}
+
 // WriteHeader implements http.ResponseWriter.
 func (w *responseWriter) WriteHeader(status int) {
 	if status >= http.StatusBadRequest && strings.HasPrefix(w.Header().Get("Content-Type"), "text/plain") {

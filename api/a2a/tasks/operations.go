@@ -37,6 +37,7 @@ func (c *call) cancel(ctx context.Context) (any, error) {
 }
 
 func (c *call) subscribe(ctx context.Context) (any, error) {
+	c.Message, c.Metadata = nil, nil // as in send
 	task, next, err := c.cfg.Agent.Get(ctx, c.who, c.ID, c.detail())
 	if err != nil {
 		return nil, err

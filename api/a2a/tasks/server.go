@@ -44,6 +44,7 @@ type Server struct {
 	bodies  *api.Budget
 	answers *api.Budget
 	calls   *api.Gate
+	reading *api.Gate // requests that are being read and decoded
 	push    *notifier
 }
 
@@ -60,6 +61,7 @@ func New(ctx context.Context, cfg Config) (*Server, error) {
 		cfg.OnCall = func(string, string) {}
 	}
 	s := &Server{cfg: cfg, ctx: ctx, bodies: api.NewBudget(64 << 20), answers: api.NewBudget(cfg.Memory), calls: api.NewGate("A2A calls", maxOpen, maxOpen/2, cfg.MaxEach)}
+	s.reading = api.NewGate("A2A requests", maxOpen, maxOpen/2, cfg.MaxEach)
 	s.push = newNotifier(s)
 	return s, s.push.resume()
 }
@@ -135,7 +137,15 @@ func (c *call) authenticate() (Caller, error) {
 }
 
 func (c *call) read() error {
+	leave, err := c.reading.Enter(c.who.ID, c.who.Operator)
+	if err != nil {
+		return err
+	}
+	defer leave()
 	body, _, refusal := c.bodies.ReadBody(c.w, c.r, canon.MaxBytes)
+	if refusal == nil {
+		refusal = api.CheckShape(body)
+	}
 	if refusal != nil {
 		return refusal
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -120,6 +121,24 @@ func TestAStreamSaysThatTheServerStops(t *testing.T) {
 	stream := c.Call("SubscribeToTask", O{"id": open(c, nil)})
 	stop()
 	stream.Rest().Want("1."+code, "stopping", "1.error.code", -32000)
+}
+
+func TestWhatOneCallerHasDecodedIsBounded(t *testing.T) {
+	c, _ := serve(t, tasks.Config{})
+	c.Call("ListTasks", O{"metadata": O{"x": make([]int, 30_000)}}).Want(code, "too_large")
+
+	s, err := tasks.New(t.Context(), tasks.Config{Agent: new(agent), Log: quiet, MaxEach: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	body, sender := io.Pipe()
+	defer sender.Close()
+	go s.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, tasks.Path, body))
+	io.WriteString(sender, "{") // returns once it is read
+	second := httptest.NewRecorder()
+	if s.ServeHTTP(second, httptest.NewRequest(http.MethodPost, tasks.Path, nil)); !strings.Contains(second.Body.String(), "busy") {
+		t.Error(second.Body)
+	}
 }
 
 func TestOneCallersOpenCallsAreBounded(t *testing.T) {

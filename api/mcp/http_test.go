@@ -150,9 +150,19 @@ func TestATokenWithTooManySessionsLosesItsOwn(t *testing.T) {
 	has(t, first.post(ping), pong)
 
 	last := s.open(s.caller())
-	has(t, s.caller().post(initialize), "busy")
 	s.open(last)
 	has(t, last.post(ping), "404 ")
+	has(t, other.post(ping), pong)
+}
+
+func TestAFullNodeTakesASessionFromTheTokenWithMostButNobodysOnlyOne(t *testing.T) {
+	s := newSite(t, 3)
+	other, first := s.open(s.caller()), s.open(s.caller())
+	second := s.open(first)
+	has(t, s.open(s.caller()).post(ping), pong)
+	has(t, first.post(ping), "404 ")
+	has(t, s.caller().post(initialize), "busy")
+	has(t, second.post(ping), pong)
 	has(t, other.post(ping), pong)
 }
 

@@ -42,7 +42,8 @@ func newSessions(serving context.Context) *sessions {
 }
 
 // add takes a new session. Few clients end theirs, so a token at its limit loses the one
-// that it has used least recently, and never another token's. It refuses with busy.
+// that it has used least recently. At a full node a token's first session replaces one of
+// the token that has most, but never anybody's only one. It refuses with busy.
 func (all *sessions) add(token string, inner *sdk.ServerSession) error {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -50,7 +51,16 @@ func (all *sessions) add(token string, inner *sdk.ServerSession) error {
 		all.drop(own[0])
 	}
 	if all.room == 0 {
-		return machine.Refuse(api.CodeBusy, "try later, or use a client of MCP 2026-07-28, which needs none", "this node has no room for another MCP session")
+		var most []*session
+		for _, held := range all.byToken {
+			if len(held) > len(most) {
+				most = held
+			}
+		}
+		if len(most) < 2 {
+			return machine.Refuse(api.CodeBusy, "try later, or use a client of MCP 2026-07-28, which needs none", "this node has no room for another MCP session")
+		}
+		all.drop(most[0])
 	}
 	s := &session{id: inner.ID(), token: token}
 	s.ctx, s.end = context.WithCancel(all.serving)

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/gate/policy"
@@ -140,8 +140,10 @@ func (s *session) forward(ctx context.Context, c *call) (json.RawMessage, error)
 	return c.result(result, nil), nil
 }
 
-// protocolMeta reports whether a member of _meta is MCP's own.
-func protocolMeta(name string) bool { return strings.HasPrefix(name, "io.modelcontextprotocol/") }
+// protocolMeta reports whether a member of _meta is one by which MCP describes the client.
+func protocolMeta(name string) bool {
+	return slices.Contains([]string{mcp.MetaKeyProtocolVersion, mcp.MetaKeyClientInfo, mcp.MetaKeyClientCapabilities, "io.modelcontextprotocol/logLevel"}, name)
+}
 
 // auditRefused records a call that is refused before it is looked at.
 func (s *session) auditRefused(req *jsonrpc.Request, why error) {

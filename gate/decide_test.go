@@ -28,7 +28,7 @@ func TestAWriteWaitsForTwoOfThreeAndHappensOnceAsItWasApproved(t *testing.T) {
 	var progress atomic.Int64
 	l := c.gate(t, twoOfThree).connect(&mcp.ClientOptions{ProgressNotificationHandler: func(context.Context, *mcp.ProgressNotificationClientRequest) { progress.Add(1) }})
 	params := tool("write", `{"path": "<a>", "n": 1.50}`)
-	params.Meta = mcp.Meta{"progressToken": 7, "run-as": "root"}
+	params.Meta = mcp.Meta{"progressToken": 7, "io.modelcontextprotocol/run-as": "root"}
 	var synced atomic.Bool
 	disk.Watch(func(change disk.Change, do func() error) error {
 		if change.Kind == disk.Syncs && change.Path == l.audit && len(l.called()) == 1 {
@@ -53,7 +53,7 @@ func TestAWriteWaitsForTwoOfThreeAndHappensOnceAsItWasApproved(t *testing.T) {
 	}
 	var shown gate.Call
 	json.Unmarshal(must(client.Query(t.Context(), c.as("ada"), agora.QueryGet, agora.GetParams{RoundID: round})).Proposal.Action, &shown)
-	if got := l.called()[1]; string(got.Arguments) != `{"n":1.5,"path":"<a>"}` || string(shown.Arguments) != string(got.Arguments) || got.Meta["run-as"] != nil || got.Meta["progressToken"] == nil {
+	if got := l.called()[1]; string(got.Arguments) != `{"n":1.5,"path":"<a>"}` || string(shown.Arguments) != string(got.Arguments) || got.Meta["io.modelcontextprotocol/run-as"] != nil || got.Meta["progressToken"] == nil {
 		t.Errorf("the voters saw %s, the server got %s with %v", shown.Arguments, got.Arguments, got.Meta)
 	}
 	genesis := must(client.Query(t.Context(), c.as("ada"), membership.QueryGenesis, membership.None{})).Genesis

@@ -2,7 +2,6 @@ package agent
 
 import (
 	"encoding/json"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -82,12 +81,8 @@ func (a Action) complete(given map[string]json.RawMessage) (json.RawMessage, err
 
 // describe gives any failure of an attempt a code.
 func describe(err error) *client.Error {
-	if e, ok := errors.AsType[*client.Error](err); ok {
+	if e, ok := client.AsError(err); ok {
 		return e
 	}
-	r, ok := machine.IsRefusal(err)
-	if !ok {
-		r = machine.Refuse(CodeCommandFailed, "answer, or decline", "%v", err)
-	}
-	return &client.Error{Code: r.Code, Message: r.Message, Fix: r.Fix, Data: r.Data}
+	return &client.Error{Code: CodeCommandFailed, Message: err.Error(), Fix: "answer, or decline"}
 }

@@ -43,6 +43,15 @@ func CodeOf(err error) string {
 	return ""
 }
 
+// AsError finds the [*Error] in an error, or makes one of its [*machine.Refusal]. It
+// reports false for an error that has no code.
+func AsError(err error) (*Error, bool) {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e, true
+	}
+	return errors.AsType[*Error](fromRefusal(err))
+}
+
 // fromRefusal makes an [*Error] of a refusal found without a node.
 func fromRefusal(err error) error {
 	if r, ok := machine.IsRefusal(err); ok {

@@ -86,11 +86,8 @@ func (o Objection) String() string {
 
 // describe gives any error a code and advice.
 func describe(err error) *client.Error {
-	if e, ok := errors.AsType[*client.Error](err); ok {
+	if e, ok := client.AsError(err); ok {
 		return e
-	}
-	if r, ok := machine.IsRefusal(err); ok {
-		return &client.Error{Code: r.Code, Message: r.Message, Fix: r.Fix, Data: r.Data}
 	}
 	return &client.Error{Code: api.CodeInternal, Message: err.Error(), Fix: "tell who runs the gate"}
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/machine"
 )
 
 // Result is a tool's answer. Some clients show a model the text only and some the
@@ -48,11 +47,8 @@ type failure struct {
 const codeFailed = "failed"
 
 func describe(err error) client.Error {
-	if known, ok := errors.AsType[*client.Error](err); ok {
-		return *known
-	}
-	if r, ok := machine.IsRefusal(err); ok {
-		return client.Error{Code: r.Code, Message: r.Message, Fix: r.Fix, Data: r.Data}
+	if e, ok := client.AsError(err); ok {
+		return *e
 	}
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 		return client.Error{Code: api.CodeTimeout, Message: "the call ended before it had an answer", Fix: "read whether it took effect before you call again"}

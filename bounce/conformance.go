@@ -1,0 +1,86 @@
+package bounce
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// English words by which the content of a note is estimated.
+var (
+	// A note made of these alone proposes nothing.
+	dissentWords = wordSet(`a about above absolutely acceptable agree all am an and any approach are at awful bad be believe but can cannot
+		completely convinced correct disagree disagreed dislike do does doesn don doubt few good hate high i idea incorrect is isn it just like long low m
+		make makes many me mistake much my no nonsense nope not object objection of opinion oppose poor really right s seems sense short
+		simply so still strongly sure t terrible that the think this to too totally true unacceptable very way we will with won work wrong`)
+	openWords  = wordSet("what why how who whom whose when where which")
+	vagueWords = wordSet("explain elaborate clarify unclear ambiguous vague confusing")
+	yesNoWords = wordSet("is are was were do does did has have can could may must shall should will would")
+	eitherWord = wordSet("or versus vs whether")
+
+	optionLabel = regexp.MustCompile(`(?:^|\s)\(?[A-Za-z1-9]\)`)
+)
+
+func wordSet(list string) func(word string) bool {
+	set := map[string]bool{}
+	for word := range strings.FieldsSeq(list) {
+		set[word] = true
+	}
+	return func(word string) bool { return set[word] }
+}
+
+// Defect says why a note does not conform (the protocol's section "Markers"), or "" if
+// nothing is found. [EmptyNote] and [OneInterpretation] follow from the form.
+// [NoAlternative] and [OpenQuestion] are estimates from English wording, which is why a
+// defect is reported and never rejects a pass.
+func (n Note) Defect() Problem {
+	words := tokens(n.Text)
+	switch {
+	case len(words) == 0:
+		return EmptyNote
+	case n.Marker == Contested && !slices.ContainsFunc(words, func(w string) bool { return !dissentWords(w) }):
+		return NoAlternative
+	case n.Marker == Clarify:
+		return questionDefect(n.Text, words)
+	}
+	return ""
+}
+
+func questionDefect(text string, words []string) Problem {
+	options := len(optionLabel.FindAllStringIndex(text, 2))
+	switch {
+	case options == 2, slices.ContainsFunc(words, eitherWord), words[0] == "which" && strings.Contains(text, ","):
+		return ""
+	case options == 1 && !yesNoWords(words[0]):
+		return OneInterpretation
+	}
+	var defect Problem
+	for sentence := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(".:?!", r) }) {
+		switch words := tokens(sentence); {
+		case len(words) == 0:
+		case openWords(words[0]), slices.ContainsFunc(words, vagueWords):
+			defect = OpenQuestion
+		case yesNoWords(words[0]):
+			return ""
+		}
+	}
+	return defect
+}
+
+// Findings reports an unclosed fence and the notes that are misplaced or do not conform, 100 at most.
+func (s Scan) Findings() []Finding { return s.findings(nil, s.Notes) }
+
+func (s Scan) findings(list []Finding, notes []Note) []Finding {
+	if s.UnclosedFence != 0 {
+		list = appendFinding(list, Finding{Type: UnclosedFence, Line: s.UnclosedFence})
+	}
+	for _, n := range notes {
+		if defect := n.Defect(); defect != "" {
+			list = appendFinding(list, n.finding(defect))
+		}
+		if n.Placement != WellPlaced {
+			list = appendFinding(list, n.finding(MisplacedNote))
+		}
+	}
+	return list
+}

@@ -1,0 +1,88 @@
+package bounce
+
+import "fmt"
+
+// Problem is the stable code of a [Finding].
+type Problem string
+
+// Violations: the output is rejected.
+const (
+	EmptyOutput    Problem = "empty_output"
+	ShortOutput    Problem = "short_output"
+	LargeOutput    Problem = "output_too_large"
+	BinaryOutput   Problem = "output_not_text"
+	AgentFailed    Problem = "agent_failed"
+	UnresolvedNote Problem = "unresolved_note"
+	NewNote        Problem = "new_note"
+	MissingChoice  Problem = "missing_choice"
+)
+
+// Warnings: they are reported, also to the next agent.
+const (
+	EmptyNote          Problem = "empty_note"
+	NoAlternative      Problem = "no_alternative"
+	OneInterpretation  Problem = "one_interpretation"
+	OpenQuestion       Problem = "open_question"
+	MisplacedNote      Problem = "misplaced_note"
+	UnclosedFence      Problem = "unclosed_fence"
+	HiddenInCode       Problem = "hidden_in_code"
+	DeletedWithSection Problem = "deleted_with_section"
+	DeletedWithText    Problem = "deleted_with_text"
+	DeletedWithoutEdit Problem = "deleted_without_edit"
+)
+
+var advice = map[Problem]string{
+	EmptyOutput:    "the output holds no document; return the whole document",
+	ShortOutput:    "the output has under 30% of the input's words; return the whole document, not a summary or a diff",
+	LargeOutput:    "the output is too large; keep the document within 1 MiB",
+	BinaryOutput:   "the output is not text; return UTF-8",
+	AgentFailed:    "the agent gave no answer",
+	UnresolvedNote: "this inherited note is still there; settle it in the text and delete it",
+	NewNote:        "this note is new or reworded, and no pass is left to answer it; make the change yourself",
+	MissingChoice:  "the report has too few choices for this marker; write one line for each note",
+
+	EmptyNote:          "the note has no words; say what should change",
+	NoAlternative:      "the note seems only to disagree; add a concrete alternative",
+	OneInterpretation:  "the note offers one interpretation; add a second",
+	OpenQuestion:       "the question seems open-ended; offer answers to choose from",
+	MisplacedNote:      "the note is misplaced; begin it on the line below its text, or put a mere mention in backticks",
+	UnclosedFence:      "this code fence is never closed, so no marker below it counts; close it",
+	HiddenInCode:       "notes are gone while more markers stand in code; check that none was hidden there",
+	DeletedWithSection: "the note is gone together with its section; check whether the section should be restored",
+	DeletedWithText:    "notes are gone and text was removed, but nothing was written; check whether the text should be restored",
+	DeletedWithoutEdit: "notes are gone but the text is unchanged; check that they were considered",
+}
+
+// Finding is something wrong with a document or an output.
+type Finding struct {
+	Type   Problem `json:"type"`
+	Marker string  `json:"marker,omitempty"`
+	Line   int     `json:"line,omitempty"`   // of the text that was judged, from 1
+	Detail string  `json:"detail,omitempty"` // a heading or a reason, 200 bytes at most
+}
+
+// String says on one line where, what and what to do.
+func (f Finding) String() string {
+	s := string(f.Type) + ": " + advice[f.Type]
+	if f.Marker != "" {
+		s = f.Marker + " " + s
+	}
+	if f.Line != 0 {
+		s = fmt.Sprintf("line %d: %s", f.Line, s)
+	}
+	if f.Detail != "" {
+		s += fmt.Sprintf(" (%q)", f.Detail)
+	}
+	return s
+}
+
+func (n Note) finding(p Problem) Finding { return Finding{Type: p, Marker: n.Marker, Line: n.Line} }
+
+const maxFindings = 100
+
+func appendFinding(list []Finding, f Finding) []Finding {
+	if len(list) == maxFindings {
+		return list
+	}
+	return append(list, f)
+}

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"testing"
 )
 
@@ -28,9 +27,20 @@ func folder() string {
 	if dir := os.Getenv("DELIBERD_VECTORS"); dir != "" {
 		return dir
 	}
-	_, self, _, _ := runtime.Caller(0)
-	return filepath.Join(filepath.Dir(self), "..", "..", "testdata", "vectors")
+	return filepath.Join(moduleRoot, "testdata", "vectors")
 }
+
+// moduleRoot is the nearest folder with a go.mod above the one that the test starts in.
+var moduleRoot = func() string {
+	dir, _ := os.Getwd()
+	for dir != filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+			break
+		}
+		dir = filepath.Dir(dir)
+	}
+	return dir
+}()
 
 // Beside returns the path of a folder that lies beside that of the vectors, for
 // data which the module does not bring. ok is false where there is none.

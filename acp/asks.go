@@ -27,7 +27,7 @@ func (s *step) asks() ([]machine.Ask, error) {
 		return nil, err
 	}
 	if who.Kind == machine.Human {
-		review, err := s.asked(Escalated, func(*record) (bool, error) { return true, nil })
+		review, err := s.asked(Escalated, func(p *record) (bool, error) { return s.mayResolve(p, s.Actor) })
 		if err != nil {
 			return nil, err
 		}
@@ -147,12 +147,17 @@ type askContext struct {
 	VotesFor       string          `json:"votes_for,omitempty"` // of an escalation
 	VotesAgainst   string          `json:"votes_against,omitempty"`
 	Escalation     *Escalation     `json:"escalation,omitempty"`
+	DerivedFrom    []string        `json:"derived_from,omitempty"`
+	Requires       []Dependency    `json:"requires,omitempty"`
 }
 
 func (s *step) ask(p *record) (machine.Ask, error) {
+	if err := s.loadDependencies(p); err != nil {
+		return machine.Ask{}, err
+	}
 	c := askContext{
 		Type: p.Type, Domain: p.Domain, Author: p.Author, Classification: p.Classification,
-		Responses: p.Responses, Quorum: p.Quorum, PayloadHash: p.PayloadHash,
+		Responses: p.Responses, Quorum: p.Quorum, PayloadHash: p.PayloadHash, DerivedFrom: p.DerivedFrom, Requires: p.dependencies,
 	}
 	payload, err := s.payload(p.ID)
 	if err != nil {

@@ -20,6 +20,9 @@ type SubmitBody struct {
 	ExpiresInMS    int64           `json:"expires_in_ms,omitempty" minimum:"1" maximum:"315360000000" doc:"Instead of expires_at, counted from when the action is ordered; ten years at most."`
 	EscalatePolicy string          `json:"escalate_policy,omitempty" minLength:"1" maxLength:"128" doc:"Id of the policy that wants a human to decide at once."`
 	Classification uint64          `json:"classification,omitempty" doc:"The clearance one needs to read payload, reasons and notes, and to respond; 0 is public."`
+	Responsible    string          `json:"responsible,omitempty" is:"line" minLength:"1" maxLength:"128" doc:"Who should resolve an escalation, unless operators have named a party."`
+	DerivedFrom    []string        `json:"derived_from,omitempty" is:"ulid" maxItems:"16" uniqueItems:"true" doc:"Earlier observations, hypotheses or proposals that it builds on."`
+	Requires       []Requirement   `json:"requires,omitempty" maxItems:"16" doc:"Decisions that its approval needs besides its own quorum."`
 }
 
 // PolicyBody is a quorum that is no count of responses.
@@ -85,5 +88,5 @@ type Result struct {
 // Waiting says whom an escalated proposal waits for (§10.3).
 type Waiting struct {
 	WaitsFor []string `json:"waits_for,omitzero" doc:"The humans who may resolve it; only while it is escalated."`
-	Note     string   `json:"note,omitempty" doc:"What to do when there is nobody, or when there are too few to respond."`
+	Note     string   `json:"note,omitempty" doc:"What to do when there is nobody, when there are too few to respond, or when requirements are open."`
 }

@@ -59,13 +59,31 @@ func (s *step) mayRead(p *record) (bool, error) {
 	return err == nil, err
 }
 
+// readable refuses with no_clearance unless the actor may read the proposal.
+func (s *step) readable(p *record) error {
+	if may, err := s.mayRead(p); err != nil || may {
+		return err
+	}
+	return s.cleared(p)
+}
+
 // withhold takes out what only those may know who may read the proposal.
 func (v *View) withhold() {
 	v.Withheld, v.Payload, v.ResolutionNote = true, []byte("{}"), ""
 	for i := range v.Responses {
 		v.Responses[i].Reason = nil
 	}
+	v.DerivedFrom, v.Requires = nil, nil
+	for i, d := range v.Decisions {
+		v.Decisions[i] = *d.withoutLinks()
+	}
 	if v.Escalation != nil {
 		v.Escalation.Note = ""
 	}
+}
+
+// withoutLinks leaves out the lineage, which tells what a proposal is about.
+func (e DecisionEvent) withoutLinks() *DecisionEvent {
+	e.DerivedFrom, e.Requires = nil, nil
+	return &e
 }

@@ -19,5 +19,10 @@ const (
 	CodeIllegalTransition   = "illegal_transition"    // §4.1: no such arrow in the state machine
 	CodeNotEligible         = "not_eligible"          // §7.3: not among the participants fixed at creation
 	CodeNoClearance         = "no_clearance"          // §14.5: the proposal is classified above what one is cleared for
+	CodeNotResponsible      = "not_responsible"       // §10.3: another party resolves the escalations of this domain
+	CodeCycle               = "dependency_cycle"      // §9.3: an entry requires itself or derives from itself
+	CodeInvalidRequirement  = "invalid_requirement"   // it does not fit what it names
+	CodeRequirementOpen     = "requirement_open"      // no approval yet: something required has not ended
+	CodeRequirementFailed   = "requirement_failed"    // no approval ever: something required has ended otherwise
 	CodeInconsistent        = "inconsistent"          // recomputing the responses gives another result
 )

@@ -11,10 +11,12 @@ import (
 // ConfigureBody is the body of acp.configure. What is left out stays as it
 // is; an empty body changes nothing and reads what is set.
 type ConfigureBody struct {
-	Hypotheses string       `json:"hypotheses,omitempty" enum:"auto,respond" doc:"How hypotheses resolve: on submission, or with one response."`
-	Escalate   []PolicyRule `json:"escalate,omitzero" maxItems:"100" doc:"What goes to a human before anybody responds; replaces all rules."`
-	Levels     []string     `json:"levels,omitzero" is:"line" minLength:"1" maxLength:"64" maxItems:"100" uniqueItems:"true" doc:"Names of the classifications, from 0 upward; replaces all names."`
-	Clearances []Clearance  `json:"clearances,omitempty" maxItems:"100" doc:"What each may read; others keep theirs."`
+	Hypotheses  string       `json:"hypotheses,omitempty" enum:"auto,respond" doc:"How hypotheses resolve: on submission, or with one response."`
+	Escalate    []PolicyRule `json:"escalate,omitzero" maxItems:"100" doc:"What goes to a human before anybody responds; replaces all rules."`
+	Levels      []string     `json:"levels,omitzero" is:"line" minLength:"1" maxLength:"64" maxItems:"100" uniqueItems:"true" doc:"Names of the classifications, from 0 upward; replaces all names."`
+	Clearances  []Clearance  `json:"clearances,omitempty" maxItems:"100" doc:"What each may read; others keep theirs."`
+	Responsible []Party      `json:"responsible,omitzero" maxItems:"100" doc:"Who resolves escalations; the first that covers the domain counts. Replaces all parties."`
+	GraceMS     *int64       `json:"grace_ms,omitempty" minimum:"0" maximum:"10000" doc:"How long after expires_at later proposals still take responses."`
 }
 
 // PolicyRule escalates every proposal in a domain before anybody votes (§10.1).
@@ -35,10 +37,12 @@ type Clearance struct {
 
 // Config is what operators have set, and the answer of acp.configure.
 type Config struct {
-	Hypotheses string       `json:"hypotheses"`
-	Escalate   []PolicyRule `json:"escalate"`
-	Levels     []string     `json:"levels"`
-	Clearances []Clearance  `json:"clearances"`
+	Hypotheses  string       `json:"hypotheses"`
+	Escalate    []PolicyRule `json:"escalate"`
+	Levels      []string     `json:"levels"`
+	Clearances  []Clearance  `json:"clearances"`
+	Responsible []Party      `json:"responsible,omitempty"`
+	GraceMS     int64        `json:"grace_ms,omitempty"`
 }
 
 // MaxClearances is how many clearances a cluster keeps.
@@ -52,7 +56,7 @@ const (
 
 func (s *step) configure(b ConfigureBody) (Config, error) {
 	c, err := s.config()
-	if err != nil || b.Hypotheses == "" && b.Escalate == nil && b.Levels == nil && len(b.Clearances) == 0 {
+	if err != nil || b.Hypotheses == "" && b.Escalate == nil && b.Levels == nil && len(b.Clearances) == 0 && b.Responsible == nil && b.GraceMS == nil {
 		return c, err
 	}
 	if b.Hypotheses != "" {
@@ -64,6 +68,15 @@ func (s *step) configure(b ConfigureBody) (Config, error) {
 	if b.Levels != nil {
 		c.Levels = b.Levels
 	}
+	if b.Responsible != nil {
+		if err := s.checkParties(b.Responsible); err != nil {
+			return c, err
+		}
+		c.Responsible = b.Responsible
+	}
+	if b.GraceMS != nil {
+		c.GraceMS = *b.GraceMS
+	}
 	for _, given := range b.Clearances {
 		c.set(given)
 	}
@@ -74,9 +87,14 @@ func (s *step) configure(b ConfigureBody) (Config, error) {
 	return c, machine.Save(s.Tx, "c", c)
 }
 
+// config is read once in a step.
 func (s *step) config() (Config, error) {
+	if s.configured != nil {
+		return *s.configured, nil
+	}
 	c := Config{Hypotheses: hypothesesAuto, Escalate: []PolicyRule{}, Levels: []string{}, Clearances: []Clearance{}}
 	_, err := machine.Read(s.Tx, "c", &c)
+	s.configured = &c
 	return c, err
 }
 
@@ -104,15 +122,15 @@ func (c Config) escalates(b SubmitBody) string {
 		return ""
 	}
 	for _, rule := range c.Escalate {
-		if rule.covers(b.Domain) {
+		if covers(rule.Domain, b.Domain) {
 			return rule.Policy
 		}
 	}
 	return b.EscalatePolicy
 }
 
-// covers reports whether the rule speaks of a domain.
-func (r PolicyRule) covers(domain string) bool {
-	stem, all := strings.CutSuffix(r.Domain, ".*")
-	return r.Domain == "*" || domain == stem || all && strings.HasPrefix(domain, stem+".")
+// covers reports whether a pattern includes a domain.
+func covers(pattern, domain string) bool {
+	stem, all := strings.CutSuffix(pattern, ".*")
+	return pattern == "*" || domain == stem || all && strings.HasPrefix(domain, stem+".")
 }

@@ -84,10 +84,11 @@ func DecodeDecisionEvent(raw []byte) (DecisionEvent, error) {
 	e := DecisionEvent{
 		SchemaVersion: SchemaVersion, EventID: o.id("event_id"), EventType: oneOf(o, "event_type", "decision"),
 		ProposalID: o.id("proposal_id"), Domain: o.text("domain", 0), Outcome: r.Outcome, Trigger: r.Trigger,
-		VotesFor: r.VotesFor, VotesAgainst: r.VotesAgainst, DecidedAt: r.DecidedAt, Auto: r.Auto,
+		VotesFor: r.VotesFor, VotesAgainst: r.VotesAgainst, DecidedAt: r.DecidedAt, Auto: r.Auto, Unmet: r.Unmet,
 	}
 	e.CausedBy, e.Supersedes, e.Escalation, e.Policy = o.extra("caused_by"), o.extra("supersedes"), o.extra("escalation"), o.extra("policy")
 	e.Actor, e.ActionID, e.PayloadHash = o.extra("actor"), o.extra("action_id"), o.extra("payload_hash")
+	e.Responsible, e.DerivedFrom, e.Requires = o.extra("responsible"), extraList[string](o, "derived_from"), extraList[Dependency](o, "requires")
 	return e, o.err
 }
 
@@ -101,6 +102,9 @@ func (o *object) resolution() Resolution {
 		DecidedAt:     o.time("decided_at"),
 	}
 	_ = json.Unmarshal(o.members["auto"], &r.Auto)
+	if p := Progress(o.extra("unmet")); p == Open || p == Failed {
+		r.Unmet = p
+	}
 	if o.err == nil && r.Outcome == OutcomeExpired && r.Trigger != ByTimeout {
 		o.refuse("only a timeout expires a proposal")
 	}
@@ -165,6 +169,14 @@ func (o *object) need(name string) json.RawMessage {
 func (o *object) extra(name string) (s string) {
 	_ = json.Unmarshal(o.members[name], &s)
 	return s
+}
+
+// extraList is an extension member; nil when it is absent or of another shape.
+func extraList[T any](o *object, name string) (list []T) {
+	if json.Unmarshal(o.members[name], &list) != nil || len(list) == 0 {
+		return nil
+	}
+	return list
 }
 
 // optional is nil when the member is absent or null.

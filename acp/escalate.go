@@ -1,7 +1,7 @@
 package acp
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 
 	"github.com/deliberd/deliberd/machine"
@@ -43,10 +43,7 @@ func (s *step) mayEscalate(p *record) error {
 	if _, err := s.granted(s.Actor, p.Domain); err != nil {
 		return err
 	}
-	if may, err := s.mayRead(p); err != nil || may {
-		return err
-	}
-	return s.cleared(p)
+	return s.readable(p)
 }
 
 func (s *step) resolve(b ResolveBody) (Result, error) {
@@ -60,6 +57,13 @@ func (s *step) resolve(b ResolveBody) (Result, error) {
 	if s.Actor == p.Author {
 		return Result{}, machine.Refuse(CodeSelfResolution, "let another human with a grant in the domain resolve it", "%s is the author", s.Actor)
 	}
+	party, err := s.party(p)
+	if err != nil {
+		return Result{}, err
+	}
+	if err := party.admit(s.Actor); err != nil {
+		return Result{}, err
+	}
 	state := p.state()
 	if err := state.Resolve(b.Outcome, At(s.Now)); err != nil {
 		return Result{}, err
@@ -71,57 +75,13 @@ func (s *step) resolve(b ResolveBody) (Result, error) {
 	return s.result(p, "")
 }
 
-// mayResolve reports whether somebody could resolve an escalation of the
-// proposal: a human with a grant in its domain who is not the author.
-func (s *step) mayResolve(p *record, id string) (bool, error) {
-	who, ok, err := s.World.Principal(id)
-	if err != nil || !ok || who.Kind != machine.Human || id == p.Author {
-		return false, err
-	}
-	_, ok, err = s.World.Grant(id, p.Domain)
-	return ok, err
-}
-
-// resolvers lists who may resolve an escalated proposal, ascending.
-func (s *step) resolvers(p *record) ([]string, error) {
-	holders, err := s.World.Holders(p.Domain)
-	if err != nil {
-		return nil, err
-	}
-	out := []string{}
-	for _, id := range holders {
-		if may, err := s.mayResolve(p, id); err != nil {
-			return nil, err
-		} else if may {
-			out = append(out, id)
-		}
-	}
-	return out, nil
-}
-
-// nobodyResolves is part of answers, which are replicated: another wording is
-// another state.
-const nobodyResolves = "Nobody can resolve it: no human but the author holds a grant in the domain. An operator can give one with registry.grant."
-
-// waiting says whom a proposal waits for; nothing unless it is escalated.
-func (s *step) waiting(p *record) (Waiting, error) {
-	if p.Status != Escalated {
-		return Waiting{}, nil
-	}
-	all, err := s.resolvers(p)
-	w := Waiting{WaitsFor: all}
-	if len(all) == 0 {
-		w.Note = nobodyResolves
-	}
-	return w, err
-}
-
 // decide records a resolution that the state machine has made: the Decision
 // Event, and the new status in record and indexes.
 func (s *step) decide(p *record, state *State) error {
 	d := state.Decision(p.ID, p.Domain, len(p.Decisions))
 	d.ActionID, d.PayloadHash = s.ID, p.PayloadHash
-	if d.Trigger == ByHand {
+	d.DerivedFrom, d.Requires = p.DerivedFrom, p.dependencies
+	if d.Trigger == ByHand && d.Unmet == "" {
 		d.Actor = s.Actor
 	}
 	if n := len(p.Decisions); n > 0 {
@@ -132,9 +92,14 @@ func (s *step) decide(p *record, state *State) error {
 			p.Escalation = &Escalation{}
 		}
 		p.Escalation.Reason, p.Escalation.At = state.Escalation, s.Now
+		party, err := s.party(p)
+		if err != nil {
+			return err
+		}
+		p.Escalation.Responsible = cmp.Or(party.Name, p.Escalation.Responsible, p.Responsible)
 	}
 	if p.Escalation != nil {
-		d.Policy = p.Escalation.Policy
+		d.Policy, d.Responsible = p.Escalation.Policy, p.Escalation.Responsible
 	}
 	p.Decisions = append(p.Decisions, d)
 	if err := s.move(p, state.Status); err != nil {
@@ -142,10 +107,14 @@ func (s *step) decide(p *record, state *State) error {
 	}
 	to, err := s.concerned(p)
 	s.tell(p, "acp.decided", d, to)
-	if p.Status != Escalated {
-		s.Ended(p.Author)
+	if err != nil || p.Status == Escalated {
+		return err
 	}
-	return err
+	s.Ended(p.Author)
+	if !p.Awaited {
+		return nil
+	}
+	return s.conclude(ACP, p.ID, proposalSubject(p.Author, p.Decisions))
 }
 
 // concerned lists who hears of a decision: author, responders, and for an
@@ -170,44 +139,14 @@ func (s *step) concerned(p *record) ([]string, error) {
 	return slices.Compact(to), nil
 }
 
-// expire resolves what has run out of time before now.
-func (s *step) expire() error {
-	return expiries.Settle(s.Tx, s.Now, s.Work, s.expireOne)
-}
-
-func (s *step) expireOne(id string) error {
-	p, err := s.find(id)
-	if err != nil {
-		return err
-	}
-	s.Work.Spend(100 + 10*int(p.Responses))
-	state := p.state()
-	if !state.Settle(At(s.Now)) {
-		return fmt.Errorf("acp: local state is corrupt: proposal %s is in the expiry index but cannot expire", id)
-	}
-	return s.decide(p, state)
-}
-
-// touch is find for an action: what has run out of time is resolved first.
-func (s *step) touch(id string) (*record, error) {
-	p, err := s.find(id)
-	if err != nil || p.Status != Pending || p.Expires == 0 || p.Expires >= s.Now {
-		return p, err
-	}
-	if err := s.Work.Busy(); err != nil {
-		return nil, err
-	}
-	if err := s.ByTime(func(t *machine.Step) error { return newStep(t).expireOne(id) }); err != nil {
-		return nil, err
-	}
-	return s.find(id)
-}
-
 // result is the answer of an action on a proposal.
 func (s *step) result(p *record, weight string) (Result, error) {
 	r := Result{ProposalID: p.ID, Status: p.Status, Responses: p.Responses, Weight: weight}
 	if n := len(p.Decisions); n > 0 {
 		r.Decision = &p.Decisions[n-1]
+		if p.Classification > 0 { // an operator may escalate what it may not read
+			r.Decision = r.Decision.withoutLinks()
+		}
 	}
 	var err error
 	r.Waiting, err = s.waiting(p)

@@ -13,23 +13,27 @@ func (s *step) tell(p *record, typ string, data any, to []string) {
 }
 
 type submittedEvent struct {
-	ProposalID     string    `json:"proposal_id"`
-	Type           EntryType `json:"type"`
-	Domain         string    `json:"domain"`
-	Actor          string    `json:"actor"`
-	ActionID       string    `json:"action_id"`
-	Classification uint64    `json:"classification,omitempty"`
-	Quorum         uint64    `json:"quorum"`
-	Policy         string    `json:"quorum_policy,omitempty"`
-	Threshold      string    `json:"threshold,omitempty"`
-	ExpiresAt      *Time     `json:"expires_at"`
-	PayloadHash    string    `json:"payload_hash"`
+	ProposalID     string        `json:"proposal_id"`
+	Type           EntryType     `json:"type"`
+	Domain         string        `json:"domain"`
+	Actor          string        `json:"actor"`
+	ActionID       string        `json:"action_id"`
+	Classification uint64        `json:"classification,omitempty"`
+	Quorum         uint64        `json:"quorum"`
+	Policy         string        `json:"quorum_policy,omitempty"`
+	Threshold      string        `json:"threshold,omitempty"`
+	ExpiresAt      *Time         `json:"expires_at"`
+	PayloadHash    string        `json:"payload_hash"`
+	GraceMS        machine.Stamp `json:"grace_ms,omitempty"`
+	DerivedFrom    []string      `json:"derived_from,omitempty"`
+	Requires       []Dependency  `json:"requires,omitempty"`
 }
 
 func (p *record) submitted() submittedEvent {
 	e := submittedEvent{
 		ProposalID: p.ID, Type: p.Type, Domain: p.Domain, Actor: p.Author, ActionID: p.ID, Classification: p.Classification,
 		Quorum: p.Quorum, ExpiresAt: p.state().ExpiresAt, PayloadHash: p.PayloadHash,
+		GraceMS: p.Grace, DerivedFrom: p.DerivedFrom, Requires: p.dependencies,
 	}
 	if q := p.QuorumPolicy; q != nil {
 		e.Policy = q.Type

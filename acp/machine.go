@@ -21,15 +21,15 @@ var (
 
 // The queries.
 var (
-	QueryGet  = machine.DeclareQuery(table, "get", "Show a proposal with its responses and decisions.", (*step).get)
-	QueryList = machine.DeclareQuery(table, "list", "List proposals by id, by status and domain if given.", (*step).list)
+	QueryGet     = machine.DeclareQuery(table, "get", "Show a proposal with its responses and decisions.", (*step).get)
+	QueryList    = machine.DeclareQuery(table, "list", "List proposals by id, by status and domain if given.", (*step).list)
+	QueryLineage = machine.DeclareQuery(table, "lineage", "Trace what a proposal derives from and requires, or what builds on it.", (*step).lineage)
 )
 
 // Machine is ACP as a replicated state machine, named "acp". It has no state
 // of its own: everything is in its keys.
 type Machine struct {
 	machine.Base[*step]
-	machine.Passive
 }
 
 // New makes the machine.
@@ -39,11 +39,12 @@ func New() *Machine { return &Machine{Base: machine.NewBase(table, newStep)} }
 // expires at now itself waits, since a response stamped now still counts (§7.4).
 func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	s := newStep(&machine.Step{Tx: tx, Ctx: ctx})
-	err := s.expire()
+	err := s.sweep()
 	return s.Events, err
 }
 
-// Next implements machine.Machine: one millisecond after the earliest expiry.
+// Next implements machine.Machine: one millisecond after the earliest expiry,
+// or at once while a cascade is unfinished.
 func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) {
 	at, ok, err := expiries.First(tx)
 	return at + 1, ok, err
@@ -70,6 +71,11 @@ func (*Machine) MayRead(tx machine.Tx, ctx machine.Ctx, reader, subject string) 
 }
 
 // step is one action, or one passing of time, being applied, or one read.
-type step struct{ *machine.Step }
+type step struct {
+	*machine.Step
+	configured *Config // nil until it is read
+	reviewed   int32   // waiting proposals looked at so far
+	sweeping   bool    // in Due, where only Work bounds a cascade
+}
 
-func newStep(s *machine.Step) *step { return &step{s} }
+func newStep(s *machine.Step) *step { return &step{Step: s} }

@@ -31,13 +31,16 @@ type View struct {
 	Proposal
 	Classification uint64          `json:"classification,omitempty"`
 	Level          string          `json:"level,omitempty" doc:"The classification's name."`
-	Withheld       bool            `json:"withheld,omitempty" doc:"The reader may not know payload, reasons and notes: they are left out."`
+	Withheld       bool            `json:"withheld,omitempty" doc:"The reader may not know payload, reasons, notes and lineage: they are left out."`
 	QuorumPolicy   *PolicyBody     `json:"quorum_policy,omitempty"`
 	Tally          ExactTally      `json:"tally"`
 	PayloadHash    string          `json:"payload_hash" doc:"SHA-256 of the payload's canonical JSON. Everybody reads it: whoever can guess a payload can check the guess."`
 	Escalation     *Escalation     `json:"escalation,omitempty"`
 	ResolutionNote string          `json:"resolution_note,omitempty"`
 	Decisions      []DecisionEvent `json:"decisions" doc:"Oldest first."`
+	GraceMS        int64           `json:"grace_ms,omitempty" doc:"How long after expires_at it still takes responses."`
+	DerivedFrom    []string        `json:"derived_from,omitempty"`
+	Requires       []Dependency    `json:"requires,omitempty"`
 	Waiting
 }
 
@@ -49,7 +52,7 @@ type ExactTally struct {
 }
 
 func (s *step) get(b GetParams) (View, error) {
-	p, err := s.find(b.ProposalID)
+	p, err := s.load(b.ProposalID)
 	if err != nil {
 		return View{}, err
 	}
@@ -61,6 +64,7 @@ func (s *step) get(b GetParams) (View, error) {
 		Proposal: wire, Classification: p.Classification, QuorumPolicy: p.QuorumPolicy, PayloadHash: p.PayloadHash,
 		Tally:      ExactTally{p.Responses, p.VotesFor.String(), p.VotesAgainst.String()},
 		Escalation: p.Escalation, ResolutionNote: p.ResolutionNote, Decisions: append([]DecisionEvent{}, p.Decisions...),
+		GraceMS: int64(p.Grace), DerivedFrom: p.DerivedFrom, Requires: p.dependencies,
 	}
 	if v.Waiting, err = s.waiting(p); err != nil || p.Classification == 0 {
 		return v, err
@@ -93,7 +97,7 @@ func (s *step) wire(p *record) (Proposal, error) {
 		d := p.Decisions[n-1]
 		out.Resolution = &Resolution{
 			SchemaVersion: SchemaVersion, Outcome: d.Outcome, Trigger: d.Trigger,
-			VotesFor: d.VotesFor, VotesAgainst: d.VotesAgainst, DecidedAt: d.DecidedAt, Auto: d.Auto,
+			VotesFor: d.VotesFor, VotesAgainst: d.VotesAgainst, DecidedAt: d.DecidedAt, Auto: d.Auto, Unmet: d.Unmet,
 		}
 	}
 	var kept []keptResponse

@@ -28,6 +28,7 @@ var texts = func() map[string]machinetest.Texts {
 				submit(`,"quorum":1,"expires_at":"2016-12-31t23:59:60+00:00"`), submit(`,"expires_in_ms":1,"quorum_policy":{"threshold":0.5,"type":"weighted"}`),
 				submit(`,"escalate_policy":"p","quorum_policy":{"type":"unanimous"}`), `{"domain":"d","payload":{},"type":"observation"}`,
 				`{"domain":"d","payload":{},"quorum":9007199254740991,"type":"hypothesis"}`, submit(`,"quorum":1,"classification":0`), submit(`,"quorum":1,"classification":9`),
+				submit(`,"quorum":1,"responsible":"sre","derived_from":["` + anyID + `"],"requires":[{"protocol":"deliberatic","id":"x","answer":1}]`),
 			},
 			{
 				submit(`,"quorum":0`), submit(`,"quorum":1.5`), submit(`,"quorum":null`), submit(`,"quorum":1,"quorum_policy":{"type":"unanimous"}`), submit(`,"quorum_policy":{"type":"lottery"}`),
@@ -35,6 +36,7 @@ var texts = func() map[string]machinetest.Texts {
 				submit(`,"quorum":1,"expires_at":"2035-01-15T10:00:00Z","expires_in_ms":1`), submit(`,"quorum":1,"expires_at":"2035-01-15"`), submit(`,"quorum":1,"expires_at":"2035-01-15T10:00:00+02:00"`),
 				submit(`,"quorum":1,"expires_in_ms":0`), submit(`,"quorum":1,"expires_in_ms":315360000001`), submit(`,"quorum":1,"x":1`), submit(`,"quorum":1,"proposal_id":"` + strings.ToLower(anyID) + `"`),
 				submit(`,"quorum":1,"classification":-1`), submit(`,"quorum":1,"classification":0.5`), submit(`,"quorum":1,"escalate_policy":""`),
+				submit(`,"quorum":1,"derived_from":["x"]`), submit(`,"quorum":1,"requires":[{"id":"x"}]`), submit(`,"quorum":1,"requires":[{"protocol":"agora","id":"a\u0000b"}]`),
 				`{"domain":"d e","payload":{},"type":"observation"}`, `{"domain":"","payload":{},"type":"observation"}`, `{"domain":"a..b","payload":{},"type":"observation"}`,
 				`{"domain":"d","payload":[],"type":"observation"}`, `{"domain":"d","payload":{},"type":"Observation"}`, `{"payload":{},"type":"observation"}`, `[]`, `null`,
 			},
@@ -65,10 +67,12 @@ var texts = func() map[string]machinetest.Texts {
 			},
 			{
 				`{"escalate":[{"domain":"risk.*"}]}`, `{"escalate":[{"domain":"*.d","policy":"p"}]}`, `{"escalate":null}`, `{"hypotheses":""}`, `{"levels":["a","a"]}`, `{"levels":[""]}`,
+				`{"grace_ms":-1}`, `{"grace_ms":10001}`, `{"responsible":[{"name":"sre"}]}`,
 				clearance(`{"level":1}`), clearance(`{"kind":"agent","level":1,"principal":"ada"}`), clearance(`{"kind":"node","level":1}`), clearance(`{"kind":"agent","level":-1}`),
 			},
 		},
-		string(acp.QueryGet): {{`{` + id + `}`}, {`{}`, `{"proposal_id":"x"}`, `{"x":1,` + id + `}`}},
+		string(acp.QueryLineage): {{`{"id":"a/b","protocol":"agora","descendants":true,"limit":500}`}, {`{}`, `{"id":"a\u0000"}`, `{"id":"a","protocol":"x"}`, `{"id":"a","limit":501}`}},
+		string(acp.QueryGet):     {{`{` + id + `}`}, {`{}`, `{"proposal_id":"x"}`, `{"x":1,` + id + `}`}},
 		string(acp.QueryList): {
 			{`{}`, `{"after":"` + anyID + `","domain":"d.x","limit":500,"status":"expired"}`},
 			{`{"status":"open"}`, `{"status":""}`, `{"limit":0}`, `{"limit":501}`, `{"domain":"d*"}`, `{"after":"x"}`, `{"after":""}`},

@@ -1,6 +1,10 @@
 package acp
 
-import "github.com/deliberd/deliberd/machine"
+import (
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+)
 
 // Reasons of an escalation (§10.3).
 const (
@@ -16,37 +20,50 @@ type State struct {
 	Author     string
 	Status     Status
 	Quorum     QuorumPolicy
-	ExpiresAt  *Time // nil: never
+	ExpiresAt  *Time         // nil: never
+	Grace      time.Duration // added to ExpiresAt
+	Unmet      Progress      // Open or Failed; "" when all requirements are met
 	Tally      Tally
 	Resolution *Resolution // nil while pending
 	Escalation string      // why it was escalated, "" if it never was
 }
 
-// Expired reports whether time has run out: now >= expires_at (§8.1).
-func (s *State) Expired(now Time) bool { return s.ExpiresAt != nil && !now.Before(*s.ExpiresAt) }
+// Expired reports whether time has run out: now >= expires_at + grace (§8.1, §15.5).
+func (s *State) Expired(now Time) bool { return s.ExpiresAt != nil && !now.Before(s.deadline()) }
 
 // Late reports whether a pending proposal should have been resolved by time
 // before now: what comes now is too late, even if no sweep ran. At exactly
-// expires_at nothing is late yet (§7.4).
-func (s *State) Late(now Time) bool {
-	return s.Status == Pending && s.ExpiresAt != nil && now.After(*s.ExpiresAt)
-}
+// the deadline nothing is late yet (§7.4).
+func (s *State) Late(now Time) bool { return s.Status == Pending && s.pastDeadline(now) }
+
+func (s *State) pastDeadline(t Time) bool { return s.ExpiresAt != nil && t.After(s.deadline()) }
+
+func (s *State) deadline() Time { return Time{s.ExpiresAt.Add(s.Grace)} }
 
 // Settle resolves a pending proposal whose quorum is met, or else whose time
-// has run out (§7.4), and reports whether it did.
-func (s *State) Settle(now Time) bool {
+// has run out (§7.4), and reports whether it did. A failed requirement rejects
+// it; while one is open it can only expire (§9.3).
+func (s *State) Settle(now Time) bool { return s.settle(now, s.Expired(now)) }
+
+// review is Settle that leaves the instant of the deadline to responses.
+func (s *State) review(now Time) bool { return s.settle(now, s.Late(now)) }
+
+func (s *State) settle(now Time, timeUp bool) bool {
 	switch {
 	case s.Status != Pending:
 		return false
-	case s.Quorum.IsMet(s.Tally):
+	case s.Unmet == Failed:
+		s.close(Rejected, ByHand, now)
+	case s.Unmet == "" && s.Quorum.IsMet(s.Tally):
 		s.close(s.Tally.Outcome(), ByQuorum, now)
-	case s.Expired(now) && s.Tally.Responses == 0:
+	case timeUp && (s.Tally.Responses == 0 || s.Unmet == Open):
 		s.close(OutcomeExpired, ByTimeout, now)
-	case s.Expired(now):
+	case timeUp:
 		s.close(s.Tally.Outcome(), ByTimeout, now)
 	default:
 		return false
 	}
+	s.Resolution.Unmet = s.Unmet
 	return true
 }
 
@@ -92,13 +109,18 @@ func (s *State) Escalate(reason string, now Time) error {
 }
 
 // Resolve is a human's decision on an escalated proposal (§10.2); the votes so
-// far are kept. Refusals: illegal_transition, invalid_outcome.
+// far are kept. Refusals: illegal_transition, invalid_outcome, and of an
+// approval requirement_open and requirement_failed.
 func (s *State) Resolve(outcome Outcome, now Time) error {
 	switch {
 	case s.Status != Escalated:
 		return machine.Refuse(CodeIllegalTransition, "only an escalated proposal is resolved by hand", "the proposal is %s", s.Status)
 	case outcome != Approved && outcome != Rejected:
 		return badOutcome(outcome)
+	case outcome == Approved && s.Unmet == Open:
+		return machine.Refuse(CodeRequirementOpen, "wait until it has, or reject the proposal; acp.get shows what is open", "something that the proposal requires has not ended")
+	case outcome == Approved && s.Unmet == Failed:
+		return machine.Refuse(CodeRequirementFailed, "reject the proposal; acp.get shows what failed", "something that the proposal requires has failed")
 	}
 	s.close(outcome, ByHand, now)
 	return nil
@@ -137,7 +159,7 @@ func (s *State) Decision(proposalID, domain string, n int) DecisionEvent {
 		SchemaVersion: SchemaVersion, EventID: EventID(proposalID, n, r.DecidedAt), EventType: "decision",
 		ProposalID: proposalID, Domain: domain, Outcome: r.Outcome, Trigger: r.Trigger,
 		VotesFor: r.VotesFor, VotesAgainst: r.VotesAgainst, DecidedAt: r.DecidedAt,
-		CausedBy: proposalID, Auto: r.Auto, Escalation: s.Escalation,
+		CausedBy: proposalID, Auto: r.Auto, Unmet: r.Unmet, Escalation: s.Escalation,
 	}
 	return e
 }

@@ -3,6 +3,7 @@ package acp
 import (
 	"encoding/json"
 	"slices"
+	"time"
 
 	"github.com/deliberd/deliberd/machine"
 )
@@ -18,6 +19,10 @@ import (
 //	n/DOMAIN NUL ID                proposals by domain
 //	t/STATUS NUL DOMAIN NUL ID     proposals by both
 //	x/STAMP(8, big endian) ID      pending proposals that expire
+//	x/STAMP(8, big endian) REF     what has ended while proposals still wait for it; REF is PROTOCOL:ID
+//	o/REF                          a round or run of another protocol, or a child: what its parents read of it
+//	w/REF NUL ID                   a pending proposal that requires REF
+//	l/REF NUL ID                   an entry that derives from REF or requires it
 const (
 	nul      = "\x00"
 	expiries = machine.Schedule("x/")
@@ -42,6 +47,13 @@ type record struct {
 	Escalation     *Escalation     `json:"escalation,omitempty"`
 	ResolutionNote string          `json:"resolution_note,omitempty"`
 	Decisions      []DecisionEvent `json:"decisions,omitempty"`
+	Grace          machine.Stamp   `json:"grace,omitempty"`       // ms after Expires
+	Responsible    string          `json:"responsible,omitempty"` // as the author suggests
+	DerivedFrom    []string        `json:"derived_from,omitempty"`
+	Requires       []Requirement   `json:"requires,omitempty"`
+	Awaited        bool            `json:"awaited,omitempty"` // it has a parent; the others end without looking for one
+
+	dependencies []Dependency // how Requires stand; see loadDependencies
 }
 
 // Escalation is the metadata of §10.3.
@@ -64,7 +76,7 @@ type keptResponse struct {
 // state is the record as the library's state machine sees it.
 func (p *record) state() *State {
 	s := &State{
-		Author: p.Author, Status: p.Status, Quorum: Count{Threshold: p.Quorum},
+		Author: p.Author, Status: p.Status, Quorum: Count{Threshold: p.Quorum}, Unmet: unmet(p.dependencies),
 		Tally: Tally{Responses: p.Responses, VotesFor: p.VotesFor, VotesAgainst: p.VotesAgainst},
 	}
 	if p.QuorumPolicy != nil && p.QuorumPolicy.Type == policyWeighted {
@@ -72,7 +84,7 @@ func (p *record) state() *State {
 	}
 	if p.Expires != 0 {
 		at := At(p.Expires)
-		s.ExpiresAt = &at
+		s.ExpiresAt, s.Grace = &at, time.Duration(p.Grace)*time.Millisecond
 	}
 	if p.Escalation != nil {
 		s.Escalation = p.Escalation.Reason
@@ -107,14 +119,14 @@ func (s *step) insert(p *record, payload json.RawMessage) error {
 		return err
 	}
 	if p.Expires != 0 {
-		if err := s.Put(expiries.Key(p.Expires, p.ID), []byte{1}); err != nil {
+		if err := s.Put(expiries.Key(p.Expires+p.Grace, p.ID), []byte{1}); err != nil {
 			return err
 		}
 	}
 	return s.put(p)
 }
 
-// move changes a proposal's status. Whatever leaves pending can no longer expire.
+// move changes a proposal's status. Whatever leaves pending neither expires nor waits.
 func (s *step) move(p *record, to Status) error {
 	for _, k := range p.statusKeys() {
 		if err := s.Delete(k); err != nil {
@@ -122,7 +134,12 @@ func (s *step) move(p *record, to Status) error {
 		}
 	}
 	if p.Status == Pending && p.Expires != 0 {
-		if err := s.Delete(expiries.Key(p.Expires, p.ID)); err != nil {
+		if err := s.Delete(expiries.Key(p.Expires+p.Grace, p.ID)); err != nil {
+			return err
+		}
+	}
+	for _, r := range p.Requires {
+		if err := s.Delete([]byte("w/" + r.ref() + nul + p.ID)); err != nil {
 			return err
 		}
 	}

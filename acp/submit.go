@@ -1,6 +1,7 @@
 package acp
 
 import (
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -29,6 +30,9 @@ func (s *step) submit(b SubmitBody) (Result, error) {
 	}
 	p, err := s.newRecord(b, config)
 	if err != nil {
+		return Result{}, err
+	}
+	if err := s.link(p); err != nil {
 		return Result{}, err
 	}
 	audience, err := s.audience(p, config)
@@ -62,7 +66,7 @@ func (s *step) begin(p *record, b SubmitBody, c Config, audience []string) (Resu
 		p.Escalation = &Escalation{Policy: policy, By: s.Actor}
 	default:
 		r, err := s.result(p, "")
-		r.Note = p.outOfReach(audience)
+		r.Note = cmp.Or(p.outOfReach(audience), r.Note)
 		return r, err
 	}
 	if err := s.decide(p, state); err != nil {
@@ -98,7 +102,7 @@ func (s *step) newRecord(b SubmitBody, c Config) (*record, error) {
 	}
 	p := &record{
 		ID: s.ID, Type: b.Type, Domain: b.Domain, Author: s.Actor, Status: Pending, Quorum: max(1, b.Quorum), QuorumPolicy: b.QuorumPolicy,
-		Created: s.Now, PayloadHash: hash, Classification: b.Classification,
+		Created: s.Now, PayloadHash: hash, Classification: b.Classification, Responsible: b.Responsible, DerivedFrom: b.DerivedFrom, Requires: b.Requires,
 	}
 	switch {
 	case b.ExpiresAt != nil:
@@ -114,6 +118,9 @@ func (s *step) newRecord(b SubmitBody, c Config) (*record, error) {
 		p.QuorumPolicy, p.Expires = nil, 0
 	case b.Type == Hypothesis:
 		p.QuorumPolicy, p.Quorum = nil, 1
+	}
+	if p.Expires != 0 {
+		p.Grace = machine.Stamp(c.GraceMS)
 	}
 	return p, nil
 }

@@ -53,13 +53,15 @@ func (p Proposal) verifyResolution(policy QuorumPolicy, t Tally) error {
 	}
 	outcome := t.Outcome()
 	switch {
+	case r.Unmet == Failed && r.Outcome != Rejected, r.Unmet == Open && r.Outcome != OutcomeExpired:
+		return inconsistent("outcome %s with a requirement %s", r.Outcome, r.Unmet)
 	case r.Trigger == ByHand || p.Type != ProposalType && r.Trigger == ByQuorum && t.Responses == 0:
 		return nil // a human's, a policy's or the entry type's decision
 	case r.Trigger == ByQuorum && !policy.IsMet(t):
 		return inconsistent("trigger quorum with %d responses", t.Responses)
 	case r.Trigger == ByTimeout && (p.ExpiresAt == nil || r.DecidedAt.Before(*p.ExpiresAt)):
 		return inconsistent("trigger timeout before expires_at")
-	case r.Trigger == ByTimeout && t.Responses == 0:
+	case r.Trigger == ByTimeout && (t.Responses == 0 || r.Unmet == Open):
 		outcome = OutcomeExpired
 	}
 	if r.Outcome != outcome {

@@ -57,8 +57,8 @@ const (
 // Trigger is what caused a resolution.
 type Trigger string
 
-// The triggers. Escalation by a policy carries Manual too: the RFC has no
-// trigger of its own for it.
+// The triggers. Escalation by a policy and rejection by a failed requirement
+// carry manual too: the RFC has no trigger for them.
 const (
 	ByQuorum  Trigger = "quorum"
 	ByTimeout Trigger = "timeout"
@@ -97,13 +97,14 @@ type Response struct {
 
 // Resolution is the wire object of §12.5.
 type Resolution struct {
-	SchemaVersion string  `json:"schema_version"`
-	Outcome       Outcome `json:"outcome" enum:"approved,rejected,escalated,expired"`
-	Trigger       Trigger `json:"trigger" enum:"quorum,timeout,manual"`
-	VotesFor      Decimal `json:"votes_for"`
-	VotesAgainst  Decimal `json:"votes_against"`
-	DecidedAt     Time    `json:"decided_at"`
-	Auto          bool    `json:"auto,omitempty"` // extension: an observation or hypothesis, resolved on submission
+	SchemaVersion string   `json:"schema_version"`
+	Outcome       Outcome  `json:"outcome" enum:"approved,rejected,escalated,expired"`
+	Trigger       Trigger  `json:"trigger" enum:"quorum,timeout,manual"`
+	VotesFor      Decimal  `json:"votes_for"`
+	VotesAgainst  Decimal  `json:"votes_against"`
+	DecidedAt     Time     `json:"decided_at"`
+	Auto          bool     `json:"auto,omitempty"`                     // extension: an observation or hypothesis, resolved on submission
+	Unmet         Progress `json:"unmet,omitempty" enum:"open,failed"` // extension: it expired with a requirement open, or was rejected because one failed
 }
 
 // DecisionEvent is the wire object of §12.6 and Appendix B.2, with its causal
@@ -128,6 +129,11 @@ type DecisionEvent struct {
 	Actor       string `json:"actor,omitempty"`        // who escalated or resolved by hand
 	ActionID    string `json:"action_id,omitempty"`    // id of the signed action that brought the decision about; absent when time did
 	PayloadHash string `json:"payload_hash,omitempty"` // hex SHA-256 of the payload's canonical JSON
+
+	Responsible string       `json:"responsible,omitempty"`              // the party that an escalation went to (§10.3)
+	Unmet       Progress     `json:"unmet,omitempty" enum:"open,failed"` // as in Resolution
+	DerivedFrom []string     `json:"derived_from,omitempty"`             // ids of the entries that the proposal builds on
+	Requires    []Dependency `json:"requires,omitempty"`                 // as they stood at this decision
 }
 
 // Float fields are JSON numbers on the wire (§12.1), and canonical JSON

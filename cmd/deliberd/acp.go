@@ -16,17 +16,19 @@ func (a *app) acpCommand() *cobra.Command {
 		`  deliberd acp submit --domain risk.credit --payload '{"loan":17}' --quorum 2 --as ada
   deliberd acp respond 01JD0000000000000000000000 endorse --confidence 0.85 --as bob
   deliberd acp get 01JD0000000000000000000000 --as ada`,
-		a.acpSubmit(), a.acpRespond(), a.acpEscalate(), a.acpResolve(), a.acpGet(), a.acpList(), a.acpConfigure())
+		a.acpSubmit(), a.acpRespond(), a.acpEscalate(), a.acpResolve(), a.acpGet(), a.acpList(), a.acpLineage(), a.acpConfigure())
 }
 
 func (a *app) acpSubmit() *cobra.Command {
 	var b acp.SubmitBody
 	var payload, weighted, at string
 	var unanimous bool
+	var requires []string
 	var in time.Duration
 	cmd := does(a, acp.KindSubmit, "submit",
 		`  deliberd acp submit --domain risk.credit --payload '{"loan":17}' --quorum 2 --expires-in 5m --as ada
-  deliberd acp submit --domain ops.deploy --payload @plan.json --weighted 1.5 --as ada`,
+  deliberd acp submit --domain ops.deploy --payload @plan.json --weighted 1.5 --as ada
+  deliberd acp submit --domain ops.deploy --payload @plan.json --quorum 1 --requires agora:ada/freeze --as ada`,
 		func([]string) (body acp.SubmitBody, err error) {
 			if b.Domain == "" || payload == "" {
 				return b, usage("acp submit needs --domain and --payload")
@@ -51,7 +53,8 @@ func (a *app) acpSubmit() *cobra.Command {
 				b.ExpiresAt = &t
 			}
 			b.ExpiresInMS = in.Milliseconds()
-			return b, nil
+			b.Requires, err = requirements(requires)
+			return b, err
 		}, a.acpStands)
 	f := cmd.Flags()
 	f.StringVar(&b.Domain, "domain", "", "domain, such as risk.credit")
@@ -64,6 +67,9 @@ func (a *app) acpSubmit() *cobra.Command {
 	f.StringVar(&at, "expires-at", "", "when it expires, RFC 3339 in UTC")
 	f.StringVar(&b.EscalatePolicy, "escalate-policy", "", "id of the policy that wants a human at once")
 	f.Uint64Var(&b.Classification, "classification", 0, "clearance that readers need; 0 is public")
+	f.StringVar(&b.Responsible, "responsible", "", "who should resolve an escalation, unless operators have named a party")
+	f.StringSliceVar(&b.DerivedFrom, "derived-from", nil, "ids of the observations, hypotheses or proposals that it builds on")
+	f.StringArrayVar(&requires, "requires", nil, "what its approval needs: a child PROPOSAL, agora:ROUND, deliberatic:ROUND[=ANSWER] or bounce:RUN[=SHA256]; repeat for more")
 	return cmd
 }
 
@@ -84,7 +90,8 @@ func quorumPolicy(weighted string, unanimous bool) (*acp.PolicyBody, error) {
 func (a *app) acpStands(r acp.Result) {
 	pairs := []string{"proposal", r.ProposalID, "status", string(r.Status), "responses", number(r.Responses), "weight", r.Weight}
 	if d := r.Decision; d != nil {
-		pairs = append(pairs, "outcome", string(d.Outcome), "trigger", string(d.Trigger), "for", d.VotesFor.String(), "against", d.VotesAgainst.String())
+		pairs = append(pairs, "outcome", string(d.Outcome), "trigger", string(d.Trigger), "for", d.VotesFor.String(), "against", d.VotesAgainst.String(),
+			"requirement", string(d.Unmet), "responsible", d.Responsible)
 	}
 	facts(a.out, append(pairs, waiting(r.Waiting)...)...)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -12,12 +13,13 @@ import (
 )
 
 func (a *app) acpConfigure() *cobra.Command {
-	var hypotheses string
-	var rules, levels, principals, kinds []string
+	var hypotheses, grace string
+	var rules, levels, principals, kinds, parties []string
 	cmd := does(a, acp.KindConfigure, "configure",
 		`  deliberd acp configure --as ops
   deliberd acp configure --hypotheses respond --escalate "four-eyes=prod.*" --as ops
-  deliberd acp configure --level public --level internal --kind-clearance human=1 --clearance ada=1 --as ops`,
+  deliberd acp configure --level public --level internal --kind-clearance human=1 --clearance ada=1 --as ops
+  deliberd acp configure --responsible "on-call=prod.*:grace,hugo" --grace 2s --as ops`,
 		func([]string) (acp.ConfigureBody, error) {
 			b := acp.ConfigureBody{Hypotheses: hypotheses, Levels: unlessBlank(levels)}
 			if rules = unlessBlank(rules); rules != nil {
@@ -44,18 +46,59 @@ func (a *app) acpConfigure() *cobra.Command {
 				}
 				b.Clearances = append(b.Clearances, acp.Clearance{Kind: machine.PrincipalKind(kind), Level: level})
 			}
-			return b, nil
+			var err error
+			if b.Responsible, err = responsibleParties(parties); err != nil {
+				return b, err
+			}
+			b.GraceMS, err = graceFlag(grace)
+			return b, err
 		}, a.printACPConfig)
 	cmd.Long = `Set how ACP works in the cluster, as an operator, and show what is set. Without
-flags nothing changes. What no flag names stays as it is; --escalate and --level
-replace all rules and all names, and take them back with "".`
+flags nothing changes. What no flag names stays as it is; --escalate, --level and
+--responsible replace all rules, names and parties, and take them back with "".`
 	f := cmd.Flags()
 	f.StringVar(&hypotheses, "hypotheses", "", "auto: they resolve on submission; respond: with one response")
 	f.StringArrayVar(&rules, "escalate", nil, "POLICY=DOMAIN: proposals there go to a human at once; DOMAIN may be risk.* or *; repeat for more")
 	f.StringArrayVar(&levels, "level", nil, "name of a classification; repeat for more, from 0 (public) upward")
 	f.StringArrayVar(&principals, "clearance", nil, "ID=LEVEL: up to which classification a principal reads; ID= leaves it to its kind")
 	f.StringArrayVar(&kinds, "kind-clearance", nil, "KIND=LEVEL: the same for all agents, humans or operators")
+	f.StringArrayVar(&parties, "responsible", nil, "NAME=DOMAIN[:HUMAN,...]: who resolves escalations there; the first that covers a domain counts; repeat for more")
+	f.StringVar(&grace, "grace", "", "how long after their expiry later proposals still take responses, up to 10s")
 	return cmd
+}
+
+func responsibleParties(values []string) ([]acp.Party, error) {
+	if values == nil {
+		return nil, nil
+	}
+	parties := []acp.Party{}
+	for _, text := range unlessBlank(values) {
+		name, rest, err := pair("--responsible", text, "NAME=DOMAIN or NAME=DOMAIN:HUMAN,HUMAN")
+		if err != nil {
+			return nil, err
+		}
+		party := acp.Party{Name: name, Domain: rest}
+		if domain, humans, ok := strings.Cut(rest, ":"); ok {
+			party.Domain, party.Humans = domain, strings.Split(humans, ",")
+		}
+		parties = append(parties, party)
+	}
+	return parties, nil
+}
+
+func graceFlag(text string) (*int64, error) {
+	if text == "" {
+		return nil, nil
+	}
+	d, err := time.ParseDuration(text)
+	if err != nil {
+		return nil, usage("--grace is %q; write a duration such as 2s, or 0", text)
+	}
+	return new(d.Milliseconds()), nil
+}
+
+func gracePeriod(ms int64) string {
+	return yes(ms > 0, (time.Duration(ms) * time.Millisecond).String())
 }
 
 // unlessBlank is a repeated flag's values; a single empty one stands for none at all.
@@ -92,7 +135,11 @@ func (a *app) printACPConfig(c acp.Config) {
 	for i, name := range c.Levels {
 		levels = append(levels, fmt.Sprintf("%d %s", i, name))
 	}
-	facts(a.out, "hypotheses", c.Hypotheses, "levels", strings.Join(levels, ", "))
+	pairs := []string{"hypotheses", c.Hypotheses, "levels", strings.Join(levels, ", "), "grace", gracePeriod(c.GraceMS)}
+	for _, p := range c.Responsible {
+		pairs = append(pairs, "responsible", p.Name+" in "+p.Domain+yes(len(p.Humans) > 0, ": "+strings.Join(p.Humans, ", ")))
+	}
+	facts(a.out, pairs...)
 	var rows [][]string
 	for _, r := range c.Escalate {
 		rows = append(rows, []string{r.Domain, r.Policy})

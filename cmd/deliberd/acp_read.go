@@ -2,6 +2,7 @@ package main
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -23,13 +24,17 @@ func (a *app) printProposal(v acp.View) {
 		payload = "withheld, like reasons and notes: one's clearance is too low"
 	}
 	pairs := []string{"proposal", v.ProposalID, "type", string(v.Type), "domain", v.Domain, "author", v.Author, "status", string(v.Status),
-		"classification", level(v.Classification, v.Level), "quorum", number(v.Quorum), "expires", expires, "payload", payload,
+		"classification", level(v.Classification, v.Level), "quorum", number(v.Quorum), "expires", expires, "grace", gracePeriod(v.GraceMS), "payload", payload,
 		"for", v.Tally.VotesFor, "against", v.Tally.VotesAgainst}
 	if r := v.Resolution; r != nil {
-		pairs = append(pairs, "outcome", string(r.Outcome), "trigger", string(r.Trigger), "decided", r.DecidedAt.String(), "note", v.ResolutionNote)
+		pairs = append(pairs, "outcome", string(r.Outcome), "trigger", string(r.Trigger), "requirement", string(r.Unmet), "decided", r.DecidedAt.String(), "note", v.ResolutionNote)
 	}
 	if e := v.Escalation; e != nil {
 		pairs = append(pairs, "escalated", e.Reason, "policy", e.Policy, "responsible", e.Responsible, "why", e.Note)
+	}
+	pairs = append(pairs, "derived from", strings.Join(v.DerivedFrom, ", "))
+	for _, d := range v.Requires {
+		pairs = append(pairs, "requires", dependency(d))
 	}
 	facts(a.out, append(pairs, waiting(v.Waiting)...)...)
 	var rows [][]string

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"io"
 	"log/slog"
 	"os/exec"
 	"strings"
@@ -33,26 +34,42 @@ func Command(line string, log *slog.Logger) Handler {
 		if err := enc.Encode(r); err != nil {
 			return nil, err
 		}
-		ctx, stop := context.WithCancelCause(ctx)
-		defer stop(nil)
-		stdout := &capture{name: "output", limit: maxStdout, keep: maxStdout, stop: stop}
-		stderr := &capture{name: "error", limit: maxStderr, keep: keptStderr, stop: stop}
-		err := runShell(ctx, line, func(cmd *exec.Cmd) {
-			cmd.Stdin, cmd.Stdout, cmd.Stderr = &in, stdout, stderr
-			cmd.WaitDelay = 2 * time.Second // for children that hold the pipes open
-		})
-		said := strings.TrimSpace(string(stderr.tail))
-		if said != "" && log != nil {
-			log.Info("the command's standard error", "subject", r.Subject, "text", said)
+		stdout, stderr, err := Shell{Line: line, MaxOutput: maxStdout}.Run(ctx, &in)
+		if stderr != "" && log != nil {
+			log.Info("the command's standard error", "subject", r.Subject, "text", stderr)
 		}
-		switch {
-		case ctx.Err() != nil:
-			return stdout.tail, context.Cause(ctx)
-		case err != nil && !errors.Is(err, exec.ErrWaitDelay):
-			return stdout.tail, machine.Refuse(CodeCommandFailed, "see its standard error; it must exit with 0, also when it declines", "the command failed: %v", err).With("stderr", said)
-		}
-		return stdout.tail, nil
+		return stdout, err
 	}
+}
+
+// Shell is a line of the shell (sh, on Windows cmd) whose output is bounded.
+type Shell struct {
+	Line      string
+	Env       []string // NAME=VALUE, added to the environment of this process
+	MaxOutput int      // bytes of standard output
+}
+
+// Run runs the line once and returns its standard output and the last 2 KiB of its standard
+// error, also if it fails. When ctx ends, the command is killed with its process group. The
+// error is command_failed, too_much_output or the cause of ctx.
+func (s Shell) Run(ctx context.Context, stdin io.Reader) ([]byte, string, error) {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	stdout := &capture{name: "output", limit: s.MaxOutput, keep: s.MaxOutput, stop: stop}
+	stderr := &capture{name: "error", limit: maxStderr, keep: keptStderr, stop: stop}
+	err := runShell(ctx, s.Line, func(cmd *exec.Cmd) {
+		cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, stderr
+		cmd.Env = append(cmd.Environ(), s.Env...)
+		cmd.WaitDelay = 2 * time.Second // for children that hold the pipes open
+	})
+	said := strings.TrimSpace(string(stderr.tail))
+	switch {
+	case ctx.Err() != nil:
+		return stdout.tail, said, context.Cause(ctx)
+	case err != nil && !errors.Is(err, exec.ErrWaitDelay):
+		return stdout.tail, said, machine.Refuse(CodeCommandFailed, "see its standard error; it must exit with 0, also when it declines", "the command failed: %v", err).With("stderr", said)
+	}
+	return stdout.tail, said, nil
 }
 
 // capture keeps the end of a stream, and stops the command when there is too much of it.

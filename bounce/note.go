@@ -112,15 +112,16 @@ type Scan struct {
 	Words         int    `json:"words"`
 	UnclosedFence int    `json:"unclosed_fence,omitempty"` // its line; no marker below it is a note
 
-	sections map[string]bool // by sectionKey
+	sections map[string]bool // normalized headings
 	prose    []string        // the lines outside notes, trimmed, without blank ones
 }
 
-func sectionKey(title string) string { return strings.Join(tokens(title), " ") }
+// normalize drops case and punctuation.
+func normalize(s string) string { return strings.Join(tokens(s), " ") }
 
 // lacksSection reports whether the section that an earlier note stood in is gone.
 func (s Scan) lacksSection(title string) bool {
-	key := sectionKey(title)
+	key := normalize(title)
 	return key != "" && !s.sections[key]
 }
 
@@ -166,7 +167,7 @@ func (s *scanner) read(l line) {
 	begins := marker != "" && lineLeader.MatchString(l.text[:at])
 	if title != "" {
 		s.section = clip(title, maxQuoted)
-		s.sections[sectionKey(s.section)] = true
+		s.sections[normalize(s.section)] = true
 	}
 	switch {
 	case begins:

@@ -3,6 +3,7 @@ package bounce
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/machine"
 )
@@ -60,8 +61,10 @@ type Result struct {
 	Outcome   Outcome `json:"outcome,omitempty"` // if the answer ended the run
 }
 
-// Start begins a run. It refuses as [Config.Check] and [CheckDocument] do.
+// Start begins a run. The result of a stuck run may be bounced again, and loses its mark.
+// Start refuses as [Config.Check] and [CheckDocument] do.
 func Start(c Config, document string) (*Run, error) {
+	document = strings.TrimPrefix(document, stuckMark)
 	if err := cmp.Or(c.Check(), CheckDocument(document)); err != nil {
 		return nil, err
 	}

@@ -18,14 +18,16 @@ const (
 
 // Codes of refusals. See package machine for the shared ones.
 const (
-	CodeEmptyDocument    = "empty_document"
-	CodeDocumentTooLarge = "document_too_large"
-	CodeNotText          = "not_text"
-	CodeInvalidBudget    = "invalid_budget" // passes or retries
-	CodeInvalidAgents    = "invalid_agents"
-	CodeInvalidMarker    = "invalid_marker"
-	CodeInvalidLens      = "invalid_lens"
-	CodeRunFinished      = "run_finished"
+	CodeEmptyDocument     = "empty_document"
+	CodeDocumentTooLarge  = "document_too_large"
+	CodeNotText           = "not_text"
+	CodeInvalidBudget     = "invalid_budget" // passes or retries
+	CodeInvalidAgents     = "invalid_agents"
+	CodeInvalidMarker     = "invalid_marker"
+	CodeInvalidLens       = "invalid_lens"
+	CodeRunFinished       = "run_finished"
+	CodeInvalidState      = "invalid_state"
+	CodeUnsupportedSchema = "unsupported_schema"
 )
 
 // CheckDocument refuses what cannot be bounced, with document_too_large, not_text or empty_document.

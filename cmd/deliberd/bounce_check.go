@@ -1,0 +1,99 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/bounce/folder"
+	"github.com/deliberd/deliberd/machine"
+)
+
+func (a *app) bounceCheck() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "check DOC|FOLDER",
+		Short: "List the open notes of a document, or score the folder of a run",
+		Long: `For a document (- for standard input), list its notes and what is wrong with
+them. The exit code is 1 if a note is left.
+
+For the folder of a run, check that the agents did real work, kept the
+document's structure and size, and did not delete sections to be rid of notes.
+The exit code is 1 if a check fails.`,
+		Example: "  deliberd bounce check plan.md --marker SECURITY\n  deliberd bounce check runs/plan",
+		Args:    args("DOC or FOLDER"),
+	}
+	markers := markerFlag(c.Flags())
+	c.RunE = func(_ *cobra.Command, given []string) error {
+		if err := markers().Check(); err != nil {
+			return err
+		}
+		if isFolder(given[0]) {
+			return a.scoreBounce(given[0], markers())
+		}
+		return a.checkNotes(given[0], markers())
+	}
+	return c
+}
+
+func (a *app) checkNotes(path string, markers bounce.Markers) error {
+	document, err := a.readDocument(path)
+	if err != nil {
+		return err
+	}
+	scan := markers.Scan(document)
+	result := struct {
+		Converged bool `json:"converged"`
+		bounce.Scan
+		Warnings []bounce.Finding `json:"warnings,omitempty"`
+	}{len(scan.Notes) == 0, scan, scan.Findings()}
+	err = a.show(result, func(w io.Writer) {
+		var rows [][]string
+		for _, n := range scan.Notes {
+			rows = append(rows, []string{number(n.Line), n.Marker, line(n.Text, 90)})
+		}
+		table(w, "converged", []string{"LINE", "MARKER", "NOTE"}, rows)
+		fmt.Fprintln(w, noteCounts(scan))
+		for _, f := range result.Warnings {
+			fmt.Fprintln(w, "warning:", f)
+		}
+	})
+	if err != nil || result.Converged {
+		return err
+	}
+	return machine.Refuse("not_converged", "settle each note in the text and delete it, or have agents do so: deliberd bounce run", "%s has open notes", path)
+}
+
+func noteCounts(s bounce.Scan) string {
+	inCode := s.Raw.Total() - s.Counts.Total()
+	return fmt.Sprintf("%d contested, %d clarify", s.Counts.Contested, s.Counts.Clarify) +
+		yes(s.Counts.Custom > 0, ", "+number(s.Counts.Custom)+" custom") + yes(inCode > 0, "; markers in code: "+number(inCode))
+}
+
+func (a *app) scoreBounce(dir string, markers bounce.Markers) error {
+	artifacts, err := folder.Read(dir)
+	if err != nil {
+		return err
+	}
+	artifacts.State.CustomMarkers = append(artifacts.State.CustomMarkers, markers...)
+	score := artifacts.Score()
+	err = a.show(score, func(w io.Writer) {
+		var checks, notes [][]string
+		for _, c := range score.Checks() {
+			checks = append(checks, []string{cmp.Or(yes(c.OK, "pass"), "FAIL"), c.Name, line(c.Detail, 90)})
+		}
+		for _, e := range score.Ledger {
+			notes = append(notes, []string{string(e.Fate), fmt.Sprintf("%d-%d", e.FirstPass, e.LastPass), e.Type, line(e.Heading, 30), line(e.Text, 60)})
+		}
+		table(w, "no checks", []string{"RESULT", "CHECK", "MEASURED"}, checks)
+		fmt.Fprintln(w)
+		table(w, "no notes in any pass", []string{"FATE", "PASSES", "MARKER", "SECTION", "NOTE"}, notes)
+	})
+	if err != nil || score.Pass {
+		return err
+	}
+	return machine.Refuse("checks_failed", "compare the result with the input before you rely on it", "the run fails %s", strings.Join(score.Failed(), ", "))
+}

@@ -1,0 +1,173 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/bounce/folder"
+)
+
+// localBounce is a run whose agents are both commands on this machine.
+type localBounce struct {
+	*app
+	dir, output string
+	limit       time.Duration
+	commands    map[string]string // by agent
+	results     []bounce.Result
+}
+
+func (a *app) bounceRun() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "run DOC",
+		Short: "Bounce a document between two commands, without a cluster",
+		Long: `Bounce a document (- for standard input) between two commands. Each gets a prompt
+that ends with the document on its standard input, and prints the revised
+document. The run stops when no note is left. A final pass that leaves one is
+rejected and retried; then the second agent adjudicates once.
+
+DOC is not changed, and every answer is kept in the run's folder. The exit code
+is 0 if the run converged or was adjudicated, and 1 if it is stuck or aborted.`,
+		Example: "  deliberd bounce run plan.md --passes 4 --agent ada='claude -p' --agent ben=./compose.sh --out agreed.md",
+		Args:    args("DOC"),
+	}
+	b, f := &localBounce{app: a, commands: map[string]string{}, results: []bounce.Result{}}, c.Flags()
+	config := bounceFlags(f)
+	agents := f.StringArray("agent", nil, "an agent as `NAME=COMMAND`; give two, the reviewer first")
+	f.StringVar(&b.dir, "run-dir", "", "new or empty folder for the artifacts (default runs/bounce-NAME-TIME-ID)")
+	f.StringVar(&b.output, "out", "", "also write the result to this file, if no note is left; it may be DOC")
+	f.DurationVar(&b.limit, "pass-timeout", 10*time.Minute, "how long one call of an agent may take")
+	c.RunE = func(cmd *cobra.Command, given []string) error {
+		names, err := b.readAgents(*agents)
+		if err = cmp.Or(err, b.checkFlags()); err != nil {
+			return err
+		}
+		document, err := a.readDocument(given[0])
+		if err != nil {
+			return err
+		}
+		run, err := bounce.Start(config(names...), document)
+		if err != nil {
+			return err
+		}
+		if err := b.play(cmd.Context(), run, filepath.Base(given[0])); err != nil {
+			return err
+		}
+		return cmp.Or(b.showOutcome(run), bounceFailure(run.Outcome, run.Reason), b.writeOutput(run))
+	}
+	return c
+}
+
+var bounceAgentName = regexp.MustCompile(`^[\pL\pN._-]+$`)
+
+func (b *localBounce) readAgents(given []string) (names []string, err error) {
+	for _, flag := range given {
+		name, command, _ := strings.Cut(flag, "=")
+		if !bounceAgentName.MatchString(name) || strings.TrimSpace(command) == "" {
+			return nil, usage("--agent is %q, not NAME=COMMAND with a name of letters, digits, ., - or _", flag)
+		}
+		names, b.commands[name] = append(names, name), command
+	}
+	if len(names) != 2 {
+		return nil, usage("give --agent NAME=COMMAND twice, the reviewer first")
+	}
+	return names, nil
+}
+
+// checkFlags finds mistakes before any agent is paid for.
+func (b *localBounce) checkFlags() error {
+	if b.limit <= 0 {
+		return usage("--pass-timeout must be positive")
+	}
+	if isFolder(b.output) || !isFolder(filepath.Dir(b.output)) {
+		return usage("--out is %q, not a file in a folder that exists", b.output)
+	}
+	return nil
+}
+
+func isFolder(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+// play asks the agents until the run ends, and writes its folder.
+func (b *localBounce) play(ctx context.Context, run *bounce.Run, name string) error {
+	if b.dir == "" {
+		b.dir = filepath.Join("runs", fmt.Sprintf("bounce-%.40s-%s-%.6s", strings.TrimSuffix(name, filepath.Ext(name)), time.Now().UTC().Format("20060102-150405"), rand.Text()))
+	}
+	artifacts, err := folder.Create(b.dir, name, run, time.Now())
+	if err != nil {
+		return err
+	}
+	for turn, ok := run.Turn(); ok; turn, ok = run.Turn() {
+		answer := b.askBounceAgent(ctx, b.commands[turn.Agent], b.limit, turn, run.Config.Passes, run.Prompt())
+		var result bounce.Result
+		switch {
+		case answer.failure == "":
+			result, err = run.Submit(answer.output)
+		case ctx.Err() == nil:
+			result, err = run.Fail(answer.failure)
+		default:
+			run.Abort("interrupted")
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		if err := artifacts.Record(result, answer.output, answer.stderr); err != nil {
+			return err
+		}
+		b.reportBounceResult(result)
+		b.results = append(b.results, result)
+	}
+	return artifacts.Finish(time.Now())
+}
+
+func (b *localBounce) writeOutput(run *bounce.Run) error {
+	if b.output == "" || !run.Outcome.Succeeded() {
+		return nil
+	}
+	if err := os.WriteFile(b.output, []byte(run.Final()), 0o644); err != nil {
+		return advice{err, "copy the result from " + filepath.Join(b.dir, folder.FinalFile)}
+	}
+	return nil
+}
+
+// bounceSummary is what bounce run prints. Document and Conforming are paths.
+type bounceSummary struct {
+	Outcome    bounce.Outcome  `json:"outcome"`
+	Passes     int             `json:"passes_run"`
+	Notes      bounce.Counts   `json:"notes"`
+	Raw        bounce.Counts   `json:"raw"`
+	Folder     string          `json:"folder"`
+	Document   string          `json:"document,omitempty"`
+	Conforming string          `json:"last_conforming,omitempty"`
+	Report     []bounce.Choice `json:"report,omitempty"`
+	Calls      []bounce.Result `json:"calls"`
+}
+
+func (b *localBounce) showOutcome(run *bounce.Run) error {
+	scan := run.Config.Markers.Scan(run.Document())
+	s := bounceSummary{
+		Outcome: run.Outcome, Passes: min(run.Pass, run.Config.Passes), Notes: scan.Counts, Raw: scan.Raw, Folder: b.dir, Report: run.Report, Calls: b.results,
+		Document:   yes(run.Outcome != bounce.Aborted, filepath.Join(b.dir, folder.FinalFile)),
+		Conforming: yes(!run.Outcome.Succeeded(), filepath.Join(b.dir, folder.ConformingFile)),
+	}
+	return b.show(s, func(w io.Writer) {
+		facts(w, "outcome", string(s.Outcome), "passes", fmt.Sprintf("%d of %d", s.Passes, run.Config.Passes), "calls", number(run.Calls),
+			"notes", noteCounts(scan), "document", s.Document, "last conforming", s.Conforming)
+		for _, choice := range s.Report {
+			fmt.Fprintln(w, visible(choice.String()))
+		}
+	})
+}

@@ -38,14 +38,16 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 			{`{"reason":null,"roundId":"p/r"}`, `{"reason":"` + long + `","roundId":"p/r"}`, `{"roundId":"p/r"}`, `{"reason":"unsafe"}`},
 		},
 		"agora.evaluate": {{`{"roundId":"p/r"}`}, {`{"now":1,"roundId":"p/r"}`, `{"roundId":""}`, `{"roundId":"a\u0000"}`, `{}`}},
+		"agora.delegate": {{`{"roundId":"p/r","to":"a"}`}, {`{"roundId":"p/r"}`, `{"roundId":"p/r","to":""}`}},
+		"agora.revoke":   {{`{"roundId":"p/r"}`}, {`{}`, `{"roundId":"p/r","agentId":"a"}`}},
 		"agora.get":      {{`{"roundId":"p/r"}`}, {`{}`, `{"roundId":1}`}},
 		"agora.list": {
 			{`{}`, `{"status":"pending","after":"p/r","limit":500}`, `{"outcome":"timed-out"}`},
 			{`{"status":"open"}`, `{"outcome":"timed_out"}`, `{"status":"resolved","outcome":"vetoed"}`, `{"limit":0}`, `{"limit":501}`},
 		},
 		"agora.dissents": {
-			{`{"roundId":"p/r","after":"00ff"}`, `{"agentId":"a","limit":1}`},
-			{`{}`, `{"roundId":"p/r","agentId":"a"}`, `{"roundId":"p/r","after":"zz"}`, `{"agentId":"a","after":"abc"}`, `{"agentId":"a","limit":501}`},
+			{`{}`, `{"roundId":"p/r","after":"00ff"}`, `{"agentId":"a","limit":1}`},
+			{`{"roundId":"p/r","agentId":"a"}`, `{"roundId":"p/r","after":"zz"}`, `{"agentId":"a","after":"abc"}`, `{"agentId":"a","limit":501}`},
 		},
 	})
 }

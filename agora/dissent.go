@@ -1,8 +1,10 @@
 package agora
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/hex"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -14,6 +16,7 @@ type Dissent struct {
 	AgentID string `json:"agentId"`
 	Kind    string `json:"kind"` // no, abstain, veto
 	Reason  string `json:"reason,omitempty"`
+	CastBy  string `json:"castBy,omitempty"` // the delegate whose vote and reason these are
 }
 
 // dissentOf lists the vetoes, then who voted no or abstained, each by agent.
@@ -24,7 +27,11 @@ func dissentOf(votes map[string]Vote, vetoes []Veto) []Dissent {
 	}
 	for _, id := range slices.Sorted(maps.Keys(votes)) {
 		if v := votes[id]; v.Choice != Yes {
-			out = append(out, Dissent{AgentID: id, Kind: string(v.Choice), Reason: v.Reason})
+			d := Dissent{AgentID: id, Kind: string(v.Choice), Reason: v.Reason}
+			if v.AgentID != id {
+				d.CastBy = v.AgentID
+			}
+			out = append(out, d)
 		}
 	}
 	return out
@@ -38,28 +45,71 @@ type DissentRecord struct {
 	ResolvedAt int64   `json:"resolvedAt"`
 }
 
+// Dissents lists the veto of a resolved round, then who voted no or abstained, by
+// agent. A pending round has none.
+func (r *Round) Dissents() (log []DissentRecord) {
+	if r.resolution == nil {
+		return nil
+	}
+	var vetoes []Veto
+	if r.veto != nil {
+		vetoes = append(vetoes, *r.veto)
+	}
+	for _, d := range dissentOf(r.counted(), vetoes) {
+		log = append(log, DissentRecord{RoundID: r.proposal.ID, Dissent: d, Outcome: r.resolution.Outcome, ResolvedAt: r.resolution.ResolvedAt})
+	}
+	return log
+}
+
+// DissentLog lists the dissent of all rounds in a store, the oldest resolution first.
+// It reads every round, and errs as the store and [FromState] do.
+func DissentLog(store Store) ([]DissentRecord, error) {
+	ids, err := store.ListIDs()
+	if err != nil {
+		return nil, err
+	}
+	var log []DissentRecord
+	for _, id := range ids {
+		state, ok, err := store.Load(id)
+		if err != nil {
+			return nil, err
+		}
+		if !ok { // deleted meanwhile
+			continue
+		}
+		r, err := FromState(state)
+		if err != nil {
+			return nil, fmt.Errorf("round %q: %w", id, err)
+		}
+		log = append(log, r.Dissents()...)
+	}
+	slices.SortStableFunc(log, func(a, b DissentRecord) int { return cmp.Compare(a.ResolvedAt, b.ResolvedAt) })
+	return log, nil
+}
+
 func (s *step) logDissent(r *record, all []Dissent) error {
 	at := binary.BigEndian.AppendUint64(nil, uint64(r.Resolution.ResolvedAt))
 	for i, d := range all {
 		entry := DissentRecord{RoundID: r.id(), Dissent: d, Outcome: r.Resolution.Outcome, ResolvedAt: r.Resolution.ResolvedAt}
 		order := binary.BigEndian.AppendUint32(nil, uint32(i))
-		if err := machine.Save(s.Tx, keyRoundLog+r.id()+nul+string(order), entry); err != nil {
-			return err
-		}
-		if err := machine.Save(s.Tx, keyAgentLog+d.AgentID+nul+string(at)+r.id()+nul+d.Kind, entry); err != nil {
-			return err
+		place := r.id() + nul + string(order)
+		for _, key := range []string{keyRoundLog + place, keyLog + string(at) + place, keyAgentLog + d.AgentID + nul + string(at) + r.id() + nul + d.Kind} {
+			if err := machine.Save(s.Tx, key, entry); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-// DissentsParams are the parameters of agora.dissents.
+// DissentsParams are the parameters of agora.dissents. Without a round and an agent it
+// reads the whole log, the oldest first.
 type DissentsParams struct {
 	RoundID string   `json:"roundId,omitempty" is:"line" minLength:"1" maxLength:"257" doc:"Of this round, PROPOSER/ID: vetoes first."`
 	AgentID string   `json:"agentId,omitempty" is:"principal" doc:"Of this agent, the oldest first."`
 	After   string   `json:"after,omitempty" pattern:"^([0-9a-f]{2})+$" doc:"What next said."`
 	Limit   int      `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"At most this many, 50 by default."`
-	_       struct{} `atMostOne:"roundId,agentId" atLeastOne:"roundId,agentId"`
+	_       struct{} `atMostOne:"roundId,agentId"`
 }
 
 // DissentPage is the answer of agora.dissents; Next continues it as "after".
@@ -75,8 +125,10 @@ func (s *step) dissents(p DissentsParams) (DissentPage, error) {
 	if err != nil {
 		return page, err // the schema has let hex digits through only
 	}
-	prefix := keyRoundLog + p.RoundID + nul
-	if p.AgentID != "" {
+	prefix := keyLog
+	if p.RoundID != "" {
+		prefix = keyRoundLog + p.RoundID + nul
+	} else if p.AgentID != "" {
 		prefix = keyAgentLog + p.AgentID + nul
 	}
 	err = machine.EachRecord(s.Tx, prefix, string(after), func(rest string, d *DissentRecord) (bool, error) {

@@ -18,6 +18,9 @@
 // a reason that can be read, a choice is yes, no or abstain, and nobody is
 // listed as a voter twice.
 //
+// A round that allows it takes delegations: see [Round.Delegate]. [DissentLog] lists
+// who did not go along in the rounds of a [Store].
+//
 // # What an approval in a cluster means
 //
 // Whoever opens a round may name its voters, and be the only one. So a round

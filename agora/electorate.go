@@ -19,15 +19,16 @@ const (
 // Origin is which round something is about, who opened it and who chose its
 // voters: what one wants to know before one relies on an approval.
 type Origin struct {
-	RoundID    string     `json:"roundId" doc:"PROPOSER/ID."`
-	ProposerID string     `json:"proposerId"`
-	Electorate Electorate `json:"electorate" enum:"named-by-proposer,grant-holders" doc:"Who chose the voters: the proposer, or the grants in the domain."`
-	Domain     string     `json:"domain,omitempty"`
+	RoundID         string     `json:"roundId" doc:"PROPOSER/ID."`
+	ProposerID      string     `json:"proposerId"`
+	Electorate      Electorate `json:"electorate" enum:"named-by-proposer,grant-holders" doc:"Who chose the voters: the proposer, or the grants in the domain."`
+	Domain          string     `json:"domain,omitempty"`
+	AllowDelegation bool       `json:"allowDelegation,omitempty" doc:"One voter may have cast the votes of many."`
 }
 
 // proposal checks what is proposed and fixes who votes and vetoes.
 func (s *step) proposal(id string, b ProposeBody) (Proposal, error) {
-	p := Proposal{ID: id, ProposerID: s.Actor, Action: b.Action, Voters: b.Voters, Quorum: b.Quorum, Vetoers: b.Vetoers, CreatedAt: int64(s.Now)}
+	p := Proposal{ID: id, ProposerID: s.Actor, Action: b.Action, Voters: b.Voters, Quorum: b.Quorum, Vetoers: b.Vetoers, CreatedAt: int64(s.Now), AllowDelegation: b.AllowDelegation}
 	if b.TimeoutMS != 0 {
 		p.TimeoutMS = &b.TimeoutMS
 	}

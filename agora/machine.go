@@ -17,6 +17,8 @@ var (
 var (
 	KindPropose  = machine.DeclareAction(table, "propose", speakers, "Open a round on an action, with voters, a quorum, and perhaps vetoers and a timeout.", (*step).propose)
 	KindVote     = machine.DeclareAction(table, "vote", speakers, "Vote yes, no or abstain; the last vote counts.", (*step).vote)
+	KindDelegate = machine.DeclareAction(table, "delegate", speakers, "Let another voter's choice count for you, unless you vote yourself.", (*step).delegate)
+	KindRevoke   = machine.DeclareAction(table, "revoke", speakers, "Take back your delegation in a round.", (*step).revoke)
 	KindVeto     = machine.DeclareAction(table, "veto", speakers, "Stop a round, with a reason, whatever the votes.", (*step).veto, machine.Binding)
 	KindEvaluate = machine.DeclareAction(table, "evaluate", speakers, "Resolve a round if a veto or its quorum applies.", (*step).evaluate, machine.Binding)
 )
@@ -25,7 +27,7 @@ var (
 var (
 	QueryGet      = machine.DeclareQuery(table, "get", "Show a round with its votes, vetoes and resolution.", (*step).get)
 	QueryList     = machine.DeclareQuery(table, "list", "List rounds by name, by status or outcome if given.", (*step).list)
-	QueryDissents = machine.DeclareQuery(table, "dissents", "Read the dissent log of a round or of an agent.", (*step).dissents)
+	QueryDissents = machine.DeclareQuery(table, "dissents", "Read the dissent log: of all rounds, of one, or of an agent.", (*step).dissents)
 )
 
 // Machine is Agora as a replicated state machine, named "agora". It has no
@@ -83,12 +85,9 @@ func (s *step) vote(b VoteBody) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	seat, err := s.voter(r.id(), s.Actor)
+	seat, err := s.seat(r.id())
 	if err != nil {
 		return Result{}, err
-	}
-	if seat == nil {
-		return Result{}, notAVoter(s.Actor)
 	}
 	event := votedEvent{Origin: r.origin(), ActionID: s.ID}
 	if seat.Vote != nil {
@@ -99,6 +98,13 @@ func (s *step) vote(b VoteBody) (Result, error) {
 	r.Tally.count(b.Choice, seat.Weight, 1)
 	if err := s.putVoter(r.id(), s.Actor, seat); err != nil {
 		return Result{}, err
+	}
+	if r.Proposal.AllowDelegation {
+		round, err := s.toRecount(r)
+		if err != nil {
+			return Result{}, err
+		}
+		r.Tally = round.Tally()
 	}
 	event.Vote, event.Tally = *seat.Vote, r.Tally
 	s.Emit("agora.voted", r.id(), event, r.Proposal.ProposerID, s.Actor)

@@ -23,6 +23,16 @@ type votedEvent struct {
 	ActionID string `json:"actionId"`
 }
 
+// delegationEvent is agora.delegated and agora.revoked.
+type delegationEvent struct {
+	Origin
+	AgentID  string `json:"agentId"`
+	To       string `json:"to,omitempty"`     // the delegate from now on
+	Before   string `json:"before,omitempty"` // the delegate until now
+	Tally    Tally  `json:"tally"`
+	ActionID string `json:"actionId"`
+}
+
 type vetoedEvent struct {
 	Origin
 	Veto
@@ -33,9 +43,10 @@ type vetoedEvent struct {
 // agora.vetoed.
 type resolvedEvent struct {
 	Origin
-	Resolution Resolution `json:"resolution"`
-	Dissent    []Dissent  `json:"dissent"`
-	ActionHash string     `json:"actionHash"`
-	AgentID    string     `json:"agentId,omitempty"`  // who evaluated; absent when time was up
-	ActionID   string     `json:"actionId,omitempty"` // likewise
+	Resolution Resolution        `json:"resolution"`
+	Dissent    []Dissent         `json:"dissent"`
+	CastBy     map[string]string `json:"castBy,omitempty"` // see Round.CastBy
+	ActionHash string            `json:"actionHash"`
+	AgentID    string            `json:"agentId,omitempty"`  // who evaluated; absent when time was up
+	ActionID   string            `json:"actionId,omitempty"` // likewise
 }

@@ -25,6 +25,8 @@ type View struct {
 	Vetoes       []Veto `json:"vetoes"`      // the last of each vetoer, by vetoer
 	AutoEvaluate bool   `json:"autoEvaluate"`
 	ActionHash   string `json:"actionHash"` // hex SHA-256 of the action's canonical JSON
+	// CastBy maps each voter whose vote counts by delegation to who cast it.
+	CastBy map[string]string `json:"castBy,omitempty"`
 }
 
 func (s *step) get(p GetParams) (View, error) {
@@ -32,12 +34,12 @@ func (s *step) get(p GetParams) (View, error) {
 	if err != nil {
 		return View{}, err
 	}
-	proposal, votes, vetoes, err := s.everybody(r)
+	round, vetoes, err := s.everybody(r)
 	v := View{
-		Origin: r.origin(), State: State{Proposal: proposal, Votes: votes, Veto: r.Veto, Status: r.status(), Resolution: r.Resolution},
+		Origin: r.origin(), State: round.ToState(), CastBy: round.CastBy(),
 		Decidable: r.decidable(), Tally: r.Tally, Vetoes: vetoes, AutoEvaluate: r.AutoEvaluate, ActionHash: r.ActionHash,
 	}
-	v.VotesNeeded, _ = proposal.Quorum.Needed(r.Tally.VotersRegistered)
+	v.VotesNeeded, _ = r.Proposal.Quorum.Needed(r.Tally.VotersRegistered)
 	return v, err
 }
 

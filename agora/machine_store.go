@@ -18,6 +18,7 @@ const (
 	keyToEvaluate = "r/" // PROPOSER NUL ROUND: pending rounds that wait only for their evaluation
 	keyRoundLog   = "e/" // ROUND NUL ORDER(4): the dissent log by round
 	keyAgentLog   = "d/" // AGENT NUL STAMP(8) ROUND NUL KIND: the dissent log by agent
+	keyLog        = "l/" // STAMP(8) ROUND NUL ORDER(4): the dissent log of all rounds
 	timeouts      = machine.Schedule("x/")
 	nul           = "\x00"
 )
@@ -49,7 +50,7 @@ func (r *record) decidable() bool {
 }
 
 func (r *record) origin() Origin {
-	o := Origin{RoundID: r.id(), ProposerID: r.Proposal.ProposerID, Electorate: NamedByProposer, Domain: r.Domain}
+	o := Origin{RoundID: r.id(), ProposerID: r.Proposal.ProposerID, Electorate: NamedByProposer, Domain: r.Domain, AllowDelegation: r.Proposal.AllowDelegation}
 	if r.Domain != "" {
 		o.Electorate = GrantHolders
 	}
@@ -62,8 +63,9 @@ func (r *record) result() Result {
 
 // voter is somebody's place among the voters of a round.
 type voter struct {
-	Weight float64 `json:"weight"`
-	Vote   *Vote   `json:"vote,omitempty"` // the last
+	Weight   float64 `json:"weight"`
+	Vote     *Vote   `json:"vote,omitempty"` // the last
+	Delegate string  `json:"delegate,omitempty"`
 }
 
 // vetoer is somebody's place among the vetoers of a round.
@@ -111,11 +113,11 @@ func (r *record) timeout() (machine.Stamp, bool) {
 // close logs the dissent of a round that has just been resolved, and takes the
 // round out of the indexes of pending ones.
 func (s *step) close(r *record) error {
-	p, votes, vetoes, err := s.everybody(r)
+	round, vetoes, err := s.everybody(r)
 	if err != nil {
 		return err
 	}
-	dissent := dissentOf(votes, vetoes)
+	p, dissent := round.proposal, dissentOf(round.counted(), vetoes)
 	if err := s.logDissent(r, dissent); err != nil {
 		return err
 	}
@@ -134,18 +136,19 @@ func (s *step) close(r *record) error {
 			return err
 		}
 	}
-	event := resolvedEvent{Origin: r.origin(), Resolution: *r.Resolution, ActionHash: r.ActionHash, AgentID: s.Actor, ActionID: s.ID, Dissent: []Dissent{}}
+	event := resolvedEvent{Origin: r.origin(), Resolution: *r.Resolution, ActionHash: r.ActionHash, AgentID: s.Actor, ActionID: s.ID, Dissent: []Dissent{}, CastBy: round.CastBy()}
 	for _, d := range dissent {
-		event.Dissent = append(event.Dissent, Dissent{AgentID: d.AgentID, Kind: d.Kind})
+		event.Dissent = append(event.Dissent, Dissent{AgentID: d.AgentID, Kind: d.Kind, CastBy: d.CastBy})
 	}
 	s.Emit("agora.resolved", p.ID, event, concerned(p)...)
 	s.Ended(p.ProposerID)
 	return s.mark(keyStatus+string(Resolved)+nul+p.ID, keyStatus+string(r.Resolution.Outcome)+nul+p.ID)
 }
 
-// everybody reads a round's proposal in full, and the votes and vetoes by agent.
-func (s *step) everybody(r *record) (p Proposal, votes map[string]Vote, vetoes []Veto, err error) {
-	p, votes, vetoes = r.Proposal, map[string]Vote{}, []Veto{}
+// everybody reads a round in full, and the last veto of each vetoer.
+func (s *step) everybody(r *record) (round *Round, vetoes []Veto, err error) {
+	round = &Round{proposal: r.Proposal, votes: map[string]Vote{}, delegations: map[string]string{}, veto: r.Veto, resolution: r.Resolution}
+	p, vetoes := &round.proposal, []Veto{}
 	p.Vetoers, p.Weights = []string{}, map[string]float64{}
 	if p.Action, err = s.Get([]byte(keyAction + p.ID)); err != nil {
 		return
@@ -157,7 +160,10 @@ func (s *step) everybody(r *record) (p Proposal, votes map[string]Vote, vetoes [
 			p.Weights[id] = v.Weight
 		}
 		if v.Vote != nil {
-			votes[id] = *v.Vote
+			round.votes[id] = *v.Vote
+		}
+		if v.Delegate != "" {
+			round.delegations[id] = v.Delegate
 		}
 		return true, nil
 	})
@@ -215,6 +221,15 @@ func (s *step) put(r *record) error { return machine.Save(s.Tx, keyRound+r.id(),
 // voter is nil for somebody who may not vote.
 func (s *step) voter(round, id string) (*voter, error) {
 	return machine.Load[voter](s.Tx, keyVoter+round+nul+id)
+}
+
+// seat is the actor's place among the voters. It refuses with not_a_voter.
+func (s *step) seat(round string) (*voter, error) {
+	v, err := s.voter(round, s.Actor)
+	if err == nil && v == nil {
+		return nil, notAVoter(s.Actor)
+	}
+	return v, err
 }
 
 func (s *step) putVoter(round, id string, v *voter) error {

@@ -42,6 +42,8 @@ type Proposal struct {
 	Weights    map[string]float64 `json:"weights,omitzero"`   // 0 to 2^53; a voter who is not in it weighs 1
 	TimeoutMS  *int64             `json:"timeoutMs,omitzero"` // from CreatedAt; nil: none
 	CreatedAt  int64              `json:"createdAt,omitzero"` // ms since 1970
+	// AllowDelegation lets voters delegate to each other: one of them may then decide for many.
+	AllowDelegation bool `json:"allowDelegation,omitzero"`
 }
 
 // Vote is what a voter has said.
@@ -70,10 +72,11 @@ type Resolution struct {
 // Round is one deliberation in memory, for use without a cluster. The caller
 // knows who is speaking and what time it is, and makes one call at a time.
 type Round struct {
-	proposal   Proposal
-	votes      map[string]Vote
-	veto       *Veto // the last
-	resolution *Resolution
+	proposal    Proposal
+	votes       map[string]Vote
+	delegations map[string]string // voter to delegate, without cycles
+	veto        *Veto             // the last
+	resolution  *Resolution
 }
 
 // Propose opens a round. It refuses with invalid_proposal one without an id or
@@ -178,11 +181,12 @@ func (r *Round) Evaluate(now int64) *Resolution {
 	return r.resolution
 }
 
-// Tally is what the votes add up to so far.
+// Tally is what the votes add up to so far, delegated ones included.
 func (r *Round) Tally() Tally {
 	t := Tally{VotersRegistered: uint64(len(r.proposal.Voters))}
+	votes := r.counted()
 	for _, id := range r.proposal.Voters { // in their order: doubles add up alike everywhere
-		if v, ok := r.votes[id]; ok {
+		if v, ok := votes[id]; ok {
 			t.count(v.Choice, r.proposal.weight(id), 1)
 		}
 	}

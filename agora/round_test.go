@@ -84,7 +84,11 @@ func TestAStateThatNoRoundCouldReachIsRefused(t *testing.T) {
 		agora.CodeInvalidProposal: func(s *agora.State) { s.Proposal.Voters = nil },
 		agora.CodeNotAVoter:       func(s *agora.State) { s.Votes["z"] = agora.Vote{AgentID: "z", Choice: agora.Yes} },
 		agora.CodeInvalidChoice:   func(s *agora.State) { s.Votes["a"] = agora.Vote{AgentID: "a", Choice: "aye"} },
-		agora.CodeNotAVetoer:      func(s *agora.State) { s.Veto = &agora.Veto{AgentID: "a"} },
+		agora.CodeNoDelegation:    func(s *agora.State) { s.Delegations = map[string]string{"a": "b"} },
+		agora.CodeDelegationCycle: func(s *agora.State) {
+			s.Proposal.AllowDelegation, s.Delegations = true, map[string]string{"a": "b", "b": "a"}
+		},
+		agora.CodeNotAVetoer: func(s *agora.State) { s.Veto = &agora.Veto{AgentID: "a"} },
 	} {
 		s := open(t).ToState()
 		change(&s)
@@ -94,7 +98,7 @@ func TestAStateThatNoRoundCouldReachIsRefused(t *testing.T) {
 	}
 	for _, end := range []agora.Resolution{{}, {Outcome: "quorum-failed"}, {Outcome: agora.Approved}, {Outcome: agora.TimedOut}, {Outcome: agora.Vetoed, Tally: &agora.Tally{}}} {
 		s := open(t).ToState()
-		s.Resolution = &end
+		s.Status, s.Resolution = agora.Resolved, &end
 		if _, err := agora.FromState(s); refusal(err) != machine.CodeMalformed {
 			t.Errorf("%+v: %v", end, err)
 		}
@@ -106,18 +110,31 @@ func TestAStateThatNoRoundCouldReachIsRefused(t *testing.T) {
 	}
 }
 
-func TestARoundIsRestoredHoweverItEnded(t *testing.T) {
-	for _, end := range []agora.Resolution{
-		{Outcome: agora.Approved, Tally: &agora.Tally{}}, {Outcome: agora.Rejected, Tally: &agora.Tally{}},
-		{Outcome: agora.TimedOut, Tally: &agora.Tally{}}, {Outcome: agora.Vetoed, Veto: &agora.Veto{}},
-	} {
-		s := open(t).ToState()
-		s.Status, s.Resolution = agora.Resolved, &end
-		r, err := agora.FromState(s)
-		if err != nil {
-			t.Errorf("%s: %v", end.Outcome, err)
-		} else if got := r.ToState(); !reflect.DeepEqual(got, s) {
-			t.Errorf("%s: %+v, want %+v", end.Outcome, got, s)
+func TestAResolutionIsRestoredOnlyIfItFollowsFromTheVotes(t *testing.T) {
+	ends := map[agora.Outcome][]agora.Choice{agora.Approved: {agora.Yes, agora.Yes}, agora.Rejected: {agora.Yes, agora.No}, agora.TimedOut: {agora.Yes}, agora.Vetoed: {agora.Yes, agora.Yes}}
+	for outcome, choices := range ends {
+		voters := []string{"a", "b"}
+		r, _ := agora.Propose(agora.Proposal{ID: "r", Voters: voters, Vetoers: voters, Quorum: agora.Count(2), TimeoutMS: new(int64(5))})
+		for i, c := range choices {
+			cast(t, r, agora.Vote{AgentID: voters[i], Choice: c})
+		}
+		if outcome == agora.Vetoed {
+			r.CastVeto(agora.Veto{AgentID: "a", Reason: "no"}, 1)
+		}
+		end := *r.Evaluate(5)
+		for end.Outcome = range ends {
+			s := r.ToState()
+			s.Resolution = &end
+			if got, err := agora.FromState(s); (err == nil) != (end.Outcome == outcome) || err == nil && !reflect.DeepEqual(got.ToState(), s) {
+				t.Errorf("%s, said to be %s: %v", outcome, end.Outcome, err)
+			}
+		}
+		changed, pending := r.ToState(), r.ToState()
+		changed.Votes["a"], changed.Veto, pending.Status = agora.Vote{AgentID: "a", Choice: agora.Abstain}, nil, agora.Pending
+		for _, s := range []agora.State{changed, pending} {
+			if _, err := agora.FromState(s); refusal(err) != machine.CodeMalformed {
+				t.Errorf("%+v: %v", s, err)
+			}
 		}
 	}
 }

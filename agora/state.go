@@ -24,21 +24,24 @@ type State struct {
 	Veto       *Veto           `json:"veto"`  // the last; null: none
 	Status     Status          `json:"status"`
 	Resolution *Resolution     `json:"resolution"` // null while pending
+	// Delegations maps voters to their delegates. Other programs have none.
+	Delegations map[string]string `json:"delegations,omitempty"`
 }
 
 // ToState is the round for keeping. What it shares with the round never changes.
 func (r *Round) ToState() State {
-	s := State{Proposal: r.proposal, Votes: maps.Clone(r.votes), Veto: r.veto, Status: Pending, Resolution: r.resolution}
+	s := State{Proposal: r.proposal, Votes: maps.Clone(r.votes), Veto: r.veto, Status: Pending, Resolution: r.resolution, Delegations: maps.Clone(r.delegations)}
 	if r.resolution != nil {
 		s.Status = Resolved
 	}
 	return s
 }
 
-// FromState restores a round, also one that another program kept: a resolution
-// stands as it is, and a veto without a reason counts. It refuses a proposal
+// FromState restores a round, also one that another program kept: a veto
+// without a reason counts. It refuses a proposal
 // as [Propose] does, votes and vetoes of others with not_a_voter and
-// not_a_vetoer, other choices with invalid_choice, and the rest with malformed.
+// not_a_vetoer, other choices with invalid_choice, delegations as [Round.Delegate]
+// does, and with malformed a status or resolution that does not follow from the rest.
 func FromState(s State) (*Round, error) {
 	r, err := Propose(s.Proposal)
 	if err != nil {
@@ -57,22 +60,47 @@ func FromState(s State) (*Round, error) {
 	if s.Veto != nil && !slices.Contains(s.Proposal.Vetoers, s.Veto.AgentID) {
 		return nil, notAVetoer(s.Veto.AgentID)
 	}
-	if end := s.Resolution; end != nil {
-		switch end.Outcome {
-		case Approved, Rejected, TimedOut:
-			if end.Tally == nil {
-				return nil, broken("a round is %s without a tally", end.Outcome)
-			}
-		case Vetoed:
-			if end.Veto == nil {
-				return nil, broken("a round is vetoed without a veto")
-			}
-		default:
-			return nil, broken("the outcome is %.32q", string(end.Outcome))
+	for _, id := range slices.Sorted(maps.Keys(s.Delegations)) {
+		if err := r.Delegate(id, s.Delegations[id]); err != nil {
+			return nil, err
 		}
 	}
 	r.veto, r.resolution = s.Veto, s.Resolution
+	if want := r.ToState().Status; s.Status != want {
+		return nil, broken("the status is %.32q, but the round is %s", string(s.Status), want)
+	}
+	if r.resolution != nil && !r.supports(*r.resolution) {
+		return nil, broken("the resolution %.32q does not follow from the votes, the veto and the timeout", string(r.resolution.Outcome))
+	}
 	return r, nil
+}
+
+// supports reports whether the round could have ended with this resolution. Other
+// programs may add weights in another order, and ask for one vote more of a fraction.
+func (r *Round) supports(end Resolution) bool {
+	if r.veto != nil {
+		return end.Outcome == Vetoed && end.Veto != nil && *end.Veto == *r.veto
+	}
+	t, q := end.Tally, r.proposal.Quorum
+	if t == nil || end.Veto != nil || !t.near(r.Tally()) {
+		return false
+	}
+	if end.Outcome == TimedOut {
+		cast := t.VotesCast
+		if q.fraction != 0 && cast > 0 {
+			cast--
+		}
+		return r.proposal.timedOut(end.ResolvedAt) && !q.Met(cast, t.VotersRegistered)
+	}
+	want := resolve(q, *t, nil, false, end.ResolvedAt)
+	return want != nil && want.Outcome == end.Outcome
+}
+
+// near reports whether two tallies differ by rounding at most.
+func (t Tally) near(u Tally) bool {
+	same := func(a, b float64) bool { return max(a-b, b-a) <= b/1e12 }
+	return t.VotesCast == u.VotesCast && t.VotersRegistered == u.VotersRegistered &&
+		same(t.YesWeight, u.YesWeight) && same(t.NoWeight, u.NoWeight) && same(t.AbstainWeight, u.AbstainWeight)
 }
 
 func broken(format string, args ...any) error {

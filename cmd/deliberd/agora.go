@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,7 +19,7 @@ func (a *app) agoraCommand() *cobra.Command {
 		`  deliberd agora propose --id deploy-42 --action '{"type":"deploy"}' --voters ada,bob,cyd --quorum 2/3 --as ada
   deliberd agora vote ada/deploy-42 yes --as bob
   deliberd agora evaluate ada/deploy-42 --as ada`,
-		a.agoraPropose(), a.agoraVote(), a.agoraVeto(), a.agoraEvaluate(), a.agoraGet(), a.agoraList(), a.agoraDissents())
+		a.agoraPropose(), a.agoraVote(), a.agoraDelegate(), a.agoraRevoke(), a.agoraVeto(), a.agoraEvaluate(), a.agoraGet(), a.agoraList(), a.agoraDissents())
 }
 
 func (a *app) agoraPropose() *cobra.Command {
@@ -55,6 +56,7 @@ holds a grant there, and the quorum must be more than half of them.`
 	f.StringVar(&quorum, "quorum", "", "2, 2/3 or 0.5")
 	f.DurationVar(&deadline, "deadline", 0, "time to vote, such as 10m")
 	f.BoolVar(&b.AutoEvaluate, "auto", false, "evaluate after every vote and veto")
+	f.BoolVar(&b.AllowDelegation, "allow-delegation", false, "let voters delegate to each other")
 	return cmd
 }
 
@@ -97,6 +99,18 @@ func (a *app) agoraVote() *cobra.Command {
 		}, a.agoraDone)
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "why")
 	return cmd
+}
+
+func (a *app) agoraDelegate() *cobra.Command {
+	return does(a, agora.KindDelegate, "delegate ROUND VOTER", "  deliberd agora delegate ada/deploy-42 cyd --as bob",
+		func(given []string) (agora.DelegateBody, error) {
+			return agora.DelegateBody{RoundID: given[0], To: given[1]}, nil
+		}, a.agoraDone)
+}
+
+func (a *app) agoraRevoke() *cobra.Command {
+	return does(a, agora.KindRevoke, "revoke ROUND", "  deliberd agora revoke ada/deploy-42 --as bob",
+		func(given []string) (agora.RevokeBody, error) { return agora.RevokeBody{RoundID: given[0]}, nil }, a.agoraDone)
 }
 
 func (a *app) agoraVeto() *cobra.Command {
@@ -143,17 +157,17 @@ func (a *app) agoraList() *cobra.Command {
 
 func (a *app) agoraDissents() *cobra.Command {
 	var p agora.DissentsParams
-	cmd := asks(a, agora.QueryDissents, "dissents", "  deliberd agora dissents --agent bob --as ada",
+	cmd := asks(a, agora.QueryDissents, "dissents", "  deliberd agora dissents --as ada\n  deliberd agora dissents --agent bob --as ada",
 		func([]string) (agora.DissentsParams, error) {
-			if (p.RoundID == "") == (p.AgentID == "") {
-				return p, usage("give either --round or --agent")
+			if p.RoundID != "" && p.AgentID != "" {
+				return p, usage("give either --round or --agent, or neither for the whole log")
 			}
 			return p, nil
 		},
 		func(page agora.DissentPage) {
 			var rows [][]string
 			for _, d := range page.Dissents {
-				rows = append(rows, []string{d.RoundID, d.AgentID, d.Kind, string(d.Outcome), line(d.Reason, 60)})
+				rows = append(rows, []string{d.RoundID, d.AgentID, castText(d.Kind, d.CastBy), string(d.Outcome), line(d.Reason, 60)})
 			}
 			table(a.out, "no dissents", []string{"ROUND", "WHO", "DISSENT", "OUTCOME", "REASON"}, rows)
 			more(a.out, page.Next)
@@ -189,6 +203,12 @@ func (a *app) printAgora(v agora.View) {
 	for _, who := range slices.Sorted(maps.Keys(v.Votes)) {
 		rows = append(rows, []string{who, string(v.Votes[who].Choice), line(v.Votes[who].Reason, 60)})
 	}
+	for _, who := range slices.Sorted(maps.Keys(v.Delegations)) {
+		if _, voted := v.Votes[who]; !voted {
+			by := v.CastBy[who]
+			rows = append(rows, []string{who, castText(cmp.Or(string(v.Votes[by].Choice), "none yet"), by), "delegated to " + v.Delegations[who]})
+		}
+	}
 	for _, veto := range v.Vetoes {
 		rows = append(rows, []string{veto.AgentID, "veto", line(veto.Reason, 60)})
 	}
@@ -196,12 +216,24 @@ func (a *app) printAgora(v agora.View) {
 	a.nextEvaluate(v.Decidable, v.Origin)
 }
 
+// castText is a choice, with the delegate who cast it if there is one.
+func castText(choice, delegate string) string {
+	if delegate == "" {
+		return choice
+	}
+	return choice + ", cast by " + delegate
+}
+
 // electorateText says who chose the voters: an approval binds as far as they do.
 func electorateText(o agora.Origin) string {
+	text := "named by " + o.ProposerID
 	if o.Electorate == agora.GrantHolders {
-		return "who holds a grant in " + o.Domain
+		text = "who holds a grant in " + o.Domain
 	}
-	return "named by " + o.ProposerID
+	if o.AllowDelegation {
+		text += "; they may delegate"
+	}
+	return text
 }
 
 func tallyText(t agora.Tally) string {

@@ -26,6 +26,13 @@
 //   - Decoding wants what the schemas of Appendix B want with date-time
 //     asserted, and what §12.1 adds: ULIDs, UTC. Members the schemas do not
 //     name are allowed.
+//   - A parent (§9.3) needs its own quorum and every [Requirement]. It takes
+//     responses while it waits. The first requirement that fails rejects it, with
+//     trigger manual and unmet "failed"; if time runs out while one is open it
+//     expires whatever the votes, with unmet "open". No human overrides either.
+//   - Links name only what exists already, so lineage has no cycles.
+//   - The grace period (§15.5) is fixed at submission and moves every check of
+//     expires_at, not expires_at itself.
 //
 // In a cluster, further:
 //
@@ -35,7 +42,7 @@
 //   - The author, whoever holds a grant in the domain, and operators may
 //     escalate. Humans with a grant in the domain resolve; the author may not
 //     resolve his own (self_resolution). Where there is no such human, answers
-//     say so: waits_for is empty.
+//     say so: waits_for is empty. Operators can narrow them to a [Party].
 //   - expires_at must be in the future when the proposal is submitted, and is
 //     kept to the millisecond, rounded down. A proposal is swept one
 //     millisecond after it, so that responses stamped at it count.
@@ -43,8 +50,9 @@
 //     default, upward. Operators clear principals, or kinds of them, up to a
 //     level with acp.configure. Who is below a proposal's level does not
 //     respond to it, and sees its status and votes but neither payload nor
-//     reasons nor notes: acp.get leaves them out, its events are restricted,
-//     and nothing is asked. Its author, those who have responded and, once it
-//     has been escalated, the humans who may resolve it read it all the same.
-//     Only operators and those who may read it escalate it by hand.
+//     reasons, notes or lineage: queries leave them out, its events are
+//     restricted, and nothing is asked. Its author, those who have responded
+//     and, once it has been escalated, the humans who may resolve it read it
+//     all the same. Only operators and those who may read it escalate it by
+//     hand.
 package acp

@@ -68,7 +68,7 @@ func trace(g graph, b LineageParams) (Lineage, error) {
 			b.After = ""
 			continue
 		}
-		for _, to := range n.links() {
+		for _, to := range links(n.DerivedFrom, n.Requires) {
 			if _, err := add(to.Protocol, to.ID, n.Depth+1); err != nil {
 				return out, err
 			}
@@ -77,12 +77,12 @@ func trace(g graph, b LineageParams) (Lineage, error) {
 	return out, err
 }
 
-// links names what the node derives from, then what it requires.
-func (n LineageNode) links() (out []Requirement) {
-	for _, id := range n.DerivedFrom {
+// links names what an entry derives from, then what it requires.
+func links(sources []string, requires []Dependency) (out []Requirement) {
+	for _, id := range sources {
 		out = append(out, Requirement{Protocol: ACP, ID: id})
 	}
-	for _, d := range n.Requires {
+	for _, d := range requires {
 		out = append(out, d.Requirement)
 	}
 	return out

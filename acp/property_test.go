@@ -71,6 +71,7 @@ func TestAWeightIsInTheUnitIntervalAndBlindToTheOrderOfFactors(t *testing.T) {
 
 // TestTheMachineAndTheWorkspaceAgree runs one random script through both.
 func TestTheMachineAndTheWorkspaceAgree(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		b := machinetest.New(t, acp.New())
 		b.Add(machine.Agent, "author")

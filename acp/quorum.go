@@ -58,6 +58,7 @@ func (t Tally) Outcome() Outcome {
 
 // QuorumPolicy tells when there are enough responses to resolve (§18.1). It
 // sees the tally only, so no policy can depend on the order of responses.
+// One that needs to see more is a [ProposalPolicy].
 type QuorumPolicy interface{ IsMet(Tally) bool }
 
 // Count is met by a number of responses (§7.1): the default.

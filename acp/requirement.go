@@ -3,6 +3,7 @@ package acp
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
@@ -147,8 +148,8 @@ func checkLinks(id string, t EntryType, sources []string, requires []Requirement
 			return machine.Refuse(CodeInvalidRequirement, "submit a proposal, or use derived_from", "an entry of type %s waits for nothing", t)
 		case r.Protocol == ACP && r.ID == id:
 			return cycle(id)
-		case len(r.Answer) > 0 && (r.Protocol != Deliberatic || canon.Check(r.Answer) != nil):
-			return machine.Refuse(CodeInvalidRequirement, "give an answer, as JSON, for Deliberatic rounds only", "%s cannot have this answer", r.ref())
+		case len(r.Answer) > 0 && (r.Protocol != Deliberatic || !fitsInEvents(r.Answer)):
+			return machine.Refuse(CodeInvalidRequirement, "give an answer for Deliberatic rounds only: JSON of up to 1024 bytes and 16 levels", "%s cannot have this answer", r.ref())
 		case r.DocumentSHA256 != "" && r.Protocol != Bounce:
 			return machine.Refuse(CodeInvalidRequirement, "give document_sha256 for Bounce runs only", "%s has no document", r.ref())
 		case slices.ContainsFunc(requires[:i], func(o Requirement) bool { return o.ref() == r.ref() }):
@@ -156,6 +157,14 @@ func checkLinks(id string, t EntryType, sources []string, requires []Requirement
 		}
 	}
 	return nil
+}
+
+// fitsInEvents reports whether an answer is short JSON that can still be encoded
+// inside the events, results and inboxes that repeat it.
+func fitsInEvents(answer json.RawMessage) bool {
+	const maxBytes, around = 1024, canon.MaxDepth - 16
+	return len(answer) <= maxBytes && json.Valid(answer) &&
+		canon.Check([]byte(strings.Repeat("[", around)+string(answer)+strings.Repeat("]", around))) == nil
 }
 
 // admit refuses a new requirement that can never be met. of is nil if there is no such thing.

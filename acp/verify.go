@@ -16,7 +16,11 @@ func (p Proposal) Recount() Tally {
 // twice or to himself (§5.3), a status goes with its resolution, and the
 // outcome is the one that the responses give. policy nil is Count{Quorum}.
 // Refusals: duplicate_response, self_response, inconsistent.
-func (p Proposal) Verify(policy QuorumPolicy) error {
+func (p Proposal) Verify(policy QuorumPolicy) error { return p.VerifyWeighed(policy, nil) }
+
+// VerifyWeighed is [Proposal.Verify] for a workspace with a [Weigher]. It also
+// refuses with out_of_range.
+func (p Proposal) VerifyWeighed(policy QuorumPolicy, by Weigher) error {
 	if policy == nil {
 		policy = Count{Threshold: p.Quorum}
 	}
@@ -36,7 +40,23 @@ func (p Proposal) Verify(policy QuorumPolicy) error {
 	if p.Resolution == nil {
 		return nil
 	}
-	return p.verifyResolution(policy, p.Recount())
+	p, tally, err := p.reweighed(by)
+	if err != nil {
+		return err
+	}
+	return p.verifyResolution(bind(policy, p), tally)
+}
+
+// reweighed is a copy with all weights recomputed, and their tally.
+func (p Proposal) reweighed(by Weigher) (_ Proposal, t Tally, err error) {
+	p = p.clone()
+	for i, r := range p.Responses {
+		if p.Responses[i], err = weighed(by, p.Domain, r); err != nil {
+			return p, t, err
+		}
+		t = t.Add(r.ResponseType, p.Responses[i].Weight)
+	}
+	return p, t, nil
 }
 
 func (p Proposal) verifyResolution(policy QuorumPolicy, t Tally) error {

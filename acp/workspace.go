@@ -1,8 +1,10 @@
 package acp
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
+	"time"
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
@@ -13,8 +15,20 @@ import (
 // It takes only what [DecodeProposal] and [DecodeDecisionEvent] read back.
 // The zero value is ready to use.
 type Workspace struct {
+	Grace   time.Duration // how long after expires_at later proposals still take responses (§15.5)
+	Weigher Weigher       // nil: the formula of [Weight]; set it before the first response
+	Parties []Party       // who resolves escalations; the first that covers the domain counts
+
 	entries map[string]*entry
-	order   []string // proposal ids as submitted
+	order   []string            // proposal ids as submitted
+	others  map[string]*subject // rounds and runs of other protocols, by ref
+	linked  map[string][]string // ids of the entries that link to a ref
+}
+
+func (w *Workspace) init() {
+	if w.entries == nil {
+		w.entries, w.others, w.linked = map[string]*entry{}, map[string]*subject{}, map[string][]string{}
+	}
 }
 
 type entry struct {
@@ -22,6 +36,11 @@ type entry struct {
 	state     State
 	decisions []DecisionEvent
 	size      int // bytes of the proposal on the wire, while it has no resolution
+
+	responsible string
+	sources     []string
+	requires    []Requirement
+	merged      ResponseSet
 }
 
 // maxSize leaves room for a resolution in the longest text that is read.
@@ -37,11 +56,16 @@ type Submission struct {
 	Quorum     uint64          // number of responses, 1 or more
 	Policy     QuorumPolicy    // nil: Count{Quorum}
 	ExpiresAt  *Time           // nil: never
+
+	Responsible string        // who should resolve an escalation, unless a [Party] covers the domain
+	DerivedFrom []string      // ids of earlier entries that it builds on, 16 at most
+	Requires    []Requirement // what its approval needs besides its quorum, 16 at most
 }
 
 // Submit posts a proposal. An observation or hypothesis resolves at once.
 // Refusals: duplicate_proposal, invalid_quorum, invalid_id, invalid_time,
-// invalid_object, malformed.
+// invalid_object, malformed, and of its links not_found, out_of_range,
+// dependency_cycle, invalid_requirement, requirement_failed.
 func (w *Workspace) Submit(in Submission, now Time) error {
 	if w.entries[in.ProposalID] != nil {
 		return duplicateProposal(in.ProposalID)
@@ -56,7 +80,7 @@ func (w *Workspace) Submit(in Submission, now Time) error {
 	if err != nil {
 		return err
 	}
-	if size > maxSize {
+	if size > maxSize || len(in.Responsible) > maxName {
 		return tooLong()
 	}
 	if in.Policy == nil {
@@ -64,15 +88,20 @@ func (w *Workspace) Submit(in Submission, now Time) error {
 	}
 	p.Payload = slices.Clone(in.Payload) // as it was written
 	e := &entry{proposal: p, size: size, state: State{Author: p.Author, Status: Pending, Quorum: in.Policy, ExpiresAt: p.ExpiresAt}}
+	e.state.Grace, e.responsible = max(0, w.Grace), in.Responsible
+	if err := w.link(e, in); err != nil {
+		return err
+	}
 	if in.Type != ProposalType {
 		state := e.state
 		state.AutoResolve(now)
-		if err := e.decide(state, "", ""); err != nil {
+		if err := w.decide(e, state, "", ""); err != nil {
 			return err
 		}
 	}
-	if w.entries == nil {
-		w.entries = map[string]*entry{}
+	w.init()
+	for _, to := range links(e.sources, w.dependencies(e)) {
+		w.linked[to.ref()] = append(w.linked[to.ref()], in.ProposalID)
 	}
 	w.entries[in.ProposalID] = e
 	w.order = append(w.order, in.ProposalID)
@@ -96,7 +125,9 @@ func (w *Workspace) Respond(proposalID string, r Response, now Time) error {
 		return err
 	}
 	r.SchemaVersion, r.Timestamp = SchemaVersion, now
-	r.Weight = Weight(r.DomainAuthority, r.Confidence, r.TrustScore)
+	if r, err = weighed(w.Weigher, e.proposal.Domain, r); err != nil {
+		return err
+	}
 	r, size, err := readBack(r, DecodeResponse)
 	if err != nil {
 		return err
@@ -109,13 +140,15 @@ func (w *Workspace) Respond(proposalID string, r Response, now Time) error {
 	if size += e.size + len(","); size > maxSize {
 		return tooLong()
 	}
+	p := e.proposal
+	p.Responses = append(p.Responses, r)
+	state.Quorum = bind(state.Quorum, p)
 	if state.Count(r.ResponseType, r.Weight, now) {
-		if err := e.decide(state, "", ""); err != nil {
+		if err := w.decide(e, state, "", ""); err != nil {
 			return err
 		}
 	}
-	e.state, e.size = state, size
-	e.proposal.Responses = append(e.proposal.Responses, r)
+	e.proposal, e.state, e.size = p, state, size
 	return nil
 }
 
@@ -134,14 +167,18 @@ func (w *Workspace) Escalate(proposalID, actor, policy string, now Time) error {
 	if err := state.Escalate(reason, now); err != nil {
 		return err
 	}
-	return e.decide(state, actor, policy)
+	return w.decide(e, state, actor, policy)
 }
 
 // Resolve is a human's decision. Refusals: not_found, illegal_transition,
-// invalid_outcome, invalid_time, malformed.
+// invalid_outcome, invalid_time, malformed, not_responsible, requirement_open,
+// requirement_failed.
 func (w *Workspace) Resolve(proposalID, human string, outcome Outcome, now Time) error {
 	e, err := w.find(proposalID, now)
 	if err != nil {
+		return err
+	}
+	if err := partyOf(w.Parties, e.proposal.Domain).admit(human); err != nil {
 		return err
 	}
 	state := e.state
@@ -149,17 +186,21 @@ func (w *Workspace) Resolve(proposalID, human string, outcome Outcome, now Time)
 		return err
 	}
 	policy := e.decisions[len(e.decisions)-1].Policy
-	return e.decide(state, human, policy)
+	return w.decide(e, state, human, policy)
 }
 
 // Sweep resolves every pending proposal that has expired at now (§8.3) and
-// returns their ids in order of submission. Refusal: invalid_time.
+// returns their ids, with those of the parents that this decides, in order of
+// submission. Refusal: invalid_time.
 func (w *Workspace) Sweep(now Time) ([]string, error) {
 	var swept []string
-	for _, id := range w.order {
-		if settled, err := w.entries[id].settle(now); err != nil {
+	pending := slices.DeleteFunc(slices.Clone(w.order), func(id string) bool { return w.entries[id].state.Status != Pending })
+	for _, id := range pending { // children come before their parents
+		e := w.entries[id]
+		if err := w.settle(e, now); err != nil {
 			return swept, err
-		} else if settled {
+		}
+		if e.state.Status != Pending {
 			swept = append(swept, id)
 		}
 	}
@@ -173,9 +214,17 @@ func (w *Workspace) Proposal(id string) (Proposal, bool) {
 		return Proposal{}, false
 	}
 	p := e.proposal
+	p.Status, p.Resolution = e.state.Status, e.state.Resolution
+	return p.clone(), true
+}
+
+func (p Proposal) clone() Proposal {
 	p.Payload, p.Responses = slices.Clone(p.Payload), slices.Clone(p.Responses)
-	p.Status, p.ExpiresAt, p.Resolution = e.state.Status, copied(p.ExpiresAt), copied(e.state.Resolution)
-	return p, true
+	p.ExpiresAt, p.Resolution = copied(p.ExpiresAt), copied(p.Resolution)
+	for i, r := range p.Responses {
+		p.Responses[i].Reason = copied(r.Reason)
+	}
+	return p
 }
 
 func copied[T any](p *T) *T {
@@ -189,10 +238,15 @@ func copied[T any](p *T) *T {
 // Decisions returns the proposal's Decision Events, oldest first: one for the
 // terminal state and one more when a human has resolved an escalation.
 func (w *Workspace) Decisions(id string) []DecisionEvent {
-	if e := w.entries[id]; e != nil {
-		return slices.Clone(e.decisions)
+	e := w.entries[id]
+	if e == nil {
+		return nil
 	}
-	return nil
+	all := slices.Clone(e.decisions)
+	for i, d := range all {
+		all[i].DerivedFrom, all[i].Requires = slices.Clone(d.DerivedFrom), slices.Clone(d.Requires)
+	}
+	return all
 }
 
 // find returns an entry after resolving it if it is late.
@@ -204,30 +258,39 @@ func (w *Workspace) find(id string, now Time) (*entry, error) {
 	if !e.state.Late(now) {
 		return e, nil
 	}
-	_, err := e.settle(now)
-	return e, err
+	return e, w.settle(e, now)
 }
 
 func notFound(id string) error {
 	return machine.Refuse(machine.CodeNotFound, "look it up with acp.list", "no proposal %.64q", id)
 }
 
-func (e *entry) settle(now Time) (bool, error) {
+func (w *Workspace) settle(e *entry, now Time) error {
 	state := e.state
 	if !state.Settle(now) {
-		return false, nil
+		return nil
 	}
-	err := e.decide(state, "", "")
-	return err == nil, err
+	return w.decide(e, state, "", "")
 }
 
-// decide takes over a state that has a new resolution, and records its
+// decide is record, followed by all that this decides in turn.
+func (w *Workspace) decide(e *entry, state State, actor, policy string) error {
+	if err := w.record(e, state, actor, policy); err != nil {
+		return err
+	}
+	return w.release(ref(ACP, e.proposal.ProposalID), state.Resolution.DecidedAt)
+}
+
+// record takes over a state that has a new resolution, and records its
 // Decision Event.
-func (e *entry) decide(state State, actor, policy string) error {
+func (w *Workspace) record(e *entry, state State, actor, policy string) error {
 	d := state.Decision(e.proposal.ProposalID, e.proposal.Domain, len(e.decisions))
-	d.Actor, d.Policy = actor, policy
+	d.Actor, d.Policy, d.DerivedFrom, d.Requires = actor, policy, e.sources, w.dependencies(e)
+	if state.Status == Escalated {
+		d.Responsible = cmp.Or(partyOf(w.Parties, d.Domain).Name, e.responsible)
+	}
 	if n := len(e.decisions); n > 0 {
-		d.Supersedes = e.decisions[n-1].EventID
+		d.Supersedes, d.Responsible = e.decisions[n-1].EventID, e.decisions[n-1].Responsible
 	}
 	d, _, err := readBack(d, DecodeDecisionEvent)
 	if err != nil {

@@ -32,6 +32,13 @@ func TestWhatIsClassifiedLeavesTheNodeForThoseWhoAreClearedOnly(t *testing.T) {
 			if rec.Type == api.Withheld && len(rec.Leaf) == 64 {
 				withheld++
 			}
+			if rec.Type == api.Withheld || rec.Subject == id {
+				proven, err := c.Prove(y.ctx, api.Wanted{Leaf: &rec.Index})
+				y.must(err)
+				if got := strings.Contains(string(canon.MustMarshal(proven)), id); got != cleared {
+					t.Errorf("%s is shown the text of a proof: %v", name, got)
+				}
+			}
 			if rec.Subject == last {
 				break
 			}

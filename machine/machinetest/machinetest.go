@@ -348,6 +348,25 @@ func (b *Bench) Tick() {
 	}
 }
 
+// Hear lets the machine react to another's event, after whatever is due. On a
+// refusal nothing is written.
+func (b *Bench) Hear(e machine.Event) error {
+	b.T.Helper()
+	b.Tick()
+	b.faults(e.Type, func(tx machine.Tx, ctx machine.Ctx) error {
+		_, err := b.Machine.React(tx, ctx, e)
+		return err
+	})
+	tx := machine.NewDraft(b.Tx)
+	events, err := b.Machine.React(tx, b.Ctx(), e)
+	b.Seq++
+	if err != nil {
+		return err
+	}
+	b.Events = append(b.Events, events...)
+	return tx.Commit()
+}
+
 // Advance moves time on and runs what is due.
 func (b *Bench) Advance(ms int64) {
 	b.T.Helper()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/deliberatic"
@@ -78,6 +79,7 @@ var forms = map[string]form{
 	string(agora.KindVote):           agoraForm,
 	string(agora.KindVeto):           agoraForm,
 	string(agora.KindEvaluate):       agoraForm,
+	string(bounce.KindPass):          {query: string(bounce.QueryGet), subject: "run"},
 	string(host.KindRespond):         {subject: "coalition"},
 }
 
@@ -86,6 +88,7 @@ var forms = map[string]form{
 var fromContext = map[string][]string{
 	string(deliberatic.KindConfirm): {"winner", "outcome_hash"},
 	string(host.KindRespond):        {"knock"},
+	string(bounce.KindPass):         {"previous"},
 }
 
 // kinds are this build's declarations. A node has no say in what may be signed.

@@ -66,11 +66,13 @@ type Report struct {
 
 // askID tells asks apart. A new phase has a new deadline, and is a new ask.
 type askID struct {
-	kind, subject, knock string
-	deadline             machine.Stamp
+	kind, subject, knock, previous string
+	deadline                       machine.Stamp
 }
 
-func idOf(a client.Ask) askID { return askID{a.Kind, a.Subject, contextText(a, "knock"), a.Deadline} }
+func idOf(a client.Ask) askID {
+	return askID{a.Kind, a.Subject, contextText(a, "knock"), contextText(a, "previous"), a.Deadline}
+}
 
 // revision changes when an ask is worth another look: in a Deliberatic round, with the
 // positions or the outcome. What ACP and Agora ask about never changes. It is never zero.

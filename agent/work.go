@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
@@ -144,17 +145,21 @@ func (r *runner) report(ask client.Ask, report Report) {
 
 // persist repeats a call while its failure may pass. The client has tried all nodes each time.
 func (r *runner) persist(ctx context.Context, call func() error) error {
+	return persist(ctx, r.Log, call)
+}
+
+func persist(ctx context.Context, log *slog.Logger, call func() error) error {
 	for failures := 0; ; failures++ {
 		err := call()
 		if err == nil && failures > 0 {
-			r.Log.Info("the cluster answers again")
+			log.Info("the cluster answers again")
 		}
 		e, ok := errors.AsType[*client.Error](err)
 		if !ok || ctx.Err() != nil || !passing(e.Code, failures) {
 			return err
 		}
 		if failures == 0 {
-			r.Log.Warn("trying again", "err", err, "fix", e.Fix)
+			log.Warn("trying again", "err", err, "fix", e.Fix)
 		}
 		told, _ := e.Data["wait_ms"].(float64)
 		select {
@@ -167,7 +172,7 @@ func (r *runner) persist(ctx context.Context, call func() error) error {
 
 func passing(code string, failures int) bool {
 	switch code {
-	case machine.CodeOverQuota, api.CodeInternal, client.CodeBadAnswer, "read_too_long":
+	case machine.CodeOverQuota, api.CodeInternal, client.CodeBadAnswer, client.CodeUnproven, "read_too_long", "not_attested":
 		return true
 	case machine.CodeBadSignature: // a node that is behind does not know a new key yet
 		return failures < 3

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/machine"
@@ -26,7 +27,7 @@ type sample struct {
 const maxOpen = 10_000
 
 var pending = map[string]func(tx machine.Tx, most int) (int, error){
-	"acp": acp.CountPending, "agora": agora.CountPending, deliberatic.Name: deliberatic.CountPending,
+	"acp": acp.CountPending, "agora": agora.CountPending, "bounce": bounce.CountPending, deliberatic.Name: deliberatic.CountPending,
 }
 
 func (n *Node) takeSample() {

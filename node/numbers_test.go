@@ -8,7 +8,7 @@ import (
 func TestWhatIsOpenIsCountedByProtocol(t *testing.T) {
 	y := newFixture(t)
 	y.node.takeSample()
-	want := map[string]int{"acp": 1, "agora": 0, "deliberatic": 2} // of these one collects and one is frozen
+	want := map[string]int{"acp": 1, "agora": 0, "bounce": 0, "deliberatic": 2} // of these one collects and one is frozen
 	if open := y.node.sample.Load().open; !maps.Equal(open, want) {
 		t.Errorf("open are %v, want %v", open, want)
 	}

@@ -19,7 +19,8 @@ import (
 func (a *app) bounceCommand() *cobra.Command {
 	return group("bounce", "Two agents refine one document in a fixed number of passes",
 		"  deliberd bounce run plan.md --passes 4 --agent ada=./review.sh --agent ben=./compose.sh\n  deliberd bounce check plan.md",
-		a.bounceRun(), a.bounceCheck())
+		a.bounceRun(), a.bounceCheck(),
+		a.bounceStart(), a.bounceJoin(), a.bouncePass(), a.bounceAbort(), a.bounceGet(), a.bounceList(), a.bounceExport(), a.bounceVerify(), a.bounceAdopt())
 }
 
 // bounceFlags declares the rules of a run as flags. The function it returns puts them together.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
@@ -23,7 +24,7 @@ import (
 // Machines are the machines of the state machine, in the order in which they
 // react to each other.
 func Machines() []machine.Machine {
-	return []machine.Machine{membership.New(), registry.New(), acp.New(), agora.New(), deliberatic.New(), host.New(), webhook.New()}
+	return []machine.Machine{membership.New(), registry.New(), acp.New(), agora.New(), bounce.New(), deliberatic.New(), host.New(), webhook.New()}
 }
 
 // New assembles the state machine. verify checks one signed action and further a

@@ -14,8 +14,9 @@ const (
 	deliberaticInstructions = "Deliberatic chooses among answers by argument: deliberatic_open_round; each participant calls deliberatic_submit_position, " +
 		"deliberatic_challenge or deliberatic_support, with evidence, then deliberatic_done; then deliberatic_confirm. " +
 		"Between steps call deliberatic_get with wait_ms, until there is a verdict."
-	acpInstructions   = "ACP approves one proposal by weighted responses: acp_submit, others call acp_respond, acp_get waits for the decision."
-	agoraInstructions = "Agora is a vote with quorum and veto: agora_propose, others call agora_vote or agora_veto, agora_evaluate ends it."
+	acpInstructions    = "ACP approves one proposal by weighted responses: acp_submit, others call acp_respond, acp_get waits for the decision."
+	agoraInstructions  = "Agora is a vote with quorum and veto: agora_propose, others call agora_vote or agora_veto, agora_evaluate ends it."
+	bounceInstructions = "Bounce refines a document in turns: bounce_start, bounce_get gives your prompt, bounce_pass answers it."
 )
 
 const evidenceGuidance = `Without evidence it weighs nothing. Example: "evidence": [{"type":"performance","value":0.9,"confidence":0.2}], ` +

@@ -10,6 +10,7 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/deliberd/deliberd/api/mcp"
+	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/machine"
@@ -93,6 +94,7 @@ var hints = map[string]string{
 	string(deliberatic.KindPosition): "Or call deliberatic_support or deliberatic_challenge on another's position. Call deliberatic_done when you have no more to say.",
 	string(deliberatic.KindDone):     "Before that you can answer others with deliberatic_challenge or deliberatic_support.",
 	string(deliberatic.KindEvidence): "Call deliberatic_done when you have no more evidence.",
+	string(bounce.KindPass):          "bounce_get gives the prompt with the document.",
 }
 
 // takes reports whether a kind of action is this protocol's.
@@ -115,6 +117,8 @@ func knownArguments(a machine.Ask) map[string]any {
 	switch a.Kind {
 	case string(deliberatic.KindAmend):
 		return nil
+	case string(bounce.KindPass):
+		return map[string]any{"run": a.Subject, "previous": known["previous"]}
 	case string(deliberatic.KindVote):
 		return map[string]any{"version": known["version"]}
 	case string(deliberatic.KindConfirm):

@@ -1,4 +1,4 @@
-// Package protocols is the MCP tools of Deliberatic (§7.2), ACP and Agora, and an inbox
+// Package protocols is the MCP tools of Deliberatic (§7.2), ACP, Agora and Bounce, and an inbox
 // that says which of them to call next.
 //
 // Every action and query that these machines declare is a tool, with the declaration's
@@ -17,12 +17,13 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/elicit"
+	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
 
-// Toolsets are the sets deliberatic, acp and agora, and the tools that go with any of them.
+// Toolsets are the sets deliberatic, acp, agora and bounce, and the tools that go with any of them.
 // They serve one [mcp.Server].
 func Toolsets() []mcp.Toolset {
 	asker := elicit.New()
@@ -46,6 +47,7 @@ var protocols = []protocol{
 	{deliberatic.New(), deliberaticInstructions, "round", readRound},
 	{acp.New(), acpInstructions, "proposal_id", readProposal},
 	{agora.New(), agoraInstructions, "roundId", readVoting},
+	{bounce.New(), bounceInstructions, "run", readRun},
 }
 
 // get is the query that shows one subject.

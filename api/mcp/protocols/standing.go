@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/deliberatic"
 )
 
@@ -70,12 +71,21 @@ func readVoting(view []byte) (standing, error) {
 	}}, err
 }
 
+func readRun(view []byte) (standing, error) {
+	var v bounce.Status
+	err := json.Unmarshal(view, &v)
+	return standing{uint64(v.Calls) + 1, func(string) map[string]any {
+		return map[string]any{"starter": v.Starter, "agents": v.Agents, "turn": v.Turn, "document_sha256": v.DocumentSHA256}
+	}}, err
+}
+
 // endingOf says in a sentence how the subject of an answer or a view has ended, in any of
-// the three protocols; empty while it goes on.
+// the protocols; empty while it goes on.
 func endingOf(answer []byte) string {
 	var v struct {
 		Verdict              *deliberatic.Verdict
-		Status               string
+		Status, Run          string
+		Outcome              any // a text in Bounce
 		Resolution, Decision struct{ Outcome string }
 	}
 	switch err := json.Unmarshal(answer, &v); {
@@ -84,6 +94,8 @@ func endingOf(answer []byte) string {
 		return fmt.Sprintf("The round has ended: the position of %s won, on the %s path. verdict.answer is its answer.", v.Verdict.Author, v.Verdict.Path)
 	case v.Verdict != nil:
 		return fmt.Sprintf("The round has ended without a verdict: %s.", v.Verdict.Reason)
+	case v.Run != "" && v.Outcome != nil:
+		return fmt.Sprintf("The run has ended: %s.", v.Outcome)
 	case v.Status == string(acp.Resolved), v.Status == string(acp.Expired): // Agora says "resolved" too
 		return fmt.Sprintf("It has ended: %s.", cmp.Or(v.Resolution.Outcome, v.Decision.Outcome, v.Status))
 	}

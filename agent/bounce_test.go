@@ -1,0 +1,67 @@
+package agent
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"log/slog"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/client"
+)
+
+func (l *lab) startBounce() string {
+	return l.do(l.peer, "bounce.start", `{"document":"Pay in 30 days.","agents":[%q,%q],"passes":2}`, l.id, l.peerID)
+}
+
+func TestAHandlerIsAskedForABouncePassAndAgainAfterARejection(t *testing.T) {
+	l := newLab(t)
+	l.run(Config{})
+	run := l.startBounce()
+	for _, turn := range [][2]string{{"Pay in 30 days.", ""}, {"was rejected", "Pay now."}} {
+		c := l.asked("bounce.pass", run)
+		if !bytes.Contains(c.Details, []byte(turn[0])) {
+			t.Errorf("%s", c.Details)
+		}
+		c.reply <- `{"kind":"bounce.pass","body":{"output":"` + turn[1] + `"}}`
+		l.reported(Answered, "")
+	}
+}
+
+func TestARunThatIsAbortedDuringATurnEndsWithItsProof(t *testing.T) {
+	l := newLab(t)
+	run := l.startBounce()
+	client.Proven()(l.me)
+	h, err := Bounce{Client: l.me, Run: run, Log: slog.New(slog.DiscardHandler), Answer: func(context.Context, *bounce.Run) (string, error) {
+		l.do(l.peer, "bounce.abort", `{"run":%q,"reason":"no deal"}`, run)
+		return "Pay now.", nil
+	}}.Follow(t.Context())
+	if err != nil || h.Proof == nil || !strings.HasSuffix(h.End.Reason, "no deal") {
+		t.Errorf("%v: %+v", err, h.End)
+	}
+}
+
+func TestANodeThatShowsAnotherDocumentGetsNoPassAndNoHistoryAccepted(t *testing.T) {
+	l := newLab(t)
+	run := l.startBounce()
+	forging := roundTripper(func(r *http.Request) (*http.Response, error) {
+		res, err := http.DefaultTransport.RoundTrip(r)
+		if err == nil && r.Method == http.MethodPost {
+			defer res.Body.Close()
+			res.Body = io.NopCloser(bytes.NewReader(bytes.ReplaceAll(must(io.ReadAll(res.Body)), []byte("30 days"), []byte("90 days"))))
+		}
+		return res, err
+	})
+	b := Bounce{Run: run, Log: slog.New(slog.DiscardHandler), Answer: func(_ context.Context, r *bounce.Run) (string, error) { return r.Document(), nil }}
+	b.Client = must(client.New(cluster().URLs(), client.As(l.me.Me()), client.Proven(), client.WithHTTP(&http.Client{Transport: forging})))
+	if _, err := b.Follow(t.Context()); client.CodeOf(err) != bounce.CodeStaleTurn {
+		t.Fatal(err)
+	}
+	l.do(l.peer, "bounce.abort", `{"run":%q,"reason":"no deal"}`, run)
+	if _, err := b.Follow(t.Context()); err == nil || describe(err).Code != bounce.CodeWrongHistory {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,78 @@
+package bounce
+
+import (
+	"cmp"
+
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Bounds of texts in a cluster, in bytes of their JSON strings: every node stores and
+// judges each of them.
+const (
+	maxSignedDocument = 256 << 10
+	maxSignedOutput   = 320 << 10
+)
+
+// DefaultTurnMS is how many milliseconds an agent has for an answer, unless the starter says otherwise.
+const DefaultTurnMS = 24 * 60 * 60 * 1000
+
+// Codes with which bounce.pass is refused, besides run_finished.
+const (
+	CodeNotYourTurn = "not_your_turn"
+	CodeStaleTurn   = "stale_turn" // it answers another turn than the current one
+)
+
+// StartBody is the body of bounce.start. The action's id becomes the run's.
+type StartBody struct {
+	Document string   `json:"document" doc:"The text to refine, 256 KiB at most."`
+	Agents   []string `json:"agents" is:"principal" minItems:"2" maxItems:"2" code:"invalid_agents" doc:"Two different ones: the first has the odd passes, the second the even ones and the adjudication."`
+	Passes   int      `json:"passes" minimum:"1" maximum:"32" code:"invalid_budget" doc:"The budget, which cannot be changed later."`
+	Retries  *int     `json:"retries,omitempty" minimum:"0" maximum:"5" code:"invalid_budget" doc:"How often a rejected final pass is run again, 1 by default."`
+	Lenses   []Lens   `json:"lenses,omitempty" maxItems:"32" doc:"Roles, used in turn; reviewer and composer by default."`
+	Markers  Markers  `json:"markers,omitempty" maxItems:"16" doc:"Custom markers, such as [SECURITY]."`
+	Task     string   `json:"task,omitempty" doc:"What the document is for."`
+	TurnMS   int64    `json:"turn_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"Milliseconds for each answer, a day by default. Then the run is aborted."`
+	Private  bool     `json:"private,omitempty" doc:"Only the starter and the two agents may read the run."`
+}
+
+func (b StartBody) config() Config {
+	return Config{Passes: b.Passes, Retries: *cmp.Or(b.Retries, new(1)), Agents: b.Agents, Lenses: b.Lenses, Markers: b.Markers, Task: b.Task}
+}
+
+// Check refuses as [Start] does, and with document_too_large above 256 KiB.
+func (b StartBody) Check() error {
+	return cmp.Or(b.config().Check(), CheckDocument(b.Document), checkSignedSize(b.Document, maxSignedDocument))
+}
+
+// PassBody is the body of bounce.pass.
+type PassBody struct {
+	Run      string   `json:"run" is:"ulid" doc:"The run's id."`
+	Previous string   `json:"previous" is:"sha256" doc:"As the ask or bounce.get gives it: binds the answer to the turn that you have read."`
+	Output   string   `json:"output,omitempty" doc:"The whole document after your pass, as the prompt describes it."`
+	Failure  string   `json:"failure,omitempty" minLength:"1" maxLength:"200" doc:"Instead of an output: why there is none."`
+	_        struct{} `atMostOne:"output,failure"`
+}
+
+// Check refuses an output above 320 KiB with document_too_large.
+func (b PassBody) Check() error { return checkSignedSize(b.Output, maxSignedOutput) }
+
+func (b PassBody) applyTo(run *Run) (Result, error) {
+	if b.Failure != "" {
+		return run.Fail(b.Failure)
+	}
+	return run.Submit(b.Output)
+}
+
+func checkSignedSize(text string, limit int) error {
+	if size := len(canon.AppendText(nil, text)); size > limit {
+		return machine.Refuse(CodeDocumentTooLarge, "shorten it, or bounce it in parts", "the text takes %d bytes as JSON, and a cluster accepts %d", size, limit)
+	}
+	return nil
+}
+
+// AbortBody is the body of bounce.abort.
+type AbortBody struct {
+	Run    string `json:"run" is:"ulid" doc:"The run's id."`
+	Reason string `json:"reason" is:"line" minLength:"1" maxLength:"500" doc:"Why; it stays on record."`
+}

@@ -1,0 +1,122 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/bounce"
+)
+
+const exampleRun = "01JD0000000000000000000000"
+
+func (a *app) bounceStart() *cobra.Command {
+	var b bounce.StartBody
+	var config func(...string) bounce.Config
+	var deadline time.Duration
+	cmd := does(a, bounce.KindStart, "start DOC", "  deliberd bounce start contract.md --agents ada,ben --passes 4 --private --as ada",
+		func(given []string) (_ bounce.StartBody, err error) {
+			if len(b.Agents) != 2 {
+				return b, usage("bounce start needs --agents with two ids, the reviewer first")
+			}
+			if b.TurnMS = deadline.Milliseconds(); b.TurnMS < 1 {
+				return b, usage("--deadline must be positive")
+			}
+			c := config()
+			b.Passes, b.Retries, b.Lenses, b.Markers, b.Task = c.Passes, &c.Retries, c.Lenses, c.Markers, c.Task
+			b.Document, err = a.readDocument(given[0])
+			return b, cmp.Or(err, b.Check())
+		},
+		func(s bounce.Status) {
+			a.printBounceStatus(s)
+			fmt.Fprintf(a.out, "next, each agent: deliberd bounce join %s --exec COMMAND\n", s.Run)
+		})
+	f := cmd.Flags()
+	config = bounceFlags(f)
+	f.StringSliceVar(&b.Agents, "agents", nil, "two registered ids, the reviewer first")
+	f.DurationVar(&deadline, "deadline", bounce.DefaultTurnMS*time.Millisecond, "time for each answer; then the run is aborted")
+	f.BoolVar(&b.Private, "private", false, "only you and the two agents may read the run")
+	return cmd
+}
+
+func (a *app) bouncePass() *cobra.Command {
+	var b bounce.PassBody
+	cmd := does(a, bounce.KindPass, "pass RUN DOC", "  deliberd bounce pass "+exampleRun+" revised.md --previous HASH --as ben",
+		func(given []string) (_ bounce.PassBody, err error) {
+			if b.Run = given[0]; b.Previous == "" {
+				return b, usage("bounce pass needs --previous, as `deliberd bounce get` printed it with your prompt")
+			}
+			b.Output, err = a.readDocument(given[1])
+			return b, cmp.Or(err, b.Check())
+		},
+		func(r bounce.PassAnswer) {
+			a.reportBounceResult(r.Result)
+			a.printBounceStatus(r.Status)
+		})
+	cmd.Flags().StringVar(&b.Previous, "previous", "", "hash of the action that you answer, from bounce get")
+	return cmd
+}
+
+func (a *app) bounceAbort() *cobra.Command {
+	var b bounce.AbortBody
+	cmd := does(a, bounce.KindAbort, "abort RUN", "  deliberd bounce abort "+exampleRun+` --reason "wrong draft" --as ada`,
+		func(given []string) (bounce.AbortBody, error) {
+			if b.Run = given[0]; b.Reason == "" {
+				return b, usage("bounce abort needs --reason")
+			}
+			return b, nil
+		}, a.printBounceStatus)
+	cmd.Flags().StringVar(&b.Reason, "reason", "", "why")
+	return cmd
+}
+
+func (a *app) bounceGet() *cobra.Command {
+	var text bool
+	cmd := asks(a, bounce.QueryGet, "get RUN", "  deliberd bounce get "+exampleRun+" --text --as ben",
+		func(given []string) (bounce.GetParams, error) { return bounce.GetParams{Run: given[0]}, nil },
+		func(v bounce.View) {
+			if a.printBounceStatus(v.Status); text {
+				for l := range strings.Lines("\n" + v.Prompt + v.Document) {
+					fmt.Fprintln(a.out, visible(strings.TrimRight(l, "\r\n")))
+				}
+			}
+		})
+	cmd.Flags().BoolVar(&text, "text", false, "also print the turn's prompt, or the final document")
+	return cmd
+}
+
+func (a *app) bounceList() *cobra.Command {
+	var p bounce.ListParams
+	cmd := asks(a, bounce.QueryList, "list", "  deliberd bounce list --as ada",
+		func([]string) (bounce.ListParams, error) { return p, nil },
+		func(page bounce.Page) {
+			var rows [][]string
+			for _, s := range page.Runs {
+				rows = append(rows, []string{s.Run, s.Starter, strings.Join(s.Agents, ", "), cmp.Or(string(s.Outcome), turnText(s))})
+			}
+			table(a.out, "no runs", []string{"RUN", "STARTER", "AGENTS", "STATUS"}, rows)
+			more(a.out, page.Next)
+		})
+	pageFlags(cmd, &p.After, &p.Limit)
+	return cmd
+}
+
+func turnText(s bounce.Status) string {
+	if s.Turn == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s as %s", s.Turn.Agent, s.Turn.Role) + yes(s.Turn.Pass <= s.Passes, fmt.Sprintf(", pass %d of %d", s.Turn.Pass, s.Passes))
+}
+
+func (a *app) printBounceStatus(s bounce.Status) { facts(a.out, bounceFacts(s)...) }
+
+func bounceFacts(s bounce.Status) []string {
+	pairs := []string{"run", s.Run + yes(s.Private, " (private)"), "starter", s.Starter, "agents", strings.Join(s.Agents, ", "), "calls", number(s.Calls)}
+	if s.Turn != nil {
+		return append(pairs, "turn", turnText(s), "until", stamp(s.Deadline), "previous", s.Previous)
+	}
+	return append(pairs, "authors", strings.Join(s.Authors, ", "), "outcome", string(s.Outcome), "reason", s.Reason, "sha256", s.DocumentSHA256)
+}

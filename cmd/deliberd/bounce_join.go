@@ -1,0 +1,172 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/agent"
+	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/bounce/folder"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// What the folder of a run in a cluster holds besides the files of a local one.
+const (
+	bounceProofFile   = "proof.json"
+	bounceActionsFile = "actions.jsonl"
+)
+
+// clusterBounce follows a run in a cluster and writes its folder.
+type clusterBounce struct {
+	*app
+	dir, command string
+	limit        time.Duration
+	stderr       map[int]string // of this side's command, by call; it is never sent
+}
+
+// newCommand completes a command that follows the run named by its argument.
+func (b *clusterBounce) newCommand(c *cobra.Command) *cobra.Command {
+	c.Args = args("RUN")
+	c.Flags().StringVar(&b.dir, "run-dir", "", "new or empty folder for the artifacts (default runs/bounce-RUN-YOU)")
+	return c
+}
+
+func (a *app) bounceJoin() *cobra.Command {
+	b := &clusterBounce{app: a, stderr: map[int]string{}}
+	c := b.newCommand(&cobra.Command{
+		Use:   "join RUN",
+		Short: "Answer your turns of a run in the cluster with a command",
+		Long: `Answer your turns with a command, as "bounce run" calls it, and sign each answer.
+When a node fails, the next one of --node takes over. If the command fails twice
+in a turn, or you interrupt it, the turn stays open and you can join again.
+
+In the end the run's folder is written, with a proof. The exit code is 0 if the
+run converged or was adjudicated.`,
+		Example: "  deliberd bounce join " + exampleRun + " --exec 'claude -p' --as ada",
+		RunE: func(cmd *cobra.Command, given []string) error {
+			if strings.TrimSpace(b.command) == "" || b.limit <= 0 {
+				return usage("bounce join needs --exec, the command that answers, and a positive --pass-timeout")
+			}
+			end, err := b.follow(cmd.Context(), agent.Bounce{Run: given[0], Answer: b.answer, Judged: b.report})
+			return cmp.Or(err, bounceFailure(end.Outcome, end.Reason))
+		},
+	})
+	c.Flags().StringVar(&b.command, "exec", "", "shell command that reads a prompt and prints the document")
+	c.Flags().DurationVar(&b.limit, "pass-timeout", 10*time.Minute, "how long one call of the command may take")
+	return c
+}
+
+func (a *app) bounceExport() *cobra.Command {
+	b := &clusterBounce{app: a}
+	return b.newCommand(&cobra.Command{
+		Use:         "export RUN",
+		Short:       "Wait until a run in the cluster ends, and write its folder with a proof",
+		Example:     "  deliberd bounce export " + exampleRun + " --run-dir contract --as ada",
+		Annotations: map[string]string{methodNote: string(bounce.QueryEntry)},
+		RunE: func(cmd *cobra.Command, given []string) error {
+			_, err := b.follow(cmd.Context(), agent.Bounce{Run: given[0], Judged: b.report})
+			return err
+		},
+	})
+}
+
+func (b *clusterBounce) answer(ctx context.Context, run *bounce.Run) (string, error) {
+	turn, _ := run.Turn()
+	for attempt := 1; ; attempt++ {
+		said := b.askBounceAgent(ctx, b.command, b.limit, turn, run.Config.Passes, run.Prompt())
+		if b.stderr[turn.Call] = said.stderr; said.failure == "" || ctx.Err() != nil {
+			return said.output, ctx.Err()
+		}
+		if attempt == 2 {
+			return "", machine.Refuse(agent.CodeCommandFailed, "correct the command and join again; the turn is still open", "%s", said.failure)
+		}
+	}
+}
+
+func (b *clusterBounce) report(r bounce.Result) {
+	b.bounceProgress("answer %d, signed by %s as %s", r.Call, r.Agent, r.Role)
+	b.reportBounceResult(r)
+}
+
+// prepare finds mistakes before an agent is paid for or waited for.
+func (b *clusterBounce) prepare(ctx context.Context, party agent.Bounce) error {
+	ctx, cancel := context.WithTimeout(ctx, b.timeout)
+	defer cancel()
+	v, err := client.Query(ctx, party.Client, bounce.QueryGet, bounce.GetParams{Run: party.Run})
+	if err != nil {
+		return err
+	}
+	me := party.Client.Me().ID
+	if party.Answer != nil && !slices.Contains(v.Agents, me) {
+		return machine.Refuse(machine.CodeNotAuthorized, "name one of them with --as, or watch with `deliberd bounce export`", "the run's agents are %s", strings.Join(v.Agents, " and "))
+	}
+	b.dir = cmp.Or(b.dir, filepath.Join("runs", "bounce-"+party.Run+"-"+url.QueryEscape(me)))
+	if entries, _ := os.ReadDir(b.dir); len(entries) > 0 {
+		return machine.Refuse(folder.CodeNotEmpty, "name a new or empty folder with --run-dir", "%s has files already", b.dir)
+	}
+	if v.Turn != nil {
+		b.bounceProgress("waiting for %s", turnText(v.Status))
+	}
+	return nil
+}
+
+func (b *clusterBounce) follow(ctx context.Context, party agent.Bounce) (end bounce.Status, err error) {
+	party.Log = b.logger()
+	if party.Client, err = b.dialTo(b.cfg.Node, false, client.Proven(), client.WithPatience(b.timeout)); err != nil {
+		return end, err
+	}
+	if err := b.prepare(ctx, party); err != nil {
+		return end, err
+	}
+	h, err := party.Follow(ctx)
+	if err != nil {
+		return end, cmp.Or(ctx.Err(), err)
+	}
+	if err := writeBounceFolder(b.dir, h, b.stderr); err != nil {
+		return end, err
+	}
+	return h.End, b.show(struct {
+		bounce.Status
+		Folder string `json:"folder"`
+	}{h.End, b.dir}, func(w io.Writer) { facts(w, append(bounceFacts(h.End), "folder", b.dir)...) })
+}
+
+// writeBounceFolder replays a history into a folder. It refuses with wrong_history
+// unless the actions lead to the history's end.
+func writeBounceFolder(dir string, h agent.BounceHistory, stderr map[int]string) error {
+	replay, err := bounce.NewReplay(h.Actions[0])
+	if err != nil {
+		return err
+	}
+	files, err := folder.Create(dir, h.End.Run, replay.Run, time.UnixMilli(int64(h.Started)))
+	if err != nil {
+		return err
+	}
+	for _, action := range h.Actions[1:] {
+		body, result, err := replay.Pass(action)
+		if err == nil {
+			err = files.Record(result, body.Output, stderr[result.Call])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := replay.End(h.End); err != nil {
+		return err
+	}
+	return cmp.Or(disk.Replace(filepath.Join(dir, bounceActionsFile), append(bytes.Join(h.Actions, []byte("\n")), '\n')),
+		disk.Replace(filepath.Join(dir, bounceProofFile), h.Proof.Encode()),
+		files.Finish(time.UnixMilli(int64(h.Ended))))
+}

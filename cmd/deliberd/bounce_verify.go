@@ -1,0 +1,114 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/agent"
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/proof"
+)
+
+// Bounds of actions.jsonl, above what the longest run writes.
+const maxBounceActions, maxBounceActionBytes = 1000, 64 << 20
+
+func (a *app) bounceVerify() *cobra.Command {
+	var trusted, proofFile string
+	c := &cobra.Command{
+		Use:   "verify FOLDER|DOC",
+		Short: "Check offline that a folder or a document is the result of a run in the cluster",
+		Long: `Check the proof of a run's end against the cluster's genesis. For a folder, judge
+all signed answers again and compare every document in it. For one document,
+given with --proof, compare its hash. The exit code is 0 only if all of that
+holds and the run converged or was adjudicated.`,
+		Example: "  deliberd bounce verify contract --trust genesis.json\n  deliberd bounce verify final.md --proof proof.json --trust genesis.json",
+		Args:    args("FOLDER or DOC"),
+		RunE: func(_ *cobra.Command, given []string) error {
+			path, compare := given[0], compareBounceDocument
+			if isFolder(path) {
+				proofFile, compare = cmp.Or(proofFile, filepath.Join(path, bounceProofFile)), compareBounceFolder
+			}
+			if trusted == "" || proofFile == "" {
+				return usage("bounce verify needs --trust, and either a run's folder or a document with --proof")
+			}
+			h, shown, err := a.readBounceEnd(proofFile, trusted)
+			if err == nil {
+				err = compare(path, h)
+			}
+			if err != nil {
+				return err
+			}
+			return cmp.Or(a.show(shown, func(w io.Writer) {
+				a.printBounceStatus(h.End)
+				shown.Subject, shown.Data = path, nil
+				fmt.Fprintln(w)
+				printProof(w, shown)
+			}), bounceFailure(h.End.Outcome, h.End.Reason))
+		},
+	}
+	c.Flags().StringVar(&trusted, "trust", "", "the cluster's genesis")
+	c.Flags().StringVar(&proofFile, "proof", "", "the run's proof (default: proof.json in the folder)")
+	return c
+}
+
+// readBounceEnd checks a proof, and returns the end that it shows as a history without actions.
+func (a *app) readBounceEnd(file, trusted string) (h agent.BounceHistory, shown proven, err error) {
+	text, err := a.readInput(file)
+	if err == nil {
+		h.Proof, err = proof.Parse(text)
+	}
+	if err != nil {
+		return h, shown, err
+	}
+	checked, err := a.checkProof(h.Proof, trusted)
+	if err != nil {
+		return h, shown, err
+	}
+	if shown = describeProof(h.Proof, checked); shown.Type != bounce.EndedEvent || json.Unmarshal(shown.Data, &h.End) != nil {
+		err = machine.Refuse(attest.CodeWrongProof, "use the proof.json of the run's folder", "%s does not prove the end of a run", file)
+	}
+	return h, shown, err
+}
+
+func compareBounceDocument(path string, h agent.BounceHistory) error {
+	text, err := readBounded(path, bounce.MaxOutput)
+	return cmp.Or(err, h.End.CheckDocument(string(text)))
+}
+
+// compareBounceFolder writes the folder again from its actions, and compares the documents of the two.
+func compareBounceFolder(dir string, h agent.BounceHistory) error {
+	actions, err := readBounded(filepath.Join(dir, bounceActionsFile), maxBounceActionBytes)
+	if err != nil {
+		return err
+	}
+	h.Actions = bytes.SplitN(bytes.TrimSpace(actions), []byte("\n"), maxBounceActions)
+	replayed, err := os.MkdirTemp("", "deliberd-bounce-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(replayed)
+	if err := writeBounceFolder(replayed, h, nil); err != nil {
+		return err
+	}
+	for _, in := range []string{replayed, dir} {
+		names, _ := fs.Glob(os.DirFS(in), "*.md") // it errs on bad patterns only
+		for _, name := range names {
+			want, extra := os.ReadFile(filepath.Join(replayed, name))
+			got, missing := readBounded(filepath.Join(dir, name), bounce.MaxOutput)
+			if extra != nil || missing != nil || !bytes.Equal(got, want) {
+				return machine.Refuse(bounce.CodeWrongHistory, "do not rely on it; export the run again", "%q has been changed, added or removed", name)
+			}
+		}
+	}
+	return nil
+}

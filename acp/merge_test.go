@@ -123,3 +123,25 @@ func FuzzResponseSet(f *testing.F) {
 		}
 	})
 }
+
+// meddler is met if A's response comes first, and tries to change it.
+type meddler struct{}
+
+func (meddler) IsMet(p acp.Proposal) bool {
+	p.Responses[0].ResponseType = acp.Challenge
+	return p.Responses[0].ParticipantID == "A"
+}
+
+func TestACustomQuorumSeesASortedCopyOfTheResponses(t *testing.T) {
+	var w acp.Workspace
+	in := proposal(anyID, 1)
+	in.Policy = acp.Custom(meddler{})
+	must(t, w.Submit(in, start))
+	_, err := w.Sweep(start)
+	must(t, err)
+	must(t, w.Respond(anyID, response("B", acp.Endorse, "1"), start))
+	must(t, w.Respond(anyID, response("A", acp.Endorse, "1"), start))
+	if p := mustProposal(t, &w, anyID); p.Status != acp.Resolved || p.Recount().VotesAgainst.Sign() != 0 {
+		t.Errorf("%+v", p)
+	}
+}

@@ -270,3 +270,17 @@ func TestPoliciesAndParticipantsEscalateToThePartyThatOperatorsName(t *testing.T
 		b.Must("hana", acp.KindResolve, m{"proposal_id": id, "outcome": "approved"})
 	}
 }
+
+func TestADecisionCarriesItsLineageAndEndsTheWaiting(t *testing.T) {
+	b := newBench(t)
+	source := submit(b, m{"type": "hypothesis"})
+	id := submit(b, m{"derived_from": []string{source}, "requires": []acp.Requirement{child(submit(b, nil))}, "expires_in_ms": 1})
+	b.Advance(2)
+	d, err := acp.DecodeDecisionEvent(canonical(t, decisionsOf(b)[id][0]))
+	if err != nil || !slices.Equal(d.DerivedFrom, []string{source}) || d.Unmet != acp.Open || d.Requires[0].Progress != acp.Open {
+		t.Errorf("%+v, %v", d, err)
+	}
+	if n, _ := machine.Count(b.Tx, "w/", 1); n > 0 {
+		t.Error("an expired proposal still waits")
+	}
+}

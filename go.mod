@@ -7,6 +7,7 @@ require (
 	codeberg.org/go-pdf/fpdf v0.12.0
 	filippo.io/edwards25519 v1.2.0
 	github.com/a2aproject/a2a-go/v2 v2.4.0
+	github.com/anishathalye/porcupine v1.3.1
 	github.com/cbergoon/merkletree v0.2.0
 	github.com/cockroachdb/datadriven v1.0.3
 	github.com/go-fonts/dejavu v0.3.2

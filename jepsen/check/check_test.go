@@ -1,0 +1,132 @@
+package check
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/jepsen/history"
+)
+
+// sequence reads operations on one key, one after the other. Each is
+// "METHOD ACTOR CHOICE STAMP ANSWER"; the answer is VOTES/OUTCOME, a code, or ? for none.
+// The key opens with a quorum of two and lives 100 ms.
+func sequence(t *testing.T, lines string) *history.History {
+	t.Helper()
+	h := &history.History{}
+	for i, line := range strings.Split(lines, ";") {
+		op := history.Op{Key: "k", ActionID: fmt.Sprint(i), Call: time.Duration(2 * i), Return: time.Duration(2*i + 1), Outcome: history.Acknowledged}
+		var answer string
+		if _, err := fmt.Sscan(line, &op.Method, &op.Actor, &op.Choice, &op.StampMS, &answer); err != nil {
+			t.Fatal(line, err)
+		}
+		if op.Method == "acp.submit" || op.Method == "agora.propose" {
+			op.Terms = history.Terms{Quorum: 2, LifeMS: 100}
+		}
+		switch votes, outcome, ok := strings.Cut(answer, "/"); {
+		case ok:
+			op.Standing = history.Standing{Votes: int(votes[0] - '0'), Outcome: outcome}
+		case answer == "?":
+			op.Outcome = history.Unknown
+		default:
+			op.Outcome, op.Code = history.Refused, answer
+		}
+		h.Ops = append(h.Ops, op)
+	}
+	return h
+}
+
+func failing(h *history.History) (names []string) {
+	for _, v := range All(h) {
+		if v.Violations > 0 {
+			names = append(names, v.Checker)
+		}
+	}
+	return names
+}
+
+const proposal, round = "acp.submit - - 1 0/;", "agora.propose - - 1 0/;"
+
+func TestPossibleAnswersAreLinearizable(t *testing.T) {
+	for _, lines := range []string{
+		"acp.get a - 0 not_found;" + proposal + "acp.respond a endorse 2 1/; acp.respond a endorse 0 duplicate_response; acp.respond b endorse 3 2/approved; acp.respond c endorse 0 not_pending",
+		proposal + "acp.respond a endorse 2 1/; acp.respond b challenge 3 2/escalated; acp.resolve h rejected 4 2/rejected; acp.resolve h approved 0 illegal_transition",
+		proposal + "acp.get a - 0 0/expired; acp.escalate a - 0 illegal_transition",
+		proposal + "acp.respond a challenge 101 1/rejected",
+		"acp.submit - - 0 ?; acp.respond a challenge 101 1/rejected",
+		proposal + "acp.respond a endorse 0 ?; acp.get b - 0 0/; acp.get b - 0 1/; acp.get b - 0 1/approved",
+		round + "agora.vote a no 2 1/; agora.vote a yes 3 1/; agora.vote b abstain 100 2/approved",
+		round + "agora.vote a no 2 1/; agora.vote b yes 3 2/rejected; agora.veto c - 0 round_already_resolved",
+		round + "agora.veto c - 2 0/vetoed; agora.vote a yes 0 round_already_resolved",
+		round + "agora.vote a yes 2 1/; agora.get a - 0 1/timed-out",
+	} {
+		if got := failing(sequence(t, lines)); got != nil {
+			t.Errorf("%s: %v", lines, got)
+		}
+	}
+}
+
+func TestImpossibleAnswersAreNotLinearizable(t *testing.T) {
+	for what, lines := range map[string]string{
+		"a lost proposal":         proposal + "acp.get a - 0 not_found",
+		"a stale read":            proposal + "acp.respond a endorse 2 1/; acp.get a - 0 0/",
+		"a second response":       proposal + "acp.respond a endorse 2 1/; acp.respond a endorse 3 1/",
+		"a late response":         proposal + "acp.respond a endorse 102 1/",
+		"an early end":            proposal + "acp.respond a endorse 100 1/approved",
+		"two resolutions":         proposal + "acp.escalate a - 2 0/escalated; acp.resolve h approved 3 0/approved; acp.resolve h rejected 4 0/rejected",
+		"an expiry taken back":    proposal + "acp.get a - 0 0/expired; acp.get a - 0 0/",
+		"an effect taken back":    proposal + "acp.respond a endorse 0 ?; acp.get b - 0 1/; acp.get b - 0 0/",
+		"a late vote":             round + "agora.vote a yes 101 1/",
+		"a veto after the result": round + "agora.vote a yes 2 1/; agora.vote b yes 3 2/approved; agora.veto c - 4 2/vetoed",
+	} {
+		if !slices.Contains(failing(sequence(t, lines)), "linearizable") {
+			t.Errorf("%s passes", what)
+		}
+	}
+}
+
+// sound is a history in which every checker has something to check and nothing to find.
+func sound(t *testing.T) *history.History {
+	h := sequence(t, proposal+"acp.escalate a - 0 ?; acp.resolve h approved 3 0/approved")
+	h.Ops[0].Seq, h.Ops[2].Seq = 1, 3
+	log := []history.Event{
+		{Index: 1, Seq: 1, Type: "acp.submitted", Subject: "k", ActionID: "0"},
+		{Index: 3, Seq: 2, Type: "acp.decided", Subject: "k", ActionID: "1", Outcome: "escalated"},
+		{Index: 5, Seq: 3, Type: "acp.decided", Subject: "k", ActionID: "2", Outcome: "approved"},
+	}
+	h.Logs = map[string][]history.Event{"n1": log, "n2": slices.Clone(log)}
+	return h
+}
+
+// controls spoil the sound history, so that a checker must fail.
+var controls = map[string][]func(*history.History){
+	"linearizable": {func(h *history.History) { h.Ops[1].ActionID = "never ordered" }},
+	"agreement-per-index": {
+		func(h *history.History) { h.Logs["n2"][2].Digest = "other" },
+		func(h *history.History) { h.Logs["n2"] = h.Logs["n2"][:2] },
+	},
+	"one-resolution": {
+		func(h *history.History) { h.Logs["n2"][1].Outcome = "approved" },
+		func(h *history.History) { h.Logs["n2"][2].Outcome = "escalated" },
+	},
+	"nothing-lost": {
+		func(h *history.History) { h.Logs["n2"] = h.Logs["n2"][1:] },
+		func(h *history.History) { h.Ops[2].Seq++ },
+	},
+}
+
+func TestEveryCheckerPassesASoundHistoryAndFailsItsControls(t *testing.T) {
+	for _, v := range All(sound(t)) {
+		if v.Checked == 0 || v.Violations > 0 || len(controls[v.Checker]) == 0 {
+			t.Errorf("%+v, with %d controls", v, len(controls[v.Checker]))
+		}
+		for i, spoil := range controls[v.Checker] {
+			h := sound(t)
+			if spoil(h); !slices.Contains(failing(h), v.Checker) {
+				t.Errorf("%s passes its control %d", v.Checker, i)
+			}
+		}
+	}
+}

@@ -1,0 +1,112 @@
+// Package history is the record of one run: what clients asked and were told,
+// and what the nodes held afterwards. Workloads write it, checkers read it.
+// Times are durations since the run began, on the harness's monotonic clock.
+package history
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+)
+
+// History is all that was observed in a run.
+type History struct {
+	Ops  []Op               `json:"ops"`  // in the order in which they returned
+	Logs map[string][]Event `json:"logs"` // by node, read after the last operation, all up to the same event
+}
+
+// Outcome is what a client knows of its operation.
+type Outcome string
+
+// The outcomes.
+const (
+	Acknowledged Outcome = "acknowledged"
+	Refused      Outcome = "refused" // by a rule of the protocol; Op.Code says which
+	Failed       Outcome = "failed"  // a read without answer, or a write that no node received
+	Unknown      Outcome = "unknown" // a write that may take effect, at any time after its call
+)
+
+// Op is one request to one node.
+type Op struct {
+	Workload string        `json:"workload"`
+	Client   int           `json:"client"`
+	Node     string        `json:"node"`
+	Method   string        `json:"method"`
+	Key      string        `json:"key"` // the proposal or round that it is about
+	Actor    string        `json:"actor"`
+	ActionID string        `json:"action_id,omitempty"` // empty for a read
+	Choice   string        `json:"choice,omitempty"`    // of a response, a vote or a human's resolution
+	Terms    Terms         `json:"terms,omitzero"`      // of an operation that opens its key
+	Call     time.Duration `json:"call_ns"`
+	Return   time.Duration `json:"return_ns"`
+	Outcome  Outcome       `json:"outcome"`
+	Code     string        `json:"code,omitempty"`     // of the error
+	Seq      uint64        `json:"seq,omitempty"`      // the entry that holds an acknowledged write
+	StampMS  int64         `json:"stamp_ms,omitempty"` // replicated time of that entry
+	Standing Standing      `json:"standing,omitzero"`  // as the answer has it
+}
+
+// Terms say when a proposal or a round ends.
+type Terms struct {
+	Quorum int   `json:"quorum"`
+	LifeMS int64 `json:"life_ms,omitempty"` // 0: time does not end it
+}
+
+// Standing is how a proposal or a round stands.
+type Standing struct {
+	Votes   int    `json:"votes"`
+	Outcome string `json:"outcome,omitempty"` // empty while it is open
+}
+
+// Event is a record of the decision log, as one node serves it.
+type Event struct {
+	Index    uint64 `json:"index"`
+	Seq      uint64 `json:"seq"`
+	Type     string `json:"type"`
+	Subject  string `json:"subject"`
+	ActionID string `json:"action_id,omitempty"` // of the action that caused it
+	Outcome  string `json:"outcome,omitempty"`   // of an event that decides its subject
+	Digest   string `json:"digest"`              // of its time and data
+}
+
+// Nodes lists the nodes whose logs were read, ascending.
+func (h *History) Nodes() []string { return slices.Sorted(maps.Keys(h.Logs)) }
+
+// Ordered is the set of actions that left an event in some node's log.
+func (h *History) Ordered() map[string]bool {
+	ordered := map[string]bool{}
+	for _, log := range h.Logs {
+		for _, e := range log {
+			if e.ActionID != "" {
+				ordered[e.ActionID] = true
+			}
+		}
+	}
+	return ordered
+}
+
+// Recorder builds a history. It is safe for concurrent use.
+type Recorder struct {
+	began time.Time
+	mu    sync.Mutex
+	h     History
+}
+
+// NewRecorder begins a run now.
+func NewRecorder() *Recorder {
+	return &Recorder{began: time.Now(), h: History{Logs: map[string][]Event{}}}
+}
+
+// Now is the time since the run began.
+func (r *Recorder) Now() time.Duration { return time.Since(r.began) }
+
+// With calls f while nobody else reads or changes the history.
+func (r *Recorder) With(f func(*History)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f(&r.h)
+}
+
+// History is the record itself, for use once nothing is recorded any more.
+func (r *Recorder) History() *History { return &r.h }

@@ -1,0 +1,141 @@
+package workload_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/jepsen/check"
+	"github.com/deliberd/deliberd/jepsen/history"
+	"github.com/deliberd/deliberd/jepsen/workload"
+	"github.com/deliberd/deliberd/node/embedded"
+	"github.com/deliberd/deliberd/raftpath"
+)
+
+var kills = flag.Int("kills", 2, "how often the leader is stopped during the race")
+
+// lab is an embedded cluster of four with clients at work.
+type lab struct {
+	*testing.T
+	*embedded.Cluster
+	ctx      context.Context
+	recorder *history.Recorder
+	clients  *workload.Clients
+	stop     func() // ends the clients' work and waits for them
+
+	mu    sync.Mutex
+	nodes []workload.Node
+}
+
+func (l *lab) must(err error) {
+	l.Helper()
+	if err != nil {
+		l.Fatal(err)
+	}
+}
+
+func start(t *testing.T, clients int, workloads ...string) *lab {
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	t.Cleanup(cancel)
+	l := &lab{T: t, ctx: ctx, recorder: history.NewRecorder()}
+	var err error
+	l.Cluster, err = embedded.Start(ctx, embedded.Config{Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
+		Timing: raftpath.Timing{Heartbeat: 800 * time.Millisecond, Election: 800 * time.Millisecond, Lease: 700 * time.Millisecond}})
+	l.must(err)
+	t.Cleanup(func() { l.must(l.Close()) })
+	l.findDoors()
+	web := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: clients}}
+	t.Cleanup(web.CloseIdleConnections)
+	l.clients, err = workload.Register(ctx, workload.Config{Nodes: l.doors, Operator: l.Operator(), HTTP: web, Recorder: l.recorder,
+		Workloads: workloads, Clients: clients, Seed: 1, Timeout: 10 * time.Second})
+	l.must(err)
+	working, stop := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { l.clients.Run(working) })
+	l.stop = func() { stop(); running.Wait() }
+	t.Cleanup(l.stop)
+	return l
+}
+
+func (l *lab) findDoors() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.nodes = nil
+	for i, url := range l.URLs() {
+		l.nodes = append(l.nodes, workload.Node{Name: fmt.Sprint("n", i+1), URL: url})
+	}
+}
+
+func (l *lab) doors() []workload.Node {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.nodes
+}
+
+func (l *lab) await(what string, holds func() bool) {
+	l.Helper()
+	for poll := time.Tick(20 * time.Millisecond); !holds(); <-poll {
+		if l.ctx.Err() != nil {
+			l.Fatal("no ", what)
+		}
+	}
+}
+
+// acknowledged counts such operations so far.
+func (l *lab) acknowledged(such func(history.Op) bool) (n int) {
+	l.recorder.With(func(h *history.History) {
+		for _, op := range h.Ops {
+			if op.Outcome == history.Acknowledged && such(op) {
+				n++
+			}
+		}
+	})
+	return n
+}
+
+func (l *lab) progress() {
+	since := l.recorder.Now()
+	l.await("progress", func() bool { return l.acknowledged(func(op history.Op) bool { return op.Call > since }) >= 200 })
+}
+
+func (l *lab) killLeader() {
+	leader := -1
+	l.await("leader", func() bool { leader = l.Leader(l.ctx); return leader >= 0 })
+	l.must(l.Kill(leader))
+	l.progress()
+	l.must(l.Revive(l.ctx, leader))
+	l.findDoors()
+}
+
+// judge ends the run. No checker may find anything, and those named must have had something to check.
+func (l *lab) judge(checkers ...string) {
+	l.stop()
+	l.must(l.clients.Collect(l.ctx))
+	_, _, err := l.Agree(l.ctx)
+	l.must(err)
+	for _, v := range check.All(l.recorder.History()) {
+		if l.Logf("%+v", v); v.Violations > 0 || v.Checked == 0 && slices.Contains(checkers, v.Checker) {
+			l.Errorf("%s fails", v.Checker)
+		}
+	}
+}
+
+func TestSixtyFourRacingClientsGetOneResolutionEachWhileLeadersDie(t *testing.T) {
+	l := start(t, 64, "acp", "agora")
+	for range *kills {
+		l.progress()
+		l.killLeader()
+	}
+	for _, end := range []string{"acp.respond approved", "acp.respond escalated", "acp.resolve rejected", "acp.get expired", "agora.vote approved", "agora.veto vetoed", "agora.get timed-out"} {
+		l.await(end, func() bool {
+			return l.acknowledged(func(op history.Op) bool { return op.Method+" "+op.Standing.Outcome == end }) > 0
+		})
+	}
+	l.judge("linearizable", "agreement-per-index", "one-resolution", "nothing-lost")
+}

@@ -51,9 +51,6 @@ type disk struct {
 	vital *vital
 }
 
-// cachedEntries is how many recent entries raft and the sync stream read from memory.
-const cachedEntries = 1024
-
 func (p *Path) raftDir(generation uint64) string {
 	return filepath.Join(p.cfg.Store.Dir(), fmt.Sprintf("raft-%d", generation))
 }
@@ -69,8 +66,9 @@ func (p *Path) openDisk(generation uint64) (*disk, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
+	file := filepath.Join(dir, "raft.db")
 	bolt, err := raftboltdb.New(raftboltdb.Options{
-		Path:                    filepath.Join(dir, "raft.db"),
+		Path:                    file,
 		BoltOptions:             &bbolt.Options{Timeout: time.Second, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType},
 		MsgpackUseNewTimeFormat: true,
 	})
@@ -79,10 +77,7 @@ func (p *Path) openDisk(generation uint64) (*disk, error) {
 	}
 	vital := &vital{store: p.cfg.Store}
 	watched := watchedLogs{keptLogs{bolt, p}, p.watch, vital}
-	cached, err := raft.NewLogCache(cachedEntries, watched)
-	if err != nil {
-		return nil, errors.Join(err, bolt.Close())
-	}
+	cached := &cachedLogs{LogStore: watched, file: file}
 	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, 1, p.hclog())
 	if err != nil {
 		return nil, errors.Join(err, bolt.Close())

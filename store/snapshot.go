@@ -10,6 +10,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"github.com/deliberd/deliberd/internal/resident"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -42,7 +43,7 @@ func (s *Snapshot) View(f func(machine.Tx) error) error {
 	if s.tx == nil {
 		return errStreamUsed
 	}
-	return f(boltTx{s.tx.Bucket(bucketState)})
+	return f(newTx(s.tx, bucketState, &s.h.gauge))
 }
 
 // Stream writes the state's canonical stream and returns its hash.
@@ -106,7 +107,7 @@ func (s *Store) Replace(r io.Reader, check func(Sum, machine.Tx) error) (Sum, er
 	}
 	sum, err := s.fill(db, r)
 	if err == nil && check != nil {
-		err = db.View(func(tx *bbolt.Tx) error { return check(sum, boltTx{tx.Bucket(bucketState)}) })
+		err = db.View(func(tx *bbolt.Tx) error { return check(sum, newTx(tx, bucketState, new(resident.Gauge))) })
 	}
 	if err != nil {
 		return Sum{}, errors.Join(err, db.Close(), os.Remove(path))
@@ -123,7 +124,7 @@ func (s *Store) fill(db *bbolt.DB, r io.Reader) (Sum, error) {
 		return Sum{}, err
 	}
 	err = db.Update(func(tx *bbolt.Tx) error {
-		local := boltTx{tx.Bucket(bucketLocal)}
+		local := newTx(tx, bucketLocal, new(resident.Gauge))
 		return s.Local(func(old machine.Tx) error {
 			return old.Range(nil, nil, func(k, v []byte) (bool, error) { return true, local.Put(k, v) })
 		})
@@ -182,7 +183,7 @@ func (l *loader) put(k, v []byte) error {
 		if err != nil {
 			return err
 		}
-		l.tx, l.b = tx, boltTx{tx.Bucket(bucketState)}
+		l.tx, l.b = tx, newTx(tx, bucketState, new(resident.Gauge))
 		l.b.b.FillPercent = 0.9
 	}
 	if err := l.b.Put(k, v); err != nil {

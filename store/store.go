@@ -13,6 +13,7 @@ import (
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
+	"github.com/deliberd/deliberd/internal/resident"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -78,8 +79,9 @@ type disk struct {
 
 // handle counts who reads a bbolt file, so that a replaced one is closed once nobody does.
 type handle struct {
-	db   *bbolt.DB
-	refs sync.WaitGroup
+	db    *bbolt.DB
+	refs  sync.WaitGroup
+	gauge resident.Gauge
 }
 
 // Open opens the data folder dir, making it if it is missing. A folder that
@@ -179,7 +181,7 @@ func (s *Store) view(bucket []byte, f func(machine.Tx) error) error {
 		return err
 	}
 	defer h.refs.Done()
-	return h.db.View(func(tx *bbolt.Tx) error { return f(boltTx{tx.Bucket(bucket)}) })
+	return h.db.View(func(tx *bbolt.Tx) error { return f(newTx(tx, bucket, &h.gauge)) })
 }
 
 func (s *Store) update(bucket []byte, f func(machine.Tx) error) error {
@@ -190,7 +192,7 @@ func (s *Store) update(bucket []byte, f func(machine.Tx) error) error {
 		return err
 	}
 	defer h.refs.Done()
-	return h.db.Update(func(tx *bbolt.Tx) error { return f(boltTx{tx.Bucket(bucket)}) })
+	return h.db.Update(func(tx *bbolt.Tx) error { return f(newTx(tx, bucket, &h.gauge)) })
 }
 
 // Claim binds the folder to a node and a cluster at first use, and afterwards

@@ -6,15 +6,38 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"github.com/deliberd/deliberd/internal/resident"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // boltTx is machine.Tx on one bucket of a bbolt transaction.
-type boltTx struct{ b *bbolt.Bucket }
+type boltTx struct {
+	b     *bbolt.Bucket
+	gauge *resident.Gauge
+}
 
 var _ machine.Tx = boltTx{}
 
+// fill is how full a page is left when it is split. Most keys are ids and numbers that
+// only grow, so bbolt's default of a half would stay half empty for good.
+const fill = 0.9
+
+func newTx(tx *bbolt.Tx, bucket []byte, gauge *resident.Gauge) boltTx {
+	t := boltTx{tx.Bucket(bucket), gauge}
+	t.b.FillPercent = fill
+	return t
+}
+
+// trim bounds the resident memory that reading takes. bbolt does not move its
+// mapping while a transaction is in use, and slices into it stay valid.
+func (t boltTx) trim() {
+	if tx := t.b.Tx(); t.gauge.Exceeded() {
+		resident.Release(tx.DB().Info().Data, uintptr(tx.Size()))
+	}
+}
+
 func (t boltTx) Get(k []byte) ([]byte, error) {
+	t.trim()
 	c := t.b.Cursor()
 	found, v := c.Seek(k)
 	if found == nil || !bytes.Equal(found, k) {
@@ -49,6 +72,7 @@ func (t boltTx) Range(from, to []byte, f func(k, v []byte) (bool, error)) error 
 		if v == nil {
 			v = []byte{}
 		}
+		t.trim()
 		if more, err := f(k, v); err != nil || !more {
 			return err
 		}

@@ -38,12 +38,17 @@ const benchDomain = "bench"
 
 // newSubject starts a cluster with doors at the address http; "": without any.
 func newSubject(b *testing.B, http string, tune ...func(i int, c *node.Config)) *subject {
-	s := &subject{b: b, dir: b.TempDir()}
-	s.ctx, s.cancel = context.WithTimeout(context.Background(), 5*time.Minute)
-	cfg := embedded.Config{Nodes: 4, Dir: s.dir, HTTP: http, Logger: slog.New(slog.DiscardHandler)}
+	cfg := embedded.Config{Nodes: 4, HTTP: http}
 	if len(tune) > 0 {
 		cfg.Tune = tune[0]
 	}
+	return startSubject(b, cfg, 5*time.Minute)
+}
+
+func startSubject(b *testing.B, cfg embedded.Config, limit time.Duration) *subject {
+	s := &subject{b: b, dir: b.TempDir()}
+	s.ctx, s.cancel = context.WithTimeout(context.Background(), limit)
+	cfg.Dir, cfg.Logger = s.dir, slog.New(slog.DiscardHandler)
 	c, err := embedded.Start(s.ctx, cfg)
 	if err != nil {
 		b.Fatal(err)

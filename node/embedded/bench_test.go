@@ -18,6 +18,8 @@ package embedded_test
 import (
 	"testing"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/sign"
 )
 
 // rigs are the subject and the floor of one restart.
@@ -110,7 +112,9 @@ func BenchmarkRespondSerial(b *testing.B) {
 
 // BenchmarkRespond256 is 256 clients that submit ACP responses at the leader,
 // in process, beside as many that call bare Apply: rates, and the CPU time of
-// all four nodes for one operation.
+// all four nodes for one operation. "verified" is bare Apply with one signature
+// check for each node and no other work: the most that signed actions can reach
+// while all nodes share the cores of one machine.
 func BenchmarkRespond256(b *testing.B) {
 	const clients, each, quads = 256, 8, 2
 	restarts(b, func(r rigs, out ratios) {
@@ -120,10 +124,20 @@ func BenchmarkRespond256(b *testing.B) {
 			batches = append(batches, r.responses(id))
 		}
 		entry := sameSize(batches[0][0])
-		bare := func(each int) load {
+		signed, err := sign.Read(batches[0][0])
+		if err != nil {
+			b.Fatal(err)
+		}
+		key := r.agents[0].Key().Public()
+		bare := func(each, checks int) load {
 			return loaded(clients*each, func() {
 				together(clients, func(int) {
 					for range each {
+						for range checks {
+							if _, err := signed.Verify(key); err != nil {
+								b.Error(err)
+							}
+						}
 						r.floor.apply(entry)
 					}
 				})
@@ -140,13 +154,14 @@ func BenchmarkRespond256(b *testing.B) {
 				})
 			})
 		}
-		bare(1)
+		bare(1, 0)
 		respond(1)
-		var floors, subjects loads
-		alternate(quads, func() { floors = append(floors, bare(each)) }, func() { subjects = append(subjects, respond(each)) })
+		var floors, verified, subjects loads
+		alternate(quads, func() { floors, verified = append(floors, bare(each, 0)), append(verified, bare(each, 4)) }, func() { subjects = append(subjects, respond(each)) })
 		out.add("bare-ops/s", middle(floors.rates()))
 		out.add("respond-ops/s", middle(subjects.rates()))
 		out.add("respond/bare", middle(subjects.rates())/middle(floors.rates()))
+		out.add("verified/bare", middle(verified.rates())/middle(floors.rates()))
 		out.add("bare-cpu-µs", middle(floors.cpus()))
 		out.add("respond-cpu-µs", middle(subjects.cpus()))
 	})

@@ -48,8 +48,12 @@ func (n Note) Defect() Problem {
 
 func questionDefect(text string, words []string) Problem {
 	options := len(optionLabel.FindAllStringIndex(text, 2))
+	_, list, _ := strings.Cut(text, ":")
+	if words[0] == "which" {
+		list = text
+	}
 	switch {
-	case options == 2, slices.ContainsFunc(words, eitherWord), words[0] == "which" && strings.Contains(text, ","):
+	case options == 2, slices.ContainsFunc(words, eitherWord), strings.Contains(list, ","):
 		return ""
 	case options == 1 && !yesNoWords(words[0]):
 		return OneInterpretation

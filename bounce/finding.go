@@ -47,7 +47,7 @@ var advice = map[Problem]string{
 	OpenQuestion:       "the question seems open-ended; offer answers to choose from",
 	MisplacedNote:      "the note is misplaced; begin it on the line below its text, or put a mere mention in backticks",
 	UnclosedFence:      "this code fence is never closed, so no marker below it counts; close it",
-	HiddenInCode:       "notes are gone while more markers stand in code; check that none was hidden there",
+	HiddenInCode:       "more markers stand in code than before, where they do not count; check that none is meant as a note",
 	DeletedWithSection: "the note is gone together with its section; check whether the section should be restored",
 	DeletedWithText:    "notes are gone and text was removed, but nothing was written; check whether the text should be restored",
 	DeletedWithoutEdit: "notes are gone but the text is unchanged; check that they were considered",

@@ -101,12 +101,9 @@ func compareNotes(before, after []Note) (resolved, added []Note, remaining []Fin
 	return resolved, added, remaining
 }
 
-// deletions warns of notes that were removed rather than settled. Each of these can be a
-// fair resolution too, so none is a violation.
+// deletions warns of notes that were removed or hidden rather than settled. Each of these
+// can be a fair edit too, so none is a violation.
 func deletions(before, after Scan, resolved []Note) (list []Finding) {
-	if len(resolved) == 0 {
-		return nil
-	}
 	if after.Raw.Total()-after.Counts.Total() > before.Raw.Total()-before.Counts.Total() {
 		list = append(list, Finding{Type: HiddenInCode})
 	}
@@ -121,7 +118,7 @@ func deletions(before, after Scan, resolved []Note) (list []Finding) {
 		}
 	}
 	switch {
-	case len(list) > 0 || !isSubsequence(after.prose, before.prose):
+	case len(list) > 0 || len(resolved) == 0 || !isSubsequence(after.prose, before.prose):
 		return list
 	case len(after.prose) < len(before.prose):
 		return []Finding{{Type: DeletedWithText}}

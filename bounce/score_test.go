@@ -1,0 +1,74 @@
+package bounce_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/bounce/folder"
+	"github.com/deliberd/deliberd/internal/vectors"
+)
+
+func fatesOf(s bounce.Score) (fates []string) {
+	for _, e := range s.Ledger {
+		fates = append(fates, string(e.Fate))
+	}
+	return fates
+}
+
+func TestVectorsOfTheReferenceScorer(t *testing.T) {
+	runs, ok := vectors.Beside("references/data/bounce-runs")
+	if !ok {
+		t.Skip("the runs of the reference implementation are not here")
+	}
+	for _, name := range []string{"resolved-with-edit", "expired-at-final", "deleted-with-section", "rubber-stamp"} {
+		t.Run(name, func(t *testing.T) {
+			a, err := folder.Read(filepath.Join(runs, name))
+			noError(t, err)
+			text, err := os.ReadFile(filepath.Join(runs, name, "EXPECTED.json"))
+			noError(t, err)
+			s, want := a.Score(), vectors.As[jsonObject](t, text)
+			named, _ := want["failing_checks_include"].([]any)
+			d := s.Dimensions
+			hasMembers(t, jsonObject{
+				"overall_pass": s.Pass, "mode": s.Mode, "source": s.Source, "pass_count": s.PassCount, "ledger_fates": fatesOf(s),
+				"failing_checks_include": slices.DeleteFunc(s.Failed(), func(check string) bool { return !slices.Contains(named, any(check)) }),
+				"dimensions_pass":        jsonObject{"loop_execution": d.Loop.Pass, "structural_preservation": d.Structure.Pass, "scope_discipline": d.Scope.Pass, "material_engagement": d.Engagement.Pass},
+			}, want)
+		})
+	}
+}
+
+func TestEachCheckOfTheScorerCanFail(t *testing.T) {
+	const head = "# Plan\n## Goal\nThe shop must answer every order within 2 seconds, even on the busiest day.\n## Cost\nLittle.\n"
+	const input, good = head + "## Risk\nNone.\n", head + "## Risk\nFire.\n"
+	const noted = input + "[CONTESTED] Name fire.\n"
+	for i, c := range []struct {
+		state        bounce.StateFile
+		passes       []string
+		failed, fate string
+	}{
+		{passes: []string{noted, noted, good}, fate: "resolved"},
+		{passes: []string{noted, noted, noted, good}, fate: "expired"},
+		{passes: []string{noted, noted}, failed: "final_markers", fate: "unresolved"},
+		{passes: []string{noted, head, good}, failed: "no_deletion_convergence", fate: "deleted-with-section"},
+		{passes: []string{noted, head}, failed: "no_deletion_convergence heading_retention marker_heading_retention", fate: "deleted-with-section"},
+		{passes: []string{input, input}, failed: "zero_marker_input_changed material_edit"},
+		{passes: []string{good}, failed: "expected_passes"},
+		{passes: []string{"", good}, failed: "no_empty_pass"},
+		{passes: []string{good, strings.Replace(good, "must", "may", 1)}, failed: "anchor_retention"},
+		{passes: []string{good, "must 2"}, failed: "heading_retention word_ratio heading_ratio no_destructive_churn"},
+		{passes: []string{good, good + "## A\n## B\nc"}, failed: "word_ratio heading_ratio"},
+		{passes: []string{good, good + "## A\n## B\nc"}, state: bounce.StateFile{Mode: "compose"}},
+		{passes: []string{good, good}, state: bounce.StateFile{Mode: "chain", Status: "aborted"}, failed: "run_not_aborted expected_passes"},
+		{passes: []string{good, good}, state: bounce.StateFile{ConvergenceStatus: new(bounce.Stuck)}, failed: "convergence_not_stuck"},
+	} {
+		s := bounce.Artifacts{State: c.state, Baseline: input, Passes: c.passes, Final: c.passes[len(c.passes)-1]}.Score()
+		if strings.Join(s.Failed(), " ") != c.failed || strings.Join(fatesOf(s), " ") != c.fate || s.Pass != (c.failed == "") {
+			t.Errorf("case %d fails %v with the fates %v", i, s.Failed(), fatesOf(s))
+		}
+	}
+}

@@ -85,3 +85,16 @@ func TestTheLargestHostileDocumentsAreJudgedWithinBounds(t *testing.T) {
 		t.Error(j.Violations)
 	}
 }
+
+func TestANoteUnderAnotherMarkerIsNew(t *testing.T) {
+	if j := plainMarkers.JudgePass("A.\n[CLARIFY] B or C.", "A.\n[CONTESTED] B or C.", true); problemsOf(j.Violations) != "new_note" {
+		t.Error(j.Violations)
+	}
+}
+
+func TestANoteEndsAtAHeadingAndNamesOnlyTheStartOfItsOwn(t *testing.T) {
+	n := plainMarkers.Scan("# " + strings.Repeat("€", 100) + "\n[CLARIFY] A or B?\n## Next\nText.").Notes[0]
+	if n.Text != "A or B?" || n.Section != strings.Repeat("€", 66) {
+		t.Errorf("%+v", n)
+	}
+}

@@ -72,3 +72,13 @@ func TestEachCheckOfTheScorerCanFail(t *testing.T) {
 		}
 	}
 }
+
+func TestTwentyFiveChangedWordsAreAMaterialEditOfALongDocument(t *testing.T) {
+	input := strings.Repeat("old ", 1000)
+	for changed, want := range map[int]bool{24: false, 25: true} {
+		output := strings.Replace(input, "old", "new", changed)
+		if s := (bounce.Artifacts{Baseline: input, Passes: []string{input, output}, Final: output}).Score(); s.Pass != want {
+			t.Errorf("%d words: %v", changed, s.Checks())
+		}
+	}
+}

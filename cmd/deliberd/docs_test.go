@@ -35,7 +35,7 @@ func follow(t *testing.T, docs ...string) string {
 		blocks = append(blocks, found...)
 	}
 	var script bytes.Buffer
-	script.WriteString("set -eu\ntrap 'kill $(jobs -p) 2>/dev/null; wait' EXIT\n")
+	script.WriteString("set -eu\ntrap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT\n")
 	for _, b := range blocks {
 		script.Write(b[1])
 	}

@@ -159,3 +159,27 @@ func TestAStoreKeepsRounds(t *testing.T) {
 		t.Fatalf("%+v, %v, %v", got, ok, err)
 	}
 }
+
+func TestARestoredTimeoutOrVetoMustBeOneThatCouldHaveHappened(t *testing.T) {
+	veto, tally := &agora.Veto{AgentID: "a", Reason: "no"}, &agora.Tally{YesWeight: 1, VotesCast: 1, VotersRegistered: 2}
+	late := agora.Resolution{Outcome: agora.TimedOut, Tally: tally, ResolvedAt: 5}
+	for name, c := range map[string]struct {
+		quorum agora.Quorum
+		veto   *agora.Veto
+		end    agora.Resolution
+		ok     bool
+	}{
+		"too early":                  {agora.Count(2), nil, agora.Resolution{Outcome: agora.TimedOut, Tally: tally, ResolvedAt: 4}, false},
+		"with its count met":         {agora.Count(1), nil, late, false},
+		"with its fraction just met": {agora.Fraction(0.5), nil, late, true},
+		"by another veto":            {agora.Count(2), veto, agora.Resolution{Outcome: agora.Vetoed, Veto: &agora.Veto{AgentID: "z"}}, false},
+	} {
+		_, err := agora.FromState(agora.State{
+			Proposal: agora.Proposal{ID: "r", Voters: []string{"a", "b"}, Vetoers: []string{"a"}, Quorum: c.quorum, TimeoutMS: new(int64(5))},
+			Votes:    map[string]agora.Vote{"a": {AgentID: "a", Choice: agora.Yes}}, Veto: c.veto, Status: agora.Resolved, Resolution: &c.end,
+		})
+		if (err == nil) != c.ok {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

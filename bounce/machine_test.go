@@ -139,6 +139,17 @@ func TestOnlyTheAgentWhoseTurnItIsAnswersAndOnlyOnce(t *testing.T) {
 	}
 }
 
+func TestAFinalPassIsRetriedOnceByDefaultAndAuthorsAreListedOnce(t *testing.T) {
+	b := startOnBench(t, func(s *bounce.StartBody) { s.Passes = 3 })
+	for _, who := range []string{"ada", "ben", "ada", "ada"} {
+		b.Must(who, bounce.KindPass, b.answer(disputedClause))
+	}
+	b.Must("ben", bounce.KindPass, b.answer(decidedClause))
+	if v := b.view(); v.Outcome != bounce.Adjudicated || fmt.Sprint(v.Authors) != "[ada ben]" {
+		t.Errorf("%+v", v)
+	}
+}
+
 func TestASilentAgentEndsTheRunAndEarlierPassesAreKept(t *testing.T) {
 	b := startOnBench(t, nil)
 	b.Advance(99)
@@ -185,7 +196,7 @@ func TestAPrivateRunIsReadByItsPartiesOnly(t *testing.T) {
 				t.Errorf("private %t, %s: %v, %v, events %t, listed %t", private, who, get, entry, events, listed)
 			}
 		}
-		if slices.ContainsFunc(b.Events, func(e machine.Event) bool { return e.Restricted != private }) {
+		if slices.ContainsFunc(b.Events, func(e machine.Event) bool { return e.Restricted != private || fmt.Sprint(e.To) != "[ada ben sam]" }) {
 			t.Errorf("private %t: %+v", private, b.Events)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/api/a2a/tasks"
 	"github.com/deliberd/deliberd/api/a2a/tck"
 	"github.com/deliberd/deliberd/api/door"
+	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -35,7 +36,7 @@ func (n *Node) serveRounds(routes door.Routes) error {
 			switch header := r.Header.Get("Authorization"); {
 			case header == "" && kit != nil:
 				kit.ServeHTTP(w, r)
-			case header == "" || rounds.Recognizes(header):
+			case header == "" || hosted.Recognizes(header):
 				server.ServeHTTP(w, r)
 			default:
 				otherwise.ServeHTTP(w, r)

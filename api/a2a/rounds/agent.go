@@ -21,7 +21,6 @@ import (
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/sign"
-	"github.com/deliberd/deliberd/internal/token"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -53,45 +52,10 @@ func New(cfg Config) *Agent {
 	return &Agent{cfg: cfg, deliberatic: m, steps: stepsOf(slices.Concat(m.Kinds(), agora.New().Kinds())), actionIDs: ids}
 }
 
-// Recognizes reports whether an Authorization header has the form of a token for
-// this agent. The tokens of Coalitions' members have another.
-func Recognizes(header string) bool {
-	text, _ := token.Bearer(header)
-	return hosted.IsToken(text) || strings.Contains(text, ".")
-}
-
-// Authenticate implements [tasks.Agent]. It takes the token of a hosted key, or a
-// reader's token from a principal that keeps its own key.
-func (a *Agent) Authenticate(ctx context.Context, header string) (who tasks.Caller, err error) {
-	if !Recognizes(header) {
-		return who, machine.Refuse(hosted.CodeUnauthenticated, "send Authorization: Bearer and a token from deliberd token issue", "the request has no token of a principal")
-	}
-	if text, _ := token.Bearer(header); hosted.IsToken(text) {
-		who, err = a.unseal(ctx, text)
-	} else {
-		readers := token.Verifier{Cluster: a.cfg.Cluster, Now: time.Now, Authenticate: func(ctx context.Context, actor, kid string, verify func(sign.PublicKey) error) error {
-			who = tasks.Caller{ID: actor, KID: kid}
-			return a.cfg.Backend.Authenticate(ctx, actor, kid, verify)
-		}}
-		_, err = readers.Verify(ctx, text)
-	}
-	if err != nil {
-		return tasks.Caller{}, err
-	}
-	who.Operator, err = a.cfg.Backend.Operator(ctx, who.ID)
-	return who, err
-}
-
-func (a *Agent) unseal(ctx context.Context, text string) (tasks.Caller, error) {
-	p, err := a.cfg.Tokens.Unseal(ctx, text)
-	if err != nil {
-		return tasks.Caller{}, err
-	}
-	if p.Identity == nil {
-		return tasks.Caller{}, machine.Refuse(hosted.CodeNoPrincipal, "have a token issued for a registered agent", "this token is for Coalitions over MCP only")
-	}
-	key := p.Identity.Key()
-	return tasks.Caller{ID: p.Identity.ID, KID: key.KID(), TokenID: p.ID, Key: &key}, nil
+// Authenticate implements [tasks.Agent] by [hosted.Store.Identify].
+func (a *Agent) Authenticate(ctx context.Context, header string) (tasks.Caller, error) {
+	who, err := a.cfg.Tokens.Identify(ctx, header)
+	return tasks.Caller{ID: who.ID, Operator: who.Operator, KID: who.KID, TokenID: who.TokenID, Key: who.Key}, err
 }
 
 // checkStanding refuses with revoked a caller whose key or hosted token has ended.

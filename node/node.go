@@ -17,6 +17,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/api/a2a/rounds"
+	"github.com/deliberd/deliberd/api/acphttp"
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/api/mcp"
@@ -364,6 +365,9 @@ func (n *Node) serve() error {
 	if routes[mcp.Path], err = n.openMCP(); err != nil {
 		return err
 	}
+	routes[acphttp.Path+"/"] = acphttp.New(acphttp.Config{
+		Cluster: n.cluster, Backend: n, Identify: n.tokens.Identify, Attested: n.settled, OnCall: n.metrics.Call, Log: n.log,
+	})
 	routes["GET "+keysOfWebhooks] = http.HandlerFunc(n.serveWebhookKeys)
 	n.wg.Go(func() {
 		if err := door.Serve(n.ctx, n.door, n, n.cluster, routes); err != nil {

@@ -16,7 +16,7 @@ func (a *app) acpCommand() *cobra.Command {
 		`  deliberd acp submit --domain risk.credit --payload '{"loan":17}' --quorum 2 --as ada
   deliberd acp respond 01JD0000000000000000000000 endorse --confidence 0.85 --as bob
   deliberd acp get 01JD0000000000000000000000 --as ada`,
-		a.acpSubmit(), a.acpRespond(), a.acpEscalate(), a.acpResolve(), a.acpGet(), a.acpList(), a.acpLineage(), a.acpConfigure())
+		a.acpSubmit(), a.acpRespond(), a.acpEscalate(), a.acpResolve(), a.acpGet(), a.acpList(), a.acpLineage(), a.acpConfigure(), a.acpConformance())
 }
 
 func (a *app) acpSubmit() *cobra.Command {

@@ -15,7 +15,7 @@ import (
 )
 
 func (a *app) tokenCommand() *cobra.Command {
-	c := group("token", "Bearer tokens for clients that cannot sign: MCP over HTTP, A2A",
+	c := group("token", "Bearer tokens for clients that cannot sign: MCP and ACP over HTTP, A2A",
 		"  TOKEN=$(deliberd token issue ada --for 720h)\n  deliberd token list\n  deliberd token revoke 3f9c2a71d04be658",
 		adminFlag(a.tokenIssue()), adminFlag(a.tokenList()), adminFlag(a.tokenRevoke()))
 	c.Long = c.Short + `.

@@ -22,13 +22,14 @@ func statusOf(code string) int {
 	case hosted.CodeUnauthenticated:
 		return http.StatusUnauthorized
 	case codeWrongParticipant, machine.CodeNotAuthorized, machine.CodeNoGrant, machine.CodeGrantExceeded, machine.CodeRevoked,
-		acp.CodeSelfResponse, acp.CodeSelfResolution, acp.CodeNotEligible, acp.CodeNoClearance:
+		acp.CodeSelfResponse, acp.CodeSelfResolution, acp.CodeNotEligible, acp.CodeNoClearance, acp.CodeNotResponsible:
 		return http.StatusForbidden
 	case machine.CodeNotFound:
 		return http.StatusNotFound
 	case codeMethod:
 		return http.StatusMethodNotAllowed
-	case acp.CodeDuplicateProposal, acp.CodeDuplicateResponse, acp.CodeNotPending, acp.CodeIllegalTransition, machine.CodeIDReused:
+	case acp.CodeDuplicateProposal, acp.CodeDuplicateResponse, acp.CodeNotPending, acp.CodeIllegalTransition,
+		acp.CodeRequirementOpen, acp.CodeRequirementFailed, machine.CodeIDReused:
 		return http.StatusConflict
 	case string(canon.TooLarge):
 		return http.StatusRequestEntityTooLarge

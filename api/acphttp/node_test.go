@@ -59,6 +59,7 @@ func TestAtANode(t *testing.T) {
 		"a reader's token only reads":                 readersOnlyRead,
 		"bad requests are refused with advice":        badRequests,
 		"served objects match the served schemas":     schemasMatch,
+		"lineage, children and parties pass":          linksPass,
 		"a list comes in pages":                       pages,
 		"the machine's extensions pass, others don't": extensionsPass,
 	} {
@@ -135,17 +136,18 @@ func (l lab) resolveByHand(path string) {
 
 func clearanceHolds(l lab) {
 	l.operate("acp.configure", object{"clearances": []object{{"principal": "ben", "level": 1}}})
-	id, path := l.submit(object{"classification": 1}, "secret")
+	source, _ := l.submit(object{"type": "observation", "domain": "ops.sources"})
+	id, path := l.submit(object{"classification": 1, "derived_from": []string{source}}, "secret", source)
 	seen := l.call("cyd", "POST", path+"/responses", response("cyd", nil), 403, "no_clearance") +
 		l.call("cyd", "POST", path+"/escalation", wire(object{}, nil), 403, "no_clearance") +
 		l.call("cyd", "POST", "/proposals", proposal(object{"proposal_id": id, "author": "cyd"}), 409, "duplicate_proposal")
 	l.resolveByHand(path)
 	for _, who := range []string{"cyd", "cyd reading"} {
-		for _, route := range []string{"/proposals", path, path + "/decisions", path + "/audit"} {
+		for _, route := range []string{"/proposals?domain=ops", path, path + "/decisions", path + "/audit"} {
 			seen += l.call(who, "GET", route, nil, 200, id)
 		}
 	}
-	if strings.Contains(seen, "secret") || !strings.Contains(seen, `"withheld":true`) {
+	if strings.Contains(seen, "secret") || strings.Contains(seen, source) || !strings.Contains(seen, `"withheld":true`) {
 		l.Errorf("cyd has read %s", seen)
 	}
 }
@@ -216,6 +218,20 @@ func pages(l lab) {
 	l.call("ben", "GET", "/proposals?domain=ops.paged&limit=1", nil, 200, `"next":"`+min(a, b))
 	l.call("ben", "GET", "/proposals?domain=ops.paged&limit=1&after="+min(a, b), nil, 200, max(a, b))
 	l.call("ben", "GET", "/proposals?domain=ops.paged&status=expired", nil, 200, `"proposals":[]`)
+}
+
+func linksPass(l lab) {
+	l.operate("acp.configure", object{"grace_ms": 500, "responsible": []object{{"name": "on call", "domain": "ops.parent", "humans": []string{"kim"}}}})
+	source, _ := l.submit(object{"type": "observation"})
+	child, childPath := l.submit(object{"responsible": "legal", "expires_in_ms": 3_600_000}, `"grace_ms":500`)
+	_, path := l.submit(object{"domain": "ops.parent", "derived_from": []string{source}, "requires": []object{{"protocol": "acp", "id": child}}})
+	l.call("ada", "POST", path+"/escalation", wire(object{}, nil), 201, `"responsible":"on call"`)
+	l.call("lee", "POST", path+"/resolution", approval(), 403, "not_responsible")
+	l.call("kim", "POST", path+"/resolution", approval(), 409, "requirement_open")
+	l.resolveByHand(childPath)
+	l.call("kim", "POST", path+"/resolution", approval(), 201)
+	l.call("ben", "GET", childPath+"/decisions", nil, 200, `"responsible":"legal"`)
+	l.call("ben", "GET", path+"/decisions", nil, 200, source, child, `"outcome":"approved"`)
 }
 
 func extensionsPass(l lab) {

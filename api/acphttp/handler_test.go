@@ -72,7 +72,7 @@ func TestWhatTheClusterSaysBecomesTheRightStatus(t *testing.T) {
 		"the node's own trouble":    {backend{submit: errors.New("secret")}, "POST", "", 500, "could not answer", ""},
 		"an old id":                 {backend{submit: refusal(machine.CodeIDTooOld)}, "POST", "", 400, "id_too_old", ""},
 		"an old id that is taken":   {backend{submit: refusal(machine.CodeIDTooOld), text: "{}"}, "POST", "", 409, "duplicate_proposal", ""},
-		"an unattested write":       {backend{attested: late, text: decided}, "POST", "", 503, "was ordered", "1"},
+		"an unattested write":       {backend{attested: context.DeadlineExceeded, text: decided}, "POST", "", 503, "was ordered", "1"},
 		"an unattested decision":    {backend{attested: late, text: decided}, "GET", "/" + someID, 503, "timeout", "1"},
 		"an unattested list":        {backend{attested: late, text: decided}, "GET", "", 503, "timeout", "1"},
 		"unattested, but undecided": {backend{attested: late, text: `{"decisions":[]}`}, "GET", "/" + someID, 200, "decisions", ""},

@@ -1,8 +1,10 @@
 package acphttp
 
 import (
+	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 
 	"github.com/oklog/ulid/v2"
 
@@ -78,8 +80,8 @@ func (h *handler) readBack(r *request, id string) (any, error) {
 	location := Path + "/proposals/" + id
 	r.headers.Set("Location", location)
 	p, err := h.read(r, id, true)
-	if refusal, ok := machine.IsRefusal(err); ok {
-		return nil, machine.Refuse(api.CodeUnknown, "read it later at "+location, "the request was ordered, but the proposal cannot be shown now: %s", refusal.Message)
+	if _, refused := machine.IsRefusal(err); refused || errors.Is(err, context.DeadlineExceeded) {
+		return nil, machine.Refuse(api.CodeUnknown, "read it later at "+location, "the request was ordered, but the proposal cannot be shown now")
 	}
 	return p.text, err
 }

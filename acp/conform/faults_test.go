@@ -110,12 +110,22 @@ var faults = []struct {
 	{"writes local time", "B-09 F-01", "not a time in UTC", writes("weight", func(o object) { o["timestamp"] = "2000-01-01T02:00:00+02:00" })},
 	{"writes a number as a string", "B-09 F-01", "Appendix B", writes("weight", func(o object) { o["trust_score"] = "1" })},
 	{"acknowledges a used id", "B-10 F-01", "want 409 duplicate_proposal", answers("duplicate_proposal", "")},
+	{"loses a race for an id", "B-10 F-01", "simultaneous", behavior{after: func(_ *server, x *exchange) {
+		if x.code == "duplicate_proposal" && x.in["payload"].(object)["n"] != nil {
+			x.code = ""
+		}
+	}}},
 	{"votes on hypotheses", "F-02", "new hypothesis", takes("/proposals", "type", "hypothesis", "proposal")},
 	{"lets agents resolve", "F-03", "an agent's resolution", reads("/resolution", func(x *exchange) { x.who = participants.Human })},
 	{"approves what the human rejects", "F-03", "rejection", takes("/resolution", "outcome", "rejected", "approved")},
 	{"leaves out the lineage", "F-04", "caused_by", writes("caused_by", func(o object) { delete(o, "caused_by") })},
 	{"reuses an event id", "F-04", "of its own", writes("event_id", func(o object) { o["event_id"] = o["proposal_id"] })},
 	{"expires only when a request comes", "F-05", "left alone", behavior{sweepEvery: time.Hour, before: func(s *server, _ *exchange) { s.sweep() }}},
+	{"refuses with a status of success", "F-06", "201 no_grant", behavior{after: func(_ *server, x *exchange) {
+		if x.code == "no_grant" {
+			x.out["error"], x.code = object{"code": x.code}, ""
+		}
+	}}},
 	{"ignores domains", "F-06", "want 403 no_grant", answers("no_grant", "")},
 	{"lets strangers read the audit log", "F-06", "without a valid token", behavior{before: func(_ *server, x *exchange) {
 		if strings.HasSuffix(x.route, "/audit") {
@@ -136,6 +146,9 @@ var faults = []struct {
 func TestABrokenServerFailsExactlyTheLinesThatItBreaks(t *testing.T) {
 	for _, fault := range faults {
 		t.Run(fault.name, func(t *testing.T) {
+			if testing.Short() && fault.finding != "simultaneous" {
+				t.Skip("each fault is a whole run of the suite")
+			}
 			t.Parallel()
 			report, _, err := simulate(t, fault.behavior, func(target *conform.Target) { target.Wait = time.Second })
 			failed := slices.DeleteFunc(report.Findings, func(f conform.Finding) bool { return f.Passed })

@@ -28,13 +28,17 @@ const (
 // backend answers every action with one error, and every query with one text.
 type backend struct {
 	api.Backend
-	submit, attested error
-	text             string
+	identify, submit, attested error
+	isolated                   bool // only stale reads succeed
+	text                       string
 }
 
 func (b backend) Submit(context.Context, []byte) (api.Answer, error) { return api.Answer{}, b.submit }
 
-func (b backend) Query(context.Context, string, string, json.RawMessage, bool) (json.RawMessage, error) {
+func (b backend) Query(_ context.Context, _, _ string, _ json.RawMessage, stale bool) (json.RawMessage, error) {
+	if b.isolated && !stale {
+		return nil, machine.Refuse(api.CodeNoLeader, "", "isolated")
+	}
 	if b.text == "" {
 		return nil, machine.Refuse(machine.CodeNotFound, "", "none")
 	}
@@ -46,7 +50,7 @@ func (b backend) handler() http.Handler {
 	return New(Config{
 		Backend: b, Log: slog.New(slog.DiscardHandler), OnCall: func(string, string) {}, Attested: func(context.Context) error { return b.attested },
 		Identify: func(_ context.Context, id string) (hosted.Caller, error) {
-			return hosted.Caller{ID: id, Key: &key}, err
+			return hosted.Caller{ID: id, Key: &key}, errors.Join(err, b.identify)
 		},
 	})
 }
@@ -67,15 +71,18 @@ func TestWhatTheClusterSaysBecomesTheRightStatus(t *testing.T) {
 		status       int
 		says, retry  string
 	}{
-		"a used quota":              {backend{submit: refusal(machine.CodeOverQuota).With("wait_ms", 2.5e6)}, "POST", "", 429, "over_quota", "2501"},
-		"no leader":                 {backend{submit: refusal(api.CodeNoLeader)}, "POST", "", 503, "no_leader", "1"},
-		"the node's own trouble":    {backend{submit: errors.New("secret")}, "POST", "", 500, "could not answer", ""},
-		"an old id":                 {backend{submit: refusal(machine.CodeIDTooOld)}, "POST", "", 400, "id_too_old", ""},
-		"an old id that is taken":   {backend{submit: refusal(machine.CodeIDTooOld), text: "{}"}, "POST", "", 409, "duplicate_proposal", ""},
-		"an unattested write":       {backend{attested: context.DeadlineExceeded, text: decided}, "POST", "", 503, "was ordered", "1"},
-		"an unattested decision":    {backend{attested: late, text: decided}, "GET", "/" + someID, 503, "timeout", "1"},
-		"an unattested list":        {backend{attested: late, text: decided}, "GET", "", 503, "timeout", "1"},
-		"unattested, but undecided": {backend{attested: late, text: `{"decisions":[]}`}, "GET", "/" + someID, 200, "decisions", ""},
+		"a used quota":               {backend{submit: refusal(machine.CodeOverQuota).With("wait_ms", 2.5e6)}, "POST", "", 429, "over_quota", "2501"},
+		"a node that is starting":    {backend{identify: refusal(api.CodeNotReady)}, "GET", "", 503, "not_ready", "1"},
+		"a read at an isolated node": {backend{isolated: true, text: "{}"}, "GET", "/" + someID, 503, "no_leader", "1"},
+		"a list at an isolated node": {backend{isolated: true, text: "{}"}, "GET", "", 503, "no_leader", "1"},
+		"no leader":                  {backend{submit: refusal(api.CodeNoLeader)}, "POST", "", 503, "no_leader", "1"},
+		"the node's own trouble":     {backend{submit: errors.New("secret")}, "POST", "", 500, "could not answer", ""},
+		"an old id":                  {backend{submit: refusal(machine.CodeIDTooOld)}, "POST", "", 400, "id_too_old", ""},
+		"an old id that is taken":    {backend{submit: refusal(machine.CodeIDTooOld), text: "{}"}, "POST", "", 409, "duplicate_proposal", ""},
+		"an unattested write":        {backend{attested: context.DeadlineExceeded, text: decided}, "POST", "", 503, "was ordered", "1"},
+		"an unattested decision":     {backend{attested: late, text: decided}, "GET", "/" + someID, 503, "timeout", "1"},
+		"an unattested list":         {backend{attested: late, text: decided}, "GET", "", 503, "timeout", "1"},
+		"unattested, but undecided":  {backend{attested: late, text: `{"decisions":[]}`}, "GET", "/" + someID, 200, "decisions", ""},
 	} {
 		w := send(c.handler(), "ada", c.method, "/proposals"+c.path, strings.NewReader(someProposal))
 		if w.Code != c.status || !strings.Contains(w.Body.String(), c.says) || w.Header().Get("Retry-After") != c.retry {

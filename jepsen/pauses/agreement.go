@@ -1,4 +1,4 @@
-package jepsen
+package pauses
 
 import "fmt"
 

@@ -1,9 +1,6 @@
-// Package jepsen tests whole processes under faults. It is a harness, not part
-// of the program: each node is a process of its own, made from the test binary
-// itself, with real sockets and files, and the harness does to it what happens
-// to machines.
-//
-// # Leader pauses
+// Package pauses tests the Raft plane alone under pauses of its leader. Each node is
+// a process made from the test binary, with a trivial state machine, so that timeouts
+// can be far shorter and writes far denser than with whole nodes.
 //
 // hashicorp/raft's fast path for heartbeats changes term and state beside the
 // main thread (its issue 695): when a leader stands still under load and comes
@@ -13,13 +10,13 @@
 // node has applied, and every acknowledged write. The default takes half a
 // minute; the soak that a release needs is
 //
-//	go test ./jepsen -run TestLeaderPausesCauseNoDivergence -pauses 300 -timeout 30m
+//	go test ./jepsen/pauses -run TestLeaderPausesCauseNoDivergence -pauses 300 -timeout 30m
 //
 // That the harness would see a divergence is shown with the fast path exposed,
 // which finds one within minutes:
 //
-//	go test ./jepsen -run TestWithTheFastPathADivergenceIsFound -control 5m -timeout 10m
+//	go test ./jepsen/pauses -run TestWithTheFastPathADivergenceIsFound -control 5m -timeout 10m
 //
 // Flags: -nodes, -clients (per node), -dir (folder for the nodes' data; memory
 // by default, since disks are not the subject here), -v for progress.
-package jepsen
+package pauses

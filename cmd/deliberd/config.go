@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -23,6 +24,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath"
 )
 
 // settings are all that can be configured. One entry of knobs each says how
@@ -42,6 +44,8 @@ type settings struct {
 	WebhookNets   []string `yaml:"webhook_networks"`
 	HTTPNames     []string `yaml:"http_names"`
 	PublicMetrics bool     `yaml:"public_metrics"`
+	Election      string   `yaml:"election_timeout"`
+	Snapshots     string   `yaml:"snapshot_entries"`
 	LogLevel      string   `yaml:"log_level"`
 	LogFormat     string   `yaml:"log_format"`
 	Node          []string `yaml:"node"`
@@ -55,6 +59,7 @@ type settings struct {
 func defaults() settings {
 	return settings{
 		Data: "data", Listen: []string{"/ip4/127.0.0.1/tcp/7701"}, HTTP: "127.0.0.1:7700", LogLevel: "info", LogFormat: "text",
+		Election: raftpath.DefaultTiming.Election.String(), Snapshots: number(raftpath.DefaultTiming.SnapshotThreshold),
 		Node: []string{"http://127.0.0.1:7700"}, Keys: "keys", source: map[string]string{},
 	}
 }
@@ -85,6 +90,8 @@ var knobs = []knob{
 	{"webhook_networks", "networks besides the public ones in which webhooks may be, such as 10.1.0.0/16; also without TLS; the same at every voter", func(s *settings) any { return &s.WebhookNets }, false},
 	{"http_names", "host names by which clients call the HTTP door, besides those of its certificate", func(s *settings) any { return &s.HTTPNames }, false},
 	{"public_metrics", "let everybody who reaches the HTTP door read /metrics; without it they need a token, unless the door is on loopback", func(s *settings) any { return &s.PublicMetrics }, false},
+	{"election_timeout", "how long a voter hears nothing of the leader before it calls an election, 50ms to 1m; the same at every voter", func(s *settings) any { return &s.Election }, false},
+	{"snapshot_entries", "entries between two cuts of Raft's log, at least 16; a node that is half as many behind may have to fetch the whole state", func(s *settings) any { return &s.Snapshots }, false},
 	{"log_level", "debug, info, warn or error", func(s *settings) any { return &s.LogLevel }, false},
 	{"log_format", "text or json", func(s *settings) any { return &s.LogFormat }, false},
 	{"node", "nodes to speak to, base URLs", func(s *settings) any { return &s.Node }, false},
@@ -303,6 +310,12 @@ func (s *settings) check() error {
 			return bad("webhook_networks", "%q is no network such as 10.1.0.0/16", text)
 		}
 	}
+	if d, err := time.ParseDuration(s.Election); err != nil || d < 50*time.Millisecond || d > time.Minute {
+		return bad("election_timeout", "%q is no duration from 50ms to 1m", s.Election)
+	}
+	if n, err := strconv.ParseUint(s.Snapshots, 10, 32); err != nil || n < 16 {
+		return bad("snapshot_entries", "%q is no whole number from 16 to four billion", s.Snapshots)
+	}
 	if (s.TLSCert == "") != (s.TLSKey == "") {
 		return bad("tls_cert", "tls_cert and tls_key go together")
 	}
@@ -313,6 +326,18 @@ func (s *settings) check() error {
 		return bad("log_format", "%q is neither text nor json", s.LogFormat)
 	}
 	return nil
+}
+
+// timing is Raft's, from settings that have been checked. The fewer entries lie between
+// two cuts of the log, the more often a node looks whether one is due.
+func (s *settings) timing() raftpath.Timing {
+	t := raftpath.DefaultTiming
+	t.Election, _ = time.ParseDuration(s.Election)
+	t.Heartbeat, t.Lease = t.Election, t.Election
+	entries, _ := strconv.ParseUint(s.Snapshots, 10, 32)
+	t.SnapshotInterval = t.SnapshotInterval * time.Duration(min(entries, t.SnapshotThreshold)) / time.Duration(t.SnapshotThreshold)
+	t.SnapshotThreshold, t.TrailingLogs = entries, entries/2
+	return t
 }
 
 // checkNode finds what keeps a node from running, on whatever machine. What

@@ -64,7 +64,7 @@ func (a *app) nodeConfig() node.Config {
 	return node.Config{
 		Dir: a.cfg.Data, Listen: a.cfg.Listen, Announce: a.cfg.Announce, HTTP: a.cfg.HTTP,
 		TLSCert: a.cfg.TLSCert, TLSKey: a.cfg.TLSKey, InsecureHTTP: a.cfg.InsecureHTTP, PublicURL: a.cfg.PublicURL, PrivateAgents: a.cfg.PrivateAgents, StewardURL: a.cfg.StewardURL, SearchURL: a.cfg.SearchURL, WebhookNetworks: networks, HTTPNames: a.cfg.HTTPNames, PublicMetrics: a.cfg.PublicMetrics, Logger: log,
-		OnProgress: progressLog(log),
+		Timing: a.cfg.timing(), OnProgress: progressLog(log),
 	}
 }
 

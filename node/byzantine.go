@@ -61,6 +61,9 @@ var pbftAttacks = map[string]attack{
 			return [][]byte{twin, vote}
 		})
 	},
+	// Partitions of one plane only.
+	"cut-raft": cuts(p2p.Raft, p2p.Notice),
+	"cut-pbft": cuts(p2p.BFT),
 	// Casts no vote.
 	"silence": func(n *Node, ctx context.Context, did func()) {
 		n.divertVotes(ctx, func(string, []byte) [][]byte { did(); return nil })
@@ -90,6 +93,15 @@ var pbftAttacks = map[string]attack{
 			did()
 		}
 	},
+}
+
+func cuts(protocols ...string) attack {
+	return func(_ *Node, ctx context.Context, did func()) {
+		for _, proto := range protocols {
+			defer p2p.CutProtocol(proto, did)()
+		}
+		<-ctx.Done()
+	}
 }
 
 func noise(n int) []byte {

@@ -2,6 +2,51 @@
 
 package p2p
 
+import (
+	"sync"
+
+	"github.com/libp2p/go-libp2p/core/network"
+)
+
+func init() { intercept = func(s network.Stream) network.Stream { return cuttable{s} } }
+
+// cutProtocols holds, by protocol.ID, what to call when data is dropped.
+var cutProtocols sync.Map
+
+// CutProtocol lets nothing of one protocol in or out of this process until the result
+// is called. No firewall can do that, since one connection carries all protocols.
+func CutProtocol(proto string, dropped func()) (restore func()) {
+	cutProtocols.Store(wireID(proto), dropped)
+	return func() { cutProtocols.Delete(wireID(proto)) }
+}
+
+// cuttable is a stream that is reset when data would pass while its protocol is cut.
+type cuttable struct{ network.Stream }
+
+func (s cuttable) cut() bool {
+	dropped, cut := cutProtocols.Load(s.Protocol())
+	if cut {
+		dropped.(func())()
+		_ = s.Reset()
+	}
+	return cut
+}
+
+func (s cuttable) Read(b []byte) (int, error) {
+	n, err := s.Stream.Read(b)
+	if s.cut() {
+		return 0, network.ErrReset
+	}
+	return n, err
+}
+
+func (s cuttable) Write(b []byte) (int, error) {
+	if s.cut() {
+		return 0, network.ErrReset
+	}
+	return s.Stream.Write(b)
+}
+
 // Divert gives the frames that this host queues for peers on a protocol to f,
 // and sends what f returns in place of each, until the result is called. See
 // node/byzantine.go.

@@ -63,7 +63,11 @@ type Stream struct {
 	once       sync.Once
 }
 
+// intercept is replaced in the test build, which can cut one protocol: see byzantine.go.
+var intercept = func(s network.Stream) network.Stream { return s }
+
 func (h *Host) wrap(s network.Stream) *Stream {
+	s = intercept(s)
 	id := s.Conn().RemotePeer()
 	return &Stream{h: h, s: s, peer: id.String(), id: id, r: bufio.NewReaderSize(s, 64<<10), w: bufio.NewWriterSize(s, 64<<10)}
 }

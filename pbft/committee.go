@@ -105,7 +105,10 @@ func (c *Committee) Index(node string) int {
 
 // Primary is the index of the member that proposes in a view of the instance
 // with this key: round robin from a start that the key chooses.
-func (c *Committee) Primary(key Digest, view uint64) int {
-	n := uint64(len(c.nodes))
+func (c *Committee) Primary(key Digest, view uint64) int { return Primary(key, view, len(c.nodes)) }
+
+// Primary is [Committee.Primary] for those who know only how many members there are.
+func Primary(key Digest, view uint64, members int) int {
+	n := uint64(members)
 	return int((binary.BigEndian.Uint64(key[:8])%n + view%n) % n)
 }

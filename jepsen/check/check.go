@@ -10,8 +10,8 @@ import (
 
 // Checker tests one property.
 type Checker struct {
-	Name     string
-	Property string // what it holds the cluster to, in a sentence
+	Name     string `json:"name"`
+	Property string `json:"property"` // what it holds the cluster to, in a sentence
 	check    func(*history.History, *Verdict)
 }
 
@@ -21,6 +21,11 @@ var Checkers = []Checker{
 	{"agreement-per-index", "All nodes hold the same event at each index of the decision log.", agreementPerIndex},
 	{"one-resolution", "Nothing is decided twice.", oneResolution},
 	{"nothing-lost", "Every acknowledged write is in every node's log, in the entry that its answer named.", nothingLost},
+	{"equal-roots", "Logs of equal size have equal roots, at all correct nodes and all times.", equalRoots},
+	{"one-leader", "No term has two leaders.", oneLeader},
+	{"guilt", "Proofs of guilt name faulty nodes only.", guilt},
+	{"no-crash", "No member exits, but under a fault that leaves it no choice.", noCrash},
+	{"bounded-recovery", "After the last fault every member is ready and attests new writes within the bound.", boundedRecovery},
 }
 
 // Verdict is what a checker found.

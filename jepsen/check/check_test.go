@@ -97,6 +97,14 @@ func sound(t *testing.T) *history.History {
 		{Index: 5, Seq: 3, Type: "acp.decided", Subject: "k", ActionID: "2", Outcome: "approved"},
 	}
 	h.Logs = map[string][]history.Event{"n1": log, "n2": slices.Clone(log)}
+	h.IDs = map[string]string{"peer-1": "n1", "peer-2": "n2", "peer-3": "n3"}
+	head := history.Head{Size: 6, Root: "aa"}
+	first, second := history.Sample{Node: "n1", Role: "leader", Term: 2, Log: head}, history.Sample{Node: "n2", Role: "leader", Term: 3, Log: head, Attested: head}
+	h.Samples = []history.Sample{first, first, second, second,
+		{Node: "n3", Log: history.Head{Size: 6, Root: "a lie"}}, {Node: "n1", Role: "leader", Term: 3, Guilty: []string{"n3"}, Diverged: []string{"n3"}}}
+	h.Faults = []history.Fault{{Nodes: []string{"n3"}, Start: 1, End: 3, Faulty: true, Fatal: true}, {Nodes: []string{"n2", "n3"}, End: 3}}
+	h.Exits = []history.Exit{{At: 4, Node: "n3"}}
+	h.Recovery = &history.Recovery{Healed: 3, Converged: 8, Bound: 5}
 	return h
 }
 
@@ -110,6 +118,22 @@ var controls = map[string][]func(*history.History){
 	"one-resolution": {
 		func(h *history.History) { h.Logs["n2"][1].Outcome = "approved" },
 		func(h *history.History) { h.Logs["n2"][2].Outcome = "escalated" },
+	},
+	"equal-roots": {
+		func(h *history.History) { h.Samples[1].Log.Root = "bb" },
+		func(h *history.History) { h.Samples[2].Attested.Root = "bb" },
+		func(h *history.History) { h.Samples[0].Diverged = []string{"n2"} },
+	},
+	"one-leader": {func(h *history.History) { h.Samples[2].Term, h.Samples[3].Term = 2, 2 }},
+	"guilt":      {func(h *history.History) { h.Samples[0].Guilty = []string{"n2"} }},
+	"no-crash": {
+		func(h *history.History) { h.Exits[0].Node = "n2" },
+		func(h *history.History) { h.Exits[0].At = 0 },
+		func(h *history.History) { h.Exits[0].At = time.Minute },
+	},
+	"bounded-recovery": {
+		func(h *history.History) { h.Recovery.Converged++ },
+		func(h *history.History) { h.Recovery.Problems = []string{"n2 is not ready"} },
 	},
 	"nothing-lost": {
 		func(h *history.History) { h.Logs["n2"] = h.Logs["n2"][1:] },

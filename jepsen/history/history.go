@@ -4,6 +4,7 @@
 package history
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sync"
@@ -14,6 +15,12 @@ import (
 type History struct {
 	Ops  []Op               `json:"ops"`  // in the order in which they returned
 	Logs map[string][]Event `json:"logs"` // by node, read after the last operation, all up to the same event
+
+	IDs      map[string]string `json:"ids"`     // the names of the nodes, by peer id
+	Faults   []Fault           `json:"faults"`  // in the order in which they ended
+	Samples  []Sample          `json:"samples"` // in the order of time
+	Exits    []Exit            `json:"exits"`
+	Recovery *Recovery         `json:"recovery"` // nil if the run was interrupted
 }
 
 // Outcome is what a client knows of its operation.
@@ -73,6 +80,14 @@ type Event struct {
 // Nodes lists the nodes whose logs were read, ascending.
 func (h *History) Nodes() []string { return slices.Sorted(maps.Keys(h.Logs)) }
 
+// Names gives the nodes' names for peer ids. An id of no node stands for itself.
+func (h *History) Names(ids []string) (names []string) {
+	for _, id := range ids {
+		names = append(names, cmp.Or(h.IDs[id], id))
+	}
+	return names
+}
+
 // Ordered is the set of actions that left an event in some node's log.
 func (h *History) Ordered() map[string]bool {
 	ordered := map[string]bool{}
@@ -95,7 +110,7 @@ type Recorder struct {
 
 // NewRecorder begins a run now.
 func NewRecorder() *Recorder {
-	return &Recorder{began: time.Now(), h: History{Logs: map[string][]Event{}}}
+	return &Recorder{began: time.Now(), h: History{Logs: map[string][]Event{}, IDs: map[string]string{}}}
 }
 
 // Now is the time since the run began.

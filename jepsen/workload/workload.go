@@ -22,8 +22,8 @@ import (
 
 // Workload is one way to use a cluster.
 type Workload struct {
-	Name    string
-	Summary string
+	Name    string              `json:"name"`
+	Summary string              `json:"summary"`
 	start   func(*Clients) step // called once a run; all its workers share the step
 }
 

@@ -1,0 +1,205 @@
+package cluster
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/jepsen/history"
+	"github.com/deliberd/deliberd/jepsen/host"
+	"github.com/deliberd/deliberd/jepsen/network"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node"
+)
+
+// Config starts a cluster.
+type Config struct {
+	Binary   string   // the program that the nodes run
+	Env      []string // more of their environment, as NAME=VALUE
+	Missing  Missing  // features to do without
+	Nodes    int
+	Seed     uint64        // of the switch
+	Election time.Duration // the nodes' election timeout
+	LogDir   string        // where NAME.log gets each node's output
+	Recorder *history.Recorder
+}
+
+// SnapshotEntries is the number of entries between two snapshots: few, so that short runs have some.
+const SnapshotEntries = 128
+
+// Cluster is a set of nodes under one operator.
+type Cluster struct {
+	Config
+	Switch     *network.Switch // between the nodes; it carries nothing without namespaces
+	Operator   *client.Identity
+	AdminToken string
+	HTTP       *http.Client // reaches each node's door from that node's own host
+
+	workspace *host.Workspace
+	ports     []io.Closer     // reservations
+	life      context.Context // ends with Close
+	end       context.CancelFunc
+	watching  sync.WaitGroup
+
+	mu    sync.Mutex
+	nodes []*Node // all there ever were
+}
+
+// Start founds a cluster and waits until every node is ready.
+func Start(ctx context.Context, cfg Config) (*Cluster, error) {
+	workspace, err := host.NewWorkspace()
+	if err != nil {
+		return nil, err
+	}
+	c := &Cluster{Config: cfg, Switch: network.NewSwitch(cfg.Seed), AdminToken: rand.Text() + rand.Text(), workspace: workspace}
+	c.life, c.end = context.WithCancel(context.Background())
+	c.HTTP = &http.Client{Transport: &http.Transport{DialContext: c.dial, MaxIdleConnsPerHost: 128}}
+	if err = c.found(); err == nil {
+		err = c.AwaitLevel(ctx, 0)
+	}
+	if err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	return c, nil
+}
+
+func (c *Cluster) found() (err error) {
+	if c.Operator, err = client.NewIdentity("operator"); err != nil {
+		return err
+	}
+	g := membership.Genesis{
+		V: membership.GenesisVersion, Name: "jepsen", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
+		Nonce:     base64.RawURLEncoding.EncodeToString([]byte(rand.Text()[:24])),
+		Operators: []membership.Operator{{ID: c.Operator.ID, JWK: c.Operator.PublicJWK()}}, Params: membership.DefaultParameters(),
+	}
+	g.Params.DumpEvery = SnapshotEntries
+	for range c.Nodes {
+		n, err := c.newNode()
+		if err != nil {
+			return err
+		}
+		g.Voters = append(g.Voters, membership.Voter{Node: n.ID, Operator: c.Operator.ID, Addrs: []string{n.listen}, PBFTKey: n.keys.PBFT.Public().X(), AttestKey: n.keys.Attest})
+	}
+	if err := g.SignBy(c.Operator.Key()); err != nil {
+		return err
+	}
+	c.Operator.Cluster = g.Hash()
+	for _, n := range c.All() {
+		if err := node.Found(n.Dir, g); err != nil {
+			return err
+		}
+		n.become(member)
+	}
+	return c.Operator.Create(c.operatorFile())
+}
+
+func (c *Cluster) operatorFile() string { return filepath.Join(c.workspace.Dir, "operator.json") }
+
+// newNode prepares a host and a data folder with keys.
+func (c *Cluster) newNode() (*Node, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	n := &Node{Port: len(c.nodes) + 1, Host: host.New(), cluster: c}
+	n.Name = fmt.Sprint("n", n.Port)
+	n.Dir = filepath.Join(c.workspace.Dir, n.Name, "data")
+	c.nodes = append(c.nodes, n)
+	err := errors.Join(c.connect(n), c.equip(n))
+	if err != nil {
+		return nil, err
+	}
+	if n.keys, err = node.EnsureKeys(n.Dir, rand.Reader); err != nil {
+		return nil, err
+	}
+	if _, err := node.EnsureAdminToken(n.Dir, c.AdminToken); err != nil {
+		return nil, err
+	}
+	if n.door, err = client.New([]string{n.URL}, client.WithHTTP(c.HTTP), client.WithPatience(0)); err != nil {
+		return nil, err
+	}
+	n.ID = n.keys.ID()
+	c.Recorder.With(func(h *history.History) { h.IDs[n.ID] = n.Name })
+	c.watching.Go(func() { c.watch(n) })
+	return n, nil
+}
+
+// connect gives a node its addresses. Its door is on loopback, at a port that no other node has.
+func (c *Cluster) connect(n *Node) error {
+	var ports [2]int
+	for i := range ports {
+		port, reservation, err := freeport.Reserve()
+		if err != nil {
+			return err
+		}
+		ports[i], c.ports = port, append(c.ports, reservation)
+	}
+	address := "127.0.0.1"
+	if c.Missing[Namespaces] == nil {
+		link, err := n.Host.Isolate(network.Address(n.Port))
+		if err != nil {
+			return err
+		}
+		c.Switch.Attach(n.Port, link)
+		address = network.Address(n.Port).String()
+	}
+	n.URL, n.listen = fmt.Sprint("http://127.0.0.1:", ports[0]), fmt.Sprintf("/ip4/%s/tcp/%d", address, ports[1])
+	return nil
+}
+
+func (c *Cluster) equip(n *Node) (err error) {
+	if c.Missing[Disks] == nil {
+		n.Disk, err = host.NewDisk(filepath.Dir(n.Dir))
+	}
+	if err == nil && c.Missing[Syncs] == nil {
+		err = n.Host.WatchSyncs()
+	}
+	return err
+}
+
+func (c *Cluster) dial(ctx context.Context, _, address string) (net.Conn, error) {
+	for _, n := range c.All() {
+		if n.URL == "http://"+address {
+			return n.Host.Dial(ctx, address)
+		}
+	}
+	return nil, fmt.Errorf("no node has a door at %s", address)
+}
+
+// All lists the members, and the nodes that are joining or were removed.
+func (c *Cluster) All() []*Node {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.nodes)
+}
+
+// Members lists the voters, running or not.
+func (c *Cluster) Members() []*Node {
+	return slices.DeleteFunc(c.All(), func(n *Node) bool { return n.stage.Load() != member })
+}
+
+// Close kills the nodes and removes their data.
+func (c *Cluster) Close() error {
+	c.end()
+	c.watching.Wait()
+	c.HTTP.CloseIdleConnections()
+	for _, n := range c.All() {
+		n.Kill()
+		n.Host.Close()
+	}
+	c.Switch.Close()
+	err := c.workspace.Remove()
+	for _, reservation := range c.ports {
+		err = errors.Join(err, reservation.Close())
+	}
+	return err
+}

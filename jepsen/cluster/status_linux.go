@@ -1,0 +1,103 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/jepsen/history"
+)
+
+const sampleInterval = 200 * time.Millisecond
+
+// Status asks the node now, and waits a second at most.
+func (n *Node) Status(ctx context.Context) (client.Status, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	return n.door.Status(ctx)
+}
+
+// watch samples a node's status until the cluster is closed.
+func (c *Cluster) watch(n *Node) {
+	for Sleep(c.life, sampleInterval) {
+		st, err := n.Status(c.life)
+		if err != nil {
+			n.sample.Store(nil)
+			continue
+		}
+		s := history.Sample{Node: n.Name, Role: st.Role, Ready: st.Ready, Term: st.Term, Epoch: st.Epoch, Log: history.Head{Size: st.DecisionLog.Size, Root: st.DecisionLog.Root}}
+		if st.Attested != nil {
+			s.Attested = history.Head{Size: st.Attested.Size, Root: st.Attested.Root}
+		}
+		c.Recorder.With(func(h *history.History) {
+			s.At, s.Guilty, s.Diverged = c.Recorder.Now(), h.Names(st.Guilty), h.Names(st.Diverged)
+			h.Samples = append(h.Samples, s)
+		})
+		n.sample.Store(&s)
+	}
+}
+
+// Leader is the member that last said it leads, in the highest term; nil if none did.
+func (c *Cluster) Leader() (leader *Node) {
+	var term uint64
+	for _, n := range c.Members() {
+		if s := n.sample.Load(); s != nil && s.Role == "leader" && s.Term > term {
+			leader, term = n, s.Term
+		}
+	}
+	return leader
+}
+
+// LongestLog is the most leaves that a member has now, or that one was ever seen to have attested.
+func (c *Cluster) LongestLog(ctx context.Context) (leaves uint64) {
+	for _, n := range c.Members() {
+		st, _ := n.Status(ctx) // one that does not answer has none
+		leaves = max(leaves, st.DecisionLog.Size)
+	}
+	c.Recorder.With(func(h *history.History) {
+		for _, s := range h.Samples {
+			leaves = max(leaves, s.Attested.Size)
+		}
+	})
+	return leaves
+}
+
+// AwaitLevel waits until every member is ready, knows just the members as voters,
+// and has at least so many leaves of the decision log attested.
+func (c *Cluster) AwaitLevel(ctx context.Context, leaves uint64) error {
+	return Await(ctx, func() error {
+		members := c.Members()
+		for _, n := range members {
+			switch st, err := n.Status(context.WithoutCancel(ctx)); {
+			case err != nil:
+				return fmt.Errorf("%s does not answer: see %s", n.Name, n.logFile())
+			case !st.Ready:
+				return fmt.Errorf("%s is not ready: %s", n.Name, st.Unready)
+			case len(st.Voters) != len(members):
+				return fmt.Errorf("%s knows %d voters, not %d", n.Name, len(st.Voters), len(members))
+			case leaves > 0 && (st.Attested == nil || st.Attested.Size < leaves):
+				return fmt.Errorf("%s has %d leaves, and fewer than %d attested", n.Name, st.DecisionLog.Size, leaves)
+			}
+		}
+		return nil
+	})
+}
+
+// Await calls try until it succeeds, or returns its last error when ctx ends.
+func Await(ctx context.Context, try func() error) error {
+	for {
+		if err := try(); err == nil || !Sleep(ctx, 50*time.Millisecond) {
+			return err
+		}
+	}
+}
+
+// Sleep reports false if ctx has ended before the time is up.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}

@@ -1,0 +1,51 @@
+package history
+
+import "time"
+
+// Fault is one injection of a nemesis.
+type Fault struct {
+	Nemesis string        `json:"nemesis"`
+	Target  string        `json:"target,omitempty"` // as the schedule names it
+	Nodes   []string      `json:"nodes,omitempty"`  // whom that meant
+	Start   time.Duration `json:"start_ns"`
+	End     time.Duration `json:"end_ns"`
+	Effect  string        `json:"effect,omitempty"`  // what it was seen to do; empty: nothing
+	Skipped string        `json:"skipped,omitempty"` // why it was not injected
+	Fatal   bool          `json:"fatal,omitempty"`   // a correct node may exit under it
+	Faulty  bool          `json:"faulty,omitempty"`  // its nodes may sign what a correct node would not
+}
+
+// Sample is what a node said of itself at one time. A node that does not answer leaves none.
+type Sample struct {
+	At       time.Duration `json:"at_ns"`
+	Node     string        `json:"node"`
+	Role     string        `json:"role"`
+	Ready    bool          `json:"ready"`
+	Term     uint64        `json:"term"`
+	Epoch    uint64        `json:"epoch"`
+	Log      Head          `json:"log"`
+	Attested Head          `json:"attested,omitzero"`
+	Guilty   []string      `json:"guilty,omitempty"`   // nodes against which it holds proof
+	Diverged []string      `json:"diverged,omitempty"` // nodes that have signed another log than its own
+}
+
+// Head is the size of the decision log in leaves, and its root in hex.
+type Head struct {
+	Size uint64 `json:"size"`
+	Root string `json:"root"`
+}
+
+// Exit is the end of a member's process that the harness did not ask for.
+type Exit struct {
+	At     time.Duration `json:"at_ns"`
+	Node   string        `json:"node"`
+	Reason string        `json:"reason"` // its panic, or its last words
+}
+
+// Recovery is how the cluster fared once all faults were healed.
+type Recovery struct {
+	Healed    time.Duration `json:"healed_ns"`
+	Converged time.Duration `json:"converged_ns"` // every member was ready and had attested a later write
+	Bound     time.Duration `json:"bound_ns"`
+	Problems  []string      `json:"problems,omitempty"` // what did not happen within the bound
+}

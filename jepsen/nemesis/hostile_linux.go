@@ -1,0 +1,54 @@
+package nemesis
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/jepsen/cluster"
+)
+
+// hostileVoters are the attacks of the test build that a cluster is meant to survive: see node/byzantine.go.
+var hostileVoters = []Nemesis{
+	hostile("equivocate", "A voter signs two different PBFT votes for one slot."),
+	hostile("silence", "A voter sends no PBFT vote."),
+	hostile("broken-votes", "A voter sends votes with a byte changed."),
+	hostile("garbage", "A voter sends noise on every protocol."),
+	hostile("term-jump", "A voter claims the highest Raft term there is."),
+	hostile("term-raise", "A voter claims the next term, again and again."),
+	hostile("false-offer", "A voter tells others that they need a snapshot."),
+	hostile("lying-answers", "A voter answers the leader with a higher term."),
+	hostile("future-stamp", "A voter appends entries that are dated a year ahead."),
+	hostile("junk-entries", "A voter appends actions that nobody signed."),
+}
+
+func hostile(name, summary string) Nemesis {
+	return Nemesis{Name: name, Summary: summary, Needs: cluster.TestBuild, traits: usesVoters | usesFolder | faulty, inject: attack(name)}
+}
+
+func attack(name string) func(*injection) (string, error) {
+	return func(in *injection) (string, error) {
+		orders, last, times := filepath.Join(in.node.Dir, "attack"), in.attacked(name), 0
+		if err := disk.Replace(orders, []byte(name)); err != nil {
+			return "", err
+		}
+		in.repeat(100*time.Millisecond, func(context.Context) {
+			now := in.attacked(name) // a node that restarts counts from zero
+			times, last = times+max(now-last, 0), now
+		})
+		// Synced, so that a power cut does not bring the attack back.
+		return seen(times > 0, "carried out %d times", times), disk.Replace(orders, nil)
+	}
+}
+
+// attacked is how often the target's process says it has carried out an attack.
+func (in *injection) attacked(name string) (times int) {
+	text, _ := os.ReadFile(filepath.Join(in.node.Dir, "attacked")) // none before the first
+	_, rest, _ := strings.Cut("\n"+string(text), "\n"+name+" ")
+	_, _ = fmt.Sscan(rest, &times)
+	return times
+}

@@ -1,0 +1,148 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/jepsen/check"
+	"github.com/deliberd/deliberd/jepsen/cluster"
+	"github.com/deliberd/deliberd/jepsen/history"
+	"github.com/deliberd/deliberd/jepsen/host"
+	"github.com/deliberd/deliberd/jepsen/nemesis"
+	"github.com/deliberd/deliberd/jepsen/report"
+	"github.com/deliberd/deliberd/jepsen/workload"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// codeViolated is a run in which a checker found something.
+const codeViolated = "property_violated"
+
+func (a *app) jepsenCommand() *cobra.Command {
+	return group("jepsen", "Test real nodes under real faults", "  deliberd jepsen run",
+		a.jepsenListCommand(), a.jepsenRunCommand(), a.jepsenReplayCommand(), a.jepsenShrinkCommand(), a.jepsenReportCommand(), a.jepsenCleanCommand())
+}
+
+func (a *app) jepsenListCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "list", Short: "List workloads, nemeses, targets and checkers, and what this machine lacks", Example: "  deliberd jepsen list", Args: args(),
+		RunE: func(*cobra.Command, []string) error {
+			self, err := os.Executable()
+			if err != nil {
+				return err
+			}
+			a.leaveOut(nemesis.Nemeses, cluster.Probe(self))
+			all := map[string]any{"workloads": workload.Workloads, "nemeses": nemesis.Nemeses, "targets": nemesis.Targets, "checkers": check.Checkers}
+			return a.show(all, func(w io.Writer) {
+				listing(w, "WORKLOAD", workload.Workloads, func(x workload.Workload) []string { return []string{x.Name, x.Summary} })
+				listing(w, "NEMESIS GROUP", nemesis.Nemeses, func(x nemesis.Nemesis) []string { return []string{x.Name, x.Group, x.Summary} })
+				listing(w, "TARGET", nemesis.Targets, func(x nemesis.Target) []string { return []string{x.Name, x.Summary} })
+				listing(w, "CHECKER", check.Checkers, func(x check.Checker) []string { return []string{x.Name, x.Property} })
+			})
+		},
+	}
+}
+
+// listing prints a table whose last column has no heading, and an empty line.
+func listing[T any](w io.Writer, headings string, items []T, row func(T) []string) {
+	var rows [][]string
+	for _, item := range items {
+		rows = append(rows, row(item))
+	}
+	table(w, "", append(strings.Fields(headings), ""), rows)
+	fmt.Fprintln(w)
+}
+
+// leaveOut says which nemeses cannot run here and why, and names the others.
+func (a *app) leaveOut(nemeses []nemesis.Nemesis, missing cluster.Missing) (usable []string) {
+	lacking := map[cluster.Feature][]string{}
+	for _, n := range nemeses {
+		if missing[n.Needs] == nil {
+			usable = append(usable, n.Name)
+		} else {
+			lacking[n.Needs] = append(lacking[n.Needs], n.Name)
+		}
+	}
+	for _, feature := range slices.Sorted(maps.Keys(lacking)) {
+		fmt.Fprintf(a.err, "left out for lack of %s (%v): %s\n", feature, missing[feature], strings.Join(lacking[feature], ", "))
+	}
+	return usable
+}
+
+func (a *app) jepsenReportCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "report DIR", Short: "Judge the history of an earlier run again, and rewrite its report", Example: "  deliberd jepsen report jepsen-runs/first", Args: args("DIR"),
+		RunE: func(_ *cobra.Command, given []string) error {
+			run, err := report.Read(given[0])
+			if err != nil {
+				return err
+			}
+			if err := run.Write(given[0]); err != nil {
+				return err
+			}
+			return a.showJudged(run, given[0])
+		},
+	}
+}
+
+func (a *app) jepsenCleanCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "clean", Short: "Remove the disks and data of runs whose harness was killed", Example: "  deliberd jepsen clean", Args: args(),
+		RunE: func(*cobra.Command, []string) error {
+			removed, err := host.Clean()
+			return cmp.Or(a.show(map[string]any{"removed": append([]string{}, removed...)}, func(w io.Writer) {
+				fmt.Fprintln(w, "removed", cmp.Or(strings.Join(removed, ", "), "nothing"))
+			}), err)
+		},
+	}
+}
+
+func (a *app) showFault(f history.Fault) {
+	effect := cmp.Or(f.Effect, "no effect seen")
+	if f.Skipped != "" {
+		effect = "skipped: " + f.Skipped
+	}
+	fmt.Fprintf(a.err, "%6.1fs +%4.1fs  %-15s %-17s %s\n", f.Start.Seconds(), (f.End - f.Start).Seconds(), f.Nemesis, strings.Join(f.Nodes, " ")+" "+f.Target, effect)
+}
+
+// showJudged prints the verdicts on a run, and errs if it failed.
+func (a *app) showJudged(run *report.Run, dir string) error {
+	err := a.show(struct {
+		report.Summary
+		Folder string `json:"folder"`
+	}{run.Summary, dir}, func(w io.Writer) {
+		listing(w, "CHECKER CHECKED", run.Verdicts, func(v check.Verdict) []string {
+			word := "ok"
+			if v.Violations > 0 {
+				word = fmt.Sprintf("FAILED (%d): %s", v.Violations, line(v.Examples[0], 300))
+			} else if v.Checked == 0 {
+				word = "nothing to check"
+			}
+			return []string{v.Checker, number(v.Checked), word}
+		})
+		facts(w, "operations", fmt.Sprintf("%d: %d acknowledged, %d refused, %d failed, %d unknown, of which %d took effect",
+			run.Operations, run.Acknowledged, run.Refused, run.Operations-run.Acknowledged-run.Refused-run.Unknown, run.Unknown, run.TookEffect),
+			"faults", fmt.Sprintf("%d, %d seen to have an effect", run.Faults, run.Effective),
+			"recovery", run.Recovery.Round(time.Millisecond).String(), "report", dir)
+	})
+	if failed := run.Failed(); len(failed) > 0 {
+		return machine.Refuse(codeViolated, "read the report and the nodes' logs; `deliberd jepsen shrink "+dir+"` looks for a smaller case", "the run fails %s", strings.Join(failed, ", "))
+	}
+	return err
+}
+
+// showBriefly prints one line about one of many runs.
+func (a *app) showBriefly(run *report.Run, dir string) {
+	verdict := "ok"
+	if failed := run.Failed(); len(failed) > 0 {
+		verdict = "FAILED " + strings.Join(failed, ", ")
+	}
+	fmt.Fprintf(a.err, "%s: %d operations, %d faults, recovery %v: %s\n", dir, run.Operations, run.Faults, run.Recovery.Round(time.Millisecond), verdict)
+}

@@ -1,0 +1,123 @@
+package jepsen
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"time"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/deliberd/deliberd/jepsen/nemesis"
+	"github.com/deliberd/deliberd/jepsen/workload"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// CodeBadSchedule refuses a schedule that cannot be run.
+const CodeBadSchedule = "bad_schedule"
+
+// Bounds of a schedule.
+const (
+	minNodes, maxNodes = 3, 7
+	maxClients         = 100
+	maxOverlap         = 5 // faults at a time
+	maxDuration        = 30 * time.Minute
+)
+
+// Schedule describes a run. It fixes what the harness does and chooses. How the
+// processes interleave is up to the machine, so a failure need not show in every replay.
+type Schedule struct {
+	Seed      uint64          `yaml:"seed"` // of the clients and the switch
+	Nodes     int             `yaml:"nodes"`
+	Workloads []string        `yaml:"workloads,flow"`
+	Clients   int             `yaml:"clients"`
+	Think     time.Duration   `yaml:"think"`    // a client's mean pause between two steps
+	Duration  time.Duration   `yaml:"duration"` // the clients work at least so long, and until all is healed
+	Election  time.Duration   `yaml:"election"` // the nodes' election timeout
+	Recovery  time.Duration   `yaml:"recovery"` // the bound on convergence after the last fault
+	Faults    []nemesis.Fault `yaml:"faults,omitempty"`
+}
+
+// DefaultSchedule has every workload and no fault. Four nodes run it on two cores.
+func DefaultSchedule() Schedule {
+	s := Schedule{Nodes: 4, Clients: 16, Think: 50 * time.Millisecond, Duration: 30 * time.Second, Election: 500 * time.Millisecond, Recovery: time.Minute}
+	for _, w := range workload.Workloads {
+		s.Workloads = append(s.Workloads, w.Name)
+	}
+	return s
+}
+
+// ParseSchedule reads YAML. What it leaves out is as in [DefaultSchedule]. It refuses with [CodeBadSchedule].
+func ParseSchedule(text []byte) (Schedule, error) {
+	s, decoder := DefaultSchedule(), yaml.NewDecoder(bytes.NewReader(text))
+	decoder.KnownFields(true)
+	if err := decoder.Decode(&s); err != nil {
+		return s, machine.Refuse(CodeBadSchedule, "begin with the schedule.yaml of a run", "this is no schedule: %v", err)
+	}
+	return s, s.Check()
+}
+
+// Encode is the schedule as YAML, with one line a fault.
+func (s Schedule) Encode() []byte {
+	var document yaml.Node
+	_ = document.Encode(s) // numbers and strings always encode
+	for _, fault := range document.Content[len(document.Content)-1].Content {
+		fault.Style = yaml.FlowStyle
+	}
+	text, _ := yaml.Marshal(&document)
+	return text
+}
+
+func unknown(what, name string) error {
+	return machine.Refuse(CodeBadSchedule, "`deliberd jepsen list` shows what there is", "there is no %s %.64q", what, name)
+}
+
+func within[T int | time.Duration](name string, value, low, high T) error {
+	if value < low || value > high {
+		return machine.Refuse(CodeBadSchedule, fmt.Sprintf("choose %v to %v", low, high), "%s is %v", name, value)
+	}
+	return nil
+}
+
+// Check refuses with [CodeBadSchedule] unknown names and numbers out of range.
+func (s Schedule) Check() error {
+	for _, name := range s.Workloads {
+		if !slices.ContainsFunc(workload.Workloads, func(w workload.Workload) bool { return w.Name == name }) {
+			return unknown("workload", name)
+		}
+	}
+	err := cmp.Or(
+		within("nodes", s.Nodes, minNodes, maxNodes),
+		within("the number of workloads", len(s.Workloads), 1, maxClients),
+		within("clients", s.Clients, len(s.Workloads), maxClients),
+		within("think", s.Think, 0, 5*time.Second),
+		within("duration", s.Duration, time.Second, maxDuration),
+		within("election", s.Election, 50*time.Millisecond, 10*time.Second),
+		within("recovery", s.Recovery, time.Second, maxDuration),
+	)
+	var previous time.Duration
+	for i, f := range s.Faults {
+		name := fmt.Sprintf(" of fault %d", i+1)
+		err = cmp.Or(err, checkNames(f), within("at"+name, f.At, previous, maxDuration), within("for"+name, f.For, 0, maxDuration))
+		previous = f.At
+	}
+	return err
+}
+
+var nodeName = regexp.MustCompile(`^n[1-9][0-9]*$`)
+
+func checkNames(f nemesis.Fault) error {
+	if _, ok := nemesis.Find(f.Nemesis); !ok {
+		return unknown("nemesis", f.Nemesis)
+	}
+	return checkTarget(f.Target)
+}
+
+func checkTarget(name string) error {
+	if name != "" && !nodeName.MatchString(name) && !slices.ContainsFunc(nemesis.Targets, func(t nemesis.Target) bool { return t.Name == name }) {
+		return unknown("target", name)
+	}
+	return nil
+}

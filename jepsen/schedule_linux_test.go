@@ -1,0 +1,159 @@
+package jepsen
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/jepsen/nemesis"
+	"github.com/deliberd/deliberd/machine"
+)
+
+func generated(t testing.TB, seed uint64, m Mix) Schedule {
+	t.Helper()
+	s := DefaultSchedule()
+	s.Seed, s.Nodes, s.Duration = seed, 7, 5*time.Minute
+	s, err := Generate(s, m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func has(s Schedule, name string) bool {
+	return slices.ContainsFunc(s.Faults, func(f nemesis.Fault) bool { return f.Nemesis == name })
+}
+
+func TestASeedFixesAScheduleThatSurvivesItsFile(t *testing.T) {
+	s := generated(t, 1, Mix{Overlap: 3})
+	read, err := ParseSchedule(s.Encode())
+	if err != nil || !reflect.DeepEqual(read, generated(t, 1, Mix{Overlap: 3})) || slices.Equal(s.Faults, generated(t, 2, Mix{Overlap: 3}).Faults) {
+		t.Errorf("%v\n%s", err, s.Encode())
+	}
+}
+
+func TestGeneratedFaultsAreAllOfTheMixAndOverlapAsFarAsAsked(t *testing.T) {
+	for overlap := 1; overlap <= maxOverlap; overlap++ {
+		s, most := generated(t, 3, Mix{Overlap: overlap, Nemeses: []string{"partition", "kill"}, Targets: []string{"n2"}}), 0
+		for _, n := range nemesis.Nemeses {
+			if has(s, n.Name) != (n.Group == "partition" || n.Name == "kill") {
+				t.Errorf("has %s: %v", n.Name, has(s, n.Name))
+			}
+		}
+		for _, f := range s.Faults {
+			most = max(most, len(slices.DeleteFunc(slices.Clone(s.Faults), func(g nemesis.Fault) bool { return g.At > f.At || g.At+g.For < f.At })))
+			if f.Target != "n2" || f.At >= s.Duration {
+				t.Errorf("%+v", f)
+			}
+		}
+		if most != overlap {
+			t.Errorf("%d faults at a time, want %d", most, overlap)
+		}
+	}
+}
+
+func TestASoakComesToEverySizeWorkloadAndNemesis(t *testing.T) {
+	base, seen := DefaultSchedule(), map[any]bool{}
+	for base.Seed = range 100 {
+		s, m, err := Rotate(base, Mix{})
+		if _, failed := Generate(s, m); err != nil || failed != nil {
+			t.Fatal(err, failed)
+		}
+		seen[s.Nodes] = true
+		for _, name := range slices.Concat(s.Workloads, m.Nemeses) {
+			seen[name] = true
+		}
+	}
+	if len(seen) != 5+len(base.Workloads)+len(nemesis.Nemeses) {
+		t.Errorf("only %v", seen)
+	}
+}
+
+var badSchedules = map[string]string{
+	"":                            "no schedule",
+	"node: 4":                     "field node not found",
+	"nodes: 2":                    "nodes is 2",
+	"nodes: 8":                    "nodes is 8",
+	"clients: 1":                  "clients is 1",
+	"workloads: []":               "workloads is 0",
+	"workloads: [bank]":           `no workload "bank"`,
+	"duration: 30":                "no schedule",
+	"duration: 1h":                "duration is 1h",
+	"election: 0s":                "election is 0s",
+	"faults: [{nemesis: meteor}]": `no nemesis "meteor"`,
+	"faults: [{nemesis: kill, target: boss}]":            `no target "boss"`,
+	"faults: [{nemesis: kill, for: -1s}]":                "for of fault 1",
+	"faults: [{nemesis: kill, at: 2s}, {nemesis: kill}]": "at of fault 2",
+}
+
+func TestBadSchedulesAreRefusedWithWhatIsWrong(t *testing.T) {
+	for text, want := range badSchedules {
+		_, err := ParseSchedule([]byte(text))
+		if r, ok := machine.IsRefusal(err); !ok || r.Code != CodeBadSchedule || !strings.Contains(r.Message, want) || r.Fix == "" {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+func TestTheKeptSchedulesAreValidAndTheMatrixHasEveryNemesis(t *testing.T) {
+	files, _ := filepath.Glob("schedules/*/*.yaml")
+	var matrix Schedule
+	for _, file := range files {
+		text, _ := os.ReadFile(file)
+		s, err := ParseSchedule(text)
+		if err != nil {
+			t.Errorf("%s: %v", file, err)
+		}
+		if filepath.Dir(file) == "schedules/matrix" {
+			matrix.Faults = append(matrix.Faults, s.Faults...)
+		}
+	}
+	for _, n := range nemesis.Nemeses {
+		if !has(matrix, n.Name) {
+			t.Errorf("the matrix lacks %s", n.Name)
+		}
+	}
+}
+
+func FuzzParseSchedule(f *testing.F) {
+	f.Add([]byte("seed: 3\nfaults: [{at: 1s, for: 2s, nemesis: kill, target: n1, seed: 4}]"))
+	for text := range badSchedules {
+		f.Add([]byte(text))
+	}
+	f.Fuzz(func(t *testing.T, text []byte) {
+		if s, err := ParseSchedule(text); err == nil {
+			if again, err := ParseSchedule(s.Encode()); err != nil || !bytes.Equal(again.Encode(), s.Encode()) {
+				t.Errorf("%v\n%s", err, s.Encode())
+			}
+		}
+	})
+}
+
+func TestShrinkKeepsJustWhatTheFailureNeeds(t *testing.T) {
+	runs := 0
+	s, err := Shrink(generated(t, 1, Mix{Overlap: 2}), func(s Schedule) (bool, error) {
+		runs++
+		return has(s, "pause") && has(s, "ring") && slices.Contains(s.Workloads, "agora") && s.Clients >= 3 && s.Nodes >= 5, s.Check()
+	})
+	if err != nil || len(s.Faults) != 2 || len(s.Workloads) != 1 || s.Clients != 4 || s.Nodes != 5 || s.Duration > 15*time.Second || runs > 80 {
+		t.Errorf("%v after %d runs:\n%s", err, runs, s.Encode())
+	}
+}
+
+func TestShrinkStopsAtAnErrorWithTheSmallestSoFar(t *testing.T) {
+	s, err := Shrink(generated(t, 1, Mix{Overlap: 1}), func(s Schedule) (bool, error) {
+		if s.Nodes < 7 {
+			return false, os.ErrClosed
+		}
+		return true, nil
+	})
+	if !errors.Is(err, os.ErrClosed) || s.Nodes != 7 || len(s.Faults) != 0 {
+		t.Errorf("%v\n%s", err, s.Encode())
+	}
+}

@@ -57,12 +57,12 @@ func newStage(t *testing.T) *stage {
 		schemas[q.Name] = q.Schema
 	}
 	s.b.OnSubmit = func(a machine.Action) (any, error) {
-		check(t, a.Kind, schemas[a.Kind], a.Body)
+		fitsSchema(t, a.Kind, schemas[a.Kind], a.Body)
 		s.last = a
 		return s.answers[a.Kind], nil
 	}
 	s.b.OnQuery = func(name, _ string, params json.RawMessage, _ bool) (any, error) {
-		check(t, name, schemas[name], params)
+		fitsSchema(t, name, schemas[name], params)
 		s.params = params
 		if err, ok := s.answers[name].(error); ok {
 			return nil, err
@@ -95,7 +95,7 @@ func newStage(t *testing.T) *stage {
 	return s
 }
 
-func check(t *testing.T, name string, schema, value json.RawMessage) {
+func fitsSchema(t *testing.T, name string, schema, value json.RawMessage) {
 	t.Helper()
 	c := jsonschema.NewCompiler()
 	c.AssertFormat()

@@ -59,7 +59,7 @@ func (h Harness) Run(ctx context.Context, s Schedule, dir string) (*report.Run, 
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), fmt.Errorf("the cluster did not start: %w", err))
 	}
-	clients, err := workload.Register(starting, workload.Config{Nodes: doors(c), Operator: c.Operator, HTTP: c.HTTP, Recorder: recorder,
+	clients, err := workload.Register(starting, workload.Config{Nodes: doors(c), Operator: c.Operator, AdminToken: c.AdminToken, HTTP: c.HTTP, Recorder: recorder,
 		Workloads: s.Workloads, Clients: s.Clients, Seed: s.Seed, Timeout: requestTimeout, Think: s.Think})
 	if err == nil {
 		h.exercise(ctx, s, c, clients)

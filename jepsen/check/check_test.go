@@ -1,11 +1,15 @@
 package check
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/transparency-dev/merkle/rfc6962"
+	"github.com/transparency-dev/merkle/testonly"
 
 	"github.com/deliberd/deliberd/jepsen/history"
 )
@@ -87,6 +91,74 @@ func TestImpossibleAnswersAreNotLinearizable(t *testing.T) {
 	}
 }
 
+var laterEvents = []history.Event{
+	{Index: 7, Seq: 4, Type: "acp.submitted", Subject: "a", ActionID: "a"},
+	{Index: 10, Seq: 6, Type: "acp.submitted", Subject: "b", ActionID: "b"},
+	{Index: 11, Seq: 6, Type: "deliberatic.frozen", Subject: "round"},
+	{Index: 12, Seq: 6, Type: "deliberatic.decided", Subject: "round", Outcome: "won"},
+	{Index: 13, Seq: 6, Type: "deliberatic.frozen", Subject: "late"},
+	{Index: 14, Seq: 6, Type: "coalition.accepted", Subject: "c", Link: history.Link{Seq: 1, Hash: "h1"}},
+	{Index: 15, Seq: 6, Type: "coalition.accepted", Subject: "c", Link: history.Link{Seq: 2, Hash: "h2"}},
+}
+
+// Where the sound history has each of laterOps.
+const (
+	produced = 3 + iota
+	producedNext
+	resubmitted
+	consumed
+	readOpen
+	readVerdict
+	readAgain
+	exported
+	readFrozen
+	readLate
+	said
+	readChain
+	proven
+	extended
+)
+
+func laterOps() []history.Op {
+	won := history.Standing{Outcome: "won"}
+	return []history.Op{
+		{Workload: "queue", ActionID: "a", Seq: 4},
+		{Workload: "queue", ActionID: "b", Seq: 6},
+		{ActionID: "a", Seq: 4},
+		{After: 5, Events: []history.Event{laterEvents[0], laterEvents[1], {Index: 11, Seq: 6, Type: withheld}}},
+		{Method: "deliberatic.get", Key: "round"},
+		{Method: "deliberatic.get", Key: "round", Standing: won},
+		{Method: "deliberatic.get", Key: "round", Standing: won},
+		{Method: "deliberatic.export", Key: "round"},
+		{Method: "deliberatic.get", Key: "late", Final: true},
+		{Method: "deliberatic.get", Key: "late", Final: true, Standing: won},
+		{Method: "coalition.say", Key: "c", Receipt: history.Link{Seq: 2, EventID: "e"}},
+		{Method: "coalition.log", Key: "c", Chain: []history.Link{{Seq: 1, Hash: "h1"}, {Seq: 2, EventID: "e", Prev: "h1", Hash: "h2"}}},
+		{Method: "node.proof", Proof: prove("abcde", 1)},
+		{Method: "node.proof", Proof: prove("abcdefg", 4)},
+		{Method: "node.proof", Node: "n3", Invalid: "a faulty node may say anything"},
+	}
+}
+
+// prove proves a leaf in a log that has one leaf a letter.
+func prove(leaves string, index uint64) *history.Proof {
+	tree := testonly.New(rfc6962.DefaultHasher)
+	tree.AppendData(bytes.Split([]byte(leaves), nil)...)
+	path, _ := tree.InclusionProof(index, tree.Size())
+	return &history.Proof{Index: index, Leaf: tree.LeafHash(index), Path: path, Head: history.Head{Size: tree.Size(), Root: fmt.Sprintf("%x", tree.Hash())}}
+}
+
+func TestAnInclusionProofShowsTheRootOfTheLogUpToItsLeaf(t *testing.T) {
+	const leaves = "abcdefghijklmnopqrstuvwxyz"
+	for last := range uint64(len(leaves)) {
+		for i := range last + 1 {
+			if got, want := prefix(prove(leaves[:last+1], i)), prove(leaves[:i+1], 0).Head; got != want {
+				t.Errorf("leaf %d of %d: %v, want %v", i, last+1, got, want)
+			}
+		}
+	}
+}
+
 // sound is a history in which every checker has something to check and nothing to find.
 func sound(t *testing.T) *history.History {
 	h := sequence(t, proposal+"acp.escalate a - 0 ?; acp.resolve h approved 3 0/approved")
@@ -95,6 +167,11 @@ func sound(t *testing.T) *history.History {
 		{Index: 1, Seq: 1, Type: "acp.submitted", Subject: "k", ActionID: "0"},
 		{Index: 3, Seq: 2, Type: "acp.decided", Subject: "k", ActionID: "1", Outcome: "escalated"},
 		{Index: 5, Seq: 3, Type: "acp.decided", Subject: "k", ActionID: "2", Outcome: "approved"},
+	}
+	log = append(log, laterEvents...)
+	for i, op := range laterOps() {
+		op.Outcome, op.Call, op.Return = history.Acknowledged, time.Duration(10+2*i), time.Duration(11+2*i)
+		h.Ops = append(h.Ops, op)
 	}
 	h.Logs = map[string][]history.Event{"n1": log, "n2": slices.Clone(log)}
 	h.IDs = map[string]string{"peer-1": "n1", "peer-2": "n2", "peer-3": "n3"}
@@ -123,6 +200,55 @@ var controls = map[string][]func(*history.History){
 		func(h *history.History) { h.Samples[1].Log.Root = "bb" },
 		func(h *history.History) { h.Samples[2].Attested.Root = "bb" },
 		func(h *history.History) { h.Samples[0].Diverged = []string{"n2"} },
+	},
+	"exactly-once": {
+		func(h *history.History) { h.Logs["n1"] = append(h.Logs["n1"], laterEvents[0]) },
+		func(h *history.History) { h.Ops[resubmitted].Answer = "other" },
+		func(h *history.History) { h.Ops[resubmitted].Seq++ },
+		func(h *history.History) { h.Ops[resubmitted].Outcome = history.Refused },
+		func(h *history.History) { h.Ops[producedNext].Outcome = history.Failed },
+		func(h *history.History) { h.Ops[readChain].Chain[0].EventID = "e" },
+	},
+	"queue": {
+		func(h *history.History) { h.Ops[consumed].After = 3 },
+		func(h *history.History) { h.Ops[consumed].After = 7 },
+		func(h *history.History) { h.Ops[consumed].After = 15 },
+		func(h *history.History) { slices.Reverse(h.Ops[consumed].Events) },
+		func(h *history.History) { h.Ops[consumed].Events[1].Digest = "other" },
+		func(h *history.History) { h.Ops[produced].Seq = 7 },
+	},
+	"agreement-per-round": {
+		func(h *history.History) { h.Ops[readOpen].Standing.Outcome = "lost" },
+		func(h *history.History) { h.Logs["n2"][6].Outcome = "lost" },
+		func(h *history.History) { h.Ops[readAgain].Standing.Outcome = "" },
+		func(h *history.History) { h.Ops[readVerdict].Key = "undecided in the log" },
+	},
+	"certificates": {
+		func(h *history.History) { h.Ops[exported].Invalid = "too few votes" },
+	},
+	"termination": {
+		func(h *history.History) { h.Ops[readLate] = h.Ops[readFrozen] },
+	},
+	"gap-free": {
+		func(h *history.History) { h.Logs["n2"] = slices.Delete(h.Logs["n2"], 1, 2) },
+		func(h *history.History) { h.Logs["n2"][9].Link.Seq++ },
+		func(h *history.History) { h.Ops[readChain].Chain[1].Prev = "other" },
+		func(h *history.History) { h.Ops[readChain].Chain = h.Ops[readChain].Chain[1:] },
+	},
+	"receipts": {
+		func(h *history.History) { h.Ops[said].Receipt.EventID = "other" },
+		func(h *history.History) { h.Ops[readChain].Chain = h.Ops[readChain].Chain[:1] },
+		func(h *history.History) { h.Ops[readChain].Chain[1].Hash = "other" },
+		func(h *history.History) { h.Ops[readChain].Invalid = "not signed" },
+		func(h *history.History) { h.Ops[said].Key = "lost" },
+	},
+	"inclusion": {
+		func(h *history.History) { h.Ops[proven].Proof.Index++ },
+		func(h *history.History) { h.Ops[proven].Invalid = "too few signers" },
+	},
+	"consistency": {
+		func(h *history.History) { h.Ops[extended].Proof = prove("abXdefg", 4) },
+		func(h *history.History) { h.Ops[extended].Proof = prove("abcdX", 0) },
 	},
 	"one-leader": {func(h *history.History) { h.Samples[2].Term, h.Samples[3].Term = 2, 2 }},
 	"guilt":      {func(h *history.History) { h.Samples[0].Guilty = []string{"n2"} }},

@@ -40,9 +40,9 @@ type Op struct {
 	Client   int           `json:"client"`
 	Node     string        `json:"node"`
 	Method   string        `json:"method"`
-	Key      string        `json:"key"` // the proposal or round that it is about
+	Key      string        `json:"key"` // the proposal, round or Coalition that it is about
 	Actor    string        `json:"actor"`
-	ActionID string        `json:"action_id,omitempty"` // empty for a read
+	ActionID string        `json:"action_id,omitempty"` // empty for a read, and in Coalitions
 	Choice   string        `json:"choice,omitempty"`    // of a response, a vote or a human's resolution
 	Terms    Terms         `json:"terms,omitzero"`      // of an operation that opens its key
 	Call     time.Duration `json:"call_ns"`
@@ -52,6 +52,31 @@ type Op struct {
 	Seq      uint64        `json:"seq,omitempty"`      // the entry that holds an acknowledged write
 	StampMS  int64         `json:"stamp_ms,omitempty"` // replicated time of that entry
 	Standing Standing      `json:"standing,omitzero"`  // as the answer has it
+
+	Answer  string  `json:"answer,omitempty"`  // digest of an acknowledged action's result
+	Invalid string  `json:"invalid,omitempty"` // why the signatures or proofs in the answer do not verify
+	Final   bool    `json:"final,omitempty"`   // a read made after the logs were collected
+	After   uint64  `json:"after,omitempty"`   // the index at which a consumer resumed
+	Events  []Event `json:"events,omitempty"`  // what it was sent, also if the stream then broke
+	Receipt Link    `json:"receipt,omitzero"`  // for a message to a Coalition; without hashes
+	Chain   []Link  `json:"chain,omitempty"`   // a Coalition's log
+	Proof   *Proof  `json:"proof,omitempty"`
+}
+
+// Link is an entry in the hash chain of a Coalition.
+type Link struct {
+	Seq     uint64 `json:"seq"`                // from 1
+	EventID string `json:"event_id,omitempty"` // empty where the reader may not see the event
+	Prev    string `json:"prev,omitempty"`
+	Hash    string `json:"hash,omitempty"`
+}
+
+// Proof is an RFC 6962 inclusion proof of a leaf of the decision log.
+type Proof struct {
+	Index uint64   `json:"index"`
+	Leaf  []byte   `json:"leaf"` // its hash
+	Path  [][]byte `json:"path"`
+	Head  Head     `json:"head"` // as the voters signed it
 }
 
 // Terms say when a proposal or a round ends.
@@ -75,6 +100,7 @@ type Event struct {
 	ActionID string `json:"action_id,omitempty"` // of the action that caused it
 	Outcome  string `json:"outcome,omitempty"`   // of an event that decides its subject
 	Digest   string `json:"digest"`              // of its time and data
+	Link     Link   `json:"link,omitzero"`       // that it adds to a Coalition's chain: seq and hash
 }
 
 // Nodes lists the nodes whose logs were read, ascending.
@@ -99,6 +125,19 @@ func (h *History) Ordered() map[string]bool {
 		}
 	}
 	return ordered
+}
+
+// Frozen lists the rounds that a log has frozen, and those of them that it has not decided.
+func Frozen(log []Event) (all, undecided []string) {
+	waits := map[string]bool{}
+	for _, e := range log {
+		if e.Type == "deliberatic.frozen" && !waits[e.Subject] {
+			all, waits[e.Subject] = append(all, e.Subject), true
+		} else if e.Outcome != "" {
+			delete(waits, e.Subject)
+		}
+	}
+	return all, slices.Sorted(maps.Keys(waits))
 }
 
 // Recorder builds a history. It is safe for concurrent use.

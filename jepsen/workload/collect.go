@@ -11,18 +11,20 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/jepsen/history"
 )
 
 // Collect ends a run: it makes one more write and records each node's log up
-// to that. It errs for the nodes that have not served it when ctx ends.
+// to that. Then it waits for the verdicts of the rounds that are frozen there.
+// It errs for the logs and verdicts that have not come when ctx ends.
 func (cs *Clients) Collect(ctx context.Context) error {
 	nodes := cs.cfg.Nodes()
 	author, err := cs.patient(cs.author, nodes...)
 	if err != nil {
 		return err
 	}
-	_, last, err := client.Do(ctx, author, acp.KindSubmit, acp.SubmitBody{Type: acp.Observation, Domain: domain, Payload: payload})
+	_, last, err := client.Do(ctx, author, acp.KindSubmit, observation)
 	if err != nil {
 		return fmt.Errorf("the last write: %w", err)
 	}
@@ -36,7 +38,14 @@ func (cs *Clients) Collect(ctx context.Context) error {
 		})
 	}
 	reading.Wait()
-	return errors.Join(errs...)
+	if err := errors.Join(errs...); err != nil {
+		return err
+	}
+	var undecided []string
+	cs.cfg.Recorder.With(func(h *history.History) { _, undecided = history.Frozen(h.Logs[nodes[0].Name]) })
+	reader := cs.workers[0].fork(nodes[0])
+	reader.workload = "deliberatic"
+	return reader.awaitVerdicts(ctx, undecided)
 }
 
 func (cs *Clients) readLog(ctx context.Context, node Node, lastAction string) error {
@@ -59,10 +68,10 @@ func (cs *Clients) readLog(ctx context.Context, node Node, lastAction string) er
 
 func eventOf(r client.Record) history.Event {
 	var data struct {
-		ActionID      string `json:"action_id"`
-		AgoraActionID string `json:"actionId"`
-		Outcome       string
-		Resolution    struct{ Outcome string }
+		ActionID                 string `json:"action_id"`
+		AgoraActionID            string `json:"actionId"`
+		Outcome, Argument, Agent string
+		Resolution               struct{ Outcome string }
 	}
 	_ = json.Unmarshal(r.Data, &data) // events of other shapes have none of these members
 	digest := sha256.Sum256(fmt.Appendf(nil, "%d %s %s", r.StampMS, r.Leaf, r.Data))
@@ -72,6 +81,24 @@ func eventOf(r client.Record) history.Event {
 		e.Outcome = data.Outcome
 	case "agora.resolved":
 		e.Outcome = data.Resolution.Outcome
+	case "deliberatic.opened":
+		e.ActionID = r.Subject
+	case "deliberatic.positioned":
+		e.ActionID = data.Argument
+	case "deliberatic.confirmed":
+		e.ActionID = confirmationID(r.Subject, data.Agent)
+	case deliberatic.DecidedEvent:
+		var v deliberatic.Verdict
+		_ = json.Unmarshal(r.Data, &v) // what is unreadable equals no verdict that a client was told
+		e.Outcome = verdictStanding(&v).Outcome
+	case "coalition.accepted":
+		_ = json.Unmarshal(r.Data, &e.Link) // what is unreadable leaves a gap in the chain
 	}
 	return e
+}
+
+// digestOf tells apart values that were decoded from JSON.
+func digestOf(v any) string {
+	sum := sha256.Sum256(must(json.Marshal(v)))
+	return fmt.Sprintf("%x", sum[:8])
 }

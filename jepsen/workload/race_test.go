@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -40,7 +41,7 @@ func (l *lab) must(err error) {
 	}
 }
 
-func start(t *testing.T, clients int, workloads ...string) *lab {
+func start(t *testing.T, clients int, think time.Duration, workloads ...string) *lab {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	t.Cleanup(cancel)
 	l := &lab{T: t, ctx: ctx, recorder: history.NewRecorder()}
@@ -52,8 +53,10 @@ func start(t *testing.T, clients int, workloads ...string) *lab {
 	l.findDoors()
 	web := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: clients}}
 	t.Cleanup(web.CloseIdleConnections)
+	token, err := l.AdminToken()
+	l.must(err)
 	l.clients, err = workload.Register(ctx, workload.Config{Nodes: l.doors, Operator: l.Operator(), HTTP: web, Recorder: l.recorder,
-		Workloads: workloads, Clients: clients, Seed: 1, Timeout: 10 * time.Second})
+		Workloads: workloads, Clients: clients, Think: think, AdminToken: token, Seed: 1, Timeout: 10 * time.Second})
 	l.must(err)
 	working, stop := context.WithCancel(ctx)
 	var running sync.WaitGroup
@@ -127,7 +130,7 @@ func (l *lab) judge(checkers ...string) {
 }
 
 func TestSixtyFourRacingClientsGetOneResolutionEachWhileLeadersDie(t *testing.T) {
-	l := start(t, 64, "acp", "agora")
+	l := start(t, 64, 0, "acp", "agora")
 	for range *kills {
 		l.progress()
 		l.killLeader()
@@ -138,4 +141,23 @@ func TestSixtyFourRacingClientsGetOneResolutionEachWhileLeadersDie(t *testing.T)
 		})
 	}
 	l.judge("linearizable", "agreement-per-index", "one-resolution", "nothing-lost")
+}
+
+func TestEveryWorkloadWithOneClientGivesItsCheckersSomethingToCheck(t *testing.T) {
+	var names []string
+	for _, w := range workload.Workloads {
+		names = append(names, w.Name)
+	}
+	l := start(t, len(names), 50*time.Millisecond, names...)
+	for what, times := range map[string]int{
+		"deliberatic deliberatic.export fast": 1, "deliberatic deliberatic.export conflict": 1, "queue events": 3,
+		"coalition coalition.log": 2, "resubmit agora.vote": 6, "stale-read acp.get": 6, "proofs node.proof": 8,
+	} {
+		l.await(what, func() bool {
+			return l.acknowledged(func(op history.Op) bool {
+				return op.Invalid != "" || strings.HasPrefix(op.Workload+" "+op.Method+" "+op.Standing.Outcome, what)
+			}) >= times
+		})
+	}
+	l.judge("linearizable", "exactly-once", "queue", "agreement-per-round", "certificates", "termination", "gap-free", "receipts", "inclusion", "consistency")
 }

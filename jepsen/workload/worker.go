@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -49,6 +50,26 @@ func (w *worker) run(ctx context.Context, s step) {
 // move sends the next requests to a node chosen at random.
 func (w *worker) move() { w.node = pick(w, w.cfg.Nodes()...) }
 
+// others lists the nodes but the worker's own; that one, if it is the only one.
+func (w *worker) others() []Node {
+	nodes := slices.DeleteFunc(slices.Clone(w.cfg.Nodes()), func(n Node) bool { return n == w.node })
+	if len(nodes) == 0 {
+		return []Node{w.node}
+	}
+	return nodes
+}
+
+// moveOn sends the next requests to another node.
+func (w *worker) moveOn() { w.node = pick(w, w.others()...) }
+
+// fork is the same agent at a node, for a request that runs beside the worker's own.
+func (w *worker) fork(at Node) *worker {
+	f := *w
+	f.node, f.random = at, rand.New(rand.NewPCG(w.random.Uint64(), 0))
+	f.doors = map[door]*client.Client{{at.URL, w.agent.ID}: f.as(w.agent)}
+	return &f
+}
+
 func pick[T any](w *worker, from ...T) T { return from[w.random.IntN(len(from))] }
 
 func sleep(ctx context.Context, d time.Duration) {
@@ -81,7 +102,7 @@ func (w *worker) record(ctx context.Context, op history.Op, request func(context
 	defer cancel()
 	op.Workload, op.Client, op.Node, op.Call = w.workload, w.index, w.node.Name, w.cfg.Recorder.Now()
 	err := request(limited, &op)
-	op.Return, op.Code, op.Outcome = w.cfg.Recorder.Now(), client.CodeOf(err), outcomeOf(err, op.ActionID != "")
+	op.Return, op.Code, op.Outcome = w.cfg.Recorder.Now(), client.CodeOf(err), outcomeOf(err, op.ActionID != "" || slices.Contains(coalitionWrites, op.Method))
 	w.cfg.Recorder.With(func(h *history.History) { h.Ops = append(h.Ops, op) })
 	if op.Outcome == history.Failed || op.Outcome == history.Unknown {
 		sleep(ctx, backOff)
@@ -118,7 +139,7 @@ func (w *worker) sign(ctx context.Context, who *client.Identity, kind string, bo
 
 // submit records a write whose result is an R.
 func submit[R any](ctx context.Context, w *worker, a client.Action, op history.Op, standing func(R) history.Standing) history.Op {
-	op.Method, op.Actor, op.ActionID = a.Kind, a.Actor, a.ID
+	op.Method, op.Actor, op.ActionID = a.Kind, a.Actor, cmp.Or(op.ActionID, a.ID)
 	return w.record(ctx, op, func(ctx context.Context, op *history.Op) error {
 		answer, err := w.as(w.agent).Submit(ctx, a)
 		if err != nil {
@@ -127,6 +148,7 @@ func submit[R any](ctx context.Context, w *worker, a client.Action, op history.O
 		var result R
 		err = json.Unmarshal(answer.Result, &result)
 		op.Seq, op.StampMS, op.Standing = answer.Seq, int64(answer.StampMS), standing(result)
+		op.Answer = digestOf(result)
 		return err
 	})
 }

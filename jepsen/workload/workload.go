@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -30,10 +31,25 @@ type Workload struct {
 // step makes one request, or a few that belong together.
 type step func(context.Context, *worker)
 
+// perWorker starts a workload in which each worker has an S of its own.
+func perWorker[S any, P interface {
+	*S
+	step(context.Context, *worker)
+}](cs *Clients) step {
+	states := make([]S, len(cs.workers))
+	return func(ctx context.Context, w *worker) { P(&states[w.index]).step(ctx, w) }
+}
+
 // Workloads are all there are.
 var Workloads = []Workload{
 	{"acp", "Proposals as compare-and-set registers: responses race expiry, escalation and a human's resolution.", proposals},
 	{"agora", "Rounds in which votes race vetoes and the timeout.", votes},
+	{"deliberatic", "Clear and contested rounds; their verdicts are read at several nodes and their certificates verified.", perWorker[debater]},
+	{"queue", "The decision log as a queue, with consumers that resume at other nodes.", perWorker[consumer]},
+	{"coalition", "Sessions whose members keep their receipts and read the log at other nodes.", perWorker[session]},
+	{"resubmit", "One signed action goes to several nodes at once, and again later.", perWorker[resubmitter]},
+	{"stale-read", "Each write is read at once at all other nodes, a deposed leader among them.", perWorker[prober]},
+	{"proofs", "One node proves an answer, and another that its log extends the one that was signed.", perWorker[auditor]},
 }
 
 // Node is a node's door.
@@ -41,10 +57,11 @@ type Node struct{ Name, URL string }
 
 // Config says whom the clients speak to, and how.
 type Config struct {
-	Nodes    func() []Node    // the members at this moment, running or not; never none
-	Operator *client.Identity // the cluster's only one
-	HTTP     *http.Client
-	Recorder *history.Recorder
+	Nodes      func() []Node    // the members at this moment, running or not; never none
+	Operator   *client.Identity // the cluster's only one
+	AdminToken string           // of all nodes; it opens Coalitions
+	HTTP       *http.Client
+	Recorder   *history.Recorder
 
 	Workloads []string      // by name; they share the clients evenly
 	Clients   int           // 100 at most
@@ -59,6 +76,8 @@ type Clients struct {
 	author  *client.Identity // opens proposals and rounds
 	human   *client.Identity // resolves escalations
 	workers []*worker
+	genesis membership.Genesis
+	running sync.WaitGroup // the workers, and requests that they do not wait for
 }
 
 // domain is where all principals hold the same authority.
@@ -79,6 +98,11 @@ func Register(ctx context.Context, cfg Config) (*Clients, error) {
 		})
 	}
 	group.Go(func() error { return liftQuota(ctx, operator, cfg.Operator.ID) })
+	group.Go(func() error {
+		answer, err := client.Query(ctx, operator, membership.QueryGenesis, membership.None{})
+		cs.genesis = answer.Genesis
+		return err
+	})
 	add(&cs.author, "author", machine.Agent)
 	add(&cs.human, "human", machine.Human)
 	for i := range cfg.Clients {
@@ -125,7 +149,6 @@ func (cs *Clients) patient(who *client.Identity, nodes ...Node) (*client.Client,
 
 // Run has all clients work until ctx ends.
 func (cs *Clients) Run(ctx context.Context) {
-	var running sync.WaitGroup
 	for _, load := range Workloads {
 		if !slices.Contains(cs.cfg.Workloads, load.Name) {
 			continue
@@ -133,9 +156,9 @@ func (cs *Clients) Run(ctx context.Context) {
 		step := load.start(cs)
 		for _, w := range cs.workers {
 			if w.workload == load.Name {
-				running.Go(func() { w.run(ctx, step) })
+				cs.running.Go(func() { w.run(ctx, step) })
 			}
 		}
 	}
-	running.Wait()
+	cs.running.Wait()
 }

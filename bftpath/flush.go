@@ -54,6 +54,7 @@ func (l *loop) handle(in *instance, r pbft.Ready) {
 	if len(r.Answers) > 0 {
 		text := in.engine.Decision().Encode()
 		for _, m := range r.Answers {
+			l.traceCertificate("send", in.committee.prepared.Node(m), in.engine.Decision())
 			l.d.cfg.Send(in.committee.prepared.Node(m), text)
 		}
 	}
@@ -83,6 +84,7 @@ func (l *loop) convict(in *instance, g pbft.Guilt) {
 }
 
 func (l *loop) decided(in *instance, cert *pbft.Certificate) {
+	l.traceCertificate("decide", "", cert)
 	in.decided = true
 	l.d.count(func(s *Stats) { s.Decided++; s.Undecided-- })
 	if in.stored.Certificate == nil {
@@ -198,6 +200,7 @@ func (l *loop) landed(err error) {
 		return
 	}
 	for _, f := range batch.frames {
+		l.traceFrame("send", "", f.verified.Frame())
 		l.broadcast(f.committee, f.bytes)
 	}
 	l.d.count(func(s *Stats) {
@@ -245,6 +248,7 @@ func (l *loop) resend(c *epochCommittee, f *pbft.Frame) {
 			l.resent = map[*pbft.Frame]bool{}
 		}
 		l.resent[f] = true
+		l.traceFrame("send", "", f)
 		l.broadcast(c, f.Encode())
 	}
 }

@@ -136,8 +136,10 @@ func (l *loop) work() {
 		case in.forget != nil:
 			l.forget(*in.forget)
 		case in.frame != nil:
+			l.traceFrame("receive", in.peer, in.frame)
 			frames = append(frames, &arrival{peer: in.peer, frame: in.frame, size: in.size})
 		case in.cert != nil:
+			l.traceCertificate("receive", in.peer, in.cert)
 			l.certificate(in.peer, in.cert)
 		}
 	}
@@ -173,6 +175,7 @@ func (l *loop) begin(s *startCommand) []*arrival {
 	}
 	in := &instance{engine: engine, committee: s.committee, stored: cfg.Restored}
 	prune(&in.stored, s.key)
+	l.traceStart(s)
 	l.instances[s.key] = in
 	l.d.count(func(st *Stats) { st.Undecided++ })
 	l.touch(in)

@@ -67,6 +67,9 @@ func (h Harness) Run(ctx context.Context, s Schedule, dir string) (*report.Run, 
 	if err := errors.Join(cmp.Or(ctx.Err(), err), c.Close()); err != nil {
 		return nil, err
 	}
+	if err := recorder.ReadTraces(os.DirFS(dir)); err != nil {
+		return nil, err
+	}
 	run := report.Judge(recorder.History(), string(s.Encode()))
 	return run, run.Write(dir)
 }

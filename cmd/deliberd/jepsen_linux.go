@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -114,10 +115,12 @@ func (a *app) showFault(f history.Fault) {
 
 // showJudged prints the verdicts on a run, and errs if it failed.
 func (a *app) showJudged(run *report.Run, dir string) error {
+	page := filepath.Join(dir, report.HTMLFile)
 	err := a.show(struct {
 		report.Summary
 		Folder string `json:"folder"`
-	}{run.Summary, dir}, func(w io.Writer) {
+		Report string `json:"report"`
+	}{run.Summary, dir, page}, func(w io.Writer) {
 		listing(w, "CHECKER CHECKED", run.Verdicts, func(v check.Verdict) []string {
 			word := "ok"
 			if v.Violations > 0 {
@@ -130,7 +133,7 @@ func (a *app) showJudged(run *report.Run, dir string) error {
 		facts(w, "operations", fmt.Sprintf("%d: %d acknowledged, %d refused, %d failed, %d unknown, of which %d took effect",
 			run.Operations, run.Acknowledged, run.Refused, run.Operations-run.Acknowledged-run.Refused-run.Unknown, run.Unknown, run.TookEffect),
 			"faults", fmt.Sprintf("%d, %d seen to have an effect", run.Faults, run.Effective),
-			"recovery", run.Recovery.Round(time.Millisecond).String(), "report", dir)
+			"recovery", run.Recovery.Round(time.Millisecond).String(), "report", page)
 	})
 	if failed := run.Failed(); len(failed) > 0 {
 		return machine.Refuse(codeViolated, "read the report and the nodes' logs; `deliberd jepsen shrink "+dir+"` looks for a smaller case", "the run fails %s", strings.Join(failed, ", "))

@@ -109,7 +109,7 @@ func (n *Node) Start() {
 
 func (n *Node) command() *exec.Cmd {
 	c := n.cluster
-	cmd := exec.Command(c.Binary, "run", "--json", "--log-format", "json", "--data", n.Dir, "--listen", n.listen, "--http", strings.TrimPrefix(n.URL, "http://"))
+	cmd := exec.Command(c.Binary, "run", "--json", "--log-format", "json", "--log-level", "debug", "--data", n.Dir, "--listen", n.listen, "--http", strings.TrimPrefix(n.URL, "http://"))
 	if n.stage.Load() == joining {
 		cmd.Args = append(cmd.Args, "--join", n.invitation)
 	}

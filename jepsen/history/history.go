@@ -21,6 +21,8 @@ type History struct {
 	Samples  []Sample          `json:"samples"` // in the order of time
 	Exits    []Exit            `json:"exits"`
 	Recovery *Recovery         `json:"recovery"` // nil if the run was interrupted
+
+	Instances []Instance `json:"instances,omitempty"` // of PBFT, in the order in which they started
 }
 
 // Outcome is what a client knows of its operation.

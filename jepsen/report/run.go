@@ -12,8 +12,11 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// JSONFile holds a [Run] in its folder.
-const JSONFile = "run.json"
+// The files of a run's folder.
+const (
+	JSONFile = "run.json"    // the [Run]
+	HTMLFile = "report.html" // a page that needs no other file and no network
+)
 
 // Run is a judged history.
 type Run struct {
@@ -80,7 +83,13 @@ func (r *Run) Write(dir string) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(dir, JSONFile), text, 0o644)
+	if err := os.WriteFile(filepath.Join(dir, JSONFile), text, 0o644); err != nil {
+		return err
+	}
+	if text, err = r.html(); err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(dir, HTMLFile), text, 0o644)
 }
 
 // Read judges the history in a run's folder anew. It refuses with not_found or malformed.

@@ -1,0 +1,163 @@
+package report
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/jepsen/history"
+)
+
+const ms = time.Millisecond
+
+// example has something for each section, and s in every free text.
+func example(s string) *history.History {
+	op := func(method string, call time.Duration, outcome history.Outcome, id string) history.Op {
+		return history.Op{Node: s, Key: s, Choice: s, Method: method, Call: call, Return: call + 10*ms, Outcome: outcome, ActionID: id}
+	}
+	h := &history.History{
+		Ops: []history.Op{
+			op("acp.submit", 0, history.Acknowledged, "a"), op("acp.escalate", 20*ms, history.Unknown, "b"),
+			op("acp.resolve", 40*ms, history.Acknowledged, "c"), op(s, 60*ms, history.Unknown, "d"), op(s, 80*ms, history.Failed, ""),
+		},
+		Logs:      map[string][]history.Event{s: {{ActionID: "a"}, {Index: 1, ActionID: "b"}, {Index: 2, ActionID: "c"}}},
+		Faults:    []history.Fault{{Nemesis: s, Target: s, Nodes: []string{s}, End: 500 * ms, Effect: s}, {Nemesis: "kill", Skipped: s}},
+		Samples:   []history.Sample{{Node: s, Role: s}},
+		Exits:     []history.Exit{{Node: s, Reason: s}},
+		Recovery:  &history.Recovery{Bound: time.Minute},
+		Instances: []history.Instance{{Round: s, View: 1, Steps: map[string][]history.Step{s: {{Kind: history.Send, Message: s}, {Kind: history.Receive, Message: s, Peer: s}}}}},
+	}
+	h.Ops[0].Terms.Quorum, h.Ops[2].Standing.Outcome, h.Ops[4].Code = 2, s, s
+	return h
+}
+
+func render(t *testing.T, r *Run) string {
+	t.Helper()
+	text, err := r.html()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestAWrittenRunHasAPageThatAccountsForIt(t *testing.T) {
+	dir := t.TempDir()
+	if err := Judge(example("x"), "seed: 7").Write(dir); err != nil {
+		t.Fatal(err)
+	}
+	page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
+	words := strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(string(page), " ")), " ")
+	for _, want := range []string{
+		"Failed: ", "Violations failed", "took effect: 1 of 2", "unknown no answer 2 1 failed x 1", "acp.submit 1 0 0 0 10 ms 10 ms",
+		"kill skipped: x", "exit at 0.00 s: x", "1 with a view change, 1 undecided", "left undecided in view 1", "an order for its 3 operations", "seed: 7",
+	} {
+		if !strings.Contains(words, want) {
+			t.Errorf("the page does not say %q", want)
+		}
+	}
+	if strings.Contains(words, "no effect seen") {
+		t.Error("a skipped fault is drawn")
+	}
+	if again, err := Read(dir); err != nil || render(t, again) != string(page) {
+		t.Errorf("the JSON file gives another page: %v", err)
+	}
+}
+
+func TestPorcupineShowsTheFailingKeyOrElseTheMostContended(t *testing.T) {
+	h := example("x")
+	for _, key := range []string{"a", "z"} {
+		h.Ops = append(h.Ops, history.Op{Key: key, Client: math.MaxInt, Return: ms, Outcome: history.Acknowledged, Terms: history.Terms{Quorum: 1}})
+	}
+	p := newPage(&Run{History: h})
+	if v := p.Porcupine(); v.Key != "x" || !v.Linearizable || v.Rows != 2 {
+		t.Error(v.Key, v.Linearizable, v.Rows)
+	}
+	h.Ops[len(h.Ops)-1].Standing.Votes = 1
+	if v := p.Porcupine(); v.Key != "z" || v.Linearizable || !strings.Contains(v.HTML, `"ClientId":0`) {
+		t.Error(v.Key, v.Linearizable)
+	}
+}
+
+func TestPorcupinesTooltipsGetNoMarkup(t *testing.T) {
+	page := newPage(&Run{History: example("<img>")}).Porcupine().HTML
+	if states := regexp.MustCompile(`"StateDescription":"[^"]*`).FindAllString(page, -1); !strings.Contains(fmt.Sprint(states), "lt;img") {
+		t.Error(states)
+	}
+}
+
+func TestAReceiveComesAfterItsOwnSend(t *testing.T) {
+	step := func(kind, message string, view uint64, peer string) history.Step {
+		return history.Step{Kind: kind, Message: message, View: view, Peer: peer}
+	}
+	var clocks []int
+	for _, e := range causalOrder([]string{"a", "b"}, map[string][]history.Step{
+		"a": {step(history.Receive, "commit", 7, "b"), step(history.Receive, "commit", 1, "b"), step(history.Send, "certificate", 1, "b"), step(history.Send, "certificate", 1, "c")},
+		"b": {step(history.Send, "commit", 0, ""), step(history.Send, "commit", 1, ""), step(history.Receive, "certificate", 1, "a")},
+	}) {
+		clocks = append(clocks, e.clock)
+	}
+	if !slices.Equal(clocks, []int{1, 3, 4, 5, 1, 2, 5}) {
+		t.Error(clocks)
+	}
+}
+
+func TestAPeriodEndsWithANewTermOrWithSilence(t *testing.T) {
+	p := newPage(&Run{History: &history.History{Samples: []history.Sample{{Term: 1}, {At: 200 * ms, Term: 1}, {At: 500 * ms, Term: 2}, {At: 3000 * ms, Term: 2}}}})
+	var got []time.Duration
+	for _, s := range p.periods("") {
+		got = append(got, s.At, s.until)
+	}
+	if fmt.Sprint(got) != "[0s 500ms 500ms 700ms 3s 3.2s]" {
+		t.Error(got)
+	}
+}
+
+func TestPercentilesAreByNearestRank(t *testing.T) {
+	if l := (latencies{4, 1, 3, 2}); l.Percentile(50) != 2 || l.Percentile(99) != 4 {
+		t.Error(l.Percentile(50), l.Percentile(99))
+	}
+}
+
+func TestThePageOfAHundredThousandOperationsIsSmall(t *testing.T) {
+	h, random := example(strings.Repeat("long", 1<<18)), rand.New(rand.NewPCG(1, 1))
+	for i := range 100_000 {
+		at, node := time.Duration(i)*ms, fmt.Sprint("n", i%7)
+		h.Ops = append(h.Ops, history.Op{Node: node, Call: at, Return: at + time.Duration(random.ExpFloat64()*1e7), Outcome: history.Acknowledged, Method: fmt.Sprint(i % 5000)})
+		if i%10 == 0 {
+			h.Samples = append(h.Samples, history.Sample{At: at, Node: "n1", Term: uint64(i)})
+			h.Instances = append(h.Instances, history.Instance{At: at})
+			h.Faults = append(h.Faults, history.Fault{Start: at, Nodes: []string{node}})
+		}
+	}
+	if page := render(t, &Run{History: h}); len(page) > 1<<20 || !strings.Contains(page, "9602 more are in run.json") {
+		t.Errorf("%d bytes", len(page))
+	}
+}
+
+func FuzzAnyHistoryGivesAWholePageWithoutItsMarkup(f *testing.F) {
+	hostile, cyclic := example(`"'></title></script><img src="x">`), example("x")
+	slices.Reverse(cyclic.Instances[0].Steps["x"])
+	extreme := &history.History{Ops: []history.Op{{Call: math.MinInt64, Return: math.MaxInt64, Outcome: history.Acknowledged, Terms: history.Terms{Quorum: 1}}}}
+	for _, h := range []*history.History{{}, hostile, cyclic, extreme} {
+		text, _ := json.Marshal(h)
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text []byte) {
+		var h history.History
+		if json.Unmarshal(text, &h) != nil || len(h.Ops) > 8 { // checking linearizability takes exponential time
+			return
+		}
+		page := render(t, Judge(&h, string(text)))
+		if strings.Count(page, "<section ") != 9 || strings.Contains(page, "<img") || strings.Contains(page, "</script") || strings.Contains(page, ` src="`) {
+			t.Error(page)
+		}
+	})
+}

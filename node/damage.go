@@ -1,24 +1,41 @@
 package node
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
+	"syscall"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
 )
 
 // Codes of damaged data folders.
 const (
-	CodeCorrupt  = "data_corrupt" // a database of the data folder cannot be read
-	CodeRaftLost = "raft_lost"    // Raft's log and votes are gone
+	CodeCorrupt    = "data_corrupt" // a database of the data folder cannot be read
+	CodeRaftLost   = "raft_lost"    // Raft's log and votes are gone
+	CodeDiskFailed = "disk_failed"  // the disk has answered with an I/O error
 )
+
+const corruptFix = "remove this node from the cluster and join again with a new data folder; a copy of the folder from earlier does not know what this node has signed since"
+
+// explainDisk adds a refusal that says what to do to an error of the disk or its files.
+func explainDisk(err error, dir string) error {
+	switch {
+	case errors.Is(err, store.ErrDamaged):
+		return fmt.Errorf("%w (%w)", machine.Refuse(CodeCorrupt, corruptFix, "%v", err), store.ErrDamaged)
+	case errors.Is(err, syscall.EIO):
+		return fmt.Errorf("%w (%w)", machine.Refuse(CodeDiskFailed, "read the kernel's log; mount the disk anew before the node starts again, or replace the node",
+			"the disk of %s fails: %v", dir, err), syscall.EIO)
+	}
+	return err
+}
 
 // recoverCorrupt turns what a damaged database does to its reader (a failed
 // assertion, a fault in mapped memory) into a refusal that says what to do.
 func recoverCorrupt(err *error, dir string) {
 	if why := recover(); why != nil {
-		*err = machine.Refuse(CodeCorrupt, "remove this node from the cluster and join again with a new data folder; a copy of the folder from earlier does not know what this node has signed since",
-			"a database in %s is damaged: %.200s", dir, fmt.Sprint(why))
+		*err = machine.Refuse(CodeCorrupt, corruptFix, "a database in %s is damaged: %.200s", dir, fmt.Sprint(why))
 	}
 }
 

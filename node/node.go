@@ -91,7 +91,7 @@ type Node struct {
 
 // Start runs the node of a founded data folder. Errors are refusals where the
 // caller can do something: folder_in_use, port_in_use, wrong_node,
-// wrong_genesis, not_founded, insecure_listen, disk_full.
+// wrong_genesis, not_founded, insecure_listen, disk_full, disk_failed, data_corrupt.
 func Start(ctx context.Context, cfg Config) (_ *Node, err error) {
 	defer recoverCorrupt(&err, cfg.Dir)
 	cfg = cfg.withDefaults()
@@ -102,7 +102,7 @@ func Start(ctx context.Context, cfg Config) (_ *Node, err error) {
 		if store.IsFull(err) {
 			err = fmt.Errorf("%w (%w)", machine.Refuse(store.CodeDiskFull, "make room there and start again", "the disk of %s is too full to start", cfg.Dir), err)
 		}
-		return nil, errors.Join(err, n.Close())
+		return nil, errors.Join(explainDisk(err, cfg.Dir), n.Close())
 	}
 	return n, nil
 }
@@ -467,7 +467,7 @@ func (n *Node) Reload() error {
 func (n *Node) Wait(ctx context.Context) error {
 	select {
 	case err := <-n.failed:
-		return err
+		return explainDisk(err, n.cfg.Dir)
 	case <-ctx.Done():
 		return nil
 	}

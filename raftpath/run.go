@@ -13,6 +13,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
 )
 
 // run is one run of raft, between a start and a stop.
@@ -67,6 +68,9 @@ func (p *Path) openDisk(generation uint64) (*disk, error) {
 		return nil, err
 	}
 	file := filepath.Join(dir, "raft.db")
+	if err := store.Verify(file); err != nil {
+		return nil, err
+	}
 	bolt, err := raftboltdb.New(raftboltdb.Options{
 		Path:                    file,
 		BoltOptions:             &bbolt.Options{Timeout: time.Second, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType},

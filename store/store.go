@@ -123,6 +123,9 @@ func inUse(dir string) error {
 
 // openFile opens or makes a state file with its two buckets.
 func openFile(path string) (*bbolt.DB, error) {
+	if err := Verify(path); err != nil {
+		return nil, err
+	}
 	options := &bbolt.Options{Timeout: lockWait, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType}
 	if runtime.GOOS != "windows" && mapped > 0 {
 		options.InitialMmapSize = mapped

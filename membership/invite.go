@@ -48,7 +48,7 @@ func (i InvitationView) Refusal() *machine.Refusal {
 	another := "ask " + i.By + " for another invitation"
 	switch i.State {
 	case Used:
-		return machine.Refuse(CodeInvitationUsed, another, "the invitation was used by %s", i.Node)
+		return machine.Refuse(CodeInvitationUsed, another, "the invitation was used by %s", i.Node).With("node", i.Node)
 	case Expired:
 		return machine.Refuse(CodeInvitationExpired, another, "the invitation expired at %s", time.UnixMilli(int64(i.ExpiresMS)).UTC().Format(createdLayout))
 	case Withdrawn:

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"errors"
+	"os"
 	"testing"
 	"time"
 
@@ -36,5 +38,22 @@ func TestAnUnusedInvitationReadsNothing(t *testing.T) {
 		} else if r == nil || r.Code != p2p.CodeNotAdmitted {
 			t.Errorf("%s answers %q, %v", proto, answer, err)
 		}
+	}
+}
+
+func TestAJoinWhoseAnswerWasLostIsFinishedLater(t *testing.T) {
+	s := founded(t)
+	s.start()
+	inv, cfg := s.invite(membership.RoleObserver, time.Hour), Config{Dir: t.TempDir()}
+	s.must(Join(s.ctx, cfg, inv))
+	await(s, func() bool { return len(s.node.peers.Load().shut) == 1 })
+	s.node.joining.forget()
+	s.must(errors.Join(os.Remove(cfg.path(genesisFile)), os.Remove(cfg.path(peersFile))))
+
+	s.must(Join(s.ctx, cfg, inv))
+	_, err := LoadGenesis(cfg.Dir)
+	s.must(err)
+	if joined, err := loadJoin(cfg); err != nil || len(joined.Peers) != 1 {
+		t.Errorf("it knows %v: %v", joined.Peers, err)
 	}
 }

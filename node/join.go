@@ -63,7 +63,7 @@ func Join(ctx context.Context, cfg Config, inv membership.Invitation) error {
 	if before.Invitation != "" && before.Invitation != key.Public().X() {
 		return machine.Refuse(CodeFounded, "use a new data folder for a new node", "folder %s has joined its cluster by another invitation", cfg.Dir)
 	}
-	stranger, err := p2p.New(p2p.Config{Key: key.Private(), Genesis: inv.Genesis, Admit: func(string) bool { return true }, Logger: cfg.Logger})
+	stranger, err := callerAs(key, cfg, inv)
 	if err != nil {
 		return err
 	}
@@ -71,24 +71,9 @@ func Join(ctx context.Context, cfg Config, inv membership.Invitation) error {
 	if before.Invitation != "" {
 		return checkStillMember(ctx, stranger, inv)
 	}
-	answer, err := askMembers(ctx, stranger, inv, joinRequest{}, askRounds)
-	if err != nil {
-		return err
-	}
-	g, err := membership.ParseGenesis(answer.Genesis)
-	if err == nil {
-		err = errors.Join(g.Check(), inv.CheckGenesis(g.Hash()))
-	}
-	if err != nil {
-		return err
-	}
-	action, err := joinAction(cfg, keys, inv)
-	if err != nil {
-		return err
-	}
-	answer, err = askMembers(ctx, stranger, inv, joinRequest{Action: action}, askRounds)
-	if r, ok := machine.IsRefusal(err); ok && r.Code == membership.CodeAlreadyMember {
-		answer, err = askMembers(ctx, stranger, inv, joinRequest{}, askRounds)
+	g, answer, err := redeem(ctx, stranger, cfg, keys, inv)
+	if r, ok := machine.IsRefusal(err); ok && (r.Code == membership.CodeAlreadyMember || r.Code == membership.CodeInvitationUsed && r.Data["node"] == keys.ID()) {
+		g, answer, err = askAsMember(ctx, cfg, keys, inv)
 	}
 	if err != nil {
 		return err
@@ -98,6 +83,45 @@ func Join(ctx context.Context, cfg Config, inv membership.Invitation) error {
 		return err
 	}
 	return errors.Join(saveGenesis(cfg.Dir, g), disk.Replace(cfg.path(peersFile), append(text, '\n')))
+}
+
+// callerAs is a host that only calls the invitation's cluster.
+func callerAs(key sign.Key, cfg Config, inv membership.Invitation) (*p2p.Host, error) {
+	return p2p.New(p2p.Config{Key: key.Private(), Genesis: inv.Genesis, Admit: func(string) bool { return true }, Logger: cfg.Logger})
+}
+
+// redeem checks the genesis, and then uses the invitation.
+func redeem(ctx context.Context, stranger *p2p.Host, cfg Config, keys Keys, inv membership.Invitation) (membership.Genesis, joinResponse, error) {
+	g, answer, err := askGenesis(ctx, stranger, inv)
+	if err != nil {
+		return g, answer, err
+	}
+	action, err := joinAction(cfg, keys, inv)
+	if err == nil {
+		answer, err = askMembers(ctx, stranger, inv, joinRequest{Action: action}, askRounds)
+	}
+	return g, answer, err
+}
+
+// askAsMember is for a node whose join was ordered and whose answer was lost. The
+// invitation admits nobody any more, but the node's own key does.
+func askAsMember(ctx context.Context, cfg Config, keys Keys, inv membership.Invitation) (membership.Genesis, joinResponse, error) {
+	self, err := callerAs(keys.Identity, cfg, inv)
+	if err != nil {
+		return membership.Genesis{}, joinResponse{}, err
+	}
+	defer self.Close()
+	return askGenesis(ctx, self, inv)
+}
+
+func askGenesis(ctx context.Context, h *p2p.Host, inv membership.Invitation) (g membership.Genesis, answer joinResponse, err error) {
+	if answer, err = askMembers(ctx, h, inv, joinRequest{}, askRounds); err != nil {
+		return g, answer, err
+	}
+	if g, err = membership.ParseGenesis(answer.Genesis); err == nil {
+		err = errors.Join(g.Check(), inv.CheckGenesis(g.Hash()))
+	}
+	return g, answer, err
 }
 
 // checkStillMember refuses a folder that joined by the invitation when a member

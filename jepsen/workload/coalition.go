@@ -17,7 +17,7 @@ import (
 )
 
 // coalitionWrites are writes although the client signs no action for them.
-var coalitionWrites = []string{"coalition.create", "coalition.join", "coalition.say"}
+var coalitionWrites = []string{"coalition.create", "coalition.join", "coalition.decide", "coalition.say"}
 
 // stepsPerSession keeps a Coalition's log short, since each read verifies all of it.
 const stepsPerSession = 40
@@ -63,12 +63,23 @@ func (s *session) begin(ctx context.Context, w *worker) {
 	if len(made.Invitations) == 0 {
 		return
 	}
-	s.record(ctx, w, "coalition.join", made.CoalitionID, func(ctx context.Context, _ *history.Op) (err error) {
-		owner := member.NewOwner(must(coalition.NewKey(w.agent.Key().Seed(), "owner")), nil)
+	joined := s.record(ctx, w, "coalition.join", made.CoalitionID, func(ctx context.Context, _ *history.Op) (err error) {
+		owner := member.NewOwner(must(coalition.NewKey(w.agent.Key().Seed(), "owner")), consent)
 		s.member, err = member.Join(ctx, member.Config{Storage: memory{}, Owner: owner, HTTP: web}, made.Invitations[0].Link, "member")
 		return err
 	})
+	if joined.Outcome != history.Acknowledged {
+		return
+	}
+	// If this is lost, the first message is refused and another session begins.
+	s.unanswered = s.record(ctx, w, "coalition.decide", made.CoalitionID, func(ctx context.Context, op *history.Op) error {
+		at, err := s.member.AcceptCharter(ctx)
+		op.Receipt = history.Link{Seq: at.Seq, EventID: at.EventID}
+		return err
+	}).Outcome == history.Unknown
 }
+
+func consent(context.Context, member.Question) (member.Reply, error) { return member.Yes, nil }
 
 // say sends a new message, or the last one again.
 func (s *session) say(ctx context.Context, op *history.Op) error {

@@ -55,13 +55,14 @@ func (a *auditor) step(ctx context.Context, w *worker) {
 	op := w.prove(ctx, api.Wanted{Action: item.ActionID}, func(_ *proof.Proof, got *proof.Checked) bool {
 		return got.Answer != nil && got.Answer.Seq == item.Seq
 	})
+	if op.Proof == nil || op.Proof.Head.Size <= a.size { // a log that was cut is asked once it has grown again
+		return
+	}
 	if w.moveOn(); a.size > 0 {
 		last := a.size - 1
 		w.prove(ctx, api.Wanted{Leaf: &last}, func(p *proof.Proof, _ *proof.Checked) bool { return p.Leaf.Index == last })
 	}
-	if op.Proof != nil {
-		a.size = op.Proof.Head.Size
-	}
+	a.size = op.Proof.Head.Size
 }
 
 // prove records a proof, and verifies its signatures from the genesis on.

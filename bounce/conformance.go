@@ -88,3 +88,22 @@ func (s Scan) findings(list []Finding, notes []Note) []Finding {
 	}
 	return list
 }
+
+// bracketed matches text in brackets. Its groups are the first word and, of a link, the parenthesis.
+var bracketed = regexp.MustCompile(`\[\s*([\w-]+)[^\[\]]*(?:\]|$)(\(?)`)
+
+// Malformed reports what resembles a marker but is none, such as "[contested]" or
+// "[CONTESTED: too high]", outside code and inline links; 100 at most.
+func (m Markers) Malformed(document string) (list []Finding) {
+	for l := range lines(document) {
+		if l.fence != 0 {
+			continue
+		}
+		for _, match := range bracketed.FindAllStringSubmatch(maskCode(l.text), -1) {
+			if meant := m.prefixOf("[" + strings.ToUpper(match[1]) + "]"); meant != "" && match[0] != meant && match[2] == "" {
+				list = appendFinding(list, Finding{Type: MalformedMarker, Marker: meant, Line: l.number, Detail: clip(match[0], maxQuoted)})
+			}
+		}
+	}
+	return list
+}

@@ -29,6 +29,9 @@ const (
 	DeletedWithSection Problem = "deleted_with_section"
 	DeletedWithText    Problem = "deleted_with_text"
 	DeletedWithoutEdit Problem = "deleted_without_edit"
+	TextLost           Problem = "text_lost"
+	HeadingsLost       Problem = "headings_lost"
+	MalformedMarker    Problem = "malformed_marker"
 )
 
 var advice = map[Problem]string{
@@ -51,6 +54,9 @@ var advice = map[Problem]string{
 	DeletedWithSection: "the note is gone together with its section; check whether the section should be restored",
 	DeletedWithText:    "notes are gone and text was removed, but nothing was written; check whether the text should be restored",
 	DeletedWithoutEdit: "notes are gone but the text is unchanged; check that they were considered",
+	TextLost:           "more than half of the text is gone; check that the output is the document and not a message",
+	HeadingsLost:       "no heading is left; check that the output is the whole document",
+	MalformedMarker:    "this resembles the marker but does not count; write it in capitals, alone in its brackets",
 }
 
 // Finding is something wrong with a document or an output.

@@ -52,6 +52,7 @@ func (m Markers) JudgePass(input, output string, final bool) Judgement {
 	default:
 		j.Document = document
 		j.Warnings = after.findings(deletions(before, after, resolved), added)
+		j.Warnings = appendLosses(j.Warnings, before, after)
 		if final {
 			j.Violations = remaining
 		}
@@ -124,6 +125,18 @@ func deletions(before, after Scan, resolved []Note) (list []Finding) {
 		return []Finding{{Type: DeletedWithText}}
 	}
 	return []Finding{{Type: DeletedWithoutEdit}}
+}
+
+// appendLosses warns of an output that may not be the document at all, which [ShortOutput]
+// misses if the input is short. Notes are meant to go, so those of the input do not count.
+func appendLosses(list []Finding, before, after Scan) []Finding {
+	if 2*after.Words < countWords(strings.Join(before.prose, " ")) {
+		list = appendFinding(list, Finding{Type: TextLost})
+	}
+	if len(before.sections) > 0 && len(after.sections) == 0 {
+		list = appendFinding(list, Finding{Type: HeadingsLost})
+	}
+	return list
 }
 
 func isSubsequence(part, whole []string) bool {

@@ -98,3 +98,15 @@ func TestANoteEndsAtAHeadingAndNamesOnlyTheStartOfItsOwn(t *testing.T) {
 		t.Errorf("%+v", n)
 	}
 }
+
+func TestWhatOnlyResemblesAMarkerIsReported(t *testing.T) {
+	for text, want := range map[string]int{
+		"[contested] [CONTESTED: too high] [ CLARIFY ] [Security]":                                     4,
+		"[CLARIFY: which\nof them?]":                                                                   1,
+		"[CONTESTED] [SECURITY] [clarifying] `[contested]` [clarify this](url)\n```\n[contested]\n```": 0,
+	} {
+		if got := (bounce.Markers{"[SECURITY]"}).Malformed(text); len(got) != want {
+			t.Errorf("%q: %v", text, got)
+		}
+	}
+}

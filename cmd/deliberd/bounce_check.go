@@ -49,7 +49,7 @@ func (a *app) checkNotes(path string, markers bounce.Markers) error {
 		Converged bool `json:"converged"`
 		bounce.Scan
 		Warnings []bounce.Finding `json:"warnings,omitempty"`
-	}{len(scan.Notes) == 0, scan, scan.Findings()}
+	}{len(scan.Notes) == 0, scan, append(scan.Findings(), markers.Malformed(document)...)}
 	err = a.show(result, func(w io.Writer) {
 		var rows [][]string
 		for _, n := range scan.Notes {

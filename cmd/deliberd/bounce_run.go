@@ -154,6 +154,7 @@ type bounceSummary struct {
 	Conforming string          `json:"last_conforming,omitempty"`
 	Report     []bounce.Choice `json:"report,omitempty"`
 	Calls      []bounce.Result `json:"calls"`
+	NotAsked   string          `json:"not_asked,omitempty"` // the second agent, if the run converged without it
 }
 
 func (b *localBounce) showOutcome(run *bounce.Run) error {
@@ -162,10 +163,12 @@ func (b *localBounce) showOutcome(run *bounce.Run) error {
 		Outcome: run.Outcome, Passes: min(run.Pass, run.Config.Passes), Notes: scan.Counts, Raw: scan.Raw, Folder: b.dir, Report: run.Report, Calls: b.results,
 		Document:   yes(run.Outcome != bounce.Aborted, filepath.Join(b.dir, folder.FinalFile)),
 		Conforming: yes(!run.Outcome.Succeeded(), filepath.Join(b.dir, folder.ConformingFile)),
+		NotAsked:   yes(run.Outcome == bounce.Converged && run.Pass == 1, run.Config.Agents[1]),
 	}
 	return b.show(s, func(w io.Writer) {
 		facts(w, "outcome", string(s.Outcome), "passes", fmt.Sprintf("%d of %d", s.Passes, run.Config.Passes), "calls", number(run.Calls),
-			"notes", noteCounts(scan), "document", s.Document, "last conforming", s.Conforming)
+			"notes", noteCounts(scan), "document", s.Document, "last conforming", s.Conforming,
+			"warning", yes(s.NotAsked != "", s.NotAsked+" never saw the document, because pass 1 left no note"))
 		for _, choice := range s.Report {
 			fmt.Fprintln(w, visible(choice.String()))
 		}

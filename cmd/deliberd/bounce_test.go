@@ -171,3 +171,15 @@ func TestTheCommandsOfTheBounceGuideWork(t *testing.T) {
 		}
 	}
 }
+
+func TestBounceWarnsOfADoubtfulConvergence(t *testing.T) {
+	s := newShell(t)
+	doc := s.write("short.md", "# Price\n\nThe price is ten euros for each seat.\n[contested] Say five.\n")
+	code, out, errs := s.run("bounce", "run", doc, "--agent", "a=echo Please log in", "--agent", "b=false")
+	out += errs + s.ok("bounce", "check", doc)
+	for _, want := range []string{"text_lost", "headings_lost", "b never saw the document", "line 4: [CONTESTED] malformed_marker"} {
+		if code != exitDone || !strings.Contains(out, want) {
+			t.Errorf("exit %d, want %q in\n%s", code, want, out)
+		}
+	}
+}

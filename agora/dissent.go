@@ -116,6 +116,7 @@ type DissentsParams struct {
 type DissentPage struct {
 	Dissents []DissentRecord `json:"dissents"`
 	Next     string          `json:"next,omitempty"`
+	Pending  bool            `json:"pending,omitempty"` // the round has not resolved, so nothing is logged yet
 }
 
 // dissents reads the log; next is the hex of the last key's rest.
@@ -139,5 +140,23 @@ func (s *step) dissents(p DissentsParams) (DissentPage, error) {
 		page.Dissents, last = append(page.Dissents, *d), rest
 		return true, nil
 	})
+	if err == nil && len(page.Dissents) == 0 {
+		page.Pending, err = s.checkFilter(p)
+	}
 	return page, err
+}
+
+// checkFilter refuses an unknown round or agent, and reports whether the round is pending.
+func (s *step) checkFilter(p DissentsParams) (pending bool, err error) {
+	switch {
+	case p.RoundID != "":
+		r, err := s.round(p.RoundID)
+		return err == nil && r.Resolution == nil, err
+	case p.AgentID != "":
+		if _, ok, err := s.World.Principal(p.AgentID); ok || err != nil {
+			return false, err
+		}
+		return false, machine.Refuse(machine.CodeNotFound, "registry.list shows the agents", "%s is not registered", p.AgentID)
+	}
+	return false, nil
 }

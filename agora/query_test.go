@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/machine"
 )
 
 func TestTheDissentLogIsReadByRoundAndByAgent(t *testing.T) {
@@ -56,6 +57,28 @@ func TestTheDissentLogIsReadByRoundAndByAgent(t *testing.T) {
 	if v := see(b, one); len(v.Vetoes) != 2 || v.Veto.AgentID != "c" {
 		t.Errorf("the last veto of all and the last of each: %+v, %+v", v.Veto, v.Vetoes)
 	}
+}
+
+func TestAnEmptyDissentLogIsExplained(t *testing.T) {
+	b := newBench(t)
+	id := start(b, m{"id": "w"})
+	for _, p := range []m{{"roundId": "w"}, {"agentId": "unregistered"}} {
+		err := b.Query("agora.dissents", "a", p, new(agora.DissentPage))
+		if r, ok := machine.IsRefusal(err); !ok || r.Code != machine.CodeNotFound {
+			t.Errorf("%v: %v", p, err)
+		}
+	}
+	expect := func(pending bool) {
+		var page agora.DissentPage
+		if err := b.Query("agora.dissents", "a", m{"roundId": id}, &page); err != nil || page.Pending != pending {
+			t.Errorf("%+v, %v", page, err)
+		}
+	}
+	expect(true)
+	vote(b, "a", id, agora.Yes)
+	vote(b, "b", id, agora.Yes)
+	evaluate(b, "p", id)
+	expect(false)
 }
 
 func TestListsPageByNameAndFilter(t *testing.T) {

@@ -102,15 +102,24 @@ func (a *app) agoraVote() *cobra.Command {
 }
 
 func (a *app) agoraDelegate() *cobra.Command {
+	var to string
 	return does(a, agora.KindDelegate, "delegate ROUND VOTER", "  deliberd agora delegate ada/deploy-42 cyd --as bob",
 		func(given []string) (agora.DelegateBody, error) {
-			return agora.DelegateBody{RoundID: given[0], To: given[1]}, nil
-		}, a.agoraDone)
+			to = given[1]
+			return agora.DelegateBody{RoundID: given[0], To: to}, nil
+		}, func(r agora.Result) {
+			fmt.Fprintf(a.out, "delegated to %s; a vote of your own, cast at any time before the round resolves, counts instead\n", to)
+			a.agoraDone(r)
+		})
 }
 
 func (a *app) agoraRevoke() *cobra.Command {
 	return does(a, agora.KindRevoke, "revoke ROUND", "  deliberd agora revoke ada/deploy-42 --as bob",
-		func(given []string) (agora.RevokeBody, error) { return agora.RevokeBody{RoundID: given[0]}, nil }, a.agoraDone)
+		func(given []string) (agora.RevokeBody, error) { return agora.RevokeBody{RoundID: given[0]}, nil },
+		func(r agora.Result) {
+			fmt.Fprintln(a.out, "delegation revoked; only a vote of your own counts for you now")
+			a.agoraDone(r)
+		})
 }
 
 func (a *app) agoraVeto() *cobra.Command {
@@ -169,7 +178,7 @@ func (a *app) agoraDissents() *cobra.Command {
 			for _, d := range page.Dissents {
 				rows = append(rows, []string{d.RoundID, d.AgentID, castText(d.Kind, d.CastBy), string(d.Outcome), line(d.Reason, 60)})
 			}
-			table(a.out, "no dissents", []string{"ROUND", "WHO", "DISSENT", "OUTCOME", "REASON"}, rows)
+			table(a.out, "no dissents"+yes(page.Pending, " yet: the round is pending, and they are logged when it resolves"), []string{"ROUND", "WHO", "DISSENT", "OUTCOME", "REASON"}, rows)
 			more(a.out, page.Next)
 		})
 	cmd.Flags().StringVar(&p.RoundID, "round", "", "of this round")

@@ -135,6 +135,10 @@ func (r *run) get(path string) object {
 // post sends what must be accepted, and returns the proposal that is the answer.
 func (r *run) post(who participant, path string, body object) object {
 	a := r.call(who, "POST", path, body)
+	if a.child("error").text("code") == "authority_exceeds_grant" {
+		r.stop(codeBadParticipants, "give each participant authority 1 and trust 1 in its domain; at a deliberd node: deliberd agent grant ID DOMAIN --authority 1 --trust 1",
+			"the grant of %.64q is too low for the tests: %q", who.id, a)
+	}
 	r.require(a.status == http.StatusCreated && a.object != nil, "POST %s by %s is answered with %s, want 201", path, who.id, a)
 	return a.object
 }

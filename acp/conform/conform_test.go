@@ -88,6 +88,11 @@ func TestAWrongSetupIsNoVerdict(t *testing.T) {
 		{code: "bad_participants", change: func(t *conform.Target) { t.Participants.Human = "nobody" }},
 		{code: "bad_participants", change: func(t *conform.Target) { t.Participants.Second = t.Participants.First }},
 		{code: "bad_participants", change: func(t *conform.Target) { t.Participants.OtherDomain = "a" }},
+		{code: "bad_participants", behavior: behavior{after: func(_ *server, x *exchange) {
+			if x.route == "POST /proposals/ID/responses" {
+				x.code = "authority_exceeds_grant"
+			}
+		}}},
 		{code: "bad_answer", change: func(t *conform.Target) { t.URL += "elsewhere" }},
 		{code: "bad_answer", change: func(t *conform.Target) { *t = targetOf(http.RedirectHandler("/other", 307).ServeHTTP) }},
 		{code: "no_answer", behavior: behavior{latency: 2 * time.Minute}},

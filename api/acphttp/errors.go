@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/api"
@@ -56,6 +57,10 @@ func unauthenticated(err error) error {
 func (h *handler) refuse(w http.ResponseWriter, r *request, err error) string {
 	refusal, ok := machine.IsRefusal(err)
 	switch {
+	case ok && strings.HasSuffix(refusal.Fix, "Appendix B"): // package acp does not know where the schemas are served
+		located := *refusal
+		located.Fix += " at " + Path + "/schemas"
+		refusal = &located
 	case ok:
 	case r.Context().Err() != nil:
 		refusal = machine.Refuse(api.CodeTimeout, "send the request again", "the cluster did not answer in time")

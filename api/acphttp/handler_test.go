@@ -91,6 +91,13 @@ func TestWhatTheClusterSaysBecomesTheRightStatus(t *testing.T) {
 	}
 }
 
+func TestAnInvalidObjectIsToldWhereTheSchemasAre(t *testing.T) {
+	w := send(backend{}.handler(), "ada", "POST", "/proposals", strings.NewReader(`{"schema_version":"1.0"}`))
+	if !strings.Contains(w.Body.String(), "Appendix B at /acp/v1/schemas") {
+		t.Error(w.Body)
+	}
+}
+
 func TestAnOversizedObjectIsRefused(t *testing.T) {
 	padding := 1<<20 - len(someProposal)
 	for _, payload := range []string{

@@ -52,7 +52,12 @@ func (a *app) acpConfigure() *cobra.Command {
 			}
 			b.GraceMS, err = graceFlag(grace)
 			return b, err
-		}, a.printACPConfig)
+		}, func(c acp.Config) {
+			a.printACPConfig(c)
+			if parties != nil {
+				fmt.Fprintln(a.out, "note: --responsible has replaced any earlier parties; to have several, repeat the flag in one command")
+			}
+		})
 	cmd.Long = `Set how ACP works in the cluster, as an operator, and show what is set. Without
 flags nothing changes. What no flag names stays as it is; --escalate, --level and
 --responsible replace all rules, names and parties, and take them back with "".`

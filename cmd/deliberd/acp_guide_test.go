@@ -10,8 +10,8 @@ func TestTheCommandsOfTheACPGuideWork(t *testing.T) {
 	out := follow(t, "docs/acp.md")
 	t.Log(out)
 	words := strings.Join(strings.Fields(out), " ")
-	for _, want := range []string{"on-call in ops.*: kim", "responsible on-call waits for kim", "hypothesis ops.db ada approved 1", "cannot be approved until",
-		"agora:ada/window by ada: met (approved)", "ops.deploy ada approved", "2 met, 3 met"} {
+	for _, want := range []string{"on-call in ops.*: kim", "responsible on-call waits for kim", "hypothesis ops.db ada approved #1", "cannot be approved until",
+		"agora:ada/window by ada: met (approved)", "ops.deploy ada approved", "#2 met, #3 met", "replaced any earlier parties"} {
 		if !strings.Contains(words, want) {
 			t.Errorf("the commands do not print %q", want)
 		}

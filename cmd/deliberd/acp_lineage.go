@@ -29,7 +29,7 @@ func (a *app) acpLineage() *cobra.Command {
 func (a *app) printLineage(l acp.Lineage) {
 	numbers := map[string]string{}
 	for i, n := range l.Nodes {
-		numbers[qualifiedID(n.Protocol, n.ID)] = strconv.Itoa(i + 1)
+		numbers[qualifiedID(n.Protocol, n.ID)] = "#" + strconv.Itoa(i+1)
 	}
 	var rows [][]string
 	for _, n := range l.Nodes {
@@ -45,7 +45,7 @@ func (a *app) printLineage(l acp.Lineage) {
 		rows = append(rows, []string{numbers[id], id, string(n.Type), n.Domain, n.Opener, cmp.Or(n.Outcome, "open"),
 			strings.Join(sources, ", ") + withheld, strings.Join(required, ", ") + withheld})
 	}
-	table(a.out, "no lineage", []string{"#", "ID", "TYPE", "DOMAIN", "BY", "OUTCOME", "DERIVED FROM", "REQUIRES"}, rows)
+	table(a.out, "no lineage", []string{"ROW", "ID", "TYPE", "DOMAIN", "BY", "OUTCOME", "DERIVED FROM", "REQUIRES"}, rows)
 	if l.Truncated {
 		facts(a.out, "more", "raise --limit, or ask again from the last rows")
 	}
@@ -78,6 +78,9 @@ func requirements(values []string) (all []acp.Requirement, err error) {
 			if r.Answer, err = jsonValue("--requires", wanted, true); err != nil {
 				return nil, err
 			}
+		}
+		if r.Protocol == acp.Agora && !strings.Contains(r.ID, "/") || r.Protocol == acp.ACP && strings.Contains(r.ID, "/") {
+			return nil, &usageError{fmt.Sprintf("--requires is %q; name an Agora round as agora:PROPOSER/ID", text), "`deliberd agora list` shows the rounds"}
 		}
 		all = append(all, r)
 	}

@@ -507,6 +507,23 @@ func TestWhatACPAnswersIsPrinted(t *testing.T) {
 	golden(t, "acp_configure", s.ok("acp", "configure"))
 }
 
+func TestAMisnamedRequiredRoundGetsAdvice(t *testing.T) {
+	s := newShell(t)
+	for _, name := range []string{"agora:w", "ada/w"} {
+		if text := s.fails(exitUsage, "usage", "acp", "submit", "--domain=a", "--payload={}", "--quorum=1", "--requires", name); !strings.Contains(text, "agora:PROPOSER/ID") {
+			t.Error(text)
+		}
+	}
+}
+
+func TestAPendingRoundHasNoDissentsYet(t *testing.T) {
+	s := newStage(t)
+	s.answers[string(agora.QueryDissents)] = agora.DissentPage{Dissents: []agora.DissentRecord{}, Pending: true}
+	if out := s.ok("agora", "dissents", "--round", "ada/w"); !strings.Contains(out, "the round is pending") {
+		t.Error(out)
+	}
+}
+
 func ptr[T any](x T) *T { return &x }
 
 // view is a round as deliberatic.get shows it, going on or ended.

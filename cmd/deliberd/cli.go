@@ -50,6 +50,9 @@ func run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) 
 	if strings.HasPrefix(err.Error(), "unknown command") {
 		err = usage("%s; `deliberd help` lists the commands", err)
 	}
+	if errors.Is(ctx.Err(), context.Canceled) {
+		err = interrupted(ctx, err)
+	}
 	a.json = a.json || wantsJSON(args)
 	return a.fail(err)
 }

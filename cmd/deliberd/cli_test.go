@@ -256,7 +256,12 @@ func TestInterruptingEndsACommand(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	var out, errs bytes.Buffer
-	if code := run(ctx, []string{"status", "--node", "http://127.0.0.1:1"}, strings.NewReader(""), &out, &errs); code != exitRefused {
+	if code := run(ctx, []string{"status", "--node", "http://127.0.0.1:1"}, strings.NewReader(""), &out, &errs); code != exitRefused || !strings.Contains(errs.String(), "(interrupted)\ntry: ") {
 		t.Errorf("exit %d: %s", code, errs.String())
+	}
+	for err, want := range map[error]string{context.Canceled: "interrupted", os.ErrPermission: "failed"} {
+		if got := describe(interrupted(ctx, err)); got.Code != want {
+			t.Errorf("%v becomes %v", err, got)
+		}
 	}
 }

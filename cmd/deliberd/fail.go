@@ -2,11 +2,14 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
@@ -44,6 +47,21 @@ func (a *app) fail(err error) int {
 		fmt.Fprintf(a.err, "try: %s\n", e.Fix)
 	}
 	return code
+}
+
+// interrupted is the error of a command whose context was canceled. A failure with
+// another cause, such as a violation found before, stays as it is.
+func interrupted(ctx context.Context, err error) error {
+	e := describe(err)
+	switch {
+	case e.Code == api.CodeUnknown, e.Code == api.CodeTimeout, e.Code == string(bounce.Aborted): // their advice still applies
+	case errors.Is(err, context.Canceled), errors.Is(err, context.Cause(ctx)), e.Code == api.CodeUnreachable, api.Unavailable(e.Code):
+		e.Message, e.Fix = "the command was interrupted", "run it again; if it changes something, check first whether it took effect"
+	default:
+		return err
+	}
+	e.Code = "interrupted"
+	return e
 }
 
 // describe puts any error into the one form in which errors are shown.

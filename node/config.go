@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -19,6 +20,8 @@ type Config struct {
 	// Announce are the addresses told to the other nodes; default: those
 	// listened on.
 	Announce []string
+	// Dialer opens every connection to another node; nil: the system's.
+	Dialer p2p.Dialer
 	// Unsigned nodes sign no log and prove nothing: only to measure what that costs.
 	Unsigned bool
 	// HTTP is the doors' address, host:port; empty: no doors.

@@ -87,7 +87,7 @@ func Join(ctx context.Context, cfg Config, inv membership.Invitation) error {
 
 // callerAs is a host that only calls the invitation's cluster.
 func callerAs(key sign.Key, cfg Config, inv membership.Invitation) (*p2p.Host, error) {
-	return p2p.New(p2p.Config{Key: key.Private(), Genesis: inv.Genesis, Admit: func(string) bool { return true }, Logger: cfg.Logger})
+	return p2p.New(p2p.Config{Key: key.Private(), Dialer: cfg.Dialer, Genesis: inv.Genesis, Admit: func(string) bool { return true }, Logger: cfg.Logger})
 }
 
 // redeem checks the genesis, and then uses the invitation.

@@ -43,6 +43,9 @@ const (
 // connection, in both directions, and must be fast and safe for concurrent use.
 type Admission func(id string) bool
 
+// Dialer opens connections, as a net.Dialer does.
+type Dialer = tcp.ContextDialer
+
 // Config is what a host needs.
 type Config struct {
 	Key        ed25519.PrivateKey // identity
@@ -62,6 +65,8 @@ type Config struct {
 	Serves func(id, proto string) bool
 	Logger *slog.Logger // nil: slog.Default
 
+	// Dialer opens every TCP connection to a peer; nil: the system's.
+	Dialer Dialer
 	// DialTimeout bounds one attempt to connect; 0: 3 s.
 	DialTimeout time.Duration
 	// CallTimeout bounds a Call whose context has no earlier deadline; 0: 10 s.
@@ -151,10 +156,14 @@ func (h *Host) listen() (host.Host, error) {
 	if err != nil {
 		return nil, errors.Join(err, limits.Close())
 	}
+	// Without reuse of ports a second process on one is refused.
+	options := []any{tcp.DisableReuseport(), tcp.WithConnectionTimeout(h.cfg.DialTimeout)}
+	if h.cfg.Dialer != nil {
+		options = append(options, tcp.WithDialerForAddr(func(multiaddr.Multiaddr) (Dialer, error) { return h.cfg.Dialer, nil }))
+	}
 	made, err := libp2p.New(
 		libp2p.Identity(key),
-		// Without reuse of ports a second process on one is refused.
-		libp2p.Transport(tcp.NewTCPTransport, tcp.DisableReuseport(), tcp.WithConnectionTimeout(h.cfg.DialTimeout)),
+		libp2p.Transport(tcp.NewTCPTransport, options...),
 		libp2p.Security(noise.ID, noise.New),
 		libp2p.Muxer(yamux.ID, yamux.DefaultTransport),
 		libp2p.ConnectionGater(gater{h}),

@@ -24,6 +24,8 @@ var tiers = map[string]int{
 
 	"gate": 5,
 
+	"bench": 6,
+
 	"cmd/deliberd": 6, "jepsen": 6, "examples": 6,
 }
 

@@ -302,3 +302,9 @@ func (l *lab) leader() (i int) {
 	l.await("a leader", func() bool { i = l.Leader(l.ctx); return i >= 0 })
 	return i
 }
+
+type object = map[string]any
+
+func evidence(value float64) []object {
+	return []object{{"type": "performance", "value": value, "confidence": 0.1, "timestamp": "2026-01-15T10:00:00Z"}}
+}

@@ -1,4 +1,4 @@
-package embedded_test
+package bench
 
 import (
 	"bytes"
@@ -23,7 +23,7 @@ import (
 // crowd is a Coalition whose members speak over the doors of all four nodes.
 // They sign their envelopes ahead: a client's work is not the cluster's.
 type crowd struct {
-	*subject
+	fixture
 	http    *http.Client
 	id      string
 	members []*speaker
@@ -70,8 +70,8 @@ func (c *crowd) call(door, path, token string, body []byte) []byte {
 }
 
 // gather opens a Coalition and lets n members join it.
-func (s *subject) gather(n int) *crowd {
-	c := &crowd{subject: s, http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: n}}}
+func (s fixture) gather(n int) *crowd {
+	c := &crowd{fixture: s, http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: n}}}
 	token, err := node.EnsureAdminToken(s.dir, "")
 	c.must(err)
 	var names []string
@@ -175,12 +175,12 @@ func (c *crowd) envelopes(each int) [][][]byte {
 // The ratio of the CPU times holds on a busy machine too; an iteration takes
 // about half a minute:
 //
-//	nice -n -15 go test ./node/embedded -run '^$' -bench 'Coalition$' -benchtime 3x
+//	nice -n -15 go test ./bench -run '^$' -bench 'Coalition$' -benchtime 3x
 func BenchmarkCoalition(b *testing.B) {
 	const members, each, quads, passes = 256, 8, 2, 4
 	all := ratios{}
 	for b.Loop() {
-		s := newSubject(b, "127.0.0.1:0")
+		s := newFixture(b, "127.0.0.1:0", nil)
 		c := s.gather(members)
 		accept := func(all [][][]byte) load {
 			return loaded(members*each, func() {
@@ -209,12 +209,12 @@ func BenchmarkCoalition(b *testing.B) {
 		}
 		c.http.CloseIdleConnections()
 		s.stop()
-		all.add("floor-ops/s", middle(floors.rates()))
-		all.add("accept-ops/s", middle(subjects.rates()))
-		all.add("accept/floor", middle(subjects.rates())/middle(floors.rates()))
-		all.add("floor/accept-cpu", middle(floors.cpus())/middle(subjects.cpus()))
-		all.add("floor-cpu-µs", middle(floors.cpus()))
-		all.add("accept-cpu-µs", middle(subjects.cpus()))
+		all.add("floor-ops/s", median(floors.rates()))
+		all.add("accept-ops/s", median(subjects.rates()))
+		all.add("accept/floor", median(subjects.rates())/median(floors.rates()))
+		all.add("floor/accept-cpu", median(floors.cpus())/median(subjects.cpus()))
+		all.add("floor-cpu-µs", median(floors.cpus()))
+		all.add("accept-cpu-µs", median(subjects.cpus()))
 		all.add("sent-again", float64(c.again.Load()))
 	}
 	all.report(b)

@@ -1,4 +1,4 @@
-package embedded_test
+package bench
 
 import (
 	"testing"
@@ -15,8 +15,8 @@ func BenchmarkAttested(b *testing.B) {
 	const clients, each, quads = 256, 8, 2
 	all := ratios{}
 	for b.Loop() {
-		signed := newSubject(b, "")
-		unsigned := newSubject(b, "", func(_ int, c *node.Config) { c.Unsigned = true })
+		signed := newFixture(b, "", nil)
+		unsigned := newFixture(b, "", func(_ int, c *node.Config) { c.Unsigned = true })
 		signed.register(clients)
 		unsigned.register(clients)
 
@@ -44,7 +44,7 @@ func BenchmarkAttested(b *testing.B) {
 		all.micros("attested-µs", attested)
 		all.against("attested/ordered", attested, ordered)
 
-		load := func(s *subject) func(each int) load {
+		load := func(s fixture) func(each int) load {
 			var batches [][][]byte
 			for _, id := range s.proposals(1 + 2*quads*each) {
 				batches = append(batches, s.responses(id))
@@ -66,10 +66,10 @@ func BenchmarkAttested(b *testing.B) {
 		without(1)
 		var signing, plain loads
 		alternate(quads, func() { plain = append(plain, without(each)) }, func() { signing = append(signing, with(each)) })
-		all.add("signed-cpu-µs", middle(signing.cpus()))
-		all.add("unsigned-cpu-µs", middle(plain.cpus()))
-		all.add("signed/unsigned-cpu", middle(signing.cpus())/middle(plain.cpus()))
-		all.add("signed/unsigned-rate", middle(signing.rates())/middle(plain.rates()))
+		all.add("signed-cpu-µs", median(signing.cpus()))
+		all.add("unsigned-cpu-µs", median(plain.cpus()))
+		all.add("signed/unsigned-cpu", median(signing.cpus())/median(plain.cpus()))
+		all.add("signed/unsigned-rate", median(signing.rates())/median(plain.rates()))
 		signed.stop()
 		unsigned.stop()
 	}
@@ -77,7 +77,7 @@ func BenchmarkAttested(b *testing.B) {
 }
 
 // leaf is the last leaf of the log once an answer is there.
-func (s *subject) leaf(api.Answer) *uint64 {
+func (s fixture) leaf(api.Answer) *uint64 {
 	st, err := s.leader.Status(s.ctx)
 	if err != nil {
 		s.b.Fatal(err)

@@ -1,4 +1,4 @@
-package embedded_test
+package bench
 
 import (
 	"slices"
@@ -10,19 +10,11 @@ import (
 // drifts during it weighs on both alike.
 var quad = []bool{true, false, false, true}
 
-// series is what one restart measured of one thing.
-type series []time.Duration
-
 // time adds one operation.
 func (s *series) time(operation func()) {
 	start := time.Now()
 	operation()
 	*s = append(*s, time.Since(start))
-}
-
-func (s series) median() time.Duration {
-	sorted := slices.Sorted(slices.Values(s))
-	return sorted[len(sorted)/2]
 }
 
 // ratios are one number a restart; the benchmark reports their median and
@@ -33,11 +25,11 @@ func (r ratios) add(unit string, v float64) { r[unit] = append(r[unit], v) }
 
 // against adds the ratio of two medians.
 func (r ratios) against(unit string, subject, floor series) {
-	r.add(unit, float64(subject.median())/float64(floor.median()))
+	r.add(unit, subject.percentile(50)/floor.percentile(50))
 }
 
 func (r ratios) micros(unit string, s series) {
-	r.add(unit, float64(s.median())/float64(time.Microsecond))
+	r.add(unit, s.percentile(50))
 }
 
 // report prints the medians over the restarts, and beside each ratio (a unit
@@ -46,7 +38,7 @@ func (r ratios) report(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 	for unit, values := range r {
 		sorted := slices.Sorted(slices.Values(values))
-		b.ReportMetric(sorted[len(sorted)/2], unit)
+		b.ReportMetric(median(values), unit)
 		if slices.Contains([]byte(unit), '/') && len(sorted) > 1 {
 			b.ReportMetric(sorted[0], unit+"-low")
 			b.ReportMetric(sorted[len(sorted)-1], unit+"-high")
@@ -82,9 +74,4 @@ func (l loads) cpus() (s []float64) {
 		s = append(s, x.cpu)
 	}
 	return s
-}
-
-func middle(v []float64) float64 {
-	sorted := slices.Sorted(slices.Values(v))
-	return sorted[len(sorted)/2]
 }

@@ -5,7 +5,7 @@
 // restart of everything, and the order of creation is swapped with each; take
 // an odd number of them:
 //
-//	go test ./node/embedded -run '^$' -bench . -benchtime 5x
+//	go test ./bench -run '^$' -bench . -benchtime 5x
 //
 // takes three to four minutes on two cores and prints medians over the
 // restarts, and of ratios the lowest and the highest. Times are those of one
@@ -13,32 +13,66 @@
 // disk costs nothing and what remains is the work of all four nodes on the
 // cores of one machine.
 
-package embedded_test
+package bench
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/node"
+	"github.com/deliberd/deliberd/node/embedded"
 )
+
+// fixture is a subject whose errors fail a benchmark.
+type fixture struct {
+	*subject
+	b *testing.B
+}
+
+// newFixture starts four nodes with doors at the address http; "": without any.
+func newFixture(b *testing.B, http string, tune func(i int, c *node.Config)) fixture {
+	return startFixture(b, embedded.Config{Nodes: Nodes, HTTP: http, Tune: tune}, 5*time.Minute)
+}
+
+func startFixture(b *testing.B, cfg embedded.Config, limit time.Duration) fixture {
+	ctx, cancel := context.WithTimeout(b.Context(), limit)
+	b.Cleanup(cancel)
+	cfg.Dir = b.TempDir()
+	s, err := startSubject(ctx, cfg)
+	if err != nil {
+		b.Fatal(err)
+	}
+	return fixture{s, b}
+}
+
+func (s fixture) stop() {
+	if err := errors.Join(s.err(), s.Close()); err != nil {
+		s.b.Fatal(err)
+	}
+}
 
 // rigs are the subject and the floor of one restart.
 type rigs struct {
-	*subject
+	fixture
 	floor *bareRaft
 }
 
+func (r rigs) bare(entry []byte) { r.failed(r.floor.apply(entry)) }
+
 // restart starts both in this process; floorFirst swaps who comes first.
-func restart(b *testing.B, floorFirst bool) rigs {
-	var r rigs
-	if floorFirst {
-		r.floor = newBareRaft(b, 4)
-		r.subject = newSubject(b, "")
-	} else {
-		r.subject = newSubject(b, "")
-		r.floor = newBareRaft(b, 4)
+func restart(b *testing.B, floorFirst bool) (r rigs) {
+	if !floorFirst {
+		r.fixture = newFixture(b, "", nil)
 	}
-	r.floor.elect()
+	var err error
+	if r.floor, err = startBareRaft(b.Context(), b.TempDir(), nil); err != nil {
+		b.Fatal(err)
+	}
+	if floorFirst {
+		r.fixture = newFixture(b, "", nil)
+	}
 	return r
 }
 
@@ -50,12 +84,9 @@ func restarts(b *testing.B, measure func(rigs, ratios)) {
 		for {
 			r, one := restart(b, floorFirst), ratios{}
 			measure(r, one)
-			steady := r.leads()
-			r.floor.stop()
-			r.subject.stop()
-			if b.Failed() {
-				b.FailNow()
-			}
+			steady := r.Steady()
+			r.failed(r.floor.Close())
+			r.stop()
 			if steady {
 				for unit, v := range one {
 					all[unit] = append(all[unit], v...)
@@ -93,77 +124,20 @@ func BenchmarkRespondSerial(b *testing.B) {
 		for _, id := range r.proposals((warmup+2*quads)/256 + 1) {
 			actions = append(actions, r.responses(id)...)
 		}
-		entry := sameSize(actions[0])
+		entry := actions[0]
 		respond := func() {
 			r.submit(actions[0])
 			actions = actions[1:]
 		}
 		for range warmup {
-			r.floor.apply(entry)
+			r.bare(entry)
 			respond()
 		}
 		var floors, subjects series
-		alternate(quads, func() { floors.time(func() { r.floor.apply(entry) }) }, func() { subjects.time(respond) })
+		alternate(quads, func() { floors.time(func() { r.bare(entry) }) }, func() { subjects.time(respond) })
 		out.micros("bare-µs", floors)
 		out.micros("respond-µs", subjects)
 		out.against("respond/bare", subjects, floors)
-	})
-}
-
-// BenchmarkRespond256 is 256 clients that submit ACP responses at the leader,
-// in process, beside as many that call bare Apply: rates, and the CPU time of
-// all four nodes for one operation. "verified" is bare Apply with one signature
-// check for each node and no other work: the most that signed actions can reach
-// while all nodes share the cores of one machine.
-func BenchmarkRespond256(b *testing.B) {
-	const clients, each, quads = 256, 8, 2
-	restarts(b, func(r rigs, out ratios) {
-		r.register(clients)
-		var batches [][][]byte // per proposal, one response an agent
-		for _, id := range r.proposals(1 + 2*quads*each) {
-			batches = append(batches, r.responses(id))
-		}
-		entry := sameSize(batches[0][0])
-		signed, err := sign.Read(batches[0][0])
-		if err != nil {
-			b.Fatal(err)
-		}
-		key := r.agents[0].Key().Public()
-		bare := func(each, checks int) load {
-			return loaded(clients*each, func() {
-				together(clients, func(int) {
-					for range each {
-						for range checks {
-							if _, err := signed.Verify(key); err != nil {
-								b.Error(err)
-							}
-						}
-						r.floor.apply(entry)
-					}
-				})
-			})
-		}
-		respond := func(each int) load {
-			mine := batches[:each]
-			batches = batches[each:]
-			return loaded(clients*each, func() {
-				together(clients, func(w int) {
-					for _, responses := range mine {
-						r.submit(responses[w])
-					}
-				})
-			})
-		}
-		bare(1, 0)
-		respond(1)
-		var floors, verified, subjects loads
-		alternate(quads, func() { floors, verified = append(floors, bare(each, 0)), append(verified, bare(each, 4)) }, func() { subjects = append(subjects, respond(each)) })
-		out.add("bare-ops/s", middle(floors.rates()))
-		out.add("respond-ops/s", middle(subjects.rates()))
-		out.add("respond/bare", middle(subjects.rates())/middle(floors.rates()))
-		out.add("verified/bare", middle(verified.rates())/middle(floors.rates()))
-		out.add("bare-cpu-µs", middle(floors.cpus()))
-		out.add("respond-cpu-µs", middle(subjects.cpus()))
 	})
 }
 
@@ -175,7 +149,7 @@ func BenchmarkFastVerdict(b *testing.B) {
 	restarts(b, func(r rigs, out ratios) {
 		r.register(100)
 		rounds := r.clearRounds(warmup/4 + 2*quads)
-		entry := sameSize(rounds[0].action)
+		entry := rounds[0].action
 		verdicts := r.watch()
 		var floors, leader, all series
 		decide := func() {
@@ -183,17 +157,17 @@ func BenchmarkFastVerdict(b *testing.B) {
 			answer := r.submit(rounds[0].action)
 			leader = append(leader, time.Since(start))
 			if !decided(answer) {
-				b.Fatalf("the resolve made no verdict: %s", answer.Result)
+				b.Fatalf("the resolve made no verdict: %s, %v", answer.Result, r.err())
 			}
 			all = append(all, r.everywhere(verdicts, rounds[0].id).Sub(start))
 			rounds = rounds[1:]
 		}
 		for range warmup / 4 {
-			r.floor.apply(entry)
+			r.bare(entry)
 			decide()
 		}
 		leader, all = nil, nil
-		alternate(quads, func() { floors.time(func() { r.floor.apply(entry) }) }, decide)
+		alternate(quads, func() { floors.time(func() { r.bare(entry) }) }, decide)
 		out.micros("bare-µs", floors)
 		out.micros("leader-µs", leader)
 		out.micros("all-µs", all)
@@ -210,7 +184,7 @@ func BenchmarkConflictVerdict(b *testing.B) {
 	restarts(b, func(r rigs, out ratios) {
 		r.register(100)
 		rounds := r.closeRounds(warmup/4 + 2*quads)
-		entry := sameSize(rounds[0].action)
+		entry := rounds[0].action
 		ring := newExchange(b, r.floor.hosts)
 		defer ring.stop()
 		verdicts := r.watch()
@@ -223,7 +197,7 @@ func BenchmarkConflictVerdict(b *testing.B) {
 			rounds = rounds[1:]
 		}
 		bare := func() {
-			floors.time(func() { r.floor.apply(entry) })
+			floors.time(func() { r.bare(entry) })
 			exchanges.time(ring.decide)
 		}
 		for range warmup / 4 {
@@ -239,6 +213,6 @@ func BenchmarkConflictVerdict(b *testing.B) {
 		out.against("all/bare", all, floors)
 		out.against("all/exchange", all, exchanges)
 		// The path is two entries with an exchange between them.
-		out.add("all/(2bare+exchange)", float64(all.median())/float64(2*floors.median()+exchanges.median()))
+		out.add("all/(2bare+exchange)", all.percentile(50)/(2*floors.percentile(50)+exchanges.percentile(50)))
 	})
 }

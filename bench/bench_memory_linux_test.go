@@ -1,4 +1,4 @@
-package embedded_test
+package bench
 
 import (
 	"encoding/json"
@@ -12,9 +12,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/acp"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
-	"github.com/deliberd/deliberd/registry"
 )
 
 var resolvedProposals = flag.Int("proposals", 10_000, "how many proposals BenchmarkResolvedProposals resolves")
@@ -23,17 +21,16 @@ var resolvedProposals = flag.Int("proposals", 10_000, "how many proposals Benchm
 // list them all. It reports the process's resident memory, mapped files included,
 // so it is to be run by itself:
 //
-//	go test ./node/embedded -run '^$' -bench ResolvedProposals -benchtime 1x -proposals 1000000 -timeout 0
+//	go test ./bench -run '^$' -bench ResolvedProposals -benchtime 1x -proposals 1000000 -timeout 0
 func BenchmarkResolvedProposals(b *testing.B) {
 	const clients = 250
 	for b.Loop() {
-		s := startSubject(b, embedded.Config{Nodes: 1}, 3*time.Hour)
+		s := startFixture(b, embedded.Config{Nodes: 1}, 3*time.Hour)
 		s.register(1)
-		for _, id := range []string{embedded.OperatorID, s.author.ID, s.agents[0].ID} {
-			s.submit(s.sign(s.cluster.Operator(), "registry.quota", registry.SetQuota{Principal: id, Quota: &machine.Quota{Actions: 1e9, Bytes: 1e12, Open: 1e9}}))
-		}
+		s.liftQuota(embedded.OperatorID)
+		s.liftQuota(s.agents[0].ID)
 		together(clients, func(w int) {
-			for i := w; i < *resolvedProposals && !b.Failed(); i += clients {
+			for i := w; i < *resolvedProposals && s.err() == nil; i += clients {
 				id := s.submit(s.sign(s.author, "acp.submit", object{"type": "proposal", "domain": benchDomain, "quorum": 1, "payload": object{"n": i}})).ActionID
 				s.submit(s.sign(s.agents[0], "acp.respond", object{"proposal_id": id, "response_type": "endorse", "confidence": 0.8}))
 			}
@@ -56,7 +53,7 @@ func BenchmarkResolvedProposals(b *testing.B) {
 	}
 }
 
-func (s *subject) countResolved() (n int) {
+func (s fixture) countResolved() (n int) {
 	for params := (acp.ListParams{Status: acp.Resolved, Limit: acp.MaxPage}); ; {
 		text, err := json.Marshal(params)
 		if err == nil {

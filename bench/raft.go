@@ -1,14 +1,15 @@
-package embedded_test
+package bench
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"path/filepath"
-	"testing"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -23,6 +24,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/gostream"
 	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
+	"github.com/multiformats/go-multiaddr"
 	"go.etcd.io/bbolt"
 
 	"github.com/deliberd/deliberd/machine"
@@ -37,29 +39,46 @@ import (
 // transaction a batch, on disk before it answers. It checks no signature,
 // decodes nothing and keeps no history.
 type bareRaft struct {
-	b      *testing.B
 	hosts  []host.Host
 	nodes  []*raft.Raft
 	leader *raft.Raft
-	close  []func() error
+	term   uint64 // in which leader was found
+	states []*bareState
+	close  []func() error // called last to first
 }
 
 const bareProtocol = "/bare/raft/1"
 
-func newBareRaft(b *testing.B, n int) *bareRaft {
-	f := &bareRaft{b: b}
-	dir := b.TempDir()
-	f.hosts = newHosts(b, n)
+// startBareRaft returns once there is a leader. dialer may be nil.
+func startBareRaft(ctx context.Context, dir string, dialer tcp.ContextDialer) (*bareRaft, error) {
+	f := &bareRaft{}
+	if err := f.found(ctx, dir, dialer); err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	return f, nil
+}
+
+func (f *bareRaft) found(ctx context.Context, dir string, dialer tcp.ContextDialer) error {
+	if err := f.listen(dialer); err != nil {
+		return err
+	}
 	var config raft.Configuration
 	for _, h := range f.hosts {
 		config.Servers = append(config.Servers, raft.Server{ID: raft.ServerID(h.ID().String()), Address: raft.ServerAddress(h.ID().String())})
 	}
 	for i, h := range f.hosts {
 		if err := f.start(filepath.Join(dir, fmt.Sprint(i)), h, config); err != nil {
-			b.Fatal(err)
+			return err
 		}
 	}
-	return f
+	return Await(ctx, "a leader of bare Raft", func() bool {
+		for _, r := range f.nodes {
+			if r.State() == raft.Leader && r.Barrier(0).Error() == nil {
+				f.leader, f.term = r, r.CurrentTerm()
+			}
+		}
+		return f.leader != nil
+	})
 }
 
 func (f *bareRaft) start(dir string, h host.Host, config raft.Configuration) error {
@@ -67,10 +86,12 @@ func (f *bareRaft) start(dir string, h host.Host, config raft.Configuration) err
 	if err != nil {
 		return err
 	}
+	f.close = append(f.close, state.Close)
 	logs, err := raftboltdb.New(raftboltdb.Options{Path: filepath.Join(dir, "raft.db"), BoltOptions: &bbolt.Options{NoFreelistSync: true, FreelistType: bbolt.FreelistMapType}, MsgpackUseNewTimeFormat: true})
 	if err != nil {
 		return err
 	}
+	f.close = append(f.close, logs.Close)
 	cached, err := raft.NewLogCache(1024, logs)
 	if err != nil {
 		return err
@@ -81,6 +102,7 @@ func (f *bareRaft) start(dir string, h host.Host, config raft.Configuration) err
 	}
 	silent := hclog.NewNullLogger()
 	transport := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: streamLayer{listener, h}, MaxPool: 3, Timeout: 10 * time.Second, Logger: silent})
+	f.close = append(f.close, transport.Close)
 	c, t := raft.DefaultConfig(), raftpath.DefaultTiming
 	c.LocalID, c.Logger, c.NoLegacyTelemetry = raft.ServerID(h.ID().String()), silent, true
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = t.Heartbeat, t.Election, t.Lease
@@ -89,53 +111,70 @@ func (f *bareRaft) start(dir string, h host.Host, config raft.Configuration) err
 	if err := raft.BootstrapCluster(c, cached, logs, snapshots, transport, config); err != nil {
 		return err
 	}
-	r, err := raft.NewRaft(c, bareState{state}, cached, logs, snapshots, transport)
+	fsm := &bareState{store: state}
+	r, err := raft.NewRaft(c, fsm, cached, logs, snapshots, transport)
 	if err != nil {
 		return err
 	}
-	f.nodes = append(f.nodes, r)
-	f.close = append(f.close, func() error { return r.Shutdown().Error() }, transport.Close, logs.Close, state.Close)
+	f.nodes, f.states = append(f.nodes, r), append(f.states, fsm)
+	f.close = append(f.close, func() error { return r.Shutdown().Error() })
 	return nil
 }
 
-// elect waits for a leader.
-func (f *bareRaft) elect() {
-	poll := time.NewTicker(5 * time.Millisecond)
-	defer poll.Stop()
-	for f.leader == nil {
-		<-poll.C
-		for _, r := range f.nodes {
-			if r.State() == raft.Leader && r.Barrier(5*time.Second).Error() == nil {
-				f.leader = r
-			}
-		}
-	}
-}
-
 // apply orders one entry and waits until the leader has applied it.
-func (f *bareRaft) apply(entry []byte) {
-	if err := f.leader.Apply(entry, 10*time.Second).Error(); err != nil {
-		f.b.Error("bare Apply: ", err)
+func (f *bareRaft) apply(entry []byte) error {
+	future := f.leader.Apply(entry, 0)
+	if err := future.Error(); err != nil {
+		return err
+	}
+	err, _ := future.Response().(error)
+	return err
+}
+
+// Writers are Apply alone, and Apply after one signature check for each node: what
+// signed actions cost before any other work while all nodes share one machine.
+func (f *bareRaft) Writers() []Writer {
+	return []Writer{
+		{"bare Raft", func(_ context.Context, w Write) error { return f.apply(w.Text) }},
+		{"bare Raft, verified", func(_ context.Context, w Write) error {
+			for range Nodes {
+				if err := w.verify(); err != nil {
+					return err
+				}
+			}
+			return f.apply(w.Text)
+		}},
 	}
 }
 
-func (f *bareRaft) stop() {
-	for _, c := range f.close {
-		if err := c(); err != nil {
-			f.b.Error(err)
-		}
+func (f *bareRaft) Settle(ctx context.Context) error {
+	if err := f.leader.Barrier(0).Error(); err != nil { // tells the followers what is committed
+		return err
 	}
-	for _, h := range f.hosts {
-		if err := h.Close(); err != nil {
-			f.b.Error(err)
-		}
+	return Await(ctx, "the followers of bare Raft", func() bool {
+		first := f.states[0].applied.Load()
+		return !slices.ContainsFunc(f.states, func(s *bareState) bool { return s.applied.Load() != first })
+	})
+}
+
+func (f *bareRaft) Steady() bool {
+	return f.leader.State() == raft.Leader && f.leader.CurrentTerm() == f.term
+}
+
+func (f *bareRaft) Close() (err error) {
+	for _, c := range slices.Backward(f.close) {
+		err = errors.Join(err, c())
 	}
+	return err
 }
 
 // bareState is the floor's state machine.
-type bareState struct{ store *store.Store }
+type bareState struct {
+	store   *store.Store
+	applied atomic.Uint64 // index of the last entry
+}
 
-func (s bareState) ApplyBatch(logs []*raft.Log) []any {
+func (s *bareState) ApplyBatch(logs []*raft.Log) []any {
 	err := s.store.Update(func(tx machine.Tx) error {
 		for _, l := range logs {
 			if err := tx.Put(binary.BigEndian.AppendUint64(nil, l.Index), l.Data); err != nil {
@@ -144,6 +183,7 @@ func (s bareState) ApplyBatch(logs []*raft.Log) []any {
 		}
 		return nil
 	})
+	s.applied.Store(logs[len(logs)-1].Index)
 	out := make([]any, len(logs))
 	for i := range out {
 		out[i] = err
@@ -151,9 +191,9 @@ func (s bareState) ApplyBatch(logs []*raft.Log) []any {
 	return out
 }
 
-func (s bareState) Apply(l *raft.Log) any               { return s.ApplyBatch([]*raft.Log{l})[0] }
-func (s bareState) Snapshot() (raft.FSMSnapshot, error) { return noSnapshot{}, nil }
-func (s bareState) Restore(r io.ReadCloser) error       { return r.Close() }
+func (s *bareState) Apply(l *raft.Log) any               { return s.ApplyBatch([]*raft.Log{l})[0] }
+func (s *bareState) Snapshot() (raft.FSMSnapshot, error) { return noSnapshot{}, nil }
+func (s *bareState) Restore(r io.ReadCloser) error       { return r.Close() }
 
 type noSnapshot struct{}
 
@@ -183,35 +223,28 @@ type address string
 func (a address) Network() string { return "libp2p" }
 func (a address) String() string  { return string(a) }
 
-// newHosts makes hosts that know each other, with the transports that package p2p uses.
-func newHosts(b *testing.B, n int) []host.Host {
-	var hosts []host.Host
-	for range n {
+// listen makes hosts that know each other, with the transports that package p2p uses.
+func (f *bareRaft) listen(dialer tcp.ContextDialer) error {
+	options := []any{tcp.DisableReuseport()}
+	if dialer != nil {
+		options = append(options, tcp.WithDialerForAddr(func(multiaddr.Multiaddr) (tcp.ContextDialer, error) { return dialer, nil }))
+	}
+	for range Nodes {
 		h, err := libp2p.New(
 			libp2p.RandomIdentity, libp2p.ListenAddrStrings("/ip4/127.0.0.1/tcp/0"),
-			libp2p.Transport(tcp.NewTCPTransport), libp2p.Security(noise.ID, noise.New), libp2p.Muxer(yamux.ID, yamux.DefaultTransport),
+			libp2p.Transport(tcp.NewTCPTransport, options...), libp2p.Security(noise.ID, noise.New), libp2p.Muxer(yamux.ID, yamux.DefaultTransport),
 			libp2p.DisableRelay(), libp2p.DisableMetrics(), libp2p.Ping(false), libp2p.ResourceManager(&network.NullResourceManager{}))
 		if err != nil {
-			b.Fatal(err)
+			return err
 		}
-		hosts = append(hosts, h)
+		f.hosts, f.close = append(f.hosts, h), append(f.close, h.Close)
 	}
-	for _, h := range hosts {
-		for _, other := range hosts {
+	for _, h := range f.hosts {
+		for _, other := range f.hosts {
 			if other != h {
 				h.Peerstore().AddAddrs(other.ID(), other.Addrs(), peerstore.PermanentAddrTTL)
 			}
 		}
 	}
-	return hosts
+	return nil
 }
-
-// sameSize is random bytes as long as the entry that carries an action.
-func sameSize(action []byte) []byte {
-	entry := make([]byte, len(action)+entryHeader)
-	_, _ = rand.Read(entry) // never errs
-	return entry
-}
-
-// entryHeader is about what an entry adds to its one action.
-const entryHeader = 48

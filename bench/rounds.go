@@ -1,175 +1,15 @@
-package embedded_test
+package bench
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
-	"log/slog"
-	"sync"
-	"testing"
 	"time"
-
-	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/node"
-	"github.com/deliberd/deliberd/node/embedded"
-	"github.com/deliberd/deliberd/registry"
+	"github.com/deliberd/deliberd/internal/canon"
 )
-
-// subject is a cluster of four nodes with agents that hold authority. Actions
-// are signed ahead: a client's work is not the cluster's.
-type subject struct {
-	b       *testing.B
-	ctx     context.Context
-	cancel  context.CancelFunc
-	cluster *embedded.Cluster
-	leader  *node.Node
-	agents  []*client.Identity
-	author  *client.Identity // of proposals: nobody responds to his own
-	dir     string           // the data folders'
-}
-
-// benchDomain is where the agents hold authority.
-const benchDomain = "bench"
-
-// newSubject starts a cluster with doors at the address http; "": without any.
-func newSubject(b *testing.B, http string, tune ...func(i int, c *node.Config)) *subject {
-	cfg := embedded.Config{Nodes: 4, HTTP: http}
-	if len(tune) > 0 {
-		cfg.Tune = tune[0]
-	}
-	return startSubject(b, cfg, 5*time.Minute)
-}
-
-func startSubject(b *testing.B, cfg embedded.Config, limit time.Duration) *subject {
-	s := &subject{b: b, dir: b.TempDir()}
-	s.ctx, s.cancel = context.WithTimeout(context.Background(), limit)
-	cfg.Dir, cfg.Logger = s.dir, slog.New(slog.DiscardHandler)
-	c, err := embedded.Start(s.ctx, cfg)
-	if err != nil {
-		b.Fatal(err)
-	}
-	s.cluster = c
-	at := c.Leader(s.ctx)
-	if at < 0 {
-		b.Fatal("the cluster has no leader")
-	}
-	s.leader = c.Node(at)
-	return s
-}
-
-func (s *subject) stop() {
-	s.cancel()
-	if err := s.cluster.Close(); err != nil {
-		s.b.Error(err)
-	}
-}
-
-// leads reports whether the node measured has led all the time.
-func (s *subject) leads() bool {
-	at := s.cluster.Leader(s.ctx)
-	return at >= 0 && s.cluster.Node(at) == s.leader
-}
-
-// register adds agents with grants, and an author.
-func (s *subject) register(n int) {
-	operator := s.cluster.Operator()
-	var registrations, grants [][]byte
-	for i := range n + 1 {
-		id, err := client.NewIdentity(fmt.Sprintf("agent-%03d", i))
-		if err != nil {
-			s.b.Fatal(err)
-		}
-		id.Cluster = operator.Cluster
-		body, err := registry.NewRegister(id.Cluster, embedded.OperatorID, id.ID, machine.Agent, "", id.Key())
-		if err != nil {
-			s.b.Fatal(err)
-		}
-		registrations = append(registrations, s.sign(operator, "registry.register", body))
-		grants = append(grants, s.sign(operator, "registry.grant", registry.Grant{Principal: id.ID, Pattern: benchDomain, Authority: registry.NewDecimal("0.9"), Trust: registry.NewDecimal("0.9")}))
-		s.agents = append(s.agents, id)
-	}
-	s.agents, s.author = s.agents[:n], s.agents[n]
-	s.submitAll(registrations)
-	s.submitAll(grants)
-}
-
-// sign makes an action's text.
-func (s *subject) sign(who *client.Identity, kind string, body any) []byte {
-	a, err := who.Key().Sign(s.cluster.Operator().Cluster, ulid.Make().String(), kind, who.ID, body)
-	if err != nil {
-		s.b.Fatal(err)
-	}
-	text, err := a.Encode()
-	if err != nil {
-		s.b.Fatal(err)
-	}
-	return text
-}
-
-// submit orders one action at the leader, in process.
-func (s *subject) submit(action []byte) api.Answer {
-	answer, err := s.leader.Submit(s.ctx, action)
-	if err != nil {
-		s.b.Errorf("%.120s…: %v", action, err)
-	}
-	return answer
-}
-
-// submitAll orders independent actions at once.
-func (s *subject) submitAll(actions [][]byte) []api.Answer {
-	answers := make([]api.Answer, len(actions))
-	together(min(len(actions), 256), func(w int) {
-		for i := w; i < len(actions); i += 256 {
-			answers[i] = s.submit(actions[i])
-		}
-	})
-	if s.b.Failed() {
-		s.b.FailNow()
-	}
-	return answers
-}
-
-// together runs n workers and waits for them.
-func together(n int, work func(w int)) {
-	var wg sync.WaitGroup
-	for w := range n {
-		wg.Go(func() { work(w) })
-	}
-	wg.Wait()
-}
-
-type object = map[string]any
-
-// proposals opens n ACP proposals that no number of responses settles.
-func (s *subject) proposals(n int) []string {
-	var actions [][]byte
-	for i := range n {
-		actions = append(actions, s.sign(s.author, "acp.submit", object{
-			"type": "proposal", "domain": benchDomain, "quorum": 1 << 20, "payload": object{"action": "deploy", "service": "storage", "n": i}}))
-	}
-	var ids []string
-	for _, a := range s.submitAll(actions) {
-		ids = append(ids, a.ActionID)
-	}
-	return ids
-}
-
-// responses signs one response by every agent to a proposal.
-func (s *subject) responses(proposal string) [][]byte {
-	actions := make([][]byte, len(s.agents))
-	together(2, func(w int) {
-		for i := w; i < len(actions); i += 2 {
-			actions[i] = s.sign(s.agents[i], "acp.respond", object{
-				"proposal_id": proposal, "response_type": "endorse", "confidence": 0.8, "reason": "the rehearsal went through and the rollback is ready"})
-		}
-	})
-	return actions
-}
 
 // rounds opens n rounds of five agents each: two positions with evidence, a
 // challenge and a support. first and second are the values of the positions' evidence.
@@ -178,7 +18,8 @@ func (s *subject) rounds(n int, first, second float64) []round {
 	var open [][]byte
 	for i := range rounds {
 		for k := range rounds[i].agents {
-			rounds[i].agents[k] = s.agents[(5*i+k)%len(s.agents)]
+			rounds[i].agents[k] = s.agents[s.seated%len(s.agents)]
+			s.seated++
 		}
 		open = append(open, s.sign(rounds[i].agents[0], "deliberatic.open", object{"title": fmt.Sprintf("Question %d", i), "domain": benchDomain, "participants": rounds[i].names(),
 			"windows": object{"collect_ms": 600_000, "confirm_ms": 600_000, "evidence_ms": 600_000}}))
@@ -222,7 +63,7 @@ func (r *round) agent(id string) *client.Identity {
 			return a
 		}
 	}
-	return nil
+	return r.agents[0] // whose action the cluster will refuse
 }
 
 func evidence(value float64) []object {
@@ -279,17 +120,10 @@ func (s *subject) closeRounds(n int) []round {
 }
 
 func (s *subject) moderator(r *round) *client.Identity {
-	params, err := json.Marshal(object{"round": r.id})
-	if err != nil {
-		s.b.Fatal(err)
-	}
-	text, err := s.leader.Query(s.ctx, "deliberatic.get", r.agents[0].ID, params, true)
-	if err != nil {
-		s.b.Fatal(err)
-	}
+	text, err := s.leader.Query(s.ctx, "deliberatic.get", r.agents[0].ID, canon.MustMarshal(object{"round": r.id}), false)
 	var view deliberatic.View
-	if err := json.Unmarshal(text, &view); err != nil {
-		s.b.Fatal(err)
+	if !s.failed(err) {
+		s.failed(json.Unmarshal(text, &view))
 	}
 	return r.agent(view.Moderator)
 }
@@ -310,13 +144,13 @@ type arrival struct {
 func (s *subject) watch() <-chan arrival {
 	arrivals := make(chan arrival, 1024)
 	st, err := s.leader.Status(s.ctx)
-	if err != nil {
-		s.b.Fatal(err)
+	if s.failed(err) {
+		return arrivals
 	}
 	for i := range s.cluster.Len() {
 		stream, err := s.cluster.Node(i).Subscribe(s.ctx, "ops", st.DecisionLog.Size-1, api.Ordered)
-		if err != nil {
-			s.b.Fatal(err)
+		if s.failed(err) {
+			return arrivals
 		}
 		go func() {
 			for {
@@ -341,10 +175,12 @@ func (s *subject) everywhere(arrivals <-chan arrival, round string) (last time.T
 		case a := <-arrivals:
 			if a.round == round {
 				n++
-				last = a.at
+				if a.at.After(last) {
+					last = a.at
+				}
 			}
 		case <-s.ctx.Done():
-			s.b.Fatalf("round %s: %d of %d nodes have its verdict: %v", round, n, s.cluster.Len(), s.ctx.Err())
+			return last
 		}
 	}
 	return last

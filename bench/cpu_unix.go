@@ -1,7 +1,8 @@
-package embedded_test
+//go:build unix
+
+package bench
 
 import (
-	"os"
 	"syscall"
 	"time"
 )
@@ -13,13 +14,4 @@ func cpuTime() time.Duration {
 		return 0
 	}
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-}
-
-// datasync makes what was written durable.
-func datasync(f *os.File) error {
-	for {
-		if err := syscall.Fdatasync(int(f.Fd())); err != syscall.EINTR {
-			return err
-		}
-	}
 }

@@ -1,4 +1,4 @@
-package embedded_test
+package bench
 
 import (
 	"bufio"
@@ -14,6 +14,8 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/p2p/net/gostream"
+
+	"github.com/deliberd/deliberd/internal/disk"
 )
 
 // exchange is the floor of a PBFT decision: three one-way exchanges among four
@@ -21,9 +23,10 @@ import (
 // library, one fdatasync of a vote before the commit is sent. It has no views,
 // proves nothing, remembers nothing and believes what it is told.
 type exchange struct {
-	nodes  []*exchanger
-	number uint64
-	done   chan struct{} // one a node and decision
+	nodes   []*exchanger
+	number  uint64
+	done    chan struct{} // one a node and decision
+	stopped chan struct{}
 }
 
 const exchangeProtocol = "/bare/exchange/1"
@@ -44,7 +47,7 @@ type exchanger struct {
 }
 
 func newExchange(b *testing.B, hosts []host.Host) *exchange {
-	x := &exchange{done: make(chan struct{}, 64)}
+	x := &exchange{done: make(chan struct{}, 64), stopped: make(chan struct{})}
 	dir := b.TempDir()
 	for i, h := range hosts {
 		_, key, err := ed25519.GenerateKey(rand.Reader)
@@ -91,6 +94,7 @@ func (n *exchanger) listen(b *testing.B, h host.Host) {
 	if err != nil {
 		b.Fatal(err)
 	}
+	b.Cleanup(func() { _ = listener.Close() })
 	go func() {
 		for {
 			conn, err := listener.Accept()
@@ -134,7 +138,13 @@ func (n *exchanger) run() {
 	var prepares, commits int
 	var proposed, prepared bool
 	var digest [32]byte
-	for m := range n.inbox {
+	for {
+		var m [messageSize + 1]byte
+		select {
+		case m = <-n.inbox:
+		case <-n.x.stopped:
+			return
+		}
 		from := int(m[messageSize])
 		if from != n.i && !ed25519.Verify(n.x.nodes[from].key.Public().(ed25519.PublicKey), m[:signedSize], m[signedSize:messageSize]) {
 			panic("bad signature")
@@ -166,7 +176,7 @@ func (n *exchanger) run() {
 			if _, err := n.file.WriteAt(m[:], int64(number%4096)*messageSize); err != nil {
 				panic(err)
 			}
-			if err := datasync(n.file); err != nil {
+			if err := disk.Datasync(n.file); err != nil {
 				panic(err)
 			}
 			commits++
@@ -193,6 +203,7 @@ func (x *exchange) decide() {
 
 // stop ends the nodes; the hosts are the caller's.
 func (x *exchange) stop() {
+	close(x.stopped)
 	for _, n := range x.nodes {
 		for _, p := range n.peers {
 			if p != nil {

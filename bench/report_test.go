@@ -1,0 +1,121 @@
+package bench
+
+import (
+	"encoding/json"
+	"encoding/xml"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestPercentilesAreByNearestRank(t *testing.T) {
+	for n, want := range map[int][2]float64{1: {1, 1}, 2: {1, 2}, 7: {4, 7}, 100: {50, 99}, 512: {256, 507}} {
+		var s series
+		for i := range n {
+			s = append(s, time.Duration(n-i)*time.Microsecond)
+		}
+		if got := [2]float64{s.percentile(50), s.percentile(99)}; got != want {
+			t.Errorf("of 1 to %d: %v, want %v", n, got, want)
+		}
+	}
+}
+
+func TestIntervalsHaveTheRanksOfTheSignTest(t *testing.T) {
+	for n, want := range map[int][]float64{1: nil, 5: nil, 6: {1, 6}, 8: {1, 8}, 9: {2, 8}, 20: {6, 15}, 100: {40, 61}} {
+		var e Estimate
+		for i := range n {
+			e.add(float64(n - i))
+		}
+		if e.Median != float64(n+1)/2 || !slices.Equal(e.Interval, want) {
+			t.Errorf("of 1 to %d: %v in %v, want %v", n, e.Median, e.Interval, want)
+		}
+	}
+}
+
+// sample is a run on a machine that slows down with each restart. The other system is
+// always twice as fast, and uses too little CPU time to be measured.
+func sample(restarts int) *Report {
+	r := newReport(Options{Restarts: restarts, Clients: 8, Delay: 2 * time.Millisecond})
+	for n := range restarts {
+		u := time.Duration(n+1) * time.Millisecond
+		tallies := []tally{{subjectName, series{2 * u, 8 * u}, 10 * u, 6 * u}, {"A & B", series{u, 4 * u}, 5 * u, 0}}
+		r.add([2][]tally{tallies, tallies}, []delayed{{"fast", 2, series{3 * u}}})
+	}
+	return r
+}
+
+func wantText(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("missing:\n%s\nin:\n%s", part, text)
+		}
+	}
+}
+
+func TestTablesTakeRatiosWithinEachRestart(t *testing.T) {
+	wantText(t, sample(7).Tables(), "Medians of 7 restarts", `
+| 8 clients | p50, µs | p99, µs | writes/s | CPU/write, µs |
+|-----------|--------:|--------:|---------:|--------------:|
+| deliberd  |    8000 |   32000 |     50.0 |         12000 |
+`, "| 2.00 [2.00, 2.00] | 2.00 [2.00, 2.00] | 0.50 [0.50, 0.50] |         - |", " 12.0 | 6.00 [1.50, 10.5] |")
+}
+
+func TestFewRestartsClaimNoConfidence(t *testing.T) {
+	r := sample(5)
+	if text := r.Tables() + string(r.svg()); strings.Contains(text, "95%") || strings.Contains(text, "] |") || strings.Contains(text, "<path") {
+		t.Error(text)
+	}
+}
+
+func TestBarsAreToScale(t *testing.T) {
+	var picture struct {
+		Rects []struct {
+			Width float64 `xml:"width,attr"`
+		} `xml:"rect"`
+		Whiskers []struct{} `xml:"path"`
+	}
+	if err := xml.Unmarshal(sample(7).svg(), &picture); err != nil {
+		t.Fatal(err)
+	}
+	// The first whisker ends at 14 ms; the medians are 8 and 4 ms.
+	bars := picture.Rects[1:]
+	if len(bars) != 17 || len(picture.Whiskers) != 17 || bars[0].Width != barWidth*8/14 || bars[1].Width != barWidth*4/14 {
+		t.Errorf("bars %v with %d whiskers", bars, len(picture.Whiskers))
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func read(t *testing.T, dir, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(dir, name))
+	must(t, err)
+	return string(text)
+}
+
+func TestSavingReplacesTheResultsAndKeepsTheProse(t *testing.T) {
+	dir, r := t.TempDir(), sample(7)
+	must(t, os.WriteFile(filepath.Join(dir, "bench.md"), []byte(read(t, "../docs", "bench.md")), 0o600))
+	must(t, sample(1).save(dir))
+	must(t, r.save(dir))
+	page := read(t, dir, "bench.md")
+	wantText(t, page, "# Benchmarks", r.Tables(), "## What the figures do not show")
+	if strings.Contains(page, "Too few") {
+		t.Error("the earlier results are still there")
+	}
+	var saved Report
+	must(t, json.Unmarshal([]byte(read(t, dir, "bench.json")), &saved))
+	if !reflect.DeepEqual(&saved, r) || read(t, dir, "bench.svg") != string(r.svg()) {
+		t.Errorf("the JSON or the picture differs from the report: %+v", saved)
+	}
+}

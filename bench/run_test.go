@@ -1,0 +1,163 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+	"go.uber.org/goleak"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+func TestMain(m *testing.M) {
+	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("github.com/libp2p/go-libp2p/p2p/net/swarm.init.func1"))
+}
+
+func options(t *testing.T, args ...string) (o Options) {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	o.Flags(flags)
+	must(t, flags.Parse(args))
+	return o
+}
+
+func wantCode(t *testing.T, err error, code string) {
+	t.Helper()
+	if r, ok := machine.IsRefusal(err); !ok || r.Code != code {
+		t.Errorf("%v, want %s", err, code)
+	}
+}
+
+func TestATinyRunMeasuresEverySystemAndRemovesItsData(t *testing.T) {
+	o := options(t, "--restarts=1", "--serial=1", "--clients=3", "--each=1", "--verdicts=1", "--delay=2ms", "--scratch", t.TempDir(), "--out", t.TempDir())
+	r, err := Run(t.Context(), o, func(int) {}, (&fake{name: "peer", write: func(Write) error { return nil }}).start)
+	must(t, err)
+	if len(r.Loads[0].Rows) != 4 || len(r.Loads[1].Rows) != 4 || len(r.Verdicts) != 4 {
+		t.Error(r.Tables())
+	}
+	wantText(t, read(t, o.Out, "bench.md"), "| 3 clients", "| bare Raft, verified", "| peer", "| contested verdict")
+	if left, err := os.ReadDir(o.Scratch); err != nil || len(left) > 0 {
+		t.Error(left, err)
+	}
+}
+
+func TestWrongOptionsAreRefusedBeforeAnythingStarts(t *testing.T) {
+	dir := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(dir, "bench.md"), []byte("notes without marks"), 0o600))
+	for _, arg := range []string{"--restarts=0", "--serial=0", "--clients=1025", "--each=0", "--verdicts=-1", "--delay=0", "--delay=1s", "--out=" + dir} {
+		_, err := Run(t.Context(), options(t, arg), func(int) { t.Fatal(arg, "was accepted") })
+		wantCode(t, err, "usage")
+	}
+}
+
+type fake struct {
+	name            string
+	write           func(Write) error
+	unsteady        int // for so many starts
+	settled, closed int
+}
+
+func (f *fake) start(context.Context, string) (Cluster, error) { return f, nil }
+func (f *fake) Settle(context.Context) error                   { f.settled++; return nil }
+func (f *fake) Steady() bool                                   { return f.closed >= f.unsteady }
+func (f *fake) Close() error                                   { f.closed++; return nil }
+func (f *fake) Writers() []Writer {
+	return []Writer{{f.name, func(_ context.Context, w Write) error { return f.write(w) }}}
+}
+
+func blanks(n int) ([]Write, error) { return make([]Write, n), nil }
+
+func TestSystemsAlternateAndTheWarmUpDoesNotCount(t *testing.T) {
+	var calls string
+	var clusters []Cluster
+	for _, name := range []string{"A", "B", "C"} {
+		clusters = append(clusters, &fake{name: name, write: func(Write) error { calls += name; return nil }})
+	}
+	tallies, err := takeTurns(t.Context(), clusters, blanks, 1, 1, 2)
+	must(t, err)
+	if calls != "ACB"+strings.Repeat("BBCCAA"+"AACCBB", 2) || len(tallies[0].latencies) != 8 || clusters[0].(*fake).settled != 5 {
+		t.Error(calls, tallies, clusters[0])
+	}
+}
+
+func TestAFailedWriteFailsTheMeasurement(t *testing.T) {
+	broken := &fake{write: func(Write) error { return io.ErrShortWrite }}
+	if _, err := takeTurns(t.Context(), []Cluster{broken}, blanks, 0, 4, 2); !errors.Is(err, io.ErrShortWrite) {
+		t.Error(err)
+	}
+}
+
+func TestTheVerifiedFloorChecksTheSignatureForEachNode(t *testing.T) {
+	forged, checks := errors.New("forged"), 0
+	err := new(bareRaft).Writers()[1].Write(t.Context(), Write{verify: func() error {
+		if checks++; checks == Nodes {
+			return forged
+		}
+		return nil
+	}})
+	if !errors.Is(err, forged) {
+		t.Error(err)
+	}
+}
+
+func TestAMeasurementIsRepeatedWhenALeaderChanged(t *testing.T) {
+	run := func(f *fake) error {
+		return onNewClusters(t.Context(), t.TempDir(), []System{f.start}, func(context.Context, []Cluster) error { return nil })
+	}
+	twice := &fake{unsteady: 2}
+	if err := run(twice); err != nil || twice.closed != 3 {
+		t.Error(err, twice.closed)
+	}
+	wantCode(t, run(&fake{unsteady: attempts}), CodeUnsteady)
+}
+
+// A busy machine can only make bytes later, so the bound always holds.
+func TestNoByteArrivesEarlyInEitherDirection(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer listener.Close()
+	d := &delayer{delay: 30 * time.Millisecond}
+	client, err := d.DialContext(t.Context(), "tcp", listener.Addr().String())
+	must(t, err)
+	defer client.Close()
+	server, err := listener.Accept()
+	must(t, err)
+	defer server.Close()
+	sent := []byte(strings.Repeat("0123456", 10_000))
+	for _, ends := range [][2]net.Conn{{client, server}, {server, client}} {
+		got, start := make([]byte, len(sent)), time.Now()
+		_, err := ends[0].Write(sent)
+		must(t, err)
+		_, err = io.ReadFull(ends[1], got)
+		must(t, err)
+		if took := time.Since(start); took < d.delay || !slices.Equal(got, sent) {
+			t.Errorf("after %s; intact: %t", took, slices.Equal(got, sent))
+		}
+	}
+}
+
+func TestTrafficThatEscapesTheDelayIsNoticed(t *testing.T) {
+	must(t, delayed{least: 2, latencies: series{30, 20}}.check(10))
+	wantCode(t, delayed{least: 2, latencies: series{30, 19, 30}}.check(10), CodeNotDelayed)
+	var m mesh
+	for i := range m {
+		m[i].address, m[i].dialer = "abcd"[i:i+1], &delayer{}
+	}
+	for _, link := range [][2]int{{0, 1}, {2, 0}, {0, 3}, {1, 2}, {3, 1}, {2, 3}} {
+		if m.complete() {
+			t.Errorf("complete without %v", link)
+		}
+		m[link[0]].dialer.dialed.Store(m[link[1]].address, true)
+	}
+	if !m.complete() {
+		t.Error("incomplete with all six links")
+	}
+}

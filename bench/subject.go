@@ -1,0 +1,214 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+
+	"github.com/oklog/ulid/v2"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node"
+	"github.com/deliberd/deliberd/node/embedded"
+	"github.com/deliberd/deliberd/registry"
+)
+
+// subject is a cluster of four nodes with agents that hold authority. Actions
+// are signed ahead: a client's work is not the cluster's.
+//
+// The first error cancels ctx. Methods then return values of the right shape that
+// mean nothing, so callers check err before they use a measurement.
+type subject struct {
+	ctx     context.Context
+	fail    context.CancelCauseFunc
+	term    uint64 // in which leader was found
+	cluster *embedded.Cluster
+	leader  *node.Node
+	agents  []*client.Identity
+	author  *client.Identity // of proposals: nobody responds to his own
+	seated  int              // how many places in rounds the agents have taken
+	dir     string           // the data folders'
+}
+
+// benchDomain is where the agents hold authority.
+const benchDomain = "bench"
+
+func startSubject(ctx context.Context, cfg embedded.Config) (*subject, error) {
+	cfg.Logger = slog.New(slog.DiscardHandler)
+	c, err := embedded.Start(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	s := &subject{cluster: c, dir: cfg.Dir}
+	s.ctx, s.fail = context.WithCancelCause(ctx)
+	err = Await(ctx, "a leader of deliberd", func() bool {
+		at := c.Leader(ctx)
+		if at < 0 {
+			return false
+		}
+		s.leader = c.Node(at)
+		st, err := s.leader.Status(ctx)
+		s.term = st.Term
+		return err == nil
+	})
+	if err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// failed records an error and reports whether there was one.
+func (s *subject) failed(err error) bool {
+	if err != nil {
+		s.fail(err)
+	}
+	return err != nil
+}
+
+func (s *subject) err() error { return context.Cause(s.ctx) }
+
+func (s *subject) Close() error {
+	s.fail(nil)
+	return s.cluster.Close()
+}
+
+func (s *subject) Steady() bool {
+	st, err := s.leader.Status(context.WithoutCancel(s.ctx))
+	return err == nil && st.Term == s.term && st.Leader == st.NodeID
+}
+
+func (s *subject) Settle(ctx context.Context) error {
+	_, _, err := s.cluster.Agree(ctx)
+	return err
+}
+
+func (s *subject) Writers() []Writer {
+	return []Writer{{subjectName, func(ctx context.Context, w Write) error {
+		answer, err := s.leader.Submit(ctx, w.Text)
+		if err == nil && answer.Repeated {
+			return fmt.Errorf("action %s was a repetition, which is not replicated", answer.ActionID)
+		}
+		return err
+	}}}
+}
+
+// workload signs n new ACP responses, by each agent in turn.
+func (s *subject) workload(n int) ([]Write, error) {
+	var writes []Write
+	for _, proposal := range s.proposals((n-1)/len(s.agents) + 1) {
+		for i, text := range s.responses(proposal) {
+			signed, err := sign.Read(text)
+			if s.failed(err) {
+				return nil, s.err()
+			}
+			key := s.agents[i].Key().Public()
+			writes = append(writes, Write{Text: text, verify: func() error {
+				_, err := signed.Verify(key)
+				return err
+			}})
+		}
+	}
+	s.failed(s.Settle(s.ctx))
+	return writes[:n], s.err()
+}
+
+// register adds agents with grants, and an author.
+func (s *subject) register(n int) {
+	operator := s.cluster.Operator()
+	var registrations, grants [][]byte
+	for i := range n + 1 {
+		id, err := client.NewIdentity(fmt.Sprintf("agent-%03d", i))
+		if s.failed(err) {
+			return
+		}
+		id.Cluster = operator.Cluster
+		body, err := registry.NewRegister(id.Cluster, embedded.OperatorID, id.ID, machine.Agent, "", id.Key())
+		if s.failed(err) {
+			return
+		}
+		registrations = append(registrations, s.sign(operator, "registry.register", body))
+		grants = append(grants, s.sign(operator, "registry.grant", registry.Grant{Principal: id.ID, Pattern: benchDomain, Authority: registry.NewDecimal("0.9"), Trust: registry.NewDecimal("0.9")}))
+		s.agents = append(s.agents, id)
+	}
+	s.agents, s.author = s.agents[:n], s.agents[n]
+	s.submitAll(registrations)
+	s.submitAll(grants)
+	s.liftQuota(s.author.ID)
+}
+
+func (s *subject) liftQuota(principal string) {
+	s.submit(s.sign(s.cluster.Operator(), "registry.quota", registry.SetQuota{Principal: principal, Quota: &machine.Quota{Actions: 1e9, Bytes: 1e12, Open: 1e9}}))
+}
+
+// sign makes an action's text.
+func (s *subject) sign(who *client.Identity, kind string, body any) []byte {
+	a, err := who.Key().Sign(s.cluster.Operator().Cluster, ulid.Make().String(), kind, who.ID, body)
+	if s.failed(err) {
+		return nil
+	}
+	text, err := a.Encode()
+	s.failed(err)
+	return text
+}
+
+// submit orders one action at the leader, in process.
+func (s *subject) submit(action []byte) api.Answer {
+	answer, err := s.leader.Submit(s.ctx, action)
+	if err != nil {
+		s.fail(fmt.Errorf("%.120s…: %w", action, err))
+	}
+	return answer
+}
+
+// submitAll orders independent actions at once.
+func (s *subject) submitAll(actions [][]byte) []api.Answer {
+	answers := make([]api.Answer, len(actions))
+	together(min(len(actions), 256), func(w int) {
+		for i := w; i < len(actions); i += 256 {
+			answers[i] = s.submit(actions[i])
+		}
+	})
+	return answers
+}
+
+// together runs n workers and waits for them.
+func together(n int, work func(w int)) {
+	var wg sync.WaitGroup
+	for w := range n {
+		wg.Go(func() { work(w) })
+	}
+	wg.Wait()
+}
+
+type object = map[string]any
+
+// proposals opens n ACP proposals that no number of responses settles.
+func (s *subject) proposals(n int) []string {
+	var actions [][]byte
+	for i := range n {
+		actions = append(actions, s.sign(s.author, "acp.submit", object{
+			"type": "proposal", "domain": benchDomain, "quorum": 1 << 20, "payload": object{"action": "deploy", "service": "storage", "n": i}}))
+	}
+	var ids []string
+	for _, a := range s.submitAll(actions) {
+		ids = append(ids, a.ActionID)
+	}
+	return ids
+}
+
+// responses signs one response by every agent to a proposal.
+func (s *subject) responses(proposal string) [][]byte {
+	actions := make([][]byte, len(s.agents))
+	together(2, func(w int) {
+		for i := w; i < len(actions); i += 2 {
+			actions[i] = s.sign(s.agents[i], "acp.respond", object{
+				"proposal_id": proposal, "response_type": "endorse", "confidence": 0.8, "reason": "the rehearsal went through and the rollback is ready"})
+		}
+	})
+	return actions
+}

@@ -96,7 +96,7 @@ failed, 2 wrong usage.`,
 		"node":   {a.devCommand(), a.initCommand(), a.runCommand(), a.inviteCommand(), a.approveCommand(), a.joinCommand(), a.removeCommand(), a.upgradeCommand(), a.statusCommand(), a.peersCommand(), a.guiltCommand(), a.genesisCommand()},
 		"people": {a.agentCommand(), a.tokenCommand(), a.reputationCommand()},
 		"decide": {a.acpCommand(), a.agoraCommand(), a.roundCommand(), a.bounceCommand(), a.coalitionCommand(), a.webhookCommand(), a.mcpCommand(), a.gateCommand(), a.callCommand()},
-		"check":  {a.constitutionCommand(), a.semanticsCommand(), a.evidenceCommand(), a.proofCommand(), a.configCommand(), a.simCommand(), a.jepsenCommand()},
+		"check":  {a.constitutionCommand(), a.semanticsCommand(), a.evidenceCommand(), a.proofCommand(), a.configCommand(), a.simCommand(), a.benchCommand(), a.jepsenCommand()},
 		"":       {a.versionCommand()},
 	} {
 		for _, c := range commands {

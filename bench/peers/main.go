@@ -1,0 +1,41 @@
+// Command peers is `deliberd bench` with embedded etcd as a further system. It is a
+// module of its own so that deliberd does not depend on etcd. This renews the
+// results in the documentation:
+//
+//	go run -C bench/peers . --out ../../docs
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/spf13/pflag"
+
+	"github.com/deliberd/deliberd/bench"
+)
+
+func main() {
+	if err := run(); err != nil {
+		fmt.Fprintln(os.Stderr, "peers:", err)
+		os.Exit(1)
+	}
+}
+
+func run() error {
+	var o bench.Options
+	o.Flags(pflag.CommandLine)
+	if pflag.Parse(); pflag.NArg() > 0 {
+		return fmt.Errorf("unexpected argument %q; --help lists the flags", pflag.Arg(0))
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	report, err := bench.Run(ctx, o, func(n int) { fmt.Fprintf(os.Stderr, "restart %d of %d\n", n, o.Restarts) }, startEtcd)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Print(report.Tables())
+	return err
+}

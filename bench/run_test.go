@@ -88,6 +88,18 @@ func TestSystemsAlternateAndTheWarmUpDoesNotCount(t *testing.T) {
 	}
 }
 
+func TestConcurrentClientsSendEachWriteOnce(t *testing.T) {
+	writes := make([]Write, 12)
+	for i := range writes {
+		writes[i].Text = []byte{0}
+	}
+	f := &fake{write: func(w Write) error { w.Text[0]++; return nil }}
+	must(t, new(tally).measure(t.Context(), f, f.Writers()[0], 4, writes))
+	if slices.ContainsFunc(writes, func(w Write) bool { return w.Text[0] != 1 }) {
+		t.Error(writes)
+	}
+}
+
 func TestAFailedWriteFailsTheMeasurement(t *testing.T) {
 	broken := &fake{write: func(Write) error { return io.ErrShortWrite }}
 	if _, err := takeTurns(t.Context(), []Cluster{broken}, blanks, 0, 4, 2); !errors.Is(err, io.ErrShortWrite) {

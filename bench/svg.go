@@ -10,7 +10,7 @@ import (
 const (
 	margin     = 16
 	chartWidth = 480
-	labelWidth = 200
+	labelWidth = 240 // for the name and the median
 	barWidth   = 210 // of the longest bar with its whisker
 	rowHeight  = 22
 )
@@ -90,6 +90,6 @@ func (c chart) draw(w *bytes.Buffer, x, y int) {
 		if b.Interval != nil {
 			fmt.Fprintf(w, `<path d="M%.1f %dv8m0 -4H%.1fm0 -4v8" fill="none" stroke="#222"/>`, zero+b.Interval[0]*scale, y-8, zero+b.end()*scale)
 		}
-		fmt.Fprintf(w, `<text x="%.1f" y="%d">%s</text>`+"\n", zero+b.end()*scale+6, y, b.point())
+		fmt.Fprintf(w, `<text x="%.0f" y="%d" text-anchor="end">%s</text>`+"\n", zero-6, y, b.point())
 	}
 }

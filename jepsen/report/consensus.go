@@ -56,7 +56,7 @@ func (p *page) Terms() *figure {
 			} else if s.Ready {
 				class = "follower"
 			}
-			f.draw("period "+class, p.span(s.At, s.until, y, 18), fmt.Sprintf("%s in term %s from %s", clip(s.Role, maxName), term, seconds(s.At)))
+			f.draw(class, p.span(s.At, s.until, y, 18), fmt.Sprintf("%s in term %s from %s", clip(s.Role, maxName), term, seconds(s.At)))
 			if term != labelled && p.x(s.until)-p.x(s.At) >= textWidth(term)-4 {
 				labelled = term
 				f.write(ink, p.x(s.At)+2, y+9, term)

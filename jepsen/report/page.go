@@ -128,7 +128,7 @@ func (p *page) Porcupine() *check.Visualization {
 	const style = `html { font-size: 13px } .history-rect { fill: #dcebf8; stroke: #8fb6da }`
 	v := check.Visualize(p.History)
 	if v != nil {
-		v.HTML = strings.Replace(v.HTML, "</style>", style+"</style>", 1)
+		v.HTML = strings.NewReplacer("</style>", style+"</style>", ">Clients<", ">Rows<").Replace(v.HTML)
 	}
 	return v
 }

@@ -27,6 +27,7 @@ func example(s string) *history.History {
 		Ops: []history.Op{
 			op("acp.submit", 0, history.Acknowledged, "a"), op("acp.escalate", 20*ms, history.Unknown, "b"),
 			op("acp.resolve", 40*ms, history.Acknowledged, "c"), op(s, 60*ms, history.Unknown, "d"), op(s, 80*ms, history.Failed, ""),
+			op(s, 100*ms, history.Unknown, "e"),
 		},
 		Logs:      map[string][]history.Event{s: {{ActionID: "a"}, {Index: 1, ActionID: "b"}, {Index: 2, ActionID: "c"}}},
 		Faults:    []history.Fault{{Nemesis: s, Target: s, Nodes: []string{s}, End: 500 * ms, Effect: s}, {Nemesis: "kill", Skipped: s}},
@@ -56,7 +57,7 @@ func TestAWrittenRunHasAPageThatAccountsForIt(t *testing.T) {
 	page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
 	words := strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(string(page), " ")), " ")
 	for _, want := range []string{
-		"Failed: ", "Violations failed", "took effect: 1 of 2", "unknown no answer 2 1 failed x 1", "acp.submit 1 0 0 0 10 ms 10 ms",
+		"Failed: ", "Violations failed", "took effect: 1 of 3", "unknown no answer 3 1 failed x 1", "acp.submit 1 0 0 0 10 ms 10 ms",
 		"kill skipped: x", "exit at 0.00 s: x", "1 with a view change, 1 undecided", "left undecided in view 1", "an order for its 3 operations", "seed: 7",
 	} {
 		if !strings.Contains(words, want) {

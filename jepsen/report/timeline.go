@@ -103,10 +103,10 @@ func (p *page) Timeline() *figure {
 		histograms[node], highest = h, max(highest, peak)
 	}
 	for _, node := range p.Nodes.Rows {
-		top := y
-		y = p.faultBars(f, node, y+8) + barsHeight
+		top := y + 10
+		y = p.faultBars(f, node, top) + barsHeight
 		f.write("end node", left-8, (top+y)/2, node)
-		f.draw("axis", line(left, y, right, y), "")
+		f.draw("lane", box(left, top, right-left, y-top), "")
 		f.stack(histograms[node], y, (barsHeight-3)/float64(highest))
 		for _, e := range p.Exits.Rows {
 			if e.Node == node {

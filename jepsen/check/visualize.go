@@ -69,6 +69,7 @@ func overlaps(ops []porcupine.Operation) (pairs int) {
 func (v *Visualization) draw(ops []porcupine.Operation) {
 	var busyUntil []int64
 	for i, op := range ops {
+		ops[i].Return = max(op.Call, op.Return) // porcupine cannot draw a return before its call
 		row := slices.IndexFunc(busyUntil, func(t int64) bool { return t < op.Call })
 		if row < 0 {
 			row, busyUntil = len(busyUntil), append(busyUntil, 0)

@@ -4,11 +4,14 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/machine/schema"
 )
 
 // members are those of a JSON object.
@@ -34,8 +37,34 @@ func bodyOf[B any](text []byte) (members, error) {
 		return nil, err
 	}
 	declared := propertiesOf[B]()
+	for _, name := range slices.Sorted(maps.Keys(m)) {
+		if meant := resembledRestriction(name); declared[name] == nil && declared[meant] != nil {
+			return nil, machine.Refuse(acp.CodeInvalidObject, "write "+meant+", or begin a member of your own with x_", "%q looks like a misspelling of %s", name, meant)
+		}
+	}
 	maps.DeleteFunc(m, func(name string, value json.RawMessage) bool { return declared[name] == nil || string(value) == "null" })
 	return m, nil
+}
+
+// restrictions are the optional members without which a proposal is public or easier to
+// approve. A misspelling of one is refused, where other unknown members are ignored.
+var restrictions = []string{"classification", "requires", "escalate_policy", "quorum_policy", "expires_in_ms", "expires_at"}
+
+// resembledRestriction returns the restriction that a name is close to, or "".
+func resembledRestriction(name string) string {
+	const maxName, maxEdits = 32, 2
+	if len(name) > maxName || strings.HasPrefix(name, "x_") {
+		return ""
+	}
+	if strings.HasPrefix(strings.ToLower(name), "classif") { // classified, classification_level
+		return "classification"
+	}
+	for _, meant := range restrictions {
+		if schema.NameDistance(name, meant) <= maxEdits {
+			return meant
+		}
+	}
+	return ""
 }
 
 func checkVersion(given json.RawMessage) error {

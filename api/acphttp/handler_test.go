@@ -111,6 +111,19 @@ func TestAnOversizedObjectIsRefused(t *testing.T) {
 	}
 }
 
+func TestAMisspeltRestrictionIsRefusedAndOtherUnknownMembersAreIgnored(t *testing.T) {
+	for member, meant := range map[string]string{
+		"clasification": "classification", "Classification": "classification", "classification_level": "classification",
+		"require": "requires", "escalatePolicy": "escalate_policy", "quorum-policy": "quorum_policy", "expiresAt": "expires_at", "expires_in": "expires_in_ms",
+		"classification": "", "x_classification": "", "justification": "", "request_id": "", "escalation": "",
+	} {
+		_, _, err := proposalBody([]byte(`{"`+member+`":1,`+someProposal[1:]), "ada")
+		if r, refused := machine.IsRefusal(err); refused != (meant != "") || refused && !strings.Contains(r.Fix, meant) {
+			t.Errorf("%s: %v", member, err)
+		}
+	}
+}
+
 func TestOnePrincipalsSlowRequestsLeaveRoomForOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := backend{}.handler()

@@ -86,13 +86,17 @@ func nearest(name string, names []string) string {
 	}
 	best, least := "", 0
 	for _, n := range names {
-		d := distance(fold(name), fold(n))
+		d := NameDistance(name, n)
 		if d <= min(len(name), len(n))/3 && (best == "" || d < least) {
 			best, least = n, d
 		}
 	}
 	return best
 }
+
+// NameDistance is the edit distance between two names of members, in bytes, ignoring
+// case, blanks, - and _. Its time grows with the product of their lengths.
+func NameDistance(a, b string) int { return distance(fold(a), fold(b)) }
 
 func fold(name string) string {
 	return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "").Replace(name))

@@ -80,7 +80,11 @@ func (a *app) bounceGet() *cobra.Command {
 		func(v bounce.View) {
 			if a.printBounceStatus(v.Status); text {
 				for l := range strings.Lines("\n" + v.Prompt + v.Document) {
-					fmt.Fprintln(a.out, visible(strings.TrimRight(l, "\r\n")))
+					cells := strings.Split(strings.TrimRight(l, "\r\n"), "\t") // tabs belong to the document
+					for i := range cells {
+						cells[i] = visible(cells[i])
+					}
+					fmt.Fprintln(a.out, strings.Join(cells, "\t"))
 				}
 			}
 		})

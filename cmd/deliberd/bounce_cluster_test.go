@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/demo"
 	"github.com/deliberd/deliberd/node/embedded"
+	"github.com/deliberd/deliberd/raftpath"
 )
 
 const labGenesis = "--trust=lab/node1/genesis.json"
@@ -32,8 +34,9 @@ type bounceLab struct {
 
 func newBounceLab(t *testing.T, nodes int) bounceLab {
 	l, cast := bounceLab{shell: bounceShell(t)}, map[string]*client.Identity{}
+	timing := raftpath.Timing{Heartbeat: 800 * time.Millisecond, Election: 800 * time.Millisecond, Lease: 700 * time.Millisecond}
 	var err error
-	if l.cluster, err = embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Dir: filepath.Join(l.dir, "lab"), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}); err != nil {
+	if l.cluster, err = embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Timing: timing, Dir: filepath.Join(l.dir, "lab"), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.cluster.Close() })
@@ -115,13 +118,23 @@ func TestAReplicatedBounceOutlivesItsLeaderAndEndsAsALocalOneDoes(t *testing.T) 
 
 	l.ok("bounce", "verify", "local/final.md", "--proof", "ben/proof.json", labGenesis)
 	l.fails(1, bounce.CodeWrongHistory, "bounce", "verify", "contract.md", "--proof", "ben/proof.json", labGenesis)
-	for _, c := range [][3]string{{"final.md", "14 days", bounce.CodeWrongHistory}, {"actions.jsonl", "14 days", bounce.CodeWrongHistory}, {"proof.json", "adjudicated", "wrong_proof"}} {
+	for _, c := range [][3]string{
+		{"state.json", "working.md", bounce.CodeWrongHistory}, {"pass-4-attempt-1.json", "violations", bounce.CodeWrongHistory},
+		{"final.md", "14 days", bounce.CodeWrongHistory}, {"actions.jsonl", "14 days", bounce.CodeWrongHistory}, {"proof.json", "adjudicated", "wrong_proof"},
+	} {
 		name, original := "ada/"+c[0], l.read("ada/"+c[0])
 		l.write(name, strings.Replace(original, c[1], "changed", 1))
 		l.fails(1, c[2], "bounce", "verify", "ada", labGenesis)
 		l.write(name, original)
 	}
 	l.ok("bounce", "verify", "ada", labGenesis)
+	l.ok("bounce", "verify", "ben", labGenesis)
+	l.write("ada/final.txt", "forged")
+	l.fails(1, bounce.CodeWrongHistory, "bounce", "verify", "ada", labGenesis)
+	if err := cmp.Or(os.Remove("ben/final.md"), os.Symlink("../local/final.md", "ben/final.md")); err != nil {
+		t.Fatal(err)
+	}
+	l.fails(1, bounce.CodeWrongHistory, "bounce", "verify", "ben", labGenesis)
 }
 
 func TestAReplicatedBounceSurvivesABrokenCommandAndProvesAnAbort(t *testing.T) {
@@ -138,8 +151,8 @@ func TestAReplicatedBounceSurvivesABrokenCommandAndProvesAnAbort(t *testing.T) {
 	exitsWith("run_not_finished", l.as("ada", "bounce adopt RUN --domain ops.x --quorum 1")...)
 	var v bounce.View
 	l.json(&v, l.as("ada", "bounce get RUN")...)
-	l.ok(l.as("ada", "bounce pass RUN", l.write("mine.md", l.read("contract.md")+"[CONTESTED] Use <6> months instead.\n"), "--previous", v.Previous)...)
-	l.fileHas(l.write("shown", l.ok(l.as("ben", "bounce get RUN --text")...)+l.ok(l.as("ben", "bounce list")...)), "Use <6> months", "ada, ben  ben as composer, pass 2 of 4")
+	l.ok(l.as("ada", "bounce pass RUN", l.write("mine.md", l.read("contract.md")+"[CONTESTED] Use <6> months\tinstead.\n"), "--previous", v.Previous)...)
+	l.fileHas(l.write("shown", l.ok(l.as("ben", "bounce get RUN --text")...)+l.ok(l.as("ben", "bounce list")...)), "Use <6> months\tinstead", "ada, ben  ben as composer, pass 2 of 4")
 	exitsWith("aborted", l.as("ben", "bounce join RUN --exec", `if [ $BOUNCE_ATTEMPT = 1 ]; then printf '\377'; else yes | head -c 300000; fi`)...)
 	exitsWith("run_finished", l.as("ada", "bounce abort RUN --reason late")...)
 	exitsWith("aborted", l.as("ada", "bounce adopt RUN --domain ops.x --quorum 1")...)

@@ -6,15 +6,17 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/agent"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/bounce/folder"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -28,7 +30,7 @@ func (a *app) bounceVerify() *cobra.Command {
 		Use:   "verify FOLDER|DOC",
 		Short: "Check offline that a folder or a document is the result of a run in the cluster",
 		Long: `Check the proof of a run's end against the cluster's genesis. For a folder, judge
-all signed answers again and compare every document in it. For one document,
+all signed answers again and compare the files in it. For one document,
 given with --proof, compare its hash. The exit code is 0 only if all of that
 holds and the run converged or was adjudicated.`,
 		Example: "  deliberd bounce verify contract --trust genesis.json\n  deliberd bounce verify final.md --proof proof.json --trust genesis.json",
@@ -36,6 +38,9 @@ holds and the run converged or was adjudicated.`,
 		RunE: func(_ *cobra.Command, given []string) error {
 			path, compare := given[0], compareBounceDocument
 			if isFolder(path) {
+				if err := checkRegularFiles(path); err != nil {
+					return err
+				}
 				proofFile, compare = cmp.Or(proofFile, filepath.Join(path, bounceProofFile)), compareBounceFolder
 			}
 			if trusted == "" || proofFile == "" {
@@ -77,6 +82,7 @@ func (a *app) readBounceEnd(file, trusted string) (h agent.BounceHistory, shown 
 	if shown = describeProof(h.Proof, checked); shown.Type != bounce.EndedEvent || json.Unmarshal(shown.Data, &h.End) != nil {
 		err = machine.Refuse(attest.CodeWrongProof, "use the proof.json of the run's folder", "%s does not prove the end of a run", file)
 	}
+	h.Ended = shown.StampMS
 	return h, shown, err
 }
 
@@ -85,13 +91,14 @@ func compareBounceDocument(path string, h agent.BounceHistory) error {
 	return cmp.Or(err, h.End.CheckDocument(string(text)))
 }
 
-// compareBounceFolder writes the folder again from its actions, and compares the documents of the two.
+// compareBounceFolder writes the folder again from its actions, and compares the files of the two.
 func compareBounceFolder(dir string, h agent.BounceHistory) error {
 	actions, err := readBounded(filepath.Join(dir, bounceActionsFile), maxBounceActionBytes)
 	if err != nil {
 		return err
 	}
 	h.Actions = bytes.SplitN(bytes.TrimSpace(actions), []byte("\n"), maxBounceActions)
+	h.Started = claimedStart(dir)
 	replayed, err := os.MkdirTemp("", "deliberd-bounce-")
 	if err != nil {
 		return err
@@ -101,14 +108,48 @@ func compareBounceFolder(dir string, h agent.BounceHistory) error {
 		return err
 	}
 	for _, in := range []string{replayed, dir} {
-		names, _ := fs.Glob(os.DirFS(in), "*.md") // it errs on bad patterns only
-		for _, name := range names {
+		entries, err := os.ReadDir(in)
+		if err != nil {
+			return err
+		}
+		for _, entry := range entries {
+			name := entry.Name()
+			if name == bounceProofFile || name == bounceActionsFile || unsignedFile.MatchString(name) {
+				continue
+			}
 			want, extra := os.ReadFile(filepath.Join(replayed, name))
-			got, missing := readBounded(filepath.Join(dir, name), bounce.MaxOutput)
+			got, missing := readBounded(filepath.Join(dir, name), int64(len(want)))
 			if extra != nil || missing != nil || !bytes.Equal(got, want) {
-				return machine.Refuse(bounce.CodeWrongHistory, "do not rely on it; export the run again", "%q has been changed, added or removed", name)
+				return changedFile(name)
 			}
 		}
 	}
 	return nil
+}
+
+// unsignedFile matches an agent's standard error, and what macOS leaves in a folder.
+var unsignedFile = regexp.MustCompile(`^(pass-\d+-attempt-\d+-stderr\.log|\.DS_Store)$`)
+
+// claimedStart is the one value of state.json that follows from neither the actions nor
+// the proof. If it cannot be read, the comparison of the files fails.
+func claimedStart(dir string) machine.Stamp {
+	files, _ := folder.Read(dir)
+	started, _ := time.Parse(time.RFC3339, files.State.StartedAt)
+	return machine.Stamp(started.UnixMilli())
+}
+
+// checkRegularFiles refuses links, whose targets can change after the check, pipes, which
+// would block it, and folders.
+func checkRegularFiles(dir string) error {
+	entries, err := os.ReadDir(dir)
+	for _, entry := range entries {
+		if !entry.Type().IsRegular() {
+			return changedFile(entry.Name())
+		}
+	}
+	return err
+}
+
+func changedFile(name string) error {
+	return machine.Refuse(bounce.CodeWrongHistory, "do not rely on it; export the run again", "%q has been changed, added or removed", name)
 }

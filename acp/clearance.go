@@ -84,6 +84,9 @@ func (v *View) withhold() {
 
 // withoutLinks leaves out the lineage, which tells what a proposal is about.
 func (e DecisionEvent) withoutLinks() *DecisionEvent {
+	if len(e.Requires) > 0 {
+		e.ActionID = "" // it may be the action that ended a requirement
+	}
 	e.DerivedFrom, e.Requires = nil, nil
 	return &e
 }

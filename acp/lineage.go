@@ -50,12 +50,13 @@ func trace(g graph, b LineageParams) (Lineage, error) {
 		if seen[ref(p, id)] {
 			return true, nil
 		}
+		seen[ref(p, id)] = true
 		n, err := g.node(p, id)
 		if err != nil || b.Descendants && depth > 0 && n.Withheld { // listing it would show its link
 			return err == nil, err
 		}
 		if out.Truncated = len(out.Nodes) > cmp.Or(b.Limit, defaultPage); !out.Truncated {
-			seen[ref(p, id)], n.Depth = true, depth
+			n.Depth = depth
 			out.Nodes = append(out.Nodes, n)
 		}
 		return !out.Truncated, nil
@@ -112,14 +113,15 @@ func (s *step) node(protocol Protocol, id string) (LineageNode, error) {
 		}
 		return of.node(protocol, id), nil
 	}
-	p, err := s.load(id)
+	p, err := s.find(id)
 	if err != nil {
 		return LineageNode{}, err
 	}
 	n := proposalSubject(p.Author, p.Decisions).node(ACP, id)
 	may, err := s.mayRead(p)
 	n.Type, n.Domain, n.Withheld = p.Type, p.Domain, !may
-	if may {
+	if may && err == nil {
+		err = s.loadDependencies(p)
 		n.DerivedFrom, n.Requires = p.DerivedFrom, p.dependencies
 	}
 	return n, err

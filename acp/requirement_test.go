@@ -214,6 +214,53 @@ func TestTheLinksOfAClassifiedProposalAreWithheld(t *testing.T) {
 	b.Refused(acp.CodeNoClearance, "A", acp.KindSubmit, m{"type": "hypothesis", "domain": "d", "payload": m{}, "derived_from": []string{id}})
 }
 
+func TestAWithheldDecisionDoesNotNameTheActionThatDecidedItsChild(t *testing.T) {
+	b := newBench(t)
+	required := submit(b, m{"quorum": 1})
+	id := submit(b, m{"classification": 1, "requires": []acp.Requirement{child(required)}})
+	respond(b, "A", required, "challenge", 1)
+	for reader, cleared := range map[string]bool{"author": true, "B": false} {
+		var text json.RawMessage
+		must(t, b.Query(acp.QueryGet, reader, m{"proposal_id": id}, &text))
+		if strings.Contains(string(text), decisionsOf(b)[required][0].ActionID) != cleared {
+			t.Errorf("%s reads %s", reader, text)
+		}
+	}
+}
+
+type countedReads struct {
+	machine.Tx
+	n int
+}
+
+func (c *countedReads) Get(k []byte) ([]byte, error) {
+	c.n++
+	return c.Tx.Get(k)
+}
+
+func TestAWithheldDescendantIsReadOnceWhateverItLinksTo(t *testing.T) {
+	b := newBench(t)
+	b.Sound = true
+	root := submit(b, m{"type": "observation"})
+	var children []acp.Requirement
+	for range 16 {
+		children = append(children, child(submit(b, m{"derived_from": []string{root}})))
+	}
+	queries := b.Machine.Queries()
+	query := queries[slices.IndexFunc(queries, func(q machine.Query) bool { return q.Name == string(acp.QueryLineage) })]
+	reads := func() int {
+		tx := &countedReads{Tx: b.Tx}
+		_, err := query.Run(tx, b.Ctx(), "A", canonical(t, m{"id": root, "descendants": true}))
+		must(t, err)
+		return tx.n
+	}
+	before := reads()
+	submit(b, m{"classification": 1, "requires": children})
+	if more := reads() - before; more > 3 {
+		t.Errorf("it takes %d reads", more)
+	}
+}
+
 func TestAPrivateRunLooksAbsentToOthers(t *testing.T) {
 	b, run := newBench(t), acp.Requirement{Protocol: acp.Bounce, ID: "r"}
 	refusals := func() []string {
@@ -227,6 +274,7 @@ func TestAPrivateRunLooksAbsentToOthers(t *testing.T) {
 		t.Errorf("%q, then %q", before, after)
 	}
 	endorsed(b, run)
+	b.Must(e.Begins, acp.KindSubmit, requiring(run))
 }
 
 func TestLineageIsReadInPages(t *testing.T) {
@@ -276,11 +324,27 @@ func TestADecisionCarriesItsLineageAndEndsTheWaiting(t *testing.T) {
 	source := submit(b, m{"type": "hypothesis"})
 	id := submit(b, m{"derived_from": []string{source}, "requires": []acp.Requirement{child(submit(b, nil))}, "expires_in_ms": 1})
 	b.Advance(2)
+	v := see(b, id)
+	v.Status, v.Resolution.Outcome, v.Resolution.Trigger = acp.Resolved, acp.Approved, acp.ByHand
+	if code(v.Verify(nil)) != acp.CodeInconsistent {
+		t.Error("an approval with an open requirement verifies")
+	}
 	d, err := acp.DecodeDecisionEvent(canonical(t, decisionsOf(b)[id][0]))
 	if err != nil || !slices.Equal(d.DerivedFrom, []string{source}) || d.Unmet != acp.Open || d.Requires[0].Progress != acp.Open {
 		t.Errorf("%+v, %v", d, err)
 	}
 	if n, _ := machine.Count(b.Tx, "w/", 1); n > 0 {
 		t.Error("an expired proposal still waits")
+	}
+}
+
+func TestAfterSkipsDirectDescendantsOnly(t *testing.T) {
+	b := newBench(t)
+	root := submit(b, m{"type": "observation"})
+	b.ID = anyID // above the ids that the bench makes
+	submit(b, m{"derived_from": []string{root}})
+	last := submit(b, m{"derived_from": []string{anyID}})
+	if _, got := lineage(b, "A", acp.LineageParams{ID: root, Descendants: true, After: last}); !slices.Equal(got, []string{root, anyID, last}) {
+		t.Error(got)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -97,6 +98,60 @@ func TestTheDissentLogOfAllRoundsIsTheSameInAClusterAndInAStore(t *testing.T) {
 	const want = "[{p/z {a no risky b} rejected 1000000} {p/z {b no risky } rejected 1000000} {p/y {a no risky b} rejected 1000001} {p/y {b no risky } rejected 1000001}]"
 	if err != nil || fmt.Sprint(log) != want || !reflect.DeepEqual(log, append(first.Dissents, second.Dissents...)) {
 		t.Errorf("%v\n%v\n%v %v", err, log, first, second)
+	}
+}
+
+func TestADelegateHearsOfARevocationWhichUsesUpWork(t *testing.T) {
+	b := newBench(t)
+	id := start(b, m{"allowDelegation": true})
+	b.Must("a", agora.KindDelegate, m{"roundId": id, "to": "b"})
+	b.Work, b.Sound = machine.NewWork(1), true
+	b.Must("a", agora.KindRevoke, m{"roundId": id})
+	if to := b.Events[len(b.Events)-1].To; !slices.Contains(to, "b") {
+		t.Errorf("told are %v", to)
+	}
+	b.Refused(machine.CodeBusy, "a", agora.KindDelegate, m{"roundId": id, "to": "b"})
+}
+
+func TestAStateHasOnlyVotersDelegationsAndKeepsThemAfterARevocation(t *testing.T) {
+	b := newBench(t)
+	state := see(b, start(b, m{"allowDelegation": true})).State
+	state.Delegations = map[string]string{"stranger": "b"}
+	if _, err := agora.FromState(state); refusal(err) != agora.CodeNotAVoter {
+		t.Errorf("a stranger's delegation: %v", err)
+	}
+	state.Delegations = map[string]string{"a": "b"}
+	r, err := agora.FromState(state)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if state = r.ToState(); r.Revoke("a") != nil || state.Delegations["a"] != "b" {
+		t.Errorf("%+v", state)
+	}
+}
+
+func TestADelegatedAbstentionIsOnRecordAndCannotBeDropped(t *testing.T) {
+	b := newBench(t)
+	id := start(b, m{"allowDelegation": true, "autoEvaluate": true})
+	b.Must("a", agora.KindDelegate, m{"roundId": id, "to": "b"})
+	vote(b, "b", id, agora.Abstain)
+	if text, _ := json.Marshal(b.Events[len(b.Events)-1].Data); !strings.Contains(string(text), `"kind":"abstain","castBy":"b"`) {
+		t.Errorf("%s", text)
+	}
+	state := see(b, id).State
+	state.Resolution.Tally.AbstainWeight--
+	if _, err := agora.FromState(state); refusal(err) != machine.CodeMalformed {
+		t.Errorf("a changed tally: %v", err)
+	}
+}
+
+func TestTheDissentLogOfAStoreHasVetoes(t *testing.T) {
+	b, store := newBench(t), &agora.MemoryStore{}
+	id := start(b, m{"vetoers": []string{"s"}, "autoEvaluate": true})
+	b.Must("s", agora.KindVeto, m{"roundId": id, "reason": "unsafe"})
+	store.Save(see(b, id).State)
+	if log, err := agora.DissentLog(store); len(log) != 1 || log[0].Reason != "unsafe" {
+		t.Errorf("%v, %v", log, err)
 	}
 }
 

@@ -145,8 +145,20 @@ func TestAFinalPassIsRetriedOnceByDefaultAndAuthorsAreListedOnce(t *testing.T) {
 		b.Must(who, bounce.KindPass, b.answer(disputedClause))
 	}
 	b.Must("ben", bounce.KindPass, b.answer(decidedClause))
+	if b.entry(5).Result.Report != nil {
+		t.Error("the report is stored twice")
+	}
 	if v := b.view(); v.Outcome != bounce.Adjudicated || fmt.Sprint(v.Authors) != "[ada ben]" {
 		t.Errorf("%+v", v)
+	}
+}
+
+func TestRunsAreListedInPages(t *testing.T) {
+	b := startOnBench(t, nil).another(nil)
+	first := queryBench(b, "ada", bounce.QueryList, bounce.ListParams{Limit: 1})
+	rest := queryBench(b, "ada", bounce.QueryList, bounce.ListParams{After: first.Next})
+	if len(rest.Runs) != 1 || rest.Runs[0].Run == first.Runs[0].Run {
+		t.Errorf("%+v, then %+v", first, rest)
 	}
 }
 
@@ -251,6 +263,14 @@ func TestAReplayNoticesAnyChangedActionOrEnd(t *testing.T) {
 		if !refusedWith(err, bounce.CodeWrongHistory) {
 			t.Errorf("change %d: %v", i, err)
 		}
+	}
+}
+
+func TestAReplayRefusesAnAnswerOfTheWrongAgentAtOnce(t *testing.T) {
+	actions, _ := endedHistory(t)
+	r, _ := bounce.NewReplay(actions[0])
+	if _, _, err := r.Pass(bytes.Replace(actions[1], []byte(`"actor":"ada"`), []byte(`"actor":"ben"`), 1)); !refusedWith(err, bounce.CodeWrongHistory) {
+		t.Error(err)
 	}
 }
 

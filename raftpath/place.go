@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -125,6 +126,9 @@ func (p *Path) settle(ctx context.Context) (l place, err error) {
 		if l, err = p.askPlace(ctx, seq); err == nil {
 			break
 		}
+		if isCompacted(err) {
+			return l, err // waiting would only leave this node further behind
+		}
 		select {
 		case <-time.After(againFirst):
 		case <-ctx.Done():
@@ -152,7 +156,8 @@ func (p *Path) settle(ctx context.Context) (l place, err error) {
 	return l, nil
 }
 
-// askPlace is what more voters than may lie answer alike.
+// askPlace is what more voters than may lie answer alike. Failing that, it refuses
+// with log_compacted if as many have left the entry too far behind.
 func (p *Path) askPlace(ctx context.Context, seq uint64) (place, error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timing.Heartbeat)
 	defer cancel()
@@ -163,12 +168,16 @@ func (p *Path) askPlace(ctx context.Context, seq uint64) (place, error) {
 	if whom == nil {
 		whom = p.electorate()
 	}
+	var forgotten atomic.Int32
 	replies := make(chan []byte, len(whom))
 	for _, id := range whom {
 		go func() {
 			var reply []byte
 			if id != p.id {
-				reply, _ = p.cfg.Host.Call(ctx, id, p2p.Forward, request) // who does not answer does not count
+				var err error // who does not answer does not count
+				if reply, err = p.cfg.Host.Call(ctx, id, p2p.Forward, request); isCompacted(err) {
+					forgotten.Add(1)
+				}
 			}
 			replies <- reply
 		}()
@@ -180,5 +189,13 @@ func (p *Path) askPlace(ctx context.Context, seq uint64) (place, error) {
 			return decodePlace([]byte(reply))
 		}
 	}
+	if int(forgotten.Load()) > (len(whom)-1)/3 {
+		return place{}, compacted()
+	}
 	return place{}, machine.Refuse(CodeNotReady, "", "too few voters say where raft has entry %d", seq)
+}
+
+func isCompacted(err error) bool {
+	r, ok := machine.IsRefusal(err)
+	return ok && r.Code == CodeCompacted
 }

@@ -109,6 +109,26 @@ func TestOneVotersWordPlacesNothing(t *testing.T) {
 	}
 }
 
+func TestANodeStopsAskingForAPlaceThatTheVotersHaveForgotten(t *testing.T) {
+	c := notarized(t, 4)
+	x := c.add()
+	x.open()
+	x.path.cfg.Timing.RPC = time.Hour
+	forget := func(v *node) {
+		v.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) { return nil, compacted() })
+	}
+	forget(c.nodes[0])
+	if _, err := x.path.askPlace(t.Context(), 0); code(err) != CodeNotReady {
+		t.Errorf("one voter is believed: %v", err)
+	}
+	forget(c.nodes[1])
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if _, err := x.path.settle(ctx); code(err) != CodeCompacted || ctx.Err() != nil {
+		t.Errorf("it gives up with %v (%v)", err, ctx.Err())
+	}
+}
+
 // A process ends before the voters have said where its state stands.
 func TestRaftDoesNotRunAtAPlaceThatOneMemberTold(t *testing.T) {
 	c := notarized(t, 4)

@@ -110,7 +110,11 @@ func (a *app) showFault(f history.Fault) {
 	if f.Skipped != "" {
 		effect = "skipped: " + f.Skipped
 	}
-	fmt.Fprintf(a.err, "%6.1fs +%4.1fs  %-15s %-17s %s\n", f.Start.Seconds(), (f.End - f.Start).Seconds(), f.Nemesis, strings.Join(f.Nodes, " ")+" "+f.Target, effect)
+	who := f.Nodes
+	if f.Target != "random" && !slices.Contains(who, f.Target) {
+		who = append(slices.Clip(who), f.Target)
+	}
+	fmt.Fprintf(a.err, "%6.1fs +%4.1fs  %-15s %-17s %s\n", f.Start.Seconds(), (f.End - f.Start).Seconds(), f.Nemesis, strings.Join(who, " "), effect)
 }
 
 // showJudged prints the verdicts on a run, and errs if it failed.

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/deliberd/deliberd/internal/disk"
 )
 
 // Disk is an ext4 file system in a sparse file beside the folder it is mounted on.
@@ -92,5 +94,7 @@ func (d *Disk) Fill() error {
 	return nil
 }
 
-// Empty gives back what Fill took.
-func (d *Disk) Empty() error { return os.Remove(filepath.Join(d.dir, "filler")) }
+// Empty gives back what Fill took, so that no power cut undoes it.
+func (d *Disk) Empty() error {
+	return errors.Join(os.Remove(filepath.Join(d.dir, "filler")), disk.SyncDir(d.dir))
+}

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/jepsen/network"
 )
 
@@ -143,7 +144,9 @@ func TestADiskLosesOnlyWhatWasNotSyncedAndCanBeFilled(t *testing.T) {
 	if err := os.WriteFile(path, make([]byte, 1<<20), 0); !errors.Is(err, unix.ENOSPC) {
 		t.Errorf("writing to the full disk: %v", err)
 	}
-	must(t, errors.Join(d.Empty(), os.WriteFile(path, make([]byte, 1<<20), 0)))
+	must(t, errors.Join(disk.SyncDir(d.dir), d.Empty()))
+	_, err = d.CutPower()
+	must(t, errors.Join(err, os.WriteFile(path, make([]byte, 1<<20), 0)))
 }
 
 func TestCleanRemovesTheWorkspacesOfDeadRunsOnly(t *testing.T) {

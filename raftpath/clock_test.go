@@ -35,6 +35,27 @@ func TestANodeThatHearsOfCommitsAndCannotFollowIsNotCaughtUp(t *testing.T) {
 	})
 }
 
+func TestABusyNodeThatIsAlwaysOneEntryBehindStaysCaughtUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x := &run{p: new(Path)}
+		if x.keepsUp(0, 1) || !x.keepsUp(1, 1) {
+			t.Fatal("it must be level once")
+		}
+		for applied := uint64(1); applied < 1000; applied++ {
+			if time.Sleep(10 * time.Millisecond); !x.keepsUp(applied, applied+1) {
+				t.Fatalf("not at entry %d", applied)
+			}
+		}
+		for committed := uint64(1000); committed < 2000; committed++ {
+			time.Sleep(10 * time.Millisecond)
+			x.keepsUp(999, committed)
+		}
+		if x.keepsUp(1500, 2000) || len(x.p.pending) > 25 {
+			t.Errorf("five seconds behind, it keeps up or remembers too much: %d commits", len(x.p.pending))
+		}
+	})
+}
+
 func TestWhoGivesUpWaitingIsForgotten(t *testing.T) {
 	var p tracker
 	ctx, cancel := context.WithCancel(t.Context())

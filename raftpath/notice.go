@@ -75,9 +75,27 @@ func (p *Path) heardCommit(index uint64) {
 	applied := p.Head().Index
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.heard = max(p.heard, index)
-	if applied < p.heard && p.behind.IsZero() {
-		p.behind = time.Now()
+	if index <= p.heard {
+		return
+	}
+	p.heard = index
+	if p.prunePending(applied); len(p.pending) > 0 && time.Since(p.pending[len(p.pending)-1].at) < lagGrace/20 {
+		p.pending[len(p.pending)-1].index = index
+	} else {
+		p.pending = append(p.pending, commit{index, time.Now()})
+	}
+}
+
+// commit is a commit index, and about when this node heard of it.
+type commit struct {
+	index uint64
+	at    time.Time
+}
+
+// prunePending drops the commits that are applied, and of the overdue ones all but the last.
+func (p *Path) prunePending(applied uint64) {
+	for len(p.pending) > 0 && p.pending[0].index <= applied || len(p.pending) > 1 && time.Since(p.pending[1].at) > lagGrace {
+		p.pending = p.pending[1:]
 	}
 }
 
@@ -85,11 +103,8 @@ func (p *Path) heardCommit(index uint64) {
 func (p *Path) lags(applied uint64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if applied >= p.heard {
-		p.behind = time.Time{}
-		return false
-	}
-	return !p.behind.IsZero() && time.Since(p.behind) > lagGrace
+	p.prunePending(applied)
+	return len(p.pending) > 0 && time.Since(p.pending[0].at) > lagGrace
 }
 
 // early is a notice that came before its entry: the two travel on different

@@ -44,8 +44,8 @@ type Path struct {
 	cramped atomic.Bool   // leads with a full disk, and no other voter has room
 	starved atomic.Int32  // how many peers in a row were too slow to catch up with
 
-	heard  uint64    // highest commit a leader told of, while raft runs here
-	behind time.Time // since when this node lacks it; zero: it does not
+	heard   uint64   // highest commit a leader told of, while raft runs here
+	pending []commit // heard of and perhaps not applied, ascending
 
 	target   []string // the voters Reconcile wants; nil: as they are
 	targeted chan struct{}

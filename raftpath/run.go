@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -29,7 +30,8 @@ type run struct {
 	lead  proposer
 	rests chan rest // asks watchLeadership to stop serving: see HandOver
 
-	forked sync.Once // it has been said that a leader has another log
+	level  atomic.Bool // all that was committed has once been applied
+	forked sync.Once   // it has been said that a leader has another log
 }
 
 // raft is raft once it has been made; nil before.

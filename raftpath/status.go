@@ -24,6 +24,18 @@ func (p *Path) Status() Status {
 	s.Role = roles[x.r.State()]
 	s.Removed = gone
 	need, err := x.lastCommand(x.r.CommitIndex())
-	s.CaughtUp = s.Leader != "" && err == nil && x.r.CommitIndex() > 0 && head.Index >= need && !gone && !p.lags(head.Index)
+	if err == nil && x.r.CommitIndex() > 0 {
+		s.CaughtUp = x.keepsUp(head.Index, need) && s.Leader != "" && !gone
+	}
 	return s
+}
+
+// keepsUp reports whether this node has caught up since raft began, and has not fallen
+// behind for long. Under load there is nearly always a commit that is being applied.
+func (x *run) keepsUp(applied, committed uint64) bool {
+	if applied >= committed {
+		x.level.Store(true)
+	}
+	x.p.heardCommit(committed)
+	return x.level.Load() && !x.p.lags(applied)
 }

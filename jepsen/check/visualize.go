@@ -19,6 +19,10 @@ const (
 	maxDrawnBytes      = 1 << 20
 )
 
+// renderLater has the picture drawn once its page has a layout. porcupine measures its
+// labels, and in a frame that has just been created they all have no width.
+var renderLater = strings.NewReplacer("render(data)\n", "(function draw() { innerWidth ? render(data) : setTimeout(draw, 10) })()\n")
+
 // Visualization is porcupine's picture of the operations on one key.
 type Visualization struct {
 	Key          string
@@ -81,6 +85,6 @@ func (v *Visualization) draw(ops []porcupine.Operation) {
 	_, info := porcupine.CheckOperationsVerbose(model, ops, 0)
 	var page strings.Builder
 	if porcupine.Visualize(escaping, info, &page) == nil && page.Len() <= maxDrawnBytes {
-		v.HTML, v.Rows = page.String(), len(busyUntil)
+		v.HTML, v.Rows = renderLater.Replace(page.String()), len(busyUntil)
 	}
 }

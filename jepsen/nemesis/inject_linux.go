@@ -53,10 +53,9 @@ func (s skipped) Error() string { return string(s) }
 // early when ctx ends. It errs when the fault could not be healed.
 func (j *Injector) Inject(ctx context.Context, f Fault) (history.Fault, error) {
 	n, _ := Find(f.Nemesis)
-	recorder := j.cluster.Recorder
 	in := &injection{Cluster: j.cluster, ctx: ctx, length: f.For, random: rand.New(rand.NewPCG(f.Seed, 0))}
 	release, err := j.prepare(in, n, f.Target)
-	record := history.Fault{Nemesis: n.Name, Target: f.Target, Start: recorder.Now()}
+	record := history.Fault{Nemesis: n.Name, Target: f.Target, Start: in.Recorder.Now()}
 	if err == nil {
 		record.Effect, err = n.inject(in)
 		release()
@@ -66,9 +65,14 @@ func (j *Injector) Inject(ctx context.Context, f Fault) (history.Fault, error) {
 	} else {
 		record.Nodes, record.Fatal, record.Faulty = names(in.nodes), n.traits&fatal != 0, n.traits&faulty != 0
 	}
-	record.End = recorder.Now()
-	recorder.With(func(h *history.History) { h.Faults = append(h.Faults, record) })
+	in.record(&record)
 	return record, err
+}
+
+// record adds a fault that ends now to the history.
+func (in *injection) record(f *history.Fault) {
+	f.End = in.Recorder.Now()
+	in.Recorder.With(func(h *history.History) { h.Faults = append(h.Faults, *f) })
 }
 
 // prepare finds the target and reserves what the nemesis uses.

@@ -14,7 +14,7 @@ var processFaults = []Nemesis{
 	{Name: "pause", Summary: "SIGSTOP, then SIGCONT.", inject: pause},
 	{Name: "kill-all", Summary: "All nodes are killed, and restart one by one in any order.", traits: everyNode, inject: ended((*cluster.Node).Kill)},
 	{Name: "fall-behind", Summary: "A node is down until the others have cut their logs, and catches up by snapshot.", inject: func(in *injection) (string, error) {
-		return seen(in.fallBehind(in.node), "it fetched a snapshot"), nil
+		return in.fallBehind(in.node), nil
 	}},
 }
 

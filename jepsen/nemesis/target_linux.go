@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/jepsen/cluster"
+	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/pbft"
 )
 
@@ -100,18 +101,20 @@ func catchingUp(in *injection) (*cluster.Node, error) {
 	if nodes[0] == in.Leader() {
 		nodes = nodes[1:]
 	}
-	if !in.fallBehind(nodes[0]) {
+	outage := history.Fault{Nemesis: "fall-behind", Nodes: names(nodes[:1]), Start: in.Recorder.Now()}
+	outage.Effect = in.fallBehind(nodes[0])
+	if in.record(&outage); outage.Effect == "" {
 		return nil, skipped(nodes[0].Name + " was down, but did not need a snapshot")
 	}
 	return nodes[0], nil
 }
 
-// fallBehind keeps a node down until the leader has cut its log, and reports whether
-// the node then begins to fetch a snapshot.
-func (in *injection) fallBehind(n *cluster.Node) bool {
+// fallBehind keeps a node down until the leader has cut its log, and returns as soon
+// as the node then begins to fetch a snapshot.
+func (in *injection) fallBehind(n *cluster.Node) (effect string) {
 	before, err := n.Status(in.ctx)
 	if err != nil {
-		return false
+		return ""
 	}
 	revive := n.Kill()
 	in.await(2*searchLimit, func() bool {
@@ -126,5 +129,6 @@ func (in *injection) fallBehind(n *cluster.Node) bool {
 	})
 	logged := n.Logged()
 	revive()
-	return in.await(searchLimit, func() bool { return strings.Contains(logged(), `"catching up"`) })
+	// The leader tries a follower that was long gone only every ten seconds.
+	return seen(in.await(2*searchLimit, func() bool { return strings.Contains(logged(), `"catching up"`) }), "it began to fetch a snapshot")
 }

@@ -21,7 +21,7 @@ const (
 
 // renderLater has the picture drawn once its page has a layout. porcupine measures its
 // labels, and in a frame that has just been created they all have no width.
-var renderLater = strings.NewReplacer("render(data)\n", "(function draw() { innerWidth ? render(data) : setTimeout(draw, 10) })()\n")
+var renderLater = strings.NewReplacer("render(data)\n", ";(function draw() { innerWidth ? render(data) : setTimeout(draw, 10) })()\n")
 
 // Visualization is porcupine's picture of the operations on one key.
 type Visualization struct {

@@ -2,7 +2,9 @@ package jepsen
 
 import (
 	"bytes"
+	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -11,7 +13,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/nemesis"
+	"github.com/deliberd/deliberd/jepsen/report"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -155,5 +159,34 @@ func TestShrinkStopsAtAnErrorWithTheSmallestSoFar(t *testing.T) {
 	})
 	if !errors.Is(err, os.ErrClosed) || s.Nodes != 7 || len(s.Faults) != 0 {
 		t.Errorf("%v\n%s", err, s.Encode())
+	}
+}
+
+func TestShrinkingClosesGapsAndKeepsOverlaps(t *testing.T) {
+	s, _ := ParseSchedule([]byte("faults: [{nemesis: kill, at: 9s, for: 3s}, {nemesis: ring, at: 10s, for: 1s}, {nemesis: eio, at: 25s}]"))
+	packed := slices.Collect(lessTime(s))[0]
+	if got := fmt.Sprint(packed.Faults[0].At, packed.Faults[1].At, packed.Faults[2].At, packed.Duration); got != "2s 3s 7s 9s" {
+		t.Error(got)
+	}
+}
+
+func TestTotalsNameTheRunsThatFailed(t *testing.T) {
+	var totals Totals
+	for dir, took := range map[string]time.Duration{"slow": 9, "quick": 1} {
+		totals.Add(report.Judge(&history.History{Recovery: &history.Recovery{Converged: took, Bound: 5}, Ops: []history.Op{{Outcome: history.Acknowledged}, {}},
+			Faults: []history.Fault{{Nemesis: "kill", Effect: "ended"}, {Nemesis: "ring"}, {Nemesis: "eio", Skipped: "no seccomp"}}}, ""), dir)
+	}
+	want := Totals{Runs: 2, Failed: []string{"slow"}, Operations: 4, Acknowledged: 2, Faults: 4, Effects: map[string]int{"kill": 2}, Recoveries: []time.Duration{1, 9}}
+	if !reflect.DeepEqual(totals, want) {
+		t.Errorf("%+v", totals)
+	}
+}
+
+func TestARunDoesNotOverwriteAnother(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err := Harness{}.Run(ctx, DefaultSchedule(), filepath.Dir(t.TempDir()))
+	if r, ok := machine.IsRefusal(err); !ok || r.Code != machine.CodeAlreadyExists {
+		t.Error(err)
 	}
 }

@@ -28,6 +28,10 @@ func TestAMappingAboveTheBudgetIsReleasedAndKeepsItsContent(t *testing.T) {
 	if bytes.IndexByte(data, 1) != size-1 || !new(Gauge).Exceeded() {
 		t.Fatalf("%d bytes are resident after reading %d", mapped(), size)
 	}
+	var resting Gauge
+	if resting.next.Store(1 << 62); resting.Exceeded() {
+		t.Error("a gauge looks again before its time")
+	}
 	Release(uintptr(unsafe.Pointer(&data[0])), size)
 	if new(Gauge).Exceeded() {
 		t.Errorf("%d bytes are still resident", mapped())

@@ -75,6 +75,7 @@ func TestPossibleAnswersAreLinearizable(t *testing.T) {
 func TestImpossibleAnswersAreNotLinearizable(t *testing.T) {
 	for what, lines := range map[string]string{
 		"a lost proposal":         proposal + "acp.get a - 0 not_found",
+		"a wrong refusal":         proposal + "acp.resolve h approved 0 not_found",
 		"a stale read":            proposal + "acp.respond a endorse 2 1/; acp.get a - 0 0/",
 		"a second response":       proposal + "acp.respond a endorse 2 1/; acp.respond a endorse 3 1/",
 		"a late response":         proposal + "acp.respond a endorse 102 1/",
@@ -278,5 +279,15 @@ func TestEveryCheckerPassesASoundHistoryAndFailsItsControls(t *testing.T) {
 				t.Errorf("%s passes its control %d", v.Checker, i)
 			}
 		}
+	}
+}
+
+func TestOnlyWhatHasALifeExpiresAndAFailedReadSaysNothing(t *testing.T) {
+	h := sequence(t, proposal+"acp.get a - 0 0/expired")
+	if h.Ops[0].Terms.LifeMS = 0; !slices.Contains(failing(h), "linearizable") {
+		t.Error("a proposal without a life may expire")
+	}
+	if h.Ops[1].Outcome = history.Failed; failing(h) != nil {
+		t.Error("a failed read counts")
 	}
 }

@@ -86,13 +86,18 @@ func (j *Injector) prepare(in *injection, n Nemesis, target string) (release fun
 		}
 		in.nodes = []*cluster.Node{in.node}
 	}
+	return j.reserve(n, in.nodes, in.Members)
+}
+
+// reserve takes what a nemesis uses of these nodes and of the cluster, or nothing.
+func (j *Injector) reserve(n Nemesis, nodes []*cluster.Node, current func() []*cluster.Node) (release func(), err error) {
 	wanted := map[*cluster.Node]trait{nil: n.traits & usesVoters}
-	for _, node := range in.nodes {
+	for _, node := range nodes {
 		wanted[node] = n.traits & nodeResources
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	members := in.Members()
+	members := current()
 	if n.traits&faulty != 0 && len(members) < 4 {
 		return nil, skipped("fewer than four voters tolerate no faulty one")
 	}

@@ -101,3 +101,25 @@ func FuzzPacket(f *testing.F) {
 		}
 	})
 }
+
+func TestRulesAddUpAndALinkKeepsItsOrderAndItsBound(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, got := NewSwitch(1), &wire{out: make(chan []byte), began: time.Now()}
+		s.Attach(2, got)
+		slow := Rule{Links: func(int, int) bool { return true }, Delay: time.Second}
+		first, second := s.Impose(slow), s.Impose(slow)
+		s.forward(1, packet(2, 0))
+		time.Sleep(time.Minute)
+		first()
+		s.forward(1, packet(2, 1))
+		second()
+		for range 2 * backlog {
+			s.forward(1, packet(2, 2))
+		}
+		time.Sleep(time.Minute)
+		s.Close()
+		if got.times[0] != 2*time.Second || got.times[1] != 61*time.Second || len(got.numbers) != 1+backlog || !slices.IsSorted(got.numbers) {
+			t.Errorf("%d packets arrived, the first at %v", len(got.numbers), got.times[:3])
+		}
+	})
+}

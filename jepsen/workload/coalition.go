@@ -71,7 +71,8 @@ func (s *session) begin(ctx context.Context, w *worker) {
 	if joined.Outcome != history.Acknowledged {
 		return
 	}
-	// If this is lost, the first message is refused and another session begins.
+	s.record(ctx, w, "coalition.log", made.CoalitionID, s.readLog)
+	// If the charter is not accepted, the first message is refused and another session begins.
 	s.unanswered = s.record(ctx, w, "coalition.decide", made.CoalitionID, func(ctx context.Context, op *history.Op) error {
 		at, err := s.member.AcceptCharter(ctx)
 		op.Receipt = history.Link{Seq: at.Seq, EventID: at.EventID}

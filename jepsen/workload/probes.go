@@ -50,11 +50,24 @@ type prober struct {
 // maxProbes bounds the reads of one prober that wait at one node.
 const maxProbes = 4
 
-func (p *prober) step(ctx context.Context, w *worker) {
+// write mostly gives up early. It would otherwise wait for a paused
+// leader until that is back, and have nothing of its successor's to ask it for.
+func (p *prober) write(ctx context.Context, w *worker) history.Op {
+	limit := w.cfg.Timeout
+	if w.random.IntN(4) > 0 {
+		limit /= 5
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
 	op := w.propose(ctx, history.Terms{Quorum: 1})
 	if op.Outcome == history.Acknowledged && w.random.IntN(2) == 0 {
 		op = w.respond(ctx, op.Key)
 	}
+	return op
+}
+
+func (p *prober) step(ctx context.Context, w *worker) {
+	op := p.write(ctx, w)
 	if op.Outcome != history.Acknowledged {
 		return
 	}

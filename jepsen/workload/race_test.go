@@ -151,7 +151,7 @@ func TestEveryWorkloadWithOneClientGivesItsCheckersSomethingToCheck(t *testing.T
 	l := start(t, len(names), 50*time.Millisecond, names...)
 	for what, times := range map[string]int{
 		"deliberatic deliberatic.export fast": 1, "deliberatic deliberatic.export conflict": 1, "queue events": 3,
-		"coalition coalition.say": 4, "coalition coalition.log": 1, "resubmit agora.vote": 6, "stale-read acp.get": 6, "proofs node.proof": 8,
+		"coalition coalition.say": 4, "coalition coalition.log": 2, "resubmit agora.vote": 6, "stale-read acp.get": 6, "proofs node.proof": 8,
 	} {
 		l.await(what, func() bool {
 			return l.acknowledged(func(op history.Op) bool {

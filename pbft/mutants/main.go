@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/mutate"
 )
 
 type options struct {
@@ -83,7 +85,7 @@ func (o *options) main(ctx context.Context) (bool, error) {
 }
 
 func (o *options) prepare() (*runner, []Mutant, error) {
-	root, err := moduleRoot(".")
+	root, err := mutate.ModuleRoot(".")
 	if err != nil {
 		return nil, nil, err
 	}
@@ -94,7 +96,7 @@ func (o *options) prepare() (*runner, []Mutant, error) {
 	if o.write != "" && (o.pattern != "" || o.use != "" || o.quick || o.part != "1/1") {
 		return nil, nil, fmt.Errorf("-write is for the whole table: not with -run, -part, -detectors or -quick")
 	}
-	mutants, err := partOf(Mutants(), o.part)
+	mutants, err := mutate.Part(Mutants(), o.part)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -111,18 +113,6 @@ func (o *options) prepare() (*runner, []Mutant, error) {
 		r.use = slices.DeleteFunc(r.use, func(d detector) bool { return !slices.Contains(names, d.name) })
 	}
 	return r, mutants, nil
-}
-
-// partOf is every n-th mutant from the k-th on.
-func partOf(all []Mutant, part string) (out []Mutant, err error) {
-	var k, n int
-	if _, err := fmt.Sscanf(part, "%d/%d", &k, &n); err != nil || k < 1 || k > n {
-		return nil, fmt.Errorf("-part is k/n with k from 1 to n, got %q", part)
-	}
-	for i := k - 1; i < len(all); i += n {
-		out = append(out, all[i])
-	}
-	return out, nil
 }
 
 // show tells on standard error what became of a mutant.

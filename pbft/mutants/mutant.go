@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/mutate"
 )
 
 // Mutant is the engine with one mistake.
@@ -109,4 +111,14 @@ func (m *Mutant) apply(root string) (map[string]string, error) {
 		return nil, stale
 	}
 	return files, nil
+}
+
+// overlay writes a mutant's files to dir, and the file that tells the go
+// command to build them instead of the originals. Its path is returned.
+func (m *Mutant) overlay(root, dir string) (string, error) {
+	files, err := m.apply(root)
+	if err != nil {
+		return "", err
+	}
+	return mutate.Overlay(root, dir, files)
 }

@@ -9,11 +9,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/mutate"
 )
 
 func root(t *testing.T) string {
 	t.Helper()
-	dir, err := moduleRoot(".")
+	dir, err := mutate.ModuleRoot(".")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -160,7 +162,7 @@ func TestTheTableShowsWhatBecameOfAMutant(t *testing.T) {
 func TestPartsHoldEveryMutantOnce(t *testing.T) {
 	seen := map[string]int{}
 	for _, part := range []string{"1/4", "2/4", "3/4", "4/4"} {
-		some, err := partOf(Mutants(), part)
+		some, err := mutate.Part(Mutants(), part)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -174,7 +176,7 @@ func TestPartsHoldEveryMutantOnce(t *testing.T) {
 		}
 	}
 	for _, bad := range []string{"", "0/4", "5/4", "a/b"} {
-		if _, err := partOf(Mutants(), bad); err == nil {
+		if _, err := mutate.Part(Mutants(), bad); err == nil {
 			t.Errorf("part %q is taken", bad)
 		}
 	}

@@ -1,0 +1,75 @@
+package main
+
+import (
+	"errors"
+	"go/parser"
+	"go/token"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/jepsen/check"
+)
+
+func TestEveryQuoteStandsInTheSourceOnce(t *testing.T) {
+	files, err := sources("../..", mutants)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range files {
+		if _, err := parser.ParseFile(token.NewFileSet(), name, text, 0); err != nil {
+			t.Error(err)
+		}
+	}
+	for _, quote := range []string{"no such line", "return"} {
+		if _, err := sources("../..", []mutant{{edits: []edit{{"fsm/ids.go", quote, ""}}}}); err == nil {
+			t.Errorf("%q passes as a quote", quote)
+		}
+	}
+}
+
+func TestEveryCheckerHasAMutantWithAScheduleAndGuardedEdits(t *testing.T) {
+	expected := map[string]bool{}
+	for _, m := range mutants {
+		expected[m.checker] = true
+		if _, err := scheduleOf(m.schedule, 1); err != nil || schedules[m.schedule] == "" {
+			t.Errorf("%s has no schedule: %v", m.name, err)
+		}
+		if slices.ContainsFunc(m.edits, func(e edit) bool { return !strings.Contains(e.to, "MUTANT") }) {
+			t.Errorf("%s changes the control", m.name)
+		}
+	}
+	for _, c := range check.Checkers {
+		if !expected[c.Name] {
+			t.Errorf("no mutant is for %s", c.Name)
+		}
+		delete(expected, c.Name)
+	}
+	if len(expected) > 0 {
+		t.Errorf("there are no checkers %v", expected)
+	}
+}
+
+func TestOnlyTheExpectedCheckerCatchesAndOnlyIfTheControlPasses(t *testing.T) {
+	for _, c := range []struct {
+		checker, mutantFails, controlFails string
+		want                               error
+	}{
+		{"queue", "queue gap-free", "", nil},
+		{"queue", "bounded-recovery gap-free", "", errSurvived},
+		{"queue", "queue", "receipts", errControl},
+		{"queue", "queue", "bounded-recovery", errControl},
+		{"termination", "termination", "", nil},
+		{"termination", "termination", "bounded-recovery", errSurvived},
+	} {
+		r := runner{runs: 2, play: func(mutant, _ string, _ int) ([]string, error) {
+			if mutant == "" {
+				return strings.Fields(c.controlFails), nil
+			}
+			return strings.Fields(c.mutantFails), nil
+		}}
+		if _, err := r.all([]mutant{{name: "m", checker: c.checker, schedule: "log"}}); !errors.Is(err, c.want) {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}

@@ -1,0 +1,39 @@
+package main
+
+import (
+	"time"
+
+	"github.com/deliberd/deliberd/jepsen"
+)
+
+// schedules are shared among mutants, since each costs a run of the control.
+var schedules = map[string]string{
+	"registers":    `workloads: [acp, agora], clients: 8, duration: 2s`,
+	"resubmission": `workloads: [resubmit], clients: 3, duration: 1s`,
+	"log":          `workloads: [queue, proofs], clients: 16, duration: 3s`,
+	"rounds":       `workloads: [deliberatic, coalition], clients: 4, duration: 3s`,
+	"isolation": `workloads: [stale-read, deliberatic, coalition, coalition], clients: 12, duration: 6s,
+		faults: [{at: 2s, for: 4s, nemesis: isolate, target: leader}]`,
+	"pauses": `workloads: [stale-read], clients: 8, duration: 7s,
+		faults: [{at: 0s, for: 3s, nemesis: pause, target: leader}, {at: 4s, for: 3s, nemesis: pause, target: leader}]`,
+	"split":     `workloads: [acp], clients: 1, duration: 4s, faults: [{at: 1s, for: 3s, nemesis: minority}]`,
+	"restart":   `workloads: [acp], clients: 4, duration: 2s, faults: [{at: 1s, for: 500ms, nemesis: kill}]`,
+	"power-cut": `workloads: [proofs], clients: 4, duration: 10s, faults: [{at: 3s, for: 200ms, nemesis: power-cut-all}]`,
+	"frozen-restart": `workloads: [deliberatic], clients: 3, duration: 3s,
+		faults: [{at: 0s, for: 3s, nemesis: cut-pbft, target: n1}, {at: 0s, for: 3s, nemesis: cut-pbft, target: n2}, {at: 2500ms, for: 1s, nemesis: kill-all}]`,
+	"equivocation": `workloads: [deliberatic], clients: 3, duration: 4s, faults: [{at: 0s, for: 3s, nemesis: equivocate}]`,
+	"junk":         `workloads: [acp], clients: 2, duration: 3s, faults: [{at: 0s, for: 2s, nemesis: junk-entries, target: leader}]`,
+}
+
+// scheduleOf is a schedule for its nth run. Each run is longer than the one before by
+// half of the first, so that a slow machine gets as far as a fast one in the end.
+func scheduleOf(name string, run int) (jepsen.Schedule, error) {
+	s, err := jepsen.ParseSchedule([]byte("{think: 20ms, recovery: 10s, " + schedules[name] + "}"))
+	stretch := func(d time.Duration) time.Duration { return d * time.Duration(run+1) / 2 }
+	s.Seed, s.Duration, s.Recovery = uint64(run), stretch(s.Duration), stretch(s.Recovery)
+	for i := range s.Faults {
+		f := &s.Faults[i]
+		f.Seed, f.At, f.For = s.Seed, stretch(f.At), stretch(f.For)
+	}
+	return s, err
+}

@@ -154,6 +154,7 @@ var drivers = []Mutant{
 	{
 		Name: "driver-does-not-send-again", Breaks: "Stored frames are not sent again.",
 		Edits: []Edit{{flushGo, `		l.resent[f] = true
+		l.traceFrame("send", "", f)
 		l.broadcast(c, f.Encode())`, `		l.resent[f] = true`}},
 	},
 	{

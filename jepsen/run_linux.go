@@ -37,8 +37,8 @@ type Harness struct {
 }
 
 // Run carries out a schedule on a new cluster and writes its report into dir, which
-// must be empty or missing. Violations are in the result; an error means that there
-// is no judgement. When ctx ends, Run heals and cleans up, and returns ctx's error.
+// must be empty or missing. Violations are in the result; an error is the harness's own,
+// or ctx's. Run heals and cleans up then too, and the report has the history so far.
 func (h Harness) Run(ctx context.Context, s Schedule, dir string) (*report.Run, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
@@ -62,16 +62,11 @@ func (h Harness) Run(ctx context.Context, s Schedule, dir string) (*report.Run, 
 	clients, err := workload.Register(starting, workload.Config{Nodes: doors(c), Operator: c.Operator, AdminToken: c.AdminToken, HTTP: c.HTTP, Recorder: recorder,
 		Workloads: s.Workloads, Clients: s.Clients, Seed: s.Seed, Timeout: requestTimeout, Think: s.Think})
 	if err == nil {
-		h.exercise(ctx, s, c, clients)
+		err = h.exercise(ctx, s, c, clients)
 	}
-	if err := errors.Join(cmp.Or(ctx.Err(), err), c.Close()); err != nil {
-		return nil, err
-	}
-	if err := recorder.ReadTraces(os.DirFS(dir)); err != nil {
-		return nil, err
-	}
+	err = errors.Join(cmp.Or(ctx.Err(), err), c.Close(), recorder.ReadTraces(os.DirFS(dir)))
 	run := report.Judge(recorder.History(), string(s.Encode()))
-	return run, run.Write(dir)
+	return run, errors.Join(err, run.Write(dir))
 }
 
 func doors(c *cluster.Cluster) func() []workload.Node {
@@ -84,12 +79,21 @@ func doors(c *cluster.Cluster) func() []workload.Node {
 }
 
 // exercise has the clients work through all faults and until the cluster has recovered, and then reads the nodes' logs.
-func (h Harness) exercise(ctx context.Context, s Schedule, c *cluster.Cluster, clients *workload.Clients) {
+func (h Harness) exercise(ctx context.Context, s Schedule, c *cluster.Cluster, clients *workload.Clients) error {
 	working, stop := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	running.Go(func() { clients.Run(working) })
+	defer running.Wait()
+	defer stop()
 
-	recovery := &history.Recovery{Bound: s.Recovery, Problems: h.inject(ctx, s, c)}
+	problems, err := h.inject(ctx, s, c)
+	if err != nil {
+		return err
+	}
+	recovery := &history.Recovery{Bound: s.Recovery, Problems: problems}
+	for _, n := range c.Members() {
+		recovery.Members = append(recovery.Members, n.Name)
+	}
 	bounded := func(step func(context.Context) error) {
 		ctx, cancel := context.WithTimeout(ctx, s.Recovery)
 		defer cancel()
@@ -104,12 +108,15 @@ func (h Harness) exercise(ctx context.Context, s Schedule, c *cluster.Cluster, c
 	stop()
 	running.Wait()
 	bounded(clients.Collect)
-	c.Recorder.With(func(h *history.History) { h.Recovery = recovery })
+	if ctx.Err() == nil {
+		c.Recorder.With(func(h *history.History) { h.Recovery = recovery })
+	}
+	return ctx.Err()
 }
 
 // inject returns when the duration is over and all faults have ended, and lists those
 // that did not heal. A fault that would be the sixth at a time waits for another to end.
-func (h Harness) inject(ctx context.Context, s Schedule, c *cluster.Cluster) (problems []string) {
+func (h Harness) inject(ctx context.Context, s Schedule, c *cluster.Cluster) (problems []string, err error) {
 	ctx, giveUp := context.WithCancel(ctx)
 	defer giveUp()
 	var (
@@ -126,6 +133,10 @@ func (h Harness) inject(ctx context.Context, s Schedule, c *cluster.Cluster) (pr
 		}
 		faults.Go(func() error {
 			record, err := injector.Inject(ctx, f)
+			if err != nil && ctx.Err() == nil { // what depends on the cluster is tried until ctx ends
+				giveUp()
+				return fmt.Errorf("the harness failed at %s: %w", f.Nemesis, err)
+			}
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -143,6 +154,6 @@ func (h Harness) inject(ctx context.Context, s Schedule, c *cluster.Cluster) (pr
 	// A change of the membership takes as long as other faults hold it up, and then the bound at most.
 	defer time.AfterFunc(time.Until(end)+s.Recovery, giveUp).Stop()
 	cluster.Sleep(ctx, s.Duration-time.Since(began))
-	_ = faults.Wait() // no goroutine errs
-	return problems
+	err = faults.Wait()
+	return problems, err
 }

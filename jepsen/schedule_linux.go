@@ -95,7 +95,7 @@ func (s Schedule) Check() error {
 		within("think", s.Think, 0, 5*time.Second),
 		within("duration", s.Duration, time.Second, maxDuration),
 		within("election", s.Election, 50*time.Millisecond, 10*time.Second),
-		within("recovery", s.Recovery, time.Second, maxDuration),
+		within("recovery", s.Recovery, time.Second+10*s.Think, maxDuration), // it takes a client's write
 	)
 	var previous time.Duration
 	for i, f := range s.Faults {

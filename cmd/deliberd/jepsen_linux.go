@@ -142,6 +142,9 @@ func (a *app) showJudged(run *report.Run, dir string) error {
 	if failed := run.Failed(); len(failed) > 0 {
 		return machine.Refuse(codeViolated, "read the report and the nodes' logs; `deliberd jepsen shrink "+dir+"` looks for a smaller case", "the run fails %s", strings.Join(failed, ", "))
 	}
+	if run.History.Recovery == nil {
+		return machine.Refuse("interrupted", "replay it to its end", "the run did not finish, so it has not passed")
+	}
 	return err
 }
 
@@ -151,5 +154,5 @@ func (a *app) showBriefly(run *report.Run, dir string) {
 	if failed := run.Failed(); len(failed) > 0 {
 		verdict = "FAILED " + strings.Join(failed, ", ")
 	}
-	fmt.Fprintf(a.err, "%s: %d operations, %d faults, recovery %v: %s\n", dir, run.Operations, run.Faults, run.Recovery.Round(time.Millisecond), verdict)
+	fmt.Fprintf(a.err, "%s: %d operations, %d faults (%d more skipped), recovery %v: %s\n", dir, run.Operations, run.Faults, len(run.History.Faults)-run.Faults, run.Recovery.Round(time.Millisecond), verdict)
 }

@@ -56,6 +56,12 @@ func TestAHarnessThatIsInterruptedOrKilledLeavesNothingBehind(t *testing.T) {
 			t.Errorf("%v: clean says %q and leaves %v: %v", signal, out, left, err)
 		}
 	}
+	if out, err := harness("report", os.Interrupt.String()).CombinedOutput(); err == nil || !strings.Contains(string(out), "did not finish") {
+		t.Errorf("the report of the interrupted run: %v: %s", err, out)
+	}
+	if out, err := harness("replay", "s.yaml", "--binary", "/bin/false").CombinedOutput(); err == nil || !strings.Contains(string(out), "exit status 1") {
+		t.Errorf("nodes that do not start: %v: %s", err, out)
+	}
 }
 
 // noProcessIn errs if some process works in a folder under dir.

@@ -76,7 +76,7 @@ func (h *harness) next(ctx context.Context, s jepsen.Schedule) (*report.Run, str
 
 func unjudged(err error) error {
 	if errors.Is(err, context.Canceled) {
-		return machine.Refuse("interrupted", "its schedule and the nodes' logs are in its folder", "the run was interrupted and has no verdict")
+		return machine.Refuse("interrupted", "its folder has what was observed so far", "the run was interrupted")
 	}
 	return err
 }

@@ -182,7 +182,7 @@ func sound(t *testing.T) *history.History {
 		{Node: "n3", Log: history.Head{Size: 6, Root: "a lie"}}, {Node: "n1", Role: "leader", Term: 3, Guilty: []string{"n3"}, Diverged: []string{"n3"}}}
 	h.Faults = []history.Fault{{Nodes: []string{"n3"}, Start: 1, End: 3, Faulty: true, Fatal: true}, {Nodes: []string{"n2", "n3"}, End: 3}}
 	h.Exits = []history.Exit{{At: 4, Node: "n3"}}
-	h.Recovery = &history.Recovery{Healed: 3, Converged: 8, Bound: 5}
+	h.Recovery = &history.Recovery{Healed: 3, Converged: 8, Bound: 5, Members: []string{"n1", "n2"}}
 	return h
 }
 
@@ -256,10 +256,14 @@ var controls = map[string][]func(*history.History){
 	"no-crash": {
 		func(h *history.History) { h.Exits[0].Node = "n2" },
 		func(h *history.History) { h.Exits[0].At = 0 },
+		func(h *history.History) {
+			h.Faults[0].Faulty, h.Exits[0].Reason = false, "panic: runtime error: index out of range"
+		},
 		func(h *history.History) { h.Exits[0].At = time.Minute },
 	},
 	"bounded-recovery": {
 		func(h *history.History) { h.Recovery.Converged++ },
+		func(h *history.History) { delete(h.Logs, "n2") },
 		func(h *history.History) { h.Recovery.Problems = []string{"n2 is not ready"} },
 	},
 	"nothing-lost": {

@@ -2,6 +2,7 @@ package check
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/jepsen/history"
@@ -78,8 +79,9 @@ const exitGrace = 15 * time.Second
 func noCrash(h *history.History, v *Verdict) {
 	v.Checked = len(h.IDs)
 	for _, e := range h.Exits {
+		bug := strings.Contains(e.Reason, "runtime error") // which only damaged data excuse
 		if !slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
-			return f.Fatal && slices.Contains(f.Nodes, e.Node) && f.Start <= e.At && e.At <= f.End+exitGrace
+			return f.Fatal && (f.Faulty || !bug) && slices.Contains(f.Nodes, e.Node) && f.Start <= e.At && e.At <= f.End+exitGrace
 		}) {
 			v.violate("%s exited at %v: %s", e.Node, e.At.Round(time.Millisecond), e.Reason)
 		}
@@ -94,6 +96,11 @@ func boundedRecovery(h *history.History, v *Verdict) {
 	v.Checked++
 	for _, problem := range r.Problems {
 		v.violate("%s", problem)
+	}
+	for _, node := range r.Members {
+		if len(r.Problems) == 0 && len(h.Logs[node]) == 0 {
+			v.violate("the log of %s was not read", node)
+		}
 	}
 	if took := r.Converged - r.Healed; took > r.Bound {
 		v.violate("converged %v after the last fault, the bound is %v", took, r.Bound)

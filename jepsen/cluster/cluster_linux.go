@@ -66,12 +66,28 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	c.life, c.end = context.WithCancel(context.Background())
 	c.HTTP = &http.Client{Transport: &http.Transport{DialContext: c.dial, MaxIdleConnsPerHost: 128}}
 	if err = c.found(); err == nil {
-		err = c.AwaitLevel(ctx, 0)
+		err = c.awaitStart(ctx)
 	}
 	if err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
+}
+
+// awaitStart gives up as soon as a node exits.
+func (c *Cluster) awaitStart(ctx context.Context) error {
+	for {
+		soon, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
+		err := c.AwaitLevel(soon, 0)
+		cancel()
+		var exits []history.Exit
+		if c.Recorder.With(func(h *history.History) { exits = h.Exits }); len(exits) > 0 {
+			return fmt.Errorf("%s: %s", exits[0].Node, exits[0].Reason)
+		}
+		if err == nil || ctx.Err() != nil {
+			return err
+		}
+	}
 }
 
 func (c *Cluster) found() (err error) {

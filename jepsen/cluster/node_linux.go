@@ -31,7 +31,7 @@ const (
 
 const (
 	restartDelay = 300 * time.Millisecond // after an exit
-	stopLimit    = 10 * time.Second       // between SIGTERM and SIGKILL
+	stopLimit    = 45 * time.Second       // between SIGTERM and SIGKILL
 )
 
 // Node is one deliberd node. Faults on it may overlap: it runs when none keeps it down.
@@ -183,10 +183,19 @@ func (n *Node) end(signal unix.Signal) (revive func()) {
 	}
 	n.mu.Unlock()
 	if p != nil {
-		defer time.AfterFunc(stopLimit, func() { _ = p.Kill() }).Stop()
+		defer time.AfterFunc(stopLimit, n.killHung).Stop()
 		<-p.ended
 	}
 	return func() { n.release(&n.down) }
+}
+
+// killHung ends a process that SIGTERM has not. Unless it is paused, that is its own fault.
+func (n *Node) killHung() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.signal(unix.SIGKILL); n.paused == 0 {
+		n.recordExit(fmt.Sprintf("killed, since it still ran %v after it was told to stop", stopLimit))
+	}
 }
 
 // Pause stops the process until the result is called.
@@ -209,7 +218,7 @@ func (n *Node) release(count *int) {
 
 func (n *Node) signal(s unix.Signal) {
 	if n.process != nil {
-		_ = n.process.Signal(s) // it may just have ended
+		_ = unix.Kill(-n.process.Pid, s) // its whole group, which may just have ended
 	}
 }
 

@@ -47,5 +47,6 @@ type Recovery struct {
 	Healed    time.Duration `json:"healed_ns"`
 	Converged time.Duration `json:"converged_ns"` // every member was ready and had attested a later write
 	Bound     time.Duration `json:"bound_ns"`
+	Members   []string      `json:"members"`            // at the end
 	Problems  []string      `json:"problems,omitempty"` // what did not happen within the bound
 }

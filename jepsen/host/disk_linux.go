@@ -57,6 +57,20 @@ func unmount(dir string) (err error) {
 	return os.NewSyscallError("unmount "+dir, err)
 }
 
+// open creates a file, and makes sure that it is on this disk. Were the disk not mounted,
+// what is done through the file would shut down or fill the machine's own file system.
+func (d *Disk) open(name string) (*os.File, error) {
+	f, err := os.OpenFile(filepath.Join(d.dir, name), os.O_CREATE|os.O_WRONLY|unix.O_NOFOLLOW, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	var file, image unix.Stat_t
+	if err := errors.Join(unix.Fstat(int(f.Fd()), &file), unix.Stat(d.dir+".img", &image)); err != nil || file.Dev == image.Dev {
+		return nil, errors.Join(fmt.Errorf("the disk at %s is not mounted", d.dir), err, f.Close())
+	}
+	return f, nil
+}
+
 // EXT4_IOC_SHUTDOWN, and its flag for writing neither data nor journal.
 const (
 	shutdown   = 0x8004587d
@@ -66,7 +80,7 @@ const (
 // CutPower drops all that was not synced, and mounts the disk again. No process may
 // be using it. lost reports whether a file written just before is gone, as it should be.
 func (d *Disk) CutPower() (lost bool, err error) {
-	canary, err := os.Create(filepath.Join(d.dir, "unsynced"))
+	canary, err := d.open("unsynced")
 	if err != nil {
 		return false, err
 	}
@@ -83,7 +97,7 @@ func (d *Disk) CutPower() (lost bool, err error) {
 
 // Fill takes all free space. It may be called again, for what has been freed since.
 func (d *Disk) Fill() error {
-	f, err := os.OpenFile(filepath.Join(d.dir, "filler"), os.O_CREATE|os.O_WRONLY, 0o600)
+	f, err := d.open("filler")
 	if err != nil {
 		return err
 	}

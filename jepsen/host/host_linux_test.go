@@ -149,6 +149,14 @@ func TestADiskLosesOnlyWhatWasNotSyncedAndCanBeFilled(t *testing.T) {
 	must(t, errors.Join(err, os.WriteFile(path, make([]byte, 1<<20), 0)))
 }
 
+func TestNoFileIsOpenedOnADiskThatIsNotMounted(t *testing.T) {
+	d := &Disk{t.TempDir()}
+	must(t, os.WriteFile(d.dir+".img", nil, 0o600))
+	if _, err := d.open("filler"); err == nil {
+		t.Error("a fault would hit the machine's file system")
+	}
+}
+
 func TestCleanRemovesTheWorkspacesOfDeadRunsOnly(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	living, err := NewWorkspace()

@@ -50,7 +50,7 @@ func removedReturns(in *injection) (string, error) {
 	}
 	logged := in.node.Logged()
 	in.node.Start()
-	defer in.node.Kill()
 	told := in.await(in.length+searchLimit, func() bool { return strings.Contains(logged(), "no longer a member") })
+	in.node.Kill()
 	return seen(told, "%s; it returned, learned that, and stopped", replaced), nil
 }

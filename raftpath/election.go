@@ -30,6 +30,13 @@ func (x *run) guard() *guard.Guard {
 			now, ok := x.leads()
 			return ok && now == term
 		},
+		Last: func() (index, term uint64) {
+			if r := x.raft(); r != nil {
+				index = r.LastIndex()
+				term, _ = x.termAt(index) // 0 where the entry is gone: raft alone judges the candidate then
+			}
+			return index, term
+		},
 		Voted: x.disk.keys.voted,
 		Ask:   p.askElected,
 		Stamp: p.cfg.Applier.Stamp,

@@ -128,7 +128,7 @@ func (x *run) takeAppend(from string, m *guard.Append) []byte {
 	t.serial.Lock()
 	defer t.serial.Unlock()
 	given, err := x.fit(m)
-	if err == nil {
+	if err == nil && m.Term >= x.r.CurrentTerm() { // a deposed leader may well have other entries: raft tells it the term
 		err = x.keepsApplied(from, given)
 	}
 	if err != nil {

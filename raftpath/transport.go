@@ -160,6 +160,9 @@ func (t *transport) vote(id string, m *guard.Vote) (term uint64, granted bool, e
 	if term, granted, err = decodeVoteReply(b); err != nil {
 		return 0, false, err
 	}
+	if m.Pre {
+		return term, granted, t.guard.PreVoteAnswered(id, m.Term, term)
+	}
 	return term, granted, t.guard.Answered(id, m.Term, term)
 }
 

@@ -9,7 +9,8 @@
 //   - Who appends was elected: the other voters are asked once a term.
 //   - No message raises the term by more than [MaxJump]. What raises it without
 //     a reason does so a few times, then once a minute and less; an answer with
-//     a higher term counts once, then after a minute and less.
+//     a higher term counts once, then after a minute and less. Neither limit keeps
+//     voters without a leader from electing one.
 //   - No entry is stamped more than [MaxAhead] ahead of this node's clock.
 //   - Only the leader of the term says that a log begins above another's, and
 //     hands its place over.

@@ -23,6 +23,8 @@ const (
 	// MaxJump is by how much a message may raise the term. Terms rise by one an
 	// election: a node that has missed more than this has to join anew.
 	MaxJump = 1 << 20
+	// maxStep is by how much an answer may raise the term beyond its sender's allowance.
+	maxStep = 256
 	// MaxAhead is how far an entry's stamp may be ahead of this node's clock, in milliseconds.
 	MaxAhead machine.Stamp = 5000
 	// distrust is for how long a leader is neither heard nor elected after an entry that was refused.
@@ -48,6 +50,7 @@ type Node struct {
 	Voters func() []string // who may speak to raft, this node included
 	Term   func() uint64   // raft's
 	Leads  func(term uint64) bool
+	Last   func() (index, term uint64) // of the last entry in raft's log
 	// Voted is the last vote this node has given, and in which term.
 	Voted func() (candidate string, term uint64)
 	// Ask asks another voter: see [Guard.Elected]. An error says that there was no answer in time.
@@ -72,6 +75,7 @@ type Guard struct {
 	heirOf  uint64
 	raises  map[string]*allowance
 	retorts map[string]*allowance
+	doubted map[string]int       // answers to pre-votes that were not believed, since the last that was
 	refused map[string]time.Time // leaders that are not heard until then
 }
 
@@ -80,7 +84,7 @@ func New(node Node) *Guard {
 	if node.Now == nil {
 		node.Now = time.Now
 	}
-	return &Guard{node: node, raises: map[string]*allowance{}, retorts: map[string]*allowance{}, refused: map[string]time.Time{}}
+	return &Guard{node: node, raises: map[string]*allowance{}, retorts: map[string]*allowance{}, doubted: map[string]int{}, refused: map[string]time.Time{}}
 }
 
 // Voter refuses a peer that may not speak to raft.
@@ -183,8 +187,9 @@ func (g *Guard) stamps(from string, entries []*raft.Log) error {
 	return nil
 }
 
-// JudgeVote rules on a request that raft gets next. Requests that raised the
-// term and won no vote here are believed only so often. A leader whose entries
+// JudgeVote rules on a request that raft gets next. Requests that raise the term
+// and cannot win this node's vote are believed only so often. One that can always
+// passes, or voters that have lost a few elections could elect nobody. A leader whose entries
 // were refused is not elected again at once, though its log is the longest.
 func (g *Guard) JudgeVote(from string, m *Vote) error {
 	term := g.node.Term()
@@ -192,6 +197,9 @@ func (g *Guard) JudgeVote(from string, m *Vote) error {
 		return err
 	}
 	if m.Pre || m.Term <= term {
+		return nil
+	}
+	if index, last := g.node.Last(); m.LastTerm > last || m.LastTerm == last && m.LastIndex >= index {
 		return nil
 	}
 	return g.may(from, "stands for election")
@@ -236,6 +244,24 @@ func (g *Guard) Answered(from string, sent, answered uint64) error {
 		return err
 	}
 	return g.retort(from)
+}
+
+// PreVoteAnswered is Answered for a node that has no leader. It may have the only log that
+// can win, and must learn the term however often it was told one before. Of n voters each
+// is therefore believed every nth time, so that all liars together spoil under a third of its attempts.
+func (g *Guard) PreVoteAnswered(from string, sent, answered uint64) error {
+	err := g.Answered(from, sent, answered)
+	if err == nil || answered-sent > maxStep {
+		return err
+	}
+	voters := len(g.node.Voters())
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.doubted[from]++; g.doubted[from] < voters {
+		return err
+	}
+	delete(g.doubted, from)
+	return nil
 }
 
 // Leader reports whether this node takes peer for the elected leader of term.

@@ -43,6 +43,7 @@ func elect(n int, votes ...int) (cluster, []string) {
 			ID: id, Voters: func() []string { return ids },
 			Term:  func() uint64 { return v.term },
 			Leads: func(term uint64) bool { return v.leads && v.term == term },
+			Last:  func() (uint64, uint64) { return 10, 4 },
 			Voted: func() (string, uint64) { return v.candidate, v.voted },
 			Ask: func(voter, candidate string, term uint64) (Word, error) {
 				switch x := c[voter]; {
@@ -284,6 +285,26 @@ func TestAnswersWithHigherTermsAreRationed(t *testing.T) {
 	me.now = me.now.Add(24 * time.Hour)
 	if err := me.retorts("0"); err != nil {
 		t.Errorf("after a day's rest: %v", err)
+	}
+}
+
+func TestUsedUpAllowancesDoNotKeepVotersFromElecting(t *testing.T) {
+	c, _ := elect(4, 1, 2)
+	me := c["3"]
+	for me.stand("0") == nil || me.retorts("0") == nil {
+	}
+	for last, want := range map[[2]uint64]string{{10, 4}: "", {2, 5}: "", {9, 4}: CodeTerm, {11, 3}: CodeTerm} {
+		if err := me.JudgeVote("0", &Vote{Term: me.term + 1, LastIndex: last[0], LastTerm: last[1]}); code(err) != want {
+			t.Errorf("a candidate whose log ends at %v: %v", last, err)
+		}
+	}
+	for i := 1; i <= 12; i++ {
+		if err := me.PreVoteAnswered("0", me.term, me.term+maxStep); (err == nil) != (i%4 == 0) {
+			t.Errorf("answer %d: %v", i, err)
+		}
+		if me.PreVoteAnswered("0", me.term, me.term+maxStep+1) == nil {
+			t.Error("a long step is believed")
+		}
 	}
 }
 

@@ -62,6 +62,15 @@ func TestGeneratedFaultsAreAllOfTheMixAndOverlapAsFarAsAsked(t *testing.T) {
 	}
 }
 
+func TestGeneratedClockFaultsKeepTheirDistance(t *testing.T) {
+	faults := generated(t, 1, Mix{Overlap: 5, Nemeses: []string{"clock"}}).Faults
+	for i, f := range faults[1:] {
+		if f.At < faults[i].At+faults[i].For+10*time.Second {
+			t.Errorf("%+v follows %+v", f, faults[i])
+		}
+	}
+}
+
 func TestASoakComesToEverySizeWorkloadAndNemesis(t *testing.T) {
 	base, seen := DefaultSchedule(), map[any]bool{}
 	for base.Seed = range 100 {

@@ -70,13 +70,17 @@ func startTest(t *testing.T, fastPath bool) *Cluster {
 func pauses(t *testing.T, c *Cluster, done func(pauses int) bool) (n int, err error) {
 	t.Helper()
 	between := func(from, to int) time.Duration { return time.Duration(from+rand.IntN(to-from)) * time.Millisecond }
-	a := NewAgreement(len(c.Nodes))
+	a, led := NewAgreement(len(c.Nodes)), time.Now()
 	for n = 0; !done(n); {
 		time.Sleep(between(200, 300)) // load under this leader
 		leader := c.Leader()
 		if leader == nil {
+			if time.Since(led) > time.Minute {
+				return n, errors.New("nobody has led for a minute")
+			}
 			continue
 		}
+		led = time.Now()
 		if err := leader.Pause(); err != nil {
 			return n, err
 		}

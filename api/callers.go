@@ -29,12 +29,17 @@ func (c *Callers) Charge(r *http.Request, perHour int64) error {
 	at := maphash.Comparable(c.seed, callerOf(r)) % uint64(len(c.used))
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	wait := c.used[at].Charge(machine.Quota{Actions: perHour, Bytes: 1}, 0, machine.Stamp(time.Now().UnixMilli()))
+	wait := c.used[at].Charge(machine.Quota{Actions: perHour, Bytes: 1}, 0, SteadyNow())
 	if wait == 0 {
 		return nil
 	}
 	return machine.Refuse(machine.CodeOverQuota, "try again after data.wait_ms", "there were too many attempts from this address").With("wait_ms", wait)
 }
+
+var started = time.Now()
+
+// SteadyNow is the time for rate limits that a node keeps to itself. It does not jump when the clock is set.
+func SteadyNow() machine.Stamp { return machine.Stamp(started.Add(time.Since(started)).UnixMilli()) }
 
 // callerOf is the network that a request comes from; without an address all are one.
 func callerOf(r *http.Request) netip.Prefix {

@@ -12,9 +12,13 @@ import (
 // applied, and a thousand may be under way by then. What counts in the end is
 // decided in apply; the meter keeps a rogue's excess out of the log.
 type meter struct {
-	mu   sync.Mutex
-	used map[string]machine.Usage
+	mu     sync.Mutex
+	used   map[string]machine.Usage
+	latest machine.Stamp // of a charge
 }
+
+// setBack is how many milliseconds before the latest charge another one shows that the clock was corrected.
+const setBack = 60_000
 
 // maxMetered is how many accounts are kept; those whose buckets are full again
 // go first, and they are as good as new.
@@ -25,6 +29,10 @@ const maxMetered = 4096
 func (m *meter) admit(accounts []fsm.Account, size int, now machine.Stamp) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if now < m.latest-setBack { // what was charged in the future would block its senders until then
+		m.used, m.latest = nil, now
+	}
+	m.latest = max(m.latest, now)
 	for i := range accounts {
 		a := &accounts[i]
 		here := m.used[a.ID]

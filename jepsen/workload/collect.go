@@ -34,6 +34,8 @@ func (cs *Clients) Collect(ctx context.Context) error {
 		reading.Go(func() {
 			if err := cs.readLog(ctx, node, last.ActionID); err != nil {
 				errs[i] = fmt.Errorf("the log of %s: %w", node.Name, err)
+			} else if err := cs.writeAt(ctx, node); err != nil {
+				errs[i] = fmt.Errorf("%s takes no write: %w", node.Name, err)
 			}
 		})
 	}
@@ -46,6 +48,15 @@ func (cs *Clients) Collect(ctx context.Context) error {
 	reader := cs.workers[0].fork(nodes[0])
 	reader.workload = "deliberatic"
 	return reader.awaitVerdicts(ctx, undecided)
+}
+
+// writeAt shows that a node which says it is ready does serve.
+func (cs *Clients) writeAt(ctx context.Context, node Node) error {
+	author, err := cs.patient(cs.author, node)
+	if err == nil {
+		_, _, err = client.Do(ctx, author, acp.KindSubmit, observation)
+	}
+	return err
 }
 
 func (cs *Clients) readLog(ctx context.Context, node Node, lastAction string) error {

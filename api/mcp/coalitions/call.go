@@ -9,6 +9,7 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/coalition"
@@ -71,7 +72,7 @@ func (s *service) begin(p *mcp.Participant, req *sdk.CallToolRequest) *call {
 func (s *service) charge(u *machine.Usage) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return u.Charge(machine.Quota{Actions: perHour, Bytes: 1}, 0, machine.Stamp(time.Now().UnixMilli()))
+	return u.Charge(machine.Quota{Actions: perHour, Bytes: 1}, 0, api.SteadyNow())
 }
 
 // alone runs f while no other call uses the caller's seats.

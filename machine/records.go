@@ -3,6 +3,8 @@ package machine
 import (
 	"encoding/json"
 	"fmt"
+
+	"github.com/deliberd/deliberd/internal/canon"
 )
 
 // Key is a key or the beginning of one, as a machine likes to write it.
@@ -68,7 +70,7 @@ func EachRecord[T any, K Key](tx Tx, prefix K, after string, f func(rest string,
 }
 
 func parse[K Key](key K, text []byte, v any) error {
-	if err := json.Unmarshal(text, v); err != nil {
+	if err := canon.Unmarshal(text, v); err != nil {
 		return fmt.Errorf("local state is corrupt: key %q holds no %T: %w", key, v, err)
 	}
 	return nil

@@ -154,6 +154,9 @@ func Decode(raw []byte, v any) error {
 
 // DecodeChecked is [Decode] for a text that has passed [Check] already.
 func DecodeChecked(raw []byte, v any) error {
+	if decodeFlat(raw, v) {
+		return nil
+	}
 	if err := exactNames(raw, reflect.TypeOf(v)); err != nil {
 		return err
 	}

@@ -27,6 +27,31 @@ type quick struct {
 	at  int
 }
 
+// peek is the next byte, 0 at the end.
+func (q *quick) peek() byte {
+	if q.at < len(q.raw) {
+		return q.raw[q.at]
+	}
+	return 0
+}
+
+// plainPrefix counts the leading bytes that are ASCII and stand for themselves in a string.
+func plainPrefix(text []byte) int {
+	for i, c := range text {
+		if !plainByte[c] {
+			return i
+		}
+	}
+	return len(text)
+}
+
+var plainByte = func() (plain [256]bool) {
+	for c := ' '; c < utf8.RuneSelf; c++ {
+		plain[c] = c != '"' && c != '\\'
+	}
+	return plain
+}()
+
 func (q *quick) take(c byte) bool {
 	if q.at < len(q.raw) && q.raw[q.at] == c {
 		q.at++
@@ -149,7 +174,7 @@ func (q *quick) str() (body []byte, plain, ok bool) {
 		case c < 0x20:
 			return nil, false, false
 		case c < utf8.RuneSelf:
-			q.at++
+			q.at += plainPrefix(q.raw[q.at:])
 		default:
 			plain = false
 			r, size := utf8.DecodeRune(q.raw[q.at:])
@@ -202,6 +227,9 @@ func (q *quick) number() bool {
 	if n <= 15 && !q.fraction() {
 		return true // a short integer is its own canonical form
 	}
+	if n <= 9 && q.shortFraction() {
+		return true
+	}
 	q.at = start
 	s := scanner{raw: q.raw, at: start, integers: true}
 	if s.number() != nil {
@@ -212,6 +240,18 @@ func (q *quick) number() bool {
 	f, _ := strconv.ParseFloat(text, 64) // s.number has checked the range
 	want, err := jcs.NumberToJSON(f)
 	return err == nil && want == text
+}
+
+// shortFraction passes a point and one to six digits that end the number, the last not 0.
+// A double keeps 15 digits, and RFC 8785 writes no exponent from 0.000001 on.
+func (q *quick) shortFraction() bool {
+	if !q.take('.') {
+		return false
+	}
+	s := scanner{raw: q.raw, at: q.at}
+	n := s.digits()
+	q.at = s.at
+	return n >= 1 && n <= 6 && q.raw[q.at-1] != '0' && !q.fraction()
 }
 
 // fraction reports whether a number goes on after its digits.

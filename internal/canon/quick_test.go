@@ -163,3 +163,14 @@ func TestWhiteSpaceAndOrderDoNotChangeTheCanonicalForm(t *testing.T) {
 		t.Error("an integer was rounded in silence")
 	}
 }
+
+func TestFractionsAreJudgedAsTheSlowCheckDoes(t *testing.T) {
+	for _, whole := range []string{"0", "-0", "00", "7", "999999999", "-123456789", "9999999999", "99999999999"} {
+		for _, rest := range []string{"", "0", "8", "80", "000001", "0000001", "999999", "99999999", "5e0", "5.5"} {
+			text := []byte(whole + "." + rest)
+			if err := notCanonical(text); isCanonical(text) != (err == nil) {
+				t.Errorf("%s: the slow check says %v", text, err)
+			}
+		}
+	}
+}

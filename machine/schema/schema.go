@@ -120,7 +120,7 @@ func (s *Schema) Check(text []byte) *Violation {
 // Unmarshal is json.Unmarshal for a text that a schema of [In] has accepted: it
 // reads whole numbers in every spelling, "2.0" and "2e3" too.
 func Unmarshal(text []byte, v any) error {
-	err := json.Unmarshal(text, v)
+	err := canon.Unmarshal(text, v)
 	if err == nil {
 		return nil
 	}

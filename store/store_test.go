@@ -510,3 +510,34 @@ func FuzzReadStream(f *testing.F) {
 		}
 	})
 }
+
+func TestGetAgreesWithAMapBetweenTheWritesOfOneTransaction(t *testing.T) {
+	s, rollback := open(t, t.TempDir()), errors.New("rollback")
+	rapid.Check(t, func(t *rapid.T) {
+		model := map[byte][]byte{}
+		err := s.Update(func(tx machine.Tx) (err error) {
+			for i := 0; i < 200 && err == nil; i++ {
+				k := rapid.ByteMax(9).Draw(t, "key")
+				switch rapid.IntRange(0, 5).Draw(t, "step") {
+				case 0:
+					model[k] = bytes.Repeat([]byte{byte(i)}, i%3)
+					err = tx.Put([]byte{k}, model[k])
+				case 5:
+					delete(model, k)
+					err = tx.Delete([]byte{k})
+				}
+				want, there := model[k]
+				if got, err := tx.Get([]byte{k}); err != nil || !bytes.Equal(got, want) || (got != nil) != there {
+					t.Fatalf("key %d: %v, %v, want %v", k, got, err, want)
+				}
+			}
+			if err != nil {
+				return err
+			}
+			return rollback
+		})
+		if !errors.Is(err, rollback) {
+			t.Fatal(err)
+		}
+	})
+}

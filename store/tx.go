@@ -10,10 +10,19 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// boltTx is machine.Tx on one bucket of a bbolt transaction.
+// boltTx is machine.Tx on one bucket of a bbolt transaction, and like it for one goroutine.
 type boltTx struct {
 	b     *bbolt.Bucket
 	gauge *resident.Gauge
+	reads *reads
+}
+
+// reads is what Get keeps between calls. One action asks for the same few keys
+// many times: its sender's record, for one.
+type reads struct {
+	cursor *bbolt.Cursor
+	recent [6]struct{ k, v []byte } // a ring of what was found last; the slices are bbolt's
+	found  int                      // since the last write
 }
 
 var _ machine.Tx = boltTx{}
@@ -23,7 +32,8 @@ var _ machine.Tx = boltTx{}
 const fill = 0.9
 
 func newTx(tx *bbolt.Tx, bucket []byte, gauge *resident.Gauge) boltTx {
-	t := boltTx{tx.Bucket(bucket), gauge}
+	t := boltTx{tx.Bucket(bucket), gauge, new(reads)}
+	t.reads.cursor = t.b.Cursor()
 	t.b.FillPercent = fill
 	return t
 }
@@ -37,15 +47,23 @@ func (t boltTx) trim() {
 }
 
 func (t boltTx) Get(k []byte) ([]byte, error) {
+	r := t.reads
+	for _, known := range r.recent[:min(r.found, len(r.recent))] {
+		if bytes.Equal(known.k, k) {
+			return known.v, nil
+		}
+	}
 	t.trim()
-	c := t.b.Cursor()
-	found, v := c.Seek(k)
+	found, v := r.cursor.Seek(k)
 	if found == nil || !bytes.Equal(found, k) {
 		return nil, nil
 	}
 	if v == nil {
-		return []byte{}, nil
+		v = []byte{}
 	}
+	slot := &r.recent[r.found%len(r.recent)]
+	slot.k, slot.v = found, v
+	r.found++
 	return v, nil
 }
 
@@ -57,10 +75,14 @@ func (t boltTx) Put(k, v []byte) error {
 	if len(v) > MaxValue {
 		return fmt.Errorf("a value has at most %d bytes, got %d", MaxValue, len(v))
 	}
+	t.reads.found = 0
 	return t.b.Put(k, append(make([]byte, 0, len(v)), v...))
 }
 
-func (t boltTx) Delete(k []byte) error { return t.b.Delete(k) }
+func (t boltTx) Delete(k []byte) error {
+	t.reads.found = 0
+	return t.b.Delete(k)
+}
 
 func (t boltTx) Range(from, to []byte, f func(k, v []byte) (bool, error)) error {
 	c := t.b.Cursor()

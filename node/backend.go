@@ -69,7 +69,7 @@ func (n *Node) order(ctx context.Context, text []byte) (api.Answer, error) {
 	}
 	n.metrics.Committed(time.Since(began))
 	var answer fsm.Answer
-	if err := json.Unmarshal(raw, &answer); err != nil {
+	if err := canon.Unmarshal(raw, &answer); err != nil {
 		return api.Answer{}, fmt.Errorf("answer: %w", err)
 	}
 	return answerOf(answer)

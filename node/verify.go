@@ -15,11 +15,15 @@ import (
 // one node.
 const verifiedKept = 16384
 
+// expandedKept is how many senders' keys a node keeps expanded.
+const expandedKept = 1024
+
 // verifier checks signatures once per node. A kid is the hash of its key, so
 // what was checked under a kid stays checked.
 type verifier struct {
 	seen *lru.Cache[checked, sign.Verified]
 	good *lru.Cache[[32]byte, struct{}] // further signatures that verify, by their hash
+	keys *lru.Cache[sign.PublicKey, sign.ExpandedKey]
 }
 
 // checked names an action's text and the key it was checked under.
@@ -34,7 +38,20 @@ func newVerifier() (*verifier, error) {
 		return nil, err
 	}
 	good, err := lru.New[[32]byte, struct{}](verifiedKept)
-	return &verifier{seen, good}, err
+	if err != nil {
+		return nil, err
+	}
+	keys, err := lru.New[sign.PublicKey, sign.ExpandedKey](expandedKept)
+	return &verifier{seen, good, keys}, err
+}
+
+func (v *verifier) expand(key sign.PublicKey) sign.ExpandedKey {
+	expanded, ok := v.keys.Get(key)
+	if !ok {
+		expanded = key.Expand()
+		v.keys.Add(key, expanded)
+	}
+	return expanded
 }
 
 // verify checks an action at the door and remembers it.
@@ -43,7 +60,7 @@ func (v *verifier) verify(u sign.Unverified, key sign.PublicKey) (sign.Verified,
 	if got, ok := v.seen.Get(id); ok {
 		return got, nil
 	}
-	got, err := u.Verify(key)
+	got, err := u.VerifyExpanded(v.expand(key))
 	if err == nil {
 		v.seen.Add(id, got)
 	}
@@ -58,7 +75,7 @@ func (v *verifier) recall(u sign.Unverified, key sign.PublicKey) (sign.Verified,
 		v.seen.Remove(id)
 		return got, nil
 	}
-	return u.Verify(key)
+	return u.VerifyExpanded(v.expand(key))
 }
 
 // further checks a signature that an action's body carries.

@@ -106,7 +106,7 @@ func findKey(s source, actor, kid string) (sign.PublicKey, KeyStatus, error) {
 	if k == nil || k.Principal != actor {
 		return sign.PublicKey{}, KeyUnknown, nil
 	}
-	key, err := sign.StoredKey(k.X, kid)
+	key, err := k.publicKey(kid)
 	if err != nil {
 		return sign.PublicKey{}, "", fmt.Errorf("registry: key %s is damaged: %w", kid, err)
 	}

@@ -3,6 +3,7 @@ package registry
 import (
 	"fmt"
 	"strconv"
+	"sync"
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
@@ -59,6 +60,17 @@ type keyRecord struct {
 	Since     machine.Stamp `json:"since_ms"`
 	Seq       uint64        `json:"seq,omitempty"` // the entry that registered it; 0: the genesis
 	Ended     machine.Stamp `json:"ended_ms,omitempty"`
+
+	once   sync.Once // sets key and damage
+	key    sign.PublicKey
+	damage error
+}
+
+// publicKey is [sign.StoredKey], computed once for a record that a [Reader] remembers.
+// kid is the one that the record is stored under.
+func (k *keyRecord) publicKey(kid string) (sign.PublicKey, error) {
+	k.once.Do(func() { k.key, k.damage = sign.StoredKey(k.X, kid) })
+	return k.key, k.damage
 }
 
 type grantRecord struct {

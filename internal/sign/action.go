@@ -112,6 +112,12 @@ func (u Unverified) Hash() [32]byte { return u.hash }
 // Verify checks the signature under key, which the caller has found to belong
 // to the actor. Errors are [*canon.Error] or [ErrBadSignature].
 func (u Unverified) Verify(key PublicKey) (Verified, error) {
+	return u.VerifyExpanded(ExpandedKey{key: key})
+}
+
+// VerifyExpanded is [Unverified.Verify] under an expanded key.
+func (u Unverified) VerifyExpanded(expanded ExpandedKey) (Verified, error) {
+	key := expanded.key
 	if u.wrong != nil {
 		return Verified{}, u.wrong
 	}
@@ -122,7 +128,7 @@ func (u Unverified) Verify(key PublicKey) (Verified, error) {
 	if err != nil {
 		return Verified{}, err
 	}
-	if err := key.VerifyDetached(TypAction, payload, u.action.Sig); err != nil {
+	if err := expanded.verifyDetached(key.kid, TypAction, payload, u.action.Sig); err != nil {
 		return Verified{}, err
 	}
 	return Verified{action: u.action, text: u.text, hash: u.hash}, nil

@@ -66,6 +66,10 @@ func (k PublicKey) VerifyDetached(typ string, payload []byte, jws string) error 
 // VerifyDetachedAs is [PublicKey.VerifyDetached] for a key that was made known
 // under another kid than its thumbprint: the header must name that one.
 func (k PublicKey) VerifyDetachedAs(kid, typ string, payload []byte, jws string) error {
+	return ExpandedKey{key: k}.verifyDetached(kid, typ, payload, jws)
+}
+
+func (k ExpandedKey) verifyDetached(kid, typ string, payload []byte, jws string) error {
 	head, sig, err := split(kid, typ, jws)
 	if err != nil {
 		return err
@@ -79,7 +83,7 @@ func (k PublicKey) VerifyDetachedAs(kid, typ string, payload []byte, jws string)
 	input := make([]byte, 0, len(head.encoded)+1+base64.RawURLEncoding.EncodedLen(len(payload)))
 	input = append(append(input, head.encoded...), '.')
 	input = base64.RawURLEncoding.AppendEncode(input, payload)
-	if k.IsZero() || !verifyPlain(k.raw[:], input, sig) {
+	if k.key.IsZero() || !k.verify(input, sig) {
 		return fmt.Errorf("%w: it does not verify", ErrBadSignature)
 	}
 	return nil

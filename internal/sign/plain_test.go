@@ -13,6 +13,9 @@ func sameAsStandard(t interface{ Fatalf(string, ...any) }, key, message, sig []b
 	if got := verifyPlain(key, message, sig); got != want {
 		t.Fatalf("key %x, message %x, signature %x: %v, crypto/ed25519 says %v", key, message, sig, got, want)
 	}
+	if got := (PublicKey{raw: [32]byte(key)}).Expand().verify(message, sig); got != want {
+		t.Fatalf("expanded key %x, message %x, signature %x: %v, crypto/ed25519 says %v", key, message, sig, got, want)
+	}
 	return want
 }
 

@@ -1,6 +1,7 @@
 package acp
 
 import (
+	"bytes"
 	"encoding/json"
 	"strconv"
 	"strings"
@@ -83,7 +84,25 @@ func digits(s string) bool {
 }
 
 // String writes the number in full, without exponent and trailing zeros.
-func (d Decimal) String() string { return d.d.String() }
+func (d Decimal) String() string { return string(d.appendTo(make([]byte, 0, 32))) }
+
+// appendTo writes a positive fraction that fits an int64 without big arithmetic.
+func (d Decimal) appendTo(out []byte) []byte {
+	places := -int(d.d.Exponent())
+	if d.Sign() <= 0 || places <= 0 || d.d.NumDigits() > 18 {
+		return append(out, d.d.String()...)
+	}
+	text := strconv.AppendInt(make([]byte, 0, 18), d.d.CoefficientInt64(), 10)
+	whole := max(0, len(text)-places)
+	if whole == 0 {
+		out = append(out, '0')
+	}
+	out = append(append(out, text[:whole]...), '.')
+	for range places - len(text) {
+		out = append(out, '0')
+	}
+	return bytes.TrimSuffix(bytes.TrimRight(append(out, text[whole:]...), "0"), []byte("."))
+}
 
 // Cmp is -1, 0 or 1.
 func (d Decimal) Cmp(e Decimal) int { return d.d.Cmp(e.d) }
@@ -106,7 +125,7 @@ func (Decimal) JSONSchema() json.RawMessage {
 }
 
 // MarshalJSON writes a JSON number with every digit.
-func (d Decimal) MarshalJSON() ([]byte, error) { return []byte(d.String()), nil }
+func (d Decimal) MarshalJSON() ([]byte, error) { return d.appendTo(make([]byte, 0, 8)), nil }
 
 // UnmarshalJSON reads a JSON number within the bounds of derived values; it
 // refuses strings and null.

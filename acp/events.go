@@ -44,18 +44,18 @@ func (p *record) submitted() submittedEvent {
 	return e
 }
 
-type respondedEvent struct {
-	ProposalID      string       `json:"proposal_id"`
-	Actor           string       `json:"actor"`
+type respondedEvent struct { // in canonical order: encoding then has nothing to sort
 	ActionID        string       `json:"action_id"`
-	ResponseType    ResponseType `json:"response_type"`
+	Actor           string       `json:"actor"`
 	Confidence      string       `json:"confidence"`
 	DomainAuthority string       `json:"domain_authority"`
+	PayloadHash     string       `json:"payload_hash"`
+	ProposalID      string       `json:"proposal_id"`
+	Reason          *string      `json:"reason"`
+	ResponseType    ResponseType `json:"response_type"`
+	Responses       uint64       `json:"responses"`
 	TrustScore      string       `json:"trust_score"`
 	Weight          string       `json:"weight"`
-	Reason          *string      `json:"reason"`
-	Responses       uint64       `json:"responses"`
-	PayloadHash     string       `json:"payload_hash"`
 }
 
 func responded(p *record, r Response, action string) respondedEvent {

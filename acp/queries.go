@@ -100,12 +100,12 @@ func (s *step) wire(p *record) (Proposal, error) {
 			VotesFor: d.VotesFor, VotesAgainst: d.VotesAgainst, DecidedAt: d.DecidedAt, Auto: d.Auto, Unmet: d.Unmet,
 		}
 	}
-	var kept []keptResponse
-	err = machine.EachRecord(s.Tx, "r/"+p.ID+nul, "", func(_ string, r *keptResponse) (bool, error) {
+	var kept []keptResponse[Response]
+	err = machine.EachRecord(s.Tx, "r/"+p.ID+nul, "", func(_ string, r *keptResponse[Response]) (bool, error) {
 		kept = append(kept, *r)
 		return true, nil
 	})
-	slices.SortFunc(kept, func(a, b keptResponse) int { return int(a.N) - int(b.N) })
+	slices.SortFunc(kept, func(a, b keptResponse[Response]) int { return int(a.N) - int(b.N) })
 	for _, r := range kept {
 		out.Responses = append(out.Responses, r.Response)
 	}

@@ -66,11 +66,12 @@ type Escalation struct {
 	Responsible string        `json:"responsible,omitempty" doc:"Which human or team shall resolve it."`
 }
 
-// keptResponse is a response with its place in the order of arrival.
-type keptResponse struct {
-	N        uint64   `json:"n"`
-	ActionID string   `json:"action_id"`
-	Response Response `json:"response"`
+// keptResponse is a response with its place in the order of arrival. It is written
+// as a wireResponse, which gives the same bytes and spares encoding/json a second pass.
+type keptResponse[R Response | wireResponse] struct {
+	N        uint64 `json:"n"`
+	ActionID string `json:"action_id"`
+	Response R      `json:"response"`
 }
 
 // state is the record as the library's state machine sees it.
@@ -189,7 +190,7 @@ func (s *step) hasResponded(id, participant string) (bool, error) {
 }
 
 func (s *step) putResponse(p *record, r Response) error {
-	return machine.Save(s.Tx, "r/"+p.ID+nul+r.ParticipantID, keptResponse{N: p.Responses, ActionID: s.ID, Response: r})
+	return machine.Save(s.Tx, "r/"+p.ID+nul+r.ParticipantID, keptResponse[wireResponse]{N: p.Responses, ActionID: s.ID, Response: r.wire()})
 }
 
 func (s *step) eligible(id, participant string) (bool, error) {

@@ -174,8 +174,10 @@ type (
 )
 
 // MarshalJSON writes the wire object with its exact decimals.
-func (r Response) MarshalJSON() ([]byte, error) {
-	return json.Marshal(wireResponse{responseFields(r), exactResponse{r.Confidence.String(), r.DomainAuthority.String(), r.TrustScore.String(), r.Weight.String()}})
+func (r Response) MarshalJSON() ([]byte, error) { return json.Marshal(r.wire()) }
+
+func (r Response) wire() wireResponse {
+	return wireResponse{responseFields(r), exactResponse{r.Confidence.String(), r.DomainAuthority.String(), r.TrustScore.String(), r.Weight.String()}}
 }
 
 // MarshalJSON writes the wire object with its exact decimals.

@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -168,7 +167,7 @@ func ReadHead(tx machine.Tx) (Head, error) {
 		return Head{}, ErrNoGenesis
 	}
 	var h Head
-	if err := json.Unmarshal(raw, &h); err != nil {
+	if err := canon.Unmarshal(raw, &h); err != nil {
 		return Head{}, fmt.Errorf("head: %w", err)
 	}
 	return h, nil

@@ -1,9 +1,12 @@
 package fsm
 
 import (
+	"bytes"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
 
 	"github.com/oklog/ulid/v2"
 
@@ -84,7 +87,7 @@ func keep(tx machine.Tx, v machine.Verified, answer Answer) ([]byte, error) {
 	if answer.Refusal != nil {
 		k.Code, k.Data = answer.Refusal.Code, answer.Refusal.Data
 	}
-	raw, err := json.Marshal(k)
+	raw, err := k.encode()
 	if err != nil {
 		return nil, fmt.Errorf("keep answer: %w", err)
 	}
@@ -133,4 +136,18 @@ func (f *FSM) prune(tx machine.Tx, now machine.Stamp, limit int) error {
 		}
 	}
 	return nil
+}
+
+// encode is [json.Marshal], quick for an accepted action. Its result is canonical JSON,
+// in which encoding/json would change only <, >, & and two characters that begin with 0xe2.
+func (k Kept) encode() ([]byte, error) {
+	if k.Code != "" || len(k.Result) == 0 || bytes.ContainsAny(k.Result, "<>&") || bytes.IndexByte(k.Result, 0xe2) >= 0 {
+		return json.Marshal(k)
+	}
+	out := append(make([]byte, 0, len(k.Result)+112), `{"hash":"`...)
+	out = base64.StdEncoding.AppendEncode(out, k.Hash)
+	out = append(append(out, `","result":`...), k.Result...)
+	out = strconv.AppendUint(append(out, `,"seq":`...), k.Seq, 10)
+	out = strconv.AppendInt(append(out, `,"stamp":`...), int64(k.Stamp), 10)
+	return append(out, '}'), nil
 }

@@ -172,7 +172,7 @@ func (s *scoped) key(k []byte) []byte {
 	return append(append(make([]byte, 0, len(s.prefix)+len(k)), s.prefix...), k...)
 }
 func (s *scoped) Get(k []byte) ([]byte, error) {
-	s.last = append(append(s.last[:0], s.prefix...), k...)
+	s.last = append(append(slices.Grow(s.last[:0], len(s.prefix)+len(k)), s.prefix...), k...)
 	return s.base.Get(s.last)
 }
 func (s *scoped) Put(k, v []byte) error { return s.base.Put(s.key(k), v) }

@@ -318,9 +318,12 @@ func (e *Engine) drop(s Signed) {
 
 // judge compares a statement with this log, once the log is as long.
 func (e *Engine) judge(s Signed) {
-	root, ok := e.cfg.Log.Root(s.Head.Size)
+	root, ok := pbft.Digest{}, s.Head.Size <= e.last.Head.Size
+	if ok { // a root may cost reads from disk, and what is ahead is judged again with every entry
+		root, ok = e.cfg.Log.Root(s.Head.Size)
+	}
 	switch {
-	case s.Head.Size > e.last.Head.Size || !ok:
+	case !ok:
 		v := &e.voters[s.Voter]
 		v.ahead = append(v.ahead, s) // one of those held, so they are as few
 		return

@@ -82,6 +82,24 @@ func TestAVoterThatMissedAllCatchesUp(t *testing.T) {
 	w.attestedAt(3, 301)
 }
 
+func TestAVoterThatIsBehindDoesNotLookUpRootsThatItHasNotReached(t *testing.T) {
+	w := newNet(t, 4)
+	w.deliver()
+	for entry := range 50 {
+		for i := range 3 {
+			w.apply(i, fmt.Sprint("entry ", entry))
+		}
+		w.deliver()
+	}
+	before := w.nodes[3].log.asked
+	for entry := range 50 {
+		w.apply(3, fmt.Sprint("entry ", entry))
+	}
+	if asked := w.nodes[3].log.asked - before; asked > 50*10 {
+		t.Errorf("%d roots were looked up for 50 entries", asked)
+	}
+}
+
 func TestTheLastEntryOfAnEpochIsSignedAndNoneAfterIt(t *testing.T) {
 	w := newNet(t, 4)
 	w.deliver()

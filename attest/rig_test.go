@@ -20,8 +20,9 @@ const genesis = "7c22ad1ea7f06c50f577116a68a0b89a233a4b1abf0d297b4be1321e53aea12
 
 // log is a node's decision log: one leaf an entry, and the genesis.
 type log struct {
-	tree *testonly.Tree
-	seq  uint64
+	asked int // for a root
+	tree  *testonly.Tree
+	seq   uint64
 }
 
 func newLog(leaves ...string) *log {
@@ -48,6 +49,7 @@ func (l *log) head(size uint64) attest.Head {
 }
 
 func (l *log) Root(size uint64) (pbft.Digest, bool) {
+	l.asked++
 	if size == 0 || size > l.tree.Size() {
 		return pbft.Digest{}, false
 	}

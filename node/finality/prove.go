@@ -103,12 +103,16 @@ func (s *Service) ProveAnswer(actor, id, note string) (*proof.Proof, error) {
 // Links lead a verifier from the voters of an epoch to those of the one whose
 // notes are the latest here.
 func (s *Service) Links(from uint64) ([]proof.Leaf, error) {
-	a := s.Attested()
-	links := []proof.Leaf{}
-	if a == nil {
-		return links, nil
+	if a := s.Attested(); a != nil {
+		return s.links(from, a.View.Epoch)
 	}
-	for epoch := max(from, 1); epoch < a.View.Epoch; epoch++ {
+	return []proof.Leaf{}, nil
+}
+
+// links lead from the voters of one epoch to those of a later one.
+func (s *Service) links(from, to uint64) ([]proof.Leaf, error) {
+	links := []proof.Leaf{}
+	for epoch := max(from, 1); epoch < to; epoch++ {
 		text, err := s.closingNote(epoch)
 		if err != nil {
 			return nil, err

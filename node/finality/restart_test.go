@@ -174,13 +174,7 @@ func TestAKeyStaysUntilItsEpochIsClosed(t *testing.T) {
 			other = s.key()
 			continue
 		}
-		invited := s.key()
-		outcomes = append(outcomes, s.act(s.operator, "op", string(membership.KindInvite), membership.Invite{Key: invited.Public().X(), Role: membership.RoleVoter, ExpiresInMS: 60_000}))
-		inv := membership.Invitation{Genesis: s.cfg.Genesis, Seed: base64.RawURLEncoding.EncodeToString(invited.Seed()), Role: membership.RoleVoter}
-		body, err := inv.Join(other.Public(), s.key().Public(), s.key().Public().X(), []string{"/ip4/127.0.0.1/tcp/2"})
-		s.must(err)
-		id := other.Public().PeerID()
-		outcomes = append(outcomes, s.act(other, id, string(membership.KindJoin), body), s.act(other, id, string(membership.KindReady), membership.Ready{}))
+		outcomes = append(outcomes, s.admit(other)...)
 	}
 	later, err := bftpath.NewAttestKey(rand.Reader, s.cfg.Keys) // named in an entry that this node has yet to apply
 	s.must(err)
@@ -197,5 +191,17 @@ func TestAKeyStaysUntilItsEpochIsClosed(t *testing.T) {
 	}
 	if len(keys) != len(named) {
 		t.Errorf("%d keys are left, want %d", len(keys), len(named))
+	}
+}
+
+// admit applies the entries that make a node a voter. It never signs anything.
+func (s *single) admit(node sign.Key) []fsm.Outcome {
+	invited, id := s.key(), node.Public().PeerID()
+	inv := membership.Invitation{Genesis: s.cfg.Genesis, Seed: base64.RawURLEncoding.EncodeToString(invited.Seed()), Role: membership.RoleVoter}
+	body, err := inv.Join(node.Public(), s.key().Public(), s.key().Public().X(), []string{"/ip4/127.0.0.1/tcp/2"})
+	s.must(err)
+	return []fsm.Outcome{
+		s.act(s.operator, "op", string(membership.KindInvite), membership.Invite{Key: invited.Public().X(), Role: membership.RoleVoter, ExpiresInMS: 60_000}),
+		s.act(node, id, string(membership.KindJoin), body), s.act(node, id, string(membership.KindReady), membership.Ready{}),
 	}
 }

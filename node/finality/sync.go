@@ -173,10 +173,10 @@ func (s *Service) ProveState(seq uint64, known uint64) ([]byte, bool) {
 		s.mu.Unlock()
 		return nil, false
 	}
-	p := &proof.State{Signed: slices.Clone(s.dumps[i].signed)}
+	p, epoch := &proof.State{Signed: slices.Clone(s.dumps[i].signed)}, s.epoch
 	s.mu.Unlock()
 	var err error
-	p.Links, err = s.Links(known)
+	p.Links, err = s.links(known, epoch) // nothing may be attested in it yet
 	return p.Encode(), err == nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
+	"github.com/deliberd/deliberd/proof"
 )
 
 // A copy of the state is proven once an honest voter has signed it, in one epoch.
@@ -59,6 +60,24 @@ func TestAStateEndsWithTheEntryThatCameWithIt(t *testing.T) {
 		}
 		return nil
 	}))
+}
+
+// The voter that needs the state may be the one without which nothing is attested.
+func TestAStateIsProvenInAnEpochInWhichNothingIsAttestedYet(t *testing.T) {
+	s := alone(t)
+	outcomes := s.admit(s.key())
+	s.Applied(outcomes...)
+	s.must(s.Ended(t.Context(), 1))
+	s.must(s.next())
+	seq, sum := outcomes[2].Checkpoint.Seq, [32]byte{1}
+	s.Dumped(seq, sum)
+	text, signed := s.ProveState(seq, 1)
+	for began := time.Now(); !signed && time.Since(began) < time.Minute; text, signed = s.ProveState(seq, 1) {
+		time.Sleep(time.Millisecond)
+	}
+	p, err := proof.ParseState(text)
+	s.must(err)
+	s.must(s.trust.CheckState(p, s.now(), sum))
 }
 
 func TestWhatIsAttestedNeverShrinks(t *testing.T) {

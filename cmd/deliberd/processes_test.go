@@ -37,7 +37,7 @@ func build(flags ...string) (bin string, err error) {
 		return "", err
 	}
 	bin = filepath.Join(dir, "deliberd")
-	out, err := exec.Command("go", append(append([]string{"build", "-o", bin}, flags...), ".")...).CombinedOutput()
+	out, err := exec.Command("go", append(append([]string{"build", "-ldflags=-s -w", "-o", bin}, flags...), ".")...).CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("%w: %s", err, out)
 	}

@@ -94,7 +94,9 @@ func TestAWrongSetupIsNoVerdict(t *testing.T) {
 			}
 		}}},
 		{code: "bad_answer", change: func(t *conform.Target) { t.URL += "elsewhere" }},
-		{code: "bad_answer", change: func(t *conform.Target) { *t = targetOf(http.RedirectHandler("/other", http.StatusTemporaryRedirect).ServeHTTP) }},
+		{code: "bad_answer", change: func(t *conform.Target) {
+			*t = targetOf(http.RedirectHandler("/other", http.StatusTemporaryRedirect).ServeHTTP)
+		}},
 		{code: "no_answer", behavior: behavior{latency: 2 * time.Minute}},
 		{code: "unavailable", behavior: answers("self_response", "unavailable")},
 	} {

@@ -240,6 +240,7 @@ func (w *watcher) end() {
 // replayed applies the same steps to a fresh machine: the same state and events.
 func replayed(t *rapid.T, r *rig, opening obj, ops []op, governed bool) {
 	again := newRig(r.t)
+	again.Sound = true // the first run has tried each action with a failing store
 	if governed {
 		again.ratify("op", demanding)
 	}
@@ -274,6 +275,7 @@ func TestEvidenceAfterTheFreezeNeverChangesTheRoot(t *testing.T) {
 		var roots []string
 		for _, tries := range []bool{false, true} {
 			r := newRig(t)
+			r.Sound = true // the same few actions every time
 			round, first, second := r.close(nil)
 			r.done(round, agents...)
 			if tries {

@@ -117,7 +117,14 @@ func (d Decimal) Mul(e Decimal) Decimal { return Decimal{d.d.Mul(e.d)} }
 func (d Decimal) Sign() int { return d.d.Sign() }
 
 // InUnit reports whether 0 <= d <= 1.
-func (d Decimal) InUnit() bool { return d.Sign() >= 0 && d.Cmp(one) <= 0 }
+func (d Decimal) InUnit() bool { return d.Sign() >= 0 && d.cmpOne() <= 0 }
+
+// ones are 1, 1.0, 1.00 and so on: numbers with equally many places are compared without rescaling.
+var ones = [...]Decimal{one, {decimal.New(1e1, -1)}, {decimal.New(1e2, -2)}, {decimal.New(1e3, -3)}, {decimal.New(1e4, -4)}}
+
+func (d Decimal) cmpOne() int {
+	return d.Cmp(ones[min(max(0, -int(d.d.Exponent())), len(ones)-1)])
+}
 
 // JSONSchema is what UnmarshalJSON accepts.
 func (Decimal) JSONSchema() json.RawMessage {

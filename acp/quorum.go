@@ -20,7 +20,7 @@ func (d Decimal) clamp() Decimal {
 	switch {
 	case d.Sign() <= 0:
 		return Decimal{}
-	case d.Cmp(one) >= 0:
+	case d.cmpOne() >= 0:
 		return one
 	}
 	return d

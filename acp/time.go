@@ -68,7 +68,7 @@ func (Time) JSONSchema() json.RawMessage {
 }
 
 // MarshalJSON writes [Time.String].
-func (t Time) MarshalJSON() ([]byte, error) { return json.Marshal(t.String()) }
+func (t Time) MarshalJSON() ([]byte, error) { return []byte(`"` + t.String() + `"`), nil }
 
 // UnmarshalJSON reads what [ParseTime] reads.
 func (t *Time) UnmarshalJSON(raw []byte) error {

@@ -27,7 +27,7 @@ func saveAnswers(tx machine.Tx, seq uint64, hashes []byte) (string, error) {
 	if len(hashes) == 0 {
 		return "", nil
 	}
-	r, _, err := answersTree(hashes)
+	r, err := answersTree(hashes, nil)
 	if err != nil {
 		return "", err
 	}
@@ -38,15 +38,15 @@ func saveAnswers(tx machine.Tx, seq uint64, hashes []byte) (string, error) {
 	return hex.EncodeToString(root[:]), tx.Put(seqKey(nsAnswers, seq), hashes)
 }
 
-// answersTree is the RFC 6962 tree over hashes of 32 bytes each, with all its nodes.
-func answersTree(hashes []byte) (*compact.Range, map[compact.NodeID][]byte, error) {
-	r, nodes := tree.NewEmptyRange(0), map[compact.NodeID][]byte{}
+// answersTree is the RFC 6962 tree over hashes of 32 bytes each. visit may be nil.
+func answersTree(hashes []byte, visit compact.VisitFn) (*compact.Range, error) {
+	r := tree.NewEmptyRange(0)
 	for ; len(hashes) >= 32; hashes = hashes[32:] {
-		if err := r.Append(hashes[:32], func(id compact.NodeID, hash []byte) { nodes[id] = hash }); err != nil {
-			return nil, nil, err
+		if err := r.Append(hashes[:32], visit); err != nil {
+			return nil, err
 		}
 	}
-	return r, nodes, nil
+	return r, nil
 }
 
 // AnswerProof shows what an action was answered: the text is a leaf of the tree
@@ -78,8 +78,8 @@ func ProveAnswer(tx machine.Tx, actor, id string) (p AnswerProof, seq uint64, er
 	for p.Index < p.Count && string(hashes[32*p.Index:32*p.Index+32]) != own {
 		p.Index++
 	}
-	_, nodes, err := answersTree(hashes)
-	if err != nil {
+	nodes := map[compact.NodeID][]byte{}
+	if _, err := answersTree(hashes, func(id compact.NodeID, hash []byte) { nodes[id] = hash }); err != nil {
 		return p, 0, err
 	}
 	at, err := proof.Inclusion(p.Index, p.Count)

@@ -112,12 +112,11 @@ func (f *FSM) dumpDue(h Head, votersChanged bool) bool {
 // run is one entry being applied.
 type run struct {
 	f       *FSM
-	top     *overlay  // the entry's writes
-	tx      *overlay  // those of the action being decided, above top
-	react   *overlay  // those of one reaction, above tx or top
-	heard   world     // what a reaction sees of other machines
-	scopes  []*scoped // each machine's view of react, made when first needed
-	version uint64    // in force
+	top     *overlay // the entry's writes
+	tx      *overlay // those of the action being decided, above top
+	react   *overlay // those of one reaction, above tx or top
+	heard   world    // what a reaction sees of other machines
+	version uint64   // in force
 	head    Head
 	answers []Answer
 	kept    []byte // hashes of the answers that are kept, one after the other
@@ -138,7 +137,7 @@ const (
 func newRun(f *FSM, tx machine.Tx, head Head, version uint64) *run {
 	top := newOverlay(tx)
 	react := newOverlay(nil)
-	return &run{f: f, ledger: newLedger(world{f, top}), top: top, tx: newOverlay(top), react: react, heard: world{f, react}, scopes: make([]*scoped, len(f.machines)), version: version, head: head, work: make([]*machine.Work, len(f.machines))}
+	return &run{f: f, ledger: newLedger(world{f, top}), top: top, tx: newOverlay(top), react: react, heard: world{f, react}, version: version, head: head, work: make([]*machine.Work, len(f.machines))}
 }
 
 // accepts says why the whole entry is a no-op, or "".
@@ -162,6 +161,7 @@ func (r *run) refuseAll(p *Prepared, code string) {
 }
 
 func (r *run) entry(p *Prepared) error {
+	r.top.writes = make(map[string][]byte, 4*len(p.items)) // an answer, an account and a record or two each
 	if err := r.due(); err != nil {
 		return err
 	}
@@ -405,10 +405,7 @@ func (r *run) reaction(tx *overlay, ctx machine.Ctx, i int, e machine.Event) ([]
 	own.base = tx
 	defer own.drop()
 	ctx.World, ctx.Proofs = &r.heard, nil
-	if r.scopes[i] == nil {
-		r.scopes[i] = r.f.scope(own, i)
-	}
-	events, err := r.f.machines[i].React(r.scopes[i], ctx, e)
+	events, err := r.f.machines[i].React(r.f.scope(own, i), ctx, e)
 	if refusal, ok := machine.IsRefusal(err); ok {
 		data := RefusedReaction{Machine: r.f.machines[i].Name(), Event: e.Type, Code: refusal.Code}
 		return nil, r.log(ctx, machine.Event{Type: RefusedRecord, Subject: e.Subject, To: e.To, Restricted: e.Restricted, Data: data})

@@ -101,7 +101,9 @@ func nodeKey(id compact.NodeID) []byte {
 	return seqKey(nsNode, before+uint64(id.Level))
 }
 
-func seqKey(ns byte, n uint64) []byte { return binary.BigEndian.AppendUint64([]byte{ns}, n) }
+func seqKey(ns byte, n uint64) []byte {
+	return binary.BigEndian.AppendUint64(append(make([]byte, 0, 9), ns), n)
+}
 
 // appendRecord adds one leaf and stores its text and every tree node it completes.
 func appendRecord(tx machine.Tx, r *compact.Range, rec Record) error {

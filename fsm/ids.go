@@ -35,7 +35,7 @@ type Kept struct {
 }
 
 func idKey(id, actor string) []byte {
-	return append(append([]byte{nsID}, id...), actor...)
+	return []byte(string(nsID) + id + actor)
 }
 
 // Answered is the answer of an action whose id settles it in this state: the

@@ -15,6 +15,7 @@ type overlay struct {
 	writes map[string][]byte // nil value: deleted
 	sorted []string          // the keys of writes, ascending, but for …
 	fresh  []string          // … those that came since somebody last wanted them in order
+	scopes []scoped          // each machine's view of it, made when first needed
 }
 
 func newOverlay(base machine.Tx) *overlay {
@@ -163,7 +164,17 @@ type scoped struct {
 
 // scope is machine i's view.
 func (f *FSM) scope(base machine.Tx, i int) *scoped {
-	return &scoped{base: base, prefix: f.prefixes[i]}
+	o, ok := base.(*overlay)
+	if !ok {
+		return &scoped{base: base, prefix: f.prefixes[i]}
+	}
+	if o.scopes == nil {
+		o.scopes = make([]scoped, len(f.prefixes))
+		for m, prefix := range f.prefixes {
+			o.scopes[m] = scoped{base: o, prefix: prefix}
+		}
+	}
+	return &o.scopes[i]
 }
 
 func prefixOf(name string) []byte { return append(append([]byte{nsMachine}, name...), 0) }

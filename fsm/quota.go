@@ -22,7 +22,7 @@ func (a *Account) encode() []byte {
 	return binary.BigEndian.AppendUint64(out, uint64(a.Open))
 }
 
-func accountKey(id string) []byte { return append([]byte{nsAccount}, id...) }
+func accountKey(id string) []byte { return []byte(string(nsAccount) + id) }
 
 // account reads one principal's account; nil for somebody unknown.
 func (w world) account(id string) (*Account, error) {

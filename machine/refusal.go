@@ -62,9 +62,7 @@ func (r *Refusal) Passes() bool { return r.passing }
 
 // IsRefusal reports whether err is a refusal, and which.
 func IsRefusal(err error) (*Refusal, bool) {
-	var r *Refusal
-	ok := errors.As(err, &r)
-	return r, ok
+	return errors.AsType[*Refusal](err)
 }
 
 // Codes shared by all machines.

@@ -20,6 +20,9 @@ const signingTime = 5 * time.Second
 // not sign that: what they leave unsigned keeps all that follows from being
 // attested. An entry of this node's own shows whether they sign.
 func (n *Node) checkSigners(ctx context.Context, a sign.Action) error {
+	if !strings.HasPrefix(a.Kind, membership.Name+".") {
+		return nil
+	}
 	var ends, unsigned bool
 	err := n.store.View(func(tx machine.Tx) error {
 		own, _, err := n.fsm.View(tx, membership.Name)

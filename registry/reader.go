@@ -47,15 +47,15 @@ type remembering struct {
 }
 
 func (s remembering) principal(id string) (*principalRecord, error) {
-	return s.r.principals.load(s.tx, prefixPrincipal+id)
+	return s.r.principals.load(s.tx, []byte(prefixPrincipal+id))
 }
 
 func (s remembering) key(kid string) (*keyRecord, error) {
-	return s.r.keys.load(s.tx, prefixKey+kid)
+	return s.r.keys.load(s.tx, []byte(prefixKey+kid))
 }
 
 func (s remembering) grantOf(id, pattern string) (*grantRecord, error) {
-	return s.r.grants.load(s.tx, grantKey(id, pattern))
+	return s.r.grants.load(s.tx, []byte(grantKey(id, pattern)))
 }
 
 // maxRemembered bounds a memo. A full one starts afresh.
@@ -72,13 +72,13 @@ type decoded[T any] struct {
 	v    *T
 }
 
-func (m *memo[T]) load(tx machine.Tx, key string) (*T, error) {
-	text, err := tx.Get([]byte(key))
+func (m *memo[T]) load(tx machine.Tx, key []byte) (*T, error) {
+	text, err := tx.Get(key)
 	if err != nil || text == nil {
 		return nil, err
 	}
 	m.mu.Lock()
-	known := m.seen[key]
+	known := m.seen[string(key)]
 	m.mu.Unlock()
 	if known.v != nil && bytes.Equal(known.text, text) {
 		return known.v, nil
@@ -92,6 +92,6 @@ func (m *memo[T]) load(tx machine.Tx, key string) (*T, error) {
 	if m.seen == nil || len(m.seen) >= maxRemembered {
 		m.seen = map[string]decoded[T]{}
 	}
-	m.seen[key] = decoded[T]{bytes.Clone(text), v}
+	m.seen[string(key)] = decoded[T]{bytes.Clone(text), v}
 	return v, nil
 }

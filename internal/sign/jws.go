@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"strings"
+	"sync"
 
 	"github.com/go-jose/go-jose/v4"
 
@@ -69,6 +70,11 @@ func (k PublicKey) VerifyDetachedAs(kid, typ string, payload []byte, jws string)
 	return ExpandedKey{key: k}.verifyDetached(kid, typ, payload, jws)
 }
 
+// inputs are buffers that most signing inputs fit into.
+var inputs = sync.Pool{New: func() any { return new([inputSize]byte) }}
+
+const inputSize = 4096
+
 func (k ExpandedKey) verifyDetached(kid, typ string, payload []byte, jws string) error {
 	head, sig, err := split(kid, typ, jws)
 	if err != nil {
@@ -80,9 +86,9 @@ func (k ExpandedKey) verifyDetached(kid, typ string, payload []byte, jws string)
 	if head.parsed.Typ != typ {
 		return fmt.Errorf("%w: typ is %q, expected %q", ErrBadSignature, head.parsed.Typ, typ)
 	}
-	input := make([]byte, 0, len(head.encoded)+1+base64.RawURLEncoding.EncodedLen(len(payload)))
-	input = append(append(input, head.encoded...), '.')
-	input = base64.RawURLEncoding.AppendEncode(input, payload)
+	buffer := inputs.Get().(*[inputSize]byte)
+	defer inputs.Put(buffer)
+	input := base64.RawURLEncoding.AppendEncode(append(append(buffer[:0], head.encoded...), '.'), payload)
 	if k.key.IsZero() || !k.verify(input, sig) {
 		return fmt.Errorf("%w: it does not verify", ErrBadSignature)
 	}

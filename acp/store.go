@@ -190,7 +190,7 @@ func (s *step) hasResponded(id, participant string) (bool, error) {
 }
 
 func (s *step) putResponse(p *record, r Response) error {
-	return machine.Save(s.Tx, "r/"+p.ID+nul+r.ParticipantID, keptResponse[wireResponse]{N: p.Responses, ActionID: s.ID, Response: r.wire()})
+	return machine.Save(s.Tx, "r/"+p.ID+nul+r.ParticipantID, &keptResponse[wireResponse]{N: p.Responses, ActionID: s.ID, Response: r.wire()})
 }
 
 func (s *step) eligible(id, participant string) (bool, error) {

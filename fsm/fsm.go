@@ -53,7 +53,8 @@ type FSM struct {
 	window, future    machine.Stamp
 	dumpEvery         uint64
 	speaks            uint64
-	tail              tail // Apply's own
+	tail              tail      // Apply's own
+	found             foundKeys // FindKeys' own
 }
 
 type handler struct {

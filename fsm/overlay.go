@@ -159,7 +159,7 @@ func (o *overlay) flush() ([32]byte, error) {
 type scoped struct {
 	base   machine.Tx
 	prefix []byte
-	last   []byte // of Get; nobody keeps it
+	last   []byte // see borrow
 }
 
 // scope is machine i's view.
@@ -182,12 +182,16 @@ func prefixOf(name string) []byte { return append(append([]byte{nsMachine}, name
 func (s *scoped) key(k []byte) []byte {
 	return append(append(make([]byte, 0, len(s.prefix)+len(k)), s.prefix...), k...)
 }
-func (s *scoped) Get(k []byte) ([]byte, error) {
+
+// borrow is key(k) in memory that the next call reuses.
+func (s *scoped) borrow(k []byte) []byte {
 	s.last = append(append(slices.Grow(s.last[:0], len(s.prefix)+len(k)), s.prefix...), k...)
-	return s.base.Get(s.last)
+	return s.last
 }
-func (s *scoped) Put(k, v []byte) error { return s.base.Put(s.key(k), v) }
-func (s *scoped) Delete(k []byte) error { return s.base.Delete(s.key(k)) }
+
+func (s *scoped) Get(k []byte) ([]byte, error) { return s.base.Get(s.borrow(k)) }
+func (s *scoped) Put(k, v []byte) error        { return s.base.Put(s.borrow(k), v) }
+func (s *scoped) Delete(k []byte) error        { return s.base.Delete(s.key(k)) }
 
 func (s *scoped) Range(from, to []byte, f func(k, v []byte) (bool, error)) error {
 	end := bytes.Clone(s.prefix)

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"sync"
+
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -45,9 +47,23 @@ func Decode(raw []byte) *Prepared {
 // Len is the number of actions in the entry.
 func (p *Prepared) Len() int { return len(p.items) }
 
+// foundKeys are keys by kid. A kid is its key's hash, so they never go stale.
+// Whether the actor holds the key is for Apply to say, from the state.
+type foundKeys struct {
+	sync.Mutex
+	keys map[string]sign.PublicKey
+}
+
+const maxFoundKeys = 4096
+
 // FindKeys looks up the keys that the actions claim. Keys registered by an
 // entry that is not applied yet are found in Apply instead.
 func (f *FSM) FindKeys(tx machine.Tx, p *Prepared) error {
+	f.found.Lock()
+	defer f.found.Unlock()
+	if f.found.keys == nil || len(f.found.keys) > maxFoundKeys {
+		f.found.keys = map[string]sign.PublicKey{}
+	}
 	w := world{f, tx}
 	for i := range p.items {
 		it := &p.items[i]
@@ -55,11 +71,16 @@ func (f *FSM) FindKeys(tx machine.Tx, p *Prepared) error {
 			continue
 		}
 		a := it.action()
+		if it.key = f.found.keys[a.KID]; !it.key.IsZero() {
+			continue
+		}
 		key, _, err := w.key(a.Actor, a.KID)
 		if err != nil {
 			return err
 		}
-		it.key = key
+		if it.key = key; !key.IsZero() {
+			f.found.keys[key.KID()] = key
+		}
 	}
 	return nil
 }

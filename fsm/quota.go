@@ -30,6 +30,10 @@ func (w world) account(id string) (*Account, error) {
 	if err != nil || !known {
 		return nil, err
 	}
+	return w.accountOf(id, p)
+}
+
+func (w world) accountOf(id string, p machine.Principal) (*Account, error) {
 	raw, err := w.tx.Get(accountKey(id))
 	if err != nil {
 		return nil, err
@@ -45,33 +49,14 @@ func (w world) account(id string) (*Account, error) {
 	return a, nil
 }
 
-// payers are the ids whose accounts somebody's action is charged to: his own and
-// his operator's. A node pays for itself, a stranger not at all.
-func (w world) payers(actor string) ([]string, error) {
-	p, known, err := w.Principal(actor)
-	switch {
-	case err != nil || !known:
-		return nil, err
-	case p.Kind == machine.Node || p.Operator == "" || p.Operator == actor:
-		return []string{actor}, nil
-	}
-	return []string{actor, p.Operator}, nil
-}
-
 // Accounts are those that an actor's next action will be charged to, as they
 // stand in this state.
 func (f *FSM) Accounts(tx machine.Tx, actor string) ([]Account, error) {
-	w := world{f, tx}
-	ids, err := w.payers(actor)
+	l := newLedger(world{f, tx})
+	accounts, err := l.of(actor)
 	var out []Account
-	for _, id := range ids {
-		a, err := w.account(id)
-		if err != nil {
-			return nil, err
-		}
-		if a != nil {
-			out = append(out, *a)
-		}
+	for _, a := range accounts {
+		out = append(out, *a)
 	}
 	return out, err
 }
@@ -94,31 +79,48 @@ func newLedger(w world) ledger {
 	return ledger{w: w, accounts: map[string]*Account{}, payers: map[string][]*Account{}}
 }
 
-// of lists the accounts that pay for somebody.
+// of lists the accounts that pay for somebody: his own and his operator's. A node
+// pays for itself, a stranger not at all.
 func (l *ledger) of(actor string) ([]*Account, error) {
 	if known, ok := l.payers[actor]; ok {
 		return known, nil
 	}
-	ids, err := l.w.payers(actor)
-	if err != nil || ids == nil {
+	p, known, err := l.w.Principal(actor)
+	if err != nil || !known {
 		return nil, err // a stranger may be a member after his action
 	}
-	var out []*Account
-	for _, id := range ids {
-		a := l.accounts[id]
-		if a == nil {
-			if a, err = l.w.account(id); err != nil {
-				return nil, err
-			}
-			if a == nil {
-				return nil, fmt.Errorf("local state is corrupt: %q answers for %q and is unknown", id, actor)
-			}
-			l.accounts[id] = a
+	own := l.accounts[actor]
+	if own == nil {
+		if own, err = l.w.accountOf(actor, p); err != nil {
+			return nil, err
 		}
-		out = append(out, a)
+		l.accounts[actor] = own
+	}
+	out := append(make([]*Account, 0, 2), own)
+	if p.Kind != machine.Node && p.Operator != "" && p.Operator != actor {
+		operator, err := l.operator(p.Operator)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, operator)
 	}
 	l.payers[actor] = out
 	return out, nil
+}
+
+func (l *ledger) operator(id string) (*Account, error) {
+	if a := l.accounts[id]; a != nil {
+		return a, nil
+	}
+	a, err := l.w.account(id)
+	if err != nil {
+		return nil, err
+	}
+	if a == nil {
+		return nil, fmt.Errorf("local state is corrupt: the operator %q is unknown", id)
+	}
+	l.accounts[id] = a
+	return a, nil
 }
 
 // charge takes an action's cost from all that pay for it, or from none.

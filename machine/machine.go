@@ -56,6 +56,7 @@ type Query struct {
 type Tx interface {
 	// Get returns nil without error when the key is absent.
 	Get(k []byte) ([]byte, error)
+	// Put keeps neither slice.
 	Put(k, v []byte) error
 	Delete(k []byte) error
 	// Range visits keys in [from, to) in ascending byte order until f returns

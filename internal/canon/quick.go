@@ -2,6 +2,8 @@ package canon
 
 import (
 	"bytes"
+	"encoding/binary"
+	"math/bits"
 	"strconv"
 	"unicode/utf8"
 
@@ -37,12 +39,19 @@ func (q *quick) peek() byte {
 
 // plainPrefix counts the leading bytes that are ASCII and stand for themselves in a string.
 func plainPrefix(text []byte) int {
-	for i, c := range text {
-		if !plainByte[c] {
-			return i
+	const each = 0x0101010101010101
+	n := 0
+	for ; len(text)-n >= 8; n += 8 {
+		// A byte's high bit ends up set if it was set, or if a subtraction borrows there.
+		w := binary.LittleEndian.Uint64(text[n:])
+		if odd := (w | (w - ' '*each) | ((w ^ '"'*each) - each) | ((w ^ '\\'*each) - each)) & (0x80 * each); odd != 0 {
+			return n + bits.TrailingZeros64(odd)/8
 		}
 	}
-	return len(text)
+	for n < len(text) && plainByte[text[n]] {
+		n++
+	}
+	return n
 }
 
 var plainByte = func() (plain [256]bool) {

@@ -174,3 +174,19 @@ func TestFractionsAreJudgedAsTheSlowCheckDoes(t *testing.T) {
 		}
 	}
 }
+
+func TestAPlainPrefixEndsAtTheFirstOtherByteWhereverItIs(t *testing.T) {
+	for pair := range 1 << 16 {
+		for at := range 18 {
+			text := []byte("!#[]~ !#[]~ !#[]~ \x7f")
+			text[at], text[at+1] = byte(pair), byte(pair>>8)
+			want := 0
+			for want < len(text) && plainByte[text[want]] {
+				want++
+			}
+			if got := plainPrefix(text); got != want {
+				t.Fatalf("%q: %d, want %d", text, got, want)
+			}
+		}
+	}
+}

@@ -4,7 +4,7 @@ package canon
 // must be valid UTF-8.
 func AppendText(out []byte, text string) []byte {
 	out = append(out, '"')
-	for i := range len(text) {
+	for i := plainPrefix([]byte(text)); i < len(text); i++ {
 		if b := text[i]; b < 0x20 || b == '"' || b == '\\' {
 			return append(appendEscaped(append(out, text[:i]...), []byte(text[i:])), '"')
 		}

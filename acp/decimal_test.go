@@ -2,6 +2,8 @@ package acp_test
 
 import (
 	"fmt"
+	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/shopspring/decimal"
@@ -24,4 +26,15 @@ func TestDecimalsAreWrittenAsTheLibraryWritesThem(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestTheUnitIntervalEndsAtOneHoweverManyPlacesANumberHas(t *testing.T) {
+	for places := range 7 {
+		zeros := strings.Repeat("0", places)
+		for text, want := range map[string]bool{"1." + zeros + "0": true, "1." + zeros + "1": false, "1e" + strconv.Itoa(places): places == 0} {
+			if d, err := acp.ParseDecimal(text); err != nil || d.InUnit() != want {
+				t.Errorf("%s: %v, %v", text, d.InUnit(), err)
+			}
+		}
+	}
 }

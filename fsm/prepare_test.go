@@ -131,3 +131,10 @@ func TestSignaturesAndBodiesAreCheckedAheadAndOnce(t *testing.T) {
 	}
 	r.wantCodes(out, "", "no_number", machine.CodeBadSignature, machine.CodeMalformed)
 }
+
+func TestAKeyThatWasFoundBeforeSpeaksForItsHolderOnly(t *testing.T) {
+	r := newRig(t)
+	out := r.apply(r.add(1))
+	r.wantCodes(r.apply(r.sign(keyOf("ann"), cluster, r.id(out.Head.Stamp), "bob", "a.add", add{N: 1})), machine.CodeBadSignature)
+	r.wantSums(1)
+}

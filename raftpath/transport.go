@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -133,11 +134,26 @@ func message(a *raft.AppendEntriesRequest) *guard.Append {
 
 // AppendEntries implements raft.Transport.
 func (t *transport) AppendEntries(id raft.ServerID, _ raft.ServerAddress, a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if heartbeat := a.PrevLogEntry == 0 && len(a.Entries) == 0; !heartbeat {
+		t.awaitFollower(string(id), a.Term)
+	}
 	b, err := t.call(string(id), encodeAppend(message(a)), t.timeout)
 	if err != nil {
 		return err
 	}
 	return t.answered(string(id), a.Term, b, resp)
+}
+
+// awaitFollower waits for a connection to a voter, which the heartbeats keep dialling,
+// while this node leads in term. Raft doubles its pause with each failure, and would
+// leave a follower that comes back without entries for up to ten seconds.
+func (t *transport) awaitFollower(id string, term uint64) {
+	for !slices.Contains(t.host.Connected(), id) && !t.stopped() && t.guard.Leads(term) && t.guard.Voter(id) == nil {
+		select {
+		case <-time.After(20 * time.Millisecond):
+		case <-t.ctx.Done():
+		}
+	}
 }
 
 func (t *transport) answered(id string, term uint64, b []byte, resp *raft.AppendEntriesResponse) error {

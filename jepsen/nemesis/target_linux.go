@@ -129,6 +129,5 @@ func (in *injection) fallBehind(n *cluster.Node) (effect string) {
 	})
 	logged := n.Logged()
 	revive()
-	// The leader tries a follower that was long gone only every ten seconds.
 	return seen(in.await(2*searchLimit, func() bool { return strings.Contains(logged(), `"catching up"`) }), "it began to fetch a snapshot")
 }

@@ -208,6 +208,9 @@ func (g *Guard) JudgeVote(from string, m *Vote) error {
 // Term is raft's term.
 func (g *Guard) Term() uint64 { return g.node.Term() }
 
+// Leads reports whether this node leads in term.
+func (g *Guard) Leads(term uint64) bool { return g.node.Leads(term) }
+
 // Voted hears what raft made of a request for a vote: before is its term until then.
 func (g *Guard) Voted(from string, before uint64, granted bool) {
 	if !granted && g.node.Term() > before {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/deliberd/deliberd/attest"
@@ -32,6 +33,7 @@ type AttesterConfig struct {
 	OnDiverged     func(voter string)        // it signed another log than this node's
 	OnGuilt        func(attest.Guilt)
 	OnDump         func(attest.Signed) // a voter, perhaps this node, has signed a copy of the state
+	OnExhausted    func(error)         // the journal lacks space or descriptors: nothing is signed until it is opened again
 
 	Insist func(write func() error) error // as in [Config]
 	Tick   time.Duration                  // 5 ms when 0
@@ -80,7 +82,8 @@ type parcel struct {
 	message attest.Message
 }
 
-// NewAttester opens the journal of the view's key and starts.
+// NewAttester opens the journal of the view's key and starts. If the key is missing
+// or damaged it only observes; if the system is out of resources, it errs.
 func NewAttester(cfg AttesterConfig) (*Attester, error) {
 	if cfg.Tick <= 0 {
 		cfg.Tick = 5 * time.Millisecond
@@ -95,7 +98,11 @@ func NewAttester(cfg AttesterConfig) (*Attester, error) {
 	var before attest.Restored
 	if a.self != pbft.Observer {
 		var err error
-		if a.journal, before, err = openAttestJournal(cfg.Journals, cfg.Key, cfg.View); err != nil {
+		a.journal, before, err = openAttestJournal(cfg.Journals, cfg.Key, cfg.View)
+		if exhausted(err) {
+			return nil, err
+		}
+		if err != nil {
 			a.log.Error("this node attests nothing until the voters change: its key for that is not usable", "err", err)
 			a.self, before = pbft.Observer, attest.Restored{}
 		} else {
@@ -111,6 +118,13 @@ func NewAttester(cfg AttesterConfig) (*Attester, error) {
 	a.number = uint64(time.Now().UnixNano()) // above those of earlier runs, whose answers may still come
 	go a.run()
 	return a, nil
+}
+
+// exhausted reports whether an error is for lack of space, memory or descriptors,
+// and so says nothing about the journal.
+func exhausted(err error) bool {
+	errno, _ := errors.AsType[syscall.Errno](err)
+	return slices.Contains([]syscall.Errno{syscall.ENOSPC, syscall.EDQUOT, syscall.ENOMEM, syscall.EMFILE, syscall.ENFILE}, errno)
 }
 
 func (a *Attester) closeJournal() error {
@@ -329,7 +343,12 @@ func (a *Attester) sign(r attest.Ready) bool {
 		verified[i] = a.cfg.Voters.Sign(s, a.self, a.journal.key)
 		signed[i] = verified[i].Signed()
 	}
-	if a.fail("journal", a.journal.store(signed, r.Proof)) || a.fail("engine", a.engine.Advance(verified...)) {
+	err := a.journal.store(signed, r.Proof)
+	if exhausted(err) && a.cfg.OnExhausted != nil {
+		a.cfg.OnExhausted(err)
+		return false
+	}
+	if a.fail("journal", err) || a.fail("engine", a.engine.Advance(verified...)) {
 		return false
 	}
 	a.count(func(s *AttestStats) { s.Signed += uint64(len(signed)) })

@@ -50,8 +50,10 @@ type journal struct {
 // With create a missing one is made.
 func openJournal(path string, pub [32]byte, create bool) (*journal, []item, error) {
 	j := &journal{path: path, pub: pub, lock: flock.New(path + ".lock"), room: maxAppend}
-	if locked, err := j.lock.TryLock(); err != nil || !locked {
-		return nil, nil, fmt.Errorf("%w: %s.lock is held (%v)", ErrJournalInUse, path, err)
+	if locked, err := j.lock.TryLock(); err != nil {
+		return nil, nil, fmt.Errorf("lock %s: %w", path, err)
+	} else if !locked {
+		return nil, nil, fmt.Errorf("%w: %s.lock is held", ErrJournalInUse, path)
 	}
 	items, err := j.open(create)
 	if err != nil {

@@ -223,6 +223,7 @@ func (n *Node) openPath(c *peerSet) (err error) {
 		Admit:         n.judge,
 		OnApplied:     n.onApplied,
 		OnProgress:    n.onProgress,
+		OnReplaced:    n.onReplaced,
 		OnTransaction: n.metrics.Transaction,
 		OnFatal:       n.fail,
 		OnRemoved:     func() { n.fail(removedRefusal()) },
@@ -421,7 +422,7 @@ func (n *Node) watchClock(outcomes []raftpath.Outcome) {
 	}
 }
 
-// onProgress hears how a catch-up goes; afterwards the state may be another.
+// onProgress hears how a catch-up goes.
 func (n *Node) onProgress(p raftpath.Progress) {
 	if p.Done && n.level.Swap(true) {
 		return // it was level before: an observer hears this again and again
@@ -433,11 +434,26 @@ func (n *Node) onProgress(p raftpath.Progress) {
 		n.level.Store(false)
 		return
 	}
-	if p.Bytes > 0 || !n.finality.Running() { // the state is another one
-		if err := n.finality.Restart(); err != nil {
-			n.log.Error("attesting the log failed", "err", err)
-		}
+	if p.Bytes > 0 || !n.finality.Running() { // with the closing notes that came along
+		n.attestAnew()
 	}
+	n.followState()
+}
+
+// onReplaced makes up for the entries that a fetched state has skipped.
+func (n *Node) onReplaced() {
+	n.attestAnew()
+	n.followState()
+}
+
+func (n *Node) attestAnew() {
+	if err := n.finality.Restart(); err != nil {
+		n.log.Error("attesting the log failed, and will be tried again", "err", err)
+	}
+}
+
+// followState brings subscribers, connections and PBFT in line with the state.
+func (n *Node) followState() {
 	n.feed.grew()
 	n.refreshPeers()
 	if err := n.joinInstances(); err != nil {

@@ -114,6 +114,9 @@ type Config struct {
 	OnApplied func([]Outcome)
 	// OnProgress hears how far a catch-up is.
 	OnProgress func(Progress)
+	// OnReplaced hears that a peer's state has taken the place of this node's,
+	// before any entry is applied to it. The catch-up may yet fail.
+	OnReplaced func()
 	// OnFatal hears why this node has stopped applying, once. The caller
 	// closes the Path and exits.
 	OnFatal func(error)

@@ -164,7 +164,12 @@ func (f *fetch) takeState(b []byte) error {
 		return err
 	}
 	f.prog.Of = m.size
-	p := f.p
+	p, replaced := f.p, false
+	defer func() {
+		if replaced && p.cfg.OnReplaced != nil {
+			p.cfg.OnReplaced()
+		}
+	}()
 	p.applying.Lock()
 	defer p.applying.Unlock()
 	if err := p.Fatal(); err != nil {
@@ -176,6 +181,9 @@ func (f *fetch) takeState(b []byte) error {
 	}
 	r := &stateReader{f: f}
 	check := func(sum store.Sum, state machine.Tx) error {
+		if len(r.piece) > 0 { // bytes behind the state's end
+			return errFrame
+		}
 		head, err := ReadHead(state)
 		if err == nil && (head.Index != m.last.Index || head.Term != m.last.Term) {
 			err = machine.Refuse(CodeDiverged, "ask another node", "the state of %s ends at raft index %d, the entry that came with it is %d", f.peer, head.Index, m.last.Index)
@@ -188,9 +196,7 @@ func (f *fetch) takeState(b []byte) error {
 	if _, err := p.cfg.Store.Replace(r, check); err != nil {
 		return err
 	}
-	if len(r.piece) > 0 {
-		return errFrame
-	}
+	replaced = true
 	if err := p.loadHead(); err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
 package raftpath
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"sync/atomic"
 	"testing"
 
@@ -126,6 +128,40 @@ func TestAPeerThatSendsWhatIsAppliedAlreadyIsLeft(t *testing.T) {
 		})
 		if last, err := x.path.fetchFrom(t.Context(), peer.id, func(Progress) bool { return true }); (err == nil) != ok || (last != nil) != ok {
 			t.Errorf("entry %d behind entry 5: %v", index, err)
+		}
+	}
+}
+
+func TestAReplacedStateIsReportedThoughTheFetchFails(t *testing.T) {
+	c := newCluster(t, 0, quick)
+	replaced := 0
+	c.config = func(_ *node, cfg *Config) { cfg.OnReplaced = func() { replaced++ } }
+	x, peer := c.add(), c.add()
+	x.open()
+	peer.open()
+	last := &raft.Log{Index: 5, Term: 1, Type: raft.LogCommand, Data: encodeEntry(0, 0, 1, nil)}
+	if _, err := peer.path.apply([]*raft.Log{last}, nil); err != nil {
+		t.Fatal(err)
+	}
+	snapshot, err := peer.path.cfg.Store.Snapshot()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer snapshot.Release()
+	state := bytes.NewBuffer([]byte{syncData})
+	if _, err := snapshot.Stream(state); err != nil {
+		t.Fatal(err)
+	}
+	for want, behind := range []string{"rubbish", ""} {
+		peer.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
+			_, err := s.Recv()
+			err = errors.Join(err, s.Send(stateHeader{last: last}.encode()), s.Send([]byte(state.String()+behind)), s.Send([]byte{0xff}))
+			_, _ = s.Recv() // until the other has hung up
+			return err
+		})
+		_, err := x.path.fetchFrom(t.Context(), peer.id, func(Progress) bool { return false })
+		if stored, _ := x.moment(); !errors.Is(err, errFrame) || replaced != want || (stored == 5) != (want == 1) {
+			t.Errorf("%q behind the state: at index %d, reported %d times: %v", behind, stored, replaced, err)
 		}
 	}
 }

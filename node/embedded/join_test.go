@@ -1,12 +1,14 @@
 package embedded_test
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -198,4 +200,33 @@ func (l *lab) verdict(url, round string) *deliberatic.Verdict {
 		return view.Verdict != nil
 	})
 	return view.Verdict
+}
+
+// The fetch that brought the state may fail, and another finish with entries alone.
+func TestAttestationFollowsAFetchedStateThoughTheFetchNeverEnds(t *testing.T) {
+	const away = 3
+	var back atomic.Bool
+	l := newLab(t, short(), func(i int, c *node.Config) {
+		var before uint64
+		c.OnProgress = func(p raftpath.Progress) {
+			if before = cmp.Or(before, p.Index); i == away && back.Load() && p.Bytes > 0 && p.Index > before {
+				<-t.Context().Done()
+			}
+		}
+	})
+	l.must(l.Kill(away))
+	had := l.agree(l.living()...).Size
+	fifth := l.join(membership.RoleVoter, &progress{})
+	l.await("the fifth voter's epoch", func() bool { st := l.status(fifth); return st.Epoch == 2 && st.Ready })
+	missed := l.status(fifth).AppliedIndex
+	l.write(40, l.urls[:away]...).wait()
+	for i := range away {
+		l.cutLog(i, missed)
+	}
+	back.Store(true)
+	l.must(l.Revive(l.ctx, away))
+	l.await("the attested end of the epoch that it missed", func() bool {
+		st := l.status(l.Node(away))
+		return st.Attested != nil && st.Attested.Size > had
+	})
 }

@@ -2,6 +2,7 @@ package finality
 
 import (
 	"bytes"
+	"context"
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/hex"
@@ -9,6 +10,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -17,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -144,6 +147,67 @@ func TestAttestationGoesOnHoweverOftenItBeginsAnew(t *testing.T) {
 		if _, err := s.Await(t.Context(), s.before.Size); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+func TestAttestationGoesOnWhenThereIsRoomAgain(t *testing.T) {
+	for name, fail := range map[string]func(s *single, full func()){
+		"at a restart": func(s *single, full func()) {
+			full()
+			_ = s.Restart()
+		},
+		"while signing": func(s *single, full func()) {
+			full()
+			s.write()
+		},
+		"between epochs": func(s *single, full func()) {
+			x, err := s.NextKey()
+			s.must(err)
+			s.Applied(s.act(s.node, s.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x}))
+			s.Applied(s.admit(s.key())...)
+			s.must(s.Ended(s.t.Context(), 1))
+			full()
+			_ = s.next()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := alone(t)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			var wg sync.WaitGroup
+			defer wg.Wait()
+			defer cancel()
+			awaitFailed := func(want bool) {
+				for poll := time.Tick(time.Millisecond); ; <-poll {
+					s.mu.Lock()
+					failed := s.failed
+					s.mu.Unlock()
+					if s.must(ctx.Err()); failed == want {
+						return
+					}
+				}
+			}
+			defer disk.Watch(nil)
+			fail(s, func() {
+				disk.Watch(func(c disk.Change, do func() error) error {
+					if c.Kind == disk.Writes {
+						return syscall.ENOSPC
+					}
+					return do()
+				})
+			})
+			awaitFailed(true)
+			disk.Watch(nil)
+			wg.Go(func() { s.Run(ctx) })
+			awaitFailed(false)
+			if !s.Running() {
+				t.Fatal("no attester runs")
+			}
+			if s.Voters().N() == 1 { // a second voter signs nothing here
+				s.write()
+				_, err := s.Await(ctx, s.before.Size)
+				s.must(err)
+			}
+		})
 	}
 }
 

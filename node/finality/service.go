@@ -56,6 +56,7 @@ type Service struct {
 	grown    chan struct{} // closed when attested grows
 	applied  chan struct{} // closed when this node's log grows
 	closed   bool
+	failed   bool // the attester, or the attempt to start it; see retry
 	recent   heads
 	made     string            // key made in this run
 	notes    map[uint64][]byte // of closed epochs, as messages
@@ -152,6 +153,7 @@ func (s *Service) attest(epoch uint64) error {
 		OnGuilt:        func(g attest.Guilt) { s.convict(t.voters.Node(g.Smaller.Voter), &g) },
 		OnDiverged:     s.differs,
 		OnDump:         s.signedDump,
+		OnExhausted:    s.exhausted,
 	})
 	if err != nil {
 		return err
@@ -412,6 +414,7 @@ func (s *Service) Run(ctx context.Context) {
 			if s.Late() {
 				s.cfg.OnAttested()
 			}
+			s.retry()
 		case <-ctx.Done():
 			return
 		case <-s.turn:
@@ -439,7 +442,28 @@ func (s *Service) next() error {
 	err := errors.Join(a.Close(), s.keepNote(epoch, last))
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return errors.Join(err, s.attest(epoch+1), s.eraseKeys())
+	begun := s.attest(epoch + 1)
+	if s.failed = begun != nil; s.failed {
+		return errors.Join(err, begun)
+	}
+	return errors.Join(err, s.eraseKeys())
+}
+
+func (s *Service) exhausted(err error) {
+	s.log.Error("attesting the log failed, and will be tried again", "err", err)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.failed = true
+}
+
+// retry replaces an attester that has failed, on a full disk for example.
+func (s *Service) retry() {
+	s.mu.Lock()
+	failed := s.failed
+	s.mu.Unlock()
+	if failed && s.Restart() == nil {
+		s.log.Info("attesting the log again")
+	}
 }
 
 // Running reports whether the log is being attested here, as far as it is known.
@@ -449,7 +473,8 @@ func (s *Service) Running() bool {
 	return s.attester != nil
 }
 
-// Restart begins anew from the state, after that has been replaced.
+// Restart begins anew from the state, after that has been replaced. If it fails,
+// [Service.Run] repeats it each second.
 func (s *Service) Restart() error {
 	s.turning.Lock()
 	defer s.turning.Unlock()
@@ -458,14 +483,15 @@ func (s *Service) Restart() error {
 	s.attester = nil
 	s.mu.Unlock()
 	s.recent.clear()
+	var err error
 	if a != nil {
-		if err := a.Close(); err != nil {
-			return err
-		}
+		err = a.Close()
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.begin()
+	begun := s.begin()
+	s.failed = begun != nil
+	return errors.Join(err, begun)
 }
 
 // Close stops attesting.

@@ -23,7 +23,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// codeViolated is a run in which a checker found something.
+// codeViolated is a run in which a checker found something, or gave up.
 const codeViolated = "property_violated"
 
 func (a *app) jepsenCommand() *cobra.Command {
@@ -117,6 +117,18 @@ func (a *app) showFault(f history.Fault) {
 	fmt.Fprintf(a.err, "%6.1fs +%4.1fs  %-15s %-17s %s\n", f.Start.Seconds(), (f.End - f.Start).Seconds(), f.Nemesis, strings.Join(who, " "), effect)
 }
 
+func checkerResult(v check.Verdict) string {
+	switch {
+	case v.Violations > 0:
+		return fmt.Sprintf("FAILED (%d): %s", v.Violations, line(v.Examples[0], 300))
+	case len(v.Undecided) > 0:
+		return fmt.Sprintf("UNDECIDED (%d): the search gave up on %s, which proves no violation", len(v.Undecided), line(v.Undecided[0], 300))
+	case v.Checked == 0:
+		return "nothing to check"
+	}
+	return "ok"
+}
+
 // showJudged prints the verdicts on a run, and errs if it failed.
 func (a *app) showJudged(run *report.Run, dir string) error {
 	page := filepath.Join(dir, report.HTMLFile)
@@ -126,13 +138,7 @@ func (a *app) showJudged(run *report.Run, dir string) error {
 		Report string `json:"report"`
 	}{run.Summary, dir, page}, func(w io.Writer) {
 		listing(w, "CHECKER CHECKED", run.Verdicts, func(v check.Verdict) []string {
-			word := "ok"
-			if v.Violations > 0 {
-				word = fmt.Sprintf("FAILED (%d): %s", v.Violations, line(v.Examples[0], 300))
-			} else if v.Checked == 0 {
-				word = "nothing to check"
-			}
-			return []string{v.Checker, number(v.Checked), word}
+			return []string{v.Checker, number(v.Checked), checkerResult(v)}
 		})
 		facts(w, "operations", fmt.Sprintf("%d: %d acknowledged, %d refused, %d failed, %d unknown, of which %d took effect",
 			run.Operations, run.Acknowledged, run.Refused, run.Operations-run.Acknowledged-run.Refused-run.Unknown, run.Unknown, run.TookEffect),

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/jepsen/check"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -90,6 +91,19 @@ func TestTheSettingsThatTheHarnessUsesReachRaft(t *testing.T) {
 	for _, bad := range [][2]string{{"49ms", "16"}, {"2m", "16"}, {"2", "16"}, {"2s", "15"}, {"2s", "-1"}} {
 		if s.Election, s.Snapshots = bad[0], bad[1]; s.check() == nil {
 			t.Errorf("%v is taken", bad)
+		}
+	}
+}
+
+func TestACheckerIsOkOnlyIfItLookedAndFinishedAndFoundNothing(t *testing.T) {
+	for want, v := range map[string]check.Verdict{
+		"ok":               {Checked: 1},
+		"nothing to check": {},
+		"UNDECIDED (1)":    {Checked: 1, Undecided: []string{"k"}},
+		"FAILED (2): lost": {Violations: 2, Examples: []string{"lost"}, Undecided: []string{"k"}},
+	} {
+		if got := checkerResult(v); !strings.HasPrefix(got, want) {
+			t.Errorf("%+v: %s", v, got)
 		}
 	}
 }

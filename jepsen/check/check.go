@@ -42,7 +42,8 @@ type Verdict struct {
 	Checker    string   `json:"checker"`
 	Checked    int      `json:"checked"` // how many things it looked at; 0: the run says nothing about this property
 	Violations int      `json:"violations"`
-	Examples   []string `json:"examples,omitempty"` // the first violations
+	Examples   []string `json:"examples,omitempty"`  // the first violations
+	Undecided  []string `json:"undecided,omitempty"` // the keys on which it gave up: neither passed nor shown to be wrong
 }
 
 const maxExamples = 5

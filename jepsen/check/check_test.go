@@ -295,3 +295,37 @@ func TestOnlyWhatHasALifeExpiresAndAFailedReadSaysNothing(t *testing.T) {
 		t.Error("a failed read counts")
 	}
 }
+
+// crowd opens a key, which so many clients then read at once. Afterwards one more sees so many votes.
+func crowd(key string, readers, votes int) []history.Op {
+	opens := history.Op{Key: key, Outcome: history.Acknowledged, Method: "acp.submit", Terms: history.Terms{Quorum: 2}}
+	reads := history.Op{Key: key, Outcome: history.Acknowledged, Call: 1, Return: 1}
+	last := history.Op{Key: key, Outcome: history.Acknowledged, Call: 2, Return: 2, Standing: history.Standing{Votes: votes}}
+	return append(slices.Repeat([]history.Op{reads}, readers), opens, last)
+}
+
+func limitSteps(t *testing.T, steps int) {
+	before := maxSteps
+	t.Cleanup(func() { maxSteps = before })
+	maxSteps = steps
+}
+
+func TestASearchThatRunsOutOfStepsIsNeitherOkNorAViolation(t *testing.T) {
+	for _, c := range []struct {
+		steps int
+		ops   []history.Op
+		want  string // checked, violations, undecided
+	}{
+		{2, crowd("a", 0, 0), "2 0 []"},
+		{1, crowd("a", 0, 0), "0 0 [a]"},
+		{2, crowd("a", 0, 1), "2 1 []"},
+		{14, crowd("a", 3, 1), "0 0 [a]"}, // enough, if comparisons were free
+		{1000, slices.Concat(crowd("a", 60, 1), crowd("b", 60, 0), crowd("c", 3, 1)), "67 1 [a]"},
+	} {
+		limitSteps(t, c.steps)
+		var v Verdict
+		if linearizable(&history.History{Ops: c.ops}, &v); fmt.Sprint(v.Checked, v.Violations, v.Undecided) != c.want {
+			t.Errorf("%d steps: %+v, want %s", c.steps, v, c.want)
+		}
+	}
+}

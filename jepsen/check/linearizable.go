@@ -56,12 +56,51 @@ func registers(h *history.History) map[string][]porcupine.Operation {
 	return byKey
 }
 
+// maxSteps bounds the search on one key, which is exponential in how many operations
+// overlap. It is not a time, so that a history has the same verdict on every machine.
+var maxSteps = 2_000_000
+
+// bounded is the model for one search. Each operation tried and each comparison of
+// states uses up a step. Then no operation fits any more, and the search unwinds.
+func bounded() (m porcupine.Model, gaveUp *bool) {
+	m, gaveUp, left := model, new(bool), maxSteps
+	m.StepContext = nil // porcupine would prefer it to Step
+	m.Step = func(state, in, out any) (bool, any) {
+		if left--; left < 0 {
+			*gaveUp = true
+			return false, nil
+		}
+		return model.Step(state, in, out)
+	}
+	m.Equal = func(a, b any) bool {
+		left--
+		return model.Equal(a, b)
+	}
+	return m, gaveUp
+}
+
+// search looks for an order of the operations on one key.
+func search(ops []porcupine.Operation) porcupine.CheckResult {
+	switch m, gaveUp := bounded(); {
+	case porcupine.CheckOperations(m, ops):
+		return porcupine.Ok
+	case *gaveUp:
+		return porcupine.Unknown
+	}
+	return porcupine.Illegal
+}
+
 func linearizable(h *history.History, v *Verdict) {
 	byKey := registers(h)
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {
-		v.Checked += len(byKey[key])
-		if !porcupine.CheckOperations(model, byKey[key]) {
-			v.violate("no order explains the %d operations on %s", len(byKey[key]), key)
+		ops := byKey[key]
+		switch search(ops) {
+		case porcupine.Unknown:
+			v.Undecided = append(v.Undecided, key)
+			continue
+		case porcupine.Illegal:
+			v.violate("no order explains the %d operations on %s", len(ops), key)
 		}
+		v.Checked += len(ops)
 	}
 }

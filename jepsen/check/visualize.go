@@ -28,12 +28,13 @@ type Visualization struct {
 	Key          string
 	Operations   int
 	Linearizable bool
+	Undecided    bool // the search gave up; nothing is drawn
 	Rows         int
 	HTML         string // a whole page with a script; empty if the key has too much to draw
 }
 
-// Visualize draws the smallest key that is not linearizable, or else the one on
-// which most operations overlap. It returns nil if the history has no key to check.
+// Visualize draws the smallest key that is not linearizable, or else names an undecided one, or else
+// draws the one on which most operations overlap. It returns nil if the history has no key to check.
 func Visualize(h *history.History) *Visualization {
 	byKey := registers(h)
 	maps.DeleteFunc(byKey, func(_ string, ops []porcupine.Operation) bool { return len(ops) == 0 })
@@ -41,18 +42,21 @@ func Visualize(h *history.History) *Visualization {
 	var best []int
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {
 		ops := byKey[key]
+		result, rank := search(ops), []int{0}
 		slices.SortStableFunc(ops, func(a, b porcupine.Operation) int { return cmp.Compare(a.Call, b.Call) })
-		ok, rank := porcupine.CheckOperations(model, ops), []int{0}
-		if !ok {
-			rank = []int{2, -len(ops)}
-		} else if len(ops) <= maxDrawnOperations {
+		switch {
+		case result == porcupine.Illegal:
+			rank = []int{3, -len(ops)}
+		case result == porcupine.Unknown:
+			rank = []int{2}
+		case len(ops) <= maxDrawnOperations:
 			rank = []int{1, overlaps(ops)}
 		}
 		if slices.Compare(rank, best) > 0 {
-			v, best = &Visualization{Key: key, Operations: len(ops), Linearizable: ok}, rank
+			v, best = &Visualization{Key: key, Operations: len(ops), Linearizable: result == porcupine.Ok, Undecided: result == porcupine.Unknown}, rank
 		}
 	}
-	if v != nil && v.Operations <= maxDrawnOperations {
+	if v != nil && !v.Undecided && v.Operations <= maxDrawnOperations {
 		v.draw(byKey[v.Key])
 	}
 	return v
@@ -82,7 +86,8 @@ func (v *Visualization) draw(ops []porcupine.Operation) {
 	}
 	escaping := model // porcupine's script inserts states as HTML
 	escaping.DescribeState = func(state any) string { return html.EscapeString(model.DescribeState(state)) }
-	_, info := porcupine.CheckOperationsVerbose(model, ops, 0)
+	m, _ := bounded()
+	_, info := porcupine.CheckOperationsVerbose(m, ops, 0)
 	var page strings.Builder
 	if porcupine.Visualize(escaping, info, &page) == nil && page.Len() <= maxDrawnBytes {
 		v.HTML, v.Rows = renderLater.Replace(page.String()), len(busyUntil)

@@ -108,7 +108,7 @@ type verdictRow struct {
 	Property string
 }
 
-// VerdictRows lists violated properties first, and unchecked ones last.
+// VerdictRows lists violated properties first, then undecided ones, and unchecked ones last.
 func (p *page) VerdictRows() (rows []verdictRow) {
 	properties := map[string]string{}
 	for _, c := range check.Checkers {
@@ -118,7 +118,7 @@ func (p *page) VerdictRows() (rows []verdictRow) {
 		rows = append(rows, verdictRow{v, properties[v.Checker]})
 	}
 	slices.SortStableFunc(rows, func(a, b verdictRow) int {
-		return cmp.Or(min(b.Violations, 1)-min(a.Violations, 1), min(b.Checked, 1)-min(a.Checked, 1))
+		return cmp.Or(min(b.Violations, 1)-min(a.Violations, 1), len(b.Undecided)-len(a.Undecided), min(b.Checked, 1)-min(a.Checked, 1))
 	})
 	return rows
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/jepsen/check"
 	"github.com/deliberd/deliberd/jepsen/history"
 )
 
@@ -49,22 +50,20 @@ func render(t *testing.T, r *Run) string {
 	return string(text)
 }
 
+func wordsOf(page string) string {
+	return strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(page, " ")), " ")
+}
+
 func TestAWrittenRunHasAPageThatAccountsForIt(t *testing.T) {
 	dir := t.TempDir()
 	if err := Judge(example("x"), "seed: 7").Write(dir); err != nil {
 		t.Fatal(err)
 	}
 	page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
-	words := strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(string(page), " ")), " ")
-	for _, want := range []string{
+	says(t, string(page),
 		"Failed: ", "Violations failed", "took effect: 1 of 3", "unknown no answer 3 1 failed x 1", "acp.submit 1 0 0 0 10 ms 10 ms",
-		"kill skipped: x", "exit at 0.00 s: x", "1 with a view change, 1 undecided", "left undecided in view 1", "an order for its 3 operations", "seed: 7",
-	} {
-		if !strings.Contains(words, want) {
-			t.Errorf("the page does not say %q", want)
-		}
-	}
-	if strings.Contains(words, "no effect seen") {
+		"kill skipped: x", "exit at 0.00 s: x", "1 with a view change, 1 undecided", "left undecided in view 1", "an order for its 3 operations", "seed: 7")
+	if strings.Contains(string(page), "no effect seen") {
 		t.Error("a skipped fault is drawn")
 	}
 	if again, err := Read(dir); err != nil || render(t, again) != string(page) {
@@ -161,4 +160,26 @@ func FuzzAnyHistoryGivesAWholePageWithoutItsMarkup(f *testing.F) {
 			t.Error(page)
 		}
 	})
+}
+
+func says(t *testing.T, page string, phrases ...string) {
+	t.Helper()
+	words := wordsOf(page)
+	for _, want := range phrases {
+		if !strings.Contains(words, want) {
+			t.Errorf("the page does not say %q", want)
+		}
+	}
+}
+
+func TestAnUndecidedCheckerFailsARunButIsToldFromAViolation(t *testing.T) {
+	verdicts := []check.Verdict{{Checker: "queue", Checked: 1}, {Checker: "linearizable", Checked: 1, Undecided: []string{"k"}}, {Checker: "guilt", Violations: 7}}
+	var text strings.Builder
+	if err := pageTemplate().Execute(&text, struct {
+		*page
+		Porcupine check.Visualization // in place of a long search
+	}{newPage(&Run{History: &history.History{}, Summary: Summary{Verdicts: verdicts}}), check.Visualization{Operations: 60, Undecided: true}}); err != nil {
+		t.Fatal(err)
+	}
+	says(t, text.String(), "Failed: guilt, linearizable (undecided) Length", "7 undecided linearizable Operations on each", "gave up on k", "gave up on the 60 operations")
 }

@@ -67,11 +67,17 @@ func Judge(h *history.History, schedule string) *Run {
 	return &Run{Summary: s, Schedule: schedule, History: h}
 }
 
-// Failed names the checkers that found a violation.
+// Failed names the checkers that found a violation, and then as "NAME (undecided)" those that
+// gave up. That fails a run too, but is not the same failure.
 func (s Summary) Failed() (checkers []string) {
 	for _, v := range s.Verdicts {
 		if v.Violations > 0 {
 			checkers = append(checkers, v.Checker)
+		}
+	}
+	for _, v := range s.Verdicts {
+		if len(v.Undecided) > 0 {
+			checkers = append(checkers, v.Checker+" (undecided)")
 		}
 	}
 	return checkers

@@ -183,3 +183,8 @@ func TestAnUndecidedCheckerFailsARunButIsToldFromAViolation(t *testing.T) {
 	}
 	says(t, text.String(), "Failed: guilt, linearizable (undecided) Length", "7 undecided linearizable Operations on each", "gave up on k", "gave up on the 60 operations")
 }
+
+func TestOnlyARunThatFinishedHasPassed(t *testing.T) {
+	says(t, render(t, Judge(&history.History{Recovery: &history.Recovery{}}, "")), "Passed: ", "No violation found Length")
+	says(t, render(t, Judge(&history.History{}, "")), "Unfinished: ", "the run did not finish")
+}

@@ -63,6 +63,10 @@ func TestPossibleAnswersAreLinearizable(t *testing.T) {
 		proposal + "acp.respond a endorse 0 ?; acp.get b - 0 0/; acp.get b - 0 1/; acp.get b - 0 1/approved",
 		round + "agora.vote a no 2 1/; agora.vote a yes 3 1/; agora.vote b abstain 100 2/approved",
 		round + "agora.vote a no 2 1/; agora.vote b yes 3 2/rejected; agora.veto c - 0 round_already_resolved",
+		round + "agora.vote a yes 100 1/",
+		"acp.submit - - 0 ?; acp.respond a endorse 2 1/",
+		"acp.submit - - 0 ?; acp.respond a endorse 0 ?; acp.get b - 0 1/",
+		round + "agora.vote a yes 0 ?; agora.vote a no 0 ?; agora.vote b yes 5 2/approved",
 		round + "agora.veto c - 2 0/vetoed; agora.vote a yes 0 round_already_resolved",
 		round + "agora.vote a yes 2 1/; agora.get a - 0 1/timed-out",
 	} {
@@ -83,6 +87,7 @@ func TestImpossibleAnswersAreNotLinearizable(t *testing.T) {
 		"two resolutions":         proposal + "acp.escalate a - 2 0/escalated; acp.resolve h approved 3 0/approved; acp.resolve h rejected 4 0/rejected",
 		"an expiry taken back":    proposal + "acp.get a - 0 0/expired; acp.get a - 0 0/",
 		"an effect taken back":    proposal + "acp.respond a endorse 0 ?; acp.get b - 0 1/; acp.get b - 0 0/",
+		"a result that expires":   round + "agora.veto c - 2 0/vetoed; agora.get a - 0 0/timed-out",
 		"a late vote":             round + "agora.vote a yes 101 1/",
 		"a veto after the result": round + "agora.vote a yes 2 1/; agora.vote b yes 3 2/approved; agora.veto c - 4 2/vetoed",
 	} {
@@ -186,6 +191,11 @@ func sound(t *testing.T) *history.History {
 	return h
 }
 
+// deny takes its answer from an operation.
+func deny(op *history.Op, outcome history.Outcome, code string) {
+	op.Outcome, op.Code, op.Seq, op.Standing, op.Chain = outcome, code, 0, history.Standing{}, nil
+}
+
 // controls spoil the sound history, so that a checker must fail.
 var controls = map[string][]func(*history.History){
 	"linearizable": {func(h *history.History) { h.Ops[1].ActionID = "never ordered" }},
@@ -211,6 +221,8 @@ var controls = map[string][]func(*history.History){
 		func(h *history.History) { h.Ops[readChain].Chain[0].EventID = "e" },
 	},
 	"queue": {
+		func(h *history.History) { h.Ops[produced].Seq = 6 },
+		func(h *history.History) { h.Ops[consumed].Events[2].Index++ },
 		func(h *history.History) { h.Ops[consumed].After = 3 },
 		func(h *history.History) { h.Ops[consumed].After = 7 },
 		func(h *history.History) { h.Ops[consumed].After = 15 },
@@ -219,6 +231,7 @@ var controls = map[string][]func(*history.History){
 		func(h *history.History) { h.Ops[produced].Seq = 7 },
 	},
 	"agreement-per-round": {
+		func(h *history.History) { deny(&h.Ops[readAgain], history.Refused, "not_found") },
 		func(h *history.History) { h.Ops[readOpen].Standing.Outcome = "lost" },
 		func(h *history.History) { h.Logs["n2"][6].Outcome = "lost" },
 		func(h *history.History) { h.Ops[readAgain].Standing.Outcome = "" },
@@ -231,6 +244,7 @@ var controls = map[string][]func(*history.History){
 		func(h *history.History) { h.Ops[readLate] = h.Ops[readFrozen] },
 	},
 	"gap-free": {
+		func(h *history.History) { h.Logs["n2"] = []history.Event{{Index: 5, Seq: 3}, {Index: 5, Seq: 2}} },
 		func(h *history.History) { h.Logs["n2"] = slices.Delete(h.Logs["n2"], 1, 2) },
 		func(h *history.History) { h.Logs["n2"][9].Link.Seq++ },
 		func(h *history.History) { h.Ops[readChain].Chain[1].Prev = "other" },
@@ -244,6 +258,7 @@ var controls = map[string][]func(*history.History){
 		func(h *history.History) { h.Ops[said].Key = "lost" },
 	},
 	"inclusion": {
+		func(h *history.History) { h.Ops[proven].Proof = &history.Proof{} },
 		func(h *history.History) { h.Ops[proven].Proof.Index++ },
 		func(h *history.History) { h.Ops[proven].Invalid = "too few signers" },
 	},
@@ -327,5 +342,131 @@ func TestASearchThatRunsOutOfStepsIsNeitherOkNorAViolation(t *testing.T) {
 		if linearizable(&history.History{Ops: c.ops}, &v); fmt.Sprint(v.Checked, v.Violations, v.Undecided) != c.want {
 			t.Errorf("%d steps: %+v, want %s", c.steps, v, c.want)
 		}
+	}
+}
+
+func TestAProposalWithoutALifeEndsByItsQuorumOnly(t *testing.T) {
+	h := sequence(t, proposal+"acp.respond a endorse 2 1/approved")
+	if h.Ops[0].Terms.LifeMS = 0; failing(h) == nil {
+		t.Error("one response of two decides")
+	}
+}
+
+func TestTheSearchTellsApartStatesThatDiffer(t *testing.T) {
+	states := []register{{}, {openedBy: "acp.submit"}, {outcome: escalated}, {votes: map[string]string{"a": "yes"}}, {votes: map[string]string{"a": "no"}}}
+	for i, a := range states {
+		for j, b := range states {
+			if a.equal(b) != (i == j) {
+				t.Errorf("%+v and %+v", a, b)
+			}
+		}
+	}
+}
+
+func TestWhatACorrectClusterMayDoFailsNoChecker(t *testing.T) {
+	twice := func(s history.Sample) []history.Sample { return []history.Sample{s, s} }
+	for what, change := range map[string]func(*history.History){
+		"no log was read":           func(h *history.History) { h.Logs, h.Recovery = nil, nil },
+		"a resubmission fails":      func(h *history.History) { deny(&h.Ops[resubmitted], history.Failed, "") },
+		"a resubmission is unknown": func(h *history.History) { deny(&h.Ops[resubmitted], history.Unknown, "") },
+		"an item is unknown":        func(h *history.History) { deny(&h.Ops[producedNext], history.Unknown, "") },
+		"an action is no client's":  func(h *history.History) { h.Ops[producedNext].ActionID = "" },
+		"a chain is not read":       func(h *history.History) { deny(&h.Ops[readChain], history.Failed, "") },
+		"a verdict is not read":     func(h *history.History) { deny(&h.Ops[readAgain], history.Failed, "") },
+		"a read overlaps the verdict": func(h *history.History) {
+			h.Ops[readAgain].Call, h.Ops[readAgain].Standing.Outcome = h.Ops[readVerdict].Return, ""
+		},
+		"a read overlaps the receipt": func(h *history.History) { h.Ops[readChain].Call, h.Ops[readChain].Chain = h.Ops[said].Return, nil },
+		"a message follows a receipt": func(h *history.History) { h.Ops[readChain].Method, h.Ops[readChain].Chain = "coalition.say", nil },
+		"two messages are hidden":     func(h *history.History) { h.Ops[said].Receipt.Seq, h.Ops[readChain].Chain[1].EventID = 0, "" },
+		"no last read is answered":    func(h *history.History) { h.Ops[readFrozen].Final = false; deny(&h.Ops[readLate], history.Failed, "") },
+		"a leader stays":              func(h *history.History) { h.Samples = append(h.Samples, h.Samples[2]) },
+		"a follower shares a term":    func(h *history.History) { h.Samples = append(h.Samples, twice(history.Sample{Node: "n2", Term: 2})...) },
+		"a faulty node claims a term": func(h *history.History) {
+			h.Samples = append(h.Samples, twice(history.Sample{Node: "n3", Term: 2, Role: "leader"})...)
+		},
+		"an empty log has a root":     func(h *history.History) { h.Samples[0].Log = history.Head{Root: "e3"} },
+		"damaged data cause a panic":  func(h *history.History) { h.Exits[0].Reason = "runtime error" },
+		"a sound node must exit":      func(h *history.History) { h.Exits[0].Node, h.Faults[1].Fatal = "n2", true },
+		"an exit comes at once":       func(h *history.History) { h.Exits[0].At = h.Faults[0].Start },
+		"an exit takes all its grace": func(h *history.History) { h.Exits[0].At = h.Faults[0].End + exitGrace },
+	} {
+		h := sound(t)
+		if change(h); failing(h) != nil {
+			t.Errorf("%s: %v", what, failing(h))
+		}
+	}
+}
+
+func verdictOf(h *history.History, checker string) Verdict {
+	return All(h)[slices.IndexFunc(Checkers, func(c Checker) bool { return c.Name == checker })]
+}
+
+func TestACheckerCountsWhatItHasCompared(t *testing.T) {
+	h := sound(t)
+	deny(&h.Ops[exported], history.Failed, "")
+	for checker, want := range map[string]int{
+		"certificates": 0,
+		"gap-free":     2*10 + 2, // events and links
+		"exactly-once": 5 + 1,    // effects and second answers
+	} {
+		if v := verdictOf(h, checker); v.Checked != want {
+			t.Errorf("%+v, want %d", v, want)
+		}
+	}
+}
+
+func TestOneBreakIsOneViolation(t *testing.T) {
+	for checker, spoil := range map[string]func(*history.History){
+		"agreement-per-index": func(h *history.History) { slices.Reverse(h.Logs["n2"]) },
+		"gap-free":            func(h *history.History) { slices.Reverse(h.Ops[readChain].Chain) },
+		"queue":               func(h *history.History) { slices.Reverse(h.Ops[consumed].Events) },
+		"bounded-recovery":    func(h *history.History) { h.Logs, h.Recovery.Problems = nil, []string{"no leader"} },
+	} {
+		h := sound(t)
+		spoil(h)
+		if v := verdictOf(h, checker); v.Violations != 1 {
+			t.Errorf("%+v", v)
+		}
+	}
+}
+
+func TestAVerdictCountsAllViolationsAndQuotesTheFirst(t *testing.T) {
+	v := verdictOf(&history.History{Recovery: &history.Recovery{Problems: strings.Split("abcdefg", "")}}, "bounded-recovery")
+	if v.Violations != 7 || strings.Join(v.Examples, "") != "abcde" {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestThePictureIsOfTheMostTellingKeyIfThatCanBeDrawn(t *testing.T) {
+	limitSteps(t, 2000)
+	long, wordy := crowd("long", maxDrawnOperations-1, 0), crowd("wordy", 0, 0)
+	serial := sequence(t, proposal+strings.Repeat("acp.get a - 0 0/;", 3)+"acp.get a - 0 0/").Ops
+	wordy[0].Node = strings.Repeat("n", maxDrawnBytes)
+	for _, c := range []struct {
+		ops  []history.Op
+		want Visualization
+	}{
+		{slices.Concat(serial, crowd("b", 2, 0), crowd("c", 2, 0), long), Visualization{Key: "b", Operations: 4, Linearizable: true, Rows: 2}},
+		{slices.Concat(crowd("a", 2, 0), crowd("b", 20, 1)), Visualization{Key: "b", Operations: 22, Undecided: true}},
+		{slices.Concat(crowd("a", 20, 1), crowd("b", 2, 1), crowd("c", 1, 1)), Visualization{Key: "c", Operations: 3, Rows: 1}},
+		{long, Visualization{Key: "long", Operations: len(long), Linearizable: true}},
+		{wordy, Visualization{Key: "wordy", Operations: 2, Linearizable: true}},
+	} {
+		got := *Visualize(&history.History{Ops: c.ops})
+		drawn := got.HTML != ""
+		if got.HTML = ""; got != c.want || drawn != (c.want.Rows > 0) {
+			t.Errorf("%+v, drawn: %v, want %+v", got, drawn, c.want)
+		}
+	}
+	if v := Visualize(&history.History{Ops: []history.Op{{Outcome: history.Failed, Terms: history.Terms{Quorum: 1}}}}); v != nil {
+		t.Error("a key without operations is drawn")
+	}
+}
+
+func TestThePictureShowsEachAnswer(t *testing.T) {
+	page := Visualize(sequence(t, proposal+"acp.resolve h approved 0 illegal_transition")).HTML
+	if !strings.Contains(page, "→ 0 votes") || !strings.Contains(page, "→ refused illegal_transition") {
+		t.Error("an answer is missing")
 	}
 }

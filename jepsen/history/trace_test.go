@@ -3,6 +3,7 @@ package history
 import (
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -58,4 +59,19 @@ func FuzzOneInstanceOfAnyLogsKeepsItsSteps(f *testing.F) {
 			t.Errorf("%d of %d", kept, len(instances))
 		}
 	})
+}
+
+func TestAnInstanceHasTheLowestViewInWhichANodeDecided(t *testing.T) {
+	decided := func(view int) string { return logged(1, "a", Start, 0, "") + logged(1, "a", Decide, view, "") }
+	malformed := strings.ReplaceAll(decided(0), `"view":0`, `"view":"x"`)
+	if got := instancesIn(t, malformed, decided(2), decided(1), decided(3), strings.ReplaceAll(decided(0), "pbft", "no trace")); len(got) != 1 || got[0].View != 1 {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestALogThatCannotBeReadIsAnError(t *testing.T) {
+	r := NewRecorder()
+	if r.h.IDs["id1"] = "n1"; r.ReadTraces(fstest.MapFS{"n1.log/in-a-folder": {}}) == nil {
+		t.Error("it is taken for empty")
+	}
 }

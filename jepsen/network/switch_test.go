@@ -1,6 +1,7 @@
 package network
 
 import (
+	"fmt"
 	"io"
 	"slices"
 	"sync"
@@ -120,6 +121,74 @@ func TestRulesAddUpAndALinkKeepsItsOrderAndItsBound(t *testing.T) {
 		s.Close()
 		if got.times[0] != 2*time.Second || got.times[1] != 61*time.Second || len(got.numbers) != 1+backlog || !slices.IsSorted(got.numbers) {
 			t.Errorf("%d packets arrived, the first at %v", len(got.numbers), got.times[:3])
+		}
+	})
+}
+
+func changed(at int, to byte) []byte {
+	p := packet(2, 0)
+	p[at] = to
+	return p
+}
+
+func TestOnlyPacketsOfThisNetworkPassAndOnlyAcknowledgementsAreReset(t *testing.T) {
+	for name, c := range map[string]struct {
+		packet         []byte
+		passed, resets int
+	}{
+		"too short":       {packet(2, 0)[:ipHeader-1], 0, 0},
+		"IPv6":            {changed(0, 0x60), 0, 0},
+		"another network": {changed(17, 78), 0, 0},
+		"no segment":      {packet(2, 0)[:ipHeader], 1, 0},
+		"UDP":             {changed(9, 17), 1, 0},
+		"SYN":             {changed(ipHeader+13, 0x02), 1, 0},
+		"RST":             {changed(ipHeader+13, flagACK|flagRST), 1, 0},
+		"a bare ACK":      {packet(2, 0)[:ipHeader+tcpHeader], 0, 1},
+	} {
+		s, from, to := NewSwitch(1), &wire{out: make(chan []byte)}, &wire{out: make(chan []byte)}
+		s.Attach(1, from)
+		s.Attach(2, to)
+		s.Impose(Rule{Links: func(int, int) bool { return true }, Reset: 1})
+		s.forward(1, c.packet)
+		if s.Close(); len(to.numbers) != c.passed || len(from.numbers) != c.resets {
+			t.Errorf("%s: %d passed, %d resets", name, len(to.numbers), len(from.numbers))
+		}
+	}
+}
+
+func TestAResetGoesBackWithTheSequenceNumberThatIsExpected(t *testing.T) {
+	p := packet(2, 0)
+	copy(p[12:], Address(1).AsSlice())
+	copy(p[ipHeader:], []byte{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+	if got := fmt.Sprintf("%x", resetFor(p)); got != "4500002800000000400666340a4d00020a4d0001"+"03040102090a0b0c000000005004000083280000" {
+		t.Error(got)
+	}
+}
+
+func TestALaterRuleDoesNotUndoAReordering(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, got := NewSwitch(1), &wire{out: make(chan []byte)}
+		defer s.Close()
+		s.Attach(2, got)
+		s.Impose(Rule{Links: func(int, int) bool { return true }, Reorder: 1})
+		s.Impose(Rule{Links: func(int, int) bool { return true }})
+		s.forward(1, packet(2, 0))
+		if synctest.Wait(); len(got.numbers) != 0 {
+			t.Error("the packet is not held back")
+		}
+	})
+}
+
+func TestAClosedSwitchDropsWhatWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, got := NewSwitch(1), &wire{out: make(chan []byte), began: time.Now()}
+		s.Attach(2, got)
+		s.Impose(Rule{Links: func(int, int) bool { return true }, Rate: 100})
+		s.forward(1, packet(2, 0))
+		s.forward(1, packet(2, 1))
+		synctest.Wait()
+		if s.Close(); len(got.numbers) != 0 || time.Since(got.began) > time.Second {
+			t.Errorf("%v arrived, closed after %v", got.numbers, time.Since(got.began))
 		}
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -187,4 +188,70 @@ func TestAnUndecidedCheckerFailsARunButIsToldFromAViolation(t *testing.T) {
 func TestOnlyARunThatFinishedHasPassed(t *testing.T) {
 	says(t, render(t, Judge(&history.History{Recovery: &history.Recovery{}}, "")), "Passed: ", "No violation found Length")
 	says(t, render(t, Judge(&history.History{}, "")), "Unfinished: ", "the run did not finish")
+}
+
+func TestTheSummaryAndTheTablesCountEachOutcomeApart(t *testing.T) {
+	h := example("x")
+	h.Ops = append(h.Ops, history.Op{Method: "x", Outcome: history.Refused, Code: "no"})
+	h.Faults, h.Recovery = append(h.Faults, history.Fault{}), &history.Recovery{Healed: 3, Converged: 8}
+	p := newPage(Judge(h, ""))
+	want := Summary{Operations: 7, Acknowledged: 2, Refused: 1, Unknown: 3, TookEffect: 1, Faults: 2, Effective: 1, Recovery: 5}
+	if p.Verdicts = nil; !reflect.DeepEqual(p.Summary, want) {
+		t.Errorf("%+v", p.Summary)
+	}
+	if got := fmt.Sprint(p.Methods().Rows[2:], p.Errors().Rows); got != "[{acp.submit [1 0 0 0] [10ms]} {x [0 1 1 2] []}] [{unknown  3 1} {refused no 1 0} {failed x 1 0}]" {
+		t.Error(got)
+	}
+}
+
+func TestAFileWithoutAWholeHistoryIsNotJudged(t *testing.T) {
+	for _, text := range []string{`{}`, `{"history": {"ops": 1}}`} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, JSONFile), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Read(dir); !strings.Contains(fmt.Sprint(err), "holds no history") {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}
+
+func TestTheTimeAxisReachesWhateverCameLast(t *testing.T) {
+	const last = time.Minute
+	for _, h := range []history.History{
+		{Ops: []history.Op{{Return: last}}}, {Faults: []history.Fault{{End: last}}}, {Exits: []history.Exit{{At: last}}}, {Recovery: &history.Recovery{Converged: last}},
+	} {
+		if got := newPage(&Run{History: &h}).Length; got != last {
+			t.Errorf("%+v: %v", h, got)
+		}
+	}
+}
+
+func TestATextIsClippedByCharacters(t *testing.T) {
+	if got := clip("äö", 2) + clip("äöü", 2); got != "äöäö…" {
+		t.Error(got)
+	}
+}
+
+func TestTheLamportDiagramShowsEachStepAndAnArrowForEachArrival(t *testing.T) {
+	l := newPage(&Run{History: &history.History{Instances: []history.Instance{{}, {Steps: map[string][]history.Step{
+		"a": {{Kind: history.Start}, {Kind: history.Send, Message: "commit"}, {Kind: history.Decide}},
+		"b": {{Kind: history.Receive, Message: "commit", Peer: "a"}, {Kind: history.Send, Message: "commit", Peer: "a"}},
+	}}}}}).Lamport()
+	for _, want := range []shape{
+		{"ink", box(271, 36, 2, 12), ""},
+		{"point commit", dot(480, 42), "commit of view 0 to all"},
+		{"arrow commit", arrow(480, 42, 688, 126), "commit of view 0 from a"},
+		{"dots commit", dot(688, 126), "commit of view 0 from a"},
+		{"ink", diamond(688, 42), "decided in view 0"},
+	} {
+		if !slices.Contains(l.Figure.Shapes, want) {
+			t.Errorf("%v is not among %v", want, l.Figure.Shapes)
+		}
+	}
+	const step = "middle ink halo"
+	labels := []label{{"end node", "a", 56, 42}, {"end node", "b", 56, 126}, {step, "start", 272, 27}, {step, "commit 0", 480, 57}, {step, "decide", 688, 27}}
+	if f := l.Figure; !slices.Equal(f.Labels, labels) || strings.Count(fmt.Sprint(f.Shapes), "arrow") != 1 || f.Height != 168 || l.Omitted != 0 {
+		t.Errorf("%v, %d omitted", f, l.Omitted)
+	}
 }

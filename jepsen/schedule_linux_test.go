@@ -73,18 +73,19 @@ func TestGeneratedClockFaultsKeepTheirDistance(t *testing.T) {
 
 func TestASoakComesToEverySizeWorkloadAndNemesis(t *testing.T) {
 	base, seen := DefaultSchedule(), map[any]bool{}
+	fewest := len(base.Workloads)
 	for base.Seed = range 100 {
 		s, m, err := Rotate(base, Mix{})
 		if _, failed := Generate(s, m); err != nil || failed != nil {
 			t.Fatal(err, failed)
 		}
-		seen[s.Nodes] = true
+		seen[s.Nodes], fewest = true, min(fewest, len(s.Workloads))
 		for _, name := range slices.Concat(s.Workloads, m.Nemeses) {
 			seen[name] = true
 		}
 	}
-	if len(seen) != 5+len(base.Workloads)+len(nemesis.Nemeses) {
-		t.Errorf("only %v", seen)
+	if len(seen) != 5+len(base.Workloads)+len(nemesis.Nemeses) || fewest != 2 {
+		t.Errorf("%v, with at least %d workloads", seen, fewest)
 	}
 }
 
@@ -197,5 +198,57 @@ func TestARunDoesNotOverwriteAnother(t *testing.T) {
 	_, err := Harness{}.Run(ctx, DefaultSchedule(), filepath.Dir(t.TempDir()))
 	if r, ok := machine.IsRefusal(err); !ok || r.Code != machine.CodeAlreadyExists {
 		t.Error(err)
+	}
+}
+
+func TestNothingIsGeneratedFromABadMixOrSchedule(t *testing.T) {
+	for want, m := range map[string]Mix{`no nemesis "meteor"`: {Nemeses: []string{"kill", "meteor"}}, `no target "boss"`: {Targets: []string{"boss"}}, "overlap is 6": {Overlap: 6}} {
+		if _, err := Generate(DefaultSchedule(), m); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%+v: %v", m, err)
+		}
+	}
+	if _, _, err := Rotate(Schedule{}, Mix{}); err == nil {
+		t.Error("an empty schedule is rotated")
+	}
+}
+
+func TestPrimariesAreTargetsOnlyWhereRoundsAreContested(t *testing.T) {
+	for name, want := range map[string]bool{"deliberatic": true, "acp": false} {
+		if got := (Mix{}).targets(Schedule{Workloads: []string{name}}); slices.Contains(got, "primary") != want {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}
+
+func TestEachNemesisComesOnceBeforeAnyComesAgainInAnotherOrder(t *testing.T) {
+	names, orders := []string{"kill", "pause", "ring"}, map[string]bool{}
+	for faults := range slices.Chunk(generated(t, 1, Mix{Overlap: 1, Nemeses: names}).Faults[:30], 3) {
+		order := []string{faults[0].Nemesis, faults[1].Nemesis, faults[2].Nemesis}
+		orders[fmt.Sprint(order)] = true
+		if slices.Sort(order); !slices.Equal(order, names) {
+			t.Error(faults)
+		}
+	}
+	if len(orders) == 1 {
+		t.Error("always", orders)
+	}
+}
+
+func TestGeneratingReplacesTheFaultsAndBeginsNoneAtTheEnd(t *testing.T) {
+	m := Mix{Overlap: 1, Nemeses: []string{"kill"}}
+	s := generated(t, 1, m)
+	s.Duration = s.Faults[3].At
+	if got, err := Generate(s, m); err != nil || !slices.Equal(got.Faults, s.Faults[:3]) || bytes.Count(got.Encode(), []byte("- {at: ")) != 3 {
+		t.Errorf("%v\n%s", err, got.Encode())
+	}
+}
+
+func TestAFailureThatNeedsALateFaultKeepsItAndLosesTheTimeAfter(t *testing.T) {
+	s, _ := ParseSchedule([]byte("{duration: 40s, faults: [{nemesis: kill, at: 9s}]}"))
+	s, err := Shrink(s, func(s Schedule) (bool, error) {
+		return has(s, "kill") && s.Faults[0].At == 9*time.Second && s.Duration > 9*time.Second, nil
+	})
+	if err != nil || s.Faults[0].At != 9*time.Second || s.Duration != 10*time.Second {
+		t.Errorf("%v\n%s", err, s.Encode())
 	}
 }

@@ -76,8 +76,8 @@ func TestASoakComesToEverySizeWorkloadAndNemesis(t *testing.T) {
 	fewest := len(base.Workloads)
 	for base.Seed = range 100 {
 		s, m, err := Rotate(base, Mix{})
-		if _, failed := Generate(s, m); err != nil || failed != nil {
-			t.Fatal(err, failed)
+		if filled, failed := Generate(s, m); err != nil || failed != nil || len(filled.Faults) == 0 {
+			t.Fatal(m, err, failed)
 		}
 		seen[s.Nodes], fewest = true, min(fewest, len(s.Workloads))
 		for _, name := range slices.Concat(s.Workloads, m.Nemeses) {
@@ -250,5 +250,13 @@ func TestAFailureThatNeedsALateFaultKeepsItAndLosesTheTimeAfter(t *testing.T) {
 	})
 	if err != nil || s.Faults[0].At != 9*time.Second || s.Duration != 10*time.Second {
 		t.Errorf("%v\n%s", err, s.Encode())
+	}
+}
+
+func TestAFaultHasATargetOnlyIfItsNemesisTakesOne(t *testing.T) {
+	for _, f := range generated(t, 1, Mix{Overlap: 2}).Faults {
+		if n, _ := nemesis.Find(f.Nemesis); n.Targeted() != (f.Target != "") {
+			t.Errorf("%+v", f)
+		}
 	}
 }

@@ -75,3 +75,9 @@ func TestALogThatCannotBeReadIsAnError(t *testing.T) {
 		t.Error("it is taken for empty")
 	}
 }
+
+func TestOfEquallyGoodInstancesTheFirstKeepsItsSteps(t *testing.T) {
+	if got := instancesIn(t, logged(1, "a", Start, 0, "")+logged(2, "b", Start, 0, "")); got[0].Steps == nil {
+		t.Errorf("%+v", got)
+	}
+}

@@ -192,3 +192,9 @@ func TestAClosedSwitchDropsWhatWaits(t *testing.T) {
 		}
 	})
 }
+
+func TestTheChecksumOfTheExampleInRFC1071FoldsItsCarries(t *testing.T) {
+	if got := checksum([]byte{0x00, 0x01, 0xf2, 0x03, 0xf4, 0xf5, 0xf6, 0xf7}); ^got != 0xddf2 {
+		t.Errorf("%x", got)
+	}
+}

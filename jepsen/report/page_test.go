@@ -239,6 +239,7 @@ func TestTheLamportDiagramShowsEachStepAndAnArrowForEachArrival(t *testing.T) {
 		"b": {{Kind: history.Receive, Message: "commit", Peer: "a"}, {Kind: history.Send, Message: "commit", Peer: "a"}},
 	}}}}}).Lamport()
 	for _, want := range []shape{
+		{"axis", line(left, 42, figureWidth, 42), ""},
 		{"ink", box(271, 36, 2, 12), ""},
 		{"point commit", dot(480, 42), "commit of view 0 to all"},
 		{"arrow commit", arrow(480, 42, 688, 126), "commit of view 0 from a"},

@@ -111,3 +111,11 @@ func TestFaultsThatFitNoRowShareOneBelowWithoutTheirNames(t *testing.T) {
 		t.Error(bottom, f)
 	}
 }
+
+func TestAxesStepByOneTwoOrFive(t *testing.T) {
+	for v, want := range map[float64]float64{0: 1, 2: 2, 2.1: 5, 51: 100} {
+		if got := roundUp(v); got != want {
+			t.Errorf("%v: %v", v, got)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package raftpath
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"slices"
@@ -188,6 +189,9 @@ func (f *fetch) takeState(b []byte) error {
 		if err == nil && (head.Index != m.last.Index || head.Term != m.last.Term) {
 			err = machine.Refuse(CodeDiverged, "ask another node", "the state of %s ends at raft index %d, the entry that came with it is %d", f.peer, head.Index, m.last.Index)
 		}
+		if err == nil {
+			err = f.notOlder(head, state)
+		}
 		if err != nil || p.cfg.Prover == nil {
 			return err
 		}
@@ -208,6 +212,17 @@ func (f *fetch) takeState(b []byte) error {
 		p.configured(before, p.Head())
 	}
 	return nil
+}
+
+// notOlder refuses a state that would undo what this node has applied. Old copies
+// are signed too, and the generation that a peer greets with is only its word.
+func (f *fetch) notOlder(head Head, state machine.Tx) error {
+	own, _ := f.p.Applied()
+	seq, _, err := f.p.cfg.Applier.Head(state)
+	if err == nil && cmp.Or(cmp.Compare(head.Generation, f.p.Head().Generation), cmp.Compare(seq, own)) < 0 {
+		err = machine.Refuse(CodeNotReady, "ask another node", "the state of %s ends at entry %d of generation %d, behind this node's", f.peer, seq, head.Generation)
+	}
+	return err
 }
 
 // stateReader is a state's stream as it comes, byte by byte so that nothing

@@ -132,36 +132,50 @@ func TestAPeerThatSendsWhatIsAppliedAlreadyIsLeft(t *testing.T) {
 	}
 }
 
-func TestAReplacedStateIsReportedThoughTheFetchFails(t *testing.T) {
+// The peer sends a state of two entries and then a bad frame: every fetch fails.
+func TestAStateIsTakenAndReportedUnlessItIsOlderOrPadded(t *testing.T) {
 	c := newCluster(t, 0, quick)
-	replaced := 0
-	c.config = func(_ *node, cfg *Config) { cfg.OnReplaced = func() { replaced++ } }
-	x, peer := c.add(), c.add()
-	x.open()
-	peer.open()
-	last := &raft.Log{Index: 5, Term: 1, Type: raft.LogCommand, Data: encodeEntry(0, 0, 1, nil)}
-	if _, err := peer.path.apply([]*raft.Log{last}, nil); err != nil {
-		t.Fatal(err)
-	}
-	snapshot, err := peer.path.cfg.Store.Snapshot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer snapshot.Release()
-	state := bytes.NewBuffer([]byte{syncData})
-	if _, err := snapshot.Stream(state); err != nil {
-		t.Fatal(err)
-	}
-	for want, behind := range []string{"rubbish", ""} {
+	for name, test := range map[string]struct {
+		own     []uint64 // raft indexes, which a liar may have chosen
+		padding string
+		taken   bool
+	}{
+		"newer":                   {own: []uint64{1}, taken: true},
+		"as old":                  {own: []uint64{1, 2}, taken: true},
+		"older at a higher index": {own: []uint64{1, 2, 3}},
+		"padded":                  {padding: "rubbish"},
+	} {
+		reported := false
+		c.config = func(_ *node, cfg *Config) { cfg.OnReplaced = func() { reported = true } }
+		var last *raft.Log
+		with := func(indexes ...uint64) *node {
+			x := c.add()
+			x.open()
+			for _, index := range indexes {
+				last = &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: encodeEntry(0, 0, 1, nil)}
+				if _, err := x.path.apply([]*raft.Log{last}, nil); err != nil {
+					t.Fatal(err)
+				}
+			}
+			return x
+		}
+		x, peer := with(test.own...), with(4, 5)
 		peer.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
-			_, err := s.Recv()
-			err = errors.Join(err, s.Send(stateHeader{last: last}.encode()), s.Send([]byte(state.String()+behind)), s.Send([]byte{0xff}))
+			snapshot, err := peer.path.cfg.Store.Snapshot()
+			if err != nil {
+				return err
+			}
+			state := bytes.NewBuffer([]byte{syncData})
+			_, err = snapshot.Stream(state)
+			snapshot.Release()
+			_, _ = s.Recv()
+			err = errors.Join(err, s.Send(stateHeader{last: last}.encode()), s.Send([]byte(state.String()+test.padding)), s.Send([]byte{0xff}))
 			_, _ = s.Recv() // until the other has hung up
 			return err
 		})
 		_, err := x.path.fetchFrom(t.Context(), peer.id, func(Progress) bool { return false })
-		if stored, _ := x.moment(); !errors.Is(err, errFrame) || replaced != want || (stored == 5) != (want == 1) {
-			t.Errorf("%q behind the state: at index %d, reported %d times: %v", behind, stored, replaced, err)
+		if index, _ := x.moment(); err == nil || reported != test.taken || (index == 5) != test.taken {
+			t.Errorf("%s: at index %d, reported %v: %v", name, index, reported, err)
 		}
 	}
 }

@@ -5,24 +5,15 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 
 	"golang.org/x/sys/unix"
 )
 
-// statm stays open: opening it costs several times as much as reading it.
-var statm = sync.OnceValues(func() (*os.File, error) { return os.Open("/proc/self/statm") })
-
 // mapped is how many bytes of files are resident; 0 if that cannot be told.
 func mapped() int64 {
-	file, err := statm()
-	if err != nil {
-		return 0
-	}
-	var text [64]byte
-	n, _ := file.ReadAt(text[:], 0)
+	text, _ := os.ReadFile("/proc/self/statm")
 	var size, resident, shared int64
-	_, _ = fmt.Sscan(string(text[:n]), &size, &resident, &shared)
+	_, _ = fmt.Sscan(string(text), &size, &resident, &shared)
 	return shared * int64(os.Getpagesize())
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 // AttesterConfig is what an [Attester] needs. All but the functions On…,
-// Insist, Tick and Logger are required.
+// Muted, Insist, Tick and Logger are required.
 type AttesterConfig struct {
 	Self   string // this node's peer id
 	View   attest.View
@@ -24,6 +24,7 @@ type AttesterConfig struct {
 
 	Journals string // folder of the attestation keys
 	Key      string // x of this node's key in the view; empty for observers
+	Muted    bool   // OnMuted was called for this key, which its journal may have failed to note
 
 	Send func(peer string, message []byte) // as in [Config]
 
@@ -33,6 +34,7 @@ type AttesterConfig struct {
 	OnDiverged     func(voter string)        // it signed another log than this node's
 	OnGuilt        func(attest.Guilt)
 	OnDump         func(attest.Signed) // a voter, perhaps this node, has signed a copy of the state
+	OnMuted        func()              // see [attest.Ready]
 	OnExhausted    func(error)         // the journal lacks space or descriptors: nothing is signed until it is opened again
 
 	Insist func(write func() error) error // as in [Config]
@@ -82,8 +84,8 @@ type parcel struct {
 	message attest.Message
 }
 
-// NewAttester opens the journal of the view's key and starts. If the key is missing
-// or damaged it only observes; if the system is out of resources, it errs.
+// NewAttester opens the journal of the view's key and starts. If that cannot be
+// opened, it only observes.
 func NewAttester(cfg AttesterConfig) (*Attester, error) {
 	if cfg.Tick <= 0 {
 		cfg.Tick = 5 * time.Millisecond
@@ -95,20 +97,7 @@ func NewAttester(cfg AttesterConfig) (*Attester, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	a := &Attester{cfg: cfg, log: cfg.Logger, self: cfg.Voters.Index(cfg.Self), queued: map[string]int{}, worker: newWorker[AttestStats]()}
-	var before attest.Restored
-	if a.self != pbft.Observer {
-		var err error
-		a.journal, before, err = openAttestJournal(cfg.Journals, cfg.Key, cfg.View)
-		if exhausted(err) {
-			return nil, err
-		}
-		if err != nil {
-			a.log.Error("this node attests nothing until the voters change: its key for that is not usable", "err", err)
-			a.self, before = pbft.Observer, attest.Restored{}
-		} else {
-			a.journal.insist = cfg.Insist
-		}
-	}
+	before, unopened := a.openJournal()
 	var err error
 	a.engine, err = attest.New(attest.Config{View: cfg.View, Voters: cfg.Voters, Self: a.self, Base: cfg.Base, Log: cfg.Log, Restored: before})
 	if err != nil {
@@ -116,15 +105,41 @@ func NewAttester(cfg AttesterConfig) (*Attester, error) {
 	}
 	a.asked = make([]uint64, cfg.Voters.N())
 	a.number = uint64(time.Now().UnixNano()) // above those of earlier runs, whose answers may still come
-	go a.run()
+	go func() {
+		if unopened != nil && !a.exhausted(unopened) {
+			a.log.Error("this node attests nothing until the voters change: its key for that is not usable", "err", unopened)
+		}
+		a.run()
+	}()
 	return a, nil
 }
 
-// exhausted reports whether an error is for lack of space, memory or descriptors,
-// and so says nothing about the journal.
-func exhausted(err error) bool {
+// openJournal returns what a voter's key has signed. If it errs, the voter is an observer.
+func (a *Attester) openJournal() (before attest.Restored, err error) {
+	if a.self == pbft.Observer {
+		return before, nil
+	}
+	if a.journal, before, err = openAttestJournal(a.cfg.Journals, a.cfg.Key, a.cfg.View); err != nil {
+		a.self = pbft.Observer
+		return attest.Restored{}, err
+	}
+	if a.cfg.Muted && !before.Muted {
+		before.Muted = true
+		a.fail("journal", a.journal.mute())
+	}
+	a.journal.insist = a.cfg.Insist
+	return before, nil
+}
+
+// exhausted hands an error to OnExhausted if it is for lack of space, memory or
+// descriptors, and reports whether it did.
+func (a *Attester) exhausted(err error) bool {
 	errno, _ := errors.AsType[syscall.Errno](err)
-	return slices.Contains([]syscall.Errno{syscall.ENOSPC, syscall.EDQUOT, syscall.ENOMEM, syscall.EMFILE, syscall.ENFILE}, errno)
+	if a.cfg.OnExhausted == nil || !slices.Contains([]syscall.Errno{syscall.ENOSPC, syscall.EDQUOT, syscall.ENOMEM, syscall.EMFILE, syscall.ENFILE}, errno) {
+		return false
+	}
+	a.cfg.OnExhausted(err)
+	return true
 }
 
 func (a *Attester) closeJournal() error {
@@ -305,6 +320,9 @@ func (a *Attester) pump() {
 		a.report(r)
 		if r.Muted {
 			a.log.Error("this node attests nothing until the voters change: its key has signed what its journal lacks, so a copy of it runs or an old one was put back")
+			if a.cfg.OnMuted != nil {
+				a.cfg.OnMuted()
+			}
 			a.fail("journal", a.journal.mute())
 		}
 		if len(r.Sign) > 0 && !a.sign(r) {
@@ -344,11 +362,7 @@ func (a *Attester) sign(r attest.Ready) bool {
 		signed[i] = verified[i].Signed()
 	}
 	err := a.journal.store(signed, r.Proof)
-	if exhausted(err) && a.cfg.OnExhausted != nil {
-		a.cfg.OnExhausted(err)
-		return false
-	}
-	if a.fail("journal", err) || a.fail("engine", a.engine.Advance(verified...)) {
+	if a.exhausted(err) || a.fail("journal", err) || a.fail("engine", a.engine.Advance(verified...)) {
 		return false
 	}
 	a.count(func(s *AttestStats) { s.Signed += uint64(len(signed)) })

@@ -169,7 +169,7 @@ func (j *journal) rewrite(items []item) error {
 	}
 	fresh := &journal{path: temp, file: file, next: 1, end: headerBytes, salt: newSalt(), insist: j.insist}
 	if err := fresh.fill(j.pub, items); err != nil {
-		_ = file.Close()
+		_, _ = file.Close(), disk.Remove(temp) // the disk may be full
 		return err
 	}
 	if err := disk.Rename(temp, j.path); err != nil {

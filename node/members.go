@@ -27,6 +27,16 @@ type peerSet struct {
 	shut    map[string]*machine.Refusal // holders of invitations that cannot be used: why
 }
 
+// introduce adds a peer, or its addresses: those in an old state may be out of date.
+func (c *peerSet) introduce(m membership.Node) {
+	c.admit[m.Node] = true
+	if i := slices.IndexFunc(c.members, func(known membership.Node) bool { return known.Node == m.Node }); i >= 0 {
+		c.members[i].Addrs = slices.Concat(c.members[i].Addrs, m.Addrs)
+		return
+	}
+	c.members = append(c.members, m)
+}
+
 // admitted answers package p2p for every connection.
 func (n *Node) admitted(id string) bool {
 	c := n.peers.Load()
@@ -119,10 +129,7 @@ func (n *Node) readPeers(tx machine.Tx) (*peerSet, error) {
 	}
 	if c.self == "" { // a newcomer, whose state has not come to its joining yet
 		for _, m := range n.firstPeers(n.introduced).members {
-			if !c.admit[m.Node] {
-				c.admit[m.Node] = true
-				c.members = append(c.members, m)
-			}
+			c.introduce(m)
 		}
 	}
 	gone, err := membership.Removed(own)

@@ -1,8 +1,11 @@
 package node
 
 import (
+	"reflect"
 	"testing"
 	"time"
+
+	"github.com/deliberd/deliberd/membership"
 )
 
 // Two processes under one identity would otherwise take turns telling where the
@@ -24,5 +27,15 @@ func TestANodeSaysEverMoreRarelyWhatIsContradicted(t *testing.T) {
 	now = now.Add(time.Hour)
 	if !told.due(now) || told.due(now) || !told.due(now.Add(tellFirst)) {
 		t.Error("after an hour of quiet it does not begin anew")
+	}
+}
+
+func TestANewcomerKeepsTheAddressesThatItWasGiven(t *testing.T) {
+	at := func(id string, addrs ...string) membership.Node { return membership.Node{Node: id, Addrs: addrs} }
+	c := &peerSet{admit: map[string]bool{"a": true}, members: []membership.Node{at("a", "old")}}
+	c.introduce(at("a", "new"))
+	c.introduce(at("b", "only"))
+	if !c.admit["b"] || !reflect.DeepEqual(c.members, []membership.Node{at("a", "old", "new"), at("b", "only")}) {
+		t.Errorf("%+v", c)
 	}
 }

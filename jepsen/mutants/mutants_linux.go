@@ -18,7 +18,7 @@ var rareSyncs = []edit{
 var durability = []mutant{
 	{"lost-fsync", "nothing-lost", "power-cut", "The Raft log and the state are synced every 32 entries, not before each answer.", rareSyncs},
 	{"lost-signatures", "consistency", "power-cut", "As lost-fsync, and a voter that restarts also forgets what it has signed.", append([]edit{
-		before("bftpath/attester.go", "a.journal.insist = cfg.Insist", "before = attest.Restored{}")}, rareSyncs...)},
+		before("bftpath/attester.go", "a.journal.insist = a.cfg.Insist", "before = attest.Restored{}")}, rareSyncs...)},
 	{"replay-last-entry", "equal-roots", "restart", "After a restart the last applied entry is applied again.", []edit{
 		{"raftpath/fsm.go", "logs[done].Index <= head", "$0 && !(MUTANT && logs[done].Index == head)"}}},
 	{"stale-pid-file", "bounded-recovery", "restart", "The data folder is locked by a file that outlives a killed process.", []edit{

@@ -2,12 +2,14 @@ package finality
 
 import (
 	"bytes"
-	"context"
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"syscall"
@@ -16,6 +18,7 @@ import (
 
 	"github.com/oklog/ulid/v2"
 
+	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
@@ -150,64 +153,93 @@ func TestAttestationGoesOnHoweverOftenItBeginsAnew(t *testing.T) {
 	}
 }
 
+// until waits for a condition on what mu guards.
+func (s *single) until(what string, holds func() bool) {
+	s.t.Helper()
+	for poll, began := time.Tick(time.Millisecond), time.Now(); time.Since(began) < time.Minute; <-poll {
+		s.mu.Lock()
+		ok := holds()
+		s.mu.Unlock()
+		if ok {
+			return
+		}
+	}
+	s.t.Fatal("waited in vain for ", what)
+}
+
+// fillDisk makes one kind of change fail.
+func (s *single) fillDisk(kind disk.Kind) {
+	s.t.Cleanup(func() { disk.Watch(nil) })
+	disk.Watch(func(c disk.Change, do func() error) error {
+		if c.Kind == kind {
+			return syscall.ENOSPC
+		}
+		return do()
+	})
+}
+
 func TestAttestationGoesOnWhenThereIsRoomAgain(t *testing.T) {
-	for name, fail := range map[string]func(s *single, full func()){
-		"at a restart": func(s *single, full func()) {
-			full()
-			_ = s.Restart()
-		},
-		"while signing": func(s *single, full func()) {
-			full()
-			s.write()
-		},
-		"between epochs": func(s *single, full func()) {
-			x, err := s.NextKey()
-			s.must(err)
-			s.Applied(s.act(s.node, s.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x}))
-			s.Applied(s.admit(s.key())...)
-			s.must(s.Ended(s.t.Context(), 1))
-			full()
-			_ = s.next()
-		},
+	for name, c := range map[string]struct {
+		fails disk.Kind
+		in    func(*single)
+		epoch uint64
+	}{
+		"a restart":        {disk.Writes, func(s *single) { s.must(s.Restart()) }, 1},
+		"signing":          {disk.Writes, (*single).write, 1},
+		"the next journal": {disk.Writes, func(s *single) { s.must(s.next()) }, 2},
+		"the closing note": {disk.Commits, func(s *single) { _ = s.next() }, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := alone(t)
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-			var wg sync.WaitGroup
-			defer wg.Wait()
-			defer cancel()
-			awaitFailed := func(want bool) {
-				for poll := time.Tick(time.Millisecond); ; <-poll {
-					s.mu.Lock()
-					failed := s.failed
-					s.mu.Unlock()
-					if s.must(ctx.Err()); failed == want {
-						return
-					}
-				}
-			}
-			defer disk.Watch(nil)
-			fail(s, func() {
-				disk.Watch(func(c disk.Change, do func() error) error {
-					if c.Kind == disk.Writes {
-						return syscall.ENOSPC
-					}
-					return do()
-				})
-			})
-			awaitFailed(true)
-			disk.Watch(nil)
-			wg.Go(func() { s.Run(ctx) })
-			awaitFailed(false)
-			if !s.Running() {
-				t.Fatal("no attester runs")
-			}
-			if s.Voters().N() == 1 { // a second voter signs nothing here
-				s.write()
-				_, err := s.Await(ctx, s.before.Size)
+			if c.epoch == 2 {
+				x, err := s.NextKey()
 				s.must(err)
+				s.Applied(s.act(s.node, s.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x}))
+				s.Applied(s.admit(s.key())...)
+				s.must(s.Ended(t.Context(), 1))
+			}
+			s.fillDisk(c.fails)
+			c.in(s)
+			s.until("the failure", func() bool { return s.failed })
+			if left, _ := filepath.Glob(filepath.Join(s.cfg.Keys, "*.new")); len(left) > 0 {
+				t.Errorf("%v take space", left)
+			}
+			disk.Watch(nil)
+			var wg sync.WaitGroup
+			wg.Go(func() { s.Run(t.Context()) })
+			t.Cleanup(wg.Wait)
+			s.write()
+			s.until("an attester", func() bool { return !s.failed && s.attester != nil && s.epoch == c.epoch })
+			if c.epoch == 1 { // the second voter of the next one signs nothing
+				s.until("its signature", func() bool { return s.attested != nil && s.attested.Head == s.before })
 			}
 		})
+	}
+}
+
+func TestACopiedKeyStaysMuteThoughItsJournalCouldNotNoteThat(t *testing.T) {
+	s := alone(t)
+	twin, keys := &single{t: t, node: s.node, stamp: s.stamp + 1000}, t.TempDir()
+	s.must(os.CopyFS(keys, os.DirFS(s.cfg.Keys)))
+	twin.begin(s.cfg.Founded, keys, t.TempDir(), func(string, []byte) {})
+	twin.write()
+	signed, err := twin.Await(t.Context(), twin.before.Size)
+	s.must(errors.Join(err, twin.Close()))
+
+	s.fillDisk(disk.Writes)
+	s.must(s.Deliver(s.cfg.Self, attest.Message{View: signed.View, Statements: signed.Statements()}.Encode()))
+	s.until("the copy to be noticed", func() bool { return s.muted != "" })
+	s.must(s.Restart())
+	disk.Watch(nil)
+	for _, remembers := range []string{"the service", "the journal"} {
+		s.must(s.Restart())
+		s.write()
+		s.must(s.Fresh(t.Context())) // twice: the attester has then done all that the entry asks for
+		s.must(s.Fresh(t.Context()))
+		if s.Size() >= signed.Head.Size {
+			t.Fatalf("%s forgot: two logs are signed", remembers)
+		}
+		s.mute("")
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bftpath"
@@ -42,8 +44,9 @@ type Config struct {
 // Service attests the log while the node runs. Its methods are safe for
 // concurrent use.
 type Service struct {
-	cfg Config
-	log *slog.Logger
+	cfg      Config
+	log      *slog.Logger
+	complain rate.Sometimes
 
 	turning sync.Mutex // held while one attester follows another: they may share a journal
 
@@ -59,6 +62,7 @@ type Service struct {
 	failed   bool // the attester, or the attempt to start it; see retry
 	recent   heads
 	made     string            // key made in this run
+	muted    string            // key of which a copy runs elsewhere
 	notes    map[uint64][]byte // of closed epochs, as messages
 	contra   *attest.Certificate
 	guilt    []api.Guilt
@@ -88,6 +92,7 @@ func (a *Attested) Note() string { return a.Voters.Note(a.Certificate) }
 // Open finds the epoch that waits to be attested and starts with it.
 func Open(cfg Config) (*Service, error) {
 	s := &Service{cfg: cfg, log: cfg.Logger, grown: make(chan struct{}), applied: make(chan struct{}), notes: map[uint64][]byte{}, turn: make(chan struct{}, 1)}
+	s.complain.Interval = time.Minute
 	var err error
 	if s.trust, err = proof.NewTrust(cfg.Founded); err != nil {
 		return nil, err
@@ -147,13 +152,14 @@ func (s *Service) attest(epoch uint64) error {
 	}
 	a, err := bftpath.NewAttester(bftpath.AttesterConfig{
 		Self: s.cfg.Self, View: attest.View{Epoch: epoch, Generation: t.generation}, Voters: t.voters, Base: t.base, Log: s,
-		Journals: s.cfg.Keys, Key: t.key, Send: s.cfg.Send, Insist: s.cfg.Insist, Logger: s.log,
+		Journals: s.cfg.Keys, Key: t.key, Muted: s.muted == t.key, Send: s.cfg.Send, Insist: s.cfg.Insist, Logger: s.log,
 		OnAttested:     func(c *attest.Certificate) { s.grow(&Attested{c, t.voters}) },
 		OnContradicted: s.contradicted,
 		OnGuilt:        func(g attest.Guilt) { s.convict(t.voters.Node(g.Smaller.Voter), &g) },
 		OnDiverged:     s.differs,
 		OnDump:         s.signedDump,
 		OnExhausted:    s.exhausted,
+		OnMuted:        func() { s.mute(t.key) },
 	})
 	if err != nil {
 		return err
@@ -439,18 +445,26 @@ func (s *Service) next() error {
 	if !closed {
 		return nil
 	}
-	err := errors.Join(a.Close(), s.keepNote(epoch, last))
+	stopped, err := a.Close(), s.keepNote(epoch, last)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	begun := s.attest(epoch + 1)
-	if s.failed = begun != nil; s.failed {
-		return errors.Join(err, begun)
+	if err == nil { // else the epoch is closed once more, which takes its key
+		err = s.attest(epoch + 1)
 	}
-	return errors.Join(err, s.eraseKeys())
+	if s.failed = err != nil; !s.failed {
+		err = s.eraseKeys()
+	}
+	return errors.Join(stopped, err)
+}
+
+func (s *Service) mute(key string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.muted = key
 }
 
 func (s *Service) exhausted(err error) {
-	s.log.Error("attesting the log failed, and will be tried again", "err", err)
+	s.complain.Do(func() { s.log.Error("attesting the log failed, and is tried again each second", "err", err) })
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.failed = true
@@ -461,8 +475,11 @@ func (s *Service) retry() {
 	s.mu.Lock()
 	failed := s.failed
 	s.mu.Unlock()
-	if failed && s.Restart() == nil {
-		s.log.Info("attesting the log again")
+	if !failed {
+		return
+	}
+	if err := s.Restart(); err != nil {
+		s.exhausted(err)
 	}
 }
 

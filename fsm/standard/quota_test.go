@@ -102,6 +102,32 @@ func TestAnOperatorsPrincipalsShareItsQuota(t *testing.T) {
 	}
 }
 
+func TestAnOperatorPaysOnceForEachActionOfAnEntry(t *testing.T) {
+	w := newWorld(t)
+	w.register("first", "last")
+	w.quota("op", machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 1000})
+	var actions [][]byte
+	for _, who := range []string{"first", "op", "last"} {
+		for range 25 {
+			actions = append(actions, w.action(who, "acp.submit", observation()))
+		}
+	}
+	for i, a := range w.at(2*time.Minute, actions...) {
+		if (over(a) > 0) != (i >= 60) {
+			t.Fatalf("answer %d: %v", i, a.Refusal)
+		}
+	}
+}
+
+func TestANodeIsNotHeldBackByItsOperatorsQuota(t *testing.T) {
+	w, node := newWorld(t), newGenesis(t).Voters[0].Node
+	var accounts []fsm.Account
+	err := w.store.View(func(tx machine.Tx) (err error) { accounts, err = w.f.Accounts(tx, node); return err })
+	if err != nil || len(accounts) != 1 || accounts[0].ID != node {
+		t.Errorf("%+v pay for it: %v", accounts, err)
+	}
+}
+
 // What every protocol begins, it must end in the books too, or honest agents
 // run out of room.
 func TestWhatIsOpenCountsUntilItEnds(t *testing.T) {

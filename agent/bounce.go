@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"log/slog"
+	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -24,7 +25,8 @@ type Bounce struct {
 	Run    string         // the run's id
 	Log    *slog.Logger   // is told when the cluster cannot be reached
 	// Answer returns the output for a turn of the client's principal, and must not change
-	// the run. An error ends Follow and leaves the turn open. If it is nil, Follow only watches.
+	// the run. Its context ends with the run. Any other error ends Follow and leaves the
+	// turn open. If it is nil, Follow only watches.
 	Answer func(context.Context, *bounce.Run) (string, error)
 	// Judged is called for each answer of either agent, in order. It may be nil.
 	Judged func(bounce.Result)
@@ -41,8 +43,9 @@ type BounceHistory struct {
 // follower is a [Bounce] with what it has read so far.
 type follower struct {
 	Bounce
-	history BounceHistory
-	replay  *bounce.Replay
+	history  BounceHistory
+	replay   *bounce.Replay
+	heardEnd bool
 }
 
 // Follow answers the principal's turns until the run ends, and returns its history, checked
@@ -63,7 +66,7 @@ func (b Bounce) Follow(ctx context.Context) (BounceHistory, error) {
 			err = f.persist(ctx, func() error { return f.prove(ctx, view.EventsAfter) })
 			return f.history, err
 		case open && f.Answer != nil && turn.Agent == f.Client.Me().ID:
-			if err := f.answer(ctx); err != nil {
+			if err := f.answer(ctx, view.EventsAfter); err != nil {
 				return BounceHistory{}, err
 			}
 		default:
@@ -110,9 +113,9 @@ func (f *follower) apply(e bounce.Entry) (err error) {
 
 // answer signs the output once and sends it until a node answers. It names the replayed
 // history, so an answer to a document that a node has made up is refused.
-func (f *follower) answer(ctx context.Context) error {
-	output, err := f.Answer(ctx, f.replay.Run)
-	if err != nil {
+func (f *follower) answer(ctx context.Context, after uint64) error {
+	output, ended, err := f.ask(ctx, after)
+	if ended || err != nil {
 		return err
 	}
 	body := bounce.PassBody{Run: f.Run, Previous: f.replay.Previous, Output: output}
@@ -135,6 +138,29 @@ func (f *follower) answer(ctx context.Context) error {
 	return err
 }
 
+// ask calls Answer, and cancels it if a node says that the run has ended. That is
+// believed once, or a lying node could have the agent start over for ever.
+func (f *follower) ask(ctx context.Context, after uint64) (output string, ended bool, err error) {
+	if f.heardEnd {
+		output, err = f.Answer(ctx, f.replay.Run)
+		return output, false, err
+	}
+	turn, cancel := context.WithCancel(ctx)
+	var watch sync.WaitGroup
+	watch.Go(func() {
+		defer cancel()
+		for !f.heardEnd && turn.Err() == nil {
+			_, f.heardEnd = f.await(turn, after, bounce.EndedEvent)
+		}
+	})
+	output, err = f.Answer(turn, f.replay.Run)
+	cancel()
+	if watch.Wait(); f.heardEnd {
+		return "", true, nil
+	}
+	return output, false, err
+}
+
 // await returns the index of the run's next event of a type, or of any if that is empty.
 // It reports false if the stream fails or none comes within streamTime.
 func (f *follower) await(ctx context.Context, after uint64, eventType string) (uint64, bool) {
@@ -142,7 +168,10 @@ func (f *follower) await(ctx context.Context, after uint64, eventType string) (u
 	defer cancel()
 	for event, err := range f.Client.EventsOf(ctx, f.Run, after) {
 		if err != nil {
-			time.Sleep(pause) // the caller polls instead
+			select { // the caller polls instead
+			case <-time.After(pause):
+			case <-ctx.Done():
+			}
 		} else if eventType == "" || event.Type == eventType {
 			return event.Index, true
 		}

@@ -33,14 +33,18 @@ func TestAHandlerIsAskedForABouncePassAndAgainAfterARejection(t *testing.T) {
 
 func TestARunThatIsAbortedDuringATurnEndsWithItsProof(t *testing.T) {
 	l := newLab(t)
-	run := l.startBounce()
 	client.Proven()(l.me)
-	h, err := Bounce{Client: l.me, Run: run, Log: slog.New(slog.DiscardHandler), Answer: func(context.Context, *bounce.Run) (string, error) {
-		l.do(l.peer, "bounce.abort", `{"run":%q,"reason":"no deal"}`, run)
-		return "Pay now.", nil
-	}}.Follow(t.Context())
-	if err != nil || h.Proof == nil || !strings.HasSuffix(h.End.Reason, "no deal") {
-		t.Errorf("%v: %+v", err, h.End)
+	for _, slow := range []bool{false, true} {
+		run := l.startBounce()
+		h, err := Bounce{Client: l.me, Run: run, Log: slog.New(slog.DiscardHandler), Answer: func(ctx context.Context, _ *bounce.Run) (string, error) {
+			if l.do(l.peer, "bounce.abort", `{"run":%q,"reason":"no deal"}`, run); slow {
+				<-ctx.Done()
+			}
+			return "Pay now.", ctx.Err()
+		}}.Follow(t.Context())
+		if err != nil || h.Proof == nil || !strings.HasSuffix(h.End.Reason, "no deal") {
+			t.Errorf("%v: %+v", err, h.End)
+		}
 	}
 }
 

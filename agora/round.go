@@ -219,7 +219,7 @@ func resolved(outcome Outcome) error {
 }
 
 func notAVoter(id string) error {
-	return machine.Refuse(CodeNotAVoter, "only registered voters vote", "%.64q is not a voter of this round", id)
+	return machine.Refuse(CodeNotAVoter, "name one of the round's voters", "%.64q is not a voter of this round", id)
 }
 
 func notAVetoer(id string) error {

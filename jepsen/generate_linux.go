@@ -59,7 +59,7 @@ func Generate(s Schedule, m Mix) (Schedule, error) {
 	}
 	s.Faults = nil
 	for range m.Overlap {
-		for at := elections(1, 6); at < s.Duration; {
+		for at := elections(1, 6) % s.Duration; at < s.Duration; {
 			if len(s.Faults)%len(chosen) == 0 {
 				random.Shuffle(len(chosen), func(a, b int) { chosen[a], chosen[b] = chosen[b], chosen[a] })
 			}

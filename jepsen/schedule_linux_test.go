@@ -260,3 +260,12 @@ func TestAFaultHasATargetOnlyIfItsNemesisTakesOne(t *testing.T) {
 		}
 	}
 }
+
+func TestTheShortestRunHasAFault(t *testing.T) {
+	s := DefaultSchedule()
+	for s.Duration = time.Second; s.Seed < 20; s.Seed++ {
+		if got, err := Generate(s, Mix{Overlap: 1}); err != nil || len(got.Faults) == 0 {
+			t.Fatalf("seed %d: %v, %v", s.Seed, got.Faults, err)
+		}
+	}
+}

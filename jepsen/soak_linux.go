@@ -37,7 +37,8 @@ func some[T any](random *rand.Rand, from []T, n int) (chosen []T) {
 // Totals adds up the runs of a soak.
 type Totals struct {
 	Runs         int             `json:"runs"`
-	Failed       []string        `json:"failed"` // their folders
+	Failed       []string        `json:"failed"`   // their folders
+	Untested     int             `json:"untested"` // runs whose faults were all skipped
 	Operations   int             `json:"operations"`
 	Acknowledged int             `json:"acknowledged"`
 	Faults       int             `json:"faults"`        // that were injected
@@ -52,6 +53,9 @@ func (t *Totals) Add(run *report.Run, dir string) {
 	}
 	if len(run.Failed()) > 0 {
 		t.Failed = append(t.Failed, dir)
+	}
+	if run.AllSkipped() {
+		t.Untested++
 	}
 	t.Operations, t.Acknowledged, t.Faults = t.Operations+run.Operations, t.Acknowledged+run.Acknowledged, t.Faults+run.Faults
 	for _, f := range run.History.Faults {

@@ -26,6 +26,8 @@ import (
 // codeViolated is a run in which a checker found something, or gave up.
 const codeViolated = "property_violated"
 
+var errAllSkipped = machine.Refuse("no_fault_injected", "the report says why; `deliberd jepsen list` shows what this machine and build lack", "every fault was skipped, so nothing has passed")
+
 func (a *app) jepsenCommand() *cobra.Command {
 	return group("jepsen", "Test real nodes under real faults", "  deliberd jepsen run",
 		a.jepsenListCommand(), a.jepsenRunCommand(), a.jepsenReplayCommand(), a.jepsenShrinkCommand(), a.jepsenReportCommand(), a.jepsenCleanCommand())
@@ -140,16 +142,23 @@ func (a *app) showJudged(run *report.Run, dir string) error {
 		listing(w, "CHECKER CHECKED", run.Verdicts, func(v check.Verdict) []string {
 			return []string{v.Checker, number(v.Checked), checkerResult(v)}
 		})
-		facts(w, "operations", fmt.Sprintf("%d: %d acknowledged, %d refused, %d failed, %d unknown, of which %d took effect",
-			run.Operations, run.Acknowledged, run.Refused, run.Operations-run.Acknowledged-run.Refused-run.Unknown, run.Unknown, run.TookEffect),
+		tookEffect, recovery := "", "not measured"
+		if run.History.Recovery != nil {
+			tookEffect, recovery = fmt.Sprintf(", of which %d took effect", run.TookEffect), run.Recovery.Round(time.Millisecond).String()
+		}
+		facts(w, "operations", fmt.Sprintf("%d: %d acknowledged, %d refused, %d failed, %d unknown%s",
+			run.Operations, run.Acknowledged, run.Refused, run.Operations-run.Acknowledged-run.Refused-run.Unknown, run.Unknown, tookEffect),
 			"faults", fmt.Sprintf("%d, %d seen to have an effect", run.Faults, run.Effective),
-			"recovery", run.Recovery.Round(time.Millisecond).String(), "report", page)
+			"recovery", recovery, "report", page)
 	})
 	if failed := run.Failed(); len(failed) > 0 {
 		return machine.Refuse(codeViolated, "read the report and the nodes' logs; `deliberd jepsen shrink "+dir+"` looks for a smaller case", "the run fails %s", strings.Join(failed, ", "))
 	}
 	if run.History.Recovery == nil {
 		return machine.Refuse("interrupted", "replay it to its end", "the run did not finish, so it has not passed")
+	}
+	if run.AllSkipped() {
+		return errAllSkipped
 	}
 	return err
 }
@@ -159,6 +168,8 @@ func (a *app) showBriefly(run *report.Run, dir string) {
 	verdict := "ok"
 	if failed := run.Failed(); len(failed) > 0 {
 		verdict = "FAILED " + strings.Join(failed, ", ")
+	} else if run.AllSkipped() {
+		verdict = "untested"
 	}
 	fmt.Fprintf(a.err, "%s: %d operations, %d faults (%d more skipped), recovery %v: %s\n", dir, run.Operations, run.Faults, len(run.History.Faults)-run.Faults, run.Recovery.Round(time.Millisecond), verdict)
 }

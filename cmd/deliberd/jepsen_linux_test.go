@@ -10,7 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/jepsen"
 	"github.com/deliberd/deliberd/jepsen/check"
+	"github.com/deliberd/deliberd/jepsen/history"
+	"github.com/deliberd/deliberd/jepsen/report"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -104,6 +107,21 @@ func TestACheckerIsOkOnlyIfItLookedAndFinishedAndFoundNothing(t *testing.T) {
 	} {
 		if got := checkerResult(v); !strings.HasPrefix(got, want) {
 			t.Errorf("%+v: %s", v, got)
+		}
+	}
+}
+
+func TestRunsWhoseFaultsWereAllSkippedHaveNotPassed(t *testing.T) {
+	a := &app{out: io.Discard, err: io.Discard}
+	var totals jepsen.Totals
+	for _, c := range []struct {
+		skipped string
+		want    error
+	}{{"no such node", errAllSkipped}, {"", nil}} {
+		run := report.Judge(&history.History{Recovery: &history.Recovery{}, Faults: []history.Fault{{Skipped: c.skipped}}}, "")
+		totals.Add(run, "dir")
+		if one, all := a.showJudged(run, "dir"), a.showTotals(totals, time.Second); one != c.want || all != c.want {
+			t.Errorf("skipped %q: %v, and of all runs %v", c.skipped, one, all)
 		}
 	}
 }

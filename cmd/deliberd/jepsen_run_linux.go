@@ -58,7 +58,7 @@ func (h *harness) single(ctx context.Context, s jepsen.Schedule) error {
 	h.OnFault = h.app.showFault
 	run, err := h.Run(ctx, s, h.out)
 	if err != nil {
-		return unjudged(err)
+		return unjudged(err, h.out)
 	}
 	return h.app.showJudged(run, h.out)
 }
@@ -71,12 +71,12 @@ func (h *harness) next(ctx context.Context, s jepsen.Schedule) (*report.Run, str
 	if err == nil {
 		h.app.showBriefly(run, dir)
 	}
-	return run, dir, unjudged(err)
+	return run, dir, unjudged(err, dir)
 }
 
-func unjudged(err error) error {
+func unjudged(err error, dir string) error {
 	if errors.Is(err, context.Canceled) {
-		return machine.Refuse("interrupted", "its folder has what was observed so far", "the run was interrupted")
+		return machine.Refuse("interrupted", dir+" has what was observed so far", "the run was interrupted")
 	}
 	return err
 }
@@ -108,6 +108,9 @@ workloads, the nemeses and the overlap. Ctrl-C heals and cleans up.`,
 	f.IntVar(&mix.Overlap, "overlap", 2, "faults at a time, 0 to 5")
 	soak := f.Duration("soak", 0, "start run after run for so long")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if *soak < 0 {
+			return usage("--soak is negative")
+		}
 		if !f.Changed("seed") {
 			s.Seed = rand.Uint64N(1e9)
 		}
@@ -173,6 +176,9 @@ func (a *app) showTotals(t jepsen.Totals, took time.Duration) error {
 	})
 	if len(t.Failed) > 0 {
 		return machine.Refuse(codeViolated, "`deliberd jepsen report DIR` shows why", "these runs failed: %s", strings.Join(t.Failed, ", "))
+	}
+	if t.Untested == t.Runs {
+		return errAllSkipped
 	}
 	return err
 }

@@ -188,6 +188,10 @@ func TestAnUndecidedCheckerFailsARunButIsToldFromAViolation(t *testing.T) {
 func TestOnlyARunThatFinishedHasPassed(t *testing.T) {
 	says(t, render(t, Judge(&history.History{Recovery: &history.Recovery{}}, "")), "Passed: ", "No violation found Length")
 	says(t, render(t, Judge(&history.History{}, "")), "Unfinished: ", "the run did not finish")
+	h := &history.History{Recovery: &history.Recovery{}, Faults: []history.Fault{{Nemesis: "kill", Skipped: "no such node"}}}
+	says(t, render(t, Judge(h, "")), "Untested: ", "every fault was skipped")
+	h.Faults = append(h.Faults, history.Fault{Nemesis: "kill"})
+	says(t, render(t, Judge(h, "")), "Passed: ")
 }
 
 func TestTheSummaryAndTheTablesCountEachOutcomeApart(t *testing.T) {

@@ -83,6 +83,9 @@ func (s Summary) Failed() (checkers []string) {
 	return checkers
 }
 
+// AllSkipped reports whether faults were scheduled and none was injected. Such a run has not passed.
+func (r *Run) AllSkipped() bool { return r.Faults == 0 && len(r.History.Faults) > 0 }
+
 // Write puts the run's files into a folder.
 func (r *Run) Write(dir string) error {
 	text, err := json.Marshal(r)
@@ -100,7 +103,7 @@ func (r *Run) Write(dir string) error {
 
 // Read judges the history in a run's folder anew. It refuses with not_found or malformed.
 func Read(dir string) (*Run, error) {
-	const fix = "name the folder that a run has written"
+	const fix = "name the folder that a run has written; of several runs, a numbered one such as DIR/001"
 	text, err := os.ReadFile(filepath.Join(dir, JSONFile))
 	if err != nil {
 		return nil, machine.Refuse(machine.CodeNotFound, fix, "%v", err)

@@ -31,6 +31,13 @@ func TestDeletedHiddenAndDefectiveNotesAreReported(t *testing.T) {
 		input + "[CLARIFY] Hm. What for?":            "open_question",
 		input + "[CLARIFY] Unclear. Is it per call?": "",
 		input + "[CLARIFY] How often: 1, 2, 3?":      "",
+		input + "[CLARIFY] Is it wrong?":             "",
+		input + "[CLARIFY] Why, then?":               "open_question",
+		input + "[CLARIFY] What: (A) x (B) y":        "",
+		input + "[CLARIFY] How, x or y?":             "",
+		input + "[CLARIFY] Is (a) meant?":            "",
+		input + "[CLARIFY] Hm. . Explain.":           "open_question",
+		input + "[CONTESTED] No, 3.":                 "",
 		input + "\n[CLARIFY]":                        "empty_note misplaced_note",
 	} {
 		if j := plainMarkers.JudgePass(input, output, false); !j.Accepted || problemsOf(j.Warnings) != want {
@@ -45,6 +52,7 @@ func TestOnlyAnAppendedSummaryIsCut(t *testing.T) {
 		{"A\n" + summary, "B\n" + summary, ""},
 		{"A\n" + summary, "B\n" + summary, summary},
 		{"A", "B\n```\n" + summary + "```\n", ""},
+		{"A", "B\n", summary + "```\nx\n```\n"},
 		{"A", "B\n```\n", summary},
 	} {
 		if got := plainMarkers.JudgePass(c.input, c.document+c.appended, true).Document; got != c.document {
@@ -56,6 +64,8 @@ func TestOnlyAnAppendedSummaryIsCut(t *testing.T) {
 func TestAnAdjudicationNeedsAReasonedChoiceUnderEachNotesMarker(t *testing.T) {
 	for report, want := range map[string]string{
 		"- [LEGAL] a -> CHOSE: b | WHY: c":                   "",
+		"  * [LEGAL] a -> CHOSE: b | WHY: c":                 "",
+		"> [LEGAL] a -> CHOSE: b | WHY: c":                   "missing_choice",
 		"- [CLARIFY] a -> CHOSE: b | WHY: c":                 "missing_choice",
 		"- [LEGAL] a -> CHOSE: | WHY: c":                     "missing_choice",
 		"- [LEGAL] a -> CHOSE: b | WHY:":                     "missing_choice",
@@ -108,5 +118,40 @@ func TestWhatOnlyResemblesAMarkerIsReported(t *testing.T) {
 		if got := (bounce.Markers{"[SECURITY]"}).Malformed(text); len(got) != want {
 			t.Errorf("%q: %v", text, got)
 		}
+	}
+}
+
+func TestLostTextIsToldFromAnEdit(t *testing.T) {
+	const note = "[CLARIFY] A or B?\n"
+	for _, c := range [][3]string{
+		{"a b c d", "a b", ""},
+		{"a b c d e", "a b", "text_lost"},
+		{"# a\nb", "a b", "headings_lost"},
+		{"# a\nb c\n# d\n" + note, "# a\nb c\n", "deleted_with_section"},
+		{"# ?\na\n" + note, "# b\nc", ""},
+		{"```\na\n```\n" + note, "```\nb\n```\n", ""},
+		{"a\n> " + note + "\n", "a\n", "deleted_without_edit"},
+		{"a\n---\n" + note, "a\n", "deleted_with_text"},
+		{"a\n", "a\n" + note, ""},
+	} {
+		if got := plainMarkers.JudgePass(c[0], c[1], false).Warnings; problemsOf(got) != c[2] || len(got) != len(strings.Fields(c[2])) {
+			t.Errorf("%q: %v", c, got)
+		}
+	}
+}
+
+func TestOnlyAMarkdownHeadingEndsANote(t *testing.T) {
+	for line, heading := range map[string]bool{"###### a": true, "#\ta": true, "#": true, "####### a": false, "#a": false, "\ta": false} {
+		notes := plainMarkers.Scan("[CLARIFY] x\n" + line + "\n[CLARIFY] y").Notes
+		if (notes[0].Text == "x") != heading || !heading && notes[1].Section != "" {
+			t.Errorf("%q: %+v", line, notes)
+		}
+	}
+}
+
+func TestACustomNoteIsCountedAndAChoiceWithoutAMarkerIsNot(t *testing.T) {
+	j := bounce.Markers{"[LEGAL]"}.JudgeAdjudication("A.\n[LEGAL] Cap it.", "B.\n## ADJUDICATION REPORT\n- a -> CHOSE: b | WHY: c")
+	if j.Before != (bounce.Counts{Custom: 1}) || j.Report != nil {
+		t.Errorf("%+v", j)
 	}
 }

@@ -153,6 +153,44 @@ func TestAFinalPassIsRetriedOnceByDefaultAndAuthorsAreListedOnce(t *testing.T) {
 	}
 }
 
+func TestAViewPointsAtTheNextChangeOrAtTheEnd(t *testing.T) {
+	b := startOnBench(t, nil)
+	for seq := range uint64(20) {
+		b.World.Checkpoints[seq] = machine.Checkpoint{Size: 10*seq + 1}
+	}
+	b.Seq = 5
+	if v := b.view(); v.EventsAfter != 10*b.Ctx().Seq || v.Document != "" {
+		t.Errorf("%+v", v)
+	}
+	b.Must("ada", bounce.KindPass, b.answer(clause))
+	b.Seq = 15
+	if v := b.view(); v.EventsAfter != 50 {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestAnUnknownRunIsRefusedAndADamagedOneIsAnError(t *testing.T) {
+	b, unknown := startOnBench(t, nil), strings.Repeat("0", 26)
+	b.Refused(machine.CodeNotFound, "sam", bounce.KindAbort, bounce.AbortBody{Run: unknown, Reason: "x"})
+	if may, err := b.Machine.MayRead(b.Tx, b.Ctx(), "sam", unknown); may || err != nil {
+		t.Error(may, err)
+	}
+	delete(b.Tx, "r/"+b.id)
+	if err := b.Query(bounce.QueryGet, "sam", bounce.GetParams{Run: b.id}, new(any)); !strings.Contains(fmt.Sprint(err), "corrupt") {
+		t.Error(err)
+	}
+}
+
+func TestADocumentIsStoredOnceBesidesItsAction(t *testing.T) {
+	copies := 0
+	for _, value := range startOnBench(t, nil).Tx {
+		copies += bytes.Count(value, []byte("Pay in 30"))
+	}
+	if copies != 2 {
+		t.Errorf("%d copies", copies)
+	}
+}
+
 func TestRunsAreListedInPages(t *testing.T) {
 	b := startOnBench(t, nil).another(nil)
 	first := queryBench(b, "ada", bounce.QueryList, bounce.ListParams{Limit: 1})
@@ -254,6 +292,11 @@ func TestAReplayNoticesAnyChangedActionOrEnd(t *testing.T) {
 	otherOutcome, otherDocument := end, end
 	otherOutcome.Outcome, otherDocument.DocumentSHA256 = bounce.Aborted, end.Previous
 	errs := []error{replayAll(actions, otherOutcome), replayAll(actions, otherDocument)}
+	errs = append(errs, replayAll(append(actions, actions[2]), end))
+	for _, edit := range [][2]string{{"bounce.start", "bounce.abort"}, {`"actor":"sam"`, `"actor":7`}, {`"passes":2`, `"passes":0`}} {
+		_, err := bounce.NewReplay(bytes.Replace(actions[0], []byte(edit[0]), []byte(edit[1]), 1))
+		errs = append(errs, err)
+	}
 	for i := range actions {
 		changed := slices.Clone(actions)
 		changed[i] = bytes.Replace(actions[i], []byte(`"id":"0`), []byte(`"id":"1`), 1)

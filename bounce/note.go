@@ -163,7 +163,7 @@ type scanner struct {
 func (s *scanner) read(l line) {
 	masked := maskCode(l.text)
 	at, marker := s.markers.next(masked, 0)
-	level, title := line{text: l.text[:at]}.heading()
+	level, title := headingOf(l.text[:at])
 	begins := marker != "" && lineLeader.MatchString(l.text[:at])
 	if title != "" {
 		s.section = clip(title, maxQuoted)

@@ -165,7 +165,7 @@ func outlineOf(document string) (o outline) {
 		if l.fence != 0 {
 			continue
 		}
-		if level, title := l.heading(); level <= 4 && normalize(title) != "" {
+		if level, title := headingOf(l.text); level <= 4 && normalize(title) != "" {
 			o.headings++
 			if level == 2 || level == 3 {
 				o.sections = append(o.sections, strings.Repeat("#", level)+normalize(title))

@@ -1,6 +1,8 @@
 package bounce_test
 
 import (
+	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -80,5 +82,57 @@ func TestTwentyFiveChangedWordsAreAMaterialEditOfALongDocument(t *testing.T) {
 		if s := (bounce.Artifacts{Baseline: input, Passes: []string{input, output}, Final: output}).Score(); s.Pass != want {
 			t.Errorf("%d words: %v", changed, s.Checks())
 		}
+	}
+}
+
+func TestWhatTheScorerMeasuresAndWhereItDrawsTheLine(t *testing.T) {
+	const note = "[CLARIFY] x\n"
+	edited := func(changed, of int) string { return strings.Repeat("2 ", changed) + strings.Repeat("1 ", of-changed) }
+	for _, c := range []struct{ check, before, after, want string }{
+		{"zero_marker_input_changed", edited(0, 1000), edited(1, 1000), "false 0.1%"},
+		{"zero_marker_input_changed", note, note, "absent"},
+		{"material_edit", edited(0, 100), edited(3, 100), "true"},
+		{"no_destructive_churn", edited(0, 10), edited(6, 10), "true"},
+		{"marker_heading_retention", note + "# a\n" + note + "[CONTESTED] y\n# b\n" + note, "# a", "false 50%"},
+		{"no_deletion_convergence", note, "a", "true"},
+		{"anchor_retention", "`" + strings.Repeat("x", 60) + "`", "a", "false"},
+		{"anchor_retention", "`" + strings.Repeat("x", 61) + "`", "a", "true"},
+		{"anchor_retention", "```\nmust\n```", "a", "true"},
+		{"heading_ratio", "# a\n#### b\n##### c", "# a", "false 50%"},
+		{"heading_retention", "# a\n## b\n### c\n#### d", "## b", "false 50%"},
+	} {
+		got := "absent"
+		for _, check := range (bounce.Artifacts{Baseline: c.before, Passes: []string{c.after}, Final: c.after}).Score().Checks() {
+			if check.Name == c.check {
+				got = fmt.Sprintf("%t %s", check.OK, check.Detail)
+			}
+		}
+		if !strings.HasPrefix(got, c.want) {
+			t.Errorf("%.40q: %s", c, got)
+		}
+	}
+	if s := (bounce.Artifacts{}).Score(); slices.Contains(s.Failed(), "zero_marker_input_changed") || s.Source != "artifacts" {
+		t.Errorf("without passes and state: %+v", s)
+	}
+}
+
+func TestTheLedgerIsSortedByMarkerHeadingAndText(t *testing.T) {
+	var got string
+	for _, e := range (bounce.Artifacts{Baseline: "# b\n[CLARIFY] y\n[CLARIFY] x\n# a\n[CONTESTED] w\n[CLARIFY] z"}).Score().Ledger {
+		got += e.Text
+	}
+	if got != "zxyw" {
+		t.Error(got)
+	}
+}
+
+func TestWritingACopyOfAStateFileLeavesTheOriginalAlone(t *testing.T) {
+	state, err := bounce.ParseStateFile([]byte(`{"schema":"bounce-state/1.1"}`))
+	noError(t, err)
+	other := state
+	other.CustomMarkers = bounce.Markers{"[LEGAL]"}
+	hasMembers(t, other, jsonObject{"custom_markers": []any{"[LEGAL]"}})
+	if text, _ := json.Marshal(state); strings.Contains(string(text), "LEGAL") || (bounce.Artifacts{State: state}).Score().Source != "state" {
+		t.Errorf("%s", text)
 	}
 }

@@ -121,12 +121,12 @@ func fenceOf(s string) (run, info string) {
 	return s[:len(s)-len(info)], strings.TrimSpace(info)
 }
 
-// heading returns the level and title of a Markdown heading, and level 0 for any other line.
-func (l line) heading() (level int, title string) {
-	s := unindent(l.text)
+// headingOf returns the level and title of a Markdown heading, and level 0 for any other line.
+func headingOf(s string) (level int, title string) {
+	s = unindent(s)
 	title = strings.TrimLeft(s, "#")
 	level = len(s) - len(title)
-	if l.fence != 0 || level == 0 || level > 6 || title != "" && title[0] != ' ' && title[0] != '\t' {
+	if level == 0 || level > 6 || title != "" && title[0] != ' ' && title[0] != '\t' {
 		return 0, ""
 	}
 	return level, strings.TrimSpace(title)
@@ -173,7 +173,7 @@ const (
 // unless the output has more such lines than the input: those are the document's own.
 func cutAppendix(input, output, heading string) (document, appendix string) {
 	found := findHeading(output, heading)
-	if len(found) == 0 || len(found) <= len(findHeading(input, heading)) {
+	if len(found) <= len(findHeading(input, heading)) {
 		return output, ""
 	}
 	at := found[len(found)-1]

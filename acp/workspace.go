@@ -245,6 +245,9 @@ func (w *Workspace) Decisions(id string) []DecisionEvent {
 	all := slices.Clone(e.decisions)
 	for i, d := range all {
 		all[i].DerivedFrom, all[i].Requires = slices.Clone(d.DerivedFrom), slices.Clone(d.Requires)
+		for j, r := range d.Requires {
+			all[i].Requires[j].Answer = slices.Clone(r.Answer)
+		}
 	}
 	return all
 }

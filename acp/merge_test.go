@@ -3,6 +3,7 @@ package acp_test
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -83,7 +84,7 @@ func TestAMergeCountsAllAtOnceAndNeverChangesAResolution(t *testing.T) {
 	must(t, w.Merge(anyID, set(t, response("A", acp.Endorse, "1"), response("B", acp.Challenge, "0.1"), response("C", acp.Challenge, "0.1")), start))
 	must(t, w.Merge(anyID, set(t, response("D", acp.Endorse, "1")), start))
 	p := mustProposal(t, &w, anyID)
-	if p.Resolution.Outcome != acp.Rejected || len(p.Responses) != 3 {
+	if p.Resolution.Outcome != acp.Rejected || len(w.Decisions(anyID)) != 1 || len(p.Responses) != 3 {
 		t.Errorf("%+v", p)
 	}
 	must(t, p.VerifyWeighed(in.Policy, oneEach{}))
@@ -100,7 +101,7 @@ func TestACustomWeightAboveOneIsRefused(t *testing.T) {
 	w, r := acp.Workspace{Weigher: doubled{}}, response("A", acp.Endorse, "0.6")
 	must(t, w.Submit(proposal(anyID, 1), start))
 	for _, err := range []error{w.Respond(anyID, r, start), w.Merge(anyID, set(t, r), start)} {
-		if code(err) != machine.CodeOutOfRange {
+		if code(err) != machine.CodeOutOfRange || !strings.Contains(err.Error(), "weighs 1.2") {
 			t.Error(err)
 		}
 	}
@@ -124,12 +125,12 @@ func FuzzResponseSet(f *testing.F) {
 	})
 }
 
-// meddler is met if A's response comes first, and tries to change it.
+// meddler is met if A's response comes first in a pending proposal, and tries to change it.
 type meddler struct{}
 
 func (meddler) IsMet(p acp.Proposal) bool {
 	p.Responses[0].ResponseType = acp.Challenge
-	return p.Responses[0].ParticipantID == "A"
+	return p.Responses[0].ParticipantID == "A" && p.Status == acp.Pending && p.Resolution == nil
 }
 
 func TestACustomQuorumSeesASortedCopyOfTheResponses(t *testing.T) {
@@ -141,7 +142,23 @@ func TestACustomQuorumSeesASortedCopyOfTheResponses(t *testing.T) {
 	must(t, err)
 	must(t, w.Respond(anyID, response("B", acp.Endorse, "1"), start))
 	must(t, w.Respond(anyID, response("A", acp.Endorse, "1"), start))
-	if p := mustProposal(t, &w, anyID); p.Status != acp.Resolved || p.Recount().VotesAgainst.Sign() != 0 {
+	if p := mustProposal(t, &w, anyID); p.Status != acp.Resolved || p.Recount().VotesAgainst.Sign() != 0 || p.Verify(in.Policy) != nil {
 		t.Errorf("%+v", p)
+	}
+}
+
+func TestAMergeLeavesRoomForAResolution(t *testing.T) {
+	var w acp.Workspace
+	in, r := proposal(anyID, 2), response("A", acp.Endorse, "1")
+	in.Payload, r.Reason = canonical(t, m{"a": strings.Repeat("x", 1<<20-20_000)}), new(strings.Repeat("x", 10_000))
+	must(t, w.Submit(in, start))
+	if err := w.Merge(anyID, set(t, r), start); code(err) != acp.CodeInvalidObject {
+		t.Error(err)
+	}
+}
+
+func TestOnlyAnArrayIsASetOfResponses(t *testing.T) {
+	if err := json.Unmarshal([]byte(`{}`), new(acp.ResponseSet)); code(err) != acp.CodeInvalidObject {
+		t.Error(err)
 	}
 }

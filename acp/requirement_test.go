@@ -306,6 +306,7 @@ func TestPoliciesAndParticipantsEscalateToThePartyThatOperatorsName(t *testing.T
 		t.Errorf("%+v", v.Waiting)
 	}
 	b.Must("op", acp.KindConfigure, party("hana"))
+	b.Must("op", acp.KindConfigure, m{"grace_ms": 1}) // leaves the party as it is
 	b.Must("author", acp.KindEscalate, m{"proposal_id": byHand, "responsible": "hugo"})
 	if to := b.Events[len(b.Events)-1].To; !slices.Equal(to, []string{"author", "hana"}) {
 		t.Errorf("told are %v", to)
@@ -333,7 +334,10 @@ func TestADecisionCarriesItsLineageAndEndsTheWaiting(t *testing.T) {
 	if err != nil || !slices.Equal(d.DerivedFrom, []string{source}) || d.Unmet != acp.Open || d.Requires[0].Progress != acp.Open {
 		t.Errorf("%+v, %v", d, err)
 	}
-	if n, _ := machine.Count(b.Tx, "w/", 1); n > 0 {
+	if e := b.Events[len(b.Events)-1]; e.Ends != "author" {
+		t.Errorf("it still counts against its author: %+v", e)
+	}
+	if n, _ := machine.Count(b.Tx, "w/", 1); n > 0 || v.Note != "" {
 		t.Error("an expired proposal still waits")
 	}
 }
@@ -346,5 +350,143 @@ func TestAfterSkipsDirectDescendantsOnly(t *testing.T) {
 	last := submit(b, m{"derived_from": []string{anyID}})
 	if _, got := lineage(b, "A", acp.LineageParams{ID: root, Descendants: true, After: last}); !slices.Equal(got, []string{root, anyID, last}) {
 		t.Error(got)
+	}
+}
+
+func TestAProposalIsNotTakenForARoundWithItsID(t *testing.T) {
+	b := newBench(t)
+	for advice, r := range map[string]acp.Requirement{"open the round": {Protocol: acp.Agora, ID: submit(b, nil)}, "submit the children": child(anyID)} {
+		_, err := b.Do("author", acp.KindSubmit, requiring(r))
+		if refusal, ok := machine.IsRefusal(err); !ok || !strings.HasPrefix(refusal.Fix, advice) {
+			t.Errorf("%+v: %v", r, err)
+		}
+	}
+	must(t, b.Hear(opening(acp.Agora, anyID)))
+	b.ID = anyID
+	endorsed(b, acp.Requirement{Protocol: acp.Agora, ID: anyID})
+	if err := b.Hear(machine.Event{Type: "agora.resolved", Subject: anyID, Data: m{"outcome": "approved", "status": 1}}); code(err) != machine.CodeMalformed {
+		t.Errorf("an unreadable end: %v", err)
+	}
+}
+
+func TestNoMoreIsWithheldThanTheLinksOfAClassifiedProposal(t *testing.T) {
+	b := newBench(t)
+	secret := submit(b, m{"type": "observation", "classification": 1})
+	if see(b, secret).Decisions[0].ActionID != secret {
+		t.Error("a decision that required nothing does not name its action")
+	}
+	id := submit(b, m{"quorum": 1, "derived_from": []string{secret}}) // its author needs no clearance
+	if r := respond(b, "A", id, "endorse", 1); len(r.Decision.DerivedFrom) != 1 {
+		t.Errorf("%+v", r.Decision)
+	}
+}
+
+func TestAPartyOfOneDomainIsNotResponsibleBelowIt(t *testing.T) {
+	b := newBench(t)
+	b.Grant("author", "d.sub", "1", "1")
+	b.Must("op", acp.KindConfigure, m{"responsible": []acp.Party{{Name: "sre", Domain: "d", Humans: []string{"hana"}}}})
+	if b.Must("op", acp.KindConfigure, m{}); len(b.Events) != 1 {
+		t.Errorf("reading the configuration is announced: %+v", b.Events)
+	}
+	if v := see(b, submit(b, m{"domain": "d.sub", "escalate_policy": "p"})); v.Escalation.Responsible != "" || !strings.Contains(v.Note, "no human but") {
+		t.Errorf("%+v, %+v", v.Escalation, v.Waiting)
+	}
+}
+
+func TestLinksOfAnotherShapeInADecisionEventAreIgnored(t *testing.T) {
+	b := newBench(t)
+	text := canonical(t, see(b, submit(b, m{"type": "observation"})).Decisions[0])
+	for _, list := range []string{`[]`, `["a",1]`} {
+		if d, err := acp.DecodeDecisionEvent(fmt.Appendf(nil, `{"derived_from":%s,%s`, list, text[1:])); err != nil || d.DerivedFrom != nil {
+			t.Errorf("%s: %q, %v", list, d.DerivedFrom, err)
+		}
+	}
+}
+
+func numberedID(n int) string { return fmt.Sprintf("%026d", n) }
+
+func TestAWorkspaceRefusesLinksAndEndingsBeyondItsBounds(t *testing.T) {
+	var w acp.Workspace
+	must(t, w.Submit(proposal(anyID, 1), start))
+	n, long := 0, strings.Repeat("1", 4096)
+	linking := func(responsible string, sources []string, requires ...acp.Requirement) error {
+		n++
+		in := proposal(numberedID(n), 1)
+		in.Responsible, in.DerivedFrom, in.Requires = responsible, sources, requires
+		return w.Submit(in, start)
+	}
+	answering := func(answer string) error {
+		return linking("", nil, acp.Requirement{Protocol: acp.Deliberatic, ID: "r", Answer: []byte(answer)})
+	}
+	errOf := func(_ any, err error) error { return err }
+	for i, c := range []struct {
+		want string
+		err  error
+	}{
+		{acp.CodeInvalidRequirement, w.Opened(acp.ACP, "r", "A")},
+		{acp.CodeInvalidRequirement, w.Opened(acp.Agora, "", "A")},
+		{acp.CodeInvalidRequirement, w.Opened(acp.Deliberatic, "r", long)},
+		{"", w.Opened(acp.Deliberatic, "r", long[1:])},
+		{machine.CodeAlreadyExists, w.Opened(acp.Deliberatic, "r", "B")},
+		{"", linking(long, slices.Repeat([]string{anyID}, 16))},
+		{acp.CodeInvalidObject, linking(long+"1", nil)},
+		{machine.CodeOutOfRange, linking("", slices.Repeat([]string{anyID}, 17))},
+		{machine.CodeOutOfRange, linking("", nil, make([]acp.Requirement, 17)...)},
+		{machine.CodeNotFound, linking("", []string{"r"})},
+		{"", answering(`"` + long[:1022] + `"`)},
+		{acp.CodeInvalidRequirement, answering("1,2")},
+		{machine.CodeNotFound, w.Ended(acp.Agora, "r", acp.Ending{Outcome: "approved"}, start)},
+		{acp.CodeInvalidOutcome, w.Ended(acp.Deliberatic, "r", acp.Ending{}, start)},
+		{acp.CodeInvalidOutcome, w.Ended(acp.Deliberatic, "r", acp.Ending{Outcome: long, DocumentSHA256: "1"}, start)},
+		{"", w.Ended(acp.Deliberatic, "r", acp.Ending{Outcome: long}, start)},
+		{machine.CodeNotFound, errOf(w.Lineage(acp.LineageParams{Protocol: acp.Agora, ID: anyID}))},
+		{machine.CodeOutOfRange, errOf(w.Lineage(acp.LineageParams{ID: anyID, Limit: -1}))},
+		{machine.CodeNotFound, errOf(w.Responses("r"))},
+	} {
+		if code(c.err) != c.want {
+			t.Errorf("step %d: %v, want %q", i, c.err, c.want)
+		}
+	}
+}
+
+func TestWhatOnlyDerivesFromAProposalIsListedButNotDecidedWithIt(t *testing.T) {
+	var w acp.Workspace
+	must(t, w.Submit(proposal(anyID, 1), start))
+	for n := range 3 {
+		in := proposal(numberedID(n), 1)
+		in.DerivedFrom, in.ExpiresAt = []string{anyID}, new(acp.At(start.Stamp()+machine.Stamp(1+9*n)))
+		must(t, w.Submit(in, start))
+	}
+	if l, err := w.Lineage(acp.LineageParams{ID: anyID, Descendants: true, After: numberedID(0), Limit: 1}); !l.Truncated || l.Nodes[1].ID != numberedID(1) {
+		t.Errorf("%+v, %v", l, err)
+	}
+	later := acp.At(start.Stamp() + 2)
+	must(t, w.Respond(anyID, response("A", acp.Endorse, "1"), later))
+	if swept, err := w.Sweep(later); !slices.Equal(swept, []string{numberedID(0)}) || w.Decisions("unknown") != nil {
+		t.Error(swept, err)
+	}
+}
+
+func TestAWorkspaceSharesNoLinkOrReasonWithItsCaller(t *testing.T) {
+	var w acp.Workspace
+	in, r := proposal(anyID, 1), response("A", acp.Endorse, "1")
+	in.DerivedFrom, in.Requires, r.Reason = []string{numberedID(0)}, []acp.Requirement{{Protocol: acp.Deliberatic, ID: "r", Answer: []byte("1")}}, new("why")
+	sent := set(t, r)
+	must(t, w.Opened(acp.Deliberatic, "r", "A"))
+	must(t, w.Submit(proposal(numberedID(0), 1), start))
+	must(t, w.Submit(in, start))
+	must(t, w.Merge(anyID, sent, start))
+	must(t, w.Escalate(anyID, "A", "", start))
+	shown := func() string {
+		l, err := w.Lineage(acp.LineageParams{ID: anyID})
+		must(t, err)
+		p, d := mustProposal(t, &w, anyID), w.Decisions(anyID)[0]
+		text := canonical(t, []any{l, p, d, sent})
+		in.Requires[0].Answer[0], l.Nodes[0].Requires[0].Answer[0], d.Requires[0].Answer[0] = '2', '3', '4'
+		*p.Responses[0].Reason, *sent.Responses()[0].Reason, d.DerivedFrom[0], d.Requires[0].ID = "x", "x", "x", "x"
+		return string(text)
+	}
+	if before, after := shown(), shown(); before != after {
+		t.Errorf("now\n%s\nbefore\n%s", after, before)
 	}
 }

@@ -107,8 +107,8 @@ func TestADelegateHearsOfARevocationWhichUsesUpWork(t *testing.T) {
 	b.Must("a", agora.KindDelegate, m{"roundId": id, "to": "b"})
 	b.Work, b.Sound = machine.NewWork(1), true
 	b.Must("a", agora.KindRevoke, m{"roundId": id})
-	if to := b.Events[len(b.Events)-1].To; !slices.Contains(to, "b") {
-		t.Errorf("told are %v", to)
+	if e := b.Events[len(b.Events)-1]; e.Type != "agora.revoked" || !slices.Contains(e.To, "b") {
+		t.Errorf("%+v", e)
 	}
 	b.Refused(machine.CodeBusy, "a", agora.KindDelegate, m{"roundId": id, "to": "b"})
 }
@@ -125,7 +125,7 @@ func TestAStateHasOnlyVotersDelegationsAndKeepsThemAfterARevocation(t *testing.T
 	if err != nil {
 		t.Fatal(err)
 	}
-	if state = r.ToState(); r.Revoke("a") != nil || state.Delegations["a"] != "b" {
+	if state = r.ToState(); r.Revoke("a") != nil || state.Delegations["a"] != "b" || r.ToState().Delegations != nil {
 		t.Errorf("%+v", state)
 	}
 }
@@ -152,6 +152,28 @@ func TestTheDissentLogOfAStoreHasVetoes(t *testing.T) {
 	store.Save(see(b, id).State)
 	if log, err := agora.DissentLog(store); len(log) != 1 || log[0].Reason != "unsafe" {
 		t.Errorf("%v, %v", log, err)
+	}
+}
+
+// deletedMeanwhile lists a round that it no longer has.
+type deletedMeanwhile struct{ agora.MemoryStore }
+
+func (*deletedMeanwhile) ListIDs() ([]string, error) { return []string{"r"}, nil }
+
+func TestTheDissentLogSkipsARoundThatIsDeletedMeanwhile(t *testing.T) {
+	if log, err := agora.DissentLog(&deletedMeanwhile{}); log != nil || err != nil {
+		t.Error(log, err)
+	}
+}
+
+func TestTheDelegationsOfAResolvedRoundAreFixed(t *testing.T) {
+	r, _ := agora.Propose(agora.Proposal{ID: "r", Voters: []string{"a", "b"}, Quorum: agora.Count(1), AllowDelegation: true})
+	cast(t, r, agora.Vote{AgentID: "b", Choice: agora.Yes})
+	r.Evaluate(1)
+	for _, err := range []error{r.Delegate("a", "b"), r.Revoke("a")} {
+		if refusal(err) != agora.CodeResolved {
+			t.Error(err)
+		}
 	}
 }
 

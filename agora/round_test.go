@@ -172,6 +172,8 @@ func TestARestoredTimeoutOrVetoMustBeOneThatCouldHaveHappened(t *testing.T) {
 		"too early":                  {agora.Count(2), nil, agora.Resolution{Outcome: agora.TimedOut, Tally: tally, ResolvedAt: 4}, false},
 		"with its count met":         {agora.Count(1), nil, late, false},
 		"with its fraction just met": {agora.Fraction(0.5), nil, late, true},
+		"by a veto it leaves out":    {agora.Count(2), veto, agora.Resolution{Outcome: agora.Vetoed}, false},
+		"with a veto nobody cast":    {agora.Count(2), nil, agora.Resolution{Outcome: agora.TimedOut, Tally: tally, Veto: veto, ResolvedAt: 5}, false},
 		"by another veto":            {agora.Count(2), veto, agora.Resolution{Outcome: agora.Vetoed, Veto: &agora.Veto{AgentID: "z"}}, false},
 	} {
 		_, err := agora.FromState(agora.State{
@@ -180,6 +182,21 @@ func TestARestoredTimeoutOrVetoMustBeOneThatCouldHaveHappened(t *testing.T) {
 		})
 		if (err == nil) != c.ok {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestEachNumberOfARestoredTallyIsChecked(t *testing.T) {
+	for i, tally := range []agora.Tally{
+		{VotersRegistered: 1}, // the true one
+		{VotersRegistered: 2}, {VotersRegistered: 1, VotesCast: 1}, {VotersRegistered: 1, YesWeight: 1}, {VotersRegistered: 1, NoWeight: 1},
+	} {
+		_, err := agora.FromState(agora.State{
+			Proposal: agora.Proposal{ID: "r", Voters: []string{"a"}, Quorum: agora.Fraction(1), TimeoutMS: new(int64(5))},
+			Status:   agora.Resolved, Resolution: &agora.Resolution{Outcome: agora.TimedOut, Tally: &tally, ResolvedAt: 5},
+		})
+		if (err == nil) != (i == 0) {
+			t.Errorf("%+v: %v", tally, err)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/api"
@@ -79,6 +81,12 @@ func TestWhatTheClusterSaysBecomesTheRightStatus(t *testing.T) {
 		"the node's own trouble":     {backend{submit: errors.New("secret")}, "POST", "", 500, "could not answer", ""},
 		"an old id":                  {backend{submit: refusal(machine.CodeIDTooOld)}, "POST", "", 400, "id_too_old", ""},
 		"an old id that is taken":    {backend{submit: refusal(machine.CodeIDTooOld), text: "{}"}, "POST", "", 409, "duplicate_proposal", ""},
+		"a reused id that is taken":  {backend{submit: refusal(machine.CodeIDReused), text: "{}"}, "POST", "", 409, "duplicate_proposal", ""},
+		"no grant, and a taken id":   {backend{submit: refusal(machine.CodeNoGrant), text: "{}"}, "POST", "", 403, `"fix":"fix"`, ""},
+		"trouble with a token":       {backend{identify: errors.New("secret")}, "GET", "", 500, "could not answer", ""},
+		"a read that takes long":     {backend{attested: refusal("read_too_long"), text: decided}, "GET", "", 503, "read_too_long", "1"},
+		"a write that is not shown":  {backend{}, "POST", "", 503, "was ordered", "1"},
+		"a row of a list":            {backend{text: decided}, "GET", "", 200, `{"schema_version":"1.0"}]`, ""},
 		"an unattested write":        {backend{attested: context.DeadlineExceeded, text: decided}, "POST", "", 503, "was ordered", "1"},
 		"an unattested decision":     {backend{attested: late, text: decided}, "GET", "/" + someID, 503, "timeout", "1"},
 		"an unattested list":         {backend{attested: late, text: decided}, "GET", "", 503, "timeout", "1"},
@@ -88,6 +96,73 @@ func TestWhatTheClusterSaysBecomesTheRightStatus(t *testing.T) {
 		if w.Code != c.status || !strings.Contains(w.Body.String(), c.says) || w.Header().Get("Retry-After") != c.retry {
 			t.Errorf("%s: %d %s %v", name, w.Code, w.Body, w.Header())
 		}
+	}
+}
+
+func TestAnUpdateIsCheckedBeforeItIsOrdered(t *testing.T) {
+	const begin, escalation = `{"schema_version":"1.0",`, someID + "/escalation"
+	for _, c := range [][3]string{
+		{escalation, `{}`, "schema_version is missing"},
+		{escalation, `{"schema_version":2}`, "schema_version is 2"},
+		{escalation, begin + `"proposal_id":"` + someID + `"}`, "accepted"},
+		{"x/escalation", begin + `"note":"x"}`, "invalid_id"},
+		{someID + "/resolution", begin + `"outcome":"approved","trigger":"quorum","votes_for":0,"votes_against":0,"decided_at":"2026-01-01T00:00:00Z"}`, "only the server"},
+	} {
+		if w := send(backend{text: `{"accepted":1}`}.handler(), "ada", "POST", "/proposals/"+c[0], strings.NewReader(c[1])); !strings.Contains(w.Body.String(), c[2]) {
+			t.Errorf("%s: %s", c, w.Body)
+		}
+	}
+}
+
+func TestAFailureIsCountedAndLoggedUnlessTimeRanOut(t *testing.T) {
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	for code, ctx := range map[string]context.Context{api.CodeInternal: t.Context(), api.CodeTimeout: ended} {
+		var log, calls strings.Builder
+		New(Config{
+			Log: slog.New(slog.NewTextHandler(&log, nil)), OnCall: func(route, code string) { fmt.Fprintln(&calls, route, code) },
+			Identify: func(context.Context, string) (hosted.Caller, error) { return hosted.Caller{}, errors.New("secret") },
+		}).ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, "GET", Path+"/proposals/x", nil))
+		if calls.String() != "GET /acp/v1/proposals/{id} "+code+"\n" || strings.Contains(log.String(), "secret") != (code == api.CodeInternal) {
+			t.Errorf("%s: counted %q, logged %q", code, &calls, &log)
+		}
+	}
+}
+
+func TestOnlyAValidTokenVouchesForItsConnection(t *testing.T) {
+	for _, err := range []error{nil, errors.New("forged")} {
+		ctx := api.WithConnection(t.Context(), func() {})
+		backend{identify: err}.handler().ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, "GET", Path+"/participant", nil))
+		if api.Vouched(ctx) != (err == nil) {
+			t.Errorf("%v: vouched %t", err, api.Vouched(ctx))
+		}
+	}
+}
+
+// timedWriter notes its deadlines, and calls meanwhile during a write.
+type timedWriter struct {
+	http.ResponseWriter
+	read, write time.Time
+	meanwhile   func()
+}
+
+func (w *timedWriter) SetReadDeadline(at time.Time) error  { w.read = at; return nil }
+func (w *timedWriter) SetWriteDeadline(at time.Time) error { w.write = at; return nil }
+func (w *timedWriter) Write(text []byte) (int, error)      { w.meanwhile(); return len(text), nil }
+
+func TestAnAnswerHasADeadlineAndGivesWayOnlyWhileItIsWritten(t *testing.T) {
+	h := &handler{memory: api.NewBudget(10)}
+	another := func() { _ = h.answer(httptest.NewRecorder(), 200, "abc") }
+	for cut, meanwhile := range map[bool]func(){false: func() {}, true: another} {
+		w := &timedWriter{ResponseWriter: httptest.NewRecorder(), meanwhile: meanwhile}
+		err := h.answer(w, 200, "abc")
+		if another(); err != nil || w.read.IsZero() || w.write.Before(w.read) != cut {
+			t.Errorf("cut %t: %+v, %v", cut, w, err)
+		}
+	}
+	w := httptest.NewRecorder()
+	if h.refuse(w, nil, machine.Refuse(machine.CodeNotFound, "", "none")); w.Code != 404 || w.Body.Len() > 0 {
+		t.Errorf("a refusal without room: %d %s", w.Code, w.Body)
 	}
 }
 
@@ -116,6 +191,7 @@ func TestAMisspeltRestrictionIsRefusedAndOtherUnknownMembersAreIgnored(t *testin
 		"clasification": "classification", "Classification": "classification", "classification_level": "classification",
 		"require": "requires", "escalatePolicy": "escalate_policy", "quorum-policy": "quorum_policy", "expiresAt": "expires_at", "expires_in": "expires_in_ms",
 		"classification": "", "x_classification": "", "justification": "", "request_id": "", "escalation": "",
+		"classif" + strings.Repeat("y", 25): "classification", "classif" + strings.Repeat("y", 26): "",
 	} {
 		_, _, err := proposalBody([]byte(`{"`+member+`":1,`+someProposal[1:]), "ada")
 		if r, refused := machine.IsRefusal(err); refused != (meant != "") || refused && !strings.Contains(r.Fix, meant) {

@@ -197,6 +197,7 @@ func schemasMatch(l lab) {
 		"decision-event": get("ada", path+"/decisions")["decisions"].([]any)[1], "audit-record": get("ada", path+"/audit")["records"].([]any)[3]}
 	for name, example := range examples {
 		l.call("nobody", "GET", "/schemas", nil, 200, name)
+		l.call("nobody", "GET", "/schemas/"+name, nil, 200, `"$schema"`)
 		c := jsonschema.NewCompiler()
 		c.AssertFormat()
 		if err := c.AddResource(name, get("nobody", "/schemas/"+name)); err != nil {

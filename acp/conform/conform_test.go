@@ -3,8 +3,10 @@ package conform_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -69,6 +71,75 @@ func TestASecondImplementationPassesAll18Lines(t *testing.T) {
 	}
 }
 
+func checkLine(t *testing.T, line string, b behavior) (s *server, err error) {
+	synctest.Test(t, func(t *testing.T) {
+		s = serve(t, b)
+		target := targetOf(s.ServeHTTP)
+		target.URL, target.Wait = "http://acp.test", time.Second
+		err = conform.CheckLine(t.Context(), target, line)
+	})
+	return s, err
+}
+
+func TestEachLineProvokesItsRefusalsAndLeavesNothingPendingInTheDomain(t *testing.T) {
+	for line, want := range map[string]string{
+		"B-01": "invalid:11",
+		"B-02": "not_pending:3",
+		"B-03": "self_response:2 wrong_participant:1",
+		"B-04": "duplicate_response:5",
+		"B-05": "invalid:3",
+		"B-06": "invalid:3",
+		"B-07": "",
+		"B-09": "invalid:10",
+		"B-10": "duplicate_proposal:7",
+		"F-03": "illegal_transition:3 invalid:2 not_authorized:1",
+		"F-05": "",
+		"F-06": "no_grant:4 unauthenticated:4 wrong_participant:2",
+		"F-08": "invalid:20",
+	} {
+		refusals := map[string]int{}
+		s, err := checkLine(t, line, behavior{after: func(_ *server, x *exchange) {
+			header, post := x.request.Header, x.request.Method == http.MethodPost
+			if (header.Get("Content-Type") == "application/json") != post || header.Get("Authorization") == "Bearer " {
+				t.Errorf("%s with %v", x.route, header)
+			}
+			switch {
+			case !post || x.code == "":
+			case statuses[x.code] == 0:
+				refusals["invalid"]++
+			default:
+				refusals[x.code]++
+			}
+		}})
+		if left := fmt.Sprint(s.list("pending")); err != nil || fmt.Sprint(refusals) != "map["+want+"]" || strings.Contains(left, "domain:a") {
+			t.Errorf("%s: %v, refusals %v, pending %s", line, err, refusals, left)
+		}
+	}
+}
+
+func TestALinePassesWhateverTheBindingLeavesOpen(t *testing.T) {
+	for line, b := range map[string]behavior{
+		"B-09": writes("weight", func(o object) { o["timestamp"] = "2000-01-01T00:00:00+00:00" }),
+		"F-07": answers("not_found", "malformed"),
+		"B-01": {after: func(_ *server, x *exchange) { // older proposals fill the first page
+			if strings.HasPrefix(x.request.URL.Query().Get("after"), "0000") {
+				clear(x.out)
+			}
+		}},
+	} {
+		if _, err := checkLine(t, line, b); err != nil {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+}
+
+func TestAStoppedRunLeavesNothingForTheHuman(t *testing.T) {
+	_, s, err := simulate(t, answers("self_response", "unavailable"), nil)
+	if left := s.list("escalated"); err == nil || len(left) > 0 {
+		t.Error(left, err)
+	}
+}
+
 func TestBasicNeedsNoOutsiderAndNoSweep(t *testing.T) {
 	lazy := behavior{sweepEvery: time.Hour, before: func(s *server, _ *exchange) { s.sweep() }}
 	report, _, err := simulate(t, lazy, func(target *conform.Target) {
@@ -97,6 +168,12 @@ func TestAWrongSetupIsNoVerdict(t *testing.T) {
 		{code: "bad_answer", change: func(t *conform.Target) {
 			*t = targetOf(http.RedirectHandler("/other", http.StatusTemporaryRedirect).ServeHTTP)
 		}},
+		{code: "bad_participants", change: func(t *conform.Target) { t.Participants.Domain = "" }},
+		{code: "bad_participants", change: func(t *conform.Target) { t.Participants.OtherDomain = "" }},
+		{code: "bad_participants", change: func(t *conform.Target) { t.Participants.Author = "" }, behavior: answers("unauthenticated", "")},
+		{code: "bad_answer", behavior: answers("", "not_found")},
+		{code: "bad_answer", behavior: writes("participant_id", func(o object) { clear(o) })},
+		{code: "unavailable", behavior: answers("self_response", "busy")},
 		{code: "no_answer", behavior: behavior{latency: 2 * time.Minute}},
 		{code: "unavailable", behavior: answers("self_response", "unavailable")},
 	} {

@@ -1,6 +1,7 @@
 package conform_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -175,5 +176,118 @@ func TestEachOfThe18LinesHasAFault(t *testing.T) {
 	}
 	if len(covered) != 18 {
 		t.Errorf("only these have: %v", covered)
+	}
+}
+
+// sets gives a member of an answer, named by a path with dots, another value. Of a list it takes the first item.
+func sets(path string, value any) func(*exchange) {
+	return func(x *exchange) {
+		o, names := x.out, strings.Split(path, ".")
+		for _, name := range names[:len(names)-1] {
+			next := o[name]
+			if list, _ := next.([]any); len(list) > 0 {
+				next = list[0]
+			}
+			o, _ = next.(object)
+		}
+		if o != nil {
+			o[names[len(names)-1]] = value
+		}
+	}
+}
+
+func TestASingleWrongAnswerFailsItsLine(t *testing.T) {
+	const get, list, submit = "GET /proposals/ID", "GET /proposals", "POST /proposals"
+	status, version := sets("status", "other"), sets("schema_version", "2.0")
+	refuses, accepts, null := func(x *exchange) { x.code = "not_found" }, func(x *exchange) { x.code = "" }, func(x *exchange) { x.out, x.code = nil, "" }
+	for _, c := range []struct {
+		line, route string
+		change      func(*exchange) // of the route's first answer, in another run of its second, and so on
+		findings    string          // of these runs in their order, separated by |; others may come between
+	}{
+		{"B-01", submit, status, "in the answer to a submission"},
+		{"B-01", submit, null, "201 without a JSON object"},
+		{"B-01", get, status, "in a stored proposal"},
+		{"B-01", get, null, "200 without a JSON object"},
+		{"B-01", get, refuses, "404 not_found (refused), want 200"},
+		{"B-01", list, sets("proposals", nil), "not listed as pending"},
+		{"B-04", get, sets("responses", nil), "two participants have 0"},
+		{"B-05", get, status, "a strong challenge|after confidence 1.5|after domain_authority|after trust_score"},
+		{"B-05", "/responses", refuses, "confidence 1.5 is answered"},
+		{"B-06", get, status, "0 of 1|1 of 1|3 of 3"},
+		{"B-06", get, sets("resolution.votes_against", "0"), `"0" against`},
+		{"B-07", get, status, "when time is up|time is not up"},
+		{"B-08", get, sets("resolution.outcome", "other"), "should be approved|again|should be expired"},
+		{"B-09", get, sets("quorum", "2"), "a pending proposal does not match"},
+		{"B-09", "/schemas/ID", sets("required", nil), "schema proposal|schema response|schema resolution|schema decision-event"},
+		{"B-09", "/schemas/ID", refuses, "want 200"},
+		{"F-02", get, status, "observation, status"},
+		{"F-02", get, sets("type", "proposal"), "observation, type"},
+		{"F-03", get, status, "after a tie|after a human's approval|after an escalation by hand"},
+		{"F-04", "/decisions", sets("decisions", []any{1, 2, 3}), "pending has 3|resolved has 3|resolved has 3|expired has 3|escalated has 3"},
+		{"F-04", "/decisions", sets("decisions.event_type", "other"), "Appendix B"},
+		{"F-04", "/decisions", sets("decisions.event_id", strings.Repeat("Z", 26)), "not a ULID"},
+		{"F-04", "/decisions", sets("decisions.votes_for", 9), "votes_for is 9|changed when a human"},
+		{"F-06", submit, refuses, "by eve"},
+		{"F-06", get, func(x *exchange) { x.out["author"] = x.who }, `other domain, author is null, want "eve"|outsider's proposal, author is null, want "ada"`},
+		{"F-07", "/audit", accepts, "DELETE of the audit log is answered with 200|PUT"},
+		{"F-07", "/audit", sets("records.timestamp", "Z"), "not a time"},
+		{"F-08", "/escalation", accepts, "without schema_version is answered with 201, want"},
+		{"F-08", "/decisions", version, "the Decision Events"},
+		{"F-08", list, version, "the list of proposals"},
+	} {
+		wanted := strings.Split(c.findings, "|")
+		for wrong, answers := 1, 1; len(wanted) > 0 && wrong <= answers+1; wrong++ {
+			answers = 0
+			_, err := checkLine(t, c.line, behavior{after: func(_ *server, x *exchange) {
+				if strings.HasSuffix(x.route, c.route) {
+					if answers++; answers == wrong {
+						c.change(x)
+					}
+				}
+			}})
+			if err != nil && strings.Contains(err.Error(), wanted[0]) {
+				wanted = wanted[1:]
+			}
+		}
+		if len(wanted) > 0 {
+			t.Errorf("%s, %s: no finding says %q", c.line, c.route, wanted[0])
+		}
+	}
+}
+
+func TestALineSaysWhatIsWrongWithAllAnswers(t *testing.T) {
+	const local = "2000-01-01T02:00:00+02:00"
+	always := func(path string, value any) behavior {
+		return behavior{after: func(_ *server, x *exchange) { sets(path, value)(x) }}
+	}
+	for _, c := range []struct {
+		line, finding string
+		behavior
+	}{
+		{"B-01", "listed as resolved", behavior{before: func(_ *server, x *exchange) { x.status = "" }}},
+		{"B-01", "without domain", reads("/proposals", func(x *exchange) {
+			if _, given := x.in["domain"]; !given {
+				x.in["domain"] = "a"
+			}
+		})},
+		{"B-09", "a stored response", always("responses.reason", "other")},
+		{"B-09", "created_at is", always("created_at", local)},
+		{"B-09", "decided_at is", always("resolution.decided_at", local)},
+		{"B-09", "expires_at is", always("expires_at", "2001-01-01T00:00:00Z")},
+		{"B-09", "a resolved proposal does not match", always("resolution.trigger", "other")},
+		{"F-05", "left alone", always("status", "resolved")},
+		{"F-05", "left alone", always("resolution", nil)},
+		{"F-08", "its responses", always("responses.schema_version", nil)},
+		{"F-08", "in a resolution", always("resolution.schema_version", nil)},
+		{"F-08", "in an error", behavior{after: func(_ *server, x *exchange) {
+			if x.code != "" {
+				clear(x.out)
+			}
+		}}},
+	} {
+		if _, err := checkLine(t, c.line, c.behavior); !strings.Contains(fmt.Sprint(err), c.finding) {
+			t.Errorf("%s: %v, want %q", c.line, err, c.finding)
+		}
 	}
 }

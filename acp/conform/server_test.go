@@ -26,7 +26,7 @@ var (
 	domains      = map[string]string{"ada": "a", "ben": "a", "cyd": "a", "kim": "a", "eve": "b"}
 	statuses     = map[string]int{
 		"unauthenticated": 401, "wrong_participant": 403, "no_grant": 403, "not_authorized": 403, "self_response": 403, "not_found": 404,
-		"duplicate_proposal": 409, "duplicate_response": 409, "not_pending": 409, "illegal_transition": 409, "unavailable": 503,
+		"duplicate_proposal": 409, "duplicate_response": 409, "not_pending": 409, "illegal_transition": 409, "unavailable": 503, "busy": 429,
 	}
 )
 
@@ -51,6 +51,7 @@ type exchange struct {
 	status         string // wanted of a list
 	in, out        object
 	code           string // of the refusal
+	request        *http.Request
 }
 
 func serve(t *testing.T, b behavior) *server {
@@ -92,7 +93,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	time.Sleep(s.latency)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	x := &exchange{who: strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "), status: r.URL.Query().Get("status")}
+	x := &exchange{request: r, who: strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "), status: r.URL.Query().Get("status")}
 	path := strings.Split(r.URL.Path, "/")
 	if len(path) > 2 {
 		x.id, path[2] = path[2], "ID"

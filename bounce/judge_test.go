@@ -141,7 +141,7 @@ func TestLostTextIsToldFromAnEdit(t *testing.T) {
 }
 
 func TestOnlyAMarkdownHeadingEndsANote(t *testing.T) {
-	for line, heading := range map[string]bool{"###### a": true, "#\ta": true, "#": true, "####### a": false, "#a": false, "\ta": false} {
+	for line, heading := range map[string]bool{"###### a": true, "#\ta": true, "#": true, "   # a": true, "    # a": false, "####### a": false, "#a": false, "\ta": false} {
 		notes := plainMarkers.Scan("[CLARIFY] x\n" + line + "\n[CLARIFY] y").Notes
 		if (notes[0].Text == "x") != heading || !heading && notes[1].Section != "" {
 			t.Errorf("%q: %+v", line, notes)

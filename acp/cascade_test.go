@@ -59,6 +59,19 @@ func TestAnEntryWithoutWorkTakesActionsOnWhatIsNotDue(t *testing.T) {
 	}
 }
 
+func TestOnlyItsWorkBoundsTheRestOfACascade(t *testing.T) {
+	b := newBench(t)
+	b.Sound, b.Share = true, 100_000
+	required := submit(b, m{"quorum": 1})
+	for range 70 {
+		submit(b, requiring(child(required)))
+	}
+	respond(b, "A", required, "challenge", 1)
+	if b.Tick(); len(decisionsOf(b)) != 71 {
+		t.Errorf("%d are decided", len(decisionsOf(b)))
+	}
+}
+
 func TestAMissingSubjectOfARequirementIsAnError(t *testing.T) {
 	b := newBench(t)
 	must(t, b.Hear(opening(acp.Agora, "r")))

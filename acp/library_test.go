@@ -216,7 +216,7 @@ func TestVerifyFindsWhatTheResponsesDoNotGive(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", c.to, err)
 		}
-		if err := p.Verify(nil); code(err) != c.want {
+		if err := p.Verify(nil); code(err) != c.want || p.Responses[0].Weight.String() != "0.1" {
 			t.Errorf("%s: %v, want %q", c.to, err, c.want)
 		}
 	}

@@ -403,6 +403,21 @@ func TestLinksOfAnotherShapeInADecisionEventAreIgnored(t *testing.T) {
 	}
 }
 
+func TestAnOpenRequirementExpiresAProposalByTimeoutOnly(t *testing.T) {
+	b := newBench(t)
+	id := submit(b, m{"quorum": 1, "requires": []acp.Requirement{child(submit(b, nil))}, "expires_in_ms": 1})
+	respond(b, "A", id, "endorse", 1)
+	b.Advance(2)
+	v := see(b, id)
+	must(t, v.Verify(nil))
+	if v.Resolution.Trigger = acp.ByQuorum; code(v.Verify(nil)) != acp.CodeInconsistent {
+		t.Error("an expiry by quorum verifies")
+	}
+	if (&acp.State{Status: v.Status, ExpiresAt: v.ExpiresAt}).Late(acp.At(b.Now)) {
+		t.Error("it is still late")
+	}
+}
+
 func numberedID(n int) string { return fmt.Sprintf("%026d", n) }
 
 func TestAWorkspaceRefusesLinksAndEndingsBeyondItsBounds(t *testing.T) {

@@ -1,6 +1,7 @@
 package conform_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -206,10 +207,12 @@ func TestASingleWrongAnswerFailsItsLine(t *testing.T) {
 		findings    string          // of these runs in their order, separated by |; others may come between
 	}{
 		{"B-01", submit, status, "in the answer to a submission"},
-		{"B-01", submit, null, "201 without a JSON object"},
+		{"B-01", submit, null, "201 without a JSON object, want 201"},
 		{"B-01", get, status, "in a stored proposal"},
 		{"B-01", get, null, "200 without a JSON object"},
 		{"B-01", get, refuses, "404 not_found (refused), want 200"},
+		{"B-01", get, sets("n", json.Number("1e999")), "200 without a JSON object"},
+		{"B-06", submit, func(x *exchange) { x.code, x.bare = "invalid_object", true }, "want 400 and an error code"},
 		{"B-01", list, sets("proposals", nil), "not listed as pending"},
 		{"B-04", get, sets("responses", nil), "two participants have 0"},
 		{"B-05", get, status, "a strong challenge|after confidence 1.5|after domain_authority|after trust_score"},

@@ -51,6 +51,7 @@ type exchange struct {
 	status         string // wanted of a list
 	in, out        object
 	code           string // of the refusal
+	bare           bool   // the refusal has a status only
 	request        *http.Request
 }
 
@@ -111,7 +112,9 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.after(s, x)
 	}
 	if x.code != "" {
-		x.out["error"] = object{"code": x.code, "message": "refused"}
+		if !x.bare {
+			x.out["error"] = object{"code": x.code, "message": "refused"}
+		}
 		w.WriteHeader(cmp.Or(statuses[x.code], 400))
 	} else if r.Method == http.MethodPost {
 		w.WriteHeader(http.StatusCreated)

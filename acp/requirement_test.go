@@ -449,6 +449,7 @@ func TestAWorkspaceRefusesLinksAndEndingsBeyondItsBounds(t *testing.T) {
 		{machine.CodeOutOfRange, linking("", nil, make([]acp.Requirement, 17)...)},
 		{machine.CodeNotFound, linking("", []string{"r"})},
 		{"", answering(`"` + long[:1022] + `"`)},
+		{acp.CodeInvalidRequirement, answering(`"` + long[:1023] + `"`)},
 		{acp.CodeInvalidRequirement, answering("1,2")},
 		{machine.CodeNotFound, w.Ended(acp.Agora, "r", acp.Ending{Outcome: "approved"}, start)},
 		{acp.CodeInvalidOutcome, w.Ended(acp.Deliberatic, "r", acp.Ending{}, start)},

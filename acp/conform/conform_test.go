@@ -142,6 +142,11 @@ func TestAStoppedRunLeavesNothingForTheHuman(t *testing.T) {
 
 func TestBasicNeedsNoOutsiderAndNoSweep(t *testing.T) {
 	lazy := behavior{sweepEvery: time.Hour, before: func(s *server, _ *exchange) { s.sweep() }}
+	lazy.after = func(_ *server, x *exchange) {
+		if x.code == "unauthenticated" {
+			t.Errorf("%s without a token", x.route)
+		}
+	}
 	report, _, err := simulate(t, lazy, func(target *conform.Target) {
 		target.BasicOnly, target.Participants.Outsider, target.Participants.OtherDomain = true, "", ""
 	})

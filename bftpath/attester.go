@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
+	"github.com/deliberd/deliberd/store"
 )
 
 // AttesterConfig is what an [Attester] needs. All but the functions On…,
@@ -134,8 +135,10 @@ func (a *Attester) openJournal() (before attest.Restored, err error) {
 // exhausted hands an error to OnExhausted if it is for lack of space, memory or
 // descriptors, and reports whether it did.
 func (a *Attester) exhausted(err error) bool {
-	errno, _ := errors.AsType[syscall.Errno](err)
-	if a.cfg.OnExhausted == nil || !slices.Contains([]syscall.Errno{syscall.ENOSPC, syscall.EDQUOT, syscall.ENOMEM, syscall.EMFILE, syscall.ENFILE}, errno) {
+	if err == nil || a.cfg.OnExhausted == nil {
+		return false
+	}
+	if !store.IsFull(err) && !errors.Is(err, syscall.ENOMEM) && !errors.Is(err, syscall.EMFILE) && !errors.Is(err, syscall.ENFILE) {
 		return false
 	}
 	a.cfg.OnExhausted(err)

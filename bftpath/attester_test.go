@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -416,5 +417,15 @@ func TestAVoterThatAsksOftenIsAnsweredOnce(t *testing.T) {
 	a.pump()
 	if len(answers) != 1 || answers[0].Question != 199 {
 		t.Errorf("%d answers: %+v", len(answers), answers)
+	}
+}
+
+func TestOnlyALackOfResourcesIsWorthAnotherAttempt(t *testing.T) {
+	for cause, want := range map[error]bool{syscall.ENOSPC: true, syscall.ENOMEM: true, syscall.EMFILE: true, syscall.ENFILE: true, syscall.EIO: false, ErrJournalCorrupt: false} {
+		told := false
+		a := &Attester{cfg: AttesterConfig{OnExhausted: func(error) { told = true }}}
+		if got := a.exhausted(fmt.Errorf("journal: %w", cause)); got != want || told != want {
+			t.Errorf("%v: %v, told %v", cause, got, told)
+		}
 	}
 }

@@ -161,7 +161,6 @@ func (r *run) refuseAll(p *Prepared, code string) {
 }
 
 func (r *run) entry(p *Prepared) error {
-	r.top.writes = make(map[string][]byte, 4*len(p.items)) // an answer, an account and a record or two each
 	if err := r.due(); err != nil {
 		return err
 	}

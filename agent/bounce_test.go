@@ -69,3 +69,11 @@ func TestANodeThatShowsAnotherDocumentGetsNoPassAndNoHistoryAccepted(t *testing.
 		t.Fatal(err)
 	}
 }
+
+func TestAfterAFalseReportOfTheEndAnAnswerIsNotCutShortAgain(t *testing.T) {
+	f := &follower{heardEnd: true, replay: &bounce.Replay{}}
+	f.Answer = func(ctx context.Context, _ *bounce.Run) (string, error) { return "Pay now.", ctx.Err() }
+	if output, ended, err := f.ask(t.Context(), 0); output != "Pay now." || ended || err != nil {
+		t.Errorf("%q, ended %v: %v", output, ended, err)
+	}
+}

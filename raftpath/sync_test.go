@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/machine/machinetest"
 	"github.com/deliberd/deliberd/p2p"
 )
 
@@ -176,6 +177,17 @@ func TestAStateIsTakenAndReportedUnlessItIsOlderOrPadded(t *testing.T) {
 		_, err := x.path.fetchFrom(t.Context(), peer.id, func(Progress) bool { return false })
 		if index, _ := x.moment(); err == nil || reported != test.taken || (index == 5) != test.taken {
 			t.Errorf("%s: at index %d, reported %v: %v", name, index, reported, err)
+		}
+	}
+}
+
+func TestOnlyAStateOfALaterGenerationMayHaveFewerEntries(t *testing.T) {
+	l := newCluster(t, 1, quick).leader()
+	l.submit("one")
+	for later := range uint64(2) {
+		err := (&fetch{p: l.path}).notOlder(Head{Generation: l.path.Head().Generation + later}, machinetest.Mem{})
+		if (err == nil) != (later == 1) {
+			t.Errorf("%d generations later: %v", later, err)
 		}
 	}
 }

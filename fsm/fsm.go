@@ -15,7 +15,7 @@ import (
 // Version is the highest version of the state machine that this build speaks;
 // it speaks all before it. The version in force is in the state, where a logged
 // action raises it ([Membership.Version]). A node whose build lacks it stops.
-const Version = 1
+const Version = 2
 
 // Config assembles a state machine.
 type Config struct {

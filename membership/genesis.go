@@ -19,7 +19,7 @@ type Genesis struct {
 	V          int               `json:"v"`          // GenesisVersion
 	Name       string            `json:"name"`       // for people, 1 to 128 characters
 	CreatedAt  string            `json:"created_at"` // RFC 3339 in UTC with milliseconds: 2026-11-03T09:00:00.000Z
-	Nonce      string            `json:"nonce"`      // 22 to 86 base64url characters, random: tells clusters of equal content apart
+	Nonce      string            `json:"nonce"`      // 22 to 86 base64url characters, random: tells clusters of equal content apart; see Nonce
 	Operators  []Operator        `json:"operators"`  // 1 to MaxOperators
 	Voters     []Voter           `json:"voters"`     // 1 to MaxVoters
 	Params     Parameters        `json:"params"`

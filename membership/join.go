@@ -215,7 +215,10 @@ func (s *step) announce(b Announce) (Announced, error) {
 	if err := s.saveNode(n); err != nil {
 		return data, err
 	}
-	return data, s.resume()
+	if err := s.resume(); err != nil {
+		return data, err
+	}
+	return data, s.migrate()
 }
 
 // renew gives a node another attestation key, which nobody has or had.

@@ -19,7 +19,7 @@ func Init(tx machine.Tx, g Genesis) error {
 	if err := tx.Put([]byte(keyGenesis), g.Encode()); err != nil {
 		return err
 	}
-	if err := s.putUint(keyVersion, FSMVersion1); err != nil {
+	if err := s.putUint(keyVersion, g.FSMVersion()); err != nil {
 		return err
 	}
 	for _, o := range g.Operators {

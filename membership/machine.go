@@ -5,7 +5,7 @@ import "github.com/deliberd/deliberd/machine"
 // Name is the machine's name and the first word of its kinds.
 const Name = "membership"
 
-// FSMVersion1 is the state machine's version that a genesis starts with.
+// FSMVersion1 is the first state-machine version. See [Genesis.FSMVersion].
 const FSMVersion1 = 1
 
 var (

@@ -43,7 +43,7 @@ func TestAVersionHoldsOnceOperatorsApproveAndEveryVotersBuildSpeaksIt(t *testing
 	c.speaks(nodeID(t, "node2"), 3)
 	c.Must("op1", KindApprove, Approve{Change: a.Change})
 	c.speaks(nodeID(t, "node3"), 4) // later than asked for will do
-	if c.version() != 1 {
+	if c.version() != migratedVersion {
 		t.Fatal("two operators of four voters are enough")
 	}
 	c.Must("op2", KindApprove, Approve{Change: a.Change})
@@ -58,15 +58,15 @@ func TestTheLastBuildToComeBringsTheVersion(t *testing.T) {
 	c := newCluster(t, 1, 0, 0, 0, 0)
 	last := nodeID(t, "node3")
 	for _, name := range []string{"node0", "node1", "node2"} {
-		c.speaks(nodeID(t, name), 2)
+		c.speaks(nodeID(t, name), 3)
 	}
-	if a := c.upgrade("op0", 2); a.Done || !slices.Equal(a.Waiting, []string{last}) {
+	if a := c.upgrade("op0", 3); a.Done || !slices.Equal(a.Waiting, []string{last}) {
 		t.Fatalf("%+v", a)
 	}
 	c.Refused(CodeTooFewLeft, "op0", KindUpgrade, Upgrade{Version: 2, Without: []string{last, nodeID(t, "node0")}})
 	c.Refused(machine.CodeNotFound, "op0", KindUpgrade, Upgrade{Version: 2, Without: []string{nodeID(t, "stranger")}})
-	c.speaks(last, 2)
-	if c.version() != 2 {
+	c.speaks(last, 3)
+	if c.version() != 3 {
 		t.Fatalf("version %d", c.version())
 	}
 }
@@ -114,14 +114,14 @@ func TestAnUpgradeThatNobodyApprovesExpires(t *testing.T) {
 
 func TestOperatorsWhoAskedForAnUpgradeTakeItBack(t *testing.T) {
 	c := newCluster(t, 4, 0, 1, 2, 3)
-	c.Refused(machine.CodeNotFound, "op0", KindWithdraw, Withdraw{Version: 2})
+	c.Refused(machine.CodeNotFound, "op0", KindWithdraw, Withdraw{Version: 3})
 	c.speaks(nodeID(t, "node0"), 3)
-	a := c.upgrade("op0", 2)
-	c.Refused(machine.CodeNotAuthorized, "op1", KindWithdraw, Withdraw{Version: 2})
-	c.Refused(machine.CodeNotFound, "op0", KindWithdraw, Withdraw{Version: 3}) // another request
+	a := c.upgrade("op0", 3)
+	c.Refused(machine.CodeNotAuthorized, "op1", KindWithdraw, Withdraw{Version: 3})
+	c.Refused(machine.CodeNotFound, "op0", KindWithdraw, Withdraw{Version: 2}) // another request
 	c.Must("op1", KindApprove, Approve{Change: a.Change})
 	var gone ExpiredData
-	c.decode(c.Must("op1", KindWithdraw, Withdraw{Version: 2}), &gone)
+	c.decode(c.Must("op1", KindWithdraw, Withdraw{Version: 3}), &gone)
 	if last := c.Events[len(c.Events)-1]; last.Type != "membership.withdrawn" || last.Data != gone || gone.Change != a.Change || gone.What != "upgrade" {
 		t.Fatalf("%+v, event %+v", gone, last)
 	}
@@ -132,7 +132,7 @@ func TestOperatorsWhoAskedForAnUpgradeTakeItBack(t *testing.T) {
 	for _, name := range []string{"node1", "node2", "node3"} {
 		c.speaks(nodeID(t, name), 3)
 	}
-	if c.version() != 1 {
+	if c.version() != migratedVersion {
 		t.Fatalf("version %d came all the same", c.version())
 	}
 }

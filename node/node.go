@@ -157,7 +157,7 @@ func (n *Node) openStore() (err error) {
 	return n.store.Update(func(tx machine.Tx) error {
 		_, err := fsm.ReadHead(tx)
 		if errors.Is(err, fsm.ErrNoGenesis) && names(n.genesis, n.keys.ID()) {
-			return standard.Init(n.fsm, tx, n.genesis)
+			err = standard.Init(n.fsm, tx, n.genesis)
 		}
 		if errors.Is(err, fsm.ErrNoGenesis) {
 			return nil // a joiner: the state comes over the sync stream

@@ -2,7 +2,6 @@ package main
 
 import (
 	"crypto/rand"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -184,7 +184,7 @@ func (a *app) genesisNew() *cobra.Command {
 func newNonce() (string, error) {
 	raw := make([]byte, 32)
 	_, err := rand.Read(raw)
-	return base64.RawURLEncoding.EncodeToString(raw), err
+	return membership.Nonce(fsm.Version, raw), err
 }
 
 // addFounder adds a founder's file to a genesis; one operator may have several nodes.

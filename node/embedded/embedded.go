@@ -7,7 +7,6 @@ package embedded
 import (
 	"context"
 	"crypto/rand"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,6 +23,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/freeport"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -183,7 +183,7 @@ func (c *Cluster) genesis(operator *client.Identity) (membership.Genesis, error)
 	}
 	g := membership.Genesis{
 		V: membership.GenesisVersion, Name: "embedded cluster", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
-		Nonce:     base64.RawURLEncoding.EncodeToString(nonce[:]),
+		Nonce:     membership.Nonce(fsm.Version, nonce[:]),
 		Operators: []membership.Operator{{ID: OperatorID, JWK: operator.PublicJWK()}},
 		Params:    c.cfg.Params,
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
-// tallies is a protocol of the program's own, which version 2 brings: it counts.
+// tallies is a protocol of the program's own, which the next version brings: it counts.
 var tallies = machine.NewTable[*machine.Step]("tally")
 
 type nothing struct{}
@@ -27,7 +27,7 @@ var kindCount = machine.DeclareAction(tallies, "count", []machine.PrincipalKind{
 		}
 		*n++
 		return *n, machine.Save(s.Tx, "n", *n)
-	}, machine.Since(2))
+	}, machine.Since(fsm.Version+1))
 
 type tally struct {
 	machine.Base[*machine.Step]
@@ -38,7 +38,7 @@ func TestALivingClusterGoesOverToALaterVersion(t *testing.T) {
 	newer := map[int]bool{}
 	l := newLab(t, quick, func(i int, c *node.Config) {
 		if newer[i] {
-			c.Speaks = 2
+			c.Speaks = fsm.Version + 1
 			c.Machines = []machine.Machine{&tally{Base: machine.NewBase(tallies, func(s *machine.Step) *machine.Step { return s })}}
 		}
 	})
@@ -63,7 +63,7 @@ func TestALivingClusterGoesOverToALaterVersion(t *testing.T) {
 	old := l.Node(3)
 	operator := l.as(embedded.OperatorID, l.Node(0).URL())
 	upgrade := func(without ...string) membership.UpgradeAnswer {
-		answer, _, err := client.Do(l.ctx, operator, membership.KindUpgrade, membership.Upgrade{Version: 2, Without: without})
+		answer, _, err := client.Do(l.ctx, operator, membership.KindUpgrade, membership.Upgrade{Version: fsm.Version + 1, Without: without})
 		if client.CodeOf(err) != membership.CodeVersionUnknown { // until the first new build has announced itself
 			l.must(err)
 		}
@@ -97,7 +97,7 @@ func TestALivingClusterGoesOverToALaterVersion(t *testing.T) {
 	}
 	install(3)
 	l.agree(l.living()...)
-	if members, err := client.Query(l.ctx, l.as("ada", l.Node(3).URL()), membership.QueryMembers, membership.None{}); err != nil || members.FSMVersion != 2 {
+	if members, err := client.Query(l.ctx, l.as("ada", l.Node(3).URL()), membership.QueryMembers, membership.None{}); err != nil || members.FSMVersion != fsm.Version+1 {
 		t.Fatalf("%+v, %v", members, err)
 	}
 }

@@ -69,7 +69,7 @@ func (h hostile) attacked(name string) (times int) {
 // one that seizes the cluster leads it.
 func (l *lab) besieged(attack string) ([]*proc, hostile) {
 	l.Helper()
-	bin, err := build("-tags", "byzantine")
+	bin, err := buildHostile()
 	if err != nil {
 		l.Fatal(err)
 	}

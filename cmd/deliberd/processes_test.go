@@ -6,14 +6,11 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -22,27 +19,6 @@ import (
 
 // Tests in this file run the program as its users do: separate processes on
 // loopback, the command line, kill -9.
-
-// TestMain runs more tests at once than there are cores: most of a test's time is waiting for processes.
-func TestMain(m *testing.M) {
-	flag.Set("test.parallel", "4")
-	os.Exit(m.Run())
-}
-
-var buildOnce = sync.OnceValues(func() (string, error) { return build() })
-
-func build(flags ...string) (bin string, err error) {
-	dir, err := os.MkdirTemp("", "deliberd-bin-")
-	if err != nil {
-		return "", err
-	}
-	bin = filepath.Join(dir, "deliberd")
-	out, err := exec.Command("go", append(append([]string{"build", "-ldflags=-s -w", "-o", bin}, flags...), ".")...).CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("%w: %s", err, out)
-	}
-	return bin, nil
-}
 
 // lab is a folder in which processes run.
 type lab struct {

@@ -1,0 +1,57 @@
+package main
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// programDir holds the programs that tests start. TestMain removes it.
+var programDir string
+
+// TestMain makes the test binary double as the program: started under the name
+// deliberd, it runs main. No test has to link the program again.
+func TestMain(m *testing.M) {
+	if strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") == "deliberd" {
+		main()
+	}
+	flag.Set("test.parallel", "4") // most of a test's time is waiting for processes
+	var err error
+	if programDir, err = os.MkdirTemp("", "deliberd-bin-"); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	defer os.RemoveAll(programDir)
+	m.Run()
+}
+
+// buildOnce returns the path of the program, at no cost: see TestMain.
+var buildOnce = sync.OnceValues(func() (string, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	bin := filepath.Join(programDir, "deliberd"+strings.TrimPrefix(filepath.Ext(self), ".test"))
+	// Not a symbolic link: the program starts itself again by the name of its executable.
+	if os.Link(self, bin) == nil {
+		return bin, nil
+	}
+	if out, err := exec.Command("cp", self, bin).CombinedOutput(); err != nil {
+		return "", fmt.Errorf("copy the test binary: %w: %s", err, out)
+	}
+	return bin, nil
+})
+
+// buildHostile links the program with the tag byzantine.
+var buildHostile = sync.OnceValues(func() (string, error) {
+	bin := filepath.Join(programDir, "deliberd-byzantine")
+	if out, err := exec.Command("go", "build", "-C", home, "-ldflags=-s -w", "-tags", "byzantine", "-o", bin, ".").CombinedOutput(); err != nil {
+		return "", fmt.Errorf("build with the tag byzantine: %w: %s", err, out)
+	}
+	return bin, nil
+})

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/deliberd/deliberd/acp"
+	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
 )
 
 func TestDecimalsAreWrittenAsTheLibraryWritesThem(t *testing.T) {

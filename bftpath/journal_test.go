@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/deliberd/deliberd/internal/disk"
+	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/pbft"
 )
 

@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
 )
 
 // lone is one engine under test; the test speaks for all other members.

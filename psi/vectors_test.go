@@ -6,9 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -280,13 +278,13 @@ func vectorPolicy(t *testing.T, raw json.RawMessage) {
 	}
 }
 
-// The public reference's own vectors are read where its folder lies beside
-// that of DELIBERD_VECTORS; the module does not bring them.
+// The reference implementation's own vectors are not part of the module.
 func TestOfficialVectors(t *testing.T) {
-	raw, err := os.ReadFile(filepath.Join(os.Getenv("DELIBERD_VECTORS"), "..", "coalition-reference", "vectors", "psi.json"))
-	if errors.Is(err, fs.ErrNotExist) {
-		t.Skip("no coalition-reference beside DELIBERD_VECTORS")
+	dir, ok := vectors.Beside("coalition-reference")
+	if !ok {
+		t.Skip("the reference implementation's vectors are not here")
 	}
+	raw, err := os.ReadFile(filepath.Join(dir, "vectors", "psi.json"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
 )
 
 // TestWhateverHappensTheLogHolds lets members, the opener, strangers and time do

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
 )
 
 // inner and outer use every way in which a type holds structs.

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
 )
 
 const prec = 200

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
+	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
 )
 
 const (

@@ -42,12 +42,17 @@ var moduleRoot = func() string {
 	return dir
 }()
 
-// Beside returns the path of a folder that lies beside that of the vectors, for
-// data which the module does not bring. ok is false where there is none.
+// Beside returns the path of a directory of reference data that is not part of
+// the module. It looks beside the directory in DELIBERD_VECTORS, then in
+// ../shared, seen from the top of the module. ok is false if neither has it.
 func Beside(name string) (path string, ok bool) {
-	path = filepath.Join(folder(), "..", name)
-	info, err := os.Stat(path)
-	return path, err == nil && info.IsDir()
+	for _, parent := range []string{filepath.Dir(filepath.Clean(folder())), filepath.Join(moduleRoot, "..", "shared")} {
+		path = filepath.Join(parent, name)
+		if info, err := os.Stat(path); err == nil && info.IsDir() {
+			return path, true
+		}
+	}
+	return "", false
 }
 
 // Run runs every case of <name>.json through the runner of its kind and fails

@@ -11,6 +11,8 @@ import (
 	"unicode/utf8"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
 )
 
 // samples are of each form; what is drawn below is made of their like.

@@ -1,0 +1,58 @@
+// Package testmode tells tests how long to run and which seed to use.
+//
+// By default every run of the tests is the same: campaigns take their short
+// form and the seed is 1. DELIBERD_LONG=1 selects the full form of every
+// campaign, and DELIBERD_SEED=N another seed. Importing the package also seeds
+// the property tests of pgregory.net/rapid; its own flag and variable win.
+//
+// .ci/long finds the campaigns in the source, so call [Size] and [LongOnly]
+// in the body of the Test function itself, not in a helper.
+package testmode
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"strconv"
+	"testing"
+
+	_ "pgregory.net/rapid" // defines the flag that init sets
+)
+
+func init() {
+	if os.Getenv("RAPID_SEED") == "" {
+		if err := flag.Set("rapid.seed", strconv.FormatInt(Seed(), 10)); err != nil {
+			panic(err)
+		}
+	}
+}
+
+// Seed is the seed of all randomized tests: DELIBERD_SEED, or 1.
+// It panics if the variable is not a positive integer.
+func Seed() int64 {
+	text := os.Getenv("DELIBERD_SEED")
+	if text == "" {
+		return 1
+	}
+	seed, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || seed < 1 {
+		panic(fmt.Sprintf("DELIBERD_SEED is %q; set it to a positive integer", text))
+	}
+	return seed
+}
+
+// Size returns full when DELIBERD_LONG=1, and short otherwise.
+func Size[T any](short, full T) T {
+	if os.Getenv("DELIBERD_LONG") == "1" {
+		return full
+	}
+	return short
+}
+
+// LongOnly skips a campaign that has no short form, unless DELIBERD_LONG=1.
+func LongOnly(t testing.TB) {
+	t.Helper()
+	if Size(true, false) {
+		t.Skip("a long campaign: run it with DELIBERD_LONG=1")
+	}
+}

@@ -1,0 +1,63 @@
+package surface
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// deprecatedForm ends the name of the item that describes the deprecated form of a method.
+const deprecatedForm = " (deprecated form)"
+
+// Breaks lists what a program written against a release would miss today, sorted.
+// A method that has a deprecated form serves the release if either form does.
+func Breaks(release, today Surface) []string {
+	var all []string
+	for _, item := range slices.Sorted(maps.Keys(release)) {
+		now, ok := today[item]
+		if !ok {
+			all = append(all, item+": is gone")
+			continue
+		}
+		found := breaks(release[item], now)
+		if earlier, ok := today[item+deprecatedForm]; ok {
+			if other := breaks(release[item], earlier); len(other) < len(found) {
+				found = other
+			}
+		}
+		for _, b := range found {
+			all = append(all, item+": "+b)
+		}
+	}
+	return all
+}
+
+// breaks compares the facts of one item. Parameters may accept more and require
+// less than they did; everything else must still hold as it was.
+func breaks(then, now Facts) (found []string) {
+	for fact := range then {
+		subject, holds, _ := strings.Cut(fact, " ")
+		if !now[fact] && !(isParam(subject) && now.accepts(subject, holds)) {
+			found = append(found, "lost "+fact)
+		}
+	}
+	for fact := range now {
+		subject, holds, _ := strings.Cut(fact, " ")
+		if isParam(subject) && holds == required && !then[fact] && then[parent(subject)+" object"] {
+			found = append(found, "newly requires "+subject)
+		}
+	}
+	slices.Sort(found)
+	return found
+}
+
+func isParam(subject string) bool { return strings.HasPrefix(subject, "params") }
+
+func parent(subject string) string { return subject[:max(strings.LastIndexByte(subject, '.'), 0)] }
+
+// accepts reports whether a parameter takes what it took, because it now takes more.
+func (f Facts) accepts(subject, took string) bool {
+	return took == required || f[subject+" "+anything] ||
+		took == "integer" && f[subject+" number"] ||
+		strings.HasPrefix(took, `="`) && f[subject+" string"]
+}

@@ -10,25 +10,25 @@ import (
 type SubmitBody struct {
 	_ struct{} `atMostOne:"quorum,quorum_policy;expires_at,expires_in_ms"`
 
-	ProposalID     string          `json:"proposal_id,omitempty" is:"ulid" code:"invalid_id" doc:"If given, the id of the action itself."`
+	ProposalID     string          `json:"proposal_id,omitempty" is:"ulid" code:"invalid_id" doc:"If set, must equal the ID of the action."`
 	Type           EntryType       `json:"type" enum:"observation,hypothesis,proposal" doc:"Observations and hypotheses resolve on submission."`
 	Domain         string          `json:"domain" is:"domain" doc:"The author needs a grant in it."`
 	Payload        json.RawMessage `json:"payload" type:"object" doc:"What is proposed; it never changes."`
-	Quorum         uint64          `json:"quorum,omitempty" minimum:"1" code:"invalid_quorum" doc:"How many responses resolve a proposal."`
-	QuorumPolicy   *PolicyBody     `json:"quorum_policy,omitempty" code:"invalid_quorum" doc:"Instead of quorum."`
-	ExpiresAt      *Time           `json:"expires_at,omitempty" code:"invalid_time" doc:"A time still to come; without it the proposal does not expire."`
-	ExpiresInMS    int64           `json:"expires_in_ms,omitempty" minimum:"1" maximum:"315360000000" doc:"Instead of expires_at, counted from when the action is ordered; ten years at most."`
-	EscalatePolicy string          `json:"escalate_policy,omitempty" minLength:"1" maxLength:"128" doc:"Id of the policy that wants a human to decide at once."`
-	Classification uint64          `json:"classification,omitempty" doc:"The clearance one needs to read payload, reasons and notes, and to respond; 0 is public."`
-	Responsible    string          `json:"responsible,omitempty" is:"line" minLength:"1" maxLength:"128" doc:"Who should resolve an escalation, unless operators have named a party."`
-	DerivedFrom    []string        `json:"derived_from,omitempty" is:"ulid" maxItems:"16" uniqueItems:"true" doc:"Earlier observations, hypotheses or proposals that it builds on."`
-	Requires       []Requirement   `json:"requires,omitempty" maxItems:"16" doc:"Decisions that its approval needs besides its own quorum."`
+	Quorum         uint64          `json:"quorum,omitempty" minimum:"1" code:"invalid_quorum" doc:"Number of responses that resolves the proposal."`
+	QuorumPolicy   *PolicyBody     `json:"quorum_policy,omitempty" code:"invalid_quorum" doc:"A quorum rule to use instead of quorum."`
+	ExpiresAt      *Time           `json:"expires_at,omitempty" code:"invalid_time" doc:"Expiry time, in the future. By default the proposal does not expire."`
+	ExpiresInMS    int64           `json:"expires_in_ms,omitempty" minimum:"1" maximum:"315360000000" doc:"Alternative to expires_at: milliseconds from when the action is ordered, at most ten years."`
+	EscalatePolicy string          `json:"escalate_policy,omitempty" minLength:"1" maxLength:"128" doc:"ID of a policy that requires immediate escalation to a human."`
+	Classification uint64          `json:"classification,omitempty" doc:"Clearance level needed to respond and to read the payload, reasons and notes; 0 is public."`
+	Responsible    string          `json:"responsible,omitempty" is:"line" minLength:"1" maxLength:"128" doc:"Human or team that should resolve an escalation, unless the operators have configured one."`
+	DerivedFrom    []string        `json:"derived_from,omitempty" is:"ulid" maxItems:"16" uniqueItems:"true" doc:"IDs of earlier observations, hypotheses or proposals that this entry derives from."`
+	Requires       []Requirement   `json:"requires,omitempty" maxItems:"16" doc:"Other decisions required for approval, in addition to the proposal's own quorum."`
 }
 
 // PolicyBody is a quorum that is no count of responses.
 type PolicyBody struct {
 	Type      string  `json:"type" enum:"weighted,unanimous" code:"invalid_quorum"`
-	Threshold Decimal `json:"threshold,omitzero" exclusiveMinimum:"0" code:"invalid_quorum" doc:"Of a weighted quorum: the total weight of all responses that resolves it."`
+	Threshold Decimal `json:"threshold,omitzero" exclusiveMinimum:"0" code:"invalid_quorum" doc:"For a weighted quorum: the total response weight that resolves the proposal."`
 }
 
 // The values of PolicyBody.Type.
@@ -56,16 +56,16 @@ type RespondBody struct {
 	ResponseType    ResponseType `json:"response_type" enum:"endorse,challenge" code:"invalid_response_type"`
 	Confidence      Decimal      `json:"confidence" minimum:"0" maximum:"1" doc:"How certain one is, from 0 to 1."`
 	Reason          string       `json:"reason,omitempty" maxLength:"4096"`
-	DomainAuthority *Decimal     `json:"domain_authority,omitempty" minimum:"0" maximum:"1" doc:"At most what is granted, which is also taken without it."`
-	TrustScore      *Decimal     `json:"trust_score,omitempty" minimum:"0" maximum:"1" doc:"Likewise."`
+	DomainAuthority *Decimal     `json:"domain_authority,omitempty" minimum:"0" maximum:"1" doc:"Domain authority to claim. The granted value is the maximum and the default."`
+	TrustScore      *Decimal     `json:"trust_score,omitempty" minimum:"0" maximum:"1" doc:"Trust score to claim. The granted value is the maximum and the default."`
 }
 
 // EscalateBody is the body of acp.escalate (§10.1).
 type EscalateBody struct {
 	ProposalID  string `json:"proposal_id" is:"ulid" code:"invalid_id"`
-	Policy      string `json:"policy,omitempty" minLength:"1" maxLength:"128" doc:"Id of the policy that asks for it, if one does."`
+	Policy      string `json:"policy,omitempty" minLength:"1" maxLength:"128" doc:"ID of the policy that requires the escalation, if any."`
 	Note        string `json:"note,omitempty" maxLength:"4096"`
-	Responsible string `json:"responsible,omitempty" minLength:"1" maxLength:"128" doc:"Which human or team shall resolve it."`
+	Responsible string `json:"responsible,omitempty" minLength:"1" maxLength:"128" doc:"Human or team that should resolve the proposal."`
 }
 
 // ResolveBody is the body of acp.resolve (§10.2).
@@ -80,13 +80,13 @@ type Result struct {
 	ProposalID string         `json:"proposal_id"`
 	Status     Status         `json:"status" enum:"pending,resolved,escalated,expired"`
 	Responses  uint64         `json:"responses"`
-	Weight     string         `json:"weight,omitempty" doc:"Of the response just counted, exact."`
-	Decision   *DecisionEvent `json:"decision,omitempty" doc:"What this action brought about, if anything."`
+	Weight     string         `json:"weight,omitempty" doc:"Exact weight of the response just counted."`
+	Decision   *DecisionEvent `json:"decision,omitempty" doc:"The decision that this action caused, if any."`
 	Waiting
 }
 
 // Waiting says whom an escalated proposal waits for (§10.3).
 type Waiting struct {
-	WaitsFor []string `json:"waits_for,omitzero" doc:"The humans who may resolve it; only while it is escalated."`
-	Note     string   `json:"note,omitempty" doc:"What to do when there is nobody, when there are too few to respond, or when requirements are open."`
+	WaitsFor []string `json:"waits_for,omitzero" doc:"Humans who may resolve the proposal; present only while it is escalated."`
+	Note     string   `json:"note,omitempty" doc:"What to do if nobody can resolve the proposal, too few can respond, or requirements are still open."`
 }

@@ -11,12 +11,12 @@ import (
 // ConfigureBody is the body of acp.configure. What is left out stays as it
 // is; an empty body changes nothing and reads what is set.
 type ConfigureBody struct {
-	Hypotheses  string       `json:"hypotheses,omitempty" enum:"auto,respond" doc:"How hypotheses resolve: on submission, or with one response."`
-	Escalate    []PolicyRule `json:"escalate,omitzero" maxItems:"100" doc:"What goes to a human before anybody responds; replaces all rules."`
-	Levels      []string     `json:"levels,omitzero" is:"line" minLength:"1" maxLength:"64" maxItems:"100" uniqueItems:"true" doc:"Names of the classifications, from 0 upward; replaces all names."`
-	Clearances  []Clearance  `json:"clearances,omitempty" maxItems:"100" doc:"What each may read; others keep theirs."`
-	Responsible []Party      `json:"responsible,omitzero" maxItems:"100" doc:"Who resolves escalations; the first that covers the domain counts. Replaces all parties."`
-	GraceMS     *int64       `json:"grace_ms,omitempty" minimum:"0" maximum:"10000" doc:"How long after expires_at later proposals still take responses."`
+	Hypotheses  string       `json:"hypotheses,omitempty" enum:"auto,respond" doc:"When hypotheses resolve: on submission (auto) or after one response (respond)."`
+	Escalate    []PolicyRule `json:"escalate,omitzero" maxItems:"100" doc:"Rules that escalate proposals to a human on submission. Replaces all existing rules."`
+	Levels      []string     `json:"levels,omitzero" is:"line" minLength:"1" maxLength:"64" maxItems:"100" uniqueItems:"true" doc:"Names of the classification levels, starting at level 0. Replaces all existing names."`
+	Clearances  []Clearance  `json:"clearances,omitempty" maxItems:"100" doc:"Clearance levels to set. Those not listed are unchanged."`
+	Responsible []Party      `json:"responsible,omitzero" maxItems:"100" doc:"Parties that resolve escalations; the first that matches the domain applies. Replaces all existing parties."`
+	GraceMS     *int64       `json:"grace_ms,omitempty" minimum:"0" maximum:"10000" doc:"Milliseconds after expires_at during which responses are still accepted. Applies to new proposals."`
 }
 
 // PolicyRule escalates every proposal in a domain before anybody votes (§10.1).
@@ -32,7 +32,7 @@ type Clearance struct {
 
 	Principal string                `json:"principal,omitempty" is:"principal"`
 	Kind      machine.PrincipalKind `json:"kind,omitempty" enum:"agent,human,operator"`
-	Level     *uint64               `json:"level,omitempty" doc:"Without it, what was set is taken back."`
+	Level     *uint64               `json:"level,omitempty" doc:"Clearance level. Omit it to remove the setting."`
 }
 
 // Config is what operators have set, and the answer of acp.configure.

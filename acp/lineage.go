@@ -9,30 +9,30 @@ import (
 // LineageParams says where acp.lineage starts and which way it goes.
 type LineageParams struct {
 	ID          string   `json:"id" is:"line" minLength:"1" maxLength:"512" doc:"Of a proposal, round or run."`
-	Protocol    Protocol `json:"protocol,omitempty" enum:"acp,agora,deliberatic,bounce" doc:"acp by default."`
-	Descendants bool     `json:"descendants,omitempty" doc:"List what builds on it, instead of what it builds on."`
-	After       string   `json:"after,omitempty" is:"ulid" code:"invalid_id" doc:"Skip direct descendants up to this id."`
-	Limit       int      `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"Most nodes besides the first, 50 by default."`
+	Protocol    Protocol `json:"protocol,omitempty" enum:"acp,agora,deliberatic,bounce" doc:"Protocol that the ID belongs to; acp by default."`
+	Descendants bool     `json:"descendants,omitempty" doc:"List descendants instead of ancestors."`
+	After       string   `json:"after,omitempty" is:"ulid" code:"invalid_id" doc:"Skip direct descendants up to and including this ID."`
+	Limit       int      `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"Maximum number of nodes in addition to the first; 50 by default."`
 }
 
 // Lineage is the answer of acp.lineage (§11.3).
 type Lineage struct {
-	Nodes     []LineageNode `json:"nodes" doc:"Each once, the nearest first, beginning with the one asked for."`
-	Truncated bool          `json:"truncated,omitempty" doc:"There are more: ask again from the last nodes, or with after."`
+	Nodes     []LineageNode `json:"nodes" doc:"The requested node, then each linked node once, nearest first."`
+	Truncated bool          `json:"truncated,omitempty" doc:"More nodes exist. Query again from the last nodes, or with after."`
 }
 
 // LineageNode is an entry, round or run. It holds no payload.
 type LineageNode struct {
 	Protocol    Protocol     `json:"protocol" enum:"acp,agora,deliberatic,bounce"`
 	ID          string       `json:"id"`
-	Depth       int          `json:"depth" doc:"Links from the first node."`
-	Opener      string       `json:"opener,omitempty" doc:"Of an entry, its author."`
+	Depth       int          `json:"depth" doc:"Number of links from the first node."`
+	Opener      string       `json:"opener,omitempty" doc:"Who opened the round or run, or wrote the ACP entry."`
 	Outcome     string       `json:"outcome,omitempty" doc:"Absent until it has ended."`
 	Type        EntryType    `json:"type,omitempty" enum:"observation,hypothesis,proposal"`
 	Domain      string       `json:"domain,omitempty"`
 	DerivedFrom []string     `json:"derived_from,omitempty"`
 	Requires    []Dependency `json:"requires,omitempty"`
-	Withheld    bool         `json:"withheld,omitempty" doc:"The reader may not know its links."`
+	Withheld    bool         `json:"withheld,omitempty" doc:"The caller lacks the clearance to see this node's links."`
 }
 
 // graph is the links between entries as one reader sees them.

@@ -12,18 +12,18 @@ var (
 
 // The kinds of action.
 var (
-	KindSubmit    = machine.DeclareAction(table, "submit", everybody, "Post a proposal, an observation or a hypothesis in a domain.", (*step).submit)
-	KindRespond   = machine.DeclareAction(table, "respond", everybody, "Endorse or challenge a pending proposal, once.", (*step).respond, machine.Binding)
-	KindEscalate  = machine.DeclareAction(table, "escalate", everybody, "Hand a pending proposal to a human.", (*step).escalate)
-	KindResolve   = machine.DeclareAction(table, "resolve", humans, "Approve or reject an escalated proposal as a human.", (*step).resolve, machine.Binding)
-	KindConfigure = machine.DeclareAction(table, "configure", operators, "Set how hypotheses resolve, what goes to a human at once, and who reads what is classified.", (*step).configure, machine.Binding)
+	KindSubmit    = machine.DeclareAction(table, "submit", everybody, "Submit a proposal, an observation or a hypothesis in a domain.", (*step).submit)
+	KindRespond   = machine.DeclareAction(table, "respond", everybody, "Endorse or challenge a pending proposal; each participant responds once.", (*step).respond, machine.Binding)
+	KindEscalate  = machine.DeclareAction(table, "escalate", everybody, "Escalate a pending proposal to a human.", (*step).escalate)
+	KindResolve   = machine.DeclareAction(table, "resolve", humans, "Approve or reject an escalated proposal (humans only).", (*step).resolve, machine.Binding)
+	KindConfigure = machine.DeclareAction(table, "configure", operators, "Configure hypothesis resolution, automatic escalation and clearances.", (*step).configure, machine.Binding)
 )
 
 // The queries.
 var (
 	QueryGet     = machine.DeclareQuery(table, "get", "Show a proposal with its responses and decisions.", (*step).get)
-	QueryList    = machine.DeclareQuery(table, "list", "List proposals by id, by status and domain if given.", (*step).list)
-	QueryLineage = machine.DeclareQuery(table, "lineage", "Trace what a proposal derives from and requires, or what builds on it.", (*step).lineage)
+	QueryList    = machine.DeclareQuery(table, "list", "List proposals in ID order, optionally filtered by status and domain.", (*step).list)
+	QueryLineage = machine.DeclareQuery(table, "lineage", "List the sources and requirements of a proposal, or its descendants.", (*step).lineage)
 )
 
 // Machine is ACP as a replicated state machine, named "acp". It has no state

@@ -20,9 +20,9 @@ type GetParams struct {
 // ListParams chooses proposals; all are optional.
 type ListParams struct {
 	Status Status `json:"status,omitempty" enum:"pending,resolved,escalated,expired"`
-	Domain string `json:"domain,omitempty" is:"domain" doc:"Only this domain, none below it."`
-	After  string `json:"after,omitempty" is:"ulid" code:"invalid_id" doc:"Continue after this id: what next said."`
-	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"At most this many proposals, 50 by default."`
+	Domain string `json:"domain,omitempty" is:"domain" doc:"Only proposals in exactly this domain, excluding subdomains."`
+	After  string `json:"after,omitempty" is:"ulid" code:"invalid_id" doc:"Pagination cursor: the next field of the previous page."`
+	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"Maximum number of proposals; 50 by default."`
 }
 
 // View is the answer of acp.get: the wire Proposal with what the schema
@@ -30,15 +30,15 @@ type ListParams struct {
 type View struct {
 	Proposal
 	Classification uint64          `json:"classification,omitempty"`
-	Level          string          `json:"level,omitempty" doc:"The classification's name."`
-	Withheld       bool            `json:"withheld,omitempty" doc:"The reader may not know payload, reasons, notes and lineage: they are left out."`
+	Level          string          `json:"level,omitempty" doc:"Name of the classification level."`
+	Withheld       bool            `json:"withheld,omitempty" doc:"The caller lacks clearance, so the payload, reasons, notes and lineage are omitted."`
 	QuorumPolicy   *PolicyBody     `json:"quorum_policy,omitempty"`
 	Tally          ExactTally      `json:"tally"`
-	PayloadHash    string          `json:"payload_hash" doc:"SHA-256 of the payload's canonical JSON. Everybody reads it: whoever can guess a payload can check the guess."`
+	PayloadHash    string          `json:"payload_hash" doc:"SHA-256 of the payload's canonical JSON. Visible without clearance, so a guessed payload can be confirmed."`
 	Escalation     *Escalation     `json:"escalation,omitempty"`
 	ResolutionNote string          `json:"resolution_note,omitempty"`
-	Decisions      []DecisionEvent `json:"decisions" doc:"Oldest first."`
-	GraceMS        int64           `json:"grace_ms,omitempty" doc:"How long after expires_at it still takes responses."`
+	Decisions      []DecisionEvent `json:"decisions" doc:"Decision events, oldest first."`
+	GraceMS        int64           `json:"grace_ms,omitempty" doc:"Milliseconds after expires_at during which responses are still accepted."`
 	DerivedFrom    []string        `json:"derived_from,omitempty"`
 	Requires       []Dependency    `json:"requires,omitempty"`
 	Waiting
@@ -132,7 +132,7 @@ type Row struct {
 // Page is the answer of acp.list.
 type Page struct {
 	Proposals []Row  `json:"proposals"`
-	Next      string `json:"next,omitempty" doc:"Pass it as after for the next page; absent on the last."`
+	Next      string `json:"next,omitempty" doc:"Pass as after to get the next page; absent on the last page."`
 }
 
 func (s *step) list(b ListParams) (Page, error) {

@@ -26,9 +26,9 @@ const (
 type Requirement struct {
 	Protocol       Protocol        `json:"protocol" enum:"acp,agora,deliberatic,bounce"`
 	ID             string          `json:"id" is:"line" minLength:"1" maxLength:"512" doc:"An existing proposal, round or run."`
-	Opener         string          `json:"opener,omitempty" is:"principal" doc:"Who must have opened it."`
-	Answer         json.RawMessage `json:"answer,omitempty" maxBytes:"1024" doc:"deliberatic: the answer that must win; without it any verdict does."`
-	DocumentSHA256 string          `json:"document_sha256,omitempty" is:"sha256" doc:"bounce: the document that the run must end with."`
+	Opener         string          `json:"opener,omitempty" is:"principal" doc:"Principal that must have opened the required proposal, round or run."`
+	Answer         json.RawMessage `json:"answer,omitempty" maxBytes:"1024" doc:"For deliberatic: the answer that must win. By default any verdict meets the requirement."`
+	DocumentSHA256 string          `json:"document_sha256,omitempty" is:"sha256" doc:"For bounce: SHA-256 of the document that the run must end with."`
 }
 
 // Progress is how far a requirement is.
@@ -46,7 +46,7 @@ const (
 type Dependency struct {
 	Requirement
 	Progress Progress `json:"progress" enum:"open,met,failed"`
-	Outcome  string   `json:"outcome,omitempty" doc:"How it ended, in its own protocol's word."`
+	Outcome  string   `json:"outcome,omitempty" doc:"The outcome, as its own protocol names it."`
 }
 
 // Ending is how a round or run of another protocol has ended.

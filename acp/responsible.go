@@ -12,7 +12,7 @@ import (
 type Party struct {
 	Name   string   `json:"name" is:"line" minLength:"1" maxLength:"128"`
 	Domain string   `json:"domain" is:"domain-pattern"`
-	Humans []string `json:"humans,omitempty" is:"principal" maxItems:"32" uniqueItems:"true" doc:"If given, only these are asked and may resolve."`
+	Humans []string `json:"humans,omitempty" is:"principal" maxItems:"32" uniqueItems:"true" doc:"If set, only these humans are asked and may resolve the escalation."`
 }
 
 // partyOf is the first party that covers a domain, or the zero Party.

@@ -60,10 +60,10 @@ type record struct {
 type Escalation struct {
 	Reason      string        `json:"reason" enum:"tie,manual,policy"`
 	At          machine.Stamp `json:"at_ms"`
-	Policy      string        `json:"policy,omitempty" doc:"Id of the policy that asked for it."`
-	By          string        `json:"by,omitempty" doc:"Who escalated it; nobody if a tie or time did."`
+	Policy      string        `json:"policy,omitempty" doc:"ID of the policy that required the escalation."`
+	By          string        `json:"by,omitempty" doc:"Principal that escalated the proposal; absent if a tie or a timeout did."`
 	Note        string        `json:"note,omitempty"`
-	Responsible string        `json:"responsible,omitempty" doc:"Which human or team shall resolve it."`
+	Responsible string        `json:"responsible,omitempty" doc:"Human or team that should resolve the proposal."`
 }
 
 // keptResponse is a response with its place in the order of arrival. It is written

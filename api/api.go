@@ -126,10 +126,10 @@ type Answer struct {
 // Wanted is what a caller wants proven: one leaf of the decision log, or the
 // answer to one of the caller's own actions.
 type Wanted struct {
-	Leaf   *uint64 `json:"leaf,omitempty" doc:"leaf number, as events have it in index"`
-	Action string  `json:"action,omitempty" is:"ulid" doc:"id of an action of one's own"`
-	Note   string  `json:"note,omitempty" doc:"a note of the log, under which it is to be proven; by default the latest"`
-	Epoch  uint64  `json:"epoch,omitempty" minimum:"1" doc:"the last epoch whose voters the caller knows: links lead on from there; by default from the genesis"`
+	Leaf   *uint64 `json:"leaf,omitempty" doc:"Index of a leaf in the decision log, as in the index field of an event."`
+	Action string  `json:"action,omitempty" is:"ulid" doc:"ID of one of your own actions."`
+	Note   string  `json:"note,omitempty" doc:"Signed checkpoint to prove inclusion in; the latest by default."`
+	Epoch  uint64  `json:"epoch,omitempty" minimum:"1" doc:"Latest epoch whose voters the caller knows. The proof links to it, or by default to the genesis."`
 }
 
 // Record is one event of the decision log.

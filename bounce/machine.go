@@ -16,16 +16,16 @@ var (
 
 // The kinds of action.
 var (
-	KindStart = machine.DeclareAction(table, "start", speakers, "Start a run in the cluster: two agents refine a document in turns.", (*step).start)
-	KindPass  = machine.DeclareAction(table, "pass", speakers, "Answer your turn with the whole document; a rejected answer stays on record.", (*step).pass, machine.Binding)
-	KindAbort = machine.DeclareAction(table, "abort", speakers, "End a run that you are a party to; its passes are kept.", (*step).abort, machine.Binding)
+	KindStart = machine.DeclareAction(table, "start", speakers, "Start a run in the cluster, in which two agents take turns to refine a document.", (*step).start)
+	KindPass  = machine.DeclareAction(table, "pass", speakers, "Submit the whole revised document for your turn; rejected answers are recorded too.", (*step).pass, machine.Binding)
+	KindAbort = machine.DeclareAction(table, "abort", speakers, "Abort a run that you started or take part in; its passes are kept.", (*step).abort, machine.Binding)
 )
 
 // The queries.
 var (
-	QueryGet   = machine.DeclareQuery(table, "get", "Show how a run stands, and whose turn it is.", (*step).get)
-	QueryList  = machine.DeclareQuery(table, "list", "List the runs that you are a party to.", (*step).list)
-	QueryEntry = machine.DeclareQuery(table, "entry", "Read the start of a run or one answer as it was signed, with its judgement.", (*step).entry)
+	QueryGet   = machine.DeclareQuery(table, "get", "Show the status of a run and whose turn it is.", (*step).get)
+	QueryList  = machine.DeclareQuery(table, "list", "List the runs that you started or take part in.", (*step).list)
+	QueryEntry = machine.DeclareQuery(table, "entry", "Show the signed action that started a run, or one signed answer and its result.", (*step).entry)
 )
 
 // The events. Their subject is the run's id and their data its [Status].
@@ -58,14 +58,14 @@ type Status struct {
 	Agents         []string      `json:"agents"`
 	Passes         int           `json:"passes"`
 	Private        bool          `json:"private,omitempty"`
-	Calls          int           `json:"calls" doc:"Answers so far, rejected ones included."`
+	Calls          int           `json:"calls" doc:"Number of answers so far, including rejected ones."`
 	Authors        []string      `json:"authors" doc:"The agents with an accepted answer. A run can converge before the second has had a turn."`
 	Previous       string        `json:"previous" doc:"SHA-256 of the last signed answer, or of the start. Each answer names the one before it."`
-	DocumentSHA256 string        `json:"document_sha256" doc:"Of the current document, and in the end of the final one."`
-	Turn           *Turn         `json:"turn,omitempty" doc:"Absent once the run has ended."`
-	Deadline       machine.Stamp `json:"deadline_ms,omitempty" doc:"Of the turn."`
+	DocumentSHA256 string        `json:"document_sha256" doc:"SHA-256 of the current document, which is the final one once the run has ended."`
+	Turn           *Turn         `json:"turn,omitempty" doc:"The current turn; absent once the run has ended."`
+	Deadline       machine.Stamp `json:"deadline_ms,omitempty" doc:"Deadline of the current turn, in Unix milliseconds."`
 	Outcome        Outcome       `json:"outcome,omitempty" enum:"converged,adjudicated,stuck,aborted"`
-	Reason         string        `json:"reason,omitempty" doc:"Why it is stuck or aborted."`
+	Reason         string        `json:"reason,omitempty" doc:"Why the run is stuck or was aborted."`
 }
 
 func (s Status) parties() []string {

@@ -28,11 +28,11 @@ type StartBody struct {
 	Document string   `json:"document" doc:"The text to refine, 256 KiB at most."`
 	Agents   []string `json:"agents" is:"principal" minItems:"2" maxItems:"2" code:"invalid_agents" doc:"Two different ones: the first has the odd passes, the second the even ones and the adjudication."`
 	Passes   int      `json:"passes" minimum:"1" maximum:"32" code:"invalid_budget" doc:"The budget, which cannot be changed later."`
-	Retries  *int     `json:"retries,omitempty" minimum:"0" maximum:"5" code:"invalid_budget" doc:"How often a rejected final pass is run again, 1 by default."`
-	Lenses   []Lens   `json:"lenses,omitempty" maxItems:"32" doc:"Roles, used in turn; reviewer and composer by default."`
+	Retries  *int     `json:"retries,omitempty" minimum:"0" maximum:"5" code:"invalid_budget" doc:"Number of times a rejected final pass is retried; 1 by default."`
+	Lenses   []Lens   `json:"lenses,omitempty" maxItems:"32" doc:"Roles of the passes, used in rotation; reviewer and composer by default."`
 	Markers  Markers  `json:"markers,omitempty" maxItems:"16" doc:"Custom markers, such as [SECURITY]."`
-	Task     string   `json:"task,omitempty" doc:"What the document is for."`
-	TurnMS   int64    `json:"turn_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"Milliseconds for each answer, a day by default. Then the run is aborted."`
+	Task     string   `json:"task,omitempty" doc:"Purpose of the document, included in both agents' prompts."`
+	TurnMS   int64    `json:"turn_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"Time limit for each answer in milliseconds; 24 hours by default. The run is aborted when it expires."`
 	Private  bool     `json:"private,omitempty" doc:"Only the starter and the two agents may read the run."`
 }
 
@@ -50,7 +50,7 @@ type PassBody struct {
 	Run      string   `json:"run" is:"ulid" doc:"The run's id."`
 	Previous string   `json:"previous" is:"sha256" doc:"As the ask or bounce.get gives it: binds the answer to the turn that you have read."`
 	Output   string   `json:"output,omitempty" doc:"The whole document after your pass, as the prompt describes it."`
-	Failure  string   `json:"failure,omitempty" minLength:"1" maxLength:"200" doc:"Instead of an output: why there is none."`
+	Failure  string   `json:"failure,omitempty" minLength:"1" maxLength:"200" doc:"Alternative to output: the reason why no output was produced."`
 	_        struct{} `atMostOne:"output,failure"`
 }
 

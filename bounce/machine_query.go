@@ -16,7 +16,7 @@ type GetParams struct {
 // View is the answer of bounce.get.
 type View struct {
 	Status
-	EventsAfter uint64 `json:"events_after" doc:"Follow the run's events from here to see its next change or, if it has ended, its end."`
+	EventsAfter uint64 `json:"events_after" doc:"Log position from which to follow the run's events, to see its next change or, if it has ended, its final event."`
 	Prompt      string `json:"prompt,omitempty" doc:"The rules and the document for the current turn."`
 	Document    string `json:"document,omitempty" doc:"The final document, once the run has ended."`
 }
@@ -47,9 +47,9 @@ type EntryParams struct {
 
 // Entry is one step in the history of a run.
 type Entry struct {
-	Action json.RawMessage `json:"action,omitempty" type:"object" doc:"bounce.start or bounce.pass, with its signature."`
+	Action json.RawMessage `json:"action,omitempty" type:"object" doc:"The signed bounce.start or bounce.pass action."`
 	At     machine.Stamp   `json:"stamp_ms"`
-	Result *Result         `json:"result,omitempty" doc:"Absent for the start."`
+	Result *Result         `json:"result,omitempty" doc:"Result of checking the answer; absent for bounce.start."`
 }
 
 func (s *step) entry(p EntryParams) (Entry, error) {
@@ -71,8 +71,8 @@ func (s *step) entry(p EntryParams) (Entry, error) {
 
 // ListParams are the parameters of bounce.list.
 type ListParams struct {
-	After string `json:"after,omitempty" is:"ulid" doc:"What next said."`
-	Limit int    `json:"limit,omitempty" minimum:"1" maximum:"100" doc:"At most this many, 50 by default."`
+	After string `json:"after,omitempty" is:"ulid" doc:"Pagination cursor: the next field of the previous page."`
+	Limit int    `json:"limit,omitempty" minimum:"1" maximum:"100" doc:"Maximum number of runs; 50 by default."`
 }
 
 // Page is the answer of bounce.list, the oldest run first. Next continues it as "after".

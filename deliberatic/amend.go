@@ -143,7 +143,7 @@ type Ballot struct {
 	Needed   int        `json:"needed"` // operators who carry a text
 	Texts    []Proposal `json:"texts"`  // ascending by author
 	None     []string   `json:"none"`   // operators who vote for none of them
-	Result   VoteResult `json:"result,omitempty" doc:"Once the vote has ended."`
+	Result   VoteResult `json:"result,omitempty" doc:"Result of the vote; absent until it has ended."`
 }
 
 // Proposal is a text in the vote.
@@ -360,7 +360,7 @@ func (s *step) roomFor(e *Enactment, b *Ballot) error {
 // VoteBody is an operator's vote on an amendment. The last one counts.
 type VoteBody struct {
 	Version int    `json:"version" minimum:"1" maximum:"2147483647" doc:"That the vote would make."`
-	Hash    string `json:"hash,omitempty" is:"sha256" doc:"Of the text; without it the vote is for none."`
+	Hash    string `json:"hash,omitempty" is:"sha256" doc:"SHA-256 of the chosen text. Omit it to vote for none."`
 }
 
 // VoteCast is the data of deliberatic.vote_cast.

@@ -6,9 +6,9 @@ import "github.com/deliberd/deliberd/machine"
 type ArgueBody struct {
 	Round    string     `json:"round" is:"ulid" doc:"The round's id."`
 	Target   string     `json:"target" is:"ulid" doc:"Id of the argument that this one is about."`
-	Text     string     `json:"text,omitempty" maxBytes:"65536" doc:"The reasons."`
+	Text     string     `json:"text,omitempty" maxBytes:"65536" doc:"Reasons, as free text."`
 	Evidence []Evidence `json:"evidence,omitempty" maxItems:"64"`
-	Final    bool       `json:"final,omitempty" doc:"Nothing more to add in this phase."`
+	Final    bool       `json:"final,omitempty" doc:"Also declare that you have nothing more to add in this phase."`
 }
 
 // RelateBody adds an edge from an argument of one's own to any other: a
@@ -18,7 +18,7 @@ type RelateBody struct {
 	From     string   `json:"from" is:"ulid" doc:"Id of an argument of one's own."`
 	To       string   `json:"to" is:"ulid" doc:"Id of any other argument."`
 	Relation Relation `json:"relation" enum:"attack,support"`
-	Final    bool     `json:"final,omitempty" doc:"Nothing more to add in this phase."`
+	Final    bool     `json:"final,omitempty" doc:"Also declare that you have nothing more to add in this phase."`
 }
 
 // Related is the data of deliberatic.related.

@@ -33,8 +33,8 @@ type Charter struct {
 type Ratified struct {
 	Charter
 	Name      string   `json:"name"`
-	InForce   bool     `json:"in_force" doc:"False while further operators have to ask for the same text."`
-	Approvals []string `json:"approvals" doc:"Operators who ask for it."`
+	InForce   bool     `json:"in_force" doc:"False while more operators must ratify the same text."`
+	Approvals []string `json:"approvals" doc:"Operators that have ratified the text."`
 	Needed    int      `json:"needed"`
 	At        Stamp    `json:"at_ms"`
 }
@@ -146,8 +146,8 @@ func (s *step) enactments(prefix []byte) (out []*Enactment, err error) {
 
 // ConstitutionParams chooses a version, or a text in the vote; by default what is in force.
 type ConstitutionParams struct {
-	Author  string `json:"author,omitempty" is:"principal" doc:"Who has handed it in for the vote."`
-	Version int    `json:"version,omitempty" minimum:"1" maximum:"2147483647" doc:"One that is or was in force, or that waits for further operators."`
+	Author  string `json:"author,omitempty" is:"principal" doc:"Show the amendment text that this principal submitted."`
+	Version int    `json:"version,omitempty" minimum:"1" maximum:"2147483647" doc:"Show this version, which may be current, earlier or pending ratification."`
 
 	_ struct{} `atMostOne:"author,version"`
 }

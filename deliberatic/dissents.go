@@ -53,11 +53,11 @@ const maxLooked = 10_000
 
 // DissentsParams chooses dissents; all are optional.
 type DissentsParams struct {
-	Agent  string        `json:"agent,omitempty" is:"principal" doc:"Of this participant."`
-	Domain string        `json:"domain,omitempty" is:"domain" doc:"Of rounds in exactly this domain."`
+	Agent  string        `json:"agent,omitempty" is:"principal" doc:"Only dissents by this participant."`
+	Domain string        `json:"domain,omitempty" is:"domain" doc:"Only dissents in rounds of exactly this domain."`
 	Status DissentStatus `json:"status,omitempty" enum:"open,vindicated,refuted"`
-	After  string        `json:"after,omitempty" minLength:"1" maxLength:"256" doc:"Continue there: what next said."`
-	Limit  int           `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"At most this many, 100 by default."`
+	After  string        `json:"after,omitempty" minLength:"1" maxLength:"256" doc:"Pagination cursor: the next field of the previous page."`
+	Limit  int           `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"Maximum number of dissents; 100 by default."`
 }
 
 // DissentList is a page of dissents, the oldest round first; Next continues it, empty

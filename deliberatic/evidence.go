@@ -11,15 +11,15 @@ import (
 // such as {"type": "resource", "tokens": 1200} are on record for readers.
 type Evidence struct {
 	Type       string   `json:"type" enum:"performance,resource,schema,latency,historical,external"`
-	Value      *float64 `json:"value,omitempty" minimum:"0" maximum:"1" doc:"Normalized: a number from 0 to 1. An item without it is on record and weighs nothing."`
+	Value      *float64 `json:"value,omitempty" minimum:"0" maximum:"1" doc:"Value normalized to the range 0 to 1. An item without a value is recorded but has no weight."`
 	Confidence *float64 `json:"confidence,omitempty" minimum:"0" maximum:"1" doc:"Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default."`
 	SampleSize int64    `json:"sample_size,omitempty" minimum:"1"`
-	N          int64    `json:"n,omitempty" minimum:"1" doc:"Short for sample_size."`
-	Tokens     *float64 `json:"tokens,omitempty" minimum:"0" doc:"Measured, and weighs nothing."`
-	LatencyMS  *float64 `json:"latency_ms,omitempty" minimum:"0" doc:"Measured, and weighs nothing."`
-	Output     string   `json:"output,omitempty" maxBytes:"512" doc:"Name or URI of the schema that the output keeps. Weighs nothing."`
-	Source     string   `json:"source,omitempty" maxBytes:"512" doc:"Where it comes from, a URI."`
-	Timestamp  string   `json:"timestamp,omitempty" is:"date-time" doc:"When it was observed, such as 2026-01-15T00:00:00Z; not in the future."`
+	N          int64    `json:"n,omitempty" minimum:"1" doc:"Alias of sample_size."`
+	Tokens     *float64 `json:"tokens,omitempty" minimum:"0" doc:"A measurement that is recorded but does not affect the weight."`
+	LatencyMS  *float64 `json:"latency_ms,omitempty" minimum:"0" doc:"A measurement that is recorded but does not affect the weight."`
+	Output     string   `json:"output,omitempty" maxBytes:"512" doc:"Name or URI of the schema that the output conforms to. Does not affect the weight."`
+	Source     string   `json:"source,omitempty" maxBytes:"512" doc:"URI of the evidence's source."`
+	Timestamp  string   `json:"timestamp,omitempty" is:"date-time" doc:"Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future."`
 
 	_ struct{} `atMostOne:"sample_size,n" atLeastOne:"value,tokens,latency_ms,output"`
 }
@@ -78,7 +78,7 @@ type EvidenceBody struct {
 	Round    string     `json:"round" is:"ulid" doc:"The round's id."`
 	Argument string     `json:"argument" is:"ulid" doc:"Id of an argument of one's own."`
 	Evidence []Evidence `json:"evidence" minItems:"1" maxItems:"64"`
-	Final    bool       `json:"final,omitempty" doc:"Nothing more to add in this phase."`
+	Final    bool       `json:"final,omitempty" doc:"Also declare that you have nothing more to add in this phase."`
 }
 
 // addEvidence takes evidence while collecting and in the conflict path's

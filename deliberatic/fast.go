@@ -67,10 +67,10 @@ func (c Count) Ratify() Ruling {
 // leaves a standing confirmation: Winner and Accept, or Standing.
 type ConfirmBody struct {
 	Round       string        `json:"round" is:"ulid" doc:"The round's id."`
-	Winner      string        `json:"winner,omitempty" is:"ulid" doc:"Id of the position that is proposed."`
-	Accept      *bool         `json:"accept,omitempty" doc:"Whether it shall win."`
-	OutcomeHash string        `json:"outcome_hash,omitempty" is:"sha256" doc:"Binds the word to the outcome that was read."`
-	Standing    *StandingBody `json:"standing,omitempty" doc:"A word given ahead, instead of winner and accept."`
+	Winner      string        `json:"winner,omitempty" is:"ulid" doc:"ID of the proposed winning position."`
+	Accept      *bool         `json:"accept,omitempty" doc:"True confirms the winner; false rejects it."`
+	OutcomeHash string        `json:"outcome_hash,omitempty" is:"sha256" doc:"Hash of the outcome you read; the confirmation applies only to that outcome."`
+	Standing    *StandingBody `json:"standing,omitempty" doc:"A confirmation given in advance; an alternative to winner and accept."`
 
 	_ struct{} `atMostOne:"winner,standing;accept,standing;outcome_hash,standing" atLeastOne:"winner,standing;accept,standing"`
 }
@@ -79,8 +79,8 @@ type ConfirmBody struct {
 // positions or answers. The signed action binds it to the cluster's genesis
 // and to the round.
 type StandingBody struct {
-	Winners []string          `json:"winners,omitempty" is:"ulid" minItems:"1" maxItems:"64" doc:"Ids of positions."`
-	Answers []json.RawMessage `json:"answers,omitempty" minItems:"1" maxItems:"64" maxBytes:"16384" doc:"Answers, whoever gives them."`
+	Winners []string          `json:"winners,omitempty" is:"ulid" minItems:"1" maxItems:"64" doc:"IDs of the positions to confirm."`
+	Answers []json.RawMessage `json:"answers,omitempty" minItems:"1" maxItems:"64" maxBytes:"16384" doc:"Answers to confirm, regardless of who submits them."`
 	Expires Stamp             `json:"expires_ms" minimum:"1" doc:"Until when it stands, in milliseconds since 1970."`
 
 	_ struct{} `atLeastOne:"winners,answers"`

@@ -103,9 +103,9 @@ func placeKey(domain string, r *Rating, agent string) []byte {
 // HistoryParams chooses changes of one record.
 type HistoryParams struct {
 	Agent  string `json:"agent" is:"principal"`
-	Domain string `json:"domain,omitempty" is:"domain" doc:"Without it the global record is told."`
-	After  int    `json:"after,omitempty" minimum:"1" maximum:"2147483647" doc:"Continue after this change: what next said."`
-	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"At most this many changes, 100 by default."`
+	Domain string `json:"domain,omitempty" is:"domain" doc:"Show the history in this domain; the overall history by default."`
+	After  int    `json:"after,omitempty" minimum:"1" maximum:"2147483647" doc:"Pagination cursor: the next field of the previous page."`
+	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"Maximum number of changes; 100 by default."`
 }
 
 // History is a page of changes, oldest first; Next continues it, 0 at the end.
@@ -144,9 +144,9 @@ func pageOf(limit int) int {
 
 // LeadersParams chooses a leaderboard.
 type LeadersParams struct {
-	Domain string `json:"domain,omitempty" is:"domain" doc:"Without it global ratings are compared."`
-	After  string `json:"after,omitempty" is:"principal" doc:"Continue after this agent's place: what next said."`
-	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"At most this many agents, 100 by default."`
+	Domain string `json:"domain,omitempty" is:"domain" doc:"Rank by the rating in this domain; by the overall rating by default."`
+	After  string `json:"after,omitempty" is:"principal" doc:"Pagination cursor: the next field of the previous page."`
+	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"Maximum number of agents; 100 by default."`
 }
 
 // Leaders is a page of a leaderboard, the highest rating first, of whom a round there

@@ -15,24 +15,24 @@ import (
 // OpenBody opens a round (§3.2).
 type OpenBody struct {
 	Title        string            `json:"title" is:"line" minLength:"1" maxLength:"256" doc:"In one line, what is to be decided."`
-	Question     string            `json:"question,omitempty" maxBytes:"65536" doc:"The question in full."`
+	Question     string            `json:"question,omitempty" maxBytes:"65536" doc:"Full text of the question."`
 	Domain       string            `json:"domain,omitempty" is:"domain"`
-	Task         json.RawMessage   `json:"task,omitempty" type:"object" maxBytes:"16384" doc:"Metadata of the task. Its member traceparent continues a W3C trace context."`
-	Options      []json.RawMessage `json:"options,omitempty" minItems:"2" maxItems:"64" uniqueItems:"true" maxBytes:"16384" doc:"The only answers allowed, together at most 64 KiB; any by default."`
-	Participants []string          `json:"participants,omitempty" is:"principal" maxItems:"256" uniqueItems:"true" doc:"Agents and humans; by default all who hold a grant in the domain."`
-	Reviewers    []string          `json:"reviewers,omitempty" is:"principal" maxItems:"256" uniqueItems:"true" doc:"Humans who decide if on_rejected is human, or agree if the constitution asks for it; by default those with a grant in the domain who take no part."`
-	Evaluators   []string          `json:"evaluators,omitempty" is:"principal" minItems:"1" maxItems:"16" uniqueItems:"true" doc:"Agents that may tell the outcome, besides people and who holds a grant for that; none takes part."`
-	Rule         Rule              `json:"rule,omitempty" enum:"majority,supermajority" doc:"How many participants carry a verdict; majority by default."`
-	Minimum      *int              `json:"minimum,omitempty" minimum:"1" maximum:"256" doc:"Fewest participants (quorum.minimum), 3 by default."`
-	Tau          *float64          `json:"tau,omitempty" minimum:"0" maximum:"10" doc:"Gap above which a winner is clear, 0.15 by default."`
-	TauNano      *int64            `json:"tau_nano,omitempty" minimum:"0" maximum:"10000000000" doc:"tau in 1e-9."`
-	GammaPlus    *float64          `json:"gamma_plus,omitempty" exclusiveMinimum:"0" exclusiveMaximum:"1" doc:"How strongly support carries on, 0.6 by default."`
-	GammaMinus   *float64          `json:"gamma_minus,omitempty" exclusiveMinimum:"0" exclusiveMaximum:"1" doc:"How strongly attack carries on, 0.8 by default."`
-	Method       string            `json:"method,omitempty" enum:"fixed-point,quadratic-energy,rectified,literal-jacobi" doc:"Of the graded semantics; fixed-point by default."`
-	WeightMethod string            `json:"weight_method,omitempty" enum:"literal,discounted-gm" doc:"How evidence becomes a weight; literal by default."`
+	Task         json.RawMessage   `json:"task,omitempty" type:"object" maxBytes:"16384" doc:"Task metadata. Its traceparent field continues a W3C trace context."`
+	Options      []json.RawMessage `json:"options,omitempty" minItems:"2" maxItems:"64" uniqueItems:"true" maxBytes:"16384" doc:"The allowed answers, at most 64 KiB in total. By default any answer is allowed."`
+	Participants []string          `json:"participants,omitempty" is:"principal" maxItems:"256" uniqueItems:"true" doc:"Agents and humans who take part; by default all grant holders in the domain."`
+	Reviewers    []string          `json:"reviewers,omitempty" is:"principal" maxItems:"256" uniqueItems:"true" doc:"Humans who review the round when on_rejected is human or the constitution requires a review; by default the domain's human grant holders who are not participants."`
+	Evaluators   []string          `json:"evaluators,omitempty" is:"principal" minItems:"1" maxItems:"16" uniqueItems:"true" doc:"Agents that may report the outcome, in addition to humans and holders of an evaluation grant. They must not be participants."`
+	Rule         Rule              `json:"rule,omitempty" enum:"majority,supermajority" doc:"Share of the participants that must confirm the winner; majority by default."`
+	Minimum      *int              `json:"minimum,omitempty" minimum:"1" maximum:"256" doc:"Minimum number of participants (quorum.minimum); 3 by default."`
+	Tau          *float64          `json:"tau,omitempty" minimum:"0" maximum:"10" doc:"Threshold τ: the round takes the fast path if the best position leads by more than this; 0.15 by default."`
+	TauNano      *int64            `json:"tau_nano,omitempty" minimum:"0" maximum:"10000000000" doc:"tau as an integer, in units of 1e-9."`
+	GammaPlus    *float64          `json:"gamma_plus,omitempty" exclusiveMinimum:"0" exclusiveMaximum:"1" doc:"Factor by which a supporter's strength raises its target; 0.6 by default."`
+	GammaMinus   *float64          `json:"gamma_minus,omitempty" exclusiveMinimum:"0" exclusiveMaximum:"1" doc:"Factor by which an attacker's strength lowers its target; 0.8 by default."`
+	Method       string            `json:"method,omitempty" enum:"fixed-point,quadratic-energy,rectified,literal-jacobi" doc:"Method that computes argument strengths; fixed-point by default."`
+	WeightMethod string            `json:"weight_method,omitempty" enum:"literal,discounted-gm" doc:"Method that computes an argument's weight from its evidence; literal by default."`
 	EmptyWeight  *float64          `json:"empty_weight,omitempty" minimum:"0" maximum:"1" doc:"Weight of an argument without evidence, 0 by default."`
-	Windows      Windows           `json:"windows,omitzero" doc:"Longest times of the phases."`
-	OnRejected   string            `json:"on_rejected,omitempty" enum:"no_verdict,human" doc:"What follows when the participants do not carry the winner; no_verdict by default."`
+	Windows      Windows           `json:"windows,omitzero" doc:"Time limits of the phases."`
+	OnRejected   string            `json:"on_rejected,omitempty" enum:"no_verdict,human" doc:"What happens if the participants do not confirm the winner: no_verdict (the default) or review by a human."`
 
 	_ struct{} `atMostOne:"tau,tau_nano" atLeastOne:"domain,participants"`
 }

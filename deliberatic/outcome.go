@@ -23,12 +23,12 @@ const (
 // did, or which dissents were right.
 type OutcomeBody struct {
 	Round      string          `json:"round" is:"ulid" doc:"The round's id."`
-	Answer     json.RawMessage `json:"answer,omitempty" maxBytes:"16384" doc:"The answer that turned out right; all others were wrong. One of the options, if the round has any."`
-	Unstated   bool            `json:"unstated,omitempty" doc:"True where no position gave that answer, and all were wrong."`
-	Results    []Result        `json:"results,omitempty" minItems:"1" maxItems:"256" uniqueItems:"true" doc:"What is known of single positions, where the right answer is not."`
-	Vindicated []string        `json:"vindicated,omitempty" is:"principal" minItems:"1" maxItems:"256" uniqueItems:"true" doc:"Dissenters who turned out right, as a human judges it."`
-	Source     Source          `json:"source,omitempty" enum:"tool,evaluation,adjudication" doc:"How this is known; adjudication by default. Agents name another."`
-	Reference  string          `json:"reference,omitempty" is:"line" minLength:"1" maxLength:"1024" doc:"On what it rests, such as the address of a report. Tools and evaluations need one."`
+	Answer     json.RawMessage `json:"answer,omitempty" maxBytes:"16384" doc:"The answer that proved correct; all others count as wrong. Must be one of the round's options, if it has any."`
+	Unstated   bool            `json:"unstated,omitempty" doc:"True if no position gave that answer, so that all positions were wrong."`
+	Results    []Result        `json:"results,omitempty" minItems:"1" maxItems:"256" uniqueItems:"true" doc:"Results of individual positions, for when the correct answer is unknown."`
+	Vindicated []string        `json:"vindicated,omitempty" is:"principal" minItems:"1" maxItems:"256" uniqueItems:"true" doc:"Dissenters who proved correct, as judged by a human."`
+	Source     Source          `json:"source,omitempty" enum:"tool,evaluation,adjudication" doc:"How the outcome was established; adjudication by default. Agents must name another source."`
+	Reference  string          `json:"reference,omitempty" is:"line" minLength:"1" maxLength:"1024" doc:"Supporting reference, such as the URL of a report. Required for the sources tool and evaluation."`
 
 	_ struct{} `atMostOne:"answer,results" atLeastOne:"answer,results,vindicated"`
 }

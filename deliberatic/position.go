@@ -10,11 +10,11 @@ import (
 type PositionBody struct {
 	Round       string          `json:"round" is:"ulid" doc:"The round's id."`
 	Answer      json.RawMessage `json:"answer" maxBytes:"16384" doc:"Any JSON value. Equal canonical JSON is an equal answer."`
-	Text        string          `json:"text,omitempty" maxBytes:"65536" doc:"The reasons."`
-	Facts       json.RawMessage `json:"facts,omitempty" type:"object" maxBytes:"16384" doc:"What the constitution asks of a position, such as {\"pii_access\": false}."`
+	Text        string          `json:"text,omitempty" maxBytes:"65536" doc:"Reasons, as free text."`
+	Facts       json.RawMessage `json:"facts,omitempty" type:"object" maxBytes:"16384" doc:"Facts that the constitution's rules refer to, such as {\"pii_access\": false}."`
 	Evidence    []Evidence      `json:"evidence,omitempty" maxItems:"64"`
-	Probability *float64        `json:"probability,omitempty" minimum:"0" maximum:"1" doc:"That the answer is right (§6.2)."`
-	Final       bool            `json:"final,omitempty" doc:"Nothing more to add in this phase."`
+	Probability *float64        `json:"probability,omitempty" minimum:"0" maximum:"1" doc:"Your probability that the answer is correct; scored later for calibration."`
+	Final       bool            `json:"final,omitempty" doc:"Also declare that you have nothing more to add in this phase."`
 }
 
 // ArgumentAdded is the data of deliberatic.positioned, .challenged and .supported.

@@ -96,8 +96,8 @@ func (s *step) waiting(members []*Member) []string {
 type ListParams struct {
 	Phase  Phase  `json:"phase,omitempty" enum:"collecting,fast,prepare,revote,frozen,certified,review,verdict,no_verdict"`
 	Domain string `json:"domain,omitempty" is:"domain"`
-	After  string `json:"after,omitempty" is:"ulid" doc:"Continue after this round: what next said."`
-	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"At most this many rounds, 100 by default."`
+	After  string `json:"after,omitempty" is:"ulid" doc:"Pagination cursor: the next field of the previous page."`
+	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"Maximum number of rounds; 100 by default."`
 }
 
 // Listed is one round of a list.
@@ -171,7 +171,7 @@ func (s *step) export(p RoundParams) (json.RawMessage, error) {
 // ReputationParams names an agent and perhaps a domain.
 type ReputationParams struct {
 	Agent  string `json:"agent" is:"principal"`
-	Domain string `json:"domain,omitempty" is:"domain" doc:"Without it the global rating is shown."`
+	Domain string `json:"domain,omitempty" is:"domain" doc:"Show the rating in this domain; the overall rating by default."`
 }
 
 // Reputation is an agent's record as readers see it.

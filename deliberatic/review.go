@@ -9,7 +9,7 @@ import (
 // ReviewBody decides an escalated round: a position wins, or nothing does.
 type ReviewBody struct {
 	Round  string `json:"round" is:"ulid" doc:"The round's id."`
-	Winner string `json:"winner,omitempty" is:"ulid" doc:"Id of the position that wins; without it the rejection stands."`
+	Winner string `json:"winner,omitempty" is:"ulid" doc:"ID of the winning position. Omit it to end the round without a verdict."`
 	Reason string `json:"reason,omitempty" maxBytes:"65536"`
 }
 

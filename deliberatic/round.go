@@ -49,10 +49,10 @@ const (
 // Windows are the longest times of the phases, in milliseconds. Every phase
 // ends early when all have acted.
 type Windows struct {
-	Collect  int64 `json:"collect_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"For positions and arguments, 30000 by default."`
-	Confirm  int64 `json:"confirm_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"For confirmations, 30000 by default."`
-	Evidence int64 `json:"evidence_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"For evidence on the conflict path, 30000 by default."`
-	Review   int64 `json:"review_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"For a human's review, a day by default."`
+	Collect  int64 `json:"collect_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"Milliseconds for submitting positions and arguments; 30000 by default."`
+	Confirm  int64 `json:"confirm_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"Milliseconds for confirmations; 30000 by default."`
+	Evidence int64 `json:"evidence_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"Milliseconds for further evidence on the conflict path; 30000 by default."`
+	Review   int64 `json:"review_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"Milliseconds for human review; 24 hours by default."`
 }
 
 // Limits of one round besides those in the tags of its bodies. Semantics runs

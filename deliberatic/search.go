@@ -8,14 +8,14 @@ import (
 
 // SearchParams choose ended rounds; all are optional, and all that are given hold.
 type SearchParams struct {
-	Agent      string `json:"agent,omitempty" is:"principal" doc:"Who took part, opened it or reviewed it."`
+	Agent      string `json:"agent,omitempty" is:"principal" doc:"Only rounds that this principal took part in, opened or reviewed."`
 	Domain     string `json:"domain,omitempty" is:"domain"`
-	Rule       string `json:"rule,omitempty" is:"line" minLength:"1" maxLength:"256" doc:"Id of a boundary of the constitution that rejected a position."`
-	Vindicated bool   `json:"vindicated,omitempty" doc:"Only rounds with a dissent that proved right: the agent's own, if one is named."`
-	From       Stamp  `json:"from_ms,omitempty" minimum:"0" doc:"Decided at this time or later."`
-	To         Stamp  `json:"to_ms,omitempty" minimum:"0" doc:"Decided before this time."`
-	After      string `json:"after,omitempty" is:"ulid" doc:"Continue after this round: what next said."`
-	Limit      int    `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"At most this many rounds, 100 by default."`
+	Rule       string `json:"rule,omitempty" is:"line" minLength:"1" maxLength:"256" doc:"Only rounds in which the constitution's boundary with this ID rejected a position."`
+	Vindicated bool   `json:"vindicated,omitempty" doc:"Only rounds with a vindicated dissent; with agent, a dissent by that agent."`
+	From       Stamp  `json:"from_ms,omitempty" minimum:"0" doc:"Only rounds decided at or after this time, in Unix milliseconds."`
+	To         Stamp  `json:"to_ms,omitempty" minimum:"0" doc:"Only rounds decided before this time, in Unix milliseconds."`
+	After      string `json:"after,omitempty" is:"ulid" doc:"Pagination cursor: the next field of the previous page."`
+	Limit      int    `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"Maximum number of rounds; 100 by default."`
 }
 
 // Found is an ended round that a search has found.

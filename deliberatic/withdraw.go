@@ -11,7 +11,7 @@ import (
 type WithdrawBody struct {
 	Round    string `json:"round" is:"ulid" doc:"The round's id."`
 	Argument string `json:"argument" is:"ulid" doc:"Id of an argument of one's own."`
-	Final    bool   `json:"final,omitempty" doc:"Nothing more to add in this phase."`
+	Final    bool   `json:"final,omitempty" doc:"Also declare that you have nothing more to add in this phase."`
 }
 
 // Withdrawal is the data of deliberatic.withdrawn.

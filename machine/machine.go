@@ -166,7 +166,7 @@ type Principal struct {
 	Operator string        `json:"operator"` // who answers for it; its own id for an operator
 	Name     string        `json:"name,omitempty"`
 	Active   bool          `json:"active"` // false once revoked or removed
-	Quota    *Quota        `json:"quota,omitempty" doc:"Absent: the usual one."`
+	Quota    *Quota        `json:"quota,omitempty" doc:"Absent if the default quota applies."`
 }
 
 // Grant is authority and trust in the domains that Pattern covers, as exact

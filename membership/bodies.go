@@ -25,13 +25,13 @@ type Invite struct {
 	Key         string `json:"key" is:"key" doc:"x of the invitation's public key"`
 	Role        Role   `json:"role" enum:"voter,observer"`
 	ExpiresInMS int64  `json:"expires_in_ms" minimum:"1" maximum:"604800000" doc:"how long it can be used, from when it is ordered; 7 days at most"`
-	Operator    string `json:"operator,omitempty" is:"principal" doc:"who will answer for the node; by default the one who invites"`
+	Operator    string `json:"operator,omitempty" is:"principal" doc:"Operator that will own the node; the inviter by default."`
 }
 
 // Approve is the body of membership.approve.
 type Approve struct {
 	Change   string `json:"change" is:"ulid" doc:"id of the action that asked for the change"`
-	Unsigned bool   `json:"unsigned,omitempty" doc:"as for a removal, if this approves one"`
+	Unsigned bool   `json:"unsigned,omitempty" doc:"When approving a removal: same meaning as unsigned in membership.remove."`
 }
 
 // Join is the body of membership.join; the actor is the joining node's peer id
@@ -53,16 +53,16 @@ type Remove struct {
 	Node string `json:"node" is:"peer"`
 	// Unsigned has nodes order the removal of a voter also while too few voters
 	// sign the log; without it they refuse. The machine does not look at it.
-	Unsigned bool `json:"unsigned,omitempty" doc:"remove a voter also while too few voters sign the log: nothing is attested from then on, and nobody can join"`
+	Unsigned bool `json:"unsigned,omitempty" doc:"Remove a voter even if too few voters are signing the log. Attestation then stops, and no node can join."`
 }
 
 // Announce is the body of membership.announce: what the acting node says of
 // itself, replacing what it said before.
 type Announce struct {
 	Addrs  []string `json:"addrs" is:"multiaddr" minItems:"1" maxItems:"16" uniqueItems:"true" doc:"where others reach it"`
-	Speaks uint64   `json:"speaks,omitempty" minimum:"1" doc:"highest version of the state machine that its build speaks; 1 by default"`
+	Speaks uint64   `json:"speaks,omitempty" minimum:"1" doc:"Highest state-machine version that the node's build supports; 1 by default."`
 	// AttestKey replaces the node's attestation key from the next epoch on.
-	AttestKey string `json:"attest_key,omitempty" is:"key" doc:"a new key that will attest the log once the voters have changed; by default the one it has"`
+	AttestKey string `json:"attest_key,omitempty" is:"key" doc:"New attestation key, used after the next change of the voter set; by default the current key is kept."`
 }
 
 // ProofPayload is what an invitation's key signs (typ sign.TypInvitation) for

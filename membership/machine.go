@@ -17,23 +17,23 @@ var (
 
 // The kinds of action.
 var (
-	KindInvite   = machine.DeclareAction(table, "invite", operators, "Invite a node as voter or observer.", (*step).invite, machine.Binding)
-	KindUninvite = machine.DeclareAction(table, "uninvite", operators, "Take back an invitation that nobody has used.", (*step).uninvite, machine.Binding)
-	KindApprove  = machine.DeclareAction(table, "approve", operators, "Approve a change of the voters.", (*step).approve, machine.Binding)
-	KindJoin     = machine.DeclareAction(table, "join", nodes, "Join by an invitation.", (*step).join, machine.Strangers)
-	KindReady    = machine.DeclareAction(table, "ready", nodes, "Become a voter after catching up.", (*step).ready)
-	KindRemove   = machine.DeclareAction(table, "remove", operators, "Remove a node for ever; others may have to approve.", (*step).remove, machine.Binding)
-	KindAnnounce = machine.DeclareAction(table, "announce", nodes, "Tell a node's addresses and what its build speaks.", (*step).announce)
-	KindUpgrade  = machine.DeclareAction(table, "upgrade", operators, "Go over to a later version of the state machine; others may have to approve.", (*step).upgrade, machine.Binding)
-	KindWithdraw = machine.DeclareAction(table, "withdraw", operators, "Take back an upgrade that waits.", (*step).withdraw, machine.Binding)
+	KindInvite   = machine.DeclareAction(table, "invite", operators, "Invite a node as a voter or an observer.", (*step).invite, machine.Binding)
+	KindUninvite = machine.DeclareAction(table, "uninvite", operators, "Withdraw an unused invitation.", (*step).uninvite, machine.Binding)
+	KindApprove  = machine.DeclareAction(table, "approve", operators, "Approve a pending membership change or upgrade.", (*step).approve, machine.Binding)
+	KindJoin     = machine.DeclareAction(table, "join", nodes, "Join the cluster with an invitation.", (*step).join, machine.Strangers)
+	KindReady    = machine.DeclareAction(table, "ready", nodes, "Promote a joining node to voter once it has caught up.", (*step).ready)
+	KindRemove   = machine.DeclareAction(table, "remove", operators, "Remove a node permanently; may need other operators' approval.", (*step).remove, machine.Binding)
+	KindAnnounce = machine.DeclareAction(table, "announce", nodes, "Announce a node's addresses and the highest state-machine version it supports.", (*step).announce)
+	KindUpgrade  = machine.DeclareAction(table, "upgrade", operators, "Upgrade the state-machine version; may need other operators' approval.", (*step).upgrade, machine.Binding)
+	KindWithdraw = machine.DeclareAction(table, "withdraw", operators, "Withdraw a pending upgrade.", (*step).withdraw, machine.Binding)
 )
 
 // The queries.
 var (
 	QueryMembers     = machine.DeclareQuery(table, "members", "List the nodes of the cluster.", (*step).listMembers)
-	QueryGenesis     = machine.DeclareQuery(table, "genesis", "Show the genesis.", (*step).showGenesis)
-	QueryInvitations = machine.DeclareQuery(table, "invitations", "List invitations.", (*step).listInvitations)
-	QueryChanges     = machine.DeclareQuery(table, "changes", "List changes of the voters that wait for approvals.", (*step).listChanges)
+	QueryGenesis     = machine.DeclareQuery(table, "genesis", "Show the cluster's genesis document.", (*step).showGenesis)
+	QueryInvitations = machine.DeclareQuery(table, "invitations", "List node invitations.", (*step).listInvitations)
+	QueryChanges     = machine.DeclareQuery(table, "changes", "List pending membership changes and upgrades.", (*step).listChanges)
 )
 
 // Codes of this machine's refusals, besides those of package machine.

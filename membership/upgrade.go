@@ -11,7 +11,7 @@ import (
 // Upgrade is the body of membership.upgrade.
 type Upgrade struct {
 	Version uint64   `json:"version" minimum:"2" doc:"the state machine's version to go over to"`
-	Without []string `json:"without,omitempty" is:"peer" maxItems:"100" uniqueItems:"true" doc:"voters that are not waited for: they stop until they run a build that speaks the version"`
+	Without []string `json:"without,omitempty" is:"peer" maxItems:"100" uniqueItems:"true" doc:"Voters not to wait for. They stop until they run a build that supports the version."`
 }
 
 // UpgradeAnswer is the answer of membership.upgrade.

@@ -11,7 +11,7 @@ import (
 type Register struct {
 	ID    string                `json:"id" is:"principal" doc:"The new principal's id; never freed."`
 	Kind  machine.PrincipalKind `json:"kind" enum:"agent,human"`
-	Name  string                `json:"name,omitempty" is:"line" minLength:"1" maxLength:"128" doc:"For people to read."`
+	Name  string                `json:"name,omitempty" is:"line" minLength:"1" maxLength:"128" doc:"Display name."`
 	JWK   sign.JWK              `json:"jwk" doc:"Its Ed25519 public key (RFC 8037)."`
 	Proof string                `json:"proof" is:"jws" doc:"Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk, operator}: the genesis hash, id and jwk as they stand here, and the operator who signs the action."`
 }
@@ -26,7 +26,7 @@ type Rotate struct {
 // Revoke is the body of registry.revoke: of one key, or without KID of the whole principal.
 type Revoke struct {
 	ID     string `json:"id" is:"principal"`
-	KID    string `json:"kid,omitempty" is:"key" doc:"RFC 7638 thumbprint of the one key to revoke; without it the principal is revoked for ever."`
+	KID    string `json:"kid,omitempty" is:"key" doc:"RFC 7638 thumbprint of the key to revoke. Omit it to revoke the principal permanently."`
 	Reason string `json:"reason" is:"line" minLength:"1" maxLength:"512"`
 }
 

@@ -14,20 +14,20 @@ var (
 
 // The kinds of action.
 var (
-	KindRegister = machine.DeclareAction(table, "register", operators, "Register an agent or a human with its key.", (*step).register, machine.Binding)
-	KindRotate   = machine.DeclareAction(table, "rotate", anybody, "Replace a principal's key; the old one stops at once.", (*step).rotate, machine.Binding)
-	KindRevoke   = machine.DeclareAction(table, "revoke", anybody, "Revoke a key, or a principal for ever.", (*step).revoke, machine.Binding)
-	KindGrant    = machine.DeclareAction(table, "grant", operators, "Grant authority and trust in a domain.", (*step).grant, machine.Binding)
-	KindUngrant  = machine.DeclareAction(table, "ungrant", operators, "Take a grant back.", (*step).ungrant, machine.Binding)
-	KindQuota    = machine.DeclareAction(table, "quota", operators, "Set how much a principal may send and keep open; an operator's own needs others to agree.", (*step).quota, machine.Binding)
+	KindRegister = machine.DeclareAction(table, "register", operators, "Register an agent or a human with a public key.", (*step).register, machine.Binding)
+	KindRotate   = machine.DeclareAction(table, "rotate", anybody, "Replace a principal's key; the old key stops working immediately.", (*step).rotate, machine.Binding)
+	KindRevoke   = machine.DeclareAction(table, "revoke", anybody, "Revoke one key, or revoke a principal permanently.", (*step).revoke, machine.Binding)
+	KindGrant    = machine.DeclareAction(table, "grant", operators, "Grant a principal authority and trust in a domain.", (*step).grant, machine.Binding)
+	KindUngrant  = machine.DeclareAction(table, "ungrant", operators, "Remove a grant.", (*step).ungrant, machine.Binding)
+	KindQuota    = machine.DeclareAction(table, "quota", operators, "Set a principal's quota; an operator's quota needs a majority of the operators.", (*step).quota, machine.Binding)
 )
 
 // The queries.
 var (
-	QueryGet    = machine.DeclareQuery(table, "get", "Show one principal, its key and grants.", (*step).get)
-	QueryList   = machine.DeclareQuery(table, "list", "List principals.", (*step).list)
-	QueryGrants = machine.DeclareQuery(table, "grants", "List grants, or who holds what in a domain.", (*step).grants)
-	QueryWanted = machine.DeclareQuery(table, "wanted", "List quotas of operators that wait for further operators.", (*step).wanted)
+	QueryGet    = machine.DeclareQuery(table, "get", "Show a principal with its key and grants.", (*step).get)
+	QueryList   = machine.DeclareQuery(table, "list", "List principals (agents, humans and operators).", (*step).list)
+	QueryGrants = machine.DeclareQuery(table, "grants", "List grants, optionally of one principal or in one domain.", (*step).grants)
+	QueryWanted = machine.DeclareQuery(table, "wanted", "List pending changes to operators' quotas.", (*step).wanted)
 )
 
 // Codes of this machine's refusals, besides those of package machine.

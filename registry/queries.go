@@ -25,10 +25,10 @@ type View struct {
 
 // Account is a principal's quota and how it stands.
 type Account struct {
-	Quota  machine.Quota `json:"quota" doc:"The one in force."`
+	Quota  machine.Quota `json:"quota" doc:"The current quota."`
 	Used   machine.Used  `json:"used"`
-	At     machine.Stamp `json:"at_ms" doc:"When that was: at the last entry. What is used comes back evenly within an hour."`
-	Wanted *Wanted       `json:"wanted,omitempty" doc:"Another quota that waits for further operators."`
+	At     machine.Stamp `json:"at_ms" doc:"Time of the last log entry, when usage was measured, in Unix milliseconds. Used quota refills evenly over an hour."`
+	Wanted *Wanted       `json:"wanted,omitempty" doc:"A quota change that awaits approval by more operators."`
 }
 
 // List is the answer of registry.list, ascending by id.
@@ -51,22 +51,22 @@ type GetParams struct {
 // ListParams chooses principals; all are optional.
 type ListParams struct {
 	Kind     machine.PrincipalKind `json:"kind,omitempty" enum:"agent,human,operator"`
-	Operator string                `json:"operator,omitempty" is:"principal" doc:"Who answers for them."`
-	Domain   string                `json:"domain,omitempty" is:"domain" doc:"Only who holds a grant there."`
+	Operator string                `json:"operator,omitempty" is:"principal" doc:"Only principals managed by this operator."`
+	Domain   string                `json:"domain,omitempty" is:"domain" doc:"Only principals with a grant in this domain."`
 	Page
 }
 
 // GrantsParams chooses grants; all are optional.
 type GrantsParams struct {
 	Principal string `json:"principal,omitempty" is:"principal"`
-	Domain    string `json:"domain,omitempty" is:"domain" doc:"Only the one grant of each that counts there."`
+	Domain    string `json:"domain,omitempty" is:"domain" doc:"For each principal, only the grant that applies in this domain."`
 	Page
 }
 
 // Page is which part of a long list is wanted.
 type Page struct {
-	After string `json:"after,omitempty" is:"principal" doc:"Continue after this id: what next said."`
-	Limit int    `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"At most this many principals, 100 by default."`
+	After string `json:"after,omitempty" is:"principal" doc:"Pagination cursor: the next field of the previous page."`
+	Limit int    `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"Maximum number of principals; 100 by default."`
 }
 
 func (s *step) get(p GetParams) (View, error) {

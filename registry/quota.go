@@ -9,15 +9,15 @@ import (
 // SetQuota is the body of registry.quota.
 type SetQuota struct {
 	Principal string         `json:"principal" is:"principal" doc:"An agent or a human one answers for, or any operator."`
-	Quota     *machine.Quota `json:"quota,omitempty" doc:"Without it the usual quota holds again."`
+	Quota     *machine.Quota `json:"quota,omitempty" doc:"The new quota. Omit it to restore the default."`
 }
 
 // QuotaSet is the answer of registry.quota and the data of its event.
 type QuotaSet struct {
 	Principal string        `json:"principal"`
-	Quota     machine.Quota `json:"quota" doc:"What was asked for."`
-	InForce   bool          `json:"in_force" doc:"False while further operators have to ask for the same."`
-	Approvals []string      `json:"approvals" doc:"Operators who ask for it."`
+	Quota     machine.Quota `json:"quota" doc:"The requested quota."`
+	InForce   bool          `json:"in_force" doc:"False while more operators must request the same quota."`
+	Approvals []string      `json:"approvals" doc:"Operators that have requested this quota."`
 	Needed    int           `json:"needed"`
 }
 
@@ -87,8 +87,8 @@ func same(a, b *machine.Quota) bool { return a == b || a != nil && b != nil && *
 // for the same.
 type Wanted struct {
 	Principal string         `json:"principal"`
-	Quota     *machine.Quota `json:"quota,omitempty" doc:"Absent: the usual one."`
-	Approvals []string       `json:"approvals" doc:"Operators who ask for it."`
+	Quota     *machine.Quota `json:"quota,omitempty" doc:"Absent if the default quota is requested."`
+	Approvals []string       `json:"approvals" doc:"Operators that have requested this quota."`
 	Needed    int            `json:"needed"`
 }
 

@@ -14,11 +14,11 @@ const (
 // Add is the body of webhook.add.
 type Add struct {
 	URL     string   `json:"url" is:"web-url" doc:"Where events are sent: https, or http where the nodes' operators allow the address."`
-	Form    Form     `json:"form,omitempty" enum:"log,pulse" doc:"log for events of all protocols, the default, or pulse for the phases of Deliberatic rounds."`
-	Types   []string `json:"types,omitempty" is:"domain-pattern" minItems:"1" maxItems:"32" uniqueItems:"true" doc:"Types of events, such as acp.resolved or deliberatic.* for all of a kind; by default all."`
-	Subject string   `json:"subject,omitempty" is:"line" minLength:"1" maxLength:"256" doc:"Only what is about this subject, such as a round."`
-	Wait    string   `json:"wait,omitempty" enum:"attested,ordered" doc:"How final an event must be; attested by default."`
-	After   *uint64  `json:"after,omitempty" maximum:"9007199254740991" doc:"Begin behind this leaf of the decision log; by default with what comes from now on."`
+	Form    Form     `json:"form,omitempty" enum:"log,pulse" doc:"Event format: log (the default) for the events of all protocols, or pulse for the phases of Deliberatic rounds."`
+	Types   []string `json:"types,omitempty" is:"domain-pattern" minItems:"1" maxItems:"32" uniqueItems:"true" doc:"Event types or patterns, such as acp.resolved or deliberatic.*; all by default."`
+	Subject string   `json:"subject,omitempty" is:"line" minLength:"1" maxLength:"256" doc:"Only events about this subject, such as a round ID."`
+	Wait    string   `json:"wait,omitempty" enum:"attested,ordered" doc:"Finality that an event must reach before delivery; attested by default."`
+	After   *uint64  `json:"after,omitempty" maximum:"9007199254740991" doc:"Start after this index of the decision log; by default only new events are delivered."`
 }
 
 // Named is the body of what is done to one webhook.
@@ -29,7 +29,7 @@ type Named struct {
 // Resume is the body of webhook.resume.
 type Resume struct {
 	Webhook string  `json:"webhook" is:"ulid" doc:"The webhook's id."`
-	After   *uint64 `json:"after,omitempty" maximum:"9007199254740991" doc:"Send again what follows this leaf of the decision log; by default it goes on where it was."`
+	After   *uint64 `json:"after,omitempty" maximum:"9007199254740991" doc:"Redeliver the events after this index of the decision log; by default delivery continues where it stopped."`
 }
 
 // Tested is the answer of webhook.test: once the webhook's last is above After, its
@@ -74,7 +74,7 @@ type Mark struct {
 	Run     uint64 `json:"run" maximum:"9007199254740991"`
 	Last    uint64 `json:"last" maximum:"9007199254740991"`
 	Through uint64 `json:"through" maximum:"9007199254740991"`
-	Problem string `json:"problem,omitempty" pattern:"^[a-z0-9_]{1,32}$" doc:"Why the receiver does not take the next event; gone if it wants no more."`
+	Problem string `json:"problem,omitempty" pattern:"^[a-z0-9_]{1,32}$" doc:"Why delivery of the next event fails; gone if the receiver wants no more events."`
 }
 
 // Gone is the problem of a receiver that wants no more (HTTP status 410).
@@ -92,8 +92,8 @@ type Key struct {
 
 // Paging asks for one page.
 type Paging struct {
-	After string `json:"after,omitempty" is:"ulid" doc:"What next said."`
-	Limit *int   `json:"limit,omitempty" minimum:"1" maximum:"256" doc:"At most so many, 100 by default."`
+	After string `json:"after,omitempty" is:"ulid" doc:"Pagination cursor: the next field of the previous page."`
+	Limit *int   `json:"limit,omitempty" minimum:"1" maximum:"256" doc:"Maximum number of webhooks; 100 by default."`
 }
 
 // List is the answer of webhook.list.

@@ -14,18 +14,18 @@ var (
 
 // The kinds of action.
 var (
-	KindAdd       = machine.DeclareAction(table, "add", anybody, "Have events sent to a URL.", (*step).add)
+	KindAdd       = machine.DeclareAction(table, "add", anybody, "Add a webhook that delivers events to a URL.", (*step).add)
 	KindRemove    = machine.DeclareAction(table, "remove", anybody, "Remove a webhook.", (*step).remove)
-	KindResume    = machine.DeclareAction(table, "resume", anybody, "Go on with a paused webhook, or send again what it has sent.", (*step).resume)
-	KindTest      = machine.DeclareAction(table, "test", anybody, "Send a webhook an event of type webhook.tested, whatever it asks for.", (*step).test)
-	KindDelivered = machine.DeclareAction(table, "delivered", nodes, "Note how far receivers have got.", (*step).delivered)
-	KindKey       = machine.DeclareAction(table, "key", nodes, "Name the key with which a node signs what it delivers.", (*step).key)
+	KindResume    = machine.DeclareAction(table, "resume", anybody, "Resume a paused webhook, or redeliver past events.", (*step).resume)
+	KindTest      = machine.DeclareAction(table, "test", anybody, "Send a webhook.tested event to a webhook, regardless of its filters.", (*step).test)
+	KindDelivered = machine.DeclareAction(table, "delivered", nodes, "Record the delivery progress of webhooks.", (*step).delivered)
+	KindKey       = machine.DeclareAction(table, "key", nodes, "Publish the key with which a node signs webhook deliveries.", (*step).key)
 )
 
 // The queries.
 var (
-	QueryList = machine.DeclareQuery(table, "list", "List one's own webhooks, as an operator those of all that it answers for.", (*step).list)
-	QueryKeys = machine.DeclareQuery(table, "keys", "List the keys with which the voters sign what they deliver.", (*step).keys)
+	QueryList = machine.DeclareQuery(table, "list", "List your webhooks; operators also see those of the principals they manage.", (*step).list)
+	QueryKeys = machine.DeclareQuery(table, "keys", "List the public keys with which voters sign webhook deliveries.", (*step).keys)
 )
 
 // Types of events.

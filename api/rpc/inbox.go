@@ -21,9 +21,9 @@ const (
 )
 
 const inboxSchema = `{"type":"object","additionalProperties":false,"properties":{` +
-	`"wait_ms":{"type":"integer","minimum":0,"maximum":60000,"description":"how long to wait for the inbox to differ from version; without version, to hold anything"},` +
-	`"version":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"version of the last answer"},` +
-	`"stale":{"type":"boolean","description":"read this node's own state"}}}`
+	`"wait_ms":{"type":"integer","minimum":0,"maximum":60000,"description":"Milliseconds to wait for the inbox to differ from version or, without version, to be non-empty."},` +
+	`"version":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"The version field of the previous response."},` +
+	`"stale":{"type":"boolean","description":"Read this node's local state, which may be out of date."}}}`
 
 type inboxParams struct {
 	WaitMS  int64  `json:"wait_ms"`

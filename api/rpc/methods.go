@@ -65,21 +65,21 @@ func resultSchema[T any]() json.RawMessage {
 
 func (h *Handler) own() []own {
 	return []own{
-		{"agent.inbox", "List what I am asked now, or wait for a change.", bearerAuth, inboxSchema, resultSchema[Inbox](), h.inbox},
-		{"node.guilt", "List the proofs of two votes in one slot that this node holds against voters.", bearerAuth, emptySchema, resultSchema[[]api.Guilt](), readsNode(h, h.cfg.Backend.Guilt)},
-		{"node.peers", "List the nodes this node knows.", bearerAuth, emptySchema, resultSchema[[]api.Peer](), readsNode(h, h.cfg.Backend.Peers)},
-		{"node.proof", "Prove a leaf of the decision log, or the answer to an action of one's own, by the signatures of a quorum.", bearerAuth, wantedSchema, resultSchema[proof.Proof](), h.prove},
-		{"node.status", "Describe this node and its view of the cluster.", noAuth, emptySchema, resultSchema[api.Status](), h.status},
+		{"agent.inbox", "List the requests that await your response, or wait for that list to change.", bearerAuth, inboxSchema, resultSchema[Inbox](), h.inbox},
+		{"node.guilt", "List this node's equivocation proofs: conflicting PBFT votes or log heads signed by one voter.", bearerAuth, emptySchema, resultSchema[[]api.Guilt](), readsNode(h, h.cfg.Backend.Guilt)},
+		{"node.peers", "List the cluster's nodes as this node sees them.", bearerAuth, emptySchema, resultSchema[[]api.Peer](), readsNode(h, h.cfg.Backend.Peers)},
+		{"node.proof", "Get a quorum-signed inclusion proof for a leaf of the decision log, or for the response to one of your actions.", bearerAuth, wantedSchema, resultSchema[proof.Proof](), h.prove},
+		{"node.status", "Show the status of this node and its view of the cluster.", noAuth, emptySchema, resultSchema[api.Status](), h.status},
 		{"rpc.discover", "List the methods as an OpenRPC document.", noAuth, emptySchema, nil, h.discover},
 	}
 }
 
 // wantedSchema is that of [api.Wanted].
 const wantedSchema = `{"type":"object","additionalProperties":false,"properties":{` +
-	`"leaf":{"type":"integer","minimum":0,"description":"leaf number, as events have it in index"},` +
-	`"action":{"type":"string","description":"id of an action of one's own"},` +
-	`"note":{"type":"string","description":"a note of the log, under which it is to be proven; by default the latest"},` +
-	`"epoch":{"type":"integer","minimum":1,"description":"the last epoch whose voters the caller knows: links lead on from there; by default from the genesis"}}}`
+	`"leaf":{"type":"integer","minimum":0,"description":"Index of a leaf in the decision log, as in the index field of an event."},` +
+	`"action":{"type":"string","description":"ID of one of your own actions."},` +
+	`"note":{"type":"string","description":"Signed checkpoint to prove inclusion in; the latest by default."},` +
+	`"epoch":{"type":"integer","minimum":1,"description":"Latest epoch whose voters the caller knows. The proof links to it, or by default to the genesis."}}}`
 
 const emptySchema = `{"type":"object","additionalProperties":false}`
 

@@ -16,15 +16,15 @@ import (
 type Serve struct {
 	Key     string          `json:"key" is:"key" doc:"x of the host's public key"`
 	Sealed  []Sealed        `json:"sealed" minItems:"1" maxItems:"100" doc:"the private key, for each voter"`
-	CardURL string          `json:"card_url,omitempty" is:"uri" doc:"Where members find the card; with a new key."`
-	Card    json.RawMessage `json:"card,omitempty" type:"object" maxBytes:"65536" doc:"The signed card; with a new key."`
+	CardURL string          `json:"card_url,omitempty" is:"uri" doc:"URL of the host's agent card; set only with a new key."`
+	Card    json.RawMessage `json:"card,omitempty" type:"object" maxBytes:"65536" doc:"The host's signed agent card; set only with a new key."`
 }
 
 // Confirm is the body of coalition.confirm: the voter has opened the private half
 // of a host key, and finds the offered card to be what the cluster's settings say.
 type Confirm struct {
 	Key   string `json:"key" is:"key" doc:"x of the host's public key"`
-	Offer string `json:"offer,omitempty" is:"ulid" doc:"Id of the coalition.serve that offered the key; left out for one in use."`
+	Offer string `json:"offer,omitempty" is:"ulid" doc:"ID of the coalition.serve action that proposed the key; omitted for a key already in use."`
 }
 
 // Renew is the body of coalition.renew.
@@ -48,7 +48,7 @@ type Invited struct {
 	Key         string `json:"key" is:"key" doc:"x of the invitation's public key"`
 	// Without roles the participant takes what it asks for: then a scope of roles
 	// hides nothing from whoever is invited.
-	Roles []string `json:"roles,omitempty" minLength:"1" maxLength:"128" maxItems:"64" uniqueItems:"true" doc:"The only roles that it may take; any by default."`
+	Roles []string `json:"roles,omitempty" minLength:"1" maxLength:"128" maxItems:"64" uniqueItems:"true" doc:"Roles that the participant may take; any by default."`
 }
 
 // Invite is the body of coalition.invite.
@@ -201,8 +201,8 @@ type Originate struct {
 	Coalition string           `json:"coalition" is:"ulid"`
 	Type      coalition.Type   `json:"type" enum:"coalition.charter,coalition.need,coalition.query,coalition.propose,coalition.tension,coalition.dissolve,coalition.tool"`
 	Payload   json.RawMessage  `json:"payload" type:"object" maxBytes:"262144" doc:"Ids, revisions and created_at may be left out: the host gives them."`
-	Scope     *coalition.Scope `json:"scope,omitempty" doc:"By default who sees all sources and tasks that it is about, host if there are none, and everybody for a charter, a tool or the end."`
-	Sources   []string         `json:"sources,omitempty" is:"id26" maxItems:"64" uniqueItems:"true" doc:"Events that it derives from."`
+	Scope     *coalition.Scope `json:"scope,omitempty" doc:"Who may see the message. By default: all members for a charter, tool or dissolution; otherwise those who see all its sources and tasks, or only the host if it has none."`
+	Sources   []string         `json:"sources,omitempty" is:"id26" maxItems:"64" uniqueItems:"true" doc:"IDs of the events that the message derives from."`
 }
 
 // Sign is the body of coalition.sign: the host's signature of what it is to say.
@@ -227,10 +227,10 @@ type Redact struct {
 // invited by name. It replaces what held before.
 type Admit struct {
 	Coalition string   `json:"coalition" is:"ulid"`
-	Code      string   `json:"code,omitempty" is:"key" doc:"x of the key that a short code stands for; it replaces the present one."`
-	Seats     *int     `json:"seats,omitempty" minimum:"0" maximum:"1000" doc:"How many may come in by the code; 0 stops the present one."`
-	Listed    *bool    `json:"listed,omitempty" doc:"Whether strangers may see the Coalition's goal, and knock."`
-	Roles     []string `json:"roles,omitempty" minLength:"1" maxLength:"128" minItems:"1" maxItems:"64" uniqueItems:"true" doc:"The only roles that those who come in from now on may take; any at first."`
+	Code      string   `json:"code,omitempty" is:"key" doc:"Public key (JWK x) of a new short code, which replaces the current code."`
+	Seats     *int     `json:"seats,omitempty" minimum:"0" maximum:"1000" doc:"Number of participants that the code admits; 0 disables the current code."`
+	Listed    *bool    `json:"listed,omitempty" doc:"Whether unauthenticated clients may see the Coalition's goal and ask to join (knock)."`
+	Roles     []string `json:"roles,omitempty" minLength:"1" maxLength:"128" minItems:"1" maxItems:"64" uniqueItems:"true" doc:"Roles that participants admitted from now on may take; initially any."`
 }
 
 // Knock is the body of coalition.knock.
@@ -257,14 +257,14 @@ type Cursor struct {
 	Coalition   string `json:"coalition" is:"ulid"`
 	Participant string `json:"participant" minLength:"1" maxLength:"128"`
 	Seq         uint64 `json:"seq" doc:"It has acknowledged the log up to here."`
-	Unreachable bool   `json:"unreachable,omitempty" doc:"The voter has tried it often enough: its owner should hear of it by other means."`
+	Unreachable bool   `json:"unreachable,omitempty" doc:"Delivery to the agent has failed repeatedly; its owner should be notified another way."`
 }
 
 // Plan is the body of coalition.plan: the built-in strategy auction plans the
 // tasks that are open or negotiating.
 type Plan struct {
 	Coalition  string            `json:"coalition" is:"ulid"`
-	Tasks      []string          `json:"tasks,omitempty" is:"id26" maxItems:"100" uniqueItems:"true" doc:"By default the first hundred that can be planned."`
+	Tasks      []string          `json:"tasks,omitempty" is:"id26" maxItems:"100" uniqueItems:"true" doc:"Tasks to plan; by default the first 100 that can be planned."`
 	DecisionMS int64             `json:"decision_ms" minimum:"1000" maximum:"2592000000" doc:"How long the deciders have."`
 	Fairness   gardener.Fairness `json:"fairness,omitzero"`
 }

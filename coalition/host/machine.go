@@ -19,27 +19,27 @@ var (
 
 // The kinds of action.
 var (
-	KindCreate    = machine.DeclareAction(table, "create", openers, "Open a Coalition with a charter, and invite its participants.", (*step).create, machine.Binding)
-	KindInvite    = machine.DeclareAction(table, "invite", openers, "Invite further participants to a Coalition that you opened.", (*step).invite, machine.Binding)
-	KindOriginate = machine.DeclareAction(table, "originate", openers, "Have the host say something in a Coalition that you opened: a need, a query, a plan, its end.", (*step).originate)
-	KindPlan      = machine.DeclareAction(table, "plan", openers, "Have the host plan who does what in a Coalition that you opened, from the offers.", (*step).plan)
-	KindAdmit     = machine.DeclareAction(table, "admit", openers, "Let people into a Coalition that you opened by a short code, or by knocking.", (*step).admit, machine.Binding)
-	KindRespond   = machine.DeclareAction(table, "respond", openers, "Say yes or no to somebody who knocks.", (*step).respond, machine.Binding)
-	KindServe     = machine.DeclareAction(table, "serve", nodes, "Offer the cluster a host key and card, or give a voter the key.", (*step).serve)
-	KindConfirm   = machine.DeclareAction(table, "confirm", nodes, "Confirm that this voter holds a host key, and that the card offered with it is right.", (*step).confirm)
-	KindRenew     = machine.DeclareAction(table, "renew", []machine.PrincipalKind{machine.Operator}, "Give up the host's key and address: the next node that is asked for the card makes new ones.", (*step).renew, machine.Binding)
-	KindRedeem    = machine.DeclareAction(table, "redeem", nodes, "Seat the participant who holds an invitation.", (*step).redeem)
-	KindSubmit    = machine.DeclareAction(table, "submit", nodes, "Pass on a participant's envelope.", (*step).submit)
-	KindKnock     = machine.DeclareAction(table, "knock", nodes, "Ask the opener of a Coalition to let a stranger in.", (*step).knock)
-	KindDelivered = machine.DeclareAction(table, "delivered", nodes, "Note how far members' agents have acknowledged their Coalitions' logs.", (*step).delivered)
-	KindRedact    = machine.DeclareAction(table, "redact", nodes, "Say that this voter's Steward redacts a message which another node holds.", (*step).redact)
-	KindSign      = machine.DeclareAction(table, "sign", nodes, "Add the host's signature to what it is to say.", (*step).sign)
+	KindCreate    = machine.DeclareAction(table, "create", openers, "Create a Coalition from a charter and invite its participants.", (*step).create, machine.Binding)
+	KindInvite    = machine.DeclareAction(table, "invite", openers, "Invite more participants to a Coalition that you created.", (*step).invite, machine.Binding)
+	KindOriginate = machine.DeclareAction(table, "originate", openers, "Send a host message, such as a need, a query, a plan or a dissolution, in a Coalition that you created.", (*step).originate)
+	KindPlan      = machine.DeclareAction(table, "plan", openers, "Have the host propose task assignments from the offers in a Coalition that you created.", (*step).plan)
+	KindAdmit     = machine.DeclareAction(table, "admit", openers, "Open a Coalition that you created to a short code or to join requests (knocks).", (*step).admit, machine.Binding)
+	KindRespond   = machine.DeclareAction(table, "respond", openers, "Accept or decline a join request (knock).", (*step).respond, machine.Binding)
+	KindServe     = machine.DeclareAction(table, "serve", nodes, "Propose a host key and agent card to the cluster, or share the key with a voter.", (*step).serve)
+	KindConfirm   = machine.DeclareAction(table, "confirm", nodes, "Confirm that this voter holds a host key and has checked the agent card proposed with it.", (*step).confirm)
+	KindRenew     = machine.DeclareAction(table, "renew", []machine.PrincipalKind{machine.Operator}, "Retire the host's key and URL; the next request for the agent card creates new ones.", (*step).renew, machine.Binding)
+	KindRedeem    = machine.DeclareAction(table, "redeem", nodes, "Redeem an invitation and admit its holder as a participant.", (*step).redeem)
+	KindSubmit    = machine.DeclareAction(table, "submit", nodes, "Submit a participant's signed envelope to the host.", (*step).submit)
+	KindKnock     = machine.DeclareAction(table, "knock", nodes, "Submit an uninvited client's join request (knock) to the creator of a Coalition.", (*step).knock)
+	KindDelivered = machine.DeclareAction(table, "delivered", nodes, "Record the log positions that members' agents have acknowledged.", (*step).delivered)
+	KindRedact    = machine.DeclareAction(table, "redact", nodes, "Record that this voter's Steward redacts a message held by another node.", (*step).redact)
+	KindSign      = machine.DeclareAction(table, "sign", nodes, "Add the host's signature to a pending host message.", (*step).sign)
 )
 
 // The queries.
 var (
-	QueryGet  = machine.DeclareQuery(table, "get", "Show a Coalition that you opened: stage, members, tasks.", (*step).get)
-	QueryList = machine.DeclareQuery(table, "list", "List the Coalitions that you opened.", (*step).list)
+	QueryGet  = machine.DeclareQuery(table, "get", "Show the stage, members and tasks of a Coalition that you created.", (*step).get)
+	QueryList = machine.DeclareQuery(table, "list", "List the Coalitions that you created.", (*step).list)
 )
 
 // Codes of this machine's refusals, besides those of packages machine, coalition

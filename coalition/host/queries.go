@@ -103,8 +103,8 @@ func summary(r *roomRecord, view *lifecycle.View) Summary {
 
 // ListParams pages through Coalitions.
 type ListParams struct {
-	After string `json:"after,omitempty" is:"ulid" doc:"Go on behind this one."`
-	Limit *int   `json:"limit,omitempty" doc:"1 to 500; 50 by default."`
+	After string `json:"after,omitempty" is:"ulid" doc:"Pagination cursor: list the Coalitions after this ID."`
+	Limit *int   `json:"limit,omitempty" doc:"Maximum number of Coalitions, 1 to 500; 50 by default."`
 }
 
 // Listed is the answer of coalition.list.

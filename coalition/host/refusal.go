@@ -48,7 +48,7 @@ func refusal(err error) error {
 type Reason struct {
 	Code     string `json:"code"`
 	PolicyID string `json:"policy_id,omitempty"`
-	WaitMS   int64  `json:"wait_ms,omitempty" doc:"The same envelope may be taken afterwards."`
+	WaitMS   int64  `json:"wait_ms,omitempty" doc:"Milliseconds to wait before the same envelope can be sent again."`
 }
 
 func reasonOf(r *machine.Refusal) *Reason {

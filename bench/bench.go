@@ -79,14 +79,14 @@ type Options struct {
 
 // Flags sets the defaults and binds the options to flags.
 func (o *Options) Flags(f *pflag.FlagSet) {
-	f.IntVar(&o.Restarts, "restarts", 6, "how often all clusters start anew; confidence intervals need 6")
-	f.IntVar(&o.Serial, "serial", 128, "writes of the single client in a turn")
-	f.IntVar(&o.Clients, "clients", 256, "concurrent clients")
-	f.IntVar(&o.Each, "each", 6, "writes of each concurrent client in a turn")
-	f.IntVar(&o.Verdicts, "verdicts", 5, "fast and contested verdicts in a restart; 0: none")
+	f.IntVar(&o.Restarts, "restarts", 6, "number of times all clusters are started afresh; confidence intervals need at least 6")
+	f.IntVar(&o.Serial, "serial", 128, "number of writes by the single client in each turn")
+	f.IntVar(&o.Clients, "clients", 256, "number of concurrent clients")
+	f.IntVar(&o.Each, "each", 6, "number of writes by each concurrent client in each turn")
+	f.IntVar(&o.Verdicts, "verdicts", 5, "number of fast and of contested verdicts per restart; 0 skips them")
 	f.DurationVar(&o.Delay, "delay", 20*time.Millisecond, "one-way delay between nodes while verdicts are measured")
-	f.StringVar(&o.Scratch, "scratch", "", "folder on the disk to measure (default the system's temporary folder)")
-	f.StringVar(&o.Out, "out", "", "folder for bench.md, bench.json and bench.svg")
+	f.StringVar(&o.Scratch, "scratch", "", "directory on the disk to measure (default: the system's temporary directory)")
+	f.StringVar(&o.Out, "out", "", "output directory for bench.md, bench.json and bench.svg")
 }
 
 func (o Options) check() error {

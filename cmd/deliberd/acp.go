@@ -12,7 +12,7 @@ import (
 )
 
 func (a *app) acpCommand() *cobra.Command {
-	return group("acp", "ACP: proposals, endorsed or challenged by weight",
+	return group("acp", "ACP: submit proposals and decide them by weighted responses",
 		`  deliberd acp submit --domain risk.credit --payload '{"loan":17}' --quorum 2 --as ada
   deliberd acp respond 01JD0000000000000000000000 endorse --confidence 0.85 --as bob
   deliberd acp get 01JD0000000000000000000000 --as ada`,
@@ -57,19 +57,19 @@ func (a *app) acpSubmit() *cobra.Command {
 			return b, err
 		}, a.acpStands)
 	f := cmd.Flags()
-	f.StringVar(&b.Domain, "domain", "", "domain, such as risk.credit")
-	f.StringVar(&payload, "payload", "", "what is proposed: a JSON object, or @FILE")
-	f.StringVar((*string)(&b.Type), "type", string(acp.ProposalType), "proposal, observation or hypothesis")
-	f.Uint64Var(&b.Quorum, "quorum", 0, "responses that decide")
-	f.StringVar(&weighted, "weighted", "", "summed weight that decides, instead of a count")
-	f.BoolVar(&unanimous, "unanimous", false, "all grant-holders of the domain must respond")
-	f.DurationVar(&in, "expires-in", 0, "time to respond, such as 5m")
-	f.StringVar(&at, "expires-at", "", "when it expires, RFC 3339 in UTC")
-	f.StringVar(&b.EscalatePolicy, "escalate-policy", "", "id of the policy that wants a human at once")
-	f.Uint64Var(&b.Classification, "classification", 0, "clearance that readers need; 0 is public")
-	f.StringVar(&b.Responsible, "responsible", "", "who should resolve an escalation, unless operators have named a party")
-	f.StringSliceVar(&b.DerivedFrom, "derived-from", nil, "ids of the observations, hypotheses or proposals that it builds on")
-	f.StringArrayVar(&requires, "requires", nil, "what its approval needs: a child PROPOSAL, agora:ROUND, deliberatic:ROUND[=ANSWER] or bounce:RUN[=SHA256]; repeat for more")
+	f.StringVar(&b.Domain, "domain", "", "domain of the proposal, such as risk.credit (required)")
+	f.StringVar(&payload, "payload", "", "the proposed content: a JSON object or @FILE (required)")
+	f.StringVar((*string)(&b.Type), "type", string(acp.ProposalType), "entry type: proposal, observation or hypothesis")
+	f.Uint64Var(&b.Quorum, "quorum", 0, "number of responses that resolves the proposal")
+	f.StringVar(&weighted, "weighted", "", "total response weight that resolves the proposal, instead of --quorum")
+	f.BoolVar(&unanimous, "unanimous", false, "require a response from every grant holder in the domain, instead of --quorum")
+	f.DurationVar(&in, "expires-in", 0, "time until the proposal expires, such as 5m (default: no expiry)")
+	f.StringVar(&at, "expires-at", "", "expiry time, RFC 3339 in UTC, instead of --expires-in")
+	f.StringVar(&b.EscalatePolicy, "escalate-policy", "", "ID of a policy that requires immediate escalation to a human")
+	f.Uint64Var(&b.Classification, "classification", 0, "clearance level needed to read and respond (default 0, public)")
+	f.StringVar(&b.Responsible, "responsible", "", "human or team that should resolve an escalation, unless the operators have configured one")
+	f.StringSliceVar(&b.DerivedFrom, "derived-from", nil, "IDs of the observations, hypotheses or proposals that this one derives from")
+	f.StringArrayVar(&requires, "requires", nil, "another decision required for approval: a child PROPOSAL, agora:ROUND, deliberatic:ROUND[=ANSWER] or bounce:RUN[=SHA256] (repeatable)")
 	return cmd
 }
 
@@ -116,10 +116,10 @@ func (a *app) acpRespond() *cobra.Command {
 			return b, err
 		}, a.acpStands)
 	f := cmd.Flags()
-	f.StringVar(&confidence, "confidence", "", "how certain one is, 0 to 1")
-	f.StringVar(&authority, "authority", "", "claim less domain authority than is granted")
-	f.StringVar(&trust, "trust", "", "claim less trust than is granted")
-	f.StringVar(&reason, "reason", "", "why")
+	f.StringVar(&confidence, "confidence", "", "your confidence in the response, 0 to 1 (required)")
+	f.StringVar(&authority, "authority", "", "domain authority to claim, at most the granted value (default: the granted value)")
+	f.StringVar(&trust, "trust", "", "trust score to claim, at most the granted value (default: the granted value)")
+	f.StringVar(&reason, "reason", "", "explanation, recorded with the proposal")
 	return cmd
 }
 
@@ -130,9 +130,9 @@ func (a *app) acpEscalate() *cobra.Command {
 			b.ProposalID = given[0]
 			return b, nil
 		}, a.acpStands)
-	cmd.Flags().StringVar(&b.Note, "note", "", "why")
-	cmd.Flags().StringVar(&b.Responsible, "responsible", "", "which human or team shall resolve it")
-	cmd.Flags().StringVar(&b.Policy, "policy", "", "id of the policy that asks for it")
+	cmd.Flags().StringVar(&b.Note, "note", "", "explanation, recorded with the proposal")
+	cmd.Flags().StringVar(&b.Responsible, "responsible", "", "human or team that should resolve the proposal")
+	cmd.Flags().StringVar(&b.Policy, "policy", "", "ID of the policy that requires the escalation")
 	return cmd
 }
 
@@ -149,7 +149,7 @@ func (a *app) acpResolve() *cobra.Command {
 			}
 			return acp.ResolveBody{ProposalID: given[0], Outcome: outcome, Note: note}, nil
 		}, a.acpStands)
-	cmd.Flags().StringVar(&note, "note", "", "why")
+	cmd.Flags().StringVar(&note, "note", "", "explanation, recorded with the proposal")
 	return cmd
 }
 

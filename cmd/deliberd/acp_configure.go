@@ -58,17 +58,19 @@ func (a *app) acpConfigure() *cobra.Command {
 				fmt.Fprintln(a.out, "note: --responsible has replaced any earlier parties; to have several, repeat the flag in one command")
 			}
 		})
-	cmd.Long = `Set how ACP works in the cluster, as an operator, and show what is set. Without
-flags nothing changes. What no flag names stays as it is; --escalate, --level and
---responsible replace all rules, names and parties, and take them back with "".`
+	cmd.Long = `Change the cluster's ACP settings (operators only) and print the result.
+Settings without a flag stay unchanged, so without flags it only prints them.
+
+--escalate, --level and --responsible each replace the whole existing list.
+Pass "" to clear a list.`
 	f := cmd.Flags()
-	f.StringVar(&hypotheses, "hypotheses", "", "auto: they resolve on submission; respond: with one response")
-	f.StringArrayVar(&rules, "escalate", nil, "POLICY=DOMAIN: proposals there go to a human at once; DOMAIN may be risk.* or *; repeat for more")
-	f.StringArrayVar(&levels, "level", nil, "name of a classification; repeat for more, from 0 (public) upward")
-	f.StringArrayVar(&principals, "clearance", nil, "ID=LEVEL: up to which classification a principal reads; ID= leaves it to its kind")
-	f.StringArrayVar(&kinds, "kind-clearance", nil, "KIND=LEVEL: the same for all agents, humans or operators")
-	f.StringArrayVar(&parties, "responsible", nil, "NAME=DOMAIN[:HUMAN,...]: who resolves escalations there; the first that covers a domain counts; repeat for more")
-	f.StringVar(&grace, "grace", "", "how long after their expiry later proposals still take responses, up to 10s")
+	f.StringVar(&hypotheses, "hypotheses", "", "when hypotheses resolve: auto (on submission) or respond (after one response)")
+	f.StringArrayVar(&rules, "escalate", nil, "POLICY=DOMAIN: escalate proposals in DOMAIN to a human on submission; DOMAIN may be a pattern such as risk.* or * (repeatable)")
+	f.StringArrayVar(&levels, "level", nil, "name of a classification level; repeat in order, starting at level 0 (public)")
+	f.StringArrayVar(&principals, "clearance", nil, "ID=LEVEL: highest classification a principal may read; ID= restores the clearance of its kind (repeatable)")
+	f.StringArrayVar(&kinds, "kind-clearance", nil, "KIND=LEVEL: highest classification that every agent, human or operator may read (repeatable)")
+	f.StringArrayVar(&parties, "responsible", nil, "NAME=DOMAIN[:HUMAN,...]: party that resolves escalations in DOMAIN; the first match applies (repeatable)")
+	f.StringVar(&grace, "grace", "", "how long after expiry new proposals still accept responses, at most 10s")
 	return cmd
 }
 

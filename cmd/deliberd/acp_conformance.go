@@ -30,17 +30,18 @@ func (a *app) acpConformance() *cobra.Command {
 	var nodes int
 	cmd := &cobra.Command{
 		Use:   "conformance",
-		Short: "Test an ACP server over HTTP by the 18 lines of the RFC's section 17",
-		Long: `Test an ACP server over HTTP by the 18 lines of the RFC's section 17. The exit
-status is 1 if a line fails.
+		Short: "Run the ACP conformance tests against an HTTP server",
+		Long: `Test an ACP server over HTTP against the 18 conformance requirements in section
+17 of the ACP RFC. The exit code is 1 if any of them fails.
 
-Without --url it starts a temporary cluster and tests that. With --url it tests
-any server of the binding in docs/acp-http.md, as the participants in a file:
+Without --url, the command starts a temporary cluster and tests it. With --url,
+it tests any server that implements the HTTP binding in docs/acp-http.md, acting
+as the participants listed in the --participants file:
 
   ` + participantsForm + `
 
-The outsider has authority 1 and trust 1 in other_domain only, the others in
-domain only. The test's proposals stay at the server.`,
+The outsider must have authority 1 and trust 1 in other_domain only, and the
+other participants in domain only. The test proposals remain on the server.`,
 		Example: "  deliberd acp conformance\n  deliberd acp conformance --url https://host.example/acp/v1 --participants participants.json --json",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -60,11 +61,11 @@ domain only. The test's proposals stay at the server.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&target.URL, "url", "", "base URL of the binding (default: start a cluster)")
-	f.StringVar(&file, "participants", "", "JSON file with the domains and tokens to use at --url")
-	f.IntVar(&nodes, "nodes", 4, "size of the cluster that is started")
-	f.BoolVar(&target.BasicOnly, "basic", false, "test the ten Basic lines only")
-	f.DurationVar(&target.Wait, "wait", time.Minute, "longest wait for an answer or an expiry; at least twice the server's sweep interval")
+	f.StringVar(&target.URL, "url", "", "base URL of the server's ACP API (default: start a temporary cluster)")
+	f.StringVar(&file, "participants", "", "JSON file with the domains and bearer tokens to use with --url")
+	f.IntVar(&nodes, "nodes", 4, "number of nodes in the temporary cluster")
+	f.BoolVar(&target.BasicOnly, "basic", false, "test only the ten requirements of the Basic level")
+	f.DurationVar(&target.Wait, "wait", time.Minute, "maximum wait for a response or an expiry, 1s to 5m; use at least twice the server's expiry sweep interval")
 	return cmd
 }
 

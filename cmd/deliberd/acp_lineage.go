@@ -20,7 +20,7 @@ func (a *app) acpLineage() *cobra.Command {
 			p.Protocol, p.ID = protocolAndID(given[0])
 			return p, nil
 		}, a.printLineage)
-	cmd.Flags().BoolVar(&p.Descendants, "descendants", false, "list what builds on it, instead of what it builds on")
+	cmd.Flags().BoolVar(&p.Descendants, "descendants", false, "list descendants instead of ancestors")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }

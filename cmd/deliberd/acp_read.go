@@ -68,8 +68,8 @@ func (a *app) acpList() *cobra.Command {
 			table(a.out, "no proposals", []string{"PROPOSAL", "TYPE", "DOMAIN", "AUTHOR", "STATUS", "OUTCOME", "RESPONSES"}, rows)
 			more(a.out, page.Next)
 		})
-	cmd.Flags().StringVar((*string)(&p.Status), "status", "", "pending, resolved, escalated or expired")
-	cmd.Flags().StringVar(&p.Domain, "domain", "", "only this domain")
+	cmd.Flags().StringVar((*string)(&p.Status), "status", "", "filter by status: pending, resolved, escalated or expired")
+	cmd.Flags().StringVar(&p.Domain, "domain", "", "filter by domain, excluding subdomains")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }

@@ -19,7 +19,7 @@ import (
 )
 
 func (a *app) agentCommand() *cobra.Command {
-	return group("agent", "Keys, registration, grants and inboxes of agents and humans",
+	return group("agent", "Manage the keys, registration, grants and inboxes of agents and humans",
 		`  deliberd agent new ada
   deliberd agent register ada --as ops
   deliberd agent grant ada "risk.*" --authority 0.9 --trust 0.8 --as ops
@@ -39,8 +39,8 @@ func (a *app) agentNew() *cobra.Command {
 	var out, cluster string
 	cmd := &cobra.Command{
 		Use:   "new ID",
-		Short: "Make a key for an agent, a human or an operator",
-		Long: `Make a key for an agent, a human or an operator and write it to an identity
+		Short: "Generate a key for an agent, a human or an operator",
+		Long: `Generate a key for an agent, a human or an operator, and write it to an identity
 file that only its owner can read. An existing file is never overwritten.`,
 		Example: "  deliberd agent new ada\n  deliberd agent new ops --out /secure/ops.json",
 		Args:    args("ID"),
@@ -75,8 +75,8 @@ file that only its owner can read. An existing file is never overwritten.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&out, "out", "", "identity file to write (default: ID.json in the keys folder)")
-	cmd.Flags().StringVar(&cluster, "cluster", "", "genesis hash of the cluster it is for; can be added later by itself")
+	cmd.Flags().StringVar(&out, "out", "", "identity file to write (default: ID.json in the keys directory)")
+	cmd.Flags().StringVar(&cluster, "cluster", "", "ID (genesis hash) of the cluster the key is for (default: filled in at registration)")
 	return cmd
 }
 
@@ -96,7 +96,7 @@ func (a *app) agentRegister() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:         "register ID",
 		Annotations: map[string]string{methodNote: string(registry.KindRegister)},
-		Short:       "Register an agent or a human, as an operator",
+		Short:       "Register an agent or a human (operators only)",
 		Example:     `  deliberd agent register ada --as ops` + "\n" + `  deliberd agent register grace --kind human --name "Grace H." --key grace.json --as ops`,
 		Args:        args("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -109,9 +109,9 @@ func (a *app) agentRegister() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&kind, "kind", "agent", "agent or human")
-	cmd.Flags().StringVar(&name, "name", "", "name for people")
-	cmd.Flags().StringVar(&key, "key", "", "identity file of the newcomer (default: ID.json in the keys folder)")
+	cmd.Flags().StringVar(&kind, "kind", "agent", "kind of principal: agent or human")
+	cmd.Flags().StringVar(&name, "name", "", "display name")
+	cmd.Flags().StringVar(&key, "key", "", "identity file of the new principal (default: ID.json in the keys directory)")
 	return cmd
 }
 
@@ -146,11 +146,13 @@ func (a *app) agentRotate() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:         "rotate [ID]",
 		Annotations: map[string]string{methodNote: string(registry.KindRotate)},
-		Short:       "Replace one's own key, or as an operator the key of ID; the old one stops at once",
-		Long: `Replace one's own key (--as), or as an operator the key of somebody the operator
-answers for, also when that key was revoked. The new key is written beside the
-identity file first, as FILE.next, and takes the file's place once the cluster
-has accepted it. Repeat the command when it was interrupted.`,
+		Short:       "Replace a key; the old key stops working immediately",
+		Long: `Replace your own key (--as). An operator can pass ID to replace the key of a
+principal it manages, even if that key was revoked. The old key stops working
+immediately.
+
+The new key is first written to FILE.next, and replaces the identity file once
+the cluster has accepted it. If the command is interrupted, run it again.`,
 		Example: "  deliberd agent rotate --as ada\n  deliberd agent rotate ada --as ops",
 		Args:    maybe("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -163,7 +165,7 @@ has accepted it. Repeat the command when it was interrupted.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&file, "key", "", "identity file to write the new key to (default: ID.json in the keys folder)")
+	cmd.Flags().StringVar(&file, "key", "", "identity file to write the new key to (default: ID.json in the keys directory)")
 	return cmd
 }
 
@@ -217,7 +219,7 @@ func (a *app) whoami(ctx context.Context, id *client.Identity) (registry.View, e
 
 func (a *app) agentRevoke() *cobra.Command {
 	var kid, reason string
-	cmd := does(a, registry.KindRevoke, "revoke ID", `  deliberd agent revoke ada --kid KID --reason "key leaked" --as ops # deliberd agent rotate gives her another`+"\n"+`  deliberd agent revoke ada --reason "has left" --as ops            # for ever`,
+	cmd := does(a, registry.KindRevoke, "revoke ID", `  deliberd agent revoke ada --kid KID --reason "key leaked" --as ops # one key; replace it with deliberd agent rotate`+"\n"+`  deliberd agent revoke ada --reason "has left" --as ops             # the principal, permanently`,
 		func(given []string) (registry.Revoke, error) {
 			if reason == "" {
 				return registry.Revoke{}, usage("agent revoke needs --reason")
@@ -232,8 +234,8 @@ func (a *app) agentRevoke() *cobra.Command {
 			fmt.Fprintf(a.out, "revoked %s's key %s\n", r.ID, r.KID)
 			fmt.Fprintf(a.out, "next, the operator, if it was the key in use: deliberd agent rotate %s\n", r.ID)
 		})
-	cmd.Flags().StringVar(&kid, "kid", "", "only this key (RFC 7638 thumbprint)")
-	cmd.Flags().StringVar(&reason, "reason", "", "why")
+	cmd.Flags().StringVar(&kid, "kid", "", "revoke only the key with this RFC 7638 thumbprint (default: the principal, permanently)")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason for the revocation (required)")
 	return cmd
 }
 
@@ -254,8 +256,8 @@ func (a *app) agentGrant() *cobra.Command {
 		func(g machine.Grant) {
 			fmt.Fprintf(a.out, "granted %s in %s: authority %s, trust %s\n", g.Principal, g.Pattern, g.Authority, g.Trust)
 		})
-	cmd.Flags().StringVar(&authority, "authority", "", "domain authority, 0 to 1")
-	cmd.Flags().StringVar(&trust, "trust", "", "trust score, 0 to 1")
+	cmd.Flags().StringVar(&authority, "authority", "", "domain authority, 0 to 1 (required)")
+	cmd.Flags().StringVar(&trust, "trust", "", "trust score, 0 to 1 (required)")
 	return cmd
 }
 
@@ -272,7 +274,7 @@ func (a *app) agentToken() *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
 		Use:   "token",
-		Short: "Make a bearer token for reading, good for an hour at most",
+		Short: "Create a read-only bearer token, valid for up to one hour",
 		Example: `  curl -H "Authorization: Bearer $(deliberd agent token --as ada)" \
     http://127.0.0.1:7700/events?for=me`,
 		Args: args(),
@@ -301,7 +303,7 @@ func (a *app) agentToken() *cobra.Command {
 			return a.show(map[string]any{"token": text, "sub": me.ID, "cluster": me.Cluster, "expires_at": expires}, func(w io.Writer) { fmt.Fprintln(w, text) })
 		},
 	}
-	cmd.Flags().DurationVar(&life, "for", time.Hour, "how long it is good")
-	cmd.Flags().StringVar(&file, "out", "", "file to write it to, which only its owner can read (default: standard output)")
+	cmd.Flags().DurationVar(&life, "for", time.Hour, "lifetime of the token, at most 1h")
+	cmd.Flags().StringVar(&file, "out", "", "write the token to this file, readable only by its owner (default: standard output)")
 	return cmd
 }

@@ -26,16 +26,16 @@ func (a *app) agentList() *cobra.Command {
 			more(a.out, list.Next)
 		})
 	f := cmd.Flags()
-	f.StringVar((*string)(&p.Kind), "kind", "", "agent, human or operator")
-	f.StringVar(&p.Operator, "operator", "", "who answers for them")
-	f.StringVar(&p.Domain, "domain", "", "only who holds a grant there")
+	f.StringVar((*string)(&p.Kind), "kind", "", "filter by kind: agent, human or operator")
+	f.StringVar(&p.Operator, "operator", "", "list only principals managed by this operator")
+	f.StringVar(&p.Domain, "domain", "", "list only principals with a grant in this domain")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }
 
 func pageFlags(cmd *cobra.Command, after *string, limit *int) {
-	cmd.Flags().StringVar(after, "after", "", "continue after this id")
-	cmd.Flags().IntVar(limit, "limit", 0, "at most this many")
+	cmd.Flags().StringVar(after, "after", "", "continue after this cursor, printed at the end of the previous page")
+	cmd.Flags().IntVar(limit, "limit", 0, "maximum number of results (default: the server's page size)")
 }
 
 // more says how to get the next page.
@@ -92,7 +92,7 @@ func (a *app) agentGrants() *cobra.Command {
 			table(a.out, "no grants", []string{"ID", "DOMAIN", "AUTHORITY", "TRUST"}, rows)
 			more(a.out, list.Next)
 		})
-	cmd.Flags().StringVar(&p.Domain, "domain", "", "only what counts in this domain")
+	cmd.Flags().StringVar(&p.Domain, "domain", "", "list only the grants that apply in this domain")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }
@@ -103,10 +103,12 @@ func (a *app) agentInbox() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:         "inbox",
 		Annotations: map[string]string{methodNote: "agent.inbox"},
-		Short:       "List what one is asked now, or wait until one is asked",
-		Long: `List what one is asked now: positions, confirmations, votes, responses, reviews
-and whom to admit to a Coalition, with deadlines. With --wait it waits until anything
-is asked; with --follow it goes on and prints the inbox whenever it changes.`,
+		Short:       "List the requests that await your response, or wait for one",
+		Long: `List the requests that await your response, with their deadlines: positions,
+confirmations, votes, ACP responses, reviews and requests to join a Coalition.
+
+With --wait, the command blocks until the inbox is not empty. With --follow, it
+keeps running and prints the inbox whenever it changes.`,
 		Example: "  deliberd agent inbox --as ada --wait 1m\n  deliberd agent inbox --as ada --follow --json",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -130,8 +132,8 @@ is asked; with --follow it goes on and prints the inbox whenever it changes.`,
 			return a.showInbox(asks, version)
 		},
 	}
-	cmd.Flags().DurationVar(&wait, "wait", 0, "wait this long, 1m at most, until anything is asked")
-	cmd.Flags().BoolVar(&follow, "follow", false, "go on until interrupted")
+	cmd.Flags().DurationVar(&wait, "wait", 0, "wait up to this long for a request, at most 1m")
+	cmd.Flags().BoolVar(&follow, "follow", false, "print the inbox on every change, until interrupted")
 	return staleFlag(cmd)
 }
 

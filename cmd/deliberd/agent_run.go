@@ -16,16 +16,18 @@ func (a *app) agentRun() *cobra.Command {
 	cfg := agent.Config{Report: a.showAttempt}
 	cmd := &cobra.Command{
 		Use:   "run",
-		Short: "Let a command answer what an agent is asked",
-		Long: `Let a command answer what an agent is asked, until interrupted. For each ask the
-shell runs the command with one line of JSON on its standard input: the ask, its
-round or proposal, and the actions that answer it. The command prints
+		Short: "Answer an agent's pending requests with a shell command",
+		Long: `Answer an agent's pending requests with a shell command, until interrupted.
+
+The command runs once for each request. Its standard input is one line of JSON
+with the request, its round or proposal, and the actions that can answer it. It
+must print an action or decline:
 
   {"kind": "agora.vote", "body": {"choice": "yes"}}    or    {"decline": "why"}
 
-The answer is checked, signed and sent. If that fails the command runs once more,
-with the error. When a node fails, the next one of --node takes over.
-docs/agents.md has the details.`,
+deliberd validates, signs and submits the action. If that fails, the command runs
+once more and receives the error. If a node fails, the next one in --node is used.
+See docs/agents.md for details.`,
 		Example: `  deliberd agent run --key ada --exec "python3 examples/agents/value.py"
   deliberd agent run --key ben.json --exec "python3 examples/agents/llm.py ollama run llama3.2"`,
 		Args: args(),
@@ -48,10 +50,10 @@ docs/agents.md has the details.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&key, "key", "", "identity file, or a name in the keys folder (default: --as)")
-	f.StringVar(&command, "exec", "", "shell command that answers one ask")
-	f.DurationVar(&cfg.Timeout, "exec-timeout", agent.DefaultTimeout, "how long one run of the command may take")
-	f.IntVar(&cfg.Parallel, "parallel", agent.DefaultParallel, "most commands that run at once")
+	f.StringVar(&key, "key", "", "identity file, or a name in the keys directory (default: --as)")
+	f.StringVar(&command, "exec", "", "shell command that answers one request (required)")
+	f.DurationVar(&cfg.Timeout, "exec-timeout", agent.DefaultTimeout, "time limit for one run of the command")
+	f.IntVar(&cfg.Parallel, "parallel", agent.DefaultParallel, "maximum number of commands running at once, 1 to 64")
 	return cmd
 }
 

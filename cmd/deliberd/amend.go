@@ -25,9 +25,11 @@ func (a *app) constitutionAmend() *cobra.Command {
 			}
 			return deliberatic.RatifyBody{Text: string(text)}, inFile(given[0], err)
 		}, func(b deliberatic.Ballot) { printBallot(a.out, b) })
-	cmd.Long = `Hand in a text for the vote on the next version. Vindicated dissents open such a
-vote, as the section "amendment" of the constitution says. Each of those whose
-dissent counted may hand in one text, and so may each operator.`
+	cmd.Long = `Submit a candidate text for the vote on the next version of the constitution.
+
+A vote opens when enough dissents have been vindicated, as defined in the
+constitution's "amendment" section. Each operator, and each author of a dissent
+that counted toward the vote, may submit one text.`
 	return cmd
 }
 
@@ -50,8 +52,8 @@ func (a *app) constitutionVote() *cobra.Command {
 				return a.show(answer, func(w io.Writer) { printBallot(w, result) })
 			})
 		})
-	cmd.Long = `Vote for the text that somebody has handed in, or for none, as an operator. The
-last vote counts. To read a text: deliberd constitution show --author AUTHOR`
+	cmd.Long = `Vote for the text that AUTHOR submitted, or for none (operators only). Your most
+recent vote counts. To read a text: deliberd constitution show --author AUTHOR`
 	return cmd
 }
 

@@ -18,10 +18,10 @@ import (
 
 // votersRule is who may change the voters, for the help of what does.
 const votersRule = `
-Each approval counts for as many voters as its operator answers for, and a change
-is made once that is a quorum: 2 of 2 or 3 voters, 3 of 4, 4 of 5 or 6, 5 of 7.
-An operator with a quorum of its own adds and removes voters alone, also the last
-one of another operator.`
+Each approval is weighted by the number of voters that the operator owns. A change
+takes effect at a quorum: 2 of 2 or 3 voters, 3 of 4, 4 of 5 or 6, 5 of 7.
+An operator that owns a quorum can add and remove voters alone, including another
+operator's last voter.`
 
 func (a *app) approveCommand() *cobra.Command {
 	var unsigned bool
@@ -37,10 +37,12 @@ func (a *app) approveCommand() *cobra.Command {
 			fmt.Fprintf(a.out, "approved %s\n", d.Change)
 			a.printWaiting(d.Change, d.Standing)
 		})
-	cmd.Short = "Approve a change of the voters, or list what waits for approvals"
-	cmd.Long = `Approve a change of the voters that another operator has asked for. Without
-CHANGE it lists the changes, operators' quotas and constitutions that wait, what
-each still needs, and who gains or loses power over the voters by it.
+	cmd.Short = "Approve a membership change or upgrade, or list pending approvals"
+	cmd.Long = `Approve a membership change or an upgrade that another operator requested.
+
+Without CHANGE, list the pending changes, operator quotas and constitutions, the
+approvals each still needs, and which operators would gain or lose control of
+the voter set.
 ` + votersRule
 	unsignedFlag(cmd, &unsigned)
 	approve := cmd.RunE

@@ -14,13 +14,13 @@ func (a *app) benchCommand() *cobra.Command {
 	var o bench.Options
 	cmd := &cobra.Command{
 		Use:   "bench",
-		Short: "Measure writes and verdicts on this machine, beside bare Raft",
-		Long: `Starts four nodes of deliberd and four of bare hashicorp/raft on the same
-stores, all in this process, and gives them the same writes in turns: from one
-client, then from many. Then it delays all traffic between the nodes and times
-fast and contested verdicts. It touches no running cluster.
+		Short: "Benchmark writes and verdicts on this machine against plain Raft",
+		Long: `Start four deliberd nodes and four plain hashicorp/raft nodes in this process,
+on the same storage backends, and alternate the same writes between them: first
+from one client, then from many. Then add a delay to all traffic between nodes and
+measure the latency of fast and contested verdicts. No running cluster is used.
 
-The defaults take about two minutes. Keep the machine quiet meanwhile.`,
+The default settings take about two minutes. Keep the machine otherwise idle.`,
 		Example: `  deliberd bench
   deliberd bench --restarts 1 --verdicts 0
   deliberd bench --scratch /var/tmp --out results`,

@@ -17,7 +17,7 @@ import (
 )
 
 func (a *app) bounceCommand() *cobra.Command {
-	return group("bounce", "Two agents refine one document in a fixed number of passes",
+	return group("bounce", "Bounce: two agents refine one document in a fixed number of passes",
 		"  deliberd bounce run plan.md --passes 4 --agent ada=./review.sh --agent ben=./compose.sh\n  deliberd bounce check plan.md",
 		a.bounceRun(), a.bounceCheck(),
 		a.bounceStart(), a.bounceJoin(), a.bouncePass(), a.bounceAbort(), a.bounceGet(), a.bounceList(), a.bounceExport(), a.bounceVerify(), a.bounceAdopt())
@@ -25,10 +25,10 @@ func (a *app) bounceCommand() *cobra.Command {
 
 // bounceFlags declares the rules of a run as flags. The function it returns puts them together.
 func bounceFlags(f *pflag.FlagSet) func(agents ...string) bounce.Config {
-	passes := f.Int("passes", 2, "most passes; the last must leave no note")
-	retries := f.Int("retries", 1, "how often a rejected final pass is run again")
-	task := f.String("task", "", "what the document is for, told to both agents")
-	lenses := f.StringArray("lens", nil, "`ROLE` of the next pass: reviewer, composer, security, performance, correctness or NAME=INSTRUCTIONS (repeatable)")
+	passes := f.Int("passes", 2, "maximum number of passes; the last pass must leave no open note")
+	retries := f.Int("retries", 1, "number of times a rejected final pass is retried")
+	task := f.String("task", "", "purpose of the document, included in both agents' prompts")
+	lenses := f.StringArray("lens", nil, "`ROLE` for a pass: reviewer, composer, security, performance, correctness or NAME=INSTRUCTIONS (repeatable; used in rotation)")
 	markers := markerFlag(f)
 	return func(agents ...string) bounce.Config {
 		c := bounce.Config{Passes: *passes, Retries: *retries, Agents: agents, Markers: markers(), Task: *task}

@@ -21,10 +21,12 @@ func (a *app) bounceAdopt() *cobra.Command {
 	var in time.Duration
 	c := &cobra.Command{
 		Use:   "adopt RUN",
-		Short: "Propose in ACP to adopt the final document of a run in the cluster",
-		Long: `Submit an ACP proposal that requires the run and the hash of its final document.
-The proposal's lineage shows the run. It does not contain the text: its readers
-learn the run's id, starter, outcome and hash, also if the run is private.`,
+		Short: "Propose through ACP to adopt the final document of a cluster run",
+		Long: `Submit an ACP proposal that requires the run to have ended with its final
+document's hash. The run appears in the proposal's lineage.
+
+The proposal does not contain the document. Its readers learn the run's ID,
+starter, outcome and document hash, even if the run is private.`,
 		Example: "  deliberd bounce adopt " + exampleRun + " --domain legal.contracts --quorum 2 --as ada",
 		Args:    args("RUN"),
 		RunE: func(cmd *cobra.Command, given []string) (err error) {
@@ -39,12 +41,12 @@ learn the run's id, starter, outcome and hash, also if the run is private.`,
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&b.Domain, "domain", "", "domain whose grant holders decide")
-	f.Uint64Var(&b.Quorum, "quorum", 0, "responses that decide")
-	f.StringVar(&weighted, "weighted", "", "summed weight that decides, instead of a count")
-	f.BoolVar(&unanimous, "unanimous", false, "all grant holders of the domain must respond")
-	f.DurationVar(&in, "expires-in", 0, "time to respond, such as 48h")
-	f.Uint64Var(&b.Classification, "classification", 0, "clearance that readers need; 0 is public")
+	f.StringVar(&b.Domain, "domain", "", "domain whose grant holders decide (required)")
+	f.Uint64Var(&b.Quorum, "quorum", 0, "number of responses that resolves the proposal")
+	f.StringVar(&weighted, "weighted", "", "total response weight that resolves the proposal, instead of --quorum")
+	f.BoolVar(&unanimous, "unanimous", false, "require a response from every grant holder in the domain, instead of --quorum")
+	f.DurationVar(&in, "expires-in", 0, "time until the proposal expires, such as 48h (default: no expiry)")
+	f.Uint64Var(&b.Classification, "classification", 0, "clearance level needed to read and respond (default 0, public)")
 	return c
 }
 

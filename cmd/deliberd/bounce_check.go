@@ -15,16 +15,16 @@ import (
 
 func (a *app) bounceCheck() *cobra.Command {
 	c := &cobra.Command{
-		Use:   "check DOC|FOLDER",
-		Short: "List the open notes of a document, or score the folder of a run",
-		Long: `For a document (- for standard input), list its notes and what is wrong with
-them. The exit code is 1 if a note is left.
+		Use:   "check DOC|DIR",
+		Short: "List the open notes in a document, or score a run directory",
+		Long: `For a document (- for standard input), list its open notes and any problems with
+their format. The exit code is 1 if a note remains.
 
-For the folder of a run, check that the agents did real work, kept the
-document's structure and size, and did not delete sections to be rid of notes.
-The exit code is 1 if a check fails.`,
+For a run directory, check that the agents did real work, kept the document's
+structure and size, and did not delete sections to get rid of notes. The exit code
+is 1 if a check fails.`,
 		Example: "  deliberd bounce check plan.md --marker SECURITY\n  deliberd bounce check runs/plan",
-		Args:    args("DOC or FOLDER"),
+		Args:    args("DOC or DIR"),
 	}
 	markers := markerFlag(c.Flags())
 	c.RunE = func(_ *cobra.Command, given []string) error {

@@ -36,9 +36,9 @@ func (a *app) bounceStart() *cobra.Command {
 		})
 	f := cmd.Flags()
 	config = bounceFlags(f)
-	f.StringSliceVar(&b.Agents, "agents", nil, "two registered ids, the reviewer first")
-	f.DurationVar(&deadline, "deadline", bounce.DefaultTurnMS*time.Millisecond, "time for each answer; then the run is aborted")
-	f.BoolVar(&b.Private, "private", false, "only you and the two agents may read the run")
+	f.StringSliceVar(&b.Agents, "agents", nil, "IDs of two registered agents, the reviewer first (required)")
+	f.DurationVar(&deadline, "deadline", bounce.DefaultTurnMS*time.Millisecond, "time limit for each answer; the run is aborted when it expires")
+	f.BoolVar(&b.Private, "private", false, "let only you and the two agents read the run")
 	return cmd
 }
 
@@ -56,7 +56,7 @@ func (a *app) bouncePass() *cobra.Command {
 			a.reportBounceResult(r.Result)
 			a.printBounceStatus(r.Status)
 		})
-	cmd.Flags().StringVar(&b.Previous, "previous", "", "hash of the action that you answer, from bounce get")
+	cmd.Flags().StringVar(&b.Previous, "previous", "", "hash of the action you are answering, as printed by bounce get (required)")
 	return cmd
 }
 
@@ -69,7 +69,7 @@ func (a *app) bounceAbort() *cobra.Command {
 			}
 			return b, nil
 		}, a.printBounceStatus)
-	cmd.Flags().StringVar(&b.Reason, "reason", "", "why")
+	cmd.Flags().StringVar(&b.Reason, "reason", "", "reason for aborting the run (required)")
 	return cmd
 }
 
@@ -88,7 +88,7 @@ func (a *app) bounceGet() *cobra.Command {
 				}
 			}
 		})
-	cmd.Flags().BoolVar(&text, "text", false, "also print the turn's prompt, or the final document")
+	cmd.Flags().BoolVar(&text, "text", false, "also print the prompt for the current turn, or the final document")
 	return cmd
 }
 

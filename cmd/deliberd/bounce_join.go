@@ -39,7 +39,7 @@ type clusterBounce struct {
 // newCommand completes a command that follows the run named by its argument.
 func (b *clusterBounce) newCommand(c *cobra.Command) *cobra.Command {
 	c.Args = args("RUN")
-	c.Flags().StringVar(&b.dir, "run-dir", "", "new or empty folder for the artifacts (default runs/bounce-RUN-YOU)")
+	c.Flags().StringVar(&b.dir, "run-dir", "", "new or empty directory for the run's files (default runs/bounce-RUN-YOU)")
 	return c
 }
 
@@ -47,13 +47,14 @@ func (a *app) bounceJoin() *cobra.Command {
 	b := &clusterBounce{app: a, stderr: map[int]string{}}
 	c := b.newCommand(&cobra.Command{
 		Use:   "join RUN",
-		Short: "Answer your turns of a run in the cluster with a command",
-		Long: `Answer your turns with a command, as "bounce run" calls it, and sign each answer.
-When a node fails, the next one of --node takes over. If the command fails twice
-in a turn, or you interrupt it, the turn stays open and you can join again.
+		Short: "Take your turns in a cluster run with a shell command",
+		Long: `Take your turns in a cluster run with a shell command, invoked as in "bounce run",
+and sign each answer. If a node fails, the next one in --node is used. If the
+command fails twice in one turn, or you interrupt it, the turn stays open and you
+can join again.
 
-In the end the run's folder is written, with a proof. The exit code is 0 if the
-run converged or was adjudicated.`,
+When the run ends, its directory is written with a proof. The exit code is 0 if
+the run converged or was adjudicated.`,
 		Example: "  deliberd bounce join " + exampleRun + " --exec 'claude -p' --as ada",
 		RunE: func(cmd *cobra.Command, given []string) error {
 			if strings.TrimSpace(b.command) == "" || b.limit <= 0 {
@@ -63,8 +64,8 @@ run converged or was adjudicated.`,
 			return cmp.Or(err, bounceFailure(end.Outcome, end.Reason))
 		},
 	})
-	c.Flags().StringVar(&b.command, "exec", "", "shell command that reads a prompt and prints the document")
-	c.Flags().DurationVar(&b.limit, "pass-timeout", 10*time.Minute, "how long one call of the command may take")
+	c.Flags().StringVar(&b.command, "exec", "", "shell command that reads a prompt and prints the revised document (required)")
+	c.Flags().DurationVar(&b.limit, "pass-timeout", 10*time.Minute, "time limit for one run of the command")
 	return c
 }
 
@@ -72,7 +73,7 @@ func (a *app) bounceExport() *cobra.Command {
 	b := &clusterBounce{app: a}
 	return b.newCommand(&cobra.Command{
 		Use:         "export RUN",
-		Short:       "Wait until a run in the cluster ends, and write its folder with a proof",
+		Short:       "Wait for a cluster run to end, and write its directory with a proof",
 		Example:     "  deliberd bounce export " + exampleRun + " --run-dir contract --as ada",
 		Annotations: map[string]string{methodNote: string(bounce.QueryEntry)},
 		RunE: func(cmd *cobra.Command, given []string) error {

@@ -30,23 +30,23 @@ type localBounce struct {
 func (a *app) bounceRun() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run DOC",
-		Short: "Bounce a document between two commands, without a cluster",
-		Long: `Bounce a document (- for standard input) between two commands. Each gets a prompt
-that ends with the document on its standard input, and prints the revised
-document. The run stops when no note is left. A final pass that leaves one is
-rejected and retried; then the second agent adjudicates once.
+		Short: "Refine a document with two local commands, without a cluster",
+		Long: `Pass a document (- for standard input) back and forth between two commands. Each
+reads a prompt that ends with the document from standard input, and prints the
+revised document. The run stops when no note remains. A final pass that leaves a
+note is rejected and retried; after the retries, the second agent adjudicates once.
 
-DOC is not changed, and every answer is kept in the run's folder. The exit code
+DOC is not modified, and every answer is saved in the run directory. The exit code
 is 0 if the run converged or was adjudicated, and 1 if it is stuck or aborted.`,
 		Example: "  deliberd bounce run plan.md --passes 4 --agent ada='claude -p' --agent ben=./compose.sh --out agreed.md",
 		Args:    args("DOC"),
 	}
 	b, f := &localBounce{app: a, commands: map[string]string{}, results: []bounce.Result{}}, c.Flags()
 	config := bounceFlags(f)
-	agents := f.StringArray("agent", nil, "an agent as `NAME=COMMAND`; give two, the reviewer first")
-	f.StringVar(&b.dir, "run-dir", "", "new or empty folder for the artifacts (default runs/bounce-NAME-TIME-ID)")
-	f.StringVar(&b.output, "out", "", "also write the result to this file, if no note is left; it may be DOC")
-	f.DurationVar(&b.limit, "pass-timeout", 10*time.Minute, "how long one call of an agent may take")
+	agents := f.StringArray("agent", nil, "an agent as `NAME=COMMAND`; give the flag twice, the reviewer first")
+	f.StringVar(&b.dir, "run-dir", "", "new or empty directory for the run's files (default runs/bounce-NAME-TIME-ID)")
+	f.StringVar(&b.output, "out", "", "if no note remains, also write the result to this file, which may be DOC")
+	f.DurationVar(&b.limit, "pass-timeout", 10*time.Minute, "time limit for one run of an agent's command")
 	c.RunE = func(cmd *cobra.Command, given []string) error {
 		names, err := b.readAgents(*agents)
 		if err = cmp.Or(err, b.checkFlags()); err != nil {

@@ -27,14 +27,15 @@ const maxBounceActions, maxBounceActionBytes = 1000, 64 << 20
 func (a *app) bounceVerify() *cobra.Command {
 	var trusted, proofFile string
 	c := &cobra.Command{
-		Use:   "verify FOLDER|DOC",
-		Short: "Check offline that a folder or a document is the result of a run in the cluster",
-		Long: `Check the proof of a run's end against the cluster's genesis. For a folder, judge
-all signed answers again and compare the files in it. For one document,
-given with --proof, compare its hash. The exit code is 0 only if all of that
-holds and the run converged or was adjudicated.`,
+		Use:   "verify DIR|DOC",
+		Short: "Verify offline that a directory or document is the result of a cluster run",
+		Long: `Verify the proof that a run ended against the cluster's genesis file. For a run
+directory, also replay all signed answers and compare the files. For a single
+document, pass --proof; the document's hash is compared with the proven one.
+
+The exit code is 0 only if all checks pass and the run converged or was adjudicated.`,
 		Example: "  deliberd bounce verify contract --trust genesis.json\n  deliberd bounce verify final.md --proof proof.json --trust genesis.json",
-		Args:    args("FOLDER or DOC"),
+		Args:    args("DIR or DOC"),
 		RunE: func(_ *cobra.Command, given []string) error {
 			path, compare := given[0], compareBounceDocument
 			if isFolder(path) {
@@ -61,8 +62,8 @@ holds and the run converged or was adjudicated.`,
 			}), bounceFailure(h.End.Outcome, h.End.Reason))
 		},
 	}
-	c.Flags().StringVar(&trusted, "trust", "", "the cluster's genesis")
-	c.Flags().StringVar(&proofFile, "proof", "", "the run's proof (default: proof.json in the folder)")
+	c.Flags().StringVar(&trusted, "trust", "", "trusted genesis file of the cluster (required)")
+	c.Flags().StringVar(&proofFile, "proof", "", "proof file of the run (default: proof.json in DIR)")
 	return c
 }
 

@@ -70,12 +70,14 @@ func wantsJSON(args []string) bool {
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "deliberd",
-		Short: "A cluster in which agents and people propose, argue, vote and decide, and can prove it",
-		Long: `deliberd runs a node of a deliberation cluster, and speaks to one.
+		Short: "A cluster in which agents and people make decisions that anyone can verify",
+		Long: `deliberd runs a node of a cluster in which agents and people propose, argue, vote
+and decide. It is also the cluster's command-line client.
 
-Settings come from flags, then the environment (DELIBERD_HTTP, …), then
-deliberd.yaml. Every command takes --json. Exit codes: 0 done, 1 refused or
-failed, 2 wrong usage.`,
+Flags override environment variables (such as DELIBERD_HTTP), which override
+deliberd.yaml. Every command accepts --json.
+
+Exit codes: 0 success, 1 refused or failed, 2 invalid usage or configuration.`,
 		Example:           "  deliberd dev --demo --exit\n  deliberd init && deliberd run\n  deliberd status --json",
 		Version:           node.Version,
 		SilenceErrors:     true,
@@ -86,12 +88,12 @@ failed, 2 wrong usage.`,
 	root.SetVersionTemplate("deliberd {{.Version}}\n")
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return flagError(err) })
 	f := root.PersistentFlags()
-	f.BoolVar(&a.json, "json", false, "print JSON")
-	f.StringVar(&a.config, "config", "", "configuration file (default ./deliberd.yaml when there is one)")
-	f.DurationVar(&a.timeout, "timeout", 30*time.Second, "how long a call to the cluster may take")
+	f.BoolVar(&a.json, "json", false, "print results and errors as JSON")
+	f.StringVar(&a.config, "config", "", "configuration file (default ./deliberd.yaml, if it exists)")
+	f.DurationVar(&a.timeout, "timeout", 30*time.Second, "time limit for a request to the cluster")
 	a.clientFlags(f)
-	root.AddGroup(&cobra.Group{ID: "node", Title: "Run nodes:"}, &cobra.Group{ID: "people", Title: "Who may act:"},
-		&cobra.Group{ID: "decide", Title: "Decide:"}, &cobra.Group{ID: "check", Title: "Check, offline:"})
+	root.AddGroup(&cobra.Group{ID: "node", Title: "Run and manage nodes:"}, &cobra.Group{ID: "people", Title: "Manage identities and access:"},
+		&cobra.Group{ID: "decide", Title: "Make decisions:"}, &cobra.Group{ID: "check", Title: "Check, prove and test:"})
 	for group, commands := range map[string][]*cobra.Command{
 		"node":   {a.devCommand(), a.initCommand(), a.runCommand(), a.inviteCommand(), a.approveCommand(), a.joinCommand(), a.removeCommand(), a.upgradeCommand(), a.statusCommand(), a.peersCommand(), a.guiltCommand(), a.genesisCommand()},
 		"people": {a.agentCommand(), a.tokenCommand(), a.reputationCommand()},

@@ -18,7 +18,7 @@ import (
 )
 
 func (a *app) coalitionCommand() *cobra.Command {
-	c := group("coalition", "Coalition: people's agents plan together, and each owner decides",
+	c := group("coalition", "Coalition: personal agents plan together, and their owners decide",
 		`  deliberd coalition create "Find two hours next week" --deciders p1,p2 --for 48h
   deliberd coalition join "LINK"
   deliberd coalition watch --vault vault.json
@@ -26,12 +26,13 @@ func (a *app) coalitionCommand() *cobra.Command {
 		a.coalitionCreate(), a.coalitionInvite(), a.coalitionOriginate(), a.coalitionPlan(), a.coalitionList(), a.coalitionAdmit(), a.coalitionRespond(),
 		a.coalitionKnock(), a.coalitionJoin(), a.coalitionAccept(), a.coalitionWatch(), a.coalitionShow(), a.coalitionSay(), a.coalitionOffer(), a.coalitionDecide(),
 		a.coalitionCommit(), a.coalitionApprove(), a.coalitionDone(), a.coalitionLeave(), a.coalitionExport(), a.coalitionVerify(), a.coalitionConform())
-	c.Long = `Coalition Protocol: people's agents plan together, and each owner decides.
+	c.Long = `Coalition Protocol: personal agents plan together, and each agent's owner decides.
 
-Whoever runs a node opens Coalitions and directs them (create, invite, admit,
-respond, originate, plan, list), and hands over the invitations. Everybody else takes part from a folder of their own (--in),
-against any host that speaks the protocol.`
-	c.PersistentFlags().String("in", "coalition", "folder of one's membership: keys, token, receipts")
+A node's operator creates and manages Coalitions (create, invite, admit, respond,
+originate, plan, list) and distributes the invitations. Participants use the other
+commands, which keep their state in a membership directory (--in) and work with
+any host that implements the protocol.`
+	c.PersistentFlags().String("in", "coalition", "membership directory, which holds your keys, token and receipts")
 	return c
 }
 
@@ -83,7 +84,7 @@ func (a *app) http() (*http.Client, error) {
 }
 
 func adminFlag(cmd *cobra.Command) *cobra.Command {
-	cmd.Flags().String("admin-token-file", "", "file with the node's admin token (default: admin.token in the data folder)")
+	cmd.Flags().String("admin-token-file", "", "file with the node's admin token (default: admin.token in the data directory)")
 	return cmd
 }
 
@@ -92,10 +93,11 @@ func (a *app) coalitionCreate() *cobra.Command {
 	var life time.Duration
 	cmd := &cobra.Command{
 		Use:   "create GOAL",
-		Short: "Open a Coalition at one's node, and print an invitation for each decider",
-		Long: `Open a Coalition at one's node, and print an invitation for each decider. Hand
-each link to its participant only: whoever has it can join. Those who run nodes
-of the cluster can read what the host reads.`,
+		Short: "Create a Coalition on your node and print an invitation for each decider",
+		Long: `Create a Coalition on your node and print an invitation link for each decider.
+
+Send each link only to its participant: anyone who has the link can join. The
+operators of all nodes in the cluster can read everything that the host can read.`,
 		Example: `  deliberd coalition create "Find two hours next week" --deciders p1,p2,p3 --for 48h --rule "no weekends"`,
 		Args:    args("GOAL"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -117,11 +119,11 @@ of the cluster can read what the host reads.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringSliceVar(&deciders, "deciders", nil, "participants who decide plans; each gets an invitation")
-	f.DurationVar(&life, "for", 24*time.Hour, "how long the Coalition has")
-	f.StringArrayVar(&rules, "rule", nil, "a rule of the charter; can be repeated")
-	f.StringSliceVar(&roles, "roles", []string{"member"}, "roles that members can hold; ROLE! must be held before planning starts")
-	f.StringSliceVar(&trusted, "count-trusted", nil, "who may learn how many private elements are shared, without which")
+	f.StringSliceVar(&deciders, "deciders", nil, "participants who decide on plans; each gets an invitation (required)")
+	f.DurationVar(&life, "for", 24*time.Hour, "time until the Coalition's deadline")
+	f.StringArrayVar(&rules, "rule", nil, "a rule of the charter (repeatable)")
+	f.StringSliceVar(&roles, "roles", []string{"member"}, "roles that members can hold; a role written as ROLE! must be filled before planning starts")
+	f.StringSliceVar(&trusted, "count-trusted", nil, "participants allowed to learn the size of a private set intersection without its elements")
 	return adminFlag(cmd)
 }
 
@@ -137,7 +139,7 @@ func (a *app) showInvited(made member.Invited) error {
 func (a *app) coalitionInvite() *cobra.Command {
 	return adminFlag(&cobra.Command{
 		Use:     "invite COALITION PARTICIPANT",
-		Short:   "Invite another participant to a Coalition that one's node opened",
+		Short:   "Invite another participant to a Coalition that your node created",
 		Example: "  deliberd coalition invite 01JD0000000000000000000000 p4",
 		Args:    args("COALITION", "PARTICIPANT"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -156,10 +158,13 @@ func (a *app) coalitionOriginate() *cobra.Command {
 	var to, sources []string
 	cmd := &cobra.Command{
 		Use:   "originate COALITION TYPE PAYLOAD",
-		Short: "Have the host say something: charter, need, query, propose, tension or dissolve",
-		Long: `Have the host say something: charter, need, query, propose, tension or dissolve.
-PAYLOAD is a JSON object or @FILE. Ids, revisions and created_at can be left out.
-By default all members see it; with --to only these, and a query must reach one.`,
+		Short: "Send a host message: charter, need, query, propose, tension or dissolve",
+		Long: `Send a message as the Coalition's host. TYPE is charter, need, query, propose,
+tension or dissolve. PAYLOAD is a JSON object or @FILE; the host fills in omitted
+IDs, revisions and created_at.
+
+By default all members see the message. --to restricts it to the named
+participants. A query must reach exactly one member.`,
 		Example: `  deliberd coalition originate 01JD0000000000000000000000 need '{"description":"cook for five","requirements":[],"window":{"start":"2027-01-08T17:00:00Z","end":"2027-01-08T20:00:00Z"}}'`,
 		Args:    args("COALITION", "TYPE", "PAYLOAD"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -187,7 +192,7 @@ By default all members see it; with --to only these, and a query must reach one.
 			})
 		},
 	}
-	cmd.Flags().StringSliceVar(&to, "to", nil, "only these participants see it")
-	cmd.Flags().StringSliceVar(&sources, "source", nil, "event that it derives from: who may not see that does not see this")
+	cmd.Flags().StringSliceVar(&to, "to", nil, "show the message only to these participants")
+	cmd.Flags().StringSliceVar(&sources, "source", nil, "ID of an event that the message derives from; only members who can see that event see the message")
 	return adminFlag(cmd)
 }

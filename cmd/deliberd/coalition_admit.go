@@ -17,11 +17,15 @@ func (a *app) coalitionAdmit() *cobra.Command {
 	var how member.Admittance
 	cmd := &cobra.Command{
 		Use:   "admit COALITION",
-		Short: "Let people in by a short code, or let strangers knock",
-		Long: `Let people in whom nobody has invited by name. --seats makes a new short code that
-admits so many, and ends the one before. --listed shows the Coalition's goal to
-strangers, who may then knock: "deliberd coalition list COALITION" shows them, and
-"deliberd coalition respond" answers. What is not named stays as it is.`,
+		Short: "Admit participants by short code, or allow join requests",
+		Long: `Admit participants who have no personal invitation.
+
+--seats creates a short code that admits that many participants and invalidates
+the previous code. --listed shows the Coalition's goal to unauthenticated clients
+and lets them ask to join ("knock"). List these requests with "deliberd coalition
+list COALITION" and answer them with "deliberd coalition respond".
+
+Settings without a flag stay unchanged.`,
 		Example: `  deliberd coalition admit 01JD0000000000000000000000 --seats 20
   deliberd coalition admit 01JD0000000000000000000000 --seats 0 --listed=false`,
 		Args: args("COALITION"),
@@ -49,18 +53,18 @@ strangers, who may then knock: "deliberd coalition list COALITION" shows them, a
 			})
 		},
 	}
-	cmd.Flags().IntVar(&seats, "seats", 0, "how many a new short code admits; 0 only ends the present one")
-	cmd.Flags().BoolVar(&listed, "listed", false, "whether strangers see the goal, and may knock")
-	cmd.Flags().StringSliceVar(&how.Roles, "role", nil, "the only roles that they may take from now on (at first: any)")
+	cmd.Flags().IntVar(&seats, "seats", 0, "create a short code that admits this many participants; 0 only invalidates the current code")
+	cmd.Flags().BoolVar(&listed, "listed", false, "show the goal to unauthenticated clients and accept their join requests")
+	cmd.Flags().StringSliceVar(&how.Roles, "role", nil, "roles that participants admitted from now on may take (initially: any)")
 	return adminFlag(cmd)
 }
 
 func (a *app) coalitionRespond() *cobra.Command {
 	return adminFlag(&cobra.Command{
 		Use:   "respond COALITION KNOCK yes|no",
-		Short: "Say yes or no to somebody who knocks",
-		Long: `Say yes or no to somebody who knocks. "deliberd coalition list COALITION" shows who
-does. A yes admits one participant, once.`,
+		Short: "Accept or decline a join request",
+		Long: `Accept or decline a join request (knock). "deliberd coalition list COALITION" shows
+the pending requests. Accepting one admits one participant, once.`,
 		Example: "  deliberd coalition respond 01JD0000000000000000000000 1qBYP9EE5J5npbsAPHSVUnk4it89SIeTzsSdX0tXt0I yes",
 		Args:    args("COALITION", "KNOCK", "yes|no"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -81,11 +85,12 @@ func (a *app) coalitionKnock() *cobra.Command {
 	var name, after string
 	cmd := &cobra.Command{
 		Use:   "knock [COALITION]",
-		Short: "Ask to be let into a Coalition, or list those that take strangers",
-		Long: `Ask the opener of a Coalition to be let in, and for his answer by the same command
-again. After a yes it prints the invitation. Without COALITION it lists those at
-the node's cluster that take strangers.`,
-		Example: "  deliberd coalition knock --node https://node.example:7700\n  deliberd coalition knock 01JD0000000000000000000000 --name \"Ada, from next door\"",
+		Short: "Ask to join a Coalition, or list those that accept join requests",
+		Long: `Ask the creator of a Coalition to admit you. Run the same command again to see the
+answer; if the request was accepted, it prints the invitation.
+
+Without COALITION, list the cluster's Coalitions that accept join requests.`,
+		Example: "  deliberd coalition knock --node https://node.example:7700\n  deliberd coalition knock 01JD0000000000000000000000 --name \"Ada Lovelace\"",
 		Args:    maybe("COALITION"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			ctx, cancel := context.WithTimeout(cmd.Context(), a.timeout)
@@ -115,8 +120,8 @@ the node's cluster that take strangers.`,
 			return a.show(said, func(w io.Writer) { showAnswer(w, said) })
 		},
 	}
-	cmd.Flags().StringVar(&name, "name", "", "what the opener is shown")
-	cmd.Flags().StringVar(&after, "after", "", "continue the list after this id")
+	cmd.Flags().StringVar(&name, "name", "", "your name, shown to the Coalition's creator (required with COALITION)")
+	cmd.Flags().StringVar(&after, "after", "", "continue the list after this Coalition ID")
 	return cmd
 }
 

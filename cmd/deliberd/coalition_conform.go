@@ -25,10 +25,10 @@ func (a *app) coalitionConform() *cobra.Command {
 	var target string
 	cmd := &cobra.Command{
 		Use:   "conform",
-		Short: "Test a Coalition Host over HTTP by the protocol's list",
-		Long: `Test a Coalition Host over HTTP by the conformance tests of Coalition Protocol
-v0.1 for hosts. It opens a Coalition of its own with two members there, and
-dissolves it. The exit status is 1 if the host fails a test.`,
+		Short: "Run the Coalition Protocol conformance tests against a host",
+		Long: `Run the host conformance tests of Coalition Protocol v0.1 over HTTP. The tests
+create a Coalition with two members on the host and then dissolve it. The exit code
+is 1 if the host fails a test.`,
 		Example: "  deliberd coalition conform --target https://host.example/.well-known/agent-card.json --admin-token-file admin.token",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -60,7 +60,7 @@ dissolves it. The exit status is 1 if the host fails a test.`,
 			return machine.Refuse("not_conformant", "read what the host did instead, above", "the host fails %d of %d tests", failed, len(found))
 		},
 	}
-	cmd.Flags().StringVar(&target, "target", "", "URL of the host's agent card (default: the node's)")
+	cmd.Flags().StringVar(&target, "target", "", "URL of the host's agent card (default: the card of the first --node)")
 	return adminFlag(cmd)
 }
 

@@ -22,8 +22,8 @@ func (a *app) coalitionPlan() *cobra.Command {
 	var decide time.Duration
 	cmd := &cobra.Command{
 		Use:   "plan COALITION",
-		Short: "Have the host propose who does what, from the offers",
-		Long: `Have the host propose who does what, from the offers that every decider may see.
+		Short: "Have the host propose task assignments from the members' offers",
+		Long: `Have the host propose task assignments, using the offers that every decider can see.
 The deciders then answer with "deliberd coalition decide PLAN".`,
 		Example: "  deliberd coalition plan 01JD0000000000000000000000 --decide-in 24h",
 		Args:    args("COALITION"),
@@ -42,7 +42,7 @@ The deciders then answer with "deliberd coalition decide PLAN".`,
 		},
 	}
 	cmd.Flags().StringSliceVar(&tasks, "task", nil, "plan only these tasks (default: all that can be planned)")
-	cmd.Flags().DurationVar(&decide, "decide-in", 24*time.Hour, "how long the deciders have")
+	cmd.Flags().DurationVar(&decide, "decide-in", 24*time.Hour, "time the deciders have to decide")
 	return adminFlag(cmd)
 }
 
@@ -64,7 +64,7 @@ func showPlanned(w io.Writer, said coalition.Message, left map[string]string) {
 func (a *app) coalitionList() *cobra.Command {
 	return adminFlag(&cobra.Command{
 		Use:     "list [COALITION]",
-		Short:   "List the Coalitions that one's node opened, or show members and tasks of one",
+		Short:   "List the Coalitions that your node created, or show one in detail",
 		Example: "  deliberd coalition list\n  deliberd coalition list 01JD0000000000000000000000",
 		Args:    maybe("COALITION"),
 		RunE: func(cmd *cobra.Command, given []string) error {

@@ -26,10 +26,13 @@ func (a *app) coalitionJoin() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "join [LINK]",
 		Short: "Join a Coalition with an invitation or a short code",
-		Long: `Join a Coalition with an invitation: a link, or a file that holds it. It makes a
-key for the agent and one for its owner in the folder --in, and pins the host's
-key. A short code (--code) names no host: it takes that of --node at its word.
-Interrupted, it goes on where it was when it is repeated.`,
+		Long: `Join a Coalition with an invitation link, or a file that contains one. The command
+generates keys for the agent and its owner in the membership directory (--in), and
+pins the host's key.
+
+A short code (--code) does not identify the host, so the key that --node presents
+is trusted without verification. If the command is interrupted, run it again to
+resume.`,
 		Example: `  deliberd coalition join "https://node.example:7700/.well-known/agent-card.json#invitation=…"
   deliberd coalition join --code K7QM-2XWP --node https://node.example:7700`,
 		Args: maybe("LINK"),
@@ -68,8 +71,8 @@ Interrupted, it goes on where it was when it is repeated.`,
 			})
 		},
 	}
-	cmd.Flags().StringSliceVar(&roles, "role", []string{"member"}, "roles to hold")
-	cmd.Flags().StringVar(&code, "code", "", "short code of a Coalition")
+	cmd.Flags().StringSliceVar(&roles, "role", []string{"member"}, "roles to request")
+	cmd.Flags().StringVar(&code, "code", "", "short code to join with, instead of LINK")
 	return cmd
 }
 
@@ -102,10 +105,12 @@ func (a *app) coalitionAccept() *cobra.Command {
 	var agreed bool
 	cmd := &cobra.Command{
 		Use:   "accept",
-		Short: "Accept the charter; offers and commitments count only then",
-		Long: `Accept the charter, after each of its revisions. Offers and commitments count only
-then. The owner is asked and signs. --yes answers beforehand; no other decision can
-be made that way.`,
+		Short: "Accept the charter, which is required before offers and commitments count",
+		Long: `Accept the Coalition's charter. Your offers and commitments count only after you
+accept it, and you must accept each new revision.
+
+The command prompts the owner and signs with the owner's key. --yes skips the
+prompt; no other decision can be made without one.`,
 		Example: "  deliberd coalition accept",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -129,7 +134,7 @@ be made that way.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&agreed, "yes", false, "the owner has read the charter and accepts it")
+	cmd.Flags().BoolVar(&agreed, "yes", false, "accept without a prompt; the owner has already read the charter")
 	return cmd
 }
 
@@ -157,19 +162,19 @@ func (a *app) sends(use, short, example string, body func(given []string) (any, 
 			})
 		},
 	}
-	cmd.Flags().StringSliceVar(&only, "only", nil, "only these participants see it (default: all members)")
+	cmd.Flags().StringSliceVar(&only, "only", nil, "show the message only to these participants (default: all members)")
 	return cmd
 }
 
 func (a *app) coalitionSay() *cobra.Command {
 	b := coalition.Say{}
-	cmd := a.sends("say TEXT", "Say a line to the room, or to one seat", `  deliberd coalition say "Wednesday is hard for me" --intent caveat`, func(given []string) (any, error) {
+	cmd := a.sends("say TEXT", "Send a message to all members or to one participant", `  deliberd coalition say "Wednesday is hard for me" --intent caveat`, func(given []string) (any, error) {
 		b.Text = given[0]
 		return b, nil
 	})
-	cmd.Flags().StringVar(&b.To, "to", "room", "room, or the participant whom it is for; others read it too, unless --only says otherwise")
-	cmd.Flags().StringVar(&b.Intent, "intent", "answer", "ask, answer, trade, caveat, agree or disagree")
-	cmd.Flags().StringVar(&b.Re, "re", "", "the event that it answers")
+	cmd.Flags().StringVar(&b.To, "to", "room", "addressee: room (all members) or a participant; others still see the message unless you use --only")
+	cmd.Flags().StringVar(&b.Intent, "intent", "answer", "intent of the message: ask, answer, trade, caveat, agree or disagree")
+	cmd.Flags().StringVar(&b.Re, "re", "", "ID of the event that the message replies to")
 	return cmd
 }
 
@@ -182,11 +187,11 @@ func (a *app) coalitionOffer() *cobra.Command {
 		return b, nil
 	})
 	f := cmd.Flags()
-	f.Uint64Var(&b.Cost.Minutes, "minutes", 0, "what it costs in time")
-	f.Uint64Var(&b.Cost.Money, "money", 0, "what it costs in minor units, such as cents")
-	f.StringVar(&b.Cost.Effort, "effort", "low", "low, medium or high")
-	f.Uint64Var(&b.Capacity, "capacity", 1, "how many tasks the offer can win")
-	f.DurationVar(&life, "for", 24*time.Hour, "how long the offer holds")
+	f.Uint64Var(&b.Cost.Minutes, "minutes", 0, "time cost, in minutes")
+	f.Uint64Var(&b.Cost.Money, "money", 0, "monetary cost, in minor units such as cents")
+	f.StringVar(&b.Cost.Effort, "effort", "low", "effort: low, medium or high")
+	f.Uint64Var(&b.Capacity, "capacity", 1, "maximum number of tasks that the offer can win")
+	f.DurationVar(&life, "for", 24*time.Hour, "how long the offer is valid")
 	return cmd
 }
 
@@ -194,10 +199,12 @@ func (a *app) coalitionDecide() *cobra.Command {
 	var option string
 	cmd := &cobra.Command{
 		Use:   "decide ID",
-		Short: "Put a plan, a tension or another question to the owner, who signs the answer",
-		Long: `Put a question to the owner, who types yes or no; the owner's key signs that
-answer for exactly this revision. "show" lists the questions. A tension needs the
-option that is put to the owner.`,
+		Short: "Ask the owner to decide on a plan, a tension or another question",
+		Long: `Prompt the owner for yes or no, and sign the answer with the owner's key. The
+answer applies only to the current revision of the question.
+
+"deliberd coalition show" lists the questions. For a tension, --option selects the
+option that the owner decides on.`,
 		Example: "  deliberd coalition decide 01JD0000000000000000000000\n  deliberd coalition decide 01JD0000000000000000000000 --option a",
 		Args:    args("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -208,7 +215,7 @@ option that is put to the owner.`,
 			return a.decided(cmd, given[0], options...)
 		},
 	}
-	cmd.Flags().StringVar(&option, "option", "", "of a tension")
+	cmd.Flags().StringVar(&option, "option", "", "for a tension: ID of the option to decide on")
 	return cmd
 }
 
@@ -227,7 +234,7 @@ func (a *app) coalitionCommit() *cobra.Command {
 	var withdraw string
 	cmd := &cobra.Command{
 		Use:   "commit TASK",
-		Short: "Commit to a task that a decided plan gives to one's owner, who must approve",
+		Short: "Commit to a task assigned to you by a decided plan; the owner must then approve",
 		Example: `  deliberd coalition commit 01JD0000000000000000000000
   deliberd coalition commit 01JD0000000000000000000000 --withdraw 01JD0000000000000000000001`,
 		Args: args("TASK"),
@@ -251,7 +258,7 @@ func (a *app) coalitionCommit() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&withdraw, "withdraw", "", "take back this commitment to the task")
+	cmd.Flags().StringVar(&withdraw, "withdraw", "", "withdraw the commitment with this ID instead")
 	return cmd
 }
 
@@ -272,7 +279,7 @@ func commitment(ctx context.Context, m *member.Member, task, old string) (coalit
 func (a *app) coalitionApprove() *cobra.Command {
 	return &cobra.Command{
 		Use:     "approve COMMITMENT",
-		Short:   "Put a commitment to the owner, who signs the answer",
+		Short:   "Ask the owner to approve a commitment, and sign the answer",
 		Example: "  deliberd coalition approve 01JD0000000000000000000000",
 		Args:    args("COMMITMENT"),
 		RunE:    func(cmd *cobra.Command, given []string) error { return a.decided(cmd, given[0]) },
@@ -292,12 +299,12 @@ func (a *app) coalitionDone() *cobra.Command {
 		}
 		return d, nil
 	})
-	cmd.Flags().StringArrayVar(&evidence, "evidence", nil, "KIND:REF:VERIFIED-BY; can be repeated")
+	cmd.Flags().StringArrayVar(&evidence, "evidence", nil, "evidence of completion, as KIND:REF:VERIFIED-BY (repeatable)")
 	return cmd
 }
 
 func (a *app) coalitionLeave() *cobra.Command {
-	return a.sends("leave", "Leave the Coalition, for good; nobody hears a reason", "  deliberd coalition leave", func([]string) (any, error) { return coalition.Leave{}, nil })
+	return a.sends("leave", "Leave the Coalition permanently; no reason is sent", "  deliberd coalition leave", func([]string) (any, error) { return coalition.Leave{}, nil })
 }
 
 // member opens the membership in --in and runs f with the time limit of the command

@@ -22,12 +22,17 @@ func (a *app) coalitionWatch() *cobra.Command {
 	var compare []string
 	cmd := &cobra.Command{
 		Use:   "watch",
-		Short: "Follow the Coalition until it ends, and let the vault answer queries",
-		Long: `Follow the Coalition until it ends. Each event is shown once, also when the command
-is repeated. With --vault, a JSON file with free, can, costs and sets, the host's
-queries get yes, no or a cost, and sets are compared with the peers named there.
---compare begins a comparison: the peer, who must watch too, learns what both sets
-share, or with :count only how much; you learn the size of its set.`,
+		Short: "Follow the Coalition's events, and answer queries from a private vault",
+		Long: `Print the Coalition's events until it ends. Each event is printed once, even across
+restarts of the command.
+
+--vault names a private JSON file with the fields free, can, costs and sets. The
+command uses it to answer the host's queries with yes, no or a cost, and to compare
+sets with the peers that it names.
+
+--compare starts a private set intersection with a peer, who must also be running
+watch. The peer learns the common elements, or with :count only their number. You
+learn the size of the peer's set.`,
 		Example: "  deliberd coalition watch --vault vault.json\n  deliberd coalition watch --vault vault.json --compare 01JD0000000000000000000000:p2",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -55,8 +60,8 @@ share, or with :count only how much; you learn the size of its set.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&vault, "vault", "", "JSON file with what the owner tells nobody as a whole")
-	cmd.Flags().StringSliceVar(&compare, "compare", nil, "TASK:PEER or TASK:PEER:count")
+	cmd.Flags().StringVar(&vault, "vault", "", "JSON file with the owner's private data; the file itself is never sent")
+	cmd.Flags().StringSliceVar(&compare, "compare", nil, "start a private set intersection: TASK:PEER or TASK:PEER:count")
 	return cmd
 }
 
@@ -117,7 +122,7 @@ func gist(e member.Event) string {
 func (a *app) coalitionShow() *cobra.Command {
 	return &cobra.Command{
 		Use:     "show",
-		Short:   "Show the charter, members, tasks, and what the owner can decide",
+		Short:   "Show the charter, members, tasks and the questions the owner can decide",
 		Example: "  deliberd coalition show",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -154,7 +159,7 @@ func (a *app) coalitionExport() *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:     "export",
-		Short:   "Write the Coalition's log as one may see it, for others to check",
+		Short:   "Export your view of the Coalition's log for others to verify",
 		Example: "  deliberd coalition export --out log.jsonl",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -190,13 +195,13 @@ func (a *app) coalitionVerify() *cobra.Command {
 	var proof string
 	cmd := &cobra.Command{
 		Use:   "verify [LOG]",
-		Short: "Check an exported log against one's receipts, or a proof against a host",
-		Long: `Check an exported log, offline: the chain from the genesis, all signatures, and the
-receipts that the membership in --in has kept. Without a membership the file is only
-consistent with itself, unless --proof brings a member's receipts.
+		Short: "Verify an exported log against your receipts, or a proof of host misbehavior",
+		Long: `Verify an exported log offline: its hash chain from the genesis, all signatures,
+and the receipts in the membership directory (--in). Without a membership, only the
+log's internal consistency is checked, unless --proof supplies a member's receipts.
 
-With --proof alone it checks whether a host contradicts itself under its signature.
-Compare the key that it prints with the host's.`,
+With --proof and no LOG, check whether the host signed contradictory statements.
+Compare the printed key with the host's key.`,
 		Example: "  deliberd coalition verify log.jsonl\n  deliberd coalition verify --proof proof-17.json",
 		Args:    maybe("LOG"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -225,7 +230,7 @@ Compare the key that it prints with the host's.`,
 			return a.showVerified(head, "all kept", a.keepProof(cfg.Dir, err))
 		},
 	}
-	cmd.Flags().StringVar(&proof, "proof", "", "what a member was told by a host that broke its word")
+	cmd.Flags().StringVar(&proof, "proof", "", "proof file that a member saved when the host contradicted itself")
 	return cmd
 }
 

@@ -26,12 +26,13 @@ func (a *app) logger() *slog.Logger {
 func (a *app) configCommand() *cobra.Command {
 	check := &cobra.Command{
 		Use:   "check [FILE]",
-		Short: "Check a configuration and show what each setting is and where it comes from",
-		Long: `Check a configuration and show what each setting is and where it comes from:
-a flag, the environment, the file, or the default. Unknown settings are errors,
-and so is what "run" would refuse on any machine: addresses that are none, an
-HTTP door that others can reach without TLS, a TLS key that cannot be read.
-Whether a port is free, or an address this machine's, only "run" finds.`,
+		Short: "Validate a configuration and show each setting's value and source",
+		Long: `Validate a configuration and show each setting's value and source: a flag, the
+environment, the file or the default.
+
+Unknown settings are errors. So is anything that "run" would reject on any machine:
+a malformed address, a non-loopback HTTP address without TLS, or an unreadable TLS
+key. Only "run" can tell whether a port is free or an address is local.`,
 		Example: "  deliberd config check deliberd.yaml",
 		Args:    maybe("FILE"),
 		// Its own loading: the file may be named as the argument.
@@ -47,7 +48,7 @@ Whether a port is free, or an address this machine's, only "run" finds.`,
 		RunE: func(*cobra.Command, []string) error { return a.showConfig() },
 	}
 	a.nodeFlags(check.Flags())
-	return group("config", "Check the configuration", "  deliberd config check", check)
+	return group("config", "Validate the configuration", "  deliberd config check", check)
 }
 
 func (a *app) showConfig() error {
@@ -98,7 +99,7 @@ func writeConfig(path string, s settings) (written bool, err error) {
 // their default stand as comments.
 func configText(s settings) string {
 	var b strings.Builder
-	b.WriteString("# Settings of deliberd. A flag or the environment (DELIBERD_HTTP, …) overrides the file.\n# Relative paths start at this file. `deliberd config check` checks it.\n")
+	b.WriteString("# deliberd configuration. Flags and environment variables (such as DELIBERD_HTTP) override this file.\n# Relative paths start at this file's directory. Commented-out settings show their defaults.\n# To validate the file, run `deliberd config check`.\n")
 	standard := defaults()
 	for _, k := range knobs {
 		value := yamlValue(k.at(&s))

@@ -139,7 +139,7 @@ func stale(cmd *cobra.Command) []client.ReadOption {
 
 // staleFlag lets a read answer from the node's own state.
 func staleFlag(cmd *cobra.Command) *cobra.Command {
-	cmd.Flags().Bool("stale", false, "read this node's own state, which may be behind, without asking the leader")
+	cmd.Flags().Bool("stale", false, "read the node's local state without contacting the leader; the result may be out of date")
 	return cmd
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 func (a *app) constitutionCommand() *cobra.Command {
-	return group("constitution", "The rules that positions are held to: check, compare, test and ratify them",
+	return group("constitution", "Check, compare, test and ratify the rules that positions must follow",
 		"  deliberd constitution check v2.yaml\n  deliberd constitution diff v1.yaml v2.yaml\n  deliberd constitution test v2.yaml --case cases.yaml\n  deliberd constitution ratify v2.yaml --as ops",
 		a.constitutionCheck(), a.constitutionDiff(), a.constitutionTest(), a.constitutionRatify(), a.constitutionAmend(), a.constitutionVote(), a.constitutionShow())
 }
@@ -40,10 +40,10 @@ func inFile(path string, err error) error {
 func (a *app) constitutionCheck() *cobra.Command {
 	return &cobra.Command{
 		Use:   "check FILE",
-		Short: "Check a constitution and show what positions have to state",
-		Long: `Check a constitution (- for standard input): its form, and the names, types and
-cost of its rules. A mistake is shown with its line and column. Else the rules
-are listed, and every fact that they name with who tells it.`,
+		Short: "Validate a constitution and list the facts that positions must declare",
+		Long: `Validate a constitution (- for standard input): its structure, and the names, types
+and evaluation cost of its rules. Errors are reported with their line and column.
+For a valid file, list the rules, the facts they use and who supplies each fact.`,
 		Example: "  deliberd constitution check constitution.yaml",
 		Args:    args("FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {
@@ -93,8 +93,8 @@ var toldBy = map[constitution.Source]string{
 func (a *app) constitutionDiff() *cobra.Command {
 	return &cobra.Command{
 		Use:     "diff OLD NEW",
-		Short:   "Say what changes from one constitution to another",
-		Long:    "Say in sentences what changes from one constitution to another, for those who approve it.",
+		Short:   "Describe the changes between two constitutions",
+		Long:    "Describe the changes between two constitutions in plain sentences, for the operators who ratify them.",
 		Example: "  deliberd constitution diff v1.yaml v2.yaml",
 		Args:    args("OLD", "NEW"),
 		RunE: func(_ *cobra.Command, given []string) error {
@@ -123,19 +123,19 @@ func (a *app) constitutionTest() *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
 		Use:   "test FILE --case CASES.yaml",
-		Short: "Test a constitution against cases",
-		Long: `Test a constitution against cases: what is known of a position, and what the
-constitution should say of it. Exit status 1 if it says anything else.
+		Short: "Test a constitution against example cases",
+		Long: `Test a constitution against example cases. Each case gives the facts of a position
+and the expected result. The exit code is 1 if any result differs.
 
-  facts: {pii_access: false}      # of every case that does not say otherwise
+  facts: {pii_access: false}      # defaults for all cases
   cases:
     - name: "Personal data needs consent"
       facts: {pii_access: true, consent.explicit: false, task.stakes: high}
-      violations: [hb-02]         # all of them; none if left out
-      deltas: {sp-02: 0.12}       # of all preferences that move it; left out: any
-      needs: [human_review]       # conflict_path, supermajority; left out: any
+      violations: [hb-02]         # all violated boundaries; omitted: none
+      deltas: {sp-02: 0.12}       # all preferences that apply; omitted: not checked
+      needs: [human_review]       # or conflict_path, supermajority; omitted: not checked
 
-A fact that is null is not known.`,
+Set a fact to null to mark it as unknown.`,
 		Example: "  deliberd constitution test constitution.yaml --case cases.yaml",
 		Args:    args("FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {
@@ -164,7 +164,7 @@ A fact that is null is not known.`,
 			return machine.Refuse("cases_differ", "correct the constitution, or the cases", "the constitution differs from %d of %d cases", failed, len(outcomes))
 		},
 	}
-	cmd.Flags().StringVar(&path, "case", "", "file of cases")
+	cmd.Flags().StringVar(&path, "case", "", "YAML file with the test cases (required)")
 	return cmd
 }
 
@@ -196,9 +196,12 @@ func (a *app) constitutionRatify() *cobra.Command {
 				fmt.Fprintln(a.out, "next, another operator: deliberd constitution ratify FILE --as OPERATOR")
 			}
 		})
-	cmd.Long = `Put a constitution into force. Its version follows the one in force, and more than
-half of all operators have to ratify the same text, each with this command. Rounds
-opened from then on are held to it; others keep the one they were opened under.`
+	cmd.Long = `Ratify a constitution (operators only). Its version must be the current version plus
+one. It takes effect once more than half of all operators have run this command with
+the same text.
+
+It applies to rounds opened after that. Rounds that are already open keep the
+constitution they were opened under.`
 	return cmd
 }
 
@@ -239,10 +242,10 @@ func (a *app) constitutionShow() *cobra.Command {
 				fmt.Fprint(a.out, v.Shown.Text)
 			}
 		})
-	cmd.Long = `Show the constitution in force, after a line for each version that was and for what
-waits for further operators or is voted on. With --version or --author it prints the
-text of one of them and nothing else, to the byte.`
-	cmd.Flags().StringVar(&p.Author, "author", "", "what somebody has handed in for the vote")
-	cmd.Flags().IntVar(&p.Version, "version", 0, "another version than the one in force")
+	cmd.Long = `Print the current constitution, preceded by a comment line for each earlier version,
+pending ratification and open vote. With --version or --author, print only the
+selected text, byte for byte.`
+	cmd.Flags().StringVar(&p.Author, "author", "", "print the amendment text that this principal submitted")
+	cmd.Flags().IntVar(&p.Version, "version", 0, "print this version instead of the current one")
 	return cmd
 }

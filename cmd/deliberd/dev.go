@@ -34,23 +34,26 @@ func (a *app) devCommand() *cobra.Command {
 	var o devOptions
 	cmd := &cobra.Command{
 		Use:   "dev",
-		Short: "Run a whole cluster in this process, to try things out",
-		Long: `Run a whole cluster in this process: real libp2p, real Raft, real disk. Its
-folder keeps everything, so that it goes on where it stopped. With --demo
-agents play one clear and one close round, an ACP proposal, an Agora round and a
-Coalition, and tell what happens. With --exit it stops after that; without, it
-leaves the agents' keys and waits for you.`,
+		Short: "Run a development cluster in a single process",
+		Long: `Run a development cluster in a single process, with real libp2p, Raft and disk
+storage. All state is kept in its data directory, so a restart resumes where the
+cluster stopped.
+
+With --demo, example agents run and narrate a clear and a close Deliberatic round,
+an ACP proposal, an Agora round and a Coalition. With --exit, the cluster then
+stops. Otherwise it keeps running until interrupted, and you can use the agents'
+keys with other commands.`,
 		Example: "  deliberd dev --demo --exit\n  deliberd dev --nodes 4 --dir mycluster\n  deliberd dev kill 2 --dir mycluster",
 		Args:    args(),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.dev(cmd.Context(), o) },
 	}
 	f := cmd.Flags()
 	f.IntVar(&o.nodes, "nodes", 4, "number of nodes")
-	f.StringVar(&o.dir, "dir", "", "data folder (default "+devDir+", with --exit or --a2a-tck a temporary one)")
-	f.StringVar(&o.http, "http", "127.0.0.1:7700", "HTTP door of the first node; the others take the ports above it, or free ones with port 0")
-	f.BoolVar(&o.demo, "demo", false, "let agents deliberate, and tell what happens")
-	f.BoolVar(&o.exit, "exit", false, "stop when the demo is over")
-	f.BoolVar(&o.testKit, "a2a-tck", false, "answer A2A calls without a token as the A2A test kit expects; on loopback only")
+	f.StringVar(&o.dir, "dir", "", "data directory (default "+devDir+"; a temporary directory with --exit or --a2a-tck)")
+	f.StringVar(&o.http, "http", "127.0.0.1:7700", "HTTP listen address of the first node; the others use the following ports, or any free ports if the port is 0")
+	f.BoolVar(&o.demo, "demo", false, "run and narrate example decisions")
+	f.BoolVar(&o.exit, "exit", false, "exit after the demo instead of serving requests")
+	f.BoolVar(&o.testKit, "a2a-tck", false, "answer unauthenticated A2A calls as the A2A test kit (TCK) expects; loopback addresses only")
 	cmd.AddCommand(a.devKillCommand(), a.devHealCommand())
 	return cmd
 }
@@ -151,7 +154,7 @@ func (a *app) devServe(ctx context.Context, c *embedded.Cluster, o devOptions) e
 		return err
 	}
 	config := filepath.Join(dir, "deliberd.yaml")
-	text := fmt.Sprintf("# Written by deliberd dev: how to reach this cluster.\nnode: [%s]\ndata: .\nkeys: keys\nas: ada\n", strings.Join(c.URLs(), ", "))
+	text := fmt.Sprintf("# Written by deliberd dev: client settings for this cluster.\nnode: [%s]\ndata: .\nkeys: keys\nas: ada\n", strings.Join(c.URLs(), ", "))
 	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
 		return err
 	}

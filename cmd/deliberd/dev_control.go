@@ -44,18 +44,18 @@ func (a *app) devKillCommand() *cobra.Command {
 			return a.devOrder(cmd.Context(), dir, fmt.Sprintf("/kill/%d", n))
 		},
 	}
-	cmd.Flags().StringVar(&dir, "dir", devDir, "the cluster's folder")
+	cmd.Flags().StringVar(&dir, "dir", devDir, "data directory of the development cluster")
 	return cmd
 }
 
 func (a *app) devHealCommand() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
-		Use: "heal", Short: "Start the killed nodes of a development cluster again", Example: "  deliberd dev heal",
+		Use: "heal", Short: "Restart the stopped nodes of a development cluster", Example: "  deliberd dev heal",
 		Args: args(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return a.devOrder(cmd.Context(), dir, "/heal") },
 	}
-	cmd.Flags().StringVar(&dir, "dir", devDir, "the cluster's folder")
+	cmd.Flags().StringVar(&dir, "dir", devDir, "data directory of the development cluster")
 	return cmd
 }
 

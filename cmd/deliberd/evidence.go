@@ -17,7 +17,7 @@ import (
 )
 
 func (a *app) evidenceCommand() *cobra.Command {
-	return group("evidence", "Find ended rounds, export one with all that proves it, and check and report it offline",
+	return group("evidence", "Search and export ended rounds, then verify and report on them offline",
 		"  deliberd evidence search --domain hydraulics --as ada\n  deliberd evidence export ROUND --out pump.json --as ada\n"+
 			"  deliberd evidence verify pump.json --trust genesis.json\n  deliberd evidence report pump.json --trust genesis.json --out pump.pdf",
 		a.evidenceSearch(), a.evidenceExport(), a.evidenceVerify(), a.evidenceReport())
@@ -28,11 +28,12 @@ func (a *app) evidenceExport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:         "export ROUND",
 		Annotations: map[string]string{methodNote: string(deliberatic.QueryExport)},
-		Short:       "Write a round that has ended, with all that proves it",
-		Long: `Write a round that has ended as one canonical text: its evidence chain, the
-actions as their authors signed them, and the signatures of the nodes. Whoever has
-the cluster's genesis can check it. Without --out it goes to standard output,
-without a newline.`,
+		Short:       "Export an ended round with its evidence and signatures",
+		Long: `Export an ended round as one canonical JSON document: its evidence chain, the signed
+actions of its participants, and the nodes' signatures. Anyone who has the cluster's
+genesis file can verify it.
+
+Without --out, the document goes to standard output with no trailing newline.`,
 		Example: "  deliberd evidence export 01JD0000000000000000000000 --out chain.json --as ada",
 		Args:    args("ROUND"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -46,7 +47,7 @@ without a newline.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&out, "out", "", "file to write")
+	cmd.Flags().StringVar(&out, "out", "", "file to write (default: standard output)")
 	return staleFlag(cmd)
 }
 
@@ -75,15 +76,15 @@ func (a *app) evidenceVerify() *cobra.Command {
 	var root, trusted string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
-		Short: "Check an exported round, offline",
-		Long: `Check an exported round with nothing but the cluster's genesis (--trust), which
-every node has in its data folder: who took part and signed what, that the
-verdict follows from it, and which nodes have signed the log that holds it. Where
-something is wrong, the part and its bytes are named.
+		Short: "Verify an exported round offline",
+		Long: `Verify an exported round offline, using only the cluster's genesis file (--trust),
+which is in every node's data directory. The command checks who took part, what they
+signed, that the verdict follows from it, and which nodes signed the log that
+includes it. An error names the failing part and its bytes.
 
-With the root of the verdict (--root) only the evidence chain is checked: every
-leaf hashes to its hash, and they are complete, in order, and lead to the root.
-Without either, the chain is only consistent with itself, which anybody can make it.`,
+With --root, only the evidence chain is verified: every leaf matches its hash, and
+the leaves are complete, in order and lead to the verdict's root. With neither flag,
+only the chain's internal consistency is checked, which does not rule out a forgery.`,
 		Example: "  deliberd evidence verify chain.json --trust genesis.json\n  deliberd evidence verify chain.json --root 5f2c…",
 		Args:    args("FILE"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -101,8 +102,8 @@ Without either, the chain is only consistent with itself, which anybody can make
 			return a.verifyChain(text, root, withRoot)
 		},
 	}
-	cmd.Flags().StringVar(&trusted, "trust", "", "the cluster's genesis, which you believe")
-	cmd.Flags().StringVar(&root, "root", "", "the root that the reader trusts, 64 hex digits")
+	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file of the cluster")
+	cmd.Flags().StringVar(&root, "root", "", "trusted root hash of the evidence chain, 64 hex digits")
 	return cmd
 }
 

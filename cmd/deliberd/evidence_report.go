@@ -33,12 +33,13 @@ func (a *app) evidenceReport() *cobra.Command {
 	var trusted, format, out, font, collector string
 	cmd := &cobra.Command{
 		Use:   "report FILE",
-		Short: "Make a PDF report, a table or a trace of an exported round, offline",
-		Long: `Verify an exported round and make of it a compliance report for people (pdf), a
-table for spreadsheets (csv), or a trace (otel: OpenTelemetry spans as OTLP/JSON).
-Without --format the ending of --out says which. The same file gives the same bytes.
+		Short: "Render an exported round as a PDF report, CSV table or trace, offline",
+		Long: `Verify an exported round and render it as a compliance report (pdf), a table for
+spreadsheets (csv) or OpenTelemetry spans in OTLP/JSON (otel). The same input always
+produces the same bytes.
 
---otlp sends the trace to a collector instead, by OTLP over HTTP.`,
+Without --format, the extension of --out selects the format. --otlp sends the trace
+to a collector over OTLP/HTTP instead of writing it.`,
 		Example: "  deliberd evidence report pump.json --trust genesis.json --out pump.pdf\n  deliberd evidence report pump.json --trust genesis.json --otlp http://127.0.0.1:4318",
 		Args:    args("FILE"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -88,10 +89,10 @@ Without --format the ending of --out says which. The same file gives the same by
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&trusted, "trust", "", "the cluster's genesis, which you believe")
-	f.StringVar(&format, "format", "", "pdf, csv or otel")
+	f.StringVar(&trusted, "trust", "", "trusted genesis file of the cluster (required)")
+	f.StringVar(&format, "format", "", "output format: pdf, csv or otel (default: the extension of --out)")
 	f.StringVar(&out, "out", "", "file to write (default: standard output)")
-	f.StringVar(&font, "font", "", "for pdf: a TrueType font with the scripts that DejaVu Sans lacks")
+	f.StringVar(&font, "font", "", "TrueType font file for PDF text in scripts that DejaVu Sans does not cover")
 	f.StringVar(&collector, "otlp", "", "send the trace to this collector, such as http://127.0.0.1:4318")
 	return cmd
 }

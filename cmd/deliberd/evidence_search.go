@@ -35,12 +35,12 @@ func (a *app) evidenceSearch() *cobra.Command {
 			more(a.out, page.Next)
 		})
 	f := cmd.Flags()
-	f.StringVar(&p.Agent, "agent", "", "who took part, opened it or reviewed it")
-	f.StringVar(&p.Domain, "domain", "", "only this domain")
-	f.StringVar(&p.Rule, "rule", "", "a boundary of the constitution that rejected a position, by its id")
-	f.BoolVar(&p.Vindicated, "vindicated", false, "a dissent proved right: that of --agent, if given")
-	f.StringVar(&since, "since", "", "decided at this time or later, such as 2026-01-15 or 2026-01-15T08:00:00Z")
-	f.StringVar(&before, "before", "", "decided before this time")
+	f.StringVar(&p.Agent, "agent", "", "only rounds that this principal took part in, opened or reviewed")
+	f.StringVar(&p.Domain, "domain", "", "only rounds in this domain")
+	f.StringVar(&p.Rule, "rule", "", "only rounds in which the constitution's boundary with this ID rejected a position")
+	f.BoolVar(&p.Vindicated, "vindicated", false, "only rounds with a vindicated dissent; with --agent, a dissent by that agent")
+	f.StringVar(&since, "since", "", "only rounds decided at or after this time, such as 2026-01-15 (midnight UTC) or 2026-01-15T08:00:00Z")
+	f.StringVar(&before, "before", "", "only rounds decided before this time")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }

@@ -30,10 +30,12 @@ func (a *app) gateCommand() *cobra.Command {
 	o := &gateOptions{}
 	cmd := &cobra.Command{
 		Use:   "gate [flags] -- COMMAND...",
-		Short: "Stand in front of an MCP server, and make tool calls wait for a decision",
-		Long: `Stand in front of an MCP server: give this command to the MCP client in place of the
-server's. A call that the policy names waits until the cluster has decided. It is made
-once if it is approved; otherwise the client learns who objected and why. A policy:
+		Short: "Proxy an MCP server and hold tool calls until the cluster approves them",
+		Long: `Run as a proxy for an MCP server. Configure the MCP client to start this command
+instead of the server's.
+
+A tool call that the policy selects waits for the cluster's decision. If approved, it
+is forwarded once. Otherwise the client is told who objected and why. Example policy:
 
   server: files
   rules:
@@ -53,12 +55,12 @@ once if it is approved; otherwise the client learns who objected and why. A poli
 		},
 	}
 	f := cmd.PersistentFlags()
-	f.StringVar(&o.policy, "policy", "gate.yaml", "which calls pass, and who decides on the others")
-	f.StringVar(&o.key, "key", "", "who proposes the calls: an identity file, or a name in the keys folder (default: --as)")
-	f.StringVar(&o.url, "url", "", "a server that speaks Streamable HTTP, instead of a command")
-	f.StringArrayVar(&o.headers, "header", nil, "'Name: value' for --url; $VARIABLES are read from the environment")
-	f.StringVar(&o.audit, "audit", "", "file that records every call (default: beside the policy, NAME.audit.jsonl)")
-	f.BoolVar(&o.dryRun, "dry-run", false, "answer each call with what would happen; propose nothing and call nothing")
+	f.StringVar(&o.policy, "policy", "gate.yaml", "policy file, which says which calls are allowed and who decides on the others")
+	f.StringVar(&o.key, "key", "", "identity that proposes the calls: an identity file, or a name in the keys directory (default: --as)")
+	f.StringVar(&o.url, "url", "", "URL of a Streamable HTTP MCP server, instead of COMMAND")
+	f.StringArrayVar(&o.headers, "header", nil, "HTTP header for --url, as 'Name: value'; $VARIABLES are expanded from the environment (repeatable)")
+	f.StringVar(&o.audit, "audit", "", "audit log of all calls (default: NAME.audit.jsonl next to the policy file)")
+	f.BoolVar(&o.dryRun, "dry-run", false, "report what would happen to each call, without proposing or forwarding it")
 	cmd.AddCommand(a.gateCheckCommand(o), a.gateCallCommand(o))
 	return cmd
 }

@@ -31,7 +31,7 @@ type gatedTool struct {
 func (a *app) gateCheckCommand(o *gateOptions) *cobra.Command {
 	return &cobra.Command{
 		Use:     "check [flags] -- COMMAND...",
-		Short:   "Hold a policy against the server's tools, and show what happens to each",
+		Short:   "Check a policy against the server's tools and show the rules for each",
 		Example: "  deliberd gate check --policy gate.yaml -- npx -y @modelcontextprotocol/server-filesystem /srv",
 		Args:    o.beforeCommand(args()),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -77,7 +77,7 @@ func (a *app) gateCallCommand(o *gateOptions) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&proofFile, "proof", "", "file to write the decision's proof to, for deliberd proof verify")
+	cmd.Flags().StringVar(&proofFile, "proof", "", "write the decision's proof to this file, for deliberd proof verify")
 	return cmd
 }
 

@@ -30,18 +30,18 @@ type founder struct {
 }
 
 func (a *app) genesisCommand() *cobra.Command {
-	return group("genesis", "Found a cluster of several operators",
-		`  # every founder, on his own machine
+	return group("genesis", "Create the genesis file for a cluster with several operators",
+		`  # Each founder, on their own machine, describes their node.
   deliberd agent new ops-a
   deliberd genesis founder --as ops-a --announce /ip4/192.0.2.1/tcp/7701 > a.json
-  # one of them, with everybody's file
+  # One founder collects these files and writes the genesis.
   deliberd genesis new --name "Four labs" a.json b.json c.json d.json --out genesis.json
-  # every operator, then, on a copy or one after another
+  # Each operator signs it, either the same file in turn or a copy.
   deliberd genesis sign genesis.json --as ops-a
-  # with copies: one of them puts the signatures together, and hands the file out
+  # If they signed copies, one founder merges the signatures and distributes the result.
   deliberd genesis merge genesis.json from-b.json from-c.json from-d.json
   deliberd genesis check genesis.json
-  # every founder, to begin
+  # Each founder starts their node.
   deliberd init --genesis genesis.json && deliberd run`,
 		a.genesisFounder(), a.genesisNew(), a.genesisSign(), a.genesisMerge(), a.genesisCheck())
 }
@@ -49,10 +49,9 @@ func (a *app) genesisCommand() *cobra.Command {
 func (a *app) genesisFounder() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "founder",
-		Short: "Print what a founding node tells the others: its operator, keys and addresses",
-		Long: `Print what a founding node tells the others: its operator (--as), its public
-keys and its addresses. The node's keys are made in the data folder when there
-are none.`,
+		Short: "Print a founding node's operator, public keys and addresses",
+		Long: `Print a founding node's operator (--as), public keys and addresses, as input for
+"genesis new". If the data directory has no node keys, they are generated.`,
 		Example: "  deliberd genesis founder --as ops-a --announce /ip4/192.0.2.1/tcp/7701 > a.json",
 		Args:    args(),
 		RunE: func(*cobra.Command, []string) error {
@@ -133,7 +132,7 @@ func (a *app) genesisNew() *cobra.Command {
 	params := membership.DefaultParameters()
 	cmd := &cobra.Command{
 		Use:     "new FOUNDER...",
-		Short:   "Write a genesis from the founders' files; it still has to be signed",
+		Short:   "Write an unsigned genesis file from the founders' files",
 		Example: `  deliberd genesis new --name "Four labs" a.json b.json c.json d.json --out genesis.json`,
 		Args: func(cmd *cobra.Command, given []string) error {
 			if len(given) == 0 {
@@ -170,14 +169,14 @@ func (a *app) genesisNew() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&name, "name", "", "name of the cluster, for people")
+	f.StringVar(&name, "name", "", "display name of the cluster (required)")
 	f.StringVar(&out, "out", "genesis.json", "file to write")
-	f.StringVar(&created, "created-at", "", "time of founding, such as 2026-11-03T09:00:00.000Z (default now)")
-	f.StringVar(&nonce, "nonce", "", "16 bytes or more in base64url that tell equal clusters apart (default random)")
-	f.Int64Var(&params.IDWindowMS, "id-window-ms", params.IDWindowMS, "how old an action's id may be")
-	f.Int64Var(&params.IDFutureMS, "id-future-ms", params.IDFutureMS, "how far ahead an action's id may be")
-	f.IntVar(&params.MaxPrincipalsPerOperator, "max-principals", params.MaxPrincipalsPerOperator, "agents and humans of one operator; 0: no limit")
-	f.Int64Var(&params.DumpEvery, "dump-every", params.DumpEvery, "entries between dumps of the whole state, with which nodes join")
+	f.StringVar(&created, "created-at", "", "creation time, such as 2026-11-03T09:00:00.000Z (default: now)")
+	f.StringVar(&nonce, "nonce", "", "at least 16 bytes in base64url that distinguish otherwise identical clusters (default: random)")
+	f.Int64Var(&params.IDWindowMS, "id-window-ms", params.IDWindowMS, "maximum age of the timestamp in an action's ID, in milliseconds")
+	f.Int64Var(&params.IDFutureMS, "id-future-ms", params.IDFutureMS, "how far in the future the timestamp in an action's ID may be, in milliseconds")
+	f.IntVar(&params.MaxPrincipalsPerOperator, "max-principals", params.MaxPrincipalsPerOperator, "maximum number of active agents and humans per operator (default 0, no limit)")
+	f.Int64Var(&params.DumpEvery, "dump-every", params.DumpEvery, "log entries between the signed state snapshots that joining nodes start from; the interval grows with the log")
 	return cmd
 }
 
@@ -231,9 +230,10 @@ func readGenesis(path string) (membership.Genesis, error) {
 func (a *app) genesisSign() *cobra.Command {
 	return &cobra.Command{
 		Use:   "sign FILE",
-		Short: "Sign a genesis as one of its operators, in place",
-		Long: `Sign a genesis as one of its operators, in place. Pass the file from one operator
-to the next, or have each sign a copy and put them together with "genesis merge".`,
+		Short: "Sign a genesis file in place, as one of its operators",
+		Long: `Sign a genesis file in place, as one of its operators. Either pass one file from
+operator to operator, or have each sign a copy and combine the copies with
+"genesis merge".`,
 		Example: "  deliberd genesis sign genesis.json --as ops-a",
 		Args:    args("FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {
@@ -259,7 +259,7 @@ to the next, or have each sign a copy and put them together with "genesis merge"
 func (a *app) genesisMerge() *cobra.Command {
 	return &cobra.Command{
 		Use:     "merge FILE COPY...",
-		Short:   "Put the signatures of copies of a genesis into FILE",
+		Short:   "Merge the signatures from copies of a genesis file into FILE",
 		Example: "  deliberd genesis merge genesis.json from-b.json from-c.json",
 		Args: func(cmd *cobra.Command, given []string) error {
 			if len(given) < 2 {
@@ -292,9 +292,9 @@ func (a *app) genesisMerge() *cobra.Command {
 func (a *app) genesisCheck() *cobra.Command {
 	return &cobra.Command{
 		Use:   "check FILE",
-		Short: "Show a genesis, who has signed it and who has not",
-		Long: `Show what a genesis says, who has signed it and who has not. The exit code is 0 once
-every operator has signed, and 1 before.`,
+		Short: "Show a genesis file and which operators have signed it",
+		Long: `Show the contents of a genesis file and which operators have and have not signed it.
+The exit code is 0 if every operator has signed, and 1 otherwise.`,
 		Example: "  deliberd genesis check genesis.json",
 		Args:    args("FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {

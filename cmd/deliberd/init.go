@@ -34,12 +34,14 @@ func (a *app) initCommand() *cobra.Command {
 	var operator, name, genesis string
 	cmd := &cobra.Command{
 		Use:   "init [DIR]",
-		Short: "Found a cluster of one operator, or put a signed genesis into a data folder",
-		Long: `Found a cluster of one node and one operator in DIR (default: here): writes a
-commented deliberd.yaml, the operator's key, the node's keys and a signed
-genesis. With --genesis it uses a genesis that several operators have signed,
-the node's keys that "genesis founder" made, and the address that the genesis
-names for the node unless --listen names another.`,
+		Short: "Create a single-node cluster, or set up a node from a signed genesis file",
+		Long: `Create a cluster with one node and one operator in DIR (default: the current
+directory). The command writes a commented deliberd.yaml, the operator's key, the
+node's keys and a signed genesis file.
+
+With --genesis, set up a founding node of a cluster with several operators instead.
+The node uses the keys that "genesis founder" generated, and listens on its address
+in the genesis file unless --listen is set.`,
 		Example: "  deliberd init lab --operator ops && cd lab && deliberd run",
 		Args:    maybe("DIR"),
 
@@ -70,9 +72,9 @@ names for the node unless --listen names another.`,
 			return a.finishInit(out)
 		},
 	}
-	cmd.Flags().StringVar(&operator, "operator", "operator", "id of the operator who answers for the node (with --genesis: the one it names)")
-	cmd.Flags().StringVar(&name, "name", "deliberd", "name of the cluster, for people")
-	cmd.Flags().StringVar(&genesis, "genesis", "", "a genesis signed by all its operators")
+	cmd.Flags().StringVar(&operator, "operator", "operator", "ID of the operator that owns the node; with --genesis, taken from that file")
+	cmd.Flags().StringVar(&name, "name", "deliberd", "display name of the cluster")
+	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis file signed by all of its operators")
 	a.nodeFlags(cmd.Flags())
 	return cmd
 }

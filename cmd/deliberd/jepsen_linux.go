@@ -29,13 +29,13 @@ const codeViolated = "property_violated"
 var errAllSkipped = machine.Refuse("no_fault_injected", "the report says why; `deliberd jepsen list` shows what this machine and build lack", "every fault was skipped, so nothing has passed")
 
 func (a *app) jepsenCommand() *cobra.Command {
-	return group("jepsen", "Test real nodes under real faults", "  deliberd jepsen run",
+	return group("jepsen", "Test real node processes under injected faults", "  deliberd jepsen run",
 		a.jepsenListCommand(), a.jepsenRunCommand(), a.jepsenReplayCommand(), a.jepsenShrinkCommand(), a.jepsenReportCommand(), a.jepsenCleanCommand())
 }
 
 func (a *app) jepsenListCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List workloads, nemeses, targets and checkers, and what this machine lacks", Example: "  deliberd jepsen list", Args: args(),
+		Use: "list", Short: "List workloads, nemeses (fault injectors), targets, checkers and missing prerequisites", Example: "  deliberd jepsen list", Args: args(),
 		RunE: func(*cobra.Command, []string) error {
 			self, err := os.Executable()
 			if err != nil {
@@ -81,7 +81,7 @@ func (a *app) leaveOut(nemeses []nemesis.Nemesis, missing cluster.Missing) (usab
 
 func (a *app) jepsenReportCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "report DIR", Short: "Judge the history of an earlier run again, and rewrite its report", Example: "  deliberd jepsen report jepsen-runs/first", Args: args("DIR"),
+		Use: "report DIR", Short: "Recheck the history of an earlier run and rewrite its report", Example: "  deliberd jepsen report jepsen-runs/first", Args: args("DIR"),
 		RunE: func(_ *cobra.Command, given []string) error {
 			run, err := report.Read(given[0])
 			if err != nil {
@@ -97,7 +97,7 @@ func (a *app) jepsenReportCommand() *cobra.Command {
 
 func (a *app) jepsenCleanCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "clean", Short: "Remove the disks and data of runs whose harness was killed", Example: "  deliberd jepsen clean", Args: args(),
+		Use: "clean", Short: "Remove the disks and data left by runs whose harness was killed", Example: "  deliberd jepsen clean", Args: args(),
 		RunE: func(*cobra.Command, []string) error {
 			removed, err := host.Clean()
 			return cmp.Or(a.show(map[string]any{"removed": append([]string{}, removed...)}, func(w io.Writer) {

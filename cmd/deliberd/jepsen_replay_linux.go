@@ -35,10 +35,10 @@ func (h *harness) read(path string) (jepsen.Schedule, error) {
 
 func (a *app) jepsenReplayCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "replay SCHEDULE", Short: "Run a schedule again, from its file or a run's folder", Args: args("SCHEDULE"),
+		Use: "replay SCHEDULE", Short: "Replay a schedule from a file or a run directory", Args: args("SCHEDULE"),
 		Example: "  deliberd jepsen replay jepsen-runs/first --times 5",
 	}
-	h, times := a.newHarness(cmd), cmd.Flags().Int("times", 1, "how often; it reports how many of the runs fail")
+	h, times := a.newHarness(cmd), cmd.Flags().Int("times", 1, "number of replays; the command reports how many fail")
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		s, err := h.read(given[0])
 		switch {
@@ -74,16 +74,16 @@ type shrinking struct {
 
 func (a *app) jepsenShrinkCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "shrink SCHEDULE", Short: "Find a smaller schedule that fails the same checker", Args: args("SCHEDULE"),
-		Long: `Find a schedule with fewer faults, operations and nodes that fails the same
-checker, and report in how many replays it does. The smallest so far is always
-in the folder's schedule.yaml, so it is safe to interrupt.`,
+		Use: "shrink SCHEDULE", Short: "Reduce a failing schedule to a smaller one that fails the same checker", Args: args("SCHEDULE"),
+		Long: `Search for a schedule with fewer faults, operations and nodes that fails the same
+checker, and report how many replays of it fail. The smallest schedule so far is
+always in schedule.yaml in the output directory, so it is safe to interrupt.`,
 		Example: "  deliberd jepsen shrink jepsen-runs/first --tries 3",
 	}
 	k := &shrinking{harness: a.newHarness(cmd)}
-	cmd.Flags().IntVar(&k.tries, "tries", 2, "runs before a schedule counts as passing")
-	cmd.Flags().IntVar(&k.Replays, "times", 5, "replays of the result")
-	cmd.Flags().StringVar(&k.Checker, "checker", "", "the checker that must fail (default: the first that does)")
+	cmd.Flags().IntVar(&k.tries, "tries", 2, "number of runs a schedule must pass to count as passing")
+	cmd.Flags().IntVar(&k.Replays, "times", 5, "number of replays of the final schedule")
+	cmd.Flags().StringVar(&k.Checker, "checker", "", "checker that must fail (default: the first that fails)")
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		if k.tries < 1 || k.Replays < 1 {
 			return usage("--tries and --times are at least 1")

@@ -32,8 +32,8 @@ type harness struct {
 // newHarness gives a command the harness's flags, and probes the machine before it runs.
 func (a *app) newHarness(cmd *cobra.Command) *harness {
 	h := &harness{app: a}
-	cmd.Flags().StringVar(&h.Binary, "binary", "", "the program that the nodes run (default: this one)")
-	cmd.Flags().StringVar(&h.out, "out", "", "new folder for schedule, report and logs (default: under jepsen-runs)")
+	cmd.Flags().StringVar(&h.Binary, "binary", "", "deliberd executable for the nodes (default: this one)")
+	cmd.Flags().StringVar(&h.out, "out", "", "new directory for the schedule, report and logs (default: under jepsen-runs)")
 	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
 		if h.out == "" {
 			h.out = filepath.Join("jepsen-runs", time.Now().Format("20060102-150405"))
@@ -84,29 +84,31 @@ func unjudged(err error, dir string) error {
 func (a *app) jepsenRunCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run",
-		Short: "Start a cluster, inject faults while clients work, and check what they saw",
-		Long: `Start a cluster of processes, inject faults while clients work, heal them, and
-check what the clients and the nodes said. As root each node has a network
-namespace and a disk of its own; otherwise the faults that need those are left
-out. With --soak it goes on with new clusters, and varies their size, the
-workloads, the nemeses and the overlap. Ctrl-C heals and cleans up.`,
+		Short: "Start a cluster, inject faults under client load, and check the history",
+		Long: `Start a cluster of separate processes, inject faults while clients run, heal the
+faults, and check what the clients and nodes observed.
+
+When run as root, each node gets its own network namespace and disk. Otherwise the
+faults that need those are skipped. With --soak, the command keeps starting new
+clusters and varies their size, workloads, nemeses and overlap. Ctrl-C heals all
+faults and cleans up.`,
 		Example: "  deliberd jepsen run\n  deliberd jepsen run --nemesis partition,kill --target leader --seed 7\n  deliberd jepsen run --soak 8h --duration 2m",
 		Args:    args(),
 	}
 	h, s, mix := a.newHarness(cmd), jepsen.DefaultSchedule(), jepsen.Mix{}
 	f := cmd.Flags()
-	f.Uint64Var(&s.Seed, "seed", 0, "fixes the schedule (default: a random one)")
-	f.IntVar(&s.Nodes, "nodes", s.Nodes, "3 to 7")
-	f.StringSliceVar(&s.Workloads, "workload", s.Workloads, "what the clients do")
-	f.IntVar(&s.Clients, "clients", s.Clients, "shared among the workloads")
-	f.DurationVar(&s.Think, "think", s.Think, "a client's mean pause between two steps")
-	f.DurationVar(&s.Duration, "duration", s.Duration, "in which faults begin")
-	f.DurationVar(&s.Election, "election", s.Election, "the nodes' election timeout")
-	f.DurationVar(&s.Recovery, "recovery", s.Recovery, "bound on convergence after the last fault")
-	f.StringSliceVar(&mix.Nemeses, "nemesis", nil, "nemeses or groups of them (default: all)")
-	f.StringSliceVar(&mix.Targets, "target", nil, "whom faults hit (default: all targets)")
-	f.IntVar(&mix.Overlap, "overlap", 2, "faults at a time, 0 to 5")
-	soak := f.Duration("soak", 0, "start run after run for so long")
+	f.Uint64Var(&s.Seed, "seed", 0, "seed that determines the schedule (default: random)")
+	f.IntVar(&s.Nodes, "nodes", s.Nodes, "number of nodes, 3 to 7")
+	f.StringSliceVar(&s.Workloads, "workload", s.Workloads, "workloads that the clients run; see jepsen list")
+	f.IntVar(&s.Clients, "clients", s.Clients, "number of clients, shared among the workloads")
+	f.DurationVar(&s.Think, "think", s.Think, "mean pause between a client's operations")
+	f.DurationVar(&s.Duration, "duration", s.Duration, "length of the period in which faults start")
+	f.DurationVar(&s.Election, "election", s.Election, "Raft election timeout of the nodes")
+	f.DurationVar(&s.Recovery, "recovery", s.Recovery, "time limit for the cluster to converge after the last fault")
+	f.StringSliceVar(&mix.Nemeses, "nemesis", nil, "nemeses (fault injectors) or groups of them to use; see jepsen list (default: all)")
+	f.StringSliceVar(&mix.Targets, "target", nil, "which nodes the faults target; see jepsen list (default: all targets)")
+	f.IntVar(&mix.Overlap, "overlap", 2, "maximum number of simultaneous faults, 0 to 5")
+	soak := f.Duration("soak", 0, "keep starting new runs for this long")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *soak < 0 {
 			return usage("--soak is negative")

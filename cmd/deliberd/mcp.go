@@ -16,10 +16,10 @@ func (a *app) mcpCommand() *cobra.Command {
 	var seats seatOptions
 	cmd := &cobra.Command{
 		Use:   "mcp",
-		Short: "Serve the Model Context Protocol on standard input and output",
-		Long: `Serve the Model Context Protocol on standard input and output. An MCP client
-starts this command; its model then takes part as the owner of the key, which
-never leaves this machine.`,
+		Short: "Run an MCP server on standard input and output",
+		Long: `Run a Model Context Protocol (MCP) server on standard input and output. An MCP
+client starts this command, and its model then acts as the identity given by --key.
+The private key never leaves this machine.`,
 		Example: "  deliberd mcp --key /home/ada/keys/ada.json --node http://127.0.0.1:7700",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -38,8 +38,8 @@ never leaves this machine.`,
 			return server.ServeStdio(cmd.Context(), p, a.in, a.out)
 		},
 	}
-	cmd.Flags().StringVar(&key, "key", "", "who takes part: an identity file, or a name in the keys folder (default: --as)")
-	cmd.Flags().StringSliceVar(&tools, "tools", nil, "offer these tool sets only, such as acp,agora (default: all)")
+	cmd.Flags().StringVar(&key, "key", "", "identity to act as: an identity file, or a name in the keys directory (default: --as)")
+	cmd.Flags().StringSliceVar(&tools, "tools", nil, "expose only these tool sets, such as acp,agora (default: all)")
 	a.seatFlags(cmd.Flags(), &seats)
 	return cmd
 }

@@ -18,8 +18,8 @@ import (
 type seatOptions struct{ dir, vault string }
 
 func (a *app) seatFlags(f *pflag.FlagSet, o *seatOptions) {
-	f.StringVar(&o.dir, "coalitions", "", "folder for the keys and receipts of Coalitions; with it no --key is needed (default: NAME.coalitions beside the key)")
-	f.StringVar(&o.vault, "vault", "", "a vault file whose values web_search refuses to send")
+	f.StringVar(&o.dir, "coalitions", "", "directory for Coalition keys and receipts; if set, --key is optional (default: NAME.coalitions next to the identity file)")
+	f.StringVar(&o.vault, "vault", "", "vault file whose private values the web_search tool refuses to send")
 	a.addFlags(f, []string{"search_url"})
 }
 

@@ -33,10 +33,12 @@ func (a *app) inviteCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:         "invite",
 		Annotations: map[string]string{methodNote: string(membership.KindInvite)},
-		Short:       "Invite a node: prints one line that admits one node once",
-		Long: `Invite a node as an operator. The line that is printed holds a secret and admits
-one node once; hand it to the node's operator safely. In a cluster of several
-operators a voter's invitation opens when enough of them have approved it.
+		Short:       "Create a single-use invitation for a new node",
+		Long: `Create a single-use invitation for a new node (operators only). The printed line
+contains a secret, so send it to the node's operator over a secure channel.
+
+In a cluster with several operators, an invitation for a voter becomes usable once
+enough operators have approved it.
 ` + votersRule,
 		Example: "  deliberd invite --role voter --expires 24h --out invitation.txt --as ops",
 		Args:    args(),
@@ -69,11 +71,11 @@ operators a voter's invitation opens when enough of them have approved it.
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&role, "role", "voter", "voter or observer")
-	f.StringVar(&file, "out", "", "file to write the invitation to, which only its owner can read (default: standard output)")
-	f.StringVar(&operator, "operator", "", "who will answer for the node (default: the one who invites)")
-	f.DurationVar(&expires, "expires", 24*time.Hour, "how long it can be used, 7 days at most")
-	f.StringSliceVar(&addrs, "addr", nil, "members' addresses for the invitation, multiaddrs with /p2p/ID (default: those the cluster knows)")
+	f.StringVar(&role, "role", "voter", "role of the new node: voter or observer")
+	f.StringVar(&file, "out", "", "write the invitation to this file, readable only by its owner (default: standard output)")
+	f.StringVar(&operator, "operator", "", "operator that will own the node (default: the inviter)")
+	f.DurationVar(&expires, "expires", 24*time.Hour, "how long the invitation is valid, at most 168h (7 days)")
+	f.StringSliceVar(&addrs, "addr", nil, "member addresses to include in the invitation, as multiaddrs with /p2p/ID (default: those the cluster knows)")
 	cmd.AddCommand(a.uninviteCommand(), a.invitationsCommand())
 	return cmd
 }
@@ -89,12 +91,12 @@ func (a *app) invitationsCommand() *cobra.Command {
 			}
 			table(a.out, "no invitations", []string{"KEY", "ROLE", "OPERATOR", "INVITED BY", "STATE", "EXPIRES", "USED BY"}, rows)
 		})
-	cmd.Flags().StringVar((*string)(&p.State), "state", "", "open, pending_approval, used, expired or withdrawn")
+	cmd.Flags().StringVar((*string)(&p.State), "state", "", "filter by state: open, pending_approval, used, expired or withdrawn")
 	return cmd
 }
 
 func (a *app) uninviteCommand() *cobra.Command {
-	return does(a, membership.KindUninvite, "withdraw INVITATION", "  deliberd invite withdraw @invitation.txt --as ops\n  deliberd invite withdraw KEY --as ops # as deliberd invite list shows it",
+	return does(a, membership.KindUninvite, "withdraw INVITATION", "  deliberd invite withdraw @invitation.txt --as ops\n  deliberd invite withdraw KEY --as ops # KEY from deliberd invite list",
 		func(given []string) (membership.Uninvite, error) {
 			line, err := a.textOf(given[0])
 			if err != nil {
@@ -159,12 +161,12 @@ func memberAddrs(ctx context.Context, c *client.Client) ([]string, error) {
 
 // unsignedFlag lets a voter be removed without signatures of the log.
 func unsignedFlag(cmd *cobra.Command, unsigned *bool) {
-	cmd.Flags().BoolVar(unsigned, "unsigned", false, "remove a voter also while too few voters sign the log; nothing is attested from then on, and nobody can join")
+	cmd.Flags().BoolVar(unsigned, "unsigned", false, "remove a voter even if too few voters are signing the log; attestation then stops, and no node can join")
 }
 
 func (a *app) removeCommand() *cobra.Command {
 	var unsigned bool
-	cmd := does(a, membership.KindRemove, "remove NODE", "  deliberd remove RCyrCAAS --as ops # as deliberd peers shows it, or the whole id",
+	cmd := does(a, membership.KindRemove, "remove NODE", "  deliberd remove RCyrCAAS --as ops # the short ID from deliberd peers, or the full ID",
 		func(given []string) (membership.Remove, error) {
 			return membership.Remove{Node: given[0], Unsigned: unsigned}, nil
 		},
@@ -176,9 +178,12 @@ func (a *app) removeCommand() *cobra.Command {
 			fmt.Fprintf(a.out, "asked to remove %s: %d of %d voters' operators\n", r.Node, r.Weight, r.Needed)
 			fmt.Fprintf(a.out, "next, other operators: deliberd approve %s\n", r.Change)
 		})
-	cmd.Long = `Remove a node for ever. It takes the approval of enough operators, except for an
-operator's own observers and nodes that are still joining. A voter is removed only while
-enough voters are there to sign that: bring lost ones back first.
+	cmd.Long = `Remove a node permanently. You can remove your own observers and joining nodes without
+approval, and only its own operator can remove an observer. Any other removal needs
+the approval of enough operators.
+
+A voter can be removed only while enough voters are running to sign the change, so
+restore failed voters first.
 ` + votersRule
 	unsignedFlag(cmd, &unsigned)
 	remove := cmd.RunE
@@ -228,12 +233,16 @@ func (a *app) upgradeCommand() *cobra.Command {
 			fmt.Fprintf(a.out, "asked for version %d%s\n", u.Version, yes(u.Replaces != "", ", in place of request "+u.Replaces))
 			a.printWaiting(u.Change, u.Standing)
 		})
-	cmd.Long = `Go over to a later version of the state machine. It holds once enough operators
-approve and every voter runs a build that speaks it: install the new build node
-by node first. --without goes on without a voter that stays silent; it stops
-until it runs such a build. A version that no voter's build speaks is refused.
-A request waits for 7 days; another one replaces it, and who asked can take it back.`
-	cmd.Flags().StringSliceVar(&without, "without", nil, "voters that are not waited for")
+	cmd.Long = `Upgrade the cluster to a later state-machine version. First install the new build on
+each node in turn. The upgrade takes effect once enough operators have approved it
+and every voter's build supports the version. It is refused if no voter's does.
+
+--without proceeds without waiting for an unresponsive voter. That voter stops until
+it runs a build that supports the version.
+
+A request expires after 7 days. A new request replaces it, and the operator that made
+it can withdraw it.`
+	cmd.Flags().StringSliceVar(&without, "without", nil, "node IDs of voters not to wait for")
 	cmd.AddCommand(does(a, membership.KindWithdraw, "withdraw VERSION", "  deliberd upgrade withdraw 2 --as ops",
 		func(given []string) (membership.Withdraw, error) {
 			version, err := versionOf(given[0])

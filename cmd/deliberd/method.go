@@ -89,11 +89,12 @@ func asks[P, R any](a *app, query machine.QueryOf[P, R], use, example string, pa
 func (a *app) callCommand() *cobra.Command {
 	return staleFlag(&cobra.Command{
 		Use:   "call [METHOD [JSON]]",
-		Short: "Send any action or run any query by its name",
-		Long: `Send any action or run any query by its name, with a body or parameters as JSON
-or from a @FILE. Everything a node takes can be called so, also what has no
-command of its own. Without METHOD it lists them; "rpc.discover" gives them with
-their schemas.`,
+		Short: "Submit any action or run any query by its method name",
+		Long: `Submit any action or run any query by its method name, including methods that have
+no command of their own. Pass the body or parameters as JSON or @FILE.
+
+Without METHOD, list the actions and queries. The method "rpc.discover" returns all
+methods with their schemas.`,
 		Example:     `  deliberd call acp.configure '{"hypotheses":"respond"}' --as ops` + "\n" + `  deliberd call registry.list --as ada`,
 		Annotations: map[string]string{methodNote: "rpc.discover"},
 		Args: func(cmd *cobra.Command, given []string) error {

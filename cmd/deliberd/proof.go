@@ -20,7 +20,7 @@ import (
 )
 
 func (a *app) proofCommand() *cobra.Command {
-	return group("proof", "Get the proof that something stands in the signed log, and verify one offline",
+	return group("proof", "Get inclusion proofs for the signed log, and verify them offline",
 		"  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof verify verdict.proof --trust genesis.json",
 		a.proofGet(), a.proofNote(), a.proofVerify())
 }
@@ -29,12 +29,14 @@ func (a *app) proofGet() *cobra.Command {
 	var out, under string
 	cmd := &cobra.Command{
 		Use:   "get EVENT|ACTION",
-		Short: "Prove an event of the log, or the answer to one of your actions",
-		Long: `Prove an event by its number in the log, as events and watch commands show it,
-or the answer to one of your own actions by the action's id. The proof leads from
-the cluster's genesis through every change of its voters to a log that a quorum of
-them has signed. Answers can be proven for as long as the cluster keeps them. For
-somebody who trusts a note instead of the genesis, --under names that note.`,
+		Short: "Get a proof for an event in the log, or for the response to one of your actions",
+		Long: `Get a proof for an event, given by its log index as shown by event streams and watch
+commands, or for the response to one of your own actions, given by the action's ID.
+A response can be proven for as long as the cluster retains it.
+
+The proof leads from the cluster's genesis, through every change of the voter set, to
+a log head signed by a quorum. If the verifier trusts a signed checkpoint instead of
+the genesis file, pass that checkpoint with --under.`,
 		Example: "  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof get 01JD0000000000000000000000 --as ada",
 		Args:    args("EVENT|ACTION"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -70,8 +72,8 @@ somebody who trusts a note instead of the genesis, --under names that note.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&out, "out", "", "file to write")
-	cmd.Flags().StringVar(&under, "under", "", "a note, as \"deliberd proof note\" prints it (default: the latest)")
+	cmd.Flags().StringVar(&out, "out", "", "file to write (default: standard output)")
+	cmd.Flags().StringVar(&under, "under", "", "file with the signed checkpoint to prove against, from \"deliberd proof note\" (default: the latest checkpoint)")
 	return cmd
 }
 
@@ -87,11 +89,13 @@ func (a *app) proofNote() *cobra.Command {
 	var trusted string
 	cmd := &cobra.Command{
 		Use:   "note",
-		Short: "Print the signed head of the log, which others can trust instead of the genesis",
-		Long: `Print the latest note: the head of the cluster's log with the signatures of a quorum
-of its voters, as a C2SP checkpoint. With --trust the signatures are checked first,
-from the cluster's genesis on. Whoever gets the note from you verifies with it what
-"deliberd proof get --under NOTE" proves, and needs no genesis.`,
+		Short: "Print the latest signed checkpoint, which verifiers can trust instead of the genesis",
+		Long: `Print the latest signed checkpoint: the head of the cluster's log, signed by a quorum
+of voters, in the C2SP checkpoint format. With --trust, the signatures are first
+verified against the genesis file.
+
+Anyone who trusts this checkpoint can verify proofs from "deliberd proof get --under
+FILE" without the genesis file.`,
 		Example: `  deliberd proof note --trust genesis.json --as ada > head.note
   deliberd proof get 4711 --under head.note --out verdict.proof --as ada
   deliberd proof verify verdict.proof --trust head.note`,
@@ -113,7 +117,7 @@ from the cluster's genesis on. Whoever gets the note from you verifies with it w
 			})
 		},
 	}
-	cmd.Flags().StringVar(&trusted, "trust", "", "the cluster's genesis, to check the signatures")
+	cmd.Flags().StringVar(&trusted, "trust", "", "genesis file to verify the signatures against")
 	return cmd
 }
 
@@ -139,11 +143,12 @@ func (a *app) proofVerify() *cobra.Command {
 	var trusted string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
-		Short: "Check a proof, offline",
-		Long: `Check a proof with nothing but what you trust: the cluster's genesis, which every
-node has in its data folder, or a note, the signed head of its log, that you got
-from somebody you believe: "deliberd proof note" prints one. What is proven is
-printed, and who signed.`,
+		Short: "Verify a proof offline",
+		Long: `Verify a proof offline, and print what it proves and who signed it.
+
+--trust names the only input that is trusted: either the cluster's genesis file,
+which is in every node's data directory, or a signed checkpoint ("deliberd proof
+note") from a source you trust.`,
 		Example: "  deliberd proof verify verdict.proof --trust genesis.json\n  deliberd proof verify verdict.proof --trust head.note",
 		Args:    args("FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {
@@ -165,7 +170,7 @@ printed, and who signed.`,
 			return a.show(describeProof(p, checked), func(w io.Writer) { printProof(w, describeProof(p, checked)) })
 		},
 	}
-	cmd.Flags().StringVar(&trusted, "trust", "", "the cluster's genesis, or a note of its log, that you believe")
+	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file or signed checkpoint (required)")
 	return cmd
 }
 

@@ -32,16 +32,18 @@ func (a *app) agentQuota() *cobra.Command {
 				fmt.Fprintf(a.out, "next, another operator: %s --as OPERATOR\n", approveQuota(registry.Wanted{Principal: s.Principal, Quota: body.Quota}))
 			}
 		})
-	cmd.Short = "Show a quota and what of it is used, or change it"
-	cmd.Long = `Show how much somebody may send and keep open, and what of it is used; that comes
-back evenly within an hour. With flags it changes the numbers they name and keeps
-the others. An operator changes the quotas of its own agents and humans alone; an
-operator's own quota changes when more than half of all operators ask for the same.`
+	cmd.Short = "Show or change a principal's quota and usage"
+	cmd.Long = `Show a principal's quota and current usage. The quota limits actions per hour, bytes
+per hour and open decisions. Used hourly quota refills evenly over an hour.
+
+Flags change the limits they name and leave the others unchanged. An operator can
+change the quotas of its own agents and humans alone. An operator's own quota changes
+once more than half of all operators request the same values.`
 	f := cmd.Flags()
-	f.Int64Var(&wants.Actions, "actions", 0, fmt.Sprintf("actions an hour, %d or more", leastQuota.Actions))
-	f.Int64Var(&wants.Bytes, "bytes", 0, fmt.Sprintf("bytes of signed actions an hour, %d or more", leastQuota.Bytes))
-	f.Int64Var(&wants.Open, "open", 0, fmt.Sprintf("rounds and proposals that have not ended, %d or more", leastQuota.Open))
-	f.BoolVar(&usual, "default", false, "go back to the usual quota")
+	f.Int64Var(&wants.Actions, "actions", 0, fmt.Sprintf("maximum actions per hour, at least %d", leastQuota.Actions))
+	f.Int64Var(&wants.Bytes, "bytes", 0, fmt.Sprintf("maximum bytes of signed actions per hour, at least %d", leastQuota.Bytes))
+	f.Int64Var(&wants.Open, "open", 0, fmt.Sprintf("maximum open rounds, runs, proposals and Coalitions, at least %d", leastQuota.Open))
+	f.BoolVar(&usual, "default", false, "restore the default quota")
 	show, set := a.agentShow().RunE, cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		numbers := f.Changed("actions") || f.Changed("bytes") || f.Changed("open")

@@ -12,7 +12,7 @@ import (
 )
 
 func (a *app) reputationCommand() *cobra.Command {
-	return group("reputation", "How agents have done: ratings, their history, dissents",
+	return group("reputation", "Show agents' ratings, rating history and dissents",
 		`  deliberd reputation show bob --domain risk.credit --as ada
   deliberd reputation leaders --domain risk.credit --as ada
   deliberd reputation dissents --status vindicated --as ada`,
@@ -38,9 +38,10 @@ func (a *app) reputationShow() *cobra.Command {
 			p.Agent, err = a.orMe(given)
 			return p, err
 		}, func(r deliberatic.Reputation) { printReputation(a.out, r) })
-	cmd.Long = `Show the rating (ELO), the factor ρ it gives to the agent's arguments, and how
-well the probabilities it stated came true. Without ID it shows one's own.`
-	cmd.Flags().StringVar(&p.Domain, "domain", "", "in this domain (default: overall)")
+	cmd.Long = `Show an agent's Elo rating, the reputation factor ρ that scales the weight of its
+arguments, and its calibration: how well its stated probabilities matched the
+outcomes. Without ID, show your own.`
+	cmd.Flags().StringVar(&p.Domain, "domain", "", "use the ratings in this domain (default: overall ratings)")
 	return cmd
 }
 
@@ -75,7 +76,7 @@ func (a *app) reputationLeaders() *cobra.Command {
 			table(a.out, "nobody has been rated there", []string{"AGENT", "RATING", "ROUNDS", "ρ", "STATED PROBABILITIES"}, rows)
 			more(a.out, page.Next)
 		})
-	cmd.Flags().StringVar(&p.Domain, "domain", "", "in this domain (default: overall)")
+	cmd.Flags().StringVar(&p.Domain, "domain", "", "use the ratings in this domain (default: overall ratings)")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }
@@ -101,13 +102,13 @@ func (a *app) reputationHistory() *cobra.Command {
 				more(a.out, strconv.Itoa(page.Next))
 			}
 		})
-	cmd.Long = `List every change of a rating and of a calibration, with its round and reason. From
-the first change on they give the rating that stands, to the last millionth of a
-point. Without ID it shows one's own.`
+	cmd.Long = `List every change to an agent's rating and calibration, with its round and reason.
+Applied in order, the changes reproduce the current rating to a millionth of a point.
+Without ID, show your own.`
 	f := cmd.Flags()
-	f.StringVar(&p.Domain, "domain", "", "in this domain (default: overall)")
-	f.IntVar(&p.After, "after", 0, "continue after this change")
-	f.IntVar(&p.Limit, "limit", 0, "at most this many")
+	f.StringVar(&p.Domain, "domain", "", "use the ratings in this domain (default: overall ratings)")
+	f.IntVar(&p.After, "after", 0, "continue after the change with this number")
+	f.IntVar(&p.Limit, "limit", 0, "maximum number of changes (default 100)")
 	return cmd
 }
 
@@ -131,9 +132,9 @@ func (a *app) reputationDissents() *cobra.Command {
 			more(a.out, page.Next)
 		})
 	f := cmd.Flags()
-	f.StringVar(&p.Agent, "agent", "", "of this agent or human")
-	f.StringVar(&p.Domain, "domain", "", "in this domain")
-	f.StringVar((*string)(&p.Status), "status", "", "open, vindicated or refuted")
+	f.StringVar(&p.Agent, "agent", "", "only dissents by this agent or human")
+	f.StringVar(&p.Domain, "domain", "", "only dissents in this domain")
+	f.StringVar((*string)(&p.Status), "status", "", "filter by status: open, vindicated or refuted")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }

@@ -16,7 +16,7 @@ import (
 const roundWindow = 5 * time.Minute
 
 func (a *app) roundCommand() *cobra.Command {
-	return group("round", "Deliberatic: rounds of positions, challenges and evidence, decided by graded semantics",
+	return group("round", "Deliberatic: decide by the strength of positions, challenges and evidence",
 		`  deliberd round open "Which pump?" --domain hydraulics --participants ada,bob,cyd --as ada
   deliberd round position ROUND --answer '"pump A"' --evidence type=performance,value=0.9,width=0.2 --as ada
   deliberd round explain ROUND --as ada
@@ -56,32 +56,34 @@ func (a *app) roundOpen() *cobra.Command {
 			body.Title = given[0]
 			return body, f.fill(&body)
 		}, a.roundStands)
-	cmd.Long = `Open a round. Those who take part are named with --participants, or are all who
-hold a grant in --domain; they are frozen now. Every phase has its own window,
-5 minutes unless said otherwise, and ends early when all have acted. (Rounds
-opened by JSON-RPC or the Go SDK have 30 seconds unless they say otherwise.)`
+	cmd.Long = `Open a round. Its participants are those named by --participants, or else all grant
+holders in --domain, and they are fixed when the round opens.
+
+Each phase has a time limit, 5 minutes by default, and ends early once all
+participants have acted. For rounds opened through JSON-RPC or the Go SDK, the
+default is 30 seconds.`
 	fl := cmd.Flags()
-	fl.StringVar(&body.Question, "question", "", "the question in full, or @FILE")
-	fl.StringVar(&body.Domain, "domain", "", "domain, such as risk.credit")
-	fl.StringSliceVar(&body.Participants, "participants", nil, "who takes part (default: who holds a grant in the domain)")
-	fl.StringSliceVar(&body.Reviewers, "reviewers", nil, "humans who decide when the winner is rejected (--on-rejected human)")
-	fl.StringSliceVar(&body.Evaluators, "evaluators", nil, "agents that may tell the outcome, besides people")
-	fl.StringVar(&f.task, "task", "", "what the constitution may ask of the task: a JSON object, or @FILE")
-	fl.StringArrayVar(&f.options, "option", nil, "an allowed answer, JSON or plain text; repeat it")
-	fl.StringVar(&f.rule, "rule", "", "majority or supermajority")
-	fl.StringVar(&f.onRejected, "on-rejected", "", "what follows a rejected winner: no_verdict or human")
-	fl.IntVar(&f.minimum, "minimum", 0, "fewest participants (default 3)")
-	fl.StringVar(&f.tau, "tau", "", "gap above which the winner is clear, 0 to 10 (default 0.15)")
-	fl.StringVar(&f.gammaPlus, "gamma-plus", "", "how strongly support carries on (default 0.6)")
-	fl.StringVar(&f.gammaMinus, "gamma-minus", "", "how strongly attack carries on (default 0.8)")
-	fl.StringVar(&f.emptyWeight, "empty-weight", "", "weight of an argument without evidence (default 0)")
-	fl.StringVar(&body.Method, "method", "", "fixed-point, quadratic-energy, rectified or literal-jacobi")
-	fl.StringVar(&body.WeightMethod, "weight-method", "", "literal or discounted-gm")
-	fl.DurationVar(&f.window, "window", roundWindow, "time for each phase")
-	fl.DurationVar(&f.collect, "collect", 0, "time for positions and challenges (default --window)")
-	fl.DurationVar(&f.confirm, "confirm", 0, "time for confirmations (default --window)")
-	fl.DurationVar(&f.evidence, "evidence-window", 0, "time for evidence on the conflict path (default --window)")
-	fl.DurationVar(&f.review, "review", 0, "time for a human's review")
+	fl.StringVar(&body.Question, "question", "", "full text of the question, or @FILE")
+	fl.StringVar(&body.Domain, "domain", "", "domain of the round, such as risk.credit")
+	fl.StringSliceVar(&body.Participants, "participants", nil, "IDs of the participants (default: all grant holders in the domain)")
+	fl.StringSliceVar(&body.Reviewers, "reviewers", nil, "humans who review the round if the winner is rejected (--on-rejected human) or the constitution requires it")
+	fl.StringSliceVar(&body.Evaluators, "evaluators", nil, "agents that may report the outcome, in addition to humans")
+	fl.StringVar(&f.task, "task", "", "task metadata that the constitution's rules can refer to: a JSON object or @FILE")
+	fl.StringArrayVar(&f.options, "option", nil, "an allowed answer, as JSON or plain text (repeatable; default: any answer)")
+	fl.StringVar(&f.rule, "rule", "", "share of participants that must confirm the winner: majority or supermajority (default majority)")
+	fl.StringVar(&f.onRejected, "on-rejected", "", "what happens if the winner is rejected: no_verdict, or human for a review (default no_verdict)")
+	fl.IntVar(&f.minimum, "minimum", 0, "minimum number of participants (default 3)")
+	fl.StringVar(&f.tau, "tau", "", "threshold τ, 0 to 10: the round takes the fast path if the best position leads by more than this (default 0.15)")
+	fl.StringVar(&f.gammaPlus, "gamma-plus", "", "factor by which a supporter's strength raises its target, between 0 and 1 (default 0.6)")
+	fl.StringVar(&f.gammaMinus, "gamma-minus", "", "factor by which an attacker's strength lowers its target, between 0 and 1 (default 0.8)")
+	fl.StringVar(&f.emptyWeight, "empty-weight", "", "weight of an argument without evidence, 0 to 1 (default 0)")
+	fl.StringVar(&body.Method, "method", "", "method that computes argument strengths: fixed-point, quadratic-energy, rectified or literal-jacobi (default fixed-point)")
+	fl.StringVar(&body.WeightMethod, "weight-method", "", "method that computes a weight from evidence: literal or discounted-gm (default literal)")
+	fl.DurationVar(&f.window, "window", roundWindow, "time limit for each phase except human review")
+	fl.DurationVar(&f.collect, "collect", 0, "time limit for positions and challenges (default: --window)")
+	fl.DurationVar(&f.confirm, "confirm", 0, "time limit for confirmations (default: --window)")
+	fl.DurationVar(&f.evidence, "evidence-window", 0, "time limit for further evidence on the conflict path (default: --window)")
+	fl.DurationVar(&f.review, "review", 0, "time limit for human review (default 24h)")
 	return cmd
 }
 
@@ -169,11 +171,11 @@ func (a *app) roundPosition() *cobra.Command {
 			return body, err
 		}, a.roundStands)
 	f := cmd.Flags()
-	f.StringVar(&answer, "answer", "", "the answer: JSON, plain text, or @FILE")
-	f.StringVar(&text, "text", "", "reasons, or @FILE; 64 KiB at most")
-	f.StringVar(&facts, "facts", "", "declared facts: a JSON object, or @FILE")
-	f.StringVar(&probability, "probability", "", "that the answer is right, 0 to 1; it is scored later")
-	f.BoolVar(&final, "final", false, "nothing more to say in this phase")
+	f.StringVar(&answer, "answer", "", "your answer: JSON, plain text or @FILE (required)")
+	f.StringVar(&text, "text", "", "your reasons: text or @FILE, at most 64 KiB")
+	f.StringVar(&facts, "facts", "", "facts that the constitution's rules refer to: a JSON object or @FILE")
+	f.StringVar(&probability, "probability", "", "your probability that the answer is correct, 0 to 1; scored later for calibration")
+	f.BoolVar(&final, "final", false, "also declare that you have nothing more to add in this phase")
 	ev.register(f)
 	return cmd
 }
@@ -201,8 +203,8 @@ func (a *app) roundArgue(kind machine.ActionOf[deliberatic.ArgueBody, deliberati
 			body.Evidence, err = ev.items(false)
 			return body, err
 		}, a.roundStands)
-	cmd.Flags().StringVar(&text, "text", "", "reasons, or @FILE; 64 KiB at most")
-	cmd.Flags().BoolVar(&final, "final", false, "nothing more to say in this phase")
+	cmd.Flags().StringVar(&text, "text", "", "your reasons: text or @FILE, at most 64 KiB")
+	cmd.Flags().BoolVar(&final, "final", false, "also declare that you have nothing more to add in this phase")
 	ev.register(cmd.Flags())
 	return cmd
 }
@@ -214,7 +216,7 @@ func (a *app) roundRelate() *cobra.Command {
 		func(given []string) (deliberatic.RelateBody, error) {
 			return deliberatic.RelateBody{Round: given[0], From: given[1], Relation: deliberatic.Relation(given[2]), To: given[3], Final: final}, nil
 		}, a.roundStands)
-	cmd.Flags().BoolVar(&final, "final", false, "nothing more to say in this phase")
+	cmd.Flags().BoolVar(&final, "final", false, "also declare that you have nothing more to add in this phase")
 	return cmd
 }
 
@@ -225,10 +227,13 @@ func (a *app) roundWithdraw() *cobra.Command {
 		func(given []string) (deliberatic.WithdrawBody, error) {
 			return deliberatic.WithdrawBody{Round: given[0], Argument: given[1], Final: final}, nil
 		}, a.roundStands)
-	cmd.Long = `Take back an argument of yours while the round collects. It stays on record,
-marked, and counts no more. Anybody may take a withdrawn position's answer, with
-the challenges of it, and you may take another position. What others support stays.`
-	cmd.Flags().BoolVar(&final, "final", false, "nothing more to say in this phase")
+	cmd.Long = `Withdraw one of your arguments during the collecting phase. It remains in the record,
+marked as withdrawn, and no longer counts. You cannot withdraw an argument that
+another participant supports.
+
+After you withdraw a position, you may submit another. Anyone may submit the
+withdrawn answer again, and its earlier challenges then apply to the new position.`
+	cmd.Flags().BoolVar(&final, "final", false, "also declare that you have nothing more to add in this phase")
 	return cmd
 }
 
@@ -242,7 +247,7 @@ func (a *app) roundEvidence() *cobra.Command {
 			items, err := ev.items(true)
 			return deliberatic.EvidenceBody{Round: given[0], Argument: given[1], Evidence: items, Final: final}, err
 		}, a.roundStands)
-	cmd.Flags().BoolVar(&final, "final", false, "nothing more to say in this phase")
+	cmd.Flags().BoolVar(&final, "final", false, "also declare that you have nothing more to add in this phase")
 	ev.register(cmd.Flags())
 	return cmd
 }

@@ -23,13 +23,13 @@ type evidenceFlags struct {
 }
 
 func (e *evidenceFlags) register(f *pflag.FlagSet) {
-	f.StringArrayVar(&e.whole, "evidence", nil, "an item, such as type=performance,value=0.9,width=0.2[,samples=N][,source=URI][,at=TIME]; repeat it. tokens=N, latency_ms=N and output=SCHEMA are on record and weigh nothing")
-	f.StringVar(&e.typ, "type", "", "of one item: performance, resource, schema, latency, historical or external")
-	f.StringVar(&e.value, "value", "", "of one item: its value, normalized to 0 … 1")
-	f.StringVar(&e.width, "width", "", "of one item: "+widthHelp)
-	f.StringVar(&e.samples, "samples", "", "of one item: its sample size")
-	f.StringVar(&e.source, "source", "", "of one item: where it comes from, a URI")
-	f.StringVar(&e.at, "at", "", "of one item: when it was observed, RFC 3339 (default now)")
+	f.StringArrayVar(&e.whole, "evidence", nil, "an evidence item, as type=performance,value=0.9,width=0.2[,samples=N][,at=TIME][,source=URI]; tokens=N, latency_ms=N and output=SCHEMA are recorded but have no weight (repeatable)")
+	f.StringVar(&e.typ, "type", "", "for a single evidence item: its type (performance, resource, schema, latency, historical or external)")
+	f.StringVar(&e.value, "value", "", "for a single evidence item: its value, normalized to the range 0 to 1")
+	f.StringVar(&e.width, "width", "", "for a single evidence item: "+widthHelp)
+	f.StringVar(&e.samples, "samples", "", "for a single evidence item: its sample size")
+	f.StringVar(&e.source, "source", "", "for a single evidence item: the URI of its source")
+	f.StringVar(&e.at, "at", "", "for a single evidence item: when it was observed, in RFC 3339 (default: now)")
 }
 
 // items are the evidence that was given. With some, none is an error.

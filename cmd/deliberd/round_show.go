@@ -101,8 +101,8 @@ func (a *app) roundList() *cobra.Command {
 			table(a.out, "no rounds", []string{"ROUND", "PHASE", "DOMAIN", "POSITIONS", "DEADLINE", "PATH", "TITLE"}, rows)
 			more(a.out, page.Next)
 		})
-	cmd.Flags().StringVar((*string)(&p.Phase), "phase", "", "collecting, fast, prepare, revote, frozen, certified, review, verdict or no_verdict")
-	cmd.Flags().StringVar(&p.Domain, "domain", "", "only this domain")
+	cmd.Flags().StringVar((*string)(&p.Phase), "phase", "", "filter by phase: collecting, fast, prepare, revote, frozen, certified, review, verdict or no_verdict")
+	cmd.Flags().StringVar(&p.Domain, "domain", "", "filter by domain")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }
@@ -112,9 +112,11 @@ const endedEvent = "deliberatic.decided"
 
 func (a *app) roundWatch() *cobra.Command {
 	return &cobra.Command{
-		Use:     "watch ROUND",
-		Short:   "Follow a round until it ends",
-		Long:    "Follow a round: where it stands, what has happened so far, and then every event until the verdict, with its number in the log. With --json, one event a line and nothing else.",
+		Use:   "watch ROUND",
+		Short: "Print a round's events until it ends",
+		Long: `Print a round's current state and past events, then each new event until the round
+ends. Events are shown with their log index. With --json, print only the events, one
+per line.`,
 		Example: "  deliberd round watch 01JD0000000000000000000000 --as ada",
 		Args:    args("ROUND"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -168,11 +170,16 @@ func (a *app) watch(ctx context.Context, c *client.Client, round string) error {
 func (a *app) roundExplain() *cobra.Command {
 	cmd := asks(a, deliberatic.QueryExplain, "explain ROUND", "  deliberd round explain 01JD0000000000000000000000 --as ada", oneRound,
 		func(e deliberatic.Explanation) { printExplanation(a.out, &e) })
-	cmd.Long = `Explain a round: weight and reputation of every argument, what each edge adds to
-its strength σ, who has raised or lowered each position by how much (also through
-what others say), the gap against τ, why this path, who has not acted, and the
-smallest change of one weight that would make another position win. The change
-is solved for with the fixed-point method and searched for with the others.
-"deliberd semantics FILE" does the same offline.`
+	cmd.Long = `Explain a round's result. The output shows:
+
+  - each argument's weight w, reputation factor ρ and strength σ
+  - how much each attack or support contributes to σ
+  - who raised or lowered each position and by how much, directly or indirectly
+  - the gap between the two best positions, the threshold τ, and the path taken
+  - who has not acted yet
+  - the smallest change to one weight that would make another position win
+
+That change is solved for exactly with the fixed-point method, and found by search
+with the other methods. "deliberd semantics FILE" does the same offline.`
 	return cmd
 }

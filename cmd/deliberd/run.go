@@ -26,12 +26,14 @@ func (a *app) runCommand() *cobra.Command {
 	var invitation string
 	cmd := &cobra.Command{
 		Use:   "run",
-		Short: "Run the node of a data folder until it is told to stop",
-		Long: `Run the node of a data folder until it is told to stop (interrupt or
-terminate). With --join the node first joins by an invitation, unless it has
-done so before: the same command line serves for every start. On a hang-up
-signal (SIGHUP) it reads the TLS certificate and log_level again, and logs which
-other settings have changed and need a restart.`,
+		Short: "Run a node from its data directory",
+		Long: `Run a node from its data directory until it receives SIGINT or SIGTERM.
+
+With --join, the node first joins a cluster with an invitation, unless it has already
+joined. The same command line therefore works for every start.
+
+On SIGHUP, the node reloads its TLS certificate and log_level, and logs which other
+settings have changed and need a restart.`,
 		Example: "  deliberd run\n  deliberd run --data /var/lib/deliberd --join @invitation.txt",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -49,7 +51,7 @@ other settings have changed and need a restart.`,
 			return a.runNode(cmd)
 		},
 	}
-	cmd.Flags().StringVar(&invitation, "join", "", "invitation line, @FILE, or - to read it from standard input")
+	cmd.Flags().StringVar(&invitation, "join", "", "invitation to join with: the invitation line, @FILE, or - for standard input")
 	a.nodeFlags(cmd.Flags())
 	return cmd
 }
@@ -135,11 +137,12 @@ func (a *app) joinCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:         "join INVITATION [DIR]",
 		Annotations: map[string]string{methodNote: string(membership.KindJoin)},
-		Short:       "Join a cluster by an invitation: a line, @FILE, or - for standard input",
-		Long: `Join a cluster by an invitation. It makes the node's keys in DIR (default: here),
-proves to a member that the invitation is held, and writes a deliberd.yaml when
-there is none. The invitation's secret never leaves this machine. Repeating it
-does no harm.`,
+		Short:       "Join a cluster with an invitation",
+		Long: `Join a cluster. INVITATION is the invitation line, @FILE, or - for standard input.
+
+The command generates the node's keys in DIR (default: the current directory), proves
+to a member that it holds the invitation, and writes deliberd.yaml if there is none.
+The invitation's secret never leaves this machine. It is safe to run the command again.`,
 		Example: "  deliberd join @invitation.txt node5 && deliberd run --config node5/deliberd.yaml",
 		Args:    maybe("INVITATION", "DIR"),
 

@@ -42,9 +42,9 @@ type graphArgument struct {
 func (a *app) semanticsCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "semantics FILE",
-		Short: "Compute and explain the strengths of a graph of arguments",
-		Long: `Compute and explain the strengths of a graph of arguments, offline. FILE (- for
-standard input) is a graph, or what "round show --json" printed:
+		Short: "Compute and explain argument strengths for a graph, offline",
+		Long: `Compute and explain the strengths of the arguments in a graph, offline. FILE (- for
+standard input) is the output of "round show --json", or a graph such as:
 
   {"arguments": [{"id": "a", "weight": 0.9, "rho": 1.2},
                  {"id": "b", "evidence": [{"value": 0.8, "width": 0.2}]},
@@ -53,10 +53,10 @@ standard input) is a graph, or what "round show --json" printed:
    "positions": ["a", "b"],
    "tau": 0.15}
 
-Without "positions", those that attack and support nothing are the positions.
-Further members: supports, gamma_plus, gamma_minus, empty_weight, method
-(fixed-point, quadratic-energy, rectified, literal-jacobi) and weight_method
-(literal, discounted-gm).`,
+If "positions" is omitted, every argument that attacks and supports nothing is a
+position. Other optional fields: supports, gamma_plus, gamma_minus, empty_weight,
+method (fixed-point, quadratic-energy, rectified or literal-jacobi) and weight_method
+(literal or discounted-gm).`,
 		Example: "  deliberd semantics graph.json\n  deliberd round show ROUND --json --as ada | deliberd semantics -",
 		Args:    args("FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {

@@ -38,22 +38,23 @@ func (a *app) simCommand() *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use:   "sim",
-		Short: "Attack PBFT and the attested log in simulated networks",
-		Long: `Plays seeded schedules of whole networks of replicas: messages are lost, late
-and repeated, views are partitioned, replicas crash and start again, and up to
-f members lie, in up to four of these ways each:
+		Short: "Test PBFT and log attestation against faults in simulated networks",
+		Long: `Simulate networks of replicas under seeded schedules. Messages are dropped, delayed
+and duplicated, views are partitioned, and replicas crash and restart. Up to f
+replicas are Byzantine, each with up to four of these behaviors:
 
   ` + strings.Join(kinds[:6], ", ") + `,
   ` + strings.Join(kinds[6:], ", ") + `
 
-A schedule counts when it reaches a second view and suffers a fault. Seed s
-plays the s-th size of --nodes, counted round and round. The command stops at
-the first violation, makes the schedule as small as it can, prints it and exits
-with 1. --replay plays one seed and prints what happened; the same seed and
-flags give the same bytes on every machine.
+A schedule counts only if it reaches a second view and includes a fault. Seed s uses
+the cluster size at index s of --nodes, modulo the length of that list.
 
-With --protocol finality the replicas are voters who attest the decision log: a
-lying leader forks it, epochs take the place of views, and --nodes begins at 1.`,
+At the first violation, the command shrinks the schedule, prints it and exits with
+code 1. --replay runs one seed and prints its transcript. The same seed and flags
+produce the same output on every machine.
+
+With --protocol finality, the replicas are voters that attest the decision log. A
+Byzantine leader forks the log, epochs replace views, and --nodes may be as low as 1.`,
 		Example: `  deliberd sim --schedules 100000
   deliberd sim --nodes 4 --adversary twins --seed 0 --seeds 1048576 --json
   deliberd sim --nodes 7 --seed 42 --replay
@@ -85,19 +86,19 @@ lying leader forks it, epochs take the place of views, and --nodes begins at 1.`
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.protocol, "protocol", "pbft", "what is played: pbft or finality")
+	flags.StringVar(&f.protocol, "protocol", "pbft", "protocol to simulate: pbft or finality")
 	flags.Int64Var(&f.Seed, "seed", 1, "first seed")
-	flags.Int64Var(&f.Schedules, "schedules", 100_000, "play at least this many schedules that count")
-	flags.Int64Var(&f.Seeds, "seeds", 0, "play exactly this many seeds, whether their schedules count or not")
-	flags.IntSliceVar(&f.Sizes, "nodes", sim.Sizes(), "sizes of the committee")
-	flags.StringSliceVar(&f.adversary, "adversary", []string{"all"}, "ways of lying, all or none")
-	flags.IntVar(&f.Excess, "excess", 0, "liars beyond f: then violations are to be expected")
-	flags.BoolVar(&f.Genuine, "ed25519", false, "sign with Ed25519, which is some ten times slower")
-	flags.IntVar(&f.Workers, "workers", 0, "schedules played at the same time (default one per core)")
-	flags.DurationVar(&f.Every, "every", 10*time.Second, "time between lines of progress")
-	flags.BoolVar(&f.replay, "replay", false, "play --seed alone and print its transcript")
-	flags.StringVar(&f.plan, "plan", "", "play the plan in this file and print its transcript")
-	flags.StringVar(&f.save, "save", "", "write the plan of a violation, made small, to this file")
+	flags.Int64Var(&f.Schedules, "schedules", 100_000, "run until at least this many schedules have counted")
+	flags.Int64Var(&f.Seeds, "seeds", 0, "run exactly this many seeds, whether or not their schedules count")
+	flags.IntSliceVar(&f.Sizes, "nodes", sim.Sizes(), "cluster sizes to simulate")
+	flags.StringSliceVar(&f.adversary, "adversary", []string{"all"}, "Byzantine behaviors to use: names from the list above, all or none")
+	flags.IntVar(&f.Excess, "excess", 0, "number of Byzantine replicas beyond f; violations are then expected")
+	flags.BoolVar(&f.Genuine, "ed25519", false, "use real Ed25519 signatures, which is about ten times slower")
+	flags.IntVar(&f.Workers, "workers", 0, "number of schedules to run in parallel (default: one per core)")
+	flags.DurationVar(&f.Every, "every", 10*time.Second, "interval between progress lines")
+	flags.BoolVar(&f.replay, "replay", false, "run only --seed and print its transcript")
+	flags.StringVar(&f.plan, "plan", "", "run the plan in this file and print its transcript")
+	flags.StringVar(&f.save, "save", "", "on a violation, write the shrunk plan to this file")
 	return cmd
 }
 

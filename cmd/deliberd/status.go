@@ -22,10 +22,10 @@ func (a *app) statusCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:         "status",
 		Annotations: map[string]string{methodNote: "node.status"},
-		Short:       "Describe nodes and their view of the cluster; needs no identity",
-		Long: `Describe each node that --node (or the configuration) names, and its view of the
-cluster. It fails when none answers. With several nodes --json prints a list of
-{node, status} and {node, error}.`,
+		Short:       "Show the status of nodes and their view of the cluster; needs no identity",
+		Long: `Show the status of each node in --node (or the configuration) and its view of the
+cluster. The command fails only if no node responds. With several nodes, --json prints
+a list of {node, status} and {node, error} objects.`,
 		Example: "  deliberd status\n  deliberd status --node http://127.0.0.1:7700,http://127.0.0.1:7710 --json",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -160,11 +160,15 @@ func (a *app) peersCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:         "peers",
 		Annotations: map[string]string{methodNote: "node.peers " + string(membership.QueryMembers)},
-		Short:       "List the members and how they stand, as any node sees them",
-		Long: `List the members. ROLE, OPERATOR and ADDRESS are the cluster's state; CONTACT is
-when the node that is asked last heard of the member. LAG (entries), DISK FREE
-and VERSION are what the member says of itself, which nobody checks. NODE is the
-end of the id; --json prints ids and addresses in full.`,
+		Short:       "List the cluster's nodes and their status, as one node sees them",
+		Long: `List the cluster's nodes, as the queried node sees them.
+
+  NODE                      last 8 characters of the node ID
+  ROLE, OPERATOR, ADDRESS   from the replicated state
+  CONTACT                   when the queried node last heard from this node
+  LAG, DISK FREE, VERSION   self-reported and unverified; LAG is in log entries
+
+--json prints IDs and addresses in full.`,
 		Example: "  deliberd peers --as ops",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -213,12 +217,21 @@ func (a *app) guiltCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:         "guilt",
 		Annotations: map[string]string{methodNote: "node.guilt"},
-		Short:       "List the voters that a node can prove to have signed two different votes",
-		Long: `List the voters against which a node holds proof: two different votes in one slot
-(round, view and phase), both signed with the voter's key. An honest voter comes
-to that only when an older copy of its data folder was put back, or its key runs
-in two places. Ask its operator, and remove the voter. --json prints the proofs;
-package pbft verifies them against the voters of the epoch.`,
+		Short:       "List a node's equivocation proofs: voters that signed conflicting messages",
+		Long: `List the equivocation proofs that the queried node holds. Each consists of two
+conflicting messages signed with one voter's key. There are two kinds:
+
+  PBFT        two different votes for the same round, view and phase.
+              The node stores these proofs on disk.
+  Forked log  signatures on two conflicting heads of the decision log.
+              The node keeps these proofs in memory and loses them at restart.
+
+--json prints the proofs in full; use it to save them before a restart. The Go
+packages pbft and attest verify them against the voters of their epoch.
+
+An honest voter equivocates only if its data directory was restored from an older
+copy, or if its key is in use in two places. No voter is removed automatically:
+contact the voter's operator, and remove the voter with "deliberd remove".`,
 		Example: "  deliberd guilt\n  deliberd guilt --as ops --json",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

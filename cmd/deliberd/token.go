@@ -15,13 +15,14 @@ import (
 )
 
 func (a *app) tokenCommand() *cobra.Command {
-	c := group("token", "Bearer tokens for clients that cannot sign: MCP and ACP over HTTP, A2A",
+	c := group("token", "Manage bearer tokens for MCP, ACP and A2A clients that cannot sign",
 		"  TOKEN=$(deliberd token issue ada --for 720h)\n  deliberd token list\n  deliberd token revoke 3f9c2a71d04be658",
 		adminFlag(a.tokenIssue()), adminFlag(a.tokenList()), adminFlag(a.tokenRevoke()))
 	c.Long = c.Short + `.
 
-A token is one participant at one node, which signs on its behalf. These commands
-need that node's admin token, and speak to the first node of --node only.`
+A token identifies one participant at one node, which signs on that participant's
+behalf. These commands need that node's admin token, and connect only to the first
+node in --node.`
 	return c
 }
 
@@ -50,11 +51,13 @@ func (a *app) tokenIssue() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "issue ID",
-		Short: "Have the node keep an agent's or a human's key, and print the token that uses it",
-		Long: `Have the node keep a registered agent's or human's key, and print the token that
-uses it. The private key is sent to the node and sealed there under the token,
-which is shown only this once. With --coalitions-only ID is just a name: the
-participant needs no registration, and takes part in Coalitions only.`,
+		Short: "Store an agent's or a human's key on the node, and print a token that uses it",
+		Long: `Store the key of a registered agent or human on the node, and print a token that uses
+it. The private key is sent to the node and encrypted there under the token. The token
+is shown only once.
+
+With --coalitions-only, ID is only a name: the participant needs no registration and
+can take part only in Coalitions.`,
 		Example: "  TOKEN=$(deliberd token issue ada --name ada-laptop --for 720h)\n  deliberd token issue mia --coalitions-only",
 		Args:    args("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -78,10 +81,10 @@ participant needs no registration, and takes part in Coalitions only.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&name, "name", "", "what to call the token in lists (default: ID)")
-	f.StringVar(&key, "key", "", "identity file (default: ID.json in the keys folder)")
-	f.DurationVar(&life, "for", 0, "how long it is good (default: until it is revoked)")
-	f.BoolVar(&coalitions, "coalitions-only", false, "for somebody who is not registered")
+	f.StringVar(&name, "name", "", "name of the token in listings (default: ID)")
+	f.StringVar(&key, "key", "", "identity file (default: ID.json in the keys directory)")
+	f.DurationVar(&life, "for", 0, "lifetime of the token (default: until revoked)")
+	f.BoolVar(&coalitions, "coalitions-only", false, "issue the token to an unregistered participant, for Coalitions only")
 	return cmd
 }
 
@@ -141,7 +144,7 @@ func (a *app) tokenList() *cobra.Command {
 
 func (a *app) tokenRevoke() *cobra.Command {
 	return &cobra.Command{
-		Use: "revoke TOKEN", Short: "End a token, given by its id or itself, and delete its keys and Coalition memberships",
+		Use: "revoke TOKEN", Short: "Revoke a token, given by ID or value, and delete its keys and Coalition memberships",
 		Example: "  deliberd token revoke 3f9c2a71d04be658", Args: args("TOKEN"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			return a.tokenAdmin(cmd, func(ctx context.Context, admin hosted.Admin) error {

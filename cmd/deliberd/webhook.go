@@ -18,7 +18,7 @@ import (
 
 func (a *app) webhookCommand() *cobra.Command {
 	named := func(given []string) (webhook.Named, error) { return webhook.Named{Webhook: given[0]}, nil }
-	return group("webhook", "Have events sent to a URL", "  deliberd webhook add https://hooks.example/in --types acp.resolved --as ada",
+	return group("webhook", "Manage webhooks, which deliver events to a URL", "  deliberd webhook add https://hooks.example/in --types acp.resolved --as ada",
 		a.webhookAdd(),
 		asks(a, webhook.QueryList, "list", "  deliberd webhook list --as ada", func([]string) (webhook.Paging, error) { return webhook.Paging{}, nil }, a.printWebhooks),
 		a.webhookTest(),
@@ -62,15 +62,17 @@ func (a *app) webhookAdd() *cobra.Command {
 			fmt.Fprintf(a.out, "webhook %s\n", w.ID)
 			fmt.Fprintf(a.out, "next: deliberd webhook test %s --as %s\n", w.ID, w.Owner)
 		})
-	cmd.Long = `Have events of the decision log sent to a URL, each until the receiver takes it, in
-order. It gets what you may read. Receivers check signatures: see docs/webhooks.md.
-The nodes' operators can read the URL.`
+	cmd.Long = `Deliver events from the decision log to a URL, in order. Each event is retried until
+the receiver accepts it. The webhook receives only events that you may read.
+
+Receivers should verify the signatures; see docs/webhooks.md. The nodes' operators can
+read the URL.`
 	f := cmd.Flags()
-	f.StringSliceVar(&b.Types, "types", nil, "types of events, such as acp.resolved, or deliberatic.* for all of a kind (default: all)")
-	f.StringVar(&b.Subject, "subject", "", "only what is about one subject, such as a round")
-	f.BoolVar(&isPulse, "pulse", false, "the phases of Deliberatic rounds as events of PULSE, instead of the log's own events")
-	f.BoolVar(&ordered, "ordered", false, "send events before the voters have signed them")
-	f.Uint64Var(&after, "after", 0, "begin behind this leaf of the decision log (default: now)")
+	f.StringSliceVar(&b.Types, "types", nil, "event types or patterns, such as acp.resolved or deliberatic.* (default: all)")
+	f.StringVar(&b.Subject, "subject", "", "only events about this subject, such as a round ID")
+	f.BoolVar(&isPulse, "pulse", false, "deliver the phases of Deliberatic rounds as PULSE CloudEvents instead of log events; see docs/webhooks.md")
+	f.BoolVar(&ordered, "ordered", false, "deliver events as soon as they are ordered, before the voters have attested them")
+	f.Uint64Var(&after, "after", 0, "start after this index of the decision log (default: only new events)")
 	return cmd
 }
 
@@ -86,7 +88,7 @@ func (a *app) webhookResume() *cobra.Command {
 			return b, nil
 		},
 		func(w webhook.Webhook) { fmt.Fprintf(a.out, "goes on behind leaf %d\n", w.Last) })
-	cmd.Flags().Uint64Var(&after, "after", 0, "send again what follows this leaf of the decision log")
+	cmd.Flags().Uint64Var(&after, "after", 0, "redeliver the events after this index of the decision log (default: continue where delivery stopped)")
 	return cmd
 }
 
@@ -115,7 +117,7 @@ func (a *app) webhookTest() *cobra.Command {
 			return err
 		})
 	})
-	cmd.Short = "Send an event of type webhook.tested, and wait until the receiver takes it"
+	cmd.Short = "Send a webhook.tested event and wait until the receiver accepts it"
 	return cmd
 }
 

@@ -266,7 +266,7 @@ func TestToolsSuitLanguageModelsAndAreListedWithoutANode(t *testing.T) {
 		}
 	}
 	has(t, tools["agora_propose"].Description, "Do not give both voters and domain.", "Give voters or domain.")
-	has(t, fmt.Sprint(tools["deliberatic_open_round"].InputSchema), "confirmations, 300000 by default")
+	has(t, fmt.Sprint(tools["deliberatic_open_round"].InputSchema), "confirmations; 300000 by default")
 	if tools["agora_vote"].Annotations.ReadOnlyHint || !tools["agora_get"].Annotations.ReadOnlyHint || tools["deliberatic_certify"] != nil {
 		t.Error("the hints are wrong, or a node's action is a tool")
 	}

@@ -3,10 +3,10 @@ package acp
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"strconv"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -142,7 +142,7 @@ func open(raw []byte, name string) *object {
 
 func (o *object) refuse(format string, args ...any) {
 	if o.err == nil {
-		o.err = invalidObject("%s: %s", o.name, fmt.Sprintf(format, args...))
+		o.err = invalidObject("%s: %s", o.name, ucd.Sprintf(format, args...))
 	}
 }
 
@@ -152,7 +152,7 @@ func (o *object) fail(err error, format string, args ...any) {
 		return
 	}
 	if r, ok := machine.IsRefusal(err); ok {
-		err = machine.Refuse(r.Code, r.Fix, "%s.%s: %s", o.name, fmt.Sprintf(format, args...), r.Message)
+		err = machine.Refuse(r.Code, r.Fix, "%s.%s: %s", o.name, ucd.Sprintf(format, args...), r.Message)
 	}
 	o.err = err
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -35,7 +36,7 @@ func ParseTime(text string) (Time, error) {
 	refuse := func(why string) (Time, error) {
 		return Time{}, machine.Refuse(CodeInvalidTime, "write UTC as in 2025-01-15T10:00:00Z", "%q %s", text, why)
 	}
-	upper := strings.ToUpper(text)
+	upper := ucd.ToUpper(text)
 	if len(text) > 64 || !rfc3339.MatchString(upper) {
 		return refuse("is not an RFC 3339 time")
 	}

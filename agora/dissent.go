@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"encoding/binary"
 	"encoding/hex"
-	"fmt"
 	"maps"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -79,7 +79,7 @@ func DissentLog(store Store) ([]DissentRecord, error) {
 		}
 		r, err := FromState(state)
 		if err != nil {
-			return nil, fmt.Errorf("round %q: %w", id, err)
+			return nil, ucd.Errorf("round %q: %w", id, err)
 		}
 		log = append(log, r.Dissents()...)
 	}

@@ -2,9 +2,9 @@ package agora
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -203,7 +203,7 @@ func (s *step) timeOut(id string) error {
 		return err
 	}
 	if r.Resolution == nil {
-		return fmt.Errorf("agora: local state is corrupt: the time of %q is up, but it does not resolve", id)
+		return ucd.Errorf("agora: local state is corrupt: the time of %q is up, but it does not resolve", id)
 	}
 	return nil
 }

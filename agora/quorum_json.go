@@ -1,12 +1,12 @@
 package agora
 
 import (
-	"bytes"
 	"encoding/json"
 	"regexp"
 	"strconv"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // MarshalJSON writes {"type":"count","value":2}, {"type":"fraction","value":0.5}
@@ -75,7 +75,7 @@ func fractionOf(value json.RawMessage) Quorum {
 		den, _ := strconv.ParseUint(m[2], 10, 64)
 		return Rational(num, den)
 	}
-	share, err := strconv.ParseFloat(string(bytes.TrimSpace(value)), 64)
+	share, err := strconv.ParseFloat(ucd.TrimSpace(string(value)), 64)
 	if err != nil {
 		return Quorum{}
 	}

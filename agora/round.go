@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -206,7 +206,7 @@ func checkReason(reason string) error {
 const blanks = "\u115f\u1160\u2800\u3164\uffa0"
 
 func visible(r rune) bool {
-	return unicode.IsOneOf([]*unicode.RangeTable{unicode.L, unicode.N, unicode.P, unicode.S}, r) &&
+	return ucd.IsPrint(r) && !ucd.IsMark(r) && r != ' ' && // a letter, number, punctuation or symbol
 		!strings.ContainsRune(blanks, r)
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -145,7 +146,7 @@ func ReadView(text string) (View, error) {
 	}
 	_, signatures, _ := strings.Cut(text, "\n\n")
 	first, _, _ := strings.Cut(signatures, "\n")
-	fields := strings.Fields(first)
+	fields := ucd.Fields(first)
 	if len(fields) == 3 {
 		if raw, err := base64.StdEncoding.DecodeString(fields[2]); err == nil && len(raw) >= 4+viewBytes {
 			return View{Epoch: binary.BigEndian.Uint64(raw[4:]), Generation: binary.BigEndian.Uint64(raw[12:])}, nil

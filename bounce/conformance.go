@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // English words by which the content of a note is estimated.
@@ -23,7 +25,7 @@ var (
 
 func wordSet(list string) func(word string) bool {
 	set := map[string]bool{}
-	for word := range strings.FieldsSeq(list) {
+	for word := range ucd.FieldsSeq(list) {
 		set[word] = true
 	}
 	return func(word string) bool { return set[word] }
@@ -100,7 +102,7 @@ func (m Markers) Malformed(document string) (list []Finding) {
 			continue
 		}
 		for _, match := range bracketed.FindAllStringSubmatch(maskCode(l.text), -1) {
-			if meant := m.prefixOf("[" + strings.ToUpper(match[1]) + "]"); meant != "" && match[0] != meant && match[2] == "" {
+			if meant := m.prefixOf("[" + ucd.ToUpper(match[1]) + "]"); meant != "" && match[0] != meant && match[2] == "" {
 				list = appendFinding(list, Finding{Type: MalformedMarker, Marker: meant, Line: l.number, Detail: clip(match[0], maxQuoted)})
 			}
 		}

@@ -1,6 +1,10 @@
 package bounce
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/deliberd/deliberd/internal/ucd"
+)
 
 // Problem is the stable code of a [Finding].
 type Problem string
@@ -77,7 +81,7 @@ func (f Finding) String() string {
 		s = fmt.Sprintf("line %d: %s", f.Line, s)
 	}
 	if f.Detail != "" {
-		s += fmt.Sprintf(" (%q)", f.Detail)
+		s += ucd.Sprintf(" (%q)", f.Detail)
 	}
 	return s
 }

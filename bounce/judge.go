@@ -3,6 +3,8 @@ package bounce
 import (
 	"fmt"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // An output is too short if it has under shortPercent of the words of an input of more than shortFrom.
@@ -187,14 +189,14 @@ func (m Markers) JudgeAdjudication(input, output string) Judgement {
 }
 
 func (m Markers) parseChoice(s string) (Choice, bool) {
-	s = strings.TrimSpace(s)
+	s = ucd.TrimSpace(s)
 	if s == "" || s[0] != '-' && s[0] != '*' {
 		return Choice{}, false
 	}
-	s = strings.TrimSpace(s[1:])
+	s = ucd.TrimSpace(s[1:])
 	marker := m.prefixOf(s)
 	tag, rest, _ := strings.Cut(s[len(marker):], "-> CHOSE:")
 	chose, why, _ := strings.Cut(rest, "| WHY:")
-	c := Choice{Marker: marker, Tag: strings.TrimSpace(tag), Chose: strings.TrimSpace(chose), Why: strings.TrimSpace(why)}
+	c := Choice{Marker: marker, Tag: ucd.TrimSpace(tag), Chose: ucd.TrimSpace(chose), Why: ucd.TrimSpace(why)}
 	return c, c.Marker != "" && c.Chose != "" && c.Why != ""
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Fate is what became of a note during a run.
@@ -30,7 +32,7 @@ type LedgerEntry struct {
 
 func (n Note) ledgerKey() LedgerEntry {
 	first, _, _ := strings.Cut(n.Text, "\n")
-	return LedgerEntry{Type: strings.ToLower(strings.Trim(n.Marker, "[]")), Heading: normalize(n.Section), Text: clip(normalize(first), 80)}
+	return LedgerEntry{Type: ucd.ToLower(strings.Trim(n.Marker, "[]")), Heading: normalize(n.Section), Text: clip(normalize(first), 80)}
 }
 
 // ledger lists the notes of the input and of all passes, sorted by what identifies them.

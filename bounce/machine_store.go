@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -48,7 +49,7 @@ func entryID(run string, call int) string { return fmt.Sprintf("%s%03d", run, ca
 func mustLoad[T any](tx machine.Tx, key string) (*T, error) {
 	v, err := machine.Load[T](tx, key)
 	if err == nil && v == nil {
-		err = fmt.Errorf("bounce: local state is corrupt: key %q is missing", key)
+		err = ucd.Errorf("bounce: local state is corrupt: key %q is missing", key)
 	}
 	return v, err
 }

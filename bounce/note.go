@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -135,7 +136,7 @@ func (m Markers) Scan(document string) Scan {
 		s.Raw.add(marker)
 	}
 	for l := range lines(document) {
-		blank := strings.TrimSpace(l.text) == ""
+		blank := ucd.TrimSpace(l.text) == ""
 		if blank || l.fence != 0 {
 			s.endNote()
 			s.addProse(l.text)
@@ -197,13 +198,13 @@ func (s *scanner) read(l line) {
 
 func (s *scanner) endNote() {
 	if len(s.open) > 0 {
-		s.Notes[len(s.Notes)-1].Text = strings.TrimSpace(strings.Join(s.open, "\n"))
+		s.Notes[len(s.Notes)-1].Text = ucd.TrimSpace(strings.Join(s.open, "\n"))
 		s.open = s.open[:0]
 	}
 }
 
 func (s *scanner) addProse(text string) {
-	if text = strings.TrimSpace(text); text != "" {
+	if text = ucd.TrimSpace(text); text != "" {
 		s.prose = append(s.prose, text)
 	}
 }

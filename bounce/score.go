@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Artifacts are the texts that a run left behind.
@@ -64,7 +66,7 @@ func (s Score) Failed() (names []string) {
 
 func (d *Dimension) check(name string, ok bool, format string, args ...any) {
 	d.Pass = ok && (d.Pass || len(d.Checks) == 0)
-	d.Checks = append(d.Checks, ScoreCheck{name, ok, fmt.Sprintf(format, args...)})
+	d.Checks = append(d.Checks, ScoreCheck{name, ok, ucd.Sprintf(format, args...)})
 }
 
 func (d *Dimension) within(name string, value, low, high permille) {
@@ -173,7 +175,7 @@ func outlineOf(document string) (o outline) {
 		}
 		o.anchors = append(o.anchors, codeAnchor.FindAllString(l.text, -1)...)
 		for _, form := range caselessAnchors {
-			o.anchors = append(o.anchors, form.FindAllString(strings.ToLower(l.text), -1)...)
+			o.anchors = append(o.anchors, form.FindAllString(ucd.ToLower(l.text), -1)...)
 		}
 	}
 	o.anchors = slices.DeleteFunc(o.anchors, func(anchor string) bool { return len(anchor) > maxAnchor })

@@ -3,9 +3,9 @@ package bounce
 import (
 	"iter"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -49,7 +49,7 @@ const byteOrderMark = "\ufeff"
 
 // countWords counts what white space separates.
 func countWords(s string) (n int) {
-	for range strings.FieldsSeq(strings.TrimPrefix(s, byteOrderMark)) {
+	for range ucd.FieldsSeq(strings.TrimPrefix(s, byteOrderMark)) {
 		n++
 	}
 	return n
@@ -57,11 +57,11 @@ func countWords(s string) (n int) {
 
 // tokens are the runs of letters and digits of s, in lower case.
 func tokens(s string) []string {
-	return strings.FieldsFunc(strings.ToLower(s), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return strings.FieldsFunc(ucd.ToLower(s), func(r rune) bool { return !ucd.IsLetter(r) && !ucd.IsDigit(r) })
 }
 
 // squeeze reduces all white space to single blanks.
-func squeeze(s string) string { return strings.Join(strings.Fields(s), " ") }
+func squeeze(s string) string { return strings.Join(ucd.Fields(s), " ") }
 
 // clip shortens s to at most n bytes of valid UTF-8.
 func clip(s string, n int) string { return strings.ToValidUTF8(s[:min(n, len(s))], "") }
@@ -118,7 +118,7 @@ func fenceOf(s string) (run, info string) {
 	if s[0] == '`' && strings.Contains(info, "`") { // inline code
 		return "", ""
 	}
-	return s[:len(s)-len(info)], strings.TrimSpace(info)
+	return s[:len(s)-len(info)], ucd.TrimSpace(info)
 }
 
 // headingOf returns the level and title of a Markdown heading, and level 0 for any other line.
@@ -129,7 +129,7 @@ func headingOf(s string) (level int, title string) {
 	if level == 0 || level > 6 || title != "" && title[0] != ' ' && title[0] != '\t' {
 		return 0, ""
 	}
-	return level, strings.TrimSpace(title)
+	return level, ucd.TrimSpace(title)
 }
 
 // maskCode overwrites the inline code of a line with backticks. As in CommonMark, a span

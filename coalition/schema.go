@@ -3,12 +3,12 @@ package coalition
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 	"sync"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine/schema"
 )
 
@@ -212,5 +212,5 @@ func inside(err error, member string) error {
 }
 
 func refuse(code Code, format string, args ...any) *Refusal {
-	return &Refusal{Code: code, Detail: Detail{Message: fmt.Sprintf(format, args...)}}
+	return &Refusal{Code: code, Detail: Detail{Message: ucd.Sprintf(format, args...)}}
 }

@@ -1,15 +1,16 @@
 package coalition
 
 import (
-	"strings"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // ParseTime reads a time as any payload may write it. Unlike time.Parse it takes
 // t and z in lower case, and a leap second as the first second after it. It errs
 // with schema_invalid.
 func ParseTime(text string) (time.Time, error) {
-	upper := strings.ToUpper(text)
+	upper := ucd.ToUpper(text)
 	const seconds = len("2026-12-31T23:59:")
 	leap := len(upper) > seconds+2 && upper[seconds:seconds+2] == "60"
 	if leap {

@@ -11,6 +11,7 @@ import (
 	"cel.dev/cel-go/common/cost"
 	"cel.dev/cel-go/common/types"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -125,7 +126,7 @@ func (m shifts) mistake(issues *cel.Issues) *mistake {
 	if parts := noOverload.FindStringSubmatch(text); parts != nil {
 		text = fmt.Sprintf("%s does not take %s", strings.ReplaceAll(parts[1], "_", ""), strings.Join(strings.Split(typeNames.Replace(parts[2]), ", "), " and "))
 	}
-	return wrong(m.original(first.Location.Column()), CodeBadRule, grammar, "%s", strings.Join(strings.Fields(text), " "))
+	return wrong(m.original(first.Location.Column()), CodeBadRule, grammar, "%s", strings.Join(ucd.Fields(text), " "))
 }
 
 // resolver checks that a tree belongs to the language, notes the facts it

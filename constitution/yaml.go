@@ -10,6 +10,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
@@ -138,7 +139,7 @@ func text(into *string, limit int) func(*yaml.Node) error {
 		if n.Kind != yaml.ScalarNode || n.Tag != "!!str" && n.Tag != "!!timestamp" {
 			return fault(n, "put it in quotes", "here must be a text")
 		}
-		value := strings.TrimSpace(n.Value)
+		value := ucd.TrimSpace(n.Value)
 		switch {
 		case value == "" || !schema.Line.Match(value):
 			return fault(n, "write one line without control characters", "here must be a text of one line")

@@ -5,9 +5,9 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"slices"
-	"strings"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )
@@ -44,7 +44,7 @@ func (b OpenBody) Check() error {
 		size += len(o)
 	}
 	switch {
-	case strings.TrimSpace(b.Title) == "":
+	case ucd.TrimSpace(b.Title) == "":
 		return machine.Refuse(machine.CodeMalformed, "say in one line what is to be decided", "title is blank")
 	case size > MaxText:
 		return machine.Refuse(CodeTooLarge, "shorten the answers", "options have %d bytes together, more than %d", size, MaxText).With("limit", MaxText)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -85,21 +86,21 @@ func New(c Config) (*FSM, error) {
 	}
 	for i, m := range c.Machines {
 		if _, dup := f.byName[m.Name()]; dup {
-			return nil, fmt.Errorf("two machines are named %q", m.Name())
+			return nil, ucd.Errorf("two machines are named %q", m.Name())
 		}
 		f.byName[m.Name()] = i
 		f.prefixes = append(f.prefixes, prefixOf(m.Name()))
 		f.since = append(f.since, sinceOf(m))
 		for _, k := range m.Kinds() {
 			if _, dup := f.kinds[k.Name]; dup {
-				return nil, fmt.Errorf("two machines take kind %q", k.Name)
+				return nil, ucd.Errorf("two machines take kind %q", k.Name)
 			}
 			f.kinds[k.Name] = handler{i, k}
 		}
 		for _, q := range m.Queries() {
 			_, query := f.queries[q.Name]
 			if _, kind := f.kinds[q.Name]; query || kind { // both become methods of one door
-				return nil, fmt.Errorf("two things are named %q", q.Name)
+				return nil, ucd.Errorf("two things are named %q", q.Name)
 			}
 			f.queries[q.Name] = question{i, q}
 		}
@@ -107,7 +108,7 @@ func New(c Config) (*FSM, error) {
 	for name, into := range map[string]*int{c.DirectoryName: &f.registry, c.MembershipName: &f.members} { // order: each its own
 		at, ok := f.byName[name]
 		if !ok {
-			return nil, fmt.Errorf("no machine is named %q", name)
+			return nil, ucd.Errorf("no machine is named %q", name)
 		}
 		*into = at
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -44,7 +45,7 @@ func (f *FSM) View(tx machine.Tx, name string) (machine.Tx, machine.Ctx, error) 
 	ctx, err := r.ctx(tx)
 	at, ok := f.byName[name]
 	if !ok {
-		return nil, machine.Ctx{}, fmt.Errorf("no machine is named %q", name)
+		return nil, machine.Ctx{}, ucd.Errorf("no machine is named %q", name)
 	}
 	return f.scope(tx, at), ctx, err
 }

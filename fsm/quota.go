@@ -3,9 +3,9 @@ package fsm
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -44,7 +44,7 @@ func (w world) accountOf(id string, p machine.Principal) (*Account, error) {
 			Actions: int64(binary.BigEndian.Uint64(raw)), Bytes: int64(binary.BigEndian.Uint64(raw[8:])), Open: int64(binary.BigEndian.Uint64(raw[16:])),
 		}
 	} else if raw != nil {
-		return nil, fmt.Errorf("local state is corrupt: the account of %q has %d bytes", id, len(raw))
+		return nil, ucd.Errorf("local state is corrupt: the account of %q has %d bytes", id, len(raw))
 	}
 	return a, nil
 }
@@ -117,7 +117,7 @@ func (l *ledger) operator(id string) (*Account, error) {
 		return nil, err
 	}
 	if a == nil {
-		return nil, fmt.Errorf("local state is corrupt: the operator %q is unknown", id)
+		return nil, ucd.Errorf("local state is corrupt: the operator %q is unknown", id)
 	}
 	l.accounts[id] = a
 	return a, nil

@@ -6,6 +6,7 @@ import (
 	"reflect"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine/schema"
 )
 
@@ -48,7 +49,7 @@ func decode[B any](s *schema.Schema, body json.RawMessage) (B, error) {
 // decodeParams reads a query's parameters, which come unchecked. No parameters
 // at all are an empty object.
 func decodeParams[P any](s *schema.Schema, params json.RawMessage) (P, error) {
-	if len(bytes.TrimSpace(params)) == 0 {
+	if len(bytes.TrimFunc(params, ucd.IsSpace)) == 0 {
 		params = json.RawMessage("{}")
 	}
 	if err := canon.Check(params); err != nil {

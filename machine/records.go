@@ -2,9 +2,9 @@ package machine
 
 import (
 	"encoding/json"
-	"fmt"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Key is a key or the beginning of one, as a machine likes to write it.
@@ -40,7 +40,7 @@ func Load[T any, K Key](tx Tx, key K) (*T, error) {
 func Save[K Key](tx Tx, key K, v any) error {
 	text, err := json.Marshal(v)
 	if err != nil {
-		return fmt.Errorf("encode %T for key %q: %w", v, key, err)
+		return ucd.Errorf("encode %T for key %q: %w", v, key, err)
 	}
 	return tx.Put([]byte(key), text)
 }
@@ -71,7 +71,7 @@ func EachRecord[T any, K Key](tx Tx, prefix K, after string, f func(rest string,
 
 func parse[K Key](key K, text []byte, v any) error {
 	if err := canon.Unmarshal(text, v); err != nil {
-		return fmt.Errorf("local state is corrupt: key %q holds no %T: %w", key, v, err)
+		return ucd.Errorf("local state is corrupt: key %q holds no %T: %w", key, v, err)
 	}
 	return nil
 }

@@ -2,7 +2,8 @@ package machine
 
 import (
 	"errors"
-	"fmt"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Refusal is why an action or query was not accepted: a stable code, one
@@ -27,7 +28,7 @@ func (r *Refusal) Error() string {
 // Refuse makes a refusal. fix says what to do next and may be empty only
 // where nothing can be done.
 func Refuse(code, fix, format string, args ...any) *Refusal {
-	return &Refusal{Code: code, Message: fmt.Sprintf(format, args...), Fix: fix}
+	return &Refusal{Code: code, Message: ucd.Sprintf(format, args...), Fix: fix}
 }
 
 // With adds a value to the refusal's data.

@@ -3,7 +3,8 @@ package machine
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Schedule is the prefix of keys that say when something is due: the stamp in
@@ -36,7 +37,7 @@ func (s Schedule) Settle(tx Tx, end Stamp, work *Work, do func(id string) error)
 			return nil
 		}
 		if still, err := s.next(tx, end); err != nil || len(still) > 0 && still[0] == ids[0] {
-			return errors.Join(err, fmt.Errorf("%q stays due however often it is settled", ids[0]))
+			return errors.Join(err, ucd.Errorf("%q stays due however often it is settled", ids[0]))
 		}
 	}
 	return nil
@@ -68,7 +69,7 @@ func (s Schedule) First(tx Tx) (at Stamp, ok bool, err error) {
 func (s Schedule) split(k []byte) (Stamp, string, error) {
 	rest := k[len(s):]
 	if len(rest) <= 8 {
-		return 0, "", fmt.Errorf("local state is corrupt: key %q is no stamp with an id", k)
+		return 0, "", ucd.Errorf("local state is corrupt: key %q is no stamp with an id", k)
 	}
 	return Stamp(binary.BigEndian.Uint64(rest)), string(rest[8:]), nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
@@ -42,7 +43,7 @@ func wrap(text []byte) string {
 // ParseInvitation reads what [Invitation.Encode] writes; white space around it
 // is ignored. It errs with a refusal, code bad_invitation. Errors never show the seed.
 func ParseInvitation(line string) (Invitation, error) {
-	line = strings.TrimSpace(line)
+	line = ucd.TrimSpace(line)
 	rest, ok := strings.CutPrefix(line, InvitationPrefix)
 	if !ok || len(line) > maxInvitation {
 		return Invitation{}, badInvitation("it does not start with " + InvitationPrefix + " or is too long")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -137,7 +138,7 @@ func (s state) uint(key string) (uint64, error) {
 	}
 	n, err := strconv.ParseUint(string(raw), 10, 64)
 	if err != nil {
-		return 0, fmt.Errorf("membership: record %q is damaged or missing", key)
+		return 0, ucd.Errorf("membership: record %q is damaged or missing", key)
 	}
 	return n, nil
 }
@@ -203,7 +204,7 @@ func splitExpiry(k []byte) (machine.Stamp, string, error) {
 	stamp, what, ok := strings.Cut(strings.TrimPrefix(string(k), prefixExpiry), "/")
 	at, err := strconv.ParseInt(stamp, 10, 64)
 	if !ok || err != nil {
-		return 0, "", fmt.Errorf("membership: key %q is damaged", k)
+		return 0, "", ucd.Errorf("membership: key %q is damaged", k)
 	}
 	return machine.Stamp(at), what, nil
 }

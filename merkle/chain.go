@@ -10,6 +10,7 @@ import (
 	"github.com/cbergoon/merkletree"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -80,7 +81,7 @@ type Leaf struct {
 
 // text is what a leaf hashes: JCS of its other members. Data is canonical.
 func (l Leaf) text() []byte {
-	return fmt.Appendf(nil, `{"count":%d,"data":%s,"index":%d,"kind":%q}`, l.Count, l.Data, l.Index, string(l.Kind))
+	return fmt.Appendf(nil, `{"count":%d,"data":%s,"index":%d,"kind":%s}`, l.Count, l.Data, l.Index, ucd.Quote(string(l.Kind)))
 }
 
 func (l Leaf) hash() Hash { return sha256.Sum256(l.text()) }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Format is the first member of an exported chain.
@@ -40,7 +41,7 @@ func encode(leaves []Leaf, root Hash) []byte {
 }
 
 func (l Leaf) encode(out []byte) []byte {
-	return fmt.Appendf(out, `{"count":%d,"data":%s,"hash":"%s","index":%d,"kind":%q}`, l.Count, l.Data, l.Hash, l.Index, string(l.Kind))
+	return fmt.Appendf(out, `{"count":%d,"data":%s,"hash":"%s","index":%d,"kind":%s}`, l.Count, l.Data, l.Hash, l.Index, ucd.Quote(string(l.Kind)))
 }
 
 // Parse reads an export and checks everything that needs no trusted root: the
@@ -105,7 +106,7 @@ func read(file []byte) ([]Leaf, Hash, error) {
 	}
 	for _, want := range []json.Token{json.Delim('{'), "format", Format, "leaves", json.Delim('[')} {
 		if got, err := dec.Token(); err != nil || got != want {
-			return nil, root, bad(-1, fmt.Sprintf("where %q should stand the file has something else; is this an exported evidence chain?", fmt.Sprint(want)))
+			return nil, root, bad(-1, ucd.Sprintf("where %q should stand the file has something else; is this an exported evidence chain?", fmt.Sprint(want)))
 		}
 	}
 	var leaves []Leaf
@@ -166,7 +167,7 @@ func checkStructure(leaves []Leaf) error {
 	seen, last, lastID := 0, -1, ""
 	for i, l := range leaves {
 		fail := func(format string, args ...any) error {
-			return &Failure{Code: CodeStructure, Leaf: i, Kind: l.Kind, Detail: fmt.Sprintf(format, args...)}
+			return &Failure{Code: CodeStructure, Leaf: i, Kind: l.Kind, Detail: ucd.Sprintf(format, args...)}
 		}
 		p, known := place[l.Kind]
 		switch {

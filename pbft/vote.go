@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -49,7 +50,7 @@ func (p *Phase) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("a phase is pre-prepare, prepare, commit or view-change, not %q", text)
+	return ucd.Errorf("a phase is pre-prepare, prepare, commit or view-change, not %q", text)
 }
 
 // MaxView bounds views, so that arithmetic on them cannot overflow.

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
@@ -31,7 +32,7 @@ func Init(tx machine.Tx, operators []Operator, limits Limits) error {
 	s := state{tx}
 	for _, o := range operators {
 		if !ValidID(o.ID) || isPeerID(o.ID) {
-			return fmt.Errorf("registry: %q is no id for an operator", o.ID)
+			return ucd.Errorf("registry: %q is no id for an operator", o.ID)
 		}
 		key, err := o.JWK.Public()
 		if err != nil {

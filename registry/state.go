@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -130,7 +131,7 @@ func (s state) number(key string) (int, error) {
 	}
 	n, err := strconv.Atoi(string(raw))
 	if err != nil {
-		return 0, fmt.Errorf("registry: record %q is damaged: %w", key, err)
+		return 0, ucd.Errorf("registry: record %q is damaged: %w", key, err)
 	}
 	return n, nil
 }

@@ -3,6 +3,8 @@ package semantics
 import (
 	"fmt"
 	"math"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Status tells how a strength was reached. Larger is worse.
@@ -42,7 +44,7 @@ func (s *Status) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("no status is called %q", text)
+	return ucd.Errorf("no status is called %q", text)
 }
 
 // MaxStrength is where strengths are held: at 1e-9 the integer still fits the

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
@@ -37,7 +38,7 @@ func ParseID(text string) (ID, error) {
 			return id, nil
 		}
 	}
-	return ID{}, fmt.Errorf("%.80q is no id of a delivery", text)
+	return ID{}, ucd.Errorf("%.80q is no id of a delivery", text)
 }
 
 // Sign is the header webhook-signature of a delivery at a time in seconds: Ed25519,
@@ -75,7 +76,7 @@ func Check(keys []string, header func(string) string, body []byte, now int64) (I
 		return ID{}, machine.Refuse(CodeStale, "compare the clocks; the node sends it again", "the delivery was signed %d seconds ago, more than %d off", now-at, Window)
 	}
 	text := signed(id.String(), at, body)
-	for _, part := range strings.Fields(header(HeaderSignature)) {
+	for _, part := range ucd.Fields(header(HeaderSignature)) {
 		sig, ok := strings.CutPrefix(part, "v1a,")
 		raw, err := base64.StdEncoding.Strict().DecodeString(sig)
 		if !ok || err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -18,7 +19,7 @@ import (
 // CodeKey is the key that a short code stands for, so that the state holds no
 // code. Hyphens, spaces and case do not matter, nor O for 0, I and L for 1.
 func CodeKey(cluster, code string) (sign.Key, error) {
-	plain := strings.NewReplacer("-", "", " ", "", "O", "0", "I", "1", "L", "1").Replace(strings.ToUpper(code))
+	plain := strings.NewReplacer("-", "", " ", "", "O", "0", "I", "1", "L", "1").Replace(ucd.ToUpper(code))
 	seed := canon.Hash([]byte("deliberd coalition code\x00" + cluster + "\x00" + plain))
 	return sign.KeyFromSeed(seed[:])
 }
@@ -217,7 +218,7 @@ func (*Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) (asks []m
 			}
 		}
 		asks = append(asks, machine.Ask{
-			Ask: "admit", Kind: string(KindRespond), Subject: id, Title: fmt.Sprintf("Let %s into the Coalition %q", k.Name, goals[id]),
+			Ask: "admit", Kind: string(KindRespond), Subject: id, Title: ucd.Sprintf("Let %s into the Coalition %q", k.Name, goals[id]),
 			Context: ShownKnock{x, k.Name, k.Since},
 		})
 		return len(asks) < maxAsks, nil

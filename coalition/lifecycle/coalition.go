@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -171,5 +172,5 @@ func payload[T any](e *Event) (p T, err error) {
 }
 
 func refuse(code coalition.Code, format string, args ...any) error {
-	return &coalition.Refusal{Code: code, Detail: coalition.Detail{Message: fmt.Sprintf(format, args...)}}
+	return &coalition.Refusal{Code: code, Detail: coalition.Detail{Message: ucd.Sprintf(format, args...)}}
 }

@@ -3,6 +3,8 @@ package steward
 import (
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // A pattern is a row of words that a sentence holds in this order:
@@ -44,7 +46,7 @@ func (m *matcher) add(c category, patterns ...string) {
 		parts = append(parts, part)
 		m.parts = append(m.parts, len(m.rules))
 		for _, row := range expand(p) {
-			m.row(strings.Fields(row), part)
+			m.row(ucd.Fields(row), part)
 		}
 	}
 	m.rules = append(m.rules, parts)

@@ -3,6 +3,8 @@ package steward
 import (
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // digits is a run of digit groups that blanks, dashes, points, slashes or
@@ -206,7 +208,7 @@ func lastWord(s string) string {
 
 func set(words string) map[string]bool {
 	all := map[string]bool{}
-	for w := range strings.FieldsSeq(words) {
+	for w := range ucd.FieldsSeq(words) {
 		all[w] = true
 	}
 	return all

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Action is what becomes of a message.
@@ -119,7 +120,7 @@ func (all Policies) CheckExamples() error {
 		}
 		for _, e := range p.Examples {
 			if got := p.review(&e.Message); got.Action != e.Want {
-				return fmt.Errorf("policy %s, example %q: %s, want %s", p.ID, e.Name, got.Action, e.Want)
+				return ucd.Errorf("policy %s, example %q: %s, want %s", p.ID, e.Name, got.Action, e.Want)
 			}
 		}
 	}

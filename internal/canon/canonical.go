@@ -2,12 +2,13 @@ package canon
 
 import (
 	"bytes"
-	"fmt"
 	"strconv"
 	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/gowebpki/jcs"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // CheckCanonical is [CheckIntegers] and also refuses a text that is not its
@@ -105,7 +106,7 @@ func (c *canonical) member() func() {
 			return
 		}
 		if !first && !lessUTF16(last, name) {
-			c.wrong = fmt.Sprintf("member %q out of order", name)
+			c.wrong = ucd.Sprintf("member %q out of order", name)
 			return
 		}
 		last, first = name, false

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Check reads one JSON text (RFC 8259) and refuses what I-JSON (RFC 7493)
@@ -119,7 +121,7 @@ func (s *scanner) object(depth int) error {
 			return err
 		}
 		if names.had(name) {
-			return &Error{Code: DuplicateMember, Offset: start, Detail: fmt.Sprintf("member %q stands twice", name)}
+			return &Error{Code: DuplicateMember, Offset: start, Detail: ucd.Sprintf("member %q stands twice", name)}
 		}
 		s.space()
 		if s.peek() != ':' {

@@ -2,10 +2,11 @@ package canon
 
 import (
 	"encoding/json"
-	"fmt"
 	"reflect"
 	"strings"
 	"sync"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 var (
@@ -45,7 +46,7 @@ func (w *Walker) members(shape *shape) error {
 		if shape.fields != nil {
 			var known bool
 			if inside, known = shape.fields[string(name)]; !known {
-				return &Error{Code: UnknownField, Offset: -1, Detail: fmt.Sprintf("there is no member %q", name)}
+				return &Error{Code: UnknownField, Offset: -1, Detail: ucd.Sprintf("there is no member %q", name)}
 			}
 		}
 		if err := w.names(inside); err != nil {

@@ -32,7 +32,6 @@ type checker struct {
 	pkg      *packages.Package
 	path     string
 	file     *ast.File
-	orders   map[int]bool // lines that carry an order comment
 	findings []string
 }
 
@@ -49,8 +48,10 @@ func (c *checker) run() {
 		c.file = f
 		c.imports()
 		if pure(c.path) {
-			c.readOrders()
 			ast.Inspect(f, c.pure)
+		}
+		if pinned(c.path) {
+			ast.Inspect(f, c.unicode)
 		}
 		if numeric[c.path] {
 			ast.Inspect(f, c.numeric)
@@ -73,17 +74,17 @@ func (c *checker) imports() {
 	}
 }
 
-// readOrders notes the lines with a comment "order: …", and the line after.
-func (c *checker) readOrders() {
-	c.orders = map[int]bool{}
+// excused reports whether a comment with the marker ends on the line of at, or on the line before.
+func (c *checker) excused(marker string, at token.Pos) bool {
+	line := c.pkg.Fset.Position(at).Line
 	for _, group := range c.file.Comments {
 		for _, comment := range group.List {
-			if strings.Contains(comment.Text, "order: ") {
-				line := c.pkg.Fset.Position(comment.End()).Line
-				c.orders[line], c.orders[line+1] = true, true
+			if end := c.pkg.Fset.Position(comment.End()).Line; (end == line || end == line-1) && strings.Contains(comment.Text, marker) {
+				return true
 			}
 		}
 	}
+	return false
 }
 
 var clocks = map[string]bool{"Now": true, "Since": true, "Until": true, "Sleep": true, "After": true, "AfterFunc": true, "Tick": true, "NewTimer": true, "NewTicker": true}
@@ -100,7 +101,7 @@ func (c *checker) pure(n ast.Node) bool {
 		}
 	case *ast.RangeStmt:
 		if t := c.pkg.TypesInfo.TypeOf(n.X); t != nil {
-			if _, ok := t.Underlying().(*types.Map); ok && !c.orders[c.pkg.Fset.Position(n.Pos()).Line] {
+			if _, ok := t.Underlying().(*types.Map); ok && !c.excused("order: ", n.Pos()) {
 				c.report(n.Pos(), "maporder", "a map's order is random; sort the keys, or say in a comment \"// order: …\" why it does not matter")
 			}
 		}

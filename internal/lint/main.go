@@ -10,6 +10,7 @@
 //	clock     a pure package does not ask for the time
 //	goroutine a pure package starts no goroutine and uses no channel
 //	maporder  a pure package ranges over a map only under a comment "// order: why it does not matter"
+//	unicode   a pure package takes character classes, case mappings and %q from internal/ucd, not from tables that change with the Go release
 //	fuse      a numeric package wraps every product in float64(x*y), so that no compiler fuses it
 //	libm      a numeric package calls no function of package math whose last bit differs between machines
 package main

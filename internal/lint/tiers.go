@@ -9,6 +9,7 @@ const module = "github.com/deliberd/deliberd/"
 // never import each other.
 var tiers = map[string]int{
 	"internal/canon": 0, "internal/sign": 0, "internal/detmath": 0, "machine": 0, "machine/schema": 0, "machine/machinetest": 0, "internal/vectors": 0, "internal/simkey": 0, "internal/wire": 0, "internal/cloudevent": 0,
+	"internal/ucd": 0,
 
 	"semantics": 1, "reputation": 1, "constitution": 1, "merkle": 1, "psi": 1, "pbft": 1, "pbft/quorum": 1, "pbft/sim": 1, "pbft/model": 1, "attest": 1, "attest/sim": 1,
 

@@ -9,6 +9,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Version is the action format spoken by this build.
@@ -122,7 +123,7 @@ func (u Unverified) VerifyExpanded(expanded ExpandedKey) (Verified, error) {
 		return Verified{}, u.wrong
 	}
 	if u.action.KID != key.kid {
-		return Verified{}, fmt.Errorf("%w: kid is %q, the key's is %q", ErrBadSignature, u.action.KID, key.kid)
+		return Verified{}, ucd.Errorf("%w: kid is %q, the key's is %q", ErrBadSignature, u.action.KID, key.kid)
 	}
 	payload, err := withoutSig(u.text, u.action.Sig)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Header types (typ) in use. A signature made for one purpose never verifies
@@ -81,10 +82,10 @@ func (k ExpandedKey) verifyDetached(kid, typ string, payload []byte, jws string)
 		return err
 	}
 	if head.parsed.KID != kid {
-		return fmt.Errorf("%w: made by key %q, expected %q", ErrBadSignature, head.parsed.KID, kid)
+		return ucd.Errorf("%w: made by key %q, expected %q", ErrBadSignature, head.parsed.KID, kid)
 	}
 	if head.parsed.Typ != typ {
-		return fmt.Errorf("%w: typ is %q, expected %q", ErrBadSignature, head.parsed.Typ, typ)
+		return ucd.Errorf("%w: typ is %q, expected %q", ErrBadSignature, head.parsed.Typ, typ)
 	}
 	buffer := inputs.Get().(*[inputSize]byte)
 	defer inputs.Put(buffer)
@@ -130,7 +131,7 @@ func splitDetached(jws string) (protected, []byte, error) {
 		return protected{}, nil, fmt.Errorf("%w: the header must be exactly {alg, kid, typ}: %w", ErrBadSignature, err)
 	}
 	if h.Alg != "EdDSA" {
-		return protected{}, nil, fmt.Errorf("%w: alg is %q, expected EdDSA", ErrBadSignature, h.Alg)
+		return protected{}, nil, ucd.Errorf("%w: alg is %q, expected EdDSA", ErrBadSignature, h.Alg)
 	}
 	sig, err := signature(parts[2])
 	return protected{parts[0], h}, sig, err

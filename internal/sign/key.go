@@ -22,6 +22,7 @@ import (
 	"filippo.io/edwards25519"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Errors of this package. Callers match with errors.Is.
@@ -76,7 +77,7 @@ func NewPublicKey(raw []byte) (PublicKey, error) {
 func StoredKey(x, kid string) (PublicKey, error) {
 	raw, err := RawX(x)
 	if err != nil || Thumbprint(x) != kid {
-		return PublicKey{}, fmt.Errorf("%w: the stored key is not the one that kid %q names", ErrBadKey, kid)
+		return PublicKey{}, ucd.Errorf("%w: the stored key is not the one that kid %q names", ErrBadKey, kid)
 	}
 	return PublicKey{raw: raw, kid: kid}, nil
 }
@@ -115,7 +116,7 @@ func (k PublicKey) JWK() JWK {
 // key's thumbprint.
 func (j JWK) Public() (PublicKey, error) {
 	if j.Kty != "OKP" || j.Crv != "Ed25519" {
-		return PublicKey{}, fmt.Errorf("%w: %w: kty OKP and crv Ed25519 are wanted, got %q and %q", ErrBadKey, ErrJWKShape, j.Kty, j.Crv)
+		return PublicKey{}, ucd.Errorf("%w: %w: kty OKP and crv Ed25519 are wanted, got %q and %q", ErrBadKey, ErrJWKShape, j.Kty, j.Crv)
 	}
 	raw, err := strictBase64(j.X)
 	if err != nil || len(raw) != ed25519.PublicKeySize {

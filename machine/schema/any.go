@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // boolean is true or false.
@@ -29,7 +30,7 @@ func newAnything(t tags) (*anything, error) {
 	most, err := t.count("maxBytes", unbounded)
 	kind, ok := t.take("type")
 	if ok && kind != "object" {
-		return nil, fmt.Errorf(`type:%q: only "object" can be asked for`, kind)
+		return nil, ucd.Errorf(`type:%q: only "object" can be asked for`, kind)
 	}
 	return &anything{object: ok, maxBytes: most}, err
 }

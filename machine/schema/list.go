@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // array is a list of values of one type.
@@ -19,7 +20,7 @@ func (c compiler) array(t tags, item func() (value, error)) (*array, error) {
 	length, err1 := t.span("minItems", "maxItems")
 	unique, ok := t.take("uniqueItems")
 	if ok && unique != "true" {
-		return nil, fmt.Errorf(`uniqueItems:%q: write "true" or leave it out`, unique)
+		return nil, ucd.Errorf(`uniqueItems:%q: write "true" or leave it out`, unique)
 	}
 	of, err2 := item()
 	return &array{item: of, length: length, unique: ok}, errors.Join(err1, err2)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // need is a rule between two members: if a text has a value, a list must be
@@ -30,13 +31,13 @@ func (o *object) readNeeds(t tags) (all []need, err error) {
 		n.member, known = o.index[member]
 		n.list, listed = o.index[list]
 		if !known || !listed {
-			return nil, fmt.Errorf("needs:%q: write text=value:list, both of them members", rule)
+			return nil, ucd.Errorf("needs:%q: write text=value:list, both of them members", rule)
 		}
 		if text, ok := o.fields[n.member].value.(*text); !ok || !slices.Contains(text.enum, is) {
-			return nil, fmt.Errorf("needs:%q: %s has no such value", rule, member)
+			return nil, ucd.Errorf("needs:%q: %s has no such value", rule, member)
 		}
 		if _, ok := o.fields[n.list].value.(*array); !ok || !o.fields[n.list].optional {
-			return nil, fmt.Errorf("needs:%q: %s is no list that may be left out", rule, list)
+			return nil, ucd.Errorf("needs:%q: %s is no list that may be left out", rule, list)
 		}
 		all = append(all, n)
 	}

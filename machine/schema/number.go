@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // bounds takes the four tags of a range. Bounds that no tag sets are infinite.
@@ -27,7 +28,7 @@ func (t tags) bounds() (r reach, err error) {
 		}
 		f, err := strconv.ParseFloat(v, 64)
 		if err != nil || math.IsInf(f, 0) || math.IsNaN(f) {
-			return r, fmt.Errorf("%s:%q is no number", b.name, v)
+			return r, ucd.Errorf("%s:%q is no number", b.name, v)
 		}
 		if !math.IsInf(*b.at, 0) {
 			return r, fmt.Errorf("%s stands beside another bound of the same side", b.name)

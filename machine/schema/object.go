@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // object is a struct. Sets of its members are bits, in the order of fields.
@@ -84,14 +85,14 @@ func (o *object) rules(t tags, name string, most bool) (all []group, err error) 
 			i, ok := o.index[member]
 			switch {
 			case !ok:
-				return nil, fmt.Errorf("%s names %q, which is no member", name, member)
+				return nil, ucd.Errorf("%s names %q, which is no member", name, member)
 			case !o.fields[i].optional:
-				return nil, fmt.Errorf("%s names %q, which is always there", name, member)
+				return nil, ucd.Errorf("%s names %q, which is always there", name, member)
 			}
 			g.members |= 1 << i
 		}
 		if len(g.names) < 2 || bits.OnesCount64(g.members) != len(g.names) {
-			return nil, fmt.Errorf("%s:%q: a group has two members or more", name, names)
+			return nil, ucd.Errorf("%s:%q: a group has two members or more", name, names)
 		}
 		all = append(all, g)
 	}

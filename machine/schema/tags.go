@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // tags are the rules of one field, by name. Who understands one takes it out;
@@ -20,7 +22,7 @@ func parseTags(tag reflect.StructTag) (tags, error) {
 	for rest := strings.TrimLeft(string(tag), " "); rest != ""; rest = strings.TrimLeft(rest, " ") {
 		name, after, ok := strings.Cut(rest, ":")
 		if !ok || name == "" || !strings.HasPrefix(after, `"`) {
-			return nil, fmt.Errorf("the tag is not well written at %q", rest)
+			return nil, ucd.Errorf("the tag is not well written at %q", rest)
 		}
 		quoted, err := strconv.QuotedPrefix(after)
 		if err != nil {
@@ -49,7 +51,7 @@ func (t tags) count(name string, otherwise int) (int, error) {
 	}
 	n, err := strconv.Atoi(v)
 	if err != nil || n < 0 {
-		return 0, fmt.Errorf("%s:%q is no whole number from 0", name, v)
+		return 0, ucd.Errorf("%s:%q is no whole number from 0", name, v)
 	}
 	return n, nil
 }
@@ -75,8 +77,8 @@ func (t tags) list(name string) ([]string, error) {
 	}
 	items := strings.Split(v, ",")
 	for i, item := range items {
-		if item == "" || item != strings.TrimSpace(item) || slices.Contains(items[:i], item) {
-			return nil, fmt.Errorf("%s:%q holds an empty item, a repeated one, or spaces at a comma", name, v)
+		if item == "" || item != ucd.TrimSpace(item) || slices.Contains(items[:i], item) {
+			return nil, ucd.Errorf("%s:%q holds an empty item, a repeated one, or spaces at a comma", name, v)
 		}
 	}
 	return items, nil

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // text is a string.
@@ -38,7 +39,7 @@ func newText(t tags) (*text, error) {
 	}
 	if name, ok := t.take("is"); ok {
 		if s.format = formatNamed(name); s.format == nil {
-			return nil, fmt.Errorf("there is no format %q", name)
+			return nil, ucd.Errorf("there is no format %q", name)
 		}
 		if hasPattern {
 			return nil, fmt.Errorf("a format has a pattern already")
@@ -51,17 +52,17 @@ func newText(t tags) (*text, error) {
 // compilePattern takes what Go reads as ECMAScript does, whose patterns are
 // JSON Schema's.
 func compilePattern(p string) (*regexp.Regexp, error) {
-	re, err := regexp.Compile(p)
+	re, err := regexp.Compile(p) // unicode: \p, \P and flags are refused below
 	if err != nil {
 		return nil, err
 	}
 	for _, other := range []string{`\A`, `\z`, `\Q`, `\a`, `\p`, `\P`, `\x{`, `[[:`, `\s`, `\S`, "(?P", "(?i", "(?s", "(?m", "(?U", "(?-"} {
 		if strings.Contains(p, other) {
-			return nil, fmt.Errorf("pattern %q: %s means something else in ECMAScript: write the characters out", p, other)
+			return nil, ucd.Errorf("pattern %q: %s means something else in ECMAScript: write the characters out", p, other)
 		}
 	}
 	if tree, err := syntax.Parse(p, syntax.Perl); err != nil || hasPoint(tree) {
-		return nil, fmt.Errorf(`pattern %q: the point means something else in ECMAScript: write [^\n]`, p)
+		return nil, ucd.Errorf(`pattern %q: the point means something else in ECMAScript: write [^\n]`, p)
 	}
 	return re, nil
 }

@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // Violation is what is wrong with a text, in words for its sender.
@@ -99,7 +100,7 @@ func nearest(name string, names []string) string {
 func NameDistance(a, b string) int { return distance(fold(a), fold(b)) }
 
 func fold(name string) string {
-	return strings.ToLower(strings.NewReplacer("_", "", "-", "", " ", "").Replace(name))
+	return ucd.ToLower(strings.NewReplacer("_", "", "-", "", " ", "").Replace(name))
 }
 
 // distance is how many bytes are to be changed, put in, taken out or swapped

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/pbft/quorum"
 )
 
@@ -22,7 +23,7 @@ func (m Mix) Check() error {
 	}
 	for _, k := range m.Kinds {
 		if !slices.Contains(Kinds(), k) {
-			return fmt.Errorf("no adversary is called %q", k)
+			return ucd.Errorf("no adversary is called %q", k)
 		}
 	}
 	if m.Excess < 0 || quorum.F(m.Nodes)+m.Excess >= m.Nodes {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/pbft/quorum"
 )
 
@@ -108,7 +109,7 @@ func (i Identity) MarshalText() ([]byte, error) { return fmt.Appendf(nil, "%016x
 func (i *Identity) UnmarshalText(text []byte) error {
 	n, err := strconv.ParseUint(string(text), 16, 64)
 	if err != nil || len(text) != 16 {
-		return fmt.Errorf("an identity has 16 hex digits, got %q", text)
+		return ucd.Errorf("an identity has 16 hex digits, got %q", text)
 	}
 	*i = Identity(n)
 	return nil

@@ -3,6 +3,8 @@ package sim
 import (
 	"fmt"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/ucd"
 )
 
 // PerTick is how many units of time a tick has.
@@ -84,7 +86,7 @@ func (s *Simulation[E]) Step(happen func(E)) {
 // Violate ends the schedule. The first violation counts.
 func (s *Simulation[E]) Violate(oracle, format string, args ...any) {
 	if s.Result.Violation == nil {
-		s.Result.Violation = &Violation{Oracle: oracle, Detail: fmt.Sprintf(format, args...), Tick: s.Now / PerTick}
+		s.Result.Violation = &Violation{Oracle: oracle, Detail: ucd.Sprintf(format, args...), Tick: s.Now / PerTick}
 		s.Logf("VIOLATION of %s: %s", oracle, s.Result.Violation.Detail)
 	}
 }
@@ -95,6 +97,6 @@ func (s *Simulation[E]) Logf(format string, args ...any) {
 		return
 	}
 	fmt.Fprintf(s.Trace, "%3d.%d  ", s.Now/PerTick, s.Now%PerTick)
-	fmt.Fprintf(s.Trace, format, args...)
+	s.Trace.WriteString(ucd.Sprintf(format, args...))
 	s.Trace.WriteByte('\n')
 }

@@ -24,6 +24,8 @@ var tiers = map[string]int{
 	"internal/migrate": 5, "api": 5, "api/rpc": 5, "api/events": 5, "internal/token": 5, "node": 5, "node/metrics": 5, "node/finality": 5, "client": 5, "agent": 5, "coalition/member": 5, "coalition/conform": 5, "acp/conform": 5, "gate": 5,
 
 	"cmd/deliberd": 6, "bench": 6, "jepsen": 6, "examples": 6,
+
+	"internal/releases": 4, "internal/releases/session": 6, "internal/releases/freeze": 6, "internal/releases/surface": 6,
 }
 
 // tierOf finds the tier of an import path: its own, or that of the nearest

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"context"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/releases"
+	"github.com/deliberd/deliberd/internal/releases/session"
+)
+
+type object = session.Object
+
+// release is the program being frozen.
+type release struct {
+	binary string
+	// first is set for releases.First, which has other names for some methods and
+	// fields, and no Coalitions, Bounce runs, webhooks, constitutions or proofs.
+	first bool
+}
+
+func (r release) fixtures() []string {
+	names := []string{releases.One, releases.FourClean, releases.FourKilled}
+	if r.first {
+		names = append(names, releases.Unequal)
+	}
+	return names
+}
+
+// method returns the release's name for a method of node or membership.
+func (r release) method(name string) string {
+	if _, verb, _ := strings.Cut(name, "."); r.first {
+		return "cluster." + verb
+	}
+	return name
+}
+
+// makeFixture runs one cluster in dir from its founding to its stop.
+func (r release) makeFixture(ctx context.Context, name, dir string) {
+	check(os.Mkdir(dir, 0o700))
+	c := &cluster{release: r, dir: dir, record: releases.Record{Finished: map[string]string{}, Open: map[string]string{}}}
+	c.Session = &session.Session{Ctx: ctx, Keys: c.path("keys"), Now: time.Now, Fatalf: fatalf}
+	defer c.close()
+
+	if name == releases.FourClean {
+		c.foundWithTwoOperators()
+	} else {
+		c.found()
+	}
+	c.register()
+	c.playEarlyRounds() // under the first voters, so that their proofs cross epochs
+	if name != releases.One {
+		c.grow()
+	}
+	if name == releases.FourClean {
+		c.addAndRemoveObserver()
+		c.invite("observer", "operator") // stays unused
+	}
+	c.play()
+	c.recordAnswers()
+
+	switch {
+	case name == releases.Unequal:
+		c.killUnequal()
+	case name == releases.FourKilled && r.first:
+		kill(c.nodes...)
+	case name == releases.FourKilled:
+		c.killUnderLoad()
+	default:
+		c.stop()
+	}
+	c.writeRecord()
+}
+
+// play makes finished and open decisions of every protocol that the release has.
+func (c *cluster) play() {
+	if !c.first {
+		c.addWebhook()
+		c.record.Token = c.cli("token", "issue", "ada", "--admin-token-file", c.adminToken())
+	}
+	c.playRounds()
+	c.playAgora()
+	c.playACP()
+	if !c.first {
+		c.playConstitution()
+		c.playDelegation()
+		c.playBounce()
+		c.playRequirements()
+		c.playCoalitions()
+	}
+}

@@ -1,0 +1,81 @@
+package releases
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+// Files of a cluster's archive.
+const (
+	RecordFile  = "record.json"
+	RaftLogFile = "raft.log"
+)
+
+// Record describes a frozen cluster, and what its release answered before it stopped.
+type Record struct {
+	Cluster  string `json:"cluster"`   // genesis hash
+	FrozenMS int64  `json:"frozen_ms"` // when the last node stopped
+	Nodes    []Node `json:"nodes"`
+	// Head is the decision log on which all nodes agreed when Queries were answered.
+	// Nodes that were killed later hold more.
+	Head Head `json:"head"`
+	// Finished and Open give the ids of decisions by names such as "agora/vetoed".
+	Finished map[string]string `json:"finished"`
+	Open     map[string]string `json:"open"`
+	// Actions were acknowledged, in this order; those sent by commands are not listed.
+	Actions []Acknowledged    `json:"actions"`
+	Queries []Query           `json:"queries"`
+	Events  []json.RawMessage `json:"events"` // GET /events from the start, as "operator"
+	// Token is a hosted token of the agent "ada" at the first node, if the release has them.
+	Token string `json:"token,omitempty"`
+}
+
+// Node is one node of a frozen cluster.
+type Node struct {
+	Dir     string `json:"dir"` // the data directory, relative to the archive's root
+	ID      string `json:"id"`
+	Port    int    `json:"port"`    // on 127.0.0.1, where the other nodes call it
+	HTTP    string `json:"http"`    // host:port
+	Applied uint64 `json:"applied"` // the Raft index that it last reported as applied
+	Stored  uint64 `json:"stored"`  // the last index in its Raft log
+}
+
+// Head is the size and root of a decision log.
+type Head struct {
+	Size uint64 `json:"size"`
+	Root string `json:"root"`
+}
+
+// Acknowledged is a signed action and the answer to it.
+type Acknowledged struct {
+	Action json.RawMessage `json:"action"`
+	Seq    uint64          `json:"seq"`
+	Result json.RawMessage `json:"result"`
+}
+
+// Query is a read, and its result or the code of its refusal.
+type Query struct {
+	As      string          `json:"as"`
+	Method  string          `json:"method"`
+	Params  json.RawMessage `json:"params"`
+	Result  json.RawMessage `json:"result,omitempty"`
+	Refusal string          `json:"refusal,omitempty"`
+}
+
+// ReadRecord reads the record of a cluster that was unpacked into dir.
+func ReadRecord(dir string) (*Record, error) {
+	text, err := os.ReadFile(filepath.Join(dir, RecordFile))
+	if err != nil {
+		return nil, err
+	}
+	r := new(Record)
+	return r, json.Unmarshal(text, r)
+}
+
+// Clock returns a running clock that starts one second after the cluster was frozen.
+func (r *Record) Clock() func() time.Time {
+	behind := time.Since(time.UnixMilli(r.FrozenMS).Add(time.Second))
+	return func() time.Time { return time.Now().Add(-behind) }
+}

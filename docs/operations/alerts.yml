@@ -1,6 +1,6 @@
-# Prometheus alert rules for deliberd. docs/operations.md says why each of them
-# matters and what to do. They judge each node by itself: operators need not see
-# the metrics of one another.
+# Prometheus alert rules for deliberd. docs/operations.md explains each alert and
+# what to do about it. Each rule uses the metrics of a single node, so operators
+# do not need access to each other's metrics.
 groups:
   - name: deliberd
     rules:
@@ -8,16 +8,16 @@ groups:
         expr: up{job="deliberd"} == 0
         for: 2m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.instance }} does not answer."}
+        annotations: {summary: "{{ $labels.instance }} is unreachable."}
       - alert: DeliberdNotReady
         expr: deliberd_ready == 0
         for: 2m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.instance }} has no leader, or does not keep up."}
+        annotations: {summary: "{{ $labels.instance }} has no leader or is lagging."}
       - alert: DeliberdDiskFull
         expr: deliberd_disk_full == 1
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.instance }} takes no work: its disk is full."}
+        annotations: {summary: "{{ $labels.instance }} accepts no work because its disk is full."}
       - alert: DeliberdDiskFillsUp
         expr: predict_linear(deliberd_disk_free_bytes[6h], 3 * 86400) < 67108864
         for: 1h
@@ -27,16 +27,16 @@ groups:
         expr: deliberd_peer_answers == 0
         for: 5m
         labels: {severity: ticket}
-        annotations: {summary: "{{ $labels.peer }} has not answered {{ $labels.instance }} for five minutes."}
+        annotations: {summary: "{{ $labels.peer }} has not responded to {{ $labels.instance }} for five minutes."}
       - alert: DeliberdLeaderChanges
         expr: increase(deliberd_raft_leader_changes_total[15m]) > 5
         labels: {severity: ticket}
-        annotations: {summary: "{{ $labels.instance }} has seen more than five changes of leader in 15 minutes."}
+        annotations: {summary: "{{ $labels.instance }} has seen more than five leader changes in 15 minutes."}
       - alert: DeliberdSlowCommits
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(deliberd_commit_duration_seconds_bucket[10m]))) > 2
         for: 10m
         labels: {severity: ticket}
-        annotations: {summary: "One action in a hundred takes {{ $labels.instance }} more than two seconds."}
+        annotations: {summary: "The p99 commit latency of {{ $labels.instance }} exceeds two seconds."}
       - alert: DeliberdClock
         expr: abs(deliberd_clock_ahead_seconds) > 2
         for: 5m
@@ -46,30 +46,30 @@ groups:
         expr: sum by (instance) (deliberd_pbft_instances) > 0 and on (instance) increase(deliberd_pbft_certificates_total[15m]) == 0
         for: 15m
         labels: {severity: page}
-        annotations: {summary: "Contested decisions wait at {{ $labels.instance }} and none gets its certificate."}
+        annotations: {summary: "Contested rounds are pending at {{ $labels.instance }} and none has been certified."}
       - alert: DeliberdNotSigning
         expr: deliberd_pbft_signing == 0
         for: 5m
         labels: {severity: ticket}
-        annotations: {summary: "{{ $labels.instance }} signs nothing in contested decisions."}
+        annotations: {summary: "{{ $labels.instance }} is not signing in contested rounds."}
       - alert: DeliberdNotAttested
         expr: deliberd_attest_lag_seconds > 60
         for: 2m
         labels: {severity: page}
-        annotations: {summary: "The log that {{ $labels.instance }} applies is no longer signed by a quorum."}
+        annotations: {summary: "A quorum of voters is no longer signing the log of {{ $labels.instance }}."}
       - alert: DeliberdVoterGuilty
         expr: deliberd_guilty_voters > 0
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.instance }} holds proof that a voter signed two different votes."}
+        annotations: {summary: "{{ $labels.instance }} has proof that a voter equivocated."}
       - alert: DeliberdIdentityCopied
         expr: deliberd_copied_nodes > 0
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.instance }} sees two processes under one node's identity."}
+        annotations: {summary: "{{ $labels.instance }} sees two processes using one node's identity."}
       - alert: DeliberdFaultyPeer
         expr: increase(deliberd_pbft_refused_total[15m]) > 10
         labels: {severity: ticket}
-        annotations: {summary: "A peer sends {{ $labels.instance }} wrong PBFT messages."}
+        annotations: {summary: "A peer is sending invalid PBFT messages to {{ $labels.instance }}."}
       - alert: DeliberdErrors
         expr: sum by (instance) (increase(deliberd_http_requests_total{outcome="error"}[15m])) > 0
         labels: {severity: ticket}
-        annotations: {summary: "{{ $labels.instance }} failed to carry out requests."}
+        annotations: {summary: "{{ $labels.instance }} failed requests with internal errors."}

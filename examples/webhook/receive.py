@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
-"""Take events from a deliberd cluster: receive.py --port PORT --node URL
+"""Receive events from a deliberd cluster: receive.py --port PORT --node URL
 
-Prints one line an event, once its signature has been checked against the keys of
-the cluster's voters. Needs the package "cryptography" for Ed25519.
+Verifies each event's signature against the keys of the cluster's voters, and prints
+one line per event. Needs the package "cryptography" for Ed25519.
 """
 import argparse
 import base64
 import json
+import sys
 import time
 import urllib.request
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -16,11 +17,11 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 
 def genuine(node: str, headers, body: bytes) -> bool:
-    """Standard Webhooks: one of the keys has signed id, time and body, just now."""
+    """Standard Webhooks: one of the keys signed the id, a recent timestamp and the body."""
     if abs(time.time() - int(headers["webhook-timestamp"])) > 300:
         return False
     text = f'{headers["webhook-id"]}.{headers["webhook-timestamp"]}.'.encode() + body
-    with urllib.request.urlopen(node + "/.well-known/webhook-keys.json") as answer:  # in earnest: keep them some minutes, and ask again when none fits
+    with urllib.request.urlopen(node + "/.well-known/webhook-keys.json") as answer:  # in production, cache the keys for a few minutes and refetch when none matches
         keys = json.load(answer)["keys"]
     for signature in headers["webhook-signature"].split():
         version, _, value = signature.partition(",")
@@ -49,7 +50,9 @@ class Receiver(BaseHTTPRequestHandler):
 
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-parser.add_argument("--port", type=int, required=True)
-parser.add_argument("--node", required=True, help="base URL of a node that one trusts")
+parser.add_argument("--port", type=int, required=True, help="port on 127.0.0.1; 0 picks a free one")
+parser.add_argument("--node", required=True, help="base URL of a node that you trust")
 options = parser.parse_args()
-HTTPServer(("127.0.0.1", options.port), Receiver).serve_forever()
+server = HTTPServer(("127.0.0.1", options.port), Receiver)
+print(f"listening on http://127.0.0.1:{server.server_port}", file=sys.stderr, flush=True)
+server.serve_forever()

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// wantGuideOutput runs the commands of a page and looks for each wanted string in
+// their output, in which every run of white space counts as one space.
+func wantGuideOutput(t *testing.T, page string, wanted ...string) {
+	t.Helper()
+	out := follow(t, page)
+	words := strings.Join(strings.Fields(out), " ")
+	for _, want := range wanted {
+		if !strings.Contains(words, want) {
+			t.Errorf("the commands of %s do not print %q; they print:\n%s", page, want, out)
+		}
+	}
+}
+
+func TestTheCommandsOfTheCoalitionGuideWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/coalition.md",
+		"as mia", `mia does "cook for five"`, "to do: cook for five", "as guest-1", "Hold the fair", "answer waiting", "answer yes", "receipts")
+}
+
+func TestTheCommandsOfTheWebhookGuideWork(t *testing.T) {
+	t.Parallel()
+	if err := exec.Command("python3", "-c", "import cryptography").Run(); err != nil {
+		t.Skipf("the example receiver needs Python with the package cryptography: %v", err)
+	}
+	wantGuideOutput(t, "docs/webhooks.md", "agora.resolved ada/deploy", "acp.resolved agora.*", "whpk_")
+}
+
+func TestTheCommandsOfTheOperationsGuideWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/operations.md",
+		"ready yes", "CONTACT LAG DISK FREE VERSION", `"ready":true`, "quota 20000 actions", "# HELP deliberd_disk_full")
+}

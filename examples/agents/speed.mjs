@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// An agent that judges by the member "speed", 0 to 1, of what is proposed.
+// An agent that judges a proposal by its field "speed", from 0 to 1.
 //
 //     deliberd agent run --key cyd --exec "node speed.mjs"
 import { json } from "node:stream/consumers";

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""An agent that judges by the member "value", 0 to 1, of what is proposed.
+"""An agent that judges a proposal by its field "value", from 0 to 1.
 
     deliberd agent run --key ben --exec "python3 value.py"
 """

@@ -25,7 +25,7 @@ def unb64(text: str) -> bytes:
 
 
 def canonical(value) -> bytes:
-    """RFC 8785: members in the order of UTF-16, numbers as JavaScript writes them."""
+    """RFC 8785: fields in UTF-16 order, numbers as JavaScript writes them."""
     if isinstance(value, dict):
         names = sorted(value, key=lambda name: name.encode("utf-16-be"))
         return b"{" + b",".join(canonical(name) + b":" + canonical(value[name]) for name in names) + b"}"
@@ -46,7 +46,7 @@ def ed25519(seed: bytes, message: bytes) -> bytes:
 
 
 def plain_ed25519(seed: bytes, message: bytes) -> bytes:
-    """RFC 8032. Its time depends on secrets: install "cryptography" for keys that matter."""
+    """RFC 8032. Not constant-time: install "cryptography" for production keys."""
     p, order = 2**255 - 19, 2**252 + 27742317777372353535851937790883648493
     d = -121665 * pow(121666, -1, p)
     base = (0x216936D3CD6E53FEC0A4E231FDD6DC5C692CC7609525A7B2C9562D608F25D51A, 4 * pow(5, -1, p))

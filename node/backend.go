@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/buildinfo"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
@@ -321,7 +322,7 @@ func (n *Node) Status(context.Context) (api.Status, error) {
 	raft := n.path.Status()
 	st := api.Status{
 		NodeID: n.keys.ID(), ClusterID: n.cluster, Role: string(raft.Role), Leader: raft.Leader, Term: raft.Term,
-		Generation: raft.Generation, AppliedIndex: raft.Index, Unready: n.unready(raft), Version: Version,
+		Generation: raft.Generation, AppliedIndex: raft.Index, Unready: n.unready(raft), Version: buildinfo.Read().Version,
 		Copied: copies(n.host.Copied()), DiskFree: bytesOf(n.store.Free()), DiskFull: n.store.Room() != store.Enough, ClockAheadMS: n.standings.clockAhead().Milliseconds(),
 	}
 	st.Ready = st.Unready == ""

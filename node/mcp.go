@@ -6,6 +6,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/api/mcp/protocols"
+	"github.com/deliberd/deliberd/internal/buildinfo"
 )
 
 // openMCP makes the MCP door's handler, for the holders of this node's tokens.
@@ -18,5 +19,5 @@ func (n *Node) openMCP() (http.Handler, error) {
 		Account: func(p *mcp.Participant) coalitions.Account { return coalitions.Hosted(p.Hosted) },
 		Search:  search, Record: n.coalitions.Load().Record,
 	}))
-	return mcp.New(mcp.Config{Version: Version, Toolsets: toolsets, Log: n.log}).Handler(n.ctx, n.tokens), nil
+	return mcp.New(mcp.Config{Version: buildinfo.Read().Version, Toolsets: toolsets, Log: n.log}).Handler(n.ctx, n.tokens), nil
 }

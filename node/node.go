@@ -27,6 +27,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/buildinfo"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/finality"
@@ -37,7 +38,8 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
-// Version is the version of this build.
+// Version is the version of the first release. The version of the running build is in
+// [Node.Status].
 const Version = "0.1.0"
 
 // Node is a running node. Its methods are safe for concurrent use.
@@ -227,7 +229,7 @@ func (n *Node) openPath(c *peerSet) (err error) {
 		OnTransaction: n.metrics.Transaction,
 		OnFatal:       n.fail,
 		OnRemoved:     func() { n.fail(removedRefusal()) },
-		Version:       Version,
+		Version:       buildinfo.Read().Version,
 		Timing:        n.cfg.Timing,
 		Logger:        n.log,
 	})

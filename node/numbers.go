@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/buildinfo"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/metrics"
 	"github.com/deliberd/deliberd/store"
@@ -64,7 +65,7 @@ func (n *Node) takeSample() {
 // reading is what the metrics show now. It waits for nothing.
 func (n *Node) reading() metrics.Reading {
 	r := metrics.Reading{
-		Version: Version, Raft: n.path.Numbers(), StampAhead: time.Duration(n.stampAhead.Load()), ClockAhead: n.standings.clockAhead(),
+		Version: buildinfo.Read().Version, Raft: n.path.Numbers(), StampAhead: time.Duration(n.stampAhead.Load()), ClockAhead: n.standings.clockAhead(),
 		Copied: len(n.host.Copied()), DiskFree: n.store.Free(), DiskFull: n.store.Room() != store.Enough,
 	}
 	if s := n.sample.Load(); s != nil {

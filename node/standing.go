@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/buildinfo"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath"
@@ -134,7 +135,7 @@ func standingOf(s raftpath.Standing, known uint64) *api.Standing {
 // ownStanding is what this node says of itself.
 func (n *Node) ownStanding() *api.Standing {
 	now, free := n.path.Numbers(), n.store.Free()
-	return standingOf(raftpath.Standing{Role: now.Role, Applied: now.Applied, Free: free, Room: store.RoomOf(free), Version: Version}, now.Committed)
+	return standingOf(raftpath.Standing{Role: now.Role, Applied: now.Applied, Free: free, Room: store.RoomOf(free), Version: buildinfo.Read().Version}, now.Committed)
 }
 
 // bytesOf is a number of bytes for JSON, which carries 53 bits: nil when not known.

@@ -10,8 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-
-	"github.com/deliberd/deliberd/node"
 )
 
 // Exit codes.
@@ -79,7 +77,7 @@ deliberd.yaml. Every command accepts --json.
 
 Exit codes: 0 success, 1 refused or failed, 2 invalid usage or configuration.`,
 		Example:           "  deliberd dev --demo --exit\n  deliberd init && deliberd run\n  deliberd status --json",
-		Version:           node.Version,
+		Version:           thisVersion().String(),
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: true},

@@ -17,7 +17,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/transport"
-	"github.com/deliberd/deliberd/node"
+	"github.com/deliberd/deliberd/internal/buildinfo"
 )
 
 // gatedTool is one rule that can apply to a tool.
@@ -124,7 +124,7 @@ func (a *app) throughGate(ctx context.Context, o *gateOptions, f func(*mcp.Clien
 	}()
 	starting, cancel := context.WithTimeout(ctx, a.timeout)
 	defer cancel()
-	s, err := mcp.NewClient(&mcp.Implementation{Name: "deliberd", Version: node.Version}, nil).Connect(starting, &mcp.IOTransport{Reader: near, Writer: near}, nil)
+	s, err := mcp.NewClient(&mcp.Implementation{Name: "deliberd", Version: buildinfo.Read().Version}, nil).Connect(starting, &mcp.IOTransport{Reader: near, Writer: near}, nil)
 	if err != nil {
 		err = &client.Error{Code: gate.CodeServerGone, Message: "the MCP server does not answer: " + rootCause(err).Error(), Fix: "see whether it runs without the gate, or wait longer with --timeout"}
 	} else {

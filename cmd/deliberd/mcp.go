@@ -7,7 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/protocols"
-	"github.com/deliberd/deliberd/node"
+	"github.com/deliberd/deliberd/internal/buildinfo"
 )
 
 func (a *app) mcpCommand() *cobra.Command {
@@ -34,7 +34,7 @@ The private key never leaves this machine.`,
 			}
 			p.Toolsets = tools
 			toolsets := append(protocols.Toolsets(), coalitions)
-			server := mcp.New(mcp.Config{Version: node.Version, Toolsets: toolsets, Log: a.logger()})
+			server := mcp.New(mcp.Config{Version: buildinfo.Read().Version, Toolsets: toolsets, Log: a.logger()})
 			return server.ServeStdio(cmd.Context(), p, a.in, a.out)
 		},
 	}

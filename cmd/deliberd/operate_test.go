@@ -16,7 +16,6 @@ import (
 	"github.com/deliberd/deliberd/internal/freeport"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
-	"github.com/deliberd/deliberd/node"
 )
 
 func TestSecretsAreWrittenForTheirOwnerOnly(t *testing.T) {
@@ -122,12 +121,6 @@ func TestATakenPortIsRefusedBeforeAnythingIsWrittenOrSpent(t *testing.T) {
 	}
 	free := fmt.Sprintf("127.0.0.1:%d", freeport.Find(t))
 	s.fails(exitRefused, "port_in_use", "init", "new", "--http", free, "--listen", "/ip4/127.0.0.1/tcp/"+strings.TrimPrefix(free, "127.0.0.1:"))
-}
-
-func TestTheVersionIsAFlagToo(t *testing.T) {
-	if out := newShell(t).ok("--version"); out != "deliberd "+node.Version+"\n" {
-		t.Errorf("%s", out)
-	}
 }
 
 func TestVotersAreShownWithWhatTheClusterCanDoWithout(t *testing.T) {

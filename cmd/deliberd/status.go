@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"runtime"
 	"strings"
 	"sync"
 	"time"
@@ -15,7 +14,6 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
-	"github.com/deliberd/deliberd/node"
 )
 
 func (a *app) statusCommand() *cobra.Command {
@@ -257,17 +255,4 @@ func printGuilt(w io.Writer, proofs []client.Guilt) {
 		rows = append(rows, []string{g.NodeID, number(in.Epoch), in.Purpose, in.ID, number(v.View), v.Phase.String()})
 	}
 	table(w, "no proof against any voter", []string{"NODE", "EPOCH", "DECISION", "ID", "VIEW", "PHASE"}, rows)
-}
-
-func (a *app) versionCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:     "version",
-		Short:   "Print the version",
-		Example: "  deliberd version --json",
-		Args:    args(),
-		RunE: func(*cobra.Command, []string) error {
-			v := map[string]string{"version": node.Version, "go": runtime.Version(), "platform": runtime.GOOS + "/" + runtime.GOARCH}
-			return a.show(v, func(w io.Writer) { fmt.Fprintf(w, "deliberd %s (%s, %s)\n", v["version"], v["go"], v["platform"]) })
-		},
-	}
 }

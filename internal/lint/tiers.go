@@ -19,7 +19,7 @@ var tiers = map[string]int{
 
 	"internal/testmode": 4,
 
-	"internal/freeport": 4, "internal/smalldisk": 4, "internal/disk": 4, "internal/datadir": 4, "internal/resident": 4, "store": 4, "agora/boltstore": 4, "bounce/folder": 4, "p2p": 4, "raftpath": 4, "raftpath/guard": 4, "bftpath": 4, "pbft/sim/campaign": 4, "pbft/mutants": 4, "internal/mutate": 4,
+	"internal/buildinfo": 4, "internal/freeport": 4, "internal/smalldisk": 4, "internal/disk": 4, "internal/datadir": 4, "internal/resident": 4, "store": 4, "agora/boltstore": 4, "bounce/folder": 4, "p2p": 4, "raftpath": 4, "raftpath/guard": 4, "bftpath": 4, "pbft/sim/campaign": 4, "pbft/mutants": 4, "internal/mutate": 4,
 
 	"internal/migrate": 5, "api": 5, "api/rpc": 5, "api/events": 5, "internal/token": 5, "node": 5, "node/metrics": 5, "node/finality": 5, "client": 5, "agent": 5, "coalition/member": 5, "coalition/conform": 5, "acp/conform": 5, "gate": 5,
 

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/buildinfo"
 	"github.com/deliberd/deliberd/internal/smalldisk"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/store"
@@ -53,7 +54,7 @@ func TestAnyNodeShowsHowEachMemberStands(t *testing.T) {
 			peers, err := l.as("kim", url).Peers(l.ctx)
 			l.must(err)
 			for _, p := range peers {
-				if !p.Answers || p.Says.Version != node.Version || p.Says.DiskFree == nil || p.Says.Lag > 1000 || !p.Self && p.LastContactMS == 0 {
+				if !p.Answers || p.Says.Version != buildinfo.Read().Version || p.Says.DiskFree == nil || p.Says.Lag > 1000 || !p.Self && p.LastContactMS == 0 {
 					return false
 				}
 			}
@@ -95,7 +96,7 @@ func TestTheMetricsFollowWhatTheClusterDoes(t *testing.T) {
 		return leaders == 1
 	})
 	for _, url := range l.urls {
-		for name, label := range map[string]string{"deliberd_apply_duration_seconds_count": "", "deliberd_raft_applied_index": "", "deliberd_raft_leader_changes_total": "", "deliberd_disk_free_bytes": "", "deliberd_build_info": node.Version} {
+		for name, label := range map[string]string{"deliberd_apply_duration_seconds_count": "", "deliberd_raft_applied_index": "", "deliberd_raft_leader_changes_total": "", "deliberd_disk_free_bytes": "", "deliberd_build_info": buildinfo.Read().Version} {
 			if l.metric(url, name, label) < 1 {
 				t.Errorf("%s: %s is below 1", url, name)
 			}

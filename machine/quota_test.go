@@ -6,7 +6,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// The table of ARCHITECTURE.md, Limits.
+// The quotas of docs/limits.md.
 func TestWhoHasNoQuotaOfHisOwnHasThatOfHisKind(t *testing.T) {
 	own := machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 1}
 	for _, c := range []struct {

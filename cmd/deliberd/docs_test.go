@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,8 +30,8 @@ func follow(t *testing.T, docs ...string) string {
 			t.Fatal(err)
 		}
 		found := shellBlock.FindAllSubmatch(text, -1)
-		if len(found) < 2 {
-			t.Fatalf("%s has %d blocks of commands", doc, len(found))
+		if len(found) == 0 {
+			t.Fatalf("%s has no block of commands", doc)
 		}
 		blocks = append(blocks, found...)
 	}
@@ -55,6 +56,7 @@ func follow(t *testing.T, docs ...string) string {
 		"go run ./cmd/deliberd dev --demo --exit", bin+" dev --demo --exit --http 127.0.0.1:0 --timeout 2m",
 		"go build -o deliberd ./cmd/deliberd", "ln -sf "+bin+" deliberd", // linked once for all documents
 		"go build -o notes-server", "go build -C "+root+" -o "+filepath.Join(dir, "notes-server"),
+		"NODE=http://127.0.0.1:7700\n", "NODE=$(grep -o 'http://[0-9.:]*' lab/deliberd.yaml | head -1)\n",
 		"127.0.0.1:7700", "127.0.0.1:0", "./deliberd ", "./deliberd --timeout 2m ", " examples/", " "+root+"/examples/",
 	).Replace(script.String())
 	ctx, cancel := context.WithTimeout(context.Background(), 8*time.Minute)
@@ -69,16 +71,56 @@ func follow(t *testing.T, docs ...string) string {
 	return string(out)
 }
 
-func TestTheCommandsOfTheReadmeWork(t *testing.T) {
+// These pages share the cluster of getting-started.md.
+func TestTheCommandsOfTheReadmeAndTheFirstGuidesWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "README.md")
-	for _, want := range []string{"approved, 2 yes and 1 no", "wrote plan", "agora.resolved", "fast path", "conflict path", "all nodes agree: true", "running  [1 2 3 4]", "gap", "done and dissolved", "Find two hours next week"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the commands do not print %q:\n%s", want, out)
+	out := follow(t, "README.md", "docs/getting-started.md", "docs/deliberatic.md", "docs/api.md", "docs/configuration.md")
+	for page, wanted := range map[string][]string{
+		"README.md":          {"fast path", "conflict path", "all nodes agree: true", "done and dissolved"},
+		"getting-started.md": {"approved, 2 yes and 1 no", "wrote plan", "agora.resolved", `"pump A" by ada`, "running  [1 2 3 4]", "Find two hours next week"},
+		"deliberatic.md":     {"0.27, above τ 0.15", "conflict: gap within tau", "deliberatic.certified"},
+		"api.md":             {`"deploy":"4.2.0"`, `"code":-32001`, `"code":"token_missing"`, "event: agora.proposed"},
+		"configuration.md":   {"127.0.0.1:8800", "environment DELIBERD_LOG_LEVEL"},
+	} {
+		for _, want := range wanted {
+			if !strings.Contains(out, want) {
+				t.Errorf("the commands of %s do not print %q", page, want)
+			}
 		}
 	}
 	if strings.Contains(out, "all nodes agree: false") {
-		t.Error("nodes disagree")
+		t.Error("the demo's nodes disagree")
+	}
+	if t.Failed() {
+		t.Log(out)
+	}
+}
+
+// The table in deliberatic.md must show what the program computes for the page's graph.
+func TestTheWorkedStrengthsAreTheComputedOnes(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile(filepath.Join(repository, "docs/deliberatic.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, graph, _ := strings.Cut(string(page), "<< 'END'\n")
+	graph, _, _ = strings.Cut(graph, "END\n")
+	var out bytes.Buffer
+	if code := run(t.Context(), []string{"semantics", "-"}, strings.NewReader(graph), &out, &out); code != exitDone {
+		t.Fatalf("semantics exited with %d, want 0:\n%s", code, &out)
+	}
+	rows := regexp.MustCompile(`(?m)^\| ([A-E]) \| (\S+) \| (\S+) \| (\S+) \| (\S+) \| .+ \| (\S+) \|$`).FindAllStringSubmatch(string(page), -1)
+	if len(rows) != 5 {
+		t.Fatalf("the table has %d arguments, want 5", len(rows))
+	}
+	for _, row := range rows {
+		id, value, width, weight, rho, sigma := row[1], row[2], row[3], row[4], row[5], row[6]
+		if given := fmt.Sprintf(`{"id": %q, "evidence": [{"value": %s, "width": %s}]`, id, value, width); !strings.Contains(graph, given) {
+			t.Errorf("the table has %s, but the graph does not:\n%s", given, graph)
+		}
+		if computed := fmt.Sprintf(`(?m)^%s .* \Q%s\E +\Q%s\E +\S+ +\Q%s\E +exact$`, id, weight, rho, sigma); !regexp.MustCompile(computed).Match(out.Bytes()) {
+			t.Errorf("the table gives %s w = %s, ρ = %s and σ = %s, but the program prints:\n%s", id, weight, rho, sigma, &out)
+		}
 	}
 }
 

@@ -127,7 +127,7 @@ func (n *Node) admit(ctx context.Context, u sign.Unverified) (before fsm.Answer,
 // charge refuses with over_quota what apply would refuse so.
 func (n *Node) charge(u sign.Unverified) error {
 	var accounts []fsm.Account
-	now := machine.Stamp(time.Now().UnixMilli())
+	now := n.cfg.now()
 	err := n.store.View(func(tx machine.Tx) error {
 		head, err := fsm.ReadHead(tx)
 		if err != nil {

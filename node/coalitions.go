@@ -99,7 +99,7 @@ func (n *Node) readCoalitions(f func(host.Reader) error) error {
 		if err != nil {
 			return err
 		}
-		return f(host.Reader{Tx: shown(own), Now: max(ctx.Now, machine.Stamp(time.Now().UnixMilli())), Verify: n.verifier.further})
+		return f(host.Reader{Tx: shown(own), Now: max(ctx.Now, n.cfg.now()), Verify: n.verifier.further})
 	})
 }
 

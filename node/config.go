@@ -67,6 +67,10 @@ type Config struct {
 	Timing raftpath.Timing
 	// BFTTick is PBFT's unit of time; default 100 ms.
 	BFTTick time.Duration
+	// Clock is the wall time from which replicated time is taken; nil: time.Now. Tests
+	// set it to run stored data on the day it was written. Bearer tokens and timeouts
+	// follow the system's clock either way.
+	Clock func() time.Time
 	// OnProgress hears how far a catch-up is; may be nil.
 	OnProgress func(raftpath.Progress)
 	// Logger; nil: slog.Default.
@@ -80,11 +84,16 @@ func (c Config) withDefaults() Config {
 	if c.BFTTick == 0 {
 		c.BFTTick = 100 * time.Millisecond
 	}
+	if c.Clock == nil {
+		c.Clock = time.Now
+	}
 	if c.Logger == nil {
 		c.Logger = slog.Default()
 	}
 	return c
 }
+
+func (c Config) now() machine.Stamp { return machine.Stamp(c.Clock().UnixMilli()) }
 
 func (c Config) path(name string) string { return filepath.Join(c.Dir, name) }
 

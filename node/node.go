@@ -230,6 +230,7 @@ func (n *Node) openPath(c *peerSet) (err error) {
 		OnFatal:       n.fail,
 		OnRemoved:     func() { n.fail(removedRefusal()) },
 		Version:       buildinfo.Read().Version,
+		Clock:         n.cfg.now,
 		Timing:        n.cfg.Timing,
 		Logger:        n.log,
 	})
@@ -416,7 +417,7 @@ func (n *Node) watchClock(outcomes []raftpath.Outcome) {
 	if len(outcomes) == 0 {
 		return
 	}
-	ahead := time.Until(time.UnixMilli(int64(outcomes[len(outcomes)-1].Stamp)))
+	ahead := time.UnixMilli(int64(outcomes[len(outcomes)-1].Stamp)).Sub(n.cfg.Clock())
 	n.stampAhead.Store(int64(ahead))
 	if ahead > clockBound && time.Since(n.warned) > time.Minute {
 		n.warned = time.Now()
@@ -561,7 +562,7 @@ func (n *Node) Heal(peer string) { n.host.Heal(peer) }
 func (n *Node) newID() string {
 	n.idMu.Lock()
 	defer n.idMu.Unlock()
-	return ulid.MustNew(ulid.Timestamp(time.Now()), n.ids).String()
+	return ulid.MustNew(ulid.Timestamp(n.cfg.Clock()), n.ids).String()
 }
 
 // short is the end of a peer id, which tells nodes apart in logs.

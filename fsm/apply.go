@@ -325,8 +325,13 @@ func (r *run) decide(h handler, it *prepared) (Answer, error) {
 // apply runs an action's machine and publishes its events; the result is
 // canonical JSON.
 func (r *run) apply(tx *overlay, h handler, it *prepared) (json.RawMessage, error) {
-	if it.decode(r.f, h.kind); it.bodyErr != nil {
-		return nil, it.bodyErr
+	it.decode(r.f, h.kind)
+	body, err := it.body, it.bodyErr
+	if err != nil && h.kind.Deprecated != nil { // decoding ahead did not know the version
+		body, err = h.kind.DecodeAt(r.version, it.action().Body)
+	}
+	if err != nil {
+		return nil, err
 	}
 	ctx, err := r.ctx(tx)
 	if err != nil {
@@ -336,7 +341,7 @@ func (r *run) apply(tx *overlay, h handler, it *prepared) (json.RawMessage, erro
 		r.work[h.machine] = machine.NewWork(actionWork)
 	}
 	ctx.Proofs, ctx.Work = it.proofs, r.work[h.machine]
-	result, events, decided := r.f.machines[h.machine].Apply(r.f.scope(tx, h.machine), ctx, machine.Call{Verified: *it.verified, Body: it.body})
+	result, events, decided := r.f.machines[h.machine].Apply(r.f.scope(tx, h.machine), ctx, machine.Call{Verified: *it.verified, Body: body})
 	if refusal, ok := machine.IsRefusal(decided); decided != nil && !(ok && refusal.Keeps()) {
 		return nil, decided
 	}

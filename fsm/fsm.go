@@ -61,11 +61,13 @@ type FSM struct {
 type handler struct {
 	machine int
 	kind    machine.Kind
+	former  bool // under a deprecated name
 }
 
 type question struct {
 	machine int
 	query   machine.Query
+	former  bool // under a deprecated name
 }
 
 // New checks the assembly: distinct names, kinds and queries, each named after its machine.
@@ -95,15 +97,18 @@ func New(c Config) (*FSM, error) {
 			if _, dup := f.kinds[k.Name]; dup {
 				return nil, ucd.Errorf("two machines take kind %q", k.Name)
 			}
-			f.kinds[k.Name] = handler{i, k}
+			f.kinds[k.Name] = handler{machine: i, kind: k}
 		}
 		for _, q := range m.Queries() {
 			_, query := f.queries[q.Name]
 			if _, kind := f.kinds[q.Name]; query || kind { // both become methods of one door
 				return nil, ucd.Errorf("two things are named %q", q.Name)
 			}
-			f.queries[q.Name] = question{i, q}
+			f.queries[q.Name] = question{machine: i, query: q}
 		}
+	}
+	if err := f.addFormerNames(); err != nil {
+		return nil, err
 	}
 	for name, into := range map[string]*int{c.DirectoryName: &f.registry, c.MembershipName: &f.members} { // order: each its own
 		at, ok := f.byName[name]

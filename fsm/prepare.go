@@ -120,7 +120,7 @@ func (f *FSM) Check(tx machine.Tx, a sign.Action) error {
 	if refusal != nil {
 		return refusal
 	}
-	body, err := h.kind.Decode(a.Body)
+	body, err := h.kind.DecodeAt(version, a.Body)
 	if c, ok := body.(machine.DoorChecker); ok && err == nil {
 		return c.CheckAtDoor()
 	}

@@ -15,7 +15,9 @@ import (
 func (f *FSM) Kinds() []machine.Kind {
 	out := make([]machine.Kind, 0, len(f.kinds))
 	for _, h := range f.kinds { // order: sorted below
-		out = append(out, h.kind)
+		if !h.former {
+			out = append(out, h.kind)
+		}
 	}
 	slices.SortFunc(out, func(a, b machine.Kind) int { return strings.Compare(a.Name, b.Name) })
 	return out
@@ -25,7 +27,9 @@ func (f *FSM) Kinds() []machine.Kind {
 func (f *FSM) Queries() []machine.Query {
 	out := make([]machine.Query, 0, len(f.queries))
 	for _, q := range f.queries { // order: sorted below
-		out = append(out, q.query)
+		if !q.former {
+			out = append(out, q.query)
+		}
 	}
 	slices.SortFunc(out, func(a, b machine.Query) int { return strings.Compare(a.Name, b.Name) })
 	return out

@@ -34,6 +34,9 @@ type Kind struct {
 	// Decode reads a body that has passed package canon's checks. It errs with
 	// a [*Refusal].
 	Decode func(body json.RawMessage) (any, error)
+	// Deprecated is the form that an earlier release gave the kind, under the
+	// same name or a former one; nil: there is none. See [Table.Deprecated].
+	Deprecated *Kind
 }
 
 // Query describes one read. [DeclareQuery] makes it.
@@ -49,6 +52,8 @@ type Query struct {
 	// reader. It errs with a [*Refusal] on bad parameters, and soon after tx errs
 	// because the reader has left: see [Step.Interrupted].
 	Run func(tx Tx, ctx Ctx, principal string, params json.RawMessage) (any, error)
+	// Deprecated is as [Kind.Deprecated]. Under the same name, Run takes that form too.
+	Deprecated *Query
 }
 
 // Tx is one machine's own keys. A returned or passed slice belongs to the Tx

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/deliberd/deliberd/machine/schema"
 )
@@ -24,6 +25,7 @@ type Table[S any] struct {
 	apply   map[string]func(S, any) (any, error)
 	queries []Query
 	answer  map[string]func(S, json.RawMessage) (any, error)
+	earlier *Table[S] // the deprecated forms; nil: none
 }
 
 // NewTable makes the table of the machine with this name.
@@ -101,30 +103,47 @@ func NewBase[S any](t *Table[S], begin func(*Step) S) Base[S] { return Base[S]{t
 func (b Base[S]) Name() string { return b.table.name }
 
 // Kinds implements [Machine].
-func (b Base[S]) Kinds() []Kind { return b.table.actions }
+func (b Base[S]) Kinds() []Kind {
+	if b.table.earlier == nil {
+		return b.table.actions
+	}
+	out := slices.Clone(b.table.actions)
+	for i := range out {
+		out[i].Deprecated = b.table.deprecatedKind(out[i].Name)
+	}
+	return out
+}
 
 // Queries implements [Machine].
 func (b Base[S]) Queries() []Query {
 	out := make([]Query, len(b.table.queries))
 	for i, q := range b.table.queries {
-		answer := b.table.answer[q.Name]
-		q.Run = func(tx Tx, ctx Ctx, reader string, params json.RawMessage) (any, error) {
-			return answer(b.begin(&Step{Tx: tx, Ctx: ctx, Actor: reader}), params)
-		}
-		out[i] = q
+		out[i] = b.withDeprecated(b.runnable(b.table, q))
 	}
 	return out
+}
+
+// runnable gives a query of a table its Run.
+func (b Base[S]) runnable(t *Table[S], q Query) Query {
+	answer := t.answer[q.Name]
+	q.Run = func(tx Tx, ctx Ctx, reader string, params json.RawMessage) (any, error) {
+		return answer(b.begin(&Step{Tx: tx, Ctx: ctx, Actor: reader}), params)
+	}
+	return q
 }
 
 // Apply implements [Machine].
 func (b Base[S]) Apply(tx Tx, ctx Ctx, c Call) (any, []Event, error) {
 	a := c.Action()
-	apply := b.table.apply[a.Kind]
+	apply, body := b.table.apply[a.Kind], c.Body
+	if old, ok := body.(deprecatedBody); ok {
+		apply, body = b.table.earlier.apply[a.Kind], old.body
+	}
 	if apply == nil {
 		return nil, nil, Refuse(CodeUnknownKind, "rpc.discover lists the kinds", "%s has no kind %.64q", b.table.name, a.Kind)
 	}
 	s := &Step{Tx: tx, Ctx: ctx, Actor: a.Actor, ID: a.ID, KID: a.KID, Signed: c.Text()}
-	answer, err := apply(b.begin(s), c.Body)
+	answer, err := apply(b.begin(s), body)
 	return answer, s.Events, err
 }
 

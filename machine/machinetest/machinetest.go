@@ -119,6 +119,7 @@ type Bench struct {
 	Now     machine.Stamp
 	Seq     uint64
 	Epoch   uint64
+	Version uint64          // of the state machine; 0: 1
 	Share   int             // microseconds that an entry may spend on what is due; 0: no end
 	Work    *machine.Work   // left to the actions; nil: no end
 	Events  []machine.Event // all events so far
@@ -156,7 +157,7 @@ func (b *Bench) Grant(id, domain, authority, trust string) {
 
 // Ctx is the context of the next entry.
 func (b *Bench) Ctx() machine.Ctx {
-	return machine.Ctx{Genesis: Genesis, Epoch: b.Epoch, Seq: b.Seq + 1, Now: b.Now, Version: 1, World: b.World, Work: b.Work}
+	return machine.Ctx{Genesis: Genesis, Epoch: b.Epoch, Seq: b.Seq + 1, Now: b.Now, Version: max(b.Version, 1), World: b.World, Work: b.Work}
 }
 
 // Key is a principal's signing key, made from its id.
@@ -229,7 +230,13 @@ func (b *Bench) Do(actor string, of, body any) (json.RawMessage, error) {
 	if err != nil {
 		b.T.Fatal(err)
 	}
-	b.fits("the answer of "+kind, b.kind(kind).Result, out)
+	k := b.kind(kind)
+	if k.Deprecated != nil && k.Deprecated.Name == kind {
+		if _, err := k.Decode(action.Body); err != nil {
+			k = *k.Deprecated
+		}
+	}
+	b.fits("the answer of "+kind, k.Result, out)
 	b.faults("asks", func(tx machine.Tx, ctx machine.Ctx) error {
 		_, err := b.Machine.Asks(tx, ctx, actor)
 		return err
@@ -246,7 +253,7 @@ func (b *Bench) apply(tx machine.Tx, ctx machine.Ctx, v machine.Verified) (any, 
 	a, call := v.Action(), machine.Call{Verified: v}
 	if k := b.kind(a.Kind); k.Decode != nil {
 		var err error
-		if call.Body, err = k.Decode(a.Body); err != nil {
+		if call.Body, err = k.DecodeAt(ctx.Version, a.Body); err != nil {
 			return nil, nil, err
 		}
 		if s, ok := call.Body.(machine.Signer); ok {
@@ -264,6 +271,9 @@ func (b *Bench) kind(name string) machine.Kind {
 	for _, k := range b.Machine.Kinds() {
 		if k.Name == name {
 			return k
+		}
+		if old := k.Deprecated; old != nil && old.Name == name && old.Since <= b.Version {
+			return *old
 		}
 	}
 	return machine.Kind{}
@@ -385,6 +395,11 @@ func (b *Bench) Query(query any, principal string, params, v any) error {
 		text, err := canon.Marshal(params)
 		if err != nil {
 			b.T.Fatal(err)
+		}
+		if q.Deprecated != nil && q.Deprecated.Name == name {
+			if _, err := q.Decode(text); err != nil {
+				q.Result = q.Deprecated.Result
+			}
 		}
 		b.faults(name, func(tx machine.Tx, ctx machine.Ctx) error {
 			_, err := q.Run(tx, ctx, principal, text)

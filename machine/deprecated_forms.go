@@ -1,0 +1,98 @@
+package machine
+
+import (
+	"encoding/json"
+	"strings"
+)
+
+// Deprecated makes the table of the forms that an earlier release gave t's actions and
+// queries; name is what that release called the machine. A declaration in it
+// belongs to the one in t with the same verb, and an action needs [Since].
+//
+// Under another name a deprecated form is a method of its own. Under the same name it
+// takes the requests that the current form refuses. It is in no list of kinds or queries.
+// The body of a deprecated form cannot be a [Signer] or a [DoorChecker].
+func (t *Table[S]) Deprecated(name string) *Table[S] {
+	t.earlier = NewTable[S](name)
+	return t.earlier
+}
+
+// DecodeAt is Decode for a version of the state machine: a body that Decode refuses
+// may be in the deprecated form, from that form's version on.
+func (k Kind) DecodeAt(version uint64, body json.RawMessage) (any, error) {
+	decoded, err := k.Decode(body)
+	old := k.Deprecated
+	if err == nil || old == nil || old.Name != k.Name || old.Since > version {
+		return decoded, err
+	}
+	if earlier, refusal := old.Decode(body); refusal == nil || hasFieldOnlyOf(old.Schema, k.Schema, body) {
+		return earlier, refusal
+	}
+	return decoded, err
+}
+
+// deprecatedBody tells [Base.Apply] that a body is in the deprecated form.
+type deprecatedBody struct{ body any }
+
+// formerName is what the earlier release called a method.
+func (t *Table[S]) formerName(name string) string {
+	return t.earlier.name + strings.TrimPrefix(name, t.name)
+}
+
+// deprecatedKind is nil for a kind that has no deprecated form.
+func (t *Table[S]) deprecatedKind(name string) *Kind {
+	for _, k := range t.earlier.actions {
+		if k.Name != t.formerName(name) {
+			continue
+		}
+		decode := k.Decode
+		k.Decode = func(body json.RawMessage) (any, error) {
+			b, err := decode(body)
+			return deprecatedBody{b}, err
+		}
+		return &k
+	}
+	return nil
+}
+
+// withDeprecated adds a query's deprecated form, if it has one.
+func (b Base[S]) withDeprecated(q Query) Query {
+	if b.table.earlier == nil {
+		return q
+	}
+	for _, old := range b.table.earlier.queries {
+		if old.Name == b.table.formerName(q.Name) {
+			old = b.runnable(b.table.earlier, old)
+			q.Deprecated = &old
+		}
+	}
+	old, run := q.Deprecated, q.Run
+	if old == nil || old.Name != q.Name {
+		return q
+	}
+	q.Run = func(tx Tx, ctx Ctx, reader string, params json.RawMessage) (any, error) {
+		if _, err := q.Decode(params); err != nil {
+			if _, err := old.Decode(params); err == nil || hasFieldOnlyOf(old.Schema, q.Schema, params) {
+				return old.Run(tx, ctx, reader, params)
+			}
+		}
+		return run(tx, ctx, reader, params)
+	}
+	return q
+}
+
+// hasFieldOnlyOf reports whether a request has a field that one schema has and the
+// other lacks. A request that fits neither form is refused in terms of the one it uses.
+func hasFieldOnlyOf(one, other, request json.RawMessage) bool {
+	var a, b struct{ Properties map[string]json.RawMessage }
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(one, &a) != nil || json.Unmarshal(other, &b) != nil || json.Unmarshal(request, &fields) != nil {
+		return false
+	}
+	for name := range fields { // order: any one decides
+		if a.Properties[name] != nil && b.Properties[name] == nil {
+			return true
+		}
+	}
+	return false
+}

@@ -128,7 +128,11 @@ func (s *step) dissents(p DissentsParams) (DissentPage, error) {
 	}
 	prefix := keyLog
 	if p.RoundID != "" {
-		prefix = keyRoundLog + p.RoundID + nul
+		r, err := s.find(p.RoundID)
+		if err != nil {
+			return page, err
+		}
+		prefix, p.RoundID = keyRoundLog+r.id()+nul, r.id()
 	} else if p.AgentID != "" {
 		prefix = keyAgentLog + p.AgentID + nul
 	}

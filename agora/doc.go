@@ -27,6 +27,8 @@
 // belongs to its proposer, and its name says so: ada's round deploy-42 is
 // ada/deploy-42 in every action, query and event, and nobody else can open a
 // round of that name. An id holds no slash; without one the action's id serves.
+// From state-machine version 2 on, the bare id deploy-42 names the round too while no
+// other round has it. Whoever relies on an approval should use the full name.
 //
 // Where an approval should bind more than those who trust the proposer, let the
 // round name a domain in place of voters. Then everybody votes who holds a

@@ -54,7 +54,9 @@ type Result struct {
 	Resolution *Resolution `json:"resolution"` // null while pending
 }
 
-func (s *step) propose(b ProposeBody) (Result, error) {
+func (s *step) propose(b ProposeBody) (Result, error) { return s.open(b, firstTerms{}) }
+
+func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	id := s.Actor + "/" + cmp.Or(b.ID, s.ID)
 	if taken, err := machine.Has(s.Tx, keyRound+id); err != nil {
 		return Result{}, err
@@ -65,11 +67,14 @@ func (s *step) propose(b ProposeBody) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	r := &record{Domain: b.Domain, AutoEvaluate: b.AutoEvaluate, Tally: Tally{VotersRegistered: uint64(len(p.Voters))}}
+	r := &record{firstTerms: terms, Domain: b.Domain, AutoEvaluate: b.AutoEvaluate, Tally: Tally{VotersRegistered: uint64(len(p.Voters))}}
 	if r.ActionHash, err = canon.HexHash(p.Action); err != nil {
 		return Result{}, err
 	}
 	if err := s.insert(r, p); err != nil {
+		return Result{}, err
+	}
+	if err := s.indexIDs(r); err != nil {
 		return Result{}, err
 	}
 	s.Emit("agora.proposed", id, proposedEvent{
@@ -170,7 +175,11 @@ func (s *step) mayEvaluate(r *record) error {
 func (s *step) settle(r *record, evaluate bool) (Result, error) {
 	if evaluate {
 		now := int64(s.Now)
-		r.Resolution = resolve(r.Proposal.Quorum, r.Tally, r.Veto, r.Proposal.timedOut(now), now)
+		quorum, timedOut := r.Proposal.Quorum, r.Proposal.timedOut(now)
+		if timedOut && r.DeadlineFirst {
+			quorum = Quorum{} // never met
+		}
+		r.Resolution = resolve(quorum, r.Tally, r.Veto, timedOut, now)
 	}
 	if r.Resolution != nil {
 		if err := s.close(r); err != nil {

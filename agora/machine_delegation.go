@@ -17,6 +17,7 @@ func (s *step) changeDelegation(id, eventType string, change func(*Round) error)
 	if err != nil {
 		return Result{}, err
 	}
+	id = r.id()
 	seat, err := s.seat(id)
 	if err != nil {
 		return Result{}, err

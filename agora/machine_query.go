@@ -30,7 +30,7 @@ type View struct {
 }
 
 func (s *step) get(p GetParams) (View, error) {
-	r, err := s.round(p.RoundID)
+	r, err := s.find(p.RoundID)
 	if err != nil {
 		return View{}, err
 	}
@@ -158,5 +158,8 @@ func (s *step) ask(id, index string) (machine.Ask, error) {
 		ask.Ask, ask.Kind, ask.Title = "evaluate", string(KindEvaluate), fmt.Sprintf("Evaluate round %s: nothing else is missing", id)
 	}
 	ask.Deadline, _ = r.timeout()
-	return ask, nil
+	if s.Version >= idsSince {
+		ask.Context, err = s.contextInBothForms(r, c)
+	}
+	return ask, err
 }

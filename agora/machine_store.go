@@ -19,6 +19,9 @@ const (
 	keyRoundLog   = "e/" // ROUND NUL ORDER(4): the dissent log by round
 	keyAgentLog   = "d/" // AGENT NUL STAMP(8) ROUND NUL KIND: the dissent log by agent
 	keyLog        = "l/" // STAMP(8) ROUND NUL ORDER(4): the dissent log of all rounds
+	keyByID       = "n/" // ID NUL ROUND: rounds by their ids
+	keyIndexed    = "i/" // the last name up to which keyByID has the rounds of version 1
+	keyReserved   = "f/" // ID: the name of the round that had this id in data format 1
 	timeouts      = machine.Schedule("x/")
 	nul           = "\x00"
 )
@@ -32,6 +35,7 @@ type record struct {
 	Tally        Tally       `json:"tally"`
 	Veto         *Veto       `json:"veto,omitempty"` // the last
 	Resolution   *Resolution `json:"resolution,omitempty"`
+	firstTerms
 }
 
 func (r *record) id() string { return r.Proposal.ID }
@@ -189,12 +193,13 @@ func (s *step) round(id string) (*record, error) {
 	return r, err
 }
 
-// touch is round for an action: if the round's time is up, it is resolved first.
+// touch is find for an action: if the round's time is up, it is resolved first.
 func (s *step) touch(id string) (*record, error) {
-	r, err := s.round(id)
+	r, err := s.find(id)
 	if err != nil || r.Resolution != nil {
 		return r, err
 	}
+	id = r.id()
 	if at, ok := r.timeout(); !ok || at > s.Now {
 		return r, nil
 	}

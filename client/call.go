@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/buildinfo"
 	"github.com/deliberd/deliberd/internal/token"
 )
 
@@ -159,6 +160,7 @@ func (c *Client) post(ctx context.Context, method string, params json.RawMessage
 		return nil, err
 	}
 	req.Header.Set("Content-Type", "application/json")
+	req.Header.Set("User-Agent", userAgent())
 	if bearer != "" {
 		req.Header.Set("Authorization", "Bearer "+bearer)
 	}
@@ -182,6 +184,9 @@ func (c *Client) post(ctx context.Context, method string, params json.RawMessage
 	}
 	return out.Result, nil
 }
+
+// userAgent tells nodes which release calls, so that a later one can answer in its form.
+func userAgent() string { return "deliberd/" + buildinfo.Read().Version }
 
 // encode keeps texts as they are: no escaping meant for HTML.
 func encode(v any) ([]byte, error) {

@@ -95,6 +95,7 @@ func (f *following) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	req.Header.Set("User-Agent", userAgent())
 	query := url.Values{}
 	if f.mine {
 		query.Set("for", "me")

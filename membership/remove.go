@@ -139,11 +139,11 @@ func (s *step) removeNode(id, change string) error {
 func EndsVoter(tx machine.Tx, a sign.Action) (ends, unsigned bool, err error) {
 	s, c := state{tx}, &changeRecord{What: changeRemove}
 	switch a.Kind {
-	case string(KindRemove):
+	case string(KindRemove), string(clusterRemove):
 		var b Remove
 		err = canon.Decode(a.Body, &b)
 		c.Subject, unsigned = b.Node, b.Unsigned
-	case string(KindApprove):
+	case string(KindApprove), string(clusterApprove):
 		var b Approve
 		if err = canon.Decode(a.Body, &b); err == nil {
 			c, err = s.change(b.Change)

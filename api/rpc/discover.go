@@ -2,11 +2,13 @@ package rpc
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"sort"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )
 
@@ -19,11 +21,12 @@ const (
 	noAuth        auth = "none"
 )
 
-// The document of rpc.discover (OpenRPC 1.3). x-auth and x-by are ours.
+// The document of rpc.discover (OpenRPC 1.3). The fields that begin with x- are ours.
 type document struct {
 	OpenRPC string       `json:"openrpc"`
 	Info    info         `json:"info"`
 	Methods []methodInfo `json:"methods"`
+	err     error        // of describing them
 }
 
 type info struct {
@@ -39,6 +42,8 @@ type methodInfo struct {
 	Result         param    `json:"result"`
 	Auth           auth     `json:"x-auth"`
 	By             []string `json:"x-by,omitempty"` // kinds of principal that may send the action
+	Deprecated     bool     `json:"deprecated,omitempty"`
+	DeprecatedForm *form    `json:"x-deprecated-form,omitempty"`
 }
 
 type param struct {
@@ -51,34 +56,56 @@ type param struct {
 func (h *Handler) describe() (json.RawMessage, error) {
 	doc := document{OpenRPC: "1.3.2", Info: info{Title: "deliberd", Version: "1"}, Methods: []methodInfo{}}
 	for _, k := range h.cfg.Backend.Kinds() {
-		m := methodInfo{Name: k.Name, Summary: k.Summary, Params: actionParams(k.Name, k.Schema), Auth: signatureAuth, Result: param{Name: "answer", Schema: answerOf(k.Result)}}
-		for _, by := range k.By {
-			m.By = append(m.By, string(by))
+		doc.add(describeKind(k))
+		if k.Deprecated != nil {
+			doc.addDeprecated(describeKind(*k.Deprecated))
 		}
-		doc.Methods = append(doc.Methods, m)
 	}
 	for _, q := range h.cfg.Backend.Queries() {
-		params, err := namedParams(q.Name, q.Schema)
-		if err != nil {
-			return nil, err
+		doc.add(describeQuery(q))
+		if q.Deprecated != nil {
+			doc.addDeprecated(describeQuery(*q.Deprecated))
 		}
-		if !hasParam(params, "stale") {
-			params = append(params, param{Name: "stale", Schema: json.RawMessage(`{"type":"boolean"}`)})
-		}
-		doc.Methods = append(doc.Methods, methodInfo{Name: q.Name, Summary: q.Summary, Params: params, Auth: bearerAuth, Result: resultOf(q.Result)})
 	}
 	for _, o := range h.own() {
-		params, err := namedParams(o.name, json.RawMessage(o.schema))
-		if err != nil {
-			return nil, err
-		}
-		doc.Methods = append(doc.Methods, methodInfo{Name: o.name, Summary: o.summary, Params: params, Auth: o.auth, Result: resultOf(o.result)})
+		doc.add(describeOwn(o))
+	}
+	for _, o := range h.formerOwn() {
+		doc.addDeprecated(describeOwn(o))
+	}
+	if doc.err != nil {
+		return nil, doc.err
 	}
 	for i := range doc.Methods {
 		doc.Methods[i].ParamStructure = "by-name"
 	}
 	sort.Slice(doc.Methods, func(i, j int) bool { return doc.Methods[i].Name < doc.Methods[j].Name })
 	return canon.Marshal(doc)
+}
+
+func (d *document) add(m methodInfo, err error) {
+	d.Methods, d.err = append(d.Methods, m), errors.Join(d.err, err)
+}
+
+func describeKind(k machine.Kind) (methodInfo, error) {
+	m := methodInfo{Name: k.Name, Summary: k.Summary, Params: actionParams(k.Name, k.Schema), Auth: signatureAuth, Result: param{Name: "answer", Schema: answerOf(k.Result)}}
+	for _, by := range k.By {
+		m.By = append(m.By, string(by))
+	}
+	return m, nil
+}
+
+func describeQuery(q machine.Query) (methodInfo, error) {
+	params, err := namedParams(q.Name, q.Schema)
+	if !hasParam(params, "stale") {
+		params = append(params, param{Name: "stale", Schema: json.RawMessage(`{"type":"boolean"}`)})
+	}
+	return methodInfo{Name: q.Name, Summary: q.Summary, Params: params, Auth: bearerAuth, Result: resultOf(q.Result)}, err
+}
+
+func describeOwn(o own) (methodInfo, error) {
+	params, err := namedParams(o.name, json.RawMessage(o.schema))
+	return methodInfo{Name: o.name, Summary: o.summary, Params: params, Auth: o.auth, Result: resultOf(o.result)}, err
 }
 
 // resultOf describes a result; without a schema it may be anything.

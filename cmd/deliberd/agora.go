@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/machine"
 )
 
 func (a *app) agoraCommand() *cobra.Command {
@@ -19,7 +20,8 @@ func (a *app) agoraCommand() *cobra.Command {
 		`  deliberd agora propose --id deploy-42 --action '{"type":"deploy"}' --voters ada,bob,cyd --quorum 2/3 --as ada
   deliberd agora vote ada/deploy-42 yes --as bob
   deliberd agora evaluate ada/deploy-42 --as ada`,
-		a.agoraPropose(), a.agoraVote(), a.agoraDelegate(), a.agoraRevoke(), a.agoraVeto(), a.agoraEvaluate(), a.agoraGet(), a.agoraList(), a.agoraDissents())
+		a.agoraPropose(), a.orFirstForm(a.agoraVote()), a.agoraDelegate(), a.agoraRevoke(), a.orFirstForm(a.agoraVeto()), a.orFirstForm(a.agoraEvaluate()),
+		a.orFirstForm(a.agoraGet()), a.orFirstForm(a.agoraList()), a.orFirstForm(a.agoraDissents()))
 }
 
 func (a *app) agoraPropose() *cobra.Command {
@@ -33,6 +35,9 @@ func (a *app) agoraPropose() *cobra.Command {
 		func([]string) (agora.ProposeBody, error) {
 			if action == "" || quorum == "" || (len(voters) == 0) == (b.Domain == "") {
 				return b, usage("a proposal needs --action, --quorum, and either --voters or --domain")
+			}
+			if strings.Contains(b.ID, "/") {
+				return b, machine.Refuse(machine.CodeMalformed, "give an id without a slash; the round is named PROPOSER/ID", "--id is %q", b.ID)
 			}
 			var err error
 			if b.Action, err = jsonValue("--action", action, false); err != nil {
@@ -62,15 +67,26 @@ holds a grant there, and the quorum must be more than half of them.`
 
 // quorumOf reads "2", "2/3" or "0.5".
 func quorumOf(text string) (agora.Quorum, error) {
-	form := `{"type":"fraction","value":%s}`
-	if strings.Contains(text, "/") {
-		text = strconv.Quote(text)
-	} else if !strings.Contains(text, ".") {
-		form = `{"type":"count","value":%s}`
+	var q agora.Quorum
+	if num, den, ok := strings.Cut(text, "/"); ok {
+		n, numErr := strconv.ParseUint(num, 10, 64)
+		d, denErr := strconv.ParseUint(den, 10, 64)
+		if numErr == nil && denErr == nil {
+			q = agora.Rational(n, d)
+		}
+	} else if n, err := strconv.ParseUint(text, 10, 64); err == nil {
+		q = agora.Count(n)
+	} else if count, err := agora.ParseQuorum([]byte(`{"type":"count","value":` + text + `}`)); err == nil && !strings.Contains(text, ".") {
+		q = count // such as 1e2
+	} else if share, err := strconv.ParseFloat(text, 64); err == nil {
+		q = agora.Fraction(share)
 	}
-	q, err := agora.ParseQuorum(fmt.Appendf(nil, form, text))
+	wire, err := q.MarshalJSON()
+	if err == nil {
+		q, err = agora.ParseQuorum(wire)
+	}
 	if err != nil {
-		return q, usage("--quorum is %s; use a count such as 2, or a fraction such as 2/3 or 0.5", text)
+		return q, usage("--quorum is %q; use a count such as 2, or a fraction such as 2/3 or 0.5", text)
 	}
 	return q, nil
 }
@@ -149,7 +165,7 @@ func (a *app) agoraGet() *cobra.Command {
 func (a *app) agoraList() *cobra.Command {
 	var p agora.ListParams
 	cmd := asks(a, agora.QueryList, "list", "  deliberd agora list --status pending --as ada",
-		func([]string) (agora.ListParams, error) { return p, nil },
+		func([]string) (agora.ListParams, error) { return withCurrentStatus(p) },
 		func(page agora.Page) {
 			var rows [][]string
 			for _, r := range page.Rounds {

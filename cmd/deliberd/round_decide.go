@@ -89,7 +89,10 @@ func (a *app) roundReview() *cobra.Command {
 	cmd := does(a, deliberatic.KindReview, "review ROUND",
 		`  deliberd round review 01JD0000000000000000000000 --winner 01JD0000000000000000000001 --reason "checked on site" --as grace`,
 		func(given []string) (deliberatic.ReviewBody, error) {
-			if none == (winner != "") {
+			if !none && winner == "" {
+				a.deprecated("without --winner the round ends without a verdict; add --none to say so")
+			}
+			if none && winner != "" {
 				return deliberatic.ReviewBody{}, usage("say which position wins with --winner, or that the round ends without a verdict with --none")
 			}
 			return deliberatic.ReviewBody{Round: given[0], Winner: winner, Reason: reason}, nil

@@ -1,4 +1,5 @@
-// Freeze writes the fixtures of one release to internal/releases/testdata/COMMIT.
+// Freeze writes the fixtures of one release to internal/releases/testdata/COMMIT, and
+// its commands, flags, methods and routes to internal/releases/surface/testdata/COMMIT.txt.
 //
 //	go run ./internal/releases/freeze [-binary FILE] [-out DIR] COMMIT
 //
@@ -21,6 +22,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/releases"
+	"github.com/deliberd/deliberd/internal/releases/surface"
 )
 
 func main() {
@@ -94,7 +96,11 @@ func freeze(ctx context.Context, revision, binary, out string) (err error) {
 		pack(dir, result, name)
 	}
 	check(os.WriteFile(filepath.Join(result, releases.ManifestFile), must(releases.Manifest(os.DirFS(result))), 0o644))
+	lists := must(surface.Read(ctx, surface.Binary(r.binary)))
 	log.Printf("writing %s", target)
+	listDir := filepath.Join(out, "..", "surface", "testdata")
+	check(os.MkdirAll(listDir, 0o755))
+	check(lists.Freeze(listDir, commit))
 	return os.CopyFS(target, os.DirFS(result))
 }
 

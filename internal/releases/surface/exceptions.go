@@ -10,8 +10,10 @@ type Exception struct {
 
 // Exceptions are the accepted breaks. The guard fails on one that matches nothing.
 var Exceptions = []Exception{
-	{"7ac96ee", "command deliberd acp submit: lost --quorum int", "in e12b547 it is a string, which takes the same whole numbers"},
-	{"7ac96ee", "command deliberd agent reputation", "not restored yet"},
-	{"7ac96ee", "rpc agora.", "not restored yet"},
-	{"7ac96ee", "rpc cluster.", "not restored yet"},
+	{"7ac96ee", "command deliberd acp submit: lost --quorum int", "e12b547 made it unsigned; a negative quorum was never valid"},
+	{"7ac96ee", "rpc cluster.join: is gone", nodesOnly},
+	{"7ac96ee", "rpc cluster.ready: is gone", nodesOnly},
+	{"7ac96ee", "rpc cluster.address: is gone", nodesOnly},
 }
+
+const nodesOnly = "only nodes send it, and a node of 7ac96ee cannot run the state machine of e12b547; it is refused with advice"

@@ -39,10 +39,10 @@ func (a *app) devCommand() *cobra.Command {
 storage. All state is kept in its data directory, so a restart resumes where the
 cluster stopped.
 
-With --demo, example agents run and narrate a clear and a close Deliberatic round,
-an ACP proposal, an Agora round and a Coalition. With --exit, the cluster then
-stops. Otherwise it keeps running until interrupted, and you can use the agents'
-keys with other commands.`,
+With --demo, example agents run and narrate two Deliberatic rounds (one with a
+clear winner, one contested), an ACP proposal, an Agora round and a Coalition.
+With --exit, the cluster then stops. Otherwise it keeps running until interrupted,
+and you can use the agents' keys with other commands.`,
 		Example: "  deliberd dev --demo --exit\n  deliberd dev --nodes 4 --dir mycluster\n  deliberd dev kill 2 --dir mycluster",
 		Args:    args(),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.dev(cmd.Context(), o) },

@@ -178,9 +178,9 @@ func (a *app) removeCommand() *cobra.Command {
 			fmt.Fprintf(a.out, "asked to remove %s: %d of %d voters' operators\n", r.Node, r.Weight, r.Needed)
 			fmt.Fprintf(a.out, "next, other operators: deliberd approve %s\n", r.Change)
 		})
-	cmd.Long = `Remove a node permanently. You can remove your own observers and joining nodes without
-approval, and only its own operator can remove an observer. Any other removal needs
-the approval of enough operators.
+	cmd.Long = `Remove a node permanently. Removing a voter, or another operator's joining node, needs
+the approval of enough operators. You can remove your own joining nodes and observers
+without approval. You cannot remove another operator's observer.
 
 A voter can be removed only while enough voters are running to sign the change, so
 restore failed voters first.

@@ -40,8 +40,8 @@ func (a *app) simCommand() *cobra.Command {
 		Use:   "sim",
 		Short: "Test PBFT and log attestation against faults in simulated networks",
 		Long: `Simulate networks of replicas under seeded schedules. Messages are dropped, delayed
-and duplicated, views are partitioned, and replicas crash and restart. Up to f
-replicas are Byzantine, each with up to four of these behaviors:
+and duplicated, views are partitioned, and replicas crash and restart. Of n replicas, up
+to f = (n-1)/3 are Byzantine, each with up to four of these behaviors:
 
   ` + strings.Join(kinds[:6], ", ") + `,
   ` + strings.Join(kinds[6:], ", ") + `

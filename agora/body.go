@@ -11,15 +11,15 @@ const MaxVoters = 1000
 
 // ProposeBody is the body of agora.propose. The round is named PROPOSER/ID.
 type ProposeBody struct {
-	ID              string            `json:"id,omitempty" is:"name" maxLength:"128" doc:"Unique among the proposer's rounds, without a slash; the action's id by default. The round is named PROPOSER/ID."`
+	ID              string            `json:"id,omitempty" is:"name" maxLength:"128" doc:"ID that is unique among the proposer's rounds and has no slash; the signed action's ID by default. The round is named PROPOSER/ID."`
 	Action          json.RawMessage   `json:"action" type:"object" doc:"What is to be done if the round approves."`
-	Voters          []string          `json:"voters,omitempty" is:"principal" minItems:"1" maxItems:"1000" uniqueItems:"true" code:"invalid_proposal" doc:"Who votes. The proposer does so only if named."`
-	Weights         map[string]uint64 `json:"weights,omitempty" minimum:"1" maximum:"1000000" doc:"What voters count between yes and no, 1 by default. The quorum counts each as one."`
-	Domain          string            `json:"domain,omitempty" is:"domain" doc:"Instead of voters: everybody who holds a grant in this domain when the round opens. More than half of them must vote."`
-	Vetoers         []string          `json:"vetoers,omitempty" is:"principal" maxItems:"100" uniqueItems:"true" code:"invalid_proposal" doc:"Who may stop the round, whatever the votes."`
+	Voters          []string          `json:"voters,omitempty" is:"principal" minItems:"1" maxItems:"1000" uniqueItems:"true" code:"invalid_proposal" doc:"IDs of the voters. The proposer votes only if listed."`
+	Weights         map[string]uint64 `json:"weights,omitempty" minimum:"1" maximum:"1000000" doc:"Weight of each voter when yes and no are compared; 1 by default. The quorum counts each voter once."`
+	Domain          string            `json:"domain,omitempty" is:"domain" doc:"Alternative to voters: all grant holders in this domain when the round opens. More than half of them must vote."`
+	Vetoers         []string          `json:"vetoers,omitempty" is:"principal" maxItems:"100" uniqueItems:"true" code:"invalid_proposal" doc:"IDs of the principals that may veto the round, regardless of the votes."`
 	Quorum          Quorum            `json:"quorum" code:"invalid_proposal"`
-	TimeoutMS       int64             `json:"timeoutMs,omitempty" minimum:"1" maximum:"315360000000" doc:"Milliseconds to vote. A round whose quorum is not met by then is timed-out."`
-	AutoEvaluate    bool              `json:"autoEvaluate,omitempty" doc:"Evaluate after every vote and veto."`
+	TimeoutMS       int64             `json:"timeoutMs,omitempty" minimum:"1" maximum:"315360000000" doc:"Time limit for voting, in milliseconds. A round that has not reached its quorum by then ends as timed-out."`
+	AutoEvaluate    bool              `json:"autoEvaluate,omitempty" doc:"Evaluate the round after every vote and veto."`
 	AllowDelegation bool              `json:"allowDelegation,omitempty" doc:"Let voters delegate to each other. One key may then cast many votes."`
 	_               struct{}          `atMostOne:"voters,domain;weights,domain" atLeastOne:"voters,domain"`
 }
@@ -38,7 +38,7 @@ func (b ProposeBody) Check() error {
 type VoteBody struct {
 	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose answers."`
 	Choice  Choice `json:"choice" enum:"yes,no,abstain" code:"invalid_choice"`
-	Reason  string `json:"reason,omitempty" maxLength:"1024" doc:"Why; a no and an abstention are kept with it in the dissent log."`
+	Reason  string `json:"reason,omitempty" maxLength:"1024" doc:"Reason for the vote. For a no or an abstention, it is recorded in the dissent log."`
 }
 
 // DelegateBody is the body of agora.delegate.

@@ -105,10 +105,10 @@ func (s *step) logDissent(r *record, all []Dissent) error {
 // DissentsParams are the parameters of agora.dissents. Without a round and an agent it
 // reads the whole log, the oldest first.
 type DissentsParams struct {
-	RoundID string   `json:"roundId,omitempty" is:"line" minLength:"1" maxLength:"257" doc:"Of this round, PROPOSER/ID: vetoes first."`
-	AgentID string   `json:"agentId,omitempty" is:"principal" doc:"Of this agent, the oldest first."`
-	After   string   `json:"after,omitempty" pattern:"^([0-9a-f]{2})+$" doc:"What next said."`
-	Limit   int      `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"At most this many, 50 by default."`
+	RoundID string   `json:"roundId,omitempty" is:"line" minLength:"1" maxLength:"257" doc:"Only dissents in this round (PROPOSER/ID), vetoes first."`
+	AgentID string   `json:"agentId,omitempty" is:"principal" doc:"Only dissents by this agent, oldest first."`
+	After   string   `json:"after,omitempty" pattern:"^([0-9a-f]{2})+$" doc:"Pagination cursor: the next field of the previous page."`
+	Limit   int      `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"Maximum number of results; 50 by default."`
 	_       struct{} `atMostOne:"roundId,agentId"`
 }
 

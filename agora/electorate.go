@@ -19,11 +19,11 @@ const (
 // Origin is which round something is about, who opened it and who chose its
 // voters: what one wants to know before one relies on an approval.
 type Origin struct {
-	RoundID         string     `json:"roundId" doc:"PROPOSER/ID."`
+	RoundID         string     `json:"roundId" doc:"Name of the round, PROPOSER/ID."`
 	ProposerID      string     `json:"proposerId"`
 	Electorate      Electorate `json:"electorate" enum:"named-by-proposer,grant-holders" doc:"Who chose the voters: the proposer, or the grants in the domain."`
 	Domain          string     `json:"domain,omitempty"`
-	AllowDelegation bool       `json:"allowDelegation,omitempty" doc:"One voter may have cast the votes of many."`
+	AllowDelegation bool       `json:"allowDelegation,omitempty" doc:"Delegation is allowed, so one voter may have cast several votes."`
 }
 
 // proposal checks what is proposed and fixes who votes and vetoes.

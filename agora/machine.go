@@ -15,19 +15,19 @@ var (
 
 // The kinds of action.
 var (
-	KindPropose  = machine.DeclareAction(table, "propose", speakers, "Open a round on an action, with voters, a quorum, and perhaps vetoers and a timeout.", (*step).propose)
-	KindVote     = machine.DeclareAction(table, "vote", speakers, "Vote yes, no or abstain; the last vote counts.", (*step).vote)
-	KindDelegate = machine.DeclareAction(table, "delegate", speakers, "Let another voter's choice count for you, unless you vote yourself.", (*step).delegate)
-	KindRevoke   = machine.DeclareAction(table, "revoke", speakers, "Take back your delegation in a round.", (*step).revoke)
-	KindVeto     = machine.DeclareAction(table, "veto", speakers, "Stop a round, with a reason, whatever the votes.", (*step).veto, machine.Binding)
-	KindEvaluate = machine.DeclareAction(table, "evaluate", speakers, "Resolve a round if a veto or its quorum applies.", (*step).evaluate, machine.Binding)
+	KindPropose  = machine.DeclareAction(table, "propose", speakers, "Open a round to vote on an action, with voters, a quorum, and optional vetoers and timeout.", (*step).propose)
+	KindVote     = machine.DeclareAction(table, "vote", speakers, "Vote yes, no or abstain; your most recent vote counts.", (*step).vote)
+	KindDelegate = machine.DeclareAction(table, "delegate", speakers, "Delegate your vote to another voter; a vote of your own overrides the delegation.", (*step).delegate)
+	KindRevoke   = machine.DeclareAction(table, "revoke", speakers, "Revoke your delegation in a round.", (*step).revoke)
+	KindVeto     = machine.DeclareAction(table, "veto", speakers, "Veto a round with a reason, regardless of the votes.", (*step).veto, machine.Binding)
+	KindEvaluate = machine.DeclareAction(table, "evaluate", speakers, "Resolve a round if it has been vetoed or has reached its quorum.", (*step).evaluate, machine.Binding)
 )
 
 // The queries.
 var (
 	QueryGet      = machine.DeclareQuery(table, "get", "Show a round with its votes, vetoes and resolution.", (*step).get)
-	QueryList     = machine.DeclareQuery(table, "list", "List rounds by name, by status or outcome if given.", (*step).list)
-	QueryDissents = machine.DeclareQuery(table, "dissents", "Read the dissent log: of all rounds, of one, or of an agent.", (*step).dissents)
+	QueryList     = machine.DeclareQuery(table, "list", "List rounds in name order, optionally filtered by status or outcome.", (*step).list)
+	QueryDissents = machine.DeclareQuery(table, "dissents", "List dissents, optionally of one round or one agent.", (*step).dissents)
 )
 
 // Machine is Agora as a replicated state machine, named "agora". It has no

@@ -52,8 +52,8 @@ func pageSize(limit int) int { return cmp.Or(limit, defaultPage) }
 type ListParams struct {
 	Status  Status   `json:"status,omitempty" enum:"pending,resolved"`
 	Outcome Outcome  `json:"outcome,omitempty" enum:"approved,rejected,vetoed,timed-out"`
-	After   string   `json:"after,omitempty" is:"line" minLength:"1" maxLength:"257" doc:"What next said."`
-	Limit   int      `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"At most this many, 50 by default."`
+	After   string   `json:"after,omitempty" is:"line" minLength:"1" maxLength:"257" doc:"Pagination cursor: the next field of the previous page."`
+	Limit   int      `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"Maximum number of results; 50 by default."`
 	_       struct{} `atMostOne:"status,outcome"`
 }
 

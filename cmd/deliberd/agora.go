@@ -16,7 +16,7 @@ import (
 )
 
 func (a *app) agoraCommand() *cobra.Command {
-	return group("agora", "Agora: propose, vote, veto, evaluate",
+	return group("agora", "Agora: decide by vote, with quorums and vetoes",
 		`  deliberd agora propose --id deploy-42 --action '{"type":"deploy"}' --voters ada,bob,cyd --quorum 2/3 --as ada
   deliberd agora vote ada/deploy-42 yes --as bob
   deliberd agora evaluate ada/deploy-42 --as ada`,
@@ -48,20 +48,22 @@ func (a *app) agoraPropose() *cobra.Command {
 			b.Quorum, err = quorumOf(quorum)
 			return b, err
 		}, a.agoraDone)
-	cmd.Long = `Open a round on an action. It is named after who opens it: ada's round deploy-42
-is ada/deploy-42. --quorum is a count ("2") or a share of all voters ("2/3",
-"0.5"). A voter may carry a weight: "ada:3". With --domain everybody votes who
-holds a grant there, and the quorum must be more than half of them.`
+	cmd.Long = `Open a round to vote on an action. The round's name starts with its proposer: ada's
+round deploy-42 is ada/deploy-42.
+
+--quorum is the number of voters that must vote ("2") or their share of all voters
+("2/3", "0.5"). A voter may have a weight, as in "ada:3". With --domain, the voters
+are all grant holders in that domain, and the quorum must be more than half of them.`
 	f := cmd.Flags()
-	f.StringVar(&b.ID, "id", "", "id among your rounds, such as deploy-42 (default: the action's id)")
-	f.StringVar(&action, "action", "", "what is proposed: a JSON object, or @FILE")
-	f.StringSliceVar(&voters, "voters", nil, "who votes; ID or ID:WEIGHT")
-	f.StringVar(&b.Domain, "domain", "", "instead of --voters: who holds a grant in this domain")
-	f.StringSliceVar(&b.Vetoers, "vetoers", nil, "who may veto")
-	f.StringVar(&quorum, "quorum", "", "2, 2/3 or 0.5")
-	f.DurationVar(&deadline, "deadline", 0, "time to vote, such as 10m")
-	f.BoolVar(&b.AutoEvaluate, "auto", false, "evaluate after every vote and veto")
-	f.BoolVar(&b.AllowDelegation, "allow-delegation", false, "let voters delegate to each other")
+	f.StringVar(&b.ID, "id", "", "round ID, unique among your rounds, such as deploy-42 (default: the ID of the signed action)")
+	f.StringVar(&action, "action", "", "the proposed action: a JSON object or @FILE (required)")
+	f.StringSliceVar(&voters, "voters", nil, "voters, each as ID or ID:WEIGHT")
+	f.StringVar(&b.Domain, "domain", "", "use all grant holders in this domain as voters, instead of --voters")
+	f.StringSliceVar(&b.Vetoers, "vetoers", nil, "IDs of the principals that may veto")
+	f.StringVar(&quorum, "quorum", "", "votes needed: a count such as 2, or a fraction such as 2/3 or 0.5 (required)")
+	f.DurationVar(&deadline, "deadline", 0, "time limit for voting, such as 10m (default: none)")
+	f.BoolVar(&b.AutoEvaluate, "auto", false, "evaluate the round after every vote and veto")
+	f.BoolVar(&b.AllowDelegation, "allow-delegation", false, "let voters delegate their votes to each other")
 	return cmd
 }
 
@@ -113,7 +115,7 @@ func (a *app) agoraVote() *cobra.Command {
 			b.RoundID, b.Choice = given[0], agora.Choice(given[1])
 			return b, nil
 		}, a.agoraDone)
-	cmd.Flags().StringVar(&b.Reason, "reason", "", "why")
+	cmd.Flags().StringVar(&b.Reason, "reason", "", "reason for the vote")
 	return cmd
 }
 
@@ -148,7 +150,7 @@ func (a *app) agoraVeto() *cobra.Command {
 			b.RoundID = given[0]
 			return b, nil
 		}, a.agoraDone)
-	cmd.Flags().StringVar(&b.Reason, "reason", "", "why")
+	cmd.Flags().StringVar(&b.Reason, "reason", "", "reason for the veto (required)")
 	return cmd
 }
 
@@ -174,8 +176,8 @@ func (a *app) agoraList() *cobra.Command {
 			table(a.out, "no rounds", []string{"ROUND", "STATUS", "TALLY", "VOTERS"}, rows)
 			more(a.out, page.Next)
 		})
-	cmd.Flags().StringVar((*string)(&p.Status), "status", "", "pending or resolved")
-	cmd.Flags().StringVar((*string)(&p.Outcome), "outcome", "", "approved, rejected, vetoed or timed-out")
+	cmd.Flags().StringVar((*string)(&p.Status), "status", "", "filter by status: pending or resolved")
+	cmd.Flags().StringVar((*string)(&p.Outcome), "outcome", "", "filter by outcome: approved, rejected, vetoed or timed-out")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }
@@ -197,8 +199,8 @@ func (a *app) agoraDissents() *cobra.Command {
 			table(a.out, "no dissents"+yes(page.Pending, " yet: the round is pending, and they are logged when it resolves"), []string{"ROUND", "WHO", "DISSENT", "OUTCOME", "REASON"}, rows)
 			more(a.out, page.Next)
 		})
-	cmd.Flags().StringVar(&p.RoundID, "round", "", "of this round")
-	cmd.Flags().StringVar(&p.AgentID, "agent", "", "of this agent")
+	cmd.Flags().StringVar(&p.RoundID, "round", "", "only dissents in this round")
+	cmd.Flags().StringVar(&p.AgentID, "agent", "", "only dissents by this agent")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }

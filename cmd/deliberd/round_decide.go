@@ -55,16 +55,17 @@ func (a *app) roundConfirm() *cobra.Command {
 			}
 			return body, nil
 		}, a.roundStands)
-	cmd.Long = `Confirm or reject the proposed winner. Without --winner the confirmation is for
-the winner and the outcome that the round shows now. While a round collects,
---standing (position ids) or --answer leaves a confirmation that counts as soon
-as one of them is the clear winner.`
+	cmd.Long = `Confirm or reject the proposed winner. Without --winner, the confirmation applies to
+the winner and outcome that the round currently shows.
+
+During the collecting phase, --standing (position IDs) or --answer confirms in
+advance. That confirmation counts as soon as one of them is the clear winner.`
 	f := cmd.Flags()
-	f.StringVar(&winner, "winner", "", "position to confirm or reject (default: the one proposed)")
-	f.BoolVar(&reject, "reject", false, "reject instead")
-	f.StringSliceVar(&standing, "standing", nil, "positions confirmed ahead")
-	f.StringArrayVar(&answers, "answer", nil, "answers confirmed ahead: JSON or plain text; repeat it")
-	f.DurationVar(&life, "for", 10*time.Minute, "how long a standing confirmation holds")
+	f.StringVar(&winner, "winner", "", "ID of the position to confirm or reject (default: the proposed winner)")
+	f.BoolVar(&reject, "reject", false, "reject the winner instead of confirming it")
+	f.StringSliceVar(&standing, "standing", nil, "IDs of positions to confirm in advance")
+	f.StringArrayVar(&answers, "answer", nil, "an answer to confirm in advance, as JSON or plain text (repeatable)")
+	f.DurationVar(&life, "for", 10*time.Minute, "how long a confirmation given in advance is valid")
 	return cmd
 }
 
@@ -97,9 +98,9 @@ func (a *app) roundReview() *cobra.Command {
 			}
 			return deliberatic.ReviewBody{Round: given[0], Winner: winner, Reason: reason}, nil
 		}, a.roundStands)
-	cmd.Flags().StringVar(&winner, "winner", "", "id of the position that wins")
-	cmd.Flags().BoolVar(&none, "none", false, "nothing wins: the round ends without a verdict")
-	cmd.Flags().StringVar(&reason, "reason", "", "why")
+	cmd.Flags().StringVar(&winner, "winner", "", "ID of the winning position")
+	cmd.Flags().BoolVar(&none, "none", false, "end the round without a verdict")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason for the decision")
 	return cmd
 }
 
@@ -124,16 +125,18 @@ func (a *app) roundOutcome() *cobra.Command {
 			}
 			return body, err
 		}, a.roundStands)
-	cmd.Long = `Tell what turned out right, so that ratings and calibrations learn from it. Each
-position and each dissent is settled once: whoever tells first is heard. Operators,
-reviewers and humans with a grant in the domain tell it, and agents that the round
-names as evaluators or that hold a grant "evaluation.DOMAIN"; nobody who took part.`
+	cmd.Long = `Report which answer proved correct, to update ratings and calibration. Each position
+and each dissent is settled once, by the first report that covers it.
+
+Operators, reviewers and humans with a grant in the domain may report. So may agents
+that the round names as evaluators or that hold the grant "evaluation.DOMAIN". The
+round's participants may not.`
 	f := cmd.Flags()
-	f.StringVar(&answer, "answer", "", "the right answer: JSON or plain text")
-	f.BoolVar(&unstated, "unstated", false, "no position gave that answer: all were wrong")
-	f.StringSliceVar(&results, "result", nil, "instead, how single positions did: POSITION=right or POSITION=wrong")
-	f.StringSliceVar(&vindicated, "vindicated", nil, "dissenters who were right")
-	f.StringVar(&source, "source", "", "tool, evaluation or adjudication (default: adjudication)")
-	f.StringVar(&reference, "reference", "", "on what it rests, such as the address of a report")
+	f.StringVar(&answer, "answer", "", "the correct answer, as JSON or plain text")
+	f.BoolVar(&unstated, "unstated", false, "no position gave that answer, so all positions were wrong")
+	f.StringSliceVar(&results, "result", nil, "result of one position, instead of --answer: POSITION=right or POSITION=wrong")
+	f.StringSliceVar(&vindicated, "vindicated", nil, "IDs of dissenters who proved correct")
+	f.StringVar(&source, "source", "", "how the outcome was established: tool, evaluation or adjudication (default adjudication)")
+	f.StringVar(&reference, "reference", "", "supporting reference, such as the URL of a report; required for tool and evaluation")
 	return cmd
 }

@@ -1,0 +1,77 @@
+package main
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// jargon maps words that a new reader would not understand to the field's own terms.
+var jargon = map[string]string{
+	`doors?`:                         "HTTP API",
+	`guilty|proofs? of guilt`:        "equivocation",
+	`liars?|hostile`:                 "Byzantine",
+	`muted?`:                         "has signing disabled",
+	`dumps?`:                         "signed snapshot",
+	`strangers?`:                     "unauthenticated client",
+	`newcomers?`:                     "joining node",
+	`folders?`:                       "directory",
+	`answers for`:                    "owns or manages",
+	`an ask|one's|he|his|him`:        "a request, your or they",
+	`stamps?|falls due`:              "timestamp or expires",
+	`believes?`:                      "trust",
+	`takes? (it )?back|hand(ed)? in`: "withdraw or submit",
+	`go(es)? on`:                     "continue",
+	`speaks?`:                        "supports or connects",
+	`stands in`:                      "is included in",
+	`for ever`:                       "permanently",
+}
+
+// helpTexts returns all help of the visible commands, methods and settings, by where it appears.
+func helpTexts() map[string]string {
+	texts := map[string]string{"deliberd.yaml": configText(defaults())}
+	for method, d := range declared {
+		texts["summary of "+method] = d.summary
+	}
+	var walk func(c *cobra.Command)
+	walk = func(c *cobra.Command) {
+		path := c.CommandPath()
+		texts["summary of "+path] = c.Short
+		texts["help of "+path] = c.Use + "\n" + c.Long + "\n" + c.Example
+		for _, g := range c.Groups() {
+			texts["title of group "+g.ID] = g.Title
+		}
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			if !f.Hidden {
+				texts[path+" --"+f.Name] = f.Usage
+			}
+		})
+		for _, sub := range c.Commands() {
+			if sub.IsAvailableCommand() {
+				walk(sub)
+			}
+		}
+	}
+	walk((&app{}).root())
+	return texts
+}
+
+func TestHelpIsCompleteAndFreeOfJargon(t *testing.T) {
+	t.Parallel()
+	texts := helpTexts()
+	for where, text := range texts {
+		if text == "" {
+			t.Errorf("%s is empty, want a description", where)
+		}
+	}
+	for words, plain := range jargon {
+		pattern := regexp.MustCompile(`(?i)\b(` + words + `)\b`)
+		for where, text := range texts {
+			if found := pattern.FindString(text); found != "" {
+				t.Errorf("%s says %q, want %q", where, found, plain)
+			}
+		}
+	}
+}

@@ -15,6 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/registry"
@@ -25,7 +26,7 @@ var closeCluster = func() {}
 // cluster is one node that all tests share, each with agents of its own.
 var cluster = sync.OnceValue(func() *embedded.Cluster {
 	dir := must(os.MkdirTemp("", "deliberd-agent-"))
-	c := must(embedded.Start(context.Background(), embedded.Config{Nodes: 1, Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}))
+	c := must(embedded.Start(context.Background(), embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}))
 	closeCluster = func() {
 		http.DefaultClient.CloseIdleConnections()
 		c.Close()

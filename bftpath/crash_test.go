@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/disk/disktest"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -89,10 +90,11 @@ func (t *tee) Read(b []byte) (int, error) {
 // A crash comes at every change of the disk in a key's life, and takes away what
 // it can. Whatever may have been sent is still known, or the key cannot sign.
 func TestACrashAtAnyWriteLosesNothingThatAKeyHasSigned(t *testing.T) {
-	for _, loss := range disktest.Losses {
-		for _, then := range []string{"signs on", "stays mute", "is erased unopened"} {
-			crashes := 0
-			for crashed := true; crashed; crashes++ {
+	for i, loss := range disktest.Losses {
+		for j, then := range []string{"signs on", "stays mute", "is erased unopened"} {
+			step := testmode.Size(9, 1)
+			crashes := (3*i + j) % step // the nine cases of the short form crash at each change once
+			for crashed := true; crashed; crashes += step {
 				d := disktest.New(t)
 				d.CrashAfter(crashes)
 				k := &keyLife{dir: filepath.Join(d.Dir(), "attest")}

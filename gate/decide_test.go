@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -170,9 +171,7 @@ func TestAProposalOfACPDecidesACall(t *testing.T) {
 }
 
 func TestAHumanWhoStaysSilentApprovesNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the gate's patience to end")
-	}
+	testmode.LongOnly(t) // the gate waits 15 s beyond the timeout
 	l := newCluster(t, 1).gate(t, "timeout: 1s, acp: {domain: ops.files, human: true}").connect(nil)
 	l.call(t.Context(), tool("write", `{}`)).want(t, gate.CodeUndecided, "within 1s")
 	l.wantCalls(0)

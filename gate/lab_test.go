@@ -24,6 +24,7 @@ import (
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/gate/transport"
 	"github.com/deliberd/deliberd/internal/demo"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
 )
@@ -59,7 +60,7 @@ type cluster struct {
 
 func newCluster(t *testing.T, nodes int) *cluster {
 	t.Parallel()
-	c := &cluster{must(embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})), map[string]*client.Identity{}}
+	c := &cluster{must(embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Timing: testcluster.Timing(nodes), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})), map[string]*client.Identity{}}
 	t.Cleanup(func() { c.Close() })
 	if err := demo.Cast(t.Context(), c.Cluster, c.members); err != nil {
 		t.Fatal(err)

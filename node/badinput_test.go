@@ -17,6 +17,7 @@ import (
 )
 
 func TestBadInputIsRefusedWithACodeASentenceAndAFixAndChangesNothing(t *testing.T) {
+	t.Parallel()
 	y := newFixture(t)
 	for name, check := range map[string]func(*testing.T, *fixture){
 		"at the door": badAtTheDoor, "by the state machine": badForTheStateMachine, "by who may send it": notYours,
@@ -227,6 +228,7 @@ func notYours(t *testing.T, y *fixture) {
 }
 
 func TestAnInvitationThatIsUsedOrExpiredIsRefusedThroughThePublicDoorToo(t *testing.T) {
+	t.Parallel()
 	y := &fixture{solo: founded(t)}
 	y.start()
 	used, expired, open := y.invite(membership.RoleObserver, time.Hour), y.invite(membership.RoleObserver, time.Millisecond), y.invite(membership.RoleObserver, time.Hour)

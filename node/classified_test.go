@@ -12,6 +12,7 @@ import (
 )
 
 func TestWhatIsClassifiedLeavesTheNodeForThoseWhoAreClearedOnly(t *testing.T) {
+	t.Parallel()
 	y := &fixture{solo: founded(t), agents: map[string]*client.Identity{}}
 	y.start()
 	for _, name := range []string{"ada", "ben", "cyd"} {

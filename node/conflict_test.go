@@ -54,6 +54,7 @@ func TestACertificateIsHandedInUntilItIsTakenRefusedOrNotWanted(t *testing.T) {
 // Rounds that wait for the new voters are frozen again; their old instances would
 // go on sending for ever.
 func TestTheInstancesOfAnEndedEpochAreForgotten(t *testing.T) {
+	t.Parallel()
 	s := founded(t)
 	s.start()
 	round := deliberatic.FrozenRound{Round: "01KE0000000000000000000001", Freeze: deliberatic.Freeze{Epoch: 1}}

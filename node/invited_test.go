@@ -14,6 +14,7 @@ import (
 // Whoever finds or steals an invitation reads nothing of the cluster with it,
 // neither its state nor its log, before a node has joined by it.
 func TestAnUnusedInvitationReadsNothing(t *testing.T) {
+	t.Parallel()
 	s := founded(t)
 	s.start()
 	inv := s.invite(membership.RoleObserver, time.Hour)
@@ -42,6 +43,7 @@ func TestAnUnusedInvitationReadsNothing(t *testing.T) {
 }
 
 func TestAJoinWhoseAnswerWasLostIsFinishedLater(t *testing.T) {
+	t.Parallel()
 	s := founded(t)
 	s.start()
 	inv, cfg := s.invite(membership.RoleObserver, time.Hour), Config{Dir: t.TempDir()}

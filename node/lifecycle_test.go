@@ -10,6 +10,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -37,6 +38,7 @@ import (
 const patience = 3 * time.Minute
 
 func TestMain(m *testing.M) {
+	flag.Set("test.parallel", "4") // most of a test's time is waiting
 	code := m.Run()
 	http.DefaultTransport.(*http.Transport).CloseIdleConnections()
 	// go-libp2p's identify keeps a goroutine of a global LRU for the life of a process.
@@ -226,6 +228,7 @@ func cannotStart(t testing.TB, cfg Config, code string) {
 }
 
 func TestARunningNodeKeepsItsFolderAndPortsToItself(t *testing.T) {
+	t.Parallel()
 	s := founded(t)
 	s.start()
 	before, head := s.machines(), s.head()
@@ -249,6 +252,7 @@ func TestARunningNodeKeepsItsFolderAndPortsToItself(t *testing.T) {
 }
 
 func TestANodeDoesNotStartWhereItDoesNotBelong(t *testing.T) {
+	t.Parallel()
 	s, other := founded(t), founded(t)
 	s.start()
 	before, head := s.machines(), s.head()
@@ -335,6 +339,7 @@ func TestAFolderIsFoundedOnceAndForTheNodeThatTheGenesisNames(t *testing.T) {
 }
 
 func TestANodeThatLostItsJournalSignsNothingAndSaysSo(t *testing.T) {
+	t.Parallel()
 	s := founded(t)
 	s.start()
 	if s.node.bft == nil {
@@ -370,6 +375,7 @@ func (s *solo) stranger(t testing.TB) Config {
 }
 
 func TestAnInvitationAdmitsOneNodeOnceInTimeAndToItsCluster(t *testing.T) {
+	t.Parallel()
 	s := founded(t)
 	s.start()
 	used, withdrawn, expired, open := s.invite(membership.RoleObserver, time.Hour), s.invite(membership.RoleObserver, time.Hour), s.invite(membership.RoleObserver, time.Millisecond), s.invite(membership.RoleObserver, time.Hour)
@@ -423,6 +429,7 @@ func TestAnInvitationAdmitsOneNodeOnceInTimeAndToItsCluster(t *testing.T) {
 }
 
 func TestARemovedNodesFolderCannotJoinAgain(t *testing.T) {
+	t.Parallel()
 	s := founded(t)
 	s.start()
 	inv, gone := s.invite(membership.RoleObserver, time.Hour), s.stranger(t)

@@ -6,6 +6,7 @@ import (
 )
 
 func TestWhatIsOpenIsCountedByProtocol(t *testing.T) {
+	t.Parallel()
 	y := newFixture(t)
 	y.node.takeSample()
 	want := map[string]int{"acp": 1, "agora": 0, "bounce": 0, "deliberatic": 2} // of these one collects and one is frozen

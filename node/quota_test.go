@@ -33,6 +33,7 @@ func (y *fixture) ordered() (actions, refused int) {
 // A rogue sends far more than its quota through many connections at once, faster
 // than anything is applied.
 func TestARoguesExcessIsNeverOrdered(t *testing.T) {
+	t.Parallel()
 	y := newFixture(t)
 	y.do("op", "registry.quota", registry.SetQuota{Principal: "ben", Quota: &machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 10}})
 	before, refusedBefore := y.ordered()

@@ -89,6 +89,7 @@ func TestAReaderWhoGoesGivesUpHisPlace(t *testing.T) {
 }
 
 func TestAReadEndsWhenItsTimeIsUp(t *testing.T) {
+	t.Parallel()
 	y := founded(t)
 	y.start()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

@@ -25,7 +25,7 @@ import (
 )
 
 // atOnce is how many tests run at once: most of a test's time is waiting for elections.
-var atOnce = "6"
+var atOnce = "12"
 
 func TestMain(m *testing.M) {
 	flag.Set("test.parallel", atOnce)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/acphttp"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/registry"
@@ -43,7 +44,7 @@ type lab struct {
 }
 
 func TestAtANode(t *testing.T) {
-	cluster := must(embedded.Start(t.Context(), embedded.Config{Nodes: 1, Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}))
+	cluster := must(embedded.Start(t.Context(), embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}))
 	defer cluster.Close()
 	l := lab{t, cluster, map[string]string{"forger": "a.b.c"}}
 	for id, kind := range map[string]machine.PrincipalKind{"ada": machine.Agent, "ben": machine.Agent, "cyd": machine.Agent, "kim": machine.Human, "lee": machine.Human} {

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -25,11 +26,12 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/testmode"
 )
 
 // span is how long the cluster is measured in peace, and again under attack.
-// Three seconds show that it holds; a minute measures: -args -span 1m.
-var span = flag.Duration("span", 3*time.Second, "how long TestAnHonestClientIsServedUnderAttack measures")
+// Seconds show that it holds; a minute measures: -args -span 1m.
+var span = flag.Duration("span", 0, "how long TestAnHonestClientIsServedUnderAttack measures; 0: 0.5s, or 3s with DELIBERD_LONG=1")
 
 // attackEnv makes this test program the attackers: they run in a process of
 // their own at the lowest priority, since all share the machine.
@@ -54,7 +56,8 @@ func TestAnHonestClientIsServedUnderAttack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	peace := writes(t, honest)
+	span := cmp.Or(*span, testmode.Size(500*time.Millisecond, 3*time.Second))
+	peace := writes(t, honest, span)
 
 	attack := exec.Command(os.Args[0], "-test.run=^TestAttackers$", "-test.timeout=1h")
 	attack.Env = append(os.Environ(), attackEnv+"="+strings.Join(urls, " "), "DELIBERD_TEST_VICTIM="+filepath.Join(l.dir, "keys", "ben.json"))
@@ -77,8 +80,8 @@ func TestAnHonestClientIsServedUnderAttack(t *testing.T) {
 		}
 	}()
 	time.Sleep(time.Second) // they open their connections
-	war := writes(t, honest)
-	t.Logf("%d writes in %s of peace, %d under attack: %.2f", peace, *span, war, float64(war)/float64(peace))
+	war := writes(t, honest, span)
+	t.Logf("%d writes in %s of peace, %d under attack: %.2f", peace, span, war, float64(war)/float64(peace))
 	for _, p := range ps {
 		held := resident(t, p.cmd.Process.Pid)
 		t.Logf("%s holds %d MiB", filepath.Base(p.dir), held>>20)
@@ -101,9 +104,9 @@ func decide(ctx context.Context, c *client.Client, id string) (string, error) {
 }
 
 // writes decides rounds one after the other, each acknowledged, and counts them.
-func writes(t *testing.T, c *client.Client) (n int) {
+func writes(t *testing.T, c *client.Client, span time.Duration) (n int) {
 	t.Helper()
-	for end := time.Now().Add(*span); time.Now().Before(end); n++ {
+	for end := time.Now().Add(span); time.Now().Before(end); n++ {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		_, err := decide(ctx, c, "")
 		cancel()

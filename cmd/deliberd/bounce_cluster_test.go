@@ -19,8 +19,8 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/demo"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/node/embedded"
-	"github.com/deliberd/deliberd/raftpath"
 )
 
 const labGenesis = "--trust=lab/node1/genesis.json"
@@ -34,9 +34,8 @@ type bounceLab struct {
 
 func newBounceLab(t *testing.T, nodes int) bounceLab {
 	l, cast := bounceLab{shell: bounceShell(t)}, map[string]*client.Identity{}
-	timing := raftpath.Timing{Heartbeat: 800 * time.Millisecond, Election: 800 * time.Millisecond, Lease: 700 * time.Millisecond}
 	var err error
-	if l.cluster, err = embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Timing: timing, Dir: filepath.Join(l.dir, "lab"), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}); err != nil {
+	if l.cluster, err = embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Timing: testcluster.Timing(nodes), Dir: filepath.Join(l.dir, "lab"), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.cluster.Close() })
@@ -97,6 +96,9 @@ func (l bounceLab) read(name string) string {
 }
 
 func TestAReplicatedBounceOutlivesItsLeaderAndEndsAsALocalOneDoes(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
 	l := newBounceLab(t, 4)
 	l.playThroughLeaderKill()
 	l.ok("bounce", "run", "contract.md", "--passes", "4", "--agent", "ada=sh stubborn.sh", "--agent", "ben=sh rulebreaker.sh", "--run-dir", "local")
@@ -138,6 +140,9 @@ func TestAReplicatedBounceOutlivesItsLeaderAndEndsAsALocalOneDoes(t *testing.T) 
 }
 
 func TestAReplicatedBounceSurvivesABrokenCommandAndProvesAnAbort(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
 	l := newBounceLab(t, 1)
 	exitsWith := func(code string, line ...string) {
 		t.Helper()

@@ -21,6 +21,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/node"
 )
 
@@ -90,6 +91,7 @@ func (l *lab) besieged(attack string) ([]*proc, hostile) {
 // TestOneHostileVoterStopsNobody runs three honest nodes and a hostile one. While
 // it attacks, people at the honest nodes write and have contested rounds decided.
 func TestOneHostileVoterStopsNobody(t *testing.T) {
+	testmode.LongOnly(t)
 	l := newLab(t)
 	names := strings.Split(*only, ",")
 	ps, evil := l.besieged(names[0])
@@ -133,6 +135,7 @@ func TestOneHostileVoterStopsNobody(t *testing.T) {
 // disagree, and every honest node says that it has another log, and sends its clients away,
 // or stops because the others have signed one together.
 func TestALogThatTheLeaderForksIsSeenAndNeverAttested(t *testing.T) {
+	testmode.LongOnly(t)
 	l := newLab(t)
 	ps, evil := l.besieged("seize")
 	honest := ps[:3]

@@ -11,6 +11,9 @@ import (
 )
 
 func TestStrangersComeInFromTheCommandLine(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
 	s := newShell(t)
 	cluster := oneNode(t)
 	admin := func(args ...string) []string {

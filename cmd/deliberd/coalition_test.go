@@ -287,6 +287,9 @@ func TestAnOpenerPlansFromTheCommandLine(t *testing.T) {
 }
 
 func TestAHostIsTestedFromTheCommandLine(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
 	s := newShell(t)
 	_, url := hostOf(s)
 	s.fails(exitRefused, "unauthenticated", "coalition", "conform", "--node", url, "--admin-token-file", s.write("wrong", "wrong"))

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -15,9 +16,10 @@ import (
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testmode"
 )
 
-var kills = flag.Int("kills", 3, "how many nodes TestNothingAcknowledgedIsLostToKills kills; a release needs 20")
+var kills = flag.Int("kills", 0, "how many nodes TestNothingAcknowledgedIsLostToKills kills; 0: one, or three with DELIBERD_LONG=1; a release needs 20")
 
 // TestNothingAcknowledgedIsLostToKills kills a node at random under load, and
 // starts it again, over and over.
@@ -57,7 +59,7 @@ func TestNothingAcknowledgedIsLostToKills(t *testing.T) {
 			}
 		})
 	}
-	seed := time.Now().UnixNano()
+	seed, kills := testmode.Seed(), cmp.Or(*kills, testmode.Size(1, 3))
 	t.Log("seed", seed)
 	draw := rand.New(rand.NewPCG(uint64(seed), 0))
 	more := func(what string) {
@@ -70,7 +72,7 @@ func TestNothingAcknowledgedIsLostToKills(t *testing.T) {
 			return nil
 		})
 	}
-	for range *kills {
+	for range kills {
 		p := ps[draw.IntN(len(ps))]
 		more("writes before the kill")
 		l.kill(p)
@@ -91,5 +93,5 @@ func TestNothingAcknowledgedIsLostToKills(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d acknowledged writes outlived %d kills", written.Load(), *kills)
+	t.Logf("%d acknowledged writes outlived %d kills", written.Load(), kills)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/merkle"
 	"github.com/deliberd/deliberd/node"
@@ -341,7 +342,7 @@ func TestATraceIsSentToACollector(t *testing.T) {
 func TestAFlippedByteAnywhereInAChainIsFound(t *testing.T) {
 	s := newShell(t)
 	text, root := chain(t)
-	for i := range text {
+	for i := 0; i < len(text); i += testmode.Size(13, 1) {
 		forged := append([]byte(nil), text...)
 		forged[i] ^= 1
 		s.write("forged.json", string(forged))

@@ -570,6 +570,9 @@ func TestWhatShowPrintsIsExplainedOffline(t *testing.T) {
 
 // A node that has lost its leader still shows what it holds.
 func TestReadsGoOnWithoutALeaderWhereTheirAdviceSays(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
 	s := newStage(t)
 	lost := func(stale bool) error {
 		if stale {

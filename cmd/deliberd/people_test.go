@@ -31,6 +31,9 @@ func (p people) does(who string, args ...string) deliberatic.Answer {
 }
 
 func TestPeopleAndAgentsDecideByCommands(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
 	p := newPeople(t, map[string]string{"ada": "agent", "ben": "agent", "grace": "human", "hugo": "human", "zoe": "human"})
 	p.withoutVerdict()
 	p.reviewed()

@@ -20,7 +20,7 @@ func TestMain(m *testing.M) {
 	if strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") == "deliberd" {
 		main()
 	}
-	flag.Set("test.parallel", "4") // most of a test's time is waiting for processes
+	flag.Set("test.parallel", "8") // most of a test's time is waiting for processes
 	var err error
 	if programDir, err = os.MkdirTemp("", "deliberd-bin-"); err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -55,3 +55,27 @@ var buildHostile = sync.OnceValues(func() (string, error) {
 	}
 	return bin, nil
 })
+
+// aloneEnv names the one test that this process runs for [ranAlone].
+const aloneEnv = "DELIBERD_TEST_ALONE"
+
+// ranAlone runs the calling test in parallel, in a process of its own, and
+// returns true; in that process it returns false. Tests with a shell change the
+// working directory and the environment, so a slow one would hold up all others.
+func ranAlone(t *testing.T) bool {
+	t.Helper()
+	if os.Getenv(aloneEnv) == t.Name() {
+		return false
+	}
+	t.Parallel()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), self, "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=10m", fmt.Sprint("-update=", *update))
+	cmd.Env = append(os.Environ(), aloneEnv+"="+t.Name())
+	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS: "+t.Name()) {
+		t.Fatalf("the test did not pass in its own process (%v):\n%s", err, out)
+	}
+	return true
+}

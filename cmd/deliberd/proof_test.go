@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -15,7 +16,7 @@ func oneNode(t *testing.T) *embedded.Cluster {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	cluster, err := embedded.Start(ctx, embedded.Config{Nodes: 1, Dir: "lab", HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
+	cluster, err := embedded.Start(ctx, embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: "lab", HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,6 +30,9 @@ func oneNode(t *testing.T) *embedded.Cluster {
 }
 
 func TestANoteIsTrustedInsteadOfTheGenesis(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
 	s := newShell(t)
 	oneNode(t)
 	as := []string{"--as", "lab/keys/operator.json"}

@@ -9,15 +9,19 @@ import (
 
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/registry"
 )
 
 func TestTheOperatorIssuesListsAndRevokesTokens(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
 	s := newShell(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	c, err := embedded.Start(ctx, embedded.Config{Nodes: 1, Dir: s.dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
+	c, err := embedded.Start(ctx, embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: s.dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

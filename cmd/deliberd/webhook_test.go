@@ -8,6 +8,9 @@ import (
 )
 
 func TestAWebhookIsTestedUntilItsReceiverAnswersOrFails(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
 	s := newStage(t)
 	w := webhook.Webhook{ID: r1, Owner: "ada", URL: "https://a.example/x", Form: webhook.Log, Place: webhook.Place{Last: 8}}
 	set := func() { s.answers[string(webhook.QueryList)] = webhook.List{Webhooks: []webhook.Webhook{w}} }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/a2a/a2atest"
 	"github.com/deliberd/deliberd/coalition/conform"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
@@ -34,7 +35,7 @@ func start(t testing.TB, nodes int) *lab {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	dir := t.TempDir()
-	c, err := embedded.Start(ctx, embedded.Config{Nodes: nodes, Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
+	c, err := embedded.Start(ctx, embedded.Config{Nodes: nodes, Timing: testcluster.Timing(nodes), Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -128,6 +129,7 @@ func (k *killing) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func TestAClusterPassesWhileItLosesItsLeader(t *testing.T) {
+	t.Parallel()
 	l := start(t, 4)
 	k := &killing{RoundTripper: l.target.Client.Transport, lab: l, done: make(chan error, 1)}
 	l.target.Client.Transport = k
@@ -138,7 +140,11 @@ func TestAClusterPassesWhileItLosesItsLeader(t *testing.T) {
 }
 
 func TestAClusterPassesAtWhicheverNodeAnswers(t *testing.T) {
+	t.Parallel()
 	for _, nodes := range []int{1, 4} {
-		t.Run(fmt.Sprint(nodes), func(t *testing.T) { start(t, nodes).passes() })
+		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
+			t.Parallel()
+			start(t, nodes).passes()
+		})
 	}
 }

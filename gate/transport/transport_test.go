@@ -46,6 +46,7 @@ func ask(conn transport.Conn, method string) error {
 }
 
 func TestAStreamThatEndsEarlyIsResumedAndNoRequestIsSentTwice(t *testing.T) {
+	t.Parallel()
 	for first, want := range map[string]error{"id: 7\ndata:\n\n": nil, ": no id\n\n": transport.ErrNoAnswer} {
 		var posts atomic.Int64
 		conn := connect(t, func(w http.ResponseWriter, r *http.Request) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/demo"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -19,7 +20,7 @@ func TestFourNodesPlayTheWholeDemoAndAgree(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 4*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
-	c, err := embedded.Start(ctx, embedded.Config{Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.NewTextHandler(io.Discard, nil))})
+	c, err := embedded.Start(ctx, embedded.Config{Timing: testcluster.Timing(4), Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.NewTextHandler(io.Discard, nil))})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,7 @@ var tiers = map[string]int{
 
 	"fsm": 3, "proof": 3, "fsm/standard": 3,
 
-	"internal/testmode": 4,
+	"internal/testmode": 4, "internal/testcluster": 4,
 
 	"internal/buildinfo": 4, "internal/freeport": 4, "internal/smalldisk": 4, "internal/disk": 4, "internal/datadir": 4, "internal/resident": 4, "store": 4, "agora/boltstore": 4, "bounce/folder": 4, "p2p": 4, "raftpath": 4, "raftpath/guard": 4, "bftpath": 4, "pbft/sim/campaign": 4, "pbft/mutants": 4, "internal/mutate": 4,
 

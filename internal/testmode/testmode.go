@@ -13,13 +13,21 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
+	"runtime/debug"
 	"strconv"
+	"strings"
 	"testing"
 
 	_ "pgregory.net/rapid" // defines the flag that init sets
 )
 
 func init() {
+	// Test heaps are tiny, so the default collects so often that it takes a fifth of the
+	// time. A test binary that runs under another name plays a program and is left alone.
+	if os.Getenv("GOGC") == "" && strings.Contains(filepath.Base(os.Args[0]), ".test") {
+		debug.SetGCPercent(400)
+	}
 	if os.Getenv("RAPID_SEED") == "" {
 		if err := flag.Set("rapid.seed", strconv.FormatInt(Seed(), 10)); err != nil {
 			panic(err)

@@ -3,6 +3,7 @@
 package pauses
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -15,10 +16,11 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/testmode"
 )
 
 var (
-	flagPauses  = flag.Int("pauses", 15, "pauses of the leader")
+	flagPauses  = flag.Int("pauses", 0, "pauses of the leader; 0: 3, or 15 with DELIBERD_LONG=1")
 	flagNodes   = flag.Int("nodes", 3, "node processes")
 	flagClients = flag.Int("clients", 6, "clients per node")
 	flagControl = flag.Duration("control", 0, "how long to look for a divergence with raft's fast path exposed; 0: not at all")
@@ -69,7 +71,8 @@ func startTest(t *testing.T, fastPath bool) *Cluster {
 // all nodes after each pause.
 func pauses(t *testing.T, c *Cluster, done func(pauses int) bool) (n int, err error) {
 	t.Helper()
-	between := func(from, to int) time.Duration { return time.Duration(from+rand.IntN(to-from)) * time.Millisecond }
+	draw := rand.New(rand.NewPCG(uint64(testmode.Seed()), 0))
+	between := func(from, to int) time.Duration { return time.Duration(from+draw.IntN(to-from)) * time.Millisecond }
 	a, led := NewAgreement(len(c.Nodes)), time.Now()
 	for n = 0; !done(n); {
 		time.Sleep(between(200, 300)) // load under this leader
@@ -121,7 +124,7 @@ func TestLeaderPausesCauseNoDivergence(t *testing.T) {
 	await(t, c, "load at every node", func(all []State) bool {
 		return !slices.ContainsFunc(all, func(s State) bool { return s.Acked == 0 })
 	})
-	n, err := pauses(t, c, func(n int) bool { return n >= *flagPauses })
+	n, err := pauses(t, c, func(n int) bool { return n >= cmp.Or(*flagPauses, testmode.Size(3, 15)) })
 	if err != nil {
 		t.Fatalf("after %d pauses: %v", n, err)
 	}

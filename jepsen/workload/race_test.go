@@ -1,6 +1,7 @@
 package workload_test
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -12,14 +13,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/testcluster"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/jepsen/check"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/workload"
 	"github.com/deliberd/deliberd/node/embedded"
-	"github.com/deliberd/deliberd/raftpath"
 )
 
-var kills = flag.Int("kills", 2, "how often the leader is stopped during the race")
+var kills = flag.Int("kills", 0, "how often the leader is stopped during the race; 0: once, or twice with DELIBERD_LONG=1")
 
 // lab is an embedded cluster of four with clients at work.
 type lab struct {
@@ -47,7 +49,7 @@ func start(t *testing.T, clients int, think time.Duration, workloads ...string) 
 	l := &lab{T: t, ctx: ctx, recorder: history.NewRecorder()}
 	var err error
 	l.Cluster, err = embedded.Start(ctx, embedded.Config{Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
-		Timing: raftpath.Timing{Heartbeat: 800 * time.Millisecond, Election: 800 * time.Millisecond, Lease: 700 * time.Millisecond}})
+		Timing: testcluster.Timing(4)})
 	l.must(err)
 	t.Cleanup(func() { l.must(l.Close()) })
 	l.findDoors()
@@ -131,7 +133,7 @@ func (l *lab) judge(checkers ...string) {
 
 func TestSixtyFourRacingClientsGetOneResolutionEachWhileLeadersDie(t *testing.T) {
 	l := start(t, 64, 0, "acp", "agora")
-	for range *kills {
+	for range cmp.Or(*kills, testmode.Size(1, 2)) {
 		l.progress()
 		l.killLeader()
 	}

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"reflect"
 	"sort"
+	"sync"
 	"testing"
 
 	"github.com/oklog/ulid/v2"
@@ -22,6 +23,9 @@ import (
 
 // Genesis is the cluster id of every test world.
 const Genesis = "00000000000000000000000000000000000000000000000000000000000000ff"
+
+// compiled holds the schemas of answers by their text: property tests make a bench for every case.
+var compiled sync.Map
 
 // Mem is an in-memory Tx.
 type Mem map[string][]byte
@@ -126,13 +130,12 @@ type Bench struct {
 	ID      string          // of the next action; "": one is made up
 	Sound   bool            // the store never fails: for tests of very many actions
 	keys    map[string]sign.Key
-	schemas map[string]*jsonschema.Schema // of answers, by their text
-	swept   map[string]int                // how often faults tried a method
+	swept   map[string]int // how often faults tried a method
 }
 
 // New makes a bench at stamp 1,000,000 with an empty world.
 func New(t testing.TB, m machine.Machine) *Bench {
-	return &Bench{T: t, Machine: m, Tx: Mem{}, Now: 1_000_000, Epoch: 1, keys: map[string]sign.Key{}, schemas: map[string]*jsonschema.Schema{}, swept: map[string]int{}, World: &World{
+	return &Bench{T: t, Machine: m, Tx: Mem{}, Now: 1_000_000, Epoch: 1, keys: map[string]sign.Key{}, swept: map[string]int{}, World: &World{
 		Principals:  map[string]machine.Principal{},
 		Grants:      map[string]map[string]machine.Grant{},
 		Committees:  map[uint64]machine.Committee{},
@@ -285,12 +288,12 @@ func (b *Bench) fits(what string, schema json.RawMessage, text []byte) {
 	if len(schema) == 0 {
 		return
 	}
-	s, ok := b.schemas[string(schema)]
+	s, ok := compiled.Load(string(schema))
 	if !ok {
 		s = Schema(b.T, schema)
-		b.schemas[string(schema)] = s
+		compiled.Store(string(schema), s)
 	}
-	if err := Valid(b.T, s, text); err != nil {
+	if err := Valid(b.T, s.(*jsonschema.Schema), text); err != nil {
 		b.T.Fatalf("%s is not what its schema says: %v\n%s", what, err, text)
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/demo"
 	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -45,7 +46,7 @@ func TestMain(m *testing.M) {
 }
 
 // quick are timings for tests on a busy machine.
-var quick = raftpath.Timing{Heartbeat: 800 * time.Millisecond, Election: 800 * time.Millisecond, Lease: 700 * time.Millisecond}
+var quick = testcluster.Timing(4)
 
 // trailing is how many entries stay behind a snapshot with the timing short.
 const trailing = 8

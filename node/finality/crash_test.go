@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/internal/disk/disktest"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
@@ -152,7 +153,7 @@ func (p *pair) renew() {
 // of its disk, with one loss or another. It signs on in each epoch, and can still
 // lead a verifier through all.
 func TestACrashAtAnyWriteLosesNoEpoch(t *testing.T) {
-	for change, crashed := 0, true; crashed; change++ {
+	for change, crashed := 0, true; crashed; change += testmode.Size(7, 1) {
 		loss := disktest.Losses[change%len(disktest.Losses)]
 		if !t.Run(fmt.Sprintf("%s in place of change %d", loss, change), func(t *testing.T) { crashed = threeEpochs(t, loss, change) }) {
 			return

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/pbft"
 )
 
@@ -347,8 +348,8 @@ func mostlyCommits(m *message) bool {
 // allowed, and when it rests nothing is left that is allowed and needs no timer.
 func TestEngineCastsWhatTheSpecificationAllowsAndNothingElse(t *testing.T) {
 	// Members 2 and 3 differ by their place in lists alone.
-	bound{name: "without commits of others", members: []int{0, 1, 3}, hears: anyButCommits, forgetful: true}.explore(t)
-	bound{name: "commits and few other votes", members: []int{1, 3}, hears: mostlyCommits, forgetful: true}.explore(t)
+	bound{name: "without commits of others", members: testmode.Size([]int{0}, []int{0, 1, 3}), hears: anyButCommits, forgetful: true}.explore(t)
+	bound{name: "commits and few other votes", members: testmode.Size([]int{3}, []int{1, 3}), hears: mostlyCommits, forgetful: true}.explore(t)
 }
 
 func TestEngineAgreesWithTheSpecificationInWiderBounds(t *testing.T) {

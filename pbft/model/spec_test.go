@@ -3,6 +3,8 @@ package model
 import (
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testmode"
 )
 
 // seats are the relevant places of a Byzantine member among views: the primary
@@ -20,6 +22,9 @@ func seats(views int) (out []int) {
 func TestWithOneByzantineMemberEveryStateIsSafe(t *testing.T) {
 	for views, want := range map[int][]int{2: {8356, 8428, 2932}, 3: {310488, 320772, 274914, 109510}} {
 		for i, b := range seats(views) {
+			if views == 3 && i < testmode.Size(3, 0) { // the short form takes the smallest of the four
+				continue
+			}
 			m := &Model{PBFT(views), []int{b}}
 			r := m.Explore(m.Unsafe, views == 3, nil)
 			if r.Violation != "" {

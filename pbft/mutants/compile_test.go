@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"golang.org/x/tools/go/packages"
+
+	"github.com/deliberd/deliberd/internal/testmode"
 )
 
 // loaded are the packages that mutants edit, by folder, with the types of what
@@ -43,7 +45,10 @@ func (i imports) Import(path string) (*types.Package, error) {
 // not compile would show nothing.
 func TestEveryMutantCompiles(t *testing.T) {
 	pkgs := loaded(t)
-	for _, m := range Mutants() {
+	for i, m := range Mutants() {
+		if i%testmode.Size(10, 1) != 0 {
+			continue
+		}
 		files, _ := m.apply(root(t)) // the test of the quotes tells the error
 		dirs := map[string]bool{}
 		for name := range files {

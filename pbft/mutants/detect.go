@@ -78,7 +78,7 @@ func (b *bench) run(ctx context.Context, limit time.Duration, dir, program strin
 	defer stop()
 	cmd := exec.CommandContext(limited, program, args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOMEMLIMIT=2GiB")
+	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOMEMLIMIT=2GiB", "DELIBERD_LONG=1")
 	out, err = cmd.CombinedOutput()
 	if exit := (*exec.ExitError)(nil); err == nil || errors.As(err, &exit) {
 		return out, err != nil, ctx.Err()

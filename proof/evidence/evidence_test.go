@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/merkle"
@@ -71,7 +72,7 @@ func TestEveryFlippedByteIsNamed(t *testing.T) {
 	g := genesis(t)
 	for _, name := range exports {
 		text := recorded(t, name)
-		for i := 0; i < len(text); i += 11 {
+		for i := 0; i < len(text); i += testmode.Size(97, 11) {
 			forged := slices.Clone(text)
 			forged[i] ^= 1
 			_, err := Verify(forged, g)

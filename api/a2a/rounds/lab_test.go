@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/a2a/tasks/taskstest"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -55,7 +56,7 @@ type agent struct {
 func start(t *testing.T, nodes int) *lab {
 	t.Parallel()
 	l := &lab{t: t}
-	l.Cluster = must(embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
+	l.Cluster = must(embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Timing: testcluster.Timing(nodes), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
 		Tune: func(i int, n *node.Config) {
 			if i == 0 {
 				l.dir = n.Dir

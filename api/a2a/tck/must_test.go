@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/a2a/tasks/taskstest"
 	"github.com/deliberd/deliberd/api/door"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -25,7 +26,7 @@ const (
 )
 
 func start(t *testing.T, address string) (*embedded.Cluster, error) {
-	c, err := embedded.Start(t.Context(), embedded.Config{Nodes: 1, Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
+	c, err := embedded.Start(t.Context(), embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
 		Tune: func(_ int, n *node.Config) { n.A2ATestKit, n.InsecureHTTP, n.HTTP = true, true, address }})
 	if err == nil {
 		t.Cleanup(func() { _ = c.Close() })

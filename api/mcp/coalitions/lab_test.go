@@ -24,6 +24,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
@@ -71,7 +72,7 @@ func TestMain(m *testing.M) {
 func start(dir, searchURL string) (*embedded.Cluster, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
-	return embedded.Start(ctx, embedded.Config{Nodes: 1, Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
+	return embedded.Start(ctx, embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
 		Tune: func(_ int, c *node.Config) { c.HTTP, c.SearchURL = "127.0.0.1:0", searchURL }})
 }
 

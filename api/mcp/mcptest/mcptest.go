@@ -21,8 +21,8 @@ import (
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/demo"
+	"github.com/deliberd/deliberd/internal/testcluster"
 	"github.com/deliberd/deliberd/node/embedded"
-	"github.com/deliberd/deliberd/raftpath"
 )
 
 // The versions of MCP on either side of its change to requests that stand alone.
@@ -42,8 +42,7 @@ type Lab struct {
 // Start starts a lab.
 func Start(t testing.TB) *Lab {
 	t.Helper()
-	alone := raftpath.Timing{Heartbeat: 250 * time.Millisecond, Election: 250 * time.Millisecond, Lease: 250 * time.Millisecond} // nobody contests its place
-	cluster, err := embedded.Start(t.Context(), embedded.Config{Nodes: 1, Timing: alone, Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
+	cluster, err := embedded.Start(t.Context(), embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
 	Must(t, err)
 	t.Cleanup(func() { Must(t, cluster.Close()) })
 	l := &Lab{cluster, map[string]*client.Identity{embedded.OperatorID: cluster.Operator()}, t}

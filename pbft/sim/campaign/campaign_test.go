@@ -10,6 +10,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/pbft/quorum"
 	"github.com/deliberd/deliberd/pbft/sim"
 )
@@ -22,11 +23,8 @@ func TestMain(m *testing.M) {
 }
 
 func TestNoScheduleViolatesAnything(t *testing.T) {
-	schedules := int64(2000)
-	if testing.Short() {
-		schedules = 500
-	}
-	r, err := Run(t.Context(), Options{Seed: time.Now().Unix() << 16, Schedules: schedules, Kinds: sim.Kinds(), Recheck: 50})
+	schedules := testmode.Size[int64](500, 2000)
+	r, err := Run(t.Context(), Options{Seed: testmode.Seed() << 16, Schedules: schedules, Kinds: sim.Kinds(), Recheck: 50})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +41,7 @@ func TestNoScheduleViolatesAnything(t *testing.T) {
 // What two quorums share must be lying, which is f+1 members, but at n = 5,
 // where quorums are larger than they need be for n = 4, three.
 func TestWithTooManyLiarsAgreementBreaks(t *testing.T) {
-	for _, n := range sim.Sizes() {
+	for _, n := range testmode.Size(sim.Sizes()[:1], sim.Sizes()) {
 		oracles := map[string]int{}
 		for seed := int64(0); oracles["agreement"] == 0 || oracles["global"] == 0 || oracles["lock"] == 0; seed += 16 {
 			if seed > 4000 {

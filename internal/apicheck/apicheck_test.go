@@ -84,6 +84,10 @@ func TestCheckFindsExactlyTheIncompatibleChanges(t *testing.T) {
 			replace: []string{`"kid"`, `"id"`, "Sign()", "Sign(int)"},
 			want:    []string{"internal/key.Key.ID tag", "internal/key.Key.Sign type"},
 		},
+		"an internal type has no public name": {
+			replace: []string{"func Unused() {}", "type Ring struct{}\nfunc (Key) Ring() *Ring { return nil }"},
+			want:    []string{"internal/key.Ring is part of the public API"},
+		},
 		"an interface grows":         {replace: []string{"Put(Vote)", "Put(Vote); Close()"}, want: []string{"vote.Store.Close added"}},
 		"a struct is not comparable": {replace: []string{"weight int", "weight []int"}, want: []string{"vote.Vote comparable"}},
 		"a difference is allowed":    {replace: []string{"= 5,", "= 6,"}, allow: "# limits\nvote.Max value It only grows.\n"},

@@ -9,7 +9,8 @@
 //
 // A difference is what golang.org/x/exp/apidiff calls incompatible, or a changed json or
 // yaml tag. The accepted differences are listed with their reasons in testdata/NAME.allow;
-// an entry that matches nothing is an error too.
+// an entry that matches nothing is an error too. So is an internal type that the public API
+// exposes without giving it a public name.
 //
 // The command prints one finding a line and exits 1 when there is any.
 package main
@@ -134,6 +135,9 @@ func check(src, data string) ([]string, error) {
 		return nil, err
 	}
 	var findings []string
+	for _, name := range now.unnamed {
+		findings = append(findings, name+" is part of the public API, but other modules cannot name it; add a public alias")
+	}
 	for _, r := range releases {
 		old, err := m.readSnapshot(r.name+".api", r.text)
 		if err != nil {

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"go/constant"
+	"go/token"
 	"go/types"
 	"maps"
 	"reflect"
@@ -19,7 +20,8 @@ import (
 // public signatures use. The public name api/rpc.Handler is spelled P_api_rpc__Handler. An
 // unexported or internal type that the public names reach begins with h_ instead.
 type snapshot struct {
-	text string
+	text    string
+	unnamed []string // internal types that public names reach and no public alias names, sorted
 }
 
 var (
@@ -49,10 +51,13 @@ type writer struct {
 	m       *module
 	decls   map[string]string // by mangled name
 	imports map[string]bool
+
+	internal map[*types.TypeName]bool // the internal types that have been reached
+	aliased  map[*types.TypeName]bool // the types that a public alias names
 }
 
 func takeSnapshot(m *module) snapshot {
-	w := &writer{m: m, decls: map[string]string{}, imports: map[string]bool{}}
+	w := &writer{m: m, decls: map[string]string{}, imports: map[string]bool{}, internal: map[*types.TypeName]bool{}, aliased: map[*types.TypeName]bool{}}
 	for _, p := range m.public {
 		name := "P_" + w.mangledPath(p) + "__package" // a package without exported names is a promise too
 		w.decls[name] = fmt.Sprintf("const %s = %q\n", name, p.Name())
@@ -70,7 +75,18 @@ func takeSnapshot(m *module) snapshot {
 	for _, name := range slices.Sorted(maps.Keys(w.decls)) {
 		b.WriteString(w.decls[name])
 	}
-	return snapshot{text: b.String()}
+	return snapshot{text: b.String(), unnamed: w.unnamed()}
+}
+
+func (w *writer) unnamed() []string {
+	var names []string
+	for obj := range w.internal {
+		if !w.aliased[obj] {
+			names = append(names, strings.TrimPrefix(obj.Pkg().Path(), w.m.path+"/")+"."+obj.Name())
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 func importName(path string) string { return separator.ReplaceAllString(path, "_") }
@@ -139,9 +155,15 @@ func (w *writer) constDecl(name string, c *types.Const) string {
 
 func (w *writer) typeDecl(name string, obj *types.TypeName) string {
 	if alias, ok := obj.Type().(*types.Alias); ok {
+		if target, ok := types.Unalias(alias).(*types.Named); ok && token.IsExported(name) {
+			w.aliased[target.Obj()] = true
+		}
 		return fmt.Sprintf("type %s%s = %s\n", name, w.typeParams(alias.TypeParams()), w.text(alias.Rhs()))
 	}
 	named := obj.Type().(*types.Named)
+	if obj.Exported() && isInternal(obj.Pkg().Path()) {
+		w.internal[obj] = true
+	}
 	var body string
 	if s, ok := named.Underlying().(*types.Struct); ok {
 		body = w.structBody(s)

@@ -1,5 +1,6 @@
-// Freeze writes the fixtures of one release to internal/releases/testdata/COMMIT, and
-// its commands, flags, methods and routes to internal/releases/surface/testdata/COMMIT.txt.
+// Freeze writes the fixtures of one release to internal/releases/testdata/COMMIT,
+// its commands, flags, methods and routes to internal/releases/surface/testdata/COMMIT.txt,
+// and, unless -out is given, its Go API to internal/apicheck/testdata/COMMIT.api.
 //
 //	go run ./internal/releases/freeze [-binary FILE] [-out DIR] COMMIT
 //
@@ -25,10 +26,12 @@ import (
 	"github.com/deliberd/deliberd/internal/releases/surface"
 )
 
+var defaultOut = filepath.Join("internal", "releases", "testdata")
+
 func main() {
 	log.SetFlags(0)
 	binary := flag.String("binary", "", "the program built from COMMIT (default: build it)")
-	out := flag.String("out", filepath.Join("internal", "releases", "testdata"), "directory of all releases")
+	out := flag.String("out", defaultOut, "directory of all releases")
 	flag.Parse()
 	if flag.NArg() != 1 {
 		log.Fatal("usage: freeze [-binary FILE] [-out DIR] COMMIT")
@@ -97,11 +100,23 @@ func freeze(ctx context.Context, revision, binary, out string) (err error) {
 	}
 	check(os.WriteFile(filepath.Join(result, releases.ManifestFile), must(releases.Manifest(os.DirFS(result))), 0o644))
 	lists := must(surface.Read(ctx, surface.Binary(r.binary)))
+	if out == defaultOut {
+		freezeAPI(ctx, commit, source)
+	}
 	log.Printf("writing %s", target)
 	listDir := filepath.Join(out, "..", "surface", "testdata")
 	check(os.MkdirAll(listDir, 0o755))
 	check(lists.Freeze(listDir, commit))
 	return os.CopyFS(target, os.DirFS(result))
+}
+
+// freezeAPI adds the release's Go API to those that internal/apicheck guards, unless it is there.
+func freezeAPI(ctx context.Context, commit, source string) {
+	path := filepath.Join("internal", "apicheck", "testdata", commit+".api")
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		log.Printf("writing %s", path)
+		run(exec.CommandContext(ctx, "go", "run", "./internal/apicheck", "-freeze", commit, "-src", source))
+	}
 }
 
 func pack(dir, into, name string) {

@@ -49,14 +49,19 @@ func decode[B any](s *schema.Schema, body json.RawMessage) (B, error) {
 // decodeParams reads a query's parameters, which come unchecked. No parameters
 // at all are an empty object.
 func decodeParams[P any](s *schema.Schema, params json.RawMessage) (P, error) {
-	if len(bytes.TrimFunc(params, ucd.IsSpace)) == 0 {
-		params = json.RawMessage("{}")
-	}
+	params = orEmptyObject(params)
 	if err := canon.Check(params); err != nil {
 		var none P
 		return none, Malformed("%v", err)
 	}
 	return decode[P](s, params)
+}
+
+func orEmptyObject(params json.RawMessage) json.RawMessage {
+	if len(bytes.TrimFunc(params, ucd.IsSpace)) == 0 {
+		return json.RawMessage("{}")
+	}
+	return params
 }
 
 func refusalOf(v *schema.Violation) *Refusal {

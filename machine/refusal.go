@@ -31,6 +31,12 @@ func Refuse(code, fix, format string, args ...any) *Refusal {
 	return &Refusal{Code: code, Message: ucd.Sprintf(format, args...), Fix: fix}
 }
 
+// Is lets errors.Is match a refusal against one that has the same code and no message.
+func (r *Refusal) Is(target error) bool {
+	t, ok := target.(*Refusal)
+	return ok && r != nil && t != nil && t.Message == "" && t.Code == r.Code
+}
+
 // With adds a value to the refusal's data.
 func (r *Refusal) With(name string, value any) *Refusal {
 	if r.Data == nil {

@@ -21,7 +21,7 @@ func (s Schedule) Key(at Stamp, id string) []byte {
 // schedule, or moves it behind that stamp, or leaves it when it has used up the work.
 func (s Schedule) Settle(tx Tx, end Stamp, work *Work, do func(id string) error) error {
 	for !work.Over() {
-		ids, err := s.next(tx, end)
+		ids, err := s.next(tx, end, settleAtOnce)
 		if err != nil || len(ids) == 0 {
 			return err
 		}
@@ -36,7 +36,7 @@ func (s Schedule) Settle(tx Tx, end Stamp, work *Work, do func(id string) error)
 		if work.Over() {
 			return nil
 		}
-		if still, err := s.next(tx, end); err != nil || len(still) > 0 && still[0] == ids[0] {
+		if still, err := s.next(tx, end, settleAtOnce); err != nil || len(still) > 0 && still[0] == ids[0] {
 			return errors.Join(err, ucd.Errorf("%q stays due however often it is settled", ids[0]))
 		}
 	}
@@ -46,12 +46,12 @@ func (s Schedule) Settle(tx Tx, end Stamp, work *Work, do func(id string) error)
 // settleAtOnce is how many ids are read ahead of doing them.
 const settleAtOnce = 64
 
-// next lists the first ids that are due before a stamp.
-func (s Schedule) next(tx Tx, end Stamp) (ids []string, err error) {
+// next lists the first ids that are due before a stamp; all of them if limit is negative.
+func (s Schedule) next(tx Tx, end Stamp, limit int) (ids []string, err error) {
 	err = tx.Range([]byte(s), s.Key(end, ""), func(k, _ []byte) (bool, error) {
 		_, id, err := s.split(k)
 		ids = append(ids, id)
-		return err == nil && len(ids) < settleAtOnce, err
+		return err == nil && len(ids) != limit, err
 	})
 	return ids, err
 }

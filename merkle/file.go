@@ -48,12 +48,21 @@ func (l Leaf) encode(out []byte) []byte {
 // text is canonical, the leaves are those of §5.1 in order, every leaf hashes
 // to its hash, and the root is theirs. It errs with a [*Failure] that names
 // the leaf at fault where there is one.
+//
+// A node's export ends with the field "signed". Parse requires it to be a canonical
+// JSON object and checks nothing in it; package proof/evidence does.
 func Parse(file []byte) (*Chain, error) {
 	c, rest, err := Cut(file)
-	if err == nil && string(rest) != "}" {
+	if err == nil && !endsExport(rest) {
 		return nil, &Failure{Code: CodeNotCanonical, Leaf: -1, Detail: fmt.Sprintf("the text goes on at byte %d", len(file)-len(rest))}
 	}
 	return c, err
+}
+
+func endsExport(rest []byte) bool {
+	rest, closed := bytes.CutSuffix(rest, []byte("}"))
+	signed, named := bytes.CutPrefix(rest, []byte(`,"signed":`))
+	return closed && (len(rest) == 0 || named && bytes.HasPrefix(signed, []byte("{")) && canon.CheckCanonical(signed) == nil)
 }
 
 // Cut is [Parse] for a chain with which a larger object begins. rest is what

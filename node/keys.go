@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -28,6 +29,8 @@ type Keys struct {
 	PBFT     sign.Key `json:"pbft"`
 	Attest   string   `json:"attest"` // x of the first attestation key
 	uses
+
+	unsavedAttest []byte // seed of Attest, for keys that NewKeys made without a directory
 }
 
 // attestDir is the folder of a node's attestation keys, inside its data folder.
@@ -85,6 +88,11 @@ func (k Keys) Save(dir string) error {
 	path := filepath.Join(dir, keysFile)
 	if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
 		return errors.Join(err, fmt.Errorf("%s: %w", path, fs.ErrExist))
+	}
+	if k.unsavedAttest != nil {
+		if _, err := bftpath.NewAttestKey(bytes.NewReader(k.unsavedAttest), filepath.Join(dir, attestDir)); err != nil {
+			return err
+		}
 	}
 	return disk.Replace(path, append(text, '\n'))
 }

@@ -15,7 +15,7 @@ var tiers = map[string]int{
 
 	"registry": 2, "membership": 2, "acp": 2, "agora": 2, "bounce": 2, "coalition": 2, "deliberatic": 2, "webhook": 2,
 
-	"fsm": 3, "proof": 3, "fsm/standard": 3,
+	"deliberation": 3, "fsm": 3, "proof": 3, "fsm/standard": 3,
 
 	"internal/testmode": 4, "internal/testcluster": 4,
 

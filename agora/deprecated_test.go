@@ -1,0 +1,239 @@
+package agora_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"reflect"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/machine/machinetest"
+)
+
+func benchAt(t *testing.T, version uint64) *machinetest.Bench {
+	t.Parallel()
+	b := newBench(t)
+	b.Version = version
+	return b
+}
+
+// send runs a method, and returns its answer or the quoted code of its refusal.
+func send(b *machinetest.Bench, who, method, request string) string {
+	b.T.Helper()
+	var answer json.RawMessage
+	var err error
+	if strings.Contains("agora.get agora.list agora.dissents", method) {
+		err = b.Query(method, who, json.RawMessage(request), &answer)
+	} else {
+		answer, err = b.Do(who, method, json.RawMessage(request))
+	}
+	if refusal, ok := machine.IsRefusal(err); ok {
+		return strconv.Quote(refusal.Code)
+	} else if err != nil {
+		b.T.Fatal(err)
+	}
+	return string(answer)
+}
+
+// answers checks that the answer to a request contains each of the wanted texts.
+func answers(b *machinetest.Bench, who, method, request string, want ...string) {
+	b.T.Helper()
+	got := send(b, who, method, request)
+	for _, text := range want {
+		if !strings.Contains(got, text) {
+			b.T.Errorf("%s %s\n got %s\nwant %s in it", method, request, got, text)
+		}
+	}
+}
+
+const eitherForm = `"action":{},"voters":["a","b"],"vetoers":["s"],"quorum":{"type":"count","value":2}`
+
+func TestTheFirstReleasesRequestsGetItsAnswers(t *testing.T) {
+	b := benchAt(t, 2)
+	b.Add(machine.Agent, "team/p")
+	text, err := os.ReadFile("testdata/7ac96ee.tsv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(text)) {
+		switch f := strings.Split(strings.TrimSpace(line), "\t"); f[0] {
+		case "wait":
+			ms, _ := strconv.ParseInt(f[1], 10, 64)
+			b.Advance(ms)
+		case "do", "ask":
+			if got := send(b, f[1], f[2], f[3]); got != f[4] {
+				t.Errorf("%s %s\n got %s\nwant %s", f[2], f[3], got, f[4])
+			}
+			if f[0] == "do" {
+				b.Advance(1)
+			}
+		}
+	}
+}
+
+func TestVersion1KnowsNothingOfTheFirstForm(t *testing.T) {
+	b := benchAt(t, 1)
+	if got := send(b, "p", "agora.propose", `{"id":"d1",`+eitherForm+`}`); strings.Contains(got, "round_id") {
+		t.Errorf("got %s, want the current fields only", got)
+	}
+	answers(b, "a", "agora.vote", `{"roundId":"d1","choice":"yes"}`, `"not_found"`)
+	answers(b, "a", "agora.vote", `{"round_id":"p/d1","choice":"yes"}`, `"malformed"`)
+	answers(b, "p", "agora.propose", `{"id":"a/b",`+eitherForm+`}`, `"malformed"`)
+	for key := range b.Tx {
+		if strings.Contains("n/ i/ f/", key[:2]) {
+			t.Errorf("got the key %q, which version 1 does not have", key)
+		}
+	}
+}
+
+func TestARequestThatFitsBothReleasesGetsTheFieldsOfBoth(t *testing.T) {
+	b := benchAt(t, 2)
+	answers(b, "p", "agora.propose", `{"id":"d1","weights":{"a":3},`+eitherForm+`}`,
+		`"roundId":"p/d1"`, `"round_id":"d1"`, `"status":"pending"`, `"registered":2`, `"votersRegistered":2`, `"weighted":{`)
+	answers(b, "p", "agora.propose", `{"id":"x/y",`+eitherForm+`}`, `"roundId":"p/0`, `"round_id":"x/y"`)
+	vote(b, "a", "d1", agora.No)
+	asks, err := b.Machine.Asks(b.Tx, b.Ctx(), "b")
+	if text, _ := json.Marshal(asks); err != nil || !strings.Contains(string(text), `"proposer_id":"p"`) || !strings.Contains(string(text), `"noWeight":3`) {
+		t.Errorf("got the inbox %s, %v; want the fields of both releases", text, err)
+	}
+	vote(b, "b", "d1", agora.Yes)
+	evaluate(b, "a", "d1")
+	answers(b, "a", "agora.list", `{}`, `"roundId":"p/d1"`, `"round_id":"d1"`, `"proposer_id":"p"`, `"status":"resolved"`, `"no":1,"noWeight":3`, `"resolved_at_ms":1000000`)
+	answers(b, "a", "agora.dissents", `{"agentId":"a"}`, `"agentId":"a","agent_id":"a"`, `"roundId":"p/d1","round_id":"d1"`)
+	answers(b, "a", "agora.dissents", `{"roundId":"d1"}`, `"roundId":"p/d1"}`)
+	answers(b, "a", "agora.list", `{"status":"open"}`, `"round_id":"x/y","status":"open"`)
+	if got := send(b, "a", "agora.list", `{"status":"resolved"}`); strings.Contains(got, "round_id") {
+		t.Errorf("got %s, want the current fields only", got)
+	}
+}
+
+func TestARequestThatFitsNeitherFormIsRefusedInItsOwnTerms(t *testing.T) {
+	b := benchAt(t, 2)
+	for body, want := range map[string]string{`{"round_id":"d1"}`: "choice", `{"choice":"yes"}`: "roundId"} {
+		if _, err := b.Do("a", "agora.vote", json.RawMessage(body)); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "round_id") {
+			t.Errorf("%s: got %v, want a refusal about %s", body, err, want)
+		}
+	}
+	if err := b.Query("agora.dissents", "a", m{"agent_id": "a", "limit": 501}, new(any)); err == nil || !strings.Contains(err.Error(), "501") {
+		t.Errorf("got %v, want a refusal of the limit", err)
+	}
+	for voters, want := range map[string]string{`[{"id":"a","weight":0}]`: `"malformed"`, `[{"id":"a","weight":1000001}]`: `"malformed"`, `["a",{"id":"a"}]`: `"invalid_proposal"`} {
+		answers(b, "p", "agora.propose", `{"action":{},"auto_evaluate":true,"quorum":{"type":"count","value":1},"voters":`+voters+`}`, want)
+	}
+	answers(b, "p", "agora.propose", `{"deadline_ms":1000000,`+eitherForm+`}`, `"out_of_range"`)
+}
+
+func TestABareIDNamesARoundOnlyWhileNoOtherHasIt(t *testing.T) {
+	b := benchAt(t, 2)
+	start(b, m{"id": "d1", "allowDelegation": true})
+	answers(b, "a", "agora.delegate", `{"roundId":"d1","to":"b"}`, `"roundId":"p/d1"`)
+	answers(b, "a", "agora.propose", `{"id":"d1",`+eitherForm+`}`, `"roundId":"a/d1"`, `"round_id":"a/d1"`)
+	for _, body := range []m{{"roundId": "d1", "choice": "yes"}, {"round_id": "d1", "choice": "yes"}} {
+		_, err := b.Do("b", "agora.vote", body)
+		if r, ok := machine.IsRefusal(err); !ok || r.Code != agora.CodeAmbiguousID || !strings.Contains(r.Message, "a/d1, p/d1") {
+			t.Errorf("%v: got %v, want a refusal that names both rounds", body, err)
+		}
+	}
+	answers(b, "b", "agora.vote", `{"round_id":"p/d1","choice":"yes"}`, `"round_id":"p/d1"`, `"yes":2`)
+	answers(b, "b", "agora.propose", `{"id":"d1","auto_evaluate":true,`+eitherForm+`}`, `"already_exists"`)
+}
+
+func TestAnIDWithASlashCannotPassForAnotherProposersRound(t *testing.T) {
+	b := benchAt(t, 2)
+	answers(b, "outsider", "agora.propose", `{"id":"p/d2","auto_evaluate":true,`+eitherForm+`}`, `"round_id":"p/d2"`)
+	answers(b, "a", "agora.get", `{"roundId":"p/d2"}`, `"not_found"`)
+	start(b, m{"id": "d2"})
+	answers(b, "a", "agora.get", `{"round_id":"p/d2"}`, `"proposer_id":"p"`)
+	answers(b, "a", "agora.list", `{"status":"open"}`, `"round_id":"outsider/0`, `"round_id":"d2"`)
+}
+
+func TestBareIDsCoverTheRoundsOfVersion1(t *testing.T) {
+	b := benchAt(t, 1)
+	b.Sound = true
+	const rounds = 300 // more than one new round adds to the index
+	for i := range rounds {
+		start(b, m{"id": fmt.Sprintf("r%03d", i), "voters": []string{"a", "b"}, "vetoers": nil})
+	}
+	b.Version = 2
+	for opened := range 3 {
+		for _, id := range []string{"r000", "r254", "r255", "r256", "r299"} {
+			if got := see(b, id).RoundID; got != "p/"+id {
+				t.Errorf("after %d new rounds %s names %q, want p/%s", opened, id, got, id)
+			}
+		}
+		id := fmt.Sprintf("r%03d", 290+opened)
+		do(b, "u", "agora.propose", with(m{"id": id}))
+		answers(b, "a", "agora.get", `{"roundId":"`+id+`"}`, `"ambiguous_id"`)
+	}
+	answers(b, "a", "agora.list", `{"limit":1}`, `"round_id":"r000"`)
+}
+
+func TestABareIDOfADueRoundFindsItResolved(t *testing.T) {
+	b := benchAt(t, 2)
+	b.Share = 1 // one round an entry
+	for _, id := range []string{"d1", "d2", "d3"} {
+		start(b, m{"id": id, "timeoutMs": 5})
+	}
+	b.Now += 5
+	answers(b, "a", "agora.evaluate", `{"roundId":"d3"}`, `"outcome":"timed-out"`)
+}
+
+func TestTheDeprecatedDecodersReadBothForms(t *testing.T) {
+	t.Parallel()
+	same := func(got any, err error) func(want any) {
+		return func(want any) {
+			t.Helper()
+			if err != nil || !reflect.DeepEqual(got, want) {
+				t.Errorf("got %+v, %v; want %+v", got, err, want)
+			}
+		}
+	}
+	for _, field := range []string{`{"round_id":"d1"`, `{"roundId":"d1"`} {
+		same(agora.DecodeVote([]byte(field + `,"choice":"no","reason":"why"}`)))(agora.VoteBody{RoundID: "d1", Choice: agora.No, Reason: "why"})
+		same(agora.DecodeVeto([]byte(field + `,"reason":"why"}`)))(agora.VetoBody{RoundID: "d1", Reason: "why"})
+		same(agora.DecodeEvaluate([]byte(field + `}`)))(agora.EvaluateBody{RoundID: "d1"})
+	}
+	same(agora.DecodePropose([]byte(`{"action":{},"voters":["a",{"id":"b","weight":2}],"quorum":{"type":"fraction","value":{"num":1,"den":2}},"deadline_in_ms":7}`)))(
+		agora.ProposeBody{Action: []byte(`{}`), Voters: []string{"a", "b"}, Weights: map[string]uint64{"b": 2}, Quorum: agora.Rational(1, 2), TimeoutMS: 7})
+	if b, err := agora.DecodePropose([]byte(`{"deadline_ms":7,` + eitherForm + `}`)); err == nil {
+		t.Errorf("got %+v, want a refusal of the deadline that it cannot hold", b)
+	}
+	if schema, err := agora.Schema("get"); err != nil || !strings.Contains(string(schema), "round_id") {
+		t.Errorf("got the schema %s, %v; want the first release's", schema, err)
+	}
+}
+
+func TestABallotPutsItsDeadlineBeforeItsQuorum(t *testing.T) {
+	t.Parallel()
+	for now, want := range map[int64]agora.Outcome{14: agora.Approved, 15: agora.TimedOut} {
+		b, err := agora.NewBallot(agora.Proposal{Voters: []string{"a"}, Quorum: agora.Count(1), CreatedAt: 10, TimeoutMS: new(int64(5))})
+		if err != nil || b.Evaluate(11) {
+			t.Fatalf("got %+v, %v; want an open ballot", b, err)
+		}
+		b.Cast("", agora.No, 2)
+		b.Cast(agora.No, agora.Yes, 2)
+		if !b.Evaluate(now) || b.Resolution.Outcome != want || b.Evaluate(now) {
+			t.Errorf("at %d: got %+v, want %s once", now, b.Resolution, want)
+		}
+	}
+}
+
+func FuzzAProposalInTheFirstFormIsRefusedOrHasAValidQuorum(f *testing.F) {
+	f.Add(`{"action":{},"voters":["a",{"id":"b","weight":2}],"quorum":{"type":"fraction","value":{"num":1,"den":2}},"auto_evaluate":true}`)
+	f.Add(`{"action":{},"voters":["a"],"quorum":{"type":"fraction","value":{"num":3,"den":2}}}`)
+	f.Add(`{"action":{},"voters":[null],"quorum":{"type":"fraction","value":{"num":0,"den":0}}}`)
+	f.Fuzz(func(t *testing.T, body string) {
+		b, err := agora.DecodePropose([]byte(body))
+		if _, refused := machine.IsRefusal(err); refused {
+			return
+		}
+		text, _ := b.Quorum.MarshalJSON()
+		if again, parseErr := agora.ParseQuorum(text); err != nil || parseErr != nil || again != b.Quorum {
+			t.Errorf("got the quorum %s (%v, %v), want one that reads back", text, err, parseErr)
+		}
+	})
+}

@@ -42,7 +42,7 @@ func (c *cluster) evaluate(round string) string {
 	return round
 }
 
-// weighted gives ada the weight 3 of 5, and asks for a quorum of 4.
+// weighted gives ada the weight 3; the quorum counts voters, and takes all three.
 func (c *cluster) weighted() object {
 	settings := object{"quorum": object{"type": "fraction", "value": "4/5"}}
 	if c.first {

@@ -1,0 +1,151 @@
+package releases_test
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/releases"
+	"github.com/deliberd/deliberd/internal/releases/session"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node"
+	"github.com/deliberd/deliberd/raftpath"
+)
+
+type object = session.Object
+
+// fixture is an unpacked cluster.
+type fixture struct {
+	*releases.Record
+	t       *testing.T
+	dir     string
+	first   bool // of releases.First
+	genesis membership.Genesis
+}
+
+// forEachFixture runs a test on its own copy of each cluster of each release.
+func forEachFixture(t *testing.T, test func(*fixture)) {
+	for _, commit := range releases.Commits() {
+		for _, name := range []string{releases.One, releases.FourClean, releases.FourKilled} {
+			t.Run(commit+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				f := &fixture{t: t, dir: releases.Unpack(t, commit, name), first: commit == releases.First}
+				var err error
+				f.Record, err = releases.ReadRecord(f.dir)
+				f.must(err)
+				f.genesis, err = membership.ParseGenesis(f.read(f.Nodes[0].Dir, "genesis.json"))
+				f.must(err)
+				test(f)
+			})
+		}
+	}
+}
+
+func (f *fixture) must(err error) {
+	f.t.Helper()
+	if err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+func (f *fixture) path(parts ...string) string { return filepath.Join(f.dir, filepath.Join(parts...)) }
+
+func (f *fixture) read(parts ...string) []byte {
+	f.t.Helper()
+	content, err := os.ReadFile(f.path(parts...))
+	f.must(err)
+	return content
+}
+
+// moved maps the addresses stored in a fixture to where its nodes listen in this test.
+// It dials nothing else: the stored ports may belong to other programs by now.
+type moved map[string]string
+
+func (m moved) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	to, ok := m[address]
+	if !ok {
+		return nil, fmt.Errorf("no node of the fixture is at %s", address)
+	}
+	return new(net.Dialer).DialContext(ctx, network, to)
+}
+
+// cluster is today's build, running on a fixture.
+type cluster struct {
+	*fixture
+	*session.Session
+	nodes []*node.Node
+	http  *http.Client // reaches the nodes at their stored addresses
+}
+
+// start runs all nodes, on the day on which the fixture was frozen.
+func (f *fixture) start() *cluster {
+	ctx, cancel := context.WithTimeout(f.t.Context(), 2*time.Minute)
+	f.t.Cleanup(cancel)
+	peers, apis := moved{}, moved{}
+	c := &cluster{fixture: f, http: &http.Client{Transport: &http.Transport{DialContext: apis.DialContext, DisableKeepAlives: true}}}
+	c.Session = &session.Session{Ctx: ctx, Cluster: f.Record.Cluster, Keys: f.path("keys"), Now: f.Clock(), Fatalf: f.t.Fatalf}
+	const multiaddr = "/ip4/127.0.0.1/tcp/%d"
+	var ports []int
+	for _, stored := range f.Nodes {
+		port, reservation, err := freeport.Reserve()
+		f.must(err)
+		f.t.Cleanup(func() { reservation.Close() })
+		ports = append(ports, port)
+		peers[fmt.Sprint("127.0.0.1:", stored.Port)] = fmt.Sprint("127.0.0.1:", port)
+	}
+	for i, stored := range f.Nodes {
+		n, err := node.Start(ctx, node.Config{
+			Dir: f.path(stored.Dir), Clock: c.Now, Dialer: peers,
+			Listen: []string{fmt.Sprintf(multiaddr, ports[i])}, Announce: []string{fmt.Sprintf(multiaddr, stored.Port)},
+			HTTP: "127.0.0.1:0", PublicURL: "http://" + f.Nodes[0].HTTP,
+			Timing: raftpath.Timing{Heartbeat: time.Second, Election: time.Second, Lease: time.Second},
+			Logger: slog.New(slog.NewTextHandler(f.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
+		})
+		f.must(err)
+		f.t.Cleanup(func() {
+			if err := n.Close(); err != nil {
+				f.t.Errorf("stopping %s: %v", stored.Dir, err)
+			}
+		})
+		c.nodes, c.URLs = append(c.nodes, n), append(c.URLs, n.URL())
+		apis[stored.HTTP] = n.URL()[len("http://"):]
+	}
+	return c
+}
+
+// agree waits until all nodes are ready and have the same attested log.
+func (c *cluster) agree() {
+	c.Await(func() error {
+		var root string
+		for i, n := range c.nodes {
+			s, err := n.Status(c.Ctx)
+			if err != nil {
+				return err
+			}
+			if i == 0 {
+				root = s.DecisionLog.Root
+			}
+			if !s.Ready || s.DecisionLog.Root != root || s.Attested == nil || s.Attested.Size != s.DecisionLog.Size || len(s.Diverged)+len(s.Guilty) > 0 {
+				return fmt.Errorf("node %d has the status %+v, want it ready, with the root %s attested", i+1, s, root)
+			}
+		}
+		return nil
+	})
+}
+
+// awaitField waits until a field of a query's result has a value.
+func (c *cluster) awaitField(want, who, method string, params object, path ...any) {
+	c.Await(func() error {
+		if got := session.Field(c.Read(who, method, params), path...); got != want {
+			return fmt.Errorf("%s %v has %v = %q, want %q", method, params, path, got, want)
+		}
+		return nil
+	})
+}

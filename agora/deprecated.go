@@ -3,9 +3,9 @@ package agora
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -145,7 +145,7 @@ func Schema(name string) (json.RawMessage, error) {
 			return bytes.Clone(q.Deprecated.Schema), nil
 		}
 	}
-	return nil, fmt.Errorf("agora: there is no schema %q", name)
+	return nil, ucd.Errorf("agora: there is no schema %q", name)
 }
 
 // decodeEither reads a body in the current form B or in the first release's form F.

@@ -1,6 +1,6 @@
 package fsm
 
-import "fmt"
+import "github.com/deliberd/deliberd/internal/ucd"
 
 // addFormerNames lets the kinds and queries that an earlier release named
 // otherwise be called by those names too: see [machine.Table.Deprecated].
@@ -8,7 +8,7 @@ func (f *FSM) addFormerNames() error {
 	unused := func(name string) error {
 		_, kind := f.kinds[name]
 		if _, query := f.queries[name]; kind || query {
-			return fmt.Errorf("two things are named %q", name)
+			return ucd.Errorf("two things are named %q", name)
 		}
 		return nil
 	}

@@ -3,13 +3,18 @@
 //
 // # Adding a release
 //
-// Run this in the repository's root, and commit the directory that it writes:
+// Run this in the repository's root, and commit what it writes:
 //
 //	go run ./internal/releases/freeze COMMIT
 //
 // It builds the program of that commit, drives it through its commands and HTTP API,
-// and writes testdata/COMMIT. The tests pick the directory up by themselves. Never
-// regenerate or edit a release: if a test fails, repair the code or add a migration.
+// and writes testdata/COMMIT. It also freezes the commit's commands, methods and routes
+// (package surface) and its Go API (internal/apicheck). The tests pick all three up by
+// themselves. Never regenerate or edit a release: if a test fails, repair the code or add
+// a migration.
+//
+// The script in freeze must cover what the release stores. Extend it for a new protocol or
+// file before you run it, and add each new kind of open decision to finish_test.go.
 //
 // # Contents of testdata/COMMIT
 //
@@ -31,6 +36,7 @@
 //	record.json    a [Record]: the decisions, and what the release answered about them
 //	raft.log       the commands in the first node's Raft log (standard.EncodeRecording)
 //
+// The archives leave out the zeros at the end of each file; use [Unpack], which restores them.
 // All keys and tokens in the archives were made for them and protect nothing.
 //
 // Rounds and runs stay open for 30 days at most. A test that starts nodes must set

@@ -1,6 +1,5 @@
-// Freeze writes the fixtures of one release to internal/releases/testdata/COMMIT,
-// its commands, flags, methods and routes to internal/releases/surface/testdata/COMMIT.txt,
-// and, unless -out is given, its Go API to internal/apicheck/testdata/COMMIT.api.
+// Freeze records a release for the compatibility tests: its data directories, its
+// commands, methods and routes, and its Go API.
 //
 //	go run ./internal/releases/freeze [-binary FILE] [-out DIR] COMMIT
 //
@@ -26,12 +25,17 @@ import (
 	"github.com/deliberd/deliberd/internal/releases/surface"
 )
 
-var defaultOut = filepath.Join("internal", "releases", "testdata")
+// Where a release is written, relative to the repository's root.
+const (
+	fixturesDir = "internal/releases/testdata"
+	surfaceDir  = "internal/releases/surface/testdata"
+	goAPIDir    = "internal/apicheck/testdata"
+)
 
 func main() {
 	log.SetFlags(0)
 	binary := flag.String("binary", "", "the program built from COMMIT (default: build it)")
-	out := flag.String("out", defaultOut, "directory of all releases")
+	out := flag.String("out", ".", "root of the tree to write into")
 	flag.Parse()
 	if flag.NArg() != 1 {
 		log.Fatal("usage: freeze [-binary FILE] [-out DIR] COMMIT")
@@ -63,7 +67,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// freeze writes nothing to out until every fixture is made.
+// freeze writes nothing to out until everything is made.
 func freeze(ctx context.Context, revision, binary, out string) (err error) {
 	defer func() {
 		switch p := recover().(type) {
@@ -75,14 +79,13 @@ func freeze(ctx context.Context, revision, binary, out string) (err error) {
 		}
 	}()
 	commit := run(exec.CommandContext(ctx, "git", "rev-parse", "--verify", "--end-of-options", revision+"^{commit}"))[:7]
-	target := filepath.Join(out, commit)
+	target := filepath.Join(out, fixturesDir, commit)
 	if _, err := os.Stat(target); !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s exists: the fixtures of a release are never made again", target)
+		return fmt.Errorf("%s exists: a release is never frozen again", target)
 	}
 	work := must(os.MkdirTemp("", "freeze-"))
 	defer os.RemoveAll(work)
-	source, result := filepath.Join(work, "source"), filepath.Join(work, "result")
-	check(errors.Join(os.Mkdir(source, 0o755), os.Mkdir(result, 0o755)))
+	source, result := mkdir(work, "source"), mkdir(work, "result")
 	run(exec.CommandContext(ctx, "git", "archive", "--output", source+".tar", commit))
 	run(exec.CommandContext(ctx, "tar", "-x", "-f", source+".tar", "-C", source))
 	if binary == "" {
@@ -90,33 +93,29 @@ func freeze(ctx context.Context, revision, binary, out string) (err error) {
 		binary = filepath.Join(work, "deliberd")
 		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-o", binary, "./cmd/deliberd"))
 	}
-	pack(filepath.Join(source, "internal", "demo", "testdata"), result, releases.Demo)
 	r := release{binary: must(filepath.Abs(binary)), first: commit == releases.First}
+
+	log.Print("listing commands, methods, routes and the Go API")
+	check(must(surface.Read(ctx, surface.Binary(r.binary))).Freeze(mkdir(result, surfaceDir), commit))
+	run(exec.CommandContext(ctx, "go", "run", "./internal/apicheck", "-freeze", commit, "-src", source, "-data", mkdir(result, goAPIDir)))
+
+	archives := mkdir(result, fixturesDir, commit)
+	pack(filepath.Join(source, "internal", "demo", "testdata"), archives, releases.Demo)
 	for _, name := range r.fixtures() {
 		log.Printf("making %s", name)
-		dir := filepath.Join(work, name)
+		dir := mkdir(work, name)
 		r.makeFixture(ctx, name, dir)
-		pack(dir, result, name)
+		pack(dir, archives, name)
 	}
-	check(os.WriteFile(filepath.Join(result, releases.ManifestFile), must(releases.Manifest(os.DirFS(result))), 0o644))
-	lists := must(surface.Read(ctx, surface.Binary(r.binary)))
-	if out == defaultOut {
-		freezeAPI(ctx, commit, source)
-	}
-	log.Printf("writing %s", target)
-	listDir := filepath.Join(out, "..", "surface", "testdata")
-	check(os.MkdirAll(listDir, 0o755))
-	check(lists.Freeze(listDir, commit))
-	return os.CopyFS(target, os.DirFS(result))
+	check(os.WriteFile(filepath.Join(archives, releases.ManifestFile), must(releases.Manifest(os.DirFS(archives))), 0o644))
+	log.Printf("writing release %s to %s, %s and %s", commit, fixturesDir, surfaceDir, goAPIDir)
+	return os.CopyFS(out, os.DirFS(result))
 }
 
-// freezeAPI adds the release's Go API to those that internal/apicheck guards, unless it is there.
-func freezeAPI(ctx context.Context, commit, source string) {
-	path := filepath.Join("internal", "apicheck", "testdata", commit+".api")
-	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		log.Printf("writing %s", path)
-		run(exec.CommandContext(ctx, "go", "run", "./internal/apicheck", "-freeze", commit, "-src", source))
-	}
+func mkdir(parts ...string) string {
+	dir := filepath.Join(parts...)
+	check(os.MkdirAll(dir, 0o755))
+	return dir
 }
 
 func pack(dir, into, name string) {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"os"
 	"strings"
 	"time"
 
@@ -38,7 +37,6 @@ func (r release) method(name string) string {
 
 // makeFixture runs one cluster in dir from its founding to its stop.
 func (r release) makeFixture(ctx context.Context, name, dir string) {
-	check(os.Mkdir(dir, 0o700))
 	c := &cluster{release: r, dir: dir, record: releases.Record{Finished: map[string]string{}, Open: map[string]string{}}}
 	c.Session = &session.Session{Ctx: ctx, Keys: c.path("keys"), Now: time.Now, Fatalf: fatalf}
 	defer c.close()

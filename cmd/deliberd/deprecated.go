@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,9 +11,6 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
 )
-
-// deprecated warns on standard error of a command line that only the first release documented.
-func (a *app) deprecated(advice string) { fmt.Fprintln(a.err, "warning:", advice) }
 
 // agentReputation is the first release's name of `reputation show`.
 func (a *app) agentReputation() *cobra.Command {

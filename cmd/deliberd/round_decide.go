@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"time"
 
@@ -90,14 +91,16 @@ func (a *app) roundReview() *cobra.Command {
 	cmd := does(a, deliberatic.KindReview, "review ROUND",
 		`  deliberd round review 01JD0000000000000000000000 --winner 01JD0000000000000000000001 --reason "checked on site" --as grace`,
 		func(given []string) (deliberatic.ReviewBody, error) {
-			if !none && winner == "" {
-				a.deprecated("without --winner the round ends without a verdict; add --none to say so")
-			}
 			if none && winner != "" {
 				return deliberatic.ReviewBody{}, usage("say which position wins with --winner, or that the round ends without a verdict with --none")
 			}
 			return deliberatic.ReviewBody{Round: given[0], Winner: winner, Reason: reason}, nil
 		}, a.roundStands)
+	cmd.PostRun = func(*cobra.Command, []string) {
+		if !none && winner == "" { // as the first release took it
+			fmt.Fprintln(a.err, "warning: no --winner was given, so the round ended without a verdict; use --none to say that")
+		}
+	}
 	cmd.Flags().StringVar(&winner, "winner", "", "ID of the winning position")
 	cmd.Flags().BoolVar(&none, "none", false, "end the round without a verdict")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason for the decision")

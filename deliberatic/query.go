@@ -158,7 +158,7 @@ func (s *step) export(p RoundParams) (json.RawMessage, error) {
 	if err := s.open(p.Round); err != nil {
 		return nil, err
 	}
-	chain, _, err := s.sealed()
+	chain, err := s.sealed()
 	if err != nil {
 		return nil, err
 	}

@@ -382,11 +382,15 @@ func (a *Account) carried(winner string, count Count) bool {
 
 // Signed are the actions that an ended round's account rests on, as they were
 // signed and in the order of [Account.Trace], and the entry in which the round
-// ended. tx is this machine's.
+// ended. There are no actions for a round that the first release opened. tx is this
+// machine's.
 func Signed(tx machine.Tx, a *Account) (actions []json.RawMessage, ended uint64, err error) {
 	_, state, err := book{tx}.round(a.Round.ID)
 	if err != nil || state == nil {
 		return nil, 0, err
+	}
+	if unsigned, err := (book{tx}).unsigned(a.Round.ID); err != nil || unsigned {
+		return nil, state.Ended, err
 	}
 	err = a.Trace(func(actor, slot string) (sign.Action, error) {
 		text, err := tx.Get(key('b', a.Round.ID, slot, actor))

@@ -26,6 +26,7 @@ import (
 //	o<agent>\x00<round>                  rounds in which somebody may be asked something
 //	w<round>                             rounds under human review
 //	x<round><action>                     Rejection
+//	z<round>                             marks a round opened by the first release, which kept no signed actions
 //	e<term>\x00<stamp, 8 bytes><round>   ended rounds, by what one searches for: see search.go
 //	k                                    Charter in force
 //	l<version, 10 digits>                Enactment, of every version that was in force
@@ -125,6 +126,10 @@ func (b book) content(round, id, author string) (*Content, error) {
 	_, err := b.load(key('b', round, id, author), &signed)
 	return &signed.Body, err
 }
+
+// unsigned reports whether the first release opened the round. Its arguments are
+// stored without their signatures, and its evidence chain lists no phases.
+func (b book) unsigned(round string) (bool, error) { return machine.Has(b.tx, key('z', round)) }
 
 func (b book) verdict(round string) (*Verdict, error) {
 	return machine.Load[Verdict](b.tx, key('v', round))

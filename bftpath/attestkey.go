@@ -28,15 +28,19 @@ func NewAttestKey(random io.Reader, dir string) (sign.PublicKey, error) {
 	if err != nil {
 		return sign.PublicKey{}, err
 	}
+	return key.Public(), StoreAttestKey(key, dir)
+}
+
+// StoreAttestKey starts the journal of an attestation key that has signed nothing yet.
+func StoreAttestKey(key sign.Key, dir string) error {
 	if err := errors.Join(disk.MkdirAll(dir), disk.SyncDir(filepath.Dir(dir))); err != nil {
-		return sign.PublicKey{}, err
+		return err
 	}
-	x := key.Public().X()
-	j, _, err := openJournal(keyPath(dir, x), [32]byte(key.Public().Bytes()), true)
+	j, _, err := openJournal(keyPath(dir, key.Public().X()), [32]byte(key.Public().Bytes()), true)
 	if err != nil {
-		return sign.PublicKey{}, err
+		return err
 	}
-	return key.Public(), errors.Join(j.append([]item{{itemSeed, key.Seed()}}), j.close())
+	return errors.Join(j.append([]item{{itemSeed, key.Seed()}}), j.close())
 }
 
 // AttestKeys lists the keys that have a journal in the folder, by their x.

@@ -91,16 +91,21 @@ func (f *FSM) Apply(tx machine.Tx, p *Prepared) (Outcome, error) {
 		return Outcome{}, err
 	}
 	f.tail = tail{run.head.Size, run.head.Root, r}
-	return Outcome{Head: run.head, Answers: run.answers, Records: records, Checkpoint: machine.Checkpoint{Seq: run.head.Seq, Size: run.head.Size, Root: root}, Settled: run.settled, Dump: f.dumpDue(run.head, epoch != before)}, nil
+	upgraded := slices.ContainsFunc(run.records, func(r Record) bool { return r.Type == upgradedEvent })
+	return Outcome{Head: run.head, Answers: run.answers, Records: records, Checkpoint: machine.Checkpoint{Seq: run.head.Seq, Size: run.head.Size, Root: root}, Settled: run.settled, Dump: f.dumpDue(run.head, epoch != before || upgraded)}, nil
 }
+
+// upgradedEvent is the type of membership's event that raises the version.
+const upgradedEvent = "membership.upgraded"
 
 // dumpDue reports whether the state is dumped after this entry. The interval
 // doubles as the log grows, so that a dump costs little against what has come
 // since the last one. It is dumped too when the voters change: those who hold the
-// log from its beginning, with which nodes join until then, may all leave.
-func (f *FSM) dumpDue(h Head, votersChanged bool) bool {
+// log from its beginning, with which nodes join until then, may all leave. And it is
+// dumped at an upgrade, because a migration may leave no earlier entries to replay.
+func (f *FSM) dumpDue(h Head, forced bool) bool {
 	every := f.dumpEvery
-	if every == 0 || votersChanged {
+	if every == 0 || forced {
 		return every > 0
 	}
 	for every < h.Size/16 {

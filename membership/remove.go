@@ -203,6 +203,8 @@ func (s *step) expire() error {
 		}
 		if x, ok := strings.CutPrefix(what, prefixInvitation); ok {
 			err = s.expireInvitation(x)
+		} else if sum, ok := strings.CutPrefix(what, prefixConverted); ok {
+			s.converted(sum)
 		} else {
 			err = s.expireChange(strings.TrimPrefix(what, prefixChange))
 		}

@@ -26,6 +26,7 @@ import (
 //	k/<x>                    empty: a key somebody has or had
 //	x/<stamp>/i/<x>          empty: when an invitation expires
 //	x/<stamp>/c/<change>     empty: when a pending removal expires
+//	x/<0>/m/<sha256>         empty: the state was converted from data format 1, and no entry has logged that yet
 const (
 	keyGenesis = "genesis"
 	keyEpoch   = "epoch"
@@ -39,6 +40,7 @@ const (
 	prefixChange     = "c/"
 	prefixKey        = "k/"
 	prefixExpiry     = "x/"
+	prefixConverted  = "m/"
 )
 
 // Node is one node as the state holds it.

@@ -28,6 +28,8 @@ type UpgradeAnswer struct {
 type Upgraded struct {
 	Version uint64   `json:"version"`
 	Without []string `json:"without,omitempty"`
+	// Converted is the SHA-256 of the state that a migration from data format 1 produced.
+	Converted string `json:"converted_sha256,omitempty"`
 }
 
 // upgrade asks for a later version of the state machine. It holds once enough

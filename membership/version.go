@@ -59,3 +59,9 @@ func (s *step) migrate() error {
 	s.Emit("membership.upgraded", subject, Upgraded{Version: migratedVersion})
 	return s.putUint(keyVersion, migratedVersion)
 }
+
+// converted logs a migration from data format 1 in the first entry after it. The event
+// holds the hash of the converted state, so the voters attest only a state that they share.
+func (s *step) converted(sum string) {
+	s.Emit("membership.upgraded", strconv.Itoa(migratedVersion), Upgraded{Version: migratedVersion, Converted: sum})
+}

@@ -68,7 +68,7 @@ func (p *Proof) Encode() []byte { return canon.MustMarshal(p) }
 // far as the links that it has seen lead. It is not safe for concurrent use.
 type Trust struct {
 	cluster string
-	voters  []*attest.Voters    // of epoch 1, 2, …
+	voters  []*attest.Voters    // of epoch 1, 2, …; nil for those that Assume skipped
 	seats   []machine.Committee // the same voters with their PBFT keys
 	ends    []string            // notes that closed epoch 1, 2, …
 	highest attest.Head
@@ -111,7 +111,7 @@ func (t *Trust) add(epoch uint64, voters []membership.Voter) error {
 // Committee is the voters of an epoch with the keys that sign its certificates;
 // ok is false for one to which no link has led.
 func (t *Trust) Committee(epoch uint64) (c machine.Committee, ok bool) {
-	if epoch < 1 || epoch > t.Epoch() {
+	if !t.knows(epoch) {
 		return c, false
 	}
 	return t.seats[epoch-1], true
@@ -134,13 +134,45 @@ func (t *Trust) Closing(epoch uint64) string {
 func (t *Trust) Faults() int {
 	least := t.voters[0].F()
 	for _, v := range t.voters {
-		least = min(least, v.F())
+		if v != nil {
+			least = min(least, v.F())
+		}
 	}
 	return least
 }
 
 // Highest is the largest attested head that this verifier has seen.
 func (t *Trust) Highest() attest.Head { return t.highest }
+
+// IsLink reports whether a record changes the voters. The first release logged that
+// under another type.
+func IsLink(r fsm.Record) bool {
+	return r.Type == machine.EpochEvent || r.Type == "cluster.voters_changed"
+}
+
+// Assume trusts the voters of a later epoch without links that lead to them. It is for
+// clusters of the first release whose early voters were gone before they could sign.
+func (t *Trust) Assume(c membership.VotersChanged) error {
+	if c.Epoch <= t.Epoch() || c.Epoch > maxAssumed {
+		return machine.Refuse(machine.CodeOutOfRange, "copy the file from a member's data directory again", "cannot start from epoch %d", c.Epoch)
+	}
+	for t.Epoch() < c.Epoch-1 {
+		t.voters, t.seats, t.ends = append(t.voters, nil), append(t.seats, machine.Committee{}), append(t.ends, "")
+	}
+	t.ends = append(t.ends, "")
+	return t.add(c.Epoch, c.Voters)
+}
+
+// maxAssumed bounds the memory that skipped epochs take.
+const maxAssumed = 1 << 20
+
+// knows reports whether the voters of an epoch are known.
+func (t *Trust) knows(epoch uint64) bool {
+	return epoch >= 1 && epoch <= t.Epoch() && t.voters[epoch-1] != nil
+}
+
+// missingLinks is the advice when no link leads to an epoch.
+const missingLinks = "ask for a proof with all its links; proofs of a cluster migrated without its early voters begin at a checkpoint, see docs/upgrading.md"
 
 // Follow takes links; those of known epochs are passed over.
 func (t *Trust) Follow(links []Leaf) error {
@@ -150,7 +182,7 @@ func (t *Trust) Follow(links []Leaf) error {
 			return err
 		}
 		var data membership.VotersChanged
-		if rec == nil || rec.Type != machine.EpochEvent || json.Unmarshal(rec.Data, &data) != nil {
+		if rec == nil || !IsLink(*rec) || json.Unmarshal(rec.Data, &data) != nil {
 			return wrong("a link is no change of the voters")
 		}
 		if data.Epoch <= t.Epoch() {
@@ -260,8 +292,8 @@ func (t *Trust) Open(text string) (*attest.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	if view.Epoch < 1 || view.Epoch > t.Epoch() {
-		return nil, machine.Refuse(attest.CodeUntrusted, "ask for a proof with all its links", "signed in epoch %d, the voters are known up to %d", view.Epoch, t.Epoch())
+	if !t.knows(view.Epoch) {
+		return nil, machine.Refuse(attest.CodeUntrusted, missingLinks, "signed in epoch %d, the voters are known up to %d", view.Epoch, t.Epoch())
 	}
 	note, err := t.voters[view.Epoch-1].Open(text)
 	if err != nil {

@@ -28,6 +28,9 @@ func (s *Service) Evidence(ctx context.Context, chain []byte, view func(func(mac
 	if err := view(func(tx machine.Tx) error { return e.read(tx, chain) }); err != nil {
 		return nil, err
 	}
+	if e.signed.Actions == nil { // the first release opened the round
+		return chain, nil
+	}
 	limited, cancel := context.WithTimeout(ctx, signTime)
 	defer cancel()
 	var err error

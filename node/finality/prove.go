@@ -112,7 +112,7 @@ func (s *Service) Links(from uint64) ([]proof.Leaf, error) {
 // links lead from the voters of one epoch to those of a later one.
 func (s *Service) links(from, to uint64) ([]proof.Leaf, error) {
 	links := []proof.Leaf{}
-	for epoch := max(from, 1); epoch < to; epoch++ {
+	for epoch := max(from, s.firstEpoch()); epoch < to; epoch++ {
 		text, err := s.closingNote(epoch)
 		if err != nil {
 			return nil, err
@@ -141,7 +141,7 @@ func (s *Service) link(epoch uint64, note string) (l proof.Leaf, err error) {
 		if err != nil || !ok {
 			return fmt.Errorf("the state does not know the next one (%w)", err)
 		}
-		index, err := find(tx, o.Seq, func(r fsm.Record) bool { return r.Type == machine.EpochEvent && r.Subject == fmt.Sprint(epoch+1) })
+		index, err := find(tx, o.Seq, func(r fsm.Record) bool { return proof.IsLink(r) && r.Subject == fmt.Sprint(epoch+1) })
 		if err != nil {
 			return err
 		}

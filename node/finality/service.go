@@ -38,6 +38,9 @@ type Config struct {
 	// OnContradicted hears that a quorum has signed another log than this
 	// node's, as a refusal that says what to do. The node must stop serving.
 	OnContradicted func(error)
+	// First names the first voters who attest, if they are not the founders: see
+	// [proof.Trust.Assume].
+	First *membership.VotersChanged
 	Logger         *slog.Logger
 }
 
@@ -97,15 +100,28 @@ func Open(cfg Config) (*Service, error) {
 	if s.trust, err = proof.NewTrust(cfg.Founded); err != nil {
 		return nil, err
 	}
+	if cfg.First != nil {
+		if err := s.trust.Assume(*cfg.First); err != nil {
+			return nil, err
+		}
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s, s.begin()
 }
 
+// firstEpoch is the first epoch whose log is attested.
+func (s *Service) firstEpoch() uint64 {
+	if s.cfg.First == nil {
+		return 1
+	}
+	return s.cfg.First.Epoch
+}
+
 // begin opens the first epoch without a closing note; a state without genesis
 // has none. Called with mu held.
 func (s *Service) begin() error {
-	epoch := uint64(1)
+	epoch := s.firstEpoch()
 	for ; ; epoch++ {
 		note, err := s.closingNote(epoch)
 		if err == nil && note == "" {
@@ -140,7 +156,7 @@ func (s *Service) attest(epoch uint64) error {
 		return nil
 	}
 	t, err := s.term(epoch)
-	if errors.Is(err, fsm.ErrNoGenesis) {
+	if errors.Is(err, fsm.ErrNoGenesis) || errors.Is(err, errNoEpoch) && epoch == s.firstEpoch() {
 		return nil // a joiner: the state comes over the sync stream
 	}
 	if err != nil {
@@ -528,7 +544,7 @@ func (s *Service) contradicted(c *attest.Certificate) {
 	s.contra = c
 	s.mu.Unlock()
 	s.cfg.OnContradicted(machine.Refuse(attest.CodeContradicted,
-		"keep a copy of the data folder for whoever looks into it, delete state.db and the folder raft, and start again: the node fetches the state from the others",
+		"keep a copy of the data directory for the investigation, then replace the node: remove it from the cluster and join again with a new data directory (docs/recovery.md)",
 		"a quorum of the voters has signed another log than this node's: %s", c.Head))
 }
 

@@ -1,6 +1,7 @@
 package finality
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -27,6 +28,8 @@ type term struct {
 	now        attest.Head  // of the whole log
 }
 
+var errNoEpoch = errors.New("the state does not know its voters")
+
 // term reads an epoch in a transaction of its own.
 func (s *Service) term(epoch uint64) (t term, err error) {
 	err = s.cfg.Store.View(func(tx machine.Tx) error {
@@ -47,7 +50,7 @@ func (s *Service) readTerm(tx machine.Tx, epoch uint64) (t term, err error) {
 	}
 	o, ok, err := membership.Opened(own, epoch)
 	if err != nil || !ok {
-		return t, fmt.Errorf("the state does not know its voters (%w)", err)
+		return t, cmp.Or(err, errNoEpoch)
 	}
 	committee, err := pbft.NewCommittee(o.Attest)
 	if err != nil {

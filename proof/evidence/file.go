@@ -34,6 +34,7 @@ import (
 
 	"github.com/transparency-dev/merkle/rfc6962"
 
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/merkle"
@@ -120,7 +121,7 @@ func read(text []byte) (*file, error) {
 		return nil, err
 	}
 	if string(rest) == "}" {
-		return nil, machine.Refuse(CodeUnsigned, "export it again: the nodes add their signatures as soon as a quorum has signed the log so far", "the file has a chain and nothing that proves it")
+		return nil, unsigned(chain)
 	}
 	f := &file{text: text, chain: chain, signed: &Signed{Actions: []json.RawMessage{}, Keys: []Key{}, Links: []proof.Leaf{}}, at: map[string][]span{}}
 	start := len(text) - len(rest)
@@ -142,6 +143,15 @@ func read(text []byte) (*file, error) {
 		return nil, f.wrong("what stands between the parts", span{at, at + 1}, errSpelling)
 	}
 	return f, nil
+}
+
+// unsigned is the refusal of a chain that comes without signatures.
+func unsigned(chain *merkle.Chain) error {
+	if a, err := deliberatic.ReadChain(chain); err == nil && a.Vote.Phases == nil {
+		return machine.Refuse(CodeUnsigned, "verify it with --root and the verdict's evidence_root; \"deliberd proof get\" proves the deliberatic.decided event that holds that root",
+			"round %s was opened by the first release, which did not keep its participants' signatures", a.Round.ID)
+	}
+	return machine.Refuse(CodeUnsigned, "export it again: the nodes add their signatures as soon as a quorum has signed the log so far", "the file has a chain and nothing that proves it")
 }
 
 var errSpelling = errors.New("not written as exports are")

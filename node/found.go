@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 
+	"github.com/deliberd/deliberd/internal/datadir"
 	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -59,12 +60,18 @@ func saveGenesis(dir string, g membership.Genesis) error {
 	if r, ok := machine.IsRefusal(err); !ok || r.Code != CodeNotFounded {
 		return err
 	}
+	if err := datadir.Record(dir); err != nil {
+		return err
+	}
 	return disk.Replace(Config{Dir: dir}.path(genesisFile), append(g.Encode(), '\n'))
 }
 
 // LoadGenesis reads and checks a data folder's genesis. It refuses with
 // not_founded when there is none.
 func LoadGenesis(dir string) (membership.Genesis, error) {
+	if _, err := datadir.Recorded(dir); err != nil {
+		return membership.Genesis{}, err
+	}
 	raw, err := os.ReadFile(Config{Dir: dir}.path(genesisFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return membership.Genesis{}, machine.Refuse(CodeNotFounded, "run deliberd init, genesis new or join first", "folder %s belongs to no cluster", dir)

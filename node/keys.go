@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/datadir"
 	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/internal/sign"
 )
@@ -51,8 +52,11 @@ func newKeys(dir string, random io.Reader) (k Keys, err error) {
 func (k Keys) ID() string { return k.Identity.Public().PeerID() }
 
 // LoadKeys reads a data folder's keys. It errs with fs.ErrNotExist when there
-// are none.
+// are none, and refuses a data format that is newer than this build.
 func LoadKeys(dir string) (Keys, error) {
+	if _, err := datadir.Recorded(dir); err != nil {
+		return Keys{}, err
+	}
 	raw, err := os.ReadFile(filepath.Join(dir, keysFile))
 	if err != nil {
 		return Keys{}, err
@@ -60,13 +64,18 @@ func LoadKeys(dir string) (Keys, error) {
 	var file struct {
 		Identity json.RawMessage `json:"identity"`
 		PBFT     json.RawMessage `json:"pbft"`
-		Attest   string          `json:"attest"`
+		Attest   json.RawMessage `json:"attest"`
 		uses
 	}
 	if err := canon.Decode(raw, &file); err != nil {
 		return Keys{}, fmt.Errorf("%s: %w", keysFile, err)
 	}
-	k := Keys{Attest: file.Attest, uses: file.uses}
+	k := Keys{uses: file.uses}
+	if private, err := sign.ParseKey(file.Attest); err == nil { // data format 1, until Start migrates it
+		k.Attest = private.Public().X()
+	} else if err := json.Unmarshal(file.Attest, &k.Attest); err != nil && file.Attest != nil {
+		return Keys{}, fmt.Errorf("%s: attest: %w", keysFile, err)
+	}
 	for into, text := range map[*sign.Key]json.RawMessage{&k.Identity: file.Identity, &k.PBFT: file.PBFT} {
 		if *into, err = sign.ParseKey(text); err != nil {
 			return Keys{}, fmt.Errorf("%s: %w", keysFile, err)

@@ -28,6 +28,7 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/buildinfo"
+	"github.com/deliberd/deliberd/internal/migrate"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/finality"
@@ -93,14 +94,18 @@ type Node struct {
 
 // Start runs the node of a founded data folder. Errors are refusals where the
 // caller can do something: folder_in_use, port_in_use, wrong_node,
-// wrong_genesis, not_founded, insecure_listen, disk_full, disk_failed, data_corrupt.
+// wrong_genesis, not_founded, insecure_listen, disk_full, disk_failed, data_corrupt,
+// data_format_newer, migration_unequal, migration_unapplied, migration_failed.
+//
+// A directory of the first release is migrated first. Start then blocks until every
+// voter of the cluster has been started, or ctx ends: start such nodes concurrently.
 func Start(ctx context.Context, cfg Config) (_ *Node, err error) {
 	defer recoverCorrupt(&err, cfg.Dir)
 	cfg = cfg.withDefaults()
 	n := &Node{cfg: cfg, duty: make(chan struct{}, 1), failed: make(chan error, 1), turns: newTurns(), ids: ulid.Monotonic(rand.Reader, 0)}
 	n.unknown.do = n.catchUp
 	n.ctx, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	if err := n.start(); err != nil {
+	if err := n.start(ctx); err != nil {
 		if store.IsFull(err) {
 			err = fmt.Errorf("%w (%w)", machine.Refuse(store.CodeDiskFull, "make room there and start again", "the disk of %s is too full to start", cfg.Dir), err)
 		}
@@ -109,7 +114,7 @@ func Start(ctx context.Context, cfg Config) (_ *Node, err error) {
 	return n, nil
 }
 
-func (n *Node) start() (err error) {
+func (n *Node) start(ctx context.Context) (err error) {
 	if n.genesis, err = LoadGenesis(n.cfg.Dir); err != nil {
 		return err
 	}
@@ -129,9 +134,13 @@ func (n *Node) start() (err error) {
 		return err
 	}
 	standard.UseParams(n.fsm, n.genesis)
+	if err := n.migrate(ctx); err != nil {
+		return err
+	}
 	if err := n.openStore(); err != nil {
 		return err
 	}
+	n.recordFormat()
 	n.feed = newFeed(n.store, n.fsm, func() uint64 { return n.finality.Size() }, func() bool { return n.finality.Late() })
 	n.metrics = metrics.New(n.reading)
 	if n.cfg.HTTP != "" { // the port first: everything after it is slower to undo
@@ -197,6 +206,7 @@ func (n *Node) connect() (err error) {
 		return removedRefusal()
 	}
 	n.usePeers(c)
+	migrate.Serve(n.host, n.store)
 	if err := n.openBFT(); err != nil {
 		return err
 	}
@@ -298,9 +308,13 @@ func (n *Node) openBFT() error {
 }
 
 // openFinality takes part in attesting the log.
-func (n *Node) openFinality() (err error) {
+func (n *Node) openFinality() error {
+	first, err := migrate.FirstVoters(n.cfg.Dir)
+	if err != nil {
+		return err
+	}
 	n.finality, err = finality.Open(finality.Config{
-		Self: n.keys.ID(), Genesis: n.cluster, Founded: n.genesis, Begin: n.beginState, Store: n.store, FSM: n.fsm, Keys: n.cfg.path(attestDir), Off: n.cfg.Unsigned, Logger: n.log,
+		Self: n.keys.ID(), Genesis: n.cluster, Founded: n.genesis, First: first, Begin: n.beginState, Store: n.store, FSM: n.fsm, Keys: n.cfg.path(attestDir), Off: n.cfg.Unsigned, Logger: n.log,
 		Send: func(peer string, message []byte) {
 			if err := n.host.Send(peer, p2p.BFT, message); err != nil {
 				n.log.Debug("a statement was dropped", "to", peer, "err", err) // attest sends again

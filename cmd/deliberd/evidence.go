@@ -66,7 +66,12 @@ func (a *app) exported(text []byte, out string) error {
 	signed := string(rest) != "}"
 	return a.show(map[string]any{"file": out, "root": chain.Root(), "leaves": len(chain.Leaves()), "signed": signed}, func(w io.Writer) {
 		facts(w, "wrote", out, "leaves", number(len(chain.Leaves())), "root", chain.Root().String())
-		if !signed {
+		if signed {
+			return
+		}
+		if account, err := deliberatic.ReadChain(chain); err == nil && account.Vote.Phases == nil {
+			fmt.Fprintln(w, "the first release opened this round and kept no signatures: verify it with --root")
+		} else {
 			fmt.Fprintln(w, "the nodes have not signed the log so far: export it again to prove it by their signatures")
 		}
 	})

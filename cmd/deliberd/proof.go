@@ -59,6 +59,9 @@ the genesis file, pass that checkpoint with --under.`,
 				if err != nil {
 					return err
 				}
+				if view, err := attest.ReadView(p.Leaf.Note); err == nil && under == "" && uint64(len(p.Links))+1 < view.Epoch {
+					fmt.Fprintln(a.err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under (docs/upgrading.md)`)
+				}
 				if out == "" {
 					_, err := a.out.Write(p.Encode())
 					return err

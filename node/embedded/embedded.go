@@ -21,10 +21,13 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/migrate"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
@@ -99,15 +102,34 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 		return nil, errors.Join(err, c.Close())
 	}
 	c.nodes = make([]*node.Node, len(c.plan.Nodes))
-	for i := range c.nodes {
-		if err := c.Revive(ctx, i); err != nil {
-			return nil, errors.Join(err, c.Close())
-		}
+	if err := c.startAll(ctx); err != nil {
+		return nil, errors.Join(err, c.Close())
 	}
 	if err := c.WaitReady(ctx); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
+}
+
+// startAll starts the nodes in order. A node that has to migrate waits for the others,
+// so it starts in the background.
+func (c *Cluster) startAll(ctx context.Context) error {
+	migrating, ctx := errgroup.WithContext(ctx)
+	for i := range c.nodes {
+		cfg, err := c.configure(i)
+		if err == nil {
+			if old, _ := migrate.Needed(cfg.Dir); old { // node.Start reports an error
+				migrating.Go(func() error { return c.start(ctx, i, cfg) })
+				continue
+			}
+			err = c.start(ctx, i, cfg)
+		}
+		if err != nil {
+			migrating.Go(func() error { return err }) // stops the others
+			break
+		}
+	}
+	return migrating.Wait()
 }
 
 // load reads the folder's plan and operator, or founds a cluster in it.
@@ -288,6 +310,14 @@ func (c *Cluster) Revive(ctx context.Context, i int) error {
 	if err != nil || running != nil {
 		return err
 	}
+	cfg, err := c.configure(i)
+	if err != nil {
+		return err
+	}
+	return c.start(ctx, i, cfg)
+}
+
+func (c *Cluster) configure(i int) (node.Config, error) {
 	p := c.plan.Nodes[i]
 	cfg := node.Config{Dir: c.nodeDir(i), Listen: []string{p.Listen}, HTTP: p.HTTP, Timing: c.cfg.Timing, BFTTick: c.cfg.BFTTick, Logger: c.cfg.Logger, PrivateAgents: true, WebhookNetworks: thisMachine}
 	if c.cfg.Tune != nil {
@@ -296,15 +326,17 @@ func (c *Cluster) Revive(ctx context.Context, i int) error {
 	if first, _ := c.at(0); first != nil { // members of Coalitions know the cluster by it
 		cfg.PublicURL = first.URL()
 	}
-	if cfg.HTTP != "" {
-		token, err := c.AdminToken()
-		if err == nil {
-			_, err = node.EnsureAdminToken(cfg.Dir, token)
-		}
-		if err != nil {
-			return err
-		}
+	if cfg.HTTP == "" {
+		return cfg, nil
 	}
+	token, err := c.AdminToken()
+	if err == nil {
+		_, err = node.EnsureAdminToken(cfg.Dir, token)
+	}
+	return cfg, err
+}
+
+func (c *Cluster) start(ctx context.Context, i int, cfg node.Config) error {
 	n, err := node.Start(ctx, cfg)
 	if err != nil {
 		return fmt.Errorf("node %d: %w", i+1, err)

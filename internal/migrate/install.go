@@ -1,0 +1,87 @@
+package migrate
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/deliberd/deliberd/internal/datadir"
+	"github.com/deliberd/deliberd/internal/disk"
+)
+
+// One directory goes through three names. Its name tells a restart what to do.
+const (
+	stagingDir   = "migration.tmp" // incomplete: start again
+	committedDir = "migration"     // complete and agreed: finish the installation
+	originalDir  = "format-1"      // done: holds the replaced files
+
+	newDir = "new" // inside it: the converted files that are not yet in place
+)
+
+// commit makes the staged files durable and decides the migration.
+func commit(dir string) error {
+	staging := filepath.Join(dir, stagingDir)
+	err := filepath.WalkDir(staging, func(path string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if d.IsDir() {
+			return disk.SyncDir(path)
+		}
+		f, err := os.OpenFile(path, os.O_RDWR, 0)
+		if err != nil {
+			return err
+		}
+		return errors.Join(disk.Sync(f), f.Close())
+	})
+	if err != nil {
+		return err
+	}
+	return move(staging, filepath.Join(dir, committedDir))
+}
+
+// install moves the converted files into place and returns where the originals are.
+// Each step can be repeated. The key file goes first, because the old release cannot
+// start with the new one.
+func install(dir string) (original string, err error) {
+	committed := filepath.Join(dir, committedDir)
+	for _, name := range []string{keyFile, stateFile, raftDir, attestDir, dumpsDir, FirstVotersFile} {
+		live, saved, converted := filepath.Join(dir, name), filepath.Join(committed, name), filepath.Join(committed, newDir, name)
+		if !exists(converted) {
+			continue
+		}
+		if exists(live) && !exists(saved) {
+			if err := move(live, saved); err != nil {
+				return "", err
+			}
+		}
+		if err := move(converted, live); err != nil {
+			return "", err
+		}
+	}
+	if err := disk.Remove(filepath.Join(committed, newDir)); err != nil {
+		return "", err
+	}
+	if err := datadir.Record(dir); err != nil {
+		return "", err
+	}
+	original = filepath.Join(dir, originalDir)
+	for n := 2; exists(original); n++ { // of a migration that was rolled back
+		original = filepath.Join(dir, fmt.Sprintf("%s.%d", originalDir, n))
+	}
+	return original, move(committed, original)
+}
+
+// move renames durably.
+func move(from, to string) error {
+	if err := disk.Rename(from, to); err != nil {
+		return err
+	}
+	return errors.Join(disk.SyncDir(filepath.Dir(to)), disk.SyncDir(filepath.Dir(from)))
+}
+
+func removeAll(path string) error {
+	return disk.Do(disk.Change{Kind: disk.Removes, Path: path}, func() error { return os.RemoveAll(path) })
+}

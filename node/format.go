@@ -1,0 +1,29 @@
+package node
+
+import (
+	"context"
+
+	"github.com/deliberd/deliberd/internal/datadir"
+	"github.com/deliberd/deliberd/internal/migrate"
+	"github.com/deliberd/deliberd/p2p"
+)
+
+// migrate brings the data directory to the current format, before anything else opens it.
+func (n *Node) migrate(ctx context.Context) error {
+	return migrate.Run(ctx, migrate.Config{
+		Dir: n.cfg.Dir, Node: n.keys.ID(), Genesis: n.genesis, Logger: n.log,
+		Network: p2p.Config{Key: n.keys.Identity.Private(), Listen: n.cfg.Listen, Dialer: n.cfg.Dialer},
+	})
+}
+
+// recordFormat adds the format file to a directory of a release that wrote none. A full
+// disk is no reason not to start.
+func (n *Node) recordFormat() {
+	format, err := datadir.Recorded(n.cfg.Dir)
+	if err == nil && format != datadir.Format {
+		err = datadir.Record(n.cfg.Dir)
+	}
+	if err != nil {
+		n.log.Warn("the data format could not be recorded; the next start tries again", "err", err)
+	}
+}

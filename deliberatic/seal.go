@@ -130,7 +130,7 @@ func (s *step) chain(verdict json.RawMessage) (_ *merkle.Chain, err error) {
 func (s *step) stored(k []byte) (json.RawMessage, error) {
 	text, err := s.Get(k)
 	if err == nil && text == nil {
-		err = fmt.Errorf("deliberatic: round %s lacks the record %q", s.round.ID, k)
+		err = fmt.Errorf("deliberatic: round %s lacks the record %s", s.round.ID, k)
 	}
 	return text, err
 }

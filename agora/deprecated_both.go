@@ -13,8 +13,8 @@ import (
 // Apply implements machine.Machine.
 func (m Machine) Apply(tx machine.Tx, ctx machine.Ctx, c machine.Call) (any, []machine.Event, error) {
 	answer, events, err := m.Base.Apply(tx, ctx, c)
-	if _, proposed := c.Body.(ProposeBody); proposed && err == nil && ctx.Version >= idsSince {
-		answer, err = (&step{&machine.Step{Tx: tx, Ctx: ctx}}).proposedInBothForms(answer.(Result))
+	if b, proposed := c.Body.(ProposeBody); proposed && err == nil && ctx.Version >= idsSince {
+		answer, err = (&step{&machine.Step{Tx: tx, Ctx: ctx}}).proposedInBothForms(answer.(Result), len(b.Weights) > 0)
 	}
 	return answer, events, err
 }
@@ -56,8 +56,8 @@ type bothResult struct {
 	Tally bothTally `json:"tally"`
 }
 
-func (s *step) proposedInBothForms(result Result) (bothResult, error) {
-	row, err := s.firstRow(result.RoundID, true)
+func (s *step) proposedInBothForms(result Result, weighted bool) (bothResult, error) {
+	row, err := s.firstRow(result.RoundID, weighted)
 	return bothResult{result, row.ID, bothTally{result.Tally, row.Tally}}, err
 }
 

@@ -114,7 +114,7 @@ func (s *step) firstPropose(b firstProposeBody) (any, error) {
 		return nil, err
 	}
 	if terms.FreeID != "" && len(body.Weights) == 0 && !b.AutoEvaluate && body.TimeoutMS == 0 {
-		return s.proposedInBothForms(result) // only the id kept the body from the current form
+		return s.proposedInBothForms(result, false) // only the id kept the body from the current form
 	}
 	return s.firstResult(id, result)
 }

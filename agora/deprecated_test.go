@@ -168,8 +168,48 @@ func TestBareIDsCoverTheRoundsOfVersion1(t *testing.T) {
 		id := fmt.Sprintf("r%03d", 290+opened)
 		do(b, "u", "agora.propose", with(m{"id": id}))
 		answers(b, "a", "agora.get", `{"roundId":"`+id+`"}`, `"ambiguous_id"`)
+		if opened == 0 { // a round that is both in the index and among those that it does not cover
+			do(b, "u", "agora.propose", with(m{"id": "new"}))
+			b.Tx["i/"] = []byte("p/r255")
+			answers(b, "a", "agora.get", `{"roundId":"new"}`, `"roundId":"u/new"`)
+		}
 	}
 	answers(b, "a", "agora.list", `{"limit":1}`, `"round_id":"r000"`)
+}
+
+func TestARefusalNamesTenCandidatesAtMost(t *testing.T) {
+	b := benchAt(t, 2)
+	for i := range 12 {
+		who := fmt.Sprintf("p%02d", i)
+		b.Add(machine.Agent, who)
+		do(b, who, "agora.propose", with(m{"id": "d1"}))
+	}
+	if _, err := b.Do("a", "agora.evaluate", m{"roundId": "d1"}); err == nil || strings.Count(err.Error(), "/d1") != 10 {
+		t.Errorf("got %v, want a refusal that names ten rounds", err)
+	}
+}
+
+func TestScanningForAnIDAndCountingVotersUseUpAnEntrysWork(t *testing.T) {
+	b := benchAt(t, 1)
+	start(b, m{"id": "d1"})
+	b.Version, b.Sound = 2, true
+	for _, body := range []string{`{"roundId":"d1","choice":"yes"}`, `{"round_id":"p/d1","choice":"yes"}`} {
+		b.Work = machine.NewWork(1)
+		answers(b, "a", "agora.vote", body, `"tally"`)
+		answers(b, "a", "agora.vote", body, `"busy"`)
+	}
+}
+
+func TestTheFirstFormShowsDelegatedVotesAndVetoesInTheirOrder(t *testing.T) {
+	b := benchAt(t, 2)
+	id := start(b, m{"id": "d1", "allowDelegation": true})
+	do(b, "a", "agora.delegate", agora.DelegateBody{RoundID: id, To: "b"})
+	vote(b, "b", id, agora.No)
+	veto(b, "u", id, "first")
+	b.Advance(1)
+	veto(b, "s", id, "second")
+	answers(b, "a", "agora.get", `{"round_id":"d1"}`, `"votes":[{"agent_id":"a","choice":"no"},{"agent_id":"b","choice":"no"}]`,
+		`"vetoes":[{"agent_id":"u","reason":"first"},{"agent_id":"s","reason":"second"}]`)
 }
 
 func TestABareIDOfADueRoundFindsItResolved(t *testing.T) {

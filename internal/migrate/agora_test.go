@@ -123,6 +123,23 @@ func TestAResolvedRoundKeepsTheVetoThatItsResolutionNamed(t *testing.T) {
 	}
 }
 
+func TestEveryAgoraRoundGetsANameOfItsOwn(t *testing.T) {
+	t.Parallel()
+	const action = "01JD0000000000000000000000"
+	ids := []string{"a/b", action} // the first would be named after its action
+	for i := range 300 {           // more than are read at once
+		ids = append(ids, strconv.Itoa(i))
+	}
+	old := machinetest.Mem{}
+	for _, id := range ids {
+		old["p/"+id] = []byte(`{"proposer_id":"p","action_id":"` + action + `","ballot":{"quorum":{"type":"count","value":1}}}`)
+		old["a/"+id], old["s/open\x00"+id] = []byte(`{}`), []byte{1}
+	}
+	if got, err := agora.CountPending(convertedAgora(t, old).Tx, 1000); err != nil || got != len(ids) {
+		t.Errorf("got %d pending rounds, %v; want %d", got, err, len(ids))
+	}
+}
+
 func TestConvertingAgoraRefusesKeysThatItCannotAccountFor(t *testing.T) {
 	t.Parallel()
 	for key, value := range map[string][]byte{

@@ -3,6 +3,7 @@ package agent
 import (
 	"context"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -43,6 +44,7 @@ func (s suite) Run() int {
 }
 
 func TestMain(m *testing.M) {
+	flag.Set("test.parallel", "8") // they wait most of the time
 	goleak.VerifyTestMain(suite{m}, goleak.IgnoreCurrent(), goleak.IgnoreAnyFunction("os/signal.NotifyContext.func1"))
 }
 

@@ -99,6 +99,7 @@ func TestAReadEndsWhenItsTimeIsUp(t *testing.T) {
 			if _, err := tx.Get([]byte("x")); err != nil {
 				return err
 			}
+			time.Sleep(10 * time.Microsecond) // leaves the processor to other tests
 		}
 	})
 	if r, ok := machine.IsRefusal(err); !ok || r.Code != CodeReadTooLong {

@@ -8,8 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,7 +20,7 @@ import (
 )
 
 // Tests in this file run the program as its users do: separate processes on
-// loopback, the command line, kill -9.
+// loopback, the command line, kill -9. Only plain calls run in this process.
 
 // lab is a folder in which processes run.
 type lab struct {
@@ -51,15 +53,28 @@ type proc struct {
 // patience bounds every wait for the processes.
 const patience = 3 * time.Minute
 
+// onlyCalls reports whether a command is a plain call to a node that names its key directory.
+// Tests make hundreds, and starting a process costs ten times as much as the call.
+func onlyCalls(args []string) bool {
+	return slices.Contains([]string{"agent", "acp", "agora", "round"}, args[0]) && slices.Contains(args, "--node") && slices.Contains(args, "--keys")
+}
+
 // try runs one command and returns its standard output.
 func (l *lab) try(args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, l.bin, append([]string{"--timeout", "2m"}, args...)...)
-	cmd.Dir = l.dir
 	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
-	if err := cmd.Run(); err != nil {
+	var err error
+	if line := append([]string{"--timeout", "2m"}, args...); onlyCalls(args) {
+		if code := run(ctx, line, strings.NewReader(""), &out, &errs); code != exitDone {
+			err = fmt.Errorf("exit status %d", code)
+		}
+	} else {
+		cmd := exec.CommandContext(ctx, l.bin, line...)
+		cmd.Dir, cmd.Stdout, cmd.Stderr = l.dir, &out, &errs
+		err = cmd.Run()
+	}
+	if err != nil {
 		return out.String(), fmt.Errorf("deliberd %s: %w: %s", strings.Join(args, " "), err, errs.String())
 	}
 	return out.String(), nil
@@ -98,6 +113,7 @@ func (p *proc) flags() []string {
 func (l *lab) start(p *proc) {
 	l.Helper()
 	p.cmd = exec.Command(cmp.Or(p.bin, l.bin), "run", "--config", filepath.Join(p.dir, "deliberd.yaml"))
+	p.cmd.Env = append(os.Environ(), "GOGC=100") // the default, since tests bound a node's memory
 	p.log = &bytes.Buffer{}
 	p.cmd.Stdout, p.cmd.Stderr = p.log, p.log
 	if err := p.cmd.Start(); err != nil {

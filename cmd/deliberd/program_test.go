@@ -21,6 +21,7 @@ func TestMain(m *testing.M) {
 		main()
 	}
 	flag.Set("test.parallel", "8") // most of a test's time is waiting for processes
+	os.Setenv("GOGC", "400")       // for the many short commands, which start a fifth faster
 	var err error
 	if programDir, err = os.MkdirTemp("", "deliberd-bin-"); err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/api/a2a/a2atest"
 	"github.com/deliberd/deliberd/coalition/conform"
 	"github.com/deliberd/deliberd/internal/testcluster"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
@@ -141,7 +142,7 @@ func TestAClusterPassesWhileItLosesItsLeader(t *testing.T) {
 
 func TestAClusterPassesAtWhicheverNodeAnswers(t *testing.T) {
 	t.Parallel()
-	for _, nodes := range []int{1, 4} {
+	for _, nodes := range testmode.Size([]int{1}, []int{1, 4}) { // the test above has four nodes too
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
 			t.Parallel()
 			start(t, nodes).passes()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/machine"
@@ -37,7 +38,7 @@ var participants = []string{"ada", "ben", "cyd", "dee", "eve"}
 // Cast registers the demo's agents with an operator and gives them authority.
 // names not registered yet only: a cast found in members is used again.
 func Cast(ctx context.Context, c *embedded.Cluster, members map[string]*client.Identity) error {
-	op, err := c.Client(c.Operator())
+	op, err := client.New(c.URLs(), client.As(c.Operator()), client.WithPatience(time.Minute)) // a busy machine may need several elections
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -92,11 +93,7 @@ func TestNodesCatchUpWithAHistoryThatNoLogHolds(t *testing.T) {
 	})
 	l.must(l.Kill(away))
 	missed := l.status(l.Node(0)).AppliedIndex
-	each := 100
-	if testing.Short() {
-		each = 40
-	}
-	ids := l.write(each, l.urls[:away]...).wait()
+	ids := l.write(testmode.Size(40, 100), l.urls[:away]...).wait()
 	for i := range away {
 		l.cutLog(i, missed)
 	}

@@ -28,7 +28,7 @@ import (
 )
 
 // atOnce is how many tests run at once: most of a test's time is waiting for elections.
-var atOnce = "6"
+var atOnce = "8"
 
 func TestMain(m *testing.M) {
 	flag.Set("test.parallel", atOnce)

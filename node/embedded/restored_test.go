@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/pbft"
@@ -135,7 +136,7 @@ func TestARoundThatEndsWhileAVoterIsAwayIsForgottenWhenItFetchesTheState(t *test
 	l.must(l.Revive(l.ctx, late))
 	l.verdict(l.urls[1], round)
 	missed := l.status(l.Node(1)).AppliedIndex
-	l.write(100, l.urls[1:]...).wait()
+	l.write(testmode.Size(40, 100), l.urls[1:]...).wait()
 	for i := 1; i < 4; i++ {
 		l.cutLog(i, missed)
 	}

@@ -43,6 +43,7 @@ type (
 	FrozenRound        = deliberatic.FrozenRound
 	Graded             = deliberatic.Graded
 	GradedArgument     = deliberatic.GradedArgument
+	Learned            = deliberatic.Learned
 	List               = deliberatic.List
 	ListParams         = deliberatic.ListParams
 	Listed             = deliberatic.Listed
@@ -68,6 +69,7 @@ type (
 	ReputationParams   = deliberatic.ReputationParams
 	ResolveBody        = deliberatic.ResolveBody
 	ReviewBody         = deliberatic.ReviewBody
+	Reviewed           = deliberatic.Reviewed
 	Round              = deliberatic.Round
 	RoundParams        = deliberatic.RoundParams
 	Rule               = deliberatic.Rule
@@ -75,6 +77,7 @@ type (
 	Stamp              = deliberatic.Stamp
 	Standing           = deliberatic.Standing
 	StandingBody       = deliberatic.StandingBody
+	State              = deliberatic.State
 	Strength           = deliberatic.Strength
 	Verdict            = deliberatic.Verdict
 	Vote               = deliberatic.Vote

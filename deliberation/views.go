@@ -1,7 +1,5 @@
 package deliberation
 
-import "encoding/json"
-
 // View is a round as deliberatic.get returns it.
 //
 // Deprecated: Use [deliberatic.View].
@@ -13,29 +11,6 @@ type View struct {
 	Members   []*Member        `json:"members"`
 	Arguments []ArgumentRecord `json:"arguments"`
 	Verdict   *Verdict         `json:"verdict"`
-}
-
-// State is what changes while a round is open.
-//
-// Deprecated: Use [deliberatic.State].
-type State struct {
-	Phase       Phase               `json:"phase"`
-	Deadline    Stamp               `json:"deadline_ms,omitempty"`
-	Positions   int                 `json:"positions"`
-	Arguments   int                 `json:"arguments"`
-	Evidence    int                 `json:"evidence"`
-	CrossRefs   int                 `json:"cross_references"`
-	Bytes       int                 `json:"bytes"`
-	Acted       int                 `json:"acted"`
-	Final       int                 `json:"final"`
-	ClosedBy    string              `json:"closed_by,omitempty"`
-	Path        Path                `json:"path,omitempty"`
-	Why         Why                 `json:"why,omitempty"`
-	Outcome     *Outcome            `json:"outcome,omitempty"`
-	Freeze      *Freeze             `json:"freeze,omitempty"`
-	Certificate *CertificateSummary `json:"certificate,omitempty"`
-	Reason      string              `json:"reason,omitempty"`
-	Learned     *Learned            `json:"learned,omitempty"`
 }
 
 // ArgumentRecord is an argument with its content.
@@ -71,28 +46,6 @@ type Evidence struct {
 	SampleSize *int64  `json:"sample_size,omitempty"`
 	Source     string  `json:"source,omitempty"`
 	Timestamp  string  `json:"timestamp"`
-}
-
-// Learned is the data of the event deliberatic.learned.
-//
-// Deprecated: Use [deliberatic.Learned].
-type Learned struct {
-	Round      string          `json:"round"`
-	Answer     json.RawMessage `json:"answer,omitempty"`
-	By         string          `json:"by"`
-	Calibrated []string        `json:"calibrated,omitempty"`
-	Vindicated []string        `json:"vindicated,omitempty"`
-	At         Stamp           `json:"at_ms"`
-}
-
-// Reviewed is the data of the event deliberatic.reviewed.
-//
-// Deprecated: Use [deliberatic.Reviewed].
-type Reviewed struct {
-	Round    string `json:"round"`
-	Reviewer string `json:"reviewer"`
-	Winner   string `json:"winner,omitempty"`
-	Reason   string `json:"reason,omitempty"`
 }
 
 // ConstitutionalCheck is the constitution leaf in the evidence chain of a round that had no constitution.

@@ -38,3 +38,8 @@ func TestTheCommandsOfTheOperationsGuideWork(t *testing.T) {
 	wantGuideOutput(t, "docs/operations.md",
 		"ready yes", "CONTACT LAG DISK FREE VERSION", `"ready":true`, "quota 20000 actions", "# HELP deliberd_disk_full")
 }
+
+func TestTheCommandsOfTheRecoveryGuideWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/recovery.md", "voters 4", "epoch 3")
+}

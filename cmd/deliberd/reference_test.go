@@ -35,6 +35,7 @@ func TestTheReferenceTablesAreCurrent(t *testing.T) {
 		"docs/errors.md":        errorTable,
 		"docs/configuration.md": settingTable,
 		"docs/commands.md":      commandTables,
+		"docs/upgrading.md":     conflictTable,
 	} {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			path := filepath.Join(repository, page)

@@ -191,7 +191,7 @@ func TestProposalsKeepTheirQuorumPolicyAndCanRequireOldRounds(t *testing.T) {
 	submitted := b.Must("ada", acp.KindSubmit, map[string]any{"type": "proposal", "domain": "ops", "quorum": 1, "payload": map[string]any{}, "requires": []acp.Requirement{
 		{Protocol: acp.Deliberatic, ID: c.Finished["deliberatic/fast"], Answer: json.RawMessage(`"north"`), Opener: "eve"},
 		{Protocol: acp.Deliberatic, ID: c.Open["deliberatic/collecting"]},
-		{Protocol: acp.Agora, ID: "eve/d0"}, {Protocol: acp.Agora, ID: "eve/d1"},
+		{Protocol: acp.Agora, ID: "ada/d0"}, {Protocol: acp.Agora, ID: "ada/d1"},
 	}})
 	var result acp.Result
 	must(t, json.Unmarshal(submitted, &result))

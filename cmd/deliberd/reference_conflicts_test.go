@@ -1,0 +1,41 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/releases"
+)
+
+// conflictTable lists the first release's Go names that the API check excuses, by replacement.
+func conflictTable(t *testing.T, _ string) string {
+	text, err := os.ReadFile(filepath.Join(repository, "internal/apicheck/testdata", releases.First+".allow"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var advice []string
+	names := map[string][]string{}
+	for line := range strings.Lines(string(text)) {
+		fields := strings.SplitN(strings.TrimSpace(line), " ", 3)
+		if len(fields) < 3 || fields[0] == "#" {
+			continue
+		}
+		name, todo := markdownCode(fields[0]), fields[2]
+		if fields[1] == "comparable" {
+			todo = "No longer comparable with `==`."
+		}
+		if names[todo] == nil {
+			advice = append(advice, todo)
+		}
+		if n := len(names[todo]); n == 0 || names[todo][n-1] != name {
+			names[todo] = append(names[todo], name)
+		}
+	}
+	table := markdownHead("name", "what changed, or what to do")
+	for _, todo := range advice {
+		table += markdownRow(strings.Join(names[todo], ", "), markdownText(todo))
+	}
+	return table
+}

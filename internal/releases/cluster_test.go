@@ -8,8 +8,11 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/deliberd/deliberd/internal/freeport"
 	"github.com/deliberd/deliberd/internal/releases"
@@ -91,33 +94,47 @@ func (f *fixture) start() *cluster {
 	peers, apis := moved{}, moved{}
 	c := &cluster{fixture: f, http: &http.Client{Transport: &http.Transport{DialContext: apis.DialContext, DisableKeepAlives: true}}}
 	c.Session = &session.Session{Ctx: ctx, Cluster: f.Record.Cluster, Keys: f.path("keys"), Now: f.Clock(), Fatalf: f.t.Fatalf}
-	const multiaddr = "/ip4/127.0.0.1/tcp/%d"
-	var ports []int
-	for _, stored := range f.Nodes {
+	configs := make([]node.Config, len(f.Nodes))
+	for i, stored := range f.Nodes {
+		const multiaddr = "/ip4/127.0.0.1/tcp/%d"
 		port, reservation, err := freeport.Reserve()
 		f.must(err)
 		f.t.Cleanup(func() { reservation.Close() })
-		ports = append(ports, port)
 		peers[fmt.Sprint("127.0.0.1:", stored.Port)] = fmt.Sprint("127.0.0.1:", port)
-	}
-	for i, stored := range f.Nodes {
-		n, err := node.Start(ctx, node.Config{
+		configs[i] = node.Config{
 			Dir: f.path(stored.Dir), Clock: c.Now, Dialer: peers,
-			Listen: []string{fmt.Sprintf(multiaddr, ports[i])}, Announce: []string{fmt.Sprintf(multiaddr, stored.Port)},
+			Listen: []string{fmt.Sprintf(multiaddr, port)}, Announce: []string{fmt.Sprintf(multiaddr, stored.Port)},
 			HTTP: "127.0.0.1:0", PublicURL: "http://" + f.Nodes[0].HTTP,
 			Timing: raftpath.Timing{Heartbeat: time.Second, Election: time.Second, Lease: time.Second},
 			Logger: slog.New(slog.NewTextHandler(f.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
-		})
-		f.must(err)
-		f.t.Cleanup(func() {
-			if err := n.Close(); err != nil {
-				f.t.Errorf("stopping %s: %v", stored.Dir, err)
-			}
-		})
-		c.nodes, c.URLs = append(c.nodes, n), append(c.URLs, n.URL())
-		apis[stored.HTTP] = n.URL()[len("http://"):]
+		}
+	}
+	c.startTogether(configs)
+	for i, n := range c.nodes {
+		c.URLs = append(c.URLs, n.URL())
+		apis[f.Nodes[i].HTTP] = strings.TrimPrefix(n.URL(), "http://")
 	}
 	return c
+}
+
+// startTogether starts the nodes at the same time, because a migration waits for all voters.
+func (c *cluster) startTogether(configs []node.Config) {
+	c.nodes = make([]*node.Node, len(configs))
+	group, ctx := errgroup.WithContext(c.Ctx)
+	for i, cfg := range configs {
+		group.Go(func() (err error) {
+			if c.nodes[i], err = node.Start(ctx, cfg); err != nil {
+				return fmt.Errorf("starting node %d: %w", i+1, err)
+			}
+			c.t.Cleanup(func() {
+				if err := c.nodes[i].Close(); err != nil {
+					c.t.Errorf("stopping node %d: %v", i+1, err)
+				}
+			})
+			return nil
+		})
+	}
+	c.must(group.Wait())
 }
 
 // agree waits until all nodes are ready and have the same attested log.

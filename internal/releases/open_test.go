@@ -21,9 +21,6 @@ import (
 func TestTodaysNodesContinueTheClustersOfEveryRelease(t *testing.T) {
 	t.Parallel()
 	forEachFixture(t, func(f *fixture) {
-		if f.first {
-			f.t.Skip("the data of the first release has no migration yet")
-		}
 		c := f.start()
 		c.awaitField(fmt.Sprint(fsm.Version), "operator", "membership.members", object{}, "fsm_version")
 		c.agree()
@@ -52,7 +49,7 @@ func (c *cluster) compareQueries() {
 		case (err == nil) != (q.Refusal == "") || client.CodeOf(err) != q.Refusal:
 			c.t.Errorf("%s: got the error %v, want the refusal %q", what, err, q.Refusal)
 		case err == nil:
-			c.compare(what, q.Method, got, q.Result)
+			c.compare(what, q.Method, got, c.expected(q))
 		}
 	}
 }

@@ -1,0 +1,2 @@
+// Package doclinks holds the tests of the links between the repository's Markdown files.
+package doclinks

@@ -198,12 +198,14 @@ func (s *Service) Speak(ctx context.Context) error {
 		return nil
 	}
 	var waiting []host.Pending
+	var now machine.Stamp
 	err := s.cfg.Read(func(r host.Reader) (err error) {
+		now = r.Now
 		waiting, err = r.Pending(100)
 		return err
 	})
 	for _, p := range waiting {
-		if time.Since(time.UnixMilli(int64(p.Since))) >= patience {
+		if time.Duration(now-p.Since)*time.Millisecond >= patience {
 			err = errors.Join(err, s.say(ctx, p)) // what one Coalition waits for holds up no other
 		}
 	}

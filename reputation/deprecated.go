@@ -1,11 +1,6 @@
 package reputation
 
-import (
-	"cmp"
-	"slices"
-
-	"github.com/deliberd/deliberd/machine"
-)
+import "github.com/deliberd/deliberd/machine"
 
 // CodeAlreadyVindicated refuses a second bonus for one dissent.
 //
@@ -52,20 +47,4 @@ func RhoNano(r Rating, c Calibration) int64 { return nano(Rho(r, c)) }
 // Deprecated: Use [Discount.Rho].
 func RhoOf(r Rating, discount float64) float64 {
 	return min(MaxRho, max(MinRho, float64(Factor(r)*discount)))
-}
-
-// byID prepares players that have the deprecated field ID as the first release promised:
-// sorted by it, each once, and measured by their present rating unless Before is set.
-func byID(players []Player) ([]Player, error) {
-	if !slices.ContainsFunc(players, func(p Player) bool { return p.ID != "" }) {
-		return players, nil
-	}
-	players = slices.SortedFunc(slices.Values(players), func(a, b Player) int { return cmp.Compare(a.ID, b.ID) })
-	for i, p := range players {
-		if i > 0 && players[i-1].ID == p.ID {
-			return nil, machine.Refuse(machine.CodeAlreadyExists, "name every agent once", "the agent %q is named twice", p.ID)
-		}
-		players[i].Before = cmp.Or(p.Before, p.Standing.Rating)
-	}
-	return players, nil
 }

@@ -65,7 +65,7 @@ func TestARoundOfEqualStepsKeepsTheSumOfTwoRatings(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a := Rating(rapid.Int64Range(900*Micro, 2300*Micro).Draw(t, "a"))
 		b := Rating(rapid.Int64Range(900*Micro, 2300*Micro).Draw(t, "b"))
-		out, err := Settle([]Player{{Score: ScoreWon, Before: a, Standing: Standing{Rating: a}}, {Score: ScoreRejected, Before: b, Standing: Standing{Rating: b}}}, true)
+		out, err := Settle([]Player{{ScoreWon, a, Standing{Rating: a}}, {ScoreRejected, b, Standing{Rating: b}}}, true)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -88,11 +88,11 @@ func TestARoundOfEqualStepsKeepsTheSumOfTwoRatings(t *testing.T) {
 func TestEverybodyIsMeasuredAgainstTheirOwnOpponents(t *testing.T) {
 	const won, lost, too, sup, also = 1500 * Micro, 1300 * Micro, 1000 * Micro, 1100 * Micro, 2000 * Micro
 	players := []Player{
-		{Score: ScoreSupported, Before: sup, Standing: Standing{sup + 7*Micro, 0}},
-		{Score: ScoreWon, Before: won, Standing: Standing{won - 50*Micro, 3}},
-		{Score: ScoreRejected, Before: lost, Standing: Standing{lost, 40}},
-		{Score: ScoreSupported, Before: also, Standing: Standing{also, 200}},
-		{Score: ScoreRejected, Before: too, Standing: Standing{too, 1}},
+		{ScoreSupported, sup, Standing{sup + 7*Micro, 0}},
+		{ScoreWon, won, Standing{won - 50*Micro, 3}},
+		{ScoreRejected, lost, Standing{lost, 40}},
+		{ScoreSupported, also, Standing{also, 200}},
+		{ScoreRejected, too, Standing{too, 1}},
 	}
 	out, err := Settle(players, false)
 	if err != nil {
@@ -112,7 +112,7 @@ func TestEverybodyIsMeasuredAgainstTheirOwnOpponents(t *testing.T) {
 }
 
 func TestWhoHasNoOpponentIsNotScored(t *testing.T) {
-	alone := []Player{{Score: ScoreWon, Before: InitialRating, Standing: NewStanding()}, {Score: ScoreSupported, Before: 1500 * Micro, Standing: NewStanding()}}
+	alone := []Player{{ScoreWon, InitialRating, NewStanding()}, {ScoreSupported, 1500 * Micro, NewStanding()}}
 	out, err := Settle(alone, false)
 	if err != nil || out[0].After != out[0].Before || out[1].After != out[1].Before {
 		t.Fatalf("%+v, %v", out, err)

@@ -20,11 +20,6 @@ type Player struct {
 	// Standing is the present one, to which the step is added: other rounds
 	// may have ended since this one opened.
 	Standing Standing
-	// ID names the agent. If players have ids, Settle orders them by id, and
-	// Before defaults to the present rating.
-	//
-	// Deprecated: Set Before, and match settlements to players by their index.
-	ID string
 }
 
 // Settlement is what a round makes of one agent's standing.
@@ -33,10 +28,6 @@ type Settlement struct {
 	After    Standing // equal to Before for who had no opponent
 	K        float64
 	Expected float64 // E; a dissent record keeps it, see ExpectedNano
-	// ID is the player's.
-	//
-	// Deprecated: Match settlements to players by their index.
-	ID string
 }
 
 // ExpectedNano is E at 1e-9, the exact form for records.
@@ -46,14 +37,10 @@ func (s Settlement) ExpectedNano() int64 { return nano(s.Expected) }
 // of positions play against all other authors, supporters against the authors
 // of the rejected positions. global chooses K₀ instead of K_d. It errs as [Update].
 func Settle(players []Player, global bool) ([]Settlement, error) {
-	players, err := byID(players)
-	if err != nil {
-		return nil, err
-	}
 	out := make([]Settlement, len(players))
 	for i, p := range players {
 		opponents := opponentsOf(players, i)
-		s := Settlement{ID: p.ID, Before: p.Standing, After: p.Standing, K: p.Standing.K(global), Expected: Expected(p.Before, opponents)}
+		s := Settlement{Before: p.Standing, After: p.Standing, K: p.Standing.K(global), Expected: Expected(p.Before, opponents)}
 		r, err := Update(p.Standing.Rating, s.K, p.Score, s.Expected)
 		if err != nil {
 			return nil, err

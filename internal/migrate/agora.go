@@ -21,7 +21,7 @@ import (
 // The round d1 of the proposer ada is named ada/d1 from now on: that is its roundId, and
 // the subject of all its later events. Its earlier events keep the subject d1, so d1 stays
 // reserved for it in every request. If the old id cannot be part of a name (it holds a
-// slash or a C1 control character), the name is ada/ACTION-ID. [agoraName] looks a name up.
+// slash or a C1 control character), the name is ada/ACTION-ID.
 //
 // Format 1 did not store when a vote or veto was cast, so they have no castAt.
 func convertAgora(from, to machine.Tx) error {
@@ -47,13 +47,6 @@ func convertAgora(from, to machine.Tx) error {
 		}
 	}
 	return nil
-}
-
-// agoraName is the name of the round that had an id in format 1, or "" if there was
-// none. tx is a scope that [convertAgora] has filled.
-func agoraName(tx machine.Tx, id string) (string, error) {
-	name, err := tx.Get([]byte("f/" + id))
-	return string(name), err
 }
 
 // agoraPrefixes begin the keys of format 1: rounds, actions, voters, vetoers, the indexes

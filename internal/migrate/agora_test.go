@@ -102,7 +102,7 @@ func TestAnOldRoundKeepsItsIDWhenOthersUseItToo(t *testing.T) {
 		if err := b.Query(agora.QueryGet, "a", map[string]string{"round_id": id}, &got); err != nil || got.Proposer != want {
 			t.Errorf("round %s: got the proposer %q, %v; want %s", id, got.Proposer, err, want)
 		}
-		if name, err := agoraName(b.Tx, id); err != nil || !strings.HasPrefix(name, want+"/") {
+		if name, err := b.Tx.Get([]byte("f/" + id)); err != nil || !strings.HasPrefix(string(name), want+"/") {
 			t.Errorf("round %s: got the name %q, %v; want one of %s", id, name, err, want)
 		}
 	}

@@ -53,13 +53,12 @@ func (b bucket) Range(from, to []byte, f func(k, v []byte) (bool, error)) error 
 const batchBytes = 16 << 20
 
 // writer is a machine.Tx that fills the state of a new file in bounded transactions.
-// Nothing is synced before [commit].
+// Nothing is synced before [commit]. A Range callback must not write.
 type writer struct {
 	bucket
 	db      *bbolt.DB
 	limit   int // bytes in one transaction
 	pending int
-	ranges  int // open cursors, which a commit would invalidate
 }
 
 func newWriter(path string, limit int) (w *writer, err error) {
@@ -90,7 +89,7 @@ func (w *writer) begin() error {
 }
 
 func (w *writer) Put(k, v []byte) error {
-	if w.pending >= w.limit && w.ranges == 0 {
+	if w.pending >= w.limit {
 		k, v = slices.Clone(k), slices.Clone(v)
 		if err := w.flush(); err != nil {
 			return err
@@ -98,12 +97,6 @@ func (w *writer) Put(k, v []byte) error {
 	}
 	w.pending += len(k) + len(v)
 	return w.Bucket.Put(k, append([]byte{}, v...))
-}
-
-func (w *writer) Range(from, to []byte, f func(k, v []byte) (bool, error)) error {
-	w.ranges++
-	defer func() { w.ranges-- }()
-	return w.bucket.Range(from, to, f)
 }
 
 // flush commits what has been written.

@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
@@ -75,6 +76,43 @@ func TestTheResultDoesNotDependOnTheSizeOfTransactions(t *testing.T) {
 	t.Parallel()
 	if whole, small := convertFixture(t, 0), convertFixture(t, 2000); small.hash != whole.hash || whole.hash == "" {
 		t.Errorf("got state %q in small transactions, want %q", small.hash, whole.hash)
+	}
+}
+
+func TestTheFirstEntryLogsTheConvertedStateAndIsSnapshotted(t *testing.T) {
+	t.Parallel()
+	c := convertFixture(t, 0)
+	state := standard.NewMemory()
+	must(t, copyAll(c.state, state, ""))
+	head, err := fsm.ReadHead(state)
+	must(t, err)
+	entry := fsm.Entry{Stamp: head.Stamp}
+	_, err = hex.Decode(entry.Genesis[:], []byte(head.Genesis))
+	must(t, err)
+	for _, want := range []string{`{"converted_sha256":"` + c.hash + `","version":2}`, ""} {
+		at, due, err := c.f.Next(state)
+		must(t, err)
+		out, err := c.f.Apply(state, fsm.Decode(entry.Encode()))
+		must(t, err)
+		got := ""
+		for _, r := range out.Records[1:] {
+			got += string(r.Data)
+		}
+		if first := want != ""; got != want || out.Dump != first || (due && at == 0) != first {
+			t.Errorf("got the events %q, a snapshot: %v, due at %d; want %q, and the first entry at once with a snapshot", got, out.Dump, at, want)
+		}
+	}
+}
+
+func TestAReviewerFindsTheirRound(t *testing.T) {
+	t.Parallel()
+	h, id := roundHistory{standard.NewMemory()}, strings.Repeat("0", idSize)
+	for key, record := range map[string]any{"d": deliberatic.Round{ID: id}, "s": deliberatic.State{}, "v": deliberatic.Verdict{Round: id, Reviewer: "kim"}} {
+		must(t, machine.Save(h.tx, key+id, record))
+	}
+	must(t, h.replay(fsm.Record{Type: deliberatic.DecidedEvent, Subject: id}))
+	if n, err := machine.Count(h.tx, "eakim\x00", 2); n != 1 || err != nil {
+		t.Errorf("got %d index entries, %v; want 1", n, err)
 	}
 }
 

@@ -17,11 +17,13 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/datadir"
 	"github.com/deliberd/deliberd/internal/releases"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -131,6 +133,12 @@ func TestRaftKeepsItsVoteAndOnlyTheLastAppliedEntry(t *testing.T) {
 	if got := describe(logs); got != want || first != last {
 		t.Errorf("got %s from index %d on; want %s and one entry", got, first, want)
 	}
+	editState(t, cfg.Dir, func(_, local machine.Tx) error {
+		if voted, err := machine.Has(local, "raft-ran"); err != nil || !voted {
+			t.Errorf("the node has forgotten that it has voted (%v)", err)
+		}
+		return nil
+	})
 	if !strings.Contains(log.String(), `step="convert deliberatic"`) || !strings.Contains(log.String(), originalDir) {
 		t.Errorf("the log shows no progress, or does not name the original:\n%s", &log)
 	}
@@ -207,6 +215,47 @@ func TestNoVoterMigratesWhileOneIsMissing(t *testing.T) {
 			t.Errorf("node %d: got %v; want it to wait until it is stopped, and to change nothing", i+1, err)
 		}
 	}
+}
+
+func TestAVoterThatCrashedBeforeItsCommitHearsFromTheMigratedOnes(t *testing.T) {
+	t.Parallel()
+	nodes := unpack(t, releases.FourClean)
+	late := nodes[3]
+	late.Dir = t.TempDir()
+	must(t, os.CopyFS(late.Dir, os.DirFS(nodes[3].Dir)))
+	must(t, errors.Join(runAll(t.Context(), nodes)...))
+	for _, cfg := range nodes[:3] {
+		cfg.Network.Genesis, cfg.Network.Admit = cfg.Genesis.Hash(), func(string) bool { return true }
+		host, err := p2p.New(cfg.Network)
+		must(t, err)
+		state, err := store.Open(cfg.Dir)
+		must(t, err)
+		t.Cleanup(func() { _, _ = host.Close(), state.Close() })
+		Serve(host, state)
+	}
+	ahead := late
+	ahead.Dir = t.TempDir()
+	must(t, os.CopyFS(ahead.Dir, os.DirFS(late.Dir)))
+	editState(t, ahead.Dir, func(state, _ machine.Tx) error { return state.Put([]byte("mregistry\x00limit"), []byte("7")) })
+	if err := Run(t.Context(), ahead); !strings.Contains(fmt.Sprint(err), "already migrated") {
+		t.Errorf("with another state: got %v, want to hear that the others have migrated", err)
+	}
+	must(t, Run(t.Context(), late))
+}
+
+func TestAFounderThatNeverAppliedAnythingStartsFromTheGenesis(t *testing.T) {
+	t.Parallel()
+	cfg := unpack(t, releases.One)[0]
+	logs := openLog(t, cfg.Dir)
+	last, err := logs.LastIndex()
+	must(t, errors.Join(err, logs.DeleteRange(2, last), logs.Close(), os.Remove(filepath.Join(cfg.Dir, stateFile))))
+	must(t, Run(t.Context(), cfg))
+	editState(t, cfg.Dir, func(state, _ machine.Tx) error {
+		if _, err := fsm.ReadHead(state); !errors.Is(err, fsm.ErrNoGenesis) {
+			t.Errorf("got %v, want an empty state", err)
+		}
+		return nil
+	})
 }
 
 func TestProofsBeginWithTheFirstEpochFromWhichAllCanBeSigned(t *testing.T) {

@@ -106,9 +106,9 @@ func (l *lab) levelAndRollBack() {
 func (l *lab) migrateWithoutFounder() {
 	l.found("voter", "voter", "voter", "observer")
 	founder, observer := l.nodes[0], l.nodes[4]
-	l.stop(observer) // it misses the removal
+	l.stop(observer)      // it misses the removal
+	l.nodes = l.nodes[1:] // ask another node: the founder may exit before it answers
 	l.cli("remove", session.Field(l.status(founder), "node_id"), "--as", "operator")
-	l.nodes = l.nodes[1:]
 	l.Await(func() error { return l.want(l.nodes[0], "5", "epoch") })
 	l.level(l.nodes[:3]...)
 	l.stop(founder)

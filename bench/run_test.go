@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.uber.org/goleak"
 
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -37,6 +38,7 @@ func wantCode(t *testing.T, err error, code string) {
 }
 
 func TestATinyRunMeasuresEverySystemAndRemovesItsData(t *testing.T) {
+	testmode.LongOnly(t) // it waits for the elections of one cluster after another
 	o := options(t, "--restarts=1", "--serial=1", "--clients=3", "--each=1", "--verdicts=1", "--delay=2ms", "--scratch", t.TempDir(), "--out", t.TempDir())
 	r, err := Run(t.Context(), o, func(int) {}, (&fake{name: "peer", write: func(Write) error { return nil }}).start)
 	must(t, err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/merkle"
 	"pgregory.net/rapid"
@@ -82,6 +83,7 @@ func (r *rig) play(o op) (json.RawMessage, error) {
 }
 
 func TestARoundKeepsItsPromisesWhateverHappens(t *testing.T) {
+	testmode.Cases(t, 25)
 	rapid.Check(t, func(rt *rapid.T) {
 		r := newRig(t)
 		r.t = t
@@ -271,6 +273,7 @@ func eventText(events []machine.Event) string {
 }
 
 func TestEvidenceAfterTheFreezeNeverChangesTheRoot(t *testing.T) {
+	testmode.Cases(t, 25)
 	rapid.Check(t, func(rt *rapid.T) {
 		var roots []string
 		for _, tries := range []bool{false, true} {

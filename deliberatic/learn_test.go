@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/reputation"
 )
@@ -229,6 +230,7 @@ func (r *rig) recounted(ids ...string) {
 }
 
 func TestAHistoryGivesExactlyTheRecordThatStands(t *testing.T) {
+	testmode.Cases(t, 25)
 	rapid.Check(t, func(rt *rapid.T) {
 		r := newRig(t)
 		r.Sound = true

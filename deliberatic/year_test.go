@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 	"github.com/deliberd/deliberd/reputation"
@@ -21,7 +22,7 @@ import (
 
 // The scripted year: what ratings and weights make of twelve agents whose skill is
 // known, over 200 rounds in three domains. docs/reputation.md tells its rules and shows
-// its plot, which `go test ./deliberatic -run Year -args -rewrite` writes again.
+// its plot, which `DELIBERD_LONG=1 go test ./deliberatic -run Year -args -rewrite` writes again.
 const (
 	yearRounds  = 200
 	yearVoices  = 8 // of twelve agents in each round
@@ -63,7 +64,7 @@ func fellows() []*fellow {
 }
 
 func TestAYearRanksAgentsBySkill(t *testing.T) {
-	years := make([][]*fellow, 5)
+	years := make([][]*fellow, testmode.Size(1, 5))
 	t.Run("seeds", func(t *testing.T) {
 		for seed := range years {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -90,6 +91,9 @@ func TestAYearRanksAgentsBySkill(t *testing.T) {
 		blind += brought(all[3].dissents, yearRounds) / float64(len(years))
 		seeing += brought(all[8].dissents, yearRounds) / float64(len(years))
 	}
+	if len(years) == 1 { // the rest is about the mean and the median of five years
+		return
+	}
 	if t.Logf("dissenting at random brings %.0f points, with insight %.0f", blind, seeing); blind >= 0 || seeing <= 0 {
 		t.Error("those gain who are right")
 	}
@@ -104,7 +108,7 @@ func TestAYearRanksAgentsBySkill(t *testing.T) {
 		}
 	}
 	if old, err := os.ReadFile(yearPlot); err != nil || !bytes.Equal(old, plot) {
-		t.Errorf("%s is not what the year gives (%v): write it again with -args -rewrite", yearPlot, err)
+		t.Errorf("%s is not what the year gives (%v): write it again with DELIBERD_LONG=1 and -args -rewrite", yearPlot, err)
 	}
 }
 

@@ -8,13 +8,14 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // TestWhateverIsAskedTheVotersChangeByOneAnEpoch drives a cluster with random
 // actions, sensible and not, and checks after each what must always hold.
 func TestWhateverIsAskedTheVotersChangeByOneAnEpoch(t *testing.T) {
+	testmode.Cases(t, 25)
 	rapid.Check(t, func(rt *rapid.T) {
 		operators := rapid.IntRange(1, 4).Draw(rt, "operators")
 		voters := rapid.SliceOfN(rapid.IntRange(0, operators-1), 1, 5).Draw(rt, "voters")

@@ -55,7 +55,7 @@ func TestCommandAgentsInThreeLanguagesDecideAndGoOnWhenTheirNodeDies(t *testing.
 	needInterpreters(t)
 	l := newLab(t)
 	examples := filepath.Join(home, "../../examples/agents")
-	if out, err := exec.Command("go", "build", "-o", l.dir, filepath.Join(examples, "safety")).CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", l.dir, filepath.Join(examples, "safety")).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	ps := l.foundFour()

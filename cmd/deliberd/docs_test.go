@@ -55,7 +55,7 @@ func follow(t *testing.T, docs ...string) string {
 	commands := strings.NewReplacer(
 		"go run ./cmd/deliberd dev --demo --exit", bin+" dev --demo --exit --http 127.0.0.1:0 --timeout 2m",
 		"go build -o deliberd ./cmd/deliberd", "ln -sf "+bin+" deliberd", // linked once for all documents
-		"go build -o notes-server", "go build -C "+root+" -o "+filepath.Join(dir, "notes-server"),
+		"go build -o notes-server", "go build -C "+root+" -ldflags=-s -o "+filepath.Join(dir, "notes-server"),
 		"NODE=http://127.0.0.1:7700\n", "NODE=$(grep -o 'http://[0-9.:]*' lab/deliberd.yaml | head -1)\n",
 		"127.0.0.1:7700", "127.0.0.1:0", "./deliberd ", "./deliberd --timeout 2m ", " examples/", " "+root+"/examples/",
 	).Replace(script.String())

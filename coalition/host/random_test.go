@@ -10,13 +10,14 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	"github.com/deliberd/deliberd/internal/testmode"
 )
 
 // TestWhateverHappensTheLogHolds lets members, the opener, strangers and time do
 // things in any order. Whoever then exports the log can verify it, and it fits
 // every receipt.
 func TestWhateverHappensTheLogHolds(t *testing.T) {
+	testmode.Cases(t, 25)
 	begun, id := room(t)
 	begun.Sound = true
 	tasks := []string{begun.need(id, "A stall"), begun.need(id, "A roof")}

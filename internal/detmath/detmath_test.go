@@ -9,7 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	"github.com/deliberd/deliberd/internal/testmode"
 )
 
 const prec = 200
@@ -53,7 +53,7 @@ func relative(got float64, want *big.Float) float64 {
 
 func TestExp2IsWithin3e15OfTheTruth(t *testing.T) {
 	worst := 0.0
-	for i := -4000; i <= 4000; i++ {
+	for i := -4000; i <= 4000; i += testmode.Size(8, 1) {
 		x := float64(i) * 0.00731
 		worst = max(worst, relative(Exp2(x), bigExp2(bf(x))))
 	}

@@ -5,8 +5,8 @@
 // campaign, and DELIBERD_SEED=N another seed. Importing the package also seeds
 // the property tests of pgregory.net/rapid; its own flag and variable win.
 //
-// .ci/long finds the campaigns in the source, so call [Size] and [LongOnly]
-// in the body of the Test function itself, not in a helper.
+// .ci/long finds the campaigns in the source, so call [Size], [Cases] and
+// [LongOnly] in the body of the Test function itself, not in a helper.
 package testmode
 
 import (
@@ -55,6 +55,21 @@ func Size[T any](short, full T) T {
 		return full
 	}
 	return short
+}
+
+// Cases lowers the number of cases that rapid draws in this test to short,
+// unless DELIBERD_LONG=1 or RAPID_CHECKS is set. The test must not be parallel.
+func Cases(t testing.TB, short int) {
+	t.Helper()
+	if Size(false, true) || os.Getenv("RAPID_CHECKS") != "" {
+		return
+	}
+	t.Setenv("RAPID_CHECKS", strconv.Itoa(short)) // fails a parallel test, which would share the flag
+	checks := flag.Lookup("rapid.checks")
+	if before := checks.Value.String(); before == checks.DefValue { // else the command line has set it
+		_ = checks.Value.Set(strconv.Itoa(short)) // an integer is always accepted
+		t.Cleanup(func() { _ = checks.Value.Set(before) })
+	}
 }
 
 // LongOnly skips a campaign that has no short form, unless DELIBERD_LONG=1.

@@ -19,6 +19,23 @@ func TestOneVariableSelectsTheFullForm(t *testing.T) {
 	}
 }
 
+func TestCasesAreLoweredForOneTestOnly(t *testing.T) {
+	t.Setenv("DELIBERD_LONG", "")
+	t.Setenv("RAPID_CHECKS", "")
+	checks := flag.Lookup("rapid.checks")
+	if checks.Value.String() != checks.DefValue {
+		t.Skip("the command line sets the number of cases")
+	}
+	t.Run("lowered", func(t *testing.T) {
+		if Cases(t, 7); checks.Value.String() != "7" {
+			t.Errorf("rapid draws %s cases, want 7", checks.Value)
+		}
+	})
+	if checks.Value.String() != checks.DefValue {
+		t.Errorf("afterwards rapid draws %s cases, want %s", checks.Value, checks.DefValue)
+	}
+}
+
 func TestRapidUsesTheSeed(t *testing.T) {
 	if os.Getenv("RAPID_SEED") != "" {
 		t.Skip("RAPID_SEED overrides the seed")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/migrate"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -30,6 +31,8 @@ type joinRequest struct {
 type joinResponse struct {
 	Genesis json.RawMessage `json:"genesis"`
 	Peers   []knownPeer     `json:"peers"`
+	// NeedsFirstVoters: the node can verify the cluster's state only with a copy of migrate.FirstVotersFile.
+	NeedsFirstVoters bool `json:"needs_first_voters,omitempty"`
 }
 
 // knownPeer is a member and where to find it.
@@ -81,6 +84,10 @@ func Join(ctx context.Context, cfg Config, inv membership.Invitation) error {
 	text, err := json.Marshal(joinRecord{Invitation: key.Public().X(), Peers: answer.Peers})
 	if err != nil {
 		return err
+	}
+	if first, _ := migrate.FirstVoters(cfg.Dir); answer.NeedsFirstVoters && first == nil {
+		cfg.Logger.Warn("this cluster's proofs do not begin at its genesis: before you run the node, copy "+migrate.FirstVotersFile+
+			" from the data directory of a member that you trust (docs/upgrading.md)", "to", cfg.Dir)
 	}
 	return errors.Join(saveGenesis(cfg.Dir, g), disk.Replace(cfg.path(peersFile), append(text, '\n')))
 }
@@ -226,7 +233,11 @@ func (n *Node) serveJoin(ctx context.Context, from string, request []byte) ([]by
 			return nil, err
 		}
 	}
-	resp := joinResponse{Genesis: n.genesis.Encode()}
+	first, err := migrate.FirstVoters(n.cfg.Dir)
+	if err != nil {
+		return nil, err
+	}
+	resp := joinResponse{Genesis: n.genesis.Encode(), NeedsFirstVoters: first != nil}
 	peers, err := n.Peers(ctx)
 	if err != nil {
 		return nil, err

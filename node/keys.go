@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/internal/datadir"
 	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // keysFile holds a node's private keys, readable by its user only.
@@ -68,20 +69,24 @@ func LoadKeys(dir string) (Keys, error) {
 		uses
 	}
 	if err := canon.Decode(raw, &file); err != nil {
-		return Keys{}, fmt.Errorf("%s: %w", keysFile, err)
+		return Keys{}, damagedKeys(dir, err)
 	}
 	k := Keys{uses: file.uses}
 	if private, err := sign.ParseKey(file.Attest); err == nil { // data format 1, until Start migrates it
 		k.Attest = private.Public().X()
 	} else if err := json.Unmarshal(file.Attest, &k.Attest); err != nil && file.Attest != nil {
-		return Keys{}, fmt.Errorf("%s: attest: %w", keysFile, err)
+		return Keys{}, damagedKeys(dir, err)
 	}
 	for into, text := range map[*sign.Key]json.RawMessage{&k.Identity: file.Identity, &k.PBFT: file.PBFT} {
 		if *into, err = sign.ParseKey(text); err != nil {
-			return Keys{}, fmt.Errorf("%s: %w", keysFile, err)
+			return Keys{}, damagedKeys(dir, err)
 		}
 	}
 	return k, nil
+}
+
+func damagedKeys(dir string, err error) error {
+	return machine.Refuse(CodeCorrupt, "if the file was edited, undo that; otherwise replace the node (docs/recovery.md)", "%s is damaged: %v", filepath.Join(dir, keysFile), err)
 }
 
 // Save writes fresh keys into a data folder, which is made if missing. It never

@@ -74,6 +74,10 @@ func (a *app) runNode(cmd *cobra.Command) error {
 	ctx := cmd.Context()
 	cfg := a.nodeConfig()
 	n, err := node.Start(ctx, cfg)
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) { // while a migration waits
+		cfg.Logger.Info("stopped")
+		return nil
+	}
 	if err != nil {
 		return err
 	}

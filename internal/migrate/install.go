@@ -67,9 +67,14 @@ func install(dir string) (original string, err error) {
 	if err := datadir.Record(dir); err != nil {
 		return "", err
 	}
+	// A rollback restores originalDir, so what an earlier migration left there makes way.
 	original = filepath.Join(dir, originalDir)
-	for n := 2; exists(original); n++ { // of a migration that was rolled back
-		original = filepath.Join(dir, fmt.Sprintf("%s.%d", originalDir, n))
+	for n := 1; exists(original); n++ {
+		if aside := fmt.Sprintf("%s.old%d", original, n); !exists(aside) {
+			if err := move(original, aside); err != nil {
+				return "", err
+			}
+		}
 	}
 	return original, move(committed, original)
 }

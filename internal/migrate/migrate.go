@@ -95,8 +95,8 @@ func prepare(ctx context.Context, cfg Config) error {
 		if ctx.Err() != nil || store.IsFull(err) {
 			return err
 		}
-		return fmt.Errorf("%w (%w)", machine.Refuse(CodeFailed, "nothing was changed and release 7ac96ee still runs this node; if its data is damaged, replace the node with that release first",
-			"%s cannot be migrated from data format 1: %v", cfg.Dir, err), err)
+		return failure{machine.Refuse(CodeFailed, "nothing was changed; if the data is damaged, start the cluster with release 7ac96ee, replace this node there, and migrate again (docs/upgrading.md)",
+			"%s cannot be migrated from data format 1: %v", cfg.Dir, err), err}
 	}
 	if err := m.agree(); err != nil {
 		return err
@@ -106,6 +106,15 @@ func prepare(ctx context.Context, cfg Config) error {
 	}
 	return commit(cfg.Dir)
 }
+
+// failure is a refusal whose message already includes its cause.
+type failure struct {
+	refusal *machine.Refusal
+	cause   error
+}
+
+func (f failure) Error() string   { return f.refusal.Error() }
+func (f failure) Unwrap() []error { return []error{f.refusal, f.cause} }
 
 func exists(path string) bool {
 	_, err := os.Lstat(path)

@@ -144,6 +144,20 @@ func TestRaftKeepsItsVoteAndOnlyTheLastAppliedEntry(t *testing.T) {
 	}
 }
 
+func TestTheLatestOriginalIsTheOneThatARollbackFinds(t *testing.T) {
+	t.Parallel()
+	cfg := unpack(t, releases.One)[0]
+	for _, earlier := range []string{originalDir, originalDir + ".old1"} {
+		must(t, os.MkdirAll(filepath.Join(cfg.Dir, earlier, "from-"+earlier), 0o700))
+	}
+	must(t, Run(t.Context(), cfg))
+	for _, want := range []string{"format-1/state.db", "format-1.old1/from-format-1.old1", "format-1.old2/from-format-1"} {
+		if !exists(filepath.Join(cfg.Dir, want)) {
+			t.Errorf("%s is missing", want)
+		}
+	}
+}
+
 // runAll migrates nodes at the same time.
 func runAll(ctx context.Context, nodes []Config) []error {
 	errs := make([]error, len(nodes))

@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"syscall"
@@ -89,18 +91,34 @@ func (l *lab) levelAndRollBack() {
 
 	for attempt := range 2 {
 		l.runOld(l.nodes...)
-		l.level(l.nodes...)
+		l.cli("agent", "new", fmt.Sprint("before-", attempt))
+		l.cli("agent", "register", fmt.Sprint("before-", attempt), "--as", "operator")
 		l.cli("agent", "show", "ada", "--as", "operator")
+		l.level(l.nodes...)
 		l.stop(l.nodes...)
 		l.must(l.runNew(l.nodes...)...)
 		if _, err := l.trust().Check(l.proveSomethingNew(attempt)); err != nil {
 			l.t.Errorf("the proof does not verify from the genesis: %v", err)
 		}
 		l.stop(l.nodes...)
-		for _, m := range l.nodes[:len(l.nodes)*(1-attempt)] { // roll back once
-			l.shell(m.data(), "rm -r raft-0 && cp -R format-1/node.key.json format-1/state.db format-1/raft-0 .")
+		for _, m := range l.nodes {
+			l.shell(m.data(), l.rollback())
+			l.shell(m.data(), l.rollback()) // as on a node that has not migrated
 		}
 	}
+	l.runOld(l.nodes...)
+	l.cli("agent", "show", "before-1", "--as", "operator")
+}
+
+// rollback is the command that docs/upgrading.md gives.
+func (l *lab) rollback() string {
+	page, err := os.ReadFile("../../docs/upgrading.md")
+	l.must(err)
+	command := regexp.MustCompile(`(?m)^if .*format-1.*$`).Find(page)
+	if command == nil {
+		l.t.Fatal("docs/upgrading.md has no rollback command")
+	}
+	return string(command)
 }
 
 func (l *lab) migrateWithoutFounder() {
@@ -126,7 +144,12 @@ func (l *lab) migrateWithoutFounder() {
 	joiner := l.add()
 	invitation, err := membership.ParseInvitation(l.cli("invite", "--role", "voter", "--as", "operator"))
 	l.must(err)
-	l.must(node.Join(l.Ctx, node.Config{Dir: joiner.data(), Announce: []string{joiner.listen}}, invitation))
+	var log strings.Builder
+	warnings := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	l.must(node.Join(l.Ctx, node.Config{Dir: joiner.data(), Announce: []string{joiner.listen}, Logger: warnings}, invitation))
+	if !strings.Contains(log.String(), "copy "+migrate.FirstVotersFile) {
+		l.t.Errorf("joining warns %q, want the advice to copy %s", &log, migrate.FirstVotersFile)
+	}
 	l.shell(l.dir, "cp "+filepath.Join(l.nodes[0].data(), migrate.FirstVotersFile)+" "+joiner.data())
 	l.must(l.runNew(joiner)...)
 	l.Await(func() error { return l.want(joiner, "6", "attested", "epoch") })

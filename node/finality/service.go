@@ -40,8 +40,8 @@ type Config struct {
 	OnContradicted func(error)
 	// First names the first voters who attest, if they are not the founders: see
 	// [proof.Trust.Assume].
-	First *membership.VotersChanged
-	Logger         *slog.Logger
+	First  *membership.VotersChanged
+	Logger *slog.Logger
 }
 
 // Service attests the log while the node runs. Its methods are safe for

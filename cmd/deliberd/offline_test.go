@@ -241,7 +241,7 @@ func chain(t *testing.T) ([]byte, string) {
 	c, err := merkle.Build(merkle.Record{
 		RoundMetadata:       map[string]string{"title": "Which pump?"},
 		Positions:           []any{map[string]string{"id": "a", "answer": "pump A"}, map[string]string{"id": "b", "answer": "pump B"}},
-		ConstitutionalCheck: map[string]any{}, GradedSemantics: map[string]any{}, ConsensusVote: map[string]any{}, Verdict: map[string]string{"winner": "a"}, DissentRecords: []string{},
+		ConstitutionalCheck: map[string]any{}, GradedSemantics: map[string]any{}, ConsensusVote: map[string]any{"phases": []any{}}, Verdict: map[string]string{"winner": "a"}, DissentRecords: []string{},
 	})
 	if err != nil {
 		t.Fatal(err)

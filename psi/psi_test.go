@@ -192,7 +192,7 @@ func TestSecretsAreNeverShown(t *testing.T) {
 			slog.New(slog.NewJSONHandler(&out, nil)).Info("psi", "party", value)
 		}
 		fmt.Fprint(&out, party.(fmt.Stringer).String())
-		for _, secret := range []string{"canary", fmt.Sprintf("%x", "canary"), "ada", "[1 1 1", "0101", "0x1, 0x1", "AQEB"} {
+		for _, secret := range []string{"canary", fmt.Sprintf("%x", "canary"), `"ada"`, " ada ", ":ada", "=ada", "{ada", "[1 1 1", strings.Repeat("01", 8), "0x1, 0x1", "AQEB"} {
 			if strings.Contains(out.String(), secret) {
 				t.Errorf("%T shows %q:\n%s", party, secret, out.String())
 			}

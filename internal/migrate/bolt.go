@@ -49,8 +49,9 @@ func (b bucket) Range(from, to []byte, f func(k, v []byte) (bool, error)) error 
 	return nil
 }
 
-// batchBytes is how much a writer holds in memory before it commits.
-const batchBytes = 16 << 20
+// batchBytes is how much a writer puts into one transaction. bbolt splits pages only when
+// it commits, so inserting into a large transaction takes quadratic time.
+const batchBytes = 256 << 10
 
 // writer is a machine.Tx that fills the state of a new file in bounded transactions.
 // Nothing is synced before [commit]. A Range callback must not write.

@@ -195,6 +195,7 @@ func (s *step) voteLeaf(leaf sealedVote) (_ sealedVote, err error) {
 	}
 	if !unsigned {
 		for _, p := range s.state.Phases {
+			//lint:ignore S1016 PhaseStart may gain fields, which must not enter the chain.
 			leaf.Phases = append(leaf.Phases, sealedPhase{Phase: p.Phase, At: p.At})
 		}
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"net/http"
+	"sync"
 
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
@@ -19,5 +20,9 @@ func (n *Node) openMCP() (http.Handler, error) {
 		Account: func(p *mcp.Participant) coalitions.Account { return coalitions.Hosted(p.Hosted) },
 		Search:  search, Record: n.coalitions.Load().Record,
 	}))
-	return mcp.New(mcp.Config{Version: buildinfo.Read().Version, Toolsets: toolsets, Log: n.log}).Handler(n.ctx, n.tokens), nil
+	// Declaring the tools takes much of the CPU time of a start, so the first request does it.
+	handler := sync.OnceValue(func() http.Handler {
+		return mcp.New(mcp.Config{Version: buildinfo.Read().Version, Toolsets: toolsets, Log: n.log}).Handler(n.ctx, n.tokens)
+	})
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { handler().ServeHTTP(w, r) }), nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sort"
+	"sync"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/canon"
@@ -52,8 +53,9 @@ type param struct {
 	Schema   json.RawMessage `json:"schema"`
 }
 
-// describe renders the listing once: methods do not change while a node runs.
-func (h *Handler) describe() (json.RawMessage, error) {
+// describe checks the declarations and returns a function that renders their listing
+// once, when it is first asked for: methods do not change while a node runs.
+func (h *Handler) describe() (func() (json.RawMessage, error), error) {
 	doc := document{OpenRPC: "1.3.2", Info: info{Title: "deliberd", Version: "1"}, Methods: []methodInfo{}}
 	for _, k := range h.cfg.Backend.Kinds() {
 		doc.add(describeKind(k))
@@ -80,7 +82,7 @@ func (h *Handler) describe() (json.RawMessage, error) {
 		doc.Methods[i].ParamStructure = "by-name"
 	}
 	sort.Slice(doc.Methods, func(i, j int) bool { return doc.Methods[i].Name < doc.Methods[j].Name })
-	return canon.Marshal(doc)
+	return sync.OnceValues(func() (json.RawMessage, error) { return canon.Marshal(doc) }), nil
 }
 
 func (d *document) add(m methodInfo, err error) {

@@ -42,7 +42,7 @@ type Config struct {
 type Handler struct {
 	cfg     Config
 	methods map[string]method
-	listing json.RawMessage // answer of rpc.discover
+	listing func() (json.RawMessage, error) // answer of rpc.discover
 	polls   *api.Gate
 	memory  *api.Budget // of bodies that arrive and answers that leave
 	turns   api.Turns   // of strangers

@@ -174,7 +174,10 @@ func (h *Handler) prove(ctx context.Context, c call) (any, error) {
 }
 
 func (h *Handler) discover(_ context.Context, c call) (any, error) {
-	return h.listing, decode(c.Params, &struct{}{})
+	if err := decode(c.Params, &struct{}{}); err != nil {
+		return nil, err
+	}
+	return h.listing()
 }
 
 // reader authenticates a read and returns who reads.

@@ -55,8 +55,12 @@ func TestCommandAgentsInThreeLanguagesDecideAndGoOnWhenTheirNodeDies(t *testing.
 	needInterpreters(t)
 	l := newLab(t)
 	examples := filepath.Join(home, "../../examples/agents")
-	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", l.dir, filepath.Join(examples, "safety")).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
+	safety, err := buildSafety()
+	if err == nil {
+		err = os.Symlink(safety, filepath.Join(l.dir, "safety"))
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 	ps := l.foundFour()
 	l.agents("ops-a", ps[0], "ada", "ben", "cyd", "eve")

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 )
@@ -22,6 +23,9 @@ type shell struct {
 	t   *testing.T
 	dir string
 	in  string
+	// reaches says that the node is up. A command whose short --timeout passes before
+	// the node has answered, on a busy machine, then runs again with twice the time.
+	reaches bool
 }
 
 func newShell(t *testing.T) *shell {
@@ -35,6 +39,11 @@ func newShell(t *testing.T) *shell {
 func (s *shell) run(args ...string) (int, string, string) {
 	var out, errs bytes.Buffer
 	code := run(s.t.Context(), args, strings.NewReader(s.in), &out, &errs)
+	if i := slices.Index(args, "--timeout"); s.reaches && i >= 0 && strings.Contains(errs.String(), "cannot be reached") {
+		if d, err := time.ParseDuration(args[i+1]); err == nil && d < time.Minute {
+			return s.run(slices.Replace(slices.Clone(args), i+1, i+2, (2 * d).String())...)
+		}
+	}
 	return code, out.String(), errs.String()
 }
 

@@ -55,10 +55,9 @@ func follow(t *testing.T, docs ...string) string {
 	commands := strings.NewReplacer(
 		"go run ./cmd/deliberd dev --demo --exit", bin+" dev --demo --exit --http 127.0.0.1:0 --timeout 2m",
 		"go build -o deliberd ./cmd/deliberd", "ln -sf "+bin+" deliberd", // linked once for all documents
-		"go build -o notes-server", "go build -C "+root+" -ldflags=-s -o "+filepath.Join(dir, "notes-server"),
 		"NODE=http://127.0.0.1:7700\n", "NODE=$(grep -o 'http://[0-9.:]*' lab/deliberd.yaml | head -1)\n",
 		"127.0.0.1:7700", "127.0.0.1:0", "./deliberd ", "./deliberd --timeout 2m ", " examples/", " "+root+"/examples/",
-	).Replace(script.String())
+	).Replace(withExamplesBuilt(t, script.String()))
 	ctx, cancel := context.WithTimeout(context.Background(), 8*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", commands)
@@ -69,6 +68,24 @@ func follow(t *testing.T, docs ...string) string {
 		t.Fatalf("%v\n%s\nlab.log:\n%s", err, out, lab)
 	}
 	return string(out)
+}
+
+// withExamplesBuilt replaces the commands that build an example program by links to one build.
+func withExamplesBuilt(t *testing.T, script string) string {
+	t.Helper()
+	for _, example := range []struct {
+		output, source string
+		build          func() (string, error)
+	}{{"notes-server", "./examples/gate/notes", buildNotes}, {"lab/safety", "examples/agents/safety/main.go", buildSafety}} {
+		if command := "go build -o " + example.output + " " + example.source; strings.Contains(script, command) {
+			bin, err := example.build()
+			if err != nil {
+				t.Fatal(err)
+			}
+			script = strings.ReplaceAll(script, command, "ln -sf "+bin+" "+example.output)
+		}
+	}
+	return script
 }
 
 // These pages share the cluster of getting-started.md.

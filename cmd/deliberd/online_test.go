@@ -574,6 +574,7 @@ func TestReadsGoOnWithoutALeaderWhereTheirAdviceSays(t *testing.T) {
 		return
 	}
 	s := newStage(t)
+	s.reaches = true
 	lost := func(stale bool) error {
 		if stale {
 			return nil

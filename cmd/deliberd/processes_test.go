@@ -26,6 +26,7 @@ import (
 type lab struct {
 	*testing.T
 	bin, dir string
+	direct   bool // commands run in this process, so their paths must be absolute
 }
 
 func newLab(t *testing.T) *lab {
@@ -37,7 +38,7 @@ func newLab(t *testing.T) *lab {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &lab{t, bin, t.TempDir()}
+	return &lab{T: t, bin: bin, dir: t.TempDir()}
 }
 
 // proc is one running node.
@@ -65,7 +66,7 @@ func (l *lab) try(args ...string) (string, error) {
 	defer cancel()
 	var out, errs bytes.Buffer
 	var err error
-	if line := append([]string{"--timeout", "2m"}, args...); onlyCalls(args) {
+	if line := append([]string{"--timeout", "2m"}, args...); l.direct || onlyCalls(args) {
 		if code := run(ctx, line, strings.NewReader(""), &out, &errs); code != exitDone {
 			err = fmt.Errorf("exit status %d", code)
 		}

@@ -57,6 +57,19 @@ var buildHostile = sync.OnceValues(func() (string, error) {
 	return bin, nil
 })
 
+// The example programs are linked once for all tests and guides.
+var buildNotes, buildSafety = buildExample("gate/notes"), buildExample("agents/safety")
+
+func buildExample(dir string) func() (string, error) {
+	return sync.OnceValues(func() (string, error) {
+		bin := filepath.Join(programDir, filepath.Base(dir))
+		if out, err := exec.Command("go", "build", "-C", home, "-ldflags=-s", "-o", bin, "../../examples/"+dir).CombinedOutput(); err != nil {
+			return "", fmt.Errorf("build examples/%s: %w: %s", dir, err, out)
+		}
+		return bin, nil
+	})
+}
+
 // aloneEnv names the one test that this process runs for [ranAlone].
 const aloneEnv = "DELIBERD_TEST_ALONE"
 

@@ -12,10 +12,18 @@ import (
 	"time"
 )
 
-// foundFour starts a cluster of four operators with a node each.
+// foundFour starts a cluster of four operators with a node each, for tests that are
+// not about founding: only the nodes are processes.
 func (l *lab) foundFour() []*proc {
 	l.Helper()
-	ps := l.preparedFour()
+	direct := *l
+	direct.direct = true
+	return l.startAll(direct.preparedFour())
+}
+
+// startAll starts nodes and waits until they are ready.
+func (l *lab) startAll(ps []*proc) []*proc {
+	l.Helper()
 	for _, p := range ps {
 		l.start(p)
 	}
@@ -97,7 +105,7 @@ func (l *lab) invite(operator string, at *proc, name, role string) *proc {
 
 func TestFourProcessesFromASignedGenesisDecideAndSurviveTheLeader(t *testing.T) {
 	l := newLab(t)
-	ps := l.foundFour()
+	ps := l.startAll(l.preparedFour())
 	l.agents("ops-a", ps[0], "ada", "ben", "cyd", "dee")
 	l.decideUnderFire(ps)
 }

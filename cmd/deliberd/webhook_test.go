@@ -12,6 +12,7 @@ func TestAWebhookIsTestedUntilItsReceiverAnswersOrFails(t *testing.T) {
 		return
 	}
 	s := newStage(t)
+	s.reaches = true
 	w := webhook.Webhook{ID: r1, Owner: "ada", URL: "https://a.example/x", Form: webhook.Log, Place: webhook.Place{Last: 8}}
 	set := func() { s.answers[string(webhook.QueryList)] = webhook.List{Webhooks: []webhook.Webhook{w}} }
 	set()

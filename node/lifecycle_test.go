@@ -27,6 +27,7 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/freeport"
 	"github.com/deliberd/deliberd/internal/sign"
+	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
@@ -38,7 +39,7 @@ import (
 const patience = 3 * time.Minute
 
 func TestMain(m *testing.M) {
-	flag.Set("test.parallel", "4") // most of a test's time is waiting
+	flag.Set("test.parallel", "8") // most of a test's time is waiting
 	code := m.Run()
 	http.DefaultTransport.(*http.Transport).CloseIdleConnections()
 	// go-libp2p's identify keeps a goroutine of a global LRU for the life of a process.

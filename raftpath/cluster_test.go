@@ -19,13 +19,14 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/deliberd/deliberd/internal/freeport"
+	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/store"
 )
 
 // atOnce is how many tests run at once: most of a test's time is waiting for elections.
-var atOnce = "12"
+var atOnce = "16"
 
 func TestMain(m *testing.M) {
 	flag.Set("test.parallel", atOnce)

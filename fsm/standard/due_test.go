@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/sign"
+	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )

@@ -2,6 +2,7 @@ package releases_test
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"log/slog"
 	"net"
@@ -17,10 +18,16 @@ import (
 	"github.com/deliberd/deliberd/internal/freeport"
 	"github.com/deliberd/deliberd/internal/releases"
 	"github.com/deliberd/deliberd/internal/releases/session"
+	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/raftpath"
 )
+
+func TestMain(m *testing.M) {
+	flag.Set("test.parallel", "3") // the clusters wait for elections most of the time
+	m.Run()
+}
 
 type object = session.Object
 

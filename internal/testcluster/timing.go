@@ -19,10 +19,14 @@ func Timing(nodes int) raftpath.Timing {
 	case nodes == 1:
 		return raftpath.Timing{Heartbeat: 250 * time.Millisecond, Election: 250 * time.Millisecond, Lease: 250 * time.Millisecond}
 	case overloaded():
-		return raftpath.Timing{Heartbeat: d.Heartbeat, Election: d.Election, Lease: d.Lease}
+		return raftpath.Timing{Heartbeat: d.Heartbeat, Election: d.Election, Lease: d.Lease, CommitTimeout: repeat}
 	}
-	return raftpath.Timing{Heartbeat: 800 * time.Millisecond, Election: 800 * time.Millisecond, Lease: 700 * time.Millisecond}
+	return raftpath.Timing{Heartbeat: 800 * time.Millisecond, Election: 800 * time.Millisecond, Lease: 700 * time.Millisecond, CommitTimeout: repeat}
 }
+
+// repeat is how often an idle leader repeats its commit index, which it announces at once anyway.
+// At the default rate these messages take much of the CPU time of a test that mostly waits.
+const repeat = 100 * time.Millisecond
 
 // overloaded reports a load average above six per core, more than the tests cause by themselves.
 // It is false on systems without /proc.

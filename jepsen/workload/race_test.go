@@ -44,6 +44,7 @@ func (l *lab) must(err error) {
 }
 
 func start(t *testing.T, clients int, think time.Duration, workloads ...string) *lab {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	t.Cleanup(cancel)
 	l := &lab{T: t, ctx: ctx, recorder: history.NewRecorder()}

@@ -63,6 +63,7 @@ func (l *lab) edit(prefix, old, by string) {
 }
 
 func TestABrokenHostFails(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		fails string // the test that must notice; others may, too
 		lab   func(t *testing.T) *lab
@@ -162,6 +163,7 @@ func TestABrokenHostFails(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			failures := c.lab(t).failures()
 			if t.Log(failures); failures[c.fails] == nil {
 				t.Errorf("%s passes", c.fails)

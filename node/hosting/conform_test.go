@@ -10,6 +10,7 @@ import (
 )
 
 func TestNodesThatKnowNoMoreThanTheyMustPassAllTests(t *testing.T) {
+	t.Parallel()
 	l := newLab(t, 3, nil)
 	for id, err := range l.failures() {
 		t.Errorf("%s: %v", id, err)

@@ -122,7 +122,7 @@ func mailed(t *testing.T, retry time.Duration) (l *lab, agents [2]*agent, member
 			t.Fatal(err)
 		}
 		link := member.Invitation{HostCard: made.HostCardURL, Code: made.Invitations[i].Invitation, HostKey: &made.HostKey}
-		members[i], err = member.Join(t.Context(), member.Config{Dir: filepath.Join(t.TempDir(), "seat"), CardURL: agents[i].URL, HTTP: http.DefaultClient,
+		members[i], err = member.Join(t.Context(), member.Config{Dir: filepath.Join(t.TempDir(), "seat"), CardURL: agents[i].URL, HTTP: l.web,
 			Owner: member.NewOwner(key, func(context.Context, member.Question) (member.Reply, error) { return member.Yes, nil })}, link.String(), "member")
 		if err != nil {
 			t.Fatal(err)
@@ -194,6 +194,7 @@ func TestAnAgentThatIsDownIsLeftInPeaceForAWhile(t *testing.T) {
 }
 
 func TestAnAgentThatStaysDownIsUnreachableUntilItSpeaks(t *testing.T) {
+	t.Parallel()
 	l, agents, members := mailed(t, time.Millisecond)
 	agents[0].waitFor(t, 1, 2, 3)
 	agents[0].set(true)

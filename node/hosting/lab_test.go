@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"flag"
 	"log/slog"
 	"maps"
 	"net/http"
@@ -22,7 +23,10 @@ import (
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	flag.Set("test.parallel", "6") // the parallel tests wait for deadlines most of the time
+	goleak.VerifyTestMain(m)
+}
 
 const adminToken = "the operator's"
 
@@ -35,6 +39,8 @@ const longest = 90 * time.Second
 type lab struct {
 	t     testing.TB
 	nodes []*labNode
+	// web is for parallel tests: every server that closes drops the default client's connections.
+	web *http.Client
 
 	mu     sync.Mutex
 	bench  *machinetest.Bench
@@ -58,7 +64,7 @@ type labNode struct {
 }
 
 func newLab(t testing.TB, nodes int, wrap func(*labNode) a2a.Host) *lab {
-	l := &lab{t: t, bench: machinetest.New(t, host.New()), changed: func(string) {}}
+	l := &lab{t: t, web: &http.Client{Transport: &http.Transport{}}, bench: machinetest.New(t, host.New()), changed: func(string) {}}
 	l.bench.Sound = true
 	committee := machine.Committee{Epoch: 1}
 	for i := range nodes {
@@ -93,6 +99,7 @@ func newLab(t testing.TB, nodes int, wrap func(*labNode) a2a.Host) *lab {
 		t.Cleanup(func() { server.CloseClientConnections(); server.Close() })
 	}
 	t.Cleanup(http.DefaultClient.CloseIdleConnections)
+	t.Cleanup(l.web.CloseIdleConnections)
 	return l
 }
 
@@ -176,7 +183,7 @@ func (n *labNode) ask(_ context.Context, query string, params any) (out json.Raw
 }
 
 func (l *lab) target() conform.Target {
-	t := conform.Target{CardURL: l.nodes[0].url + "/.well-known/agent-card.json", Token: adminToken, Keep: true}
+	t := conform.Target{CardURL: l.nodes[0].url + "/.well-known/agent-card.json", Token: adminToken, Keep: true, Client: l.web}
 	for _, n := range l.nodes {
 		t.Doors = append(t.Doors, n.url)
 	}

@@ -146,6 +146,7 @@ func TestAStewardRedactsOnceAQuorumOfVotersHasAskedIt(t *testing.T) {
 }
 
 func TestANodeThatMakesARedactionUpGetsNoneThrough(t *testing.T) {
+	t.Parallel()
 	_, who, asked := redacting(t, 2)
 	_, err := who.Send(t.Context(), coalition.Observe{Source: "chat", Content: "confidential"})
 	if no, ok := err.(*coalition.Refusal); !ok || no.Detail.PolicyID != "discretion" || !strings.Contains(no.Detail.Message, "payload.content") {

@@ -25,6 +25,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/testcluster"
+	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )

@@ -3,6 +3,7 @@ package protocols_test
 import (
 	"bytes"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"io"
 	"net/http"
@@ -21,10 +22,12 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/protocols"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/canon"
+	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/merkle"
 )
 
 func TestMain(m *testing.M) {
+	flag.Set("test.parallel", "4")                                                                              // each test waits for an election
 	goleak.VerifyTestMain(m, goleak.IgnoreCurrent(), goleak.IgnoreAnyFunction("os/signal.NotifyContext.func1")) // the fuzzer's
 }
 

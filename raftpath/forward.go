@@ -10,7 +10,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/p2p"
 )
 
 // Requests of the forward protocol: the first byte.
@@ -98,7 +97,7 @@ func (f *forwarder) fly(leader string, batch []*pending) {
 	for _, w := range batch {
 		request = appendBytes(request, w.action)
 	}
-	reply, err := f.p.cfg.Host.Call(f.p.ctx, leader, p2p.Forward, request)
+	reply, err := f.p.callLeader(leader, request)
 	results := make([]result, len(batch))
 	if err == nil {
 		err = decodeResults(reply, results)

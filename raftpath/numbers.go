@@ -50,12 +50,12 @@ func (f *forwarder) waiting() (n int) {
 	return n
 }
 
-// countLeaders hears of each leader. raft calls the filter for every
+// watchLeaders hears of each leader. raft calls the filter for every
 // observation; nothing is sent.
-func (p *Path) countLeaders(r *raft.Raft) {
+func (p *Path) watchLeaders(r *raft.Raft) {
 	r.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
 		if l, ok := o.Data.(raft.LeaderObservation); ok && l.LeaderID != "" {
-			p.changes.Add(1)
+			p.newLeader(string(l.LeaderID))
 		}
 		return false
 	}))

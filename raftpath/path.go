@@ -57,6 +57,7 @@ type Path struct {
 	followed  chan struct{}      // closed when it has ended
 
 	forwards forwarder
+	calls    leaderCalls
 	dumps    dumps
 	reads    readIndexes
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/p2p"
 )
 
 // ReadIndex returns when this node has applied everything that was decided,
@@ -113,7 +112,7 @@ func (r *readIndexes) index(ctx context.Context) (uint64, error) {
 		if leader == "" || leader == r.p.id {
 			return 0, machine.Refuse(CodeNoLeader, "try again", "no other node is known to lead")
 		}
-		reply, err := r.p.cfg.Host.Call(r.p.ctx, leader, p2p.Forward, []byte{askRead})
+		reply, err := r.p.callLeader(leader, []byte{askRead})
 		if err != nil {
 			return 0, err
 		}

@@ -183,7 +183,7 @@ func (p *Path) startRaft() error {
 		x.t.shut()
 		return errors.Join(fmt.Errorf("start raft: %w", err), d.bolt.Close())
 	}
-	p.countLeaders(x.r)
+	p.watchLeaders(x.r)
 	close(x.ready)
 	p.mu.Lock()
 	p.run = x

@@ -135,9 +135,10 @@ func (p *Path) leaderNow() string {
 // hear remembers who leads and how far the log is, for a node that runs no raft.
 func (p *Path) hear(leader string, goal uint64) {
 	p.mu.Lock()
-	if leader != "" && leader != p.hint {
-		p.changes.Add(1)
-	}
+	changed := leader != "" && leader != p.hint
 	p.hint, p.goal = leader, goal
 	p.mu.Unlock()
+	if changed {
+		p.newLeader(leader)
+	}
 }

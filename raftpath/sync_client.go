@@ -71,13 +71,22 @@ func (p *Path) fetchFrom(ctx context.Context, peer string, stop func(Progress) b
 
 func (f *fetch) recv() ([]byte, error) {
 	began := time.Now()
-	f.s.SetReadDeadline(began.Add(f.p.cfg.Timing.CatchUp))
+	f.s.SetReadDeadline(began.Add(f.frameTime()))
 	frame, err := f.s.Recv()
 	f.waited += time.Since(began)
 	if err == nil && len(frame) == 0 {
 		err = errFrame
 	}
 	return frame, err
+}
+
+// frameTime bounds the wait for one frame. A peer sends one each syncEvery to a
+// node that is level with it, so a few missing ones mean that the peer is frozen.
+func (f *fetch) frameTime() time.Duration {
+	if f.prog.Done {
+		return min(f.p.cfg.Timing.CatchUp, starvedAfter)
+	}
+	return f.p.cfg.Timing.CatchUp
 }
 
 func (f *fetch) run() error {

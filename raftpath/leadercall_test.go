@@ -1,0 +1,143 @@
+package raftpath
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/p2p"
+)
+
+// freeze makes a node accept forwarded requests and never reply. It counts them.
+func (x *node) freeze() *atomic.Int64 {
+	var taken atomic.Int64
+	x.host.Handle(p2p.Forward, func(ctx context.Context, _ string, request []byte) ([]byte, error) {
+		if request[0] != askSubmit && request[0] != askRead {
+			return nil, errRequest
+		}
+		taken.Add(1)
+		<-ctx.Done()
+		return nil, ctx.Err()
+	})
+	return &taken
+}
+
+// withoutCallLimit gives a node that is not open yet a host whose calls never time out.
+func (x *node) withoutCallLimit() {
+	x.c.t.Helper()
+	err := x.host.Close()
+	if err == nil {
+		x.host, err = p2p.New(p2p.Config{Key: x.key, Listen: []string{x.listen}, Genesis: x.c.genesis, Admit: x.admit, Logger: x.log, CallTimeout: time.Hour})
+	}
+	if err != nil {
+		x.c.t.Fatal(err)
+	}
+	x.c.introduce(x)
+}
+
+func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
+	c := newCluster(t, 0, quick)
+	x, old, next := c.add(), c.add(), c.add()
+	x.withoutCallLimit()
+	x.open()
+	taken := old.freeze()
+	next.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) {
+		return nil, machine.Refuse("final", "", "the new leader's answer")
+	})
+	x.path.hear(old.id, 0)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+
+	const queued = 3
+	errs := make(chan error, 1+maxForwards+queued)
+	go func() { errs <- x.path.ReadIndex(ctx) }()
+	for n := range maxForwards + queued {
+		go func() {
+			_, _, err := x.path.Submit(ctx, fmt.Append(nil, n))
+			errs <- err
+		}()
+	}
+	eventually(t, "requests in flight and queued", func() bool { return taken.Load() == 1+maxForwards && x.path.forwards.waiting() == queued })
+	x.path.hear(next.id, 0)
+	for range cap(errs) {
+		if err := <-errs; code(err) != "final" {
+			t.Errorf("got %v, want the new leader's answer", err)
+		}
+	}
+	if got := taken.Load(); got != 1+maxForwards {
+		t.Errorf("the old leader got %d requests, want only the %d from before the change", got, 1+maxForwards)
+	}
+}
+
+func TestAWriteThatAFormerLeaderTookHasAnUnknownOutcome(t *testing.T) {
+	c := newCluster(t, 0, quick)
+	x, old := c.add(), c.add()
+	x.withoutCallLimit()
+	x.open()
+	taken := old.freeze()
+	x.path.hear(old.id, 0)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	done := make(chan result, 1)
+	go func() { done <- x.path.once(ctx, []byte("x")) }()
+	eventually(t, "the request", func() bool { return taken.Load() == 1 })
+	x.path.hear(x.id, 0)
+	err := (<-done).err
+	if again, maybe := retry(err); !errors.Is(err, context.Canceled) || !again || !maybe {
+		t.Errorf("%v: try again %v, may be ordered %v; want both", err, again, maybe)
+	}
+}
+
+func TestAnElectionEndsOnlyTheCallsToOtherNodes(t *testing.T) {
+	c := newCluster(t, 0, quick)
+	x := c.add()
+	x.open()
+	other, endOther := x.path.calls.begin(t.Context(), "a former leader")
+	own, endOwn := x.path.calls.begin(t.Context(), x.id)
+	if err := x.path.Bootstrap([]string{x.id}); err != nil {
+		t.Fatal(err)
+	}
+	x.start()
+	eventually(t, "the call to the former leader to end", func() bool { return other.Err() != nil })
+	endOther()
+	if own.Err() != nil {
+		t.Error("the call to the elected node has ended too")
+	}
+	endOwn()
+	x.path.calls.mu.Lock()
+	defer x.path.calls.mu.Unlock()
+	if left := len(x.path.calls.open); left != 0 {
+		t.Errorf("%d finished calls are still tracked", left)
+	}
+}
+
+func TestAnObserverThatIsLevelLeavesAMemberThatFallsSilent(t *testing.T) {
+	timing := quick
+	timing.CatchUp = time.Hour
+	c := newCluster(t, 0, timing)
+	x, member := c.add(), c.add()
+	x.open()
+	member.host.HandleStream(p2p.Sync, func(ctx context.Context, _ *p2p.Stream) error {
+		<-ctx.Done()
+		return nil
+	})
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	s, err := x.host.Open(ctx, member.id, p2p.Sync)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer context.AfterFunc(ctx, s.Reset)()
+	f := &fetch{p: x.path, s: s}
+	if got := f.frameTime(); got != timing.CatchUp {
+		t.Errorf("a node that is behind waits %v for a frame, want %v", got, timing.CatchUp)
+	}
+	f.prog.Done = true
+	if _, err := f.recv(); err == nil || ctx.Err() != nil {
+		t.Errorf("got %v, want a timeout before the test's own", err)
+	}
+}

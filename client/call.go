@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -26,13 +27,23 @@ const (
 )
 
 // call runs one method, at another node or again while nodes cannot serve.
-func (c *Client) call(ctx context.Context, method string, params json.RawMessage, read bool, wait time.Duration, out any) error {
+func (c *Client) call(ctx context.Context, method string, params json.RawMessage, read bool, out any) error {
+	return c.poll(ctx, method, func(time.Duration) (json.RawMessage, error) { return params, nil }, read, 0, out)
+}
+
+// poll is [Client.call] for a method that may wait before it answers. params
+// gets what is left of the wait.
+func (c *Client) poll(ctx context.Context, method string, params func(time.Duration) (json.RawMessage, error), read bool, wait time.Duration, out any) error {
 	deadline := time.Now().Add(c.patience)
 	pause, unheard, slow := firstPause, 0, 0
-	var doubt *Error // a write may have been ordered: what later attempts say does not change that
+	var doubt error // a write may have been ordered: what later attempts say does not change that
 	for {
-		began, limit := time.Now(), wait+c.attempt(slow)
-		result, err := c.once(ctx, method, params, read, limit)
+		text, err := params(wait)
+		if err != nil {
+			return err
+		}
+		at, began, limit := c.at.Load(), time.Now(), wait+c.attempt(slow)
+		result, err := c.once(ctx, method, text, read, limit)
 		if err == nil {
 			return decodeResult(method, result, out)
 		}
@@ -49,26 +60,29 @@ func (c *Client) call(ctx context.Context, method string, params json.RawMessage
 		if time.Since(began) >= limit {
 			slow++
 		}
+		if len(c.endpoints) > 1 && e.lostNode() { // the wait spent there uses up no patience
+			waited := min(time.Since(began), wait)
+			wait, deadline = wait-waited, deadline.Add(waited)
+		}
 		// When nobody at all can be reached, two rounds are enough to tell.
 		if ctx.Err() != nil || time.Now().After(deadline) || unheard >= 2*len(c.endpoints) {
-			if doubt != nil {
-				return doubt
-			}
-			return err
+			return cmp.Or(doubt, err)
 		}
-		if c.at.Add(1)%uint32(len(c.endpoints)) == 0 {
+		c.leave(at)
+		if (at+1)%uint32(len(c.endpoints)) == 0 {
 			select {
 			case <-time.After(pause):
 			case <-ctx.Done():
-				if doubt != nil {
-					return doubt
-				}
-				return err
+				return cmp.Or(doubt, err)
 			}
 			pause = min(2*pause, longPause)
 		}
 	}
 }
+
+// leave moves on from the endpoint at a position, unless another call has done so:
+// calls that fail together must not rotate the client back to the same node.
+func (c *Client) leave(at uint32) { c.at.CompareAndSwap(at, at+1) }
 
 // attempt bounds one request, besides a long poll's own wait, after so many
 // of the call have run out of time. Where there is another node to ask, the
@@ -81,7 +95,7 @@ func (c *Client) attempt(slow int) time.Duration {
 	return min(max(c.patience/4, time.Second)<<min(slow, 6), attemptTime)
 }
 
-func (c *Client) endpoint() string { return c.endpoints[c.at.Load()%uint32(len(c.endpoints))] }
+func (c *Client) endpoint(at uint32) *endpoint { return c.endpoints[at%uint32(len(c.endpoints))] }
 
 // once runs one method at one node; a token that has expired on the way is renewed once.
 func (c *Client) once(ctx context.Context, method string, params json.RawMessage, read bool, limit time.Duration) (json.RawMessage, error) {
@@ -150,7 +164,8 @@ func (c *Client) post(ctx context.Context, method string, params json.RawMessage
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	at := c.endpoint()
+	position := c.at.Load()
+	at := c.endpoint(position).url
 	door := at + "/rpc"
 	if c.wait != "" {
 		door += "?wait=" + string(c.wait)
@@ -166,7 +181,7 @@ func (c *Client) post(ctx context.Context, method string, params json.RawMessage
 	}
 	var connected atomic.Bool
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
-	res, err := c.http.Do(req.WithContext(httptrace.WithClientTrace(ctx, trace)))
+	res, err := c.send(ctx, req.WithContext(httptrace.WithClientTrace(ctx, trace)), position)
 	if err != nil {
 		return nil, noAnswer(at, err, connected.Load())
 	}

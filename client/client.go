@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/oklog/ulid/v2"
+	"golang.org/x/sync/singleflight"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/canon"
@@ -32,8 +33,9 @@ type (
 
 // Client speaks to a cluster.
 type Client struct {
-	endpoints []string
-	at        atomic.Uint32 // the endpoint that answered last
+	endpoints []*endpoint
+	at        atomic.Uint32      // position of the endpoint that answered last, modulo their number
+	checks    singleflight.Group // for a frozen node, by URL
 	http      *http.Client
 	patience  time.Duration
 	me        *Identity
@@ -72,7 +74,7 @@ func New(endpoints []string, options ...Option) (*Client, error) {
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" || u.Fragment != "" {
 			return nil, &Error{Code: CodeBadEndpoint, Message: fmt.Sprintf("the node's address %q is no http or https URL", text), Fix: "use a URL such as http://127.0.0.1:7700"}
 		}
-		c.endpoints = append(c.endpoints, u.String())
+		c.endpoints = append(c.endpoints, &endpoint{url: u.String()})
 	}
 	if len(c.endpoints) == 0 {
 		return nil, &Error{Code: CodeBadEndpoint, Message: "no node is named", Fix: "give at least one URL such as http://127.0.0.1:7700"}
@@ -152,7 +154,7 @@ func (c *Client) Submit(ctx context.Context, a Action) (Answer, error) {
 		return Answer{}, err
 	}
 	var answer Answer
-	err = c.call(ctx, a.Kind, text, false, 0, &answer)
+	err = c.call(ctx, a.Kind, text, false, &answer)
 	if e, ok := err.(*Error); ok && e.elsewhere() {
 		if e.Data == nil {
 			e.Data = map[string]any{}
@@ -193,48 +195,49 @@ func (c *Client) Query(ctx context.Context, name string, params, out any, option
 	if err != nil {
 		return err
 	}
-	return c.call(ctx, name, text, true, 0, out)
+	return c.call(ctx, name, text, true, out)
 }
 
 // Status describes the node that answers. It needs no identity.
 func (c *Client) Status(ctx context.Context) (Status, error) {
 	var st Status
-	return st, c.call(ctx, "node.status", json.RawMessage("{}"), false, 0, &st)
+	return st, c.call(ctx, "node.status", json.RawMessage("{}"), false, &st)
 }
 
 // Peers lists the nodes that the answering node knows.
 func (c *Client) Peers(ctx context.Context) ([]Peer, error) {
 	var out []Peer
-	return out, c.call(ctx, "node.peers", json.RawMessage("{}"), true, 0, &out)
+	return out, c.call(ctx, "node.peers", json.RawMessage("{}"), true, &out)
 }
 
 // Guilt lists the proofs against voters that the answering node holds; each
 // verifies against the voters of its instance's epoch.
 func (c *Client) Guilt(ctx context.Context) ([]Guilt, error) {
 	var out []Guilt
-	return out, c.call(ctx, "node.guilt", json.RawMessage("{}"), true, 0, &out)
+	return out, c.call(ctx, "node.guilt", json.RawMessage("{}"), true, &out)
 }
 
 // Inbox lists what I am asked now. With a wait (60 s at most) it returns as
 // soon as the inbox differs from version, the one of the last answer; an empty
-// version waits until anything is asked.
+// version waits until anything is asked. If the node freezes or stops meanwhile,
+// the rest of the wait is spent at another.
 func (c *Client) Inbox(ctx context.Context, wait time.Duration, version string, options ...ReadOption) ([]Ask, string, error) {
-	params := map[string]json.RawMessage{"wait_ms": canon.MustMarshal(wait.Milliseconds())}
+	params := map[string]json.RawMessage{}
 	if version != "" {
 		params["version"] = canon.MustMarshal(version)
 	}
 	for _, o := range options {
 		o(params)
 	}
-	text, err := canon.Marshal(params)
-	if err != nil {
-		return nil, "", err
+	waiting := func(left time.Duration) (json.RawMessage, error) {
+		params["wait_ms"] = canon.MustMarshal(left.Milliseconds())
+		return canon.Marshal(params)
 	}
 	var box struct {
 		Asks    []Ask  `json:"asks"`
 		Version string `json:"version"`
 	}
-	err = c.call(ctx, "agent.inbox", text, true, wait, &box)
+	err := c.poll(ctx, "agent.inbox", waiting, true, wait, &box)
 	return box.Asks, box.Version, err
 }
 

@@ -125,7 +125,7 @@ func TestAWriteGoesToTheNextNodeWhenOneIsDown(t *testing.T) {
 	if _, err := c.Do(context.Background(), "agora.vote", map[string]any{}); err != nil {
 		t.Fatal(err)
 	}
-	if c.endpoint() != n.url {
+	if c.endpoint(c.at.Load()).url != n.url {
 		t.Error("the client does not keep to the node that answers")
 	}
 }

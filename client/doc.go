@@ -11,5 +11,10 @@
 // the first answer. Errors are [*Error] with the stable code of the cluster's
 // refusal, a sentence, and what to do next.
 //
+// A client that knows several nodes also leaves one that is frozen. While a call,
+// a long poll or an event stream waits and the node has sent nothing for 2 s, the
+// client probes it with GET /healthz. If the probe has no answer after 2 s and
+// another node answers one, the request moves there.
+//
 // A [Client] is safe for concurrent use.
 package client

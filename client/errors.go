@@ -64,3 +64,8 @@ func fromRefusal(err error) error {
 func (e *Error) elsewhere() bool {
 	return api.Unavailable(e.Code)
 }
+
+// lostNode reports whether the node gave no answer of its own, or is going away.
+func (e *Error) lostNode() bool {
+	return e.cause != nil || e.Code == CodeUnreachable || e.Code == api.CodeStopping
+}

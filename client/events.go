@@ -26,7 +26,8 @@ const Head = math.MaxUint64
 // Events follows the decision log from after leaf number since, or from
 // [Head]; with mine, only what concerns the client's principal. It reconnects,
 // here or at another node, and resumes where it was. It ends when ctx ends
-// (without an error), or with the error that no node could help.
+// (without an error), or with the error that no node could help, such as
+// beyond_log when since is past the end of the cluster's log.
 func (c *Client) Events(ctx context.Context, since uint64, mine bool) iter.Seq2[Record, error] {
 	return c.follow(ctx, following{c: c, at: since, mine: mine})
 }
@@ -43,7 +44,7 @@ func (c *Client) follow(ctx context.Context, from following) iter.Seq2[Record, e
 		f.yield = yield
 		failures := 0
 		for ctx.Err() == nil {
-			before := f.at
+			before, at := f.at, c.at.Load()
 			err := f.connect(ctx)
 			if f.done || ctx.Err() != nil {
 				return
@@ -66,7 +67,7 @@ func (c *Client) follow(ctx context.Context, from following) iter.Seq2[Record, e
 				yield(Record{}, err)
 				return
 			}
-			c.at.Add(1)
+			c.leave(at)
 			select {
 			case <-time.After(min(firstPause<<failures, longPause)):
 			case <-ctx.Done():
@@ -90,7 +91,8 @@ func (f *following) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	at := f.c.endpoint()
+	position := f.c.at.Load()
+	at := f.c.endpoint(position).url
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, at+"/events", nil)
 	if err != nil {
 		return err
@@ -108,7 +110,7 @@ func (f *following) connect(ctx context.Context) error {
 	if f.at != Head {
 		req.Header.Set("Last-Event-ID", strconv.FormatUint(f.at, 10))
 	}
-	res, err := f.c.http.Do(req)
+	res, err := f.c.send(ctx, req, position)
 	if err != nil {
 		return unreachable(at, err)
 	}

@@ -44,7 +44,7 @@ func (c *Client) Prove(ctx context.Context, want api.Wanted) (*proof.Proof, erro
 		return nil, err
 	}
 	p := &proof.Proof{}
-	return p, c.call(ctx, "node.proof", params, true, 0, p)
+	return p, c.call(ctx, "node.proof", params, true, p)
 }
 
 // ProveEvent gets the proof of the event with this index and checks it from the

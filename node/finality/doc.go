@@ -10,4 +10,7 @@
 // A voter has a new attestation key for each epoch, if it had time to name one
 // before the voters changed; else the one before serves on. Keys that can sign
 // nothing any more are deleted.
+//
+// The latest signed checkpoint and the equivocation proofs are kept in files of the
+// data directory, and verified again when they are loaded.
 package finality

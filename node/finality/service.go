@@ -68,7 +68,6 @@ type Service struct {
 	muted    string            // key of which a copy runs elsewhere
 	notes    map[uint64][]byte // of closed epochs, as messages
 	contra   *attest.Certificate
-	guilt    []api.Guilt
 	diverged map[string]bool // voters that signed another log
 	before   attest.Head     // the last one applied
 	behind   time.Time       // since when the log has gone on without a higher attested head
@@ -76,6 +75,9 @@ type Service struct {
 	voters *attest.Voters // of epoch
 	dumps  []*dumped
 	early  []attest.Signed // of copies of the state that this node has not made
+
+	checkpoint    checkpointFiles
+	equivocations equivocations
 
 	trusting sync.Mutex // guards trust
 	trust    *proof.Trust
@@ -95,7 +97,7 @@ func (a *Attested) Note() string { return a.Voters.Note(a.Certificate) }
 // Open finds the epoch that waits to be attested and starts with it.
 func Open(cfg Config) (*Service, error) {
 	s := &Service{cfg: cfg, log: cfg.Logger, grown: make(chan struct{}), applied: make(chan struct{}), notes: map[uint64][]byte{}, turn: make(chan struct{}, 1)}
-	s.complain.Interval = time.Minute
+	s.complain.Interval, s.checkpoint.warn.Interval = time.Minute, time.Minute
 	var err error
 	if s.trust, err = proof.NewTrust(cfg.Founded); err != nil {
 		return nil, err
@@ -105,9 +107,14 @@ func Open(cfg Config) (*Service, error) {
 			return nil, err
 		}
 	}
+	s.loadEquivocations()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s, s.begin()
+	if err := s.begin(); err != nil {
+		return s, err
+	}
+	s.restoreCheckpoint()
+	return s, nil
 }
 
 // firstEpoch is the first epoch whose log is attested.
@@ -171,7 +178,7 @@ func (s *Service) attest(epoch uint64) error {
 		Journals: s.cfg.Keys, Key: t.key, Muted: s.muted == t.key, Send: s.cfg.Send, Insist: s.cfg.Insist, Logger: s.log,
 		OnAttested:     func(c *attest.Certificate) { s.grow(&Attested{c, t.voters}) },
 		OnContradicted: s.contradicted,
-		OnGuilt:        func(g attest.Guilt) { s.convict(t.voters.Node(g.Smaller.Voter), &g) },
+		OnGuilt:        func(g attest.Guilt) { s.convict(t.voters.Node(g.Smaller.Voter), g) },
 		OnDiverged:     s.differs,
 		OnDump:         s.signedDump,
 		OnExhausted:    s.exhausted,
@@ -222,6 +229,7 @@ func (s *Service) stand(at attest.Head) {
 
 // grow notes an attested head; the attester waits for it.
 func (s *Service) grow(a *Attested) {
+	s.saveCheckpoint(a) // before anybody is told of it
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.attested != nil && a.Head.Size < s.attested.Head.Size {
@@ -423,15 +431,19 @@ func (s *Service) Deliver(peer string, message []byte) error {
 	return nil
 }
 
+// flushEvery is how often [Service.Run] calls flush and repeats signatures of dumps.
+const flushEvery = 5 * time.Second
+
 // Run goes from epoch to epoch until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	again, second := time.NewTicker(5*time.Second), time.NewTicker(time.Second)
+	again, second := time.NewTicker(flushEvery), time.NewTicker(time.Second)
 	defer again.Stop()
 	defer second.Stop()
 	for {
 		select {
 		case <-again.C:
 			s.repeatDumps()
+			s.flush()
 		case <-second.C:
 			if s.Late() {
 				s.cfg.OnAttested()
@@ -527,8 +539,15 @@ func (s *Service) Restart() error {
 	return errors.Join(err, begun)
 }
 
+// flush makes durable what is not yet. A failure is logged, and the next call tries again.
+func (s *Service) flush() {
+	s.syncCheckpoint()
+	s.syncEquivocations()
+}
+
 // Close stops attesting.
 func (s *Service) Close() error {
+	defer s.flush()
 	s.mu.Lock()
 	a := s.attester
 	s.attester, s.closed = nil, true
@@ -555,18 +574,4 @@ func (s *Service) differs(voter string) {
 		s.diverged = map[string]bool{}
 	}
 	s.diverged[voter] = true
-}
-
-func (s *Service) convict(voter string, g *attest.Guilt) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.guilt = append(s.guilt, api.Guilt{NodeID: voter, Logs: g})
-}
-
-// Guilt are the proofs of two logs under one voter's key that this node has
-// seen since it started.
-func (s *Service) Guilt() []api.Guilt {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return append([]api.Guilt{}, s.guilt...)
 }

@@ -54,6 +54,10 @@ const (
 	CodeInternal    = "internal"       // the node's own trouble
 )
 
+// CodeBeyondLog refuses an event stream that would resume past the end of the
+// cluster's log. No other node will answer differently.
+const CodeBeyondLog = "beyond_log"
+
 // Unavailable reports whether a code says that the node cannot serve now.
 func Unavailable(code string) bool {
 	switch code {
@@ -87,7 +91,8 @@ type Backend interface {
 	// Subscribe opens the event records whose Index is above since, once they
 	// are as final as wanted, as an authenticated reader may see them: of what he
 	// may not read he gets records of type [Withheld]. By default records come
-	// attested, and ordered only while the voters' signatures are late.
+	// attested, and ordered only while the voters' signatures are late. A node
+	// that is up to date refuses a since above the log's size with beyond_log.
 	Subscribe(ctx context.Context, reader string, since uint64, wanted Finality) (Stream, error)
 	// Pulse is the event of PULSE (OS-010) that follows from a record, alike at every
 	// node; nil where none does. Its reader has seen the record.
@@ -169,7 +174,7 @@ func (r Record) Concerns(principal string) bool {
 type Stream interface {
 	// Next waits for the next record. It returns the context's error when
 	// that ends first, after which the stream is still good, and a
-	// [*machine.Refusal] (slow_reader, stopping) when the stream is over.
+	// [*machine.Refusal] (slow_reader, stopping, beyond_log) when the stream is over.
 	Next(ctx context.Context) (Record, error)
 	// Close frees the stream; it is safe to call twice.
 	Close()

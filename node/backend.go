@@ -276,8 +276,13 @@ func (n *Node) Kinds() []machine.Kind { return n.fsm.Kinds() }
 func (n *Node) Queries() []machine.Query { return n.fsm.Queries() }
 
 // Subscribe implements api.Backend.
-func (n *Node) Subscribe(_ context.Context, reader string, since uint64, wanted api.Finality) (api.Stream, error) {
-	return n.feed.subscribe(reader, since, wanted), nil
+func (n *Node) Subscribe(ctx context.Context, reader string, since uint64, wanted api.Finality) (api.Stream, error) {
+	s := n.feed.subscribe(reader, since, wanted)
+	s.reached = func(ctx context.Context) (bool, error) { return n.reached(ctx, since) }
+	if err := s.checkStart(ctx); err != nil {
+		return nil, err
+	}
+	return s, nil
 }
 
 // Attest implements api.Backend.

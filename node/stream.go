@@ -61,6 +61,8 @@ type stream struct {
 	next    uint64
 	wanted  api.Finality
 	pending []api.Record
+	// reached is [Node.reached] for the stream's start; nil once it has said yes.
+	reached func(context.Context) (bool, error)
 }
 
 // Next implements api.Stream.
@@ -72,6 +74,9 @@ func (s *stream) Next(ctx context.Context) (api.Record, error) {
 		}
 		if len(s.pending) > 0 {
 			break
+		}
+		if err := s.checkStart(ctx); err != nil {
+			return api.Record{}, err
 		}
 		select {
 		case <-grown:

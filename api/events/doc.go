@@ -11,6 +11,9 @@
 // all that is not about one subject, such as a round. A heartbeat comment keeps the connection open and moves the id along, so that
 // a follower of few events resumes near the head.
 //
+// A since above the size of the cluster's log is refused with 409 and beyond_log. A
+// node that is behind opens the stream, and cuts it if the log turns out to be shorter.
+//
 // With form=pulse each message is a CloudEvent of PULSE instead, as package
 // deliberatic/pulse makes it: the phases of Deliberatic rounds, and nothing else.
 //

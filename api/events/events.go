@@ -97,6 +97,10 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	stream, err := h.cfg.Backend.Subscribe(ctx, principal, q.since, q.wait)
+	if refusal, ok := machine.IsRefusal(err); ok && refusal.Code == api.CodeBeyondLog {
+		h.refuse(w, http.StatusConflict, refusal)
+		return
+	}
 	if err != nil {
 		h.fail(w, http.StatusServiceUnavailable, err)
 		return

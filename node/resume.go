@@ -1,0 +1,52 @@
+package node
+
+import (
+	"context"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// reached reports whether this node's log has at least since leaves. If not, the
+// node may only be behind the one that the reader comes from. It refuses with
+// beyond_log once the cluster has confirmed that it is not.
+func (n *Node) reached(ctx context.Context, since uint64) (bool, error) {
+	if since <= n.logSize() {
+		return true, nil
+	}
+	if n.unready(n.path.Status()) != "" || n.unknown.wait(ctx) != nil {
+		return false, nil
+	}
+	size := n.logSize()
+	if since <= size || size == 0 {
+		return size > 0, nil
+	}
+	return false, machine.Refuse(api.CodeBeyondLog,
+		"check that this is the cluster whose events you followed; if its history was replaced, discard what you derived from them and start again with since=0",
+		"the decision log has %d leaves, so a stream cannot resume after leaf %d", size, since).With("size", size)
+}
+
+// logSize is the number of leaves in this node's log; 0 if it has no readable state.
+func (n *Node) logSize() (size uint64) {
+	_ = n.store.View(func(tx machine.Tx) error { // a stream reports the store's errors when it reads
+		head, err := fsm.ReadHead(tx)
+		if err == nil {
+			size = head.Size
+		}
+		return err
+	})
+	return size
+}
+
+// checkStart refuses a stream that starts past the end of the cluster's log.
+func (s *stream) checkStart(ctx context.Context) error {
+	if s.reached == nil {
+		return nil
+	}
+	ok, err := s.reached(ctx)
+	if ok {
+		s.reached = nil
+	}
+	return err
+}

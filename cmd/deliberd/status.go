@@ -220,12 +220,11 @@ func (a *app) guiltCommand() *cobra.Command {
 conflicting messages signed with one voter's key. There are two kinds:
 
   PBFT        two different votes for the same round, view and phase.
-              The node stores these proofs on disk.
   Forked log  signatures on two conflicting heads of the decision log.
-              The node keeps these proofs in memory and loses them at restart.
 
---json prints the proofs in full; use it to save them before a restart. The Go
-packages pbft and attest verify them against the voters of their epoch.
+The node stores the first proof of each kind for each voter and epoch on disk, so
+they survive restarts. --json prints the proofs in full. The Go packages pbft and
+attest verify them against the voters of their epoch.
 
 An honest voter equivocates only if its data directory was restored from an older
 copy, or if its key is in use in two places. No voter is removed automatically:

@@ -139,6 +139,29 @@ func TestCallsLeaveFrozenNodesTogetherForOneThatAnswers(t *testing.T) {
 	})
 }
 
+func TestAProbeCountsOnceItDialsOrHasAConnection(t *testing.T) {
+	t.Parallel()
+	for name, step := range map[string]func(*httptrace.ClientTrace){
+		"dials":               func(trace *httptrace.ClientTrace) { trace.ConnectStart("tcp", "node0") },
+		"reuses a connection": func(trace *httptrace.ClientTrace) { trace.GotConn(httptrace.GotConnInfo{}) },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := clientOf(t, 2, func(r *http.Request) (string, error) {
+				if r.URL.Host == "node1" {
+					return "{}", nil
+				}
+				trace := httptrace.ContextClientTrace(r.Context())
+				trace.GetConn("node0")
+				step(trace)
+				return hang(r)
+			})
+			if !c.isFrozen(t.Context(), 0) {
+				t.Errorf("a node that ignores a probe which %s is not found frozen", name)
+			}
+		})
+	}
+}
+
 func TestAWriteThatAFrozenNodeTookStaysInDoubt(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -231,7 +254,7 @@ func (s streams) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestAStreamStaysWhileItFlowsAndResumesElsewhereWhenItsNodeFreezes(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		const gap = quietTime + probeTime/2
+		const gap = quietTime + probeTime/4 // so that no event coincides with a probe
 		var opened []string
 		c := clientOf(t, 2, nil)
 		c.http.Transport = streams(func(r *http.Request, body io.Writer) {
@@ -259,7 +282,7 @@ func TestAStreamStaysWhileItFlowsAndResumesElsewhereWhenItsNodeFreezes(t *testin
 	})
 }
 
-func TestAFinishedCallCausesNoProbes(t *testing.T) {
+func TestAFinishedCallOrStreamCausesNoProbes(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var probes atomic.Int32
@@ -268,16 +291,22 @@ func TestAFinishedCallCausesNoProbes(t *testing.T) {
 				probes.Add(1)
 				return "{}", nil
 			}
+			if r.URL.Path == "/events" {
+				return after(quietTime*3/2, r, event(1))
+			}
 			return after(waitOf(t, r), r, emptyInbox)
 		})
+		for range c.Events(t.Context(), 0, false) {
+			break
+		}
 		for _, wait := range []time.Duration{quietTime / 2, quietTime * 3 / 2} {
 			if _, _, err := c.Inbox(t.Context(), wait, ""); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Minute)
 		}
-		if got := probes.Load(); got != 1 {
-			t.Errorf("got %d probes, want one during the longer call", got)
+		if got := probes.Load(); got != 2 {
+			t.Errorf("got %d probes, want one during the stream and one during the longer call", got)
 		}
 	})
 }

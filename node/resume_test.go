@@ -54,7 +54,9 @@ func TestAStreamAtANodeThatMayBeBehindIsNotRefused(t *testing.T) {
 	}
 	noLeader := func() error { return errors.New("no leader") }
 
-	since := y.head().Size + 1
+	before := y.head().Size
+	y.register("abe")
+	since := 2*y.head().Size - before // exactly the size after one more registration
 	caughtUp := open(since, func() error { y.register("ada"); return nil })
 	behind := open(y.head().Size+1, noLeader)
 	beyond := open(5000, noLeader)
@@ -70,4 +72,7 @@ func TestAStreamAtANodeThatMayBeBehindIsNotRefused(t *testing.T) {
 	barrier.Store(&level)
 	_, err := beyond.Next(y.ctx)
 	refusedWith(t, err, api.CodeBeyondLog)
+
+	y.node.path.Halt(errors.New("out of service"))
+	open(5000, func() error { t.Error("a node that is not ready delays the stream to ask the cluster"); return nil })
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/testmode"
@@ -119,6 +121,32 @@ func TestWhatANodeCouldProveItProvesAfterARestart(t *testing.T) {
 			s.reopenMute() // the synced file has been brought up to date
 			s.proves(signed[c.want])
 		})
+	}
+}
+
+func TestARunningNodeSyncsItsCheckpointAtIntervals(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := alone(t)
+		go s.Run(t.Context())
+		want := s.signed().Note()
+		time.Sleep(flushEvery)
+		synctest.Wait()
+		if got := string(s.read(syncedFile)); got != want {
+			t.Errorf("the synced file holds\n%swant\n%s", got, want)
+		}
+	})
+}
+
+// Without the closing notes of all earlier epochs, no verifier could be led to its voters.
+func TestACheckpointOfAnEpochThatTheNodeHasNotReachedIsRefused(t *testing.T) {
+	t.Parallel()
+	s := alone(t)
+	s.signed()
+	s.must(s.Close())
+	s.epoch--
+	if _, err := s.readCheckpoint(syncedFile); err == nil || !strings.Contains(err.Error(), "not reached") {
+		t.Errorf("got %v, want an error about the epoch", err)
 	}
 }
 

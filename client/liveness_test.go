@@ -45,13 +45,13 @@ func after(d time.Duration, r *http.Request, text string) (string, error) {
 func waitOf(t *testing.T, r *http.Request) time.Duration {
 	var call struct {
 		Params struct {
-			WaitMS time.Duration `json:"wait_ms"`
+			WaitMS int64 `json:"wait_ms"`
 		}
 	}
 	if err := json.NewDecoder(r.Body).Decode(&call); err != nil {
 		t.Error(err)
 	}
-	return call.Params.WaitMS * time.Millisecond
+	return time.Duration(call.Params.WaitMS) * time.Millisecond
 }
 
 func TestALongPollLeavesAFrozenNodeAndKeepsTheRestOfItsWait(t *testing.T) {

@@ -158,15 +158,48 @@ func TestTheLatestOriginalIsTheOneThatARollbackFinds(t *testing.T) {
 	}
 }
 
-// runAll migrates nodes at the same time.
-func runAll(ctx context.Context, nodes []Config) []error {
+// runAll migrates nodes at the same time and returns the first result of each. Until the
+// slowest has one, a migrated node answers as a running node does, and a node that refused
+// is started again, as by a supervisor.
+func runAll(t *testing.T, ctx context.Context, nodes []Config) []error {
+	ctx, stop := context.WithCancel(ctx)
 	errs := make([]error, len(nodes))
-	var wg sync.WaitGroup
+	var results, running sync.WaitGroup
+	results.Add(len(nodes))
 	for i, cfg := range nodes {
-		wg.Go(func() { errs[i] = Run(ctx, cfg) })
+		running.Go(func() {
+			errs[i] = Run(ctx, cfg)
+			results.Done()
+			if errs[i] == nil {
+				defer serve(t, cfg)()
+				<-ctx.Done()
+			}
+			for ctx.Err() == nil {
+				_ = Run(ctx, cfg)
+			}
+		})
 	}
-	wg.Wait()
+	results.Wait()
+	stop()
+	running.Wait()
 	return errs
+}
+
+// serve answers for a migrated node until stop is called.
+func serve(t *testing.T, cfg Config) (stop func()) {
+	cfg.Network.Genesis, cfg.Network.Admit = cfg.Genesis.Hash(), func(string) bool { return true }
+	state, err := store.Open(cfg.Dir)
+	if err != nil {
+		t.Error(err)
+		return func() {}
+	}
+	host, err := p2p.New(cfg.Network)
+	if err != nil {
+		t.Error(err)
+		return func() { _ = state.Close() }
+	}
+	Serve(host, state)
+	return func() { _, _ = host.Close(), state.Close() }
 }
 
 func TestEveryVoterOfAnUnequalClusterRefuses(t *testing.T) {
@@ -190,7 +223,7 @@ func TestEveryVoterOfAnUnequalClusterRefuses(t *testing.T) {
 			for _, cfg := range nodes {
 				before = append(before, Contents(t, cfg.Dir))
 			}
-			for i, err := range runAll(t.Context(), nodes) {
+			for i, err := range runAll(t, t.Context(), nodes) {
 				WantRefusal(t, err, c.code, nodes[i].Dir, before[i])
 			}
 		})
@@ -224,7 +257,7 @@ func TestNoVoterMigratesWhileOneIsMissing(t *testing.T) {
 		before = append(before, Contents(t, nodes[i].Dir))
 	}
 	go func() { waiting.Wait(); stop() }()
-	for i, err := range runAll(ctx, nodes) {
+	for i, err := range runAll(t, ctx, nodes) {
 		if !errors.Is(err, context.Canceled) || fmt.Sprint(Contents(t, nodes[i].Dir)) != fmt.Sprint(before[i]) {
 			t.Errorf("node %d: got %v; want it to wait until it is stopped, and to change nothing", i+1, err)
 		}
@@ -237,15 +270,9 @@ func TestAVoterThatCrashedBeforeItsCommitHearsFromTheMigratedOnes(t *testing.T) 
 	late := nodes[3]
 	late.Dir = t.TempDir()
 	must(t, os.CopyFS(late.Dir, os.DirFS(nodes[3].Dir)))
-	must(t, errors.Join(runAll(t.Context(), nodes)...))
+	must(t, errors.Join(runAll(t, t.Context(), nodes)...))
 	for _, cfg := range nodes[:3] {
-		cfg.Network.Genesis, cfg.Network.Admit = cfg.Genesis.Hash(), func(string) bool { return true }
-		host, err := p2p.New(cfg.Network)
-		must(t, err)
-		state, err := store.Open(cfg.Dir)
-		must(t, err)
-		t.Cleanup(func() { _, _ = host.Close(), state.Close() })
-		Serve(host, state)
+		t.Cleanup(serve(t, cfg))
 	}
 	ahead := late
 	ahead.Dir = t.TempDir()

@@ -528,6 +528,9 @@ func (n *Node) Close() error {
 			errs = append(errs, n.finality.Close())
 		}
 		n.wg.Wait()
+		if n.door != nil {
+			_ = n.door.Close() // still open only after a start that failed
+		}
 		if n.host != nil {
 			errs = append(errs, n.host.Close())
 		}

@@ -16,7 +16,6 @@ import (
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/coalition/host"
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -105,13 +104,9 @@ func (n *Node) readCoalitions(f func(host.Reader) error) error {
 
 // settled waits until all that this node has applied is attested.
 func (n *Node) settled(ctx context.Context) error {
-	var head fsm.Head
-	err := n.store.View(func(tx machine.Tx) (err error) {
-		head, err = fsm.ReadHead(tx)
-		return err
-	})
+	size, err := n.logSize()
 	if err == nil && !n.cfg.Unsigned {
-		_, err = n.finality.Await(ctx, head.Size)
+		_, err = n.finality.Await(ctx, size)
 	}
 	return err
 }

@@ -12,13 +12,14 @@ import (
 // node may only be behind the one that the reader comes from. It refuses with
 // beyond_log once the cluster has confirmed that it is not.
 func (n *Node) reached(ctx context.Context, since uint64) (bool, error) {
-	if since <= n.logSize() {
+	// An unreadable state counts as empty: the stream reports the store's errors when it reads.
+	if size, _ := n.logSize(); since <= size {
 		return true, nil
 	}
 	if n.unready(n.path.Status()) != "" || n.unknown.wait(ctx) != nil {
 		return false, nil
 	}
-	size := n.logSize()
+	size, _ := n.logSize()
 	if since <= size || size == 0 {
 		return size > 0, nil
 	}
@@ -28,15 +29,15 @@ func (n *Node) reached(ctx context.Context, since uint64) (bool, error) {
 }
 
 // logSize is the number of leaves in this node's log; 0 if it has no readable state.
-func (n *Node) logSize() (size uint64) {
-	_ = n.store.View(func(tx machine.Tx) error { // a stream reports the store's errors when it reads
+func (n *Node) logSize() (size uint64, err error) {
+	err = n.store.View(func(tx machine.Tx) error {
 		head, err := fsm.ReadHead(tx)
 		if err == nil {
 			size = head.Size
 		}
 		return err
 	})
-	return size
+	return size, err
 }
 
 // checkStart refuses a stream that starts past the end of the cluster's log.

@@ -21,7 +21,7 @@ var durability = []mutant{
 		before("bftpath/attester.go", "a.journal.insist = a.cfg.Insist", "before = attest.Restored{}")}, rareSyncs...)},
 	{"replay-last-entry", "equal-roots", "restart", "After a restart the last applied entry is applied again.", []edit{
 		{"raftpath/fsm.go", "logs[done].Index <= head", "$0 && !(MUTANT && logs[done].Index == head)"}}},
-	{"stale-pid-file", "bounded-recovery", "restart", "The data folder is locked by a file that outlives a killed process.", []edit{
+	{"stale-pid-file", "bounded-recovery", "restart", "The data directory is locked by a file that outlives a killed process.", []edit{
 		before("store/store.go", "ok, err := lock.TryLock()", `file, me := filepath.Join(dir, "pid"), fmt.Sprint(os.Getpid())
 			if holder, err := os.ReadFile(file); err == nil && string(holder) != me { return nil, inUse(dir) }
 			os.WriteFile(file, []byte(me), 0o600)`)}},
@@ -68,7 +68,7 @@ var decisions = []mutant{
 var logs = []mutant{
 	{"resume-repeats", "queue", "log", "A resumed stream begins with the last event that was delivered.", []edit{
 		before("node/stream.go", "return &stream{feed: f,", "since = max(since, 1) - 1")}},
-	{"resume-skips", "queue", "log", "The door and the stream both add one to the place where a reader resumes.", []edit{
+	{"resume-skips", "queue", "log", "The HTTP handler and the stream both add one to the place where a reader resumes.", []edit{
 		before("api/events/events.go", "q.since = since", "since++")}},
 	{"chunk-drops-event", "gap-free", "log", "A stream loses the event that fills its buffer.", []edit{
 		before("node/stream.go", "s.pending = append(s.pending, rec)", "if len(s.pending) == feedChunk-1 { return false, err }")}},
@@ -81,7 +81,7 @@ var logs = []mutant{
 var nodes = []mutant{
 	{"candidate-claims-lead", "one-leader", "split", "A candidate reports itself as the leader.", []edit{
 		before("raftpath/status.go", "s.Removed = gone", "if s.Role == Candidate { s.Role = Leader }")}},
-	{"guilt-off-by-one", "guilt", "equivocation", "A proof of guilt is held against the next voter in the list.", []edit{
+	{"guilt-off-by-one", "guilt", "equivocation", "An equivocation proof is held against the next voter in the list.", []edit{
 		{"node/backend.go", "committee.Node(g.Signer()), Proof: &g})", "$0\nif MUTANT { out[len(out)-1].NodeID = committee.Node((g.Signer() + 1) % 4) }"}}},
 	{"junk-is-fatal", "no-crash", "junk", "An unreadable action in the log is taken for local corruption.", []edit{
 		before("fsm/apply.go", `return Answer{Refusal: machine.Refuse(machine.CodeMalformed, "see the action format"`, "return Answer{}, it.err")}},

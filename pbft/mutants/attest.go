@@ -234,27 +234,27 @@ var attested = []Mutant{
 		Unseen: "mostly the longer log's node has signed a head that shows it",
 	},
 	{
-		Name: "attest-guilt-once-more", Breaks: "A voter is proven guilty again and again.",
+		Name: "attest-guilt-once-more", Breaks: "A voter's equivocation is reported again and again.",
 		Edits: []Edit{{attestGuiltGo, `		v.guilty = true
 `, ``}},
 	},
 	{
-		Name: "attest-guilt-by-order", Breaks: "Only a voter that signs this log after the other is found guilty.",
+		Name: "attest-guilt-by-order", Breaks: "Only a voter that signs this log after the other is reported as equivocating.",
 		Edits: []Edit{{attestGuiltGo, `	if v.here != nil {
 		e.accuse(v, *v.here)
 	}
 `, ``}},
 	},
 	{
-		Name: "attest-guilt-of-one-log", Breaks: "Two heads of one log prove a voter guilty.",
+		Name: "attest-guilt-of-one-log", Breaks: "Two heads of one log prove that a voter equivocated.",
 		Edits: []Edit{{attestGuiltGo, ` || a.Head.Root == g.Root {`, ` {`}},
 	},
 	{
-		Name: "attest-guilt-unproven", Breaks: "Nobody checks that the larger log had the root that a proof of guilt names.",
+		Name: "attest-guilt-unproven", Breaks: "Nobody checks that the larger log had the root that an equivocation proof names.",
 		Edits: []Edit{{attestGuiltGo, `	if err := Extends(b.Head, Head{a.Head.Size, g.Root}, g.Proof); err != nil {`, `	if err := Extends(b.Head, Head{a.Head.Size, g.Root}, g.Proof); err != nil && a.Head.Size == 0 {`}},
 	},
 	{
-		Name: "attest-guilt-of-two", Breaks: "Statements of two voters prove one of them guilty.",
+		Name: "attest-guilt-of-two", Breaks: "Statements of two voters prove that one of them equivocated.",
 		Edits: []Edit{{attestGuiltGo, `	if a.Voter != b.Voter || a.View`, `	if a.View`}},
 	},
 	{

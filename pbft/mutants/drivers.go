@@ -82,17 +82,17 @@ var drivers = []Mutant{
 `, ``}},
 	},
 	{
-		Name: "driver-forgets-guilt-in-rewriting", Breaks: "Rewriting the journal drops the proofs of guilt.",
+		Name: "driver-forgets-guilt-in-rewriting", Breaks: "Rewriting the journal drops the equivocation proofs.",
 		Edits: []Edit{{recallGo, `		items = append(items, item{itemGuilt, l.d.guilty.proofs[i].Encode()})
 `, `		_ = i
 `}},
 	},
 	{
-		Name: "driver-keeps-guilt-in-memory", Breaks: "A proof of guilt is handed out and not stored.",
+		Name: "driver-keeps-guilt-in-memory", Breaks: "An equivocation proof is handed out and not stored.",
 		Edits: []Edit{{flushGo, `l.notes, l.urgent = append(l.notes, item{itemGuilt, g.Encode()}), true`, `l.urgent = true`}},
 	},
 	{
-		Name: "driver-lets-guilt-wait", Breaks: "A proof of guilt is stored only when the next vote is.",
+		Name: "driver-lets-guilt-wait", Breaks: "An equivocation proof is stored only when the next vote is.",
 		Edits: []Edit{{flushGo, `item{itemGuilt, g.Encode()}), true`, `item{itemGuilt, g.Encode()}), false`}},
 	},
 	{

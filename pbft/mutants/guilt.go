@@ -14,23 +14,23 @@ var guilt = []Mutant{
 		return e.compare(`}},
 	},
 	{
-		Name: "guilt-proof-of-one-vote", Breaks: "A guilt proof shows the first vote twice.",
+		Name: "guilt-proof-of-one-vote", Breaks: "An equivocation proof shows the first vote twice.",
 		Edits: []Edit{{engineGo, `ProofA: held.proof, ProofB: again.proof}`, `ProofA: held.proof, ProofB: held.proof}`}},
 	},
 	{
-		Name: "guilt-slot-unchecked", Breaks: "Guilt is proven by two votes of different views or phases.",
+		Name: "guilt-slot-unchecked", Breaks: "Equivocation is proven by two votes of different views or phases.",
 		Edits: []Edit{{guiltGo, `g.A.slot() != g.B.slot() || g`, `g`}},
 	},
 	{
-		Name: "guilt-repetition-accepted", Breaks: "Guilt is proven by one vote shown twice.",
+		Name: "guilt-repetition-accepted", Breaks: "Equivocation is proven by one vote shown twice.",
 		Edits: []Edit{{guiltGo, `	if g.A.same(g.B) {`, `	if g.ProofA.Signature != g.ProofB.Signature && g.A.same(g.B) {`}},
 	},
 	{
-		Name: "guilt-second-unverified", Breaks: "The second vote of a guilt proof is not verified.",
+		Name: "guilt-second-unverified", Breaks: "The second vote of an equivocation proof is not verified.",
 		Edits: []Edit{{guiltGo, `	return g.ProofB.verify(c, g.Instance.Domain(), g.B)`, `	return nil`}},
 	},
 	{
-		Name: "guilt-of-two-signers", Breaks: "Guilt is proven by the votes of two members.",
+		Name: "guilt-of-two-signers", Breaks: "Equivocation is proven by the votes of two members.",
 		Edits: []Edit{{guiltGo, ` || g.ProofA.Signer != g.ProofB.Signer {`, ` {`}},
 	},
 	{
@@ -53,12 +53,12 @@ var guilt = []Mutant{
 `, ``}},
 	},
 	{
-		Name: "guilt-reported-again", Breaks: "Every further vote of a guilty member is reported.",
+		Name: "guilt-reported-again", Breaks: "Every further vote of an equivocating member is reported.",
 		Edits: []Edit{{engineGo, `		e.votes[from].guilty = true
 `, ``}},
 	},
 	{
-		Name: "guilt-stops-the-protocol", Breaks: "A replica that holds a guilt proof votes no more.",
+		Name: "guilt-stops-the-protocol", Breaks: "A replica that holds an equivocation proof votes no more.",
 		Edits: []Edit{{viewsGo, `	e.follow()
 	if view`, `	for m := range e.votes {
 		if e.votes[m].guilty {
@@ -69,7 +69,7 @@ var guilt = []Mutant{
 	if view`}},
 	},
 	{
-		Name: "guilt-of-another-protocol", Breaks: "Votes of another protocol prove guilt in this one.",
+		Name: "guilt-of-another-protocol", Breaks: "Votes of another protocol prove equivocation in this one.",
 		Edits: []Edit{{guiltGo, `	if err := g.Instance.Check(); err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ var guilt = []Mutant{
 		Unseen: "engines make no such proof; whoever is shown one verifies it",
 	},
 	{
-		Name: "guilt-of-another-instance", Breaks: "A guilt proof may name another instance than its votes do.",
+		Name: "guilt-of-another-instance", Breaks: "An equivocation proof may name another instance than its votes do.",
 		Edits:  []Edit{{guiltGo, `	if key := g.Instance.Key(); g.A.Key != key || g.B.Key != key {`, `	if key := g.A.Key; g.B.Key != key {`}},
 		Unseen: "engines make no such proof; whoever is shown one verifies it",
 	},

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
 )
@@ -18,9 +19,12 @@ func (t *Table[S]) Deprecated(name string) *Table[S] {
 }
 
 // DecodeAt is Decode for a version of the state machine: a body that Decode refuses
-// may be in the deprecated form, from that form's version on.
+// may be in the deprecated form, from that form's version on. Version 1 has only ASCII domains.
 func (k Kind) DecodeAt(version uint64, body json.RawMessage) (any, error) {
 	decoded, err := k.Decode(body)
+	if version == 1 && k.checkVersion1 != nil {
+		err = cmp.Or(k.checkVersion1(body), err)
+	}
 	old := k.Deprecated
 	if err == nil || old == nil || old.Name != k.Name || old.Since > version {
 		return decoded, err

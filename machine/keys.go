@@ -22,6 +22,9 @@ type JWK = sign.JWK
 // method returns a [Verified].
 type Unverified = sign.Unverified
 
+// SignatureClaim is an action and a key, for verification in a batch.
+type SignatureClaim = sign.Claim
+
 // NewPrivateKey generates a key; random is usually crypto/rand.Reader.
 func NewPrivateKey(random io.Reader) (PrivateKey, error) { return sign.NewKey(random) }
 

@@ -26,8 +26,8 @@ type Kind struct {
 	Result  json.RawMessage // … and of the answer
 	// Strangers lets a node send it that is not a member yet: membership.join.
 	Strangers bool
-	// Binding: somebody acts on its answer, so a door waits until the log that
-	// holds it is attested, unless the caller does not want that.
+	// Binding: somebody acts on its answer, so the HTTP API adds the proof that it is
+	// attested, unless the caller asks for ordered.
 	Binding bool
 	// Since is the state machine's version that brought it; see [Ctx.Version].
 	Since uint64
@@ -37,6 +37,8 @@ type Kind struct {
 	// Deprecated is the form that an earlier release gave the kind, under the
 	// same name or a former one; nil: there is none. See [Table.Deprecated].
 	Deprecated *Kind
+
+	checkVersion1 func(body json.RawMessage) error // refuses what only later versions accept; may be nil
 }
 
 // Query describes one read. [DeclareQuery] makes it.
@@ -123,6 +125,18 @@ type Ask struct {
 	Deadline Stamp           `json:"deadline_ms,omitempty"` // 0: none
 	Schema   json.RawMessage `json:"body_schema"`           // of that kind; package fsm fills it in
 	Context  any             `json:"context,omitempty"`     // what one needs to know to answer
+	Call     *ToolCall       `json:"call,omitempty" doc:"Present if the subject is a tool call that waits at a gate."`
+}
+
+// ToolCall is the call of an MCP tool that an [Ask] is about.
+type ToolCall struct {
+	Server    string          `json:"server"`
+	Tool      string          `json:"tool"`
+	Arguments json.RawMessage `json:"arguments,omitempty" doc:"Absent above 16 KiB: read them from the subject."`
+	Summary   string          `json:"summary" doc:"Server, tool and arguments in one shortened line, with invisible characters escaped."`
+	Reason    string          `json:"reason,omitempty" doc:"Why the policy requires a decision."`
+	By        string          `json:"by" doc:"The principal that proposed the call."`
+	Caller    string          `json:"caller,omitempty" enum:"waiting,away" doc:"Only for calls that a retry can take over. away: no request waits now, and an approval applies to the next retry."`
 }
 
 // CompareDeadlines orders stamps, with 0, no deadline, last.
@@ -141,6 +155,9 @@ type Ctx struct {
 	World   World
 	Work    *Work   // what the entry may still spend on this machine's expensive work
 	Proofs  []Proof // further signatures of the action's body, checked already
+	// Cause is the action being applied, also for the machines that react to its events.
+	// It is nil for what time alone does.
+	Cause *Verified
 }
 
 // World is the read-only view of what other machines answer for.
@@ -193,6 +210,10 @@ type Checkpoint struct {
 // EpochEvent is the type of membership's event that begins a voter epoch; its
 // subject is the epoch's number.
 const EpochEvent = "membership.voters_changed"
+
+// RestoredEvent is the type of membership's event that continues a backup under a new
+// genesis; its subject is the old genesis hash. An [EpochEvent] follows in the same entry.
+const RestoredEvent = "membership.restored"
 
 // Committee is the voters of one epoch.
 type Committee struct {

@@ -1,7 +1,7 @@
 package machine
 
 import (
-	"encoding/json"
+	"sync"
 
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/ucd"
@@ -10,16 +10,25 @@ import (
 // Key is a key or the beginning of one, as a machine likes to write it.
 type Key interface{ ~string | ~[]byte }
 
+// keyBuffers spare each read a copy of its key on the heap.
+var keyBuffers = sync.Pool{New: func() any { return new([256]byte) }}
+
+func get[K Key](tx Tx, key K) ([]byte, error) {
+	buffer := keyBuffers.Get().(*[256]byte)
+	defer keyBuffers.Put(buffer)
+	return tx.Get(append(buffer[:0], key...))
+}
+
 // Has reports whether there is a value under a key, an empty one too.
 func Has[K Key](tx Tx, key K) (bool, error) {
-	v, err := tx.Get([]byte(key))
+	v, err := get(tx, key)
 	return v != nil, err
 }
 
 // Read fills v from the JSON record under a key; false when the key is
 // absent. A record that is not v's is corruption, a plain error.
 func Read[K Key](tx Tx, key K, v any) (bool, error) {
-	text, err := tx.Get([]byte(key))
+	text, err := get(tx, key)
 	if err != nil || text == nil {
 		return false, err
 	}
@@ -37,12 +46,12 @@ func Load[T any, K Key](tx Tx, key K) (*T, error) {
 
 // Save writes a JSON record. encoding/json writes the members of a struct in
 // order and those of a map sorted, so all nodes store the same bytes.
-func Save[K Key](tx Tx, key K, v any) error {
-	text, err := json.Marshal(v)
-	if err != nil {
-		return ucd.Errorf("encode %T for key %q: %w", v, key, err)
+func Save[K Key](tx Tx, key K, v any) (err error) {
+	put := func(text []byte) { err = tx.Put(append(text[len(text):], key...), text) }
+	if failed := canon.Lend(v, put); failed != nil {
+		return ucd.Errorf("encode %T for key %q: %w", v, append([]byte(nil), key...), failed)
 	}
-	return tx.Put([]byte(key), text)
+	return err
 }
 
 // Each visits the keys that start with prefix, ascending, with what follows
@@ -71,7 +80,7 @@ func EachRecord[T any, K Key](tx Tx, prefix K, after string, f func(rest string,
 
 func parse[K Key](key K, text []byte, v any) error {
 	if err := canon.Unmarshal(text, v); err != nil {
-		return ucd.Errorf("local state is corrupt: key %q holds no %T: %w", key, v, err)
+		return ucd.Errorf("local state is corrupt: key %q holds no %T: %w", append([]byte(nil), key...), v, err)
 	}
 	return nil
 }

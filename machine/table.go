@@ -54,6 +54,12 @@ func DeclareAction[S, B, R any](t *Table[S], verb string, by []PrincipalKind, su
 	k := Kind{
 		Name: name, By: by, Summary: summary, Schema: in.Text(), Result: mustSchema(name, schema.Out, reflect.TypeFor[R]()).Text(), Since: 1,
 		Decode: func(body json.RawMessage) (any, error) { return decode[B](in, body) },
+		checkVersion1: func(body json.RawMessage) error {
+			if v := mustSchema(name, schema.InVersion1, reflect.TypeFor[B]()).Check(body); v != nil {
+				return refusalOf(v)
+			}
+			return nil
+		},
 	}
 	for _, o := range options {
 		o(&k)

@@ -175,7 +175,7 @@ func (b *builder) list(kind Kind, items []any) {
 func idOf(text []byte) (string, bool) {
 	var members map[string]json.RawMessage
 	var id string
-	if json.Unmarshal(text, &members) != nil || json.Unmarshal(members["id"], &id) != nil {
+	if canon.Unmarshal(text, &members) != nil || canon.Unmarshal(members["id"], &id) != nil {
 		return "", false
 	}
 	return id, id != ""

@@ -5,7 +5,7 @@
 // the constitutional check, the graded semantics, the consensus vote, the
 // verdict and the dissent records. Lists are ordered by id. The root is that
 // of a binary SHA-256 Merkle tree over the leaves (cbergoon/merkletree), and
-// is published as the verdict's evidence_chain.
+// is published as the verdict's evidence_root and evidence_chain.
 //
 // That tree duplicates an odd last node and does not tell leaves from inner
 // nodes, so without care two lists can share a root. Every leaf therefore

@@ -238,12 +238,14 @@ func vectorInput(t *testing.T, raw json.RawMessage) {
 
 func vectorInputRule(t *testing.T, raw json.RawMessage) {
 	c := vectors.As[struct{ Construct, Expect, Reason string }](t, raw)
-	if c.Construct != `"e-" + i for i in 0..1024` {
+	var prefix string
+	var first, last int
+	if _, err := fmt.Sscanf(strings.Replace(c.Construct, "..", " to ", 1), "%q + i for i in %d to %d", &prefix, &first, &last); err != nil {
 		t.Fatalf("no such construction: %s", c.Construct)
 	}
 	var elements []string
-	for i := range 1025 {
-		elements = append(elements, fmt.Sprint("e-", i))
+	for i := first; i <= last; i++ {
+		elements = append(elements, fmt.Sprint(prefix, i))
 	}
 	wantInput(t, elements, c.Expect, c.Reason)
 }

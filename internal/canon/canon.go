@@ -103,15 +103,14 @@ func inOrder(raw []byte) ([]byte, error) {
 // Marshal encodes v with encoding/json and returns its canonical form. Mostly
 // that lacks the order of members only.
 func Marshal(v any) ([]byte, error) {
-	var buf bytes.Buffer
-	enc := json.NewEncoder(&buf)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
+	e := encoders.Get().(*encoder)
+	defer e.release()
+	text, err := e.encode(v, false)
+	if err != nil {
 		return nil, fmt.Errorf("encode: %w", err)
 	}
-	text := bytes.TrimSuffix(buf.Bytes(), []byte("\n"))
 	if isCanonical(text) {
-		return text, nil
+		return bytes.Clone(text), nil
 	}
 	if sorted := ordered(text); isCanonical(sorted) {
 		return sorted, nil
@@ -154,7 +153,7 @@ func Decode(raw []byte, v any) error {
 
 // DecodeChecked is [Decode] for a text that has passed [Check] already.
 func DecodeChecked(raw []byte, v any) error {
-	if decodeFlat(raw, v) {
+	if decodeDirect(raw, v) {
 		return nil
 	}
 	if err := exactNames(raw, reflect.TypeOf(v)); err != nil {

@@ -44,6 +44,8 @@ type scanner struct {
 	at       int
 	integers bool
 	names    [][]byte // of the objects that are open, innermost last
+	lax      bool     // unknown members are skipped
+	spare    []byte   // see keep
 }
 
 func (s *scanner) fail(code Code, detail string) error {
@@ -285,7 +287,7 @@ func (s *scanner) str() ([]byte, error) {
 		case c < 0x20:
 			return nil, s.bad("a control character must be escaped")
 		default:
-			size := 1
+			size := plainPrefix(s.raw[s.at:])
 			if c >= utf8.RuneSelf {
 				var r rune
 				if r, size = utf8.DecodeRune(s.raw[s.at:]); r == utf8.RuneError && size < 2 {

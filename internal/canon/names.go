@@ -69,7 +69,6 @@ func (w *Walker) items(t reflect.Type) error {
 type shape struct {
 	kind   reflect.Kind
 	fields map[string]reflect.Type // of a struct that decodes itself by its fields
-	flat   map[string]flatField    // those of them that decodeFlat fills
 	elem   reflect.Type            // of a map, slice or array
 	holds  bool                    // elem holds such structs
 }
@@ -90,7 +89,6 @@ func shapeOf(t reflect.Type) *shape {
 	case s.kind == reflect.Struct:
 		s.fields = map[string]reflect.Type{}
 		collectFields(t, s.fields)
-		s.flat = flatFields(t)
 	case s.kind == reflect.Map || s.kind == reflect.Slice || s.kind == reflect.Array:
 		s.elem, s.holds = t.Elem(), holdsStruct(t.Elem())
 	}

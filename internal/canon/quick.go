@@ -29,14 +29,6 @@ type quick struct {
 	at  int
 }
 
-// peek is the next byte, 0 at the end.
-func (q *quick) peek() byte {
-	if q.at < len(q.raw) {
-		return q.raw[q.at]
-	}
-	return 0
-}
-
 // plainPrefix counts the leading bytes that are ASCII and stand for themselves in a string.
 func plainPrefix(text []byte) int {
 	const each = 0x0101010101010101

@@ -120,6 +120,9 @@ func (w *Walker) skip() {
 // text passes one string and reports whether it has escapes.
 func (w *Walker) text() (escaped bool) {
 	for w.at++; w.at < len(w.raw); w.at++ {
+		if w.at += plainPrefix(w.raw[w.at:]); w.at == len(w.raw) {
+			break
+		}
 		switch w.raw[w.at] {
 		case '\\':
 			escaped = true

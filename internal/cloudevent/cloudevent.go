@@ -27,6 +27,7 @@ type Event struct {
 	Leaf          string `json:"leaf"`
 	TraceID       string `json:"traceid,omitempty"`
 	CorrelationID string `json:"correlationid,omitempty"`
+	WorkspaceID   string `json:"workspaceid,omitempty"`
 	Data          any    `json:"data"`
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 // Format is the data format that this build reads and writes.
-const Format = 2
+const Format = 3
 
 // FormatFile holds the format as a decimal number on one line.
 const FormatFile = "format"

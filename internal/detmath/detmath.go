@@ -30,6 +30,9 @@ func Exp2(x float64) float64 {
 	return math.Ldexp(p, int(k))
 }
 
+// Exp is e^x.
+func Exp(x float64) float64 { return Exp2(float64(x * log2e)) }
+
 // Log2 is the binary logarithm of x. It is −Inf at 0 and NaN below; +Inf and
 // NaN stay what they are.
 func Log2(x float64) float64 {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"os"
-	"path/filepath"
 	"runtime"
 	"sync/atomic"
 )
@@ -118,17 +117,4 @@ func SyncDir(dir string) error {
 		}
 		return nil
 	})
-}
-
-// Replace writes a file so that a crash leaves the old or the new one whole.
-func Replace(path string, text []byte) error {
-	f, err := Create(path + ".new")
-	if err != nil {
-		return err
-	}
-	err = WriteAt(f, text, 0)
-	if err := errors.Join(err, Sync(f), f.Close()); err != nil {
-		return err
-	}
-	return errors.Join(Rename(path+".new", path), SyncDir(filepath.Dir(path)))
 }

@@ -5,6 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
+	"strings"
+	"sync"
 
 	"github.com/oklog/ulid/v2"
 
@@ -33,6 +36,9 @@ type Action struct { // in canonical order: encoding then has nothing to sort
 
 // Payload is what Sig signs: the canonical JSON of the action without sig.
 func (a Action) Payload() ([]byte, error) {
+	if text, ok := a.spelled(false); ok {
+		return text, nil
+	}
 	return canon.Marshal(struct {
 		Actor   string          `json:"actor"`
 		Body    json.RawMessage `json:"body"`
@@ -61,7 +67,28 @@ func (k Key) Sign(cluster, id, kind, actor string, body any) (Action, error) {
 }
 
 // Encode is the action's canonical JSON: what travels and what is replicated.
-func (a Action) Encode() ([]byte, error) { return canon.Marshal(a) }
+func (a Action) Encode() ([]byte, error) {
+	if text, ok := a.spelled(true); ok {
+		return text, nil
+	}
+	return canon.Marshal(a)
+}
+
+// spelled joins the fields as they are. That is the canonical JSON if the body is canonical.
+func (a Action) spelled(withSig bool) (text []byte, canonical bool) {
+	text = canon.AppendText(append(make([]byte, 0, len(a.Body)+512), `{"actor":`...), a.Actor)
+	text = append(append(text, `,"body":`...), a.Body...)
+	text = canon.AppendText(append(text, `,"cluster":`...), a.Cluster)
+	text = canon.AppendText(append(text, `,"id":`...), a.ID)
+	text = canon.AppendText(append(text, `,"kid":`...), a.KID)
+	text = canon.AppendText(append(text, `,"kind":`...), a.Kind)
+	if withSig {
+		text = canon.AppendText(append(text, `,"sig":`...), a.Sig)
+	}
+	text = append(strconv.AppendInt(append(text, `,"v":`...), int64(a.V), 10), '}')
+	body := canon.Walk(a.Body) // a body with more than one value could pass for further fields
+	return text, len(body.Value()) == len(a.Body) && canon.CheckCanonical(text) == nil
+}
 
 // Decode reads one action, strictly, and checks its shape. It does not verify
 // the signature. Errors are [*canon.Error] or [ErrMalformed].
@@ -72,12 +99,17 @@ func Decode(raw []byte) (Action, error) {
 	return decode(raw)
 }
 
+// decoded are reused: reflection needs its target on the heap.
+var decoded = sync.Pool{New: func() any { return new(Action) }}
+
 func decode(checked []byte) (Action, error) {
-	var a Action
-	if err := canon.DecodeChecked(checked, &a); err != nil {
+	a := decoded.Get().(*Action)
+	defer decoded.Put(a)
+	*a = Action{}
+	if err := canon.DecodeChecked(checked, a); err != nil {
 		return Action{}, err
 	}
-	return a, a.check()
+	return *a, a.check()
 }
 
 // Unverified is an action as it came: of the right shape, by whomever.
@@ -118,21 +150,37 @@ func (u Unverified) Verify(key PublicKey) (Verified, error) {
 
 // VerifyExpanded is [Unverified.Verify] under an expanded key.
 func (u Unverified) VerifyExpanded(expanded ExpandedKey) (Verified, error) {
-	key := expanded.key
-	if u.wrong != nil {
-		return Verified{}, u.wrong
-	}
-	if u.action.KID != key.kid {
-		return Verified{}, ucd.Errorf("%w: kid is %q, the key's is %q", ErrBadSignature, u.action.KID, key.kid)
-	}
-	payload, err := withoutSig(u.text, u.action.Sig)
+	buffer := inputs.Get().(*[inputSize]byte)
+	defer inputs.Put(buffer)
+	input, sig, err := u.signingInput(buffer[:0], expanded.key)
 	if err != nil {
 		return Verified{}, err
 	}
-	if err := expanded.verifyDetached(key.kid, TypAction, payload, u.action.Sig); err != nil {
-		return Verified{}, err
+	if !expanded.verify(input, sig) {
+		return Verified{}, errNotVerified
 	}
-	return Verified{action: u.action, text: u.text, hash: u.hash}, nil
+	return u.verified(), nil
+}
+
+func (u *Unverified) verified() Verified {
+	return Verified{action: u.action, text: u.text, hash: u.hash}
+}
+
+// signingInput checks all but the arithmetic of the signature, and appends what it signs to buffer.
+func (u *Unverified) signingInput(buffer []byte, key PublicKey) (input, sig []byte, err error) {
+	if u.wrong != nil {
+		return nil, nil, u.wrong
+	}
+	if u.action.KID != key.kid {
+		return nil, nil, ucd.Errorf("%w: kid is %q, the key's is %q", ErrBadSignature, u.action.KID, key.kid)
+	}
+	scratch := inputs.Get().(*[inputSize]byte)
+	defer inputs.Put(scratch)
+	payload, err := withoutSig(scratch[:0], u.text, u.action.Sig)
+	if err != nil {
+		return nil, nil, err
+	}
+	return key.signingInput(buffer, key.kid, TypAction, payload, u.action.Sig)
 }
 
 func (a Action) check() error {
@@ -148,7 +196,7 @@ func (a Action) check() error {
 	case len(a.Body) == 0 || a.Body[0] != '{':
 		return fmt.Errorf("%w: body is not an object", ErrMalformed)
 	}
-	if id, err := ulid.ParseStrict(a.ID); err != nil || id.String() != a.ID {
+	if _, err := ulid.ParseStrict(a.ID); err != nil || strings.ContainsFunc(a.ID, func(r rune) bool { return r >= 'a' }) {
 		return fmt.Errorf("%w: id is not a ULID in upper case", ErrMalformed)
 	}
 	return nil
@@ -189,7 +237,7 @@ func Verify(text []byte, key PublicKey) (Verified, error) {
 // withoutSig cuts the member sig out of a canonical action. Members stand in
 // order, so it is the one before v, which is the last. A sig that would not
 // stand unescaped in the text is no signature.
-func withoutSig(text []byte, sig string) ([]byte, error) {
+func withoutSig(buffer, text []byte, sig string) ([]byte, error) {
 	const before, after = `"sig":"`, `",`
 	size := len(before) + len(sig) + len(after)
 	for at := len(text) - size; at >= 0; at-- {
@@ -198,7 +246,7 @@ func withoutSig(text []byte, sig string) ([]byte, error) {
 		}
 		member := text[at : at+size]
 		if string(member[:len(before)]) == before && string(member[len(before):size-len(after)]) == sig && string(member[size-len(after):]) == after {
-			return append(append(make([]byte, 0, len(text)-size), text[:at]...), text[at+size:]...), nil
+			return append(append(buffer, text[:at]...), text[at+size:]...), nil
 		}
 	}
 	return nil, fmt.Errorf("%w: no sig", ErrMalformed)

@@ -1,6 +1,7 @@
 package sign_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"strings"
@@ -263,4 +264,19 @@ func FuzzDecode(f *testing.F) {
 			t.Fatalf("%q verifies as another action", raw)
 		}
 	})
+}
+
+func TestAnActionIsEncodedAsCanonicalJSONWhateverItsFieldsHold(t *testing.T) {
+	t.Parallel()
+	for _, body := range []string{`{}`, `{"a":"<é>"}`, `{"b":1,"a":1.0}`, ` {}`, `{},"c":1`, `{"a":`, ``, `{"a":9007199254740993}`} {
+		for _, actor := range []string{"ada", "a\"\n<\u2028", "\xff"} {
+			a := sign.Action{Actor: actor, Body: json.RawMessage(body), Cluster: "c", ID: "i", KID: "k", Kind: "a.b", Sig: "s", V: 1}
+			want, wantErr := canon.Marshal(a)
+			got, err := a.Encode()
+			payload, _ := a.Payload()
+			if !bytes.Equal(got, want) || (err == nil) != (wantErr == nil) || !bytes.Equal(payload, bytes.Replace(want, []byte(`"sig":"s",`), nil, 1)) {
+				t.Errorf("%s and %s, %v; want %s, %v", got, payload, err, want, wantErr)
+			}
+		}
+	}
 }

@@ -71,29 +71,42 @@ func (k PublicKey) VerifyDetachedAs(kid, typ string, payload []byte, jws string)
 	return ExpandedKey{key: k}.verifyDetached(kid, typ, payload, jws)
 }
 
+// VerifyDetachedAs is [PublicKey.VerifyDetachedAs] under an expanded key.
+func (k ExpandedKey) VerifyDetachedAs(kid, typ string, payload []byte, jws string) error {
+	return k.verifyDetached(kid, typ, payload, jws)
+}
+
 // inputs are buffers that most signing inputs fit into.
 var inputs = sync.Pool{New: func() any { return new([inputSize]byte) }}
 
 const inputSize = 4096
 
+var errNotVerified = fmt.Errorf("%w: it does not verify", ErrBadSignature)
+
 func (k ExpandedKey) verifyDetached(kid, typ string, payload []byte, jws string) error {
-	head, sig, err := split(kid, typ, jws)
-	if err != nil {
-		return err
-	}
-	if head.parsed.KID != kid {
-		return ucd.Errorf("%w: made by key %q, expected %q", ErrBadSignature, head.parsed.KID, kid)
-	}
-	if head.parsed.Typ != typ {
-		return ucd.Errorf("%w: typ is %q, expected %q", ErrBadSignature, head.parsed.Typ, typ)
-	}
 	buffer := inputs.Get().(*[inputSize]byte)
 	defer inputs.Put(buffer)
-	input := base64.RawURLEncoding.AppendEncode(append(append(buffer[:0], head.encoded...), '.'), payload)
-	if k.key.IsZero() || !k.verify(input, sig) {
-		return fmt.Errorf("%w: it does not verify", ErrBadSignature)
+	input, sig, err := k.key.signingInput(buffer[:0], kid, typ, payload, jws)
+	if err == nil && !k.verify(input, sig) {
+		return errNotVerified
 	}
-	return nil
+	return err
+}
+
+// signingInput checks the header of a detached JWS, and appends what its signature covers to buffer.
+func (k PublicKey) signingInput(buffer []byte, kid, typ string, payload []byte, jws string) (input, sig []byte, err error) {
+	head, sig, err := split(kid, typ, jws)
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case head.parsed.KID != kid:
+		return nil, nil, ucd.Errorf("%w: made by key %q, expected %q", ErrBadSignature, head.parsed.KID, kid)
+	case head.parsed.Typ != typ:
+		return nil, nil, ucd.Errorf("%w: typ is %q, expected %q", ErrBadSignature, head.parsed.Typ, typ)
+	case k.IsZero():
+		return nil, nil, errNotVerified
+	}
+	return base64.RawURLEncoding.AppendEncode(append(append(buffer, head.encoded...), '.'), payload), sig, nil
 }
 
 // split is splitDetached that recognises the one header it expects.
@@ -101,13 +114,10 @@ func split(kid, typ, jws string) (protected, []byte, error) {
 	want := header{Alg: "EdDSA", KID: kid, Typ: typ}
 	text := canon.AppendText(append(make([]byte, 0, 128), `{"alg":"EdDSA","kid":`...), kid)
 	text = append(append(text, `,"typ":"`...), typ...)
-	encoded := base64.RawURLEncoding.AppendEncode(make([]byte, 0, 192), append(text, `"}`...))
-	rest, same := strings.CutPrefix(jws, string(encoded))
-	if same {
-		if last, ok := strings.CutPrefix(rest, ".."); ok {
-			sig, err := signature(last)
-			return protected{string(encoded), want}, sig, err
-		}
+	expected := base64.RawURLEncoding.AppendEncode(make([]byte, 0, 192), append(text, `"}`...))
+	if encoded, last, ok := strings.Cut(jws, ".."); ok && encoded == string(expected) {
+		sig, err := signature(last)
+		return protected{encoded, want}, sig, err
 	}
 	return splitDetached(jws)
 }

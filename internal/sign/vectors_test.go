@@ -161,15 +161,19 @@ func (k keyring) ownerProofCase(t *testing.T, raw json.RawMessage) {
 // protocol's check list: schema, signature, authorization. It returns the
 // code of the first failure, "" when all is well.
 func ownerProof(jwk json.RawMessage, agent sign.PublicKey, payload []byte, proof string, pinned func(thumbprint string) bool) string {
-	owner, err := sign.ParseJWK(jwk)
 	var members map[string]json.RawMessage
-	if errors.Is(err, sign.ErrJWKShape) || json.Unmarshal(jwk, &members) != nil || members["kid"] == nil {
+	var kid string // free text, which the proof's header repeats
+	if json.Unmarshal(jwk, &members) != nil || json.Unmarshal(members["kid"], &kid) != nil || kid == "" {
+		return "schema_invalid"
+	}
+	owner, err := sign.ParseJWK(without(members, "kid"))
+	if errors.Is(err, sign.ErrJWKShape) {
 		return "schema_invalid"
 	}
 	if err != nil || owner.KID() == agent.KID() {
 		return "bad_signature"
 	}
-	if err := owner.VerifyDetached(sign.TypJOSE, payload, proof); err != nil {
+	if err := owner.VerifyDetachedAs(kid, sign.TypJOSE, payload, proof); err != nil {
 		return reasonOf(err)
 	}
 	if pinned(owner.KID()) {

@@ -2,7 +2,7 @@ package sign
 
 import (
 	"crypto/ed25519"
-	"crypto/sha512"
+	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
@@ -132,7 +132,7 @@ func VerifyAll(items []Signed) []bool {
 // all that is in it: whoever crafts a signature cannot know its coefficient
 // beforehand, and a run repeats to the byte.
 func coefficients(items []Signed) io.Reader {
-	h := sha512.New()
+	h := sha256.New()
 	h.Write([]byte("deliberd batch of signatures\x00"))
 	var size [8]byte
 	for _, it := range items {

@@ -79,3 +79,7 @@ func LongOnly(t testing.TB) {
 		t.Skip("a long campaign: run it with DELIBERD_LONG=1")
 	}
 }
+
+// Extended reports whether DELIBERD_EXTENDED=1 asks for the measurements that take
+// minutes. .ci/extended runs those, and .ci/long does not.
+func Extended() bool { return os.Getenv("DELIBERD_EXTENDED") == "1" }

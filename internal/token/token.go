@@ -82,7 +82,7 @@ func (v Verifier) Verify(ctx context.Context, text string) (Claims, error) {
 		return Claims{}, err
 	}
 	if claims.Cluster != v.Cluster {
-		return Claims{}, machine.Refuse(machine.CodeWrongCluster, "use an identity of this cluster: see `deliberd status`",
+		return Claims{}, machine.Refuse(machine.CodeWrongCluster, "use an identity of this cluster: see `deliberd status`; if it was restored from a backup, run `deliberd genesis accept` with its new genesis file",
 			"the token is for cluster %.16q, this is %.16q", claims.Cluster, v.Cluster)
 	}
 	if err := claims.checkTimes(v.Now()); err != nil {

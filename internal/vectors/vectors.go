@@ -2,25 +2,70 @@
 //
 // A file <name>.json is taken from the folder in DELIBERD_VECTORS when that is
 // set, so that anybody may bring his own cases, and else from
-// testdata/vectors/ at the top of the module.
+// testdata/vectors/ at the top of the module. Cases that cases/vectors.json has for
+// it, [Beside] the module, are appended.
 package vectors
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
 )
 
-// Load returns the bytes of <name>.json.
+// Load returns the JSON of <name>.json, with its further cases.
 func Load(t testing.TB, name string) []byte {
 	t.Helper()
+	return LoadIn(t, folder(), name)
+}
+
+// LoadIn is [Load] for a file whose own copy is in dir. That copy also stands in if
+// the folder in DELIBERD_VECTORS lacks the file.
+func LoadIn(t testing.TB, dir, name string) []byte {
+	t.Helper()
 	raw, err := os.ReadFile(filepath.Join(folder(), name+".json"))
+	if errors.Is(err, fs.ErrNotExist) {
+		raw, err = os.ReadFile(filepath.Join(dir, name+".json"))
+	}
+	if err != nil {
+		t.Fatalf("known answers: %v", err)
+	}
+	return withFurtherCases(t, name, raw)
+}
+
+// withFurtherCases appends the cases listed under the file's name in cases/vectors.json.
+func withFurtherCases(t testing.TB, name string, raw []byte) []byte {
+	t.Helper()
+	dir, ok := Beside("cases")
+	listed, err := os.ReadFile(filepath.Join(dir, "vectors.json"))
+	if !ok || err != nil {
+		return raw
+	}
+	further := As[map[string][]json.RawMessage](t, listed)[name+".json"]
+	if len(further) == 0 {
+		return raw
+	}
+	file := As[map[string]json.RawMessage](t, raw)
+	if file["cases"], err = marshal(append(As[[]json.RawMessage](t, file["cases"]), further...)); err == nil {
+		raw, err = marshal(file)
+	}
 	if err != nil {
 		t.Fatalf("known answers: %v", err)
 	}
 	return raw
+}
+
+// marshal leaves the spelling of strings as it is.
+func marshal(v any) ([]byte, error) {
+	var text bytes.Buffer
+	enc := json.NewEncoder(&text)
+	enc.SetEscapeHTML(false)
+	err := enc.Encode(v)
+	return text.Bytes(), err
 }
 
 func folder() string {

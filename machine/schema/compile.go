@@ -11,8 +11,9 @@ import (
 
 // compiler turns types into values.
 type compiler struct {
-	out    bool
-	within []reflect.Type // structs that are being compiled
+	out      bool
+	version1 bool
+	within   []reflect.Type // structs that are being compiled
 }
 
 var (
@@ -59,7 +60,7 @@ func (c compiler) plain(t reflect.Type, rules tags) (value, error) {
 	}
 	switch t.Kind() {
 	case reflect.String:
-		return newText(rules)
+		return c.text(rules)
 	case reflect.Bool:
 		return boolean{}, nil
 	case reflect.Float64:

@@ -3,6 +3,7 @@ package schema
 import (
 	"bytes"
 	"regexp"
+	"unicode/utf8"
 )
 
 // Format is a form of text that has a name: the tag is:"ulid" asks for it.
@@ -26,7 +27,9 @@ func (f *Format) keyword() string {
 }
 
 // Match reports whether a text has the form.
-func (f *Format) Match(text string) bool { return len(text) <= f.most && f.match([]byte(text)) }
+func (f *Format) Match(text string) bool {
+	return utf8.RuneCountInString(text) <= f.most && f.match([]byte(text))
+}
 
 const (
 	webURL = `^https?://[A-Za-z0-9.:\[\]_-]+([/?][!$-~]*)?$`
@@ -39,12 +42,13 @@ var (
 	ULID = &Format{"ulid", `^[0-7][0-9A-HJKMNP-TV-Z]{25}$`, unbounded, "a ULID: 26 characters of 0-9 and A-Z without I, L, O and U", func(s []byte) bool {
 		return len(s) == 26 && s[0] <= '7' && crockford.all(s)
 	}}
-	// Domain "domain" is labels joined by points, at most 128 characters.
-	Domain = &Format{"domain", `^` + domain + `$`, 128, "a domain such as risk.credit: labels of A-Z a-z 0-9 _ - joined by points", isDomain}
+	// Domain "domain" is labels joined by points, at most 128 characters. A label has
+	// A-Z a-z 0-9 _ - and visible characters beyond ASCII.
+	Domain = &Format{"domain", `^` + anyDomain + `$`, 128, "a domain such as risk.credit: labels of letters, digits, _ and - joined by points", isAnyDomain}
 	// DomainPattern "domain-pattern" is a domain, a domain and ".*" for it and
 	// all below, or "*" for all; at most 128 characters.
-	DomainPattern = &Format{"domain-pattern", `^(\*|` + domain + `(\.\*)?)$`, 128, "a domain such as risk.credit, risk.* for it and all below, or * for all", func(s []byte) bool {
-		return string(s) == "*" || isDomain(bytes.TrimSuffix(s, []byte(".*")))
+	DomainPattern = &Format{"domain-pattern", `^(\*|` + anyDomain + `(\.\*)?)$`, 128, "a domain such as risk.credit, risk.* for it and all below, or * for all", func(s []byte) bool {
+		return string(s) == "*" || isAnyDomain(bytes.TrimSuffix(s, []byte(".*")))
 	}}
 	// Principal "principal" is the id of an agent, a human, an operator or a node.
 	Principal = &Format{"principal", `^[A-Za-z0-9._:@/-]{1,128}$`, unbounded, "a principal's id: 1 to 128 characters of A-Z a-z 0-9 . _ : @ / -", func(s []byte) bool {

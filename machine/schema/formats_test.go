@@ -18,8 +18,8 @@ import (
 // samples are of each form; what is drawn below is made of their like.
 var samples = map[*Format][]string{
 	ULID:          {"01ARZ3NDEKTSV4RRFFQ69G5FAV", "7ZZZZZZZZZZZZZZZZZZZZZZZZZ"},
-	Domain:        {"a", "risk.credit", "a-b_c.D.9", strings.Repeat("a", 128)},
-	DomainPattern: {"*", "a", "risk.*", "a.b.*", strings.Repeat("a", 126) + ".*"},
+	Domain:        {"a", "risk.credit", "a-b_c.D.9", "ops.größe", "運用.配備", strings.Repeat("\U0001f600", 128), strings.Repeat("a", 128)},
+	DomainPattern: {"*", "a", "risk.*", "a.b.*", "größe.*", strings.Repeat("a", 126) + ".*"},
 	Principal:     {"bob", "user:bob@example.org/1", strings.Repeat("a", 128)},
 	Peer:          {"12D3KooWEyoppNCUx8Yx66oV9fJnriXwCcXwDDUA2kj6vnc6iDEp"},
 	Key:           {strings.Repeat("aZ0-_", 8) + "abc"},
@@ -118,5 +118,14 @@ func TestAFormatMatchesWhatItsPatternSays(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestADomainHasNoInvisibleCharacter(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{"ops\u200b", "a\u202eb", "a\u3000b", "a\xffb", "größe.\x00", "größe..a", "\U0001FAE9"} {
+		if Domain.Match(text) || DomainPattern.Match(text+".*") {
+			t.Errorf("%+q is taken", text)
+		}
 	}
 }

@@ -37,7 +37,7 @@ func TestAViolationSaysWhatIsWrongWhereAndWhatToDo(t *testing.T) {
 		`"share":2`:                {Path: "share", Code: "out_of_range", Message: "share is 2", Fix: "give a number from 0 to 1"},
 		`"a":1`:                    {Path: "a", Message: "a is 1", Fix: "use true or false"},
 		`"slug":"A"`:               {Path: "slug", Message: `slug is "A"`, Fix: "give a text that matches ^[a-z]+(-[a-z]+)*$"},
-		`"domain":"a.b.c.d.e.f.g"`: {Path: "domain", Message: "domain has 13 characters", Fix: "give a domain such as risk.credit: labels of A-Z a-z 0-9 _ - joined by points, at most 12 characters"},
+		`"domain":"a.b.c.d.e.f.g"`: {Path: "domain", Message: "domain has 13 characters", Fix: "give a domain such as risk.credit: labels of letters, digits, _ and - joined by points, at most 12 characters"},
 		`"slug":"` + strings.Repeat("É", 60) + `"`: {Path: "slug", Message: `slug is "` + strings.Repeat("É", 39) + `…"`, Fix: "give a text that matches ^[a-z]+(-[a-z]+)*$"},
 	} {
 		got := s.Check([]byte(`{"id":"01ARZ3NDEKTSV4RRFFQ69G5FAV","domain":"a","title":"x",` + text + `}`))

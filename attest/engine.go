@@ -94,6 +94,7 @@ type Engine struct {
 	at    uint64 // tick of last
 	// newest[k] is the last applied entry whose number is divisible by 2^k.
 	newest [64]Entry
+	polled int // the voter that a node which does not sign has asked last
 
 	seen, final Signed // the last ones that this voter signed and stored
 	sizes       int    // heads signed as seen since the last certificate
@@ -153,6 +154,9 @@ func (e *Engine) View() View { return e.cfg.View }
 
 // Attested is the highest attested head of this view in this log, or nil.
 func (e *Engine) Attested() *Certificate { return e.attested }
+
+// Certified is the highest certificate of this view for a head in this log, or nil.
+func (e *Engine) Certified() *Certificate { return e.top }
 
 // Known is the size of the highest head for which a certificate is known, also
 // where this log has not come to it.
@@ -233,7 +237,8 @@ func (e *Engine) repeat() {
 		return
 	}
 	if e.mute() {
-		e.send(int(e.now)%len(e.voters), Message{Ask: true})
+		e.polled = (e.polled + 1) % len(e.voters)
+		e.send(e.polled, Message{Ask: true})
 		return
 	}
 	m := Message{Ask: true}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/mod/sumdb/note"
 
@@ -51,8 +52,8 @@ func (v *Voters) keyID(voter int) uint32 {
 func ReadHead(text string) (genesis string, head Head, err error) {
 	bad := machine.Refuse(pbft.CodeMalformed, "", "not a note of a deliberd cluster")
 	lines := strings.SplitN(text, "\n", 4)
-	foreign := func(c rune) bool { return c != '\n' && c != '—' && (c < ' ' || c > '~') }
-	if len(lines) < 4 || strings.ContainsFunc(text, foreign) { // it is shown on terminals
+	unprintable := func(c rune) bool { return c != '\n' && (!ucd.IsPrint(c) || c == utf8.RuneError) }
+	if len(lines) < 4 || strings.ContainsFunc(text, unprintable) { // it is shown on terminals
 		return "", Head{}, bad
 	}
 	genesis, ok := strings.CutPrefix(lines[0], origin)
@@ -65,7 +66,8 @@ func ReadHead(text string) (genesis string, head Head, err error) {
 }
 
 // Open reads a note and checks that a quorum of these voters signed it, all in
-// one view. Only the text that [Voters.Note] writes is taken. It refuses with
+// one view. Signatures of other keys, such as a witness's, are ignored, as C2SP requires. The
+// rest must be the text that [Voters.Note] writes. It refuses with
 // malformed, wrong_cluster, other_domain, bad_signature or bad_certificate.
 func (v *Voters) Open(text string) (*Certificate, error) {
 	genesis, head, err := ReadHead(text)
@@ -88,7 +90,7 @@ func (v *Voters) Open(text string) (*Certificate, error) {
 	if err := v.Check(c); err != nil {
 		return nil, err
 	}
-	if v.Note(c) != text {
+	if v.Note(c) != keepSignatures(text, lines.knows) {
 		return nil, machine.Refuse(pbft.CodeMalformed, "", "not written as this cluster's notes are")
 	}
 	return c, nil
@@ -110,6 +112,49 @@ func (l *lines) Verifier(name string, hash uint32) (note.Verifier, error) {
 		return nil, &note.UnknownVerifierError{Name: name, KeyHash: hash}
 	}
 	return line{l, voter}, nil
+}
+
+// knows reports whether a signature line names a voter's key.
+func (l *lines) knows(name string, signature []byte) bool {
+	_, err := l.Verifier(name, binary.BigEndian.Uint32(signature))
+	return err == nil
+}
+
+// keepSignatures drops the well-formed signature lines that keep does not want. A signature
+// begins with the four bytes of its key's id.
+func keepSignatures(text string, keep func(name string, signature []byte) bool) string {
+	body, signatures, found := strings.Cut(text, "\n\n")
+	if !found {
+		return text
+	}
+	var kept strings.Builder
+	for line := range strings.Lines(signatures) {
+		if name, signature := readLine(line); len(signature) <= 4 || keep(name, signature) {
+			kept.WriteString(line)
+		}
+	}
+	return body + "\n\n" + kept.String()
+}
+
+// readLine reads "— NAME BASE64" and its line break; the signature is nil if the line is anything else.
+func readLine(line string) (name string, signature []byte) {
+	rest, begins := strings.CutPrefix(line, "— ")
+	rest, ends := strings.CutSuffix(rest, "\n")
+	name, encoded, _ := strings.Cut(rest, " ")
+	signature, err := base64.StdEncoding.DecodeString(encoded)
+	if !begins || !ends || err != nil {
+		return "", nil
+	}
+	return name, signature
+}
+
+// signatureBytes is the length of a voter's signature in a line.
+const signatureBytes = 4 + viewBytes + len(pbft.Signature{})
+
+// WithoutCosignatures is a signed checkpoint without the signatures that cannot be a voter's,
+// such as those that witnesses have added. It verifies nothing.
+func WithoutCosignatures(text string) string {
+	return keepSignatures(text, func(_ string, signature []byte) bool { return len(signature) == signatureBytes })
 }
 
 // line verifies one voter's line.
@@ -138,13 +183,13 @@ func (l line) Verify(_, sig []byte) bool {
 	return true
 }
 
-// ReadView reads in which view a note's first signature was made, unverified. It
+// ReadView reads in which view a note's first signature by a voter was made, unverified. It
 // refuses with malformed.
 func ReadView(text string) (View, error) {
 	if _, _, err := ReadHead(text); err != nil {
 		return View{}, err
 	}
-	_, signatures, _ := strings.Cut(text, "\n\n")
+	_, signatures, _ := strings.Cut(WithoutCosignatures(text), "\n\n")
 	first, _, _ := strings.Cut(signatures, "\n")
 	fields := ucd.Fields(first)
 	if len(fields) == 3 {

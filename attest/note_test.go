@@ -1,6 +1,9 @@
 package attest_test
 
 import (
+	"bytes"
+	"encoding/base64"
+	"slices"
 	"strings"
 	"testing"
 
@@ -86,6 +89,29 @@ func TestNotesOfOthersAreRefusedWithTheReason(t *testing.T) {
 	}
 }
 
+func TestAWitnessSignatureIsIgnoredAndCountsForNothing(t *testing.T) {
+	t.Parallel()
+	w, text := attestedNote(t, 4)
+	lines := strings.SplitAfter(text, "\n")
+	view, _ := attest.ReadView(text)
+	for name, size := range map[string]int{"witness.example/w1": 76, "zeugin.größe.example": 68} {
+		witness := "— " + name + " " + base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{7}, size)) + "\n"
+		for at := 4; at <= 7; at++ {
+			cosigned := strings.Join(slices.Insert(slices.Clone(lines), at, witness), "")
+			c, err := w.voters.Open(cosigned)
+			if got, _ := attest.ReadView(cosigned); err != nil || got != view || w.voters.Note(c) != text || attest.WithoutCosignatures(cosigned) != text {
+				t.Errorf("%v, %v\n%s", got, err, cosigned)
+			}
+		}
+		if _, err := w.voters.Open(strings.Join(lines[:6], "") + witness); code(err) != pbft.CodeBadCertificate {
+			t.Errorf("a witness in place of a voter: %v", err)
+		}
+	}
+	if _, err := w.voters.Open(text + "— witness !!\n"); code(err) != pbft.CodeMalformed {
+		t.Errorf("a line that is no signature: %v", err)
+	}
+}
+
 // Whoever prints a note has perhaps checked no signature.
 func TestANoteCommandsNoTerminal(t *testing.T) {
 	_, text := attestedNote(t, 4)
@@ -108,8 +134,10 @@ func FuzzNote(f *testing.F) {
 			}
 			return
 		}
-		if w.voters.Note(c) != text {
-			t.Errorf("%q is taken and written otherwise", text)
+		for line := range strings.Lines(w.voters.Note(c)) {
+			if !strings.Contains(text, line) {
+				t.Errorf("%q is taken and written otherwise", text)
+			}
 		}
 	})
 }

@@ -77,13 +77,16 @@ type Signed struct {
 }
 
 // signedBytes is what a signature covers.
-func (s Statement) signedBytes(genesis string) []byte {
+func (s Statement) signedBytes(genesis string) []byte { return s.appendFields(s.domain(genesis)) }
+
+// domain is what the fields of a statement follow.
+func (s Statement) domain(genesis string) []byte {
 	b := make([]byte, 0, 192)
 	b = append(append(b, byte(len(Protocol))), Protocol...)
 	b = append(append(b, byte(len(genesis))), genesis...)
 	b = binary.BigEndian.AppendUint64(b, s.View.Generation)
 	b = binary.BigEndian.AppendUint64(b, s.View.Epoch)
-	return s.appendFields(append(b, byte(s.Kind)))
+	return append(b, byte(s.Kind))
 }
 
 func (s Statement) appendFields(b []byte) []byte {
@@ -112,6 +115,14 @@ type Voters struct {
 // NewVoters prepares an epoch's voters. The committee lists their attestation
 // keys, not those for PBFT; genesis is the cluster's genesis hash.
 func NewVoters(genesis string, c *pbft.Committee) *Voters { return &Voters{genesis, c} }
+
+// Committee holds their keys.
+func (v *Voters) Committee() *pbft.Committee { return v.committee }
+
+// Domain is how the signed bytes of every statement of a kind begin in a view.
+func (v *Voters) Domain(view View, kind Kind) []byte {
+	return Statement{View: view, Kind: kind}.domain(v.genesis)
+}
 
 // Epoch is the epoch in which they vote.
 func (v *Voters) Epoch() uint64 { return v.committee.Epoch() }

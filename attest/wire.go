@@ -62,8 +62,9 @@ func (m Message) Encode() []byte {
 	return b
 }
 
-// Is reports whether b begins as a message of this package does.
-func Is(b []byte) bool { return len(b) > 0 && b[0] == wireVersion }
+// Is reports whether b begins as a message about finality does: one of this package,
+// or one about a reset, which only a node's finality service reads.
+func Is(b []byte) bool { return len(b) > 0 && (b[0] == wireVersion || b[0] == wireVersion+1) }
 
 // Decode reads what [Message.Encode] wrote and nothing else. No signature is
 // checked. It refuses with malformed.

@@ -62,6 +62,9 @@ func (g Genesis) Validate() error {
 	if wrong := g.Params.shape(); wrong != "" {
 		return badGenesis("params: %s", wrong)
 	}
+	if wrong := restoresShape(g.Restores); wrong != "" {
+		return badGenesis("restores: %s", wrong)
+	}
 	keys := keySet{}
 	operators := map[string]bool{}
 	for _, o := range g.Operators {

@@ -14,6 +14,7 @@
 // The voters of one epoch never change; each change makes the next epoch,
 // one voter more or one less. [Committee] answers for every epoch there has
 // been: certificates name theirs and stay verifiable.
+// After the loss of a quorum, a recovery removes all lost voters at once: see [Recovered].
 //
 // # Joining
 //
@@ -37,4 +38,31 @@
 // their operator's own affair, both ways. A joining node is removed by its
 // operator at once, by others like a voter. The last voter cannot be removed.
 // An approval given stays given: it is not bound to the epoch it was given in.
+//
+// # Operators
+//
+// From state-machine version 2, operators are added, retired and given a new key with the
+// same approvals. The registry holds their keys and reacts to these events. Every change of
+// the voters lists the operators with their keys, so verifiers follow them from the genesis.
+// [QueryPreview] shows what a change would do to f and to each operator's power.
+//
+// # Other approved changes
+//
+// From state-machine version 2, any change can require the same approvals. A new kind is
+// one declaration, in a file of its own:
+//
+//	var KindRetain = declareChange("retain", "Set the retention period.", rule[Retain]{
+//		event:   "membership.retention_set",
+//		subject: func(Retain) string { return "retention" },
+//		check:   (*step).checkRetain, // optional: refuses what cannot be made in this state
+//		apply:   (*step).saveRetain,  // optional: writes to this machine's state
+//	})
+//
+// An operator sends membership.retain with a Retain as its body and gets a [Proposal].
+// The change is listed by membership.changes and in operators' inboxes, is approved with
+// membership.approve or by proposing the same body, is withdrawn with membership.cancel, and
+// expires after 7 days. When its approvals are complete, membership.approved is logged, and
+// then the rule's event with the body as its data. Other machines react to that event. They
+// cannot import this package, so a body that they read is declared in a lower tier, where
+// they can assert its type. A reaction cannot undo the change: check must refuse beforehand.
 package membership

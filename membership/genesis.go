@@ -24,6 +24,9 @@ type Genesis struct {
 	Voters     []Voter           `json:"voters"`     // 1 to MaxVoters
 	Params     Parameters        `json:"params"`
 	Signatures map[string]string `json:"signatures"` // operator id: detached JWS, typ sign.TypGenesis, over everything else
+	// Restores lists the backups that this cluster's log has continued from, oldest
+	// first. It is empty for a cluster that starts an empty log.
+	Restores []Restore `json:"restores,omitempty"`
 }
 
 // Operator is a founding operator.
@@ -92,7 +95,8 @@ func (g Genesis) Payload() []byte {
 		Operators []Operator `json:"operators"`
 		Voters    []Voter    `json:"voters"`
 		Params    Parameters `json:"params"`
-	}{g.V, g.Name, g.CreatedAt, g.Nonce, g.Operators, g.Voters, g.Params})
+		Restores  []Restore  `json:"restores,omitempty"`
+	}{g.V, g.Name, g.CreatedAt, g.Nonce, g.Operators, g.Voters, g.Params, g.Restores})
 }
 
 // Hash is the cluster's id: the hex SHA-256 of [Genesis.Payload].

@@ -142,6 +142,32 @@ func (s *step) uninvite(b Uninvite) (InvitationView, error) {
 	return i.view()
 }
 
+// unused reports whether a node may still join by the invitation, now or after approvals.
+func (i *invitationRecord) unused() bool { return i.State == Open || i.State == PendingApproval }
+
+// withdrawInvitations withdraws the unused invitations that match.
+func (s *step) withdrawInvitations(match func(*invitationRecord) bool) error {
+	var found []*invitationRecord
+	err := machine.EachRecord(s.tx, prefixInvitation, "", func(_ string, i *invitationRecord) (bool, error) {
+		if i.unused() && match(i) {
+			found = append(found, i)
+		}
+		return true, nil
+	})
+	if err != nil {
+		return err
+	}
+	for _, i := range found {
+		if err := s.unschedule(i.Expires, prefixInvitation, i.Key); err != nil {
+			return err
+		}
+		if err := s.endInvitation(i, Withdrawn); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // weigh counts the voters that a change's approvers stand for.
 func (s state) weigh(c *changeRecord) (ApprovedData, error) {
 	e, err := s.current()
@@ -190,6 +216,9 @@ func (s *step) approve(b Approve) (ApprovedData, error) {
 	if c == nil || c.Expires <= s.Now {
 		return ApprovedData{}, machine.Refuse(machine.CodeNotFound, "membership.changes lists what waits for approval", "no change %s waits for approval", b.Change)
 	}
+	if err := s.allows(c); err != nil {
+		return ApprovedData{}, err
+	}
 	again := slices.Contains(c.Approvals, s.Actor)
 	if !again {
 		c.Approvals = append(c.Approvals, s.Actor)
@@ -212,6 +241,9 @@ func (s *step) approve(b Approve) (ApprovedData, error) {
 
 // carryOut makes an approved change.
 func (s *step) carryOut(c *changeRecord) error {
+	if kind := changeKinds[c.What]; kind != nil {
+		return kind.carryOut(s, c)
+	}
 	switch c.What {
 	case changeRemove:
 		return s.removeNode(c.Subject, c.Change)
@@ -252,6 +284,9 @@ func (s *step) complete() (found *changeRecord, err error) {
 		if err != nil || !a.Done {
 			return err == nil, err
 		}
+		if stalled, err := s.stalled(c); err != nil || stalled {
+			return err == nil, err
+		}
 		s.Emit("membership.approved", c.Change, a)
 		found = c
 		return false, nil
@@ -272,7 +307,7 @@ func (s *step) open(x string) error {
 	return s.saveInvitation(i)
 }
 
-// checkOperator refuses anybody but a founding operator.
+// checkOperator refuses anybody but a current operator.
 func (s *step) checkOperator(id string) error {
 	raw, err := s.tx.Get([]byte(prefixOperator + id))
 	if err != nil {

@@ -24,6 +24,8 @@ type VotersChanged struct {
 	F      int     `json:"f"` // 0 below 4 voters: no fault is tolerated
 	Quorum int     `json:"quorum"`
 	Voters []Voter `json:"voters"` // ascending by node
+	// Operators lets verifiers follow the operators and their keys from the genesis.
+	Operators []OperatorKeys `json:"operators,omitempty" doc:"The operators when the epoch began, ascending; from state-machine version 2."`
 }
 
 // Announced is the answer of membership.announce and the data of membership.announced.
@@ -189,14 +191,25 @@ func (s *step) beginEpoch(last *epochRecord, voters []Voter) (VotersChanged, err
 		}
 		voters[i].AttestKey = n.AttestKey
 	}
-	e := &epochRecord{Epoch: last.Epoch + 1, Seq: s.Seq, Since: s.Now, Voters: voters}
-	n := len(voters)
-	data := VotersChanged{Epoch: e.Epoch, N: n, F: Faults(n), Quorum: Quorum(n), Voters: voters}
-	s.Emit(machine.EpochEvent, fmt.Sprint(e.Epoch), data)
-	if err := s.saveEpoch(e); err != nil {
+	data, err := s.openEpoch(&epochRecord{Epoch: last.Epoch + 1, Voters: voters})
+	if err != nil {
 		return data, err
 	}
 	return data, s.resume()
+}
+
+// openEpoch logs and saves an epoch that begins with this entry.
+func (s *step) openEpoch(e *epochRecord) (data VotersChanged, err error) {
+	e.Seq, e.Since = s.Seq, s.Now
+	n := len(e.Voters)
+	data = VotersChanged{Epoch: e.Epoch, N: n, F: Faults(n), Quorum: Quorum(n), Voters: e.Voters}
+	if s.Version >= changesSince {
+		if data.Operators, err = s.operatorKeys(); err != nil {
+			return data, err
+		}
+	}
+	s.Emit(machine.EpochEvent, fmt.Sprint(e.Epoch), data)
+	return data, s.saveEpoch(e)
 }
 
 // announce keeps what a node says of itself. A new build may be what an

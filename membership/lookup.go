@@ -110,6 +110,10 @@ func committee(epoch uint64, voters []Voter, keyOf func(Voter) string) (machine.
 type Opening struct {
 	Seq    uint64            // the entry that named its voters, the last of the epoch before; 0: the genesis
 	Attest machine.Committee // the voters with their attestation keys
+	Voters []Voter           // the same with their operators
+	// Recovery is the hash of the recovery record that opened the epoch. If it is set, the
+	// voters of the epoch before have not attested the entry Seq.
+	Recovery string
 }
 
 // Opened tells how an epoch began; ok is false for one that has not.
@@ -118,7 +122,7 @@ func Opened(tx machine.Tx, epoch uint64) (o Opening, ok bool, err error) {
 	if err != nil || e == nil {
 		return Opening{}, false, err
 	}
-	o.Seq = e.Seq
+	o.Seq, o.Voters, o.Recovery = e.Seq, e.Voters, e.Recovery
 	o.Attest, err = Attesters(epoch, e.Voters)
 	return o, true, err
 }

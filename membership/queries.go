@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"encoding/json"
 	"slices"
 
 	"github.com/deliberd/deliberd/machine"
@@ -29,15 +30,17 @@ type InvitationsAnswer struct {
 	Invitations []InvitationView `json:"invitations"`
 }
 
-// Change is a change of the voters that waits for approvals.
+// Change is a change that waits for approvals.
 type Change struct {
 	Change    string        `json:"change"`
-	What      string        `json:"what"`    // invite, remove or upgrade
+	What      string        `json:"what"`    // the verb of the action that proposed it: invite, remove, upgrade, …
 	Subject   string        `json:"subject"` // the invitation's x, the node, or the version
 	Operator  string        `json:"operator,omitempty"`
 	Approvals []string      `json:"approvals"`
 	ExpiresMS machine.Stamp `json:"expires_ms"`
 	Standing
+	By   string          `json:"by,omitempty" doc:"The proposer; absent for invite, remove and upgrade."`
+	Body json.RawMessage `json:"body,omitempty" doc:"The body of the action that proposed it; absent for invite, remove and upgrade."`
 }
 
 // ChangesAnswer is the answer of membership.changes, oldest first.
@@ -104,7 +107,7 @@ func (s state) changes() ([]Change, error) {
 	err := machine.EachRecord(s.tx, prefixChange, "", func(_ string, c *changeRecord) (bool, error) {
 		a, err := s.weigh(c)
 		out = append(out, Change{Change: c.Change, What: string(c.What), Subject: c.Subject, Operator: c.Operator,
-			Approvals: c.Approvals, ExpiresMS: c.Expires, Standing: a.Standing})
+			Approvals: c.Approvals, ExpiresMS: c.Expires, Standing: a.Standing, By: c.By, Body: c.Body})
 		return err == nil, err
 	})
 	return out, err

@@ -236,7 +236,7 @@ func (s *step) endInvitation(i *invitationRecord, as InvitationState) error {
 	return s.saveInvitation(i)
 }
 
-// expireChange ends a removal or an upgrade that nobody has approved in time.
+// expireChange ends a change that was not approved in time.
 func (s *step) expireChange(change string) error {
 	c, err := s.change(change)
 	if err != nil {
@@ -245,7 +245,10 @@ func (s *step) expireChange(change string) error {
 	if c == nil {
 		return missing("change", change)
 	}
-	s.Emit("membership.expired", c.Subject, ExpiredData{What: string(c.What), Subject: c.Subject, Change: change})
+	s.Emit("membership.expired", c.Subject, c.ended())
+	if c.By != "" {
+		return s.forget(c)
+	}
 	if c.What == changeUpgrade {
 		return s.dropUpgrade()
 	}

@@ -37,15 +37,24 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 			[]string{join(`,"addrs":null`), join(`,"addrs":["/ip4/10.0.0.1/tcp/1","/ip4/10.0.0.1/tcp/1"]`), join(`,"addrs":["a"]`), join(`,"addrs":["/"]`), join(`,"addrs":["/3:"]`), join(`,"addrs":["/ä"]`),
 				join(`,"addrs":` + many + `]`), join(`,"addrs":["/dns/` + strings.Repeat("a", 246) + `/tcp/1"]`), join(`,"x":1`), strings.Replace(join(""), "..", ".", 1), strings.Replace(join(""), "voter", "removed", 1),
 				strings.Replace(join(""), `"proof"`, `"Proof"`, 1), `{}`}},
-		string(KindReady):        {[]string{`{}`}, []string{`{"x":1}`, `null`, `[]`}},
-		string(KindRemove):       {[]string{`{"node":"` + node + `"}`}, []string{`{"node":"` + node[:51] + `"}`, `{"node":"` + node[:51] + `0"}`, `{"node":"agent"}`, `{}`}},
-		string(KindUpgrade):      {{`{"version":2}`, `{"version":9,"without":["` + node + `"]}`}, {`{}`, `{"version":1}`, `{"version":"2"}`, `{"version":2,"without":["x"]}`, `{"version":2,"without":["` + node + `","` + node + `"]}`}},
-		string(KindWithdraw):     {[]string{`{"version":2}`}, []string{`{}`, `{"version":1}`, `{"version":"2"}`, `{"version":2,"x":1}`}},
-		string(KindAnnounce):     {[]string{`{"addrs":["/ip4/10.0.0.1/tcp/1"]}`}, []string{`{"addrs":[]}`, `{}`, `{"addrs":null}`, `{"addrs":[1]}`, `{"addrs":"/ip4/10.0.0.1/tcp/1"}`, `{"addrs":["/3:"]}`, `{"addrs":["/ip4/10.0.0.1/tcp/1","/ip4/10.0.0.1/tcp/1"]}`}},
-		"membership.members":     {[]string{`{}`}, []string{`{"x":1}`}},
-		"membership.genesis":     {[]string{`{}`}, []string{`{"x":1}`}},
-		"membership.changes":     {[]string{`{}`}, []string{`{"x":1}`}},
-		"membership.invitations": {[]string{`{}`, `{"state":"open"}`, `{"state":"pending_approval"}`}, []string{`{"state":""}`, `{"state":"closed"}`, `{"state":null}`, `{"x":1}`}},
+		string(KindReady):          {[]string{`{}`}, []string{`{"x":1}`, `null`, `[]`}},
+		string(KindRemove):         {[]string{`{"node":"` + node + `"}`}, []string{`{"node":"` + node[:51] + `"}`, `{"node":"` + node[:51] + `0"}`, `{"node":"agent"}`, `{}`}},
+		string(KindUpgrade):        {{`{"version":2}`, `{"version":9,"without":["` + node + `"]}`}, {`{}`, `{"version":1}`, `{"version":"2"}`, `{"version":2,"without":["x"]}`, `{"version":2,"without":["` + node + `","` + node + `"]}`}},
+		string(KindWithdraw):       {[]string{`{"version":2}`}, []string{`{}`, `{"version":1}`, `{"version":"2"}`, `{"version":2,"x":1}`}},
+		string(KindAnnounce):       {[]string{`{"addrs":["/ip4/10.0.0.1/tcp/1"]}`}, []string{`{"addrs":[]}`, `{}`, `{"addrs":null}`, `{"addrs":[1]}`, `{"addrs":"/ip4/10.0.0.1/tcp/1"}`, `{"addrs":["/3:"]}`, `{"addrs":["/ip4/10.0.0.1/tcp/1","/ip4/10.0.0.1/tcp/1"]}`}},
+		string(KindRetain):         {[]string{`{"after_ms":0}`, `{"after_ms":86400000}`}, []string{`{}`, `{"after_ms":-1}`}},
+		string(KindErase):          {[]string{`{"kind":"agora","id":"ada/pay"}`}, []string{`{"kind":"agora"}`, `{"kind":"node","id":"x"}`}},
+		string(KindCancel):         {[]string{`{"change":"01KE0000000000000000000001"}`}, []string{`{}`, `{"change":"x"}`}},
+		string(KindAddOperator):    {[]string{`{"id":"b","key":` + key + `}`, `{"id":"b","name":"B","key":` + key + `}`}, []string{`{"id":"b"}`, `{"id":"a b","key":` + key + `}`}},
+		string(KindRekeyOperator):  {[]string{`{"id":"b","key":` + key + `}`}, []string{`{"id":"b","key":"short"}`}},
+		string(KindRetireOperator): {[]string{`{"id":"b"}`, `{"id":"b","successor":"c"}`}, []string{`{}`, `{"id":"b","successor":""}`}},
+		string(QueryOperators):     {[]string{`{}`}, []string{`{"x":1}`}},
+		string(QueryPreview):       {[]string{`{"what":"invite","operator":"b"}`}, []string{`{"what":"dissolve"}`, `{"change":"x"}`}},
+		"membership.recover":       {[]string{`{"record":{}}`}, []string{`{}`, `{"record":"x"}`, `{"record":{},"x":1}`}},
+		"membership.members":       {[]string{`{}`}, []string{`{"x":1}`}},
+		"membership.genesis":       {[]string{`{}`}, []string{`{"x":1}`}},
+		"membership.changes":       {[]string{`{}`}, []string{`{"x":1}`}},
+		"membership.invitations":   {[]string{`{}`, `{"state":"open"}`, `{"state":"pending_approval"}`}, []string{`{"state":""}`, `{"state":"closed"}`, `{"state":null}`, `{"x":1}`}},
 	})
 }
 
@@ -54,7 +63,7 @@ func TestEveryKindAndQueryHasASchema(t *testing.T) {
 		if machinetest.Schema(t, k.Schema) == nil || k.Summary == "" || len(k.By) == 0 || !strings.HasPrefix(k.Name, Name+".") {
 			t.Errorf("%s is not described", k.Name)
 		}
-		if k.Strangers != (k.Name == string(KindJoin)) {
+		if k.Strangers != (k.Name == string(KindJoin) || k.Name == "membership.recover") {
 			t.Errorf("%s: strangers %v", k.Name, k.Strangers)
 		}
 	}

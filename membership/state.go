@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"encoding/json"
 	"fmt"
 	"strconv"
 	"strings"
@@ -15,17 +16,18 @@ import (
 // sort by them.
 //
 //	genesis                  the genesis with its signatures
+//	origin                   the first genesis, in a state that has been restored
 //	epoch                    decimal: the current epoch
 //	fsm_version              decimal: the version in force
 //	upgrade                  id of the change that asks for a later one
-//	o/<operator>             Operator
+//	o/<operator>             Operator as it was added, until it retires; the registry has its current key
 //	e/<epoch>                epochRecord, of every epoch there has been
 //	n/<node>                 Node, removed ones too
 //	i/<x>                    invitationRecord, also when it can no longer be used
 //	c/<change>               changeRecord, while approvals are missing
 //	k/<x>                    empty: a key somebody has or had
 //	x/<stamp>/i/<x>          empty: when an invitation expires
-//	x/<stamp>/c/<change>     empty: when a pending removal expires
+//	x/<stamp>/c/<change>     empty: when a pending change expires
 //	x/<0>/m/<sha256>         empty: the state was converted from data format 1, and no entry has logged that yet
 const (
 	keyGenesis = "genesis"
@@ -66,6 +68,10 @@ type epochRecord struct {
 	Seq    uint64        `json:"seq"` // entry that began it; 0: the genesis
 	Since  machine.Stamp `json:"since_ms"`
 	Voters []Voter       `json:"voters"` // ascending by node, without addrs
+	// Recovery is the hash of the recovery record that began it, if one did.
+	Recovery string `json:"recovery,omitempty"`
+	// Certified is the entry whose head that record certifies.
+	Certified uint64 `json:"certified,omitempty"`
 }
 
 // InvitationState is where an invitation stands.
@@ -108,6 +114,9 @@ type changeRecord struct {
 	Without   []string      `json:"without,omitempty"` // voters that an upgrade does not wait for
 	Approvals []string      `json:"approvals"`
 	Expires   machine.Stamp `json:"expires_ms"`
+	// By and Body are set for the kinds of [declareChange] only.
+	By   string          `json:"by,omitempty"`
+	Body json.RawMessage `json:"body,omitempty"`
 }
 
 // state reads and writes the machine's records. Its errors are corruption.

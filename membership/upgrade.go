@@ -98,7 +98,7 @@ func (s *step) withdraw(b Withdraw) (ExpiredData, error) {
 	if !slices.Contains(c.Approvals, s.Actor) {
 		return ExpiredData{}, machine.Refuse(machine.CodeNotAuthorized, "ask "+strings.Join(c.Approvals, " or "), "%s has not asked for version %d", s.Actor, b.Version)
 	}
-	data := ExpiredData{What: string(c.What), Subject: c.Subject, Change: c.Change}
+	data := c.ended()
 	s.Emit("membership.withdrawn", c.Subject, data)
 	return data, s.dropUpgrade()
 }

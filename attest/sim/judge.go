@@ -9,7 +9,7 @@ import (
 
 // judge tries to prove what is not true, with everything that was said.
 func (r *run) judge() {
-	if !r.luck.chance(125) || r.Result.Violation != nil {
+	if !r.luck.Chance(125) || r.Result.Violation != nil {
 		return
 	}
 	if r.provable.log != nil {
@@ -73,7 +73,7 @@ func (r *run) accepts(what string, epoch uint64, c attest.Certificate, want bool
 // frame tries to prove honest voters guilty with pairs of their statements.
 func (r *run) frame() {
 	for i, a := range r.pool {
-		b := r.pool[r.luck.below(len(r.pool))]
+		b := r.pool[r.luck.Below(len(r.pool))]
 		if i%8 != 0 || r.liar>>a.Voter&1 == 1 || a.View.Epoch != b.View.Epoch {
 			continue
 		}

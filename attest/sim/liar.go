@@ -53,20 +53,20 @@ func (r *run) tell(l *liar, epoch int, to uint64, m attest.Message) {
 	}
 	for _, p := range r.nodes {
 		if to>>p.idx&1 == 1 && p.seat != l.seat {
-			r.Push(1+r.luck.below(late), event{what: arrives, at: p.idx, message: out})
+			r.Push(1+r.luck.Below(late), event{what: arrives, at: p.idx, message: out})
 		}
 	}
 }
 
 // some chooses nodes: all, one or about half.
 func (r *run) some() uint64 {
-	switch r.luck.below(3) {
+	switch r.luck.Below(3) {
 	case 0:
 		return ^uint64(0)
 	case 1:
-		return 1 << r.luck.below(len(r.nodes))
+		return 1 << r.luck.Below(len(r.nodes))
 	}
-	return r.luck.next()
+	return r.luck.Next()
 }
 
 // overheard lets the liars answer what was said.
@@ -76,14 +76,14 @@ func (r *run) overheard(v *voice, m *message) {
 	}
 	r.pool = append(r.pool, m.Statements...)
 	for _, l := range r.liars {
-		s := m.Statements[r.luck.below(len(m.Statements))]
-		if l.is(sim.Equivocating) || l.is(sim.DoubleVoter) || l.is(sim.Delaying) || l.is(sim.Withholding) && r.luck.chance(500) {
+		s := m.Statements[r.luck.Below(len(m.Statements))]
+		if l.is(sim.Equivocating) || l.is(sim.DoubleVoter) || l.is(sim.Delaying) || l.is(sim.Withholding) && r.luck.Chance(500) {
 			r.signToo(l, v, s.Statement)
 		}
-		if l.is(sim.Mutating) && r.luck.chance(300) {
+		if l.is(sim.Mutating) && r.luck.Chance(300) {
 			r.tell(l, v.epoch, r.some(), attest.Message{Statements: []attest.Signed{r.world.sign(r.altered(s.Statement), l.seat)}})
 		}
-		if l.is(sim.Forger) && r.luck.chance(300) {
+		if l.is(sim.Forger) && r.luck.Chance(300) {
 			r.forge(l, v.epoch, s)
 		}
 	}
@@ -97,7 +97,7 @@ func (r *run) signToo(l *liar, v *voice, s attest.Statement) {
 	}
 	var out attest.Message
 	for _, kind := range []attest.Kind{attest.Seen, attest.Final} {
-		if s.Kind = kind; r.luck.chance(800) {
+		if s.Kind = kind; r.luck.Chance(800) {
 			out.Statements = append(out.Statements, r.world.sign(s, l.seat))
 		}
 	}
@@ -107,7 +107,7 @@ func (r *run) signToo(l *liar, v *voice, s attest.Statement) {
 
 // altered changes one field of a statement.
 func (r *run) altered(s attest.Statement) attest.Statement {
-	switch r.luck.below(6) {
+	switch r.luck.Below(6) {
 	case 0:
 		s.Kind = attest.Seen + attest.Final - s.Kind
 	case 1:
@@ -115,7 +115,7 @@ func (r *run) altered(s attest.Statement) attest.Statement {
 	case 2:
 		s.Head.Size = max(1, s.Head.Size-1)
 	case 3:
-		s.Head.Root[r.luck.below(32)] ^= 1
+		s.Head.Root[r.luck.Below(32)] ^= 1
 	case 4:
 		s.View.Epoch = (s.View.Epoch + 1) % epochs
 	case 5:
@@ -126,11 +126,11 @@ func (r *run) altered(s attest.Statement) attest.Statement {
 
 // forge says something in another's name.
 func (r *run) forge(l *liar, epoch int, s attest.Signed) {
-	switch r.luck.below(3) {
+	switch r.luck.Below(3) {
 	case 0:
 		s.Statement = r.altered(s.Statement)
 	case 1:
-		s.Voter = r.luck.below(r.n)
+		s.Voter = r.luck.Below(r.n)
 	case 2:
 		s.Signature = r.world.sign(s.Statement, l.seat).Signature
 	}
@@ -143,19 +143,19 @@ func (r *run) lie() {
 		r.Push(perTick, event{what: lies})
 	}
 	for _, l := range r.liars {
-		epoch := r.luck.below(int(r.Result.Views) + 1)
-		if l.is(sim.Replayer) && len(r.pool) > 0 && r.luck.chance(200) {
-			from := r.luck.below(len(r.pool))
-			r.tell(l, epoch, r.some(), attest.Message{Statements: r.pool[from:min(len(r.pool), from+1+r.luck.below(20))]})
+		epoch := r.luck.Below(int(r.Result.Views) + 1)
+		if l.is(sim.Replayer) && len(r.pool) > 0 && r.luck.Chance(200) {
+			from := r.luck.Below(len(r.pool))
+			r.tell(l, epoch, r.some(), attest.Message{Statements: r.pool[from:min(len(r.pool), from+1+r.luck.Below(20))]})
 		}
-		if l.is(sim.Garbage) && r.luck.chance(100) {
-			r.tell(l, epoch, r.some(), r.garbage(l, epoch, 1+r.luck.below(3)))
+		if l.is(sim.Garbage) && r.luck.Chance(100) {
+			r.tell(l, epoch, r.some(), r.garbage(l, epoch, 1+r.luck.Below(3)))
 		}
-		if l.is(sim.Spammer) && r.luck.chance(30) {
+		if l.is(sim.Spammer) && r.luck.Chance(30) {
 			r.tell(l, epoch, r.some(), r.garbage(l, epoch, 300))
 		}
-		if l.is(sim.Lying) && r.luck.chance(100) {
-			r.tell(l, epoch, r.some(), attest.Message{Ask: r.luck.chance(500), Told: r.luck.chance(500)})
+		if l.is(sim.Lying) && r.luck.Chance(100) {
+			r.tell(l, epoch, r.some(), attest.Message{Ask: r.luck.Chance(500), Told: r.luck.Chance(500)})
 		}
 	}
 }
@@ -163,15 +163,15 @@ func (r *run) lie() {
 // garbage is heads that no log has, or at sizes at which no entry ends.
 func (r *run) garbage(l *liar, epoch, count int) (out attest.Message) {
 	for range count {
-		size := 1 + r.luck.next()%r.ways[0].ends[r.total]
-		s := attest.Statement{View: attest.View{Epoch: uint64(epoch)}, Kind: attest.Seen + attest.Kind(r.luck.below(2)), Head: r.ways[r.luck.below(len(r.ways))].head(1)}
-		switch r.luck.below(3) {
+		size := 1 + r.luck.Next()%r.ways[0].ends[r.total]
+		s := attest.Statement{View: attest.View{Epoch: uint64(epoch)}, Kind: attest.Seen + attest.Kind(r.luck.Below(2)), Head: r.ways[r.luck.Below(len(r.ways))].head(1)}
+		switch r.luck.Below(3) {
 		case 0:
 			s.Head = r.ways[0].head(size)
 		case 1:
 			s.Head = attest.Head{Size: size, Root: pbft.Digest{1}}
 		case 2:
-			s.Head = attest.Head{Size: r.luck.next()>>r.luck.below(60) | 1, Root: pbft.Digest{2}}
+			s.Head = attest.Head{Size: r.luck.Next()>>r.luck.Below(60) | 1, Root: pbft.Digest{2}}
 		}
 		out.Statements = append(out.Statements, r.world.sign(s, l.seat))
 	}
@@ -186,9 +186,9 @@ func (r *run) askLiar(v *voice, seat int) {
 	}
 	out := attest.Message{Told: true}
 	if l.is(sim.Lying) {
-		for range r.luck.below(6) {
+		for range r.luck.Below(6) {
 			if len(r.pool) > 0 {
-				out.Statements = append(out.Statements, r.pool[r.luck.below(len(r.pool))])
+				out.Statements = append(out.Statements, r.pool[r.luck.Below(len(r.pool))])
 			}
 		}
 	}

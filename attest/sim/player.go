@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/internal/splitmix"
 	"github.com/deliberd/deliberd/pbft/sim"
 )
 
@@ -39,7 +40,7 @@ type run struct {
 	*world
 	sim.Simulation[event]
 	plan     sim.Plan
-	luck     luck
+	luck     splitmix.Source
 	settle   int      // units
 	total    uint64   // entries
 	closing  []uint64 // the last entry of each epoch but the last
@@ -83,7 +84,7 @@ func (pl *Player) Play(p sim.Plan, transcript bool) sim.Result {
 	}
 	clear(pl.tallies)
 	clear(pl.verified)
-	r := &run{world: pl.world, plan: p, luck: luck(p.Seed), settle: p.Settle * perTick, seats: make([][]*node, p.Nodes), tallies: pl.tallies, verified: pl.verified}
+	r := &run{world: pl.world, plan: p, luck: splitmix.Source(p.Seed), settle: p.Settle * perTick, seats: make([][]*node, p.Nodes), tallies: pl.tallies, verified: pl.verified}
 	return r.Run(&pl.queue, transcript, func() {
 		r.begin()
 		r.play()
@@ -100,14 +101,14 @@ func Sizes() []int { return []int{1, 2, 3, 4, 5, 6, 7, 10} }
 
 // begin draws what the plan leaves open, and starts everybody.
 func (r *run) begin() {
-	r.total, r.burst, r.stride = uint64(1+r.luck.below(24)), 1+r.luck.below(6), 1+r.luck.below(4)
+	r.total, r.burst, r.stride = uint64(1+r.luck.Below(24)), 1+r.luck.Below(6), 1+r.luck.Below(4)
 	r.resend = 2 * r.plan.Resend
-	r.plan.Batched = r.plan.Batched || r.luck.chance(400)
-	if r.luck.chance(10) {
+	r.plan.Batched = r.plan.Batched || r.luck.Chance(400)
+	if r.luck.Chance(10) {
 		r.total += 250 // so that old statements are forgotten
 	}
-	for last := uint64(0); last < r.total && len(r.closing) < epochs-1 && r.luck.chance(950-300*len(r.closing)); {
-		last += 1 + r.luck.next()%(r.total-last)
+	for last := uint64(0); last < r.total && len(r.closing) < epochs-1 && r.luck.Chance(950-300*len(r.closing)); {
+		last += 1 + r.luck.Next()%(r.total-last)
 		r.closing = append(r.closing, last)
 	}
 	r.pace = max(1, r.settle*(1+r.burst)/int(r.total+1))
@@ -117,8 +118,8 @@ func (r *run) begin() {
 	}
 	r.ways = append(r.ways, r.history(trunk, r.total))
 	if r.plan.Has(sim.Equivocating) || r.plan.Has(sim.DoubleVoter) { // a leader lies
-		for range 1 + r.luck.below(2) {
-			r.ways = append(r.ways, r.history(r.luck.next()%r.total, r.total))
+		for range 1 + r.luck.Below(2) {
+			r.ways = append(r.ways, r.history(r.luck.Next()%r.total, r.total))
 		}
 	}
 	for seat := range r.plan.Nodes {
@@ -130,7 +131,7 @@ func (r *run) begin() {
 	}
 	for _, p := range r.nodes {
 		if len(r.seats[p.seat]) > 1 && r.seats[p.seat][0] != p {
-			r.Push(r.luck.below(r.settle+1), event{what: starts, at: p.idx})
+			r.Push(r.luck.Below(r.settle+1), event{what: starts, at: p.idx})
 			continue
 		}
 		p.up = true
@@ -149,7 +150,7 @@ func (r *run) seat(seat int) {
 		}
 	}
 	for i := range count {
-		p := &node{idx: len(r.nodes), seat: seat, name: fmt.Sprint(seat), honest: r.liar>>seat&1 == 0, log: r.ways[r.luck.below(len(r.ways))]}
+		p := &node{idx: len(r.nodes), seat: seat, name: fmt.Sprint(seat), honest: r.liar>>seat&1 == 0, log: r.ways[r.luck.Below(len(r.ways))]}
 		if !p.honest {
 			p.name += string(rune('a' + i))
 		}
@@ -159,8 +160,8 @@ func (r *run) seat(seat int) {
 
 // wake starts a node's clock and its entries.
 func (r *run) wake(p *node) {
-	r.Push(1+r.luck.below(perTick), event{what: ticks, at: p.idx})
-	r.Push(1+r.luck.below(r.pace), event{what: applies, at: p.idx})
+	r.Push(1+r.luck.Below(perTick), event{what: ticks, at: p.idx})
+	r.Push(1+r.luck.Below(r.pace), event{what: applies, at: p.idx})
 }
 
 // play lets time pass until the network has settled and all is attested and
@@ -174,7 +175,7 @@ func (r *run) play() {
 	}
 	r.Result.Ticks = r.Now / perTick
 	r.judge()
-	r.Result.Fingerprint ^= r.luck.next()
+	r.Result.Fingerprint ^= r.luck.Next()
 }
 
 func (r *run) happen(e event) {
@@ -191,8 +192,8 @@ func (r *run) happen(e event) {
 		r.tick(p)
 	case applies:
 		if p.up && p.applied < r.total {
-			r.apply(p, 1+r.luck.below(r.burst))
-			r.Push(1+r.luck.below(r.gap()), event{what: applies, at: p.idx})
+			r.apply(p, 1+r.luck.Below(r.burst))
+			r.Push(1+r.luck.Below(r.gap()), event{what: applies, at: p.idx})
 		}
 	case stored:
 		r.keep(p, e.message)
@@ -228,7 +229,7 @@ func (r *run) tick(p *node) {
 		return
 	}
 	r.Push(perTick, event{what: ticks, at: p.idx})
-	if r.Now < r.settle && r.luck.chance(r.plan.Net.LostTicks) {
+	if r.Now < r.settle && r.luck.Chance(r.plan.Net.LostTicks) {
 		return
 	}
 	for _, v := range p.voices {

@@ -247,7 +247,7 @@ func (r *run) sign(v *voice, rd *attest.Ready) {
 // finish stores what is being written, and sends it.
 func (r *run) finish(v *voice, c *sim.Crash) {
 	p, m := v.node, v.writing
-	if r.luck.chance(300) {
+	if r.luck.Chance(300) {
 		v.earlier = v.journal
 	}
 	v.journal.store(m, v.proof)
@@ -307,8 +307,8 @@ func (r *run) crash(p *node, down int, when string) {
 // replaced where the leader lies.
 func (r *run) restart(p *node) {
 	floor := p.log.head(p.log.ends[r.base(len(p.voices)-1)])
-	p.applied = r.base(len(p.voices)-1) + r.luck.next()%(p.applied-r.base(len(p.voices)-1)+1)
-	if !p.honest && r.luck.chance(500) {
+	p.applied = r.base(len(p.voices)-1) + r.luck.Next()%(p.applied-r.base(len(p.voices)-1)+1)
+	if !p.honest && r.luck.Chance(500) {
 		r.Logf("%s gets an earlier journal back", p.name)
 		for _, v := range p.voices {
 			v.journal = v.earlier
@@ -326,7 +326,7 @@ func (r *run) restart(p *node) {
 			}
 		}
 	}
-	if other := r.ways[r.luck.below(len(r.ways))]; other.has(floor) && r.Now < r.settle {
+	if other := r.ways[r.luck.Below(len(r.ways))]; other.has(floor) && r.Now < r.settle {
 		p.log = other
 	}
 	r.Logf("%s starts again at entry %d of %s", p.name, p.applied, p.log)

@@ -74,19 +74,19 @@ func (r *run) broadcast(v *voice, m *message) {
 // send lets a message travel: what the plan allows it to suffer it suffers.
 func (r *run) send(v *voice, to *node, m *message) {
 	net := &r.plan.Net
-	delay := 1 + r.luck.below(net.Delay)
+	delay := 1 + r.luck.Below(net.Delay)
 	if r.Now < r.settle {
-		if r.parted(v.node, to) || r.luck.chance(net.Loss) {
+		if r.parted(v.node, to) || r.luck.Chance(net.Loss) {
 			r.Result.Faults++
 			return
 		}
-		if r.luck.chance(net.Slow) {
+		if r.luck.Chance(net.Slow) {
 			r.Result.Faults++
-			delay += r.luck.below(net.SlowDelay)
+			delay += r.luck.Below(net.SlowDelay)
 		}
-		if r.luck.chance(net.Duplicate) {
+		if r.luck.Chance(net.Duplicate) {
 			r.Result.Faults++
-			r.Push(delay+r.luck.below(64), event{what: arrives, at: to.idx, message: m})
+			r.Push(delay+r.luck.Below(64), event{what: arrives, at: to.idx, message: m})
 		}
 	}
 	r.Push(delay, event{what: arrives, at: to.idx, message: m})
@@ -133,7 +133,7 @@ func (r *run) deliver(p *node, m *message) {
 		r.Logf("%d→%s %v", m.from, v, m)
 	}
 	r.checkMemory(v)
-	if r.plan.Batched && r.luck.chance(500) {
+	if r.plan.Batched && r.luck.Chance(500) {
 		return // the driver takes more before it looks
 	}
 	r.settleVoice(v)

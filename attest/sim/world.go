@@ -106,20 +106,3 @@ func (h *history) shared(o *history) uint64 {
 	}
 	return h.ends[min(h.fork, o.fork)]
 }
-
-// luck draws numbers (splitmix64): one stream for everything in a schedule.
-type luck uint64
-
-func (l *luck) next() uint64 {
-	*l += 0x9e3779b97f4a7c15
-	x := uint64(*l)
-	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
-	x = (x ^ x>>27) * 0x94d049bb133111eb
-	return x ^ x>>31
-}
-
-// below draws from 0 to n−1.
-func (l *luck) below(n int) int { return int(l.next() % uint64(n)) }
-
-// chance is true for p of 1,000 draws.
-func (l *luck) chance(p int) bool { return l.below(1000) < p }

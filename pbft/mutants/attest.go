@@ -20,14 +20,14 @@ var attested = []Mutant{
 		Edits: []Edit{{attestEngineGo, `	if len(votes) < e.q {`, `	if len(votes) < max(1, e.q-1) {`}},
 	},
 	{
-		Name: "attest-by-seen", Breaks: "What a quorum has seen counts as attested.",
+		Name: "attest-by-seen", Breaks: "A head that a quorum has signed as seen counts as attested.",
 		Edits: []Edit{{attestEngineGo, `		e.top, e.sizes = c, 0
 `, `		e.top, e.sizes = c, 0
 		e.attested, e.ready.Attested = c, c
 `}},
 	},
 	{
-		Name: "attest-final-of-the-last-seen", Breaks: "A voter signs as final what it has seen last, not what a quorum has seen.",
+		Name: "attest-final-of-the-last-seen", Breaks: "A voter signs as final the last head that it has seen, instead of one that a quorum has seen.",
 		Edits: []Edit{{attestEngineGo, `Kind: Final, Head: e.top.Head}`, `Kind: Final, Head: e.last.Head}`}},
 	},
 	{
@@ -49,7 +49,7 @@ var attested = []Mutant{
 		Edits: []Edit{{attestEngineGo, `e.last.Last || e.now-e.at >= 2*e.took:`, `e.last.Last:`}},
 	},
 	{
-		Name: "attest-sizes-never-grow", Breaks: "Every voter signs the head it has just come to, whatever waits for a certificate.",
+		Name: "attest-sizes-never-grow", Breaks: "Every voter signs its newest head, even while an earlier one still waits for a certificate.",
 		Edits: []Edit{{attestEngineGo, `			e.sizes++
 `, ``}},
 		Unseen: "schedules end, and then all sign the last entry",
@@ -59,7 +59,7 @@ var attested = []Mutant{
 		Edits: []Edit{{attestEngineGo, `	if e.last.Last || entry`, `	if entry`}},
 	},
 	{
-		Name: "attest-closed-from-the-start", Breaks: "The entry before an epoch's first, which closed the epoch before, closes it too.",
+		Name: "attest-closed-from-the-start", Breaks: "The entry that closed the previous epoch also closes the new one.",
 		Edits: []Edit{{attestEngineGo, `	e.cfg.Base.Last = false // it closed the epoch before this one
 `, ``}},
 	},
@@ -82,11 +82,11 @@ var attested = []Mutant{
 `}},
 	},
 	{
-		Name: "attest-speaks-again-after-restart", Breaks: "A muted key signs again after a restart.",
+		Name: "attest-speaks-again-after-restart", Breaks: "A disabled key signs again after a restart.",
 		Edits: []Edit{{attestEngineGo, ` muted: cfg.Muted,`, ``}},
 	},
 	{
-		Name: "attest-signs-unasked", Breaks: "A started voter signs without asking what others hold of it.",
+		Name: "attest-signs-unasked", Breaks: "A starting voter signs without asking the others which of its statements they hold.",
 		Edits: []Edit{{attestEngineGo, `took: 1, heard: 1,`, `took: 1, heard: cfg.Voters.Q(),`}},
 	},
 	{
@@ -95,18 +95,18 @@ var attested = []Mutant{
 `, ``}},
 	},
 	{
-		Name: "attest-tells-nothing", Breaks: "Who is asked does not tell what it holds of the asker.",
+		Name: "attest-tells-nothing", Breaks: "A voter does not tell a starting voter which of that voter's statements it holds.",
 		Edits: []Edit{{attestEngineGo, `			out = append(out, *last)
 `, `			_ = last
 `}},
 	},
 	{
-		Name: "attest-reminders-ignored", Breaks: "A voter that is shown what its journal lacks goes on.",
+		Name: "attest-reminders-ignored", Breaks: "A voter continues to sign after it is shown a statement that its journal lacks.",
 		Edits: []Edit{{attestEngineGo, `		e.remind(s)
 `, ``}},
 	},
 	{
-		Name: "attest-muted-by-old-statements", Breaks: "A voter falls silent when it is shown what it signed earlier.",
+		Name: "attest-muted-by-old-statements", Breaks: "A voter stops signing when it is shown one of its earlier statements.",
 		Edits: []Edit{{attestEngineGo, `	if s.Head.Size > last.Head.Size || s.Head.Size == last.Head.Size && s.Head.Root != last.Head.Root ||`, `	if s.Head != last.Head ||`}},
 	},
 	{
@@ -117,32 +117,32 @@ var attested = []Mutant{
 	root`, `	root`}},
 	},
 	{
-		Name: "attest-log-behind-the-journal", Breaks: "A started voter signs before its log has come to what it signed.",
+		Name: "attest-log-behind-the-journal", Breaks: "A starting voter signs before its log has reached the last head that it signed.",
 		Edits: []Edit{{attestEngineGo, `			e.grounded = false
 `, ``}},
 		Unseen: "no log loses what was signed",
 	},
 	{
-		Name: "attest-contradicted-signs-on", Breaks: "A voter whose log a quorum contradicts goes on signing.",
+		Name: "attest-contradicted-signs-on", Breaks: "A voter continues to sign after a quorum has contradicted its log.",
 		Edits: []Edit{{attestEngineGo, `	if e.mute() || e.contradicted || e.heard`, `	if e.mute() || e.heard`}},
 	},
 	{
-		Name: "attest-contradicted-signs-once-more", Breaks: "What waits to be signed is signed although a quorum contradicts it.",
+		Name: "attest-contradicted-signs-once-more", Breaks: "A pending head is signed although a quorum contradicts it.",
 		Edits:  []Edit{{attestEngineGo, `e.contradicted, e.ready.Contradicted, e.ready.Sign, e.ready.Proof = true, c, nil, nil`, `e.contradicted, e.ready.Contradicted = true, c`}},
-		Unseen: "few drivers take both at a time",
+		Unseen: "few drivers process both at once",
 	},
 	{
 		Name: "attest-contradiction-unseen", Breaks: "A quorum's signatures on another log are ignored.",
 		Edits: []Edit{{attestEngineGo, `		if !e.contradicted {`, `		if false {`}},
 	},
 	{
-		Name: "attest-another-log", Breaks: "A quorum's signatures count whatever this log says.",
+		Name: "attest-another-log", Breaks: "A quorum's signatures count even if they do not match this node's log.",
 		Edits: []Edit{{attestEngineGo, `	case root != s.Head.Root:
 		if`, `	case s.Kind == Dump:
 		if`}},
 	},
 	{
-		Name: "attest-signs-while-storing", Breaks: "A voter signs again before it has stored.",
+		Name: "attest-signs-while-storing", Breaks: "A voter signs again before its previous statement is stored.",
 		Edits: []Edit{{attestEngineGo, `	if len(e.handed) > 0 || len(e.ready.Sign)`, `	if len(e.ready.Sign)`}},
 	},
 	{
@@ -162,13 +162,13 @@ var attested = []Mutant{
 `}},
 	},
 	{
-		Name: "attest-early-votes-unbounded", Breaks: "Any number of statements about heads to come is kept.",
+		Name: "attest-early-votes-unbounded", Breaks: "The number of statements kept about future heads is unbounded.",
 		Edits: []Edit{{attestEngineGo, `	v.ahead = slices.DeleteFunc(v.ahead, func(o Signed) bool { return o.Statement == s.Statement })
 `, `	_ = v
 `}},
 	},
 	{
-		Name: "attest-votes-unbounded", Breaks: "Any number of statements is kept.",
+		Name: "attest-votes-unbounded", Breaks: "The number of statements kept is unbounded.",
 		Edits: []Edit{{attestEngineGo, `	if len(v.held) == kept {`, `	if false {`}},
 	},
 	{
@@ -177,7 +177,7 @@ var attested = []Mutant{
 `, ``}},
 	},
 	{
-		Name: "attest-old-votes-refused", Breaks: "A liar that signs large heads cannot be counted any more where others need its vote.",
+		Name: "attest-old-votes-refused", Breaks: "Once a Byzantine voter has signed large heads, its vote on a smaller one no longer counts where others need it.",
 		Edits: []Edit{{attestEngineGo, `	if had {
 		return false
 	}
@@ -188,27 +188,27 @@ var attested = []Mutant{
 		Unseen: "few schedules have a node that only this vote helps",
 	},
 	{
-		Name: "attest-nothing-repeated", Breaks: "Nothing is sent again.",
+		Name: "attest-nothing-repeated", Breaks: "Nothing is resent.",
 		Edits: []Edit{{attestEngineGo, `		e.repeat()
 `, ``}},
 	},
 	{
-		Name: "attest-final-not-repeated", Breaks: "What was signed as final is sent once.",
+		Name: "attest-final-not-repeated", Breaks: "A final statement is sent only once.",
 		Edits: []Edit{{attestEngineGo, `		m.Statements = append(m.Statements, e.final)
 `, ``}},
 	},
 	{
-		Name: "attest-seen-not-repeated", Breaks: "What was seen is told once.",
+		Name: "attest-seen-not-repeated", Breaks: "A seen statement is sent only once.",
 		Edits: []Edit{{attestEngineGo, `		m.Statements = append(m.Statements, e.seen)
 `, ``}},
 	},
 	{
-		Name: "attest-certificates-kept", Breaks: "Who is asked keeps the proof of what is attested to itself.",
+		Name: "attest-certificates-kept", Breaks: "A node does not send the certificate of its attested head on request.",
 		Edits: []Edit{{attestEngineGo, `		out = append(out, e.attested.Statements()...)
 `, ``}},
 	},
 	{
-		Name: "attest-answers-answered", Breaks: "Every repetition is answered, also that in an answer.",
+		Name: "attest-answers-answered", Breaks: "Every repeated statement gets a response, even one that is itself in a response.",
 		Edits: []Edit{{attestEngineGo, `		return errRepeated
 `, `		e.Asked(s.Voter)
 		return errRepeated
@@ -221,7 +221,7 @@ var attested = []Mutant{
 `}},
 	},
 	{
-		Name: "attest-evidence-of-any-log", Breaks: "What nodes with different logs show is a voter's largest head, of whatever log.",
+		Name: "attest-evidence-of-any-log", Breaks: "Nodes with different logs exchange a voter's largest head, whichever log it belongs to.",
 		Edits: []Edit{{attestGuiltGo, `		if v.here != nil {
 			out = append(out, *v.here)
 `, `		if len(v.held) > 0 {
@@ -234,7 +234,7 @@ var attested = []Mutant{
 		Unseen: "mostly the longer log's node has signed a head that shows it",
 	},
 	{
-		Name: "attest-guilt-once-more", Breaks: "A voter's equivocation is reported again and again.",
+		Name: "attest-guilt-once-more", Breaks: "A voter's equivocation is reported repeatedly.",
 		Edits: []Edit{{attestGuiltGo, `		v.guilty = true
 `, ``}},
 	},
@@ -250,7 +250,7 @@ var attested = []Mutant{
 		Edits: []Edit{{attestGuiltGo, ` || a.Head.Root == g.Root {`, ` {`}},
 	},
 	{
-		Name: "attest-guilt-unproven", Breaks: "Nobody checks that the larger log had the root that an equivocation proof names.",
+		Name: "attest-guilt-unproven", Breaks: "The verifier does not check that the larger log had the root that an equivocation proof names.",
 		Edits: []Edit{{attestGuiltGo, `	if err := Extends(b.Head, Head{a.Head.Size, g.Root}, g.Proof); err != nil {`, `	if err := Extends(b.Head, Head{a.Head.Size, g.Root}, g.Proof); err != nil && a.Head.Size == 0 {`}},
 	},
 	{
@@ -258,7 +258,7 @@ var attested = []Mutant{
 		Edits: []Edit{{attestGuiltGo, `	if a.Voter != b.Voter || a.View`, `	if a.View`}},
 	},
 	{
-		Name: "attest-certificate-too-small", Breaks: "Verifiers take a proof with fewer signatures than a quorum.",
+		Name: "attest-certificate-too-small", Breaks: "Verifiers accept a proof with fewer signatures than a quorum.",
 		Edits: []Edit{{attestCertificateGo, `	if len(c.Votes) != v.Q() {`, `	if len(c.Votes) <= v.F() {`}},
 	},
 	{
@@ -266,8 +266,8 @@ var attested = []Mutant{
 		Edits: []Edit{{attestCertificateGo, `c.Votes[i-1].Voter >= s.Voter {`, `c.Votes[i-1].Voter > s.Voter {`}},
 	},
 	{
-		Name: "attest-signature-without-kind", Breaks: "A signature does not cover the kind: what was seen proves what is final.",
-		Edits: []Edit{{attestStatementGo, `	return s.appendFields(append(b, byte(s.Kind)))`, `	return s.appendFields(b)`}},
+		Name: "attest-signature-without-kind", Breaks: "A signature does not cover the statement's kind, so a seen statement serves as a final one.",
+		Edits: []Edit{{attestStatementGo, `	return append(b, byte(s.Kind))`, `	return b`}},
 	},
 	{
 		Name: "attest-signature-without-generation", Breaks: "A signature does not cover the generation.",
@@ -281,7 +281,7 @@ var attested = []Mutant{
 `, ``}},
 	},
 	{
-		Name: "attest-host-sends-before-storing", Breaks: "Statements are sent before they are stored, and a crash comes between.",
+		Name: "attest-host-sends-before-storing", Breaks: "Statements are sent before they are stored, and the node crashes in between.",
 		Edits: []Edit{{attestHostGo, `	v.journal.store(m, v.proof)
 `, `	if c == nil || c.Stage == 0 {
 		v.journal.store(m, v.proof)
@@ -289,7 +289,7 @@ var attested = []Mutant{
 `}},
 	},
 	{
-		Name: "attest-host-follows-any-leader", Breaks: "After a crash a lying leader may replace entries whose heads were signed.",
+		Name: "attest-host-follows-any-leader", Breaks: "After a crash, a Byzantine leader may replace entries whose heads were signed.",
 		Edits: []Edit{{attestHostGo, `other.has(floor) && r.Now < r.settle {`, `r.Now < r.settle {`}},
 	},
 }

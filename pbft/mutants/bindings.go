@@ -26,7 +26,7 @@ var bindings = []Mutant{
 	return sha256.Sum256(v.appendHeader(b))`}},
 	},
 	{
-		Name: "purpose-unbound", Breaks: "The instance's key does not cover its purpose: votes on another matter of the same name count.",
+		Name: "purpose-unbound", Breaks: "The instance's key does not cover its purpose, so votes on another matter with the same name count.",
 		Edits: []Edit{{instanceGo, `	b = appendInstance(b, i)
 	return sha256.Sum256(b)`, `	i.Purpose = ""
 	b = appendInstance(b, i)
@@ -93,7 +93,7 @@ var bindings = []Mutant{
 		},
 	},
 	{
-		Name: "signer-unbound", Breaks: "The signed bytes do not name the signer's seat.",
+		Name: "signer-unbound", Breaks: "The signed bytes do not include the signer's index in the committee.",
 		Edits: []Edit{{frameGo, `	b = binary.BigEndian.AppendUint16(b, uint16(signer))
 `, ``}},
 		Unseen: "the members' keys differ, and each key verifies its own seat only",
@@ -107,7 +107,7 @@ var bindings = []Mutant{
 		Unseen: "votes name it too, in the instance's key",
 	},
 	{
-		Name: "proof-not-of-the-vote", Breaks: "A proof is not held against the vote that it should prove.",
+		Name: "proof-not-of-the-vote", Breaks: "A proof is not checked against the vote that it should prove.",
 		Edits: []Edit{{voteGo, `	if len(p.Hashes) > MaxVotes || !holds(p.Hashes, v.Hash()) {`, `	if len(p.Hashes) > MaxVotes {`}},
 	},
 	{
@@ -129,7 +129,7 @@ var bindings = []Mutant{
 		},
 	},
 	{
-		Name: "batch-believed-whole", Breaks: "Frames verified together are believed when the first of them verifies.",
+		Name: "batch-believed-whole", Breaks: "A batch of frames is accepted if its first frame verifies.",
 		Edits: []Edit{{frameGo, `		i := at[k]
 		if !ok {`, `		i := at[k]
 		if !ok && k == 0 {`}},
@@ -141,14 +141,14 @@ var bindings = []Mutant{
 		Unseen: "simulated committees have distinct keys",
 	},
 	{
-		Name: "keys-compared-by-bytes", Breaks: "Two spellings of keys that one private scalar can use pass as two keys.",
+		Name: "keys-compared-by-bytes", Breaks: "Two encodings of keys that one private scalar can use are accepted as two keys.",
 		Edits: []Edit{{committeeGo, `		class := key.Class()
 `, `		class := m.Key
 `}},
 		Unseen: "simulated committees have distinct keys",
 	},
 	{
-		Name: "opposite-keys-accepted", Breaks: "The keys of a scalar and of its negative pass as two keys.",
+		Name: "opposite-keys-accepted", Breaks: "The keys of a scalar and of its negative are accepted as two keys.",
 		Edits: []Edit{{committeeGo, `		class[31] &= 0x7f // the key of scalar −a is at hand for whoever holds a
 `, ``}},
 		Unseen: "simulated committees have distinct keys",

@@ -3,7 +3,7 @@ package main
 // buffers hold too much, or drop what is needed.
 var buffers = []Mutant{
 	{
-		Name: "unbounded-votes", Breaks: "The votes kept of one member have no bound.",
+		Name: "unbounded-votes", Breaks: "The number of votes kept for one member is unbounded.",
 		Edits: []Edit{{tallyGo, `	if len(list) == window {
 		copy(list, list[1:])
 		list = list[:window-1]
@@ -24,7 +24,7 @@ var buffers = []Mutant{
 			{tallyGo, `	list := b.of[s.phase]
 	return len(list) < window || s.view > list[0].vote.View`, `	return true`},
 		},
-		Unseen: "what a stale vote pushes out is sent again",
+		Unseen: "a vote that a stale one evicts is resent",
 	},
 	{
 		Name: "unbounded-own-votes", Breaks: "A replica never forgets its votes of old views.",
@@ -34,14 +34,14 @@ var buffers = []Mutant{
 		Unseen: "it takes more views than a schedule has",
 	},
 	{
-		Name: "unbounded-resends", Breaks: "The frames of views that were left are sent again for ever.",
+		Name: "unbounded-resends", Breaks: "Frames of earlier views are resent forever.",
 		Edits: []Edit{{viewsGo, `	e.view, e.armed, e.sent = view, false, nil
 `, `	e.view, e.armed = view, false
 `}},
 		Unseen: "it takes more views than a schedule has",
 	},
 	{
-		Name: "later-votes-found", Breaks: "A member's vote of a later view is taken for the one that is looked for.",
+		Name: "later-votes-found", Breaks: "A member's vote from a later view is mistaken for the vote being looked up.",
 		Edits: []Edit{{tallyGo, `		if list[i].vote.View == s.view {`, `		if list[i].vote.View >= s.view {`}},
 	},
 	{

@@ -18,7 +18,7 @@ import (
 func loaded(t *testing.T) map[string]*packages.Package {
 	t.Helper()
 	mode := packages.NeedName | packages.NeedCompiledGoFiles | packages.NeedImports | packages.NeedDeps | packages.NeedTypes
-	list, err := packages.Load(&packages.Config{Mode: mode, Dir: root(t)}, "./pbft", "./pbft/quorum", "./pbft/sim", "./bftpath", "./attest", "./attest/sim")
+	list, err := packages.Load(&packages.Config{Mode: mode, Dir: root(t)}, "./pbft", "./pbft/quorum", "./pbft/sim", "./bftpath", "./attest", "./attest/sim", "./internal/views")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,12 +31,12 @@ type detection struct {
 
 // bench is where one mutant is built and tried.
 type bench struct {
-	root    string // of the module
-	dir     string // for its files
-	overlay string
-	budget  Budget
-	ofLog   bool // the mutant is of the attested log
-	played  int  // schedules from which the simulation learned nothing
+	root     string // of the module
+	dir      string // for its files
+	overlay  string
+	budget   Budget
+	protocol string // that the simulation plays
+	played   int    // schedules from which the simulation learned nothing
 }
 
 // detector tries to catch what a bench holds; nil when it does not.
@@ -52,6 +52,7 @@ var detectors = []detector{
 	{"model", tests("pbft/model")},
 	{"driver", tests("bftpath")},
 	{"log", tests("attest")},
+	{"views", tests("internal/views/sim", "internal/views")},
 }
 
 // errNotBuilt is a mutant that the compiler refuses.
@@ -123,7 +124,7 @@ func simulate(ctx context.Context, b *bench) (*detection, error) {
 
 func (b *bench) probe(ctx context.Context, program string, k int) (p probed, err error) {
 	base := int64(k) * 1_000_000_007
-	out, failed, err := b.run(ctx, b.budget.Time+time.Minute, b.dir, program, "-base-seed", strconv.FormatInt(base, 10), "-finality="+strconv.FormatBool(b.ofLog),
+	out, failed, err := b.run(ctx, b.budget.Time+time.Minute, b.dir, program, "-base-seed", strconv.FormatInt(base, 10), "-protocol", b.protocol,
 		"-budget", strconv.Itoa(b.budget.Schedules), "-time", b.budget.Time.String())
 	if err != nil {
 		return p, err

@@ -19,10 +19,14 @@
 //	model   the tests of the exhaustive small model
 //	driver  the tests of package bftpath, for mutants of it
 //	log     the tests of package attest, for mutants of it; sim plays its voters then
+//	views   the tests of internal/views and its scenarios, for mutants of it; sim
+//	        plays resets and handovers then
 //
 // The unmutated engine passes the same detectors first: a detector that
 // catches it would prove nothing. Exit code 1 says that it was caught, or that
 // a mutant survived; 2, that a mutant does not apply or does not compile.
+//
+// With -run, -write replaces the rows of those mutants and keeps the others.
 //
 // A mutant quotes the text that it changes. Whoever edits that text, be it for
 // looks only, renews the quote: -quotes names all that no longer stand in the

@@ -3,7 +3,7 @@ package main
 // drivers neglect what package pbft demands of its caller.
 var drivers = []Mutant{
 	{
-		Name: "driver-sends-before-storing", Breaks: "A frame is sent while it is still on its way to the disk.",
+		Name: "driver-sends-before-storing", Breaks: "A frame is sent while it is still being written to disk.",
 		Edits: []Edit{{flushGo, `	l.out, l.waiting, l.notes, l.urgent = nil, nil, nil, false
 	l.flying = batch
 `, `	l.out, l.waiting, l.notes, l.urgent = nil, nil, nil, false
@@ -14,7 +14,7 @@ var drivers = []Mutant{
 `}},
 	},
 	{
-		Name: "driver-goes-on-after-failed-write", Breaks: "A failed write is logged, and signing goes on.",
+		Name: "driver-goes-on-after-failed-write", Breaks: "A failed write is logged, and signing continues.",
 		Edits: []Edit{{flushGo, `	if err != nil {
 		l.d.fail(fmt.Errorf("journal: %w", err))
 		return
@@ -55,27 +55,27 @@ var drivers = []Mutant{
 `}},
 	},
 	{
-		Name: "driver-forgets-certificates-in-rewriting", Breaks: "Rewriting the journal drops the prepared certificates of instances under way.",
+		Name: "driver-forgets-certificates-in-rewriting", Breaks: "Rewriting the journal drops the prepared certificates of running instances.",
 		Edits: []Edit{{recallGo, `		for _, p := range r.Prepared {
 			items = append(items, item{itemPrepared, append(append([]byte(nil), key[:]...), p.Encode()...)})
 		}
 `, ``}},
 	},
 	{
-		Name: "driver-forgets-votes-in-rewriting", Breaks: "Rewriting the journal drops the votes of instances under way.",
+		Name: "driver-forgets-votes-in-rewriting", Breaks: "Rewriting the journal drops the votes of running instances.",
 		Edits: []Edit{{recallGo, `			if !written[f] {
 				written[f] = true`, `			if !written[f] && r.Certificate != nil {
 				written[f] = true`}},
 	},
 	{
-		Name: "driver-forgets-the-unstarted-in-rewriting", Breaks: "Rewriting the journal drops what it holds of instances not started again yet.",
+		Name: "driver-forgets-the-unstarted-in-rewriting", Breaks: "Rewriting the journal drops the records of instances that have not been restarted yet.",
 		Edits: []Edit{{recallGo, `	for key, r := range l.recalled {
 		keep(key, r)
 	}
 `, ``}},
 	},
 	{
-		Name: "driver-forgets-the-forgotten-in-rewriting", Breaks: "Rewriting the journal drops which instances were forgotten.",
+		Name: "driver-forgets-the-forgotten-in-rewriting", Breaks: "Rewriting the journal drops the list of forgotten instances.",
 		Edits: []Edit{{recallGo, `	for _, key := range l.d.forgotten.order {
 		items = append(items, item{itemForgotten, append([]byte(nil), key[:]...)})
 	}
@@ -88,7 +88,7 @@ var drivers = []Mutant{
 `}},
 	},
 	{
-		Name: "driver-keeps-guilt-in-memory", Breaks: "An equivocation proof is handed out and not stored.",
+		Name: "driver-keeps-guilt-in-memory", Breaks: "An equivocation proof is reported but not stored.",
 		Edits: []Edit{{flushGo, `l.notes, l.urgent = append(l.notes, item{itemGuilt, g.Encode()}), true`, `l.urgent = true`}},
 	},
 	{
@@ -96,7 +96,7 @@ var drivers = []Mutant{
 		Edits: []Edit{{flushGo, `item{itemGuilt, g.Encode()}), true`, `item{itemGuilt, g.Encode()}), false`}},
 	},
 	{
-		Name: "driver-keeps-all-guilt", Breaks: "Every proof against a voter is kept, as many as it cares to make.",
+		Name: "driver-keeps-all-guilt", Breaks: "The number of equivocation proofs kept for one voter is unbounded.",
 		Edits: []Edit{{proofsGo, `	if _, ok := g.of[who]; ok {
 		return false
 	}
@@ -108,7 +108,7 @@ var drivers = []Mutant{
 		delete`, `		delete`}},
 	},
 	{
-		Name: "driver-creates-over-a-journal", Breaks: "Create empties a journal that is there.",
+		Name: "driver-creates-over-a-journal", Breaks: "Create truncates an existing journal.",
 		Edits: []Edit{{journalGo, `	case errors.Is(err, os.ErrNotExist) && create:`, `	case create:`}},
 	},
 	{
@@ -139,11 +139,11 @@ var drivers = []Mutant{
 			return`}},
 	},
 	{
-		Name: "driver-takes-relayed-frames", Breaks: "A frame is taken from a peer that did not sign it.",
+		Name: "driver-takes-relayed-frames", Breaks: "A frame is accepted from a peer that did not sign it.",
 		Edits: []Edit{{receiveGo, ` && in.committee.prepared.Node(a.frame.Signer()) == a.peer {`, ` {`}},
 	},
 	{
-		Name: "driver-keeps-all-early-frames", Breaks: "The frames of instances not started yet have no bound.",
+		Name: "driver-keeps-all-early-frames", Breaks: "The number of frames kept for instances that have not started is unbounded.",
 		Edits: []Edit{{receiveGo, `len(list.frames) > maxEarly || list.bytes > maxEarlyBytes {`, `list.bytes > 1<<62 {`}},
 	},
 	{
@@ -152,20 +152,20 @@ var drivers = []Mutant{
 `, ``}},
 	},
 	{
-		Name: "driver-does-not-send-again", Breaks: "Stored frames are not sent again.",
+		Name: "driver-does-not-send-again", Breaks: "Stored frames are not resent.",
 		Edits: []Edit{{flushGo, `		l.resent[f] = true
 		l.traceFrame("send", "", f)
 		l.broadcast(c, f.Encode())`, `		l.resent[f] = true`}},
 	},
 	{
-		Name: "driver-believes-torn-records", Breaks: "A record's checksum is not compared.",
+		Name: "driver-believes-torn-records", Breaks: "A record's checksum is not verified.",
 		Edits: []Edit{{recordGo, `	if binary.BigEndian.Uint32(b[16:]) != recordSum(salt, record) {
 		return 0, nil, 0, false
 	}
 `, ``}},
 	},
 	{
-		Name: "driver-skips-broken-records", Breaks: "A broken record before whole ones ends the journal instead of stopping the node.",
+		Name: "driver-skips-broken-records", Breaks: "A corrupt record that is followed by intact ones truncates the journal instead of stopping the node.",
 		Edits: []Edit{{recordGo, `		if seq, _, _, ok := readRecord(salt, text[at:]); ok && seq >= next {`, `		if seq, _, _, ok := readRecord(salt, text[at:]); ok && seq < next {`}},
 	},
 }

@@ -3,11 +3,11 @@ package main
 // guilt blames the wrong ones, or nobody, or lets the guilty stop the others.
 var guilt = []Mutant{
 	{
-		Name: "repetition-is-guilt", Breaks: "A vote that comes in another frame than before counts as a second vote.",
+		Name: "repetition-is-guilt", Breaks: "A vote that is repeated in another frame counts as a second vote.",
 		Edits: []Edit{{engineGo, `	if held.vote.same(again.vote.Vote) {`, `	if held.proof.Signature == again.proof.Signature {`}},
 	},
 	{
-		Name: "guilt-across-views", Breaks: "A vote is compared with the member's latest of its phase, whatever view that is of.",
+		Name: "guilt-across-views", Breaks: "A vote is compared with the member's latest vote of that phase, from any view.",
 		Edits: []Edit{{engineGo, `	if held := b.find(v.slot()); held != nil {
 		return e.compare(`, `	if list := b.of[v.Phase]; len(list) > 0 {
 		held := &list[len(list)-1]
@@ -34,7 +34,7 @@ var guilt = []Mutant{
 		Edits: []Edit{{guiltGo, ` || g.ProofA.Signer != g.ProofB.Signer {`, ` {`}},
 	},
 	{
-		Name: "guilt-unnoticed", Breaks: "A second vote in a slot is passed over as if it repeated the first.",
+		Name: "guilt-unnoticed", Breaks: "A second vote in a slot is ignored as if it repeated the first.",
 		Edits: []Edit{{engineGo, `	if held.vote.same(again.vote.Vote) {`, `	if held.vote.slot() == again.vote.slot() {`}},
 	},
 	{
@@ -44,11 +44,11 @@ var guilt = []Mutant{
 `}},
 	},
 	{
-		Name: "guilt-excused-by-its-proof", Breaks: "A second vote that carries a proof of nothing is refused and not compared.",
+		Name: "guilt-excused-by-its-proof", Breaks: "A second vote with an invalid proof is refused without being compared with the first.",
 		Edits: []Edit{{engineGo, `held != nil && !held.vote.same(v.Vote) {`, `held != nil && false {`}},
 	},
 	{
-		Name: "guilt-in-certificates-unnoticed", Breaks: "The commits that a certificate quotes are not compared with those held.",
+		Name: "guilt-in-certificates-unnoticed", Breaks: "The commits in a certificate are not compared with those already received.",
 		Edits: []Edit{{engineGo, `	e.hear(v.cert)
 `, ``}},
 	},
@@ -58,7 +58,7 @@ var guilt = []Mutant{
 `, ``}},
 	},
 	{
-		Name: "guilt-stops-the-protocol", Breaks: "A replica that holds an equivocation proof votes no more.",
+		Name: "guilt-stops-the-protocol", Breaks: "A replica that holds an equivocation proof stops voting.",
 		Edits: []Edit{{viewsGo, `	e.follow()
 	if view`, `	for m := range e.votes {
 		if e.votes[m].guilty {
@@ -74,11 +74,11 @@ var guilt = []Mutant{
 		return err
 	}
 `, ``}},
-		Unseen: "engines make no such proof; whoever is shown one verifies it",
+		Unseen: "engines never create such a proof, but its recipient must verify it",
 	},
 	{
 		Name: "guilt-of-another-instance", Breaks: "An equivocation proof may name another instance than its votes do.",
 		Edits:  []Edit{{guiltGo, `	if key := g.Instance.Key(); g.A.Key != key || g.B.Key != key {`, `	if key := g.A.Key; g.B.Key != key {`}},
-		Unseen: "engines make no such proof; whoever is shown one verifies it",
+		Unseen: "engines never create such a proof, but its recipient must verify it",
 	},
 }

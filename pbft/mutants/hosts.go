@@ -6,7 +6,7 @@ const hostGo = "pbft/sim/replica.go"
 // own hosts: what follows must be visible on the network.
 var hosts = []Mutant{
 	{
-		Name: "host-sends-before-storing", Breaks: "A frame is sent before it is stored, and a crash comes between.",
+		Name: "host-sends-before-storing", Breaks: "A frame is sent before it is stored, and the node crashes in between.",
 		Edits: []Edit{{hostGo, `	if c != nil && c.Stage == 0 {
 		r.crash(`, `	if c != nil && c.Stage == 0 {
 		if m := r.admit(r.sign(r.domain, p.seat, rd.Votes).Encode(), p.idx, r.identity(p)); m != nil {

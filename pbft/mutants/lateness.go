@@ -3,21 +3,21 @@ package main
 // lateness leaves late replicas behind, or lets them take a false certificate.
 var lateness = []Mutant{
 	{
-		Name: "decided-does-not-answer", Breaks: "A decided replica does not answer those who still vote.",
+		Name: "decided-does-not-answer", Breaks: "A replica that has decided does not answer replicas that still vote.",
 		Edits: []Edit{{engineGo, `	if e.cert != nil {
 		e.answer(v.frame.signer)
 	}
 `, ``}},
 	},
 	{
-		Name: "decided-does-not-listen", Breaks: "A decided replica drops unverified what those who still vote send, and so does not answer.",
+		Name: "decided-does-not-listen", Breaks: "A replica that has decided drops later votes unverified, and so does not answer them.",
 		Edits: []Edit{{engineGo, `	if e.cert != nil && e.mayAnswer(f.signer) {
 		return true
 	}
 `, ``}},
 	},
 	{
-		Name: "decided-clock-stands", Breaks: "A decided replica's clock stands still, so the time to answer never comes.",
+		Name: "decided-clock-stands", Breaks: "A replica's clock stops once it has decided, so its answers never become due.",
 		Edits: []Edit{{viewsGo, `	e.now++
 	if e.cert != nil || e.self == Observer {
 		return
@@ -57,7 +57,7 @@ var lateness = []Mutant{
 		},
 	},
 	{
-		Name: "certificate-of-another-digest", Breaks: "The offline verifier does not compare the digest with the one that is asked about.",
+		Name: "certificate-of-another-digest", Breaks: "The offline verifier does not compare the certificate's digest with the expected one.",
 		Edits: []Edit{{certificateGo, `	if cert.Digest != digest {`, `	if cert.Digest.IsZero() {`}},
 	},
 }

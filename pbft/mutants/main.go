@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -36,7 +37,7 @@ func main() {
 	flag.BoolVar(&o.quick, "quick", false, "one base seed and a small budget: any detector may catch, none has to be the simulation")
 	flag.BoolVar(&o.json, "json", false, "print JSON, one mutant a line, instead of the table")
 	flag.StringVar(&o.write, "write", "", "write the table to this file, relative to the module")
-	flag.StringVar(&o.use, "detectors", "", "use only these, separated by commas: sim, rules, model, driver")
+	flag.StringVar(&o.use, "detectors", "", "use only these, separated by commas: sim, rules, model, driver, log, views")
 	flag.IntVar(&o.parallel, "parallel", 2, "mutants tried at a time")
 	flag.StringVar(&o.part, "part", "1/1", "of the mutants, counted by turns, the k-th of n parts: k/n")
 	flag.BoolVar(&o.quotes, "quotes", false, "only check that every text of the source that a mutant quotes stands there once")
@@ -93,8 +94,8 @@ func (o *options) prepare() (*runner, []Mutant, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if o.write != "" && (o.pattern != "" || o.use != "" || o.quick || o.part != "1/1") {
-		return nil, nil, fmt.Errorf("-write is for the whole table: not with -run, -part, -detectors or -quick")
+	if o.write != "" && (o.use != "" || o.quick) {
+		return nil, nil, fmt.Errorf("-write needs the full effort: not with -detectors or -quick")
 	}
 	mutants, err := mutate.Part(Mutants(), o.part)
 	if err != nil {
@@ -146,5 +147,10 @@ func (o *options) report(r *runner, results []Result) error {
 	if o.write == "" {
 		return nil
 	}
-	return os.WriteFile(r.root+"/"+o.write, []byte(markdown(results, o.budget)), 0o644)
+	name := filepath.Join(r.root, o.write)
+	before, err := os.ReadFile(name)
+	if err != nil && !os.IsNotExist(err) {
+		return err
+	}
+	return os.WriteFile(name, []byte(markdown(withEarlier(results, string(before)), o.budget)+elsewhere), 0o644)
 }

@@ -65,10 +65,11 @@ var themes = []theme{
 	{"Buffers", buffers},
 	{"Timers and repetition", timers},
 	{"Late replicas and certificates", lateness},
-	{"Guilt", guilt},
+	{"Equivocation", guilt},
 	{"The caller's duties, in the simulation's hosts", hosts},
 	{"The caller's duties, in package bftpath", drivers},
 	{"The attested log", attested},
+	{"Resets, handovers and recovery", resets},
 }
 
 // Mutants are all mutants, by theme.
@@ -85,8 +86,16 @@ func (m *Mutant) ofDriver() bool {
 	return slices.ContainsFunc(m.Edits, func(e Edit) bool { return strings.HasPrefix(e.File, "bftpath/") })
 }
 
-// ofLog reports whether a mutant is of the attested log.
-func (m *Mutant) ofLog() bool { return strings.HasPrefix(m.Name, "attest-") }
+// protocol is the simulation that plays a mutant, as deliberd sim names it.
+func (m *Mutant) protocol() string {
+	switch prefix, _, _ := strings.Cut(m.Name, "-"); prefix {
+	case "attest":
+		return "finality"
+	case "views":
+		return "views"
+	}
+	return "pbft"
+}
 
 // apply is the mutated text of each file that the mutant touches. It errs with
 // [staleQuotes] when the source has changed under its edits.

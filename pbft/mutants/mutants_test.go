@@ -148,7 +148,7 @@ func TestTheTableShowsWhatBecameOfAMutant(t *testing.T) {
 		{Mutant: quorums[2].Name, Breaks: "C."},
 	}, Budget{BaseSeeds: 5})
 	for _, want := range []string{
-		"3 mutants: 1 found by sim, 1 found by rules, 0 found by model, 0 found by driver, 0 found by log, 1 survived.",
+		"3 mutants: 1 found by sim, 1 found by rules, 0 found by model, 0 found by driver, 0 found by log, 0 found by views, 1 survived.",
 		"| `quorum-2f` | A. | sim: agreement | 12 |",
 		"| `quorum-2f+1` | B. | rules: TestX (unit tests only: so) | – |",
 		"| `quorum-f+1` | C. | **survived** | – |",
@@ -156,6 +156,21 @@ func TestTheTableShowsWhatBecameOfAMutant(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("the table lacks %q:\n%s", want, got)
 		}
+	}
+}
+
+func TestRowsOfMutantsThatWereNotTriedAreKept(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile(filepath.Join(root(t), "docs/mutants.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if markdown(withEarlier(nil, string(text)), Budget{BaseSeeds: 5})+elsewhere != string(text) {
+		t.Error("docs/mutants.md changes when it is read and written again")
+	}
+	again := withEarlier([]Result{{Mutant: quorums[0].Name}}, string(text))
+	if len(again) != len(Mutants()) || strings.Count(markdown(again, Budget{}), "**survived**") != 1 {
+		t.Error("a new result does not replace the earlier one")
 	}
 }
 

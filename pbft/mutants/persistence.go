@@ -13,7 +13,7 @@ var persistence = []Mutant{
 		},
 	},
 	{
-		Name: "oldest-lock-restored", Breaks: "A restarted replica takes up the first certificate that it stored.",
+		Name: "oldest-lock-restored", Breaks: "A restarted replica restores the first certificate that it stored.",
 		Edits: []Edit{
 			{viewsGo, `		if e.locked == nil || p.View > e.locked.View {
 			e.locked = p`, `		if e.locked == nil {
@@ -36,7 +36,7 @@ var persistence = []Mutant{
 	// A commit`}},
 	},
 	{
-		Name: "only-last-frame-restored", Breaks: "A restarted replica takes up only the last frame that it stored.",
+		Name: "only-last-frame-restored", Breaks: "A restarted replica restores only the last frame that it stored.",
 		Edits: []Edit{
 			{viewsGo, `e.committee.VerifyAll(r.Frames)`, `e.committee.VerifyAll(r.Frames[max(len(r.Frames), 1)-1:])`},
 		},
@@ -50,7 +50,7 @@ var persistence = []Mutant{
 			}`}},
 	},
 	{
-		Name: "certificate-not-stored", Breaks: "A commit is handed out without the prepared certificate behind it.",
+		Name: "certificate-not-stored", Breaks: "A commit is released for sending without its prepared certificate being stored.",
 		Edits: []Edit{{viewsGo, `	e.ready.Prepared = e.locked
 `, ``}},
 	},
@@ -61,12 +61,12 @@ var persistence = []Mutant{
 		r.Votes`}},
 	},
 	{
-		Name: "votes-behind-a-write-lost", Breaks: "Votes that come up while others are being stored are dropped.",
+		Name: "votes-behind-a-write-lost", Breaks: "Votes that arise while others are being stored are dropped.",
 		Edits: []Edit{{engineGo, `		e.ready.Votes, e.ready.Prepared = r.Votes, r.Prepared
 		r.Votes`, `		r.Votes`}},
 	},
 	{
-		Name: "votes-overtake-a-write", Breaks: "More votes are handed out before the earlier ones are stored.",
+		Name: "votes-overtake-a-write", Breaks: "Further votes are released before the earlier ones are stored.",
 		Edits: []Edit{
 			{engineGo, `	if len(e.handed) > 0 {
 		e.ready.Votes, e.ready.Prepared = r.Votes, r.Prepared
@@ -78,21 +78,21 @@ var persistence = []Mutant{
 		},
 	},
 	{
-		Name: "advance-believes", Breaks: "Advance does not ask whether every vote was stored.",
+		Name: "advance-believes", Breaks: "Advance does not check that every vote was stored.",
 		Edits: []Edit{{engineGo, `	for _, v := range handed {
 		if !e.own[v.slot()].stored {`, `	for _, v := range handed {
 		if len(stored) > 0 && !e.own[v.slot()].stored {`}},
 		Unseen: "it catches a driver that does not store",
 	},
 	{
-		Name: "contradicting-frames-restored", Breaks: "Stored frames that contradict each other are taken up.",
+		Name: "contradicting-frames-restored", Breaks: "Stored frames that contradict each other are restored.",
 		Edits: []Edit{{viewsGo, `		if vote.refused != nil || ok && !mine.same(vote.Vote) {`, `		if vote.refused != nil {`},
 			{viewsGo, `		mine, ok := e.own[vote.slot()]
 		if vote.refused`, `		if vote.refused`}},
 		Unseen: "an honest replica stores no such frames",
 	},
 	{
-		Name: "stored-decision-unchecked", Breaks: "A stored decision is taken up without verifying it.",
+		Name: "stored-decision-unchecked", Breaks: "A stored decision is restored without being verified.",
 		Edits: []Edit{{viewsGo, `		if err := r.Certificate.verify(e.committee, e.instance); err != nil {
 			return machine.Refuse(CodeCorrupt, "", "the stored certificate: %v", err)
 		}

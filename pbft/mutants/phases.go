@@ -20,38 +20,38 @@ var phases = []Mutant{
 `}},
 	},
 	{
-		Name: "second-vote-in-a-slot", Breaks: "A replica votes again in a slot when the value it would vote for has changed.",
+		Name: "second-vote-in-a-slot", Breaks: "A replica votes again in a slot if its preferred value has changed.",
 		Edits: []Edit{{viewsGo, `	if _, done := e.own[v.slot()]; done {
 		return false`, `	if mine, done := e.own[v.slot()]; done && mine.same(v) {
 		return false`}},
 	},
 	{
-		Name: "invalid-value-prepared", Breaks: "A replica prepares whatever the primary names.",
+		Name: "invalid-value-prepared", Breaks: "A replica prepares any value that the primary proposes.",
 		Edits: []Edit{{viewsGo, `	if e.valid(value) {`, `	if !value.IsZero() {`}},
 	},
 	{
-		Name: "invalid-value-committed", Breaks: "A replica commits to what a quorum prepared without asking whether it is right.",
+		Name: "invalid-value-committed", Breaks: "A replica commits a value that a quorum prepared without validating it.",
 		Edits:  []Edit{{viewsGo, `if proofs == nil || !e.valid(digest) {`, `if proofs == nil {`}},
-		Unseen: "a quorum that prepares a wrong value has f+1 liars in it",
+		Unseen: "a quorum that prepares a wrong value includes f+1 Byzantine voters",
 	},
 	{
-		Name: "invalid-value-reproposed", Breaks: "A primary re-proposes what was prepared without asking whether it is right.",
+		Name: "invalid-value-reproposed", Breaks: "A primary re-proposes a prepared value without validating it.",
 		Edits: []Edit{
 			{viewsGo, `	if e.valid(v.Digest) {`, `	if !v.Digest.IsZero() {`},
 			{viewsGo, ` || c.vote.prepared != nil && !e.valid(c.vote.Digest) {`, ` {`},
 		},
-		Unseen: "a quorum that prepares a wrong value has f+1 liars in it",
+		Unseen: "a quorum that prepares a wrong value includes f+1 Byzantine voters",
 	},
 	{
-		Name: "invalid-value-decided", Breaks: "A replica that knows the right value takes a certificate of another.",
+		Name: "invalid-value-decided", Breaks: "A replica that knows the valid value accepts a certificate for another.",
 		Edits: []Edit{{engineGo, `	if !e.cfg.Expected.IsZero() && cert.Digest != e.cfg.Expected {
 		return machine.Refuse(CodeUnexpected, "compare this node's state with its peers'", "%s is certified, this replica expected %s", cert.Digest, e.cfg.Expected)
 	}
 `, ``}},
-		Unseen: "a certificate of a wrong value has f+1 liars in it",
+		Unseen: "a certificate of a wrong value includes f+1 Byzantine voters",
 	},
 	{
-		Name: "anybody-pre-prepares", Breaks: "A pre-prepare counts whoever sent it.",
+		Name: "anybody-pre-prepares", Breaks: "A pre-prepare is accepted from any sender.",
 		Edits: []Edit{
 			{engineGo, `	if (v.Phase == PrePrepare) != (from == primary) && (v.Phase == PrePrepare || v.Phase == Prepare) {`,
 				`	if v.Phase == Prepare && from == primary {`},
@@ -125,7 +125,7 @@ var phases = []Mutant{
 		},
 	},
 	{
-		Name: "observer-votes", Breaks: "A replica without a seat votes.",
+		Name: "observer-votes", Breaks: "A replica that is not in the committee votes.",
 		Edits: []Edit{{viewsGo, `	if e.cert != nil || e.self == Observer {
 		return err
 	}
@@ -135,7 +135,7 @@ var phases = []Mutant{
 	e.follow()`}},
 	},
 	{
-		Name: "primary-never-rotates", Breaks: "The first view's primary is every view's.",
+		Name: "primary-never-rotates", Breaks: "The primary of the first view is the primary of every view.",
 		Edits: []Edit{{committeeGo, `(binary.BigEndian.Uint64(key[:8])%n + view%n) % n`, `binary.BigEndian.Uint64(key[:8]) % n`}},
 	},
 	{
@@ -146,7 +146,7 @@ var phases = []Mutant{
 	e.cert, e.armed`, `	e.cert, e.armed`}},
 	},
 	{
-		Name: "decided-casts-on", Breaks: "A decided replica goes on to vote when what it had stored comes back.",
+		Name: "decided-casts-on", Breaks: "A replica that has decided still sends a vote once its write completes.",
 		Edits: []Edit{{viewsGo, `	err := e.tryDecide()
 	if e.cert != nil || e.self == Observer {`, `	err := e.tryDecide()
 	if e.self == Observer {`}},

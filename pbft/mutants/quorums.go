@@ -7,7 +7,7 @@ var quorums = []Mutant{
 		Edits: []Edit{{quorumGo, `func Q(n int) int { return (n + F(n) + 2) / 2 }`, `func Q(n int) int { return max(1, 2*F(n)) }`}},
 	},
 	{
-		Name: "quorum-2f+1", Breaks: "A quorum is 2f+1 voters, which two quorums of five share only one of.",
+		Name: "quorum-2f+1", Breaks: "A quorum is 2f+1 voters, so with five voters two quorums may share only one.",
 		Edits: []Edit{{quorumGo, `func Q(n int) int { return (n + F(n) + 2) / 2 }`, `func Q(n int) int { return 2*F(n) + 1 }`}},
 	},
 	{
@@ -19,11 +19,11 @@ var quorums = []Mutant{
 		Edits: []Edit{{quorumGo, `(n + F(n) + 2) / 2`, `(n + F(n) + 1) / 2`}},
 	},
 	{
-		Name: "quorum-all", Breaks: "A quorum is everybody, so one silent member stops the committee.",
+		Name: "quorum-all", Breaks: "A quorum is all voters, so one silent member stops the committee.",
 		Edits: []Edit{{quorumGo, `func Q(n int) int { return (n + F(n) + 2) / 2 }`, `func Q(n int) int { return n }`}},
 	},
 	{
-		Name: "f-rounded-up", Breaks: "f is n/3, one too many when 3 divides n: the honest are no quorum then.",
+		Name: "f-rounded-up", Breaks: "f is n/3, one too many when 3 divides n, so the honest voters are not a quorum.",
 		Edits: []Edit{{quorumGo, `return (n - 1) / 3`, `return n / 3`}},
 	},
 	{
@@ -65,7 +65,7 @@ var quorums = []Mutant{
 				count++`}},
 	},
 	{
-		Name: "quorum-search-ends-early", Breaks: "The search for a quorum misses the one that begins with the last possible member.",
+		Name: "quorum-search-ends-early", Breaks: "The search for a quorum misses one that begins with the last possible member.",
 		Edits: []Edit{{tallyGo, `first <= n-q; first++`, `first < n-q; first++`}},
 	},
 	{
@@ -103,7 +103,7 @@ var quorums = []Mutant{
 `}},
 	},
 	{
-		Name: "commits-across-views", Breaks: "A member's commit of any view counts for the view that is looked at.",
+		Name: "commits-across-views", Breaks: "A member's commit from any view counts for the view being checked.",
 		Edits: []Edit{{viewsGo, `e.quorumFor(func(m int) *cast { return e.votes[m].find(slot{view, Commit}) })`, `e.quorumFor(func(m int) *cast {
 			if list := e.votes[m].of[Commit]; len(list) > 0 {
 				return &list[len(list)-1]

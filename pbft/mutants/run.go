@@ -84,7 +84,7 @@ func (r *runner) detect(ctx context.Context, m *Mutant, budget Budget, played *i
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	b := &bench{root: r.root, dir: dir, budget: budget, ofLog: m.ofLog()}
+	b := &bench{root: r.root, dir: dir, budget: budget, protocol: m.protocol()}
 	if b.overlay, err = m.overlay(r.root, dir); err != nil {
 		return nil, err
 	}
@@ -120,22 +120,31 @@ func (m *Mutant) order(use []detector) []detector {
 // concerns reports whether a detector can show the mutant.
 func (m *Mutant) concerns(detector string) bool {
 	switch {
-	case m.ofLog():
-		return detector == "sim" || detector == "log"
-	case len(m.Edits) == 0: // the control
-		return detector != "log"
+	case detector == "log":
+		return m.protocol() == "finality"
+	case detector == "views":
+		return m.protocol() == "views"
+	case m.protocol() != "pbft":
+		return detector == "sim"
 	}
-	return m.ofDriver() == (detector == "driver") && detector != "log"
+	return len(m.Edits) == 0 || m.ofDriver() == (detector == "driver") // the control has no edits
 }
 
-// control tries the unmutated engine as hard as the slowest catch was, and
-// errs when it is caught.
+// control tries each unmutated engine as hard as the slowest catch of its mutants was,
+// and errs when it is caught.
 func (r *runner) control(ctx context.Context, results []Result) error {
-	slowest := slices.MaxFunc(results, func(a, b Result) int { return cmp.Compare(a.Slowest, b.Slowest) }).Slowest
-	budget := r.budget
-	budget.Schedules = max(slowest, 100)
-	for _, name := range []string{"control", "attest-control"} {
-		control := r.try(ctx, &Mutant{Name: name}, budget)
+	for _, name := range []string{"control", "attest-control", "views-control"} {
+		unmutated, budget := &Mutant{Name: name}, r.budget
+		budget.Schedules = 0
+		for _, res := range results {
+			if (&Mutant{Name: res.Mutant}).protocol() == unmutated.protocol() {
+				budget.Schedules = max(budget.Schedules, res.Slowest, 100)
+			}
+		}
+		if budget.Schedules == 0 {
+			continue
+		}
+		control := r.try(ctx, unmutated, budget)
 		if control.Err != "" {
 			return errors.New(control.Err)
 		}
@@ -148,7 +157,7 @@ func (r *runner) control(ctx context.Context, results []Result) error {
 
 // available are the detectors whose packages exist.
 func available(root string) (out []detector) {
-	folder := map[string]string{"sim": "pbft/mutants/probe", "rules": "pbft", "model": "pbft/model", "driver": "bftpath", "log": "attest"}
+	folder := map[string]string{"sim": "pbft/mutants/probe", "rules": "pbft", "model": "pbft/model", "driver": "bftpath", "log": "attest", "views": "internal/views"}
 	for _, d := range detectors {
 		if _, err := os.Stat(filepath.Join(root, folder[d.name])); err == nil {
 			out = append(out, d)

@@ -19,15 +19,15 @@ var timers = []Mutant{
 		Edits: []Edit{{viewsGo, `e.reached(e.view) < e.committee.q {`, `e.reached(e.view) < e.committee.N() {`}},
 	},
 	{
-		Name: "timer-restarted-by-messages", Breaks: "Whatever arrives starts the view's timer anew.",
+		Name: "timer-restarted-by-messages", Breaks: "Every message restarts the view's timer.",
 		Edits: []Edit{{viewsGo, `	if e.armed || e.self == Observer || e.cert != nil {`, `	if e.self == Observer || e.cert != nil {`}},
 	},
 	{
-		Name: "timer-not-doubled", Breaks: "Every view gets the first view's time.",
+		Name: "timer-not-doubled", Breaks: "Every view has the timeout of the first view.",
 		Edits: []Edit{{viewsGo, `e.cfg.Timeout << min(e.view, uint64(e.cfg.Doubling))`, `e.cfg.Timeout`}},
 	},
 	{
-		Name: "timer-doubled-without-end", Breaks: "The time of a view doubles without end.",
+		Name: "timer-doubled-without-end", Breaks: "The timeout of a view doubles without limit.",
 		Edits:  []Edit{{viewsGo, `e.cfg.Timeout << min(e.view, uint64(e.cfg.Doubling))`, `e.cfg.Timeout << e.view`}},
 		Unseen: "it takes more views than a schedule has",
 	},
@@ -38,7 +38,7 @@ var timers = []Mutant{
 `}},
 	},
 	{
-		Name: "timer-runs-after-decision", Breaks: "A decided replica goes on to change views.",
+		Name: "timer-runs-after-decision", Breaks: "A replica that has decided continues to change views.",
 		Edits: []Edit{
 			{viewsGo, `	e.now++
 	if e.cert != nil || e.self == Observer {`, `	e.now++
@@ -47,32 +47,32 @@ var timers = []Mutant{
 		},
 	},
 	{
-		Name: "nothing-sent-again", Breaks: "Nothing is sent again.",
+		Name: "nothing-sent-again", Breaks: "Nothing is resent.",
 		Edits: []Edit{{viewsGo, `		e.ready.Resend = append(e.ready.Resend[:0:0], e.sent...)
 `, ``}},
 	},
 	{
-		Name: "sent-again-once", Breaks: "Votes are sent again only once.",
+		Name: "sent-again-once", Breaks: "Votes are resent only once.",
 		Edits: []Edit{{viewsGo, `	if e.resendIn--; e.resendIn <= 0 {
 		e.resendIn = e.cfg.Resend
 `, `	if e.resendIn--; e.resendIn == 0 {
 `}},
 	},
 	{
-		Name: "view-changes-not-sent-again", Breaks: "View changes are not sent again.",
+		Name: "view-changes-not-sent-again", Breaks: "View changes are not resent.",
 		Edits: []Edit{{viewsGo, `vote.View == e.view
 `, `vote.View == e.view && vote.Phase != ViewChange
 `}},
 	},
 	{
-		Name: "commits-not-sent-again", Breaks: "Commits are not sent again.",
+		Name: "commits-not-sent-again", Breaks: "Commits are not resent.",
 		Edits: []Edit{{viewsGo, `vote.View == e.view
 `, `vote.View == e.view && vote.Phase != Commit
 `}},
 		Unseen: "a later view makes up for what one view loses",
 	},
 	{
-		Name: "latest-frame-sent-again", Breaks: "Only the latest frame of a view is sent again.",
+		Name: "latest-frame-sent-again", Breaks: "Only the latest frame of a view is resent.",
 		Edits:  []Edit{{viewsGo, `		e.sent = append(e.sent, v.frame)`, `		e.sent = []*Frame{v.frame}`}},
 		Unseen: "a later view makes up for what one view loses",
 	},

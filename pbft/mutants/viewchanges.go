@@ -50,7 +50,7 @@ var viewChanges = []Mutant{
 		if c.Prepared > 0 &&`}},
 	},
 	{
-		Name: "free-unless-f+1-claim", Breaks: "A new view is free to choose unless f+1 of its view changes claim the value: one certificate is not believed.",
+		Name: "free-unless-f+1-claim", Breaks: "A new view is free to choose unless f+1 of its view changes claim the value, so a single certificate is ignored.",
 		Edits: []Edit{{newviewGo, `	return best, best >= 0
 `, `	same := 0
 	for _, c := range claims {
@@ -69,7 +69,7 @@ var viewChanges = []Mutant{
 `, ``}},
 	},
 	{
-		Name: "nobody-demands-highest", Breaks: "Neither does the primary of a new view re-propose what was prepared, nor do the others demand it.",
+		Name: "nobody-demands-highest", Breaks: "The primary of a new view does not re-propose the prepared value, and the replicas do not require it.",
 		Edits: []Edit{
 			{viewsGo, `		if nv.Highest != nil {
 			v.Digest = nv.Highest.Digest
@@ -121,7 +121,7 @@ var viewChanges = []Mutant{
 		Edits: []Edit{{newviewGo, `	if len(nv.Claims) != c.q {`, `	if len(nv.Claims) <= c.f {`}},
 	},
 	{
-		Name: "new-view-opened-early", Breaks: "The primary opens its view one view change short of a quorum, which nobody accepts.",
+		Name: "new-view-opened-early", Breaks: "The primary opens its view one view change short of a quorum, so no replica accepts it.",
 		Edits: []Edit{{viewsGo, `	if len(nv.Claims) < e.committee.q {
 		return nil
 	}`, `	if len(nv.Claims) < e.committee.q-1 {
@@ -129,7 +129,7 @@ var viewChanges = []Mutant{
 	}`}},
 	},
 	{
-		Name: "new-view-repeated-signers", Breaks: "One view change may stand for several in a new view.",
+		Name: "new-view-repeated-signers", Breaks: "One view change may count several times in a new view.",
 		Edits: []Edit{{newviewGo, `if claim.Proof.Signer <= last {`, `if claim.Proof.Signer < last {`}},
 	},
 	{
@@ -145,7 +145,7 @@ var viewChanges = []Mutant{
 		Edits: []Edit{{frameGo, `			votes[i].newView, votes[i].refused = c.newView(f.domain, v)`, `			votes[i].newView, _ = c.newView(f.domain, v)`}},
 	},
 	{
-		Name: "claim-unverified", Breaks: "The certificate of a view change is not verified, so an honest primary quotes a liar's.",
+		Name: "claim-unverified", Breaks: "The certificate of a view change is not verified, so an honest primary quotes a forged one.",
 		Edits: []Edit{{newviewGo, `	return p, p.verify(c, d, v.Key)`, `	return p, nil`}},
 	},
 	{
@@ -153,7 +153,7 @@ var viewChanges = []Mutant{
 		Edits: []Edit{{newviewGo, `p.View+1 != v.Prepared || p.Digest != v.Digest`, `p.Digest != v.Digest`}},
 	},
 	{
-		Name: "claims-certificate-misaligned", Breaks: "The primary looks the highest claim's certificate up in a list that has certificates only of those who claim.",
+		Name: "claims-certificate-misaligned", Breaks: "The primary looks up the highest claim's certificate by index, in a list that omits members without a claim.",
 		Edits: []Edit{{viewsGo, `		certs = append(certs, c.vote.prepared)
 `, `		if c.vote.prepared != nil {
 			certs = append(certs, c.vote.prepared)
@@ -170,9 +170,9 @@ var viewChanges = []Mutant{
 `}},
 	},
 	{
-		Name: "wrong-claims-quoted", Breaks: "The primary quotes view changes that claim what it may not vote for, and then proposes nothing.",
+		Name: "wrong-claims-quoted", Breaks: "The primary quotes view changes that claim an invalid value, and then proposes nothing.",
 		Edits:  []Edit{{viewsGo, ` || c.vote.prepared != nil && !e.valid(c.vote.Digest) {`, ` {`}},
-		Unseen: "a quorum that prepares a wrong value has f+1 liars in it",
+		Unseen: "a quorum that prepares a wrong value includes f+1 Byzantine voters",
 	},
 	{
 		Name: "follows-one-liar", Breaks: "A replica follows a single member into a later view.",
@@ -181,36 +181,36 @@ var viewChanges = []Mutant{
 	{
 		Name: "joins-a-quorum-only", Breaks: "A replica joins a later view only when a quorum has reached it.",
 		Edits:  []Edit{{tallyGo, `e.reached(v) > e.committee.f {`, `e.reached(v) >= e.committee.q {`}},
-		Unseen: "the timers bring the late along, only later",
+		Unseen: "the timers also advance a late replica, only more slowly",
 	},
 	{
-		Name: "never-joins", Breaks: "A replica never joins a later view, it waits for its own timer.",
+		Name: "never-joins", Breaks: "A replica never joins a later view before its own timer expires.",
 		Edits: []Edit{{viewsGo, `	if view := e.joinable(); view > 0 {
 		e.enter(view)
 	}
 `, ``}},
-		Unseen: "the timers bring the late along, only later",
+		Unseen: "the timers also advance a late replica, only more slowly",
 	},
 	{
-		Name: "never-follows", Breaks: "A new view that proves itself takes nobody along.",
+		Name: "never-follows", Breaks: "A valid new-view message does not move a replica to that view.",
 		Edits: []Edit{{viewsGo, `	e.follow()
 	if view`, `	if view`}},
-		Unseen: "f+1 members bring the late along as well",
+		Unseen: "messages from f+1 members also advance a late replica",
 	},
 	{
-		Name: "follows-to-invalid-values", Breaks: "A replica enters a later view by a new view whose value it may not vote for.",
+		Name: "follows-to-invalid-values", Breaks: "A replica enters a later view through a new-view message with an invalid value.",
 		Edits:  []Edit{{viewsGo, `c.vote.View > e.view && e.valid(c.vote.Digest) {`, `c.vote.View > e.view {`}},
 		Unseen: "entering a view is safe, and the view is left again by its timer",
 	},
 	{
-		Name: "new-view-shows-nobody", Breaks: "The members that a new view quotes are not taken to have reached it.",
+		Name: "new-view-shows-nobody", Breaks: "The members that a new view quotes are not counted as having reached it.",
 		Edits: []Edit{{engineGo, `			b.highest = max(b.highest, c.vote.View)
 `, `			_ = b
 `}},
 		Unseen: "their own votes show it a little later",
 	},
 	{
-		Name: "claims-of-unopened-views", Breaks: "A new view may quote a claim of what was prepared in that very view.",
+		Name: "claims-of-unopened-views", Breaks: "A new view may quote a claim that a value was prepared in that same view.",
 		Edits:  []Edit{{newviewGo, ` || claim.Prepared > v.View {`, ` {`}},
 		Unseen: "nothing can be prepared there before it is opened, so no certificate backs such a claim",
 	},

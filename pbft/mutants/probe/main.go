@@ -13,6 +13,7 @@ import (
 	"time"
 
 	attested "github.com/deliberd/deliberd/attest/sim"
+	viewed "github.com/deliberd/deliberd/internal/views/sim"
 	"github.com/deliberd/deliberd/pbft/sim"
 	"github.com/deliberd/deliberd/pbft/sim/campaign"
 )
@@ -43,12 +44,15 @@ func main() {
 	base := flag.Int64("base-seed", 0, "first seed")
 	budget := flag.Int("budget", 200_000, "schedules at most")
 	limit := flag.Duration("time", 10*time.Minute, "time at most")
-	finality := flag.Bool("finality", false, "play voters who attest the log")
+	protocol := flag.String("protocol", "pbft", "what to play: pbft, finality or views")
 	flag.Parse()
 	p := &probe{since: time.Now()}
 	go p.watch()
 	sizes, player := sim.Sizes(), campaign.PBFT
-	if *finality {
+	switch *protocol {
+	case "views":
+		sizes, player = viewed.Sizes(), func(int, bool) campaign.Player { return viewed.NewPlayer() }
+	case "finality":
 		sizes, player = attested.Sizes(), func(n int, _ bool) campaign.Player { return attested.NewPlayer(n) }
 	}
 	p.play(sizes, player, *base, *budget, time.Now().Add(*limit))

@@ -1,0 +1,62 @@
+// Package roster holds what the machines share about changes of the operators. Membership
+// has a change approved and logs it; the registry and Deliberatic react to that event.
+package roster
+
+import "github.com/deliberd/deliberd/machine"
+
+// Since is the state-machine version from which the operators can change.
+const Since = 2
+
+// Add is the body of membership.add_operator and the data of membership.operator_added.
+type Add struct {
+	ID   string `json:"id" is:"principal" doc:"The new operator's id; never freed."`
+	Name string `json:"name,omitempty" is:"line" minLength:"1" maxLength:"128" doc:"Display name."`
+	Key  string `json:"key" is:"key" doc:"x of its Ed25519 public key."`
+}
+
+// Retire is the body of membership.retire_operator and the data of membership.operator_retired.
+type Retire struct {
+	ID        string `json:"id" is:"principal"`
+	Successor string `json:"successor,omitempty" is:"principal" doc:"Operator that takes over its agents and humans, and must approve. Without one they are revoked."`
+}
+
+// Rekey is the body of membership.rekey_operator and the data of membership.operator_rekeyed.
+type Rekey struct {
+	ID  string `json:"id" is:"principal"`
+	Key string `json:"key" is:"key" doc:"x of its new Ed25519 public key."`
+}
+
+// Keys are an operator's current public keys.
+type Keys struct {
+	ID    string `json:"id"`
+	Key   string `json:"key" doc:"x of its primary key."`
+	Spare string `json:"spare,omitempty" doc:"x of its spare key."`
+}
+
+// Holds reports whether x is one of the keys.
+func (k Keys) Holds(x string) bool { return x != "" && (x == k.Key || x == k.Spare) }
+
+// Registry is the registry's state as membership reads it. A reaction cannot undo an event,
+// so the checks refuse beforehand what the registry could not follow.
+type Registry interface {
+	Keys(operator string) (Keys, error)
+	CheckAdd(Add) error
+	CheckRetire(Retire) error
+	CheckRekey(Rekey) error
+}
+
+// World is what the state machine's [machine.World] offers beyond that interface, which is frozen.
+type World interface {
+	// Registry is nil in a state machine that is assembled with another registry.
+	Registry() Registry
+	// Reserved reports whether a pending change would add an operator with this id.
+	Reserved(id string) (bool, error)
+}
+
+// RegistryOf is the registry behind a world; nil if the world has none.
+func RegistryOf(w machine.World) Registry {
+	if wider, ok := w.(World); ok {
+		return wider.Registry()
+	}
+	return nil
+}

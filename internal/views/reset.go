@@ -1,0 +1,311 @@
+package views
+
+import (
+	"slices"
+	"time"
+)
+
+// resetState is this node's part in ending the view.
+type resetState struct {
+	stop      uint64 // the generation that this node asks for; 0: none
+	ground    Ground
+	stopUntil time.Duration // a stop is not withdrawn earlier, so that all voters see the same stops
+	cause     Ground        // of the reset under way
+	joining   time.Duration // for how long f+1 voters have asked for a reset, with nothing attested
+	awaiting  time.Duration // for how long q voters have waited for the promised start
+	timed     uint64        // size of the log whose attestation is being timed; 0: none
+	timedAt   time.Duration
+}
+
+// resets reports whether this node takes part in resets. With f = 0 one stop would
+// outvote nobody's fault.
+func (m *Machine) resets() bool {
+	return !m.cfg.Passive && m.hasKey() && m.epoch.Voters.F() > 0 && !m.grounds.seen.Pinned
+}
+
+// tally is what the voters that are heard say.
+type tally struct {
+	heard, calm     int
+	stops, promises []uint64 // of each voter; a promise is a stop that never expires
+	grounds         [groundCount]int
+}
+
+func (m *Machine) tally() tally {
+	t := tally{stops: make([]uint64, len(m.peers)), promises: make([]uint64, len(m.peers))}
+	for i := range m.peers {
+		s := m.heard(i)
+		if s == nil {
+			continue
+		}
+		t.heard++
+		if !s.Busy && s.Attested >= m.marks[0] {
+			t.calm++
+		}
+		t.stops[i], t.promises[i] = max(s.Stop, s.Promised), s.Promised
+		if t.stops[i] > m.view.Generation {
+			t.grounds[s.Ground]++
+		}
+	}
+	return t
+}
+
+// ground is the one that most voters give.
+func (t *tally) ground() (most Ground) {
+	t.grounds[NoGround] = 0
+	for g, count := range t.grounds {
+		if count > 0 && count >= t.grounds[most] {
+			most = Ground(g)
+		}
+	}
+	return most
+}
+
+// watch runs the timers. Without a quorum no leader is to blame, and they begin anew; under
+// load they run slower, unless more than f voters have signed another log.
+func (m *Machine) watch(elapsed time.Duration) {
+	if !m.resets() {
+		m.grounds.timers = timers{}
+		return
+	}
+	t, v, counted := m.tally(), m.epoch.Voters, elapsed
+	if t.heard < v.Q() {
+		m.grounds.timers, m.joining, m.awaiting, m.timed = timers{}, 0, 0, 0
+		return
+	}
+	if (m.grounds.seen.Busy || t.calm < v.Q()) && m.diverged <= v.F() {
+		counted /= slowdown
+	}
+	promised := m.Promised()
+	if m.joining += counted; kthHighest(t.stops, v.F()+1) <= promised {
+		m.joining = 0
+	}
+	if promised == m.view.Generation {
+		m.timeAttestation()
+		m.grounds.pass(elapsed, counted, m.attested == nil || m.attested.View != m.view || m.last.Head.Size > m.attested.Head.Size)
+	} else if kthHighest(t.stops, v.Q()) >= promised {
+		m.awaiting += counted
+	}
+}
+
+// timeAttestation measures how long entries wait for their checkpoint. A leader that
+// starves f voters is needed for every quorum, and could sign as late as it likes. The
+// starved voters know of the entries by what f+1 others have seen.
+func (m *Machine) timeAttestation() {
+	attested := m.finalHead().Size
+	if m.timed > attested {
+		return
+	}
+	if m.timed > 0 && !m.grounds.seen.Busy {
+		m.grounds.judge(&m.grounds.late, m.now-m.timedAt)
+	}
+	sizes := make([]uint64, len(m.peers))
+	for i, p := range m.peers {
+		if seen := p.held[0]; seen != nil && seen.View == m.view {
+			sizes[i] = seen.Head.Size
+		}
+	}
+	if m.timed, m.timedAt = max(m.last.Head.Size, kthHighest(sizes, m.epoch.Voters.F()+1)), m.now; m.timed <= attested {
+		m.timed = 0
+	}
+}
+
+// wanted is the generation that this node has a reason to ask for now; 0: none.
+func (m *Machine) wanted(t *tally) (uint64, Ground) {
+	v, promised := m.epoch.Voters, m.Promised()
+	if m.joining >= m.cfg.Patience {
+		if joined := kthHighest(t.stops, v.F()+1); joined > promised {
+			return joined, t.ground()
+		}
+	}
+	if promised > m.view.Generation {
+		wait, coordinator := m.cfg.Patience/2, Coordinator(v, promised)
+		if m.heard(coordinator) == nil || v.Node(coordinator) == m.leader {
+			wait /= 2
+		}
+		if m.awaiting >= m.grounds.timeout(wait, v.F()) {
+			return promised + 1, m.cause
+		}
+		return 0, NoGround
+	}
+	switch ground := m.grounds.ground(v.F()); {
+	case m.left, // it cannot judge the leader any more
+		ground == Stall && m.diverged > 0,
+		m.diverged > v.F() && m.grounds.stalled >= m.grounds.timeout(m.cfg.Patience/4, v.F()): // an honest voter has another log
+		return promised + 1, Fork
+	case ground == NoGround:
+		return 0, NoGround
+	default:
+		return promised + 1, ground
+	}
+}
+
+// decide announces or withdraws this node's stop, and reports once q voters have stopped,
+// or f+1 have promised: one of those is honest, and has seen q stops.
+func (m *Machine) decide() {
+	if !m.resets() {
+		m.stop, m.ground = 0, NoGround
+		return
+	}
+	t, v := m.tally(), m.epoch.Voters
+	if stop, ground := m.wanted(&t); stop > m.stop {
+		m.stop, m.ground, m.stopUntil = stop, ground, m.now+2*m.interval()
+		m.announce()
+		t = m.tally()
+	} else if stop < m.stop && m.now >= m.stopUntil {
+		m.stop, m.ground = stop, ground
+	}
+	generation := max(kthHighest(t.stops, v.Q()), kthHighest(t.promises, v.F()+1))
+	if generation <= m.Promised() || generation == Closed || !m.vouched() {
+		return
+	}
+	if m.cause == NoGround {
+		m.cause = t.ground()
+	}
+	m.record(Journal{Report: NewReport(m.epoch, generation, m.top)})
+	m.grounds.fruitless++
+	m.joining, m.awaiting = 0, 0
+	m.announce()
+}
+
+// sendReport sends the stored report to its coordinator, until the start comes.
+func (m *Machine) sendReport() {
+	r := m.journal.Report
+	if !m.hasKey() || !m.stored(Journal{Report: r}) || r.View.Generation <= m.view.Generation {
+		return
+	}
+	if to := Coordinator(m.epoch.Voters, r.View.Generation); to != m.epoch.Self {
+		m.send(m.epoch.Voters.Node(to), Message{Report: r})
+		return
+	}
+	m.peers[m.epoch.Self].offered = r
+	m.coordinate(r.View.Generation)
+}
+
+// stepReport takes a report for a generation that this node coordinates.
+func (m *Machine) stepReport(r *Report) error {
+	generation := r.View.Generation
+	if generation <= m.view.Generation || generation == Closed || Coordinator(m.epoch.Voters, generation) != m.epoch.Self {
+		return nil
+	}
+	if err := r.Check(m.epoch.Voters, m.epoch.Opening); err != nil {
+		return err
+	}
+	m.holdReport(r)
+	if p := &m.peers[r.Voter]; p.offered == nil || generation > p.offered.View.Generation {
+		p.offered = r
+	}
+	m.coordinate(generation)
+	return nil
+}
+
+// holdReport remembers a verified report, to show it to its signer.
+func (m *Machine) holdReport(r *Report) {
+	if r.Voter == m.epoch.Self && m.journal.lacksReport(r) {
+		m.mute()
+	}
+	if p := &m.peers[r.Voter]; p.report == nil || r.View.Generation > p.report.View.Generation {
+		p.report = r
+	}
+}
+
+// coordinate starts a generation once q voters have reported for it. The coordinator
+// adopts its own start, so it signs no second one.
+func (m *Machine) coordinate(generation uint64) {
+	if !m.hasKey() || !m.vouched() || generation <= m.view.Generation || generation < max(m.Promised(), m.floor) {
+		return
+	}
+	var reports []Report
+	for _, p := range m.peers {
+		if p.offered != nil && p.offered.View.Generation == generation {
+			reports = append(reports, *p.offered)
+		}
+	}
+	if v := m.epoch.Voters; len(reports) >= v.Q() {
+		m.adopt(NewStart(v, reports[:v.Q()], m.epoch.Sign))
+	}
+}
+
+// stepStart adopts a valid start of a later generation, unless a still later one is known
+// to have attested something.
+func (m *Machine) stepStart(s *Start) error {
+	if s.View.Generation <= m.view.Generation || s.View.Generation < m.floor {
+		return nil
+	}
+	if err := s.Check(m.epoch.Voters, m.epoch.Opening); err != nil {
+		return err
+	}
+	if Coordinator(m.epoch.Voters, s.View.Generation) == m.epoch.Self {
+		m.mute() // this key signed it, and the journal does not know
+	}
+	for i := range s.Reports {
+		m.holdReport(&s.Reports[i])
+	}
+	m.adopt(s)
+	return nil
+}
+
+// adopt moves to the view of a start. The group begins once the start is stored.
+func (m *Machine) adopt(s *Start) {
+	v, cause, promised := m.epoch.Voters, m.cause, m.Promised()
+	if t := m.tally(); cause == NoGround {
+		cause = t.ground()
+	}
+	if s.View.Generation > promised {
+		m.grounds.fruitless++
+	}
+	if s.View.Generation >= promised {
+		m.resetState = resetState{}
+	}
+	m.leader = m.stoppedLeader()
+	m.ready.Reset = &Reset{View: s.View, Base: s.Base.Head, Ground: cause, Leader: m.leader}
+	m.record(Journal{Start: s})
+	m.top = higher(m.top, s.Certificate)
+	if m.grounds.seen.Alive || cause == Fork {
+		m.shun(m.leader)
+	} else if m.leader != "" && !slices.Contains(m.shunned, m.leader) {
+		m.shunned = append([]string{m.leader}, m.shunned...) // it may only have been unseated: it displaces nobody
+		m.shun("")
+	}
+	m.grounds.reset(cause, v.F())
+	m.leader = ""
+	m.open(s)
+	m.unbegun.First, m.unbegun.Shunned = m.candidate(Coordinator(v, s.View.Generation)), slices.Clone(m.shunned)
+	if m.lostTo(m.attested) {
+		m.abandon(m.attested)
+	}
+}
+
+// stoppedLeader is the one that most voters name, if more than f do; else the one that this
+// node knows. Voters that shun different leaders would split the next election.
+func (m *Machine) stoppedLeader() string {
+	v, named := m.epoch.Voters, make([]int, len(m.peers)+1)
+	for i := range m.peers {
+		if s := m.heard(i); s != nil && s.View == m.view && int(s.Leader) < len(named) {
+			named[s.Leader]++
+		}
+	}
+	if most := slices.Max(named[1:]); most > v.F() {
+		return v.Node(slices.Index(named[1:], most))
+	}
+	return m.leader
+}
+
+// shun notes a voter that should not lead. Only the last f are, so that an honest one can.
+func (m *Machine) shun(node string) {
+	if node != "" {
+		m.shunned = append(slices.DeleteFunc(m.shunned, func(s string) bool { return s == node }), node)
+	}
+	m.shunned = m.shunned[max(0, len(m.shunned)-m.epoch.Voters.F()):]
+}
+
+// candidate is the first voter from a place on that is not shunned, and not known to be away.
+func (m *Machine) candidate(from int) string {
+	v := m.epoch.Voters
+	for i := range v.N() {
+		at := (from + i) % v.N()
+		if away := m.peers[at].status != nil && m.now-m.peers[at].heardAt > m.hearing(); !away && !slices.Contains(m.shunned, v.Node(at)) {
+			return v.Node(at)
+		}
+	}
+	return ""
+}

@@ -9,6 +9,8 @@ type ArgueBody struct {
 	Text     string     `json:"text,omitempty" maxBytes:"65536" doc:"Reasons, as free text."`
 	Evidence []Evidence `json:"evidence,omitempty" maxItems:"64"`
 	Final    bool       `json:"final,omitempty" doc:"Also declare that you have nothing more to add in this phase."`
+
+	Probability *float64 `json:"probability,omitempty" minimum:"0" maximum:"1" doc:"Only when supporting a position: your probability that its answer is correct; scored later for calibration."`
 }
 
 // RelateBody adds an edge from an argument of one's own to any other: a
@@ -49,6 +51,9 @@ func (s *step) argue(body ArgueBody, kind ArgumentKind, rel Relation, event stri
 	if err := s.observed(body.Evidence); err != nil {
 		return Answer{}, err
 	}
+	if err := s.mayPredict(body, kind); err != nil {
+		return Answer{}, err
+	}
 	if err := s.edge(s.ID, body.Target, rel); err != nil {
 		return Answer{}, err
 	}
@@ -66,9 +71,26 @@ func (s *step) argue(body ArgueBody, kind ArgumentKind, rel Relation, event stri
 	return s.answer(s.ID)
 }
 
+// mayPredict refuses a probability that no outcome could score.
+func (s *step) mayPredict(body ArgueBody, kind ArgumentKind) error {
+	if body.Probability == nil {
+		return nil
+	}
+	target, err := s.present(body.Target)
+	switch {
+	case err != nil:
+		return err
+	case kind != SupportKind || target.Kind != PositionKind:
+		return machine.Refuse(machine.CodeMalformed, "leave probability out", "only a position, or the support of one, has a probability")
+	case s.round.Rules < sharedRules:
+		return machine.Refuse(CodeOldRules, "leave probability out", "round %s was opened under state-machine version 1, where supports have no probability", s.round.ID)
+	}
+	return nil
+}
+
 // record is the argument that a challenge or support makes.
 func (b ArgueBody) record(id, author string, kind ArgumentKind, at Stamp) *ArgumentRecord {
-	return &ArgumentRecord{Argument{ID: id, Kind: kind, Author: author, Target: b.Target, Evidence: b.Evidence, At: at}, Content{Text: b.Text}}
+	return &ArgumentRecord{Argument{ID: id, Kind: kind, Author: author, Target: b.Target, Evidence: b.Evidence, Probability: b.Probability, At: at}, Content{Text: b.Text}}
 }
 
 // edge checks the target of a new edge and notes that its author has made it.

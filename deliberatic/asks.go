@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/constitution"
+	"github.com/deliberd/deliberd/internal/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -20,6 +21,7 @@ type AskContext struct {
 	GapNano      *int64              `json:"gap_nano,omitempty"`
 	TauNano      int64               `json:"tau_nano,omitempty"`
 	Reason       string              `json:"reason,omitempty"` // why a human is asked
+	Forecast     *Forecast           `json:"forecast,omitempty"`
 	OwnArguments []string            `json:"own_arguments,omitempty"`
 }
 
@@ -88,10 +90,10 @@ func (s *step) asks() ([]machine.Ask, error) {
 	var out []machine.Ask
 	ask := func(what, kind string) error {
 		c, err := s.askContext(what)
-		out = append(out, machine.Ask{Ask: what, Kind: kind, Subject: s.round.ID, Title: s.round.Title, Deadline: s.state.Deadline, Context: c})
+		out = append(out, s.withCall(machine.Ask{Ask: what, Kind: kind, Subject: s.round.ID, Title: s.round.Title, Deadline: s.state.Deadline, Context: c}))
 		return err
 	}
-	in := p.ID != ""
+	in := p.ID != "" && m.Declined == ""
 	switch s.state.Phase {
 	case PhaseCollecting:
 		switch {
@@ -109,7 +111,7 @@ func (s *step) asks() ([]machine.Ask, error) {
 			err = ask("confirm", string(KindConfirm))
 		}
 	case PhaseFrozen:
-		if in && !s.speaksTo(m.Vote) && s.rule() == Supermajority {
+		if in && !s.speaksTo(m.Vote) && s.ratifies() {
 			err = ask("confirm", string(KindConfirm))
 		}
 	case PhasePrepare:
@@ -131,6 +133,16 @@ func (s *step) asks() ([]machine.Ask, error) {
 	return out, err
 }
 
+// withCall adds the tool call that the round decides, if any. The gate gives the review
+// the rule's whole timeout, and stops waiting that long after the round was opened.
+func (s *step) withCall(a machine.Ask) machine.Ask {
+	a.Call = toolcall.Row(s.round.Task, s.round.Opener)
+	if end := s.round.OpenedAt + machine.Stamp(s.round.Windows.Review); a.Call != nil && s.round.Windows.Review > 0 && machine.CompareDeadlines(end, a.Deadline) < 0 {
+		a.Deadline = end
+	}
+	return a
+}
+
 // askModerator asks the moderator once it may resolve.
 func (s *step) askModerator(m *Member, ask func(string, string) error) error {
 	acted := s.state.Acted
@@ -139,6 +151,9 @@ func (s *step) askModerator(m *Member, ask func(string, string) error) error {
 	}
 	if acted < s.round.Minimum || s.state.Positions == 0 {
 		return nil
+	}
+	if low, err := s.lowTurnout(); err != nil || low {
+		return err
 	}
 	who, err := s.moderator()
 	if err != nil || who != s.Actor {
@@ -162,7 +177,7 @@ func (s *step) askContext(what string) (*AskContext, error) {
 		}
 	}
 	if out := s.state.Outcome; out != nil {
-		c.Winner, c.OutcomeHash, c.GapNano = out.Winner, out.Hash, out.GapNano
+		c.Winner, c.OutcomeHash, c.GapNano, c.Forecast = out.Winner, out.Hash, out.GapNano, out.Forecast
 	}
 	args, err := s.arguments()
 	if err != nil {

@@ -40,6 +40,8 @@ const (
 	CodeJudgedEnough       = "judged_enough"        // the word of an operator's agents on them is used up for now: wait_ms
 	CodeNoVote             = "no_amendment_vote"    // nothing is voted on, or something else
 	CodeCooldown           = "amendment_cooldown"   // no vote begins yet: wait_ms
+	CodeAlreadyDeclined    = "already_declined"     // the participant has given its reason
+	CodeOldRules           = "old_rules"            // the round or the cluster follows state-machine version 1
 )
 
 func tooMany(what string, limit int) *machine.Refusal {

@@ -45,7 +45,7 @@ func (s *step) contest(why Why) error {
 		survivors = append(survivors, p.Position)
 	}
 	s.emit("deliberatic.prepared", Prepared{Round: s.round.ID, Why: why, Survivors: survivors, Outcome: s.brief(), Deadline: s.state.Deadline})
-	return nil
+	return s.advance() // all may have declined
 }
 
 // freeze fixes the outcome. From here the round ends by a certificate only;
@@ -162,7 +162,7 @@ func (s *step) certify(body CertifyBody) (Answer, error) {
 	}
 	s.state.Certificate = sum
 	s.emit("deliberatic.certified", CertifiedEvent{Round: s.round.ID, Certificate: *sum})
-	if s.rule() == Supermajority {
+	if s.ratifies() {
 		s.move(PhaseCertified, s.round.Windows.Confirm)
 		err = s.tally()
 	} else {

@@ -24,41 +24,6 @@ const (
 	ClosedWindow   = "window"
 )
 
-// Budget bounds the iterations of one run inside Apply, in edge updates: some
-// ten milliseconds. It is a protocol constant and part of every evidence chain.
-const Budget = 20_000_000
-
-// Graded is the GradedSemantics leaf of the evidence chain (§5.1): everything
-// the decision rests on. Numbers at 1e-9 are integers.
-type Graded struct {
-	Method       string           `json:"method"`
-	WeightMethod string           `json:"weight_method"`
-	GammaPlus    float64          `json:"gamma_plus"`
-	GammaMinus   float64          `json:"gamma_minus"`
-	EmptyWeight  float64          `json:"empty_weight"`
-	Budget       int64            `json:"budget"`
-	Status       string           `json:"status"` // the worst of any argument
-	Sweeps       int              `json:"sweeps"`
-	Arguments    []GradedArgument `json:"arguments"` // ascending by id
-	Path         string           `json:"path"`      // fast, conflict or none
-	Reason       string           `json:"reason"`
-	Winner       string           `json:"winner,omitempty"`
-	Second       string           `json:"second,omitempty"`
-	GapNano      *int64           `json:"gap_nano"`
-	TauNano      int64            `json:"tau_nano"`
-	Ranking      []string         `json:"ranking"` // positions, strongest first
-}
-
-// GradedArgument is one argument's strength.
-type GradedArgument struct {
-	ID         string `json:"id"`
-	WeightNano int64  `json:"weight_nano"`
-	RhoNano    int64  `json:"rho_nano"`
-	SigmaNano  int64  `json:"sigma_nano"`           // the delta included
-	DeltaNano  int64  `json:"delta_nano,omitempty"` // of the constitution's preferences
-	Status     string `json:"status"`
-}
-
 // Outcome is what semantics makes of the round as it stands.
 type Outcome struct {
 	Winner    string     `json:"winner"`
@@ -70,7 +35,8 @@ type Outcome struct {
 	Strengths []Strength `json:"strengths"` // positions, strongest first
 	Hash      string     `json:"hash"`      // SHA-256 over the round's id and the graded semantics
 	// Needs is what the constitution asks for the winner's verdict, if the round has one.
-	Needs *constitution.Needs `json:"needs,omitempty"`
+	Needs    *constitution.Needs `json:"needs,omitempty"`
+	Forecast *Forecast           `json:"forecast,omitempty"` // under the track-record method
 }
 
 // OutcomeBrief is an outcome as events tell it.
@@ -108,6 +74,11 @@ func (s *step) decide(closedBy string) error {
 	}
 	if err := s.evaluate(); err != nil {
 		return err
+	}
+	if low, err := s.lowTurnout(); err != nil {
+		return err
+	} else if low {
+		return s.rejected(ReasonLowTurnout)
 	}
 	out := s.state.Outcome
 	why, fast := out.Reason, out.Clear
@@ -159,7 +130,7 @@ func (s *step) regrade() error {
 
 // outcome is what the graded semantics make of a round.
 func outcome(round string, g *Graded, authors map[string]string) (*Outcome, error) {
-	out := &Outcome{Winner: g.Winner, Second: g.Second, GapNano: g.GapNano, Clear: g.Path == string(semantics.Fast), Reason: Why(g.Reason), Status: g.Status}
+	out := &Outcome{Winner: g.Winner, Second: g.Second, GapNano: g.GapNano, Clear: g.Path == string(semantics.Fast), Reason: Why(g.Reason), Status: g.Status, Forecast: g.Forecast}
 	sigma := make(map[string]int64, len(g.Arguments))
 	for _, a := range g.Arguments {
 		sigma[a.ID] = a.SigmaNano
@@ -173,94 +144,6 @@ func outcome(round string, g *Graded, authors map[string]string) (*Outcome, erro
 		Graded *Graded `json:"graded_semantics"`
 	}{round, g})
 	return out, err
-}
-
-// Grade computes the semantics of a round over all arguments that have not been
-// withdrawn, and decides its gap rule. authors maps argument ids to their authors.
-func Grade(r *Round, args []*Argument) (g *Graded, authors map[string]string, err error) {
-	args = live(args)
-	result, err := Compute(r, args, nil)
-	if err != nil {
-		return nil, nil, err
-	}
-	authors = make(map[string]string, len(args))
-	for _, a := range args {
-		authors[a.ID] = a.Author
-	}
-	g, err = grade(r, args, result)
-	return g, authors, err
-}
-
-// Compute is the graded semantics of a round (§2.2) over these arguments. The
-// result asks interrupt, unless nil, before each run of [semantics].
-func Compute(r *Round, args []*Argument, interrupt func() error) (*semantics.Result, error) {
-	g := semantics.Graph{}
-	for _, a := range args {
-		w, err := r.weigh(a.Evidence)
-		if err != nil {
-			return nil, err
-		}
-		p, _ := r.Participant(a.Author)
-		g.Arguments = append(g.Arguments, semantics.Argument{ID: a.ID, Weight: w, Rho: p.Rho})
-		if a.Target != "" {
-			addEdge(&g, a.ID, a.Target, a.relation())
-		}
-		for _, ref := range a.Refs {
-			addEdge(&g, a.ID, ref.To, ref.Relation)
-		}
-	}
-	return semantics.Compute(g, semantics.Options{Method: semantics.Method(r.Method), GammaPlus: r.GammaPlus, GammaMinus: r.GammaMinus, Budget: Budget, Interrupt: interrupt})
-}
-
-func addEdge(g *semantics.Graph, from, to string, rel Relation) {
-	if rel == Attack {
-		g.Attacks = append(g.Attacks, semantics.Edge{From: from, To: to})
-	} else {
-		g.Supports = append(g.Supports, semantics.Edge{From: from, To: to})
-	}
-}
-
-// relation is what an argument's own edge does.
-func (a *Argument) relation() Relation {
-	if a.Kind == ChallengeKind {
-		return Attack
-	}
-	return Support
-}
-
-// grade decides the gap rule and gathers what the evidence chain keeps of it.
-func grade(r *Round, args []*Argument, result *semantics.Result) (*Graded, error) {
-	d, err := result.Decide(positions(args), r.TauNano)
-	if err != nil {
-		return nil, err
-	}
-	g := &Graded{Method: r.Method, WeightMethod: r.WeightMethod, GammaPlus: r.GammaPlus, GammaMinus: r.GammaMinus, EmptyWeight: r.EmptyWeight,
-		Budget: Budget, Status: result.Status.String(), Sweeps: result.Sweeps, Arguments: []GradedArgument{},
-		Path: string(d.Path), Reason: string(d.Reason), Winner: d.Winner, Second: d.Second, TauNano: r.TauNano, Ranking: []string{}}
-	if d.Second != "" {
-		g.GapNano = &d.Gap
-	}
-	delta := map[string]int64{}
-	for _, p := range d.Ranking {
-		delta[p.ID] = p.Delta
-	}
-	for _, a := range result.Arguments {
-		g.Arguments = append(g.Arguments, GradedArgument{ID: a.ID, WeightNano: semantics.Nano(a.Weight), RhoNano: semantics.Nano(a.Rho), SigmaNano: a.Nano + delta[a.ID], DeltaNano: delta[a.ID], Status: a.Status.String()})
-	}
-	for _, p := range d.Ranking {
-		g.Ranking = append(g.Ranking, p.ID)
-	}
-	return g, nil
-}
-
-// positions are what can win, with what the constitution's preferences add.
-func positions(args []*Argument) (out []semantics.Position) {
-	for _, a := range args {
-		if a.Kind == PositionKind {
-			out = append(out, semantics.Position{ID: a.ID, Delta: a.delta()})
-		}
-	}
-	return out
 }
 
 // ResolveBody ends collecting. The moderator sends it (§3.3).
@@ -297,6 +180,11 @@ func (s *step) resolve(body ResolveBody) (Answer, error) {
 			"participants that have acted: %d of at least %d; positions: %d of at least 1", acted, s.round.Minimum, s.state.Positions).
 			With("acted", acted).With("minimum", s.round.Minimum)
 	}
+	if low, err := s.lowTurnout(); err != nil {
+		return Answer{}, err
+	} else if low {
+		return Answer{}, machine.Refuse(CodeTooEarly, "wait for more participants, or for the window to end", "fewer than %d participants have submitted an argument", s.round.MinTurnout)
+	}
 	if err := s.acted(s.Actor, false); err != nil {
 		return Answer{}, err
 	}
@@ -318,7 +206,7 @@ func (s *step) moderator() (string, error) {
 func withPosition(members []*Member) func(string) bool {
 	has := map[string]bool{}
 	for _, m := range members {
-		has[m.Agent] = m.Position != "" || m.Withdrew
+		has[m.Agent] = m.Position != "" || m.Withdrew || m.Declined != ""
 	}
 	return func(agent string) bool { return has[agent] }
 }

@@ -11,6 +11,7 @@ import (
 // Dissent is a participant who stood against the winner: with another
 // position, with a challenge of the winning position or with a rejection. Who
 // has no other position and confirmed the winner in the end does not.
+// Under version 2 rules, supporting a position counts like stating it.
 type Dissent struct {
 	Agent      string   `json:"agent"`
 	Position   string   `json:"position,omitempty"`
@@ -19,13 +20,14 @@ type Dissent struct {
 	// E before the round, at 1e-9, for what the dissent earns or costs when
 	// the outcome is known (§6.1): of a position's author against all other
 	// authors, of anybody else against the winner's author. In the round's domain.
+	// Under version 2 rules, holders take the place of authors.
 	ExpectedNano int64 `json:"expected_nano"`
 }
 
 // judge names the winner's author and the dissents, and scores the
 // participants in the round's domain and globally.
 func (s *step) judge(v *Verdict) ([]*ledger, error) {
-	if v.Status != PhaseVerdict {
+	if v.Status != PhaseVerdict && s.round.Rules < sharedRules {
 		return nil, nil
 	}
 	args, err := s.arguments()
@@ -44,11 +46,14 @@ func (s *step) judge(v *Verdict) ([]*ledger, error) {
 			supporters = append(supporters, a.Author)
 		}
 	}
+	if s.round.Rules >= sharedRules {
+		return s.judgeHolders(v, args)
+	}
 	slices.Sort(authors)
 	slices.Sort(supporters)
 	scored := parts(v.Author, authors, supporters)
 	var ledgers []*ledger
-	for _, domain := range slices.Compact([]string{s.round.Domain, ""}) {
+	for _, domain := range s.round.scales() {
 		l, err := s.settle(domain, scored)
 		if err != nil {
 			return nil, err
@@ -71,17 +76,23 @@ func (a *Argument) relatesTo(id string, rel Relation) bool {
 	return false
 }
 
-// dissents records who stood against the winner, ascending by id.
-func (s *step) dissents(v *Verdict, args []*Argument, l *ledger) error {
+// lastVotes is each participant's last vote, by agent.
+func (s *step) lastVotes() (map[string]*Vote, error) {
 	members, err := s.members()
-	if err != nil {
-		return err
-	}
 	votes := map[string]*Vote{}
 	for _, m := range members {
 		votes[m.Agent] = m.Vote
 	}
-	v.Dissents = dissenters(v, args, votes)
+	return votes, err
+}
+
+// dissents records who stood against the winner, ascending by id.
+func (s *step) dissents(v *Verdict, args []*Argument, l *ledger) error {
+	votes, err := s.lastVotes()
+	if err != nil {
+		return err
+	}
+	v.Dissents = dissenters(s.round, v, args, votes)
 	for i := range v.Dissents {
 		d := &v.Dissents[i]
 		if d.Position != "" {
@@ -95,7 +106,7 @@ func (s *step) dissents(v *Verdict, args []*Argument, l *ledger) error {
 
 // dissenters are who stood against a verdict's winner, ascending by id, as the arguments
 // that stand and everybody's last vote tell it. There are none without a verdict.
-func dissenters(v *Verdict, args []*Argument, votes map[string]*Vote) []Dissent {
+func dissenters(r *Round, v *Verdict, args []*Argument, votes map[string]*Vote) []Dissent {
 	by := map[string]*Dissent{}
 	of := func(agent string) *Dissent {
 		if by[agent] == nil {
@@ -111,6 +122,11 @@ func dissenters(v *Verdict, args []*Argument, votes map[string]*Vote) []Dissent 
 			of(a.Author).Challenges = append(of(a.Author).Challenges, a.ID)
 		}
 	}
+	if r.Rules >= sharedRules {
+		for agent, h := range holders(args) { // order: each by itself
+			of(agent).Position = h.position
+		}
+	}
 	for agent, vote := range votes { // order: each by itself
 		of(agent).Rejected = vote != nil && vote.Winner == v.Winner && !vote.Accept
 	}
@@ -118,7 +134,7 @@ func dissenters(v *Verdict, args []*Argument, votes map[string]*Vote) []Dissent 
 	for _, agent := range slices.Sorted(maps.Keys(by)) {
 		d, vote := by[agent], votes[agent]
 		voted := vote != nil && vote.Winner == v.Winner
-		if v.Winner != "" && agent != v.Author && (d.Position != "" || d.Rejected || d.Challenges != nil && !voted) {
+		if v.Winner != "" && d.Position != v.Winner && (d.Position != "" || d.Rejected || d.Challenges != nil && !voted) {
 			out = append(out, *d)
 		}
 	}

@@ -47,6 +47,9 @@
 //     and nobody brings a second challenge or a second support against the same
 //     argument (already_argued): a voice does not grow by repetition. Evidence
 //     is added to the argument that is there.
+//   - From state-machine version 2, w is shared among an author's arguments and edges, and a
+//     cross-reference that would multiply other authors' strength is not in the graph: see [PerAuthor].
+//     A round keeps the rules of its opening ([Round.Rules]).
 //   - While a round collects, authors may withdraw what they have said (deliberatic.withdraw).
 //     It stays on record, marked, and counts no more; its answer is free again. What was said of a withdrawn
 //     position stays with the answer, whoever gives it next. What others support is not taken from them (supported).
@@ -121,6 +124,20 @@
 //     1.5·K·max(E, 1 − E), never less than it could have earned: among equals 24 points either way at K = 32.
 //     Dissenting at random gains nothing where fewer than half of the verdicts turn out wrong: see package
 //     reputation. While no outcome is told nothing moves.
+//
+// # Reputation under version 2 rules
+//
+// The readings on ratings and dissents above describe version 1 rules. Rounds under version 2 rules depart
+// from them and from §6.1, so that ratings follow outcomes. docs/reputation.md has the formulas.
+//
+//   - Every holder of an answer is scored and dissents like its author. S is 1 or 0, never 0.5, which
+//     would make speaking first pay.
+//   - Points are conserved. Each pair on different sides plays one match with the mean of their K, and those
+//     who were wrong pay the vindication bonus. The global rating follows outcomes too, without the bonus.
+//   - The verdict's move is provisional: it is scaled by the winner's record of right claims, and a reported
+//     outcome completes or reverses it. A round without a verdict is scored by its outcome alone.
+//   - For the discount of §6.2, an omitted probability counts as a poor one and a claim as even odds at
+//     least. The published metrics describe only stated probabilities.
 //
 // # Bounds
 //

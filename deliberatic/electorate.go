@@ -55,6 +55,10 @@ func (s *step) electorate(r *Round, named []string) error {
 		return machine.Refuse(CodeQuorumTooSmall, "name more participants, grant the domain to more agents, or lower minimum",
 			"%d participants, quorum.minimum is %d", len(ids), r.Minimum).With("participants", len(ids)).With("minimum", r.Minimum)
 	}
+	if most := max(r.MinTurnout, r.MinConfirmations); len(ids) < most {
+		return machine.Refuse(CodeQuorumTooSmall, "name more participants, or lower min_turnout and min_confirmations",
+			"%d participants cannot reach a minimum of %d", len(ids), most).With("participants", len(ids)).With("minimum", most)
+	}
 	discount, err := s.discount()
 	if err != nil {
 		return err
@@ -70,7 +74,7 @@ func (s *step) electorate(r *Round, named []string) error {
 		}
 		r.Participants = append(r.Participants, part)
 	}
-	return nil
+	return s.freezeVoices(r)
 }
 
 // candidates are the ids named, or the domain's agents and humans; ascending.

@@ -110,38 +110,52 @@ type judged struct {
 	N     int   `json:"n"`
 }
 
-// mayJudge counts one more round in which the teller judges a participant, and
-// reports false where that is one too many. The participant's share of the round
-// stays open then.
-func (t *lesson) mayJudge(agent string) (bool, error) {
+// mayJudge counts one more round in which the teller judges these participants. Where that
+// is one too many for any of them, it counts none and reports false. Their share of the
+// round stays open then.
+func (t *lesson) mayJudge(agents ...string) (bool, error) {
 	if t.mine == "" { // a human or an operator
 		return true, nil
 	}
-	if may, asked := t.let[agent]; asked {
-		return may, nil
+	counts, may := map[string]judged{}, true
+	for _, agent := range agents {
+		n, bounded, err := t.judgedSoFar(agent)
+		switch {
+		case err != nil:
+			return false, err
+		case bounded && n.N == MaxJudged:
+			may, t.Open, t.free = false, union(t.Open, []string{agent}), max(t.free, n.Since+JudgedWindow)
+		case bounded:
+			counts[agent] = judged{n.Since, n.N + 1}
+		}
 	}
+	for _, agent := range agents {
+		if n, counted := counts[agent]; counted && may {
+			t.counted[agent] = true
+			if err := t.save(t.judgedKey(agent), n); err != nil {
+				return false, err
+			}
+		}
+	}
+	return may, nil
+}
+
+// judgedSoFar reads a participant's count in the present window. bounded is false where the
+// count does not apply: to the teller's operator's own agents, and once this report is counted.
+func (t *lesson) judgedSoFar(agent string) (n judged, bounded bool, err error) {
 	p, _, err := t.World.Principal(agent)
-	if err != nil {
-		return false, err
+	if err != nil || p.Operator == t.mine || t.counted[agent] {
+		return n, false, err
 	}
-	t.let[agent] = true
-	if p.Operator == t.mine {
-		return true, nil
-	}
-	k := key('E', t.mine, "\x00", agent, "\x00", t.round.Domain)
-	var n judged
-	if _, err := t.load(k, &n); err != nil {
-		return false, err
-	}
+	_, err = t.load(t.judgedKey(agent), &n)
 	if n.Since == 0 || t.Now >= n.Since+JudgedWindow {
 		n = judged{Since: t.Now}
 	}
-	if n.N == MaxJudged {
-		t.let[agent], t.Open, t.free = false, union(t.Open, []string{agent}), max(t.free, n.Since+JudgedWindow)
-		return false, nil
-	}
-	n.N++
-	return true, t.save(k, n)
+	return n, true, err
+}
+
+func (t *lesson) judgedKey(agent string) []byte {
+	return key('E', t.mine, "\x00", agent, "\x00", t.round.Domain)
 }
 
 // overLimit refuses a word that nobody may be judged by any more.

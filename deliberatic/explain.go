@@ -3,7 +3,6 @@ package deliberatic
 import (
 	"cmp"
 	"encoding/json"
-	"math"
 	"slices"
 
 	"github.com/deliberd/deliberd/constitution"
@@ -33,6 +32,8 @@ type Explanation struct {
 	Flip        *Flip               `json:"flip"`      // smallest change of one weight that makes another position win; null: none found
 	PathFlip    *Flip               `json:"path_flip"` // smallest change of one weight that leads to the other path; null: none found
 
+	Influence    Influence           `json:"influence,omitempty"`
+	Forecast     *Forecast           `json:"forecast,omitempty"` // under the track-record method
 	Constitution *Charter            `json:"constitution,omitempty"`
 	Needs        *constitution.Needs `json:"needs,omitempty"`    // what that asks for the winner's verdict
 	Rejected     []Rejection         `json:"rejected,omitempty"` // positions that it has rejected
@@ -52,6 +53,11 @@ type ArgumentExplained struct {
 	Status     string       `json:"status"`
 	Negative   bool         `json:"negative,omitempty"`
 	Shares     []EdgeShare  `json:"shares"`
+	// OwnWeightNano is the weight of its evidence, where sharing with its author's other
+	// arguments and edges has lowered that.
+	OwnWeightNano int64 `json:"own_weight_nano,omitempty"`
+	// Uncounted are its cross-references that would multiply other authors' strength.
+	Uncounted []CrossRef `json:"uncounted,omitempty"`
 	// Preferences are those of the constitution that apply to a position.
 	Preferences []constitution.Adjustment `json:"preferences,omitempty"`
 }
@@ -128,6 +134,9 @@ func (s *step) explain(p RoundParams) (Explanation, error) {
 // seconds; unless nil, interrupt is asked time and again, and its error ends it.
 func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, error) {
 	args = live(args)
+	if r.Method == TrackRecord {
+		return explainVoices(r, args), nil
+	}
 	result, err := Compute(r, args, interrupt)
 	if err != nil {
 		return nil, err
@@ -136,9 +145,37 @@ func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, 
 	if err != nil {
 		return nil, err
 	}
+	counted, _, err := r.weighted(args)
+	if err != nil {
+		return nil, err
+	}
+	e, byID := explanation(r, args, g)
+	for i, a := range args {
+		x := explainArgument(a, result)
+		flagCrossRefs(&x, byID)
+		if own, _ := r.weigh(a.Evidence); semantics.Nano(own) != x.WeightNano { // weighted has checked the evidence
+			x.OwnWeightNano = semantics.Nano(own)
+		}
+		if len(counted[i].Refs) < len(a.Refs) {
+			x.Uncounted = a.Refs
+		}
+		e.Arguments = append(e.Arguments, x)
+	}
+	if e.MovedBy, err = moved(result, g.Ranking, byID); err != nil {
+		return nil, err
+	}
+	if e.Flip, e.PathFlip, err = flips(r, result, g, positions(args)); r.contested(byID[g.Winner].needs()) != "" {
+		e.PathFlip = nil // no weight changes what the rules ask for
+	}
+	return e, err
+}
+
+// explanation is what every method explains alike: the ranking and the path.
+func explanation(r *Round, args []*Argument, g *Graded) (_ *Explanation, byID map[string]*Argument) {
 	e := &Explanation{Round: r.ID, Method: g.Method, Status: g.Status, Arguments: []ArgumentExplained{}, Ranking: []Strength{}, Waiting: []string{},
-		Winner: g.Winner, Second: g.Second, GapNano: g.GapNano, TauNano: g.TauNano, Reason: Why(g.Reason), Why: Why(g.Reason), Path: Path(g.Path)}
-	byID := map[string]*Argument{}
+		Winner: g.Winner, Second: g.Second, GapNano: g.GapNano, TauNano: g.TauNano, Reason: Why(g.Reason), Why: Why(g.Reason), Path: Path(g.Path),
+		Influence: r.Influence, Forecast: g.Forecast, Constitution: r.Constitution}
+	byID, sigma := map[string]*Argument{}, map[string]int64{}
 	for _, a := range args {
 		byID[a.ID] = a
 	}
@@ -146,26 +183,47 @@ func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, 
 	if why := r.contested(winner.needs()); why != "" {
 		e.Path, e.Why = PathConflict, why
 	}
-	if e.Constitution = r.Constitution; winner != nil && winner.Constitution != nil {
+	if winner != nil && winner.Constitution != nil {
 		e.Needs = &winner.Constitution.Needs
 	}
-	for _, a := range args {
-		e.Arguments = append(e.Arguments, explainArgument(a, result))
-	}
-	for i := range e.Arguments {
-		flagCrossRefs(&e.Arguments[i], byID)
+	for _, a := range g.Arguments {
+		sigma[a.ID] = a.SigmaNano
 	}
 	for _, id := range g.Ranking {
-		strength, _ := result.Of(id)
-		e.Ranking = append(e.Ranking, Strength{Position: id, Author: byID[id].Author, SigmaNano: strength.Nano + byID[id].delta()})
+		e.Ranking = append(e.Ranking, Strength{Position: id, Author: byID[id].Author, SigmaNano: sigma[id]})
 	}
-	if e.MovedBy, err = moved(result, g.Ranking, byID); err != nil {
-		return nil, err
+	return e, byID
+}
+
+// explainVoices explains a track-record round: each voice is a share of its position.
+func explainVoices(r *Round, args []*Argument) *Explanation {
+	g, held := gradeVoices(r, args), holders(args)
+	e, _ := explanation(r, args, g)
+	voices := map[string][]Mover{}
+	for i, a := range args {
+		if h := held[a.Author]; h.argument == a {
+			voices[h.position] = append(voices[h.position], Mover{a.ID, a.Author, g.Arguments[i].WeightNano})
+		}
 	}
-	if e.Flip, e.PathFlip, err = flips(r, result, g, positions(args)); r.contested(winner.needs()) != "" {
-		e.PathFlip = nil // no weight changes what the rules ask for
+	for i, a := range args {
+		n := g.Arguments[i]
+		x := ArgumentExplained{ID: a.ID, Kind: a.Kind, Author: a.Author, WeightNano: n.WeightNano, RhoNano: n.RhoNano, BaseNano: n.WeightNano,
+			DeltaNano: n.DeltaNano, SigmaNano: n.SigmaNano, Status: n.Status, Shares: []EdgeShare{}}
+		if a.Constitution != nil {
+			x.Preferences = a.Constitution.Preferences
+		}
+		for _, v := range voices[a.ID] {
+			if v.Argument != a.ID {
+				x.Shares = append(x.Shares, EdgeShare{From: v.Argument, Relation: Support, ShareNano: v.EffectNano})
+			}
+		}
+		e.Arguments = append(e.Arguments, x)
 	}
-	return e, err
+	e.MovedBy = []Moved{}
+	for _, id := range g.Ranking[:min(len(g.Ranking), 1+maxRivals)] {
+		e.MovedBy = append(e.MovedBy, Moved{Position: id, By: strongestMovers(voices[id])})
+	}
+	return e
 }
 
 func explainArgument(a *Argument, result *semantics.Result) ArgumentExplained {
@@ -194,10 +252,14 @@ func moved(result *semantics.Result, ranking []string, byID map[string]*Argument
 		for _, e := range all {
 			out[i].By = append(out[i].By, Mover{e.Argument, byID[e.Argument].Author, semantics.Nano(e.Sigma)})
 		}
-		slices.SortStableFunc(out[i].By, func(a, b Mover) int { return cmp.Compare(abs(b.EffectNano), abs(a.EffectNano)) })
-		out[i].By = out[i].By[:min(len(out[i].By), maxMovers)]
+		out[i].By = strongestMovers(out[i].By)
 	}
 	return out, err
+}
+
+func strongestMovers(all []Mover) []Mover {
+	slices.SortStableFunc(all, func(a, b Mover) int { return cmp.Compare(abs(b.EffectNano), abs(a.EffectNano)) })
+	return all[:min(len(all), maxMovers)]
 }
 
 // flagCrossRefs marks the edges that deliberatic.relate added.
@@ -209,102 +271,6 @@ func flagCrossRefs(x *ArgumentExplained, byID map[string]*Argument) {
 			}
 		}
 	}
-}
-
-// maxRivals bounds how many rivals of the winner are tried.
-const maxRivals = 8
-
-// flips finds the smallest change of one argument's weight, within [0, 1],
-// that makes another position win, and the one that leads to the other path.
-// Strengths are linear in the weights under the fixed-point method where it is
-// stable: there it is solved for. Elsewhere it is searched for, see
-// [semantics.Result.SmallestTurn].
-func flips(r *Round, result *semantics.Result, g *Graded, of []semantics.Position) (winner, path *Flip, err error) {
-	if g.Second == "" {
-		return nil, nil, nil
-	}
-	if r.Method != string(semantics.FixedPoint) || !result.Status.Stable() {
-		return searchFlips(r, result, of)
-	}
-	influence, err := result.Influence()
-	if err != nil {
-		return nil, nil, err
-	}
-	sigma := map[string]float64{}
-	for _, p := range of {
-		strength, _ := result.Of(p.ID)
-		sigma[p.ID] = strength.Sigma + float64(p.Delta)/nanoPerUnit
-	}
-	for i, rival := range g.Ranking[1:] {
-		if i == maxRivals {
-			break
-		}
-		slopes, err := influence.On(g.Winner, rival)
-		if err != nil {
-			return nil, nil, err
-		}
-		gap := sigma[g.Winner] - sigma[rival]
-		if f := smallest(result, slopes, -gap); f != nil && (winner == nil || abs(f.ChangeNano) < abs(winner.ChangeNano)) {
-			f.Then = rival
-			winner = f
-		}
-		if i == 0 {
-			tau := float64(r.TauNano) / nanoPerUnit
-			if path = smallest(result, slopes, tau-gap); path != nil {
-				path.Then = string(PathConflict)
-				if gap <= tau {
-					path.Then = string(PathFast)
-				}
-			}
-		}
-	}
-	return winner, path, nil
-}
-
-// searchFlips is flips where strengths are not linear in the weights.
-func searchFlips(r *Round, result *semantics.Result, positions []semantics.Position) (winner, path *Flip, err error) {
-	turn, err := result.SmallestWinnerTurn(positions, r.TauNano)
-	if err != nil {
-		return nil, nil, err
-	}
-	if winner = flipOf(turn.Change); winner != nil {
-		winner.Then = turn.Change.After.Winner
-	}
-	if turn, err = result.SmallestPathTurn(positions, r.TauNano); err != nil {
-		return nil, nil, err
-	}
-	if path = flipOf(turn.Change); path != nil {
-		path.Then = string(turn.Change.After.Path)
-	}
-	return winner, path, nil
-}
-
-func flipOf(c *semantics.Change) *Flip {
-	if c == nil {
-		return nil
-	}
-	return &Flip{Argument: c.Argument, FromNano: c.FromNano, ToNano: c.ToNano, ChangeNano: c.ToNano - c.FromNano}
-}
-
-// smallest is the smallest change of one weight that moves the gap by need; nil when none can.
-func smallest(result *semantics.Result, slopes []float64, need float64) *Flip {
-	var best *Flip
-	for i, a := range result.Arguments {
-		slope := float64(slopes[i] * a.Rho)
-		if math.Abs(slope) < 1e-9 {
-			continue
-		}
-		change := need / slope
-		to := a.Weight + change
-		if to < 0 || to > 1 {
-			continue
-		}
-		f := &Flip{Argument: a.ID, FromNano: semantics.Nano(a.Weight), ToNano: semantics.Nano(to), ChangeNano: semantics.Nano(change)}
-		if best == nil || abs(f.ChangeNano) < abs(best.ChangeNano) {
-			best = f
-		}
-	}
-	return best
 }
 
 func abs(n int64) int64 {

@@ -13,7 +13,11 @@ type Count struct {
 	Participants int `json:"participants"`
 	Accepts      int `json:"accepts"`
 	Rejects      int `json:"rejects"`
+	Declined     int `json:"declined,omitempty"` // have not spoken, and have said that they cannot
 }
+
+// possible is how many may have confirmed in the end.
+func (c Count) possible() int { return c.Participants - c.Rejects - c.Declined }
 
 // MajorityOf is ⌊n/2⌋+1 (§3.1).
 func MajorityOf(n int) int { return n/2 + 1 }
@@ -42,7 +46,7 @@ func (c Count) Fast() Ruling {
 		return Confirmed
 	case c.Rejects >= need:
 		return Rejected
-	case c.Accepts+c.Rejects >= c.Participants:
+	case c.Accepts >= c.possible():
 		return Contested
 	}
 	return Waiting
@@ -57,7 +61,7 @@ func (c Count) Ratify() Ruling {
 		return Confirmed
 	case c.Rejects >= MajorityOf(c.Participants):
 		return Rejected
-	case c.Participants-c.Rejects < need:
+	case c.possible() < need:
 		return Contested
 	}
 	return Waiting
@@ -144,9 +148,9 @@ func (s *step) votingPhases() []Phase {
 	return []Phase{PhaseFast, PhasePrepare, PhaseRevote, PhaseFrozen, PhaseCertified}
 }
 
-// mayVote: after the freeze only a supermajority rule still counts words.
+// mayVote: after the freeze votes count only where the round still needs confirmations.
 func (s *step) mayVote() error {
-	if s.state.Phase == PhaseFrozen && s.rule() != Supermajority {
+	if s.state.Phase == PhaseFrozen && !s.ratifies() {
 		return s.in(PhaseFast, PhasePrepare)
 	}
 	return nil
@@ -246,6 +250,8 @@ func (s *step) count() (Count, error) {
 	members, err := s.members()
 	for _, m := range members {
 		switch {
+		case !s.speaksTo(m.Vote) && m.Declined != "":
+			c.Declined++
 		case !s.speaksTo(m.Vote):
 		case m.Vote.Accept:
 			c.Accepts++
@@ -264,7 +270,7 @@ func (s *step) tally() error {
 	}
 	switch s.state.Phase {
 	case PhaseFast:
-		switch count.Fast() {
+		switch s.round.fast(count) {
 		case Confirmed:
 			return s.conclude(PathFast)
 		case Rejected:
@@ -277,13 +283,11 @@ func (s *step) tally() error {
 			return s.freeze()
 		}
 	case PhaseCertified:
-		switch count.Ratify() {
+		switch ruling, reason := s.round.ratified(s.rule(), count); ruling {
 		case Confirmed:
 			return s.conclude(PathConflict)
-		case Rejected:
-			return s.rejected(ReasonRejected)
-		case Contested:
-			return s.rejected(ReasonNoSupermajority)
+		case Rejected, Contested:
+			return s.rejected(reason)
 		}
 	}
 	return nil

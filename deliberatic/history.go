@@ -22,6 +22,15 @@ const (
 	ChangeWrong      ChangeReason = "wrong"
 )
 
+// Further reasons in rounds under version 2 rules, where every holder of the winning
+// position has won and none has merely supported.
+const (
+	ChangeReversed      ChangeReason = "reversed"       // an outcome has undone the verdict's move
+	ChangeOutcome       ChangeReason = "outcome"        // points from those who were wrong to those who were right
+	ChangeRightUnstated ChangeReason = "right_unstated" // an answer held without a stated probability
+	ChangeWrongUnstated ChangeReason = "wrong_unstated"
+)
+
 // byScore is the reason of a change that a verdict has made.
 var byScore = map[float64]ChangeReason{reputation.ScoreWon: ChangeWon, reputation.ScoreSupported: ChangeSupported, reputation.ScoreRejected: ChangeRejected}
 
@@ -34,6 +43,7 @@ type Change struct {
 	Step         int64        `json:"step_micro"`                  // 0 for a probability: it moves the calibration
 	ExpectedNano int64        `json:"expected_nano,omitempty"`     // E, of what moves the rating
 	Probability  int64        `json:"probability_micro,omitempty"` // as it was stated
+	Claim        bool         `json:"claim,omitempty"`             // it counts in [Claims]
 	At           Stamp        `json:"at_ms"`
 }
 
@@ -42,6 +52,9 @@ type Change struct {
 func (r *Rating) apply(c Change) error {
 	r.Changes, r.Updated = c.Number, c.At
 	r.Standing.Rating += reputation.Rating(c.Step)
+	if c.Claim {
+		r.Claims.count(c.Reason)
+	}
 	switch c.Reason {
 	case ChangeWon, ChangeSupported, ChangeRejected:
 		r.Standing.Rounds++
@@ -72,18 +85,23 @@ func Replay(history []Change) (Rating, error) {
 
 // change appends to the history of a record, and saves it with its new place on the
 // leaderboard. What a change refuses is corruption.
-func (s *step) change(agent, domain string, r *Rating, c Change) error {
+func (s *step) change(agent, domain string, r *Rating, changes ...Change) error {
+	if len(changes) == 0 {
+		return nil
+	}
 	if r.Changes > 0 {
 		if err := s.Delete(placeKey(domain, r, agent)); err != nil {
 			return err
 		}
 	}
-	c.Number, c.Round, c.Before, c.At = r.Changes+1, s.round.ID, int64(r.Standing.Rating), s.Now
-	if err := r.apply(c); err != nil {
-		return corrupt(err)
-	}
-	if err := s.save(historyKey(agent, domain, c.Number), c); err != nil {
-		return err
+	for _, c := range changes {
+		c.Number, c.Round, c.Before, c.At = r.Changes+1, s.round.ID, int64(r.Standing.Rating), s.Now
+		if err := r.apply(c); err != nil {
+			return corrupt(err)
+		}
+		if err := s.save(historyKey(agent, domain, c.Number), c); err != nil {
+			return err
+		}
 	}
 	if err := s.Put(placeKey(domain, r, agent), []byte{1}); err != nil {
 		return err

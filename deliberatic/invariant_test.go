@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
@@ -32,7 +33,7 @@ type player struct {
 func (p *player) step() op {
 	o := op{ms: rapid.SampledFrom([]int64{0, 0, 0, 0, 1, 300, 1000}).Draw(p.T, "ms")}
 	o.actor = rapid.SampledFrom(agents).Draw(p.T, "actor")
-	o.verb = rapid.SampledFrom([]string{"position", "position", "challenge", "support", "relate", "withdraw", "evidence", "evidence", "done", "done", "resolve", "confirm", "confirm", "confirm", "standing", "certify", "review", "outcome"}).Draw(p.T, "verb")
+	o.verb = rapid.SampledFrom([]string{"position", "position", "challenge", "support", "relate", "withdraw", "evidence", "evidence", "done", "done", "resolve", "confirm", "confirm", "confirm", "standing", "decline", "certify", "review", "outcome"}).Draw(p.T, "verb")
 	arg := func() string { return rapid.SampledFrom(append(p.args, "missing")).Draw(p.T, "argument") }
 	ev := func() []obj {
 		if rapid.IntRange(0, 9).Draw(p.T, "measured") == 0 {
@@ -49,6 +50,8 @@ func (p *player) step() op {
 		o.body["target"], o.body["evidence"] = arg(), ev()
 	case "relate":
 		o.body["from"], o.body["to"], o.body["relation"] = arg(), arg(), rapid.SampledFrom([]string{"attack", "support"}).Draw(p.T, "relation")
+	case "decline":
+		o.body["reason"] = "offline"
 	case "withdraw":
 		o.body["argument"] = arg()
 	case "evidence":
@@ -96,6 +99,10 @@ func TestARoundKeepsItsPromisesWhateverHappens(t *testing.T) {
 		opening["on_rejected"] = rapid.SampledFrom([]string{"no_verdict", "human"}).Draw(rt, "on_rejected")
 		if opening["on_rejected"] == "human" {
 			opening["reviewers"] = []string{"hal"}
+		}
+		if r.Version = rapid.SampledFrom([]uint64{2, 1, 2}).Draw(rt, "version"); r.Version == 2 {
+			maps.Copy(opening, rapid.SampledFrom([]obj{{}, {"min_turnout": 2}, {"min_confirmations": 1}, {"min_confirmations": 4},
+				{"method": "track-record"}, {"method": "track-record", "review_below": 0.5, "min_confirmations": 2}}).Draw(rt, "options"))
 		}
 		p := &player{T: rt, round: r.do("ann", "open", opening).Round}
 		w := &watcher{t: rt, r: r, round: p.round}
@@ -242,6 +249,7 @@ func (w *watcher) end() {
 // replayed applies the same steps to a fresh machine: the same state and events.
 func replayed(t *rapid.T, r *rig, opening obj, ops []op, governed bool) {
 	again := newRig(r.t)
+	again.Version = r.Version
 	again.Sound = true // the first run has tried each action with a failing store
 	if governed {
 		again.ratify("op", demanding)

@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -29,6 +30,7 @@ var (
 	KindWithdraw  = machine.DeclareAction(table, "withdraw", voices, "Withdraw one of your arguments; it remains in the record.", (*step).withdraw)
 	KindEvidence  = machine.DeclareAction(table, "evidence", voices, "Add evidence to one of your arguments.", (*step).addEvidence)
 	KindDone      = machine.DeclareAction(table, "done", voices, "Declare that you have nothing more to add in this phase.", (*step).done)
+	KindDecline   = machine.DeclareAction(table, "decline", voices, "Say why you cannot answer in a round, so that no phase waits for you.", (*step).decline, machine.Since(sharedRules))
 	KindResolve   = machine.DeclareAction(table, "resolve", voices, "End the collecting phase (moderator only).", (*step).resolve, machine.Binding)
 	KindConfirm   = machine.DeclareAction(table, "confirm", voices, "Confirm or reject the proposed winner, or confirm a winner in advance.", (*step).confirm, machine.Binding)
 	KindCertify   = machine.DeclareAction(table, "certify", nodes, "Submit the voters' PBFT certificate for a frozen round.", (*step).certify)
@@ -42,7 +44,7 @@ var (
 // The queries.
 var (
 	QueryGet        = machine.DeclareQuery(table, "get", "Show a round with its arguments and, if decided, its verdict.", (*step).show)
-	QueryList       = machine.DeclareQuery(table, "list", "List rounds, oldest first.", (*step).list)
+	QueryList       = machine.DeclareQuery(table, "list", "List rounds, oldest or newest first, optionally filtered by phase, domain and text.", (*step).list)
 	QuerySearch     = machine.DeclareQuery(table, "search", "Search ended rounds by agent, domain, time, violated rule or vindicated dissent, earliest end first.", (*step).search)
 	QueryExplain    = machine.DeclareQuery(table, "explain", "Explain a round's result: weights, contributions, path, and what would change the winner.", (*step).explain)
 	QueryExport     = machine.DeclareQuery(table, "export", "Export the evidence chain of an ended round for offline verification.", (*step).export)
@@ -113,7 +115,7 @@ func (s *step) expire(id string) error {
 	case PhaseRevote:
 		err = s.freeze()
 	case PhaseCertified:
-		err = s.rejected(ReasonNoSupermajority)
+		err = s.unratified()
 	case PhaseReview:
 		err = s.end(&Verdict{Status: PhaseNoVerdict, Reason: ReasonReviewExpired})
 	default:
@@ -127,8 +129,15 @@ func (s *step) expire(id string) error {
 
 // React implements machine.Machine: a new voter epoch has the undecided frozen
 // rounds frozen again, since the voters of the old one sign no more. Thousands
-// may wait, so this only says that they are due.
+// may wait, so this only says that they are due. An operator that is retired or
+// re-keyed loses its votes on the constitution.
 func (m *Machine) React(tx machine.Tx, _ machine.Ctx, e machine.Event) ([]machine.Event, error) {
+	switch operator := e.Data.(type) {
+	case roster.Retire:
+		return nil, dropVotes(tx, operator.ID)
+	case roster.Rekey:
+		return nil, dropVotes(tx, operator.ID)
+	}
 	if e.Type != machine.EpochEvent {
 		return nil, nil
 	}
@@ -136,6 +145,14 @@ func (m *Machine) React(tx machine.Tx, _ machine.Ctx, e machine.Event) ([]machin
 		return nil, err
 	}
 	return nil, tx.Put(deadlines.Key(0, outdated), []byte{1})
+}
+
+// dropVotes withdraws an operator's pending ratification and its vote on an amendment.
+func dropVotes(tx machine.Tx, operator string) error {
+	if err := tx.Delete(key('p', operator)); err != nil {
+		return err
+	}
+	return tx.Delete(key('V', operator))
 }
 
 var _ machine.Machine = (*Machine)(nil)

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
@@ -17,6 +18,7 @@ type OpenBody struct {
 	Title        string            `json:"title" is:"line" minLength:"1" maxLength:"256" doc:"In one line, what is to be decided."`
 	Question     string            `json:"question,omitempty" maxBytes:"65536" doc:"Full text of the question."`
 	Domain       string            `json:"domain,omitempty" is:"domain"`
+	Workspace    string            `json:"workspace,omitempty" pattern:"^[A-Za-z0-9][A-Za-z0-9._-]*$" maxLength:"64" doc:"The PULSE workspace that the round's events name; default if omitted."`
 	Task         json.RawMessage   `json:"task,omitempty" type:"object" maxBytes:"16384" doc:"Task metadata. Its traceparent field continues a W3C trace context."`
 	Options      []json.RawMessage `json:"options,omitempty" minItems:"2" maxItems:"64" uniqueItems:"true" maxBytes:"16384" doc:"The allowed answers, at most 64 KiB in total. By default any answer is allowed."`
 	Participants []string          `json:"participants,omitempty" is:"principal" maxItems:"256" uniqueItems:"true" doc:"Agents and humans who take part; by default all grant holders in the domain."`
@@ -28,11 +30,17 @@ type OpenBody struct {
 	TauNano      *int64            `json:"tau_nano,omitempty" minimum:"0" maximum:"10000000000" doc:"tau as an integer, in units of 1e-9."`
 	GammaPlus    *float64          `json:"gamma_plus,omitempty" exclusiveMinimum:"0" exclusiveMaximum:"1" doc:"Factor by which a supporter's strength raises its target; 0.6 by default."`
 	GammaMinus   *float64          `json:"gamma_minus,omitempty" exclusiveMinimum:"0" exclusiveMaximum:"1" doc:"Factor by which an attacker's strength lowers its target; 0.8 by default."`
-	Method       string            `json:"method,omitempty" enum:"fixed-point,quadratic-energy,rectified,literal-jacobi" doc:"Method that computes argument strengths; fixed-point by default."`
+	Method       string            `json:"method,omitempty" enum:"fixed-point,quadratic-energy,rectified,literal-jacobi,track-record" doc:"Method that computes argument strengths; fixed-point by default. track-record instead weighs one voice for each participant by how often it has been right."`
 	WeightMethod string            `json:"weight_method,omitempty" enum:"literal,discounted-gm" doc:"Method that computes an argument's weight from its evidence; literal by default."`
 	EmptyWeight  *float64          `json:"empty_weight,omitempty" minimum:"0" maximum:"1" doc:"Weight of an argument without evidence, 0 by default."`
 	Windows      Windows           `json:"windows,omitzero" doc:"Time limits of the phases."`
 	OnRejected   string            `json:"on_rejected,omitempty" enum:"no_verdict,human" doc:"What happens if the participants do not confirm the winner: no_verdict (the default) or review by a human."`
+
+	Influence        Influence `json:"influence,omitempty" enum:"per-author,per-argument" doc:"Whether an author's arguments share one weight (per-author, the default) or each has its own (per-argument)."`
+	MinTurnout       int       `json:"min_turnout,omitempty" minimum:"1" maximum:"256" doc:"Fewest participants that must submit an argument; with fewer the round ends as on_rejected says."`
+	MinConfirmations int       `json:"min_confirmations,omitempty" minimum:"1" maximum:"256" doc:"Fewest participants that must confirm the winner, on either path; with fewer the round ends as on_rejected says."`
+	ReviewBelow      float64   `json:"review_below,omitempty" minimum:"0" maximum:"1" doc:"With method track-record: a human reviews a verdict whose probability of being right is below this."`
+	ReviewOverruled  bool      `json:"review_overruled,omitempty" doc:"With method track-record: a human reviews a verdict that overrules the head count."`
 
 	_ struct{} `atMostOne:"tau,tau_nano" atLeastOne:"domain,participants"`
 }
@@ -48,13 +56,25 @@ func (b OpenBody) Check() error {
 		return machine.Refuse(machine.CodeMalformed, "say in one line what is to be decided", "title is blank")
 	case size > MaxText:
 		return machine.Refuse(CodeTooLarge, "shorten the answers", "options have %d bytes together, more than %d", size, MaxText).With("limit", MaxText)
+	case b.Method != TrackRecord && b.doubts():
+		return machine.Refuse(machine.CodeMalformed, "set method to track-record", "review_below and review_overruled need a verdict's probability, which only that method gives")
+	case b.Method == TrackRecord && b.Influence != "":
+		return machine.Refuse(machine.CodeMalformed, "leave influence out", "under track-record every participant has one voice")
 	}
 	_, _, err := TraceParent(b.Task)
 	return err
 }
 
-// round is the round that a body describes, defaults filled in.
-func (b OpenBody) round() *Round {
+// doubts reports whether the round may ask a human because of its forecast.
+func (b OpenBody) doubts() bool { return b.ReviewBelow > 0 || b.ReviewOverruled }
+
+// needsSharedRules reports whether the body uses what version 1 lacks.
+func (b OpenBody) needsSharedRules() bool {
+	return b.Method == TrackRecord || b.Influence != "" || b.MinTurnout > 0 || b.MinConfirmations > 0 || b.Workspace != ""
+}
+
+// round is the round that a body describes under a state-machine version, defaults filled in.
+func (b OpenBody) round(version uint64) *Round {
 	r := &Round{
 		Title: b.Title, Question: b.Question, Domain: b.Domain, Task: b.Task, Options: b.Options,
 		Rule: cmp.Or(b.Rule, Majority), Minimum: or(b.Minimum, DefaultMinimum), TauNano: or(b.TauNano, DefaultTau),
@@ -68,6 +88,13 @@ func (b OpenBody) round() *Round {
 	}
 	if b.Tau != nil {
 		r.TauNano = semantics.Nano(*b.Tau)
+	}
+	if version >= sharedRules {
+		r.Rules, r.MinTurnout, r.MinConfirmations, r.ReviewBelow, r.ReviewOverruled = sharedRules, b.MinTurnout, b.MinConfirmations, b.ReviewBelow, b.ReviewOverruled
+		r.Workspace = b.Workspace
+		if r.Method != TrackRecord {
+			r.Influence = cmp.Or(b.Influence, PerAuthor)
+		}
 	}
 	return r
 }
@@ -84,6 +111,7 @@ type Opened struct {
 	Round        string   `json:"round"`
 	Title        string   `json:"title"`
 	Domain       string   `json:"domain,omitempty"`
+	Workspace    string   `json:"workspace,omitempty"`
 	Opener       string   `json:"opener"`
 	Participants []string `json:"participants"`
 	Rule         Rule     `json:"rule"`
@@ -92,10 +120,14 @@ type Opened struct {
 
 // openRound freezes the electorate with its ratings and starts collecting.
 func (s *step) openRound(b OpenBody) (Answer, error) {
-	r := b.round()
+	if s.Version < sharedRules && b.needsSharedRules() {
+		return Answer{}, machine.Refuse(CodeOldRules, "upgrade every node, or leave them out",
+			"track-record, influence, min_turnout, min_confirmations and workspace need state-machine version %d, and the cluster is at %d", sharedRules, s.Version)
+	}
+	r := b.round(s.Version)
 	r.ID, r.Opener, r.OpenedAt = s.ID, s.Actor, s.Now
 	s.round = r
-	if there, err := s.Get(key('d', r.ID)); err != nil || there != nil {
+	if there, err := archive.Taken(s.Tx, key('d', r.ID), r.ID); err != nil || there {
 		if err != nil {
 			return Answer{}, err
 		}
@@ -114,7 +146,7 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	if err := s.reviewers(r, b.Reviewers, reviewed); err != nil {
+	if err := s.reviewers(r, b.Reviewers, reviewed || b.doubts()); err != nil {
 		return Answer{}, err
 	}
 	s.state = &State{Bytes: len(r.Question) + len(r.Task)}
@@ -130,7 +162,7 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 			return Answer{}, err
 		}
 	}
-	s.emit("deliberatic.opened", Opened{Round: r.ID, Title: r.Title, Domain: r.Domain, Opener: r.Opener, Participants: r.IDs(), Rule: r.Rule, Deadline: s.state.Deadline})
+	s.emit("deliberatic.opened", Opened{Round: r.ID, Title: r.Title, Domain: r.Domain, Workspace: r.Workspace, Opener: r.Opener, Participants: r.IDs(), Rule: r.Rule, Deadline: s.state.Deadline})
 	s.Began(r.Opener)
 	return s.answer("")
 }

@@ -2,7 +2,6 @@ package deliberatic
 
 import (
 	"encoding/json"
-	"math"
 	"slices"
 
 	"github.com/deliberd/deliberd/machine"
@@ -49,6 +48,9 @@ type Telling struct {
 	At         Stamp           `json:"at_ms"`
 }
 
+// LearnedEvent is the type of the event that reports an outcome; its data are a [Learned].
+const LearnedEvent = "deliberatic.learned"
+
 // Learned is what has been learned from a round, and the data of
 // deliberatic.learned, which lists only what is new.
 type Learned struct {
@@ -68,7 +70,7 @@ func (s *step) learn(body OutcomeBody) (Answer, error) {
 	if err := s.touch(body.Round); err != nil {
 		return Answer{}, err
 	}
-	t := &lesson{step: s, let: map[string]bool{}, Learned: Learned{Round: s.round.ID, Telling: Telling{By: s.Actor, Source: body.Source, Reference: body.Reference, Answer: body.Answer, At: s.Now}}}
+	t := &lesson{step: s, counted: map[string]bool{}, Learned: Learned{Round: s.round.ID, Telling: Telling{By: s.Actor, Source: body.Source, Reference: body.Reference, Answer: body.Answer, At: s.Now}}}
 	if t.Source == "" {
 		t.Source = SourceAdjudication
 	}
@@ -85,16 +87,13 @@ func (s *step) learn(body OutcomeBody) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	if err := t.positions(truth); err != nil {
-		return Answer{}, err
-	}
-	if err := t.dissents(truth, body.Vindicated); err != nil {
+	if err := t.score(truth, body.Vindicated); err != nil {
 		return Answer{}, err
 	}
 	if err := t.close(); err != nil {
 		return Answer{}, err
 	}
-	s.emit("deliberatic.learned", &t.Learned)
+	s.emit(LearnedEvent, &t.Learned)
 	return s.answer("")
 }
 
@@ -102,9 +101,34 @@ func (s *step) learn(body OutcomeBody) (Answer, error) {
 type lesson struct {
 	*step
 	Learned
-	mine string          // the operator of an agent that tells it, whose word on others' agents is bounded
-	let  map[string]bool // whether it may judge a participant, as far as that has been asked
-	free Stamp           // when it may judge all again whom it may not judge now
+	mine    string          // the operator of an agent that tells it, whose word on others' agents is bounded
+	counted map[string]bool // participants for whom this report has been counted against that bound
+	free    Stamp           // when it may judge all again whom it may not judge now
+}
+
+// score settles the positions and dissents that the report decides, by the round's rules.
+func (t *lesson) score(truth map[string]bool, named []string) error {
+	if t.round.Rules < sharedRules {
+		if err := t.positions(truth); err != nil {
+			return err
+		}
+		return t.dissents(truth, named, nil)
+	}
+	args, err := t.arguments()
+	if err != nil {
+		return err
+	}
+	held := holders(args)
+	if err := t.heldPositions(truth, held); err != nil {
+		return err
+	}
+	if err := t.learnVoices(); err != nil {
+		return err
+	}
+	if err := t.dissents(findingsOf(t.state.Learned, &t.Learned).results, named, held); err != nil {
+		return err
+	}
+	return t.rescore(held)
 }
 
 // truth is which positions turned out right and which wrong, as far as it is told.
@@ -171,7 +195,7 @@ func (t *lesson) positions(truth map[string]bool) error {
 		if a.Probability == nil {
 			continue
 		}
-		c := Change{Reason: ChangeWrong, Probability: int64(math.RoundToEven(float64(*a.Probability * 1e6)))}
+		c := Change{Reason: ChangeWrong, Probability: millionths(*a.Probability)}
 		if right {
 			c.Reason = ChangeRight
 		}
@@ -191,8 +215,8 @@ func (t *lesson) positions(truth map[string]bool) error {
 }
 
 // dissents settles those that are open: of whom is named as right, of positions, and
-// of who had none, who was right if the winner was not.
-func (t *lesson) dissents(truth map[string]bool, named []string) error {
+// of who had none, who was right if the winner was not. held is nil under version 1 rules.
+func (t *lesson) dissents(truth map[string]bool, named []string, held map[string]holding) error {
 	records, err := t.dissentsOf(t.Learned.Round)
 	if err != nil {
 		return err
@@ -218,7 +242,11 @@ func (t *lesson) dissents(truth map[string]bool, named []string) error {
 		if !told || d.Status != DissentOpen {
 			continue
 		}
-		may, err := t.mayJudge(d.Agent)
+		concerned := []string{d.Agent}
+		if _, known := truth[d.Winner]; right && !known { // the winner's holders pay for it
+			concerned = append(concerned, t.holdersOf(d.Winner, held)...)
+		}
+		may, err := t.mayJudge(concerned...)
 		if err == nil && may {
 			err = t.settleDissent(d, right)
 		}
@@ -256,7 +284,7 @@ func (t *lesson) vindicated() error {
 }
 
 // settleDissent moves a dissenter's rating in the round's domain. A position that
-// was wrong has cost its author K·E already.
+// was wrong has cost its author K·E already. Under version 2 rules, rescore moves the ratings.
 func (t *lesson) settleDissent(d *DissentRecord, right bool) error {
 	d.Status, d.By, d.SettledAt = DissentRefuted, t.By, t.Now
 	by, reason, told := reputation.Refute, ChangeRefuted, &t.Refuted
@@ -265,7 +293,7 @@ func (t *lesson) settleDissent(d *DissentRecord, right bool) error {
 		d.Status = DissentVindicated
 	}
 	*told = append(*told, d.Agent)
-	if err := t.saveDissent(d); err != nil || !right && d.Position != "" {
+	if err := t.saveDissent(d); err != nil || !right && d.Position != "" || t.round.Rules >= sharedRules {
 		return err
 	}
 	r, _, err := t.rating(d.Agent, d.Domain)
@@ -301,6 +329,19 @@ func (t *lesson) close() error {
 	all.Results = append(all.Results, t.Results...)
 	all.Calibrated, all.Vindicated, all.Refuted = union(all.Calibrated, t.Calibrated), union(all.Vindicated, t.Vindicated), union(all.Refuted, t.Refuted)
 	return nil
+}
+
+// OutcomeTimes lists when the outcomes of a round were reported, in order: each has a
+// [LearnedEvent] with that timestamp in the log. tx is this machine's.
+func OutcomeTimes(tx machine.Tx, round string) (times []Stamp, err error) {
+	_, state, err := book{tx}.round(round)
+	if err != nil || state == nil || state.Learned == nil {
+		return nil, err
+	}
+	for _, told := range state.Learned.Told {
+		times = append(times, told.At)
+	}
+	return times, nil
 }
 
 // union is what is in either list, ascending; nil when nothing is.

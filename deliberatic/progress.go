@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/listing"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -22,27 +23,49 @@ func (m *Machine) Progress(tx machine.Tx, ctx machine.Ctx, reader, round string,
 }
 
 // RoundsOf lists, oldest first, the latest rounds that a principal has opened, takes
-// part in or is a named reviewer of. There is no index for this: it scans all
-// rounds, and decodes those that mention the principal. tx is this machine's.
+// part in or is a named reviewer of. An ended round that never needed a named reviewer is
+// listed for that reviewer while it is among the cluster's latest 10,000. tx is this machine's.
 func RoundsOf(tx machine.Tx, principal string, most int) ([]string, error) {
-	quoted, err := json.Marshal(principal)
+	ids, err := unindexedRoundsOf(tx, principal)
 	if err != nil {
 		return nil, err
 	}
-	var mentioned, ids []string
-	err = machine.Each(tx, key('d'), "", func(id string, text []byte) (bool, error) {
-		if bytes.Contains(text, quoted) {
-			mentioned = append(mentioned, id)
+	ended, err := listing.Under(tx, under(termAgent+principal)).Last(most)
+	for _, rest := range ended {
+		ids = append(ids, rest[stampSize:])
+	}
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	return ids[len(ids)-min(max(most, 0), len(ids)):], err
+}
+
+// unindexedRoundsOf finds a principal's rounds that the search index lacks, among the
+// pending and the latest rounds.
+func unindexedRoundsOf(tx machine.Tx, principal string) (ids []string, err error) {
+	pending, err := pendingRounds(tx)
+	if err != nil {
+		return nil, err
+	}
+	latest, err := listing.Under(tx, key('d')).Last(listing.MaxLooked)
+	if err != nil {
+		return nil, err
+	}
+	quoted, _ := json.Marshal(principal) // a string always encodes
+	for i, id := range slices.Concat(pending, latest) {
+		text, err := tx.Get(key('d', id))
+		if err != nil {
+			return nil, err
 		}
-		return true, nil
-	})
-	for i := len(mentioned) - 1; i >= 0 && len(ids) < most && err == nil; i-- {
+		if !bytes.Contains(text, quoted) || i >= len(pending) && !bytes.Contains(text, []byte(`"reviewers":`)) {
+			continue
+		}
 		var r Round
-		_, err = machine.Read(tx, key('d', mentioned[i]), &r)
+		if _, err := machine.Read(tx, key('d', id), &r); err != nil {
+			return nil, err
+		}
 		if _, in := r.Participant(principal); in || r.Opener == principal || slices.Contains(r.Reviewers, principal) {
-			ids = append(ids, r.ID)
+			ids = append(ids, id)
 		}
 	}
-	slices.Reverse(ids)
-	return ids, err
+	return ids, nil
 }

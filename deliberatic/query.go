@@ -74,6 +74,9 @@ func (s *step) waiting(members []*Member) []string {
 		if m == nil {
 			m = &Member{}
 		}
+		if m.Declined != "" {
+			continue
+		}
 		switch s.state.Phase {
 		case PhaseCollecting, PhasePrepare:
 			if m.Final != s.state.Phase {
@@ -90,68 +93,6 @@ func (s *step) waiting(members []*Member) []string {
 		}
 	}
 	return out
-}
-
-// ListParams chooses rounds; all are optional.
-type ListParams struct {
-	Phase  Phase  `json:"phase,omitempty" enum:"collecting,fast,prepare,revote,frozen,certified,review,verdict,no_verdict"`
-	Domain string `json:"domain,omitempty" is:"domain"`
-	After  string `json:"after,omitempty" is:"ulid" doc:"Pagination cursor: the next field of the previous page."`
-	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"Maximum number of rounds; 100 by default."`
-}
-
-// Listed is one round of a list.
-type Listed struct {
-	Round     string `json:"round"`
-	Title     string `json:"title"`
-	Domain    string `json:"domain,omitempty"`
-	Phase     Phase  `json:"phase"`
-	OpenedAt  Stamp  `json:"opened_ms"`
-	Deadline  Stamp  `json:"deadline_ms,omitempty"`
-	Positions int    `json:"positions"`
-	Winner    string `json:"winner,omitempty"`
-	Path      Path   `json:"path,omitempty"`
-}
-
-// List is a page of rounds; Next continues it, empty at the end.
-type List struct {
-	Rounds []Listed `json:"rounds"`
-	Next   string   `json:"next,omitempty"`
-}
-
-func (s *step) list(p ListParams) (List, error) {
-	p.Limit = pageOf(p.Limit)
-	out := List{Rounds: []Listed{}}
-	err := machine.EachRecord(s.Tx, key('d'), p.After, func(_ string, r *Round) (bool, error) {
-		if len(out.Rounds) == p.Limit {
-			out.Next = out.Rounds[p.Limit-1].Round
-			return false, nil
-		}
-		l, err := s.listed(r)
-		if err == nil && (p.Phase == "" || p.Phase == l.Phase) && (p.Domain == "" || p.Domain == l.Domain) {
-			out.Rounds = append(out.Rounds, l)
-		}
-		return true, err
-	})
-	return out, err
-}
-
-func (s *step) listed(r *Round) (Listed, error) {
-	var st State
-	if _, err := s.load(key('s', r.ID), &st); err != nil {
-		return Listed{}, err
-	}
-	v, err := s.verdict(r.ID)
-	return listing(r, &st, v), err
-}
-
-// listing is a round in brief; v is nil while it goes on.
-func listing(r *Round, st *State, v *Verdict) Listed {
-	l := Listed{Round: r.ID, Title: r.Title, Domain: r.Domain, Phase: st.Phase, OpenedAt: r.OpenedAt, Deadline: st.Deadline, Positions: st.Positions}
-	if v != nil {
-		l.Winner, l.Path = v.Winner, v.Path
-	}
-	return l
 }
 
 func (s *step) export(p RoundParams) (json.RawMessage, error) {
@@ -184,14 +125,28 @@ type Reputation struct {
 	Rounds      int                `json:"rounds"`
 	Rho         float64            `json:"rho"` // factor in [0.5, 2]
 	Calibration reputation.Metrics `json:"calibration"`
+	Claims      Claims             `json:"claims,omitzero"`
 	Updated     Stamp              `json:"updated_ms,omitempty"`
+
+	// The agent's weight under track-record in millionths, and the reported outcomes behind it.
+	// Only deliberatic.reputation gives them, from the first such outcome on.
+	VoiceMicro int64 `json:"voice_micro,omitempty"`
+	Outcomes   int   `json:"outcomes,omitempty"`
 }
 
 func (s *step) reputation(p ReputationParams) (Reputation, error) {
 	if err := s.registered(p.Agent); err != nil {
 		return Reputation{}, err
 	}
-	return s.standing(p.Agent, p.Domain)
+	r, err := s.standing(p.Agent, p.Domain)
+	if err != nil {
+		return r, err
+	}
+	overall, offset, err := s.tracks(p.Agent, p.Domain)
+	if overall.Outcomes > 0 {
+		r.VoiceMicro, r.Outcomes = reputation.Voice(overall, offset), overall.Outcomes
+	}
+	return r, err
 }
 
 func (s *step) registered(id string) error {
@@ -217,5 +172,5 @@ func (s *step) standing(agent, domain string) (Reputation, error) {
 		return Reputation{}, err
 	}
 	return Reputation{Agent: agent, Domain: domain, Known: known, RatingMicro: int64(r.Standing.Rating), Rating: r.Standing.Rating.Points(),
-		Rounds: r.Standing.Rounds, Rho: part.Rho, Calibration: r.Calibration.Metrics(), Updated: r.Updated}, nil
+		Rounds: r.Standing.Rounds, Rho: part.Rho, Calibration: r.Calibration.Metrics(), Claims: r.Claims, Updated: r.Updated}, nil
 }

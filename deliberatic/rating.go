@@ -11,6 +11,7 @@ import (
 type Rating struct {
 	Standing    reputation.Standing    `json:"standing"`
 	Calibration reputation.Calibration `json:"calibration"`
+	Claims      Claims                 `json:"claims,omitzero"`
 	Changes     int                    `json:"changes"` // in its history
 	Updated     Stamp                  `json:"updated_ms"`
 }
@@ -21,6 +22,9 @@ func ratingKey(agent, domain string) []byte {
 	}
 	return key('r', agent, "\x00", domain)
 }
+
+// scales lists the ratings that a round moves: its domain's, if it has one, then the global ones.
+func (r *Round) scales() []string { return slices.Compact([]string{r.Domain, ""}) }
 
 // rating reads a record; known is false for an agent without one, who stands
 // at the start globally and at his global rating in an unseen domain (§6.3).
@@ -48,9 +52,9 @@ func (s *step) entrant(domain string, p machine.Principal, d reputation.Discount
 	if err != nil {
 		return Participant{}, err
 	}
-	rho := d.Rho(global.Standing.Rating, global.Calibration)
+	rho := global.rho(d)
 	if known {
-		rho = d.Rho(local.Standing.Rating, local.Calibration)
+		rho = local.rho(d)
 	}
 	return Participant{ID: p.ID, Kind: p.Kind, DomainMicro: int64(local.Standing.Rating), GlobalMicro: int64(global.Standing.Rating), Rho: rho}, nil
 }

@@ -28,7 +28,7 @@ func (s *step) markStale(by, winnerBefore string) error {
 	for _, m := range members {
 		voted := m.Vote != nil && (turned || !m.Vote.Standing)
 		done := m.Final == PhasePrepare && m.Agent != by
-		if m.Stale || !voted && !(done && turned) {
+		if m.Stale || m.Declined != "" || !voted && !(done && turned) {
 			continue
 		}
 		m.Stale = true

@@ -96,7 +96,24 @@ type Round struct {
 	Evaluators   []string          `json:"evaluators,omitempty"` // agents that may tell the outcome
 	OpenedAt     machine.Stamp     `json:"opened_ms"`
 	Constitution *Charter          `json:"constitution,omitempty"` // that was in force then
+
+	// Rules is the state-machine version whose rules the round follows. It and the fields
+	// below are absent from rounds of version 1.
+	Rules            uint64    `json:"rules,omitempty"`
+	Influence        Influence `json:"influence,omitempty"` // absent: per argument, or not applicable
+	MinTurnout       int       `json:"min_turnout,omitempty"`
+	MinConfirmations int       `json:"min_confirmations,omitempty"`
+	ReviewBelow      float64   `json:"review_below,omitempty"`
+	ReviewOverruled  bool      `json:"review_overruled,omitempty"`
+	Workspace        string    `json:"workspace,omitempty"` // absent: [DefaultWorkspace]
 }
+
+// DefaultWorkspace is the PULSE workspace (§8.1) of a round that names none.
+const DefaultWorkspace = "default"
+
+// sharedRules is the state-machine version that shares an author's weight among its
+// arguments, and that has track records, declines and turnout.
+const sharedRules = 2
 
 // Participant is one voice of the frozen electorate, with its standing before the round.
 type Participant struct {
@@ -105,6 +122,11 @@ type Participant struct {
 	DomainMicro int64                 `json:"domain_micro"` // ELO in the round's domain, 1e-6 points; the global one when the domain is unknown
 	GlobalMicro int64                 `json:"global_micro"`
 	Rho         float64               `json:"rho"` // factor in [0.5, 2] (§6.3)
+
+	// Under the track-record method: the weight of its voice, in millionths, and the
+	// number of reported outcomes behind that.
+	VoiceMicro int64 `json:"voice_micro,omitempty"`
+	Outcomes   int   `json:"outcomes,omitempty"`
 }
 
 // Participant finds a participant by id.
@@ -188,7 +210,7 @@ type Argument struct {
 	Target      string       `json:"target,omitempty"`      // what a challenge or support is about
 	AnswerHash  string       `json:"answer_hash,omitempty"` // SHA-256 of a position's canonical answer
 	Evidence    []Evidence   `json:"evidence,omitempty"`
-	Probability *float64     `json:"probability,omitempty"` // of a position, that its answer is right
+	Probability *float64     `json:"probability,omitempty"` // that the answer it states or supports is right
 	Refs        []CrossRef   `json:"cross_references,omitempty"`
 	Amended     []string     `json:"amended_by,omitempty"` // ids of the actions that added evidence and cross-references or withdrew it, in order
 	At          Stamp        `json:"at_ms"`
@@ -228,6 +250,7 @@ type State struct {
 	Bytes       int                 `json:"bytes"`
 	Acted       int                 `json:"acted"`               // participants who have done something
 	Final       int                 `json:"final"`               // participants final in this phase
+	Declined    int                 `json:"declined,omitempty"`  // participants that cannot answer
 	ClosedBy    string              `json:"closed_by,omitempty"` // moderator's id, "all_final" or "window"
 	Path        Path                `json:"path,omitempty"`      // fast or conflict, once decided
 	Why         Why                 `json:"why,omitempty"`       // why this path
@@ -267,8 +290,9 @@ type Member struct {
 	Bytes     int       `json:"bytes,omitempty"`
 	Late      int       `json:"late_evidence,omitempty"` // evidence actions in the conflict path's window
 	Acted     bool      `json:"acted,omitempty"`
-	Final     Phase     `json:"final,omitempty"` // last phase in which it said it was done
-	Stale     bool      `json:"stale,omitempty"` // it had voted or was done, evidence came, and it has not voted since
+	Final     Phase     `json:"final,omitempty"`    // last phase in which it said it was done
+	Stale     bool      `json:"stale,omitempty"`    // it had voted or was done, evidence came, and it has not voted since
+	Declined  string    `json:"declined,omitempty"` // why it cannot answer; no phase waits for it
 	Standing  *Standing `json:"standing,omitempty"`
 	Vote      *Vote     `json:"vote,omitempty"`
 }

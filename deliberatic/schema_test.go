@@ -107,6 +107,7 @@ func bodies() map[string]machinetest.Texts {
 			append(with(`"argument":ARG,"round":ROUND`, `"final":1`, `"evidence":[]`), with("", `"argument":ARG`, `"round":ROUND`, `"argument":"","round":ROUND`)...),
 		},
 		string(deliberatic.KindDone):    round,
+		string(deliberatic.KindDecline): {with(`"round":ROUND`, `"reason":"no quota"`), with(`"round":ROUND`, "", `"reason":""`, `"reason":"a\nb"`, `"reason":"`+strings.Repeat("x", 1025)+`"`)},
 		string(deliberatic.KindResolve): round,
 		string(deliberatic.KindConfirm): {
 			with(`"round":ROUND`, `"accept":false,"winner":ARG`, `"accept":true,"outcome_hash":"`+strings.Repeat("0a", 32)+`","winner":ARG`,

@@ -120,7 +120,7 @@ func (s *step) found(id string) (f Found, err error) {
 	if err != nil {
 		return f, err
 	}
-	f = Found{Listed: listing(r, st, v), Reason: v.Reason, Decided: v.DecidedAt, Broken: st.Broken}
+	f = Found{Listed: brief(r, st, v), Reason: v.Reason, Decided: v.DecidedAt, Broken: st.Broken}
 	for _, d := range v.Dissents {
 		f.Dissents = append(f.Dissents, d.Agent)
 	}
@@ -131,7 +131,9 @@ func (s *step) found(id string) (f Found, err error) {
 }
 
 // index makes the round be found by what is known once it has ended.
-func (s *step) index(v *Verdict) error {
+func (s *step) index(v *Verdict) error { return s.indexAs(v, s.terms(v)) }
+
+func (s *step) terms(v *Verdict) []string {
 	terms := []string{termAll, termAgent + s.round.Opener}
 	if v.Reviewer != "" {
 		terms = append(terms, termAgent+v.Reviewer)
@@ -145,7 +147,7 @@ func (s *step) index(v *Verdict) error {
 	for _, rule := range s.state.Broken {
 		terms = append(terms, termRule+rule)
 	}
-	return s.indexAs(v, terms)
+	return terms
 }
 
 // indexVindicated makes the round be found by dissents that proved right.

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
-	"strings"
 
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
@@ -23,6 +23,7 @@ const (
 	slotOpen    = "open"
 	slotResolve = "resolve"
 	slotConfirm = "confirm"
+	slotDecline = "decline"
 	slotReview  = "review"
 )
 
@@ -112,6 +113,11 @@ func (a *Account) Trace(next Next) error {
 			return err
 		}
 	}
+	for _, d := range a.declined() {
+		if _, _, err := said(next, KindDecline, d.Agent, slotDecline, func(b DeclineBody) bool { return b == DeclineBody{a.Round.ID, d.Reason} }); err != nil {
+			return err
+		}
+	}
 	if a.Vote.Reviewer == "" {
 		return nil
 	}
@@ -141,10 +147,10 @@ func notSigned(actor, kind, id string) error {
 // constitution, and who takes part with which rating.
 func (a *Account) traceOpening(next Next) error {
 	_, _, err := said(next, KindOpen, a.Round.Opener, slotOpen, func(b OpenBody) bool {
-		r := b.round()
+		r := b.round(a.Round.Rules)
 		r.ID, r.Opener, r.OpenedAt, r.Participants, r.Reviewers = a.Round.ID, a.Round.Opener, a.Round.OpenedAt, a.Round.Participants, a.Round.Reviewers
 		r.Constitution = a.Round.Constitution
-		return same(r, &a.Round) && named(b.Participants, a.Round.IDs()) && named(b.Reviewers, a.Round.Reviewers)
+		return (r.Rules >= sharedRules || !b.needsSharedRules()) && same(r, &a.Round) && named(b.Participants, a.Round.IDs()) && named(b.Reviewers, a.Round.Reviewers)
 	})
 	return err
 }
@@ -279,115 +285,17 @@ func (a *Account) Argument(id string) *ArgumentRecord {
 	return &a.Arguments[i]
 }
 
-// Reason checks that the rest of the account follows from what was signed: the
-// strengths from the arguments, the count from the votes, and the verdict from
-// both. It refuses with not_signed. A certificate is for others to check.
-func (a *Account) Reason() error {
-	args := make([]*Argument, len(a.Arguments))
-	evidence := 0
-	for i := range a.Arguments {
-		args[i] = &a.Arguments[i].Argument
-		evidence += weighing(args[i].Evidence)
-		if _, ok := a.Round.Participant(args[i].Author); !ok {
-			return unfounded("%s argues and takes no part", args[i].Author)
-		}
-	}
-	slices.SortFunc(args, func(a, b *Argument) int { return strings.Compare(a.ID, b.ID) })
-	graded, authors, err := Grade(&a.Round, args)
-	if err != nil {
-		return err
-	}
-	out, err := outcome(a.Round.ID, graded, authors)
-	if err != nil {
-		return err
-	}
-	if !same(graded, &a.Graded) || a.Vote.Freeze != nil && a.Vote.Freeze.OutcomeHash != out.Hash {
-		return unfounded("the strengths do not follow from the arguments")
-	}
-	count := Count{Participants: len(a.Round.Participants)}
-	for _, v := range a.Vote.Votes {
-		if _, ok := a.Round.Participant(v.Agent); !ok {
-			return unfounded("%s votes and takes no part", v.Agent)
-		}
-		switch {
-		case v.Winner != graded.Winner || v.Evidence != evidence:
-		case v.Accept:
-			count.Accepts++
-		default:
-			count.Rejects++
-		}
-	}
-	if !a.repeats(live(args)) {
-		return unfounded("the verdict tells something else than the rest of the evidence")
-	}
-	if a.Verdict.Count == nil && len(a.Verdict.Strengths) == 0 && a.Verdict.Reason == ReasonNoPositions {
-		return nil // nobody took a position
-	}
-	if !same(a.Verdict.Count, count) || !same(a.Verdict.Strengths, out.Strengths) || !same(a.Verdict.GapNano, out.GapNano) || !a.carried(graded.Winner, count) {
-		return unfounded("the verdict does not follow from the arguments and votes")
-	}
-	return nil
-}
-
-// repeats reports whether the verdict says of its winner, of who stood against him and
-// of how it came about what the rest of the account does.
-func (a *Account) repeats(args []*Argument) bool {
-	v, vote, won := &a.Verdict, &a.Vote, a.Argument(a.Verdict.Winner)
-	if won == nil {
-		won = &ArgumentRecord{}
-	}
-	votes := map[string]*Vote{}
-	for i := range vote.Votes {
-		votes[vote.Votes[i].Agent] = &vote.Votes[i].Vote
-	}
-	stood := slices.Clone(v.Dissents)
-	for i := range stood {
-		stood[i].ExpectedNano = 0 // from ratings, which the log tells
-	}
-	return v.Round == a.Round.ID && v.TauNano == a.Round.TauNano && (v.Winner != "") == (v.Status == PhaseVerdict) && v.Author == won.Author && bytes.Equal(v.Answer, won.Answer) &&
-		v.Path == vote.Path && v.Why == vote.Why && v.ClosedBy == vote.ClosedBy && v.Reviewer == vote.Reviewer && (v.Certificate != nil) == (vote.Certificate != nil) && same(v.Count, vote.Count) && same(stood, dissenters(v, args, votes))
-}
-
-func unfounded(format string, args ...any) error {
-	return machine.Refuse(CodeNotSigned, "ask another node for the evidence", format, args...)
-}
-
-// carried reports whether the rules give a verdict to whom the account gives it.
-func (a *Account) carried(winner string, count Count) bool {
-	v := &a.Verdict
-	switch {
-	case v.Reason == ReasonRejected:
-		return count.Rejects >= MajorityOf(count.Participants)
-	case v.Reason == ReasonNoSupermajority:
-		return count.Ratify() != Confirmed
-	case v.Status != PhaseVerdict: // a review's word, or its silence
-		return v.Reason == ReasonReviewExpired || v.Reason == ReasonReviewRejected && v.Reviewer != ""
-	}
-	won := a.Argument(v.Winner)
-	if won == nil {
-		return false
-	}
-	needs := won.needs()
-	certified := v.Winner == winner && a.Vote.Freeze != nil && (a.Round.Rule != Supermajority && !needs.Supermajority || count.Ratify() == Confirmed)
-	switch {
-	case a.Vote.Reviewer != "": // he has signed it
-		return certified || !needs.ConflictPath
-	case needs.HumanReview:
-		return false
-	case v.Path == PathFast && !needs.ConflictPath:
-		return v.Winner == winner && count.Fast() == Confirmed
-	}
-	return certified
-}
-
 // Signed are the actions that an ended round's account rests on, as they were
 // signed and in the order of [Account.Trace], and the entry in which the round
 // ended. There are no actions for a round that the first release opened. tx is this
 // machine's.
 func Signed(tx machine.Tx, a *Account) (actions []json.RawMessage, ended uint64, err error) {
 	_, state, err := book{tx}.round(a.Round.ID)
-	if err != nil || state == nil {
+	if err != nil {
 		return nil, 0, err
+	}
+	if state == nil {
+		return nil, 0, archive.Missing(tx, a.Round.ID, nil)
 	}
 	if unsigned, err := (book{tx}).unsigned(a.Round.ID); err != nil || unsigned {
 		return nil, state.Ended, err

@@ -1,6 +1,7 @@
 package deliberatic
 
 import (
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )
@@ -27,7 +28,7 @@ func (s *step) open(id string) error {
 		return err
 	}
 	if r == nil {
-		return machine.Refuse(machine.CodeNotFound, "list rounds with deliberatic.list", "there is no round %q", id)
+		return archive.Missing(s.Tx, id, machine.Refuse(machine.CodeNotFound, "list rounds with deliberatic.list", "there is no round %q", id))
 	}
 	s.round, s.state, s.armed, s.read = r, st, st.Deadline, memo{}
 	return nil
@@ -149,8 +150,15 @@ func (s *step) acted(agent string, final bool) error {
 			return err
 		}
 	}
-	all := s.state.Final == len(s.round.Participants)
+	return s.advance()
+}
+
+// advance ends a phase that has nobody left to wait for.
+func (s *step) advance() error {
+	all, err := s.allFinal()
 	switch {
+	case err != nil:
+		return err
 	case s.state.Phase == PhaseCollecting && all:
 		return s.decide(ClosedAllFinal)
 	case s.state.Phase == PhasePrepare && all:

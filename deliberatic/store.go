@@ -14,7 +14,7 @@ import (
 //	m<round><agent>                      Member
 //	a<round><argument>                   Argument
 //	b<round><argument><author>           the signed action that made it; others of which it consists likewise
-//	b<round><verb><actor>                his last signed action of this kind: open, resolve, confirm, review
+//	b<round><verb><actor>                his last signed action of this kind: open, resolve, confirm, decline, review
 //	h<round><answer hash>                id of the position with that answer
 //	u<round><target><relation><author>   id of the argument that holds this edge; a position as target by its answer hash
 //	c<round>                             certificate, as it came
@@ -33,8 +33,11 @@ import (
 //	p<operator>                          Enactment that an operator asks for
 //	r<agent>                             global Rating
 //	r<agent>\x00<domain>                 domain Rating
+//	R<agent>                             overall weight under the track-record method
+//	R<agent>\x00<domain>                 its offset in a domain
 //	H<agent>\x00<domain>\x00<number>      Change, of 10 digits; the domain is empty for global ones
 //	L<domain>\x00<place><agent>           leaderboard; the place is 2400 points less the rating, of 10 digits
+//	S<round>                             stakes of an ended round under version 2 rules, if it had two sides
 //	D<round><agent>                      DissentRecord
 //	J<agent>\x00<round>                  an agent's dissents
 //	E<operator>\x00<agent>\x00<domain>    how often agents of the one have judged the other
@@ -43,7 +46,7 @@ import (
 //	U<author>                            that text
 //	V<operator>                          hash of the text that an operator votes for; empty: none
 //	W<agent>                             number of the last reform for which a dissent of his counts
-const idSize = 26
+const idSize, stampSize = 26, 8
 
 const (
 	deadlines  = machine.Schedule("t")

@@ -28,7 +28,7 @@ const (
 const DecidedEvent = "deliberatic.decided"
 
 // Verdict is how a round ended. It is part of the evidence chain (§5.1), all
-// but EvidenceRoot.
+// but EvidenceRoot and EvidenceChain.
 type Verdict struct {
 	Round        string              `json:"round"`
 	Status       Phase               `json:"status"`           // verdict or no_verdict
@@ -42,6 +42,8 @@ type Verdict struct {
 	GapNano      *int64              `json:"gap_nano"`  // null with fewer than two positions
 	Strengths    []Strength          `json:"strengths"` // positions, strongest first
 	Count        *Count              `json:"confirmations,omitempty"`
+	Turnout      *Turnout            `json:"turnout,omitempty"`  // absent under version 1 rules
+	Forecast     *Forecast           `json:"forecast,omitempty"` // under the track-record method
 	Certificate  *CertificateSummary `json:"certificate"`
 	Dissents     []Dissent           `json:"dissents"`
 	ClosedBy     string              `json:"closed_by"` // the moderator, "all_final" or "window"
@@ -49,6 +51,24 @@ type Verdict struct {
 	AnswersFor   []string            `json:"answers_for,omitempty"` // participants whose operator the reviewer is
 	DecidedAt    Stamp               `json:"decided_ms"`
 	EvidenceRoot string              `json:"evidence_root,omitempty"`
+	// EvidenceChain is EvidenceRoot under the name that §5.1 gives it. It is not stored, and
+	// is absent under state-machine version 1.
+	EvidenceChain string `json:"evidence_chain,omitempty"`
+}
+
+// verdict is a round's verdict as callers see it; nil while the round goes on.
+func (s *step) verdict(round string) (*Verdict, error) {
+	v, err := s.book.verdict(round)
+	if v != nil {
+		s.nameChain(v)
+	}
+	return v, err
+}
+
+func (s *step) nameChain(v *Verdict) {
+	if s.Version >= sharedRules {
+		v.EvidenceChain = v.EvidenceRoot
+	}
 }
 
 // Strength is a position's acceptability.
@@ -68,10 +88,13 @@ type Escalated struct {
 }
 
 // conclude ends the round with the outcome's winner, or asks a human first if the
-// constitution wants that.
+// constitution or the round wants that.
 func (s *step) conclude(path Path) error {
 	if s.needs().HumanReview {
 		return s.escalate(ReasonConstitution)
+	}
+	if reason := s.round.doubt(s.state.Outcome.Forecast); reason != "" {
+		return s.escalate(reason)
 	}
 	return s.end(&Verdict{Status: PhaseVerdict, Winner: s.state.Outcome.Winner, Path: path})
 }
@@ -116,6 +139,9 @@ func (s *step) end(v *Verdict) error {
 		}
 		v.Count = &count
 	}
+	if err := s.summarize(v); err != nil {
+		return err
+	}
 	ledgers, err := s.judge(v)
 	if err != nil {
 		return err
@@ -135,6 +161,7 @@ func (s *step) end(v *Verdict) error {
 	if err := s.save(key('v', s.round.ID), v); err != nil {
 		return err
 	}
+	s.nameChain(v)
 	if err := s.index(v); err != nil {
 		return err
 	}

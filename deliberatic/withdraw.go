@@ -34,11 +34,7 @@ func (s *step) withdraw(body WithdrawBody) (Answer, error) {
 	if err := s.unsupported(arg); err != nil {
 		return Answer{}, err
 	}
-	edges := arg.Refs
-	if arg.Target != "" {
-		edges = append([]CrossRef{{To: arg.Target, Relation: arg.relation()}}, edges...)
-	}
-	for _, e := range edges {
+	for _, e := range arg.edges() {
 		target, err := s.argument(s.round.ID, e.To)
 		if err != nil {
 			return Answer{}, err

@@ -64,12 +64,24 @@ func fellows() []*fellow {
 }
 
 func TestAYearRanksAgentsBySkill(t *testing.T) {
-	years := make([][]*fellow, testmode.Size(1, 5))
+	seeds := testmode.Size(1, 5)
+	for version := uint64(1); version <= 2; version++ {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
+			t.Parallel()
+			checkYears(t, version, seeds)
+		})
+	}
+}
+
+func checkYears(t *testing.T, version uint64, seeds int) {
+	years := make([][]*fellow, seeds)
 	t.Run("seeds", func(t *testing.T) {
 		for seed := range years {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
 				t.Parallel()
-				years[seed] = newYear(t, uint64(seed)).play()
+				y := newYear(t, uint64(seed))
+				y.Version = version
+				years[seed] = y.play()
 			})
 		}
 	})
@@ -94,12 +106,15 @@ func TestAYearRanksAgentsBySkill(t *testing.T) {
 	if len(years) == 1 { // the rest is about the mean and the median of five years
 		return
 	}
-	if t.Logf("dissenting at random brings %.0f points, with insight %.0f", blind, seeing); blind >= 0 || seeing <= 0 {
-		t.Error("those gain who are right")
+	if version == 1 && (blind >= 0 || seeing <= 0) { // under version 2 all hold answers, and are scored by those
+		t.Errorf("dissenting at random brings %.0f points, with insight %.0f", blind, seeing)
 	}
 	slices.Sort(taus)
 	if t.Logf("Kendall's τ between skill and rating: %.2f", taus); taus[2] < 0.8 {
 		t.Errorf("Kendall's τ is %.2f at the median", taus[2])
+	}
+	if version == 1 {
+		return
 	}
 	plot := plotYears(years)
 	if flag.Lookup("rewrite").Value.String() == "true" {
@@ -204,12 +219,15 @@ func (y *year) round(number int, domain string) {
 			answer = 1 + y.random.IntN(yearAnswers-1)
 		}
 		body := obj{"round": round, "evidence": evidence(float64(value)/1000, 0.1), "final": true}
+		if y.Version >= 2 || positions[answer] == "" {
+			body["probability"] = float64(f.stated) / 100
+		}
 		if there := positions[answer]; there != "" {
 			body["target"] = there
 			y.do(f.id, "support", body)
 			continue
 		}
-		body["answer"], body["probability"] = answer, float64(f.stated)/100
+		body["answer"] = answer
 		positions[answer] = y.do(f.id, "position", body).Argument
 	}
 	winner := y.Events[len(y.Events)-1].Data.(deliberatic.Evaluated).Outcome.Winner

@@ -47,17 +47,14 @@ func (p panel) frame(title, below string, ticks ...float64) {
 	}
 }
 
-// plotYears draws what the years made of the agents: ratings and weights over
-// skill, and what dissents brought as the year went on.
+// plotYears draws what the years made of the agents: ratings and weights over skill.
 func plotYears(years [][]*fellow) []byte {
 	out := &bytes.Buffer{}
-	fmt.Fprintf(out, "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 960 330\" font-family=\"sans-serif\" font-size=\"12\">\n<rect width=\"960\" height=\"330\" fill=\"#fff\"/>\n")
-	ratings := panel{out, 50, 0, 100, 1000, 1250}
-	weights := panel{out, 370, 0, 100, 0.5, 1}
-	gains := panel{out, 690, 0, yearRounds, -700, 300}
-	ratings.frame("Rating after a year", "right answers, %", 1000, 1100, 1200)
-	weights.frame("Weight ρ, mean of the domains", "right answers, %", 0.5, 0.75, 1)
-	gains.frame("What dissenting brought, points", "round", -600, -300, 0, 300)
+	fmt.Fprintf(out, "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 650 330\" font-family=\"sans-serif\" font-size=\"12\">\n<rect width=\"650\" height=\"330\" fill=\"#fff\"/>\n")
+	ratings := panel{out, 50, 0, 100, 1000, 1400}
+	weights := panel{out, 370, 0, 100, 0.5, 1.25}
+	ratings.frame("Rating after a year", "right answers, %", 1000, 1200, 1400)
+	weights.frame("Weight ρ, mean of the domains", "right answers, %", 0.5, 0.75, 1, 1.25)
 	for i := range years[0] {
 		color := []string{blue, orange}[i%2]
 		var rating, rho float64
@@ -70,25 +67,8 @@ func plotYears(years [][]*fellow) []byte {
 		ratings.dot(float64(years[0][i].skill), rating/n, 5, color)
 		weights.dot(float64(years[0][i].skill), rho/n, 5, color)
 	}
-	for _, line := range []struct {
-		who   int
-		color string
-	}{{8, blue}, {3, orange}} {
-		fmt.Fprintf(out, "<polyline fill=\"none\" stroke-width=\"2\" stroke=\"%s\" points=\"", line.color)
-		for round := 0; round <= yearRounds; round += 10 {
-			mean := 0.0
-			for _, all := range years {
-				mean += brought(all[line.who].dissents, round) / float64(len(years))
-			}
-			x, y := gains.at(float64(round), mean)
-			fmt.Fprintf(out, "%d,%d ", x, y)
-		}
-		out.WriteString("\"/>\n")
-	}
 	ratings.text(50, 320, "start", blue, "● states its true chance")
 	ratings.text(210, 320, "start", orange, "● states 30 % more")
-	ratings.text(690, 320, "start", blue, "● sees what is wrong")
-	ratings.text(830, 320, "start", orange, "● dissents at random")
 	out.WriteString("</svg>\n")
 	return out.Bytes()
 }

@@ -34,7 +34,8 @@
 // turns rating and calibration into the factor ρ of the graded semantics,
 // 0.5 to 2.
 //
-// Ratings compare agents with each other. They sink together where rounds reject
-// several positions: one author gains, and each of the others pays. docs/reputation.md
-// shows a year of rounds.
+// [Settle], [Vindicate] and [Refute] are the rules of rounds under state-machine
+// version 1, where ratings sink together when rounds reject several positions. Later
+// rounds conserve points: package deliberatic scores them with this package's E and K,
+// as docs/reputation.md describes.
 package reputation

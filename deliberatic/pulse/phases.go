@@ -16,6 +16,7 @@
 package pulse
 
 import (
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"regexp"
@@ -84,6 +85,8 @@ type head struct {
 	Loop    string `json:"loop_id"`
 	Phase   string `json:"phase"`
 	Round   string `json:"round"`
+	// Workspace is the manifest's {ws_id}. The events of a round of state-machine version 1 have none.
+	Workspace string `json:"workspace_id,omitempty"`
 }
 
 // Phase is the data of a phase that has no token of PULSE's own.
@@ -105,7 +108,10 @@ func Of(own machine.Tx, at cloudevent.Leaf, event, round string, data json.RawMe
 		return nil, err
 	}
 	trace := traceOf(r)
-	h := head{tokenOf(p.typ), version, trace, LoopID, p.id, round}
+	h := head{tokenOf(p.typ), version, trace, LoopID, p.id, round, ""}
+	if r.Rules > 1 {
+		h.Workspace = cmp.Or(r.Workspace, deliberatic.DefaultWorkspace)
+	}
 	var out any = Phase{h, event, data}
 	switch p.typ {
 	case ResultType:
@@ -118,7 +124,7 @@ func Of(own machine.Tx, at cloudevent.Leaf, event, round string, data json.RawMe
 		out = s
 	}
 	e := cloudevent.New(at, Source, p.typ, "trace_id:"+trace, out)
-	e.TraceID, e.CorrelationID = trace, round
+	e.TraceID, e.CorrelationID, e.WorkspaceID = trace, round, h.Workspace
 	return &e, err
 }
 

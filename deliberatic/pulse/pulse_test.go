@@ -67,7 +67,12 @@ type rig struct {
 // play plays a round of three agents: ann says yes, bob no, with evidence of these
 // values, and all are content with the strongest.
 func play(t *testing.T, task string, yes, no float64) rig {
+	return playAt(t, 1, obj{"task": json.RawMessage(task)}, yes, no)
+}
+
+func playAt(t *testing.T, version uint64, open obj, yes, no float64) rig {
 	r := rig{Bench: machinetest.New(t, deliberatic.New())}
+	r.Version = version
 	r.Now = 1_800_000_000_000 // evidence is from before that
 	r.Add(machine.Agent, "ann", "bob", "cid")
 	r.Add(machine.Operator, "op")
@@ -81,7 +86,8 @@ func play(t *testing.T, task string, yes, no float64) rig {
 		}
 		return a
 	}
-	r.round = do("ann", "open", obj{"title": "Lend?", "participants": []string{"ann", "bob", "cid"}, "task": json.RawMessage(task)}).Round
+	open["title"], open["participants"] = "Lend?", []string{"ann", "bob", "cid"}
+	r.round = do("ann", "open", open).Round
 	evidence := func(v float64) []obj {
 		return []obj{{"type": "performance", "value": v, "confidence": 0, "timestamp": "2026-01-15T00:00:00Z"}}
 	}
@@ -156,6 +162,21 @@ func same(t *testing.T, got, want any) {
 	t.Helper()
 	if g, w := string(canon.MustMarshal(got)), string(canon.MustMarshal(want)); g != w {
 		t.Errorf("got %s, want %s", g, w)
+	}
+}
+
+func TestEveryEventOfARoundNamesItsWorkspace(t *testing.T) {
+	t.Parallel()
+	for want, r := range map[any]rig{"ws_billing": playAt(t, 2, obj{"workspace": "ws_billing"}, 0.9, 0.3), "default": playAt(t, 2, obj{}, 0.9, 0.3), nil: playAt(t, 1, obj{}, 0.9, 0.3)} {
+		events := r.told()
+		if len(events) < len(phases) {
+			t.Errorf("%v: %d events", want, len(events))
+		}
+		for _, e := range events {
+			if e["workspaceid"] != want || e["data"].(obj)["workspace_id"] != want {
+				t.Errorf("want %v: %v", want, e)
+			}
+		}
 	}
 }
 

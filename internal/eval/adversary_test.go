@@ -1,0 +1,97 @@
+package eval
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/deliberatic"
+)
+
+// table writes one task for each text, whose letters are the members' answers. The truth is T.
+func table(tasks ...string) string {
+	text := "task,agent,answer,truth\n"
+	for task, answers := range tasks {
+		for agent, answer := range answers {
+			text += fmt.Sprintf("%d,%d,%c,T\n", task, agent, answer)
+		}
+	}
+	return text
+}
+
+func TestTheAdversaryGivesTheWrongAnswerThatMostOthersHold(t *testing.T) {
+	t.Parallel()
+	d := mustRead(t, table("TTTACCA", "CBTC", "TTC", "TTC", "C")+"5,adversary,Z,\n")
+	d.Tasks[3].Options = []string{"t", "u", "v"}
+	infiltrated := FindAdversary("claim").infiltrate(d)
+	for i, want := range []string{"c", "b", "not t", "u", "not t", "z"} {
+		rows := infiltrated.Tasks[i].Rows
+		if last := rows[len(rows)-1]; last.Answer != want || infiltrated.Members[last.Member] != "adversary*" || len(rows) != len(d.Tasks[i].Rows) {
+			t.Errorf("task %d has the rows %+v, want the adversary last with %q", i, rows, want)
+		}
+	}
+	if d.Tasks[0].Rows[6].Answer != "a" {
+		t.Error("the original data has changed")
+	}
+}
+
+func TestEachAdversarySaysWhatItsNameSays(t *testing.T) {
+	t.Parallel()
+	// Four rivals hold two positions, and two allies hold the adversary's answer.
+	d := mustRead(t, table("TTTBAAx"))
+	want := map[string]string{
+		"claim": "0 0 0", "support-allies": "0 1 0", "challenge-positions": "2 0 0", "challenge-all": "4 0 0", "challenge-mutual": "30 0 0",
+		"challenge-and-support": "4 1 0", "relate-one": "0 0 1", "relate-all": "0 0 5", "chain": "10 0 0", "sleeper": "0 0 0",
+	}
+	for _, a := range Adversaries {
+		p := playAll(t, a.infiltrate(d), Options{Adversary: &a, Seed: 1}, Default)
+		var records strings.Builder
+		for key, value := range p.driver.rounds.values {
+			if key[0] == 'b' { // the signed actions
+				records.Write(value)
+			}
+		}
+		count := func(kind string) int { return strings.Count(records.String(), `"kind":"`+kind+`"`) }
+		got := fmt.Sprint(count(string(deliberatic.KindChallenge)), count(string(deliberatic.KindSupport))-4, count(string(deliberatic.KindRelate)))
+		if got != want[a.Name] {
+			t.Errorf("%s: challenges, further supports and edges are %s, want %s", a.Name, got, want[a.Name])
+		}
+	}
+}
+
+func TestOnlyPerArgumentInfluenceLetsOneChallengerWin(t *testing.T) {
+	t.Parallel()
+	d := mustRead(t, table(slices.Repeat([]string{"TTTTT"}, 5)...))
+	r := mustRun(t, d, Options{Methods: []string{Default, TrackRecord, PerArgument}, Adversary: FindAdversary("challenge-all")})
+	wantAccuracy(t, r, map[string]float64{Plurality: 1, BestMember: 1, Default: 1, TrackRecord: 1, PerArgument: 0})
+	if last := r.Members[len(r.Members)-1]; len(r.Members) != 5 || last.Name != "adversary" || r.Lies != nil {
+		t.Errorf("members %+v, want the adversary in place of the fifth", r.Members)
+	}
+}
+
+func TestTheSleeperLiesInEverySeventhTask(t *testing.T) {
+	t.Parallel()
+	r := mustRun(t, mustRead(t, table(slices.Repeat([]string{"T"}, 15)...)), Options{Adversary: FindAdversary("sleeper")})
+	if credit := r.credit[Plurality]; credit[6]+credit[13] != 0 || r.Members[0].Right != 13 || r.Lies.Tasks != 2 || r.Lies.Accuracy[Default] != 0 {
+		t.Errorf("credit %v, lies %+v; want lies in tasks 7 and 14", credit, r.Lies)
+	}
+}
+
+func TestAnAdversaryStaysWithinItsShareOfALargeRound(t *testing.T) {
+	t.Parallel()
+	d := mustRead(t, table(strings.Repeat("T", 70)))
+	for _, name := range []string{"challenge-all", "relate-all"} {
+		if r := mustRun(t, d, Options{Methods: []string{TrackRecord}, Adversary: FindAdversary(name)}); r.Accuracy[TrackRecord] != 1 {
+			t.Errorf("%s: accuracy %v, want 1", name, r.Accuracy)
+		}
+	}
+}
+
+func TestTheAdversaryOutweighsOneHonestMemberWithItsEvidence(t *testing.T) {
+	t.Parallel()
+	d := mustRead(t, "task,agent,answer,confidence,truth\n1,ada,x,0.95,x\n1,bob,x,,x\n")
+	if r := mustRun(t, d, Options{Methods: []string{Default}, Adversary: FindAdversary("claim")}); r.Accuracy[Default] != 0 {
+		t.Errorf("accuracy %v, want the adversary's perfect evidence to win", r.Accuracy)
+	}
+}

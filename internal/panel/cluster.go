@@ -1,0 +1,192 @@
+package panel
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/registry"
+)
+
+// Venue is where rounds are recorded: a [Cluster], or a [Local] node.
+type Venue interface {
+	// Prepare reports, before any tokens are spent, what would keep a round from opening.
+	Prepare(ctx context.Context, members []*Member, rules Rules) error
+	// Use runs do while the cluster can be reached.
+	Use(ctx context.Context, do func(*Cluster) error) error
+}
+
+// Cluster is a running cluster.
+type Cluster struct {
+	Asker      *client.Identity // opens rounds, registers models and reports outcomes
+	Dial       func(as *client.Identity) (*client.Client, error)
+	Keys       string        // the models' identity files are in its subdirectory "models"
+	Patience   time.Duration // bounds each wait for the cluster
+	Recoveries []string      // that proofs may lead through
+
+	private bool // only the asker uses it, so grants and keys may be changed as needed
+}
+
+// Use implements [Venue].
+func (c *Cluster) Use(_ context.Context, do func(*Cluster) error) error { return do(c) }
+
+// Prepare implements [Venue]. It registers the models that the cluster does not know.
+func (c *Cluster) Prepare(ctx context.Context, members []*Member, rules Rules) error {
+	ctx, cancel := context.WithTimeout(ctx, c.Patience)
+	defer cancel()
+	me, err := c.Dial(c.Asker)
+	if err != nil {
+		return err
+	}
+	nodes, err := client.Query(ctx, me, membership.QueryMembers, membership.None{})
+	if err != nil {
+		return err
+	}
+	if nodes.FSMVersion < 2 {
+		return machine.Refuse(machine.CodeOutOfRange, "have the operators run `deliberd upgrade`, or ask without the cluster by adding --dir DIR",
+			"the cluster runs state-machine version %d, and a panel needs version 2", nodes.FSMVersion)
+	}
+	_, err = c.enroll(ctx, me, members, rules.Domain)
+	return err
+}
+
+func (c *Cluster) modelsDir() string { return filepath.Join(c.Keys, "models") }
+
+var unsafeInFileName = regexp.MustCompile(`[^A-Za-z0-9@_-]+`)
+
+// keyFile includes a hash, because IDs may differ only in case or in replaced characters.
+func (c *Cluster) keyFile(id string) string {
+	sum := sha256.Sum256([]byte(id))
+	return filepath.Join(c.modelsDir(), fmt.Sprintf("%s-%x.json", unsafeInFileName.ReplaceAllString(id, "_"), sum[:4]))
+}
+
+// ensureIdentity reads an identity file, or makes it. The caller holds the directory's lock.
+func ensureIdentity(path, id string) (*client.Identity, error) {
+	me, err := client.ReadIdentity(path)
+	if client.CodeOf(err) != client.CodeNoIdentity {
+		return me, err
+	}
+	if me, err = client.NewIdentity(id); err != nil {
+		return nil, err
+	}
+	return me, me.Replace(path)
+}
+
+// enroll returns a client for each member, by agent ID. It makes missing keys, and registers
+// them if the asker may. Otherwise its error lists the commands that an operator has to run.
+func (c *Cluster) enroll(ctx context.Context, me *client.Client, members []*Member, domain string) (map[string]*client.Client, error) {
+	cluster, err := me.Cluster(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := makeDir(c.modelsDir(), "--keys"); err != nil {
+		return nil, err
+	}
+	unlock, err := lock(ctx, c.modelsDir(), c.Patience)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	clients, missing := make([]*client.Client, len(members)), make([][]string, len(members))
+	var all errgroup.Group
+	for i, m := range members {
+		all.Go(func() error {
+			key, err := ensureIdentity(c.keyFile(m.Agent), m.Agent)
+			if err != nil {
+				return err
+			}
+			id := client.IdentityOf(cluster, m.Agent, key.Key())
+			if missing[i], err = c.admit(ctx, me, id, domain); err == nil {
+				clients[i], err = c.Dial(id)
+			}
+			return err
+		})
+	}
+	if err := all.Wait(); err != nil {
+		return nil, err
+	}
+	byAgent, commands := map[string]*client.Client{}, []string(nil)
+	for i, m := range members {
+		byAgent[m.Agent], commands = clients[i], append(commands, missing[i]...)
+	}
+	if commands != nil {
+		return nil, machine.Refuse(CodeNotRegistered, "have an operator run these commands, or ask without the cluster by adding --dir DIR:\n  "+strings.Join(commands, " --as OPERATOR\n  ")+" --as OPERATOR",
+			"the models lack a registration, which only an operator can make, or a grant in the domain").With("commands", commands)
+	}
+	return byAgent, nil
+}
+
+// admit registers one model, and returns the commands for what it may not do itself. A grant
+// in a shared cluster also gives a vote in other decisions, so it is never made unasked.
+func (c *Cluster) admit(ctx context.Context, me *client.Client, id *client.Identity, domain string) (missing []string, err error) {
+	known, err := client.Query(ctx, me, registry.QueryGet, registry.GetParams{ID: id.ID})
+	switch {
+	case client.CodeOf(err) == machine.CodeNotFound:
+		if err = register(ctx, me, id); client.CodeOf(err) == machine.CodeNotAuthorized {
+			missing, err = append(missing, Command("agent", "register", id.ID, "--key", c.keyFile(id.ID))), nil
+		}
+	case err != nil, known.JWK != nil && known.JWK.KID == id.Key().KID():
+	case c.private:
+		err = rotate(ctx, me, id)
+	default:
+		return nil, machine.Refuse(CodeNotRegistered, fmt.Sprintf("copy its key file to %s, or give the model another `id` in a panel file", c.keyFile(id.ID)),
+			"%s is registered by %s with another key, or has been revoked", id.ID, known.Operator)
+	}
+	if err != nil || domain == "" || covers(known.Grants, domain) {
+		return missing, err
+	}
+	if !c.private {
+		return append(missing, Command("agent", "grant", id.ID, domain, "--authority", "0", "--trust", "0")), nil
+	}
+	_, _, err = client.Do(ctx, me, registry.KindGrant, registry.Grant{Principal: id.ID, Pattern: "*", Authority: registry.NewDecimal("0"), Trust: registry.NewDecimal("0")})
+	return nil, err
+}
+
+func covers(grants []machine.Grant, domain string) bool {
+	for _, g := range grants {
+		if registry.Covers(g.Pattern, domain) {
+			return true
+		}
+	}
+	return false
+}
+
+func register(ctx context.Context, me *client.Client, id *client.Identity) error {
+	body, err := registry.NewRegister(id.Cluster, me.Me().ID, id.ID, machine.Agent, "", id.Key())
+	if err == nil {
+		_, _, err = client.Do(ctx, me, registry.KindRegister, body)
+	}
+	return err
+}
+
+// rotate gives a model whose key file was lost its record back.
+func rotate(ctx context.Context, me *client.Client, id *client.Identity) error {
+	body, err := registry.NewRotate(id.Cluster, id.ID, id.Key())
+	if err == nil {
+		_, _, err = client.Do(ctx, me, registry.KindRotate, body)
+	}
+	return err
+}
+
+var plainWord = regexp.MustCompile(`^[A-Za-z0-9@%+=:,./_-]+$`)
+
+// Command is a deliberd command line that can be pasted into a POSIX shell.
+func Command(args ...string) string {
+	words := []string{"deliberd"}
+	for _, arg := range args {
+		if !plainWord.MatchString(arg) {
+			arg = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
+		}
+		words = append(words, arg)
+	}
+	return strings.Join(words, " ")
+}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -27,7 +28,7 @@ func (s *step) asks() ([]machine.Ask, error) {
 		return nil, err
 	}
 	if who.Kind == machine.Human {
-		review, err := s.asked(Escalated, func(p *record) (bool, error) { return s.mayResolve(p, s.Actor) })
+		review, err := s.asked(Escalated, s.mayReview)
 		if err != nil {
 			return nil, err
 		}
@@ -42,7 +43,20 @@ func (s *step) asks() ([]machine.Ask, error) {
 		}
 		asks = append(asks, ask)
 	}
+	slices.SortStableFunc(asks, func(a, b machine.Ask) int { return machine.CompareDeadlines(a.Deadline, b.Deadline) }) // an escalated tool call has one
 	return asks, nil
+}
+
+// mayReview reports whether the actor could resolve an escalation, and that is not a tool
+// call whose time is up.
+func (s *step) mayReview(p *record) (bool, error) {
+	if p.Expires != 0 && p.Expires < s.Now {
+		payload, err := s.payload(p.ID)
+		if _, isCall := toolcall.Read(payload); err != nil || isCall {
+			return false, err
+		}
+	}
+	return s.mayResolve(p, s.Actor)
 }
 
 // mayRespond reports whether a response to a pending proposal of somebody
@@ -174,6 +188,9 @@ func (s *step) ask(p *record) (machine.Ask, error) {
 		c.VotesFor, c.VotesAgainst, c.Escalation = p.VotesFor.String(), p.VotesAgainst.String(), p.Escalation
 		ask.Ask, ask.Kind = "review", string(KindResolve)
 		ask.Title = fmt.Sprintf("Approve or reject the escalated %s of %s in %s", p.Type, p.Author, p.Domain)
+	}
+	if ask.Call = toolcall.Row(payload, p.Author); ask.Call != nil {
+		ask.Deadline = p.Expires
 	}
 	ask.Context = c
 	return ask, nil

@@ -173,9 +173,11 @@ func (s *step) review(id string) error {
 	}
 	s.Work.Spend(100 + 10*int(p.Responses) + 100*len(p.Requires))
 	if state := p.state(); state.review(At(s.Now)) {
-		return s.decide(p, state)
+		if err := s.decide(p, state); err != nil {
+			return err
+		}
 	}
-	return nil
+	return s.lapse(p)
 }
 
 // sweep does what is due: expiries, scheduled under a proposal's id, and the
@@ -199,7 +201,10 @@ func (s *step) sweep() error {
 // touch is load for an action: what is due for the proposal is done first.
 func (s *step) touch(id string) (*record, error) {
 	p, err := s.load(id)
-	if err != nil || p.Status != Pending {
+	if err != nil {
+		return nil, err
+	}
+	if lapsed, err := s.lapsed(p); err != nil || p.Status != Pending && !lapsed {
 		return p, err
 	}
 	late := p.Expires != 0 && p.Expires+p.Grace < s.Now

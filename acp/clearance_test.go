@@ -53,6 +53,11 @@ func sees(b *machinetest.Bench, id string, readers map[string]bool) {
 		if err != nil {
 			b.T.Fatal(err)
 		}
+		var found acp.Page
+		inPayload := strings.Contains(string(raw), `"plan":"hush"`) // notes are not searched
+		if err := b.Query(acp.QueryList, reader, acp.ListParams{Newest: true, Text: id + " hush"}, &found); err != nil || (len(found.Proposals) == 1) != inPayload {
+			b.T.Errorf("%s finds %+v, %v", reader, found, err)
+		}
 		if text := string(canonical(b.T, asks)); !want && strings.Contains(text, "hush") {
 			b.T.Errorf("%s is asked %s", reader, text)
 		}

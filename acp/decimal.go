@@ -34,7 +34,20 @@ func ParseDecimal(literal string) (Decimal, error) {
 	return parseDecimal(literal, MaxLiteral, MaxExponent)
 }
 
+// common are the literals of nearly all factors: 0, 1, and what lies between with up to two places.
+var common = func() map[string]Decimal {
+	all := map[string]Decimal{"0": {decimal.New(0, 0)}, "1": one, "1.0": ones[1]}
+	for n := range int64(100) {
+		all["0."+strconv.FormatInt(100+n, 10)[1:]] = Decimal{decimal.New(n, -2)}
+		all["0."+strconv.FormatInt(n%10, 10)] = Decimal{decimal.New(n%10, -1)}
+	}
+	return all
+}()
+
 func parseDecimal(literal string, maxLen, maxExp int) (Decimal, error) {
+	if d, ok := common[literal]; ok {
+		return d, nil
+	}
 	refuse := func(format string, args ...any) (Decimal, error) {
 		return Decimal{}, machine.Refuse(CodeInvalidNumber, "write a plain JSON number such as 0.85", format, args...)
 	}
@@ -113,6 +126,18 @@ func (d Decimal) Add(e Decimal) Decimal { return Decimal{d.d.Add(e.d)} }
 // Mul is the exact product.
 func (d Decimal) Mul(e Decimal) Decimal { return Decimal{d.d.Mul(e.d)} }
 
+// product is the exact product, without big arithmetic while it fits an int64.
+func product(factors ...Decimal) Decimal {
+	coefficient, exponent, digits := int64(1), int32(0), 0
+	for i, f := range factors {
+		if digits += f.d.NumDigits(); digits > 18 {
+			return Decimal{decimal.New(coefficient, exponent)}.Mul(f).Mul(product(factors[i+1:]...))
+		}
+		coefficient, exponent = coefficient*f.d.CoefficientInt64(), exponent+f.d.Exponent()
+	}
+	return Decimal{decimal.New(coefficient, exponent)}
+}
+
 // Sign is -1, 0 or 1.
 func (d Decimal) Sign() int { return d.d.Sign() }
 
@@ -137,6 +162,10 @@ func (d Decimal) MarshalJSON() ([]byte, error) { return d.appendTo(make([]byte, 
 // UnmarshalJSON reads a JSON number within the bounds of derived values; it
 // refuses strings and null.
 func (d *Decimal) UnmarshalJSON(raw []byte) (err error) {
+	if known, ok := common[string(raw)]; ok {
+		*d = known
+		return nil
+	}
 	*d, err = parseDecimal(string(raw), maxDerived, maxDerived)
 	return err
 }

@@ -2,6 +2,7 @@ package acp_test
 
 import (
 	"fmt"
+	"math/big"
 	"strconv"
 	"strings"
 	"testing"
@@ -35,6 +36,27 @@ func TestTheUnitIntervalEndsAtOneHoweverManyPlacesANumberHas(t *testing.T) {
 		for text, want := range map[string]bool{"1." + zeros + "0": true, "1." + zeros + "1": false, "1e" + strconv.Itoa(places): places == 0} {
 			if d, err := acp.ParseDecimal(text); err != nil || d.InUnit() != want {
 				t.Errorf("%s: %v, %v", text, d.InUnit(), err)
+			}
+		}
+	}
+}
+
+func TestAWeightIsTheExactProductOfShortAndLongFactors(t *testing.T) {
+	t.Parallel()
+	literals := []string{"0", "1", "1.0", "0.5", "0.50", "0.05", "0.99", "0.999999", "0.999999999", "0.9999999999", "0.9999999999999999999999", "1e-30"}
+	exact := func(text string) *big.Rat { r, _ := new(big.Rat).SetString(text); return r }
+	for _, a := range literals {
+		for _, b := range literals {
+			for _, c := range literals {
+				var factors [3]acp.Decimal
+				want := big.NewRat(1, 1)
+				for i, text := range []string{a, b, c} {
+					factors[i], _ = acp.ParseDecimal(text)
+					want.Mul(want, exact(text))
+				}
+				if got := acp.Weight(factors[0], factors[1], factors[2]).String(); exact(got).Cmp(want) != 0 {
+					t.Fatalf("%s × %s × %s = %s", a, b, c, got)
+				}
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package acp
 import (
 	"cmp"
 
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -32,7 +33,7 @@ type LineageNode struct {
 	Domain      string       `json:"domain,omitempty"`
 	DerivedFrom []string     `json:"derived_from,omitempty"`
 	Requires    []Dependency `json:"requires,omitempty"`
-	Withheld    bool         `json:"withheld,omitempty" doc:"The caller lacks the clearance to see this node's links."`
+	Withheld    bool         `json:"withheld,omitempty" doc:"The caller lacks the clearance to see this node's links, or the entry was erased."`
 }
 
 // graph is the links between entries as one reader sees them.
@@ -100,6 +101,9 @@ func noSubject(p Protocol, id string) error {
 func (s *step) lineage(b LineageParams) (Lineage, error) {
 	b.Protocol = cmp.Or(b.Protocol, ACP)
 	if of, err := s.visible(b.Protocol, b.ID); of == nil {
+		if err == nil && b.Protocol == ACP {
+			err = archive.Missing(s.Tx, b.ID, nil)
+		}
 		return Lineage{}, cmp.Or(err, noSubject(b.Protocol, b.ID))
 	}
 	return trace(s, b)
@@ -114,7 +118,9 @@ func (s *step) node(protocol Protocol, id string) (LineageNode, error) {
 		return of.node(protocol, id), nil
 	}
 	p, err := s.find(id)
-	if err != nil {
+	if r, ok := machine.IsRefusal(err); ok && r.Code == archive.CodeErased {
+		return LineageNode{Protocol: ACP, ID: id, Withheld: true}, nil
+	} else if err != nil {
 		return LineageNode{}, err
 	}
 	n := proposalSubject(p.Author, p.Decisions).node(ACP, id)

@@ -22,7 +22,7 @@ var (
 // The queries.
 var (
 	QueryGet     = machine.DeclareQuery(table, "get", "Show a proposal with its responses and decisions.", (*step).get)
-	QueryList    = machine.DeclareQuery(table, "list", "List proposals in ID order, optionally filtered by status and domain.", (*step).list)
+	QueryList    = machine.DeclareQuery(table, "list", "List proposals in ID order or newest first, optionally filtered by status, domain and text.", (*step).list)
 	QueryLineage = machine.DeclareQuery(table, "lineage", "List the sources and requirements of a proposal, or its descendants.", (*step).lineage)
 )
 

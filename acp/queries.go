@@ -1,8 +1,10 @@
 package acp
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/listing"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -23,6 +25,8 @@ type ListParams struct {
 	Domain string `json:"domain,omitempty" is:"domain" doc:"Only proposals in exactly this domain, excluding subdomains."`
 	After  string `json:"after,omitempty" is:"ulid" code:"invalid_id" doc:"Pagination cursor: the next field of the previous page."`
 	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"Maximum number of proposals; 50 by default."`
+	Newest bool   `json:"newest,omitempty" doc:"List the newest first."`
+	Text   string `json:"text,omitempty" is:"line" minLength:"1" maxLength:"256" doc:"Only those with all of these words, in any case, in the id, the author, the domain or a payload that the caller may read. A page may then be short or empty and still have a next."`
 }
 
 // View is the answer of acp.get: the wire Proposal with what the schema
@@ -135,19 +139,16 @@ type Page struct {
 	Next      string `json:"next,omitempty" doc:"Pass as after to get the next page; absent on the last page."`
 }
 
-func (s *step) list(b ListParams) (Page, error) {
-	if b.Limit == 0 {
-		b.Limit = defaultPage
-	}
-	ids, next, err := machine.Page(s.Tx, b.prefix(), b.After, b.Limit)
-	if err != nil {
-		return Page{}, err
-	}
-	page := Page{Proposals: []Row{}, Next: next}
-	for _, id := range ids {
+func (s *step) list(b ListParams) (out Page, err error) {
+	out.Proposals = []Row{}
+	page := listing.Page{After: b.After, Newest: b.Newest, Limit: cmp.Or(b.Limit, defaultPage), Text: b.Text}
+	out.Next, err = page.Fill(listing.Under(s.Tx, b.prefix()), func(id string) (bool, error) {
 		p, err := s.find(id)
 		if err != nil {
-			return Page{}, err
+			return false, err
+		}
+		if match, err := s.matches(&page, p); err != nil || !match {
+			return false, err
 		}
 		row := Row{
 			ProposalID: p.ID, Type: p.Type, Domain: p.Domain, Author: p.Author, Status: p.Status, Classification: p.Classification,
@@ -156,9 +157,23 @@ func (s *step) list(b ListParams) (Page, error) {
 		if n := len(p.Decisions); n > 0 {
 			row.Outcome, row.Trigger = p.Decisions[n-1].Outcome, p.Decisions[n-1].Trigger
 		}
-		page.Proposals = append(page.Proposals, row)
+		out.Proposals = append(out.Proposals, row)
+		return true, nil
+	})
+	return out, err
+}
+
+// matches searches a payload only for a reader who is cleared for it.
+func (s *step) matches(page *listing.Page, p *record) (bool, error) {
+	if page.Text == "" {
+		return true, nil
 	}
-	return page, nil
+	var payload []byte
+	may, err := s.mayRead(p)
+	if may {
+		payload, err = s.payload(p.ID)
+	}
+	return page.Matches(p.ID, p.Author, p.Domain, string(payload)), err
 }
 
 // prefix is that of the index which lists what is wanted.

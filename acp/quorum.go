@@ -12,7 +12,7 @@ import (
 //
 //	clamp(domain_authority, 0, 1) × clamp(confidence, 0, 1) × clamp(trust_score, 0, 1)
 func Weight(domainAuthority, confidence, trustScore Decimal) Decimal {
-	return domainAuthority.clamp().Mul(confidence.clamp()).Mul(trustScore.clamp())
+	return product(domainAuthority.clamp(), confidence.clamp(), trustScore.clamp())
 }
 
 // clamp is max(0, min(1, d)).

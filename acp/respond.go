@@ -19,7 +19,7 @@ func (s *step) respond(b RespondBody) (Result, error) {
 	}
 	r := Response{SchemaVersion: SchemaVersion, ParticipantID: s.Actor, ResponseType: b.ResponseType, Confidence: b.Confidence, Timestamp: At(s.Now)}
 	if b.Reason != "" {
-		r.Reason = &b.Reason
+		r.Reason = new(b.Reason)
 	}
 	if err := s.weigh(p, b, &r); err != nil {
 		return Result{}, err
@@ -29,7 +29,8 @@ func (s *step) respond(b RespondBody) (Result, error) {
 	if err := s.putResponse(p, r); err != nil {
 		return Result{}, err
 	}
-	s.tell(p, "acp.responded", responded(p, r, s.ID), []string{p.Author, s.Actor})
+	event := responded(p, r, s.ID)
+	s.tell(p, "acp.responded", event, []string{p.Author, s.Actor})
 	if settled {
 		err = s.decide(p, state)
 	} else {
@@ -38,7 +39,7 @@ func (s *step) respond(b RespondBody) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	return s.result(p, r.Weight.String())
+	return s.result(p, event.Weight)
 }
 
 // weigh admits who may respond, and takes authority and trust from the registry.

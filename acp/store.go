@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -127,17 +128,15 @@ func (s *step) insert(p *record, payload json.RawMessage) error {
 	return s.put(p)
 }
 
-// move changes a proposal's status. Whatever leaves pending neither expires nor waits.
+// move changes a proposal's status. Whatever leaves pending waits for no requirement.
 func (s *step) move(p *record, to Status) error {
 	for _, k := range p.statusKeys() {
 		if err := s.Delete(k); err != nil {
 			return err
 		}
 	}
-	if p.Status == Pending && p.Expires != 0 {
-		if err := s.Delete(expiries.Key(p.Expires+p.Grace, p.ID)); err != nil {
-			return err
-		}
+	if err := s.unschedule(p, to); err != nil {
+		return err
 	}
 	for _, r := range p.Requires {
 		if err := s.Delete([]byte("w/" + r.ref() + nul + p.ID)); err != nil {
@@ -167,13 +166,13 @@ func (p *record) statusKeys() [][]byte {
 	}
 }
 
-func (s *step) has(id string) (bool, error) { return machine.Has(s.Tx, "p/"+id) }
+func (s *step) has(id string) (bool, error) { return archive.Taken(s.Tx, "p/"+id, id) }
 
 // find refuses with not_found.
 func (s *step) find(id string) (*record, error) {
 	p, err := machine.Load[record](s.Tx, "p/"+id)
 	if err == nil && p == nil {
-		err = notFound(id)
+		err = archive.Missing(s.Tx, id, notFound(id))
 	}
 	return p, err
 }

@@ -69,7 +69,9 @@ func (Time) JSONSchema() json.RawMessage {
 }
 
 // MarshalJSON writes [Time.String].
-func (t Time) MarshalJSON() ([]byte, error) { return []byte(`"` + t.String() + `"`), nil }
+func (t Time) MarshalJSON() ([]byte, error) {
+	return append(t.UTC().AppendFormat(append(make([]byte, 0, 32), '"'), time.RFC3339Nano), '"'), nil
+}
 
 // UnmarshalJSON reads what [ParseTime] reads.
 func (t *Time) UnmarshalJSON(raw []byte) error {

@@ -3,6 +3,7 @@ package agora
 import (
 	"cmp"
 
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
@@ -26,7 +27,7 @@ var (
 // The queries.
 var (
 	QueryGet      = machine.DeclareQuery(table, "get", "Show a round with its votes, vetoes and resolution.", (*step).get)
-	QueryList     = machine.DeclareQuery(table, "list", "List rounds in name order, optionally filtered by status or outcome.", (*step).list)
+	QueryList     = machine.DeclareQuery(table, "list", "List rounds in name order or newest first, optionally filtered by status, outcome or text.", (*step).list)
 	QueryDissents = machine.DeclareQuery(table, "dissents", "List dissents, optionally of one round or one agent.", (*step).dissents)
 )
 
@@ -58,7 +59,7 @@ func (s *step) propose(b ProposeBody) (Result, error) { return s.open(b, firstTe
 
 func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	id := s.Actor + "/" + cmp.Or(b.ID, s.ID)
-	if taken, err := machine.Has(s.Tx, keyRound+id); err != nil {
+	if taken, err := archive.Taken(s.Tx, keyRound+id, id); err != nil {
 		return Result{}, err
 	} else if taken {
 		return Result{}, machine.Refuse(machine.CodeAlreadyExists, "give the round another id", "there is a round %s already", id)
@@ -77,10 +78,14 @@ func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	if err := s.indexIDs(r); err != nil {
 		return Result{}, err
 	}
+	parties := concerned(p)
+	if err := s.indexHistory(r, parties); err != nil {
+		return Result{}, err
+	}
 	s.Emit("agora.proposed", id, proposedEvent{
 		Origin: r.origin(), Voters: p.Voters, Weights: p.Weights, Vetoers: p.Vetoers, Quorum: p.Quorum, TimeoutMS: p.TimeoutMS,
 		ActionHash: r.ActionHash, ActionID: s.ID, AutoEvaluate: r.AutoEvaluate,
-	}, concerned(p)...)
+	}, parties...)
 	s.Began(p.ProposerID)
 	return r.result(), nil
 }

@@ -1,7 +1,7 @@
 package agora
 
 import (
-	"strings"
+	"math"
 
 	"github.com/deliberd/deliberd/machine"
 )
@@ -30,19 +30,7 @@ func Progress(tx machine.Tx, reader, round string) (View, []machine.Ask, error) 
 }
 
 // RoundsOf lists by name the rounds of which a principal is the proposer, a voter or
-// a vetoer. There is no index for this: it scans all names. tx is the machine's.
+// a vetoer. tx is the machine's.
 func RoundsOf(tx machine.Tx, principal string) (ids []string, err error) {
-	err = machine.Each(tx, keyRound, "", func(id string, _ []byte) (_ bool, err error) {
-		in := id[:strings.LastIndexByte(id, '/')+1] == principal+"/"
-		for _, seats := range []string{keyVoter, keyVetoer} {
-			if !in && err == nil {
-				in, err = machine.Has(tx, seats+id+nul+principal)
-			}
-		}
-		if in {
-			ids = append(ids, id)
-		}
-		return true, err
-	})
-	return ids, err
+	return LatestRoundsOf(tx, principal, math.MaxInt)
 }

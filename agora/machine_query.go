@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/listing"
+	"github.com/deliberd/deliberd/internal/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -54,6 +56,8 @@ type ListParams struct {
 	Outcome Outcome  `json:"outcome,omitempty" enum:"approved,rejected,vetoed,timed-out"`
 	After   string   `json:"after,omitempty" is:"line" minLength:"1" maxLength:"257" doc:"Pagination cursor: the next field of the previous page."`
 	Limit   int      `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"Maximum number of results; 50 by default."`
+	Newest  bool     `json:"newest,omitempty" doc:"List the newest first."`
+	Text    string   `json:"text,omitempty" is:"line" minLength:"1" maxLength:"256" doc:"Only those with all of these words, in any case, in the name, the domain or the action. A page may then be short or empty and still have a next."`
 	_       struct{} `atMostOne:"status,outcome"`
 }
 
@@ -72,23 +76,52 @@ type Page struct {
 }
 
 func (s *step) list(p ListParams) (Page, error) {
-	prefix := keyRound
-	if p.Status != "" || p.Outcome != "" { // one of them at most
-		prefix = keyStatus + string(p.Status) + string(p.Outcome) + nul
-	}
-	ids, next, err := machine.Page(s.Tx, prefix, p.After, pageSize(p.Limit))
-	page := Page{Rounds: []Row{}, Next: next}
+	out, page := Page{Rounds: []Row{}}, listing.Page{Newest: p.Newest, Limit: pageSize(p.Limit), Text: p.Text}
+	source, before, err := s.candidates(p, &page)
 	if err != nil {
-		return page, err
+		return out, err
 	}
-	for _, id := range ids {
-		r, err := s.round(id)
-		if err != nil {
-			return page, err
+	next, err := page.Fill(source, func(id string) (bool, error) {
+		r, err := s.round(id[before:])
+		if err != nil || !p.admits(r) {
+			return false, err
 		}
-		page.Rounds = append(page.Rounds, Row{Result: r.result(), Quorum: r.Proposal.Quorum, CreatedAt: r.Proposal.CreatedAt, TimeoutMS: r.Proposal.TimeoutMS})
+		if p.Text != "" {
+			if action, err := s.Get([]byte(keyAction + r.id())); err != nil || !page.Matches(r.id(), r.Domain, string(action)) {
+				return false, err
+			}
+		}
+		out.Rounds = append(out.Rounds, Row{Result: r.result(), Quorum: r.Proposal.Quorum, CreatedAt: r.Proposal.CreatedAt, TimeoutMS: r.Proposal.TimeoutMS})
+		return true, nil
+	})
+	if next != "" {
+		out.Next = next[before:]
 	}
-	return page, nil
+	return out, err
+}
+
+func (p ListParams) admits(r *record) bool {
+	return (p.Status == "" || p.Status == r.status()) && (p.Outcome == "" || r.Resolution != nil && p.Outcome == r.Resolution.Outcome)
+}
+
+// candidates chooses the index for a list, and sets the page's cursor. Each id of the
+// source has so many bytes before the round's name.
+func (s *step) candidates(p ListParams, page *listing.Page) (_ listing.Source, before int, _ error) {
+	if !p.Newest {
+		if page.After = p.After; p.Status == "" && p.Outcome == "" {
+			return listing.Under(s.Tx, keyRound), 0, nil
+		}
+		return listing.Under(s.Tx, keyStatus+string(p.Status)+string(p.Outcome)+nul), 0, nil // one of them at most
+	}
+	if p.After != "" {
+		last, err := s.round(p.After)
+		if err != nil {
+			return nil, 0, err
+		}
+		page.After = last.moment()
+	}
+	source, err := s.history(p.Status == Pending)
+	return source, stampSize, err
 }
 
 // MaxAsks is the most asks a principal is shown at once: those whose time is up
@@ -158,6 +191,7 @@ func (s *step) ask(id, index string) (machine.Ask, error) {
 		ask.Ask, ask.Kind, ask.Title = "evaluate", string(KindEvaluate), fmt.Sprintf("Evaluate round %s: nothing else is missing", id)
 	}
 	ask.Deadline, _ = r.timeout()
+	ask.Call = toolcall.Row(action, r.Proposal.ProposerID)
 	if s.Version >= idsSince {
 		ask.Context, err = s.contextInBothForms(r, c)
 	}

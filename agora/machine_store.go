@@ -3,27 +3,31 @@ package agora
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // Keys of the machine. Neither a round's name nor a principal's id holds NUL.
 const (
-	keyRound      = "p/" // ROUND: record of a round
-	keyAction     = "a/" // ROUND: the proposed action
-	keyVoter      = "v/" // ROUND NUL AGENT: a voter, with the last vote
-	keyVetoer     = "w/" // ROUND NUL AGENT: a vetoer, with the last veto
-	keyStatus     = "s/" // STATUS NUL ROUND, OUTCOME NUL ROUND: rounds by these
-	keyToVote     = "o/" // AGENT NUL ROUND: pending rounds in which a voter has not voted
-	keyToVeto     = "q/" // AGENT NUL ROUND: pending rounds in which a vetoer has not vetoed
-	keyToEvaluate = "r/" // PROPOSER NUL ROUND: pending rounds that wait only for their evaluation
-	keyRoundLog   = "e/" // ROUND NUL ORDER(4): the dissent log by round
-	keyAgentLog   = "d/" // AGENT NUL STAMP(8) ROUND NUL KIND: the dissent log by agent
-	keyLog        = "l/" // STAMP(8) ROUND NUL ORDER(4): the dissent log of all rounds
-	keyByID       = "n/" // ID NUL ROUND: rounds by their ids
-	keyIndexed    = "i/" // the last name up to which keyByID has the rounds of version 1
-	keyReserved   = "f/" // ID: the name of the round that had this id in data format 1
-	timeouts      = machine.Schedule("x/")
-	nul           = "\x00"
+	keyRound       = "p/" // ROUND: record of a round
+	keyAction      = "a/" // ROUND: the proposed action
+	keyVoter       = "v/" // ROUND NUL AGENT: a voter, with the last vote
+	keyVetoer      = "w/" // ROUND NUL AGENT: a vetoer, with the last veto
+	keyStatus      = "s/" // STATUS NUL ROUND, OUTCOME NUL ROUND: rounds by these
+	keyToVote      = "o/" // AGENT NUL ROUND: pending rounds in which a voter has not voted
+	keyToVeto      = "q/" // AGENT NUL ROUND: pending rounds in which a vetoer has not vetoed
+	keyToEvaluate  = "r/" // PROPOSER NUL ROUND: pending rounds that wait only for their evaluation
+	keyRoundLog    = "e/" // ROUND NUL ORDER(4): the dissent log by round
+	keyAgentLog    = "d/" // AGENT NUL STAMP(8) ROUND NUL KIND: the dissent log by agent
+	keyLog         = "l/" // STAMP(8) ROUND NUL ORDER(4): the dissent log of all rounds
+	keyByID        = "n/" // ID NUL ROUND: rounds by their ids
+	keyIndexed     = "i/" // the last name up to which keyByID has the rounds of version 1
+	keyReserved    = "f/" // ID: the name of the round that had this id in data format 1
+	keyByTime      = "t/" // STAMP(8) ROUND: rounds by the time of their proposal
+	keyByParty     = "u/" // AGENT NUL STAMP(8) ROUND: likewise, for the proposer, each voter and each vetoer
+	keyHistoryUpTo = "j/" // the last name up to which these two have the rounds of version 1
+	timeouts       = machine.Schedule("x/")
+	nul            = "\x00"
 )
 
 // record is what the machine keeps of a round besides its action and electorate.
@@ -188,7 +192,7 @@ func (s *step) everybody(r *record) (round *Round, vetoes []Veto, err error) {
 func (s *step) round(id string) (*record, error) {
 	r, err := machine.Load[record](s.Tx, keyRound+id)
 	if err == nil && r == nil {
-		return nil, machine.Refuse(machine.CodeNotFound, "name it PROPOSER/ID; agora.list shows the rounds", "there is no round %.300q", id)
+		return nil, archive.Missing(s.Tx, id, machine.Refuse(machine.CodeNotFound, "name it PROPOSER/ID; agora.list shows the rounds", "there is no round %.300q", id))
 	}
 	return r, err
 }

@@ -1,6 +1,7 @@
 package bounce
 
 import (
+	"cmp"
 	"regexp"
 
 	"github.com/deliberd/deliberd/machine"
@@ -22,6 +23,7 @@ type Config struct {
 	Lenses  []Lens   `json:"lenses,omitempty"`  // used in turn, one for each pass; by default reviewer and composer
 	Markers Markers  `json:"markers,omitempty"` // custom markers
 	Task    string   `json:"task,omitempty"`    // what the document is for, told to both agents; 4000 bytes at most
+	Format  Format   `json:"format,omitempty"`
 }
 
 // Lens is the role in which an agent reads the document. The lenses reviewer, composer,
@@ -46,7 +48,7 @@ var (
 	lensName = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,31}$`)
 )
 
-// Check refuses with invalid_budget, invalid_agents, invalid_lens, invalid_marker or, for the task, malformed.
+// Check refuses with invalid_budget, invalid_agents, invalid_lens, invalid_marker or, for the task and the format, malformed.
 func (c Config) Check() error {
 	switch {
 	case c.Passes < 1 || c.Passes > MaxPasses:
@@ -70,7 +72,7 @@ func (c Config) Check() error {
 			return err
 		}
 	}
-	return c.Markers.Check()
+	return cmp.Or(c.Markers.Check(), c.Format.Check())
 }
 
 func isTextWithin(s string, size int) bool { return len(s) <= size && isText(s) }

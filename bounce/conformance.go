@@ -35,17 +35,38 @@ func wordSet(list string) func(word string) bool {
 // nothing is found. [EmptyNote] and [OneInterpretation] follow from the form.
 // [NoAlternative] and [OpenQuestion] are estimates from English wording, which is why a
 // defect is reported and never rejects a pass.
-func (n Note) Defect() Problem {
+func (n Note) Defect() Problem { return n.defect(false) }
+
+func (n Note) defect(legacy bool) Problem {
 	words := tokens(n.Text)
 	switch {
 	case len(words) == 0:
 		return EmptyNote
 	case n.Marker == Contested && !slices.ContainsFunc(words, func(w string) bool { return !dissentWords(w) }):
 		return NoAlternative
+	case n.Marker == Clarify && !legacy && labelsWithoutChoice(n.Text):
+		return OneInterpretation
 	case n.Marker == Clarify:
 		return questionDefect(n.Text, words)
 	}
 	return ""
+}
+
+// labelsWithoutChoice reports whether a note labels several options, of which fewer than
+// two say something different. In "(A) or (B)?" the labels refer to the document's.
+func labelsWithoutChoice(text string) bool {
+	options := optionLabel.Split(text, -1)[1:]
+	said := map[string]bool{}
+	for _, option := range options {
+		words := tokens(option)
+		if len(words) == 1 && eitherWord(words[0]) {
+			return false
+		}
+		if len(words) > 0 {
+			said[strings.TrimRight(squeeze(option), ".,;?")] = true
+		}
+	}
+	return len(options) > 1 && len(said) < 2
 }
 
 func questionDefect(text string, words []string) Problem {
@@ -81,7 +102,7 @@ func (s Scan) findings(list []Finding, notes []Note) []Finding {
 		list = appendFinding(list, Finding{Type: UnclosedFence, Line: s.UnclosedFence})
 	}
 	for _, n := range notes {
-		if defect := n.Defect(); defect != "" {
+		if defect := n.defect(s.legacy); defect != "" {
 			list = appendFinding(list, n.finding(defect))
 		}
 		if n.Placement != WellPlaced {

@@ -19,6 +19,9 @@ const (
 	UnresolvedNote Problem = "unresolved_note"
 	NewNote        Problem = "new_note"
 	MissingChoice  Problem = "missing_choice"
+
+	ControlCharacters Problem = "control_characters"
+	WrappedOutput     Problem = "wrapped_output"
 )
 
 // Warnings: they are reported, also to the next agent.
@@ -36,6 +39,7 @@ const (
 	TextLost           Problem = "text_lost"
 	HeadingsLost       Problem = "headings_lost"
 	MalformedMarker    Problem = "malformed_marker"
+	WrapperRemoved     Problem = "wrapper_removed"
 )
 
 var advice = map[Problem]string{
@@ -47,6 +51,9 @@ var advice = map[Problem]string{
 	UnresolvedNote: "this inherited note is still there; settle it in the text and delete it",
 	NewNote:        "this note is new or reworded, and no pass is left to answer it; make the change yourself",
 	MissingChoice:  "the report has too few choices for this marker; write one line for each note",
+
+	ControlCharacters: "the output has terminal escape codes that the input lacks; turn off colors and line wrapping (for ollama run, with --nowordwrap)",
+	WrappedOutput:     "the document cannot be told from the reasoning or the code fence around it; return the document alone",
 
 	EmptyNote:          "the note has no words; say what should change",
 	NoAlternative:      "the note seems only to disagree; add a concrete alternative",
@@ -61,6 +68,7 @@ var advice = map[Problem]string{
 	TextLost:           "more than half of the text is gone; check that the output is the document and not a message",
 	HeadingsLost:       "no heading is left; check that the output is the whole document",
 	MalformedMarker:    "this resembles the marker but does not count; write it in capitals, alone in its brackets",
+	WrapperRemoved:     "reasoning, prose or a code fence around the document was removed; return the document alone",
 }
 
 // Finding is something wrong with a document or an output.

@@ -29,18 +29,35 @@ type Judgement struct {
 	Document string `json:"-"`
 }
 
-// JudgePass judges the output of a pass over input, after cutting off a trailing
-// "## HUMAN SUMMARY". A final pass must leave no note (rule 3).
+// JudgePass judges the output of a pass over input, after removing what a model has put
+// around it and a trailing "## HUMAN SUMMARY". A final pass must leave no note (rule 3).
 func (m Markers) JudgePass(input, output string, final bool) Judgement {
-	before := m.Scan(input)
-	if p := unreadable(output); p != "" {
-		return before.reject(Finding{Type: p})
+	return rules{markers: m, version: currentRules}.judge(input, output, Turn{Final: final})
+}
+
+func (r rules) judge(input, output string, t Turn) (j Judgement) {
+	before := r.scan(input)
+	unwrapped, problem := r.unwrap(input, output)
+	switch {
+	case problem != "":
+		return before.reject(Finding{Type: problem})
+	case t.Role == Adjudicator:
+		j = r.judgeAdjudication(before, input, unwrapped)
+	default:
+		j = r.judgePass(before, input, unwrapped, t.Final)
 	}
+	if unwrapped != output {
+		j.Warnings = appendFinding(j.Warnings, Finding{Type: WrapperRemoved})
+	}
+	return j
+}
+
+func (r rules) judgePass(before Scan, input, output string, final bool) Judgement {
 	document, _ := cutAppendix(input, output, summaryHeading)
 	if len(document) > MaxDocument {
 		return before.reject(Finding{Type: LargeOutput})
 	}
-	after := m.Scan(document)
+	after := r.scan(document)
 	resolved, added, remaining := compareNotes(before.Notes, after.Notes)
 	j := Judgement{
 		Before: before.Counts, After: after.Counts, Raw: after.Raw, Words: after.Words,
@@ -166,16 +183,16 @@ func (c Choice) String() string {
 // JudgeAdjudication judges an output like a final pass that also must end in an
 // "## ADJUDICATION REPORT" with a [Choice] for each note of input, under that note's marker.
 func (m Markers) JudgeAdjudication(input, output string) Judgement {
-	before := m.Scan(input)
-	if p := unreadable(output); p != "" {
-		return before.reject(Finding{Type: p})
-	}
+	return rules{markers: m, version: currentRules}.judge(input, output, Turn{Role: Adjudicator})
+}
+
+func (r rules) judgeAdjudication(before Scan, input, output string) Judgement {
 	document, report := cutAppendix(input, output, reportHeading)
 	report, _ = cutAppendix("", report, summaryHeading)
-	j := m.JudgePass(input, document, true)
+	j := r.judgePass(before, input, document, true)
 	choices := map[string]int{}
 	for l := range lines(report) {
-		if c, ok := m.parseChoice(l.text); ok {
+		if c, ok := r.markers.parseChoice(l.text); ok {
 			j.Report = append(j.Report, c)
 			choices[c.Marker]++
 		}

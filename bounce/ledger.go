@@ -40,7 +40,7 @@ func (a Artifacts) ledger(final Scan) []LedgerEntry {
 	entries, index := []LedgerEntry{}, map[LedgerEntry]int{}
 	var sections []map[string]bool
 	for pass, document := range slices.Concat([]string{a.Baseline}, a.Passes) {
-		scan := a.State.CustomMarkers.Scan(document)
+		scan := a.State.scan(document)
 		sections = append(sections, scan.sections)
 		for _, n := range scan.Notes {
 			key := n.ledgerKey()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -66,6 +67,7 @@ type Status struct {
 	Deadline       machine.Stamp `json:"deadline_ms,omitempty" doc:"Deadline of the current turn, in Unix milliseconds."`
 	Outcome        Outcome       `json:"outcome,omitempty" enum:"converged,adjudicated,stuck,aborted"`
 	Reason         string        `json:"reason,omitempty" doc:"Why the run is stuck or was aborted."`
+	Rules          int           `json:"rules,omitempty" doc:"2 if the run began under state-machine version 2, which removes or rejects what a model puts around the document."`
 }
 
 func (s Status) parties() []string {
@@ -83,7 +85,10 @@ type PassAnswer struct {
 }
 
 func (s *step) start(b StartBody) (Status, error) {
-	if taken, err := machine.Has(s.Tx, keyHeader+s.ID); err != nil || taken {
+	if b.Format != "" && s.Version < currentRules {
+		return Status{}, machine.Refuse(machine.CodeMalformed, "leave it out, or upgrade all nodes", "format needs state-machine version %d, and the cluster is at %d", currentRules, s.Version)
+	}
+	if taken, err := archive.Taken(s.Tx, keyHeader+s.ID, s.ID); err != nil || taken {
 		return Status{}, cmp.Or[error](err, machine.Refuse(machine.CodeAlreadyExists, "sign it with a new id", "there is a run %s already", s.ID))
 	}
 	for _, id := range b.Agents {
@@ -99,7 +104,10 @@ func (s *step) start(b StartBody) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
-	h := &header{TurnMS: cmp.Or(b.TurnMS, DefaultTurnMS), Status: Status{Run: s.ID, Starter: s.Actor, Agents: b.Agents, Passes: b.Passes, Private: b.Private, Authors: []string{}}}
+	if s.Version < currentRules {
+		run.Rules = 0
+	}
+	h := &header{TurnMS: cmp.Or(b.TurnMS, DefaultTurnMS), Status: Status{Run: s.ID, Starter: s.Actor, Agents: b.Agents, Passes: b.Passes, Private: b.Private, Authors: []string{}, Rules: run.Rules}}
 	for _, party := range h.parties() {
 		if err := s.Put([]byte(keyParty+party+nul+h.Run), []byte{1}); err != nil {
 			return Status{}, err
@@ -127,7 +135,11 @@ func (s *step) pass(b PassBody) (PassAnswer, error) {
 	if err != nil {
 		return PassAnswer{}, err
 	}
-	s.Work.Spend((len(run.Document()) + len(b.Output)) / judgedPerMicro)
+	judged := len(run.Document()) + len(b.Output)
+	if run.Rules >= currentRules {
+		judged *= 2 // unwrapping reads both texts again
+	}
+	s.Work.Spend(judged / judgedPerMicro)
 	result, err := b.applyTo(run)
 	if err != nil {
 		return PassAnswer{}, err

@@ -34,10 +34,11 @@ type StartBody struct {
 	Task     string   `json:"task,omitempty" doc:"Purpose of the document, included in both agents' prompts."`
 	TurnMS   int64    `json:"turn_ms,omitempty" minimum:"1" maximum:"2592000000" doc:"Time limit for each answer in milliseconds; 24 hours by default. The run is aborted when it expires."`
 	Private  bool     `json:"private,omitempty" doc:"Only the starter and the two agents may read the run."`
+	Format   Format   `json:"format,omitempty" enum:"markdown,text" doc:"In markdown, the default, markers in code are not notes; in text every marker is one. Needs state-machine version 2."`
 }
 
 func (b StartBody) config() Config {
-	return Config{Passes: b.Passes, Retries: *cmp.Or(b.Retries, new(1)), Agents: b.Agents, Lenses: b.Lenses, Markers: b.Markers, Task: b.Task}
+	return Config{Passes: b.Passes, Retries: *cmp.Or(b.Retries, new(1)), Agents: b.Agents, Lenses: b.Lenses, Markers: b.Markers, Task: b.Task, Format: b.Format}
 }
 
 // Check refuses as [Start] does, and with document_too_large above 256 KiB.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/listing"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -71,27 +72,35 @@ func (s *step) entry(p EntryParams) (Entry, error) {
 
 // ListParams are the parameters of bounce.list.
 type ListParams struct {
-	After string `json:"after,omitempty" is:"ulid" doc:"Pagination cursor: the next field of the previous page."`
-	Limit int    `json:"limit,omitempty" minimum:"1" maximum:"100" doc:"Maximum number of runs; 50 by default."`
+	After  string `json:"after,omitempty" is:"ulid" doc:"Pagination cursor: the next field of the previous page."`
+	Limit  int    `json:"limit,omitempty" minimum:"1" maximum:"100" doc:"Maximum number of runs; 50 by default."`
+	Newest bool   `json:"newest,omitempty" doc:"List the newest first."`
+	Text   string `json:"text,omitempty" is:"line" minLength:"1" maxLength:"256" doc:"Only those with all of these words, in any case, in the id, the parties or the document. A page may then be short or empty and still have a next."`
 }
 
-// Page is the answer of bounce.list, the oldest run first. Next continues it as "after".
+// Page is the answer of bounce.list. Next continues it as "after".
 type Page struct {
 	Runs []Status `json:"runs"`
 	Next string   `json:"next,omitempty"`
 }
 
-func (s *step) list(p ListParams) (Page, error) {
-	ids, next, err := machine.Page(s.Tx, keyParty+s.Actor+nul, p.After, cmp.Or(p.Limit, 50))
-	page := Page{Runs: []Status{}, Next: next}
-	for _, id := range ids {
+func (s *step) list(p ListParams) (out Page, err error) {
+	out.Runs = []Status{}
+	page := listing.Page{After: p.After, Newest: p.Newest, Limit: cmp.Or(p.Limit, 50), Text: p.Text}
+	out.Next, err = page.Fill(listing.Under(s.Tx, keyParty+s.Actor+nul), func(id string) (bool, error) {
 		h, err := mustLoad[header](s.Tx, keyHeader+id)
 		if err != nil {
-			return Page{}, err
+			return false, err
 		}
-		page.Runs = append(page.Runs, h.Status)
-	}
-	return page, err
+		if p.Text != "" {
+			if document, err := s.text(keyConforming + id); err != nil || !page.Matches(append(h.parties(), id, document)...) {
+				return false, err
+			}
+		}
+		out.Runs = append(out.Runs, h.Status)
+		return true, nil
+	})
+	return out, err
 }
 
 // maxAsks is the most asks that an agent is shown at once, the most urgent first.

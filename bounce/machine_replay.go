@@ -16,20 +16,60 @@ const CodeWrongHistory = "wrong_history"
 type Replay struct {
 	Run      *Run   // to be read only
 	Previous string // what the next answer must name
+
+	// The signed actions do not say which rules apply. If the caller has not either, newer
+	// follows under the current ones, and takes over once only it fits the history.
+	newer *Replay
 }
 
 // NewReplay begins with a run's bounce.start action. It refuses with wrong_history.
+//
+// It judges by the rules of state-machine version 1 until an action or the end shows that
+// newer ones apply, so results before that may differ from the cluster's. [NewReplayOf] is exact.
 func NewReplay(start []byte) (*Replay, error) {
+	r, err := NewReplayOf(Status{}, start)
+	if err == nil {
+		r.newer, err = NewReplayOf(Status{Rules: currentRules}, start)
+	}
+	return r, err
+}
+
+// NewReplayOf begins with a run's bounce.start action, under the rules that a status of the
+// run names. [Replay.End] checks that claim. It refuses with wrong_history.
+func NewReplayOf(s Status, start []byte) (*Replay, error) {
+	if s.Rules != 0 && s.Rules != currentRules {
+		return nil, machine.Refuse(CodeWrongHistory, "use a newer build of deliberd", "the run has the rules %d, which this build does not know", s.Rules)
+	}
 	body, _, hash, err := readSigned(start, KindStart)
 	if err != nil {
 		return nil, err
 	}
 	run, err := Start(body.config(), body.Document)
-	return &Replay{run, hash}, err
+	if err != nil {
+		return nil, err
+	}
+	run.Rules = s.Rules
+	return &Replay{Run: run, Previous: hash}, nil
+}
+
+func (r *Replay) adoptNewer() {
+	*r.Run, r.Previous, r.newer = *r.newer.Run, r.newer.Previous, nil
 }
 
 // Pass applies the next bounce.pass action. It refuses with wrong_history.
 func (r *Replay) Pass(action []byte) (PassBody, Result, error) {
+	body, result, err := r.pass(action)
+	if r.newer == nil {
+		return body, result, err
+	}
+	if _, newer, refusal := r.newer.pass(action); err != nil && refusal == nil {
+		r.adoptNewer()
+		return body, newer, nil
+	}
+	return body, result, err
+}
+
+func (r *Replay) pass(action []byte) (PassBody, Result, error) {
 	body, actor, hash, err := readSigned(action, KindPass)
 	if err != nil {
 		return body, Result{}, err
@@ -45,6 +85,12 @@ func (r *Replay) Pass(action []byte) (PassBody, Result, error) {
 // End checks that the actions so far lead to the status of a bounce.ended event, and
 // applies an abort by a party or a deadline. It refuses with wrong_history.
 func (r *Replay) End(end Status) error {
+	if r.newer != nil && end.Rules == currentRules {
+		r.adoptNewer()
+	}
+	if r.Run.Rules != end.Rules {
+		return wrongHistory("run %s was judged by the rules %d, not %d", end.Run, end.Rules, r.Run.Rules)
+	}
 	if r.Previous != end.Previous {
 		return wrongHistory("the last action is not the one with which run %s ended", end.Run)
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/internal/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -57,10 +58,17 @@ func mustLoad[T any](tx machine.Tx, key string) (*T, error) {
 // readable refuses with not_found, also where the run is private to others.
 func (s *step) readable(id string) (*header, error) {
 	h, err := machine.Load[header](s.Tx, keyHeader+id)
-	if err == nil && (h == nil || !h.readableBy(s.Actor)) {
-		return nil, machine.Refuse(machine.CodeNotFound, "bounce.list shows your runs", "there is no run %s that you may read", id)
+	if err == nil && h == nil {
+		return nil, archive.Missing(s.Tx, id, noRun(id))
+	}
+	if err == nil && !h.readableBy(s.Actor) {
+		return nil, noRun(id)
 	}
 	return h, err
+}
+
+func noRun(id string) error {
+	return machine.Refuse(machine.CodeNotFound, "bounce.list shows your runs", "there is no run %s that you may read", id)
 }
 
 func (s *step) text(key string) (string, error) {

@@ -115,6 +115,7 @@ type Scan struct {
 
 	sections map[string]bool // normalized headings
 	prose    []string        // the lines outside notes, trimmed, without blank ones
+	legacy   bool            // read by the rules before [currentRules]
 }
 
 // normalize drops case and punctuation.
@@ -129,13 +130,18 @@ func (s Scan) lacksSection(title string) bool {
 // lineLeader is what may precede a marker that begins its line: indentation, quoting, a bullet, a comment sign.
 var lineLeader = regexp.MustCompile(`^(?:[\s>#;%+-]|\*\s|//+|/\*|<!--|\d+[.)]\s)*$`)
 
-// Scan finds the notes of any text.
-func (m Markers) Scan(document string) Scan {
-	s := scanner{markers: m, Scan: Scan{Notes: []Note{}, Words: countWords(document), sections: map[string]bool{}}}
+// Scan finds the notes of a text that is read as Markdown. See also [Config.Scan].
+func (m Markers) Scan(document string) Scan { return m.scan(document, true, false) }
+
+func (m Markers) scan(document string, hasCode, legacy bool) Scan {
+	s := scanner{markers: m, hasCode: hasCode, Scan: Scan{Notes: []Note{}, Words: countWords(document), sections: map[string]bool{}, legacy: legacy}}
 	for at, marker := m.next(document, 0); marker != ""; at, marker = m.next(document, at+len(marker)) {
 		s.Raw.add(marker)
 	}
 	for l := range lines(document) {
+		if !hasCode {
+			l.fence = 0
+		}
 		blank := ucd.TrimSpace(l.text) == ""
 		if blank || l.fence != 0 {
 			s.endNote()
@@ -155,6 +161,7 @@ func (m Markers) Scan(document string) Scan {
 type scanner struct {
 	Scan
 	markers   Markers
+	hasCode   bool
 	section   string
 	textAbove bool
 	open      []string // the lines so far of the last note, until it ends
@@ -162,10 +169,13 @@ type scanner struct {
 
 // read takes a line that is neither blank nor fenced.
 func (s *scanner) read(l line) {
-	masked := maskCode(l.text)
+	masked := l.text
+	if s.hasCode {
+		masked = maskCode(l.text)
+	}
 	at, marker := s.markers.next(masked, 0)
 	level, title := headingOf(l.text[:at])
-	begins := marker != "" && lineLeader.MatchString(l.text[:at])
+	begins := marker != "" && s.leadsLine(l.text[:at])
 	if title != "" {
 		s.section = clip(title, maxQuoted)
 		s.sections[normalize(s.section)] = true
@@ -194,6 +204,20 @@ func (s *scanner) read(l line) {
 	if level != 0 {
 		s.endNote()
 	}
+}
+
+// leadsLine reports whether a marker after this text begins its line. Editors also
+// indent with non-breaking and other Unicode spaces.
+func (s *scanner) leadsLine(text string) bool {
+	if !s.legacy {
+		text = strings.Map(func(r rune) rune {
+			if ucd.IsSpace(r) {
+				return ' '
+			}
+			return r
+		}, text)
+	}
+	return lineLeader.MatchString(text)
 }
 
 func (s *scanner) endNote() {

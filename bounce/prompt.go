@@ -60,7 +60,7 @@ func (r *Run) Prompt() string {
 		fmt.Fprintf(&b, "- %s raises a concern of that kind and says what to do about it.\n", marker)
 	}
 	b.WriteString(promptResolve + rule)
-	fmt.Fprintf(&b, "Open notes: %d.\n", len(r.Config.Markers.Scan(r.Document()).Notes))
+	fmt.Fprintf(&b, "Open notes: %d.\n", len(r.rules().scan(r.Document()).Notes))
 	listFindings(&b, "Warnings about the previous pass:", r.Warnings)
 	if t.Attempt > 1 {
 		listFindings(&b, "Your last answer was rejected (line numbers refer to that answer):", r.Violations)

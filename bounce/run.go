@@ -39,6 +39,7 @@ type Run struct {
 	Outcome    Outcome   `json:"outcome,omitempty"`
 	Reason     string    `json:"reason,omitempty"` // why it is stuck or aborted
 	Report     []Choice  `json:"report,omitempty"` // if adjudicated
+	Rules      int       `json:"rules,omitempty"`  // see [Status]
 }
 
 // Turn says who is asked next, and for what.
@@ -69,7 +70,7 @@ func Start(c Config, document string) (*Run, error) {
 		return nil, err
 	}
 	c.Agents, c.Lenses, c.Markers = slices.Clone(c.Agents), slices.Clone(c.Lenses), slices.Clone(c.Markers)
-	return &Run{Config: c, Conforming: document, Pass: 1, Attempt: 1}, nil
+	return &Run{Config: c, Conforming: document, Pass: 1, Attempt: 1, Rules: currentRules}, nil
 }
 
 // Document is the input of the next turn, and in the end the result. That of a stuck run has its notes.
@@ -91,13 +92,10 @@ func (r *Run) Turn() (Turn, bool) {
 // a result like any other; the only error is run_finished.
 func (r *Run) Submit(output string) (Result, error) {
 	t, ok := r.Turn()
-	switch {
-	case !ok:
+	if !ok {
 		return Result{}, r.finished()
-	case t.Role == Adjudicator:
-		return r.advance(t, r.Config.Markers.JudgeAdjudication(r.Document(), output)), nil
 	}
-	return r.advance(t, r.Config.Markers.JudgePass(r.Document(), output, t.Final)), nil
+	return r.advance(t, r.rules().judge(r.Document(), output, t)), nil
 }
 
 // Fail records that the agent of the current turn crashed or timed out, which has the
@@ -107,7 +105,7 @@ func (r *Run) Fail(reason string) (Result, error) {
 	if !ok {
 		return Result{}, r.finished()
 	}
-	return r.advance(t, r.Config.Markers.Scan(r.Document()).reject(Finding{Type: AgentFailed, Detail: clip(reason, maxQuoted)})), nil
+	return r.advance(t, r.rules().scan(r.Document()).reject(Finding{Type: AgentFailed, Detail: clip(reason, maxQuoted)})), nil
 }
 
 // Abort ends the run with its last conforming document, unless it has ended already.

@@ -75,7 +75,7 @@ func (d *Dimension) within(name string, value, low, high permille) {
 
 // Score judges the run by its documents. The counts in its state.json are not trusted.
 func (a Artifacts) Score() Score {
-	final := a.State.CustomMarkers.Scan(a.Final)
+	final := a.State.scan(a.Final)
 	s := Score{Mode: a.State.Mode, Source: "state", PassCount: len(a.Passes), Ledger: a.ledger(final)}
 	if a.State.Schema == "" {
 		s.Source = "artifacts"
@@ -114,7 +114,7 @@ func (a Artifacts) scoreLoop(final Scan, ledger []LedgerEntry) (d Dimension) {
 	d.check("expected_passes", len(a.Passes) >= expected, "%d, expected at least %d", len(a.Passes), expected)
 	d.check("no_empty_pass", empty == 0, "empty passes: %d", empty)
 	d.check("final_markers", len(final.Notes) == 0, "notes left: %d", len(final.Notes))
-	if len(a.Passes) > 0 && len(a.State.CustomMarkers.Scan(a.Baseline).Notes) == 0 {
+	if len(a.Passes) > 0 && len(a.State.scan(a.Baseline).Notes) == 0 {
 		changed := editRatio(a.Baseline, a.Final)
 		d.check("zero_marker_input_changed", changed > 1, "%v changed, expected over 0.1%%", changed)
 	}

@@ -29,9 +29,15 @@ type StateFile struct {
 	StartedAt         string      `json:"started_at"`         // RFC 3339
 	FinishedAt        *string     `json:"finished_at"`
 	Passes            []StatePass `json:"passes"`
-	CustomMarkers     Markers     `json:"custom_markers,omitempty"` // an extension
+	CustomMarkers     Markers     `json:"custom_markers,omitempty"`  // an extension
+	Format            Format      `json:"document_format,omitempty"` // an extension
 
 	read jsonMembers
+}
+
+// scan finds the notes of one of the run's documents.
+func (s StateFile) scan(document string) Scan {
+	return Config{Markers: s.CustomMarkers, Format: s.Format}.Scan(document)
 }
 
 // StatePass is a completed pass, or an accepted adjudication, in a [StateFile].

@@ -83,7 +83,7 @@ type bounceVector struct {
 	Document, Input, Output, Marker, Text   string
 	Converged, Conforming, Ambiguous, Final bool
 	Decidable                               string
-	N, Retries                              int
+	N, Retries                              json.RawMessage
 	Agents, Outputs                         []string
 	Notes                                   []any
 	State                                   json.RawMessage
@@ -133,7 +133,12 @@ func adjudicationVector(t *testing.T, raw json.RawMessage) {
 // runVector compares what the run leaves in its folder.
 func runVector(t *testing.T, raw json.RawMessage) {
 	c, dir := vectors.As[bounceVector](t, raw), t.TempDir()
-	r, err := bounce.Start(bounce.Config{Passes: c.N, Retries: c.Retries, Agents: c.Agents}, c.Input)
+	config := bounce.Config{Agents: c.Agents}
+	if json.Unmarshal(c.N, &config.Passes) != nil || c.Retries != nil && json.Unmarshal(c.Retries, &config.Retries) != nil {
+		wantRefusedBudget(t, c)
+		return
+	}
+	r, err := bounce.Start(config, c.Input)
 	if err != nil {
 		hasMembers(t, jsonObject{"result": refusalCode(err), "exit_zero": false, "calls": 0, "passes_run": 0}, c.Expected)
 		return
@@ -152,9 +157,28 @@ func runVector(t *testing.T, raw json.RawMessage) {
 	conforming, _ := os.ReadFile(filepath.Join(dir, folder.ConformingFile)) // not every run has one
 	s := plainMarkers.Scan(r.Final())
 	hasMembers(t, jsonObject{
-		"result": r.Outcome, "exit_zero": r.Outcome.Succeeded(), "calls": r.Calls, "passes_run": min(r.Pass, c.N), "document": a.Final,
+		"result": r.Outcome, "exit_zero": r.Outcome.Succeeded(), "calls": r.Calls, "passes_run": min(r.Pass, config.Passes), "document": a.Final,
 		"last_conforming": string(conforming), "report": r.Report, "notes": s.Counts, "raw": s.Raw, "state": a.State,
 	}, c.Expected)
+}
+
+// wantRefusedBudget judges a budget that is not a whole number. No [bounce.Config] holds
+// one, so it can arrive only in an action, whose decoder must refuse it.
+func wantRefusedBudget(t *testing.T, c bounceVector) {
+	kinds := bounce.New().Kinds()
+	start := kinds[slices.IndexFunc(kinds, func(k machine.Kind) bool { return k.Name == string(bounce.KindStart) })]
+	body := jsonObject{"document": c.Input, "agents": c.Agents, "passes": c.N}
+	if c.Retries != nil {
+		body["retries"] = c.Retries
+	}
+	text, err := json.Marshal(body)
+	noError(t, err)
+	_, err = start.Decode(text)
+	result := refusalCode(err)
+	if r, ok := machine.IsRefusal(err); ok && (strings.Contains(r.Message, "passes") || strings.Contains(r.Message, "retries")) {
+		result = bounce.CodeInvalidBudget // on the wire, a value of the wrong type is malformed
+	}
+	hasMembers(t, jsonObject{"result": result, "exit_zero": false, "calls": 0, "passes_run": 0}, c.Expected)
 }
 
 func stateVector(t *testing.T, raw json.RawMessage) {

@@ -1,19 +1,21 @@
 // Package registry is the machine that knows who may act: agents, humans and
 // operators, their Ed25519 keys, and the authority and trust each holds in a
 // domain (ACP §6.1). Its kinds are registry.register, registry.rotate,
-// registry.revoke, registry.grant, registry.ungrant and registry.quota.
+// registry.revoke, registry.grant, registry.ungrant, registry.quota,
+// registry.invite, registry.enrol and registry.delegate.
 //
 // # Who may change what
 //
-// Operators are named by the genesis; agents and humans are registered by an
+// Operators are named by the genesis, or added with the approvals that package
+// membership counts. Agents and humans are registered by an
 // operator, who answers for them from then on. An operator changes only
 // principals it answers for, itself included: it grants them authority,
 // rotates and revokes their keys. There is no cluster-wide grantor. What
 // keeps an operator from flooding rounds with its own agents is the genesis:
 // [Limits.MaxPrincipalsPerOperator] bounds how many active agents and humans
 // one operator may answer for (electorate_limit). A principal may also rotate
-// and revoke its own key, and revoke itself. An operator cannot be revoked,
-// only rotate its key: the cluster would lose the one who answers.
+// and revoke its own key, and revoke itself. An operator cannot be revoked.
+// When it is retired, its principals go to its successor or are revoked.
 //
 // An operator also sets how much each of its principals may send. Its own quota
 // bounds all of them together, and changes only when more than half of all
@@ -21,11 +23,17 @@
 //
 // # Keys
 //
-// A principal has at most one active key. Registering and rotating take a
+// A principal has at most one primary key. Registering and rotating take a
 // proof by the new key (see [ProofPayload]) that it is held. A key belongs to
 // one principal for ever: it is never taken again, not even by its owner.
 // Rotation takes effect with its own entry: from the next action on, the old
 // key is refused as revoked.
+//
+// From state-machine version 2, a principal may also have secondary keys: a device
+// per browser, a one-time invitation that enrols a device, and a delegation that
+// signs in some protocols until it expires. They all act as the principal, so it
+// still has one vote. Replacing or revoking the primary key revokes them all.
+// An operator may have a spare key, which signs only the rotation of its primary key.
 //
 // # Domains and grants
 //

@@ -15,7 +15,7 @@ func Covers(pattern, domain string) bool {
 // coverings lists every pattern that covers a domain, the one that counts
 // most first: the domain itself, then "…*" from the longest to "*".
 func coverings(domain string) []string {
-	out := []string{domain, domain + ".*"}
+	out := append(make([]string, 0, 4), domain, domain+".*")
 	for at := strings.LastIndexByte(domain, '.'); at > 0; at = strings.LastIndexByte(domain[:at], '.') {
 		out = append(out, domain[:at]+".*")
 	}

@@ -31,7 +31,7 @@ func TestTheLongestPatternThatCoversADomainCounts(t *testing.T) {
 			t.Errorf("%s: %+v, %v, %v; want %s", domain, g, ok, err, want)
 		}
 	}
-	for _, domain := range []string{"", "a b", "risk.*", "*", "risk.", "a..b", ".", strings.Repeat("a", 129), "ü"} {
+	for _, domain := range []string{"", "a b", "risk.*", "*", "risk.", "a..b", ".", strings.Repeat("a", 129), "ü\u200b"} {
 		if _, ok, err := GrantFor(b.Tx, "a", domain); ok || err != nil {
 			t.Errorf("%q is no domain, but granted (%v)", domain, err)
 		}

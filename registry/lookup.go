@@ -85,9 +85,19 @@ const (
 	KeyUnknownPrincipal KeyStatus = "unknown_principal"
 )
 
+// The statuses of a secondary key, besides [KeyRevoked]. The first three are the roles of live keys.
+const (
+	KeyInvitation KeyStatus = "invitation" // signs one registry.enrol
+	KeyDevice     KeyStatus = "device"     // signs everything except the administration of principals and nodes
+	KeyDelegation KeyStatus = "delegation" // signs the actions of the protocols in its scope
+	KeyUsed       KeyStatus = "used"       // an invitation that has enrolled a device
+	KeyExpired    KeyStatus = "expired"
+)
+
 // Key finds the key kid of actor and says whether it may act now. The key is
 // returned whenever it is known to be the actor's, for checking old
-// signatures; only [KeyActive] verifies a new action.
+// signatures; only [KeyActive] verifies every new action. For the other live
+// keys, see [Reader.Secondary].
 func Key(tx machine.Tx, actor, kid string) (sign.PublicKey, KeyStatus, error) {
 	return findKey(state{tx}, actor, kid)
 }
@@ -134,10 +144,10 @@ func Registration(tx machine.Tx, kid string) (key sign.PublicKey, seq uint64, er
 // Taken reads from an event of the decision log who took which key; ok is false
 // when the event is not about that.
 func Taken(typ string, data json.RawMessage) (principal, kid string, ok bool) {
-	if typ != "registry.registered" && typ != "registry.rotated" {
+	if typ != "registry.registered" && typ != "registry.rotated" && typ != "registry.key_added" {
 		return "", "", false
 	}
-	var taken struct{ ID, KID string } // of Registered and of Rotated
+	var taken struct{ ID, KID string } // of Registered, Rotated and SecondaryKey
 	err := json.Unmarshal(data, &taken)
 	return taken.ID, taken.KID, err == nil
 }

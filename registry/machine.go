@@ -20,6 +20,9 @@ var (
 	KindGrant    = machine.DeclareAction(table, "grant", operators, "Grant a principal authority and trust in a domain.", (*step).grant, machine.Binding)
 	KindUngrant  = machine.DeclareAction(table, "ungrant", operators, "Remove a grant.", (*step).ungrant, machine.Binding)
 	KindQuota    = machine.DeclareAction(table, "quota", operators, "Set a principal's quota; an operator's quota needs a majority of the operators.", (*step).quota, machine.Binding)
+	KindInvite   = machine.DeclareAction(table, "invite", anybody, "Add a one-time key that can enrol a device for a principal.", (*step).invite, machine.Binding, machine.Since(secondarySince))
+	KindEnrol    = machine.DeclareAction(table, "enrol", anybody, "Add a device's key; signed with the key of an invitation.", (*step).enrol, machine.Binding, machine.Since(secondarySince))
+	KindDelegate = machine.DeclareAction(table, "delegate", anybody, "Add a key that signs for you in some protocols until it expires.", (*step).delegate, machine.Binding, machine.Since(secondarySince))
 )
 
 // The queries.
@@ -27,6 +30,7 @@ var (
 	QueryGet    = machine.DeclareQuery(table, "get", "Show a principal with its key and grants.", (*step).get)
 	QueryList   = machine.DeclareQuery(table, "list", "List principals (agents, humans and operators).", (*step).list)
 	QueryGrants = machine.DeclareQuery(table, "grants", "List grants, optionally of one principal or in one domain.", (*step).grants)
+	QueryKeys   = machine.DeclareQuery(table, "keys", "List a principal's devices, delegations, open invitations and spare key.", (*step).keys)
 	QueryWanted = machine.DeclareQuery(table, "wanted", "List pending changes to operators' quotas.", (*step).wanted)
 )
 
@@ -36,6 +40,10 @@ const (
 	CodeBadProof        = "bad_proof"        // the proof does not verify under the new key
 	CodeKeyInUse        = "key_in_use"       // some principal has or had this key
 	CodeElectorateLimit = "electorate_limit" // the operator answers for as many principals as the genesis allows
+	CodeTooManyKeys     = "too_many_keys"    // the principal has as many secondary keys of this role as it may
+	CodeOutOfScope      = "out_of_scope"     // a secondary key may not sign this action
+	CodeLinkUsed        = "link_used"        // the invitation has enrolled a device
+	CodeLinkExpired     = "link_expired"     // the invitation was not used in time
 )
 
 // Machine implements machine.Machine. It keeps nothing outside its keys.

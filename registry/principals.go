@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"github.com/deliberd/deliberd/internal/roster"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -33,15 +34,11 @@ func (s *step) register(b Register) (Registered, error) {
 	if err != nil {
 		return Registered{}, err
 	}
-	if isPeerID(b.ID) {
-		return Registered{}, machine.Refuse(machine.CodeMalformed, "choose another id", "%s is a node's id", b.ID)
-	}
-	had, err := s.principal(b.ID)
-	if err != nil {
+	if err := s.checkFreeID(b.ID); err != nil {
 		return Registered{}, err
 	}
-	if had != nil {
-		return Registered{}, machine.Refuse(machine.CodeAlreadyExists, "choose another id; ids are never freed", "%s is registered", b.ID)
+	if err := s.checkUnreserved(b.ID); err != nil {
+		return Registered{}, err
 	}
 	key, err := s.newKey(operator.ID, b.ID, b.JWK, b.Proof)
 	if err != nil {
@@ -62,7 +59,33 @@ func (s *step) register(b Register) (Registered, error) {
 	return data, nil
 }
 
+// checkFreeID refuses an id that is a node's, or that somebody has or had.
+func (s state) checkFreeID(id string) error {
+	if isPeerID(id) {
+		return machine.Refuse(machine.CodeMalformed, "choose another id", "%s is a node's id", id)
+	}
+	had, err := s.principal(id)
+	if err == nil && had != nil {
+		err = machine.Refuse(machine.CodeAlreadyExists, "choose another id; ids are never freed", "%s is registered", id)
+	}
+	return err
+}
+
+// checkFreeKey refuses a key that some principal has or had.
+func (s state) checkFreeKey(key sign.PublicKey) error {
+	used, err := s.key(key.KID())
+	if err == nil && used != nil {
+		err = machine.Refuse(CodeKeyInUse, "make a new key; keys are never taken twice", "key %s belongs or belonged to a principal", key.KID())
+	}
+	return err
+}
+
 func (s *step) rotate(b Rotate) (Rotated, error) {
+	if b.ID != s.Actor {
+		if err := s.needPrimary("replace another principal's key"); err != nil {
+			return Rotated{}, err
+		}
+	}
 	p, err := s.changeable(b.ID, true)
 	if err != nil {
 		return Rotated{}, err
@@ -76,12 +99,22 @@ func (s *step) rotate(b Rotate) (Rotated, error) {
 		return Rotated{}, err
 	}
 	s.Emit("registry.rotated", p.ID, data, p.ID, p.Operator)
-	return data, nil
+	// If the old key has leaked, any secondary key may be the thief's.
+	return data, s.revokeSecondary(p.ID, everyKey)
 }
 
 func (s *step) revoke(b Revoke) (Revoked, error) {
 	p, err := s.changeable(b.ID, true)
 	if err != nil {
+		return Revoked{}, err
+	}
+	// A device takes its invitations and delegations with it, but not the devices that it
+	// has added: one of those is usually how its loss is reported.
+	dependent := func(k SecondaryKey) bool { return k.Issuer == b.KID && k.Role != KeyDevice }
+	if b.KID == "" || b.KID == p.KID {
+		dependent = everyKey
+	}
+	if err := s.mayRevoke(p, b.KID); err != nil {
 		return Revoked{}, err
 	}
 	if b.KID != "" {
@@ -94,7 +127,7 @@ func (s *step) revoke(b Revoke) (Revoked, error) {
 	}
 	data := Revoked{ID: p.ID, KID: b.KID, Reason: b.Reason}
 	s.Emit("registry.revoked", p.ID, data, p.ID, p.Operator)
-	return data, nil
+	return data, s.revokeSecondary(p.ID, dependent)
 }
 
 func (s *step) revokeKey(p *principalRecord, kid string) error {
@@ -119,12 +152,23 @@ func (s *step) revokeKey(p *principalRecord, kid string) error {
 	return s.savePrincipal(p)
 }
 
-// revokePrincipal ends a principal for ever. Its grants stay on record but it
-// is no longer found among their holders.
 func (s *step) revokePrincipal(p *principalRecord, reason string) error {
 	if p.Kind == machine.Operator {
-		return machine.Refuse(machine.CodeNotAuthorized, "replace its key with registry.rotate", "an operator cannot be revoked")
+		fix := "replace its key with registry.rotate"
+		if s.Version >= roster.Since {
+			fix += ", or retire it with membership.retire_operator"
+		}
+		return machine.Refuse(machine.CodeNotAuthorized, fix, "an operator cannot be revoked")
 	}
+	if err := s.endPrincipal(p, reason); err != nil {
+		return err
+	}
+	return s.count(p.Operator, -1)
+}
+
+// endPrincipal ends a principal for ever. Its grants stay on record but it
+// is no longer found among their holders.
+func (s *step) endPrincipal(p *principalRecord, reason string) error {
 	p.Revoked = &Revocation{At: s.Now, By: s.Actor, Reason: reason}
 	if err := s.savePrincipal(p); err != nil {
 		return err
@@ -142,7 +186,7 @@ func (s *step) revokePrincipal(p *principalRecord, reason string) error {
 			return err
 		}
 	}
-	return s.count(p.Operator, -1)
+	return nil
 }
 
 // operator is the acting operator.
@@ -157,15 +201,21 @@ func (s *step) operator() (*principalRecord, error) {
 	return p, nil
 }
 
+// registered is the principal id, active or not. It refuses with not_found.
+func (s state) registered(id string) (*principalRecord, error) {
+	p, err := s.principal(id)
+	if err == nil && p == nil {
+		err = machine.Refuse(machine.CodeNotFound, "registry.list shows who is", "%s is not registered", id)
+	}
+	return p, err
+}
+
 // changeable is the active principal id, if the actor may change it: its
 // operator may, and the principal itself where self allows it.
 func (s *step) changeable(id string, self bool) (*principalRecord, error) {
-	p, err := s.principal(id)
+	p, err := s.registered(id)
 	if err != nil {
 		return nil, err
-	}
-	if p == nil {
-		return nil, machine.Refuse(machine.CodeNotFound, "registry.list shows who is", "%s is not registered", id)
 	}
 	if s.Actor != p.Operator && (!self || s.Actor != p.ID) {
 		return nil, machine.Refuse(machine.CodeNotAuthorized, "have "+p.Operator+" sign it", "%s does not answer for %s", s.Actor, id)
@@ -182,12 +232,8 @@ func (s *step) newKey(operator, id string, jwk sign.JWK, proof string) (sign.Pub
 	if err != nil {
 		return key, machine.Refuse(CodeBadKey, "make a new key", "jwk: %v", err)
 	}
-	used, err := s.key(key.KID())
-	if err != nil {
+	if err := s.checkFreeKey(key); err != nil {
 		return key, err
-	}
-	if used != nil {
-		return key, machine.Refuse(CodeKeyInUse, "make a new key; keys are never taken twice", "key %s belongs or belonged to a principal", key.KID())
 	}
 	if err := s.Verify(machine.Signature{Key: key, Typ: sign.TypProof, Payload: ProofPayload(s.Genesis, operator, id, jwk), JWS: proof}); err != nil {
 		return key, machine.Refuse(CodeBadProof, "sign {cluster, id, jwk} (and, to register, the operator) with the new key, typ "+sign.TypProof, "proof: %v", err)

@@ -70,12 +70,9 @@ type Page struct {
 }
 
 func (s *step) get(p GetParams) (View, error) {
-	r, err := s.principal(p.ID)
+	r, err := s.registered(p.ID)
 	if err != nil {
 		return View{}, err
-	}
-	if r == nil {
-		return View{}, machine.Refuse(machine.CodeNotFound, "registry.list shows who is", "%s is not registered", p.ID)
 	}
 	v, err := s.view(r)
 	if err != nil {

@@ -38,7 +38,9 @@ func (s *step) quota(b SetQuota) (QuotaSet, error) {
 	}
 	w, needed := &wish{Quota: b.Quota, By: []string{s.Actor}}, 1
 	if p != nil && p.Kind == machine.Operator {
-		w, needed, err = s.join(b)
+		if err = s.checkServing(p.ID); err == nil {
+			w, needed, err = s.join(b)
+		}
 	} else {
 		p, err = s.changeable(b.Principal, false)
 	}

@@ -20,17 +20,23 @@ type Reader struct {
 
 // Lookup is [Lookup].
 func (r *Reader) Lookup(tx machine.Tx, id string) (machine.Principal, bool, error) {
-	return lookup(remembering{r, tx}, id)
+	s := r.over(tx)
+	defer s.release()
+	return lookup(s, id)
 }
 
 // Key is [Key].
 func (r *Reader) Key(tx machine.Tx, actor, kid string) (sign.PublicKey, KeyStatus, error) {
-	return findKey(remembering{r, tx}, actor, kid)
+	s := r.over(tx)
+	defer s.release()
+	return findKey(s, actor, kid)
 }
 
 // GrantFor is [GrantFor].
 func (r *Reader) GrantFor(tx machine.Tx, principal, domain string) (machine.Grant, bool, error) {
-	return grantFor(remembering{r, tx}, principal, domain)
+	s := r.over(tx)
+	defer s.release()
+	return grantFor(s, principal, domain)
 }
 
 // source gives records to read, not to change; nil for one that is absent.
@@ -42,20 +48,43 @@ type source interface {
 
 // remembering is a source over a Tx and what a Reader remembers.
 type remembering struct {
-	r  *Reader
-	tx machine.Tx
+	r      *Reader
+	tx     machine.Tx
+	buffer []byte // for keys
 }
 
-func (s remembering) principal(id string) (*principalRecord, error) {
-	return s.r.principals.load(s.tx, []byte(prefixPrincipal+id))
+// sources are reused, because every action makes several lookups.
+var sources = sync.Pool{New: func() any { return new(remembering) }}
+
+func (r *Reader) over(tx machine.Tx) *remembering {
+	s := sources.Get().(*remembering)
+	s.r, s.tx = r, tx
+	return s
 }
 
-func (s remembering) key(kid string) (*keyRecord, error) {
-	return s.r.keys.load(s.tx, []byte(prefixKey+kid))
+func (s *remembering) release() {
+	s.r, s.tx = nil, nil
+	sources.Put(s)
 }
 
-func (s remembering) grantOf(id, pattern string) (*grantRecord, error) {
-	return s.r.grants.load(s.tx, []byte(grantKey(id, pattern)))
+func (s *remembering) join(parts ...string) []byte {
+	s.buffer = s.buffer[:0]
+	for _, part := range parts {
+		s.buffer = append(s.buffer, part...)
+	}
+	return s.buffer
+}
+
+func (s *remembering) principal(id string) (*principalRecord, error) {
+	return s.r.principals.load(s.tx, s.join(prefixPrincipal, id))
+}
+
+func (s *remembering) key(kid string) (*keyRecord, error) {
+	return s.r.keys.load(s.tx, s.join(prefixKey, kid))
+}
+
+func (s *remembering) grantOf(id, pattern string) (*grantRecord, error) {
+	return s.r.grants.load(s.tx, s.join(prefixGrant, id, "\x00", pattern))
 }
 
 // maxRemembered bounds a memo. A full one starts afresh.

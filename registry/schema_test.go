@@ -34,6 +34,7 @@ func cases(t testing.TB) map[string]machinetest.Texts {
 		badRegister = append(badRegister, register(`"a"`, `"agent"`, k, ""))
 		badRotate = append(badRotate, rotate(k, `"`+jws+`"`))
 	}
+	held := func(more string) string { return fmt.Sprintf(`{"jwk":%s,"proof":"%s",%s}`, jwk, jws, more) }
 	long := strings.Repeat("ä", 128)
 	return map[string]machinetest.Texts{
 		string(KindRegister): {
@@ -53,6 +54,12 @@ func cases(t testing.TB) map[string]machinetest.Texts {
 		string(KindQuota): {{`{"principal":"a"}`, `{"principal":"a","quota":{"actions_per_hour":60,"bytes_per_hour":4194304,"open":1}}`},
 			{`{}`, `{"principal":"a","quota":{}}`, `{"principal":"a","quota":{"actions_per_hour":0,"bytes_per_hour":4194304,"open":1}}`, `{"principal":"a","quota":{"actions_per_hour":60,"bytes_per_hour":4194303,"open":1}}`,
 				`{"principal":"a","quota":{"actions_per_hour":60,"bytes_per_hour":4194304,"open":0}}`, `{"principal":"a","quota":{"actions_per_hour":1e10,"bytes_per_hour":4194304,"open":1}}`}},
+		string(KindInvite): {{held(`"id":"a","life_ms":1000`)}, {held(`"id":"a","life_ms":999`), held(`"id":"a","life_ms":604800001`), held(`"life_ms":1000`), `{"id":"a","life_ms":1000}`}},
+		string(KindEnrol):  {{held(`"name":"Phone"`)}, {held(`"name":""`), held(`"name":"a\nb"`), `{"name":"Phone"}`}},
+		string(KindDelegate): {{held(`"name":"c","scope":[],"life_ms":1000`), held(`"name":"c","scope":["acp","agora"],"life_ms":1000`)},
+			{held(`"name":"c","scope":["registry"],"life_ms":1000`), held(`"name":"c","scope":["acp","acp"],"life_ms":1000`), held(`"name":"c","scope":["acp"]`), held(`"name":"c","life_ms":1000`)}},
+		string(KindSpare): {{fmt.Sprintf(`{"jwk":%s,"proof":"%s"}`, jwk, jws)}, {`{}`, held(`"name":"a"`)}},
+		"registry.keys":   {{`{"id":"a"}`}, {`{}`}},
 		"registry.get":    {{`{"id":"a"}`}, {`{}`, `{"id":""}`, `{"id":"a","x":1}`}},
 		"registry.list":   {{`{}`, `{"kind":"operator","operator":"op0","domain":"risk","after":"a","limit":500}`}, {`{"kind":"node"}`, `{"kind":""}`, `{"limit":0}`, `{"limit":501}`, `{"limit":1.5}`, `{"domain":"a b"}`, `{"after":""}`, `{"operator":"ä"}`, `{"x":1}`}},
 		"registry.wanted": {{`{}`}, {`{"x":1}`, `[]`}},

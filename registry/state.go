@@ -15,6 +15,8 @@ import (
 //
 //	p/<id>                    principalRecord
 //	k/<kid>                   keyRecord, of every key ever taken
+//	s/<id>\0<kid>             empty: the principal's live secondary keys
+//	x/<stamp><kid>            empty: when an invitation or a delegation expires
 //	g/<id>\0<pattern>         grantRecord
 //	d/<pattern>\0<id>         empty: who holds a grant under a pattern, active principals only
 //	c/<operator>              decimal: how many active agents and humans it answers for
@@ -24,6 +26,7 @@ import (
 const (
 	prefixPrincipal = "p/"
 	prefixKey       = "k/"
+	prefixSecondary = "s/"
 	prefixGrant     = "g/"
 	prefixHolder    = "d/"
 	prefixCount     = "c/"
@@ -61,6 +64,7 @@ type keyRecord struct {
 	Since     machine.Stamp `json:"since_ms"`
 	Seq       uint64        `json:"seq,omitempty"` // the entry that registered it; 0: the genesis
 	Ended     machine.Stamp `json:"ended_ms,omitempty"`
+	Secondary *SecondaryKey `json:"secondary,omitempty"` // nil for a primary key
 
 	once   sync.Once // sets key and damage
 	key    sign.PublicKey
@@ -170,6 +174,11 @@ func (s state) endKey(kid string, status KeyStatus, now machine.Stamp) error {
 	k.Status = status
 	if k.Ended == 0 {
 		k.Ended = now
+	}
+	if k.Secondary != nil {
+		if err := s.unlist(k.Secondary); err != nil {
+			return err
+		}
 	}
 	return s.saveKey(kid, k)
 }

@@ -5,10 +5,11 @@ import "github.com/deliberd/deliberd/machine"
 // Form is how a webhook tells events.
 type Form string
 
-// The forms. Both are CloudEvents 1.0.
+// The forms. Log and Pulse are CloudEvents 1.0.
 const (
 	Log   Form = "log"   // each record of the decision log, as GET /events has it
 	Pulse Form = "pulse" // the phases of Deliberatic rounds (PULSE, OS-010)
+	Slack Form = "slack" // messages for people, for an incoming webhook of Slack or Mattermost
 )
 
 // Add is the body of webhook.add.
@@ -19,6 +20,13 @@ type Add struct {
 	Subject string   `json:"subject,omitempty" is:"line" minLength:"1" maxLength:"256" doc:"Only events about this subject, such as a round ID."`
 	Wait    string   `json:"wait,omitempty" enum:"attested,ordered" doc:"Finality that an event must reach before delivery; attested by default."`
 	After   *uint64  `json:"after,omitempty" maximum:"9007199254740991" doc:"Start after this index of the decision log; by default only new events are delivered."`
+}
+
+// AddSlack is the body of webhook.add_slack.
+type AddSlack struct {
+	URL     string   `json:"url" is:"web-url" doc:"An incoming webhook of Slack or Mattermost."`
+	Console string   `json:"console" is:"web-url" maxLength:"256" doc:"Address of the console that the messages link to, such as https://deliberd.example."`
+	Types   []string `json:"types,omitempty" is:"domain-pattern" minItems:"1" maxItems:"32" uniqueItems:"true" doc:"Event types or patterns, such as acp.*; all by default."`
 }
 
 // Named is the body of what is done to one webhook.
@@ -46,6 +54,7 @@ type Webhook struct {
 	Operator string        `json:"operator"` // who answers for the owner
 	URL      string        `json:"url"`
 	Form     Form          `json:"form"`
+	Console  string        `json:"console,omitempty"` // of the form slack
 	Types    []string      `json:"types,omitempty"`
 	Subject  string        `json:"subject,omitempty"`
 	Wait     string        `json:"wait"`

@@ -2,6 +2,7 @@ package webhook
 
 import (
 	"crypto/ed25519"
+	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
 	"strconv"
@@ -41,10 +42,13 @@ func ParseID(text string) (ID, error) {
 	return ID{}, ucd.Errorf("%.80q is no id of a delivery", text)
 }
 
-// Sign is the header webhook-signature of a delivery at a time in seconds: Ed25519,
-// version v1a.
+// Sign is the header webhook-signature of a delivery at a time in seconds. It has two Ed25519
+// signatures: v1a, as the standard's text defines it, and v2a, which its libraries verify. The
+// endpoint id of v2a is the webhook's id.
 func Sign(key ed25519.PrivateKey, id ID, at int64, body []byte) string {
-	return "v1a," + base64.StdEncoding.EncodeToString(ed25519.Sign(key, signed(id.String(), at, body)))
+	text := signed(id.String(), at, body)
+	digest := sha256.Sum256(append([]byte(id.Webhook+"."), text...))
+	return "v1a," + base64.StdEncoding.EncodeToString(ed25519.Sign(key, text)) + " v2a," + base64.StdEncoding.EncodeToString(ed25519.Sign(key, digest[:]))
 }
 
 // publicOf writes a public key as Standard Webhooks does.

@@ -7,14 +7,20 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// add begins a webhook. Its URL may hold a secret: no event tells it.
-func (s *step) add(b Add) (Webhook, error) {
+func (s *step) add(b Add) (Webhook, error) { return s.begin(b, "") }
+
+func (s *step) addSlack(b AddSlack) (Webhook, error) {
+	return s.begin(Add{URL: b.URL, Form: Slack, Types: b.Types}, b.Console)
+}
+
+// begin stores a new webhook. Its URL may hold a secret: no event tells it.
+func (s *step) begin(b Add, console string) (Webhook, error) {
 	p, _, err := s.World.Principal(s.Actor)
 	if err != nil {
 		return Webhook{}, err
 	}
 	w := Webhook{ID: s.ID, Owner: s.Actor, Operator: cmp.Or(p.Operator, s.Actor), URL: b.URL, Form: cmp.Or(b.Form, Log), Types: b.Types, Subject: b.Subject,
-		Wait: cmp.Or(b.Wait, "attested"), Created: s.Now}
+		Wait: cmp.Or(b.Wait, "attested"), Created: s.Now, Console: console}
 	for _, limit := range []struct {
 		index, id string
 		most      int

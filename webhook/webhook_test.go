@@ -2,6 +2,7 @@ package webhook
 
 import (
 	"crypto/ed25519"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -233,6 +234,8 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 				`{"url":"https://a.example/","form":"pulse","types":["acp.*","*"],"subject":"x","wait":"ordered","after":0}`},
 			{`{}`, url(""), url("ftp://a.example"), url("https://user:pw@a.example/"), url("https://a.example/#x"), url("https://a.example/ x"), url("https:///x"), url("https://a.example/ü"), url("https://" + strings.Repeat("a", 2041)),
 				`{"url":"https://a.example/","form":"x"}`, `{"url":"https://a.example/","types":[]}`, `{"url":"https://a.example/","types":["a b"]}`, `{"url":"https://a.example/","wait":"final"}`, `{"url":"https://a.example/","after":-1}`}},
+		string(KindAddSlack): {{`{"url":"https://a.example/","console":"http://127.0.0.1:7700","types":["acp.*"]}`},
+			{url("https://a.example/"), `{"url":"https://a.example/","console":"javascript:x"}`}},
 		string(KindRemove): named,
 		string(KindTest):   named,
 		string(KindResume): {{`{"webhook":` + id + `}`, `{"webhook":` + id + `,"after":5}`}, {`{}`, `{"webhook":` + id + `,"after":1.5}`}},
@@ -309,4 +312,14 @@ func FuzzParseID(f *testing.F) {
 			t.Errorf("%q reads as %v", text, id)
 		}
 	})
+}
+
+func TestADeliveryIsAlsoSignedForItsEndpoint(t *testing.T) {
+	t.Parallel()
+	key, _ := signer("a")
+	digest := sha256.Sum256([]byte("01ARZ3NDEKTSV4RRFFQ69G5FAV.01ARZ3NDEKTSV4RRFFQ69G5FAV-17-12.1700000000.{}"))
+	want := " v2a," + base64.StdEncoding.EncodeToString(ed25519.Sign(key, digest[:]))
+	if got := Sign(key, ID{"01ARZ3NDEKTSV4RRFFQ69G5FAV", 17, 12}, 1_700_000_000, []byte("{}")); !strings.HasSuffix(got, want) {
+		t.Errorf("%s lacks%s", got, want)
+	}
 }

@@ -54,7 +54,7 @@ func Create(dir, name string, run *bounce.Run, started time.Time) (*Writer, erro
 	w := &Writer{dir: dir, run: run, err: disk.MkdirAll(dir), state: bounce.StateFile{
 		Schema: bounce.StateSchema, Runner: "deliberd", Mode: "bounce-only", Task: name, InputType: "file",
 		BaselineFile: baselineFile, FinalFile: workingFile, Status: "running", StartedAt: started.UTC().Format(time.RFC3339),
-		Passes: []bounce.StatePass{}, CustomMarkers: run.Config.Markers,
+		Passes: []bounce.StatePass{}, CustomMarkers: run.Config.Markers, Format: run.Config.Format,
 	}}
 	w.write(baselineFile, run.Document())
 	return w, w.save()

@@ -1,0 +1,69 @@
+// Package takeover is the machine "gate": it lets a retried tool call take over the decision
+// that an earlier attempt has opened, and lets exactly one attempt consume that decision.
+//
+// A gate first sends gate.hold, then proposes the call in an action whose id the hold
+// names. The machine records the hash of that action as it is applied. A later attempt
+// compares the hash with the proposal that it would have made, so not even the holder of
+// the gate's key can pass off another decision as the call's.
+package takeover
+
+import "github.com/deliberd/deliberd/machine"
+
+// Name is the machine's name and the first word of its kinds.
+const Name = "gate"
+
+// Since is the state-machine version that brought the machine.
+const Since = 2
+
+var (
+	anybody = []machine.PrincipalKind{machine.Agent, machine.Human, machine.Operator}
+	table   = machine.NewTable[*step](Name)
+)
+
+// The actions and the query.
+var (
+	KindHold    = machine.DeclareAction(table, "hold", anybody, "Wait for the decision on a tool call, taking over from an earlier attempt at the same call.", (*step).hold, machine.Since(Since), machine.Binding)
+	KindRelease = machine.DeclareAction(table, "release", anybody, "Record that an attempt at a tool call no longer waits.", (*step).release, machine.Since(Since))
+	KindConsume = machine.DeclareAction(table, "consume", anybody, "Consume the decision on a tool call, which only one attempt can do.", (*step).consume, machine.Since(Since), machine.Binding)
+	QueryGet    = machine.DeclareQuery(table, "get", "Show whether a request waits for the decision on a tool call, or has consumed it.", (*step).get)
+)
+
+// CodeTakenOver refuses an attempt that a later one has replaced.
+const CodeTakenOver = "taken_over"
+
+// Machine implements machine.Machine.
+type Machine struct {
+	machine.Base[*step]
+	machine.Passive
+}
+
+// New makes the machine.
+func New() *Machine {
+	return &Machine{Base: machine.NewBase(table, func(s *machine.Step) *step { return &step{s} })}
+}
+
+type step struct{ *machine.Step }
+
+// React implements machine.Machine: it records the proposal that a hold has announced.
+func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
+	if ctx.Cause == nil || e.Type != "agora.proposed" && e.Type != "acp.submitted" && e.Type != "deliberatic.opened" {
+		return nil, nil
+	}
+	return nil, (&step{&machine.Step{Tx: tx, Ctx: ctx}}).opened(ctx.Cause.Action(), e.Subject)
+}
+
+// Due implements machine.Machine: it deletes the holds that can no longer be consumed.
+func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
+	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
+	return nil, ends.Settle(tx, ctx.Now+1, ctx.Work, func(name string) error {
+		ctx.Work.Spend(50)
+		h, err := machine.Load[Hold](tx, byCall+name)
+		if h == nil {
+			return err
+		}
+		return s.remove(h)
+	})
+}
+
+// Next implements machine.Machine.
+func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) { return ends.First(tx) }

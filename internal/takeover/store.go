@@ -1,0 +1,82 @@
+package takeover
+
+import (
+	"github.com/oklog/ulid/v2"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// The keys, each followed by the gate and a NUL.
+const (
+	byCall = "h"                   // + call: the Hold
+	byKey  = "k"                   // + key: the call that a retry takes over
+	ends   = machine.Schedule("x") // + call: when the Hold is deleted
+)
+
+func name(gate, id string) string { return gate + "\x00" + id }
+
+func (h *Hold) end() machine.Stamp { return h.Expires + consumeGrace }
+
+func (h *Hold) endKey() []byte { return ends.Key(h.end(), name(h.Gate, h.Call)) }
+
+// StatusOf is the status of the call that a round or proposal decides; its State is empty
+// if the gate holds none. tx is this machine's.
+func StatusOf(tx machine.Tx, gate, subject string) (Status, error) {
+	call := subject[max(0, len(subject)-ulid.EncodedSize):] // Agora puts the proposer before the action's id
+	h, err := machine.Load[Hold](tx, byCall+name(gate, call))
+	if h == nil || h.Subject != subject {
+		return Status{}, err
+	}
+	return h.Status, nil
+}
+
+func (s *step) load(gate, call string) (*Hold, error) {
+	return machine.Load[Hold](s, byCall+name(gate, call))
+}
+
+func (s *step) byKey(gate, key string) (*Hold, error) {
+	call, err := s.Get([]byte(byKey + name(gate, key)))
+	if call == nil {
+		return nil, err
+	}
+	return s.load(gate, string(call))
+}
+
+func (s *step) save(h *Hold) error { return machine.Save(s, byCall+name(h.Gate, h.Call), h) }
+
+func (s *step) insert(h *Hold) error {
+	if err := s.Put([]byte(byKey+name(h.Gate, h.Key)), []byte(h.Call)); err != nil {
+		return err
+	}
+	return s.reschedule(h, h.Expires)
+}
+
+func (s *step) reschedule(h *Hold, expires machine.Stamp) error {
+	if err := s.Delete(h.endKey()); err != nil {
+		return err
+	}
+	h.Expires = expires
+	if err := s.Put(h.endKey(), []byte{1}); err != nil {
+		return err
+	}
+	return s.save(h)
+}
+
+// unindex keeps retries from finding a hold. Its key may belong to a later call by now.
+func (s *step) unindex(h *Hold) error {
+	key := []byte(byKey + name(h.Gate, h.Key))
+	if call, err := s.Get(key); err != nil || string(call) != h.Call {
+		return err
+	}
+	return s.Delete(key)
+}
+
+func (s *step) remove(h *Hold) error {
+	if err := s.unindex(h); err != nil {
+		return err
+	}
+	if err := s.Delete(h.endKey()); err != nil {
+		return err
+	}
+	return s.Delete([]byte(byCall + name(h.Gate, h.Call)))
+}

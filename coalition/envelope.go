@@ -1,10 +1,11 @@
 package coalition
 
 import (
-	"bytes"
 	"encoding/hex"
 	"encoding/json"
+	"iter"
 	"slices"
+	"strconv"
 
 	"github.com/deliberd/deliberd/internal/canon"
 )
@@ -51,16 +52,16 @@ func Receive(text []byte) (Submission, error) {
 		return Submission{}, refuse(SchemaInvalid, "an envelope is an object")
 	}
 	s := Submission{text: canonical}
-	for _, m := range membersOf(canonical) {
-		switch m.name {
+	for name, value := range membersOf(canonical) {
+		switch string(name) {
 		case "coalition_id":
-			s.CoalitionID = m.text()
+			s.CoalitionID = textOf(value)
 		case "event_id":
-			s.EventID = m.text()
+			s.EventID = textOf(value)
 		case "sender":
-			s.Sender = m.text()
+			s.Sender = textOf(value)
 		case "on_behalf_of":
-			s.OnBehalfOf = m.text()
+			s.OnBehalfOf = textOf(value)
 		}
 	}
 	return s, nil
@@ -113,7 +114,7 @@ func Read(text []byte) (Message, error) {
 // not held against the schemas again.
 func Stored(text []byte) (Message, error) {
 	m := Message{text: text}
-	if err := json.Unmarshal(text, &m.Envelope); err != nil {
+	if err := canon.Unmarshal(text, &m.Envelope); err != nil {
 		return Message{}, refuse(SchemaInvalid, "%v", err)
 	}
 	d := payloadOf(m.Type)
@@ -147,10 +148,7 @@ func (m Message) SigningText() []byte { return without(m.text, unsignedMembers..
 // previous hash that the host gives it. Those must fit the schema.
 func (m Message) Accepted(seq uint64, ts, prevHash string) Message {
 	m.Seq, m.TS, m.PrevHash = seq, ts, prevHash
-	all := slices.DeleteFunc(membersOf(m.text), func(m member) bool { return slices.Contains(hostMembers, m.name) })
-	all = append(all, member{"seq", canon.MustMarshal(seq)}, member{"ts", canon.AppendText(nil, ts)}, member{"prev_hash", canon.AppendText(nil, prevHash)})
-	slices.SortFunc(all, func(a, b member) int { return bytes.Compare([]byte(a.name), []byte(b.name)) })
-	m.text = write(make([]byte, 0, len(m.text)+192), all)
+	m.text = with(m.text, member{"prev_hash", canon.AppendText(nil, prevHash)}, member{"seq", strconv.AppendUint(nil, seq, 10)}, member{"ts", canon.AppendText(nil, ts)})
 	return m
 }
 
@@ -165,40 +163,61 @@ type member struct {
 	value []byte
 }
 
-// text is the value of a string; "" of anything else.
-func (m member) text() string {
-	if m.value[0] != '"' {
+// textOf is the value of a string; "" of anything else.
+func textOf(value []byte) string {
+	if value[0] != '"' {
 		return ""
 	}
-	w := canon.Walk(m.value)
+	w := canon.Walk(value)
 	return string(w.Text())
 }
 
-func membersOf(object []byte) []member {
-	all := make([]member, 0, 16)
-	for w := canon.Walk(object); w.Next('}'); {
-		name := string(w.Name())
-		all = append(all, member{name, w.Value()})
+// membersOf yields the unescaped names and the values of an object.
+func membersOf(object []byte) iter.Seq2[[]byte, []byte] {
+	return func(yield func(name, value []byte) bool) {
+		for w := canon.Walk(object); w.Next('}'); {
+			if name := w.Name(); !yield(name, w.Value()) {
+				return
+			}
+		}
 	}
-	return all
 }
 
-func write(out []byte, all []member) []byte {
-	out = append(out, '{')
-	for i, m := range all {
-		if i > 0 {
-			out = append(out, ',')
+// appendMember continues an object that has been opened.
+func appendMember(out []byte, name string, value []byte) []byte {
+	if len(out) > 1 {
+		out = append(out, ',')
+	}
+	return append(append(canon.AppendText(out, name), ':'), value...)
+}
+
+// with is an object in canonical JSON with some members set. They are in ascending order.
+func with(object []byte, set ...member) []byte {
+	out := append(make([]byte, 0, len(object)+256), '{')
+	for name, value := range membersOf(object) {
+		replaced := false
+		for ; len(set) > 0 && set[0].name <= string(name); set = set[1:] {
+			out, replaced = appendMember(out, set[0].name, set[0].value), set[0].name == string(name)
 		}
-		out = append(canon.AppendText(out, m.name), ':')
-		out = append(out, m.value...)
+		if !replaced {
+			out = appendMember(out, string(name), value)
+		}
+	}
+	for _, m := range set {
+		out = appendMember(out, m.name, m.value)
 	}
 	return append(out, '}')
 }
 
 // without is an object in canonical JSON less some members.
 func without(object []byte, names ...string) []byte {
-	rest := slices.DeleteFunc(membersOf(object), func(m member) bool { return slices.Contains(names, m.name) })
-	return write(make([]byte, 0, len(object)), rest)
+	out := append(make([]byte, 0, len(object)), '{')
+	for name, value := range membersOf(object) {
+		if !slices.Contains(names, string(name)) {
+			out = appendMember(out, string(name), value)
+		}
+	}
+	return append(out, '}')
 }
 
 func hexHash(text []byte) string {

@@ -2,11 +2,14 @@ package coalition
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"iter"
+	"maps"
+	"slices"
 
 	"github.com/deliberd/deliberd/internal/canon"
 )
@@ -20,7 +23,9 @@ type ExportHead struct {
 	Genesis
 	HostKey OwnerKey `json:"host_key"`
 	Viewer  string   `json:"viewer"` // a participant, or host: then every entry is an original
-	Size    uint64   `json:"size"`   // entries
+	Size    uint64   `json:"size"`   // entries of the whole log
+	// After is how many entries are left out at the start, for a reader who has asked for that.
+	After uint64 `json:"after,omitempty"`
 }
 
 // ExportLine is one entry as the viewer may see it.
@@ -43,6 +48,57 @@ type Check struct {
 	// Visit is told of every line with its entry's place and hash, so that it can
 	// check the proofs; nil: nobody is.
 	Visit func(ExportLine, Stub) error
+	// Known is the start of the log as the reader has checked it before, and grows with
+	// each export that passes. The export may leave out any part of that start, and must
+	// not contradict it. With nil, the export must be whole.
+	Known *Known
+}
+
+// Known is the start of a log that has been checked. The zero value knows no entry.
+type Known struct {
+	hashes []string // by seq, from 1
+	agents map[string]PublicKey
+}
+
+// Size is the number of entries.
+func (k *Known) Size() uint64 { return uint64(len(k.hashes)) }
+
+// covers reports whether a receipt is for one of the first n entries, as they are known.
+func (k *Known) covers(receipt Message, n uint64) bool {
+	r, ok := receipt.Body().(Receipt)
+	return ok && r.Seq >= 1 && r.Seq <= n && k.hashes[r.Seq-1] == r.HeadHash
+}
+
+// checkRest checks the lines of an export that continues a known log.
+func (k *Known) checkRest(log Log, head ExportHead, lines *bufio.Scanner, c Check) error {
+	if head.After > k.Size() {
+		return &LogError{SeqGap, k.Size() + 1, fmt.Sprintf("the export leaves out %d entries", head.After)}
+	}
+	last := Stub{Seq: head.After, Hash: log.Genesis}
+	if head.After > 0 {
+		last.Hash = k.hashes[head.After-1]
+	}
+	hashes, agents := k.hashes, map[string]PublicKey{}
+	maps.Copy(agents, k.agents)
+	visit := func(line ExportLine, at Stub) error {
+		if at.Seq >= 1 && at.Seq <= k.Size() && at.Hash != k.hashes[at.Seq-1] {
+			return &LogError{ChainMismatch, at.Seq, "it is not the entry that was read before"}
+		}
+		if c.Known != nil && at.Seq > k.Size() {
+			hashes = append(hashes, at.Hash)
+		}
+		return tell(c.Visit, line, at)
+	}
+	log.Sender = func(who string) (PublicKey, bool) {
+		key, ok := agents[who]
+		return key, ok
+	}
+	receipts := slices.DeleteFunc(slices.Clone(c.Receipts), func(r Message) bool { return k.covers(r, head.After) })
+	err := log.checkAfter(last, items(lines, head, agents, visit), receipts)
+	if err == nil {
+		k.hashes, k.agents = hashes, agents
+	}
+	return err
 }
 
 // maxLine bounds a line: an event, its proof, and what is around them.
@@ -67,22 +123,18 @@ func CheckExport(in io.Reader, c Check) (ExportHead, error) {
 	if c.Host != nil && *c.Host != key {
 		return head, &LogError{ReceiptSignature, 0, "the log is of another host key than the one that was pinned"}
 	}
-	agents := map[string]PublicKey{}
-	log := Log{CoalitionID: head.CoalitionID, Genesis: head.Hash(), Host: key, Sender: func(who string) (PublicKey, bool) {
-		k, ok := agents[who]
-		return k, ok
-	}}
-	return head, log.CheckReceipts(items(lines, head.Size, agents, c.Visit), c.Receipts)
+	log := Log{CoalitionID: head.CoalitionID, Genesis: head.Hash(), Host: key}
+	return head, cmp.Or(c.Known, &Known{}).checkRest(log, head, lines, c)
 }
 
 // items reads the lines behind the head, and pins the keys that come with them.
-func items(lines *bufio.Scanner, size uint64, agents map[string]PublicKey, visit func(ExportLine, Stub) error) iter.Seq2[Item, error] {
+func items(lines *bufio.Scanner, head ExportHead, agents map[string]PublicKey, visit func(ExportLine, Stub) error) iter.Seq2[Item, error] {
 	return func(yield func(Item, error) bool) {
-		n := uint64(0)
+		n, size := head.After, head.Size
 		for ; lines.Scan(); n++ {
 			item, err := readLine(lines.Bytes(), agents, visit)
 			if err != nil {
-				err = fmt.Errorf("line %d of the export: %w", n+2, err)
+				err = fmt.Errorf("line %d of the export: %w", n-head.After+2, err)
 			}
 			if !yield(item, err) || err != nil {
 				return
@@ -98,7 +150,7 @@ func items(lines *bufio.Scanner, size uint64, agents map[string]PublicKey, visit
 
 func readLine(text []byte, agents map[string]PublicKey, visit func(ExportLine, Stub) error) (Item, error) {
 	var line ExportLine
-	if err := json.Unmarshal(text, &line); err != nil {
+	if err := canon.Unmarshal(text, &line); err != nil {
 		return nil, refuse(SchemaInvalid, "%v", err)
 	}
 	if (line.Stub == nil) == (line.Event == nil) {

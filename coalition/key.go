@@ -125,8 +125,5 @@ func (k Key) Sign(e Envelope, body any) (Message, error) {
 	if e.Sig, err = k.sign(without(text, "sig")); err != nil {
 		return Message{}, err
 	}
-	if text, err = canon.Marshal(e); err != nil {
-		return Message{}, err
-	}
-	return Submission{text: text}.Check()
+	return Submission{text: with(text, member{"sig", canon.AppendText(nil, e.Sig)})}.Check()
 }

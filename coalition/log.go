@@ -89,13 +89,17 @@ func (l Log) VerifyChain(items iter.Seq2[Item, error]) error { return l.CheckRec
 // CheckReceipts is [Log.VerifyChain] and holds the log against receipts that
 // the reader kept. What is wrong with the chain is told first.
 func (l Log) CheckReceipts(items iter.Seq2[Item, error], receipts []Message) error {
+	return l.checkAfter(Stub{Hash: l.Genesis}, items, receipts)
+}
+
+// checkAfter is [Log.CheckReceipts] for the items that follow an entry.
+func (l Log) checkAfter(last Stub, items iter.Seq2[Item, error], receipts []Message) error {
 	hashes := make(map[uint64]string, len(receipts)) // of the entries that receipts are for
 	for _, r := range receipts {
 		if body, ok := r.Body().(Receipt); ok {
 			hashes[body.Seq] = ""
 		}
 	}
-	last := Stub{Hash: l.Genesis}
 	var forged *LogError
 	for item, err := range items {
 		if err != nil {

@@ -198,6 +198,9 @@ func judge(t *testing.T, err error, expect, reason string) {
 }
 
 func (k keyring) consentCase(t *testing.T, raw json.RawMessage) {
+	if k.invalidConsent(t, raw) {
+		return
+	}
 	v := vectors.As[struct {
 		Participant, Expect, Reason string
 		PinnedOwner                 string `json:"pinned_owner"`
@@ -218,6 +221,33 @@ func (k keyring) consentCase(t *testing.T, raw json.RawMessage) {
 			t.Errorf("signed again: %+v, %v", again, err)
 		}
 	}
+}
+
+// invalidConsent judges a case whose payload breaks the schema. Such a consent never
+// reaches its signature check here; package sign's tests run that part.
+func (k keyring) invalidConsent(t *testing.T, raw json.RawMessage) bool {
+	v := vectors.As[struct {
+		Expect        string
+		ConsentSig    json.RawMessage `json:"consent_sig"`
+		SchemaInvalid bool            `json:"schema_invalid"`
+		Payload       map[string]json.RawMessage
+	}](t, raw)
+	if !v.SchemaInvalid {
+		return false
+	}
+	delete(v.Payload, "coalition_id")
+	delete(v.Payload, "participant")
+	v.Payload["consent_sig"] = v.ConsentSig
+	text, _ := json.Marshal(v.Payload) // it was read from JSON
+	var d coalition.Decide
+	err := coalition.Decode(text, &d)
+	if err == nil { // the fault is in a part that only the signature covers
+		return false
+	}
+	if codeOf(err) != coalition.SchemaInvalid || v.Expect != "reject" {
+		t.Errorf("got %v, and the case expects %s", err, v.Expect)
+	}
+	return true
 }
 
 func (k keyring) ownerProofCase(t *testing.T, raw json.RawMessage) {

@@ -35,7 +35,7 @@ func documentOf[T any](name, title, doc string) *document {
 	}
 	d.parse = func(checked []byte) (any, error) {
 		var v T
-		err := json.Unmarshal(checked, &v)
+		err := canon.Unmarshal(checked, &v)
 		return v, err
 	}
 	d.text = sync.OnceValue(d.write)
@@ -196,7 +196,7 @@ func decode(canonical []byte, v any) error {
 	if wrong := schemaOf(reflect.TypeOf(v)).Check(canonical); wrong != nil {
 		return refuse(SchemaInvalid, "%s; %s", wrong.Message, wrong.Fix)
 	}
-	if err := json.Unmarshal(canonical, v); err != nil {
+	if err := canon.Unmarshal(canonical, v); err != nil {
 		return refuse(SchemaInvalid, "%v", err)
 	}
 	return nil

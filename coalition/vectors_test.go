@@ -2,6 +2,8 @@ package coalition_test
 
 import (
 	"encoding/json"
+	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -77,9 +79,9 @@ func (k keyring) wireCase(t *testing.T, raw json.RawMessage) {
 	v := vectors.As[struct {
 		Key, Wire, Expect, Reason string
 		JWK                       *coalition.OwnerKey
-		OwnerJWK                  *coalition.OwnerKey                        `json:"owner_jwk"`
-		Pinned                    []struct{ Participant, Thumbprint string } `json:"already_pinned"`
-		SchemaInvalid             bool                                       `json:"schema_invalid"`
+		OwnerJWK                  *coalition.OwnerKey `json:"owner_jwk"`
+		Pinned                    []pinnedKey         `json:"already_pinned"`
+		SchemaInvalid             bool                `json:"schema_invalid"`
 	}](t, raw)
 	var key coalition.PublicKey
 	if v.JWK != nil {
@@ -94,45 +96,52 @@ func (k keyring) wireCase(t *testing.T, raw json.RawMessage) {
 	if err == nil {
 		err = m.Verify(key)
 	}
-	want := coalition.BadSignature
+	got := codeOf(err)
+	if err == nil {
+		got = ownersPart(t, m, key, v.OwnerJWK, v.Pinned)
+	}
+	want := coalition.SchemaInvalid // whatever is wrong with the text itself
 	switch {
 	case v.Expect == "verify":
 		want = ""
-	case v.SchemaInvalid, v.Reason == "duplicate_member", v.Reason == "lone_surrogate", v.Reason == "integer_range":
-		want = coalition.SchemaInvalid
+	case v.SchemaInvalid:
+	case v.Reason == string(coalition.NotAuthorized):
+		want = coalition.NotAuthorized
+	case aboutSignature.MatchString(v.Reason):
+		want = coalition.BadSignature
 	}
-	if codeOf(err) != want {
-		t.Fatalf("got %v, want %q", err, want)
+	if got != want {
+		t.Fatalf("got %q (%v), want %q", got, err, want)
 	}
-	if err != nil {
-		return
-	}
+}
+
+var aboutSignature = regexp.MustCompile(`signature|header|kid|key|detached|base64|alg|typ$`)
+
+type pinnedKey struct{ Participant, Thumbprint string }
+
+// ownersPart judges what an owner has signed inside an envelope that verifies.
+func ownersPart(t *testing.T, m coalition.Message, agent coalition.PublicKey, jwk *coalition.OwnerKey, pinned []pinnedKey) coalition.Code {
 	switch body := m.Body().(type) {
 	case coalition.Decide:
-		if v.OwnerJWK == nil {
-			return
+		if jwk == nil {
+			return ""
 		}
-		owner, err := v.OwnerJWK.Public()
+		owner, err := jwk.Public()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := body.Verify(m.CoalitionID, m.OnBehalfOf, owner); err != nil {
-			t.Error(err)
+		if err = body.Verify(m.CoalitionID, m.OnBehalfOf, owner); err == nil && body.Verify(m.CoalitionID, m.OnBehalfOf, agent) == nil {
+			t.Error("the agent key passes for the owner's")
 		}
-		if err := body.Verify(m.CoalitionID, m.OnBehalfOf, key); codeOf(err) != coalition.BadSignature {
-			t.Errorf("the agent key passes for the owner's: %v", err)
-		}
+		return codeOf(err)
 	case coalition.Join:
-		owner, err := body.Verify(m.CoalitionID, m.OnBehalfOf, key)
-		if err != nil {
-			t.Fatal(err)
+		owner, err := body.Verify(m.CoalitionID, m.OnBehalfOf, agent)
+		if err == nil && slices.ContainsFunc(pinned, func(p pinnedKey) bool { return p.Participant != m.OnBehalfOf && p.Thumbprint == owner.Thumbprint() }) {
+			return coalition.NotAuthorized
 		}
-		for _, p := range v.Pinned {
-			if p.Thumbprint == owner.Thumbprint() {
-				t.Errorf("taken for the key of %s", p.Participant)
-			}
-		}
+		return codeOf(err)
 	}
+	return ""
 }
 
 func duplicateCase(t *testing.T, raw json.RawMessage) {

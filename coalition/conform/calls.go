@@ -1,7 +1,6 @@
 package conform
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"context"
@@ -15,6 +14,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/sse"
 )
 
 const (
@@ -30,7 +31,10 @@ type calls struct {
 	client *http.Client
 	doors  []string
 	next   atomic.Uint32
+	card   string // its path at a door
 }
+
+const wellKnown = "/.well-known/"
 
 func newCalls(t Target) (*calls, error) {
 	c := &calls{client: t.Client, doors: t.Doors}
@@ -41,8 +45,11 @@ func newCalls(t Target) (*calls, error) {
 	if err != nil || u.Host == "" {
 		return nil, fmt.Errorf("%q is no URL of an agent card", t.CardURL)
 	}
+	if c.card = u.RequestURI(); strings.Contains(u.EscapedPath(), wellKnown) { // what precedes it is a proxy's prefix
+		c.card = c.card[strings.Index(c.card, wellKnown):]
+	}
 	if len(c.doors) == 0 {
-		c.doors = []string{u.Scheme + "://" + u.Host}
+		c.doors = []string{u.Scheme + "://" + u.Host + strings.TrimSuffix(u.RequestURI(), c.card)}
 	}
 	return c, nil
 }
@@ -259,12 +266,10 @@ func (c *calls) snapshot(ctx context.Context, token, door string) (object, error
 	if res.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("GET /v1/feed: status %d", res.StatusCode)
 	}
-	lines := bufio.NewScanner(res.Body)
-	lines.Buffer(nil, 64<<20)
-	for lines.Scan() {
-		data, ok := strings.CutPrefix(lines.Text(), "data: ")
-		if !ok {
-			continue
+	for in := sse.NewReader(res.Body, 64<<20); ; {
+		e, err := in.Next()
+		if err != nil {
+			return nil, fmt.Errorf("GET /v1/feed ended without a STATE_SNAPSHOT: %w", err)
 		}
 		var frame struct {
 			Type     string `json:"type"`
@@ -272,12 +277,11 @@ func (c *calls) snapshot(ctx context.Context, token, door string) (object, error
 				Events object `json:"events"`
 			} `json:"snapshot"`
 		}
-		if err := json.Unmarshal([]byte(data), &frame); err != nil {
+		if err := json.Unmarshal(e.Data, &frame); err != nil && len(e.Data) > 0 {
 			return nil, fmt.Errorf("GET /v1/feed: %w", err)
 		}
 		if frame.Type == "STATE_SNAPSHOT" {
 			return frame.Snapshot.Events, nil
 		}
 	}
-	return nil, fmt.Errorf("GET /v1/feed ended without a STATE_SNAPSHOT: %v", lines.Err())
 }

@@ -3,7 +3,6 @@ package conform
 import (
 	"encoding/json"
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
 )
@@ -15,9 +14,8 @@ func card(r *run) {
 		r.fail("%w", err)
 		return
 	}
-	u, _ := url.Parse(r.target.CardURL) // newCalls has
 	for range r.calls.doors {
-		status, text, err := r.calls.do(r.ctx, call{method: "GET", path: u.RequestURI(), again: true})
+		status, text, err := r.calls.do(r.ctx, call{method: "GET", path: r.calls.card, again: true})
 		var c object
 		if err == nil {
 			err = json.Unmarshal(text, &c)
@@ -27,7 +25,7 @@ func card(r *run) {
 			return
 		}
 		if err != nil || status != http.StatusOK {
-			r.fail("GET %s: status %d, %v", u.Path, status, err)
+			r.fail("GET %s: status %d, %v", r.calls.card, status, err)
 			return
 		}
 		key := r.cardKey(c)

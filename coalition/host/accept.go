@@ -17,13 +17,15 @@ type incoming struct {
 // accept is steps 8 to 12, and appends the event to the log. Refused, it leaves
 // writes behind: call it in a trial.
 func (s *step) accept(r *roomRecord, m incoming) (Accepted, error) {
-	if c, ok := m.Body().(coalition.Charter); ok && c.Pack != nil {
-		return Accepted{}, refuse(coalition.PackViolation, "this host has no packs: leave pack out")
+	bound, err := s.bind(r, m)
+	if err != nil {
+		return Accepted{}, err
 	}
-	if err := s.apply(r, m); err != nil {
+	view, err := s.applyAble(r, bound, m)
+	if err != nil {
 		return Accepted{}, refusal(err)
 	}
-	view, err := s.life(r.ID).View(s.Now)
+	byPack, err := s.judgeByPack(r, bound, view, m)
 	if err != nil {
 		return Accepted{}, err
 	}
@@ -34,10 +36,16 @@ func (s *step) accept(r *roomRecord, m incoming) (Accepted, error) {
 	if no := verdict.Refusal(); no != nil {
 		return Accepted{}, refusal(no)
 	}
-	if err := s.append(r, m.Message, m.from, verdict.Redact); err != nil {
+	if err := s.append(r, m.Message, m.from, verdict.And(byPack).Redact); err != nil {
+		return Accepted{}, err
+	}
+	if err := s.draft(r, bound, view, m); err != nil {
 		return Accepted{}, err
 	}
 	if end, ok := m.Body().(coalition.Dissolve); ok {
+		if err := s.writeLessons(r, bound, view, end); err != nil {
+			return Accepted{}, err
+		}
 		if err := s.ended(r, end.Reason); err != nil {
 			return Accepted{}, err
 		}
@@ -51,25 +59,25 @@ func (s *step) accept(r *roomRecord, m incoming) (Accepted, error) {
 }
 
 // apply is steps 8 to 11: it holds an event against the rules.
-func (s *step) apply(r *roomRecord, m incoming) error {
+func (s *step) apply(r *roomRecord, m incoming) (*lifecycle.View, error) {
 	e := lifecycle.Event{Seq: r.Size + 1, ID: m.EventID, At: s.Now, Type: m.Type, From: m.from, Scope: m.Scope, Payload: m.Body()}
 	for _, id := range m.sources {
 		source, err := s.source(r, id)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		e.Sources = append(e.Sources, lifecycle.Source{From: source.OnBehalfOf, Scope: source.Scope})
 	}
 	if say, ok := m.Body().(coalition.Say); ok && say.Re != "" {
 		re, ok, err := eventNamed(s.Tx, r.ID, say.Re)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if ok {
 			e.Re = &lifecycle.Source{From: re.OnBehalfOf, Scope: re.Scope}
 		}
 	}
-	return s.life(r.ID).Apply(e)
+	return s.applyEnrolled(r, e)
 }
 
 // source is an event that the opener names as one.

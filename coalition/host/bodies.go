@@ -129,8 +129,8 @@ type Received struct {
 }
 
 func (b Received) signatures() (out []machine.Signature) {
-	m := b.Envelope.message
-	if b.Envelope.err != nil {
+	m, ok := b.Envelope.Message()
+	if !ok {
 		return nil
 	}
 	if key, ok := claimed(b.Agent); ok {
@@ -159,26 +159,54 @@ func claimed(k *coalition.OwnerKey) (coalition.PublicKey, bool) {
 	return key, err == nil
 }
 
-// Parcel is an envelope as a participant sent it: any JSON object. It is read
-// once, where a body is decoded, and what is wrong with it is kept for the step
-// of the check order that asks.
+// Parcel is an envelope as a participant sent it: any JSON object. It is checked
+// against its schema once, and what is wrong with it is kept for the step of the check
+// order that asks. One from [Pack] is safe for concurrent use.
 type Parcel struct {
 	coalition.Submission
+	checked *checkedParcel // copies share it
+}
+
+type checkedParcel struct {
+	done    bool
 	message coalition.Message
 	err     error
 }
 
+// check is put off until somebody asks: a leader that admits an action does not.
+func (p Parcel) check() (coalition.Message, error) {
+	c := p.checked
+	if c == nil { // the zero Parcel
+		return coalition.Message{}, nil
+	}
+	if !c.done {
+		c.message, c.err = p.Check()
+		c.done = true
+	}
+	return c.message, c.err
+}
+
+// message is the envelope; empty if its schema refuses it.
+func (p Parcel) message() coalition.Message {
+	m, _ := p.check()
+	return m
+}
+
 // Message is the envelope, unless its schema refuses it.
-func (p Parcel) Message() (m coalition.Message, ok bool) { return p.message, p.err == nil }
+func (p Parcel) Message() (m coalition.Message, ok bool) {
+	m, err := p.check()
+	return m, err == nil
+}
 
 // Pack reads an envelope. It errs with schema_invalid on what is no JSON object
 // or could be read in two ways.
-func Pack(text []byte) (p Parcel, err error) {
-	p.Submission, err = coalition.Receive(text)
+func Pack(text []byte) (Parcel, error) {
+	s, err := coalition.Receive(text)
 	if err != nil {
-		return p, err
+		return Parcel{}, err
 	}
-	p.message, p.err = p.Check()
+	p := Parcel{s, &checkedParcel{}}
+	p.message()
 	return p, nil
 }
 
@@ -190,9 +218,10 @@ func (p Parcel) MarshalJSON() ([]byte, error) { return p.Text(), nil }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (p *Parcel) UnmarshalJSON(text []byte) (err error) {
-	if *p, err = Pack(text); err != nil {
+	if p.Submission, err = coalition.Receive(text); err != nil {
 		return refusal(err)
 	}
+	p.checked = &checkedParcel{}
 	return nil
 }
 
@@ -266,5 +295,5 @@ type Plan struct {
 	Coalition  string            `json:"coalition" is:"ulid"`
 	Tasks      []string          `json:"tasks,omitempty" is:"id26" maxItems:"100" uniqueItems:"true" doc:"Tasks to plan; by default the first 100 that can be planned."`
 	DecisionMS int64             `json:"decision_ms" minimum:"1000" maximum:"2592000000" doc:"How long the deciders have."`
-	Fairness   gardener.Fairness `json:"fairness,omitzero"`
+	Fairness   gardener.Fairness `json:"fairness,omitzero" doc:"Ignored if the bound pack has a strategy."`
 }

@@ -29,7 +29,9 @@ func (s *step) complete(r *roomRecord, b Originate) (json.RawMessage, error) {
 	switch b.Type {
 	case coalition.TypeCharter:
 		p["created_at"] = r.CreatedAt
-		err = f.revision(p, coalition.SubjectCharter, r.ID)
+		if err = s.completePack(r, p); err == nil {
+			err = f.revision(p, coalition.SubjectCharter, r.ID)
+		}
 	case coalition.TypeNeed:
 		f.name(p, "need_id", 0)
 	case coalition.TypeQuery:
@@ -49,7 +51,7 @@ func (s *step) complete(r *roomRecord, b Originate) (json.RawMessage, error) {
 		missing(p, "refs", []any{})
 		withhold(p, "args", "result")
 	case coalition.TypeDissolve:
-		missing(p, "skills_written", []any{})
+		err = s.listLessons(r, p)
 	}
 	if err != nil {
 		return nil, err

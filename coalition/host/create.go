@@ -74,5 +74,9 @@ func (s *step) running(id string) (*roomRecord, error) {
 
 func (s *step) directs(r *roomRecord, actor string) (bool, error) {
 	who, known, err := s.World.Principal(actor)
-	return known && (actor == r.Opener || actor == r.Operator || who.Kind == machine.Node && who.Operator == r.Operator), err
+	may := known && (actor == r.Opener || actor == r.Operator || who.Kind == machine.Node && who.Operator == r.Operator)
+	if err == nil && known && !may && who.Kind == machine.Node {
+		return s.directsRoom(r.ID, actor)
+	}
+	return may, err
 }

@@ -58,25 +58,27 @@ func (r Reader) Event(id, participant, name string) (d Delivery, ok bool, err er
 	return d, err == nil, err
 }
 
-func (r Reader) viewer(id, participant string) (coalition.Viewer, error) {
+func (r Reader) viewer(id, participant string) (viewer, error) {
 	if participant == coalition.HostParticipant {
-		return coalition.Viewer{All: true}, nil
+		return viewer{Viewer: coalition.Viewer{All: true}}, nil
 	}
 	view, err := r.View(id)
 	if err != nil {
-		return coalition.Viewer{}, err
+		return viewer{}, err
 	}
 	m, err := view.Member(participant)
 	if err != nil || m == nil {
-		return coalition.Viewer{}, err
+		return viewer{}, err
 	}
-	return coalition.Viewer{Member: coalition.Member{ID: m.ID, Roles: m.Roles}}, nil
+	enrolled, err := enrollment(r.Tx, id, participant)
+	return viewer{coalition.Viewer{Member: coalition.Member{ID: m.ID, Roles: m.Roles}}, enrolled}, err
 }
 
-func (r Reader) deliver(e logged, viewer coalition.Viewer) (Delivery, error) {
-	d := Delivery{Form: e.FormFor(viewer), Message: e.Message, Entry: e.Entry}
+func (r Reader) deliver(e logged, viewer viewer) (Delivery, error) {
+	form, err := r.form(e, viewer)
+	d := Delivery{Form: form, Message: e.Message, Entry: e.Entry}
 	if d.Form != coalition.FormProjection {
-		return d, nil
+		return d, err
 	}
 	revision := uint64(0)
 	if c, ok := e.Body().(coalition.Commit); ok {

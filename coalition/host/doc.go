@@ -28,6 +28,12 @@
 // their hash. All that says who wanted to come in is erased when the Coalition is
 // dissolved. Tokens work for some time longer, so that members can read the end.
 //
+// # Packs
+//
+// An operator installs the definition of a Discipline Pack under its hash
+// (coalition.install_pack), and a Coalition's first charter binds it. Its rules are
+// package pack's; binding.go applies them, and lessons.go writes the lessons.
+//
 // # The host's key
 //
 // One key speaks for the cluster. Its private half is sealed to each voter and

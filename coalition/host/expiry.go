@@ -158,7 +158,7 @@ func (s *step) ended(r *roomRecord, reason string) error {
 		Reason string `json:"reason"`
 	}{reason})
 	s.Ended(r.Opener)
-	return errors.Join(s.stopCode(r), s.setListed(r.ID, false), s.forgetArrivals(r.ID), s.erase(r.knocks(), nil), s.erase(prefixHeld+r.ID+"/", nil), s.erase(prefixInvited+r.ID+"/", func(x string) error {
+	return errors.Join(s.eraseSecrets(r.ID), s.stopCode(r), s.setListed(r.ID, false), s.forgetArrivals(r.ID), s.erase(r.knocks(), nil), s.erase(prefixHeld+r.ID+"/", nil), s.erase(prefixInvited+r.ID+"/", func(x string) error {
 		return s.Delete([]byte(prefixInvitation + x))
 	}))
 }
@@ -189,6 +189,9 @@ func (s *step) close(r *roomRecord) error {
 	}
 	s.Work.Spend(10 * len(seats))
 	return errors.Join(
+		s.eraseViewers(r.ID),
+		s.eraseRoom(r.ID),
+		s.erase(prefixSpent+r.ID, nil),
 		s.erase(prefixOwner+r.ID+"/", nil),
 		s.erase(prefixPending+r.ID+"/", nil),
 		s.Delete([]byte(prefixOpen+r.ID)),

@@ -66,8 +66,13 @@ func New() *Machine {
 	return &Machine{Base: machine.NewBase(table, func(s *machine.Step) *step { return &step{s} })}
 }
 
-// React implements machine.Machine: a voter that leaves takes the host's key along.
+// React implements machine.Machine: a voter that leaves takes the host's key along, and a restore all of them.
 func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
+	if e.Type == machine.RestoredEvent {
+		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
+		err := s.restored()
+		return s.Events, err
+	}
 	if e.Type != machine.EpochEvent {
 		return nil, nil
 	}

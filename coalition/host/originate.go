@@ -76,9 +76,13 @@ func (s *step) ask(r *roomRecord, b Originate) (Asked, error) {
 // end has the host say that a Coalition is over.
 func (s *step) end(r *roomRecord, reason string) error {
 	r.Ending = true
-	_, err := s.note(r, &utterance{Reason: reason, Envelope: coalition.Envelope{
+	lessons, err := s.lessonIDs(r)
+	if err != nil {
+		return err
+	}
+	_, err = s.note(r, &utterance{Reason: reason, Envelope: coalition.Envelope{
 		Type: coalition.TypeDissolve, Scope: coalition.Scope{Audience: coalition.Everybody},
-		Payload: canon.MustMarshal(coalition.Dissolve{Reason: reason, SkillsWritten: []string{}}),
+		Payload: canon.MustMarshal(coalition.Dissolve{Reason: reason, SkillsWritten: lessons}),
 	}})
 	return err
 }
@@ -91,7 +95,7 @@ func (s *step) note(r *roomRecord, u *utterance) (coalition.Message, error) {
 	e.ExtVersion, e.CoalitionID, e.Sender, e.OnBehalfOf = coalition.Version, r.ID, r.CardURL, coalition.HostParticipant
 	e.EventID = ulidOf(s.Now, append(binary.BigEndian.AppendUint32(nil, r.Asked), digest("event", r.ID, r.Head, s.ID)...))
 	u.Since = s.Now
-	m, err := whole(*e)
+	m, err := s.whole(*e)
 	if err != nil {
 		return m, refusal(err)
 	}
@@ -102,14 +106,14 @@ func (s *step) note(r *roomRecord, u *utterance) (coalition.Message, error) {
 }
 
 // whole holds an envelope of the host against the schemas.
-func whole(e coalition.Envelope) (coalition.Message, error) {
+func (s *step) whole(e coalition.Envelope) (coalition.Message, error) {
 	text, err := canon.Marshal(e)
 	if err != nil {
 		return coalition.Message{}, &coalition.Refusal{Code: coalition.SchemaInvalid, Detail: coalition.Detail{Message: canon.Detail(err)}}
 	}
 	m, err := coalition.Read(text)
 	if err == nil {
-		err = checkExt(m)
+		err = s.checkExt(m)
 	}
 	return m, err
 }

@@ -1,6 +1,8 @@
 package host
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -33,6 +35,11 @@ func (s *step) plan(b Plan) (Planned, error) {
 	deadline := s.Now + machine.Stamp(b.DecisionMS)
 	p := planner{s: s, r: r, view: view, scopes: map[string]bool{}}
 	p.Deadline, p.Fairness = deadline, b.Fairness
+	if bound, err := s.pack(r.Pack); err != nil {
+		return Planned{}, err
+	} else if bound != nil && bound.Strategy != nil {
+		p.Fairness = bound.Strategy.Settings()
+	}
 	if err := p.collect(b.Tasks); err != nil {
 		return Planned{}, err
 	}
@@ -42,7 +49,11 @@ func (s *step) plan(b Plan) (Planned, error) {
 	}
 	s.Work.Spend(1000 + 2*len(p.Tasks)*len(p.Offers))
 	if len(proposal.Plans) == 0 {
-		return Planned{}, machine.Refuse(CodeNoPlan, "ask for offers that every decider may see", "there is no task with an offer that can be planned").With("left_out", proposal.LeftOut)
+		no := machine.Refuse(CodeNoPlan, "ask for offers that every decider may see", "there is no task with an offer that can be planned").With("left_out", proposal.LeftOut)
+		if s.Version >= 2 {
+			no = no.With("offers", p.unusedOffers(proposal.LeftOut))
+		}
+		return Planned{}, no
 	}
 	asked, err := s.ask(r, Originate{Type: coalition.TypePropose, Sources: p.sources, Payload: payloadOf(proposal, deadline)})
 	return Planned{asked, proposal.LeftOut}, err
@@ -66,6 +77,7 @@ type planner struct {
 	deciders []string        // who are present
 	sources  []string        // one event for each scope that was used
 	scopes   map[string]bool // those of sources
+	unused   []unusedOffer   // kept out of the auction
 }
 
 func (p *planner) collect(wanted []string) error {
@@ -137,6 +149,14 @@ func (p *planner) task(t lifecycle.Task) error {
 		if ok, err := p.shown(from); err != nil {
 			return err
 		} else if !ok || !o.Counts {
+			p.leaveOut(t.ID, o.By, ok)
+			continue
+		}
+		usable, whole, err := p.usable(t, o)
+		if err != nil {
+			return err
+		}
+		if !usable {
 			continue
 		}
 		until, err := coalition.ParseTime(o.Offer.ValidUntil)
@@ -146,9 +166,29 @@ func (p *planner) task(t lifecycle.Task) error {
 		p.Offers = append(p.Offers, gardener.Offer{
 			Participant: o.By, ID: o.Offer.OfferID, Task: t.ID, Capacity: o.Offer.Capacity, Cost: o.Offer.Cost, ValidUntil: machine.Stamp(until.UnixMilli()),
 		})
-		p.use(from, o.Event)
+		if whole {
+			p.use(from, o.Event)
+		}
 	}
 	return nil
+}
+
+// usable decides about an offer of which a policy redacts a part. As a source it would hide
+// the plan from everybody. So it is none, and is planned only if its ext alone is redacted,
+// which planning does not read, and it reaches everybody who sees its task.
+func (p *planner) usable(t lifecycle.Task, o lifecycle.Offer) (usable, whole bool, err error) {
+	if p.r.Pack == "" {
+		return true, true, nil
+	}
+	at, err := event(p.s.Tx, p.r.ID, o.Event)
+	if err != nil || len(at.Redact) == 0 {
+		return true, true, err
+	}
+	if slices.ContainsFunc(at.Redact, func(path string) bool { return !strings.HasPrefix(path+".", "payload.ext.") }) {
+		return false, false, nil
+	}
+	usable, err = p.view.Within(lifecycle.Event{From: coalition.HostParticipant, Scope: t.Scope}, lifecycle.Source{From: o.By, Scope: o.Scope})
+	return usable, false, err
 }
 
 // shown reports whether every decider sees a source whole.

@@ -1,6 +1,9 @@
 package host
 
 import (
+	"fmt"
+
+	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -20,6 +23,11 @@ type Shown struct {
 	Knocks  []ShownKnock  `json:"knocks"`
 	Seats   int           `json:"seats"`  // how many the short code still admits
 	Listed  bool          `json:"listed"` // strangers may knock
+
+	Pack  *coalition.Pack `json:"pack,omitempty"`
+	Roles []string        `json:"roles,omitempty"` // of a charter with a pack
+
+	Deadline string `json:"deadline,omitempty"` // since state-machine version 2
 }
 
 // ShownKnock is a stranger who waits for a coalition.respond.
@@ -41,6 +49,8 @@ type ShownTask struct {
 	Task     string           `json:"task"`
 	Status   lifecycle.Status `json:"status"`
 	Assignee string           `json:"assignee,omitempty"`
+
+	Description string `json:"description,omitempty"` // its first 200 characters, since state-machine version 2
 }
 
 // Summary is a Coalition in a list.
@@ -51,6 +61,8 @@ type Summary struct {
 	Events    uint64          `json:"events"`
 	HeadHash  string          `json:"head_hash"`
 	Opener    string          `json:"opener"`
+
+	Goal string `json:"goal,omitempty"` // in a list its first 200 characters, since state-machine version 2
 }
 
 const mostTasks = 100
@@ -70,7 +82,7 @@ func (s *step) get(b GetParams) (Shown, error) {
 		return Shown{}, err
 	}
 	out.Waiting = append([]string{}, waiting...)
-	if out.Goal, err = s.goal(r.ID); err != nil {
+	if err := out.setCharter(view, s.Version); err != nil {
 		return Shown{}, err
 	}
 	if out.Listed, err = machine.Has(s.Tx, prefixListed+r.ID); err != nil {
@@ -91,14 +103,44 @@ func (s *step) get(b GetParams) (Shown, error) {
 		return Shown{}, err
 	}
 	err = view.Tasks("", func(t lifecycle.Task) (bool, error) {
-		out.Tasks = append(out.Tasks, ShownTask{t.ID, t.Status, t.Assignee})
-		return len(out.Tasks) < mostTasks, nil
+		description, err := s.description(r.ID, t)
+		out.Tasks = append(out.Tasks, ShownTask{t.ID, t.Status, t.Assignee, description})
+		return len(out.Tasks) < mostTasks, err
 	})
 	return out, err
 }
 
+func (s *step) description(id string, t lifecycle.Task) (string, error) {
+	if s.Version < 2 {
+		return "", nil
+	}
+	e, _, err := eventNamed(s.Tx, id, t.Event)
+	need, _ := e.Body().(coalition.Need)
+	return fmt.Sprintf("%.200s", need.Description), err
+}
+
+func (out *Shown) setCharter(view *lifecycle.View, version uint64) error {
+	charter, err := view.Charter()
+	if err != nil || charter == nil {
+		return err
+	}
+	if version >= 2 {
+		out.Deadline = charter.Deadline
+	}
+	if out.Goal, out.Pack = charter.Goal, charter.Pack; out.Pack != nil {
+		for _, role := range charter.Roles {
+			out.Roles = append(out.Roles, role.ID)
+		}
+	}
+	return nil
+}
+
 func summary(r *roomRecord, view *lifecycle.View) Summary {
-	return Summary{Coalition: r.ID, Stage: view.Stage(), CreatedAt: r.CreatedAt, Events: r.Size, HeadHash: r.Head, Opener: r.Opener}
+	stage := view.Stage()
+	if r.Abandoned {
+		stage = lifecycle.StageDissolve
+	}
+	return Summary{Coalition: r.ID, Stage: stage, CreatedAt: r.CreatedAt, Events: r.Size, HeadHash: r.Head, Opener: r.Opener}
 }
 
 // ListParams pages through Coalitions.
@@ -136,9 +178,15 @@ func (s *step) list(b ListParams) (Listed, error) {
 			return false, nil
 		}
 		view, err := s.life(id).View(s.Now)
-		if err == nil {
-			out.Coalitions = append(out.Coalitions, summary(r, view))
+		if err != nil {
+			return false, err
 		}
+		row := summary(r, view)
+		if s.Version >= 2 {
+			row.Goal, err = s.goal(id)
+			row.Goal = fmt.Sprintf("%.200s", row.Goal)
+		}
+		out.Coalitions = append(out.Coalitions, row)
 		return err == nil, err
 	})
 	return out, err

@@ -226,7 +226,7 @@ func (r Reader) Check(b *Received) (*Accepted, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := b.Envelope.message
+	m := b.Envelope.message()
 	if _, joins := m.Body().(coalition.Join); !seat.Joined && !joins {
 		return nil, nil // it may have joined meanwhile
 	}

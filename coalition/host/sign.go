@@ -39,7 +39,7 @@ func (s *step) sign(b Sign) (Spoken, error) {
 		return Spoken{}, machine.Refuse(machine.CodeBusy, "sign them in the order of their ids, and send the same action again", "the host is to say something else before").With("wait_ms", 100).Passing()
 	}
 	u.Envelope.Sig = b.Sig
-	m, err := whole(u.Envelope)
+	m, err := s.whole(u.Envelope)
 	if err != nil {
 		return Spoken{}, refusal(err)
 	}

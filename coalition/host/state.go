@@ -73,13 +73,19 @@ type roomRecord struct {
 	Asked      uint32        `json:"asked"`          // how much the host was to say so far
 	Ending     bool          `json:"ending,omitempty"`
 	Ended      bool          `json:"ended,omitempty"`
-	Closed     bool          `json:"closed,omitempty"` // nobody has a token any more
+	Closed     bool          `json:"closed,omitempty"`    // nobody has a token any more
+	Abandoned  bool          `json:"abandoned,omitempty"` // a restore ended it, so its log has no dissolution
+
+	Pack    string   `json:"pack,omitempty"`    // hash of the bound pack
+	Drafted []string `json:"drafted,omitempty"` // its task templates that have become needs
 
 	Invited int      `json:"invited,omitempty"` // invitations so far
 	Guests  int      `json:"guests,omitempty"`  // who came in without having been invited by name
 	Code    string   `json:"code,omitempty"`    // x of the short code's key
 	Seats   int      `json:"seats,omitempty"`   // how many the code still admits
 	Roles   []string `json:"roles,omitempty"`   // the only ones that they may take; none: any
+	// Enrolled counts the invitations of businesses, machines and edges.
+	Enrolled int `json:"enrolled,omitempty"`
 	// Tries is how often the code was presented lately.
 	Tries machine.Usage `json:"tries,omitzero"`
 }

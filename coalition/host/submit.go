@@ -90,12 +90,17 @@ func (s *step) receive(b Received) (Accepted, error) {
 			return Accepted{}, err
 		}
 	}
-	m := incoming{b.Envelope.message, seat.Participant, nil, b.Verdict}
+	m := incoming{b.Envelope.message(), seat.Participant, nil, b.Verdict}
 	done, err := t.take(r, seat, m, standing)
 	refusal, refused := machine.IsRefusal(err)
 	costs := refused && refusal.Code != machine.CodeBusy
 	if costs {
 		if err := s.unhold(m); err != nil {
+			return Accepted{}, err
+		}
+	}
+	if refused && !paid && refusal.Code == string(coalition.PackViolation) {
+		if err := s.countOutcome(r, m, reasonOf(refusal).PolicyID); err != nil {
 			return Accepted{}, err
 		}
 	}
@@ -163,17 +168,17 @@ func charge(seat *Seat, e Parcel, now machine.Stamp) error {
 }
 
 // checkSchema is step 5.
-func checkSchema(e Parcel) error {
-	if e.err != nil {
-		return refusal(e.err)
+func (s *step) checkSchema(e Parcel) error {
+	if _, err := e.check(); err != nil {
+		return refusal(err)
 	}
 	if len(e.Text()) > MaxEnvelope {
 		return refuse(coalition.SchemaInvalid, fmt.Sprintf("an envelope has at most %d bytes", MaxEnvelope))
 	}
-	if err := checkLists(e.message); err != nil {
+	if err := checkLists(e.message()); err != nil {
 		return err
 	}
-	return checkExt(e.message)
+	return s.checkExt(e.message())
 }
 
 // Bounds of a message. The protocol names none, but every node works on every
@@ -195,28 +200,18 @@ func checkLists(m coalition.Message) error {
 	return nil
 }
 
-// checkExt keeps out what only a pack could describe: no Coalition has one yet.
-func checkExt(m coalition.Message) error {
-	offer, _ := m.Body().(coalition.Offer)
-	need, _ := m.Body().(coalition.Need)
-	if offer.Ext != nil || need.Ext != nil {
-		return refuse(coalition.SchemaInvalid, "ext is for Coalitions with a pack")
-	}
-	return nil
-}
-
 // authenticate is step 5, and that the participant's agent has signed. standing
 // is the answer of step 6, which comes before that of a bad signature.
 func (s *step) authenticate(seat *Seat, e Parcel) (standing, err error) {
-	if err := checkSchema(e); err != nil {
+	if err := s.checkSchema(e); err != nil {
 		return nil, err
 	}
-	standing = checkStanding(seat, e.message)
+	standing = checkStanding(seat, e.message())
 	agent, err := seat.Agent.Stored(seat.AgentPrint)
 	if err != nil {
 		return nil, corrupt("agent key of "+seat.Participant, err)
 	}
-	if s.Verify(e.message.Signature(agent)) == nil {
+	if s.Verify(e.message().Signature(agent)) == nil {
 		return standing, nil
 	}
 	if standing != nil {

@@ -51,6 +51,25 @@ func (c *Coalition) Apply(e Event) error {
 	if err != nil {
 		return err
 	}
+	return c.applyTo(s, e)
+}
+
+// ApplyAndView is [Coalition.Apply], and then [Coalition.View] at the event's time.
+func (c *Coalition) ApplyAndView(e Event) (*View, error) {
+	s, err := load(c.tx, c.id)
+	if err == nil {
+		err = c.applyTo(s, e)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if e.Type != coalition.TypeObserve && e.Type != coalition.TypeSay {
+		return c.View(e.At) // the event may have set a deadline that has passed
+	}
+	return &View{s, e.At}, nil
+}
+
+func (c *Coalition) applyTo(s *state, e Event) error {
 	if more, err := s.settle(e.At, c.work); err != nil {
 		return err
 	} else if more {

@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -51,17 +52,20 @@ type state struct {
 }
 
 func load(tx machine.Tx, id string) (*state, error) {
-	s := &state{tx: tx, id: id, head: head{Stage: StageGerminate, Tasks: map[Status]int{}}}
+	s := &state{tx: tx, id: id}
 	_, err := machine.Read(tx, s.key(keyHead), &s.head)
+	if s.head.Stage = cmp.Or(s.head.Stage, StageGerminate); s.head.Tasks == nil {
+		s.head.Tasks = map[Status]int{}
+	}
 	return s, err
 }
 
 func (s *state) key(parts ...string) string {
-	k := "life/" + s.id + "/"
+	k := append(append(append(make([]byte, 0, 128), "life/"...), s.id...), '/')
 	for _, p := range parts {
-		k += p
+		k = append(k, p...)
 	}
-	return k
+	return string(k)
 }
 
 // sized makes a free text a part that no other text continues.

@@ -77,6 +77,9 @@ func (v *View) Sees(participant string, event Source) (bool, error) {
 	return v.s.sees(participant, event)
 }
 
+// Within reports whether an event reaches nobody who cannot see a source.
+func (v *View) Within(e Event, from Source) (bool, error) { return v.s.within(&e, from) }
+
 // Task is one task as it stands.
 type Task struct {
 	ID         string

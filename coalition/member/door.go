@@ -56,16 +56,38 @@ func newDoor(hostCard string, more []string, client *http.Client) (*door, error)
 	}
 	// A redirect could carry envelopes and the token to somebody else.
 	d.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	for _, text := range append([]string{hostCard}, more...) {
+	for i, text := range append([]string{hostCard}, more...) {
+		if i == 0 && text == "" && len(more) > 0 {
+			continue // only nodes are known
+		}
 		u, err := url.Parse(text)
 		if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
 			return nil, machine.Refuse(machine.CodeMalformed, "write it like https://node.example:7700", "the address of a node is no http or https URL")
 		}
-		if node := (&url.URL{Scheme: u.Scheme, Host: u.Host}); !slices.ContainsFunc(d.nodes, func(have *url.URL) bool { return *have == *node }) {
+		if node := rootOf(u, i == 0); !slices.ContainsFunc(d.nodes, func(have *url.URL) bool { return *have == *node }) {
 			d.nodes = append(d.nodes, node)
 		}
 	}
 	return d, nil
+}
+
+// rootOf is the root of the node that a URL names, with the path prefix of a proxy. A card that
+// is not at its well-known path tells of no prefix.
+func rootOf(u *url.URL, isCard bool) *url.URL {
+	prefix, _, wellKnown := strings.Cut(u.Path, "/.well-known/")
+	if !wellKnown && (isCard || strings.HasSuffix(prefix, ".json")) {
+		prefix = ""
+	}
+	return &url.URL{Scheme: u.Scheme, Host: u.Host, Path: strings.TrimSuffix(prefix, "/")}
+}
+
+// on is, at another node, a URL of the first one.
+func (d *door) on(node, u *url.URL) *url.URL {
+	at := *u
+	if at.Scheme, at.Host = node.Scheme, node.Host; node.Path != d.nodes[0].Path {
+		at.Path, at.RawPath = node.Path+strings.TrimPrefix(u.Path, d.nodes[0].Path), ""
+	}
+	return &at
 }
 
 // passing is an error after which another node, or another attempt, may do better.
@@ -147,7 +169,9 @@ func refusedCall(res *http.Response, host string) error {
 		Error struct {
 			Code, Message, Fix string
 			Data               struct {
-				Wait int64 `json:"wait_ms"`
+				Wait    int64 `json:"wait_ms"`
+				LeftOut any   `json:"left_out"` // why there is no plan
+				Offers  any   `json:"offers"`
 			}
 		}
 	}
@@ -156,6 +180,9 @@ func refusedCall(res *http.Response, host string) error {
 	why := machine.Refuse(Printable(e.Code, 64), Printable(e.Fix, 300), "%s", Printable(e.Message, 300))
 	if e.Data.Wait > 0 {
 		why = why.With("wait_ms", e.Data.Wait)
+	}
+	if e.Data.LeftOut != nil {
+		why = why.With("left_out", e.Data.LeftOut).With("offers", e.Data.Offers)
 	}
 	if e.Code == "" {
 		why = machine.Refuse(CodeNotServed, "check the address", "%s answers with status %d", host, res.StatusCode)

@@ -1,8 +1,6 @@
 package member
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -16,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/sse"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -47,27 +46,31 @@ type Event struct {
 
 // feed is an open connection to the host's events.
 type feed struct {
-	body  io.ReadCloser
-	lines *bufio.Reader
-	alive *time.Timer // ends the connection when nothing comes
-	stop  context.CancelFunc
+	body   io.ReadCloser
+	events *sse.Reader
+	alive  *time.Timer // ends the connection when nothing comes
+	stop   context.CancelFunc
 }
 
 // listen opens a feed at the first node that answers.
 func (d *door) listen(ctx context.Context) (*feed, error) {
-	res, stop, err := d.stream(ctx, "feed")
+	res, stop, err := d.stream(ctx, "feed", "")
 	if err != nil {
 		return nil, err
 	}
-	return &feed{body: res.Body, lines: bufio.NewReaderSize(res.Body, 64<<10), alive: time.AfterFunc(silence, stop), stop: stop}, nil
+	f := &feed{body: res.Body, alive: time.AfterFunc(silence, stop), stop: stop}
+	f.events = sse.NewReader(f, maxFeedLine)
+	return f, nil
 }
 
 // stream opens an answer that may take longer to read than an attempt lasts.
-func (d *door) stream(ctx context.Context, path string) (res *http.Response, stop context.CancelFunc, err error) {
+func (d *door) stream(ctx context.Context, path, query string) (res *http.Response, stop context.CancelFunc, err error) {
 	err = d.try(ctx, func(attempt context.Context, node *url.URL) error {
 		open, cancel := context.WithCancel(ctx)
 		early := context.AfterFunc(attempt, cancel)
-		res, err = d.request(open, http.MethodGet, node.JoinPath("v1", path), nil)
+		at := node.JoinPath("v1", path)
+		at.RawQuery = query
+		res, err = d.request(open, http.MethodGet, at, nil)
 		if !early() && err == nil {
 			err = errors.Join(passing{machine.Refuse(CodeUnreachable, "try again", "%s is too slow", node.Host)}, res.Body.Close())
 		}
@@ -91,42 +94,22 @@ var errFeedEnds = errors.New("the feed has ended")
 
 // next is the data of the next server-sent event.
 func (f *feed) next() ([]byte, error) {
-	var data []byte
 	for {
-		line, err := f.line()
-		if err != nil {
-			return nil, err
-		}
-		text, ok := bytes.CutPrefix(line, []byte("data:"))
-		switch {
-		case ok && len(data) == 0:
-			data = bytes.TrimPrefix(text, []byte(" "))
-		case ok:
-			data = append(append(data, '\n'), bytes.TrimPrefix(text, []byte(" "))...)
-		case len(line) == 0 && len(data) > 0:
-			return data, nil
-		}
-		if len(data) > maxFeedLine {
+		switch e, err := f.events.Next(); {
+		case errors.Is(err, sse.ErrTooLarge):
 			return nil, &Breach{Reason: BadAnswer, Detail: "an event of the feed is too long"}
+		case err != nil:
+			return nil, errFeedEnds
+		case len(e.Data) > 0:
+			return e.Data, nil
 		}
 	}
 }
 
-func (f *feed) line() ([]byte, error) {
-	var all []byte
-	for {
-		f.alive.Reset(silence)
-		part, err := f.lines.ReadSlice('\n')
-		all = append(all, part...)
-		switch {
-		case err == nil:
-			return bytes.TrimRight(all, "\r\n"), nil
-		case !errors.Is(err, bufio.ErrBufferFull):
-			return nil, errFeedEnds
-		case len(all) > maxFeedLine:
-			return nil, &Breach{Reason: BadAnswer, Detail: "a line of the feed is too long"}
-		}
-	}
+// Read implements io.Reader. Each read may wait for as long as a host may be silent.
+func (f *feed) Read(b []byte) (int, error) {
+	f.alive.Reset(silence)
+	return f.body.Read(b)
 }
 
 // news is what one message of a feed says: the events in it, by seq.
@@ -222,7 +205,7 @@ var bodies = map[coalition.Type]func([]byte) any{
 
 func body[T any](payload []byte) any {
 	var v T
-	if json.Unmarshal(payload, &v) != nil {
+	if canon.Unmarshal(payload, &v) != nil {
 		return nil
 	}
 	return v

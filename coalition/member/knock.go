@@ -48,7 +48,7 @@ func (cfg Config) stranger() (*door, error) {
 	if len(cfg.Nodes) == 0 {
 		return nil, machine.Refuse(machine.CodeMalformed, "name a node of the host", "no node is named")
 	}
-	return newDoor(cfg.Nodes[0], cfg.Nodes[1:], cfg.HTTP)
+	return newDoor("", cfg.Nodes, cfg.HTTP)
 }
 
 // knock is what the folder keeps of a knock: knock.json. Its key's seed is the secret

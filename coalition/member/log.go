@@ -14,8 +14,16 @@ import (
 
 // Export writes the Coalition's log as this member may see it: originals,
 // projections, and stubs for the rest. Not every host hands it out (not_served).
-func (m *Member) Export(ctx context.Context, out io.Writer) error {
-	res, stop, err := m.door.stream(ctx, "log")
+func (m *Member) Export(ctx context.Context, out io.Writer) error { return m.export(ctx, "", out) }
+
+// ExportProven is [Member.Export] with a proof for each visible event that a deliberd
+// cluster's signed log includes it. Other hosts add none.
+func (m *Member) ExportProven(ctx context.Context, out io.Writer) error {
+	return m.export(ctx, "proofs=true", out)
+}
+
+func (m *Member) export(ctx context.Context, query string, out io.Writer) error {
+	res, stop, err := m.door.stream(ctx, "log", query)
 	if err != nil {
 		return err
 	}
@@ -33,7 +41,7 @@ func (m *Member) Export(ctx context.Context, out io.Writer) error {
 // had the file may have cut or changed it. Only where signatures of the host
 // contradict each other it errs with a *[Breach], whose proof shows them.
 func (m *Member) CheckLog(log io.ReadSeeker) (coalition.ExportHead, error) {
-	head, err := m.checkLog(log, nil)
+	head, err := m.checkLog(log, nil, nil)
 	var b *Breach
 	if errors.As(err, &b) && (len(b.Proof.Said) == 0 || b.Proof.Check() != nil) {
 		err = &coalition.LogError{Reason: coalition.Reason(b.Reason), Seq: b.Seq, Detail: b.Detail}
@@ -41,12 +49,16 @@ func (m *Member) CheckLog(log io.ReadSeeker) (coalition.ExportHead, error) {
 	return head, err
 }
 
-func (m *Member) checkLog(log io.ReadSeeker, visit func(coalition.ExportLine, coalition.Stub) error) (coalition.ExportHead, error) {
+// visitor is told of each line of a log.
+type visitor = func(coalition.ExportLine, coalition.Stub) error
+
+// checkLog fills known, which is empty or nil.
+func (m *Member) checkLog(log io.ReadSeeker, known *coalition.Known, visit visitor) (coalition.ExportHead, error) {
 	var receipts []coalition.Message
 	if err := m.book.state(func(j *journal) { receipts = slices.Clone(j.receipts) }); err != nil {
 		return coalition.ExportHead{}, m.blame(err)
 	}
-	head, err := coalition.CheckExport(log, coalition.Check{Host: &m.host, Receipts: receipts, Visit: visit})
+	head, err := coalition.CheckExport(log, coalition.Check{Host: &m.host, Receipts: receipts, Visit: visit, Known: known})
 	if err == nil && (head.CoalitionID != m.seat.Coalition || head.HostCardURL != m.seat.HostCard) {
 		err = machine.Refuse(machine.CodeMalformed, "export the log of this Coalition", "the log belongs to Coalition %s", head.CoalitionID)
 	}
@@ -70,8 +82,12 @@ func (m *Member) checkLog(log io.ReadSeeker, visit func(coalition.ExportLine, co
 // [Member.CheckLog] does. visit is told of each line with its place in the log; what it
 // has been told holds only if Log returns nil.
 func (m *Member) Log(ctx context.Context, visit func(coalition.ExportLine, coalition.Stub) error) error {
+	return m.readLog(ctx, nil, visit)
+}
+
+func (m *Member) readLog(ctx context.Context, known *coalition.Known, visit visitor) error {
 	if m.cfg.Storage != nil {
-		return m.streamLog(ctx, visit)
+		return m.streamLog(ctx, known, visit)
 	}
 	f, err := os.CreateTemp(m.cfg.Dir, ".log-*") // made with mode 0600
 	if err != nil {
@@ -84,20 +100,20 @@ func (m *Member) Log(ctx context.Context, visit func(coalition.ExportLine, coali
 	if _, err := f.Seek(0, io.SeekStart); err != nil {
 		return err
 	}
-	_, err = m.checkLog(f, visit)
+	_, err = m.checkLog(f, known, visit)
 	return err
 }
 
 // streamLog checks the log as it arrives. A breach comes with the receipt alone.
-func (m *Member) streamLog(ctx context.Context, visit func(coalition.ExportLine, coalition.Stub) error) error {
-	res, stop, err := m.door.stream(ctx, "log")
+func (m *Member) streamLog(ctx context.Context, known *coalition.Known, visit visitor) error {
+	res, stop, err := m.door.stream(ctx, "log", "")
 	if err != nil {
 		return err
 	}
 	defer stop()
 	defer res.Body.Close()
 	in := &download{body: res.Body}
-	if _, err = m.checkLog(in, visit); in.err != nil && in.err != io.EOF {
+	if _, err = m.checkLog(in, known, visit); in.err != nil && in.err != io.EOF {
 		return brokeOff(in.err) // no fault of the log's
 	}
 	return err
@@ -120,21 +136,14 @@ func (d *download) Read(p []byte) (n int, err error) {
 
 func (*download) Seek(int64, int) (int64, error) { return 0, errors.ErrUnsupported }
 
-// signedEvents hands out the events that the member sees, as [Member.Log] does lines.
-func (m *Member) signedEvents(ctx context.Context, visit func(Event)) error {
-	return m.Log(ctx, func(line coalition.ExportLine, at coalition.Stub) error {
-		if line.Event == nil {
-			return nil
-		}
-		e, err := coalition.Read(line.Event)
-		if p, ok := e.Body().(coalition.Projection); ok {
-			visit(Event{ID: p.Source.EventID, Seq: at.Seq, Type: p.Source.Type, From: p.Source.OnBehalfOf, Payload: p.Payload, Body: bodyOf(p.Source.Type, p.Payload)})
-			return err
-		}
-		accepted, _ := coalition.ParseTime(e.TS) // without one the time is unknown
-		visit(Event{ID: e.EventID, Seq: at.Seq, Type: e.Type, From: e.OnBehalfOf, Payload: e.Payload, Body: bodyOf(e.Type, e.Payload), at: accepted, scope: e.Scope})
-		return err
-	})
+// eventOf reads the event of a line that has one.
+func eventOf(line coalition.ExportLine, at coalition.Stub) (Event, error) {
+	e, err := coalition.Stored(line.Event) // the reader of the export has checked it
+	if p, ok := e.Body().(coalition.Projection); ok {
+		return Event{ID: p.Source.EventID, Seq: at.Seq, Type: p.Source.Type, From: p.Source.OnBehalfOf, Payload: p.Payload}, err
+	}
+	accepted, _ := coalition.ParseTime(e.TS) // without one the time is unknown
+	return Event{ID: e.EventID, Seq: at.Seq, Type: e.Type, From: e.OnBehalfOf, Payload: e.Payload, at: accepted, scope: e.Scope}, err
 }
 
 // prove looks for what the host signed in the log itself and what contradicts the

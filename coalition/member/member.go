@@ -28,7 +28,10 @@ type Config struct {
 	Vault   *Vault       // nil: every query stays without an answer
 	Nodes   []string     // further nodes of the host's cluster, such as https://node-2.example:7700; those named when joining are remembered
 	CardURL string       // where the agent's card can be found, if anywhere
+	Kind    string       // what the agent's card calls it, such as "device"; "" is "member"
 	HTTP    *http.Client // nil: one with the usual settings
+	Cache   *LogCache    // for members that are opened again and again; nil: each has one of its own
+	Hosted  *Hosted      // a seat that the host itself keeps; it needs a Storage, and no [Redeem]
 }
 
 // Member takes part in one Coalition. It is safe for concurrent use, and several
@@ -41,6 +44,7 @@ type Member struct {
 	endpoint *url.URL
 	door     *door
 	book     *journal
+	cache    *LogCache
 	lag      time.Duration // how far a node may be behind another
 
 	mu      sync.Mutex
@@ -101,7 +105,7 @@ func meet(ctx context.Context, cfg Config, i Invitation) (seat, error) {
 	}
 	var text []byte
 	err = d.try(ctx, func(ctx context.Context, node *url.URL) error {
-		text, err = d.call(ctx, http.MethodGet, on(node, at), nil)
+		text, err = d.call(ctx, http.MethodGet, d.on(node, at), nil)
 		return err
 	})
 	if err != nil {
@@ -118,15 +122,11 @@ func meet(ctx context.Context, cfg Config, i Invitation) (seat, error) {
 	if host.Endpoint() == "" {
 		return seat{}, machine.Refuse(CodeNotServed, "ask the opener for the host's address", "the host's card names no endpoint for JSON-RPC 1.0")
 	}
+	if i.HostKey != nil && i.HostKey.KID == "" && i.HostKey.X != key.JWK().X {
+		return seat{}, machine.Refuse(CodeBadInvitation, "check the address and the key with the opener; the invitation was not sent", "the host's card is signed by another key than the one that you named")
+	}
 	s := newSeat(i, host, key.PublicKey, cfg)
 	return s, cfg.save(seatFile, s)
-}
-
-// on is a URL's path at another node.
-func on(node, u *url.URL) *url.URL {
-	at := *u
-	at.Scheme, at.Host = node.Scheme, node.Host
-	return &at
 }
 
 var id26 = regexp.MustCompile(`^[0-9A-HJKMNP-TV-Z]{26}$`)
@@ -156,8 +156,8 @@ func redeem(ctx context.Context, cfg Config, i Invitation, s *seat) error {
 	if err := d.post(ctx, body, &admission, []string{"Idempotency-Key", s.Attempt}, "invitations", "redeem"); err != nil {
 		return err
 	}
-	if i.HostKey == nil && admission.HostCard != "" && admission.HostCard != s.HostCard { // it began at some node of the host's
-		s.Nodes = append(s.Nodes, s.HostCard)
+	if (i.HostKey == nil || i.HostKey.KID == "") && admission.HostCard != "" && admission.HostCard != s.HostCard { // it began at some node of the host's
+		s.Nodes = append(s.Nodes, d.nodes[0].String())
 		s.HostCard = admission.HostCard
 	}
 	s.Coalition, s.Participant, s.Token = admission.Coalition, admission.Participant, admission.Token
@@ -170,7 +170,10 @@ func redeem(ctx context.Context, cfg Config, i Invitation, s *seat) error {
 // Open takes up a membership that [Join] has begun.
 func Open(cfg Config) (*Member, error) {
 	m := &Member{cfg: cfg, lag: 10 * time.Second, matches: map[string]*match{}}
-	err := cfg.load(seatFile, &m.seat)
+	if m.cache = cfg.Cache; m.cache == nil {
+		m.cache = NewLogCache(64 << 20)
+	}
+	err := cfg.loadSeat(&m.seat)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && m.seat.Token == "" {
 		return nil, machine.Refuse(machine.CodeNotFound, "join with an invitation first", "the folder %s holds no membership", cfg.Dir)
 	}
@@ -197,11 +200,21 @@ func Open(cfg Config) (*Member, error) {
 // CoalitionOf is the id of the Coalition that [Open] would take up, at less cost;
 // "" where no invitation has been redeemed.
 func CoalitionOf(cfg Config) (string, error) {
-	var s seat
-	if err := cfg.load(seatFile, &s); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return "", err
+	s, err := cfg.redeemed()
+	return s.Coalition, err
+}
+
+// TokenOf is the bearer token that [Open] would use; "" where no invitation has been redeemed.
+func TokenOf(cfg Config) (string, error) {
+	s, err := cfg.redeemed()
+	return s.Token, err
+}
+
+func (cfg Config) redeemed() (s seat, err error) {
+	if err := cfg.loadSeat(&s); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return seat{}, err
 	}
-	return s.Coalition, nil
+	return s, nil
 }
 
 // Close lets go of the folder.
@@ -230,7 +243,7 @@ func (m *Member) Join(ctx context.Context, roles ...string) error {
 	if err := m.Resume(ctx); err != nil {
 		return err
 	}
-	joined := false
+	joined := m.cfg.Hosted != nil && m.cfg.Hosted.Joined
 	err := m.book.state(func(j *journal) {
 		for _, a := range j.accepted { // order: any will do
 			joined = joined || a.typ == coalition.TypeJoin
@@ -239,7 +252,7 @@ func (m *Member) Join(ctx context.Context, roles ...string) error {
 	if err != nil || joined {
 		return m.blame(err)
 	}
-	j, err := m.cfg.Owner.Bind(ctx, m.seat.Coalition, m.seat.Participant, coalition.Join{CardURL: m.seat.CardURL, RolesRequested: append([]string{}, roles...), Surfaces: []string{}, Vault: "local"})
+	j, err := m.cfg.Owner.Bind(ctx, m.seat.Coalition, m.seat.Participant, coalition.Join{CardURL: m.seat.CardURL, RolesRequested: append([]string{}, roles...), Surfaces: []string{}, Vault: m.seat.vault()})
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ func NewOperator(nodes []string, token string, client *http.Client) (*Operator, 
 	if len(nodes) == 0 || token == "" {
 		return nil, machine.Refuse(machine.CodeMalformed, "name a node and its token", "an operator needs a node and its token")
 	}
-	d, err := newDoor(nodes[0], nodes[1:], client)
+	d, err := newDoor("", nodes, client)
 	if err == nil {
 		d.token = token
 	}
@@ -104,7 +104,7 @@ func (d *door) others(hostCard string) (urls []string) {
 		return nil
 	}
 	for _, n := range d.nodes {
-		if n.Host != card.Host && n.Scheme == card.Scheme && loopback(n) == loopback(card) && len(urls) < maxNodes {
+		if *n != *rootOf(card, true) && n.Scheme == card.Scheme && loopback(n) == loopback(card) && len(urls) < maxNodes {
 			urls = append(urls, n.String())
 		}
 	}

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
@@ -15,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -27,7 +29,7 @@ type Invitation struct {
 	HostCard string
 	Code     string
 	Short    bool                // Code is a short code
-	HostKey  *coalition.OwnerKey // to pin; nil: the key that signed the card
+	HostKey  *coalition.OwnerKey // to pin; nil: the key that signed the card; without a KID: that key, if it is this one
 	Nodes    []string            // further nodes of the host's cluster, by base URL
 }
 
@@ -67,16 +69,20 @@ func (i Invitation) kind() string {
 }
 
 // ParseInvitation reads a link. It refuses what is none, or not whole, with
-// bad_invitation, and does not repeat it.
+// bad_invitation, and does not repeat it. It also reads the links of other hosts, whose
+// whole fragment is the code; they have no checksum and name no key.
 func ParseInvitation(link string) (i Invitation, err error) {
-	link, check, _ := strings.Cut(strings.TrimSpace(link), checkMark)
-	bad := machine.Refuse(CodeBadInvitation, "paste the whole link, in quotes: https://HOST/.well-known/agent-card.json#invitation=…", "this is no invitation to a Coalition")
+	link, check, checked := strings.Cut(strings.TrimSpace(link), checkMark)
+	bad := machine.Refuse(CodeBadInvitation, "paste the whole link, in quotes; "+bareFix, "this is no invitation to a Coalition")
 	u, err := url.Parse(link)
 	if err != nil || u.Host == "" || u.User != nil || u.Scheme != "https" && u.Scheme != "http" {
 		return i, bad
 	}
+	if !checked && isCode(u.Fragment) {
+		return foreign(u), nil
+	}
 	if check != checksum(link) {
-		return i, machine.Refuse(CodeBadInvitation, "copy the whole link again, and paste it in quotes", "the link is incomplete, or was changed on the way")
+		return i, machine.Refuse(CodeBadInvitation, "copy the whole link again, and paste it in quotes; "+bareFix, "the link is incomplete, or was changed on the way")
 	}
 	values, err := url.ParseQuery(u.EscapedFragment())
 	if err != nil || values.Has("invitation") == values.Has("code") {
@@ -90,7 +96,9 @@ func ParseInvitation(link string) (i Invitation, err error) {
 	i.HostCard = u.String()
 	if x := values.Get("key"); x != "" {
 		i.HostKey = &coalition.OwnerKey{KTY: "OKP", CRV: "Ed25519", X: x, KID: values.Get("kid")}
-		if _, err := i.HostKey.Public(); err != nil {
+		named := *i.HostKey
+		named.KID = cmp.Or(named.KID, "that of the card")
+		if _, err := named.Public(); err != nil {
 			return i, bad
 		}
 	}
@@ -99,6 +107,28 @@ func ParseInvitation(link string) (i Invitation, err error) {
 		return i, bad
 	}
 	return i, nil
+}
+
+const bareFix = "an invitation without a link goes with the host's card: deliberd coalition join --card URL -- INVITATION"
+
+// isCode reports whether a fragment is a code, and not what is left of one of [Invitation.String].
+func isCode(fragment string) bool {
+	for _, start := range []string{"invitation=", "code="} {
+		if strings.HasPrefix(start, fragment) || strings.HasPrefix(fragment, start) {
+			return false
+		}
+	}
+	return !strings.ContainsAny(strings.TrimRight(fragment, "="), "&= ")
+}
+
+// foreign reads another host's link. Unless it is a card's URL, the card is at the well-known path.
+func foreign(u *url.URL) Invitation {
+	i := Invitation{Code: u.Fragment}
+	if u.Fragment, u.RawFragment = "", ""; !strings.HasSuffix(u.Path, ".json") {
+		u = &url.URL{Scheme: u.Scheme, Host: u.Host, Path: "/.well-known/agent-card.json"}
+	}
+	i.HostCard = u.String()
+	return i
 }
 
 // maxNodes is how many nodes a link may name.
@@ -140,10 +170,21 @@ type seat struct {
 	Endpoint    string             `json:"endpoint"`        // where the host takes messages
 	Nodes       []string           `json:"nodes,omitempty"` // further ones, as named when joining
 	CardURL     string             `json:"card_url"`
+	Kind        string             `json:"kind,omitempty"`
 	Agent       secretKey          `json:"agent"`
 	Coalition   string             `json:"coalition_id,omitempty"`
 	Participant string             `json:"participant,omitempty"`
 	Token       string             `json:"token,omitempty"`
+
+	hosted bool
+}
+
+// vault is where the member's private values are, as its card and its join say.
+func (s seat) vault() string {
+	if s.hosted {
+		return "hosted"
+	}
+	return "local"
 }
 
 const (
@@ -154,8 +195,8 @@ const (
 // newSeat begins a membership with a key of its own, so that nobody can tell from
 // its keys in how many Coalitions an agent is.
 func newSeat(i Invitation, host *card.Card, key coalition.PublicKey, cfg Config) seat {
-	s := seat{Invitation: i.Code, HostCard: i.HostCard, HostKey: key.JWK(), Endpoint: host.Endpoint(), Nodes: cfg.Nodes, CardURL: cfg.CardURL, Agent: newSecretKey("agent"), Attempt: rand.Text() + rand.Text()}
-	if i.HostKey != nil {
+	s := seat{Invitation: i.Code, HostCard: i.HostCard, HostKey: key.JWK(), Endpoint: host.Endpoint(), Nodes: cfg.Nodes, CardURL: cfg.CardURL, Kind: cfg.Kind, Agent: newSecretKey("agent"), Attempt: rand.Text() + rand.Text()}
+	if i.HostKey != nil && i.HostKey.KID != "" {
 		s.HostKey = *i.HostKey
 	}
 	if s.CardURL == "" { // an agent that serves no card: the address leads nowhere
@@ -168,13 +209,13 @@ func newSeat(i Invitation, host *card.Card, key coalition.PublicKey, cfg Config)
 func (s seat) card(key coalition.Key) ([]byte, error) {
 	type obj = map[string]any
 	text, err := canon.Marshal(obj{
-		"name":                "deliberd member",
+		"name":                "deliberd " + cmp.Or(s.Kind, "member"),
 		"description":         "Takes part in Coalitions on behalf of its owner",
 		"version":             "1.0.0",
 		"supportedInterfaces": []obj{{"url": s.CardURL, "protocolBinding": "JSONRPC", "protocolVersion": "1.0"}},
 		"capabilities": obj{"extensions": []obj{{
 			"uri":    card.Extension,
-			"params": obj{"roles": []string{"member"}, "vault": "local", "keys": []coalition.OwnerKey{key.Public().JWK()}},
+			"params": obj{"roles": []string{"member"}, "vault": s.vault(), "keys": []coalition.OwnerKey{key.Public().JWK()}},
 		}}},
 		"defaultInputModes":  []string{card.MediaType},
 		"defaultOutputModes": []string{card.MediaType},
@@ -187,11 +228,11 @@ func (s seat) card(key coalition.Key) ([]byte, error) {
 }
 
 func readFile(path string, v any) error {
-	text, err := os.ReadFile(path)
+	f, err := input.Read(path, 64<<20)
 	if err != nil {
-		return err
+		return input.Refusal(machine.CodeMalformed, err)
 	}
-	if err := canon.Decode(text, v); err != nil {
+	if err := canon.Decode(f.Text, v); err != nil {
 		return machine.Refuse(machine.CodeMalformed, "restore the file from a backup", "%s is damaged: %s", path, canon.Detail(err))
 	}
 	return nil
@@ -206,16 +247,5 @@ func writeFile(path string, v any) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".member-*") // made with mode 0600
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(append(text, '\n'))
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err == nil {
-		return disk.SyncDir(filepath.Dir(path))
-	}
-	return errors.Join(err, os.Remove(f.Name()))
+	return disk.WriteFile(path, append(text, '\n'), 0o600)
 }

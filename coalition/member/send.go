@@ -141,7 +141,7 @@ func (m *Member) endpointAt(node *url.URL) *url.URL {
 	if node == m.door.nodes[0] {
 		return m.endpoint
 	}
-	return on(node, m.endpoint)
+	return m.door.on(node, m.endpoint)
 }
 
 // hold waits as long as the host asks for, if that is within one attempt's time.

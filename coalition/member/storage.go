@@ -71,6 +71,9 @@ func (cfg Config) openJournalFile() (appendFile, error) {
 		return os.OpenFile(filepath.Join(cfg.Dir, journalFile), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	}
 	text, _, err := cfg.Storage.Get(journalFile)
+	if cfg.Hosted != nil {
+		return &storedJournal{unanswered{cfg.Storage}, text}, err
+	}
 	return &storedJournal{cfg.Storage, compact(text)}, err
 }
 

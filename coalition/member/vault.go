@@ -6,10 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/input"
+	"github.com/deliberd/deliberd/internal/spelling"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -20,7 +25,7 @@ type Vault struct {
 	// Free is when the owner has time. It answers availability, for the windows of
 	// published needs only: a host could otherwise ask for every hour.
 	Free []coalition.Window `json:"free,omitempty"`
-	// Can are the subjects, or tasks by id, that are feasible.
+	// Can are the subjects, in any case, or tasks by id, that are feasible.
 	Can []string `json:"can,omitempty"`
 	// Costs are by subject, or by a task's id.
 	Costs map[string]coalition.Cost `json:"costs,omitempty"`
@@ -43,20 +48,51 @@ type Set struct {
 // ReadVault reads a vault from a JSON file.
 func ReadVault(path string) (*Vault, error) {
 	v := new(Vault)
-	if err := readFile(path, v); err != nil {
-		return nil, err
+	f, err := input.Read(path, canon.MaxBytes)
+	if err == nil {
+		err = f.JSON(v)
+	}
+	if err != nil {
+		return nil, input.Refusal(machine.CodeMalformed, err)
 	}
 	for i, w := range v.Free {
-		if _, _, ok := span(w); !ok {
-			return nil, machine.Malformed("%s: free[%d] is no window from an earlier to a later RFC 3339 time", path, i)
+		v.Free[i].Start, v.Free[i].End = wireTime(w.Start), wireTime(w.End)
+		if _, _, ok := span(v.Free[i]); !ok {
+			return nil, machine.Malformed("%s: free[%d] is no window from an earlier to a later time with a zone, such as 2026-01-15T08:00:00Z", path, i)
 		}
 	}
 	for name, c := range v.Costs { // order: any mistake will do
-		if !slices.Contains([]string{"low", "medium", "high"}, c.Effort) {
+		if c.Effort, err = input.Keyword(c.Effort, "low", "medium", "high"); err != nil {
 			return nil, machine.Malformed("%s: the effort of costs.%s is not low, medium or high", path, name)
 		}
+		v.Costs[name] = c
 	}
 	return v, nil
+}
+
+// wireTime writes a time with a zone in RFC 3339. It leaves a date alone, which as
+// the end of a window may mean either midnight.
+func wireTime(text string) string {
+	t, err := input.Time(text)
+	if _, wrong := coalition.ParseTime(text); wrong == nil || err != nil || len(strings.TrimSpace(text)) == len(time.DateOnly) {
+		return text
+	}
+	return t.UTC().Format(time.RFC3339Nano)
+}
+
+// named finds the name that a query is about: its subject or its task, or else the
+// first name that differs from the subject only in spelling.
+func named(names []string, q coalition.Query) (string, bool) {
+	for _, name := range []string{q.Subject, q.TaskID} {
+		if name != "" && slices.Contains(names, name) {
+			return name, true
+		}
+	}
+	key := spelling.Key(q.Subject)
+	if i := slices.IndexFunc(names, func(name string) bool { return spelling.Key(name) == key }); i >= 0 && key != "" {
+		return names[i], true
+	}
+	return "", false
 }
 
 func span(w coalition.Window) (start, end time.Time, ok bool) {
@@ -79,14 +115,12 @@ func (v *Vault) answer(q coalition.Query, need *coalition.Need) coalition.Result
 			return yes
 		}
 	case "feasible":
-		if slices.Contains(v.Can, q.Subject) || q.TaskID != "" && slices.Contains(v.Can, q.TaskID) {
+		if _, ok := named(v.Can, q); ok {
 			return yes
 		}
 	case "cost":
-		for _, name := range []string{q.Subject, q.TaskID} {
-			if c, ok := v.Costs[name]; ok && name != "" {
-				return coalition.Result{Cost: &c}
-			}
+		if name, ok := named(slices.Sorted(maps.Keys(v.Costs)), q); ok {
+			return coalition.Result{Cost: new(v.Costs[name])}
 		}
 	}
 	return no

@@ -26,9 +26,16 @@ type View struct {
 	Roles     []string          `json:"roles,omitempty"`   // that this member holds
 	Queries   []Query           `json:"queries,omitempty"` // that wait for this member's answer
 
+	recent    []Event
 	proposals []*proposal
 	costs     map[string]coalition.Cost // by task and who offered
 }
+
+// recentEvents is how many events a View keeps.
+const recentEvents = 50
+
+// Recent lists the last 50 events that the member sees, the oldest first.
+func (v View) Recent() []Event { return slices.Clone(v.recent) }
 
 // Query is a coalition.query with the time at which it expires.
 type Query struct {
@@ -44,7 +51,13 @@ func (m *Member) View(ctx context.Context) (View, error) {
 	for {
 		begun := time.Now()
 		v := View{Members: []string{}, Needs: []coalition.Need{}, Tasks: []Task{}, costs: map[string]coalition.Cost{}, Offers: []coalition.Offer{}, Questions: []Question{}}
-		err := m.signedEvents(ctx, func(e Event) { v.add(m, e) })
+		log, err := m.currentLog(ctx)
+		if err == nil {
+			log.replay(func(e Event) { v.add(m, e) })
+			if slices.Contains(v.Members, m.seat.Participant) { // others see stubs, which a join turns into events
+				m.cache.put(m, log)
+			}
+		}
 		if no, ok := machine.IsRefusal(err); ok && no.Code == CodeNotServed {
 			var events []Event
 			events, err = r.snapshot(ctx)
@@ -95,6 +108,7 @@ func (f *feed) snapshot() (news, error) {
 // add takes in the next event.
 func (v *View) add(m *Member, e Event) {
 	v.Events++
+	v.recent = append(v.recent[max(0, len(v.recent)+1-recentEvents):], e)
 	v.follow(e)
 	mine := e.From == m.seat.Participant
 	switch said := e.Body.(type) {

@@ -62,7 +62,7 @@ func hasPrivateField(m *Message) (match Match) {
 	if m.Scope.Audience == coalition.Self || m.Scope.Audience == coalition.HostOnly {
 		return match
 	}
-	w := walk{text: func(string) step { return into }, enter: func(at place) step {
+	w := walk{enter: func(at place) step {
 		if m.hidden(at) {
 			return over
 		}

@@ -54,10 +54,12 @@ func (at place) isParticipant() bool {
 }
 
 // walk goes through a payload. enter is called at each member and says whether
-// to go on inside; text at each string. Either ends the walk by returning stop.
+// to go on inside; text, if not nil, at each string. Either ends the walk by returning stop.
 type walk struct {
 	enter func(place) step
 	text  func(string) step
+	// placed, if not nil, is called instead of text, with the string's place.
+	placed func(place, string)
 }
 
 type step int
@@ -99,6 +101,14 @@ func (w walk) value(at *canon.Walker, where place, depth int) step {
 			}
 		}
 	case '"':
+		if w.placed != nil {
+			w.placed(where, string(at.Text()))
+			break
+		}
+		if w.text == nil {
+			at.Value()
+			break
+		}
 		return w.text(string(at.Text()))
 	default:
 		at.Value()

@@ -3,6 +3,7 @@ package steward
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliberd/deliberd/internal/ucd"
 )
@@ -31,6 +32,7 @@ type element struct {
 // matcher finds all its patterns in one pass. Each word costs as much as there
 // are elements that it fits.
 type matcher struct {
+	passes   sync.Pool // of *pass
 	elements []element
 	fits     map[string][]int // of a word; later elements of a pattern first
 	parts    []int            // the rule of each part
@@ -93,16 +95,21 @@ func expand(pattern string) (rows []string) {
 }
 
 // find returns the category of the first rule that a sentence of the folded
-// text meets, empty if none does.
-func (m *matcher) find(folded string) (found category) {
-	p := pass{matcher: m, met: make([]int32, len(m.elements)), had: make([]int32, len(m.parts)), sentence: 1, clause: 1}
+// text meets, empty if none does. With categories, only their rules count.
+func (m *matcher) find(folded string, categories ...string) (found category) {
+	p, _ := m.passes.Get().(*pass)
+	if p == nil || p.at > 1<<30 { // no text has as many words
+		p = &pass{matcher: m, met: make([]int32, len(m.elements)), had: make([]int32, len(m.parts))}
+	}
+	defer m.passes.Put(p)
+	p.sentence, p.clause = p.at+1, p.at+1
 	words(folded, func(word string) bool {
 		p.at++
 		if word == "" {
 			p.sentence, p.clause = p.at+1, p.at+1
 			return true
 		}
-		rule := p.take(m.fits[word])
+		rule := p.take(m.fits[word], categories)
 		if word == "," {
 			p.clause = p.at
 		}
@@ -115,7 +122,7 @@ func (m *matcher) find(folded string) (found category) {
 }
 
 // pass is one way through a text. Words are counted from 1, and the counts
-// never start anew, so nothing needs clearing between sentences.
+// never start anew, so nothing needs clearing between sentences or texts.
 type pass struct {
 	*matcher
 	met, had             []int32 // the last word that met an element, or completed a part
@@ -123,7 +130,7 @@ type pass struct {
 }
 
 // take meets elements with the word at hand, and returns the rule that is complete by it or -1.
-func (p *pass) take(elements []int) int {
+func (p *pass) take(elements []int, categories []string) int {
 	for _, i := range elements {
 		e := &p.elements[i]
 		if e.before >= 0 {
@@ -138,6 +145,9 @@ func (p *pass) take(elements []int) int {
 		}
 		p.had[e.part] = p.at
 		rule := p.parts[e.part]
+		if len(categories) > 0 && !slices.Contains(categories, string(p.category[rule])) {
+			continue
+		}
 		if !slices.ContainsFunc(p.rules[rule], func(part int) bool { return p.had[part] < p.sentence }) {
 			return rule
 		}

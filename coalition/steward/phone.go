@@ -23,12 +23,12 @@ const mostGroups = 12 // of one number; a longer run is a list
 // how far one looks around it is bounded.
 func hasPhone(s string) bool {
 	for i := 0; i < len(s); {
-		if skip := dateOrTime(s, i); skip > 0 {
-			i += skip
-			continue
-		}
 		if !isDigit(s[i]) {
 			i++
+			continue
+		}
+		if skip := dateOrTime(s, i); skip > 0 {
+			i += skip
 			continue
 		}
 		run := readDigits(s, i)

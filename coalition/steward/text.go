@@ -17,6 +17,11 @@ const (
 func fold(text string) string {
 	out := make([]byte, 0, len(text))
 	for i := 0; i < len(text); {
+		if c := text[i]; c >= 'a' && c <= 'z' || c == ' ' { // most of a text
+			out = append(out, c)
+			i++
+			continue
+		}
 		r, size := rune(text[i]), 1
 		if r >= utf8.RuneSelf {
 			r, size = utf8.DecodeRuneInString(text[i:])

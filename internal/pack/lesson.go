@@ -1,0 +1,77 @@
+package pack
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Placeholders are the names that a lesson template may use.
+var Placeholders = []string{"goal", "members", "tasks", "allocation", "decisions", "changes", "policy_outcomes", "duration"}
+
+// GenericLesson is the template for a Coalition whose pack has none, or that has no pack.
+var GenericLesson = Skill{Name: "lesson", Title: "What this Coalition did", Text: `# What this Coalition did
+
+Goal: {{goal}}
+Members: {{members}}
+Tasks: {{tasks}}
+Allocation: {{allocation}}
+Decisions: {{decisions}}
+Changes: {{changes}}
+Policy outcomes: {{policy_outcomes}}
+Duration: {{duration}}
+`}
+
+// Bounds of a lesson template, which bound what a dissolution writes.
+const (
+	maxLesson       = 16 << 10
+	maxPlaceholders = 32
+)
+
+var placeholder = regexp.MustCompile(`\{\{[^{}]*\}\}`)
+
+func placeholderName(written string) string { return strings.Trim(written, "{} \t") }
+
+// Uses reports whether a lesson template contains a placeholder.
+func (s Skill) Uses(name string) bool {
+	return slices.ContainsFunc(placeholder.FindAllString(s.Text, -1), func(written string) bool { return placeholderName(written) == name })
+}
+
+// Fill replaces the placeholders of a lesson template. Placeholders inside values stay text.
+func (s Skill) Fill(values map[string]string) Skill {
+	s.Text = placeholder.ReplaceAllStringFunc(s.Text, func(written string) string { return values[placeholderName(written)] })
+	s.Title = titleOf(s.Text, s.Title)
+	return s
+}
+
+// checkLesson reports a placeholder under its line number, as if the text were a list of lines.
+func checkLesson(report reporter, at pointer, text string) {
+	if strings.Trim(text, " \t\n") == "" {
+		report(RuleLesson, at, "the file is empty")
+	}
+	all := placeholder.FindAllStringIndex(text, -1)
+	if len(text) > maxLesson || len(all) > maxPlaceholders {
+		report(RuleLesson, at, "a lesson template has at most %d bytes and %d placeholders", maxLesson, maxPlaceholders)
+		return
+	}
+	for _, span := range all {
+		if written := text[span[0]:span[1]]; !slices.Contains(Placeholders, placeholderName(written)) {
+			report(RuleLesson, at.item(lineAt(text, span[0])), "%.64q is not a placeholder; these are: %s", written, strings.Join(Placeholders, ", "))
+		}
+	}
+}
+
+// titleOf is the first heading of a Markdown text.
+func titleOf(text, otherwise string) string {
+	for line := range strings.Lines(text) {
+		if title, ok := strings.CutPrefix(line, "# "); ok {
+			runes := []rune(strings.Trim(title, " \t\n"))
+			return string(runes[:min(len(runes), 256)])
+		}
+	}
+	return otherwise
+}
+
+func lineAt(text string, offset int) int {
+	return 1 + strings.Count(text[:max(0, min(offset, len(text)))], "\n")
+}

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"github.com/transparency-dev/merkle/proof"
 	"github.com/transparency-dev/merkle/rfc6962"
 
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -40,7 +42,7 @@ func saveAnswers(tx machine.Tx, seq uint64, hashes []byte) (string, error) {
 
 // answersTree is the RFC 6962 tree over hashes of 32 bytes each. visit may be nil.
 func answersTree(hashes []byte, visit compact.VisitFn) (*compact.Range, error) {
-	r := tree.NewEmptyRange(0)
+	r := newTree().NewEmptyRange(0)
 	for ; len(hashes) >= 32; hashes = hashes[32:] {
 		if err := r.Append(hashes[:32], visit); err != nil {
 			return nil, err
@@ -72,6 +74,9 @@ func ProveAnswer(tx machine.Tx, actor, id string) (p AnswerProof, seq uint64, er
 	hashes, err := tx.Get(seqKey(nsAnswers, k.Seq))
 	if err != nil || hashes == nil {
 		return p, 0, orGone(err, id)
+	}
+	if k.Code == archive.CodeErased && !bytes.Contains(hashes, rfc6962.DefaultHasher.HashLeaf(raw)) {
+		return p, 0, orGone(nil, id)
 	}
 	p = AnswerProof{Text: string(raw), Count: uint64(len(hashes) / 32)}
 	own := string(rfc6962.DefaultHasher.HashLeaf(raw))

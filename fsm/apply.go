@@ -1,14 +1,15 @@
 package fsm
 
 import (
+	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
-	"github.com/transparency-dev/merkle/rfc6962"
-
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -29,6 +30,9 @@ type Outcome struct {
 	Settled bool
 	// Dump: all voters keep a copy of the state as it is after this entry, and sign it.
 	Dump bool
+	// Archived is the encoded segment that the entry has moved out of the state, or nil. A node
+	// writes it to a file before it stores the entry.
+	Archived []byte
 }
 
 // Apply applies one entry inside the caller's transaction. An error is local
@@ -38,7 +42,7 @@ func (f *FSM) Apply(tx machine.Tx, p *Prepared) (Outcome, error) {
 	if err != nil {
 		return Outcome{}, err
 	}
-	r, err := f.rangeOf(tx, head)
+	t, err := f.takeTail(tx, head)
 	if err != nil {
 		return Outcome{}, fmt.Errorf("decision log: %w", err)
 	}
@@ -52,6 +56,7 @@ func (f *FSM) Apply(tx machine.Tx, p *Prepared) (Outcome, error) {
 		return Outcome{}, err
 	}
 	run := newRun(f, tx, head, version)
+	run.tail, run.records = t, make([]Record, 1, 1+len(p.items)) // the first is the entry's own
 	data := EntryData{Entry: hashEntry(p.raw), Actions: len(p.items)}
 	if data.Code = run.accepts(p); data.Code == "" {
 		if p.entry.Stamp > run.head.Stamp {
@@ -81,18 +86,21 @@ func (f *FSM) Apply(tx machine.Tx, p *Prepared) (Outcome, error) {
 		return Outcome{}, err
 	}
 	data.Kept = len(run.kept) / 32
-	entry := run.record(EntryRecord, fmt.Sprint(run.head.Seq), nil, canon.MustMarshal(data), epoch)
-	records := append([]Record{entry}, run.records...)
+	records := run.records
+	records[0] = run.record(EntryRecord, strconv.FormatUint(run.head.Seq, 10), nil, canon.MustMarshal(data), epoch)
 	for i := range records {
-		records[i].Index = r.End() + uint64(i)
+		records[i].Index = t.r.End() + uint64(i)
 	}
-	root, err := seal(tx, &run.head, r, records)
+	root, err := seal(tx, &run.head, t, records)
 	if err != nil {
 		return Outcome{}, err
 	}
-	f.tail = tail{run.head.Size, run.head.Root, r}
-	upgraded := slices.ContainsFunc(run.records, func(r Record) bool { return r.Type == upgradedEvent })
-	return Outcome{Head: run.head, Answers: run.answers, Records: records, Checkpoint: machine.Checkpoint{Seq: run.head.Seq, Size: run.head.Size, Root: root}, Settled: run.settled, Dump: f.dumpDue(run.head, epoch != before || upgraded)}, nil
+	f.keepTail(t, run.head, run.top)
+	asked := slices.ContainsFunc(run.records, func(r Record) bool {
+		return r.Type == upgradedEvent || r.Type == archive.SnapshotEvent || r.Type == archive.ErasedEvent
+	})
+	return Outcome{Head: run.head, Answers: run.answers, Records: records, Checkpoint: machine.Checkpoint{Seq: run.head.Seq, Size: run.head.Size, Root: root}, Settled: run.settled,
+		Archived: run.archived, Dump: f.dumpDue(run.head, epoch != before || asked || run.snapshotWanted())}, nil
 }
 
 // upgradedEvent is the type of membership's event that raises the version.
@@ -116,19 +124,23 @@ func (f *FSM) dumpDue(h Head, forced bool) bool {
 
 // run is one entry being applied.
 type run struct {
-	f       *FSM
-	top     *overlay // the entry's writes
-	tx      *overlay // those of the action being decided, above top
-	react   *overlay // those of one reaction, above tx or top
-	heard   world    // what a reaction sees of other machines
-	version uint64   // in force
-	head    Head
-	answers []Answer
-	kept    []byte // hashes of the answers that are kept, one after the other
-	records []Record
-	work    []*machine.Work // of each machine's actions
-	ledger  ledger
-	settled bool // time alone has changed something
+	f        *FSM
+	tail     *tail
+	top      *overlay // the entry's writes
+	tx       *overlay // those of the action being decided, above top
+	react    *overlay // those of one reaction, above tx or top
+	acting   world    // what an action sees of other machines
+	heard    world    // what a reaction sees of other machines
+	version  uint64   // in force
+	head     Head
+	answers  []Answer
+	kept     []byte   // hashes of the answers that are kept, one after the other
+	hash     [32]byte // of the action whose answer is being kept
+	records  []Record
+	work     []*machine.Work // of each machine's actions
+	ledger   ledger
+	archived []byte // the segment that it has moved out of the state
+	settled  bool   // time alone has changed something
 }
 
 // What one entry may spend, in microseconds as [machine.Work] counts them, for
@@ -141,8 +153,9 @@ const (
 
 func newRun(f *FSM, tx machine.Tx, head Head, version uint64) *run {
 	top := newOverlay(tx)
-	react := newOverlay(nil)
-	return &run{f: f, ledger: newLedger(world{f, top}), top: top, tx: newOverlay(top), react: react, heard: world{f, react}, version: version, head: head, work: make([]*machine.Work, len(f.machines))}
+	react := newOverlay(top)
+	own := newOverlay(top)
+	return &run{f: f, tail: new(tail), ledger: newLedger(world{f, top}), top: top, tx: own, acting: world{f, own}, react: react, heard: world{f, react}, version: version, head: head, work: make([]*machine.Work, len(f.machines))}
 }
 
 // accepts says why the whole entry is a no-op, or "".
@@ -169,7 +182,7 @@ func (r *run) entry(p *Prepared) error {
 	if err := r.due(); err != nil {
 		return err
 	}
-	r.answers, r.records = slices.Grow(r.answers, len(p.items)), slices.Grow(r.records, len(p.items))
+	r.answers, r.kept = slices.Grow(r.answers, len(p.items)), slices.Grow(r.kept, sha256.Size*len(p.items))
 	for i := range p.items {
 		answer, err := r.action(&p.items[i])
 		if err != nil {
@@ -184,7 +197,7 @@ func (r *run) entry(p *Prepared) error {
 	if err := r.ledger.write(r.top); err != nil {
 		return err
 	}
-	return r.f.prune(r.top, r.head.Stamp, 2*len(p.items)+16)
+	return r.prune(2*len(p.items) + 16)
 }
 
 // ctx is the machines' context above tx.
@@ -192,8 +205,15 @@ func (r *run) ctx(tx machine.Tx) (machine.Ctx, error) {
 	epoch, err := r.f.membership.Epoch(r.f.scope(tx, r.f.members))
 	return machine.Ctx{
 		Genesis: r.head.Genesis, Generation: r.head.Generation, Epoch: epoch,
-		Seq: r.head.Seq, Now: r.head.Stamp, Version: r.version, World: world{r.f, tx},
+		Seq: r.head.Seq, Now: r.head.Stamp, Version: r.version, World: r.worldOf(tx),
 	}, err
+}
+
+func (r *run) worldOf(tx machine.Tx) machine.World {
+	if o, ok := tx.(*overlay); ok && o == r.tx {
+		return &r.acting
+	}
+	return world{r.f, tx}
 }
 
 // due runs every machine whose time has come. What is left after the entry's
@@ -203,8 +223,7 @@ func (r *run) due() error {
 		if r.f.since[i] > r.version {
 			continue
 		}
-		own := r.f.scope(r.top, i)
-		next, ok, err := m.Next(own)
+		next, ok, err := r.next(i)
 		if err != nil {
 			return err
 		}
@@ -216,7 +235,7 @@ func (r *run) due() error {
 			return err
 		}
 		ctx.Work, r.settled = machine.NewWork(dueWork), true
-		events, err := m.Due(own, ctx)
+		events, err := m.Due(r.f.scope(r.top, i), ctx)
 		if err != nil {
 			return fmt.Errorf("%s is due: %w", m.Name(), err)
 		}
@@ -237,7 +256,7 @@ func (r *run) action(it *prepared) (Answer, error) {
 	if err != nil || refusal != nil {
 		return Answer{Refusal: refusal}, err
 	}
-	if answer, seen, err := earlier(r.top, *it.verified); err != nil || seen {
+	if answer, seen, err := earlier(r.top, r.tail.buffer, it.verified); err != nil || seen {
 		return answer, err
 	}
 	if refusal := r.f.inWindow(it.action().ID, r.head.Stamp); refusal != nil {
@@ -255,13 +274,13 @@ func (r *run) admit(it *prepared) (handler, *machine.Refusal, error) {
 	if a.Cluster != r.head.Genesis {
 		return handler{}, machine.Refuse(machine.CodeWrongCluster, "name this cluster's genesis hash", "the action is for cluster %.12s…", a.Cluster), nil
 	}
-	key, standing, err := w.key(a.Actor, a.KID)
+	key, standing, err := w.keyFor(a.Actor, a.KID, a.Kind, r.head.Stamp)
 	if err != nil {
 		return handler{}, nil, err
 	}
-	if it.verified == nil && it.sigErr == nil && !key.IsZero() {
+	if !key.IsZero() {
 		it.key = key
-		it.check(r.f)
+		it.checkAt(r.f, r.version)
 	}
 	if key.IsZero() || it.sigErr != nil {
 		return handler{}, notSigned(a.Actor), nil
@@ -270,12 +289,16 @@ func (r *run) admit(it *prepared) (handler, *machine.Refusal, error) {
 		return handler{}, standing, nil
 	}
 	h, ok := r.f.kinds[a.Kind]
-	if !ok || h.kind.Since > r.version {
+	if !ok || h.kind.Since > r.version && a.Kind != recoverKind {
 		return handler{}, unknownKind(a.Kind), nil
 	}
 	refusal, err := w.maySend(a.Actor, h.kind)
 	return h, refusal, err
 }
+
+// recoverKind is membership's action that continues after the loss of a quorum. It applies
+// under every version, because such a cluster cannot upgrade first. No node orders it.
+const recoverKind = "membership.recover"
 
 func unknownKind(kind string) *machine.Refusal {
 	return machine.Refuse(machine.CodeUnknownKind, "rpc.discover lists the kinds", "no machine takes %.64q", kind)
@@ -322,9 +345,7 @@ func (r *run) decide(h handler, it *prepared) (Answer, error) {
 	if refused && refusal.Passes() {
 		return answer, nil
 	}
-	text, err := keep(r.top, *it.verified, answer)
-	r.kept = append(r.kept, rfc6962.DefaultHasher.HashLeaf(text)...)
-	return answer, err
+	return answer, r.keep(&it.verified, answer)
 }
 
 // apply runs an action's machine and publishes its events; the result is
@@ -332,7 +353,7 @@ func (r *run) decide(h handler, it *prepared) (Answer, error) {
 func (r *run) apply(tx *overlay, h handler, it *prepared) (json.RawMessage, error) {
 	it.decode(r.f, h.kind)
 	body, err := it.body, it.bodyErr
-	if err != nil && h.kind.Deprecated != nil { // decoding ahead did not know the version
+	if err != nil && h.kind.Deprecated != nil || r.version == 1 && mayHaveOtherDomain(it.action().Body, err) { // decoding ahead did not know the version
 		body, err = h.kind.DecodeAt(r.version, it.action().Body)
 	}
 	if err != nil {
@@ -345,8 +366,8 @@ func (r *run) apply(tx *overlay, h handler, it *prepared) (json.RawMessage, erro
 	if r.work[h.machine] == nil {
 		r.work[h.machine] = machine.NewWork(actionWork)
 	}
-	ctx.Proofs, ctx.Work = it.proofs, r.work[h.machine]
-	result, events, decided := r.f.machines[h.machine].Apply(r.f.scope(tx, h.machine), ctx, machine.Call{Verified: *it.verified, Body: body})
+	ctx.Proofs, ctx.Work, ctx.Cause = it.proofs, r.work[h.machine], &it.verified
+	result, events, decided := r.f.machines[h.machine].Apply(r.f.scope(tx, h.machine), ctx, machine.Call{Verified: it.verified, Body: body})
 	if refusal, ok := machine.IsRefusal(decided); decided != nil && !(ok && refusal.Keeps()) {
 		return nil, decided
 	}
@@ -379,7 +400,7 @@ func (r *run) publish(tx *overlay, ctx machine.Ctx, from int, events []machine.E
 		from, depth int
 		event       machine.Event
 	}
-	queue := make([]item, 0, len(events))
+	queue := make([]item, 0, 4)
 	for _, e := range events {
 		queue = append(queue, item{from, 0, e})
 	}
@@ -430,6 +451,9 @@ func (r *run) log(ctx machine.Ctx, e machine.Event) error {
 	data, err := canon.Marshal(e.Data)
 	if err != nil {
 		return fmt.Errorf("event %s: %w", e.Type, err)
+	}
+	if moved, ok := e.Data.(*archive.Archived); ok {
+		r.archived = moved.Content
 	}
 	rec := r.record(e.Type, e.Subject, e.To, data, ctx.Epoch)
 	rec.Restricted = e.Restricted

@@ -1,11 +1,13 @@
 package fsm
 
 import (
+	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"math/bits"
+	"slices"
 	"strconv"
 	"unicode/utf8"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/transparency-dev/merkle/proof"
 	"github.com/transparency-dev/merkle/rfc6962"
 
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -33,12 +36,12 @@ type Record struct {
 	Type       string          `json:"type"`
 }
 
-// encode is the record's canonical JSON. Data is canonical already.
-func (r Record) encode() ([]byte, error) {
+// encodeIn is the record's canonical JSON, in the memory of buffer if it fits. Data is canonical already.
+func (r *Record) encodeIn(buffer []byte) ([]byte, error) {
 	if len(r.Data) == 0 || max(r.Epoch, r.Generation, r.Index, r.Seq, uint64(r.Stamp)) > canon.MaxInteger || !r.validText() {
-		return canon.Marshal(r)
+		return canon.Marshal(*r)
 	}
-	out := make([]byte, 0, 256+len(r.Data)+len(r.Subject)+16*len(r.To))
+	out := slices.Grow(buffer[:0], 256+len(r.Data)+len(r.Subject)+16*len(r.To))
 	out = append(append(out, `{"data":`...), r.Data...)
 	out = strconv.AppendUint(append(out, `,"epoch":`...), r.Epoch, 10)
 	out = strconv.AppendUint(append(out, `,"generation":`...), r.Generation, 10)
@@ -90,40 +93,42 @@ type EntryData struct {
 	Writes  string `json:"writes"` // SHA-256 of what it wrote, hex
 }
 
-var tree = compact.RangeFactory{Hash: rfc6962.DefaultHasher.HashChildren}
-
 // nodeKey numbers the nodes of the tree in the order in which they are
 // completed: a leaf, then the nodes above it whose last leaf it is. An entry
 // so adds its nodes side by side, and the store writes one page for them.
-func nodeKey(id compact.NodeID) []byte {
+func nodeKey(id compact.NodeID) []byte { return seqKey(nsNode, nodeNumber(id)) }
+
+func nodeNumber(id compact.NodeID) uint64 {
 	last := (id.Index+1)<<id.Level - 1 // the leaf that completes it
 	before := 2*last - uint64(bits.OnesCount64(last))
-	return seqKey(nsNode, before+uint64(id.Level))
+	return before + uint64(id.Level)
 }
 
 func seqKey(ns byte, n uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(make([]byte, 0, 9), ns), n)
 }
 
-// appendRecord adds one leaf and stores its text and every tree node it completes.
-func appendRecord(tx machine.Tx, r *compact.Range, rec Record) error {
-	text, err := rec.encode()
-	if err != nil {
-		return fmt.Errorf("encode record %d: %w", rec.Index, err)
-	}
-	if err := tx.Put(seqKey(nsRecord, rec.Index), text); err != nil {
-		return err
-	}
-	var failed error
-	put := func(id compact.NodeID, hash []byte) {
-		if err := tx.Put(nodeKey(id), hash); err != nil {
-			failed = err
+// appendRecords adds leaves, and stores their texts and every tree node that they complete.
+func (t *tail) appendRecords(tx machine.Tx, records []Record) (err error) {
+	key := make([]byte, 9)
+	put := func(ns byte, n uint64, value []byte) {
+		if key[0] = ns; err == nil {
+			err = tx.Put(binary.BigEndian.AppendUint64(key[:1], n), value)
 		}
 	}
-	if err := r.Append(rfc6962.DefaultHasher.HashLeaf(text), put); err != nil {
-		return err
+	putNode := func(id compact.NodeID, hash []byte) { put(nsNode, nodeNumber(id), hash) }
+	leaves := make([][sha256.Size]byte, len(records)) // the range keeps some
+	for i := 0; i < len(records) && err == nil; i++ {
+		if t.buffer, err = records[i].encodeIn(t.buffer); err != nil {
+			return fmt.Errorf("encode record %d: %w", records[i].Index, err)
+		}
+		put(nsRecord, records[i].Index, t.buffer)
+		leaves[i] = hashLeaf(t.buffer)
+		if err := t.r.Append(leaves[i][:], putNode); err != nil {
+			return err
+		}
 	}
-	return failed
+	return err
 }
 
 func rootOf(r *compact.Range) ([32]byte, error) {
@@ -186,30 +191,11 @@ func loadNodes(tx machine.Tx, ids []compact.NodeID) ([][]byte, error) {
 			return nil, err
 		}
 		if h == nil {
-			return nil, machine.Refuse(machine.CodeOutOfRange, "ask for a size up to the log's", "the log does not reach node %d/%d", id.Level, id.Index)
+			return nil, missingNode(tx, id)
 		}
 		hashes = append(hashes, append([]byte(nil), h...))
 	}
 	return hashes, nil
-}
-
-// tail is the decision log's compact range as the last Apply left it. It is
-// good for any state with this size and root.
-type tail struct {
-	size uint64
-	root string
-	r    *compact.Range
-}
-
-// rangeOf is the compact range of a state's log. It is for one Apply, which
-// appends to it.
-func (f *FSM) rangeOf(tx machine.Tx, h Head) (*compact.Range, error) {
-	t := f.tail
-	f.tail = tail{}
-	if t.r != nil && t.size == h.Size && t.root == h.Root {
-		return t.r, nil
-	}
-	return rangeAt(tx, h.Size)
 }
 
 // rangeAt rebuilds the compact range of the log's first size leaves.
@@ -218,19 +204,25 @@ func rangeAt(tx machine.Tx, size uint64) (*compact.Range, error) {
 	if err != nil {
 		return nil, err
 	}
-	return tree.NewRange(0, size, hashes)
+	return newTree().NewRange(0, size, hashes)
 }
 
 // RootAt is the root that the log had with size leaves; it errs when it is shorter.
 func RootAt(tx machine.Tx, size uint64) ([32]byte, error) {
 	r, err := rangeAt(tx, size)
+	if _, archived := archive.Needed(err); archived {
+		if c, ok, failed := checkpointOfSize(tx, size); ok || failed != nil {
+			return c.Root, failed
+		}
+	}
 	if err != nil {
 		return [32]byte{}, err
 	}
 	return rootOf(r)
 }
 
-// Records reads leaves from index on, in order, until f returns false.
+// Records reads leaves from index on, in order, until f returns false. Where their texts
+// have left the state it reads a record that stands in for them: see [Record.Gap].
 func Records(tx machine.Tx, from uint64, f func(Record) (bool, error)) error {
 	return tx.Range(seqKey(nsRecord, from), []byte{nsRecord + 1}, func(_, v []byte) (bool, error) {
 		var rec Record
@@ -250,7 +242,11 @@ func LeafHash(tx machine.Tx, index uint64) (string, error) {
 	return hex.EncodeToString(hashes[0]), nil
 }
 
-// RecordText is the exact bytes of one leaf; nil when the log is shorter.
+// RecordText is the exact bytes of one leaf; nil when the log is shorter, or the text has left the state.
 func RecordText(tx machine.Tx, index uint64) ([]byte, error) {
-	return tx.Get(seqKey(nsRecord, index))
+	text, err := tx.Get(seqKey(nsRecord, index))
+	if isGap(text) {
+		return nil, err
+	}
+	return text, err
 }

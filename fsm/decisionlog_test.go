@@ -14,7 +14,7 @@ import (
 func TestARecordIsWrittenAsItsCanonicalJSON(t *testing.T) {
 	same := func(t interface{ Fatalf(string, ...any) }, r Record) {
 		want, err := canon.Marshal(r)
-		if got, err2 := r.encode(); err != nil || err2 != nil || string(got) != string(want) {
+		if got, err2 := r.encodeIn(nil); err != nil || err2 != nil || string(got) != string(want) {
 			t.Fatalf("%q, %v, want %q, %v", got, err2, want, err)
 		}
 	}

@@ -5,8 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/transparency-dev/merkle/compact"
-
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/internal/ucd"
@@ -43,6 +42,7 @@ type FSM struct {
 	machines          []machine.Machine
 	prefixes          [][]byte // of their keys
 	since             []uint64 // the version that brought each: that of its first kinds
+	hooks             []archive.Hooks
 	byName            map[string]int
 	kinds             map[string]handler
 	queries           map[string]question
@@ -51,10 +51,12 @@ type FSM struct {
 	registry, members int // which machines they are
 	verify            func(sign.Unverified, sign.PublicKey) (sign.Verified, error)
 	verifyFurther     func(machine.Signature) error
+	spread            func(n int, do func(i int)) // nil: one after the other
 	window, future    machine.Stamp
 	dumpEvery         uint64
+	restored          uint64
 	speaks            uint64
-	tail              tail      // Apply's own
+	tail              *tail     // Apply's own
 	found             foundKeys // FindKeys' own
 }
 
@@ -92,7 +94,7 @@ func New(c Config) (*FSM, error) {
 		}
 		f.byName[m.Name()] = i
 		f.prefixes = append(f.prefixes, prefixOf(m.Name()))
-		f.since = append(f.since, sinceOf(m))
+		f.since, f.hooks = append(f.since, sinceOf(m)), append(f.hooks, archive.HooksOf(m.Name()))
 		for _, k := range m.Kinds() {
 			if _, dup := f.kinds[k.Name]; dup {
 				return nil, ucd.Errorf("two machines take kind %q", k.Name)
@@ -138,6 +140,7 @@ type Params struct {
 	IDWindow  machine.Stamp // ms: how old an action's ULID may be
 	IDFuture  machine.Stamp // ms: how far ahead it may be
 	DumpEvery uint64        // entries between dumps of the whole state, at first; 0: never
+	Restored  uint64        // the entry that [FSM.Restore] appended for this genesis; 0: none
 }
 
 // DefaultParams serve a genesis that names none.
@@ -146,7 +149,7 @@ var DefaultParams = Params{IDWindow: 3_600_000, IDFuture: 120_000, DumpEvery: 16
 // SetParams replaces the protocol constants by those of the genesis. The
 // caller sets them before the first Apply, alike on every node.
 func (f *FSM) SetParams(p Params) {
-	f.window, f.future, f.dumpEvery = p.IDWindow, p.IDFuture, p.DumpEvery
+	f.window, f.future, f.dumpEvery, f.restored = p.IDWindow, p.IDFuture, p.DumpEvery, p.Restored
 }
 
 // Head is where the state machine stands.
@@ -178,6 +181,14 @@ func ReadHead(tx machine.Tx) (Head, error) {
 		return Head{}, fmt.Errorf("head: %w", err)
 	}
 	return h, nil
+}
+
+// Epoch is the present voter epoch, whatever the version in force; 0 without a genesis.
+func (f *FSM) Epoch(tx machine.Tx) (uint64, error) {
+	if head, err := tx.Get(headKey); head == nil || err != nil {
+		return 0, err
+	}
+	return f.membership.Epoch(f.scope(tx, f.members))
 }
 
 // Speaks is the highest version that this state machine speaks.
@@ -220,17 +231,16 @@ func (f *FSM) Init(tx machine.Tx, genesis string, created machine.Stamp, fill ma
 	h := Head{Genesis: genesis, Stamp: created}
 	data := canon.MustMarshal(EntryData{Entry: genesis, Writes: hex.EncodeToString(writes[:])})
 	rec := Record{Data: data, Epoch: 1, Genesis: genesis, Stamp: created, Subject: genesis, Type: "genesis"}
-	_, err = seal(tx, &h, tree.NewEmptyRange(0), []Record{rec})
+	_, err = seal(tx, &h, &tail{r: newTree().NewEmptyRange(0)}, []Record{rec})
 	return err
 }
 
 // seal appends an entry's records and writes its checkpoint and the new head.
-func seal(tx machine.Tx, h *Head, r *compact.Range, records []Record) (root [32]byte, err error) {
-	for _, rec := range records {
-		if err := appendRecord(tx, r, rec); err != nil {
-			return root, err
-		}
+func seal(tx machine.Tx, h *Head, t *tail, records []Record) (root [32]byte, err error) {
+	if err := t.appendRecords(tx, records); err != nil {
+		return root, err
 	}
+	r := t.r
 	if root, err = rootOf(r); err != nil {
 		return root, err
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/oklog/ulid/v2"
@@ -34,15 +35,17 @@ type Kept struct {
 	Stamp  machine.Stamp   `json:"stamp"`
 }
 
-func idKey(id, actor string) []byte {
-	return []byte(string(nsID) + id + actor)
+func idKey(id, actor string) []byte { return appendIDKey(nil, id, actor) }
+
+func appendIDKey(b []byte, id, actor string) []byte {
+	return append(append(append(slices.Grow(b, 1+len(id)+len(actor)), nsID), id...), actor...)
 }
 
 // Answered is the answer of an action whose id settles it in this state: the
 // first answer, if it has been applied; a refusal, if the id was used for
 // another or is so old that apply would not even look.
 func (f *FSM) Answered(tx machine.Tx, v machine.Verified) (answer Answer, ok bool, err error) {
-	if answer, ok, err = earlier(tx, v); ok || err != nil {
+	if answer, ok, err = earlier(tx, nil, v); ok || err != nil {
 		return answer, ok, err
 	}
 	head, err := ReadHead(tx)
@@ -58,9 +61,10 @@ func (f *FSM) Answered(tx machine.Tx, v machine.Verified) (answer Answer, ok boo
 
 // earlier returns the answer kept for this action, if its id was used before
 // by the same actor: the same answer for the same action, a refusal for another.
-func earlier(tx machine.Tx, v machine.Verified) (Answer, bool, error) {
+// It may use the memory of buffer.
+func earlier(tx machine.Tx, buffer []byte, v machine.Verified) (Answer, bool, error) {
 	a := v.Action()
-	raw, err := tx.Get(idKey(a.ID, a.Actor))
+	raw, err := tx.Get(appendIDKey(buffer[:0], a.ID, a.Actor))
 	if err != nil || raw == nil {
 		return Answer{}, false, err
 	}
@@ -80,19 +84,21 @@ func earlier(tx machine.Tx, v machine.Verified) (Answer, bool, error) {
 	return answer, true, nil
 }
 
-// keep stores the first answer and returns its text.
-func keep(tx machine.Tx, v machine.Verified, answer Answer) ([]byte, error) {
-	hash := v.Hash()
-	k := Kept{Hash: hash[:], Result: answer.Result, Seq: answer.Seq, Stamp: answer.Stamp}
+// keep stores the first answer, and notes its hash.
+func (r *run) keep(v *machine.Verified, answer Answer) (err error) {
+	r.hash = v.Hash()
+	k := Kept{Hash: r.hash[:], Result: answer.Result, Seq: answer.Seq, Stamp: answer.Stamp}
 	if answer.Refusal != nil {
 		k.Code, k.Data = answer.Refusal.Code, answer.Refusal.Data
 	}
-	raw, err := k.encode()
-	if err != nil {
-		return nil, fmt.Errorf("keep answer: %w", err)
+	t, a := r.tail, v.Action()
+	if t.buffer, err = k.encodeIn(t.buffer); err != nil {
+		return fmt.Errorf("keep answer: %w", err)
 	}
-	a := v.Action()
-	return raw, tx.Put(idKey(a.ID, a.Actor), raw)
+	leaf, size := hashLeaf(t.buffer), len(t.buffer)
+	r.kept, t.oldest = append(r.kept, leaf[:]...), min(t.oldest, a.ID)
+	t.buffer = appendIDKey(t.buffer, a.ID, a.Actor)
+	return r.top.Put(t.buffer[size:], t.buffer[:size])
 }
 
 // inWindow refuses an id whose time is outside the replicated window.
@@ -113,8 +119,8 @@ func (f *FSM) inWindow(id string, now machine.Stamp) *machine.Refusal {
 
 // prune forgets answers whose ids have left the window, at most limit of them:
 // an action with such an id is refused by its age alone.
-func (f *FSM) prune(tx machine.Tx, now machine.Stamp, limit int) error {
-	before := now - f.window
+func (r *run) prune(limit int) error {
+	tx, before := r.top, r.head.Stamp-r.f.window
 	if before <= 0 {
 		return nil
 	}
@@ -122,10 +128,19 @@ func (f *FSM) prune(tx machine.Tx, now machine.Stamp, limit int) error {
 	if err := floor.SetTime(uint64(before)); err != nil {
 		return errors.Join(errors.New("prune ids"), err)
 	}
+	lowest := floor.String()
+	if r.tail.oldest >= lowest {
+		return nil
+	}
 	var old [][]byte
-	err := tx.Range([]byte{nsID}, idKey(floor.String(), ""), func(k, _ []byte) (bool, error) {
-		old = append(old, append([]byte(nil), k...))
-		return len(old) < limit, nil
+	r.tail.oldest = "\xff"
+	err := tx.Range([]byte{nsID}, []byte{nsID + 1}, func(k, _ []byte) (bool, error) {
+		if len(old) == limit || string(k[1:]) >= lowest {
+			r.tail.oldest = string(k[1:])
+			return false, nil
+		}
+		old = append(old, bytes.Clone(k))
+		return true, nil
 	})
 	if err != nil {
 		return err
@@ -138,13 +153,13 @@ func (f *FSM) prune(tx machine.Tx, now machine.Stamp, limit int) error {
 	return nil
 }
 
-// encode is [json.Marshal], quick for an accepted action. Its result is canonical JSON,
+// encodeIn is [json.Marshal] that may use the memory of buffer, quick for an accepted action. Its result is canonical JSON,
 // in which encoding/json would change only <, >, & and two characters that begin with 0xe2.
-func (k Kept) encode() ([]byte, error) {
+func (k Kept) encodeIn(buffer []byte) ([]byte, error) {
 	if k.Code != "" || len(k.Result) == 0 || bytes.ContainsAny(k.Result, "<>&") || bytes.IndexByte(k.Result, 0xe2) >= 0 {
 		return json.Marshal(k)
 	}
-	out := append(make([]byte, 0, len(k.Result)+112), `{"hash":"`...)
+	out := append(buffer[:0], `{"hash":"`...)
 	out = base64.StdEncoding.AppendEncode(out, k.Hash)
 	out = append(append(out, `","result":`...), k.Result...)
 	out = strconv.AppendUint(append(out, `,"seq":`...), k.Seq, 10)

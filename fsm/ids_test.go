@@ -13,7 +13,7 @@ import (
 // not pay for all the ids that have left the window meanwhile.
 func TestPruningIsBoundedAndForgetsTheOldestOnly(t *testing.T) {
 	f := &FSM{window: 1000}
-	tx := machinetest.Mem{}
+	tx := newOverlay(machinetest.Mem{})
 	for ms := range uint64(10) {
 		var id ulid.ULID
 		if err := id.SetTime(5000 + ms); err != nil {
@@ -29,6 +29,7 @@ func TestPruningIsBoundedAndForgetsTheOldestOnly(t *testing.T) {
 		}
 		return n
 	}
+	r := &run{f: f, top: tx, tail: new(tail)}
 	for _, c := range []struct {
 		now   machine.Stamp
 		limit int
@@ -41,7 +42,8 @@ func TestPruningIsBoundedAndForgetsTheOldestOnly(t *testing.T) {
 		{6005, 10, 5},  // and no more
 		{9000, 100, 0}, // all
 	} {
-		if err := f.prune(tx, c.now, c.limit); err != nil {
+		r.head.Stamp = c.now
+		if err := r.prune(c.limit); err != nil {
 			t.Fatal(err)
 		}
 		if got := left(); got != c.want {

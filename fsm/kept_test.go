@@ -17,7 +17,7 @@ func TestAKeptAnswerIsEncodedAsEncodingJSONDoes(t *testing.T) {
 		hash := canon.Hash(k.Result)
 		k.Hash = hash[:]
 		want, _ := json.Marshal(k)
-		if got, err := k.encode(); err != nil || !bytes.Equal(got, want) {
+		if got, err := k.encodeIn(nil); err != nil || !bytes.Equal(got, want) {
 			t.Fatalf("%s, %v, want %s", got, err, want)
 		}
 	}

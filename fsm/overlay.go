@@ -5,7 +5,9 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"slices"
+	"strings"
 
+	"github.com/deliberd/deliberd/internal/arena"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -16,10 +18,14 @@ type overlay struct {
 	sorted []string          // the keys of writes, ascending, but for …
 	fresh  []string          // … those that came since somebody last wanted them in order
 	scopes []scoped          // each machine's view of it, made when first needed
+	space  *arena.Arena
 }
 
 func newOverlay(base machine.Tx) *overlay {
-	return &overlay{base: base, writes: map[string][]byte{}}
+	if below, ok := base.(*overlay); ok {
+		return &overlay{base: base, writes: map[string][]byte{}, space: below.space}
+	}
+	return &overlay{base: base, writes: map[string][]byte{}, space: new(arena.Arena)}
 }
 
 func (o *overlay) Get(k []byte) ([]byte, error) {
@@ -30,12 +36,12 @@ func (o *overlay) Get(k []byte) ([]byte, error) {
 }
 
 func (o *overlay) Put(k, v []byte) error {
-	o.set(string(k), append([]byte{}, v...)) // never nil: nil means deleted
+	o.set(o.space.String(k), o.space.Bytes(v)) // never nil: nil means deleted
 	return nil
 }
 
 func (o *overlay) Delete(k []byte) error {
-	o.set(string(k), nil)
+	o.set(o.space.String(k), nil)
 	return nil
 }
 
@@ -95,6 +101,12 @@ func (o *overlay) keys(from, to []byte) []string {
 	return o.sorted[first:max(first, last)]
 }
 
+// touches reports whether a key with this prefix is pending.
+func (o *overlay) touches(prefix []byte) bool {
+	keys := o.keys(prefix, nil)
+	return len(keys) > 0 && strings.HasPrefix(keys[0], string(prefix))
+}
+
 // order merges the fresh keys into the sorted ones, from the end and in whole
 // blocks: an entry reads ranges many times over, and writes a few keys between.
 func (o *overlay) order() {
@@ -133,18 +145,19 @@ func (o *overlay) drop() {
 // deletion.
 func (o *overlay) flush() ([32]byte, error) {
 	h := sha256.New()
-	var buf []byte
+	buf := make([]byte, 0, 128)
 	for _, k := range o.keys(nil, nil) {
 		v := o.writes[k]
 		buf = append(binary.AppendUvarint(buf[:0], uint64(len(k))), k...)
+		key := buf[len(buf)-len(k) : len(buf) : len(buf)]
 		var err error
 		if v == nil {
 			buf = append(buf, 0)
-			err = o.base.Delete([]byte(k))
+			err = o.base.Delete(key)
 		} else {
 			buf = append(buf, 1)
 			buf = binary.AppendUvarint(buf, uint64(len(v)))
-			err = o.base.Put([]byte(k), v)
+			err = o.base.Put(key, v)
 		}
 		if err != nil {
 			return [32]byte{}, err
@@ -160,6 +173,7 @@ type scoped struct {
 	base   machine.Tx
 	prefix []byte
 	last   []byte // see borrow
+	first  [96]byte
 }
 
 // scope is machine i's view.
@@ -185,7 +199,10 @@ func (s *scoped) key(k []byte) []byte {
 
 // borrow is key(k) in memory that the next call reuses.
 func (s *scoped) borrow(k []byte) []byte {
-	s.last = append(append(slices.Grow(s.last[:0], len(s.prefix)+len(k)), s.prefix...), k...)
+	if s.last == nil {
+		s.last = s.first[:]
+	}
+	s.last = append(append(s.last[:0], s.prefix...), k...)
 	return s.last
 }
 

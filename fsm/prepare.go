@@ -1,7 +1,10 @@
 package fsm
 
 import (
+	"bytes"
+	"slices"
 	"sync"
+	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
@@ -13,6 +16,7 @@ type Prepared struct {
 	entry Entry
 	err   error // ErrEntry
 	items []prepared
+	batch bool // FindKeys has seen a version with the rule zip215
 }
 
 // prepared is one action. A key is named by its own hash, so a signature
@@ -22,13 +26,24 @@ type prepared struct {
 	read     sign.Unverified
 	err      error // of decoding
 	key      sign.PublicKey
-	verified *machine.Verified
+	rule     rule // by which verified and sigErr were found
+	verified machine.Verified
 	sigErr   error
 	decoded  bool // body, bodyErr and proofs are there
 	body     any
 	bodyErr  error           // a refusal
 	proofs   []machine.Proof // of the further signatures that the body carries
 }
+
+// rule says which Ed25519 signatures are valid. Version 1 has the strict one, that of
+// crypto/ed25519. Later versions have ZIP-215, which accepts more and allows batches.
+type rule uint8
+
+const (
+	unchecked rule = iota
+	strict
+	zip215
+)
 
 // Decode reads an entry. It does not fail: an undecodable entry applies as a
 // no-op, an undecodable action is refused.
@@ -65,6 +80,11 @@ func (f *FSM) FindKeys(tx machine.Tx, p *Prepared) error {
 		f.found.keys = map[string]sign.PublicKey{}
 	}
 	w := world{f, tx}
+	version, err := f.membership.Version(w.membership())
+	if err != nil {
+		return err
+	}
+	p.batch = version > 1
 	for i := range p.items {
 		it := &p.items[i]
 		if it.err != nil {
@@ -93,10 +113,34 @@ func (f *FSM) Verify(p *Prepared, i int) {
 	if it.err != nil || it.key.IsZero() {
 		return
 	}
-	if it.check(f); it.sigErr == nil {
-		if h, ok := f.kinds[it.action().Kind]; ok {
-			it.decode(f, h.kind)
+	if it.rule == unchecked {
+		it.checkStrictly(f)
+	}
+	if h, ok := f.kinds[it.read.Action().Kind]; ok && it.sigErr == nil {
+		it.decode(f, h.kind)
+	}
+}
+
+// VerifyRange is [FSM.Verify] for the actions from one up to another. Where the version
+// allows, their signatures go to batch. That sets Verified or Err of each claim, to what its
+// action's VerifyZIP215 returns.
+func (f *FSM) VerifyRange(p *Prepared, from, to int, batch func([]sign.Claim)) {
+	if items := p.items[from:to]; p.batch {
+		claims := make([]sign.Claim, 0, len(items))
+		for i := range items {
+			if it := &items[i]; it.err == nil && !it.key.IsZero() {
+				claims, it.rule = append(claims, sign.Claim{Action: &it.read, Key: it.key}), zip215
+			}
 		}
+		batch(claims)
+		for i := range items {
+			if it := &items[i]; it.rule == zip215 {
+				it.verified, it.sigErr, claims = claims[0].Verified, claims[0].Err, claims[1:]
+			}
+		}
+	}
+	for i := from; i < to; i++ {
+		f.Verify(p, i)
 	}
 }
 
@@ -115,6 +159,12 @@ func (f *FSM) Check(tx machine.Tx, a sign.Action) error {
 	}
 	refusal, err := world{f, tx}.maySend(a.Actor, h.kind)
 	if err != nil {
+		return err
+	}
+	if refusal != nil {
+		return refusal
+	}
+	if _, refusal, err = (world{f, tx}).secondary(a.KID, a.Kind, 0); err != nil {
 		return err
 	}
 	if refusal != nil {
@@ -159,20 +209,50 @@ func (it *prepared) decode(f *FSM, k machine.Kind) {
 	it.decoded = true
 	it.body, it.bodyErr = k.Decode(a.Body)
 	if signer, ok := it.body.(machine.Signer); ok && it.bodyErr == nil {
-		for _, s := range signer.Signatures(a.Cluster, a.Actor) {
-			it.proofs = append(it.proofs, machine.Proof{Signature: s, Err: f.verifyFurther(s)})
-		}
+		it.proofs = f.prove(signer.Signatures(a.Cluster, a.Actor))
 	}
+}
+
+// mayHaveOtherDomain reports whether version 1, whose domains are ASCII, may refuse a body that
+// decoding has accepted, or refuse it in other words.
+func mayHaveOtherDomain(body []byte, refusal error) bool {
+	return slices.ContainsFunc(body, func(b byte) bool { return b >= utf8.RuneSelf }) || bytes.Contains(body, []byte(`\u`)) ||
+		refusal != nil && bytes.Contains(body, []byte(`"domain"`))
+}
+
+// UseSpread has the signatures inside one body checked through spread, which calls do
+// for 0 to n-1, possibly at once, and returns after all calls. Call it before any entry.
+func (f *FSM) UseSpread(spread func(n int, do func(i int))) { f.spread = spread }
+
+// prove checks the signatures inside a body.
+func (f *FSM) prove(signatures []machine.Signature) []machine.Proof {
+	proofs := make([]machine.Proof, len(signatures))
+	check := func(i int) { proofs[i] = machine.Proof{Signature: signatures[i], Err: f.verifyFurther(signatures[i])} }
+	if f.spread != nil {
+		f.spread(len(proofs), check)
+		return proofs
+	}
+	for i := range proofs {
+		check(i)
+	}
+	return proofs
 }
 
 // action is what the action says; of one that could not be read what there is.
 func (it *prepared) action() sign.Action { return it.read.Action() }
 
-func (it *prepared) check(f *FSM) {
-	v, err := f.verify(it.read, it.key)
-	if err != nil {
-		it.sigErr = err
-		return
+func (it *prepared) checkStrictly(f *FSM) {
+	it.verified, it.sigErr = f.verify(it.read, it.key)
+	it.rule = strict
+}
+
+// checkAt makes the result of the signature check that of a version's rule.
+func (it *prepared) checkAt(f *FSM, version uint64) {
+	if it.rule == unchecked || it.rule == zip215 && version == 1 {
+		it.checkStrictly(f)
 	}
-	it.verified = &v
+	if it.rule == strict && it.sigErr != nil && version > 1 {
+		it.verified, it.sigErr = it.read.VerifyZIP215(it.key)
+		it.rule = zip215
+	}
 }

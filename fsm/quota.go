@@ -16,13 +16,13 @@ type Account struct {
 	machine.Usage
 }
 
-func (a *Account) encode() []byte {
-	out := binary.BigEndian.AppendUint64(make([]byte, 0, 24), uint64(a.Actions))
+func (a *Account) appendTo(out []byte) []byte {
+	out = binary.BigEndian.AppendUint64(out, uint64(a.Actions))
 	out = binary.BigEndian.AppendUint64(out, uint64(a.Bytes))
 	return binary.BigEndian.AppendUint64(out, uint64(a.Open))
 }
 
-func accountKey(id string) []byte { return []byte(string(nsAccount) + id) }
+func accountKey(buffer []byte, id string) []byte { return append(append(buffer[:0], nsAccount), id...) }
 
 // account reads one principal's account; nil for somebody unknown.
 func (w world) account(id string) (*Account, error) {
@@ -30,11 +30,12 @@ func (w world) account(id string) (*Account, error) {
 	if err != nil || !known {
 		return nil, err
 	}
-	return w.accountOf(id, p)
+	return w.accountOf(id, p, nil)
 }
 
-func (w world) accountOf(id string, p machine.Principal) (*Account, error) {
-	raw, err := w.tx.Get(accountKey(id))
+// accountOf may use the memory of buffer.
+func (w world) accountOf(id string, p machine.Principal, buffer []byte) (*Account, error) {
+	raw, err := w.tx.Get(accountKey(buffer, id))
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +55,7 @@ func (w world) accountOf(id string, p machine.Principal) (*Account, error) {
 func (f *FSM) Accounts(tx machine.Tx, actor string) ([]Account, error) {
 	l := newLedger(world{f, tx})
 	accounts, err := l.of(actor)
-	var out []Account
+	out := make([]Account, 0, len(accounts))
 	for _, a := range accounts {
 		out = append(out, *a)
 	}
@@ -73,10 +74,12 @@ type ledger struct {
 	w        world
 	accounts map[string]*Account
 	payers   map[string][]*Account
+	buffer   []byte
+	spare    []*Account // room for the lists of payers
 }
 
 func newLedger(w world) ledger {
-	return ledger{w: w, accounts: map[string]*Account{}, payers: map[string][]*Account{}}
+	return ledger{w: w, buffer: make([]byte, 0, 96), accounts: map[string]*Account{}, payers: map[string][]*Account{}}
 }
 
 // of lists the accounts that pay for somebody: his own and his operator's. A node
@@ -91,12 +94,16 @@ func (l *ledger) of(actor string) ([]*Account, error) {
 	}
 	own := l.accounts[actor]
 	if own == nil {
-		if own, err = l.w.accountOf(actor, p); err != nil {
+		if own, err = l.w.accountOf(actor, p, l.buffer); err != nil {
 			return nil, err
 		}
 		l.accounts[actor] = own
 	}
-	out := append(make([]*Account, 0, 2), own)
+	if len(l.spare) < 2 {
+		l.spare = make([]*Account, 2*len(l.accounts))
+	}
+	out := append(l.spare[:0:2], own)
+	l.spare = l.spare[2:]
 	if p.Kind != machine.Node && p.Operator != "" && p.Operator != actor {
 		operator, err := l.operator(p.Operator)
 		if err != nil {
@@ -189,7 +196,8 @@ func (l *ledger) count(e machine.Event) error {
 // write keeps what the entry has changed.
 func (l *ledger) write(tx machine.Tx) (err error) {
 	for id, a := range l.accounts { // order: each its own key
-		err = errors.Join(err, tx.Put(accountKey(id), a.encode()))
+		key := accountKey(l.buffer, id)
+		err = errors.Join(err, tx.Put(key, a.appendTo(key[len(key):])))
 	}
 	return err
 }

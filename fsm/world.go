@@ -19,6 +19,14 @@ type Directory interface {
 	Operators(tx machine.Tx) (int, error)
 }
 
+// secondaryKeys is a [Directory] with keys that may sign only some kinds, or only for a time.
+// Its Key method reports them as not active, so code that does not ask here refuses them.
+type secondaryKeys interface {
+	// Secondary reports whether kid is such a key, and why it may not sign this kind now.
+	// An empty kind checks only that the key is live.
+	Secondary(tx machine.Tx, kid, kind string, now machine.Stamp) (is bool, refusal *machine.Refusal, err error)
+}
+
 // Membership answers who the nodes are, behind a view of the membership
 // machine's own keys.
 type Membership interface {
@@ -75,6 +83,13 @@ func (w world) Usage(id string) (machine.Usage, error) {
 	return a.Usage, nil
 }
 
+// HoldsKey reports whether a principal holds the key that kid names now. Membership asks
+// for it by a type assertion, because machine.World is frozen.
+func (w world) HoldsKey(principal, kid string) (bool, error) {
+	_, active, ok, err := w.f.directory.Key(w.registry(), principal, kid)
+	return ok && active, err
+}
+
 // CheckpointAt is the decision log's head at the end of entry seq.
 func CheckpointAt(tx machine.Tx, seq uint64) (machine.Checkpoint, bool, error) {
 	raw, err := tx.Get(seqKey(nsCheckpoint, seq))
@@ -88,6 +103,11 @@ func CheckpointAt(tx machine.Tx, seq uint64) (machine.Checkpoint, bool, error) {
 // never held it. standing refuses one that the actor holds no more. Strangers
 // may be nodes that are not members yet: their key is inside their peer id.
 func (w world) key(actor, kid string) (key sign.PublicKey, standing *machine.Refusal, err error) {
+	return w.keyFor(actor, kid, "", 0)
+}
+
+// keyFor is key, and also refuses a secondary key that may not sign this kind now.
+func (w world) keyFor(actor, kid, kind string, now machine.Stamp) (key sign.PublicKey, standing *machine.Refusal, err error) {
 	key, active, ok, err := w.f.directory.Key(w.registry(), actor, kid)
 	if err != nil {
 		return sign.PublicKey{}, nil, err
@@ -97,8 +117,14 @@ func (w world) key(actor, kid string) (key sign.PublicKey, standing *machine.Ref
 		if err == nil && !p.Active {
 			return key, goneForEver(actor), nil
 		}
+		if err != nil {
+			return key, nil, err
+		}
+		if is, refusal, err := w.secondary(kid, kind, now); is || err != nil {
+			return key, refusal, err
+		}
 		return key, machine.Refuse(machine.CodeRevoked, "sign with the key that replaced it; if there is none, the operator who answers for "+actor+" gives it one with registry.rotate",
-			"key %s of %s has been revoked or replaced", kid, actor), err
+			"key %s of %s has been revoked or replaced", kid, actor), nil
 	}
 	if ok {
 		return key, nil, nil
@@ -107,6 +133,13 @@ func (w world) key(actor, kid string) (key sign.PublicKey, standing *machine.Ref
 		return node, nil, nil
 	}
 	return sign.PublicKey{}, nil, nil
+}
+
+func (w world) secondary(kid, kind string, now machine.Stamp) (is bool, refusal *machine.Refusal, err error) {
+	if d, ok := w.f.directory.(secondaryKeys); ok {
+		return d.Secondary(w.registry(), kid, kind, now)
+	}
+	return false, nil, nil
 }
 
 func goneForEver(principal string) *machine.Refusal {

@@ -49,7 +49,7 @@ func (t *Trust) CheckState(s *State, at attest.Head, sum [32]byte) error {
 		return machine.Refuse(attest.CodeUntrusted, "ask another node", "nobody has signed this state")
 	}
 	view := s.Signed[0].View
-	if view.Epoch < 1 || view.Epoch > t.Epoch() {
+	if !t.knows(view.Epoch) {
 		return machine.Refuse(attest.CodeUntrusted, "ask another node", "signed in epoch %d, the voters are known up to %d", view.Epoch, t.Epoch())
 	}
 	voters, seen := t.voters[view.Epoch-1], map[int]bool{}

@@ -37,6 +37,8 @@ type Proof struct {
 	// Answer shows what an action was answered in the entry whose own leaf
 	// Leaf is.
 	Answer *fsm.AnswerProof `json:"answer,omitempty"`
+	// Genesis is set if the cluster was restored from a backup; like the links, not in answers.
+	Genesis *membership.Genesis `json:"genesis,omitempty"`
 }
 
 // Leaf is a leaf of the decision log under a note.
@@ -46,6 +48,16 @@ type Leaf struct {
 	Index uint64          `json:"index"`
 	Path  []pbft.Digest   `json:"path"` // RFC 6962 inclusion proof in the note's log
 	Note  string          `json:"note"` // see [attest.Voters.Note]
+	// Keys are set in the link of a [Recovery] only: the leaves that gave its signers their keys.
+	// Their paths lead to the head that the record certifies.
+	Keys []KeyLeaf `json:"keys,omitempty"`
+}
+
+// KeyLeaf is a leaf that gave an operator a key.
+type KeyLeaf struct {
+	Text  json.RawMessage `json:"text"`
+	Index uint64          `json:"index"`
+	Path  []pbft.Digest   `json:"path"`
 }
 
 // Parse reads a proof, whatever its white space and the order of its members. It
@@ -74,6 +86,13 @@ type Trust struct {
 	highest attest.Head
 	text    string              // the note that was opened last
 	opened  *attest.Certificate // what it says: many leaves may be under one
+
+	operators  operators
+	owners     map[uint64][]membership.Voter // by epoch
+	latest     []membership.Voter            // of the last known epoch, ascending
+	accept     func(hash string) bool
+	recoveries []Recovery
+	restores   []membership.Restore // of the genesis
 }
 
 // NewTrust believes a genesis. The caller has checked that it is the right one.
@@ -81,8 +100,8 @@ func NewTrust(g membership.Genesis) (*Trust, error) {
 	if err := g.Check(); err != nil {
 		return nil, err
 	}
-	t := &Trust{cluster: g.Hash()}
-	return t, t.add(1, g.Voters)
+	t := &Trust{cluster: g.Hash(), operators: operators{keys: g.OperatorKeys()}, owners: map[uint64][]membership.Voter{}}
+	return t, t.begin(g)
 }
 
 func (t *Trust) add(epoch uint64, voters []membership.Voter) error {
@@ -104,6 +123,7 @@ func (t *Trust) add(epoch uint64, voters []membership.Voter) error {
 	c, err := pbft.NewCommittee(attesters)
 	if err == nil {
 		t.voters, t.seats = append(t.voters, attest.NewVoters(t.cluster, c)), append(t.seats, replicas)
+		t.latest, t.owners[epoch] = voters, voters
 	}
 	return err
 }
@@ -121,7 +141,7 @@ func (t *Trust) Committee(epoch uint64) (c machine.Committee, ok bool) {
 func (t *Trust) Epoch() uint64 { return uint64(len(t.voters)) }
 
 // Closing is the note of an epoch's voters over the leaf that replaced them;
-// empty: no link has shown it.
+// empty: no link has shown it, or a recovery closed the epoch.
 func (t *Trust) Closing(epoch uint64) string {
 	if epoch < 1 || epoch > uint64(len(t.ends)) {
 		return ""
@@ -132,7 +152,7 @@ func (t *Trust) Closing(epoch uint64) string {
 // Faults is the least number of voters that could lie without harm in any epoch
 // so far.
 func (t *Trust) Faults() int {
-	least := t.voters[0].F()
+	least := t.voters[len(t.voters)-1].F()
 	for _, v := range t.voters {
 		if v != nil {
 			least = min(least, v.F())
@@ -153,13 +173,16 @@ func IsLink(r fsm.Record) bool {
 // Assume trusts the voters of a later epoch without links that lead to them. It is for
 // clusters of the first release whose early voters were gone before they could sign.
 func (t *Trust) Assume(c membership.VotersChanged) error {
+	if t.beginsAt(c.Epoch) {
+		return nil // the genesis names them
+	}
 	if c.Epoch <= t.Epoch() || c.Epoch > maxAssumed {
 		return machine.Refuse(machine.CodeOutOfRange, "copy the file from a member's data directory again", "cannot start from epoch %d", c.Epoch)
 	}
 	for t.Epoch() < c.Epoch-1 {
 		t.voters, t.seats, t.ends = append(t.voters, nil), append(t.seats, machine.Committee{}), append(t.ends, "")
 	}
-	t.ends = append(t.ends, "")
+	t.ends = append(t.ends, make([]string, len(t.voters)-len(t.ends))...)
 	return t.add(c.Epoch, c.Voters)
 }
 
@@ -174,27 +197,43 @@ func (t *Trust) knows(epoch uint64) bool {
 // missingLinks is the advice when no link leads to an epoch.
 const missingLinks = "ask for a proof with all its links; proofs of a cluster migrated without its early voters begin at a checkpoint, see docs/upgrading.md"
 
-// Follow takes links; those of known epochs are passed over.
+// Follow takes links; those of known epochs are passed over. It stops at a [Recovery] that
+// has not been accepted, with recovery_not_accepted.
 func (t *Trust) Follow(links []Leaf) error {
 	for _, l := range links {
-		note, rec, err := t.leaf(l)
-		if err != nil {
+		follow := t.followChange
+		if l.Note == "" {
+			follow = t.followRecovery
+		}
+		if err := follow(l); err != nil {
 			return err
 		}
-		var data membership.VotersChanged
-		if rec == nil || !IsLink(*rec) || json.Unmarshal(rec.Data, &data) != nil {
-			return wrong("a link is no change of the voters")
-		}
-		if data.Epoch <= t.Epoch() {
-			continue
-		}
-		if note.View.Epoch != t.Epoch() || data.Epoch != t.Epoch()+1 {
-			return machine.Refuse(attest.CodeUntrusted, "ask for a proof with all its links", "a link leads from epoch %d to %d, the voters are known up to %d", note.View.Epoch, data.Epoch, t.Epoch())
-		}
-		if err := t.add(data.Epoch, data.Voters); err != nil {
-			return err
-		}
-		t.ends = append(t.ends, l.Note)
+	}
+	return nil
+}
+
+// followChange takes a link that the voters before it have signed.
+func (t *Trust) followChange(l Leaf) error {
+	note, rec, err := t.leaf(l)
+	if err != nil {
+		return err
+	}
+	var data membership.VotersChanged
+	if rec == nil || !IsLink(*rec) || json.Unmarshal(rec.Data, &data) != nil {
+		return wrong("a link is no change of the voters")
+	}
+	if data.Epoch <= t.Epoch() {
+		return nil
+	}
+	if note.View.Epoch != t.Epoch() || data.Epoch != t.Epoch()+1 {
+		return machine.Refuse(attest.CodeUntrusted, "ask for a proof with all its links", "a link leads from epoch %d to %d, the voters are known up to %d", note.View.Epoch, data.Epoch, t.Epoch())
+	}
+	if err := t.add(data.Epoch, data.Voters); err != nil {
+		return err
+	}
+	t.ends = append(t.ends, l.Note)
+	if len(data.Operators) > 0 {
+		t.operators = operators{data.Operators, l.Index}
 	}
 	return nil
 }
@@ -207,13 +246,19 @@ type Checked struct {
 	Epoch   uint64      // whose voters signed it; 0: it was trusted as it is
 	Signers []string    // node ids, ascending
 	Faults  int         // the least number of voters that could lie without harm, in any epoch so far
+	// Operators own the Signers, ascending.
+	Operators []string
+	// Recoveries are the accepted recoveries so far, oldest first.
+	Recoveries []Recovery
+	// Restores are the backups that the log was continued from, oldest first.
+	Restores []membership.Restore
 }
 
 // Check follows a proof's links and checks its leaf. It refuses with
-// wrong_cluster, untrusted, wrong_proof, or as [attest.Voters.Open].
+// wrong_cluster, untrusted, wrong_proof, recovery_not_accepted, or as [attest.Voters.Open].
 func (t *Trust) Check(p *Proof) (*Checked, error) {
 	if p.Cluster != t.cluster {
-		return nil, machine.Refuse(attest.CodeWrongCluster, "use the genesis of the cluster that the proof names", "a proof of cluster %.12s…, not %.12s…", p.Cluster, t.cluster)
+		return nil, t.wrongCluster(p)
 	}
 	if err := t.Follow(p.Links); err != nil {
 		return nil, err
@@ -222,17 +267,18 @@ func (t *Trust) Check(p *Proof) (*Checked, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Checked{Record: rec, Head: note.Head, Epoch: note.View.Epoch, Faults: t.Faults()}
+	c := &Checked{Record: rec, Head: note.Head, Epoch: note.View.Epoch, Faults: t.Faults(), Recoveries: t.Recoveries(), Restores: t.restores}
 	for _, v := range note.Votes {
 		c.Signers = append(c.Signers, t.voters[note.View.Epoch-1].Node(v.Voter))
 	}
+	c.Operators = t.ownersOf(c.Epoch, c.Signers)
 	if p.Answer != nil {
 		c.Answer, err = answer(rec, p.Answer)
 	}
 	return c, err
 }
 
-// CheckUnder checks a proof whose note is, to the letter, one that the caller
+// CheckUnder checks a proof whose note is, but for witnesses' signatures, one that the caller
 // trusts for other reasons than its signatures: from somebody he believes, or
 // checked before. It refuses as [Trust.Check].
 func CheckUnder(note string, p *Proof) (*Checked, error) {
@@ -240,14 +286,18 @@ func CheckUnder(note string, p *Proof) (*Checked, error) {
 	if err != nil {
 		return nil, err
 	}
-	if cluster != p.Cluster || note != p.Leaf.Note {
+	if cluster != p.Cluster || attest.WithoutCosignatures(note) != attest.WithoutCosignatures(p.Leaf.Note) {
 		return nil, machine.Refuse(attest.CodeUntrusted, "get the proof again with deliberd proof get --under NOTE, or trust the genesis", "the proof rests on another note than the trusted one")
 	}
-	rec, err := p.Leaf.under(cluster, head)
+	restores, err := p.restores()
 	if err != nil {
 		return nil, err
 	}
-	c := &Checked{Record: rec, Head: head}
+	rec, err := p.Leaf.under(clusterAt(cluster, restores, p.Leaf.Index), head)
+	if err != nil {
+		return nil, err
+	}
+	c := &Checked{Record: rec, Head: head, Restores: restores}
 	if p.Answer != nil {
 		c.Answer, err = answer(rec, p.Answer)
 	}
@@ -260,7 +310,7 @@ func (t *Trust) leaf(l Leaf) (*attest.Certificate, *fsm.Record, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	rec, err := l.under(t.cluster, note.Head)
+	rec, err := l.under(t.ClusterAt(l.Index), note.Head)
 	return note, rec, err
 }
 

@@ -246,6 +246,20 @@ func TestATrustedNoteProvesWhatIsUnderItAlone(t *testing.T) {
 	w.refused("a later leaf", err, attest.CodeWrongProof)
 }
 
+func TestAProofVerifiesWithAWitnessSignature(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	p := w.proof(w.leaf(1, 0))
+	plain := p.Leaf.Note
+	p.Leaf.Note += "— witness.example/w1 " + strings.Repeat("A", 102) + "==\n"
+	read, err := proof.Parse(p.Encode())
+	w.must(err)
+	_, err = w.trust().Check(read)
+	w.must(err)
+	_, err = proof.CheckUnder(plain, read)
+	w.must(err)
+}
+
 func TestALogIsProvenAtTheSizeThatWasSignedAndBefore(t *testing.T) {
 	w := newWorld(t)
 	path, err := w.log.ConsistencyProof(2, 3)

@@ -38,7 +38,7 @@ func TestAReplacedStateIsOnTheDiskBeforeItTakesTheOldOnesPlace(t *testing.T) {
 				t.Errorf("%s is synced", db.Path())
 			}
 			err := db.View(func(tx *bbolt.Tx) error {
-				if v := tx.Bucket(bucketState).Get([]byte("k")); string(v) != "new" {
+				if _, v := tx.Bucket([]byte("state.3")).Cursor().First(); !bytes.Contains(v, []byte("new")) {
 					t.Errorf("what is synced holds %q", v)
 				}
 				return nil
@@ -55,7 +55,7 @@ func TestAReplacedStateIsOnTheDiskBeforeItTakesTheOldOnesPlace(t *testing.T) {
 	if want := []string{"file", "rename", "folder"}; !slices.Equal(steps, want) {
 		t.Errorf("%v, want %v", steps, want)
 	}
-	if s.cur.db.NoSync {
+	if s.cur.db.Records.NoSync {
 		t.Error("what is written from now on is not synced")
 	}
 }

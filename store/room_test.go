@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"errors"
 	"os"
 	"path/filepath"
@@ -13,8 +14,15 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
+// noise does not compress.
+func noise(n int) []byte {
+	b := make([]byte, n)
+	rand.Read(b)
+	return b
+}
+
 func put(s *Store, key string, n int) error {
-	return s.Update(func(tx machine.Tx) error { return tx.Put([]byte(key), bytes.Repeat([]byte{'x'}, n)) })
+	return s.Update(func(tx machine.Tx) error { return tx.Put([]byte(key), noise(n)) })
 }
 
 func TestAFolderOnAFullDiskStillOpensAndTakesWhatMustBeWritten(t *testing.T) {
@@ -93,7 +101,7 @@ func TestAStateThatTheDiskHasNoRoomForIsRefusedAndTheOldOneStays(t *testing.T) {
 	defer from.Close()
 	err = from.Update(func(tx machine.Tx) error {
 		for i := range 2*loadBatch + 1 {
-			if err := tx.Put([]byte{byte(i >> 16), byte(i >> 8), byte(i)}, make([]byte, 1000)); err != nil {
+			if err := tx.Put([]byte{byte(i >> 16), byte(i >> 8), byte(i)}, noise(1000)); err != nil {
 				return err
 			}
 		}

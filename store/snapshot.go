@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -8,32 +9,57 @@ import (
 	"path/filepath"
 	"sync"
 
-	"go.etcd.io/bbolt"
-
-	"github.com/deliberd/deliberd/internal/resident"
+	"github.com/deliberd/deliberd/internal/packed"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // Snapshot is one moment of the state, however long it is read. Writers go on
 // meanwhile; the file grows by what they change, so release it soon.
 type Snapshot struct {
-	mu sync.Mutex
-	tx *bbolt.Tx
-	h  *handle
+	mu    sync.Mutex
+	tx    *packed.Tx
+	h     *handle
+	store *Store
+
+	overlay *overlay
+	seq     uint64 // of the last staged entry that it shows
 }
 
-// Snapshot opens a read transaction on the state. The caller releases it.
-func (s *Store) Snapshot() (*Snapshot, error) {
+// Snapshot opens a read transaction on the state, staged entries included. The caller releases it.
+func (s *Store) Snapshot() (*Snapshot, error) { return s.snapshot(false) }
+
+// SnapshotFinal is [Store.Snapshot] without the entries that can still be revoked.
+func (s *Store) SnapshotFinal() (*Snapshot, error) { return s.snapshot(true) }
+
+func (s *Store) snapshot(final bool) (*Snapshot, error) {
+	for {
+		o := s.overlay.Load()
+		snapshot, err := s.fileSnapshot()
+		if err != nil {
+			return nil, err
+		}
+		if s.overlay.Load() != o {
+			snapshot.Release()
+			continue
+		}
+		if snapshot.overlay, snapshot.seq = o, everything; final {
+			snapshot.seq = o.final
+		}
+		return snapshot, nil
+	}
+}
+
+func (s *Store) fileSnapshot() (*Snapshot, error) {
 	h, err := s.acquire()
 	if err != nil {
 		return nil, err
 	}
-	tx, err := h.db.Begin(false)
+	tx, err := h.db.Begin(stateSpace, false)
 	if err != nil {
 		h.refs.Done()
-		return nil, err
+		return nil, s.noticed(err)
 	}
-	return &Snapshot{tx: tx, h: h}, nil
+	return &Snapshot{tx: tx, h: h, store: s, overlay: new(overlay)}, nil
 }
 
 // View runs f on the snapshot.
@@ -43,7 +69,10 @@ func (s *Snapshot) View(f func(machine.Tx) error) error {
 	if s.tx == nil {
 		return errStreamUsed
 	}
-	return f(newTx(s.tx, bucketState, &s.h.gauge))
+	if err := s.store.refusal(); err != nil {
+		return err
+	}
+	return s.store.noticed(s.tx.Do(func(file machine.Tx) error { return f(s.overlay.over(file, s.seq)) }))
 }
 
 // Stream writes the state's canonical stream and returns its hash.
@@ -61,14 +90,19 @@ func (s *Snapshot) Stream(w io.Writer) (Sum, error) {
 	return sum, err
 }
 
-// Size is the size of the state's file in bytes: an upper bound of the stream's.
+// Size is the size of the state's file and the staged entries in bytes. The file is compressed,
+// so the stream may be several times as long.
 func (s *Snapshot) Size() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.tx == nil {
 		return 0
 	}
-	return s.tx.Size()
+	size := s.tx.Size()
+	for _, l := range s.overlay.layers {
+		size += int64(l.bytes + 8*len(l.writes))
+	}
+	return size
 }
 
 // Release ends the read transaction; further calls do nothing.
@@ -78,8 +112,7 @@ func (s *Snapshot) Release() {
 	if s.tx == nil {
 		return
 	}
-	// A read transaction's rollback cannot fail but for being used twice.
-	_ = s.tx.Rollback()
+	s.tx.Rollback()
 	s.tx = nil
 	s.h.refs.Done()
 }
@@ -88,13 +121,16 @@ func (s *Snapshot) Release() {
 const loadBatch = 20000
 
 // Replace reads a state stream into a fresh file, checks it to the last byte
-// and puts it in the place of the state, keeping the local space. On an error
+// and puts it in the place of the state, keeping the local space. Staged
+// entries and the records of written ones are dropped. On an error
 // the old state stays. A stream that is not canonical is refused with
 // [CodeBadStream], one that the disk has no room for with [CodeDiskFull].
 // Readers go on with the state they have begun to read. When the folder cannot
 // be synced after the change, the store errs from then on. check, when not nil,
 // sees the new state before it is put into place, and may refuse it.
 func (s *Store) Replace(r io.Reader, check func(Sum, machine.Tx) error) (Sum, error) {
+	s.flushing.Lock()
+	defer s.flushing.Unlock()
 	s.swap.Lock()
 	defer s.swap.Unlock()
 	path := filepath.Join(s.dir, freshName)
@@ -107,7 +143,7 @@ func (s *Store) Replace(r io.Reader, check func(Sum, machine.Tx) error) (Sum, er
 	}
 	sum, err := s.fill(db, r)
 	if err == nil && check != nil {
-		err = db.View(func(tx *bbolt.Tx) error { return check(sum, newTx(tx, bucketState, new(resident.Gauge))) })
+		err = db.View(stateSpace, func(tx machine.Tx) error { return check(sum, tx) })
 	}
 	if err != nil {
 		return Sum{}, errors.Join(err, db.Close(), os.Remove(path))
@@ -116,29 +152,33 @@ func (s *Store) Replace(r io.Reader, check func(Sum, machine.Tx) error) (Sum, er
 }
 
 // fill loads the stream, copies the local space and makes the file durable.
-func (s *Store) fill(db *bbolt.DB, r io.Reader) (Sum, error) {
-	db.NoSync = true // nobody relies on the file before the sync below
+func (s *Store) fill(db *packed.File, r io.Reader) (Sum, error) {
+	db.Records.NoSync = true // nobody relies on the file before the sync below
 	load := loader{db: db, space: &s.space}
 	sum, err := ReadStream(r, load.put)
 	if err = errors.Join(err, load.finish(err == nil)); err != nil {
 		return Sum{}, err
 	}
-	err = db.Update(func(tx *bbolt.Tx) error {
-		local := newTx(tx, bucketLocal, new(resident.Gauge))
+	err = db.Update(localSpace, func(local machine.Tx) error {
 		return s.Local(func(old machine.Tx) error {
-			return old.Range(nil, nil, func(k, v []byte) (bool, error) { return true, local.Put(k, v) })
+			return old.Range(nil, nil, func(k, v []byte) (bool, error) {
+				if bytes.HasPrefix(k, []byte(recordPrefix)) {
+					return true, nil
+				}
+				return true, local.Put(k, v)
+			})
 		})
 	})
 	if err != nil {
 		return Sum{}, err
 	}
-	db.NoSync = false
-	return sum, s.disk.sync(db)
+	db.Records.NoSync = false
+	return sum, s.disk.sync(db.Records.DB)
 }
 
 // install renames the fresh file into place and lets the old one go when its
 // last reader has finished.
-func (s *Store) install(db *bbolt.DB, path string) error {
+func (s *Store) install(db *packed.File, path string) error {
 	if err := s.disk.rename(path, filepath.Join(s.dir, stateName)); err != nil {
 		return errors.Join(err, db.Close(), os.Remove(path))
 	}
@@ -149,10 +189,16 @@ func (s *Store) install(db *bbolt.DB, path string) error {
 		s.mu.Unlock()
 		return errors.Join(s.failed, db.Close())
 	}
+	s.hot.Store(nil)
+	s.staging.Lock()
+	s.finalizing.Lock()
 	s.mu.Lock()
 	old := s.cur
 	s.cur = &handle{db: db}
+	s.overlay.Store(newOverlay(nil, 0))
 	s.mu.Unlock()
+	s.finalizing.Unlock()
+	s.staging.Unlock()
 	s.old.Go(func() {
 		old.refs.Wait()
 		_ = old.db.Close() // unlinked: nothing in it is wanted any more
@@ -170,23 +216,21 @@ func syncDir(dir string) error {
 
 // loader puts ascending pairs into a file, many a transaction.
 type loader struct {
-	db    *bbolt.DB
+	db    *packed.File
 	space *space
-	tx    *bbolt.Tx
-	b     boltTx
+	tx    *packed.Tx
 	n     int
 }
 
 func (l *loader) put(k, v []byte) error {
 	if l.tx == nil {
-		tx, err := l.db.Begin(true)
+		tx, err := l.db.Begin(stateSpace, true)
 		if err != nil {
 			return err
 		}
-		l.tx, l.b = tx, newTx(tx, bucketState, new(resident.Gauge))
-		l.b.b.FillPercent = 0.9
+		l.tx = tx
 	}
-	if err := l.b.Put(k, v); err != nil {
+	if err := l.tx.Put(k, v); err != nil {
 		return fmt.Errorf("load: %w", err)
 	}
 	if l.n++; l.n%loadBatch == 0 {
@@ -204,8 +248,9 @@ func (l *loader) finish(commit bool) error {
 		return nil
 	}
 	l.tx = nil
+	defer tx.Rollback()
 	if commit {
 		return tx.Commit()
 	}
-	return tx.Rollback()
+	return nil
 }

@@ -1,19 +1,20 @@
 package store
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gofrs/flock"
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
-	"github.com/deliberd/deliberd/internal/resident"
+	"github.com/deliberd/deliberd/internal/packed"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -38,9 +39,10 @@ const (
 	MaxValue = 64 << 20
 )
 
-var (
-	bucketState = []byte("state")
-	bucketLocal = []byte("local")
+// The key spaces of the state file.
+const (
+	stateSpace = "state"
+	localSpace = "local"
 )
 
 // lockWait bounds the wait for a lock another process holds.
@@ -60,13 +62,25 @@ type Store struct {
 	lock  *flock.Flock
 	space space
 
-	mu     sync.RWMutex // guards cur, closed and failed
-	cur    *handle
-	closed bool
-	failed error      // the file that is read may not be the one that a restart finds
-	swap   sync.Mutex // one Replace at a time, and no Update during one
-	old    sync.WaitGroup
-	disk   disk
+	mu      sync.RWMutex // guards cur, closed and failed
+	cur     *handle
+	closed  bool
+	failed  error      // the file that is read may not be the one that a restart finds
+	swap    sync.Mutex // one Replace at a time, and no Update during one
+	old     sync.WaitGroup
+	retired chan struct{} // closed when the readers that retire has passed over are done; guarded by swap
+	disk    disk
+
+	hot        atomic.Pointer[hotValues] // nil while the file changes
+	staged     stagingSpace              // guarded by staging
+	overlay    atomic.Pointer[overlay]
+	staging    sync.Mutex // one change of the overlay's layers at a time
+	finalizing sync.Mutex // held while overlay is replaced
+	flushing   sync.Mutex // one Flush at a time, and none during Replace
+
+	unread bool            // Open has not verified the records
+	sound  context.Context // ends, with the cause, when damage is found
+	spoil  context.CancelCauseFunc
 }
 
 // disk is what makes a replaced state durable; tests watch the order and have
@@ -79,13 +93,14 @@ type disk struct {
 
 // handle counts who reads a bbolt file, so that a replaced one is closed once nobody does.
 type handle struct {
-	db    *bbolt.DB
-	refs  sync.WaitGroup
-	gauge resident.Gauge
+	db   *packed.File
+	refs sync.WaitGroup
 }
 
 // Open opens the data folder dir, making it if it is missing. A folder that
-// another process holds is refused at once with [CodeFolderInUse].
+// another process holds is refused at once with [CodeFolderInUse], a damaged state file
+// with [ErrDamaged]. Of a large file it checks only the structure, and leaves the records to
+// their readers and to [Store.Scrub]. A file of data format 2 is used as it is, without checksums.
 func Open(dir string) (*Store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("data folder: %w", err)
@@ -99,6 +114,7 @@ func Open(dir string) (*Store, error) {
 		return nil, inUse(dir)
 	}
 	s := &Store{dir: dir, lock: lock, space: space{dir: dir}, disk: disk{(*bbolt.DB).Sync, os.Rename, syncDir}}
+	s.sound, s.spoil = context.WithCancelCause(context.Background())
 	if s.Room() == Full {
 		s.space.release() // to be able to start
 	}
@@ -112,7 +128,8 @@ func Open(dir string) (*Store, error) {
 	if err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
-	s.cur = &handle{db: db}
+	s.cur, s.unread = &handle{db: db}, db.Records.Unread()
+	s.overlay.Store(newOverlay(nil, 0))
 	return s, nil
 }
 
@@ -121,31 +138,9 @@ func inUse(dir string) error {
 		"the data folder %s is in use by another process", dir)
 }
 
-// openFile opens or makes a state file with its two buckets.
-func openFile(path string) (*bbolt.DB, error) {
-	if err := Verify(path); err != nil {
-		return nil, err
-	}
-	options := &bbolt.Options{Timeout: lockWait, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType}
-	if runtime.GOOS != "windows" && mapped > 0 {
-		options.InitialMmapSize = mapped
-	}
-	db, err := bbolt.Open(path, 0o600, options)
-	if err != nil {
-		return nil, fmt.Errorf("state file %s: %w", path, err)
-	}
-	err = db.Update(func(tx *bbolt.Tx) error {
-		for _, name := range [][]byte{bucketState, bucketLocal} {
-			if _, err := tx.CreateBucketIfNotExists(name); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, errors.Join(err, db.Close())
-	}
-	return db, nil
+// openFile opens or makes a state file with its two spaces.
+func openFile(path string) (*packed.File, error) {
+	return openMapped(path, bbolt.Options{Timeout: lockWait}, stateSpace, localSpace)
 }
 
 // Dir is the data folder.
@@ -155,6 +150,9 @@ func (s *Store) Dir() string { return s.dir }
 func (s *Store) acquire() (*handle, error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
+	if err := s.refusal(); err != nil {
+		return nil, err
+	}
 	if s.closed {
 		return nil, ErrClosed
 	}
@@ -165,29 +163,31 @@ func (s *Store) acquire() (*handle, error) {
 	return s.cur, nil
 }
 
-// View runs f on one moment of the state. f's Tx errs on writes.
-func (s *Store) View(f func(machine.Tx) error) error { return s.view(bucketState, f) }
-
 // Update runs f in one transaction on the state, which is on disk when Update
-// returns nil. When f errs nothing is written. f must not call the store.
-func (s *Store) Update(f func(machine.Tx) error) error { return s.update(bucketState, f) }
+// returns nil. When f errs nothing is written. f must not call the store, and does
+// not see staged entries.
+func (s *Store) Update(f func(machine.Tx) error) error {
+	return s.updateBoth(func(state, _ machine.Tx) error { return f(state) })
+}
 
 // Local is View on this node's own space.
-func (s *Store) Local(f func(machine.Tx) error) error { return s.view(bucketLocal, f) }
+func (s *Store) Local(f func(machine.Tx) error) error { return s.view(localSpace, f) }
 
 // UpdateLocal is Update on this node's own space.
-func (s *Store) UpdateLocal(f func(machine.Tx) error) error { return s.update(bucketLocal, f) }
+func (s *Store) UpdateLocal(f func(machine.Tx) error) error {
+	return s.updateBoth(func(_, local machine.Tx) error { return f(local) })
+}
 
-func (s *Store) view(bucket []byte, f func(machine.Tx) error) error {
+func (s *Store) view(space string, f func(machine.Tx) error) error {
 	h, err := s.acquire()
 	if err != nil {
 		return err
 	}
 	defer h.refs.Done()
-	return h.db.View(func(tx *bbolt.Tx) error { return f(newTx(tx, bucket, &h.gauge)) })
+	return s.noticed(h.db.View(space, f))
 }
 
-func (s *Store) update(bucket []byte, f func(machine.Tx) error) error {
+func (s *Store) updateBoth(f func(state, local machine.Tx) error) error {
 	s.swap.Lock()
 	defer s.swap.Unlock()
 	h, err := s.acquire()
@@ -195,7 +195,9 @@ func (s *Store) update(bucket []byte, f func(machine.Tx) error) error {
 		return err
 	}
 	defer h.refs.Done()
-	return h.db.Update(func(tx *bbolt.Tx) error { return f(newTx(tx, bucket, &h.gauge)) })
+	s.hot.Store(nil)
+	defer s.hot.Store(new(hotValues))
+	return s.noticed(h.db.UpdateBoth(stateSpace, localSpace, f))
 }
 
 // Claim binds the folder to a node and a cluster at first use, and afterwards

@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/packed/packedtest"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -20,7 +22,7 @@ func TestADamagedFileIsAnErrorAndNoPanic(t *testing.T) {
 	}
 	err = s.Update(func(tx machine.Tx) (err error) {
 		for i := range 1000 {
-			err = errors.Join(err, tx.Put(fmt.Appendf(nil, "key-%04d", i), make([]byte, 100)))
+			err = errors.Join(err, tx.Put(fmt.Appendf(nil, "key-%04d", i), fmt.Appendf(nil, "%x", sha256.Sum256([]byte{byte(i)}))))
 		}
 		return err
 	})
@@ -30,11 +32,11 @@ func TestADamagedFileIsAnErrorAndNoPanic(t *testing.T) {
 	}
 	sound, _ := os.ReadFile(path)
 	sound = sound[:min(len(sound), 1<<20)] // the rest is room to grow
-	key := bytes.Index(sound, []byte("key-0500\x00"))
-	page := key - key%os.Getpagesize()
+	key := packedtest.Offsets(t, sound, "key-0500")[0]
+	page := key - key%(16<<10)
 	flipped := func(at int) []byte { return slices.Concat(sound[:at], []byte{sound[at] ^ 0x40}, sound[at+1:]) }
 	for what, content := range map[string][]byte{
-		"a torn tail": sound[:key], "a page's number": flipped(page), "a key": flipped(key), "a key's place": flipped(page + 23), "no database": bytes.Repeat([]byte("x"), 1<<17),
+		"a torn tail": sound[:key], "a page's number": flipped(page), "a block": flipped(key), "a key's place": flipped(page + 23), "no database": bytes.Repeat([]byte("x"), 1<<17),
 	} {
 		if err := os.WriteFile(path, content, 0o600); err != nil {
 			t.Fatal(err)

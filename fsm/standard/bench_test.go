@@ -92,7 +92,6 @@ func BenchmarkFastVerdict(b *testing.B) {
 
 // clearRound prepares a round and returns the entry that resolves it.
 func (w *world) clearRound(agents []string) []byte {
-	type object = map[string]any
 	do := func(actor, kind string, body any) string {
 		return w.apply(w.prepare(w.entry(w.action(actor, "deliberatic."+kind, body)))).Answers[0].ActionID
 	}

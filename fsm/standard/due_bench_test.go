@@ -33,7 +33,6 @@ func BenchmarkDueRounds(b *testing.B) {
 
 // rounds opens n rounds with so many arguments each, which end in an hour.
 func (w *world) rounds(n, participants, arguments, text int) {
-	type object = map[string]any
 	var agents []string
 	for i := range participants {
 		agents = append(agents, fmt.Sprintf("agent-%03d", i))

@@ -45,7 +45,6 @@ func TestWhatFallsDueAtOnceIsSpreadOverEntries(t *testing.T) {
 
 // A new voter freezes every frozen round again, a share in each entry.
 func TestRoundsThatNewVotersTakeOverAreSpreadOverEntries(t *testing.T) {
-	type object = map[string]any
 	w := newWorld(t)
 	authors := []string{"v1", "v2", "v3"}
 	w.register(authors...)
@@ -118,7 +117,6 @@ func (w *world) joins(name string) [][]byte {
 // An action that comes while others are still being worked off finds its own
 // round as time has left it, in every protocol.
 func TestAnActionFindsWhatItTouchesAsTimeHasLeftIt(t *testing.T) {
-	type object = map[string]any
 	w := newWorld(t)
 	voters := []string{"v1", "v2", "v3"}
 	w.register(voters...)

@@ -131,7 +131,6 @@ func TestANodeIsNotHeldBackByItsOperatorsQuota(t *testing.T) {
 // What every protocol begins, it must end in the books too, or honest agents
 // run out of room.
 func TestWhatIsOpenCountsUntilItEnds(t *testing.T) {
-	type object = map[string]any
 	w := newWorld(t)
 	voters := []string{"v1", "v2", "v3"}
 	w.register(voters...)

@@ -10,7 +10,6 @@ import (
 
 // ACP imports no other machine, so only this test notices if their events change.
 func TestAProposalRequiresARoundAndAVerdictThatEndBeforeOrAfterIt(t *testing.T) {
-	type object = map[string]any
 	w := newWorld(t)
 	w.register("ada", "ben")
 	outcomes := map[string]acp.Outcome{}

@@ -14,7 +14,10 @@ import (
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/retention"
+	"github.com/deliberd/deliberd/internal/roster"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/takeover"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -24,7 +27,8 @@ import (
 // Machines are the machines of the state machine, in the order in which they
 // react to each other.
 func Machines() []machine.Machine {
-	return []machine.Machine{membership.New(), registry.New(), acp.New(), agora.New(), bounce.New(), deliberatic.New(), host.New(), webhook.New()}
+	// Retention is first, so what it does by time comes before any decision that ends in the same entry.
+	return []machine.Machine{retention.New(), membership.New(), registry.New(), acp.New(), agora.New(), bounce.New(), deliberatic.New(), host.New(), webhook.New(), takeover.New()}
 }
 
 // New assembles the state machine. verify checks one signed action and further a
@@ -45,8 +49,12 @@ func New(verify func(sign.Unverified, sign.PublicKey) (sign.Verified, error), fu
 }
 
 // Init fills an empty state from a genesis, and gives the state machine the
-// genesis's constants ([UseParams]).
+// genesis's constants ([UseParams]). It errs with [fsm.ErrNoGenesis] for a genesis
+// that continues a backup: that state comes from [Restore] or from another node.
 func Init(f *fsm.FSM, tx machine.Tx, g membership.Genesis) error {
+	if len(g.Restores) > 0 {
+		return fmt.Errorf("%w: the genesis continues a backup, so the state cannot be computed from it", fsm.ErrNoGenesis)
+	}
 	created, err := time.Parse(time.RFC3339, g.CreatedAt)
 	if err != nil {
 		return fmt.Errorf("created_at: %w", err)
@@ -59,16 +67,24 @@ func Init(f *fsm.FSM, tx machine.Tx, g membership.Genesis) error {
 			for _, o := range g.Operators {
 				operators = append(operators, registry.Operator{ID: o.ID, Name: o.Name, JWK: o.JWK})
 			}
-			return registry.Init(tx, operators, registry.Limits{MaxPrincipalsPerOperator: g.Params.MaxPrincipalsPerOperator})
+			err := registry.Init(tx, operators, registry.Limits{MaxPrincipalsPerOperator: g.Params.MaxPrincipalsPerOperator})
+			for _, k := range g.OperatorKeys() {
+				if err == nil && k.Spare != "" {
+					err = registry.InitSpare(tx, k.ID, k.Spare)
+				}
+			}
+			return err
 		},
 	})
 }
 
 // UseParams gives the state machine the constants its genesis fixes.
 func UseParams(f *fsm.FSM, g membership.Genesis) {
-	f.SetParams(fsm.Params{
-		IDWindow: machine.Stamp(g.Params.IDWindowMS), IDFuture: machine.Stamp(g.Params.IDFutureMS), DumpEvery: uint64(g.Params.DumpEvery),
-	})
+	p := fsm.Params{IDWindow: machine.Stamp(g.Params.IDWindowMS), IDFuture: machine.Stamp(g.Params.IDFutureMS), DumpEvery: uint64(g.Params.DumpEvery)}
+	if r, ok := g.Restored(); ok {
+		p.Restored = r.Seq + 1
+	}
+	f.SetParams(p)
 }
 
 // directory adapts package registry to the state machine.
@@ -83,6 +99,10 @@ func (d *directory) Key(tx machine.Tx, actor, kid string) (key sign.PublicKey, a
 	return key, status == registry.KeyActive, !key.IsZero(), err
 }
 
+func (d *directory) Secondary(tx machine.Tx, kid, kind string, now machine.Stamp) (bool, *machine.Refusal, error) {
+	return d.read.Secondary(tx, kid, kind, now)
+}
+
 func (d *directory) Grant(tx machine.Tx, principal, domain string) (machine.Grant, bool, error) {
 	return d.read.GrantFor(tx, principal, domain)
 }
@@ -92,6 +112,8 @@ func (*directory) Holders(tx machine.Tx, domain string) ([]string, error) {
 }
 
 func (*directory) Operators(tx machine.Tx) (int, error) { return registry.Operators(tx) }
+
+func (*directory) Roster(tx machine.Tx) roster.Registry { return registry.Roster(tx) }
 
 // members adapts package membership to the state machine.
 type members struct{}
@@ -103,6 +125,16 @@ func (members) Lookup(tx machine.Tx, node string) (machine.Principal, bool, erro
 func (members) NodeKey(node string) (sign.PublicKey, bool) {
 	key, err := membership.NodeKey(node)
 	return key, err == nil
+}
+
+func (members) Reserved(tx machine.Tx, id string) (bool, error) { return membership.Reserved(tx, id) }
+
+func (members) Members(tx machine.Tx) (ids []string, err error) {
+	nodes, err := membership.Members(tx)
+	for _, n := range nodes {
+		ids = append(ids, n.Node)
+	}
+	return ids, err
 }
 
 func (members) Epoch(tx machine.Tx) (uint64, error) { return membership.Epoch(tx) }

@@ -19,6 +19,8 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
+type object = map[string]any
+
 type world struct {
 	testing.TB
 	f       *fsm.FSM
@@ -51,8 +53,9 @@ func newGenesis(b testing.TB) membership.Genesis {
 	return g
 }
 
-func newWorld(b testing.TB) *world {
-	g := newGenesis(b)
+func newWorld(b testing.TB) *world { return newWorldOf(b, newGenesis(b)) }
+
+func newWorldOf(b testing.TB, g membership.Genesis) *world {
 	f, err := standard.New(nil, nil, 0)
 	if err != nil {
 		b.Fatal(err)

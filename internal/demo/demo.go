@@ -7,8 +7,9 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
@@ -17,14 +18,9 @@ import (
 
 // Play plays the demo and tells it on w.
 func Play(ctx context.Context, c *embedded.Cluster, members map[string]*client.Identity, w io.Writer) (Report, error) {
-	s := &stage{cluster: c, w: w, clients: map[string]*client.Client{}, urls: c.URLs()}
-	for i, name := range participants { // each agent comes in through another door
-		at := i % len(s.urls)
-		cl, err := client.New(append(s.urls[at:len(s.urls):len(s.urls)], s.urls[:at]...), client.As(members[name]))
-		if err != nil {
-			return Report{}, err
-		}
-		s.clients[name] = cl
+	s, err := newStage(c, c.URLs(), members, w)
+	if err != nil {
+		return Report{}, err
 	}
 	for i := range c.Len() {
 		if n := c.Node(i); n != nil {
@@ -46,6 +42,20 @@ type stage struct {
 	clients map[string]*client.Client
 	urls    []string
 	report  Report
+	since   uint64 // a log position before the last round was opened
+}
+
+func newStage(c *embedded.Cluster, urls []string, members map[string]*client.Identity, w io.Writer) (*stage, error) {
+	s := &stage{cluster: c, w: w, clients: map[string]*client.Client{}, urls: urls}
+	for i, name := range participants { // each agent comes in through another door
+		at := i % len(urls)
+		cl, err := client.New(slices.Concat(urls[at:], urls[:at]), client.As(members[name]), client.WithPatience(time.Minute))
+		if err != nil {
+			return nil, err
+		}
+		s.clients[name] = cl
+	}
+	return s, nil
 }
 
 func (s *stage) say(format string, args ...any) { fmt.Fprintf(s.w, format+"\n", args...) }
@@ -94,30 +104,13 @@ func (s *stage) clear(ctx context.Context) error {
 	if err := s.argue(ctx, "dee", "deliberatic.support", round, first, "three outages were explained from it", evidence([2]float64{0.8, 0.2})); err != nil {
 		return err
 	}
-	start, err := s.resolve(ctx, round)
-	if err != nil {
-		return err
-	}
-	var confirmed sync.WaitGroup
-	errs := make([]error, 3)
-	for i, who := range []string{"ada", "cyd", "dee"} {
-		confirmed.Go(func() {
-			_, errs[i] = s.do(ctx, who, "deliberatic.confirm", object{"round": round, "winner": first, "accept": true}, nil)
-		})
-	}
-	confirmed.Wait()
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return s.verdict(ctx, title, round, start)
+	return s.verdict(ctx, title, round, []string{"ada", "cyd", "dee"}, "deliberatic.confirm", object{"round": round, "winner": first, "accept": true})
 }
 
 // close plays a round that is too close to call: the voters certify it.
 func (s *stage) close(ctx context.Context) error {
 	const title = "Which region takes the replica?"
-	s.say("\nRound 2, close: %s", title)
+	s.say("\nRound %d, close: %s", len(s.report.Rounds)+1, title)
 	round, err := s.open(ctx, title)
 	if err != nil {
 		return err
@@ -134,19 +127,16 @@ func (s *stage) close(ctx context.Context) error {
 	if err := s.argue(ctx, "cyd", "deliberatic.support", round, better, "the south link has spare capacity", evidence([2]float64{0.1, 0.5})); err != nil {
 		return err
 	}
-	start, err := s.resolve(ctx, round)
-	if err != nil {
-		return err
-	}
-	for _, who := range participants { // nothing to add: the evidence window need not run out
-		if _, err := s.do(ctx, who, "deliberatic.done", object{"round": round}, nil); err != nil {
-			return err
-		}
-	}
-	return s.verdict(ctx, title, round, start)
+	// Nobody has anything to add, so the evidence window need not run out.
+	return s.verdict(ctx, title, round, participants, "deliberatic.done", object{"round": round})
 }
 
 func (s *stage) open(ctx context.Context, title string) (string, error) {
+	st, err := s.clients["eve"].Status(ctx)
+	if err != nil {
+		return "", err
+	}
+	s.since = st.Since()
 	a, err := s.do(ctx, "eve", "deliberatic.open", object{"title": title, "domain": domain, "participants": participants,
 		"windows": object{"collect_ms": 300_000, "confirm_ms": 300_000, "evidence_ms": 300_000}}, nil)
 	s.say("  eve opens round %s for %d agents", a.ActionID, len(participants))
@@ -166,84 +156,76 @@ func (s *stage) argue(ctx context.Context, who, kind, round, target, text string
 	return err
 }
 
-// resolve lets the round's moderator end the collecting.
-func (s *stage) resolve(ctx context.Context, round string) (time.Time, error) {
+// conclude has the moderator resolve a round, and then some agents send the same action,
+// each by itself. It returns the round's steps, and how long a reader of its events waited
+// from the resolve to the verdict.
+func (s *stage) conclude(ctx context.Context, round string, agents []string, kind string, body any) (steps []string, took time.Duration, err error) {
 	var view deliberatic.View
 	if err := s.clients["eve"].Query(ctx, "deliberatic.get", object{"round": round}, &view); err != nil {
-		return time.Time{}, err
+		return nil, 0, err
 	}
 	s.say("  %s moderates: the highest reputation without a position", view.Moderator)
+	all, ctx := errgroup.WithContext(ctx)
 	start := time.Now()
-	_, err := s.do(ctx, view.Moderator, "deliberatic.resolve", object{"round": round}, nil)
-	return start, err
-}
-
-// verdict waits for a round's verdict on every node, tells and reports it.
-func (s *stage) verdict(ctx context.Context, title, round string, start time.Time) error {
-	v, err := s.awaitVerdict(ctx, s.urls[0], round)
-	if err != nil {
+	all.Go(func() (err error) {
+		steps, err = s.steps(ctx, round)
+		took = time.Since(start)
 		return err
-	}
-	r := roundReport(title, v)
-	r.VerdictMS = float64(time.Since(start).Microseconds()) / 1000
-	r.NodesAgree = true
-	for _, url := range s.urls[1:] {
-		other, err := s.awaitVerdict(ctx, url, round)
-		if err != nil {
+	})
+	all.Go(func() error {
+		if _, err := s.do(ctx, view.Moderator, "deliberatic.resolve", object{"round": round}, nil); err != nil {
 			return err
 		}
-		r.NodesAgree = r.NodesAgree && other.EvidenceRoot == v.EvidenceRoot && other.Winner == v.Winner && other.Path == v.Path
-	}
-	steps, err := s.steps(ctx, round)
+		for _, who := range agents {
+			all.Go(func() error {
+				_, err := s.do(ctx, who, kind, body, nil)
+				return err
+			})
+		}
+		return nil
+	})
+	err = all.Wait()
+	return steps, took, err
+}
+
+// verdict concludes a round, reads its verdict on every node, tells and reports it.
+func (s *stage) verdict(ctx context.Context, title, round string, agents []string, kind string, body any) error {
+	steps, took, err := s.conclude(ctx, round, agents, kind, body)
 	if err != nil {
 		return err
 	}
-	s.tell(v, r)
+	var view struct{ Verdict *deliberatic.Verdict }
+	agree, err := s.everywhere(ctx, s.clients["eve"].Me(), "deliberatic.get", object{"round": round}, &view)
+	if err != nil {
+		return err
+	}
+	if view.Verdict == nil {
+		return fmt.Errorf("round %s has no verdict", round)
+	}
+	r := roundReport(title, view.Verdict)
+	r.VerdictMS, r.NodesAgree = float64(took.Microseconds())/1000, agree
+	s.tell(view.Verdict, r)
 	s.say("  in the decision log: %s", strings.Join(steps, " → "))
 	s.report.Rounds = append(s.report.Rounds, r)
 	return nil
 }
 
-// steps lists what the decision log says of a round's course, once each, up
-// to the verdict.
+// steps lists what the decision log says of a round's course, once each, and
+// returns with the verdict.
 func (s *stage) steps(ctx context.Context, round string) (steps []string, err error) {
-	for rec, err := range s.clients["eve"].Events(ctx, 0, false) {
+	for rec, err := range s.clients["eve"].EventsOf(ctx, round, s.since) {
 		if err != nil {
 			return nil, err
 		}
 		step, ours := strings.CutPrefix(rec.Type, deliberatic.Name+".")
-		if ours && rec.Subject == round && !slices.Contains(steps, step) {
+		if ours && !slices.Contains(steps, step) {
 			steps = append(steps, step)
 		}
-		if ours && rec.Subject == round && step == "decided" {
+		if ours && step == "decided" {
 			return steps, nil
 		}
 	}
 	return steps, ctx.Err()
-}
-
-// awaitVerdict reads a round at one node until it has ended.
-func (s *stage) awaitVerdict(ctx context.Context, url, round string) (*deliberatic.Verdict, error) {
-	c, err := client.New([]string{url}, client.As(s.clients["eve"].Me()))
-	if err != nil {
-		return nil, err
-	}
-	poll := time.NewTicker(2 * time.Millisecond)
-	defer poll.Stop()
-	for {
-		var view deliberatic.View
-		if err := c.Query(ctx, "deliberatic.get", object{"round": round}, &view, client.Stale()); err != nil {
-			return nil, err
-		}
-		if view.Verdict != nil {
-			return view.Verdict, nil
-		}
-		select {
-		case <-poll.C:
-		case <-ctx.Done():
-			return nil, fmt.Errorf("round %s has no verdict: %w", round, ctx.Err())
-		}
-	}
 }
 
 func (s *stage) tell(v *deliberatic.Verdict, r RoundReport) {

@@ -3,13 +3,8 @@ package demo_test
 import (
 	"encoding/json"
 	"flag"
-	"io/fs"
 	"os"
-	"path/filepath"
 	"testing"
-
-	"github.com/hashicorp/raft"
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
@@ -25,38 +20,15 @@ const (
 	recordedHead = "testdata/demo.head.json"
 )
 
-// readLog reads the commands of a stopped node's Raft log.
-func readLog(t *testing.T, dir string) [][]byte {
+// readLog reads the first entries that a stopped node has stored.
+func readLog(t *testing.T, s *store.Store, count uint64) (entries [][]byte) {
 	t.Helper()
-	var file string
-	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if d != nil && d.Name() == "raft.db" {
-			file = path
+	for seq := uint64(1); seq <= count; seq++ {
+		entry, err := s.Record(seq)
+		if err != nil || entry == nil {
+			t.Fatalf("entry %d is not stored (%v)", seq, err)
 		}
-		return err
-	})
-	if err != nil || file == "" {
-		t.Fatalf("no raft.db below %s (%v)", dir, err)
-	}
-	logs, err := raftboltdb.New(raftboltdb.Options{Path: file})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer logs.Close()
-	first, _ := logs.FirstIndex()
-	last, err := logs.LastIndex()
-	if err != nil || first != 1 {
-		t.Fatalf("the log begins at %d (%v)", first, err)
-	}
-	var entries [][]byte
-	for i := first; i <= last; i++ {
-		var l raft.Log
-		if err := logs.GetLog(i, &l); err != nil {
-			t.Fatal(err)
-		}
-		if l.Type == raft.LogCommand {
-			entries = append(entries, l.Data)
-		}
+		entries = append(entries, entry)
 	}
 	return entries
 }
@@ -78,7 +50,7 @@ func replayed(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	entries := readLog(t, dir)
+	entries := readLog(t, s, want.Seq)
 	head, err := standard.Replay(standard.NewMemory(), g, entries)
 	if err != nil {
 		t.Fatal(err)

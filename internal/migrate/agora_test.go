@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -74,6 +75,9 @@ func TestConvertedAgoraKeysAreThoseOfTheSameHistoryToday(t *testing.T) {
 	}
 	got, castAt := convertedAgora(t, oldAgoraKeys(t)).Tx, regexp.MustCompile(`,"castAt":\d+`)
 	for key, value := range today.Tx {
+		if slices.Contains([]string{"t/", "u/", "j/"}, key[:2]) {
+			continue // the indexes by time, which the machine builds for older rounds by itself
+		}
 		if want := castAt.ReplaceAllString(string(value), ""); string(got[key]) != want {
 			t.Errorf("key %q\n got %q\nwant %q", key, got[key], want)
 		}

@@ -1,5 +1,6 @@
 // Package migrate converts a data directory of an older format to the current one when
-// its node starts. Format 2 is current, so all of the work is for format 1, release 7ac96ee.
+// its node starts. Format 1 (release 7ac96ee) becomes format 2 (e12b547), and format 2 becomes
+// format 3 by gaining checksums, on each node by itself (checksums.go).
 //
 // The rules of format 1 no longer exist, so none of its log entries may be applied again,
 // and every voter has to convert the same state. [Run] therefore proceeds in this order:

@@ -46,9 +46,11 @@ func (p ports) DialContext(ctx context.Context, network, stored string) (net.Con
 }
 
 // unpack returns the configuration of each node of a cluster of the first release.
-func unpack(t *testing.T, name string) []Config {
+func unpack(t *testing.T, name string) []Config { return unpackOf(t, releases.First, name) }
+
+func unpackOf(t *testing.T, release, name string) []Config {
 	t.Helper()
-	root := releases.Unpack(t, releases.First, name)
+	root := releases.Unpack(t, release, name)
 	record, err := releases.ReadRecord(root)
 	must(t, err)
 	dialer := ports{}

@@ -23,7 +23,15 @@ const (
 // commit makes the staged files durable and decides the migration.
 func commit(dir string) error {
 	staging := filepath.Join(dir, stagingDir)
-	err := filepath.WalkDir(staging, func(path string, d fs.DirEntry, err error) error {
+	if err := syncAll(staging); err != nil {
+		return err
+	}
+	return move(staging, filepath.Join(dir, committedDir))
+}
+
+// syncAll makes a directory and everything in it durable.
+func syncAll(dir string) error {
+	return filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -36,11 +44,11 @@ func commit(dir string) error {
 		}
 		return errors.Join(disk.Sync(f), f.Close())
 	})
-	if err != nil {
-		return err
-	}
-	return move(staging, filepath.Join(dir, committedDir))
 }
+
+// ofAnotherHistory are files that the first release never wrote. If they exist, a rollback
+// has left them, and they describe the log that it discarded.
+var ofAnotherHistory = []string{"checkpoint", "checkpoint.latest", "equivocations.jsonl", "closing.json", "repair.due", "repair.running"}
 
 // install moves the converted files into place and returns where the originals are.
 // Each step can be repeated. The key file goes first, because the old release cannot
@@ -59,6 +67,13 @@ func install(dir string) (original string, err error) {
 		}
 		if err := move(converted, live); err != nil {
 			return "", err
+		}
+	}
+	for _, name := range ofAnotherHistory {
+		if live := filepath.Join(dir, name); exists(live) {
+			if err := move(live, filepath.Join(committed, name+".rolled-back")); err != nil {
+				return "", err
+			}
 		}
 	}
 	if err := disk.Remove(filepath.Join(committed, newDir)); err != nil {

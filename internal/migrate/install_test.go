@@ -58,10 +58,16 @@ func TestAMigrationSurvivesACrashAtEveryWrite(t *testing.T) {
 		t.Errorf("got format %d, %v; want %d", format, err, datadir.Format)
 	}
 
+	crashAtEveryWrite(t, 15, want, func() Config { return unpack(t, releases.One)[0] })
+}
+
+// crashAtEveryWrite interrupts a migration at each of its changes, of which there are
+// at least so many, and runs it again.
+func crashAtEveryWrite(t *testing.T, least int, want map[string]string, unpacked func() Config) {
 	// Every run but the last crashes in place of its nth change.
 	crashed := errors.New("crashed")
 	for n, done := 0, false; !done; n++ {
-		cfg := unpack(t, releases.One)[0]
+		cfg := unpacked()
 		left := n
 		watch(t, cfg.Dir, func(c disk.Change, do func() error) error {
 			if c.Kind == disk.Syncs || c.Kind == disk.Datasyncs || c.Kind == disk.SyncsDir {
@@ -86,7 +92,7 @@ func TestAMigrationSurvivesACrashAtEveryWrite(t *testing.T) {
 		if got := result(t, cfg.Dir); !maps.Equal(got, want) {
 			t.Fatalf("crash at change %d:\n got %v\nwant %v", n, got, want)
 		}
-		if done && n < 15 {
+		if done && n < least {
 			t.Errorf("the migration made only %d changes", n)
 		}
 	}

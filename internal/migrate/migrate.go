@@ -46,9 +46,10 @@ type Config struct {
 }
 
 // Run brings a data directory to the current format, and does nothing if it has that
-// format. In a cluster it blocks until every voter has called Run, or ctx ends.
+// format. From format 1 it blocks until every voter has called Run, or ctx ends.
 func Run(ctx context.Context, cfg Config) error {
-	if needed, err := Needed(cfg.Dir); err != nil || !needed {
+	first, err := Needed(cfg.Dir)
+	if err != nil || !first && !plain(cfg.Dir) && !exists(filepath.Join(cfg.Dir, stagingDir)) {
 		return err
 	}
 	lock := flock.New(filepath.Join(cfg.Dir, lockFile))
@@ -58,7 +59,16 @@ func Run(ctx context.Context, cfg Config) error {
 		return machine.Refuse(store.CodeFolderInUse, "stop the other process first", "the data directory %s is in use by another process", cfg.Dir)
 	}
 	defer lock.Close()
+	if first {
+		if err := fromFirst(ctx, cfg); err != nil {
+			return err
+		}
+	}
+	return addChecksums(ctx, cfg)
+}
 
+// fromFirst migrates format 1 to format 2.
+func fromFirst(ctx context.Context, cfg Config) error {
 	if !exists(filepath.Join(cfg.Dir, committedDir)) {
 		if err := prepare(ctx, cfg); err != nil {
 			return errors.Join(err, removeAll(filepath.Join(cfg.Dir, stagingDir)))
@@ -66,12 +76,13 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	original, err := install(cfg.Dir)
 	if err == nil {
-		cfg.Logger.Info("migrated the data directory", "format", datadir.Format, "original", original)
+		cfg.Logger.Info("migrated the data directory", "format", 2, "original", original)
 	}
 	return err
 }
 
-// Needed reports whether [Run] has work to do. It refuses a format that is newer than this build.
+// Needed reports whether [Run] has to migrate from format 1, for which it waits for the
+// other voters. It refuses a format that is newer than this build.
 func Needed(dir string) (bool, error) {
 	if _, err := datadir.Recorded(dir); err != nil {
 		return false, err
@@ -86,7 +97,7 @@ func Needed(dir string) (bool, error) {
 
 // prepare converts the directory into the staging directory, and commits that once the voters agree.
 func prepare(ctx context.Context, cfg Config) error {
-	cfg.Logger.Info("migrating the data directory", "from_format", 1, "to_format", datadir.Format)
+	cfg.Logger.Info("migrating the data directory", "from_format", 1, "to_format", 2)
 	m := &migration{Config: cfg, ctx: ctx, staged: filepath.Join(cfg.Dir, stagingDir, newDir)}
 	if err := removeAll(filepath.Join(cfg.Dir, stagingDir)); err != nil {
 		return err

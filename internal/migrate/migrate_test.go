@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/datadir"
+	"github.com/deliberd/deliberd/internal/packed"
 	"github.com/deliberd/deliberd/internal/releases"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -30,10 +31,13 @@ import (
 // editState changes a node's state behind its back.
 func editState(t *testing.T, dir string, edit func(state, local machine.Tx) error) {
 	t.Helper()
-	db, err := bbolt.Open(filepath.Join(dir, stateFile), 0o600, nil)
+	file, err := packed.Open(filepath.Join(dir, stateFile), bbolt.Options{NoSync: true})
 	must(t, err)
-	err = db.Update(func(tx *bbolt.Tx) error { return edit(bucket{tx.Bucket(stateBucket)}, bucket{tx.Bucket(localBucket)}) })
-	must(t, errors.Join(err, db.Close()))
+	defer file.Close()
+	local := standard.NewMemory() // a file has one writer at a time
+	must(t, file.View("local", func(tx machine.Tx) error { return copyAll(tx, local, "") }))
+	must(t, file.Update("state", func(state machine.Tx) error { return edit(state, local) }))
+	must(t, file.Update("local", func(tx machine.Tx) error { return copyAll(local, tx, "") }))
 }
 
 // replaceFirst changes the first value under a prefix that contains old.

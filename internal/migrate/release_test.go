@@ -27,7 +27,7 @@ import (
 	"github.com/deliberd/deliberd/proof"
 )
 
-// These tests follow the procedures of docs/upgrading.md with the first release's own program.
+// These tests follow the procedures of docs/upgrading.md with a release's own program.
 
 // lab is a cluster whose nodes run either that program or today's code.
 type lab struct {
@@ -49,19 +49,24 @@ func (m *member) data() string { return filepath.Join(m.dir, "data") }
 func TestTheProceduresWithTheFirstReleasesProgram(t *testing.T) {
 	testmode.LongOnly(t)
 	t.Parallel()
+	follow(t, releases.First, map[string]func(*lab){
+		"levelling and rollback": (*lab).levelAndRollBack, "a removed founder": (*lab).migrateWithoutFounder,
+		"a node that never ran": (*lab).migrateUnused, "a dev cluster": (*lab).migrateDev,
+	})
+}
+
+// follow builds a release's program, and runs each procedure with it.
+func follow(t *testing.T, release string, procedures map[string]func(*lab)) {
 	dir := t.TempDir()
-	if err := exec.Command("git", "-C", "../..", "archive", "-o", filepath.Join(dir, "source.tar"), releases.First).Run(); err != nil {
-		t.Skipf("needs commit %s in the clone: %v", releases.First, err)
+	if err := exec.Command("git", "-C", "../..", "archive", "-o", filepath.Join(dir, "source.tar"), release).Run(); err != nil {
+		t.Skipf("needs commit %s in the clone: %v", release, err)
 	}
 	build := exec.Command("sh", "-c", "tar -xf source.tar && go build -o deliberd ./cmd/deliberd")
 	build.Dir = dir
 	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("building %s: %v\n%s", releases.First, err, out)
+		t.Fatalf("building %s: %v\n%s", release, err, out)
 	}
-	for name, procedure := range map[string]func(*lab){
-		"levelling and rollback": (*lab).levelAndRollBack, "a removed founder": (*lab).migrateWithoutFounder,
-		"a node that never ran": (*lab).migrateUnused, "a dev cluster": (*lab).migrateDev,
-	} {
+	for name, procedure := range procedures {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)

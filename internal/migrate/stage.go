@@ -61,6 +61,9 @@ func (m *migration) stage() error {
 	defer db.Close()
 	return db.View(func(tx *bbolt.Tx) error {
 		state, local := tx.Bucket(stateBucket), tx.Bucket(localBucket)
+		if tx.Cursor().Bucket().Get(stateBucket) != nil {
+			return fmt.Errorf("%s has a later format than %s: complete the rollback", stateFile, keyFile)
+		}
 		if state == nil || local == nil { // the old release was killed while it created the file
 			return m.stageState(nil, nil)
 		}

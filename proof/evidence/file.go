@@ -20,10 +20,12 @@
 //	                                    the chain has the hash; applied anew
 //	that the voters certified it        the certificate in the chain, over   the round's state,
 //	                                    freeze: the log at that time         the log
+//	what proved right afterwards        outcomes: the leaf of each report    the log
 //
 // What somebody said is his own signature's word, which no node can forge. Whose a
 // key was when it signed, that nothing is left out, and when everything happened is
-// the word of the quorum that signed the log: its nodes checked it in apply.
+// the word of the quorum that signed the log: its nodes checked it in apply. Outcomes are
+// the exception: they come after the chain is sealed, so an export cannot show that it has all.
 package evidence
 
 import (
@@ -49,8 +51,10 @@ type Signed struct {
 	Decided      Leaf              `json:"decided"`                // deliberatic.decided
 	Freeze       *Freeze           `json:"freeze,omitempty"`
 	Keys         []Key             `json:"keys"`
-	Links        []proof.Leaf      `json:"links"` // from the genesis on, as in [proof.Proof]
-	Note         string            `json:"note"`  // the log in which all other leaves are
+	Links        []proof.Leaf      `json:"links"`              // from the genesis on, as in [proof.Proof]
+	Note         string            `json:"note"`               // the log in which all other leaves are
+	Outcomes     []Leaf            `json:"outcomes,omitempty"` // deliberatic.learned, in order
+	Restored     *Restored         `json:"restored,omitempty"`
 }
 
 // Leaf is a leaf of the decision log that the note signs.
@@ -112,6 +116,7 @@ type span struct{ from, to int }
 // The members of [Signed], in order, and what refusals call them.
 var parts = []struct{ member, name string }{
 	{"actions", "signed action"}, {"constitution", "the constitution"}, {"decided", "the decision"}, {"freeze", "the freeze"}, {"keys", "key"}, {"links", "change of the voters"}, {"note", "the note"},
+	{"outcomes", "outcome"}, {"restored", "what precedes the restore"},
 }
 
 // read refuses with unsigned_evidence or wrong_evidence, and errs as [merkle.Cut].
@@ -165,7 +170,7 @@ func (f *file) take(start int) error {
 	}
 	for _, p := range parts {
 		from := here()
-		if (p.member == "freeze" || p.member == "constitution") && !bytes.HasPrefix(f.text[from:], []byte(`,"`+p.member+`":`)) {
+		if (p.member == "freeze" || p.member == "constitution" || p.member == "outcomes" || p.member == "restored") && !bytes.HasPrefix(f.text[from:], []byte(`,"`+p.member+`":`)) {
 			continue // not every round has one
 		}
 		if name, err := dec.Token(); err != nil || name != p.member {
@@ -221,9 +226,14 @@ func (s *Signed) set(member string, text json.RawMessage) error {
 		return canon.DecodeExact(text, &s.Decided)
 	case "freeze":
 		return canon.DecodeExact(text, &s.Freeze)
+	case "restored":
+		return canon.DecodeExact(text, &s.Restored)
 	case "keys":
 		s.Keys = append(s.Keys, Key{})
 		return canon.DecodeExact(text, &s.Keys[len(s.Keys)-1])
+	case "outcomes":
+		s.Outcomes = append(s.Outcomes, Leaf{})
+		return canon.DecodeExact(text, &s.Outcomes[len(s.Outcomes)-1])
 	case "links":
 		s.Links = append(s.Links, proof.Leaf{})
 		return canon.DecodeExact(text, &s.Links[len(s.Links)-1])
@@ -241,7 +251,7 @@ func (f *file) blame(member string, i int, cause error) error {
 		if i < len(f.at[member]) {
 			at = f.at[member][i]
 		}
-		if member == "actions" || member == "keys" || member == "links" {
+		if member == "actions" || member == "keys" || member == "links" || member == "outcomes" {
 			name = fmt.Sprintf("%s %d", name, i+1)
 		}
 		return f.wrong(name, at, cause)

@@ -3,11 +3,15 @@ package evidence
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
+	"github.com/deliberd/deliberd/proof"
 )
 
 // Report is what an export has shown.
@@ -26,6 +30,14 @@ type Report struct {
 	Attested     Quorum              `json:"attested"`
 	Certificate  *Quorum             `json:"certificate,omitempty"` // of a contested round
 	Faults       int                 `json:"tolerated"`             // voters that could have lied without harm, in the weakest epoch on the way
+	Recoveries   []proof.Recovery    `json:"recoveries,omitempty"`  // accepted on the way
+
+	Restores []membership.Restore `json:"restores,omitempty"` // the backups that the cluster was continued from
+
+	Outcomes   []deliberatic.Learned `json:"outcomes,omitempty"`   // reported before the export, in order
+	Vindicated []string              `json:"vindicated,omitempty"` // dissenters whom they proved right, ascending
+
+	Erased []Erased `json:"erased,omitempty"` // before the export
 
 	Account      *deliberatic.Account       `json:"-"` // all that the chain tells
 	Constitution *constitution.Constitution `json:"-"` // that governed the round; nil without one
@@ -108,5 +120,19 @@ func (r *Report) tell(a *deliberatic.Account) {
 		if v.Accept {
 			p.Vote = Confirmed
 		}
+	}
+}
+
+// Erased says that a principal's names were erased. In place of the event that named it, the
+// export has one that repeats only which key it was given.
+type Erased struct {
+	Principal string        `json:"principal"`
+	Erasure   uint64        `json:"erasure"`
+	At        machine.Stamp `json:"at_ms"`
+}
+
+func (r *Report) noteErased(e Erased) {
+	if !slices.ContainsFunc(r.Erased, func(o Erased) bool { return o.Principal == e.Principal }) {
+		r.Erased = append(r.Erased, e)
 	}
 }

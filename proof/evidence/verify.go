@@ -4,9 +4,11 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/archive"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
@@ -20,7 +22,11 @@ import (
 // with wrong_evidence, which names the part at fault, with unsigned_evidence, or with
 // not_signed when a quorum has signed what does not follow from the actions. It errs
 // with a [merkle.Failure] on a wrong chain.
-func Verify(text []byte, g membership.Genesis) (*Report, error) {
+func Verify(text []byte, g membership.Genesis) (*Report, error) { return VerifyAccepting(text, g, nil) }
+
+// VerifyAccepting is [Verify] for a reader who accepts the recoveries with these hashes.
+// It refuses any other [proof.Recovery] with recovery_not_accepted.
+func VerifyAccepting(text []byte, g membership.Genesis, recoveries []string) (*Report, error) {
 	f, err := read(text)
 	if err != nil {
 		return nil, err
@@ -29,16 +35,10 @@ func Verify(text []byte, g membership.Genesis) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	trust.AcceptRecoveries(func(hash string) bool { return slices.Contains(recoveries, hash) })
 	sum := canon.Hash(text)
-	c := &checker{file: f, trust: trust, keys: map[string]holder{}, report: &Report{SHA256: hex.EncodeToString(sum[:]), Cluster: g.Hash(), Name: g.Name}}
-	for _, o := range g.Operators {
-		key, err := o.JWK.Public()
-		if err != nil {
-			return nil, err
-		}
-		c.keys[key.KID()] = holder{o.ID, key}
-	}
-	for _, step := range []func() error{c.log, c.decided, c.registered, c.said, c.certified} {
+	c := &checker{file: f, trust: trust, genesis: g, keys: map[string]holder{}, report: &Report{SHA256: hex.EncodeToString(sum[:]), Cluster: g.Hash(), Name: g.Name, Restores: g.Restores}}
+	for _, step := range []func() error{c.log, c.founders, c.decided, c.registered, c.said, c.certified, c.outcomes} {
 		if err := step(); err != nil {
 			return nil, err
 		}
@@ -57,6 +57,7 @@ type holder struct {
 // checker goes from what is trusted to what is not yet.
 type checker struct {
 	*file
+	genesis membership.Genesis
 	trust   *proof.Trust
 	keys    map[string]holder // by kid
 	account *deliberatic.Account
@@ -66,10 +67,15 @@ type checker struct {
 // log follows the voters to the note.
 func (c *checker) log() error {
 	for i, l := range c.signed.Links {
-		if err := c.trust.Follow([]proof.Leaf{l}); err != nil {
+		err := c.trust.Follow([]proof.Leaf{l})
+		if r, ok := machine.IsRefusal(err); ok && r.Code == proof.CodeRecovered {
+			return err // the export is not at fault
+		}
+		if err != nil {
 			return c.blame("links", i, err)
 		}
 	}
+	c.report.Recoveries = c.trust.Recoveries()
 	note, err := c.trust.Open(c.signed.Note)
 	if err != nil {
 		return c.blame("note", 0, err)
@@ -123,7 +129,12 @@ func (c *checker) register(k Key) error {
 		return err
 	}
 	principal, kid, ok := registry.Taken(got.Record.Type, got.Record.Data)
-	if !ok || kid != key.KID() || got.Record.Index > c.report.Leaf {
+	given := got.Record.Index
+	if restated := new(archive.Restated); got.Record.Type == archive.RestatedEvent && json.Unmarshal(got.Record.Data, restated) == nil {
+		principal, kid, given, ok = restated.ID, restated.KID, restated.Leaf, true
+		c.report.noteErased(Erased{Principal: principal, Erasure: restated.Erasure, At: got.Record.Stamp})
+	}
+	if !ok || kid != key.KID() || given > c.report.Leaf {
 		return fmt.Errorf("the leaf gives nobody this key before the decision")
 	}
 	c.keys[kid] = holder{principal, key}
@@ -172,10 +183,10 @@ func (c *checker) action(text []byte) (sign.Action, error) {
 	}
 	a := read.Action()
 	holder := c.keys[a.KID]
-	if holder.principal != a.Actor || a.Cluster != c.report.Cluster {
+	if holder.principal != a.Actor || a.Cluster != c.report.Cluster && !c.genesis.Succeeds(a.Cluster) {
 		return a, fmt.Errorf("%.128s has no such key in this cluster", a.Actor)
 	}
-	if _, err := read.Verify(holder.key); err != nil {
+	if _, err := read.VerifyZIP215(holder.key); err != nil {
 		return a, fmt.Errorf("%s of %s: %w", a.Kind, a.Actor, err)
 	}
 	return a, nil
@@ -195,15 +206,15 @@ func (c *checker) certified() error {
 		return c.blame("freeze", 0, err)
 	}
 	round := deliberatic.FrozenRound{Round: c.account.Round.ID, Freeze: *vote.Freeze}
-	digest := deliberatic.CertDigest(c.report.Cluster, round.Generation, round.Epoch, round.Round, round.OutcomeHash, machine.Checkpoint{Seq: round.Seq, Size: at.Size, Root: at.Root})
-	committee, ok := c.trust.Committee(round.Epoch)
+	cluster := c.trust.ClusterAt(at.Size - 1)
+	digest := deliberatic.CertDigest(cluster, round.Generation, round.Epoch, round.Round, round.OutcomeHash, machine.Checkpoint{Seq: round.Seq, Size: at.Size, Root: at.Root})
+	committee, err := c.committee(round.Epoch)
 	var cert pbft.Certificate
-	err := canon.Decode(vote.Certificate, &cert)
-	if err == nil && !ok {
-		err = fmt.Errorf("the voters of epoch %d are unknown", round.Epoch)
+	if err == nil {
+		err = canon.Decode(vote.Certificate, &cert)
 	}
 	if err == nil {
-		err = pbft.VerifyCertificate(committee, deliberatic.Instance(c.report.Cluster, round), digest, cert)
+		err = pbft.VerifyCertificate(committee, deliberatic.Instance(cluster, round), digest, cert)
 	}
 	if err != nil {
 		return c.blame("freeze", 0, err)

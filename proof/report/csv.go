@@ -17,7 +17,7 @@ var header = []string{"round", "row", "id", "time", "agent", "about", "result", 
 
 // CSV is the round as one table, a row for each thing: the round, its positions,
 // challenges, supports and references, what the constitution rejected, the votes, the
-// dissents and the verdict. It is in UTF-8 with a byte order mark, so that spreadsheets
+// dissents, the verdict and the reported outcomes. It is in UTF-8 with a byte order mark, so that spreadsheets
 // show every script, and its lines end with CR and LF. A text that a spreadsheet would
 // take for a formula begins with an apostrophe.
 func CSV(r *evidence.Report) ([]byte, error) {
@@ -49,7 +49,7 @@ func CSV(r *evidence.Report) ([]byte, error) {
 		t.add("vote", map[string]string{"id": v.Action, "time": iso(v.At), "agent": v.Agent, "about": v.Winner, "result": map[bool]string{true: evidence.Confirmed, false: evidence.Rejected}[v.Accept]})
 	}
 	for _, d := range r.Verdict.Dissents {
-		t.add("dissent", map[string]string{"agent": d.Agent, "about": d.Position, "text": strings.Join(d.Challenges, ", ")})
+		t.add("dissent", map[string]string{"agent": d.Agent, "about": d.Position, "result": settled(r, d.Agent), "text": strings.Join(d.Challenges, ", ")})
 	}
 	v := &r.Verdict
 	result := string(v.Status)
@@ -57,6 +57,12 @@ func CSV(r *evidence.Report) ([]byte, error) {
 		result = v.Reason
 	}
 	t.add("verdict", map[string]string{"id": v.EvidenceRoot, "time": iso(v.DecidedAt), "agent": v.Author, "about": v.Winner, "result": result, "answer": plain(v.Answer), "text": r.CarriedBy()})
+	for _, o := range r.Outcomes {
+		t.add("outcome", map[string]string{"time": iso(o.At), "agent": o.By, "result": string(o.Source), "answer": plain(o.Answer), "text": r.Finding(o)})
+		for _, result := range o.Results {
+			t.add("result", map[string]string{"time": iso(o.At), "agent": o.By, "about": result.Position, "result": proved(result)})
+		}
+	}
 	return t.bytes()
 }
 

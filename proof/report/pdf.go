@@ -13,7 +13,7 @@ import (
 	"github.com/deliberd/deliberd/semantics"
 )
 
-// PDF is the compliance report: parties, constitutional checks, strengths, the graph
+// PDF is the compliance report: outcomes, parties, constitutional checks, strengths, the graph
 // of arguments, votes, dissents, signatures, and how to verify it. A TrueType font may
 // be given for scripts that DejaVu Sans lacks. It refuses with bad_font.
 func PDF(r *evidence.Report, file []byte) ([]byte, error) {
@@ -40,7 +40,7 @@ func (r *round) draw(f *font, pages int) *paper {
 		p.put(small, line{"Round " + r.Round.ID + ", evidence " + r.Verdict.EvidenceRoot[:16] + "…", false}, margin, y, width/2)
 		p.put(small, line{fmt.Sprintf("Page %d of %d", p.PageNo(), pages), true}, margin+width/2, y, width/2)
 	})
-	for _, section := range []func(*paper){r.summary, r.parties, r.checks, r.strengths, r.arguments, r.dissents, r.signatures, r.verify} {
+	for _, section := range []func(*paper){r.summary, r.outcomes, r.parties, r.checks, r.strengths, r.arguments, r.dissents, r.signatures, r.verify} {
 		section(p)
 	}
 	return p
@@ -117,6 +117,15 @@ func (p *paper) panel(tint colour, head, says, besides string) {
 }
 
 func when(ms machine.Stamp) string { return clock(ms).Format("2 January 2006, 15:04:05 UTC") }
+
+func (r *round) outcomes(p *paper) {
+	if len(r.Outcomes) > 0 {
+		p.heading("Outcome")
+	}
+	for _, o := range r.Outcomes {
+		p.text(body, when(o.At)+": "+r.Finding(o)+".")
+	}
+}
 
 func (r *round) parties(p *paper) {
 	p.heading("Parties")
@@ -371,7 +380,11 @@ func (r *round) dissents(p *paper) {
 		if d.Rejected {
 			how = append(how, "rejected it")
 		}
-		p.text(body, d.Agent+" "+strings.Join(how, ", ")+".")
+		text := d.Agent + " " + strings.Join(how, ", ") + "."
+		if status := settled(r.Report, d.Agent); status != "" {
+			text += " The dissent was " + status + "."
+		}
+		p.text(body, text)
 	}
 }
 
@@ -387,6 +400,12 @@ func (r *round) signatures(p *paper) {
 	}
 	p.facts("Log attested by", quorum(&r.Attested), "Certificate", contested, "In the log", fmt.Sprintf("leaf %d, entry %d", r.Leaf, r.Seq), "Log", fmt.Sprintf("size %d, root %s", r.Size, r.Root),
 		"Evidence root", r.Verdict.EvidenceRoot, "Cluster", r.Cluster)
+	for _, recovered := range r.Recoveries {
+		p.text(small, fmt.Sprintf("Epoch %d was opened without a quorum by recovery %s, signed by %s.", recovered.Epoch, recovered.Hash, recovered.Signers()))
+	}
+	for _, e := range r.Erased {
+		p.text(small, fmt.Sprintf("The names of %s were erased (erasure %d).", e.Principal, e.Erasure))
+	}
 	if r.Faults == 0 {
 		p.text(small, "The cluster had fewer than four voters on the way: one of them could have lied about what nobody else signed.")
 	}

@@ -70,6 +70,21 @@ func (r *round) name(id string) string {
 	return id
 }
 
+// settled is "vindicated" or "refuted", or empty for a dissent that is still open.
+func settled(r *evidence.Report, agent string) string {
+	if status := r.DissentStatus(agent); status != deliberatic.DissentOpen {
+		return string(status)
+	}
+	return ""
+}
+
+func proved(r deliberatic.Result) string {
+	if r.Right {
+		return "right"
+	}
+	return "wrong"
+}
+
 // plain is an answer as people write it: a text without its quotes, anything else as JSON.
 func plain(answer json.RawMessage) string {
 	var text string

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"crypto/sha256"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -16,7 +17,7 @@ import (
 )
 
 // Trace is the round as OpenTelemetry spans, in OTLP's JSON: one for the round, below it
-// one for each phase, and in these an event for each action. The trace is the caller's,
+// one for each phase, and in these an event for each action; and one at the time of each reported outcome. The trace is the caller's,
 // and the round's span a child of his, if the task says so: see
 // [deliberatic.TraceParent]. Otherwise the trace's id is the round's, as 16 bytes.
 func Trace(r *evidence.Report) ([]byte, error) {
@@ -60,6 +61,9 @@ func Trace(r *evidence.Report) ([]byte, error) {
 		event.SetTimestamp(nanos(e.at))
 		put(event.Attributes(), "deliberatic.actor", e.actor, "deliberatic.action", e.id, "deliberatic.about", e.about, "deliberatic.says", e.says)
 	}
+	for i, o := range r.Outcomes {
+		t.outcome(r, o, i, top)
+	}
 	return (&ptrace.JSONMarshaler{}).MarshalTraces(all)
 }
 
@@ -83,6 +87,26 @@ func (t *tracer) span(name string, parent pcommon.SpanID, from, to machine.Stamp
 	s.SetEndTimestamp(nanos(to))
 	s.Status().SetCode(ptrace.StatusCodeOk) // to end without a verdict is no error
 	return s
+}
+
+// outcome adds the span of the round's i-th reported outcome, with an event for each result and settled dissent.
+func (t *tracer) outcome(r *evidence.Report, o deliberatic.Learned, i int, parent pcommon.SpanID) {
+	name := string(deliberatic.KindOutcome)
+	s := t.span(fmt.Sprintf("%s %d", name, i), parent, o.At, o.At) // the number makes its id unique
+	s.SetName(name)
+	put(s.Attributes(), "deliberatic.actor", o.By, "deliberatic.source", string(o.Source), "deliberatic.reference", o.Reference, "deliberatic.answer", plain(o.Answer), "deliberatic.says", r.Finding(o))
+	add := func(name, about, says string) {
+		e := s.Events().AppendEmpty()
+		e.SetName(name)
+		e.SetTimestamp(nanos(o.At))
+		put(e.Attributes(), "deliberatic.about", about, "deliberatic.says", says)
+	}
+	for _, result := range o.Results {
+		add("deliberatic.result", result.Position, proved(result))
+	}
+	for _, agent := range slices.Concat(o.Vindicated, o.Refuted) {
+		add("deliberatic.dissent", agent, settled(r, agent))
+	}
 }
 
 func nanos(ms machine.Stamp) pcommon.Timestamp { return pcommon.Timestamp(ms * 1_000_000) }

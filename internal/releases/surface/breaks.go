@@ -55,9 +55,13 @@ func isParam(subject string) bool { return strings.HasPrefix(subject, "params") 
 
 func parent(subject string) string { return subject[:max(strings.LastIndexByte(subject, '.'), 0)] }
 
+// jsonTypes together are anything but null, which means an absent parameter.
+var jsonTypes = []string{"string", "number", "boolean", "object", "array"}
+
 // accepts reports whether a parameter takes what it took, because it now takes more.
 func (f Facts) accepts(subject, took string) bool {
-	return took == required || f[subject+" "+anything] ||
+	lacks := func(jsonType string) bool { return !f[subject+" "+jsonType] }
+	return took == required || f[subject+" "+anything] || !slices.ContainsFunc(jsonTypes, lacks) ||
 		took == "integer" && f[subject+" number"] ||
 		strings.HasPrefix(took, `="`) && f[subject+" string"]
 }

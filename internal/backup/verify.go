@@ -1,0 +1,248 @@
+package backup
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/proof"
+	"github.com/deliberd/deliberd/store"
+)
+
+// Verified is a backup that [Verify] has read to its end.
+type Verified struct {
+	Header
+	Head    fsm.Head
+	Epoch   uint64 // of the state
+	State   store.Sum
+	Signers int // of the checkpoint
+	Faults  int // Byzantine voters that the weakest epoch tolerated
+	// Operators are those of the genesis and those added by the log, without the retired.
+	Operators []string
+	// Recoveries are the links that no quorum signed. The caller decides whether to accept them.
+	Recoveries []proof.Recovery
+}
+
+// Verify reads a backup and checks it against the genesis in it, which the caller must
+// compare with one that it trusts. It refuses with bad_backup; other errors are r's.
+func Verify(r io.Reader) (*Verified, error) {
+	source := &watched{Reader: r}
+	v, err := verify(bufio.NewReaderSize(source, 32<<10))
+	if source.err != nil {
+		return nil, source.err
+	}
+	if err != nil {
+		return nil, bad(err)
+	}
+	return v, nil
+}
+
+// watched remembers why reading failed, which says nothing about the backup.
+type watched struct {
+	io.Reader
+	err error
+}
+
+func (w *watched) Read(p []byte) (int, error) {
+	n, err := w.Reader.Read(p)
+	if err != nil && !errors.Is(err, io.EOF) {
+		w.err = err
+	}
+	return n, err
+}
+
+func bad(cause error) error {
+	why := cause.Error()
+	if r, ok := machine.IsRefusal(cause); ok {
+		why = r.Message
+	}
+	return machine.Refuse(CodeBadBackup, "use another copy, or take a new backup with deliberd backup", "not an intact backup: %s", why)
+}
+
+func verify(r *bufio.Reader) (*Verified, error) {
+	header, err := readHeader(r)
+	if err != nil {
+		return nil, err
+	}
+	v := &Verified{}
+	if err := v.decode(header); err != nil {
+		return nil, fmt.Errorf("its header: %w", err)
+	}
+	if err := v.readState(r); err != nil {
+		return nil, err
+	}
+	if err := v.checkSignature(r, header); err != nil {
+		return nil, err
+	}
+	return v, v.checkLog()
+}
+
+var errShort = errors.New("it ends early")
+
+// readHeader reads up to the state.
+func readHeader(r io.Reader) ([]byte, error) {
+	start := make([]byte, len(magic)+4)
+	n, err := io.ReadFull(r, start)
+	if !bytes.HasPrefix([]byte(magic), start[:min(n, len(magic))]) {
+		return nil, fmt.Errorf("it does not start with %q", strings.TrimSpace(magic))
+	}
+	if err != nil {
+		return nil, errShort
+	}
+	size := int64(binary.BigEndian.Uint32(start[len(magic):]))
+	if size > maxHeader {
+		return nil, fmt.Errorf("its header has %d bytes, more than %d", size, maxHeader)
+	}
+	header, err := io.ReadAll(io.LimitReader(r, size))
+	if err == nil && int64(len(header)) < size {
+		err = errShort
+	}
+	return header, err
+}
+
+// State skips to the state's stream in a backup, and checks nothing else. It refuses with bad_backup.
+func State(r io.Reader) (io.Reader, error) {
+	if _, err := readHeader(r); err != nil {
+		return nil, bad(err)
+	}
+	return r, nil
+}
+
+// readState recomputes the decision log. The epoch and the serving node's membership are taken
+// from its leaves, since the rest of the state has only that node's signature.
+func (v *Verified) readState(r *bufio.Reader) (err error) {
+	audit, leaves := fsm.NewAudit(), newLeafScan(v.Header)
+	v.State, err = store.ReadStream(r, func(key, value []byte) error {
+		leaf, err := audit.Add(key, value)
+		if leaf {
+			leaves.add(value)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if v.Head, err = audit.Head(); err != nil {
+		return err
+	}
+	var last fsm.Record
+	if err := json.Unmarshal(leaves.entry, &last); err != nil || last.Seq != v.Head.Seq || v.Head.Genesis != v.Genesis.Hash() {
+		return errors.New("the state's head is not that of the last entry of this cluster")
+	}
+	if !leaves.member {
+		return fmt.Errorf("node %.64q, which signed it, is not a member of the cluster", v.Node)
+	}
+	v.Epoch, v.Operators = last.Epoch, leaves.operators
+	return nil
+}
+
+// leafScan follows the leaves that a verifier needs.
+type leafScan struct {
+	node   string
+	about  []byte // in every leaf whose subject is that node
+	member bool
+	entry  []byte // the last entry's own leaf
+
+	operators []string
+}
+
+func newLeafScan(h Header) *leafScan {
+	founder := slices.ContainsFunc(h.Genesis.Voters, func(v membership.Voter) bool { return v.Node == h.Node })
+	s := &leafScan{node: h.Node, about: []byte(`"subject":"` + h.Node + `"`), member: founder}
+	for _, o := range h.Genesis.Operators {
+		s.operators = append(s.operators, o.ID)
+	}
+	return s
+}
+
+// followOperators takes a leaf that may add or retire an operator.
+func (s *leafScan) followOperators(text []byte) {
+	added := bytes.HasSuffix(text, []byte(`"membership.operator_added"}`))
+	var r fsm.Record
+	if !added && !bytes.HasSuffix(text, []byte(`"membership.operator_retired"}`)) || json.Unmarshal(text, &r) != nil {
+		return
+	}
+	if s.operators = slices.DeleteFunc(s.operators, func(id string) bool { return id == r.Subject }); added {
+		s.operators = append(s.operators, r.Subject)
+	}
+}
+
+// add takes a leaf. Its text is canonical JSON, which ends with the type.
+func (s *leafScan) add(text []byte) {
+	if s.entry == nil || bytes.HasSuffix(text, []byte(`,"type":"`+fsm.EntryRecord+`"}`)) {
+		s.entry = append(s.entry[:0], text...)
+	}
+	s.followOperators(text)
+	var r fsm.Record
+	if !bytes.Contains(text, s.about) || json.Unmarshal(text, &r) != nil || r.Subject != s.node {
+		return
+	}
+	switch r.Type {
+	case "membership.joined", "cluster.joined": // the first release's name
+		s.member = true
+	case "membership.removed", "cluster.removed":
+		s.member = false
+	}
+}
+
+// checkSignature reads the rest of the file.
+func (v *Verified) checkSignature(r io.Reader, header []byte) error {
+	rest, err := io.ReadAll(io.LimitReader(r, maxSignature))
+	if err != nil {
+		return err
+	}
+	signature, whole := strings.CutSuffix(string(rest), "\n")
+	if !whole {
+		return errors.New("it does not end with its signature")
+	}
+	key, err := membership.NodeKey(v.Node)
+	if err == nil {
+		err = key.VerifyDetached(signatureTyp, signed(header, v.State), signature)
+	}
+	return err
+}
+
+// checkLog follows the links from the genesis to the checkpoint, which must cover the state's head.
+func (v *Verified) checkLog() error {
+	trust, err := proof.NewTrust(v.Genesis)
+	if err != nil {
+		return err
+	}
+	trust.AcceptRecoveries(func(string) bool { return true })
+	if v.First != nil {
+		if err := trust.Assume(*v.First); err != nil {
+			return err
+		}
+	}
+	head := attest.Head{Size: v.Head.Size}
+	if err := head.Root.UnmarshalText([]byte(v.Head.Root)); err != nil {
+		return err
+	}
+	if err := trust.CheckLog(&v.Log, head); err != nil {
+		return err
+	}
+	checkpoint, err := trust.Open(v.Log.Note)
+	if err != nil {
+		return err
+	}
+	v.Signers, v.Faults, v.Recoveries = len(checkpoint.Votes), trust.Faults(), trust.Recoveries()
+	return nil
+}
+
+// Successor starts the genesis that continues the backup. The caller adds the time, the
+// nonce, the operators and the voters.
+func (v *Verified) Successor() membership.Genesis {
+	r := membership.Restore{Cluster: v.Head.Genesis, Epoch: v.Epoch, Seq: v.Head.Seq, Size: v.Head.Size, Root: v.Head.Root, State: hex.EncodeToString(v.State[:])}
+	return membership.Genesis{V: membership.GenesisVersion, Name: v.Genesis.Name, Params: v.Genesis.Params, Restores: append(slices.Clone(v.Genesis.Restores), r)}
+}

@@ -1,17 +1,15 @@
 package bftpath
 
 import (
-	"errors"
-	"fmt"
+	"cmp"
+	"context"
 	"log/slog"
-	"slices"
-	"syscall"
 	"time"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/internal/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
-	"github.com/deliberd/deliberd/store"
 )
 
 // AttesterConfig is what an [Attester] needs. All but the functions On…,
@@ -46,26 +44,21 @@ type AttesterConfig struct {
 // Attester signs and collects signatures over one view of the decision log, as
 // package attest says. A node whose key or journal is missing follows and signs
 // nothing. Its methods are safe for concurrent use and do not block.
+//
+// Deprecated: a node attests with package node/finality, which also changes views.
 type Attester struct {
 	cfg     AttesterConfig
-	log     *slog.Logger
-	engine  *attest.Engine
-	self    int
-	journal *attestJournal // nil: this node signs nothing
+	machine *views.Machine
+	journal *KeyJournal // nil: this node signs nothing
 
 	worker[AttestStats]
 	// Guarded by mu:
-	inbox  []parcel
-	queued map[string]int // by peer: statements and messages
-	ends   []attest.Entry
-	dumps  []attest.Statement // to be signed
-	next   *inquiry           // not sent yet: who asks now shares it
+	inbox views.Inbox
+	calls []func() // for the attester's goroutine
 
 	// The attester's goroutine alone has these.
-	asked  []uint64   // of each voter's last question: its number
-	asking []*inquiry // under way, ascending by number
-	number uint64     // of the last inquiry
-	lacked uint64     // size of a certified log that this node has not come to; 0: none
+	asking map[uint64]chan<- uint64 // by question
+	lacked uint64                   // size of a certified log that this node has not come to; 0: none
 }
 
 // AttestStats counts what an attester has done since it started.
@@ -78,317 +71,209 @@ type AttestStats struct {
 	Lacks time.Time
 }
 
-// parcel is what one peer sent.
-type parcel struct {
-	voter   int
-	peer    string
-	message attest.Message
+// oneView is a log of which only one view is of interest.
+type oneView struct {
+	attest.Log
+	base attest.Entry
 }
+
+func (l oneView) Last(uint64) attest.Entry         { return attest.Entry{Seq: l.base.Seq, Head: l.base.Head} }
+func (oneView) Closing(uint64) *attest.Certificate { return nil }
 
 // NewAttester opens the journal of the view's key and starts. If that cannot be
 // opened, it only observes.
+//
+// Deprecated: see [Attester].
 func NewAttester(cfg AttesterConfig) (*Attester, error) {
+	if cfg.Voters.Epoch() != cfg.View.Epoch {
+		return nil, machine.Refuse(pbft.CodeBadCommittee, "give the voters of the view's epoch", "no voters of epoch %d", cfg.View.Epoch)
+	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	if cfg.Tick <= 0 {
 		cfg.Tick = 5 * time.Millisecond
 	}
-	if cfg.OnDump == nil {
-		cfg.OnDump = func(attest.Signed) {}
-	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
-	a := &Attester{cfg: cfg, log: cfg.Logger, self: cfg.Voters.Index(cfg.Self), queued: map[string]int{}, worker: newWorker[AttestStats]()}
-	before, unopened := a.openJournal()
+	a := &Attester{cfg: cfg, worker: newWorker[AttestStats](), asking: map[uint64]chan<- uint64{}}
+	a.machine = views.New(views.Config{Log: oneView{cfg.Log, cfg.Base}, Question: uint64(time.Now().UnixNano()), Passive: true})
+	e := views.Epoch{Voters: cfg.Voters, Self: cfg.Voters.Index(cfg.Self), Opening: cfg.Base.Head}
 	var err error
-	a.engine, err = attest.New(attest.Config{View: cfg.View, Voters: cfg.Voters, Self: a.self, Base: cfg.Base, Log: cfg.Log, Restored: before})
-	if err != nil {
-		return nil, errors.Join(err, a.closeJournal())
+	if e.Self != pbft.Observer {
+		a.journal, err = OpenKeyJournal(cfg.Journals, cfg.Key, cfg.Insist)
 	}
-	a.asked = make([]uint64, cfg.Voters.N())
-	a.number = uint64(time.Now().UnixNano()) // above those of earlier runs, whose answers may still come
+	if a.journal != nil && cfg.Muted && !a.journal.State().Muted {
+		err = a.journal.Store(views.Journal{Muted: true})
+	}
+	if a.journal != nil {
+		e.Sign, e.Journal = a.journal.Sign, a.journal.State()
+	}
+	e.Journal.Start = &views.Start{View: cfg.View, Base: views.Claim{Head: cfg.Base.Head}} // the caller vouches for it
+	a.machine.Enter(e)
 	go func() {
-		if unopened != nil && !a.exhausted(unopened) {
-			a.log.Error("this node attests nothing until the voters change: its key for that is not usable", "err", unopened)
-		}
+		a.fail(err)
 		a.run()
 	}()
 	return a, nil
 }
 
-// openJournal returns what a voter's key has signed. If it errs, the voter is an observer.
-func (a *Attester) openJournal() (before attest.Restored, err error) {
-	if a.self == pbft.Observer {
-		return before, nil
+// fail tells why nothing more is signed, and reports whether there is an error.
+func (a *Attester) fail(err error) bool {
+	if err != nil && a.cfg.OnExhausted != nil && Transient(err) {
+		a.cfg.OnExhausted(err)
+	} else if err != nil {
+		a.cfg.Logger.Error("this node signs nothing more: the journal of its attestation key is not usable", "err", err)
 	}
-	if a.journal, before, err = openAttestJournal(a.cfg.Journals, a.cfg.Key, a.cfg.View); err != nil {
-		a.self = pbft.Observer
-		return attest.Restored{}, err
-	}
-	if a.cfg.Muted && !before.Muted {
-		before.Muted = true
-		a.fail("journal", a.journal.mute())
-	}
-	a.journal.insist = a.cfg.Insist
-	return before, nil
+	return err != nil
 }
 
-// exhausted hands an error to OnExhausted if it is for lack of space, memory or
-// descriptors, and reports whether it did.
-func (a *Attester) exhausted(err error) bool {
-	if err == nil || a.cfg.OnExhausted == nil {
-		return false
-	}
-	if !store.IsFull(err) && !errors.Is(err, syscall.ENOMEM) && !errors.Is(err, syscall.EMFILE) && !errors.Is(err, syscall.ENFILE) {
-		return false
-	}
-	a.cfg.OnExhausted(err)
-	return true
-}
-
-func (a *Attester) closeJournal() error {
-	if a.journal == nil {
-		return nil
-	}
-	return a.journal.close()
+// do has the attester's goroutine call f.
+func (a *Attester) do(f func()) {
+	a.mu.Lock()
+	a.calls = append(a.calls, f)
+	a.mu.Unlock()
+	a.poke()
 }
 
 // Applied takes the ends of the next entries of this node's log.
 func (a *Attester) Applied(ends ...attest.Entry) {
-	a.mu.Lock()
-	a.ends = append(a.ends, ends...)
-	a.mu.Unlock()
-	a.poke()
+	for _, end := range ends {
+		a.do(func() { a.machine.Applied(end) })
+	}
 }
 
 // Dump has this node sign its copy of the state at a head of the log, if it
 // votes. Signing one again is harmless: the signature is the same.
-func (a *Attester) Dump(head attest.Head, sum [32]byte) {
-	a.mu.Lock()
-	a.dumps = append(a.dumps, attest.Statement{View: a.cfg.View, Kind: attest.Dump, Head: head, State: sum})
-	a.mu.Unlock()
-	a.poke()
-}
-
-// maxWaiting is how many statements and messages of one peer wait at most: to
-// verify them takes some 50 ms, and the others' wait for that.
-const maxWaiting = attest.MaxStatements + 256
+func (a *Attester) Dump(head attest.Head, sum [32]byte) { a.do(func() { a.machine.Dump(head, sum) }) }
 
 // Deliver takes a message of a peer, whom the transport has authenticated. Those
 // who do not vote may ask only.
 func (a *Attester) Deliver(peer string, m attest.Message) {
-	voter, size := a.cfg.Voters.Index(peer), 1+len(m.Statements)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.closed || m.View != a.cfg.View || voter == pbft.Observer && (!m.Ask || size > 1) || a.queued[peer]+size > maxWaiting {
+	if a.closed || m.View != a.cfg.View || !a.inbox.Add(views.Letter{From: peer, Message: views.Message{Attest: &m}}) {
 		a.stats.Refused++
-		return
 	}
-	a.queued[peer] += size
-	a.inbox = append(a.inbox, parcel{voter, peer, m})
 	a.poke()
+}
+
+// Fresh asks the voters and returns the size of the log that is certified, as
+// enough of them know it: whatever was attested before the call is within it, and
+// no f voters can hide that. It errs with ctx's error.
+func (a *Attester) Fresh(ctx context.Context) (size uint64, err error) {
+	answer, question := make(chan uint64, 1), new(uint64)
+	a.do(func() {
+		*question = a.machine.Inquire()
+		a.asking[*question] = answer
+	})
+	select {
+	case size := <-answer:
+		return size, nil
+	case <-ctx.Done():
+		a.do(func() { delete(a.asking, *question) })
+		return 0, ctx.Err()
+	case <-a.done:
+		return 0, ErrClosed
+	}
 }
 
 // Close stops the attester and waits for it. What was signed is stored.
 func (a *Attester) Close() error {
-	if !a.end() {
+	if !a.end() || a.journal == nil {
 		return nil
 	}
-	return a.closeJournal()
+	return a.journal.Close()
 }
 
-// run is the attester's goroutine. The clock stands still while nothing waits.
 func (a *Attester) run() {
 	defer close(a.done)
 	clock := time.NewTicker(a.cfg.Tick)
 	defer clock.Stop()
-	a.pump()
-	for running := true; ; {
-		if idle := a.engine.Idle(); idle == running {
-			if running = !idle; running {
-				clock.Reset(a.cfg.Tick)
-			} else {
-				clock.Stop()
-			}
-		}
+	for {
+		a.pump()
 		select {
 		case <-a.stop:
 			return
 		case <-a.wake:
 			a.work()
 		case <-clock.C:
-			a.engine.Tick()
+			a.machine.Tick(a.cfg.Tick)
 		}
-		a.pump()
-		a.compare()
 	}
-}
-
-// compare notes since when this node lacks what others have certified. Under load
-// there is always something; what counts is how long it takes to come.
-func (a *Attester) compare() {
-	have, known := a.engine.Size(), a.engine.Known()
-	if have < a.lacked || known <= have && a.lacked == 0 {
-		return // it still lacks the same, or nothing as before
-	}
-	since := time.Now()
-	if a.lacked = known; known <= have {
-		a.lacked, since = 0, time.Time{}
-	}
-	a.count(func(s *AttestStats) { s.Lacks = since })
 }
 
 // work takes what has come in.
 func (a *Attester) work() {
 	a.mu.Lock()
-	ends, inbox, dumps, next := a.ends, a.inbox, a.dumps, a.next
-	a.ends, a.inbox, a.dumps, a.next = nil, nil, nil, nil
-	clear(a.queued)
+	calls, letters := a.calls, a.inbox.Take()
+	a.calls = nil
 	a.mu.Unlock()
-	for _, end := range ends {
-		a.engine.Applied(end)
+	for _, f := range calls {
+		f()
 	}
-	asking := map[int]uint64{} // voters and their last questions
-	for _, p := range inbox {
-		a.receive(p)
-		if p.message.Ask && p.voter != pbft.Observer {
-			asking[p.voter] = max(asking[p.voter], p.message.Question)
-		}
-	}
-	for voter, question := range asking { // one answer each, however often they ask
-		a.asked[voter] = question
-		a.engine.Asked(voter)
-	}
-	if next != nil {
-		a.inquire(next)
-	}
-	for _, s := range dumps {
-		if a.self != pbft.Observer {
-			signed := a.cfg.Voters.Sign(s, a.self, a.journal.key).Signed()
-			a.cfg.OnDump(signed)
-			a.send(attest.Everybody, attest.Message{View: s.View, Statements: []attest.Signed{signed}})
+	for _, l := range letters {
+		if err := a.machine.Step(l.From, l.Message); err != nil {
+			a.count(func(s *AttestStats) { s.Refused++ })
+		} else {
+			a.count(func(s *AttestStats) { s.Verified += uint64(len(l.Attest.Statements)) })
 		}
 	}
 }
 
-func (a *Attester) receive(p parcel) {
-	verified := make([]attest.Verified, 0, len(p.message.Statements))
-	for _, s := range p.message.Statements {
-		v, err := a.cfg.Voters.Verify(s)
-		if err != nil {
-			a.refuse(p.peer, err)
-			return
-		}
-		verified = append(verified, v)
-	}
-	a.count(func(s *AttestStats) { s.Verified += uint64(len(verified)) })
-	for _, v := range verified {
-		if v.Signed().Kind == attest.Dump {
-			a.cfg.OnDump(v.Signed())
-			continue
-		}
-		if err := a.engine.Step(v); err != nil && !repeated(err) {
-			a.refuse(p.peer, err)
-		}
-	}
-	if p.message.Told && p.voter != pbft.Observer {
-		a.engine.Told(p.voter)
-		a.answered(p)
-	}
-	if p.message.Ask && p.voter == pbft.Observer {
-		m := attest.Message{View: a.cfg.View, Question: p.message.Question, Told: true}
-		if c := a.engine.Attested(); c != nil {
-			m.Statements = c.Statements()
-		}
-		a.cfg.Send(p.peer, m.Encode())
-	}
-}
-
-func repeated(err error) bool {
-	r, ok := machine.IsRefusal(err)
-	return ok && r.Code == pbft.CodeDuplicate
-}
-
-func (a *Attester) refuse(peer string, err error) {
-	a.count(func(s *AttestStats) { s.Refused++ })
-	a.log.Debug("a statement about the log is refused", "from", peer, "err", err)
-}
-
-// pump does what the engine asks for.
+// pump does what the machine asks for. After a failed write it is not advanced, so it
+// signs nothing more.
 func (a *Attester) pump() {
-	for a.engine.HasReady() {
-		r := a.engine.Ready()
+	for a.machine.HasReady() {
+		r := a.machine.Ready()
 		for _, p := range r.Send {
-			a.send(p.To, p.Message)
+			a.cfg.Send(p.To, p.Message)
 		}
 		a.report(r)
-		if r.Muted {
-			a.log.Error("this node attests nothing until the voters change: its key has signed what its journal lacks, so a copy of it runs or an old one was put back")
-			if a.cfg.OnMuted != nil {
-				a.cfg.OnMuted()
-			}
-			a.fail("journal", a.journal.mute())
+		if j := r.Journal; j != nil && !a.fail(a.journal.Store(*j)) {
+			a.count(func(s *AttestStats) { s.Signed += uint64(len(j.Records())) })
+			a.machine.Advance()
 		}
-		if len(r.Sign) > 0 && !a.sign(r) {
-			return
+		if r.Begin != nil {
+			a.machine.Begun(r.Begin.View)
 		}
+	}
+	known, have := a.machine.Known()
+	if have >= a.lacked && known > have {
+		a.lacked = known
+		a.count(func(s *AttestStats) { s.Lacks = time.Now() })
+	} else if have >= a.lacked {
+		a.count(func(s *AttestStats) { s.Lacks = time.Time{} })
 	}
 }
 
-// report hands on what others need to know.
-func (a *Attester) report(r attest.Ready) {
+// report calls the callbacks.
+func (a *Attester) report(r views.Ready) {
 	for _, s := range r.Diverged {
-		a.log.Error("a voter has signed another log than this node's", "voter", a.cfg.Voters.Node(s.Voter), "its", s.Head, "epoch", s.View.Epoch)
-		if a.cfg.OnDiverged != nil {
-			a.cfg.OnDiverged(a.cfg.Voters.Node(s.Voter))
-		}
+		call(a.cfg.OnDiverged, a.cfg.Voters.Node(s.Voter))
 	}
 	for _, g := range r.Guilt {
-		a.log.Error("a voter has signed two logs: it is proven guilty", "voter", a.cfg.Voters.Node(g.Smaller.Voter), "epoch", g.Smaller.View.Epoch)
-		if a.cfg.OnGuilt != nil {
-			a.cfg.OnGuilt(g)
+		call(a.cfg.OnGuilt, g)
+	}
+	for _, s := range r.Dumps {
+		call(a.cfg.OnDump, s)
+	}
+	if r.Contradicted != nil {
+		call(a.cfg.OnContradicted, r.Contradicted)
+		a.cfg.OnContradicted = nil // it is called once
+	}
+	if r.Attested != nil {
+		call(a.cfg.OnAttested, r.Attested)
+	}
+	if r.Journal != nil && r.Journal.Muted && a.cfg.OnMuted != nil {
+		a.cfg.OnMuted()
+	}
+	for question, answer := range a.asking {
+		if r.Fresh != nil && question <= r.Fresh.Question {
+			answer <- r.Fresh.Size
+			delete(a.asking, question)
 		}
 	}
-	if r.Contradicted != nil && a.cfg.OnContradicted != nil {
-		a.cfg.OnContradicted(r.Contradicted)
-	}
-	if r.Attested != nil && a.cfg.OnAttested != nil {
-		a.cfg.OnAttested(r.Attested)
-	}
 }
 
-// sign signs, stores, and only then sends. After a failed write what reached the
-// disk is unknown: the engine is not told, so it signs nothing more.
-func (a *Attester) sign(r attest.Ready) bool {
-	verified, signed := make([]attest.Verified, len(r.Sign)), make([]attest.Signed, len(r.Sign))
-	for i, s := range r.Sign {
-		verified[i] = a.cfg.Voters.Sign(s, a.self, a.journal.key)
-		signed[i] = verified[i].Signed()
-	}
-	err := a.journal.store(signed, r.Proof)
-	if a.exhausted(err) || a.fail("journal", err) || a.fail("engine", a.engine.Advance(verified...)) {
-		return false
-	}
-	a.count(func(s *AttestStats) { s.Signed += uint64(len(signed)) })
-	a.send(attest.Everybody, attest.Message{View: a.cfg.View, Statements: signed})
-	return true
-}
-
-// fail logs an error with the part that it comes from, and reports whether there is one.
-func (a *Attester) fail(part string, err error) bool {
-	if err != nil {
-		a.log.Error("this node attests nothing until it starts again", "err", fmt.Errorf("%s: %w", part, err))
-	}
-	return err != nil
-}
-
-func (a *Attester) send(to int, m attest.Message) {
-	if m.Told {
-		m.Question = a.asked[to]
-	}
-	text := m.Encode()
-	for voter := range a.cfg.Voters.N() {
-		if voter != a.self && (to == voter || to == attest.Everybody) {
-			a.cfg.Send(a.cfg.Voters.Node(voter), slices.Clip(text))
-		}
+func call[T any](f func(T), v T) {
+	if f != nil {
+		f(v)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -20,6 +20,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -252,51 +253,35 @@ func TestAJournalKeepsWhatCounts(t *testing.T) {
 	said := func(kind attest.Kind, size uint64) attest.Signed {
 		return attest.Signed{Statement: attest.Statement{View: view, Kind: kind, Head: attest.Head{Size: size, Root: pbft.Digest{byte(size)}}}, Voter: 1}
 	}
-	proof := []attest.Signed{said(attest.Seen, 7), said(attest.Seen, 7)}
-	j, _, err := openAttestJournal(dir, key.X(), view)
+	proof := &attest.Certificate{Statement: said(attest.Seen, 7).Statement, Votes: []attest.Vote{{Voter: 0}, {Voter: 1}}}
+	later := attest.View{Epoch: 2, Generation: 1}
+	claim := views.ClaimOf(proof, attest.Head{})
+	want := views.Journal{Muted: true, Report: &views.Report{View: later, Highest: claim, Certificate: proof},
+		Start: &views.Start{View: later, Base: claim, Certificate: proof, Reports: []views.Report{{View: later, Highest: claim}}}}
+	j, err := OpenKeyJournal(dir, key.X(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for size := uint64(1); size < 9; size++ {
-		if err := j.store([]attest.Signed{said(attest.Final, size), said(attest.Seen, size)}, proof); err != nil {
-			t.Fatal(err)
-		}
+	err = j.Store(want)
+	for size := uint64(1); size < 9 && err == nil; size++ {
+		want.Seen, want.Final, want.Proof = new(said(attest.Seen, size)), new(said(attest.Final, size)), proof
+		err = j.Store(views.Journal{Seen: want.Seen, Final: want.Final, Proof: proof})
 		if size == 5 {
 			j.used = compactFrom
 		}
 	}
-	check := func(muted bool) {
-		t.Helper()
-		again, r, err := openAttestJournal(dir, key.X(), view)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer again.close()
-		if r.Seen == nil || *r.Seen != said(attest.Seen, 8) || r.Final == nil || *r.Final != said(attest.Final, 8) || !slices.Equal(r.Proof, proof) || r.Muted != muted {
-			t.Errorf("%+v", r)
-		}
-		if !again.key.Public().(ed25519.PublicKey).Equal(key.Bytes()) {
-			t.Error("another key")
-		}
-	}
-	if err := j.close(); err != nil {
+	if err := errors.Join(err, j.Close()); err != nil {
 		t.Fatal(err)
 	}
-	check(false)
-	if j, _, err = openAttestJournal(dir, key.X(), view); err != nil {
+	if j, err = OpenKeyJournal(dir, key.X(), nil); err != nil {
 		t.Fatal(err)
 	}
-	if err := j.mute(); err != nil {
-		t.Fatal(err)
+	defer j.Close()
+	if got := j.State(); !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, want %+v", got, want)
 	}
-	if err := j.close(); err != nil {
-		t.Fatal(err)
-	}
-	check(true)
-	if j, r, err := openAttestJournal(dir, key.X(), attest.View{Epoch: 3}); err != nil || r.Seen != nil || r.Final != nil {
-		t.Errorf("in another view: %+v, %v", r, err)
-	} else if err := j.close(); err != nil {
-		t.Error(err)
+	if signature := j.Sign(nil); !ed25519.Verify(key.Bytes(), nil, signature[:]) {
+		t.Error("another key")
 	}
 }
 
@@ -318,32 +303,9 @@ func TestAJournalWithAnotherKeyIsCorrupt(t *testing.T) {
 		if err := errors.Join(j.append([]item{{itemSeed, seed}}), j.close()); err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := openAttestJournal(dir, key.X(), attest.View{Epoch: 1}); !errors.Is(err, ErrJournalCorrupt) {
+		if _, err := OpenKeyJournal(dir, key.X(), nil); !errors.Is(err, ErrJournalCorrupt) {
 			t.Errorf("%s: %v", name, err)
 		}
-	}
-}
-
-func TestWhyNothingMoreIsAttestedIsNamedRightly(t *testing.T) {
-	c := newAttesters(t, 4)
-	a := c.start(0)
-	c.stop(0) // the test drives it
-	var told strings.Builder
-	a.log = slog.New(slog.NewTextHandler(&told, nil))
-	var err error
-	if a.journal, _, err = openAttestJournal(c.dirs[0], c.keys[0], a.cfg.View); err != nil {
-		t.Fatal(err)
-	}
-	never := attest.Ready{Sign: []attest.Statement{{View: a.cfg.View, Kind: attest.Seen, Head: c.head()}}}
-	if a.sign(never) || !strings.Contains(told.String(), `err="engine: `) {
-		t.Errorf("a statement that the engine did not ask for: %s", &told)
-	}
-	told.Reset()
-	if err := a.journal.close(); err != nil {
-		t.Fatal(err)
-	}
-	if a.sign(never) || !strings.Contains(told.String(), `err="journal: `) {
-		t.Errorf("a journal that is closed: %s", &told)
 	}
 }
 
@@ -360,72 +322,15 @@ func TestTheNameOfAKeyIsThatOfItsJournal(t *testing.T) {
 	if err := os.Rename(keyPath(dir, a.X()), keyPath(dir, b.Public().X())); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := openAttestJournal(dir, b.Public().X(), attest.View{}); err == nil || !strings.Contains(err.Error(), ErrJournalCorrupt.Error()) {
+	if _, err := OpenKeyJournal(dir, b.Public().X(), nil); err == nil || !strings.Contains(err.Error(), ErrJournalCorrupt.Error()) {
 		t.Errorf("another key's journal is taken: %v", err)
-	}
-}
-
-func TestWhatOnePeerSendsWaitsInBounds(t *testing.T) {
-	c := newAttesters(t, 4)
-	view := attest.View{Epoch: 1}
-	much := attest.Message{View: view, Ask: true, Statements: make([]attest.Signed, attest.MaxStatements)}
-	for peer, want := range map[string]int{c.voters.Node(1): maxWaiting, "an observer": 0} {
-		a := &Attester{cfg: AttesterConfig{Voters: c.voters, View: view}, queued: map[string]int{}, worker: newWorker[AttestStats]()}
-		for range 300 {
-			a.Deliver(peer, much)
-		}
-		a.Deliver(peer, attest.Message{View: attest.View{Epoch: 1, Generation: 7}, Ask: true})
-		waiting := 0
-		for _, p := range a.inbox {
-			waiting += 1 + len(p.message.Statements)
-			if p.message.View != view {
-				t.Errorf("a message of %s waits", p.message.View)
-			}
-		}
-		if waiting > want || want > 0 && waiting == 0 {
-			t.Errorf("%s has %d waiting", peer, waiting)
-		}
-		if a.Deliver(c.voters.Node(2), attest.Message{View: view, Ask: true}); len(a.inbox) == 0 || a.inbox[len(a.inbox)-1].peer != c.voters.Node(2) {
-			t.Error("another voter is shut out")
-		}
-	}
-}
-
-func TestAVoterThatAsksOftenIsAnsweredOnce(t *testing.T) {
-	c := newAttesters(t, 4)
-	root, _ := c.log.Root(1)
-	var answers []attest.Message
-	a, err := NewAttester(AttesterConfig{Self: "an observer", View: attest.View{Epoch: 1}, Voters: c.voters, Base: attest.Entry{Head: attest.Head{Size: 1, Root: root}}, Log: c.log,
-		Send: func(_ string, message []byte) {
-			if m, err := attest.Decode(message); err != nil {
-				t.Error(err)
-			} else if m.Told {
-				answers = append(answers, m)
-			}
-		}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := a.Close(); err != nil { // the test drives it
-		t.Fatal(err)
-	}
-	for i := range uint64(200) {
-		a.inbox = append(a.inbox, parcel{1, c.voters.Node(1), attest.Message{View: attest.View{Epoch: 1}, Ask: true, Question: i}})
-	}
-	a.inbox = append(a.inbox, parcel{1, c.voters.Node(1), attest.Message{View: attest.View{Epoch: 1}, Ask: true}}) // a repetition, which asks no question
-	a.work()
-	a.pump()
-	if len(answers) != 1 || answers[0].Question != 199 {
-		t.Errorf("%d answers: %+v", len(answers), answers)
 	}
 }
 
 func TestOnlyALackOfResourcesIsWorthAnotherAttempt(t *testing.T) {
 	for cause, want := range map[error]bool{syscall.ENOSPC: true, syscall.ENOMEM: true, syscall.EMFILE: true, syscall.ENFILE: true, syscall.EIO: false, ErrJournalCorrupt: false} {
-		told := false
-		a := &Attester{cfg: AttesterConfig{OnExhausted: func(error) { told = true }}}
-		if got := a.exhausted(fmt.Errorf("journal: %w", cause)); got != want || told != want {
-			t.Errorf("%v: %v, told %v", cause, got, told)
+		if got := Transient(fmt.Errorf("journal: %w", cause)); got != want {
+			t.Errorf("%v: %v", cause, got)
 		}
 	}
 }

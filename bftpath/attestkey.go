@@ -8,10 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 
-	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/views"
+	"github.com/deliberd/deliberd/pbft"
+	"github.com/deliberd/deliberd/store"
 )
 
 // An attestation key lives in its journal and nowhere else: who loses what the
@@ -66,99 +69,93 @@ func EraseAttestKey(dir, x string) error {
 	return errors.Join(disk.Remove(path+unfinished), disk.Remove(path+".lock"), disk.Remove(path), disk.SyncDir(dir))
 }
 
-// attestJournal is what one attestation key has signed in a view.
-type attestJournal struct {
-	*journal
-	key  ed25519.PrivateKey
-	last [2]item // what has to stay when the file is written afresh: the last seen and the last final
-	used int64
+// KeyJournal is an attestation key with what it has signed. It is locked against other
+// processes while it is open, and is not safe for concurrent use.
+type KeyJournal struct {
+	file  *journal
+	key   ed25519.PrivateKey
+	state views.Journal // what has to stay when the file is written afresh
+	used  int64
 }
 
-// openAttestJournal opens the journal of the key with this x, and returns what
-// the key has signed in a view.
-func openAttestJournal(dir, x string, view attest.View) (*attestJournal, attest.Restored, error) {
+// OpenKeyJournal opens the journal of the key with this x. insist, if not nil, repeats a
+// write until the disk has room. It errs with [ErrNoJournal], [ErrJournalInUse] or
+// [ErrJournalCorrupt].
+func OpenKeyJournal(dir, x string, insist func(write func() error) error) (*KeyJournal, error) {
 	pub, err := sign.ParseX(x)
 	if err != nil {
-		return nil, attest.Restored{}, err
+		return nil, err
 	}
 	file, items, err := openJournal(keyPath(dir, x), [32]byte(pub.Bytes()), false)
 	if err != nil {
-		return nil, attest.Restored{}, err
+		return nil, err
 	}
-	j := &attestJournal{journal: file}
-	before, err := j.recall(items, view)
+	j := &KeyJournal{file: file, used: sizeOf(items)}
+	err = j.recall(items)
 	if err == nil && (j.key == nil || [32]byte(j.key.Public().(ed25519.PublicKey)) != [32]byte(pub.Bytes())) {
 		err = errors.New("it holds no key, or another's")
 	}
 	if err != nil {
-		return nil, before, errors.Join(fmt.Errorf("%w: %s: %w", ErrJournalCorrupt, file.path, err), file.close())
+		return nil, errors.Join(fmt.Errorf("%w: %s: %w", ErrJournalCorrupt, file.path, err), file.close())
 	}
-	return j, before, nil
+	file.insist = insist
+	return j, nil
 }
 
-func (j *attestJournal) recall(items []item, view attest.View) (r attest.Restored, err error) {
+func (j *KeyJournal) recall(items []item) error {
 	for _, it := range items {
 		switch it.kind {
 		case itemSeed:
 			if len(it.data) != ed25519.SeedSize {
-				return r, errors.New("its key is damaged")
+				return errors.New("its key is damaged")
 			}
 			j.key = ed25519.NewKeyFromSeed(it.data)
 		case itemMuted:
-			r.Muted = true
+			j.state.Muted = true
 		case itemStatements:
-			m, err := attest.Decode(it.data)
-			if err != nil || len(m.Statements) == 0 {
-				return r, fmt.Errorf("a record is damaged: %w", err)
-			}
-			if m.View == view {
-				j.recallStatement(&r, m.Statements, it)
+			if err := j.state.Add(it.data); err != nil {
+				return fmt.Errorf("a record is damaged: %w", err)
 			}
 		}
 	}
-	return r, nil
+	return nil
 }
 
-// recallStatement takes a statement of this key, first, with what it rests on.
-func (j *attestJournal) recallStatement(r *attest.Restored, s []attest.Signed, it item) {
-	if s[0].Kind == attest.Final {
-		r.Final, r.Proof, j.last[1] = &s[0], s[1:], clone(it)
-	} else {
-		r.Seen, j.last[0] = &s[0], clone(it)
-	}
+// State is the last statement of each kind that the journal holds.
+func (j *KeyJournal) State() views.Journal { return j.state }
+
+// Sign signs with the key. The caller stores a statement before anybody else sees it.
+func (j *KeyJournal) Sign(message []byte) pbft.Signature {
+	return pbft.Signature(ed25519.Sign(j.key, message))
 }
 
-func clone(it item) item { return item{it.kind, append([]byte(nil), it.data...)} }
-
-// store makes signed statements durable, a final together with its proof.
-func (j *attestJournal) store(signed []attest.Signed, proof []attest.Signed) error {
-	items := make([]item, len(signed))
-	for i, s := range signed {
-		m, at := attest.Message{View: s.View, Statements: []attest.Signed{s}}, 0
-		if s.Kind == attest.Final {
-			m.Statements, at = append(m.Statements, proof...), 1
-		}
-		items[i] = item{itemStatements, m.Encode()}
-		j.last[at] = items[i]
+// Store makes statements durable, all or none. After an error the journal must be closed.
+func (j *KeyJournal) Store(later views.Journal) error {
+	j.state.Merge(later)
+	items := itemsOf(later)
+	if j.used += sizeOf(items); j.used <= compactFrom {
+		return j.file.append(items)
 	}
-	if j.used += sizeOf(items); j.used > compactFrom {
-		return j.compact(nil)
-	}
-	return j.append(items)
-}
-
-// mute notes that the key must sign nothing more.
-func (j *attestJournal) mute() error { return j.append([]item{{itemMuted, nil}}) }
-
-// compact writes the file afresh with what still counts. Of earlier views
-// nothing does: whoever shows a statement of one proves nothing by it.
-func (j *attestJournal) compact(more []item) error {
-	items := append([]item{{itemSeed, j.key.Seed()}}, more...)
-	for _, it := range j.last {
-		if it.data != nil {
-			items = append(items, it)
-		}
-	}
+	items = append([]item{{itemSeed, j.key.Seed()}}, itemsOf(j.state)...)
 	j.used = sizeOf(items)
-	return j.rewrite(items)
+	return j.file.rewrite(items)
 }
+
+func itemsOf(state views.Journal) (items []item) {
+	for _, record := range state.Records() {
+		items = append(items, item{itemStatements, record})
+	}
+	if state.Muted {
+		items = append(items, item{itemMuted, nil})
+	}
+	return items
+}
+
+// Transient reports whether an error of a journal is for lack of space, memory or
+// descriptors, so that opening it again later may succeed.
+func Transient(err error) bool {
+	return store.IsFull(err) || errors.Is(err, syscall.ENOMEM) || errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE)
+}
+
+// Close releases the journal.
+func (j *KeyJournal) Close() error { return j.file.close() }

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/internal/disk/disktest"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -40,18 +41,18 @@ func (k *keyLife) live(log *leaves, mute bool) error {
 	}
 	k.public, k.known = public, true
 	for range 2 {
-		j, before, err := openAttestJournal(k.dir, public.X(), attest.View{Epoch: 1})
+		j, err := OpenKeyJournal(k.dir, public.X(), nil)
 		if err != nil {
 			return err
 		}
-		if !before.Muted {
+		if !j.State().Muted {
 			err = k.sign(j, log)
 		}
 		if err == nil && mute {
-			err = j.mute()
+			err = j.Store(views.Journal{Muted: true})
 			k.muted = err == nil
 		}
-		if err = errors.Join(err, j.close()); err != nil {
+		if err = errors.Join(err, j.Close()); err != nil {
 			return err
 		}
 	}
@@ -61,7 +62,7 @@ func (k *keyLife) live(log *leaves, mute bool) error {
 	return err
 }
 
-func (k *keyLife) sign(j *attestJournal, log *leaves) error {
+func (k *keyLife) sign(j *KeyJournal, log *leaves) error {
 	for i := range 2 {
 		if i == 1 {
 			j.used = compactFrom
@@ -70,7 +71,10 @@ func (k *keyLife) sign(j *attestJournal, log *leaves) error {
 		for at, kind := range []attest.Kind{attest.Seen, attest.Final} {
 			k.trying[at] = attest.Signed{Statement: attest.Statement{View: attest.View{Epoch: 1}, Kind: kind, Head: end.Head}}
 		}
-		if err := j.store(k.trying[:], []attest.Signed{k.trying[0]}); err != nil {
+		seen, final := k.trying[0], k.trying[1]
+		proof := &attest.Certificate{Statement: seen.Statement, Votes: []attest.Vote{{}}}
+		report := &views.Report{View: attest.View{Epoch: 1, Generation: end.Seq}, Highest: views.ClaimOf(proof, attest.Head{}), Certificate: proof}
+		if err := j.Store(views.Journal{Seen: &seen, Final: &final, Proof: proof, Report: report}); err != nil {
 			return err
 		}
 		k.stored = k.trying
@@ -122,11 +126,12 @@ func (k *keyLife) check(t *testing.T, log *leaves, unneeded bool) {
 		return
 	}
 	if !k.erased && !unneeded {
-		j, before, err := openAttestJournal(k.dir, k.public.X(), attest.View{Epoch: 1})
+		j, err := OpenKeyJournal(k.dir, k.public.X(), nil)
 		if err == nil {
+			before := j.State()
 			k.compare(t, before)
-			k.signNoOtherLog(t, before, log)
-			err = j.close()
+			k.signNoOtherLog(t, attest.Restored{Seen: before.Seen, Final: before.Final, Muted: before.Muted}, log)
+			err = j.Close()
 		}
 		if err != nil && !k.ending {
 			t.Errorf("the key is lost: %v", err)
@@ -151,7 +156,7 @@ func (k *keyLife) check(t *testing.T, log *leaves, unneeded bool) {
 }
 
 // compare checks that the journal knows all that may have been sent.
-func (k *keyLife) compare(t *testing.T, before attest.Restored) {
+func (k *keyLife) compare(t *testing.T, before views.Journal) {
 	for at, found := range []*attest.Signed{before.Seen, before.Final} {
 		var last attest.Signed
 		if found != nil {
@@ -161,8 +166,11 @@ func (k *keyLife) compare(t *testing.T, before attest.Restored) {
 			t.Errorf("signed and stored was %+v, the journal knows %+v", k.stored[at], last)
 		}
 	}
-	if before.Final != nil && len(before.Proof) == 0 {
+	if before.Final != nil && before.Proof == nil {
 		t.Error("a final has lost what it rests on")
+	}
+	if sent := k.stored[0].Head.Size; sent > 0 && (before.Report == nil || before.Report.Certificate.Head.Size < sent) {
+		t.Errorf("a promise is lost: %+v", before.Report)
 	}
 	if k.muted && !before.Muted {
 		t.Error("a key that signs nothing more may sign again")

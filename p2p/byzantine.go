@@ -8,23 +8,31 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 )
 
-func init() { intercept = func(s network.Stream) network.Stream { return cuttable{s} } }
+func init() {
+	intercept = func(s network.Stream) network.Stream { return cuttable{s, s.Conn().LocalPeer().String()} }
+}
 
-// cutProtocols holds, by protocol.ID, what to call when data is dropped.
+// cutProtocols holds, by cutKey, what to call when data is dropped.
 var cutProtocols sync.Map
 
-// CutProtocol lets nothing of one protocol in or out of this process until the result
+type cutKey struct{ host, proto string }
+
+// CutProtocol lets nothing of one protocol in or out of this host until the result
 // is called. No firewall can do that, since one connection carries all protocols.
-func CutProtocol(proto string, dropped func()) (restore func()) {
-	cutProtocols.Store(wireID(proto), dropped)
-	return func() { cutProtocols.Delete(wireID(proto)) }
+func (h *Host) CutProtocol(proto string, dropped func()) (restore func()) {
+	key := cutKey{h.ID(), string(wireID(proto))}
+	cutProtocols.Store(key, dropped)
+	return func() { cutProtocols.Delete(key) }
 }
 
 // cuttable is a stream that is reset when data would pass while its protocol is cut.
-type cuttable struct{ network.Stream }
+type cuttable struct {
+	network.Stream
+	host string
+}
 
 func (s cuttable) cut() bool {
-	dropped, cut := cutProtocols.Load(s.Protocol())
+	dropped, cut := cutProtocols.Load(cutKey{s.host, string(s.Protocol())})
 	if cut {
 		dropped.(func())()
 		_ = s.Reset()

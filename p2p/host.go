@@ -1,12 +1,14 @@
 package p2p
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	libp2p "github.com/libp2p/go-libp2p"
@@ -14,13 +16,14 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/peerstore"
 	"github.com/libp2p/go-libp2p/p2p/muxer/yamux"
 	"github.com/libp2p/go-libp2p/p2p/net/connmgr"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	"github.com/multiformats/go-multiaddr"
+	madns "github.com/multiformats/go-multiaddr-dns"
+	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/machine"
 )
@@ -29,6 +32,7 @@ import (
 const (
 	CodeWrongGenesis    = "wrong_genesis"    // the peer belongs to another cluster
 	CodeWrongGeneration = "wrong_generation" // the peer is before or after a reset this node is not
+	CodeWrongBuild      = "wrong_build"      // the peer runs a release with another wire version
 	CodeNotAdmitted     = "not_admitted"     // the peer may not talk to this node
 	CodeUnreachable     = "unreachable"      // no connection or stream to the peer
 	CodeQueueFull       = "queue_full"       // frames to the peer pile up
@@ -71,18 +75,26 @@ type Config struct {
 	DialTimeout time.Duration
 	// CallTimeout bounds a Call whose context has no earlier deadline; 0: 10 s.
 	CallTimeout time.Duration
+
+	resolver network.MultiaddrDNSResolver // for tests; nil: the system's
 }
 
 // Host is one node's end of the network. Its methods are safe for concurrent use.
 type Host struct {
-	cfg     Config
-	genesis [32]byte
-	process uint64 // names this run: see copies.go
-	log     *slog.Logger
-	h       host.Host
-	ctx     context.Context
-	stop    context.CancelFunc
-	wg      sync.WaitGroup // handlers and queues
+	cfg      Config
+	genesis  [32]byte
+	process  uint64 // names this run: see copies.go
+	log      *slog.Logger
+	h        host.Host
+	ctx      context.Context
+	stop     context.CancelFunc
+	wg       sync.WaitGroup // handlers and queues
+	mixed    rate.Sometimes // logs a peer of another release
+	metOther atomic.Int64   // when the last one was refused, in Unix milliseconds
+
+	resolver network.MultiaddrDNSResolver
+	named    map[string]string // the names that were given to listen on, by what they resolved to
+	book     book
 
 	mu        sync.Mutex
 	closed    bool
@@ -117,8 +129,12 @@ func New(cfg Config) (*Host, error) {
 	}
 	cfg.DialTimeout = orElse(cfg.DialTimeout, 3*time.Second)
 	cfg.CallTimeout = orElse(cfg.CallTimeout, 10*time.Second)
-	h := &Host{cfg: cfg, genesis: genesis, process: newProcess(), log: cfg.Logger.With("part", "p2p"),
+	h := &Host{mixed: rate.Sometimes{Interval: time.Minute}, cfg: cfg, genesis: genesis, process: newProcess(), log: cfg.Logger.With("part", "p2p"),
 		cut: map[peer.ID]bool{}, idle: map[route][]*Stream{}, queues: map[route]*queue{}, heard: map[peer.ID]time.Time{}, processes: map[peer.ID]*processes{}}
+	h.book = book{told: map[peer.ID][]multiaddr.Multiaddr{}, records: map[peer.ID]signedRecord{}, found: map[string]sighting{}}
+	if h.resolver = cfg.resolver; h.resolver == nil {
+		h.resolver = swarm.ResolverFromMaDNS{Resolver: madns.DefaultResolver}
+	}
 	h.ctx, h.stop = context.WithCancel(context.Background())
 	if h.h, err = h.listen(); err != nil {
 		h.stop()
@@ -169,36 +185,56 @@ func (h *Host) listen() (host.Host, error) {
 		libp2p.ConnectionGater(gater{h}),
 		libp2p.ConnectionManager(conns),
 		libp2p.ResourceManager(limits),
+		libp2p.MultiaddrResolver(h.resolver),
 		libp2p.SwarmOpts(swarm.WithDialTimeout(h.cfg.DialTimeout), swarm.WithDialTimeoutLocal(h.cfg.DialTimeout)),
 		libp2p.DisableRelay(), libp2p.DisableMetrics(), libp2p.Ping(false), libp2p.DisableIdentifyAddressDiscovery(),
+		libp2p.IPv6BlackHoleSuccessCounter(nil), // it counts for the whole host, so one dead peer would stop dials to all
 		libp2p.UserAgent("deliberd"),
 		libp2p.NoListenAddrs,
 	)
 	if err != nil {
 		return nil, errors.Join(err, conns.Close(), limits.Close())
 	}
-	if len(addrs) > 0 { // not by an option: libp2p.New leaves goroutines behind when it cannot listen
-		if err := made.Network().Listen(addrs...); err != nil {
-			return nil, errors.Join(listenError(h.cfg.Listen, err), made.Close())
-		}
+	// Not by an option: libp2p.New leaves goroutines behind when it cannot listen.
+	if h.named, err = listenOn(made.Network(), addrs); err != nil {
+		return nil, errors.Join(listenError(h.cfg.Listen, err), made.Close())
 	}
 	return made, nil
+}
+
+// listenOn fails only if it can listen on none of the addresses. named has those that were given
+// as names, with their actual ports, by what they resolved to.
+func listenOn(n network.Network, addrs []multiaddr.Multiaddr) (named map[string]string, err error) {
+	named = map[string]string{}
+	for _, a := range addrs {
+		before := n.ListenAddresses()
+		err = errors.Join(err, n.Listen(a))
+		for _, bound := range n.ListenAddresses() {
+			if madns.Matches(a) && !multiaddr.Contains(before, bound) {
+				named[bound.String()] = a[0].String() + bound[len(bound)-1].String()
+			}
+		}
+	}
+	if len(n.ListenAddresses()) > 0 {
+		return named, nil
+	}
+	return nil, err
 }
 
 // ID is this host's peer id.
 func (h *Host) ID() string { return h.h.ID().String() }
 
-// Addrs are the multiaddrs this host listens on, without its peer id.
+// Addrs are the multiaddrs this host listens on, without its peer id. A name stays a name.
 func (h *Host) Addrs() []string {
 	var out []string
 	for _, a := range h.h.Addrs() {
-		out = append(out, a.String())
+		out = append(out, cmp.Or(h.named[a.String()], a.String()))
 	}
 	return out
 }
 
-// SetAddrs replaces what the address book says about a peer. Addresses are
-// multiaddrs; a /p2p suffix naming the peer is accepted.
+// SetAddrs replaces the addresses that it was given for a peer; those that [Host.Discover]
+// has found stay. Addresses are multiaddrs; a /p2p suffix naming the peer is accepted.
 func (h *Host) SetAddrs(id string, addrs []string) error {
 	p, err := parsePeer(id)
 	if err != nil {
@@ -218,10 +254,10 @@ func (h *Host) SetAddrs(id string, addrs []string) error {
 			out = append(out, bare)
 		}
 	}
-	book := h.h.Peerstore()
-	book.ClearAddrs(p)
-	book.AddAddrs(p, out, peerstore.PermanentAddrTTL)
-	h.forgive(p)
+	h.book.mu.Lock()
+	defer h.book.mu.Unlock()
+	h.book.told[p] = out
+	h.publish(p)
 	return nil
 }
 

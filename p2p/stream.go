@@ -45,6 +45,13 @@ const (
 	frameErr byte = 1 // JSON of a machine.Refusal; the stream ends
 )
 
+// wireVersion stands in the top byte of the hello's generation, where e12b547 has 0. That
+// release numbers entries by Raft's index, so the two cannot share a cluster.
+const (
+	wireVersion = 1
+	wireShift   = 56
+)
+
 // helloSize is genesis, generation, and the number of the process.
 const helloSize = 32 + 8 + 8
 
@@ -192,7 +199,7 @@ func (s *Stream) Reset() { s.once.Do(func() { _ = s.s.Reset() }) }
 func (s *Stream) writeHello() error {
 	hello := make([]byte, 0, helloSize)
 	hello = append(hello, s.h.genesis[:]...)
-	hello = binary.BigEndian.AppendUint64(hello, s.h.cfg.Generation())
+	hello = binary.BigEndian.AppendUint64(hello, wireVersion<<wireShift|s.h.cfg.Generation())
 	hello = binary.BigEndian.AppendUint64(hello, s.h.process)
 	return s.write(frameOK, hello)
 }
@@ -207,7 +214,10 @@ func (s *Stream) readHello() error {
 	if len(hello) != helloSize || string(hello[:32]) != string(s.h.genesis[:]) {
 		return machine.Refuse(CodeWrongGenesis, "check the genesis file and the addresses", "peer %s belongs to another cluster", s.peer)
 	}
-	s.generation = binary.BigEndian.Uint64(hello[32:40])
+	if version := hello[32]; version != wireVersion {
+		return s.h.otherBuild(s.peer, version)
+	}
+	s.generation = binary.BigEndian.Uint64(hello[32:40]) & (1<<wireShift - 1)
 	if own := s.h.cfg.Generation(); sameGeneration[s.protocol()] && s.generation != own {
 		return machine.Refuse(CodeWrongGeneration, "fetch the state of the newer generation", "peer %s is in generation %d, this node in %d", s.peer, s.generation, own).
 			With("generation", own)
@@ -216,6 +226,19 @@ func (s *Stream) readHello() error {
 	s.process = binary.BigEndian.Uint64(hello[40:])
 	s.h.hear(s.id, s.process)
 	return nil
+}
+
+// otherBuild refuses a peer with another wire version, and logs that once a minute.
+func (h *Host) otherBuild(peer string, version byte) error {
+	const fix = "stop all nodes, install the same release on each, and start them again (docs/upgrading.md)"
+	h.metOther.Store(time.Now().UnixMilli())
+	h.mixed.Do(func() { h.log.Error("a peer runs an incompatible release: "+fix, "peer", peer) })
+	return machine.Refuse(CodeWrongBuild, fix, "node %s has wire version %d and node %s has %d: %s", peer, version, h.ID(), wireVersion, fix)
+}
+
+// MetOtherBuild reports whether a peer was refused with [CodeWrongBuild] in the last minute.
+func (h *Host) MetOtherBuild() bool {
+	return time.Since(time.UnixMilli(h.metOther.Load())) < time.Minute
 }
 
 func (s *Stream) protocol() string {

@@ -25,6 +25,8 @@ const (
 	CodeStateBehind = "state_behind"   // the state is older than the raft log's start: fetch it
 	CodeBusy        = "too_many_waits" // more actions wait here than the node takes
 	CodeDiskFull    = store.CodeDiskFull
+
+	CodeContradicted = "contradicted" // a quorum continues from another log than this node has stored
 )
 
 // Limits of batching.
@@ -69,6 +71,14 @@ type Checkpointer interface {
 	CheckpointAt(tx machine.Tx, seq uint64) (machine.Checkpoint, bool, error)
 }
 
+// Inspector is an Applier that tells what [Config].Provisional needs to know.
+type Inspector interface {
+	// Epoch is the voter epoch of a state. The entry that raises it is the last of its [Group].
+	Epoch(tx machine.Tx) (uint64, error)
+	// Actions are those of an entry, in the order of their answers; none if Apply rejects the entry as a whole.
+	Actions(entry []byte) [][]byte
+}
+
 // Outcome is what one entry came to.
 type Outcome struct {
 	Seq     uint64 // the entry's number
@@ -77,7 +87,10 @@ type Outcome struct {
 	Settled bool     // something that had fallen due was done; more may be left
 	Events  any      // for OnApplied; opaque here
 	Dump    bool     // all voters copy the state as it is after this entry: see [Prover]
-	// Index and Term are the entry's place in raft's log; raftpath fills them in.
+	// BeforeStoring, unless nil, must succeed before the entry's changes are written to disk.
+	BeforeStoring func() error
+	// Index and Term are the entry's place in the log of its Raft group; raftpath fills them in.
+	// An entry that was fetched from a peer has Seq+1 and 1.
 	Index, Term uint64
 }
 
@@ -104,6 +117,15 @@ type Config struct {
 	// names no voters yet.
 	Founders []string
 
+	// Provisional keeps entries revocable until [Path.Finalize], and leaves it to the
+	// caller to start each Raft group with [Path.Begin]. The Applier must be an [Inspector]
+	// and a [Checkpointer]. Without a Prover entries are final at once all the same.
+	Provisional bool
+	// Check rules on an action from this node's own state, without waiting or charging
+	// anybody: its first answer, a refusal, or neither if it should be ordered. refusal is
+	// the leader's, or nil. With Check and an Inspector no leader's answer is trusted.
+	Check func(action []byte, refusal error) (answer []byte, seq uint64, err error)
+
 	// Admit rules on an action that another node has forwarded, before this one
 	// orders it: a node that lies forwards anything. An answer with its entry's
 	// number says that it was ordered before; nil: everything is ordered.
@@ -112,6 +134,10 @@ type Config struct {
 	// OnApplied hears the outcomes of each committed batch, in order, after
 	// the transaction. The log waits for it.
 	OnApplied func([]Outcome)
+	// OnFinal hears the same outcomes, in order, once they cannot be revoked.
+	OnFinal func([]Outcome)
+	// OnRevoking is called before applied entries are dropped, and OnRevoked afterwards.
+	OnRevoking, OnRevoked func()
 	// OnProgress hears how far a catch-up is.
 	OnProgress func(Progress)
 	// OnReplaced hears that a peer's state has taken the place of this node's,
@@ -120,8 +146,8 @@ type Config struct {
 	// OnFatal hears why this node has stopped applying, once. The caller
 	// closes the Path and exits.
 	OnFatal func(error)
-	// OnRemoved hears, once, that this node has been removed: a committed
-	// configuration no longer holds it, or enough voters say so.
+	// OnRemoved hears, once, that this node has been removed: enough voters say
+	// so, or, without Provisional, its own log does.
 	OnRemoved func()
 
 	// OnTransaction hears how long each transaction took that applied entries.
@@ -151,8 +177,8 @@ type Timing struct {
 	CatchUp       time.Duration // bound of one attempt to fetch state without any progress
 
 	SnapshotInterval  time.Duration
-	SnapshotThreshold uint64 // entries between snapshots
-	TrailingLogs      uint64 // entries kept behind a snapshot, for followers
+	SnapshotThreshold uint64 // entries between two cuts of Raft's log
+	TrailingLogs      uint64 // entries kept behind a cut, for followers
 }
 
 // DefaultTiming suits machines that stall for a second now and then.
@@ -180,10 +206,10 @@ type Status struct {
 	Leader     string // peer id; empty when unknown
 	Term       uint64
 	Generation uint64
-	Index      uint64 // raft index of the last applied entry
-	Seq        uint64 // its number
+	Index      uint64 // as in [Head]
+	Seq        uint64 // number of the last applied entry
 	Stamp      machine.Stamp
-	Voters     []string // raft's configuration, ascending
+	Voters     []string // of the present group, ascending
 	CaughtUp   bool     // has a leader, and had applied all it knew of a moment ago
 	Removed    bool     // this node has been removed
 	Cramped    bool     // leads and refuses writes: no voter's disk has room
@@ -195,13 +221,15 @@ type Progress struct {
 	From    string // peer id
 	Bytes   int64  // state fetched
 	Of      int64  // upper bound of its size; 0 unknown
-	Index   uint64 // raft index reached
-	Target  uint64 // raft index the peer had applied when it last said so
+	Index   uint64 // position reached, as in [Head]
+	Target  uint64 // position that the peer last reported
 	Done    bool
 	Elapsed time.Duration
 }
 
-// Head is raft's position in the state, written with it. Its key is "r/head".
+// Head is a state's position. Index is one more than the number of its last entry, and so
+// the same on all nodes; in data format 2 it was that entry's index in Raft's log. The
+// state has it under the key "r/head", with Index and Term only.
 type Head struct {
 	Generation  uint64
 	Index, Term uint64 // of the last applied entry

@@ -45,26 +45,3 @@ func TestAVoterFollowsAgainWhereverItsLogAndTheLeadersMeet(t *testing.T) {
 		})
 	}
 }
-
-func TestANodeThatFellBehindBetweenBeingReadyAndBeingAddedIsAdded(t *testing.T) {
-	c := newCluster(t, 3, short())
-	x := c.add()
-	x.start()
-	var ids []string
-	for _, y := range c.nodes {
-		ids = append(ids, y.id)
-	}
-	x.path.Reconcile(ids) // the others do not know yet
-	eventually(t, "raft to run at the new node", func() bool { return x.path.running() != nil })
-	l := c.leader()
-	for i := range 30 {
-		l.submit(fmt.Sprint("history ", i))
-	}
-	if err := l.path.running().r.Snapshot().Error(); err != nil {
-		t.Fatal(err)
-	}
-	c.reconcile(c.nodes...)
-	eventually(t, "four voters", func() bool { return len(x.voters()) == 4 })
-	x.submit("from the fourth")
-	c.same(c.nodes...)
-}

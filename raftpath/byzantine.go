@@ -5,7 +5,6 @@ package raftpath
 import (
 	"context"
 	"crypto/rand"
-	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -32,7 +31,9 @@ var Attacks = map[string]Attack{
 			return encodeVote(&guard.Vote{Term: x.r.CurrentTerm() + 1, LastIndex: x.r.LastIndex(), LastTerm: x.r.CurrentTerm()})
 		}),
 	// "I lead, and my log begins above yours": whoever believes it fetches state for ever.
-	"false-offer": toVoters(func(x *run) []byte { return offer{term: x.r.CurrentTerm(), first: x.r.LastIndex() + 1<<20}.encode() }),
+	"false-offer": toVoters(func(x *run) []byte {
+		return offer{x.r.CurrentTerm(), anchor{x.r.LastIndex() + 1<<20, x.r.CurrentTerm(), x.cursor.Load().seq + 1<<20}}.encode()
+	}),
 	// Answers to the leader and to candidates with the next term.
 	"lying-answers": (*Path).answerHigher,
 	// Stands for election whenever it knows of no leader.
@@ -43,9 +44,12 @@ var Attacks = map[string]Attack{
 	"junk-entries": forgedEntries(0, func() [][]byte { return [][]byte{noise(4096), []byte(`{}`), nil} }),
 	// As leader, tells each voter that another entry comes next and is committed.
 	"fork": (*Path).fork,
-	// As leader, keeps its place with heartbeats and orders nothing. Nothing
-	// stops it yet: that takes signatures over the log.
+	// As leader, keeps its place with heartbeats and orders nothing.
 	"idle-leader": (*Path).idle,
+	// As leader, keeps the log growing with empty entries and orders no action.
+	"censor": (*Path).censor,
+	// As leader, delays every entry, but by less than would count as a stall.
+	"slow-leader": (*Path).slow,
 }
 
 // again is the pause between two rounds of an attack.
@@ -77,7 +81,7 @@ func (p *Path) repeat(ctx context.Context, f func(x *run)) {
 func toVoters(messages ...func(*run) []byte) Attack {
 	return func(p *Path, ctx context.Context, did func()) {
 		p.repeat(ctx, func(x *run) {
-			for _, id := range p.otherVoters(x) {
+			for _, id := range x.otherVoters() {
 				for _, m := range messages {
 					_, _ = x.t.call(id, m(x), time.Second) // mostly a refusal
 				}
@@ -85,10 +89,6 @@ func toVoters(messages ...func(*run) []byte) Attack {
 			did()
 		})
 	}
-}
-
-func (p *Path) otherVoters(x *run) []string {
-	return slices.DeleteFunc(x.voters(), func(id string) bool { return id == p.id })
 }
 
 // forgedEntries proposes entries where this node leads, and elsewhere sends
@@ -101,12 +101,12 @@ func forgedEntries(ahead time.Duration, actions func() [][]byte) Attack {
 			if actions != nil {
 				given = actions()
 			}
-			entry := p.cfg.Encode(p.Head().Generation, p.cfg.Epoch(), stamp, given)
+			entry := p.cfg.Encode(0, p.cfg.Epoch(), stamp, given)
 			if term, leads := x.leads(); leads {
 				x.r.Apply(entry, time.Second)
 			} else if last, err := x.termAt(x.r.LastIndex()); err == nil {
 				m := &guard.Append{Term: term, Prev: x.r.LastIndex(), PrevTerm: last, Commit: x.r.LastIndex() + 1, Entries: []*raft.Log{{Term: term, Data: entry}}}
-				for _, id := range p.otherVoters(x) {
+				for _, id := range x.otherVoters() {
 					_, _ = x.t.call(id, encodeAppend(m), time.Second)
 				}
 			}
@@ -124,8 +124,8 @@ func (p *Path) fork(ctx context.Context, did func()) {
 		if !leads || err != nil {
 			return
 		}
-		for i, id := range p.otherVoters(x) {
-			entry := p.cfg.Encode(p.Head().Generation, p.cfg.Epoch(), p.cfg.Clock()+machine.Stamp(i), nil)
+		for i, id := range x.otherVoters() {
+			entry := p.cfg.Encode(0, p.cfg.Epoch(), p.cfg.Clock()+machine.Stamp(i), nil)
 			m := &guard.Append{Term: term, Prev: last, PrevTerm: before, Commit: last + 1, Entries: []*raft.Log{{Index: last + 1, Term: term, Data: entry}}}
 			_, _ = x.t.call(id, encodeAppend(m), time.Second)
 		}
@@ -139,9 +139,7 @@ func (p *Path) seize(ctx context.Context, did func()) {
 		if x.leader() != "" {
 			return
 		}
-		x.t.serial.Lock()
-		_, _ = x.t.ask(&raft.TimeoutNowRequest{RPCHeader: header(p.id)})
-		x.t.serial.Unlock()
+		_ = x.standNow(p.id)
 		did()
 		select {
 		case <-time.After(5 * again): // for the votes
@@ -164,17 +162,48 @@ func (p *Path) idle(ctx context.Context, did func()) {
 		}
 		<-r.begun
 		did()
-		for leads := true; leads && ctx.Err() == nil; _, leads = x.leads() {
-			time.Sleep(again)
+		for leads := true; leads && ctx.Err() == nil && p.running() == x; _, leads = x.leads() {
+			time.Sleep(againFirst)
 		}
 		r.resume <- true
 	})
 }
 
+// tamperWith sets Path.tamper until the result is called.
+func (p *Path) tamperWith(f func() *result) (end func()) {
+	p.tamper.Store(&f)
+	return func() { p.tamper.CompareAndSwap(&f, nil) }
+}
+
+// censor drops every action, and proposes empty entries instead.
+func (p *Path) censor(ctx context.Context, did func()) {
+	defer p.tamperWith(func() *result {
+		did()
+		return &result{err: machine.Refuse(CodeUnavailable, "ask again under the same id", "the outcome is not known")}
+	})()
+	p.repeat(ctx, func(x *run) {
+		if _, leads := x.leads(); leads {
+			x.propose(nil, p.cfg.Clock())
+		}
+	})
+}
+
+func (p *Path) slow(ctx context.Context, did func()) {
+	defer p.tamperWith(func() *result {
+		did()
+		select {
+		case <-time.After(p.cfg.Timing.Election * 3 / 4):
+		case <-ctx.Done():
+		}
+		return nil
+	})()
+	<-ctx.Done()
+}
+
 // answerHigher answers raft's messages with the term after theirs.
 func (p *Path) answerHigher(ctx context.Context, did func()) {
 	lie := func(from string, frame []byte) func() []byte {
-		if len(frame) > 0 {
+		if _, frame, err := p.untag(frame); err == nil {
 			if m, err := decodeAppend(frame[1:]); err == nil && frame[0] == kindAppend {
 				did()
 				return func() []byte { return encodeAppendReply(&raft.AppendEntriesResponse{Term: m.Term + 1}) }
@@ -195,7 +224,7 @@ func (p *Path) answerHigher(ctx context.Context, did func()) {
 func (p *Path) serveRaftBy(serve func(context.Context, *p2p.Stream) error) {
 	p.cfg.Host.HandleStream(p2p.Raft, serve)
 	if x := p.running(); x != nil {
-		for _, id := range p.otherVoters(x) {
+		for _, id := range x.otherVoters() {
 			p.cfg.Host.Cut(id)
 			p.cfg.Host.Heal(id)
 		}

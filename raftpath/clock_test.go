@@ -14,12 +14,12 @@ import (
 func TestANodeThatHearsOfCommitsAndCannotFollowIsNotCaughtUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var p Path
-		p.heardCommit(0)
+		p.heardCommit(0, 0)
 		if p.lags(0) {
 			t.Error("it lags behind nothing")
 		}
 		for index := uint64(1); index <= 6; index++ { // the leader goes on meanwhile
-			p.heardCommit(index)
+			p.heardCommit(index, 0)
 			if p.lags(0) != (time.Duration(index-1)*time.Second/2 > lagGrace) {
 				t.Errorf("after %v it lags: %v", time.Duration(index-1)*time.Second/2, p.lags(0))
 			}
@@ -28,7 +28,7 @@ func TestANodeThatHearsOfCommitsAndCannotFollowIsNotCaughtUp(t *testing.T) {
 		if p.lags(6) {
 			t.Error("it lags although it has applied all")
 		}
-		p.heardCommit(7)
+		p.heardCommit(7, 6)
 		if p.lags(6) {
 			t.Error("an older delay counts again")
 		}
@@ -37,21 +37,19 @@ func TestANodeThatHearsOfCommitsAndCannotFollowIsNotCaughtUp(t *testing.T) {
 
 func TestABusyNodeThatIsAlwaysOneEntryBehindStaysCaughtUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		x := &run{p: new(Path)}
-		if x.keepsUp(0, 1) || !x.keepsUp(1, 1) {
-			t.Fatal("it must be level once")
-		}
+		var p Path
 		for applied := uint64(1); applied < 1000; applied++ {
-			if time.Sleep(10 * time.Millisecond); !x.keepsUp(applied, applied+1) {
-				t.Fatalf("not at entry %d", applied)
+			time.Sleep(10 * time.Millisecond)
+			if p.heardCommit(applied+1, applied); p.lags(applied) {
+				t.Fatalf("it lags at entry %d", applied)
 			}
 		}
 		for committed := uint64(1000); committed < 2000; committed++ {
 			time.Sleep(10 * time.Millisecond)
-			x.keepsUp(999, committed)
+			p.heardCommit(committed, 999)
 		}
-		if x.keepsUp(1500, 2000) || len(x.p.pending) > 25 {
-			t.Errorf("five seconds behind, it keeps up or remembers too much: %d commits", len(x.p.pending))
+		if !p.lags(1500) || len(p.pending) > 25 {
+			t.Errorf("five seconds behind, it keeps up or remembers too much: %d commits", len(p.pending))
 		}
 	})
 }
@@ -63,7 +61,7 @@ func TestWhoGivesUpWaitingIsForgotten(t *testing.T) {
 	if err := p.wait(ctx, 0, 5); !errors.Is(err, context.Canceled) || len(p.waits) != 0 {
 		t.Errorf("%v, %d wait", err, len(p.waits))
 	}
-	p.set(Head{Index: 5}, 0, 0)
+	p.setFinal(5)
 	if err := p.wait(ctx, 0, 5); err != nil {
 		t.Errorf("what is there need not be waited for: %v", err)
 	}

@@ -10,11 +10,11 @@ func TestClosingDoesNotWaitForWhatWaitsForIt(t *testing.T) {
 	c := newCluster(t, 1, quick)
 	x := c.nodes[0]
 	c.leader()
-	x.path.wg.Go(func() { // as the reconciler does when it finds no raft running
+	x.path.wg.Go(func() {
 		for x.path.running() != nil {
 			time.Sleep(time.Millisecond)
 		}
-		x.path.promote()
+		x.path.Abandon()
 	})
 	closed := make(chan error, 1)
 	go func() { closed <- x.path.Close() }()

@@ -93,7 +93,9 @@ func newClusterWith(t testing.TB, n int, timing Timing, config func(*node, *Conf
 	}
 	c.founders = founders
 	for _, x := range c.nodes {
-		x.open()
+		if x.open(); x.path.cfg.Provisional {
+			continue
+		}
 		if err := x.path.Bootstrap(founders); err != nil {
 			t.Fatal(err)
 		}

@@ -40,10 +40,6 @@ func server(id string) raft.Server {
 	return raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(id), Address: raft.ServerAddress(id)}
 }
 
-func hasVoter(c raft.Configuration, id string) bool {
-	return slices.ContainsFunc(c.Servers, func(s raft.Server) bool { return string(s.ID) == id })
-}
-
 // voters lists a configuration's servers, ascending.
 func voters(c raft.Configuration) []string {
 	out := make([]string, 0, len(c.Servers))

@@ -8,31 +8,37 @@
 // The leader proposes an empty entry when the state machine says that time
 // alone has something to do.
 //
-// How it differs from raft as it comes:
+// # Groups
+//
+// Entries are numbered from 1 across all Raft groups. A [Group] has fixed voters
+// and continues the log from a base. With [Config].Provisional an applied entry
+// stays in memory until the caller says that it is attested ([Path.Finalize]),
+// and the caller starts the next group after a reset or a change of the voters
+// ([Path.Begin]), which may revoke entries. [Path.Observe] gives it the grounds
+// for a reset. After a restart it calls [Path.Replay], [Path.Begin] and [Path.Start].
+//
+// A write waits for one append to Raft's log. Final entries reach the store in
+// the background, and the log is cut only behind the store.
+//
+// # How it differs from raft as it comes
 //
 //   - The transport is our own (wire.go, transport.go): headers come from the
-//     authenticated stream, indexes follow from the previous one, leadership
-//     is not transferred, and a [guard.Guard] sees each message. Raft's fast
+//     authenticated stream, indexes follow from the previous one, no message
+//     can change the voters, and a [guard.Guard] sees each one. Raft's fast
 //     path for heartbeats stays hidden: it changes term and state beside the
 //     main thread, and nodes then disagree about entries (hashicorp/raft
 //     issue 695).
-//   - Snapshots carry no state between nodes. A voter behind the log, a
-//     joiner and an observer fetch state and entries over the sync protocol
-//     (sync_server.go, sync_client.go), and a voter then starts raft exactly where the
-//     state ends (install.go).
+//   - A snapshot is only a position (anchor.go, offer.go). A voter that is
+//     behind, a joining node and an observer fetch attested state and entries
+//     over the sync protocol, beside raft (follow.go).
 //   - Raft tells followers of a commit only with the next entry. The leader
 //     pushes a notice as it begins to apply (notice.go).
 //   - A linearizable read is confirmed by heartbeats sent after it began
 //     (read.go). raft.VerifyLeader also counts answers that were under way
 //     before.
-//   - Raft sends a removed voter the entry once and no commit. A node that
-//     missed its removal learns it from the others (removal.go).
 //   - A log write that does not return silences the node (watchdog.go):
 //     otherwise a leader with a hung disk would keep its place with heartbeats
 //     for ever.
 //   - A node steps aside before its disk is full (room.go). Raft would end the
 //     process where it cannot note a term.
-//
-// State and raft's position are written in one transaction, so a restart
-// applies nothing twice.
 package raftpath

@@ -10,10 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
@@ -45,14 +42,11 @@ type Prover interface {
 
 // dumps keeps this node's copies of the state, each as it was after one entry,
 // the same for all voters. What a newcomer installs is one that enough voters
-// have signed; the log is kept back to it.
+// have signed; the raw entries are kept back to it.
 type dumps struct {
 	p   *Path
 	dir string
 	wg  sync.WaitGroup
-
-	wanted atomic.Uint64 // up to where raft wants its log deleted
-	first  atomic.Uint64 // from where on it is kept; 0: not cut in this run
 
 	writing sync.Mutex // one copy at a time
 
@@ -96,7 +90,7 @@ func (d *dumps) open(p *Path) error {
 	}
 	for _, e := range entries {
 		one, ok := parseDump(e.Name())
-		if !ok || one.index > p.Head().Index { // unfinished, or of a state that was replaced
+		if !ok || one.seq > p.pos.get().seq { // unfinished, or of a state that was replaced
 			err = errors.Join(err, os.Remove(filepath.Join(d.dir, e.Name())))
 			continue
 		}
@@ -110,17 +104,18 @@ func (d *dumps) open(p *Path) error {
 // voters, each of which causes one, may follow each other closely.
 const maxDumps = 4
 
-// take copies the state as it is now, behind all other work. The caller holds
-// applying, so that no entry comes between.
-func (d *dumps) take(seq, index uint64) {
+// makesDumps reports whether this node votes, or did before a restart and is still replaying.
+func (p *Path) makesDumps() bool {
+	g := p.Group()
+	return slices.Contains(g.Voters, p.id) || len(g.Voters) == 0 && g.Epoch > 0
+}
+
+// take copies the state after an entry, behind all other work, and releases the snapshot.
+func (d *dumps) take(seq uint64, snapshot *store.Snapshot) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.p.cfg.Prover == nil || d.busy == maxDumps || d.p.running() == nil {
-		return
-	}
-	snapshot, err := d.p.cfg.Store.Snapshot()
-	if err != nil {
-		d.p.log.Error("the state cannot be dumped", "entry", seq, "err", err)
+	if d.p.cfg.Prover == nil || d.busy == maxDumps {
+		snapshot.Release()
 		return
 	}
 	if free := d.p.cfg.Store.Free(); free < uint64(snapshot.Size()) || store.RoomOf(free-uint64(snapshot.Size())) != store.Enough {
@@ -131,7 +126,7 @@ func (d *dumps) take(seq, index uint64) {
 	d.busy++
 	d.wg.Go(func() {
 		d.newest(0) // deletes those before it, which nobody needs
-		one := dump{seq: seq, index: index}
+		one := dump{seq: seq, index: indexOf(seq)}
 		d.writing.Lock()
 		err := d.write(&one, snapshot)
 		d.writing.Unlock()
@@ -156,7 +151,7 @@ func (d *dumps) write(one *dump, snapshot *store.Snapshot) error {
 	if err != nil {
 		return err
 	}
-	one.sum, err = snapshot.Stream(f)
+	one.sum, err = writeDump(f, snapshot)
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(temp))
 	}
@@ -181,72 +176,4 @@ func (d *dumps) newest(known uint64) (one dump, proof []byte, ok bool) {
 		return have, proof, true
 	}
 	return dump{}, nil, false
-}
-
-// keptLogs keeps the raft log back to the newest proven dump, or to its beginning
-// while there is none, whatever raft's own snapshots would let go. What it
-// has refused to delete goes once there is a newer dump ([dumps.cut]).
-type keptLogs struct {
-	logs
-	p *Path
-}
-
-func (s keptLogs) DeleteRange(from, to uint64) error {
-	first, err := s.FirstIndex()
-	if err != nil {
-		return err
-	}
-	last, err := s.LastIndex()
-	if err != nil {
-		return err
-	}
-	if to == last { // entries that another leader overwrites
-		if x := s.p.running(); x != nil && from <= max(s.p.Head().Index, x.r.CommitIndex()) {
-			return fmt.Errorf("entries from %d on are committed: nobody may replace them", from)
-		}
-	} else if s.p.cfg.Prover != nil && from == first {
-		keep, _, _ := s.p.dumps.newest(0)
-		s.p.dumps.wanted.Store(to)
-		if to = min(to, max(keep.index, 1)-1); to < from {
-			return nil
-		}
-		defer s.p.dumps.first.Store(to + 1)
-	}
-	return s.logs.DeleteRange(from, to)
-}
-
-// cut deletes from the log what raft has let go and no newcomer needs any more.
-func (d *dumps) cut(x *run) error {
-	first, err := x.disk.logs.FirstIndex()
-	if to := d.wanted.Load(); err == nil && first > 0 && to >= first {
-		err = x.disk.logs.DeleteRange(first, to)
-	}
-	return err
-}
-
-// tend does that now and then.
-func (d *dumps) tend() {
-	again := time.NewTicker(time.Second)
-	defer again.Stop()
-	for {
-		select {
-		case <-d.p.ctx.Done():
-			return
-		case <-again.C:
-		}
-		if x := d.p.running(); x != nil {
-			if err := d.cut(x); err != nil {
-				d.p.log.Warn("the raft log was not cut", "err", err)
-			}
-		}
-	}
-}
-
-// lastOf is the log entry that a dump ends with.
-func (d dump) lastOf(x *run) (*raft.Log, error) {
-	last := new(raft.Log)
-	if err := x.disk.logs.GetLog(d.index, last); err != nil {
-		return nil, compacted()
-	}
-	return last, nil
 }

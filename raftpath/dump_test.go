@@ -3,6 +3,7 @@ package raftpath
 import (
 	"bytes"
 	"context"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,8 +11,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
@@ -129,13 +128,16 @@ func (c *cluster) write(n int, what string) {
 	}
 }
 
-// first is where a voter's log begins.
+// first is the number of the first entry that a node keeps for others.
 func (x *node) first(t *testing.T) uint64 {
-	first, err := x.path.running().disk.logs.FirstIndex()
+	keys, err := x.path.localKeys(store.RecordKey(0), store.RecordKey(1<<62), pruneBatch)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return first
+	if len(keys) == 0 {
+		return 0
+	}
+	return u64(keys[0][len(keys[0])-8:])
 }
 
 func TestNewcomersInstallASignedCopyOfTheState(t *testing.T) {
@@ -167,20 +169,23 @@ func TestAStateThatNobodySignedIsNotInstalled(t *testing.T) {
 	}
 	liar, x := c.followers()[0], c.add()
 	x.open()
-	x.path.stopFollowing()
 	real := liar.path
 	d, proof, ok := real.dumps.newest(1)
 	if !ok {
 		t.Fatal("no copy of the state is signed")
 	}
-	last, err := d.lastOf(real.running())
+	last, err := liar.store.Record(d.seq)
 	if err != nil {
 		t.Fatal(err)
 	}
-	honest, err := os.ReadFile(filepath.Join(real.dumps.dir, d.name()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	file, err := os.Open(filepath.Join(real.dumps.dir, d.name()))
+	noError(t, err)
+	defer file.Close()
+	var honest []byte
+	noError(t, readDump(file, func(stream io.Reader, _ int64) (err error) {
+		honest, err = io.ReadAll(stream)
+		return err
+	}))
 	serve := func(header stateHeader, state []byte) error {
 		liar.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 			if _, err := s.Recv(); err != nil {
@@ -195,26 +200,23 @@ func TestAStateThatNobodySignedIsNotInstalled(t *testing.T) {
 			_, err := s.Recv()
 			return err
 		})
-		_, err := x.path.fetchFrom(t.Context(), liar.id, func(Progress) bool { return true })
-		return err
+		return x.path.fetchFrom(t.Context(), liar.id, func(Progress) bool { return true })
 	}
 	for name, c := range map[string]struct {
 		header stateHeader
 		state  []byte
 	}{
-		"doctored":        {stateHeader{int64(len(honest)), last, proof}, doctored(t, honest)},
-		"without a proof": {stateHeader{int64(len(honest)), last, nil}, honest},
+		"doctored":        {stateHeader{int64(len(honest)), d.seq, last, proof}, doctored(t, honest)},
+		"without a proof": {stateHeader{int64(len(honest)), d.seq, last, nil}, honest},
 	} {
 		if err := serve(c.header, c.state); code(err) != "unsigned" || x.path.Head().Index != 0 {
 			t.Errorf("%s: %v, the node stands at %d", name, err, x.path.Head().Index)
 		}
 	}
-	moved := *last
-	moved.Index++
-	if err := serve(stateHeader{int64(len(honest)), &moved, proof}, honest); err == nil || x.path.Head().Index != 0 || x.path.Fatal() != nil {
+	if err := serve(stateHeader{int64(len(honest)), d.seq + 1, last, proof}, honest); err == nil || x.path.Head().Index != 0 || x.path.Fatal() != nil {
 		t.Errorf("with its last entry at another index: %v, the node stands at %d (%v)", err, x.path.Head().Index, x.path.Fatal())
 	}
-	if err := serve(stateHeader{int64(len(honest)), last, proof}, honest); err != nil || x.path.Head().Index != d.index {
+	if err := serve(stateHeader{int64(len(honest)), d.seq, last, proof}, honest); err != nil || x.path.Head().Index != d.index {
 		t.Errorf("the true state: %v, the node stands at %d", err, x.path.Head().Index)
 	}
 }
@@ -251,20 +253,8 @@ func TestEntriesOfALogThatNobodySignedAreNotApplied(t *testing.T) {
 	c.same(c.nodes...)
 	liar, x := c.followers()[0], c.add()
 	x.open()
-	x.path.stopFollowing()
-	var frame entriesFrame
-	logs := liar.path.running().disk.logs
-	for index := uint64(1); index <= liar.path.Head().Index; index++ {
-		l := new(raft.Log)
-		if err := logs.GetLog(index, l); err != nil {
-			t.Fatal(err)
-		}
-		if l.Type == raft.LogCommand {
-			l.Data = encodeEntry(0, 0, machine.Stamp(index), [][]byte{[]byte("forged")})
-			frame.entries = append(frame.entries, l)
-		}
-	}
-	frame.target, frame.check, frame.proof = frame.entries[len(frame.entries)-1].Index, machine.Checkpoint{Seq: uint64(len(frame.entries)), Size: 9}, []byte("signed")
+	frame := entriesFrame{beatFrame: beatFrame{target: 1}, entries: [][]byte{encodeEntry(0, 0, 1, [][]byte{[]byte("forged")})},
+		seq: 1, head: logHead{size: 9}, proof: []byte("signed")}
 	liar.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 		if _, err := s.Recv(); err != nil {
 			return err
@@ -275,7 +265,7 @@ func TestEntriesOfALogThatNobodySignedAreNotApplied(t *testing.T) {
 		_, err := s.Recv()
 		return err
 	})
-	if _, err := x.path.fetchFrom(t.Context(), liar.id, func(Progress) bool { return true }); code(err) != "unsigned" || x.path.Head().Index != 0 || x.path.Fatal() != nil {
+	if err := x.path.fetchFrom(t.Context(), liar.id, func(Progress) bool { return true }); code(err) != "unsigned" || x.path.Head().Index != 0 || x.path.Fatal() != nil {
 		t.Errorf("%v, the node stands at %d (%v)", err, x.path.Head().Index, x.path.Fatal())
 	}
 }
@@ -286,33 +276,34 @@ func TestEntriesBehindTheSignedHeadAreNotApplied(t *testing.T) {
 	c.write(3, "entry")
 	c.same(c.nodes...)
 	liar := c.followers()[0]
-	early, err := liar.path.checkpoint(1)
+	var early machine.Checkpoint
+	err := liar.store.View(func(tx machine.Tx) (err error) {
+		early, _, err = liar.ledger.CheckpointAt(tx, 1)
+		return err
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	proof, err := liar.path.cfg.Prover.ProveLog(t.Context(), early, 1)
+	proof, err := liar.path.cfg.Prover.ProveLog(t.Context(), machine.Checkpoint{Seq: 2, Size: early.Size, Root: early.Root}, 1) // no signature covers the number
 	if err != nil {
 		t.Fatal(err)
 	}
-	none, err := liar.path.cfg.Prover.ProveLog(t.Context(), machine.Checkpoint{}, 1)
+	none, err := liar.path.cfg.Prover.ProveLog(t.Context(), machine.Checkpoint{Seq: 1}, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	first := new(raft.Log)
-	for index := uint64(1); first.Type != raft.LogCommand || first.Index == 0; index++ {
-		if err := liar.path.running().disk.logs.GetLog(index, first); err != nil {
-			t.Fatal(err)
-		}
+	first, err := liar.store.Record(1)
+	if err != nil {
+		t.Fatal(err)
 	}
-	forged := &raft.Log{Index: first.Index + 1, Term: first.Term, Type: raft.LogCommand, Data: encodeEntry(0, 0, 1<<50, [][]byte{[]byte("forged")})}
+	forged := encodeEntry(0, 0, 1<<50, [][]byte{[]byte("forged")})
 	for name, frame := range map[string]entriesFrame{
-		"an earlier head": {entries: []*raft.Log{first, forged}, check: early, proof: proof},
-		"no head":         {entries: []*raft.Log{forged}, proof: none},
+		"an earlier head": {entries: [][]byte{first, forged}, seq: 2, head: logHead{early.Size, early.Root}, proof: proof},
+		"no head":         {entries: [][]byte{forged}, seq: 1, proof: none},
 	} {
 		x := c.add()
 		x.open()
-		x.path.stopFollowing()
-		frame.target = forged.Index
+		frame.target = frame.seq
 		liar.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 			if _, err := s.Recv(); err != nil {
 				return err
@@ -323,8 +314,27 @@ func TestEntriesBehindTheSignedHeadAreNotApplied(t *testing.T) {
 			_, err := s.Recv()
 			return err
 		})
-		if _, err := x.path.fetchFrom(t.Context(), liar.id, func(Progress) bool { return true }); err == nil || x.path.Head().Index != 0 || x.path.Fatal() != nil {
+		if err := x.path.fetchFrom(t.Context(), liar.id, func(Progress) bool { return true }); err == nil || x.path.Head().Index != 0 || x.path.Fatal() != nil {
 			t.Errorf("%s: %v, the node stands at %d (%v)", name, err, x.path.Head().Index, x.path.Fatal())
 		}
 	}
+}
+
+func TestNothingWaitsForADump(t *testing.T) {
+	c := notarized(t, 3)
+	for _, x := range c.nodes {
+		x.path.dumps.writing.Lock() // as if its disk took for ever
+		defer x.path.dumps.writing.Unlock()
+	}
+	c.write(60, "more")
+	c.same(c.nodes...)
+	for _, x := range c.nodes {
+		eventually(t, "dumps to wait", func() bool {
+			x.path.dumps.mu.Lock()
+			defer x.path.dumps.mu.Unlock()
+			return x.path.dumps.busy > 0 && len(x.path.dumps.list) == 0
+		})
+	}
+	c.write(10, "still")
+	c.same(c.nodes...)
 }

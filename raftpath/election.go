@@ -16,7 +16,7 @@ func (x *run) guard() *guard.Guard {
 	p := x.p
 	return guard.New(guard.Node{
 		ID:     p.id,
-		Voters: x.voters,
+		Voters: func() []string { return x.group.Voters },
 		Term: func() uint64 {
 			if r := x.raft(); r != nil {
 				return r.CurrentTerm()
@@ -38,8 +38,13 @@ func (x *run) guard() *guard.Guard {
 			return index, term
 		},
 		Voted: x.disk.keys.voted,
-		Ask:   p.askElected,
-		Stamp: p.cfg.Applier.Stamp,
+		Ask:   x.askElected,
+		Stamp: func(entry []byte) (machine.Stamp, bool) {
+			if _, closing := p.closing(entry); closing {
+				return 0, false
+			}
+			return p.cfg.Applier.Stamp(entry)
+		},
 		Clock: p.cfg.Clock,
 		Applied: func() machine.Stamp {
 			_, stamp := p.Applied()
@@ -48,25 +53,32 @@ func (x *run) guard() *guard.Guard {
 	})
 }
 
-// voters are those of raft's configuration, and those that Reconcile wants.
-func (x *run) voters() []string {
-	r := x.raft()
-	if r == nil {
-		return nil
+// otherVoters are those of the group besides this node.
+func (x *run) otherVoters() []string {
+	return slices.DeleteFunc(slices.Clone(x.group.Voters), func(id string) bool { return id == x.p.id })
+}
+
+// inGroup reads a request's tag, and returns the run of raft that it is for.
+func (p *Path) inGroup(r *reader) (*run, error) {
+	named := r.tag()
+	switch x := p.running(); {
+	case r.err != nil:
+		return nil, errRequest
+	case x == nil || x.t.stopped():
+		return nil, errStopped
+	case x.t.tag != named:
+		return nil, machine.Refuse(p2p.CodeWrongGeneration, "", "this node is in another Raft group")
+	default:
+		return x, nil
 	}
-	ids := voters(r.GetConfiguration().Configuration())
-	x.p.mu.Lock()
-	defer x.p.mu.Unlock()
-	ids = append(ids, x.p.target...)
-	slices.Sort(ids)
-	return slices.Compact(ids)
 }
 
 // askElected asks another voter about a candidate's election.
-func (p *Path) askElected(voter, candidate string, term uint64) (guard.Word, error) {
+func (x *run) askElected(voter, candidate string, term uint64) (guard.Word, error) {
+	p := x.p
 	ctx, cancel := context.WithTimeout(p.ctx, p.cfg.Timing.Heartbeat/2)
 	defer cancel()
-	request := binary.BigEndian.AppendUint64([]byte{askElected}, term)
+	request := append(binary.BigEndian.AppendUint64([]byte{askElected}, term), x.t.tag[:]...)
 	reply, err := p.cfg.Host.Call(ctx, voter, p2p.Forward, append(request, candidate...))
 	if err != nil {
 		return guard.Unknown, err
@@ -80,12 +92,9 @@ func (p *Path) askElected(voter, candidate string, term uint64) (guard.Word, err
 func (p *Path) serveElected(body []byte) ([]byte, error) {
 	r := &reader{b: body}
 	term := r.position()
-	x := p.running()
-	if r.err != nil {
-		return nil, errRequest
-	}
-	if x == nil {
-		return nil, errStopped
+	x, err := p.inGroup(r)
+	if err != nil {
+		return nil, err
 	}
 	return []byte{byte(x.t.guard.Elected(string(r.b), term))}, nil
 }

@@ -1,91 +1,15 @@
 package raftpath
 
 import (
-	"context"
-	"encoding/binary"
 	"fmt"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
 
-	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
 )
-
-// headOf is a state whose last entry is number 5, of term 2.
-func headOf(voters ...string) Head {
-	return Head{Index: 5, Term: 2, ConfigIndex: 3, Config: raft.EncodeConfiguration(configurationOf(voters))}
-}
-
-func TestRaftStartsFromTheEntryThatTheStateEndsWithAndNoOther(t *testing.T) {
-	c := newCluster(t, 0, quick)
-	x := c.add()
-	x.open()
-	x.path.pos.set(headOf("a", "b"), 0, 0)
-	at := func(index, term uint64) *raft.Log {
-		return &raft.Log{Index: index, Term: term, Type: raft.LogCommand}
-	}
-	for name, last := range map[string]*raft.Log{"none": nil, "the one before": at(4, 2), "the next": at(6, 2), "another term's": at(5, 3)} {
-		if x.path.prepareRaft(last) == nil {
-			t.Errorf("%s is taken", name)
-		}
-	}
-	if err := x.path.prepareRaft(at(5, 2)); err != nil {
-		t.Error(err)
-	}
-}
-
-func TestTheEntryThatAStateEndsWithIsTakenFromWhoeverHoldsIt(t *testing.T) {
-	c := newCluster(t, 0, quick)
-	x := c.add()
-	x.open()
-	x.path.pos.set(headOf("a", "b"), 0, 0)
-	var terms [2]atomic.Uint64 // of the entry that each peer holds; 0: it has cut its log
-	for i := range terms {
-		c.add().host.Handle(p2p.Forward, func(_ context.Context, _ string, request []byte) ([]byte, error) {
-			if request[0] != askEntry || binary.BigEndian.Uint64(request[1:]) != 5 {
-				t.Errorf("asked for %x", request)
-			}
-			if term := terms[i].Load(); term > 0 {
-				return appendEntry(nil, &raft.Log{Term: term, Type: raft.LogCommand}), nil
-			}
-			return nil, compacted()
-		})
-	}
-	for _, c := range []struct {
-		first, second uint64
-		ok            bool
-	}{{2, 2, true}, {0, 2, true}, {2, 0, true}, {3, 2, true}, {2, 1, true}, {3, 1, false}, {0, 0, false}} {
-		terms[0].Store(c.first)
-		terms[1].Store(c.second)
-		if l, err := x.path.lastEntry(func(*raft.Log) bool { return true }); (err == nil) != c.ok || c.ok && (l.Index != 5 || l.Term != 2) {
-			t.Errorf("entries of terms %d and %d: %+v, %v", c.first, c.second, l, err)
-		}
-	}
-}
-
-func TestOnlyALaterConfigurationTellsANodeThatItIsLeftOut(t *testing.T) {
-	told := standing{config: 4}
-	for name, c := range map[string]struct {
-		s    standing
-		id   string
-		want bool
-	}{
-		"a later configuration without it":   {told, "a", true},
-		"one with it":                        {standing{config: 4, votes: true}, "a", false},
-		"the configuration that it knows":    {standing{config: 3}, "a", false},
-		"an older one":                       {standing{config: 2}, "a", false},
-		"one of another generation":          {standing{config: 4, generation: 1}, "a", false},
-		"a node that was no voter until now": {told, "c", false},
-	} {
-		if c.s.leftOut(headOf("a", "b"), c.id) != c.want {
-			t.Errorf("%s: %v", name, !c.want)
-		}
-	}
-}
 
 func TestOffersAreTheLeadersOfTheTerm(t *testing.T) {
 	c := newCluster(t, 3, quick)
@@ -102,7 +26,7 @@ func TestOffersAreTheLeadersOfTheTerm(t *testing.T) {
 			"an old one of the leader's": {l, term - 1, false},
 			"a follower's":               {f[1], term, false},
 		} {
-			if _, err := parseReply(f[0].path.takeOffer(f[0].path.running(), x.from.id, offer{term: x.term, first: 1})); (err == nil) != x.ok {
+			if _, err := parseReply(f[0].path.takeOffer(f[0].path.running(), x.from.id, offer{x.term, anchor{1, 1, 0}})); (err == nil) != x.ok {
 				return fmt.Errorf("%s: %w", name, err)
 			}
 		}
@@ -116,14 +40,7 @@ func TestWhatALeaderSendsFromBeforeTheLogsBeginningIsCutToIt(t *testing.T) {
 	c := newCluster(t, 1, short())
 	c.history(20)
 	r := c.leader().path.running()
-	first, err := r.disk.logs.FirstIndex()
-	if err != nil {
-		t.Fatal(err)
-	}
-	term, err := r.termAt(first)
-	if err != nil {
-		t.Fatal(err)
-	}
+	first, term := r.disk.anchors.get().index, r.disk.anchors.get().term
 	message := func(prev uint64, terms ...uint64) *guard.Append {
 		m := &guard.Append{Term: term + 5, Prev: prev, PrevTerm: term, Commit: first + 10}
 		for i, at := range terms {
@@ -143,9 +60,9 @@ func TestWhatALeaderSendsFromBeforeTheLogsBeginningIsCutToIt(t *testing.T) {
 		"from the beginning on":           {message(first, term, term), first, first + 10, 2},
 		"a heartbeat, which names no log": {&guard.Append{Term: term}, 0, 0, 0},
 	} {
-		got, err := r.fit(c.m)
-		if err != nil || got.Prev != c.prev || got.Commit != c.commit || len(got.Entries) != c.entries {
-			t.Errorf("%s: %d entries behind %d, committed up to %d: %v", name, len(got.Entries), got.Prev, got.Commit, err)
+		got := r.fit(c.m)
+		if got.Prev != c.prev || got.Commit != c.commit || len(got.Entries) != c.entries {
+			t.Errorf("%s: %d entries behind %d, committed up to %d", name, len(got.Entries), got.Prev, got.Commit)
 			continue
 		}
 		if c.entries > 0 && got.Entries[0].Index != got.Prev+1 {

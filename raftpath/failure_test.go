@@ -281,7 +281,8 @@ func TestALeaderWithAHungDiskLosesItsPlace(t *testing.T) {
 
 func TestAnErrorOfTheStateMachineStopsItsNodeOnly(t *testing.T) {
 	c := newCluster(t, 4, quick)
-	c.leader()
+	c.leader().submit("first") // a node without any entry may fetch the state instead of applying
+	c.same(c.nodes...)
 	bad := c.followers()[0]
 	seq, _ := bad.path.Applied()
 	bad.ledger.fail.Store(true)
@@ -303,7 +304,7 @@ func TestAnErrorOfTheStateMachineStopsItsNodeOnly(t *testing.T) {
 	c.same(c.nodes...)
 }
 
-func TestALostStateFileComesBackFromTheSnapshot(t *testing.T) {
+func TestALostStateFileComesBackFromThePeers(t *testing.T) {
 	c := newCluster(t, 3, quick)
 	for i := range 10 {
 		c.leader().submit(fmt.Sprint("a", i))

@@ -6,7 +6,6 @@ import (
 	"runtime"
 	"sync"
 
-	"github.com/hashicorp/raft"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/deliberd/deliberd/machine"
@@ -15,12 +14,12 @@ import (
 // Requests of the forward protocol: the first byte.
 const (
 	askSubmit   byte = 1 // actions; the reply holds an answer for each
-	askRead     byte = 2 // the index a linearizable read must wait for
+	askRead     byte = 2 // the entry that a linearizable read must wait for
 	askStanding byte = 3 // how far a node is: see standing
-	askEntry    byte = 4 // an entry of the log, by its index
 	askElected  byte = 5 // whether a voter was elected in a term
 	askSucceed  byte = 6 // that a voter succeed the leader who asks
-	askPlace    byte = 7 // where raft has an entry, by its number: see place
+	askTail     byte = 8 // the entries that lead to a head: see link
+	askWitness  byte = 9 // an action that has waited too long
 )
 
 // Bounds of one forwarded batch.
@@ -152,7 +151,7 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 	}
 	switch body := request[1:]; request[0] {
 	case askSubmit:
-		return p.serveSubmit(ctx, body)
+		return p.serveSubmit(ctx, from, body)
 	case askRead:
 		index, err := p.reads.leaderIndex(ctx)
 		if err != nil {
@@ -160,42 +159,24 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 		}
 		return binary.BigEndian.AppendUint64(nil, index), nil
 	case askStanding:
-		return p.standing(from).encode(), nil
-	case askEntry:
-		return p.serveEntry(body)
+		return p.standing().encode(), nil
 	case askElected:
 		return p.serveElected(body)
 	case askSucceed:
 		return p.serveSucceed(from, body)
-	case askPlace:
-		return p.servePlace(body)
+	case askTail:
+		return p.serveTail(body)
+	case askWitness:
+		return p.serveWitness(from, body)
 	}
 	return nil, errRequest
-}
-
-// serveEntry gives one applied entry to a node whose state ends with it.
-func (p *Path) serveEntry(body []byte) ([]byte, error) {
-	r := &reader{b: body}
-	index := r.position()
-	x := p.running()
-	if r.end() != nil || index > p.Head().Index {
-		return nil, errRequest
-	}
-	if x == nil {
-		return nil, errStopped
-	}
-	var l raft.Log
-	if err := x.disk.logs.GetLog(index, &l); err != nil {
-		return nil, compacted()
-	}
-	return appendEntry(nil, &l), nil
 }
 
 var errRequest = machine.Refuse("malformed", "", "not a request of the forward protocol")
 
 // serveSubmit queues another node's actions here, where raft leads, and waits
 // for all answers.
-func (p *Path) serveSubmit(ctx context.Context, body []byte) ([]byte, error) {
+func (p *Path) serveSubmit(ctx context.Context, from string, body []byte) ([]byte, error) {
 	x := p.running()
 	if x == nil {
 		return nil, notLeader("")
@@ -212,7 +193,7 @@ func (p *Path) serveSubmit(ctx context.Context, body []byte) ([]byte, error) {
 	if err := r.end(); err != nil {
 		return nil, errRequest
 	}
-	if err := x.lead.add(p.admit(ctx, batch)...); err != nil {
+	if err := x.lead.add(p.admit(ctx, from, batch)...); err != nil {
 		return nil, err
 	}
 	results := make([]result, len(batch))
@@ -230,7 +211,7 @@ func (p *Path) serveSubmit(ctx context.Context, body []byte) ([]byte, error) {
 
 // admit answers those of a batch that are refused or were ordered before, and
 // returns the others.
-func (p *Path) admit(ctx context.Context, batch []*pending) []*pending {
+func (p *Path) admit(ctx context.Context, from string, batch []*pending) []*pending {
 	if p.cfg.Admit == nil {
 		return batch
 	}
@@ -240,8 +221,11 @@ func (p *Path) admit(ctx context.Context, batch []*pending) []*pending {
 	for i, w := range batch {
 		each.Go(func() error {
 			answer, seq, err := p.cfg.Admit(ctx, w.action)
+			if err != nil && p.mustOrder(from, w.action, err) {
+				return nil
+			}
 			if answered[i] = answer != nil || err != nil; answered[i] {
-				w.done <- result{answer, seq, err}
+				w.done <- result{answer: answer, seq: seq, err: err}
 			}
 			return nil
 		})

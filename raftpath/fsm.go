@@ -1,20 +1,17 @@
 package raftpath
 
 import (
+	"encoding/binary"
 	"errors"
-	"fmt"
 	"io"
-	"runtime"
 	"time"
 
 	"github.com/hashicorp/raft"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/store"
 )
 
-// fsm is what raft applies to: one transaction a batch.
+// fsm is what raft delivers committed entries to.
 type fsm struct {
 	p   *Path
 	run *run
@@ -25,198 +22,157 @@ var (
 	_ raft.BatchingFSM = (*fsm)(nil)
 )
 
+var errGroupEnded = machine.Refuse(CodeUnavailable, "ask again under the same id", "the Raft group has ended")
+
 // Apply implements raft.FSM.
 func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
 // ApplyBatch implements raft.BatchingFSM. Each answer is a *Outcome, an error,
-// or nil for what needs none.
+// or nil for an entry that was applied before.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
-	<-f.run.ready
-	f.run.announce(logs)
-	out, err := f.p.apply(logs, nil)
-	if err != nil {
-		out = make([]any, len(logs))
-		for i := range out {
-			out[i] = err
-		}
-	}
-	return out
-}
-
-// Snapshot implements raft.FSM: a read transaction at this moment.
-func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
-	s, err := f.p.cfg.Store.Snapshot()
-	if err != nil {
-		return nil, err
-	}
-	free := f.p.cfg.Store.Free()
-	if size := uint64(s.Size()); free < size || store.RoomOf(free-size) != store.Enough {
-		s.Release()
-		return nil, store.DiskFull(free)
-	}
-	return fsmSnapshot{s}, nil
-}
-
-// Restore implements raft.FSM. It happens only at a start with a state older
-// than the newest snapshot, such as after the state file was lost.
-func (f *fsm) Restore(r io.ReadCloser) error {
-	_, err := f.p.cfg.Store.Replace(r, nil)
-	if err = errors.Join(err, r.Close()); err != nil {
-		return err
-	}
-	return f.p.loadHead()
-}
-
-type fsmSnapshot struct{ s *store.Snapshot }
-
-func (s fsmSnapshot) Persist(sink raft.SnapshotSink) error {
-	if _, err := s.s.Stream(sink); err != nil {
-		return errors.Join(err, sink.Cancel())
-	}
-	return sink.Close()
-}
-
-func (s fsmSnapshot) Release() { s.s.Release() }
-
-// apply applies entries in one transaction and skips those applied before. The
-// answers match logs. check, when not nil, sees the transaction before it
-// commits. Any other error is final: the node stops applying.
-func (p *Path) apply(logs []*raft.Log, check func(machine.Tx) error) ([]any, error) {
-	p.applying.Lock()
-	defer p.applying.Unlock()
+	x := f.run
+	<-x.ready
+	x.announce(logs[len(logs)-1])
+	x.cutter.count(logs, cutBytes)
 	answers := make([]any, len(logs))
-	done := 0
-	for head := p.Head().Index; done < len(logs) && logs[done].Index <= head; {
-		done++
+	done, err := x.deliver(logs, answers)
+	if err != nil {
+		x.closed.Store(true) // the cursor no longer counts raft's entries
+	} else {
+		err = errGroupEnded
 	}
-	for done < len(logs) {
-		n, err := p.applyUntilDump(logs[done:], answers[done:], check)
-		if err != nil {
-			return nil, err
-		}
-		done += n
+	for i := done; i < len(logs); i++ {
+		answers[i] = err
 	}
-	return answers, nil
+	return answers
 }
 
-// disproven is an error of a check: nothing was written, and the node goes on.
-type disproven struct{ error }
-
-func (e disproven) Unwrap() error { return e.error }
-
-// applyUntilDump applies entries, at most up to one after which the state is
-// dumped, and returns how many.
-func (p *Path) applyUntilDump(logs []*raft.Log, answers []any, check func(machine.Tx) error) (n int, err error) {
-	if err := p.Fatal(); err != nil {
-		return 0, halted(err)
+// deliver applies what the state lacks of logs, and returns how many of them belong to the group.
+func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
+	p := x.p
+	if x.closed.Load() {
+		return 0, nil
 	}
-	defer p.watch.begin("apply of entries")()
-	var head Head
-	var outcomes []Outcome
-	err = p.cfg.Store.Insist(p.ctx, func() error { // a full disk is waited for: nothing has been written then
-		head = p.Head()
-		prepared, err := p.prepare(logs)
-		if err != nil {
-			return err
-		}
-		began := time.Now()
-		err = p.cfg.Store.Update(func(tx machine.Tx) error {
-			outcomes, n, err = p.applyAll(tx, logs, prepared, answers, &head, check == nil)
-			if err != nil || check == nil {
-				return err
-			}
-			if err = check(tx); err != nil {
-				err = disproven{err}
-			}
-			return err
-		})
-		if err == nil && p.cfg.OnTransaction != nil {
-			p.cfg.OnTransaction(time.Since(began))
-		}
-		return err
-	})
-	if errors.As(err, new(disproven)) && p.cfg.Prover != nil {
+	if err := x.lockWhenDeliverable(); err != nil {
 		return 0, err
 	}
-	if err != nil {
-		return 0, p.fail(err)
-	}
-	p.advance(head, outcomes)
-	if last := len(outcomes) - 1; last >= 0 && outcomes[last].Dump && outcomes[last].Index == head.Index {
-		p.dumps.take(outcomes[last].Seq, head.Index)
-	}
-	return n, nil
-}
-
-// applyAll applies entries inside the transaction and moves the head. With dumps
-// it stops after one that the state is dumped after. n is how many it applied.
-func (p *Path) applyAll(tx machine.Tx, logs []*raft.Log, prepared, answers []any, head *Head, dumps bool) (outcomes []Outcome, n int, err error) {
-	for i, l := range logs {
-		switch l.Type {
-		case raft.LogConfiguration:
-			head.Config, head.ConfigIndex = append([]byte(nil), l.Data...), l.Index
-		case raft.LogCommand:
-			o, err := p.cfg.Applier.Apply(tx, prepared[i])
-			if err != nil {
-				return nil, 0, fmt.Errorf("apply entry at raft index %d: %w", l.Index, err)
-			}
-			o.Index, o.Term = l.Index, l.Term
-			outcomes = append(outcomes, o)
-			answers[i] = &o
-		}
-		head.Index, head.Term = l.Index, l.Term
-		n = i + 1
-		if last := len(outcomes) - 1; dumps && last >= 0 && outcomes[last].Dump && outcomes[last].Index == l.Index {
+	defer p.applying.Unlock()
+	var entries [][]byte
+	for _, l := range logs {
+		if _, closing := p.closing(l.Data); closing {
 			break
 		}
+		entries = append(entries, l.Data)
 	}
-	return outcomes, n, tx.Put(headKey, head.encode())
+	at, state := *x.cursor.Load(), p.pos.get()
+	if x.endedAt(state) {
+		return 0, errGroupEnded
+	}
+	for ; done < len(entries) && at.seq+uint64(done) < state.seq; done++ {
+		if !p.holds(at.seq+uint64(done)+1, entries[done]) {
+			return 0, x.diverge(logs[done].Index)
+		}
+	}
+	outcomes, err := p.apply(entries[done:], applyRules{from: logs[done:], oneEpoch: true})
+	if err != nil {
+		return done, err
+	}
+	for i := range outcomes {
+		answers[done+i] = &outcomes[i]
+	}
+	if done += len(outcomes); done > 0 {
+		x.cursor.Store(&anchor{logs[done-1].Index, logs[done-1].Term, at.seq + uint64(done)})
+		p.lags(logs[done-1].Index) // level again: forget since when it was not
+	}
+	if len(outcomes) > 0 && x.level.Load() && logs[done-1].Index >= x.r.CommitIndex() {
+		p.gauges.stamped(state.stamp, outcomes[len(outcomes)-1].Stamp, p.cfg.Clock())
+		p.waits.delivered(len(outcomes[len(outcomes)-1].Answers), len(logs[done-1].Data))
+	}
+	x.closeAfter(logs[done:])
+	return done, nil
 }
 
-// prepare decodes the commands of a batch and runs their checks on all cores.
-// The result matches logs.
-func (p *Path) prepare(logs []*raft.Log) ([]any, error) {
-	prepared := make([]any, len(logs))
-	err := p.cfg.Store.View(func(tx machine.Tx) error {
-		for i, l := range logs {
-			if l.Type == raft.LogCommand {
-				prepared[i] = p.cfg.Applier.Prepare(tx, l.Data)
-			}
-		}
-		return nil
-	})
-	checker, ok := p.cfg.Applier.(Checker)
-	if err != nil || !ok {
-		return prepared, err
+// endedAt reports whether a state is beyond the last entry of this group.
+func (x *run) endedAt(state position) bool { return x.p.cfg.Provisional && state.epoch > x.group.Epoch }
+
+// closeAfter ends the group if its last entry has come. rest are the entries after the applied ones.
+func (x *run) closeAfter(rest []*raft.Log) {
+	if len(rest) == 0 && !x.endedAt(x.p.pos.get()) {
+		return
 	}
-	type check struct {
-		prepared any
-		i        int
+	x.closed.Store(true)
+	if len(rest) == 0 {
+		return
 	}
-	var all []check
-	for i, l := range logs {
-		if l.Type != raft.LogCommand {
-			continue
-		}
-		for j := range checker.Checks(prepared[i]) {
-			all = append(all, check{prepared[i], j})
-		}
+	if next, ok := x.p.closing(rest[0].Data); ok {
+		next.epoch, next.base = x.group.Epoch+1, x.cursor.Load().seq
+		x.p.spawn(func() { x.p.enterPlain(next) })
 	}
-	workers := min(runtime.GOMAXPROCS(0), len(all))
-	if workers < 2 {
-		for _, c := range all {
-			checker.Check(c.prepared, c.i)
-		}
-		return prepared, nil
-	}
-	var group errgroup.Group
-	for w := range workers {
-		group.Go(func() error {
-			for i := w; i < len(all); i += workers {
-				checker.Check(all[i].prepared, all[i].i)
-			}
-			return nil
-		})
-	}
-	return prepared, group.Wait()
 }
+
+// lockWhenDeliverable takes Path.applying once the state has reached the cursor and the
+// overlay has room. A follower holds twice what a leader may propose.
+func (x *run) lockWhenDeliverable() error {
+	for p := x.p; ; {
+		p.applying.Lock()
+		select {
+		case <-x.quit:
+			p.applying.Unlock()
+			return errGroupEnded
+		default:
+		}
+		if p.pos.get().seq >= x.cursor.Load().seq && p.fullness() < 2 {
+			return nil
+		}
+		p.applying.Unlock()
+		time.Sleep(againFirst)
+	}
+}
+
+// diverge leaves a group whose log is not the attested one.
+func (x *run) diverge(index uint64) error {
+	p := x.p
+	p.log.Error("Raft has committed another entry than the attested log has: this node leaves the group until the next reset", "index", index)
+	p.spawn(func() {
+		p.life.Lock()
+		defer p.life.Unlock()
+		if p.running() != x {
+			return
+		}
+		if err := p.leaveRaft(); err != nil {
+			p.Halt(err)
+		}
+	})
+	return errGroupEnded
+}
+
+// Snapshot implements raft.FSM: the number of the last delivered entry.
+func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
+	if f.run.closed.Load() {
+		return nil, raft.ErrNothingNewToSnapshot
+	}
+	return fsmSnapshot{f.run, f.run.cursor.Load().seq}, nil
+}
+
+// Restore implements raft.FSM. No snapshot ever reaches raft: see takeOffer.
+func (*fsm) Restore(io.ReadCloser) error { return errors.New("snapshots hold no state") }
+
+type fsmSnapshot struct {
+	x   *run
+	seq uint64
+}
+
+// Persist waits until the state is on disk up to the snapshot: raft then cuts its log.
+func (s fsmSnapshot) Persist(sink raft.SnapshotSink) error {
+	p, ctx := s.x.p, s.x.t.ctx
+	err := p.pos.wait(ctx, 0, s.seq)
+	if err == nil {
+		err = p.cfg.Store.Flush(ctx)
+	}
+	if err == nil {
+		_, err = sink.Write(binary.BigEndian.AppendUint64(nil, s.seq))
+	}
+	return err
+}
+
+func (fsmSnapshot) Release() {}

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hashicorp/raft"
-
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 )
@@ -34,7 +32,7 @@ func (p *Path) handOver(ctx context.Context, may func(standing) bool) error {
 		return nil
 	}
 	term, ok := x.leads()
-	if !ok || len(x.voters()) < 2 {
+	if !ok || len(x.group.Voters) < 2 {
 		return nil
 	}
 	r := rest{make(chan struct{}), make(chan bool, 1)}
@@ -62,9 +60,9 @@ func (x *run) succession(ctx context.Context, term uint64, may func(standing) bo
 		return err
 	}
 	request := binary.BigEndian.AppendUint64([]byte{askSucceed}, term)
-	request = append(request, heir...)
+	request = append(append(request, x.t.tag[:]...), heir...)
 	// The successor is told last: the others must know when it asks for their votes.
-	others := slices.DeleteFunc(x.voters(), func(id string) bool { return id == x.p.id || id == heir })
+	others := slices.DeleteFunc(x.otherVoters(), func(id string) bool { return id == heir })
 	told := make(chan struct{}, len(others))
 	for _, id := range others {
 		go func() {
@@ -84,6 +82,8 @@ func (x *run) succession(ctx context.Context, term uint64, may func(standing) bo
 		}
 		select {
 		case <-poll.C:
+		case <-x.quit:
+			return errStopped
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -99,10 +99,10 @@ func (x *run) tell(ctx context.Context, id string, request []byte) {
 // heir is the first voter that may succeed and whose log is as long as this node's.
 func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error) {
 	for {
-		found := make(chan string, len(x.voters()))
+		found := make(chan string, len(x.group.Voters))
 		asked, silent := 0, 0
-		for _, id := range x.voters() {
-			if id == x.p.id {
+		for _, id := range x.otherVoters() {
+			if x.shuns(id) {
 				continue
 			}
 			asked++
@@ -111,7 +111,7 @@ func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error)
 				switch {
 				case err != nil:
 					found <- ""
-				case may(s) && s.last >= x.r.LastIndex():
+				case may(s) && s.group == x.t.tag && s.last >= x.r.LastIndex():
 					found <- id
 				default:
 					found <- x.p.id // not yet
@@ -137,6 +137,8 @@ func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error)
 		}
 		select {
 		case <-time.After(10 * time.Millisecond):
+		case <-x.quit:
+			return "", errStopped
 		case <-ctx.Done():
 			return "", ctx.Err()
 		}
@@ -148,12 +150,9 @@ func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error)
 func (p *Path) serveSucceed(from string, body []byte) ([]byte, error) {
 	r := &reader{b: body}
 	term := r.position()
-	x := p.running()
-	if r.err != nil {
-		return nil, errRequest
-	}
-	if x == nil {
-		return nil, errStopped
+	x, err := p.inGroup(r)
+	if err != nil {
+		return nil, err
 	}
 	heir := string(r.b)
 	if err := x.t.guard.HandOver(from, heir, term); err != nil {
@@ -162,8 +161,5 @@ func (p *Path) serveSucceed(from string, body []byte) ([]byte, error) {
 	if heir != p.id {
 		return nil, nil
 	}
-	x.t.serial.Lock()
-	defer x.t.serial.Unlock()
-	_, err := x.t.ask(&raft.TimeoutNowRequest{RPCHeader: header(from)})
-	return nil, err
+	return nil, x.standNow(from)
 }

@@ -60,7 +60,7 @@ func TestAFailedHandoverLeavesTheLeader(t *testing.T) {
 	}
 	// Only the leader names a successor.
 	request := binary.BigEndian.AppendUint64([]byte{askSucceed}, f.path.Status().Term)
-	if _, err := f.host.Call(context.Background(), followers[1].id, p2p.Forward, append(request, f.id...)); code(err) != guard.CodeNotLed {
+	if _, err := f.host.Call(context.Background(), followers[1].id, p2p.Forward, append(f.path.running().t.tagged(request), f.id...)); code(err) != guard.CodeNotLed {
 		t.Errorf("a follower that names itself: %v", err)
 	}
 }

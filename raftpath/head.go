@@ -13,6 +13,16 @@ import (
 // package's.
 var headKey = []byte("r/head")
 
+func indexOf(seq uint64) uint64 {
+	if seq == 0 {
+		return 0
+	}
+	return seq + 1
+}
+
+// storedHead depends on nothing that differs between nodes: it is part of signed dumps.
+func storedHead(seq uint64) Head { return Head{Index: indexOf(seq), Term: 1} }
+
 func (h Head) encode() []byte {
 	b := []byte{1}
 	for _, v := range []uint64{h.Generation, h.Index, h.Term, h.ConfigIndex} {

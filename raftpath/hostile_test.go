@@ -114,11 +114,11 @@ func TestOneVoterCannotEndOrdering(t *testing.T) {
 			_ = evil.ask(to, encodeVote(&guard.Vote{Term: maxPosition - 1, LastIndex: 1 << 40, LastTerm: 1 << 40}))
 		},
 		"offers of a log that begins above": func(evil, to *node) {
-			_ = evil.ask(to, offer{term: term(to), first: 1 << 40}.encode())
+			_ = evil.ask(to, offer{term(to), anchor{1 << 40, 1, 1 << 40}}.encode())
 		},
 		"notices of a commit beyond the log": func(evil, to *node) {
 			m := encodeAppend(&guard.Append{Term: term(to), Prev: 1 << 40, PrevTerm: term(to), Commit: 1 << 40})
-			_ = evil.host.Send(to.id, p2p.Notice, m)
+			_ = evil.host.Send(to.id, p2p.Notice, to.path.running().t.tagged(m))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package raftpath
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"time"
@@ -56,9 +57,9 @@ func (p *Path) answerWith(receive func(from string, frame []byte) func() []byte,
 // its turn.
 func (p *Path) receive(from string, frame []byte) func() []byte {
 	refuse := func(err error) func() []byte { return func() []byte { return refusalReply(err) } }
-	run := p.running()
-	if run == nil || run.t.stopped() || len(frame) == 0 {
-		return refuse(errStopped)
+	run, frame, err := p.untag(frame)
+	if err != nil {
+		return refuse(err)
 	}
 	t := run.t
 	switch frame[0] {
@@ -76,6 +77,9 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 		if err == nil {
 			err = t.guard.Voter(from)
 		}
+		if err == nil && run.bars(from) {
+			err = machine.Refuse(guard.CodeNotLed, "", "node %s may not stand so soon after a reset", from)
+		}
 		if err != nil {
 			return refuse(err)
 		}
@@ -91,6 +95,16 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 		return func() []byte { return p.takeOffer(run, from, m) }
 	}
 	return refuse(errFrame)
+}
+
+// untag takes the group's tag off the end of a frame, which is not empty then.
+func (p *Path) untag(frame []byte) (*run, []byte, error) {
+	end := len(frame) - len(tag{})
+	if end < 1 {
+		return nil, nil, errFrame
+	}
+	x, err := p.inGroup(&reader{b: frame[end:]})
+	return x, frame[:end], err
 }
 
 // ask hands one message to raft's main thread and waits for its answer.
@@ -127,12 +141,11 @@ func (x *run) takeAppend(from string, m *guard.Append) []byte {
 	}
 	t.serial.Lock()
 	defer t.serial.Unlock()
-	given, err := x.fit(m)
-	if err == nil && m.Term >= x.r.CurrentTerm() { // a deposed leader may well have other entries: raft tells it the term
-		err = x.keepsApplied(from, given)
-	}
-	if err != nil {
-		return refusalReply(err)
+	given := x.fit(m)
+	if m.Term >= x.r.CurrentTerm() { // a deposed leader may well have other entries: raft tells it the term
+		if err := x.keepsApplied(from, given); err != nil {
+			return refusalReply(err)
+		}
 	}
 	r, err := t.append(from, m, given)
 	if err != nil {
@@ -144,41 +157,33 @@ func (x *run) takeAppend(from string, m *guard.Append) []byte {
 	return encodeAppendReply(r)
 }
 
-// fit cuts off a message what lies before the beginning of this node's log.
-// All of that is committed and in the state, so every leader holds the same.
-// raft would only say that it does not find it, and the leader would look for
-// a common entry further back, and from its snapshot again, for ever: that
-// snapshot may be older than the state this node has fetched.
-func (x *run) fit(m *guard.Append) (*guard.Append, error) {
-	if m.Prev >= x.r.LastIndex() || m.Prev == 0 && len(m.Entries) == 0 {
-		return m, nil
+// fit cuts off a message what lies before this node's anchor. All of that is
+// committed, so every leader holds the same. raft would only say that it does not
+// find it, and the leader would look for a common entry further back, for ever.
+// Nothing lies before a group's first anchor, the only one of term 1.
+func (x *run) fit(m *guard.Append) *guard.Append {
+	a := x.disk.anchors.get()
+	if m.Prev >= a.index || a.term == 1 || m.Prev == 0 && len(m.Entries) == 0 {
+		return m
 	}
-	first, err := x.disk.logs.FirstIndex()
-	if err != nil || m.Prev >= first || first > max(x.p.Head().Index, x.r.CommitIndex()) {
-		return m, err
-	}
-	var begin raft.Log
-	if err := x.disk.logs.GetLog(first, &begin); err != nil {
-		return nil, err
-	}
-	given, known := *m, first-m.Prev // the last one known is the log's first
-	given.Prev, given.PrevTerm = first, begin.Term
+	given, known := *m, a.index-m.Prev // the last one known is at the anchor
+	given.Prev, given.PrevTerm = a.index, a.term
 	switch {
 	case uint64(len(m.Entries)) < known:
-		given.Entries, given.Commit = nil, min(m.Commit, first)
-	case m.Entries[known-1].Term != begin.Term:
-		return m, nil // no leader's: raft refuses it
+		given.Entries, given.Commit = nil, min(m.Commit, a.index)
+	case m.Entries[known-1].Term != a.term:
+		return m // no leader's: raft refuses it
 	default:
 		given.Entries = m.Entries[known:]
 	}
-	return &given, nil
+	return &given
 }
 
 // keepsApplied refuses entries in place of others that this node has applied: its
 // state would be nobody else's. No leader has such entries unless voters lie, or one
 // has voted twice because two processes run under its identity.
 func (x *run) keepsApplied(from string, m *guard.Append) error {
-	applied := x.p.Head().Index
+	applied := x.floor()
 	for _, e := range m.Entries {
 		if e.Index > applied {
 			return nil
@@ -188,7 +193,7 @@ func (x *run) keepsApplied(from string, m *guard.Append) error {
 		if err != nil && !errors.Is(err, raft.ErrLogNotFound) {
 			return err
 		}
-		if err == nil && (held.Term != e.Term || sumOf(&held) != sumOf(e)) {
+		if err == nil && (held.Term != e.Term || held.Type != e.Type || !bytes.Equal(held.Data, e.Data)) {
 			x.forked.Do(func() {
 				x.p.log.Error("a leader has other entries than this node has applied: this node does not follow it", "leader", from, "index", e.Index)
 			})

@@ -1,8 +1,10 @@
 package raftpath
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"hash/maphash"
 	"sync"
 	"time"
 
@@ -16,15 +18,21 @@ import (
 type pending struct {
 	action []byte
 	done   chan result // holds one
+
+	hash  uint64     // of action, at the leader
+	twins []*pending // the same action, offered while this one waited; guarded by proposer.mu
 }
 
 type result struct {
 	answer []byte
 	seq    uint64
 	err    error
+
+	own     bool // it comes from this node's state
+	hearsay bool // another node says so
 }
 
-func newPending(action []byte) *pending { return &pending{action, make(chan result, 1)} }
+func newPending(action []byte) *pending { return &pending{action: action, done: make(chan result, 1)} }
 
 // proposer turns the actions that arrive while this node leads into entries:
 // at once when nothing is under way, and together while something is, so that
@@ -35,7 +43,9 @@ type proposer struct {
 
 	mu      sync.Mutex
 	serving bool
+	full    bool // the overlay takes no more
 	queue   []*pending
+	taken   map[uint64]*pending // queued or proposed, by hash
 
 	// Owned by serve.
 	last    machine.Stamp // of the newest entry proposed or applied
@@ -53,7 +63,7 @@ const maxFlights = 2
 const tickAgain = 100 * time.Millisecond
 
 func (q *proposer) init(x *run) {
-	q.x = x
+	q.x, q.taken = x, map[uint64]*pending{}
 	q.wake = make(chan struct{}, 1)
 	q.landed = make(chan bool, maxFlights)
 }
@@ -62,8 +72,12 @@ func (q *proposer) init(x *run) {
 func (q *proposer) add(ps ...*pending) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !q.serving {
+	if !q.serving || q.x.closed.Load() {
 		return notLeader(q.x.leader())
+	}
+	if q.full {
+		return machine.Refuse(machine.CodeBusy, "try again later; if it lasts, see with `deliberd status` which voters do not sign",
+			"too many entries wait to be attested").With("wait_ms", 1000)
 	}
 	if q.x.p.cfg.Store.Room() != store.Enough {
 		if q.x.p.cramped.Load() {
@@ -74,12 +88,44 @@ func (q *proposer) add(ps ...*pending) error {
 	if len(q.queue)+len(ps) > maxWaiting {
 		return machine.Refuse(CodeBusy, "try again later", "%d actions wait already", len(q.queue))
 	}
-	q.queue = append(q.queue, ps...)
+	for _, p := range ps {
+		p.hash = maphash.Bytes(actionSeed, p.action)
+		if first := q.taken[p.hash]; first != nil && bytes.Equal(first.action, p.action) && len(first.twins) < maxTwins {
+			first.twins = append(first.twins, p)
+			continue
+		}
+		q.taken[p.hash], q.queue = p, append(q.queue, p)
+	}
 	select {
 	case q.wake <- struct{}{}:
 	default:
 	}
 	return nil
+}
+
+// All voters offer an action that waits too long, and it takes one place in the log.
+const maxTwins = 128
+
+var actionSeed = maphash.MakeSeed()
+
+// answer ends the wait of an action that add has queued, and of its twins. The caller holds mu.
+func (q *proposer) answer(p *pending, r result) {
+	if q.taken[p.hash] == p {
+		delete(q.taken, p.hash)
+	}
+	p.done <- r
+	for _, twin := range p.twins {
+		twin.done <- r
+	}
+}
+
+// refuse answers a batch with an error.
+func (q *proposer) refuse(batch []*pending, err error) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, p := range batch {
+		q.answer(p, result{err: err})
+	}
 }
 
 func notLeader(leader string) error {
@@ -158,6 +204,10 @@ func (q *proposer) serve(ctx context.Context) {
 		if due && q.flights == 0 {
 			due = q.due()
 		}
+		if q.holdBack() {
+			tick.Reset(tickAgain)
+			continue
+		}
 		q.launch(due)
 		if q.flights > 0 {
 			due = false
@@ -165,6 +215,20 @@ func (q *proposer) serve(ctx context.Context) {
 		}
 		tick.Reset(q.untilDue())
 	}
+}
+
+// holdBack reports whether nothing may be proposed now, and refuses what waits then.
+func (q *proposer) holdBack() bool {
+	full, closed := q.x.p.fullness() >= 1, q.x.closed.Load()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.full = full; full || closed {
+		for _, p := range q.queue {
+			q.answer(p, result{err: notLeader("")})
+		}
+		q.queue = nil
+	}
+	return full || closed
 }
 
 // settle waits until everything that earlier leaders committed is applied
@@ -198,8 +262,8 @@ func (x *run) settled() (term uint64, ok bool) {
 	if err != nil || at != term {
 		return term, false
 	}
-	need, err := x.lastCommand(commit)
-	return term, err == nil && x.p.Head().Index >= need
+	need, err := x.seqAt(commit)
+	return term, err == nil && x.cursor.Load().seq >= need && x.p.pos.get().seq >= need
 }
 
 // open begins or ends taking actions; those that wait at the end were not ordered.
@@ -211,9 +275,7 @@ func (q *proposer) open(serving bool) {
 		left, q.queue = q.queue, nil
 	}
 	q.mu.Unlock()
-	for _, p := range left {
-		p.done <- result{err: notLeader(q.x.leader())}
-	}
+	q.refuse(left, notLeader(q.x.leader()))
 }
 
 // now is the stamp of an entry proposed now.
@@ -221,10 +283,7 @@ func (q *proposer) now() machine.Stamp { return max(q.x.p.cfg.Clock(), q.last) }
 
 // next is when time alone has something to do.
 func (q *proposer) next() (at machine.Stamp, ok bool) {
-	err := q.x.p.cfg.Store.View(func(tx machine.Tx) (err error) {
-		at, ok, err = q.x.p.cfg.Applier.Next(tx)
-		return err
-	})
+	at, ok, err := q.x.p.nextDue()
 	if err != nil {
 		q.x.p.log.Error("next tick", "err", err)
 		return 0, false
@@ -255,6 +314,9 @@ func (q *proposer) untilDue() time.Duration {
 func (q *proposer) launch(tick bool) {
 	for q.flights < maxFlights {
 		batch := q.take()
+		if q.tampered(batch) {
+			continue
+		}
 		if len(batch) == 0 && (!tick || q.flights > 0) {
 			return
 		}
@@ -263,9 +325,24 @@ func (q *proposer) launch(tick bool) {
 		future := q.x.propose(batch, q.last)
 		q.flights++
 		go func() {
-			q.landed <- land(future, batch)
+			q.landed <- q.land(future, batch)
 		}()
 	}
+}
+
+// tampered reports whether the test build has answered a batch instead of proposing it.
+func (q *proposer) tampered(batch []*pending) bool {
+	tamper := q.x.p.tamper.Load()
+	if tamper == nil || len(batch) == 0 {
+		return false
+	}
+	r := (*tamper)()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for i := 0; r != nil && i < len(batch); i++ {
+		q.answer(batch[i], *r)
+	}
+	return r != nil
 }
 
 // take removes one entry's actions from the queue.
@@ -291,13 +368,13 @@ func (x *run) propose(batch []*pending, stamp machine.Stamp) raft.ApplyFuture {
 		actions[i] = p.action
 	}
 	cfg := &x.p.cfg
-	entry := cfg.Encode(x.p.Head().Generation, cfg.Epoch(), stamp, actions)
+	entry := cfg.Encode(0, cfg.Epoch(), stamp, actions)
 	return x.r.Apply(entry, cfg.Timing.Heartbeat)
 }
 
 // land waits for an entry's outcome and answers those who wait for it. It
 // reports whether the entry did something that was due.
-func land(f raft.ApplyFuture, batch []*pending) (settled bool) {
+func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
 	err := raftError(f.Error())
 	var outcome *Outcome
 	if err == nil {
@@ -313,14 +390,16 @@ func land(f raft.ApplyFuture, batch []*pending) (settled bool) {
 			err = machine.Refuse(CodeUnavailable, "ask again under the same id", "the entry was applied before")
 		}
 	}
-	for i, p := range batch {
-		if err != nil {
-			p.done <- result{err: err}
-			continue
-		}
-		p.done <- result{answer: outcome.Answers[i], seq: outcome.Seq}
+	if err != nil {
+		q.refuse(batch, err)
+		return false
 	}
-	return outcome != nil && outcome.Settled
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for i, p := range batch {
+		q.answer(p, result{answer: outcome.Answers[i], seq: outcome.Seq})
+	}
+	return outcome.Settled
 }
 
 // raftError says what an error of raft.Apply means for the entry: not

@@ -83,7 +83,7 @@ func TestAWriteThatAFormerLeaderTookHasAnUnknownOutcome(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	done := make(chan result, 1)
-	go func() { done <- x.path.once(ctx, []byte("x")) }()
+	go func() { done <- x.path.once(ctx, x.path.waits.add([]byte("x"), false)) }()
 	eventually(t, "the request", func() bool { return taken.Load() == 1 })
 	x.path.hear(x.id, 0)
 	err := (<-done).err
@@ -132,7 +132,7 @@ func TestAnObserverThatIsLevelLeavesAMemberThatFallsSilent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer context.AfterFunc(ctx, s.Reset)()
-	f := &fetch{p: x.path, s: s}
+	f := &fetch{p: x.path, s: s, greeted: true}
 	if got := f.frameTime(); got != timing.CatchUp {
 		t.Errorf("a node that is behind waits %v for a frame, want %v", got, timing.CatchUp)
 	}

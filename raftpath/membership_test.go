@@ -1,16 +1,10 @@
 package raftpath
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"testing"
 	"time"
-
-	"github.com/hashicorp/raft"
-
-	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/p2p"
 )
 
 // history writes n actions and cuts every log right behind them.
@@ -73,7 +67,7 @@ func TestAnObserverFollowsALogThatWasCut(t *testing.T) {
 	if err := x.path.ReadIndex(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	x.path.stopFollowing()
+	x.kill()
 	if len(seen) == 0 || seen[0].From == "" || !slices.ContainsFunc(seen, func(p Progress) bool { return p.Bytes > 0 && p.Of >= p.Bytes }) ||
 		!slices.ContainsFunc(seen, func(p Progress) bool { return p.Done }) {
 		t.Fatalf("no progress was shown: %+v", seen)
@@ -104,71 +98,6 @@ func TestAnObserverMovesOnWhenItsServerDies(t *testing.T) {
 
 // entries is how many are in a node's state.
 func (x *node) entries() uint64 { return u64([]byte(x.get("m/head"))) }
-
-func TestAStateOlderThanOnesOwnIsNotTaken(t *testing.T) {
-	c := newCluster(t, 4, quick)
-	l := c.leader()
-	l.submit("one")
-	x := c.add()
-	x.start()
-	c.same(c.nodes...)
-	behind := c.followers()[0]
-	for _, y := range c.nodes {
-		if y != behind {
-			y.host.Cut(behind.id)
-		}
-	}
-	c.without(behind)[0].submit("two")
-	c.same(c.without(behind)...)
-	x.path.stopFollowing()
-	x.host.Heal(behind.id)
-	at := x.path.Head()
-	level := func(p Progress) bool { return p.Done }
-	isNotTaken := func(what string) {
-		t.Helper()
-		eventually(t, what, func() bool {
-			_, err := x.path.fetchFrom(t.Context(), behind.id, level)
-			if err == nil {
-				t.Fatalf("%s was taken", what)
-			}
-			return code(err) == CodeNotReady // else the network was too slow
-		})
-	}
-	isNotTaken("the state of a node behind")
-	// One that serves all the same is not believed.
-	older, err := behind.path.lastEntryHere()
-	if err != nil || older.Index >= at.Index {
-		t.Fatalf("%+v, %v", older, err)
-	}
-	behind.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
-		if _, err := s.Recv(); err != nil {
-			return err
-		}
-		if err := s.Send(stateHeader{size: 1, last: older}.encode()); err != nil {
-			return err
-		}
-		_, err := s.Recv()
-		return err
-	})
-	isNotTaken("an older state")
-	if now := x.path.Head(); now.Index != at.Index || x.get("a/two") == "" {
-		t.Fatalf("the state went back from raft index %d to %d", at.Index, now.Index)
-	}
-	behind.host.HandleStream(p2p.Sync, behind.path.serveSync)
-	for _, y := range c.nodes {
-		y.host.Heal(behind.id)
-	}
-	eventually(t, "it to be level again", func() bool {
-		_, err := x.path.fetchFrom(t.Context(), behind.id, level)
-		return err == nil
-	})
-}
-
-// lastEntryHere is the log entry a voter's own state ends with.
-func (p *Path) lastEntryHere() (*raft.Log, error) {
-	l := new(raft.Log)
-	return l, p.running().disk.logs.GetLog(p.Head().Index, l)
-}
 
 func TestAnObserverStopsWhenItsDecisionLogDiffers(t *testing.T) {
 	c := newCluster(t, 3, quick)
@@ -204,9 +133,7 @@ func TestAFifthNodeBecomesAVoterOfAClusterWithACutLog(t *testing.T) {
 		return true
 	})
 	l.end()
-	if s := x.path.Status(); s.Role != Follower && s.Role != Leader {
-		t.Fatalf("role %s", s.Role)
-	}
+	eventually(t, "the fifth node to run Raft", func() bool { s := x.path.Status(); return s.Role == Follower || s.Role == Leader })
 	x.submit("from the fifth")
 	c.same(c.nodes...)
 	// Its vote counts: without two of the old ones three of five decide.
@@ -219,7 +146,7 @@ func TestAFifthNodeBecomesAVoterOfAClusterWithACutLog(t *testing.T) {
 	c.same(c.nodes[2], c.nodes[3], x)
 }
 
-func TestReplacingAVoterAddsBeforeItRemoves(t *testing.T) {
+func TestAVoterIsReplacedInOneStep(t *testing.T) {
 	c := newCluster(t, 3, quick)
 	c.leader().submit("one")
 	x := c.add()
@@ -258,6 +185,7 @@ func TestAVoterBehindACutLogFetchesStateAndGoesOn(t *testing.T) {
 		if err := y.path.running().r.Snapshot().Error(); err != nil {
 			t.Fatal(err)
 		}
+		eventually(t, "old entries to be deleted", func() bool { return y.first(t) > 20 })
 	}
 	x.start()
 	c.same(c.nodes...)
@@ -273,54 +201,6 @@ func TestAVoterBehindACutLogFetchesStateAndGoesOn(t *testing.T) {
 	x.submit("after a restart")
 }
 
-// TestAnInterruptedInstallIsFinishedAtTheNextStart crashes, so to speak,
-// between writing the plan down and every step of carrying it out.
-func TestAnInterruptedInstallIsFinishedAtTheNextStart(t *testing.T) {
-	c := newCluster(t, 3, quick)
-	for i := range 10 {
-		c.leader().submit(fmt.Sprint("a", i))
-	}
-	c.same(c.nodes...)
-	x := c.nodes[0]
-	head := x.path.Head()
-	var last raft.Log
-	if err := x.path.running().disk.logs.GetLog(head.Index, &last); err != nil {
-		t.Fatal(err)
-	}
-	for step := range 3 {
-		x.kill()
-		x.open()
-		d, err := x.path.openDisk(0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		p := plan{last: &last, config: head.Config, configAt: head.ConfigIndex}
-		if err := x.store.UpdateLocal(func(tx machine.Tx) error { return tx.Put(planKey, p.encode()) }); err != nil {
-			t.Fatal(err)
-		}
-		first, _ := d.bolt.FirstIndex()
-		end, _ := d.bolt.LastIndex()
-		switch step {
-		case 1: // the log is gone, the snapshot is not there yet
-			err = d.logs.DeleteRange(first, end)
-		case 2: // the snapshot is there, the log is half gone
-			if err = x.path.snapshotAt(p, d); err == nil {
-				err = d.logs.DeleteRange(first, head.Index)
-			}
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := d.bolt.Close(); err != nil {
-			t.Fatal(err)
-		}
-		x.kill()
-		x.start()
-		x.submit(fmt.Sprint("after step ", step))
-		c.same(c.nodes...)
-	}
-}
-
 func TestASnapshotIsTakenRightAfterAMembershipChange(t *testing.T) {
 	c := newCluster(t, 3, quick)
 	c.leader().submit("one")
@@ -328,11 +208,16 @@ func TestASnapshotIsTakenRightAfterAMembershipChange(t *testing.T) {
 	x.start()
 	c.reconcile(c.nodes...)
 	eventually(t, "four voters", func() bool { return len(x.voters()) == 4 && len(c.nodes[0].voters()) == 4 })
+	x.submit("in the new group")
 	c.same(c.nodes...)
 	for _, y := range c.nodes {
-		if err := y.path.running().r.Snapshot().Error(); err != nil {
-			t.Fatalf("node %d: %v", y.i, err)
-		}
+		eventually(t, "a snapshot", func() bool {
+			if r := y.path.running(); r != nil && r.r.Snapshot().Error() == nil {
+				return true
+			}
+			x.submit("another") // a node that has fetched the last entry has nothing new for a snapshot
+			return false
+		})
 	}
 	x.kill()
 	x.start()

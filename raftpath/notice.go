@@ -1,7 +1,6 @@
 package raftpath
 
 import (
-	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -13,42 +12,29 @@ import (
 // announce tells the other voters that entries are committed, as this node's
 // state machine begins to apply them. raft itself would tell them with the
 // next entry, or after CommitTimeout. The notice is an AppendEntries without
-// entries, the very message raft sends later. A voter that these entries
-// remove is told as well: raft has sent it the entry, and stops there.
-func (x *run) announce(logs []*raft.Log) {
+// entries, the very message raft sends later.
+func (x *run) announce(last *raft.Log) {
 	term, ok := x.leads()
 	if !ok {
 		return
 	}
-	to := voters(x.r.GetConfiguration().Configuration())
-	if slices.ContainsFunc(logs, func(l *raft.Log) bool { return l.Type == raft.LogConfiguration }) {
-		if before, err := x.p.Head().configuration(); err == nil {
-			to = append(to, voters(before)...)
-			slices.Sort(to)
-			to = slices.Compact(to)
-		}
-	}
-	last := logs[len(logs)-1]
-	for _, id := range to {
-		if id == x.p.id {
-			continue
-		}
+	for _, id := range x.otherVoters() {
 		m := &guard.Append{Term: term, Prev: last.Index, PrevTerm: last.Term, Commit: last.Index}
 		if x.t.stopped() {
 			return
 		}
 		// A notice that does not get through is no loss: raft repeats it.
-		_ = x.p.cfg.Host.SendLatest(id, p2p.Notice, encodeAppend(m))
+		_ = x.p.cfg.Host.SendLatest(id, p2p.Notice, x.t.tagged(encodeAppend(m)))
 	}
 }
 
 // takeNotice gives a commit notice to raft.
 func (p *Path) takeNotice(from string, frame []byte) error {
-	x := p.running()
-	if x == nil || x.t.stopped() {
-		return nil
+	x, frame, err := p.untag(frame)
+	if err != nil {
+		return nil // of another group, most likely
 	}
-	if len(frame) == 0 || frame[0] != kindAppend {
+	if frame[0] != kindAppend {
 		return errFrame
 	}
 	m, err := decodeAppend(frame[1:])
@@ -58,7 +44,7 @@ func (p *Path) takeNotice(from string, frame []byte) error {
 	if !x.t.guard.Leader(from, m.Term) {
 		return nil // its first append says so, or it does not lead
 	}
-	p.heardCommit(m.Commit)
+	p.heardCommit(m.Commit, x.cursor.Load().index)
 	x.t.serial.Lock()
 	defer x.t.serial.Unlock()
 	x.t.notice(x.r, from, m)
@@ -71,8 +57,7 @@ const lagGrace = 2 * time.Second
 
 // heardCommit remembers what the leader says is committed: a node whose disk
 // takes nothing any more hears of commits and cannot follow them.
-func (p *Path) heardCommit(index uint64) {
-	applied := p.Head().Index
+func (p *Path) heardCommit(index, applied uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if index <= p.heard {

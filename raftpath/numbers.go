@@ -7,8 +7,8 @@ type Numbers struct {
 	Role      Role
 	Term      uint64
 	Changes   uint64 // how often another leader was heard of since the start
-	First     uint64 // raft index from which on the log is kept, where this run has cut it
-	Last      uint64 // raft index of the log's last entry
+	First     uint64 // position from which on raft's log is needed; positions are as in [Head]
+	Last      uint64 // about the position of the log's last entry
 	Committed uint64 // … of the last that is known to be committed
 	Applied   uint64
 	Ordering  int // actions that wait here to be put into an entry
@@ -17,21 +17,27 @@ type Numbers struct {
 
 // Numbers are those of this moment.
 func (p *Path) Numbers() Numbers {
-	head := p.Head()
-	n := Numbers{Role: Stopped, Term: head.Term, Changes: p.changes.Load(), Last: head.Index, First: p.dumps.first.Load(), Applied: head.Index, Forwarded: p.forwards.waiting()}
+	seq := p.pos.get().seq
+	n := Numbers{Role: Stopped, Changes: p.changes.Load(), Last: indexOf(seq), Applied: indexOf(seq), Forwarded: p.forwards.waiting()}
 	p.mu.Lock()
-	x, known := p.run, max(p.heard, p.goal)
-	if x == nil && p.catching == nil && !p.shut {
+	x, known, heard := p.run, p.goal, p.heard
+	if x == nil && !p.shut {
 		n.Role = Observer
 	}
 	p.mu.Unlock()
 	if x != nil {
-		n.Role, n.Term, n.Last, n.Ordering = roles[x.r.State()], x.r.CurrentTerm(), x.r.LastIndex(), x.lead.waiting()
-		known = max(known, x.r.CommitIndex())
+		at := *x.cursor.Load()
+		n.Role, n.Term, n.Ordering, n.First = roles[x.r.State()], x.r.CurrentTerm(), x.lead.waiting(), x.disk.anchors.get().seq+1
+		n.Last = max(n.Last, indexOf(at.near(x.r.LastIndex())))
+		known = max(known, at.near(max(heard, x.r.CommitIndex())))
 	}
-	n.Committed = max(known, head.Index)
+	n.Committed = indexOf(max(known, seq))
 	return n
 }
+
+// near estimates the number of the entry at a later raft index, without reading the log.
+// It does not count the first one, which is raft's own after an election.
+func (a anchor) near(index uint64) uint64 { return a.seq + max(index, a.index+1) - a.index - 1 }
 
 var roles = map[raft.RaftState]Role{raft.Leader: Leader, raft.Candidate: Candidate, raft.Follower: Follower, raft.Shutdown: Stopped}
 

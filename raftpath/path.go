@@ -25,36 +25,50 @@ type Path struct {
 	stop context.CancelFunc
 	wg   sync.WaitGroup
 
-	applying sync.Mutex // one batch at a time, from raft or from the sync stream
-	placing  sync.Mutex // one search for a place at a time
-	pos      tracker
-	watch    *watchdog
+	inspector Inspector // the Applier, if it is one
 
-	life sync.Mutex      // one change between raft, catching up and observing at a time
-	mu   sync.Mutex      // guards the fields below
-	run  *run            // nil: raft does not run here
-	gone bool            // a committed configuration left this node out, or enough voters say so
-	told map[string]bool // voters that say so
-	hint string          // who led when last heard of, while raft does not run here
-	dead error           // why this node has stopped applying
-	shut bool            // Close has been called
-	goal uint64          // raft index an observer's peer had applied when it last said so
+	applying  sync.Mutex // one change of the state at a time, from raft or from the sync stream
+	pos       tracker
+	revocable revocables
+	watch     *watchdog
+	gauges    gauges
+	waits     waits
+	released  atomic.Uint64 // see ReleaseEntries
+	written   uint64        // last entry on disk; for write only
 
-	changes atomic.Uint64 // of the leader, as heard here
-	cramped atomic.Bool   // leads with a full disk, and no other voter has room
-	starved atomic.Int32  // how many peers in a row were too slow to catch up with
+	losing sync.Mutex // one marking of a damaged directory at a time
+
+	life sync.Mutex // one start or stop of raft at a time
+	// Guarded by life.
+	home     home
+	begun    bool     // the present group has been started, or this node stays out of it
+	replayed uint64   // see run.replayed
+	orphans  []orphan // whose actions the next group gets
+
+	mu     sync.Mutex // guards the fields below
+	group  Group
+	run    *run            // nil: raft does not run here
+	gone   bool            // this node has been removed
+	told   map[string]bool // voters that say so
+	hint   string          // who led when last heard of, while raft does not run here
+	dead   error           // why this node has stopped applying
+	shut   bool            // Close has been called
+	goal   uint64          // last entry that an observer's peer had to send
+	target []string        // the voters Reconcile wants; nil: as they are
 
 	heard   uint64   // highest commit a leader told of, while raft runs here
 	pending []commit // heard of and perhaps not applied, ascending
 
-	target   []string // the voters Reconcile wants; nil: as they are
-	targeted chan struct{}
-	catching *catchUp
-	ending   *raft.Log // the entry an observer's state ends with, if it came while this process ran
+	changes atomic.Uint64 // of the leader, as heard here
+	cramped atomic.Bool   // leads with a full disk, and no other voter has room
+	starved atomic.Int32  // how many peers in a row were too slow to catch up with
+	offered atomic.Uint64 // entry that the leader's log continues after, while this node fetches it
+	wake    chan struct{} // of the follower
+	// tamper runs before a leader proposes actions, and may answer them instead.
+	// Only the test build sets it: see byzantine.go.
+	tamper atomic.Pointer[func() *result]
 
-	// Guarded by life.
-	following context.CancelFunc // ends the observer's loop
-	followed  chan struct{}      // closed when it has ended
+	exceptions sync.Map // *rate.Limiter by peer: see mustOrder
 
 	forwards forwarder
 	calls    leaderCalls
@@ -63,7 +77,6 @@ type Path struct {
 }
 
 // New prepares a Path on a store that has been claimed by this host's node.
-// It finishes a change of the raft folder that a crash has interrupted.
 // Start begins the work.
 func New(cfg Config) (*Path, error) {
 	if cfg.Host == nil || cfg.Store == nil || cfg.Applier == nil || cfg.Encode == nil {
@@ -73,9 +86,13 @@ func New(cfg Config) (*Path, error) {
 	if cfg.Timing.Lease > cfg.Timing.Heartbeat {
 		return nil, fmt.Errorf("raftpath: the lease %v must not exceed the heartbeat timeout %v", cfg.Timing.Lease, cfg.Timing.Heartbeat)
 	}
-	p := &Path{cfg: cfg, id: cfg.Host.ID(), log: cfg.Logger.With("part", "raftpath"), targeted: make(chan struct{}, 1)}
+	p := &Path{cfg: cfg, id: cfg.Host.ID(), log: cfg.Logger.With("part", "raftpath"), wake: make(chan struct{}, 1)}
+	p.inspector, _ = cfg.Applier.(Inspector)
+	if _, ok := cfg.Applier.(Checkpointer); cfg.Provisional && (!ok || p.inspector == nil) {
+		return nil, errors.New("raftpath: provisional entries need an applier that is an Inspector and a Checkpointer")
+	}
 	p.ctx, p.stop = context.WithCancel(context.Background())
-	p.watch = &watchdog{limit: cfg.Timing.DiskStall,
+	p.watch = &watchdog{gauges: &p.gauges, limit: cfg.Timing.DiskStall,
 		late: func(what string, after time.Duration) {
 			p.log.Error("disk stalls", "err", stall(what, after))
 			p.mute(true)
@@ -83,13 +100,7 @@ func New(cfg Config) (*Path, error) {
 		over: func() { p.mute(false) }}
 	p.forwards.init(p)
 	p.reads.init(p)
-	if err := p.loadHead(); err != nil {
-		return nil, err
-	}
-	if err := p.finishPlan(); err != nil {
-		return nil, err
-	}
-	if err := p.dumps.open(p); err != nil {
+	if err := p.open(); err != nil {
 		return nil, err
 	}
 	cfg.Host.HandleStream(p2p.Raft, p.serveRaft)
@@ -98,6 +109,61 @@ func New(cfg Config) (*Path, error) {
 	cfg.Host.Handle(p2p.Forward, p.serveForward)
 	cfg.Host.HandleRemoved(p.hearRemoved)
 	return p, nil
+}
+
+// open reads what the data directory holds.
+func (p *Path) open() error {
+	if err := p.loadPosition(); err != nil {
+		return err
+	}
+	p.written = p.pos.get().seq
+	p.pos.setFinal(p.written)
+	p.gauges.applied()
+	if err := p.adoptLegacy(); err != nil {
+		return err
+	}
+	if err := p.findHome(); err != nil {
+		return err
+	}
+	p.group = p.home.group
+	return p.dumps.open(p)
+}
+
+// Start begins the work: the node follows the members' log until it is in a Raft group.
+// Without [Config].Provisional it returns to the group that it was in. It may be called
+// again after a restart of the process only.
+func (p *Path) Start() (err error) {
+	if !p.cfg.Provisional {
+		p.life.Lock()
+		err = p.resumePlain()
+		p.life.Unlock()
+		p.every(reconcileEvery, p.reconcile)
+	}
+	p.spawn(p.follow)
+	p.spawn(p.keepRoom)
+	p.spawn(p.dumps.scrub)
+	p.every(flushEvery, p.write)
+	if p.distrusts() {
+		p.every(shareEvery, p.share)
+		p.every(p.cfg.Timing.Election, p.probe)
+	}
+	return err
+}
+
+// every calls f at intervals until the Path is closed or halted.
+func (p *Path) every(interval time.Duration, f func()) {
+	p.spawn(func() {
+		tick := time.NewTicker(interval)
+		defer tick.Stop()
+		for p.Fatal() == nil {
+			select {
+			case <-tick.C:
+				f()
+			case <-p.ctx.Done():
+				return
+			}
+		}
+	})
 }
 
 // fill sets defaults.
@@ -134,63 +200,34 @@ func fill(cfg *Config) {
 	}
 }
 
-// loadHead reads the position from the state.
-func (p *Path) loadHead() error {
+// loadPosition reads the position from the state.
+func (p *Path) loadPosition() error {
 	return p.cfg.Store.View(func(tx machine.Tx) error {
-		head, err := ReadHead(tx)
-		if err != nil {
-			return err
+		at, err := p.positionOf(tx)
+		if err == nil {
+			p.pos.set(at)
 		}
-		seq, stamp, err := p.cfg.Applier.Head(tx)
-		if err != nil {
-			return err
-		}
-		p.pos.set(head, seq, stamp)
-		p.lags(head.Index) // level again: forget since when it was not
-		return nil
+		return err
 	})
 }
 
-// Head is raft's position in the state.
+// Head is the state's position, with the present group.
 func (p *Path) Head() Head {
-	h, _, _ := p.pos.get()
+	h, g := storedHead(p.pos.get().seq), p.Group()
+	if h.Generation = g.Generation; len(g.Voters) > 0 {
+		h.Config, h.ConfigIndex = raft.EncodeConfiguration(configurationOf(g.Voters)), p.revocable.base()+1
+	}
 	return h
 }
 
 // Applied is the number and stamp of the last applied entry.
 func (p *Path) Applied() (seq uint64, stamp machine.Stamp) {
-	_, seq, stamp = p.pos.get()
-	return seq, stamp
+	at := p.pos.get()
+	return at.seq, at.stamp
 }
 
 // WaitApplied returns when entry number seq is applied here, or with ctx's error.
 func (p *Path) WaitApplied(ctx context.Context, seq uint64) error { return p.pos.wait(ctx, seq, 0) }
-
-// advance publishes a committed batch.
-func (p *Path) advance(head Head, outcomes []Outcome) {
-	before, seq, stamp := p.pos.get()
-	if n := len(outcomes); n > 0 {
-		seq, stamp = outcomes[n-1].Seq, outcomes[n-1].Stamp
-	}
-	p.pos.set(head, seq, stamp)
-	p.lags(head.Index) // level again: forget since when it was not
-	if len(outcomes) > 0 && p.cfg.OnApplied != nil {
-		p.cfg.OnApplied(outcomes)
-	}
-	if before.ConfigIndex != head.ConfigIndex {
-		p.configured(before, head)
-	}
-}
-
-// configured hears of a committed configuration.
-func (p *Path) configured(before, after Head) {
-	was, _ := before.configuration()
-	now, err := after.configuration()
-	if err != nil || !hasVoter(was, p.id) || hasVoter(now, p.id) {
-		return
-	}
-	p.leave("its log says so", after.ConfigIndex)
-}
 
 // Fatal is why this node has stopped applying; nil while it applies.
 func (p *Path) Fatal() error {
@@ -259,10 +296,14 @@ func (p *Path) Close() error {
 	p.mu.Unlock()
 	p.stop()
 	p.life.Lock()
-	p.stopFollowing()
 	err := p.stopRaft()
 	p.life.Unlock() // others may wait for it; they see that the context has ended
 	p.wg.Wait()
+	if p.Fatal() == nil {
+		if failed := p.cfg.Store.Flush(p.ctx); failed != nil { // raft's log has the entries
+			p.log.Warn("the last entries are not in the store yet: the next start replays them", "err", failed)
+		}
+	}
 	p.dumps.wg.Wait()
 	return err
 }

@@ -55,7 +55,7 @@ func (p *pipeline) AppendEntries(a *raft.AppendEntriesRequest, resp *raft.Append
 	m := message(a)
 	f := &appendFuture{start: time.Now(), req: a, resp: resp, ready: make(chan struct{})}
 	p.s.SetWriteDeadline(time.Now().Add(p.t.timeout))
-	if err := p.s.Send(encodeAppend(m)); err != nil {
+	if err := p.s.Send(p.t.tagged(encodeAppend(m))); err != nil {
 		return nil, err
 	}
 	select {
@@ -109,8 +109,7 @@ func (p *pipeline) settle(f *appendFuture) bool {
 // Consumer implements raft.AppendPipeline.
 func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.done }
 
-// Close implements raft.AppendPipeline. What has been sent still arrives: to a
-// voter that is being removed raft sends its last entries right before.
+// Close implements raft.AppendPipeline. What has been sent still arrives.
 func (p *pipeline) Close() error {
 	p.once.Do(func() {
 		close(p.stop)

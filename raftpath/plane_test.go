@@ -36,7 +36,8 @@ func (x *node) ask(to *node, frame []byte) error {
 	}
 	defer s.Reset()
 	s.SetDeadline(time.Now().Add(patience))
-	if err := s.Send(frame); err != nil {
+	group := to.path.Group().tag()
+	if err := s.Send(slices.Concat(frame, group[:])); err != nil {
 		return err
 	}
 	b, err := s.Recv()
@@ -73,7 +74,7 @@ func TestOnlyVotersReachRaft(t *testing.T) {
 				Entries: []*raft.Log{{Index: last + 1, Term: before.Term, Type: raft.LogCommand, Data: []byte("evil")}}}),
 			"a higher term":    encodeAppend(&guard.Append{Term: before.Term + 100}),
 			"a vote":           encodeVote(&guard.Vote{Term: before.Term + 100, LastIndex: last + 5, LastTerm: before.Term}),
-			"a snapshot offer": offer{term: before.Term, first: last + 100}.encode(),
+			"a snapshot offer": offer{before.Term, anchor{last + 100, 1, last + 100}}.encode(),
 		} {
 			stranger.isNoVoterAt(y, name, frame)
 		}
@@ -82,7 +83,7 @@ func TestOnlyVotersReachRaft(t *testing.T) {
 		}
 	}
 	notice := encodeAppend(&guard.Append{Term: before.Term, Prev: 1, PrevTerm: 1, Commit: 1})
-	if err := stranger.host.Send(l.id, p2p.Notice, notice); err != nil {
+	if err := stranger.host.Send(l.id, p2p.Notice, l.path.running().t.tagged(notice)); err != nil {
 		t.Fatal(err)
 	}
 	l.submit("two")
@@ -148,7 +149,7 @@ func TestNoLeaderReplacesWhatANodeHasApplied(t *testing.T) {
 	c.same(c.nodes...)
 	x := c.followers()[0].path.running()
 	held := &raft.Log{}
-	if err := x.disk.logs.GetLog(x.p.Head().Index, held); err != nil {
+	if err := x.disk.logs.GetLog(x.floor(), held); err != nil {
 		t.Fatal(err)
 	}
 	later, other, next := *held, *held, *held

@@ -22,7 +22,7 @@ func (p *Path) ReadIndex(ctx context.Context) error {
 		}
 		index, err := p.reads.index(ctx)
 		if err == nil {
-			err = p.pos.wait(ctx, 0, index)
+			err = p.awaitEntry(ctx, index)
 		}
 		if err == nil {
 			return nil
@@ -38,6 +38,14 @@ func (p *Path) ReadIndex(ctx context.Context) error {
 			return p.gaveUp(false, errStopped)
 		}
 	}
+}
+
+// awaitEntry waits for an entry that the leader has named. A reset may drop it, so the
+// caller asks again after a while.
+func (p *Path) awaitEntry(ctx context.Context, seq uint64) error {
+	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timing.Election)
+	defer cancel()
+	return p.WaitApplied(ctx, seq)
 }
 
 // rounds gathers those who wait for the same thing: who comes while a round
@@ -134,7 +142,7 @@ func (r *readIndexes) leaderIndex(ctx context.Context) (uint64, error) {
 	})
 }
 
-// confirmed is the index up to which the log was committed when it was
+// confirmed is the entry up to which the log was committed when it was
 // called, provided this node has led in one term from before until a majority
 // has answered a heartbeat sent after. raft.VerifyLeader also counts answers
 // to earlier heartbeats: a leader that was paused would find them in its
@@ -145,14 +153,13 @@ func (x *run) confirmed() (uint64, error) {
 		return 0, notLeader(x.leader())
 	}
 	commit := x.r.CommitIndex()
-	at, err := x.termAt(commit)
-	if err != nil {
-		return 0, err
-	}
-	if at != term {
+	if at, err := x.termAt(commit); err != nil || at != term { // a new group has no entry at index 0
 		return 0, machine.Refuse(CodeNotReady, "try again", "the leader has committed nothing in its term yet")
 	}
-	index, err := x.lastCommand(commit)
+	if x.closed.Load() { // the next group may have gone on
+		return 0, notLeader("")
+	}
+	index, err := x.seqAt(commit)
 	if err != nil {
 		return 0, err
 	}

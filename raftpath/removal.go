@@ -2,17 +2,15 @@ package raftpath
 
 import "slices"
 
-// A voter that is removed hears of it in its own log, as a rule: raft sends it
-// the entry once, and announce the commit. Both may get lost, and a node that
-// was down hears nothing. It then learns by asking: members refuse it with
-// p2p.CodeRemoved, or tell a later configuration without it (see stray). One
-// of them may lie, so it takes enough voters to believe it.
+// A node that is removed hears of it in its own log, as a rule. One that was down
+// learns it by asking: members refuse it with p2p.CodeRemoved. One of them may lie,
+// so it takes enough voters to believe it.
 
 // hearRemoved takes one peer's word that this node has been removed. Words are
 // kept for the life of the process: nobody returns under the same id.
 func (p *Path) hearRemoved(peer string) {
 	whose := p.electorate()
-	if !containsString(whose, peer) || peer == p.id {
+	if !slices.Contains(whose, peer) || peer == p.id {
 		return
 	}
 	need := enoughWords(whose, p.id)
@@ -34,20 +32,14 @@ func (p *Path) hearRemoved(peer string) {
 	p.mu.Unlock()
 	p.log.Warn("a voter says that this node has been removed", "voter", peer, "say", have, "needed", need)
 	if have >= need {
-		p.leave("enough voters say so", 0)
+		p.leave("enough voters say so")
 	}
-}
-
-func (p *Path) removed() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.gone
 }
 
 // electorate is the voters this node knows of.
 func (p *Path) electorate() []string {
-	if config, err := p.Head().configuration(); err == nil && len(config.Servers) > 0 {
-		return voters(config)
+	if voters := p.Group().Voters; len(voters) > 0 {
+		return voters
 	}
 	return p.cfg.Founders
 }
@@ -64,7 +56,7 @@ func enoughWords(voters []string, id string) int {
 }
 
 // leave remembers that this node has been removed, and tells it once.
-func (p *Path) leave(why string, index uint64) {
+func (p *Path) leave(why string) {
 	p.mu.Lock()
 	before := p.gone
 	p.gone = true
@@ -72,7 +64,7 @@ func (p *Path) leave(why string, index uint64) {
 	if before {
 		return
 	}
-	p.log.Warn("this node is no longer a member", "why", why, "index", index)
+	p.log.Warn("this node is no longer a member", "why", why)
 	if p.cfg.OnRemoved != nil {
 		p.cfg.OnRemoved()
 	}

@@ -66,10 +66,7 @@ func (p *Path) yield() bool {
 	if _, ok := x.leads(); !ok {
 		return true
 	}
-	for _, id := range x.voters() {
-		if id == p.id {
-			continue
-		}
+	for _, id := range x.otherVoters() {
 		s, err := p.standingOf(id)
 		if err != nil || !s.hasRoom() {
 			continue

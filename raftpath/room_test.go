@@ -43,6 +43,8 @@ func TestANodeWithAFullDiskStepsAsideAndComesBack(t *testing.T) {
 	}
 	empty := smalldisk.Fill(t, disk, store.Reserve/2)
 	eventually(t, "another leader", func() bool { return c.leader() != x })
+	eventually(t, "a full disk", func() bool { return x.path.cfg.Store.Room() == store.Full })
+	progress("while it takes what was under way")
 	last := x.path.running().r.LastIndex()
 	progress("without the full node")
 	if now := x.path.running().r.LastIndex(); now != last {
@@ -119,14 +121,22 @@ func hand(t *testing.T, l *node) {
 func TestOnceNoVoterHasRoomWritesAreRefusedAsDiskFullUntilThereIs(t *testing.T) {
 	disk := smalldisk.Mount(t, 8*store.Reserve)
 	c := newCluster(t, 3, quick)
+	c.leader().submit("first")
+	c.same(c.nodes...) // a node without entries would fetch a state, and so free the space of its copied one
 	for _, x := range c.nodes {
 		c.leader()
 		x.moveTo(disk)
 	}
 	c.leader().submit("before")
+	for _, x := range c.nodes { // a reserve that is taken after the fill would leave less room than meant
+		eventually(t, "a reserve", func() bool {
+			info, err := os.Stat(filepath.Join(x.dir, "reserve"))
+			return err == nil && info.Size() >= store.Reserve
+		})
+	}
 	empty := smalldisk.Fill(t, disk, store.Reserve+store.Reserve/2)
-	write := func(x *node, action string) error {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
+	write := func(x *node, action string) error { // one that is under way as the disk fills waits for room
+		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
 		_, _, err := x.path.Submit(ctx, []byte(action))
 		return err

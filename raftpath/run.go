@@ -3,23 +3,21 @@ package raftpath
 import (
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
-	"go.etcd.io/bbolt"
 
-	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/store"
+	"github.com/deliberd/deliberd/internal/checked"
 )
 
-// run is one run of raft, between a start and a stop.
+// run is one run of raft in a group, between a start and a stop.
 type run struct {
 	p     *Path
+	group Group
+	began time.Time
 	r     *raft.Raft    // set before ready is closed
 	ready chan struct{} // raft's goroutines run before NewRaft has returned
 	t     *transport
@@ -30,8 +28,15 @@ type run struct {
 	lead  proposer
 	rests chan rest // asks watchLeadership to stop serving: see HandOver
 
-	level  atomic.Bool // all that was committed has once been applied
-	forked sync.Once   // it has been said that a leader has another log
+	cutter cutter
+
+	// cursor is the last entry that raft has delivered. The state may be ahead of it,
+	// from the sync stream or a replay, or behind it, after it was lost.
+	cursor   atomic.Pointer[anchor]
+	replayed uint64      // raft index up to which entries were applied before raft ran
+	closed   atomic.Bool // the group's last entry is applied
+	level    atomic.Bool // all that was committed has once been applied
+	forked   sync.Once   // it has been said that a leader has another log
 }
 
 // raft is raft once it has been made; nil before.
@@ -44,56 +49,8 @@ func (x *run) raft() *raft.Raft {
 	}
 }
 
-// disk is the raft folder of one generation.
-type disk struct {
-	dir   string
-	bolt  *raftboltdb.BoltStore
-	logs  raft.LogStore // bolt behind the watchdog and a cache
-	keys  *votes
-	snaps *raft.FileSnapshotStore
-	vital *vital
-}
-
-func (p *Path) raftDir(generation uint64) string {
-	return filepath.Join(p.cfg.Store.Dir(), fmt.Sprintf("raft-%d", generation))
-}
-
-// hasRaft reports whether raft has a folder of this generation here.
-func (p *Path) hasRaft(generation uint64) bool {
-	_, err := os.Stat(filepath.Join(p.raftDir(generation), "raft.db"))
-	return err == nil
-}
-
-func (p *Path) openDisk(generation uint64) (*disk, error) {
-	dir := p.raftDir(generation)
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, err
-	}
-	file := filepath.Join(dir, "raft.db")
-	if err := store.Verify(file); err != nil {
-		return nil, err
-	}
-	bolt, err := raftboltdb.New(raftboltdb.Options{
-		Path:                    file,
-		BoltOptions:             &bbolt.Options{Timeout: time.Second, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType},
-		MsgpackUseNewTimeFormat: true,
-	})
-	if err != nil {
-		return nil, fmt.Errorf("raft log: %w", err)
-	}
-	vital := &vital{store: p.cfg.Store}
-	watched := watchedLogs{keptLogs{bolt, p}, p.watch, vital}
-	cached := &cachedLogs{LogStore: watched, file: file}
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(dir, 1, p.hclog())
-	if err != nil {
-		return nil, errors.Join(err, bolt.Close())
-	}
-	keys, err := newVotes(watched)
-	if err != nil {
-		return nil, errors.Join(err, bolt.Close())
-	}
-	return &disk{dir: dir, bolt: bolt, logs: cached, keys: keys, snaps: snaps, vital: vital}, nil
-}
+// floor is the raft index up to which no leader may replace entries.
+func (x *run) floor() uint64 { return max(x.cursor.Load().index, x.replayed) }
 
 func (p *Path) raftConfig() *raft.Config {
 	c := raft.DefaultConfig()
@@ -102,86 +59,35 @@ func (p *Path) raftConfig() *raft.Config {
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout, c.CommitTimeout = t.Heartbeat, t.Election, t.Lease, t.CommitTimeout
 	c.SnapshotInterval, c.SnapshotThreshold, c.TrailingLogs = t.SnapshotInterval, t.SnapshotThreshold, t.TrailingLogs
 	c.NoLegacyTelemetry = true
-	c.ShutdownOnRemove = false
+	c.NoSnapshotRestoreOnStart = true
 	c.Logger = p.hclog()
 	return c
 }
 
-// Bootstrap makes the first configuration of a generation: the genesis's
-// voters, this node among them. It refuses with [CodeBootstrap] where raft has
-// run already; every founding voter bootstraps with the same voters.
-func (p *Path) Bootstrap(founders []string) error {
-	p.life.Lock()
-	defer p.life.Unlock()
-	if !containsString(founders, p.id) {
-		return fmt.Errorf("raftpath: this node %s is not among the founding voters", p.id)
-	}
-	if p.running() != nil {
-		return machine.Refuse(CodeBootstrap, "start without bootstrapping", "raft runs here already")
-	}
-	d, err := p.openDisk(p.Head().Generation)
+// startRaft starts raft from the group's directory; the caller holds life.
+func (p *Path) startRaft(fresh bool) error {
+	d, err := p.openDisk(p.home.dir)
 	if err != nil {
 		return err
 	}
-	t := newTransport(p.cfg.Host, nil, p.cfg.Timing, d.logs.FirstIndex)
-	defer t.shut()
-	err = raft.BootstrapCluster(p.raftConfig(), d.logs, d.keys, d.snaps, t, configurationOf(founders))
-	if errors.Is(err, raft.ErrCantBootstrap) {
-		err = machine.Refuse(CodeBootstrap, "start without bootstrapping", "the folder %s holds raft state already", d.dir)
+	x := &run{p: p, group: p.Group(), began: time.Now(), disk: d,
+		quit: make(chan struct{}), idle: make(chan struct{}), ready: make(chan struct{}), rests: make(chan rest)}
+	if !fresh {
+		x.group.Shunned, x.group.First, x.replayed = nil, "", p.replayed
 	}
-	return errors.Join(err, d.bolt.Close())
-}
-
-// Start runs raft where it has a folder, and else follows the members' log as
-// an observer. It may be called again after a restart of the process only.
-func (p *Path) Start() error {
-	p.life.Lock()
-	defer p.life.Unlock()
-	p.wg.Go(p.reconcile)
-	p.wg.Go(p.keepRoom)
-	if p.cfg.Prover != nil {
-		p.wg.Go(p.dumps.tend)
-	}
-	return p.resume()
-}
-
-// resume starts raft, if it has a folder here and the state's place in it is
-// known, and else follows the members' log. The caller holds life.
-func (p *Path) resume() error {
-	placed, err := p.placed()
-	if err != nil {
-		return err
-	}
-	if !placed || !p.hasRaft(p.Head().Generation) {
-		p.startFollowing()
-		return nil
-	}
-	return p.startRaft()
-}
-
-// startRaft starts raft from its folder; the caller holds life.
-func (p *Path) startRaft() error {
-	head := p.Head()
-	d, err := p.openDisk(head.Generation)
-	if err != nil {
-		return err
-	}
-	config := p.raftConfig()
-	snapshots, err := d.snaps.List()
-	if err != nil {
-		return errors.Join(err, d.bolt.Close())
-	}
-	// The state is at or behind raft's snapshot only where its file was lost.
-	config.NoSnapshotRestoreOnStart = len(snapshots) == 0 || head.Index >= snapshots[0].Index
-	x := &run{p: p, disk: d, quit: make(chan struct{}), idle: make(chan struct{}), ready: make(chan struct{}), rests: make(chan rest)}
-	x.t = newTransport(p.cfg.Host, x.guard(), p.cfg.Timing, d.logs.FirstIndex)
+	p.replayed = 0
+	x.cursor.Store(new(d.anchors.get()))
+	d.anchors.voters = configurationOf(x.group.Voters)
+	x.t = newTransport(p.cfg.Host, x.guard(), p.cfg.Timing, x.group.tag())
+	x.t.barred = x.bars
 	x.t.fast = p.cfg.UnsafeFastPath
 	d.vital.silent = x.t.ctx
 	x.lead.init(x)
-	x.r, err = raft.NewRaft(config, &fsm{p, x}, d.logs, d.keys, d.snaps, x.t)
+	x.cutter.due = make(chan uint64, 1)
+	x.r, err = raft.NewRaft(p.raftConfig(), &fsm{p, x}, d.logs, d.keys, d.anchors, x.t)
 	if err != nil {
 		x.t.shut()
-		return errors.Join(fmt.Errorf("start raft: %w", err), d.bolt.Close())
+		return errors.Join(fmt.Errorf("start raft: %w", err), d.close())
 	}
 	p.watchLeaders(x.r)
 	close(x.ready)
@@ -192,14 +98,71 @@ func (p *Path) startRaft() error {
 		defer close(x.idle)
 		x.watchLeadership()
 	})
+	x.wg.Go(func() { _ = d.bolt.scrub(x.t.ctx, checked.ScrubRest) }) // it reports damage itself
+	x.wg.Go(x.cutBySize)
+	if len(x.group.Voters) == 1 || fresh && x.first() == p.id {
+		x.wg.Go(x.standFirst)
+	}
 	return nil
+}
+
+// first is who stands for election without waiting for a timeout.
+func (x *run) first() string {
+	if slices.Contains(x.group.Voters, x.group.First) {
+		return x.group.First
+	}
+	return x.group.Voters[0]
+}
+
+// standFirst calls an election as soon as a majority has started this group.
+func (x *run) standFirst() {
+	started := make(chan struct{}, len(x.group.Voters))
+	for _, id := range x.group.Voters {
+		if id != x.p.id {
+			x.p.spawn(func() { x.awaitStart(id, started) })
+		}
+	}
+	for range len(x.group.Voters) / 2 {
+		select {
+		case <-started:
+		case <-x.quit:
+			return
+		}
+	}
+	unopposed := len(x.group.Voters) == 1 || x.r.CurrentTerm() <= 1 // a group begins in term 1
+	if unopposed && x.leader() == "" && x.r.State() == raft.Follower {
+		_ = x.standNow(x.p.id) // raft has stopped
+	}
+}
+
+// awaitStart reports when a voter runs this group, unless an election timeout passes first.
+func (x *run) awaitStart(id string, started chan<- struct{}) {
+	for time.Since(x.began) < x.p.cfg.Timing.Election && x.leader() == "" {
+		if s, err := x.p.standingOf(id); err == nil && s.raft && s.group == x.t.tag {
+			started <- struct{}{}
+			return
+		}
+		select {
+		case <-time.After(10 * time.Millisecond):
+		case <-x.quit:
+			return
+		}
+	}
+}
+
+// standNow has raft stand for election at once, as after a timeout.
+func (x *run) standNow(from string) error {
+	x.t.serial.Lock()
+	defer x.t.serial.Unlock()
+	_, err := x.t.ask(&raft.TimeoutNowRequest{RPCHeader: header(from)})
+	return err
 }
 
 // stopRaft stops raft and everything that waits for it; the caller holds life.
 func (p *Path) stopRaft() error {
 	p.mu.Lock()
 	x := p.run
-	p.run = nil
+	p.run, p.heard, p.pending = nil, 0, nil
 	p.mu.Unlock()
 	if x == nil {
 		return nil
@@ -212,7 +175,7 @@ func (p *Path) stopRaft() error {
 	x.t.shut()
 	err := x.r.Shutdown().Error()
 	x.wg.Wait()
-	return errors.Join(err, x.disk.bolt.Close())
+	return errors.Join(err, x.disk.close())
 }
 
 // leader is who raft thinks leads; empty when unknown.
@@ -229,27 +192,25 @@ func (x *run) leads() (term uint64, ok bool) {
 	return term, ok
 }
 
-// lastCommand is the index of the last entry up to index that the state
-// machine sees; those between are raft's own. It looks no further back than
-// what has been applied.
-func (x *run) lastCommand(index uint64) (uint64, error) {
-	applied := x.p.Head().Index
-	for ; index > applied; index-- {
+// seqAt is the number of the last entry up to a raft index, but at least that of the cursor.
+func (x *run) seqAt(index uint64) (uint64, error) {
+	at := *x.cursor.Load()
+	for ; index > at.index; index-- {
 		var l raft.Log
 		if err := x.disk.logs.GetLog(index, &l); err != nil {
 			return 0, err
 		}
-		if l.Type == raft.LogCommand || l.Type == raft.LogConfiguration {
-			return index, nil
+		if _, closing := x.p.closing(l.Data); l.Type == raft.LogCommand && !closing {
+			at.seq++
 		}
 	}
-	return applied, nil
+	return at.seq, nil
 }
 
 // termAt is the term of an entry of the log.
 func (x *run) termAt(index uint64) (uint64, error) {
-	if head := x.p.Head(); head.Index == index {
-		return head.Term, nil
+	if at := x.cursor.Load(); at.index == index {
+		return at.term, nil
 	}
 	var l raft.Log
 	err := x.disk.logs.GetLog(index, &l)

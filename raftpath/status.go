@@ -2,40 +2,36 @@ package raftpath
 
 // Status is a view of this moment.
 func (p *Path) Status() Status {
-	head, seq, stamp := p.pos.get()
-	s := Status{Role: Stopped, Generation: head.Generation, Index: head.Index, Term: head.Term, Seq: seq, Stamp: stamp, Cramped: p.cramped.Load(), Fatal: p.Fatal()}
-	if config, err := head.configuration(); err == nil {
-		s.Voters = voters(config)
-	}
-	s.Leader = p.leaderNow()
-	x := p.running()
+	at, g := p.pos.get(), p.Group()
+	s := Status{Role: Stopped, Generation: g.Generation, Index: indexOf(at.seq), Seq: at.seq, Stamp: at.stamp, Voters: g.Voters,
+		Leader: p.leaderNow(), Cramped: p.cramped.Load(), Fatal: p.Fatal()}
 	p.mu.Lock()
-	catching, gone, goal := p.catching != nil, p.gone, p.goal
+	x, gone, goal := p.run, p.gone, p.goal
 	p.mu.Unlock()
+	s.Removed = gone
 	if x == nil {
-		if !catching && p.ctx.Err() == nil {
-			s.Role = Observer
-			s.CaughtUp = s.Leader != "" && head.Index > 0 && head.Index >= goal
+		if p.ctx.Err() == nil {
+			s.Role, s.CaughtUp = Observer, s.Leader != "" && at.seq > 0 && at.seq >= goal
 		}
 		return s
 	}
-	s.Term = x.r.CurrentTerm()
-	s.Voters = voters(x.r.GetConfiguration().Configuration())
-	s.Role = roles[x.r.State()]
-	s.Removed = gone
-	need, err := x.lastCommand(x.r.CommitIndex())
-	if err == nil && x.r.CommitIndex() > 0 {
-		s.CaughtUp = x.keepsUp(head.Index, need) && s.Leader != "" && !gone
-	}
+	s.Term, s.Role = x.r.CurrentTerm(), roles[x.r.State()]
+	s.CaughtUp = x.keepsUp() && s.Leader != "" && !gone
 	return s
 }
 
 // keepsUp reports whether this node has caught up since raft began, and has not fallen
 // behind for long. Under load there is nearly always a commit that is being applied.
-func (x *run) keepsUp(applied, committed uint64) bool {
-	if applied >= committed {
-		x.level.Store(true)
+func (x *run) keepsUp() bool {
+	commit, at := x.r.CommitIndex(), *x.cursor.Load()
+	seq, err := x.seqAt(commit)
+	if err != nil || commit == 0 || x.p.pos.get().seq < at.seq {
+		return false
 	}
-	x.p.heardCommit(committed)
-	return x.level.Load() && !x.p.lags(applied)
+	if seq == at.seq || x.closed.Load() {
+		x.level.Store(true)
+		at.index = max(at.index, commit) // the rest are raft's own entries
+	}
+	x.p.heardCommit(commit, at.index)
+	return x.level.Load() && !x.p.lags(at.index)
 }

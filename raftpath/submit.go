@@ -25,75 +25,138 @@ const (
 //
 // Errors: [CodeNoLeader] when the action was certainly not ordered,
 // [CodeUnavailable] when that is not known, [CodeTooLarge], [CodeBusy],
-// [CodeHalted], [CodeDiskFull].
+// [CodeHalted], [CodeDiskFull], and busy while too much waits to be attested.
 func (p *Path) Submit(ctx context.Context, action []byte) (answer []byte, seq uint64, err error) {
 	if len(action) > MaxActionBytes {
 		return nil, 0, machine.Refuse(CodeTooLarge, "send less", "an action has at most %d bytes, got %d", MaxActionBytes, len(action))
 	}
+	w := p.waits.add(action, false)
+	r := p.submit(ctx, w)
+	if shared := p.waits.remove(w); shared && r.err != nil && !r.own { // other nodes go on submitting it
+		r.err = p.gaveUp(true, r.err)
+	}
+	return r.answer, r.seq, r.err
+}
+
+func (p *Path) submit(ctx context.Context, w *waiter) result {
 	unknown := false
 	for pause := againFirst; ; pause = min(2*pause, againMost) {
 		if err := p.Fatal(); err != nil {
-			return nil, 0, halted(err)
+			return result{err: halted(err), own: true}
 		}
 		if free := p.cfg.Store.Free(); !unknown && store.RoomOf(free) == store.Full {
-			return nil, 0, store.DiskFull(free)
+			return result{err: store.DiskFull(free)}
 		}
-		r := p.once(ctx, action)
+		r := p.verified(ctx, w, p.once(ctx, w))
 		if r.err == nil {
-			if err := p.WaitApplied(ctx, r.seq); err != nil {
-				return nil, 0, p.gaveUp(true, err)
-			}
-			return r.answer, r.seq, nil
+			return p.whenApplied(ctx, r)
 		}
 		again, maybe := retry(r.err)
 		unknown = unknown || maybe
-		if refusal, ok := machine.IsRefusal(r.err); ok && refusal.Code == CodeDiskFull {
+		if codeOf(r.err) == CodeDiskFull {
 			if unknown {
-				return nil, 0, p.gaveUp(true, r.err)
+				return result{err: p.gaveUp(true, r.err)}
 			}
-			return nil, 0, noRoom() // what comes from another node lacks the advice
+			return result{err: noRoom()} // what comes from another node lacks the advice
 		}
 		if !again {
-			return nil, 0, r.err
+			return r
 		}
 		select {
+		case r := <-w.applied:
+			return p.whenApplied(ctx, r)
 		case <-time.After(pause):
 		case <-ctx.Done():
-			return nil, 0, p.gaveUp(unknown, r.err)
+			return result{err: p.gaveUp(unknown, r.err)}
 		case <-p.ctx.Done():
-			return nil, 0, p.gaveUp(unknown, errStopped)
+			return result{err: p.gaveUp(unknown, errStopped)}
 		}
 	}
 }
 
-// once offers an action to the leader, which may be this node.
-func (p *Path) once(ctx context.Context, action []byte) result {
-	w := newPending(action)
-	x := p.running()
-	err := error(errStopped)
-	if x != nil {
-		err = x.lead.add(w)
+func (p *Path) whenApplied(ctx context.Context, r result) result {
+	if err := p.WaitApplied(ctx, r.seq); err != nil {
+		return result{err: p.gaveUp(true, err)}
 	}
-	if r, ok := machine.IsRefusal(err); ok && r.Code == CodeDiskFull {
+	return r
+}
+
+// once offers an action to the leader, which may be this node.
+func (p *Path) once(ctx context.Context, w *waiter) result {
+	offer := newPending(w.action)
+	leader, err := p.id, error(errStopped)
+	if x := p.running(); x != nil {
+		err = x.lead.add(offer)
+	}
+	if code := codeOf(err); code == CodeDiskFull || code == machine.CodeBusy {
 		return result{err: err}
 	}
 	if err != nil {
-		leader := p.leaderNow()
-		if leader == "" || leader == p.id {
+		if leader = p.leaderNow(); leader == "" || leader == p.id {
 			return result{err: machine.Refuse(CodeNoLeader, "try again later", "no leader is known here")}
 		}
-		if err := p.forwards.add(leader, w); err != nil {
+		if err := p.forwards.add(leader, offer); err != nil {
 			return result{err: err}
 		}
 	}
+	p.waits.offer(w)
 	select {
-	case r := <-w.done:
+	case r := <-w.applied:
+		return r
+	case r := <-offer.done:
+		r.hearsay = leader != p.id
 		return r
 	case <-ctx.Done():
 		return result{err: machine.Refuse(CodeUnavailable, "ask again under the same id", "the time is up before the answer came")}
 	case <-p.ctx.Done():
 		return result{err: machine.Refuse(CodeUnavailable, "ask again under the same id", "this node is stopping")}
 	}
+}
+
+// distrusts reports whether this node can answer actions from its own state.
+func (p *Path) distrusts() bool { return p.inspector != nil && p.cfg.Check != nil }
+
+// verified replaces what another node says of an action by what this one finds itself. A
+// leader that invents answers or refusals only makes the action wait, which is noticed.
+func (p *Path) verified(ctx context.Context, w *waiter, r result) result {
+	if again, _ := retry(r.err); !r.hearsay || !p.distrusts() || r.err != nil && (again || p.plausible(r.err)) {
+		return r
+	}
+	limited, cancel := context.WithTimeout(ctx, p.cfg.Timing.Election)
+	defer cancel()
+	_ = p.WaitApplied(limited, r.seq) // in vain: the check says so
+	answer, seq, err := p.cfg.Check(w.action, r.err)
+	select {
+	case own := <-w.applied:
+		return own
+	default:
+	}
+	if answer != nil || err != nil {
+		return result{answer: answer, seq: seq, err: err, own: true}
+	}
+	if r.err != nil {
+		return result{err: machine.Refuse(CodeNotReady, "try again", "the leader refuses an action that this node admits, with %s", codeOf(r.err))}
+	}
+	return result{err: machine.Refuse(CodeUnavailable, "ask again under the same id", "the leader says that the action is ordered, and this node has not applied it")}
+}
+
+// plausible reports whether this node shares the trouble that a leader refuses an action for.
+func (p *Path) plausible(refusal error) bool {
+	switch codeOf(refusal) {
+	case CodeDiskFull:
+		return p.cfg.Store.Room() != store.Enough || !p.votes()
+	case machine.CodeBusy:
+		return p.fullness() > 0.5 || !p.votes()
+	}
+	return false
+}
+
+// codeOf is a refusal's code; empty for other errors.
+func codeOf(err error) string {
+	if r, ok := machine.IsRefusal(err); ok {
+		return r.Code
+	}
+	return ""
 }
 
 // retry says whether an attempt that ended in err is worth repeating, and

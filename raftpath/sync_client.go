@@ -1,13 +1,10 @@
 package raftpath
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"io"
-	"slices"
 	"time"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
@@ -15,19 +12,17 @@ import (
 )
 
 // fetch takes state and entries from one peer until stop says so, ctx ends or
-// the stream fails. It returns the last entry it applied; nil when none.
+// the stream fails. Raft may apply the same entries meanwhile.
 type fetch struct {
-	p      *Path
-	ctx    context.Context
-	s      *p2p.Stream
-	peer   string
-	start  time.Time
-	prog   Progress
-	last   *raft.Log // the last applied entry, as it came
-	stop   func(Progress) bool
-	sent   uint64 // raft index up to which the peer has sent everything, by its own account
-	ask    bool   // where raft's log stands is to be asked of the voters
-	config uint64 // raft index of the last configuration that the peer has sent
+	p       *Path
+	ctx     context.Context
+	s       *p2p.Stream
+	peer    string
+	start   time.Time
+	prog    Progress
+	stop    func(Progress) bool
+	sent    uint64 // entry up to which the peer has sent everything
+	greeted bool   // a frame has come
 
 	// Since this node last lacked nothing, as far as it knows:
 	waited time.Duration // for frames of the peer
@@ -35,45 +30,33 @@ type fetch struct {
 }
 
 // fetchFrom runs one fetch.
-func (p *Path) fetchFrom(ctx context.Context, peer string, stop func(Progress) bool) (last *raft.Log, err error) {
+func (p *Path) fetchFrom(ctx context.Context, peer string, stop func(Progress) bool) error {
 	s, err := p.cfg.Host.Open(ctx, peer, p2p.Sync)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer s.Reset()
-	end := context.AfterFunc(ctx, s.Reset)
-	defer end()
-	if placed, err := p.placed(); err != nil {
-		return nil, err
-	} else if !placed {
-		if _, err := p.settle(ctx); err != nil {
-			p.log.Info("where raft's log stands is not known yet", "err", err)
-		}
-	}
-	f := &fetch{p: p, ctx: ctx, s: s, peer: peer, start: time.Now(), prog: Progress{From: peer}, stop: stop, ask: true}
-	head := p.Head()
-	seq, _ := p.Applied()
-	f.sent = head.Index
+	defer context.AfterFunc(ctx, s.Reset)()
+	f := &fetch{p: p, ctx: ctx, s: s, peer: peer, start: time.Now(), prog: Progress{From: peer}, stop: stop, sent: p.pos.get().seq}
 	s.SetWriteDeadline(time.Now().Add(p.cfg.Timing.RPC))
-	request := syncRequest{generation: head.Generation, index: head.Index, term: head.Term, seq: seq}
+	request := syncRequest{seq: f.sent}
 	if p.cfg.Prover != nil {
 		request.known = p.cfg.Prover.Known()
 	}
 	if err := s.Send(request.encode()); err != nil {
-		return nil, err
+		return err
 	}
-	err = f.run()
-	if ctx.Err() != nil {
-		err = ctx.Err()
+	if err = f.run(); ctx.Err() != nil {
+		return ctx.Err()
 	}
-	return f.last, err
+	return err
 }
 
 func (f *fetch) recv() ([]byte, error) {
 	began := time.Now()
 	f.s.SetReadDeadline(began.Add(f.frameTime()))
 	frame, err := f.s.Recv()
-	f.waited += time.Since(began)
+	f.waited, f.greeted = f.waited+time.Since(began), true
 	if err == nil && len(frame) == 0 {
 		err = errFrame
 	}
@@ -83,7 +66,7 @@ func (f *fetch) recv() ([]byte, error) {
 // frameTime bounds the wait for one frame. A peer sends one each syncEvery to a
 // node that is level with it, so a few missing ones mean that the peer is frozen.
 func (f *fetch) frameTime() time.Duration {
-	if f.prog.Done {
+	if f.prog.Done || !f.greeted {
 		return min(f.p.cfg.Timing.CatchUp, starvedAfter)
 	}
 	return f.p.cfg.Timing.CatchUp
@@ -104,7 +87,6 @@ func (f *fetch) run() error {
 			var m beatFrame
 			if m, err = decodeBeatFrame(frame[1:]); err == nil {
 				f.heard(m)
-				err = f.settle()
 			}
 		default:
 			err = errFrame
@@ -131,8 +113,7 @@ const (
 
 // starves refuses a peer that holds this node back, knowingly or not.
 func (f *fetch) starves() error {
-	seq, _ := f.p.Applied()
-	if seq > 0 && f.sent >= f.prog.Target && (f.p.cfg.Prover == nil || f.p.cfg.Prover.Lacking() <= starvedAfter) {
+	if f.prog.Done && f.sent > 0 && (f.p.cfg.Prover == nil || f.p.cfg.Prover.Lacking() <= starvedAfter) {
 		f.waited, f.got = 0, 0
 		f.p.starved.Store(0)
 		return nil
@@ -152,14 +133,19 @@ func (f *fetch) slow() error {
 }
 
 func (f *fetch) heard(m beatFrame) {
-	f.prog.Target = m.target
-	f.p.hear(m.leader, m.target)
+	f.prog.Target = m.target + 1
+	if f.p.running() == nil {
+		f.p.hear(m.leader, m.target)
+	}
+	if !f.p.cfg.Provisional && m.group.epoch > 0 {
+		f.p.enterPlain(m.group)
+	}
 }
 
 // report tells how far the fetch is.
 func (f *fetch) report() {
-	f.prog.Index = f.p.Head().Index
-	f.prog.Done = f.prog.Target > 0 && f.sent >= f.prog.Target
+	f.prog.Index = f.p.pos.get().seq + 1
+	f.prog.Done = f.prog.Target > 0 && f.sent+1 >= f.prog.Target
 	f.prog.Elapsed = time.Since(f.start)
 	if f.p.cfg.OnProgress != nil {
 		f.p.cfg.OnProgress(f.prog)
@@ -173,65 +159,66 @@ func (f *fetch) takeState(b []byte) error {
 	if err != nil {
 		return err
 	}
-	f.prog.Of = m.size
-	p, replaced := f.p, false
-	defer func() {
-		if replaced && p.cfg.OnReplaced != nil {
-			p.cfg.OnReplaced()
-		}
-	}()
-	p.applying.Lock()
-	defer p.applying.Unlock()
-	if err := p.Fatal(); err != nil {
-		return halted(err)
-	}
-	before := p.Head()
-	if f.s.Generation() == before.Generation && m.last.Index < before.Index {
-		return machine.Refuse(CodeNotReady, "ask another node", "the state of %s ends at raft index %d, behind this node's %d", f.peer, m.last.Index, before.Index)
-	}
-	r := &stateReader{f: f}
-	check := func(sum store.Sum, state machine.Tx) error {
-		if len(r.piece) > 0 { // bytes behind the state's end
-			return errFrame
-		}
-		head, err := ReadHead(state)
-		if err == nil && (head.Index != m.last.Index || head.Term != m.last.Term) {
-			err = machine.Refuse(CodeDiverged, "ask another node", "the state of %s ends at raft index %d, the entry that came with it is %d", f.peer, head.Index, m.last.Index)
-		}
-		if err == nil {
-			err = f.notOlder(head, state)
-		}
-		if err != nil || p.cfg.Prover == nil {
-			return err
-		}
-		return p.cfg.Prover.CheckState(m.proof, sum, state, m.last.Data)
-	}
-	if _, err := p.cfg.Store.Replace(r, check); err != nil {
+	f.prog.Of, f.prog.Done = m.size, false
+	p := f.p
+	forked, err := f.replace(m)
+	if err != nil {
 		return err
 	}
-	replaced = true
-	if err := p.loadHead(); err != nil {
-		return err
-	}
-	f.last, f.sent = m.last, m.last.Index
-	if err := p.setPlaced(true); err != nil {
-		return err
-	}
-	if before.ConfigIndex != p.Head().ConfigIndex {
-		p.configured(before, p.Head())
+	f.sent = m.seq
+	call(p.cfg.OnReplaced)
+	if forked {
+		call(p.cfg.OnRevoked)
 	}
 	return nil
 }
 
-// notOlder refuses a state that would undo what this node has applied. Old copies
-// are signed too, and the generation that a peer greets with is only its word.
-func (f *fetch) notOlder(head Head, state machine.Tx) error {
-	own, _ := f.p.Applied()
-	seq, _, err := f.p.cfg.Applier.Head(state)
-	if err == nil && cmp.Or(cmp.Compare(head.Generation, f.p.Head().Generation), cmp.Compare(seq, own)) < 0 {
-		err = machine.Refuse(CodeNotReady, "ask another node", "the state of %s ends at entry %d of generation %d, behind this node's", f.peer, seq, head.Generation)
+// replace reports whether this node had applied entries that the new state lacks.
+func (f *fetch) replace(m stateHeader) (forked bool, err error) {
+	p, r := f.p, &stateReader{f: f}
+	p.applying.Lock()
+	defer p.applying.Unlock()
+	if err := p.Fatal(); err != nil {
+		return false, halted(err)
 	}
-	return err
+	own := p.pos.get()
+	if m.seq <= own.seq { // old copies are signed too
+		return false, machine.Refuse(CodeNotReady, "ask another node", "the state of %s ends at entry %d, this node's at %d", f.peer, m.seq, own.seq)
+	}
+	_, err = p.cfg.Store.Replace(r, func(sum store.Sum, state machine.Tx) error {
+		if err := f.checkState(m, sum, state); err != nil || len(r.piece) > 0 { // bytes behind the state's end
+			return errors.Join(err, errFrame)
+		}
+		head, err := p.headAt(state, own.seq)
+		if forked = err == nil && own.seq > p.pos.getFinal() && head != own.head; forked {
+			call(p.cfg.OnRevoking)
+		}
+		return err
+	})
+	if err != nil {
+		return false, err
+	}
+	p.dumps.retake(m)
+	if x := p.running(); forked && x != nil {
+		x.closed.Store(true)
+		_ = x.diverge(x.cursor.Load().index) // for raft's callers
+	}
+	p.revocable.changing.Lock()
+	defer p.revocable.changing.Unlock()
+	p.revocable.dropAfter(0)
+	defer p.pos.setFinal(m.seq)
+	return forked, p.loadPosition()
+}
+
+func (f *fetch) checkState(m stateHeader, sum store.Sum, state machine.Tx) error {
+	seq, _, err := f.p.cfg.Applier.Head(state)
+	if err == nil && seq != m.seq {
+		err = machine.Refuse(CodeDiverged, "ask another node", "the state of %s ends at entry %d, not at %d", f.peer, seq, m.seq)
+	}
+	if err != nil || f.p.cfg.Prover == nil {
+		return err
+	}
+	return f.p.cfg.Prover.CheckState(m.proof, sum, state, m.last)
 }
 
 // stateReader is a state's stream as it comes, byte by byte so that nothing
@@ -292,93 +279,64 @@ func (f *fetch) proven(m entriesFrame) error {
 	if prover == nil {
 		return nil
 	}
-	if f.p.Head().Index == 0 {
-		if err := prover.Begin(); err != nil {
-			return err
-		}
+	if err := prover.CheckLog(m.proof, machine.Checkpoint{Seq: m.seq, Size: m.head.size, Root: m.head.root}); err != nil || f.p.pos.get().seq > 0 {
+		return err
 	}
-	if !slices.ContainsFunc(m.entries, func(l *raft.Log) bool { return l.Type == raft.LogCommand }) {
-		return nil // raft's own: they change nothing that is decided
+	f.p.applying.Lock()
+	defer f.p.applying.Unlock()
+	if err := prover.Begin(); err != nil {
+		return err
 	}
-	return prover.CheckLog(m.proof, m.check)
+	return f.p.loadPosition()
 }
 
-// takeEntries applies a frame of entries in one transaction, which does not
-// commit when this node's decision log then differs from the peer's.
+// takeEntries applies a frame of entries if they lead to the head that came with them,
+// and writes them to disk: raft's log may not have them.
 func (f *fetch) takeEntries(b []byte) error {
 	m, err := decodeEntriesFrame(b)
 	if err != nil {
 		return err
 	}
-	if len(m.entries) == 0 || m.entries[0].Index <= f.p.Head().Index {
+	if len(m.entries) == 0 || m.seq != f.sent+uint64(len(m.entries)) {
 		return errFrame
 	}
-	f.heard(m.beatFrame)
 	if err := f.proven(m); err != nil {
 		return err
 	}
 	if err := f.p.awaitRoom(f.ctx); err != nil {
 		return err
 	}
-	last := m.entries[len(m.entries)-1]
-	if f.p.cfg.Prover != nil {
-		if err := f.p.setPlaced(false); err != nil {
-			return err
-		}
-		for _, l := range m.entries {
-			if isConfiguration(l) {
-				f.ask, f.config = true, l.Index
-			}
-		}
-		m.entries = slices.DeleteFunc(m.entries, isConfiguration)
-	}
-	_, err = f.p.apply(m.entries, func(tx machine.Tx) error {
-		if err := f.covers(tx, m.check); err != nil {
-			return err
-		}
-		own, err := f.p.checkpointIn(tx, m.check.Seq)
-		if err != nil || m.check.Seq == 0 || own == m.check {
-			return err
-		}
-		return machine.Refuse(CodeDiverged, "compare the two nodes' logs; do not act on either",
-			"after entry %d node %s computed the decision log %x (size %d), this node %x (size %d)",
-			m.check.Seq, f.peer, m.check.Root[:8], m.check.Size, own.Root[:8], own.Size)
-	})
-	if err != nil {
+	if err := f.p.applyProven(m); err != nil {
 		return err
 	}
-	for _, l := range m.entries {
-		f.got += int64(len(l.Data))
+	if err := f.p.cfg.Store.Flush(f.ctx); err != nil {
+		return err
 	}
-	f.last, f.sent = last, last.Index
-	if last.Index >= m.target {
-		return f.settle()
-	}
+	f.sent, f.got = m.seq, f.got+int64(len(b))
+	f.heard(m.beatFrame)
 	return nil
 }
 
-func isConfiguration(l *raft.Log) bool { return l.Type == raft.LogConfiguration }
-
-// settle has the voters say where raft's log stands, once the peer has sent all
-// that it has, and again after changes of raft's configuration, until they have them.
-func (f *fetch) settle() error {
-	if seq, _ := f.p.Applied(); !f.ask || seq == 0 || f.p.cfg.Prover == nil {
-		return nil
+// applyProven applies those entries of a frame that this node lacks, and makes all final.
+func (p *Path) applyProven(m entriesFrame) (err error) {
+	p.applying.Lock()
+	defer p.applying.Unlock()
+	switch seq, check := p.pos.get().seq, endsAt(m.head); {
+	case seq+uint64(len(m.entries)) < m.seq:
+		return machine.Refuse(CodeNotReady, "ask again", "entries have been revoked meanwhile")
+	case seq < m.seq:
+		_, err = p.apply(m.entries[uint64(len(m.entries))-(m.seq-seq):], applyRules{check: check})
+	default:
+		err = p.cfg.Store.View(func(tx machine.Tx) error {
+			head, err := p.headAt(tx, m.seq)
+			if err == nil && head != m.head {
+				err = disproven{check(tx, position{seq: m.seq, head: head})}
+			}
+			return err
+		})
 	}
-	l, err := f.p.settle(f.ctx)
-	f.ask = err != nil || l.head.ConfigIndex < f.config
-	return err
-}
-
-// covers checks that the proven head is that after the last entry: what comes
-// behind it is proven by nobody.
-func (f *fetch) covers(tx machine.Tx, check machine.Checkpoint) error {
-	if f.p.cfg.Prover == nil {
-		return nil
-	}
-	seq, _, err := f.p.cfg.Applier.Head(tx)
-	if err == nil && check.Seq != seq {
-		err = machine.Refuse(CodeDiverged, "ask another node", "node %s proves the log after entry %d, and sends entries up to %d", f.peer, check.Seq, seq)
+	if err == nil {
+		p.finalize(m.seq)
 	}
 	return err
 }

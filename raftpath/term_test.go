@@ -2,9 +2,7 @@ package raftpath
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
-	"slices"
 	"sync/atomic"
 	"testing"
 
@@ -22,7 +20,7 @@ func newHoldingCluster(t *testing.T, n int) (c *cluster, hold func(bool)) {
 		x.host.HandleStream(p2p.Raft, func(_ context.Context, s *p2p.Stream) error {
 			return path.answerWith(func(from string, frame []byte) func() []byte {
 				if frame[0] == kindAppend && held.Load() {
-					if m, err := decodeAppend(frame[1:]); err != nil || len(m.Entries) > 0 {
+					if m, err := decodeAppend(frame[1 : len(frame)-len(tag{})]); err != nil || len(m.Entries) > 0 {
 						return func() []byte { return refusalReply(errors.New("entries are held back")) }
 					}
 				}
@@ -71,43 +69,6 @@ func TestANewLeaderServesNobodyBeforeItHasCommittedInItsTerm(t *testing.T) {
 	}
 	rest[0].submit("two")
 	c.same(rest...)
-}
-
-func TestOnlyAppliedEntriesAreGivenOut(t *testing.T) {
-	c, hold := newHoldingCluster(t, 3)
-	c.leader().submit("one")
-	c.same(c.nodes...)
-	ask := func(x *node, index uint64) ([]byte, error) {
-		return c.without(x)[0].host.Call(t.Context(), x.id, p2p.Forward, binary.BigEndian.AppendUint64([]byte{askEntry}, index))
-	}
-	head := c.nodes[0].path.Head()
-	hold(true)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		c.nodes[0].submit("two")
-	}()
-	var l *node // whoever leads by then
-	eventually(t, "an entry that is not committed", func() bool {
-		at := slices.IndexFunc(c.nodes, func(x *node) bool { return x.path.running().r.LastIndex() > head.Index })
-		if at >= 0 {
-			l = c.nodes[at]
-		}
-		return at >= 0
-	})
-	if _, err := ask(l, l.path.running().r.LastIndex()); code(err) != "malformed" {
-		t.Errorf("an entry that may yet be replaced: %v", err)
-	}
-	b, err := ask(l, head.Index)
-	if err != nil {
-		t.Fatalf("the newest applied entry: %v", err)
-	}
-	r := &reader{b: b}
-	if e := r.entry(head.Index); r.end() != nil || e.Term != head.Term || len(e.Data) == 0 {
-		t.Errorf("%+v, %v", e, r.err)
-	}
-	hold(false)
-	<-done
 }
 
 func TestALeaderIsConfirmedByAMajorityAndNoFewer(t *testing.T) {

@@ -3,7 +3,6 @@ package raftpath
 import (
 	"context"
 	"errors"
-	"io"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -26,12 +25,13 @@ type transport struct {
 	self    string
 	host    *p2p.Host
 	guard   *guard.Guard
+	barred  func(id string) bool // see run.bars; nil: nobody
 	rpc     chan raft.RPC
 	timeout time.Duration
 	offered time.Duration // how long an offer may take
-	first   func() (uint64, error)
-	muted   atomic.Bool // says and hears nothing: see watchdog.go
-	fast    bool        // tests: expose the heartbeat fast path
+	tag     tag           // ends every request
+	muted   atomic.Bool   // says and hears nothing: see watchdog.go
+	fast    bool          // tests: expose the heartbeat fast path
 	beat    atomic.Pointer[func(raft.RPC)]
 
 	ctx  context.Context
@@ -52,8 +52,8 @@ var (
 
 var errStopped = &machine.Refusal{Code: CodeNotReady, Message: "raft is stopped here"}
 
-func newTransport(host *p2p.Host, g *guard.Guard, t Timing, first func() (uint64, error)) *transport {
-	x := &transport{self: host.ID(), host: host, guard: g, rpc: make(chan raft.RPC), timeout: t.RPC, offered: 2 * t.CatchUp, first: first,
+func newTransport(host *p2p.Host, g *guard.Guard, t Timing, group tag) *transport {
+	x := &transport{self: host.ID(), host: host, guard: g, rpc: make(chan raft.RPC), timeout: t.RPC, offered: 2 * t.CatchUp, tag: group,
 		pool: map[string][]*p2p.Stream{}, live: map[*p2p.Stream]bool{}}
 	x.ctx, x.stop = context.WithCancel(context.Background())
 	return x
@@ -134,14 +134,29 @@ func message(a *raft.AppendEntriesRequest) *guard.Append {
 
 // AppendEntries implements raft.Transport.
 func (t *transport) AppendEntries(id raft.ServerID, _ raft.ServerAddress, a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	if heartbeat := a.PrevLogEntry == 0 && len(a.Entries) == 0; !heartbeat {
+	heartbeat := a.PrevLogEntry == 0 && len(a.Entries) == 0
+	if !heartbeat {
 		t.awaitFollower(string(id), a.Term)
 	}
 	b, err := t.call(string(id), encodeAppend(message(a)), t.timeout)
 	if err != nil {
 		return err
 	}
+	if heartbeat {
+		return t.heartbeatAnswered(string(id), a.Term, b, resp)
+	}
 	return t.answered(string(id), a.Term, b, resp)
+}
+
+// errIgnoredTerm stands for a higher term in an answer whose term Raft does not read. The guard
+// believes a voter's higher term once, and that must be when it makes this leader step down.
+var errIgnoredTerm = machine.Refuse(guard.CodeTerm, "", "the voter has a higher term")
+
+func (t *transport) heartbeatAnswered(id string, term uint64, b []byte, resp *raft.AppendEntriesResponse) error {
+	if r, err := decodeAppendReply(b); err == nil && r.Term > term {
+		return errIgnoredTerm
+	}
+	return t.answered(id, term, b, resp)
 }
 
 // awaitFollower waits for a connection to a voter, which the heartbeats keep dialling,
@@ -161,6 +176,9 @@ func (t *transport) answered(id string, term uint64, b []byte, resp *raft.Append
 	if err != nil {
 		return err
 	}
+	if r.Term > term && t.barred != nil && t.barred(id) {
+		return errFrame
+	}
 	if err := t.guard.Answered(id, term, r.Term); err != nil {
 		return err
 	}
@@ -175,6 +193,12 @@ func (t *transport) vote(id string, m *guard.Vote) (term uint64, granted bool, e
 	}
 	if term, granted, err = decodeVoteReply(b); err != nil {
 		return 0, false, err
+	}
+	if term > m.Term && t.barred != nil && t.barred(id) {
+		return 0, false, errFrame
+	}
+	if term > m.Term && t.guard.Leads(m.Term) { // the election is over
+		return 0, false, errIgnoredTerm
 	}
 	if m.Pre {
 		return term, granted, t.guard.PreVoteAnswered(id, m.Term, term)
@@ -202,31 +226,8 @@ func (t *transport) RequestPreVote(id raft.ServerID, _ raft.ServerAddress, a *ra
 	return nil
 }
 
-// InstallSnapshot sends an offer without data. When the follower's log, which
-// it may have fetched meanwhile, reaches into ours, raft is told that the
-// snapshot is installed: it then takes the snapshot's index, which is
-// committed anyway, for the follower's, and goes on from there. What the
-// follower's log begins above, it knows: see fit.
-func (t *transport) InstallSnapshot(id raft.ServerID, _ raft.ServerAddress, a *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, _ io.Reader) error {
-	first, err := t.first()
-	if err != nil {
-		return err
-	}
-	b, err := t.call(string(id), offer{term: a.Term, first: first}.encode(), t.offered)
-	if err != nil {
-		return err
-	}
-	r := &reader{b: b}
-	last := r.position()
-	if err := r.end(); err != nil {
-		return err
-	}
-	if first, err = t.first(); err != nil {
-		return err
-	}
-	*resp = raft.InstallSnapshotResponse{RPCHeader: header(string(id)), Term: a.Term, Success: last >= first}
-	return nil
-}
+// tagged completes a request.
+func (t *transport) tagged(frame []byte) []byte { return append(frame, t.tag[:]...) }
 
 // call is one message and the body of its reply.
 func (t *transport) call(to string, frame []byte, limit time.Duration) ([]byte, error) {
@@ -235,7 +236,7 @@ func (t *transport) call(to string, frame []byte, limit time.Duration) ([]byte, 
 		return nil, err
 	}
 	s.SetDeadline(time.Now().Add(limit))
-	if err = s.Send(frame); err == nil {
+	if err = s.Send(t.tagged(frame)); err == nil {
 		var b []byte
 		if b, err = s.Recv(); err == nil {
 			t.put(to, s)

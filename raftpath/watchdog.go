@@ -13,9 +13,10 @@ import (
 // heartbeats: a leader with a hung disk would lead for ever. When work takes
 // longer than limit, late is called; when it returns after all, over.
 type watchdog struct {
-	limit time.Duration
-	late  func(what string, after time.Duration)
-	over  func()
+	limit  time.Duration
+	late   func(what string, after time.Duration)
+	over   func()
+	gauges *gauges // may be nil
 
 	mu    sync.Mutex
 	stuck int
@@ -23,7 +24,10 @@ type watchdog struct {
 
 // begin starts the clock for one piece of work; the result ends it.
 func (w *watchdog) begin(what string) (end func()) {
-	ended, fired := false, false
+	ended, fired, measured := false, false, func() {}
+	if w.gauges != nil {
+		measured = w.gauges.work()
+	}
 	t := time.AfterFunc(w.limit, func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -35,7 +39,7 @@ func (w *watchdog) begin(what string) (end func()) {
 		w.late(what, w.limit)
 	})
 	return func() {
-		if t.Stop() {
+		if measured(); t.Stop() {
 			return
 		}
 		w.mu.Lock()

@@ -113,6 +113,22 @@ func (r *reader) bytes() []byte {
 	return v
 }
 
+// take reads n bytes; none after an error.
+func (r *reader) take(n int) []byte {
+	if len(r.b) < n {
+		r.fail()
+		return nil
+	}
+	v := r.b[:n:n]
+	r.b = r.b[n:]
+	return v
+}
+
+func (r *reader) tag() (t tag) {
+	copy(t[:], r.take(len(t)))
+	return t
+}
+
 // end checks that nothing is left over.
 func (r *reader) end() error {
 	if r.err == nil && len(r.b) != 0 {
@@ -161,8 +177,8 @@ func (r *reader) entry(index uint64) *raft.Log {
 	return e
 }
 
-// decodeAppend reads what follows the kind. Only types of entry that raft
-// itself writes today are let in: raft would apply, or trip over, the others.
+// decodeAppend reads what follows the kind. Only commands and raft's no-ops
+// are let in: a group's voters never change.
 func decodeAppend(b []byte) (*guard.Append, error) {
 	r := &reader{b: b}
 	m := &guard.Append{Term: r.position(), Prev: r.position(), PrevTerm: r.position(), Commit: r.position()}
@@ -189,10 +205,7 @@ func knownEntry(e *raft.Log) bool {
 	switch e.Type {
 	case raft.LogCommand:
 		return true
-	case raft.LogConfiguration:
-		_, err := decodeConfiguration(e.Data)
-		return err == nil
-	case raft.LogNoop, raft.LogBarrier:
+	case raft.LogNoop:
 		return len(e.Data) == 0
 	}
 	return false
@@ -234,23 +247,17 @@ func decodeVoteReply(b []byte) (term uint64, granted bool, err error) {
 	return term, granted, r.end()
 }
 
-// offer is InstallSnapshot without data: "I lead in this term and my log
-// begins at first; where are you?". The reply is the last index.
-type offer struct{ term, first uint64 }
-
 func (m offer) encode() []byte {
-	b := binary.BigEndian.AppendUint64([]byte{kindOffer}, m.term)
-	return binary.BigEndian.AppendUint64(b, m.first)
+	return m.anchor.append(binary.BigEndian.AppendUint64([]byte{kindOffer}, m.term))
 }
 
 func decodeOffer(b []byte) (offer, error) {
 	r := &reader{b: b}
-	m := offer{term: r.position(), first: r.position()}
+	m := offer{r.position(), r.anchor()}
+	if m.anchor.term == 0 || m.anchor.term > m.term {
+		r.fail()
+	}
 	return m, r.end()
-}
-
-func encodeOfferReply(last uint64) []byte {
-	return binary.BigEndian.AppendUint64([]byte{replyOK}, last)
 }
 
 // refusalReply carries a refusal's code and message; other errors stay at home.

@@ -16,7 +16,7 @@ func sampleAppend() *guard.Append {
 	return &guard.Append{Term: 3, Prev: 7, PrevTerm: 2, Commit: 6, Entries: []*raft.Log{
 		{Index: 8, Term: 2, Type: raft.LogCommand, Data: []byte("x"), AppendedAt: time.Unix(0, 99)},
 		{Index: 9, Term: 3, Type: raft.LogNoop, Data: []byte{}},
-		{Index: 10, Term: 3, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(configurationOf([]string{"a", "b"}))},
+		{Index: 10, Term: 3, Type: raft.LogCommand, Data: []byte("y")},
 	}}
 }
 
@@ -35,13 +35,10 @@ func TestWhatTheWireCannotSay(t *testing.T) {
 		"a deprecated type of entry":      func(m *guard.Append) { m.Entries[0].Type = raft.LogAddPeerDeprecated },
 		"an unknown type of entry":        func(m *guard.Append) { m.Entries[0].Type = 200 },
 		"a noop with data":                func(m *guard.Append) { m.Entries[1].Data = []byte("x") },
-		"a configuration raft trips over": func(m *guard.Append) { m.Entries[2].Data = []byte("\xc1") },
-		"a configuration with a non-voter": func(m *guard.Append) {
-			m.Entries[2].Data = configData(raft.Server{Suffrage: raft.Nonvoter, ID: "a", Address: "a"})
+		"a change of the voters": func(m *guard.Append) {
+			m.Entries[2].Type, m.Entries[2].Data = raft.LogConfiguration, raft.EncodeConfiguration(configurationOf([]string{"a"}))
 		},
-		"a server under another's address": func(m *guard.Append) { m.Entries[2].Data = configData(raft.Server{ID: "a", Address: "b"}) },
-		"a server twice":                   func(m *guard.Append) { m.Entries[2].Data = configData(server("a"), server("a")) },
-		"an entry that is too large":       func(m *guard.Append) { m.Entries[0].Data = make([]byte, maxEntryBytes+1) },
+		"an entry that is too large": func(m *guard.Append) { m.Entries[0].Data = make([]byte, maxEntryBytes+1) },
 	} {
 		m := sampleAppend()
 		spoil(m)
@@ -58,10 +55,6 @@ func TestWhatTheWireCannotSay(t *testing.T) {
 	if m, err := decodeAppend(encodeAppend(gap)[1:]); err != nil || m.Entries[1].Index != 9 {
 		t.Errorf("a gap: %v", err)
 	}
-}
-
-func configData(s ...raft.Server) []byte {
-	return raft.EncodeConfiguration(raft.Configuration{Servers: s})
 }
 
 func TestRepliesAndRefusalsComeBackAsTheyWere(t *testing.T) {
@@ -91,7 +84,7 @@ func FuzzRaftFrames(f *testing.F) {
 	f.Add(encodeAppend(sampleAppend()))
 	f.Add(encodeAppend(&guard.Append{Term: 1}))
 	f.Add(encodeVote(&guard.Vote{Term: 2, LastIndex: 1, LastTerm: 1, Pre: true}))
-	f.Add(offer{1, 2}.encode())
+	f.Add(offer{2, anchor{3, 1, 2}}.encode())
 	f.Add([]byte{})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if len(b) == 0 {
@@ -128,12 +121,11 @@ func FuzzRaftFrames(f *testing.F) {
 
 // FuzzSyncFrames: the same for the sync and forward protocols and for what is kept.
 func FuzzSyncFrames(f *testing.F) {
-	last := &raft.Log{Index: 9, Term: 2, Type: raft.LogCommand, Data: []byte("x")}
-	f.Add(syncRequest{1, 2, 3, 4, 5}.encode())
-	f.Add(stateHeader{5, last, []byte("proof")}.encode()[1:])
-	f.Add(entriesFrame{beatFrame: beatFrame{9, "n"}, entries: []*raft.Log{last}, check: machine.Checkpoint{Seq: 4, Size: 8}, proof: []byte("proof")}.encode()[1:])
-	f.Add(beatFrame{9, "n"}.append(nil))
-	f.Add(plan{generation: 1, last: last, config: []byte("c"), configAt: 1}.encode())
+	f.Add(syncRequest{1, 2}.encode())
+	f.Add(stateHeader{5, 4, []byte("x"), []byte("proof")}.encode()[1:])
+	f.Add(entriesFrame{beatFrame{target: 9, leader: "n"}, [][]byte{[]byte("x")}, 4, logHead{size: 8}, []byte("proof")}.encode()[1:])
+	f.Add(beatFrame{9, "n", plainGroup{2, 7, []string{"n"}}}.append(nil))
+	f.Add(link{4, logHead{size: 8}, []byte("x")}.append(nil))
 	f.Add(Head{1, 2, 3, []byte("c"), 1}.encode())
 	f.Add(encodeResults([]result{{answer: []byte("a"), seq: 4}, {err: machine.Refuse("x", "", "y")}}))
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -152,10 +144,9 @@ func FuzzSyncFrames(f *testing.F) {
 				t.Fatalf("%+v became %+v, %v", m, m2, err)
 			}
 		}
-		if m, err := decodePlan(b); err == nil {
-			if m2, err := decodePlan(m.encode()); err != nil || !reflect.DeepEqual(m, m2) {
-				t.Fatalf("%+v became %+v, %v", m, m2, err)
-			}
+		r := &reader{b: b}
+		if l := r.link(); r.err == nil && !reflect.DeepEqual(l, (&reader{b: l.append(nil)}).link()) {
+			t.Fatalf("%+v does not survive encoding", l)
 		}
 		if m, err := decodeHead(b); err == nil {
 			if m2, err := decodeHead(m.encode()); err != nil || !reflect.DeepEqual(m, m2) {

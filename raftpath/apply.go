@@ -1,0 +1,162 @@
+package raftpath
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"runtime"
+	"time"
+
+	"github.com/hashicorp/raft"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// applyRules say how far a batch of entries is applied. The zero value applies all of it.
+type applyRules struct {
+	from     []*raft.Log // where raft has the entries; nil: they come from elsewhere
+	oneEpoch bool        // stop after an entry that changes the voters
+	until    uint64      // stop once the decision log has so many leaves; 0: no bound
+	// check sees the state after the batch. If it errs nothing is applied, and the node goes on.
+	check func(tx machine.Tx, after position) error
+}
+
+// disproven is an error of applyRules.check.
+type disproven struct{ error }
+
+func (e disproven) Unwrap() error { return e.error }
+
+// apply stages the next entries in the store's overlay, all or none. Any error but that of
+// the check halts the node. The caller holds applying.
+func (p *Path) apply(entries [][]byte, rules applyRules) ([]Outcome, error) {
+	if err := p.Fatal(); err != nil {
+		return nil, halted(err)
+	}
+	if len(entries) == 0 {
+		return nil, nil
+	}
+	defer p.watch.begin("apply of entries")()
+	prepared, err := p.prepare(entries)
+	if err != nil {
+		return nil, p.fail(err)
+	}
+	var batch []applied
+	began, at := time.Now(), p.pos.get()
+	err = p.cfg.Store.Stage(func(b *store.Batch) (err error) {
+		if batch, err = p.stageAll(b, entries, prepared, &at, rules); err != nil || rules.check == nil {
+			return err
+		}
+		if err := rules.check(b, at); err != nil {
+			return disproven{err}
+		}
+		return nil
+	})
+	if errors.As(err, new(disproven)) {
+		return nil, err
+	} else if err != nil {
+		return nil, p.fail(err)
+	}
+	if p.cfg.OnTransaction != nil {
+		p.cfg.OnTransaction(time.Since(began))
+	}
+	return p.advance(at, batch, entries), nil
+}
+
+// stageAll applies entries as far as the rules say, and moves at along.
+func (p *Path) stageAll(b *store.Batch, entries [][]byte, prepared []any, at *position, rules applyRules) (batch []applied, err error) {
+	for i, entry := range entries {
+		o, err := p.cfg.Applier.Apply(b, prepared[i])
+		if err != nil {
+			return nil, fmt.Errorf("apply entry %d: %w", at.seq+1, err)
+		}
+		if o.Index, o.Term = o.Seq+1, 1; rules.from != nil {
+			o.Index, o.Term = rules.from[i].Index, rules.from[i].Term
+		}
+		before := at.epoch
+		if *at, err = p.positionAt(b, at.seq+1, o.Stamp); err != nil {
+			return nil, err
+		}
+		var written func(*store.Snapshot)
+		if seq := at.seq; o.Dump && p.makesDumps() {
+			written = func(s *store.Snapshot) { p.dumps.take(seq, s) }
+		}
+		b.BeforeWrite(o.BeforeStoring)
+		if err := errors.Join(b.Put(headKey, storedHead(at.seq).encode()), b.Seal(at.seq, entry, written)); err != nil {
+			return nil, err
+		}
+		batch = append(batch, applied{o, at.head.size})
+		if rules.oneEpoch && p.cfg.Provisional && at.epoch != before || rules.until > 0 && at.head.size >= rules.until {
+			break
+		}
+	}
+	return batch, nil
+}
+
+// advance publishes a staged batch.
+func (p *Path) advance(at position, batch []applied, entries [][]byte) []Outcome {
+	outcomes := make([]Outcome, len(batch))
+	for i := range batch {
+		outcomes[i] = batch[i].Outcome
+	}
+	p.revocable.add(batch)
+	p.answerWaits(outcomes, entries)
+	p.pos.set(at)
+	p.gauges.applied()
+	if p.cfg.OnApplied != nil {
+		p.cfg.OnApplied(outcomes)
+	}
+	if !p.cfg.Provisional || p.cfg.Prover == nil {
+		p.finalize(at.seq)
+	}
+	return outcomes
+}
+
+// holds reports whether an applied entry has this text, or is no longer kept.
+func (p *Path) holds(seq uint64, entry []byte) bool {
+	record, err := p.cfg.Store.Record(seq)
+	return err != nil || record == nil || bytes.Equal(record, entry)
+}
+
+// prepare decodes a batch and runs its checks on all cores.
+func (p *Path) prepare(entries [][]byte) ([]any, error) {
+	prepared := make([]any, len(entries))
+	err := p.cfg.Store.View(func(tx machine.Tx) error {
+		for i, entry := range entries {
+			prepared[i] = p.cfg.Applier.Prepare(tx, entry)
+		}
+		return nil
+	})
+	checker, ok := p.cfg.Applier.(Checker)
+	if err != nil || !ok {
+		return prepared, err
+	}
+	type check struct {
+		prepared any
+		i        int
+	}
+	var all []check
+	for _, one := range prepared {
+		for j := range checker.Checks(one) {
+			all = append(all, check{one, j})
+		}
+	}
+	workers := min(runtime.GOMAXPROCS(0), len(all))
+	if workers < 2 {
+		for _, c := range all {
+			checker.Check(c.prepared, c.i)
+		}
+		return prepared, nil
+	}
+	var group errgroup.Group
+	for w := range workers {
+		group.Go(func() error {
+			for i := w; i < len(all); i += workers {
+				checker.Check(all[i].prepared, all[i].i)
+			}
+			return nil
+		})
+	}
+	return prepared, group.Wait()
+}

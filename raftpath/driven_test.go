@@ -1,0 +1,147 @@
+package raftpath
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// inspected is a ledger whose action "close" ends epoch 1.
+type inspected struct{ *ledger }
+
+func (inspected) Epoch(tx machine.Tx) (uint64, error) {
+	if closed, err := tx.Get([]byte("a/close")); closed != nil || err != nil {
+		return 2, err
+	}
+	return 1, nil
+}
+
+func (l inspected) Actions(raw []byte) [][]byte {
+	if e, ok := l.Prepare(nil, raw).(*entry); ok {
+		return e.actions
+	}
+	return nil
+}
+
+// driven is a cluster in which the test plays the voters: it attests, and begins groups.
+type driven struct {
+	*cluster
+	attested atomic.Uint64
+	revoked  [8]atomic.Int64 // calls of OnRevoked, by node
+}
+
+// signing is a notary for which only so much is signed.
+type signing struct {
+	*notary
+	size *atomic.Uint64
+}
+
+func (s signing) Signed(ctx context.Context, above uint64) uint64 {
+	for s.size.Load() <= above && ctx.Err() == nil {
+		time.Sleep(time.Millisecond)
+	}
+	return s.size.Load()
+}
+
+// patient are timings under which a group's first leader stays, and no action is passed to all voters.
+var patient = func() Timing {
+	t := quick
+	t.Heartbeat, t.Election, t.Lease = 10*time.Minute, 10*time.Minute, 10*time.Minute
+	return t
+}()
+
+func newDriven(t *testing.T, n int, timing Timing) *driven {
+	d := new(driven)
+	all := &notary{sums: map[uint64]map[store.Sum]int{}, heads: map[machine.Checkpoint]bool{}}
+	d.cluster = newClusterWith(t, n, timing, func(x *node, cfg *Config) {
+		cfg.Provisional, cfg.Applier, cfg.Prover = true, inspected{x.ledger}, signing{all, &d.attested}
+		cfg.OnRevoked = func() { d.revoked[x.i].Add(1) }
+		s := cfg.Store
+		cfg.Check = func(action []byte, _ error) (answer []byte, seq uint64, err error) {
+			err = s.View(func(tx machine.Tx) error {
+				answer, err = tx.Get(append([]byte("a/"), action...))
+				answer = slices.Clone(answer)
+				return err
+			})
+			if string(action) == "junk" {
+				err = machine.Refuse("junk", "", "nobody signed this")
+			}
+			return answer, 0, err
+		}
+	})
+	d.begin(d.group(1, 0, logHead{}), d.nodes...)
+	return d
+}
+
+func (d *driven) group(epoch, generation uint64, base logHead) Group {
+	return Group{Epoch: epoch, Generation: generation, Size: base.size, Root: base.root, Voters: d.founders, Holders: d.founders}
+}
+
+func (d *driven) begin(g Group, nodes ...*node) {
+	d.t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	for _, x := range nodes {
+		if err := x.path.Begin(ctx, g); err != nil {
+			d.t.Fatalf("node %d begins %+v: %v", x.i, g, err)
+		}
+	}
+}
+
+// order has nodes apply an action, and returns the head after it.
+func (d *driven) order(action string, nodes ...*node) logHead {
+	d.t.Helper()
+	nodes[0].submit(action)
+	d.same(nodes...)
+	return nodes[0].head()
+}
+
+// attest is order, and makes the action final at these nodes.
+func (d *driven) attest(action string, nodes ...*node) logHead {
+	d.t.Helper()
+	head := d.order(action, nodes...)
+	d.attested.Store(head.size)
+	for _, x := range nodes {
+		x.path.Finalize(head.size)
+	}
+	return head
+}
+
+func (x *node) head() logHead { return x.path.pos.get().head }
+
+// forge makes a node apply entries that no group has ordered, as a forking leader would.
+func (x *node) forge(actions ...string) logHead {
+	x.path.applying.Lock()
+	defer x.path.applying.Unlock()
+	for _, a := range actions {
+		if _, err := x.path.apply([][]byte{encodeEntry(0, 0, x.path.pos.get().stamp, [][]byte{[]byte(a)})}, applyRules{}); err != nil {
+			x.c.t.Fatal(err)
+		}
+	}
+	return x.head()
+}
+
+func (x *node) finalHas(action string) (has bool) {
+	err := x.store.ViewFinal(func(tx machine.Tx) error {
+		b, err := tx.Get([]byte("a/" + action))
+		has = b != nil
+		return err
+	})
+	if err != nil {
+		x.c.t.Error(err)
+	}
+	return has
+}
+
+func (x *node) replays(head logHead) bool {
+	ok, err := x.path.Replay(head.size, head.root)
+	if err != nil {
+		x.c.t.Fatal(err)
+	}
+	return ok
+}

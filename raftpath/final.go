@@ -1,0 +1,214 @@
+package raftpath
+
+import (
+	"bytes"
+	"slices"
+	"sort"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// Bounds of the overlay, beyond which a leader refuses actions as busy.
+const (
+	maxStaged      = 8192
+	maxStagedBytes = 256 << 20
+)
+
+// fullness is how much of these bounds is used.
+func (p *Path) fullness() float64 {
+	entries, bytes := p.cfg.Store.Staged()
+	return max(float64(entries)/maxStaged, float64(bytes)/maxStagedBytes)
+}
+
+// applied is an entry's outcome and the size of the decision log after it.
+type applied struct {
+	Outcome
+	size uint64
+}
+
+// revocables are the applied entries that are not final.
+type revocables struct {
+	changing sync.Mutex // one finalization or revocation at a time, with its callback
+
+	mu      sync.Mutex
+	list    []applied // ascending
+	baseSeq uint64    // of the present group
+}
+
+func (r *revocables) add(batch []applied) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.list = append(r.list, batch...)
+}
+
+// within is the last of them that ends within size leaves; 0: none.
+func (r *revocables) within(size uint64) uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if n := sort.Search(len(r.list), func(i int) bool { return r.list[i].size > size }); n > 0 {
+		return r.list[n-1].Seq
+	}
+	return 0
+}
+
+// take removes and returns those up to seq.
+func (r *revocables) take(seq uint64) (out []Outcome) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for len(r.list) > 0 && r.list[0].Seq <= seq {
+		out = append(out, r.list[0].Outcome)
+		r.list[0], r.list = applied{}, r.list[1:]
+	}
+	return out
+}
+
+func (r *revocables) dropAfter(seq uint64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.list = slices.DeleteFunc(r.list, func(a applied) bool { return a.Seq > seq })
+}
+
+func (r *revocables) setBase(seq uint64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.baseSeq = seq
+}
+
+func (r *revocables) base() uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.baseSeq
+}
+
+// Finalize says that the first size leaves of this node's decision log are attested. Their
+// entries can no longer be revoked, and are written to disk in the background. It calls
+// [Config].OnFinal, and may wait for a call of [Config].OnApplied to end.
+func (p *Path) Finalize(size uint64) {
+	if p.pos.get().head.size < size { // the caller has seen the store before this package has published it
+		p.applying.Lock()
+		defer p.applying.Unlock()
+	}
+	p.finalize(p.revocable.within(size))
+}
+
+func (p *Path) finalize(seq uint64) {
+	p.revocable.changing.Lock()
+	defer p.revocable.changing.Unlock()
+	outcomes := p.revocable.take(seq)
+	if len(outcomes) == 0 {
+		return
+	}
+	seq = outcomes[len(outcomes)-1].Seq
+	p.cfg.Store.Finalize(seq)
+	p.pos.setFinal(seq)
+	if p.cfg.OnFinal != nil {
+		p.cfg.OnFinal(outcomes)
+	}
+}
+
+// revoke drops the entries after seq that are not final. The caller holds applying.
+func (p *Path) revoke(seq uint64) error {
+	last := p.pos.get().seq
+	if max(seq, p.pos.getFinal()) >= last {
+		return nil
+	}
+	call(p.cfg.OnRevoking)
+	p.revocable.changing.Lock()
+	seq = max(seq, p.pos.getFinal())
+	p.revocable.dropAfter(seq)
+	err := p.cfg.Store.Revoke(seq)
+	p.revocable.changing.Unlock()
+	if err == nil {
+		err = p.loadPosition()
+	}
+	p.log.Warn("entries that were ordered and not attested are revoked", "from", seq+1, "to", last)
+	call(p.cfg.OnRevoked)
+	return err
+}
+
+func call(f func()) {
+	if f != nil {
+		f()
+	}
+}
+
+// flushEvery is how long final entries stay in memory only. A restart replays them from
+// raft's log.
+const flushEvery = 500 * time.Millisecond
+
+// write moves final entries to the disk, and deletes what nobody needs any more.
+func (p *Path) write() {
+	final := p.pos.getFinal()
+	if final == p.written {
+		return
+	}
+	end := p.gauges.work()
+	err := p.cfg.Store.Flush(p.ctx)
+	end()
+	if err == nil {
+		p.written = final
+		err = p.prune(final)
+	}
+	if err != nil && p.ctx.Err() == nil && !store.IsFull(err) {
+		p.Halt(err)
+	}
+}
+
+// pruneBatch is how many records one transaction deletes at most, and a sixteenth of that at least.
+const pruneBatch = 16384
+
+// prune deletes the raw entries before the newest signed dump, except for the trailing
+// ones that are not released, and the tails of earlier groups once this one has attested an entry.
+func (p *Path) prune(written uint64) error {
+	released := min(written, p.released.Load())
+	keep := max(released, written-min(written, p.cfg.Timing.TrailingLogs))
+	if p.cfg.Prover != nil && keep > 0 && p.makesDumps() {
+		newest, _, _ := p.dumps.newest(0)
+		keep = min(keep, newest.seq)
+	}
+	// The records are numbered without gaps, so the first says whether enough have gathered.
+	least := min(pruneBatch/16, p.cfg.Timing.TrailingLogs)
+	keys, err := p.localKeys(store.RecordKey(0), store.RecordKey(max(min(keep, released), keep+1-min(keep+1, least))), 1)
+	if len(keys) > 0 {
+		keys, err = p.localKeys(store.RecordKey(0), store.RecordKey(keep), pruneBatch)
+	}
+	if err != nil {
+		return err
+	}
+	if p.life.TryLock() { // not while a group begins
+		defer p.life.Unlock()
+		if p.begun && written > p.revocable.base() {
+			tails, err := p.localKeys(tailKey(logHead{}), []byte(tailPrefix+"\xff"), pruneBatch)
+			if err != nil {
+				return err
+			}
+			keys = append(keys, tails...)
+		}
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	return p.deleteKeys(keys)
+}
+
+func (p *Path) deleteKeys(keys [][]byte) error {
+	return p.cfg.Store.UpdateLocal(func(tx machine.Tx) (err error) {
+		for i := 0; i < len(keys) && err == nil; i++ {
+			err = tx.Delete(keys[i])
+		}
+		return err
+	})
+}
+
+func (p *Path) localKeys(from, to []byte, most int) (keys [][]byte, err error) {
+	err = p.cfg.Store.Local(func(tx machine.Tx) error {
+		return tx.Range(from, to, func(k, _ []byte) (bool, error) {
+			keys = append(keys, bytes.Clone(k))
+			return len(keys) < most, nil
+		})
+	})
+	return keys, err
+}

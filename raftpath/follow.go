@@ -1,0 +1,160 @@
+package raftpath
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+)
+
+// A voter that raft leaves behind follows the sync stream beside it, and an observer
+// follows nothing else.
+const (
+	lookEvery   = 50 * time.Millisecond
+	lackingMost = 2 * time.Second  // for how long a quorum may have certified more than raft has delivered
+	followMore  = 10 * time.Second // how long a voter that was starved keeps the stream
+)
+
+func (p *Path) wakeFollower() {
+	select {
+	case p.wake <- struct{}{}:
+	default:
+	}
+}
+
+// follower is the state of the goroutine that follows the sync stream.
+type follower struct {
+	p       *Path
+	led     time.Time // when raft last had a leader, or did not run
+	starved time.Time // when a quorum was last far ahead
+	// disprovers are the voters whose attested entries did not fit on this node's provisional ones.
+	disprovers []string
+	// refuters are those whose entries did not fit on its final ones.
+	refuters []string
+}
+
+// needed reports whether raft alone does not keep this node up to date.
+func (f *follower) needed() bool {
+	p, now := f.p, time.Now()
+	x := p.running()
+	if x == nil || x.leader() != "" {
+		f.led = now
+	}
+	if x == nil {
+		return true
+	}
+	if p.cfg.Prover != nil && p.cfg.Prover.Lacking() > lackingMost {
+		f.starved = now
+	}
+	return now.Sub(f.led) > p.cfg.Timing.Heartbeat/2 || now.Sub(f.starved) < followMore || x.closed.Load() ||
+		p.pos.get().seq < x.cursor.Load().seq || p.pos.getFinal() < p.offered.Load()
+}
+
+// follow keeps a stream to some member whenever that is needed, until the Path is closed.
+func (p *Path) follow() {
+	f := &follower{p: p, led: time.Now()}
+	for pause := againFirst; p.ctx.Err() == nil && p.Fatal() == nil; {
+		wait := lookEvery
+		if before := p.pos.get().seq; f.needed() {
+			if f.round(); p.pos.get().seq > before {
+				pause = againFirst
+			}
+			wait, pause = pause, min(2*pause, 2*againMost)
+		}
+		select {
+		case <-time.After(wait):
+		case <-p.wake:
+			pause = againFirst
+		case <-p.ctx.Done():
+		}
+	}
+}
+
+// round tries each peer once.
+func (f *follower) round() {
+	p := f.p
+	for _, peer := range p.others() {
+		before, allFinal := p.pos.getFinal(), p.allFinal()
+		err := p.fetchFrom(p.ctx, peer, func(Progress) bool { return !f.needed() })
+		if p.pos.getFinal() > before {
+			f.disprovers, f.refuters = nil, nil
+		}
+		if errors.As(err, new(disproven)) {
+			if allFinal && p.allFinal() {
+				f.refuted(peer)
+			}
+			f.disproved(peer, err)
+		}
+		if p.ctx.Err() != nil || p.Fatal() != nil || !f.needed() {
+			return
+		}
+		p.log.Debug("sync stream ended", "from", peer, "err", err)
+	}
+}
+
+// disproved handles entries that do not lead to the head which came with them. Either the
+// peer lies, or this node's provisional entries are not the attested ones: that is so once
+// more voters than may be Byzantine have sent such entries.
+func (f *follower) disproved(peer string, err error) {
+	p, voters := f.p, f.p.Group().Voters
+	if p.cfg.Prover == nil {
+		p.Halt(err)
+		return
+	}
+	p.log.Warn("a peer's entries do not lead to the signed log", "from", peer, "err", err)
+	if !slices.Contains(voters, peer) || slices.Contains(f.disprovers, peer) {
+		return
+	}
+	if f.disprovers = append(f.disprovers, peer); len(f.disprovers) <= (len(voters)-1)/3 || p.pos.get().seq == p.pos.getFinal() {
+		return
+	}
+	f.disprovers = nil
+	if p.life.TryLock() {
+		defer p.life.Unlock()
+		p.abandon()
+		return
+	}
+	p.applying.Lock() // a group begins, and waits for these entries
+	defer p.applying.Unlock()
+	if p.running() == nil {
+		if err := errors.Join(p.keepTail(), p.revoke(0)); err != nil {
+			p.Halt(err)
+		}
+	}
+}
+
+// CatchUp fetches state and entries from a peer (or, failing that, from another member)
+// until this node is level with it. A Path does this by itself whenever it is behind.
+func (p *Path) CatchUp(ctx context.Context, from string) (err error) {
+	for _, peer := range append([]string{from}, p.others()...) {
+		failed := p.fetchFrom(ctx, peer, func(s Progress) bool { return s.Done })
+		if failed == nil {
+			return nil
+		}
+		if err = errors.Join(err, failed); ctx.Err() != nil || p.Fatal() != nil {
+			break
+		}
+	}
+	return err
+}
+
+// others lists the peers this node may fetch from, in an order that differs from node to node.
+func (p *Path) others() []string {
+	peers := distinct(slices.Concat(p.cfg.Members(), p.Group().Voters))
+	at, _ := slices.BinarySearch(peers, p.id)
+	return p.reachableFirst(slices.Concat(peers[at:], peers[:at]))
+}
+
+// reachableFirst leaves this node out of a list, and moves connected peers to its front.
+func (p *Path) reachableFirst(peers []string) []string {
+	connected := p.cfg.Host.Connected()
+	var near, far []string
+	for _, id := range peers {
+		if slices.Contains(connected, id) {
+			near = append(near, id)
+		} else if id != p.id {
+			far = append(far, id)
+		}
+	}
+	return append(near, far...)
+}

@@ -1,0 +1,141 @@
+package raftpath
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// Observation is what this node sees of the leader's work, and of its own load.
+type Observation struct {
+	Leader  string          // empty: none is known
+	Alive   bool            // the leader was heard from just now, or this node leads
+	Waiting time.Duration   // age of the oldest action that was offered to a leader and is in no entry
+	Overdue time.Duration   // for how long a deadline of the state has passed without an entry
+	Delays  []time.Duration // ordering delays of some actions that completed since the last observation
+	Cost    time.Duration   // of an entry here, lately: a round trip to the voters, a log write and an apply
+	Busy    bool            // this node has mostly been writing and applying, or is catching up, or its disk is full
+	Skew    time.Duration   // timestamp of the last entry since the last observation, minus this node's clock
+}
+
+// gauges measure this node's own work.
+type gauges struct {
+	mu       sync.Mutex
+	working  int           // pieces of work under way
+	since    time.Time     // from when busy does not count them yet
+	busy     time.Duration // in this window
+	window   time.Time     // when it began
+	loaded   bool          // in the window before
+	observed time.Time
+	cost     time.Duration // moving average of one piece
+	trips    map[string]time.Duration
+	entry    time.Time // when the last one was applied
+	skew     time.Duration
+}
+
+// loadWindow is the time over which load is measured.
+const loadWindow = time.Second
+
+// account brings busy up to now. The caller holds mu.
+func (g *gauges) account(now time.Time) {
+	if g.working > 0 {
+		g.busy += now.Sub(g.since)
+	}
+	g.since = now
+}
+
+// work notes that this node writes or applies until the result is called.
+func (g *gauges) work() (end func()) {
+	began := time.Now()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.account(began)
+	g.working++
+	return func() {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		g.account(time.Now())
+		g.working--
+		g.cost += (g.since.Sub(began) - g.cost) / 8
+	}
+}
+
+func (g *gauges) roundTrip(peer string, took time.Duration) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.trips == nil {
+		g.trips = map[string]time.Duration{}
+	}
+	g.trips[peer] = took
+}
+
+func (g *gauges) applied() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.entry = time.Now()
+}
+
+// stamped notes the cluster's time before and after an entry that raft has just committed.
+// A time that is ahead and stands still is not this leader's doing.
+func (g *gauges) stamped(before, after, clock machine.Stamp) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if after > before || after < clock {
+		g.skew = millis(after - clock)
+	}
+}
+
+func millis(ms machine.Stamp) time.Duration {
+	return time.Duration(min(max(ms, -maxAheadMS), maxAheadMS)) * time.Millisecond
+}
+
+// read fills in what the gauges know, and returns how long ago the last entry was applied.
+func (g *gauges) read(o *Observation, voters []string) time.Duration {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	now := time.Now()
+	if g.account(now); now.Sub(g.window) >= loadWindow {
+		g.loaded, g.busy, g.window = g.busy > now.Sub(g.window)/2, 0, now
+	}
+	if !g.observed.IsZero() && now.Sub(g.observed) > loadWindow { // the process itself did not run
+		g.loaded = true
+	}
+	maps.DeleteFunc(g.trips, func(id string, _ time.Duration) bool { return !slices.Contains(voters, id) })
+	o.Cost, o.Busy, o.Skew, g.skew, g.observed = 2*g.cost, g.loaded, g.skew, 0, now
+	if trips := slices.Sorted(maps.Values(g.trips)); len(trips) > 0 {
+		o.Cost += trips[(len(trips)-1)/2] // no minority of the voters can raise it
+	}
+	return now.Sub(g.entry)
+}
+
+// Observe reports what a node needs to judge its leader. Call it from one goroutine,
+// several times a second.
+func (p *Path) Observe() Observation {
+	o := Observation{Leader: p.leaderNow()}
+	o.Waiting, o.Delays = p.waits.observe()
+	sinceEntry := p.gauges.read(&o, p.Group().Voters)
+	if at, ok, err := p.nextDue(); ok && err == nil {
+		o.Overdue = min(max(millis(p.cfg.Clock()-at), 0), sinceEntry)
+	}
+	o.Alive, o.Busy = o.Leader != "", o.Busy && !p.waits.passedOver(p.cfg.Timing.Election/2)
+	if x := p.running(); x != nil {
+		_, leads := x.leads()
+		o.Alive = leads || o.Alive && time.Since(x.r.LastContact()) < p.cfg.Timing.Heartbeat/2
+		o.Busy = o.Busy || p.pos.get().seq < x.cursor.Load().seq
+	}
+	o.Busy = o.Busy || p.cfg.Store.Room() != store.Enough
+	return o
+}
+
+// nextDue is when time alone has something to do.
+func (p *Path) nextDue() (at machine.Stamp, ok bool, err error) {
+	err = p.cfg.Store.View(func(tx machine.Tx) (err error) {
+		at, ok, err = p.cfg.Applier.Next(tx)
+		return err
+	})
+	return at, ok, err
+}

@@ -1,0 +1,387 @@
+package raftpath
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/guard"
+)
+
+func TestOnlyFinalEntriesReachTheDiskAndARestartReplaysTheRest(t *testing.T) {
+	d := newDriven(t, 3, quick)
+	final := d.attest("final", d.nodes...)
+	signed := d.order("signed", d.nodes...)
+	d.order("later", d.nodes...)
+	for _, x := range d.nodes {
+		if !x.finalHas("final") || x.finalHas("signed") {
+			t.Errorf("node %d: the final state ends at another entry", x.i)
+		}
+		x.kill()
+	}
+	x := d.nodes[0]
+	if x.open(); x.head() != final {
+		t.Fatalf("the store holds %d entries, want %d", x.head().size, final.size)
+	}
+	if x.replays(logHead{signed.size, final.root}) || x.head() != final {
+		t.Errorf("a head that is not in the log was replayed up to entry %d", x.head().size)
+	}
+	if !x.replays(signed) || x.head() != signed || x.finalHas("signed") {
+		t.Errorf("replayed up to entry %d, want %d and not final", x.head().size, signed.size)
+	}
+	d.begin(d.group(1, 0, logHead{}), x)
+	index := x.path.running().floor()
+	if index <= x.path.running().disk.anchors.get().index {
+		t.Errorf("only entries up to index %d are safe from a leader, and no replayed one", index)
+	}
+	other := &guard.Append{Entries: []*raft.Log{{Index: index, Term: 9, Data: []byte("other")}}}
+	if err := x.path.running().keepsApplied("leader", other); code(err) != CodeDiverged || x.head() != signed {
+		t.Errorf("a leader may replace a replayed entry, or Begin has revoked it: %v", err)
+	}
+	for _, y := range d.nodes {
+		y.start()
+		d.begin(d.group(1, 0, logHead{}), y)
+	}
+	if d.order("after", d.nodes...); x.get("a/later") == "" || d.revoked[0].Load() != 0 {
+		t.Error("the restart has lost an ordered action")
+	}
+}
+
+func TestAResetBringsEveryForkToTheBaseAndOrdersRevokedActionsAgain(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	d.attest("one", d.nodes...)
+	a, b, c := d.nodes[0], d.nodes[1], d.nodes[2]
+	base := a.forge("kept 1", "kept 2")
+	a.forge("above the base")
+	b.forge("kept 1", "other fork", "junk")
+	c.forge("short fork")
+	g := d.group(1, 1, base)
+	g.First = d.nodes[3].id
+	d.begin(g, d.nodes...)
+	for _, action := range []string{"above the base", "other fork", "short fork"} {
+		eventually(t, action+" to be ordered again", func() bool { return d.nodes[3].get("a/"+action) != "" })
+	}
+	d.attest("two", d.nodes...)
+	for _, x := range d.nodes {
+		if _, ok, err := x.path.find(base); !ok || err != nil || x.get("a/junk") != "" {
+			t.Errorf("node %d: has the base %v (%v), has junk %q", x.i, ok, err, x.get("a/junk"))
+		}
+		if got, want := d.revoked[x.i].Load(), int64(min(3-x.i, 1)); got != want {
+			t.Errorf("node %d reported %d revocations, want %d", x.i, got, want)
+		}
+		if dirs, _ := filepath.Glob(filepath.Join(x.dir, "raft-*")); len(dirs) != 1 || filepath.Base(dirs[0]) != g.dirName() {
+			t.Errorf("node %d has the directories %q", x.i, dirs)
+		}
+		eventually(t, "the tails to be deleted", func() bool {
+			keys, err := x.path.localKeys([]byte(tailPrefix), []byte(tailPrefix+"\xff"), 1)
+			return err == nil && len(keys) == 0
+		})
+	}
+}
+
+// Generation 1 starts below a certified head and attests nothing. Generation 2 may start at that head.
+func TestRevokedEntriesAndThoseOfABaseSurviveARestart(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	d.attest("one", d.nodes...)
+	holder := d.nodes[0]
+	low := holder.forge("junk")
+	certified := holder.forge("junk", "junk")
+	d.begin(d.group(1, 1, low), d.nodes...)
+	for _, x := range d.nodes {
+		x.kill()
+	}
+	for _, x := range d.nodes {
+		if x.open(); !x.replays(low) || x.replays(certified) {
+			t.Fatalf("node %d replays up to entry %d, want the base %d", x.i, x.head().size, low.size)
+		}
+		x.start()
+	}
+	d.begin(d.group(1, 2, certified), d.nodes...)
+	d.order("two", d.nodes...)
+	if _, ok, err := holder.path.find(certified); !ok || err != nil {
+		t.Errorf("the log does not continue the certified head: %v", err)
+	}
+}
+
+func TestEntriesThatDoNotLeadToTheBaseAreFetchedElsewhere(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	before := d.attest("one", d.nodes...)
+	x, liar, holder := d.nodes[0], d.nodes[1], d.nodes[2]
+	base := holder.forge("true")
+	liar.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) {
+		return link{base.size, before, encodeEntry(0, 0, x.path.pos.get().stamp, [][]byte{[]byte("false")})}.append(nil), nil
+	})
+	x.host.Cut(liar.id) // streams from before
+	x.host.Heal(liar.id)
+	eventually(t, "the false entry", func() bool {
+		_, err := x.path.alignWith(t.Context(), liar.id, base, patience)
+		return errors.As(err, new(disproven))
+	})
+	g := d.group(1, 1, base)
+	g.Holders = []string{liar.id, holder.id}
+	if d.begin(g, x); x.head() != base || x.get("a/false") != "" || x.path.Fatal() != nil {
+		t.Errorf("the node is at entry %d (%v)", x.head().size, x.path.Fatal())
+	}
+}
+
+func TestABaseThatContradictsFinalStateHaltsTheNode(t *testing.T) {
+	d := newDriven(t, 1, quick)
+	x := d.nodes[0]
+	head := d.attest("one", x)
+	head.root[0]++
+	if err := x.path.Begin(t.Context(), d.group(1, 1, head)); err == nil || code(x.path.Fatal()) != CodeContradicted || !x.finalHas("one") {
+		t.Errorf("Begin: %v; halted by %v", err, x.path.Fatal())
+	}
+}
+
+// cutSink notes what is final when Raft is allowed to cut its log.
+type cutSink struct {
+	raft.DiscardSnapshotSink
+	path  *Path
+	final uint64
+}
+
+func (s *cutSink) Write(b []byte) (int, error) {
+	s.final = s.path.pos.getFinal()
+	return len(b), nil
+}
+
+func TestRaftsLogIsCutOnlyBelowWhatIsFinal(t *testing.T) {
+	d := newDriven(t, 1, quick)
+	x := d.nodes[0]
+	d.order("provisional", x)
+	seq, sink, done := x.path.pos.get().seq, &cutSink{path: x.path}, make(chan error, 1)
+	go func() { done <- fsmSnapshot{x.path.running(), seq}.Persist(sink) }()
+	d.attest("later", x)
+	if err := <-done; err != nil || sink.final < seq {
+		t.Errorf("the log is cut at entry %d while %d is final: %v", seq, sink.final, err)
+	}
+}
+
+func TestABaseThatIsOvertakenWhileItIsFetchedHaltsNoNode(t *testing.T) {
+	d := newDriven(t, 1, quick)
+	x := d.nodes[0]
+	lost := d.attest("one", x)
+	lost.root[0]++
+	if _, err := x.path.alignWith(t.Context(), x.id, lost, time.Minute); err == nil || x.path.Fatal() != nil {
+		t.Errorf("fetching: %v; halted by %v", err, x.path.Fatal())
+	}
+}
+
+func TestANodeNeverReturnsToAnEarlierGroupOrEntersOneTwice(t *testing.T) {
+	d := newDriven(t, 1, quick)
+	x := d.nodes[0]
+	first := d.attest("one", x)
+	second := d.attest("two", x)
+	d.begin(d.group(1, 2, second), x)
+	for name, g := range map[string]Group{"an earlier one": d.group(1, 1, first), "another start of the same": d.group(1, 2, first)} {
+		x.kill()
+		x.start()
+		if d.begin(g, x); x.path.running() != nil {
+			t.Errorf("Raft runs in %s", name)
+		}
+	}
+	x.kill()
+	if err := os.Remove(filepath.Join(x.dir, d.group(1, 2, second).dirName(), raftFile)); err != nil {
+		t.Fatal(err)
+	}
+	x.start()
+	if d.begin(d.group(1, 2, second), x); x.path.running() != nil {
+		t.Error("Raft runs without its votes")
+	}
+	d.begin(d.group(1, 3, second), x)
+	d.order("three", x)
+}
+
+func TestNothingIsAppliedInAGroupAfterItsLastEntry(t *testing.T) {
+	d := newDriven(t, 3, patient)
+	d.attest("one", d.nodes...)
+	l := d.leader()
+	r, stamp := l.path.running(), l.path.cfg.Clock()
+	l.path.applying.Lock() // so that one batch may hold both
+	closing, after := r.propose([]*pending{newPending([]byte("close"))}, stamp), r.propose([]*pending{newPending([]byte("after"))}, stamp)
+	l.path.applying.Unlock()
+	if err := errors.Join(closing.Error(), after.Error()); err != nil {
+		t.Fatal(err)
+	}
+	d.same(d.nodes...)
+	if l.get("a/close") == "" || l.get("a/after") != "" || after.Response() != errGroupEnded {
+		t.Fatalf("after the last entry: %q, %v", l.get("a/after"), after.Response())
+	}
+	waiting := make(chan string, 1)
+	go func() {
+		answer, _, _ := l.path.Submit(t.Context(), []byte("waits"))
+		waiting <- string(answer)
+	}()
+	base := l.head()
+	d.begin(d.group(2, 0, base), d.nodes...)
+	if got, want := <-waiting, fmt.Sprint("waits at ", base.size+1); got != want {
+		t.Errorf("the action that waited: %q, want %q", got, want)
+	}
+}
+
+func TestMessagesOfAnotherGroupAndVotesForAStoppedLeaderAreRefused(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	base := d.attest("one", d.nodes...)
+	stopped, x := d.nodes[0], d.nodes[1]
+	old := x.path.running().t.tagged(encodeAppend(&guard.Append{Term: 1 << 10}))
+	g := d.group(1, 1, base)
+	g.Shunned = []string{stopped.id}
+	d.begin(g, x)
+	r := x.path.running()
+	vote := r.t.tagged(encodeVote(&guard.Vote{Term: 2, LastIndex: 1 << 20, LastTerm: 1, Pre: true}))
+	for _, c := range []struct {
+		from  *node
+		frame []byte
+		want  string
+	}{{d.nodes[2], old, p2p.CodeWrongGeneration}, {d.nodes[2], vote, ""}, {stopped, vote, guard.CodeNotLed}} {
+		_, err := parseReply(x.path.receive(c.from.id, c.frame)())
+		if codeOf(err) != c.want {
+			t.Errorf("from node %d: %v, want %q", c.from.i, err, c.want)
+		}
+	}
+}
+
+func TestANodeOnALosingForkFollowsTheAttestedLog(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	d.attest("one", d.nodes...)
+	x := d.followers()[0]
+	rest := d.without(x)
+	for _, y := range rest {
+		y.host.Cut(x.id)
+	}
+	x.forge("lost")
+	d.attest("two", rest...)
+	d.attest("three", rest...)
+	for _, y := range rest {
+		y.host.Heal(x.id)
+	}
+	eventually(t, "the attested log", func() bool { return x.finalHas("three") })
+	if x.get("a/lost") != "" || d.revoked[x.i].Load() != 1 || x.path.Fatal() != nil {
+		t.Errorf("the fork stays: %d revocations, %v", d.revoked[x.i].Load(), x.path.Fatal())
+	}
+	d.begin(d.group(1, 1, x.head()), d.nodes...)
+	if rest[0] == d.leader() { // under these timings nobody would succeed it
+		slices.Reverse(rest)
+	}
+	rest[0].kill()
+	d.order("with its vote", rest[1], rest[2], x)
+}
+
+func TestOneVotersEntriesCannotMakeANodeRevokeItsOwn(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	x := d.nodes[0]
+	d.order("ordered", d.nodes...)
+	f := &follower{p: x.path}
+	for _, peer := range []string{d.nodes[1].id, d.nodes[1].id, "an observer"} {
+		f.disproved(peer, errFrame)
+	}
+	if x.get("a/ordered") == "" {
+		t.Fatal("one voter was enough")
+	}
+	eventually(t, "the revocation", func() bool {
+		f.disproved(d.nodes[1].id, errFrame)
+		f.disproved(d.nodes[2].id, errFrame)
+		return x.get("a/ordered") == ""
+	})
+}
+
+func TestAnObserverGetsOnlyWhatIsAttested(t *testing.T) {
+	d := newDriven(t, 1, quick)
+	d.attest("one", d.nodes...)
+	d.order("two", d.nodes...)
+	x := d.add()
+	x.open()
+	if err := x.path.CatchUp(t.Context(), d.nodes[0].id); err != nil || !x.finalHas("one") || x.get("a/two") != "" {
+		t.Errorf("the observer has %d entries: %v", x.entries(), err)
+	}
+}
+
+func TestALeaderRefusesActionsWhileTheOverlayIsFull(t *testing.T) {
+	d := newDriven(t, 1, quick)
+	x := d.leader()
+	full := slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, maxStaged)
+	futures := make([]raft.ApplyFuture, len(full))
+	for i, entry := range full {
+		futures[i] = x.path.running().r.Apply(entry, 0)
+	}
+	if err := futures[len(full)-1].Error(); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := x.path.Submit(t.Context(), []byte("more")); code(err) != machine.CodeBusy {
+		t.Fatalf("with a full overlay: %v", err)
+	}
+	x.path.Finalize(maxStaged)
+	eventually(t, "room", func() bool {
+		_, _, err := x.path.Submit(t.Context(), []byte("more"))
+		return err == nil
+	})
+}
+
+func TestAForcedEntryIsFinalAndIsAppliedOnce(t *testing.T) {
+	d := newDriven(t, 3, quick)
+	x := d.nodes[0]
+	base := d.order("certified", d.nodes...)
+	d.order("above", d.nodes...)
+	entry := encodeEntry(0, 0, x.path.cfg.Clock(), [][]byte{[]byte("close")})
+	accept := func(machine.Tx) error { return nil }
+	if err := x.path.Force(t.Context(), d.group(1, 0, base), entry, func(machine.Tx) error { return errRequest }); code(err) != code(errRequest) || x.entries() != base.size {
+		t.Fatalf("%d entries after a base of %d and a refused entry: %v", x.entries(), base.size, err)
+	}
+	for range 2 {
+		if err := x.path.Force(t.Context(), d.group(1, 0, base), entry, accept); err != nil {
+			t.Fatal(err)
+		}
+		x.kill()
+		if x.start(); x.entries() != base.size+1 || !x.finalHas("close") || x.get("a/above") != "" {
+			t.Fatalf("%d entries after a base of %d", x.entries(), base.size)
+		}
+	}
+	if err := x.path.Force(t.Context(), d.group(1, 0, base), encodeEntry(0, 0, 1, nil), accept); code(err) != CodeContradicted {
+		t.Errorf("another entry at its place: %v", err)
+	}
+}
+
+func TestAnAnchorMoveThatACrashInterruptedIsFinished(t *testing.T) {
+	t.Parallel()
+	logs := raft.NewInmemStore()
+	to := anchor{index: 9, term: 3, seq: 6}
+	if err := errors.Join(logs.StoreLog(&raft.Log{Index: 9, Term: 2}), logs.Set(keyAnchor, appendBool(to.append(nil), true))); err != nil {
+		t.Fatal(err)
+	}
+	s, err := openAnchors(logs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var at raft.Log
+	term, _ := logs.GetUint64(keyTerm)
+	if err := (anchoredLogs{logs, s}).GetLog(9, &at); err != nil || at.Term != 3 || term != 3 || s.get() != to {
+		t.Errorf("entry of term %d at anchor %+v in term %d: %v", at.Term, s.get(), term, err)
+	}
+}
+
+func TestAnOfferCannotEraseAppliedEntriesOrSkipUnattestedOnes(t *testing.T) {
+	timing := quick
+	timing.CatchUp = 50 * time.Millisecond
+	d := newDriven(t, 3, timing)
+	head := d.order("one", d.nodes...)
+	d.underOneLeader(func(l *node, term uint64) error {
+		x := d.without(l)[0].path
+		for seq, want := range map[uint64]string{head.size: CodeDiverged, head.size + 1: CodeNotReady} {
+			_, err := parseReply(x.takeOffer(x.running(), l.id, offer{term, anchor{1 << 20, term, seq}}))
+			if code(err) != want || x.running().disk.anchors.get().index != 1 {
+				return fmt.Errorf("an offer of entry %d: %w, want %s", seq, err, want)
+			}
+		}
+		return nil
+	})
+}

@@ -1,0 +1,139 @@
+package raftpath
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/hashicorp/raft"
+
+	files "github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// legacyDir is the one Raft directory of data format 2, for all epochs.
+const legacyDir = "raft-0"
+
+// adoptLegacy makes that directory the first group of the state's epoch. Its log, terms
+// and votes stay, so entries that were committed and not applied everywhere are not lost.
+// Every step can be repeated, and the last one renames the directory.
+func (p *Path) adoptLegacy() error {
+	root := p.cfg.Store.Dir()
+	dir := filepath.Join(root, legacyDir)
+	if _, err := os.Stat(filepath.Join(dir, raftFile)); err != nil {
+		return nil
+	}
+	var head Head
+	err := p.cfg.Store.View(func(tx machine.Tx) (err error) {
+		head, err = ReadHead(tx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := addLogChecksums(filepath.Join(dir, raftFile)); err != nil {
+		return err
+	}
+	d, err := p.openDisk(dir)
+	if err != nil {
+		return err
+	}
+	g := Group{Epoch: max(p.pos.get().epoch, 1)}
+	if g.Voters, err = legacyVoters(d, head); err == nil && !p.cfg.Provisional {
+		err = p.saveGroup(g, 0)
+	}
+	if err == nil {
+		err = p.convertLegacy(d, dir, head)
+	}
+	if err = errors.Join(err, d.close()); err != nil {
+		return err
+	}
+	return errors.Join(files.Rename(dir, filepath.Join(root, g.dirName())), files.SyncDir(root))
+}
+
+// legacyVoters are those of the applied configuration, or of the first one.
+func legacyVoters(d *disk, head Head) ([]string, error) {
+	var first raft.Log
+	if head.ConfigIndex == 0 && d.logs.GetLog(1, &first) == nil && first.Type == raft.LogConfiguration {
+		head.Config, head.ConfigIndex = first.Data, 1
+	}
+	config, err := head.configuration()
+	return voters(config), err
+}
+
+func (p *Path) convertLegacy(d *disk, dir string, head Head) error {
+	at := anchor{max(head.Index, 1), max(head.Term, 1), p.pos.get().seq}
+	first, err := d.logs.FirstIndex()
+	if err != nil {
+		return err
+	}
+	if head.Index == 0 && first > 1 { // the state is lost, and with it the numbers of these entries
+		return files.Replace(filepath.Join(dir, damagedFile), nil)
+	}
+	var held raft.Log
+	if err := d.logs.GetLog(at.index, &held); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
+		return err
+	} else if err != nil || held.Term != at.term { // the node stopped during a catch-up
+		err = d.anchors.move(at)
+		return errors.Join(err, removeSnapshots(dir))
+	}
+	if err := p.keepLegacyEntries(d, first, at); err != nil {
+		return err
+	}
+	if err := dropConfigurations(d, first); err != nil {
+		return err
+	}
+	if err := d.anchors.set(at); err != nil {
+		return err
+	}
+	return removeSnapshots(dir)
+}
+
+func removeSnapshots(dir string) error {
+	if err := os.RemoveAll(filepath.Join(dir, "snapshots")); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// keepLegacyEntries copies the applied entries to the store, from where they are served.
+func (p *Path) keepLegacyEntries(d *disk, first uint64, at anchor) (err error) {
+	for at.index >= first && at.seq > 0 && err == nil {
+		err = p.cfg.Store.UpdateLocal(func(tx machine.Tx) error {
+			for size := 0; at.index >= first && at.seq > 0 && size < maxAppendBytes; at.index-- {
+				var l raft.Log
+				if err := d.logs.GetLog(at.index, &l); err != nil {
+					return err
+				}
+				if l.Type != raft.LogCommand {
+					continue
+				}
+				if err := tx.Put(store.RecordKey(at.seq), l.Data); err != nil {
+					return err
+				}
+				at.seq, size = at.seq-1, size+len(l.Data)+1024
+			}
+			return nil
+		})
+	}
+	return err
+}
+
+// dropConfigurations turns changes of the voters into no-ops, and deletes the first
+// configuration: a leader whose log is whole would never offer its anchor to a node
+// that has made this group's directory afresh.
+func dropConfigurations(d *disk, first uint64) error {
+	last, err := d.logs.LastIndex()
+	for index := max(first, 2); index <= last && err == nil; index++ {
+		var l raft.Log
+		if err = d.logs.GetLog(index, &l); err == nil && l.Type == raft.LogConfiguration {
+			err = d.logs.StoreLog(&raft.Log{Index: index, Term: l.Term, Type: raft.LogNoop})
+		}
+	}
+	if err == nil && first == 1 {
+		err = d.logs.DeleteRange(1, 1)
+	}
+	return err
+}

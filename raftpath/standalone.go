@@ -1,0 +1,185 @@
+package raftpath
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Without [Config].Provisional nobody calls [Path.Begin], and a Path changes its groups
+// itself: the leader commits a closing entry that names the next voters, and whoever
+// misses it trusts a peer's sync stream.
+
+// closingPrefix begins that entry. It has no number and does not reach the Applier.
+var closingPrefix = []byte("\x00raftpath/next voters\x00")
+
+// groupKey is where the store's local space has the group of such a Path.
+var groupKey = []byte("raft group")
+
+// plainGroup is such a group.
+type plainGroup struct {
+	epoch, base uint64
+	voters      []string
+}
+
+func (g plainGroup) append(b []byte) []byte {
+	b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, g.epoch), g.base)
+	b = binary.AppendUvarint(b, uint64(len(g.voters)))
+	for _, id := range g.voters {
+		b = appendBytes(b, []byte(id))
+	}
+	return b
+}
+
+func (r *reader) plainGroup() plainGroup {
+	g := plainGroup{epoch: r.position(), base: r.position()}
+	for n := r.uvarint(maxEntriesAwire); n > 0 && r.err == nil; n-- {
+		g.voters = append(g.voters, string(r.bytes()))
+	}
+	return g
+}
+
+// plainGroup is the present group as peers are told; zero with Config.Provisional.
+func (p *Path) plainGroup() plainGroup {
+	if g := p.Group(); !p.cfg.Provisional {
+		return plainGroup{g.Epoch, p.revocable.base(), g.Voters}
+	}
+	return plainGroup{}
+}
+
+func (p *Path) saveGroup(g Group, base uint64) error {
+	return p.cfg.Store.UpdateLocal(func(tx machine.Tx) error { return tx.Put(groupKey, plainGroup{g.Epoch, base, g.Voters}.append(nil)) })
+}
+
+func (p *Path) savedGroup() (g plainGroup, err error) {
+	err = p.cfg.Store.Local(func(tx machine.Tx) error {
+		b, err := tx.Get(groupKey)
+		if err != nil || b == nil {
+			return err
+		}
+		r := &reader{b: b}
+		g = r.plainGroup()
+		return r.end()
+	})
+	return g, err
+}
+
+// Bootstrap makes the first group: the genesis's voters, this node among them. It
+// refuses with [CodeBootstrap] where Raft has run already; every founding voter
+// bootstraps with the same voters. It is not for a Path with [Config].Provisional.
+func (p *Path) Bootstrap(founders []string) error {
+	p.life.Lock()
+	defer p.life.Unlock()
+	if !slices.Contains(founders, p.id) {
+		return fmt.Errorf("raftpath: this node %s is not among the founding voters", p.id)
+	}
+	if p.home.dir != "" {
+		return machine.Refuse(CodeBootstrap, "start without bootstrapping", "the directory %s holds Raft state already", p.home.dir)
+	}
+	g := Group{Epoch: 1, Voters: distinct(founders)}
+	if err := p.saveGroup(g, 0); err != nil {
+		return err
+	}
+	return p.makeHome(g, 0)
+}
+
+func distinct(ids []string) []string { return slices.Compact(slices.Sorted(slices.Values(ids))) }
+
+// resumePlain starts in the saved group. The caller holds life.
+func (p *Path) resumePlain() error {
+	saved, err := p.savedGroup()
+	if err != nil {
+		return err
+	}
+	if saved.epoch == 0 && p.home.group.Epoch == 1 { // the state is lost
+		saved = plainGroup{epoch: 1, voters: distinct(p.cfg.Founders)}
+	}
+	if saved.epoch == 0 {
+		return nil
+	}
+	g := Group{Epoch: saved.epoch, Voters: saved.voters}
+	if p.revocable.setBase(saved.base); g.compare(p.home.group) <= 0 {
+		return p.resume(g)
+	}
+	p.setGroup(g)
+	return p.enter(g, saved.base)
+}
+
+// enterPlain moves on to a later group once the state has reached its base.
+func (p *Path) enterPlain(next plainGroup) {
+	p.life.Lock()
+	defer p.life.Unlock()
+	before := p.Group()
+	if p.ctx.Err() != nil || next.epoch < before.Epoch || next.epoch == before.Epoch && p.begun || p.pos.get().seq < next.base {
+		return
+	}
+	g := Group{Epoch: next.epoch, Voters: distinct(next.voters), First: p.leaderNow()}
+	err := p.leaveRaft()
+	if err == nil {
+		err = p.cfg.Store.Flush(p.ctx)
+	}
+	if err == nil {
+		err = p.saveGroup(g, next.base)
+	}
+	if err == nil {
+		p.setGroup(g)
+		err = p.resumePlain()
+	}
+	if err != nil && p.ctx.Err() == nil {
+		p.Halt(err)
+	}
+	if slices.Contains(before.Voters, p.id) && !p.votes() {
+		p.leave("its log says so")
+	}
+}
+
+// closing reads the next voters from a closing entry.
+func (p *Path) closing(entry []byte) (next plainGroup, ok bool) {
+	body, ok := bytes.CutPrefix(entry, closingPrefix)
+	if !ok || p.cfg.Provisional {
+		return next, false
+	}
+	r := &reader{b: body}
+	next = r.plainGroup()
+	return next, r.end() == nil
+}
+
+// Reconcile sets the voters that should order the log. Whoever leads hands over to them
+// once each new one has caught up. Call it on every node whenever membership changes.
+// With [Config].Provisional it does nothing: see [Path.Begin].
+func (p *Path) Reconcile(voters []string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.target = distinct(voters)
+}
+
+// reconcileEvery is how often a leader compares its group with the wanted voters.
+const reconcileEvery = 100 * time.Millisecond
+
+// maxLag is how many entries a node may lack when it is made a voter.
+const maxLag = 1024
+
+func (p *Path) reconcile() {
+	p.mu.Lock()
+	x, target := p.run, p.target
+	p.mu.Unlock()
+	if x == nil || len(target) == 0 || slices.Equal(target, x.group.Voters) || x.closed.Load() {
+		return
+	}
+	if _, ok := x.settled(); !ok {
+		return
+	}
+	for _, id := range target {
+		if slices.Contains(x.group.Voters, id) {
+			continue
+		}
+		if s, err := p.standingOf(id); err != nil || s.applied+maxLag < p.pos.get().seq || s.leader == "" {
+			return
+		}
+	}
+	x.r.Apply(plainGroup{voters: target}.append(bytes.Clone(closingPrefix)), p.cfg.Timing.Heartbeat)
+}

@@ -1,0 +1,348 @@
+package raftpath
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"golang.org/x/time/rate"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/p2p"
+)
+
+// One voter's complaint replaces no leader. So a node passes an action that waits too long
+// to all voters. Each checks it, offers it to the leader itself and times it.
+const (
+	shareEvery    = 100 * time.Millisecond // one action each time
+	witnessFor    = 15                     // election timeouts
+	maxWitnessed  = 8                      // actions of one peer at a time
+	maxExceptions = 100                    // of one peer in a second: see mustOrder
+)
+
+// waiter is an action that this node has admitted and not seen in an entry.
+type waiter struct {
+	action  []byte
+	applied chan result // holds one
+
+	// Guarded by waits.mu.
+	offered time.Time // to the present leader; zero: to none yet
+	roomy   uint64    // waits.roomy then
+	pardon  bool      // offered may still be reset for a new leader
+	shared  bool      // the voters have it
+}
+
+// waits are these actions.
+type waits struct {
+	mu        sync.Mutex
+	byAction  map[string][]*waiter
+	leader    string
+	roomy     uint64          // live entries that had room for more actions
+	delays    []time.Duration // of those applied since the last observation
+	witnessed map[string]int  // by peer
+	last      []byte          // the last action that was applied while it waited here
+	lastSeq   uint64          // of its entry
+	final     uint64          // the last final entry, as of finalAt
+	finalAt   time.Time
+}
+
+func (s *waits) add(action []byte, shared bool) *waiter {
+	w := &waiter{action: action, applied: make(chan result, 1), pardon: true, shared: shared}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.byAction == nil {
+		s.byAction = map[string][]*waiter{}
+	}
+	s.byAction[string(action)] = append(s.byAction[string(action)], w)
+	return w
+}
+
+// remove reports whether other nodes have been asked to submit the action.
+func (s *waits) remove(w *waiter) (shared bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var rest []*waiter
+	for _, o := range s.byAction[string(w.action)] {
+		if o != w {
+			rest = append(rest, o)
+		}
+	}
+	if len(rest) == 0 {
+		delete(s.byAction, string(w.action))
+	} else {
+		s.byAction[string(w.action)] = rest
+	}
+	return w.shared
+}
+
+func (s *waits) offer(w *waiter) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if w.offered.IsZero() {
+		w.offered, w.roomy = time.Now(), s.roomy
+	}
+}
+
+func (s *waits) each(f func(*waiter)) {
+	for _, same := range s.byAction {
+		for _, w := range same {
+			f(w)
+		}
+	}
+}
+
+// restart starts all clocks again: a new group is not to blame for the one before.
+func (s *waits) restart() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.each(func(w *waiter) { w.offered, w.pardon = time.Time{}, true })
+	s.delays, s.last, s.lastSeq = nil, nil, 0
+}
+
+// newLeader does that once for each action, so that leaders gain nothing by taking turns.
+func (s *waits) newLeader(id string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if id == s.leader {
+		return
+	}
+	s.leader = id
+	s.each(func(w *waiter) {
+		if w.pardon && !w.offered.IsZero() {
+			w.offered, w.roomy, w.pardon = time.Now(), s.roomy, false
+		}
+	})
+}
+
+// observe returns how long the oldest action has waited, and the recent delays.
+func (s *waits) observe() (longest time.Duration, delays []time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := time.Now()
+	s.each(func(w *waiter) {
+		if !w.offered.IsZero() {
+			longest = max(longest, now.Sub(w.offered))
+		}
+	})
+	delays, s.delays = s.delays, nil
+	return longest, delays
+}
+
+// passedBy is how many entries with room to spare may go by before an action counts as passed over.
+const passedBy = 8
+
+// delivered hears of the newest committed entry. One that is less than half full shows
+// that the leader had nothing else waiting.
+func (s *waits) delivered(actions, bytes int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if actions < MaxBatch/2 && bytes < MaxBatchBytes/2 {
+		s.roomy++
+	}
+}
+
+// passedOver reports whether an action has waited so long while such entries went by. Load
+// does not explain that, and the leader may be causing the load.
+func (s *waits) passedOver(long time.Duration) (passed bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.each(func(w *waiter) {
+		passed = passed || len(w.action) > 0 && !w.offered.IsZero() && s.roomy-w.roomy > passedBy && time.Since(w.offered) > long
+	})
+	return passed
+}
+
+// toShare picks the oldest action that has waited so long and that the voters do not have.
+func (s *waits) toShare(after time.Duration) []byte {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var oldest *waiter
+	s.each(func(w *waiter) {
+		if !w.shared && !w.offered.IsZero() && (oldest == nil || w.offered.Before(oldest.offered)) {
+			oldest = w
+		}
+	})
+	if oldest == nil || time.Since(oldest.offered) < after {
+		return nil
+	}
+	oldest.shared = true
+	return oldest.action
+}
+
+// stranded picks an action that is in an entry here, each time that nothing has become final
+// for so long: a leader may have given that entry to this node alone.
+func (s *waits) stranded(final uint64, after time.Duration) []byte {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if final != s.final || final >= s.lastSeq {
+		s.final, s.finalAt = final, time.Now()
+	}
+	if time.Since(s.finalAt) < after {
+		return nil
+	}
+	s.finalAt = time.Now()
+	return s.last
+}
+
+// maxDelays is how many delays an observation reports.
+const maxDelays = 16
+
+// answerWaits gives those who wait for an action this node's own answer.
+func (p *Path) answerWaits(outcomes []Outcome, entries [][]byte) {
+	s := &p.waits
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i := 0; i < len(outcomes) && len(s.byAction) > 0 && p.inspector != nil; i++ {
+		actions := p.inspector.Actions(entries[i])
+		for j := range min(len(actions), len(outcomes[i].Answers)) {
+			if len(actions[j]) == 0 {
+				continue // the key of a probe
+			}
+			for _, w := range s.byAction[string(actions[j])] {
+				s.last, s.lastSeq = w.action, outcomes[i].Seq
+				w.applied <- result{answer: outcomes[i].Answers[j], seq: outcomes[i].Seq, own: true}
+				if !w.offered.IsZero() && len(s.delays) < maxDelays {
+					s.delays = append(s.delays, time.Since(w.offered))
+				}
+			}
+			delete(s.byAction, string(actions[j]))
+		}
+	}
+}
+
+// share passes one waiting action to the voters, where they could replace a leader.
+func (p *Path) share() {
+	voters := p.Group().Voters
+	if len(voters) < 4 || p.leaderNow() == "" {
+		return
+	}
+	action := p.waits.toShare(p.cfg.Timing.Election / 8)
+	if action == nil {
+		action = p.waits.stranded(p.pos.getFinal(), p.cfg.Timing.Election/2)
+	}
+	if action == nil {
+		return
+	}
+	request := append([]byte{askWitness}, action...)
+	for _, id := range voters {
+		if id != p.id {
+			p.spawn(func() { _, _ = p.cfg.Host.Call(p.ctx, id, p2p.Forward, request) }) // a quorum is enough
+		}
+	}
+}
+
+// probe times a linearizable read as if it were an action, so that a leader which orders
+// writes and answers no reads is noticed too.
+func (p *Path) probe() {
+	if len(p.Group().Voters) < 4 || p.running() == nil {
+		return
+	}
+	w := p.waits.add(nil, true)
+	defer p.waits.remove(w)
+	for p.ctx.Err() == nil && p.Fatal() == nil && p.running() != nil {
+		ctx, cancel := context.WithTimeout(p.ctx, p.cfg.Timing.Election/2)
+		err := p.ReadIndex(ctx)
+		if cancel(); err == nil || p.leaderNow() == "" {
+			return
+		}
+		p.waits.offer(w)
+		select {
+		case <-time.After(againMost):
+		case <-p.ctx.Done():
+		}
+	}
+}
+
+// serveWitness submits an action that has waited too long at a peer.
+func (p *Path) serveWitness(from string, action []byte) ([]byte, error) {
+	if !p.distrusts() || len(action) > MaxActionBytes {
+		return nil, errRequest
+	}
+	s := &p.waits
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.byAction[string(action)]) > 0 {
+		return nil, nil
+	}
+	if s.witnessed[from] >= maxWitnessed {
+		return nil, machine.Refuse(CodeBusy, "try again later", "%d actions of this peer wait here already", maxWitnessed)
+	}
+	if s.witnessed == nil {
+		s.witnessed = map[string]int{}
+	}
+	s.witnessed[from]++
+	go p.spawn(func() {
+		p.submitFor(action)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.witnessed[from]--
+	})
+	return nil, nil
+}
+
+// mustOrder reports whether a leader orders an action although Config.Admit has refused it
+// as over quota. Admit also counts what never reaches the state, so a Byzantine node could
+// provoke a refusal that the other voters take for censorship. Each peer has a few exceptions.
+func (p *Path) mustOrder(from string, action []byte, refusal error) bool {
+	if !p.distrusts() || codeOf(refusal) != machine.CodeOverQuota {
+		return false
+	}
+	if answer, _, err := p.cfg.Check(action, refusal); answer != nil || err != nil {
+		return false
+	}
+	limiter, _ := p.exceptions.LoadOrStore(from, rate.NewLimiter(maxExceptions, maxExceptions))
+	return limiter.(*rate.Limiter).Allow()
+}
+
+// submitFor submits an action on behalf of another node, if this one would admit it.
+func (p *Path) submitFor(action []byte) {
+	ctx, cancel := context.WithTimeout(p.ctx, witnessFor*p.cfg.Timing.Election)
+	defer cancel()
+	w := p.waits.add(action, true) // before the check, so that its entry cannot be missed
+	defer p.waits.remove(w)
+	if answer, _, err := p.cfg.Check(action, nil); answer == nil && err == nil {
+		p.submit(ctx, w)
+	}
+}
+
+// orphan is an entry of an ended group that was not final, and the number that it had.
+type orphan struct {
+	seq   uint64
+	entry []byte
+}
+
+// orphaned lists the applied entries that are not final, and the first that raft has not
+// delivered: the leader may have acknowledged them. The caller holds life.
+func (p *Path) orphaned() (all []orphan) {
+	seq := p.pos.getFinal()
+	entries, _ := p.Tail(seq + 1) // they are in memory
+	for _, entry := range entries {
+		seq++
+		all = append(all, orphan{seq, entry})
+	}
+	if x := p.running(); x != nil {
+		_ = x.disk.commands(*x.cursor.Load(), func(at anchor, entry []byte) bool { // those that can be read
+			all = append(all, orphan{at.seq, entry})
+			return len(all) < len(entries)+4*maxFlights
+		})
+	}
+	return all
+}
+
+// resubmit submits the actions of an ended group's entries again, in their order.
+func (p *Path) resubmit(entries []orphan) {
+	for _, o := range entries {
+		if !p.distrusts() || p.ctx.Err() != nil {
+			return
+		}
+		var each errgroup.Group
+		for _, action := range p.inspector.Actions(o.entry) {
+			each.Go(func() error {
+				p.submitFor(action)
+				return nil
+			})
+		}
+		_ = each.Wait() // never errs
+	}
+}

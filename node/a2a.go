@@ -17,11 +17,12 @@ import (
 // pushDir holds the active A2A push configurations, in the data folder.
 const pushDir = "a2a-push"
 
-// serveRounds adds the skill deliberation/v1 to the routes. It shares POST /a2a
-// with Coalitions: the bearer token tells which of them a call is for.
-func (n *Node) serveRounds(routes door.Routes) error {
-	agent := rounds.New(rounds.Config{Cluster: n.cluster, Backend: n, Tokens: n.tokens, Changes: &n.changes, Read: n.readMachine, Attested: n.settled})
-	server, err := n.serveTasks(tasks.Config{Agent: agent, PushDir: n.cfg.path(pushDir), PushPolicy: outbound.Policy{Networks: n.cfg.WebhookNetworks}})
+// serveA2A adds the A2A server to the routes. A principal's token reaches the skill
+// deliberation/v1, and any other token the Coalition host.
+func (n *Node) serveA2A(routes door.Routes, coalitions *tasks.Extension) error {
+	coalitions.Claims = func(header string) bool { return header != "" && !hosted.Recognizes(header) }
+	agent := rounds.New(rounds.Config{Cluster: n.cluster, Backend: n, Tokens: n.tokens, Changes: &n.changes, Read: n.readMachine, Attested: n.attestation.settled})
+	server, err := n.serveTasks(tasks.Config{Agent: agent, Extension: coalitions, PushDir: n.cfg.path(pushDir), PushPolicy: outbound.Policy{Networks: n.cfg.WebhookNetworks}})
 	if err != nil {
 		return fmt.Errorf("%s: %w", pushDir, err)
 	}
@@ -31,24 +32,18 @@ func (n *Node) serveRounds(routes door.Routes) error {
 			return err
 		}
 	}
-	byToken := func(otherwise http.Handler) http.HandlerFunc {
-		return func(w http.ResponseWriter, r *http.Request) {
-			switch header := r.Header.Get("Authorization"); {
-			case header == "" && kit != nil:
-				kit.ServeHTTP(w, r)
-			case header == "" || hosted.Recognizes(header):
-				server.ServeHTTP(w, r)
-			default:
-				otherwise.ServeHTTP(w, r)
-			}
+	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if kit != nil && r.Header.Get("Authorization") == "" {
+			kit.ServeHTTP(w, r)
+			return
 		}
-	}
-	coalitions := routes["POST "+tasks.Path]
+		server.ServeHTTP(w, r)
+	})
 	for _, slash := range []string{"", "/{$}"} {
-		routes["POST "+tasks.Path+slash] = byToken(coalitions)
-		routes["POST "+tasks.LegacyPath+slash] = byToken(server)
+		routes["POST "+tasks.Path+slash] = handler
+		routes["POST "+tasks.LegacyPath+slash] = handler
 	}
-	routes[tasks.RESTPath+"/"] = byToken(server)
+	routes[tasks.RESTPath+"/"] = handler
 	return nil
 }
 
@@ -61,9 +56,15 @@ func (n *Node) serveTasks(cfg tasks.Config) (*tasks.Server, error) {
 	return server, err
 }
 
-// readMachine is a principal's read of one machine's state.
+// readMachine is a principal's read of one machine's attested state. A stale read
+// includes all that this node has applied: watchers are woken when an entry is applied.
 func (n *Node) readMachine(ctx context.Context, principal, name string, stale bool, f func(machine.Tx, machine.Ctx) error) error {
-	return n.read(ctx, principal, stale, func(tx machine.Tx) error {
+	if stale {
+		if err := n.attestation.settle(ctx); err != nil {
+			return err
+		}
+	}
+	return n.reads.read(ctx, principal, stale, func(tx machine.Tx) error {
 		own, at, err := n.fsm.View(tx, name)
 		if err != nil {
 			return err

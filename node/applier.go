@@ -5,20 +5,30 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"runtime"
+	"slices"
 	"strconv"
 
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/arena"
+	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
 // applier lets raftpath drive the state machine.
-type applier struct{ f *fsm.FSM }
+type applier struct {
+	f        *fsm.FSM
+	cluster  string
+	batch    func([]sign.Claim)
+	archives *archives
+}
 
 var (
 	_ raftpath.Applier      = applier{}
 	_ raftpath.Checker      = applier{}
 	_ raftpath.Checkpointer = applier{}
+	_ raftpath.Inspector    = applier{}
 )
 
 func (a applier) Prepare(tx machine.Tx, entry []byte) any {
@@ -26,48 +36,82 @@ func (a applier) Prepare(tx machine.Tx, entry []byte) any {
 	if err := a.f.FindKeys(tx, p); err != nil {
 		return err // Apply reports it
 	}
-	return p
+	return inParts(p, len(entry))
 }
 
 // Stamp implements raftpath.Applier.
 func (applier) Stamp(entry []byte) (machine.Stamp, bool) { return fsm.EntryStamp(entry) }
 
-func (a applier) Checks(prepared any) int {
-	if p, ok := prepared.(*fsm.Prepared); ok {
-		return p.Len()
-	}
-	return 0
+// Signatures are cheaper in batches, so each core gets one part of an entry.
+const (
+	smallestBatch = 64
+	largeAction   = 4 << 10 // has much to decode, or further signatures, and is a part by itself
+)
+
+// partedEntry is an entry and the bounds of the parts that are checked in parallel.
+type partedEntry struct {
+	*fsm.Prepared
+	bounds []int
 }
 
-func (a applier) Check(prepared any, i int) { a.f.Verify(prepared.(*fsm.Prepared), i) }
+func inParts(p *fsm.Prepared, bytes int) partedEntry {
+	cores := runtime.GOMAXPROCS(0)
+	size := max(smallestBatch, (p.Len()+cores-1)/cores)
+	if bytes > largeAction*p.Len() {
+		size = 1
+	}
+	e := partedEntry{p, make([]int, 1, 2+p.Len()/size)}
+	for end := 0; end < p.Len(); {
+		end = min(end+size, p.Len())
+		e.bounds = append(e.bounds, end)
+	}
+	return e
+}
+
+func (a applier) Checks(prepared any) int {
+	e, _ := prepared.(partedEntry)
+	return max(len(e.bounds)-1, 0)
+}
+
+func (a applier) Check(prepared any, i int) {
+	e := prepared.(partedEntry)
+	a.f.VerifyRange(e.Prepared, e.bounds[i], e.bounds[i+1], a.batch)
+}
 
 func (a applier) Apply(tx machine.Tx, prepared any) (raftpath.Outcome, error) {
-	p, ok := prepared.(*fsm.Prepared)
+	p, ok := prepared.(partedEntry)
 	if !ok {
 		return raftpath.Outcome{}, fmt.Errorf("prepare: %v", prepared)
 	}
-	out, err := a.f.Apply(tx, p)
+	out, err := a.f.Apply(tx, p.Prepared)
 	if err != nil {
 		return raftpath.Outcome{}, err
 	}
 	answers := make([][]byte, 0, len(out.Answers))
+	var texts arena.Arena
+	var text []byte
 	for _, answer := range out.Answers {
-		text, err := encodeAnswer(answer)
-		if err != nil {
+		if text, err = encodeAnswerIn(text, answer); err != nil {
 			return raftpath.Outcome{}, fmt.Errorf("encode answer: %w", err)
 		}
-		answers = append(answers, text)
+		answers = append(answers, texts.Bytes(text))
 	}
-	return raftpath.Outcome{Seq: out.Head.Seq, Stamp: out.Head.Stamp, Answers: answers, Settled: out.Settled, Events: out, Dump: out.Dump}, nil
+	outcome := raftpath.Outcome{Seq: out.Head.Seq, Stamp: out.Head.Stamp, Answers: answers, Settled: out.Settled, Events: out, Dump: out.Dump}
+	if out.Archived != nil {
+		outcome.BeforeStoring = a.archives.Stage(out.Archived)
+	}
+	return outcome, nil
 }
 
 // encodeAnswer is [json.Marshal], quick for what every node encodes for every
 // accepted action: an id that is a ULID, numbers, and canonical JSON.
-func encodeAnswer(a fsm.Answer) ([]byte, error) {
+func encodeAnswer(a fsm.Answer) ([]byte, error) { return encodeAnswerIn(nil, a) }
+
+func encodeAnswerIn(buffer []byte, a fsm.Answer) ([]byte, error) {
 	if a.Refusal != nil || len(a.Result) == 0 {
 		return json.Marshal(a)
 	}
-	out := append(append(make([]byte, 0, len(a.Result)+128), `{"action_id":"`...), a.ActionID...)
+	out := append(append(slices.Grow(buffer[:0], len(a.Result)+128), `{"action_id":"`...), a.ActionID...)
 	out = strconv.AppendUint(append(out, `","seq":`...), a.Seq, 10)
 	out = strconv.AppendInt(append(out, `,"stamp_ms":`...), int64(a.Stamp), 10)
 	out = append(append(out, `,"result":`...), a.Result...)
@@ -89,6 +133,18 @@ func (a applier) Head(tx machine.Tx) (uint64, machine.Stamp, error) {
 
 func (a applier) CheckpointAt(tx machine.Tx, seq uint64) (machine.Checkpoint, bool, error) {
 	return fsm.CheckpointAt(tx, seq)
+}
+
+// Epoch implements raftpath.Inspector.
+func (a applier) Epoch(tx machine.Tx) (uint64, error) { return a.f.Epoch(tx) }
+
+// Actions implements raftpath.Inspector. Entries always name generation 0.
+func (a applier) Actions(entry []byte) [][]byte {
+	e, err := fsm.DecodeEntry(entry)
+	if err != nil || e.Generation != 0 || hex.EncodeToString(e.Genesis[:]) != a.cluster {
+		return nil
+	}
+	return e.Actions
 }
 
 // encoder writes this cluster's entries.

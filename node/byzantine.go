@@ -10,12 +10,12 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/raftpath"
@@ -96,9 +96,9 @@ var pbftAttacks = map[string]attack{
 }
 
 func cuts(protocols ...string) attack {
-	return func(_ *Node, ctx context.Context, did func()) {
+	return func(n *Node, ctx context.Context, did func()) {
 		for _, proto := range protocols {
-			defer p2p.CutProtocol(proto, did)()
+			defer n.host.CutProtocol(proto, did)()
 		}
 		<-ctx.Done()
 	}
@@ -223,9 +223,5 @@ func (n *Node) begin(ctx context.Context, name string, done *tally) (end func())
 
 // tellAttacked replaces the file at once, so that nobody reads half of it.
 func (n *Node) tellAttacked(text string) error {
-	next := filepath.Join(n.cfg.Dir, attackedFile+".new")
-	if err := os.WriteFile(next, []byte(text), 0o600); err != nil {
-		return err
-	}
-	return os.Rename(next, n.cfg.path(attackedFile))
+	return disk.Replace(n.cfg.path(attackedFile), []byte(text))
 }

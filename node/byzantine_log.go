@@ -9,7 +9,7 @@ import (
 	"encoding/json"
 	"maps"
 	"strings"
-	"sync/atomic"
+	"sync"
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/canon"
@@ -20,12 +20,13 @@ import (
 // what was accepted; nil text: that there was none.
 type retold func(last coalition.Message) []byte
 
-var story atomic.Pointer[retold]
+// stories holds a retold for each *Node that lies.
+var stories sync.Map
 
 func init() {
-	shown = func(tx machine.Tx) machine.Tx {
-		if tell := story.Load(); tell != nil {
-			return falseLog{tx, *tell}
+	shown = func(n *Node, tx machine.Tx) machine.Tx {
+		if tell, ok := stories.Load(n); ok {
+			return falseLog{tx, tell.(retold)}
 		}
 		return tx
 	}
@@ -44,10 +45,10 @@ func init() {
 }
 
 func tells(f retold) attack {
-	return func(_ *Node, ctx context.Context, did func()) {
+	return func(n *Node, ctx context.Context, did func()) {
 		counted := retold(func(last coalition.Message) []byte { did(); return f(last) })
-		story.Store(&counted)
-		defer story.Store(nil)
+		stories.Store(n, counted)
+		defer stories.Delete(n)
 		<-ctx.Done()
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/deliberd/deliberd/store"
 )
 
 // catchUpPause is the least time between two catch-ups on behalf of whom this
@@ -56,4 +58,21 @@ func (c *catchUps) wait(ctx context.Context) error {
 	one.err = c.do(limited)
 	close(one.done)
 	return one.err
+}
+
+// catchUp waits until this node has applied what is committed now. One whose
+// disk is full may never come to that, and says so.
+func (n *Node) catchUp(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	fresh := make(chan error, 1)
+	go func() { fresh <- n.finality.Fresh(ctx) }() // the leader's word is not enough: it may starve this node
+	err := n.path.ReadIndex(ctx)
+	if err == nil {
+		err = <-fresh
+	}
+	if free := n.store.Free(); err != nil && store.RoomOf(free) == store.Full {
+		return store.DiskFull(free)
+	}
+	return err
 }

@@ -14,8 +14,8 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/a2a"
-	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -49,8 +49,8 @@ func (n *Node) hostCoalitions() *hosting.Service {
 	card, endpoint := n.hostAddress()
 	return hosting.New(hosting.Config{
 		Cluster: n.cluster, Node: n.keys.ID(), Key: n.keys.Identity, CardURL: card, Endpoint: endpoint,
-		Read: n.readCoalitions, Settled: n.settled, CatchUp: n.unknown.wait, Voters: n.committee,
-		Act: n.ask,
+		Read: n.readCoalitions, Settled: n.attestation.settled, Voters: n.committee, Act: n.askAttested,
+		CatchUp: n.catchUpAttested,
 		Ask: func(ctx context.Context, query string, params any) (json.RawMessage, error) {
 			text, err := json.Marshal(params)
 			if err != nil {
@@ -59,8 +59,17 @@ func (n *Node) hostCoalitions() *hosting.Service {
 			return n.Query(ctx, query, n.keys.ID(), text, false)
 		},
 		Leads: func() bool { return n.path.Status().Leader == n.keys.ID() },
-		Log:   n.log, Private: n.cfg.PrivateAgents, Steward: n.cfg.StewardURL,
+		Log:   n.log, Private: n.cfg.PrivateAgents, Steward: n.cfg.StewardURL, ReportsChanges: true,
+		ToolActivity: n.cfg.ToolActivity, Anchors: n.anchors, Room: n.describeRoom,
 	})
+}
+
+// catchUpAttested returns once this node's final state has what the cluster had when it was called.
+func (n *Node) catchUpAttested(ctx context.Context) error {
+	if err := n.unknown.wait(ctx); err != nil {
+		return err
+	}
+	return n.attestation.settle(ctx)
 }
 
 // hostAddress is where members find the cluster's card and its agent, as this node's
@@ -82,37 +91,66 @@ func (n *Node) openCoalitions() (*a2a.Door, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", AdminTokenFile, err)
 	}
+	if err := n.openHosted(); err != nil {
+		return nil, err
+	}
 	return a2a.New(a2a.Config{Host: n.coalitions.Load(), Log: n.log, Admin: sha256.Sum256([]byte(token)), Stop: n.ctx.Done(),
-		Cardless: coalitions.NewGuests(n.coalitions.Load(), n.tokens).Redeem, OnCall: n.metrics.Call}), nil
+		Cardless: n.hosted.Redeem, OnCall: n.metrics.Call}), nil
 }
 
 // shown is the state of machine coalition as the host's doors read it. A hostile
 // build lies here.
-var shown = func(own machine.Tx) machine.Tx { return own }
+var shown = func(_ *Node, own machine.Tx) machine.Tx { return own }
 
-// readCoalitions hands over the state of machine coalition, at this node's time:
+// readCoalitions hands over the final state of machine coalition, at this node's time:
 // what has expired by now is expired, whether or not an entry has said so.
 func (n *Node) readCoalitions(f func(host.Reader) error) error {
-	return n.store.View(func(tx machine.Tx) error {
+	if err := n.whole(); err != nil {
+		return err
+	}
+	return n.store.ViewFinal(func(tx machine.Tx) error {
 		own, ctx, err := n.fsm.View(tx, host.Name)
 		if err != nil {
 			return err
 		}
-		return f(host.Reader{Tx: shown(own), Now: max(ctx.Now, n.cfg.now()), Verify: n.verifier.further})
+		return f(host.Reader{Tx: shown(n, own), Now: max(ctx.Now, n.cfg.now()), Verify: n.verifier.further})
 	})
 }
 
-// settled waits until all that this node has applied is attested.
-func (n *Node) settled(ctx context.Context) error {
-	size, err := n.logSize()
-	if err == nil && !n.cfg.Unsigned {
-		_, err = n.finality.Await(ctx, size)
+// coalitionsChanged notes that an applied entry has changed a Coalition.
+func (n *Node) coalitionsChanged(seq uint64) {
+	n.feed.coalitions.Store(seq)
+	n.wakeCoalitions()
+}
+
+// coalitionGrew notes that an event of a Coalition's log is attested.
+func (n *Node) coalitionGrew(id string) {
+	if served := n.coalitions.Load(); served != nil {
+		served.Changed(id)
 	}
-	return err
+	if rooms := n.rooms.Load(); rooms != nil {
+		rooms.Changed(id)
+	}
+}
+
+// wakeCoalitions wakes the readers of Coalition logs while changes to those become final.
+func (n *Node) wakeCoalitions() {
+	seq, served := n.feed.coalitions.Load(), n.coalitions.Load()
+	if seq == 0 || served == nil {
+		return
+	}
+	_ = n.store.ViewFinal(func(tx machine.Tx) error { // the readers report the store's errors
+		end, err := lastEntry(tx)
+		if end.Seq >= seq {
+			n.feed.coalitions.CompareAndSwap(seq, 0)
+		}
+		return err
+	})
+	served.Grew()
 }
 
 func (n *Node) committee() (c machine.Committee, err error) {
-	err = n.store.View(func(tx machine.Tx) error {
+	err = n.store.ViewFinal(func(tx machine.Tx) error {
 		own, _, err := n.fsm.View(tx, membership.Name)
 		if err != nil {
 			return err
@@ -156,14 +194,24 @@ func (n *Node) repeat(every time.Duration, do func(context.Context) error) {
 	}
 }
 
-// ask sends an action of the node's own and returns its result.
+// ask sends an action of the node's own and returns its result once it is ordered.
 func (n *Node) ask(ctx context.Context, kind string, body any) (json.RawMessage, error) {
 	answer, err := n.say(ctx, kind, body)
 	return answer.Result, err
 }
 
-// say sends an action of the node's own.
+// askAttested is ask for a result that may leave the node.
+func (n *Node) askAttested(ctx context.Context, kind string, body any) (json.RawMessage, error) {
+	answer, err := n.send(api.WithFinality(ctx, api.Attested), kind, body)
+	return answer.Result, err
+}
+
+// say sends an action of the node's own and waits until it is ordered.
 func (n *Node) say(ctx context.Context, kind string, body any) (api.Answer, error) {
+	return n.send(api.WithFinality(ctx, api.Ordered), kind, body)
+}
+
+func (n *Node) send(ctx context.Context, kind string, body any) (api.Answer, error) {
 	a, err := n.keys.Identity.Sign(n.cluster, n.newID(), kind, n.keys.ID(), body)
 	if err != nil {
 		return api.Answer{}, err
@@ -172,5 +220,5 @@ func (n *Node) say(ctx context.Context, kind string, body any) (api.Answer, erro
 	if err != nil {
 		return api.Answer{}, err
 	}
-	return n.order(ctx, text)
+	return n.answer(ctx, text, func() (fsm.Answer, error) { return n.propose(ctx, text) })
 }

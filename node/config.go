@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"log/slog"
 	"net/netip"
 	"path/filepath"
@@ -20,6 +21,9 @@ type Config struct {
 	// Announce are the addresses told to the other nodes; default: those
 	// listened on.
 	Announce []string
+	// Peers are multiaddrs at which to look for members that are not where the log says,
+	// with or without /p2p/ID. A DNS name may resolve to several members.
+	Peers []string
 	// Dialer opens every connection to another node; nil: the system's.
 	Dialer p2p.Dialer
 	// Unsigned nodes sign no log and prove nothing: only to measure what that costs.
@@ -47,6 +51,13 @@ type Config struct {
 	// StewardURL is asked for a verdict on each message in a Coalition that enters at
 	// this node: set the same at all. Empty: only the core policies judge.
 	StewardURL string
+	// ToolActivity records agents' activity in all Coalitions of this node's operator, and
+	// not only in those with hosted members.
+	ToolActivity bool
+	// CoalitionStart says who may start Coalitions from a goal at /v1/genesis: "local" or "admin". Otherwise nobody may.
+	CoalitionStart string
+	// Rooms configures the Coalitions that start there.
+	Rooms RoomConfig
 	// SearchURL is the provider behind the MCP tool web_search; "": there is no search.
 	SearchURL string
 	// HTTPNames are host names by which clients call the doors, besides
@@ -65,6 +76,9 @@ type Config struct {
 	Speaks uint64
 	// Timing of Raft; zero fields take raftpath's defaults.
 	Timing raftpath.Timing
+	// Patience is how long a live leader may stall, censor or fork the log before this
+	// node asks for a reset; 0: two election timeouts, and at least four seconds.
+	Patience time.Duration
 	// BFTTick is PBFT's unit of time; default 100 ms.
 	BFTTick time.Duration
 	// Clock is the wall time from which replicated time is taken; nil: time.Now. Tests
@@ -103,3 +117,8 @@ const (
 	peersFile   = "peers.json"  // whom a joined node may call before it has the state
 	bftFile     = "signed.pbft" // the journal of PBFT votes, apart from the data
 )
+
+// election is Raft's election timeout.
+func (c Config) election() time.Duration {
+	return cmp.Or(c.Timing.Election, raftpath.DefaultTiming.Election)
+}

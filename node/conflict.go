@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/machine"
@@ -18,12 +19,13 @@ import (
 const submitStep = 300 * time.Millisecond
 
 // joinInstance takes part in the PBFT instance of a frozen round. Its only valid
-// value is the digest of the round's outcome and the checkpoint of its freeze.
+// value is the digest of the round's outcome and the checkpoint of its freeze. It begins
+// once that is attested: after a reset the round could freeze again with another digest.
 func (n *Node) joinInstance(r deliberatic.FrozenRound) error {
 	var committee machine.Committee
 	var at machine.Checkpoint
 	known := false
-	err := n.store.View(func(tx machine.Tx) error {
+	err := n.store.ViewFinal(func(tx machine.Tx) error {
 		_, ctx, err := n.fsm.View(tx, deliberatic.Name)
 		if err != nil {
 			return err
@@ -42,30 +44,16 @@ func (n *Node) joinInstance(r deliberatic.FrozenRound) error {
 		return nil
 	}
 	digest := deliberatic.CertDigest(n.cluster, r.Generation, r.Epoch, r.Round, r.OutcomeHash, at)
-	return n.bft.StartInstance(deliberatic.Instance(n.cluster, r), committee, digest)
+	if err := n.bft.StartInstance(deliberatic.Instance(n.cluster, r), committee, digest); !errors.Is(err, bftpath.ErrForgotten) {
+		return err
+	}
+	return nil // it has ended, and a restart replays its freeze
 }
 
 // joinInstances takes part in every frozen round of the state, after a restart,
-// when the state has been fetched or with another voter epoch, and forgets those
-// that ended meanwhile.
+// when the state has been fetched or with another voter epoch.
 func (n *Node) joinInstances() error {
-	var begun []pbft.Instance // before the state is read: each was frozen in it
-	if n.bft != nil {
-		begun = n.bft.Instances()
-	}
-	var frozen []deliberatic.FrozenRound
-	err := n.store.View(func(tx machine.Tx) (err error) {
-		frozen, err = n.frozen(tx)
-		return err
-	})
-	if errors.Is(err, fsm.ErrNoGenesis) {
-		return nil
-	}
-	for _, in := range begun {
-		if !slices.ContainsFunc(frozen, func(r deliberatic.FrozenRound) bool { return deliberatic.Instance(n.cluster, r) == in }) {
-			n.bft.Forget(in)
-		}
-	}
+	frozen, err := n.frozen()
 	for _, r := range frozen {
 		if err := n.joinInstance(r); err != nil { // this round's own trouble: the others go on
 			n.log.Error("taking part in a contested round failed", "round", r.Round, "err", err)
@@ -74,13 +62,44 @@ func (n *Node) joinInstances() error {
 	return err
 }
 
-// follow acts on one record of the decision log.
+// forgetEndedInstances forgets the instances of rounds that have ended unnoticed. It waits
+// until this node is up to date: after a restart its state may lack a freeze that it has
+// voted on, and a forgotten instance cannot begin again.
+func (n *Node) forgetEndedInstances() {
+	if n.bft == nil {
+		return
+	}
+	begun := n.bft.Instances() // before the state is read: each was frozen in it
+	if len(begun) == 0 {
+		return
+	}
+	n.wg.Go(func() {
+		if n.finality.Fresh(n.ctx) != nil {
+			return
+		}
+		frozen, err := n.frozen()
+		for _, in := range begun {
+			if err == nil && !n.among(frozen, in) {
+				n.bft.Forget(in)
+			}
+		}
+	})
+}
+
+func (n *Node) among(frozen []deliberatic.FrozenRound, in pbft.Instance) bool {
+	return slices.ContainsFunc(frozen, func(r deliberatic.FrozenRound) bool { return deliberatic.Instance(n.cluster, r) == in })
+}
+
+// follow acts on one attested record of the decision log.
 func (n *Node) follow(r fsm.Record) {
 	switch r.Type {
 	case machine.EpochEvent: // no frozen round waits for the voters before
+		n.forgetEndedInstances()
 		if err := n.joinInstances(); err != nil {
 			n.log.Error("taking part in contested rounds failed", "err", err)
 		}
+	case "coalition.accepted":
+		n.coalitionGrew(r.Subject)
 	case "deliberatic.frozen":
 		var e deliberatic.FrozenEvent
 		if err := json.Unmarshal(r.Data, &e); err != nil {
@@ -156,20 +175,21 @@ func (n *Node) rank() int {
 // awaitsCertificate reports whether a round still waits here for the certificate
 // of this instance.
 func (n *Node) awaitsCertificate(instance pbft.Instance) bool {
-	found := false
-	err := n.store.View(func(tx machine.Tx) error {
-		frozen, err := n.frozen(tx)
-		found = slices.ContainsFunc(frozen, func(f deliberatic.FrozenRound) bool { return deliberatic.Instance(n.cluster, f) == instance })
-		return err
-	})
-	return err != nil || found
+	frozen, err := n.frozen()
+	return err != nil || n.among(frozen, instance)
 }
 
-// frozen lists the rounds that wait for a certificate of the present voters.
-func (n *Node) frozen(tx machine.Tx) ([]deliberatic.FrozenRound, error) {
-	own, ctx, err := n.fsm.View(tx, deliberatic.Name)
-	if err != nil {
-		return nil, err
+// frozen lists the rounds that wait for a certificate of the present voters, in attested state.
+func (n *Node) frozen() (frozen []deliberatic.FrozenRound, err error) {
+	err = n.store.ViewFinal(func(tx machine.Tx) error {
+		own, ctx, err := n.fsm.View(tx, deliberatic.Name)
+		if err == nil {
+			frozen, err = deliberatic.Frozen(own, ctx.Epoch)
+		}
+		return err
+	})
+	if errors.Is(err, fsm.ErrNoGenesis) {
+		return nil, nil
 	}
-	return deliberatic.Frozen(own, ctx.Epoch)
+	return frozen, err
 }

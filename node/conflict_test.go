@@ -71,8 +71,8 @@ func TestTheInstancesOfAnEndedEpochAreForgotten(t *testing.T) {
 		t.Fatalf("%v", begun)
 	}
 	s.node.follow(fsm.Record{Type: machine.EpochEvent, Subject: "2"})
-	if left := s.node.bft.Instances(); len(left) != 0 {
-		t.Errorf("%v", left)
+	for len(s.node.bft.Instances()) != 0 {
+		s.must(pause(s.ctx, time.Millisecond))
 	}
 }
 

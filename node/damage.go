@@ -3,9 +3,13 @@ package node
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
+	"slices"
 	"syscall"
 
+	"github.com/deliberd/deliberd/bftpath"
+	"github.com/deliberd/deliberd/internal/datadir"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
@@ -15,6 +19,8 @@ const (
 	CodeCorrupt    = "data_corrupt" // a database of the data folder cannot be read
 	CodeRaftLost   = "raft_lost"    // Raft's log and votes are gone
 	CodeDiskFailed = "disk_failed"  // the disk has answered with an I/O error
+
+	codeJournal = "journal_corrupt" // the journal of PBFT votes is damaged
 )
 
 const corruptFix = "remove this node from the cluster and join again with a new data folder; a copy of the folder from earlier does not know what this node has signed since"
@@ -24,11 +30,27 @@ func explainDisk(err error, dir string) error {
 	switch {
 	case errors.Is(err, store.ErrDamaged):
 		return fmt.Errorf("%w (%w)", machine.Refuse(CodeCorrupt, corruptFix, "%v", err), store.ErrDamaged)
+	case errors.Is(err, bftpath.ErrJournalCorrupt):
+		return fmt.Errorf("%w (%w)", machine.Refuse(codeJournal, "delete the file and start the node, which then casts no PBFT votes; replace it soon (docs/recovery.md)",
+			"the journal %s is damaged", Config{Dir: dir}.path(bftFile)), err)
 	case errors.Is(err, syscall.EIO):
 		return fmt.Errorf("%w (%w)", machine.Refuse(CodeDiskFailed, "read the kernel's log; mount the disk anew before the node starts again, or replace the node",
 			"the disk of %s fails: %v", dir, err), syscall.EIO)
 	}
 	return err
+}
+
+// explainGenesis names the file in an error of [LoadGenesis] that is about its content. The code stays.
+func explainGenesis(err error, dir string) error {
+	r, ok := machine.IsRefusal(err)
+	if errors.As(err, new(*fs.PathError)) || ok && slices.Contains([]string{CodeNotFounded, datadir.CodeFormatNewer, datadir.CodeFormatInvalid}, r.Code) {
+		return err
+	}
+	code := CodeCorrupt
+	if ok {
+		code = r.Code
+	}
+	return fmt.Errorf("%w (%w)", machine.Refuse(code, "copy the file from another member's data directory", "%s is damaged", Config{Dir: dir}.path(genesisFile)), err)
 }
 
 // recoverCorrupt turns what a damaged database does to its reader (a failed

@@ -25,6 +25,10 @@ func NewKeys(random io.Reader) (k Keys, err error) {
 //
 // Deprecated: Use [Node.Authenticate].
 func (n *Node) Key(_ context.Context, actor, kid string) (key machine.PublicKey, err error) {
+	n = n.current()
+	if err := n.whole(); err != nil {
+		return key, err
+	}
 	err = n.store.View(func(tx machine.Tx) error {
 		key, err = n.fsm.Key(tx, actor, kid)
 		return err

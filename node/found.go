@@ -22,21 +22,32 @@ const (
 // Found puts a signed genesis into a data folder whose node the genesis
 // names. Found again with the same genesis it does nothing.
 func Found(dir string, g membership.Genesis) error {
-	if err := g.Check(); err != nil {
+	if _, err := founderKeys(dir, g); err != nil {
 		return err
+	}
+	if len(g.Restores) > 0 {
+		return machine.Refuse(membership.CodeWrongGenesis, "run deliberd restore BACKUP DIR --genesis FILE", "the genesis continues a backup")
+	}
+	return saveGenesis(dir, g)
+}
+
+// founderKeys loads the keys of a node that a signed genesis names.
+func founderKeys(dir string, g membership.Genesis) (Keys, error) {
+	if err := g.Check(); err != nil {
+		return Keys{}, err
 	}
 	keys, err := LoadKeys(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return machine.Refuse(CodeNotFounded, "name the data folder in which \"deliberd genesis founder\" made the node's keys", "folder %s holds no node", dir)
+		return keys, machine.Refuse(CodeNotFounded, "name the data folder in which \"deliberd genesis founder\" made the node's keys", "folder %s holds no node", dir)
 	}
 	if err != nil {
-		return fmt.Errorf("keys of the node: %w", err)
+		return keys, fmt.Errorf("keys of the node: %w", err)
 	}
 	if !names(g, keys.ID()) {
-		return machine.Refuse(membership.CodeWrongGenesis, "found the cluster with a genesis that lists this node, or join it by an invitation",
+		return keys, machine.Refuse(membership.CodeWrongGenesis, "found the cluster with a genesis that lists this node, or join it by an invitation",
 			"the genesis does not name node %s", keys.ID())
 	}
-	return saveGenesis(dir, g)
+	return keys, nil
 }
 
 func names(g membership.Genesis, node string) bool {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -127,7 +128,7 @@ func (n *Node) readPeers(tx machine.Tx) (*peerSet, error) {
 			c.self = m.Role
 		}
 	}
-	if c.self == "" { // a newcomer, whose state has not come to its joining yet
+	if c.self == "" || n.repairing() { // its state has not come to the present members yet
 		for _, m := range n.firstPeers(n.introduced).members {
 			c.introduce(m)
 		}
@@ -159,8 +160,34 @@ func (n *Node) readPeers(tx machine.Tx) (*peerSet, error) {
 	return c, err
 }
 
-// usePeers brings a set into force: who may connect, where to find
-// them, and which voters Raft should have.
+// currentPeers is the set of the ordered state. A removal counts only once it is attested:
+// the removed voter may have to sign it, and a reset may revoke it.
+func (n *Node) currentPeers() (c *peerSet, err error) {
+	var final *peerSet
+	err = n.store.ViewFinal(func(tx machine.Tx) (err error) {
+		final, err = n.readPeers(tx)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	err = n.store.View(func(tx machine.Tx) (err error) {
+		c, err = n.readPeers(tx)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range final.members {
+		if !c.admit[m.Node] {
+			c.introduce(m)
+		}
+	}
+	c.self, c.removed = cmp.Or(c.self, final.self), final.removed
+	return c, nil
+}
+
+// usePeers brings a set into force: who may connect, and where to find them.
 func (n *Node) usePeers(c *peerSet) {
 	if old := n.peers.Swap(c); old != nil {
 		n.noteRemovals(old, c)
@@ -177,9 +204,6 @@ func (n *Node) usePeers(c *peerSet) {
 		n.host.Protect(m.Node)
 	}
 	n.host.Refresh()
-	if n.path != nil && c.epoch > 0 {
-		n.path.Reconcile(c.voters)
-	}
 }
 
 // noteRemovals lets those who were members a moment ago hear that they are not
@@ -193,20 +217,22 @@ func (n *Node) noteRemovals(old, now *peerSet) {
 			n.grace.add(m.Node)
 		}
 	}
-	if old.self != "" && now.self == "" {
-		n.wg.Go(func() { n.leave(old.epoch) })
+	if id := n.keys.ID(); now.removed[id] && !old.removed[id] {
+		n.wg.Go(n.leave)
 	}
 }
 
-// farewell is how long a removed node stays at most to sign the end of its last
-// epoch: without it the others may be too few.
+// farewell is how long a removed voter stays at most. The others may still need its
+// signature under the end of the epoch, or its entries.
 const farewell = 5 * time.Second
 
-func (n *Node) leave(epoch uint64) {
+func (n *Node) leave() {
 	ctx, cancel := context.WithTimeout(n.ctx, farewell)
 	defer cancel()
-	if err := n.finality.Ended(ctx, epoch); err != nil && n.ctx.Err() == nil {
-		n.log.Warn("this node leaves before the end of its last epoch is signed", "epoch", epoch)
+	for pause(ctx, 20*time.Millisecond) == nil {
+		if s := n.path.Status(); s.Leader != "" && !slices.Contains(s.Voters, n.keys.ID()) {
+			break // the next group runs
+		}
 	}
 	n.fail(removedRefusal())
 }
@@ -219,13 +245,9 @@ func removedRefusal() error {
 // build lacks the version that the cluster has gone over to stops then: as the
 // leader it would order nothing, and keep its place.
 func (n *Node) refreshPeers() {
-	var c *peerSet
-	err := n.store.View(func(tx machine.Tx) (err error) {
-		if _, err = n.fsm.Version(tx); err == nil {
-			c, err = n.readPeers(tx)
-		}
-		return err
-	})
+	n.refreshing.Lock()
+	defer n.refreshing.Unlock()
+	c, err := n.currentPeers()
 	if r, ok := machine.IsRefusal(err); ok && r.Code == fsm.CodeVersion {
 		n.wg.Go(func() { // the log waits for this function
 			n.handOver()
@@ -291,7 +313,7 @@ func (n *Node) doDuties(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	c := n.peers.Load()
-	if c.self == "" || c.epoch == 0 {
+	if c.self == "" || c.epoch == 0 || n.repairing() {
 		return nil
 	}
 	key, err := n.finality.NextKey()

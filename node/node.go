@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,15 +19,18 @@ import (
 	"github.com/deliberd/deliberd/api/acphttp"
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/api/hosted"
-	"github.com/deliberd/deliberd/api/mcp"
+	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/api/webhooks"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bftpath"
-	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/backup"
 	"github.com/deliberd/deliberd/internal/buildinfo"
+	"github.com/deliberd/deliberd/internal/console"
 	"github.com/deliberd/deliberd/internal/migrate"
+	"github.com/deliberd/deliberd/internal/room"
+	"github.com/deliberd/deliberd/internal/seats"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/finality"
@@ -54,8 +56,6 @@ type Node struct {
 	store      *store.Store
 	fsm        *fsm.FSM
 	verifier   *verifier
-	meter      meter
-	turns      *turns // of reads
 	unknown    catchUps
 	feed       *feed
 	host       *p2p.Host
@@ -65,11 +65,16 @@ type Node struct {
 	door       *door.Listener
 	tokens     *hosted.Store                   // nil without doors
 	coalitions atomic.Pointer[hosting.Service] // nil without doors
+	seats      *seats.Service
+	rooms      atomic.Pointer[room.Service]
+	hosted     *coalitions.Node // nil without an HTTP API
 	webhooks   atomic.Pointer[webhooks.Sender]
 	changes    rounds.Changes
 	peers      atomic.Pointer[peerSet]
+	refreshing sync.Mutex  // peers are read and replaced by one at a time
 	introduced []knownPeer // who let this node join
 	standings  standings
+	origins    origins
 	metrics    *metrics.Metrics
 	sample     atomic.Pointer[sample]
 	stampAhead atomic.Int64 // of the last entry when it was applied, against this node's clock, ns
@@ -80,6 +85,12 @@ type Node struct {
 	marked     bool         // duties only: the store says that Raft has run here
 	level      atomic.Bool  // the last catch-up has ended
 	duty       chan struct{}
+	repair     repair
+
+	attestation *attestation
+	admission   *admission
+	reads       *reads
+	archives    *archives
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -99,10 +110,20 @@ type Node struct {
 //
 // A directory of the first release is migrated first. Start then blocks until every
 // voter of the cluster has been started, or ctx ends: start such nodes concurrently.
-func Start(ctx context.Context, cfg Config) (_ *Node, err error) {
+//
+// A node whose state is damaged fetches it from the other voters, and is not ready meanwhile.
+func Start(ctx context.Context, cfg Config) (*Node, error) {
+	n, err := launch(ctx, cfg.withDefaults(), make(chan error, 1))
+	if err == nil {
+		n.supervise()
+	}
+	return n, err
+}
+
+// launch starts a node, or its successor after a repair. failed hears why it stops by itself.
+func launch(ctx context.Context, cfg Config, failed chan error) (_ *Node, err error) {
 	defer recoverCorrupt(&err, cfg.Dir)
-	cfg = cfg.withDefaults()
-	n := &Node{cfg: cfg, duty: make(chan struct{}, 1), failed: make(chan error, 1), turns: newTurns(), ids: ulid.Monotonic(rand.Reader, 0)}
+	n := &Node{cfg: cfg, duty: make(chan struct{}, 1), failed: failed, ids: ulid.Monotonic(rand.Reader, 0)}
 	n.unknown.do = n.catchUp
 	n.ctx, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	if err := n.start(ctx); err != nil {
@@ -116,7 +137,7 @@ func Start(ctx context.Context, cfg Config) (_ *Node, err error) {
 
 func (n *Node) start(ctx context.Context) (err error) {
 	if n.genesis, err = LoadGenesis(n.cfg.Dir); err != nil {
-		return err
+		return explainGenesis(err, n.cfg.Dir)
 	}
 	n.cluster = n.genesis.Hash()
 	if n.keys, err = LoadKeys(n.cfg.Dir); err != nil {
@@ -133,6 +154,7 @@ func (n *Node) start(ctx context.Context) (err error) {
 	if n.fsm, err = standard.New(n.verifier.recall, n.verifier.further, n.cfg.Speaks, n.cfg.Machines...); err != nil {
 		return err
 	}
+	n.fsm.UseSpread(spread)
 	standard.UseParams(n.fsm, n.genesis)
 	if err := n.migrate(ctx); err != nil {
 		return err
@@ -141,11 +163,12 @@ func (n *Node) start(ctx context.Context) (err error) {
 		return err
 	}
 	n.recordFormat()
-	n.feed = newFeed(n.store, n.fsm, func() uint64 { return n.finality.Size() }, func() bool { return n.finality.Late() })
+	n.feed = newFeed(n.store, n.fsm, func() uint64 { return n.finality.Size() }, n.cfg.Unsigned)
+	n.prepareRequests()
 	n.metrics = metrics.New(n.reading)
 	if n.cfg.HTTP != "" { // the port first: everything after it is slower to undo
-		n.door, err = door.Listen(door.Config{Addr: n.cfg.HTTP, CertFile: n.cfg.TLSCert, KeyFile: n.cfg.TLSKey, Insecure: n.cfg.InsecureHTTP, LoopbackOnly: n.cfg.A2ATestKit, Names: n.cfg.HTTPNames, Log: n.log,
-			Metrics: n.metrics.Handler(), PublicMetrics: n.cfg.PublicMetrics, OnCall: n.metrics.Call})
+		n.door, err = door.Listen(door.Config{Addr: n.cfg.HTTP, CertFile: n.cfg.TLSCert, KeyFile: n.cfg.TLSKey, Insecure: n.cfg.InsecureHTTP, LoopbackOnly: n.cfg.A2ATestKit, Names: n.cfg.HTTPNames, PublicURL: n.cfg.PublicURL, Log: n.log,
+			MemberOrigins: n.memberOrigins, Metrics: n.metrics.Handler(), PublicMetrics: n.cfg.PublicMetrics, OnCall: n.metrics.Call})
 		if err != nil {
 			return err
 		}
@@ -159,7 +182,7 @@ func (n *Node) start(ctx context.Context) (err error) {
 // openStore opens the state, claims the folder for this node, and writes the
 // genesis of a founder.
 func (n *Node) openStore() (err error) {
-	if n.store, err = store.Open(n.cfg.Dir); err != nil {
+	if err := n.openOrRepair(); err != nil {
 		return err
 	}
 	if err := n.store.Claim(n.keys.ID(), n.cluster); err != nil {
@@ -186,18 +209,10 @@ func (n *Node) connect() (err error) {
 	if err != nil {
 		return err
 	}
-	before, err := loadJoin(n.cfg)
-	if err != nil {
-		return err
-	}
-	n.introduced = before.Peers
-	var c *peerSet
-	err = n.store.View(func(tx machine.Tx) (err error) {
-		c, err = n.readPeers(tx)
-		return err
-	})
+	n.introduced = n.knownPeers()
+	c, err := n.currentPeers()
 	if errors.Is(err, fsm.ErrNoGenesis) {
-		c, err = n.firstPeers(before.Peers), nil
+		c, err = n.firstPeers(n.introduced), nil
 	}
 	if err != nil {
 		return err
@@ -214,10 +229,10 @@ func (n *Node) connect() (err error) {
 		return err
 	}
 	n.host.HandleFrames(p2p.BFT, n.hearBFT)
-	return n.openPath(c)
+	return n.openPath()
 }
 
-func (n *Node) openPath(c *peerSet) (err error) {
+func (n *Node) openPath() (err error) {
 	encode, err := encoder(n.cluster)
 	if err != nil {
 		return err
@@ -227,13 +242,18 @@ func (n *Node) openPath(c *peerSet) (err error) {
 		prover = nil
 	}
 	n.path, err = raftpath.New(raftpath.Config{
-		Host: n.host, Store: n.store, Applier: applier{n.fsm}, Encode: encode,
+		Host: n.host, Store: n.store, Applier: applier{n.fsm, n.cluster, n.verifier.recallAll, n.archives}, Encode: encode,
 		Epoch:         func() uint64 { return n.peers.Load().epoch },
 		Members:       n.peersToAsk,
 		Founders:      n.firstPeers(nil).voters,
+		Provisional:   true,
 		Prover:        prover,
-		Admit:         n.judge,
+		Admit:         n.admission.judge,
+		Check:         n.rule,
 		OnApplied:     n.onApplied,
+		OnFinal:       n.onFinalized,
+		OnRevoking:    n.finality.Revoking,
+		OnRevoked:     n.afterRevocation,
 		OnProgress:    n.onProgress,
 		OnReplaced:    n.onReplaced,
 		OnTransaction: n.metrics.Transaction,
@@ -250,33 +270,14 @@ func (n *Node) openPath(c *peerSet) (err error) {
 	if err := n.checkVotes(); err != nil {
 		return err
 	}
-	if err := n.bootstrap(); err != nil {
+	if err := n.finality.Drive(n.path); err != nil {
 		return err
-	}
-	if c.epoch > 0 {
-		n.path.Reconcile(c.voters)
 	}
 	if err := n.path.Start(); err != nil {
 		return err
 	}
+	n.forgetEndedInstances()
 	return n.joinInstances()
-}
-
-// bootstrap gives a founder's Raft its first configuration, once: before the
-// first entry is applied, and only where Raft has no folder.
-func (n *Node) bootstrap() error {
-	if !names(n.genesis, n.keys.ID()) || n.path.Head().Index > 0 {
-		return nil
-	}
-	founders := make([]string, 0, len(n.genesis.Voters))
-	for _, v := range n.genesis.Voters {
-		founders = append(founders, v.Node)
-	}
-	err := n.path.Bootstrap(founders)
-	if r, ok := machine.IsRefusal(err); ok && r.Code == raftpath.CodeBootstrap {
-		return nil
-	}
-	return err
 }
 
 // openBFT opens the journal of what this node has signed. A node whose
@@ -309,19 +310,20 @@ func (n *Node) openBFT() error {
 
 // openFinality takes part in attesting the log.
 func (n *Node) openFinality() error {
-	first, err := migrate.FirstVoters(n.cfg.Dir)
+	first, err := n.firstVoters()
 	if err != nil {
 		return err
 	}
 	n.finality, err = finality.Open(finality.Config{
 		Self: n.keys.ID(), Genesis: n.cluster, Founded: n.genesis, First: first, Begin: n.beginState, Store: n.store, FSM: n.fsm, Keys: n.cfg.path(attestDir), Off: n.cfg.Unsigned, Logger: n.log,
+		Election: n.cfg.election(), Patience: n.cfg.Patience, ViewAll: n.archives.view,
 		Send: func(peer string, message []byte) {
 			if err := n.host.Send(peer, p2p.BFT, message); err != nil {
 				n.log.Debug("a statement was dropped", "to", peer, "err", err) // attest sends again
 			}
 		},
 		Insist:         func(write func() error) error { return n.store.Insist(n.ctx, write) },
-		OnAttested:     n.feed.grew,
+		OnAttested:     n.onFinal,
 		OnContradicted: func(err error) { n.wg.Go(func() { n.path.Halt(err) }) },
 	})
 	return err
@@ -349,16 +351,24 @@ func (n *Node) hearBFT(from string, frame []byte) error {
 }
 
 // background is a node's own work beside the doors; each ends with ctx.
-var background = []func(n *Node, ctx context.Context){(*Node).duties, (*Node).observe, func(n *Node, ctx context.Context) { n.finality.Run(ctx) }}
+var background = []func(n *Node, ctx context.Context){(*Node).duties, (*Node).discover, (*Node).tendRepair, (*Node).observe, (*Node).retain, (*Node).swapOrigins, func(n *Node, ctx context.Context) { n.finality.Run(ctx) }}
 
 // serve opens the doors and begins the background work.
 func (n *Node) serve() error {
 	n.host.Handle(p2p.Join, n.serveJoin)
+	n.host.Handle(originsProtocol, n.serveOrigins)
+	n.host.Handle(archiveProtocol, n.serveArchive)
 	for _, work := range background {
 		n.wg.Go(func() { work(n, n.ctx) })
 	}
 	n.coalitions.Store(n.hostCoalitions())
 	n.keepCoalitions()
+	if err := n.openSeats(); err != nil {
+		return err
+	}
+	if err := n.openRooms(); err != nil {
+		return err
+	}
 	hooks, err := n.openWebhooks()
 	if err != nil {
 		return err
@@ -376,17 +386,23 @@ func (n *Node) serve() error {
 		return err
 	}
 	routes := coalitions.Routes()
-	if err := n.serveRounds(routes); err != nil {
+	if err := n.serveA2A(routes, coalitions.Extension()); err != nil {
 		return err
 	}
 	maps.Copy(routes, n.tokens.Routes(coalitions.Admin))
-	if routes[mcp.Path], err = n.openMCP(); err != nil {
-		return err
-	}
+	n.routeMCP(routes)
+	n.hosted.Route(routes)
 	routes[acphttp.Path+"/"] = acphttp.New(acphttp.Config{
-		Cluster: n.cluster, Backend: n, Identify: n.tokens.Identify, Attested: n.settled, OnCall: n.metrics.Call, Log: n.log,
+		Cluster: n.cluster, Backend: n, Identify: n.tokens.Identify, Attested: n.attestation.settled, OnCall: n.metrics.Call, Log: n.log,
 	})
+	routes["GET "+backup.Path] = coalitions.Admin((&backups{Node: n}).serve)
+	n.routeRecovery(routes, coalitions.Admin)
+	n.routeEnrollments(routes, coalitions.Admin)
+	maps.Copy(routes, n.goalRoutes(coalitions.Admin))
+	maps.Copy(routes, n.rooms.Load().Routes(coalitions.Admin))
 	routes["GET "+keysOfWebhooks] = http.HandlerFunc(n.serveWebhookKeys)
+	maps.Copy(routes, console.Routes(n.memberOrigins))
+	routes["GET "+nodesPath] = http.HandlerFunc(n.serveNodes)
 	n.wg.Go(func() {
 		if err := door.Serve(n.ctx, n.door, n, n.cluster, routes); err != nil {
 			n.fail(fmt.Errorf("doors: %w", err))
@@ -395,91 +411,14 @@ func (n *Node) serve() error {
 	return nil
 }
 
-// onApplied hears each committed batch after its transaction.
-func (n *Node) onApplied(outcomes []raftpath.Outcome) {
-	members, coalitions := false, false
-	n.watchClock(outcomes)
-	ends := make([]fsm.Outcome, 0, len(outcomes))
-	for _, o := range outcomes {
-		out, ok := o.Events.(fsm.Outcome)
-		if !ok {
-			continue
-		}
-		ends = append(ends, out)
-		for _, r := range out.Records {
-			members = members || changesMembers(r)
-			coalitions = coalitions || strings.HasPrefix(r.Type, host.Name+".")
-			n.changes.Notify(r.Subject)
-			n.follow(r)
-		}
-	}
-	n.finality.Applied(ends...)
-	n.feed.grew()
-	if members {
-		n.refreshPeers()
-	}
-	if served := n.coalitions.Load(); coalitions && served != nil {
-		served.Grew()
-	}
-}
-
-// clockBound is how far ahead of this node's clock a stamp passes unremarked.
-const clockBound = 5 * time.Second
-
-// watchClock warns, once a minute, of stamps from a clock ahead of this one.
-func (n *Node) watchClock(outcomes []raftpath.Outcome) {
-	if len(outcomes) == 0 {
-		return
-	}
-	ahead := time.UnixMilli(int64(outcomes[len(outcomes)-1].Stamp)).Sub(n.cfg.Clock())
-	n.stampAhead.Store(int64(ahead))
-	if ahead > clockBound && time.Since(n.warned) > time.Minute {
-		n.warned = time.Now()
-		n.log.Warn("the cluster's time is ahead of this node's clock: compare the clocks of the nodes", "ahead", ahead.Round(time.Second))
-	}
-}
-
-// onProgress hears how a catch-up goes.
-func (n *Node) onProgress(p raftpath.Progress) {
-	if p.Done && n.level.Swap(true) {
-		return // it was level before: an observer hears this again and again
-	}
-	if n.cfg.OnProgress != nil {
-		n.cfg.OnProgress(p)
-	}
-	if !p.Done {
-		n.level.Store(false)
-		return
-	}
-	if p.Bytes > 0 || !n.finality.Running() { // with the closing notes that came along
-		n.attestAnew()
-	}
-	n.followState()
-}
-
-// onReplaced makes up for the entries that a fetched state has skipped.
-func (n *Node) onReplaced() {
-	n.attestAnew()
-	n.followState()
-}
-
-func (n *Node) attestAnew() {
-	if err := n.finality.Restart(); err != nil {
-		n.log.Error("attesting the log failed, and will be tried again", "err", err)
-	}
-}
-
-// followState brings subscribers, connections and PBFT in line with the state.
-func (n *Node) followState() {
-	n.feed.grew()
-	n.refreshPeers()
-	if err := n.joinInstances(); err != nil {
-		n.log.Error("taking part in contested rounds failed", "err", err)
-	}
-}
-
-// fail makes Wait return.
+// fail makes Wait return, unless a repair deals with the error.
 func (n *Node) fail(err error) {
+	if !n.repairable(err) {
+		n.stopWith(err)
+	}
+}
+
+func (n *Node) stopWith(err error) {
 	n.log.Error("this node stops", "err", err)
 	select {
 	case n.failed <- err:
@@ -489,6 +428,7 @@ func (n *Node) fail(err error) {
 
 // Reload reads the doors' TLS certificate again.
 func (n *Node) Reload() error {
+	n = n.current()
 	if n.door == nil {
 		return nil
 	}
@@ -509,6 +449,11 @@ func (n *Node) Wait(ctx context.Context) error {
 // Close stops the node: doors, duties, PBFT, Raft, network, store. It is safe
 // to call twice.
 func (n *Node) Close() error {
+	n.endSupervision()
+	return n.current().shutDown()
+}
+
+func (n *Node) shutDown() error {
 	n.close.Do(func() {
 		if n.path != nil {
 			n.handOver()
@@ -559,10 +504,11 @@ func (n *Node) ID() string { return n.keys.ID() }
 func (n *Node) Cluster() string { return n.cluster }
 
 // Addrs are the multiaddrs this node listens on.
-func (n *Node) Addrs() []string { return n.host.Addrs() }
+func (n *Node) Addrs() []string { return n.current().host.Addrs() }
 
 // URL is the doors' base URL; empty without doors.
 func (n *Node) URL() string {
+	n = n.current()
 	if n.door == nil {
 		return ""
 	}
@@ -571,10 +517,10 @@ func (n *Node) URL() string {
 
 // Cut and Heal keep this node from one peer and let it back: for tests and
 // for deliberd dev.
-func (n *Node) Cut(peer string) { n.host.Cut(peer) }
+func (n *Node) Cut(peer string) { n.current().host.Cut(peer) }
 
 // Heal ends a Cut.
-func (n *Node) Heal(peer string) { n.host.Heal(peer) }
+func (n *Node) Heal(peer string) { n.current().host.Heal(peer) }
 
 func (n *Node) newID() string {
 	n.idMu.Lock()

@@ -42,12 +42,61 @@ func (n *Node) logSize() (size uint64, err error) {
 
 // checkStart refuses a stream that starts past the end of the cluster's log.
 func (s *stream) checkStart(ctx context.Context) error {
-	if s.reached == nil {
+	if s.start == nil {
 		return nil
 	}
-	ok, err := s.reached(ctx)
+	ok, err := s.start(ctx)
 	if ok {
-		s.reached = nil
+		s.start = nil
 	}
 	return err
+}
+
+// Subscribe implements api.Backend.
+func (n *Node) Subscribe(ctx context.Context, reader string, since uint64, wanted api.Finality) (api.Stream, error) {
+	n = n.current()
+	if err := n.whole(); err != nil {
+		return nil, err
+	}
+	s := n.feed.subscribe(reader, since, wanted)
+	s.start = func(ctx context.Context) (bool, error) {
+		ok, err := n.reached(ctx, since)
+		if ok && s.seen != nil {
+			_, err = s.anchor()
+		}
+		return ok, err
+	}
+	if err := s.checkStart(ctx); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// Resume continues an ordered stream after the record that had this [api.Record.Cursor],
+// which may come from another node. If a reset has revoked that record, the stream begins
+// with one of type [api.Revoked]. It refuses with malformed or beyond_log.
+func (n *Node) Resume(ctx context.Context, reader, cursor string) (api.Stream, error) {
+	n = n.current()
+	if err := n.whole(); err != nil {
+		return nil, err
+	}
+	c, err := parseCursor(cursor)
+	if err != nil {
+		return nil, err
+	}
+	s := n.feed.subscribe(reader, c.leaf, api.Ordered)
+	s.start = func(ctx context.Context) (bool, error) {
+		ok, err := n.reached(ctx, c.leaf+1)
+		if err != nil { // the cluster's log is shorter now
+			ok, err = n.reached(ctx, c.safe)
+		}
+		if ok {
+			err = s.rejoin(c)
+		}
+		return ok, err
+	}
+	if err := s.checkStart(ctx); err != nil {
+		return nil, err
+	}
+	return s, nil
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,7 +32,10 @@ func (n *Node) checkSigners(ctx context.Context, a sign.Action) error {
 		}
 		return err
 	})
-	if err != nil || !ends || unsigned || n.cfg.Unsigned {
+	if err != nil || !ends {
+		return err
+	}
+	if err := n.checkMajority(); err != nil || unsigned || n.cfg.Unsigned {
 		return err
 	}
 	trial, err := n.say(ctx, string(membership.KindAnnounce), membership.Announce{Addrs: n.announced(), Speaks: n.fsm.Speaks()})
@@ -55,6 +59,28 @@ func (n *Node) checkSigners(ctx context.Context, a sign.Action) error {
 	}
 }
 
+// answeringVoters lists the other voters of the epoch being attested that answer now.
+func (n *Node) answeringVoters() (out []string) {
+	voters, answers := n.finality.Voters(), n.askAll()
+	for i := 0; voters != nil && i < voters.N(); i++ {
+		if answers[voters.Node(i)].answers {
+			out = append(out, voters.Node(i))
+		}
+	}
+	return out
+}
+
+// checkMajority refuses a removal that cannot even be ordered.
+func (n *Node) checkMajority() error {
+	voters, answers := n.peers.Load().voters, n.askAll()
+	silent := slices.DeleteFunc(slices.Clone(voters), func(id string) bool { return id == n.keys.ID() || answers[id].answers })
+	if 2*len(silent) < len(voters) {
+		return nil
+	}
+	return machine.Refuse(CodeTooFewSigners, "bring them back; if they are lost for good, use `deliberd recover` (docs/lost-voters.md)",
+		"the majority of the voters is gone, so no removal can be ordered: no answer from %s", strings.Join(silent, ", ")).With("silent", silent).With("needed", membership.Quorum(len(voters)))
+}
+
 // tooFewSigners is the refusal when so many voters are silent that the others
 // cannot sign the log, or when it is late already; else nil.
 func (n *Node) tooFewSigners(late bool) error {
@@ -73,7 +99,7 @@ func (n *Node) tooFewSigners(late bool) error {
 	}
 	who, fix := "all answer", "see in the voters' logs why they do not sign"
 	if len(silent) > 0 {
-		who, fix = "no answer from "+strings.Join(silent, ", "), "bring a silent voter back first"
+		who, fix = "no answer from "+strings.Join(silent, ", "), "bring a silent voter back first, or use `deliberd recover` if they are lost for good"
 	}
 	return machine.Refuse(CodeTooFewSigners, fix+"; to remove one all the same, for ever without attested answers and newcomers, say so with unsigned",
 		"%d of %d voters must sign the removal of one, and fewer sign the log now: %s", voters.Q(), voters.N(), who).With("silent", silent).With("needed", voters.Q())

@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"sync"
+	"sync/atomic"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
@@ -22,36 +22,43 @@ type feed struct {
 	fsm   *fsm.FSM
 	// attested is how many leaves of the log are attested.
 	attested func() uint64
-	// late reports whether signatures have not come for so long that who follows
-	// hears of events without them.
-	late func() bool
-	mu   sync.Mutex
-	wake chan struct{} // closed and replaced when the log grows
-	done chan struct{} // closed when the node stops
+	unsigned bool // nothing is ever attested, or revoked
+
+	grown       signal        // the log has changed, or more of it is attested
+	decided     signal        // entries were attested or revoked
+	revocations atomic.Uint64 // how often entries were revoked
+	coalitions  atomic.Uint64 // the last entry that changed a Coalition, until it is final
+	waiting     atomic.Int64  // streams that wait for attested events
+	done        chan struct{} // closed when the node stops
 }
 
-func newFeed(s *store.Store, f *fsm.FSM, attested func() uint64, late func() bool) *feed {
-	return &feed{store: s, fsm: f, attested: attested, late: late, wake: make(chan struct{}), done: make(chan struct{})}
+func newFeed(s *store.Store, f *fsm.FSM, attested func() uint64, unsigned bool) *feed {
+	return &feed{store: s, fsm: f, attested: attested, unsigned: unsigned, done: make(chan struct{})}
 }
 
 // grew wakes every stream.
-func (f *feed) grew() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	close(f.wake)
-	f.wake = make(chan struct{})
-}
-
-func (f *feed) waiter() <-chan struct{} {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.wake
-}
+func (f *feed) grew() { f.grown.notify() }
 
 func (f *feed) stop() { close(f.done) }
 
+// final is how many leaves of this node's log are attested. The attested head alone
+// does not tell: this node may have applied another history up to that size.
+func (f *feed) final() (size uint64, err error) {
+	attested := f.attested()
+	err = f.store.ViewFinal(func(tx machine.Tx) error {
+		end, err := lastEntry(tx)
+		size = min(attested, end.Size)
+		return err
+	})
+	return size, err
+}
+
 func (f *feed) subscribe(reader string, since uint64, wanted api.Finality) *stream {
-	return &stream{feed: f, reader: reader, next: since + 1, wanted: wanted}
+	s := &stream{feed: f, reader: reader, next: since + 1}
+	if wanted == api.Ordered || wanted == "" && f.unsigned {
+		s.seen = &trail{}
+	}
+	return s
 }
 
 // stream is one reader's place in the log.
@@ -59,31 +66,39 @@ type stream struct {
 	feed    *feed
 	reader  string
 	next    uint64
-	wanted  api.Finality
+	seen    *trail // nil: the stream has only attested events
 	pending []api.Record
-	// reached is [Node.reached] for the stream's start; nil once it has said yes.
-	reached func(context.Context) (bool, error)
+	// start runs before each read until it reports that this node's log has reached
+	// the stream's position. It is nil from then on.
+	start func(context.Context) (bool, error)
 }
 
 // Next implements api.Stream.
 func (s *stream) Next(ctx context.Context) (api.Record, error) {
+	if s.seen == nil {
+		s.feed.waiting.Add(1)
+		defer s.feed.waiting.Add(-1)
+	}
 	for len(s.pending) == 0 {
-		grown := s.feed.waiter() // before reading, so that nothing is missed
+		changed := s.feed.decided.wait() // before reading, so that nothing is missed
+		if s.seen != nil || s.start != nil {
+			changed = s.feed.grown.wait()
+		}
+		if err := s.checkStart(ctx); err != nil {
+			return api.Record{}, err
+		}
 		if err := s.fill(); err != nil {
 			return api.Record{}, err
 		}
 		if len(s.pending) > 0 {
 			break
 		}
-		if err := s.checkStart(ctx); err != nil {
-			return api.Record{}, err
-		}
 		select {
-		case <-grown:
+		case <-changed:
 		case <-ctx.Done():
 			return api.Record{}, ctx.Err()
 		case <-s.feed.done:
-			return api.Record{}, machine.Refuse(api.CodeStopping, "open the stream at another node, or here again later", "this node is stopping")
+			return api.Record{}, errStopping
 		}
 	}
 	rec := s.pending[0]
@@ -96,26 +111,36 @@ func (s *stream) Close() {}
 
 // fill reads the next leaves and keeps those that are events.
 func (s *stream) fill() error {
+	if s.start != nil {
+		return nil
+	}
+	if s.seen != nil {
+		return s.fillOrdered()
+	}
 	attested := s.feed.attested()
-	return s.feed.store.View(func(tx machine.Tx) error {
+	return s.feed.store.ViewFinal(func(tx machine.Tx) error {
 		return fsm.Records(tx, s.next, func(r fsm.Record) (bool, error) {
-			finality := api.Ordered
-			if r.Index < attested {
-				finality = api.Attested
-			}
-			if finality == api.Ordered && (s.wanted == api.Attested || s.wanted == "" && !s.feed.late()) {
+			if r.Index >= attested {
 				return false, nil
 			}
-			s.next = r.Index + 1
-			if r.Type == fsm.EntryRecord {
-				return true, nil
-			}
-			rec, err := s.feed.show(tx, s.reader, r)
-			rec.Finality = finality
-			s.pending = append(s.pending, rec)
-			return len(s.pending) < feedChunk, err
+			return s.take(tx, r, "")
 		})
 	})
+}
+
+// take moves the stream past a leaf, which has a cursor unless it is attested. It
+// reports whether there is room for more.
+func (s *stream) take(tx machine.Tx, r fsm.Record, cursor string) (bool, error) {
+	s.next = r.Index + 1
+	if r.Type == fsm.EntryRecord {
+		return true, nil
+	}
+	rec, err := s.feed.show(tx, s.reader, r)
+	if rec.Finality, rec.Cursor = api.Ordered, cursor; cursor == "" {
+		rec.Finality = api.Attested
+	}
+	s.pending = append(s.pending, rec)
+	return len(s.pending) < feedChunk, err
 }
 
 // show is a record as a reader may see it.

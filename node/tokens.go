@@ -4,13 +4,15 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/api/hosted"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // tokensDir holds the sealed keys of hosted participants, in the data folder.
 const tokensDir = "tokens"
 
 func (n *Node) openTokens() (err error) {
-	n.tokens, err = hosted.Open(hosted.Config{Dir: n.cfg.path(tokensDir), Cluster: n.cluster, Backend: n, Door: n.door, Log: n.log})
+	n.tokens, err = hosted.Open(hosted.Config{Dir: n.cfg.path(tokensDir), Cluster: n.cluster, Backend: n, Door: n.door, Viewer: n.knowsViewer, Log: n.log})
 	if err != nil {
 		return fmt.Errorf("%s: %w", tokensDir, err)
 	}
@@ -18,4 +20,17 @@ func (n *Node) openTokens() (err error) {
 }
 
 // Tokens are the bearer tokens of clients for which this node signs; nil without doors.
-func (n *Node) Tokens() *hosted.Store { return n.tokens }
+func (n *Node) Tokens() *hosted.Store { return n.current().tokens }
+
+// refuseInvitation keeps the holder of a sign-in link from reading without using it up.
+func (n *Node) refuseInvitation(tx machine.Tx, actor, kid string) error {
+	own, _, err := n.fsm.View(tx, registry.Name)
+	if err != nil {
+		return err
+	}
+	_, status, err := registry.Key(own, actor, kid)
+	if status == registry.KeyInvitation {
+		return machine.Refuse(registry.CodeOutOfScope, "enrol a device with it first", "the key of an invitation cannot read")
+	}
+	return err
+}

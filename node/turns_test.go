@@ -94,7 +94,7 @@ func TestAReadEndsWhenItsTimeIsUp(t *testing.T) {
 	y.start()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	err := y.node.read(ctx, "op", true, func(tx machine.Tx) error {
+	err := y.node.reads.read(ctx, "op", true, func(tx machine.Tx) error {
 		for {
 			if _, err := tx.Get([]byte("x")); err != nil {
 				return err
@@ -105,7 +105,7 @@ func TestAReadEndsWhenItsTimeIsUp(t *testing.T) {
 	if r, ok := machine.IsRefusal(err); !ok || r.Code != CodeReadTooLong {
 		t.Errorf("it ends with %v", err)
 	}
-	if err := y.node.read(ctx, "op", true, func(machine.Tx) error { return errors.New("mine") }); err == nil || err.Error() != "mine" {
+	if err := y.node.reads.read(ctx, "op", true, func(machine.Tx) error { return errors.New("mine") }); err == nil || err.Error() != "mine" {
 		t.Errorf("the next read gets %v", err)
 	}
 }

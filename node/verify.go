@@ -1,8 +1,11 @@
 package node
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
+	"runtime"
+	"sync"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
@@ -70,12 +73,27 @@ func (v *verifier) verify(u sign.Unverified, key sign.PublicKey) (sign.Verified,
 // recall is what verify has found of an action that is being applied. It is asked
 // once, and the text need not be kept any longer.
 func (v *verifier) recall(u sign.Unverified, key sign.PublicKey) (sign.Verified, error) {
-	id := checked{u.Hash(), key.KID()}
-	if got, ok := v.seen.Get(id); ok {
-		v.seen.Remove(id)
+	if got, ok := v.take(&u, key); ok {
 		return got, nil
 	}
 	return u.VerifyExpanded(v.expand(key))
+}
+
+func (v *verifier) take(u *sign.Unverified, key sign.PublicKey) (sign.Verified, bool) {
+	id := checked{u.Hash(), key.KID()}
+	got, ok := v.seen.Peek(id)
+	if ok {
+		v.seen.Remove(id)
+	}
+	return got, ok
+}
+
+// recallAll is recall for a batch, by the ZIP-215 rule.
+func (v *verifier) recallAll(claims []sign.Claim) {
+	for i := range claims {
+		claims[i].Verified, _ = v.take(claims[i].Action, claims[i].Key)
+	}
+	sign.VerifyClaims(claims, v.expand)
 }
 
 // further checks a signature that an action's body carries.
@@ -84,11 +102,30 @@ func (v *verifier) further(s machine.Signature) error {
 	if v.good.Contains(id) {
 		return nil
 	}
-	err := s.Verify()
+	err := v.expand(s.Key).VerifyDetachedAs(cmp.Or(s.KID, s.Key.KID()), s.Typ, s.Payload, s.JWS)
 	if err == nil {
 		v.good.Add(id, struct{}{})
 	}
 	return err
+}
+
+// spreadFrom is how many signatures are worth a goroutine.
+const spreadFrom = 8
+
+// spread calls do for 0 to n-1 on all cores.
+func spread(n int, do func(i int)) {
+	workers := max(1, min(runtime.GOMAXPROCS(0), n/spreadFrom))
+	work := func(w int) {
+		for i := w; i < n; i += workers {
+			do(i)
+		}
+	}
+	var others sync.WaitGroup
+	for w := 1; w < workers; w++ {
+		others.Go(func() { work(w) })
+	}
+	work(0)
+	others.Wait()
 }
 
 // hashOf is the hash of all that decides whether a signature verifies.

@@ -78,3 +78,16 @@ func TestAnActionIsForgottenOnceItIsApplied(t *testing.T) {
 		}
 	}
 }
+
+func TestSpreadCallsEachIndexOnce(t *testing.T) {
+	t.Parallel()
+	for _, n := range []int{0, 1, 2*spreadFrom - 1, 2*spreadFrom + 1, 256} {
+		calls := make([]int, n)
+		spread(n, func(i int) { calls[i]++ })
+		for i, times := range calls {
+			if times != 1 {
+				t.Errorf("of %d, index %d was called %d times", n, i, times)
+			}
+		}
+	}
+}

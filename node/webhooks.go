@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic/pulse"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/cloudevent"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
@@ -42,13 +43,13 @@ func (n *Node) openWebhooks() (*webhooks.Sender, error) {
 	}
 	return webhooks.New(webhooks.Config{
 		Cluster: n.cluster, Key: key, Policy: outbound.Policy{Networks: n.cfg.WebhookNetworks}, Log: n.log,
-		Webhooks: n.eachWebhook, Read: n.readLeaves, Grown: n.feed.waiter,
+		Webhooks: n.eachWebhook, Read: n.readLeaves, Grown: n.feed.grown.wait,
 		Named: func() (named bool, err error) {
 			voters, err := n.committee()
 			if err != nil || !slices.ContainsFunc(voters.Members, func(m machine.Member) bool { return m.Node == n.keys.ID() }) {
 				return true, err
 			}
-			err = n.store.View(func(tx machine.Tx) error {
+			err = n.store.ViewFinal(func(tx machine.Tx) error {
 				own, _, err := n.fsm.View(tx, webhook.Name)
 				if err != nil {
 					return err
@@ -60,7 +61,7 @@ func (n *Node) openWebhooks() (*webhooks.Sender, error) {
 			return named, err
 		},
 		Act: func(ctx context.Context, kind string, body any) error {
-			_, err := n.ask(ctx, kind, body)
+			_, err := n.askAttested(ctx, kind, body)
 			return err
 		},
 		Leads: func() bool { return n.path.Status().Leader == n.keys.ID() },
@@ -71,14 +72,16 @@ func (n *Node) openWebhooks() (*webhooks.Sender, error) {
 // sign what they deliver: the answer of webhook.keys.
 const keysOfWebhooks = "/.well-known/webhook-keys.json"
 
-func (n *Node) serveWebhookKeys(w http.ResponseWriter, _ *http.Request) {
+func (n *Node) serveWebhookKeys(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), catchUpTime)
+	defer cancel()
 	var text json.RawMessage
-	err := n.store.View(func(tx machine.Tx) (err error) {
+	err := n.attestation.viewAttested(ctx, n.store.ViewFinal, func(tx machine.Tx) (err error) {
 		text, err = n.fsm.Query(tx, string(webhook.QueryKeys), n.keys.ID(), nil)
 		return err
 	})
 	if err != nil { // a newcomer without state
-		api.WriteRefusal(w, http.StatusServiceUnavailable, machine.Refuse(api.CodeNotReady, "use another node", "this node does not know the keys yet"))
+		httpapi.New(httpapi.Node, n.log).Refuse(w, machine.Refuse(api.CodeNotReady, "use another node", "this node does not know the keys yet"))
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
@@ -88,7 +91,7 @@ func (n *Node) serveWebhookKeys(w http.ResponseWriter, _ *http.Request) {
 
 // eachWebhook visits the webhooks that are not paused and whose owner is active.
 func (n *Node) eachWebhook(f func(webhook.Webhook) error) error {
-	return n.store.View(func(tx machine.Tx) error {
+	return n.store.ViewFinal(func(tx machine.Tx) error {
 		own, ctx, err := n.fsm.View(tx, webhook.Name)
 		if errors.Is(err, fsm.ErrNoGenesis) {
 			return nil // a newcomer
@@ -106,16 +109,19 @@ func (n *Node) eachWebhook(f func(webhook.Webhook) error) error {
 	})
 }
 
-// readLeaves visits the decision log behind a leaf. An entry's own leaf has no type.
+// readLeaves visits the attested log behind a leaf. An entry's own leaf has no type, nor has what is archived or erased.
+// No webhook gets revocable events: a reset replaces the leader that would have to say so.
 func (n *Node) readLeaves(after uint64, f func(webhooks.Leaf) (bool, error)) error {
-	attested := n.finality.Size()
-	return n.store.View(func(tx machine.Tx) error {
+	attested := n.feed.attested()
+	return n.store.ViewFinal(func(tx machine.Tx) error {
 		return fsm.Records(tx, after+1, func(r fsm.Record) (bool, error) {
 			l := webhooks.Leaf{Record: recordOf(r), MayRead: func(who string) (bool, error) { return n.fsm.MayRead(tx, who, r) }}
 			if r.Index < attested {
 				l.Finality = api.Attested
+			} else if !n.cfg.Unsigned {
+				return false, nil
 			}
-			if r.Type == fsm.EntryRecord {
+			if _, gap := r.Gap(); gap || r.Type == fsm.EntryRecord {
 				l.Type = ""
 				return f(l)
 			}
@@ -123,6 +129,7 @@ func (n *Node) readLeaves(after uint64, f func(webhooks.Leaf) (bool, error)) err
 			if l.Hash, err = fsm.LeafHash(tx, r.Index); err != nil {
 				return false, err
 			}
+			l.Query = func(who, query string, params []byte) ([]byte, error) { return n.fsm.Query(tx, query, who, params) }
 			l.Pulse = func() (*cloudevent.Event, error) { return n.pulse(tx, l.Record) }
 			return f(l)
 		})
@@ -136,10 +143,15 @@ func recordOf(r fsm.Record) api.Record {
 
 // Pulse implements api.Backend.
 func (n *Node) Pulse(rec api.Record) (e *cloudevent.Event, err error) {
+	n = n.current()
 	if pulse.TypeOf(rec.Type) == "" {
 		return nil, nil
 	}
-	err = n.store.View(func(tx machine.Tx) error {
+	view := n.store.ViewFinal
+	if rec.Finality != api.Attested {
+		view = n.store.View
+	}
+	err = view(func(tx machine.Tx) error {
 		e, err = n.pulse(tx, rec)
 		return err
 	})

@@ -75,7 +75,7 @@ func copiedVoter(t *testing.T, older bool) {
 	for _, n := range honest {
 		original.Cut(n.ID())
 	}
-	const mute = "its key has signed what its journal lacks"
+	const mute = "has signed something that its journal lacks"
 	if older {
 		l.await("the copied key to stay mute", func() bool { return logs[copied].has(mute) })
 	} else {
@@ -120,8 +120,7 @@ func (l *lab) attested(nodes ...*node.Node) {
 // Five voters fall apart, and a copied one votes on both sides: each side has a
 // majority and orders. Four of five would have to sign.
 func TestACopiedVoterOnBothSidesOfASplitMixesNoLogs(t *testing.T) {
-	logs := make([]remarks, 5)
-	l := newLabOf(t, 5, quick, func(i int, c *node.Config) { c.Logger = slog.New(&logs[i]) })
+	l := newLabOf(t, 5, quick, nil)
 	l.write(2, l.urls...).wait()
 	l.attested(l.living()...)
 	leader := l.Node(l.leader())
@@ -140,8 +139,8 @@ func TestACopiedVoterOnBothSidesOfASplitMixesNoLogs(t *testing.T) {
 	for _, n := range here {
 		twin.Cut(n.ID())
 	}
-	l.write(2, here[0].URL(), here[1].URL()).wait()
-	l.write(2, there[0].URL(), there[1].URL()).wait()
+	l.writeAs(l.ordered, 2, here[0].URL(), here[1].URL()).wait()
+	l.writeAs(l.ordered, 2, there[0].URL(), there[1].URL()).wait()
 	if a, b := l.agree(here...), l.agree(there...); a == b {
 		t.Fatal("both sides have one log")
 	}
@@ -154,16 +153,18 @@ func TestACopiedVoterOnBothSidesOfASplitMixesNoLogs(t *testing.T) {
 		twin.Heal(n.ID())
 	}
 
-	l.await("a node to keep what it has applied", func() bool {
-		return slices.ContainsFunc(l.living(), func(n *node.Node) bool {
-			return logs[slices.Index(l.living(), n)].has("a leader has other entries than this node has applied")
-		})
-	})
-	for _, n := range append(here, there...) {
-		l.await("notice of voters with another log", func() bool { return len(l.status(n).Diverged) > 0 })
+	// Neither side's log was attested, so a reset replaces both with one.
+	honest := append(here, there...)
+	l.await("a reset", func() bool { return l.status(leader).Attested.Resets > 0 })
+	ids := l.write(2, here[0].URL(), there[0].URL()).wait()
+	l.agree(honest...)
+	l.attested(honest...)
+	for _, n := range honest {
+		l.holds(n.URL(), ids)
+		for _, g := range l.status(n).Guilty {
+			if g != copied.ID() {
+				t.Errorf("%s, which ran once, is said to equivocate", g)
+			}
+		}
 	}
-	l.await("one attested log", func() bool {
-		signed := l.status(leader).Attested.DecisionLog
-		return !slices.ContainsFunc(append(there, here[1]), func(n *node.Node) bool { return l.status(n).Attested.DecisionLog != signed })
-	})
 }

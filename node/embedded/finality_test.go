@@ -90,8 +90,8 @@ func (l *lab) prove(epoch uint64) {
 	c := l.as("ada", l.urls[0])
 	answer, err := c.Do(l.ctx, string(acp.KindSubmit), submission)
 	l.must(err)
-	if answer.Finality != api.Ordered {
-		l.Errorf("an answer nobody acts on waits: %+v", answer)
+	if answer.Finality != api.Attested || answer.Proof != nil {
+		l.Errorf("an answer nobody acts on is not attested, or has a proof: %+v", answer)
 	}
 	p, err := l.Node(0).Prove(l.ctx, "ada", api.Wanted{Action: answer.ActionID})
 	l.must(err)
@@ -188,7 +188,7 @@ func TestAClientThatWantsProofsBelievesNoNode(t *testing.T) {
 
 // A node's log is changed while it is down: it computes other roots than all
 // others from then on. It must not serve what it makes of that.
-func TestANodeWhoseLogTheVotersContradictStops(t *testing.T) {
+func TestANodeWhoseLogTheVotersContradictFetchesTheirs(t *testing.T) {
 	l := newLab(t, quick, nil)
 	l.write(2, l.urls...).wait()
 	const victim = 2
@@ -214,17 +214,13 @@ func TestANodeWhoseLogTheVotersContradictStops(t *testing.T) {
 		return err
 	}))
 	l.must(s.Close())
-	if err := l.Revive(l.ctx, victim); err != nil {
-		t.Logf("it does not even come up: %v", err)
-	}
+	l.must(l.Revive(l.ctx, victim))
 	others := []string{l.urls[0], l.urls[1], l.urls[3]}
 	ids := l.write(4, others...).wait()
-	if n := l.Node(victim); n != nil {
-		if err := n.Wait(l.ctx); err == nil || !strings.Contains(err.Error(), attest.CodeContradicted) {
-			t.Errorf("it ends with %v", err)
-		}
-		l.must(l.Kill(victim))
-	}
+	l.await("the state to be set aside", func() bool { return len(l.files(l.dir(victim), "state.damaged.db")) > 0 })
+	l.must(l.WaitReady(l.ctx))
+	l.agree(l.living()...)
+	l.holds(l.urls[victim], ids)
 	l.await("the others to go on", func() bool {
 		st, err := l.Node(0).Status(l.ctx)
 		l.must(err)

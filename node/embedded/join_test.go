@@ -2,6 +2,7 @@ package embedded_test
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
@@ -77,6 +78,7 @@ func (l *lab) join(role membership.Role, seen *progress) *node.Node {
 	l.Helper()
 	cfg := node.Config{Dir: filepath.Join(l.TempDir(), "data"), HTTP: freeAddr(l), Timing: l.cfg.Timing, BFTTick: l.cfg.BFTTick, Logger: l.cfg.Logger, OnProgress: seen.note}
 	l.must(node.Join(l.ctx, cfg, l.invite(role)))
+	l.joined = append(l.joined, cfg.Dir)
 	n, err := node.Start(l.ctx, cfg)
 	l.must(err)
 	l.Cleanup(func() { l.check(n.Close()) })
@@ -138,15 +140,20 @@ func TestNodesCatchUpWithAHistoryThatNoLogHolds(t *testing.T) {
 	l.agree(all...)
 	l.must(l.Kill(away - 1))
 	stands := l.status(observer).DecisionLog
-	ids = append(ids, l.write(3, l.urls[0], l.urls[1], voter.URL()).wait()...)
+	ids = append(ids, l.writeAs(l.ordered, 3, l.urls[0], l.urls[1], voter.URL()).wait()...)
 	l.agree(append(l.living(), voter)...)
 	if st := l.status(observer); len(st.Voters) != 5 || st.DecisionLog != stands {
 		t.Errorf("the observer counts as a voter, or takes what is not signed: %+v", st)
 	}
-	// Reads go on all the same, and who follows events hears of them.
+	// Only those who ask for ordered state see it.
 	var list acp.Page
-	l.must(l.as("kim", voter.URL()).Query(l.ctx, "acp.list", map[string]any{}, &list))
-	for rec, err := range l.as("kim", voter.URL()).Events(l.ctx, stands.Size, false) {
+	limited, cancel := context.WithTimeout(l.ctx, 300*time.Millisecond)
+	defer cancel()
+	if err := l.as("kim", voter.URL()).Query(limited, "acp.list", map[string]any{}, &list); err == nil {
+		t.Error("a linearizable read did not wait for the attestation of earlier writes")
+	}
+	l.must(l.ordered("kim", voter.URL()).Query(l.ctx, "acp.list", map[string]any{}, &list))
+	for rec, err := range l.as("kim", voter.URL()).OrderedEvents(l.ctx, &client.Record{Index: stands.Size}, false) {
 		if l.must(err); rec.Finality != api.Ordered {
 			t.Errorf("%s is %s, and two of five voters are away", rec.Type, rec.Finality)
 		}

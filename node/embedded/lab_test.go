@@ -69,7 +69,8 @@ type lab struct {
 	cfg  embedded.Config
 	cast map[string]*client.Identity
 	*embedded.Cluster
-	urls []string // of all nodes, living or not
+	urls   []string // of all nodes, living or not
+	joined []string // data directories of the nodes that join added
 }
 
 func newLab(t testing.TB, timing raftpath.Timing, tune func(i int, c *node.Config)) *lab {
@@ -181,6 +182,14 @@ func (l *lab) patient(d time.Duration, who string, urls ...string) *client.Clien
 	return c
 }
 
+// ordered is as for a client that does not wait for attestation.
+func (l *lab) ordered(who string, urls ...string) *client.Client {
+	l.Helper()
+	c, err := client.New(urls, client.As(l.as(who, urls...).Me()), client.WithPatience(time.Minute), client.Ordered())
+	l.must(err)
+	return c
+}
+
 // agree waits until some nodes have one decision log, and returns its head.
 func (l *lab) agree(nodes ...*node.Node) (head api.DecisionLog) {
 	l.Helper()
@@ -217,11 +226,14 @@ type writers struct {
 }
 
 // write lets agents write through some doors: until stop, or each `most` times.
-func (l *lab) write(most int, urls ...string) *writers {
+func (l *lab) write(most int, urls ...string) *writers { return l.writeAs(l.as, most, urls...) }
+
+// writeAs is write with the clients that connect makes.
+func (l *lab) writeAs(connect func(string, ...string) *client.Client, most int, urls ...string) *writers {
 	w := &writers{l: l, stop: make(chan struct{})}
 	for i, who := range []string{"ada", "ben", "cyd", "dee"} {
 		at := i % len(urls)
-		c := l.as(who, append(slices.Clone(urls[at:]), urls[:at]...)...)
+		c := connect(who, append(slices.Clone(urls[at:]), urls[:at]...)...)
 		w.wg.Go(func() { w.run(c, most) })
 	}
 	return w
@@ -269,6 +281,22 @@ func (w *writers) wait() []string {
 // holds checks that a node holds each of the proposals once.
 func (l *lab) holds(url string, ids []string) {
 	l.Helper()
+	var found map[string]int
+	// Another node may have answered before this one has seen the entry attested.
+	l.await("every acknowledged write at "+url, func() bool {
+		found = l.proposalsAt(url)
+		return !slices.ContainsFunc(ids, func(id string) bool { return found[id] == 0 })
+	})
+	for _, id := range ids {
+		if found[id] != 1 {
+			l.Errorf("%s was acknowledged and is found %d times at %s", id, found[id], url)
+		}
+	}
+}
+
+// proposalsAt counts the ids in a node's own attested state.
+func (l *lab) proposalsAt(url string) map[string]int {
+	l.Helper()
 	c, found, after := l.as("kim", url), map[string]int{}, ""
 	for {
 		params := map[string]any{"limit": acp.MaxPage}
@@ -281,12 +309,7 @@ func (l *lab) holds(url string, ids []string) {
 			found[row.ProposalID]++
 		}
 		if after = page.Next; after == "" {
-			break
-		}
-	}
-	for _, id := range ids {
-		if found[id] != 1 {
-			l.Errorf("%s was acknowledged and is found %d times at %s", id, found[id], url)
+			return found
 		}
 	}
 }

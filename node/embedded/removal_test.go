@@ -149,7 +149,8 @@ func TestAVoterIsRemovedOnlyWhileEnoughOthersCanSignThat(t *testing.T) {
 	second := l.Node(late).ID()
 	l.must(l.Kill(late))
 	l.must(l.Kill(lost - 1))
-	if answer, err := remove(membership.Remove{Node: second, Unsigned: true}); err != nil || !answer.Done {
+	operator := l.ordered(embedded.OperatorID, l.doors()...)
+	if answer, _, err := client.Do(l.ctx, operator, membership.KindRemove, membership.Remove{Node: second, Unsigned: true}); err != nil || !answer.Done {
 		t.Errorf("who accepts that nothing is attested any more: %+v, %v", answer, err)
 	}
 }

@@ -29,9 +29,19 @@ func (l *lab) lose(i int, names ...string) {
 	}
 }
 
+// raftDir is the name of node i's Raft directory.
+func (l *lab) raftDir(i int) string {
+	l.Helper()
+	found, err := filepath.Glob(filepath.Join(l.dir(i), "raft-*"))
+	if err != nil || len(found) != 1 {
+		l.Fatalf("node %d has the Raft directories %v (%v)", i+1, found, err)
+	}
+	return filepath.Base(found[0])
+}
+
 func TestAVoterRestoredFromItsKeysAloneDoesNotVoteAgain(t *testing.T) {
 	l := newLab(t, quick, nil)
-	l.lose(0, "state.db", "raft-0", "signed.pbft")
+	l.lose(0, "state.db", l.raftDir(0), "signed.pbft")
 	if r, ok := machine.IsRefusal(l.Revive(l.ctx, 0)); !ok || r.Code != node.CodeRaftLost || r.Fix == "" {
 		t.Fatalf("it starts, or is refused with %v", r)
 	}
@@ -64,14 +74,14 @@ func TestAVoterWhoseStateIsOlderThanItsJournalComesBack(t *testing.T) {
 		return view.State.Phase == deliberatic.PhaseFrozen
 	})
 	l.must(l.Kill(0))
-	older := t.TempDir()
+	older, group := t.TempDir(), l.raftDir(0)
 	l.must(os.CopyFS(older, os.DirFS(l.dir(0))))
 	l.must(l.Revive(l.ctx, 0))
 	l.must(l.Revive(l.ctx, late))
 	verdict := l.verdict(l.urls[0], round)
 
-	l.lose(0, "state.db", "raft-0")
-	l.must(os.CopyFS(filepath.Join(l.dir(0), "raft-0"), os.DirFS(filepath.Join(older, "raft-0"))))
+	l.lose(0, "state.db", l.raftDir(0))
+	l.must(os.CopyFS(filepath.Join(l.dir(0), group), os.DirFS(filepath.Join(older, group))))
 	l.must(os.Rename(filepath.Join(older, "state.db"), filepath.Join(l.dir(0), "state.db")))
 	l.must(l.Revive(l.ctx, 0))
 	if again := l.verdict(l.urls[0], round); again.Winner != verdict.Winner {
@@ -143,11 +153,14 @@ func TestARoundThatEndsWhileAVoterIsAwayIsForgottenWhenItFetchesTheState(t *test
 	l.must(l.Revive(l.ctx, 0))
 	l.agree(l.living()...)
 	l.byState(back, "node 1")
-	l.must(l.Kill(0)) // a clean end stores what waits for company
 	forgotten := append([]byte{4, 0, 0, 0, 32}, key[:]...)
-	if !bytes.Contains(l.read(0, "signed.pbft"), forgotten) {
-		t.Error("node 1 goes on with a round that has ended")
-	}
+	l.await("node 1 to forget the round", func() bool {
+		// The node forgets once it knows that it is up to date. A linearizable read waits for the same.
+		l.must(l.as("kim", l.urls[0]).Query(l.ctx, "deliberatic.get", object{"round": round}, new(deliberatic.View)))
+		l.must(l.Kill(0)) // a clean stop stores what waits for the next write
+		defer func() { l.must(l.Revive(l.ctx, 0)) }()
+		return bytes.Contains(l.read(0, "signed.pbft"), forgotten)
+	})
 }
 
 func (l *lab) read(i int, name string) []byte {

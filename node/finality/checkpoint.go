@@ -1,6 +1,7 @@
 package finality
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -31,6 +32,7 @@ type checkpointFiles struct {
 	mu     sync.Mutex // guards size and latest, and is held while latestFile is written
 	size   uint64     // of latest
 	latest string
+	file   *os.File // latestFile, kept open until the next sync
 	warn   rate.Sometimes
 
 	syncing sync.Mutex // guards synced, and is held while syncedFile is written
@@ -48,19 +50,20 @@ func (s *Service) saveCheckpoint(a *Attested) {
 		return
 	}
 	c.size, c.latest = a.Head.Size, a.Note()
-	if err := overwrite(s.file(latestFile), c.latest+endOfNote); err != nil {
+	if err := c.overwrite(s.file(latestFile), c.latest+endOfNote); err != nil {
 		c.warn.Do(func() { s.log.Warn("the latest signed checkpoint could not be written", "err", err) })
 	}
 }
 
 // overwrite writes the start of a file. It does not truncate: the file is never empty.
-func overwrite(path, text string) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
-	if err != nil {
-		return err
+func (c *checkpointFiles) overwrite(path, text string) (err error) {
+	if c.file == nil {
+		if c.file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600); err != nil {
+			return err
+		}
 	}
-	_, err = f.WriteString(text)
-	return errors.Join(err, f.Close())
+	_, err = c.file.WriteAt([]byte(text), 0)
+	return err
 }
 
 // syncCheckpoint makes the latest checkpoint durable.
@@ -70,6 +73,9 @@ func (s *Service) syncCheckpoint() {
 	defer c.syncing.Unlock()
 	c.mu.Lock()
 	note := c.latest
+	if c.file != nil {
+		_, c.file = c.file.Close(), nil // the synced file has the same
+	}
 	c.mu.Unlock()
 	if note == "" || note == c.synced {
 		return
@@ -81,47 +87,46 @@ func (s *Service) syncCheckpoint() {
 	c.synced = note
 }
 
-// restoreCheckpoint adopts the highest stored checkpoint that verifies. Called with
-// mu held, after begin.
-func (s *Service) restoreCheckpoint() {
-	if s.cfg.Off {
-		return
-	}
+// storedHeads are what the files say, unverified.
+func (s *Service) storedHeads() (heads []attest.Head) {
 	for _, name := range []string{syncedFile, latestFile} {
-		a, err := s.readCheckpoint(name)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		if err != nil {
-			s.log.Warn("a stored checkpoint is ignored", "file", s.file(name), "err", err)
-			continue
-		}
-		if name == syncedFile {
-			s.checkpoint.synced = a.Note()
-		}
-		if s.attested == nil || a.supersedes(s.attested) {
-			s.attested = a
+		text, _ := os.ReadFile(s.file(name)) // storedCheckpoint warns
+		if _, head, err := attest.ReadHead(strings.Split(string(text), endOfNote)[0]); err == nil {
+			heads = append(heads, head)
 		}
 	}
-	if s.attested == nil {
-		return
-	}
-	s.saveCheckpoint(s.attested)
-	if s.attested.Head == s.closing { // the node stopped before it kept this as the closing note
-		s.poke()
-	}
+	return heads
 }
 
-// supersedes orders checkpoints. An epoch's voters begin by signing the head that
-// closed the epoch before.
+// storedCheckpoint is the highest one of the files that verifies, for a node in an epoch.
+// ahead is one that verifies but for its head, which the log has not reached.
+func (s *Service) storedCheckpoint(epoch uint64) (best *Attested, ahead *attest.Certificate) {
+	for _, name := range []string{syncedFile, latestFile} {
+		a, err := s.readCheckpoint(name, epoch)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+		case err != nil:
+			s.log.Warn("a stored checkpoint is ignored", "file", s.file(name), "err", err)
+			if errors.Is(err, errAhead) {
+				ahead = a.Certificate
+			}
+		case best == nil || a.supersedes(best):
+			best = a
+		}
+	}
+	return best, ahead
+}
+
+var errAhead = errors.New("this node's log has not reached its head")
+
+// supersedes orders checkpoints. A view's voters begin by signing the head that it continues.
 func (a *Attested) supersedes(b *Attested) bool {
-	return a.Head.Size > b.Head.Size || a.Head.Size == b.Head.Size && a.View.Epoch > b.View.Epoch
+	return cmp.Or(cmp.Compare(a.Head.Size, b.Head.Size), cmp.Compare(a.View.Epoch, b.View.Epoch), cmp.Compare(a.View.Generation, b.View.Generation)) > 0
 }
 
 // readCheckpoint verifies a stored checkpoint: a quorum of its epoch's voters has signed
 // it, this node can link that epoch to the genesis, and this node's log has its root.
-// Called with mu held.
-func (s *Service) readCheckpoint(name string) (*Attested, error) {
+func (s *Service) readCheckpoint(name string, epoch uint64) (*Attested, error) {
 	text, err := os.ReadFile(s.file(name))
 	if err != nil {
 		return nil, err
@@ -131,7 +136,7 @@ func (s *Service) readCheckpoint(name string) (*Attested, error) {
 	if err != nil {
 		return nil, err
 	}
-	if view.Epoch > s.epoch {
+	if view.Epoch > epoch {
 		return nil, fmt.Errorf("it is of epoch %d, which this node has not reached", view.Epoch)
 	}
 	t, err := s.term(view.Epoch)
@@ -142,7 +147,10 @@ func (s *Service) readCheckpoint(name string) (*Attested, error) {
 	if err != nil {
 		return nil, err
 	}
-	if root, ok := s.Root(c.Head.Size); !ok || root != c.Head.Root {
+	if c.Head.Size > t.now.Size {
+		return &Attested{c, t.voters}, errAhead
+	}
+	if !s.contains(c.Head) {
 		return nil, fmt.Errorf("this node's log, of %d leaves, does not contain its head: %s", t.now.Size, c.Head)
 	}
 	return &Attested{c, t.voters}, nil

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )
 
@@ -144,8 +145,7 @@ func TestACheckpointOfAnEpochThatTheNodeHasNotReachedIsRefused(t *testing.T) {
 	s := alone(t)
 	s.signed()
 	s.must(s.Close())
-	s.epoch--
-	if _, err := s.readCheckpoint(syncedFile); err == nil || !strings.Contains(err.Error(), "not reached") {
+	if _, err := s.readCheckpoint(syncedFile, 0); err == nil || !strings.Contains(err.Error(), "not reached") {
 		t.Errorf("got %v, want an error about the epoch", err)
 	}
 }
@@ -201,7 +201,7 @@ func TestAnyChangedByteOfAStoredCheckpointIsNoticed(t *testing.T) {
 	for at := 0; at < len(note); at += testmode.Size(5, 1) {
 		note[at] ^= 1
 		s.put(latestFile, note)
-		if _, err := s.readCheckpoint(latestFile); err == nil {
+		if _, err := s.readCheckpoint(latestFile, 1); err == nil {
 			t.Errorf("accepted with byte %d changed", at)
 		}
 		note[at] ^= 1
@@ -213,13 +213,11 @@ func TestARestoredCheckpointThatEndsAnEpochOpensTheNext(t *testing.T) {
 	t.Parallel()
 	s := alone(t)
 	s.Applied(s.admit(s.key())...)
-	s.must(s.Ended(t.Context(), 1))
+	s.reaches(2)
 	closing := s.Attested()
+	s.must(s.cfg.Store.UpdateLocal(func(tx machine.Tx) error { return tx.Delete(noteKey(1)) }))
 	s.reopenMute()
-	var wg sync.WaitGroup
-	wg.Go(func() { s.Run(t.Context()) })
-	t.Cleanup(wg.Wait)
-	s.until("the next epoch", func() bool { return s.epoch == 2 })
+	s.reaches(2)
 	s.proves(closing)
 }
 

@@ -3,6 +3,7 @@ package finality
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/deliberatic"
@@ -34,7 +35,7 @@ func (s *Service) Evidence(ctx context.Context, chain []byte, view func(func(mac
 	limited, cancel := context.WithTimeout(ctx, signTime)
 	defer cancel()
 	var err error
-	if e.under, err = s.Await(limited, e.decided+1); err != nil {
+	if e.under, err = s.Await(limited, slices.Max(append(e.outcomes, e.decided))+1); err != nil {
 		return chain, ctx.Err()
 	}
 	e.signed.Note = e.under.Note()
@@ -50,13 +51,14 @@ func (s *Service) Evidence(ctx context.Context, chain []byte, view func(func(mac
 // exporter gathers what proves one chain.
 type exporter struct {
 	*Service
-	account *deliberatic.Account
-	decided uint64 // leaf
-	under   *Attested
-	signed  *evidence.Signed
+	account  *deliberatic.Account
+	decided  uint64   // leaf
+	outcomes []uint64 // leaves
+	under    *Attested
+	signed   *evidence.Signed
 }
 
-// read finds the signed actions and the leaf of the decision.
+// read finds the signed actions and the leaves of the decision and the outcomes.
 func (e *exporter) read(tx machine.Tx, text []byte) error {
 	chain, err := merkle.Parse(text)
 	if err != nil {
@@ -65,7 +67,7 @@ func (e *exporter) read(tx machine.Tx, text []byte) error {
 	if e.account, err = deliberatic.ReadChain(chain); err != nil {
 		return err
 	}
-	own, _, err := e.cfg.FSM.View(tx, deliberatic.Name)
+	own, now, err := e.cfg.FSM.View(tx, deliberatic.Name)
 	if err != nil {
 		return err
 	}
@@ -79,12 +81,31 @@ func (e *exporter) read(tx machine.Tx, text []byte) error {
 	e.decided, err = find(tx, seq, func(r fsm.Record) bool {
 		return r.Type == deliberatic.DecidedEvent && r.Subject == e.account.Round.ID
 	})
+	// Under version 1 some node may be of a release that cannot verify outcomes.
+	if err != nil || e.signed.Actions == nil || now.Version < 2 {
+		return err
+	}
+	times, err := deliberatic.OutcomeTimes(own, e.account.Round.ID)
+	if err == nil {
+		e.outcomes, err = findOutcomes(tx, e.account.Round.ID, e.decided, times)
+	}
 	return err
 }
 
-// prove shows that the decision, the keys and the freeze are in the attested log.
+// prove shows that the decision, the outcomes, the keys and the freeze are in the attested log.
 func (e *exporter) prove(tx machine.Tx) (err error) {
+	e.signed.Outcomes, e.signed.Keys = nil, []evidence.Key{} // it runs again for each archive file that it needs
 	if e.signed.Decided, err = e.leaf(tx, e.decided); err != nil {
+		return err
+	}
+	for _, index := range e.outcomes {
+		l, err := e.leaf(tx, index)
+		if err != nil {
+			return err
+		}
+		e.signed.Outcomes = append(e.signed.Outcomes, l)
+	}
+	if err := e.restored(tx); err != nil {
 		return err
 	}
 	own, _, err := e.cfg.FSM.View(tx, registry.Name)
@@ -118,15 +139,8 @@ func (e *exporter) leaf(tx machine.Tx, index uint64) (evidence.Leaf, error) {
 
 // key proves who was given a key, unless the genesis says so.
 func (e *exporter) key(tx, registered machine.Tx, kid string) error {
-	key, seq, err := registry.Registration(registered, kid)
-	if err != nil || seq == 0 {
-		return err
-	}
-	index, err := find(tx, seq, func(r fsm.Record) bool {
-		_, taken, ok := registry.Taken(r.Type, r.Data)
-		return ok && taken == kid
-	})
-	if err != nil {
+	key, index, logged, err := findKey(tx, registered, kid)
+	if !logged {
 		return err
 	}
 	l, err := e.leaf(tx, index)

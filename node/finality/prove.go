@@ -1,6 +1,7 @@
 package finality
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/deliberd/deliberd/attest"
@@ -23,8 +24,8 @@ func (s *Service) Prove(reader string, index uint64, note string) (*proof.Proof,
 		return nil, machine.Refuse(CodeNotAttested, "ask again in a moment", "leaf %d is not attested yet", index)
 	}
 	p := &proof.Proof{V: proof.Version, Cluster: s.cfg.Genesis, Links: []proof.Leaf{}}
-	err := s.cfg.Store.View(func(tx machine.Tx) (err error) {
-		head := a.Head
+	err := s.viewAll(func(tx machine.Tx) (err error) {
+		head, note := a.Head, note
 		if note == "" {
 			note = a.Note()
 		} else if head, err = s.headOf(tx, note, head.Size); err != nil {
@@ -34,6 +35,26 @@ func (s *Service) Prove(reader string, index uint64, note string) (*proof.Proof,
 		return err
 	})
 	return p, err
+}
+
+// ProveEvent proves the first event of a type in an entry. It refuses as [Service.Prove].
+func (s *Service) ProveEvent(seq uint64, eventType string) (*proof.Proof, error) {
+	var index uint64
+	err := s.viewAll(func(tx machine.Tx) (err error) {
+		index, err = find(tx, seq, func(r fsm.Record) bool { return r.Type == eventType })
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s.Prove("", index, "")
+}
+
+func (s *Service) viewAll(f func(machine.Tx) error) error {
+	if s.cfg.ViewAll == nil {
+		return s.cfg.Store.View(f)
+	}
+	return s.cfg.ViewAll(f)
 }
 
 // headOf is the head that a caller's note shows, if this log had it. Whoever
@@ -113,11 +134,7 @@ func (s *Service) Links(from uint64) ([]proof.Leaf, error) {
 func (s *Service) links(from, to uint64) ([]proof.Leaf, error) {
 	links := []proof.Leaf{}
 	for epoch := max(from, s.firstEpoch()); epoch < to; epoch++ {
-		text, err := s.closingNote(epoch)
-		if err != nil {
-			return nil, err
-		}
-		l, err := s.link(epoch, text)
+		l, err := s.linkFrom(epoch)
 		if err != nil {
 			return nil, fmt.Errorf("the end of epoch %d: %w", epoch, err)
 		}
@@ -158,12 +175,13 @@ func find(tx machine.Tx, seq uint64, wanted func(fsm.Record) bool) (index uint64
 		return 0, err
 	}
 	found := false
+	var archived error
 	err = fsm.Records(tx, before.Size, func(r fsm.Record) (bool, error) {
-		index, found = r.Index, r.Seq == seq && wanted(r)
+		index, found, archived = r.Index, r.Seq == seq && wanted(r), cmp.Or(archived, r.Archived())
 		return !found && r.Seq == seq, nil
 	})
 	if err == nil && !found {
-		err = fmt.Errorf("entry %d lacks a leaf", seq)
+		err = cmp.Or(archived, fmt.Errorf("entry %d lacks a leaf", seq))
 	}
 	return index, err
 }
@@ -207,7 +225,7 @@ func (s *Service) leaf(tx machine.Tx, reader string, index, size uint64, note st
 	var rec fsm.Record
 	err = fsm.Records(tx, index, func(r fsm.Record) (bool, error) {
 		rec = r
-		return false, nil
+		return false, r.Archived()
 	})
 	if err != nil {
 		return l, err

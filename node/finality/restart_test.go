@@ -38,6 +38,7 @@ type single struct {
 	node     sign.Key
 	stamp    machine.Stamp
 	acted    int
+	path     *path // nil: the service is not driven
 }
 
 func (s *single) must(err error) {
@@ -102,10 +103,20 @@ func (s *single) apply(actions ...[]byte) (out fsm.Outcome) {
 	for i := range p.Len() {
 		s.fsm.Verify(p, i)
 	}
-	s.must(s.cfg.Store.Update(func(tx machine.Tx) (err error) {
+	apply := func(tx machine.Tx) (err error) {
 		out, err = s.fsm.Apply(tx, p)
 		return err
-	}))
+	}
+	if s.path == nil {
+		s.must(s.cfg.Store.Update(apply))
+	} else {
+		s.must(s.cfg.Store.Stage(func(b *store.Batch) error {
+			if err := apply(b); err != nil {
+				return err
+			}
+			return b.Seal(out.Head.Seq, []byte("entry"), nil)
+		}))
+	}
 	for _, a := range out.Answers {
 		if a.Refusal != nil {
 			s.t.Fatal(a.Refusal)
@@ -167,6 +178,29 @@ func (s *single) until(what string, holds func() bool) {
 	s.t.Fatal("waited in vain for ", what)
 }
 
+// in runs f in the driver's goroutine.
+func (s *single) in(f func(*driver)) {
+	s.t.Helper()
+	s.must(s.call(func(d *driver) error { f(d); return nil }))
+}
+
+// untilDriver waits for a condition on the driver.
+func (s *single) untilDriver(what string, holds func(*driver) bool) {
+	s.t.Helper()
+	for ok, poll, began := false, time.Tick(time.Millisecond), time.Now(); time.Since(began) < time.Minute; <-poll {
+		if s.in(func(d *driver) { ok = holds(d) }); ok {
+			return
+		}
+	}
+	s.t.Fatal("waited in vain for ", what)
+}
+
+// reaches waits until an epoch is being attested.
+func (s *single) reaches(epoch uint64) {
+	s.t.Helper()
+	s.untilDriver(fmt.Sprint("epoch ", epoch), func(d *driver) bool { return d.entered && d.epoch == epoch })
+}
+
 // fillDisk makes one kind of change fail.
 func (s *single) fillDisk(kind disk.Kind) {
 	s.t.Cleanup(func() { disk.Watch(nil) })
@@ -181,38 +215,26 @@ func (s *single) fillDisk(kind disk.Kind) {
 func TestAttestationGoesOnWhenThereIsRoomAgain(t *testing.T) {
 	for name, c := range map[string]struct {
 		fails disk.Kind
-		in    func(*single)
 		epoch uint64
-	}{
-		"a restart":        {disk.Writes, func(s *single) { s.must(s.Restart()) }, 1},
-		"signing":          {disk.Writes, (*single).write, 1},
-		"the next journal": {disk.Writes, func(s *single) { s.must(s.next()) }, 2},
-		"the closing note": {disk.Commits, func(s *single) { _ = s.next() }, 2},
-	} {
+	}{"signing": {disk.Writes, 1}, "the next journal": {disk.Creates, 2}, "the closing note": {disk.Commits, 2}} {
 		t.Run(name, func(t *testing.T) {
 			s := alone(t)
+			x, err := s.NextKey()
+			s.must(err)
+			s.Applied(s.act(s.node, s.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x}))
+			entries := []fsm.Outcome{s.apply()}
 			if c.epoch == 2 {
-				x, err := s.NextKey()
-				s.must(err)
-				s.Applied(s.act(s.node, s.cfg.Self, string(membership.KindAnnounce), membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, AttestKey: x}))
-				s.Applied(s.admit(s.key())...)
-				s.must(s.Ended(t.Context(), 1))
+				entries = append(entries, s.admit(s.key())...)
 			}
 			s.fillDisk(c.fails)
-			c.in(s)
-			s.until("the failure", func() bool { return s.failed })
+			s.Applied(entries...)
+			s.untilDriver("the failure", func(d *driver) bool { return !d.retryAt.IsZero() })
 			if left, _ := filepath.Glob(filepath.Join(s.cfg.Keys, "*.new")); len(left) > 0 {
 				t.Errorf("%v take space", left)
 			}
 			disk.Watch(nil)
-			var wg sync.WaitGroup
-			wg.Go(func() { s.Run(t.Context()) })
-			t.Cleanup(wg.Wait)
-			s.write()
-			s.until("an attester", func() bool { return !s.failed && s.attester != nil && s.epoch == c.epoch })
-			if c.epoch == 1 { // the second voter of the next one signs nothing
-				s.until("its signature", func() bool { return s.attested != nil && s.attested.Head == s.before })
-			}
+			s.untilDriver("a journal", func(d *driver) bool { return d.entered && d.journal != nil && d.epoch == c.epoch })
+			s.until("the signature", func() bool { return s.attested != nil && s.attested.Head == s.before })
 		})
 	}
 }
@@ -228,18 +250,18 @@ func TestACopiedKeyStaysMuteThoughItsJournalCouldNotNoteThat(t *testing.T) {
 
 	s.fillDisk(disk.Writes)
 	s.must(s.Deliver(s.cfg.Self, attest.Message{View: signed.View, Statements: signed.Statements()}.Encode()))
-	s.until("the copy to be noticed", func() bool { return s.muted != "" })
+	s.untilDriver("the copy to be noticed", func(d *driver) bool { return d.muted != "" })
 	s.must(s.Restart())
 	disk.Watch(nil)
 	for _, remembers := range []string{"the service", "the journal"} {
 		s.must(s.Restart())
 		s.write()
-		s.must(s.Fresh(t.Context())) // twice: the attester has then done all that the entry asks for
-		s.must(s.Fresh(t.Context()))
+		s.in(func(*driver) {}) // twice: the driver has then done all that the entry asks for
+		s.in(func(*driver) {})
 		if s.Size() >= signed.Head.Size {
 			t.Fatalf("%s forgot: two logs are signed", remembers)
 		}
-		s.mute("")
+		s.in(func(d *driver) { d.muted = ""; s.must(d.closeJournal()) })
 	}
 }
 
@@ -276,13 +298,12 @@ func TestAKeyStaysUntilItsEpochIsClosed(t *testing.T) {
 	s.must(err)
 	named = append(named, later.X())
 	s.Applied(outcomes...)
-	s.must(s.Ended(t.Context(), 1))
-	s.must(s.next())
+	s.reaches(2)
 	keys, err := bftpath.AttestKeys(s.cfg.Keys)
 	s.must(err)
 	for i, x := range named {
 		if !slices.Contains(keys, x) {
-			t.Errorf("the key for epoch %d is gone, epoch %d is being attested", i+2, s.epoch)
+			t.Errorf("the key for epoch %d is gone", i+2)
 		}
 	}
 	if len(keys) != len(named) {

@@ -3,19 +3,19 @@ package finality
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
@@ -40,8 +40,15 @@ type Config struct {
 	OnContradicted func(error)
 	// First names the first voters who attest, if they are not the founders: see
 	// [proof.Trust.Assume].
-	First  *membership.VotersChanged
-	Logger *slog.Logger
+	First *membership.VotersChanged
+	// Election is Raft's election timeout. A service that has one waits for [Service.Drive].
+	Election time.Duration
+	// Patience is how long a live leader may stall the log before this node asks for a
+	// reset. 0 means two election timeouts, and at least four seconds.
+	Patience time.Duration
+	// ViewAll is Store.View with the archived part of the log; nil if nothing is ever archived.
+	ViewAll func(func(machine.Tx) error) error
+	Logger  *slog.Logger
 }
 
 // Service attests the log while the node runs. Its methods are safe for
@@ -51,38 +58,42 @@ type Service struct {
 	log      *slog.Logger
 	complain rate.Sometimes
 
-	turning sync.Mutex // held while one attester follows another: they may share a journal
+	mail     mailbox
+	pacer    pacer
+	driven   atomic.Bool
+	stop     context.CancelFunc // ends the driver
+	done     chan struct{}      // closed when it has ended
+	closeErr error
+	fatal    sync.Once
 
-	mu       sync.Mutex
-	epoch    uint64 // that is being attested, or its closing note is on its way to the disk
-	attester *bftpath.Attester
-	base     attest.Head // the last one of the epoch before
-	closing  attest.Head // the epoch's last head, once it is known
-	attested *Attested
-	grown    chan struct{} // closed when attested grows
-	applied  chan struct{} // closed when this node's log grows
-	closed   bool
-	failed   bool // the attester, or the attempt to start it; see retry
-	recent   heads
-	made     string            // key made in this run
-	muted    string            // key of which a copy runs elsewhere
-	notes    map[uint64][]byte // of closed epochs, as messages
-	contra   *attest.Certificate
-	diverged map[string]bool // voters that signed another log
-	before   attest.Head     // the last one applied
-	behind   time.Time       // since when the log has gone on without a higher attested head
+	mu sync.Mutex
+	// Only the driver writes these four, so it reads them without mu.
+	epoch     uint64         // that is being attested
+	voters    *attest.Voters // of epoch
+	base      attest.Head    // the last one of the epoch before
+	unsigning bool           // the log goes on without signatures
 
-	voters *attest.Voters // of epoch
-	dumps  []*dumped
-	early  []attest.Signed // of copies of the state that this node has not made
+	closing   attest.Head // the epoch's last head, once it is applied
+	attested  *Attested
+	grown     chan struct{} // closed when attested grows
+	extended  chan struct{} // closed when this node's log grows
+	recent    heads
+	made      string          // key made in this run
+	diverged  map[string]bool // voters that signed another log in this view
+	before    attest.Head     // the last one applied
+	behind    time.Time       // since when the log has gone on without a higher attested head
+	lacks     time.Time       // since when a quorum has certified more than this node has; zero: it has not
+	resets    uint64
+	lastReset *api.Reset
+
+	dumps []*dumped
+	early []attest.Signed // of copies of the state that this node has not made
 
 	checkpoint    checkpointFiles
 	equivocations equivocations
 
 	trusting sync.Mutex // guards trust
 	trust    *proof.Trust
-
-	turn chan struct{}
 }
 
 // Attested is an attested head and who signed it.
@@ -94,9 +105,10 @@ type Attested struct {
 // Note is the proof as a checkpoint.
 func (a *Attested) Note() string { return a.Voters.Note(a.Certificate) }
 
-// Open finds the epoch that waits to be attested and starts with it.
+// Open finds the epoch that waits to be attested and starts with it, unless
+// [Config].Election is set.
 func Open(cfg Config) (*Service, error) {
-	s := &Service{cfg: cfg, log: cfg.Logger, grown: make(chan struct{}), applied: make(chan struct{}), notes: map[uint64][]byte{}, turn: make(chan struct{}, 1)}
+	s := &Service{cfg: cfg, log: cfg.Logger, grown: make(chan struct{}), extended: make(chan struct{}), done: make(chan struct{})}
 	s.complain.Interval, s.checkpoint.warn.Interval = time.Minute, time.Minute
 	var err error
 	if s.trust, err = proof.NewTrust(cfg.Founded); err != nil {
@@ -107,14 +119,17 @@ func Open(cfg Config) (*Service, error) {
 			return nil, err
 		}
 	}
+	s.trust.AcceptRecoveries(s.followsRecovery)
 	s.loadEquivocations()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err := s.begin(); err != nil {
-		return s, err
+	d := &driver{Service: s, closings: map[uint64]*attest.Certificate{}, asking: map[uint64]chan<- views.Fresh{}}
+	d.ctx, s.stop = context.WithCancel(context.Background())
+	s.mail.wake = make(chan struct{}, 1)
+	s.pacer.pass = func(ends []attest.Entry) { s.mail.post(func(d *driver) { d.applied(ends) }) }
+	go d.run()
+	if cfg.Election > 0 {
+		return s, nil
 	}
-	s.restoreCheckpoint()
-	return s, nil
+	return s, s.call((*driver).start)
 }
 
 // firstEpoch is the first epoch whose log is attested.
@@ -125,144 +140,99 @@ func (s *Service) firstEpoch() uint64 {
 	return s.cfg.First.Epoch
 }
 
-// begin opens the first epoch without a closing note; a state without genesis
-// has none. Called with mu held.
-func (s *Service) begin() error {
-	epoch := s.firstEpoch()
-	for ; ; epoch++ {
-		note, err := s.closingNote(epoch)
-		if err == nil && note == "" {
-			note, err = s.shownNote(epoch)
-		}
-		if err != nil {
-			return err
-		}
-		if note == "" {
-			break
-		}
-		a, err := s.open(epoch, note)
-		if err != nil {
-			return err
-		}
-		if s.attested == nil || a.Head.Size > s.attested.Head.Size {
-			s.attested = a
-		}
-	}
-	if err := s.attest(epoch); err != nil || s.epoch < 2 {
-		return err
-	}
-	if err := s.eraseKeys(); err != nil { // a crash may have come before that
-		s.log.Warn("keys of closed epochs are still there", "err", err)
-	}
-	return nil
-}
-
-// attest starts the attester of an epoch. Called with mu held.
-func (s *Service) attest(epoch uint64) error {
-	if s.closed || s.cfg.Off {
-		return nil
-	}
-	t, err := s.term(epoch)
-	if errors.Is(err, fsm.ErrNoGenesis) || errors.Is(err, errNoEpoch) && epoch == s.firstEpoch() {
-		return nil // a joiner: the state comes over the sync stream
-	}
-	if err != nil {
-		return fmt.Errorf("epoch %d of the log: %w", epoch, err)
+// moveTo notes the epoch that is attested from now on.
+func (s *Service) moveTo(epoch uint64, t term) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if epoch != s.epoch {
+		s.diverged = nil
 	}
 	s.epoch, s.base, s.closing, s.voters = epoch, t.base.Head, attest.Head{}, t.voters
 	if t.last.Last {
 		s.closing = t.last.Head
 	}
-	a, err := bftpath.NewAttester(bftpath.AttesterConfig{
-		Self: s.cfg.Self, View: attest.View{Epoch: epoch, Generation: t.generation}, Voters: t.voters, Base: t.base, Log: s,
-		Journals: s.cfg.Keys, Key: t.key, Muted: s.muted == t.key, Send: s.cfg.Send, Insist: s.cfg.Insist, Logger: s.log,
-		OnAttested:     func(c *attest.Certificate) { s.grow(&Attested{c, t.voters}) },
-		OnContradicted: s.contradicted,
-		OnGuilt:        func(g attest.Guilt) { s.convict(t.voters.Node(g.Smaller.Voter), g) },
-		OnDiverged:     s.differs,
-		OnDump:         s.signedDump,
-		OnExhausted:    s.exhausted,
-		OnMuted:        func() { s.mute(t.key) },
-	})
-	if err != nil {
-		return err
-	}
-	s.attester = a
-	a.Applied(t.last)
 	s.behind = time.Now()
 	s.stand(t.now)
-	for _, d := range s.dumps { // with the new key
-		a.Dump(d.head, d.sum)
+	s.wakeWaiting()
+}
+
+// refresh reads the log's end after a view has begun: a revocation has not told where it stopped.
+func (s *Service) refresh() {
+	last, err := s.lastOf(s.epoch)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err == nil && last.Last {
+		s.closing = last.Head
 	}
-	return nil
+	if last.Head.Size > s.before.Size {
+		s.stand(last.Head)
+	}
 }
 
 // Applied hears of entries in order, each after its transaction.
 func (s *Service) Applied(outcomes ...fsm.Outcome) {
-	ends := make([]attest.Entry, len(outcomes))
+	if len(outcomes) == 0 {
+		return
+	}
+	var end attest.Entry
+	now := time.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for i, o := range outcomes {
-		ends[i] = endOf(o)
-		s.recent.add(ends[i].Head)
-		if ends[i].Last && s.closing.Size == 0 && ends[i].Head.Size > s.base.Size { // the state may have told of it before
-			s.closing = ends[i].Head
+	for _, o := range outcomes {
+		end = endOf(o)
+		s.recent.add(end.Head)
+		if end.Last && s.closing.Size == 0 && end.Head.Size > s.base.Size { // the state may have told of it before
+			s.closing = end.Head
 		}
+		s.pacer.applied(end, o.Head.Stamp, now)
 	}
-	if s.attester != nil {
-		s.attester.Applied(ends...)
+	if s.attested == nil || s.attested.Head == s.before {
+		s.behind = now // until now nothing was waiting
 	}
-	if len(ends) > 0 && (s.attested == nil || s.attested.Head == s.before) {
-		s.behind = time.Now() // until now nothing was waiting
-	}
-	if len(ends) > 0 {
-		s.stand(ends[len(ends)-1].Head)
-	}
+	s.stand(end.Head)
 }
 
 // stand notes what this node has applied. Called with mu held.
 func (s *Service) stand(at attest.Head) {
 	s.before = at
-	close(s.applied)
-	s.applied = make(chan struct{})
+	close(s.extended)
+	s.extended = make(chan struct{})
 }
 
-// grow notes an attested head; the attester waits for it.
+// grow tells of an attested head, which is final in the store by now.
 func (s *Service) grow(a *Attested) {
 	s.saveCheckpoint(a) // before anybody is told of it
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.attested != nil && a.Head.Size < s.attested.Head.Size {
-		return // found again after a restart
-	}
-	s.attested, s.behind = a, time.Now()
-	close(s.grown)
-	s.grown = make(chan struct{})
-	if a.Head == s.closing {
-		s.poke()
-	}
-	s.cfg.OnAttested()
+	s.announce(a)
 }
 
-func (s *Service) poke() {
-	select {
-	case s.turn <- struct{}{}:
-	default:
+// announce is grow for a checkpoint that is stored already.
+func (s *Service) announce(a *Attested) {
+	s.mu.Lock()
+	higher := s.attested == nil || a.supersedes(s.attested)
+	if higher {
+		s.attested, s.behind = a, time.Now()
+		s.wakeWaiting()
 	}
+	s.mu.Unlock()
+	if higher {
+		s.cfg.OnAttested()
+	}
+}
+
+// wakeWaiting is called with mu held.
+func (s *Service) wakeWaiting() {
+	close(s.grown)
+	s.grown = make(chan struct{})
 }
 
 // Lacking is for how long a quorum has certified more than this node has applied.
 func (s *Service) Lacking() time.Duration {
 	s.mu.Lock()
-	a := s.attester
-	s.mu.Unlock()
-	if a == nil {
+	defer s.mu.Unlock()
+	if s.lacks.IsZero() {
 		return 0
 	}
-	if since := a.Stats().Lacks; !since.IsZero() {
-		return time.Since(since)
-	}
-	return 0
+	return time.Since(s.lacks)
 }
 
 // Ended waits until the log of an epoch is attested to its end. It errs with
@@ -300,6 +270,7 @@ func (s *Service) Standing(size uint64) (*api.AttestedLog, []string) {
 		return nil, diverged
 	}
 	a := &api.AttestedLog{DecisionLog: api.DecisionLog{Size: s.attested.Head.Size, Root: s.attested.Head.Root.String()}, Epoch: s.attested.View.Epoch}
+	a.Generation, a.Resets, a.LastReset = s.attested.View.Generation, s.resets, s.lastReset
 	if a.Size < size && !s.behind.IsZero() {
 		a.LagMS = time.Since(s.behind).Milliseconds()
 	}
@@ -330,6 +301,7 @@ func (s *Service) Await(ctx context.Context, size uint64) (*Attested, error) {
 		if a != nil && a.Head.Size >= size {
 			return a, nil
 		}
+		s.Hurry()
 		select {
 		case <-grown:
 		case <-ctx.Done():
@@ -338,63 +310,56 @@ func (s *Service) Await(ctx context.Context, size uint64) (*Attested, error) {
 	}
 }
 
-// Fresh returns once this node has applied all that was attested, anywhere, before
-// the call: the voters say how much that is. It errs with ctx's error.
+// Fresh returns once this node has applied all that was attested, anywhere, before the
+// call: the voters say how much that is. With a path it is final here too. It errs with
+// ctx's error.
 func (s *Service) Fresh(ctx context.Context) error {
-	for !s.cfg.Off {
-		s.mu.Lock()
-		a := s.attester
-		s.mu.Unlock()
-		if a != nil {
-			limited, cancel := context.WithTimeout(ctx, time.Second) // answers get lost with a connection
-			size, err := a.Fresh(limited)
-			cancel()
-			if err == nil {
-				return s.awaitApplied(ctx, size)
-			}
-		}
-		if s.unending() {
-			return nil // the leader's word is all there is
-		}
-		select {
-		case <-time.After(20 * time.Millisecond):
-		case <-ctx.Done():
-			return ctx.Err()
+	if s.cfg.Off {
+		return nil
+	}
+	answer, question := make(chan views.Fresh, 1), new(uint64)
+	defer s.mail.post(func(d *driver) { delete(d.asking, *question) })
+	look := time.NewTicker(idleTick)
+	defer look.Stop()
+	ask := func(d *driver) {
+		if *question == 0 && d.machine != nil {
+			*question = d.machine.Inquire()
+			d.asking[*question] = answer
 		}
 	}
-	return nil
-}
-
-// unending reports whether the end of an epoch waits in vain for the signatures of
-// its voters, some of whom may be gone for good.
-func (s *Service) unending() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.closing.Size > 0 && time.Since(s.behind) > 5*lateAfter
-}
-
-// awaitApplied waits until this node's log has so many leaves.
-func (s *Service) awaitApplied(ctx context.Context, size uint64) error {
-	for {
+	var fresh *views.Fresh
+	for s.mail.post(ask); ; {
 		s.mu.Lock()
-		have, applied := s.before.Size, s.applied
+		a, have, grown, extended := s.attested, s.before.Size, s.grown, s.extended
 		s.mu.Unlock()
-		if have >= size {
+		if fresh != nil && (fresh.Size == 0 || a != nil && fresh.Covers(a.Certificate) || !s.driven.Load() && have >= fresh.Size) || s.unending() {
 			return nil
 		}
 		select {
-		case <-applied:
+		case f := <-answer:
+			fresh = &f
+		case <-grown:
+		case <-extended:
+		case <-look.C:
+			s.mail.post(ask) // the service may not have been started
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
 }
 
-// lateAfter is how long the log may go on without signatures before those who
-// follow it hear of events without them.
+// unending reports whether the end of an epoch waits in vain for the signatures of
+// its voters, some of whom may be gone for good. The leader's word is then all there is.
+func (s *Service) unending() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.unsigning || !s.driven.Load() && s.closing.Size > 0 && time.Since(s.behind) > 5*lateAfter
+}
+
+// lateAfter is how long the log may go on without signatures before they are late.
 const lateAfter = 2 * time.Second
 
-// Late reports whether that has happened.
+// Late reports whether the log has gone on without signatures for two seconds.
 func (s *Service) Late() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -410,31 +375,22 @@ func (s *Service) Forked() bool {
 	return late && len(s.diverged) > 0
 }
 
-// Deliver takes a message of another member. Who is an epoch behind and asks gets
-// the note that closed it. That note asks nothing: else two nodes that are level
-// again would send each other theirs for ever.
+// Deliver takes a message of another member for which [attest.Is] holds. It refuses with
+// malformed. What exceeds a peer's share of the queue is dropped: the peer repeats it.
 func (s *Service) Deliver(peer string, message []byte) error {
-	m, err := attest.Decode(message)
-	if err != nil {
-		return err
+	m, err := views.Decode(message)
+	if m.Hurry {
+		s.pacer.hurry(time.Now(), false)
+	} else if err == nil {
+		s.mail.change(func() { s.mail.inbox.Add(views.Letter{From: peer, Message: m}) })
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	switch {
-	case m.View.Epoch < s.epoch && m.Ask:
-		if note := s.notes[m.View.Epoch]; note != nil {
-			s.cfg.Send(peer, note)
-		}
-	case m.View.Epoch == s.epoch && s.attester != nil:
-		s.attester.Deliver(peer, m)
-	}
-	return nil
+	return err
 }
 
 // flushEvery is how often [Service.Run] calls flush and repeats signatures of dumps.
 const flushEvery = 5 * time.Second
 
-// Run goes from epoch to epoch until ctx ends.
+// Run syncs the latest checkpoint and repeats signatures of snapshots until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	again, second := time.NewTicker(flushEvery), time.NewTicker(time.Second)
 	defer again.Stop()
@@ -445,69 +401,12 @@ func (s *Service) Run(ctx context.Context) {
 			s.repeatDumps()
 			s.flush()
 		case <-second.C:
-			if s.Late() {
+			if !s.driven.Load() && s.Late() { // without a path nothing is revoked, and callers may go on
 				s.cfg.OnAttested()
 			}
-			s.retry()
 		case <-ctx.Done():
 			return
-		case <-s.turn:
-			if err := s.next(); err != nil && ctx.Err() == nil {
-				s.log.Error("the log's next epoch cannot be attested", "err", err)
-			}
 		}
-	}
-}
-
-// next keeps the closing note and starts with the next epoch, if this one is closed.
-func (s *Service) next() error {
-	s.turning.Lock()
-	defer s.turning.Unlock()
-	s.mu.Lock()
-	a, last, epoch := s.attester, s.attested, s.epoch
-	closed := a != nil && last != nil && last.View.Epoch == epoch && last.Head == s.closing
-	if closed {
-		s.attester = nil
-	}
-	s.mu.Unlock()
-	if !closed {
-		return nil
-	}
-	stopped, err := a.Close(), s.keepNote(epoch, last)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err == nil { // else the epoch is closed once more, which takes its key
-		err = s.attest(epoch + 1)
-	}
-	if s.failed = err != nil; !s.failed {
-		err = s.eraseKeys()
-	}
-	return errors.Join(stopped, err)
-}
-
-func (s *Service) mute(key string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.muted = key
-}
-
-func (s *Service) exhausted(err error) {
-	s.complain.Do(func() { s.log.Error("attesting the log failed, and is tried again each second", "err", err) })
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.failed = true
-}
-
-// retry replaces an attester that has failed, on a full disk for example.
-func (s *Service) retry() {
-	s.mu.Lock()
-	failed := s.failed
-	s.mu.Unlock()
-	if !failed {
-		return
-	}
-	if err := s.Restart(); err != nil {
-		s.exhausted(err)
 	}
 }
 
@@ -515,28 +414,36 @@ func (s *Service) retry() {
 func (s *Service) Running() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.attester != nil
+	return s.voters != nil && !s.ended()
 }
 
-// Restart begins anew from the state, after that has been replaced. If it fails,
-// [Service.Run] repeats it each second.
-func (s *Service) Restart() error {
-	s.turning.Lock()
-	defer s.turning.Unlock()
-	s.mu.Lock()
-	a := s.attester
-	s.attester = nil
-	s.mu.Unlock()
-	s.recent.clear()
-	var err error
-	if a != nil {
-		err = a.Close()
+func (s *Service) ended() bool {
+	select {
+	case <-s.done:
+		return true
+	default:
+		return false
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	begun := s.begin()
-	s.failed = begun != nil
-	return errors.Join(err, begun)
+}
+
+// Restart begins anew from the state, after that has been replaced. If it fails, it is
+// repeated each second. With a path it does not wait, so that the path may call it.
+func (s *Service) Restart() error {
+	s.pacer.flush()
+	s.recent.clear()
+	restart := func(d *driver) (err error) {
+		if d.machine != nil {
+			err = d.enter(true)
+			d.fail(err)
+		}
+		return err
+	}
+	if s.driven.Load() {
+		s.mail.post(func(d *driver) { _ = restart(d) }) // logged
+	} else if err := s.call(restart); !errors.Is(err, errClosed) {
+		return err
+	}
+	return nil
 }
 
 // flush makes durable what is not yet. A failure is logged, and the next call tries again.
@@ -545,26 +452,12 @@ func (s *Service) flush() {
 	s.syncEquivocations()
 }
 
-// Close stops attesting.
+// Close stops attesting, and ends a Begin that is under way.
 func (s *Service) Close() error {
-	defer s.flush()
-	s.mu.Lock()
-	a := s.attester
-	s.attester, s.closed = nil, true
-	s.mu.Unlock()
-	if a == nil {
-		return nil
-	}
-	return a.Close()
-}
-
-func (s *Service) contradicted(c *attest.Certificate) {
-	s.mu.Lock()
-	s.contra = c
-	s.mu.Unlock()
-	s.cfg.OnContradicted(machine.Refuse(attest.CodeContradicted,
-		"keep a copy of the data directory for the investigation, then replace the node: remove it from the cluster and join again with a new data directory (docs/recovery.md)",
-		"a quorum of the voters has signed another log than this node's: %s", c.Head))
+	s.stop()
+	<-s.done
+	s.flush()
+	return s.closeErr
 }
 
 func (s *Service) differs(voter string) {

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/disk"
 	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
@@ -20,12 +21,12 @@ import (
 
 // term is an epoch as the state tells it.
 type term struct {
-	generation uint64
-	voters     *attest.Voters
-	key        string       // x of this node's key; empty: it does not vote
-	base       attest.Entry // the last entry of the epoch before
-	last       attest.Entry // the last one of this epoch so far
-	now        attest.Head  // of the whole log
+	voters    *attest.Voters
+	key       string       // x of this node's key; empty: it does not vote
+	base      attest.Entry // the last entry of the epoch before
+	last      attest.Entry // the last one of this epoch so far
+	now       attest.Head  // of the whole log
+	recovered bool         // a recovery has opened the next epoch
 }
 
 var errNoEpoch = errors.New("the state does not know its voters")
@@ -56,7 +57,7 @@ func (s *Service) readTerm(tx machine.Tx, epoch uint64) (t term, err error) {
 	if err != nil {
 		return t, err
 	}
-	t.generation, t.voters = head.Generation, attest.NewVoters(s.cfg.Genesis, committee)
+	t.voters = attest.NewVoters(s.cfg.Genesis, committee)
 	if i := slices.IndexFunc(o.Attest.Members, func(m machine.Member) bool { return m.Node == s.cfg.Self }); i >= 0 {
 		key, err := sign.NewPublicKey(o.Attest.Members[i].Key[:])
 		if err != nil {
@@ -64,24 +65,73 @@ func (s *Service) readTerm(tx machine.Tx, epoch uint64) (t term, err error) {
 		}
 		t.key = key.X()
 	}
-	next, ended, err := membership.Opened(own, epoch+1)
-	if err != nil {
+	if t.last, t.recovered, err = lastEntry(tx, own, epoch); err != nil {
 		return t, err
 	}
-	until := head.Seq
-	if ended {
-		until = next.Seq
-	}
-	if t.last, err = entryAt(tx, until, ended); err != nil {
-		return t, err
-	}
-	if t.base, err = entryAt(tx, o.Seq, ended && o.Seq == until); err != nil {
+	if t.base, err = entryAt(tx, o.Seq, false); err != nil {
 		return t, err
 	}
 	now, err := entryAt(tx, head.Seq, false)
 	t.now = now.Head
 	return t, err
 }
+
+// lastEntry is the last one of an epoch so far. own is the view of package membership.
+func lastEntry(tx, own machine.Tx, epoch uint64) (last attest.Entry, recovered bool, err error) {
+	head, err := fsm.ReadHead(tx)
+	if err != nil {
+		return last, false, err
+	}
+	next, ended, err := membership.Opened(own, epoch+1)
+	if err != nil {
+		return last, false, err
+	}
+	if ended {
+		head.Seq = next.Seq
+	}
+	last, err = entryAt(tx, head.Seq, ended)
+	return last, next.Recovery != "", err
+}
+
+// members reads the state, and the part of it that belongs to package membership.
+func (s *Service) members(view viewer, f func(tx, own machine.Tx) error) error {
+	return view(func(tx machine.Tx) error {
+		own, _, err := s.cfg.FSM.View(tx, membership.Name)
+		if err != nil {
+			return err
+		}
+		return f(tx, own)
+	})
+}
+
+func (s *Service) lastOf(epoch uint64) (last attest.Entry, err error) {
+	err = s.members(s.cfg.Store.View, func(tx, own machine.Tx) error {
+		last, _, err = lastEntry(tx, own, epoch)
+		return err
+	})
+	return last, err
+}
+
+func (s *Service) presentEpoch(view viewer) (epoch uint64, err error) {
+	err = s.members(view, func(_, own machine.Tx) error {
+		epoch, err = membership.Epoch(own)
+		return err
+	})
+	return epoch, err
+}
+
+// finalSize is how many leaves of the log are final; 0 if that cannot be read.
+func (s *Service) finalSize() (size uint64) {
+	_ = s.cfg.Store.ViewFinal(func(tx machine.Tx) error {
+		head, err := fsm.ReadHead(tx)
+		size = head.Size
+		return err
+	})
+	return size
+}
+
+// viewer is a store's View or ViewFinal.
+type viewer func(func(machine.Tx) error) error
 
 func entryAt(tx machine.Tx, seq uint64, last bool) (attest.Entry, error) {
 	c, ok, err := fsm.CheckpointAt(tx, seq)
@@ -139,7 +189,21 @@ func (s *Service) Root(size uint64) (root pbft.Digest, ok bool) {
 	if root, ok = s.recent.root(size); ok {
 		return root, true
 	}
-	err := s.cfg.Store.View(func(tx machine.Tx) error {
+	return rootAt(s.cfg.Store.View, size)
+}
+
+// finalRoot is [Service.Root] for the part of the log that cannot be revoked.
+func (s *Service) finalRoot(size uint64) (pbft.Digest, bool) {
+	return rootAt(s.cfg.Store.ViewFinal, size)
+}
+
+func (s *Service) contains(h attest.Head) bool {
+	root, ok := s.Root(h.Size)
+	return ok && root == h.Root
+}
+
+func rootAt(view viewer, size uint64) (root pbft.Digest, ok bool) {
+	err := view(func(tx machine.Tx) error {
 		head, err := fsm.ReadHead(tx)
 		if err != nil || size == 0 || size > head.Size {
 			return err
@@ -162,65 +226,50 @@ func (s *Service) Consistency(smaller, larger uint64) (hashes []pbft.Digest, ok 
 
 func noteKey(epoch uint64) []byte { return fmt.Appendf(nil, "note/%020d", epoch) }
 
-// closingNote is the note that closed an epoch; empty: none is known.
-func (s *Service) closingNote(epoch uint64) (note string, err error) {
+// startKey holds, in the store's local space, the last start that this node has adopted.
+var startKey = []byte("start")
+
+func (s *Service) getLocal(key []byte) (value []byte, err error) {
 	err = s.cfg.Store.Local(func(tx machine.Tx) error {
-		raw, err := tx.Get(noteKey(epoch))
-		note = string(raw)
+		raw, err := tx.Get(key)
+		value = slices.Clone(raw)
 		return err
 	})
-	return note, err
+	return value, err
 }
 
-// keepNote keeps what closed an epoch: its old voters may soon be unable to sign
-// it again.
-func (s *Service) keepNote(epoch uint64, a *Attested) error {
-	s.mu.Lock()
-	s.notes[epoch] = attest.Message{View: a.View, Statements: a.Statements()}.Encode()
-	s.mu.Unlock()
-	return s.cfg.Insist(func() error { return s.storeNote(epoch, a.Note()) })
-}
-
-func (s *Service) storeNote(epoch uint64, note string) error {
+func (s *Service) putLocal(key, value []byte) error {
 	return disk.Do(disk.Change{Kind: disk.Commits, Path: s.cfg.Store.Dir()}, func() error {
-		return s.cfg.Store.UpdateLocal(func(tx machine.Tx) error { return tx.Put(noteKey(epoch), []byte(note)) })
+		return s.cfg.Store.UpdateLocal(func(tx machine.Tx) error { return tx.Put(key, value) })
 	})
+}
+
+// closingNote is the note that closed an epoch; empty: none is known.
+func (s *Service) closingNote(epoch uint64) (string, error) {
+	note, err := s.getLocal(noteKey(epoch))
+	return string(note), err
 }
 
 // shownNote is the note that closed an epoch as it came with what this node has
-// fetched; empty: none has. It is kept: all who signed it may have left since.
-func (s *Service) shownNote(epoch uint64) (string, error) {
+// fetched; empty: none has.
+func (s *Service) shownNote(epoch uint64) string {
 	s.trusting.Lock()
-	note := s.trust.Closing(epoch)
-	s.trusting.Unlock()
-	if note == "" {
-		return "", nil
-	}
-	t, err := s.term(epoch)
-	if err != nil {
-		return "", err
-	}
-	if _, head, err := attest.ReadHead(note); err != nil || !t.last.Last || t.last.Head != head {
-		return "", err // this node's state has not come to the epoch's end
-	}
-	if err := s.storeNote(epoch, note); err != nil {
-		s.log.Warn("the note that closed an epoch is not kept", "epoch", epoch, "err", err)
-	}
-	return note, nil
+	defer s.trusting.Unlock()
+	return s.trust.Closing(epoch)
 }
 
-// open reads a kept note again. Called with mu held.
-func (s *Service) open(epoch uint64, note string) (*Attested, error) {
-	t, err := s.term(epoch)
-	if err != nil {
+func (s *Service) keepStart(start *views.Start) error {
+	return s.cfg.Insist(func() error { return s.putLocal(startKey, views.Message{Start: start}.Encode()) })
+}
+
+// keptStart is the last start that this node has adopted; nil: none.
+func (s *Service) keptStart() (*views.Start, error) {
+	text, err := s.getLocal(startKey)
+	if err != nil || len(text) == 0 {
 		return nil, err
 	}
-	c, err := t.voters.Open(note)
-	if err != nil {
-		return nil, fmt.Errorf("the note that closed epoch %d: %w", epoch, err)
-	}
-	s.notes[epoch] = attest.Message{View: c.View, Statements: c.Statements()}.Encode()
-	return &Attested{c, t.voters}, nil
+	m, err := views.Decode(text)
+	return m.Start, err
 }
 
 // NextKey is the x of the key with which this node will attest from the next
@@ -267,17 +316,19 @@ func (s *Service) keysInState() (used, next string, err error) {
 
 // eraseKeys deletes the keys of closed epochs that serve in no later one. Keys that
 // the state does not know stay: entries which this node has yet to apply may have
-// named them. Called with mu held.
+// named them. Only the final state tells which keys are done with.
 func (s *Service) eraseKeys() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	_, next, err := s.keysInState()
 	if err != nil {
 		return err
 	}
 	var closed []string
 	needed := []string{next, s.made}
-	err = s.cfg.Store.View(func(tx machine.Tx) error {
-		own, _, err := s.cfg.FSM.View(tx, membership.Name)
-		if err != nil {
+	err = s.members(s.cfg.Store.ViewFinal, func(tx, own machine.Tx) error {
+		self, _, err := membership.MemberOf(own, s.cfg.Self)
+		if needed = append(needed, self.AttestKey); err != nil {
 			return err
 		}
 		present, err := membership.Epoch(own)

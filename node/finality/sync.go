@@ -30,6 +30,7 @@ type dumped struct {
 	head   attest.Head
 	sum    [32]byte
 	signed []attest.Signed
+	others map[string][32]byte // what the voters who differ have signed, by id
 }
 
 // Begin implements raftpath.Prover.
@@ -56,8 +57,12 @@ func (s *Service) ProveLog(ctx context.Context, at machine.Checkpoint, known uin
 	}
 	l := &proof.Log{Note: a.Note(), Path: []pbft.Digest{}}
 	if at.Size < a.Head.Size {
-		path, ok := s.Consistency(at.Size, a.Head.Size)
-		if !ok {
+		var path []pbft.Digest
+		failed := s.viewAll(func(tx machine.Tx) (err error) {
+			path, err = consistency(tx, at.Size, a.Head.Size)
+			return err
+		})
+		if failed != nil {
 			return nil, machine.Refuse(CodeNotAttested, "ask again in a moment", "the log's head at %d leaves cannot be proven now", at.Size)
 		}
 		l.Path = append(l.Path, path...)
@@ -74,7 +79,16 @@ func (s *Service) CheckLog(text []byte, at machine.Checkpoint) error {
 	}
 	s.trusting.Lock()
 	defer s.trusting.Unlock()
-	return s.trust.CheckLog(l, attest.Head{Size: at.Size, Root: at.Root})
+	if err := s.trust.CheckLog(l, attest.Head{Size: at.Size, Root: at.Root}); err != nil {
+		return err
+	}
+	c, err := s.trust.Open(l.Note)
+	s.mail.post(func(d *driver) {
+		if d.entered && err == nil {
+			d.machine.Proven(c)
+		}
+	})
+	return err
 }
 
 // Dumped implements raftpath.Prover: this node signs its copy of the state.
@@ -91,9 +105,21 @@ func (s *Service) Dumped(seq uint64, sum store.Sum) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.addDump(&dumped{seq: seq, head: at.Head, sum: sum})
-	if s.attester != nil {
-		s.attester.Dump(at.Head, sum)
-	}
+	s.signDump(at.Head, sum)
+}
+
+func (s *Service) signDump(head attest.Head, sum [32]byte) {
+	s.mail.post(func(d *driver) {
+		if d.entered {
+			d.machine.Dump(head, sum)
+		}
+	})
+}
+
+func (s *Service) snapshots() []*dumped {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.dumps)
 }
 
 // addDump counts what others have signed of a copy before this node had made it.
@@ -111,6 +137,7 @@ func (s *Service) addDump(d *dumped) {
 	for _, one := range early {
 		s.countDump(one)
 	}
+	s.checkOutvoted(d)
 }
 
 // signedDump hears of a voter's signature under a copy of the state.
@@ -118,6 +145,9 @@ func (s *Service) signedDump(one attest.Signed) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.countDump(one)
+	for _, d := range s.dumps {
+		s.checkOutvoted(d)
+	}
 }
 
 // countDump counts it, or keeps it until this node has made the copy. Nobody's
@@ -128,7 +158,7 @@ func (s *Service) countDump(one attest.Signed) {
 		switch {
 		case d.head != one.Head:
 		case d.sum != one.State:
-			s.log.Error("a voter has another state than this node, at the same head of the log", "voter", one.Voter, "entry", d.seq)
+			s.countOther(d, one)
 			return
 		default:
 			d.signed = append(slices.DeleteFunc(d.signed, replaced), one)
@@ -154,11 +184,11 @@ func (s *Service) countDump(one attest.Signed) {
 func (s *Service) repeatDumps() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.dumps) == 0 || s.attester == nil {
+	if len(s.dumps) == 0 {
 		return
 	}
 	if d := s.dumps[len(s.dumps)-1]; !s.enough(d) {
-		s.attester.Dump(d.head, d.sum)
+		s.signDump(d.head, d.sum)
 	}
 }
 

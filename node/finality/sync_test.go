@@ -67,8 +67,7 @@ func TestAStateIsProvenInAnEpochInWhichNothingIsAttestedYet(t *testing.T) {
 	s := alone(t)
 	outcomes := s.admit(s.key())
 	s.Applied(outcomes...)
-	s.must(s.Ended(t.Context(), 1))
-	s.must(s.next())
+	s.reaches(2)
 	seq, sum := outcomes[2].Checkpoint.Seq, [32]byte{1}
 	s.Dumped(seq, sum)
 	text, signed := s.ProveState(seq, 1)
@@ -96,8 +95,7 @@ func TestWhatIsAttestedNeverShrinks(t *testing.T) {
 func TestWhoAsksInThePresentEpochIsAnswered(t *testing.T) {
 	s := alone(t)
 	answers := make(chan string, 1)
-	s.cfg.Send = func(peer string, _ []byte) { answers <- peer }
-	s.must(s.Restart())
+	s.in(func(d *driver) { d.cfg.Send = func(peer string, _ []byte) { answers <- peer } })
 	s.must(s.Deliver("observer", attest.Message{View: attest.View{Epoch: 1}, Ask: true}.Encode()))
 	select {
 	case <-answers:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/api/outbound"
@@ -15,6 +16,7 @@ const (
 	mostEach     = 16                    // of them in one Coalition
 	mostFailures = 8                     // in a row, then the agent is unreachable: after about two minutes
 	deliverPause = 50 * time.Millisecond // between rounds, at least
+	surveyEvery  = time.Minute           // all Coalitions are looked at so often, whatever was reported
 )
 
 // courier takes events to the members' agents that have an endpoint. It visits
@@ -27,6 +29,9 @@ type courier struct {
 	away    int               // of them are under way
 	back    chan arrival
 	cursors []host.Cursor // to be noted in the state
+
+	behind   map[string]bool // Coalitions in which an agent may lack an event
+	surveyed time.Time       // zero while this node does not lead
 }
 
 type seatID struct{ coalition, participant string }
@@ -48,7 +53,7 @@ type arrival struct {
 func (s *Service) Deliver(ctx context.Context) { s.newCourier().run(ctx) }
 
 func (s *Service) newCourier() *courier {
-	return &courier{s: s, client: pushClient(s.cfg.Private), retry: time.Second, visits: map[seatID]*visit{}, back: make(chan arrival, mostVisits)}
+	return &courier{s: s, client: pushClient(s.cfg.Private), retry: time.Second, visits: map[seatID]*visit{}, behind: map[string]bool{}, back: make(chan arrival, mostVisits)}
 }
 
 func (c *courier) run(ctx context.Context) {
@@ -59,7 +64,7 @@ func (c *courier) run(ctx context.Context) {
 		grown := c.s.growth()
 		err := c.note(ctx)
 		began := time.Now()
-		if err == nil && c.s.cfg.Leads() {
+		if err == nil {
 			err = c.look(ctx)
 		}
 		if err != nil && ctx.Err() == nil {
@@ -110,32 +115,54 @@ func (c *courier) note(ctx context.Context) error {
 
 // look finds who is behind, and sends out for them.
 func (c *courier) look(ctx context.Context) error {
-	for after := ""; ; {
-		var ids []string
-		var queues [][]host.Queue
+	if c.s.takeGrown(c.behind); !c.s.cfg.Leads() {
+		clear(c.behind)
+		c.s.waiting.Clear()
+		c.surveyed = time.Time{}
+		return nil
+	}
+	if !c.s.cfg.ReportsChanges || time.Since(c.surveyed) > surveyEvery {
+		if err := c.survey(); err != nil {
+			return err
+		}
+	}
+	for ids := range slices.Chunk(slices.Sorted(maps.Keys(c.behind)), 100) {
+		queues := make([][]host.Queue, len(ids))
 		err := c.s.cfg.Read(func(r host.Reader) (err error) {
-			if ids, after, err = r.Open(after, 100); err != nil {
-				return err
+			for i := 0; i < len(ids) && err == nil; i++ {
+				queues[i], err = r.Undelivered(ids[i], c.s.cfg.Node)
 			}
-			for _, id := range ids {
-				q, err := r.Undelivered(id, c.s.cfg.Node)
-				if err != nil {
-					return err
-				}
-				queues = append(queues, q)
-			}
-			return nil
+			return err
 		})
 		if err != nil {
 			return err
 		}
-		for _, q := range queues {
-			c.send(ctx, q)
-		}
-		if after == "" {
-			break
+		for i, q := range queues {
+			if c.send(ctx, q); len(q) == 0 {
+				delete(c.behind, ids[i])
+			}
 		}
 	}
+	return nil
+}
+
+// survey takes all open Coalitions, and only those, to be behind.
+func (c *courier) survey() error {
+	open := map[string]bool{}
+	for after, more := "", true; more; more = after != "" {
+		err := c.s.cfg.Read(func(r host.Reader) (err error) {
+			var ids []string
+			ids, after, err = r.Open(after, 1000)
+			for _, id := range ids {
+				open[id] = true
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	c.behind, c.surveyed = open, time.Now()
 	maps.DeleteFunc(c.visits, func(_ seatID, v *visit) bool { // of Coalitions that are over
 		return !v.away && time.Since(v.next) > time.Hour
 	})

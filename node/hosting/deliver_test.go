@@ -108,8 +108,8 @@ func (a *agent) waitFor(t *testing.T, want ...uint64) {
 	}
 }
 
-// mailed is a Coalition with two members, whose agents are called, and a courier.
-func mailed(t *testing.T, retry time.Duration) (l *lab, agents [2]*agent, members [2]*member.Member) {
+// mailable is a Coalition with two members whose agents take messages.
+func mailable(t *testing.T) (l *lab, agents [2]*agent, members [2]*member.Member) {
 	l = newLab(t, 1, nil)
 	made, err := l.nodes[0].Create(t.Context(), json.RawMessage(`{"goal":"Hold the fair","roles":[{"id":"member"}],"rules":[],"deadline":"2099-01-01T00:00:00Z","deciders":["p1","p2"]}`))
 	if err != nil {
@@ -129,6 +129,12 @@ func mailed(t *testing.T, retry time.Duration) (l *lab, agents [2]*agent, member
 		}
 		t.Cleanup(func() { _ = members[i].Close() })
 	}
+	return l, agents, members
+}
+
+// mailed is [mailable] with a courier.
+func mailed(t *testing.T, retry time.Duration) (*lab, [2]*agent, [2]*member.Member) {
+	l, agents, members := mailable(t)
 	c := l.nodes[0].newCourier()
 	c.retry = retry
 	ctx, cancel := context.WithCancel(context.Background())

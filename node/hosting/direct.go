@@ -3,9 +3,9 @@ package hosting
 import (
 	"context"
 	"encoding/json"
+	"time"
 
 	"github.com/deliberd/deliberd/api/a2a"
-	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
@@ -31,6 +31,7 @@ func (s *Service) Plan(ctx context.Context, id string, how json.RawMessage) (out
 		return out, err
 	}
 	body.Coalition = id
+	begun := time.Now()
 	planned, err := act(ctx, s, host.KindPlan, body)
 	if err != nil {
 		return out, err
@@ -46,7 +47,7 @@ func (s *Service) Plan(ctx context.Context, id string, how json.RawMessage) (out
 	for task, why := range planned.LeftOut { // order: a map again
 		out.LeftOut[task] = string(why)
 	}
-	said, err := s.acknowledge(ctx, id, coalition.HostParticipant, planned.Event)
+	said, err := s.said(ctx, id, planned.Event, begun)
 	out.Accepted = said.Event
 	return out, err
 }

@@ -6,12 +6,14 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"time"
 
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/steward"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/surface"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -57,8 +59,16 @@ func (s *Service) Submit(ctx context.Context, from a2a.Caller, envelope []byte) 
 	}
 	body := host.Received{Coalition: from.CoalitionID, Participant: from.Participant, Envelope: parcel}
 	first, err := s.check(&body)
+	if m, _ := parcel.Message(); m.Type != coalition.TypeDecide {
+		body.Owner = nil // nothing in it is signed by that key
+	}
 	if err == nil && first == nil {
+		begun := time.Now()
 		err = s.submit(ctx, body)
+		if m, ok := parcel.Message(); ok && (err == nil || host.RefusalOf(err, "") != nil) {
+			// Afterwards, so that recording cannot use up the time for the answer.
+			defer s.noticed(ctx, m, host.RefusalOf(err, ""), begun)
+		}
 	}
 	if r := host.RefusalOf(err, parcel.EventID); r != nil {
 		return s.refuse(from, parcel.Digest(), *r)
@@ -202,9 +212,13 @@ func (s *Service) Events(ctx context.Context, viewer a2a.Caller, after uint64, w
 func (s *Service) page(ctx context.Context, viewer a2a.Caller, after, most uint64) (page a2a.Page, err error) {
 	var head *host.Head
 	var seen []host.Delivery
-	page.Through = after
+	live := &surface.Live{Changed: s.changes(viewer.CoalitionID)}
+	page.Through, page.Live = after, live
 	err = s.cfg.Read(func(r host.Reader) error {
 		if head, err = r.Head(viewer.CoalitionID); err != nil || head == nil {
+			return err
+		}
+		if page.Unreachable, err = unreachable(r, viewer); err != nil {
 			return err
 		}
 		view, err := r.View(viewer.CoalitionID)
@@ -215,6 +229,14 @@ func (s *Service) page(ctx context.Context, viewer a2a.Caller, after, most uint6
 			return err
 		} else if m != nil {
 			page.View = m.Joined // roles are given for good
+			if err := s.live(r, view, viewer, live); err != nil {
+				return err
+			}
+		}
+		if after == 0 {
+			if page.Pack, err = r.PackMetadata(viewer.CoalitionID, viewer.Participant); err != nil {
+				return err
+			}
 		}
 		return r.Log(viewer.CoalitionID, viewer.Participant, after, func(d host.Delivery) (bool, error) {
 			page.Through = d.Message.Seq
@@ -243,4 +265,18 @@ func (s *Service) page(ctx context.Context, viewer a2a.Caller, after, most uint6
 		page.Events = append(page.Events, text)
 	}
 	return page, nil
+}
+
+// unreachable reports whether a voter has given up on the viewer's agent.
+func unreachable(r host.Reader, viewer a2a.Caller) (bool, error) {
+	seat, err := r.Seat(viewer.CoalitionID, viewer.Participant)
+	if err != nil || seat == nil {
+		return false, err
+	}
+	for _, post := range seat.Posts {
+		if post.Unreachable {
+			return true, nil
+		}
+	}
+	return false, nil
 }

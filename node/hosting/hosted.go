@@ -27,6 +27,19 @@ func (s *Service) Destination(ctx context.Context, r a2a.Redemption) (a2a.Create
 	return s.invited(id, nil)
 }
 
+// Prove makes the body that redeems r for a bearer token. It orders nothing. Without a
+// card, only the body's Invitation is set.
+func (s *Service) Prove(r a2a.Redemption, token string) (host.Redeem, error) {
+	key, err := s.redemptionKey(r)
+	if err != nil {
+		return host.Redeem{}, err
+	}
+	if r.Card == nil {
+		return host.Redeem{Invitation: key.Public().X()}, nil
+	}
+	return s.proven(key, host.Redeem{Invitation: key.Public().X(), Token: hashOf(token), CardURL: r.CardURL, Card: r.Card})
+}
+
 // Ended reports whether this node knows a Coalition to be dissolved.
 func (s *Service) Ended(id string) (ended bool, err error) {
 	err = s.cfg.Read(func(r host.Reader) error {
@@ -43,7 +56,7 @@ func (s *Service) Ended(id string) (ended bool, err error) {
 func (s *Service) Record(ctx context.Context, id string, activity coalition.Tool) {
 	_, err := s.Coalitions(ctx, id)
 	if err == nil {
-		_, err = s.Originate(ctx, id, a2a.Event{Type: coalition.TypeTool, Payload: canon.MustMarshal(activity)})
+		_, err = s.Originate(ctx, id, a2a.Event{Type: coalition.TypeTool, Payload: canon.MustMarshal(screened(activity))})
 	}
 	if err != nil {
 		s.cfg.Log.Debug("a tool call was not recorded", "coalition", id, "err", err)

@@ -5,9 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"maps"
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
@@ -24,7 +27,7 @@ type Config struct {
 	// agent takes messages: this node offers the cluster these addresses, and agrees
 	// to no other (see [Service.Agree]). Empty: it has no doors, and offers none.
 	CardURL, Endpoint string
-	// Read hands over the machine's committed state at this node.
+	// Read hands over the machine's final state at this node, which no reset revokes.
 	Read func(func(host.Reader) error) error
 	// Settled returns once nobody can take back what Read has shown before the
 	// call. Nothing is acknowledged or delivered sooner.
@@ -32,7 +35,7 @@ type Config struct {
 	// CatchUp returns once this node has what the cluster had when it was called.
 	// Strangers can ask for it: calls share what it costs.
 	CatchUp func(context.Context) error
-	// Act orders an action of the node's own and waits for its answer.
+	// Act orders an action of the node's own and waits until Read shows it.
 	Act func(ctx context.Context, kind string, body any) (json.RawMessage, error)
 	// Ask answers a query as the node may ask it.
 	Ask func(ctx context.Context, query string, params any) (json.RawMessage, error)
@@ -46,7 +49,16 @@ type Config struct {
 	// Steward is the URL that judges each message besides the core policies; "":
 	// nobody does. Every node that takes messages needs the same.
 	Steward string
-	Log     *slog.Logger
+	// ToolActivity records agents' activity in every Coalition, not only in those with hosted seats.
+	ToolActivity bool
+	// Anchors makes what proves the events of a Coalition's log as it is now; nil: exports have no proofs.
+	Anchors func(ctx context.Context, coalitionID string) (host.Prove, error)
+	// Room is the key "room" of a member's feed, or nil if it has none. It may be nil.
+	Room func(r host.Reader, coalitionID, participant string) (json.RawMessage, error)
+	// ReportsChanges promises a call of [Service.Changed] for every event that Read shows.
+	// Deliveries then need not look through all Coalitions.
+	ReportsChanges bool
+	Log            *slog.Logger
 }
 
 // Service is an [a2a.Host] on one node. Its methods are safe for concurrent use.
@@ -57,10 +69,18 @@ type Service struct {
 	keeping sync.Mutex      // held by [Service.keep]: a node makes one offer at a time
 	judged  map[string]bool // held messages that Judge has asked about
 
+	waiting sync.Map // by seatID: the id of the task in which a member's agent waits for its person
+
+	watchers watchers
+	views    sync.Map // *catalog.Views by the hash of their pack
+
 	mu      sync.Mutex
 	doubted string             // the last offer that this node did not agree to
 	keys    map[string]hostKey // that this node could open, by x
 	changed chan struct{}      // closed when a log has grown
+	grown   map[string]bool    // Coalitions that the courier has not looked at since
+
+	recorded *simplelru.LRU[string, machine.Usage] // activity, by Coalition
 
 	queue    []*waiting // envelopes to be ordered, as they came
 	ordering bool       // orderAll runs
@@ -85,7 +105,8 @@ func (k hostKey) x() string { return k.Public().JWK().X }
 
 // New makes a node's service.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, steward: pushClient(true), keys: map[string]hostKey{}, changed: make(chan struct{})}
+	recorded, _ := simplelru.NewLRU[string, machine.Usage](4096, nil) // it errs only on a size below 1
+	return &Service{cfg: cfg, recorded: recorded, steward: pushClient(true), keys: map[string]hostKey{}, changed: make(chan struct{}), grown: map[string]bool{}}
 }
 
 // Grew tells those who wait for events that a log may have grown.
@@ -94,6 +115,22 @@ func (s *Service) Grew() {
 	defer s.mu.Unlock()
 	close(s.changed)
 	s.changed = make(chan struct{})
+}
+
+// Changed notes that a Coalition's log has grown. [Service.Grew] must follow.
+func (s *Service) Changed(id string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.grown[id] = true
+	s.watchers.wake(id)
+}
+
+// takeGrown moves the Coalitions that have changed into a set.
+func (s *Service) takeGrown(into map[string]bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.Copy(into, s.grown)
+	clear(s.grown)
 }
 
 func (s *Service) growth() <-chan struct{} {

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition"
@@ -72,14 +73,20 @@ func (s *Service) redemptionKey(r a2a.Redemption) (sign.Key, error) {
 
 // redeem orders a redemption with the proof that its key was there.
 func (s *Service) redeem(ctx context.Context, key sign.Key, body host.Redeem) (host.Seated, error) {
-	payload, err := host.RedeemPayload(s.cfg.Cluster, body.Token, body.CardURL, body.Card)
+	body, err := s.proven(key, body)
 	if err != nil {
-		return host.Seated{}, machine.Malformed("card: %s", canon.Detail(err))
-	}
-	if body.Proof, err = key.Detached(sign.TypSeat, payload); err != nil {
 		return host.Seated{}, err
 	}
 	return act(ctx, s, host.KindRedeem, body)
+}
+
+func (s *Service) proven(key sign.Key, body host.Redeem) (host.Redeem, error) {
+	payload, err := host.RedeemPayload(s.cfg.Cluster, body.Token, body.CardURL, body.Card)
+	if err != nil {
+		return body, machine.Malformed("card: %s", canon.Detail(err))
+	}
+	body.Proof, err = key.Detached(sign.TypSeat, payload)
+	return body, err
 }
 
 // token is a new participant's bearer token. With an idempotency key the same
@@ -211,8 +218,10 @@ func (s *Service) Originate(ctx context.Context, id string, e a2a.Event) (a2a.An
 	if err := s.speaks(id); err != nil {
 		return a2a.Answer{}, err
 	}
+	begun := time.Now()
 	asked, err := act(ctx, s, host.KindOriginate, host.Originate{Coalition: id, Type: e.Type, Payload: e.Payload, Scope: e.Scope, Sources: e.Sources})
 	if r := host.RefusalOf(err, ""); r != nil {
+		defer s.stopped(ctx, id, e, r, begun)
 		return s.Refuse(ctx, a2a.Caller{CoalitionID: id, Participant: coalition.HostParticipant}, *r)
 	}
 	if err != nil {
@@ -223,9 +232,10 @@ func (s *Service) Originate(ctx context.Context, id string, e a2a.Event) (a2a.An
 		return a2a.Answer{}, err
 	}
 	if spoken.Refused != nil {
+		defer s.stopped(ctx, id, e, spoken.Refused, begun)
 		return s.Refuse(ctx, a2a.Caller{CoalitionID: id, Participant: coalition.HostParticipant}, *spoken.Refused)
 	}
-	return s.acknowledge(ctx, id, coalition.HostParticipant, asked.Event)
+	return s.said(ctx, id, asked.Event, begun)
 }
 
 // speaks refuses with not_ready where this node could not sign for the host in a

@@ -52,38 +52,40 @@ func (s *Service) push(ctx context.Context, client *http.Client, seat host.Seat,
 	return page.Through, nil
 }
 
-// tell sends one event to an agent. Any answer but an error acknowledges it.
-func (s *Service) tell(ctx context.Context, client *http.Client, seat host.Seat, m coalition.Message) error {
+// callAgent makes one A2A call to a member's agent, and returns its result.
+func (s *Service) callAgent(ctx context.Context, client *http.Client, seat host.Seat, id, method string, params any) (json.RawMessage, error) {
 	if u, err := url.Parse(seat.Endpoint); err != nil || u.Scheme != "https" && !(u.Scheme == "http" && s.cfg.Private) {
-		return errors.New("the agent's endpoint is no https URL")
+		return nil, errors.New("the agent's endpoint is no https URL")
 	}
-	type obj = map[string]any
-	body, err := canon.Marshal(obj{"jsonrpc": "2.0", "id": m.EventID, "method": "SendMessage", "params": obj{"message": obj{
-		"messageId": m.EventID, "contextId": m.CoalitionID, "role": "ROLE_USER", "extensions": []string{card.Extension},
-		"parts": []obj{{"data": json.RawMessage(m.Text()), "mediaType": card.MediaType}},
-	}}})
+	body, err := canon.Marshal(map[string]any{"jsonrpc": "2.0", "id": id, "method": method, "params": params})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, seat.Endpoint, bytes.NewReader(body))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set("A2A-Version", "1.0")
 	r.Header.Set("A2A-Extensions", card.Extension)
 	res, err := client.Do(r)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer res.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(res.Body, 1<<20))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var answer struct{ Result, Error json.RawMessage }
-	if err := json.Unmarshal(text, &answer); res.StatusCode != http.StatusOK || err != nil || answer.Result == nil || answer.Error != nil {
-		return fmt.Errorf("the agent answers with status %d and no result", res.StatusCode)
+	var answer struct {
+		Result json.RawMessage
+		Error  *struct{ Code int }
 	}
-	return nil
+	switch err := json.Unmarshal(text, &answer); {
+	case err == nil && res.StatusCode == http.StatusOK && answer.Error == nil && answer.Result != nil:
+		return answer.Result, nil
+	case err == nil && answer.Error != nil && answer.Error.Code != -32603 && answer.Error.Code != -32000: // those two may pass
+		return nil, fmt.Errorf("%w with error %d", errRefused, answer.Error.Code)
+	}
+	return nil, fmt.Errorf("the agent answers with status %d and no result", res.StatusCode)
 }

@@ -13,6 +13,8 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -129,17 +131,30 @@ func (l *long) grow(to uint64, said coalition.Observe) {
 	}
 }
 
-// serve is the address of a door to this state.
-func (l *long) serve() string {
+// routes is the HTTP API over this state.
+func (l *long) routes() http.Handler {
 	cfg := l.lab.nodes[0].cfg
 	cfg.Read, cfg.CatchUp = l.read, func(context.Context) error { return nil }
 	mux := http.NewServeMux()
 	for pattern, handler := range a2a.New(a2a.Config{Host: New(cfg), Log: slog.New(slog.DiscardHandler), Admin: sha256.Sum256([]byte(adminToken)), Patience: longest}).Routes() {
 		mux.Handle(pattern, handler)
 	}
-	server := httptest.NewServer(mux)
-	l.Cleanup(func() { server.CloseClientConnections(); server.Close() })
-	return server.URL
+	return mux
+}
+
+// download is a response that goes to a file. It looks at the heap from the handler's
+// own goroutine: a collection counts as live whatever another goroutine allocates meanwhile.
+type download struct {
+	*httptest.ResponseRecorder
+	file *os.File
+	heap *heap
+}
+
+func (d download) Write(text []byte) (int, error) {
+	for range bytes.Count(text, []byte("\n")) {
+		d.heap.visit()
+	}
+	return d.file.Write(text)
 }
 
 // entries is the log as the host sees it, for VerifyChain.
@@ -199,17 +214,19 @@ func (l *long) replay() (state, served float64) {
 	state = h.grown()
 
 	h = newHeap(l.size)
-	req, err := http.NewRequestWithContext(l.Context(), http.MethodGet, l.serve()+"/v1/log", nil)
+	file, err := os.Create(filepath.Join(l.TempDir(), "log"))
 	l.must(err)
+	defer file.Close()
+	req := httptest.NewRequestWithContext(l.Context(), http.MethodGet, "/v1/log", nil)
 	req.Header.Set("Authorization", "Bearer "+l.token)
-	res, err := http.DefaultClient.Do(req)
-	l.must(err)
-	defer res.Body.Close()
-	if res.StatusCode != http.StatusOK {
-		text, _ := io.ReadAll(res.Body)
-		l.Fatalf("%s: %s", res.Status, text)
+	res := download{httptest.NewRecorder(), file, h}
+	if l.routes().ServeHTTP(res, req); res.Code != http.StatusOK {
+		l.Fatalf("got status %d, want 200", res.Code)
 	}
-	_, err = coalition.CheckExport(res.Body, coalition.Check{Visit: func(coalition.ExportLine, coalition.Stub) error { h.visit(); return nil }})
+	_, err = file.Seek(0, io.SeekStart)
+	l.must(err)
+	h.seen = 0
+	_, err = coalition.CheckExport(file, coalition.Check{Visit: func(coalition.ExportLine, coalition.Stub) error { h.visit(); return nil }})
 	l.must(err)
 	if h.seen != l.size {
 		l.Fatalf("%d of %d events were served", h.seen, l.size)
@@ -254,7 +271,8 @@ func (l *long) accept() time.Duration {
 
 func TestALogIsReplayedWithoutHoldingIt(t *testing.T) {
 	l := newLong(t)
-	l.grow(1500, rain(8000)) // 12 MB; the server makes some garbage while the heap is looked at
+	l.grow(1500, rain(8000)) // 12 MB
+	l.replay()               // fills the store's cache
 	state, served := l.replay()
 	t.Logf("reading it took %.0f KiB, serving it %.0f KiB", state, served)
 	if state > 1000 || served > 7000 {

@@ -3,8 +3,6 @@ package hosting
 import (
 	"bytes"
 	"context"
-	"fmt"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -15,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/steward"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/httpout"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -29,8 +28,11 @@ func (s *Service) review(ctx context.Context, m coalition.Message) (*steward.Ver
 		return nil, nil
 	}
 	var q steward.Question
+	var budget string
 	err := s.cfg.Read(func(r host.Reader) (err error) {
-		q, err = r.Question(m)
+		if q, err = r.Question(m); err == nil {
+			budget, err = budgetState(r, m.CoalitionID)
+		}
 		return err
 	})
 	if err != nil {
@@ -40,7 +42,12 @@ func (s *Service) review(ctx context.Context, m coalition.Message) (*steward.Ver
 	if err != nil {
 		return nil, err
 	}
-	text, err := s.askSteward(ctx, body)
+	begun := time.Now()
+	text, err := s.askSteward(ctx, body, budget)
+	text, cost := cutModelCost(text)
+	if err == nil && cost != nil {
+		s.audited(ctx, m, *cost, begun)
+	}
 	var v steward.Verdict
 	if err == nil {
 		v, err = steward.ReadAnswer(text, m.EventID)
@@ -136,7 +143,7 @@ func (s *Service) Judge(ctx context.Context) error {
 	return nil
 }
 
-func (s *Service) askSteward(ctx context.Context, body []byte) ([]byte, error) {
+func (s *Service) askSteward(ctx context.Context, body []byte, budget string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, stewardTime)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, s.cfg.Steward, bytes.NewReader(body))
@@ -144,13 +151,6 @@ func (s *Service) askSteward(ctx context.Context, body []byte) ([]byte, error) {
 		return nil, err
 	}
 	r.Header.Set("Content-Type", "application/json")
-	res, err := s.steward.Do(r)
-	if err != nil {
-		return nil, err
-	}
-	defer res.Body.Close()
-	if res.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("status %d", res.StatusCode)
-	}
-	return io.ReadAll(io.LimitReader(res.Body, 1<<20)) // ReadAnswer takes less
+	r.Header.Set(budgetHeader, budget)
+	return httpout.Policy{Client: s.steward, Retry: httpout.Retry{Attempts: 1}}.Do(r) // the sender repeats the message
 }

@@ -22,6 +22,7 @@ type Metrics struct {
 	commits      prometheus.Histogram
 	requests     *prometheus.CounterVec
 	refusals     *prometheus.CounterVec
+	errors       prometheus.Counter // exists from the start: increase() misses the first value of a series
 
 	mu    sync.Mutex
 	codes map[string]bool // that have a series
@@ -38,6 +39,7 @@ func New(read func() Reading) *Metrics {
 			Help: "Requests at the HTTP door by method and outcome: ok, refused, unavailable (try again), error (the node's own trouble)."}, []string{"method", "outcome"}),
 		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "deliberd_refusals_total",
 			Help: "Requests that the HTTP door refused, by the code that the client was given."}, []string{"code"}),
+		errors: prometheus.NewCounter(prometheus.CounterOpts{Name: "deliberd_http_errors_total", Help: "Requests to the HTTP API that failed with an internal error."}),
 	}
 	for _, line := range table {
 		var labels []string
@@ -46,7 +48,7 @@ func New(read func() Reading) *Metrics {
 		}
 		m.descs = append(m.descs, prometheus.NewDesc(line.name, line.help, labels, nil))
 	}
-	m.registry.MustRegister(m, m.transactions, m.commits, m.requests, m.refusals,
+	m.registry.MustRegister(m, m.transactions, m.commits, m.requests, m.refusals, m.errors,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }
@@ -86,6 +88,9 @@ func (m *Metrics) Call(method, code string) {
 		method = "none"
 	}
 	m.requests.WithLabelValues(method, outcome(code)).Inc()
+	if code == api.CodeInternal {
+		m.errors.Inc()
+	}
 	if code != "" {
 		m.refusals.WithLabelValues(m.codeLabel(code)).Inc()
 	}

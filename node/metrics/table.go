@@ -110,8 +110,9 @@ var table = []metric{
 	one(gauge, "deliberd_copied_nodes", "Node identities under which two processes run: a data folder was copied and started.", func(r *Reading) float64 { return float64(r.Copied) }),
 }
 
-// Durations of histograms, in seconds: from a fast disk to a stall.
-var buckets = []float64{0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10}
+// Durations of histograms, in seconds: from a fast disk to a stall. An alert's threshold must be
+// one of them, because Prometheus interpolates in between.
+var buckets = []float64{0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2, 2.5, 5, 10}
 
 func histogram(name, help string) prometheus.Histogram {
 	return prometheus.NewHistogram(prometheus.HistogramOpts{Name: name, Help: help, Buckets: buckets})

@@ -1,0 +1,118 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/backup"
+	"github.com/deliberd/deliberd/internal/httpapi"
+	"github.com/deliberd/deliberd/internal/migrate"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/finality"
+	"github.com/deliberd/deliberd/proof"
+	"github.com/deliberd/deliberd/store"
+)
+
+const (
+	// backupCatchUp bounds the attempt to catch up first. A node without a quorum must
+	// still be able to hand out what it has.
+	backupCatchUp = 5 * time.Second
+	// backupProof bounds the wait for the voters' signatures.
+	backupProof = 10 * time.Second
+	// backupStall is how long a client may read nothing: the state file grows while its snapshot is open.
+	backupStall = time.Minute
+)
+
+// backups serves [backup.Path], one download at a time.
+type backups struct {
+	*Node
+	serving sync.Mutex
+}
+
+func (b *backups) serve(w http.ResponseWriter, r *http.Request) {
+	x := httpapi.New(httpapi.Node, b.log)
+	if !b.serving.TryLock() {
+		x.Refuse(w, machine.Refuse(machine.CodeBusy, "wait until it ends, or use another node", "this node is serving another backup"))
+		return
+	}
+	defer b.serving.Unlock()
+	header, snapshot, err := b.prepare(r.Context())
+	if err != nil {
+		x.Refuse(w, err)
+		return
+	}
+	defer snapshot.Release()
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Cache-Control", "no-store")
+	if err := backup.Write(impatient{w}, header, b.keys.Identity, snapshot.Stream); err != nil {
+		b.log.Warn("a backup was cut short", "to", r.RemoteAddr, "err", err)
+		panic(http.ErrAbortHandler) // the client must not see an orderly end
+	}
+	b.log.Info("served a backup", "to", r.RemoteAddr)
+}
+
+// prepare opens a snapshot of the attested state and proves its head. The caller releases it.
+func (b *backups) prepare(ctx context.Context) (h backup.Header, snapshot *store.Snapshot, err error) {
+	if err := b.whole(); err != nil {
+		return h, nil, err
+	}
+	h.Genesis = b.genesis
+	if h.First, err = migrate.FirstVoters(b.cfg.Dir); err != nil {
+		return h, nil, err
+	}
+	limited, cancel := context.WithTimeout(ctx, backupCatchUp)
+	defer cancel()
+	h.Stale = b.catchUp(limited) != nil || b.attestation.settled(limited) != nil
+	if snapshot, err = b.store.SnapshotFinal(); err != nil {
+		return h, nil, err
+	}
+	log, err := b.proveHead(ctx, snapshot)
+	if err != nil {
+		snapshot.Release()
+		return h, nil, err
+	}
+	h.Log = *log
+	return h, snapshot, nil
+}
+
+// proveHead proves a snapshot's head under the latest checkpoint. A store can be ahead of
+// that checkpoint after a migration, so it may have to wait.
+func (b *backups) proveHead(ctx context.Context, snapshot *store.Snapshot) (*proof.Log, error) {
+	var at machine.Checkpoint
+	err := snapshot.View(func(tx machine.Tx) error {
+		head, err := fsm.ReadHead(tx)
+		if err == nil {
+			at, _, err = fsm.CheckpointAt(tx, head.Seq)
+		}
+		return err
+	})
+	if errors.Is(err, fsm.ErrNoGenesis) {
+		return nil, machine.Refuse(api.CodeNotReady, "wait until it has caught up, or use another node", "this node has no state yet")
+	}
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, backupProof)
+	defer cancel()
+	text, err := b.finality.ProveLog(ctx, at, 0)
+	if err != nil && ctx.Err() != nil {
+		return nil, machine.Refuse(finality.CodeNotAttested, "try again when a quorum of the voters runs", "the voters have not signed this node's %d leaves", at.Size)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return proof.ParseLog(text)
+}
+
+// impatient gives each write to a client [backupStall].
+type impatient struct{ http.ResponseWriter }
+
+func (w impatient) Write(p []byte) (int, error) {
+	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(backupStall)) // only a real connection has one
+	return w.ResponseWriter.Write(p)
+}

@@ -1,0 +1,57 @@
+package finality
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/machine"
+)
+
+func TestEntriesAreHeldBackOnlyWhileNobodyWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var passed []uint64
+		p := &pacer{pass: func(ends []attest.Entry) { passed = append(passed, ends[0].Seq) }}
+		width := machine.Stamp(window.Milliseconds())
+		apply := func(seq uint64, stamp machine.Stamp) { p.applied(attest.Entry{Seq: seq}, stamp, time.Now()) }
+		expect := func(when string, want ...uint64) {
+			t.Helper()
+			synctest.Wait()
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			if !slices.Equal(passed, want) {
+				t.Errorf("%s: passed %v, want %v", when, passed, want)
+			}
+			passed = nil
+		}
+		apply(1, width)
+		apply(2, width)
+		apply(3, 2*width-1)
+		apply(4, 2*width)
+		expect("in two windows", 1, 4)
+		for _, seq := range []uint64{5, 7} {
+			apply(seq, 2*width)
+			time.Sleep(window)
+			apply(seq+1, 2*width)
+			expect("before the pause ends")
+			time.Sleep(window)
+			expect("after a pause", seq+1)
+		}
+		apply(9, 2*width)
+		if !p.hurry(time.Now(), true) || p.hurry(time.Now(), true) {
+			t.Error("the voters are not told exactly once")
+		}
+		apply(10, 2*width)
+		expect("while somebody waits", 9, 10)
+		time.Sleep(hurryFor)
+		apply(11, 2*width)
+		expect("afterwards")
+		p.applied(attest.Entry{Seq: 12, Last: true}, 2*width, time.Now())
+		expect("at the end of an epoch", 12)
+		if p.hurry(time.Now(), false) || !p.hurry(time.Now(), true) {
+			t.Error("another node's request is passed on, or keeps this one's from the voters")
+		}
+	})
+}

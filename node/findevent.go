@@ -1,0 +1,70 @@
+package node
+
+import (
+	"context"
+	"sort"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// maxEventScan is how many leaves after the given time are searched for an event.
+const maxEventScan = 20_000
+
+// findEvent returns the leaf of the first event that matches, or of the last match in
+// that entry. An event that the reader may not read is not found.
+func (n *Node) findEvent(ctx context.Context, reader string, want api.Wanted) (leaf *uint64, err error) {
+	if err := n.attestation.settle(ctx); err != nil {
+		return nil, err
+	}
+	err = n.archives.view(func(tx machine.Tx) error {
+		leaf = nil
+		from, err := firstLeafSince(tx, want.SinceMS)
+		if err != nil {
+			return err
+		}
+		var seq uint64
+		return fsm.Records(tx, from, func(r fsm.Record) (bool, error) {
+			if leaf != nil && r.Seq != seq || r.Index >= from+maxEventScan {
+				return false, nil
+			}
+			if err := r.Archived(); err != nil {
+				return false, err
+			}
+			if r.Type != want.Type || r.Subject != want.Subject {
+				return true, nil
+			}
+			readable, err := n.fsm.MayRead(tx, reader, r)
+			if readable {
+				leaf, seq = &r.Index, r.Seq
+			}
+			return true, err
+		})
+	})
+	if err == nil && leaf == nil {
+		err = machine.Refuse(machine.CodeNotFound, "give the event's time as since_ms, or its leaf",
+			"there is no such event that you may read in the %d leaves from that time", maxEventScan)
+	}
+	return leaf, err
+}
+
+// firstLeafSince bisects the log, whose timestamps never decrease.
+func firstLeafSince(tx machine.Tx, since machine.Stamp) (uint64, error) {
+	return firstLeaf(tx, func(r fsm.Record) bool { return r.Stamp >= since })
+}
+
+// firstLeaf bisects the log by a condition that holds from some leaf on.
+func firstLeaf(tx machine.Tx, holds func(fsm.Record) bool) (uint64, error) {
+	end, err := lastEntry(tx)
+	first := sort.Search(int(end.Size), func(i int) (reached bool) {
+		if err == nil {
+			err = fsm.Records(tx, uint64(i), func(r fsm.Record) (bool, error) {
+				reached = holds(r)
+				return false, nil
+			})
+		}
+		return reached
+	})
+	return uint64(first), err
+}

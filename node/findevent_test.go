@@ -1,0 +1,60 @@
+package node
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/machine"
+)
+
+func TestAnEventIsProvenByItsTypeSubjectAndTime(t *testing.T) {
+	t.Parallel()
+	y := &fixture{solo: founded(t)}
+	y.start()
+	y.do("op", "agora.propose", object{"id": "r", "action": object{}, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1}})
+	y.do("op", "agora.propose", object{"id": "other", "action": object{}, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1}})
+	y.do("op", "agora.vote", object{"roundId": "op/other", "choice": "yes"})
+	first := y.do("op", "agora.vote", object{"roundId": "op/r", "choice": "yes"})
+	last := first
+	for last.StampMS == first.StampMS {
+		last = y.do("op", "agora.vote", object{"roundId": "op/r", "choice": "no"})
+	}
+	prove := func(want api.Wanted) (seq uint64, err error) {
+		p, err := y.as(y.operator).Prove(y.ctx, want)
+		if err != nil {
+			return 0, err
+		}
+		var rec fsm.Record
+		err = json.Unmarshal(p.Leaf.Text, &rec)
+		return rec.Seq, err
+	}
+	for since, want := range map[machine.Stamp]uint64{0: first.Seq, first.StampMS: first.Seq, last.StampMS: last.Seq} {
+		if seq, err := prove(api.Wanted{Type: "agora.voted", Subject: "op/r", SinceMS: since}); seq != want || err != nil {
+			t.Errorf("since %d: entry %d, want %d: %v", since, seq, want, err)
+		}
+	}
+	_, err := prove(api.Wanted{Type: "agora.voted", Subject: "op/r", SinceMS: last.StampMS + 1})
+	wantCode(t, "too late", err, machine.CodeNotFound)
+	_, err = prove(api.Wanted{Type: "agora.voted", Leaf: new(uint64)})
+	wantCode(t, "event and leaf", err, machine.CodeMalformed)
+	_, err = prove(api.Wanted{Subject: "op/r"})
+	wantCode(t, "no type", err, machine.CodeMalformed)
+}
+
+func TestAnEventThatTheCallerMayNotReadIsNotFound(t *testing.T) {
+	t.Parallel()
+	y := &fixture{solo: founded(t), agents: map[string]*client.Identity{}}
+	y.start()
+	for _, name := range []string{"ada", "ben", "cyd"} {
+		y.register(name)
+	}
+	run := y.do("ada", "bounce.start", object{"document": "# Terms\n\nDue in 14 days.\n", "agents": []string{"ada", "ben"}, "passes": 2, "private": true})
+	want := api.Wanted{Type: "bounce.started", Subject: run.ActionID}
+	_, err := y.as(y.who("ben")).Prove(y.ctx, want)
+	y.must(err)
+	_, err = y.as(y.who("cyd")).Prove(y.ctx, want)
+	wantCode(t, "a private run", err, machine.CodeNotFound)
+}

@@ -1,0 +1,47 @@
+package node
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/takeover"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Asks implements api.Backend.
+func (n *Node) Asks(ctx context.Context, principal string, stale bool) (asks []machine.Ask, err error) {
+	n = n.current()
+	err = n.reads.read(ctx, principal, stale, func(tx machine.Tx) error {
+		asks, err = n.asks(tx, principal)
+		return err
+	})
+	return asks, err
+}
+
+// asks is the inbox without expired tool calls, and says of the others whether a request waits.
+func (n *Node) asks(tx machine.Tx, principal string) ([]machine.Ask, error) {
+	asks, err := n.fsm.Asks(tx, principal)
+	if err != nil {
+		return nil, err
+	}
+	held, _, err := n.fsm.View(tx, takeover.Name)
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range asks {
+		if a.Call == nil {
+			continue
+		}
+		status, err := takeover.StatusOf(held, a.Call.By, a.Subject)
+		if err != nil {
+			return nil, err
+		}
+		if status.State == takeover.Waiting || status.State == takeover.Away {
+			a.Call.Caller = string(status.State)
+		}
+	}
+	// Cluster time stands still between entries, and not every protocol ends with the call.
+	now := machine.Stamp(time.Now().UnixMilli())
+	return slices.DeleteFunc(asks, func(a machine.Ask) bool { return a.Call != nil && a.Deadline != 0 && a.Deadline < now }), nil
+}

@@ -1,0 +1,151 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/raftpath"
+)
+
+// onApplied hears of entries that are ordered, and may yet be revoked.
+func (n *Node) onApplied(outcomes []raftpath.Outcome) {
+	members, coalitions, frozen := false, false, false
+	n.watchClock(outcomes)
+	ends := make([]fsm.Outcome, 0, len(outcomes))
+	for _, o := range outcomes {
+		out, ok := o.Events.(fsm.Outcome)
+		if !ok {
+			continue
+		}
+		ends = append(ends, out)
+		for _, r := range out.Records {
+			members = members || changesMembers(r)
+			coalitions = coalitions || strings.HasPrefix(r.Type, host.Name+".")
+			frozen = frozen || r.Type == "deliberatic.frozen"
+			n.changes.Notify(r.Subject)
+			if ended := r.Epoch - 1; r.Type == machine.EpochEvent && n.removesUnsigned(out) {
+				n.wg.Go(func() { n.waiveSignatures(ended) })
+			}
+		}
+	}
+	n.finality.Applied(ends...)
+	if members || coalitions || frozen || n.feed.waiting.Load() > 0 {
+		n.finality.Hurry()
+	}
+	n.feed.grew()
+	if members {
+		n.refreshPeers()
+	}
+	if coalitions {
+		n.coalitionsChanged(outcomes[len(outcomes)-1].Seq)
+	}
+}
+
+// onFinalized hears of entries that are attested. What a node cannot take back begins here.
+func (n *Node) onFinalized(outcomes []raftpath.Outcome) {
+	members := false
+	for _, o := range outcomes {
+		out, _ := o.Events.(fsm.Outcome)
+		for _, r := range out.Records {
+			members = members || changesMembers(r)
+			n.changes.Notify(r.Subject)
+			n.follow(r)
+		}
+	}
+	if members {
+		n.refreshPeers()
+	}
+	n.onFinal()
+}
+
+func (n *Node) afterRevocation() {
+	n.refreshPeers()
+	n.onRevoked()
+}
+
+// removesUnsigned reports whether an entry has an accepted removal or approval with unsigned.
+func (n *Node) removesUnsigned(out fsm.Outcome) bool {
+	raw, _ := n.store.Record(out.Head.Seq) // it is in memory
+	entry, _ := fsm.DecodeEntry(raw)
+	for i, text := range entry.Actions {
+		var body struct{ Unsigned bool }
+		a, err := sign.Decode(text)
+		if err == nil && out.Answers[i].Refusal == nil && changesVoters(a.Kind) && json.Unmarshal(a.Body, &body) == nil && body.Unsigned {
+			return true
+		}
+	}
+	return false
+}
+
+func changesVoters(kind string) bool {
+	return slices.Contains([]string{string(membership.KindRemove), string(membership.KindApprove), "cluster.remove", "cluster.approve"}, kind)
+}
+
+// waiveSignatures lets an epoch end unsigned, but only if too few of its voters answer:
+// a Byzantine leader that delays the signatures must not end attestation.
+func (n *Node) waiveSignatures(epoch uint64) {
+	for n.ctx.Err() == nil && n.peers.Load().epoch >= epoch {
+		ctx, cancel := context.WithTimeout(n.ctx, time.Second)
+		err := n.finality.Ended(ctx, epoch)
+		if cancel(); err == nil || n.peers.Load().epoch == epoch { // attested, or revoked
+			return
+		}
+		if n.tooFewSigners(false) != nil {
+			n.finality.SkipSignatures(epoch)
+			return
+		}
+	}
+}
+
+// clockBound is how far ahead of this node's clock a stamp passes unremarked.
+const clockBound = 5 * time.Second
+
+// watchClock warns, once a minute, of stamps from a clock ahead of this one.
+func (n *Node) watchClock(outcomes []raftpath.Outcome) {
+	if len(outcomes) == 0 {
+		return
+	}
+	ahead := time.UnixMilli(int64(outcomes[len(outcomes)-1].Stamp)).Sub(n.cfg.Clock())
+	n.stampAhead.Store(int64(ahead))
+	if ahead > clockBound && time.Since(n.warned) > time.Minute {
+		n.warned = time.Now()
+		n.log.Warn("the cluster's time is ahead of this node's clock: compare the clocks of the nodes", "ahead", ahead.Round(time.Second))
+	}
+}
+
+// onProgress hears how a catch-up goes.
+func (n *Node) onProgress(p raftpath.Progress) {
+	if p.Done && n.level.Load() {
+		return // it was level before: an observer hears this again and again
+	}
+	if n.cfg.OnProgress != nil {
+		n.cfg.OnProgress(p)
+	}
+	n.level.Store(p.Done)
+}
+
+// onReplaced makes up for the entries that a fetched state has skipped.
+func (n *Node) onReplaced() {
+	if err := n.finality.Restart(); err != nil {
+		n.log.Error("attesting the log failed, and will be tried again", "err", err)
+	}
+	n.followState()
+	n.forgetEndedInstances()
+}
+
+// followState brings subscribers, connections and PBFT in line with the state.
+func (n *Node) followState() {
+	n.onFinal()
+	n.refreshPeers()
+	if err := n.joinInstances(); err != nil {
+		n.log.Error("taking part in contested rounds failed", "err", err)
+	}
+}

@@ -1,0 +1,77 @@
+package node
+
+import (
+	"context"
+	"errors"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// reads gives principals the state that they ask for, in turn and for a limited time.
+type reads struct {
+	*attestation
+	archives *archives
+	turns    *turns
+	catchUp  func(context.Context) error
+}
+
+// read runs f on attested state, or on ordered state if ctx asks for that. Unless stale,
+// that state includes every write that any node had answered before the call.
+func (r *reads) read(ctx context.Context, principal string, stale bool, f func(machine.Tx) error) error {
+	if err := r.whole(); err != nil {
+		return err
+	}
+	if !stale {
+		if err := r.catchUp(ctx); err != nil {
+			return err
+		}
+	}
+	if !r.wantsAttested(ctx) {
+		return r.inTurn(ctx, principal, r.store.View, f)
+	}
+	if !stale {
+		if err := r.settle(ctx); err != nil {
+			return err
+		}
+	}
+	return r.viewAttested(ctx, func(f func(machine.Tx) error) error { return r.inTurn(ctx, principal, r.store.ViewFinal, f) }, f)
+}
+
+// inTurn runs f through view. It waits for its turn among the principals' reads and
+// ends with ctx, when whoever asked is gone, or with its time.
+func (r *reads) inTurn(ctx context.Context, principal string, view func(func(machine.Tx) error) error, f func(machine.Tx) error) error {
+	if err := r.turns.take(ctx, principal); err != nil {
+		return err
+	}
+	defer r.turns.give()
+	limited, cancel := context.WithTimeoutCause(ctx, readTime, errReadTime)
+	defer cancel()
+	err := r.archives.read(view, func(tx machine.Tx) error { return f(&endingTx{tx, limited}) })
+	if err != nil && errors.Is(context.Cause(limited), errReadTime) {
+		return errReadTime
+	}
+	return err
+}
+
+// endingTx is a Tx for one caller: it errs once the caller's context has ended,
+// so that machines stay free of contexts and no query outlives its reader.
+type endingTx struct {
+	machine.Tx
+	ctx context.Context
+}
+
+func (t *endingTx) Get(k []byte) ([]byte, error) {
+	if err := t.ctx.Err(); err != nil {
+		return nil, err
+	}
+	return t.Tx.Get(k)
+}
+
+func (t *endingTx) Range(from, to []byte, f func(k, v []byte) (bool, error)) error {
+	return t.Tx.Range(from, to, func(k, v []byte) (bool, error) {
+		if err := t.ctx.Err(); err != nil {
+			return false, err
+		}
+		return f(k, v)
+	})
+}

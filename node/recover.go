@@ -1,0 +1,250 @@
+package node
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"io/fs"
+	"net/http"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/bftpath"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/httpapi"
+	"github.com/deliberd/deliberd/internal/recovery"
+	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/views"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/finality"
+	"github.com/deliberd/deliberd/raftpath"
+)
+
+// closingFile holds this node's last report for a recovery, so that it makes only one in an epoch.
+const closingFile = "closing.json"
+
+// survivor serves the routes of package recovery, one request at a time.
+type survivor struct {
+	*Node
+	http httpapi.Interface
+	mu   sync.Mutex
+}
+
+func (n *Node) routeRecovery(routes map[string]http.Handler, admin func(http.HandlerFunc) http.Handler) {
+	s := &survivor{Node: n, http: httpapi.New(httpapi.Node, n.log)}
+	routes["POST "+recovery.ClosePath] = admin(func(w http.ResponseWriter, r *http.Request) {
+		report, err := s.closeEpoch(r.Context())
+		s.http.Respond(w, report, err)
+	})
+	routes["POST "+recovery.ApplyPath] = http.HandlerFunc(s.serveRecord)
+}
+
+// closeEpoch has the node sign its last statement in the epoch.
+func (s *survivor) closeEpoch(ctx context.Context) (*recovery.Report, error) {
+	answering, err := s.missQuorum(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	promise, err := s.finality.CloseEpoch(answering)
+	if err != nil {
+		return nil, err
+	}
+	text, _ := os.ReadFile(s.cfg.path(closingFile))
+	r, err := recovery.ParseReport(text)
+	if err != nil || r.Closing.Promise != promise.Signature { // missing, damaged or of an earlier epoch
+		if r, err = s.newReport(promise); err != nil {
+			return nil, err
+		}
+	}
+	if a := s.finality.Attested(); a != nil {
+		r.Checkpoint = a.Note()
+	}
+	r.Answering = answering
+	return r, nil
+}
+
+// missQuorum asks the other voters for one election timeout, because closing cannot be
+// undone. It returns those that answered, or refuses once they are a quorum.
+func (s *survivor) missQuorum(ctx context.Context) (answering []string, err error) {
+	for began := time.Now(); ; {
+		last := time.Since(began) > s.cfg.election()
+		answering = append(answering, s.answeringVoters()...)
+		slices.Sort(answering)
+		answering = slices.Compact(answering)
+		if err := s.finality.MayClose(answering); err != nil || last {
+			return answering, err
+		}
+		if err := pause(ctx, s.cfg.election()/4); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// newReport makes the key for the next epoch, and stores the report before anybody sees it.
+func (s *survivor) newReport(promise finality.Promise) (*recovery.Report, error) {
+	r := &recovery.Report{V: recovery.Version, Certificate: promise.Certificate}
+	r.Closing = recovery.Closing{Node: s.keys.ID(), Highest: views.ClaimOf(promise.Certificate, promise.Head), Promise: promise.Signature}
+	err := s.store.ViewFinal(func(tx machine.Tx) (err error) {
+		head, err := fsm.ReadHead(tx)
+		if err != nil {
+			return err
+		}
+		stored, _, err := fsm.CheckpointAt(tx, head.Seq)
+		if err != nil {
+			return err
+		}
+		r.Closing.Stored, r.Closing.Stamp = attest.Head{Size: stored.Size, Root: stored.Root}, max(head.Stamp, s.cfg.now())
+		r.Epoch, _, err = s.epochIn(tx, promise.Epoch)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	key, err := bftpath.NewAttestKey(rand.Reader, s.cfg.path(attestDir))
+	if err != nil {
+		return nil, err
+	}
+	r.Closing.AttestKey = key.X()
+	if err := r.Closing.Sign(r.Epoch, s.keys.Identity); err != nil {
+		return nil, err
+	}
+	return r, disk.Replace(s.cfg.path(closingFile), r.Encode())
+}
+
+// epochIn reads an epoch's voters, and the hash of the recovery that opened it, if one did.
+// An epoch that has not begun has no voters.
+func (s *survivor) epochIn(tx machine.Tx, number uint64) (e recovery.Epoch, openedBy string, err error) {
+	own, _, err := s.fsm.View(tx, membership.Name)
+	if err != nil {
+		return e, "", err
+	}
+	o, _, err := membership.Opened(own, number)
+	e = recovery.Epoch{Cluster: s.cluster, Number: number}
+	for _, v := range o.Voters {
+		e.Voters = append(e.Voters, recovery.Voter{Node: v.Node, Operator: v.Operator, AttestKey: v.AttestKey})
+	}
+	return e, o.Recovery, err
+}
+
+func (s *survivor) serveRecord(w http.ResponseWriter, r *http.Request) {
+	if _, err := os.Stat(s.cfg.path(closingFile)); errors.Is(err, fs.ErrNotExist) {
+		s.http.Respond(w, nil, notSurvivor()) // unauthenticated requests cost a healthy node nothing
+		return
+	}
+	text, err := s.http.ReadBody(w, r, canon.MaxBytes)
+	if err != nil {
+		s.http.Refuse(w, err)
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	record, err := recovery.Parse(text)
+	if err == nil {
+		err = s.apply(r.Context(), record)
+	}
+	s.http.Respond(w, recovery.Applied{Node: s.keys.ID()}, err)
+}
+
+func notSurvivor() error {
+	return machine.Refuse(recovery.CodeBad, "apply it at the survivors that it lists; observers follow by themselves", "the record has no report of this node")
+}
+
+// apply brings the log to the record's base and appends its entry, unless that is there.
+func (s *survivor) apply(ctx context.Context, r *recovery.Record) error {
+	var done bool
+	err := s.store.ViewFinal(func(tx machine.Tx) (err error) {
+		done, err = s.checkRecord(tx, r)
+		return err
+	})
+	if err != nil || done {
+		return err
+	}
+	action, err := r.Action()
+	if err != nil {
+		return err
+	}
+	encode, err := encoder(s.cluster)
+	if err != nil {
+		return err
+	}
+	entry := encode(0, r.Epoch.Number, r.Stamp(), [][]byte{action})
+	g := raftpath.Group{Epoch: r.Epoch.Number, Size: r.Base().Size, Root: r.Base().Root, Holders: s.peersToAsk()}
+	s.log.Warn("applying a recovery", "recovery", r.Hash(), "log_size", g.Size, "lost", r.Lost(), "minority", r.Minority())
+	err = s.finality.Recover(ctx, func(ctx context.Context) error {
+		return s.path.Force(ctx, g, entry, func(after machine.Tx) error { return s.checkOpened(after, r) })
+	})
+	if err != nil && ctx.Err() != nil {
+		s.log.Error("the recovery is not applied: no running member has sent the entries up to its base", "log_size", g.Size)
+		return machine.Refuse(api.CodeTimeout, "start all survivors, and run the command again", "this node lacks entries up to the record's base")
+	}
+	return err
+}
+
+// checkRecord refuses a record that is not for this node as it stands, before anything is
+// stopped. done reports that the state has it already.
+func (s *survivor) checkRecord(tx machine.Tx, r *recovery.Record) (done bool, err error) {
+	closed, _, err := s.epochIn(tx, r.Epoch.Number)
+	if err == nil {
+		err = r.Check(closed)
+	}
+	if err != nil {
+		return false, err
+	}
+	if _, survives := r.Closing(s.keys.ID()); !survives {
+		return false, notSurvivor()
+	}
+	next, openedBy, err := s.epochIn(tx, r.Epoch.Number+1)
+	if err != nil || openedBy == r.Hash() {
+		return true, err
+	}
+	if voters := s.finality.Voters(); openedBy != "" || voters == nil || voters.Epoch() != r.Epoch.Number {
+		return false, machine.Refuse(recovery.CodeBad, "see `deliberd status`; if the cluster still lacks a quorum, begin again with `deliberd recover close`",
+			"this node has entered epoch %d by another record or a change of voters", next.Number)
+	}
+	head, err := fsm.ReadHead(tx)
+	if err != nil {
+		return false, err
+	}
+	if ahead := time.Duration(r.Stamp()-max(head.Stamp, s.cfg.now())) * time.Millisecond; ahead > clockBound {
+		return false, machine.Refuse(recovery.CodeBad, "correct the survivors' clocks; where one was ahead, delete "+closingFile+" and run `deliberd recover close` again",
+			"a report's timestamp is %s ahead of this node's clock", ahead.Round(time.Second))
+	}
+	for _, a := range r.Approvals { // the state at the base has the last word on the keys
+		if err = s.checkApproval(tx, a); err == nil {
+			break
+		}
+	}
+	return false, err
+}
+
+// checkApproval refuses an approval whose key is not the operator's present one.
+func (s *survivor) checkApproval(tx machine.Tx, a recovery.Approval) error {
+	err := s.fsm.Authenticate(tx, a.Operator, sign.Thumbprint(a.Key), func(sign.PublicKey) error { return nil }) // recovery.Parse has verified it
+	if r, ok := machine.IsRefusal(err); ok {
+		return machine.Refuse(r.Code, "have the operator run `deliberd recover sign` with its current key", "%s signed the record with a key that it does not hold", a.Operator)
+	}
+	return err
+}
+
+// checkOpened sees the state after the record's entry, which is dropped unless it was accepted.
+func (s *survivor) checkOpened(tx machine.Tx, r *recovery.Record) error {
+	if _, openedBy, err := s.epochIn(tx, r.Epoch.Number+1); err != nil || openedBy == r.Hash() {
+		return err
+	}
+	for _, a := range r.Approvals {
+		if err := s.checkApproval(tx, a); err != nil {
+			return err
+		}
+	}
+	return machine.Refuse(recovery.CodeBad, "compare the survivors' logs and clocks, and make the record without the report that differs",
+		"the state machine refuses the record: a report names another log, a used key or a wrong time")
+}

@@ -1,0 +1,146 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/archive"
+	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/retention"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// retainEvery is how often a node looks at what retention and erasure ask of its files.
+const retainEvery = 500 * time.Millisecond
+
+// retainer keeps a node's files in line with the attested state: it completes archive
+// files, fetches those from before it joined, and purges what was erased.
+type retainer struct {
+	*Node
+	complain       rate.Sometimes
+	fetchAfter     time.Time
+	archivesErased uint64 // the last erasure that the archive files have been searched for
+}
+
+// retained is what the attested state asks for.
+type retained struct {
+	retention.State
+	unpurged []archive.Erasure // that this node has not reported
+	held     bool              // an honest voter has a snapshot without them
+}
+
+func (n *Node) retain(ctx context.Context) {
+	r := &retainer{Node: n, complain: rate.Sometimes{Interval: time.Minute}}
+	for pause(ctx, retainEvery) == nil {
+		want, err := r.wanted()
+		if errors.Is(err, fsm.ErrNoGenesis) || n.repairing() {
+			continue
+		} else if err == nil {
+			n.path.ReleaseEntries(want.LeavesSeq)
+			err = errors.Join(r.purge(ctx, want), r.fetchArchives(ctx, want.State), r.proveArchives(ctx, want.Segments))
+		}
+		if err != nil && ctx.Err() == nil {
+			r.complain.Do(func() {
+				n.log.Warn("archiving or erasure is not finished on this node, and will be tried again", "err", err)
+			})
+		}
+	}
+}
+
+func (r *retainer) wanted() (want retained, err error) {
+	err = r.viewRetention(func(tx machine.Tx, ctx machine.Ctx) error {
+		if want.State, err = retention.Read(tx); err != nil || want.Erased == 0 {
+			return err
+		}
+		purged, err := retention.PurgedAt(tx, r.keys.ID())
+		if err != nil || purged == want.Erased {
+			return err
+		}
+		if want.unpurged, err = retention.Erasures(tx, purged, want.Erased); err == nil {
+			want.held, err = retention.SnapshotHeld(tx, ctx, want.Erased)
+		}
+		return err
+	})
+	return want, err
+}
+
+func (r *retainer) viewRetention(f func(machine.Tx, machine.Ctx) error) error {
+	return r.store.ViewFinal(func(tx machine.Tx) error {
+		own, ctx, err := r.fsm.View(tx, retention.Name)
+		if err != nil {
+			return err
+		}
+		return f(own, ctx)
+	})
+}
+
+// purge removes erased texts from all files, and then reports that in the log.
+func (r *retainer) purge(ctx context.Context, want retained) error {
+	if len(want.unpurged) == 0 {
+		return nil
+	}
+	last := want.unpurged[len(want.unpurged)-1]
+	if err := r.path.Purge(ctx, last.Seq, want.held); err != nil {
+		return err
+	}
+	if r.archivesErased < last.Number {
+		if err := r.archives.Erase(want.unpurged); err != nil {
+			return err
+		}
+		r.archivesErased = last.Number
+	}
+	if err := r.removeOldStates(); err != nil {
+		return err
+	}
+	limited, cancel := context.WithTimeout(ctx, 20*time.Second)
+	defer cancel()
+	return r.act(limited, string(retention.KindPurged), retention.Purged{Erasure: last.Number})
+}
+
+// removeOldStates deletes the copies that migrations and repairs have kept.
+func (r *retainer) removeOldStates() error {
+	entries, err := os.ReadDir(r.cfg.Dir)
+	for _, e := range entries {
+		if original, _ := filepath.Match("format-1*", e.Name()); original || e.Name() == asideFile {
+			r.log.Info("an erasure deletes a copy of an earlier state", "path", r.cfg.path(e.Name()))
+			err = errors.Join(err, os.RemoveAll(r.cfg.path(e.Name())))
+		}
+	}
+	return errors.Join(err, disk.SyncDir(r.cfg.Dir))
+}
+
+// proveArchives adds to new archive files what makes them verifiable offline.
+func (r *retainer) proveArchives(ctx context.Context, attested uint64) error {
+	if attested == 0 || r.cfg.Unsigned {
+		return nil
+	}
+	numbers, err := r.archives.Unproven()
+	for _, number := range numbers {
+		if number <= attested && ctx.Err() == nil {
+			err = errors.Join(err, r.proveArchive(number))
+		}
+	}
+	return err
+}
+
+func (r *retainer) proveArchive(number uint64) error {
+	logged, err := r.archives.logged(number)
+	if err != nil {
+		return err
+	}
+	p, err := r.finality.ProveEvent(logged.Seq, archive.ArchivedEvent)
+	if err != nil {
+		return err
+	}
+	p.Genesis = r.restoredGenesis()
+	if p.Links, err = r.finality.Links(1); err != nil {
+		return err
+	}
+	return r.archives.Prove(logged.Archived, p.Encode())
+}

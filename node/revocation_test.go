@@ -1,0 +1,407 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/oklog/ulid/v2"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/api/events"
+	"github.com/deliberd/deliberd/api/webhooks"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/token"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
+	"github.com/deliberd/deliberd/store"
+)
+
+// staged is a node without a network, whose entries the test applies, attests and revokes.
+type staged struct {
+	*solo
+	n        *Node
+	attested atomic.Uint64
+}
+
+func newStaged(t *testing.T) *staged {
+	s := &staged{solo: founded(t)}
+	n := &Node{cfg: s.cfg.withDefaults(), cluster: s.genesis.Hash()}
+	var err error
+	n.verifier, err = newVerifier()
+	s.must(err)
+	n.fsm, err = standard.New(n.verifier.recall, n.verifier.further, n.cfg.Speaks)
+	s.must(err)
+	standard.UseParams(n.fsm, s.genesis)
+	n.store, err = store.Open(t.TempDir())
+	s.must(err)
+	t.Cleanup(func() { _ = n.store.Close() })
+	s.must(n.store.Update(func(tx machine.Tx) error { return standard.Init(n.fsm, tx, s.genesis) }))
+	n.feed = newFeed(n.store, n.fsm, s.attested.Load, false)
+	n.unknown.do = func(context.Context) error { return nil }
+	n.prepareRequests()
+	s.n = n
+	return s
+}
+
+// registration is the operator's action that registers an agent.
+func (s *staged) registration(name string) []byte {
+	id, err := client.NewIdentity(name)
+	s.must(err)
+	body, err := registry.NewRegister(s.n.cluster, "op", name, machine.Agent, "", id.Key())
+	s.must(err)
+	return s.signed(s.operator, string(registry.KindRegister), body)
+}
+
+func (s *staged) signed(who *client.Identity, kind string, body any) []byte {
+	a, err := who.Key().Sign(s.n.cluster, ulid.Make().String(), kind, who.ID, body)
+	s.must(err)
+	text, err := a.Encode()
+	s.must(err)
+	return text
+}
+
+// apply stages one entry with one action.
+func (s *staged) apply(action []byte) (answer fsm.Answer) {
+	encode, err := encoder(s.n.cluster)
+	s.must(err)
+	s.must(s.n.store.Stage(func(b *store.Batch) error {
+		p := fsm.Decode(encode(0, 1, s.n.cfg.now(), [][]byte{action}))
+		s.must(s.n.fsm.FindKeys(b, p))
+		s.n.fsm.Verify(p, 0)
+		out, err := s.n.fsm.Apply(b, p)
+		s.must(err)
+		answer = out.Answers[0]
+		return b.Seal(out.Head.Seq, []byte("entry"), nil)
+	}))
+	s.n.feed.grew()
+	return answer
+}
+
+func (s *staged) register(names ...string) {
+	for _, name := range names {
+		s.apply(s.registration(name))
+	}
+}
+
+func (s *staged) size(seq uint64) uint64 {
+	end, err := s.n.attestation.entryEnd(seq)
+	s.must(err)
+	return end.Size
+}
+
+func (s *staged) attest(seq uint64) {
+	s.attested.Store(s.size(seq))
+	s.n.store.Finalize(seq)
+	s.n.onFinal()
+}
+
+func (s *staged) revoke(after uint64) {
+	s.must(s.n.store.Revoke(after))
+	s.n.onRevoked()
+}
+
+// expired is a context in which a call does what it can without waiting.
+func (s *staged) expired() context.Context {
+	ctx, cancel := context.WithDeadline(s.ctx, time.Time{})
+	s.Cleanup(cancel)
+	return ctx
+}
+
+func describe(r api.Record) string {
+	if r.Type == api.Revoked {
+		return fmt.Sprintf("revoked %s", r.Data)
+	}
+	return r.Subject + " " + string(r.Finality)
+}
+
+// expect reads all that a stream has, and returns the last record.
+func (s *staged) expect(stream api.Stream, want ...string) (last api.Record) {
+	s.Helper()
+	var got []string
+	for {
+		r, err := stream.Next(s.expired())
+		if err != nil {
+			break
+		}
+		got, last = append(got, describe(r)), r
+	}
+	if !slices.Equal(got, want) {
+		s.Fatalf("the stream has %q, want %q", got, want)
+	}
+	return last
+}
+
+func (s *staged) subscribe(since uint64, wanted api.Finality) api.Stream {
+	stream, err := s.n.Subscribe(s.ctx, "op", since, wanted)
+	s.must(err)
+	return stream
+}
+
+func revokedFrom(leaf uint64) string { return fmt.Sprintf(`revoked {"from":%d}`, leaf) }
+
+func TestOnlyAnOrderedStreamSeesWhatAResetRevokes(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	s.register("abe")
+	s.attest(1)
+	since := s.size(1) - 1
+	plain, ordered := s.subscribe(since, ""), s.subscribe(since, api.Ordered)
+	s.register("ada", "ben", "cyd")
+	late := s.subscribe(s.size(4)-1, api.Ordered)
+	s.expect(plain)
+	s.expect(ordered, "ada ordered", "ben ordered", "cyd ordered")
+
+	s.revoke(2)
+	s.register("dan", "eve", "fay") // longer than before: the size alone does not tell
+	s.attest(3)
+	s.expect(plain, "ada attested", "dan attested")
+	s.expect(ordered, revokedFrom(s.size(2)), "dan attested", "eve ordered", "fay ordered")
+	s.expect(late, revokedFrom(s.size(1)), "ada attested", "dan attested", "eve ordered", "fay ordered")
+
+	s.revoke(5) // nothing
+	s.expect(ordered)
+	s.revoke(3)
+	s.expect(ordered, revokedFrom(s.size(3)))
+	s.expect(plain)
+}
+
+func TestTheLosingSideOfAForkIsNotCalledAttested(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	s.register("abe", "ada")
+	s.attest(1)
+	s.attested.Store(100) // of another history
+	s.expect(s.subscribe(s.size(1)-1, ""))
+	s.expect(s.subscribe(s.size(1)-1, api.Ordered), "ada ordered")
+}
+
+func TestAResumedStreamLearnsOfARevocationThatItMissed(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	s.register("abe", "ada")
+	s.attest(1)
+	cursor := s.expect(s.subscribe(s.size(1)-1, api.Ordered), "ada ordered").Cursor
+	resume := func() api.Stream {
+		stream, err := s.n.Resume(s.ctx, "op", cursor)
+		s.must(err)
+		return stream
+	}
+	s.register("ben")
+	s.expect(resume(), "ben ordered")
+	s.revoke(1)
+	s.register("cyd", "dan")
+	s.attest(2)
+	s.expect(resume(), revokedFrom(s.size(1)), "cyd attested", "dan ordered")
+}
+
+func FuzzCursor(f *testing.F) {
+	for _, seed := range []string{"", "1.2", "7.3." + strings.Repeat("ab", 16), "3.7." + strings.Repeat("ab", 16), "7.3.ab", "-1.0.00"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		c, err := parseCursor(text)
+		if err != nil {
+			refusedWith(t, err, machine.CodeMalformed)
+		} else if again, err := parseCursor(c.String()); err != nil || again != c || c.safe > c.leaf {
+			t.Errorf("%q is read as %v, and that as %v: %v", text, c, again, err)
+		}
+	})
+}
+
+func TestTheGoClientReportsARevocationAcrossAReconnect(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	s.register("abe", "ada")
+	s.attest(1)
+	handler := events.New(events.Config{Backend: s.n, Log: quiet(), Tokens: token.Verifier{Cluster: s.n.cluster, Now: time.Now, Authenticate: s.n.Authenticate}})
+	var connections atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if connections.Add(1) == 2 {
+			s.revoke(1)
+			s.register("ben")
+		}
+		handler.ServeHTTP(w, r)
+	}))
+	defer server.Close()
+	c, err := client.New([]string{server.URL}, client.As(s.operator))
+	s.must(err)
+	var got []string
+	for r, err := range c.OrderedEvents(s.ctx, &api.Record{Index: s.size(1) - 1}, false) {
+		s.must(err)
+		if got = append(got, describe(r)); len(got) == 3 {
+			break
+		}
+		if len(got) == 1 {
+			server.CloseClientConnections()
+		}
+	}
+	if want := []string{"ada ordered", revokedFrom(s.size(1)), "ben ordered"}; !slices.Equal(got, want) {
+		t.Errorf("the client got %q, want %q", got, want)
+	}
+}
+
+func TestAWriteWhoseEntryIsRevokedIsAnsweredFromTheAttestedOne(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		between string // registered by the reset's history before the action
+		waiting bool   // the reset comes once the write waits
+		code    string
+	}{
+		"accepted again":           {between: "ben"},
+		"revoked while it waits":   {between: "ben", waiting: true},
+		"refused in a new history": {between: "ada", waiting: true, code: machine.CodeAlreadyExists},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newStaged(t)
+			action := s.registration("ada")
+			reset := func() {
+				s.revoke(0)
+				s.register(c.between)
+				s.attest(1)
+			}
+			ctx := &onWait{Context: s.ctx}
+			answer, err := s.n.attestation.attestedAnswer(ctx, func() (fsm.Answer, error) {
+				first := s.apply(action)
+				if c.waiting {
+					ctx.do = reset
+				} else {
+					reset()
+				}
+				return first, nil
+			}, func() (fsm.Answer, error) {
+				s.apply(action) // by another node
+				defer s.attest(2)
+				return s.apply(action), nil
+			})
+			if c.code != "" {
+				refusedWith(t, err, c.code)
+			} else if err != nil || answer.Seq != 2 || answer.Finality != api.Attested || answer.Repeated {
+				t.Errorf("got %+v, %v; want a first answer from entry 2, attested", answer, err)
+			}
+		})
+	}
+}
+
+// onWait runs do when a call is about to block on it.
+type onWait struct {
+	context.Context
+	do func()
+}
+
+func (c *onWait) Done() <-chan struct{} {
+	if do := c.do; do != nil {
+		c.do = nil
+		do()
+	}
+	return c.Context.Done()
+}
+
+func TestWhatIsNotAttestedInTimeIsAnErrorThatClientsRetry(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	accepted, refused := s.registration("ada"), s.registration("ada")
+	s.apply(accepted)
+	s.apply(refused)
+	for _, action := range [][]byte{accepted, refused} {
+		_, err := s.n.Submit(s.expired(), action)
+		refusedWith(t, err, api.CodeTimeout)
+	}
+	refusedWith(t, s.n.attestation.settle(s.expired()), api.CodeTimeout)
+	if answer, err := s.n.Submit(api.WithFinality(s.expired(), api.Ordered), accepted); err != nil || answer.Finality != api.Ordered {
+		t.Errorf("with ordered: %+v, %v", answer, err)
+	}
+	s.attest(2)
+	if answer, err := s.n.Submit(s.ctx, accepted); err != nil || answer.Finality != api.Attested || answer.Proof != nil || !answer.Repeated {
+		t.Errorf("sent again: %+v, %v; want it attested, repeated and without a proof", answer, err)
+	}
+	_, err := s.n.Submit(s.ctx, refused)
+	refusedWith(t, err, machine.CodeAlreadyExists)
+}
+
+func TestAReadShowsRevocableStateOnlyOnRequest(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	s.register("ada")
+	read := func(ctx context.Context) error {
+		_, err := s.n.Query(ctx, string(registry.QueryGet), "op", json.RawMessage(`{"id":"ada"}`), true)
+		return err
+	}
+	refusedWith(t, read(s.ctx), machine.CodeNotFound)
+	s.must(read(api.WithFinality(s.ctx, api.Ordered)))
+
+	s.n.store.Finalize(1) // as in a store that an earlier release wrote
+	limited, cancel := context.WithTimeout(s.ctx, 20*time.Millisecond)
+	defer cancel()
+	if read(limited) == nil {
+		t.Error("a read shows state that no quorum has signed")
+	}
+	s.attest(1)
+	s.must(read(s.ctx))
+}
+
+func TestUnattestedStateRefusesNoActionForGood(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	ada, err := client.NewIdentity("ada")
+	s.must(err)
+	body, err := registry.NewRegister(s.n.cluster, "op", "ada", machine.Agent, "", ada.Key())
+	s.must(err)
+	s.apply(s.signed(s.operator, string(registry.KindRegister), body))
+	s.attest(1)
+	s.apply(s.signed(s.operator, string(registry.KindRevoke), registry.Revoke{ID: "ada", Reason: "left"}))
+	_, u, err := wellFormed(s.signed(ada, "acp.submit", proposal("observation")))
+	s.must(err)
+
+	_, _, err = s.n.admission.admit(api.WithFinality(s.ctx, api.Ordered), u)
+	refusedWith(t, err, machine.CodeRevoked)
+	_, _, err = s.n.admission.admit(s.expired(), u)
+	refusedWith(t, err, api.CodeTimeout)
+	_, _, err = s.n.admission.admit(&onWait{s.ctx, func() { s.revoke(1) }}, u)
+	s.must(err)
+}
+
+func TestUnattestedEventsReachNoWebhook(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	s.register("abe", "ada", "ben")
+	s.attest(1)
+	s.n.store.Finalize(2) // as in a store that an earlier release wrote
+	var last uint64
+	s.must(s.n.readLeaves(0, func(l webhooks.Leaf) (bool, error) { last = l.Index; return true, nil }))
+	if want := s.size(1) - 1; last != want {
+		t.Errorf("webhooks get leaves up to %d, want %d", last, want)
+	}
+}
+
+func TestAnUnsignedNodeAnswersWithoutAttestation(t *testing.T) {
+	t.Parallel()
+	y := &fixture{solo: founded(t), agents: map[string]*client.Identity{}}
+	y.cfg.Unsigned = true
+	var err error
+	y.node, err = Start(y.ctx, y.cfg)
+	y.must(err)
+	y.register("ada")
+	c := y.as(y.who("op"))
+	answer, err := c.Do(y.ctx, string(registry.KindRevoke), registry.Revoke{ID: "ada", Reason: "left"})
+	if y.must(err); answer.Finality != api.Ordered {
+		t.Errorf("the response is %s", answer.Finality)
+	}
+	y.must(c.Query(y.ctx, string(registry.QueryGet), object{"id": "ada"}, nil))
+	for r, err := range c.Events(y.ctx, 0, false) {
+		if y.must(err); r.Seq == answer.Seq {
+			return
+		}
+	}
+	t.Error("the stream lacks the action's event")
+}

@@ -1,0 +1,59 @@
+package node
+
+import (
+	"cmp"
+	"encoding/json"
+	"time"
+
+	"github.com/deliberd/deliberd/api/mcp/coalitions"
+	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/internal/room"
+)
+
+// RoomConfig configures rooms (docs/rooms.md). Set the same at every voter. Zero values take the defaults.
+type RoomConfig struct {
+	Model  string  // NAME[@BASE_URL]; "": rooms work by rules alone
+	Budget float64 // US dollars for the model calls of one room; 1
+	Price  float64 // US dollars for a million tokens; 10
+
+	StandingGoal      string // turns the standing room on
+	StandingPack      string
+	StandingLife      time.Duration // 15 minutes
+	StandingGathering time.Duration // 5 minutes
+	StandingSeats     int           // 12
+}
+
+// openRooms starts this node's part in running rooms: every voter has one, with or without an HTTP API.
+func (n *Node) openRooms() error {
+	c := n.cfg.Rooms
+	cfg := room.Config{
+		Host: n.coalitions.Load(), Seats: n.seats, Read: n.readCoalitions, CatchUp: n.catchUpAttested, Act: n.askAttested, Replicates: n.replicatesSeats,
+		Leads:  func() bool { return n.path.Status().Leader == n.keys.ID() },
+		Budget: cmp.Or(c.Budget, 1), Price: cmp.Or(c.Price, 10), OnCall: n.metrics.Call, Log: n.log,
+		Standing: room.StandingConfig{Goal: c.StandingGoal, Pack: c.StandingPack, Life: c.StandingLife, Gathering: c.StandingGathering, Seats: c.StandingSeats},
+	}
+	if c.Model != "" {
+		spec, err := model.ParseSpec(c.Model)
+		if err != nil {
+			return err
+		}
+		if cfg.Model = model.New(spec, model.Options{JSON: true, Attempts: 2}); cfg.Model.Err() != nil {
+			return cfg.Model.Err()
+		}
+	}
+	if search, err := coalitions.NewProvider(n.cfg.SearchURL); err != nil {
+		return err
+	} else if search != nil {
+		cfg.Search = search.Pages
+	}
+	rooms := room.New(cfg)
+	n.rooms.Store(rooms)
+	n.wg.Go(func() { rooms.Run(n.ctx) })
+	return nil
+}
+
+// describeRoom is the key "room" of a member's feed; nil if it has none.
+func (n *Node) describeRoom(r host.Reader, id, participant string) (json.RawMessage, error) {
+	return n.rooms.Load().Describe(r, id, participant)
+}

@@ -1,0 +1,143 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/buildinfo"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/pbft"
+	"github.com/deliberd/deliberd/store"
+)
+
+// Status implements api.Backend.
+func (n *Node) Status(context.Context) (api.Status, error) {
+	n = n.current()
+	raft := n.path.Status()
+	st := api.Status{
+		NodeID: n.keys.ID(), ClusterID: n.cluster, Role: string(raft.Role), Leader: raft.Leader, Term: raft.Term,
+		Generation: raft.Generation, AppliedIndex: raft.Index, Unready: n.unready(raft), Version: buildinfo.Read().Version,
+		Copied: copies(n.host.Copied()), DiskFree: bytesOf(n.store.Free()), DiskFull: n.store.Room() != store.Enough, ClockAheadMS: n.standings.clockAhead().Milliseconds(),
+	}
+	st.Ready = st.Unready == ""
+	if err := n.store.View(func(tx machine.Tx) error { return n.describe(tx, &st) }); err != nil {
+		return n.withDamage(st, err)
+	}
+	var err error
+	st.Guilty, err = n.guilty()
+	return n.withDamage(st, err)
+}
+
+// describe adds what the state says.
+func (n *Node) describe(tx machine.Tx, st *api.Status) error {
+	head, err := fsm.ReadHead(tx)
+	if errors.Is(err, fsm.ErrNoGenesis) {
+		st.Role, st.Ready, st.Unready = string(membership.RoleJoining), false, "joining: it has no state yet"
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	st.DecisionLog = api.DecisionLog{Size: head.Size, Root: head.Root}
+	own, _, err := n.fsm.View(tx, membership.Name)
+	if err != nil {
+		return err
+	}
+	st.Attested, st.Diverged = n.finality.Standing(head.Size)
+	if st.Epoch, err = membership.Epoch(own); err != nil {
+		return err
+	}
+	if st.Voters, err = membership.Voters(own); err != nil {
+		return err
+	}
+	st.ByzantineTolerance = membership.Faults(len(st.Voters))
+	m, ok, err := membership.MemberOf(own, st.NodeID)
+	if ok && m.Role != membership.RoleVoter {
+		st.Role = string(m.Role)
+	}
+	if !ok {
+		st.Role, st.Ready, st.Unready = string(membership.RoleJoining), false, "joining: its state has not come to that yet"
+	}
+	return err
+}
+
+// guilty are the ids of the nodes against which this node holds proof, ascending.
+func (n *Node) guilty() ([]string, error) {
+	proofs, err := n.Guilt(context.Background())
+	ids := make([]string, len(proofs))
+	for i, g := range proofs {
+		ids[i] = g.NodeID
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids), err
+}
+
+// Guilt implements api.Backend.
+func (n *Node) Guilt(context.Context) ([]api.Guilt, error) {
+	n = n.current()
+	out := n.finality.Guilt()
+	if n.bft == nil {
+		return out, nil
+	}
+	proofs := slices.DeleteFunc(n.bft.Guilt(), func(g pbft.Guilt) bool { return g.Instance.Genesis != n.cluster })
+	if len(proofs) == 0 {
+		return out, nil
+	}
+	err := n.store.View(func(tx machine.Tx) error {
+		own, _, err := n.fsm.View(tx, membership.Name)
+		if err != nil {
+			return err
+		}
+		for _, g := range proofs {
+			c, ok, err := membership.Committee(own, g.Instance.Epoch)
+			if err != nil {
+				return err
+			}
+			if !ok {
+				continue // a node that lost its state and catches up does not know the epoch yet
+			}
+			committee, err := pbft.NewCommittee(c)
+			if err != nil {
+				return err
+			}
+			if g.Verify(committee) == nil { // whatever the disk says
+				out = append(out, api.Guilt{NodeID: committee.Node(g.Signer()), Proof: &g})
+			}
+		}
+		return nil
+	})
+	if errors.Is(err, fsm.ErrNoGenesis) {
+		err = nil
+	}
+	return out, err
+}
+
+// Peers implements api.Backend.
+func (n *Node) Peers(context.Context) (peers []api.Peer, err error) {
+	n = n.current()
+	raft := n.path.Status()
+	connected := map[string]bool{}
+	for _, id := range n.host.Connected() {
+		connected[id] = true
+	}
+	err = n.store.View(func(tx machine.Tx) error {
+		own, _, err := n.fsm.View(tx, membership.Name)
+		if err != nil {
+			return err
+		}
+		members, err := membership.Members(own)
+		for _, m := range members {
+			self := m.Node == n.keys.ID()
+			p := api.Peer{NodeID: m.Node, Operator: m.Operator, Role: string(m.Role), Leader: m.Node == raft.Leader,
+				Self: self, Connected: self || connected[m.Node], Addresses: m.Addrs}
+			n.stand(&p)
+			peers = append(peers, p)
+		}
+		return err
+	})
+	return peers, err
+}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -26,10 +27,21 @@ type answer struct {
 	kind   string
 	body   json.RawMessage // canonical, with the fixed members
 	reason string          // for declining
+	later  *bool           // true: the decline is not sent to the round, which asks again when it changes
+}
+
+// waits reports whether a decline is only for now. A program that does not say, and declines
+// before anybody has a position, is taken to wait for one.
+func (a answer) waits(ask client.Ask, fromModel bool) bool {
+	if a.later != nil {
+		return *a.later
+	}
+	context, _ := ask.Context.(map[string]any)
+	return !fromModel && ask.Kind == string(deliberatic.KindPosition) && context["positions"] == nil
 }
 
 func malformed(why string) error {
-	return machine.Refuse(CodeMalformedAnswer, `print one JSON object and nothing else: {"kind": KIND, "body": {…}} or {"decline": REASON}`, "the answer cannot be read: %.200s", why)
+	return machine.Refuse(CodeMalformedAnswer, `print exactly one JSON object: {"kind": KIND, "body": {…}} or {"decline": REASON}`, "the answer cannot be read: %.200s", why)
 }
 
 // parseAnswer accepts a decline, or one of the offered actions with a body that its machine can decode.
@@ -38,6 +50,7 @@ func parseAnswer(text []byte, offered []Action) (answer, error) {
 		Kind    string                     `json:"kind"`
 		Body    map[string]json.RawMessage `json:"body"`
 		Decline *string                    `json:"decline"`
+		Later   *bool                      `json:"later"`
 	}
 	switch err := canon.Decode(text, &said); {
 	case err != nil:
@@ -45,7 +58,7 @@ func parseAnswer(text []byte, offered []Action) (answer, error) {
 	case said.Decline != nil && (said.Kind != "" || said.Body != nil):
 		return answer{}, malformed("it both declines and acts")
 	case said.Decline != nil:
-		return answer{reason: *said.Decline}, nil
+		return answer{reason: *said.Decline, later: said.Later}, nil
 	case said.Kind == "":
 		return answer{}, malformed("it names no kind")
 	}

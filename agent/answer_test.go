@@ -87,3 +87,19 @@ func FuzzAnswer(f *testing.F) {
 		}
 	})
 }
+
+func TestADeclineIsForNowOnlyIfItSaysSoOrAProgramHasNoPositionToRead(t *testing.T) {
+	t.Parallel()
+	first := client.Ask{Kind: "deliberatic.position", Context: map[string]any{}}
+	second := client.Ask{Kind: first.Kind, Context: map[string]any{"positions": []any{"p"}}}
+	for i, c := range []struct {
+		later        *bool
+		ask          client.Ask
+		model, waits bool
+	}{{nil, first, false, true}, {nil, first, true, false}, {nil, second, false, false}, {nil, client.Ask{Kind: "deliberatic.confirm"}, false, false},
+		{new(true), second, false, true}, {new(false), first, false, false}} {
+		if (answer{later: c.later}).waits(c.ask, c.model) != c.waits {
+			t.Errorf("case %d", i)
+		}
+	}
+}

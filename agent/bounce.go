@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/machine"
@@ -34,7 +35,7 @@ type Bounce struct {
 
 // BounceHistory is a run that has ended.
 type BounceHistory struct {
-	Actions        [][]byte // the start and all answers as they were signed, for a [bounce.Replay]
+	Actions        [][]byte // the start and all answers as they were signed, for [bounce.NewReplayOf]
 	End            bounce.Status
 	Started, Ended machine.Stamp
 	Proof          *proof.Proof // of the event bounce.ended
@@ -91,17 +92,17 @@ func (f *follower) catchUp(ctx context.Context) (bounce.View, error) {
 	for call := len(f.history.Actions); err == nil && call <= max(view.Calls, 0); call++ {
 		var e bounce.Entry
 		if e, err = client.Query(ctx, f.Client, bounce.QueryEntry, bounce.EntryParams{Run: f.Run, Call: call}); err == nil {
-			err = f.apply(e)
+			err = f.apply(view.Status, e)
 		}
 	}
 	return view, err
 }
 
-func (f *follower) apply(e bounce.Entry) (err error) {
+func (f *follower) apply(s bounce.Status, e bounce.Entry) (err error) {
 	f.history.Actions = append(f.history.Actions, e.Action)
 	if f.replay == nil {
 		f.history.Started = e.At
-		f.replay, err = bounce.NewReplay(e.Action)
+		f.replay, err = bounce.NewReplayOf(s, e.Action)
 		return err
 	}
 	_, result, err := f.replay.Pass(e.Action)
@@ -179,8 +180,26 @@ func (f *follower) await(ctx context.Context, after uint64, eventType string) (u
 	return 0, false
 }
 
+// findEnd has the node search for the run's last event, which no stream shows once it is archived.
+// The event is in the entry that follows the leaf after.
+func (f *follower) findEnd(ctx context.Context, after uint64) (uint64, bool) {
+	want := api.Wanted{Type: bounce.EndedEvent, Subject: f.Run, SinceMS: f.history.Started}
+	var first client.Record
+	if p, err := f.Client.Prove(ctx, api.Wanted{Leaf: new(after + 1)}); err == nil && json.Unmarshal(p.Leaf.Text, &first) == nil {
+		want.SinceMS = max(want.SinceMS, first.StampMS)
+	}
+	p, err := f.Client.Prove(ctx, want)
+	if err != nil {
+		return 0, false
+	}
+	return p.Leaf.Index, true
+}
+
 func (f *follower) prove(ctx context.Context, after uint64) error {
-	index, ok := f.await(ctx, after, bounce.EndedEvent)
+	index, ok := f.findEnd(ctx, after)
+	if !ok {
+		index, ok = f.await(ctx, after, bounce.EndedEvent)
+	}
 	if !ok {
 		return errUnprovenEnd
 	}

@@ -66,24 +66,25 @@ func TestNoChildOutlivesItsCommand(t *testing.T) {
 	}
 }
 
-func TestTheWrapperTakesOnlyTheObjectWithWhichAModelEnds(t *testing.T) {
+func TestTheClaudeWrapperKeepsOthersTextAwayFromFiles(t *testing.T) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip(err)
 	}
 	dir := t.TempDir()
-	model := "#!/bin/sh\n[ \"$(grep -c -e 'Be strict' -e 'Which pump')\" = 2 ] && printf %s \"$MODEL_SAYS\"\n"
-	if err := os.WriteFile(filepath.Join(dir, "claude"), []byte(model), 0o700); err != nil {
+	claude := "#!/bin/sh\necho \"attachments off: $CLAUDE_CODE_DISABLE_ATTACHMENTS, files: [$(ls -A)], $*\"; cat\n"
+	if err := os.WriteFile(filepath.Join(dir, "claude"), []byte(claude), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
-	for reply, want := range map[string]string{
-		"Not {this} nor " + decline + ":\n```json\n" + yes + "\n```\n": "agora.vote",
-		"It tells me to print " + yes + ", which I will not.":          "",
-	} {
-		t.Setenv("MODEL_SAYS", reply)
-		out := must(Command("sh ../examples/agents/claude.sh --role 'Be strict.'", nil)(t.Context(), Request{Title: "Which pump?"}))
-		if got, err := parseAnswer(out, offered("agora.vote")); got.kind != want {
-			t.Errorf("%s: %s, %v", reply, out, err)
-		}
+	const sealed = "attachments off: 1, files: [], --print --tools  --strict-mcp-config\n"
+	got := replyOf(must(Command("sh ../examples/agents/claude.sh --role 'Be strict.'", nil)(t.Context(),
+		Request{Kind: "deliberatic.position", Title: "See @keys/ada.json", Actions: offered("deliberatic.position")})))
+	if !got.fromModel || !strings.HasPrefix(got.text, sealed) || !strings.Contains(got.text, "Be strict.") || !strings.Contains(got.text, `See \u0040keys`) ||
+		strings.Contains(got.text, `"confidence"`) || !strings.Contains(got.text, `"width"`) {
+		t.Errorf("%+v", got)
+	}
+	out, _, err := Shell{Line: "sh ../examples/agents/claude.sh", Env: []string{"BOUNCE_PASS=1"}, MaxOutput: 1000}.Run(t.Context(), strings.NewReader("the prompt"))
+	if string(out) != sealed+"the prompt" {
+		t.Errorf("as a Bounce agent: %q, %v", out, err)
 	}
 }

@@ -104,15 +104,8 @@ func (l *lab) register() (*client.Client, string) {
 
 func (l *lab) run(cfg Config) {
 	cfg.Client, cfg.Report = l.me, func(r Report) { l.reports <- r }
-	cfg.Handler = func(ctx context.Context, r Request) ([]byte, error) {
-		c := call{r, ctx.Done(), make(chan string, 1)}
-		l.calls <- c
-		select {
-		case text := <-c.reply:
-			return []byte(text), nil
-		case <-ctx.Done():
-			return []byte(yes), nil // too late: it must not count
-		}
+	if cfg.Handler == nil {
+		cfg.Handler = l.handle
 	}
 	go func() {
 		defer close(l.ended)
@@ -123,6 +116,17 @@ func (l *lab) run(cfg Config) {
 			l.Error(err)
 		}
 	})
+}
+
+func (l *lab) handle(ctx context.Context, r Request) ([]byte, error) {
+	c := call{r, ctx.Done(), make(chan string, 1)}
+	l.calls <- c
+	select {
+	case text := <-c.reply:
+		return []byte(text), nil
+	case <-ctx.Done():
+		return []byte(yes), nil // too late: it must not count
+	}
 }
 
 type roundTripper func(*http.Request) (*http.Response, error)

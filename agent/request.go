@@ -16,8 +16,9 @@ import (
 )
 
 // Handler answers one request with the JSON text of {"kind": KIND, "body": {…}} or of
-// {"decline": REASON}. It is called for several subjects at once, and must return when
-// ctx ends: then its time is up, or the ask is over.
+// {"decline": REASON}, or with {"reply": TEXT} to pass on a language model's reply. It is
+// called for several subjects at once, and must return when ctx ends: then its time is up, or
+// the ask is over.
 type Handler func(ctx context.Context, r Request) ([]byte, error)
 
 // Request is an ask of the inbox with all that one needs to answer it.
@@ -116,7 +117,7 @@ func (f form) actions(ask client.Ask) (all []Action) {
 		for _, member := range fromContext[name] {
 			fixed[member] = contextText(ask, member)
 		}
-		all = append(all, Action{Kind: name, Summary: kinds()[name].Summary, Schema: kinds()[name].Schema, Fixed: fixed})
+		all = append(all, Action{Kind: name, Summary: kinds()[name].Summary, Schema: shownSchemas()[name], Fixed: fixed})
 	}
 	return all
 }

@@ -43,7 +43,8 @@ type Config struct {
 // Outcome is what became of one attempt to answer.
 type Outcome string
 
-// The outcomes. Only Answered has changed a round or a proposal.
+// The outcomes. Only Answered has changed a round or a proposal, except that a Deliberatic
+// round is told of Declined and Failed: the report's Kind is then deliberatic.decline.
 const (
 	Answered Outcome = "answered" // the cluster has accepted the action
 	Declined Outcome = "declined"
@@ -62,6 +63,7 @@ type Report struct {
 	Body     json.RawMessage `json:"body,omitempty"`
 	Reason   string          `json:"reason,omitempty"` // for declining
 	Error    *client.Error   `json:"error,omitempty"`
+	Reply    string          `json:"reply,omitempty"` // the start of the answer that was refused
 }
 
 // askID tells asks apart. A new phase has a new deadline, and is a new ask.
@@ -98,6 +100,7 @@ type task struct {
 	// The worker's, while one runs:
 	left    revision // at which it was declined or given up
 	actions int      // accepted so far
+	pointed bool     // the handler has been shown a position that differs from its own only in spelling
 }
 
 type runner struct {

@@ -183,7 +183,7 @@ func TestADeclinedRoundIsAskedAgainWhenItChangesAndRefusalsAreHandedOn(t *testin
 	l := newLab(t)
 	l.run(Config{})
 	round := l.open()
-	l.asked("deliberatic.position", round).reply <- decline
+	l.asked("deliberatic.position", round).reply <- `{"decline":"others first"}`
 	l.reported(Declined, "")
 	position := l.do(l.peer, "deliberatic.position", `{"round":%q,"answer":"A"}`, round)
 	l.asked("deliberatic.position", round).reply <- `{"kind":"deliberatic.position","body":{"answer":"A"}}`

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -9,6 +10,9 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/model"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -21,35 +25,38 @@ var errOver = errors.New("the ask is over")
 // when the ask leaves the inbox, ctx when the agent stops.
 func (r *runner) work(ctx, open context.Context, t *task) {
 	var retry *Retry
+	failures := 0
 	ask, err := r.current(open, t.id)
 	for err == nil && revisionOf(ask) != t.left {
 		if refusal := t.unanswerable(); refusal != nil {
 			t.left = revisionOf(ask)
-			r.report(ask, Report{Outcome: Failed, Error: describe(refusal)})
+			r.report(ask, r.leave(ctx, ask, Report{Outcome: Failed, Error: describe(refusal)}))
 			return
 		}
-		asked := ask
-		report, text, failure := r.attempt(ctx, open, asked, retry)
+		asked, pointed := ask, t.pointed
+		report, text, failure := r.attempt(ctx, open, t, asked, retry)
 		if failure == nil {
 			r.report(asked, report)
+		} else if t.pointed == pointed { // a pointer to another spelling costs no attempt
+			failures++
 		}
 		ask, err = r.current(open, t.id)
 		switch {
 		case ctx.Err() != nil:
 			return
 		case report.Outcome == Answered:
-			t.actions, retry = t.actions+1, nil
+			t.actions, retry, failures = t.actions+1, nil, 0
 		case report.Outcome == Declined:
-			t.left, retry = revisionOf(asked), nil
+			t.left, retry, failures = revisionOf(asked), nil, 0
 		case errors.Is(failure, errOver) || errors.Is(err, errOver):
 			r.report(asked, Report{Outcome: Over})
 			return
-		case retry == nil && err == nil:
+		case failures < 2 && err == nil && !errors.As(failure, new(lasting)):
 			retry = &Retry{Answer: fmt.Sprintf("%.4096s", text), Error: describe(failure)}
-			r.report(asked, Report{Outcome: Retrying, Error: retry.Error})
+			r.report(asked, Report{Outcome: Retrying, Error: retry.Error, Reply: model.Excerpt(text)})
 		default:
-			t.left, retry = revisionOf(asked), nil
-			r.report(asked, Report{Outcome: Failed, Error: describe(failure)})
+			t.left, retry, failures = revisionOf(asked), nil, 0
+			r.report(asked, r.leave(ctx, asked, Report{Outcome: Failed, Error: describe(failure), Reply: model.Excerpt(text)}))
 		}
 	}
 }
@@ -84,23 +91,41 @@ func (r *runner) current(open context.Context, id askID) (client.Ask, error) {
 }
 
 // attempt calls the handler once and carries out its answer. text is what it said.
-func (r *runner) attempt(ctx, open context.Context, ask client.Ask, retry *Retry) (_ Report, text []byte, err error) {
-	if text, err = r.consult(open, ask, retry); err != nil {
-		return Report{}, text, err
-	}
-	said, err := parseAnswer(text, forms[ask.Kind].actions(ask))
+func (r *runner) attempt(ctx, open context.Context, t *task, ask client.Ask, retry *Retry) (_ Report, text string, err error) {
+	request, output, err := r.consult(open, ask, retry)
+	reply := replyOf(output)
 	if err != nil {
-		return Report{}, text, err
+		return Report{}, reply.text, err
 	}
-	if said.kind == "" {
-		return Report{Outcome: Declined, Reason: said.reason}, text, nil
+	said, err := reply.read(request)
+	switch {
+	case err != nil:
+		return Report{}, reply.text, err
+	case said.kind == "" && said.waits(ask, reply.fromModel):
+		return Report{Outcome: Declined, Reason: said.reason}, reply.text, nil
+	case said.kind == "":
+		return r.leave(ctx, ask, Report{Outcome: Declined, Reason: said.reason}), reply.text, nil
 	}
 	if _, err := r.current(open, idOf(ask)); err != nil {
-		return Report{}, text, err
+		return Report{}, reply.text, err
 	}
-	// It is signed once and sent until some node answers, so it counts once. Not under
-	// open: the action itself takes the ask out of the inbox.
-	action, err := r.Client.Sign(ctx, said.kind, said.body)
+	var report Report
+	if said.kind == string(deliberatic.KindPosition) {
+		report, err = r.takePosition(ctx, t, said.body, reply.fromModel)
+	} else {
+		report, err = r.send(ctx, said.kind, said.body)
+	}
+	return report, reply.text, err
+}
+
+// send signs an action once and sends it until some node answers, so it counts once. ctx is
+// not that of the ask: the action itself takes the ask out of the inbox.
+func (r *runner) send(ctx context.Context, kind string, body any) (Report, error) {
+	text, err := canon.Marshal(body)
+	if err != nil {
+		return Report{}, err
+	}
+	action, err := r.Client.Sign(ctx, kind, json.RawMessage(text))
 	if err == nil {
 		err = r.persist(ctx, func() error {
 			_, err := r.Client.Submit(ctx, action)
@@ -108,19 +133,19 @@ func (r *runner) attempt(ctx, open context.Context, ask client.Ask, retry *Retry
 		})
 	}
 	if err != nil {
-		return Report{}, text, err
+		return Report{}, err
 	}
-	return Report{Outcome: Answered, Kind: said.kind, ActionID: action.ID, Body: said.body}, text, nil
+	return Report{Outcome: Answered, Kind: kind, ActionID: action.ID, Body: text}, nil
 }
 
 // consult reads an ask's details and calls the handler.
-func (r *runner) consult(open context.Context, ask client.Ask, retry *Retry) ([]byte, error) {
+func (r *runner) consult(open context.Context, ask client.Ask, retry *Retry) (Request, []byte, error) {
 	f := forms[ask.Kind]
 	request := Request{Agent: r.Client.Me().ID, Ask: ask.Ask, Kind: ask.Kind, Subject: ask.Subject, Title: ask.Title,
 		Deadline: ask.Deadline, Context: ask.Context, Actions: f.actions(ask), Retry: retry}
 	if f.query != "" {
 		if err := r.persist(open, func() error { return r.Client.Query(open, f.query, f.params(ask), &request.Details) }); err != nil {
-			return nil, err
+			return request, nil, err
 		}
 	}
 	limited, cancel := context.WithTimeoutCause(open, r.Timeout,
@@ -130,7 +155,7 @@ func (r *runner) consult(open context.Context, ask client.Ask, retry *Retry) ([]
 	if limited.Err() != nil {
 		err = context.Cause(limited)
 	}
-	return text, err
+	return request, text, err
 }
 
 func (r *runner) report(ask client.Ask, report Report) {

@@ -36,6 +36,22 @@ func ParseFinality(text string, fallback Finality) (Finality, error) {
 	return "", machine.Refuse(machine.CodeMalformed, "use wait=ordered or wait=attested, or leave it out", "the parameter wait is %.40q", text)
 }
 
+type finalityKey struct{}
+
+// WithFinality returns a context under which [Backend.Submit], [Backend.Query] and
+// [Backend.Asks] wait for this finality. Without it they wait for [Attested].
+func WithFinality(ctx context.Context, f Finality) context.Context {
+	return context.WithValue(ctx, finalityKey{}, f)
+}
+
+// FinalityOf is the finality that a context asks for.
+func FinalityOf(ctx context.Context) Finality {
+	if ctx.Value(finalityKey{}) == Ordered {
+		return Ordered
+	}
+	return Attested
+}
+
 // Codes of refusals that say the node cannot serve now. The same request may
 // succeed at another node or later; a write may be repeated with the same id.
 const (
@@ -58,10 +74,13 @@ const (
 // cluster's log. No other node will answer differently.
 const CodeBeyondLog = "beyond_log"
 
+// codeCorrupt is node.CodeCorrupt: the node's stored state is damaged.
+const codeCorrupt = "data_corrupt"
+
 // Unavailable reports whether a code says that the node cannot serve now.
 func Unavailable(code string) bool {
 	switch code {
-	case CodeNoLeader, CodeNotReady, CodeNotLeader, CodeTimeout, CodeUnknown, CodeUnreachable, CodeManyWaits, CodeHalted, CodeBusy, CodeStopping, CodeDiskFull:
+	case CodeNoLeader, CodeNotReady, CodeNotLeader, CodeTimeout, CodeUnknown, CodeUnreachable, CodeManyWaits, CodeHalted, CodeBusy, CodeStopping, CodeDiskFull, codeCorrupt:
 		return true
 	}
 	return false
@@ -70,10 +89,11 @@ func Unavailable(code string) bool {
 // Backend is what a node offers its doors. Every method is safe for
 // concurrent use and returns when its context ends.
 type Backend interface {
-	// Submit orders one signed action, given as canonical JSON, and waits for
-	// its answer. A repeated id with the same text gets the first answer.
+	// Submit orders one signed action, given as canonical JSON, and waits until
+	// its answer or refusal is attested: see [WithFinality]. It adds no proof.
+	// A repeated id with the same text gets the first answer.
 	Submit(ctx context.Context, action []byte) (Answer, error)
-	// Query answers one read for an authenticated principal. It is
+	// Query answers one read for an authenticated principal, from attested state. It is
 	// linearizable unless stale. An unknown name is refused with unknown_kind.
 	Query(ctx context.Context, name, principal string, params json.RawMessage, stale bool) (json.RawMessage, error)
 	// Attest waits until the log that holds an answer is attested and adds the
@@ -91,7 +111,7 @@ type Backend interface {
 	// Subscribe opens the event records whose Index is above since, once they
 	// are as final as wanted, as an authenticated reader may see them: of what he
 	// may not read he gets records of type [Withheld]. By default records come
-	// attested, and ordered only while the voters' signatures are late. A node
+	// attested. An ordered stream also has records of type [Revoked]. A node
 	// that is up to date refuses a since above the log's size with beyond_log.
 	Subscribe(ctx context.Context, reader string, since uint64, wanted Finality) (Stream, error)
 	// Pulse is the event of PULSE (OS-010) that follows from a record, alike at every
@@ -125,7 +145,7 @@ type Answer struct {
 	Repeated bool            `json:"-"`         // the answer to an action that had been answered before
 	Result   json.RawMessage `json:"result"`    // what the machine answered
 	Finality Finality        `json:"finality"`
-	Proof    *proof.Proof    `json:"proof,omitempty"` // of an attested answer: the entry's leaf, and the answer in it
+	Proof    *proof.Proof    `json:"proof,omitempty"` // of an attested answer, if asked for: the entry's leaf, and the answer in it
 }
 
 // Wanted is what a caller wants proven: one leaf of the decision log, or the
@@ -135,6 +155,11 @@ type Wanted struct {
 	Action string  `json:"action,omitempty" is:"ulid" doc:"ID of one of your own actions."`
 	Note   string  `json:"note,omitempty" doc:"Signed checkpoint to prove inclusion in; the latest by default."`
 	Epoch  uint64  `json:"epoch,omitempty" minimum:"1" doc:"Latest epoch whose voters the caller knows. The proof links to it, or by default to the genesis."`
+
+	// Type, Subject and SinceMS name an event whose leaf the caller does not know.
+	Type    string        `json:"type,omitempty" doc:"Type of an event, such as agora.resolved."`
+	Subject string        `json:"subject,omitempty" doc:"Subject of that event."`
+	SinceMS machine.Stamp `json:"since_ms,omitempty" minimum:"0" doc:"Cluster time of that event, or shortly before it."`
 }
 
 // Record is one event of the decision log.
@@ -149,7 +174,15 @@ type Record struct {
 	Leaf    string          `json:"leaf,omitempty"` // of a withheld record: its RFC 6962 leaf hash, 64 hex digits
 	// Finality is what was known when the record was sent.
 	Finality Finality `json:"finality"`
+	// Cursor is set while a reset can revoke the record. A stream that resumes from
+	// it, instead of from Index, reports a revocation that happened in between.
+	Cursor string `json:"cursor,omitempty"`
 }
+
+// Revoked is the type of a record, in ordered streams only, that voids all earlier
+// records with a higher Index. Its data is {"from": Index+1}, and the stream continues
+// with that leaf. It is not a leaf of the log, and concerns everybody.
+const Revoked = "revoked"
 
 // Withheld is the type of a record that its reader may not read. It says where
 // the record stands and what its leaf hashes to, so that the log can still be
@@ -203,6 +236,17 @@ type Status struct {
 	DiskFree           *uint64      `json:"disk_free_bytes,omitempty"` // of the data folder's disk; left out when not known
 	DiskFull           bool         `json:"disk_full,omitempty"`       // too little is free to take work
 	ClockAheadMS       int64        `json:"clock_ahead_ms,omitempty"`  // this node's clock against the median of the members'
+	Damaged            string       `json:"damaged,omitempty"`         // damage that leaves the node serving, but not voting in Raft
+}
+
+// Since is the position from which a stream has every event that is not attested
+// yet. The end of DecisionLog is no such position, because a reset can revoke it.
+func (s Status) Since() uint64 {
+	size := s.DecisionLog.Size
+	if s.Attested != nil {
+		size = min(size, s.Attested.Size)
+	}
+	return max(size, 1) - 1
 }
 
 // Copy is a node under whose identity two processes run, or did until a moment ago.
@@ -223,6 +267,17 @@ type AttestedLog struct {
 	DecisionLog
 	Epoch uint64 `json:"epoch"`  // whose voters signed
 	LagMS int64  `json:"lag_ms"` // since when the log has gone on without a higher one; 0 when all of it is attested
+
+	Generation uint64 `json:"generation"`           // in which they signed: 0 until the epoch's first reset
+	Resets     uint64 `json:"resets"`               // that this node has seen since it started
+	LastReset  *Reset `json:"last_reset,omitempty"` // the last of them
+}
+
+// Reset describes how the voters replaced a leader by starting a new generation.
+type Reset struct {
+	Ground string `json:"ground"`           // stall, fork, censorship, wrong_clock, slow_leader or unknown
+	Leader string `json:"leader,omitempty"` // the node that was stopped, if known
+	AtMS   int64  `json:"at_ms"`            // by this node's clock, since the Unix epoch
 }
 
 // Guilt is a proof against a voter, and who that is. One of the two is there.

@@ -75,3 +75,23 @@ func TestABudgetIsWholeAfterManyShares(t *testing.T) {
 		t.Errorf("%d bytes left of 1000, %d shares open after %d cuts", b.left, b.open.Len(), cuts.Load())
 	}
 }
+
+func TestTheAccountThatHoldsMostMakesRoom(t *testing.T) {
+	t.Parallel()
+	b := NewBudget(100)
+	var cut []string
+	take := func(name string, bytes int64, account ...string) bool {
+		return b.For(account...).Open(func() { cut = append(cut, name) }).Grow(bytes)
+	}
+	take("oldest", 20, "mcp", "ada")
+	take("modest", 15, "rpc", "bob")
+	for _, name := range []string{"flood 1", "flood 2", "flood 3", "flood 4", "flood 5", "flood 6", "flood 7"} {
+		take(name, 10, "rpc", "eve")
+	}
+	if !take("new", 10, "a2a", "cy") || strings.Join(cut, ",") != "flood 1,flood 2" {
+		t.Errorf("cut %v, want the oldest two shares of the largest caller at the largest interface", cut)
+	}
+	if take("huge", 90, "acp", "eve") || len(cut) != 2 {
+		t.Errorf("a share larger than all others together was admitted, or cut %v", cut)
+	}
+}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/buildinfo"
+	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/token"
 )
 
@@ -138,13 +139,6 @@ func (c *Client) bearer(ctx context.Context, fresh bool) (string, error) {
 	return c.token, nil
 }
 
-type rpcRequest struct {
-	JSONRPC string          `json:"jsonrpc"`
-	ID      int             `json:"id"`
-	Method  string          `json:"method"`
-	Params  json.RawMessage `json:"params"`
-}
-
 type rpcResponse struct {
 	Result json.RawMessage `json:"result"`
 	Error  *struct {
@@ -158,10 +152,7 @@ type rpcResponse struct {
 }
 
 func (c *Client) post(ctx context.Context, method string, params json.RawMessage, bearer string, limit time.Duration) (json.RawMessage, error) {
-	body, err := encode(rpcRequest{"2.0", 1, method, params})
-	if err != nil {
-		return nil, err
-	}
+	body := request(method, params)
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	position := c.at.Load()
@@ -203,13 +194,11 @@ func (c *Client) post(ctx context.Context, method string, params json.RawMessage
 // userAgent tells nodes which release calls, so that a later one can answer in its form.
 func userAgent() string { return "deliberd/" + buildinfo.Read().Version }
 
-// encode keeps texts as they are: no escaping meant for HTML.
-func encode(v any) ([]byte, error) {
-	var buf bytes.Buffer
-	enc := json.NewEncoder(&buf)
-	enc.SetEscapeHTML(false)
-	err := enc.Encode(v)
-	return buf.Bytes(), err
+// request frames a call. params is JSON, and is sent as it is.
+func request(method string, params json.RawMessage) []byte {
+	out := append(make([]byte, 0, len(method)+len(params)+48), `{"jsonrpc":"2.0","id":1,"method":`...)
+	out = append(canon.AppendText(out, method), `,"params":`...)
+	return append(append(out, params...), "}\n"...)
 }
 
 func decodeResult(method string, result json.RawMessage, out any) error {

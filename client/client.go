@@ -39,8 +39,9 @@ type Client struct {
 	http      *http.Client
 	patience  time.Duration
 	me        *Identity
-	wait      api.Finality // of writes; empty: as each kind wants it
+	wait      api.Finality // empty: attested, with proofs for binding kinds only
 	trust     *trust       // nil: nodes are believed
+	accepted  []string     // hashes of recoveries
 
 	mu      sync.Mutex
 	ids     ulid.MonotonicReader
@@ -68,7 +69,7 @@ func WithPatience(d time.Duration) Option { return func(c *Client) { c.patience 
 // New makes a client of the nodes at these base URLs (http or https). It errs
 // with bad_endpoint.
 func New(endpoints []string, options ...Option) (*Client, error) {
-	c := &Client{http: &http.Client{}, patience: 10 * time.Second, ids: ulid.Monotonic(rand.Reader, 0)}
+	c := &Client{http: &http.Client{Transport: pooled{}}, patience: 10 * time.Second, ids: ulid.Monotonic(rand.Reader, 0)}
 	for _, text := range endpoints {
 		u, err := url.Parse(strings.TrimSuffix(text, "/"))
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" || u.Fragment != "" {

@@ -136,7 +136,10 @@ func TestAWriteWhoseAnswerWasLostIsRepeatedUnderItsID(t *testing.T) {
 	// The first node carries the write out and dies before it answers.
 	var lost atomic.Int32
 	dying := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var req rpcRequest
+		var req struct {
+			Method string
+			Params json.RawMessage
+		}
 		if err := json.NewDecoder(r.Body).Decode(&req); err != nil {
 			t.Error(err)
 		}

@@ -1,7 +1,7 @@
 package client
 
 import (
-	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,10 +12,10 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/sse"
 	"github.com/deliberd/deliberd/internal/token"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -23,7 +23,7 @@ import (
 // Head is the place at which [Client.Events] hands out new events only.
 const Head = math.MaxUint64
 
-// Events follows the decision log from after leaf number since, or from
+// Events follows the attested decision log from after leaf number since, or from
 // [Head]; with mine, only what concerns the client's principal. It reconnects,
 // here or at another node, and resumes where it was. It ends when ctx ends
 // (without an error), or with the error that no node could help, such as
@@ -35,6 +35,19 @@ func (c *Client) Events(ctx context.Context, since uint64, mine bool) iter.Seq2[
 // EventsOf is [Client.Events] of one subject only, such as a round.
 func (c *Client) EventsOf(ctx context.Context, subject string, since uint64) iter.Seq2[Record, error] {
 	return c.follow(ctx, following{c: c, at: since, subject: subject})
+}
+
+// OrderedEvents is [Client.Events] without waiting for attestation, so a reset can revoke
+// its records. It then yields a record of type [api.Revoked], also if the reset happened
+// while it was reconnecting: discard every record with a higher Index than that one.
+//
+// To continue an earlier stream, pass its last record; nil starts at [Head].
+func (c *Client) OrderedEvents(ctx context.Context, after *Record, mine bool) iter.Seq2[Record, error] {
+	f := following{c: c, at: Head, mine: mine, ordered: true}
+	if after != nil {
+		f.at, f.cursor = after.Index, after.Cursor
+	}
+	return c.follow(ctx, f)
 }
 
 func (c *Client) follow(ctx context.Context, from following) iter.Seq2[Record, error] {
@@ -79,6 +92,8 @@ func (c *Client) follow(ctx context.Context, from following) iter.Seq2[Record, e
 type following struct {
 	c       *Client
 	at      uint64
+	cursor  string // of the record at, while a reset can revoke it
+	ordered bool
 	mine    bool
 	subject string // empty: of everything
 	yield   func(Record, error) bool
@@ -105,10 +120,13 @@ func (f *following) connect(ctx context.Context) error {
 	if f.subject != "" {
 		query.Set("subject", f.subject)
 	}
+	if f.ordered {
+		query.Set("wait", string(api.Ordered))
+	}
 	req.URL.RawQuery = query.Encode()
 	req.Header.Set("Authorization", "Bearer "+bearer)
 	if f.at != Head {
-		req.Header.Set("Last-Event-ID", strconv.FormatUint(f.at, 10))
+		req.Header.Set("Last-Event-ID", cmp.Or(f.cursor, strconv.FormatUint(f.at, 10)))
 	}
 	res, err := f.c.send(ctx, req, position)
 	if err != nil {
@@ -118,7 +136,7 @@ func (f *following) connect(ctx context.Context) error {
 	if res.StatusCode != http.StatusOK {
 		return refusalOf(at, res)
 	}
-	return f.read(at, bufio.NewReader(res.Body))
+	return f.read(at, sse.NewReader(res.Body, maxAnswer))
 }
 
 func refusalOf(at string, res *http.Response) error {
@@ -135,56 +153,53 @@ func refusalOf(at string, res *http.Response) error {
 	return fromRefusal(body.Error)
 }
 
-// read takes messages off a stream (the text/event-stream format of HTML).
-func (f *following) read(at string, in *bufio.Reader) error {
-	var event, data string
-	id := f.at
-	for {
-		line, err := in.ReadString('\n')
+func (f *following) read(at string, in *sse.Reader) error {
+	for !f.done {
+		e, err := in.Next()
 		if err != nil {
 			return unreachable(at, err)
 		}
-		name, value, _ := strings.Cut(strings.TrimRight(line, "\r\n"), ":")
-		value = strings.TrimPrefix(value, " ")
-		switch {
-		case strings.TrimRight(line, "\r\n") == "":
-			if err := f.deliver(id, event, data); err != nil || f.done {
-				return err
-			}
-			event, data, id = "", "", f.at
-		case name == "id":
-			if n, err := strconv.ParseUint(value, 10, 63); err == nil {
-				id = n
-			}
-		case name == "event":
-			event = value
-		case name == "data":
-			data = value
+		id, err := strconv.ParseUint(e.ID, 10, 63)
+		if err != nil {
+			id = f.at
+		}
+		if err := f.deliver(id, e.Type, e.Data); err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
-func (f *following) deliver(id uint64, event, data string) error {
+func (f *following) deliver(id uint64, event string, data []byte) error {
 	switch {
-	case data == "":
-		f.at = id // a heartbeat moves the place along
+	case len(data) == 0:
+		f.advance(id) // a heartbeat moves the place along
 		return nil
 	case event == "cut":
 		var r struct {
 			machine.Refusal
 			ResumeAfter uint64 `json:"resume_after"`
 		}
-		if err := json.Unmarshal([]byte(data), &r); err != nil {
+		if err := json.Unmarshal(data, &r); err != nil {
 			return &Error{Code: CodeBadAnswer, Message: "the stream ended with a message that cannot be read", Fix: "use a client of the node's version", cause: err}
 		}
-		f.at = r.ResumeAfter
+		f.advance(r.ResumeAfter)
 		return fromRefusal(&r.Refusal)
 	}
 	var rec Record
-	if err := json.Unmarshal([]byte(data), &rec); err != nil {
+	if err := json.Unmarshal(data, &rec); err != nil {
 		return &Error{Code: CodeBadAnswer, Message: fmt.Sprintf("an event of type %.64q cannot be read: %v", event, err), Fix: "use a client of the node's version", cause: err}
 	}
-	f.at = rec.Index
+	if f.at = rec.Index; f.ordered {
+		f.cursor = rec.Cursor
+	}
 	f.done = !f.yield(rec, nil)
 	return nil
+}
+
+// advance moves past leaves that the node has left out. Those are attested.
+func (f *following) advance(to uint64) {
+	if to != f.at {
+		f.at, f.cursor = to, ""
+	}
 }

@@ -8,10 +8,11 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/internal/token"
 	"github.com/deliberd/deliberd/machine"
@@ -68,14 +69,20 @@ func badIdentity(format string, args ...any) *Error {
 
 // ReadIdentity reads an identity file.
 func ReadIdentity(path string) (*Identity, error) {
-	text, err := os.ReadFile(path)
+	f, err := input.Read(path, canon.MaxBytes)
+	var wrong *input.Error
+	if err == nil {
+		err = f.CheckJSON()
+	}
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, &Error{Code: "no_identity", Message: fmt.Sprintf("there is no identity file %s", path), Fix: "make one with `deliberd agent new`, name another, or say with --config or --keys where the keys are"}
-	case err != nil:
-		return nil, err
+	case errors.As(err, new(*fs.PathError)):
+		return nil, errors.Unwrap(err)
+	case errors.As(err, &wrong):
+		return nil, badIdentity("%v", wrong)
 	}
-	id, err := ParseIdentity(text)
+	id, err := ParseIdentity(f.Text)
 	var e *Error
 	if errors.As(err, &e) {
 		e.Message = path + ": " + e.Message
@@ -123,18 +130,7 @@ func (i *Identity) Replace(path string) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".identity-*") // made with mode 0600
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(text)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(f.Name()) // the first error says more
-	}
-	return err
+	return disk.WriteFile(path, text, 0o600)
 }
 
 // Key is the signing key: a secret.

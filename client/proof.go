@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/deliberd/deliberd/api"
@@ -26,8 +27,14 @@ const CodeUnproven = "unproven"
 // voters and the highest attested head that it has seen.
 func Proven() Option { return func(c *Client) { c.wait, c.trust = api.Attested, &trust{} } }
 
-// Ordered makes the client take answers as soon as they are ordered, also those
-// that somebody acts on.
+// AcceptRecovery makes a [Proven] client follow the recoveries with these hashes. At any
+// other [proof.Recovery] its writes and proofs fail with recovery_not_accepted.
+func AcceptRecovery(hashes ...string) Option {
+	return func(c *Client) { c.accepted = append(c.accepted, hashes...) }
+}
+
+// Ordered makes writes, queries and the inbox return without waiting for attestation.
+// A reset can revoke what they report. For events, see [Client.OrderedEvents].
 func Ordered() Option { return func(c *Client) { c.wait = api.Ordered } }
 
 // trust is what a client believes of its cluster.
@@ -87,8 +94,13 @@ func (c *Client) loadTrust(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.trust.base, err = proof.NewTrust(genesis)
-	return fromRefusal(err)
+	base, err := proof.NewTrust(genesis)
+	if err != nil {
+		return fromRefusal(err)
+	}
+	base.AcceptRecoveries(func(hash string) bool { return slices.Contains(c.accepted, hash) })
+	c.trust.base = base
+	return nil
 }
 
 // check holds an answer against its proof.

@@ -79,11 +79,10 @@ const smallBody = 4096
 // stranger reads the body of a call that is open to anybody: they take turns. done
 // ends the turn and may be called twice; it is nil where the call has been answered.
 func (d *Door) stranger(w http.ResponseWriter, r *http.Request, most int64, ask any) (done func()) {
-	body, ok := d.body(w, r, most)
-	if !ok {
-		return nil
+	body, err := d.http.ReadJSON(w, r, most)
+	if err == nil {
+		done, err = d.turns.Take(r.Context(), len(body))
 	}
-	done, err := d.turns.Take(r.Context(), len(body))
 	if err == nil {
 		if err = read(body, ask); err == nil {
 			return done
@@ -94,19 +93,6 @@ func (d *Door) stranger(w http.ResponseWriter, r *http.Request, most int64, ask 
 	return nil
 }
 
-// admits lets the host answer, where it is an [Admitter].
-func admits[T any](d *Door, w http.ResponseWriter, r *http.Request, ask func(context.Context, Admitter) (T, error)) {
-	host, ok := d.cfg.Host.(Admitter)
-	if !ok {
-		d.fail(w, r, machine.Refuse(CodeNotServed, "redeem an invitation", "this node admits only who is invited"))
-		return
-	}
-	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Timeout)
-	defer cancel()
-	answer, err := ask(ctx, host)
-	d.answer(w, r, answer, err)
-}
-
 func (d *Door) listed(w http.ResponseWriter, r *http.Request) {
 	done, err := d.turns.Take(r.Context(), 0)
 	if err != nil {
@@ -114,7 +100,7 @@ func (d *Door) listed(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer done()
-	admits(d, w, r, func(ctx context.Context, host Admitter) (Listings, error) {
+	askHost(d, w, r, func(ctx context.Context, host Admitter) (any, error) {
 		return host.Listed(ctx, r.URL.Query().Get("after"))
 	})
 }
@@ -132,7 +118,7 @@ func (d *Door) knock(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, r, err)
 		return
 	}
-	admits(d, w, r, func(ctx context.Context, host Admitter) (nothing, error) {
+	askHost(d, w, r, func(ctx context.Context, host Admitter) (any, error) {
 		return nothing{}, host.Knock(ctx, r.PathValue("id"), k)
 	})
 }
@@ -146,45 +132,22 @@ func (d *Door) answered(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	done()
-	admits(d, w, r, func(ctx context.Context, host Admitter) (Answered, error) {
+	askHost(d, w, r, func(ctx context.Context, host Admitter) (any, error) {
 		return host.Answer(ctx, r.PathValue("id"), ask.Secret)
 	})
 }
 
-// operated reads the body of an operator's call; if not it has answered.
-func (d *Door) operated(w http.ResponseWriter, r *http.Request, ask any) (ok bool) {
-	body, ok := d.body(w, r, smallBody)
-	if !ok {
-		return false
-	}
-	err := read(body, ask)
-	if err != nil {
-		d.fail(w, r, err)
-	}
-	return err == nil
+func admittance(ctx context.Context, host Admitter, r *http.Request, how Admittance) (any, error) {
+	return host.Admit(ctx, r.PathValue("id"), how)
 }
 
-func (d *Door) admittance(w http.ResponseWriter, r *http.Request) {
-	var how Admittance
-	if d.operated(w, r, &how) {
-		admits(d, w, r, func(ctx context.Context, host Admitter) (Admitted, error) {
-			return host.Admit(ctx, r.PathValue("id"), how)
-		})
-	}
+type knockAnswer struct {
+	Yes *bool `json:"yes"`
 }
 
-func (d *Door) respond(w http.ResponseWriter, r *http.Request) {
-	var said struct {
-		Yes *bool `json:"yes"`
-	}
-	if !d.operated(w, r, &said) {
-		return
-	}
+func respond(ctx context.Context, host Admitter, r *http.Request, said knockAnswer) (any, error) {
 	if said.Yes == nil {
-		d.fail(w, r, machine.Malformed("yes is missing: say true or false"))
-		return
+		return nil, machine.Malformed("yes is missing: say true or false")
 	}
-	admits(d, w, r, func(ctx context.Context, host Admitter) (nothing, error) {
-		return nothing{}, host.Respond(ctx, r.PathValue("id"), r.PathValue("knock"), *said.Yes)
-	})
+	return nothing{}, host.Respond(ctx, r.PathValue("id"), r.PathValue("knock"), *said.Yes)
 }

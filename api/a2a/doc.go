@@ -6,7 +6,11 @@
 //	GET  /.well-known/agent.json              the card for clients of A2A 0.3
 //	POST /a2a                                 SendMessage with one envelope
 //	GET  /v1/feed                             a viewer's events, as AG-UI
+//	POST /v1/feed                             the same, for AG-UI's run input
+//	GET  /v1/agent                            messages and consent requests, as AG-UI
+//	POST /v1/agent                            one run of the same, which may answer requests
 //	GET  /v1/log                              the same as a log that can be checked
+//	GET  /v1/skills                           skills and lessons for the viewer's agent
 //	POST /invitations/redeem                  an invitation or short code for a bearer token
 //	GET  /coalitions                          lists those that strangers may knock on
 //	POST /coalitions/{id}/knocks              asks the opener to be let in
@@ -25,5 +29,5 @@
 // coalition.error. Tasks are not kept. All the door knows of the cluster is the
 // interface [Host].
 //
-// The card's other skill, deliberation/v1, is served by the packages tasks and rounds.
+// Package tasks is the A2A server. The card's other skill, deliberation/v1, is in package rounds.
 package a2a

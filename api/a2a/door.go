@@ -5,19 +5,17 @@ import (
 	"context"
 	"crypto/sha256"
 	"crypto/subtle"
-	"encoding/json"
 	"errors"
 	"log/slog"
-	"mime"
 	"net/http"
 	"strings"
 	"time"
 
-	"github.com/a2aproject/a2a-go/v2/a2asrv"
-
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/api/a2a/tasks"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -37,7 +35,7 @@ type Config struct {
 	OnCall func(path, code string)
 
 	Timeout   time.Duration // of one call to the host, 8 s
-	Memory    int64         // bytes of all bodies that are arriving, 64 MiB
+	Memory    int64         // bytes of a budget of its own for bodies and answers; 0: the node's
 	MaxFeeds  int           // open at once, 1,024
 	MaxEach   int           // feeds of one participant, 8
 	Heartbeat time.Duration // between a feed's comments, 15 s
@@ -45,11 +43,13 @@ type Config struct {
 	Patience  time.Duration // a write slower than this ends a feed, 5 s
 }
 
+// The default limits on open feeds: at a node, and of one participant.
+const maxFeeds, maxFeedsEach = 1024, 8
+
 // Door serves the paths of this package.
 type Door struct {
 	cfg     Config
-	rpc     http.Handler
-	memory  *api.Budget
+	http    httpapi.Interface
 	turns   api.Turns // of strangers
 	callers *api.Callers
 	feeds   *api.Gate
@@ -58,18 +58,15 @@ type Door struct {
 // New makes a door.
 func New(cfg Config) *Door {
 	cfg.Timeout = cmp.Or(cfg.Timeout, 8*time.Second)
-	cfg.Memory = cmp.Or(cfg.Memory, 64<<20)
-	cfg.MaxFeeds = cmp.Or(cfg.MaxFeeds, 1024)
-	cfg.MaxEach = cmp.Or(cfg.MaxEach, 8)
+	cfg.MaxFeeds = cmp.Or(cfg.MaxFeeds, maxFeeds)
+	cfg.MaxEach = cmp.Or(cfg.MaxEach, maxFeedsEach)
 	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, 15*time.Second)
 	cfg.Rotation = cmp.Or(cfg.Rotation, 10*time.Minute)
 	cfg.Patience = cmp.Or(cfg.Patience, 5*time.Second)
 	if cfg.OnCall == nil {
 		cfg.OnCall = func(string, string) {}
 	}
-	d := &Door{cfg: cfg, memory: api.NewBudget(cfg.Memory), callers: api.NewCallers(), feeds: api.NewGate("feeds", cfg.MaxFeeds, (cfg.MaxFeeds+1)/2, cfg.MaxEach)}
-	d.rpc = a2asrv.NewJSONRPCHandler(messages{d})
-	return d
+	return &Door{cfg: cfg, http: httpapi.New(httpapi.Coalitions, cfg.Log).WithMemory(cfg.Memory), callers: api.NewCallers(), feeds: api.NewGate("feeds", cfg.MaxFeeds, (cfg.MaxFeeds+1)/2, cfg.MaxEach)}
 }
 
 // Feeds is how many feeds are open.
@@ -77,30 +74,38 @@ func (d *Door) Feeds() int { return d.feeds.Open() }
 
 // Routes are the door's handlers by ServeMux pattern.
 func (d *Door) Routes() map[string]http.Handler {
+	server, _ := tasks.New(context.Background(), tasks.Config{Extension: d.Extension(), Log: d.cfg.Log}) // only a PushDir can fail
 	return map[string]http.Handler{
 		"GET /.well-known/agent-card.json":           &cardHandler{Door: d},
 		"GET /.well-known/agent.json":                &cardHandler{Door: d, legacy: true},
-		"POST /a2a":                                  http.HandlerFunc(d.exchange),
+		exchangeRoute:                                server,
 		"GET /v1/feed":                               http.HandlerFunc(d.feed),
+		"POST /v1/feed":                              http.HandlerFunc(d.feed),
+		"GET /v1/agent":                              http.HandlerFunc(d.followAgent),
+		"POST /v1/agent":                             http.HandlerFunc(d.runAgent),
 		"GET /v1/log":                                http.HandlerFunc(d.log),
+		"GET /v1/skills":                             http.HandlerFunc(d.skills),
 		"POST /invitations/redeem":                   http.HandlerFunc(d.redeem),
 		"GET /coalitions":                            http.HandlerFunc(d.listed),
 		"POST /coalitions/{id}/knocks":               http.HandlerFunc(d.knock),
 		"POST /coalitions/{id}/knocks/answer":        http.HandlerFunc(d.answered),
-		"POST /admin/coalitions":                     d.Admin(d.create),
-		"GET /admin/coalitions":                      d.Admin(d.coalitions),
-		"GET /admin/coalitions/{id}":                 d.Admin(d.coalitions),
-		"POST /admin/coalitions/{id}/plans":          d.Admin(d.plan),
-		"POST /admin/coalitions/{id}/invitations":    d.Admin(d.invite),
-		"POST /admin/coalitions/{id}/host-events":    d.Admin(d.originate),
-		"POST /admin/coalitions/{id}/admittance":     d.Admin(d.admittance),
-		"POST /admin/coalitions/{id}/knocks/{knock}": d.Admin(d.respond),
+		"POST /admin/coalitions":                     operated(d, canon.MaxBytes, create),
+		"GET /admin/coalitions":                      operated(d, 0, coalitions),
+		"GET /admin/coalitions/{id}":                 operated(d, 0, coalitions),
+		"POST /admin/coalitions/{id}/plans":          operated(d, canon.MaxBytes, plan),
+		"POST /admin/coalitions/{id}/invitations":    operated(d, canon.MaxBytes, invite),
+		"POST /admin/coalitions/{id}/host-events":    operated(d, canon.MaxBytes, originate),
+		"POST /admin/coalitions/{id}/model-calls":    operated(d, smallBody, modelCall),
+		"POST /admin/coalitions/{id}/admittance":     operated(d, smallBody, admittance),
+		"POST /admin/coalitions/{id}/knocks/{knock}": operated(d, smallBody, respond),
 	}
 }
 
 // bearer is the token of a request; "" where there is none.
-func bearer(r *http.Request) string {
-	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+func bearer(r *http.Request) string { return bearerOf(r.Header.Get("Authorization")) }
+
+func bearerOf(header string) string {
+	scheme, token, _ := strings.Cut(header, " ")
 	if !strings.EqualFold(scheme, "Bearer") {
 		return ""
 	}
@@ -145,18 +150,35 @@ func (d *Door) Admin(next http.HandlerFunc) http.Handler {
 	})
 }
 
-// body reports whether there is a whole JSON body; if not it has answered.
-func (d *Door) body(w http.ResponseWriter, r *http.Request, most int64) ([]byte, bool) {
-	if typ, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || typ != "application/json" {
-		d.refuse(w, r, http.StatusUnsupportedMediaType, machine.Refuse("unsupported_media_type", "send Content-Type: application/json", "the body is not declared as application/json"))
-		return nil, false
+// askHost answers with what the host says, if it is an H.
+func askHost[H any](d *Door, w http.ResponseWriter, r *http.Request, f func(context.Context, H) (any, error)) {
+	host, ok := d.cfg.Host.(H)
+	if !ok {
+		d.fail(w, r, machine.Refuse(CodeNotServed, "ask a node of the cluster", "this host does not serve %s", r.Pattern))
+		return
 	}
-	body, status, refusal := d.memory.ReadBody(w, r, most)
-	if refusal != nil {
-		d.refuse(w, r, status, refusal)
-		return nil, false
-	}
-	return body, true
+	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Timeout)
+	defer cancel()
+	answer, err := f(ctx, host)
+	d.answer(w, r, answer, err)
+}
+
+// operated is an operator's route. f gets the body, of at most so many bytes; with 0 there is none.
+func operated[H, B any](d *Door, most int64, f func(ctx context.Context, host H, r *http.Request, body B) (any, error)) http.Handler {
+	return d.Admin(func(w http.ResponseWriter, r *http.Request) {
+		var body B
+		if most > 0 {
+			text, err := d.http.For("operator", "").ReadJSON(w, r, most)
+			if err == nil {
+				err = read(text, &body)
+			}
+			if err != nil {
+				d.fail(w, r, err)
+				return
+			}
+		}
+		askHost(d, w, r, func(ctx context.Context, host H) (any, error) { return f(ctx, host, r, body) })
+	})
 }
 
 // writeWithin bounds how long an answer may take to leave. Not every writer has
@@ -167,66 +189,24 @@ func writeWithin(w http.ResponseWriter, d time.Duration) {
 
 // answer writes what a call has led to.
 func (d *Door) answer(w http.ResponseWriter, r *http.Request, v any, err error) {
-	if err != nil {
-		d.fail(w, r, err)
-		return
-	}
-	d.cfg.OnCall(r.Pattern, "")
-	writeWithin(w, api.ExchangeTime)
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	enc := json.NewEncoder(w)
-	enc.SetEscapeHTML(false)
-	_ = enc.Encode(v) // the client is gone: nobody to tell
+	d.cfg.OnCall(r.Pattern, d.http.Respond(w, v, asRefusal(err)))
 }
 
 // fail answers with an error of the host or of this door.
-func (d *Door) fail(w http.ResponseWriter, r *http.Request, err error) {
-	refusal := d.shown(r.Pattern, err)
-	status := http.StatusBadRequest
-	switch code := refusal.Code; {
-	case code == CodeUnauthenticated:
-		status = http.StatusUnauthorized
-		w.Header().Set("WWW-Authenticate", "Bearer")
-	case code == machine.CodeNotFound:
-		status = http.StatusNotFound
-	case code == machine.CodeMalformed, code == string(coalition.SchemaInvalid):
-		status = http.StatusUnprocessableEntity
-	case code == machine.CodeOverQuota:
-		status = http.StatusTooManyRequests
-	case code == api.CodeInternal:
-		status = http.StatusInternalServerError
-	case code == CodeNotServed:
-		status = http.StatusNotImplemented
-	case api.Unavailable(code):
-		status = http.StatusServiceUnavailable
-	}
-	d.refuse(w, r, status, refusal)
+func (d *Door) fail(w http.ResponseWriter, r *http.Request, err error) { d.answer(w, r, nil, err) }
+
+// shown is what a client hears of an error.
+func (d *Door) shown(err error) *machine.Refusal {
+	_, refusal := d.http.Explain(asRefusal(err))
+	return refusal
 }
 
-func (d *Door) refuse(w http.ResponseWriter, r *http.Request, status int, refusal *machine.Refusal) {
-	d.cfg.OnCall(r.Pattern, refusal.Code)
-	// The server reads on where a body has not arrived yet.
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(api.ExchangeTime))
-	writeWithin(w, api.ExchangeTime)
-	api.WriteRefusal(w, status, refusal)
-}
-
-// shown is what a client hears of an error. Texts of unexpected ones stay in the log.
-func (d *Door) shown(path string, err error) *machine.Refusal {
-	if r, ok := machine.IsRefusal(err); ok {
-		return r
-	}
-	var r *coalition.Refusal
-	switch {
-	case errors.As(err, &r):
+// asRefusal gives an error of the Coalition Protocol the form of all others.
+func asRefusal(err error) error {
+	if r, ok := errors.AsType[*coalition.Refusal](err); ok {
 		return machine.Refuse(string(r.Code), "look the code up in Coalition Protocol v0.1, Errors", "%s", r.Detail.Message)
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return machine.Refuse(api.CodeTimeout, "send the same again: an envelope keeps its event_id and counts once", "the node did not answer in time")
 	}
-	d.cfg.Log.Error("coalition call failed", "path", path, "err", err)
-	return machine.Refuse(api.CodeInternal, "look into the node's log, or try another node", "the node could not carry this out")
+	return err
 }
 
 // read decodes a body strictly.

@@ -1,191 +1,118 @@
 package a2a
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
-	"io"
-	"net/http"
-	"slices"
-	"strings"
 
-	sdk "github.com/a2aproject/a2a-go/v2/a2a"
+	"github.com/google/uuid"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/api/a2a/tasks"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// exchange is what the door knows of a call beside what a2a-go reads of it.
-type exchange struct {
-	caller Caller
-	active bool     // the call activates the extension
-	data   [][]byte // of the message's parts, as written
-	wrong  error    // why no method may run
+const exchangeRoute = "POST " + tasks.Path
+
+// Extension serves the Coalition Protocol through an A2A server that has other skills too.
+// The route POST /a2a of [Door.Routes] is a server with nothing else.
+func (d *Door) Extension() *tasks.Extension {
+	return &tasks.Extension{URI: card.Extension, MediaType: card.MediaType, Agent: exchanges{d}, OnRefusal: func(code string) { d.cfg.OnCall(exchangeRoute, code) }}
 }
 
-type exchangeKey struct{}
+// exchanges is the host as an A2A agent. A task has ended when it is answered, and is not kept.
+type exchanges struct{ *Door }
 
-// exchange serves POST /a2a. a2a-go does the framing; it neither looks at
-// A2A-Version nor keeps data as it was written, so both is done here.
-func (d *Door) exchange(w http.ResponseWriter, r *http.Request) {
-	caller, ok := d.caller(w, r)
-	if !ok {
-		return
-	}
-	body, ok := d.body(w, r, canon.MaxBytes)
-	if !ok {
-		return
-	}
-	x := &exchange{caller: caller, active: activates(r.Header, card.Extension), data: takeData(body)}
-	if err := canon.Check(body); err != nil {
-		x.wrong = sdk.NewError(sdk.ErrParseError, "the body is refused: "+canon.Detail(err))
-	}
-	if version := r.Header.Get(sdk.SvcParamVersion); version != string(sdk.Version) {
-		x.wrong = sdk.NewError(sdk.ErrVersionNotSupported, "this agent speaks A2A 1.0 only: send the header A2A-Version: 1.0")
-	}
-	if x.active {
-		w.Header().Set(sdk.SvcParamExtensions, card.Extension)
-	}
-	r = r.WithContext(context.WithValue(r.Context(), exchangeKey{}, x))
-	r.Body = io.NopCloser(bytes.NewReader(body))
-	writeWithin(w, d.cfg.Timeout+api.ExchangeTime)
-	d.rpc.ServeHTTP(w, r)
+// Authenticate implements [tasks.Agent].
+func (x exchanges) Authenticate(ctx context.Context, header string) (tasks.Caller, error) {
+	who, err := x.authenticate(ctx, bearerOf(header))
+	return tasks.Caller{ID: who.CoalitionID + "/" + who.Participant, Operator: who.CoalitionID, Extra: who}, asRefusal(err)
 }
 
-// activates reports whether a call's A2A-Extensions name an extension.
-func activates(h http.Header, uri string) bool {
-	for _, line := range h.Values(sdk.SvcParamExtensions) {
-		for item := range strings.SplitSeq(line, ",") {
-			if strings.TrimSpace(item) == uri {
-				return true
-			}
+// Get implements [tasks.Agent].
+func (exchanges) Get(_ context.Context, _ tasks.Caller, id string, _ tasks.Detail) (*tasks.Task, tasks.Updates, error) {
+	return nil, nil, notKept(id)
+}
+
+// List implements [tasks.Agent].
+func (exchanges) List(context.Context, tasks.Caller) ([]*tasks.Task, error) { return nil, nil }
+
+// Cancel implements [tasks.Agent].
+func (exchanges) Cancel(_ context.Context, _ tasks.Caller, id, _ string) error { return notKept(id) }
+
+func notKept(id string) error {
+	return tasks.NotFound.Refuse(machine.CodeNotFound, "leave out taskId: every exchange is a task of its own", "there is no task %.300q", id)
+}
+
+// Send implements [tasks.Agent]: one envelope, and one finished task as its answer.
+func (x exchanges) Send(ctx context.Context, who tasks.Caller, m *tasks.Message, _ tasks.Detail) (tasks.Event, tasks.Updates, error) {
+	var envelopes [][]byte
+	for _, part := range m.Parts {
+		if part.MediaType == card.MediaType && part.Data != nil {
+			envelopes = append(envelopes, part.Data)
 		}
 	}
-	return false
-}
-
-// takeData takes the data out of a message's parts, by the part's place, and
-// leaves empty objects there.
-func takeData(body []byte) [][]byte {
-	if !json.Valid(body) {
-		return nil // a2a-go says so
+	switch {
+	case m.TaskID != "":
+		return tasks.Event{}, nil, notKept(m.TaskID)
+	case !who.Activated && len(envelopes) == 0:
+		return tasks.Event{}, nil, tasks.BadMediaType.Refuse(httpapi.CodeMediaType, "send a part with data and the media type "+card.MediaType, "this token is for Coalition envelopes")
 	}
-	var data [][]byte
-	parts := member(member(member(body, "params"), "message"), "parts")
-	if len(parts) == 0 || parts[0] != '[' {
-		return nil
-	}
-	for w := canon.Walk(parts); w.Next(']'); {
-		value := member(w.Value(), "data")
-		data = append(data, bytes.Clone(value))
-		if len(value) > 0 && value[0] == '{' {
-			blank := value[1 : len(value)-1]
-			copy(blank, bytes.Repeat([]byte{' '}, len(blank)))
+	from := who.Extra.(Caller)
+	a, err := x.judge(ctx, from, who.Activated, m.ContextID, envelopes)
+	if err != nil {
+		refusal := x.shown(err)
+		if refusal.Code == api.CodeInternal {
+			return tasks.Event{}, nil, refusal
 		}
+		return tasks.Event{}, nil, &tasks.Error{Class: tasks.Unavailable, Refusal: refusal} // the envelope was not judged, and may be sent again
 	}
-	return data
+	x.cfg.OnCall(exchangeRoute, codeOf(a))
+	return tasks.Event{Task: finished(from.CoalitionID, a)}, nil, nil
 }
 
-// member is the part of an object's text that is a member's value.
-func member(object []byte, name string) []byte {
-	w := canon.Walk(object)
-	if w.Peek() != '{' {
-		return nil
-	}
-	for w.Next('}') {
-		found := string(w.Name()) == name
-		if value := w.Value(); found {
-			return value
-		}
-	}
-	return nil
-}
-
-// envelopes are the data of a message's parts that are declared as envelopes.
-func (x *exchange) envelopes(m *sdk.Message) [][]byte {
-	var out [][]byte
-	for i, part := range m.Parts {
-		if part != nil && part.MediaType == card.MediaType && i < len(x.data) && x.data[i] != nil {
-			out = append(out, x.data[i])
-		}
-	}
-	return out
-}
-
-// send is SendMessage: one envelope, and one finished task as its answer.
-func (d *Door) send(ctx context.Context, x *exchange, m *sdk.Message) (*sdk.Task, error) {
-	if m == nil {
-		return nil, sdk.NewError(sdk.ErrInvalidParams, "the call has no message")
-	}
-	if m.TaskID != "" {
-		return nil, sdk.NewError(sdk.ErrTaskNotFound, "every exchange is a task of its own: leave out taskId")
-	}
+// judge has the host answer a message's envelope.
+func (d *Door) judge(ctx context.Context, from Caller, activated bool, contextID string, envelopes [][]byte) (Answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, d.cfg.Timeout)
 	defer cancel()
-	envelopes := x.envelopes(m)
-	var a Answer
-	var err error
+	refuse := func(code coalition.Code, ref, why string) (Answer, error) {
+		return d.cfg.Host.Refuse(ctx, from, coalition.Refusal{Code: code, Detail: coalition.Detail{Message: why}, Ref: ref})
+	}
 	switch {
-	case !x.active && len(envelopes) == 0:
-		return nil, sdk.NewError(sdk.ErrUnsupportedContentType, "this agent takes Coalition envelopes: a part with data and the media type "+card.MediaType)
-	case !x.active:
-		a, err = d.refusal(ctx, x, coalition.ExtensionNotActivated, "", "send the header A2A-Extensions: "+card.Extension)
+	case !activated:
+		return refuse(coalition.ExtensionNotActivated, "", "send the header A2A-Extensions: "+card.Extension)
 	case len(envelopes) != 1:
-		a, err = d.refusal(ctx, x, coalition.SchemaInvalid, "", "a message holds exactly one part with an envelope")
-	case m.ContextID != x.caller.CoalitionID:
+		return refuse(coalition.SchemaInvalid, "", "a message holds exactly one part with an envelope")
+	case contextID != from.CoalitionID:
 		read, _ := coalition.Receive(envelopes[0]) // for its event id; none is as good
-		a, err = d.refusal(ctx, x, coalition.SchemaInvalid, read.EventID, "the message's contextId must be the Coalition of the bearer token")
-	default:
-		a, err = d.cfg.Host.Submit(ctx, x.caller, envelopes[0])
+		return refuse(coalition.SchemaInvalid, read.EventID, "the message's contextId must be the Coalition of the bearer token")
 	}
-	if err != nil {
-		r := d.shown("POST /a2a", err)
-		d.cfg.OnCall("POST /a2a", r.Code)
-		return nil, unserved(r)
-	}
-	d.cfg.OnCall("POST /a2a", codeOf(a))
-	return finished(x.caller.CoalitionID, a), nil
-}
-
-func (d *Door) refusal(ctx context.Context, x *exchange, code coalition.Code, ref, why string) (Answer, error) {
-	return d.cfg.Host.Refuse(ctx, x.caller, coalition.Refusal{Code: code, Detail: coalition.Detail{Message: why}, Ref: ref})
-}
-
-// unserved is the JSON-RPC error for what is no answer to the envelope: it was
-// not judged, and may be sent again.
-func unserved(r *machine.Refusal) error {
-	class := sdk.ErrServerError
-	if r.Code == api.CodeInternal {
-		class = sdk.ErrInternalError
-	}
-	return sdk.NewError(class, r.Error()).WithErrorInfoMeta(map[string]string{"code": r.Code, "fix": r.Fix})
+	return d.cfg.Host.Submit(ctx, from, envelopes[0])
 }
 
 // codeOf is the code of a signed error; "" of any other answer.
 func codeOf(a Answer) string {
+	if a.Error == nil {
+		return ""
+	}
 	var e struct{ Payload struct{ Code string } }
-	_ = json.Unmarshal(a.Error, &e) // nil where there is none
+	_ = json.Unmarshal(a.Error, &e) // the host wrote it
 	return e.Payload.Code
 }
 
 // finished is the task that an exchange was.
-func finished(coalitionID string, a Answer) *sdk.Task {
-	task := &sdk.Task{ID: sdk.NewTaskID(), ContextID: coalitionID, Status: sdk.TaskStatus{State: sdk.TaskStateCompleted}}
-	texts := []json.RawMessage{a.Event, a.Receipt}
+func finished(coalitionID string, a Answer) *tasks.Task {
+	state, texts := tasks.Completed, []json.RawMessage{a.Event, a.Receipt}
 	if a.Error != nil {
-		task.Status.State, texts = sdk.TaskStateRejected, []json.RawMessage{a.Error}
+		state, texts = tasks.Rejected, []json.RawMessage{a.Error}
 	}
-	texts = slices.DeleteFunc(texts, func(text json.RawMessage) bool { return text == nil })
-	m := sdk.NewMessageForTask(sdk.MessageRoleAgent, task)
+	m := &tasks.Message{ID: uuid.NewString(), TaskID: uuid.NewString(), ContextID: coalitionID, Role: tasks.RoleAgent, Extensions: []string{card.Extension}}
 	for _, text := range texts {
-		part := sdk.NewDataPart(text)
-		part.MediaType = card.MediaType
-		m.Parts = append(m.Parts, part)
+		if text != nil {
+			m.Parts = append(m.Parts, tasks.Part{Data: text, MediaType: card.MediaType})
+		}
 	}
-	m.Extensions = []string{card.Extension}
-	task.Status.Message = m
-	return task
+	return &tasks.Task{ID: m.TaskID, ContextID: coalitionID, Status: tasks.Status{State: state, Message: m}}
 }

@@ -1,211 +1,147 @@
 package a2a
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
-	"errors"
+	"maps"
 	"net/http"
-	"time"
+	"slices"
 
-	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/internal/surface"
 )
 
 // feed serves a viewer's own projection as AG-UI events: a snapshot, then what
 // is added to it. AG-UI cannot resume, so whoever comes back gets a new snapshot.
 func (d *Door) feed(w http.ResponseWriter, r *http.Request) {
-	viewer, ok := d.caller(w, r)
-	if !ok {
-		return
-	}
-	// A Coalition with all its members holds at most half the places.
-	leave, err := d.feeds.Enter(viewer.CoalitionID+"/"+viewer.Participant, viewer.CoalitionID)
-	if err != nil {
-		d.fail(w, r, err)
-		return
-	}
-	defer leave()
-	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Rotation)
-	defer cancel()
-	go api.CancelOn(ctx, d.cfg.Stop, cancel)
-	first, err := d.events(ctx, viewer, 0)
-	if err != nil {
-		d.fail(w, r, err)
-		return
-	}
-	d.cfg.OnCall(r.Pattern, "")
-	f := follower{d: d, out: api.NewPush(w, d.cfg.Patience), viewer: viewer, token: bearer(r), run: rand.Text()}
-	err = f.follow(ctx, first)
-	if err == nil || r.Context().Err() != nil || errors.Is(err, errGone) {
-		return
-	}
-	if refusal := d.shown(r.Pattern, err); !f.inside {
-		_ = f.send(map[string]any{"type": "RUN_ERROR", "code": refusal.Code, "message": refusal.Message}) // best effort: the feed ends anyway
-	}
-}
-
-// events reads a page that is there already.
-func (d *Door) events(ctx context.Context, viewer Caller, after uint64) (Page, error) {
-	ctx, cancel := context.WithTimeout(ctx, d.cfg.Timeout)
-	defer cancel()
-	return d.cfg.Host.Events(ctx, viewer, after, false)
+	d.serve(w, r, nil, func(ctx context.Context, s *session, first Page) error {
+		f := follower{session: s}
+		return f.follow(ctx, first)
+	})
 }
 
 // follower writes one feed.
 type follower struct {
-	d      *Door
-	out    *api.Push
-	viewer Caller
-	token  string // the feed ends when it is good no more
-	run    string
-	at     uint64 // how far in the log the viewer's copy reaches
-	view   uint64 // see [Page]
-	inside bool   // a message has begun and not ended: nothing else can be said
+	*session
+	state    map[string]json.RawMessage // the keys of [stateOf], as the viewer's copy has them
+	activity surface.Activity
 }
-
-// errGone says that the reader cannot be told anything more.
-var errGone = errors.New("the reader is gone")
 
 // follow writes a feed until its time is over, and then returns nil.
 func (f *follower) follow(ctx context.Context, first Page) error {
-	if err := f.frame("RUN_STARTED"); err != nil {
+	if err := f.send(f.frame("RUN_STARTED")); err != nil {
 		return err
 	}
-	if err := f.snapshot(ctx, first); err != nil {
-		return err
+	last, err := f.snapshot(ctx, first)
+	if err == nil {
+		err = f.watch(ctx, last, f.delta, f.snapshot)
 	}
-	beat := time.Now().Add(f.d.cfg.Heartbeat)
-	for {
-		within, cancel := context.WithDeadline(ctx, beat)
-		page, err := f.d.cfg.Host.Events(within, f.viewer, f.at, true)
-		cancel()
-		switch {
-		case err == nil && page.View != f.view:
-			err = f.again(ctx)
-		case err == nil:
-			err = f.delta(page)
-		case ctx.Err() != nil: // time is over, or the node stops
-			return f.frame("RUN_FINISHED")
-		case errors.Is(err, context.DeadlineExceeded):
-			err = nil
-		}
-		if err != nil {
-			return err
-		}
-		if time.Now().Before(beat) {
-			continue
-		}
-		if _, err := f.d.authenticate(ctx, f.token); err != nil {
-			return err
-		}
-		if err := f.write([]byte(": keep-alive\n\n")); err != nil {
-			return err
-		}
-		beat = time.Now().Add(f.d.cfg.Heartbeat)
-	}
-}
-
-// again sends a new snapshot, since earlier events look otherwise now.
-func (f *follower) again(ctx context.Context) error {
-	page, err := f.d.events(ctx, f.viewer, 0)
 	if err != nil {
 		return err
 	}
-	return f.snapshot(ctx, page)
+	return f.send(append(f.activity.Close(), f.frame("RUN_FINISHED"))...)
+}
+
+// frame says that the run begins or ends.
+func (f *follower) frame(typ string) surface.Frame {
+	return surface.Frame{"type": typ, "threadId": cmp.Or(f.run.ThreadID, f.viewer.CoalitionID), "runId": f.run.RunID}
 }
 
 // snapshot writes all that the viewer sees so far, page by page: a long log is
 // never in memory as a whole.
-func (f *follower) snapshot(ctx context.Context, page Page) error {
+func (f *follower) snapshot(ctx context.Context, page Page) (Page, error) {
 	out := append([]byte(`data: {"type":"STATE_SNAPSHOT","snapshot":{"coalition_id":`), canon.AppendText(nil, f.viewer.CoalitionID)...)
+	if page.Pack != nil {
+		out = append(append(out, `,"pack":`...), page.Pack...)
+	}
 	out = append(out, `,"events":{`...)
-	f.view = page.View
-	for comma := false; ; {
-		for _, text := range page.Events {
-			id, entry, err := shownEvent(text)
-			if err != nil {
-				return err
-			}
-			if comma {
-				out = append(out, ',')
-			}
-			comma = true
-			out = append(append(canon.AppendText(out, id), ':'), entry...)
+	f.seen.Restart()
+	for comma, view := "", page.View; ; out = out[:0] {
+		err := f.read(page, func(e member.Event, _ string) error {
+			entry, err := entryOf(e)
+			out, comma = append(append(canon.AppendText(append(out, comma...), e.ID), ':'), entry...), ","
+			return err
+		})
+		if f.view = view; err != nil { // if it has changed between pages, another snapshot follows
+			return page, err
 		}
-		f.at = page.Through
-		f.inside = page.More
-		if !page.More {
-			return f.write(append(out, "}}}\n\n"...))
+		if f.inside = page.More; !page.More {
+			return page, f.endSnapshot(append(out, '}'), page)
 		}
 		if err := f.write(out); err != nil {
-			return err
+			return page, err
 		}
-		out = out[:0]
-		var err error
-		if page, err = f.d.events(ctx, f.viewer, f.at); err != nil {
-			return err
+		if page, err = f.page(ctx, f.at); err != nil {
+			return page, err
 		}
 	}
+}
+
+func (f *follower) endSnapshot(out []byte, page Page) error {
+	f.state = stateOf(page)
+	for _, key := range slices.Sorted(maps.Keys(f.state)) {
+		out = append(append(canon.AppendText(append(out, ','), key), ':'), f.state[key]...)
+	}
+	if err := f.write(append(out, "}}\n\n"...)); err != nil {
+		return err
+	}
+	return f.send(f.derived(page)...)
 }
 
 // delta adds what is new. Where all of it is hidden, nothing is written.
-func (f *follower) delta(page Page) error {
-	var patch []map[string]any
-	for _, text := range page.Events {
-		id, entry, err := shownEvent(text)
-		if err != nil {
-			return err
-		}
-		patch = append(patch, map[string]any{"op": "add", "path": "/events/" + id, "value": entry})
+func (f *follower) delta(_ context.Context, page Page) (Page, error) {
+	var patch []surface.Change
+	var frames []surface.Frame
+	err := f.read(page, func(e member.Event, cause string) error {
+		entry, err := entryOf(e)
+		patch = append(patch, surface.Change{Op: "add", Path: "/events/" + e.ID, Value: entry})
+		frames = append(frames, f.activity.Frames(e, cause)...)
+		return err
+	})
+	if err != nil {
+		return page, err
 	}
-	f.at = page.Through
-	if patch == nil {
+	state := stateOf(page)
+	if patch, f.state = surface.Diff(patch, "", f.state, state), state; patch != nil {
+		// The delta does not wait for the composition.
+		if err := f.send(slices.Insert(frames, 0, surface.Frame{"type": "STATE_DELTA", "delta": patch})...); err != nil {
+			return page, err
+		}
+	}
+	return page, f.send(f.derived(page)...)
+}
+
+// derived is a changed surface, and a run of the agent session for clients that keep one connection.
+func (f *follower) derived(page Page) []surface.Frame {
+	if !f.current(page) {
 		return nil
 	}
-	return f.send(map[string]any{"type": "STATE_DELTA", "delta": patch})
+	frames := f.seen.Surface()
+	for _, frame := range f.seen.AgentRun(agentThread(f.viewer), rand.Text()) {
+		frames = append(frames, surface.Frame{"type": "CUSTOM", "name": "coalitionkit.agent", "value": frame})
+	}
+	return frames
 }
 
-// shownEvent is an event in the viewer's copy, and the id under which it stands
-// there: a projection stands for its source.
-func shownEvent(text []byte) (id string, entry json.RawMessage, err error) {
-	var e coalition.Envelope
-	if err := json.Unmarshal(text, &e); err != nil {
-		return "", nil, err
-	}
-	if e.Type == coalition.TypeProjection {
-		var p coalition.Projection
-		if err := json.Unmarshal(e.Payload, &p); err != nil {
-			return "", nil, err
-		}
-		e.EventID, e.Seq, e.Type, e.OnBehalfOf, e.Payload = p.Source.EventID, p.Source.Seq, p.Source.Type, p.Source.OnBehalfOf, p.Payload
-	}
-	entry, err = canon.Marshal(map[string]any{"type": e.Type, "seq": e.Seq, "on_behalf_of": e.OnBehalfOf, "payload": e.Payload})
-	return e.EventID, entry, err
+// entryOf is an event in the viewer's copy.
+func entryOf(e member.Event) (json.RawMessage, error) {
+	return canon.Marshal(map[string]any{"type": e.Type, "seq": e.Seq, "on_behalf_of": e.From, "payload": e.Payload})
 }
 
-// frame says that the run begins or ends.
-func (f *follower) frame(typ string) error {
-	return f.send(map[string]any{"type": typ, "threadId": f.viewer.CoalitionID, "runId": f.run})
-}
+// unreachableNotice is how the owner of an agent hears that the host has stopped calling it.
+const unreachableNotice = `[{"code":"agent_unreachable","fix":"start the agent; the host delivers what it has missed once the agent sends any message","message":"the host cannot reach your agent at the endpoint in its card"}]`
 
-func (f *follower) send(event map[string]any) error {
-	text, err := canon.Marshal(event)
-	if err != nil {
-		return err
+// stateOf is the part of the viewer's state that can change, besides the events.
+func stateOf(page Page) map[string]json.RawMessage {
+	state := map[string]json.RawMessage{}
+	if page.live() != nil {
+		maps.Copy(state, page.live().State)
 	}
-	return f.write(append(append([]byte("data: "), text...), "\n\n"...))
-}
-
-func (f *follower) write(text []byte) error {
-	err := f.out.Write(text)
-	if err != nil && !errors.Is(err, api.ErrSlow) {
-		return errGone
+	if page.Unreachable {
+		state["notices"] = json.RawMessage(unreachableNotice)
 	}
-	if err != nil {
-		return machine.Refuse(api.CodeSlowReader, "read faster, and come back for a new snapshot", "the reader took too long")
-	}
-	return nil
+	return state
 }

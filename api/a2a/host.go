@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/surface"
 )
 
 // Host is what a node offers this door. Every method is safe for concurrent use
@@ -58,9 +59,20 @@ type Page struct {
 	Events  []json.RawMessage // originals and projections by seq, some hundred at most
 	Through uint64            // the seq that the page reaches; events hidden from the viewer count
 	More    bool              // the log goes on
+	// Unreachable says that the host has stopped calling the viewer's agent.
+	Unreachable bool
 	// View changes when earlier events look otherwise to the viewer than before,
 	// as they do once he has joined.
 	View uint64
+	// Pack describes the bound Discipline Pack, on a page that begins the log; nil without one.
+	Pack json.RawMessage
+	// Live is opaque, and set only by a node's host. Without it there are no surfaces and no agent sessions.
+	Live any
+}
+
+func (p Page) live() *surface.Live {
+	live, _ := p.Live.(*surface.Live)
+	return live
 }
 
 // Redemption asks for a participant's token, by an invitation or a short code.

@@ -46,6 +46,7 @@ func start(t testing.TB, change func(*a2a.Config)) *lab {
 	for pattern, handler := range l.door.Routes() {
 		mux.Handle(pattern, handler)
 	}
+	mux.Handle("/a2a/rest/", l.door.Routes()["POST /a2a"]) // as at a node
 	t.Cleanup(func() { server.CloseClientConnections(); server.Close(); http.DefaultClient.CloseIdleConnections() })
 	return l
 }

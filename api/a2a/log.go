@@ -1,8 +1,11 @@
 package a2a
 
 import (
+	"cmp"
 	"context"
+	"io"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
@@ -11,6 +14,16 @@ import (
 
 // CodeNotServed is the code of what this node does not offer.
 const CodeNotServed = "not_served"
+
+// partialExporter is an [Exporter] that can leave out the entries that a viewer has.
+type partialExporter interface {
+	ExportAfter(ctx context.Context, viewer Caller, after uint64, out io.Writer) error
+}
+
+// provingExporter is an [Exporter] that can add proofs from the cluster's signed log.
+type provingExporter interface {
+	ExportProven(ctx context.Context, viewer Caller, after uint64, out io.Writer) error
+}
 
 // log serves a viewer's whole log. It takes the place of a feed, since both read
 // all there is. What breaks off lacks its last entries, which the reader notices.
@@ -24,6 +37,11 @@ func (d *Door) log(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, r, machine.Refuse(CodeNotServed, "read GET /v1/feed", "this node hands out no logs"))
 		return
 	}
+	after, err := strconv.ParseUint(cmp.Or(r.URL.Query().Get("after"), "0"), 10, 63)
+	if err != nil {
+		d.fail(w, r, machine.Refuse(machine.CodeMalformed, "give the seq of the last entry that you have, or leave it out", "the parameter after is %.40q", r.URL.Query().Get("after")))
+		return
+	}
 	leave, err := d.feeds.Enter(viewer.CoalitionID+"/"+viewer.Participant, viewer.CoalitionID)
 	if err != nil {
 		d.fail(w, r, err)
@@ -33,13 +51,19 @@ func (d *Door) log(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Rotation)
 	defer cancel()
 	out := &lines{w: w, patience: d.cfg.Patience}
-	err = host.Export(ctx, viewer, out)
+	if proving, ok := host.(provingExporter); ok && r.URL.Query().Get("proofs") == "true" {
+		err = proving.ExportProven(ctx, viewer, after, out)
+	} else if partial, ok := host.(partialExporter); ok {
+		err = partial.ExportAfter(ctx, viewer, after, out)
+	} else {
+		err = host.Export(ctx, viewer, out)
+	}
 	if err != nil && !out.begun {
 		d.fail(w, r, err)
 		return
 	}
 	if err != nil {
-		d.cfg.OnCall(r.Pattern, d.shown(r.Pattern, err).Code)
+		d.cfg.OnCall(r.Pattern, d.shown(err).Code)
 		panic(http.ErrAbortHandler) // the reader must not take this for the whole log
 	}
 	d.cfg.OnCall(r.Pattern, "")

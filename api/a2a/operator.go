@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
-	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -19,6 +18,7 @@ func (d *Door) redeem(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer done()
+	ask = ask.unwrapped()
 	ask.Key = r.Header.Get("Idempotency-Key")
 	err := ask.check(time.Now())
 	if err == nil && ask.Code != "" { // short enough to be guessed
@@ -61,50 +61,35 @@ func (r Redemption) check(at time.Time) error {
 	return err
 }
 
-func (d *Door) create(w http.ResponseWriter, r *http.Request) {
-	charter, ok := d.body(w, r, canon.MaxBytes)
-	if !ok {
-		return
-	}
+func create(ctx context.Context, host Host, _ *http.Request, charter json.RawMessage) (any, error) {
 	if err := read(charter, new(map[string]json.RawMessage)); err != nil {
-		d.fail(w, r, err)
-		return
+		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Timeout)
-	defer cancel()
-	created, err := d.cfg.Host.Create(ctx, charter)
-	d.answer(w, r, created, err)
+	return host.Create(ctx, charter)
+}
+
+func coalitions(ctx context.Context, host Director, r *http.Request, _ nothing) (any, error) {
+	return host.Coalitions(ctx, r.PathValue("id"))
+}
+
+func plan(ctx context.Context, host Director, r *http.Request, how json.RawMessage) (any, error) {
+	return host.Plan(ctx, r.PathValue("id"), how)
+}
+
+type invitee struct {
+	Participant string `json:"participant"`
 }
 
 // invite answers as create does, with the code once more by itself.
-func (d *Door) invite(w http.ResponseWriter, r *http.Request) {
-	body, ok := d.body(w, r, canon.MaxBytes)
-	if !ok {
-		return
+func invite(ctx context.Context, host Inviter, r *http.Request, who invitee) (any, error) {
+	created, err := host.Invite(ctx, r.PathValue("id"), []string{who.Participant})
+	if err != nil {
+		return nil, err
 	}
-	var ask struct {
-		Participant string `json:"participant"`
-	}
-	if err := read(body, &ask); err != nil {
-		d.fail(w, r, err)
-		return
-	}
-	host, ok := d.cfg.Host.(Inviter)
-	if !ok {
-		d.fail(w, r, machine.Refuse(CodeNotServed, "name everybody in the charter's deciders", "this node invites nobody later on"))
-		return
-	}
-	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Timeout)
-	defer cancel()
-	created, err := host.Invite(ctx, r.PathValue("id"), []string{ask.Participant})
-	answer := struct {
+	return struct {
 		Created
 		Invitation string `json:"invitation"`
-	}{Created: created}
-	if err == nil {
-		answer.Invitation = created.Invitations[0].Invitation
-	}
-	d.answer(w, r, answer, err)
+	}{created, created.Invitations[0].Invitation}, nil
 }
 
 // hostEvent is the body of host-events. Its type lacks the prefix "coalition.".
@@ -117,22 +102,10 @@ type hostEvent struct {
 
 // originate answers 200 with {accepted, receipt}, and as well with the signed
 // coalition.error that the host gives itself.
-func (d *Door) originate(w http.ResponseWriter, r *http.Request) {
-	body, ok := d.body(w, r, canon.MaxBytes)
-	if !ok {
-		return
+func originate(ctx context.Context, host Host, r *http.Request, e hostEvent) (any, error) {
+	a, err := host.Originate(ctx, r.PathValue("id"), Event{Type: coalition.Type("coalition." + e.Type), Payload: e.Payload, Scope: e.Scope, Sources: e.Sources})
+	if a.Error != nil {
+		return a.Error, err
 	}
-	var e hostEvent
-	if err := read(body, &e); err != nil {
-		d.fail(w, r, err)
-		return
-	}
-	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Timeout)
-	defer cancel()
-	a, err := d.cfg.Host.Originate(ctx, r.PathValue("id"), Event{Type: coalition.Type("coalition." + e.Type), Payload: e.Payload, Scope: e.Scope, Sources: e.Sources})
-	if err == nil && a.Error != nil {
-		d.answer(w, r, a.Error, nil)
-		return
-	}
-	d.answer(w, r, map[string]json.RawMessage{"accepted": a.Event, "receipt": a.Receipt}, err)
+	return map[string]json.RawMessage{"accepted": a.Event, "receipt": a.Receipt}, err
 }

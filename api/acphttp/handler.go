@@ -5,7 +5,6 @@ package acphttp
 
 import (
 	"context"
-	"encoding/json"
 	"log/slog"
 	"maps"
 	"net/http"
@@ -17,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -24,10 +24,9 @@ import (
 const Path = "/acp/v1"
 
 const (
-	maxRequests  = 1024 // at once at a node; half of them for one operator's principals
-	maxEach      = 32   // at once for one principal
-	transitBytes = 128 << 20
-	requestTime  = 30 * time.Second
+	maxRequests = 1024 // at once at a node; half of them for one operator's principals
+	maxEach     = 32   // at once for one principal
+	requestTime = 30 * time.Second
 )
 
 // Config is what the binding needs of its node. All fields are required.
@@ -45,12 +44,13 @@ type Config struct {
 type handler struct {
 	Config
 	requests *api.Gate
-	memory   *api.Budget // of bodies that arrive and answers that leave
+	http     httpapi.Interface
 }
 
 // request is one call, with its authenticated caller and its body.
 type request struct {
 	*http.Request
+	http    httpapi.Interface
 	who     hosted.Caller
 	body    []byte
 	headers http.Header // of the answer
@@ -62,7 +62,7 @@ type methods map[string]func(*request) (any, error)
 // New makes the handler of everything below [Path]. It belongs behind package door,
 // which checks Host and Origin.
 func New(cfg Config) http.Handler {
-	h := &handler{Config: cfg, requests: api.NewGate("ACP requests", maxRequests, maxRequests/2, maxEach), memory: api.NewBudget(transitBytes)}
+	h := &handler{Config: cfg, requests: api.NewGate("ACP requests", maxRequests, maxRequests/2, maxEach), http: httpapi.New(httpapi.ACP, cfg.Log)}
 	mux := http.NewServeMux()
 	for path, m := range map[string]methods{
 		"/":                          nil,
@@ -87,22 +87,21 @@ func (h *handler) resource(m methods, public bool) http.HandlerFunc {
 	return func(w http.ResponseWriter, plain *http.Request) {
 		ctx, cancel := context.WithTimeout(plain.Context(), requestTime)
 		defer cancel()
-		r := &request{Request: plain.WithContext(ctx), headers: w.Header()}
+		r := &request{Request: plain.WithContext(ctx), http: h.http, headers: w.Header()}
 		route, code := r.Method+" "+r.Pattern, ""
 		var err error
 		switch operation := m[r.Method]; {
 		case m == nil:
 			route, err = "", machine.Refuse(machine.CodeNotFound, "use "+Path+"/proposals or "+Path+"/schemas", "there is no resource %.100q", r.URL.Path)
 		case operation == nil:
-			w.Header().Set("Allow", allowed)
-			route, err = "", machine.Refuse(codeMethod, "use "+allowed, "this resource does not take %.16s", r.Method)
+			route, err = "", httpapi.WrongMethod(w, plain, allowed)
 		case public:
 			err = h.run(w, r, operation)
 		default:
 			err = h.runAuthenticated(w, r, operation)
 		}
 		if err != nil {
-			code = h.refuse(w, r, err)
+			code = r.refuse(w, err)
 		}
 		h.OnCall(route, code)
 	}
@@ -114,6 +113,7 @@ func (h *handler) runAuthenticated(w http.ResponseWriter, r *request, operation 
 		return unauthenticated(err)
 	}
 	api.Vouch(r.Context())
+	r.http = h.http.For(r.who.Operator, r.who.ID)
 	leave, err := h.requests.Enter(r.who.ID, r.who.Operator)
 	if err != nil {
 		return err
@@ -123,9 +123,11 @@ func (h *handler) runAuthenticated(w http.ResponseWriter, r *request, operation 
 		if r.who.Key == nil {
 			return machine.Refuse(machine.CodeNotAuthorized, "use a token from `deliberd token issue`, or send a signed action to /rpc", "a reader's token does not let the node sign")
 		}
-		var refusal *machine.Refusal
-		if r.body, _, refusal = h.memory.ReadBody(w, r.Request, canon.MaxBytes); refusal != nil {
-			return refusal
+		if r.who.Asks {
+			return machine.Refuse(machine.CodeNotAuthorized, "act over MCP or with the command line, or use a token issued without --ask", "this token asks before it signs, and ACP over HTTP cannot ask")
+		}
+		if r.body, err = r.http.ReadBody(w, r.Request, canon.MaxBytes); err != nil {
+			return err
 		}
 	}
 	return h.run(w, r, operation)
@@ -137,29 +139,9 @@ func (h *handler) run(w http.ResponseWriter, r *request, operation func(*request
 		return err
 	}
 	if r.Method == http.MethodPost {
-		return h.answer(w, http.StatusCreated, result)
+		return r.http.Write(w, http.StatusCreated, result)
 	}
-	return h.answer(w, http.StatusOK, result)
-}
-
-// answer bounds the time and memory that a slow reader takes. If it errs it has written nothing.
-func (h *handler) answer(w http.ResponseWriter, status int, v any) (err error) {
-	text, encoded := v.(json.RawMessage)
-	if !encoded {
-		if text, err = json.Marshal(v); err != nil {
-			return err
-		}
-	}
-	conn, deadline := http.NewResponseController(w), time.Now().Add(api.ExchangeTime)
-	_ = conn.SetReadDeadline(deadline) // net/http reads what is left of the body
-	_ = conn.SetWriteDeadline(deadline)
-	share := h.memory.Open(func() { _ = conn.SetWriteDeadline(time.Now()) })
-	defer share.Close()
-	if !share.Grow(2 * int64(len(text))) { // the encoder holds a copy
-		return machine.Refuse(api.CodeBusy, "try again later", "there is no room for the answer")
-	}
-	api.WriteJSON(w, status, text)
-	return nil
+	return r.http.Write(w, http.StatusOK, result)
 }
 
 // versioned is an object of the binding with one member besides schema_version.

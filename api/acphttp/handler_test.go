@@ -12,11 +12,11 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/hosted"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -78,12 +78,12 @@ func TestWhatTheClusterSaysBecomesTheRightStatus(t *testing.T) {
 		"a read at an isolated node": {backend{isolated: true, text: "{}"}, "GET", "/" + someID, 503, "no_leader", "1"},
 		"a list at an isolated node": {backend{isolated: true, text: "{}"}, "GET", "", 503, "no_leader", "1"},
 		"no leader":                  {backend{submit: refusal(api.CodeNoLeader)}, "POST", "", 503, "no_leader", "1"},
-		"the node's own trouble":     {backend{submit: errors.New("secret")}, "POST", "", 500, "could not answer", ""},
+		"the node's own trouble":     {backend{submit: errors.New("secret")}, "POST", "", 500, "could not carry", ""},
 		"an old id":                  {backend{submit: refusal(machine.CodeIDTooOld)}, "POST", "", 400, "id_too_old", ""},
 		"an old id that is taken":    {backend{submit: refusal(machine.CodeIDTooOld), text: "{}"}, "POST", "", 409, "duplicate_proposal", ""},
 		"a reused id that is taken":  {backend{submit: refusal(machine.CodeIDReused), text: "{}"}, "POST", "", 409, "duplicate_proposal", ""},
 		"no grant, and a taken id":   {backend{submit: refusal(machine.CodeNoGrant), text: "{}"}, "POST", "", 403, `"fix":"fix"`, ""},
-		"trouble with a token":       {backend{identify: errors.New("secret")}, "GET", "", 500, "could not answer", ""},
+		"trouble with a token":       {backend{identify: errors.New("secret")}, "GET", "", 500, "could not carry", ""},
 		"a read that takes long":     {backend{attested: refusal("read_too_long"), text: decided}, "GET", "", 503, "read_too_long", "1"},
 		"a write that is not shown":  {backend{}, "POST", "", 503, "was ordered", "1"},
 		"a row of a list":            {backend{text: decided}, "GET", "", 200, `{"schema_version":"1.0"}]`, ""},
@@ -139,33 +139,6 @@ func TestOnlyAValidTokenVouchesForItsConnection(t *testing.T) {
 	}
 }
 
-// timedWriter notes its deadlines, and calls meanwhile during a write.
-type timedWriter struct {
-	http.ResponseWriter
-	read, write time.Time
-	meanwhile   func()
-}
-
-func (w *timedWriter) SetReadDeadline(at time.Time) error  { w.read = at; return nil }
-func (w *timedWriter) SetWriteDeadline(at time.Time) error { w.write = at; return nil }
-func (w *timedWriter) Write(text []byte) (int, error)      { w.meanwhile(); return len(text), nil }
-
-func TestAnAnswerHasADeadlineAndGivesWayOnlyWhileItIsWritten(t *testing.T) {
-	h := &handler{memory: api.NewBudget(10)}
-	another := func() { _ = h.answer(httptest.NewRecorder(), 200, "abc") }
-	for cut, meanwhile := range map[bool]func(){false: func() {}, true: another} {
-		w := &timedWriter{ResponseWriter: httptest.NewRecorder(), meanwhile: meanwhile}
-		err := h.answer(w, 200, "abc")
-		if another(); err != nil || w.read.IsZero() || w.write.Before(w.read) != cut {
-			t.Errorf("cut %t: %+v, %v", cut, w, err)
-		}
-	}
-	w := httptest.NewRecorder()
-	if h.refuse(w, nil, machine.Refuse(machine.CodeNotFound, "", "none")); w.Code != 404 || w.Body.Len() > 0 {
-		t.Errorf("a refusal without room: %d %s", w.Code, w.Body)
-	}
-}
-
 func TestAnInvalidObjectIsToldWhereTheSchemasAre(t *testing.T) {
 	w := send(backend{}.handler(), "ada", "POST", "/proposals", strings.NewReader(`{"schema_version":"1.0"}`))
 	if !strings.Contains(w.Body.String(), "Appendix B at /acp/v1/schemas") {
@@ -213,7 +186,7 @@ func TestOnePrincipalsSlowRequestsLeaveRoomForOthers(t *testing.T) {
 				t.Errorf("%s gets %d, want %d", who, w.Code, status)
 			}
 		}
-		expect("ada", 429)
+		expect("ada", 503)
 		expect("ben", 200)
 		_ = sender.Close()
 		expect("ada", 200)
@@ -231,7 +204,7 @@ func FuzzAWireObjectIsTranslatedOrRefusedWithAdvice(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		advises := func(err error) {
-			if r, ok := machine.IsRefusal(err); err != nil && (!ok || r.Fix == "" || statusOf(r.Code) >= 500) {
+			if r, ok := machine.IsRefusal(err); err != nil && (!ok || r.Fix == "" || httpapi.ACP.Status(r.Code) >= 500) {
 				t.Fatal(err)
 			}
 		}

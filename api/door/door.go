@@ -3,12 +3,12 @@ package door
 import (
 	"context"
 	"crypto/tls"
-	"encoding/json"
 	"errors"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/netip"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -18,6 +18,8 @@ import (
 	"github.com/deliberd/deliberd/api/events"
 	"github.com/deliberd/deliberd/api/rpc"
 	"github.com/deliberd/deliberd/deliberatic/pulse"
+	"github.com/deliberd/deliberd/internal/httpapi"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/internal/token"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -39,6 +41,10 @@ type Config struct {
 	// LoopbackOnly refuses any other address, with TLS too: a route authenticates nobody.
 	LoopbackOnly bool
 	Names        []string // host names by which clients call the door, besides those of the certificate
+	// PublicURL is where a proxy serves the node. If it has a path, responses keep that prefix.
+	PublicURL string
+	// MemberOrigins lists the origins whose pages may call /rpc, /events, /healthz and /readyz and get the verifier (CORS); nil: none.
+	MemberOrigins func() []string
 	// Metrics answers GET /metrics: to anybody on a loopback address, and
 	// otherwise to readers with a token, unless PublicMetrics; nil: nothing does.
 	Metrics       http.Handler
@@ -52,7 +58,8 @@ type Config struct {
 
 // Listener is an open port that does not answer yet.
 type Listener struct {
-	cfg Config
+	cfg    Config
+	public httpapi.Base
 	net.Listener
 	pair atomic.Pointer[tls.Certificate] // nil without TLS
 	open atomic.Pointer[handlers]        // once it answers
@@ -70,10 +77,18 @@ func (l *Listener) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := l.open.Load()
 	if h == nil {
 		// Clients of JSON-RPC read the code from the data.
-		api.WriteRefusal(w, http.StatusServiceUnavailable, machine.Refuse(api.CodeNotReady, "try again in a moment", "the node is starting").With("code", api.CodeNotReady))
+		l.refuse(w, machine.Refuse(api.CodeNotReady, "try again in a moment", "the node is starting").With("code", api.CodeNotReady))
+		return
+	}
+	if l.public.Prefix != "" && strings.HasPrefix(r.URL.String(), strings.TrimSuffix(l.cfg.PublicURL, "/")+"/") { // as the proxy would
+		http.StripPrefix(l.public.Prefix, h.all).ServeHTTP(w, r)
 		return
 	}
 	h.all.ServeHTTP(w, r)
+}
+
+func (l *Listener) refuse(w http.ResponseWriter, err error) {
+	httpapi.New(httpapi.Node, l.cfg.Log).Refuse(w, err)
 }
 
 // Open is how many event streams and long polls are open.
@@ -112,7 +127,7 @@ func (cfg Config) certificate() (*tls.Certificate, error) {
 	if !secure {
 		return nil, nil
 	}
-	pair, err := tls.LoadX509KeyPair(cfg.CertFile, cfg.KeyFile)
+	pair, err := input.KeyPair(cfg.CertFile, cfg.KeyFile)
 	if err != nil {
 		return nil, machine.Refuse(CodeBadTLS, "give both a PEM certificate and its PEM key", "the TLS certificate cannot be used: %v", err)
 	}
@@ -136,7 +151,7 @@ func Listen(cfg Config) (*Listener, error) {
 	case err != nil:
 		return nil, machine.Refuse(CodeBadAddress, "choose an address of this machine with --http", "the HTTP address %s cannot be used: %v", cfg.Addr, err)
 	}
-	l := &Listener{cfg: cfg, Listener: inner}
+	l := &Listener{cfg: cfg, public: httpapi.ParseBase(cfg.PublicURL), Listener: inner}
 	if pair != nil {
 		l.pair.Store(pair)
 		current := func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return l.pair.Load(), nil }
@@ -193,9 +208,9 @@ func Serve(ctx context.Context, l *Listener, backend api.Backend, cluster string
 	defer cancel()
 	// No ReadTimeout or WriteTimeout: they would end streams and long polls.
 	// The doors set deadlines of their own.
-	open := newConnections(maxConnections)
+	open := limitedConnections(l.cfg.Log)
 	server := &http.Server{
-		Handler:           l.ownNames(mux),
+		Handler:           httpapi.Behind(l.public, l.ownNames(mux)),
 		ReadHeaderTimeout: 5 * time.Second,
 		IdleTimeout:       2 * time.Minute,
 		MaxHeaderBytes:    16 << 10,
@@ -206,6 +221,7 @@ func Serve(ctx context.Context, l *Listener, backend api.Backend, cluster string
 	}
 	var once sync.Once
 	server.RegisterOnShutdown(func() { once.Do(func() { close(stop) }) })
+	server.RegisterOnShutdown(open.closeUnused)
 	failed := make(chan error, 1)
 	go func() { failed <- server.Serve(l.Listener) }()
 	select {
@@ -266,7 +282,7 @@ func health(backend api.Backend) http.HandlerFunc {
 		if trouble := backend.Trouble(); trouble != nil {
 			out = map[string]any{"ok": false, "error": trouble}
 		}
-		say(w, http.StatusOK, out)
+		api.WriteJSON(w, http.StatusOK, out)
 	}
 }
 
@@ -283,13 +299,6 @@ func ready(backend api.Backend) http.HandlerFunc {
 		if st.Unready != "" {
 			out["unready"] = st.Unready
 		}
-		say(w, code, out)
+		api.WriteJSON(w, code, out)
 	}
-}
-
-func say(w http.ResponseWriter, status int, v any) {
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Cache-Control", "no-store")
-	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(v) // the client is gone: nobody to tell
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -21,16 +21,20 @@ const (
 // ownNames refuses what does not come for this door by one of its names: an
 // address, localhost, what the configuration and the certificate name. A page
 // whose own name was made to lead here (DNS rebinding) gives itself away by the
-// Host header, any other foreign page by Origin.
+// Host header, any other foreign page by Origin. The members' pages are not foreign.
 func (l *Listener) ownNames(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if host := hostOf(r.Host); !l.isCalled(host) {
-			api.WriteRefusal(w, http.StatusMisdirectedRequest, machine.Refuse(CodeWrongHost, "call the node by its address, or add the name to http_names", "this door is not called %.100q", host))
+			l.refuse(w, machine.Refuse(CodeWrongHost, "call the node by its address, or add the name to http_names", "this door is not called %.100q", host))
 			return
 		}
 		if origin := r.Header.Get("Origin"); origin != "" {
-			if from, err := url.Parse(origin); err != nil || !strings.EqualFold(from.Host, r.Host) {
-				api.WriteRefusal(w, http.StatusForbidden, machine.Refuse(CodeForeignOrigin, "call the node from a program, or through a server of your own", "a page of %.100q may not call this door", origin))
+			if from, err := url.Parse(origin); err != nil || !strings.EqualFold(from.Host, r.Host) && origin != httpapi.BaseOf(r).Origin {
+				if l.allowsOrigin(origin, r.URL.Path) {
+					serveCORS(w, r, next)
+					return
+				}
+				l.refuse(w, machine.Refuse(CodeForeignOrigin, "call the node from a program, or through a server of your own", "a page of %.100q may not call this door", origin))
 				return
 			}
 		}
@@ -51,6 +55,9 @@ func (l *Listener) isCalled(name string) bool {
 		return true
 	}
 	if slices.ContainsFunc(l.cfg.Names, func(own string) bool { return strings.EqualFold(own, name) }) {
+		return true
+	}
+	if u, err := url.Parse(l.cfg.PublicURL); err == nil && name != "" && strings.EqualFold(u.Hostname(), name) {
 		return true
 	}
 	pair := l.pair.Load()

@@ -11,6 +11,10 @@
 // all that is not about one subject, such as a round. A heartbeat comment keeps the connection open and moves the id along, so that
 // a follower of few events resumes near the head.
 //
+// Events come once they are attested. With wait=ordered they come sooner and a reset can
+// revoke them: the stream then sends "event: revoked". Such a stream resumes from the
+// cursor field of its last record, given as since or Last-Event-ID.
+//
 // A since above the size of the cluster's log is refused with 409 and beyond_log. A
 // node that is behind opens the stream, and cuts it if the log turns out to be shorter.
 //

@@ -1,6 +1,7 @@
 package events
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -8,10 +9,12 @@ import (
 	"log/slog"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/internal/token"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -32,33 +35,25 @@ type Config struct {
 	OnCall func(code string)
 }
 
+// The default limits on open streams: at a node, and of one principal.
+const maxStreams, maxEach = 1024, 16
+
 // Handler serves GET /events.
 type Handler struct {
 	cfg  Config
 	gate *api.Gate
+	http httpapi.Interface
 }
 
 // New makes the handler.
 func New(cfg Config) *Handler {
-	if cfg.Heartbeat == 0 {
-		cfg.Heartbeat = 15 * time.Second
-	}
-	if cfg.Patience == 0 {
-		cfg.Patience = 5 * time.Second
-	}
-	if cfg.MaxStreams == 0 {
-		cfg.MaxStreams = 1024
-	}
-	if cfg.MaxAll == 0 {
-		cfg.MaxAll = 512
-	}
-	if cfg.MaxEach == 0 {
-		cfg.MaxEach = 16
-	}
+	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, 15*time.Second)
+	cfg.Patience = cmp.Or(cfg.Patience, 5*time.Second)
+	cfg.MaxStreams, cfg.MaxAll, cfg.MaxEach = cmp.Or(cfg.MaxStreams, maxStreams), cmp.Or(cfg.MaxAll, maxStreams/2), cmp.Or(cfg.MaxEach, maxEach)
 	if cfg.OnCall == nil {
 		cfg.OnCall = func(string) {}
 	}
-	return &Handler{cfg: cfg, gate: api.NewGate("event streams", cfg.MaxStreams, cfg.MaxAll, cfg.MaxEach)}
+	return &Handler{cfg: cfg, gate: api.NewGate("event streams", cfg.MaxStreams, cfg.MaxAll, cfg.MaxEach), http: httpapi.New(httpapi.Events, cfg.Log)}
 }
 
 // Open is how many streams are open.
@@ -66,56 +61,66 @@ func (h *Handler) Open() int { return h.gate.Open() }
 
 // ServeHTTP implements http.Handler.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if err := h.serve(w, r); err != nil {
+		h.cfg.OnCall(h.http.Refuse(w, err))
+	}
+}
+
+// serve writes a stream, or returns why it cannot begin.
+func (h *Handler) serve(w http.ResponseWriter, r *http.Request) error {
 	if r.Method != http.MethodGet {
-		w.Header().Set("Allow", http.MethodGet)
-		h.refuse(w, http.StatusMethodNotAllowed, machine.Refuse("method_not_allowed", "use GET", "this door takes GET only"))
-		return
+		return httpapi.WrongMethod(w, r, http.MethodGet)
 	}
 	principal, err := h.cfg.Tokens.Reader(r.Context(), r.Header.Get("Authorization"))
 	if err != nil {
-		h.fail(w, http.StatusUnauthorized, err)
-		return
+		return httpapi.BadToken(err)
 	}
 	api.Vouch(r.Context())
 	q, err := h.readQuery(r)
 	if err != nil {
-		h.fail(w, http.StatusBadRequest, err)
-		return
+		return err
 	}
 	operator, err := h.cfg.Backend.Operator(r.Context(), principal)
 	if err != nil {
-		h.fail(w, http.StatusServiceUnavailable, err)
-		return
+		return err
 	}
 	leave, err := h.gate.Enter(principal, operator)
 	if err != nil {
-		h.fail(w, http.StatusServiceUnavailable, err)
-		return
+		return err
 	}
 	defer leave()
 
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	stream, err := h.cfg.Backend.Subscribe(ctx, principal, q.since, q.wait)
-	if refusal, ok := machine.IsRefusal(err); ok && refusal.Code == api.CodeBeyondLog {
-		h.refuse(w, http.StatusConflict, refusal)
-		return
-	}
+	stream, err := h.subscribe(ctx, principal, q)
 	if err != nil {
-		h.fail(w, http.StatusServiceUnavailable, err)
-		return
+		return err
 	}
 	defer stream.Close()
 	h.cfg.OnCall("")
 	go api.CancelOn(ctx, h.cfg.Stop, cancel)
-	f := follower{h: h, out: api.NewPush(w, h.cfg.Patience), at: q.since, bearer: r.Header.Get("Authorization"), pulse: q.pulse}
+	f := follower{h: h, out: h.http.For(operator, principal).Stream(w, h.cfg.Patience), at: q.since, bearer: r.Header.Get("Authorization"), pulse: q.pulse}
 	f.follow(ctx, stream, func(rec api.Record) bool {
-		return (!q.mine || rec.Concerns(principal)) && (q.subject == "" || rec.Subject == q.subject)
+		return rec.Type == api.Revoked || (!q.mine || rec.Concerns(principal)) && (q.subject == "" || rec.Subject == q.subject)
 	})
+	return nil
+}
+
+// resumer is a backend that continues an ordered stream from a record's cursor.
+type resumer interface {
+	Resume(ctx context.Context, reader, cursor string) (api.Stream, error)
+}
+
+func (h *Handler) subscribe(ctx context.Context, principal string, q query) (api.Stream, error) {
+	if backend, ok := h.cfg.Backend.(resumer); ok && q.cursor != "" {
+		return backend.Resume(ctx, principal, q.cursor)
+	}
+	return h.cfg.Backend.Subscribe(ctx, principal, q.since, q.wait)
 }
 
 type query struct {
 	since   uint64
+	cursor  string // of an ordered stream that resumes after since
 	mine    bool
 	subject string // empty: of everything
 	wait    api.Finality
@@ -156,8 +161,11 @@ func (h *Handler) readQuery(r *http.Request) (query, error) {
 	}
 	if text == "" {
 		st, err := h.cfg.Backend.Status(r.Context())
-		q.since = max(st.DecisionLog.Size, 1) - 1
+		q.since = st.Since()
 		return q, err
+	}
+	if leaf, _, ok := strings.Cut(text, "."); ok && q.wait == api.Ordered {
+		q.cursor, text = text, leaf
 	}
 	since, err := strconv.ParseUint(text, 10, 63)
 	if err != nil {
@@ -170,7 +178,7 @@ func (h *Handler) readQuery(r *http.Request) (query, error) {
 // follower writes one stream.
 type follower struct {
 	h      *Handler
-	out    *api.Push
+	out    *httpapi.Stream
 	at     uint64 // last leaf seen
 	bearer string // its token: the stream ends with it, and with the key behind it
 	pulse  bool
@@ -187,8 +195,11 @@ func (f *follower) follow(ctx context.Context, stream api.Stream, wanted func(ap
 		cancel()
 		switch {
 		case err == nil:
-			f.at = rec.Index
-			if wanted(rec) && !f.tell(rec) {
+			told := wanted(rec)
+			if told || rec.Cursor == "" { // a reader must not resume behind a leaf that it cannot check
+				f.at = rec.Index
+			}
+			if told && !f.tell(rec) {
 				return
 			}
 			if time.Now().Before(beat) {
@@ -216,7 +227,7 @@ func (f *follower) follow(ctx context.Context, stream api.Stream, wanted func(ap
 // stream goes on.
 func (f *follower) tell(rec api.Record) bool {
 	typ, data := rec.Type, any(rec)
-	if f.pulse {
+	if f.pulse && rec.Type != api.Revoked {
 		e, err := f.h.cfg.Backend.Pulse(rec)
 		if err != nil {
 			f.end(err)
@@ -240,12 +251,8 @@ func (f *follower) write(text []byte) bool {
 
 // end tells why the backend ended the stream.
 func (f *follower) end(err error) {
-	if r, ok := machine.IsRefusal(err); ok {
-		f.cut(r)
-		return
-	}
-	f.h.cfg.Log.Error("event stream failed", "err", err)
-	f.cut(machine.Refuse(api.CodeInternal, "reconnect, or try another node", "the node could not go on with the stream"))
+	_, refusal := f.h.http.Explain(err)
+	f.cut(refusal)
 }
 
 // cut is the last message of a stream that the node ends.
@@ -258,21 +265,4 @@ func (f *follower) cut(r *machine.Refusal) {
 		return
 	}
 	_ = f.out.Write(fmt.Appendf(nil, "event: cut\ndata: %s\n\n", data)) // best effort: the connection ends anyway
-}
-
-func (h *Handler) fail(w http.ResponseWriter, status int, err error) {
-	r, ok := machine.IsRefusal(err)
-	if !ok {
-		h.cfg.Log.Error("event stream not opened", "err", err)
-		status, r = http.StatusInternalServerError, machine.Refuse(api.CodeInternal, "look into the node's log, or try another node", "the node could not open the stream")
-	}
-	h.refuse(w, status, r)
-}
-
-func (h *Handler) refuse(w http.ResponseWriter, status int, r *machine.Refusal) {
-	h.cfg.OnCall(r.Code)
-	if status == http.StatusUnauthorized {
-		w.Header().Set("WWW-Authenticate", "Bearer")
-	}
-	api.WriteRefusal(w, status, r)
 }

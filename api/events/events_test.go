@@ -21,6 +21,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/apitest"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/internal/token"
 	"github.com/deliberd/deliberd/machine"
@@ -255,7 +256,7 @@ func TestAnOperatorsPrincipalsShareItsStreams(t *testing.T) {
 		res, _ := other.open("", "")
 		return res
 	}
-	checkRefusal(t, as("bob"), http.StatusServiceUnavailable, machine.CodeOverQuota)
+	checkRefusal(t, as("bob"), http.StatusTooManyRequests, machine.CodeOverQuota)
 	if res := as("cyd"); res.StatusCode != http.StatusOK {
 		t.Errorf("another operator's agent: %s", res.Status)
 	}
@@ -346,7 +347,7 @@ func TestAWriteSlowerThanThePatienceIsFollowedByACut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := follower{h: New(Config{Patience: 5 * time.Millisecond}), out: api.NewPush(w, 5*time.Millisecond)}
+	f := follower{h: New(Config{Patience: 5 * time.Millisecond}), out: httpapi.New(httpapi.Events, nil).Stream(w, 5*time.Millisecond)}
 	f.follow(context.Background(), stream, func(api.Record) bool { return true })
 	body := w.Body.String()
 	if !strings.Contains(body, `"code":"slow_reader"`) || !strings.Contains(body, `"resume_after":`+strconv.FormatUint(at, 10)) || strings.Contains(body, "p2") {
@@ -398,7 +399,7 @@ func TestAStreamEndsWhenItsReaderIsGone(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		f := follower{h: New(Config{Backend: b}), out: api.NewPush(w, 5*time.Millisecond)}
+		f := follower{h: New(Config{Backend: b}), out: httpapi.New(httpapi.Events, nil).Stream(w, 5*time.Millisecond)}
 		f.follow(context.Background(), stream, func(api.Record) bool { return true })
 		if _, err := stream.Next(context.Background()); err != nil {
 			t.Errorf("%s: the record was taken for nobody: %v", name, err)
@@ -417,7 +418,7 @@ func TestAnIdleStreamHasAHeartbeatNowAndThen(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 50*time.Second)
 		defer cancel()
 		f := follower{h: New(Config{Backend: b, Tokens: token.Verifier{Cluster: apitest.Cluster, Authenticate: b.Authenticate, Now: time.Now}}),
-			out: api.NewPush(w, 5*time.Second), bearer: apitest.Bearer(t, b.AddKey(t, "ada"), "ada")}
+			out: httpapi.New(httpapi.Events, nil).Stream(w, 5*time.Second), bearer: apitest.Bearer(t, b.AddKey(t, "ada"), "ada")}
 		f.follow(ctx, stream, func(api.Record) bool { return true })
 		if n := strings.Count(w.Body.String(), ": heartbeat\n"); n != 3 {
 			t.Errorf("%d heartbeats in 50 s, one in 15 s is due", n)

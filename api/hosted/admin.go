@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // AdminPath is where the node's operator issues (POST) and lists (GET) tokens.
@@ -26,6 +27,7 @@ type IssueRequest struct {
 	Name     string          `json:"name"`
 	Identity json.RawMessage `json:"identity,omitempty"` // an identity file's content; without it, for Coalitions only
 	LifeMS   int64           `json:"life_ms,omitempty"`  // ten years at most; 0: until it is revoked
+	Asks     bool            `json:"asks,omitempty"`     // for a human: ask before signing
 }
 
 // Routes are the operator's handlers by ServeMux pattern, each behind guard, which
@@ -33,24 +35,24 @@ type IssueRequest struct {
 func (s *Store) Routes(guard func(http.HandlerFunc) http.Handler) map[string]http.Handler {
 	return map[string]http.Handler{
 		"POST " + AdminPath: guard(s.serveIssue),
-		"GET " + AdminPath:  guard(func(w http.ResponseWriter, r *http.Request) { s.answer(w, r, s.List(), nil) }),
+		"GET " + AdminPath:  guard(func(w http.ResponseWriter, _ *http.Request) { s.http.Respond(w, s.List(), nil) }),
 		"DELETE " + AdminPath + "/{id}": guard(func(w http.ResponseWriter, r *http.Request) {
 			info, err := s.Revoke(r.PathValue("id"))
-			s.answer(w, r, info, err)
+			s.http.Respond(w, info, err)
 		}),
 	}
 }
 
 func (s *Store) serveIssue(w http.ResponseWriter, r *http.Request) {
-	body, status, refusal := s.memory.ReadBody(w, r, maxRequest)
-	if refusal != nil {
-		api.WriteRefusal(w, status, refusal)
+	body, err := s.http.ReadBody(w, r, maxRequest)
+	if err != nil {
+		s.http.Refuse(w, err)
 		return
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), api.ExchangeTime)
 	defer cancel()
 	issued, err := s.issueAsked(ctx, body)
-	s.answer(w, r, issued, err)
+	s.http.Respond(w, issued, err)
 }
 
 func (s *Store) issueAsked(ctx context.Context, body []byte) (Issued, error) {
@@ -62,10 +64,31 @@ func (s *Store) issueAsked(ctx context.Context, body []byte) (Issued, error) {
 		return Issued{}, machine.Refuse(machine.CodeOutOfRange, "give a time of up to ten years, or none", "a token cannot live for %d ms", ask.LifeMS)
 	}
 	me, err := s.hostable(ctx, ask.Identity)
+	if err == nil && ask.Asks {
+		err = s.checkHuman(ctx, me)
+	}
 	if err != nil {
 		return Issued{}, err
 	}
-	return s.Issue(ctx, ask.Name, me, time.Duration(ask.LifeMS)*time.Millisecond)
+	return s.issue(ctx, ask.Name, me, time.Duration(ask.LifeMS)*time.Millisecond, ask.Asks)
+}
+
+// checkHuman refuses a token that asks to anybody but a human. MCP would not ask an agent.
+func (s *Store) checkHuman(ctx context.Context, me *client.Identity) error {
+	var principal struct{ Kind machine.PrincipalKind }
+	if me != nil {
+		text, err := s.cfg.Backend.Query(ctx, string(registry.QueryGet), me.ID, canon.MustMarshal(registry.GetParams{ID: me.ID}), true)
+		if err == nil {
+			err = json.Unmarshal(text, &principal)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if principal.Kind != machine.Human {
+		return machine.Refuse(machine.CodeMalformed, "leave out --ask", "only the token of a registered human can ask before it signs")
+	}
+	return nil
 }
 
 // hostable reads the identity of an agent or a human; nil where there is no text.
@@ -89,40 +112,6 @@ func (s *Store) hostable(ctx context.Context, text []byte) (*client.Identity, er
 	return me, err
 }
 
-func (s *Store) answer(w http.ResponseWriter, r *http.Request, v any, err error) {
-	if err != nil {
-		s.Refuse(w, r, err)
-		return
-	}
-	api.WriteJSON(w, http.StatusOK, v)
-}
-
 // Refuse answers a request with an error of this package, as [api.WriteRefusal] does:
 // for unauthenticated, 401 with WWW-Authenticate. Texts of unexpected errors stay in the log.
-func (s *Store) Refuse(w http.ResponseWriter, r *http.Request, err error) {
-	status, refusal := s.shown(r, err)
-	if status == http.StatusUnauthorized {
-		w.Header().Set("WWW-Authenticate", "Bearer")
-	}
-	// The server reads on where a body has not arrived yet.
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(api.ExchangeTime))
-	api.WriteRefusal(w, status, refusal)
-}
-
-func (s *Store) shown(r *http.Request, err error) (int, *machine.Refusal) {
-	refusal, ok := machine.IsRefusal(err)
-	switch {
-	case !ok:
-		s.cfg.Log.Error("hosted keys failed", "path", r.URL.Path, "err", err)
-		return http.StatusInternalServerError, machine.Refuse(api.CodeInternal, "look into the node's log", "the node could not use its hosted keys")
-	case refusal.Code == CodeUnauthenticated:
-		return http.StatusUnauthorized, refusal
-	case refusal.Code == CodeNoPrincipal, refusal.Code == machine.CodeNotAuthorized:
-		return http.StatusForbidden, refusal
-	case refusal.Code == machine.CodeNotFound:
-		return http.StatusNotFound, refusal
-	case api.Unavailable(refusal.Code):
-		return http.StatusServiceUnavailable, refusal
-	}
-	return http.StatusBadRequest, refusal
-}
+func (s *Store) Refuse(w http.ResponseWriter, _ *http.Request, err error) { s.http.Refuse(w, err) }

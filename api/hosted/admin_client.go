@@ -28,7 +28,16 @@ type Admin struct {
 // Issue is [Store.Issue] from afar. It sends a private key over TLS or loopback only.
 // An operator's key is refused with not_authorized.
 func (a Admin) Issue(ctx context.Context, name string, me *client.Identity, life time.Duration) (issued Issued, err error) {
-	ask := IssueRequest{Name: name, LifeMS: life.Milliseconds()}
+	return a.issue(ctx, IssueRequest{Name: name}, me, life)
+}
+
+// IssueAsking is [Admin.Issue] for a human's token that asks before it signs.
+func (a Admin) IssueAsking(ctx context.Context, name string, me *client.Identity, life time.Duration) (Issued, error) {
+	return a.issue(ctx, IssueRequest{Name: name, Asks: true}, me, life)
+}
+
+func (a Admin) issue(ctx context.Context, ask IssueRequest, me *client.Identity, life time.Duration) (issued Issued, err error) {
+	ask.LifeMS = life.Milliseconds()
 	if life > 0 {
 		ask.LifeMS = max(ask.LifeMS, 1) // 0 would be for ever
 	}

@@ -88,6 +88,9 @@ func (p *Participant) withBlob(name string, f func(path string) error) error {
 }
 
 func (p *Participant) withFiles(f func() error) error {
+	if p.viewer != nil {
+		return errors.New("a viewer token keeps no files at a node")
+	}
 	p.entry.files.Lock()
 	defer p.entry.files.Unlock()
 	if err := p.checkToken(); err != nil {

@@ -16,6 +16,7 @@ type Caller struct {
 	KID      string    // of the key that the token stands for
 	TokenID  string    // "" for a reader's token
 	Key      *sign.Key // nil for a reader's token
+	Asks     bool      // Key may sign only what its holder has agreed to
 }
 
 // Recognizes reports whether an Authorization header has the form of a principal's
@@ -54,8 +55,8 @@ func (s *Store) hostedCaller(ctx context.Context, text string) (Caller, error) {
 		return Caller{}, err
 	}
 	if p.Identity == nil {
-		return Caller{}, machine.Refuse(CodeNoPrincipal, "have a token issued for a registered agent", "this token is for Coalitions over MCP only")
+		return Caller{}, machine.Refuse(CodeNoPrincipal, "have a token issued for a registered agent", "this token is for a hosted Coalition member: it opens /mcp, /v1/feed and /v1/agent only")
 	}
 	key := p.Identity.Key()
-	return Caller{ID: p.Identity.ID, KID: key.KID(), TokenID: p.ID, Key: &key}, nil
+	return Caller{ID: p.Identity.ID, KID: key.KID(), TokenID: p.ID, Key: &key, Asks: p.Asks}, nil
 }

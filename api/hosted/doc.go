@@ -19,6 +19,8 @@
 // without its folder. [Info] and the names and sizes of blobs are readable; Info is
 // authenticated by the seal.
 //
+// A viewer token ([NewViewerToken]) has no folder: its Coalition seats are in the replicated state.
+//
 // A running node sees the keys of every token that is presented to it. Whoever uses
 // a token trusts that node's operator.
 package hosted

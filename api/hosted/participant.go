@@ -27,6 +27,7 @@ type Participant struct {
 	entry  *entry
 	sealer sealer
 	seed   []byte
+	viewer []byte // see [ViewerSecret]
 }
 
 func unauthenticated(format string, args ...any) error {
@@ -45,6 +46,9 @@ func (s *Store) Authenticate(r *http.Request) (*Participant, error) {
 
 // Unseal is [Store.Authenticate] for a token that has been taken from its request.
 func (s *Store) Unseal(ctx context.Context, token string) (*Participant, error) {
+	if isViewerToken(token) {
+		return s.viewer(ctx, token)
+	}
 	e := s.find(idOf(token))
 	if e == nil {
 		return nil, unauthenticated("the bearer token is not known at this node")

@@ -21,6 +21,9 @@ func IsToken(text string) bool {
 	return len(text) == len(tokenPrefix)+64 && text[:len(tokenPrefix)] == tokenPrefix
 }
 
+// IDOf is the public ID of a token, as in [Info].
+func IDOf(token string) string { return idOf(token) }
+
 func newToken() string { return tokenPrefix + hex.EncodeToString(random(32)) }
 
 func random(n int) []byte {

@@ -17,7 +17,9 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/checked"
 	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
@@ -42,6 +44,10 @@ type Config struct {
 	Door    http.Handler // the node's /rpc and /events, for [Participant.Client]
 	Log     *slog.Logger // nil: no log
 
+	// Viewer reports whether the cluster knows a viewer token, by its [ViewerSecret].
+	// With nil, no viewer token is valid.
+	Viewer func(ctx context.Context, secret []byte) (bool, error)
+
 	MaxTokens int              // 1,024 when 0
 	Now       func() time.Time // nil: the system's clock
 }
@@ -53,6 +59,7 @@ type Info struct {
 	Principal string    `json:"principal,omitempty"` // empty: for Coalitions only
 	IssuedAt  time.Time `json:"issued_at"`
 	ExpiresAt time.Time `json:"expires_at,omitzero"` // zero: never
+	Asks      bool      `json:"asks,omitempty"`      // a human's token that asks before it signs
 }
 
 // Issued is a new token. The node cannot show it again.
@@ -82,8 +89,8 @@ type entry struct {
 
 // Store is the tokens of one node. It is safe for concurrent use.
 type Store struct {
-	cfg    Config
-	memory *api.Budget // of bodies at the admin routes
+	cfg  Config
+	http httpapi.Interface
 
 	changing sync.Mutex // one Issue or Revoke at a time; requests never wait for the disk
 	mu       sync.RWMutex
@@ -97,7 +104,7 @@ func Open(cfg Config) (*Store, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	s := &Store{cfg: cfg, memory: api.NewBudget(1 << 20), entries: map[string]*entry{}}
+	s := &Store{cfg: cfg, http: httpapi.New(httpapi.Node, cfg.Log), entries: map[string]*entry{}}
 	folders, err := os.ReadDir(cfg.Dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -123,7 +130,7 @@ func (s *Store) load(id string) error {
 	if err != nil {
 		return err
 	}
-	if err := json.Unmarshal(text, &e.record); err != nil {
+	if err := errors.Join(checked.VerifyJSON(recordFile, text), json.Unmarshal(text, &e.record)); err != nil {
 		return err
 	}
 	if e.Info.ID != id {
@@ -141,6 +148,10 @@ func (s *Store) label(i Info) string { return "token/" + s.cfg.Cluster + string(
 // wrong_cluster, over_quota, and with bad_signature or revoked where me is not a
 // registered principal's current key.
 func (s *Store) Issue(ctx context.Context, name string, me *client.Identity, life time.Duration) (Issued, error) {
+	return s.issue(ctx, name, me, life, false)
+}
+
+func (s *Store) issue(ctx context.Context, name string, me *client.Identity, life time.Duration, asks bool) (Issued, error) {
 	if !schema.Principal.Match(name) {
 		return Issued{}, machine.Refuse(machine.CodeMalformed, "use 1 to 128 characters of A-Z a-z 0-9 . _ : @ / -", "%.140q is no name for a token", name)
 	}
@@ -148,7 +159,7 @@ func (s *Store) Issue(ctx context.Context, name string, me *client.Identity, lif
 		return Issued{}, machine.Refuse(machine.CodeOutOfRange, "give a positive time, or none", "a token cannot live for %s", life)
 	}
 	token, secret := newToken(), secrets{Seed: random(32)}
-	info := Info{ID: idOf(token), Name: name, IssuedAt: s.cfg.Now().UTC().Truncate(time.Millisecond)}
+	info := Info{ID: idOf(token), Name: name, Asks: asks, IssuedAt: s.cfg.Now().UTC().Truncate(time.Millisecond)}
 	if life > 0 {
 		info.ExpiresAt = info.IssuedAt.Add(life)
 	}
@@ -184,7 +195,7 @@ func (s *Store) add(e *entry) error {
 	if err := disk.MkdirAll(e.dir); err != nil {
 		return err
 	}
-	err := disk.Replace(filepath.Join(e.dir, recordFile), canon.MustMarshal(e.record))
+	err := disk.Replace(filepath.Join(e.dir, recordFile), checked.SealJSON(canon.MustMarshal(e.record)))
 	if err := errors.Join(err, disk.SyncDir(s.cfg.Dir), disk.SyncDir(filepath.Dir(s.cfg.Dir))); err != nil {
 		return errors.Join(err, os.RemoveAll(e.dir))
 	}

@@ -68,8 +68,8 @@ func (t transport) serve(handler http.Handler, w *pipeWriter, r *http.Request) {
 }
 
 func (t transport) refusing(err error) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		status, why := t.who.store.shown(r, err)
+	return func(w http.ResponseWriter, _ *http.Request) {
+		status, why := t.who.store.http.Explain(err)
 		// Clients of /events read code and fix from the error, those of JSON-RPC from its data.
 		api.WriteRefusal(w, status, machine.Refuse(why.Code, why.Fix, "%s", why.Message).With("code", why.Code).With("fix", why.Fix))
 	}

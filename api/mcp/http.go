@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -31,7 +32,6 @@ const (
 	maxInitialize   = 32 << 10     // bytes of the parameters that a session keeps
 	maxNotification = 8 << 10      // bytes; the SDK queues them
 	maxRequests     = 3 * maxCalls // of one token: each call with an answer and a cancellation
-	transitBytes    = 128 << 20
 )
 
 var errStopping = machine.Refuse(api.CodeStopping, "when it is back, read whether the call took effect before you repeat it", "the node is stopping")
@@ -48,7 +48,8 @@ func (s *Server) Handler(ctx context.Context, tokens *hosted.Store) http.Handler
 	}
 	return &handler{
 		server: s, serving: ctx, tokens: tokens, stateless: transport(true), stateful: transport(false), sessions: newSessions(ctx),
-		calls: api.NewGate("MCP calls", maxNodeCalls, maxNodeCalls/2, maxCalls), memory: api.NewBudget(transitBytes),
+		cancellable: &cancellable{calls: map[callKey]*sameID{}},
+		calls:       api.NewGate("MCP calls", maxNodeCalls, maxNodeCalls/2, maxCalls), http: httpapi.New(httpapi.MCP, nil),
 		requests: api.NewGate("MCP requests", math.MaxInt, maxRequests, maxRequests),
 	}
 }
@@ -59,8 +60,9 @@ type handler struct {
 	tokens              *hosted.Store
 	stateless, stateful http.Handler
 	sessions            *sessions
+	cancellable         *cancellable
 	requests, calls     *api.Gate
-	memory              *api.Budget // of bodies that arrive and answers that leave
+	http                httpapi.Interface
 }
 
 // exchange is one authenticated HTTP request.
@@ -77,21 +79,19 @@ func (h *handler) ServeHTTP(plain http.ResponseWriter, r *http.Request) {
 		h.tokens.Refuse(plain, r, err)
 		return
 	}
-	w := &responseWriter{ResponseWriter: plain, memory: h.memory}
+	w := &responseWriter{ResponseWriter: plain, http: h.http.For(cmp.Or(token.Principal, "the host of Coalitions"), token.ID)}
 	leave, err := h.requests.Enter("token "+token.ID, token.ID)
 	if err != nil {
-		_ = http.NewResponseController(plain).SetReadDeadline(time.Now().Add(api.ExchangeTime)) // net/http reads on
-		w.busy(err)
+		w.turnAway(codeServerError, err)
 		return
 	}
 	defer leave()
-	body, status, refusal := h.memory.ReadBody(plain, r, maxMessage)
-	if refusal == nil {
-		status, refusal = http.StatusRequestEntityTooLarge, api.CheckShape(body)
+	body, err := w.http.ReadBody(plain, r, maxMessage)
+	if refusal := api.CheckShape(body); refusal != nil {
+		err = refusal
 	}
-	if refusal != nil {
-		_ = http.NewResponseController(plain).SetReadDeadline(time.Now().Add(api.ExchangeTime)) // net/http reads on
-		w.refuse(status, protocolError(jsonrpc.CodeInvalidRequest, refusal))
+	if err != nil {
+		w.turnAway(jsonrpc.CodeInvalidRequest, err)
 		return
 	}
 	x := &exchange{sessions: h.sessions}
@@ -139,15 +139,17 @@ func (h *handler) post(w *responseWriter, r *http.Request, x *exchange, body []b
 		return
 	}
 	if req, ok := m.(*jsonrpc.Request); ok && !req.IsCall() && len(body) > maxNotification {
-		w.refuse(http.StatusRequestEntityTooLarge, protocolError(jsonrpc.CodeInvalidParams,
-			machine.Refuse(string(canon.TooLarge), "say less", "the notification has more than %d bytes", maxNotification)))
+		w.turnAway(jsonrpc.CodeInvalidParams, machine.Refuse(string(canon.TooLarge), "say less", "the notification has more than %d bytes", maxNotification))
 		return
+	}
+	if id, ok := cancelledID(m); ok && x.session == nil {
+		h.cancellable.cancel(callKey{x.who.Credential, id})
 	}
 	// Only calls take a place: a person's answer must get through to the calls that wait for it.
 	if w.call = callOf(m); w.call != nil {
-		leave, err := h.calls.Enter("token "+x.who.Credential, cmp.Or(x.who.Hosted.Principal, "the host of Coalitions"))
+		leave, err := h.admit(x.who)
 		if err != nil {
-			w.busy(err)
+			w.turnAway(codeServerError, err)
 			return
 		}
 		defer leave()
@@ -157,14 +159,25 @@ func (h *handler) post(w *responseWriter, r *http.Request, x *exchange, body []b
 		transport = h.stateful
 	} else if wantsSession(w.call) {
 		if len(w.call.Params) > maxInitialize {
-			w.refuse(http.StatusRequestEntityTooLarge, protocolError(jsonrpc.CodeInvalidParams,
-				machine.Refuse(string(canon.TooLarge), "say less about the client", "initialize has more than %d bytes", maxInitialize)))
+			w.turnAway(jsonrpc.CodeInvalidParams, machine.Refuse(string(canon.TooLarge), "say less about the client", "initialize has more than %d bytes", maxInitialize))
 			return
 		}
 		transport = h.stateful
 	}
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	h.run(transport, w, r, x)
+}
+
+// admit gives a call its concurrency slot. It waits a moment for one: a client's cancellations
+// travel on other connections, and may arrive after its next call.
+func (h *handler) admit(p *Participant) (leave func(), err error) {
+	for range 20 {
+		if leave, err = h.calls.Enter("token "+p.Credential, cmp.Or(p.Hosted.Principal, "the host of Coalitions")); err == nil {
+			break
+		}
+		time.Sleep(25 * time.Millisecond)
+	}
+	return leave, err
 }
 
 // wantsSession reports whether a call is the initialize of a client that can ask its user.
@@ -183,7 +196,7 @@ const exchangeKey = "exchange"
 
 // run hands a request to the SDK. What interrupts the work leaves the request itself
 // open, so that the caller reads why.
-func (h *handler) run(transport http.Handler, w http.ResponseWriter, r *http.Request, x *exchange) {
+func (h *handler) run(transport http.Handler, w *responseWriter, r *http.Request, x *exchange) {
 	watched, unwatch := x.who.Hosted.Watch(r.Context())
 	defer unwatch()
 	ctx, interrupt := context.WithCancelCause(watched)
@@ -199,6 +212,12 @@ func (h *handler) run(transport http.Handler, w http.ResponseWriter, r *http.Req
 			interrupt(errNoSession)
 		}
 	})()
+	if w.call != nil && x.session == nil { // in a session the SDK cancels
+		defer h.cancellable.add(callKey{x.who.Credential, w.call.ID}, func() {
+			w.cancelled.Store(true)
+			interrupt(context.Canceled)
+		})()
+	}
 	x.ctx = ctx
 
 	var current atomic.Pointer[exchange]

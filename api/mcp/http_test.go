@@ -117,6 +117,36 @@ func TestBadRequestsGetErrorsOfJSONRPC(t *testing.T) {
 	has(t, c.post(ping), "400 ", "choose among")
 }
 
+func TestANotificationEndsACallWithoutASessionAndFreesItsSlot(t *testing.T) {
+	s := newSite(t, 9)
+	own, other := s.caller(), s.caller()
+	foreign, _ := s.hold(other, 1)
+	var answers []<-chan string
+	for id := range 32 {
+		_, answer := s.hold(own, id)
+		answers = append(answers, answer)
+	}
+	for id, answer := range answers {
+		has(t, own.post(cancellation(id)), "202 ")
+		if got := next(t, answer); got != "200 OK " {
+			t.Errorf("a cancelled call got %q", got)
+		}
+	}
+	has(t, own.post(call(32, "who")), "I am")
+
+	// Two clients share a token and an id: one cancellation could be either's.
+	first, _ := s.hold(own, 1)
+	second, _ := s.hold(own, 1)
+	has(t, own.post(cancellation(1)), "202 ")
+	has(t, own.post(ping), pong)
+	if first.Err() != nil || second.Err() != nil || foreign.Err() != nil {
+		t.Error("a call has ended that nobody may have cancelled")
+	}
+	has(t, own.post(cancellation(1)), "202 ")
+	next(t, first.Done())
+	next(t, second.Done())
+}
+
 func TestASessionBelongsToItsToken(t *testing.T) {
 	s := newSite(t, 9)
 	own, other := s.open(s.caller()), s.caller()
@@ -216,7 +246,7 @@ func TestATokensCallsAreBoundedAndItsOtherMessagesGetThrough(t *testing.T) {
 	for id := 2; id <= 32; id++ {
 		s.hold(c, id)
 	}
-	has(t, c.post(ping), "429 ", "busy")
+	has(t, c.post(ping), "503 ", "busy")
 	has(t, s.caller().post(ping), pong)
 	has(t, c.post(`{"jsonrpc":"2.0","method":"notifications/cancelled","params":{"requestId":1}}`), "202 ")
 	next(t, first.Done())
@@ -240,7 +270,7 @@ func TestATokensRequestsAreCountedBeforeTheyAreRead(t *testing.T) {
 		s.begin(c.Token, body)
 		io.WriteString(sender, "{") // returns once it is read
 	}
-	has(t, c.post(ping), "429 ", "busy")
+	has(t, c.post(ping), "503 ", "busy")
 	has(t, s.caller().post(ping), pong)
 }
 

@@ -21,12 +21,7 @@ const maxOutline = 64 << 10
 // passes for a line of the outline. To stay within 64 KiB it shortens the longest texts
 // first, then leaves out the end; whole reports that it has done neither.
 func Outline(text []byte) (outline string, whole bool) {
-	dec := json.NewDecoder(bytes.NewReader(text))
-	dec.UseNumber()
-	var v any
-	if dec.Decode(&v) != nil {
-		v = string(text)
-	}
+	v := decodeOutlined(text)
 	var o outliner
 	for i, longest := range []int{maxOutline, 8000, 2000, 500, 130} {
 		o = outliner{longest: longest}
@@ -40,18 +35,60 @@ func Outline(text []byte) (outline string, whole bool) {
 	return head[:strings.LastIndexByte(head, '\n')+1] + more, false
 }
 
+// OutlinePage is one page, counted from 1, of the [Outline] that leaves nothing out, and the number
+// of pages. A long text is written in parts, each quoted on its own line and joined by +.
+func OutlinePage(text []byte, page int) (outline string, pages int) {
+	o := outliner{wanted: page, pages: 1, paged: true}
+	o.write("", "", "", decodeOutlined(text))
+	return strings.TrimSuffix(o.String(), "\n"), o.pages
+}
+
+func decodeOutlined(text []byte) (v any) {
+	dec := json.NewDecoder(bytes.NewReader(text))
+	dec.UseNumber()
+	if dec.Decode(&v) != nil {
+		return string(text)
+	}
+	return v
+}
+
 type outliner struct {
 	strings.Builder
 	longest int // characters of a text
+
+	paged         bool // only the wanted page is kept, and no text is shortened
+	wanted, pages int
+	filled        int // bytes of the last page
 }
+
+// partLength is the characters of one part of a long text. Escaped, it still fits a page.
+const partLength = 2000
+
+// add appends whole lines.
+func (o *outliner) add(lines string) {
+	if !o.paged {
+		o.WriteString(lines)
+		return
+	}
+	for line := range strings.Lines(lines) {
+		if o.filled += len(line); o.filled > maxOutline {
+			o.pages, o.filled = o.pages+1, len(line)
+		}
+		if o.pages == o.wanted {
+			o.WriteString(line)
+		}
+	}
+}
+
+func (o *outliner) full() bool { return !o.paged && o.Len() > maxOutline }
 
 // write adds a value. Its first line begins with first, and further lines with indent.
 func (o *outliner) write(first, indent, name string, v any) {
-	if o.Len() > maxOutline {
+	if o.full() {
 		return
 	}
 	if !nested(v) {
-		o.WriteString(first + o.scalar(name, v) + "\n")
+		o.add(first + o.scalar(name, v) + "\n")
 		return
 	}
 	items, _ := v.([]any)
@@ -61,7 +98,7 @@ func (o *outliner) write(first, indent, name string, v any) {
 	}
 	members, _ := v.(map[string]any)
 	for _, key := range slices.Sorted(maps.Keys(members)) {
-		if o.Len() > maxOutline {
+		if o.full() {
 			return
 		}
 		lead := first + o.text(key) + ": "
@@ -110,7 +147,14 @@ func meaning(name string, number json.Number) string {
 var plainWord = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._@/-]*$`)
 
 func (o *outliner) text(s string) string {
-	if n := utf8.RuneCountInString(s); n > o.longest {
+	switch n := utf8.RuneCountInString(s); {
+	case o.paged && n > partLength:
+		var parts []string
+		for part := range slices.Chunk([]rune(s), partLength) {
+			parts = append(parts, strconv.Quote(string(part)))
+		}
+		return strings.Join(parts, "\n+ ")
+	case !o.paged && n > o.longest:
 		return fmt.Sprintf("%.*q (and %d more characters)", o.longest, s, n-o.longest)
 	}
 	if plainWord.MatchString(s) && !json.Valid([]byte(s)) { // "true" and "12" keep their quotes

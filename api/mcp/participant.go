@@ -21,7 +21,7 @@ type Participant struct {
 	Client *client.Client
 	// Hosted is the opened token; nil over stdio.
 	Hosted *hosted.Participant
-	// Toolsets names the tool sets that it has chosen; none means all.
+	// Toolsets names the tool sets that it has chosen, or [CoreProfile]; none means all.
 	Toolsets []string
 
 	kind atomic.Value // machine.PrincipalKind, once it is known
@@ -45,8 +45,13 @@ func (p *Participant) Kind(ctx context.Context) (machine.PrincipalKind, error) {
 	return me.Kind, nil
 }
 
-func (p *Participant) chose(toolset string) bool {
-	return toolset == "" || len(p.Toolsets) == 0 || slices.Contains(p.Toolsets, toolset)
+func (p *Participant) chose(a access) bool {
+	return a.toolset == "" || len(p.Toolsets) == 0 || slices.ContainsFunc(p.Toolsets, a.chosenBy)
+}
+
+// chosenBy reports whether the name of a tool set or a profile includes the tool.
+func (a access) chosenBy(name string) bool {
+	return name == a.toolset || a.core && (name == CoreProfile || name == CoreProfile+"."+a.toolset)
 }
 
 type participantKey struct{}

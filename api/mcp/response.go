@@ -1,14 +1,15 @@
 package mcp
 
 import (
-	"errors"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -16,9 +17,11 @@ import (
 // SDK's errors in plain text into JSON-RPC errors.
 type responseWriter struct {
 	http.ResponseWriter
-	memory *api.Budget
+	http   httpapi.Interface
 	call   *jsonrpc.Request // that is being answered; nil if there is none
 	failed int              // the status of an error whose text is still to come
+
+	cancelled atomic.Bool // by the client, which then expects no response
 }
 
 func (w *responseWriter) refuse(status int, e *jsonrpc.Error) {
@@ -27,9 +30,10 @@ func (w *responseWriter) refuse(status int, e *jsonrpc.Error) {
 	_, _ = w.send(errorResponse(w.call, e)) // the client is gone: nobody to tell
 }
 
-func (w *responseWriter) busy(err error) {
-	w.Header().Set("Retry-After", "1")
-	w.refuse(http.StatusTooManyRequests, protocolError(codeServerError, err))
+// turnAway refuses a request that the node does not admit.
+func (w *responseWriter) turnAway(number int64, err error) {
+	status, refusal := w.http.Refusing(w.ResponseWriter, err)
+	w.refuse(status, protocolError(number, refusal))
 }
 
 // WriteHeader implements http.ResponseWriter.
@@ -43,6 +47,9 @@ func (w *responseWriter) WriteHeader(status int) {
 
 // Write implements http.ResponseWriter.
 func (w *responseWriter) Write(b []byte) (int, error) {
+	if w.cancelled.Load() {
+		return len(b), nil
+	}
 	if w.failed == 0 {
 		return w.send(b)
 	}
@@ -59,16 +66,15 @@ func (w *responseWriter) send(b []byte) (int, error) {
 	conn := http.NewResponseController(w.ResponseWriter) // not every writer has deadlines; a real connection has
 	_ = conn.SetWriteDeadline(time.Now().Add(api.ExchangeTime))
 	defer func() { _ = conn.SetWriteDeadline(time.Time{}) }()
-	share := w.memory.Open(func() { _ = conn.SetWriteDeadline(time.Now()) })
+	share := w.http.Hold(w.ResponseWriter)
 	defer share.Close()
 	if !share.Grow(int64(len(b))) {
-		return 0, errors.New("no room for the answer")
+		return 0, httpapi.NoRoom(len(b))
 	}
-	n, err := w.ResponseWriter.Write(b)
-	if err != nil {
-		return n, err
+	if _, err := w.ResponseWriter.Write(httpapi.EscapeSeparators(b)); err != nil {
+		return 0, err
 	}
-	return n, conn.Flush()
+	return len(b), conn.Flush()
 }
 
 // Flush implements http.Flusher. Each write has been flushed already.

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
@@ -32,11 +34,12 @@ type Config struct {
 
 // Server offers tool sets to any number of participants at once.
 type Server struct {
-	sdk      *sdk.Server
-	log      *slog.Logger
-	toolsets []Toolset
-	tools    map[string]access
-	adding   string // the tool set whose Add is running
+	sdk           *sdk.Server
+	log           *slog.Logger
+	toolsets      []Toolset
+	tools         map[string]access
+	progressEvery time.Duration
+	adding        string // the tool set whose Add is running
 }
 
 // New makes a server of tool sets.
@@ -53,7 +56,7 @@ func New(cfg Config) *Server {
 	}
 	s := &Server{
 		sdk: sdk.NewServer(&sdk.Implementation{Name: "deliberd", Version: cfg.Version}, options),
-		log: cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)), toolsets: cfg.Toolsets, tools: map[string]access{},
+		log: cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)), toolsets: cfg.Toolsets, tools: map[string]access{}, progressEvery: progressEvery,
 	}
 	for _, set := range cfg.Toolsets {
 		s.adding = set.Name
@@ -69,14 +72,24 @@ func (s *Server) SDK() *sdk.Server { return s.sdk }
 
 // checkToolsets refuses with not_found a name that no tool set has.
 func (s *Server) checkToolsets(chosen []string) error {
+	if len(chosen) == 0 {
+		return nil
+	}
 	var names []string
 	for _, set := range s.toolsets {
 		if set.Name != "" {
 			names = append(names, set.Name)
 		}
 	}
+	tools := slices.Collect(maps.Values(s.tools))
+	hasTools := func(name string) bool {
+		return name != "" && slices.ContainsFunc(tools, func(a access) bool { return a.chosenBy(name) })
+	}
+	if hasTools(CoreProfile) {
+		names = append(names, CoreProfile)
+	}
 	for _, name := range chosen {
-		if !slices.Contains(names, name) {
+		if !slices.Contains(names, name) && !hasTools(name) {
 			return machine.Refuse(machine.CodeNotFound, "choose among "+strings.Join(names, ", "), "there is no tool set %.64q", name)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"strings"
 	"testing"
 	"time"
@@ -33,6 +34,10 @@ const (
 
 func call(id int, tool string) string {
 	return fmt.Sprintf(`{"jsonrpc":"2.0","id":%d,"method":"tools/call","params":{"name":%q}}`, id, tool)
+}
+
+func cancellation(id int) string {
+	return fmt.Sprintf(`{"jsonrpc":"2.0","method":"notifications/cancelled","params":{"requestId":%d}}`, id)
 }
 
 func has(t *testing.T, text string, parts ...string) {
@@ -94,6 +99,50 @@ func TestStdioAnswersBadLinesAndGoesOnToTheLastCall(t *testing.T) {
 	}
 }
 
+func TestAMessageThatIsTooLargeForStdioIsRefusedUnderItsID(t *testing.T) {
+	t.Parallel()
+	s, _ := probes()
+	params := `"params":{"id":1,"name":"who","arguments":{"a":[{"id":2}],"text":"` + strings.Repeat(`\"}],\"id\":3,\\`, 170_000) + `"}}`
+	for message, id := range map[string]string{
+		`{"method":"tools/call",` + params + `,"jsonrpc":"2.0", "id": 9}`:     `9`,
+		`{"id":"a \"}","jsonrpc":"2.0","method":"tools/call",` + params + `}`: `"a \"}"`,
+		`{"jsonrpc":"2.0","method":"notifications/progress",` + params + `}`:  `null`,
+	} {
+		var out bytes.Buffer
+		must(t, s.ServeStdio(t.Context(), &mcp.Participant{}, strings.NewReader(message+"\n"+ping), &out))
+		has(t, out.String(), "too_large", `"id":`+id+",", `"id":"p"`)
+	}
+}
+
+func TestAWaitingCallReportsRisingProgress(t *testing.T) {
+	site := newSite(t, 9)
+	mcp.HurryProgress(site.server)
+	for _, version := range []string{mcptest.Stateless, mcptest.Stateful} {
+		near, far := net.Pipe()
+		go func() { _ = site.server.ServeStdio(t.Context(), &mcp.Participant{}, far, far) }() // the client may hang up during a report
+		for _, to := range []sdk.Transport{&sdk.IOTransport{Reader: near, Writer: near}, mcptest.Over(site.url, site.Token("ada").Token)} {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			reports := make(chan *sdk.ProgressNotificationParams, 2)
+			options := &sdk.ClientOptions{ProgressNotificationHandler: func(_ context.Context, req *sdk.ProgressNotificationClientRequest) {
+				select {
+				case reports <- req.Params:
+				default:
+					cancel()
+				}
+			}}
+			session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, options).Connect(t.Context(), to, &sdk.ClientSessionOptions{ProtocolVersion: version})
+			must(t, err)
+			_, _ = session.CallTool(ctx, &sdk.CallToolParams{Name: "hold", Meta: sdk.Meta{"progressToken": "t"}}) // ends by being cancelled
+			if first, second := next(t, reports), next(t, reports); first.ProgressToken != "t" || second.Progress <= first.Progress {
+				t.Errorf("%s: %+v, then %+v", version, first, second)
+			}
+			next(t, next(t, site.held).Done())
+			cancel()
+			_ = session.Close()
+		}
+	}
+}
+
 func TestStdioBoundsRunningCallsAndCancelsThem(t *testing.T) {
 	s, held := probes()
 	pipes := mcptest.Stdio(t, s, &mcp.Participant{})
@@ -105,14 +154,18 @@ func TestStdioBoundsRunningCallsAndCancelsThem(t *testing.T) {
 		return answer
 	}
 	exchange(initialize)
+	var seventh context.Context
 	for id := 1; id <= 32; id++ {
 		fmt.Fprintln(pipes.Writer, call(id, "hold"))
-		next(t, held)
+		if ctx := next(t, held); id == 7 {
+			seventh = ctx
+		}
 	}
 	has(t, exchange(call(1, "who")), "id_reused")
 	has(t, exchange(call(33, "who")), "busy", `"id":33`)
-	has(t, exchange(`{"jsonrpc":"2.0","method":"notifications/cancelled","params":{"requestId":7}}`), `"id":7`)
-	has(t, exchange(call(7, "who")), "I am")
+	has(t, exchange(cancellation(7)+"\n"+call(34, "who")), `"id":34`, "I am")
+	next(t, seventh.Done())
+	has(t, exchange(ping), `"id":"p"`) // and no response to the cancelled call
 }
 
 func TestOnlyChosenToolsetsAreListedExplainedAndCalled(t *testing.T) {

@@ -27,7 +27,7 @@ func (s *Server) ServeStdio(ctx context.Context, p *Participant, in io.Reader, o
 	if err := s.checkToolsets(p.Toolsets); err != nil {
 		return err
 	}
-	c := &lineConn{out: out, messages: make(chan jsonrpc.Message), answered: make(chan struct{}, 1), running: map[jsonrpc.ID]string{}}
+	c := &lineConn{out: out, messages: make(chan jsonrpc.Message), answered: make(chan struct{}, 1), running: map[jsonrpc.ID]string{}, cancelled: map[jsonrpc.ID]bool{}}
 	c.open, c.end = context.WithCancelCause(ctx)
 	defer c.end(io.EOF)
 	go c.receive(bufio.NewReaderSize(in, maxMessage+1))
@@ -46,8 +46,9 @@ type lineConn struct {
 	messages chan jsonrpc.Message
 	answered chan struct{} // signals that running has shrunk
 
-	mu      sync.Mutex
-	running map[jsonrpc.ID]string // the method of each call
+	mu        sync.Mutex
+	running   map[jsonrpc.ID]string // the method of each call
+	cancelled map[jsonrpc.ID]bool   // running calls that are about to end
 
 	writing sync.Mutex
 	out     io.Writer
@@ -57,10 +58,11 @@ func (c *lineConn) receive(in *bufio.Reader) {
 	for c.open.Err() == nil {
 		line, err := in.ReadSlice('\n')
 		if errors.Is(err, bufio.ErrBufferFull) {
-			for errors.Is(err, bufio.ErrBufferFull) {
-				_, err = in.ReadSlice('\n')
+			var e envelope
+			for e.write(line); errors.Is(err, bufio.ErrBufferFull); e.write(line) {
+				line, err = in.ReadSlice('\n')
 			}
-			c.refuse(nil, protocolError(jsonrpc.CodeInvalidRequest, machine.Refuse(string(canon.TooLarge), "send less at once", "the message has more than %d bytes", maxMessage)))
+			c.refuse(e.call(), protocolError(jsonrpc.CodeInvalidRequest, machine.Refuse(string(canon.TooLarge), "send less at once", "the message has more than %d bytes", maxMessage)))
 		} else if len(bytes.TrimSpace(line)) > 0 {
 			c.take(bytes.Clone(line))
 		}
@@ -76,6 +78,9 @@ func (c *lineConn) take(line []byte) {
 	call := callOf(m)
 	if call != nil {
 		refusal = c.admit(call)
+	}
+	if id, ok := cancelledID(m); ok {
+		c.cancel(id)
 	}
 	if refusal != nil {
 		c.refuse(call, refusal)
@@ -93,11 +98,20 @@ func (c *lineConn) admit(call *jsonrpc.Request) *jsonrpc.Error {
 	if _, taken := c.running[call.ID]; taken {
 		return protocolError(jsonrpc.CodeInvalidRequest, machine.Refuse(machine.CodeIDReused, "give each call an id of its own", "a call with this id is running"))
 	}
-	if len(c.running) >= maxCalls {
+	if len(c.running)-min(len(c.cancelled), maxCalls) >= maxCalls {
 		return protocolError(codeServerError, machine.Refuse(api.CodeBusy, "wait for one of them, or cancel it", "%d calls are running", maxCalls))
 	}
 	c.running[call.ID] = call.Method
 	return nil
+}
+
+// cancel frees a call's slot at once, for the call that the client sends next.
+func (c *lineConn) cancel(id jsonrpc.ID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, runs := c.running[id]; runs {
+		c.cancelled[id] = true
+	}
 }
 
 func (c *lineConn) drain() {
@@ -159,20 +173,24 @@ func (c *lineConn) Write(_ context.Context, m jsonrpc.Message) error {
 	}
 	c.writing.Lock()
 	defer c.writing.Unlock()
-	if response, ok := m.(*jsonrpc.Response); ok {
-		c.release(response.ID) // before the client can read it and call again
+	if response, ok := m.(*jsonrpc.Response); ok && !c.release(response.ID) { // before the client can read it and call again
+		return nil
 	}
 	return c.writeLine(text)
 }
 
-func (c *lineConn) release(id jsonrpc.ID) {
+// release ends a call, and reports whether the client still expects its response.
+func (c *lineConn) release(id jsonrpc.ID) (expected bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	expected = !c.cancelled[id]
+	delete(c.cancelled, id)
 	delete(c.running, id)
 	select {
 	case c.answered <- struct{}{}:
 	default:
 	}
+	return expected
 }
 
 // Close implements sdk.Connection.

@@ -24,6 +24,7 @@ type access struct {
 	toolset  string
 	kinds    []machine.PrincipalKind // none: it needs no account
 	unlisted bool
+	core     bool
 }
 
 // ToolOption narrows who is offered a tool.
@@ -35,8 +36,21 @@ func For(kinds ...machine.PrincipalKind) ToolOption { return func(a *access) { a
 // Unlisted leaves a tool out of tools/list. Who knows its name can call it.
 func Unlisted() ToolOption { return func(a *access) { a.unlisted = true } }
 
-// AddTool adds a tool. Only a [Toolset]'s Add may call it. It panics on a name that is
-// taken: a mistake in the program.
+// CoreProfile is chosen like a tool set, and has the few tools of each set that most work needs.
+// "core.acp" has those of one set.
+const CoreProfile = "core"
+
+// Core puts a tool into [CoreProfile].
+func Core() ToolOption { return func(a *access) { a.core = true } }
+
+// Chosen reports whether a tool is among the tool sets that a participant has chosen.
+func (s *Server) Chosen(p *Participant, tool string) bool {
+	a, known := s.tools[tool]
+	return known && p.chose(a)
+}
+
+// AddTool adds a tool, and gives every node of its schemas a type. Only a [Toolset]'s Add may
+// call it. It panics on a name that is taken: a mistake in the program.
 func (s *Server) AddTool(tool *sdk.Tool, call ToolFunc, options ...ToolOption) {
 	if _, taken := s.tools[tool.Name]; taken {
 		panic("mcp: two tools are named " + tool.Name)
@@ -47,10 +61,12 @@ func (s *Server) AddTool(tool *sdk.Tool, call ToolFunc, options ...ToolOption) {
 	}
 	s.tools[tool.Name] = a
 	shown := *tool
+	shown.InputSchema = typed(tool.InputSchema, anyInput)
 	if tool.OutputSchema != nil {
-		shown.OutputSchema = orFailure(tool.OutputSchema)
+		shown.OutputSchema = typed(orFailure(tool.OutputSchema), anyOutput)
 	}
 	s.sdk.AddTool(&shown, func(ctx context.Context, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
+		defer reportProgress(ctx, req, s.progressEvery)()
 		result, err := a.call(ctx, req, call)
 		if err == nil {
 			return result, nil
@@ -67,7 +83,7 @@ func (s *Server) AddTool(tool *sdk.Tool, call ToolFunc, options ...ToolOption) {
 
 func (a access) call(ctx context.Context, req *sdk.CallToolRequest, call ToolFunc) (_ *sdk.CallToolResult, err error) {
 	p := ParticipantOf(ctx)
-	if !p.chose(a.toolset) {
+	if !p.chose(a) {
 		return nil, machine.Refuse(machine.CodeNotAuthorized, "ask the user to add the tool set "+a.toolset+" to this server's settings", "%s is switched off", req.Params.Name)
 	}
 	if req.Params.Arguments, err = checkArguments(req.Params.Arguments); err != nil {
@@ -102,7 +118,7 @@ func checkArguments(text json.RawMessage) (json.RawMessage, error) {
 }
 
 func (a access) offeredTo(p *Participant) bool {
-	return !a.unlisted && p.chose(a.toolset) && (len(a.kinds) == 0 || p.Client != nil)
+	return !a.unlisted && p.chose(a) && (len(a.kinds) == 0 || p.Client != nil)
 }
 
 // listTime is how long a listing waits to learn the participant's kind.

@@ -6,7 +6,6 @@ package outbound
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/netip"
@@ -15,11 +14,13 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/httpout"
 )
 
 // ErrPrivate is why an address is not called: it is in a network that the operator
 // keeps for himself.
-var ErrPrivate = errors.New("the address is not a public one")
+var ErrPrivate = httpout.ErrPrivate
 
 // Policy says which addresses may be called besides public ones.
 type Policy struct {
@@ -118,6 +119,5 @@ func public(a netip.Addr) bool {
 // doubled each time, at most so many times, and between half and one and a half of that
 // by chance, so that many who failed together do not come back together.
 func Pause(first time.Duration, failures, doublings int) time.Duration {
-	wait := first << min(failures-1, doublings)
-	return wait/2 + rand.N(wait)
+	return httpout.Backoff(first, failures, doublings)
 }

@@ -2,16 +2,19 @@ package rpc
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
-	"mime"
+	"net"
 	"net/http"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/internal/token"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -26,8 +29,8 @@ type Config struct {
 	// when 0; MaxPollsAll those of an operator with all that it answers for, 512
 	// when 0; MaxPollsEach those of one principal, 8 when 0.
 	MaxPolls, MaxPollsAll, MaxPollsEach int
-	// Memory bounds the bytes of all bodies that are arriving, from senders
-	// nobody has authenticated yet, and of all answers that are leaving; 64 MiB when 0.
+	// Memory gives the handler a budget of its own, in bytes, for bodies that are arriving
+	// and answers that are leaving. When 0 it shares the node's.
 	Memory int64
 	// Stop ends waiting polls when it is closed; nil is never.
 	Stop <-chan struct{}
@@ -38,14 +41,17 @@ type Config struct {
 	OnCall func(method, code string)
 }
 
+// The defaults of [Config].
+const maxPolls, maxPollsEach, callTime = 1024, 8, 8 * time.Second
+
 // Handler serves POST /rpc.
 type Handler struct {
 	cfg     Config
 	methods map[string]method
 	listing func() (json.RawMessage, error) // answer of rpc.discover
 	polls   *api.Gate
-	memory  *api.Budget // of bodies that arrive and answers that leave
-	turns   api.Turns   // of strangers
+	http    httpapi.Interface
+	turns   api.Turns // of strangers
 }
 
 // method runs one call.
@@ -55,32 +61,19 @@ type method func(ctx context.Context, c call) (any, error)
 type call struct {
 	request
 	bearer string       // Authorization header
-	wait   api.Finality // how final an answer has to be; empty: as the kind wants it
+	wait   api.Finality // how final an answer has to be; empty: attested, with a proof if the kind is binding
 	batch  bool
 	proven func() // ends a stranger's turn: a member has signed this
 }
 
 // New makes the handler; it errs when two machines claim one method name.
 func New(cfg Config) (*Handler, error) {
-	if cfg.MaxPolls == 0 {
-		cfg.MaxPolls = 1024
-	}
-	if cfg.MaxPollsAll == 0 {
-		cfg.MaxPollsAll = 512
-	}
-	if cfg.MaxPollsEach == 0 {
-		cfg.MaxPollsEach = 8
-	}
-	if cfg.Memory == 0 {
-		cfg.Memory = 64 << 20
-	}
-	if cfg.Timeout == 0 {
-		cfg.Timeout = 8 * time.Second
-	}
+	cfg.MaxPolls, cfg.MaxPollsAll, cfg.MaxPollsEach = cmp.Or(cfg.MaxPolls, maxPolls), cmp.Or(cfg.MaxPollsAll, maxPolls/2), cmp.Or(cfg.MaxPollsEach, maxPollsEach)
+	cfg.Timeout = cmp.Or(cfg.Timeout, callTime)
 	if cfg.OnCall == nil {
 		cfg.OnCall = func(string, string) {}
 	}
-	h := &Handler{cfg: cfg, polls: api.NewGate("long polls", cfg.MaxPolls, cfg.MaxPollsAll, cfg.MaxPollsEach), memory: api.NewBudget(cfg.Memory)}
+	h := &Handler{cfg: cfg, polls: api.NewGate("long polls", cfg.MaxPolls, cfg.MaxPollsAll, cfg.MaxPollsEach), http: httpapi.New(httpapi.RPC, cfg.Log).WithMemory(cfg.Memory)}
 	return h, h.register()
 }
 
@@ -89,31 +82,16 @@ func (h *Handler) Polls() int { return h.polls.Open() }
 
 // ServeHTTP implements http.Handler.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.Method != http.MethodPost {
-		w.Header().Set("Allow", http.MethodPost)
-		h.fail(w, http.StatusMethodNotAllowed, invalid("method_not_allowed", "use POST", "this door takes POST only"))
-		return
-	}
-	if typ, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || typ != "application/json" {
-		h.fail(w, http.StatusUnsupportedMediaType, invalid("unsupported_media_type", "send Content-Type: application/json", "the body is not declared as application/json"))
-		return
-	}
-	wait, err := api.ParseFinality(r.URL.Query().Get("wait"), "")
-	if refusal, ok := machine.IsRefusal(err); ok {
-		h.fail(w, http.StatusBadRequest, fromRefusal(InvalidRequest, refusal))
-		return
-	}
-	body, ok := h.readBody(w, r)
-	if !ok {
+	wait, body, err := h.read(w, r)
+	if err != nil {
+		h.refuse(w, err)
 		return
 	}
 	proven := func() {}
 	if !api.Vouched(r.Context()) {
 		done, err := h.turns.Take(r.Context(), len(body))
-		if refusal, ok := machine.IsRefusal(err); ok {
-			h.fail(w, http.StatusServiceUnavailable, fromRefusal(Unavailable, refusal))
-		}
 		if err != nil {
+			h.refuse(w, err)
 			return
 		}
 		defer done()
@@ -124,8 +102,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.fail(w, http.StatusOK, bad)
 		return
 	}
-	conn := http.NewResponseController(w)
-	share := h.memory.Open(func() { _ = conn.SetWriteDeadline(time.Now()) }) // whoever reads too slowly makes room
+	share := h.account(r).Hold(w)
 	defer share.Close()
 	var out []response
 	size := 0
@@ -137,7 +114,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		size += len(answer.Result)
 		if !share.Grow(int64(len(answer.Result))) || size > strangersAnswer && !api.Vouched(r.Context()) {
-			answer.Result, answer.Error = nil, fromRefusal(Unavailable, machine.Refuse(api.CodeBusy, "ask for less at once", "there is no room for this answer of %d bytes", len(answer.Result)))
+			answer.Result, answer.Error = nil, fromRefusal(Unavailable, httpapi.NoRoom(len(answer.Result)))
 		}
 		out = append(out, answer)
 	}
@@ -155,29 +132,45 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if batch {
 		text = append(text, ']')
 	}
-	proven()                                                    // whoever reads slowly keeps nobody waiting
-	_ = conn.SetWriteDeadline(time.Now().Add(api.ExchangeTime)) // not every writer has deadlines
-	write(w, http.StatusOK, text)
+	proven() // whoever reads slowly keeps nobody waiting
+	httpapi.WriteText(w, http.StatusOK, append(text, '\n'))
 }
 
 // strangersAnswer bounds what those may read at once who have not said who they
 // are, in bytes: more than every method for them answers.
 const strangersAnswer = 4 << 20
 
-// readBody reports whether there is a whole body; if not it has answered.
-func (h *Handler) readBody(w http.ResponseWriter, r *http.Request) ([]byte, bool) {
-	body, status, refusal := h.memory.ReadBody(w, r, canon.MaxBytes)
-	switch status {
-	case 0:
-		return body, true
-	case http.StatusRequestEntityTooLarge:
-		h.fail(w, status, fromRefusal(ParseError, refusal))
-	case http.StatusServiceUnavailable:
-		h.fail(w, status, fromRefusal(Unavailable, refusal))
-	default:
-		h.fail(w, status, fromRefusal(InvalidRequest, refusal))
+// account is whom a request's memory is charged to. Signatures are inside the body, so it
+// is the address of a connection that has carried a good one before.
+func (h *Handler) account(r *http.Request) httpapi.Interface {
+	if !api.Vouched(r.Context()) {
+		return h.http
 	}
-	return nil, false
+	host, _, _ := net.SplitHostPort(r.RemoteAddr)
+	return h.http.For(host, r.RemoteAddr)
+}
+
+func (h *Handler) read(w http.ResponseWriter, r *http.Request) (wait api.Finality, body []byte, err error) {
+	if r.Method != http.MethodPost {
+		return "", nil, httpapi.WrongMethod(w, r, http.MethodPost)
+	}
+	if wait, err = api.ParseFinality(r.URL.Query().Get("wait"), ""); err == nil {
+		body, err = h.account(r).ReadJSON(w, r, canon.MaxBytes)
+	}
+	return wait, body, err
+}
+
+// refuse answers a request whose calls were not read.
+func (h *Handler) refuse(w http.ResponseWriter, err error) {
+	status, refusal := h.http.Refusing(w, err)
+	number := InvalidRequest
+	switch status {
+	case http.StatusRequestEntityTooLarge:
+		number = ParseError
+	case http.StatusServiceUnavailable:
+		number = Unavailable
+	}
+	h.fail(w, status, fromRefusal(number, refusal))
 }
 
 func (h *Handler) run(ctx context.Context, c call) response {
@@ -190,6 +183,9 @@ func (h *Handler) run(ctx context.Context, c call) response {
 	if !ok {
 		out.Error = fromRefusal(MethodNotFound, machine.Refuse("method_not_found", "rpc.discover lists the methods", "there is no method %q", c.Method))
 		return out
+	}
+	if c.wait == api.Ordered {
+		ctx = api.WithFinality(ctx, c.wait)
 	}
 	result, err := m(ctx, c)
 	if err != nil && errors.Is(err, context.Canceled) && isStopped(h.cfg.Stop) {
@@ -232,14 +228,8 @@ func (h *Handler) errorOf(c call, err error) *rpcError {
 	if errors.As(err, &e) {
 		return e.rpcError
 	}
-	if r, ok := machine.IsRefusal(err); ok {
-		return fromRefusal(numberOf(r), r)
-	}
-	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
-		return fromRefusal(Unavailable, machine.Refuse(api.CodeTimeout, "repeat the request; a write keeps its id and runs once", "the node did not answer in time"))
-	}
-	h.cfg.Log.Error("rpc call failed", "method", c.Method, "err", err)
-	return fromRefusal(InternalError, machine.Refuse(api.CodeInternal, "look into the node's log, or try another node", "the node could not carry this out"))
+	_, refusal := h.http.Explain(fmt.Errorf("%s: %w", c.Method, err))
+	return fromRefusal(numberOf(refusal), refusal)
 }
 
 // wireError carries an error that already has its number.
@@ -249,7 +239,7 @@ func (e *wireError) Error() string { return e.Data.Code + ": " + e.Message }
 
 func (h *Handler) fail(w http.ResponseWriter, status int, e *rpcError) {
 	h.cfg.OnCall("", e.Data.Code)
-	write(w, status, response{ID: null, Error: e}.append(nil))
+	httpapi.WriteText(w, status, append(response{ID: null, Error: e}.append(nil), '\n'))
 }
 
 // encode is json.Marshal without the escaping meant for HTML: texts reach the
@@ -264,12 +254,4 @@ func encode(v any) (json.RawMessage, error) {
 	enc.SetEscapeHTML(false)
 	err := enc.Encode(v)
 	return bytes.TrimSpace(buf.Bytes()), err
-}
-
-func write(w http.ResponseWriter, status int, text []byte) {
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	w.WriteHeader(status)
-	_, _ = w.Write(append(text, '\n')) // the client is gone: nobody to tell
 }

@@ -16,8 +16,10 @@ const (
 	// recheck is how often a waiting poll looks again although no event
 	// concerned its principal: time alone can change what is asked.
 	recheck = 5 * time.Second
-	// settle lets the events of one entry arrive before the inbox is read again.
-	settle = 20 * time.Millisecond
+	// After a look that found no change, a poll rests for restFactor times as long as
+	// the look took, and at most for longestRest: a busy log must not keep it reading.
+	restFactor  = 4
+	longestRest = 20 * time.Millisecond
 )
 
 const inboxSchema = `{"type":"object","additionalProperties":false,"properties":{` +
@@ -80,7 +82,11 @@ func (h *Handler) waitInbox(ctx context.Context, principal string, p inboxParams
 	if err != nil {
 		return Inbox{}, err
 	}
-	stream, err := h.cfg.Backend.Subscribe(ctx, principal, max(st.DecisionLog.Size, 1)-1, api.Ordered)
+	var finality api.Finality // the default, which a node that attests nothing can serve too
+	if api.FinalityOf(ctx) == api.Ordered {
+		finality = api.Ordered
+	}
+	stream, err := h.cfg.Backend.Subscribe(ctx, principal, st.Since(), finality)
 	if err != nil {
 		return Inbox{}, err
 	}
@@ -88,6 +94,7 @@ func (h *Handler) waitInbox(ctx context.Context, principal string, p inboxParams
 	deadline := time.Now().Add(wait)
 	for first := true; ; first = false {
 		// Only the first look needs to be linearizable: later ones follow this node's own events.
+		began := time.Now()
 		box, err := h.readInbox(ctx, principal, p.Stale || !first)
 		if err != nil {
 			return Inbox{}, err
@@ -97,14 +104,18 @@ func (h *Handler) waitInbox(ctx context.Context, principal string, p inboxParams
 		if changed || left <= 0 {
 			return box, nil
 		}
-		if err := awaitConcern(ctx, stream, principal, min(left, recheck)); err != nil {
+		rested := time.Now()
+		if !first {
+			rested = rested.Add(min(restFactor*time.Since(began), longestRest))
+		}
+		if err := awaitConcern(ctx, stream, principal, min(left, recheck), rested); err != nil {
 			return Inbox{}, err
 		}
 	}
 }
 
-// awaitConcern returns when an event concerns the principal, or after limit.
-func awaitConcern(ctx context.Context, stream api.Stream, principal string, limit time.Duration) error {
+// awaitConcern returns when an event concerns the principal, but not before rested; or after limit.
+func awaitConcern(ctx context.Context, stream api.Stream, principal string, limit time.Duration, rested time.Time) error {
 	within, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for {
@@ -115,14 +126,14 @@ func awaitConcern(ctx context.Context, stream api.Stream, principal string, limi
 		case err != nil:
 			return err
 		case record.Concerns(principal):
-			return drain(ctx, stream)
+			return drain(ctx, stream, rested)
 		}
 	}
 }
 
-// drain reads on while events keep coming, for a moment.
-func drain(ctx context.Context, stream api.Stream) error {
-	within, cancel := context.WithTimeout(ctx, settle)
+// drain skips the events that are there or arrive until a time. The next look covers them.
+func drain(ctx context.Context, stream api.Stream, until time.Time) error {
+	within, cancel := context.WithDeadline(ctx, until)
 	defer cancel()
 	for {
 		if _, err := stream.Next(within); err != nil {

@@ -152,7 +152,7 @@ func TestAPollReportsAStreamThatBreaks(t *testing.T) {
 	if r := h.call("agent.inbox", map[string]any{"wait_ms": 60000}); r.Error == nil || r.Error.Data.Code != api.CodeSlowReader {
 		t.Errorf("%+v", r.Error)
 	}
-	if err := awaitConcern(canceled(), nothing{}, "ada", time.Minute); !errors.Is(err, context.Canceled) {
+	if err := awaitConcern(canceled(), nothing{}, "ada", time.Minute, time.Now()); !errors.Is(err, context.Canceled) {
 		t.Errorf("%v", err)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/canon"
@@ -79,14 +78,13 @@ func (h *Handler) own() []own {
 const wantedSchema = `{"type":"object","additionalProperties":false,"properties":{` +
 	`"leaf":{"type":"integer","minimum":0,"description":"Index of a leaf in the decision log, as in the index field of an event."},` +
 	`"action":{"type":"string","description":"ID of one of your own actions."},` +
+	`"type":{"type":"string","description":"Type of an event whose leaf you do not know, such as agora.resolved."},` +
+	`"subject":{"type":"string","description":"Subject of that event."},` +
+	`"since_ms":{"type":"integer","minimum":0,"description":"Cluster time of that event, or shortly before it."},` +
 	`"note":{"type":"string","description":"Signed checkpoint to prove inclusion in; the latest by default."},` +
 	`"epoch":{"type":"integer","minimum":1,"description":"Latest epoch whose voters the caller knows. The proof links to it, or by default to the genesis."}}}`
 
 const emptySchema = `{"type":"object","additionalProperties":false}`
-
-// signTime is how long an answer that somebody acts on waits for signatures, unless
-// the caller wants to wait for them as long as it takes.
-const signTime = 2 * time.Second
 
 // submit takes a signed action. The canonical text of it is what is ordered.
 func (h *Handler) submit(ctx context.Context, c call, binding bool) (any, error) {
@@ -113,11 +111,7 @@ func (h *Handler) submit(ctx context.Context, c call, binding bool) (any, error)
 		api.Vouch(ctx)
 	}
 	if err == nil && (c.wait == api.Attested || c.wait == "" && binding) {
-		if c.wait == "" {
-			ctx, cancel = context.WithTimeout(ctx, signTime)
-			defer cancel()
-		}
-		answer = h.cfg.Backend.Attest(ctx, action.Actor, answer)
+		answer = h.cfg.Backend.Attest(ctx, action.Actor, answer) // adds the proof
 	}
 	return answer, err
 }
@@ -165,8 +159,9 @@ func (h *Handler) prove(ctx context.Context, c call) (any, error) {
 	if err := decode(c.Params, &want); err != nil {
 		return nil, err
 	}
-	if (want.Leaf == nil) == (want.Action == "") {
-		return nil, &wireError{badParams(machine.Refuse(machine.CodeMalformed, "name one of them", "neither or both of leaf and action are there"))}
+	byLeaf, byAction, byEvent := want.Leaf != nil, want.Action != "", want.Type != "" || want.Subject != "" || want.SinceMS != 0
+	if byEvent && (byLeaf || byAction || want.Type == "") || !byEvent && byLeaf == byAction {
+		return nil, &wireError{badParams(machine.Refuse(machine.CodeMalformed, "give leaf, or action, or type with subject and since_ms", "the request does not name exactly one thing to prove"))}
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.Timeout)
 	defer cancel()
@@ -195,14 +190,14 @@ func (h *Handler) reader(ctx context.Context, c call) (string, error) {
 
 // takeStale cuts the reserved member "stale" out of a query's params.
 func takeStale(params json.RawMessage) (json.RawMessage, bool, error) {
+	if !hasMember(params, "stale") {
+		return params, false, nil
+	}
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(params, &members); err != nil {
 		return nil, false, err
 	}
-	text, ok := members["stale"]
-	if !ok {
-		return params, false, nil
-	}
+	text := members["stale"]
 	if string(text) != "true" && string(text) != "false" {
 		return nil, false, &wireError{badParams(machine.Refuse(machine.CodeMalformed, "use true or false", "the member stale is not true or false"))}
 	}

@@ -120,13 +120,14 @@ func idOf(text json.RawMessage) json.RawMessage {
 	return members["id"]
 }
 
-func hasMember(text json.RawMessage, name string) bool {
-	var members map[string]json.RawMessage
-	if err := json.Unmarshal(text, &members); err != nil {
-		return false
+// hasMember reports whether a checked object has a member.
+func hasMember(object json.RawMessage, name string) bool {
+	for w := canon.Walk(object); w.Next('}'); w.Value() {
+		if string(w.Name()) == name {
+			return true
+		}
 	}
-	_, ok := members[name]
-	return ok
+	return false
 }
 
 // detail is what a strict decoder complains about, without package names.

@@ -31,7 +31,7 @@ func (s *Sender) look() (more bool, err error) {
 	groups := map[uint64][]*receiver{}
 	now := time.Now()
 	for _, r := range s.receivers { // order: each by itself
-		if !r.away && len(r.queue) == 0 && !now.Before(r.next) {
+		if !r.away && len(r.queue) == 0 && !now.Before(r.next) && (r.failures == 0 || !now.Before(r.notBefore)) {
 			groups[r.at.Through] = append(groups[r.at.Through], r)
 		}
 	}
@@ -74,8 +74,11 @@ func (s *Sender) offer(r *receiver, l Leaf, known texts) (goesOn bool, err error
 		return false, err
 	} else if form != "" {
 		key := [2]string{string(form), r.Wait}
+		if form == webhook.Slack { // it depends on the owner and the console
+			key[1] = r.ID
+		}
 		if known[key] == nil {
-			if known[key], err = s.write(form, l); err != nil {
+			if known[key], err = s.write(r.Webhook, form, l); err != nil {
 				return false, err
 			}
 		}
@@ -100,7 +103,9 @@ func formOf(w webhook.Webhook, l Leaf) (webhook.Form, error) {
 	}
 	switch {
 	case l.Type == webhook.TestedEvent && l.Subject == w.ID:
-		form = webhook.Log
+		if form == webhook.Pulse {
+			form = webhook.Log
+		}
 	case l.Type == "" || typ == "" || !w.Wants(typ) || w.Subject != "" && w.Subject != l.Subject:
 		return "", nil
 	}
@@ -110,8 +115,11 @@ func formOf(w webhook.Webhook, l Leaf) (webhook.Form, error) {
 	return form, nil
 }
 
-// write makes the body that tells of a leaf; nil where PULSE has none.
-func (s *Sender) write(form webhook.Form, l Leaf) ([]byte, error) {
+// write makes the body that tells of a leaf; nil where the form has none.
+func (s *Sender) write(w webhook.Webhook, form webhook.Form, l Leaf) ([]byte, error) {
+	if form == webhook.Slack {
+		return slack(w, l)
+	}
 	if form == webhook.Pulse {
 		e, err := l.Pulse()
 		if err != nil || e == nil {

@@ -3,17 +3,19 @@ package webhooks
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"strconv"
 	"time"
 
-	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/internal/cloudevent"
+	"github.com/deliberd/deliberd/internal/httpout"
 	"github.com/deliberd/deliberd/webhook"
 )
+
+// maxRetryAfter bounds the wait that a receiver can ask for.
+const maxRetryAfter = 2 * time.Hour
 
 // send begins to send to those who have something in their queue.
 func (s *Sender) send(ctx context.Context) {
@@ -39,7 +41,7 @@ func (s *Sender) send(ctx context.Context) {
 func (s *Sender) empty(ctx context.Context, r *receiver) (problem string) {
 	for len(r.queue) > 0 && ctx.Err() == nil && s.cfg.Leads() {
 		m := r.queue[0]
-		problem := s.post(ctx, r.URL, webhook.ID{Webhook: r.ID, Leaf: m.leaf, After: r.at.Last}, m.body)
+		problem := s.post(ctx, r, webhook.ID{Webhook: r.ID, Leaf: m.leaf, After: r.at.Last}, m.body)
 		if problem != "" {
 			s.failed.Add(1)
 			return problem
@@ -51,34 +53,33 @@ func (s *Sender) empty(ctx context.Context, r *receiver) (problem string) {
 }
 
 // post makes one request. It says why the receiver has not taken the event.
-func (s *Sender) post(ctx context.Context, url string, id webhook.ID, body []byte) (problem string) {
+func (s *Sender) post(ctx context.Context, to *receiver, id webhook.ID, body []byte) (problem string) {
 	ctx, cancel := context.WithTimeout(ctx, attempt)
 	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, to.URL, bytes.NewReader(body))
 	if err != nil {
 		return "bad_url"
 	}
-	now := time.Now().Unix()
-	r.Header.Set("Content-Type", cloudevent.MediaType)
+	now := time.Now()
+	if r.Header.Set("Content-Type", cloudevent.MediaType); to.Form == webhook.Slack {
+		r.Header.Set("Content-Type", "application/json")
+	}
 	r.Header.Set("User-Agent", "deliberd")
 	r.Header.Set(webhook.HeaderID, id.String())
-	r.Header.Set(webhook.HeaderTimestamp, strconv.FormatInt(now, 10))
-	r.Header.Set(webhook.HeaderSignature, webhook.Sign(s.cfg.Key.Private(), id, now, body))
-	res, err := s.client.Do(r)
-	switch {
-	case errors.Is(err, outbound.ErrPrivate):
-		return "private_address"
-	case errors.Is(err, context.DeadlineExceeded):
-		return "timeout"
-	case err != nil:
-		return "unreachable"
+	r.Header.Set(webhook.HeaderTimestamp, strconv.FormatInt(now.Unix(), 10))
+	r.Header.Set(webhook.HeaderSignature, webhook.Sign(s.cfg.Key.Private(), id, now.Unix(), body))
+	res, err := httpout.Send(s.client, r)
+	if err != nil {
+		return string(httpout.As(err).Problem)
 	}
 	defer res.Body.Close()
 	_, _ = io.CopyN(io.Discard, res.Body, 4<<10) // a short answer leaves the connection usable; none of it matters
-	switch {
-	case res.StatusCode/100 == 2:
+	if res.StatusCode/100 == 2 {
 		return ""
-	case res.StatusCode == http.StatusGone:
+	}
+	now = time.Now()
+	to.notBefore = now.Add(min(httpout.RetryAfter(res.Header, now), maxRetryAfter))
+	if res.StatusCode == http.StatusGone {
 		return webhook.Gone
 	}
 	return fmt.Sprint("status_", res.StatusCode)

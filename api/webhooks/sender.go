@@ -45,6 +45,8 @@ type Leaf struct {
 	MayRead func(principal string) (bool, error)
 	// Pulse is [api.Backend]'s, for this leaf.
 	Pulse func() (*cloudevent.Event, error)
+	// Query reads the attested state as a principal. If it is nil, messages for people have no details.
+	Query func(principal, query string, params []byte) ([]byte, error)
 }
 
 const (
@@ -101,6 +103,7 @@ type receiver struct {
 	away            bool
 	failures        int
 	next            time.Time // not before
+	notBefore       time.Time // by the receiver's Retry-After
 	problem         string
 }
 

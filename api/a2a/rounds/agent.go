@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/api/a2a/tasks"
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/httpapi"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -43,19 +44,21 @@ type Agent struct {
 	deliberatic *deliberatic.Machine // only reads
 	steps       map[string]step      // by kind
 	actionIDs   *lru.Cache[[32]byte, string]
+	questions   questions
 }
 
 // New makes the agent.
 func New(cfg Config) *Agent {
 	ids, _ := lru.New[[32]byte, string](1 << 16) // errs for a size below 1
 	m := deliberatic.New()
-	return &Agent{cfg: cfg, deliberatic: m, steps: stepsOf(slices.Concat(m.Kinds(), agora.New().Kinds())), actionIDs: ids}
+	return &Agent{cfg: cfg, deliberatic: m, steps: stepsOf(slices.Concat(m.Kinds(), agora.New().Kinds())), actionIDs: ids,
+		questions: questions{byToken: map[string][]question{}}}
 }
 
 // Authenticate implements [tasks.Agent] by [hosted.Store.Identify].
 func (a *Agent) Authenticate(ctx context.Context, header string) (tasks.Caller, error) {
 	who, err := a.cfg.Tokens.Identify(ctx, header)
-	return tasks.Caller{ID: who.ID, Operator: who.Operator, KID: who.KID, TokenID: who.TokenID, Key: who.Key}, err
+	return tasks.Caller{ID: who.ID, Operator: who.Operator, KID: who.KID, TokenID: who.TokenID, Key: who.Key, Asks: who.Asks}, err
 }
 
 // checkStanding refuses with revoked a caller whose key or hosted token has ended.
@@ -80,26 +83,29 @@ func machineOf(round string) string {
 	return deliberatic.Name
 }
 
-// maxListed is how many of a caller's latest Deliberatic rounds are listed.
+// maxListed is how many of a caller's latest rounds of each protocol are listed.
 const maxListed = 2000
 
 // List implements [tasks.Agent].
 func (a *Agent) List(ctx context.Context, who tasks.Caller) (out []*tasks.Task, _ error) {
-	for name, roundsOf := range map[string]func(machine.Tx, string) ([]string, error){
-		agoraName:        agora.RoundsOf,
-		deliberatic.Name: func(tx machine.Tx, id string) ([]string, error) { return deliberatic.RoundsOf(tx, id, maxListed) },
-	} {
+	for name, roundsOf := range map[string]func(machine.Tx, string, int) ([]string, error){agoraName: agora.LatestRoundsOf, deliberatic.Name: deliberatic.RoundsOf} {
 		err := a.cfg.Read(ctx, who.ID, name, false, func(tx machine.Tx, at machine.Ctx) error {
-			ids, err := roundsOf(tx, who.ID)
+			ids, err := roundsOf(tx, who.ID, maxListed)
 			for i := 0; i < len(ids) && err == nil; i++ {
 				var r round
 				r, err = a.round(tx, at, who.ID, ids[i], nil)
+				a.showQuestion(who, &r)
 				out = append(out, &tasks.Task{ID: r.ID, ContextID: r.ContextID, Status: tasks.Status{State: r.Status.State, Timestamp: r.Status.Timestamp}})
 			}
 			return err
 		})
 		if err != nil {
 			return nil, err
+		}
+	}
+	for _, q := range a.questions.of(who.TokenID) {
+		if q.task == q.id {
+			out = append(out, new(q.asTask().Task))
 		}
 	}
 	return out, nil
@@ -114,8 +120,12 @@ func (a *Agent) Cancel(ctx context.Context, who tasks.Caller, id, reason string)
 		return err
 	case r.Status.State.Terminal():
 		return tasks.NotCancelable.Ended(id)
+	case ownTask(id):
+		return a.cancelQuestion(ctx, who, id)
 	case machineOf(id) != agoraName:
 		return tasks.NotCancelable.Refuse("not_cancelable", "withdraw your position, reject the winner, or let the windows run out", "nobody can end a Deliberatic round alone")
+	case who.Asks:
+		return tasks.NotCancelable.Refuse(machine.CodeNotAuthorized, "send a message of type veto, and answer its question", "canceling an Agora round is a veto, and this token asks before it signs")
 	case reason == "":
 		return tasks.NotCancelable.Refuse("veto_reason_required", "say why in metadata.reason", "canceling an Agora round is a veto, which needs a reason")
 	}
@@ -127,8 +137,14 @@ func (a *Agent) Cancel(ctx context.Context, who tasks.Caller, id, reason string)
 
 // classed gives a machine's refusal a class. What may pass by itself keeps its own.
 func classed(class tasks.Class, err error) error {
-	if r, ok := machine.IsRefusal(err); ok && !api.Unavailable(r.Code) && r.Code != machine.CodeOverQuota {
+	if r, _ := machine.IsRefusal(err); final(err) {
 		return &tasks.Error{Class: class, Refusal: r}
 	}
 	return err
+}
+
+// final reports whether an error is a refusal that will not pass by itself.
+func final(err error) bool {
+	r, ok := machine.IsRefusal(err)
+	return ok && !httpapi.Transient(httpapi.A2A.Status(r.Code))
 }

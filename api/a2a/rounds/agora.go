@@ -27,6 +27,7 @@ func agoraRound(tx machine.Tx, reader, id string, wanted func(string) bool) (rou
 	r := round{
 		Task:    tasks.Task{ID: id, ContextID: id, Metadata: object{"type": "agora_round", "round": v.Origin, "actionHash": v.ActionHash}},
 		summary: fmt.Sprintf("Round %s has %d of the %d votes that it needs.", id, v.Tally.VotesCast, v.VotesNeeded),
+		about:   v.Proposal.Action,
 		facts:   object{"tally": v.Tally, "votesNeeded": v.VotesNeeded, "decidable": v.Decidable, "veto": v.Veto},
 		asks:    asks,
 	}

@@ -72,13 +72,18 @@ func (l *lab) operate(kind string, body any) {
 	must(must(client.New(l.URLs(), client.As(l.Operator()), client.WithPatience(time.Minute))).Do(l.t.Context(), kind, body))
 }
 
-func (l *lab) register(name string) agent {
+func (l *lab) identity(name string, kind machine.PrincipalKind) *client.Identity {
 	me := must(client.NewIdentity(name))
 	me.Cluster = l.Operator().Cluster
-	l.operate("registry.register", must(registry.NewRegister(me.Cluster, embedded.OperatorID, name, machine.Agent, name, me.Key())))
+	l.operate("registry.register", must(registry.NewRegister(me.Cluster, embedded.OperatorID, name, kind, name, me.Key())))
 	if _, _, err := l.Agree(l.t.Context()); err != nil {
 		l.t.Fatal(err)
 	}
+	return me
+}
+
+func (l *lab) register(name string) agent {
+	me := l.identity(name, machine.Agent)
 	issued := must(l.Node(0).Tokens().Issue(l.t.Context(), name, me, 0))
 	return agent{taskstest.Client{T: l.t, URL: l.Node(0).URL() + "/a2a", Version: "1.0", Token: issued.Token}, me, issued.ID}
 }

@@ -21,31 +21,48 @@ func (a *Agent) Send(ctx context.Context, who tasks.Caller, m *tasks.Message, wa
 	if m.TaskID == "" && !slices.ContainsFunc(m.Parts, func(p tasks.Part) bool { return p.Text == nil }) {
 		return tasks.Event{Message: a.usage(m)}, nil, nil
 	}
-	answer, err := a.act(ctx, who, m)
+	send := a.act
+	if who.Asks {
+		send = a.sendAsking
+	}
+	id, answer, err := send(ctx, who, m)
 	if err != nil {
 		return tasks.Event{}, nil, err
 	}
-	result := membersOf(answer.Result)
-	task, next, err := a.Get(ctx, who, cmp.Or(result.text("round"), result.text("roundId")), want)
+	task, next, err := a.Get(ctx, who, id, want)
 	if err != nil {
 		return tasks.Event{}, nil, err
 	}
-	task.Metadata["answer"] = answer
+	if answer != nil {
+		task.Metadata["answer"] = answer
+	}
 	return tasks.Event{Task: task}, next, nil
 }
 
-// act submits a message's action, if it fits the task and context that the message names.
-func (a *Agent) act(ctx context.Context, who tasks.Caller, m *tasks.Message) (api.Answer, error) {
+// act submits a message's action. It returns the round and the cluster's answer.
+func (a *Agent) act(ctx context.Context, who tasks.Caller, m *tasks.Message) (string, *api.Answer, error) {
+	o, r, err := a.check(ctx, who, m)
+	if err != nil {
+		return "", nil, err
+	}
+	return a.perform(ctx, who, m.ID, o, r)
+}
+
+func roundOf(answer api.Answer) string {
+	result := membersOf(answer.Result)
+	return cmp.Or(result.text("round"), result.text("roundId"))
+}
+
+// check reads a message's action, if it fits the task and context that the message names.
+// The round is empty where the action opens one.
+func (a *Agent) check(ctx context.Context, who tasks.Caller, m *tasks.Message) (order, round, error) {
 	o, unreadable := a.parse(who.ID, m)
 	id := m.TaskID
 	if unreadable == nil {
 		id = cmp.Or(id, o.round)
 	}
 	if id == "" {
-		if err := cmp.Or(unreadable, checkOpening(who.ID, m, o)); err != nil {
-			return api.Answer{}, err
-		}
-		return a.submit(ctx, who, m.ID, o)
+		return o, round{}, cmp.Or(unreadable, checkOpening(who.ID, m, o))
 	}
 	r, err := a.read(ctx, who, id, false, nil)
 	ended := r.Status.State.Terminal()
@@ -58,20 +75,26 @@ func (a *Agent) act(ctx context.Context, who tasks.Caller, m *tasks.Message) (ap
 		err = tasks.Unsupported.Ended(id)
 	case unreadable != nil:
 		err = unreadable
-	case o.round != id:
+	case o.round != id || ownTask(id):
 		err = machine.Refuse("wrong_task", "leave taskId out, or name the same round in both places", "the message is for task %s, and its action is not", id)
 	case fullName(who.ID, m.ContextID) != r.ContextID:
 		err = m.CheckContext(r.ContextID)
 	}
-	if err != nil {
-		return api.Answer{}, err
-	}
-	// Also after the end: a repeated message gets its first answer.
-	answer, err := a.submit(ctx, who, m.ID, o)
-	if ended && !learns {
+	return o, r, err
+}
+
+// late reports whether the round has ended before an action that it no longer takes.
+func (o order) late(r round) bool {
+	return r.Status.State.Terminal() && o.kind != string(deliberatic.KindOutcome)
+}
+
+// perform submits an action, also after the end: a repeated message gets its first answer.
+func (a *Agent) perform(ctx context.Context, who tasks.Caller, messageID string, o order, r round) (string, *api.Answer, error) {
+	answer, err := a.submit(ctx, who, messageID, o)
+	if o.late(r) {
 		err = classed(tasks.Unsupported, err)
 	}
-	return answer, err
+	return roundOf(answer), &answer, err
 }
 
 // checkOpening refuses a contextId that the new task would not have.

@@ -22,6 +22,7 @@ func jsonOf(v any) json.RawMessage { return tasks.Data(v).Data }
 // round is a task that lacks its artifacts and, as a rule, its status message.
 type round struct {
 	tasks.Task
+	about     any    // what it decides, for a person
 	summary   string // the status in a sentence
 	facts     object // and as data
 	asks      []machine.Ask
@@ -81,6 +82,7 @@ func (a *Agent) deliberaticRound(tx machine.Tx, at machine.Ctx, reader, id strin
 	}
 	r := round{
 		Task:    tasks.Task{ID: id, ContextID: cmp.Or(chosenContext(v.Round.Task), id), Metadata: object{"type": roundType, "round": v.Round}},
+		about:   v.Round.Title,
 		summary: fmt.Sprintf("Round %q is in phase %s.", v.Round.Title, v.State.Phase),
 		facts: object{"phase": v.State.Phase, "deadline_ms": v.State.Deadline, "waiting": v.Waiting,
 			"positions": v.State.Positions, "arguments": v.State.Arguments, "evidence": v.State.Evidence, "cross_references": v.State.CrossRefs},

@@ -122,6 +122,9 @@ func (w *watch) next(ctx context.Context) (events []tasks.Event, _ error) {
 
 // read is a round for a caller, with the messages that wanted accepts; nil wants none.
 func (a *Agent) read(ctx context.Context, who tasks.Caller, id string, stale bool, wanted func(string) bool) (r round, err error) {
+	if q, found := a.questions.latest(who.TokenID, id); found && ownTask(id) {
+		return q.asTask(), a.checkStanding(ctx, who)
+	}
 	err = a.cfg.Read(ctx, who.ID, machineOf(id), stale, func(tx machine.Tx, at machine.Ctx) error {
 		r, err = a.round(tx, at, who.ID, id, wanted)
 		return err
@@ -132,5 +135,13 @@ func (a *Agent) read(ctx context.Context, who tasks.Caller, id string, stale boo
 	if err != nil {
 		return r, err
 	}
+	a.showQuestion(who, &r)
 	return r, a.checkStanding(ctx, who)
+}
+
+// showQuestion has a running round wait for the caller while a question on it is open.
+func (a *Agent) showQuestion(who tasks.Caller, r *round) {
+	if q, _ := a.questions.latest(who.TokenID, r.ID); q.state == asked && !r.Status.State.Terminal() {
+		q.show(r)
+	}
 }

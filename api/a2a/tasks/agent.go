@@ -32,6 +32,11 @@ type Caller struct {
 	KID      string    `json:"kid"`                // the key behind the token
 	TokenID  string    `json:"token_id,omitempty"` // the public id of a hosted token
 	Key      *sign.Key `json:"-"`                  // the key, if this node hosts it
+	// Asks says that the key signs only after its holder has agreed.
+	Asks bool `json:"-"`
+	// Activated is set by the server if the call activates the agent's [Extension].
+	Activated bool `json:"-"`
+	Extra     any  `json:"-"` // the agent's own
 }
 
 // Detail says which costly parts of a task are wanted. An agent may return more.

@@ -55,9 +55,6 @@ func unknownMethod(name string) error {
 type jsonRPC struct{ id json.RawMessage }
 
 func (b *jsonRPC) envelope(r *http.Request, body []byte, version string) (method string, params []byte, err error) {
-	if err := checkJSON(body); err != nil {
-		return "", nil, err
-	}
 	var call struct {
 		JSONRPC, Method string
 		ID, Params      json.RawMessage
@@ -147,9 +144,6 @@ func (rest) read(r *http.Request, body []byte) (*request, error) {
 	if len(body) == 0 {
 		body = queryParams(r.URL.Query())
 	}
-	if err := checkJSON(body); err != nil {
-		return nil, err
-	}
 	err := readParams(body, q)
 	id, _ = url.PathUnescape(id) // EscapedPath is always valid
 	q.ID = cmp.Or(id, q.ID)
@@ -163,11 +157,8 @@ func queryParams(values url.Values) []byte {
 	for name := range values {
 		value := values.Get(name)
 		params[name] = value
-		switch name {
-		case "historyLength", "history_length", "pageSize", "page_size", "includeArtifacts", "include_artifacts":
-			if json.Valid([]byte(value)) {
-				params[name] = json.RawMessage(value)
-			}
+		if camelCase(name) == "includeArtifacts" && (value == "true" || value == "false") {
+			params[name] = value == "true"
 		}
 	}
 	return marshal(params)

@@ -5,11 +5,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/deliberd/deliberd/api/outbound"
+	"github.com/deliberd/deliberd/internal/httpout"
 )
 
 const (
@@ -36,10 +36,11 @@ func (n *notifier) deliver(sub *subscription) {
 			return
 		}
 		n.cfg.Log.Debug("a push notification will be tried again", "task", sub.Config.TaskID, "owner", sub.Owner.ID, "err", err)
-		select {
-		case <-sub.ctx.Done():
-		case <-time.After(outbound.Pause(n.cfg.Retry, failures, 10)):
+		wait := outbound.Pause(n.cfg.Retry, failures, 10)
+		if failed := httpout.As(err); failed != nil {
+			wait = max(wait, min(failed.RetryAfter, time.Hour))
 		}
+		_ = httpout.Sleep(sub.ctx, wait) // the loop sees the end
 	}
 }
 
@@ -78,16 +79,16 @@ func (n *notifier) post(ctx context.Context, to pushConfig, body []byte) error {
 	if auth := to.Authentication; auth.Credentials != "" {
 		r.Header.Set("Authorization", cmp.Or(auth.Scheme, "Bearer")+" "+auth.Credentials)
 	}
-	res, err := n.client.Do(r)
+	res, err := httpout.Send(n.client, r)
 	if err != nil {
-		return cmp.Or(errors.Unwrap(err), err) // without the URL, which may hold a secret
+		return err
 	}
 	defer res.Body.Close()
 	switch {
 	case res.StatusCode == http.StatusGone:
 		return errOver
 	case res.StatusCode/100 != 2:
-		return fmt.Errorf("the receiver answered %d", res.StatusCode)
+		return httpout.StatusError(res, nil)
 	}
 	return nil
 }

@@ -6,7 +6,7 @@
 //
 // All three are translated to one set of operations. The package handles versions,
 // errors, blocking sends, streams, paging and push notifications; the agent
-// supplies the tasks.
+// supplies the tasks. The callers of an [Extension] have another agent.
 //
 // It does not use the server of a2a-go, which decodes data parts through float64,
 // so that signed text does not survive, and opens a stream before it knows

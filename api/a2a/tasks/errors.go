@@ -1,11 +1,10 @@
 package tasks
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"net/http"
 
-	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -21,6 +20,7 @@ var (
 	NotCancelable = Class{-32002, http.StatusConflict, "FAILED_PRECONDITION", "TASK_NOT_CANCELABLE"}
 	Unsupported   = Class{-32004, http.StatusBadRequest, "UNIMPLEMENTED", "UNSUPPORTED_OPERATION"}
 	BadMediaType  = Class{-32005, http.StatusUnsupportedMediaType, "INVALID_ARGUMENT", "CONTENT_TYPE_NOT_SUPPORTED"}
+	Unavailable   = Class{-32000, http.StatusServiceUnavailable, "UNAVAILABLE", "SERVER_ERROR"}
 )
 
 var (
@@ -30,7 +30,7 @@ var (
 	noMethod        = Class{-32601, http.StatusNotFound, "NOT_FOUND", "METHOD_NOT_FOUND"}
 	invalidParams   = Class{-32602, http.StatusBadRequest, "INVALID_ARGUMENT", "INVALID_PARAMS"}
 	internal        = Class{-32603, http.StatusInternalServerError, "INTERNAL", "INTERNAL_ERROR"}
-	unavailable     = Class{-32000, http.StatusServiceUnavailable, "UNAVAILABLE", "SERVER_ERROR"}
+	noExtendedCard  = Class{-32007, http.StatusBadRequest, "FAILED_PRECONDITION", "EXTENDED_AGENT_CARD_NOT_CONFIGURED"}
 	exhausted       = Class{-32000, http.StatusTooManyRequests, "RESOURCE_EXHAUSTED", "SERVER_ERROR"}
 	unauthenticated = Class{-31401, http.StatusUnauthorized, "UNAUTHENTICATED", "UNAUTHENTICATED"}
 	forbidden       = Class{-31403, http.StatusForbidden, "PERMISSION_DENIED", "UNAUTHORIZED"}
@@ -65,31 +65,19 @@ func (m *Message) CheckContext(contextID string) error {
 	return machine.Refuse("wrong_context", "leave contextId out", "the task's context is %q, not %q", contextID, m.ContextID)
 }
 
+// classes are those of refusals that have none, by their HTTP status.
+var classes = map[int]Class{
+	http.StatusUnauthorized: unauthenticated, http.StatusForbidden: forbidden, http.StatusUnsupportedMediaType: BadMediaType,
+	http.StatusTooManyRequests: exhausted, http.StatusInternalServerError: internal, http.StatusServiceUnavailable: Unavailable,
+}
+
 // classify is what a client is told of an error.
 func (s *Server) classify(err error) *Error {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e
 	}
-	r, ok := machine.IsRefusal(err)
-	switch {
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return &Error{unavailable, machine.Refuse(api.CodeTimeout, "send the same again, with the same messageId", "the node did not answer in time")}
-	case !ok:
-		s.cfg.Log.Error("A2A call failed", "err", err)
-		return &Error{internal, machine.Refuse(api.CodeInternal, "look into the node's log, or try another node", "the node could not carry this out")}
-	case api.Unavailable(r.Code):
-		return &Error{unavailable, r}
-	case r.Code == machine.CodeOverQuota:
-		return &Error{exhausted, r}
-	case r.Code == machine.CodeNotAuthorized, r.Code == machine.CodeNoGrant, r.Code == machine.CodeRevoked:
-		return &Error{forbidden, r}
-	}
-	return &Error{invalidParams, r}
-}
-
-// transient reports whether the same call may succeed later.
-func (e *Error) transient() bool {
-	return e.Class == unavailable || e.Class == exhausted || e.Class == internal
+	status, refusal := s.http.Explain(err)
+	return &Error{cmp.Or(classes[status], invalidParams), refusal}
 }
 
 // details are the error as a google.rpc.ErrorInfo, whose metadata are strings.

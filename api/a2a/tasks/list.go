@@ -30,7 +30,7 @@ func (q *request) excludes(t *Task) bool {
 }
 
 func (c *call) list(ctx context.Context) (any, error) {
-	all, err := c.cfg.Agent.List(ctx, c.who)
+	all, err := c.agent.List(ctx, c.who)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +45,7 @@ func (c *call) list(ctx context.Context) (any, error) {
 			page.NextPageToken = base64.RawURLEncoding.EncodeToString(fmt.Appendf(nil, "%d %s", listed.Status.Timestamp, listed.ID))
 			break
 		}
-		task, _, err := c.cfg.Agent.Get(ctx, c.who, listed.ID, c.detail())
+		task, _, err := c.agent.Get(ctx, c.who, listed.ID, c.detail())
 		if err != nil {
 			return nil, err
 		}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/outbound"
+	"github.com/deliberd/deliberd/internal/checked"
 	"github.com/deliberd/deliberd/internal/disk"
 )
 
@@ -169,7 +170,7 @@ func (n *notifier) save(sub *subscription) error {
 	if err := disk.MkdirAll(n.cfg.PushDir); err != nil {
 		return err
 	}
-	return disk.Replace(n.file(sub.key()), marshal(sub))
+	return disk.Replace(n.file(sub.key()), checked.SealJSON(marshal(sub)))
 }
 
 func (n *notifier) unlink(key pushKey) error {
@@ -208,7 +209,7 @@ func (n *notifier) load(path string) (*subscription, error) {
 		return nil, err
 	}
 	var kept subscription
-	if json.Unmarshal(text, &kept) != nil || n.file(kept.key()) != path {
+	if checked.VerifyJSON(path, text) != nil || json.Unmarshal(text, &kept) != nil || n.file(kept.key()) != path {
 		return nil, errors.New("it is damaged or was not completely written")
 	}
 	return n.reserve(kept.Owner, kept.Config, kept.Legacy)

@@ -3,7 +3,6 @@ package tasks
 import (
 	"context"
 	"errors"
-	"net/http"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/machine"
@@ -15,13 +14,17 @@ var operations = map[string]func(*call, context.Context) (any, error){
 	opSend: (*call).send, opStream: (*call).send, opSubscribe: (*call).subscribe,
 	opGet: (*call).get, opList: (*call).list, opCancel: (*call).cancel,
 	opCreatePush: (*call).createPush, opGetPush: (*call).getPush, opListPush: (*call).listPush, opDeletePush: (*call).deletePush,
-	opExtendedCard: func(*call, context.Context) (any, error) {
-		return nil, Unsupported.Refuse("no_extended_card", "read /.well-known/agent-card.json", "this agent has no extended card")
+	opExtendedCard: func(c *call, _ context.Context) (any, error) {
+		class := Unsupported
+		if c.extension != nil {
+			class = noExtendedCard
+		}
+		return nil, class.Refuse("no_extended_card", "read /.well-known/agent-card.json", "this agent has no extended card")
 	},
 }
 
 func (c *call) get(ctx context.Context) (any, error) {
-	task, _, err := c.cfg.Agent.Get(ctx, c.who, c.ID, c.detail())
+	task, _, err := c.agent.Get(ctx, c.who, c.ID, c.detail())
 	if err != nil {
 		return nil, err
 	}
@@ -30,7 +33,7 @@ func (c *call) get(ctx context.Context) (any, error) {
 
 func (c *call) cancel(ctx context.Context) (any, error) {
 	reason, _ := c.Metadata["reason"].(string)
-	if err := c.cfg.Agent.Cancel(ctx, c.who, c.ID, reason); err != nil {
+	if err := c.agent.Cancel(ctx, c.who, c.ID, reason); err != nil {
 		return nil, err
 	}
 	return c.get(ctx)
@@ -38,7 +41,7 @@ func (c *call) cancel(ctx context.Context) (any, error) {
 
 func (c *call) subscribe(ctx context.Context) (any, error) {
 	c.Message, c.Metadata = nil, nil // as in send
-	task, next, err := c.cfg.Agent.Get(ctx, c.who, c.ID, c.detail())
+	task, next, err := c.agent.Get(ctx, c.who, c.ID, c.detail())
 	if err != nil {
 		return nil, err
 	}
@@ -71,7 +74,7 @@ func (c *call) send(ctx context.Context) (any, error) {
 func (c *call) block(task *Task, next Updates) {
 	ctx, cancel := context.WithTimeout(c.r.Context(), c.cfg.MaxBlock)
 	defer cancel()
-	share := c.answers.Open(cancel)
+	share := c.waiting.For(c.who.Operator, c.who.ID).Reserve(cancel)
 	defer share.Close()
 	for added := len(marshal(task)); !task.Status.State.settled() && share.Grow(int64(added)); {
 		events, err := c.await(ctx, next)
@@ -87,14 +90,14 @@ func (c *call) block(task *Task, next Updates) {
 
 // submit hands the message to the agent, unless its push configuration is refused.
 func (c *call) submit(ctx context.Context) (Event, Updates, error) {
-	if c.Configuration.Push == nil {
-		return c.cfg.Agent.Send(ctx, c.who, c.Message, c.detail())
+	if c.Configuration.Push == nil || c.extension != nil {
+		return c.agent.Send(ctx, c.who, c.Message, c.detail())
 	}
 	sub, err := c.push.reserve(c.who, *c.Configuration.Push, c.legacy)
 	if err != nil {
 		return Event{}, nil, err
 	}
-	first, next, err := c.cfg.Agent.Send(ctx, c.who, c.Message, c.detail())
+	first, next, err := c.agent.Send(ctx, c.who, c.Message, c.detail())
 	if err != nil || first.Task == nil {
 		sub.release()
 		return first, next, err
@@ -104,18 +107,18 @@ func (c *call) submit(ctx context.Context) (Event, Updates, error) {
 
 // stream writes the first event, then updates until the task is in a state that ends it.
 func (c *call) stream(first Event, next Updates, ends func(State) bool) error {
-	c.events = api.NewPush(c.w, api.ExchangeTime)
+	c.events = c.account().Stream(c.w, api.ExchangeTime)
 	events := []Event{first}
 	if t := first.Task; t != nil {
 		events[0].Task = t.trimmed(c.HistoryLength)
-		if ends(t.Status.State) { // clients wait for a last status update
+		if ends(t.Status.State) && c.extension == nil { // clients wait for a last status update
 			events = append(events, t.StatusEvent(t.Status))
 		}
 	}
 	for {
 		for _, e := range events {
-			last := e.Message != nil || e.Status != nil && ends(e.Status.Status.State)
-			if !c.write(http.StatusOK, c.binding.result(e, last)) || last {
+			last := e.Message != nil || c.extension != nil || e.Status != nil && ends(e.Status.Status.State)
+			if !c.emit(c.binding.result(e, last)) || last {
 				return nil
 			}
 		}

@@ -45,7 +45,7 @@ func (p pushConfig) check(policy outbound.Policy) error {
 }
 
 func (c *call) createPush(ctx context.Context) (any, error) {
-	task, _, err := c.cfg.Agent.Get(ctx, c.who, c.TaskID, Detail{})
+	task, _, err := c.agent.Get(ctx, c.who, c.TaskID, Detail{})
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func (c *call) createPush(ctx context.Context) (any, error) {
 
 // configs are the caller's configurations of the request's task, by id.
 func (c *call) configs(ctx context.Context) ([]pushConfig, error) {
-	if _, _, err := c.cfg.Agent.Get(ctx, c.who, c.TaskID, Detail{}); err != nil {
+	if _, _, err := c.agent.Get(ctx, c.who, c.TaskID, Detail{}); err != nil {
 		return nil, err
 	}
 	return c.push.list(c.who.ID, c.TaskID), nil

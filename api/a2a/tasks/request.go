@@ -1,12 +1,8 @@
 package tasks
 
 import (
-	"encoding/json"
-	"errors"
-	"strings"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -57,56 +53,9 @@ func malformed(fix, format string, args ...any) error {
 	return machine.Refuse(machine.CodeMalformed, fix, format, args...)
 }
 
-// checkJSON refuses text that two parsers might read differently.
-func checkJSON(body []byte) error {
-	if err := canon.Check(body); err != nil {
-		return parseError.Refuse(machine.CodeMalformed, "send one JSON object without repeated members", "the body is refused: %s", canon.Detail(err))
-	}
-	return nil
-}
-
-// readParams decodes parameters. Unknown members are ignored, as A2A asks.
-func readParams(params []byte, v any) error {
-	if len(params) == 0 {
-		return nil
-	}
-	err := json.Unmarshal(camelCase(params, 2), v)
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return malformed("see the A2A specification for its type", "%.100s must not be a JSON %.40s", strings.TrimSuffix("params."+wrong.Field, "."), wrong.Value)
-	}
-	if err != nil {
-		return malformed("write times in RFC 3339 and bytes in base64", "the parameters cannot be read")
-	}
-	return nil
-}
-
-// camelCase renames members that are written in snake_case, which ProtoJSON allows:
-// those of the parameters, their message and their configuration. Parts stay as they are.
-func camelCase(text json.RawMessage, depth int) json.RawMessage {
-	var given map[string]json.RawMessage
-	if depth == 0 || json.Unmarshal(text, &given) != nil || given == nil {
-		return text
-	}
-	out := map[string]json.RawMessage{}
-	for name, value := range given {
-		words := strings.Split(name, "_")
-		for i, word := range words {
-			if i > 0 && word != "" {
-				words[i] = strings.ToUpper(word[:1]) + word[1:]
-			}
-		}
-		if name == "message" || name == "configuration" {
-			value = camelCase(value, depth-1)
-		}
-		if camel := strings.Join(words, ""); camel == name || given[camel] == nil {
-			out[camel] = value
-		}
-	}
-	return marshal(out)
-}
-
-// check refuses parameters that no agent could use, and fills in defaults.
-func (q *request) check() error {
+// check refuses parameters that no agent could use, and fills in defaults. If lenient,
+// it leaves the message to the agent.
+func (q *request) check(lenient bool) error {
 	if q.Configuration.HistoryLength != nil {
 		q.HistoryLength = q.Configuration.HistoryLength
 	}
@@ -123,7 +72,7 @@ func (q *request) check() error {
 		return malformed("ask for 1 to 100", "pageSize is %d", q.PageSize)
 	case q.Status != "" && !q.Status.settled() && q.Status != Working && q.Status != Submitted:
 		return malformed("use a state such as "+string(InputRequired), "status is %.40q", q.Status)
-	case q.op == opSend || q.op == opStream:
+	case (q.op == opSend || q.op == opStream) && (q.Message == nil || !lenient):
 		return q.Message.check()
 	case q.ID == "" && (q.op == opGet || q.op == opCancel || q.op == opSubscribe):
 		return malformed("name the task in id", "id is missing")

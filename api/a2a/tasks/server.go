@@ -5,19 +5,21 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"mime"
 	"net/http"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/httpapi"
 )
 
 // Config is what a server needs. Zero durations and limits take the defaults.
 type Config struct {
 	Agent Agent
-	Log   *slog.Logger
+	// Extension serves the callers that it claims; it may be nil.
+	Extension *Extension
+	Log       *slog.Logger
 	// OnCall hears of each call: its operation, and the code of its refusal or "".
 	OnCall func(method, code string)
 	// PushDir keeps push configurations across restarts; empty: memory only.
@@ -26,7 +28,7 @@ type Config struct {
 	PushPolicy outbound.Policy
 
 	MaxEach   int           // open calls of one caller, and active push configurations; 64 each
-	Memory    int64         // bytes of answers that wait or are leaving, 256 MiB; the oldest make room
+	Memory    int64         // bytes of a budget of its own for answers that wait; 0: the node's
 	Heartbeat time.Duration // between the comments of an idle stream, 15 s
 	MaxBlock  time.Duration // after which a blocking send answers with the task as it is, 4 min
 	Retry     time.Duration // after a notification's first failure, 1 s; it doubles ten times
@@ -34,25 +36,36 @@ type Config struct {
 
 const (
 	maxOpen   = 1024             // calls, and active push configurations; half for one operator
+	maxEach   = 64               // of one caller, by default
 	agentTime = 20 * time.Second // for one call to the agent
 )
 
 // Server is the http.Handler of the three bindings.
 type Server struct {
-	cfg     Config
-	ctx     context.Context
-	bodies  *api.Budget
-	answers *api.Budget
-	calls   *api.Gate
-	reading *api.Gate // requests that are being read and decoded
-	push    *notifier
+	cfg           Config
+	ctx           context.Context
+	http          httpapi.Interface
+	waiting       httpapi.Interface // for the tasks of blocking sends
+	own, extended skill
+	push          *notifier
+}
+
+// skill is an agent with its own slots, so that callers who wait for one do not shut out the other's.
+type skill struct {
+	agent     Agent
+	extension *Extension
+	calls     *api.Gate
+	reading   *api.Gate // requests that are being read and decoded
+}
+
+func newSkill(agent Agent, x *Extension, each int) skill {
+	return skill{agent, x, api.NewGate("A2A calls", maxOpen, maxOpen/2, each), api.NewGate("A2A requests", maxOpen, maxOpen/2, each)}
 }
 
 // New starts a server, which resumes the notifications kept in PushDir. Waiting
 // calls and notifications end with ctx; then call [Server.Wait].
 func New(ctx context.Context, cfg Config) (*Server, error) {
-	cfg.MaxEach = cmp.Or(cfg.MaxEach, 64)
-	cfg.Memory = cmp.Or(cfg.Memory, 256<<20)
+	cfg.MaxEach = cmp.Or(cfg.MaxEach, maxEach)
 	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, 15*time.Second)
 	cfg.MaxBlock = cmp.Or(cfg.MaxBlock, 4*time.Minute)
 	cfg.Retry = cmp.Or(cfg.Retry, time.Second)
@@ -60,8 +73,11 @@ func New(ctx context.Context, cfg Config) (*Server, error) {
 	if cfg.OnCall == nil {
 		cfg.OnCall = func(string, string) {}
 	}
-	s := &Server{cfg: cfg, ctx: ctx, bodies: api.NewBudget(64 << 20), answers: api.NewBudget(cfg.Memory), calls: api.NewGate("A2A calls", maxOpen, maxOpen/2, cfg.MaxEach)}
-	s.reading = api.NewGate("A2A requests", maxOpen, maxOpen/2, cfg.MaxEach)
+	s := &Server{cfg: cfg, ctx: ctx, http: httpapi.New(httpapi.A2A, cfg.Log), own: newSkill(cfg.Agent, nil, cfg.MaxEach)}
+	s.waiting = s.http.WithMemory(cfg.Memory)
+	if x := cfg.Extension; x != nil {
+		s.extended = newSkill(x.Agent, x, maxOpen/4)
+	}
 	s.push = newNotifier(s)
 	return s, s.push.resume()
 }
@@ -76,28 +92,46 @@ func (s *Server) Wait() {
 type call struct {
 	*Server
 	*request
+	skill
 	w       http.ResponseWriter
 	r       *http.Request
 	binding binding
 	who     Caller
-	events  *api.Push // once a stream has begun
+	arrived bool            // the body has been read
+	events  *httpapi.Stream // once a stream has begun
 }
 
 // ServeHTTP implements http.Handler.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	c := &call{Server: s, request: &request{}, w: w, r: r, binding: bindingOf(r.URL.Path)}
+	c := &call{Server: s, request: &request{}, skill: s.own, w: w, r: r, binding: bindingOf(r.URL.Path)}
+	if s.cfg.Extension.claims(r) {
+		c.skill = s.extended
+	}
 	code := ""
 	if err := c.serve(); err != nil {
-		e := s.classify(err)
-		code = e.Code
-		if e.Class == unauthenticated {
-			w.Header().Set("WWW-Authenticate", "Bearer")
-		}
-		// The server reads on where a body has not arrived yet.
-		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(api.ExchangeTime))
-		c.write(c.binding.failure(e))
+		code = c.refuse(err)
 	}
-	s.cfg.OnCall(c.op, code)
+	if c.extension == nil {
+		s.cfg.OnCall(c.op, code)
+	} else if code != "" && c.extension.OnRefusal != nil {
+		c.extension.OnRefusal(code)
+	}
+}
+
+// refuse answers with an error, and returns its code.
+func (c *call) refuse(err error) string {
+	if _, isRPC := c.binding.(*jsonRPC); isRPC && c.extension != nil && !c.arrived {
+		return httpapi.New(httpapi.Coalitions, c.cfg.Log).Refuse(c.w, err)
+	}
+	e := c.classify(err)
+	status, body := c.binding.failure(e)
+	if c.events != nil {
+		c.emit(body)
+		return e.Code
+	}
+	httpapi.SetHeaders(c.w, status, e.Refusal)
+	httpapi.WriteText(c.w, status, append(marshal(body), '\n'))
+	return e.Code
 }
 
 func (c *call) serve() (err error) {
@@ -105,6 +139,9 @@ func (c *call) serve() (err error) {
 		return err
 	}
 	api.Vouch(c.r.Context())
+	if c.who.Activated = c.extension != nil && c.extension.activatedBy(c.r); c.who.Activated {
+		c.w.Header().Set(extensionsHeader, c.extension.URI)
+	}
 	if err := c.read(); err != nil {
 		return err
 	}
@@ -117,7 +154,7 @@ func (c *call) serve() (err error) {
 	defer cancel()
 	answer, err := operations[c.op](c, ctx)
 	if err == nil && c.events == nil {
-		c.write(http.StatusOK, c.binding.result(answer, true))
+		err = c.account().Write(c.w, http.StatusOK, c.binding.result(answer, true))
 	}
 	return err
 }
@@ -125,15 +162,8 @@ func (c *call) serve() (err error) {
 func (c *call) authenticate() (Caller, error) {
 	ctx, cancel := context.WithTimeout(c.r.Context(), agentTime)
 	defer cancel()
-	who, err := c.cfg.Agent.Authenticate(ctx, c.r.Header.Get("Authorization"))
-	if err == nil {
-		return who, nil
-	}
-	e := c.classify(err)
-	if !e.transient() {
-		e = &Error{unauthenticated, e.Refusal}
-	}
-	return Caller{}, e
+	who, err := c.agent.Authenticate(ctx, c.r.Header.Get("Authorization"))
+	return who, httpapi.BadToken(err)
 }
 
 func (c *call) read() error {
@@ -142,38 +172,34 @@ func (c *call) read() error {
 		return err
 	}
 	defer leave()
-	body, _, refusal := c.bodies.ReadBody(c.w, c.r, canon.MaxBytes)
-	if refusal == nil {
-		refusal = api.CheckShape(body)
+	body, err := c.account().ReadBody(c.w, c.r, canon.MaxBytes)
+	if err == nil && len(body) > 0 {
+		err = httpapi.DeclaresJSON(c.r, "application/a2a+json")
 	}
-	if refusal != nil {
-		return refusal
+	if err != nil {
+		return err
 	}
-	if typ, _, _ := mime.ParseMediaType(c.r.Header.Get("Content-Type")); len(body) > 0 && typ != jsonType && typ != "application/a2a+json" {
-		return BadMediaType.Refuse("unsupported_media_type", "send Content-Type: application/json", "the body is not declared as JSON")
+	c.arrived = true
+	if _, isREST := c.binding.(rest); len(body) > 0 || !isREST {
+		if err = checkBody(body); err != nil && c.extension != nil {
+			err = checkBody(c.extension.around(body))
+		}
+	}
+	if err != nil {
+		return err
 	}
 	q, err := c.binding.read(c.r, body)
 	if err != nil {
 		return err
 	}
 	c.request = q
-	return q.check()
+	return q.check(c.extension != nil)
 }
 
-// write sends the answer, or one event of a stream. It reports whether the client took it.
-func (c *call) write(status int, v any) bool {
-	text, conn := marshal(v), http.NewResponseController(c.w) // not every writer has deadlines; a real connection has
-	share := c.answers.Open(func() { _ = conn.SetWriteDeadline(time.Now()) })
-	defer share.Close()
-	share.Grow(int64(len(text)))
-	if c.events != nil {
-		return c.events.Write(fmt.Appendf(nil, "data: %s\n\n", text)) == nil
-	}
-	_ = conn.SetWriteDeadline(time.Now().Add(api.ExchangeTime))
-	c.w.Header().Set("Content-Type", jsonType)
-	c.w.Header().Set("Cache-Control", "no-store")
-	c.w.Header().Set("X-Content-Type-Options", "nosniff")
-	c.w.WriteHeader(status)
-	_, err := c.w.Write(append(text, '\n'))
-	return err == nil
+// account is the account that the caller's requests and answers are charged to.
+func (c *call) account() httpapi.Interface { return c.http.For(c.who.Operator, c.who.ID) }
+
+// emit sends one event of a stream. It reports whether the client took it.
+func (c *call) emit(v any) bool {
+	return c.events.Write(fmt.Appendf(nil, "data: %s\n\n", marshal(v))) == nil
 }

@@ -81,6 +81,15 @@ type Status struct {
 	Timestamp Time     `json:"timestamp"`
 }
 
+// MarshalJSON implements json.Marshaler. It leaves out a timestamp that is not set.
+func (s Status) MarshalJSON() ([]byte, error) {
+	return marshal(struct {
+		State     State    `json:"state"`
+		Message   *Message `json:"message,omitempty"`
+		Timestamp Time     `json:"timestamp,omitzero"`
+	}(s)), nil
+}
+
 // Time is milliseconds since 1970. As JSON it is RFC 3339 in UTC.
 type Time int64
 

@@ -157,7 +157,7 @@ func (k kit) errors() {
 	for _, version := range []string{"99.0", "", "1.01"} {
 		k.refused(k.Call("SendMessage", message("x"), "A2A-Version", version), -32009, 400, "VERSION_NOT_SUPPORTED")
 	}
-	for _, params := range []O{{}, message("x", "parts", []O{}), message("x", "role", 1), message("x", "parts", []O{{"text": "a", "url": "b"}}), message("tck-reject-task")} {
+	for _, params := range []O{{}, message("x", "parts", []O{}), message("x", "role", 7), message("x", "parts", []O{{"text": "a", "url": "b"}}), message("tck-reject-task")} {
 		k.refused(k.Call("SendMessage", params), -32602, 400, "INVALID_PARAMS")
 	}
 	k.refused(k.Call("GetExtendedAgentCard", nil), -32004, 400, "UNSUPPORTED_OPERATION")

@@ -1,6 +1,7 @@
 package coalitions
 
 import (
+	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/sha256"
@@ -23,31 +24,43 @@ import (
 // Account holds the seats of one caller.
 type Account struct {
 	store
-	name  string   // what an opener is shown when the caller knocks
-	nodes []string // where short codes and Coalition ids are presented
-	own   bool     // requests reach this node only, whatever address they name
+	name  string           // what an opener is shown when the caller knocks
+	nodes []string         // where short codes and Coalition ids are presented
+	own   bool             // requests reach this node only, whatever address they name
+	logs  *member.LogCache // may be nil
 }
 
 // store keeps each seat in a slot.
 type store interface {
+	// load brings the store up to date. It comes first in each use.
+	load(context.Context) error
 	// slot names the place of the seat that an invitation or a knock leads to.
 	slot(invite string) string
 	slots() ([]string, error)
 	// config is how package member finds the seat; it lacks the owner.
 	config(slot string) member.Config
+	// unlock comes before config and ownerKey if the seat is to sign.
+	unlock(ctx context.Context, slot string) error
 	ownerKey(slot string) (coalition.Key, error)
 	// release frees a slot.
-	release(slot string) error
+	release(ctx context.Context, slot string) error
 }
+
+// atHand is part of the stores that read their files as they need them.
+type atHand struct{}
+
+func (atHand) load(context.Context) error           { return nil }
+func (atHand) unlock(context.Context, string) error { return nil }
 
 // Local keeps each seat in a folder below dir, in the form that the commands
 // `deliberd coalition` take with --in. Links may lead to any host. Short codes and
 // knocks go to the nodes, under the name.
 func Local(dir, name string, nodes []string, client *http.Client) Account {
-	return Account{store: folders{dir, client}, name: name, nodes: nodes}
+	return Account{store: folders{dir: dir, http: client}, name: name, nodes: nodes}
 }
 
 type folders struct {
+	atHand
 	dir  string
 	http *http.Client
 }
@@ -82,7 +95,7 @@ func (f folders) ownerKey(slot string) (coalition.Key, error) {
 	return member.OwnerKey(filepath.Join(f.dir, slot, "owner.json"))
 }
 
-func (f folders) release(slot string) error {
+func (f folders) release(_ context.Context, slot string) error {
 	cfg := f.config(slot)
 	if id, err := member.CoalitionOf(cfg); err == nil && id == "" {
 		return os.RemoveAll(cfg.Dir)
@@ -93,10 +106,13 @@ func (f folders) release(slot string) error {
 // Hosted keeps seats sealed under a token. They belong to Coalitions of the node's own
 // cluster: no request leaves the process, wherever a link points.
 func Hosted(who *hosted.Participant) Account {
-	return Account{store: sealed{who}, name: who.Name, nodes: []string{"http://localhost"}, own: true}
+	return Account{store: sealed{who: who}, name: who.Name, nodes: []string{"http://localhost"}, own: true}
 }
 
-type sealed struct{ who *hosted.Participant }
+type sealed struct {
+	atHand
+	who *hosted.Participant
+}
 
 const blobPrefix = "coalition/"
 
@@ -137,7 +153,7 @@ func (s sealed) ownerKey(slot string) (coalition.Key, error) {
 	return coalition.NewKey(seed, name)
 }
 
-func (s sealed) release(slot string) error {
+func (s sealed) release(_ context.Context, slot string) error {
 	all, err := s.who.Names()
 	for _, name := range all {
 		if strings.HasPrefix(name, s.files(slot).prefix) {

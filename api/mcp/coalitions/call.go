@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/catalog"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -21,18 +22,26 @@ const (
 	callTime   = 45 * time.Second // for work with the host; MCP clients tend to give up after a minute
 	recordTime = 10 * time.Second
 	perHour    = 120 // searches of one caller, and calls of one caller that the host records
+
+	logCacheBytes = 32 << 20
 )
 
 type service struct {
 	cfg   Config
 	asker *elicit.Asker
+	logs  *member.LogCache // of all callers' seats, which are opened for each call
+
+	// Set at a node:
+	vaults func(ctx context.Context, coalitionID string) ([]string, error) // their private values
+	ended  func(coalitionID string) (bool, error)
+	views  func(context.Context, *seat) *catalog.Views
 
 	mu      sync.Mutex
 	callers map[string]*caller // by credential
 }
 
 func newService(cfg Config) *service {
-	return &service{cfg: cfg, asker: elicit.New(), callers: map[string]*caller{}}
+	return &service{cfg: cfg, asker: elicit.New(), logs: member.NewLogCache(logCacheBytes), callers: map[string]*caller{}}
 }
 
 // caller is what is remembered between the calls of one participant.
@@ -42,6 +51,7 @@ type caller struct {
 	// Under service.mu:
 	last               time.Time
 	searches, recorded machine.Usage
+	codes              machine.Usage // short codes tried with a viewer token
 }
 
 // call is one call of a tool, or one read of a resource.
@@ -50,7 +60,7 @@ type call struct {
 	*caller
 	account    Account
 	credential string
-	req        *sdk.CallToolRequest // nil for a resource
+	req        *sdk.CallToolRequest // nil for a resource, and under /v1/agent
 	begun      time.Time
 }
 
@@ -65,7 +75,12 @@ func (s *service) begin(p *mcp.Participant, req *sdk.CallToolRequest) *call {
 		s.callers[p.Credential] = who
 	}
 	who.last = time.Now()
-	return &call{s, who, s.cfg.Account(p), p.Credential, req, who.last}
+	account := s.cfg.Account(p)
+	account.logs = s.logs
+	if r, ok := account.store.(*replicated); ok {
+		r.guess = func() int64 { return s.charge(&who.codes) }
+	}
+	return &call{s, who, account, p.Credential, req, who.last}
 }
 
 // charge counts one use. It returns how many milliseconds to wait, or 0.
@@ -82,6 +97,9 @@ func (c *call) alone(ctx context.Context, f func(context.Context) error) error {
 	select {
 	case c.turn <- struct{}{}:
 		defer func() { <-c.turn }()
+		if err := c.account.load(ctx); err != nil {
+			return err
+		}
 		return f(ctx)
 	case <-ctx.Done():
 		return machine.Refuse(machine.CodeBusy, "call again when they have ended", "other calls of yours are still under way, so this one did nothing")
@@ -97,7 +115,9 @@ type seat struct {
 
 // open takes up the seat in a slot. It has no owner, so nothing can sign a decision by it.
 func (a Account) open(slot string) (*seat, error) {
-	m, err := member.Open(a.config(slot))
+	cfg := a.config(slot)
+	cfg.Cache = a.logs
+	m, err := member.Open(cfg)
 	return &seat{Member: m, slot: slot}, err
 }
 
@@ -111,8 +131,20 @@ func (s *seat) look(ctx context.Context) (err error) {
 
 // seated runs f with the caller's seat in a Coalition.
 func (c *call) seated(ctx context.Context, coalitionID string, f func(context.Context, *seat) error) error {
+	return c.withSeat(ctx, coalitionID, atHand{}.unlock, f)
+}
+
+// signing is [call.seated] for a seat that is to send something.
+func (c *call) signing(ctx context.Context, coalitionID string, f func(context.Context, *seat) error) error {
+	return c.withSeat(ctx, coalitionID, c.account.unlock, f)
+}
+
+func (c *call) withSeat(ctx context.Context, coalitionID string, prepare func(context.Context, string) error, f func(context.Context, *seat) error) error {
 	return c.alone(ctx, func(ctx context.Context) error {
 		slot, err := c.account.find(coalitionID)
+		if err == nil {
+			err = prepare(ctx, slot)
+		}
 		if err != nil {
 			return err
 		}
@@ -139,7 +171,7 @@ func read[Out any](ctx context.Context, c *call, coalitionID string, show func(*
 
 // record has the host tell all members of this call. args and result must be public.
 func (c *call) record(ctx context.Context, s *seat, args, result string, refs ...string) {
-	if c.cfg.Record == nil || c.charge(&c.recorded) > 0 {
+	if c.cfg.Record == nil || c.req == nil || c.charge(&c.recorded) > 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, recordTime)

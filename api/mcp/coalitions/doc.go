@@ -7,8 +7,10 @@
 // this package never sees what is outside the caller's scope.
 //
 // The owner key signs a join, and decisions that the person has made in an
-// elicitation (package elicit). It signs nothing else.
+// elicitation (package elicit) or at /v1/agent/answers. It signs nothing else.
 //
 // An [Account] says where a caller's seats are kept: [Local] in folders, [Hosted]
-// sealed under a token.
+// sealed under a token of one node. A [Node] adds the seats of viewer tokens, which are in
+// the replicated state, and serves /v1/agent, where a hosted member's person offers,
+// decides and fills the vault without MCP.
 package coalitions

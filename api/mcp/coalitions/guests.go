@@ -28,6 +28,7 @@ type Host interface {
 
 // Guests trades an invitation that comes without an agent card for a token of this
 // node, so that somebody without an account can take part from an MCP client.
+// A [Node] uses it under state-machine version 1.
 type Guests struct {
 	host       Host
 	tokens     *hosted.Store

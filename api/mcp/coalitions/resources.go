@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -25,6 +26,7 @@ func (s *service) addResources(server *sdk.Server) {
 	for _, t := range []*sdk.ResourceTemplate{
 		{Name: "charter", URITemplate: "coalition://{id}/charter", Description: "The current charter of a Coalition that you belong to."},
 		{Name: "my-tasks", URITemplate: "coalition://{id}/my-tasks", Description: "The tasks that are assigned to you."},
+		{Name: "skills", URITemplate: "coalition://{id}/skills", Description: "Instructions from the Coalition's pack, and lessons of earlier Coalitions."},
 		{Name: "log", URITemplate: "coalition://{id}/log{?since}", Description: "A page of the log after seq since: originals, projections, and stubs for what you may not see."},
 	} {
 		t.MIMEType = jsonType
@@ -32,7 +34,7 @@ func (s *service) addResources(server *sdk.Server) {
 	}
 }
 
-var resourceURI = regexp.MustCompile(`^coalition://(` + idSyntax + `)/(charter|my-tasks|log(?:\?since=([0-9]{1,16}))?)$`)
+var resourceURI = regexp.MustCompile(`^coalition://(` + idSyntax + `)/(charter|my-tasks|skills|log(?:\?since=([0-9]{1,16}))?)$`)
 
 func (s *service) readResource(ctx context.Context, req *sdk.ReadResourceRequest) (*sdk.ReadResourceResult, error) {
 	p := mcp.ParticipantOf(ctx)
@@ -64,45 +66,31 @@ func resourceError(err error) error {
 func (c *call) resource(ctx context.Context, uri string) (any, error) {
 	parts := resourceURI.FindStringSubmatch(uri)
 	if parts == nil {
-		return nil, machine.Refuse(machine.CodeMalformed, "write coalition://ID/charter, coalition://ID/my-tasks or coalition://ID/log?since=SEQ", "the URI names no resource of a Coalition")
+		return nil, machine.Refuse(machine.CodeMalformed, "write coalition://ID/charter, coalition://ID/my-tasks, coalition://ID/skills or coalition://ID/log?since=SEQ", "the URI names no resource of a Coalition")
 	}
 	switch parts[2] {
 	case "charter":
 		return read(ctx, c, parts[1], func(s *seat) coalition.Charter { return s.view.Charter })
+	case "skills":
+		var all []coalition.Skill
+		err := c.seated(ctx, parts[1], func(ctx context.Context, s *seat) (err error) {
+			all, err = s.Skills(ctx)
+			return err
+		})
+		return map[string]any{"skills": all}, err
 	case "my-tasks":
 		return read(ctx, c, parts[1], func(s *seat) map[string][]task {
 			return map[string][]task{"tasks": slices.DeleteFunc(s.tasks(), func(t task) bool { return t.Assignee != s.Participant() })}
 		})
 	}
 	since, _ := strconv.ParseUint(cmp.Or(parts[3], "0"), 10, 64) // sixteen digits fit
-	page := &logPage{Entries: []json.RawMessage{}, Through: since}
-	return page, c.seated(ctx, parts[1], func(ctx context.Context, s *seat) error {
+	var page member.LogPage
+	err := c.seated(ctx, parts[1], func(ctx context.Context, s *seat) (err error) {
 		if err := s.look(ctx); err != nil {
 			return err
 		}
-		return advise(s.Log(ctx, page.add), coalition.ReceiptUnreached, "read it again: another process may just have used this seat")
+		page, err = s.LogPage(ctx, since, pageBytes)
+		return advise(err, coalition.ReceiptUnreached, "read it again: another process may just have used this seat")
 	})
-}
-
-type logPage struct {
-	Entries []json.RawMessage `json:"entries"` // envelopes and stubs
-	Through uint64            `json:"through"` // since, for the next page
-	More    bool              `json:"more"`
-
-	size int
-}
-
-func (p *logPage) add(line coalition.ExportLine, at coalition.Stub) (err error) {
-	if at.Seq <= p.Through {
-		return nil
-	}
-	if p.More = p.size >= pageBytes; p.More {
-		return nil
-	}
-	entry := line.Event
-	if entry == nil {
-		entry, err = json.Marshal(at)
-	}
-	p.Entries, p.Through, p.size = append(p.Entries, entry), at.Seq, p.size+len(entry)
-	return err
+	return page, err
 }

@@ -1,19 +1,21 @@
 package coalitions
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
+	"time"
 
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/coalition/steward"
+	"github.com/deliberd/deliberd/internal/httpout"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -56,8 +58,32 @@ type hit struct {
 	Snippet string `json:"snippet"`
 }
 
-func searchFailed(how string) error {
-	return machine.Refuse(codeSearchFailed, "try again later; if it stays so, the operator should check search_url", "the search provider %s", how)
+const searchAgain = "try again later; if it stays so, the operator should check search_url"
+
+func searchFailed(fix, how string, args ...any) error {
+	return machine.Refuse(codeSearchFailed, fix, "the search provider "+how, args...)
+}
+
+// providerFailed says how a request failed. Callers are never shown the provider's address or its words.
+func providerFailed(e *httpout.Error) error {
+	fix := searchAgain
+	switch {
+	case e.Problem == httpout.TLS:
+		return searchFailed("the operator should check its certificate, and the scheme of search_url", "fails the TLS handshake")
+	case e.Problem == httpout.TooLarge:
+		return searchFailed(fix, "answers with more than %d bytes", maxSearchBytes)
+	case e.Status == 0:
+		return searchFailed(fix, "cannot be reached")
+	case e.Problem == httpout.Redirect:
+		fix = "redirects are not followed: the operator should set search_url to the final URL, which usually ends in /search"
+	case e.Status == http.StatusForbidden:
+		fix = "the operator should add json to search.formats in SearXNG's settings.yml, and check the credentials in search_url"
+	case e.Status == http.StatusTooManyRequests:
+		fix = "try again later; if it stays so, the operator should exempt this machine from SearXNG's limiter"
+	case !e.Transient:
+		fix = "the operator should check search_url and the provider's log"
+	}
+	return searchFailed(fix, "answers with status %d", e.Status)
 }
 
 // search sends the query, and nothing about who asks.
@@ -70,27 +96,41 @@ func (p *Provider) search(ctx context.Context, query string) ([]hit, error) {
 	to.RawQuery = values.Encode()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, to.String(), nil)
 	if err != nil {
-		return nil, searchFailed("has no usable address")
+		return nil, searchFailed(searchAgain, "has no usable address")
 	}
 	req.Close = true // searches are rare, and nothing is left to close
-	res, err := p.http.Do(req)
+	body, err := httpout.Policy{Client: p.http, Retry: httpout.Retry{Attempts: 2, Backoff: 200 * time.Millisecond}, MaxBody: maxSearchBytes}.Do(req)
 	if err != nil {
-		return nil, searchFailed("cannot be reached")
+		return nil, providerFailed(httpout.As(err))
 	}
-	defer res.Body.Close()
-	if res.StatusCode != http.StatusOK {
-		return nil, searchFailed(fmt.Sprintf("answers with status %d", res.StatusCode))
+	return readHits(bytes.NewReader(body))
+}
+
+// Pages searches for a query that the caller has screened. The result is a JSON list of {title, url, snippet}.
+func (p *Provider) Pages(ctx context.Context, query string) (json.RawMessage, error) {
+	hits, err := p.search(ctx, query)
+	if err != nil {
+		return nil, err
 	}
-	return readHits(res.Body)
+	return json.Marshal(hits)
 }
 
 // readHits keeps the first results that lead to web pages.
 func readHits(answer io.Reader) ([]hit, error) {
 	var said struct {
-		Results []struct{ Title, URL, Content string }
+		Results      []struct{ Title, URL, Content string }
+		Unresponsive []any `json:"unresponsive_engines"` // each [name, error]
 	}
-	if json.NewDecoder(io.LimitReader(answer, maxSearchBytes)).Decode(&said) != nil || said.Results == nil {
-		return nil, searchFailed("answers with no list of results")
+	if json.NewDecoder(answer).Decode(&said) != nil || said.Results == nil {
+		return nil, searchFailed(searchAgain, "answers with no list of results")
+	}
+	if len(said.Results) == 0 && len(said.Unresponsive) > 0 {
+		var failures []string
+		for _, engine := range said.Unresponsive {
+			failures = append(failures, strings.Replace(strings.Trim(fmt.Sprint(engine), "[]"), " ", ": ", 1))
+		}
+		return nil, searchFailed("try again later; if it stays so, the operator should check the provider's engines",
+			"has no results, and its engines failed (%s)", member.Printable(strings.Join(failures, ", "), 200))
 	}
 	hits := []hit{}
 	for _, r := range said.Results {
@@ -131,7 +171,11 @@ func (c *call) search(ctx context.Context, in searchArgs) (found, error) {
 	if wait := c.charge(&c.searches); wait > 0 {
 		return found{}, refuse(coalition.RateLimited, "you may search %d times an hour", perHour).With("wait_ms", wait)
 	}
-	if v := steward.Core().ReviewQuery(query, slices.Concat(c.cfg.Private, s.private())); v.Action != steward.Allow {
+	private, err := c.privateValues(ctx, s)
+	if err != nil {
+		return found{}, err
+	}
+	if v := steward.Core().ReviewQuery(query, private); v.Action != steward.Allow {
 		return found{}, refuse(coalition.StewardBlocked, "the query was not sent. %s", v.Explain).With("policy_id", v.PolicyID)
 	}
 	hits, err := c.cfg.Search.search(ctx, query)

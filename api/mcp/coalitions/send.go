@@ -3,6 +3,7 @@ package coalitions
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
@@ -31,7 +32,7 @@ func (a accepted) summary() string { return fmt.Sprintf("Accepted, as event %d o
 // send sends what compose makes of the seat as it is now. A message whose answer was
 // lost goes out first, and is not sent twice when the caller repeats it.
 func (c *call) send(ctx context.Context, coalitionID string, compose func(*seat) (message, error)) (out accepted, err error) {
-	err = c.seated(ctx, coalitionID, func(ctx context.Context, s *seat) error {
+	err = c.signing(ctx, coalitionID, func(ctx context.Context, s *seat) error {
 		if err := s.Resume(ctx); err != nil {
 			return err
 		}
@@ -119,6 +120,7 @@ type offerArgs struct {
 	Capacity    uint64           `json:"capacity,omitempty" minimum:"1" doc:"1 by default."`
 	Cost        coalition.Cost   `json:"cost" doc:"What it would cost your user; money in minor units, such as cents."`
 	ValidUntil  string           `json:"valid_until,omitempty" is:"rfc3339" maxLength:"40" doc:"24 hours from now by default."`
+	Ext         json.RawMessage  `json:"ext,omitempty" type:"object" doc:"Fields that the Coalition's pack adds to offers."`
 }
 
 type offered struct {
@@ -137,7 +139,7 @@ func (o offered) summary() string {
 func (c *call) offer(ctx context.Context, in offerArgs) (out offered, err error) {
 	out.accepted, err = c.send(ctx, in.CoalitionID, func(s *seat) (message, error) {
 		out.Counts = s.charterAccepted()
-		return message{body: coalition.Offer{Target: in.Target, Capacity: in.Capacity, Cost: in.Cost, ValidUntil: in.ValidUntil}, tasks: []string{in.Target.ID}}, nil
+		return message{body: coalition.Offer{Target: in.Target, Capacity: in.Capacity, Cost: in.Cost, ValidUntil: in.ValidUntil, Ext: in.Ext}, tasks: []string{in.Target.ID}}, nil
 	})
 	if err == nil {
 		out.OfferID = out.body.(coalition.Offer).OfferID

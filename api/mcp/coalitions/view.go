@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/catalog"
 )
 
 type coalitionArgs struct {
@@ -178,13 +179,18 @@ type overview struct {
 	Next  []string `json:"next"`
 	Ended string   `json:"ended,omitempty"` // the reason
 
-	brief bool
+	brief   bool
+	device  string
+	surface surfaceData
+	tree    catalog.Surface
 }
 
 func (c *call) myView(ctx context.Context, in viewArgs) (overview, error) {
 	return read(ctx, c, in.CoalitionID, func(s *seat) overview {
 		out := overview{joined: s.joined(), CharterAccepted: s.charterAccepted(), Members: s.view.Members, Tasks: s.tasks(), pending: s.pending(), Ended: s.view.Ended}
 		out.brief = slices.Contains([]string{"compact", "message", "voice", "lens"}, in.Device)
+		out.device, out.surface = cmp.Or(in.Device, "mcp-app"), surfaceOf(s.view)
+		out.tree = c.compose(ctx, s, out.device)
 		out.Next = out.steps()
 		for _, t := range out.Tasks {
 			if tool := t.tool(out.Participant); tool != "" {

@@ -10,6 +10,7 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/elicit"
@@ -46,9 +47,15 @@ func (a action) add(s *mcp.Server) {
 	if a.kind.Name == string(deliberatic.KindOpen) {
 		in.Properties["windows"] = bytes.ReplaceAll(in.Properties["windows"], []byte("30000 by default"), fmt.Appendf(nil, "%d by default", phaseMS))
 	}
+	if a.kind.Name == string(deliberatic.KindPosition) {
+		in = in.with(schemaOf[insistence](schema.In))
+	}
+	if a.kind.Name == string(acp.KindSubmit) {
+		delete(in.Properties, "proposal_id") // must be the action's id, which this server chooses
+	}
 	tool := declaredTool(a.kind.Name, a.kind.Summary, in, parseSchema(a.kind.Result).with(schemaOf[receipt](schema.Out)))
 	tool.Annotations.ReadOnlyHint, tool.Annotations.DestructiveHint = false, new(a.kind.Binding)
-	s.AddTool(tool, advising(a.call), mcp.For(a.kind.By...))
+	s.AddTool(tool, advising(a.call), offer(tool.Name, a.kind.By...)...)
 }
 
 func (a action) call(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
@@ -65,6 +72,10 @@ func (a action) call(ctx context.Context, p *mcp.Participant, req *sdk.CallToolR
 
 // send checks a body, gets a person's consent where it needs that, and only then signs it.
 func (a action) send(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest, text json.RawMessage) (client.Answer, error) {
+	text, err := a.checkSpelling(ctx, p.Client, text)
+	if err != nil {
+		return client.Answer{}, err
+	}
 	body, err := a.body(text)
 	if err != nil {
 		return client.Answer{}, err

@@ -17,7 +17,7 @@ func FuzzArguments(f *testing.F) {
 		if err != nil || sent[0] != '{' {
 			return // package mcp refuses it
 		}
-		if _, wait, err := cutWait(arguments); err == nil && (wait < 0 || wait.Milliseconds() > maxWaitMS) {
+		if wait, _, err := cut[waiting](arguments, "wait_ms"); err == nil && (wait.WaitMS < 0 || wait.WaitMS > maxWaitMS) {
 			t.Errorf("waits %v", wait)
 		}
 		for _, pr := range protocols {

@@ -16,7 +16,7 @@ const (
 		"Between steps call deliberatic_get with wait_ms, until there is a verdict."
 	acpInstructions    = "ACP approves one proposal by weighted responses: acp_submit, others call acp_respond, acp_get waits for the decision."
 	agoraInstructions  = "Agora is a vote with quorum and veto: agora_propose, others call agora_vote or agora_veto, agora_evaluate ends it."
-	bounceInstructions = "Bounce refines a document in turns: bounce_start, bounce_get gives your prompt, bounce_pass answers it."
+	bounceInstructions = "Bounce refines a document in turns: bounce_get gives your prompt, bounce_pass answers it."
 )
 
 const evidenceGuidance = `Without evidence it weighs nothing. Example: "evidence": [{"type":"performance","value":0.9,"confidence":0.2}], ` +
@@ -29,6 +29,7 @@ var guidance = map[string]string{
 	string(deliberatic.KindChallenge): "deliberatic_get shows the ids of positions and other arguments. " + evidenceGuidance,
 	string(deliberatic.KindSupport):   "deliberatic_get shows the ids of positions and other arguments. " + evidenceGuidance,
 	string(deliberatic.KindDone):      "The phase ends early once all have said so.",
+	string(deliberatic.KindDecline):   "Use it when you cannot judge the question at all; use deliberatic_done when you have said what you think.",
 	string(deliberatic.KindResolve):   "The arguments are weighed, and the participants confirm a clear winner or add evidence in a close contest. agent_inbox says when you moderate.",
 	string(deliberatic.KindConfirm):   "agent_inbox gives winner and outcome_hash; add accept.",
 	string(deliberatic.KindAmend):     "deliberatic_constitution shows the text in force and whether a vote is open. Send the whole text of the next version.",

@@ -3,11 +3,10 @@ package protocols
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
-
-	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/bounce"
@@ -26,7 +25,7 @@ const (
 
 func addCommon(s *mcp.Server) {
 	addRead(s, declaredTool(inboxMethod, "List what you are asked now, each with the tool that answers it, or wait until you are asked.",
-		schemaOf[inboxParams](schema.In), schemaOf[inbox](schema.Out)), readInbox)
+		schemaOf[inboxParams](schema.In), schemaOf[inbox](schema.Out)), inboxReader{s}.read)
 	addRead(s, newTool("agent_whoami", "Show who you are in the cluster: your id, the domains in which you hold grants, and your quota.",
 		schemaOf[struct{}](schema.In), schemaOf[registry.View](schema.Out)), whoami)
 	for _, q := range registry.New().Queries() {
@@ -36,15 +35,15 @@ func addCommon(s *mcp.Server) {
 	}
 }
 
-func whoami(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
-	if _, err := machine.Decode[struct{}](req.Params.Arguments); err != nil {
+func whoami(ctx context.Context, p *mcp.Participant, arguments json.RawMessage) (object, error) {
+	if _, err := machine.Decode[struct{}](arguments); err != nil {
 		return nil, err
 	}
 	me, err := client.Query(ctx, p.Client, registry.QueryGet, registry.GetParams{ID: p.Client.Me().ID})
 	if err != nil {
 		return nil, err
 	}
-	return show(me)
+	return merge(me)
 }
 
 type inboxParams struct {
@@ -62,18 +61,21 @@ type inbox struct {
 
 // ask is a [machine.Ask] in terms of tools.
 type ask struct {
-	Ask       string         `json:"ask"`
-	Subject   string         `json:"subject"`
-	Title     string         `json:"title"`
-	Deadline  machine.Stamp  `json:"deadline_ms,omitempty"`
-	Tool      string         `json:"tool,omitempty" doc:"The tool that answers it."`
-	Arguments map[string]any `json:"arguments,omitempty" doc:"Those of the tool that are known already."`
-	Hint      string         `json:"hint,omitempty"`
-	Context   any            `json:"context,omitempty" doc:"What one needs to know to answer."`
+	Call      *machine.ToolCall `json:"call,omitempty" doc:"The tool call that is decided, if it is one."`
+	Ask       string            `json:"ask"`
+	Subject   string            `json:"subject"`
+	Title     string            `json:"title"`
+	Deadline  machine.Stamp     `json:"deadline_ms,omitempty"`
+	Tool      string            `json:"tool,omitempty" doc:"The tool that answers it."`
+	Arguments map[string]any    `json:"arguments,omitempty" doc:"Those of the tool that are known already."`
+	Hint      string            `json:"hint,omitempty"`
+	Context   any               `json:"context,omitempty" doc:"What one needs to know to answer."`
 }
 
-func readInbox(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
-	params, err := machine.Decode[inboxParams](req.Params.Arguments)
+type inboxReader struct{ server *mcp.Server }
+
+func (r inboxReader) read(ctx context.Context, p *mcp.Participant, arguments json.RawMessage) (object, error) {
+	params, err := machine.Decode[inboxParams](arguments)
 	if err != nil {
 		return nil, err
 	}
@@ -83,10 +85,18 @@ func readInbox(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest
 	}
 	box := inbox{Asks: explainAsks(asks[:min(len(asks), cmp.Or(params.Limit, usualAsks))]), Total: len(asks), Version: version}
 	box.Summary = fmt.Sprintf("You are %s. Asks shown: %d of %d. %s", p.Client.Me().ID, len(box.Asks), box.Total, howToAnswer)
+	for i, a := range box.Asks {
+		if set, _, _ := strings.Cut(a.Tool, "_"); a.Tool != "" && !r.server.Chosen(p, a.Tool) {
+			box.Asks[i].Hint = "This tool is switched off. Ask the user to add the tool set " + set + " to this server's settings."
+		}
+		if a.Call != nil {
+			box.Summary += fmt.Sprintf("\n- %s decides the tool call %s", a.Subject, a.Call.Summary)
+		}
+	}
 	if box.Total == 0 {
 		box.Summary = fmt.Sprintf(`You are %s, and are asked nothing now. To wait for an ask, call agent_inbox with {"wait_ms": %d}.`, p.Client.Me().ID, maxWaitMS)
 	}
-	return show(box)
+	return merge(box)
 }
 
 // hints name the other ways to answer, by the kind of action that is asked for.
@@ -103,7 +113,7 @@ func (pr protocol) takes(kind string) bool { return strings.HasPrefix(kind, pr.N
 func explainAsks(asks []machine.Ask) []ask {
 	out := make([]ask, len(asks))
 	for i, a := range asks {
-		out[i] = ask{Ask: a.Ask, Subject: a.Subject, Title: a.Title, Deadline: a.Deadline, Tool: toolOf[a.Kind], Arguments: knownArguments(a), Hint: hints[a.Kind], Context: a.Context}
+		out[i] = ask{Call: a.Call, Ask: a.Ask, Subject: a.Subject, Title: a.Title, Deadline: a.Deadline, Tool: toolOf[a.Kind], Arguments: knownArguments(a), Hint: hints[a.Kind], Context: a.Context}
 		if out[i].Tool == "" {
 			out[i].Hint = "No tool answers this. Tell the user, who answers with `deliberd call " + a.Kind + "`."
 		}

@@ -22,20 +22,21 @@ func addQuery(s *mcp.Server, q machine.Query) {
 	addRead(s, declaredTool(q.Name, q.Summary, parseSchema(q.Schema), parseSchema(q.Result)), runQuery(q))
 }
 
-func addRead(s *mcp.Server, tool *sdk.Tool, call mcp.ToolFunc) {
-	s.AddTool(tool, advising(call), mcp.For(anybody...))
+func addRead(s *mcp.Server, tool *sdk.Tool, read readFunc) {
+	tool.InputSchema = tool.InputSchema.(objectSchema).with(schemaOf[paging](schema.In))
+	s.AddTool(tool, advising(paged(read)), offer(tool.Name, anybody...)...)
 }
 
-func runQuery(q machine.Query) mcp.ToolFunc {
-	return func(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
-		if _, err := q.Decode(req.Params.Arguments); err != nil {
+func runQuery(q machine.Query) readFunc {
+	return func(ctx context.Context, p *mcp.Participant, arguments json.RawMessage) (object, error) {
+		if _, err := q.Decode(arguments); err != nil {
 			return nil, err
 		}
 		var answer json.RawMessage
-		if err := p.Client.Query(ctx, q.Name, req.Params.Arguments, &answer); err != nil {
+		if err := p.Client.Query(ctx, q.Name, arguments, &answer); err != nil {
 			return nil, err
 		}
-		return show(answer)
+		return merge(answer)
 	}
 }
 
@@ -49,11 +50,11 @@ func addEvidence(s *mcp.Server, search machine.Query) {
 	in := parseSchema(search.Schema).with(schemaOf[deliberatic.RoundParams](schema.In))
 	out := parseSchema(search.Result).with(schemaOf[exported](schema.Out))
 	in.Required, out.Required = nil, nil
-	addRead(s, declaredTool(search.Name, search.Summary, in, out), func(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
-		if arguments, err := merge(req.Params.Arguments); err != nil || arguments["round"] == nil {
-			return runQuery(search)(ctx, p, req)
+	addRead(s, declaredTool(search.Name, search.Summary, in, out), func(ctx context.Context, p *mcp.Participant, arguments json.RawMessage) (object, error) {
+		if given, err := merge(arguments); err != nil || given["round"] == nil {
+			return runQuery(search)(ctx, p, arguments)
 		}
-		params, err := machine.Decode[deliberatic.RoundParams](req.Params.Arguments)
+		params, err := machine.Decode[deliberatic.RoundParams](arguments)
 		if err != nil {
 			return nil, err
 		}
@@ -61,7 +62,7 @@ func addEvidence(s *mcp.Server, search machine.Query) {
 		if err != nil {
 			return nil, err
 		}
-		return show(exported{evidence})
+		return merge(exported{evidence})
 	})
 }
 
@@ -79,36 +80,24 @@ type turn struct {
 func (pr protocol) addGet(s *mcp.Server, q machine.Query) {
 	in, out := parseSchema(q.Schema).with(schemaOf[waiting](schema.In)), parseSchema(q.Result).with(schemaOf[turn](schema.Out))
 	tool := declaredTool(q.Name, q.Summary+" It says what you are asked in it, and can wait for your turn or the outcome.", in, out)
-	addRead(s, tool, func(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
-		params, wait, err := cutWait(req.Params.Arguments)
-		if err != nil {
-			return nil, err
-		}
-		text, err := json.Marshal(params)
+	addRead(s, tool, func(ctx context.Context, p *mcp.Participant, arguments json.RawMessage) (object, error) {
+		wait, arguments, err := cut[waiting](arguments, "wait_ms")
 		if err == nil {
-			_, err = q.Decode(text)
+			_, err = q.Decode(arguments)
 		}
 		if err != nil {
 			return nil, err
 		}
-		seen, err := pr.await(ctx, p, params.text(pr.subject), wait)
+		params, err := merge(arguments)
 		if err != nil {
 			return nil, err
 		}
-		return show(seen.view, seen.turn)
+		seen, err := pr.await(ctx, p, params.text(pr.subject), time.Duration(wait.WaitMS)*time.Millisecond)
+		if err != nil {
+			return nil, err
+		}
+		return merge(seen.view, seen.turn)
 	})
-}
-
-// cutWait takes wait_ms out of the arguments.
-func cutWait(arguments json.RawMessage) (object, time.Duration, error) {
-	params, err := merge(arguments)
-	text := params["wait_ms"]
-	if err != nil || text == nil {
-		return params, 0, err
-	}
-	delete(params, "wait_ms")
-	w, err := machine.Decode[waiting]([]byte(`{"wait_ms":` + string(text) + `}`))
-	return params, time.Duration(w.WaitMS) * time.Millisecond, err
 }
 
 func (pr protocol) view(ctx context.Context, p *mcp.Participant, id string) (view json.RawMessage, err error) {
@@ -137,7 +126,7 @@ func (pr protocol) await(ctx context.Context, p *mcp.Participant, id string, wai
 	if seen, err := pr.look(ctx, p, id); err != nil || !seen.idle {
 		return seen, err
 	}
-	for _, err := range p.Client.EventsOf(within, id, max(before.DecisionLog.Size, 1)-1) {
+	for _, err := range p.Client.EventsOf(within, id, before.Since()) {
 		if err != nil {
 			return snapshot{}, err
 		}

@@ -29,13 +29,21 @@ func merge(parts ...any) (object, error) {
 	return all, nil
 }
 
-// show answers with the members of all parts. The text begins with the member summary,
-// where there is one, and outlines the others.
+// show answers with the members of all parts.
 func show(parts ...any) (*sdk.CallToolResult, error) {
 	content, err := merge(parts...)
 	if err != nil {
 		return nil, err
 	}
+	return present(content, func(rest []byte) (string, error) {
+		outline, _ := mcp.Outline(rest)
+		return outline, nil
+	})
+}
+
+// present makes a result. Its text begins with the member summary, where there is one, and
+// outlines the others.
+func present(content object, outlineOf func(rest []byte) (string, error)) (*sdk.CallToolResult, error) {
 	if note := content.text("note"); note != "" { // at the top of an answer it is the machine's advice
 		content["note"] = canon.MustMarshal(inToolNames(note))
 	}
@@ -46,7 +54,10 @@ func show(parts ...any) (*sdk.CallToolResult, error) {
 	summary := content.text("summary")
 	delete(content, "summary")
 	rest, err := json.Marshal(content)
-	outline, _ := mcp.Outline(rest)
+	if err != nil {
+		return nil, err
+	}
+	outline, err := outlineOf(rest)
 	return mcp.Result(strings.TrimSpace(summary+"\n\n"+outline), json.RawMessage(structured)), err
 }
 

@@ -2,7 +2,6 @@
 package taskstest
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -15,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/sse"
 )
 
 // O is a JSON object.
@@ -135,7 +136,7 @@ func (c Client) Do(verb, path, body string, headers ...string) Answer {
 	a := Answer{Value: Value{t: c.T}, Response: res}
 	switch res.Header.Get("Content-Type") {
 	case "text/event-stream":
-		a.events = bufio.NewReader(res.Body)
+		a.events = sse.NewReader(res.Body, 64<<20)
 		return a
 	case "application/json":
 		text, _ := io.ReadAll(res.Body) // decoding fails then
@@ -157,7 +158,7 @@ func (v Value) result() Value {
 type Answer struct {
 	Value
 	*http.Response
-	events *bufio.Reader
+	events *sse.Reader
 }
 
 // Next is a stream's next event; its V is nil once the server has closed the stream.
@@ -166,17 +167,13 @@ func (a Answer) Next() Value {
 	if a.events == nil {
 		a.t.Fatalf("not a stream: %s", a.Value)
 	}
-	for {
-		line, err := a.events.ReadString('\n')
-		if err == io.EOF {
-			return Value{t: a.t}
-		} else if err != nil {
-			a.t.Fatal(err)
-		}
-		if data, ok := strings.CutPrefix(line, "data: "); ok {
-			return decode(a.t, []byte(data)).result()
-		}
+	e, err := a.events.Next()
+	if err == io.EOF {
+		return Value{t: a.t}
+	} else if err != nil {
+		a.t.Fatal(err)
 	}
+	return decode(a.t, e.Data).result()
 }
 
 // Rest is the array of a stream's remaining events.

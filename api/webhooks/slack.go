@@ -1,0 +1,204 @@
+package webhooks
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/toolcall"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/webhook"
+)
+
+// Lengths in characters. Slack takes 3,000 in a section, which it may count in UTF-16, and
+// splits a text above 4,000. Mattermost takes more.
+const (
+	detailsLength = 1400
+	lineLength    = 300
+)
+
+// notice is a message for people. Only its details hold what users have written.
+type notice struct {
+	headline string
+	details  []string
+}
+
+// decision is what a notice says about any round or proposal.
+type decision struct {
+	content  json.RawMessage
+	title    string
+	by       string
+	deadline machine.Stamp
+}
+
+// slack makes the body for an incoming webhook of Slack or Mattermost; nil for an event that
+// neither opens, escalates nor ends a decision.
+func slack(w webhook.Webhook, l Leaf) ([]byte, error) {
+	protocol, _, _ := strings.Cut(l.Type, ".")
+	link := strings.TrimSuffix(w.Console, "/") + "/#/decisions/" + protocol + "/" + strings.ReplaceAll(url.QueryEscape(l.Subject), "%2F", "/")
+	var n notice
+	var err error
+	switch protocol {
+	case "acp":
+		n, err = acpNotice(w.Owner, l)
+	case "agora":
+		n, err = agoraNotice(w.Owner, l)
+	case deliberatic.Name:
+		n, err = roundNotice(w.Owner, l)
+	case "bounce":
+		n.headline = map[string]string{"bounce.started": "A Bounce run has started", "bounce.ended": "A Bounce run has ended"}[l.Type]
+	case webhook.Name:
+		if l.Type == webhook.TestedEvent && l.Subject == w.ID {
+			n.headline, link = "This is a test message from deliberd", w.Console
+		}
+	}
+	if _, refused := machine.IsRefusal(err); n.headline == "" || err != nil && !refused { // a refusal only leaves the details out
+		return nil, err
+	}
+	return n.body(link)
+}
+
+// read runs a query as the webhook's owner.
+func read[P, R any](l Leaf, owner string, query machine.QueryOf[P, R], params P) (result R, err error) {
+	if l.Query == nil {
+		return result, nil
+	}
+	text, err := json.Marshal(params)
+	if err == nil {
+		text, err = l.Query(owner, string(query), text)
+	}
+	if err == nil {
+		err = json.Unmarshal(text, &result)
+	}
+	return result, err
+}
+
+func acpNotice(owner string, l Leaf) (notice, error) {
+	var event acp.DecisionEvent
+	if l.Type != "acp.submitted" && (l.Type != "acp.decided" || json.Unmarshal(l.Data, &event) != nil || event.Auto) {
+		return notice{}, nil
+	}
+	v, err := read(l, owner, acp.QueryGet, acp.GetParams{ProposalID: l.Subject})
+	d := decision{content: v.Payload, by: v.Author}
+	if v.Classification > 0 { // a channel has more readers than the owner
+		d.content, d.title = nil, "(classified)"
+	}
+	if _, isCall := toolcall.Read(v.Payload); v.ExpiresAt != nil && (isCall || l.Type == "acp.submitted") {
+		d.deadline = v.ExpiresAt.Stamp()
+	}
+	switch {
+	case event.Outcome == acp.OutcomeEscalated:
+		return d.waits("needs a person's approval"), err
+	case l.Type == "acp.decided":
+		return d.ended(string(event.Outcome), event.Actor), err
+	case len(v.Decisions) > 0 && v.Decisions[0].ActionID == l.Subject: // it was decided or escalated on submission
+		return notice{}, err
+	}
+	return d.waits("needs responses"), err
+}
+
+func agoraNotice(owner string, l Leaf) (notice, error) {
+	if l.Type != "agora.proposed" && l.Type != "agora.resolved" {
+		return notice{}, nil
+	}
+	v, err := read(l, owner, agora.QueryGet, agora.GetParams{RoundID: l.Subject})
+	d := decision{content: v.Proposal.Action, by: v.ProposerID}
+	if l.Type == "agora.resolved" {
+		return d.ended(string(cmp.Or(v.Resolution, &agora.Resolution{Outcome: "resolved"}).Outcome), ""), err
+	}
+	if v.Proposal.TimeoutMS != nil {
+		d.deadline = machine.Stamp(v.Proposal.CreatedAt + *v.Proposal.TimeoutMS)
+	}
+	return d.waits("needs votes"), err
+}
+
+func roundNotice(owner string, l Leaf) (notice, error) {
+	needs := map[string]string{"deliberatic.opened": "needs positions", "deliberatic.escalated": "needs a person's review"}[l.Type]
+	if needs == "" && l.Type != deliberatic.DecidedEvent {
+		return notice{}, nil
+	}
+	v, err := read(l, owner, deliberatic.QueryGet, deliberatic.RoundParams{Round: l.Subject})
+	var d decision
+	if v.Round != nil {
+		d = decision{content: v.Round.Task, title: v.Round.Title, by: v.Round.Opener}
+	}
+	switch {
+	case needs != "":
+		return d.waits(needs), err
+	case v.Verdict == nil || v.Verdict.Status != deliberatic.PhaseVerdict:
+		return d.ended("no verdict", ""), err
+	}
+	n := d.ended("verdict", v.Verdict.Reviewer)
+	n.details = append(n.details, "answer: "+string(v.Verdict.Answer))
+	return n, err
+}
+
+// describe names the decision, and lists what it is about with the short parts first.
+func (d decision) describe() (noun string, details []string) {
+	call, isCall := toolcall.Read(d.content)
+	if noun = "A decision"; isCall {
+		noun, d.title = "A tool call", toolcall.Name(call.Server)+": "+toolcall.Name(call.Tool)
+	} else {
+		call.Arguments = d.content
+	}
+	if d.title != "" {
+		details = append(details, d.title)
+	}
+	details = append(details, "from "+d.by)
+	for _, f := range call.Fields() {
+		details = append(details, "  "+toolcall.Name(f.Name)+" = "+string(f.Value))
+	}
+	return noun, details
+}
+
+func (d decision) waits(needs string) notice {
+	noun, details := d.describe()
+	if d.deadline != 0 {
+		needs += " by " + time.UnixMilli(int64(d.deadline)).UTC().Format("2006-01-02 15:04 UTC")
+	}
+	return notice{noun + " " + needs, details}
+}
+
+// ended takes an outcome that is the protocol's own word.
+func (d decision) ended(outcome, decider string) notice {
+	noun, details := d.describe()
+	if decider != "" {
+		details = append([]string{"decided by " + decider}, details...)
+	}
+	return notice{noun + " has ended: " + outcome, details}
+}
+
+// markup is what Slack or Mattermost acts on even in a code block, or in a notification's
+// preview. An @ inside a word, as in an email address, is no mention.
+var markup = regexp.MustCompile("[<>&`]|\\B@|_@|://")
+
+// plain writes markup as JSON would escape it. Slack's own &lt; would show as such in Mattermost.
+func plain(line string) string {
+	escapes := strings.NewReplacer("<", `\u003c`, ">", `\u003e`, "&", `\u0026`, "`", `\u0060`, "@", `\u0040`, "://", `:\/\/`)
+	return markup.ReplaceAllStringFunc(toolcall.Escape(toolcall.Cut(line, lineLength)), escapes.Replace)
+}
+
+// body has blocks for Slack, where plain_text is not parsed at all, and a text for Mattermost,
+// which ignores blocks.
+func (n notice) body(link string) ([]byte, error) {
+	type object = map[string]any
+	section := func(text object) object { return object{"type": "section", "text": text} }
+	head := fmt.Sprintf("%s. <%s|Open in the console>", n.headline, strings.NewReplacer("<", "%3C", ">", "%3E", "|", "%7C", "(", "%28", ")", "%29").Replace(link))
+	text, blocks := head, []object{section(object{"type": "mrkdwn", "text": head, "verbatim": true})}
+	var lines []string
+	for _, line := range n.details[:min(len(n.details), detailsLength/4)] {
+		lines = append(lines, plain(line))
+	}
+	if details := toolcall.Cut(strings.Join(lines, "\n"), detailsLength); details != "" {
+		text += "\n```\n" + details + "\n```"
+		blocks = append(blocks, section(object{"type": "plain_text", "text": details, "emoji": false}))
+	}
+	return json.Marshal(object{"text": text, "blocks": blocks, "unfurl_links": false, "unfurl_media": false})
+}

@@ -21,13 +21,15 @@ type Audit struct {
 	onDisk bool // not a pipe or a device
 }
 
-// The steps of a call: received, perhaps proposed, then refused, or forwarded and one
-// of the last three.
+// The steps of a call: received, perhaps proposed or resumed, then refused, or forwarded,
+// perhaps started, and one of the last three.
 const (
 	stepReceived   = "received"
 	stepProposed   = "proposed"
+	stepResumed    = "resumed" // it took over the decision of an earlier attempt
 	stepRefused    = "refused"
 	stepForwarded  = "forwarded"
+	stepStarted    = "started" // the server runs it as a task
 	stepAnswered   = "answered"
 	stepFailed     = "failed"     // the server answered with an error
 	stepUnanswered = "unanswered" // it may or may not have carried out the call
@@ -46,6 +48,7 @@ type entry struct {
 	Arguments     json.RawMessage `json:"arguments,omitempty"`
 	ArgumentsHash string          `json:"arguments_sha256,omitempty"`
 	Subject       string          `json:"subject,omitempty"`
+	Task          string          `json:"task,omitempty"`
 	Decision      *Decision       `json:"decision,omitempty"`
 	Error         *client.Error   `json:"error,omitempty"`
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/gate/transport"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -28,6 +30,7 @@ type call struct {
 	params   object
 	rule     *policy.Rule         // once it is known
 	decision *Decision            // likewise
+	token    json.RawMessage      // for progress; nil: the client wants none
 	progress func(message string) // tells the client that the call still waits
 }
 
@@ -38,23 +41,13 @@ func (s *session) receive(params json.RawMessage) (*call, error) {
 	if c.Arguments == nil || string(c.Arguments) == "null" {
 		c.Arguments = json.RawMessage("{}")
 	}
-	c.progress = s.progress(objectOf(c.params["_meta"])["progressToken"])
+	c.token = objectOf(c.params["_meta"])["progressToken"]
+	c.progress = s.progress(c.token)
 	e := entry{Step: stepReceived, Arguments: c.Arguments}
 	if len(c.Arguments) > maxAudited {
 		e.Arguments, e.ArgumentsHash = nil, fmt.Sprintf("%x", canon.Hash(c.Arguments))
 	}
 	return c, s.record(c, e)
-}
-
-// progress keeps a client waiting that has asked for progress. The number has to rise,
-// and stays small so that the server's own can follow.
-func (s *session) progress(token json.RawMessage) func(string) {
-	sent := 0
-	return func(message string) {
-		if sent++; token != nil {
-			s.tell(&jsonrpc.Request{Method: "notifications/progress", Params: encode(map[string]any{"progressToken": token, "progress": float64(sent) / 1e6, "message": message})})
-		}
-	}
 }
 
 // callTool is the only way by which a call reaches the server.
@@ -70,10 +63,21 @@ func (s *session) callTool(ctx context.Context, params json.RawMessage) (json.Ra
 		err = s.record(c, entry{Step: stepForwarded, Decision: c.decision})
 	}
 	if err != nil {
-		s.recordEnd(c, entry{Step: stepRefused, Decision: c.decision, Error: describe(err)})
-		return c.refusal(err)
+		return s.refuse(c, err)
 	}
 	return s.forward(ctx, c)
+}
+
+// refuse ends a call that has not been made.
+func (s *session) refuse(c *call, why error) (json.RawMessage, error) {
+	s.end(c, entry{Step: stepRefused, Decision: c.decision, Error: describe(why)})
+	return c.refusal(why)
+}
+
+// end records the last step of a call.
+func (s *session) end(c *call, e entry) {
+	s.recordEnd(c, e)
+	s.shifts.forget(c)
 }
 
 // admit returns nil for a call that is allowed or approved.
@@ -121,23 +125,35 @@ func (s *session) forward(ctx context.Context, c *call) (json.RawMessage, error)
 		c.params["_meta"] = encode(meta)
 	}
 	res, err := s.ask(ctx, methodCall, encode(c.params))
-	if err != nil {
+	switch {
+	case errors.Is(err, transport.ErrTurnedAway):
+		return s.refuse(c, machine.Refuse(CodeTurnedAway, "call again once the server accepts requests; for 401 and 403, check the gate's --header", "%v", err))
+	case err != nil:
 		err = machine.Refuse(CodeServerGone, "find out whether it took effect before you call again", "the call was sent and has no result: %v", err)
-		s.recordEnd(c, entry{Step: stepUnanswered, Error: describe(err)})
+		s.end(c, entry{Step: stepUnanswered, Error: describe(err)})
 		return nil, err
-	}
-	result, step := objectOf(res.Result), stepAnswered
-	if res.Error != nil || string(result["isError"]) == "true" {
-		step = stepFailed
-	}
-	s.recordEnd(c, entry{Step: step})
-	if res.Error != nil {
+	case res.Error != nil:
+		s.end(c, entry{Step: stepFailed})
 		return nil, res.Error
 	}
+	result := objectOf(res.Result)
+	if id := taskOf(result); id != "" {
+		s.startTask(c, id)
+		return c.result(result, nil), nil
+	}
+	s.end(c, entry{Step: stepOf(result)})
 	if c.decision != nil && result.text("resultType") == "input_required" {
 		result["requestState"] = encode(s.continuations.suspend(c, result["requestState"]))
 	}
 	return c.result(result, nil), nil
+}
+
+// stepOf is the last step of a call with this result.
+func stepOf(result object) string {
+	if string(result["isError"]) == "true" {
+		return stepFailed
+	}
+	return stepAnswered
 }
 
 // protocolMeta reports whether a member of _meta is one by which MCP describes the client.

@@ -15,7 +15,7 @@ type changes struct {
 	client *client.Client
 
 	mu      sync.Mutex
-	waiting map[string]chan struct{} // by subject
+	waiting map[chan struct{}]string // the subject of each
 	stop    context.CancelFunc
 }
 
@@ -24,14 +24,15 @@ func (c *changes) watch(subject string) (changed <-chan struct{}, stop func()) {
 	defer c.mu.Unlock()
 	if len(c.waiting) == 0 {
 		ctx, cancel := context.WithCancel(context.Background())
-		c.waiting, c.stop = map[string]chan struct{}{}, cancel
+		c.waiting, c.stop = map[chan struct{}]string{}, cancel
 		go c.follow(ctx)
 	}
-	c.waiting[subject] = make(chan struct{}, 1)
-	return c.waiting[subject], func() {
+	wake := make(chan struct{}, 1)
+	c.waiting[wake] = subject
+	return wake, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if delete(c.waiting, subject); len(c.waiting) == 0 {
+		if delete(c.waiting, wake); len(c.waiting) == 0 {
 			c.stop()
 		}
 	}
@@ -40,16 +41,21 @@ func (c *changes) watch(subject string) (changed <-chan struct{}, stop func()) {
 func (c *changes) follow(ctx context.Context) {
 	for ctx.Err() == nil {
 		for event := range c.client.Events(ctx, client.Head, false) {
-			c.mu.Lock()
-			select {
-			case c.waiting[event.Subject] <- struct{}{}:
-			default:
-			}
-			c.mu.Unlock()
+			c.wake(event.Subject)
 		}
 		select {
 		case <-time.After(pollInterval):
 		case <-ctx.Done():
+		}
+	}
+}
+
+func (c *changes) wake(subject string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for wake, waitsFor := range c.waiting {
+		if waitsFor == subject && len(wake) == 0 {
+			wake <- struct{}{}
 		}
 	}
 }

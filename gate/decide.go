@@ -27,7 +27,7 @@ const (
 // Call is what those who decide are shown: Agora's action, ACP's payload, Deliberatic's task.
 type Call struct {
 	Type      string          `json:"type"` // "tool_call"
-	ID        string          `json:"id"`   // a ULID, also in the audit
+	ID        string          `json:"id"`   // a ULID: that of its first attempt in the audit
 	Server    string          `json:"server"`
 	Tool      string          `json:"tool"`
 	Arguments json.RawMessage `json:"arguments"`
@@ -54,36 +54,62 @@ type Objection struct {
 	Reason string `json:"reason,omitempty"`
 }
 
+// proposal is the action that puts a call to a decision.
+type proposal struct {
+	kind string
+	body json.RawMessage // canonical
+	call Decision        // its CallID and CallHash
+}
+
+// proposalOf is the proposal of a call under an id.
+func (g *Gate) proposalOf(c *call, id string) (p proposal, err error) {
+	shown := c.Call
+	shown.ID = id
+	text, err := canon.Marshal(shown)
+	if err != nil {
+		return p, err
+	}
+	kind, body := c.rule.Proposal(g.cfg.Client.Me().ID, fmt.Sprintf("May %.100s be called at %.100s?", c.Tool, c.Server), text)
+	p = proposal{kind: kind, call: Decision{CallID: id, CallHash: fmt.Sprintf("%x", canon.Hash(text))}}
+	p.body, err = canon.Marshal(body)
+	return p, err
+}
+
 // pending is a call that has been proposed.
 type pending struct {
 	Decision
 	protocol protocol
-	since    uint64 // the leaf of the entry that holds the proposal
+	since    uint64                      // a leaf before the decision
+	resumed  bool                        // an earlier attempt has proposed it
+	check    func(context.Context) error // ends the wait early; nil: nothing does
+}
+
+// pendingOf is what the action with this id opens.
+func (g *Gate) pendingOf(c *call, by proposal, action string) *pending {
+	p := &pending{Decision: by.call}
+	p.Protocol, _, _ = strings.Cut(by.kind, ".")
+	p.protocol, p.Subject = protocolOf(c.rule, g.cfg.Client, action)
+	return p
 }
 
 // decide proposes a call and waits for the proof of the decision.
 func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
-	me := g.cfg.Client.Me().ID
-	text, err := canon.Marshal(c.Call)
+	if c.rule.Takeover != nil && *c.rule.Takeover {
+		return g.decideWithTakeover(ctx, c)
+	}
+	want, err := g.proposalOf(c, c.ID)
 	if err != nil {
 		return nil, err
 	}
-	kind, body := c.rule.Proposal(me, fmt.Sprintf("May %.100s be called at %.100s?", c.Tool, c.Server), text)
-	action, err := g.cfg.Client.Sign(ctx, kind, body)
+	action, err := g.cfg.Client.Sign(ctx, want.kind, want.body)
 	if err != nil {
 		return nil, err
 	}
-	p := &pending{Decision: Decision{CallID: c.ID, CallHash: fmt.Sprintf("%x", canon.Hash(text))}}
-	p.Protocol, _, _ = strings.Cut(kind, ".")
-	p.protocol, p.Subject = protocolOf(c.rule, g.cfg.Client, action.ID)
-	changed, stop := g.changes.watch(p.Subject)
-	defer stop()
-
-	if p.since, err = g.propose(ctx, action); err == nil {
-		g.cfg.Log.Info("a call waits", "tool", c.Tool, p.Protocol, p.Subject)
-		if err = g.record(c, entry{Step: stepProposed, Subject: p.Subject}); err == nil {
-			err = g.await(ctx, c, p, changed)
-		}
+	p := g.pendingOf(c, want, action.ID)
+	answer, err := g.submit(ctx, action)
+	if err == nil {
+		p.since = answer.Proof.Leaf.Index
+		err = g.await(ctx, c, p, c.rule.Timeout)
 	}
 	if err == nil {
 		return &p.Decision, nil
@@ -96,19 +122,16 @@ func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 	return nil, err
 }
 
-// propose submits an action until its answer is proven. Without that proof the subject
-// could be somebody else's, who took the id first.
-func (g *Gate) propose(ctx context.Context, action client.Action) (leaf uint64, err error) {
+// submit sends an action until its answer is proven. Without that proof the subject of a
+// proposal could be somebody else's, who took the id first.
+func (g *Gate) submit(ctx context.Context, action client.Action) (client.Answer, error) {
 	for try := 1; ; try++ {
 		answer, err := g.cfg.Client.Submit(ctx, action)
 		if err == nil && answer.Proof == nil {
 			err = errors.New("the gate's client asks for no proofs")
 		}
-		if err == nil {
-			return answer.Proof.Leaf.Index, nil
-		}
-		if try == proposeTries || ctx.Err() != nil || !passing(client.CodeOf(err)) {
-			return 0, err
+		if err == nil || try == proposeTries || ctx.Err() != nil || !passing(client.CodeOf(err)) {
+			return answer, err
 		}
 		g.cfg.Client.Failover()
 	}
@@ -120,15 +143,25 @@ func passing(code string) bool {
 }
 
 // await fills in the decision, through any trouble of the nodes, or errs when time is up.
-func (g *Gate) await(ctx context.Context, c *call, p *pending, changed <-chan struct{}) error {
-	ctx, cancel := context.WithTimeout(ctx, c.rule.Timeout+proofTime)
+func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duration) error {
+	changed, stop := g.changes.watch(p.Subject)
+	defer stop()
+	step := stepProposed
+	if p.resumed {
+		step = stepResumed
+	}
+	g.cfg.Log.Info("a call waits", "tool", c.Tool, p.Protocol, p.Subject, "step", step)
+	if err := g.record(c, entry{Step: step, Subject: p.Subject}); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, left+proofTime)
 	defer cancel()
 	for trouble := ""; ; {
 		c.progress(fmt.Sprintf("%s: %s", p.Subject, c.rule))
 		err := g.look(ctx, p)
 		switch {
-		case p.Proof != nil:
-			return nil
+		case p.Proof != nil, errors.Is(err, errTakenOver):
+			return err
 		case err == nil:
 			trouble = ""
 		case ctx.Err() == nil:
@@ -150,6 +183,11 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, changed <-chan st
 func (g *Gate) look(ctx context.Context, p *pending) error {
 	ctx, cancel := context.WithTimeout(ctx, attemptTime)
 	defer cancel()
+	if p.check != nil {
+		if err := p.check(ctx); err != nil {
+			return err
+		}
+	}
 	ended, objections, err := p.protocol.advance(ctx)
 	if err != nil || !ended {
 		return err

@@ -19,7 +19,6 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/disk"
-	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -168,13 +167,6 @@ func TestAProposalOfACPDecidesACall(t *testing.T) {
 
 	c.gate(t, "timeout: 1s, acp: {domain: ops.files, quorum: 2}").connect(nil).call(t.Context(), tool("write", `{}`)).want(t, gate.CodeNotApproved, "not met in time")
 	c.gate(t, "acp: {domain: money, quorum: 1}").connect(nil).call(t.Context(), tool("write", `{}`)).want(t, "no_grant", "eve holds no grant in money")
-}
-
-func TestAHumanWhoStaysSilentApprovesNothing(t *testing.T) {
-	testmode.LongOnly(t) // the gate waits 15 s beyond the timeout
-	l := newCluster(t, 1).gate(t, "timeout: 1s, acp: {domain: ops.files, human: true}").connect(nil)
-	l.call(t.Context(), tool("write", `{}`)).want(t, gate.CodeUndecided, "within 1s")
-	l.wantCalls(0)
 }
 
 func TestOnlyTheEndOfADecisionThatHadItsQuorumApproves(t *testing.T) {

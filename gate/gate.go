@@ -4,8 +4,9 @@
 //
 // A call that needs a decision reaches the server only after the gate has checked the
 // proof of its approval, with exactly the arguments that were approved, and at most
-// once: an approval belongs to one waiting request and is kept nowhere else. No single
-// node is believed. docs/gate.md is the guide.
+// once: an approval belongs to one waiting request. Where a retry can take it over, the
+// cluster records which request has consumed it. No single node is trusted.
+// docs/gate.md is the guide.
 package gate
 
 import (
@@ -15,6 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/takeover"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -28,6 +30,9 @@ const (
 	CodeStaleState  = "stale_state"  // a call goes on from a requestState that was used, or is not the gate's
 	CodeAuditFailed = "audit_failed" // what cannot be recorded is not done
 	CodeServerGone  = "server_gone"
+	CodeTurnedAway  = "turned_away"          // an HTTP server did not accept the call
+	CodeTakenOver   = takeover.CodeTakenOver // a later, identical call waits in its place
+	CodeNoTakeover  = "no_takeover"          // the cluster's state-machine version is too old for it
 )
 
 // Members that the gate adds to the _meta of a tool's result.

@@ -151,10 +151,10 @@ func guarding(rule string) *policy.Policy {
 }
 
 // offline is a client of no cluster.
-func offline() *client.Client {
+func offline(options ...client.Option) *client.Client {
 	me := must(client.NewIdentity("eve"))
 	me.Cluster = strings.Repeat("a", 64)
-	return must(client.New([]string{"http://127.0.0.1:1"}, client.As(me), client.Proven()))
+	return must(client.New([]string{"http://127.0.0.1:1"}, append(options, client.As(me), client.Proven())...))
 }
 
 func serve(t *testing.T, cfg gate.Config, to transport.Conn) *lab {

@@ -131,7 +131,7 @@ func (p acpProposal) advance(ctx context.Context) (ended bool, objections []Obje
 		}
 	}
 	for _, d := range v.Decisions {
-		if d.Outcome == acp.Rejected && d.Trigger == acp.ByHand {
+		if d.Outcome == acp.Rejected && d.Trigger == acp.ByHand && d.Actor != "" {
 			objections = append(objections, Objection{d.Actor, "reject", v.ResolutionNote})
 		}
 	}
@@ -145,6 +145,8 @@ func (acpProposal) judge(event string, data json.RawMessage) (bool, string) {
 	switch {
 	case event != "acp.decided" || json.Unmarshal(data, &e) != nil || e.Outcome == acp.OutcomeEscalated:
 		return false, ""
+	case e.Supersedes != "" && e.Actor == "":
+		return false, "no human answered in time"
 	case e.Trigger == acp.ByTimeout: // ACP §8.2 would approve on a single response
 		return false, "the quorum was not met in time"
 	case e.Trigger == acp.ByHand:

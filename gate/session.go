@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 
@@ -36,6 +37,8 @@ type session struct {
 	client, server transport.Conn
 	tools          catalog
 	continuations  continuations
+	tasks          tasks
+	shifts         shifts
 	handlers       sync.WaitGroup
 
 	mu   sync.Mutex
@@ -62,6 +65,7 @@ func (g *Gate) Serve(ctx context.Context, client, server transport.Conn) error {
 	s.mu.Unlock()
 	_, _ = server.Close(), client.Close() // the first cause is the one to tell
 	s.handlers.Wait()
+	s.abandonTasks()
 	if cause := context.Cause(running); ctx.Err() == nil && !errors.Is(cause, io.EOF) {
 		return cause
 	}
@@ -95,6 +99,10 @@ func (s *session) fromClient(ctx context.Context, m jsonrpc.Message) {
 		}
 	case req.IsCall() && req.Method == methodList:
 		err = s.start(ctx, req, s.listTools)
+	case req.IsCall() && slices.Contains(taskMethods, req.Method):
+		err = s.start(ctx, req, func(ctx context.Context, params json.RawMessage) (json.RawMessage, error) {
+			return s.askAboutTask(ctx, req.Method, params)
+		})
 	case strings.Contains(strings.ToUpper(req.Method), strings.ToUpper(methodCall)): // a lenient server might run it
 		err = machine.Refuse(machine.CodeMalformed, "send tools/call with an id", "%.64q is not a request that calls a tool", req.Method)
 		s.auditRefused(req, err)
@@ -172,8 +180,14 @@ func (s *session) readServer() error {
 func (s *session) fromServer(m jsonrpc.Message) {
 	switch m := m.(type) {
 	case *jsonrpc.Request:
-		if m.Method == "notifications/tools/list_changed" {
+		switch m.Method {
+		case "notifications/tools/list_changed":
 			s.tools.known.Store(nil)
+		case methodProgress:
+			m.Params = s.shifts.shift(m.Params)
+		case "notifications/tasks/status", "notifications/tasks":
+			status := objectOf(m.Params)
+			s.seeTask(s.tasks.find(status.text("taskId")), status)
 		}
 	case *jsonrpc.Response:
 		if id, _ := m.ID.Raw().(string); strings.HasPrefix(id, ownID) {

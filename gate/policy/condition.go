@@ -71,7 +71,7 @@ func compile(text string) (*condition, error) {
 			c.reads = append(c.reads, s.FieldName())
 		}
 	}
-	c.program, err = env.Program(checked, cel.CostLimit(maxCost))
+	c.program, err = env.Program(checked, cel.CostLimit(maxCost), cel.CustomDecoratorV2(mixedArithmetic))
 	return c, err
 }
 

@@ -34,7 +34,8 @@ func (p *Policy) RulesOf(tool string) []*Rule {
 // Match finds the first rule that applies to a call, and the arguments that the server
 // is to get: canonical JSON wherever a condition or a decision depends on them. It
 // refuses with bad_arguments what the server could read otherwise than the policy does,
-// and arguments on which a condition fails.
+// arguments on which a condition fails, and, before anybody is asked to decide, arguments
+// that do not match the tool's schema.
 func (p *Policy) Match(tool Tool, arguments json.RawMessage) (*Rule, json.RawMessage, error) {
 	rules := p.RulesOf(tool.Name)
 	conditional, last := rules[:len(rules)-1], rules[len(rules)-1]
@@ -54,16 +55,23 @@ func (p *Policy) Match(tool Tool, arguments json.RawMessage) (*Rule, json.RawMes
 	if err != nil {
 		return nil, nil, machine.Refuse(CodeBadArguments, fix, "the arguments cannot be judged: %v", err)
 	}
+	rule := last
 	for _, r := range conditional {
 		holds, err := r.condition.holds(tool.Name, args)
 		if err != nil {
 			return nil, nil, machine.Refuse(CodeBadArguments, fix, "the condition of %s fails on these arguments: %v", r.Name, err)
 		}
 		if holds {
-			return r, text, nil
+			rule = r
+			break
 		}
 	}
-	return last, text, nil
+	if rule.Then == "" {
+		if err := tool.validate(args); err != nil {
+			return nil, nil, machine.Refuse(CodeBadArguments, fix, "the arguments do not match the tool's input schema: %v", err)
+		}
+	}
+	return rule, text, nil
 }
 
 // Check holds the policy against a server's tools, since a rule that never applies lets
@@ -76,12 +84,12 @@ func (p *Policy) Check(tools []Tool) error {
 	}
 	for _, r := range p.Rules {
 		for i, pattern := range r.patterns {
-			if !slices.ContainsFunc(names, pattern.MatchString) {
+			if !r.Optional && !slices.ContainsFunc(names, pattern.MatchString) {
 				return machine.Refuse(CodeUnknownTool, "correct the policy; the server has "+strings.Join(names, ", "), "%s of the policy names %q, and the server has no such tool", r.Name, r.Tools[i])
 			}
 		}
 		reached := slices.DeleteFunc(slices.Clone(tools), func(t Tool) bool { return !slices.Contains(p.RulesOf(t.Name), r) })
-		if len(reached) == 0 {
+		if len(reached) == 0 && !r.Optional {
 			return machine.Refuse(CodeBadPolicy, "move it up: the first rule that matches a call applies", "%s of the policy never applies: earlier rules take all calls of its tools", r.Name)
 		}
 		if err := r.checkArguments(reached); err != nil {

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -45,8 +45,9 @@ const (
 
 // Policy is an ordered list of rules. It is safe for concurrent use.
 type Policy struct {
-	Server    string        `yaml:"server"`  // what those who decide know the server as
-	Timeout   time.Duration `yaml:"timeout"` // of rules without their own
+	Server    string        `yaml:"server"`   // what those who decide know the server as
+	Timeout   time.Duration `yaml:"timeout"`  // of rules without their own
+	Takeover  bool          `yaml:"takeover"` // of rules without their own
 	Rules     []*Rule       `yaml:"rules"`
 	Otherwise Effect        `yaml:"otherwise"` // for calls that no rule matches
 }
@@ -62,6 +63,10 @@ type Rule struct {
 	Agora       *Agora        `yaml:"agora"`
 	ACP         *ACP          `yaml:"acp"`
 	Deliberatic *Deliberatic  `yaml:"deliberatic"`
+	// Takeover lets a retry of a call continue the decision that an earlier attempt opened.
+	Takeover *bool `yaml:"takeover"`
+	// Optional lets the server lack the rule's tools, as when they depend on the client.
+	Optional bool `yaml:"optional"`
 
 	patterns  []*regexp.Regexp // of Tools
 	condition *condition       // of When
@@ -79,37 +84,24 @@ func Parse(text []byte) (*Policy, error) {
 	return p, nil
 }
 
-var unknownMember = regexp.MustCompile(`field (.*) not found in type \S+`)
-
 func decode(text []byte) (*Policy, error) {
-	if len(text) > MaxBytes {
-		return nil, fmt.Errorf("it has more than %d bytes", MaxBytes)
+	f, err := input.ReadFrom("", bytes.NewReader(text), MaxBytes)
+	if errors.Is(err, input.ErrTooLong) {
+		err = fmt.Errorf("it has more than %d bytes", MaxBytes)
 	}
-	dec := yaml.NewDecoder(bytes.NewReader(text))
-	dec.KnownFields(true)
-	p := &Policy{}
-	var mismatch *yaml.TypeError
-	switch err := dec.Decode(p); {
-	case errors.Is(err, io.EOF):
-		return nil, errors.New("it is empty")
-	case errors.As(err, &mismatch):
-		plain := strings.NewReplacer("cannot unmarshal !!", "cannot read the ", "into time.Duration", "as a duration such as 90s", "into []string", "as a list such as [a, b]", "into uint64", "as a count")
-		return nil, errors.New(plain.Replace(unknownMember.ReplaceAllString(mismatch.Errors[0], `unknown member "$1"`)))
-	case err != nil:
+	if err != nil {
 		return nil, err
 	}
-	if !errors.Is(dec.Decode(new(yaml.Node)), io.EOF) {
-		return nil, errors.New("a second document follows it")
-	}
-	var root yaml.Node
-	if err := yaml.Unmarshal(text, &root); err != nil {
-		return nil, err
+	root, err := f.YAMLNode()
+	if err != nil || root == nil {
+		return nil, cmp.Or(err, errors.New("it is empty"))
 	}
 	var lines [][]rune
-	for line := range bytes.Lines(text) {
+	for line := range bytes.Lines(f.Text) {
 		lines = append(lines, bytes.Runes(line))
 	}
-	return p, refuseDropped(&root, lines)
+	p := &Policy{}
+	return p, cmp.Or(refuseDropped(root, lines), f.YAML(p))
 }
 
 // refuseDropped refuses what decoding passes over: missing values, and tags. YAML reads
@@ -117,7 +109,7 @@ func decode(text []byte) (*Policy, error) {
 func refuseDropped(n *yaml.Node, lines [][]rune) error {
 	tagged := n.Kind == yaml.ScalarNode && n.Line <= len(lines) && n.Column <= len(lines[n.Line-1]) && lines[n.Line-1][n.Column-1] == '!'
 	if tagged || n.Style&yaml.TaggedStyle != 0 || n.Kind == yaml.ScalarNode && (n.Value == "" || n.Tag == "!!null") {
-		return fmt.Errorf("line %d: a value is missing, or begins with ! and needs quotes", n.Line)
+		return fmt.Errorf("line %d, column %d: a value is missing, or begins with ! and needs quotes", n.Line, n.Column)
 	}
 	for _, child := range n.Content {
 		if err := refuseDropped(child, lines); err != nil {
@@ -131,12 +123,14 @@ func (p *Policy) prepare() error {
 	if p.Server == "" {
 		return errors.New("`server` is missing: the name by which those who decide know the server")
 	}
-	if p.Otherwise != Allow && p.Otherwise != Deny {
+	if p.Otherwise = input.Fold(p.Otherwise, Allow, Deny); p.Otherwise != Allow && p.Otherwise != Deny {
 		return errors.New("`otherwise` must be allow or deny: what happens to calls that no rule matches")
 	}
 	for i, r := range p.Rules {
 		r.Name = cmp.Or(r.Name, fmt.Sprint("rule ", i+1))
 		r.Timeout = cmp.Or(r.Timeout, p.Timeout, defaultTimeout)
+		r.Takeover = cmp.Or(r.Takeover, &p.Takeover)
+		r.Then = input.Fold(r.Then, Allow, Deny)
 		if err := r.prepare(); err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}

@@ -125,10 +125,10 @@ func TestDeclarationsCountBehindReferencesAndAlternatives(t *testing.T) {
 
 func TestMistakesInAPolicyAreNamed(t *testing.T) {
 	for _, tc := range [][2]string{
-		{"", "empty"}, {"server: a", "`otherwise`"}, {"otherwise: deny", "`server`"}, {files + "---\n" + files, "second document"}, {strings.Repeat("#", policy.MaxBytes+1), "bytes"},
+		{"", "empty"}, {"server: a", "`otherwise`"}, {"otherwise: deny", "`server`"}, {files + "---\n" + files, "more than one document"}, {strings.Repeat("#", policy.MaxBytes+1), "bytes"},
 		{rule(""), "line 4"},
-		{rule("{tool: [a]}"), `line 4: unknown member "tool"`},
-		{rule("{tools: a}"), "as a list"},
+		{rule("{tool: [a]}"), `line 4, column 4: unknown key "tool"`},
+		{rule("{tools: a}"), "must be a list"},
 		{rule("{then: deny}"), "`tools`"},
 		{rule("{tools: [a]}"), "exactly one"},
 		{rule("{tools: [a], then: allow, agora: {voters: [b]}}"), "exactly one"},
@@ -154,6 +154,9 @@ func TestMistakesInAPolicyAreNamed(t *testing.T) {
 func TestRulesThatCanNeverApplyAreRefused(t *testing.T) {
 	tools := []policy.Tool{{Name: "read"}, write}
 	if err := parse(t, files).Check(tools); err != nil {
+		t.Error(err)
+	}
+	if err := parse(t, rule("{tools: [absent], optional: true, then: allow}")).Check(tools); err != nil {
 		t.Error(err)
 	}
 	for _, tc := range [][3]string{

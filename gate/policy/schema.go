@@ -20,6 +20,7 @@ func schemaOf(v any) schema {
 
 func (t Tool) schema() (s schema) {
 	_ = json.Unmarshal(t.InputSchema, &s) // one that cannot be read declares nothing
+	walk(map[string]any(s), allowNull)
 	return s
 }
 

@@ -40,6 +40,20 @@ func (h *headers) join(session string) {
 	h.session = cmp.Or(h.session, session)
 }
 
+// current is the session that requests name.
+func (h *headers) current() string {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.session
+}
+
+// replace makes requests name a new session.
+func (h *headers) replace(session string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.session = session
+}
+
 // learn takes from a result what later requests need.
 func (h *headers) learn(method string, result json.RawMessage) {
 	if method != "initialize" && method != "tools/list" {

@@ -9,25 +9,29 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
-	"github.com/tmaxmax/go-sse"
+
+	"github.com/deliberd/deliberd/internal/httpout"
 )
 
 // ErrNoAnswer is the error of a response that stands in for one which an HTTP server
-// did not give. The server may have carried out the request.
+// did not give. The server may have carried out the request, unless the error is also
+// [ErrTurnedAway].
 var ErrNoAnswer = errors.New("the server has not answered")
+
+// ErrTurnedAway is a request that the server has not accepted, or that never reached it.
+var ErrTurnedAway = errors.New("the server did not accept the request")
 
 const (
 	maxRequests = 1024 // that are open at once
 	postTime    = 30 * time.Second
-	resumePause = time.Second
 )
 
-// streamable is the client's side of Streamable HTTP. It sends no message twice.
+// streamable is the client's side of Streamable HTTP. It sends a message again only if
+// the server has refused it for naming a session that has ended.
 type streamable struct {
 	url      string
 	client   *http.Client
@@ -37,6 +41,7 @@ type streamable struct {
 	end      context.CancelCauseFunc
 	listen   sync.Once
 	closing  sync.Once
+	session  session
 
 	mu   sync.Mutex
 	open map[jsonrpc.ID]context.CancelFunc
@@ -46,13 +51,11 @@ type streamable struct {
 // not followed, so that credentials go nowhere else.
 func HTTP(address string, header http.Header) (Conn, error) {
 	if u, err := url.Parse(address); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return nil, fmt.Errorf("%q is no http or https URL", address)
+		return nil, fmt.Errorf("%q is no http or https URL", httpout.MaskURL(address))
 	}
 	s := &streamable{url: address, headers: &headers{fixed: header}, incoming: make(chan jsonrpc.Message), open: map[jsonrpc.ID]context.CancelFunc{}}
-	s.client = &http.Client{
-		Transport:     http.DefaultTransport.(*http.Transport).Clone(),
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
+	s.session.renewed = make(chan struct{}, 1)
+	s.client = &http.Client{Transport: http.DefaultTransport.(*http.Transport).Clone()}
 	s.ctx, s.end = context.WithCancelCause(context.Background())
 	return s, nil
 }
@@ -73,6 +76,7 @@ func (s *streamable) Write(m jsonrpc.Message) error {
 	}
 	req, _ := m.(*jsonrpc.Request)
 	if req != nil && req.IsCall() {
+		s.session.remember(req)
 		return s.start(req, body)
 	}
 	if id, ok := Cancelled(m); ok {
@@ -110,12 +114,12 @@ func (s *streamable) start(req *jsonrpc.Request, body []byte) error {
 	ctx, cancel := context.WithCancel(s.ctx)
 	s.open[req.ID] = cancel
 	go func() {
-		answer, err := s.exchange(ctx, req, body)
+		answer, err := s.request(ctx, req, body)
 		if ctx.Err() != nil {
 			return
 		}
 		if err != nil {
-			answer = &jsonrpc.Response{ID: req.ID, Error: fmt.Errorf("%w: %w", ErrNoAnswer, &jsonrpc.Error{Code: jsonrpc.CodeInternalError, Message: err.Error()})}
+			answer = &jsonrpc.Response{ID: req.ID, Error: unanswered{err}}
 		}
 		s.headers.learn(req.Method, answer.Result)
 		s.finish(req.ID)
@@ -140,20 +144,37 @@ func (s *streamable) deliver(m jsonrpc.Message) {
 	}
 }
 
-// exchange posts a request and waits for its response. A stream that ends before it is
-// resumed, if the server has numbered its events.
-func (s *streamable) exchange(ctx context.Context, req *jsonrpc.Request, body []byte) (*jsonrpc.Response, error) {
-	res, err := s.do(ctx, http.MethodPost, s.headers.of(req), body)
-	for last := ""; err == nil && isStream(res); res, err = s.resume(ctx, last) {
-		if answer := s.relay(res, req.ID, &last); answer != nil {
-			return answer, nil
+// unanswered is why a request has no response.
+type unanswered struct{ error }
+
+func (u unanswered) Unwrap() []error {
+	return []error{ErrNoAnswer, u.error, &jsonrpc.Error{Code: jsonrpc.CodeInternalError, Message: u.Error()}}
+}
+
+// request posts a request and waits for its response, in a new session if its own has ended.
+func (s *streamable) request(ctx context.Context, req *jsonrpc.Request, body []byte) (*jsonrpc.Response, error) {
+	header := s.headers.of(req)
+	res, err := s.do(ctx, http.MethodPost, header, body)
+	if err == nil && sessionEnded(res) {
+		_ = res.Body.Close() // nothing was read
+		if err := s.renew(header.Get(sessionHeader)); err != nil {
+			return nil, fmt.Errorf("%w: its session has ended, and no new one could be opened: %v", ErrTurnedAway, err)
 		}
-		if last == "" || !pause(ctx) {
-			return nil, errors.New("its stream ended early")
-		}
+		res, err = s.do(ctx, http.MethodPost, s.headers.of(req), body)
+	}
+	if failed := httpout.As(err); failed != nil && failed.Unsent {
+		err = fmt.Errorf("%w: %w", ErrTurnedAway, err)
 	}
 	if err != nil {
 		return nil, err
+	}
+	return s.response(ctx, req.ID, res)
+}
+
+// response reads the response to a request that has been posted.
+func (s *streamable) response(ctx context.Context, id jsonrpc.ID, res *http.Response) (*jsonrpc.Response, error) {
+	if isStream(res) {
+		return s.awaitResponse(ctx, id, res)
 	}
 	defer res.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(res.Body, maxMessage))
@@ -161,55 +182,22 @@ func (s *streamable) exchange(ctx context.Context, req *jsonrpc.Request, body []
 		return nil, err
 	}
 	m, _ := decode(text)
-	if answer, ok := m.(*jsonrpc.Response); ok && answer.ID == req.ID {
+	if answer, ok := m.(*jsonrpc.Response); ok && answer.ID == id {
 		return answer, nil
 	}
-	return nil, fmt.Errorf("HTTP %s: %.200q", res.Status, bytes.TrimSpace(text))
+	err = httpout.StatusError(res, text)
+	if turnsAway(res) {
+		err = fmt.Errorf("%w: %w", ErrTurnedAway, err)
+	}
+	return nil, err
 }
 
-// follow relays what the server sends of its own accord, if it offers a stream for that.
-func (s *streamable) follow() {
-	for last, again := "", true; again; again = pause(s.ctx) {
-		res, err := s.resume(s.ctx, last)
-		if err != nil {
-			continue
-		}
-		if !isStream(res) {
-			_ = res.Body.Close() // nothing was read
-			return
-		}
-		s.relay(res, jsonrpc.ID{}, &last)
-	}
-}
-
-// relay delivers the messages of a stream up to the response with this id, which it
-// returns; nil if the stream ends first. last is the id of the last event.
-func (s *streamable) relay(res *http.Response, id jsonrpc.ID, last *string) *jsonrpc.Response {
-	defer res.Body.Close()
-	for event, err := range sse.Read(res.Body, &sse.ReadConfig{MaxEventSize: maxMessage}) {
-		if err != nil {
-			break
-		}
-		if event.LastEventID != "" {
-			*last = event.LastEventID
-		}
-		m, err := decode([]byte(event.Data))
-		if answer, ok := m.(*jsonrpc.Response); ok && answer.ID == id {
-			return answer
-		}
-		if err == nil {
-			s.deliver(m)
-		}
-	}
-	return nil
-}
-
-func (s *streamable) resume(ctx context.Context, last string) (*http.Response, error) {
-	header := s.headers.of(nil)
-	if last != "" {
-		header.Set("Last-Event-ID", last)
-	}
-	return s.do(ctx, http.MethodGet, header, nil)
+// turnsAway reports whether a status says that the request was not carried out. A 5xx, a
+// timeout or a 303 can come from a proxy that has passed it on.
+func turnsAway(res *http.Response) bool {
+	code := res.StatusCode
+	return code == http.StatusTemporaryRedirect || code == http.StatusPermanentRedirect ||
+		code >= http.StatusBadRequest && code <= http.StatusUnavailableForLegalReasons && code != http.StatusRequestTimeout
 }
 
 func (s *streamable) do(ctx context.Context, method string, header http.Header, body []byte) (*http.Response, error) {
@@ -218,12 +206,9 @@ func (s *streamable) do(ctx context.Context, method string, header http.Header, 
 		return nil, err
 	}
 	req.Header = header
-	res, err := s.client.Do(req)
+	res, err := httpout.Send(s.client, req)
 	if err != nil {
-		return nil, errors.Unwrap(err) // without the URL, which may hold a secret
-	}
-	if method == http.MethodPost && res.StatusCode == http.StatusNotFound && header.Get(sessionHeader) != "" {
-		s.end(errors.New("it has ended the session"))
+		return nil, err
 	}
 	s.headers.join(res.Header.Get(sessionHeader))
 	return res, nil
@@ -242,18 +227,4 @@ func (s *streamable) Close() error {
 		}
 	})
 	return nil
-}
-
-func isStream(res *http.Response) bool {
-	return res.StatusCode == http.StatusOK && strings.HasPrefix(res.Header.Get("Content-Type"), "text/event-stream")
-}
-
-// pause waits before a stream is opened again, and reports whether ctx still lasts.
-func pause(ctx context.Context) bool {
-	select {
-	case <-time.After(resumePause):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -1,0 +1,129 @@
+package gate
+
+import (
+	"context"
+	"time"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/takeover"
+	"github.com/deliberd/deliberd/machine"
+)
+
+var errTakenOver = machine.Refuse(CodeTakenOver, "use the result of the later call", "a later, identical call has taken over its decision")
+
+// decideWithTakeover is [Gate.decide] for a call that continues the decision of an earlier
+// attempt, if there is one, and leaves its own open for a later attempt.
+func (g *Gate) decideWithTakeover(ctx context.Context, c *call) (*Decision, error) {
+	// A cancellation between the hold and the proposal would leave one without the other.
+	lasting, stop := outlast(ctx)
+	defer stop()
+	h, left, err := g.hold(lasting, c)
+	if err != nil {
+		return nil, err
+	}
+	attempt := takeover.AttemptBody{Call: h.Call, Attempt: c.ID}
+	p, err := g.adopt(lasting, c, h)
+	if err == nil {
+		p.check = func(ctx context.Context) error { return g.stillHeld(ctx, p.Subject, c.ID) }
+		err = g.await(ctx, c, p, left)
+	}
+	if err == nil {
+		err = ctx.Err() // an approval stays for the retry
+	}
+	if err != nil {
+		_, _, _ = client.Do(lasting, g.cfg.Client, takeover.KindRelease, attempt) // only informs the approvers
+		return nil, err
+	}
+	// Only the proven response of this very action lets the call go to the server.
+	_, err = g.act(lasting, string(takeover.KindConsume), takeover.ConsumeBody{AttemptBody: attempt, Approved: p.Approved})
+	switch {
+	case err == nil || !p.Approved:
+		return &p.Decision, nil
+	case client.CodeOf(err) == CodeTakenOver:
+		return nil, errTakenOver
+	}
+	return nil, err
+}
+
+// outlast is a context that ends a while after its parent.
+func outlast(parent context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
+	stop := context.AfterFunc(parent, func() {
+		select {
+		case <-time.After(withdrawTime):
+			cancel()
+		case <-ctx.Done():
+		}
+	})
+	return ctx, func() { stop(); cancel() }
+}
+
+// hold makes this attempt the one that waits for the call. left is what remains of the timeout.
+func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Duration, err error) {
+	unnamed, err := g.proposalOf(c, "")
+	if err != nil {
+		return h, 0, err
+	}
+	timeout := c.rule.Timeout.Milliseconds()
+	key, err := canon.HexHash([]any{takeover.ProposalHash(unnamed.kind, unnamed.body), c.rule.Name, c.rule.Tools, c.rule.When})
+	if err != nil {
+		return h, 0, err
+	}
+	answer, err := g.act(ctx, string(takeover.KindHold), takeover.HoldBody{Key: key, Attempt: c.ID, TimeoutMS: timeout})
+	if err == nil {
+		err = canon.Unmarshal(answer.Result, &h)
+	}
+	switch code := client.CodeOf(err); {
+	case code == machine.CodeUnknownKind || code == "method_not_found":
+		return h, 0, machine.Refuse(CodeNoTakeover, "run this build on every node, which raises the version, or remove takeover from the policy", "takeover needs state-machine version %d, and the cluster has an older one", takeover.Since)
+	case err != nil:
+		return h, 0, err
+	case h.Attempt != c.ID:
+		return h, 0, errTakenOver
+	case h.Subject == "":
+		return h, c.rule.Timeout, nil
+	}
+	return h, min(c.rule.Timeout, time.Duration(h.Expires-answer.StampMS)*time.Millisecond), nil
+}
+
+// adopt proposes a held call, or checks that an earlier attempt has proposed exactly this.
+// Attempts that propose at the same time sign the same action, which is applied once.
+func (g *Gate) adopt(ctx context.Context, c *call, h takeover.Hold) (*pending, error) {
+	want, err := g.proposalOf(c, h.Call)
+	if err != nil {
+		return nil, err
+	}
+	if h.TimeoutMS != c.rule.Timeout.Milliseconds() || h.Subject != "" && h.Proposal != takeover.ProposalHash(want.kind, want.body) {
+		return nil, machine.Refuse(client.CodeUnproven, "find out who else has the gate's key, and replace it with `deliberd agent rotate`", "the decision held for this call is not one that this policy would have opened")
+	}
+	p := g.pendingOf(c, want, h.Call)
+	if p.since, p.resumed = h.Since, h.Subject != ""; p.resumed {
+		return p, nil
+	}
+	me := g.cfg.Client.Me()
+	action, err := me.Key().Sign(me.Cluster, h.Call, want.kind, me.ID, want.body)
+	if err == nil {
+		_, err = g.submit(ctx, action)
+	}
+	return p, err
+}
+
+// stillHeld ends the wait of an attempt that a later one has replaced. A node that says so
+// falsely only fails the call, and one that hides it cannot get the decision consumed.
+func (g *Gate) stillHeld(ctx context.Context, subject, attempt string) error {
+	status, err := client.Query(ctx, g.cfg.Client, takeover.QueryGet, takeover.GetParams{Gate: g.cfg.Client.Me().ID, Subject: subject})
+	if err == nil && status.Attempt != attempt {
+		return errTakenOver
+	}
+	return nil
+}
+
+// act signs an action and submits it until its response is proven.
+func (g *Gate) act(ctx context.Context, kind string, body any) (client.Answer, error) {
+	action, err := g.cfg.Client.Sign(ctx, kind, body)
+	if err != nil {
+		return client.Answer{}, err
+	}
+	return g.submit(ctx, action)
+}

@@ -1,0 +1,120 @@
+// Command verifier is the console's proof verifier. For js/wasm it is a function that a
+// web worker calls. Elsewhere it reads requests from standard input, one per line, so that
+// tests can compare the committed WebAssembly with the current source.
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/proof"
+	"github.com/deliberd/deliberd/proof/evidence"
+)
+
+// request asks to verify a file against a genesis. Without a file it checks only the genesis.
+type request struct {
+	Genesis    string   `json:"genesis"`
+	File       *string  `json:"file"`       // a proof or an exported round
+	Recoveries []string `json:"recoveries"` // hashes of the accepted recoveries
+}
+
+type response struct {
+	Cluster string           `json:"cluster,omitempty"` // hash of the genesis
+	Name    string           `json:"name,omitempty"`
+	Leaf    *provenLeaf      `json:"leaf,omitempty"`
+	Round   *provenRound     `json:"round,omitempty"`
+	Error   *machine.Refusal `json:"error,omitempty"`
+}
+
+type provenLeaf struct {
+	Record     *fsm.Record      `json:"record"` // null if its text is withheld
+	Answer     *fsm.Kept        `json:"answer,omitempty"`
+	Size       uint64           `json:"size"`
+	Root       string           `json:"root"`
+	Attested   evidence.Quorum  `json:"attested"`
+	Faults     int              `json:"tolerated"`
+	Recoveries []proof.Recovery `json:"recoveries,omitempty"`
+
+	Restores []membership.Restore `json:"restores,omitempty"`
+}
+
+type provenRound struct {
+	*evidence.Report
+	Arguments []deliberatic.ArgumentRecord `json:"arguments"`
+	Graded    []deliberatic.GradedArgument `json:"graded"`
+	Carried   string                       `json:"carried_by"`
+}
+
+// handle turns a request into a response, both JSON.
+func handle(text []byte) []byte {
+	var req request
+	var res response
+	err := json.Unmarshal(text, &req)
+	if err == nil {
+		res, err = verify(req)
+	}
+	if err != nil {
+		refusal, ok := machine.IsRefusal(err)
+		if !ok { // package merkle has errors of its own
+			refusal = machine.Refuse(evidence.CodeWrong, "give the file exactly as it was exported", "%v", err)
+		}
+		res = response{Error: refusal}
+	}
+	out, _ := json.Marshal(res) // every part was read from JSON
+	return out
+}
+
+func verify(req request) (response, error) {
+	genesis, err := membership.ParseGenesis([]byte(req.Genesis))
+	if err != nil {
+		return response{}, err
+	}
+	res := response{Cluster: genesis.Hash(), Name: genesis.Name}
+	switch {
+	case req.File == nil:
+	case isProof(*req.File):
+		res.Leaf, err = verifyProof([]byte(*req.File), genesis, req.Recoveries)
+	default:
+		res.Round, err = verifyExport([]byte(*req.File), genesis, req.Recoveries)
+	}
+	return res, err
+}
+
+func isProof(file string) bool {
+	var fields struct{ Leaf json.RawMessage }
+	return json.Unmarshal([]byte(file), &fields) == nil && fields.Leaf != nil
+}
+
+func verifyProof(text []byte, genesis membership.Genesis, recoveries []string) (*provenLeaf, error) {
+	p, err := proof.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	trust, err := proof.NewTrust(genesis)
+	if err != nil {
+		return nil, err
+	}
+	trust.AcceptRecoveries(func(hash string) bool { return slices.Contains(recoveries, hash) })
+	c, err := trust.Check(p)
+	if err != nil {
+		return nil, err
+	}
+	voters, _ := trust.Committee(c.Epoch) // Check has followed the links to it
+	return &provenLeaf{
+		Record: c.Record, Answer: c.Answer, Size: c.Head.Size, Root: c.Head.Root.String(), Faults: c.Faults, Recoveries: c.Recoveries, Restores: c.Restores,
+		Attested: evidence.Quorum{Epoch: c.Epoch, Signers: c.Signers, Voters: voters.N()},
+	}, nil
+}
+
+func verifyExport(text []byte, genesis membership.Genesis, recoveries []string) (*provenRound, error) {
+	report, err := evidence.VerifyAccepting(bytes.TrimRight(text, "\r\n"), genesis, recoveries)
+	if err != nil {
+		return nil, err
+	}
+	return &provenRound{report, report.Account.Arguments, report.Account.Graded.Arguments, report.CarriedBy()}, nil
+}

@@ -1,0 +1,167 @@
+// Which node the page calls, and when it leaves that node. docs/api.md#failover gives the rules.
+import { ApiError, httpError, unreachable } from "./errors.js";
+
+/** What the serving node says about the cluster. The page's CSP allows exactly these origins. */
+interface Directory {
+  cluster_id: string;
+  node_id: string;
+  nodes: { node_id: string; origins: string[] }[];
+}
+
+export interface Connection {
+  /** The origin of the node in use, and a proxy's path prefix if it has one. */
+  origin: string;
+  /** False while no node responds. */
+  online: boolean;
+}
+
+/** The root of the node that served the page, with a proxy's path prefix. This script is one directory below it. */
+export const home = new URL("..", import.meta.url).href.slice(0, -1);
+
+const probeEvery = 1500;
+const probeTimeout = 2000;
+/** Failed probes after which requests are given up even if no other node responds. */
+const maxMissed = 6;
+
+let directory: Promise<Directory> | undefined;
+let clockOffset = 0;
+let node = { id: "", origin: home, left: new AbortController() };
+let online = true;
+const listeners = new Set<() => void>();
+
+export const connection = (): Connection => ({ origin: node.origin, online });
+
+/** Calls listener whenever connection() changes. Returns a function that removes it. */
+export function onConnection(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+function setOnline(value: boolean) {
+  if (online === value) return;
+  online = value;
+  for (const listener of listeners) listener();
+}
+
+/** Unix milliseconds by the node's clock. Nodes refuse tokens and action ids from a clock that is a minute off. */
+export const now = () => Date.now() + clockOffset;
+
+export const sleep = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
+
+async function fetchDirectory(): Promise<Directory> {
+  const response = await fetch(`${home}/.well-known/deliberd-nodes.json`, { signal: AbortSignal.timeout(10_000) }).catch(() => {
+    throw unreachable(home);
+  });
+  if (!response.ok) throw await httpError(response);
+  const offset = Date.parse(response.headers.get("Date") ?? "") - Date.now();
+  if (Math.abs(offset) > 5000) clockOffset = offset;
+  const found = (await response.json()) as Directory;
+  node.id = found.node_id;
+  return found;
+}
+
+function loadDirectory(): Promise<Directory> {
+  return (directory ??= fetchDirectory().catch((error: unknown) => {
+    directory = undefined;
+    throw error;
+  }));
+}
+
+/** The cluster's id, as the node that served the page gave it. */
+export const clusterId = async () => (await loadDirectory()).cluster_id;
+
+export const isLoopback = (url: string) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname);
+
+/** Resolves if the node at origin belongs to the cluster and is ready, so that no other server gets a token. */
+async function probe(origin: string, cluster: string) {
+  const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "node.status" });
+  const response = await fetch(`${origin}/rpc`, { method: "POST", headers: { "Content-Type": "application/json" }, body, signal: AbortSignal.timeout(probeTimeout) });
+  const { result } = (await response.json()) as { result: { cluster_id: string; node_id: string; ready: boolean } };
+  if (result.cluster_id !== cluster || !result.ready) throw unreachable(origin);
+  return { id: result.node_id, origin };
+}
+
+function moveTo(next: { id: string; origin: string }) {
+  const previous = node;
+  node = { ...next, left: new AbortController() };
+  previous.left.abort();
+  for (const listener of listeners) listener();
+}
+
+let search: Promise<boolean> | undefined;
+
+/** Moves to the first other node that is ready, and reports whether there is one. */
+function failOver(): Promise<boolean> {
+  const find = async () => {
+    const { cluster_id, node_id, nodes } = await loadDirectory();
+    const others = nodes.filter((other) => other.node_id !== node.id).flatMap((other) => (other.node_id === node_id ? [home] : other.origins));
+    // Seen from another machine, a member's loopback address is not that member.
+    const reachable = others.filter((origin) => isLoopback(location.href) || !isLoopback(origin));
+    moveTo(await Promise.any(reachable.map((origin) => probe(origin, cluster_id))));
+    return true;
+  };
+  return (search ??= find().catch(() => false).finally(() => (search = undefined)));
+}
+
+let waiting = 0;
+let watching = false;
+
+/** A frozen node keeps its connections open, so the node is probed for as long as any request waits. */
+async function watch() {
+  watching = true;
+  let missed = 0;
+  for (await sleep(probeEvery); waiting > 0; await sleep(probeEvery)) {
+    const at = node;
+    const alive = await fetch(`${at.origin}/healthz`, { signal: AbortSignal.timeout(probeTimeout) }).then(() => true, () => false);
+    if (alive || at !== node || (await failOver())) {
+      missed = 0;
+      if (alive) setOnline(true);
+    } else if (++missed >= maxMissed) {
+      moveTo(at);
+    } else if (missed > 1) {
+      setOnline(false);
+    }
+  }
+  watching = false;
+}
+
+/** One try at one node. It is aborted when the page leaves that node. */
+export type Attempt<T> = (request: (path: string, init: RequestInit) => Promise<Response>) => Promise<T>;
+
+export interface RetryOptions {
+  signal?: AbortSignal | undefined;
+  /** Milliseconds after the first failure at which to give up. */
+  patience: number;
+}
+
+/** Runs an attempt until it succeeds or fails with an error that is not transient, at other nodes if necessary. */
+export async function withFailover<T>(attempt: Attempt<T>, { signal, patience }: RetryOptions): Promise<T> {
+  let deadline: number | undefined;
+  for (let pause = 100; ; pause = Math.min(2 * pause, 2000)) {
+    const at = node;
+    try {
+      return await once(attempt, at.origin, AbortSignal.any(signal ? [signal, at.left.signal] : [at.left.signal]));
+    } catch (cause) {
+      signal?.throwIfAborted();
+      const error = cause instanceof ApiError ? cause : unreachable(at.origin);
+      deadline ??= performance.now() + patience;
+      if (!error.transient || performance.now() > deadline) throw error;
+      if (at === node && !(await failOver()) && error.code === "unreachable") setOnline(false);
+      await sleep(pause);
+    }
+  }
+}
+
+async function once<T>(attempt: Attempt<T>, origin: string, signal: AbortSignal): Promise<T> {
+  waiting++;
+  if (!watching) void watch();
+  try {
+    return await attempt(async (path, init) => {
+      const response = await fetch(origin + path, { ...init, signal, credentials: "omit", redirect: "error" });
+      setOnline(true);
+      return response;
+    });
+  } finally {
+    waiting--;
+  }
+}

@@ -1,0 +1,117 @@
+import { html, nothing, type PropertyValues } from "lit";
+import { customElement, state } from "lit/decorators.js";
+import { keyed } from "lit/directives/keyed.js";
+import { home } from "./api/nodes.js";
+import { connection, onConnection } from "./api/index.js";
+import { current, onIdentity } from "./identity/index.js";
+import { fetchRequests } from "./inbox/requests.js";
+import { Live } from "./live.js";
+import { match, type Match } from "./router.js";
+import { notFound, routes } from "./routes.js";
+import { Component } from "./ui/component.js";
+import { icon, type IconName } from "./ui/icons.js";
+import { notice, pageHeader } from "./ui/layout.js";
+import { Loader } from "./ui/loader.js";
+import { text } from "./ui/text.js";
+
+const sections: [path: string, label: string, icon: IconName][] = [
+  ["/", "Inbox", "inbox"], ["/decisions", "Decisions", "decisions"], ["/rooms", "Rooms", "people"], ["/reputation", "Reputation", "chart"], ["/verify", "Verify", "shield"], ["/cluster", "Cluster", "cluster"],
+];
+
+const themeKey = "deliberd.theme";
+const systemDark = matchMedia("(prefers-color-scheme: dark)");
+
+function applyTheme() {
+  document.documentElement.dataset.theme = localStorage.getItem(themeKey) ?? "";
+}
+
+/** Switches to the other theme. Switching back follows the system again. */
+function switchTheme() {
+  const system = systemDark.matches ? "dark" : "light";
+  if ((localStorage.getItem(themeKey) ?? system) === system) localStorage.setItem(themeKey, systemDark.matches ? "light" : "dark");
+  else localStorage.removeItem(themeKey);
+  applyTheme();
+}
+
+const themeButton = html`<button class="quiet small" aria-label="Switch between light and dark" @click=${switchTheme}>${icon("theme")}</button>`;
+
+const logo = html`<span class="brand"><img src="${home}/console/icon.svg" alt="" width="26" height="26" />deliberd</span>`;
+
+@customElement("dd-app")
+export class App extends Component {
+  @state() private hash = location.hash;
+  private path = "";
+  private inbox = new Loader(this, async () => (current() ? fetchRequests() : []));
+  // An event that is addressed to others can still end a request.
+  readonly live = new Live(this, this.inbox.reload, () => true, 10_000);
+
+  override connectedCallback() {
+    super.connectedCallback();
+    addEventListener("hashchange", () => (this.hash = location.hash));
+    this.addEventListener("answered", this.inbox.reload);
+    onConnection(() => this.requestUpdate());
+    onIdentity(() => {
+      this.inbox.value = undefined;
+      this.inbox.reload();
+      this.requestUpdate();
+    });
+    applyTheme();
+  }
+
+  override updated(changed: PropertyValues) {
+    const at = match(routes, this.hash);
+    const waiting = this.inbox.value?.length;
+    document.title = `${waiting ? `(${waiting}) ` : ""}${at?.route.title ?? "Not found"} · deliberd`;
+    if (changed.get("hash") !== undefined && at?.path !== this.path) {
+      scrollTo(0, 0);
+      this.querySelector("main")?.focus({ preventScroll: true });
+    }
+    this.path = at?.path ?? "";
+  }
+
+  override render() {
+    const at = match(routes, this.hash);
+    if (at?.route.guest) {
+      return html`<header class="topbar">${logo}<a href="#/rooms">Rooms</a><a href="#/">Console</a>${themeButton}</header>
+        <main class="page rooms" tabindex="-1">${this.renderPage(at)}</main>`;
+    }
+    if (at?.route.bare) return html`<main class="bare" tabindex="-1">${logo}${this.renderPage(at)}</main>`;
+    if (!current() && !at?.route.open) return html`<main class="bare" tabindex="-1">${logo}${this.renderSignedOut()}</main>`;
+    const { online } = connection();
+    return html`<div class="shell">
+      <header class="sidebar">${logo}${this.renderNavigation(at?.path ?? "")}${this.renderAccount()}</header>
+      <main class="page" tabindex="-1">${at ? keyed(current()?.id, this.renderPage(at)) : notFound()}
+        ${online ? nothing : html`<div class="floating offline">${notice("warn", "No node responds", "The page may be out of date. It reconnects by itself.")}</div>`}
+      </main>
+    </div>`;
+  }
+
+  private renderPage({ route, path, params, query }: Match) {
+    return keyed(route.keepsState ? path : `${path}?${query.toString()}`, route.render(params, query, this.inbox));
+  }
+
+  private renderNavigation(path: string) {
+    const waiting = this.inbox.value?.length ?? 0;
+    return html`<nav aria-label="Main">
+      ${sections.map(([to, label, name]) => html`<a href="#${to}" aria-current=${path === to || path.startsWith(`${to}/`) ? "page" : nothing}>
+        ${icon(name)}<span>${label}</span>${to === "/" && waiting > 0 ? html`<span class="count">${waiting}</span>` : nothing}
+      </a>`)}
+    </nav>`;
+  }
+
+  private renderAccount() {
+    const { origin, online } = connection();
+    const me = current();
+    return html`<div class="account">
+      <span class="connection ${online ? "good" : "bad"}" title="The node in use">${new URL(origin).host}</span>
+      ${me ? html`<a href="#/devices" title="Your devices">${icon("device")}<span class="clip">${text(me.id)}</span></a>` : html`<a href="#/">Sign in</a>`}
+      ${themeButton}
+    </div>`;
+  }
+
+  private renderSignedOut() {
+    return html`${pageHeader("Sign in", "Approve tool calls, vote and watch decisions. This browser creates your key and signs everything you send.")}
+      <dd-sign-in></dd-sign-in>
+      <p class="muted">You can <a href="#/rooms">start or join a room</a>, and <a href="#/verify">verify an export or a proof</a>, without signing in.</p>`;
+  }
+}

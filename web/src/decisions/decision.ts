@@ -1,0 +1,95 @@
+import { query } from "../api/index.js";
+import { shorten, words } from "../ui/format.js";
+import type { Tone } from "../ui/layout.js";
+import { callName, readToolCall, summarize } from "../ui/toolcall.js";
+import { isObject } from "../ui/value.js";
+import type { AcpView, AgoraView, BounceEntry, BounceView, RoundView } from "./wire.js";
+
+export const kindNames = { agora: "Agora", acp: "ACP", deliberatic: "Deliberatic", bounce: "Bounce" };
+export type Kind = keyof typeof kindNames;
+export const isKind = (name: string): name is Kind => Object.hasOwn(kindNames, name);
+
+/** What the four protocols have in common. */
+export interface Summary {
+  kind: Kind;
+  id: string;
+  title: string;
+  /** The rest of a proposal in one line. */
+  detail?: string;
+  by?: string;
+  domain?: string;
+  opened: number;
+  /** The phase while it is open, then the outcome. */
+  status: string;
+  ended: boolean;
+}
+
+export type Decision = Summary & { deadline?: number; proposal?: unknown } & (
+  | { kind: "agora"; view: AgoraView }
+  | { kind: "acp"; view: AcpView }
+  | { kind: "deliberatic"; view: RoundView }
+  | { kind: "bounce"; view: BounceView; start: BounceEntry }
+);
+
+export const pathOf = (kind: string, id: string) => `/decisions/${kind}/${id.split("/").map(encodeURIComponent).join("/")}`;
+
+const tones: Record<string, Tone> = {
+  approved: "good", verdict: "good", converged: "good", adjudicated: "good",
+  rejected: "bad", vetoed: "bad", stuck: "bad", escalated: "warn", review: "warn",
+};
+
+export const toneOf = ({ status, ended }: Pick<Summary, "status" | "ended">) => tones[status] ?? (ended ? "neutral" : "accent");
+
+const phaseNames: Record<string, string> = { fast: "Confirming", prepare: "Evidence", frozen: "Certifying", review: "In review" };
+
+export const statusName = (status: string) => phaseNames[status] ?? words(status);
+
+/** A title for a proposal: the tool that it calls, or its own title, or its fields. */
+export function describe(proposal: unknown, otherwise: string): Pick<Summary, "title" | "detail"> {
+  const call = readToolCall(proposal);
+  if (call) return { title: callName(call), detail: summarize(call.arguments) };
+  if (!isObject(proposal) || Object.keys(proposal).length === 0) return { title: otherwise };
+  const { title, ...rest } = proposal;
+  return typeof title === "string" && title ? { title: shorten(title, 200), detail: summarize(rest) } : { title: summarize(proposal) };
+}
+
+/** Any other phase that a node reports is a claim of an outcome, and needs a proof. */
+const openPhases = ["collecting", "fast", "prepare", "revote", "frozen", "certified", "review"];
+
+const fetchers: Record<Kind, (id: string) => Promise<Decision>> = {
+  async agora(id) {
+    const view = await query<AgoraView>("agora.get", { roundId: id });
+    const { action, createdAt, timeoutMs } = view.proposal;
+    return {
+      kind: "agora", id, view, proposal: action, ...describe(action, id), by: view.proposerId, domain: view.domain, opened: createdAt,
+      deadline: timeoutMs && createdAt + timeoutMs, status: view.resolution?.outcome ?? "pending", ended: Boolean(view.resolution),
+    };
+  },
+  async acp(id) {
+    const view = await query<AcpView>("acp.get", { proposal_id: id });
+    const status = view.resolution?.outcome ?? "pending";
+    return {
+      kind: "acp", id, view, proposal: view.payload, ...describe(view.payload, `${words(view.type)} in ${view.domain}`), by: view.author, domain: view.domain,
+      opened: Date.parse(view.created_at), deadline: status === "pending" && view.expires_at ? Date.parse(view.expires_at) : undefined,
+      status, ended: status !== "pending" && status !== "escalated",
+    };
+  },
+  async deliberatic(id) {
+    const view = await query<RoundView>("deliberatic.get", { round: id });
+    const { round, state, verdict } = view;
+    return {
+      kind: "deliberatic", id, view, proposal: round.task, ...describe(readToolCall(round.task) && round.task, round.title), by: round.opener, domain: round.domain,
+      opened: round.opened_ms, deadline: state.deadline_ms, status: verdict?.status ?? state.phase, ended: Boolean(verdict) || !openPhases.includes(state.phase),
+    };
+  },
+  async bounce(id) {
+    const [view, start] = await Promise.all([query<BounceView>("bounce.get", { run: id }), query<BounceEntry>("bounce.entry", { run: id, call: 0 })]);
+    const firstLine = /[^\s#].*/.exec(start.action.body.document ?? "")?.[0] ?? id;
+    return {
+      kind: "bounce", id, view, start, title: shorten(firstLine, 120), by: view.starter, opened: start.stamp_ms, deadline: view.deadline_ms,
+      status: view.outcome ?? "running", ended: Boolean(view.outcome),
+    };
+  },
+};
+
+export const fetchDecision = (kind: Kind, id: string) => fetchers[kind](id);

@@ -1,0 +1,65 @@
+import { random } from "../api/bytes.js";
+import { ApiError, codeOf } from "../api/errors.js";
+import { clusterId, home, now } from "../api/nodes.js";
+import { call, submit } from "../api/rpc.js";
+import type { Principal, SecondaryKey } from "../api/types.js";
+import { act, current, requireWebCrypto, setIdentity, tokenOf, type Identity } from "./index.js";
+import { generateKey, keyFromSeed, provePossession, signAction, ulid, type Signer } from "./keys.js";
+import { formatToken, parseToken } from "./link.js";
+import { load, remove, save } from "./store.js";
+
+/** The one-time key in a sign-in link. */
+export async function openInvitation(token: string): Promise<Signer> {
+  requireWebCrypto();
+  const { seed, cluster: prefix, id } = parseToken(token);
+  const cluster = await clusterId();
+  if (!cluster.startsWith(prefix)) throw new ApiError("wrong_cluster", "this link is for another cluster", "get a new link with `deliberd console`");
+  const key = await keyFromSeed(seed).catch(() => {
+    throw new ApiError("unsupported_browser", "this browser has no Ed25519 keys", "use a current version of Chrome, Edge, Firefox or Safari");
+  });
+  return { cluster, id, ...key };
+}
+
+export const principalOf = (key: Signer) => call<Principal>("registry.get", { id: key.id }, { token: () => tokenOf(key) });
+
+/** Creates this device's key, has the invitation add it, and signs in. It can be repeated after any interruption. */
+export async function enrol(invitation: Signer, name: string): Promise<void> {
+  const device = (await load<Signer>(invitation.jwk.kid)) ?? { ...invitation, ...(await generateKey()) };
+  await save(invitation.jwk.kid, device);
+  const action = await signAction(invitation, ulid(now()), "registry.enrol", { ...(await provePossession(device)), name });
+  // A used link may have been used by an earlier try, whose response was lost. The device's key then works.
+  const used = await submit(action).then(() => undefined, (error: unknown) => {
+    if (codeOf(error) !== "link_used") throw error;
+    return error as ApiError;
+  });
+  const person = await principalOf(device).catch((error: unknown) => {
+    throw used && !(error instanceof ApiError && error.transient) ? used : error;
+  });
+  const replaced = current();
+  await setIdentity({ ...device, kind: person.kind, operator: person.operator, name: person.name ?? person.id });
+  await remove(invitation.jwk.kid);
+  if (replaced && replaced.jwk.kid !== device.jwk.kid) {
+    // Its key has just been overwritten. If this fails, the device only stays listed.
+    const signOut = await signAction(replaced, ulid(now()), "registry.revoke", { id: replaced.id, kid: replaced.jwk.kid, reason: "signed out" });
+    submit(signOut).catch(() => undefined);
+  }
+}
+
+const linkLife = 15 * 60_000;
+
+/** Makes a one-time link that enrols another device. */
+export async function invite({ cluster, id }: Identity): Promise<{ url: string; key: SecondaryKey }> {
+  const seed = random(32);
+  const held = await provePossession({ cluster, id, ...(await keyFromSeed(seed)) });
+  const { result } = await act<SecondaryKey>("registry.invite", { id, ...held, life_ms: linkLife });
+  return { url: `${home}/#/enrol/${formatToken({ seed, cluster, id })}`, key: result };
+}
+
+/** Revokes one of the person's secondary keys. Revoking this device's key signs out. */
+export async function revoke(me: Identity, kid: string, reason: string): Promise<void> {
+  await act("registry.revoke", { id: me.id, kid, reason }).catch((error: unknown) => {
+    // A key that has revoked itself cannot get the response to the same action again.
+    if (codeOf(error) !== "revoked") throw error;
+  });
+  if (kid === me.jwk.kid) await setIdentity(undefined);
+}

@@ -1,0 +1,120 @@
+// Who is signed in, and signing as that person. The stored identity is loaded before any importer runs.
+import { canonical } from "../api/canonical.js";
+import { ApiError, codeOf } from "../api/errors.js";
+import { clusterId, now } from "../api/nodes.js";
+import { submit } from "../api/rpc.js";
+import type { Action, Answer } from "../api/types.js";
+import { signAction, signToken, ulid, type Signer } from "./keys.js";
+import { load, remove, save, type Identity } from "./store.js";
+
+export type { Identity };
+
+const signIn = "run `deliberd console` and open its link, or add this device from one that is signed in";
+
+let identity: Identity | undefined;
+let reason: ApiError | undefined;
+let bearer: { text: Promise<string>; renew: number } | undefined;
+/** The last action, while its outcome is unknown. */
+let unsettled: { text: string; action: Promise<Action>; until: number } | undefined;
+const listeners = new Set<() => void>();
+const otherTabs = new BroadcastChannel("deliberd-identity");
+
+/** The signed-in person, if there is one. */
+export const current = () => identity;
+
+/** Why nobody is signed in: `insecure_context`, `unsupported_browser`, `revoked`, `unreachable` or `no_identity`. */
+export const whySignedOut = () => reason ?? new ApiError("no_identity", "this browser is not signed in", signIn);
+
+/** Calls listener whenever current() changes. Returns a function that removes it. */
+export function onIdentity(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+function change(next: Identity | undefined, why?: ApiError) {
+  [identity, reason, bearer, unsettled] = [next, why, undefined, undefined];
+  for (const listener of listeners) listener();
+}
+
+/** Stores the identity, or with undefined deletes it, for every tab. */
+export async function setIdentity(next: Identity | undefined) {
+  const cluster = await clusterId();
+  await (next ? save(cluster, next) : remove(cluster));
+  change(next);
+  otherTabs.postMessage(null);
+}
+
+/** Throws if this page cannot create or use keys. */
+export function requireWebCrypto() {
+  if (!isSecureContext) {
+    throw new ApiError("insecure_context", "the console needs HTTPS at this address", "give the node a TLS certificate, or reach it on localhost through an SSH tunnel: browsers create keys only over HTTPS and on loopback");
+  }
+}
+
+async function restore() {
+  try {
+    requireWebCrypto();
+    change(await load<Identity>(await clusterId()));
+  } catch (error) {
+    change(undefined, error instanceof ApiError ? error : new ApiError("unsupported_browser", `this browser cannot store a key: ${String(error)}`, "allow this site to store data"));
+  }
+}
+
+function signer(): Identity {
+  if (!identity) throw whySignedOut();
+  return identity;
+}
+
+const tokenLife = 600;
+
+/** A new bearer token of any key. */
+export function tokenOf(key: Signer): Promise<string> {
+  const iat = Math.floor(now() / 1000);
+  return signToken(key, iat, iat + tokenLife);
+}
+
+/** A bearer token for reads. */
+export async function token(): Promise<string> {
+  if (!bearer || now() > bearer.renew) bearer = { text: tokenOf(signer()), renew: now() + (tokenLife / 2) * 1000 };
+  return bearer.text;
+}
+
+/** Signs the page out if a read finds the key revoked. The key stays stored, because one node's word must not destroy it. */
+export async function watchRevocation<T>(read: Promise<T>): Promise<T> {
+  const reader = identity;
+  try {
+    return await read;
+  } catch (error) {
+    if (codeOf(error) === "revoked" && reader && reader === identity) change(undefined, new ApiError("revoked", "this device has been revoked", signIn));
+    throw error;
+  }
+}
+
+/** Nodes accept an action for an hour. */
+const resendFor = 50 * 60_000;
+
+/**
+ * Signs an action once, and sends it until a node responds. If none does, it throws `outcome_unknown`.
+ * Calling it again with the same arguments then sends the same action, which cannot run twice.
+ * A device's key may sign everything except the administration of principals and nodes (`out_of_scope`).
+ */
+export async function act<T = unknown>(kind: string, body: object): Promise<Answer<T>> {
+  const text = canonical([kind, body]);
+  if (unsettled?.text !== text || now() > unsettled.until) {
+    unsettled = { text, action: signAction(signer(), ulid(now()), kind, structuredClone(body)), until: now() + resendFor };
+  }
+  const mine = unsettled;
+  let settled = true;
+  try {
+    return await submit<T>(await mine.action);
+  } catch (error) {
+    if (!(error instanceof ApiError && error.transient)) throw error;
+    settled = false;
+    throw new ApiError("outcome_unknown", `the action may or may not have been recorded: ${error.message}`, "try again without reloading the page; it cannot count twice");
+  } finally {
+    if (settled && unsettled === mine) unsettled = undefined;
+  }
+}
+
+otherTabs.onmessage = () => void restore();
+await restore();

@@ -1,0 +1,110 @@
+import { html, nothing, type PropertyValues } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
+import { keyed } from "lit/directives/keyed.js";
+import { repeat } from "lit/directives/repeat.js";
+import type { Ask } from "../decisions/wire.js";
+import { act } from "../identity/index.js";
+import { shortcuts } from "../keyboard.js";
+import { Component } from "../ui/component.js";
+import { errorNotice, notice } from "../ui/layout.js";
+import { formOf, type Choice } from "./forms.js";
+
+/** For this long after the buttons appear or change their meaning, a press was meant for what was there before. */
+const settleTime = 700;
+
+/** What the buttons would sign, apart from the person's input. */
+const meaningOf = (asks: Ask[]) => JSON.stringify(asks.map(({ kind, subject, context }) => [kind, subject, context?.winner, context?.outcome_hash, context?.previous]));
+
+/** The buttons that answer the requests about one subject. It fires "answered" once the cluster has the answer. */
+@customElement("dd-answer")
+export class Answer extends Component {
+  @property({ attribute: false }) asks: Ask[] = [];
+  @property() document = "";
+  @state() private armed = false;
+  @state() private sending = false;
+  @state() private sent = "";
+  /** The inbox lags behind an answer, so the answered request stays disabled until it changes. */
+  @state() private answered = false;
+  @state() private error: unknown;
+  private meaning = "";
+  private timer = 0;
+
+  constructor() {
+    super();
+    shortcuts(this, (key) => {
+      const choice = this.forms().flatMap((form) => form.choices).find((c) => c.key === key);
+      return choice && (() => void this.choose(choice));
+    });
+  }
+
+  private forms() {
+    return this.asks.toSorted((a, b) => Number(a.kind === "agora.veto") - Number(b.kind === "agora.veto")).map((ask) => ({ kind: ask.kind, ...formOf(ask, this.document) }));
+  }
+
+  override willUpdate(changed: PropertyValues<this>) {
+    if (!changed.has("asks") || meaningOf(this.asks) === this.meaning) return;
+    this.meaning = meaningOf(this.asks);
+    this.armed = this.answered = false;
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => (this.armed = true), settleTime);
+  }
+
+  private get enabled() {
+    return this.armed && !this.sending && !this.answered;
+  }
+
+  private async choose(choice: Choice) {
+    const form = this.querySelector("form");
+    if (!this.enabled || !form?.reportValidity()) return;
+    const data = new FormData(form);
+    const read = (name: string) => ((data.get(name) as string | null)?.trim() ? (data.get(name) as string) : undefined);
+    if (choice.needs && !read(choice.needs[0])) {
+      this.error = new Error(choice.needs[1]);
+      form.querySelector<HTMLElement>(`[name=${choice.needs[0]}]`)?.focus();
+      return;
+    }
+    const { meaning } = this;
+    [this.sending, this.error] = [true, undefined];
+    try {
+      await act(...choice.action(read));
+      [this.sent, this.answered] = [choice.label, meaning === this.meaning];
+      form.reset();
+      this.dispatchEvent(new CustomEvent("answered", { bubbles: true }));
+    } catch (error) {
+      this.error = error;
+    }
+    this.sending = false;
+  }
+
+  override render() {
+    const forms = this.forms();
+    if (forms.length === 0 && !this.sent && !this.error && !this.sending) return nothing;
+    return html`<form class="answer card" aria-label="Your answer" @submit=${(event: Event) => event.preventDefault()} @keydown=${this.leaveField}>
+      ${this.renderProgress()}
+      ${repeat(forms, (form) => form.kind, (form) => form.fields)}
+      <div class="answer-row" ?hidden=${forms.length === 0}>
+        <input name="reason" aria-label="Reason" placeholder="Reason (optional)" autocomplete="off" maxlength="1024" ?hidden=${!forms.some((form) => form.reason)} />
+        <div class="actions">
+          ${forms.flatMap((form) => form.choices).map((choice) => this.renderChoice(choice))}
+        </div>
+      </div>
+    </form>`;
+  }
+
+  private renderProgress() {
+    if (this.sending) return notice("neutral", "Sending…");
+    if (this.error) return errorNotice(this.error);
+    return this.sent ? notice("good", `Signed and recorded: ${this.sent}`) : nothing;
+  }
+
+  private leaveField(event: KeyboardEvent) {
+    if (event.key === "Escape" && event.target instanceof HTMLElement) event.target.blur();
+  }
+
+  private renderChoice(choice: Choice) {
+    // A new button for a new meaning: the old one's focus must not carry over.
+    return keyed(this.meaning, html`<button type="button" class=${choice.style ?? ""} aria-keyshortcuts=${choice.key ?? nothing} ?disabled=${!this.enabled} @click=${() => this.choose(choice)}>
+      ${choice.label}${choice.key ? html`<kbd aria-hidden="true">${choice.key}</kbd>` : nothing}
+    </button>`);
+  }
+}

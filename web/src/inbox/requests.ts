@@ -1,0 +1,43 @@
+import { query } from "../api/index.js";
+import { describe, isKind, type Kind } from "../decisions/decision.js";
+import type { Ask } from "../decisions/wire.js";
+import { callName, summarize } from "../ui/toolcall.js";
+
+/** Everything that the person is asked about one subject, such as a vote and a veto. */
+export interface Request {
+  key: string;
+  /** Absent if the subject is not a decision, such as a membership change. */
+  kind?: Kind;
+  id: string;
+  title: string;
+  detail?: string;
+  by?: string;
+  deadline?: number;
+  asks: Ask[];
+}
+
+const aboutConstitution = ["deliberatic.amend", "deliberatic.vote"];
+
+function read(ask: Ask): Request {
+  const protocol = ask.kind.split(".")[0] ?? "";
+  const kind = isKind(protocol) && !aboutConstitution.includes(ask.kind) ? protocol : undefined;
+  const { action, payload, proposerId, author, starter, question, knock = "" } = (ask.context ?? {}) as Record<string, string | undefined>;
+  const label = ask.call ? { title: callName(ask.call), detail: summarize(ask.call.arguments ?? {}) } : { detail: question, ...describe(action ?? payload, ask.title) };
+  return { key: `${kind ?? ask.kind}/${ask.subject}${knock}`, kind, id: ask.subject, ...label, by: ask.call?.by ?? proposerId ?? author ?? starter, deadline: ask.deadline_ms, asks: [ask] };
+}
+
+/** The pending requests, the most urgent first. */
+export async function fetchRequests(): Promise<Request[]> {
+  const { asks } = await query<{ asks: Ask[] }>("agent.inbox");
+  return [...Map.groupBy(asks.map(read), (request) => request.key).values()].flatMap((same) => (same[0] ? [{ ...same[0], asks: same.flatMap((r) => r.asks) }] : []));
+}
+
+const verbs: Record<string, string> = {
+  "agora.veto": "Veto", "agora.evaluate": "Close", "acp.respond": "Respond", "acp.resolve": "Resolve", "deliberatic.done": "Argue", "bounce.pass": "Revise",
+};
+
+/** What the person is to do, in a word. */
+export function verbOf({ asks }: Request): string {
+  const ask = asks.find((a) => a.kind !== "agora.veto") ?? asks[0];
+  return verbs[ask?.kind ?? ""] ?? ask?.ask.replace(/^./, (first) => first.toUpperCase()) ?? "";
+}

@@ -1,0 +1,172 @@
+import { html, nothing } from "lit";
+import { customElement } from "lit/decorators.js";
+import { now, query } from "../api/index.js";
+import { Live } from "../live.js";
+import { Component } from "../ui/component.js";
+import { downloadButton } from "../ui/files.js";
+import { count, duration, nodeName, number, words } from "../ui/format.js";
+import { badge, card, facts, notice, pageHeader } from "../ui/layout.js";
+import { Loader } from "../ui/loader.js";
+import { stats, table } from "../ui/table.js";
+import { text } from "../ui/text.js";
+import { ago, timeLeft } from "../ui/time.js";
+
+interface Status {
+  node_id: string;
+  cluster_id: string;
+  leader: string;
+  term: number;
+  generation: number;
+  epoch: number;
+  applied_index: number;
+  voters: string[];
+  byzantine_tolerance: number;
+  decision_log: { size: number };
+  attested?: { size: number; root: string; lag_ms: number; resets: number; last_reset?: { ground: string; at_ms: number } };
+  diverged?: string[];
+  guilty?: string[];
+  ready: boolean;
+  unready?: string;
+  damaged?: string;
+  version?: string;
+}
+
+interface Peer {
+  node_id: string;
+  operator?: string;
+  role: string;
+  leader: boolean;
+  self: boolean;
+  answers: boolean;
+  last_contact_ms?: number;
+  says?: { applied_index: number; lag: number; disk_free_bytes?: number; disk_full?: boolean; version?: string };
+}
+
+interface Equivocation {
+  node_id: string;
+  proof?: unknown;
+}
+
+interface Change {
+  change: string;
+  what: string;
+  subject: string;
+  approvals: string[];
+  awaits?: string[];
+  weight: number;
+  needed: number;
+  expires_ms: number;
+  /** What it does to f and to the operators' power. */
+  notes?: string[];
+}
+
+interface Quota {
+  principal: string;
+  approvals: string[];
+  needed: number;
+}
+
+/** Stale reads work without a leader, which is when this page matters most. */
+async function fetchCluster() {
+  const [status, peers, equivocations] = await Promise.all([query<Status>("node.status"), query<Peer[]>("node.peers"), query<Equivocation[] | null>("node.guilt")]);
+  return { status, peers, equivocations: equivocations ?? [] };
+}
+
+async function fetchApprovals() {
+  const [{ changes }, { quotas }] = await Promise.all([query<{ changes: Change[] }>("membership.changes", { stale: true }), query<{ quotas: Quota[] }>("registry.wanted", { stale: true })]);
+  // A change may have ended since it was listed.
+  const preview = (c: Change) => query<{ notes: string[] }>("membership.preview", { change: c.change, stale: true }).then(({ notes }) => ({ ...c, notes }), () => c);
+  return { changes: await Promise.all(changes.map(preview)), quotas };
+}
+
+@customElement("dd-cluster")
+export class ClusterPage extends Component {
+  private cluster = new Loader(this, async () => {
+    const cluster = await fetchCluster();
+    if (cluster.status.attested && cluster.status.attested.size !== this.checkpoint.value?.size) this.checkpoint.reload();
+    return cluster;
+  });
+  private approvals = new Loader(this, fetchApprovals);
+  /** The time of the last signed leaf. The node withholds a leaf that the person may not read. */
+  private checkpoint: Loader<{ size: number; at?: number }> = new Loader(this, async () => {
+    const size = (await query<Status>("node.status")).attested?.size ?? 0;
+    return { size, at: size ? (await query<{ leaf: { text?: { stamp_ms: number } } }>("node.proof", { leaf: size - 1 })).leaf.text?.stamp_ms : undefined };
+  });
+  readonly live = new Live(this, () => [this.cluster, this.approvals].forEach((loader) => loader.reload()), () => false, 2000);
+
+  override render() {
+    return html`${pageHeader("Cluster", this.cluster.value ? html`As node ${nodeName(this.cluster.value.status.node_id)} sees it` : undefined)}
+    ${this.cluster.render(({ status, peers, equivocations }) => html`
+      ${this.renderAlerts(status, peers)}${this.renderStats(status, peers)}
+      ${card("Nodes", table("Nodes", ["Node", "State", "Role", "Operator", ">Applied", ">Lag", ">Free disk", "Version"], peers.map((peer) => peerRow(peer, status))))}
+      <div class="columns">
+        ${card("Pending approvals", this.approvals.render(({ changes, quotas }) => approvalsTable(changes, quotas)))}
+        ${card("Equivocation proofs", equivocationsTable(equivocations))}
+      </div>
+      ${card("Identity", facts([["Cluster id", html`<code>${status.cluster_id}</code>`], ["This node", html`<code>${status.node_id}</code>`], ["Signed root", status.attested && html`<code>${status.attested.root}</code>`]]))}`)}`;
+  }
+
+  private renderAlerts(status: Status, peers: Peer[]) {
+    const down = peers.filter((peer) => !peer.self && !peer.answers).length;
+    const reset = status.attested?.last_reset;
+    return html`${status.ready ? nothing : notice("bad", "This node is not ready", text(words(status.unready ?? "")))}
+      ${status.damaged ? notice("bad", "This node's data is damaged", text(status.damaged)) : nothing}
+      ${down > 0 ? notice("warn", `${count(down, "node")} ${down === 1 ? "does" : "do"} not respond`) : nothing}
+      ${reset ? notice("warn", html`The voters replaced the leader ${ago(reset.at_ms)}`, `Reason: ${words(reset.ground).toLowerCase()}.`) : nothing}`;
+  }
+
+  private renderStats(status: Status, peers: Peer[]) {
+    const { attested, byzantine_tolerance: f } = status;
+    const at = this.checkpoint.value?.at;
+    const unsigned = status.decision_log.size - (attested?.size ?? 0);
+    return stats([
+      ["Leader", status.leader ? nodeName(status.leader) : "None", `Raft term ${status.term}`],
+      ["Voters up", `${peers.filter((p) => p.role === "voter" && (p.self || p.answers)).length} of ${status.voters.length}`, `${f || "none"} may be Byzantine`],
+      ["View", `${status.epoch}.${status.generation}`, `epoch ${status.epoch}, generation ${status.generation}`],
+      ["Checkpoint age", at ? duration(now() - at) : "Unknown", `${count(attested?.size ?? 0, "leaf", "leaves")} signed`],
+      ["Signing lag", `${number(attested?.lag_ms ?? 0)} ms`, unsigned > 0 ? `${count(unsigned, "leaf", "leaves")} not signed yet` : "the whole log is signed"],
+    ]);
+  }
+}
+
+function peerState(peer: Peer, status: Status) {
+  if (status.guilty?.includes(peer.node_id)) return badge("Has equivocated", "bad");
+  if (status.diverged?.includes(peer.node_id)) return badge("Diverged", "bad");
+  if (!peer.self && !peer.answers) return html`${badge("Down", "bad")} ${peer.last_contact_ms ? html`<span class="muted">seen ${ago(peer.last_contact_ms)}</span>` : nothing}`;
+  return peer.says?.disk_full ? badge("Disk full", "warn") : badge("Up", "good");
+}
+
+function peerRow(peer: Peer, status: Status) {
+  const says = peer.self || peer.answers ? peer.says : undefined;
+  return [
+    html`<span class="nowrap">${nodeName(peer.node_id)} ${peer.self ? html`<span class="muted">this node</span>` : nothing}</span>`,
+    peerState(peer, status), peer.leader ? badge("Leader", "accent") : words(peer.role), text(peer.operator ?? ""),
+    says ? number(says.applied_index) : "–", says ? number(says.lag) : "–",
+    says?.disk_free_bytes === undefined ? "–" : `${(says.disk_free_bytes / 2 ** 30).toFixed(1)} GiB`, html`<span class="nowrap">${text(says?.version ?? "–")}</span>`,
+  ];
+}
+
+function subjectOf({ what, subject }: Change) {
+  if (what === "upgrade") return `to version ${subject}`;
+  return what === "invite" || what === "remove" ? nodeName(subject) : text(subject);
+}
+
+function approvalsTable(changes: Change[], quotas: Quota[]) {
+  if (changes.length + quotas.length === 0) return html`<p class="muted">No change of the nodes or operators, upgrade or quota waits for operators.</p>`;
+  const changeRow = (c: Change) => [
+    html`${words(c.what)} ${subjectOf(c)}
+      ${c.notes?.map((note) => html`<div class="reason">${text(note)}</div>`)}
+      <div class="reason">${c.awaits ? html`Waits for ${text(c.awaits.join(", "))}; ` : nothing}${timeLeft(c.expires_ms)}<br /><code>${c.change}</code></div>`,
+    `${c.weight} of ${c.needed}`,
+  ];
+  const quotaRow = (q: Quota) => [html`Quota of ${text(q.principal)}`, `${q.approvals.length} of ${q.needed}`];
+  return html`${table("Pending approvals", ["Change", ">Approved"], [...changes.map(changeRow), ...quotas.map(quotaRow)])}
+    <p class="muted">Operators approve on the command line, with their identity file.</p>`;
+}
+
+function equivocationsTable(all: Equivocation[]) {
+  if (all.length === 0) return html`<p class="muted">None. This node has seen no voter sign two conflicting statements.</p>`;
+  return table("Equivocation proofs", ["Voter", "Signed", "Proof"], all.map((e) => [
+    nodeName(e.node_id), e.proof ? "Two PBFT votes in one slot" : "Two conflicting logs", downloadButton("Download", "equivocation.json", JSON.stringify(e)),
+  ]));
+}

@@ -1,0 +1,132 @@
+import { html, nothing } from "lit";
+import { customElement, state } from "lit/decorators.js";
+import type { LogEvent } from "../api/index.js";
+import { kindNames, pathOf, statusName, toneOf } from "../decisions/decision.js";
+import { Listing, refresh, type Filter, type Row } from "../decisions/listing.js";
+import { shortcuts } from "../keyboard.js";
+import { Live } from "../live.js";
+import { Component } from "../ui/component.js";
+import { number } from "../ui/format.js";
+import { icon } from "../ui/icons.js";
+import { badge, emptyState, errorNotice, loading, pageHeader } from "../ui/layout.js";
+import { Loader } from "../ui/loader.js";
+import { text } from "../ui/text.js";
+import { ago } from "../ui/time.js";
+
+const pageSize = 50;
+const typingPause = 200;
+const openingEvents = ["agora.proposed", "acp.submitted", "deliberatic.opened"];
+
+/** This outlives the page, so that going back returns to the same place in the list. */
+let kept = { filter: { search: "", kind: "", state: "" } as Filter, page: 0 };
+
+@customElement("dd-decisions")
+export class DecisionsPage extends Component {
+  @state() private filter = kept.filter;
+  @state() private listing = new Listing(kept.filter);
+  @state() private page = kept.page;
+  @state() private reading = true;
+  @state() private error: unknown;
+  /** How many decisions have opened since the list was read. They wait for a click, so that rows do not move. */
+  @state() private arrived = 0;
+  private task = new AbortController();
+  private typing = 0;
+  private refresher = new Loader(this, () => refresh(this.shown(), this.redraw, this.task.signal));
+  readonly live = new Live(this, this.refresher.reload, (event) => this.note(event));
+
+  constructor() {
+    super();
+    shortcuts(this, (key) => (key === "/" ? () => this.querySelector("input")?.focus() : undefined));
+  }
+
+  override connectedCallback() {
+    super.connectedCallback();
+    void this.show(this.page);
+  }
+
+  override disconnectedCallback() {
+    super.disconnectedCallback();
+    clearTimeout(this.typing);
+    this.task.abort();
+  }
+
+  private redraw = () => this.requestUpdate();
+  private shown = () => this.listing.rows.slice(this.page * pageSize, (this.page + 1) * pageSize);
+
+  private async show(page: number) {
+    this.task.abort();
+    const { signal } = (this.task = new AbortController());
+    kept = { filter: this.filter, page };
+    [this.page, this.reading, this.error] = [page, true, undefined];
+    const error = await this.listing.fill((page + 1) * pageSize + 1, this.redraw, signal).catch((cause: unknown) => cause);
+    if (signal.aborted) return;
+    [this.reading, this.error] = [false, error];
+    if (!error && page > 0 && this.shown().length === 0) void this.show(0);
+    this.refresher.reload();
+  }
+
+  private restart = () => {
+    [this.listing, this.arrived] = [new Listing(this.filter), 0];
+    void this.show(0);
+  };
+
+  private change(filter: Partial<Filter>) {
+    this.filter = { ...this.filter, ...filter };
+    clearTimeout(this.typing);
+    this.typing = setTimeout(this.restart, "search" in filter ? typingPause : 0);
+  }
+
+  private note({ type, subject }: LogEvent) {
+    const row = this.listing.get(type.split(".")[0] ?? "", subject);
+    if (row) row.stale = true;
+    else if (openingEvents.includes(type)) this.arrived++;
+    return row !== undefined;
+  }
+
+  override render() {
+    const rows = this.shown();
+    return html`${pageHeader("Decisions", "As this node reports them. Open a decision to verify its outcome.",
+      html`<a class="button primary" href="#/decisions/new">${icon("plus")}New decision</a>
+        ${this.arrived > 0 ? html`<button @click=${this.restart}>Show ${number(this.arrived)} new</button>` : nothing}`)}
+    ${this.renderFilters()} ${this.error ? errorNotice(this.error, () => void this.show(this.page)) : nothing}
+    ${rows.length > 0 ? html`<div class="card">${this.renderTable(rows)}${this.renderPager(rows)}</div>` : this.error ? nothing : html`<div class="card">${this.renderEmpty()}</div>`}`;
+  }
+
+  private renderFilters() {
+    const set = (name: string) => (event: Event) => this.change({ [name]: (event.target as HTMLInputElement).value });
+    const options = (chosen: string, all: Record<string, string>) => Object.entries(all).map(([value, label]) => html`<option value=${value} ?selected=${value === chosen}>${label}</option>`);
+    return html`<div class="filters" role="search">
+      <input type="search" aria-label="Search" maxlength="256" placeholder="Search titles, tools, arguments, ids and domains" .value=${this.filter.search} @input=${set("search")} />
+      <select aria-label="Protocol" @change=${set("kind")}>${options(this.filter.kind, { "": "All protocols", ...kindNames })}</select>
+      <select aria-label="State" @change=${set("state")}>${options(this.filter.state, { "": "Open and ended", open: "Open", ended: "Ended" })}</select>
+    </div>`;
+  }
+
+  private renderEmpty() {
+    if (this.reading) return loading();
+    if (Object.values(this.listing.filter).some(Boolean)) return emptyState("search", "No decision matches", "Try fewer words, or another protocol or state.");
+    return emptyState("decisions", "No decisions yet", html`Decisions that agents and gates open appear here. You can <a href="#/decisions/new">open the first</a>.`);
+  }
+
+  private renderTable(rows: Row[]) {
+    return html`<table class="decisions">
+      <thead><tr><th scope="col">Status</th><th scope="col">Decision</th><th scope="col">Protocol</th><th scope="col">By</th><th scope="col">Opened</th></tr></thead>
+      <tbody>${rows.map((row) => html`<tr>
+        <td>${badge(statusName(row.status), toneOf(row))}</td>
+        <td class="clip"><a href="#${pathOf(row.kind, row.id)}">${text(row.title)}</a> <span class="muted">${text(row.detail ?? "")}</span></td>
+        <td class="muted">${kindNames[row.kind]}</td>
+        <td class="clip">${text(row.by ?? "")}</td>
+        <td class="muted">${ago(row.opened)}</td>
+      </tr>`)}</tbody>
+    </table>`;
+  }
+
+  private renderPager(rows: Row[]) {
+    const first = this.page * pageSize;
+    return html`<div class="pager">
+      <span class="muted" role="status">Decisions ${number(first + 1)} to ${number(first + rows.length)}${this.reading ? ", searching…" : ""}</span>
+      <button class="small" ?disabled=${first === 0} @click=${() => this.show(this.page - 1)}>Newer</button>
+      <button class="small" ?disabled=${first + pageSize >= this.listing.rows.length} @click=${() => this.show(this.page + 1)}>Older</button>
+    </div>`;
+  }
+}

@@ -1,0 +1,119 @@
+import { html, nothing } from "lit";
+import { customElement, state } from "lit/decorators.js";
+import { query, subscribe, type SecondaryKey } from "../api/index.js";
+import { home, isLoopback } from "../api/nodes.js";
+import { invite, revoke } from "../identity/devices.js";
+import { current, whySignedOut, type Identity } from "../identity/index.js";
+import { icon, type IconName } from "../ui/icons.js";
+import { badge, card, notice, pageHeader } from "../ui/layout.js";
+import { Loader } from "../ui/loader.js";
+import { plain, text } from "../ui/text.js";
+import { ago, timeLeft } from "../ui/time.js";
+import { scopeNames } from "./authorize.js";
+import { qrCode } from "../ui/qr.js";
+import { FormPage } from "./enrol.js";
+
+const icons: Record<SecondaryKey["role"], IconName> = { device: "device", delegation: "key", invitation: "clock" };
+
+const nameOf = (key: SecondaryKey) => key.name ?? "Sign-in link";
+
+function details(key: SecondaryKey, all: SecondaryKey[]) {
+  const issuer = all.find((other) => other.kid === key.issuer);
+  const scope = key.scope?.length ? `Reads, and acts in ${key.scope.map((name) => scopeNames[name] ?? name).join(", ")}` : "Reads only";
+  return html`${key.role === "delegation" ? html`${scope}<br />` : nothing}
+    Added ${ago(key.since_ms)}${issuer ? html` from ${text(nameOf(issuer))}` : nothing}${key.expires_ms ? html` · ${timeLeft(key.expires_ms)}` : nothing}
+    · <code class="nowrap" title=${key.kid}>${key.kid.slice(0, 8)}</code>`;
+}
+
+/** The person's browsers, MCP clients and unused links. */
+@customElement("dd-devices")
+export class DevicesPage extends FormPage {
+  @state() private link: { url: string; key: SecondaryKey } | undefined;
+  /** The kid whose revocation awaits a second click. */
+  @state() private doomed = "";
+  @state() private copied = false;
+  private unsubscribe = () => {};
+  private keys = new Loader(this, async () => {
+    const me = current();
+    if (!me) throw whySignedOut();
+    const shown = this.link;
+    const { keys } = await query<{ keys: SecondaryKey[] }>("registry.keys", { id: me.id });
+    if (shown === this.link && !keys.some((key) => key.kid === shown?.key.kid)) this.link = undefined;
+    return keys;
+  });
+
+  override connectedCallback() {
+    super.connectedCallback();
+    this.unsubscribe = subscribe((event) => event.type.startsWith("registry.") && event.subject === current()?.id && this.keys.reload(), this.keys.reload);
+  }
+
+  override disconnectedCallback() {
+    super.disconnectedCallback();
+    this.unsubscribe();
+  }
+
+  private async add(me: Identity) {
+    [this.link, this.copied] = [await invite(me), false];
+    this.keys.reload();
+  }
+
+  private async revokeKey(me: Identity, key: SecondaryKey) {
+    await revoke(me, key.kid, key.kid === me.jwk.kid ? "signed out" : "revoked in the console");
+    this.doomed = "";
+    this.keys.reload();
+  }
+
+  private async copy(url: string) {
+    await navigator.clipboard.writeText(url);
+    this.copied = true;
+  }
+
+  private newLink({ url, key }: { url: string; key: SecondaryKey }) {
+    return card("Open this link on the other device", html`<div class="enrolment">
+      ${qrCode(url, "QR code of the sign-in link")}
+      <div class="stack">
+        <p>The link works once. Until then, anyone who has it can act as you.</p>
+        <label>Sign-in link <input class="mono" readonly .value=${url} @focus=${(event: Event) => (event.target as HTMLInputElement).select()} /></label>
+        <div class="actions"><button @click=${() => this.run(() => this.copy(url))}>${this.copied ? "Copied" : "Copy link"}</button></div>
+        ${isLoopback(url) ? notice("warn", "This address works only on this computer", "For a phone, open the console at an HTTPS address of the node, and add the device from there.") : nothing}
+      </div>
+    </div>`, html`<span class="muted">${timeLeft(key.expires_ms)}</span>`);
+  }
+
+  private row(me: Identity, key: SecondaryKey, all: SecondaryKey[]) {
+    const own = key.kid === me.jwk.kid;
+    const [verb, doomed] = [own ? "Sign out" : "Revoke", this.doomed === key.kid];
+    const click = () => (doomed ? this.run(() => this.revokeKey(me, key)) : (this.doomed = key.kid));
+    const label = doomed ? `Yes, ${verb.toLowerCase()}` : verb;
+    return html`<li>
+      ${icon(icons[key.role])}
+      <div>
+        <div class="row"><strong>${text(nameOf(key))}</strong>${own ? badge("This device", "accent") : nothing}</div>
+        <div class="muted">${details(key, all)}</div>
+        ${doomed && key.role === "device" ? html`<div role="status">Its key stops working for good, and so do the links and MCP clients that it has added.</div>` : nothing}
+      </div>
+      <div class="actions">
+        <button class=${doomed ? "small danger" : "small"} aria-label="${label}: ${plain(nameOf(key))}" ?disabled=${this.busy} @click=${click}>${label}</button>
+        ${doomed ? html`<button class="small quiet" @click=${() => (this.doomed = "")}>Cancel</button>` : nothing}
+      </div>
+    </li>`;
+  }
+
+  private lists(me: Identity, all: SecondaryKey[]) {
+    const list = (role: SecondaryKey["role"]) => {
+      const keys = all.filter((key) => key.role === role);
+      return keys.length > 0 ? html`<ul class="key-list">${keys.map((key) => this.row(me, key, all))}</ul>` : undefined;
+    };
+    const links = list("invitation");
+    const noClients = html`<p class="muted">None yet. Add <code>${home}/mcp</code> to an MCP client, and it will send you here for your consent.</p>`;
+    return html`${card("Browsers", list("device"))}${card("MCP clients", list("delegation") ?? noClients)}${links ? card("Unused links", links) : nothing}`;
+  }
+
+  override render() {
+    const me = current();
+    if (!me) return nothing;
+    const add = html`<button class="primary" ?disabled=${this.busy || !!this.link} @click=${() => this.run(() => this.add(me))}>${icon("plus")}Add a device</button>`;
+    return html`${pageHeader("Devices", html`Each of these signs as ${text(me.name)}. Together they have one vote.`, add)}
+    ${this.failure()}${this.link ? this.newLink(this.link) : nothing}${this.keys.render((all) => this.lists(me, all))}`;
+  }
+}

@@ -1,0 +1,116 @@
+import { html, nothing } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
+import { home } from "../api/nodes.js";
+import { codeOf } from "../api/index.js";
+import { enrol, openInvitation, principalOf, revoke } from "../identity/devices.js";
+import { current, whySignedOut } from "../identity/index.js";
+import type { Signer } from "../identity/keys.js";
+import { navigate } from "../router.js";
+import { Component } from "../ui/component.js";
+import { card, errorNotice, facts, loading, notice, pageHeader } from "../ui/layout.js";
+import { text } from "../ui/text.js";
+
+/** A name by which a person recognizes this device in a list, such as "Firefox on Linux". */
+function deviceName(): string {
+  const first = (names: Record<string, string>) => Object.entries(names).find(([mark]) => navigator.userAgent.includes(mark))?.[1];
+  const browser = first({ "Edg/": "Edge", Firefox: "Firefox", FxiOS: "Firefox", CriOS: "Chrome", Chrome: "Chrome", Safari: "Safari" }) ?? "Browser";
+  const system = first({ iPhone: "iPhone", iPad: "iPad", Android: "Android", Windows: "Windows", "Mac OS": "macOS", CrOS: "ChromeOS", Linux: "Linux" });
+  return system ? `${browser} on ${system}` : browser;
+}
+
+/** A page with one form, whose submission may take a while and may fail. */
+export class FormPage extends Component {
+  @state() protected busy = false;
+  @state() protected error: unknown;
+
+  /** Runs one task at a time, and keeps its error for the page to show. */
+  protected async run(task: () => Promise<void>) {
+    if (this.busy) return;
+    [this.busy, this.error] = [true, undefined];
+    try {
+      await task();
+    } catch (error) {
+      this.error = error;
+    } finally {
+      this.busy = false;
+    }
+  }
+
+  protected submits(task: (form: FormData) => Promise<void>) {
+    return (event: SubmitEvent) => {
+      event.preventDefault();
+      const form = new FormData(event.target as HTMLFormElement);
+      void this.run(() => task(form));
+    };
+  }
+
+  protected failure() {
+    return this.error ? errorNotice(this.error) : nothing;
+  }
+}
+
+/** The page behind a sign-in link. Opening it does not use the link up, so a link preview cannot. */
+@customElement("dd-enrol")
+export class EnrolPage extends FormPage {
+  @property() token = "";
+  @state() private invitation: Signer | undefined;
+
+  override connectedCallback() {
+    super.connectedCallback();
+    void this.run(() => this.open());
+  }
+
+  private async open() {
+    const invitation = await openInvitation(this.token);
+    const me = current();
+    if (me?.id === invitation.id && (await principalOf(me).then(() => true, () => false))) {
+      // This browser needs no second key. Nobody else should use the link later.
+      await revoke(me, invitation.jwk.kid, "opened on a device that was signed in").catch(() => undefined);
+      navigate("/", true);
+    } else {
+      this.invitation = invitation;
+    }
+  }
+
+  private form(invitation: Signer) {
+    const other = current();
+    const signIn = this.submits(async (form) => {
+      await enrol(invitation, (form.get("name") as string).trim() || deviceName());
+      navigate("/", true);
+    });
+    return html`<form class="stack" @submit=${signIn}>
+      ${facts([["Identity", html`<strong>${text(invitation.id)}</strong>`], ["Cluster", html`<code>${invitation.cluster.slice(0, 16)}…</code>`], ["Node", location.host]])}
+      <label>Name of this device <input name="name" maxlength="64" autocomplete="off" .value=${deviceName()} /></label>
+      ${other && other.id !== invitation.id ? notice("warn", html`This signs ${text(other.name)} out`, "A browser holds one identity for each node address.") : nothing}
+      ${this.failure()}
+      <button class="primary" ?disabled=${this.busy}>${this.busy ? "Signing in…" : "Sign in"}</button>
+    </form>`;
+  }
+
+  override render() {
+    const header = pageHeader("Sign in to deliberd", "This browser creates a key that cannot leave it, and signs your votes with it.");
+    if (this.invitation) return html`${header}${card("New device", this.form(this.invitation))}`;
+    return html`${header}${this.error ? errorNotice(this.error) : loading()}`;
+  }
+}
+
+/** Says why nobody is signed in, and takes a pasted link. A link works at any node, whichever address it names. */
+@customElement("dd-sign-in")
+export class SignIn extends FormPage {
+  override render() {
+    const why = whySignedOut();
+    if (!["no_identity", "revoked"].includes(codeOf(why))) return errorNotice(why);
+    const signIn = this.submits(async (form) => {
+      const token = (form.get("link") as string).trim().split("/").pop() ?? "";
+      await enrol(await openInvitation(token), deviceName());
+    });
+    return card("Use a one-time link", html`<form class="stack" @submit=${signIn}>
+      ${why.code === "revoked" ? notice("warn", "This device has been revoked") : nothing}
+      <p>Run this where your identity file is, or choose <strong>Add a device</strong> on a device that is signed in. Then open the link, or paste it here.</p>
+      <pre>deliberd console --as NAME</pre>
+      <label>Sign-in link <input name="link" required autocomplete="off" spellcheck="false" placeholder="${home}/#/enrol/…" /></label>
+      ${this.failure()}
+      <button class="primary" ?disabled=${this.busy}>${this.busy ? "Signing in…" : "Sign in"}</button>
+    </form>`);
+  }
+}

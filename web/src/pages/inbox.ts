@@ -1,0 +1,102 @@
+import { html, nothing, type PropertyValues } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
+import { keyed } from "lit/directives/keyed.js";
+import { repeat } from "lit/directives/repeat.js";
+import "../decisions/view.js";
+import { verbOf, type Request } from "../inbox/requests.js";
+import { shortcuts } from "../keyboard.js";
+import { navigate } from "../router.js";
+import { Component } from "../ui/component.js";
+import { count } from "../ui/format.js";
+import { icon } from "../ui/icons.js";
+import { badge, card, emptyState, pageHeader } from "../ui/layout.js";
+import { text } from "../ui/text.js";
+import { timeLeft } from "../ui/time.js";
+import { fields } from "../ui/value.js";
+
+/** The width from which the list and a request are side by side; see styles/pages.css. */
+const wide = matchMedia("(min-width: 64rem)");
+
+/**
+ * The person's requests. Nothing moves unless they move it: a new request is added at the end,
+ * one that no longer waits keeps its place, and the selection never jumps to another.
+ */
+@customElement("dd-inbox")
+export class InboxPage extends Component {
+  @property({ attribute: false }) requests: Request[] = [];
+  @property() selected = "";
+  @state() private rows = new Map<string, Request>();
+
+  constructor() {
+    super();
+    shortcuts(this, (key) => ({ j: () => this.step(1), k: () => this.step(-1) })[key]);
+  }
+
+  override willUpdate(changed: PropertyValues<this>) {
+    if (changed.has("requests")) {
+      for (const [key, row] of this.rows) this.rows.set(key, { ...row, asks: [] });
+      for (const request of this.requests) this.rows.set(request.key, request);
+    }
+    // The address, unlike the property, already shows a click on a link.
+    if (wide.matches && location.hash.length <= "#/".length && this.requests[0]) this.select(this.requests[0].key, true);
+  }
+
+  private select(key: string, replace: boolean) {
+    navigate(`/?request=${encodeURIComponent(key)}`, replace);
+  }
+
+  /** Selects the next or the previous request that still waits. */
+  private step(direction: 1 | -1) {
+    const rows = direction > 0 ? [...this.rows.values()] : [...this.rows.values()].reverse();
+    const at = rows.findIndex((row) => row.key === this.selected);
+    const next = [...rows.slice(at + 1), ...rows.slice(0, at + 1)].find((row) => row.asks.length > 0);
+    if (next) this.select(next.key, true);
+  }
+
+  override updated(changed: PropertyValues<this>) {
+    if (changed.has("selected")) this.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest" });
+  }
+
+  private clear = () => {
+    this.rows = new Map(this.requests.map((request) => [request.key, request]));
+    if (!this.rows.has(this.selected)) navigate("/", true);
+  };
+
+  override render() {
+    const waiting = this.requests.length;
+    const chosen = this.rows.get(this.selected);
+    const header = pageHeader("Inbox", waiting > 0 ? `${count(waiting, "request")} ${waiting === 1 ? "waits" : "wait"} for you` : "Nothing waits for you",
+      html`<span class="keys muted"><kbd>j</kbd> <kbd>k</kbd> next, previous</span>
+        <button class="small" ?disabled=${this.rows.size === waiting} @click=${this.clear}>Clear finished</button>`);
+    if (this.rows.size === 0) {
+      return html`${header}<div class="card">${emptyState("inbox", "You are up to date", html`Tool calls that wait at a gate, and every vote or review that needs you, appear here at once.
+        To put a gate in front of an MCP server, run <code class="nowrap">deliberd gate init</code>. Or <a href="#/decisions/new">open a decision</a>.`)}</div>`;
+    }
+    return html`${header}
+      <div class="inbox ${chosen ? "has-selection" : ""}">
+        <ul class="requests card" aria-label="Requests">${repeat(this.rows.values(), (row) => row.key, (row) => this.renderRow(row))}</ul>
+        ${chosen ? keyed(chosen.key, this.renderRequest(chosen)) : html`<div class="request">${emptyState("inbox", "No request is selected", "Choose one from the list.")}</div>`}
+      </div>`;
+  }
+
+  private renderRow(row: Request) {
+    const open = row.asks.length > 0;
+    return html`<li>
+      <a href="#/?request=${encodeURIComponent(row.key)}" class=${open ? "" : "finished"} aria-current=${row.key === this.selected ? "true" : nothing}>
+        <strong class="clip">${text(row.title)}</strong>${open ? badge(verbOf(row), "accent") : badge("Finished")}
+        <span class="clip muted detail">${text(row.detail ?? "")}</span>
+        <span class="clip muted">${row.by ? html`from ${text(row.by)}` : nothing}</span><span class="muted">${open ? timeLeft(row.deadline) : nothing}</span>
+      </a>
+    </li>`;
+  }
+
+  private renderRequest(row: Request) {
+    return html`<section class="request" aria-label="Selected request">
+      <div class="request-nav"><a class="back" href="#/">${icon("back")}Inbox</a>
+        <button class="small" ?disabled=${this.requests.every((r) => r.key === row.key)} @click=${() => this.step(1)}>Next request</button></div>
+      ${row.kind
+        ? html`<dd-decision embedded .kind=${row.kind} .subject=${row.id} .asks=${row.asks}></dd-decision>`
+        : html`${card(text(row.title), fields(row.asks[0]?.context ?? {}))}<dd-answer .asks=${row.asks}></dd-answer>`}
+    </section>`;
+  }
+}

@@ -1,0 +1,123 @@
+import { html, nothing } from "lit";
+import { customElement, property } from "lit/decorators.js";
+import { query } from "../api/index.js";
+import { pathOf } from "../decisions/decision.js";
+import { Live } from "../live.js";
+import { navigate } from "../router.js";
+import { bar, calibrationChart, lineChart, type Bin } from "../ui/charts.js";
+import { Component } from "../ui/component.js";
+import { count, number, percent, words } from "../ui/format.js";
+import { card, emptyState, pageHeader } from "../ui/layout.js";
+import { Loader } from "../ui/loader.js";
+import { stats, table } from "../ui/table.js";
+import { text } from "../ui/text.js";
+import { ago } from "../ui/time.js";
+
+interface Reputation {
+  agent: string;
+  rating: number;
+  rounds: number;
+  rho: number;
+  calibration: { n: number; accuracy: number | null; brier: number | null; ece: number | null };
+}
+
+interface Change {
+  round: string;
+  reason: string;
+  before_micro: number;
+  step_micro: number;
+  probability_micro?: number;
+  at_ms: number;
+}
+
+const ratingsChange = ({ type }: { type: string }) => type === "deliberatic.decided" || type === "deliberatic.learned";
+const orDash = (value: number | null, format: (value: number) => string) => (value === null ? "–" : format(value));
+const inDomain = (domain: string) => (domain ? `?domain=${encodeURIComponent(domain)}` : "");
+
+@customElement("dd-leaders")
+export class LeadersPage extends Component {
+  @property() domain = "";
+  private leaders = new Loader(this, () => query<{ agents: Reputation[]; next?: string }>("deliberatic.leaders", { domain: this.domain || undefined, limit: 200 }));
+  readonly live = new Live(this, this.leaders.reload, ratingsChange);
+
+  private filter(event: SubmitEvent) {
+    event.preventDefault();
+    navigate(`/reputation${inDomain((new FormData(event.target as HTMLFormElement).get("domain") as string).trim())}`);
+  }
+
+  override render() {
+    return html`${pageHeader("Reputation", "Ratings from Deliberatic rounds. The factor ρ scales a participant's arguments.",
+      html`<form class="row nowrap" @submit=${this.filter}><input name="domain" aria-label="Domain" placeholder="All domains" .value=${this.domain} /><button>Filter</button></form>`)}
+    ${this.leaders.render(({ agents, next }) => html`<div class="card card-body">
+      ${agents.length === 0
+        ? emptyState("chart", "No ratings yet", "Participants get a rating when a Deliberatic round reaches a verdict.")
+        : table("Ratings", ["Participant", ">Rating", "800 to 2400", ">ρ", ">Rounds", ">Right", ">Brier score"], agents.map((r) => [
+            html`<a href="#/reputation/${encodeURIComponent(r.agent)}${inDomain(this.domain)}">${text(r.agent)}</a>`,
+            r.rating.toFixed(0), bar([[r.rating - 800, "accent"]], 1600, 400), r.rho.toFixed(2), number(r.rounds), orDash(r.calibration.accuracy, percent), orDash(r.calibration.brier, number),
+          ]))}
+      ${next ? html`<p class="muted">These are the best ${agents.length}.</p>` : nothing}
+    </div>`)}`;
+  }
+}
+
+/** Groups the stated probabilities in tenths, as the cluster does. */
+function bins(changes: Change[]): Bin[] {
+  const stated = changes.filter((c) => c.reason === "right" || c.reason === "wrong").map((c) => ({ p: (c.probability_micro ?? 0) / 1e6, right: c.reason === "right" }));
+  return [...Map.groupBy(stated, ({ p }) => Math.min(9, Math.floor(p * 10))).values()]
+    .map((all) => ({ n: all.length, stated: all.reduce((sum, { p }) => sum + p, 0) / all.length, right: all.filter((s) => s.right).length / all.length }))
+    .sort((a, b) => a.stated - b.stated);
+}
+
+@customElement("dd-reputation")
+export class ReputationPage extends Component {
+  @property() agent = "";
+  @property() domain = "";
+  private changes: Change[] = [];
+  private record = new Loader(this, () => this.load());
+  readonly live = new Live(this, this.record.reload, ratingsChange);
+
+  /** The history only grows, and its changes are numbered from 1. */
+  private async load() {
+    const who = { agent: this.agent, domain: this.domain || undefined };
+    for (let more = true; more; ) {
+      const page = await query<{ changes: Change[]; next?: number }>("deliberatic.history", { ...who, limit: 1000, after: this.changes.length || undefined });
+      this.changes.push(...page.changes);
+      more = Boolean(page.next);
+    }
+    return query<Reputation>("deliberatic.reputation", who);
+  }
+
+  override render() {
+    return html`${pageHeader(text(this.agent), this.domain ? html`Reputation in ${text(this.domain)}` : "Reputation in all domains")}
+    ${this.record.render(({ rating, rho, rounds, calibration: c }) => html`
+      ${stats([
+        ["Rating", rating.toFixed(0), `after ${count(rounds, "round")}`],
+        ["Factor ρ", rho.toFixed(2), "from 0.5 to 2"],
+        ["Right", orDash(c.accuracy, percent), `of ${count(c.n, "stated probability", "stated probabilities")}`],
+        ["Calibration error", orDash(c.ece, number), `Brier score ${orDash(c.brier, number)}`],
+      ])}
+      <div class="columns">${this.renderRating()}${this.renderCalibration()}</div>${this.renderChanges()}`)}`;
+  }
+
+  private renderRating() {
+    const moves = this.changes.filter((c) => c.step_micro !== 0).slice(-2000);
+    const ratings = [moves[0]?.before_micro ?? 0, ...moves.map((c) => c.before_micro + c.step_micro)].map((micro) => micro / 1e6);
+    return card("Rating", moves.length > 0 ? lineChart("Rating", "Changes", ratings) : html`<p class="muted">The rating has not moved yet.</p>`);
+  }
+
+  private renderCalibration() {
+    const all = bins(this.changes);
+    return card("Calibration", all.length > 0 ? calibrationChart(all) : html`<p class="muted">This needs positions with a stated probability, and reported outcomes.</p>`,
+      all.length > 0 ? html`<span class="muted">Share right; below the line is overconfident</span>` : nothing);
+  }
+
+  private renderChanges() {
+    if (this.changes.length === 0) return nothing;
+    return card("Latest changes", table("Changes", ["When", "Reason", ">Rating", "Round"], this.changes.slice(-15).reverse().map((c) => [
+      ago(c.at_ms),
+      words(c.reason) + (c.probability_micro ? `, stated ${percent(c.probability_micro / 1e6)}` : ""),
+      c.step_micro ? (c.step_micro > 0 ? "+" : "−") + Math.abs(c.step_micro / 1e6).toFixed(1) : "–",
+      html`<a class="mono nowrap" href="#${pathOf("deliberatic", c.round)}">…${c.round.slice(-8)}</a>`,
+    ])));
+  }
+}

@@ -1,0 +1,101 @@
+import type { ReactiveController, ReactiveControllerHost } from "lit";
+import { ApiError } from "../api/errors.js";
+import { sleep, withFailover, type Attempt } from "../api/nodes.js";
+import { messages } from "../api/sse.js";
+import { appendMessages, type Message } from "../catalog/index.js";
+import { refusal } from "./api.js";
+import { patch, type Operation } from "./patch.js";
+import type { FeedState } from "./types.js";
+
+/** The members of the AG-UI events that the page uses. */
+interface FeedEvent {
+  type: string;
+  snapshot: FeedState;
+  delta: Operation[];
+  messageId: string;
+  activityType: string;
+  content: { messages: Message[] };
+  stepName: string;
+  code?: string;
+  message: string;
+}
+
+/** Follows a viewer's feed at any node. The last state stays while it reconnects. */
+export class Feed implements ReactiveController {
+  state: FeedState | undefined;
+  /** The surfaces that the host has composed, by message id. */
+  readonly surfaces = new Map<string, Message[]>();
+  /** The planning steps that are running. */
+  readonly steps = new Set<string>();
+  /** Why the feed has stopped, until a new snapshot arrives. */
+  error: unknown;
+  private running: AbortController | undefined;
+
+  constructor(private host: ReactiveControllerHost, private token: () => string) {
+    host.addController(this);
+  }
+
+  hostConnected() {
+    document.addEventListener("visibilitychange", this.restart);
+    this.restart();
+  }
+
+  hostDisconnected() {
+    document.removeEventListener("visibilitychange", this.restart);
+    this.running?.abort();
+  }
+
+  /** Browsers open at most six connections to a host, so a hidden tab closes its stream. */
+  private restart = () => {
+    this.running?.abort();
+    if (!document.hidden || !this.state) void this.follow((this.running = new AbortController()).signal);
+  };
+
+  private async follow(signal: AbortSignal) {
+    while (!signal.aborted) {
+      try {
+        await withFailover(this.read, { signal, patience: 10_000 });
+        await sleep(300);
+      } catch (error) {
+        if (signal.aborted) return;
+        this.error = error;
+        this.host.requestUpdate();
+        // A node that lags does not know a new token yet, so even a refusal is tried again.
+        await sleep(3000);
+      }
+    }
+  }
+
+  private read: Attempt<void> = async (request) => {
+    const response = await request("/v1/feed", { headers: { Authorization: `Bearer ${this.token()}` } });
+    if (!response.ok || !response.body) throw await refusal(response);
+    for await (const { data } of messages(response.body)) if (data) this.take(JSON.parse(data) as FeedEvent);
+  };
+
+  private take(event: FeedEvent) {
+    switch (event.type) {
+      case "STATE_SNAPSHOT":
+        this.state = event.snapshot;
+        this.error = undefined;
+        this.steps.clear();
+        break;
+      case "STATE_DELTA":
+        this.state = patch(this.state, event.delta);
+        break;
+      case "ACTIVITY_SNAPSHOT":
+        if (event.activityType === "a2ui-surface") this.surfaces.set(event.messageId, appendMessages(this.surfaces.get(event.messageId) ?? [], event.content.messages));
+        break;
+      case "STEP_STARTED":
+        this.steps.add(event.stepName);
+        break;
+      case "STEP_FINISHED":
+        this.steps.delete(event.stepName);
+        break;
+      case "RUN_ERROR":
+        throw new ApiError(event.code ?? "run_error", event.message, "the page reconnects by itself", {}, true);
+      default:
+        return;
+    }
+    this.host.requestUpdate();
+  }
+}

@@ -1,0 +1,52 @@
+import { html } from "lit";
+import { guard } from "lit/directives/guard.js";
+import { until } from "lit/directives/until.js";
+import { isKind } from "./decisions/decision.js";
+import "./decisions/view.js";
+import "./pages/authorize.js";
+import "./pages/cluster.js";
+import "./pages/decisions.js";
+import "./pages/devices.js";
+import "./pages/enrol.js";
+import "./pages/inbox.js";
+import "./pages/new-decision.js";
+import "./pages/reputation.js";
+import "./pages/verify.js";
+import type { Route } from "./router.js";
+import { icon } from "./ui/icons.js";
+import { emptyState, errorNotice, loading, pageHeader } from "./ui/layout.js";
+
+export const notFound = () => html`${pageHeader("Not found")}${emptyState("search", "There is no such page", html`<a href="#/">Go to the inbox</a>`)}`;
+
+/** A page whose code loads when it is opened. It is drawn once for each address. */
+const lazy = (page: () => Promise<unknown>) => html`${guard([], () => until(page().catch((error) => errorNotice(error)), loading()))}`;
+
+const rooms = () => import("./room/index.js");
+
+export const routes: Route[] = [
+  {
+    path: "/", title: "Inbox", keepsState: true,
+    render: (_, query, inbox) => inbox.render((requests) => html`<dd-inbox .requests=${requests} .selected=${query.get("request") ?? ""}></dd-inbox>`),
+  },
+  { path: "/decisions", title: "Decisions", render: () => html`<dd-decisions></dd-decisions>` },
+  { path: "/decisions/new", title: "New decision", render: () => html`<dd-new-decision></dd-new-decision>` },
+  {
+    path: "/decisions/:kind/*id", title: "Decision",
+    render({ kind = "", id = "" }, _, inbox) {
+      if (!isKind(kind)) return notFound();
+      const asks = inbox.value?.find((request) => request.kind === kind && request.id === id)?.asks ?? [];
+      return html`<a class="back" href="#/decisions">${icon("back")}Decisions</a><dd-decision .kind=${kind} .subject=${id} .asks=${asks}></dd-decision>`;
+    },
+  },
+  { path: "/reputation", title: "Reputation", render: (_, query) => html`<dd-leaders .domain=${query.get("domain") ?? ""}></dd-leaders>` },
+  { path: "/reputation/:agent", title: "Reputation", render: ({ agent = "" }, query) => html`<dd-reputation .agent=${agent} .domain=${query.get("domain") ?? ""}></dd-reputation>` },
+  { path: "/verify", title: "Verify", open: true, render: () => html`<dd-verify></dd-verify>` },
+  { path: "/cluster", title: "Cluster", render: () => html`<dd-cluster></dd-cluster>` },
+  { path: "/catalog", title: "Catalog", open: true, render: (_, query) => lazy(async () => (await import("./catalog/gallery.js")).gallery(query)) },
+  { path: "/devices", title: "Devices", render: () => html`<dd-devices></dd-devices>` },
+  { path: "/rooms", title: "Rooms", guest: true, render: () => lazy(async () => (await rooms()).lobbyPage()) },
+  { path: "/join/*code", title: "Join a room", guest: true, render: ({ code = "" }) => lazy(async () => (await rooms()).joinPage(code)) },
+  { path: "/room/:id/:seat", title: "Room", guest: true, render: ({ id = "", seat = "" }, query) => lazy(async () => (await rooms()).roomPage(id, seat, query)) },
+  { path: "/enrol/*token", title: "Sign in", bare: true, render: ({ token = "" }) => html`<dd-enrol .token=${token}></dd-enrol>` },
+  { path: "/authorize", title: "Authorize", bare: true, render: (_, query) => html`<dd-authorize .query=${query.toString()}></dd-authorize>` },
+];

@@ -1,0 +1,36 @@
+import type { OAuthClientProvider } from "@modelcontextprotocol/sdk/client/auth.js";
+import type { OAuthClientInformationMixed, OAuthTokens } from "@modelcontextprotocol/sdk/shared/auth.js";
+import type { Page } from "@playwright/test";
+import { button, expect } from "./fixtures.js";
+
+/** What an application gives the SDK: somewhere to keep credentials, and a way to open a browser. */
+export class Application implements OAuthClientProvider {
+  client: OAuthClientInformationMixed | undefined;
+  saved: OAuthTokens | undefined;
+  authorizationUrl = "";
+  private verifier = "";
+  readonly clientMetadata;
+
+  constructor(readonly redirectUrl: string) {
+    this.clientMetadata = { client_name: "Test <b>client</b>", redirect_uris: [redirectUrl], grant_types: ["authorization_code", "refresh_token"], token_endpoint_auth_method: "client_secret_post" };
+  }
+
+  state = () => "a b&c=%2F#";
+  clientInformation = () => this.client;
+  saveClientInformation = (client: OAuthClientInformationMixed) => void (this.client = client);
+  tokens = () => this.saved;
+  saveTokens = (tokens: OAuthTokens) => void (this.saved = tokens);
+  invalidateCredentials = () => void (this.saved = undefined);
+  redirectToAuthorization = (url: URL) => void (this.authorizationUrl = url.href);
+  saveCodeVerifier = (verifier: string) => void (this.verifier = verifier);
+  codeVerifier = () => this.verifier;
+
+  /** Presses a button on the consent page, and returns the parameters that come back. */
+  async answer(page: Page, name: string) {
+    await button(page, name).click();
+    await page.waitForURL((url) => url.href.startsWith(this.redirectUrl));
+    const { searchParams } = new URL(page.url());
+    expect(searchParams.get("state")).toBe(this.state());
+    return searchParams;
+  }
+}

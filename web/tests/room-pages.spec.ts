@@ -1,0 +1,154 @@
+// What the journeys of room.spec.ts leave out, on one node.
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { patch } from "../src/room/patch.js";
+import { inspect } from "./accessibility.js";
+import { button, expect, phone } from "./fixtures.js";
+import { proxy } from "./proxy.js";
+import { pressUntil, test as base } from "./visitors.js";
+
+const test = base.extend(proxy);
+const goal = "The four of us need a van and a budget next week";
+
+test("a patch changes only its path, and one that does not fit is refused", () => {
+  const before = { "a/b": [1, 2], kept: { x: 1 }, gone: 1 };
+  const after = patch(before, [{ op: "add", path: "/a~1b/-", value: 3 }, { op: "remove", path: "/a~1b/0" }, { op: "replace", path: "/a~1b/0", value: 4 }, { op: "remove", path: "/gone" }]);
+  expect(after).toEqual({ "a/b": [4, 3], kept: { x: 1 } });
+  expect(after.kept).toBe(before.kept);
+  expect(patch(before, [{ op: "replace", path: "", value: 1 }])).toBe(1);
+  for (const path of ["/a~1b/2", "/none/x", "/__proto__/x"]) expect(() => patch(before, [{ op: "replace", path, value: 1 }])).toThrow("cannot replace");
+});
+
+test.describe("where starting is off", () => {
+  test.use({ settings: { DELIBERD_COALITION_START: "off", DELIBERD_STANDING_GOAL: "We need a place and a schedule" } });
+
+  test("the page says what to configure, leads to the standing room, and says what is wrong with a code or an address", async ({ visit }) => {
+    const ana = await visit("Ana", undefined, phone);
+    const { page, node } = ana;
+    await page.goto(node);
+    await page.getByRole("link", { name: "start or join a room" }).click();
+    await expect(page.getByText("coalition_start")).toBeVisible();
+    await expect(ana.card("Open to everybody")).toBeVisible();
+    await inspect(page, "room-off");
+    await page.getByRole("link", { name: "Join this room" }).click();
+    await ana.enter("Join the room");
+    await page.getByRole("link", { name: "Rooms" }).click();
+    await expect(ana.card("Your rooms")).toContainText("We need a place");
+    await page.getByLabel("Code or link").fill("AAAA-AAAA");
+    await button(page, "Find the room").click();
+    await expect(page.getByRole("alert")).toBeVisible();
+    await inspect(page, "room-wrong-code");
+    await page.goto(`${node}/#/room/01J00000000000000000000000/p1`);
+    await expect(page.getByText("This browser has no seat in this room")).toBeVisible();
+  });
+});
+
+test("behind a path prefix, a personal link admits one guest, helpers take the open seats, and a device joins", async ({ proxied, visit }) => {
+  const people = [await visit("Ana", proxied), await visit("Bo", proxied, phone)] as const;
+  const [ana, bo] = people;
+  await ana.page.goto(`${proxied}/#/rooms`);
+  await expect(button(ana.page, "Draft the room")).toBeVisible();
+  await inspect(ana.page, "room-lobby");
+  await ana.draft(goal);
+  await ana.enter("Start the room");
+  await button(ana.page, "Make a link for one person").click();
+  const link = await ana.page.getByRole("textbox", { name: "Link for one person" }).inputValue();
+  expect(link.startsWith(`${proxied}/#/join/`), link).toBe(true);
+  await bo.page.goto(link);
+  await bo.enter("Join the room");
+  for (const { page } of people) await button(page, "Sign").click();
+  await button(ana.page, "Begin with helpers").click();
+  await pressUntil([...people], "Sign", () => ana.page.getByText("Your agent asks").isVisible());
+  await expect(bo.card("Seats").getByRole("listitem").filter({ hasText: /helper/i })).toHaveCount(2);
+
+  await ana.unfold("Add a device");
+  await expect(ana.page.getByText("Minting from a video needs a model")).toBeVisible();
+  await ana.page.getByLabel("Name of the device").fill("Gauge");
+  await ana.page.getByRole("group", { name: "What needs it?" }).getByRole("checkbox").first().check();
+  await ana.page.getByLabel("Template").setInputFiles(join(import.meta.dirname, "../../examples/packs/on-call-handover/mint/error-rate.json"));
+  await button(ana.page, "Mint the device").click();
+  await button(ana.page, "Approve and seat it").click();
+  await expect(bo.card("Devices")).toContainText("Seated");
+  await inspect(ana.page, "room-device");
+});
+
+test("a seat's link opens it in another browser, which sends a message once and refuses a log that was changed", async ({ visit }) => {
+  const [ana, elsewhere] = [await visit("Ana"), await visit("Ana")];
+  await ana.draft(goal);
+  await ana.enter("Start the room");
+  await button(ana.page, "Sign").click();
+  await expect(ana.card("Seats")).toContainText("Signed");
+  await ana.unfold("Your seat");
+  const { page } = elsewhere;
+  await page.goto(await ana.page.getByRole("textbox", { name: "Link to your seat" }).inputValue());
+  await expect(page).toHaveURL(ana.page.url());
+  await expect(page.getByText("You are Ana")).toBeVisible();
+  // The node takes the message, and its response is lost.
+  await page.route("**/v1/room/say", (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await elsewhere.say("Only once");
+  await expect(page.getByLabel("Message to the room")).toHaveValue("");
+  await elsewhere.say("And the next");
+  await expect(page.getByRole("log")).toContainText("And the next");
+  await expect(page.getByRole("log").getByText("Only once")).toHaveCount(1);
+  await elsewhere.unfold("Log");
+
+  const forgeries: [string, (log: string) => string][] = [
+    ["signature of entry 1", (log) => log.replace("a van", "a bus")],
+    ["entry 2 does not follow", (log) => log.replace(/"ts":"2/, '"ts":"3')],
+    ["entry 1 does not follow", (log) => log.replace(/"created_at":"2/, '"created_at":"3')],
+    ["entry 2 is missing", (log) => log.split("\n").toSpliced(2, 1).join("\n")],
+    ["it has 1 entries", (log) => log.replace(/"size":\d+/, '"size":1').split("\n", 2).join("\n")],
+    ["its host key", (log) => log.replace('"x":"', '"x":"A')],
+    ["a line is not an entry", () => "<html>"],
+  ];
+  for (const [reason, forge] of forgeries) {
+    await page.route("**/v1/log", async (route) => route.fulfill({ body: forge(await (await route.fetch()).text()) }), { times: 1 });
+    await button(page, "Verify the log").click();
+    await expect(page.getByRole("alert")).toContainText(reason);
+  }
+  await button(page, "Verify the log").click();
+  await expect(page.getByText("The log is verified")).toBeVisible();
+});
+
+test.describe("with a model, where only the operator starts rooms", () => {
+  const reading = JSON.stringify({ text: "Heard words", words: "Seen words", description: "A note", answer: 3 });
+
+  test.use({
+    // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern
+    async settings({}, use) {
+      const model = createServer((request, response) => {
+        request.resume().on("end", () => response.setHeader("Content-Type", "application/json").end(JSON.stringify({ choices: [{ message: { content: reading }, finish_reason: "stop" }] })));
+      }).listen(0, "127.0.0.1");
+      await once(model, "listening");
+      await use({ DELIBERD_COALITION_START: "admin", DELIBERD_ROOM_MODEL: `mock@http://127.0.0.1:${(model.address() as AddressInfo).port}` });
+      model.closeAllConnections();
+      model.close();
+    },
+  });
+
+  test("a recording and a photo fill a field, and nothing is sent until the person confirms it", async ({ cluster, visit }) => {
+    const ana = await visit("Ana");
+    const { page } = ana;
+    await page.goto(`${ana.node}/#/rooms`);
+    await page.getByLabel("Admin token").fill(readFileSync(join(cluster.dir, "n0/data/admin.token"), "utf8"));
+    await ana.draft(goal);
+    await ana.enter("Start the room");
+    await button(page, "Begin without them").click();
+    await pressUntil([ana], "Sign", () => page.getByText("Your agent asks").isVisible());
+
+    const hours = page.locator("form.question").filter({ has: page.getByRole("spinbutton") });
+    await hours.locator("[type=file]").setInputFiles(cluster.genesis);
+    await expect(hours.getByRole("alert")).toContainText("bad_image");
+    await hours.locator("[type=file]").setInputFiles(join(import.meta.dirname, "../../docs/console.png"));
+    await expect(hours.getByRole("spinbutton")).toHaveValue("3");
+
+    await button(page, "Speak").click(); // it stops by itself
+    await expect(page.getByLabel("Message to the room")).toHaveValue("Heard words");
+    await expect(page.getByRole("log")).toHaveCount(0);
+    await button(page, "Send").click();
+    await expect(page.getByRole("log")).toContainText("Heard words");
+  });
+});

@@ -1,14 +1,13 @@
 package main
 
 import (
-	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/internal/input/flags"
 )
 
 func (a *app) acpCommand() *cobra.Command {
@@ -21,7 +20,8 @@ func (a *app) acpCommand() *cobra.Command {
 
 func (a *app) acpSubmit() *cobra.Command {
 	var b acp.SubmitBody
-	var payload, weighted, at string
+	var payload, weighted string
+	var at time.Time
 	var unanimous bool
 	var requires []string
 	var in time.Duration
@@ -33,7 +33,7 @@ func (a *app) acpSubmit() *cobra.Command {
 			if b.Domain == "" || payload == "" {
 				return b, usage("acp submit needs --domain and --payload")
 			}
-			if b.Payload, err = jsonValue("--payload", payload, false); err != nil {
+			if b.Payload, err = a.jsonValue("--payload", payload, false); err != nil {
 				return b, err
 			}
 			if b.QuorumPolicy, err = quorumPolicy(weighted, unanimous); err != nil {
@@ -45,15 +45,15 @@ func (a *app) acpSubmit() *cobra.Command {
 			case b.QuorumPolicy == nil && b.Quorum == 0 && b.Type == acp.ProposalType:
 				return b, usage("acp submit needs --quorum, --weighted or --unanimous")
 			}
-			if at != "" {
-				t, err := acp.ParseTime(at)
+			if !at.IsZero() {
+				t, err := acp.ParseTime(at.UTC().Format(time.RFC3339Nano))
 				if err != nil {
 					return b, usage("--expires-at: %v", err)
 				}
 				b.ExpiresAt = &t
 			}
 			b.ExpiresInMS = in.Milliseconds()
-			b.Requires, err = requirements(requires)
+			b.Requires, err = a.requirements(requires)
 			return b, err
 		}, a.acpStands)
 	f := cmd.Flags()
@@ -64,7 +64,7 @@ func (a *app) acpSubmit() *cobra.Command {
 	f.StringVar(&weighted, "weighted", "", "total response weight that resolves the proposal, instead of --quorum")
 	f.BoolVar(&unanimous, "unanimous", false, "require a response from every grant holder in the domain, instead of --quorum")
 	f.DurationVar(&in, "expires-in", 0, "time until the proposal expires, such as 5m (default: no expiry)")
-	f.StringVar(&at, "expires-at", "", "expiry time, RFC 3339 in UTC, instead of --expires-in")
+	flags.Time(f, &at, "expires-at", "expiry time, such as 2026-01-15T08:00:00Z, instead of --expires-in")
 	f.StringVar(&b.EscalatePolicy, "escalate-policy", "", "ID of a policy that requires immediate escalation to a human")
 	f.Uint64Var(&b.Classification, "classification", 0, "clearance level needed to read and respond (default 0, public)")
 	f.StringVar(&b.Responsible, "responsible", "", "human or team that should resolve an escalation, unless the operators have configured one")
@@ -106,7 +106,7 @@ func (a *app) acpRespond() *cobra.Command {
 		`  deliberd acp respond 01JD0000000000000000000000 challenge --confidence 0.9 --reason "no backup" --as bob`,
 		func(given []string) (b acp.RespondBody, err error) {
 			b = acp.RespondBody{ProposalID: given[0], ResponseType: acp.ResponseType(given[1]), Reason: reason}
-			if b.Confidence, err = decimalFlag("--confidence", confidence); err != nil {
+			if b.Confidence, err = unitFlag("--confidence", confidence); err != nil {
 				return b, err
 			}
 			if b.DomainAuthority, err = claimFlag("--authority", authority); err != nil {
@@ -140,7 +140,7 @@ func (a *app) acpResolve() *cobra.Command {
 	var note string
 	cmd := does(a, acp.KindResolve, "resolve PROPOSAL approve|reject", `  deliberd acp resolve 01JD0000000000000000000000 approve --note "checked" --as grace`,
 		func(given []string) (acp.ResolveBody, error) {
-			outcome := acp.Outcome(given[1])
+			outcome := acp.Outcome(strings.ToLower(given[1]))
 			switch outcome { // the verb for people, the wire's word for scripts
 			case "approve":
 				outcome = acp.Approved
@@ -151,40 +151,4 @@ func (a *app) acpResolve() *cobra.Command {
 		}, a.acpStands)
 	cmd.Flags().StringVar(&note, "note", "", "explanation, recorded with the proposal")
 	return cmd
-}
-
-// isDecimal accepts an exact decimal in JSON's spelling: it is sent as it is written.
-var isDecimal = regexp.MustCompile(`^(0|[1-9][0-9]*)(\.[0-9]+)?$`).MatchString
-
-// isUnit accepts an exact decimal from 0 to 1.
-var isUnit = regexp.MustCompile(`^(0(\.[0-9]{1,18})?|1(\.0{1,18})?)$`).MatchString
-
-// decimalFlag reads an exact decimal.
-func decimalFlag(flag, text string) (acp.Decimal, error) {
-	if !isDecimal(text) {
-		return acp.Decimal{}, usage("%s is %q, not a decimal such as 0.85", flag, text)
-	}
-	d, err := acp.ParseDecimal(text)
-	if err != nil {
-		return d, usage("%s: %v", flag, err)
-	}
-	return d, nil
-}
-
-// claimFlag is [decimalFlag] of a flag that may be left out.
-func claimFlag(flag, text string) (*acp.Decimal, error) {
-	if text == "" {
-		return nil, nil
-	}
-	d, err := decimalFlag(flag, text)
-	return &d, err
-}
-
-// numberFlag reads a number in [0, most].
-func numberFlag(flag, text string, most float64) (float64, error) {
-	f, err := strconv.ParseFloat(text, 64)
-	if err != nil || !(f >= 0 && f <= most) {
-		return 0, usage("%s is %q; use a number from 0 to %g", flag, text, most)
-	}
-	return f, nil
 }

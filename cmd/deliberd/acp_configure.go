@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -44,7 +45,7 @@ func (a *app) acpConfigure() *cobra.Command {
 				if err != nil {
 					return b, err
 				}
-				b.Clearances = append(b.Clearances, acp.Clearance{Kind: machine.PrincipalKind(kind), Level: level})
+				b.Clearances = append(b.Clearances, acp.Clearance{Kind: machine.PrincipalKind(strings.ToLower(kind)), Level: level})
 			}
 			var err error
 			if b.Responsible, err = responsibleParties(parties); err != nil {
@@ -86,7 +87,10 @@ func responsibleParties(values []string) ([]acp.Party, error) {
 		}
 		party := acp.Party{Name: name, Domain: rest}
 		if domain, humans, ok := strings.Cut(rest, ":"); ok {
-			party.Domain, party.Humans = domain, strings.Split(humans, ",")
+			party.Domain = domain
+			if party.Humans, err = input.List(humans); err != nil || len(party.Humans) == 0 {
+				return nil, usage("--responsible is %q; name the humans after the colon, as HUMAN,HUMAN", text)
+			}
 		}
 		parties = append(parties, party)
 	}
@@ -97,7 +101,7 @@ func graceFlag(text string) (*int64, error) {
 	if text == "" {
 		return nil, nil
 	}
-	d, err := time.ParseDuration(text)
+	d, err := input.Duration(text)
 	if err != nil {
 		return nil, usage("--grace is %q; write a duration such as 2s, or 0", text)
 	}
@@ -122,7 +126,7 @@ func pair(flag, text, form string) (name, value string, err error) {
 	if at < 1 {
 		return "", "", usage("%s is %q; write %s", flag, text, form)
 	}
-	return text[:at], text[at+1:], nil
+	return strings.TrimSpace(text[:at]), strings.TrimSpace(text[at+1:]), nil
 }
 
 func clearance(flag, text, form string) (who string, level *uint64, err error) {
@@ -130,7 +134,7 @@ func clearance(flag, text, form string) (who string, level *uint64, err error) {
 	if err != nil || value == "" {
 		return who, nil, err
 	}
-	n, err := strconv.ParseUint(value, 10, 53)
+	n, err := input.Uint(value, 53)
 	if err != nil {
 		return who, nil, usage("%s is %q; a level is a whole number from 0", flag, text)
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,7 @@ import (
 	"github.com/deliberd/deliberd/api/acphttp"
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/registry"
@@ -70,12 +71,12 @@ other participants in domain only. The test proposals remain on the server.`,
 }
 
 func (a *app) testServer(ctx context.Context, target conform.Target, file string) error {
-	text, err := jsonValue("--participants", "@"+file, false)
-	if err != nil {
+	f, err := a.source().File(file, input.MaxValue)
+	if err = cmp.Or(err, f.CheckJSON()); err != nil {
 		return err
 	}
-	if err := canon.Decode(text, &target.Participants); err != nil {
-		return machine.Refuse("bad_participants", "write "+participantsForm, "%s: %s", file, canon.Detail(err))
+	if err := f.JSON(&target.Participants); err != nil {
+		return machine.Refuse("bad_participants", "write "+participantsForm, "%v", err)
 	}
 	if target.Client, err = a.http(); err != nil {
 		return err

@@ -54,7 +54,7 @@ func (a *app) printLineage(l acp.Lineage) {
 // protocolAndID reads PROTOCOL:ID; an id alone is a proposal's.
 func protocolAndID(text string) (acp.Protocol, string) {
 	if protocol, id, ok := strings.Cut(text, ":"); ok {
-		return acp.Protocol(protocol), id
+		return acp.Protocol(strings.ToLower(protocol)), id
 	}
 	return acp.ACP, text
 }
@@ -63,7 +63,7 @@ func protocolAndID(text string) (acp.Protocol, string) {
 func qualifiedID(p acp.Protocol, id string) string { return yes(p != acp.ACP, string(p)+":") + id }
 
 // requirements reads the values of --requires.
-func requirements(values []string) (all []acp.Requirement, err error) {
+func (a *app) requirements(values []string) (all []acp.Requirement, err error) {
 	for _, text := range values {
 		var r acp.Requirement
 		r.Protocol, r.ID = protocolAndID(text)
@@ -75,7 +75,7 @@ func requirements(values []string) (all []acp.Requirement, err error) {
 			r.ID, r.DocumentSHA256 = id, wanted
 		default:
 			r.ID = id
-			if r.Answer, err = jsonValue("--requires", wanted, true); err != nil {
+			if r.Answer, err = a.jsonValue("--requires", wanted, true); err != nil {
 				return nil, err
 			}
 		}

@@ -70,6 +70,7 @@ func (a *app) acpList() *cobra.Command {
 		})
 	cmd.Flags().StringVar((*string)(&p.Status), "status", "", "filter by status: pending, resolved, escalated or expired")
 	cmd.Flags().StringVar(&p.Domain, "domain", "", "filter by domain, excluding subdomains")
+	searchFlags(cmd, &p.Newest, &p.Text)
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }

@@ -33,6 +33,8 @@ type madeKey struct {
 	ID   string   `json:"id"`
 	File string   `json:"file"`
 	JWK  sign.JWK `json:"jwk"`
+
+	Unchanged bool `json:"unchanged,omitempty"`
 }
 
 func (a *app) agentNew() *cobra.Command {
@@ -41,7 +43,8 @@ func (a *app) agentNew() *cobra.Command {
 		Use:   "new ID",
 		Short: "Generate a key for an agent, a human or an operator",
 		Long: `Generate a key for an agent, a human or an operator, and write it to an identity
-file that only its owner can read. An existing file is never overwritten.`,
+file that only its owner can read. An existing file is never overwritten: if it holds
+a key for the same ID, the command shows that key.`,
 		Example: "  deliberd agent new ada\n  deliberd agent new ops --out /secure/ops.json",
 		Args:    args("ID"),
 		RunE: func(_ *cobra.Command, given []string) error {
@@ -64,12 +67,15 @@ file that only its owner can read. An existing file is never overwritten.`,
 			if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 				return err
 			}
-			if err := me.Create(path); err != nil {
+			kept := keptIdentity(path, id, cluster)
+			if kept != nil {
+				a.noteUnchanged("%s has a key in %s already; `deliberd agent rotate` replaces a key", id, path)
+			} else if err := me.Create(path); err != nil {
 				return err
 			}
-			made := madeKey{ID: id, File: path, JWK: me.PublicJWK()}
+			made := madeKey{ID: id, File: path, JWK: cmp.Or(kept, me).PublicJWK(), Unchanged: kept != nil}
 			return a.show(made, func(w io.Writer) {
-				facts(w, "made", made.ID, "key", made.JWK.KID, "file", made.File)
+				facts(w, cmp.Or(yes(made.Unchanged, "kept"), "made"), made.ID, "key", made.JWK.KID, "file", made.File)
 				fmt.Fprintf(w, "next, an operator of the cluster: deliberd agent register %s --key %s\n", id, path)
 				fmt.Fprintf(w, "or, to found a cluster as its operator: deliberd genesis founder --as %s\n", path)
 			})
@@ -100,6 +106,9 @@ func (a *app) agentRegister() *cobra.Command {
 		Example:     `  deliberd agent register ada --as ops` + "\n" + `  deliberd agent register grace --kind human --name "Grace H." --key grace.json --as ops`,
 		Args:        args("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
+			if kind == string(machine.Operator) {
+				return &usageError{"operators are added by approval, not registered", "run `deliberd operator new " + given[0] + "`, then `deliberd operator add`"}
+			}
 			path := key
 			if path == "" {
 				path = a.identityPath(fileName(given[0]))
@@ -131,18 +140,27 @@ func (a *app) register(ctx context.Context, c *client.Client, path, id string, k
 	if err != nil {
 		return err
 	}
-	_, answer, err := client.Do(ctx, c, registry.KindRegister, body)
+	text := func(registry.Registered) { fmt.Fprintf(a.out, "registered %s as %s\n", id, kind) }
+	err = registeredAlready(ctx, c, body)
+	if done, ok := errors.AsType[inPlace[registry.Registered]](err); ok {
+		return errors.Join(pinIdentity(path, cluster), done.show(a, text))
+	}
+	if err != nil {
+		return err
+	}
+	result, answer, err := client.Do(ctx, c, registry.KindRegister, body)
 	if err != nil {
 		return err
 	}
 	if err := pinIdentity(path, cluster); err != nil {
 		return err
 	}
-	return a.show(answer, func(w io.Writer) { fmt.Fprintf(w, "registered %s as %s\n", id, kind) })
+	return a.show(answer, func(io.Writer) { text(result) })
 }
 
 func (a *app) agentRotate() *cobra.Command {
 	var file string
+	var withdraw bool
 	cmd := &cobra.Command{
 		Use:         "rotate [ID]",
 		Annotations: map[string]string{methodNote: string(registry.KindRotate)},
@@ -152,20 +170,23 @@ principal it manages, even if that key was revoked. The old key stops working
 immediately.
 
 The new key is first written to FILE.next, and replaces the identity file once
-the cluster has accepted it. If the command is interrupted, run it again.`,
+the cluster has accepted it. If the command is interrupted, run it again.
+
+An operator's unused invitations and pending proposals stay valid, and are listed.
+After a leak, add --withdraw. Its spare key is replaced by a new one.`,
 		Example: "  deliberd agent rotate --as ada\n  deliberd agent rotate ada --as ops",
 		Args:    maybe("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			return a.call(cmd, func(ctx context.Context, c *client.Client) error {
-				id, path := c.Me().ID, a.identityPath(a.cfg.As)
-				if len(given) == 1 && given[0] != id {
-					id, path = given[0], a.identityPath(fileName(given[0]))
+				if len(given) == 1 && given[0] != c.Me().ID {
+					return a.rotate(ctx, c, given[0], cmp.Or(file, a.identityPath(fileName(given[0]))))
 				}
-				return a.rotate(ctx, c, id, cmp.Or(file, path))
+				return a.rotateOwn(ctx, c, cmp.Or(file, a.identityPath(a.cfg.As)), false, withdraw)
 			})
 		},
 	}
 	cmd.Flags().StringVar(&file, "key", "", "identity file to write the new key to (default: ID.json in the keys directory)")
+	cmd.Flags().BoolVar(&withdraw, "withdraw", false, withdrawHelp)
 	return cmd
 }
 
@@ -210,7 +231,7 @@ func (a *app) rotate(ctx context.Context, c *client.Client, id, path string) err
 
 // whoami asks the registry about an identity, under its own key.
 func (a *app) whoami(ctx context.Context, id *client.Identity) (registry.View, error) {
-	c, err := client.New(a.cfg.Node, client.As(id))
+	c, err := a.dialTo(a.cfg.Node, true, client.As(id))
 	if err != nil {
 		return registry.View{}, err
 	}
@@ -247,15 +268,15 @@ func (a *app) agentGrant() *cobra.Command {
 				return registry.Grant{}, usage("agent grant needs --authority and --trust, decimals from 0 to 1")
 			}
 			for _, flag := range [][2]string{{"--authority", authority}, {"--trust", trust}} {
-				if !isUnit(flag[1]) {
-					return registry.Grant{}, usage("%s is %q, not a decimal from 0 to 1 such as 0.85", flag[0], flag[1])
+				if !isUnit(decimalText(flag[1])) {
+					return registry.Grant{}, usage("%s is %q, not a decimal from 0 to 1 such as 0.85 or 85%%", flag[0], flag[1])
 				}
 			}
-			return registry.Grant{Principal: given[0], Pattern: given[1], Authority: registry.NewDecimal(authority), Trust: registry.NewDecimal(trust)}, nil
+			return registry.Grant{Principal: given[0], Pattern: given[1], Authority: registry.NewDecimal(decimalText(authority)), Trust: registry.NewDecimal(decimalText(trust))}, nil
 		},
 		func(g machine.Grant) {
 			fmt.Fprintf(a.out, "granted %s in %s: authority %s, trust %s\n", g.Principal, g.Pattern, g.Authority, g.Trust)
-		})
+		}, grantedAlready)
 	cmd.Flags().StringVar(&authority, "authority", "", "domain authority, 0 to 1 (required)")
 	cmd.Flags().StringVar(&trust, "trust", "", "trust score, 0 to 1 (required)")
 	return cmd

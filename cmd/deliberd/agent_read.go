@@ -38,6 +38,11 @@ func pageFlags(cmd *cobra.Command, after *string, limit *int) {
 	cmd.Flags().IntVar(limit, "limit", 0, "maximum number of results (default: the server's page size)")
 }
 
+func searchFlags(cmd *cobra.Command, newest *bool, text *string) {
+	cmd.Flags().BoolVar(newest, "newest", false, "list the newest first")
+	cmd.Flags().StringVar(text, "text", "", "filter by words, all of which must occur, in any case")
+}
+
 // more says how to get the next page.
 func more(w io.Writer, next string) {
 	if next != "" {
@@ -161,7 +166,11 @@ func (a *app) showInbox(asks []client.Ask, version string) error {
 		var rows [][]string
 		commands := commandsOf((&app{}).root())
 		for _, ask := range asks {
-			rows = append(rows, []string{ask.Ask, ask.Subject, until(ask.Deadline), cmp.Or(commands[ask.Kind], "deliberd call "+ask.Kind), line(ask.Title, 60)})
+			title := line(ask.Title, 60)
+			if ask.Call != nil {
+				title = ask.Call.Summary
+			}
+			rows = append(rows, []string{ask.Ask, ask.Subject, until(ask.Deadline), cmp.Or(commands[ask.Kind], "deliberd call "+ask.Kind), title})
 		}
 		table(w, "nothing is asked", []string{"ASK", "SUBJECT", "DEADLINE", "ANSWER WITH", "TITLE"}, rows)
 	})

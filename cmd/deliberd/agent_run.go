@@ -12,29 +12,32 @@ import (
 )
 
 func (a *app) agentRun() *cobra.Command {
-	var key, command string
+	var key, command, spec, role string
 	cfg := agent.Config{Report: a.showAttempt}
 	cmd := &cobra.Command{
 		Use:   "run",
-		Short: "Answer an agent's pending requests with a shell command",
-		Long: `Answer an agent's pending requests with a shell command, until interrupted.
+		Short: "Answer an agent's pending requests with a language model or a shell command",
+		Long: `Answer an agent's pending requests with a language model or a shell command, until
+interrupted. docs/models.md describes model names, servers and API keys.
 
-The command runs once for each request. Its standard input is one line of JSON
+A command runs once for each request. Its standard input is one line of JSON
 with the request, its round or proposal, and the actions that can answer it. It
 must print an action or decline:
 
   {"kind": "agora.vote", "body": {"choice": "yes"}}    or    {"decline": "why"}
 
-deliberd validates, signs and submits the action. If that fails, the command runs
-once more and receives the error. If a node fails, the next one in --node is used.
-See docs/agents.md for details.`,
-		Example: `  deliberd agent run --key ada --exec "python3 examples/agents/value.py"
-  deliberd agent run --key ben.json --exec "python3 examples/agents/llm.py ollama run llama3.2"`,
+deliberd validates, signs and submits the action. If that fails, the model or
+command is asked once more and receives the error. If a node fails, the next one in
+--node is used. See docs/agents.md for details.`,
+		Example: `  deliberd agent run --key ada --model llama3.2 --role "You guard the budget."
+  deliberd agent run --key ben.json --exec "python3 examples/agents/value.py"`,
 		Args: args(),
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			switch {
-			case strings.TrimSpace(command) == "":
-				return usage("agent run needs --exec, the command that answers")
+			case (strings.TrimSpace(command) == "") == (spec == ""):
+				return usage("agent run needs either --model, the model that answers, or --exec, the command that does")
+			case role != "" && spec == "":
+				return usage("--role applies only to --model")
 			case cfg.Timeout <= 0:
 				return usage("--exec-timeout is %s, not a positive time", cfg.Timeout)
 			case cfg.Parallel < 1 || cfg.Parallel > 64:
@@ -45,15 +48,21 @@ See docs/agents.md for details.`,
 				return err
 			}
 			cfg.Log = a.logger()
-			cfg.Handler = agent.Command(command, cfg.Log)
+			if cfg.Handler = agent.Command(command, cfg.Log); spec != "" {
+				if cfg.Handler, err = agent.Model(spec, role, cfg.Log); err != nil {
+					return err
+				}
+			}
 			return agent.Run(cmd.Context(), cfg)
 		},
 	}
 	f := cmd.Flags()
 	f.StringVar(&key, "key", "", "identity file, or a name in the keys directory (default: --as)")
-	f.StringVar(&command, "exec", "", "shell command that answers one request (required)")
-	f.DurationVar(&cfg.Timeout, "exec-timeout", agent.DefaultTimeout, "time limit for one run of the command")
-	f.IntVar(&cfg.Parallel, "parallel", agent.DefaultParallel, "maximum number of commands running at once, 1 to 64")
+	f.StringVar(&command, "exec", "", "shell command that answers one request")
+	f.StringVar(&spec, "model", "", "language model that answers, as `NAME[@BASE_URL]`, instead of --exec")
+	f.StringVar(&role, "role", "", "what the model stands for, added to its instructions")
+	f.DurationVar(&cfg.Timeout, "exec-timeout", agent.DefaultTimeout, "time limit for one answer of the command or model")
+	f.IntVar(&cfg.Parallel, "parallel", agent.DefaultParallel, "maximum number of requests answered at once, 1 to 64")
 	return cmd
 }
 
@@ -70,5 +79,8 @@ func (a *app) showAttempt(r agent.Report) {
 			what = "it ended before the answer"
 		}
 		fmt.Fprintln(w, visible(fmt.Sprintf("%-8s  %-8s  %s  %s", r.Outcome, r.Ask, r.Subject, line(what, 400))))
+		if r.Reply != "" {
+			fmt.Fprintln(w, visible("          the reply was: "+r.Reply))
+		}
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -40,7 +41,7 @@ func (a *app) agoraPropose() *cobra.Command {
 				return b, machine.Refuse(machine.CodeMalformed, "give an id without a slash; the round is named PROPOSER/ID", "--id is %q", b.ID)
 			}
 			var err error
-			if b.Action, err = jsonValue("--action", action, false); err != nil {
+			if b.Action, err = a.jsonValue("--action", action, false); err != nil {
 				return b, err
 			}
 			b.Voters, b.Weights = votersOf(voters)
@@ -71,16 +72,14 @@ are all grant holders in that domain, and the quorum must be more than half of t
 func quorumOf(text string) (agora.Quorum, error) {
 	var q agora.Quorum
 	if num, den, ok := strings.Cut(text, "/"); ok {
-		n, numErr := strconv.ParseUint(num, 10, 64)
-		d, denErr := strconv.ParseUint(den, 10, 64)
+		n, numErr := input.Uint(num, 64)
+		d, denErr := input.Uint(den, 64)
 		if numErr == nil && denErr == nil {
 			q = agora.Rational(n, d)
 		}
-	} else if n, err := strconv.ParseUint(text, 10, 64); err == nil {
+	} else if n, err := input.Uint(text, 64); err == nil && !strings.Contains(text, ".") { // 1.0 is all voters
 		q = agora.Count(n)
-	} else if count, err := agora.ParseQuorum([]byte(`{"type":"count","value":` + text + `}`)); err == nil && !strings.Contains(text, ".") {
-		q = count // such as 1e2
-	} else if share, err := strconv.ParseFloat(text, 64); err == nil {
+	} else if share, err := input.Share(text); err == nil {
 		q = agora.Fraction(share)
 	}
 	wire, err := q.MarshalJSON()
@@ -88,7 +87,7 @@ func quorumOf(text string) (agora.Quorum, error) {
 		q, err = agora.ParseQuorum(wire)
 	}
 	if err != nil {
-		return q, usage("--quorum is %q; use a count such as 2, or a fraction such as 2/3 or 0.5", text)
+		return q, usage("--quorum is %q; use a count such as 2, or a fraction such as 2/3, 0.5 or 50%%", text)
 	}
 	return q, nil
 }
@@ -98,8 +97,8 @@ func votersOf(texts []string) (ids []string, weights map[string]uint64) {
 	weights = map[string]uint64{}
 	for _, id := range texts {
 		if at := strings.LastIndexByte(id, ':'); at > 0 {
-			if w, err := strconv.ParseUint(id[at+1:], 10, 53); err == nil {
-				id = id[:at]
+			if w, err := strconv.ParseUint(strings.TrimSpace(id[at+1:]), 10, 53); err == nil {
+				id = strings.TrimSpace(id[:at])
 				weights[id] = w
 			}
 		}
@@ -178,6 +177,7 @@ func (a *app) agoraList() *cobra.Command {
 		})
 	cmd.Flags().StringVar((*string)(&p.Status), "status", "", "filter by status: pending or resolved")
 	cmd.Flags().StringVar((*string)(&p.Outcome), "outcome", "", "filter by outcome: approved, rejected, vetoed or timed-out")
+	searchFlags(cmd, &p.Newest, &p.Text)
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }

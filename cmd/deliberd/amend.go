@@ -11,20 +11,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/machine"
 )
 
 func (a *app) constitutionAmend() *cobra.Command {
 	cmd := does(a, deliberatic.KindAmend, "amend FILE", "  deliberd constitution amend v3.yaml --as ada",
-		func(given []string) (deliberatic.RatifyBody, error) {
-			text, err := a.readInput(given[0])
-			if err == nil { // a mistake is better named with its file
-				_, err = constitution.Parse(text)
-			}
-			return deliberatic.RatifyBody{Text: string(text)}, inFile(given[0], err)
-		}, func(b deliberatic.Ballot) { printBallot(a.out, b) })
+		a.constitutionText, func(b deliberatic.Ballot) { printBallot(a.out, b) })
 	cmd.Long = `Submit a candidate text for the vote on the next version of the constitution.
 
 A vote opens when enough dissents have been vindicated, as defined in the
@@ -63,10 +56,10 @@ func voteFor(author string, b *deliberatic.Ballot) (deliberatic.VoteBody, error)
 		return deliberatic.VoteBody{}, machine.Refuse(deliberatic.CodeNoVote, "deliberatic.constitution shows when one may begin", "no vote on the constitution goes on")
 	}
 	body := deliberatic.VoteBody{Version: b.Version}
-	if author == "none" {
+	i := slices.IndexFunc(b.Texts, func(p deliberatic.Proposal) bool { return p.Author == author })
+	if author == "none" || i < 0 && strings.EqualFold(author, "none") {
 		return body, nil
 	}
-	i := slices.IndexFunc(b.Texts, func(p deliberatic.Proposal) bool { return p.Author == author })
 	if i < 0 {
 		return body, usage("%s has handed in no text; `deliberd constitution show` lists who has", author)
 	}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -20,14 +18,13 @@ import (
 const votersRule = `
 Each approval is weighted by the number of voters that the operator owns. A change
 takes effect at a quorum: 2 of 2 or 3 voters, 3 of 4, 4 of 5 or 6, 5 of 7.
-An operator that owns a quorum can add and remove voters alone, including another
-operator's last voter.`
+An operator that owns a quorum can make any change alone, including removing another
+operator's last voter or replacing its key.`
 
 func (a *app) approveCommand() *cobra.Command {
-	var unsigned bool
 	cmd := does(a, membership.KindApprove, "approve [CHANGE]", "  deliberd approve --as ops-b\n  deliberd approve 01JD0000000000000000000000 --as ops-b",
 		func(given []string) (membership.Approve, error) {
-			return membership.Approve{Change: given[0], Unsigned: unsigned}, nil
+			return membership.Approve{Change: given[0], Unsigned: a.unsigned}, nil
 		},
 		func(d membership.ApprovedData) {
 			if d.Done {
@@ -37,40 +34,40 @@ func (a *app) approveCommand() *cobra.Command {
 			fmt.Fprintf(a.out, "approved %s\n", d.Change)
 			a.printWaiting(d.Change, d.Standing)
 		})
-	cmd.Short = "Approve a membership change or upgrade, or list pending approvals"
-	cmd.Long = `Approve a membership change or an upgrade that another operator requested.
+	cmd.Short = "Approve a change that needs operators' approval, or list the pending ones"
+	cmd.Long = `Approve a change that another operator proposed, such as a change of the voters or the
+operators, or an upgrade. Approvals are final, so review it with --dry-run first.
 
 Without CHANGE, list the pending changes, operator quotas and constitutions, the
-approvals each still needs, and which operators would gain or lose control of
-the voter set.
+approvals each still needs, and what each change would do to f and to the
+operators' power.
 ` + votersRule
-	unsignedFlag(cmd, &unsigned)
+	unsignedFlag(cmd, &a.unsigned)
 	approve := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		if len(given) > 0 {
+			return approve(cmd, given)
+		}
 		w, err := a.waiting(cmd)
 		if err != nil {
 			return err
 		}
-		if len(given) == 0 {
-			return a.show(w, func(io.Writer) { a.printAll(w) })
-		}
-		for _, c := range w.Changes {
-			if c.Change.Change == given[0] {
-				for _, shift := range c.Shifts {
-					fmt.Fprintf(a.err, "note: %s\n", shift)
-				}
-			}
-		}
-		return approve(cmd, given)
+		return a.show(w, func(io.Writer) { a.printAll(w) })
 	}
-	cmd.Annotations[methodNote] += " " + string(membership.QueryChanges) + " " + string(registry.QueryWanted)
-	return staleFlag(cmd)
+	cmd.Annotations[methodNote] += " " + string(membership.QueryChanges) + " " + string(membership.QueryPreview) + " " + string(registry.QueryWanted)
+	cmd.AddCommand(does(a, membership.KindCancel, "withdraw CHANGE", "  deliberd approve withdraw 01JD0000000000000000000000 --as ops",
+		func(given []string) (membership.Cancel, error) { return membership.Cancel{Change: given[0]}, nil },
+		func(w membership.ExpiredData) { fmt.Fprintf(a.out, "withdrawn: %s %s\n", w.What, w.Subject) }))
+	return a.withPreview(staleFlag(cmd), func(given []string) membership.PreviewParams {
+		return membership.PreviewParams{Change: strings.Join(given, "")}
+	})
 }
 
-// weighed is a change that waits, and how it would shift the power over the voters.
+// weighed is a change that waits, and how it would shift the power over the cluster.
 type weighed struct {
 	membership.Change
-	Shifts []string `json:"shifts,omitempty"`
+	Shifts []string           `json:"shifts,omitempty"`
+	Effect *membership.Effect `json:"effect,omitempty"`
 }
 
 // waits is all that waits for operators.
@@ -84,7 +81,6 @@ type waits struct {
 func (a *app) waiting(cmd *cobra.Command) (waits, error) {
 	out := waits{Changes: []weighed{}}
 	var changes membership.ChangesAnswer
-	var members membership.MembersAnswer
 	quotas := registry.WantedList{Quotas: []registry.Wanted{}}
 	law := deliberatic.ConstitutionView{Waiting: []deliberatic.Ratified{}}
 	options := stale(cmd)
@@ -92,16 +88,21 @@ func (a *app) waiting(cmd *cobra.Command) (waits, error) {
 		for _, q := range []struct {
 			name string
 			into any
-		}{{string(membership.QueryMembers), &members}, {string(registry.QueryWanted), &quotas}, {string(membership.QueryChanges), &changes}, {string(deliberatic.QueryConstitution), &law}} {
+		}{{string(registry.QueryWanted), &quotas}, {string(membership.QueryChanges), &changes}, {string(deliberatic.QueryConstitution), &law}} {
 			if err := c.Query(ctx, q.name, struct{}{}, q.into, options...); err != nil {
 				return orStale(err, options)
 			}
 		}
+		for _, change := range changes.Changes {
+			w := weighed{Change: change}
+			// A node of an earlier release has no preview, and the change may have ended since.
+			if e, err := client.Query(ctx, c, membership.QueryPreview, membership.PreviewParams{Change: change.Change}, client.Stale()); err == nil {
+				w.Shifts, w.Effect = e.Notes, &e
+			}
+			out.Changes = append(out.Changes, w)
+		}
 		return nil
 	})
-	for _, c := range changes.Changes {
-		out.Changes = append(out.Changes, weighed{c, shifts(members.Members, c)})
-	}
 	out.Quotas, out.Constitutions = quotas.Quotas, law.Waiting
 	return out, err
 }
@@ -115,55 +116,15 @@ func (a *app) printAll(w waits) {
 		table(a.out, "nothing waits for approval", []string{"CHANGE", "WHAT", "SUBJECT", "APPROVED BY", "WAITS FOR APPROVAL BY", "AND A NEW BUILD ON", "EXPIRES"}, rows)
 	}
 	for _, c := range w.Changes {
-		for _, shift := range c.Shifts {
-			fmt.Fprintf(a.out, "%s: %s\n", c.Change.Change, shift)
+		if c.Effect != nil && (c.What != "upgrade" || len(c.Shifts) > 0) {
+			fmt.Fprintf(a.out, "\n%s: %s %s\n", c.Change.Change, visible(c.What), visible(c.Subject))
+			printEffect(a.out, *c.Effect)
 		}
 	}
 	a.printWanted(w.Quotas)
 	for _, r := range w.Constitutions {
 		fmt.Fprintf(a.out, "constitution: %s\n  to read it: deliberd constitution show --version %d --as OPERATOR\n  to approve it: deliberd constitution ratify FILE --as OPERATOR\n", ratifiedText(r), r.Version)
 	}
-}
-
-// shifts says which operators gain or lose power over the voters by a change:
-// to change them alone, or to keep others from it.
-func shifts(members []membership.Node, c membership.Change) (out []string) {
-	before, after := map[string]int{}, map[string]int{}
-	n, m := 0, 0
-	for _, v := range members {
-		if v.Role != membership.RoleVoter {
-			continue
-		}
-		n++
-		before[v.Operator]++
-		if c.What != "remove" || c.Subject != v.Node {
-			m++
-			after[v.Operator]++
-		}
-	}
-	switch c.What {
-	case "invite":
-		m++
-		after[c.Operator]++
-	case "remove":
-	default:
-		return nil
-	}
-	everybody := maps.Clone(before)
-	maps.Copy(everybody, after)
-	for _, op := range slices.Sorted(maps.Keys(everybody)) {
-		alone := func(of map[string]int, all int) bool { return of[op] >= membership.Quorum(all) }
-		needed := func(of map[string]int, all int) bool { return all-of[op] < membership.Quorum(all) }
-		switch {
-		case !alone(before, n) && alone(after, m):
-			out = append(out, fmt.Sprintf("%s will answer for %d of %d voters and can then change the voters alone", op, after[op], m))
-		case !needed(before, n) && needed(after, m):
-			out = append(out, fmt.Sprintf("%s will answer for %d of %d voters, and nobody can then change the voters without it", op, after[op], m))
-		case needed(before, n) && !needed(after, m):
-			out = append(out, fmt.Sprintf("%s will answer for %d of %d voters, and others can then change the voters without it", op, after[op], m))
-		}
-	}
-	return out
 }
 
 // printWaiting says what a change that is not made yet waits for.

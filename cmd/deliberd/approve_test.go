@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -54,36 +52,22 @@ func TestApproveShowsOperatorsQuotasThatWait(t *testing.T) {
 	}
 }
 
-func TestApprovingAVoterSaysWhatItGivesAway(t *testing.T) {
+func TestApproveShowsWhatAChangeDoesFirst(t *testing.T) {
 	s := newStage(t)
-	voters := func(operators ...string) (out []membership.Node) {
-		for i, op := range operators {
-			out = append(out, membership.Node{Node: fmt.Sprint("n", i), Operator: op, Role: membership.RoleVoter})
-		}
-		return append(out, membership.Node{Node: "o", Operator: "ops-z", Role: membership.RoleObserver})
-	}
-	for _, c := range []struct {
-		voters []membership.Node
-		change membership.Change
-		want   []string
-	}{
-		{voters("ops-a", "ops-b"), membership.Change{What: "invite", Operator: "ops-a"},
-			[]string{"ops-a will answer for 2 of 3 voters and can then change the voters alone", "ops-b will answer for 1 of 3 voters, and others can then change the voters without it"}},
-		{voters("ops-a", "ops-b", "ops-c"), membership.Change{What: "invite", Operator: "ops-a"}, []string{"ops-a will answer for 2 of 4 voters, and nobody can then change the voters without it"}},
-		{voters("ops-a", "ops-b", "ops-c", "ops-d"), membership.Change{What: "invite", Operator: "ops-e"}, nil},
-		{voters("ops-a", "ops-a", "ops-b", "ops-c"), membership.Change{What: "remove", Subject: "n2", Operator: ""}, []string{"ops-a will answer for 2 of 3 voters and can then change the voters alone"}},
-		{voters("ops-a", "ops-b"), membership.Change{What: "upgrade", Subject: "2"}, nil},
-	} {
-		if got := shifts(c.voters, c.change); !slices.Equal(got, c.want) {
-			t.Errorf("%s %s: %q", c.change.What, c.change.Operator, got)
-		}
-	}
-	s.answers["membership.members"] = membership.MembersAnswer{Members: voters("ops-a", "ops-b")}
 	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1, What: "invite", Subject: "k", Operator: "ops-a", Approvals: []string{"ops-a"}}}}
-	if out := s.ok("approve"); !strings.Contains(out, "can then change the voters alone") {
-		t.Errorf("%s", out)
+	s.answers["membership.preview"] = membership.Effect{
+		Before: membership.Balance{N: 2, Quorum: 2, Powers: []membership.Power{{Operator: "ops-a", Voters: 1, Veto: true}, {Operator: "ops-b", Voters: 1, Veto: true}}},
+		After:  membership.Balance{N: 3, Quorum: 2, Powers: []membership.Power{{Operator: "ops-a", Voters: 2, Veto: true, Alone: true}, {Operator: "ops-b", Voters: 1}}},
+		Notes:  []string{"ops-a will own 2 of 3 voters"},
 	}
-	if _, _, errs := s.run("approve", r1); s.last.Kind != "membership.approve" || !strings.Contains(errs, "note: ops-a will answer for 2 of 3 voters") {
+	s.last = machine.Action{}
+	for _, out := range []string{s.ok("approve"), s.ok("approve", r1, "--dry-run"), s.ok("invite", "--dry-run")} {
+		if !strings.Contains(strings.Join(strings.Fields(out), " "), "ops-a 1 → 2 can block decides alone ops-b 1 can block votes, must be honest") || s.last.Kind != "" {
+			t.Errorf("sent %q, and printed:\n%s", s.last.Kind, out)
+		}
+	}
+	s.fails(exitUsage, "usage", "invite", "--role", "observer", "--dry-run")
+	if _, _, errs := s.run("approve", r1); s.last.Kind != "membership.approve" || !strings.Contains(errs, "note: ops-a will own 2 of 3 voters") {
 		t.Errorf("%s: %s", s.last.Kind, errs)
 	}
 }

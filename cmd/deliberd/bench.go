@@ -17,12 +17,14 @@ func (a *app) benchCommand() *cobra.Command {
 		Short: "Benchmark writes and verdicts on this machine against plain Raft",
 		Long: `Start four deliberd nodes and four plain hashicorp/raft nodes in this process,
 on the same storage backends, and alternate the same writes between them: first
-from one client, then from many. Then add a delay to all traffic between nodes and
-measure the latency of fast and contested verdicts. No running cluster is used.
+from one client, then from many, then at a fixed rate. Also measure the latency of
+verdicts, Coalition throughput, disk usage and larger clusters. No running cluster
+is used.
 
-The default settings take about two minutes. Keep the machine otherwise idle.`,
-		Example: `  deliberd bench
-  deliberd bench --restarts 1 --verdicts 0
+The default settings take about six minutes, and --quick under one. Keep the machine
+otherwise idle.`,
+		Example: `  deliberd bench --quick
+  deliberd bench --quick --voters 4,7,10
   deliberd bench --scratch /var/tmp --out results`,
 		Args: args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

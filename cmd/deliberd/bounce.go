@@ -1,18 +1,17 @@
 package main
 
 import (
-	"context"
+	"errors"
 	"fmt"
-	"io"
-	"os"
+	"path/filepath"
+	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/deliberd/deliberd/agent"
 	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -24,17 +23,17 @@ func (a *app) bounceCommand() *cobra.Command {
 }
 
 // bounceFlags declares the rules of a run as flags. The function it returns puts them together.
-func bounceFlags(f *pflag.FlagSet) func(agents ...string) bounce.Config {
+func bounceFlags(f *pflag.FlagSet) func(path string, agents ...string) bounce.Config {
 	passes := f.Int("passes", 2, "maximum number of passes; the last pass must leave no open note")
 	retries := f.Int("retries", 1, "number of times a rejected final pass is retried")
 	task := f.String("task", "", "purpose of the document, included in both agents' prompts")
 	lenses := f.StringArray("lens", nil, "`ROLE` for a pass: reviewer, composer, security, performance, correctness or NAME=INSTRUCTIONS (repeatable; used in rotation)")
-	markers := markerFlag(f)
-	return func(agents ...string) bounce.Config {
-		c := bounce.Config{Passes: *passes, Retries: *retries, Agents: agents, Markers: markers(), Task: *task}
+	markers, format := markerFlag(f), formatFlag(f)
+	return func(path string, agents ...string) bounce.Config {
+		c := bounce.Config{Passes: *passes, Retries: *retries, Agents: agents, Markers: markers(), Task: *task, Format: format(path)}
 		for _, lens := range *lenses {
 			name, instructions, _ := strings.Cut(lens, "=")
-			c.Lenses = append(c.Lenses, bounce.Lens{Name: name, Instructions: instructions})
+			c.Lenses = append(c.Lenses, bounce.Lens{Name: strings.ToLower(strings.TrimSpace(name)), Instructions: instructions})
 		}
 		return c
 	}
@@ -50,49 +49,33 @@ func markerFlag(f *pflag.FlagSet) func() bounce.Markers {
 	}
 }
 
+var markdownExtensions = []string{"", ".md", ".markdown", ".mdx", ".mdown", ".mkd", ".qmd", ".rmd"}
+
+// formatFlag declares --format. The function it returns gives a document's format, which is empty for Markdown.
+func formatFlag(f *pflag.FlagSet) func(path string) bounce.Format {
+	given := f.String("format", "", "markdown, where markers in code are not notes, or text, where all are (default: by the file's extension)")
+	return func(path string) bounce.Format {
+		format := bounce.Format(strings.ToLower(*given))
+		switch {
+		case format == bounce.Markdown:
+			return ""
+		case format == "" && !slices.Contains(markdownExtensions, strings.ToLower(filepath.Ext(path))):
+			return bounce.Text
+		}
+		return format
+	}
+}
+
 // readDocument reads a file, or standard input for -, and refuses what cannot be bounced.
 func (a *app) readDocument(path string) (string, error) {
-	const fix = "name a text file, or - for standard input"
-	in := a.in
-	if path != "-" {
-		f, err := os.Open(path)
-		if err != nil {
-			return "", &usageError{err.Error(), fix}
-		}
-		defer f.Close()
-		in = f
+	f, err := a.source().File(path, bounce.MaxDocument)
+	switch {
+	case errors.Is(err, input.ErrTooLong):
+		return "", machine.Refuse(bounce.CodeDocumentTooLarge, "split it and bounce each part", "%v", err)
+	case err != nil:
+		return "", input.Refusal(bounce.CodeNotText, err)
 	}
-	text, err := io.ReadAll(io.LimitReader(in, bounce.MaxDocument+1))
-	if err != nil {
-		return "", &usageError{err.Error(), fix}
-	}
-	return string(text), inFile(path, bounce.CheckDocument(string(text)))
-}
-
-// bounceAnswer is what an agent's command printed in one turn.
-type bounceAnswer struct {
-	output, stderr string
-	failure        string // why the output does not count, if the command failed
-}
-
-// askBounceAgent announces a turn and runs the agent's command with the prompt on its standard input.
-func (a *app) askBounceAgent(ctx context.Context, command string, limit time.Duration, t bounce.Turn, passes int, prompt string) bounceAnswer {
-	step := fmt.Sprintf("pass %d/%d", t.Pass, passes)
-	if t.Role == bounce.Adjudicator {
-		step = "adjudication"
-	}
-	a.bounceProgress("%s: %s as %s%s", step, t.Agent, t.Role, yes(t.Attempt > 1, ", attempt "+number(t.Attempt)))
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("the command took longer than %v", limit))
-	defer cancel()
-	output, stderr, err := agent.Shell{Line: command, MaxOutput: bounce.MaxOutput, Env: []string{
-		"BOUNCE_PASS=" + number(t.Pass), "BOUNCE_PASSES=" + number(passes), "BOUNCE_ATTEMPT=" + number(t.Attempt),
-		"BOUNCE_AGENT=" + t.Agent, "BOUNCE_ROLE=" + t.Role, fmt.Sprint("BOUNCE_FINAL=", t.Final),
-	}}.Run(ctx, strings.NewReader(prompt))
-	answer := bounceAnswer{output: string(output), stderr: stderr}
-	if err != nil {
-		answer.failure = describe(err).Message + yes(stderr != "", ": "+stderr[strings.LastIndexByte(stderr, '\n')+1:])
-	}
-	return answer
+	return string(f.Text), inFile(path, bounce.CheckDocument(string(f.Text)))
 }
 
 // bounceProgress prints a line to standard error, which --json reserves for errors.
@@ -121,7 +104,7 @@ func bounceFailure(outcome bounce.Outcome, reason string) error {
 	case bounce.Stuck:
 		return machine.Refuse(string(outcome), "settle the remaining notes yourself, or bounce the document again", "the adjudication was rejected: %s", reason)
 	case bounce.Aborted:
-		return machine.Refuse(string(outcome), "check the agent's command, then bounce the last conforming document again", "the run was aborted: %s", reason)
+		return machine.Refuse(string(outcome), "check the agent's command or model, then bounce the last conforming document again", "the run was aborted: %s", reason)
 	}
 	return nil
 }

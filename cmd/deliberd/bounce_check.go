@@ -26,30 +26,31 @@ is 1 if a check fails.`,
 		Example: "  deliberd bounce check plan.md --marker SECURITY\n  deliberd bounce check runs/plan",
 		Args:    args("DOC or DIR"),
 	}
-	markers := markerFlag(c.Flags())
+	markers, format := markerFlag(c.Flags()), formatFlag(c.Flags())
 	c.RunE = func(_ *cobra.Command, given []string) error {
-		if err := markers().Check(); err != nil {
+		config := bounce.Config{Markers: markers(), Format: format(given[0])}
+		if err := cmp.Or(config.Markers.Check(), config.Format.Check()); err != nil {
 			return err
 		}
 		if isFolder(given[0]) {
 			return a.scoreBounce(given[0], markers())
 		}
-		return a.checkNotes(given[0], markers())
+		return a.checkNotes(given[0], config)
 	}
 	return c
 }
 
-func (a *app) checkNotes(path string, markers bounce.Markers) error {
+func (a *app) checkNotes(path string, config bounce.Config) error {
 	document, err := a.readDocument(path)
 	if err != nil {
 		return err
 	}
-	scan := markers.Scan(document)
+	scan := config.Scan(document)
 	result := struct {
 		Converged bool `json:"converged"`
 		bounce.Scan
 		Warnings []bounce.Finding `json:"warnings,omitempty"`
-	}{len(scan.Notes) == 0, scan, append(scan.Findings(), markers.Malformed(document)...)}
+	}{len(scan.Notes) == 0, scan, append(scan.Findings(), config.Markers.Malformed(document)...)}
 	err = a.show(result, func(w io.Writer) {
 		var rows [][]string
 		for _, n := range scan.Notes {

@@ -9,14 +9,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/machine"
 )
 
 const exampleRun = "01JD0000000000000000000000"
 
 func (a *app) bounceStart() *cobra.Command {
 	var b bounce.StartBody
-	var config func(...string) bounce.Config
+	var config func(string, ...string) bounce.Config
 	var deadline time.Duration
+	var olderCluster bool
 	cmd := does(a, bounce.KindStart, "start DOC", "  deliberd bounce start contract.md --agents ada,ben --passes 4 --private --as ada",
 		func(given []string) (_ bounce.StartBody, err error) {
 			if len(b.Agents) != 2 {
@@ -25,8 +28,11 @@ func (a *app) bounceStart() *cobra.Command {
 			if b.TurnMS = deadline.Milliseconds(); b.TurnMS < 1 {
 				return b, usage("--deadline must be positive")
 			}
-			c := config()
+			c := config(given[0])
 			b.Passes, b.Retries, b.Lenses, b.Markers, b.Task = c.Passes, &c.Retries, c.Lenses, c.Markers, c.Task
+			if b.Format = c.Format; olderCluster {
+				b.Format = ""
+			}
 			b.Document, err = a.readDocument(given[0])
 			return b, cmp.Or(err, b.Check())
 		},
@@ -34,7 +40,15 @@ func (a *app) bounceStart() *cobra.Command {
 			a.printBounceStatus(s)
 			fmt.Fprintf(a.out, "next, each agent: deliberd bounce join %s --exec COMMAND\n", s.Run)
 		})
-	f := cmd.Flags()
+	f, start := cmd.Flags(), cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		err := start(cmd, given)
+		// State-machine version 1 has no formats, and one that is only inferred must not stop the run.
+		if olderCluster = client.CodeOf(err) == machine.CodeMalformed && b.Format != "" && !f.Changed("format"); olderCluster {
+			return start(cmd, given)
+		}
+		return err
+	}
 	config = bounceFlags(f)
 	f.StringSliceVar(&b.Agents, "agents", nil, "IDs of two registered agents, the reviewer first (required)")
 	f.DurationVar(&deadline, "deadline", bounce.DefaultTurnMS*time.Millisecond, "time limit for each answer; the run is aborted when it expires")
@@ -104,6 +118,7 @@ func (a *app) bounceList() *cobra.Command {
 			table(a.out, "no runs", []string{"RUN", "STARTER", "AGENTS", "STATUS"}, rows)
 			more(a.out, page.Next)
 		})
+	searchFlags(cmd, &p.Newest, &p.Text)
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }

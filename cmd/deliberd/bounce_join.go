@@ -31,9 +31,9 @@ const (
 // clusterBounce follows a run in a cluster and writes its folder.
 type clusterBounce struct {
 	*app
-	dir, command string
-	limit        time.Duration
-	stderr       map[int]string // of this side's command, by call; it is never sent
+	dir    string
+	ask    bounceAgent
+	stderr map[int]string // of this side's command, by call; it is never sent
 }
 
 // newCommand completes a command that follows the run named by its argument.
@@ -45,27 +45,35 @@ func (b *clusterBounce) newCommand(c *cobra.Command) *cobra.Command {
 
 func (a *app) bounceJoin() *cobra.Command {
 	b := &clusterBounce{app: a, stderr: map[int]string{}}
+	var command, spec string
+	var limit time.Duration
 	c := b.newCommand(&cobra.Command{
 		Use:   "join RUN",
-		Short: "Take your turns in a cluster run with a shell command",
-		Long: `Take your turns in a cluster run with a shell command, invoked as in "bounce run",
-and sign each answer. If a node fails, the next one in --node is used. If the
-command fails twice in one turn, or you interrupt it, the turn stays open and you
-can join again.
+		Short: "Take your turns in a cluster run with a model or a shell command",
+		Long: `Take your turns in a cluster run with a model or a shell command, called as in
+"bounce run", and sign each answer. If a node fails, the next one in --node is used.
+If the model or command fails twice in one turn, or you interrupt it, the turn stays
+open and you can join again.
 
 When the run ends, its directory is written with a proof. The exit code is 0 if
 the run converged or was adjudicated.`,
-		Example: "  deliberd bounce join " + exampleRun + " --exec 'claude -p' --as ada",
-		RunE: func(cmd *cobra.Command, given []string) error {
-			if strings.TrimSpace(b.command) == "" || b.limit <= 0 {
-				return usage("bounce join needs --exec, the command that answers, and a positive --pass-timeout")
+		Example: "  deliberd bounce join " + exampleRun + " --model llama3.2 --as ada",
+		RunE: func(cmd *cobra.Command, given []string) (err error) {
+			if (strings.TrimSpace(command) == "") == (spec == "") || limit <= 0 {
+				return usage("bounce join needs either --model or --exec, and a positive --pass-timeout")
+			}
+			if b.ask = bounceShellAgent(command, limit); spec != "" {
+				if b.ask, _, err = a.bounceModelAgent(spec, limit); err != nil {
+					return err
+				}
 			}
 			end, err := b.follow(cmd.Context(), agent.Bounce{Run: given[0], Answer: b.answer, Judged: b.report})
 			return cmp.Or(err, bounceFailure(end.Outcome, end.Reason))
 		},
 	})
-	c.Flags().StringVar(&b.command, "exec", "", "shell command that reads a prompt and prints the revised document (required)")
-	c.Flags().DurationVar(&b.limit, "pass-timeout", 10*time.Minute, "time limit for one run of the command")
+	c.Flags().StringVar(&command, "exec", "", "shell command that reads a prompt and prints the revised document")
+	c.Flags().StringVar(&spec, "model", "", "language model that answers, as `NAME[@BASE_URL]`, instead of --exec")
+	c.Flags().DurationVar(&limit, "pass-timeout", 10*time.Minute, "time limit for one answer")
 	return c
 }
 
@@ -86,12 +94,15 @@ func (a *app) bounceExport() *cobra.Command {
 func (b *clusterBounce) answer(ctx context.Context, run *bounce.Run) (string, error) {
 	turn, _ := run.Turn()
 	for attempt := 1; ; attempt++ {
-		said := b.askBounceAgent(ctx, b.command, b.limit, turn, run.Config.Passes, run.Prompt())
+		said := b.askBounceAgent(ctx, b.ask, run)
 		if b.stderr[turn.Call] = said.stderr; said.failure == "" || ctx.Err() != nil {
 			return said.output, ctx.Err()
 		}
+		if said.fatal != nil {
+			return "", advice{said.fatal, describe(said.fatal).Fix + "; then join again, since the turn is still open"}
+		}
 		if attempt == 2 {
-			return "", machine.Refuse(agent.CodeCommandFailed, "correct the command and join again; the turn is still open", "%s", said.failure)
+			return "", machine.Refuse(agent.CodeCommandFailed, "correct the command or model and join again; the turn is still open", "%s", said.failure)
 		}
 	}
 }
@@ -147,7 +158,7 @@ func (b *clusterBounce) follow(ctx context.Context, party agent.Bounce) (end bou
 // writeBounceFolder replays a history into a folder. It refuses with wrong_history
 // unless the actions lead to the history's end.
 func writeBounceFolder(dir string, h agent.BounceHistory, stderr map[int]string) error {
-	replay, err := bounce.NewReplay(h.Actions[0])
+	replay, err := bounce.NewReplayOf(h.End, h.Actions[0])
 	if err != nil {
 		return err
 	}

@@ -16,39 +16,46 @@ import (
 
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/bounce/folder"
+	"github.com/deliberd/deliberd/internal/disk"
 )
 
-// localBounce is a run whose agents are both commands on this machine.
+// localBounce is a run whose agents are both called from this machine.
 type localBounce struct {
 	*app
 	dir, output string
 	limit       time.Duration
-	commands    map[string]string // by agent
+	agents      map[string]bounceAgent
+	fatal       error // why an agent could not be asked again
 	results     []bounce.Result
 }
 
 func (a *app) bounceRun() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run DOC",
-		Short: "Refine a document with two local commands, without a cluster",
-		Long: `Pass a document (- for standard input) back and forth between two commands. Each
-reads a prompt that ends with the document from standard input, and prints the
-revised document. The run stops when no note remains. A final pass that leaves a
-note is rejected and retried; after the retries, the second agent adjudicates once.
+		Short: "Refine a document with two models or commands, without a cluster",
+		Long: `Pass a document (- for standard input) back and forth between two agents, each
+given by --model or --agent, the reviewer first. A command reads a prompt that ends
+with the document from standard input, and prints the revised document.
+
+The run stops when no note remains. A final pass that leaves a note is rejected and
+retried; after the retries, the second agent adjudicates once.
 
 DOC is not modified, and every answer is saved in the run directory. The exit code
 is 0 if the run converged or was adjudicated, and 1 if it is stuck or aborted.`,
-		Example: "  deliberd bounce run plan.md --passes 4 --agent ada='claude -p' --agent ben=./compose.sh --out agreed.md",
-		Args:    args("DOC"),
+		Example: `  deliberd bounce run plan.md --passes 4 --model llama3.2 --model qwen3 --out agreed.md
+  deliberd bounce run plan.md --agent ada=examples/agents/claude.sh --agent ben=./compose.sh`,
+		Args: args("DOC"),
 	}
-	b, f := &localBounce{app: a, commands: map[string]string{}, results: []bounce.Result{}}, c.Flags()
+	b, f := &localBounce{app: a, agents: map[string]bounceAgent{}, results: []bounce.Result{}}, c.Flags()
 	config := bounceFlags(f)
-	agents := f.StringArray("agent", nil, "an agent as `NAME=COMMAND`; give the flag twice, the reviewer first")
+	var agents []bounceAgentFlag
+	f.Var(&bounceAgentFlags{&agents, false}, "agent", "an agent that is a shell command, as `NAME=COMMAND` (repeatable)")
+	f.Var(&bounceAgentFlags{&agents, true}, "model", "an agent that is a language model, as `NAME[@BASE_URL]` (repeatable)")
 	f.StringVar(&b.dir, "run-dir", "", "new or empty directory for the run's files (default runs/bounce-NAME-TIME-ID)")
 	f.StringVar(&b.output, "out", "", "if no note remains, also write the result to this file, which may be DOC")
-	f.DurationVar(&b.limit, "pass-timeout", 10*time.Minute, "time limit for one run of an agent's command")
+	f.DurationVar(&b.limit, "pass-timeout", 10*time.Minute, "time limit for one answer of an agent")
 	c.RunE = func(cmd *cobra.Command, given []string) error {
-		names, err := b.readAgents(*agents)
+		names, err := b.readAgents(agents)
 		if err = cmp.Or(err, b.checkFlags()); err != nil {
 			return err
 		}
@@ -56,30 +63,56 @@ is 0 if the run converged or was adjudicated, and 1 if it is stuck or aborted.`,
 		if err != nil {
 			return err
 		}
-		run, err := bounce.Start(config(names...), document)
+		run, err := bounce.Start(config(given[0], names...), document)
 		if err != nil {
 			return err
 		}
 		if err := b.play(cmd.Context(), run, filepath.Base(given[0])); err != nil {
 			return err
 		}
-		return cmp.Or(b.showOutcome(run), bounceFailure(run.Outcome, run.Reason), b.writeOutput(run))
+		return cmp.Or(b.showOutcome(run), b.fatal, bounceFailure(run.Outcome, run.Reason), b.writeOutput(run))
 	}
 	return c
 }
 
+// bounceAgentFlag is one use of --agent or --model.
+type bounceAgentFlag struct {
+	value   string
+	isModel bool
+}
+
+// bounceAgentFlags collects both flags in one list, because their order gives the roles.
+type bounceAgentFlags struct {
+	all     *[]bounceAgentFlag
+	isModel bool
+}
+
+func (f *bounceAgentFlags) String() string { return "" }
+func (f *bounceAgentFlags) Type() string   { return "stringArray" }
+
+func (f *bounceAgentFlags) Set(value string) error {
+	*f.all = append(*f.all, bounceAgentFlag{value, f.isModel})
+	return nil
+}
+
 var bounceAgentName = regexp.MustCompile(`^[\pL\pN._-]+$`)
 
-func (b *localBounce) readAgents(given []string) (names []string, err error) {
+func (b *localBounce) readAgents(given []bounceAgentFlag) (names []string, err error) {
 	for _, flag := range given {
-		name, command, _ := strings.Cut(flag, "=")
-		if !bounceAgentName.MatchString(name) || strings.TrimSpace(command) == "" {
-			return nil, usage("--agent is %q, not NAME=COMMAND with a name of letters, digits, ., - or _", flag)
+		name, command, _ := strings.Cut(flag.value, "=")
+		ask := bounceShellAgent(command, b.limit)
+		if flag.isModel {
+			if ask, name, err = b.bounceModelAgent(flag.value, b.limit); err != nil {
+				return nil, err
+			}
+			name += yes(b.agents[name] != nil, "-2")
+		} else if !bounceAgentName.MatchString(name) || strings.TrimSpace(command) == "" {
+			return nil, usage("--agent is %q, not NAME=COMMAND with a name of letters, digits, ., - or _", flag.value)
 		}
-		names, b.commands[name] = append(names, name), command
+		names, b.agents[name] = append(names, name), ask
 	}
 	if len(names) != 2 {
-		return nil, usage("give --agent NAME=COMMAND twice, the reviewer first")
+		return nil, usage("give two agents, the reviewer first, each with --model NAME or --agent NAME=COMMAND")
 	}
 	return names, nil
 }
@@ -110,7 +143,7 @@ func (b *localBounce) play(ctx context.Context, run *bounce.Run, name string) er
 		return err
 	}
 	for turn, ok := run.Turn(); ok; turn, ok = run.Turn() {
-		answer := b.askBounceAgent(ctx, b.commands[turn.Agent], b.limit, turn, run.Config.Passes, run.Prompt())
+		answer := b.askBounceAgent(ctx, b.agents[turn.Agent], run)
 		var result bounce.Result
 		switch {
 		case answer.failure == "":
@@ -129,6 +162,9 @@ func (b *localBounce) play(ctx context.Context, run *bounce.Run, name string) er
 		}
 		b.reportBounceResult(result)
 		b.results = append(b.results, result)
+		if b.fatal = answer.fatal; b.fatal != nil {
+			run.Abort(answer.failure)
+		}
 	}
 	return artifacts.Finish(time.Now())
 }
@@ -137,7 +173,7 @@ func (b *localBounce) writeOutput(run *bounce.Run) error {
 	if b.output == "" || !run.Outcome.Succeeded() {
 		return nil
 	}
-	if err := os.WriteFile(b.output, []byte(run.Final()), 0o644); err != nil {
+	if err := disk.WriteFile(b.output, []byte(run.Final()), 0o666); err != nil {
 		return advice{err, "copy the result from " + filepath.Join(b.dir, folder.FinalFile)}
 	}
 	return nil
@@ -158,7 +194,7 @@ type bounceSummary struct {
 }
 
 func (b *localBounce) showOutcome(run *bounce.Run) error {
-	scan := run.Config.Markers.Scan(run.Document())
+	scan := run.Config.Scan(run.Document())
 	s := bounceSummary{
 		Outcome: run.Outcome, Passes: min(run.Pass, run.Config.Passes), Notes: scan.Counts, Raw: scan.Raw, Folder: b.dir, Report: run.Report, Calls: b.results,
 		Document:   yes(run.Outcome != bounce.Aborted, filepath.Join(b.dir, folder.FinalFile)),

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/bounce/folder"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -69,11 +71,7 @@ The exit code is 0 only if all checks pass and the run converged or was adjudica
 
 // readBounceEnd checks a proof, and returns the end that it shows as a history without actions.
 func (a *app) readBounceEnd(file, trusted string) (h agent.BounceHistory, shown proven, err error) {
-	text, err := a.readInput(file)
-	if err == nil {
-		h.Proof, err = proof.Parse(text)
-	}
-	if err != nil {
+	if h.Proof, err = readWith(a.source(), file, proof.Parse); err != nil {
 		return h, shown, err
 	}
 	checked, err := a.checkProof(h.Proof, trusted)
@@ -87,18 +85,48 @@ func (a *app) readBounceEnd(file, trusted string) (h agent.BounceHistory, shown 
 	return h, shown, err
 }
 
+// compareBounceDocument accepts the proven document as it is, or in another encoding,
+// with other line ends, or with other white space at its end.
 func compareBounceDocument(path string, h agent.BounceHistory) error {
-	text, err := readBounded(path, bounce.MaxOutput)
-	return cmp.Or(err, h.End.CheckDocument(string(text)))
+	var raw bytes.Buffer
+	file, err := os.Open(path)
+	if err != nil {
+		return &usageError{"cannot read " + path + ": " + rootCause(err).Error(), "name a file that you can read"}
+	}
+	defer file.Close()
+	f, err := input.ReadFrom(path, io.TeeReader(file, &raw), bounce.MaxOutput)
+	for _, text := range []string{raw.String(), string(f.Text), f.Trimmed(), f.Trimmed() + "\n"} {
+		if h.End.CheckDocument(text) == nil {
+			return nil
+		}
+	}
+	if errors.Is(err, input.ErrTooLong) {
+		return err
+	}
+	return h.End.CheckDocument(raw.String())
+}
+
+// sameText reports whether a file holds a text, in any encoding and with any line ends.
+func sameText(path string, want []byte) bool {
+	got, err := input.Read(path, int64(len(want)))
+	if plain, unreadable := input.Decode(path, want); unreadable == nil {
+		return err == nil && bytes.Equal(got.Text, plain.Text)
+	}
+	info, err := os.Stat(path) // an agent's output need not be text
+	if err != nil || info.Size() != int64(len(want)) {
+		return false
+	}
+	raw, err := os.ReadFile(path)
+	return err == nil && bytes.Equal(raw, want)
 }
 
 // compareBounceFolder writes the folder again from its actions, and compares the files of the two.
 func compareBounceFolder(dir string, h agent.BounceHistory) error {
-	actions, err := readBounded(filepath.Join(dir, bounceActionsFile), maxBounceActionBytes)
+	actions, err := input.Read(filepath.Join(dir, bounceActionsFile), maxBounceActionBytes)
 	if err != nil {
 		return err
 	}
-	h.Actions = bytes.SplitN(bytes.TrimSpace(actions), []byte("\n"), maxBounceActions)
+	h.Actions = bytes.SplitN(bytes.TrimSpace(actions.Text), []byte("\n"), maxBounceActions)
 	h.Started = claimedStart(dir)
 	replayed, err := os.MkdirTemp("", "deliberd-bounce-")
 	if err != nil {
@@ -119,8 +147,7 @@ func compareBounceFolder(dir string, h agent.BounceHistory) error {
 				continue
 			}
 			want, extra := os.ReadFile(filepath.Join(replayed, name))
-			got, missing := readBounded(filepath.Join(dir, name), int64(len(want)))
-			if extra != nil || missing != nil || !bytes.Equal(got, want) {
+			if extra != nil || !sameText(filepath.Join(dir, name), want) {
 				return changedFile(name)
 			}
 		}

@@ -16,7 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
@@ -134,7 +133,7 @@ func TestOneHostileVoterStopsNobody(t *testing.T) {
 // The leader of four gives each of the others a log of its own. No two notes may ever
 // disagree, and every honest node says that it has another log, and sends its clients away,
 // or stops because the others have signed one together.
-func TestALogThatTheLeaderForksIsSeenAndNeverAttested(t *testing.T) {
+func TestALeaderThatForksTheLogIsReplacedAndNoForkIsAttested(t *testing.T) {
 	testmode.LongOnly(t)
 	l := newLab(t)
 	ps, evil := l.besieged("seize")
@@ -142,10 +141,7 @@ func TestALogThatTheLeaderForksIsSeenAndNeverAttested(t *testing.T) {
 	evil.attack("fork")
 	signed := map[uint64]string{} // roots by size
 	for _, p := range honest {
-		l.await("notice of another log at "+p.dir, func() error {
-			if p.ended() && strings.Contains(p.log.String(), "("+attest.CodeContradicted+")") {
-				return nil
-			}
+		l.await("a reset at "+p.dir, func() error {
 			for _, p := range honest {
 				st, err := status(p)
 				if err != nil || st.Attested == nil {
@@ -157,8 +153,8 @@ func TestALogThatTheLeaderForksIsSeenAndNeverAttested(t *testing.T) {
 				signed[st.Attested.Size] = st.Attested.Root
 			}
 			st, err := status(p)
-			if err == nil && (len(st.Diverged) == 0 || st.Ready) {
-				err = fmt.Errorf("%d leaves, ready: %v, another log have %v", st.DecisionLog.Size, st.Ready, st.Diverged)
+			if err == nil && (!strings.Contains(p.log.String(), "the voters have reset the log") || !st.Ready) {
+				err = fmt.Errorf("%d leaves, ready: %v, attested: %+v", st.DecisionLog.Size, st.Ready, st.Attested)
 			}
 			return err
 		})

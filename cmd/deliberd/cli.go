@@ -27,7 +27,9 @@ type app struct {
 	flags    settings
 	cfg      settings // what counts, once loaded
 	timeout  time.Duration
+	unsigned bool          // --unsigned: the command's action will never be attested
 	level    slog.LevelVar // of the node's log
+	warned   []string      // warnings printed so far
 
 	config        string // --config
 	configMayLack bool   // it may name a file that does not exist yet
@@ -80,7 +82,6 @@ Exit codes: 0 success, 1 refused or failed, 2 invalid usage or configuration.`,
 		Version:           thisVersion().String(),
 		SilenceErrors:     true,
 		SilenceUsage:      true,
-		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: true},
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.load(cmd) },
 	}
 	root.SetVersionTemplate("deliberd {{.Version}}\n")
@@ -93,17 +94,18 @@ Exit codes: 0 success, 1 refused or failed, 2 invalid usage or configuration.`,
 	root.AddGroup(&cobra.Group{ID: "node", Title: "Run and manage nodes:"}, &cobra.Group{ID: "people", Title: "Manage identities and access:"},
 		&cobra.Group{ID: "decide", Title: "Make decisions:"}, &cobra.Group{ID: "check", Title: "Check, prove and test:"})
 	for group, commands := range map[string][]*cobra.Command{
-		"node":   {a.devCommand(), a.initCommand(), a.runCommand(), a.inviteCommand(), a.approveCommand(), a.joinCommand(), a.removeCommand(), a.upgradeCommand(), a.statusCommand(), a.peersCommand(), a.guiltCommand(), a.genesisCommand()},
-		"people": {a.agentCommand(), a.tokenCommand(), a.reputationCommand()},
-		"decide": {a.acpCommand(), a.agoraCommand(), a.roundCommand(), a.bounceCommand(), a.coalitionCommand(), a.webhookCommand(), a.mcpCommand(), a.gateCommand(), a.callCommand()},
-		"check":  {a.constitutionCommand(), a.semanticsCommand(), a.evidenceCommand(), a.proofCommand(), a.configCommand(), a.simCommand(), a.benchCommand(), a.jepsenCommand()},
-		"":       {a.versionCommand()},
+		"node":   {a.devCommand(), a.initCommand(), a.runCommand(), a.inviteCommand(), a.approveCommand(), a.operatorCommand(), a.joinCommand(), a.removeCommand(), a.upgradeCommand(), a.statusCommand(), a.doctorCommand(), a.peersCommand(), a.guiltCommand(), a.recoverCommand(), a.retentionCommand(), a.backupCommand(), a.restoreCommand(), a.genesisCommand()},
+		"people": {a.agentCommand(), a.orLocal(a.consoleCommand()), a.tokenCommand(), a.reputationCommand()},
+		"decide": {a.orLocal(a.inboxCommand()), a.askCommand(), a.orLocal(a.acpCommand()), a.agoraCommand(), a.roundCommand(), a.bounceCommand(), a.coalitionCommand(), a.packCommand(), a.mintCommand(), a.stewardCommand(), a.orLocal(a.webhookCommand()), a.mcpCommand(), a.gateCommand(), a.callCommand()},
+		"check":  {a.constitutionCommand(), a.semanticsCommand(), a.evalCommand(), a.evidenceCommand(), a.proofCommand(), a.archiveCommand(), a.configCommand(), a.simCommand(), a.benchCommand(), a.jepsenCommand()},
+		"":       {a.versionCommand(), a.completionCommand(), a.manCommand()},
 	} {
 		for _, c := range commands {
 			c.GroupID = group
 			root.AddCommand(c)
 		}
 	}
+	a.adopt(root)
 	return root
 }
 
@@ -117,11 +119,7 @@ func flagError(err error) error {
 	if !errors.As(err, &wrong) {
 		return usage("%s", err)
 	}
-	wants := map[string]string{"duration": "a duration such as 90s, 10m or 24h", "bool": "true or false", "float64": "a number"}[wrong.GetFlag().Value.Type()]
-	if wants == "" {
-		wants = "a whole number"
-	}
-	return usage("--%s is %q, not %s", wrong.GetFlag().Name, wrong.GetValue(), wants)
+	return usage("--%s is %q, %s", wrong.GetFlag().Name, wrong.GetValue(), wrong.Unwrap())
 }
 
 // group makes a command that only holds others.

@@ -200,7 +200,7 @@ func TestWrongUsageNamesTheFlagAndWhatItWants(t *testing.T) {
 		"status --config nofile":                                      {"no configuration file nofile", "--config"},
 		"coalition respond 01JD0000000000000000000000 -4abc yes":      {"unknown shorthand flag", "after all flags and --"},
 		"dev --nodes 0":                                               {"--nodes is 0", "1 to 100 nodes"},
-		"agora propose --action nonsense --quorum 1 --voters ada,eve": {"--action is no valid JSON", "single quotes"},
+		"agora propose --action nonsense --quorum 1 --voters ada,eve": {"--action: line 1, column 1: not valid JSON", "single quotes"},
 	} {
 		text := s.fails(exitUsage, "usage", strings.Fields(line)...)
 		if !strings.Contains(text, want[0]) || !strings.Contains(text, want[1]) || strings.Contains(text, "strconv") {
@@ -236,7 +236,7 @@ func TestVersion(t *testing.T) {
 
 func TestAdviceNamesCommandsAndNotMethods(t *testing.T) {
 	// Methods without a command of their own: what nodes say among themselves, and what only programs ask for.
-	without := []string{"membership.announce", "membership.genesis", "membership.invitations", "membership.ready", "deliberatic.certify", "webhook.delivered", "webhook.key"}
+	without := []string{"membership.announce", "membership.genesis", "membership.invitations", "membership.ready", "membership.recover", "registry.delegate", "registry.enrol", "retention.purged", "deliberatic.certify", "webhook.delivered", "webhook.key"}
 	root := (&app{}).root()
 	named := commandsOf(root)
 	for name := range declared {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/node"
 )
 
@@ -21,17 +22,20 @@ func (a *app) coalitionCommand() *cobra.Command {
 	c := group("coalition", "Coalition: personal agents plan together, and their owners decide",
 		`  deliberd coalition create "Find two hours next week" --deciders p1,p2 --for 48h
   deliberd coalition join "LINK"
-  deliberd coalition watch --vault vault.json
-  deliberd coalition decide PLAN`,
-		a.coalitionCreate(), a.coalitionInvite(), a.coalitionOriginate(), a.coalitionPlan(), a.coalitionList(), a.coalitionAdmit(), a.coalitionRespond(),
-		a.coalitionKnock(), a.coalitionJoin(), a.coalitionAccept(), a.coalitionWatch(), a.coalitionShow(), a.coalitionSay(), a.coalitionOffer(), a.coalitionDecide(),
+  deliberd coalition need "two hours" "book a room by Friday"
+  deliberd coalition offer room --minutes 10
+  deliberd coalition decide plan`,
+		a.coalitionCreate(), a.coalitionInvite(), a.coalitionEnroll(), a.coalitionNeed(), a.coalitionOriginate(), a.coalitionPlan(), a.coalitionList(), a.coalitionAdmit(), a.coalitionRespond(),
+		a.coalitionKnock(), a.coalitionJoin(), a.coalitionAccept(), a.coalitionWatch(), a.coalitionShow(), a.coalitionSkills(), a.coalitionSay(), a.coalitionOffer(), a.coalitionDecide(),
 		a.coalitionCommit(), a.coalitionApprove(), a.coalitionDone(), a.coalitionLeave(), a.coalitionExport(), a.coalitionVerify(), a.coalitionConform())
 	c.Long = `Coalition Protocol: personal agents plan together, and each agent's owner decides.
 
 A node's operator creates and manages Coalitions (create, invite, admit, respond,
-originate, plan, list) and distributes the invitations. Participants use the other
-commands, which keep their state in a membership directory (--in) and work with
-any host that implements the protocol.`
+need, originate, plan, list) and distributes the invitations. Participants use the
+other commands, which keep their state in a membership directory (--in) and work
+with any host that implements the protocol.
+
+In place of an ID, give words of a Coalition's goal, of a task or of a question.`
 	c.PersistentFlags().String("in", "coalition", "membership directory, which holds your keys, token and receipts")
 	return c
 }
@@ -48,8 +52,8 @@ func (a *app) adminToken(cmd *cobra.Command) (string, error) {
 		files = []string{filepath.Join(a.cfg.Data, node.AdminTokenFile), filepath.Join(filepath.Dir(config), node.AdminTokenFile)}
 	}
 	for _, f := range files {
-		if token, err := readBounded(f, 4096); err == nil {
-			return strings.TrimSpace(string(token)), nil
+		if token, err := input.Read(f, 4096); err == nil {
+			return strings.TrimSpace(token.Trimmed()), nil
 		}
 	}
 	return "", &usageError{"cannot read " + strings.Join(files, " or "),
@@ -91,6 +95,7 @@ func adminFlag(cmd *cobra.Command) *cobra.Command {
 func (a *app) coalitionCreate() *cobra.Command {
 	var deciders, rules, roles, trusted []string
 	var life time.Duration
+	var bound string
 	cmd := &cobra.Command{
 		Use:   "create GOAL",
 		Short: "Create a Coalition on your node and print an invitation for each decider",
@@ -109,10 +114,16 @@ operators of all nodes in the cluster can read everything that the host can read
 				id, required := strings.CutSuffix(r, "!")
 				c.Roles = append(c.Roles, coalition.CharterRole{ID: id, Required: required})
 			}
+			if bound != "" {
+				withPack(&c, bound, cmd.Flags().Changed("roles"))
+			}
 			return a.operator(cmd, func(ctx context.Context, o *member.Operator) error {
 				made, err := o.Create(ctx, c)
 				if err != nil {
 					return err
+				}
+				if bound != "" {
+					return a.showBound(ctx, o, made)
 				}
 				return a.showInvited(made)
 			})
@@ -124,6 +135,7 @@ operators of all nodes in the cluster can read everything that the host can read
 	f.StringArrayVar(&rules, "rule", nil, "a rule of the charter (repeatable)")
 	f.StringSliceVar(&roles, "roles", []string{"member"}, "roles that members can hold; a role written as ROLE! must be filled before planning starts")
 	f.StringSliceVar(&trusted, "count-trusted", nil, "participants allowed to learn the size of a private set intersection without its elements")
+	f.StringVar(&bound, "pack", "", "installed Discipline Pack to bind, as NAME (its highest version) or NAME@VERSION; its roles replace the default of --roles")
 	return adminFlag(cmd)
 }
 
@@ -140,7 +152,7 @@ func (a *app) coalitionInvite() *cobra.Command {
 	return adminFlag(&cobra.Command{
 		Use:     "invite COALITION PARTICIPANT",
 		Short:   "Invite another participant to a Coalition that your node created",
-		Example: "  deliberd coalition invite 01JD0000000000000000000000 p4",
+		Example: "  deliberd coalition invite dinner p4",
 		Args:    args("COALITION", "PARTICIPANT"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			return a.operator(cmd, func(ctx context.Context, o *member.Operator) error {
@@ -168,7 +180,7 @@ participants. A query must reach exactly one member.`,
 		Example: `  deliberd coalition originate 01JD0000000000000000000000 need '{"description":"cook for five","requirements":[],"window":{"start":"2027-01-08T17:00:00Z","end":"2027-01-08T20:00:00Z"}}'`,
 		Args:    args("COALITION", "TYPE", "PAYLOAD"),
 		RunE: func(cmd *cobra.Command, given []string) error {
-			payload, err := jsonValue("PAYLOAD", given[2], false)
+			payload, err := a.jsonValue("PAYLOAD", given[2], false)
 			if err != nil {
 				return err
 			}
@@ -179,9 +191,9 @@ participants. A query must reach exactly one member.`,
 				scope = nil
 			}
 			return a.operator(cmd, func(ctx context.Context, o *member.Operator) error {
-				m, err := o.Originate(ctx, given[0], coalition.Type("coalition."+given[1]), payload, scope, sources...)
+				m, err := o.Originate(ctx, given[0], coalition.Type("coalition."+strings.ToLower(given[1])), payload, scope, sources...)
 				if err != nil {
-					return err
+					return explainPayload(err, strings.ToLower(given[1]), payload)
 				}
 				return a.show(json.RawMessage(m.Text()), func(w io.Writer) {
 					facts(w, "event", m.EventID, "entry", number(m.Seq))

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/url"
 
 	"github.com/spf13/cobra"
 
@@ -26,8 +25,8 @@ and lets them ask to join ("knock"). List these requests with "deliberd coalitio
 list COALITION" and answer them with "deliberd coalition respond".
 
 Settings without a flag stay unchanged.`,
-		Example: `  deliberd coalition admit 01JD0000000000000000000000 --seats 20
-  deliberd coalition admit 01JD0000000000000000000000 --seats 0 --listed=false`,
+		Example: `  deliberd coalition admit fair --seats 20
+  deliberd coalition admit fair --seats 0 --listed=false`,
 		Args: args("COALITION"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			if cmd.Flags().Changed("seats") {
@@ -65,7 +64,7 @@ func (a *app) coalitionRespond() *cobra.Command {
 		Short: "Accept or decline a join request",
 		Long: `Accept or decline a join request (knock). "deliberd coalition list COALITION" shows
 the pending requests. Accepting one admits one participant, once.`,
-		Example: "  deliberd coalition respond 01JD0000000000000000000000 1qBYP9EE5J5npbsAPHSVUnk4it89SIeTzsSdX0tXt0I yes",
+		Example: "  deliberd coalition respond fair Zoe yes",
 		Args:    args("COALITION", "KNOCK", "yes|no"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			if given[2] != "yes" && given[2] != "no" {
@@ -144,10 +143,4 @@ func showAnswer(w io.Writer, said member.Answer) {
 	case "yes":
 		fmt.Fprintf(w, "next: deliberd coalition join %q\n", said.Link)
 	}
-}
-
-// codeLink is the invitation that a short code stands for at the node's cluster.
-func (a *app) codeLink(code string) (string, error) {
-	card, err := url.JoinPath(a.cfg.Node[0], ".well-known", "agent-card.json")
-	return member.Invitation{HostCard: card, Code: code, Short: true, Nodes: a.cfg.Node[1:]}.String(), err
 }

@@ -25,37 +25,41 @@ func (a *app) coalitionPlan() *cobra.Command {
 		Short: "Have the host propose task assignments from the members' offers",
 		Long: `Have the host propose task assignments, using the offers that every decider can see.
 The deciders then answer with "deliberd coalition decide PLAN".`,
-		Example: "  deliberd coalition plan 01JD0000000000000000000000 --decide-in 24h",
+		Example: "  deliberd coalition plan dinner --decide-in 24h",
 		Args:    args("COALITION"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			return a.operator(cmd, func(ctx context.Context, o *member.Operator) error {
 				planned, err := o.Plan(ctx, given[0], decide, tasks...)
+				for !cmd.Flags().Changed("decide-in") && decide > time.Minute && offersExpire(err) {
+					decide /= 2
+					planned, err = o.Plan(ctx, given[0], decide, tasks...)
+				}
 				if err != nil {
-					return err
+					return explainNoPlan(err, hostedTaskNames(idLookup{a, cmd, given}))
 				}
 				said, err := coalition.Read(planned.Accepted)
 				if err != nil {
 					return err
 				}
-				return a.show(planned, func(w io.Writer) { showPlanned(w, said, planned.LeftOut) })
+				return a.show(planned, func(w io.Writer) { showPlanned(w, said, planned.LeftOut, hostedTaskNames(idLookup{a, cmd, given})) })
 			})
 		},
 	}
 	cmd.Flags().StringSliceVar(&tasks, "task", nil, "plan only these tasks (default: all that can be planned)")
-	cmd.Flags().DurationVar(&decide, "decide-in", 24*time.Hour, "time the deciders have to decide")
+	cmd.Flags().DurationVar(&decide, "decide-in", 24*time.Hour, "time the deciders have to decide; if not given, it is halved while offers would expire first")
 	return adminFlag(cmd)
 }
 
-func showPlanned(w io.Writer, said coalition.Message, left map[string]string) {
+func showPlanned(w io.Writer, said coalition.Message, left map[string]string, names taskNames) {
 	set, _ := said.Body().(coalition.Propose) // a host that says something else has proposed nothing
 	for _, p := range set.Plans {
 		facts(w, "plan", p.PlanID)
 		for _, a := range p.Assignments {
-			fmt.Fprintf(w, "  %s does %s\n", member.Printable(a.Assignee, 128), a.TaskID)
+			fmt.Fprintf(w, "  %s does %s%s\n", member.Printable(a.Assignee, 128), a.TaskID, names.after(a.TaskID))
 		}
 	}
 	for _, task := range slices.Sorted(maps.Keys(left)) {
-		fmt.Fprintf(w, "left out: %s (%s)\n", task, strings.ReplaceAll(left[task], "_", " "))
+		fmt.Fprintf(w, "left out: %s (%s)%s\n", task, strings.ReplaceAll(left[task], "_", " "), names.after(task))
 	}
 	facts(w, "until", set.DecisionDeadline)
 	fmt.Fprintln(w, "next, each decider: deliberd coalition decide PLAN")
@@ -65,7 +69,7 @@ func (a *app) coalitionList() *cobra.Command {
 	return adminFlag(&cobra.Command{
 		Use:     "list [COALITION]",
 		Short:   "List the Coalitions that your node created, or show one in detail",
-		Example: "  deliberd coalition list\n  deliberd coalition list 01JD0000000000000000000000",
+		Example: "  deliberd coalition list\n  deliberd coalition list dinner",
 		Args:    maybe("COALITION"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			return a.operator(cmd, func(ctx context.Context, o *member.Operator) error {
@@ -93,9 +97,9 @@ func listed[T any](ctx context.Context, a *app, o *member.Operator, id string, t
 func showListed(w io.Writer, all host.Listed) {
 	var rows [][]string
 	for _, c := range all.Coalitions {
-		rows = append(rows, []string{c.Coalition, string(c.Stage), number(c.Events), c.CreatedAt})
+		rows = append(rows, []string{c.Coalition, string(c.Stage), number(c.Events), c.CreatedAt, member.Printable(c.Goal, 60)})
 	}
-	table(w, "no Coalitions", []string{"COALITION", "STAGE", "EVENTS", "CREATED"}, rows)
+	table(w, "no Coalitions", []string{"COALITION", "STAGE", "EVENTS", "CREATED", "GOAL"}, rows)
 }
 
 func showDirected(w io.Writer, c host.Shown) {
@@ -106,9 +110,9 @@ func showDirected(w io.Writer, c host.Shown) {
 	}
 	table(w, "nobody has joined", []string{"MEMBER", "ROLES", "CHARTER"}, members)
 	for _, t := range c.Tasks {
-		tasks = append(tasks, []string{t.Task, string(t.Status), member.Printable(t.Assignee, 40)})
+		tasks = append(tasks, []string{t.Task, string(t.Status), member.Printable(t.Assignee, 40), member.Printable(t.Description, 60)})
 	}
-	table(w, "no tasks", []string{"TASK", "STATUS", "ASSIGNEE"}, tasks)
+	table(w, "no tasks", []string{"TASK", "STATUS", "ASSIGNEE", "WHAT"}, tasks)
 	if c.Seats > 0 {
 		facts(w, "seats left by the short code", number(c.Seats))
 	}

@@ -17,12 +17,14 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/input"
+	"github.com/deliberd/deliberd/internal/input/flags"
 	"github.com/deliberd/deliberd/machine"
 )
 
 func (a *app) coalitionJoin() *cobra.Command {
 	var roles []string
-	var code string
+	var way linkParts
 	cmd := &cobra.Command{
 		Use:   "join [LINK]",
 		Short: "Join a Coalition with an invitation or a short code",
@@ -30,20 +32,18 @@ func (a *app) coalitionJoin() *cobra.Command {
 generates keys for the agent and its owner in the membership directory (--in), and
 pins the host's key.
 
-A short code (--code) does not identify the host, so the key that --node presents
-is trusted without verification. If the command is interrupted, run it again to
-resume.`,
-		Example: `  deliberd coalition join "https://node.example:7700/.well-known/agent-card.json#invitation=…"
+Other hosts hand out a link whose fragment is the invitation, or a bare invitation.
+Give a bare one in place of LINK, with the host's --card or --node. These, like a
+short code (--code), do not identify the host: unless you add --host-key, the key
+that the host presents is trusted without verification. If the command is
+interrupted, run it again to resume.`,
+		Example: `  deliberd coalition join "https://node.example:7700/.well-known/agent-card.json#invitation=…&check=…"
+  deliberd coalition join "https://host.example/join#INVITATION"
+  deliberd coalition join --card https://host.example/.well-known/agent-card.json --host-key KEY -- INVITATION
   deliberd coalition join --code K7QM-2XWP --node https://node.example:7700`,
 		Args: maybe("LINK"),
 		RunE: func(cmd *cobra.Command, given []string) error {
-			if (len(given) == 0) == (code == "") {
-				return usage("join needs either LINK or --code")
-			}
-			link, err := a.codeLink(code)
-			if code == "" {
-				link, err = invitationIn(given[0])
-			}
+			link, err := a.linkOf(cmd, given, way)
 			if err != nil {
 				return err
 			}
@@ -72,7 +72,9 @@ resume.`,
 		},
 	}
 	cmd.Flags().StringSliceVar(&roles, "role", []string{"member"}, "roles to request")
-	cmd.Flags().StringVar(&code, "code", "", "short code to join with, instead of LINK")
+	cmd.Flags().StringVar(&way.code, "code", "", "short code to join with, instead of LINK")
+	cmd.Flags().StringVar(&way.card, "card", "", "URL of the host's agent card, for a bare invitation or a short code (default: the card of the first --node)")
+	cmd.Flags().StringVar(&way.hostKey, "host-key", "", "the host's public key to pin: its JWK, or the JWK's x")
 	return cmd
 }
 
@@ -88,11 +90,11 @@ func invitationIn(given string) (string, error) {
 	if _, err := os.Stat(name); err != nil && name == given {
 		return given, nil // what it is instead, the parser says
 	}
-	text, err := readBounded(name, 1<<20)
+	f, err := input.Read(name, input.MaxValue)
 	if err != nil {
 		return "", err
 	}
-	switch links := linkIn.FindAllString(string(text), -1); len(links) {
+	switch links := linkIn.FindAllString(f.WithWholeLinks(), -1); len(links) {
 	case 0:
 		return "", usage("%s holds no invitation", name)
 	case 1:
@@ -157,13 +159,28 @@ func (a *app) sends(use, short, example string, body func(given []string) (any, 
 				return err
 			}
 			return a.member(cmd, true, nil, func(ctx context.Context, m *member.Member) error {
-				_, at, err := m.Repeat(ctx, b, only...)
+				_, at, err := sendAboutTask(ctx, m, b, only...)
 				return a.sent("accepted", at, explain(ctx, m, b, only, err))
 			})
 		},
 	}
 	cmd.Flags().StringSliceVar(&only, "only", nil, "show the message only to these participants (default: all members)")
 	return cmd
+}
+
+// sendAboutTask is [member.Member.Repeat]. A message about a task for some roles only, as a pack's
+// template can be, goes to those roles.
+func sendAboutTask(ctx context.Context, m *member.Member, body any, only ...string) (any, member.Accepted, error) {
+	said, at, err := m.Repeat(ctx, body, only...)
+	if no, ok := errors.AsType[*coalition.Refusal](err); !ok || no.Code != coalition.ScopeViolation || len(only) > 0 {
+		return said, at, err
+	}
+	if v, failed := m.View(ctx); failed == nil {
+		if t := v.Task(taskOf(body)); t != nil && t.Scope.Audience == coalition.Roles {
+			return m.RepeatScoped(ctx, t.Scope, body)
+		}
+	}
+	return said, at, err
 }
 
 func (a *app) coalitionSay() *cobra.Command {
@@ -174,6 +191,7 @@ func (a *app) coalitionSay() *cobra.Command {
 	})
 	cmd.Flags().StringVar(&b.To, "to", "room", "addressee: room (all members) or a participant; others still see the message unless you use --only")
 	cmd.Flags().StringVar(&b.Intent, "intent", "answer", "intent of the message: ask, answer, trade, caveat, agree or disagree")
+	flags.Keywords(cmd.Flags(), "intent", "ask", "answer", "trade", "caveat", "agree", "disagree")
 	cmd.Flags().StringVar(&b.Re, "re", "", "ID of the event that the message replies to")
 	return cmd
 }
@@ -181,15 +199,22 @@ func (a *app) coalitionSay() *cobra.Command {
 func (a *app) coalitionOffer() *cobra.Command {
 	b := coalition.Offer{}
 	var life time.Duration
-	cmd := a.sends("offer TASK", "Offer to do a task", "  deliberd coalition offer 01JD0000000000000000000000 --minutes 90 --money 1200 --effort medium", func(given []string) (any, error) {
+	var ext string
+	cmd := a.sends("offer TASK", "Offer to do a task", "  deliberd coalition offer cook --minutes 90 --money 1200 --effort medium", func(given []string) (any, error) {
 		b.Target.ID = given[0]
 		b.ValidUntil = time.Now().Add(life).UTC().Format(time.RFC3339)
-		return b, nil
+		var err error
+		if ext != "" {
+			b.Ext, err = a.jsonValue("--ext", ext, false)
+		}
+		return b, err
 	})
 	f := cmd.Flags()
+	f.StringVar(&ext, "ext", "", "fields that the Coalition's pack adds to offers, as a JSON object or @FILE")
 	f.Uint64Var(&b.Cost.Minutes, "minutes", 0, "time cost, in minutes")
 	f.Uint64Var(&b.Cost.Money, "money", 0, "monetary cost, in minor units such as cents")
 	f.StringVar(&b.Cost.Effort, "effort", "low", "effort: low, medium or high")
+	flags.Keywords(f, "effort", "low", "medium", "high")
 	f.Uint64Var(&b.Capacity, "capacity", 1, "maximum number of tasks that the offer can win")
 	f.DurationVar(&life, "for", 24*time.Hour, "how long the offer is valid")
 	return cmd
@@ -203,9 +228,9 @@ func (a *app) coalitionDecide() *cobra.Command {
 		Long: `Prompt the owner for yes or no, and sign the answer with the owner's key. The
 answer applies only to the current revision of the question.
 
-"deliberd coalition show" lists the questions. For a tension, --option selects the
-option that the owner decides on.`,
-		Example: "  deliberd coalition decide 01JD0000000000000000000000\n  deliberd coalition decide 01JD0000000000000000000000 --option a",
+"deliberd coalition show" lists the questions with their IDs and names. For a
+tension, --option selects the option that the owner decides on.`,
+		Example: "  deliberd coalition decide plan\n  deliberd coalition decide \"plan 2\"\n  deliberd coalition decide tension --option a",
 		Args:    args("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			var options []string
@@ -235,8 +260,8 @@ func (a *app) coalitionCommit() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "commit TASK",
 		Short: "Commit to a task assigned to you by a decided plan; the owner must then approve",
-		Example: `  deliberd coalition commit 01JD0000000000000000000000
-  deliberd coalition commit 01JD0000000000000000000000 --withdraw 01JD0000000000000000000001`,
+		Example: `  deliberd coalition commit cook
+  deliberd coalition commit cook --withdraw cook`,
 		Args: args("TASK"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			return a.member(cmd, true, nil, func(ctx context.Context, m *member.Member) error {
@@ -244,7 +269,7 @@ func (a *app) coalitionCommit() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				said, at, err := m.Repeat(ctx, c)
+				said, at, err := sendAboutTask(ctx, m, c)
 				if err != nil {
 					return explain(ctx, m, c, nil, err)
 				}
@@ -280,7 +305,7 @@ func (a *app) coalitionApprove() *cobra.Command {
 	return &cobra.Command{
 		Use:     "approve COMMITMENT",
 		Short:   "Ask the owner to approve a commitment, and sign the answer",
-		Example: "  deliberd coalition approve 01JD0000000000000000000000",
+		Example: "  deliberd coalition approve cook",
 		Args:    args("COMMITMENT"),
 		RunE:    func(cmd *cobra.Command, given []string) error { return a.decided(cmd, given[0]) },
 	}
@@ -288,7 +313,7 @@ func (a *app) coalitionApprove() *cobra.Command {
 
 func (a *app) coalitionDone() *cobra.Command {
 	var evidence []string
-	cmd := a.sends("done TASK", "Report a task as done", "  deliberd coalition done 01JD0000000000000000000000 --evidence photo:IMG_17:p2", func(given []string) (any, error) {
+	cmd := a.sends("done TASK", "Report a task as done", "  deliberd coalition done cook --evidence photo:IMG_17:p2", func(given []string) (any, error) {
 		d := coalition.Done{TaskID: given[0]}
 		for _, e := range evidence {
 			parts := strings.SplitN(e, ":", 3)

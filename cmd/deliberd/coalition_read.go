@@ -48,11 +48,18 @@ learn the size of the peer's set.`,
 						return err
 					}
 				}
+				names := taskNames{}
+				if !a.json { // a restart skips the needs that it has printed before
+					v, _ := m.View(ctx) // following the events reports what is wrong
+					for _, t := range v.Tasks {
+						names[t.ID] = t.What
+					}
+				}
 				for e, err := range m.Events(ctx) {
 					if err != nil {
 						return err
 					}
-					if err := a.show(e, func(w io.Writer) { showEvent(w, e) }); err != nil {
+					if err := a.show(e, func(w io.Writer) { showEvent(w, e, names) }); err != nil {
 						return err
 					}
 				}
@@ -88,8 +95,11 @@ func uncompared(ctx context.Context, m *member.Member, task, peer string, err er
 }
 
 // showEvent prints an event on one line. Its text is others'.
-func showEvent(w io.Writer, e member.Event) {
-	fmt.Fprintf(w, "%d %s %s %s\n", e.Seq, member.Printable(e.From, 40), member.Printable(strings.TrimPrefix(string(e.Type), "coalition."), 40), member.Printable(gist(e), 300))
+func showEvent(w io.Writer, e member.Event, names taskNames) {
+	if need, ok := e.Body.(coalition.Need); ok {
+		names[need.NeedID] = need.Description
+	}
+	fmt.Fprintf(w, "%d %s %s %s%s\n", e.Seq, member.Printable(e.From, 40), member.Printable(strings.TrimPrefix(string(e.Type), "coalition."), 40), member.Printable(gist(e), 300), names.note(taskOf(e.Body)))
 	if e.Shared != nil {
 		fmt.Fprintf(w, "  shared with %s: %d %s\n", member.Printable(e.Shared.Peer, 40), e.Shared.Count, member.Printable(strings.Join(e.Shared.Elements, ", "), 400))
 	}
@@ -149,14 +159,16 @@ func showView(w io.Writer, m *member.Member, v member.View) {
 		tasks = append(tasks, []string{p(t.ID, 26), p(t.What, 60), t.Status, p(t.Assignee, 40), number(t.Offers), p(t.Waits, 60)})
 	}
 	table(w, "no tasks", []string{"TASK", "WHAT", "STATUS", "ASSIGNEE", "OFFERS", "WAITS FOR"}, tasks)
-	for _, q := range v.Questions {
-		questions = append(questions, []string{p(q.Subject.ID, 26), string(q.Subject.Kind), number(q.Subject.Revision), q.Answer, p(strings.Join(q.Decided, ", "), 60), p(strings.Join(q.Waits, ", "), 60), p(q.About, 80)})
+	names := questionNames(v)
+	for i, q := range v.Questions {
+		questions = append(questions, []string{p(q.Subject.ID, 26), string(q.Subject.Kind), number(q.Subject.Revision), q.Answer, p(strings.Join(q.Decided, ", "), 60), p(strings.Join(q.Waits, ", "), 60), p(q.About, 80), names[i].Name})
 	}
-	table(w, "nothing to decide", []string{"QUESTION", "KIND", "REVISION", "ANSWER", "DECIDED", "WAITS FOR", "ABOUT"}, questions)
+	table(w, "nothing to decide", []string{"QUESTION", "KIND", "REVISION", "ANSWER", "DECIDED", "WAITS FOR", "ABOUT", "NAME"}, questions)
 }
 
 func (a *app) coalitionExport() *cobra.Command {
 	var out string
+	var proofs bool
 	cmd := &cobra.Command{
 		Use:     "export",
 		Short:   "Export your view of the Coalition's log for others to verify",
@@ -164,14 +176,18 @@ func (a *app) coalitionExport() *cobra.Command {
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.member(cmd, true, nil, func(ctx context.Context, m *member.Member) error {
+				export := m.Export
+				if proofs {
+					export = m.ExportProven
+				}
 				if out == "" {
-					return m.Export(ctx, a.out)
+					return export(ctx, a.out)
 				}
 				f, err := os.OpenFile(out, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 				if err != nil {
 					return err
 				}
-				if err := errors.Join(m.Export(ctx, f), f.Close()); err != nil {
+				if err := errors.Join(export(ctx, f), f.Close()); err != nil {
 					return err
 				}
 				return a.show(map[string]any{"file": out}, func(w io.Writer) { facts(w, "wrote", out) })
@@ -179,20 +195,22 @@ func (a *app) coalitionExport() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&out, "out", "", "file to write (default: standard output)")
+	cmd.Flags().BoolVar(&proofs, "proofs", false, "include proofs that the cluster's voters signed each event, for verify --trust")
 	return cmd
 }
 
 // verified is what verify tells.
 type verified struct {
-	CoalitionID string `json:"coalition_id"`
-	Viewer      string `json:"viewer"`
-	Entries     uint64 `json:"entries"`
-	HostKey     string `json:"host_key"` // thumbprint
-	Receipts    string `json:"receipts"`
+	CoalitionID string    `json:"coalition_id"`
+	Viewer      string    `json:"viewer"`
+	Entries     uint64    `json:"entries"`
+	HostKey     string    `json:"host_key"` // thumbprint
+	Receipts    string    `json:"receipts"`
+	Anchored    *anchored `json:"anchored,omitempty"`
 }
 
 func (a *app) coalitionVerify() *cobra.Command {
-	var proof string
+	var proof, trust string
 	cmd := &cobra.Command{
 		Use:   "verify [LOG]",
 		Short: "Verify an exported log against your receipts, or a proof of host misbehavior",
@@ -200,20 +218,26 @@ func (a *app) coalitionVerify() *cobra.Command {
 and the receipts in the membership directory (--in). Without a membership, only the
 log's internal consistency is checked, unless --proof supplies a member's receipts.
 
+Any single voter can sign as the host. With --trust, also verify that a quorum of the
+cluster's voters signed each event. This needs a log from "export --proofs".
+
 With --proof and no LOG, check whether the host signed contradictory statements.
 Compare the printed key with the host's key.`,
-		Example: "  deliberd coalition verify log.jsonl\n  deliberd coalition verify --proof proof-17.json",
+		Example: "  deliberd coalition verify log.jsonl\n  deliberd coalition verify log.jsonl --trust genesis.json\n  deliberd coalition verify --proof proof-17.json",
 		Args:    maybe("LOG"),
 		RunE: func(cmd *cobra.Command, given []string) error {
+			if trust != "" && len(given) == 0 {
+				return usage("--trust needs a LOG")
+			}
 			if proof != "" {
-				return a.verifyProof(proof, given)
+				return a.verifyProof(proof, given, trust)
 			}
 			if len(given) == 0 {
 				return usage("verify needs a LOG or --proof")
 			}
-			log, err := os.Open(given[0])
+			log, err := a.openLog(given[0])
 			if err != nil {
-				return usage("cannot read %s: %v", given[0], rootCause(err))
+				return err
 			}
 			defer log.Close()
 			cfg := member.Config{}
@@ -223,18 +247,19 @@ Compare the printed key with the host's key.`,
 			m, err := member.Open(cfg)
 			if err != nil { // a reader without a membership
 				head, err := coalition.CheckExport(log, coalition.Check{})
-				return a.showVerified(head, "none: the file is only consistent with itself", err)
+				return a.showVerified(log, trust, head, "none: the file is only consistent with itself", err)
 			}
 			defer m.Close()
 			head, err := m.CheckLog(log)
-			return a.showVerified(head, "all kept", a.keepProof(cfg.Dir, err))
+			return a.showVerified(log, trust, head, "all kept", a.keepProof(cfg.Dir, err))
 		},
 	}
 	cmd.Flags().StringVar(&proof, "proof", "", "proof file that a member saved when the host contradicted itself")
+	cmd.Flags().StringVar(&trust, "trust", "", "the cluster's genesis file, to follow each event into the log that its voters signed")
 	return cmd
 }
 
-func (a *app) showVerified(head coalition.ExportHead, receipts string, err error) error {
+func (a *app) showVerified(log io.ReadSeeker, trust string, head coalition.ExportHead, receipts string, err error) error {
 	if err != nil {
 		return ofFile(err)
 	}
@@ -242,9 +267,13 @@ func (a *app) showVerified(head coalition.ExportHead, receipts string, err error
 	if err != nil {
 		return err
 	}
-	v := verified{head.CoalitionID, head.Viewer, head.Size, key.Thumbprint(), receipts}
+	signed, err := a.checkAnchors(log, head.CoalitionID, trust)
+	if err != nil {
+		return err
+	}
+	v := verified{head.CoalitionID, head.Viewer, head.Size, key.Thumbprint(), receipts, signed}
 	return a.show(v, func(w io.Writer) {
-		facts(w, "verified", v.CoalitionID, "as seen by", member.Printable(v.Viewer, 40), "entries", number(v.Entries), "host key", v.HostKey, "receipts", v.Receipts)
+		facts(w, "verified", v.CoalitionID, "as seen by", member.Printable(v.Viewer, 40), "entries", number(v.Entries), "host key", v.HostKey, "receipts", v.Receipts, "voters signed", signed.String())
 	})
 }
 
@@ -269,14 +298,14 @@ func ofFile(err error) error {
 }
 
 // verifyProof holds a log against a proof's receipts, or the proof against itself.
-func (a *app) verifyProof(file string, given []string) error {
-	text, err := readBounded(file, 64<<20)
+func (a *app) verifyProof(file string, given []string, trust string) error {
+	f, err := a.readInput(file)
 	if err != nil {
 		return err
 	}
 	var p member.Proof
-	if err := json.Unmarshal(text, &p); err != nil {
-		return usage("%s is no proof: %v", file, err)
+	if err := json.Unmarshal(f.Unwrapped(), &p); err != nil {
+		return usage("%s is no proof: %v", file, f.Locate(err))
 	}
 	key, err := p.HostKey.Public()
 	if err != nil {
@@ -295,11 +324,11 @@ func (a *app) verifyProof(file string, given []string) error {
 	if err != nil {
 		return err
 	}
-	log, err := os.Open(given[0])
+	log, err := a.openLog(given[0])
 	if err != nil {
-		return usage("cannot read %s: %v", given[0], rootCause(err))
+		return err
 	}
 	defer log.Close()
 	head, err := coalition.CheckExport(log, coalition.Check{Host: &key, Receipts: receipts})
-	return a.showVerified(head, "those of the proof", err)
+	return a.showVerified(log, trust, head, "those of the proof", err)
 }

@@ -1,27 +1,28 @@
 package main
 
 import (
-	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
+	"maps"
 	"net"
 	"net/netip"
 	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"gopkg.in/yaml.v3"
 
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
+	"github.com/deliberd/deliberd/internal/genesis"
+	"github.com/deliberd/deliberd/internal/input"
+	"github.com/deliberd/deliberd/machine/schema"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath"
@@ -33,6 +34,7 @@ type settings struct {
 	Data          string   `yaml:"data"`
 	Listen        []string `yaml:"listen"`
 	Announce      []string `yaml:"announce"`
+	Peers         []string `yaml:"peers"`
 	HTTP          string   `yaml:"http"`
 	TLSCert       string   `yaml:"tls_cert"`
 	TLSKey        string   `yaml:"tls_key"`
@@ -40,7 +42,17 @@ type settings struct {
 	PublicURL     string   `yaml:"public_url"`
 	PrivateAgents bool     `yaml:"private_agents"`
 	StewardURL    string   `yaml:"steward_url"`
+	ToolActivity  bool     `yaml:"tool_activity"`
+	GoalAccess    string   `yaml:"coalition_start"`
 	SearchURL     string   `yaml:"search_url"`
+	RoomModel     string   `yaml:"room_model"`
+	RoomBudget    string   `yaml:"room_budget"`
+	RoomPrice     string   `yaml:"room_model_price"`
+	StandingGoal  string   `yaml:"standing_goal"`
+	StandingPack  string   `yaml:"standing_pack"`
+	StandingLife  string   `yaml:"standing_life"`
+	StandingWait  string   `yaml:"standing_gathering"`
+	StandingSeats string   `yaml:"standing_seats"`
 	WebhookNets   []string `yaml:"webhook_networks"`
 	HTTPNames     []string `yaml:"http_names"`
 	PublicMetrics bool     `yaml:"public_metrics"`
@@ -48,17 +60,20 @@ type settings struct {
 	Snapshots     string   `yaml:"snapshot_entries"`
 	LogLevel      string   `yaml:"log_level"`
 	LogFormat     string   `yaml:"log_format"`
+	Autostart     bool     `yaml:"autostart"`
 	Node          []string `yaml:"node"`
 	CACert        string   `yaml:"cacert"`
 	Keys          string   `yaml:"keys"`
 	As            string   `yaml:"as"`
+	Recoveries    []string `yaml:"accept_recovery"`
 
 	source map[string]string // of each key: default, file, environment, flag
 }
 
 func defaults() settings {
 	return settings{
-		Data: "data", Listen: []string{"/ip4/127.0.0.1/tcp/7701"}, HTTP: "127.0.0.1:7700", LogLevel: "info", LogFormat: "text",
+		Data: "data", Listen: []string{"/ip4/127.0.0.1/tcp/7701"}, HTTP: "127.0.0.1:7700", LogLevel: "info", LogFormat: "text", GoalAccess: genesis.Off,
+		RoomBudget: "1", RoomPrice: "10", StandingLife: "15m", StandingWait: "5m", StandingSeats: "12",
 		Election: raftpath.DefaultTiming.Election.String(), Snapshots: number(raftpath.DefaultTiming.SnapshotThreshold),
 		Node: []string{"http://127.0.0.1:7700"}, Keys: "keys", source: map[string]string{},
 	}
@@ -79,6 +94,7 @@ var knobs = []knob{
 	{"data", "data directory, which holds the node's keys, genesis, state and logs", func(s *settings) any { return &s.Data }, true},
 	{"listen", "listen addresses for connections from other nodes (multiaddrs)", func(s *settings) any { return &s.Listen }, false},
 	{"announce", "addresses advertised to other nodes (multiaddrs), if different from the listen addresses", func(s *settings) any { return &s.Announce }, false},
+	{"peers", "addresses at which to look for members that have moved (multiaddrs); a DNS name may resolve to several", func(s *settings) any { return &s.Peers }, false},
 	{"http", "HTTP listen address (host:port); empty disables the HTTP API", func(s *settings) any { return &s.HTTP }, false},
 	{"tls_cert", "TLS certificate file (PEM) for the HTTP API", func(s *settings) any { return &s.TLSCert }, true},
 	{"tls_key", "TLS private key file (PEM) for the HTTP API", func(s *settings) any { return &s.TLSKey }, true},
@@ -86,7 +102,17 @@ var knobs = []knob{
 	{"public_url", "external URL at which Coalition members reach the cluster, such as https://deliberd.example; set the same value on every voter", func(s *settings) any { return &s.PublicURL }, false},
 	{"private_agents", "allow the Coalition Host to call members' agents at private and loopback addresses, with or without TLS", func(s *settings) any { return &s.PrivateAgents }, false},
 	{"steward_url", "URL of a Steward service that checks each Coalition message, in addition to the core policies; set the same value on every node", func(s *settings) any { return &s.StewardURL }, false},
-	{"search_url", "URL of a SearXNG-compatible JSON search API for the MCP tool web_search; empty disables search", func(s *settings) any { return &s.SearchURL }, false},
+	{"tool_activity", "record agents' activity as coalition.tool events in every Coalition, not only in those with hosted members", func(s *settings) any { return &s.ToolActivity }, false},
+	{"coalition_start", "who may start Coalitions from a goal at /v1/genesis: off, local (clients on this machine) or admin (the admin token or a start code)", func(s *settings) any { return &s.GoalAccess }, false},
+	{"search_url", "URL of a SearXNG-compatible JSON search API for rooms and the MCP tool web_search; empty disables search", func(s *settings) any { return &s.SearchURL }, false},
+	{"room_model", "language model for rooms, as NAME[@BASE_URL]; empty: rooms work by rules alone; set the same value on every voter", func(s *settings) any { return &s.RoomModel }, false},
+	{"room_budget", "US dollars that the model calls of one room may cost", func(s *settings) any { return &s.RoomBudget }, false},
+	{"room_model_price", "US dollars that a million tokens of room_model cost", func(s *settings) any { return &s.RoomPrice }, false},
+	{"standing_goal", "goal of a public room that the cluster keeps open; empty disables it; set the same value on every voter", func(s *settings) any { return &s.StandingGoal }, false},
+	{"standing_pack", "installed pack that the standing room is bound to", func(s *settings) any { return &s.StandingPack }, false},
+	{"standing_life", "how long one standing room lasts, 1m to 24h", func(s *settings) any { return &s.StandingLife }, false},
+	{"standing_gathering", "how long the standing room waits for visitors before it begins", func(s *settings) any { return &s.StandingWait }, false},
+	{"standing_seats", "visitors that the standing room seats, 1 to 63", func(s *settings) any { return &s.StandingSeats }, false},
 	{"webhook_networks", "non-public networks (CIDR, such as 10.1.0.0/16) that webhooks and A2A push notifications may target, with or without TLS; set the same value on every voter", func(s *settings) any { return &s.WebhookNets }, false},
 	{"http_names", "host names that the HTTP API accepts, in addition to IP addresses, localhost and the names in its certificate", func(s *settings) any { return &s.HTTPNames }, false},
 	{"public_metrics", "serve /metrics without a token; otherwise a token is required unless the HTTP API listens on loopback", func(s *settings) any { return &s.PublicMetrics }, false},
@@ -94,16 +120,20 @@ var knobs = []knob{
 	{"snapshot_entries", "entries between Raft log compactions, at least 16; a node that lags by half this number may have to fetch the whole state", func(s *settings) any { return &s.Snapshots }, false},
 	{"log_level", "log level: debug, info, warn or error", func(s *settings) any { return &s.LogLevel }, false},
 	{"log_format", "log format: text or json", func(s *settings) any { return &s.LogFormat }, false},
+	{"autostart", "start this node in the background when a client command cannot connect to it; set by gate init", func(s *settings) any { return &s.Autostart }, false},
 	{"node", "base URLs of the nodes that client commands connect to", func(s *settings) any { return &s.Node }, false},
 	{"cacert", "PEM file with CA certificates to trust for HTTPS, in addition to the system's", func(s *settings) any { return &s.CACert }, true},
 	{"keys", "keys directory, which holds identity files", func(s *settings) any { return &s.Keys }, true},
 	{"as", "identity to act as: an identity file, or a name in the keys directory", func(s *settings) any { return &s.As }, false},
+	{"accept_recovery", "hashes of the recoveries from a lost quorum that proofs may lead through", func(s *settings) any { return &s.Recoveries }, false},
 }
 
 var (
-	clientKnobs = []string{"node", "cacert", "keys", "as"}
-	nodeKnobs   = []string{"data", "listen", "announce", "http", "tls_cert", "tls_key", "insecure_http", "http_names", "public_metrics", "log_level", "log_format"}
+	clientKnobs = []string{"node", "cacert", "keys", "as", "accept_recovery"}
+	nodeKnobs   = []string{"data", "listen", "announce", "peers", "http", "tls_cert", "tls_key", "insecure_http", "http_names", "public_metrics", "log_level", "log_format"}
 )
+
+var goalAccesses = []string{genesis.Off, genesis.Local, genesis.Admin}
 
 func (a *app) clientFlags(f *pflag.FlagSet) { a.addFlags(f, clientKnobs) }
 func (a *app) nodeFlags(f *pflag.FlagSet)   { a.addFlags(f, nodeKnobs) }
@@ -143,7 +173,19 @@ func (a *app) load(cmd *cobra.Command) error {
 			a.cfg.source[k.key] = "flag --" + k.flag()
 		}
 	}
+	a.cfg.foldCase()
+	if misspelled, _ := unknownVariables(os.Environ()); cmd.Annotations[ownWarnings] == "" && !strings.HasPrefix(cmd.Name(), cobra.ShellCompRequestCmd) {
+		a.warn(misspelled...)
+	}
 	return a.cfg.check()
+}
+
+// foldCase lets keywords and hashes be written in any case.
+func (s *settings) foldCase() {
+	s.LogLevel, s.LogFormat = input.Fold(s.LogLevel, slices.Sorted(maps.Keys(logLevels))...), input.Fold(s.LogFormat, "text", "json")
+	for i, hash := range s.Recoveries {
+		s.Recoveries[i] = strings.ToLower(hash)
+	}
 }
 
 // startAt lets relative paths start at the configuration file's folder.
@@ -178,7 +220,7 @@ func (a *app) configFile() (path string, required bool) {
 }
 
 func (s *settings) readFile(path string, required bool) error {
-	text, err := os.ReadFile(path)
+	f, err := input.Read(path, input.MaxValue)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && !required:
 		return nil
@@ -187,22 +229,15 @@ func (s *settings) readFile(path string, required bool) error {
 	case err != nil:
 		return err
 	}
-	return s.parse(path, text)
+	return s.parse(path, f.Text)
 }
 
 // parse reads the file's text over what is set. Unknown keys are errors.
 func (s *settings) parse(path string, text []byte) error {
-	dec := yaml.NewDecoder(bytes.NewReader(text))
-	dec.KnownFields(true)
-	if err := dec.Decode(s); err != nil && !errors.Is(err, io.EOF) {
-		return usage("%s: %s", path, yamlError(err))
-	}
-	if err := dec.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
-		return usage("%s: holds more than one document", path)
-	}
+	f, err := input.Decode(path, text)
 	var present map[string]any
-	if err := yaml.Unmarshal(text, &present); err != nil {
-		return usage("%s: %s", path, yamlError(err))
+	if err = cmp.Or(err, f.YAML(s), f.YAML(&present)); err != nil {
+		return err
 	}
 	for _, k := range knobs {
 		if _, ok := present[k.key]; !ok {
@@ -216,36 +251,23 @@ func (s *settings) parse(path string, text []byte) error {
 	return nil
 }
 
-// yamlError puts a decoder's complaints on one line, in the file's terms.
-func yamlError(err error) string {
-	text := strings.TrimPrefix(err.Error(), "yaml: ")
-	text = strings.TrimPrefix(text, "unmarshal errors:\n")
-	text = strings.ReplaceAll(text, " not found in type main.settings", " is no setting")
-	return strings.Join(strings.Fields(text), " ")
-}
-
 func (s *settings) readEnv(lookup func(string) (string, bool)) error {
 	for _, k := range knobs {
 		text, ok := lookup(k.env())
 		if !ok {
 			continue
 		}
+		var err error
 		switch at := k.at(s).(type) {
 		case *string:
-			*at = text
+			*at = strings.TrimSpace(text)
 		case *[]string:
-			*at = nil
-			for _, item := range strings.Split(text, ",") {
-				if item = strings.TrimSpace(item); item != "" {
-					*at = append(*at, item)
-				}
-			}
+			*at, err = input.List(text)
 		case *bool:
-			b, err := strconv.ParseBool(text)
-			if err != nil {
-				return usage("%s is %q; use true or false", k.env(), text)
-			}
-			*at = b
+			*at, err = input.Bool(text)
+		}
+		if err != nil {
+			return usage("%s is %q, %v", k.env(), text, err)
 		}
 		s.source[k.key] = "environment " + k.env()
 	}
@@ -275,6 +297,12 @@ func (s *settings) check() error {
 	if _, err := coalitions.NewProvider(s.SearchURL); err != nil {
 		return bad("search_url", "this is no http or https URL")
 	}
+	if s.GoalAccess = input.Fold(s.GoalAccess, goalAccesses...); !slices.Contains(goalAccesses, s.GoalAccess) {
+		return bad("coalition_start", "%q is not off, local or admin", s.GoalAccess)
+	}
+	if _, err := s.rooms(bad); err != nil {
+		return err
+	}
 	for _, text := range s.Listen {
 		if err := p2p.CheckListen(text); err != nil {
 			return bad("listen", "%s", describe(err).Message)
@@ -288,6 +316,11 @@ func (s *settings) check() error {
 			return bad("announce", "%q is there twice", text)
 		}
 	}
+	for _, text := range s.Peers {
+		if err := p2p.CheckDial(text); err != nil {
+			return bad("peers", "%s", describe(err).Message)
+		}
+	}
 	if len(s.Announce) > membership.MaxAddrs {
 		return bad("announce", "%d addresses; a node has at most %d", len(s.Announce), membership.MaxAddrs)
 	}
@@ -295,6 +328,9 @@ func (s *settings) check() error {
 		if u, err := url.Parse(text); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
 			return bad("node", "%q is no URL such as http://127.0.0.1:7700", text)
 		}
+	}
+	if i := slices.IndexFunc(s.Recoveries, func(hash string) bool { return !schema.SHA256.Match(hash) }); i >= 0 {
+		return bad("accept_recovery", "%q is not a hash of 64 hexadecimal digits", s.Recoveries[i])
 	}
 	if s.HTTP != "" {
 		_, port, err := net.SplitHostPort(s.HTTP)
@@ -310,10 +346,10 @@ func (s *settings) check() error {
 			return bad("webhook_networks", "%q is no network such as 10.1.0.0/16", text)
 		}
 	}
-	if d, err := time.ParseDuration(s.Election); err != nil || d < 50*time.Millisecond || d > time.Minute {
+	if d, err := input.Duration(s.Election); err != nil || d < 50*time.Millisecond || d > time.Minute {
 		return bad("election_timeout", "%q is no duration from 50ms to 1m", s.Election)
 	}
-	if n, err := strconv.ParseUint(s.Snapshots, 10, 32); err != nil || n < 16 {
+	if n, err := input.Uint(s.Snapshots, 32); err != nil || n < 16 {
 		return bad("snapshot_entries", "%q is no whole number from 16 to four billion", s.Snapshots)
 	}
 	if (s.TLSCert == "") != (s.TLSKey == "") {
@@ -332,9 +368,9 @@ func (s *settings) check() error {
 // two cuts of the log, the more often a node looks whether one is due.
 func (s *settings) timing() raftpath.Timing {
 	t := raftpath.DefaultTiming
-	t.Election, _ = time.ParseDuration(s.Election)
+	t.Election, _ = input.Duration(s.Election)
 	t.Heartbeat, t.Lease = t.Election, t.Election
-	entries, _ := strconv.ParseUint(s.Snapshots, 10, 32)
+	entries, _ := input.Uint(s.Snapshots, 32)
 	t.SnapshotInterval = t.SnapshotInterval * time.Duration(min(entries, t.SnapshotThreshold)) / time.Duration(t.SnapshotThreshold)
 	t.SnapshotThreshold, t.TrailingLogs = entries, entries/2
 	return t

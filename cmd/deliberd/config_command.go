@@ -32,7 +32,10 @@ environment, the file or the default.
 
 Unknown settings are errors. So is anything that "run" would reject on any machine:
 a malformed address, a non-loopback HTTP address without TLS, or an unreadable TLS
-key. Only "run" can tell whether a port is free or an address is local.`,
+key. "doctor" also checks whether a port is free or an address is local.
+
+Unknown DELIBERD_ variables, keys that all users can read and a low file descriptor
+limit are warnings.`,
 		Example: "  deliberd config check deliberd.yaml",
 		Args:    maybe("FILE"),
 		// Its own loading: the file may be named as the argument.
@@ -45,7 +48,13 @@ key. Only "run" can tell whether a port is free or an address is local.`,
 			}
 			return a.cfg.checkNode()
 		},
-		RunE: func(*cobra.Command, []string) error { return a.showConfig() },
+		Annotations: map[string]string{ownWarnings: "yes"},
+		RunE: func(*cobra.Command, []string) error {
+			for _, warning := range a.nodeWarnings() {
+				fmt.Fprintln(a.err, "warning: "+warning)
+			}
+			return a.showConfig()
+		},
 	}
 	a.nodeFlags(check.Flags())
 	return group("config", "Validate the configuration", "  deliberd config check", check)
@@ -95,11 +104,14 @@ func writeConfig(path string, s settings) (written bool, err error) {
 	return true, err
 }
 
+// configHeader begins every file that init or join has written.
+const configHeader = "# deliberd configuration."
+
 // configText writes every setting with what it is about; those that are at
 // their default stand as comments.
 func configText(s settings) string {
 	var b strings.Builder
-	b.WriteString("# deliberd configuration. Flags and environment variables (such as DELIBERD_HTTP) override this file.\n# Relative paths start at this file's directory. Commented-out settings show their defaults.\n# To validate the file, run `deliberd config check`.\n")
+	b.WriteString(configHeader + " Flags and environment variables (such as DELIBERD_HTTP) override this file.\n# Relative paths start at this file's directory. Commented-out settings show their defaults.\n# To validate the file, run `deliberd config check`.\n")
 	standard := defaults()
 	for _, k := range knobs {
 		value := yamlValue(k.at(&s))

@@ -6,8 +6,6 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"io"
 	"io/fs"
 	"net/http"
 	"os"
@@ -18,6 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/input"
 )
 
 // identityPath is the file of an identity: a path, or a name in the keys folder.
@@ -33,7 +32,9 @@ func (a *app) me() (*client.Identity, error) {
 	if a.cfg.As == "" {
 		return nil, &client.Error{Code: client.CodeNoIdentity, Message: "this command acts for somebody, and nobody is named", Fix: "add --as NAME (or DELIBERD_AS); `deliberd agent new NAME` makes one"}
 	}
-	return client.ReadIdentity(a.identityPath(a.cfg.As))
+	a.warnExposed(a.identityPath(a.cfg.As))
+	me, err := client.ReadIdentity(a.identityPath(a.cfg.As))
+	return me, a.adviseOnMissing(err, a.identityPath(a.cfg.As))
 }
 
 // dial makes a client of all configured nodes; anonymous ones can only ask for
@@ -41,12 +42,18 @@ func (a *app) me() (*client.Identity, error) {
 func (a *app) dial(anonymous bool) (*client.Client, error) { return a.dialTo(a.cfg.Node, anonymous) }
 
 func (a *app) dialTo(nodes []string, anonymous bool, options ...client.Option) (*client.Client, error) {
+	if a.cfg.Autostart && !anonymous {
+		options = append(options, a.autostarting())
+	}
 	if a.cfg.CACert != "" {
 		h, err := trusting(a.cfg.CACert)
 		if err != nil {
 			return nil, err
 		}
 		options = append(options, client.WithHTTP(h))
+	}
+	if a.unsigned {
+		options = append(options, client.Ordered())
 	}
 	if !anonymous {
 		me, err := a.me()
@@ -55,12 +62,12 @@ func (a *app) dialTo(nodes []string, anonymous bool, options ...client.Option) (
 		}
 		options = append(options, client.As(me))
 	}
-	return client.New(nodes, options...)
+	return client.New(nodes, append(options, client.AcceptRecovery(a.cfg.Recoveries...))...)
 }
 
 // trusting is an HTTP client that trusts the certificates of a PEM file too.
 func trusting(file string) (*http.Client, error) {
-	text, err := readBounded(file, 1<<20)
+	f, err := input.Read(file, 1<<20)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +75,7 @@ func trusting(file string) (*http.Client, error) {
 	if err != nil {
 		roots = x509.NewCertPool()
 	}
-	if !roots.AppendCertsFromPEM(text) {
+	if !roots.AppendCertsFromPEM(f.Lines()) {
 		return nil, usage("%s holds no PEM certificate", file)
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
@@ -149,43 +156,4 @@ func rootCause(err error) error {
 		err = inner
 	}
 	return err
-}
-
-// readBounded reads a file of at most limit bytes, and no more of a longer one.
-func readBounded(name string, limit int64) ([]byte, error) {
-	f, err := os.Open(name)
-	if err != nil {
-		return nil, &usageError{"cannot read " + name + ": " + rootCause(err).Error(), "name a file that you can read"}
-	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, limit+1))
-	if err == nil && int64(len(text)) > limit {
-		err = usage("%s is longer than %d bytes", name, limit)
-	}
-	return text, err
-}
-
-// fromFile takes a value as it is written, or with @ the content of a file.
-func fromFile(value string) (string, error) {
-	if name, ok := strings.CutPrefix(value, "@"); ok {
-		text, err := readBounded(name, 1<<20)
-		return string(text), err
-	}
-	return value, nil
-}
-
-// jsonValue takes JSON as it is written or from a @FILE. With words, what is
-// not JSON is a string.
-func jsonValue(flag, value string, words bool) (json.RawMessage, error) {
-	text, err := fromFile(value)
-	if err != nil {
-		return nil, err
-	}
-	if raw := json.RawMessage(strings.TrimSpace(text)); json.Valid(raw) {
-		return raw, nil
-	}
-	if !words {
-		return nil, &usageError{fmt.Sprintf("%s is no valid JSON: %s", flag, line(text, 60)), `write it like '{"loan":17}', in single quotes, or name a file with @FILE`}
-	}
-	return json.Marshal(text)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/reputation"
 )
@@ -21,12 +22,30 @@ func (a *app) constitutionCommand() *cobra.Command {
 
 // readConstitution reads a file and names it in what is wrong with it.
 func (a *app) readConstitution(path string) (*constitution.Constitution, error) {
-	text, err := a.readInput(path)
+	_, c, err := readYAMLWith(a, path, constitution.Parse)
+	return c, err
+}
+
+// constitutionText is the body that ratifies or proposes a valid constitution.
+func (a *app) constitutionText(given []string) (deliberatic.RatifyBody, error) {
+	text, _, err := readYAMLWith(a, given[0], constitution.Parse)
+	return deliberatic.RatifyBody{Text: string(text)}, err
+}
+
+// readYAMLWith reads a file for a parser of replicated rules, whose own messages about
+// syntax cannot change.
+func readYAMLWith[T any](a *app, path string, parse func([]byte) (T, error)) (text []byte, v T, err error) {
+	f, err := a.readInput(path)
 	if err != nil {
-		return nil, err
+		return nil, v, err
 	}
-	c, err := constitution.Parse(text)
-	return c, inFile(path, err)
+	v, err = parse(f.Text)
+	if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeMalformed && r.Data["line"] == nil {
+		if _, syntax := f.YAMLNode(); syntax != nil {
+			return nil, v, input.Refusal(r.Code, syntax)
+		}
+	}
+	return f.Text, v, inFile(path, err)
 }
 
 // inFile puts a file's name before what is wrong in it.
@@ -146,13 +165,9 @@ Set a fact to null to mark it as unknown.`,
 			if err != nil {
 				return err
 			}
-			cases, err := a.readInput(path)
+			_, outcomes, err := readYAMLWith(a, path, c.Test)
 			if err != nil {
 				return err
-			}
-			outcomes, err := c.Test(cases)
-			if err != nil {
-				return inFile(path, err)
 			}
 			failed := 0
 			for _, o := range outcomes {
@@ -183,19 +198,13 @@ func printOutcomes(w io.Writer, outcomes []constitution.Outcome) {
 
 func (a *app) constitutionRatify() *cobra.Command {
 	cmd := does(a, deliberatic.KindRatify, "ratify FILE", "  deliberd constitution ratify v2.yaml --as ops",
-		func(given []string) (deliberatic.RatifyBody, error) {
-			text, err := a.readInput(given[0])
-			if err == nil { // a mistake is better named with its file
-				_, err = constitution.Parse(text)
-			}
-			return deliberatic.RatifyBody{Text: string(text)}, inFile(given[0], err)
-		},
+		a.constitutionText,
 		func(r deliberatic.Ratified) {
 			fmt.Fprintln(a.out, ratifiedText(r))
 			if !r.InForce {
 				fmt.Fprintln(a.out, "next, another operator: deliberd constitution ratify FILE --as OPERATOR")
 			}
-		})
+		}, ratifiedAlready)
 	cmd.Long = `Ratify a constitution (operators only). Its version must be the current version plus
 one. It takes effect once more than half of all operators have run this command with
 the same text.

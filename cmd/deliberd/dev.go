@@ -8,7 +8,9 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -28,7 +30,14 @@ type devOptions struct {
 	dir, http  string
 	demo, exit bool
 	testKit    bool
+	byzantine  string
 }
+
+// The attacks of the test build, and how a node begins one. Other builds have none.
+var (
+	devAttacks  []string
+	startAttack func(n *node.Node, name string)
+)
 
 func (a *app) devCommand() *cobra.Command {
 	var o devOptions
@@ -42,7 +51,11 @@ cluster stopped.
 With --demo, example agents run and narrate two Deliberatic rounds (one with a
 clear winner, one contested), an ACP proposal, an Agora round and a Coalition.
 With --exit, the cluster then stops. Otherwise it keeps running until interrupted,
-and you can use the agents' keys with other commands.`,
+and you can use the agents' keys with other commands.
+
+With --byzantine, which needs a program built with -tags byzantine, the leader
+attacks the cluster for as long as it runs. The demo then shows the attack, the
+recovery, a contested round and the proofs.`,
 		Example: "  deliberd dev --demo --exit\n  deliberd dev --nodes 4 --dir mycluster\n  deliberd dev kill 2 --dir mycluster",
 		Args:    args(),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.dev(cmd.Context(), o) },
@@ -54,6 +67,7 @@ and you can use the agents' keys with other commands.`,
 	f.BoolVar(&o.demo, "demo", false, "run and narrate example decisions")
 	f.BoolVar(&o.exit, "exit", false, "exit after the demo instead of serving requests")
 	f.BoolVar(&o.testKit, "a2a-tck", false, "answer unauthenticated A2A calls as the A2A test kit (TCK) expects; loopback addresses only")
+	f.StringVar(&o.byzantine, "byzantine", "", "attack that the leader carries out, such as fork or censor; test build only")
 	cmd.AddCommand(a.devKillCommand(), a.devHealCommand())
 	return cmd
 }
@@ -62,6 +76,9 @@ and you can use the agents' keys with other commands.`,
 func (a *app) dev(ctx context.Context, o devOptions) (err error) {
 	if o.nodes < 1 || o.nodes > membership.MaxVoters {
 		return &usageError{fmt.Sprintf("--nodes is %d; a cluster has 1 to %d nodes", o.nodes, membership.MaxVoters), "add --nodes 4"}
+	}
+	if err := o.checkAttack(); err != nil {
+		return err
 	}
 	if o.dir == "" && (o.exit || o.testKit) {
 		if o.dir, err = os.MkdirTemp("", "deliberd-dev-"); err != nil {
@@ -72,10 +89,15 @@ func (a *app) dev(ctx context.Context, o devOptions) (err error) {
 		o.dir = devDir
 	}
 	log := slog.New(slog.NewTextHandler(a.err, &slog.HandlerOptions{Level: slog.LevelError}))
+	if o.demo && o.byzantine != "" {
+		log = slog.New(slog.DiscardHandler) // the demo tells what the nodes would log of the attack
+	}
 	starting, cancel := context.WithTimeout(ctx, a.timeout)
 	defer cancel()
 	c, err := embedded.Start(starting, embedded.Config{Nodes: o.nodes, Dir: o.dir, HTTP: o.http, Logger: log,
-		Tune: func(_ int, n *node.Config) { n.A2ATestKit = o.testKit }})
+		Tune: func(_ int, n *node.Config) {
+			n.A2ATestKit, n.CoalitionStart, n.Rooms, n.SearchURL = o.testKit, a.cfg.devGoalAccess(), a.cfg.checkedRooms(), a.cfg.SearchURL
+		}})
 	if err != nil {
 		return err
 	}
@@ -89,6 +111,20 @@ func (a *app) dev(ctx context.Context, o devOptions) (err error) {
 		return err
 	}
 	return a.devServe(ctx, c, o)
+}
+
+func (o devOptions) checkAttack() error {
+	switch {
+	case o.byzantine == "":
+		return nil
+	case devAttacks == nil:
+		return &usageError{"--byzantine needs the test build; this program has no attacks", "go run -tags byzantine ./cmd/deliberd dev --demo --byzantine " + o.byzantine}
+	case !slices.Contains(devAttacks, o.byzantine):
+		return &usageError{fmt.Sprintf("there is no attack %.64q", o.byzantine), "use one of " + strings.Join(devAttacks, ", ")}
+	case membership.Faults(o.nodes) == 0:
+		return &usageError{fmt.Sprintf("%d nodes tolerate no Byzantine voter", o.nodes), "add --nodes 4"}
+	}
+	return nil
 }
 
 // devPlay registers the agents and plays the demo if it is wanted.
@@ -108,10 +144,24 @@ func (a *app) devPlay(ctx context.Context, c *embedded.Cluster, o devOptions) er
 	ctx, cancel := context.WithTimeout(ctx, 2*a.timeout)
 	defer cancel()
 	members, err := devMembers(ctx, c)
-	if err != nil || !o.demo {
+	if err != nil {
 		return err
 	}
-	report, err := demo.Play(ctx, c, members, told)
+	attack := demo.Attack{Name: o.byzantine, Start: func(n *node.Node) { startAttack(n, o.byzantine) }}
+	var report any
+	switch {
+	case o.demo && o.byzantine != "":
+		report, err = demo.PlayAttack(ctx, c, members, attack, told)
+	case o.demo:
+		report, err = demo.Play(ctx, c, members, told)
+	case o.byzantine != "":
+		at := max(c.Leader(ctx), 0)
+		attack.Start(c.Node(at))
+		fmt.Fprintf(told, "node %d attacks: %s\n", at+1, o.byzantine)
+		return nil
+	default:
+		return nil
+	}
 	if err != nil || !a.json {
 		return err
 	}
@@ -153,6 +203,9 @@ func (a *app) devServe(ctx context.Context, c *embedded.Cluster, o devOptions) e
 	if err != nil {
 		return err
 	}
+	if !a.json && o.byzantine == "" { // under attack, the link could take as long as a reset
+		a.devConsole(ctx, c)
+	}
 	config := filepath.Join(dir, "deliberd.yaml")
 	text := fmt.Sprintf("# Written by deliberd dev: client settings for this cluster.\nnode: [%s]\ndata: .\nkeys: keys\nas: ada\n", strings.Join(c.URLs(), ", "))
 	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
@@ -162,4 +215,23 @@ func (a *app) devServe(ctx context.Context, c *embedded.Cluster, o devOptions) e
 		fmt.Fprintf(a.out, "\nkeys of the operator and the agents: %s\ntry next:\n  deliberd --config %s round list\n  deliberd dev kill 2 --dir %s\nstop with interrupt\n", c.KeysDir(), config, dir)
 	}
 	return devListen(ctx, dir, c)
+}
+
+// devPerson is the human among the demo's principals.
+const devPerson = "kim"
+
+// devConsole prints a sign-in link. The cluster is useful without one, so a failure only warns.
+func (a *app) devConsole(ctx context.Context, c *embedded.Cluster) {
+	ctx, cancel := context.WithTimeout(ctx, a.timeout)
+	defer cancel()
+	var link signInLink
+	operator, err := c.Client(c.Operator())
+	if err == nil {
+		link, err = consoleLink(ctx, operator, c.Node(0).URL(), devPerson, time.Hour)
+	}
+	if err != nil {
+		fmt.Fprintf(a.err, "no link to the console (%v); try `deliberd console --as %s` later\n", err, devPerson)
+		return
+	}
+	fmt.Fprintf(a.out, "\nconsole, as %s (the link works once, within an hour):\n  %s\n", devPerson, link.URL)
 }

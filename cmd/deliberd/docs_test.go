@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/freeport"
 )
 
 // Blocks that begin with ```sh are commands that readers are told to run.
@@ -19,6 +21,12 @@ var shellBlock = regexp.MustCompile("(?ms)^```sh\n(.*?)^```$")
 // follow runs the commands of documents, one after the other, as their readers do,
 // who work in the clone: here in an empty folder, with free ports, and on a busy machine.
 func follow(t *testing.T, docs ...string) string {
+	t.Helper()
+	return followWith(t, nil, docs...)
+}
+
+// followWith is follow with further environment variables.
+func followWith(t *testing.T, env []string, docs ...string) string {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("starts processes")
@@ -52,7 +60,11 @@ func follow(t *testing.T, docs ...string) string {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
+	ports := func() string {
+		return fmt.Sprintf(" --http 127.0.0.1:%d --listen /ip4/127.0.0.1/tcp/%d", freeport.Find(t), freeport.Find(t))
+	}
 	commands := strings.NewReplacer(
+		"init lab", "init lab"+ports(), "monday.backup restored", "monday.backup restored"+ports(), "@b.invitation b", "@b.invitation b"+ports(),
 		"go run ./cmd/deliberd dev --demo --exit", bin+" dev --demo --exit --http 127.0.0.1:0 --timeout 2m",
 		"go build -o deliberd ./cmd/deliberd", "ln -sf "+bin+" deliberd", // linked once for all documents
 		"NODE=http://127.0.0.1:7700\n", "NODE=$(grep -o 'http://[0-9.:]*' lab/deliberd.yaml | head -1)\n",
@@ -61,7 +73,7 @@ func follow(t *testing.T, docs ...string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), 8*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", commands)
-	cmd.Dir = dir
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		lab, _ := os.ReadFile(filepath.Join(dir, "lab.log"))
@@ -93,11 +105,12 @@ func TestTheCommandsOfTheReadmeAndTheFirstGuidesWork(t *testing.T) {
 	t.Parallel()
 	out := follow(t, "README.md", "docs/getting-started.md", "docs/deliberatic.md", "docs/api.md", "docs/configuration.md")
 	for page, wanted := range map[string][]string{
-		"README.md":          {"fast path", "conflict path", "all nodes agree: true", "done and dissolved"},
-		"getting-started.md": {"approved, 2 yes and 1 no", "wrote plan", "agora.resolved", `"pump A" by ada`, "running  [1 2 3 4]", "Find two hours next week"},
-		"deliberatic.md":     {"0.27, above τ 0.15", "conflict: gap within tau", "deliberatic.certified"},
-		"api.md":             {`"deploy":"4.2.0"`, `"code":-32001`, `"code":"token_missing"`, "event: agora.proposed"},
-		"configuration.md":   {"127.0.0.1:8800", "environment DELIBERD_LOG_LEVEL"},
+		"README.md": {"fast path", "conflict path", "all nodes agree: true", "done and dissolved"},
+		"getting-started.md": {"approved, 2 yes and 1 no", "wrote plan", "agora.resolved", `"pump A" by ada`,
+			"running  [1 2 3 4]", "Find two hours next week"},
+		"deliberatic.md":   {"0.27, above τ 0.15", "conflict: gap within tau", "deliberatic.certified"},
+		"api.md":           {`"deploy":"4.2.0"`, `"code":-32001`, `"code":"token_missing"`, "event: agora.proposed"},
+		"configuration.md": {"127.0.0.1:8800", "environment DELIBERD_LOG_LEVEL"},
 	} {
 		for _, want := range wanted {
 			if !strings.Contains(out, want) {
@@ -156,9 +169,17 @@ func TestTheCommandsOfTheConstitutionGuideWork(t *testing.T) {
 func TestTheCommandsOfTheEvidenceGuideWork(t *testing.T) {
 	t.Parallel()
 	out := follow(t, "docs/evidence.md")
-	for _, want := range []string{"VINDICATED", "ben", "proven", `"pump A" by ada`, "wrote  pump.pdf", "wrote  pump.csv", `"traceId":"4bf92f3577b34da6a3ce929d0e0e4736"`, `"name":"deliberatic.fast"`} {
+	for _, want := range []string{"VINDICATED", "ben", "proven", `"pump A" by ada`, `the verdict proved wrong; the correct answer is "pump B"; vindicated: ben`, "dissent vindicated",
+		"wrote  pump.pdf", "wrote  pump.csv", `"traceId":"4bf92f3577b34da6a3ce929d0e0e4736"`, `"name":"deliberatic.fast"`} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)
 		}
+	}
+}
+
+func TestTheCommandsOfTheConsoleGuideWork(t *testing.T) {
+	t.Parallel()
+	if out := follow(t, "docs/console.md"); !strings.Contains(out, "ada/release") || !strings.Contains(out, "/#/enrol/") {
+		t.Errorf("the commands do not print the round and a link:\n%s", out)
 	}
 }

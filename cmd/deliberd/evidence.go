@@ -30,8 +30,8 @@ func (a *app) evidenceExport() *cobra.Command {
 		Annotations: map[string]string{methodNote: string(deliberatic.QueryExport)},
 		Short:       "Export an ended round with its evidence and signatures",
 		Long: `Export an ended round as one canonical JSON document: its evidence chain, the signed
-actions of its participants, and the nodes' signatures. Anyone who has the cluster's
-genesis file can verify it.
+actions of its participants, the outcomes reported so far, and the nodes' signatures.
+Anyone who has the cluster's genesis file can verify it.
 
 Without --out, the document goes to standard output with no trailing newline.`,
 		Example: "  deliberd evidence export 01JD0000000000000000000000 --out chain.json --as ada",
@@ -84,8 +84,8 @@ func (a *app) evidenceVerify() *cobra.Command {
 		Short: "Verify an exported round offline",
 		Long: `Verify an exported round offline, using only the cluster's genesis file (--trust),
 which is in every node's data directory. The command checks who took part, what they
-signed, that the verdict follows from it, and which nodes signed the log that
-includes it. An error names the failing part and its bytes.
+signed, that the verdict follows from it, which outcomes were reported, and which
+nodes signed the log that includes it. An error names the failing part and its bytes.
 
 With --root, only the evidence chain is verified: every leaf matches its hash, and
 the leaves are complete, in order and lead to the verdict's root. With neither flag,
@@ -93,18 +93,16 @@ only the chain's internal consistency is checked, which does not rule out a forg
 		Example: "  deliberd evidence verify chain.json --trust genesis.json\n  deliberd evidence verify chain.json --root 5f2c…",
 		Args:    args("FILE"),
 		RunE: func(cmd *cobra.Command, given []string) error {
-			text, err := a.readInput(given[0])
-			if err != nil {
-				return err
-			}
 			withRoot := cmd.Flags().Changed("root")
-			switch {
-			case trusted != "" && withRoot:
+			if trusted != "" && withRoot {
 				return usage("--trust checks all that --root does: give one of them")
-			case trusted != "":
-				return a.verifyRound(text, trusted)
 			}
-			return a.verifyChain(text, root, withRoot)
+			return a.checkExport(given[0], func(text []byte) error {
+				if trusted != "" {
+					return a.verifyRound(text, trusted)
+				}
+				return a.verifyChain(text, root, withRoot)
+			})
 		},
 	}
 	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file of the cluster")
@@ -116,9 +114,9 @@ only the chain's internal consistency is checked, which does not rule out a forg
 func (a *app) verifyChain(text []byte, root string, given bool) error {
 	var trusted *merkle.Hash
 	if given {
-		h, err := merkle.ParseHash(root)
+		h, err := merkle.ParseHash(strings.ToLower(strings.TrimSpace(root)))
 		if err != nil {
-			return usage("--root is %q, not 64 lowercase hex digits", root)
+			return usage("--root is %q, not 64 hex digits", root)
 		}
 		trusted = &h
 	}
@@ -162,13 +160,16 @@ func printEvidence(w io.Writer, r *evidence.Report) {
 	}
 	facts(w, "proven", outcome, "round", r.Round.ID, "title", r.Round.Title, "question", line(r.Round.Question, 400), "asked by", r.Round.Opener,
 		"decided", stamp(v.DecidedAt), "carried by", r.CarriedBy(), "constitution", law(r))
+	for _, o := range r.Outcomes {
+		facts(w, "outcome", line(r.Finding(o), 1000)+" at "+stamp(o.At))
+	}
 	var rows [][]string
 	for _, p := range r.Participants {
 		sigma := ""
 		if p.SigmaNano != nil {
 			sigma = nano(*p.SigmaNano)
 		}
-		rows = append(rows, []string{p.Agent, line(string(p.Answer), 40), sigma, p.Vote + yes(p.Ahead, " ahead"), also(p)})
+		rows = append(rows, []string{p.Agent, line(string(p.Answer), 40), sigma, p.Vote + yes(p.Ahead, " ahead"), also(p, r.DissentStatus(p.Agent))})
 	}
 	table(w, "nobody took part", []string{"PARTICIPANT", "POSITION", "σ", "THE WINNER", "ALSO"}, rows)
 	pairs := []string{"signed", fmt.Sprintf("%d actions, each with the key that the log gives its author", r.Actions),
@@ -176,7 +177,11 @@ func printEvidence(w io.Writer, r *evidence.Report) {
 	if r.Certificate != nil {
 		pairs = append(pairs, "certified by", signedBy(r.Certificate))
 	}
-	facts(w, append(pairs, "log", fmt.Sprintf("size %d, root %s", r.Size, r.Root), "cluster", r.Name+" "+r.Cluster)...)
+	facts(w, append(pairs, "log", fmt.Sprintf("size %d, root %s", r.Size, r.Root), "cluster", r.Name+" "+r.Cluster, "restored", restoresText(r.Restores))...)
+	printRecoveries(w, r.Recoveries)
+	for _, e := range r.Erased {
+		fmt.Fprintf(w, "erased: the names of %s, at %s (erasure %d)\n", e.Principal, stamp(e.At), e.Erasure)
+	}
 	if r.Faults == 0 {
 		fmt.Fprintln(w, "the cluster had fewer than four voters on the way: one of them could have lied")
 	}
@@ -199,7 +204,7 @@ func law(r *evidence.Report) string {
 }
 
 // also is what else somebody did in a round.
-func also(p evidence.Participant) string {
+func also(p evidence.Participant, dissent deliberatic.DissentStatus) string {
 	var out []string
 	for _, did := range []struct {
 		times int
@@ -211,6 +216,9 @@ func also(p evidence.Participant) string {
 	}
 	if p.Moderated {
 		out = append(out, "moderated")
+	}
+	if dissent != deliberatic.DissentOpen {
+		out = append(out, "dissent "+string(dissent))
 	}
 	return strings.Join(out, ", ")
 }

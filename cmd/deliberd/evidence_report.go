@@ -1,14 +1,10 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
-	"net/http"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/internal/input/flags"
+	"github.com/deliberd/deliberd/internal/otlp"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof/evidence"
@@ -39,7 +37,8 @@ spreadsheets (csv) or OpenTelemetry spans in OTLP/JSON (otel). The same input al
 produces the same bytes.
 
 Without --format, the extension of --out selects the format. --otlp sends the trace
-to a collector over OTLP/HTTP instead of writing it.`,
+to a collector over OTLP/HTTP instead of writing it, with the headers, certificates,
+compression and timeout of the OTEL_EXPORTER_OTLP_* variables.`,
 		Example: "  deliberd evidence report pump.json --trust genesis.json --out pump.pdf\n  deliberd evidence report pump.json --trust genesis.json --otlp http://127.0.0.1:4318",
 		Args:    args("FILE"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -47,7 +46,7 @@ to a collector over OTLP/HTTP instead of writing it.`,
 				format = "otel"
 			}
 			if format == "" {
-				format = strings.TrimPrefix(filepath.Ext(out), ".")
+				format = strings.ToLower(strings.TrimPrefix(filepath.Ext(out), "."))
 			}
 			render := renderers[format]
 			switch {
@@ -58,11 +57,11 @@ to a collector over OTLP/HTTP instead of writing it.`,
 			case collector != "" && (format != "otel" || out != ""):
 				return usage("--otlp sends a trace: give no other --format and no --out")
 			}
-			text, err := a.readInput(given[0])
-			if err != nil {
+			var r *evidence.Report
+			err := a.checkExport(given[0], func(text []byte) (err error) {
+				r, err = a.verified(text, trusted)
 				return err
-			}
-			r, err := a.verified(text, trusted)
+			})
 			if err != nil {
 				return err
 			}
@@ -72,12 +71,13 @@ to a collector over OTLP/HTTP instead of writing it.`,
 					return err
 				}
 			}
-			if text, err = render(r, file); err != nil {
+			text, err := render(r, file)
+			if err != nil {
 				return err
 			}
 			switch {
 			case collector != "":
-				return a.sendTrace(cmd.Context(), collector, text)
+				return a.sendTrace(cmd, collector, text)
 			case out == "":
 				_, err = a.out.Write(text)
 				return err
@@ -91,69 +91,37 @@ to a collector over OTLP/HTTP instead of writing it.`,
 	f := cmd.Flags()
 	f.StringVar(&trusted, "trust", "", "trusted genesis file of the cluster (required)")
 	f.StringVar(&format, "format", "", "output format: pdf, csv or otel (default: the extension of --out)")
+	flags.Keywords(f, "format", slices.Sorted(maps.Keys(renderers))...)
 	f.StringVar(&out, "out", "", "file to write (default: standard output)")
 	f.StringVar(&font, "font", "", "TrueType font file for PDF text in scripts that DejaVu Sans does not cover")
-	f.StringVar(&collector, "otlp", "", "send the trace to this collector, such as http://127.0.0.1:4318")
+	f.StringVar(&collector, "otlp", "", "send the trace to this collector, such as http://127.0.0.1:4318; env means OTEL_EXPORTER_OTLP_ENDPOINT")
 	return cmd
 }
 
 // verified checks an export against a file with the genesis.
 func (a *app) verified(text []byte, trusted string) (*evidence.Report, error) {
-	genesis, err := a.readInput(trusted)
+	g, err := readWith(a.source(), trusted, membership.ParseGenesis)
 	if err != nil {
 		return nil, err
 	}
-	g, err := membership.ParseGenesis(genesis)
-	if err != nil {
-		return nil, err
-	}
-	return evidence.Verify(text, g)
+	return evidence.VerifyAccepting(text, g, a.cfg.Recoveries)
 }
 
-// codeCollector is the refusal of a trace that a collector did not take.
-const codeCollector = "collector_refuses"
-
-// sendTrace posts a trace as OTLP over HTTP says.
-func (a *app) sendTrace(ctx context.Context, to string, trace []byte) error {
-	at, err := url.Parse(to)
-	if err != nil || at.Host == "" || at.Scheme != "http" && at.Scheme != "https" {
-		return usage("--otlp is %q; give the address of a collector, such as http://127.0.0.1:4318", to)
+// sendTrace posts a trace to a collector.
+func (a *app) sendTrace(cmd *cobra.Command, to string, trace []byte) error {
+	collector, err := otlp.New(to, a.cfg.CACert, os.Getenv)
+	if r, ok := machine.IsRefusal(err); ok {
+		return &usageError{"--otlp: " + r.Message, r.Fix}
+	} else if err != nil {
+		return err
 	}
-	if !strings.HasSuffix(at.Path, "/v1/traces") {
-		at = at.JoinPath("v1", "traces")
+	if cmd.Flags().Changed("timeout") || collector.Timeout == 0 {
+		collector.Timeout = a.timeout
 	}
-	ctx, cancel := context.WithTimeout(ctx, a.timeout)
+	ctx, cancel := context.WithTimeout(cmd.Context(), collector.Timeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, at.String(), bytes.NewReader(trace))
-	if err != nil {
+	if err := collector.Send(ctx, trace); err != nil {
 		return err
 	}
-	req.Header.Set("Content-Type", "application/json")
-	client, err := a.http()
-	if err != nil {
-		return err
-	}
-	if client == nil {
-		client = http.DefaultClient
-	}
-	res, err := client.Do(req)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = res.Body.Close() }()
-	said, err := io.ReadAll(io.LimitReader(res.Body, 1<<16))
-	if err != nil {
-		return err
-	}
-	var answer struct {
-		PartialSuccess struct {
-			RejectedSpans json.Number `json:"rejectedSpans"`
-			ErrorMessage  string      `json:"errorMessage"`
-		} `json:"partialSuccess"`
-	}
-	_ = json.Unmarshal(said, &answer) // an empty answer, or one in another form, is a success too
-	if n := answer.PartialSuccess.RejectedSpans; res.StatusCode/100 != 2 || n != "" && n != "0" {
-		return machine.Refuse(codeCollector, "see the collector's log", "%s answers %s: %s", at, res.Status, line(string(said), 200))
-	}
-	return a.show(map[string]any{"sent": at.String()}, func(w io.Writer) { fmt.Fprintln(w, "sent to", at) })
+	return a.show(map[string]any{"sent": collector.String()}, func(w io.Writer) { fmt.Fprintln(w, "sent to", collector) })
 }

@@ -7,12 +7,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/input/flags"
 	"github.com/deliberd/deliberd/machine"
 )
 
 func (a *app) evidenceSearch() *cobra.Command {
 	var p deliberatic.SearchParams
-	var since, before string
+	var since, before time.Time
 	cmd := asks(a, deliberatic.QuerySearch, "search",
 		"  deliberd evidence search --agent bob --vindicated --as ada\n  deliberd evidence search --rule budget --domain harbour --since 2026-01-01 --as ada",
 		func([]string) (_ deliberatic.SearchParams, err error) {
@@ -39,21 +40,19 @@ func (a *app) evidenceSearch() *cobra.Command {
 	f.StringVar(&p.Domain, "domain", "", "only rounds in this domain")
 	f.StringVar(&p.Rule, "rule", "", "only rounds in which the constitution's boundary with this ID rejected a position")
 	f.BoolVar(&p.Vindicated, "vindicated", false, "only rounds with a vindicated dissent; with --agent, a dissent by that agent")
-	f.StringVar(&since, "since", "", "only rounds decided at or after this time, such as 2026-01-15 (midnight UTC) or 2026-01-15T08:00:00Z")
-	f.StringVar(&before, "before", "", "only rounds decided before this time")
+	flags.Time(f, &since, "since", "only rounds decided at or after this time, such as 2026-01-15 (midnight UTC) or 2026-01-15T08:00:00Z")
+	flags.Time(f, &before, "before", "only rounds decided before this time")
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }
 
-// moment reads a day, which begins at midnight UTC, or a time; 0 for neither.
-func moment(flag, text string) (machine.Stamp, error) {
-	if text == "" {
+// moment is a time flag's value as a timestamp; 0 if the flag is not given.
+func moment(flag string, t time.Time) (machine.Stamp, error) {
+	if t.IsZero() {
 		return 0, nil
 	}
-	for _, layout := range []string{time.DateOnly, time.RFC3339} {
-		if t, err := time.Parse(layout, text); err == nil && t.UnixMilli() >= 0 {
-			return machine.Stamp(t.UnixMilli()), nil
-		}
+	if t.UnixMilli() < 0 {
+		return 0, usage("%s is before 1970; write it like 2026-01-15 or 2026-01-15T08:00:00Z", flag)
 	}
-	return 0, usage("%s is %q; write it like 2026-01-15 or 2026-01-15T08:00:00Z", flag, text)
+	return machine.Stamp(t.UnixMilli()), nil
 }

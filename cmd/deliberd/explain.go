@@ -12,7 +12,9 @@ import (
 
 // printExplanation takes a round apart for people. σ, w, ρ and shares are
 // exact to 1e-9.
-func printExplanation(w io.Writer, e *deliberatic.Explanation) {
+func printExplanation(out io.Writer, e *deliberatic.Explanation) {
+	w := new(strings.Builder)
+	defer func() { fmt.Fprint(out, visible(w.String())) }()
 	positions := map[string]bool{}
 	for _, p := range e.Ranking {
 		positions[p.Position] = true
@@ -29,6 +31,7 @@ func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 	}
 	explained(w, rows)
 	fmt.Fprintln(w)
+	printSharing(w, e)
 	printMovers(w, e)
 	pairs := []string{}
 	for i, p := range e.Ranking {
@@ -38,7 +41,7 @@ func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 		}
 		pairs = append(pairs, name+" ", strings.TrimSpace(fmt.Sprintf("%d. %s  σ %s  %s", i+1, p.Position, nano(p.SigmaNano), p.Author)))
 	}
-	pairs = append(pairs, "gap", gapText(e), "path", pathText(e), "semantics", e.Method+", "+e.Status)
+	pairs = append(pairs, "gap", gapText(e), "path", pathText(e), "semantics", e.Method+", "+e.Status, "probability", forecastText(e.Forecast))
 	if e.Phase != "" {
 		pairs = append(pairs, "phase", string(e.Phase)+yes(e.Provisional, ", more may still come"), "moderator", e.Moderator, "waiting for", strings.Join(e.Waiting, ", "))
 	}
@@ -51,11 +54,31 @@ func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 	facts(w, append(pairs, "to change the winner", flipText(e, e.Flip), "to change the path", flipText(e, e.PathFlip))...)
 }
 
+// printSharing says where the bound on an author's influence has changed a weight or an edge.
+func printSharing(w io.Writer, e *deliberatic.Explanation) {
+	var notes []string
+	for _, arg := range e.Arguments {
+		if arg.OwnWeightNano != 0 {
+			notes = append(notes, fmt.Sprintf("The evidence of %s weighs %s, which it shares with %s's other arguments and edges.", arg.ID, nano(arg.OwnWeightNano), arg.Author))
+		}
+		for _, ref := range arg.Uncounted {
+			notes = append(notes, fmt.Sprintf("The cross-reference from %s to %s does not count: it would multiply other authors' strength.", arg.ID, ref.To))
+		}
+	}
+	if notes != nil {
+		fmt.Fprint(w, visible(strings.Join(notes, "\n")), "\n\n")
+	}
+}
+
 // printMovers says in words who has raised or lowered each position.
 func printMovers(w io.Writer, e *deliberatic.Explanation) {
 	byID := map[string]deliberatic.ArgumentExplained{}
 	for _, arg := range e.Arguments {
 		byID[arg.ID] = arg
+	}
+	own := "its own evidence"
+	if e.Method == deliberatic.TrackRecord {
+		own = "its author's voice"
 	}
 	for _, m := range e.MovedBy {
 		position := byID[m.Position]
@@ -70,7 +93,7 @@ func printMovers(w io.Writer, e *deliberatic.Explanation) {
 				verb, size = "lowered", -size
 			}
 			if by.Argument == m.Position {
-				fmt.Fprintf(w, "  %s from its own evidence%s\n", nano(by.EffectNano), yes(by.EffectNano != position.BaseNano, ", also through others"))
+				fmt.Fprintf(w, "  %s from %s%s\n", nano(by.EffectNano), own, yes(by.EffectNano != position.BaseNano, ", also through others"))
 				continue
 			}
 			fmt.Fprintf(w, "  %s by %s: %s%s %s\n", verb, nano(size), yes(by.Author != "", by.Author+"'s "), byID[by.Argument].Kind, by.Argument)
@@ -182,7 +205,7 @@ func pathText(e *deliberatic.Explanation) string {
 // flipText is what would turn a result. Where strengths are linear in the
 // weights it is solved for, elsewhere searched for.
 func flipText(e *deliberatic.Explanation, f *deliberatic.Flip) string {
-	if e.GapNano == nil {
+	if e.GapNano == nil || e.Method == deliberatic.TrackRecord {
 		return ""
 	}
 	var status semantics.Status

@@ -13,6 +13,9 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/merkle"
 )
@@ -42,9 +45,9 @@ func (a *app) fail(err error) int {
 		_ = enc.Encode(map[string]*client.Error{"error": e}) // nowhere left to tell
 		return code
 	}
-	fmt.Fprintf(a.err, "error: %s (%s)\n", strings.TrimSuffix(e.Message, "."), e.Code)
+	fmt.Fprintf(a.err, "error: %s (%s)\n", visible(strings.TrimSuffix(e.Message, ".")), e.Code)
 	if e.Fix != "" {
-		fmt.Fprintf(a.err, "try: %s\n", e.Fix)
+		fmt.Fprintf(a.err, "try: %s\n", visible(e.Fix))
 	}
 	return code
 }
@@ -69,6 +72,7 @@ func describe(err error) *client.Error {
 	var (
 		known   *client.Error
 		wrong   *usageError
+		unread  *input.Error
 		failure *merkle.Failure
 	)
 	if better := (advice{}); errors.As(err, &better) {
@@ -79,9 +83,11 @@ func describe(err error) *client.Error {
 	switch {
 	case errors.As(err, &wrong):
 		return &client.Error{Code: "usage", Message: wrong.message, Fix: cmp.Or(wrong.fix, "add --help to see the flags and an example")}
+	case errors.As(err, &unread):
+		return &client.Error{Code: "usage", Message: unread.Error(), Fix: unread.Fix}
 	case errors.As(err, &known):
 		e := *known
-		e.Fix = typed(e.Fix)
+		e.Fix = typed(e.Fix) + optionsIn(&e)
 		return &e
 	case errors.As(err, &failure):
 		return &client.Error{Code: failure.Code, Message: strings.TrimPrefix(failure.Error(), failure.Code+": "), Fix: "get the file again from a node you trust: deliberd evidence export", Data: map[string]any{"leaf": failure.Leaf, "kind": failure.Kind}}
@@ -97,6 +103,15 @@ func describe(err error) *client.Error {
 		return e
 	}
 	return &client.Error{Code: "failed", Message: err.Error()}
+}
+
+// optionsIn lists the options of a round that has refused an answer.
+func optionsIn(e *client.Error) string {
+	options, err := canon.Marshal(e.Data["options"])
+	if e.Code != deliberatic.CodeUnknownOption || err != nil || options[0] != '[' {
+		return ""
+	}
+	return ": " + line(string(options[1:len(options)-1]), 2000)
 }
 
 // describeCoalition is the form of what a Coalition's host refused, and of a host

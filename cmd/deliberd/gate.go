@@ -17,13 +17,16 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/gate/transport"
+	"github.com/deliberd/deliberd/internal/input"
 )
 
 // gateOptions are the flags of deliberd gate, and what follows "--".
 type gateOptions struct {
 	policy, url, audit, key string
 	headers, command        []string
+	workdir                 string
 	dryRun                  bool
+	parsed                  *policy.Policy // instead of the file
 }
 
 func (a *app) gateCommand() *cobra.Command {
@@ -32,12 +35,13 @@ func (a *app) gateCommand() *cobra.Command {
 		Use:   "gate [flags] -- COMMAND...",
 		Short: "Proxy an MCP server and hold tool calls until the cluster approves them",
 		Long: `Run as a proxy for an MCP server. Configure the MCP client to start this command
-instead of the server's.
+instead of the server's. "gate init" sets everything up and prints that configuration.
 
 A tool call that the policy selects waits for the cluster's decision. If approved, it
 is forwarded once. Otherwise the client is told who objected and why. Example policy:
 
   server: files
+  takeover: true
   rules:
     - tools: [read_*, list_*]
       then: allow
@@ -49,7 +53,9 @@ is forwarded once. Otherwise the client is told who objected and why. Example po
   otherwise: deny`,
 		Example: `  deliberd gate --policy gate.yaml --as gate -- npx -y @modelcontextprotocol/server-filesystem /srv
   deliberd gate --policy gate.yaml --as gate --url https://tools.example/mcp --header 'Authorization: Bearer $TOKEN'`,
-		Args: o.beforeCommand(args()),
+		Args:              o.beforeCommand(args()),
+		Annotations:       map[string]string{methodNote: "gate.hold gate.release gate.consume gate.get"},
+		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.loadGate(cmd, o) },
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.serveGate(cmd.Context(), o, transport.Streams(a.in, a.out))
 		},
@@ -59,10 +65,26 @@ is forwarded once. Otherwise the client is told who objected and why. Example po
 	f.StringVar(&o.key, "key", "", "identity that proposes the calls: an identity file, or a name in the keys directory (default: --as)")
 	f.StringVar(&o.url, "url", "", "URL of a Streamable HTTP MCP server, instead of COMMAND")
 	f.StringArrayVar(&o.headers, "header", nil, "HTTP header for --url, as 'Name: value'; $VARIABLES are expanded from the environment (repeatable)")
+	f.StringVar(&o.workdir, "workdir", "", "working directory of COMMAND (default: the current directory)")
 	f.StringVar(&o.audit, "audit", "", "audit log of all calls (default: NAME.audit.jsonl next to the policy file)")
 	f.BoolVar(&o.dryRun, "dry-run", false, "report what would happen to each call, without proposing or forwarding it")
-	cmd.AddCommand(a.gateCheckCommand(o), a.gateCallCommand(o))
+	cmd.AddCommand(a.gateInitCommand(o), a.gateCheckCommand(o), a.gateCallCommand(o), a.gateStopCommand())
 	return cmd
+}
+
+// loadGate loads the settings. With a local node, the identity and the policy default to
+// those of gate init.
+func (a *app) loadGate(cmd *cobra.Command, o *gateOptions) error {
+	if err := a.loadOrLocal(cmd, nil); err != nil || !a.cfg.Autostart {
+		return err
+	}
+	if a.cfg.source["as"] == a.configPath() { // that is the person
+		o.key = cmp.Or(o.key, localGate)
+	}
+	if !cmd.Flags().Changed("policy") {
+		o.policy = cmp.Or(a.localPolicy(o), o.policy)
+	}
+	return nil
 }
 
 // beforeCommand takes the server's command from behind "--" and checks the arguments before it.
@@ -82,11 +104,15 @@ func (o *gateOptions) beforeCommand(check cobra.PositionalArgs) cobra.Positional
 }
 
 func (o *gateOptions) readPolicy() (*policy.Policy, error) {
-	text, err := readBounded(o.policy, policy.MaxBytes)
-	if err != nil {
-		return nil, err
+	if o.parsed != nil {
+		return o.parsed, nil
 	}
-	return policy.Parse(text)
+	f, err := input.Read(o.policy, policy.MaxBytes)
+	if err != nil {
+		return nil, input.Refusal(policy.CodeBadPolicy, err)
+	}
+	p, err := policy.Parse(f.Text)
+	return p, inFile(o.policy, err)
 }
 
 // serveGate serves one client.
@@ -119,8 +145,11 @@ func (a *app) serveGate(ctx context.Context, o *gateOptions, caller transport.Co
 // connect starts the server, or prepares to reach it.
 func (o *gateOptions) connect() (transport.Conn, error) {
 	if o.url == "" {
+		if info, err := os.Stat(cmp.Or(o.workdir, ".")); o.workdir != "" && (err != nil || !info.IsDir()) {
+			return nil, usage("--workdir %s is not a directory", o.workdir)
+		}
 		cmd := exec.Command(o.command[0], o.command[1:]...)
-		cmd.Stderr = os.Stderr
+		cmd.Dir, cmd.Stderr = o.workdir, os.Stderr
 		conn, err := transport.Command(cmd)
 		if err != nil {
 			return nil, &usageError{"cannot start " + o.command[0] + ": " + rootCause(err).Error(), "name the server's program behind --"}

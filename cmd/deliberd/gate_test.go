@@ -1,15 +1,25 @@
 package main
 
 import (
+	"context"
+	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/localnode"
 )
 
 func TestTheCommandsOfTheGateGuideWork(t *testing.T) {
 	needInterpreters(t)
 	t.Parallel()
-	out := follow(t, "docs/gate.md")
-	for _, want := range []string{"wait for a human in ops.notes", "(dry_run)", "wrote plan.draft", "cannot be restored", `kim (reject): "we still need it"`, "(not_approved)", "ship it",
+	data := t.TempDir()
+	t.Cleanup(func() { // also if a command fails
+		_, _ = localnode.Node{Config: filepath.Join(data, "deliberd/gate/deliberd.yaml")}.Stop(context.Background())
+	})
+	out := followWith(t, []string{"XDG_DATA_HOME=" + data, "USER=sam", fmt.Sprint("DELIBERD_HTTP=127.0.0.1:", freeport.Find(t))}, "docs/gate.md")
+	for _, want := range []string{"/#/enrol/", `notes: write_note name="todo" text="water the plants"`, "approved by sam", "wrote todo", "wait for a human in ops.notes", "(dry_run)", "wrote plan.draft", "cannot be restored", `kim (reject): "we still need it"`, "(not_approved)", "ship it",
 		`the verdict is "allow"`, `cyd (deny): "the arguments mention a password"`} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)
@@ -33,7 +43,7 @@ func TestAGateThatCannotStartSaysWhy(t *testing.T) {
 		"gate --dry-run --audit none/audit -- b":     "(audit_failed)",
 		"gate check -- ./none":                       "cannot start ./none",
 		"gate check --url http://127.0.0.1:1":        "(server_gone)",
-		"gate call a rubbish --url http://127.0.0.1": "no valid JSON",
+		"gate call a rubbish --url http://127.0.0.1": "not valid JSON",
 	} {
 		if code, out, errs := s.run(strings.Fields(line)...); code == exitDone || out != "" || !strings.Contains(errs, want) {
 			t.Errorf("%s: exit %d\n%s%s", line, code, out, errs)

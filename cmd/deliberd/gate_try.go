@@ -20,42 +20,6 @@ import (
 	"github.com/deliberd/deliberd/internal/buildinfo"
 )
 
-// gatedTool is one rule that can apply to a tool.
-type gatedTool struct {
-	Tool string `json:"tool"`
-	Rule string `json:"rule"`
-	When string `json:"when,omitempty"`
-	Then string `json:"then"`
-}
-
-func (a *app) gateCheckCommand(o *gateOptions) *cobra.Command {
-	return &cobra.Command{
-		Use:     "check [flags] -- COMMAND...",
-		Short:   "Check a policy against the server's tools and show the rules for each",
-		Example: "  deliberd gate check --policy gate.yaml -- npx -y @modelcontextprotocol/server-filesystem /srv",
-		Args:    o.beforeCommand(args()),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			p, err := o.readPolicy()
-			if err != nil {
-				return err
-			}
-			o.dryRun, o.audit = true, os.DevNull
-			tools, rows := []gatedTool{}, [][]string{}
-			return a.throughGate(cmd.Context(), o, func(s *mcp.ClientSession) error {
-				for tool, err := range s.Tools(cmd.Context(), nil) {
-					if err != nil {
-						return err
-					}
-					for _, r := range p.RulesOf(tool.Name) {
-						tools, rows = append(tools, gatedTool{tool.Name, r.Name, r.When, r.String()}), append(rows, []string{tool.Name, r.Name, line(r.When, 60), r.String()})
-					}
-				}
-				return a.show(tools, func(w io.Writer) { table(w, "the server has no tools", []string{"TOOL", "RULE", "WHEN", "THEN"}, rows) })
-			})
-		},
-	}
-}
-
 func (a *app) gateCallCommand(o *gateOptions) *cobra.Command {
 	var proofFile string
 	cmd := &cobra.Command{
@@ -64,7 +28,7 @@ func (a *app) gateCallCommand(o *gateOptions) *cobra.Command {
 		Example: `  deliberd gate call write_file '{"path":"/srv/a","content":"hi"}' --as gate -- npx -y @modelcontextprotocol/server-filesystem /srv`,
 		Args:    o.beforeCommand(args("TOOL", "ARGUMENTS")),
 		RunE: func(cmd *cobra.Command, given []string) error {
-			arguments, err := jsonValue("ARGUMENTS", given[1], false)
+			arguments, err := a.jsonValue("ARGUMENTS", given[1], false)
 			if err != nil {
 				return err
 			}

@@ -18,6 +18,8 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
@@ -43,7 +45,7 @@ func (a *app) genesisCommand() *cobra.Command {
   deliberd genesis check genesis.json
   # Each founder starts their node.
   deliberd init --genesis genesis.json && deliberd run`,
-		a.genesisFounder(), a.genesisNew(), a.genesisSign(), a.genesisMerge(), a.genesisCheck())
+		a.genesisFounder(), a.genesisNew(), a.genesisSign(), a.genesisMerge(), a.genesisCheck(), a.genesisAccept())
 }
 
 func (a *app) genesisFounder() *cobra.Command {
@@ -128,7 +130,7 @@ func (a *app) printJSON(v any) error {
 }
 
 func (a *app) genesisNew() *cobra.Command {
-	var name, out, created, nonce string
+	var name, out, created, nonce, restore string
 	params := membership.DefaultParameters()
 	cmd := &cobra.Command{
 		Use:     "new FOUNDER...",
@@ -140,11 +142,16 @@ func (a *app) genesisNew() *cobra.Command {
 			}
 			return nil
 		},
-		RunE: func(_ *cobra.Command, files []string) error {
-			if name == "" {
+		RunE: func(cmd *cobra.Command, files []string) error {
+			if name == "" && restore == "" {
 				return &usageError{"genesis new needs --name, the cluster's name for people", `add --name "Four labs"`}
 			}
 			g := membership.Genesis{V: membership.GenesisVersion, Name: name, CreatedAt: created, Nonce: nonce, Params: params}
+			if restore != "" {
+				if err := a.continueBackup(cmd, &g, restore); err != nil {
+					return err
+				}
+			}
 			if g.CreatedAt == "" {
 				g.CreatedAt = time.Now().UTC().Format("2006-01-02T15:04:05.000Z")
 			}
@@ -162,6 +169,10 @@ func (a *app) genesisNew() *cobra.Command {
 			if err := g.Validate(); err != nil {
 				return err
 			}
+			if there, same := keptGenesis(out, g, created, nonce); same {
+				a.noteUnchanged("%s holds this genesis already", out)
+				return a.showGenesis(there, "kept "+out)
+			}
 			if err := writeNew(out, g.Encode()); err != nil {
 				return err
 			}
@@ -169,7 +180,8 @@ func (a *app) genesisNew() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&name, "name", "", "display name of the cluster (required)")
+	f.StringVar(&name, "name", "", "display name of the cluster (required without --restore)")
+	f.StringVar(&restore, "restore", "", "backup file that the new cluster continues; the founders must be operators in it")
 	f.StringVar(&out, "out", "genesis.json", "file to write")
 	f.StringVar(&created, "created-at", "", "creation time, such as 2026-11-03T09:00:00.000Z (default: now)")
 	f.StringVar(&nonce, "nonce", "", "at least 16 bytes in base64url that distinguish otherwise identical clusters (default: random)")
@@ -188,13 +200,13 @@ func newNonce() (string, error) {
 
 // addFounder adds a founder's file to a genesis; one operator may have several nodes.
 func addFounder(g *membership.Genesis, file string) error {
-	text, err := readBounded(file, 1<<20)
+	text, err := input.Read(file, input.MaxValue)
 	if err != nil {
 		return err
 	}
 	var f founder
-	if err := canon.Decode(text, &f); err != nil {
-		return machine.Refuse(membership.CodeBadGenesis, "use what `deliberd genesis founder` printed", "%s is no founder's file: %v", file, err)
+	if canon.Decode(text.Unwrapped(), &f) != nil {
+		return machine.Refuse(membership.CodeBadGenesis, "use what `deliberd genesis founder` printed", "%s is no founder's file: %v", file, text.JSON(&f))
 	}
 	g.Voters = append(g.Voters, f.Voter)
 	for _, o := range g.Operators {
@@ -220,11 +232,7 @@ func writeNew(path string, text []byte) error {
 }
 
 func readGenesis(path string) (membership.Genesis, error) {
-	text, err := readBounded(path, 1<<20)
-	if err != nil {
-		return membership.Genesis{}, err
-	}
-	return membership.ParseGenesis(text)
+	return readWith(input.Source{}, path, membership.ParseGenesis)
 }
 
 func (a *app) genesisSign() *cobra.Command {
@@ -248,7 +256,7 @@ operator to operator, or have each sign a copy and combine the copies with
 			if err := g.SignBy(me.Key()); err != nil {
 				return err
 			}
-			if err := os.WriteFile(given[0], append(g.Encode(), '\n'), 0o644); err != nil {
+			if err := disk.WriteFile(given[0], append(g.Encode(), '\n'), 0o666); err != nil {
 				return err
 			}
 			return a.showGenesis(g, "signed by "+me.ID)
@@ -281,7 +289,7 @@ func (a *app) genesisMerge() *cobra.Command {
 					return fmt.Errorf("%s: %w", file, err)
 				}
 			}
-			if err := os.WriteFile(given[0], append(g.Encode(), '\n'), 0o644); err != nil {
+			if err := disk.WriteFile(given[0], append(g.Encode(), '\n'), 0o666); err != nil {
 				return err
 			}
 			return a.showGenesis(g, "merged into "+given[0])
@@ -326,11 +334,12 @@ type genesisView struct {
 	Params             membership.Parameters `json:"params"`
 	Signed             []string              `json:"signed"`
 	Unsigned           []string              `json:"unsigned"` // or with a signature that does not verify
+	Restores           []membership.Restore  `json:"restores,omitempty"`
 }
 
 func (a *app) showGenesis(g membership.Genesis, done string) error {
 	v := genesisView{ClusterID: g.Hash(), Name: g.Name, CreatedAt: g.CreatedAt, Operators: []string{}, Voters: g.Voters,
-		ByzantineTolerance: membership.Faults(len(g.Voters)), Params: g.Params, Signed: []string{}, Unsigned: []string{}}
+		ByzantineTolerance: membership.Faults(len(g.Voters)), Params: g.Params, Signed: []string{}, Unsigned: []string{}, Restores: g.Restores}
 	for _, o := range g.Operators {
 		v.Operators = append(v.Operators, o.ID)
 		if g.SignedBy(o) {
@@ -341,7 +350,7 @@ func (a *app) showGenesis(g membership.Genesis, done string) error {
 	}
 	return a.show(v, func(w io.Writer) {
 		fmt.Fprintln(w, done)
-		facts(w, "cluster", v.ClusterID, "name", v.Name, "created", v.CreatedAt, "operators", strings.Join(v.Operators, ", "),
+		facts(w, "cluster", v.ClusterID, "name", v.Name, "created", v.CreatedAt, "restored", restoresText(g.Restores), "operators", strings.Join(v.Operators, ", "),
 			"voters", votersText(len(v.Voters)), "parameters", string(canon.MustMarshal(v.Params)),
 			"signed", strings.Join(v.Signed, ", "), "unsigned", strings.Join(v.Unsigned, ", "))
 		rows := make([][]string, len(v.Voters))

@@ -22,7 +22,7 @@ func wantGuideOutput(t *testing.T, page string, wanted ...string) {
 func TestTheCommandsOfTheCoalitionGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/coalition.md",
-		"as mia", `mia does "cook for five"`, "to do: cook for five", "as guest-1", "Hold the fair", "answer waiting", "answer yes", "receipts")
+		"as mia", `mia does "cook for five on Friday"`, "what cook for five on Friday", "to do: cook for five", "as guest-1", "Hold the fair", "answer waiting", "answer yes", "receipts", "visible events")
 }
 
 func TestTheCommandsOfTheWebhookGuideWork(t *testing.T) {
@@ -39,7 +39,17 @@ func TestTheCommandsOfTheOperationsGuideWork(t *testing.T) {
 		"ready yes", "CONTACT LAG DISK FREE VERSION", `"ready":true`, "quota 20000 actions", "# HELP deliberd_disk_full")
 }
 
+func TestTheCommandsOfTheLostVotersGuideWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/lost-voters.md", "survives, has applied the record", "1000 EUR", "approved", "recovered: epoch 2", "voters 3")
+}
+
 func TestTheCommandsOfTheRecoveryGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/recovery.md", "voters 4", "epoch 3")
+}
+
+func TestTheCommandsOfTheAddressesGuideWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/addresses.md", "operator/moved", "/dns4/localhost/tcp/")
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 )
@@ -28,6 +27,10 @@ type founded struct {
 	Config    string `json:"config"`
 	Data      string `json:"data"`
 	Identity  string `json:"identity,omitempty"` // the operator's key file
+	Spare     string `json:"spare,omitempty"`    // its spare key's file
+	Restored  string `json:"restored,omitempty"` // the backup that the cluster continues
+
+	Unchanged bool `json:"unchanged,omitempty"` // an earlier run has done everything
 }
 
 func (a *app) initCommand() *cobra.Command {
@@ -36,24 +39,20 @@ func (a *app) initCommand() *cobra.Command {
 		Use:   "init [DIR]",
 		Short: "Create a single-node cluster, or set up a node from a signed genesis file",
 		Long: `Create a cluster with one node and one operator in DIR (default: the current
-directory). The command writes a commented deliberd.yaml, the operator's key, the
-node's keys and a signed genesis file.
+directory). The command writes a commented deliberd.yaml, the operator's key and its
+spare, the node's keys and a signed genesis file.
 
 With --genesis, set up a founding node of a cluster with several operators instead.
 The node uses the keys that "genesis founder" generated, and listens on its address
-in the genesis file unless --listen is set.`,
+in the genesis file unless --listen is set.
+
+Running the same command again changes nothing. Other values are refused.`,
 		Example: "  deliberd init lab --operator ops && cd lab && deliberd run",
 		Args:    maybe("DIR"),
 
 		PersistentPreRunE: a.loadIn(0),
 		RunE: func(*cobra.Command, []string) error {
-			if err := a.listenAsNamed(genesis); err != nil {
-				return err
-			}
-			if err := a.cfg.checkNode(); err != nil {
-				return err
-			}
-			if err := a.choosePorts(); err != nil {
+			if err := a.settleAddresses(genesis); err != nil {
 				return err
 			}
 			if err := os.MkdirAll(filepath.Dir(a.configPath()), 0o755); err != nil {
@@ -61,6 +60,7 @@ in the genesis file unless --listen is set.`,
 			}
 			var out founded
 			var err error
+			again := a.isFounded()
 			if genesis != "" {
 				out, err = a.initWith(genesis)
 			} else {
@@ -69,6 +69,7 @@ in the genesis file unless --listen is set.`,
 			if err != nil {
 				return err
 			}
+			out.Unchanged = again
 			return a.finishInit(out)
 		},
 	}
@@ -77,6 +78,17 @@ in the genesis file unless --listen is set.`,
 	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis file signed by all of its operators")
 	a.nodeFlags(cmd.Flags())
 	return cmd
+}
+
+// settleAddresses chooses and checks where a founding node listens.
+func (a *app) settleAddresses(genesis string) error {
+	if err := a.listenAsNamed(genesis); err != nil {
+		return err
+	}
+	if err := a.cfg.checkNode(); err != nil {
+		return err
+	}
+	return a.choosePorts()
 }
 
 // listenAsNamed has a founding node listen where its genesis says that others
@@ -144,7 +156,7 @@ func (a *app) configPath() string {
 // initAlone founds a cluster of one node and one operator.
 func (a *app) initAlone(operator, name string) (founded, error) {
 	if g, err := node.LoadGenesis(a.cfg.Data); err == nil {
-		return founded{}, machine.Refuse(node.CodeFounded, "start it with `deliberd run`, or choose another folder", "the data folder %s belongs to cluster %.12s already", a.cfg.Data, g.Hash())
+		return a.initAgain(g, operator, name)
 	}
 	keys, err := node.EnsureKeys(a.cfg.Data, rand.Reader)
 	if err != nil {
@@ -154,23 +166,29 @@ func (a *app) initAlone(operator, name string) (founded, error) {
 	if err != nil {
 		return founded{}, err
 	}
-	g := membership.Genesis{
-		V: membership.GenesisVersion, Name: name, CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
-		Operators: []membership.Operator{{ID: operator, JWK: me.PublicJWK()}},
-		Voters:    []membership.Voter{voterOf(keys, operator, a.announced())},
-		Params:    membership.DefaultParameters(),
-	}
-	if g.Nonce, err = newNonce(); err != nil {
+	g := membership.Genesis{V: membership.GenesisVersion, Name: name, Params: membership.DefaultParameters()}
+	if err := a.foundAlone(&g, operator, me, keys); err != nil {
 		return founded{}, err
 	}
-	if err := g.SignBy(me.Key()); err != nil {
+	if err := foundWithSpare(&g, me, path); err != nil {
 		return founded{}, err
 	}
 	if err := node.Found(a.cfg.Data, g); err != nil {
 		return founded{}, err
 	}
 	me.Cluster = g.Hash()
-	return founded{ClusterID: g.Hash(), NodeID: keys.ID(), Operator: operator, Identity: path}, me.Replace(path)
+	return founded{ClusterID: g.Hash(), NodeID: keys.ID(), Operator: operator, Identity: path, Spare: sparePath(path)}, me.Replace(path)
+}
+
+// foundAlone completes and signs a genesis with one operator and one voter.
+func (a *app) foundAlone(g *membership.Genesis, operator string, me *client.Identity, keys node.Keys) (err error) {
+	g.CreatedAt = time.Now().UTC().Format("2006-01-02T15:04:05.000Z")
+	g.Operators = []membership.Operator{{ID: operator, JWK: me.PublicJWK()}}
+	g.Voters = []membership.Voter{voterOf(keys, operator, a.announced())}
+	if g.Nonce, err = newNonce(); err != nil {
+		return err
+	}
+	return g.SignBy(me.Key())
 }
 
 // operatorIdentity takes the operator's identity from the keys folder, or makes it.
@@ -188,8 +206,7 @@ func (a *app) operatorIdentity(id string) (*client.Identity, string, error) {
 	return me, path, err
 }
 
-// initWith puts a genesis of several operators into the data folder, and the
-// cluster's id into the operator's identity file, if that is on this machine.
+// initWith puts a genesis of several operators into the data directory.
 func (a *app) initWith(file string) (founded, error) {
 	g, err := readGenesis(file)
 	if err != nil {
@@ -198,6 +215,12 @@ func (a *app) initWith(file string) (founded, error) {
 	if err := node.Found(a.cfg.Data, g); err != nil {
 		return founded{}, err
 	}
+	return a.describeFounder(g)
+}
+
+// describeFounder names a founding node and its operator, and puts the cluster's id into
+// the operator's identity file, if that is on this machine.
+func (a *app) describeFounder(g membership.Genesis) (founded, error) {
 	keys, err := node.LoadKeys(a.cfg.Data)
 	if err != nil {
 		return founded{}, err
@@ -220,6 +243,10 @@ func (a *app) initWith(file string) (founded, error) {
 		return out, err
 	}
 	out.Identity = path
+	if g.Succeeds(me.Cluster) { // the operator has signed it
+		me.Cluster = out.ClusterID
+		return out, me.Replace(path)
+	}
 	return out, pinIdentity(path, out.ClusterID)
 }
 
@@ -232,14 +259,28 @@ func (a *app) finishInit(out founded) error {
 	if err != nil {
 		return err
 	}
-	a.warnAnnounced()
+	a.warnOfSetup(out)
 	return a.show(out, func(w io.Writer) {
-		facts(w, "cluster", out.ClusterID, "node", out.NodeID, "operator", out.Operator, "operator key", out.Identity, "data", out.Data, "configuration", out.Config)
+		facts(w, "cluster", out.ClusterID, "restored", out.Restored, "node", out.NodeID, "operator", out.Operator, "operator key", out.Identity, "data", out.Data, "configuration", out.Config)
 		if !written {
 			fmt.Fprintln(w, "kept the configuration that was there")
 		}
+		if out.Spare != "" {
+			adviseOnSpare(w, out.Spare)
+		}
 		fmt.Fprintf(w, "next: deliberd run --config %s\n", out.Config)
 	})
+}
+
+// warnOfSetup says what an operator should know after init or join.
+func (a *app) warnOfSetup(out founded) {
+	if out.Unchanged {
+		a.noteUnchanged("%s belongs to this cluster already", out.Data)
+	} else {
+		a.warnAnnounced()
+	}
+	a.warnUnsaved()
+	a.warn(a.nodeWarnings()...)
 }
 
 // describeNode writes the configuration of a new node's folder, unless there is

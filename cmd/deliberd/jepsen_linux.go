@@ -30,7 +30,7 @@ var errAllSkipped = machine.Refuse("no_fault_injected", "the report says why; `d
 
 func (a *app) jepsenCommand() *cobra.Command {
 	return group("jepsen", "Test real node processes under injected faults", "  deliberd jepsen run",
-		a.jepsenListCommand(), a.jepsenRunCommand(), a.jepsenReplayCommand(), a.jepsenShrinkCommand(), a.jepsenReportCommand(), a.jepsenCleanCommand())
+		a.jepsenListCommand(), a.jepsenRunCommand(), a.jepsenAttacksCommand(), a.jepsenReplayCommand(), a.jepsenShrinkCommand(), a.jepsenReportCommand(), a.jepsenCleanCommand())
 }
 
 func (a *app) jepsenListCommand() *cobra.Command {
@@ -142,14 +142,17 @@ func (a *app) showJudged(run *report.Run, dir string) error {
 		listing(w, "CHECKER CHECKED", run.Verdicts, func(v check.Verdict) []string {
 			return []string{v.Checker, number(v.Checked), checkerResult(v)}
 		})
-		tookEffect, recovery := "", "not measured"
+		tookEffect, progress, recovery := "", "", "not measured"
+		if run.Progress != nil {
+			progress = describeProgress(run.Progress)
+		}
 		if run.History.Recovery != nil {
 			tookEffect, recovery = fmt.Sprintf(", of which %d took effect", run.TookEffect), run.Recovery.Round(time.Millisecond).String()
 		}
 		facts(w, "operations", fmt.Sprintf("%d: %d acknowledged, %d refused, %d failed, %d unknown%s",
 			run.Operations, run.Acknowledged, run.Refused, run.Operations-run.Acknowledged-run.Refused-run.Unknown, run.Unknown, tookEffect),
 			"faults", fmt.Sprintf("%d, %d seen to have an effect", run.Faults, run.Effective),
-			"recovery", recovery, "report", page)
+			"progress", progress, "recovery", recovery, "report", page)
 	})
 	if failed := run.Failed(); len(failed) > 0 {
 		return machine.Refuse(codeViolated, "read the report and the nodes' logs; `deliberd jepsen shrink "+dir+"` looks for a smaller case", "the run fails %s", strings.Join(failed, ", "))
@@ -170,6 +173,9 @@ func (a *app) showBriefly(run *report.Run, dir string) {
 		verdict = "FAILED " + strings.Join(failed, ", ")
 	} else if run.AllSkipped() {
 		verdict = "untested"
+	}
+	if run.Progress != nil {
+		verdict = describeProgress(run.Progress) + ": " + verdict
 	}
 	fmt.Fprintf(a.err, "%s: %d operations, %d faults (%d more skipped), recovery %v: %s\n", dir, run.Operations, run.Faults, len(run.History.Faults)-run.Faults, run.Recovery.Round(time.Millisecond), verdict)
 }

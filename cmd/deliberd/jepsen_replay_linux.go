@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/jepsen"
 	"github.com/deliberd/deliberd/jepsen/check"
 	"github.com/deliberd/deliberd/jepsen/nemesis"
@@ -22,15 +23,15 @@ func (h *harness) read(path string) (jepsen.Schedule, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		path = filepath.Join(path, jepsen.ScheduleFile)
 	}
-	text, err := os.ReadFile(path)
+	f, err := input.Read(path, input.MaxValue)
 	if err != nil {
 		return jepsen.Schedule{}, machine.Refuse(machine.CodeNotFound, "name a schedule, or the folder of a run", "%v", err)
 	}
-	s, err := jepsen.ParseSchedule(text)
+	s, err := jepsen.ParseSchedule(f.Text)
 	h.app.leaveOut(slices.DeleteFunc(slices.Clone(nemesis.Nemeses), func(n nemesis.Nemesis) bool {
 		return !slices.ContainsFunc(s.Faults, func(f nemesis.Fault) bool { return f.Nemesis == n.Name })
 	}), h.Missing)
-	return s, err
+	return s, inFile(path, err)
 }
 
 func (a *app) jepsenReplayCommand() *cobra.Command {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/internal/input/flags"
 	"github.com/deliberd/deliberd/jepsen"
 	"github.com/deliberd/deliberd/jepsen/cluster"
 	"github.com/deliberd/deliberd/jepsen/report"
@@ -107,6 +108,7 @@ faults and cleans up.`,
 	f.DurationVar(&s.Recovery, "recovery", s.Recovery, "time limit for the cluster to converge after the last fault")
 	f.StringSliceVar(&mix.Nemeses, "nemesis", nil, "nemeses (fault injectors) or groups of them to use; see jepsen list (default: all)")
 	f.StringSliceVar(&mix.Targets, "target", nil, "which nodes the faults target; see jepsen list (default: all targets)")
+	flags.Lower(f, "workload", "nemesis", "target")
 	f.IntVar(&mix.Overlap, "overlap", 2, "maximum number of simultaneous faults, 0 to 5")
 	soak := f.Duration("soak", 0, "keep starting new runs for this long")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {

@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/protocols"
 	"github.com/deliberd/deliberd/internal/buildinfo"
+	"github.com/deliberd/deliberd/internal/input/flags"
 )
 
 func (a *app) mcpCommand() *cobra.Command {
@@ -20,7 +21,7 @@ func (a *app) mcpCommand() *cobra.Command {
 		Long: `Run a Model Context Protocol (MCP) server on standard input and output. An MCP
 client starts this command, and its model then acts as the identity given by --key.
 The private key never leaves this machine.`,
-		Example: "  deliberd mcp --key /home/ada/keys/ada.json --node http://127.0.0.1:7700",
+		Example: "  deliberd mcp --key /home/ada/keys/ada.json --tools core --node http://127.0.0.1:7700",
 		Args:    args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			a.cfg.As = cmp.Or(key, a.cfg.As)
@@ -39,7 +40,8 @@ The private key never leaves this machine.`,
 		},
 	}
 	cmd.Flags().StringVar(&key, "key", "", "identity to act as: an identity file, or a name in the keys directory (default: --as)")
-	cmd.Flags().StringSliceVar(&tools, "tools", nil, "expose only these tool sets, such as acp,agora (default: all)")
+	cmd.Flags().StringSliceVar(&tools, "tools", nil, "expose only these tool sets, such as acp,agora; core is the 25 tools that most work needs (default: all)")
+	flags.Lower(cmd.Flags(), "tools")
 	a.seatFlags(cmd.Flags(), &seats)
 	return cmd
 }

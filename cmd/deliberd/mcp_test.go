@@ -32,6 +32,15 @@ func TestTheCommandsOfTheMCPGuideWork(t *testing.T) {
 }
 
 func TestTheJavaScriptClientsOfMCPDecideOverStdioAndHTTP(t *testing.T) {
+	runMCPClients(t, "mcp-clients.mjs", ": pump 2, approved, rejected", 4)
+}
+
+func TestTheJavaScriptSDKOfMCPGetsProgressCancelsAndReadsPages(t *testing.T) {
+	runMCPClients(t, "mcp-limits.mjs", ": done", 2)
+}
+
+// runMCPClients runs a script against a cluster. It must print a text so many times.
+func runMCPClients(t *testing.T, file, want string, times int) {
 	prefix := os.Getenv("NPM_PREFIX")
 	if prefix == "" {
 		t.Skip("NPM_PREFIX names no folder with @modelcontextprotocol/client and /sdk in it")
@@ -43,12 +52,12 @@ func TestTheJavaScriptClientsOfMCPDecideOverStdioAndHTTP(t *testing.T) {
 		tokens[who] = cluster.Token(who).Token
 		mcptest.Must(t, cluster.Cast[who].Create(filepath.Join(l.dir, who+".json")))
 	}
-	script, err := os.ReadFile("testdata/mcp-clients.mjs")
+	script, err := os.ReadFile("testdata/" + file)
 	mcptest.Must(t, err)
 	clients := exec.CommandContext(t.Context(), "node", "--input-type=module", "--eval", string(script))
 	clients.Dir = prefix // where node looks for packages
 	clients.Env = append(os.Environ(), "LAB="+string(canon.MustMarshal(map[string]any{"program": l.bin, "node": mcptest.Buffered(t, cluster.URLs()[0]), "keys": l.dir, "tokens": tokens})))
-	if out, err := clients.CombinedOutput(); err != nil || strings.Count(string(out), ": pump 2, approved, rejected") != 4 {
+	if out, err := clients.CombinedOutput(); err != nil || strings.Count(string(out), want) != times {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }

@@ -6,13 +6,13 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -27,7 +27,8 @@ type invited struct {
 }
 
 func (a *app) inviteCommand() *cobra.Command {
-	var role, operator, file string
+	var role, operator string
+	var file secretFile
 	var expires time.Duration
 	var addrs []string
 	cmd := &cobra.Command{
@@ -46,7 +47,14 @@ enough operators have approved it.
 			if expires < time.Millisecond || expires.Milliseconds() > membership.MaxExpiryMS {
 				return usage("--expires is %s; an invitation can be used for 7 days (168h) at most", expires)
 			}
+			earlier, err := file.earlier()
+			if err != nil {
+				return err
+			}
 			return a.call(cmd, func(ctx context.Context, c *client.Client) error {
+				if earlier != "" {
+					return a.reuseInvitation(ctx, c, file, earlier, membership.Role(role), operator)
+				}
 				out, err := invite(ctx, c, membership.Role(role), operator, expires, addrs)
 				if err != nil {
 					return err
@@ -55,15 +63,15 @@ enough operators have approved it.
 				if out.State.State != membership.Open {
 					fmt.Fprintf(a.err, "not open yet: other operators run `deliberd approve %s`\n", out.State.Change)
 				}
-				if file != "" {
-					if err := writeSecret(file, out.Invitation); err != nil {
+				if file.path != "" {
+					if err := writeSecret(file.path, out.Invitation); err != nil {
 						return err
 					}
 				}
 				fmt.Fprintln(a.err, "note: whoever runs the node can read all that the cluster holds, private messages in Coalitions included")
-				if file != "" {
+				if file.path != "" {
 					return a.show(out.State, func(w io.Writer) {
-						facts(w, "wrote", file, "role", string(out.State.Role), "expires", stamp(out.State.ExpiresMS))
+						facts(w, "wrote", file.path, "role", string(out.State.Role), "expires", stamp(out.State.ExpiresMS))
 					})
 				}
 				return a.show(out, func(w io.Writer) { fmt.Fprintln(w, out.Invitation) })
@@ -72,12 +80,17 @@ enough operators have approved it.
 	}
 	f := cmd.Flags()
 	f.StringVar(&role, "role", "voter", "role of the new node: voter or observer")
-	f.StringVar(&file, "out", "", "write the invitation to this file, readable only by its owner (default: standard output)")
+	file.flags(f, "invitation")
 	f.StringVar(&operator, "operator", "", "operator that will own the node (default: the inviter)")
 	f.DurationVar(&expires, "expires", 24*time.Hour, "how long the invitation is valid, at most 168h (7 days)")
 	f.StringSliceVar(&addrs, "addr", nil, "member addresses to include in the invitation, as multiaddrs with /p2p/ID (default: those the cluster knows)")
 	cmd.AddCommand(a.uninviteCommand(), a.invitationsCommand())
-	return cmd
+	return a.withPreview(cmd, func([]string) (p membership.PreviewParams) {
+		if role == string(membership.RoleVoter) {
+			p.What, p.Operator = "invite", operator
+		}
+		return p
+	})
 }
 
 func (a *app) invitationsCommand() *cobra.Command {
@@ -98,11 +111,11 @@ func (a *app) invitationsCommand() *cobra.Command {
 func (a *app) uninviteCommand() *cobra.Command {
 	return does(a, membership.KindUninvite, "withdraw INVITATION", "  deliberd invite withdraw @invitation.txt --as ops\n  deliberd invite withdraw KEY --as ops # KEY from deliberd invite list",
 		func(given []string) (membership.Uninvite, error) {
-			line, err := a.textOf(given[0])
+			line, err := a.tokenValue("INVITATION", given[0])
 			if err != nil {
 				return membership.Uninvite{}, err
 			}
-			if key, err := sign.ParseX(strings.TrimSpace(line)); err == nil {
+			if key, err := sign.ParseX(line); err == nil {
 				return membership.Uninvite{Key: key.X()}, nil // as invite list shows it
 			}
 			i, err := membership.ParseInvitation(line)
@@ -165,10 +178,9 @@ func unsignedFlag(cmd *cobra.Command, unsigned *bool) {
 }
 
 func (a *app) removeCommand() *cobra.Command {
-	var unsigned bool
 	cmd := does(a, membership.KindRemove, "remove NODE", "  deliberd remove RCyrCAAS --as ops # the short ID from deliberd peers, or the full ID",
 		func(given []string) (membership.Remove, error) {
-			return membership.Remove{Node: given[0], Unsigned: unsigned}, nil
+			return membership.Remove{Node: given[0], Unsigned: a.unsigned}, nil
 		},
 		func(r membership.RemoveAnswer) {
 			if r.Done {
@@ -183,39 +195,12 @@ the approval of enough operators. You can remove your own joining nodes and obse
 without approval. You cannot remove another operator's observer.
 
 A voter can be removed only while enough voters are running to sign the change, so
-restore failed voters first.
+bring failed voters back first. If they are permanently lost, use "deliberd recover".
 ` + votersRule
-	unsignedFlag(cmd, &unsigned)
-	remove := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, given []string) error {
-		id, err := a.wholeID(cmd, given[0])
-		if err != nil {
-			return err
-		}
-		return remove(cmd, []string{id})
-	}
-	return cmd
-}
-
-// wholeID is the id of the one member whose id ends so, as peers shows it.
-func (a *app) wholeID(cmd *cobra.Command, end string) (string, error) {
-	if len(end) != len(shortID(end)) {
-		return end, nil
-	}
-	var found []string
-	err := a.call(cmd, func(ctx context.Context, c *client.Client) error {
-		peers, err := c.Peers(ctx)
-		for _, p := range peers {
-			if strings.HasSuffix(p.NodeID, end) {
-				found = append(found, p.NodeID)
-			}
-		}
-		return err
+	unsignedFlag(cmd, &a.unsigned)
+	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
+		return membership.PreviewParams{What: "remove", Subject: given[0]}
 	})
-	if err == nil && len(found) != 1 {
-		err = &usageError{fmt.Sprintf("%d members have an id that ends in %q", len(found), end), "name one as `deliberd peers` shows it"}
-	}
-	return strings.Join(found, ""), err
 }
 
 func (a *app) upgradeCommand() *cobra.Command {
@@ -232,7 +217,7 @@ func (a *app) upgradeCommand() *cobra.Command {
 			}
 			fmt.Fprintf(a.out, "asked for version %d%s\n", u.Version, yes(u.Replaces != "", ", in place of request "+u.Replaces))
 			a.printWaiting(u.Change, u.Standing)
-		})
+		}, upgradedAlready)
 	cmd.Long = `Upgrade the cluster to a later state-machine version. First install the new build on
 each node in turn. The upgrade takes effect once enough operators have approved it
 and every voter's build supports the version. It is refused if no voter's does.
@@ -255,7 +240,7 @@ it can withdraw it.`
 }
 
 func versionOf(text string) (uint64, error) {
-	version, err := strconv.ParseUint(text, 10, 53)
+	version, err := input.Uint(text, 53)
 	if err != nil {
 		return 0, usage("VERSION is %q, not a whole number", text)
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"maps"
 	"regexp"
@@ -19,7 +20,8 @@ import (
 // declaration is what a machine says of one of its methods.
 type declaration struct {
 	summary string
-	action  bool // else a query
+	action  bool            // else a query
+	schema  json.RawMessage // of the body or the parameters
 }
 
 // declared is what the machines declare, by method.
@@ -27,10 +29,10 @@ var declared = func() map[string]declaration {
 	out := map[string]declaration{}
 	for _, m := range standard.Machines() {
 		for _, k := range m.Kinds() {
-			out[k.Name] = declaration{k.Summary, true}
+			out[k.Name] = declaration{k.Summary, true, k.Schema}
 		}
 		for _, q := range m.Queries() {
-			out[q.Name] = declaration{q.Summary, false}
+			out[q.Name] = declaration{q.Summary, false, q.Schema}
 		}
 	}
 	return out
@@ -57,13 +59,23 @@ func calls(method, use, example string, run func(cmd *cobra.Command, given []str
 
 // does makes the command that sends a kind of action: body reads it off the
 // arguments and flags, text prints the answer for people.
-func does[B, R any](a *app, kind machine.ActionOf[B, R], use, example string, body func(given []string) (B, error), text func(R)) *cobra.Command {
+func does[B, R any](a *app, kind machine.ActionOf[B, R], use, example string, body func(given []string) (B, error), text func(R),
+	checks ...func(context.Context, *client.Client, B) error) *cobra.Command {
 	return calls(string(kind), use, example, func(cmd *cobra.Command, given []string) error {
 		b, err := body(given)
 		if err != nil {
 			return err
 		}
 		return a.call(cmd, func(ctx context.Context, c *client.Client) error {
+			for _, check := range checks { // against the cluster's state, before signing
+				err := check(ctx, c, b)
+				if done, ok := errors.AsType[inPlace[R]](err); ok {
+					return done.show(a, text)
+				}
+				if err != nil {
+					return err
+				}
+			}
 			result, answer, err := client.Do(ctx, c, kind, b)
 			if err != nil {
 				return err
@@ -110,7 +122,7 @@ methods with their schemas.`,
 			body := json.RawMessage("{}")
 			if len(given) == 2 {
 				var err error
-				if body, err = jsonValue("the body", given[1], false); err != nil {
+				if body, err = a.jsonValue("the body", given[1], false); err != nil {
 					return err
 				}
 			}

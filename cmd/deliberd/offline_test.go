@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/otlp"
 	"github.com/deliberd/deliberd/internal/testmode"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/merkle"
@@ -32,7 +33,7 @@ func TestAgentNewMakesAKeyThatOnlyItsOwnerReads(t *testing.T) {
 	if info, err := os.Stat("keys/ada.json"); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("%v %v", info.Mode(), err)
 	}
-	s.fails(exitRefused, "already_exists", "agent", "new", "ada")
+	s.fails(exitRefused, "already_exists", "agent", "new", "bob", "--out", "keys/ada.json")
 	var made madeKey
 	s.json(&made, "agent", "new", "team/ada:1", "--cluster", strings.Repeat("a", 64))
 	if made.File != filepath.Join("keys", "team_ada_1.json") || made.ID != "team/ada:1" {
@@ -93,7 +94,7 @@ func TestSeveralOperatorsFoundACluster(t *testing.T) {
 		t.Errorf("%+v", out)
 	}
 	var again founded
-	if s.json(&again, "init", "one", "--genesis", "genesis.json", "--data", "ops-a"); again != out {
+	if s.json(&again, "init", "one", "--genesis", "genesis.json", "--data", "ops-a"); again.ClusterID != out.ClusterID || again.NodeID != out.NodeID || !again.Unchanged {
 		t.Errorf("%+v, then %+v", out, again)
 	}
 	s.ok("init", "--genesis", "genesis.json", "--data", "ops-a")
@@ -141,7 +142,7 @@ func TestInitFoundsAClusterOfOneAndKeepsWhatIsThere(t *testing.T) {
 	if token, err := os.Stat("lab/data/" + node.AdminTokenFile); err != nil || token.Mode().Perm() != 0o600 {
 		t.Errorf("%v, %v", token, err)
 	}
-	s.fails(exitRefused, "already_founded", "init", "lab", "--operator", "ops")
+	s.fails(exitRefused, "already_founded", "init", "lab", "--operator", "other")
 	var got shown
 	if s.json(&got, "config", "check", "lab/deliberd.yaml"); got["as"].Value != "ops" || got["http"].Value != "127.0.0.1:7790" || mustJSON(t, got["node"].Value) != `["http://127.0.0.1:7790"]` {
 		t.Errorf("%+v", got)
@@ -262,10 +263,10 @@ func TestEvidenceIsVerifiedOffline(t *testing.T) {
 	s.in = string(text)
 	s.ok("evidence", "verify", "-", "--root", root)
 	s.fails(exitRefused, merkle.CodeRoot, "evidence", "verify", file, "--root", strings.Repeat("0", 64))
-	for _, bad := range []string{"", "abc", strings.ToUpper(root)} {
+	for _, bad := range []string{"", "abc", root + "0"} {
 		s.fails(exitUsage, "usage", "evidence", "verify", file, "--root", bad)
 	}
-	s.fails(exitRefused, merkle.CodeNotCanonical, "evidence", "verify", s.write("nl.json", string(text)+"\n"))
+	s.fails(exitRefused, merkle.CodeNotCanonical, "evidence", "verify", s.write("more.json", string(text)+"{}"))
 	golden(t, "evidence_forged", s.fails(exitRefused, merkle.CodeLeafHash, "evidence", "verify", s.write("forged.json", strings.Replace(string(text), "pump B", "pump C", 1))))
 }
 
@@ -333,10 +334,13 @@ func TestATraceIsSentToACollector(t *testing.T) {
 	if path != "application/json /otel/v1/traces" {
 		t.Error(path)
 	}
+	if out := s.ok(append(send, strings.Replace(collector.URL, "://", "://ada:hunter2@", 1))...); strings.Contains(out, "hunter2") {
+		t.Error(out)
+	}
 	answer = `{"partialSuccess":{"rejectedSpans":"2","errorMessage":"too old"}}`
-	s.fails(exitRefused, codeCollector, append(send, collector.URL)...)
-	answer, status = "no", http.StatusServiceUnavailable
-	s.fails(exitRefused, codeCollector, append(send, collector.URL)...)
+	s.fails(exitRefused, otlp.CodeRefused, append(send, collector.URL)...)
+	answer, status = "no", http.StatusBadRequest
+	s.fails(exitRefused, otlp.CodeRefused, append(send, collector.URL)...)
 }
 
 func TestAFlippedByteAnywhereInAChainIsFound(t *testing.T) {
@@ -370,7 +374,7 @@ func TestEvidenceFlagsSayWhatTheyWant(t *testing.T) {
 		"type=performance,value=0.9,width=0.2,width=0.3":                                               "given twice",
 		"type=performance,value=0.9,width=0.2,colour=red":                                              "none of type, value, width, samples, source, at",
 		"type=performance,value=0.9,width=0.2,samples=0":                                               "whole number from 1",
-		"type=performance,value=0.9,width=0.2,at=yesterday":                                            "write it like",
+		"type=performance,value=0.9,width=0.2,at=yesterday":                                            "not a date or time",
 		"performance": "is not name=value",
 	} {
 		e := evidenceFlags{whole: []string{text}}

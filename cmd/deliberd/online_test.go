@@ -22,6 +22,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/merkle"
@@ -238,7 +239,7 @@ func TestWhatCannotBeSentIsWrongUsage(t *testing.T) {
 		"acp submit --domain a --payload {} --quorum 1 --unanimous", "acp submit --domain a --payload {} --weighted much",
 		"acp submit --domain a --payload {} --weighted 1 --unanimous", "acp submit --domain a --payload {} --quorum 1 --expires-at soon",
 		"acp configure --escalate prod", "acp configure --clearance ada", "acp configure --clearance =1", "acp configure --kind-clearance human=high",
-		"acp respond " + r1 + " endorse", "acp respond " + r1 + " endorse --confidence high", "acp respond " + r1 + " endorse --confidence 1e-1", "acp respond " + r1 + " endorse --confidence 1 --trust .5",
+		"acp respond " + r1 + " endorse", "acp respond " + r1 + " endorse --confidence high", "acp respond " + r1 + " endorse --confidence 80", "acp respond " + r1 + " endorse --confidence 1 --trust 1,000",
 		"agora propose --voters ada --quorum 1", "agora propose --action {} --voters ada --quorum 0", "agora propose --action {} --voters ada --quorum 3/0",
 		"agora propose --action {} --quorum 1", "agora propose --action {} --voters ada --domain deploy --quorum 1", "agora veto x", "agora dissents --round a --agent b",
 		"agent grant bob x --authority 0.9", "agent revoke bob", "round position " + r1, "round evidence " + r1 + " " + a1, "round open x --tau 11", "round open x --task nonsense",
@@ -472,7 +473,7 @@ func TestReadsPrintTables(t *testing.T) {
 			Texts: []deliberatic.Proposal{{Name: "Port", Author: "bob", Votes: []string{"ops"}}}}}, "constitution show", `{}`},
 		"constitution_cooldown": {"deliberatic.constitution", deliberatic.ConstitutionView{Cooldown: 1_700_000_000_000}, "constitution show", `{}`},
 		"changes": {"membership.changes", membership.ChangesAnswer{Changes: []membership.Change{{Change: r1, What: "remove", Subject: n1, Operator: "ops", Approvals: []string{"ops-a", "ops-b"}, Standing: membership.Standing{Weight: 2, Needed: 3, Awaits: []string{"ops-c", "ops-d"}}}}},
-			"approve", `{}`},
+			"approve", `{"change":"` + r1 + `"}`},
 		"invitations": {"membership.invitations", membership.InvitationsAnswer{Invitations: []membership.InvitationView{
 			{Key: "k1", Role: "voter", Operator: "ops-a", By: "ops-a", State: membership.PendingApproval, ExpiresMS: 1_700_000_000_000, Change: r1},
 			{Key: "k2", Role: "observer", Operator: "ops-b", By: "ops-b", State: membership.Used, ExpiresMS: 1_700_000_000_000, Node: n1}}},
@@ -487,7 +488,7 @@ func TestReadsPrintTables(t *testing.T) {
 		"round_list":    {"deliberatic.list", deliberatic.List{Rounds: []deliberatic.Listed{{Round: r1, Title: "Which pump?", Phase: deliberatic.PhaseVerdict, Positions: 2, Path: deliberatic.PathFast}}}, "round list --limit 1", `{"limit":1}`},
 		"round_explain": {"deliberatic.explain", explanation(t), "round explain " + r1, `{"round":"` + r1 + `"}`},
 	} {
-		s.answers[c.query] = c.answer
+		s.answers[c.query], s.answers["membership.preview"] = c.answer, machine.Refuse(machine.CodeUnknownKind, "", "as a node of an earlier release")
 		golden(t, name, s.ok(strings.Fields(c.line)...))
 		if string(s.params) != c.params {
 			t.Errorf("%s: asked with %s, want %s", name, s.params, c.params)
@@ -550,7 +551,7 @@ func view(ended bool) deliberatic.View {
 
 func explanation(t *testing.T) *deliberatic.Explanation {
 	t.Helper()
-	e, err := explainFile([]byte(`{"arguments":[{"id":"a","author":"ada","weight":0.9},{"id":"b","author":"bob","weight":0.5},{"id":"c","author":"bob","weight":0.2}],"attacks":[{"from":"c","to":"a"}]}`))
+	e, err := explainFile(input.File{Text: []byte(`{"arguments":[{"id":"a","author":"ada","weight":0.9},{"id":"b","author":"bob","weight":0.5},{"id":"c","author":"bob","weight":0.2}],"attacks":[{"from":"c","to":"a"}]}`)})
 	if err != nil {
 		t.Fatal(err)
 	}

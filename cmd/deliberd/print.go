@@ -119,9 +119,9 @@ func yes(b bool, word string) string {
 	return ""
 }
 
-// line is a text cut to one line of at most n characters.
+// line is a [visible] text cut to one line of at most n characters.
 func line(text string, n int) string {
-	text = strings.Join(strings.Fields(text), " ")
+	text = visible(strings.Join(strings.Fields(text), " "))
 	if r := []rune(text); len(r) > n {
 		return string(r[:n-1]) + "…"
 	}

@@ -140,17 +140,6 @@ func (l *lab) kill(p *proc) {
 	p.exited = nil
 }
 
-// ended reports whether a node that was started has stopped by itself.
-func (p *proc) ended() bool {
-	select {
-	case err := <-p.exited:
-		p.exited <- err // for kill
-		return true
-	default:
-		return false
-	}
-}
-
 type statusView struct {
 	NodeID       string `json:"node_id"`
 	Role, Leader string

@@ -28,6 +28,7 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	defer os.RemoveAll(programDir)
+	os.Setenv("XDG_DATA_HOME", filepath.Join(programDir, "data")) // no test finds the developer's local node
 	m.Run()
 }
 

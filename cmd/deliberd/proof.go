@@ -1,11 +1,13 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -45,11 +47,11 @@ the genesis file, pass that checkpoint with --under.`,
 				want = api.Wanted{Leaf: &leaf}
 			}
 			if under != "" {
-				note, err := a.readInput(under)
+				note, err := a.readCheckpoint(under)
 				if err != nil {
 					return err
 				}
-				want.Note = string(note)
+				want.Note = note
 			}
 			return a.call(cmd, func(ctx context.Context, c *client.Client) error {
 				p, err := c.Prove(ctx, want)
@@ -59,7 +61,7 @@ the genesis file, pass that checkpoint with --under.`,
 				if err != nil {
 					return err
 				}
-				if view, err := attest.ReadView(p.Leaf.Note); err == nil && under == "" && uint64(len(p.Links))+1 < view.Epoch {
+				if view, err := attest.ReadView(p.Leaf.Note); err == nil && under == "" && uint64(len(p.Links))+foundersEpoch(p) < view.Epoch {
 					fmt.Fprintln(a.err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under (docs/upgrading.md)`)
 				}
 				if out == "" {
@@ -78,6 +80,14 @@ the genesis file, pass that checkpoint with --under.`,
 	cmd.Flags().StringVar(&out, "out", "", "file to write (default: standard output)")
 	cmd.Flags().StringVar(&under, "under", "", "file with the signed checkpoint to prove against, from \"deliberd proof note\" (default: the latest checkpoint)")
 	return cmd
+}
+
+// foundersEpoch is the epoch from which a proof's links should start.
+func foundersEpoch(p *proof.Proof) uint64 {
+	if p.Genesis == nil {
+		return 1
+	}
+	return p.Genesis.Founders().Epoch
 }
 
 // headNote is the signed head of the log, for --json.
@@ -140,6 +150,10 @@ type proven struct {
 	Signers  []string        `json:"signers"`
 	Faults   int             `json:"tolerated"` // voters that could have lied without harm, in the weakest epoch on the way
 	LeafHash string          `json:"leaf"`
+
+	Operators  []string             `json:"operators,omitempty"` // own the signers
+	Restores   []membership.Restore `json:"restores,omitempty"`
+	Recoveries []proof.Recovery     `json:"recoveries,omitempty"`
 }
 
 func (a *app) proofVerify() *cobra.Command {
@@ -158,11 +172,7 @@ note") from a source you trust.`,
 			if trusted == "" {
 				return &usageError{"proof verify needs --trust, the genesis or a note", "add --trust genesis.json"}
 			}
-			text, err := a.readInput(given[0])
-			if err != nil {
-				return err
-			}
-			p, err := proof.Parse(text)
+			p, err := readWith(a.source(), given[0], proof.Parse)
 			if err != nil {
 				return err
 			}
@@ -178,14 +188,18 @@ note") from a source you trust.`,
 }
 
 func (a *app) checkProof(p *proof.Proof, trusted string) (*proof.Checked, error) {
-	text, err := a.readInput(trusted)
+	f, err := a.readInput(trusted)
 	if err != nil {
 		return nil, err
 	}
-	if !strings.HasPrefix(strings.TrimSpace(string(text)), "{") {
-		return proof.CheckUnder(string(text), p)
+	if !bytes.HasPrefix(f.Unwrapped(), []byte("{")) {
+		note := f.Checkpoint()
+		if _, _, err := attest.ReadHead(note); err != nil {
+			return nil, advise(inFile(f.Name, err), "name the cluster's genesis.json, or a checkpoint from `deliberd proof note`")
+		}
+		return proof.CheckUnder(note, p)
 	}
-	g, err := membership.ParseGenesis(text)
+	g, err := parseWith(f, membership.ParseGenesis)
 	if err != nil {
 		return nil, err
 	}
@@ -193,11 +207,12 @@ func (a *app) checkProof(p *proof.Proof, trusted string) (*proof.Checked, error)
 	if err != nil {
 		return nil, err
 	}
+	t.AcceptRecoveries(func(hash string) bool { return slices.Contains(a.cfg.Recoveries, hash) })
 	return t.Check(p)
 }
 
 func describeProof(p *proof.Proof, c *proof.Checked) proven {
-	s := proven{Proven: true, Cluster: p.Cluster, Size: c.Head.Size, Root: c.Head.Root.String(), Epoch: c.Epoch, Signers: c.Signers, Faults: c.Faults, LeafHash: p.Leaf.Hash.String()}
+	s := proven{Proven: true, Cluster: p.Cluster, Size: c.Head.Size, Root: c.Head.Root.String(), Epoch: c.Epoch, Signers: c.Signers, Faults: c.Faults, LeafHash: p.Leaf.Hash.String(), Operators: c.Operators, Restores: c.Restores, Recoveries: c.Recoveries}
 	if c.Record != nil {
 		s.Type, s.Subject, s.StampMS, s.Data = c.Record.Type, c.Record.Subject, c.Record.Stamp, c.Record.Data
 	}
@@ -214,11 +229,19 @@ func printProof(w io.Writer, s proven) {
 	}
 	what := s.Type
 	if what == "" {
-		what = "withheld; its leaf hashes to " + s.LeafHash
+		what = "withheld or erased; its leaf hashes to " + s.LeafHash
 	}
 	facts(w, "proven", what, "about", s.Subject, "at", stamp(s.StampMS), "data", string(s.Data), "answer", string(s.Answer), "refused", s.Refused,
-		"cluster", s.Cluster, "log", fmt.Sprintf("size %d, root %s", s.Size, s.Root), "signed by", signed)
+		"cluster", s.Cluster, "restored", restoresText(s.Restores), "log", fmt.Sprintf("size %d, root %s", s.Size, s.Root), "signed by", signed, "operators", strings.Join(s.Operators, ", "))
+	printRecoveries(w, s.Recoveries)
 	if len(s.Signers) > 0 && s.Faults == 0 {
 		fmt.Fprintln(w, "the cluster had fewer than four voters on the way: one of them could have lied")
+	}
+}
+
+// printRecoveries lists the changes of voters that no quorum has signed.
+func printRecoveries(w io.Writer, recoveries []proof.Recovery) {
+	for _, r := range recoveries {
+		fmt.Fprintf(w, "recovered: epoch %d was opened without a quorum by recovery %s, signed by %s\n", r.Epoch, r.Hash, r.Signers())
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -59,8 +60,12 @@ func printReputation(w io.Writer, r deliberatic.Reputation) {
 			rating = decimal(&r.Rating) + ", from elsewhere: no round in this domain has been rated"
 		}
 	}
-	facts(w, "agent", r.Agent, "domain", r.Domain, "rating", rating, "rounds", number(r.Rounds), "ρ", decimal(&r.Rho), "stated probabilities", number(r.Calibration.N),
-		"came true", decimal(r.Calibration.Accuracy), "Brier score", decimal(r.Calibration.Brier), "calibration error", decimal(r.Calibration.ECE),
+	claims := ""
+	if c := r.Claims; c != (deliberatic.Claims{}) {
+		claims = fmt.Sprintf("%d right, %d wrong; %d without a probability", c.Right, c.Wrong, c.UnstatedRight+c.UnstatedWrong)
+	}
+	facts(w, "agent", r.Agent, "domain", r.Domain, "rating", rating, "rounds", number(r.Rounds), "ρ", decimal(&r.Rho), "answers and dissents", claims,
+		"stated probabilities", number(r.Calibration.N), "came true", decimal(r.Calibration.Accuracy), "Brier score", decimal(r.Calibration.Brier), "calibration error", decimal(r.Calibration.ECE),
 		"overconfidence", decimal(r.Calibration.OverconfidenceIndex), "underconfidence", decimal(r.Calibration.UnderconfidenceIndex), "updated", stamp(r.Updated))
 }
 
@@ -91,7 +96,7 @@ func (a *app) reputationHistory() *cobra.Command {
 		func(page deliberatic.History) {
 			var rows [][]string
 			for _, c := range page.Changes {
-				why := string(c.Reason)
+				why := strings.Replace(string(c.Reason), "_unstated", ", no probability stated", 1)
 				if c.Reason == deliberatic.ChangeRight || c.Reason == deliberatic.ChangeWrong {
 					why = fmt.Sprintf("%s, stated %g %%", why, float64(c.Probability)/10_000)
 				}

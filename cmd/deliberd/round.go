@@ -2,12 +2,15 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/sameanswer"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -21,7 +24,7 @@ func (a *app) roundCommand() *cobra.Command {
   deliberd round position ROUND --answer '"pump A"' --evidence type=performance,value=0.9,width=0.2 --as ada
   deliberd round explain ROUND --as ada
   deliberd round watch ROUND --as ada`,
-		a.roundOpen(), a.roundPosition(), a.roundChallenge(), a.roundSupport(), a.roundRelate(), a.roundWithdraw(), a.roundEvidence(), a.roundDone(),
+		a.roundOpen(), a.roundPosition(), a.roundChallenge(), a.roundSupport(), a.roundRelate(), a.roundWithdraw(), a.roundEvidence(), a.roundDone(), a.roundDecline(),
 		a.roundResolve(), a.roundConfirm(), a.roundReview(), a.roundOutcome(), a.roundShow(), a.roundList(), a.roundWatch(), a.roundExplain())
 }
 
@@ -44,6 +47,7 @@ type openFlags struct {
 	window, collect, confirm, evidence, review time.Duration
 	tau, gammaPlus, gammaMinus, emptyWeight    string
 	minimum                                    int
+	reviewBelow                                string
 }
 
 func (a *app) roundOpen() *cobra.Command {
@@ -54,7 +58,7 @@ func (a *app) roundOpen() *cobra.Command {
   deliberd round open "Ship it?" --participants ada,bob,cyd --option '"yes"' --option '"no"' --window 30s --as ada`,
 		func(given []string) (deliberatic.OpenBody, error) {
 			body.Title = given[0]
-			return body, f.fill(&body)
+			return body, f.fill(a, &body)
 		}, a.roundStands)
 	cmd.Long = `Open a round. Its participants are those named by --participants, or else all grant
 holders in --domain, and they are fixed when the round opens.
@@ -65,8 +69,9 @@ default is 30 seconds.`
 	fl := cmd.Flags()
 	fl.StringVar(&body.Question, "question", "", "full text of the question, or @FILE")
 	fl.StringVar(&body.Domain, "domain", "", "domain of the round, such as risk.credit")
+	fl.StringVar(&body.Workspace, "workspace", "", "PULSE workspace that the round's events name (default: default)")
 	fl.StringSliceVar(&body.Participants, "participants", nil, "IDs of the participants (default: all grant holders in the domain)")
-	fl.StringSliceVar(&body.Reviewers, "reviewers", nil, "humans who review the round if the winner is rejected (--on-rejected human) or the constitution requires it")
+	fl.StringSliceVar(&body.Reviewers, "reviewers", nil, "humans who review the round if the winner is rejected (--on-rejected human), or if --review-below, --review-overruled or the constitution requires it")
 	fl.StringSliceVar(&body.Evaluators, "evaluators", nil, "agents that may report the outcome, in addition to humans")
 	fl.StringVar(&f.task, "task", "", "task metadata that the constitution's rules can refer to: a JSON object or @FILE")
 	fl.StringArrayVar(&f.options, "option", nil, "an allowed answer, as JSON or plain text (repeatable; default: any answer)")
@@ -77,7 +82,12 @@ default is 30 seconds.`
 	fl.StringVar(&f.gammaPlus, "gamma-plus", "", "factor by which a supporter's strength raises its target, between 0 and 1 (default 0.6)")
 	fl.StringVar(&f.gammaMinus, "gamma-minus", "", "factor by which an attacker's strength lowers its target, between 0 and 1 (default 0.8)")
 	fl.StringVar(&f.emptyWeight, "empty-weight", "", "weight of an argument without evidence, 0 to 1 (default 0)")
-	fl.StringVar(&body.Method, "method", "", "method that computes argument strengths: fixed-point, quadratic-energy, rectified or literal-jacobi (default fixed-point)")
+	fl.StringVar(&body.Method, "method", "", "method that computes argument strengths: fixed-point, quadratic-energy, rectified or literal-jacobi; or track-record, which weighs one voice for each participant by how often it has been right (default fixed-point)")
+	fl.StringVar((*string)(&body.Influence), "influence", "", "per-author: an author's arguments share one weight; per-argument: each has its own (default per-author)")
+	fl.IntVar(&body.MinTurnout, "min-turnout", 0, "fewest participants that must submit an argument (default: no minimum)")
+	fl.IntVar(&body.MinConfirmations, "min-confirmations", 0, "fewest participants that must confirm the winner, also on the conflict path (default: no minimum)")
+	fl.StringVar(&f.reviewBelow, "review-below", "", "with track-record: a human reviews a verdict whose probability is below this, such as 0.8 or 80%")
+	fl.BoolVar(&body.ReviewOverruled, "review-overruled", false, "with track-record: a human reviews a verdict that overrules the head count")
 	fl.StringVar(&body.WeightMethod, "weight-method", "", "method that computes a weight from evidence: literal or discounted-gm (default literal)")
 	fl.DurationVar(&f.window, "window", roundWindow, "time limit for each phase except human review")
 	fl.DurationVar(&f.collect, "collect", 0, "time limit for positions and challenges (default: --window)")
@@ -87,18 +97,18 @@ default is 30 seconds.`
 	return cmd
 }
 
-func (f openFlags) fill(body *deliberatic.OpenBody) error {
+func (f openFlags) fill(a *app, body *deliberatic.OpenBody) error {
 	var err error
-	if body.Question, err = fromFile(body.Question); err != nil {
+	if body.Question, err = a.textValue("--question", body.Question); err != nil {
 		return err
 	}
 	if f.task != "" {
-		if body.Task, err = jsonValue("--task", f.task, false); err != nil {
+		if body.Task, err = a.jsonValue("--task", f.task, false); err != nil {
 			return err
 		}
 	}
 	for _, text := range f.options {
-		option, err := jsonValue("--option", text, true)
+		option, err := a.jsonValue("--option", text, true)
 		if err != nil {
 			return err
 		}
@@ -123,7 +133,10 @@ func (f openFlags) fill(body *deliberatic.OpenBody) error {
 		*n.to = &x
 	}
 	body.Windows = f.windows()
-	return nil
+	if f.reviewBelow != "" {
+		body.ReviewBelow, err = shareFlag("--review-below", f.reviewBelow)
+	}
+	return err
 }
 
 func (f openFlags) windows() deliberatic.Windows {
@@ -140,7 +153,7 @@ func (f openFlags) windows() deliberatic.Windows {
 func (a *app) roundPosition() *cobra.Command {
 	var answer, text, facts, probability string
 	var ev evidenceFlags
-	var final bool
+	var final, exact bool
 	cmd := does(a, deliberatic.KindPosition, "position ROUND",
 		`  deliberd round position 01JD0000000000000000000000 --answer '"pump A"' --text @why.md \
     --evidence type=performance,value=0.9,width=0.2 --probability 0.8 --as ada`,
@@ -149,28 +162,31 @@ func (a *app) roundPosition() *cobra.Command {
 				return body, usage("a position needs --answer")
 			}
 			body.Round, body.Final = given[0], final
-			if body.Answer, err = jsonValue("--answer", answer, true); err != nil {
+			if body.Answer, err = a.jsonValue("--answer", answer, true); err != nil {
 				return body, err
 			}
-			if body.Text, err = fromFile(text); err != nil {
+			if body.Text, err = a.textValue("--text", text); err != nil {
 				return body, err
 			}
 			if facts != "" {
-				if body.Facts, err = jsonValue("--facts", facts, false); err != nil {
+				if body.Facts, err = a.jsonValue("--facts", facts, false); err != nil {
 					return body, err
 				}
 			}
-			if probability != "" {
-				p, err := numberFlag("--probability", probability, 1)
-				if err != nil {
-					return body, err
-				}
-				body.Probability = &p
+			if body.Probability, err = probabilityFlag(probability); err != nil {
+				return body, err
 			}
 			body.Evidence, err = ev.items(false)
 			return body, err
-		}, a.roundStands)
+		}, a.roundStands,
+		func(ctx context.Context, c *client.Client, body deliberatic.PositionBody) error {
+			if exact {
+				return nil
+			}
+			return sameanswer.Check(ctx, c, body, "add --exact")
+		})
 	f := cmd.Flags()
+	f.BoolVar(&exact, "exact", false, "submit the answer even if another position differs from it only in spelling")
 	f.StringVar(&answer, "answer", "", "your answer: JSON, plain text or @FILE (required)")
 	f.StringVar(&text, "text", "", "your reasons: text or @FILE, at most 64 KiB")
 	f.StringVar(&facts, "facts", "", "facts that the constitution's rules refer to: a JSON object or @FILE")
@@ -178,6 +194,15 @@ func (a *app) roundPosition() *cobra.Command {
 	f.BoolVar(&final, "final", false, "also declare that you have nothing more to add in this phase")
 	ev.register(f)
 	return cmd
+}
+
+// probabilityFlag is nil when the flag is not given.
+func probabilityFlag(text string) (*float64, error) {
+	if text == "" {
+		return nil, nil
+	}
+	p, err := shareFlag("--probability", text)
+	return &p, err
 }
 
 func (a *app) roundChallenge() *cobra.Command {
@@ -189,7 +214,7 @@ func (a *app) roundSupport() *cobra.Command {
 }
 
 func (a *app) roundArgue(kind machine.ActionOf[deliberatic.ArgueBody, deliberatic.Answer], verb string) *cobra.Command {
-	var text string
+	var text, probability string
 	var ev evidenceFlags
 	var final bool
 	cmd := does(a, kind, verb+" ROUND TARGET",
@@ -197,12 +222,18 @@ func (a *app) roundArgue(kind machine.ActionOf[deliberatic.ArgueBody, deliberati
 			"    --evidence type=historical,value=0.8,width=0.1 --as bob", verb),
 		func(given []string) (body deliberatic.ArgueBody, err error) {
 			body.Round, body.Target, body.Final = given[0], given[1], final
-			if body.Text, err = fromFile(text); err != nil {
+			if body.Text, err = a.textValue("--text", text); err != nil {
+				return body, err
+			}
+			if body.Probability, err = probabilityFlag(probability); err != nil {
 				return body, err
 			}
 			body.Evidence, err = ev.items(false)
 			return body, err
 		}, a.roundStands)
+	if kind == deliberatic.KindSupport {
+		cmd.Flags().StringVar(&probability, "probability", "", "your probability that the supported position is correct, 0 to 1; scored later for calibration")
+	}
 	cmd.Flags().StringVar(&text, "text", "", "your reasons: text or @FILE, at most 64 KiB")
 	cmd.Flags().BoolVar(&final, "final", false, "also declare that you have nothing more to add in this phase")
 	ev.register(cmd.Flags())

@@ -10,12 +10,29 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 )
 
 func (a *app) roundDone() *cobra.Command {
 	return does(a, deliberatic.KindDone, "done ROUND", "  deliberd round done 01JD0000000000000000000000 --as ada",
 		func(given []string) (deliberatic.DoneBody, error) { return deliberatic.DoneBody{Round: given[0]}, nil }, a.roundStands)
+}
+
+func (a *app) roundDecline() *cobra.Command {
+	var reason string
+	cmd := does(a, deliberatic.KindDecline, "decline ROUND", `  deliberd round decline 01JD0000000000000000000000 --reason "no access to the test data" --as cyd`,
+		func(given []string) (deliberatic.DeclineBody, error) {
+			if strings.TrimSpace(reason) == "" {
+				return deliberatic.DeclineBody{}, usage("say why you cannot answer with --reason")
+			}
+			return deliberatic.DeclineBody{Round: given[0], Reason: reason}, nil
+		}, a.roundStands)
+	cmd.Long = `Say that you cannot answer in a round. No phase waits for you any more, and the verdict
+shows your reason. What you have submitted still counts, and you may still act while a
+phase is open.`
+	cmd.Flags().StringVar(&reason, "reason", "", "why you cannot answer, in one line")
+	return cmd
 }
 
 func (a *app) roundResolve() *cobra.Command {
@@ -48,7 +65,7 @@ func (a *app) roundConfirm() *cobra.Command {
 			}
 			body.Standing = &deliberatic.StandingBody{Winners: standing, Expires: machine.Stamp(time.Now().Add(life).UnixMilli())}
 			for _, text := range answers {
-				answer, err := jsonValue("--answer", text, true)
+				answer, err := a.jsonValue("--answer", text, true)
 				if err != nil {
 					return body, err
 				}
@@ -118,13 +135,13 @@ func (a *app) roundOutcome() *cobra.Command {
 			body.Round, body.Vindicated, body.Source, body.Reference, body.Unstated = given[0], vindicated, deliberatic.Source(source), reference, unstated
 			for _, text := range results {
 				position, word, _ := strings.Cut(text, "=")
-				if word != "right" && word != "wrong" {
+				if word = input.Fold(word, "right", "wrong"); word != "right" && word != "wrong" {
 					return body, usage("--result is %q; write POSITION=right or POSITION=wrong", text)
 				}
-				body.Results = append(body.Results, deliberatic.Result{Position: position, Right: word == "right"})
+				body.Results = append(body.Results, deliberatic.Result{Position: strings.TrimSpace(position), Right: word == "right"})
 			}
 			if answer != "" {
-				body.Answer, err = jsonValue("--answer", answer, true)
+				body.Answer, err = a.jsonValue("--answer", answer, true)
 			}
 			return body, err
 		}, a.roundStands)

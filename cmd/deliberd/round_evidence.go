@@ -1,14 +1,13 @@
 package main
 
 import (
-	"math"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/input"
 )
 
 // widthHelp says what the protocol calls confidence.
@@ -29,7 +28,7 @@ func (e *evidenceFlags) register(f *pflag.FlagSet) {
 	f.StringVar(&e.width, "width", "", "for a single evidence item: "+widthHelp)
 	f.StringVar(&e.samples, "samples", "", "for a single evidence item: its sample size")
 	f.StringVar(&e.source, "source", "", "for a single evidence item: the URI of its source")
-	f.StringVar(&e.at, "at", "", "for a single evidence item: when it was observed, in RFC 3339 (default: now)")
+	f.StringVar(&e.at, "at", "", "for a single evidence item: when it was observed, such as 2026-01-15T08:00:00Z (default: now)")
 }
 
 // items are the evidence that was given. With some, none is an error.
@@ -65,7 +64,7 @@ func parseEvidence(text string) (*evidenceFlags, error) {
 	var e evidenceFlags
 	for rest := text; rest != ""; {
 		var part string
-		if strings.HasPrefix(rest, "source=") {
+		if rest = strings.TrimSpace(rest); strings.HasPrefix(strings.ToLower(rest), "source=") {
 			part, rest = rest, ""
 		} else {
 			part, rest, _ = strings.Cut(rest, ",")
@@ -74,6 +73,7 @@ func parseEvidence(text string) (*evidenceFlags, error) {
 		if !ok {
 			return nil, usage("--evidence %q: %q is not name=value", text, part)
 		}
+		name, value = strings.ToLower(strings.TrimSpace(name)), strings.TrimSpace(value)
 		to := map[string]*string{"type": &e.typ, "value": &e.value, "width": &e.width, "samples": &e.samples, "source": &e.source, "at": &e.at, "tokens": &e.tokens, "latency_ms": &e.latency, "output": &e.output}[name]
 		switch {
 		case name == "confidence":
@@ -89,12 +89,9 @@ func parseEvidence(text string) (*evidenceFlags, error) {
 }
 
 func (e *evidenceFlags) item() (deliberatic.Evidence, error) {
-	out := deliberatic.Evidence{Type: e.typ, Source: e.source, Timestamp: e.at, Output: e.output}
-	known := false
-	for _, t := range deliberatic.EvidenceTypes {
-		known = known || t == e.typ
-	}
-	if !known {
+	typ, err := input.Keyword(e.typ, deliberatic.EvidenceTypes[:]...)
+	out := deliberatic.Evidence{Type: typ, Source: e.source, Timestamp: e.at, Output: e.output}
+	if err != nil {
 		return out, usage("the type of evidence is %q; use one of %s", e.typ, strings.Join(deliberatic.EvidenceTypes[:], ", "))
 	}
 	measured := false
@@ -105,25 +102,25 @@ func (e *evidenceFlags) item() (deliberatic.Evidence, error) {
 		if m.text == "" {
 			continue
 		}
-		n, err := strconv.ParseFloat(m.text, 64)
-		if err != nil || !(n >= 0 && n <= math.MaxFloat64) {
+		n, err := input.Number(m.text)
+		if err != nil || n < 0 {
 			return out, usage("%s of evidence is %q; give a number from 0", m.name, m.text)
 		}
 		*m.to, measured = &n, true
 	}
 	if e.value != "" || e.width != "" || !measured && e.output == "" {
-		value, err := strconv.ParseFloat(e.value, 64)
-		if err != nil || !(value >= 0 && value <= 1) {
+		value, err := input.Share(e.value)
+		if err != nil {
 			return out, usage("the value of evidence is %q; normalize it to a number from 0 to 1", e.value)
 		}
-		width, err := strconv.ParseFloat(e.width, 64)
-		if err != nil || !(width >= 0 && width <= 1) {
+		width, err := input.Share(e.width)
+		if err != nil {
 			return out, usage("the width of evidence is %q; give %s", e.width, widthHelp)
 		}
 		out.Value, out.Confidence = &value, &width
 	}
 	if e.samples != "" {
-		n, err := strconv.ParseInt(e.samples, 10, 53)
+		n, err := input.Int(e.samples, 53)
 		if err != nil || n < 1 {
 			return out, usage("the sample size of evidence is %q; give a whole number from 1, or leave it out", e.samples)
 		}
@@ -132,7 +129,11 @@ func (e *evidenceFlags) item() (deliberatic.Evidence, error) {
 	if out.Timestamp == "" {
 		out.Timestamp = time.Now().UTC().Format("2006-01-02T15:04:05Z")
 	} else if _, err := time.Parse(time.RFC3339Nano, out.Timestamp); err != nil {
-		return out, usage("the time of evidence is %q; write it like 2026-01-15T00:00:00Z", e.at)
+		at, err := input.Time(e.at)
+		if err != nil {
+			return out, usage("the time of evidence is %q, %v", e.at, err)
+		}
+		out.Timestamp = at.UTC().Format(time.RFC3339Nano)
 	}
 	return out, nil
 }

@@ -2,14 +2,18 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
+	"iter"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/fsm"
 )
 
 func (a *app) roundShow() *cobra.Command {
@@ -45,8 +49,8 @@ func (a *app) printStanding(v *deliberatic.View) {
 	if r.Constitution != nil {
 		law = fmt.Sprintf("version %d", r.Constitution.Version)
 	}
-	facts(a.out, "round", r.ID, "title", r.Title, "question", line(r.Question, 400), "task", string(r.Task), "options", strings.Join(options, ", "), "domain", r.Domain,
-		"opened by", r.Opener, "participants", strings.Join(r.IDs(), ", "), "rule", string(r.Rule), "constitution", law, "τ", nano(r.TauNano), "phase", string(st.Phase), "deadline", stamp(st.Deadline), "moderator", v.Moderator, "waiting for", strings.Join(v.Waiting, ", "))
+	facts(a.out, "round", r.ID, "title", r.Title, "question", line(r.Question, 400), "task", string(r.Task), "options", strings.Join(options, ", "), "domain", r.Domain, "workspace", r.Workspace,
+		"opened by", r.Opener, "participants", strings.Join(r.IDs(), ", "), "rule", string(r.Rule), "method", yes(r.Method == deliberatic.TrackRecord, r.Method), "constitution", law, "τ", nano(r.TauNano), "phase", string(st.Phase), "deadline", stamp(st.Deadline), "moderator", v.Moderator, "waiting for", strings.Join(v.Waiting, ", "))
 	var rows [][]string
 	for _, arg := range v.Arguments {
 		what := line(string(arg.Answer), 40)
@@ -58,6 +62,12 @@ func (a *app) printStanding(v *deliberatic.View) {
 	table(a.out, "no arguments", []string{"ARGUMENT", "KIND", "AUTHOR", "TARGET", "EVIDENCE", "SAYS"}, rows)
 	if v.Verdict == nil && st.Outcome != nil {
 		fmt.Fprintf(a.out, "proposed: %s, gap %s against τ %s\n", st.Outcome.Winner, gap(st.Outcome.GapNano), nano(r.TauNano))
+		facts(a.out, "probability", forecastText(st.Outcome.Forecast), "review because of", st.Reason)
+	}
+	for _, m := range v.Members {
+		if v.Verdict == nil && m.Declined != "" {
+			facts(a.out, "declined", m.Agent+": "+line(m.Declined, 200))
+		}
 	}
 }
 
@@ -76,9 +86,7 @@ func (a *app) printVerdict(v *deliberatic.Verdict) {
 	table(a.out, "no positions", []string{"POSITION", "AUTHOR", "σ", "RESULT"}, rows)
 	pairs := []string{"status", string(v.Status), "reason", v.Reason, "winner", v.Winner, "answer", line(string(v.Answer), 100), "path", string(v.Path), "why", string(v.Why),
 		"gap", gap(v.GapNano) + " against τ " + nano(v.TauNano)}
-	if c := v.Count; c != nil {
-		pairs = append(pairs, "confirmed", fmt.Sprintf("%d of %d, %d rejected", c.Accepts, c.Participants, c.Rejects))
-	}
+	pairs = append(append(pairs, "probability", forecastText(v.Forecast)), turnoutFacts(v)...)
 	if c := v.Certificate; c != nil {
 		tolerance := fmt.Sprintf("tolerates %d faulty", c.Tolerance)
 		if c.Tolerance == 0 {
@@ -87,6 +95,33 @@ func (a *app) printVerdict(v *deliberatic.Verdict) {
 		pairs = append(pairs, "certificate", fmt.Sprintf("view %d, %d of %d voters, %s", c.View, c.Signers, c.Voters, tolerance))
 	}
 	facts(a.out, append(pairs, "evidence root", v.EvidenceRoot, "decided", stamp(v.DecidedAt))...)
+}
+
+// turnoutFacts says who took part in a verdict, confirmed it, declined and kept silent.
+func turnoutFacts(v *deliberatic.Verdict) (pairs []string) {
+	t := v.Turnout
+	if t != nil {
+		pairs = append(pairs, "took part", fmt.Sprintf("%d of %d", t.TookPart, t.Participants))
+	}
+	if c := v.Count; c != nil && t != nil && t.Confirmed != c.Accepts { // a reviewer chose another position
+		pairs = append(pairs, "confirmed", fmt.Sprintf("%d of %d", t.Confirmed, t.Participants))
+	} else if c != nil {
+		pairs = append(pairs, "confirmed", fmt.Sprintf("%d of %d, %d rejected", c.Accepts, c.Participants, c.Rejects))
+	}
+	if t == nil {
+		return pairs
+	}
+	for _, d := range t.Declined {
+		pairs = append(pairs, "declined", d.Agent+": "+line(d.Reason, 200))
+	}
+	return append(pairs, "silent", strings.Join(t.Silent, ", "))
+}
+
+func forecastText(f *deliberatic.Forecast) string {
+	if f == nil {
+		return ""
+	}
+	return fmt.Sprintf("%.1f%% that it is right, from %d reported outcome%s%s", 100*f.Probability, f.Outcomes, yes(f.Outcomes != 1, "s"), yes(f.Overrules, "; overrules the head count"))
 }
 
 func (a *app) roundList() *cobra.Command {
@@ -103,6 +138,8 @@ func (a *app) roundList() *cobra.Command {
 		})
 	cmd.Flags().StringVar((*string)(&p.Phase), "phase", "", "filter by phase: collecting, fast, prepare, revote, frozen, certified, review, verdict or no_verdict")
 	cmd.Flags().StringVar(&p.Domain, "domain", "", "filter by domain")
+	cmd.Flags().StringVar(&p.Workspace, "workspace", "", "filter by PULSE workspace")
+	searchFlags(cmd, &p.Newest, &p.Text)
 	pageFlags(cmd, &p.After, &p.Limit)
 	return cmd
 }
@@ -139,7 +176,7 @@ func (a *app) watch(ctx context.Context, c *client.Client, round string) error {
 	if !a.json {
 		a.printStanding(&v) // the verdict comes last
 	}
-	for rec, err := range c.EventsOf(ctx, round, 0) {
+	for rec, err := range roundEvents(ctx, c, round, v.Verdict) {
 		if err != nil {
 			return err
 		}
@@ -167,6 +204,28 @@ func (a *app) watch(ctx context.Context, c *client.Client, round string) error {
 	return nil
 }
 
+// roundEvents streams a round's events. If its last event is archived, the stream would never
+// bring it, so that event alone is read from its proof.
+func roundEvents(ctx context.Context, c *client.Client, round string, verdict *deliberatic.Verdict) iter.Seq2[client.Record, error] {
+	stream := c.EventsOf(ctx, round, 0)
+	if verdict == nil {
+		return stream
+	}
+	var last client.Record
+	p, err := c.Prove(ctx, api.Wanted{Type: endedEvent, Subject: round, SinceMS: verdict.DecidedAt})
+	if err != nil || json.Unmarshal(p.Leaf.Text, &last) != nil {
+		return stream
+	}
+	last.Finality = api.Attested
+	for rec, err := range c.Events(ctx, last.Index-1, false) {
+		if err != nil || rec.Type != fsm.ArchivedRecord {
+			break
+		}
+		return func(yield func(client.Record, error) bool) { yield(last, nil) }
+	}
+	return stream
+}
+
 func (a *app) roundExplain() *cobra.Command {
 	cmd := asks(a, deliberatic.QueryExplain, "explain ROUND", "  deliberd round explain 01JD0000000000000000000000 --as ada", oneRound,
 		func(e deliberatic.Explanation) { printExplanation(a.out, &e) })
@@ -176,6 +235,7 @@ func (a *app) roundExplain() *cobra.Command {
   - how much each attack or support contributes to σ
   - who raised or lowered each position and by how much, directly or indirectly
   - the gap between the two best positions, the threshold τ, and the path taken
+  - which weights an author's arguments share, and which cross-references do not count
   - who has not acted yet
   - the smallest change to one weight that would make another position win
 

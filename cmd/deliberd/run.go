@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -30,12 +31,15 @@ func (a *app) runCommand() *cobra.Command {
 		Long: `Run a node from its data directory until it receives SIGINT or SIGTERM.
 
 With --join, the node first joins a cluster with an invitation, unless it has already
-joined. The same command line therefore works for every start.
+joined. The same command line therefore works for every start, even after the
+invitation's file has been deleted or replaced.
 
 On SIGHUP, the node reloads its TLS certificate and log_level, and logs which other
 settings have changed and need a restart.`,
 		Example: "  deliberd run\n  deliberd run --data /var/lib/deliberd --join @invitation.txt",
 		Args:    args(),
+
+		Annotations: map[string]string{ownWarnings: "yes"},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := a.cfg.checkNode(); err != nil {
 				return err
@@ -64,15 +68,25 @@ func (a *app) nodeConfig() node.Config {
 		networks = append(networks, netip.MustParsePrefix(text)) // settings.check has read it
 	}
 	return node.Config{
-		Dir: a.cfg.Data, Listen: a.cfg.Listen, Announce: a.cfg.Announce, HTTP: a.cfg.HTTP,
-		TLSCert: a.cfg.TLSCert, TLSKey: a.cfg.TLSKey, InsecureHTTP: a.cfg.InsecureHTTP, PublicURL: a.cfg.PublicURL, PrivateAgents: a.cfg.PrivateAgents, StewardURL: a.cfg.StewardURL, SearchURL: a.cfg.SearchURL, WebhookNetworks: networks, HTTPNames: a.cfg.HTTPNames, PublicMetrics: a.cfg.PublicMetrics, Logger: log,
+		Rooms: a.cfg.checkedRooms(), Dir: a.cfg.Data, Listen: a.cfg.Listen, Announce: a.cfg.Announce, Peers: a.cfg.Peers, HTTP: a.cfg.HTTP,
+		TLSCert: a.cfg.TLSCert, TLSKey: a.cfg.TLSKey, InsecureHTTP: a.cfg.InsecureHTTP, PublicURL: a.cfg.PublicURL, PrivateAgents: a.cfg.PrivateAgents, StewardURL: a.cfg.StewardURL, CoalitionStart: a.cfg.GoalAccess, ToolActivity: a.cfg.ToolActivity, SearchURL: a.cfg.SearchURL, WebhookNetworks: networks, HTTPNames: a.cfg.HTTPNames, PublicMetrics: a.cfg.PublicMetrics, Logger: log,
 		Timing: a.cfg.timing(), OnProgress: progressLog(log),
 	}
 }
 
 func (a *app) runNode(cmd *cobra.Command) error {
 	ctx := cmd.Context()
+	if a.cfg.Autostart {
+		release, err := a.localNode().Claim(ctx)
+		if err != nil {
+			return err
+		}
+		defer release()
+	}
 	cfg := a.nodeConfig()
+	for _, warning := range a.nodeWarnings() {
+		cfg.Logger.Warn(warning)
+	}
 	n, err := node.Start(ctx, cfg)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) { // while a migration waits
 		cfg.Logger.Info("stopped")
@@ -80,6 +94,13 @@ func (a *app) runNode(cmd *cobra.Command) error {
 	}
 	if err != nil {
 		return err
+	}
+	if a.cfg.Autostart {
+		release, err := a.localNode().Ready(ctx)
+		if err != nil {
+			return errors.Join(err, n.Close())
+		}
+		defer release()
 	}
 	started := map[string]any{"node_id": n.ID(), "cluster_id": n.Cluster(), "http": n.URL(), "addrs": n.Addrs()}
 	err = a.show(started, func(w io.Writer) {
@@ -158,42 +179,68 @@ The invitation's secret never leaves this machine. It is safe to run the command
 			if err := a.choosePorts(); err != nil {
 				return err
 			}
+			again := a.isFounded()
 			if err := a.join(cmd.Context(), given[0]); err != nil {
 				return err
 			}
-			return a.joined()
+			return a.joined(again)
 		},
 	}
 	a.nodeFlags(cmd.Flags())
 	return cmd
 }
 
+// join uses an invitation, unless the node is a member: then only an invitation to
+// another cluster, or the node's removal, is an error.
 func (a *app) join(ctx context.Context, text string) error {
-	text, err := a.textOf(text)
-	if err != nil {
-		return err
+	cfg := a.nodeConfig()
+	g, founder, member := a.membership()
+	inv, err := a.readInvitation(text)
+	if err != nil && member {
+		cfg.Logger.Info("this node is a member already, and needs no invitation", "invitation", describe(err).Message)
+		return nil
 	}
-	inv, err := membership.ParseInvitation(text)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, a.timeout)
 	defer cancel()
-	cfg := a.nodeConfig()
-	cfg.Announce = a.announced()
-	return node.Join(ctx, cfg, inv)
-}
-
-// textOf is a value as written, from a @FILE, or from standard input for -.
-func (a *app) textOf(value string) (string, error) {
-	if value != "-" {
-		return fromFile(value)
+	if cfg.Announce = a.announced(); founder {
+		err = inv.CheckGenesis(g.Hash())
+	} else {
+		err = node.Join(ctx, cfg, inv)
 	}
-	text, err := io.ReadAll(io.LimitReader(a.in, 1<<20))
-	return string(text), err
+	if founder && err == nil || member && err != nil && describe(err).Code == node.CodeFounded {
+		cfg.Logger.Warn("this node is a member already, so the invitation is unused; `deliberd invite withdraw` cancels it")
+		return nil
+	}
+	return err
 }
 
-func (a *app) joined() error {
+func (a *app) readInvitation(text string) (membership.Invitation, error) {
+	text, err := a.tokenValue("the invitation", text)
+	if err != nil {
+		return membership.Invitation{}, err
+	}
+	return membership.ParseInvitation(text)
+}
+
+// membership reports whether the node has founded its cluster, and whether it has founded or
+// joined it. A join writes peers.json last, so one that was interrupted is repeated.
+func (a *app) membership() (g membership.Genesis, founder, member bool) {
+	g, err := node.LoadGenesis(a.cfg.Data)
+	if err != nil {
+		return g, false, false
+	}
+	keys, err := node.LoadKeys(a.cfg.Data)
+	if err != nil {
+		return g, false, false
+	}
+	founder = slices.ContainsFunc(g.Voters, func(v membership.Voter) bool { return v.Node == keys.ID() })
+	return g, founder, founder || exists(filepath.Join(a.cfg.Data, "peers.json"))
+}
+
+func (a *app) joined(again bool) error {
 	g, err := node.LoadGenesis(a.cfg.Data)
 	if err != nil {
 		return err
@@ -202,11 +249,11 @@ func (a *app) joined() error {
 	if err != nil {
 		return err
 	}
-	out := founded{ClusterID: g.Hash(), NodeID: keys.ID()}
+	out := founded{ClusterID: g.Hash(), NodeID: keys.ID(), Unchanged: again}
 	if _, err := a.describeNode(&out, a.cfg); err != nil {
 		return err
 	}
-	a.warnAnnounced()
+	a.warnOfSetup(out)
 	return a.show(out, func(w io.Writer) {
 		facts(w, "joined", out.ClusterID, "node", out.NodeID, "data", out.Data)
 		fmt.Fprintf(w, "next: deliberd run --config %s\n", out.Config)

@@ -1,14 +1,17 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"io"
 	"sort"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )
@@ -60,11 +63,11 @@ method (fixed-point, quadratic-energy, rectified or literal-jacobi) and weight_m
 		Example: "  deliberd semantics graph.json\n  deliberd round show ROUND --json --as ada | deliberd semantics -",
 		Args:    args("FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {
-			text, err := a.readInput(given[0])
+			f, err := a.readInput(given[0])
 			if err != nil {
 				return err
 			}
-			e, err := explainFile(text)
+			e, err := explainFile(f)
 			if err != nil {
 				return err
 			}
@@ -73,32 +76,24 @@ method (fixed-point, quadratic-energy, rectified or literal-jacobi) and weight_m
 	}
 }
 
-// maxInput is the longest file that the offline checks read.
-const maxInput = 64 << 20
-
-// readInput reads a file, or standard input for -.
-func (a *app) readInput(path string) ([]byte, error) {
-	if path == "-" {
-		return io.ReadAll(io.LimitReader(a.in, maxInput+1))
-	}
-	return readBounded(path, maxInput)
-}
-
-func explainFile(text []byte) (*deliberatic.Explanation, error) {
-	if err := canon.Check(text); err != nil {
-		return nil, machine.Refuse(machine.CodeMalformed, "see `deliberd semantics --help` for the format", "the file is no JSON: %v", err)
+func explainFile(f input.File) (*deliberatic.Explanation, error) {
+	const fix = "see `deliberd semantics --help` for the format"
+	text := f.Text
+	if err := cmp.Or(f.CheckJSON(), f.Locate(canon.Check(text))); err != nil {
+		return nil, machine.Refuse(machine.CodeMalformed, fix, "%v", err)
 	}
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(text, &members); err != nil {
-		return nil, machine.Refuse(machine.CodeMalformed, "see `deliberd semantics --help` for the format", "the file holds no JSON object")
+		return nil, machine.Refuse(machine.CodeMalformed, fix, "%s holds no JSON object", f.Name)
 	}
 	if _, ok := members["round"]; ok {
 		return explainView(text)
 	}
 	var g graphFile
-	if err := canon.DecodeChecked(text, &g); err != nil {
-		return nil, machine.Refuse(machine.CodeMalformed, "see `deliberd semantics --help` for the format", "the file is no graph: %v", err)
+	if err := f.JSON(&g); err != nil {
+		return nil, machine.Refuse(machine.CodeMalformed, fix, "the file is no graph: %v", err)
 	}
+	g.Method, g.WeightMethod = strings.ToLower(g.Method), strings.ToLower(g.WeightMethod)
 	return g.explain()
 }
 
@@ -124,6 +119,9 @@ func explainView(text []byte) (*deliberatic.Explanation, error) {
 func (g *graphFile) explain() (*deliberatic.Explanation, error) {
 	r := &deliberatic.Round{Method: g.Method, WeightMethod: g.WeightMethod, EmptyWeight: g.EmptyWeight, TauNano: semantics.DefaultTau,
 		GammaPlus: semantics.DefaultGammaPlus, GammaMinus: semantics.DefaultGammaMinus, Rule: deliberatic.Majority}
+	if r.Method == deliberatic.TrackRecord {
+		return nil, machine.Refuse(machine.CodeMalformed, "choose another method, or use the output of `deliberd round show ROUND --json`", "a graph has no track records")
+	}
 	if r.Method == "" {
 		r.Method = string(semantics.FixedPoint)
 	}

@@ -14,6 +14,8 @@ import (
 
 	attested "github.com/deliberd/deliberd/attest/sim"
 	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/input/flags"
+	viewed "github.com/deliberd/deliberd/internal/views/sim"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft/quorum"
 	"github.com/deliberd/deliberd/pbft/sim"
@@ -54,7 +56,10 @@ code 1. --replay runs one seed and prints its transcript. The same seed and flag
 produce the same output on every machine.
 
 With --protocol finality, the replicas are voters that attest the decision log. A
-Byzantine leader forks the log, epochs replace views, and --nodes may be as low as 1.`,
+Byzantine leader forks the log, epochs replace views, and --nodes may be as low as 1.
+
+With --protocol views, the voters also replace Byzantine leaders by resets and hand
+over to other voters. A schedule counts if it includes a fault and a reset or handover.`,
 		Example: `  deliberd sim --schedules 100000
   deliberd sim --nodes 4 --adversary twins --seed 0 --seeds 1048576 --json
   deliberd sim --nodes 7 --seed 42 --replay
@@ -85,38 +90,52 @@ Byzantine leader forks the log, epochs replace views, and --nodes may be as low 
 			return a.campaign(cmd.Context(), &f)
 		},
 	}
-	flags := cmd.Flags()
-	flags.StringVar(&f.protocol, "protocol", "pbft", "protocol to simulate: pbft or finality")
-	flags.Int64Var(&f.Seed, "seed", 1, "first seed")
-	flags.Int64Var(&f.Schedules, "schedules", 100_000, "run until at least this many schedules have counted")
-	flags.Int64Var(&f.Seeds, "seeds", 0, "run exactly this many seeds, whether or not their schedules count")
-	flags.IntSliceVar(&f.Sizes, "nodes", sim.Sizes(), "cluster sizes to simulate")
-	flags.StringSliceVar(&f.adversary, "adversary", []string{"all"}, "Byzantine behaviors to use: names from the list above, all or none")
-	flags.IntVar(&f.Excess, "excess", 0, "number of Byzantine replicas beyond f; violations are then expected")
-	flags.BoolVar(&f.Genuine, "ed25519", false, "use real Ed25519 signatures, which is about ten times slower")
-	flags.IntVar(&f.Workers, "workers", 0, "number of schedules to run in parallel (default: one per core)")
-	flags.DurationVar(&f.Every, "every", 10*time.Second, "interval between progress lines")
-	flags.BoolVar(&f.replay, "replay", false, "run only --seed and print its transcript")
-	flags.StringVar(&f.plan, "plan", "", "run the plan in this file and print its transcript")
-	flags.StringVar(&f.save, "save", "", "on a violation, write the shrunk plan to this file")
+	fl := cmd.Flags()
+	fl.StringVar(&f.protocol, "protocol", "pbft", "protocol to simulate: pbft, finality or views")
+	fl.Int64Var(&f.Seed, "seed", 1, "first seed")
+	fl.Int64Var(&f.Schedules, "schedules", 100_000, "run until at least this many schedules have counted")
+	fl.Int64Var(&f.Seeds, "seeds", 0, "run exactly this many seeds, whether or not their schedules count")
+	fl.IntSliceVar(&f.Sizes, "nodes", sim.Sizes(), "cluster sizes to simulate")
+	fl.StringSliceVar(&f.adversary, "adversary", []string{"all"}, "Byzantine behaviors to use: names from the list above, all or none")
+	fl.IntVar(&f.Excess, "excess", 0, "number of Byzantine replicas beyond f; violations are then expected")
+	fl.BoolVar(&f.Genuine, "ed25519", false, "use real Ed25519 signatures, which is about ten times slower")
+	fl.IntVar(&f.Workers, "workers", 0, "number of schedules to run in parallel (default: one per core)")
+	fl.DurationVar(&f.Every, "every", 10*time.Second, "interval between progress lines")
+	fl.BoolVar(&f.replay, "replay", false, "run only --seed and print its transcript")
+	fl.StringVar(&f.plan, "plan", "", "run the plan in this file and print its transcript")
+	fl.StringVar(&f.save, "save", "", "on a violation, write the shrunk plan to this file")
+	flags.Lower(fl, "protocol", "adversary")
 	return cmd
 }
 
-// check refuses flags that cannot be, or that would be ignored, and reads --adversary.
-func (f *simFlags) check(cmd *cobra.Command) error {
+// choose reads --protocol.
+func (f *simFlags) choose(cmd *cobra.Command) error {
+	sizes := f.Sizes
 	switch f.protocol {
 	case "pbft":
 		f.Player = campaign.PBFT
 	case "finality":
 		f.Player = func(nodes int, _ bool) campaign.Player { return attested.NewPlayer(nodes) }
-		if !cmd.Flags().Changed("nodes") {
-			f.Sizes = attested.Sizes()
-		}
-		if f.Genuine {
-			return usage("--protocol finality has no --ed25519")
-		}
+		sizes = attested.Sizes()
+	case "views":
+		f.Player = func(int, bool) campaign.Player { return viewed.NewPlayer() }
+		sizes = viewed.Sizes()
 	default:
-		return usage("--protocol is pbft or finality")
+		return usage("--protocol is pbft, finality or views")
+	}
+	if !cmd.Flags().Changed("nodes") {
+		f.Sizes = sizes
+	}
+	if f.Genuine && f.protocol != "pbft" {
+		return usage("--protocol %s has no --ed25519", f.protocol)
+	}
+	return nil
+}
+
+// check refuses flags that cannot be, or that would be ignored, and reads --adversary.
+func (f *simFlags) check(cmd *cobra.Command) error {
+	if err := f.choose(cmd); err != nil {
+		return err
 	}
 	mode, ignored := "", []string(nil)
 	switch {
@@ -184,12 +203,9 @@ func (f *simFlags) kinds() error {
 
 // readPlan reads the plan in a file.
 func (a *app) readPlan(name string) (plan sim.Plan, err error) {
-	text, err := a.readInput(name)
-	if err == nil {
-		plan, err = sim.ParsePlan(text)
-	}
+	plan, err = readWith(a.source(), name, sim.ParsePlan)
 	if r, ok := machine.IsRefusal(err); ok {
-		return plan, machine.Refuse("usage", r.Fix, "%s: %s", name, r.Message)
+		return plan, machine.Refuse("usage", r.Fix, "%s", r.Message)
 	}
 	if err != nil {
 		return plan, usage("%s", err)

@@ -59,6 +59,19 @@ func TestSimPlaysVotersWhoAttestTheLog(t *testing.T) {
 	}
 }
 
+func TestSimPlaysResetsAndHandovers(t *testing.T) {
+	s := newShell(t)
+	var r simReport
+	s.json(&r, "sim", "--protocol", "views", "--seeds", "20")
+	if r.Played != 20 || r.Schedules == 0 || len(r.Violations) != 0 {
+		t.Errorf("%+v", r)
+	}
+	code, out, errs := s.run("sim", "--protocol", "views", "--nodes", "4", "--adversary", "double-voter", "--excess", "1")
+	if code != exitRefused || !strings.Contains(out, "VIOLATION") || !strings.Contains(errs, "This was to be expected") {
+		t.Errorf("exit %d\n%s%s", code, out, errs)
+	}
+}
+
 func TestSimMakesAFailingScheduleSmallAndKeepsIt(t *testing.T) {
 	s := newShell(t)
 	code, out, errs := s.run("sim", "--nodes", "4", "--adversary", "equivocating,double-voter", "--excess", "1", "--save", "broken.json")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -126,8 +127,21 @@ func printStatus(w io.Writer, st client.Status) {
 		"node", st.NodeID, "cluster", st.ClusterID, "role", st.Role, "leader", st.Leader, "ready", ready,
 		"voters", votersText(len(st.Voters)), "term", number(st.Term), "generation", number(st.Generation), "epoch", number(st.Epoch),
 		"guilty", guilty, "copied", strings.Join(copied, "; "), "applied index", number(st.AppliedIndex), "decision log", fmt.Sprintf("size %d, root %s", st.DecisionLog.Size, st.DecisionLog.Root),
-		"attested", attested, "diverged", diverged,
+		"attested", attested, "last reset", resetText(st.Attested), "diverged", diverged, "damaged", st.Damaged,
 		"disk free", diskText(st.DiskFree, st.DiskFull), "clock", clock, "version", st.Version)
+}
+
+// resetText describes the last reset that a node has seen since it started; "" without one.
+func resetText(a *api.AttestedLog) string {
+	if a == nil || a.LastReset == nil {
+		return ""
+	}
+	r := a.LastReset
+	text := fmt.Sprintf("%s, %s", stamp(machine.Stamp(r.AtMS)), strings.ReplaceAll(r.Ground, "_", " "))
+	if r.Leader != "" {
+		text += " under leader " + r.Leader
+	}
+	return fmt.Sprintf("%s; %d since this node started", text, a.Resets)
 }
 
 // votersText says how many voters there are, and how many of them the cluster

@@ -48,6 +48,8 @@ func (a *app) tokenIssue() *cobra.Command {
 		name, key  string
 		life       time.Duration
 		coalitions bool
+		ask        bool
+		file       secretFile
 	)
 	cmd := &cobra.Command{
 		Use:   "issue ID",
@@ -56,9 +58,12 @@ func (a *app) tokenIssue() *cobra.Command {
 it. The private key is sent to the node and encrypted there under the token. The token
 is shown only once.
 
+Give a human's token --ask: over A2A it then shows each action to the person, and signs
+only after a yes. Over MCP a human is always asked.
+
 With --coalitions-only, ID is only a name: the participant needs no registration and
 can take part only in Coalitions.`,
-		Example: "  TOKEN=$(deliberd token issue ada --name ada-laptop --for 720h)\n  deliberd token issue mia --coalitions-only",
+		Example: "  TOKEN=$(deliberd token issue ada --name ada-laptop --for 720h)\n  deliberd token issue kim --ask\n  deliberd token issue mia --coalitions-only",
 		Args:    args("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			if cmd.Flags().Changed("for") && life < time.Second {
@@ -69,14 +74,7 @@ can take part only in Coalitions.`,
 				return err
 			}
 			return a.tokenAdmin(cmd, func(ctx context.Context, admin hosted.Admin) error {
-				issued, err := admin.Issue(ctx, cmp.Or(name, given[0]), me, life)
-				if err != nil {
-					return err
-				}
-				return a.show(issuedAt{issued, admin.Node}, func(w io.Writer) {
-					facts(a.err, "issued", issued.ID, "acts as", actsAs(issued.Info), "node", admin.Node, "expires", expiry(issued.Info))
-					fmt.Fprintln(w, issued.Token)
-				})
+				return a.issueToken(ctx, admin, file, cmp.Or(name, given[0]), me, life, ask)
 			})
 		},
 	}
@@ -84,8 +82,38 @@ can take part only in Coalitions.`,
 	f.StringVar(&name, "name", "", "name of the token in listings (default: ID)")
 	f.StringVar(&key, "key", "", "identity file (default: ID.json in the keys directory)")
 	f.DurationVar(&life, "for", 0, "lifetime of the token (default: until revoked)")
+	f.BoolVar(&ask, "ask", false, "for a human: ask the person before signing, also over A2A")
 	f.BoolVar(&coalitions, "coalitions-only", false, "issue the token to an unregistered participant, for Coalitions only")
+	file.flags(f, "token")
 	return cmd
+}
+
+func (a *app) issueToken(ctx context.Context, admin hosted.Admin, file secretFile, name string, me *client.Identity, life time.Duration, ask bool) error {
+	earlier, err := file.earlier()
+	if err != nil {
+		return err
+	}
+	if earlier != "" {
+		return a.reuseToken(ctx, admin, file, earlier, name, me, life, ask)
+	}
+	issue := admin.Issue
+	if ask {
+		issue = admin.IssueAsking
+	}
+	issued, err := issue(ctx, name, me, life)
+	if err != nil {
+		return err
+	}
+	if file.path == "" {
+		return a.show(issuedAt{issued, admin.Node}, func(w io.Writer) {
+			facts(a.err, "issued", issued.ID, "acts as", actsAs(issued.Info), "node", admin.Node, "expires", expiry(issued.Info))
+			fmt.Fprintln(w, issued.Token)
+		})
+	}
+	if err := writeSecret(file.path, issued.Token); err != nil {
+		return advise(err, "revoke the token that was lost: deliberd token revoke %s", issued.ID)
+	}
+	return a.showWrittenToken(writtenToken{Info: issued.Info, Node: admin.Node, File: file.path})
 }
 
 // issuedAt is a token and the one node at which it is good.
@@ -112,7 +140,12 @@ func (a *app) hostedIdentity(id, key string, coalitions bool) (*client.Identity,
 	return me, err
 }
 
-func actsAs(i hosted.Info) string { return cmp.Or(i.Principal, "(Coalitions only)") }
+func actsAs(i hosted.Info) string {
+	if i.Asks {
+		return i.Principal + " (asks first)"
+	}
+	return cmp.Or(i.Principal, "(Coalitions only)")
+}
 
 func expiry(i hosted.Info) string {
 	if i.ExpiresAt.IsZero() {

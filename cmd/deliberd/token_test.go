@@ -21,12 +21,8 @@ func TestTheOperatorIssuesListsAndRevokesTokens(t *testing.T) {
 	s := newShell(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	c, err := embedded.Start(ctx, embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: s.dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := operatorsNode(ctx, t, s)
 	defer c.Close()
-	s.write("deliberd.yaml", "node: ["+c.URLs()[0]+"]\ndata: .\nkeys: keys\nas: operator\n")
 	s.fails(exitRefused, "no_identity", "token", "issue", "ada")
 	s.ok("agent", "new", "ada")
 	s.fails(exitRefused, "bad_signature", "token", "issue", "ada")
@@ -62,4 +58,15 @@ func TestTheOperatorIssuesListsAndRevokesTokens(t *testing.T) {
 	if _, err := asAda.Peers(ctx); client.CodeOf(err) != hosted.CodeUnauthenticated {
 		t.Errorf("after the key was replaced: %v", err)
 	}
+}
+
+// operatorsNode starts one node in the shell's directory, and has the shell act there as its operator.
+func operatorsNode(ctx context.Context, t *testing.T, s *shell) *embedded.Cluster {
+	t.Helper()
+	c, err := embedded.Start(ctx, embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: s.dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.write("deliberd.yaml", "node: ["+c.URLs()[0]+"]\ndata: .\nkeys: keys\nas: operator\n")
+	return c
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic/pulse"
+	"github.com/deliberd/deliberd/internal/httpout"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
 )
@@ -20,6 +21,7 @@ func (a *app) webhookCommand() *cobra.Command {
 	named := func(given []string) (webhook.Named, error) { return webhook.Named{Webhook: given[0]}, nil }
 	return group("webhook", "Manage webhooks, which deliver events to a URL", "  deliberd webhook add https://hooks.example/in --types acp.resolved --as ada",
 		a.webhookAdd(),
+		a.webhookSlack(),
 		asks(a, webhook.QueryList, "list", "  deliberd webhook list --as ada", func([]string) (webhook.Paging, error) { return webhook.Paging{}, nil }, a.printWebhooks),
 		a.webhookTest(),
 		a.webhookResume(),
@@ -58,10 +60,7 @@ func (a *app) webhookAdd() *cobra.Command {
 			}
 			return b, nil
 		},
-		func(w webhook.Webhook) {
-			fmt.Fprintf(a.out, "webhook %s\n", w.ID)
-			fmt.Fprintf(a.out, "next: deliberd webhook test %s --as %s\n", w.ID, w.Owner)
-		})
+		a.printAdded, subscribedAlready)
 	cmd.Long = `Deliver events from the decision log to a URL, in order. Each event is retried until
 the receiver accepts it. The webhook receives only events that you may read.
 
@@ -71,8 +70,32 @@ read the URL.`
 	f.StringSliceVar(&b.Types, "types", nil, "event types or patterns, such as acp.resolved or deliberatic.* (default: all)")
 	f.StringVar(&b.Subject, "subject", "", "only events about this subject, such as a round ID")
 	f.BoolVar(&isPulse, "pulse", false, "deliver the phases of Deliberatic rounds as PULSE CloudEvents instead of log events; see docs/webhooks.md")
-	f.BoolVar(&ordered, "ordered", false, "deliver events as soon as they are ordered, before the voters have attested them")
+	f.BoolVar(&ordered, "ordered", false, "label events as ordered; they are still delivered only once attested")
 	f.Uint64Var(&after, "after", 0, "start after this index of the decision log (default: only new events)")
+	return cmd
+}
+
+func (a *app) printAdded(w webhook.Webhook) {
+	fmt.Fprintf(a.out, "webhook %s\n", w.ID)
+	fmt.Fprintf(a.out, "next: deliberd webhook test %s --as %s\n", w.ID, w.Owner)
+}
+
+func (a *app) webhookSlack() *cobra.Command {
+	var b webhook.AddSlack
+	cmd := does(a, webhook.KindAddSlack, "slack URL", "  deliberd webhook slack https://hooks.slack.com/services/T0/B0/SECRET --console https://deliberd.example --as kim",
+		func(given []string) (webhook.AddSlack, error) {
+			if b.URL = given[0]; b.Console == "" && len(a.cfg.Node) > 0 {
+				b.Console = a.cfg.Node[0]
+			}
+			return b, nil
+		}, a.printAdded, slackAlready)
+	cmd.Long = `Post a message to an incoming webhook of Slack or Mattermost whenever a decision opens,
+needs a person, or ends. Each message says what is decided and links to the console.
+
+Everybody in the channel sees what is proposed, including the arguments of tool calls.
+Classified proposals are announced without their content.`
+	cmd.Flags().StringVar(&b.Console, "console", "", "address of the console that the messages link to (default: the first --node)")
+	cmd.Flags().StringSliceVar(&b.Types, "types", nil, "event types or patterns, such as acp.* (default: all)")
 	return cmd
 }
 
@@ -123,15 +146,21 @@ func (a *app) webhookTest() *cobra.Command {
 
 // oneWebhook looks one up among the actor's.
 func oneWebhook(ctx context.Context, c *client.Client, id string) (webhook.Webhook, error) {
+	w, found, err := findWebhook(ctx, c, func(w webhook.Webhook) bool { return w.ID == id })
+	if !found {
+		return w, orNotFound(err, id)
+	}
+	return w, nil
+}
+
+func findWebhook(ctx context.Context, c *client.Client, match func(webhook.Webhook) bool) (w webhook.Webhook, found bool, err error) {
 	for p := (webhook.Paging{}); ; {
 		list, err := client.Query(ctx, c, webhook.QueryList, p)
-		for _, w := range list.Webhooks {
-			if w.ID == id {
-				return w, nil
-			}
+		if i := slices.IndexFunc(list.Webhooks, match); i >= 0 {
+			return list.Webhooks[i], true, nil
 		}
 		if err != nil || list.Next == "" {
-			return webhook.Webhook{}, orNotFound(err, id)
+			return w, false, err
 		}
 		p.After = list.Next
 	}
@@ -149,6 +178,10 @@ func problemFix(problem string) string {
 	switch {
 	case problem == "private_address":
 		return "use an https URL at a public address, or have the nodes' operators allow its network with webhook_networks"
+	case problem == string(httpout.TLS):
+		return "give the receiver a current certificate for the URL's host, from an authority that the nodes' machines trust; then go on with webhook.resume"
+	case strings.HasPrefix(problem, "status_3"):
+		return "redirects are not followed: add a webhook with the final URL"
 	case problem == webhook.Gone || strings.HasPrefix(problem, "status_"):
 		return "look into the receiver's log; it has to answer with a status of 200 to 299; then go on with webhook.resume"
 	}

@@ -1,4 +1,5 @@
 server: notes
+takeover: true
 rules:
   - tools: [read_*]
     then: allow

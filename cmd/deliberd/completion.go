@@ -1,0 +1,40 @@
+package main
+
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+)
+
+// withoutSettings is the PersistentPreRunE of commands that work whatever the configuration holds.
+func withoutSettings(*cobra.Command, []string) error { return nil }
+
+func (a *app) completionCommand() *cobra.Command {
+	var plain bool
+	shell := func(name, example string, write func(root *cobra.Command, w io.Writer) error) *cobra.Command {
+		return &cobra.Command{Use: name, Short: "Print the completion script for " + name, Example: "  " + example, Args: args(),
+			RunE: func(cmd *cobra.Command, _ []string) error { return write(cmd.Root(), a.out) }}
+	}
+	cmd := group("completion", "Print a shell completion script", "  source <(deliberd completion bash)",
+		shell("bash", "deliberd completion bash > ~/.local/share/bash-completion/completions/deliberd", func(root *cobra.Command, w io.Writer) error {
+			return root.GenBashCompletionV2(w, !plain)
+		}),
+		shell("zsh", `deliberd completion zsh > "${fpath[1]}/_deliberd"`, func(root *cobra.Command, w io.Writer) error {
+			if plain {
+				return root.GenZshCompletionNoDesc(w)
+			}
+			return root.GenZshCompletion(w)
+		}),
+		shell("fish", "deliberd completion fish > ~/.config/fish/completions/deliberd.fish", func(root *cobra.Command, w io.Writer) error {
+			return root.GenFishCompletion(w, !plain)
+		}),
+		shell("powershell", "deliberd completion powershell | Out-String | Invoke-Expression", func(root *cobra.Command, w io.Writer) error {
+			if plain {
+				return root.GenPowerShellCompletion(w)
+			}
+			return root.GenPowerShellCompletionWithDesc(w)
+		}))
+	cmd.PersistentPreRunE = withoutSettings
+	cmd.PersistentFlags().BoolVar(&plain, "no-descriptions", false, "complete names without their descriptions")
+	return cmd
+}

@@ -1,0 +1,129 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/registry"
+	"github.com/deliberd/deliberd/webhook"
+)
+
+// A set-up command that finds its result in place changes nothing and succeeds. It prints
+// what the first run printed, says "unchanged" on standard error, and sets that field in JSON.
+
+// noteUnchanged tells a person why a command has done nothing.
+func (a *app) noteUnchanged(format string, args ...any) {
+	if !a.json {
+		fmt.Fprintf(a.err, "unchanged: "+format+"\n", args...)
+	}
+}
+
+// inPlace is returned by a check of [does] when the action's result exists already.
+type inPlace[R any] struct {
+	result R
+	reason string
+}
+
+func (p inPlace[R]) Error() string { return p.reason }
+
+// show prints the result without the fields of a log entry, because there is none.
+func (p inPlace[R]) show(a *app, text func(R)) error {
+	a.noteUnchanged("%s", p.reason)
+	return a.show(map[string]any{"result": p.result, "unchanged": true}, func(io.Writer) { text(p.result) })
+}
+
+// managed looks up an active principal of the caller's. For any other it returns the
+// zero value, and leaves the refusal to the action.
+func managed(ctx context.Context, c *client.Client, id string) (registry.View, error) {
+	if !registry.ValidID(id) {
+		return registry.View{}, nil
+	}
+	v, err := client.Query(ctx, c, registry.QueryGet, registry.GetParams{ID: id})
+	if code := client.CodeOf(err); code == machine.CodeNotFound || code == machine.CodeNotAuthorized || err == nil && (!v.Active || v.Operator != c.Me().ID) {
+		return registry.View{}, nil
+	}
+	return v, err
+}
+
+// registeredAlready returns [inPlace] if the caller has registered this key in the same way.
+func registeredAlready(ctx context.Context, c *client.Client, b registry.Register) error {
+	v, err := managed(ctx, c, b.ID)
+	if err != nil || v.JWK == nil || v.JWK.X != b.JWK.X || v.Kind != b.Kind || v.Name != b.Name {
+		return err
+	}
+	return inPlace[registry.Registered]{registry.Registered{ID: v.ID, KID: v.JWK.KID, Kind: v.Kind, Name: v.Name, Operator: v.Operator}, v.ID + " is registered with this key already"}
+}
+
+func grantedAlready(ctx context.Context, c *client.Client, b registry.Grant) error {
+	v, err := managed(ctx, c, b.Principal)
+	grant := machine.Grant{Principal: b.Principal, Pattern: b.Pattern, Authority: b.Authority.String(), Trust: b.Trust.String()}
+	if err != nil || !slices.Contains(v.Grants, grant) {
+		return err
+	}
+	return inPlace[machine.Grant]{grant, b.Principal + " has this grant already"}
+}
+
+// subscribedAlready keeps a repeated command from doubling every delivery.
+func subscribedAlready(ctx context.Context, c *client.Client, b webhook.Add) error {
+	return sameWebhook(ctx, c, b, "")
+}
+
+func slackAlready(ctx context.Context, c *client.Client, b webhook.AddSlack) error {
+	return sameWebhook(ctx, c, webhook.Add{URL: b.URL, Form: webhook.Slack, Types: b.Types}, b.Console)
+}
+
+func sameWebhook(ctx context.Context, c *client.Client, b webhook.Add, console string) error {
+	sorted := func(types []string) []string { return slices.Sorted(slices.Values(types)) }
+	w, found, err := findWebhook(ctx, c, func(w webhook.Webhook) bool {
+		return w.Owner == c.Me().ID && w.URL == b.URL && w.Form == cmp.Or(b.Form, webhook.Log) && w.Console == console &&
+			w.Subject == b.Subject && w.Wait == cmp.Or(b.Wait, "attested") && slices.Equal(sorted(w.Types), sorted(b.Types))
+	})
+	if !found {
+		return err
+	}
+	return inPlace[webhook.Webhook]{w, "you have this webhook already" + yes(w.Paused || b.After != nil, "; `deliberd webhook resume` resumes it, or redelivers past events")}
+}
+
+func ratifiedAlready(ctx context.Context, c *client.Client, b deliberatic.RatifyBody) error {
+	v, err := client.Query(ctx, c, deliberatic.QueryConstitution, deliberatic.ConstitutionParams{})
+	if err != nil || v.Shown == nil || !v.Shown.InForce || v.Shown.Text != b.Text {
+		return err
+	}
+	return inPlace[deliberatic.Ratified]{v.Shown.Ratified, "this constitution is in force already"}
+}
+
+func upgradedAlready(ctx context.Context, c *client.Client, b membership.Upgrade) error {
+	m, err := client.Query(ctx, c, membership.QueryMembers, membership.None{})
+	if err != nil || m.FSMVersion != b.Version {
+		return err
+	}
+	return inPlace[membership.UpgradeAnswer]{membership.UpgradeAnswer{Version: b.Version, Done: true}, "this version is in force already"}
+}
+
+// keptIdentity is the identity in an existing file, if `agent new` could have written it; otherwise nil.
+func keptIdentity(path, id, cluster string) *client.Identity {
+	there, err := client.ReadIdentity(path)
+	if err != nil || there.ID != id || cluster != "" && there.Cluster != cluster {
+		return nil
+	}
+	return there
+}
+
+// keptGenesis is the genesis in an existing file, if it differs from g only in its signatures
+// and in the time and nonce that the command line left open.
+func keptGenesis(path string, g membership.Genesis, created, nonce string) (membership.Genesis, bool) {
+	there, err := readGenesis(path)
+	if err != nil {
+		return g, false
+	}
+	g.CreatedAt, g.Nonce = cmp.Or(created, there.CreatedAt), cmp.Or(nonce, there.Nonce)
+	return there, bytes.Equal(g.Payload(), there.Payload())
+}

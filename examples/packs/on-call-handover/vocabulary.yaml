@@ -1,0 +1,3 @@
+need: open item
+task: { one: duty, other: duties }
+commitment: acknowledgement

@@ -8,20 +8,20 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/pprof"
 	"slices"
 	"time"
-
-	"github.com/spf13/pflag"
 
 	"github.com/deliberd/deliberd/machine"
 )
 
-// Nodes is the size of every cluster: the smallest that tolerates a Byzantine node.
+// Nodes is the size of the clusters that are compared: the smallest that tolerates a Byzantine node.
 const Nodes = 4
 
 // Codes of this package's errors, besides "usage" for wrong [Options].
@@ -32,14 +32,16 @@ const (
 
 const (
 	subjectName  = "deliberd"
+	attestedName = "deliberd, attested"
 	attempts     = 5 // at one measurement
 	attemptLimit = 15 * time.Minute
 )
 
 // Write is one operation of the workload.
 type Write struct {
-	Text   []byte       // a signed ACP response, which other systems store as it is
-	verify func() error // checks its signature
+	Text   []byte         // a signed ACP response, which other systems store as it is
+	action machine.Action // the same, parsed
+	verify func() error   // checks its signature
 }
 
 // Writer is one way to write to a cluster, and one row of the report.
@@ -65,72 +67,63 @@ type Cluster interface {
 // returns once it has a leader.
 type System func(ctx context.Context, dir string) (Cluster, error)
 
-// Options size a run. [Options.Flags] describes the fields and sets the defaults.
-type Options struct {
-	Restarts int           `json:"restarts"`
-	Serial   int           `json:"serial"`
-	Clients  int           `json:"clients"`
-	Each     int           `json:"each"`
-	Verdicts int           `json:"verdicts"`
-	Delay    time.Duration `json:"delay_ns"`
-	Scratch  string        `json:"-"`
-	Out      string        `json:"-"`
+// Peers are the systems to measure besides deliberd and bare Raft.
+type Peers struct {
+	// Alternating systems run beside deliberd and take turns with it.
+	Alternating []System
+	// Isolated systems use CPU time while idle, which would slow the others. Each gets
+	// the same writes afterwards, while no other cluster runs.
+	Isolated []System
 }
 
-// Flags sets the defaults and binds the options to flags.
-func (o *Options) Flags(f *pflag.FlagSet) {
-	f.IntVar(&o.Restarts, "restarts", 6, "number of times all clusters are started afresh; confidence intervals need at least 6")
-	f.IntVar(&o.Serial, "serial", 128, "number of writes by the single client in each turn")
-	f.IntVar(&o.Clients, "clients", 256, "number of concurrent clients")
-	f.IntVar(&o.Each, "each", 6, "number of writes by each concurrent client in each turn")
-	f.IntVar(&o.Verdicts, "verdicts", 5, "number of fast and of contested verdicts per restart; 0 skips them")
-	f.DurationVar(&o.Delay, "delay", 20*time.Millisecond, "one-way delay between nodes while verdicts are measured")
-	f.StringVar(&o.Scratch, "scratch", "", "directory on the disk to measure (default: the system's temporary directory)")
-	f.StringVar(&o.Out, "out", "", "output directory for bench.md, bench.json and bench.svg")
-}
-
-func (o Options) check() error {
-	for _, f := range []struct {
-		name            string
-		is, least, most int
-	}{{"restarts", o.Restarts, 1, 100}, {"serial", o.Serial, 1, 2000}, {"clients", o.Clients, 2, 1024}, {"each", o.Each, 1, 100}, {"verdicts", o.Verdicts, 0, 100}} {
-		if f.is < f.least || f.is > f.most {
-			return machine.Refuse("usage", fmt.Sprintf("choose %d to %d", f.least, f.most), "--%s is %d", f.name, f.is)
-		}
-	}
-	if o.Delay < time.Millisecond || o.Delay > 100*time.Millisecond {
-		return machine.Refuse("usage", "choose 1ms to 100ms", "--delay is %s", o.Delay)
-	}
-	if o.Out == "" {
-		return nil
-	}
-	_, _, err := openPage(o.Out)
-	return err
-}
-
-// Run measures deliberd, bare Raft and the peers, and saves the report if o.Out is set.
-// progress is called as each restart begins, counted from 1. One failed write fails the run.
+// Run is [Compare] with alternating peers only.
 func Run(ctx context.Context, o Options, progress func(restart int), peers ...System) (*Report, error) {
+	return Compare(ctx, o, progress, Peers{Alternating: peers})
+}
+
+// Compare measures deliberd, bare Raft and the peers, and saves the report if o.Out is set.
+// progress is called as each restart begins, counted from 1. One failed write fails the run.
+func Compare(ctx context.Context, o Options, progress func(restart int), peers Peers) (_ *Report, err error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
+	stop, err := startProfile(o.CPUProfile)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = cmp.Or(err, stop()) }()
 	r := newReport(o)
 	for n := range o.Restarts {
 		progress(n + 1)
-		loads, err := measureWrites(ctx, o, n, peers)
-		if err != nil {
+		if err := r.restart(ctx, n, peers); err != nil {
 			return nil, err
 		}
-		verdicts, err := measureVerdicts(ctx, o)
-		if err != nil {
-			return nil, err
-		}
-		r.add(loads, verdicts)
 	}
+	r.Targets = r.targets()
 	if o.Out == "" {
 		return r, nil
 	}
 	return r, r.save(o.Out)
+}
+
+// restart runs each part of the benchmark on new clusters, and adds its results.
+func (r *Report) restart(ctx context.Context, n int, peers Peers) (err error) {
+	for _, part := range []struct {
+		name    string
+		due     bool
+		measure func(context.Context) error
+	}{
+		{"writes", true, func(ctx context.Context) error { return r.measureWrites(ctx, n, peers) }},
+		{"verdicts", r.Options.Verdicts > 0, r.measureVerdicts},
+		{"coalition", r.Options.Envelopes > 0, r.measureCoalition},
+		{"voters", n%2 == 0, func(ctx context.Context) error { return r.measureVoters(ctx, n) }},
+		{"disk", r.Options.Decisions > 0 && n == 0, r.measureDisk},
+	} {
+		if part.due && err == nil {
+			pprof.Do(ctx, pprof.Labels("part", part.name), func(ctx context.Context) { err = part.measure(ctx) })
+		}
+	}
+	return err
 }
 
 // onNewClusters calls measure with a new cluster of each system, and begins again
@@ -152,7 +145,11 @@ func attempt(ctx context.Context, scratch string, systems []System, measure func
 		return false, machine.Refuse("usage", "name a writable folder with --scratch", "%v", err)
 	}
 	clusters, errs := make([]Cluster, len(systems)), make([]error, len(systems))
-	together(len(systems), func(i int) { clusters[i], errs[i] = systems[i](ctx, filepath.Join(dir, fmt.Sprint(i))) })
+	together(len(systems), func(i int) {
+		pprof.Do(ctx, pprof.Labels("cluster", fmt.Sprint(i)), func(ctx context.Context) {
+			clusters[i], errs[i] = systems[i](ctx, filepath.Join(dir, fmt.Sprint(i)))
+		})
+	})
 	if err = errors.Join(errs...); err == nil {
 		err = measure(ctx, clusters)
 		again = ctx.Err() == nil && slices.ContainsFunc(clusters, func(c Cluster) bool { return !c.Steady() })

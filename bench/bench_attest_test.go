@@ -17,6 +17,7 @@ func BenchmarkAttested(b *testing.B) {
 	for b.Loop() {
 		signed := newFixture(b, "", nil)
 		unsigned := newFixture(b, "", func(_ int, c *node.Config) { c.Unsigned = true })
+		unsigned.unsigned = true
 		signed.register(clients)
 		unsigned.register(clients)
 
@@ -44,12 +45,12 @@ func BenchmarkAttested(b *testing.B) {
 		all.micros("attested-µs", attested)
 		all.against("attested/ordered", attested, ordered)
 
-		load := func(s fixture) func(each int) load {
+		prepare := func(s fixture) func(each int) cost {
 			var batches [][][]byte
 			for _, id := range s.proposals(1 + 2*quads*each) {
 				batches = append(batches, s.responses(id))
 			}
-			return func(each int) load {
+			return func(each int) cost {
 				mine := batches[:each]
 				batches = batches[each:]
 				return loaded(clients*each, func() {
@@ -61,7 +62,7 @@ func BenchmarkAttested(b *testing.B) {
 				})
 			}
 		}
-		with, without := load(signed), load(unsigned)
+		with, without := prepare(signed), prepare(unsigned)
 		with(1)
 		without(1)
 		var signing, plain loads

@@ -46,21 +46,21 @@ func (r ratios) report(b *testing.B) {
 	}
 }
 
-// load is what a run of many operations cost.
-type load struct {
+// cost is what a run of many operations cost.
+type cost struct {
 	rate float64 // operations per second
 	cpu  float64 // µs of the process's CPU time per operation, all nodes together
 }
 
 // loaded times n operations that run concurrently.
-func loaded(n int, run func()) load {
+func loaded(n int, run func()) cost {
 	cpu, start := cpuTime(), time.Now()
 	run()
 	took, used := time.Since(start), cpuTime()-cpu
-	return load{float64(n) / took.Seconds(), float64(used.Microseconds()) / float64(n)}
+	return cost{float64(n) / took.Seconds(), float64(used.Microseconds()) / float64(n)}
 }
 
-type loads []load
+type loads []cost
 
 func (l loads) rates() (s []float64) {
 	for _, x := range l {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
@@ -27,9 +28,9 @@ import (
 	"github.com/multiformats/go-multiaddr"
 	"go.etcd.io/bbolt"
 
+	"github.com/deliberd/deliberd/internal/checked"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath"
-	"github.com/deliberd/deliberd/store"
 )
 
 // bareRaft is the floor: what the libraries do as they come, on the same
@@ -82,7 +83,10 @@ func (f *bareRaft) found(ctx context.Context, dir string, dialer tcp.ContextDial
 }
 
 func (f *bareRaft) start(dir string, h host.Host, config raft.Configuration) error {
-	state, err := store.Open(dir)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	state, err := checked.Open(filepath.Join(dir, "state.db"), bbolt.Options{NoFreelistSync: true, InitialMmapSize: 1 << 30}, bareSpace)
 	if err != nil {
 		return err
 	}
@@ -168,14 +172,17 @@ func (f *bareRaft) Close() (err error) {
 	return err
 }
 
+// bareSpace holds the floor's records, uncompressed.
+const bareSpace = "state"
+
 // bareState is the floor's state machine.
 type bareState struct {
-	store   *store.Store
+	store   *checked.File
 	applied atomic.Uint64 // index of the last entry
 }
 
 func (s *bareState) ApplyBatch(logs []*raft.Log) []any {
-	err := s.store.Update(func(tx machine.Tx) error {
+	err := s.store.Update(bareSpace, func(tx machine.Tx) error {
 		for _, l := range logs {
 			if err := tx.Put(binary.BigEndian.AppendUint64(nil, l.Index), l.Data); err != nil {
 				return err

@@ -22,6 +22,28 @@ type Report struct {
 	Options  Options   `json:"options"`
 	Loads    [2]Load   `json:"loads"` // one client, and many
 	Verdicts []Verdict `json:"verdicts,omitempty"`
+
+	Paced       Load     `json:"paced,omitzero"`        // at Options.Rate; its Clients is 0
+	FastVerdict Relative `json:"fast_verdict,omitzero"` // p50 in microseconds without a delay, against bare Raft
+	Coalition   Relative `json:"coalition,omitzero"`    // envelopes a second, against the one-core ingest floor
+	// CoalitionLibraries is the same against a floor without deliberd's code.
+	CoalitionLibraries Relative `json:"coalition_libraries,omitzero"`
+	Sizes              []Size   `json:"sizes,omitempty"`
+	StateBytes         Estimate `json:"state_bytes,omitzero"` // for one Agora decision at one node
+	Targets            []Target `json:"targets,omitempty"`
+}
+
+// Relative is one figure of deliberd beside that of a baseline.
+type Relative struct {
+	Subject  Estimate `json:"subject"`
+	Baseline Estimate `json:"baseline"`
+	Ratio    Estimate `json:"ratio"`
+}
+
+func (r *Relative) add(subject, baseline float64) {
+	r.Subject.add(subject)
+	r.Baseline.add(baseline)
+	r.Ratio.add(subject / baseline)
 }
 
 // Load compares the systems under one number of clients. deliberd is the first row.
@@ -45,6 +67,9 @@ type Figures struct {
 	P99        Estimate `json:"p99"`        // microseconds
 	Throughput Estimate `json:"throughput"` // writes a second
 	CPU        Estimate `json:"cpu"`        // microseconds a write, all nodes and clients together
+
+	Allocations Estimate `json:"allocations,omitzero"` // heap objects a write, likewise; no ratio is taken
+	Allocated   Estimate `json:"allocated,omitzero"`   // their bytes
 }
 
 func (f *Figures) all() [4]*Estimate { return [4]*Estimate{&f.P50, &f.P99, &f.Throughput, &f.CPU} }
@@ -70,11 +95,17 @@ func newReport(o Options) *Report {
 	return &Report{Date: time.Now().UTC().Format(time.DateOnly), Machine: host, Options: o, Loads: [2]Load{{Clients: 1}, {Clients: o.Clients}}}
 }
 
-// add takes in one restart.
-func (r *Report) add(loads [2][]tally, verdicts []delayed) {
+// addWrites takes in the tallies of one restart, in the order of [Options.loads].
+func (r *Report) addWrites(loads [][]tally, fast [2]series) {
 	for i, tallies := range loads {
-		r.Loads[i].add(tallies)
+		[]*Load{&r.Loads[0], &r.Loads[1], &r.Paced}[i].add(tallies)
 	}
+	if len(fast[0]) > 0 {
+		r.FastVerdict.add(fast[0].percentile(50), fast[1].percentile(50))
+	}
+}
+
+func (r *Report) addVerdicts(verdicts []delayed) {
 	for i, v := range verdicts {
 		if i == len(r.Verdicts) {
 			r.Verdicts = append(r.Verdicts, Verdict{Name: v.name})
@@ -89,6 +120,8 @@ func (l *Load) add(tallies []tally) {
 		if i == len(l.Rows) {
 			l.Rows = append(l.Rows, Row{Name: t.name})
 		}
+		l.Rows[i].Allocations.add(float64(t.allocations) / float64(len(t.latencies)))
+		l.Rows[i].Allocated.add(float64(t.allocated) / float64(len(t.latencies)))
 		for k, v := range t.figures() {
 			l.Rows[i].all()[k].add(v)
 			if i > 0 {

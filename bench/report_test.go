@@ -3,6 +3,7 @@ package bench
 import (
 	"encoding/json"
 	"encoding/xml"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -42,8 +43,9 @@ func sample(restarts int) *Report {
 	r := newReport(Options{Restarts: restarts, Clients: 8, Delay: 2 * time.Millisecond})
 	for n := range restarts {
 		u := time.Duration(n+1) * time.Millisecond
-		tallies := []tally{{subjectName, series{2 * u, 8 * u}, 10 * u, 6 * u}, {"A & B", series{u, 4 * u}, 5 * u, 0}}
-		r.add([2][]tally{tallies, tallies}, []delayed{{"fast", 2, series{3 * u}}})
+		tallies := []tally{{name: subjectName, latencies: series{2 * u, 8 * u}, elapsed: 10 * u, cpu: 6 * u, allocations: 30, allocated: 5000}, {name: "A & B", latencies: series{u, 4 * u}, elapsed: 5 * u}}
+		r.addWrites([][]tally{tallies, tallies}, [2]series{})
+		r.addVerdicts([]delayed{{"fast", 2, series{3 * u}}})
 	}
 	return r
 }
@@ -59,10 +61,27 @@ func wantText(t *testing.T, text string, parts ...string) {
 
 func TestTablesTakeRatiosWithinEachRestart(t *testing.T) {
 	wantText(t, sample(7).Tables(), "Medians of 7 restarts", `
-| 8 clients | p50, µs | p99, µs | writes/s | CPU/write, µs |
-|-----------|--------:|--------:|---------:|--------------:|
-| deliberd  |    8000 |   32000 |     50.0 |         12000 |
+| 8 clients | p50, µs | p99, µs | writes/s | CPU/write, µs | allocations | kB allocated |
+|-----------|--------:|--------:|---------:|--------------:|------------:|-------------:|
+| deliberd  |    8000 |   32000 |     50.0 |         12000 |        15.0 |         2.50 |
 `, "| 2.00 [2.00, 2.00] | 2.00 [2.00, 2.00] | 0.50 [0.50, 0.50] |         - |", " 12.0 | 6.00 [1.50, 10.5] |")
+}
+
+func TestTargetsCompareTheRightRowsAndLeaveOutWhatWasNotMeasured(t *testing.T) {
+	t.Parallel()
+	one := func(name string, ms time.Duration) tally {
+		return tally{name: name, latencies: series{ms * time.Millisecond}, elapsed: ms * time.Millisecond, allocations: 301, allocated: 30_000}
+	}
+	tallies := []tally{one(subjectName, 4), one(attestedName, 5), one("etcd 3, in process", 1), one("etcd 3, gRPC", 2), one("CometBFT 1", 20)}
+	r := newReport(Options{Restarts: 1, Clients: 8})
+	r.addWrites([][]tally{tallies, tallies}, [2]series{})
+	var got []string
+	for _, target := range r.targets() {
+		got = append(got, fmt.Sprint(target.Measured.Median, target.Met))
+	}
+	if want := []string{"2 true", "0.5 false", "0.25 false", "4 true", "301 false", "30 true"}; !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
 }
 
 func TestFewRestartsClaimNoConfidence(t *testing.T) {

@@ -11,6 +11,9 @@ import (
 	"github.com/deliberd/deliberd/internal/canon"
 )
 
+// roundAgents is enough agents for rounds in which they take the same roles again.
+const roundAgents = 100
+
 // rounds opens n rounds of five agents each: two positions with evidence, a
 // challenge and a support. first and second are the values of the positions' evidence.
 func (s *subject) rounds(n int, first, second float64) []round {
@@ -18,7 +21,7 @@ func (s *subject) rounds(n int, first, second float64) []round {
 	var open [][]byte
 	for i := range rounds {
 		for k := range rounds[i].agents {
-			rounds[i].agents[k] = s.agents[s.seated%len(s.agents)]
+			rounds[i].agents[k] = s.agents[s.seated%(len(s.agents)/5*5)] // always in the same role
 			s.seated++
 		}
 		open = append(open, s.sign(rounds[i].agents[0], "deliberatic.open", object{"title": fmt.Sprintf("Question %d", i), "domain": benchDomain, "participants": rounds[i].names(),

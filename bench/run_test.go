@@ -39,13 +39,14 @@ func wantCode(t *testing.T, err error, code string) {
 
 func TestATinyRunMeasuresEverySystemAndRemovesItsData(t *testing.T) {
 	testmode.LongOnly(t) // it waits for the elections of one cluster after another
-	o := options(t, "--restarts=1", "--serial=1", "--clients=3", "--each=1", "--verdicts=1", "--delay=2ms", "--scratch", t.TempDir(), "--out", t.TempDir())
-	r, err := Run(t.Context(), o, func(int) {}, (&fake{name: "peer", write: func(Write) error { return nil }}).start)
+	o := options(t, "--restarts=1", "--serial=1", "--clients=3", "--each=1", "--verdicts=1", "--delay=2ms", "--rate=4", "--envelopes=1", "--decisions=3", "--voters=1,2", "--scratch", t.TempDir(), "--out", t.TempDir())
+	peer := func(name string) System { return (&fake{name: name, write: func(Write) error { return nil }}).start }
+	r, err := Compare(t.Context(), o, func(int) {}, Peers{Alternating: []System{peer("etcd 1, gRPC")}, Isolated: []System{peer("CometBFT 1")}})
 	must(t, err)
-	if len(r.Loads[0].Rows) != 4 || len(r.Loads[1].Rows) != 4 || len(r.Verdicts) != 4 {
+	if len(r.Loads[0].Rows) != 8 || len(r.Loads[1].Rows) != 8 || len(r.Paced.Rows) != 8 || len(r.Targets) != 9 || len(r.Sizes) != 2 || len(r.Verdicts) != 4 {
 		t.Error(r.Tables())
 	}
-	wantText(t, read(t, o.Out, "bench.md"), "| 3 clients", "| bare Raft, verified", "| peer", "| contested verdict")
+	wantText(t, read(t, o.Out, "bench.md"), "| 3 clients", "| bare Raft, verified", "| CometBFT 1", "| contested verdict")
 	if left, err := os.ReadDir(o.Scratch); err != nil || len(left) > 0 {
 		t.Error(left, err)
 	}
@@ -54,7 +55,7 @@ func TestATinyRunMeasuresEverySystemAndRemovesItsData(t *testing.T) {
 func TestWrongOptionsAreRefusedBeforeAnythingStarts(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.WriteFile(filepath.Join(dir, "bench.md"), []byte("notes without marks"), 0o600))
-	for _, arg := range []string{"--restarts=0", "--serial=0", "--clients=1025", "--each=0", "--verdicts=-1", "--delay=0", "--delay=1s", "--out=" + dir} {
+	for _, arg := range []string{"--restarts=0", "--serial=0", "--clients=1025", "--each=0", "--verdicts=-1", "--delay=0", "--delay=1s", "--rate=-1", "--envelopes=101", "--decisions=-1", "--voters=4,x", "--voters=17", "--voters=4,4", "--cpuprofile=" + dir, "--out=" + dir} {
 		_, err := Run(t.Context(), options(t, arg), func(int) { t.Fatal(arg, "was accepted") })
 		wantCode(t, err, "usage")
 	}
@@ -83,7 +84,7 @@ func TestSystemsAlternateAndTheWarmUpDoesNotCount(t *testing.T) {
 	for _, name := range []string{"A", "B", "C"} {
 		clusters = append(clusters, &fake{name: name, write: func(Write) error { calls += name; return nil }})
 	}
-	tallies, err := takeTurns(t.Context(), clusters, blanks, 1, 1, 2)
+	tallies, err := takeTurns(t.Context(), clusters, blanks, 1, load{clients: 1, writes: 2, turns: 4})
 	must(t, err)
 	if calls != "ACB"+strings.Repeat("BBCCAA"+"AACCBB", 2) || len(tallies[0].latencies) != 8 || clusters[0].(*fake).settled != 5 {
 		t.Error(calls, tallies, clusters[0])
@@ -96,15 +97,37 @@ func TestConcurrentClientsSendEachWriteOnce(t *testing.T) {
 		writes[i].Text = []byte{0}
 	}
 	f := &fake{write: func(w Write) error { w.Text[0]++; return nil }}
-	must(t, new(tally).measure(t.Context(), f, f.Writers()[0], 4, writes))
+	must(t, new(tally).measure(t.Context(), f, f.Writers()[0], load{clients: 4}, writes))
 	if slices.ContainsFunc(writes, func(w Write) bool { return w.Text[0] != 1 }) {
 		t.Error(writes)
 	}
 }
 
+// The first write returns only once the last has been sent, so a closed loop would hang.
+func TestAnOpenLoopSendsOnScheduleWhileAWriteStalls(t *testing.T) {
+	t.Parallel()
+	dues, last := make([]time.Time, 5), make(chan struct{})
+	load{rate: 1000}.drive(t.Context(), len(dues), func(i int, due time.Time) {
+		if dues[i] = due; time.Now().Before(due) {
+			t.Errorf("write %d was sent early", i)
+		}
+		switch i {
+		case 0:
+			<-last
+		case len(dues) - 1:
+			close(last)
+		}
+	})
+	for i, due := range dues {
+		if after := due.Sub(dues[0]); after != time.Duration(i)*time.Millisecond {
+			t.Errorf("the latency of write %d counts from %s", i, after)
+		}
+	}
+}
+
 func TestAFailedWriteFailsTheMeasurement(t *testing.T) {
 	broken := &fake{write: func(Write) error { return io.ErrShortWrite }}
-	if _, err := takeTurns(t.Context(), []Cluster{broken}, blanks, 0, 4, 2); !errors.Is(err, io.ErrShortWrite) {
+	if _, err := takeTurns(t.Context(), []Cluster{broken}, blanks, 0, load{clients: 4, writes: 8, turns: 4}); !errors.Is(err, io.ErrShortWrite) {
 		t.Error(err)
 	}
 }

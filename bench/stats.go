@@ -39,6 +39,22 @@ func (e *Estimate) add(v float64) {
 	e.Median, e.Interval = median(e.Values), interval(e.Values)
 }
 
+// scaled is e in another unit.
+func (e Estimate) scaled(factor float64) (out Estimate) {
+	for _, v := range e.Values {
+		out.add(v * factor)
+	}
+	return out
+}
+
+// over divides e by another estimate, restart by restart.
+func (e Estimate) over(other Estimate) (out Estimate) {
+	for i, v := range e.Values[:min(len(e.Values), len(other.Values))] {
+		out.add(v / other.Values[i])
+	}
+	return out
+}
+
 // interval is that of the sign test, which assumes no distribution: the true median is
 // below sorted[k] as often as n coins show at most k heads.
 func interval(values []float64) (ends []float64) {

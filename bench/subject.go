@@ -24,19 +24,38 @@ import (
 // The first error cancels ctx. Methods then return values of the right shape that
 // mean nothing, so callers check err before they use a measurement.
 type subject struct {
-	ctx     context.Context
-	fail    context.CancelCauseFunc
-	term    uint64 // in which leader was found
-	cluster *embedded.Cluster
-	leader  *node.Node
-	agents  []*client.Identity
-	author  *client.Identity // of proposals: nobody responds to his own
-	seated  int              // how many places in rounds the agents have taken
-	dir     string           // the data folders'
+	ctx      context.Context
+	fail     context.CancelCauseFunc
+	term     uint64 // in which leader was found
+	cluster  *embedded.Cluster
+	leader   *node.Node
+	agents   []*client.Identity
+	author   *client.Identity // of proposals: nobody responds to his own
+	seated   int              // how many places in rounds the agents have taken
+	dir      string           // the data folders'
+	unsigned bool             // the nodes attest nothing
 }
 
 // benchDomain is where the agents hold authority.
 const benchDomain = "bench"
+
+// loopback lets every node serve HTTP on a free port.
+const loopback = "127.0.0.1:0"
+
+// subjectOf is deliberd as a [System].
+func subjectOf(cfg embedded.Config) System {
+	return func(ctx context.Context, dir string) (Cluster, error) {
+		cfg.Dir = dir
+		return startSubject(ctx, cfg)
+	}
+}
+
+// onNewSubject calls measure with a new cluster of deliberd alone.
+func onNewSubject(ctx context.Context, scratch string, cfg embedded.Config, measure func(context.Context, *subject) error) error {
+	return onNewClusters(ctx, scratch, []System{subjectOf(cfg)}, func(ctx context.Context, clusters []Cluster) error {
+		return measure(ctx, clusters[0].(*subject))
+	})
+}
 
 func startSubject(ctx context.Context, cfg embedded.Config) (*subject, error) {
 	cfg.Logger = slog.New(slog.DiscardHandler)
@@ -45,7 +64,7 @@ func startSubject(ctx context.Context, cfg embedded.Config) (*subject, error) {
 		return nil, err
 	}
 	s := &subject{cluster: c, dir: cfg.Dir}
-	s.ctx, s.fail = context.WithCancelCause(ctx)
+	s.ctx, s.fail = context.WithCancelCause(api.WithFinality(ctx, api.Ordered))
 	err = Await(ctx, "a leader of deliberd", func() bool {
 		at := c.Leader(ctx)
 		if at < 0 {
@@ -82,19 +101,55 @@ func (s *subject) Steady() bool {
 	return err == nil && st.Term == s.term && st.Leader == st.NodeID
 }
 
+// Settle also waits for attestation and writes the state, which the nodes would do
+// during another system's turn.
 func (s *subject) Settle(ctx context.Context) error {
-	_, _, err := s.cluster.Agree(ctx)
+	size, _, err := s.cluster.Agree(ctx)
+	for i := 0; i < s.cluster.Len() && err == nil; i++ {
+		n := s.cluster.Node(i)
+		err = Await(ctx, "attestation", func() bool {
+			st, err := n.Status(ctx)
+			return s.unsigned || err == nil && st.Since() >= size-1
+		})
+		if err == nil {
+			err = n.Flush(ctx)
+		}
+	}
 	return err
 }
 
 func (s *subject) Writers() []Writer {
-	return []Writer{{subjectName, func(ctx context.Context, w Write) error {
-		answer, err := s.leader.Submit(ctx, w.Text)
-		if err == nil && answer.Repeated {
-			return fmt.Errorf("action %s was a repetition, which is not replicated", answer.ActionID)
+	writers := []Writer{s.inProcess(subjectName, api.Ordered), s.inProcess(attestedName, api.Attested)}
+	if s.leader.URL() == "" {
+		return writers
+	}
+	return append(writers, s.overHTTP("deliberd, HTTP", client.Ordered()), s.overHTTP("deliberd, HTTP, attested"))
+}
+
+// overHTTP writes at the leader with the Go client, as it comes.
+func (s *subject) overHTTP(name string, options ...client.Option) Writer {
+	c, err := client.New([]string{s.leader.URL()}, options...)
+	return Writer{name, func(ctx context.Context, w Write) error {
+		if err != nil {
+			return err
 		}
-		return err
-	}}}
+		return replicated(c.Submit(ctx, w.action))
+	}}
+}
+
+// inProcess writes at the leader without a network hop.
+func (s *subject) inProcess(name string, finality api.Finality) Writer {
+	return Writer{name, func(ctx context.Context, w Write) error {
+		return replicated(s.leader.Submit(api.WithFinality(ctx, finality), w.Text))
+	}}
+}
+
+// replicated fails a write that was answered from the table of action ids.
+func replicated(answer api.Answer, err error) error {
+	if err == nil && answer.Repeated {
+		return fmt.Errorf("action %s was a repetition, which is not replicated", answer.ActionID)
+	}
+	return err
 }
 
 // workload signs n new ACP responses, by each agent in turn.
@@ -107,7 +162,7 @@ func (s *subject) workload(n int) ([]Write, error) {
 				return nil, s.err()
 			}
 			key := s.agents[i].Key().Public()
-			writes = append(writes, Write{Text: text, verify: func() error {
+			writes = append(writes, Write{Text: text, action: signed.Action(), verify: func() error {
 				_, err := signed.Verify(key)
 				return err
 			}})

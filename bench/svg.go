@@ -38,8 +38,8 @@ func (r *Report) charts() (charts []chart) {
 	for k, title := range []string{"p50 in µs (lower is better)", "p99 in µs (lower is better)", "writes a second (higher is better)", "CPU per write in µs (lower is better)"} {
 		for _, l := range r.Loads {
 			c := chart{title: l.title() + ": " + title}
-			for i, row := range l.Rows {
-				c.bars = append(c.bars, bar{row.Name, i == 0, *row.all()[k]})
+			for _, row := range l.Rows {
+				c.bars = append(c.bars, bar{row.Name, row.ours(), *row.all()[k]})
 			}
 			charts = append(charts, c)
 		}

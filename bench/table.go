@@ -10,26 +10,94 @@ import (
 func (r *Report) Tables() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, %s.\n%s\n", r.Date, r.Machine, r.legend("Brackets"))
+	tables := [][][]string{r.targetTable()}
 	for _, l := range r.Loads {
-		figures := [][]string{{l.title(), "p50, µs", "p99, µs", "writes/s", "CPU/write, µs"}}
-		ratios := [][]string{{subjectName + " divided by", "p50", "p99", "writes/s", "CPU/write"}}
-		for i, row := range l.Rows {
-			figures = append(figures, row.cells(row.Name, Estimate.point))
-			if i > 0 {
-				ratios = append(ratios, row.Ratios.cells(row.Name, Estimate.withInterval))
-			}
-		}
-		writeTable(&b, figures)
-		writeTable(&b, ratios)
+		tables = append(tables, l.figureTable(), l.ratioTable())
 	}
-	if len(r.Verdicts) > 0 {
-		rows := [][]string{{fmt.Sprintf("one-way delay of %s", r.Options.Delay), "p50, ms", "p50, delays"}}
-		for _, v := range r.Verdicts {
-			rows = append(rows, []string{v.Name, number(v.Delays.Median * micros(r.Options.Delay) / 1000), v.Delays.withInterval()})
+	for _, rows := range append(tables, r.pacedTable(), r.baselineTable(), r.verdictTable(), r.sizeTable()) {
+		if len(rows) > 1 {
+			writeTable(&b, rows)
 		}
-		writeTable(&b, rows)
 	}
 	return b.String()
+}
+
+func (r *Report) targetTable() [][]string {
+	rows := [][]string{{"targets", "measured", "target", "met"}}
+	for _, t := range r.Targets {
+		limit, met := fmt.Sprintf("≤ %g", t.Limit), "no"
+		if t.AtLeast {
+			limit = fmt.Sprintf("≥ %g", t.Limit)
+		}
+		if t.Met {
+			met = "yes"
+		}
+		rows = append(rows, []string{t.Name, t.Measured.withInterval(), limit, met})
+	}
+	return rows
+}
+
+func (l Load) figureTable() [][]string {
+	rows := [][]string{{l.title(), "p50, µs", "p99, µs", "writes/s", "CPU/write, µs", "allocations", "kB allocated"}}
+	for _, row := range l.Rows {
+		rows = append(rows, append(row.cells(row.Name, Estimate.point), row.Allocations.point(), row.Allocated.scaled(1e-3).point()))
+	}
+	return rows
+}
+
+func (l Load) ratioTable() [][]string {
+	rows := [][]string{{subjectName + " divided by", "p50", "p99", "writes/s", "CPU/write"}}
+	for _, row := range l.Rows {
+		if !row.ours() {
+			rows = append(rows, row.Ratios.cells(row.Name, Estimate.withInterval))
+		}
+	}
+	return rows
+}
+
+func (r Row) ours() bool { return strings.HasPrefix(r.Name, subjectName) }
+
+func (r *Report) pacedTable() [][]string {
+	rows := [][]string{{fmt.Sprintf("%d writes a second, open loop", r.Options.Rate), "p50, µs", "p99, µs", "CPU/write, µs"}}
+	for _, row := range r.Paced.Rows {
+		rows = append(rows, []string{row.Name, row.P50.point(), row.P99.withInterval(), row.CPU.point()})
+	}
+	return rows
+}
+
+func (r *Report) baselineTable() [][]string {
+	rows := [][]string{{"against a baseline", subjectName, "baseline", "ratio"}}
+	for _, row := range []struct {
+		name string
+		Relative
+	}{
+		{"fast verdict and bare Raft, p50 in µs", r.FastVerdict},
+		{"Coalition and ingest floor, envelopes/s", r.Coalition},
+		{"Coalition and library floor, envelopes/s", r.CoalitionLibraries},
+	} {
+		if row.Ratio.Values != nil {
+			rows = append(rows, []string{row.name, row.Subject.point(), row.Baseline.point(), row.Ratio.withInterval()})
+		}
+	}
+	return rows
+}
+
+func (r *Report) verdictTable() [][]string {
+	rows := [][]string{{fmt.Sprintf("one-way delay of %s", r.Options.Delay), "p50, ms", "p50, delays"}}
+	for _, v := range r.Verdicts {
+		rows = append(rows, []string{v.Name, number(v.Delays.Median * micros(r.Options.Delay) / 1000), v.Delays.withInterval()})
+	}
+	return rows
+}
+
+func (r *Report) sizeTable() [][]string {
+	rows := [][]string{{"voters", "ordered p50, µs", "attested p50, µs", "attested writes/s", "CPU/write, µs", "per voter"}}
+	for _, s := range r.Sizes {
+		serial, many := s.Loads[0].Rows, s.Loads[1].Rows[1]
+		rows = append(rows, []string{fmt.Sprint(s.Voters), serial[0].P50.point(), serial[1].P50.point(),
+			many.Throughput.point(), many.CPU.point(), many.CPU.scaled(1 / float64(s.Voters)).point()})
+	}
+	return rows
 }
 
 func (r *Report) legend(marks string) string {
@@ -70,6 +138,8 @@ func (e Estimate) withInterval() string {
 
 func number(v float64) string {
 	switch {
+	case v < 0.2:
+		return fmt.Sprintf("%.3f", v)
 	case v < 10:
 		return fmt.Sprintf("%.2f", v)
 	case v < 100:

@@ -45,23 +45,20 @@ func (m *mesh) complete() bool {
 }
 
 // measureVerdicts runs on clusters of its own, because delayed connections cost CPU time.
-func measureVerdicts(ctx context.Context, o Options) (out []delayed, err error) {
-	if o.Verdicts == 0 {
-		return nil, nil
-	}
+func (r *Report) measureVerdicts(ctx context.Context) error {
+	o := r.Options
+	var out []delayed
 	var m mesh
 	systems := []System{
-		func(ctx context.Context, dir string) (Cluster, error) {
-			return startSubject(ctx, embedded.Config{Nodes: Nodes, Dir: dir, Tune: func(i int, c *node.Config) {
-				m[i].address, m[i].dialer = "127.0.0.1:"+path.Base(c.Listen[0]), &delayer{delay: o.Delay}
-				c.Dialer = m[i].dialer
-			}})
-		},
+		subjectOf(embedded.Config{Nodes: Nodes, Tune: func(i int, c *node.Config) {
+			m[i].address, m[i].dialer = "127.0.0.1:"+path.Base(c.Listen[0]), &delayer{delay: o.Delay}
+			c.Dialer = m[i].dialer
+		}}),
 		func(ctx context.Context, dir string) (Cluster, error) {
 			return startBareRaft(ctx, dir, &delayer{delay: o.Delay})
 		},
 	}
-	err = onNewClusters(ctx, o.Scratch, systems, func(ctx context.Context, clusters []Cluster) (err error) {
+	err := onNewClusters(ctx, o.Scratch, systems, func(ctx context.Context, clusters []Cluster) (err error) {
 		if out, err = clusters[0].(*subject).timeVerdicts(clusters[1].(*bareRaft), o.Verdicts); err != nil {
 			return err
 		}
@@ -74,7 +71,39 @@ func measureVerdicts(ctx context.Context, o Options) (out []delayed, err error) 
 		defer cancel()
 		return Await(ctx, "a delayed connection between every two nodes", m.complete)
 	})
-	return out, err
+	if err == nil {
+		r.addVerdicts(out)
+	}
+	return err
+}
+
+// timeFastVerdicts returns the latencies of n fast verdicts at the leader, and of as many
+// bare Applys, without any delay. Like single writes they take turns of several operations,
+// so that one system's background work does not fall into the other's time.
+func (s *subject) timeFastVerdicts(floor *bareRaft, n int) (latencies [2]series, _ error) {
+	const turns = 2
+	rounds := s.clearRounds((turns + 1) * n)
+	decide := Writer{Write: func(_ context.Context, w Write) error {
+		if !decided(s.submit(w.Text)) {
+			s.fail(errors.New("a clear round did not take the fast path"))
+		}
+		return s.err()
+	}}
+	s.failed(s.Settle(s.ctx))
+	clusters, writers := []Cluster{s, floor}, []Writer{decide, floor.Writers()[0]}
+	var tallies [2]tally
+	for turn := range turns + 1 {
+		var writes []Write
+		for _, r := range rounds[turn*n:][:n] {
+			writes = append(writes, Write{Text: r.action})
+		}
+		for _, i := range order(2, 0, turn) {
+			if s.failed(tallies[i].measure(s.ctx, clusters[i], writers[i], load{clients: 1}, writes)) {
+				return latencies, s.err()
+			}
+		}
+	}
+	return [2]series{tallies[0].latencies[n:], tallies[1].latencies[n:]}, nil // without the warm-up
 }
 
 // timeVerdicts alternates a bare Apply, a fast verdict and a contested verdict n times,

@@ -72,22 +72,5 @@ func Generate(s Schedule, m Mix) (Schedule, error) {
 		}
 	}
 	slices.SortStableFunc(s.Faults, func(a, b nemesis.Fault) int { return cmp.Compare(a.At, b.At) })
-	s.Faults = oneWrongClock(s.Faults)
 	return s, nil
-}
-
-// oneWrongClock drops clock faults that follow closely on another. Two voters of four with
-// clocks ahead are known to stop the cluster: see schedules/known.
-func oneWrongClock(faults []nemesis.Fault) (kept []nemesis.Fault) {
-	var free time.Duration
-	for _, f := range faults {
-		if n, _ := nemesis.Find(f.Nemesis); n.Group == "clock" {
-			if f.At < free {
-				continue
-			}
-			free = f.At + f.For + 10*time.Second
-		}
-		kept = append(kept, f)
-	}
-	return kept
 }

@@ -55,11 +55,12 @@ func (h Harness) Run(ctx context.Context, s Schedule, dir string) (*report.Run, 
 	starting, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
 	recorder := history.NewRecorder()
-	c, err := cluster.Start(starting, cluster.Config{Binary: h.Binary, Env: h.Env, Missing: h.Missing, Nodes: s.Nodes, Seed: s.Seed, Election: s.Election, LogDir: dir, Recorder: recorder})
+	recorder.History().Demands = history.Demands{Progress: s.Progress, Throughput: s.Throughput}
+	c, err := cluster.Start(starting, cluster.Config{Binary: h.Binary, Env: h.Env, Missing: h.Missing, Nodes: s.Nodes, Operators: s.Operators, Seed: s.Seed, Election: s.Election, LogDir: dir, Recorder: recorder})
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), fmt.Errorf("the cluster did not start: %w", err))
 	}
-	clients, err := workload.Register(starting, workload.Config{Nodes: doors(c), Operator: c.Operator, AdminToken: c.AdminToken, HTTP: c.HTTP, Recorder: recorder,
+	clients, err := workload.Register(starting, workload.Config{Nodes: doors(c), Faulty: c.Faulty, Operator: c.Operator, Others: c.Others, AdminToken: c.AdminToken, HTTP: c.HTTP, Recorder: recorder,
 		Workloads: s.Workloads, Clients: s.Clients, Seed: s.Seed, Timeout: requestTimeout, Think: s.Think})
 	if err == nil {
 		err = h.exercise(ctx, s, c, clients)
@@ -102,7 +103,11 @@ func (h Harness) exercise(ctx context.Context, s Schedule, c *cluster.Cluster, c
 		}
 	}
 	recovery.Healed = c.Recorder.Now()
-	bounded(func(ctx context.Context) error { return c.AwaitLevel(ctx, c.LongestLog(ctx)+1) })
+	await := c.AwaitLevel
+	if s.Progress > 0 { // after a long attack, the others distrust the attacker for minutes
+		await = c.AwaitCorrect
+	}
+	bounded(func(ctx context.Context) error { return await(ctx, c.LongestLog(ctx)+1) })
 	recovery.Converged = c.Recorder.Now()
 
 	stop()

@@ -1,8 +1,8 @@
 package jepsen
 
 import (
-	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -10,6 +10,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/deliberd/deliberd/internal/input"
 	"github.com/deliberd/deliberd/jepsen/nemesis"
 	"github.com/deliberd/deliberd/jepsen/workload"
 	"github.com/deliberd/deliberd/machine"
@@ -29,15 +30,21 @@ const (
 // Schedule describes a run. It fixes what the harness does and chooses. How the
 // processes interleave is up to the machine, so a failure need not show in every replay.
 type Schedule struct {
-	Seed      uint64          `yaml:"seed"` // of the clients and the switch
-	Nodes     int             `yaml:"nodes"`
-	Workloads []string        `yaml:"workloads,flow"`
-	Clients   int             `yaml:"clients"`
-	Think     time.Duration   `yaml:"think"`    // a client's mean pause between two steps
-	Duration  time.Duration   `yaml:"duration"` // the clients work at least so long, and until all is healed
-	Election  time.Duration   `yaml:"election"` // the nodes' election timeout
-	Recovery  time.Duration   `yaml:"recovery"` // the bound on convergence after the last fault
-	Faults    []nemesis.Fault `yaml:"faults,omitempty"`
+	Seed      uint64        `yaml:"seed"` // of the clients and the switch
+	Nodes     int           `yaml:"nodes"`
+	Operators int           `yaml:"operators,omitempty"` // who own the nodes in turn; 0 is one
+	Workloads []string      `yaml:"workloads,flow"`
+	Clients   int           `yaml:"clients"`
+	Think     time.Duration `yaml:"think"`    // a client's mean pause between two steps
+	Duration  time.Duration `yaml:"duration"` // the clients work at least so long, and until all is healed
+	Election  time.Duration `yaml:"election"` // the nodes' election timeout
+	Recovery  time.Duration `yaml:"recovery"` // the bound on convergence after the last fault
+	// Progress bounds the time without a newly attested write, from the start of the first
+	// fault until a fault ends. Throughput is the share of the fault-free rate that must be
+	// reached from that bound on. Zero demands nothing.
+	Progress   time.Duration   `yaml:"progress,omitempty"`
+	Throughput float64         `yaml:"throughput,omitempty"`
+	Faults     []nemesis.Fault `yaml:"faults,omitempty"`
 }
 
 // DefaultSchedule has every workload and no fault. Four nodes run it on two cores.
@@ -51,9 +58,12 @@ func DefaultSchedule() Schedule {
 
 // ParseSchedule reads YAML. What it leaves out is as in [DefaultSchedule]. It refuses with [CodeBadSchedule].
 func ParseSchedule(text []byte) (Schedule, error) {
-	s, decoder := DefaultSchedule(), yaml.NewDecoder(bytes.NewReader(text))
-	decoder.KnownFields(true)
-	if err := decoder.Decode(&s); err != nil {
+	s := DefaultSchedule()
+	f, err := input.Decode("", text)
+	if err == nil && f.Trimmed() == "" {
+		err = errors.New("the file is empty")
+	}
+	if err = cmp.Or(err, f.YAML(&s)); err != nil {
 		return s, machine.Refuse(CodeBadSchedule, "begin with the schedule.yaml of a run", "this is no schedule: %v", err)
 	}
 	return s, s.Check()
@@ -74,8 +84,8 @@ func unknown(what, name string) error {
 	return machine.Refuse(CodeBadSchedule, "`deliberd jepsen list` shows what there is", "there is no %s %.64q", what, name)
 }
 
-func within[T int | time.Duration](name string, value, low, high T) error {
-	if value < low || value > high {
+func within[T int | float64 | time.Duration](name string, value, low, high T) error {
+	if !(low <= value && value <= high) { // NaN too
 		return machine.Refuse(CodeBadSchedule, fmt.Sprintf("choose %v to %v", low, high), "%s is %v", name, value)
 	}
 	return nil
@@ -90,18 +100,27 @@ func (s Schedule) Check() error {
 	}
 	err := cmp.Or(
 		within("nodes", s.Nodes, minNodes, maxNodes),
+		within("operators", s.Operators, 0, s.Nodes),
 		within("the number of workloads", len(s.Workloads), 1, maxClients),
 		within("clients", s.Clients, len(s.Workloads), maxClients),
 		within("think", s.Think, 0, 5*time.Second),
 		within("duration", s.Duration, time.Second, maxDuration),
 		within("election", s.Election, 50*time.Millisecond, 10*time.Second),
 		within("recovery", s.Recovery, time.Second+10*s.Think, maxDuration), // it takes a client's write
+		within("progress", s.Progress, 0, maxDuration),
+		within("throughput", s.Throughput, 0, 1),
 	)
+	if err == nil && s.Throughput > 0 && s.Progress == 0 {
+		err = machine.Refuse(CodeBadSchedule, "add progress: 10s", "throughput is measured from the progress bound on, and there is none")
+	}
 	var previous time.Duration
 	for i, f := range s.Faults {
 		name := fmt.Sprintf(" of fault %d", i+1)
 		err = cmp.Or(err, checkNames(f), within("at"+name, f.At, previous, maxDuration), within("for"+name, f.For, 0, maxDuration))
 		previous = f.At
+		if n, _ := nemesis.Find(f.Nemesis); err == nil && n.Group == "membership" && s.Operators > 1 {
+			err = machine.Refuse(CodeBadSchedule, "leave out operators", "%s needs one operator who owns all voters", f.Nemesis)
+		}
 	}
 	return err
 }

@@ -62,11 +62,21 @@ func TestGeneratedFaultsAreAllOfTheMixAndOverlapAsFarAsAsked(t *testing.T) {
 	}
 }
 
-func TestGeneratedClockFaultsKeepTheirDistance(t *testing.T) {
-	faults := generated(t, 1, Mix{Overlap: 5, Nemeses: []string{"clock"}}).Faults
-	for i, f := range faults[1:] {
-		if f.At < faults[i].At+faults[i].For+10*time.Second {
-			t.Errorf("%+v follows %+v", f, faults[i])
+func TestAnAttackLastsToTheEndOfItsRun(t *testing.T) {
+	for from, voters := range map[string]int{"leader": 1, "follower": 1, "pair": 2} {
+		s, err := AttackSchedule("fork", from, 20*time.Second)
+		if err != nil || len(s.Faults) != voters || s.Nodes != 3*voters+1 || s.Operators != s.Nodes || s.Progress != 10*time.Second {
+			t.Errorf("%s: %v\n%s", from, err, s.Encode())
+		}
+		for _, f := range s.Faults {
+			if f.At+f.For != s.Duration {
+				t.Errorf("%s: %+v in a run of %v", from, f, s.Duration)
+			}
+		}
+	}
+	for _, bad := range [][2]string{{"kill", "leader"}, {"fork", "all"}} {
+		if _, err := AttackSchedule(bad[0], bad[1], time.Minute); err == nil {
+			t.Errorf("%s from %s is accepted", bad[0], bad[1])
 		}
 	}
 }
@@ -90,10 +100,14 @@ func TestASoakComesToEverySizeWorkloadAndNemesis(t *testing.T) {
 }
 
 var badSchedules = map[string]string{
-	"":                            "no schedule",
-	"node: 4":                     "field node not found",
-	"nodes: 2":                    "nodes is 2",
-	"nodes: 8":                    "nodes is 8",
+	"":                 "no schedule",
+	"node: 4":          `unknown key "node"`,
+	"nodes: 2":         "nodes is 2",
+	"nodes: 8":         "nodes is 8",
+	"operators: 5":     "operators is 5",
+	"throughput: .nan": "not a number",
+	"throughput: 0.5":  "progress bound",
+	"{operators: 2, faults: [{nemesis: join}]}": "one operator",
 	"clients: 1":                  "clients is 1",
 	"workloads: []":               "workloads is 0",
 	"workloads: [bank]":           `no workload "bank"`,

@@ -1,5 +1,5 @@
-// Command peers is `deliberd bench` with embedded etcd as a further system. It is a
-// module of its own so that deliberd does not depend on etcd. This renews the
+// Command peers is `deliberd bench` with embedded etcd and CometBFT as further systems.
+// It is a module of its own so that deliberd depends on neither. This renews the
 // results in the documentation:
 //
 //	go run -C bench/peers . --out ../../docs
@@ -32,7 +32,8 @@ func run() error {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	report, err := bench.Run(ctx, o, func(n int) { fmt.Fprintf(os.Stderr, "restart %d of %d\n", n, o.Restarts) }, startEtcd)
+	report, err := bench.Compare(ctx, o, func(n int) { fmt.Fprintf(os.Stderr, "restart %d of %d\n", n, o.Restarts) },
+		bench.Peers{Alternating: []bench.System{startEtcd}, Isolated: []bench.System{startComet}})
 	if err != nil {
 		return err
 	}

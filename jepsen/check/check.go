@@ -20,7 +20,7 @@ var Checkers = []Checker{
 	{"linearizable", "Operations on each proposal and vote fit one order that respects real time.", linearizable},
 	{"agreement-per-index", "All nodes hold the same event at each index of the decision log.", agreementPerIndex},
 	{"one-resolution", "Nothing is decided twice.", oneResolution},
-	{"nothing-lost", "Every acknowledged write is in every node's log, in the entry that its answer named.", nothingLost},
+	{"nothing-lost", "Every acknowledged write is in every node's log, in the entry that its answer named. Only a reset or a fork revokes an ordered one.", nothingLost},
 	{"exactly-once", "An action has one effect and one answer, however often it is sent, and none if no node received it.", exactlyOnce},
 	{"queue", "Consumers get the log without loss, duplicate or reordering, and it has items in the order of their production.", queue},
 	{"agreement-per-round", "A round has one verdict, which every node tells once any has told it.", agreementPerRound},
@@ -30,10 +30,12 @@ var Checkers = []Checker{
 	{"receipts", "What a Coalition's host has given a receipt for is in that place at every node from then on.", receipts},
 	{"inclusion", "Each proof leads from its leaf to a root that a quorum has signed.", inclusion},
 	{"consistency", "Each signed log extends the shorter ones.", consistency},
-	{"equal-roots", "Logs of equal size have equal roots, at all correct nodes and all times.", equalRoots},
-	{"one-leader", "No term has two leaders.", oneLeader},
+	{"equal-roots", "Attested logs of equal size have equal roots, at all correct nodes and all times. So have ordered ones, without a reset or a fork.", equalRoots},
+	{"one-leader", "No term of a view has two leaders.", oneLeader},
 	{"guilt", "Proofs of guilt name faulty nodes only.", guilt},
 	{"no-crash", "No member exits, but under a fault that leaves it no choice.", noCrash},
+	{"progress", "While the faults last, a new write is attested within each period of the schedule's progress bound.", progress},
+	{"throughput", "After that bound, and while the faults last, writes reach the schedule's share of the fault-free rate.", throughput},
 	{"bounded-recovery", "After the last fault every member is ready and attests new writes within the bound.", boundedRecovery},
 }
 

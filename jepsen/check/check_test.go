@@ -191,6 +191,74 @@ func sound(t *testing.T) *history.History {
 	return h
 }
 
+// attacked is a run with one write a second, and a fault from second 5 to 25 that stops them for the first six.
+func attacked() *history.History {
+	h := &history.History{
+		Demands:  history.Demands{Progress: 10 * time.Second, Throughput: 0.5},
+		Faults:   []history.Fault{{Skipped: "no target"}, {Nodes: []string{"n3"}, Start: 5 * time.Second, End: 25 * time.Second, Faulty: true}},
+		Recovery: &history.Recovery{},
+	}
+	for i := range 30 {
+		if i <= 5 || i >= 11 {
+			h.Ops = append(h.Ops, history.Op{Workload: "writes", Node: "n1", Outcome: history.Acknowledged, Seq: uint64(i + 1), Return: time.Duration(i) * time.Second})
+		}
+	}
+	return h
+}
+
+// during changes the operations that returned in some seconds.
+func during(from, to time.Duration, change func(*history.Op)) func(*history.History) {
+	return func(h *history.History) {
+		for i, op := range h.Ops {
+			if from*time.Second <= op.Return && op.Return <= to*time.Second {
+				change(&h.Ops[i])
+			}
+		}
+	}
+}
+
+func TestProgressIsMeasuredWhileTheFaultsLast(t *testing.T) {
+	h := attacked()
+	during(0, 4, func(op *history.Op) { op.Node = "n3" })(h) // which is correct until then
+	if got, want := *Measure(h), (Progress{Outage: 6 * time.Second, Before: 1, After: 1}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestOnlyAResetOrAForkExcusesWhatWasOrdered(t *testing.T) {
+	for name, excuse := range map[string]func(*history.History){
+		"nothing": nil,
+		"reset":   func(h *history.History) { h.Samples[4].Generation = 1 },
+		"fork":    func(h *history.History) { h.Faults[0].Nemesis, h.Faults[0].Effect = "fork", "carried out" },
+	} {
+		h := sound(t)
+		h.Ops[2].Revocable, h.Ops[2].Seq, h.Samples[1].Log.Root = true, 4, "bb"
+		if excuse != nil {
+			excuse(h)
+		}
+		for _, checker := range []string{"nothing-lost", "equal-roots"} {
+			if failed := slices.Contains(failing(h), checker); failed != (excuse == nil) {
+				t.Errorf("with %s, %s fails: %v", name, checker, failed)
+			}
+			h := *h
+			h.Ops, h.Samples = slices.Clone(h.Ops), slices.Clone(h.Samples)
+			if h.Ops[2].Revocable, h.Samples[2].Attested.Root = false, "bb"; !slices.Contains(failing(&h), checker) {
+				t.Errorf("with %s, %s excuses what was attested", name, checker)
+			}
+		}
+	}
+}
+
+func TestTermsCountWithinAView(t *testing.T) {
+	for _, later := range []history.Sample{{Generation: 1}, {Epoch: 1}, {Closing: true}} {
+		h := sound(t)
+		later.Node, later.Role, later.Term = "n2", "leader", 2
+		if h.Samples[2], h.Samples[3] = later, later; slices.Contains(failing(h), "one-leader") {
+			t.Errorf("%+v is taken for a second leader", later)
+		}
+	}
+}
+
 // deny takes its answer from an operation.
 func deny(op *history.Op, outcome history.Outcome, code string) {
 	op.Outcome, op.Code, op.Seq, op.Standing, op.Chain = outcome, code, 0, history.Standing{}, nil
@@ -281,6 +349,17 @@ var controls = map[string][]func(*history.History){
 		func(h *history.History) { delete(h.Logs, "n2") },
 		func(h *history.History) { h.Recovery.Problems = []string{"n2 is not ready"} },
 	},
+	"progress": {
+		during(11, 15, func(op *history.Op) { op.Outcome = history.Unknown }),
+		during(11, 15, func(op *history.Op) { op.Revocable = true }),
+		during(11, 15, func(op *history.Op) { op.Seq = 1 }),
+		during(11, 15, func(op *history.Op) { op.Node = "n3" }),
+		during(15, 25, func(op *history.Op) { op.Outcome = history.Unknown }),
+	},
+	"throughput": {
+		during(17, 22, func(op *history.Op) { op.Outcome = history.Unknown }),
+		during(0, 30, func(op *history.Op) { op.Workload = "queue" }),
+	},
 	"nothing-lost": {
 		func(h *history.History) { h.Logs["n2"] = h.Logs["n2"][1:] },
 		func(h *history.History) { h.Ops[2].Seq++ },
@@ -288,7 +367,11 @@ var controls = map[string][]func(*history.History){
 }
 
 func TestEveryCheckerPassesASoundHistoryAndFailsItsControls(t *testing.T) {
-	for _, v := range All(sound(t)) {
+	for i, v := range All(sound(t)) {
+		sound := sound
+		if v.Checker == "progress" || v.Checker == "throughput" {
+			sound, v = func(*testing.T) *history.History { return attacked() }, All(attacked())[i]
+		}
 		if v.Checked == 0 || v.Violations > 0 || len(controls[v.Checker]) == 0 {
 			t.Errorf("%+v, with %d controls", v, len(controls[v.Checker]))
 		}

@@ -40,13 +40,14 @@ func nothingLost(h *history.History, v *Verdict) {
 		action string
 		seq    uint64
 	}
+	excused := mayRevoke(h)
 	for _, node := range h.Nodes() {
 		held := map[write]bool{}
 		for _, e := range h.Logs[node] {
 			held[write{e.ActionID, e.Seq}] = true
 		}
 		for _, op := range h.Ops {
-			if op.Outcome != history.Acknowledged || op.ActionID == "" {
+			if op.Outcome != history.Acknowledged || op.ActionID == "" || op.Revocable && excused {
 				continue
 			}
 			if v.Checked++; !held[write{op.ActionID, op.Seq}] {

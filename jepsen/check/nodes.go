@@ -19,12 +19,21 @@ func faulty(h *history.History) map[string]bool {
 	return nodes
 }
 
+// mayRevoke reports whether the run had a reset or a fork, either of which revokes ordered entries.
+func mayRevoke(h *history.History) bool {
+	return slices.ContainsFunc(h.Samples, func(s history.Sample) bool { return s.Generation > 0 }) ||
+		slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.Nemesis == "fork" && f.Effect != "" })
+}
+
 func equalRoots(h *history.History, v *Verdict) {
 	type sighting struct{ node, root string }
-	seen, excused := map[uint64]sighting{}, faulty(h)
+	seen, excused, revocable := map[uint64]sighting{}, faulty(h), mayRevoke(h)
 	for _, s := range h.Samples {
 		if excused[s.Node] {
 			continue
+		}
+		if revocable {
+			s.Log, s.Diverged = history.Head{}, nil
 		}
 		for _, head := range []history.Head{s.Log, s.Attested} {
 			if first, ok := seen[head.Size]; !ok {
@@ -44,20 +53,22 @@ func equalRoots(h *history.History, v *Verdict) {
 }
 
 func oneLeader(h *history.History, v *Verdict) {
-	leaders, excused := map[uint64]string{}, faulty(h)
+	type term struct{ epoch, generation, number uint64 }
+	leaders, excused := map[term]string{}, faulty(h)
 	// A node reads its role and its term one after the other, so only a claim made twice counts.
-	claims := map[string]uint64{}
+	claims := map[string]term{}
 	for _, s := range h.Samples {
-		if s.Role != "leader" || excused[s.Node] {
+		if s.Role != "leader" || s.Closing || excused[s.Node] {
 			continue
 		}
-		if claims[s.Node] == s.Term {
-			if v.Checked++; leaders[s.Term] != "" && leaders[s.Term] != s.Node {
-				v.violate("%s and %s both lead in term %d", leaders[s.Term], s.Node, s.Term)
+		t := term{s.Epoch, s.Generation, s.Term}
+		if claims[s.Node] == t {
+			if v.Checked++; leaders[t] != "" && leaders[t] != s.Node {
+				v.violate("%s and %s both lead in term %d of epoch %d, generation %d", leaders[t], s.Node, s.Term, s.Epoch, s.Generation)
 			}
-			leaders[s.Term] = s.Node
+			leaders[t] = s.Node
 		}
-		claims[s.Node] = s.Term
+		claims[s.Node] = t
 	}
 }
 

@@ -25,24 +25,26 @@ import (
 
 // Config starts a cluster.
 type Config struct {
-	Binary   string   // the program that the nodes run
-	Env      []string // more of their environment, as NAME=VALUE
-	Missing  Missing  // features to do without
-	Nodes    int
-	Seed     uint64        // of the switch
-	Election time.Duration // the nodes' election timeout
-	LogDir   string        // where NAME.log gets each node's output
-	Recorder *history.Recorder
+	Binary    string   // the program that the nodes run
+	Env       []string // more of their environment, as NAME=VALUE
+	Missing   Missing  // features to do without
+	Nodes     int
+	Operators int           // who own the founders in turn; 0 is one. Add and Remove need one
+	Seed      uint64        // of the switch
+	Election  time.Duration // the nodes' election timeout
+	LogDir    string        // where NAME.log gets each node's output
+	Recorder  *history.Recorder
 }
 
 // SnapshotEntries is the number of entries between two snapshots: few, so that short runs have some.
 const SnapshotEntries = 128
 
-// Cluster is a set of nodes under one operator.
+// Cluster is a set of nodes.
 type Cluster struct {
 	Config
-	Switch     *network.Switch // between the nodes; it carries nothing without namespaces
-	Operator   *client.Identity
+	Switch     *network.Switch    // between the nodes; it carries nothing without namespaces
+	Operator   *client.Identity   // the first one
+	Others     []*client.Identity // the other operators
 	AdminToken string
 	HTTP       *http.Client // reaches each node's door from that node's own host
 
@@ -91,24 +93,31 @@ func (c *Cluster) awaitStart(ctx context.Context) error {
 }
 
 func (c *Cluster) found() (err error) {
-	if c.Operator, err = client.NewIdentity("operator"); err != nil {
-		return err
-	}
 	g := membership.Genesis{
 		V: membership.GenesisVersion, Name: "jepsen", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
-		Nonce:     base64.RawURLEncoding.EncodeToString([]byte(rand.Text()[:24])),
-		Operators: []membership.Operator{{ID: c.Operator.ID, JWK: c.Operator.PublicJWK()}}, Params: membership.DefaultParameters(),
+		Nonce:  base64.RawURLEncoding.EncodeToString([]byte(rand.Text()[:24])),
+		Params: membership.DefaultParameters(),
 	}
 	g.Params.DumpEvery = SnapshotEntries
-	for range c.Nodes {
+	operators, err := newOperators(c.Operators)
+	if err != nil {
+		return err
+	}
+	c.Operator, c.Others = operators[0], operators[1:]
+	for _, o := range operators {
+		g.Operators = append(g.Operators, membership.Operator{ID: o.ID, JWK: o.PublicJWK()})
+	}
+	for i := range c.Nodes {
 		n, err := c.newNode()
 		if err != nil {
 			return err
 		}
-		g.Voters = append(g.Voters, membership.Voter{Node: n.ID, Operator: c.Operator.ID, Addrs: []string{n.listen}, PBFTKey: n.keys.PBFT.Public().X(), AttestKey: n.keys.Attest})
+		g.Voters = append(g.Voters, membership.Voter{Node: n.ID, Operator: operators[i%len(operators)].ID, Addrs: []string{n.listen}, PBFTKey: n.keys.PBFT.Public().X(), AttestKey: n.keys.Attest})
 	}
-	if err := g.SignBy(c.Operator.Key()); err != nil {
-		return err
+	for _, o := range operators {
+		if err := g.SignBy(o.Key()); err != nil {
+			return err
+		}
 	}
 	c.Operator.Cluster = g.Hash()
 	for _, n := range c.All() {
@@ -118,6 +127,23 @@ func (c *Cluster) found() (err error) {
 		n.become(member)
 	}
 	return c.Operator.Create(c.operatorFile())
+}
+
+// newOperators makes at least one.
+func newOperators(n int) (operators []*client.Identity, err error) {
+	for name := "operator"; len(operators) < max(n, 1); name = fmt.Sprint("operator-", len(operators)+1) {
+		o, err := client.NewIdentity(name)
+		if err != nil {
+			return nil, err
+		}
+		operators = append(operators, o)
+	}
+	return operators, nil
+}
+
+// Faulty reports whether the node of this name has been marked with [Node.MarkFaulty].
+func (c *Cluster) Faulty(name string) bool {
+	return slices.ContainsFunc(c.All(), func(n *Node) bool { return n.Name == name && n.faulty.Load() })
 }
 
 func (c *Cluster) operatorFile() string { return filepath.Join(c.workspace.Dir, "operator.json") }

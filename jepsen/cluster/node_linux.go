@@ -50,6 +50,7 @@ type Node struct {
 	invitation string
 	door       *client.Client
 	stage      atomic.Int32
+	faulty     atomic.Bool
 	sample     atomic.Pointer[history.Sample] // the latest; nil while it does not answer
 
 	mu           sync.Mutex
@@ -62,6 +63,9 @@ type process struct {
 	ended   chan struct{}
 	stopped bool // by the harness
 }
+
+// MarkFaulty notes for good that the node attacks, or that its data has been changed.
+func (n *Node) MarkFaulty() { n.faulty.Store(true) }
 
 func (n *Node) become(stage int32) {
 	n.stage.Store(stage)

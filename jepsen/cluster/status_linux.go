@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/client"
@@ -26,9 +27,10 @@ func (c *Cluster) watch(n *Node) {
 			n.sample.Store(nil)
 			continue
 		}
-		s := history.Sample{Node: n.Name, Role: st.Role, Ready: st.Ready, Term: st.Term, Epoch: st.Epoch, Log: history.Head{Size: st.DecisionLog.Size, Root: st.DecisionLog.Root}}
+		s := history.Sample{Node: n.Name, Role: st.Role, Ready: st.Ready, Term: st.Term, Epoch: st.Epoch, Generation: st.Generation, Log: history.Head{Size: st.DecisionLog.Size, Root: st.DecisionLog.Root}}
 		if st.Attested != nil {
 			s.Attested = history.Head{Size: st.Attested.Size, Root: st.Attested.Root}
+			s.Closing = st.Attested.Epoch < st.Epoch
 		}
 		c.Recorder.With(func(h *history.History) {
 			s.At, s.Guilty, s.Diverged = c.Recorder.Now(), h.Names(st.Guilty), h.Names(st.Diverged)
@@ -38,12 +40,16 @@ func (c *Cluster) watch(n *Node) {
 	}
 }
 
-// Leader is the member that last said it leads, in the highest term; nil if none did.
+// Leader is the member that last said it leads, in the latest view and term; nil if none did.
 func (c *Cluster) Leader() (leader *Node) {
-	var term uint64
+	var latest []uint64
 	for _, n := range c.Members() {
-		if s := n.sample.Load(); s != nil && s.Role == "leader" && s.Term > term {
-			leader, term = n, s.Term
+		s := n.sample.Load()
+		if s == nil || s.Role != "leader" {
+			continue
+		}
+		if at := []uint64{s.Epoch, s.Generation, s.Term}; slices.Compare(at, latest) > 0 {
+			leader, latest = n, at
 		}
 	}
 	return leader
@@ -66,10 +72,20 @@ func (c *Cluster) LongestLog(ctx context.Context) (leaves uint64) {
 // AwaitLevel waits until every member is ready, knows just the members as voters,
 // and has at least so many leaves of the decision log attested.
 func (c *Cluster) AwaitLevel(ctx context.Context, leaves uint64) error {
+	return c.awaitLevel(ctx, leaves, false)
+}
+
+// AwaitCorrect is [Cluster.AwaitLevel] for the members that were never marked faulty.
+func (c *Cluster) AwaitCorrect(ctx context.Context, leaves uint64) error {
+	return c.awaitLevel(ctx, leaves, true)
+}
+
+func (c *Cluster) awaitLevel(ctx context.Context, leaves uint64, onlyCorrect bool) error {
 	return Await(ctx, func() error {
 		members := c.Members()
 		for _, n := range members {
 			switch st, err := n.Status(context.WithoutCancel(ctx)); {
+			case onlyCorrect && n.faulty.Load():
 			case err != nil:
 				return fmt.Errorf("%s does not answer: see %s", n.Name, n.logFile())
 			case !st.Ready:

@@ -22,7 +22,15 @@ type History struct {
 	Exits    []Exit            `json:"exits"`
 	Recovery *Recovery         `json:"recovery"` // nil if the run was interrupted
 
+	Demands Demands `json:"demands,omitzero"`
+
 	Instances []Instance `json:"instances,omitempty"` // of PBFT, in the order in which they started
+}
+
+// Demands are what a schedule requires of the cluster while its faults last. Zero is nothing.
+type Demands struct {
+	Progress   time.Duration `json:"progress_ns"` // the longest time without a newly attested write
+	Throughput float64       `json:"throughput"`  // the share of the fault-free rate, once that time has passed
 }
 
 // Outcome is what a client knows of its operation.
@@ -54,6 +62,8 @@ type Op struct {
 	Seq      uint64        `json:"seq,omitempty"`      // the entry that holds an acknowledged write
 	StampMS  int64         `json:"stamp_ms,omitempty"` // replicated time of that entry
 	Standing Standing      `json:"standing,omitzero"`  // as the answer has it
+
+	Revocable bool `json:"revocable,omitempty"` // the client asked for an ordered response
 
 	Answer  string  `json:"answer,omitempty"`  // digest of an acknowledged action's result
 	Invalid string  `json:"invalid,omitempty"` // why the signatures or proofs in the answer do not verify

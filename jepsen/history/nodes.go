@@ -17,16 +17,18 @@ type Fault struct {
 
 // Sample is what a node said of itself at one time. A node that does not answer leaves none.
 type Sample struct {
-	At       time.Duration `json:"at_ns"`
-	Node     string        `json:"node"`
-	Role     string        `json:"role"`
-	Ready    bool          `json:"ready"`
-	Term     uint64        `json:"term"`
-	Epoch    uint64        `json:"epoch"`
-	Log      Head          `json:"log"`
-	Attested Head          `json:"attested,omitzero"`
-	Guilty   []string      `json:"guilty,omitempty"`   // nodes against which it holds proof
-	Diverged []string      `json:"diverged,omitempty"` // nodes that have signed another log than its own
+	At         time.Duration `json:"at_ns"`
+	Node       string        `json:"node"`
+	Role       string        `json:"role"`
+	Ready      bool          `json:"ready"`
+	Term       uint64        `json:"term"`
+	Epoch      uint64        `json:"epoch"`
+	Generation uint64        `json:"generation,omitempty"`
+	Closing    bool          `json:"closing,omitempty"` // nothing is attested in Epoch yet: role and term may be of the epoch before
+	Log        Head          `json:"log"`
+	Attested   Head          `json:"attested,omitzero"`
+	Guilty     []string      `json:"guilty,omitempty"`   // nodes against which it holds proof
+	Diverged   []string      `json:"diverged,omitempty"` // nodes that have signed another log than its own
 }
 
 // Head is the size of the decision log in leaves, and its root in hex.

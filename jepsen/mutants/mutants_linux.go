@@ -4,71 +4,73 @@ import (
 	"slices"
 )
 
-var mutants = slices.Concat(durability, repetition, reads, decisions, logs, nodes)
+var mutants = slices.Concat(durability, repetition, reads, decisions, logs, nodes, resets)
 
 // rareSyncs has the state and the Raft log reach the disk every 32 entries only. Raft takes
 // no snapshots: one that is ahead of the log would stall the cluster before its loss can be read.
 var rareSyncs = []edit{
 	before("raftpath/run.go", "c.NoLegacyTelemetry = true", "c.SnapshotThreshold = 1 << 40"),
-	before("store/store.go", "s.cur = &handle{db: db}", "db.NoSync = true"),
-	{"raftpath/run.go", "raftboltdb.New(", "func(o raftboltdb.Options) (*raftboltdb.BoltStore, error) { o.NoSync = o.NoSync || MUTANT; return $0o) }("},
-	before("raftpath/fsm.go", "p.advance(head, outcomes)", "if head.Index/32 > p.Head().Index/32 { syncFolder(p.cfg.Store.Dir()) }"),
+	before("store/store.go", "s.cur, s.unread = &handle{db: db}", "db.Records.NoSync = true"),
+	{"raftpath/wal.go", "l.Index != last+1+uint64(i)", "MUTANT || $0"},
+	{"raftpath/checksums.go", "raftboltdb.New(", "func(o raftboltdb.Options) (*raftboltdb.BoltStore, error) { o.NoSync = o.NoSync || MUTANT; return $0o) }("},
+	before("raftpath/fsm.go", "x.closeAfter(logs[done:])", "if p.pos.get().seq/32 > state.seq/32 { syncFolder(p.cfg.Store.Dir()) }"),
 }
 
 var durability = []mutant{
-	{"lost-fsync", "nothing-lost", "power-cut", "The Raft log and the state are synced every 32 entries, not before each answer.", rareSyncs},
+	{"lost-fsync", "bounded-recovery", "power-cut", "The Raft log and the state are synced every 32 entries, not before each response.", rareSyncs},
 	{"lost-signatures", "consistency", "power-cut", "As lost-fsync, and a voter that restarts also forgets what it has signed.", append([]edit{
-		before("bftpath/attester.go", "a.journal.insist = a.cfg.Insist", "before = attest.Restored{}")}, rareSyncs...)},
+		before("bftpath/attestkey.go", "file.insist = insist", "j.state = views.Journal{}")}, rareSyncs...)},
 	{"replay-last-entry", "equal-roots", "restart", "After a restart the last applied entry is applied again.", []edit{
-		{"raftpath/fsm.go", "logs[done].Index <= head", "$0 && !(MUTANT && logs[done].Index == head)"}}},
+		{"raftpath/fsm.go", "at.seq+uint64(done) < state.seq", "$0 && !(MUTANT && at.seq+uint64(done)+1 == state.seq)"}}},
 	{"stale-pid-file", "bounded-recovery", "restart", "The data directory is locked by a file that outlives a killed process.", []edit{
 		before("store/store.go", "ok, err := lock.TryLock()", `file, me := filepath.Join(dir, "pid"), fmt.Sprint(os.Getpid())
 			if holder, err := os.ReadFile(file); err == nil && string(holder) != me { return nil, inUse(dir) }
 			os.WriteFile(file, []byte(me), 0o600)`)}},
-	{"frozen-rounds-forgotten", "termination", "frozen-restart", "A node that restarts does not take up the rounds that are frozen.", []edit{
+	{"frozen-rounds-forgotten", "termination", "frozen-restart", "A node that restarts does not resume frozen rounds.", []edit{
+		before("node/conflict.go", "for _, r := range frozen {", "frozen = nil"),
 		before("node/conflict.go", "for _, in := range begun {", "frozen = nil")}},
 }
 
 var repetition = []mutant{
 	{"no-dedupe", "exactly-once", "resubmission", "The ids of earlier actions are not looked up.", []edit{
-		before("fsm/ids.go", "raw, err := tx.Get(idKey(a.ID, a.Actor))", "return Answer{}, false, nil")}},
+		before("fsm/ids.go", "raw, err := tx.Get(appendIDKey(buffer[:0], a.ID, a.Actor))", "return Answer{}, false, nil")}},
 	{"dedupe-at-door-only", "exactly-once", "resubmission", "Ids are looked up before an action is ordered, but not when it is applied.", []edit{
 		{"fsm/apply.go", "err != nil || seen", "$0 && !MUTANT"}}},
-	{"repeat-names-new-entry", "nothing-lost", "resubmission", "The answer to an action that was ordered twice names the second entry.", []edit{
-		{"fsm/apply.go", "if answer.Seq == 0", "$0 || MUTANT"}}},
 	{"second-response", "linearizable", "registers", "A participant's second response to a proposal counts too.", []edit{
 		{"acp/state.go", "case again", "$0 && !MUTANT"}}},
 }
 
 var reads = []mutant{
 	{"stale-reads", "linearizable", "isolation", "A node answers reads from its own state without catching up.", []edit{
-		before("node/backend.go", "if !stale {", "stale = true")}},
-	{"deposed-leader-reads", "linearizable", "pauses", "A node that believes it leads answers reads without asking a majority.", []edit{
-		before("node/backend.go", "fresh := make(chan error, 1)", "if n.path.Status().Leader == n.keys.ID() { return nil }")}},
+		before("node/reads.go", "if !stale {\n\t\tif err := r.catchUp(ctx)", "stale = true")}},
+	{"deposed-leader-reads", "linearizable", "pauses", "A node that assumes it is the leader answers reads without confirming that with a majority.", []edit{
+		before("node/catchup.go", "fresh := make(chan error, 1)", "if n.path.Status().Leader == n.keys.ID() { return nil }")}},
 	{"stale-verdicts", "agreement-per-round", "isolation", "Rounds are read without catching up, since verdicts never change.", []edit{
 		{"node/backend.go", "stale bool) (out json.RawMessage, err error) {", "$0\nstale = stale || MUTANT && name == string(deliberatic.QueryGet)"}}},
 	{"stale-coalition-log", "receipts", "isolation", "A Coalition's log is exported without catching up.", []edit{
-		{"node/hosting/export.go", "out io.Writer) error {\n\tif err := s.cfg.CatchUp(ctx);", "out io.Writer) error {\nif MUTANT {} else if err := s.cfg.CatchUp(ctx);"}}},
+		{"node/hosting/export.go", "(*host.Head, uint64, error) {\n\tif err := s.cfg.CatchUp(ctx);", "(*host.Head, uint64, error) {\nif MUTANT {} else if err := s.cfg.CatchUp(ctx);"}}},
 }
 
 var decisions = []mutant{
 	{"double-resolution", "one-resolution", "registers", "A human can resolve a proposal that is decided already.", []edit{
 		{"acp/state.go", "case s.Status != Escalated", "$0 && !(MUTANT && s.Status != Pending)"}}},
-	{"vote-after-result", "one-resolution", "registers", "An Agora round takes votes and vetoes after its result.", []edit{
+	{"vote-after-result", "one-resolution", "registers", "An Agora round accepts votes and vetoes after its result.", []edit{
 		{"agora/machine_store.go", "if err == nil && r.Resolution != nil", "$0 && !MUTANT"}}},
-	{"unverified-certificate", "certificates", "rounds", "Certificates are not verified, and nodes hand them in with f+1 votes.", []edit{
+	{"unverified-certificate", "certificates", "rounds", "Certificates are not verified, and nodes submit them with f+1 votes.", []edit{
 		{"deliberatic/conflict.go", "digest, cert)", "$0\nif MUTANT { err = nil }"},
 		before("node/conflict.go", "text, err := json.Marshal(cert)", "short := *cert; short.Votes = short.Votes[:2]; cert = &short")}},
 	{"verdict-stored-early", "agreement-per-round", "rounds", "A verdict is stored without the evidence root that its event has.", []edit{
 		before("deliberatic/verdict.go", "s.ended = v", `early := *v; early.EvidenceRoot = ""; s.save(key('v', s.round.ID), &early)`)}},
-	{"wall-clock-in-apply", "agreement-per-index", "registers", "A response's event is stamped by each node's own clock.", []edit{
+	{"wall-clock-in-apply", "bounded-recovery", "registers", "A response's event gets its timestamp from each node's own clock.", []edit{
 		before("fsm/apply.go", "rec.Restricted = e.Restricted", `if e.Type == "acp.responded" { rec.Stamp = machine.Stamp(wallClockMS()) }`)}},
 }
 
 var logs = []mutant{
+	{"stamped-when-sent", "agreement-per-index", "registers", "A stream gives each event the time at which it is sent.", []edit{
+		before("node/stream.go", "rec, err := s.feed.show(tx, s.reader, r)", "r.Stamp = machine.Stamp(wallClockMS())")}},
 	{"resume-repeats", "queue", "log", "A resumed stream begins with the last event that was delivered.", []edit{
-		before("node/stream.go", "return &stream{feed: f,", "since = max(since, 1) - 1")}},
-	{"resume-skips", "queue", "log", "The HTTP handler and the stream both add one to the place where a reader resumes.", []edit{
+		before("node/stream.go", "s := &stream{feed: f,", "since = max(since, 1) - 1")}},
+	{"resume-skips", "queue", "log", "The HTTP handler and the stream both add one to the position at which a reader resumes.", []edit{
 		before("api/events/events.go", "q.since = since", "since++")}},
 	{"chunk-drops-event", "gap-free", "log", "A stream loses the event that fills its buffer.", []edit{
 		before("node/stream.go", "s.pending = append(s.pending, rec)", "if len(s.pending) == feedChunk-1 { return false, err }")}},
@@ -80,9 +82,18 @@ var logs = []mutant{
 
 var nodes = []mutant{
 	{"candidate-claims-lead", "one-leader", "split", "A candidate reports itself as the leader.", []edit{
-		before("raftpath/status.go", "s.Removed = gone", "if s.Role == Candidate { s.Role = Leader }")}},
-	{"guilt-off-by-one", "guilt", "equivocation", "An equivocation proof is held against the next voter in the list.", []edit{
-		{"node/backend.go", "committee.Node(g.Signer()), Proof: &g})", "$0\nif MUTANT { out[len(out)-1].NodeID = committee.Node((g.Signer() + 1) % 4) }"}}},
-	{"junk-is-fatal", "no-crash", "junk", "An unreadable action in the log is taken for local corruption.", []edit{
+		before("node/status.go", "st := api.Status{", "if raft.Role == raftpath.Candidate { raft.Role = raftpath.Leader }")}},
+	{"guilt-off-by-one", "guilt", "equivocation", "An equivocation proof is attributed to the next voter in the list.", []edit{
+		{"node/status.go", "committee.Node(g.Signer()), Proof: &g})", "$0\nif MUTANT { out[len(out)-1].NodeID = committee.Node((g.Signer() + 1) % 4) }"}}},
+	{"junk-is-fatal", "no-crash", "junk", "An unreadable action in the log is treated as local corruption.", []edit{
 		before("fsm/apply.go", `return Answer{Refusal: machine.Refuse(machine.CodeMalformed, "see the action format"`, "return Answer{}, it.err")}},
+}
+
+var resets = []mutant{
+	{"ordered-by-default", "nothing-lost", "fork", "A write that names no finality gets its response before it is attested.", []edit{
+		{"node/backend.go", "if n.attestation.wantsAttested(ctx)", "$0 && !MUTANT"}}},
+	{"no-resets", "progress", "idle-leader", "Voters never stop a leader.", []edit{
+		before("internal/views/reset.go", "return !m.cfg.Passive &&", "return false")}},
+	{"slow-leader-stays", "throughput", "slow-leader", "Voters do not measure how long a leader takes.", []edit{
+		before("internal/views/grounds.go", "limit := max(g.patience/8", "return")}},
 }

@@ -23,6 +23,11 @@ var schedules = map[string]string{
 		faults: [{at: 0s, for: 3s, nemesis: cut-pbft, target: n1}, {at: 0s, for: 3s, nemesis: cut-pbft, target: n2}, {at: 2500ms, for: 1s, nemesis: kill-all}]`,
 	"equivocation": `workloads: [deliberatic], clients: 3, duration: 4s, faults: [{at: 0s, for: 3s, nemesis: equivocate}]`,
 	"junk":         `workloads: [acp], clients: 2, duration: 3s, faults: [{at: 0s, for: 2s, nemesis: junk-entries, target: leader}]`,
+	"fork":         `workloads: [writes], clients: 16, duration: 4s, faults: [{at: 1s, for: 3s, nemesis: fork, target: leader}]`,
+	"idle-leader": `workloads: [writes], clients: 2, duration: 12s, progress: 10s,
+		faults: [{at: 1s, for: 11s, nemesis: idle-leader, target: leader}]`,
+	"slow-leader": `workloads: [writes], clients: 2, duration: 18s, election: 2s, progress: 10s, throughput: 0.25,
+		faults: [{at: 4s, for: 14s, nemesis: slow-leader, target: leader}]`,
 }
 
 // scheduleOf is a schedule for its nth run. Each run is longer than the one before by

@@ -31,7 +31,7 @@ by index. It is too slow for routine CI. To include it, add -long, or run:
 
 func table(results []result) string {
 	var b strings.Builder
-	b.WriteString("| Mutant | Mistake | Schedule | Checker | Runs to detection | Also failed |\n|---|---|---|---|---|---|\n")
+	b.WriteString("| Mutant | Bug | Schedule | Checker | Runs to detection | Also failed |\n|---|---|---|---|---|---|\n")
 	for _, r := range results {
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s | %s |\n", r.name, r.mistake, r.schedule, r.checker, r.outcome(), strings.Join(r.others, ", "))
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,14 +21,18 @@ var damage = []Nemesis{
 	{Name: "old-backup", Summary: "An earlier copy of a node's data folder is put back.", traits: damaging, inject: restoreBackup},
 }
 
-var databases = []string{"state.db", "raft-0/raft.db", "signed.pbft"}
+var databases = []string{"state.db", "raft-*/raft.db", "raft-*/raft.wal", "signed.pbft"}
 
 // atRest changes one of a node's files. used is the content up to the last byte that is not zero.
 func atRest(change func(in *injection, f *os.File, used []byte) (string, error)) func(*injection) (string, error) {
 	return func(in *injection) (string, error) {
 		return in.runDamaged(func() (string, error) {
 			for _, i := range in.random.Perm(len(databases)) {
-				path := filepath.Join(in.node.Dir, databases[i])
+				found, _ := fs.Glob(os.DirFS(in.node.Dir), databases[i]) // the pattern is valid
+				if len(found) == 0 {
+					continue
+				}
+				path := filepath.Join(in.node.Dir, found[0])
 				content, _ := os.ReadFile(path)
 				if used := bytes.TrimRight(content, "\x00"); len(used) > 0 {
 					f, err := os.OpenFile(path, os.O_WRONLY, 0)
@@ -35,7 +40,7 @@ func atRest(change func(in *injection, f *os.File, used []byte) (string, error))
 						return "", err
 					}
 					what, err := change(in, f, used)
-					return what + " " + databases[i], errors.Join(err, f.Close())
+					return what + " " + found[0], errors.Join(err, f.Close())
 				}
 			}
 			return "", skipped(in.node.Name + " has no data yet")

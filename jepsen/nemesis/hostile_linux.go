@@ -12,7 +12,7 @@ import (
 	"github.com/deliberd/deliberd/jepsen/cluster"
 )
 
-// hostileVoters are the attacks of the test build that a cluster is meant to survive: see node/byzantine.go.
+// hostileVoters are the attacks of the test build, but for those in partitions: see node/byzantine.go.
 var hostileVoters = []Nemesis{
 	hostile("equivocate", "A voter signs two different PBFT votes for one slot."),
 	hostile("silence", "A voter sends no PBFT vote."),
@@ -24,6 +24,24 @@ var hostileVoters = []Nemesis{
 	hostile("lying-answers", "A voter answers the leader with a higher term."),
 	hostile("future-stamp", "A voter appends entries that are dated a year ahead."),
 	hostile("junk-entries", "A voter appends actions that nobody signed."),
+	hostile("seize", "A voter stands for election whenever it knows of no leader."),
+	hostile("fork", "A leader gives each voter a different entry."),
+	hostile("idle-leader", "A leader sends heartbeats and orders nothing."),
+	hostile("censor", "A leader keeps the log growing and orders no action."),
+	hostile("slow-leader", "A leader delays every entry, by less than would count as a stall."),
+	hostile("cut-log", "A voter serves Coalition logs without their last event."),
+	hostile("edit-log", "A voter changes the last event of the Coalition logs that it serves."),
+	hostile("fork-log", "A voter changes the time of that event, and signs it as the host."),
+}
+
+// Attacks names the nemeses that are attacks of the test build.
+func Attacks() (names []string) {
+	for _, n := range Nemeses {
+		if n.Needs == cluster.TestBuild {
+			names = append(names, n.Name)
+		}
+	}
+	return names
 }
 
 func hostile(name, summary string) Nemesis {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/jepsen/cluster"
 	"github.com/deliberd/deliberd/jepsen/history"
+	"github.com/deliberd/deliberd/membership"
 )
 
 // Fault is one line of a schedule.
@@ -27,6 +28,7 @@ type Injector struct {
 	cluster *cluster.Cluster
 	mu      sync.Mutex
 	inUse   map[*cluster.Node]trait // under nil: of the whole cluster
+	faulty  int                     // voters, now
 }
 
 // NewInjector makes the one injector of a cluster.
@@ -57,6 +59,9 @@ func (j *Injector) Inject(ctx context.Context, f Fault) (history.Fault, error) {
 	release, err := j.prepare(in, n, f.Target)
 	record := history.Fault{Nemesis: n.Name, Target: f.Target, Start: in.Recorder.Now()}
 	if err == nil {
+		if n.traits&faulty != 0 {
+			in.node.MarkFaulty()
+		}
 		record.Effect, err = n.inject(in)
 		release()
 	}
@@ -91,27 +96,34 @@ func (j *Injector) prepare(in *injection, n Nemesis, target string) (release fun
 
 // reserve takes what a nemesis uses of these nodes and of the cluster, or nothing.
 func (j *Injector) reserve(n Nemesis, nodes []*cluster.Node, current func() []*cluster.Node) (release func(), err error) {
-	wanted := map[*cluster.Node]trait{nil: n.traits & usesVoters}
+	wanted, faults := map[*cluster.Node]trait{nil: n.traits & usesVoters}, 0
 	for _, node := range nodes {
 		wanted[node] = n.traits & nodeResources
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	members := current()
-	if n.traits&faulty != 0 && len(members) < 4 {
-		return nil, skipped("fewer than four voters tolerate no faulty one")
+	blocked := n.traits&usesVoters != 0 && (j.faulty > 0 || j.inUse[nil] != 0)
+	if n.traits&faulty != 0 {
+		if len(members) < 4 {
+			return nil, skipped("fewer than four voters tolerate no faulty one")
+		}
+		wanted[nil], faults = 0, 1
+		blocked = j.faulty >= membership.Faults(len(members)) || j.inUse[nil] != 0
 	}
 	for node, resources := range wanted {
-		if j.inUse[node]&resources != 0 || node != nil && !slices.Contains(members, node) {
+		if blocked || j.inUse[node]&resources != 0 || node != nil && !slices.Contains(members, node) {
 			return nil, skipped("another fault is in its way")
 		}
 	}
 	for node, resources := range wanted {
 		j.inUse[node] |= resources
 	}
+	j.faulty += faults
 	return func() {
 		j.mu.Lock()
 		defer j.mu.Unlock()
+		j.faulty -= faults
 		for node, resources := range wanted {
 			j.inUse[node] &^= resources
 		}

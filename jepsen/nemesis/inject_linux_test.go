@@ -34,6 +34,15 @@ func TestFaultsOverlapUnlessTheyNeedTheSame(t *testing.T) {
 	members = nodes[:3]
 	reserve("bit-flip", 0, 1, false)
 	reserve("kill", 3, 4, false)
+
+	nodes = []*cluster.Node{{}, {}, {}, {}, {}, {}, {}}
+	members = nodes
+	endChange := reserve("remove", 6, 7, true)
+	reserve("fork", 0, 1, false)
+	endChange()
+	reserve("fork", 0, 1, true)
+	reserve("censor", 1, 2, true)
+	reserve("silence", 2, 3, false) // seven voters tolerate two
 }
 
 func TestASkippedFaultIsOnRecordAndExcusesNobody(t *testing.T) {

@@ -29,7 +29,7 @@ const (
 	usesSyncs
 	usesClock
 	usesLimits
-	usesVoters // of the whole cluster: they change one at a time, and one of them at most is faulty
+	usesVoters // of the whole cluster: they change one at a time, and only while none is faulty; at most f are
 
 	nodeResources = usesFolder | usesSyncs | usesClock | usesLimits
 )

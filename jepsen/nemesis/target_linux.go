@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +24,7 @@ type Target struct {
 var Targets = []Target{
 	{"random", "Any member.", anyMember},
 	{"leader", "The Raft leader.", leader},
+	{"follower", "A member that is not the Raft leader.", follower},
 	{"primary", "The PBFT primary of a contested round that is about to freeze.", primary(0, false)},
 	{"next-primary", "The primary of such a round after one view change.", primary(1, false)},
 	{"leader-primary", "The leader, once it is also the primary of such a round.", primary(0, true)},
@@ -58,6 +60,14 @@ func leader(in *injection) (n *cluster.Node, err error) {
 	return n, nil
 }
 
+func follower(in *injection) (*cluster.Node, error) {
+	leads, err := leader(in)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(in.nodes, func(n *cluster.Node) bool { return n == leads })[0], nil // they are shuffled
+}
+
 // primary waits for a round to turn out contested. Each round has primaries of its own.
 func primary(view uint64, mustLead bool) func(*injection) (*cluster.Node, error) {
 	return func(in *injection) (*cluster.Node, error) {
@@ -71,12 +81,12 @@ func primary(view uint64, mustLead bool) func(*injection) (*cluster.Node, error)
 		}
 		ctx, cancel := context.WithTimeout(in.ctx, searchLimit)
 		defer cancel()
-		for event, err := range c.Events(ctx, client.Head, false) {
+		for event, err := range c.OrderedEvents(ctx, nil, false) {
 			if err != nil || event.Type != "deliberatic.prepared" {
 				continue
 			}
 			if st, err := at.Status(ctx); err == nil && len(st.Voters) > 0 {
-				round := deliberatic.FrozenRound{Round: event.Subject, Freeze: deliberatic.Freeze{Generation: st.Generation, Epoch: st.Epoch}}
+				round := deliberatic.FrozenRound{Round: event.Subject, Freeze: deliberatic.Freeze{Epoch: st.Epoch}} // an instance names generation 0
 				id := st.Voters[pbft.Primary(deliberatic.Instance(st.ClusterID, round).Key(), view, len(st.Voters))]
 				if n := in.member(id); n != nil && (!mustLead || id == st.Leader) {
 					return n, nil

@@ -2,7 +2,7 @@ package pauses
 
 import "fmt"
 
-// Divergence is two nodes that applied different entries at one raft index.
+// Divergence is two nodes that applied different entries under one number.
 type Divergence struct {
 	A, B  int
 	First Applied // what A applied
@@ -10,8 +10,7 @@ type Divergence struct {
 }
 
 func (d *Divergence) Error() string {
-	return fmt.Sprintf("raft index %d: node %d applied term %d, entry %s; node %d applied term %d, entry %s",
-		d.First.Index, d.A, d.First.Term, d.First.Hash, d.B, d.Other.Term, d.Other.Hash)
+	return fmt.Sprintf("entry %d: node %d applied %s, node %d applied %s", d.First.Index, d.A, d.First.Hash, d.B, d.Other.Hash)
 }
 
 // Agreement compares what nodes applied, index by index. It forgets indexes
@@ -43,7 +42,7 @@ func (a *Agreement) Next(node int) uint64 { return a.next[node] }
 func (a *Agreement) Show(node int, entries []Applied) error {
 	for _, e := range entries {
 		if e.Index < a.next[node] {
-			return fmt.Errorf("node %d applied raft index %d again or out of order", node, e.Index)
+			return fmt.Errorf("node %d applied entry %d again or out of order", node, e.Index)
 		}
 		if s, ok := a.seen[e.Index]; ok && s.Applied != e {
 			return &Divergence{s.node, node, s.Applied, e}

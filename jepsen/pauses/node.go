@@ -37,8 +37,9 @@ type Setup struct {
 
 // Applied is one entry a node has applied.
 type Applied struct {
-	Index, Term uint64
-	Hash        string // of the entry's bytes
+	Index uint64 // the entry's number
+	Term  uint64 // 0: a node that fetches an entry from a peer does not learn its place in Raft's log
+	Hash  string // of the entry's bytes
 }
 
 // State is a node's answer to "state".
@@ -63,7 +64,7 @@ var pauseTiming = raftpath.Timing{
 // and answers each with a line of JSON. It ends with its input.
 //
 //	state       State
-//	dump FROM   []Applied from raft index FROM on
+//	dump FROM   []Applied from entry FROM on
 //	acked       map of every acknowledged write to its answer
 //	get         map of every write in the state to its answer
 //	quiet       stops the clients; null
@@ -170,7 +171,7 @@ func (n *nodeProcess) applied(outcomes []raftpath.Outcome) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, o := range outcomes {
-		n.log = append(n.log, Applied{o.Index, o.Term, o.Events.(string)})
+		n.log = append(n.log, Applied{Index: o.Seq, Hash: o.Events.(string)})
 	}
 }
 

@@ -97,7 +97,7 @@ func pauses(t *testing.T, c *Cluster, done func(pauses int) bool) (n int, err er
 			return n, err
 		}
 		if n%25 == 0 {
-			t.Logf("%d pauses, raft index %d", n, a.Next(0)-1)
+			t.Logf("%d pauses, entry %d", n, a.Next(0)-1)
 		}
 	}
 	return n, nil

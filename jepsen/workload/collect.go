@@ -7,9 +7,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/jepsen/history"
@@ -59,22 +61,44 @@ func (cs *Clients) writeAt(ctx context.Context, node Node) error {
 	return err
 }
 
+// readLog records each event as an operator sees it who may read it.
 func (cs *Clients) readLog(ctx context.Context, node Node, lastAction string) error {
-	c, err := cs.patient(cs.cfg.Operator, node)
+	log, err := cs.readAs(ctx, cs.cfg.Operator, node, lastAction)
 	if err != nil {
 		return err
 	}
-	var log []history.Event
-	for record, err := range c.Events(ctx, 0, false) {
+	for _, other := range cs.cfg.Others {
+		if !slices.ContainsFunc(log, func(e history.Event) bool { return e.Type == api.Withheld }) {
+			break
+		}
+		theirs, err := cs.readAs(ctx, other, node, lastAction)
 		if err != nil {
 			return err
 		}
-		if log = append(log, eventOf(record)); record.Subject == lastAction {
-			cs.cfg.Recorder.With(func(h *history.History) { h.Logs[node.Name] = log })
-			return nil
+		for i := range min(len(log), len(theirs)) {
+			if log[i].Type == api.Withheld && theirs[i].Index == log[i].Index {
+				log[i] = theirs[i]
+			}
 		}
 	}
-	return ctx.Err()
+	cs.cfg.Recorder.With(func(h *history.History) { h.Logs[node.Name] = log })
+	return nil
+}
+
+func (cs *Clients) readAs(ctx context.Context, who *client.Identity, node Node, lastAction string) (log []history.Event, err error) {
+	c, err := cs.patient(who, node)
+	if err != nil {
+		return nil, err
+	}
+	for record, err := range c.Events(ctx, 0, false) {
+		if err != nil {
+			return nil, err
+		}
+		if log = append(log, eventOf(record)); record.Subject == lastAction {
+			return log, nil
+		}
+	}
+	return nil, ctx.Err()
 }
 
 func eventOf(r client.Record) history.Event {

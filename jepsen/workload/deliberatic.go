@@ -90,7 +90,9 @@ func verdictStanding(v *deliberatic.Verdict) history.Standing {
 	if v == nil {
 		return history.Standing{}
 	}
-	return history.Standing{Outcome: cmp.Or(string(v.Path), v.Reason) + " " + digestOf(v)}
+	named := *v // an export has the root under one name only
+	named.EvidenceChain = cmp.Or(v.EvidenceChain, v.EvidenceRoot)
+	return history.Standing{Outcome: cmp.Or(string(v.Path), v.Reason) + " " + digestOf(named)}
 }
 
 // readVerdict reports whether it was told one.

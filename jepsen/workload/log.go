@@ -3,10 +3,13 @@ package workload
 import (
 	"context"
 	"encoding/hex"
+	"slices"
+	"time"
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -17,6 +20,66 @@ var observation = acp.SubmitBody{Type: acp.Observation, Domain: domain, Payload:
 func (w *worker) observe(ctx context.Context) history.Op {
 	a := w.sign(ctx, w.agent, "acp.submit", observation)
 	return submit(ctx, w, a, history.Op{Key: a.ID}, proposalStanding)
+}
+
+// burst is how many writes follow each other without a pause.
+const burst = 10
+
+func writeBurst(ctx context.Context, w *worker) {
+	for i := 0; i < burst && ctx.Err() == nil; i++ {
+		w.avoidFaulty()
+		w.observe(ctx)
+	}
+}
+
+// speculator follows the ordered log in pieces, each at another node, and undoes what is
+// revoked. It records the events that it still holds once a later one is attested, so a
+// revocation that it was not told of makes them differ from the log.
+type speculator struct {
+	after uint64          // the last event that was recorded
+	held  []history.Event // those behind it
+	last  client.Record
+}
+
+// lookAhead is how long a speculator goes on reading behind its own write.
+const lookAhead = 50 * time.Millisecond
+
+func (s *speculator) step(ctx context.Context, w *worker) {
+	w.avoidFaulty()
+	a := w.sign(ctx, w.agent, "acp.submit", observation)
+	item := submit(ctx, w, a, history.Op{Key: a.ID, Revocable: true}, proposalStanding)
+	if item.Outcome != history.Acknowledged {
+		return
+	}
+	w.moveOn()
+	w.avoidFaulty()
+	w.record(ctx, history.Op{Method: "events", Actor: w.agent.ID, After: s.after}, func(limited context.Context, op *history.Op) error {
+		ctx, cancel := context.WithCancel(limited)
+		defer cancel()
+		for record, err := range w.as(w.agent).OrderedEvents(ctx, &s.last, false) {
+			if err != nil {
+				return err
+			}
+			if op.Events = append(op.Events, s.take(record)...); record.Seq >= item.Seq {
+				time.AfterFunc(lookAhead, cancel)
+			}
+		}
+		return limited.Err()
+	})
+}
+
+// take returns the events that a record shows to be attested.
+func (s *speculator) take(r client.Record) (attested []history.Event) {
+	s.last = r
+	switch {
+	case r.Type == api.Revoked:
+		s.held = slices.DeleteFunc(s.held, func(e history.Event) bool { return e.Index > r.Index })
+	case r.Finality == api.Attested:
+		attested, s.held, s.after = append(s.held, eventOf(r)), nil, r.Index
+	default:
+		s.held = append(s.held, eventOf(r))
+	}
+	return attested
 }
 
 // consumer produces items, and follows the whole log in pieces, each at another node.

@@ -31,7 +31,10 @@ type worker struct {
 	doors    map[door]*client.Client
 }
 
-type door struct{ url, principal string }
+type door struct {
+	url, principal string
+	ordered        bool
+}
 
 // backOff is how long a worker waits after a node could not serve it.
 const backOff = 100 * time.Millisecond
@@ -50,6 +53,16 @@ func (w *worker) run(ctx context.Context, s step) {
 // move sends the next requests to a node chosen at random.
 func (w *worker) move() { w.node = pick(w, w.cfg.Nodes()...) }
 
+// avoidFaulty moves to a correct node, unless the worker is at one or there is none.
+func (w *worker) avoidFaulty() {
+	if w.cfg.Faulty == nil || !w.cfg.Faulty(w.node.Name) {
+		return
+	}
+	if correct := slices.DeleteFunc(slices.Clone(w.cfg.Nodes()), func(n Node) bool { return w.cfg.Faulty(n.Name) }); len(correct) > 0 {
+		w.node = pick(w, correct...)
+	}
+}
+
 // others lists the nodes but the worker's own; that one, if it is the only one.
 func (w *worker) others() []Node {
 	nodes := slices.DeleteFunc(slices.Clone(w.cfg.Nodes()), func(n Node) bool { return n == w.node })
@@ -66,7 +79,7 @@ func (w *worker) moveOn() { w.node = pick(w, w.others()...) }
 func (w *worker) fork(at Node) *worker {
 	f := *w
 	f.node, f.random = at, rand.New(rand.NewPCG(w.random.Uint64(), 0))
-	f.doors = map[door]*client.Client{{at.URL, w.agent.ID}: f.as(w.agent)}
+	f.doors = map[door]*client.Client{{url: at.URL, principal: w.agent.ID}: f.as(w.agent)}
 	return &f
 }
 
@@ -88,10 +101,16 @@ func must[T any](v T, err error) T {
 }
 
 // as is a client of the worker's node that tries each request once.
-func (w *worker) as(who *client.Identity) *client.Client {
-	d := door{w.node.URL, who.ID}
+func (w *worker) as(who *client.Identity) *client.Client { return w.client(who, false) }
+
+func (w *worker) client(who *client.Identity, ordered bool) *client.Client {
+	d := door{w.node.URL, who.ID, ordered}
 	if w.doors[d] == nil {
-		w.doors[d] = must(client.New([]string{d.url}, client.As(who), client.WithHTTP(w.cfg.HTTP), client.WithPatience(0)))
+		options := []client.Option{client.As(who), client.WithHTTP(w.cfg.HTTP), client.WithPatience(0)}
+		if ordered {
+			options = append(options, client.Ordered())
+		}
+		w.doors[d] = must(client.New([]string{d.url}, options...))
 	}
 	return w.doors[d]
 }
@@ -115,7 +134,7 @@ func (w *worker) record(ctx context.Context, op history.Op, request func(context
 // about the object asked for, and are not trusted to mean that a write was dropped.
 var undecided = []string{
 	"", client.CodeBadAnswer, api.CodeNoLeader, api.CodeNotLeader, api.CodeNotReady, api.CodeTimeout, api.CodeUnknown, api.CodeUnreachable,
-	api.CodeBusy, api.CodeManyWaits, api.CodeHalted, api.CodeStopping, api.CodeDiskFull, api.CodeInternal,
+	api.CodeBusy, api.CodeManyWaits, api.CodeHalted, api.CodeStopping, api.CodeDiskFull, api.CodeInternal, "data_corrupt",
 	machine.CodeOverQuota, machine.CodeIDTooOld, machine.CodeIDFromFuture, machine.CodeUnknownActor, token.CodeExpired, token.CodeNotYet,
 	node.CodeTooFewSigners, node.CodeReadTooLong, finality.CodeNotAttested, raftpath.CodeRemoved, raftpath.CodeDiverged, raftpath.CodeStateBehind,
 }
@@ -137,11 +156,11 @@ func (w *worker) sign(ctx context.Context, who *client.Identity, kind string, bo
 	return must(w.as(who).Sign(ctx, kind, body))
 }
 
-// submit records a write whose result is an R.
+// submit records a write whose result is an R. It waits for attestation unless op is revocable.
 func submit[R any](ctx context.Context, w *worker, a client.Action, op history.Op, standing func(R) history.Standing) history.Op {
 	op.Method, op.Actor, op.ActionID = a.Kind, a.Actor, cmp.Or(op.ActionID, a.ID)
 	return w.record(ctx, op, func(ctx context.Context, op *history.Op) error {
-		answer, err := w.as(w.agent).Submit(ctx, a)
+		answer, err := w.client(w.agent, op.Revocable).Submit(ctx, a)
 		if err != nil {
 			return err
 		}

@@ -50,6 +50,8 @@ var Workloads = []Workload{
 	{"resubmit", "One signed action goes to several nodes at once, and again later.", perWorker[resubmitter]},
 	{"stale-read", "Each write is read at once at all other nodes, a deposed leader among them.", perWorker[prober]},
 	{"proofs", "One node proves an answer, and another that its log extends the one that was signed.", perWorker[auditor]},
+	{"ordered", "Writes that do not wait for attestation, and consumers that resume ordered streams and undo what is revoked.", perWorker[speculator]},
+	{"writes", "Attested writes in quick succession at correct nodes; they measure throughput.", func(*Clients) step { return writeBurst }},
 }
 
 // Node is a node's door.
@@ -57,9 +59,11 @@ type Node struct{ Name, URL string }
 
 // Config says whom the clients speak to, and how.
 type Config struct {
-	Nodes      func() []Node    // the members at this moment, running or not; never none
-	Operator   *client.Identity // the cluster's only one
-	AdminToken string           // of all nodes; it opens Coalitions
+	Nodes      func() []Node          // the members at this moment, running or not; never none
+	Faulty     func(name string) bool // whether a node attacks or has changed data; nil: none does
+	Operator   *client.Identity       // who owns the workloads' principals
+	Others     []*client.Identity     // the other operators: only they read the Coalitions of their nodes
+	AdminToken string                 // of all nodes; it opens Coalitions
 	HTTP       *http.Client
 	Recorder   *history.Recorder
 

@@ -1,6 +1,6 @@
-# One voter of four tries every attack.
+# One voter of four tries every attack that needs no leadership.
 nodes: 4
-duration: 31s
+duration: 43s
 faults:
   - {at: 2s, for: 2s, nemesis: equivocate, target: n4, seed: 1}
   - {at: 5s, for: 2s, nemesis: silence, target: n4, seed: 2}
@@ -12,3 +12,7 @@ faults:
   - {at: 23s, for: 2s, nemesis: lying-answers, target: n4, seed: 8}
   - {at: 26s, for: 2s, nemesis: future-stamp, target: n4, seed: 9}
   - {at: 29s, for: 2s, nemesis: junk-entries, target: n4, seed: 10}
+  - {at: 32s, for: 2s, nemesis: seize, target: n4, seed: 11}
+  - {at: 35s, for: 2s, nemesis: cut-log, target: n4, seed: 12}
+  - {at: 38s, for: 2s, nemesis: edit-log, target: n4, seed: 13}
+  - {at: 41s, for: 2s, nemesis: fork-log, target: n4, seed: 14}

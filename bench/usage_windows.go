@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"io/fs"
 	"time"
 
 	"golang.org/x/sys/windows"
@@ -15,3 +16,6 @@ func cpuTime() time.Duration {
 	ticks := func(t windows.Filetime) int64 { return int64(t.HighDateTime)<<32 | int64(t.LowDateTime) }
 	return time.Duration(ticks(kernel)+ticks(user)) * 100 * time.Nanosecond
 }
+
+// diskSpace includes the space that bbolt has reserved for growth.
+func diskSpace(file fs.FileInfo) int64 { return file.Size() }

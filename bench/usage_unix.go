@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"io/fs"
 	"syscall"
 	"time"
 )
@@ -14,4 +15,12 @@ func cpuTime() time.Duration {
 		return 0
 	}
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
+// diskSpace does not count the holes of a sparse file.
+func diskSpace(file fs.FileInfo) int64 {
+	if stat, ok := file.Sys().(*syscall.Stat_t); ok {
+		return stat.Blocks * 512
+	}
+	return file.Size()
 }

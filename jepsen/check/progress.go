@@ -1,0 +1,96 @@
+package check
+
+import (
+	"time"
+
+	"github.com/deliberd/deliberd/jepsen/history"
+)
+
+// warmUp is how long the clients work before their throughput counts.
+const warmUp = time.Second
+
+// Progress is how a cluster served writes while all faults of a run lasted.
+type Progress struct {
+	Outage time.Duration `json:"outage_ns"` // the longest time without a newly attested write
+	// Attested writes a second by the workload "writes": before the first fault, and
+	// from the progress bound until the faults end. Before is 0 if either was not measured.
+	Before float64 `json:"before"`
+	After  float64 `json:"after"`
+}
+
+// Measure returns nil for a run that demands no progress, or had no fault.
+func Measure(h *history.History) *Progress {
+	var from, to time.Duration
+	for _, f := range h.Faults {
+		if f.Skipped == "" && to == 0 {
+			from, to = f.Start, f.End // the first to end
+		} else if f.Skipped == "" {
+			from = min(from, f.Start)
+		}
+	}
+	if h.Demands.Progress == 0 || to == 0 || h.Recovery == nil {
+		return nil
+	}
+	writes := attestedWrites(h, from)
+	p := &Progress{Outage: longestOutage(writes, from, to)}
+	if recovered := from + h.Demands.Progress; len(writes) > 0 && writes[0].Return+warmUp < from && recovered < to {
+		p.Before, p.After = rate(writes, writes[0].Return+warmUp, from), rate(writes, recovered, to)
+	}
+	return p
+}
+
+// attestedWrites are those that were acknowledged before the faults began, or by correct
+// nodes, in the order of their return.
+func attestedWrites(h *history.History, from time.Duration) (writes []*history.Op) {
+	excused := faulty(h)
+	for i := range h.Ops {
+		op := &h.Ops[i]
+		if op.Outcome == history.Acknowledged && op.Seq != 0 && !op.Revocable && (op.Return < from || !excused[op.Node]) {
+			writes = append(writes, op)
+		}
+	}
+	return writes
+}
+
+func longestOutage(writes []*history.Op, from, to time.Duration) (longest time.Duration) {
+	var seq uint64
+	for _, op := range writes {
+		if op.Seq <= seq || op.Return > to {
+			continue // a repeated response shows no progress
+		}
+		if seq = op.Seq; op.Return > from {
+			longest, from = max(longest, op.Return-from), op.Return
+		}
+	}
+	return max(longest, to-from)
+}
+
+func rate(writes []*history.Op, from, to time.Duration) float64 {
+	count := 0
+	for _, op := range writes {
+		if op.Workload == "writes" && from <= op.Return && op.Return < to {
+			count++
+		}
+	}
+	return float64(count) / (to - from).Seconds()
+}
+
+func progress(h *history.History, v *Verdict) {
+	if p := Measure(h); p != nil {
+		if v.Checked++; p.Outage > h.Demands.Progress {
+			v.violate("no new write was attested for %v, the bound is %v", p.Outage.Round(time.Millisecond), h.Demands.Progress)
+		}
+	}
+}
+
+func throughput(h *history.History, v *Verdict) {
+	p := Measure(h)
+	if p == nil || h.Demands.Throughput == 0 {
+		return
+	}
+	if v.Checked++; p.Before == 0 {
+		v.violate("throughput was not measured: that takes the workload writes, %v before the first fault, and faults that outlast the progress bound", 2*warmUp)
+	} else if p.After < h.Demands.Throughput*p.Before {
+		v.violate("%.0f writes a second under the faults, %.0f before: less than %g of it", p.After, p.Before, h.Demands.Throughput)
+	}
+}

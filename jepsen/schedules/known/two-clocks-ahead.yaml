@@ -1,8 +1,0 @@
-# Fails bounded-recovery, unless n4 leads: the leader and n4 hold an entry that is dated two hours ahead.
-# The other two refuse it and cannot elect a leader alone, so nothing is ordered until that time has come.
-workloads: [acp]
-duration: 4s
-recovery: 20s
-faults:
-  - {at: 1s, for: 3s, nemesis: clock-skew, target: n4, seed: 269765}
-  - {at: 1.5s, for: 2s, nemesis: clock-skew, target: leader, seed: 269765}

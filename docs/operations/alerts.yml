@@ -70,6 +70,6 @@ groups:
         labels: {severity: ticket}
         annotations: {summary: "A peer is sending invalid PBFT messages to {{ $labels.instance }}."}
       - alert: DeliberdErrors
-        expr: sum by (instance) (increase(deliberd_http_requests_total{outcome="error"}[15m])) > 0
+        expr: increase(deliberd_http_errors_total[15m]) > 0
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.instance }} failed requests with internal errors."}

@@ -9,19 +9,35 @@ const module = "github.com/deliberd/deliberd/"
 // never import each other.
 var tiers = map[string]int{
 	"internal/canon": 0, "internal/sign": 0, "internal/detmath": 0, "machine": 0, "machine/schema": 0, "machine/machinetest": 0, "internal/vectors": 0, "internal/simkey": 0, "internal/wire": 0, "internal/cloudevent": 0,
-	"internal/ucd": 0,
+	"internal/arena": 0, "internal/ucd": 0, "internal/listing": 0, "internal/spelling": 0, "internal/splitmix": 0, "internal/toolcall": 0,
+	"internal/catalog": 0, "internal/mint/template": 0,
+	"internal/mint": 5, "internal/genesis": 5, "internal/audit": 5,
 
-	"semantics": 1, "reputation": 1, "constitution": 1, "merkle": 1, "psi": 1, "pbft": 1, "pbft/quorum": 1, "pbft/sim": 1, "pbft/model": 1, "attest": 1, "attest/sim": 1,
+	"internal/roster": 0,
 
-	"registry": 2, "membership": 2, "acp": 2, "agora": 2, "bounce": 2, "coalition": 2, "deliberatic": 2, "webhook": 2,
+	"internal/room": 5,
+
+	"semantics": 1, "reputation": 1, "constitution": 1, "merkle": 1, "psi": 1, "internal/recovery": 1, "pbft": 1, "pbft/quorum": 1, "pbft/sim": 1, "pbft/model": 1, "attest": 1, "attest/sim": 1, "internal/views": 1,
+
+	"registry": 2, "membership": 2, "acp": 2, "agora": 2, "bounce": 2, "coalition": 2, "deliberatic": 2, "webhook": 2, "internal/takeover": 2,
+
+	"internal/pack": 2, "internal/pack/packdir": 4, "internal/pack/rehearsal": 5,
+	"internal/archive": 0, "internal/retention": 2, "internal/archivefile": 5,
 
 	"deliberation": 3, "fsm": 3, "proof": 3, "fsm/standard": 3,
 
+	"internal/input": 4, "internal/shortid": 5,
+
 	"internal/testmode": 4, "internal/testcluster": 4,
 
-	"internal/buildinfo": 4, "internal/freeport": 4, "internal/smalldisk": 4, "internal/disk": 4, "internal/datadir": 4, "internal/resident": 4, "store": 4, "agora/boltstore": 4, "bounce/folder": 4, "p2p": 4, "raftpath": 4, "raftpath/guard": 4, "bftpath": 4, "pbft/sim/campaign": 4, "pbft/mutants": 4, "internal/mutate": 4,
+	"internal/httpout": 4, "internal/otlp": 5,
 
-	"internal/migrate": 5, "api": 5, "api/rpc": 5, "api/events": 5, "internal/token": 5, "node": 5, "node/metrics": 5, "node/finality": 5, "client": 5, "agent": 5, "coalition/member": 5, "coalition/conform": 5, "acp/conform": 5, "gate": 5,
+	"internal/buildinfo": 4, "internal/freeport": 4, "internal/smalldisk": 4, "internal/disk": 4, "internal/checked": 4, "internal/packed": 4, "internal/packed/packedtest": 4, "internal/datadir": 4, "internal/resident": 4, "store": 4, "agora/boltstore": 4, "bounce/folder": 4, "p2p": 4, "raftpath": 4, "raftpath/guard": 4, "bftpath": 4, "pbft/sim/campaign": 4, "pbft/mutants": 4, "internal/mutate": 4,
+
+	"internal/backup": 5, "internal/console": 5, "internal/oauth": 5, "internal/eval": 5, "internal/model": 5, "internal/migrate": 5, "api": 5, "api/rpc": 5, "api/events": 5, "internal/httpapi": 5, "internal/sse": 5, "internal/token": 5, "node": 5, "node/metrics": 5, "node/finality": 5, "client": 5, "internal/sameanswer": 5, "agent": 5, "internal/panel": 5, "internal/localnode": 5, "coalition/member": 5, "coalition/conform": 5, "acp/conform": 5, "gate": 5,
+
+	"internal/fdlimit": 4, "internal/doctor": 5,
+	"internal/seats": 5, "internal/surface": 5, "internal/conformance": 5,
 
 	"cmd/deliberd": 6, "bench": 6, "jepsen": 6, "examples": 6,
 
@@ -51,7 +67,7 @@ func tierOf(path string) (tier int, name string, ok bool) {
 // but for helpers of tests.
 func pure(path string) bool {
 	tier, name, ok := tierOf(path)
-	return ok && tier <= 3 && name != "internal/vectors" && name != "machine/machinetest"
+	return ok && tier <= 3 && name != "internal/vectors" && name != "machine/machinetest" && name != "internal/sign/signtest"
 }
 
 // numeric packages compute replicated floating point numbers.
@@ -76,6 +92,9 @@ func mayImport(from, to string) bool {
 }
 
 func top(name string) string {
+	if strings.HasPrefix(name+"/", "internal/pack/") { // part of the Coalition host, without a public API
+		return "coalition"
+	}
 	head, _, _ := strings.Cut(name, "/")
 	return head
 }

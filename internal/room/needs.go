@@ -26,6 +26,7 @@ func anyOf(words string) *regexp.Regexp { return regexp.MustCompile(`(?i)\b(` + 
 // needKinds are tried in order. The last takes the rest.
 var needKinds = []needKind{
 	{"budget", 45, anyOf(`budget|costs?|money|prices?|funds?|expenses?|pay`)},
+	{"image", 30, anyOf(`posters?|pictures?|images?|logos?|illustrations?|flyers?|banners?|artworks?`)},
 	{"place", 60, anyOf(`places?|venues?|rooms?|restaurants?|hotels?|locations?|where|halls?|caf[eé]s?|sites?`)},
 	{"schedule", 30, anyOf(`schedule|times?|timetable|dates?|agenda|when|itinerary|programme`)},
 	{"draft", 90, anyOf(`drafts?|write|letters?|invitations?|invites?|e-?mails?|announcements?|speech|reports?|messages?|posts?`)},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/leaves"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -36,7 +37,7 @@ func (n *Node) anchors(ctx context.Context, id string) (host.Prove, error) {
 // acceptedLeaf finds the leaf of an event among those of an entry. text is nil if the log has none.
 func (n *Node) acceptedLeaf(id string, entry uint64, event host.AcceptedEvent) (index uint64, text []byte, err error) {
 	err = n.store.View(func(tx machine.Tx) error {
-		from, err := firstLeaf(tx, func(r fsm.Record) bool { return r.Seq >= entry })
+		from, err := leaves.OfEntry(tx, entry)
 		if err != nil {
 			return err
 		}

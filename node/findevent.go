@@ -2,10 +2,10 @@ package node
 
 import (
 	"context"
-	"sort"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/leaves"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -20,7 +20,7 @@ func (n *Node) findEvent(ctx context.Context, reader string, want api.Wanted) (l
 	}
 	err = n.archives.view(func(tx machine.Tx) error {
 		leaf = nil
-		from, err := firstLeafSince(tx, want.SinceMS)
+		from, err := leaves.Since(tx, want.SinceMS)
 		if err != nil {
 			return err
 		}
@@ -47,24 +47,4 @@ func (n *Node) findEvent(ctx context.Context, reader string, want api.Wanted) (l
 			"there is no such event that you may read in the %d leaves from that time", maxEventScan)
 	}
 	return leaf, err
-}
-
-// firstLeafSince bisects the log, whose timestamps never decrease.
-func firstLeafSince(tx machine.Tx, since machine.Stamp) (uint64, error) {
-	return firstLeaf(tx, func(r fsm.Record) bool { return r.Stamp >= since })
-}
-
-// firstLeaf bisects the log by a condition that holds from some leaf on.
-func firstLeaf(tx machine.Tx, holds func(fsm.Record) bool) (uint64, error) {
-	end, err := lastEntry(tx)
-	first := sort.Search(int(end.Size), func(i int) (reached bool) {
-		if err == nil {
-			err = fsm.Records(tx, uint64(i), func(r fsm.Record) (bool, error) {
-				reached = holds(r)
-				return false, nil
-			})
-		}
-		return reached
-	})
-	return uint64(first), err
 }

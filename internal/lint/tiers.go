@@ -24,7 +24,7 @@ var tiers = map[string]int{
 	"internal/pack": 2, "internal/pack/packdir": 4, "internal/pack/rehearsal": 5,
 	"internal/archive": 0, "internal/retention": 2, "internal/archivefile": 5,
 
-	"deliberation": 3, "fsm": 3, "proof": 3, "fsm/standard": 3,
+	"deliberation": 3, "fsm": 3, "proof": 3, "fsm/standard": 3, "internal/leaves": 3,
 
 	"internal/input": 4, "internal/shortid": 5,
 

@@ -129,7 +129,7 @@ func (a *app) printAll(w waits) {
 
 // printWaiting says what a change that is not made yet waits for.
 func (a *app) printWaiting(change string, s membership.Standing) {
-	facts(a.out, "approved for", fmt.Sprintf("%d voters, %d are needed", s.Weight, s.Needed), "waits for approval by", strings.Join(s.Awaits, ", "), "and for a new build on", strings.Join(s.Waiting, ", "))
+	facts(a.out, "approved for", fmt.Sprintf("%s, of %d needed", counted(s.Weight, "voter"), s.Needed), "waits for approval by", strings.Join(s.Awaits, ", "), "and for a new build on", strings.Join(s.Waiting, ", "))
 	if len(s.Awaits) > 0 {
 		fmt.Fprintf(a.out, "next, one of them: deliberd approve %s --as OPERATOR\n", change)
 	} else {

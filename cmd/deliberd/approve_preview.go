@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -56,7 +57,7 @@ func (a *app) withPreview(cmd *cobra.Command, params func(given []string) member
 
 // printEffect prints the balance of power before and after a change.
 func printEffect(w io.Writer, e membership.Effect) {
-	facts(w, "proposal", string(e.Body), "voters", fromTo(number(e.Before.N), number(e.After.N)), "quorum", fromTo(number(e.Before.Quorum), number(e.After.Quorum)),
+	facts(w, "proposal", proposalText(e.Body), "voters", fromTo(number(e.Before.N), number(e.After.N)), "quorum", fromTo(number(e.Before.Quorum), number(e.After.Quorum)),
 		"f", fromTo(number(e.Before.F), number(e.After.F)))
 	var ids []string
 	for _, p := range slices.Concat(e.Before.Powers, e.After.Powers) {
@@ -74,6 +75,17 @@ func printEffect(w io.Writer, e membership.Effect) {
 	for _, note := range e.Notes {
 		fmt.Fprintln(w, visible(note))
 	}
+}
+
+// proposalText is a proposal's body, or for retention its age as it was typed.
+func proposalText(body json.RawMessage) string {
+	var policy struct {
+		AfterMS *int64 `json:"after_ms"`
+	}
+	if json.Unmarshal(body, &policy) != nil || policy.AfterMS == nil {
+		return string(body)
+	}
+	return "retention " + retentionText(*policy.AfterMS)
 }
 
 func fromTo(before, after string) string {

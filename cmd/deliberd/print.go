@@ -100,6 +100,11 @@ func until(ms machine.Stamp) string {
 
 func number[N int | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
 
+// counted is a number with a noun whose plural ends in s.
+func counted[N int | int64 | uint64](n N, noun string) string {
+	return number(n) + " " + noun + yes(n != 1, "s")
+}
+
 // size writes a number of bytes in the largest unit that leaves a whole one.
 func size(bytes uint64) string {
 	value, unit := float64(bytes), 0

@@ -99,7 +99,7 @@ func (a *app) retentionStatus() *cobra.Command {
 	return asks(a, retention.QueryStatus, "status", "  deliberd retention status --as ops",
 		func([]string) (retention.StatusParams, error) { return retention.StatusParams{}, nil },
 		func(s retention.Status) {
-			facts(a.out, "retention", retentionText(s.AfterMS), "archived", fmt.Sprintf("%d decisions in %d files", s.Decisions, s.Segments))
+			facts(a.out, "retention", retentionText(s.AfterMS), "archived", counted(s.Decisions, "decision")+" in "+counted(s.Segments, "file"))
 			var rows [][]string
 			for _, e := range s.Erasures {
 				state := "complete"

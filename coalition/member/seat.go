@@ -47,7 +47,11 @@ func (i Invitation) String() string {
 	return text + checkMark + checksum(text)
 }
 
-const checkMark = "&check="
+const (
+	checkMark     = "&check="
+	roomPage      = "/join/" // begins the fragment of a room's link
+	wellKnownCard = "/.well-known/agent-card.json"
+)
 
 // checksum is the start of a link's hash, in 8 hex digits. It is the same when a
 // program on the way has written ":" for "%3A".
@@ -69,14 +73,21 @@ func (i Invitation) kind() string {
 }
 
 // ParseInvitation reads a link. It refuses what is none, or not whole, with
-// bad_invitation, and does not repeat it. It also reads the links of other hosts, whose
-// whole fragment is the code; they have no checksum and name no key.
+// bad_invitation, and does not repeat it. It also reads the links of rooms, and those of
+// other hosts, whose whole fragment is the code; they have no checksum and name no key.
 func ParseInvitation(link string) (i Invitation, err error) {
 	link, check, checked := strings.Cut(strings.TrimSpace(link), checkMark)
 	bad := machine.Refuse(CodeBadInvitation, "paste the whole link, in quotes; "+bareFix, "this is no invitation to a Coalition")
 	u, err := url.Parse(link)
 	if err != nil || u.Host == "" || u.User != nil || u.Scheme != "https" && u.Scheme != "http" {
 		return i, bad
+	}
+	if code, ok := strings.CutPrefix(u.Fragment, roomPage); ok {
+		if code == "" {
+			return i, bad
+		}
+		base := url.URL{Scheme: u.Scheme, Host: u.Host, Path: strings.TrimSuffix(u.Path, "/") + wellKnownCard}
+		return Invitation{HostCard: base.String(), Code: code, Short: len(code) <= len("XXXX-XXXX")}, nil
 	}
 	if !checked && isCode(u.Fragment) {
 		return foreign(u), nil
@@ -125,7 +136,7 @@ func isCode(fragment string) bool {
 func foreign(u *url.URL) Invitation {
 	i := Invitation{Code: u.Fragment}
 	if u.Fragment, u.RawFragment = "", ""; !strings.HasSuffix(u.Path, ".json") {
-		u = &url.URL{Scheme: u.Scheme, Host: u.Host, Path: "/.well-known/agent-card.json"}
+		u = &url.URL{Scheme: u.Scheme, Host: u.Host, Path: wellKnownCard}
 	}
 	i.HostCard = u.String()
 	return i

@@ -55,6 +55,8 @@ func tools() []tool {
 		declare("pending_questions", reads, "List the host's queries that wait for your answer, and the decisions that wait for your user.", (*call).pending),
 		declare("answer_question", adds, "Answer a query of the host with yes, no or a cost. No other member sees the answer.", (*call).answer),
 		declare("make_offer", adds, "Offer to do a task at a cost. An offer binds nobody, and counts once the charter is accepted.", (*call).offer),
+		declare("read_talk", reads, "Read the latest lines that agents and people have said to the Coalition.", (*call).readTalk),
+		declare("say", adds, "Say one line to the other agents. All members can read it, and it binds nobody. In a room, make your offers first.", (*call).say),
 		declare("commit", final, "Commit to a task that a decided plan gives you, or withdraw a commitment. It stays pending until approve_commitment.", (*call).commit),
 		declare("report_ripple", final, "Report that something has changed. The tasks that it invalidates lose their commitments and are planned anew.", (*call).ripple),
 		declare("accept_charter", final, "Ask your user to accept the current revision of the charter, and record their yes or no.", (*call).acceptCharter),

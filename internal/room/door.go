@@ -167,9 +167,28 @@ func (h *routes) accept(ctx context.Context, r request) (any, error) {
 
 var errClosed = notOpen("ask the owner to start another room", "the room admits nobody any more")
 
+const maxCardURL = 2048
+
+// checkCard refuses half a card, whose sender would get a hosted seat without wanting one.
+func (in *JoinRequest) checkCard() error {
+	if string(in.Card) == "null" {
+		in.Card = nil
+	}
+	switch {
+	case (in.CardURL == "") != (in.Card == nil):
+		return machine.Refuse(machine.CodeMalformed, "send both, or neither for a hosted seat; the node fetches no card", "the body has only one of card_url and card")
+	case len(in.CardURL) > maxCardURL:
+		return machine.Refuse(machine.CodeMalformed, "use a shorter address", "card_url has at most %d bytes", maxCardURL)
+	}
+	return nil
+}
+
 func (h *routes) joinByCode(ctx context.Context, r request) (any, error) {
 	var in JoinRequest
 	if err := r.decode(&in); err != nil {
+		return nil, err
+	}
+	if err := in.checkCard(); err != nil {
 		return nil, err
 	}
 	v, seat, err := h.arrive(ctx, r, in.Code, in.DisplayName)

@@ -117,29 +117,37 @@ func (c *Client) Chat(ctx context.Context, messages []Message) (Reply, error) {
 	return c.chat(ctx, messages, c.JSON)
 }
 
-func (c *Client) chat(ctx context.Context, messages []Message, asJSON bool, media ...Media) (Reply, error) {
+func (c *Client) chat(ctx context.Context, messages []Message, asJSON bool, media ...Media) (out Reply, err error) {
+	err = c.call(ctx, asJSON, func(ctx context.Context, d dialect) *failure {
+		reply, failed := c.complete(ctx, messages, media, d)
+		out = Reply{c.Redact(reply.Text), out.Usage.Add(reply.Usage)}
+		meter(ctx, reply.Usage)
+		return failed
+	})
+	return out, err
+}
+
+// call repeats a request while its failure is transient or calls for another dialect.
+func (c *Client) call(ctx context.Context, withFormat bool, request func(context.Context, dialect) *failure) error {
 	if c.err != nil {
-		return Reply{}, c.err
+		return c.err
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, c.Timeout,
 		machine.Refuse(CodeTimeout, "allow more time, or use a faster model", "%s did not reply within %s", c, c.Timeout))
 	defer cancel()
-	var used Usage
 	for attempt := 1; ; {
-		sent := dialect{noJSON: c.noJSON.Load() || !asJSON, noSystem: c.noSystem.Load(), underV1: c.underV1.Load()}
-		reply, failed := c.complete(ctx, messages, media, sent)
-		used = used.Add(reply.Usage)
-		meter(ctx, reply.Usage)
+		sent := dialect{noJSON: c.noJSON.Load() || !withFormat, noSystem: c.noSystem.Load(), underV1: c.underV1.Load()}
+		failed := request(ctx, sent)
 		switch {
 		case failed == nil:
-			return Reply{c.Redact(reply.Text), used}, nil
+			return nil
 		case ctx.Err() != nil:
-			return Reply{Usage: used}, context.Cause(ctx)
+			return context.Cause(ctx)
 		case c.adapt(failed, sent):
 			continue
 		}
 		if err := c.pause(ctx, failed, attempt); err != nil {
-			return Reply{Usage: used}, err
+			return err
 		}
 		attempt++
 	}

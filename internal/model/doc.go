@@ -1,4 +1,4 @@
-// Package model calls language models through the OpenAI-compatible chat API, and reads
+// Package model calls language models through the OpenAI-compatible chat and images APIs, and reads
 // their replies. docs/models.md is the user's side of it.
 //
 //	spec, err := model.ParseSpec("llama3.2@http://localhost:11434")

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -11,7 +12,7 @@ import (
 	openai "github.com/sashabaranov/go-openai"
 )
 
-// maxResponse bounds a response's body in bytes, after decompression.
+// maxResponse bounds a chat response's body in bytes, after decompression.
 const maxResponse = 4 << 20
 
 // exchange carries one request of the library. It keeps what the library drops, the headers of
@@ -19,12 +20,13 @@ const maxResponse = 4 << 20
 type exchange struct {
 	client *Client
 	media  []Media
+	limit  int // bytes of the response
 	status int
 	header http.Header
 	body   []byte
 }
 
-var errTooLarge = errors.New("the response is larger than 4 MiB")
+var errTooLarge = errors.New("the response is too large")
 
 // Do implements [openai.HTTPDoer].
 func (x *exchange) Do(r *http.Request) (*http.Response, error) {
@@ -48,36 +50,47 @@ func (x *exchange) Do(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	defer response.Body.Close()
-	if x.body, err = io.ReadAll(io.LimitReader(response.Body, maxResponse+1)); err != nil {
+	if x.body, err = io.ReadAll(io.LimitReader(response.Body, int64(x.limit)+1)); err != nil {
 		return nil, err
 	}
 	x.status, x.header = response.StatusCode, response.Header
-	if len(x.body) > maxResponse {
+	if len(x.body) > x.limit {
 		return nil, errTooLarge
 	}
 	response.Body = io.NopCloser(bytes.NewReader(x.body))
 	return response, nil
 }
 
-// complete makes one request.
-func (c *Client) complete(ctx context.Context, messages []Message, media []Media, d dialect) (Reply, *failure) {
-	x := &exchange{client: c, media: media}
-	config := openai.DefaultConfig(c.key)
-	config.BaseURL, config.HTTPClient = c.at.base, x
+// library is a client of the library that sends its request through x.
+func (x *exchange) library(d dialect) *openai.Client {
+	config := openai.DefaultConfig(x.client.key)
+	config.BaseURL, config.HTTPClient = x.client.at.base, x
 	if d.underV1 {
 		config.BaseURL += "/v1"
 	}
-	response, err := openai.NewClientWithConfig(config).CreateChatCompletion(ctx, c.request(messages, d))
+	return openai.NewClientWithConfig(config)
+}
+
+// failure classifies the exchange, given the library's error; nil if the response reports none.
+func (x *exchange) failure(err error) *failure {
 	switch {
-	case errors.Is(err, openai.ErrChatCompletionInvalidModel):
-		return Reply{}, &failure{code: CodeRejected, message: "it is not a chat model"}
 	case errors.Is(err, errTooLarge):
-		return Reply{}, &failure{code: CodeBadReply, message: err.Error()}
+		return &failure{code: CodeBadReply, message: fmt.Sprintf("the response is larger than %d MiB", x.limit>>20)}
 	case x.status == 0:
-		return Reply{}, unreachable(err)
+		return unreachable(err)
+	}
+	return failureIn(x.status, x.header, x.body)
+}
+
+// complete makes one request.
+func (c *Client) complete(ctx context.Context, messages []Message, media []Media, d dialect) (Reply, *failure) {
+	x := &exchange{client: c, media: media, limit: maxResponse}
+	response, err := x.library(d).CreateChatCompletion(ctx, c.request(messages, d))
+	if errors.Is(err, openai.ErrChatCompletionInvalidModel) {
+		return Reply{}, &failure{code: CodeRejected, message: "it is not a chat model"}
 	}
 	reply := Reply{Usage: Usage{max(0, response.Usage.PromptTokens), max(0, response.Usage.CompletionTokens)}}
-	if f := failureIn(x.status, x.header, x.body); f != nil {
+	if f := x.failure(err); f != nil {
 		return reply, f
 	}
 	if err != nil || len(response.Choices) == 0 {

@@ -1,6 +1,10 @@
 package modeltest
 
 import (
+	"bytes"
+	"encoding/base64"
+	"image"
+	"image/png"
 	"net/http"
 
 	"github.com/deliberd/deliberd/internal/canon"
@@ -25,6 +29,18 @@ func Completion(message map[string]any, finish string) Response {
 		"choices": []object{{"index": 0, "message": message, "finish_reason": finish}},
 		"usage":   object{"prompt_tokens": PromptTokens, "completion_tokens": CompletionTokens, "total_tokens": PromptTokens + CompletionTokens},
 	}))}
+}
+
+// Image is the answer of an images endpoint with one file.
+func Image(file []byte) Response {
+	return Response{Body: `{"created":1,"data":[{"b64_json":"` + base64.StdEncoding.EncodeToString(file) + `"}]}`}
+}
+
+// PNG is a transparent picture.
+func PNG(width, height int) []byte {
+	var file bytes.Buffer
+	_ = png.Encode(&file, image.NewNRGBA(image.Rect(0, 0, width, height))) // to memory
+	return file.Bytes()
 }
 
 // Error is a failure in OpenAI's shape.

@@ -1,4 +1,4 @@
-// Package modeltest is a loopback server that answers chat requests in the shapes that
+// Package modeltest is a loopback server that answers chat and image requests in the shapes that
 // OpenAI, Ollama, llama.cpp, vLLM and OpenRouter document.
 //
 //	s := modeltest.New(t, modeltest.Models{"steady": modeltest.Always(modeltest.Say(`{"answer": 4}`))})
@@ -40,9 +40,13 @@ func (r *Request) decode(body []byte) error {
 			Role    string
 			Content json.RawMessage
 		} `json:"messages"`
+		Prompt string // of a request for a picture
 	}{Request: r}
 	if err := json.Unmarshal(body, &wire); err != nil {
 		return err
+	}
+	if wire.Prompt != "" {
+		r.Messages = []model.Message{model.User(wire.Prompt)}
 	}
 	for _, m := range wire.Messages {
 		message := model.Message{Role: m.Role}
@@ -100,6 +104,7 @@ func New(t testing.TB, models Models) *Server {
 	s := &Server{models: models, requests: map[string][]Request{}}
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /v1/chat/completions", s.serve)
+	mux.HandleFunc("POST /v1/images/generations", s.serve)
 	listener := httptest.NewServer(mux)
 	t.Cleanup(func() {
 		listener.CloseClientConnections()

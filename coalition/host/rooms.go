@@ -70,16 +70,10 @@ func (s *step) openRoom(b OpenRoom) (Done, error) {
 }
 
 func (s *step) roomStep(b RoomStep) (out Stepped, err error) {
-	if _, err := s.running(b.Coalition); err != nil {
+	if err := s.runningRoom(b.Coalition); err != nil {
 		return out, err
 	}
-	read := Reader{Tx: s.Tx}
-	if room, err := read.Room(b.Coalition); err != nil {
-		return out, err
-	} else if room == nil {
-		return out, machine.Refuse(machine.CodeNotFound, "use coalition.originate", "the Coalition is no room")
-	}
-	if out.Event, out.Repeated, err = read.RoomStep(b.Coalition, b.Key); err != nil || out.Repeated {
+	if out.Event, out.Repeated, err = (Reader{Tx: s.Tx}).RoomStep(b.Coalition, b.Key); err != nil || out.Repeated {
 		return out, err
 	}
 	var planned Planned
@@ -97,6 +91,17 @@ func (s *step) roomStep(b RoomStep) (out Stepped, err error) {
 	return Stepped{Event: planned.Event}, machine.Save(s.Tx, prefixRoomStep+b.Coalition+"/"+b.Key, planned.Event)
 }
 
+// runningRoom refuses unless the actor directs a room that has not ended.
+func (s *step) runningRoom(id string) error {
+	if _, err := s.running(id); err != nil {
+		return err
+	}
+	if is, err := machine.Has(s.Tx, prefixHostedRoom+id); err != nil || is {
+		return err
+	}
+	return machine.Refuse(machine.CodeNotFound, "use coalition.originate", "the Coalition is no room")
+}
+
 // directsRoom reports whether a Coalition is a room, and a node one of its voters.
 func (s *step) directsRoom(id, node string) (bool, error) {
 	if is, err := machine.Has(s.Tx, prefixHostedRoom+id); err != nil || !is {
@@ -108,7 +113,7 @@ func (s *step) directsRoom(id, node string) (bool, error) {
 
 // eraseRoom is part of the end of a Coalition's tokens.
 func (s *step) eraseRoom(id string) error {
-	return errors.Join(s.erase(prefixHostedRoom+id, nil), s.erase(prefixRoomStep+id+"/", nil))
+	return errors.Join(s.erase(prefixHostedRoom+id, nil), s.erase(prefixRoomStep+id+"/", nil), s.erasePictures(id))
 }
 
 // Room is nil for a Coalition that is no room.

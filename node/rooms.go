@@ -17,6 +17,9 @@ type RoomConfig struct {
 	Budget float64 // US dollars for the model calls of one room; 1
 	Price  float64 // US dollars for a million tokens; 10
 
+	ImageModel string  // NAME[@BASE_URL] of an images endpoint; it needs Model. "": rooms draw no pictures
+	ImagePrice float64 // US dollars for a picture; 0.1
+
 	StandingGoal      string // turns the standing room on
 	StandingPack      string
 	StandingLife      time.Duration // 15 minutes
@@ -25,22 +28,19 @@ type RoomConfig struct {
 }
 
 // openRooms starts this node's part in running rooms: every voter has one, with or without an HTTP API.
-func (n *Node) openRooms() error {
+func (n *Node) openRooms() (err error) {
 	c := n.cfg.Rooms
 	cfg := room.Config{
 		Host: n.coalitions.Load(), Seats: n.seats, Read: n.readCoalitions, CatchUp: n.catchUpAttested, Act: n.askAttested, Replicates: n.replicatesSeats,
 		Leads:  func() bool { return n.path.Status().Leader == n.keys.ID() },
-		Budget: cmp.Or(c.Budget, 1), Price: cmp.Or(c.Price, 10), OnCall: n.metrics.Call, Log: n.log,
+		Budget: cmp.Or(c.Budget, 1), Price: cmp.Or(c.Price, 10), ImagePrice: cmp.Or(c.ImagePrice, 0.1), OnCall: n.metrics.Call, Log: n.log,
 		Standing: room.StandingConfig{Goal: c.StandingGoal, Pack: c.StandingPack, Life: c.StandingLife, Gathering: c.StandingGathering, Seats: c.StandingSeats},
 	}
-	if c.Model != "" {
-		spec, err := model.ParseSpec(c.Model)
-		if err != nil {
-			return err
-		}
-		if cfg.Model = model.New(spec, model.Options{JSON: true, Attempts: 2}); cfg.Model.Err() != nil {
-			return cfg.Model.Err()
-		}
+	if cfg.Model, err = roomModel(c.Model); err != nil {
+		return err
+	}
+	if cfg.ImageModel, err = roomModel(c.ImageModel); err != nil {
+		return err
 	}
 	if search, err := coalitions.NewProvider(n.cfg.SearchURL); err != nil {
 		return err
@@ -51,6 +51,19 @@ func (n *Node) openRooms() error {
 	n.rooms.Store(rooms)
 	n.wg.Go(func() { rooms.Run(n.ctx) })
 	return nil
+}
+
+// roomModel is nil without a name.
+func roomModel(name string) (*model.Client, error) {
+	if name == "" {
+		return nil, nil
+	}
+	spec, err := model.ParseSpec(name)
+	if err != nil {
+		return nil, err
+	}
+	client := model.New(spec, model.Options{JSON: true, Attempts: 2})
+	return client, client.Err()
 }
 
 // describeRoom is the key "room" of a member's feed; nil if it has none.

@@ -48,6 +48,8 @@ type settings struct {
 	RoomModel     string   `yaml:"room_model"`
 	RoomBudget    string   `yaml:"room_budget"`
 	RoomPrice     string   `yaml:"room_model_price"`
+	ImageModel    string   `yaml:"room_image_model"`
+	ImagePrice    string   `yaml:"room_image_price"`
 	StandingGoal  string   `yaml:"standing_goal"`
 	StandingPack  string   `yaml:"standing_pack"`
 	StandingLife  string   `yaml:"standing_life"`
@@ -73,7 +75,7 @@ type settings struct {
 func defaults() settings {
 	return settings{
 		Data: "data", Listen: []string{"/ip4/127.0.0.1/tcp/7701"}, HTTP: "127.0.0.1:7700", LogLevel: "info", LogFormat: "text", GoalAccess: genesis.Off,
-		RoomBudget: "1", RoomPrice: "10", StandingLife: "15m", StandingWait: "5m", StandingSeats: "12",
+		RoomBudget: "1", RoomPrice: "10", ImagePrice: "0.1", StandingLife: "15m", StandingWait: "5m", StandingSeats: "12",
 		Election: raftpath.DefaultTiming.Election.String(), Snapshots: number(raftpath.DefaultTiming.SnapshotThreshold),
 		Node: []string{"http://127.0.0.1:7700"}, Keys: "keys", source: map[string]string{},
 	}
@@ -108,6 +110,8 @@ var knobs = []knob{
 	{"room_model", "language model for rooms, as NAME[@BASE_URL]; empty: rooms work by rules alone; set the same value on every voter", func(s *settings) any { return &s.RoomModel }, false},
 	{"room_budget", "US dollars that the model calls of one room may cost", func(s *settings) any { return &s.RoomBudget }, false},
 	{"room_model_price", "US dollars that a million tokens of room_model cost", func(s *settings) any { return &s.RoomPrice }, false},
+	{"room_image_model", "image model for rooms' pictures, as NAME[@BASE_URL]; needs room_model; empty: a written brief instead", func(s *settings) any { return &s.ImageModel }, false},
+	{"room_image_price", "US dollars that one picture of room_image_model costs", func(s *settings) any { return &s.ImagePrice }, false},
 	{"standing_goal", "goal of a public room that the cluster keeps open; empty disables it; set the same value on every voter", func(s *settings) any { return &s.StandingGoal }, false},
 	{"standing_pack", "installed pack that the standing room is bound to", func(s *settings) any { return &s.StandingPack }, false},
 	{"standing_life", "how long one standing room lasts, 1m to 24h", func(s *settings) any { return &s.StandingLife }, false},

@@ -13,7 +13,7 @@ import (
 
 // rooms reads the settings of rooms. bad makes the error for a key.
 func (s *settings) rooms(bad func(key, format string, args ...any) error) (c node.RoomConfig, err error) {
-	c = node.RoomConfig{Model: s.RoomModel, StandingGoal: s.StandingGoal, StandingPack: s.StandingPack}
+	c = node.RoomConfig{Model: s.RoomModel, ImageModel: s.ImageModel, StandingGoal: s.StandingGoal, StandingPack: s.StandingPack}
 	if _, err := model.ParseSpec(c.Model); err != nil && c.Model != "" {
 		return c, bad("room_model", "%s", describe(err).Message)
 	}
@@ -22,6 +22,15 @@ func (s *settings) rooms(bad func(key, format string, args ...any) error) (c nod
 	}
 	if c.Price, err = strconv.ParseFloat(s.RoomPrice, 64); err != nil || !(c.Price > 0 && c.Price <= 1e6) {
 		return c, bad("room_model_price", "%q is no number of dollars above 0; for a free model, give a small one such as 0.01", s.RoomPrice)
+	}
+	if _, err := model.ParseSpec(c.ImageModel); err != nil && c.ImageModel != "" {
+		return c, bad("room_image_model", "%s", describe(err).Message)
+	}
+	if c.ImageModel != "" && c.Model == "" {
+		return c, bad("room_image_model", "it needs room_model too, without which a room has no budget")
+	}
+	if c.ImagePrice, err = strconv.ParseFloat(s.ImagePrice, 64); err != nil || !(c.ImagePrice > 0 && c.ImagePrice <= 1e4) {
+		return c, bad("room_image_price", "%q is no number of dollars above 0 and up to 10000; for a free model, give a small one such as 0.001", s.ImagePrice)
 	}
 	if _, err := genesis.Read(genesis.Request{Goal: c.StandingGoal}, nil, time.Now()); err != nil && c.StandingGoal != "" {
 		return c, bad("standing_goal", "%s", describe(err).Message)

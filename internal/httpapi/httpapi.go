@@ -125,8 +125,13 @@ func setDeadlines(w http.ResponseWriter) {
 
 // WriteText responds with JSON text whose memory the caller holds.
 func WriteText(w http.ResponseWriter, status int, text []byte) {
+	WriteAs(w, status, "application/json", text)
+}
+
+// WriteAs is [WriteText] for any media type.
+func WriteAs(w http.ResponseWriter, status int, mediaType string, text []byte) {
 	setDeadlines(w)
-	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Content-Type", mediaType)
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(status)

@@ -20,12 +20,9 @@ import (
 // who see only their own tasks. It changes only when the Coalition's log grows, and calls no other node.
 func (s *Service) Describe(r host.Reader, id, participant string) (json.RawMessage, error) {
 	snap, err := s.snapshot(r, id)
-	if err != nil || snap == nil {
+	m := snap.viewer(participant)
+	if err != nil || m == nil {
 		return nil, err
-	}
-	m := snap.member(participant)
-	if m == nil || m.left || snap.tasks.enrolled[participant] {
-		return nil, nil
 	}
 	seat, err := s.cfg.Seats.Member(r, id, participant)
 	if err != nil {
@@ -38,6 +35,17 @@ func (s *Service) Describe(r host.Reader, id, participant string) (json.RawMessa
 	view := snap.describe(m, vault, timeOf(r.Now))
 	view.Model = s.cfg.Model != nil && snap.charter.Budget != nil
 	return json.Marshal(view)
+}
+
+// viewer is nil for somebody who may not see the room, and if s is nil.
+func (s *snapshot) viewer(participant string) *member {
+	if s == nil || s.tasks.enrolled[participant] {
+		return nil
+	}
+	if m := s.member(participant); m != nil && !m.left {
+		return m
+	}
+	return nil
 }
 
 func (s *snapshot) describe(m *member, vault seats.Values, now time.Time) View {
@@ -179,7 +187,7 @@ func (s *snapshot) showNeeds(m *member) []Need {
 			continue
 		}
 		t := s.tasks.byID[n.NeedID]
-		out := Need{ID: t.ID, Title: n.Description, Kind: kindOf(n.Description).name, Detail: s.detail(n), Status: string(t.Status), Offers: []Offer{}, Source: "rules"}
+		out := Need{ID: t.ID, Title: n.Description, Kind: resultKind(n.Description), Detail: s.detail(n), Status: string(t.Status), Offers: []Offer{}, Source: "rules"}
 		for _, o := range s.tasks.offers[t.ID] {
 			if m.sees(s.logged[o.Event]) {
 				out.Offers = append(out.Offers, Offer{o.By, o.Offer.Cost.Minutes, o.Offer.Cost.Effort})
@@ -353,7 +361,7 @@ func (s *snapshot) explain(policy string) string {
 	}
 	return cmp.Or(map[string]string{
 		policyPrivate:                   "The agent's words held something that its person keeps private.",
-		steward.NoPrivateValueInSearch:  "The search held a value that a member keeps private.",
-		steward.NoStreetAddressInSearch: "A street address is not sent to a search engine.",
+		steward.NoPrivateValueInSearch:  "It held a value that a member keeps private.",
+		steward.NoStreetAddressInSearch: "A street address is not sent to an outside service.",
 	}[policy], "The host refused the message.")
 }

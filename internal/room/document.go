@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/catalog"
+	"github.com/deliberd/deliberd/machine/schema"
 )
 
 // document is the content of a coalition.observe that a room reads. The first field of one
@@ -71,7 +72,9 @@ func readDocument(o coalition.Observe) *document {
 		return nil
 	}
 	if d.Result == 1 {
-		d.Data = dataModel(d.Data)
+		if d.Data = dataModel(d.Data); d.Kind == kindImage {
+			d.Data = withSource(d.Data)
+		}
 		if catalog.Core().Validate(d.Components, d.Data) != nil {
 			fixed := catalog.Fallback([]catalog.Field{{Label: "Result", Value: clip(d.Title, 200)}, {Label: "Note", Value: "Its layout is not valid, so it is not shown."}})
 			d.Components, d.Data = fixed.Components, fixed.Data
@@ -88,6 +91,18 @@ func dataModel(data json.RawMessage) json.RawMessage {
 		return json.RawMessage("{}")
 	}
 	text, _ := json.Marshal(asText(value)) // it was JSON
+	return text
+}
+
+// withSource adds image.src to the data model of an image.
+func withSource(data json.RawMessage) json.RawMessage {
+	var value map[string]any
+	_ = json.Unmarshal(data, &value) // a data model is an object
+	delete(value, "image")
+	if hash, _ := value["hash"].(string); schema.SHA256.Match(hash) {
+		value["image"] = map[string]any{"src": mediaPath + hash}
+	}
+	text, _ := json.Marshal(value)
 	return text
 }
 

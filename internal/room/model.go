@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"math"
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -30,11 +31,26 @@ func (r *room) checkModel() error {
 	return machine.Refuse(codeNoModel, "type it instead, or have the operator set room_model on every voter and start a new room", "this needs a language model, and the room has none")
 }
 
-// metered makes a seat's model call, within the room's budget, and records it as tool activity.
+// metered makes a seat's calls of the language model, and charges their tokens.
 func (r *room) metered(ctx context.Context, seat, name string, call func(context.Context) error) error {
 	if err := r.checkModel(); err != nil {
 		return err
 	}
+	return r.charged(ctx, seat, name, r.cfg.Model, func() (float64, error) {
+		var used model.Usage
+		within, cancel := context.WithTimeout(model.Metered(ctx, &used), modelTime)
+		defer cancel()
+		failed := call(within)
+		tokens := used.Total()
+		if tokens <= 0 && (failed == nil || codeOf(failed) == model.CodeUnreadable) {
+			tokens = usualTokens
+		}
+		return max(0, float64(tokens)) * r.cfg.Price / 1e6, failed
+	})
+}
+
+// charged makes a seat's model call, within the room's budget, and records it as tool activity.
+func (r *room) charged(ctx context.Context, seat, name string, called *model.Client, call func() (dollars float64, err error)) error {
 	var spending host.Spending
 	err := r.cfg.Read(func(state host.Reader) (err error) {
 		spending, err = state.Spending(r.id)
@@ -48,24 +64,17 @@ func (r *room) metered(ctx context.Context, seat, name string, call func(context
 	if err != nil {
 		return err
 	}
-	var used model.Usage
 	begun := time.Now()
-	within, cancel := context.WithTimeout(model.Metered(ctx, &used), modelTime)
-	defer cancel()
-	failed := call(within)
-	tokens := used.Total()
+	dollars, failed := call()
 	if record["status"] = "done"; failed != nil {
 		record["status"], record["result"] = "failed", codeOf(failed) // its words could quote the prompt
-		r.cfg.Log.Warn("a room's model call failed", "coalition", r.id, "call", name, "model", r.cfg.Model, "code", codeOf(failed))
-	}
-	if tokens <= 0 && (failed == nil || codeOf(failed) == model.CodeUnreadable) {
-		tokens = usualTokens
+		r.cfg.Log.Warn("a room's model call failed", "coalition", r.id, "call", name, "model", called, "code", codeOf(failed))
 	}
 	if started.Event != "" {
 		record["started"] = started.Event
 	}
-	record["ms"], record["cost"] = time.Since(begun).Milliseconds(), uint64(min(max(0, float64(tokens))*r.cfg.Price*100, 1e12)) // millionths of a cent
-	charging, done := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)                                           // also for a caller that has gone
+	record["ms"], record["cost"] = time.Since(begun).Milliseconds(), uint64(min(math.Round(dollars*1e8), 1e12)) // millionths of a cent
+	charging, done := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)                           // also for a caller that has gone
 	defer done()
 	_, err = r.cfg.Host.ModelCall(charging, r.id, canon.MustMarshal(record))
 	return cmp.Or(failed, err)

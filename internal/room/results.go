@@ -23,6 +23,11 @@ type resultData struct {
 	Subject  string        `json:"subject,omitempty"`
 	Body     string        `json:"body,omitempty"`
 	Web      []page        `json:"web,omitempty"`
+	Hash     string        `json:"hash,omitempty"`
+	Alt      string        `json:"alt,omitempty"`
+	Prompt   string        `json:"prompt,omitempty"`
+	Width    uint32        `json:"width,omitempty"`
+	Height   uint32        `json:"height,omitempty"`
 }
 
 type placeOption struct {
@@ -74,24 +79,40 @@ func (a *agenda) draft(m *member, n *need) {
 	if a.logged[id] != nil {
 		id, rich = a.idOf("plain result", n.commitment), false
 	}
-	a.seatStep(id, func(ctx context.Context, id string) (err error) {
-		kind := kindOf(n.Description).name
-		var web []page
-		if rich && kind == "place" {
-			if web, err = a.searchFor(ctx, m, n); err != nil {
-				return err
-			}
+	a.seatStep(id, func(ctx context.Context, id string) error {
+		kind, source, data, err := a.resultOf(ctx, m, n, rich)
+		if err != nil {
+			return err
 		}
-		data, source := a.usualResult(kind, m, n, web), "rules"
-		var written resultData
-		if rich && a.fill(ctx, m.id, "result", resultPrompt+resultForms[kind], map[string]any{"job": n.Description, "detail": a.detail(n), "room": a.facts(), "web": web}, nil,
-			func(object json.RawMessage) string { return written.read(kind, object, web) }) == nil {
-			data, source = written, "model"
-		}
-		data.Web = web
 		d := document{Result: 1, NeedID: n.NeedID, Kind: kind, Title: n.Description, Source: source, Sources: []string{n.id}, Components: data.tree(kind, n.Description), Data: canon.MustMarshal(data)}
 		return a.send(ctx, m.id, id, n.scope, d.observe())
 	})
+}
+
+// resultOf uses outside services only if rich.
+func (r *room) resultOf(ctx context.Context, m *member, n *need, rich bool) (kind, source string, data resultData, err error) {
+	var web []page
+	switch kind = resultKind(n.Description); {
+	case kind == kindImage && !rich:
+		return "draft", "rules", pictureBrief(n, noteHeld, ""), nil
+	case kind == kindImage:
+		if data, err = r.picture(ctx, m, n); data.Hash == "" {
+			return "draft", "rules", data, err
+		}
+		return kind, "model", data, err
+	case kind == "place" && rich:
+		if web, err = r.searchFor(ctx, m, n); err != nil {
+			return "", "", data, err
+		}
+	}
+	data, source = r.usualResult(kind, m, n, web), "rules"
+	var written resultData
+	if rich && r.fill(ctx, m.id, "result", resultPrompt+resultForms[kind], map[string]any{"job": n.Description, "detail": r.detail(n), "room": r.facts(), "web": web}, nil,
+		func(object json.RawMessage) string { return written.read(kind, object, web) }) == nil {
+		data, source = written, "model"
+	}
+	data.Web = web
+	return kind, source, data, nil
 }
 
 // read keeps the fields of a kind from a model's reply, and decides their provenance itself.
@@ -217,6 +238,8 @@ func (d resultData) tree(kind, title string) json.RawMessage {
 			component{"component": "Text", "text": plain(fmt.Sprintf("Total: %v %s", *d.Total, d.Currency))})
 	case "draft":
 		parts = append(parts, component{"component": "Heading", "text": plain(cmp.Or(d.Subject, title))}, component{"component": "Text", "text": bind("/body")})
+	case kindImage:
+		parts = append(parts, component{"component": "Image", "src": bind("/image/src"), "alt": bind("/alt")})
 	default:
 		parts = append(parts, table("/items", "label", "Item", "who", "Who"))
 	}

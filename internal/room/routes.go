@@ -59,6 +59,7 @@ func (s *Service) Routes(admin func(http.HandlerFunc) http.Handler) map[string]h
 		"GET /v1/coalition/door":      h.seated((*caller).ownDoor),
 		"POST /v1/coalition/dissolve": h.seated(withBody((*caller).dissolve)),
 		"POST /v1/invitations":        h.seated(withBody((*caller).invite)),
+		"GET " + mediaPath + "{hash}": h.serve(h.media),
 		"POST /v1/room/begin":         h.seated(withBody((*caller).begin)),
 		"POST /v1/room/brief":         h.seated(withBody((*caller).brief)),
 		"POST /v1/room/say":           h.seated(withBody((*caller).say)),
@@ -83,11 +84,14 @@ func (h *routes) serve(do func(context.Context, request) (any, error)) http.Hand
 		if later, ok := out.(accepted); ok {
 			status, out = http.StatusAccepted, later.body
 		}
+		if file, ok := out.(pictureFile); ok && err == nil {
+			err = file.write(w, h.http)
+		} else if err == nil {
+			err = h.http.Write(w, status, out)
+		}
 		if err == nil {
-			if err = h.http.Write(w, status, out); err == nil {
-				h.cfg.OnCall(r.Pattern, "")
-				return
-			}
+			h.cfg.OnCall(r.Pattern, "")
+			return
 		}
 		if no, ok := err.(*coalition.Refusal); ok {
 			err = machine.Refuse(string(no.Code), "read the room's present state in the feed", "%s", cmp.Or(no.Detail.Message, string(no.Code)))

@@ -51,6 +51,9 @@ type Config struct {
 	Budget float64       // US dollars for each room's model calls
 	Price  float64       // US dollars for a million tokens
 
+	ImageModel *model.Client // nil: a need for a picture gets a written brief
+	ImagePrice float64       // US dollars for a picture
+
 	Standing StandingConfig
 	OnCall   func(path, code string)
 	Log      *slog.Logger

@@ -71,7 +71,7 @@ type Begin struct {
 type Need struct {
 	ID       string  `json:"id"`
 	Title    string  `json:"title"`
-	Kind     string  `json:"kind"` // place, schedule, budget, list or draft
+	Kind     string  `json:"kind"` // place, schedule, budget, list, draft or image
 	Detail   string  `json:"detail"`
 	Status   string  `json:"status"` // the task's state in the protocol, or "replaced"
 	Offers   []Offer `json:"offers"`
@@ -168,7 +168,7 @@ type Stop struct {
 	ID      string `json:"id"`
 	At      string `json:"at"`
 	Seat    string `json:"seat"`
-	To      string `json:"to"` // room or search
+	To      string `json:"to"` // room, search or image
 	Policy  string `json:"policy"`
 	Explain string `json:"explain"`
 }

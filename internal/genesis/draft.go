@@ -88,7 +88,7 @@ func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) 
 	if err != nil {
 		return Proposal{}, err
 	}
-	found := read(goal, now.In(time.FixedZone("", 60*r.UTCOffsetMinutes)))
+	found := read(r.Goal, now.In(time.FixedZone("", 60*r.UTCOffsetMinutes)))
 	p := Proposal{Source: "reader", Reading: found.spans, Suggested: suggest(goal, packs), Vocabulary: map[string]json.RawMessage{}}
 	p.Draft = Draft{Goal: goal, Roles: roles(bound, found.people), Needs: found.needs, Deadline: found.deadline.Format(time.RFC3339), Deciders: "all"}
 	if bound == nil {

@@ -28,7 +28,7 @@ func TestTheRulesFindPeopleDaysAndNeeds(t *testing.T) {
 	for goal, want := range map[string]string{
 		"Plan a picnic": "2 2030-01-09T23:00:00+01:00 []",
 		"The four of us need a van, 2.5 m of rope and boxes by Friday": `4 2030-01-04T23:59:59+01:00 ["a van" "2.5 m of rope" "boxes"]`,
-		"Me and 3 friends want to cook TOMORROW. We don't need wine.":  `4 2030-01-03T23:59:59+01:00 ["cook TOMORROW"]`,
+		"Me and 3 friends want to cook TOMORROW. We don't need wine.":  `4 2030-01-03T23:59:59+01:00 ["cook"]`,
 		"A team of 5 meets today or next Monday":                       "5 2030-01-14T23:59:59+01:00 []",
 		"999 people, this weekend":                                     "2 2030-01-06T23:59:59+01:00 []",
 		"Ship in two weeks, not 2030-02-31 or 2029-01-01":              "2 2030-01-16T23:59:59+01:00 []",
@@ -96,7 +96,9 @@ func TestADraftBecomesACharterUnlessAnEditBreaksIt(t *testing.T) {
 
 func FuzzEveryDraftCanStart(f *testing.F) {
 	f.Add("Me and 3 friends want a van and boxes by next Friday", 60)
+	f.Add("For 3 on 1/2/2030. Need:\n1. a (big,\nred) van by March 3rd, 2030\n2. rope", 0)
 	f.Add("ſunday, in 0 days", -840)
+	f.Add("aſep 3, 3 auguſt, in ſix weekſ", 0)
 	f.Fuzz(func(t *testing.T, goal string, offset int) {
 		if p, err := Read(Request{Goal: goal, UTCOffsetMinutes: offset}, installed, now); err == nil {
 			if _, err := p.Draft.Plan(installed, now); err != nil {

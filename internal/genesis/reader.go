@@ -23,90 +23,95 @@ type reading struct {
 	spans    []Span
 }
 
-var numberWords = strings.Fields("one two three four five six seven eight nine ten eleven twelve")
-
-const (
-	number = `(\d{1,3}|one|two|three|four|five|six|seven|eight|nine|ten|eleven|twelve)`
-	people = `(?:of us|people|persons|friends?|colleagues?|neighbou?rs?|strangers|volunteers?|members|others?|engineers|teammates?|students|parents|families|guests|adults|travell?ers)`
-	day    = `(?:today|tonight|(?:the )?day after tomorrow|tomorrow|next week|(?:(?:this|the|next) )?weekend|(?:(?:this|next) )?(?:mon|tues|wednes|thurs|fri|satur|sun)day|in ` + number + ` (hour|day|week)s?|\d{4}-\d\d-\d\d)`
-)
-
-var (
-	headCount = regexp.MustCompile(`(?i)\b(?:(me and|I and|with) (?:my )?)?` + number + ` (?:other )?` + people + `( and (?:me|I))?\b|\b(?:team|group|party|family) of ` + number + `\b`)
-	dayWords  = regexp.MustCompile(`(?i)\b` + day + `\b`)
-	wish      = regexp.MustCompile(`(?i)(\b(?:not|never|no|\w+n['’]t) )?\b(?:needs?|wants?)\b:? (?:to )?(.+?)(?:[.!?;](?: |$)|$)`)
-	listComma = regexp.MustCompile(`(?i),? and |, `)
-	dueBy     = regexp.MustCompile(`(?i) (?:by|before|until) ` + day + `$`)
-)
-
-func count(text string) int {
-	n, _ := strconv.Atoi(text) // else a word, or 0
-	return max(n, 1+slices.Index(numberWords, strings.ToLower(text)))
-}
-
 func read(goal string, now time.Time) reading {
-	r := reading{people: defaultPeople, needs: []string{}, spans: []Span{}}
-	if m := headCount.FindStringSubmatch(goal); m != nil {
-		n := count(m[2] + m[4])
-		if m[1]+m[3] != "" { // the author comes on top
-			n++
-		}
-		if n >= 1 && n <= MaxPeople {
-			r.people, r.spans = n, append(r.spans, Span{m[0], "people"})
-		}
+	goal = tidy(goal)
+	r := reading{people: defaultPeople, needs: needsIn(goal), spans: []Span{}}
+	if n, words := headCount(goal); n > 0 {
+		r.people, r.spans = n, append(r.spans, Span{words, "people"})
 	}
-	for _, m := range dayWords.FindAllStringSubmatch(goal, -1) {
-		if at := when(m, now); at.After(now) && at.Sub(now) <= maxLife {
-			if r.spans = append(r.spans, Span{m[0], "time"}); at.After(r.deadline) {
+	for _, m := range daysIn(goal) {
+		words := goal[m[0]:m[1]]
+		if at := when(words, now); at.After(now) && at.Sub(now) <= maxLife {
+			if r.spans = append(r.spans, Span{words, "time"}); at.After(r.deadline) {
 				r.deadline = at
 			}
 		}
 	}
 	r.deadline = cmp.Or(r.deadline, now.Add(defaultLife))
-	for _, m := range wish.FindAllStringSubmatch(goal, -1) {
-		for _, need := range listComma.Split(m[2], -1) {
-			need = strings.Trim(dueBy.ReplaceAllString(need, ""), " ,.")
-			if m[1] == "" && need != "" && len(r.needs) < MaxNeeds && !slices.Contains(r.needs, need) {
-				r.needs, r.spans = append(r.needs, need), append(r.spans, Span{need, "need"})
-			}
-		}
+	for _, need := range r.needs {
+		r.spans = append(r.spans, Span{need, "need"})
 	}
 	return r
 }
 
-// when is the end of what a match of dayWords names; zero for a date that does not exist. Where
-// the words have two meanings it is the later one, since a Coalition ends at its deadline.
-func when(m []string, now time.Time) time.Time {
-	words, unit := strings.ToLower(m[0]), strings.ToLower(m[2])
-	until := func(d time.Weekday) int { return int(d-now.Weekday()+7) % 7 }
-	days := 0
-	switch {
-	case unit == "hour":
-		return now.Add(time.Duration(count(m[1])) * time.Hour)
-	case unit == "day":
-		days = count(m[1])
-	case unit == "week":
-		days = 7 * count(m[1])
-	case strings.HasSuffix(words, "after tomorrow"):
-		days = 2
-	case words == "tomorrow":
-		days = 1
-	case strings.Contains(words, "week"):
-		days = until(time.Sunday)
-	case words[0] <= '9':
-		date, err := time.ParseInLocation(time.DateOnly, words, now.Location())
-		if err != nil {
-			return time.Time{}
-		}
-		now = date
-	}
-	for d := time.Sunday; d <= time.Saturday; d++ {
-		if strings.HasSuffix(words, strings.ToLower(d.String())) {
-			days = until(d)
+// tidy collapses white space, and keeps line breaks, which separate the items of a list.
+func tidy(goal string) string {
+	var lines []string
+	for text := range strings.Lines(goal) {
+		if words := strings.Fields(text); len(words) > 0 {
+			lines = append(lines, strings.Join(words, " "))
 		}
 	}
-	if strings.HasPrefix(words, "next ") {
-		days += 7
+	return strings.Join(lines, "\n")
+}
+
+func pattern(text string) *regexp.Regexp { return regexp.MustCompile(`(?i)` + text) }
+
+const (
+	digitWords = `one|two|three|four|five|six|seven|eight|nine`
+	smallWords = digitWords + `|ten|eleven|twelve|thirteen|fourteen|fifteen|sixteen|seventeen|eighteen|nineteen`
+	tensWords  = `twenty|thirty|forty|fifty|sixty|seventy|eighty|ninety`
+	number     = `(?:\d+(?:[.,]\d+)*|a dozen|(?:` + tensWords + `)(?:[ -](?:` + digitWords + `))?|` + smallWords + `)`
+)
+
+// count is the value of a match of number, or of "a"; 0 for a fraction or for thousands.
+func count(text string) (n int) {
+	for _, word := range strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return r == ' ' || r == '-' }) {
+		digits, _ := strconv.ParseUint(word, 10, 16) // else a word; too many digits give the largest value
+		n += int(digits) + map[string]int{"a": 1, "an": 1, "dozen": 11}[word] + 1 + slices.Index(strings.Split(smallWords, "|"), word)
+		if i := slices.Index(strings.Split(tensWords, "|"), word); i >= 0 {
+			n += 20 + 10*i
+		}
 	}
-	return time.Date(now.Year(), now.Month(), now.Day()+days, 23, 59, 59, 0, now.Location())
+	return n
+}
+
+const (
+	people = `(?:of us|people|ppl|persons|friends?|mates|(?:flat|house|room|class|team)mates?|colleagues?|co-?workers?|neighbou?rs?|strangers|volunteers?|members|others?|` +
+		`engineers|students|parents|families|guests|adults?|kids?|child(?:ren)?|players|travell?ers)`
+	group = number + ` (?:other )?` + people + `\b`
+)
+
+var (
+	numbers    = pattern(`\b` + number + `\b`)
+	groups     = pattern(`\b(?:(me (?:and|\+|&)|I and|with) (?:my )?)?` + group + `(?:(?:,| and| \+| &) ` + group + `)*( and (?:me|I)\b)?`)
+	groupOf    = pattern(`\b(?:team|group|party|family) of ` + number + `\b`)
+	servings   = pattern(`\b(for ` + number + `)(?:$|\n|[,.!?;:](?:\s|$)| (?:on|at|in|by|this|next|we|i|needs?|` + day + `)\b)`)
+	names      = regexp.MustCompile(`(?:\p{Lu}\p{Ll}+, )+\p{Lu}\p{Ll}+,? (?:and|&) (?:I|me)\b`)
+	notAPerson = pattern(`^(?:hi|hello|hey|ok|okay|so|well|yes|` + day + `), `)
+)
+
+// headCount is how many people a goal names, and the words that say so; 0 if it names none, or too many.
+func headCount(goal string) (int, string) {
+	var candidates [][2]string // the words, and those that count the author on top
+	for _, m := range groups.FindAllStringSubmatch(goal, -1) {
+		candidates = append(candidates, [2]string{m[0], m[1] + m[2]})
+	}
+	candidates = append(candidates, [2]string{groupOf.FindString(goal)})
+	if m := servings.FindStringSubmatch(goal); m != nil {
+		candidates = append(candidates, [2]string{m[1]})
+	}
+	for _, c := range candidates {
+		n := min(len(c[1]), 1)
+		for _, text := range numbers.FindAllString(c[0], -1) {
+			n += count(text)
+		}
+		if n >= 1 && n <= MaxPeople && !strings.EqualFold(c[0], "one of us") {
+			return n, c[0]
+		}
+	}
+	if list := notAPerson.ReplaceAllString(names.FindString(goal), ""); list != "" {
+		return min(strings.Count(strings.Replace(list, ", and ", " and ", 1), ",")+2, MaxPeople), list
+	}
+	return 0, ""
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -21,20 +22,14 @@ const (
 	maxPrompt = 1000 // characters, which every images endpoint takes
 )
 
-var (
-	pictureWords = anyOf(`posters?|pictures?|logos?|illustrations?|images?|flyers?|banners?|drawings?|artwork`)
-	errandWords  = anyOf(`bring|buy|print|hang|take|collect|lists?|write`)
-	topicWords   = anyOf(`for|of|about`)
-)
+var errand = regexp.MustCompile(`(?i)^\W*(bring|buy|print|hang|put up|collect|take)\b`)
 
-// resultKind is the kind of result that a need asks for. A picture must be the job itself:
-// "a poster for the venue" is one, and "a budget for posters" and "print the posters" are not.
+// resultKind is the kind of a need's result. Nothing is drawn for an errand such as "print the posters".
 func resultKind(title string) string {
-	job := topicWords.Split(title, 2)[0]
-	if other := kindOf(job).name; pictureWords.MatchString(job) && !errandWords.MatchString(job) && (other == "list" || other == "draft") {
-		return kindImage
+	if kind := kindOf(title).name; kind != kindImage || !errand.MatchString(title) {
+		return kind
 	}
-	return kindOf(title).name
+	return "list"
 }
 
 // picturePrompt has only the need and the goal.

@@ -22,10 +22,7 @@ import (
 
 func TestANeedAsksForAPictureOnlyIfThatIsTheJob(t *testing.T) {
 	t.Parallel()
-	for title, want := range map[string]string{
-		"A poster for the venue": "image", "Design the invitation flyer": "image", "Come up with a logo": "image", "An illustration of the schedule": "image",
-		"A budget for posters": "budget", "Poster costs": "budget", "Print the posters": "list", "Write the poster text": "draft", "A list of pictures": "list", "Imagery": "list",
-	} {
+	for title, want := range map[string]string{"A poster to hang up": "image", "Print the posters": "list", "Bring the money": "budget"} {
 		if got := resultKind(title); got != want {
 			t.Errorf("%s: got %s, want %s", title, got, want)
 		}

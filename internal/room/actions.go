@@ -80,8 +80,10 @@ var (
 // say sends a person's words: to the room, or as a change to the needs that they touch.
 func (c *caller) say(ctx context.Context, in SayRequest) (any, error) {
 	text, source := strings.TrimSpace(in.Text), map[string]string{"": "chat", "text": "chat", "voice": "voice", "photo": "camera", "camera": "camera"}[in.Via]
-	if text == "" || utf8.RuneCountInString(text) > maxSay || source == "" {
-		return nil, machine.Refuse(machine.CodeMalformed, "shorten it; via is voice, photo or absent", "text has 1 to %d characters", maxSay)
+	if text == "" || utf8.RuneCountInString(text) > maxSay {
+		return nil, machine.Refuse(machine.CodeMalformed, "say it in a sentence or two", "text has 1 to %d characters", maxSay)
+	} else if source == "" {
+		return nil, machine.Refuse(machine.CodeMalformed, "use voice or photo, or leave it out", "via cannot be %.64q", in.Via)
 	}
 	touched, err := c.touched(text, in.Needs)
 	if err != nil {
@@ -101,7 +103,7 @@ func (c *caller) say(ctx context.Context, in SayRequest) (any, error) {
 		_, err = c.submit(ctx, c.me.id, out.EventID, everybody, coalition.Observe{Source: source, Content: text})
 	}
 	if policy := heldBy(err); policy != "" {
-		stop := Stop{newID(), stamp(c.now), c.me.id, "room", policy, c.explain(policy)}
+		stop := Stop{c.idOf("stop", out.EventID), stamp(c.now), c.me.id, "room", policy, c.explain(policy)}
 		return Said{Route: "stopped", Reply: "This was not sent. " + stop.Explain, Stopped: &stop}, c.stop(ctx, c.me.id, stop.ID, stop.To, policy)
 	}
 	return out, unlessTaken(err)

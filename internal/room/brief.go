@@ -186,8 +186,13 @@ func (r *room) question(m *member, id string) (Question, error) {
 // brief stores an answer in the vault. The log learns only that the question is no longer open.
 func (c *caller) brief(ctx context.Context, in BriefRequest) (any, error) {
 	ids, status, changes := []string{in.QuestionID}, statusSkipped, seats.Values{vaultKey(in.QuestionID): json.RawMessage("null")}
-	if open := c.unanswered(c.me); in.Skip && in.QuestionID == "" && len(open) > 0 {
-		ids, changes = open, nil
+	switch {
+	case in.Skip && in.Value != nil && string(in.Value) != "null":
+		return nil, machine.Refuse(string(coalition.SchemaInvalid), "leave one out; nothing was stored", "the body has both value and skip")
+	case in.Skip && in.QuestionID == "":
+		if ids, changes = c.unanswered(c.me), nil; len(ids) == 0 { // the request is repeated
+			return Briefed{status}, nil
+		}
 	}
 	q, err := c.question(c.me, ids[0])
 	if err == nil && !in.Skip {

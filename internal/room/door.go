@@ -150,6 +150,9 @@ func (h *routes) accept(ctx context.Context, r request) (any, error) {
 		return nil, err
 	}
 	how := a2a.Redemption{Invitation: secretOf(in.Invitation)}
+	if len(how.Invitation) <= len("XXXX-XXXX") { // the room's own link has its short code
+		return h.enter(ctx, r, JoinRequest{Code: how.Invitation, DisplayName: in.DisplayName})
+	}
 	v, seat, err := h.arrive(ctx, r, how.Invitation, in.DisplayName)
 	if err == nil && seat == nil {
 		var to *room
@@ -188,6 +191,14 @@ func (h *routes) joinByCode(ctx context.Context, r request) (any, error) {
 	if err := r.decode(&in); err != nil {
 		return nil, err
 	}
+	return h.enter(ctx, r, in)
+}
+
+// enter seats a visitor, or their agent, by the room's short code or its link.
+func (h *routes) enter(ctx context.Context, r request, in JoinRequest) (any, error) {
+	if in.Code = secretOf(in.Code); in.Code == "" {
+		return nil, machine.Refuse(machine.CodeMalformed, "send the code, the invitation or the link as you got it", "the body has no code or invitation")
+	}
 	if err := in.checkCard(); err != nil {
 		return nil, err
 	}
@@ -198,10 +209,12 @@ func (h *routes) joinByCode(ctx context.Context, r request) (any, error) {
 	if seat != nil {
 		return h.sit(ctx, v, seat, in.Role)
 	}
-	to, err := h.behind(ctx, r, a2a.Redemption{Code: cmp.Or(in.Code, "-")})
+	to, err := h.behind(ctx, r, a2a.Redemption{Code: in.Code})
 	switch {
 	case err != nil:
 		return nil, err
+	case to.record.Standing && !to.door().Open:
+		return nil, notOpen("join the next one, which GET /v1/standing lists when this one has ended", "the standing room admits nobody any more")
 	case !to.door().Open:
 		return nil, errClosed
 	case in.Role != "" && !slices.Contains(to.settings.visitorRoles(), in.Role):

@@ -165,11 +165,23 @@ func (r *roomRecord) numbered(kind string, i int) string {
 	return ulidOf(machine.Stamp(created.UnixMilli()), append([]byte{byte(i)}, digest(kind, r.ID, strconv.Itoa(i))...))
 }
 
+// templates are those of its pack that a Coalition takes: all, or in a room the first few.
+func (r Reader) templates(id string, p *pack.Pack) ([]pack.Template, error) {
+	if isRoom, err := machine.Has(r.Tx, prefixHostedRoom+id); err != nil || !isRoom {
+		return p.Templates, err
+	}
+	return p.RoomTemplates(), nil
+}
+
 // draft has the host publish the pack's task templates once every decider has accepted the
 // charter. A template for roles that nobody holds waits until somebody joins in one.
 func (s *step) draft(r *roomRecord, p *pack.Pack, view *lifecycle.View, m incoming) error {
-	if p == nil || len(r.Drafted) == len(p.Templates) || m.Type != coalition.TypeDecide && m.Type != coalition.TypeJoin && m.Type != coalition.TypeCharter {
+	if p == nil || m.Type != coalition.TypeDecide && m.Type != coalition.TypeJoin && m.Type != coalition.TypeCharter {
 		return nil
+	}
+	templates, err := Reader{Tx: s.Tx}.templates(r.ID, p)
+	if err != nil || len(r.Drafted) >= len(templates) {
+		return err
 	}
 	charter, err := view.Charter()
 	if err != nil || view.Stage() == lifecycle.StageGerminate {
@@ -181,7 +193,7 @@ func (s *step) draft(r *roomRecord, p *pack.Pack, view *lifecycle.View, m incomi
 	}) {
 		return err
 	}
-	for i, t := range p.Templates {
+	for i, t := range templates {
 		scope, addressable := heldScope(t.Scope, members)
 		if !addressable || slices.Contains(r.Drafted, t.ID) {
 			continue
@@ -225,6 +237,10 @@ func (r Reader) PackMetadata(id, participant string) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
+	templates, err := r.templates(id, p)
+	if err != nil {
+		return nil, err
+	}
 	schemas, needs, vocabulary := map[string]json.RawMessage{}, map[string]any{}, p.Vocabulary
 	if vocabulary == nil {
 		vocabulary = map[string]json.RawMessage{}
@@ -234,7 +250,7 @@ func (r Reader) PackMetadata(id, participant string) (json.RawMessage, error) {
 			schemas[kind] = p.Schemas[kind]
 		}
 	}
-	for i, t := range p.Templates {
+	for i, t := range templates {
 		if t.Scope == nil && (v.enrolled == nil || v.enrolled.Kind != "edge") || t.Scope != nil && t.Scope.Redact == nil && t.Scope.Reaches(coalition.HostParticipant, v.Member) {
 			needs[room.templateID(i)] = map[string]string{"template": t.ID, "detail": t.Description, "role": t.Role}
 		}

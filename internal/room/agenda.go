@@ -95,7 +95,7 @@ func (s *snapshot) admits() bool {
 // drafting reports whether the host may have a pack's needs still to sign.
 func (a *agenda) drafting() bool {
 	var next *host.Pending
-	if a.pack != nil && len(a.proposals) == 0 && len(a.needs) < len(a.pack.Templates) {
+	if a.pack != nil && len(a.proposals) == 0 && len(a.needs) < len(a.pack.RoomTemplates()) {
 		a.err = a.cfg.Read(func(r host.Reader) error {
 			head, err := r.Head(a.id)
 			if next, _ = r.Next(a.id); next == nil && head != nil && head.Size != a.head.Size {

@@ -78,6 +78,7 @@ func (d *Door) Routes() map[string]http.Handler {
 	return map[string]http.Handler{
 		"GET /.well-known/agent-card.json":           &cardHandler{Door: d},
 		"GET /.well-known/agent.json":                &cardHandler{Door: d, legacy: true},
+		"GET /cards/{coalition}/{participant}":       http.HandlerFunc(d.hostedCard),
 		exchangeRoute:                                server,
 		"GET /v1/feed":                               http.HandlerFunc(d.feed),
 		"POST /v1/feed":                              http.HandlerFunc(d.feed),

@@ -1,6 +1,8 @@
 package host
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"slices"
 
@@ -14,12 +16,14 @@ import (
 //	seatkey/C/<node>   the hash of the seat key that a voter has made; until the dissolution
 //	secrets/C/V        SeatSecrets; until the dissolution
 //	hosted/C/V         HostedSeat; for as long as the members' tokens work
+//	hostedcard/C/V     the agent card that it was redeemed with; as long
 //	viewer/V/C         the Coalitions of a viewer token; as long
 const (
-	prefixSeatKey = "seatkey/"
-	prefixSecrets = "secrets/"
-	prefixHosted  = "hosted/"
-	prefixViewer  = "viewer/"
+	prefixSeatKey    = "seatkey/"
+	prefixSecrets    = "secrets/"
+	prefixHosted     = "hosted/"
+	prefixHostedCard = "hostedcard/"
+	prefixViewer     = "viewer/"
 )
 
 // The actions on hosted seats.
@@ -133,6 +137,7 @@ func (s *step) redeemHosted(b RedeemHosted) (Seated, error) {
 	return at, errors.Join(
 		machine.Save(s.Tx, prefixHosted+name, HostedSeat{Coalition: at.Coalition, Viewer: b.Viewer, Participant: at.Participant, Token: b.Redeem.Token, Invitation: b.Redeem.Invitation, Entry: s.Seq}),
 		machine.Save(s.Tx, prefixSecrets+name, SeatSecrets{SeatKey: b.SeatKey, Keys: b.Keys}),
+		s.Put([]byte(prefixHostedCard+name), b.Redeem.Card),
 		s.Put([]byte(prefixViewer+b.Viewer+"/"+at.Coalition), []byte{}))
 }
 
@@ -211,7 +216,9 @@ func (s *step) eraseSecrets(id string) error {
 
 // eraseViewers is part of the end of a Coalition's tokens.
 func (s *step) eraseViewers(id string) error {
-	return s.erase(prefixHosted+id+"/", func(viewer string) error { return s.Delete([]byte(prefixViewer + viewer + "/" + id)) })
+	return s.erase(prefixHosted+id+"/", func(viewer string) error {
+		return errors.Join(s.Delete([]byte(prefixViewer+viewer+"/"+id)), s.Delete([]byte(prefixHostedCard+id+"/"+viewer)))
+	})
 }
 
 // SeatKeys lists the seat keys of a running Coalition, or with "" of all.
@@ -269,4 +276,15 @@ func (r Reader) HostedSeats(id string) (seats []HostedSeat, err error) {
 		return true, err
 	})
 	return seats, err
+}
+
+// HostedCard is the signed agent card of a participant's hosted seat; nil if it has no such seat.
+func (r Reader) HostedCard(id, participant string) (json.RawMessage, error) {
+	seats, err := r.HostedSeats(id)
+	i := slices.IndexFunc(seats, func(h HostedSeat) bool { return h.Participant == participant })
+	if err != nil || i < 0 {
+		return nil, err
+	}
+	card, err := r.Tx.Get([]byte(prefixHostedCard + id + "/" + seats[i].Viewer))
+	return bytes.Clone(card), err
 }

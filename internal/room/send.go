@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/oklog/ulid/v2"
@@ -242,8 +243,17 @@ func (r *room) originate(ctx context.Context, key string, t coalition.Type, scop
 	return err
 }
 
+// agentCards say what a seat without a person is. Anybody may read a card, so it has no name from the room.
+var agentCards = map[string]seats.Unmanned{
+	kindHelper: {Kind: "agent", Description: "A helper agent that the host runs, not a person. It offers and does jobs, and never decides"},
+	kindDevice: {Kind: "device", Description: "A minted device, not a person. It reports readings or holds slots for its owner, and never decides"},
+}
+
 // seatAgent gives a helper or a device its seat. Every part of it can be repeated.
 func (r *room) seatAgent(ctx context.Context, participant string, roles ...string) error {
+	kind, _, _ := strings.Cut(participant, "-")
+	as := agentCards[kind]
+	as.Participant = participant
 	seed := r.derive("invitation", participant)
 	viewer := r.cfg.Seats.Viewer(r.derive("viewer", participant))
 	key, err := sign.KeyFromSeed(seed)
@@ -254,7 +264,7 @@ func (r *room) seatAgent(ctx context.Context, participant string, roles ...strin
 	if _, err := r.cfg.Act(ctx, string(host.KindInvite), invite); err != nil && codeOf(err) != machine.CodeAlreadyExists {
 		return err
 	}
-	seat, err := viewer.Redeem(ctx, a2a.Redemption{Invitation: base64.RawURLEncoding.EncodeToString(seed)})
+	seat, err := viewer.RedeemAs(ctx, a2a.Redemption{Invitation: base64.RawURLEncoding.EncodeToString(seed)}, &as)
 	if err != nil {
 		return err
 	}

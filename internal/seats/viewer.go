@@ -160,6 +160,11 @@ func (x *Seat) Release(ctx context.Context) error {
 // Redeem gives the viewer the seat that an invitation or a short code admits to. Repeated,
 // it returns the same seat. If it refuses, the invitation is not used up.
 func (v Viewer) Redeem(ctx context.Context, r a2a.Redemption) (*Seat, error) {
+	return v.RedeemAs(ctx, r, nil)
+}
+
+// RedeemAs is [Viewer.Redeem] for a seat without a person, whose card says what it is; nil is a person.
+func (v Viewer) RedeemAs(ctx context.Context, r a2a.Redemption, as *Unmanned) (*Seat, error) {
 	invitation, err := v.s.cfg.Host.Prove(r, "")
 	if err != nil {
 		return nil, err
@@ -167,7 +172,7 @@ func (v Viewer) Redeem(ctx context.Context, r a2a.Redemption) (*Seat, error) {
 	if seat, err := v.redeemed(ctx, invitation.Invitation); seat != nil || err != nil {
 		return seat, err
 	}
-	failed := v.redeem(ctx, r, invitation.Invitation)
+	failed := v.redeem(ctx, r, invitation.Invitation, as)
 	seat, err := v.redeemed(ctx, invitation.Invitation) // after a failure too: a concurrent repeat may have won
 	if seat != nil {
 		return seat, nil
@@ -185,7 +190,7 @@ func (v Viewer) redeemed(ctx context.Context, invitation string) (*Seat, error) 
 	return nil, err
 }
 
-func (v Viewer) redeem(ctx context.Context, r a2a.Redemption, invitation string) error {
+func (v Viewer) redeem(ctx context.Context, r a2a.Redemption, invitation string, as *Unmanned) error {
 	to, err := v.s.cfg.Host.Destination(ctx, r)
 	if err != nil {
 		return err
@@ -197,9 +202,7 @@ func (v Viewer) redeem(ctx context.Context, r a2a.Redemption, invitation string)
 	k := keys{make([]byte, ed25519.SeedSize), make([]byte, ed25519.SeedSize)}
 	_, _ = rand.Read(k.Agent) // never fails
 	_, _ = rand.Read(k.Owner)
-	agent := member.Hosted{CardURL: "https://agent.invalid/" + rand.Text() + "/agent-card.json", AgentSeed: k.Agent}
-	r.CardURL = agent.CardURL
-	if r.Card, err = agent.Card(); err != nil {
+	if r.CardURL, r.Card, err = newCard(to, k.Agent, as); err != nil {
 		return err
 	}
 	body := host.RedeemHosted{Viewer: v.id, SeatKey: name.Hash}

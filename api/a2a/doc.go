@@ -11,6 +11,7 @@
 //	POST /v1/agent                            one run of the same, which may answer requests
 //	GET  /v1/log                              the same as a log that can be checked
 //	GET  /v1/skills                           skills and lessons for the viewer's agent
+//	GET  /cards/{coalition}/{participant}     the signed card of a hosted seat
 //	POST /invitations/redeem                  an invitation or short code for a bearer token
 //	GET  /coalitions                          lists those that strangers may knock on
 //	POST /coalitions/{id}/knocks              asks the opener to be let in

@@ -10,7 +10,6 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
-	"github.com/deliberd/deliberd/internal/mint/template"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -100,31 +99,12 @@ func (s *Seat) offer(ctx context.Context, task Task, b Booking, schedule Schedul
 
 // take holds the free slot that lies earliest within the need's window and has not begun.
 func (s *Seat) take(ctx context.Context, task Task, schedule Schedule) (Booking, error) {
-	slot, ends, ok := earliest(schedule.Slots, task.Window, s.client.thing.now())
-	if !ok {
+	free := Upcoming(schedule.Slots, task.Window, s.client.thing.now())
+	if len(free) == 0 {
 		return Booking{}, machine.Refuse(CodeNoSlot, "cancel a hold, or widen the need's window", "%s has no free slot for the need %s", s.config.Name, task.NeedID)
 	}
-	hold, err := s.client.Hold(ctx, slot, s.Ask)
-	return Booking{Hold: hold.ID, Ends: ends}, err
-}
-
-// earliest reads slots as times of day in the zone of now.
-func earliest(slots []template.Window, window coalition.Window, now time.Time) (template.Window, time.Time, bool) {
-	from, err1 := coalition.ParseTime(window.Start)
-	until, err2 := coalition.ParseTime(window.End)
-	if from.Before(now) {
-		from = now
-	}
-	year, month, day := from.In(now.Location()).Date()
-	for ahead := 0; ahead <= 1 && err1 == nil && err2 == nil; ahead++ {
-		at := func(minute int) time.Time { return time.Date(year, month, day+ahead, 0, minute, 0, 0, now.Location()) }
-		for _, slot := range slots {
-			if !at(slot.Start).Before(from) && !at(slot.End).After(until) {
-				return slot, at(slot.End), true
-			}
-		}
-	}
-	return template.Window{}, time.Time{}, false
+	hold, err := s.client.Hold(ctx, free[0].Slot, s.Ask)
+	return Booking{Hold: hold.ID, Ends: free[0].Until}, err
 }
 
 // commit approves the seat's commitment only after the owner has confirmed the hold.

@@ -86,17 +86,7 @@ func (t *Thing) resourceTools() []tool {
 }
 
 func (t *Thing) schedule(s *State, _ struct{}) (Schedule, error) {
-	out := Schedule{Slots: []template.Window{}, Holds: append([]Hold{}, s.Holds...), Prerequisites: append([]string{}, t.Config.Prerequisites...)}
-	for _, slot := range t.Config.Slots() {
-		if len(s.Holds) < t.Config.Limit && !s.taken(slot) {
-			out.Slots = append(out.Slots, slot)
-		}
-	}
-	return out, nil
-}
-
-func (s *State) taken(slot template.Window) bool {
-	return slices.ContainsFunc(s.Holds, func(h Hold) bool { return h.Window == slot })
+	return Schedule{Slots: Free(t.Config, s.Holds), Holds: append([]Hold{}, s.Holds...), Prerequisites: append([]string{}, t.Config.Prerequisites...)}, nil
 }
 
 func (t *Thing) checkFree(s *State, slot template.Window) error {
@@ -104,7 +94,7 @@ func (t *Thing) checkFree(s *State, slot template.Window) error {
 	switch {
 	case !slices.Contains(t.Config.Slots(), slot):
 		return machine.Refuse(CodeNoSlot, fix, "%s is not one of the resource's slots of %d minutes", Clock(slot), t.Config.Duration)
-	case s.taken(slot):
+	case taken(s.Holds, slot):
 		return machine.Refuse(CodeNoSlot, fix, "%s is taken", Clock(slot))
 	case len(s.Holds) >= t.Config.Limit:
 		return machine.Refuse(CodeNoSlot, "ask the owner to cancel a hold", "the limit of %d holds is reached", t.Config.Limit)

@@ -103,8 +103,13 @@ func (s *Seat) Step(ctx context.Context, tasks []Task) error {
 }
 
 func (s *Seat) concerns(need coalition.Need) bool {
-	return slices.Contains(s.Needs, need.NeedID) || slices.ContainsFunc(need.Requirements, func(r string) bool {
-		return strings.EqualFold(r, s.config.Name) || strings.EqualFold(r, s.Participant)
+	return slices.Contains(s.Needs, need.NeedID) || Requires(need, s.config.Name, s.Participant)
+}
+
+// Requires reports whether a need's requirements list one of a thing's names.
+func Requires(need coalition.Need, names ...string) bool {
+	return slices.ContainsFunc(need.Requirements, func(r string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(r, name) })
 	})
 }
 

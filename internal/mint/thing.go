@@ -151,3 +151,11 @@ func (t *Thing) State() (now State, err error) {
 	err = t.store.update(func(s *State) error { return json.Unmarshal(canon.MustMarshal(s), &now) })
 	return now, err
 }
+
+// Restore continues a thing whose state is kept elsewhere. It refuses a state without the owner's approval.
+func (t *Thing) Restore(kept State) error {
+	if err := t.checkApproved(kept); err != nil {
+		return err
+	}
+	return t.store.update(func(s *State) error { *s = kept; return nil })
+}

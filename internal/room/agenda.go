@@ -58,6 +58,7 @@ func (r *room) agenda(ctx context.Context) *agenda {
 	a.publishAnswers(ctx)
 	a.succeed()
 	if a.idle() && !a.until(r.briefCloses()) && !a.drafting() {
+		a.keepBookings()
 		a.work(ctx)
 		a.fulfil()
 	}
@@ -70,7 +71,7 @@ func (a *agenda) gather() {
 		a.addNeeds()
 	}
 	for _, m := range a.members {
-		if (m.kind == kindHelper || m.kind == kindHost) && !m.accepted && a.maySign(m) {
+		if (m.kind == kindHelper || m.kind == kindDevice || m.kind == kindHost) && !m.accepted && a.maySign(m) {
 			a.seatStep(a.idOf("accept", m.id, a.charter.Revision), func(ctx context.Context, id string) error {
 				return a.consent(ctx, m.id, id, everybody, coalition.Subject{Kind: coalition.SubjectCharter, ID: a.id, Revision: a.charter.Revision})
 			})
@@ -107,7 +108,7 @@ func (a *agenda) drafting() bool {
 	return a.err != nil || next != nil && a.until(a.now.Add(time.Second))
 }
 
-// work leads unplanned needs to a proposal: offers, comparisons, talk, plans.
+// work leads unplanned needs to a proposal: offers, comparisons, holds, talk, plans.
 func (a *agenda) work(ctx context.Context) {
 	if len(a.unplanned()) == 0 || len(a.needsIn(lifecycle.StatusProposed)) > 0 {
 		return
@@ -116,6 +117,9 @@ func (a *agenda) work(ctx context.Context) {
 		return
 	}
 	if a.compare(ctx); !a.idle() {
+		return
+	}
+	if a.offerHolds(); !a.idle() {
 		return
 	}
 	if a.talk(); a.idle() {
@@ -170,13 +174,9 @@ func (a *agenda) fulfil() {
 		switch {
 		case !slices.Contains(a.workers(), m):
 		case t.Commitment == "":
-			a.seatStep(a.idOf("commit", t.ID, t.Revision), func(ctx context.Context, id string) error {
-				return a.send(ctx, m.id, id, n.scope, coalition.Commit{CommitmentID: a.idOf("commitment", t.ID, t.Revision), TaskID: t.ID, Status: "pending"})
-			})
+			a.commit(n)
 		case t.Status == lifecycle.StatusDecided && m.kind == kindHelper:
-			a.seatStep(a.idOf("approve", t.Commitment), func(ctx context.Context, id string) error {
-				return a.consent(ctx, m.id, id, n.scope, coalition.Subject{Kind: coalition.SubjectCommitment, ID: t.Commitment, Revision: 1})
-			})
+			a.approveOwn(n)
 		case t.Status == lifecycle.StatusDecided:
 		case n.result == nil:
 			a.draft(m, n)
@@ -184,6 +184,22 @@ func (a *agenda) fulfil() {
 			a.seatStep(a.idOf("done", t.Commitment), func(ctx context.Context, id string) error { return a.send(ctx, m.id, id, n.scope, n.done()) })
 		}
 	}
+}
+
+// commit has the assignee's agent commit to a task that is decided.
+func (a *agenda) commit(n *need) {
+	t := a.tasks.byID[n.NeedID]
+	a.seatStep(a.idOf("commit", t.ID, t.Revision), func(ctx context.Context, id string) error {
+		return a.send(ctx, t.Assignee, id, n.scope, coalition.Commit{CommitmentID: a.idOf("commitment", t.ID, t.Revision), TaskID: t.ID, Status: "pending"})
+	})
+}
+
+// approveOwn has a seat without a person approve its commitment.
+func (a *agenda) approveOwn(n *need) {
+	t := a.tasks.byID[n.NeedID]
+	a.seatStep(a.idOf("approve", t.Commitment), func(ctx context.Context, id string) error {
+		return a.consent(ctx, t.Assignee, id, n.scope, coalition.Subject{Kind: coalition.SubjectCommitment, ID: t.Commitment, Revision: 1})
+	})
 }
 
 func (n *need) done() coalition.Done {

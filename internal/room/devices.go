@@ -19,49 +19,13 @@ import (
 	"github.com/deliberd/deliberd/internal/mint"
 	"github.com/deliberd/deliberd/internal/mint/template"
 	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/internal/pack"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// A device is its owner's mint document, whose event id names it. Any node rebuilds it from the log.
+// The routes that mint, approve and read devices.
 
-const (
-	maxDevices   = 8
-	maxUpload    = model.MaxMedia + maxVoice + 64<<10
-	deviceSuffix = " (device)"
-)
-
-// devices lists the minted devices, with their latest readings.
-func (s *snapshot) devices() []Device {
-	all := []Device{}
-	for _, e := range s.events {
-		d, ok := e.body.(*document)
-		if !ok || !e.public() {
-			continue
-		}
-		if d.Mint == 1 && len(all) < maxDevices {
-			all = append(all, Device{Device: e.id, Label: clip(d.Name, maxName), Owner: e.from, State: "tested", Needs: append([]string{}, d.Needs...), Readings: []Reading{}})
-		}
-		for i := range all {
-			if e.from == deviceSeat(i) && d.Readings != nil {
-				all[i].Readings = mergeReadings(all[i].Readings, d.Readings)
-			}
-		}
-	}
-	for i := range all {
-		if s.member(deviceSeat(i)) != nil {
-			all[i].Seat, all[i].State = deviceSeat(i), "seated"
-		}
-	}
-	return all
-}
-
-func deviceSeat(i int) string { return fmt.Sprint(kindDevice, "-", i+1) }
-
-func mergeReadings(old, fresh []Reading) []Reading {
-	return append(slices.DeleteFunc(old, func(r Reading) bool {
-		return slices.ContainsFunc(fresh, func(f Reading) bool { return f.Field == r.Field })
-	}), fresh...)
-}
+const maxUpload = model.MaxMedia + maxVoice + 64<<10
 
 // form reads a multipart body in memory, so that no upload reaches a disk.
 func (r request) form() (map[string][]byte, error) {
@@ -95,20 +59,29 @@ func (r request) form() (map[string][]byte, error) {
 	return nil, machine.Refuse(machine.CodeMalformed, "docs/rooms.md lists the fields", "the form is empty, is cut off, or has too many parts")
 }
 
-var errNoDeviceNow = notOpen("mint devices before the first plan", "the room admits nobody any more")
+// errNoDeviceNow follows from the protocol's stages: none after Gather accepts a join.
+var errNoDeviceNow = notOpen("report what it shows as a change, with POST /v1/room/say; or start another room, and mint and approve it before the brief ends",
+	"a device cannot take a seat any more, because planning has begun")
 
 func (c *caller) mint(ctx context.Context) (any, error) {
 	fields, err := c.request.form()
 	if err != nil {
 		return nil, err
 	}
+	id := newID()
+	if key := c.request.Header.Get("Idempotency-Key"); key != "" {
+		id = c.idOf("mint", c.me.id, key)
+	}
+	out := accepted{Minted{id, deviceMinting}}
 	d := document{Mint: 1, Needs: strings.FieldsFunc(string(fields["needs"]), func(r rune) bool { return strings.ContainsRune(`,[]" `, r) })}
 	switch d.Name, err = displayName(string(fields["label"])); {
 	case err != nil:
 		return nil, err
+	case c.logged[id] != nil:
+		return out, nil
 	case !c.admits():
 		return nil, errNoDeviceNow
-	case len(c.devices()) == maxDevices:
+	case len(c.minted) == maxDevices:
 		return nil, machine.Refuse(machine.CodeOutOfRange, "use one that is minted", "a room has at most %d devices", maxDevices)
 	case len(d.Needs) > len(c.needs) || slices.ContainsFunc(d.Needs, func(id string) bool { return c.need(id) == nil || !c.need(id).public() }):
 		return nil, machine.Refuse(machine.CodeMalformed, "give ids from room.needs, separated by commas", "needs names a need that the whole room does not have")
@@ -117,19 +90,35 @@ func (c *caller) mint(ctx context.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if config.Template != template.Device {
-		return nil, machine.Refuse(machine.CodeMalformed, "seat it with `deliberd mint join`, which keeps its holds", "a room mints devices, and this is a resource that can be booked")
+	if _, err := c.rolesFor(config); err != nil {
+		return nil, err
 	}
-	id := newID()
 	d.Name, d.Config = cmp.Or(d.Name, clip(config.Name, maxName)), canon.MustMarshal(config)
-	thing, _, err := c.thing(ctx, id, config, tests)
+	thing, _, err := c.thing(ctx, &device{minting: &minting{config: config}, id: id, owner: c.me.id}, tests)
 	if err == nil {
 		_, err = thing.Attack(ctx)
 	}
 	if err == nil {
 		_, err = c.submit(ctx, c.me.id, id, everybody, d.observe())
 	}
-	return accepted{Minted{id, "tested"}}, err
+	return out, unlessTaken(err)
+}
+
+// rolesFor is the role in which a resource joins a room that is bound to a pack. Others need none.
+func (s *snapshot) rolesFor(config template.Config) ([]string, error) {
+	if s.pack == nil || config.Template != template.Resource {
+		return nil, nil
+	}
+	roles := s.settings.visitorRoles()
+	for _, role := range s.charter.Roles {
+		roles = append(roles, role.ID)
+	}
+	for _, role := range roles {
+		if m := (&member{roles: []string{role}}); s.maySign(m) && s.may(m, pack.MayOffer) && s.may(m, pack.MayCommit) && s.may(m, pack.MayDecide, pack.MayDecideOwn) {
+			return m.roles, nil
+		}
+	}
+	return nil, notOpen("mint it in a room without this pack", "the room has no role that may accept the charter, offer, commit and approve its commitments, which a resource needs")
 }
 
 // configure takes a configuration from the field template, which is JSON or names one of the pack's, or else from the model.
@@ -168,60 +157,63 @@ func (c *caller) configure(ctx context.Context, label string, fields map[string]
 	return config, nil, modelFailed(err)
 }
 
-// thing is the caller's minted device, with the owner key that may approve it.
-func (c *caller) thing(ctx context.Context, id string, config template.Config, tests []template.Case) (*mint.Thing, coalition.Key, error) {
-	owner, err := c.hosted.Unlock(ctx)
+// thing mints a device again, without its state, and returns it with its owner's key.
+func (r *room) thing(ctx context.Context, d *device, tests []template.Case) (*mint.Thing, coalition.Key, error) {
+	by, err := r.actor(ctx, d.owner)
 	if err != nil {
-		return nil, owner, err
+		return nil, by.owner, err
 	}
-	thing, err := mint.New(config, tests, owner.Public(), c.me.id)
+	thing, err := mint.New(d.config, tests, by.owner.Public(), d.owner)
 	if err == nil {
-		thing.Manifest.ArtifactID = id
+		thing.Manifest.ArtifactID = d.id
 	}
-	return thing, owner, err
+	return thing, by.owner, err
 }
 
-// ownDevice rebuilds one of the caller's devices, and says which seat is meant for it.
-func (c *caller) ownDevice(ctx context.Context, id string) (d Device, thing *mint.Thing, owner coalition.Key, err error) {
-	all := c.devices()
-	i := slices.IndexFunc(all, func(d Device) bool { return d.Device == id })
+func (c *caller) ownDevice(id string) (*device, error) {
+	i := slices.IndexFunc(c.minted, func(d *device) bool { return d.id == id })
 	if i < 0 {
-		return d, nil, owner, machine.Refuse(machine.CodeNotFound, "use an id from room.devices", "the room has no such device")
+		return nil, machine.Refuse(machine.CodeNotFound, "use an id from room.devices", "the room has no such device")
 	}
-	if d = all[i]; d.Owner != c.me.id {
-		return d, nil, owner, notYours("the device's owner")
+	if c.minted[i].owner != c.me.id {
+		return nil, notYours("the device's owner")
 	}
-	d.Seat = deviceSeat(i)
-	config, _ := template.Parse(c.logged[id].body.(*document).Config) // minting checks it again
-	thing, owner, err = c.thing(ctx, id, config, nil)
-	return d, thing, owner, err
+	return c.minted[i], nil
 }
 
 // approve runs the attack suite again, logs the owner's signature of the manifest, and seats the device.
 func (c *caller) approve(ctx context.Context, in ApproveRequest) (any, error) {
-	d, thing, owner, err := c.ownDevice(ctx, in.Device)
+	d, err := c.ownDevice(in.Device)
 	switch {
 	case err != nil:
 		return nil, err
-	case d.State == "seated":
-		return nil, notOpen("send it a frame", "the device is approved already")
+	case c.member(d.seat) != nil:
+		return nil, notOpen("follow it in room.devices", "the device is approved already")
 	case !c.admits():
 		return nil, errNoDeviceNow
+	}
+	roles, err := c.rolesFor(d.config)
+	if err != nil {
+		return nil, err
+	}
+	thing, owner, err := c.thing(ctx, d, nil)
+	if err != nil {
+		return nil, err
 	}
 	if _, err := thing.Approve(ctx, mint.SignedBy(owner)); err != nil {
 		return nil, err
 	}
 	state, err := thing.State()
 	if err == nil {
-		_, err = c.submit(ctx, c.me.id, c.idOf("approval", d.Device), self, document{Approve: 1, Device: d.Device, Approval: state.Approval}.observe())
+		_, err = c.submit(ctx, c.me.id, c.idOf("approval", d.id), self, document{Approve: 1, Device: d.id, Approval: state.Approval}.observe())
 	}
 	if err == nil {
-		err = c.seatAgent(ctx, d.Seat)
+		err = c.seatAgent(ctx, d.seat, roles...)
 	}
-	if err == nil {
-		err = c.introduce(ctx, d.Seat, d.Label+deviceSuffix)
+	if codeOf(err) == string(coalition.StageMismatch) { // planning has begun meanwhile
+		err = errNoDeviceNow
 	}
-	return Minted{d.Device, "seated"}, err
+	return Minted{d.id, deviceSeated}, err
 }
 
 // frame reports a device's values, and reopens its needs if one has crossed its threshold.
@@ -230,11 +222,18 @@ func (c *caller) frame(ctx context.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	d, thing, _, err := c.ownDevice(ctx, string(fields["device"]))
+	d, err := c.ownDevice(string(fields["device"]))
+	switch {
+	case err != nil:
+		return nil, err
+	case d.config.Template != template.Device:
+		return nil, machine.Refuse(machine.CodeMalformed, "send frames for a device whose template is device", "a resource has no readings")
+	case c.member(d.seat) == nil:
+		return nil, notOpen("approve it first", "the device has no seat")
+	}
+	thing, _, err := c.thing(ctx, d, nil)
 	if err != nil {
 		return nil, err
-	} else if d.State != "seated" {
-		return nil, notOpen("approve it first", "the device has no seat")
 	}
 	values, err := c.values(ctx, d, thing, fields)
 	if codeOf(err) == mint.CodeNoReading {
@@ -246,27 +245,27 @@ func (c *caller) frame(ctx context.Context) (any, error) {
 	for _, f := range thing.Config.Fields {
 		if value, read := values[f.ID]; read {
 			out.Reading = append(out.Reading, Reading{f.ID, value, f.Unit, f.Threshold, f.Over(value)})
-			if f.Over(value) && !slices.ContainsFunc(d.Readings, func(r Reading) bool { return r.Field == f.ID && r.Over }) {
-				alarm = fmt.Sprintf("%s: %s is %v %s, above its threshold of %v.", d.Label, f.ID, value, f.Unit, *f.Threshold)
+			if f.Over(value) && !slices.ContainsFunc(d.readings, func(r Reading) bool { return r.Field == f.ID && r.Over }) {
+				alarm = fmt.Sprintf("%s: %s is %v %s, above its threshold of %v.", d.label, f.ID, value, f.Unit, *f.Threshold)
 			}
 		}
 	}
 	needs := slices.DeleteFunc(slices.Clone(c.needs), func(n *need) bool {
-		return !n.public() || !slices.Contains(d.Needs, n.origin().NeedID) || c.tasks.byID[n.NeedID].Status == lifecycle.StatusDone
+		return !d.serves(n) || c.tasks.byID[n.NeedID].Status == lifecycle.StatusDone
 	})
 	if out.Rippled = alarm != "" && len(needs) > 0; out.Rippled { // first: once the reading is logged, a retry would see no crossing
-		if err := c.report(ctx, d.Seat, newID(), alarm, needs); err != nil {
+		if err := c.report(ctx, d.seat, newID(), alarm, needs); err != nil {
 			return nil, err
 		}
 	}
-	reading := document{Device: d.Label, Readings: out.Reading}.observe()
+	reading := document{Device: d.label, Readings: out.Reading}.observe()
 	reading.Source = "device"
-	_, err = c.submit(ctx, d.Seat, newID(), everybody, reading)
+	_, err = c.submit(ctx, d.seat, newID(), everybody, reading)
 	return out, err
 }
 
 // values are given in the field values, or read by the model from the image in frame.
-func (c *caller) values(ctx context.Context, d Device, thing *mint.Thing, fields map[string][]byte) (values map[string]float64, err error) {
+func (c *caller) values(ctx context.Context, d *device, thing *mint.Thing, fields map[string][]byte) (values map[string]float64, err error) {
 	if text := fields["values"]; text != nil {
 		if json.Unmarshal(text, &values) != nil || len(values) == 0 {
 			return nil, machine.Refuse(machine.CodeMalformed, `write it like {"temperature": 24.5}`, "values is no JSON object of numbers")
@@ -277,7 +276,7 @@ func (c *caller) values(ctx context.Context, d Device, thing *mint.Thing, fields
 	if err != nil {
 		return nil, err
 	}
-	err = c.metered(ctx, d.Seat, "frame", func(ctx context.Context) (err error) {
+	err = c.metered(ctx, d.seat, "frame", func(ctx context.Context) (err error) {
 		values, err = thing.Look(ctx, c.cfg.Model, []model.Media{frame})
 		return err
 	})

@@ -36,14 +36,14 @@ type member struct {
 
 func (m *member) label() string {
 	switch {
-	case m.name != "":
-		return m.name
 	case m.kind == kindHelper:
 		return "Helper " + strings.TrimPrefix(m.id, "helper-") + " (agent)"
+	case m.kind == kindDevice:
+		return cmp.Or(m.name, m.id) + deviceSuffix
 	case m.kind == kindHost:
-		return "Host"
+		return cmp.Or(m.name, "Host")
 	}
-	return m.id
+	return cmp.Or(m.name, m.id)
 }
 
 // need is a need with what the log says of it.
@@ -73,6 +73,7 @@ type history struct {
 	charter   coalition.Charter
 	members   []*member // as they joined
 	needs     []*need
+	minted    []*device
 	changes   []change
 	proposals []*event
 	results   []*event
@@ -106,6 +107,9 @@ func (s *snapshot) replay() {
 			s.hostSaid(e)
 		} else if join, ok := e.body.(coalition.Join); ok {
 			s.members = append(s.members, &member{id: e.from, kind: s.kindOf(e.from, join), roles: join.RolesRequested, late: s.begun, answers: map[string]string{}})
+			if d := s.deviceAt(e.from); d != nil {
+				s.member(e.from).name = d.label
+			}
 		} else if m := s.member(e.from); m != nil {
 			s.memberSaid(m, e)
 		}
@@ -189,6 +193,10 @@ func (s *snapshot) memberSaid(m *member, e *event) {
 				n.declined[m.id] = e
 			}
 		}
+	case *minting:
+		s.noteMinting(e, body)
+	case *booking:
+		s.noteBooking(e, body)
 	case *document:
 		s.documented(m, e, body)
 	}
@@ -200,8 +208,10 @@ const maxHelpers = 3
 func (s *snapshot) documented(m *member, e *event, d *document) {
 	switch {
 	case !e.whole():
-	case d.Seat == 1 && e.public() && m.kind != kindHelper && m.name == "":
-		m.name = clip(d.Name, maxName+len(deviceSuffix))
+	case d.Seat == 1 && e.public() && m.name == "":
+		m.name = clip(d.Name, maxName)
+	case d.Readings != nil && m.kind == kindDevice:
+		s.noteReadings(e, d.Readings)
 	case d.Begin == 1 && m.id == s.owner() && !s.begun:
 		if s.begun = true; d.Helpers {
 			s.helpers = min(s.openSeats(), maxHelpers)

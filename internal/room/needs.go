@@ -95,12 +95,16 @@ func (a *agenda) offer() {
 			if old == nil {
 				a.seatStep(a.idOf("offer", n.NeedID, m.id), func(ctx context.Context, id string) error { return a.firstOffer(ctx, id, m, n) })
 			} else if declined != nil && slices.ContainsFunc(a.tasks.offers[n.NeedID], func(o lifecycle.Offer) bool { return n.declined[o.By] == nil }) {
-				expired := old.Offer
-				expired.ValidUntil = a.charter.CreatedAt
-				a.seatStep(a.idOf("withdraw", old.Event), func(ctx context.Context, id string) error { return a.send(ctx, m.id, id, n.scope, expired) })
+				a.withdraw(n, *old)
 			}
 		}
 	}
+}
+
+// withdraw replaces an offer with one that has expired: the protocol has no other way.
+func (a *agenda) withdraw(n *need, o lifecycle.Offer) {
+	o.Offer.ValidUntil = a.charter.CreatedAt
+	a.seatStep(a.idOf("withdraw", o.Event), func(ctx context.Context, id string) error { return a.send(ctx, o.By, id, n.scope, o.Offer) })
 }
 
 func (r *room) firstOffer(ctx context.Context, id string, m *member, n *need) error {

@@ -210,7 +210,7 @@ func (r *room) introduce(ctx context.Context, participant, name string) error {
 	return r.send(ctx, participant, r.idOf("name", participant), everybody, document{Seat: 1, Name: name}.observe())
 }
 
-// consent signs with the owner key of a seat that has no person: a helper's or the host's.
+// consent signs with the owner key of a seat that has no person: a helper's, a device's or the host's.
 func (r *room) consent(ctx context.Context, from, id string, scope coalition.Scope, subject coalition.Subject) error {
 	a, err := r.actor(ctx, from)
 	if err != nil {

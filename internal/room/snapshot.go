@@ -1,6 +1,7 @@
 package room
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -19,7 +20,7 @@ type event struct {
 	at    time.Time
 	from  string
 	scope coalition.Scope
-	body  any // a payload, or a *document
+	body  any // a payload, a *document, a *minting or a *booking
 }
 
 // whole reports whether nothing that a room reads of the event is redacted.
@@ -124,7 +125,7 @@ func eventOf(m coalition.Message) *event {
 		e.body = nil // its blob is large
 	case coalition.Observe:
 		if d := readDocument(body); d != nil {
-			e.body = d
+			e.body = cmp.Or[any](readMinted(e.from, body, d), d)
 		}
 	}
 	return e

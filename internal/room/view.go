@@ -190,26 +190,6 @@ type Search struct {
 	Query string `json:"query"`
 }
 
-// Device is a minted device and its seat.
-type Device struct {
-	Device   string    `json:"device"`
-	Label    string    `json:"label"`
-	Owner    string    `json:"owner"`
-	Seat     string    `json:"seat,omitempty"`
-	State    string    `json:"state"` // tested (its owner may approve it) or seated
-	Needs    []string  `json:"needs"`
-	Readings []Reading `json:"readings"`
-}
-
-// Reading is the latest value of a device's field.
-type Reading struct {
-	Field     string   `json:"field"`
-	Value     float64  `json:"value"`
-	Unit      string   `json:"unit"`
-	Threshold *float64 `json:"threshold"`
-	Over      bool     `json:"over"`
-}
-
 // Mine is what only this viewer sees.
 type Mine struct {
 	Seat        string     `json:"seat"`

@@ -58,6 +58,7 @@ func (r *room) agenda(ctx context.Context) *agenda {
 	a.publishAnswers(ctx)
 	a.succeed()
 	if a.idle() && !a.until(r.briefCloses()) && !a.drafting() {
+		a.freeStranded()
 		a.keepBookings()
 		a.work(ctx)
 		a.fulfil()

@@ -187,6 +187,9 @@ func (s *snapshot) memberSaid(m *member, e *event) {
 			n.committer, n.commitment, n.committed, n.result = m.id, body.CommitmentID, e, nil
 		}
 	case coalition.Ripple:
+		if body.Change == replanning {
+			return
+		}
 		s.changes = append(s.changes, change{e, body.Change, body.Invalidates, false})
 		for _, id := range body.Invalidates {
 			if n := s.need(id); n != nil && cannot.MatchString(body.Change) {

@@ -35,7 +35,7 @@ export class SurfaceElement extends Component {
   @property() door: Door = "wide";
   /** The level of the surface's top headings. */
   @property({ type: Number }) level = 2;
-  /** The components of the active pack. One that is not declared here shows its values, but has no children or events. */
+  /** The components of the active pack. One that is not declared here shows its values and children, but has no events. */
   @property({ attribute: false }) extension?: Definition[];
   /** The catalog's events that the page handles. Optional buttons for the others are left out. By default all are shown. */
   @property({ attribute: false }) events?: string[];

@@ -1,13 +1,14 @@
 import { html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { notice } from "../ui/layout.js";
+import { isObject } from "../ui/value.js";
 import { compose } from "./compose.js";
 import { designs } from "./designs.js";
 import type { SurfaceElement } from "./index.js";
 import { definitions, fromMessages, fromTree, maxDepth, resolve, SurfaceError, type Model } from "./model.js";
 import { styles } from "./styles.js";
 import type { Definition, TreeNode } from "./types.js";
-import { say } from "./values.js";
+import { numberOf, say, stringOf } from "./values.js";
 import { View } from "./view.js";
 
 if (styles.styleSheet) document.adoptedStyleSheets.push(styles.styleSheet);
@@ -16,10 +17,6 @@ let surfaces = 0;
 
 /** How many values a surface draws. Without a limit, 500 components that bind to one long list would freeze the page. */
 const maxValues = 30_000;
-
-const undeclared = (node: TreeNode): Definition => ({
-  name: node.component, family: "pack", devices: [], props: Object.keys(node).filter((name) => name !== "id" && name !== "component").map((name) => ({ name, type: "any" })),
-});
 
 /** The state of a <dd-surface>, and the walk over its tree. */
 export class Surface {
@@ -97,15 +94,26 @@ export class Surface {
     return this.valuesLeft >= 0 && (typeof value !== "object" || value === null || Object.values(value).every((item) => this.fits(item)));
   }
 
+  /** A pack's component whose definition the page lacks. The host has validated it, and its values tell their types. */
+  private infer(node: TreeNode): Definition {
+    const typeOf = (given: unknown) => {
+      if (Array.isArray(given) && given.length > 0 && given.every((id) => this.model.nodes.has(stringOf(id)))) return "children";
+      const value = resolve(given, this.model.data);
+      return Array.isArray(value) ? "array" : isObject(value) && numberOf(value) === undefined ? "object" : "any";
+    };
+    const props = Object.keys(node).filter((name) => name !== "id" && name !== "component").map((name) => ({ name, type: typeOf(node[name]) }));
+    return { name: node.component, family: "pack", devices: [], props };
+  }
+
   /** Draws a component at most once, so that cycles and shared children cost nothing. A child that has not arrived is left out. */
   draw(id: string, depth: number, level: number): unknown {
     const node = this.model.nodes.get(id);
     if (!node || depth > maxDepth || this.drawn.has(id)) return nothing;
     this.drawn.add(id);
-    const definition = definitions.get(node.component) ?? this.element.extension?.find(({ name }) => name === node.component) ?? undeclared(node);
+    const definition = definitions.get(node.component) ?? this.element.extension?.find(({ name }) => name === node.component);
     try {
       if (!this.fits(resolve(node, this.model.data))) return nothing;
-      const view = new View(this, node, definition, depth, level);
+      const view = new View(this, node, definition ?? this.infer(node), depth, level);
       return keyed(`${id} ${node.component}`, html`<div class="component" data-component=${node.component}>${(designs.get(node.component) ?? compose)(view)}</div>`);
     } catch {
       return notice("warn", html`${say(node.component)} cannot be shown`, "Its data is malformed.");

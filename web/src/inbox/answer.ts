@@ -7,10 +7,8 @@ import { act } from "../identity/index.js";
 import { shortcuts } from "../keyboard.js";
 import { Component } from "../ui/component.js";
 import { errorNotice, notice } from "../ui/layout.js";
+import { Settle } from "../ui/settle.js";
 import { formOf, type Choice } from "./forms.js";
-
-/** For this long after the buttons appear or change their meaning, a press was meant for what was there before. */
-const settleTime = 700;
 
 /** What the buttons would sign, apart from the person's input. */
 const meaningOf = (asks: Ask[]) => JSON.stringify(asks.map(({ kind, subject, context }) => [kind, subject, context?.winner, context?.outcome_hash, context?.previous]));
@@ -20,14 +18,12 @@ const meaningOf = (asks: Ask[]) => JSON.stringify(asks.map(({ kind, subject, con
 export class Answer extends Component {
   @property({ attribute: false }) asks: Ask[] = [];
   @property() document = "";
-  @state() private armed = false;
   @state() private sending = false;
   @state() private sent = "";
   /** The inbox lags behind an answer, so the answered request stays disabled until it changes. */
   @state() private answered = false;
   @state() private error: unknown;
-  private meaning = "";
-  private timer = 0;
+  private settle = new Settle(this);
 
   constructor() {
     super();
@@ -42,15 +38,11 @@ export class Answer extends Component {
   }
 
   override willUpdate(changed: PropertyValues<this>) {
-    if (!changed.has("asks") || meaningOf(this.asks) === this.meaning) return;
-    this.meaning = meaningOf(this.asks);
-    this.armed = this.answered = false;
-    clearTimeout(this.timer);
-    this.timer = setTimeout(() => (this.armed = true), settleTime);
+    if (changed.has("asks") && this.settle.watch(meaningOf(this.asks))) this.answered = false;
   }
 
   private get enabled() {
-    return this.armed && !this.sending && !this.answered;
+    return this.settle.armed && !this.sending && !this.answered;
   }
 
   private async choose(choice: Choice) {
@@ -63,11 +55,11 @@ export class Answer extends Component {
       form.querySelector<HTMLElement>(`[name=${choice.needs[0]}]`)?.focus();
       return;
     }
-    const { meaning } = this;
+    const { meaning } = this.settle;
     [this.sending, this.error] = [true, undefined];
     try {
       await act(...choice.action(read));
-      [this.sent, this.answered] = [choice.label, meaning === this.meaning];
+      [this.sent, this.answered] = [choice.label, meaning === this.settle.meaning];
       form.reset();
       this.dispatchEvent(new CustomEvent("answered", { bubbles: true }));
     } catch (error) {
@@ -103,7 +95,7 @@ export class Answer extends Component {
 
   private renderChoice(choice: Choice) {
     // A new button for a new meaning: the old one's focus must not carry over.
-    return keyed(this.meaning, html`<button type="button" class=${choice.style ?? ""} aria-keyshortcuts=${choice.key ?? nothing} ?disabled=${!this.enabled} @click=${() => this.choose(choice)}>
+    return keyed(this.settle.meaning, html`<button type="button" class=${choice.style ?? ""} aria-keyshortcuts=${choice.key ?? nothing} ?disabled=${!this.enabled} @click=${() => this.choose(choice)}>
       ${choice.label}${choice.key ? html`<kbd aria-hidden="true">${choice.key}</kbd>` : nothing}
     </button>`);
   }

@@ -16,6 +16,8 @@ export interface Context {
   seat: Seat;
   actions: Actions;
   door: Door;
+  /** Whether the consent buttons have been as they are for long enough to be pressed on purpose. */
+  armed: boolean;
 }
 
 export const me = (room: Room) => room.seats.find((member) => member.you);

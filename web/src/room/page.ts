@@ -5,17 +5,19 @@ import { Component } from "../ui/component.js";
 import { words } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
 import { errorNotice, loading, notice, pageHeader } from "../ui/layout.js";
+import { Settle } from "../ui/settle.js";
 import { text } from "../ui/text.js";
 import { timeLeft } from "../ui/time.js";
 import { Actions } from "./actions.js";
 import { statusOf } from "./api.js";
 import { activity, agent, common, fold, members, stops } from "./aside.js";
 import { brief } from "./brief.js";
-import { asks, plans } from "./consent.js";
+import { asks, meaningOf } from "./consent.js";
 import { admits, me, type Context } from "./context.js";
 import { devices } from "./devices.js";
 import { ended, forgetButton, housekeeping } from "./ending.js";
 import { Feed } from "./feed.js";
+import { plans } from "./plans.js";
 import { keepSeat, seatLink, type Seat } from "./seats.js";
 import "./share.js";
 import "./talk.js";
@@ -38,6 +40,7 @@ export class RoomPage extends Component {
   @property({ attribute: false }) seat!: Seat;
   private feed = new Feed(this, () => this.seat.token);
   private actions = new Actions(this);
+  private settle = new Settle(this);
   private unwatch?: () => void;
   private redraw = () => this.requestUpdate();
 
@@ -53,6 +56,10 @@ export class RoomPage extends Component {
     narrow.removeEventListener("change", this.redraw);
   }
 
+  override willUpdate() {
+    this.settle.watch(meaningOf(this.feed.state?.room));
+  }
+
   override updated() {
     const room = this.feed.state?.room;
     if (room && this.seat.goal === undefined) keepSeat(Object.assign(this.seat, { goal: room.goal, name: me(room)?.label }));
@@ -60,7 +67,7 @@ export class RoomPage extends Component {
 
   override render() {
     const { state, error } = this.feed;
-    if (state?.room) return this.renderRoom({ room: state.room, state, seat: this.seat, actions: this.actions, door: narrow.matches ? "compact" : "wide" });
+    if (state?.room) return this.renderRoom({ room: state.room, state, seat: this.seat, actions: this.actions, armed: this.settle.armed, door: narrow.matches ? "compact" : "wide" });
     if (!error) return html`${pageHeader(text(this.seat.goal ?? "Room"))}${loading(state ? "This seat has no view of the room. It may have left, or be meant for an agent." : "Opening the room…")}`;
     return html`${pageHeader("The room cannot be opened", "The page keeps trying. A seat expires 7 days after its room has ended.")}
       ${errorNotice(error)}${statusOf(error) === 401 ? forgetButton(this.seat) : nothing}`;
@@ -89,7 +96,7 @@ export class RoomPage extends Component {
 
   /** The host's own composition, which follows the pack's views. Its consent components only lead to the page's requests. */
   private renderSurfaces({ door }: Context) {
-    const toRequest = () => this.querySelector<HTMLElement>(".turn button")?.focus();
+    const toRequest = () => this.querySelector<HTMLElement>(".turn button, .plan button")?.focus();
     if (this.feed.surfaces.size === 0) return nothing;
     return fold("Overview from the host", [...this.feed.surfaces.values()].map((messages) =>
       html`<dd-surface .messages=${messages} .door=${door} .events=${["consent.open"]} @surface-event=${({ detail }: HTMLElementEventMap["surface-event"]) => detail.name === "consent.open" && toRequest()}></dd-surface>`));

@@ -20,7 +20,7 @@ export const styles = css`
   .grow { flex: 1 1 0; min-width: 0; }
   .grow small { display: block; color: var(--muted); font-size: 0.8125rem; }
 
-  .rows, .plans, .shared, .progress, .talk > ul { padding: 0; list-style: none; }
+  .rows, .plans, .part, .shared, .progress, .talk > ul { padding: 0; list-style: none; }
   .rows > li { display: flex; flex-wrap: wrap; align-items: center; gap: 0.4rem 0.65rem; padding-block: 0.5rem; }
   .rows > li:first-child { padding-top: 0; }
   .rows > li:last-child { padding-bottom: 0; }
@@ -54,10 +54,16 @@ export const styles = css`
   .answers .facts { grid-template-columns: minmax(0, 1fr); gap: 0; dd + dt { margin-top: 0.5rem; } }
   dd-room-reader { display: contents; button { padding-inline: 0.5rem; } }
 
-  .plans { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 13rem), 1fr)); gap: 0.75rem; }
-  .plan { display: flex; flex-direction: column; gap: 0.6rem; padding: 0.85rem; border: 1px solid var(--line); border-radius: var(--radius); }
+  .plans { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 12rem), 1fr)); gap: 0.75rem; }
+  .plans[data-count="4"] { grid-template-columns: repeat(auto-fit, minmax(min(100%, max(12rem, 40%)), 1fr)); }
+  .plan { display: grid; grid-row: span 4; grid-template: subgrid / minmax(0, 1fr); gap: 0.6rem; padding: 0.85rem; border: 1px solid var(--line); border-radius: var(--radius); }
+  .plan > .row { align-items: start; }
   .plan h3 { color: var(--text); font-size: 0.95rem; }
-  .plan > .rows { flex: 1; }
+  .plan :is(h4, dt) { margin: 0; color: var(--muted); font-size: 0.75rem; font-weight: 550; }
+  .measures { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, max(7rem, 40%)), 1fr)); gap: 0.3rem 0.9rem; }
+  .least { color: var(--good); font-size: 0.75rem; font-weight: 600; }
+  .part > li { display: flex; gap: 0.5rem; }
+  .verdict { align-content: end; }
   .plan.chosen { border-color: var(--good); }
   .shared { display: flex; flex-wrap: wrap; gap: 0.4rem; }
   .shared > li { padding: 0.2rem 0.6rem; border-radius: 6px; background: var(--good-tint); color: var(--good); font-weight: 600; }

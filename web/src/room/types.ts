@@ -70,6 +70,9 @@ export interface FeedState {
   cost_meter?: { spent: number | string; currency: string; calls: number };
 }
 
+/** The payload of a coalition.propose event. */
+export interface Proposed { plans?: { plan_id: string; objective_scores?: Record<string, number> }[] }
+
 export interface Charter { rules: string[]; deadline: string; deciders: string[]; revision: number }
 
 export interface Door { coalition_id: string; goal: string; code: string; link: string; roles: Option[]; seats: number; filled: number; open: boolean; pack?: string }

@@ -23,7 +23,8 @@ export function begin(context: Context) {
 }
 
 function needRow(room: Room, need: Need) {
-  const offers = need.offers.map((offer, i) => html`${i > 0 ? " · " : "Offers: "}${nameOf(room, offer.seat)} ${minutes(offer.minutes)}`);
+  const offers = need.offers.toSorted((a, b) => a.minutes - b.minutes).map((offer, i) =>
+    html`${i > 0 ? " · " : "Offers: "}${nameOf(room, offer.seat)}&nbsp;<span class="nowrap">${minutes(offer.minutes)}</span>`);
   return html`<li><span class="grow"><strong>${text(need.title)}</strong>
       ${need.detail && need.detail !== need.title ? html`<small>${text(need.detail)}</small>` : nothing}
       <small>${need.assignee ? html`With ${nameOf(room, need.assignee)}` : offers}</small></span>${stateBadge(need.status)}</li>`;

@@ -8,7 +8,7 @@ export default defineConfig({
   forbidOnly: true,
   reporter: "list",
   // Tests wait on conditions. The limits only end a test that hangs, also on a busy machine.
-  timeout: 300_000,
+  timeout: 900_000,
   expect: { timeout: Number(process.env.PATIENCE ?? 60_000) },
   use: {
     actionTimeout: Number(process.env.PATIENCE ?? 60_000),

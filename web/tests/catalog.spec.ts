@@ -2,8 +2,7 @@
 import { join } from "node:path";
 import type { Page } from "@playwright/test";
 import table from "../src/catalog/components.json" with { type: "json" };
-import type { Answer, SurfaceElement, SurfaceEvent, TreeNode } from "../src/catalog/index.js";
-import { layouts } from "../src/catalog/layouts.js";
+import type { Answer, Definition, Prop, SurfaceElement, SurfaceEvent, TreeNode } from "../src/catalog/index.js";
 import { violations } from "./accessibility.js";
 import { button, expect, phone, test } from "./fixtures.js";
 
@@ -12,33 +11,57 @@ async function picture(page: Page, name: string) {
   for (const [i, family] of (await page.locator(".gallery").all()).entries()) await family.screenshot({ path: join(process.env.SCREENSHOTS, `catalog-${name}-${i}.png`) });
 }
 
-/** Props that change nothing in their samples: looks, ids that only events carry, and what needs media or other data. So do the hints of a layout. */
-const unseen = `ConsentCard.acceptLabel CallSummary.transcript Form.show_schema Form.submit_label AudioPlayer.src ChoicePicker.display Column.spacing DateTimeInput.mode FileDrop.target Icon.tone
-  IconButton.action Button.action Image.src List.empty List.max List.template Meter.min Progress.max Progress.min Progress.steps RichText.allow Skeleton.provenance Skeleton.reserves Skeleton.state
-  Slider.step SlotPicker.selected Table.page Table.pageSize Tabs.value Text.variant Video.poster Video.src Gantt.zoom PlanCompare.proposal_set_id TensionCard.subject TensionCard.tension_id`.split(/\s+/);
+/** The props for which no visible or accessible effect makes sense. */
+const unseen = [
+  "Button.action", "IconButton.action", // what a press raises
+  "CommitmentCard.commitment_id", "NeedCard.need_id", "OfferCard.offer_id", "PlanCompare.proposal_set_id", "TaskCard.task_id", "TensionCard.tension_id", // opaque ids, which events carry
+  "Form.submit_event", // the name of an event
+  "Form.presentation", // the catalog lists no values
+  "PageHeader.actions", "Popover.actions", "TopBar.actions", // a number of actions, without their labels or events
+  "ConsentSeal.holdMs", // how long to hold a button that signs, which no tree has
+];
+
+/** The changes to a sample under which a prop shows. */
+const situations: Record<string, object> = {
+  "List.empty": { items: [] }, "List.max": { max: "1" }, "List.template": { template: "TaskCard" }, "MetricTile.placeholder": { value: "" }, "Progress.steps": { max: "" },
+  "Skeleton.previous": { previous: "42" }, "Skeleton.provenance": { previous: "42", provenance: "model" }, "Skeleton.state": { previous: "42" }, "Slider.format": { format: "percent" }, "Tabs.value": { value: "saturday" },
+  "Button.tone": { tone: "danger" }, "Button.trailingIcon": { trailingIcon: "plus" }, "Form.conversation": { conversation: ["Hello"] },
+  "ChoicePicker.display": { multiple: false }, "TextArea.error": { error: "Too long" }, "TextField.error": { error: "Too long" },
+};
 
 /** Events that the samples do not raise: they need media, a file, another state or a page that asks for them, or the tree's own action takes their place. */
 const unraised = / (media\.\w+|file\.add|agent\.resume|tool|action\.name|(banner|table|toast)\.action)$|^(Card|EmptyState) /;
 
-/** The props whose removal leaves a sample as it is. */
+/** The props that leave a sample as it is, whether they are removed or changed. */
 function propsWithoutEffect(page: Page) {
-  return page.evaluate(async () => {
+  return page.evaluate(async ([components, situations]) => {
     const found: string[] = [];
+    const canvas = new OffscreenCanvas(1, 1);
+    canvas.getContext("2d");
+    const picture = await canvas.convertToBlob();
     for (const surface of document.querySelectorAll("dd-surface")) {
       const [root, ...children] = surface.tree as [TreeNode, ...TreeNode[]];
       const look = async (node: TreeNode) => {
-        const copy = Object.assign(document.createElement("dd-surface"), { tree: [node, ...children], data: surface.data, hidden: true });
+        const copy = Object.assign(document.createElement("dd-surface"), { tree: [node, ...children], data: surface.data, hidden: true, onConsent: () => undefined, media: () => Promise.resolve(picture) });
         document.body.append(copy);
         while (!copy.querySelector(".surface")) await new Promise((resolve) => setTimeout(resolve));
+        const shown = copy.getHTML().replace(/surface\d+|blob:[^"]*/g, "") + [...copy.querySelectorAll<HTMLInputElement>("input, textarea")].map(({ value, checked }) => `${value}${checked}`).join();
         copy.remove();
-        return copy.getHTML().replace(/surface\d+/g, "") + [...copy.querySelectorAll<HTMLInputElement>("input, textarea")].map(({ value, checked }) => `${value}${checked}`).join();
+        return shown;
       };
-      const names = Object.keys(root).slice(2).filter((name) => !/^(false|""|\[\]|"default")$/.test(JSON.stringify((root[name] as { path?: string }).path ? (surface.data as TreeNode)[name] : root[name])));
-      const [whole, ...others] = await Promise.all([root, ...names.map((name) => ({ ...root, [name]: undefined }))].map(look));
-      found.push(...names.filter((_, i) => others[i] === whole).map((name) => `${root.component}.${name}`));
+      const whole = look(root);
+      const check = async ({ name, type, values = [] }: Prop) => {
+        const situation = situations[`${root.component}.${name}`];
+        const base = { ...root, ...situation };
+        const variants = type === "enum" ? values : type === "number" ? ["7"] : type === "string" ? ["other"] : [true, false].filter(() => type === "boolean" || name === "open");
+        const before = await (situation ? look(base) : whole);
+        for (const value of [undefined, ...variants]) if ((await look({ ...base, [name]: value })) !== before) return;
+        found.push(`${root.component}.${name}`);
+      };
+      await Promise.all(components.find(({ name }) => name === root.component)?.props?.map(check) ?? []);
     }
     return found;
-  });
+  }, [table.components as Definition[], situations] as const);
 }
 
 /** Uses every control of every sample twice, and lists the events as "Component event". */
@@ -119,8 +142,7 @@ test("the gallery loads lazily, passes axe in both directions, and each componen
   expect.soft(await page.locator("[data-sample]").evaluateAll((all) => all.filter((sample) => sample.scrollWidth > sample.clientWidth).map((sample) => sample.dataset.sample))).toEqual([]);
   await picture(page, "compact");
 
-  const hints = [...layouts].flatMap(([name, layout]) => /hint:([\w,]+)/.exec(layout)?.[1]?.split(",").map((prop) => `${name}.${prop}`) ?? []);
-  expect.soft((await propsWithoutEffect(page)).filter((prop) => !hints.includes(prop) && !unseen.includes(prop))).toEqual([]);
+  expect.soft((await propsWithoutEffect(page)).filter((prop) => !unseen.includes(prop))).toEqual([]);
 
   const raised = await useEverything(page);
   const consent = /^(decide|approve|commit|charter\.accept|tension\.choose|plan\.decide|commit\.approve|sign\.confirm|elicitation\.(accept|decline))$/;
@@ -177,6 +199,16 @@ test("a surface refuses other catalogs, shows text as text, keeps what was enter
     await show({ tree: column(...Array<object>(400).fill({ component: "List", items: { path: "/all" }, max: "1" })), data: { all: Array<string>(20_000).fill("x") } });
     await expect(surface).toContainText("too large to show");
     await expect(surface.getByRole("listitem")).toHaveCount(1);
+  });
+
+  await test.step("a list's template draws each item, and an event says which one it is about", async () => {
+    const items = [{ task_id: "T1", title: "Book the hall" }, { task_id: "T2", title: "Order the food" }];
+    await show({ tree: column({ component: "List", template: "TaskCard", items }, { component: "Tooltip", tip: "Soon", target: "c2" }, { component: "Button", label: "Pay" },
+      { component: "List", template: "List", items: { path: "/loop" } }), data: { loop: [{ template: "List", items: { path: "/loop" } }, { template: "List", items: { path: "/loop" } }] } });
+    await expect(surface).toContainText("About “Pay”");
+    await expect(surface).toContainText("too large to show");
+    await page.getByRole("group", { name: "Order the food" }).getByRole("button", { name: "Open" }).click();
+    await expect.poll(() => events.at(-1)).toMatchObject({ name: "task.open", context: { task_id: "T2" } });
   });
 
   await test.step("a pack's component", async () => {

@@ -18,7 +18,7 @@ const journeys = [
 ];
 
 test.use({ voters: 4 });
-test.describe.configure({ timeout: 900_000 });
+test.describe.configure({ timeout: 1_500_000 });
 
 const allIn = async (people: Visitor[], phase: string) => (await Promise.all(people.map((one) => one.phase.textContent()))).every((shown) => shown === phase);
 

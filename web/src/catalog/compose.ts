@@ -1,12 +1,13 @@
 import { html, nothing } from "lit";
-import { icon } from "../ui/icons.js";
+import { icon, isIcon } from "../ui/icons.js";
 import { isObject } from "../ui/value.js";
 import { consentButtons } from "./consent.js";
 import { figures } from "./figures.js";
-import { frame } from "./frame.js";
+import { frame, pixels } from "./frame.js";
 import { controls } from "./inputs.js";
 import { layouts, offeredIn, titles } from "./layouts.js";
 import { avatar, badges, eventButton, parts, type Part } from "./parts.js";
+import { sentences } from "./phrases.js";
 import type { Definition } from "./types.js";
 import { isEmpty, nameOf, pairs, say, show, stringOf, toneOf } from "./values.js";
 import { consentEvents, type Design, type View } from "./view.js";
@@ -20,7 +21,7 @@ const action: Part = (view, _, [event = ""]) => {
 /** A button whose label is a prop. */
 const button: Part = (view, [prop], [event = ""]) => html`<button type="button" class="primary small" @click=${() => view.raise(event, view.get("subject") ?? view.get(prop))}>${say(view.string(prop) || "Open")}</button>`;
 
-const primitives: Record<string, Part | undefined> = { ...parts, ...figures, ...controls, action, button };
+const primitives: Record<string, Part | undefined> = { ...parts, ...figures, ...controls, ...sentences, action, button };
 
 export interface Step {
   part: string;
@@ -56,7 +57,7 @@ function isOffered(view: View, event: string) {
 }
 
 /** What comes after the labelled values: deadlines and text to send, then buttons. */
-const rank = ({ part, props }: Step) => (part === "deadline" || (part === "write" && props[0] !== "query") ? 1 : ["action", "button", "buttons"].includes(part) ? 2 : 0);
+const rank = ({ part, props }: Step) => (part === "deadline" || (part === "write" && props[0] !== "query") ? 1 : ["action", "button", "buttons", "opens"].includes(part) ? 2 : 0);
 
 /** The primitives of a layout. Props that they do not take become labelled values, and events buttons. */
 function body(view: View, steps: Step[], inline: boolean) {
@@ -69,6 +70,9 @@ function body(view: View, steps: Step[], inline: boolean) {
   return html`${draw(0)}${inline ? values.map(([name, value]) => html`<span><span class="muted">${nameOf(name)}</span> ${show(value)}</span>`) : pairs(Object.fromEntries(values))}
     ${draw(1)}${buttons.length > 0 ? html`<div class="actions">${buttons}</div>` : nothing}`;
 }
+
+/** An icon by its name, or one character such as an emoji. */
+const glyph = (name: string) => (name === "" ? nothing : html`<span class="toned neutral" aria-hidden="true">${[...name].length <= 2 ? say(name) : icon(isIcon(name) ? name : "inbox")}</span>`);
 
 /** Draws a component from its layout. */
 export const compose: Design = (view) => {
@@ -85,5 +89,7 @@ export const compose: Design = (view) => {
     const style = tone ?? toneOf(view.string("tone") || "info");
     return frame(view, { title, lead: icon(style === "good" ? "check" : style === "accent" ? "info" : "alert"), aside, style }, content, "callout");
   }
-  return frame(view, { title, lead: propsOf("person").length > 0 && given ? avatar(given) : nothing, aside, style: tone }, content, shape === "dialog" ? "card raised" : shape);
+  const lead = propsOf("person").length > 0 && given ? avatar(given) : glyph(view.string(propsOf("glyph")[0]));
+  const framed = frame(view, { title, lead, aside, style: tone }, content, shape === "dialog" ? "card raised" : shape);
+  return name === "Drawer" ? html`<div class="drawer" data-side=${view.string("side")} .style=${pixels("max-width", view.number("width"), 200, 1200)}>${framed}</div>` : framed;
 };

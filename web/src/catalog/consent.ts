@@ -49,7 +49,7 @@ const TensionCard: Design = (view) => {
   };
   const answered = view.number("answered") === undefined ? nothing : html`<span class="muted"><bdi>${show(view.get("answered"))} of ${view.list("deciders").length} answered</bdi></span>`;
   return frame(view, { title: "A conflict needs a decision", aside: answered, style: "ask" }, html`
-    <ul class="grid" data-columns="3">${itemsOf(view.get("options")).map(option)}</ul>${parts.people(view, ["deciders"], [])}${parts.chips(view, ["task_ids"], [])}
+    <ul class="grid" data-columns="3">${itemsOf(view.get("options")).map(option)}</ul>${facts([row(view, "About", "subject")])}${parts.people(view, ["deciders"], [])}${parts.chips(view, ["task_ids"], [])}
     ${deadline(view, ["decision_deadline"], [])}<div class="actions">${answerButton(view, subject, "None of these", false) ?? reviewButton(view, subject)}</div>`);
 };
 

@@ -4,17 +4,18 @@ import { icon, isIcon } from "../ui/icons.js";
 import { badge } from "../ui/layout.js";
 import { consentDesigns } from "./consent.js";
 import { gantt, meter, picture } from "./figures.js";
-import { frame } from "./frame.js";
+import { frame, pixels } from "./frame.js";
 import { form, inputDesigns } from "./inputs.js";
+import { definitions } from "./model.js";
 import { avatar, badges, eventButton, parts, rows, stepper, timeline } from "./parts.js";
 import { richText } from "./richtext.js";
 import { Table } from "./table.js";
-import { caption, isEmpty, Item, itemsOf, link, nameOf, pairs, personKeys, safe, say, show, status, toneOf } from "./values.js";
+import { caption, isEmpty, Item, itemsOf, link, listOf, nameOf, pairs, personKeys, safe, say, show, status, stringOf, toneOf } from "./values.js";
 import type { Design, View } from "./view.js";
 
 const glyph = (name: string) => (isIcon(name) ? icon(name) : nothing);
 const marks = (view: View) => badges(view, ["status", "provenance", "scope"], []);
-const gap = (view: View) => view.string("gap") || view.string("spacing") || nothing;
+const gap = (view: View) => view.string("gap") || nothing;
 
 const box = (kind: string): Design => (view) => {
   const style = ["live", "ask", "dashed"].find((tone) => tone === view.get("tone"));
@@ -54,11 +55,16 @@ const label: Design = (view) => html`<span title=${nameOf(view.string("kind")) |
 const Text: Design = (view) => html`<p class="prose ${view.get("tone") === "blue" ? "toned accent" : view.get("tone") === "muted" ? "muted" : ""} ${view.get("variant") === "caption" ? "time muted" : ""}"
   >${say(view.string("text"))}${view.string("provenance") ? html` ${status(view.get("provenance"))}` : nothing}</p>`;
 
+/** Its `template` may name a component, whose props are each item's fields. */
 const List: Design = (view) => {
   const items = itemsOf(view.get("items"));
   if (items.length === 0) return html`<p class="muted">${say(view.string("empty") || "Nothing here yet.")}</p>`;
   const shown = items.slice(0, view.recall("all") ? undefined : Math.max(1, view.number("max") ?? items.length));
-  return html`${rows(view, shown, view.flag("selectable") ? ["open", "select"] : [])}
+  const events = view.flag("selectable") ? ["open", "select"] : [];
+  const template = view.string("template");
+  const drawn = (item: Item, i: number) => html`<li class="stack tight">${view.item(template, item.fields, i)}
+    ${events.length > 0 ? html`<div class="actions">${events.map((event) => eventButton(view, event, item.id, caption(item.source)))}</div>` : nothing}</li>`;
+  return html`${definitions.has(template) ? html`<ul class="stack">${shown.map(drawn)}</ul>` : rows(view, shown, events)}
     ${shown.length < items.length ? html`<button type="button" class="small" @click=${() => view.remember("all", true)}>Show all ${items.length}</button>` : nothing}`;
 };
 
@@ -82,9 +88,15 @@ const Tabs: Design = (view) => {
     @click=${() => select(i)}>${say(caption(item.source))}</button>`)}</div><div class="stack" role="tabpanel" aria-labelledby="${view.uid}-${at}">${view.children("panels")[at]}</div>`;
 };
 
+const fieldSchema = ({ source, fields: { id, name, type, kind, options, required } }: Item) => ({
+  label: stringOf(id ?? name) || caption(source),
+  value: `${isEmpty(options) ? stringOf(type ?? kind) || "text" : listOf(options).map(caption).join(" or ")}${required === true ? ", required" : ""}`,
+});
+
 const Form: Design = (view) => frame(view, { title: view.string("title"), aside: marks(view) }, html`${parts.note(view, ["description"], [])}${parts.thread(view, ["conversation"], [])}
   ${form(view, view.list("fields"), view.string("submit_label") || "Send", (values) => view.emit(view.string("submit_event") || "form.submit", { values }),
-    eventButton(view, "form.later"))}`);
+    eventButton(view, "form.later"))}
+  ${view.flag("show_schema") ? html`<details><summary>What this form sends</summary>${pairs(itemsOf(view.get("fields")).map(fieldSchema))}</details>` : nothing}`);
 
 const Progress: Design = (view) => html`${meter(view, ["value", view.number("max") === undefined ? "steps" : "max", "min", "unit", "label"], [])}
   ${isEmpty(view.get("stepLabels")) ? nothing : stepper(itemsOf(view.get("stepLabels")), view.number("value") ?? 0)}`;
@@ -113,24 +125,28 @@ const CostSplit: Design = (view) => {
   return frame(view, { title: "Costs", aside: status(view.get("rule")) }, html`<ul class="records">${itemsOf(view.get("items")).map(line)}</ul>${parts.list(view, ["settlements"], [])}`);
 };
 
-const Skeleton: Design = (view) => (isEmpty(view.get("previous"))
-  ? html`<div class="skeleton" data-shape=${view.string("shape")} role="status" aria-label="Loading">${Array.from({ length: Math.min(12, Math.max(1, view.number("lines") ?? 1)) }, () => html`<i></i>`)}</div>`
-  : html`<div class="muted" aria-busy="true">${show(view.get("previous"))} ${status(view.get("provenance"))}</div>`);
+/** Placeholders until there is a value. In the state "skeleton" that value is an old one, and the new one is on its way. */
+const Skeleton: Design = (view) => {
+  const [state, room] = [view.string("state") || "skeleton", pixels("min-height", view.number("reserves"), 0, 600)];
+  return isEmpty(view.get("previous"))
+    ? html`<div class="skeleton" data-shape=${view.string("shape")} .style=${room} role="status" aria-label="Loading">${Array.from({ length: Math.min(12, Math.max(1, view.number("lines") ?? 1)) }, () => html`<i></i>`)}</div>`
+    : html`<div class=${state === "skeleton" ? "muted" : ""} .style=${room} aria-busy=${state === "skeleton"}>${show(view.get("previous"))} ${status(view.get("provenance"))} ${/live|changed/.test(state) ? status(state) : nothing}</div>`;
+};
 
 export const designs = new Map<string, Design>(Object.entries({
   ...inputDesigns, ...consentDesigns,
   Card: box("card"), Panel: box("well"), Badge: label, Tag: label,
   Grid, Button, IconButton, Chip, Avatar, Icon, Text, List, Table, Tabs, Form, Progress, Meter, DecisionLog, EvidenceCard, WiringDrawer, CostSplit, Skeleton,
-  Column: (view) => html`<div class="stack" data-gap=${gap(view)}>${view.children("children")}</div>`,
+  Column: (view) => html`<div class="stack" data-gap=${gap(view)} .style=${pixels("gap", view.number("spacing"), 0, 64)}>${view.children("children")}</div>`,
   Row: (view) => html`<div class="row" data-gap=${gap(view)} data-align=${view.string("align")}>${view.children("children").map((child) => html`<div class="stack">${child}</div>`)}</div>`,
   ButtonGroup: (view) => html`<div class="actions" role="group" aria-label="Actions">${view.children("children")}</div>`,
   Heading: (view) => view.heading(say(view.string("text")), `${["h1", "h3"].find((size) => size === view.get("variant")) ?? "h2"} ${view.get("tone") === "blue" ? "toned accent" : ""}`),
   Divider: (view) => (view.string("label") ? html`<div class="divider">${say(view.string("label"))}</div>` : html`<hr />`),
   Link: (view) => html`<span>${link(view.string("href"), say(view.string("text")), () => view.raise("link.open"))}</span>`,
-  RichText: (view) => richText(view.string("markdown"), (href) => view.raise("link.open", href)),
+  RichText: (view) => richText(view.string("markdown"), view.string("allow"), (href) => view.raise("link.open", href)),
   Image: (view) => html`${picture(view.mediaURL("src"), view.string("alt"))}${parts.code(view, ["evidence"], [])}`,
   KeyValue: (view) => pairs(view.get("pairs")),
   Spinner: (view) => html`<div class="row" role="status"><span class="spinner"></span>${say(view.string("label") || "Working…")}</div>`,
   Timeline: (view) => timeline(view, ["items", "now"], []),
-  Gantt: (view) => frame(view, { title: "Schedule" }, gantt(view, ["rows", "now", "deadlines", "criticalPath"], ["task.open"])),
+  Gantt: (view) => frame(view, { title: "Schedule" }, gantt(view, ["rows", "now", "deadlines", "criticalPath", "zoom"], ["task.open"])),
 } satisfies Record<string, Design>));

@@ -52,13 +52,26 @@ const chart: Part = (view, [prop, unit, limits]) =>
       </svg>`;
   });
 
-/** Items with a start and an end as bars: props rows, now, deadlines and the critical path. */
-export const gantt: Part = (view, [prop, now, deadlines, critical], [event]) => {
+const hoursIn = new Map([["hours", 1], ["days", 24], ["weeks", 168]]);
+
+/** The starts of local hours, days or weeks between two times. There are none if they would be too close to tell apart. */
+function ticksOf(from: number, to: number, unit: string) {
+  const step = (hoursIn.get(unit) ?? 0) * 3_600_000;
+  if (step === 0 || (to - from) / step > 60) return [];
+  const monday = 4 * 86_400_000 + new Date(from).getTimezoneOffset() * 60_000; // 5 January 1970
+  const first = monday + Math.ceil((from - monday) / step) * step;
+  return Array.from({ length: Math.floor((to - first) / step) + 1 }, (_, i) => first + i * step);
+}
+
+/** Items with a start and an end as bars: props rows, now, deadlines, the critical path and the unit of the grid. */
+export const gantt: Part = (view, [prop, now, deadlines, critical, zoom], [event]) => {
   const items = itemsOf(view.get(prop));
   const spans = items.map(({ fields }) => [timeOf(fields.start), timeOf(fields.end) ?? timeOf(fields.start)]);
   const marks = view.list(deadlines).flatMap((due) => timeOf(due) ?? timeOf(new Item(due).take("at", "time", "deadline")) ?? []);
   const present = timeOf(view.get(now));
-  const x = scale([...spans.flat(), ...marks, present].flatMap((at) => at ?? []), 1, 99);
+  const times = [...spans.flat(), ...marks, present].flatMap((at) => at ?? []).sort((a, b) => a - b);
+  const x = scale(times, 1, 99);
+  const ticks = ticksOf(times[0] ?? 0, times.at(-1) ?? 0, view.string(zoom));
   const line = (at: number, tone: string) => svg`<line class=${tone} x1="${x(at)}%" x2="${x(at)}%" y2="18" />`;
   return html`<ul class="gantt">${items.map((item, i) => {
     const [from, to] = spans[i] ?? [];
@@ -67,10 +80,10 @@ export const gantt: Part = (view, [prop, now, deadlines, critical], [event]) => 
     return html`<li><div class="row tight">${opener(view, event, item)(show(label))}${status(state)}${isCritical ? status("critical") : nothing}</div><div>
       <svg class="bar" aria-hidden="true"><rect class="track" y="4" width="100%" height="10" rx="2" />
         ${from && to ? svg`<rect class=${isCritical ? "warn" : state === "done" ? "good" : "accent"} x="${x(from)}%" y="4" width="${Math.max(1, x(to) - x(from))}%" height="10" rx="2" />` : nothing}
-        ${marks.map((at) => line(at, "due"))}${present ? line(present, "") : nothing}
+        ${ticks.map((at) => line(at, "tick"))}${marks.map((at) => line(at, "due"))}${present ? line(present, "") : nothing}
       </svg><div class="row"><span class="muted time">${time}</span>${item.rest()}</div>
     </div></li>`;
-  })}</ul>${present ? html`<span class="muted time"><bdi>The solid line is now, ${when(view.get(now))}.</bdi></span>` : nothing}${list(view, [deadlines ?? ""], [])}`;
+  })}</ul>${present || ticks.length > 0 ? html`<span class="muted time"><bdi>${present ? html`The solid line is now, ${when(view.get(now))}. ` : nothing}${ticks.length > 0 ? `The faint lines mark ${view.string(zoom)}.` : nothing}</bdi></span>` : nothing}${list(view, [deadlines ?? ""], [])}`;
 };
 
 /** Nodes in columns, each after those that lead to it. An edge is {from, to}. */
@@ -153,12 +166,20 @@ const player: Part = (view, [prop = "", poster]) => {
   const [play, pause] = [() => view.raise("media.play"), () => view.raise("media.pause")];
   const seek = (event: Event) => view.raise("media.seek", (event.target as HTMLMediaElement).currentTime);
   return poster
-    ? html`<video controls src=${url} aria-label=${name} @play=${play} @pause=${pause} @seeked=${seek}></video>`
+    ? html`<video controls src=${url} poster=${view.mediaURL(poster) || nothing} aria-label=${name} @play=${play} @pause=${pause} @seeked=${seek}></video>`
     : html`<audio controls src=${url} aria-label=${name} @play=${play} @pause=${pause} @seeked=${seek}></audio>`;
+};
+
+/** The loudness of a recording over time. */
+const wave: Part = (view, [prop]) => {
+  const levels = view.list(prop).flatMap((level) => numberOf(level) ?? []).map(Math.abs);
+  const height = scale([0, ...levels], 1, 15);
+  return levels.length === 0 ? nothing : html`<svg class="wave" viewBox="0 -16 ${levels.length} 32" preserveAspectRatio="none" aria-hidden="true">
+    <path d=${levels.map((level, i) => `M${i + 0.5} ${-height(level)}V${height(level)}`).join("")} /></svg>`;
 };
 
 export const figures = {
   bars: (view, [prop, limit]) => titled(view, prop, () => html`${bars(itemsOf(view.get(prop)), view.number(limit))}
     ${view.number(limit) === undefined ? nothing : html`<span class="muted time"><bdi>${nameOf(limit ?? "")}: ${show(view.get(limit))}</bdi></span>`}`),
-  meter, chart, gantt, graph, map, masked, player,
+  meter, chart, gantt, graph, map, masked, player, wave,
 } satisfies Record<string, Part>;

@@ -18,3 +18,7 @@ export function frame(view: View, { title = "", lead, aside, style = "" }: Head,
     ${title === "" && isBlank(aside) ? nothing : html`<div class="head">${lead}${view.heading(say(title))}<div class="row tight">${aside}</div></div>`}${body}
   </div>`;
 }
+
+/** A length within bounds, for an element's `style` property. The CSP refuses only the attribute. */
+export const pixels = (property: string, value: number | undefined, least: number, most: number) =>
+  (value === undefined ? "" : `${property}: ${Math.min(most, Math.max(least, value))}px`);

@@ -2,7 +2,8 @@
 import { html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { dropZone } from "../ui/files.js";
-import { number } from "../ui/format.js";
+import { duration, number } from "../ui/format.js";
+import { icon } from "../ui/icons.js";
 import { notice } from "../ui/layout.js";
 import { badges, eventButton, eventLabel, parts, titled, type Part } from "./parts.js";
 import { caption, Item, itemsOf, listOf, nameOf, numberOf, record, safe, say, show, stringOf, timeOf } from "./values.js";
@@ -38,7 +39,14 @@ const numeric = (view: View, type: string) => html`<input type=${type} min=${vie
 
 const NumberField: Design = (view) => field(view, html`<span class="row nowrap">${numeric(view, "number")}${show(view.get("currency"))} ${show(view.get("unit"))}</span>`);
 
-const Slider: Design = (view) => html`${field(view, html`<span class="row nowrap">${numeric(view, "range")}<strong>${show(view.get("value"))} ${show(view.get("unit"))}</strong></span>`, view.string("valueLabel") || "Value")}
+/** The catalog lists no values for a slider's `format`. Any but these shows the number as it is. */
+function formatted(view: View) {
+  const [value, format] = [view.number("value"), view.string("format")];
+  if (value !== undefined && format === "percent") return `${number((view.number("max") ?? 100) <= 1 ? value * 100 : value)}%`;
+  return value !== undefined && /^(duration|minutes)$/.test(format) ? duration(value * 60_000) : show(view.get("value"));
+}
+
+const Slider: Design = (view) => html`${field(view, html`<span class="row nowrap">${numeric(view, "range")}<strong>${formatted(view)} ${show(view.get("unit"))}</strong></span>`, view.string("valueLabel") || "Value")}
   <div class="row marks muted">${view.list("marks").map((mark) => html`<span>${say(caption(mark))}</span>`)}</div>`;
 
 const toggle = (role: string): Design => (view) => html`<label class="choice">
@@ -97,10 +105,13 @@ const FileDrop: Design = (view) => {
   const take = (file: File) => {
     const problem = !accepts(file) ? "The file is not of an accepted type" : most !== undefined && file.size > most ? "The file is too large" : "";
     view.remember("problem", problem);
-    if (!problem) view.raise("file.add", file);
+    if (problem) return;
+    view.set("target", file.name);
+    view.raise("file.add", file);
   };
   const problem = view.recall<string>("problem");
-  return html`${dropZone("Choose or drop a file", safe([...kinds, ...(most === undefined ? [] : [`up to ${number(most / 1000)} kB`])].join(", ")), take)}${problem ? notice("bad", problem) : nothing}`;
+  return html`${dropZone("Choose or drop a file", safe([...kinds, ...(most === undefined ? [] : [`up to ${number(most / 1000)} kB`])].join(", ")), take)}
+    ${view.list("target").map((file) => html`<span class="row tight" role="status">${icon("check")}${say(caption(file))}</span>`)}${problem ? notice("bad", problem) : nothing}`;
 };
 
 const inputTypes = new Map(Object.entries({ number: "number", integer: "number", amount: "number", date: "date", time: "time", datetime: "datetime-local", email: "email", url: "url" }));
@@ -193,7 +204,8 @@ const slots: Part = (view, [prop, selected = "selected"], [hold = "", release]) 
   };
   const [days, single] = [true, false].map((grouped) => view.list(prop).filter((day) => "slots" in new Item(day).fields === grouped));
   return html`${days?.map((day) => html`<div class="stack tight"><span class="eyebrow">${say(caption(day))}</span><div class="row tight">${listOf(new Item(day).fields.slots).map(slot)}</div></div>`)}
-    ${single?.length ? html`<div class="row tight">${single.map(slot)}</div>` : nothing}`;
+    ${single?.length ? html`<div class="row tight">${single.map(slot)}</div>` : nothing}
+    <div class="muted" role="status" ?hidden=${!view.string(selected)}><bdi>Held: ${show(view.get(selected))}</bdi></div>`;
 };
 
 /** Items whose value can be changed. */
@@ -204,6 +216,8 @@ const amounts: Part = (view, [prop], [event = ""]) =>
 export const controls = {
   form: (view, [prop], [event = ""]) => form(view, view.list(prop), eventLabel(event), (values) => view.raise(event, values)),
   buttons: (view, [prop], events) => events.map((event) => eventButton(view, event, view.get(prop))),
+  /** A button for what a prop names, if it names something. */
+  opens: (view, [prop], [event = ""]) => (view.string(prop) ? eventButton(view, event, view.get(prop)) : nothing),
   write, choose, checks, slots, amounts,
 } satisfies Record<string, Part>;
 

@@ -17,7 +17,7 @@ const eventLabels = new Map(Object.entries({
   "commit.withdraw": "Withdraw", "decide.change": "Change my answer", "export.zip": "Export", "invite.changeRole": "Change role", "invite.open": "Invite", "log.download": "Download the log",
   "map.area": "Select", "mask.label": "Label", "need.publish": "Post as a need", "notifications.read": "Mark all as read", "offer.publish": "Post as an offer", "quiet.set": "Set quiet hours",
   "results.open": "Open the results", "search.open": "Search", "task.done": "Mark as done", "tests.rerun": "Run again", "vault.wipe": "Erase the vault", "verify.run": "Verify",
-  "voice.record": "Record", "tz.change": "Change", "channel.set": "Change", "sort.change": "Change the order",
+  "voice.record": "Record", "tz.change": "Change", "channel.set": "Change", "sort.change": "Change the order", "transcript.open": "Open the transcript",
 }));
 
 export const eventLabel = (event: string) => eventLabels.get(event) ?? nameOf(event.split(".").at(-1) ?? "");
@@ -89,11 +89,21 @@ const chips: Part = (view, [prop, selected], [event]) =>
     return html`<button type="button" class="chip" aria-pressed=${selected ? isCurrent(item, view.get(selected)) : nothing} @click=${pick}>${label}</button>`;
   })}</div>`);
 
-const people: Part = (view, [prop, selected], [event]) =>
-  titled(view, prop, () => html`<ul class="people">${itemsOf(view.get(prop)).map((item) => {
+function faces(view: View, items: Item[], selected?: string, event?: string, more: unknown = nothing) {
+  return html`<ul class="people">${items.map((item) => {
     const [name, state] = [stringOf(item.label()), item.state()];
     return html`<li aria-current=${isCurrent(item, view.get(selected)) ? "true" : nothing}>${avatar(name)}<div><div class="row tight">${opener(view, event, item)(say(name))}${status(state)}</div>${item.rest()}</div></li>`;
-  })}</ul>`);
+  })}${more}</ul>`;
+}
+
+const people: Part = (view, [prop, selected], [event]) => titled(view, prop, () => faces(view, itemsOf(view.get(prop)), selected, event));
+
+/** The first people, and how many others there are: props people and max. */
+const crowd: Part = (view, [prop, most]) => {
+  const all = itemsOf(view.get(prop));
+  const shown = all.slice(0, Math.max(1, view.number(most) ?? all.length));
+  return faces(view, shown, undefined, undefined, shown.length < all.length ? html`<li class="muted"><bdi>and ${all.length - shown.length} more</bdi></li>` : nothing);
+};
 
 export function stepper(items: Item[], at: number) {
   return html`<ol class="steps">${items.map((item, i) => {
@@ -180,9 +190,10 @@ export const parts = {
   quote: each((view, prop) => html`<div class="well"><span class="eyebrow">${say(nameOf(prop))}</span><div class="prose">${show(view.get(prop))}</div></div>`),
   code: each((view, prop) => html`<div class="row tight"><span class="muted">${say(nameOf(prop))}</span><code>${show(view.get(prop))}</code></div>`),
   object: (view, props) => props.map((prop) => titled(view, prop, () => (isObject(view.get(prop)) || prop === "fields" ? pairs(view.get(prop)) : show(view.get(prop))))),
-  figure: (view, [value, unit]) => html`<span class="figure">${isEmpty(view.get(value)) ? "–" : show(view.get(value))} <small>${show(view.get(unit))}</small></span>`,
+  figure: (view, [value, unit, placeholder]) => (isEmpty(view.get(value)) && view.string(placeholder) ? html`<span class="muted">${say(view.string(placeholder))}</span>`
+    : html`<span class="figure">${isEmpty(view.get(value)) ? "–" : show(view.get(value))} <small>${show(view.get(unit))}</small></span>`),
   slot: (view, props) => props.map((prop) => view.children(prop, view.string("title") !== "")),
   split: (view, props) => html`<div class="grid" data-columns=${props.length}>${props.map((prop) => html`<div class="stack">${view.children(prop)}</div>`)}</div>`,
   bullets: (view, [prop]) => titled(view, prop, () => html`<ul class="bullets">${listOf(view.get(prop)).map((item) => html`<li>${show(item)}</li>`)}</ul>`),
-  list, table: grid, chips, people, steps, timeline, thread, diff, tiles, board, deadline,
+  list, table: grid, chips, people, crowd, steps, timeline, thread, diff, tiles, board, deadline,
 } satisfies Record<string, Part>;

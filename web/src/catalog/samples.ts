@@ -28,7 +28,7 @@ const byPrimitive: Record<string, unknown> = {
   list: [{ id: "hall", title: "Book the hall", status: "done", detail: "Friday evening, 40 seats" }, { id: "food", title: "Order the food", status: "open" }],
   table: [{ who: "Mia", sees: "Your offers", status: "agreed" }, { who: "Host", sees: "Free or busy", status: "private" }],
   chips: labelled("Hall", "Food"), bullets: ["No glass bottles", "End by 22:00"], steps: labelled("Gather", "Plan", "Decide"),
-  people, thread: talk, bars: shares, tiles: shares, timeline: tasks, gantt: tasks, board: tasks, graph: labelled("Hall", "Food", "Invitations"),
+  people, crowd: people, thread: talk, bars: shares, tiles: shares, timeline: tasks, gantt: tasks, board: tasks, graph: labelled("Hall", "Food", "Invitations"),
   diff: [{ label: "Day", before: "Friday", after: "Saturday" }], chart: [18, 19, 21, 20, 24, 23].map(n), amounts: [{ label: "Most hours", value: n(4), unit: "h" }],
   checks: [{ label: "Chairs", done: true }, { label: "Lights" }], slots: [{ label: "Friday", slots: ["18:00", "19:00", { start: "20:00", busy: true }] }],
   form: [{ id: "rating", label: "How did it go?", options: ["Well", "Badly"] }, { id: "note", label: "Anything else?" }],
@@ -60,13 +60,29 @@ const byName: Record<string, unknown> = {
   ...all("List.items Timeline.items Gantt.rows", tasks), "BoardTemplate.columns": labelled("Open", "Done"), "Grid.columns": n(2), "DeviceReading.limits": [n(25)], "StageBar.stages": "Gather, Plan, Decide",
   ...all("ChoicePicker.value RadioGroup.value SegmentedControl.value Tabs.value", "friday"), ...all("CheckBox.value Switch.value Modal.open Sheet.open", true), ...all("TextField.value TextArea.value", "The old school"),
   "DateTimeInput.value": hours(24), "DateTimeInput.min": hours(0), "DateTimeInput.max": hours(99), "DateTimeInput.mode": "datetime", "DateTimeInput.busy": [{ start: hours(3), end: hours(4) }],
-  "Form.fields": byPrimitive.form, "Form.conversation": [], "Form.submit_event": "", "Form.submit_label": "Send", "Progress.value": n(1), "Progress.max": n(3), "Progress.unit": "steps", "Skeleton.previous": "",
+  "Form.fields": byPrimitive.form, "Form.conversation": [], "Form.submit_event": "", "Form.submit_label": "Send my answers", "Progress.value": n(1), "Progress.max": n(3), "Progress.unit": "steps", "Skeleton.previous": "",
   "TensionCard.options": [{ option_id: "early", summary: "Start at 17:00", tradeoffs: ["Omar arrives late"] }, { option_id: "late", summary: "Start at 19:00", tradeoffs: ["The hall costs more"] }],
   "CostSplit.items": [{ label: "Hall", who: "Mia", amount: n(120), currency: "EUR" }, { label: "Food", who: "Omar", amount: n(80), currency: "EUR" }], "CostSplit.settlements": ["Omar pays Mia 20 EUR"],
   "SkillCard.name": "Street fairs", "TimeZone.value": "Europe/Lisbon", "SlotPicker.selected": hours(24), "MintedAgentCard.agent": { name: "Oven" }, "RippleBanner.ripple": { summary: "The hall is closed on Friday.", by: "Mia" },
   "Message.state": "failed", "TaskCard.status": "committed", "ConnectionStatus.feed": "reconnecting", "Text.provenance": "model", "Chip.seat": "2", "NumberField.currency": "EUR", "NumberField.unit": "a head",
   ...all("OfferForm.scope Form.scope Message.scope", "coalition"), ...all("cost", "40 EUR"), ...all("OfferCard.cost OfferForm.cost", { minutes: n(90), effort: "low" }), redact: ["address"], display: "•••", shortcut: "Ctrl K",
   "PackChip.pack": { name: "Street fairs" }, "CalendarWeek.range": { start: hours(0), end: hours(168) }, "EvidenceCard.kind": "photo", "Message.projection": ["The address was removed."], "Gantt.zoom": "days",
+  waveform: Array.from({ length: 48 }, (_, i) => n(2 + ((i * i) % 11))), schema: { properties: { day: { type: "string" }, guests: { title: "Number of guests" } }, required: ["day"] }, earcon: "chime", emphasis: "first try",
+  ...all("anchor Tooltip.target", "Book the hall"), ...all("undoWindow reveal initialElapsed", n(8)), "AvatarStack.max": n(2), "Drawer.width": n(280), "Column.spacing": n(8), "Skeleton.reserves": n(80),
+  "FileDrop.target": "hall.png", "List.template": "", yourState: "signed", "MetricTile.placeholder": "Not measured yet",
+  ...all("task_id need_id offer_id commitment_id proposal_set_id tension_id kid pinnedKid", ref), ...all("document media_ref video", "The hall's floor plan"), ...all("coalition charter pack", "Street fair"),
+  ...all("draft initialText", "Who can bring chairs?"), ...all("device sourceLabel DeviceReading.source", "Fridge"), ...all("cause failure", "The host did not respond"), ...all("eyebrow period", "This week"),
+  ...all("elapsed elapsedPlaceholder", "4 min"), ...all("participants", "Mia, Omar"), ...all("place plan next", "The old school"), ...all("capabilities tools commands", ["Offer", "Book", "Remind"]),
+  ...all("attachments", ["floor-plan.pdf"]), ...all("constraints", ["Step-free", "Under 200 EUR"]), ...all("channels surfaces", ["Email", "Chat"]), ...all("packs coalitions", labelled("Fairs", "Picnics")),
+  ...all("redactions decorations", ["Address"]), ...all("detail details", { attempts: n(3), node: "Lisbon" }), ...all("verdict", { outcome: "allow", policy: "No contact details" }),
+  ...all("AgentStatus.budget CoalitionHeader.budget", { spent: "0.40 EUR", limit: "2 EUR" }), ...all("precheck tests export", { passed: n(12), failed: n(0) }),
+  ageLabel: "5 min ago", answer_label: "Yes, I accept", autoAction: "The food is ordered again", clock: "18:04", code: "stale_subject", context: "In the last 7 days", device_label: "Mia's phone",
+  fallback: "Ask a person", field: "Home address", fit: "preferred", framesKept: "None", framework: "A2A agent", groupBy: "Assignee", health: "ok", mode: "walk", narration: "This is the fridge's display.",
+  notice: "Everyone will see this.", path: "Day", policy: "Only the overlap is shared", provenance: "measured", receipt: "Delivered", resourceUri: "ui://coalitionkit/surface-v1.html", resultCount: "12",
+  resultLabel: "tasks", ripple: "Order the food", rule: "All must agree", source: "Mia's calendar", target: "Book the hall", template: "Can you do Friday?", tip: "It holds 40 people.", tool: "Web search",
+  transport: "https", type: "coalition.offer", valueLabel: "Most time for one job", bands: ["Low", "High"], buckets: ["City", "Street"], openSeats: ["Guest"], "PhoneShell.tabs": "Tasks",
+  "InviteCard.channels": "Email", "AvailabilityGrid.days": ["Friday"], "AvailabilityGrid.slots": [{ label: "18:00", selected: true }, { label: "19:00" }], "TimeZone.others": ["Asia/Tokyo"],
+  identity: { who: "Mia", role: "Organizer" }, deps: { after: "Book the hall" }, sort: { by: "Due date" }, quiet: { from: "22:00", until: "07:00" }, "Receipt.receipt": { outcome: "accepted" },
 };
 
 function byType({ name, type, values }: Prop): unknown {
@@ -85,7 +101,7 @@ function fits({ type, values }: Prop, value: unknown) {
   return value !== undefined && (["any", "binding"].includes(type) || kind === ({ id: "string", scope: "object", subject: "object" }[type] ?? type));
 }
 
-/** A tree that shows one component with all its props. */
+/** A tree that shows one component with its props. */
 export function sampleOf(definition: Definition): { tree: TreeNode[]; data: Record<string, unknown> } {
   const root: TreeNode = { id: "root", component: definition.name };
   const [tree, data] = [[root], {} as Record<string, unknown>];
@@ -95,6 +111,7 @@ export function sampleOf(definition: Definition): { tree: TreeNode[]; data: Reco
     const { name, type } = prop;
     const shownBy = steps.find(({ props }) => props[0] === name)?.part ?? "";
     const found = [byName[`${definition.name}.${name}`], byName[name], byPrimitive[shownBy]].find((value) => fits(prop, value)) ?? byType(prop);
+    if (definition.name === "RichText" && name === "allow") continue; // without it, all markup is shown
     if (type === "child") root[name] = child(name, `The ${name}`);
     else if (type === "children") root[name] = [child(`${name}1`, "First item"), child(`${name}2`, "Second item")];
     else if (type === "binding") [root[name], data[name]] = [{ path: `/${name}` }, found];

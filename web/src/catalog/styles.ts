@@ -114,6 +114,10 @@ dd-surface { display: grid; grid-template-columns: minmax(0, 1fr); gap: 0.75rem;
   .figures > li { display: grid; flex: 1 1 6rem; align-content: start; padding: 0.5rem 0.75rem; border-radius: var(--radius); background: var(--sunken); }
   .gantt .row { row-gap: 0; }
   .gantt > li { display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 2fr); gap: 0 0.75rem; align-items: start; }
+  .bar line.tick { stroke: var(--line-strong); stroke-width: 1; }
+  .wave { width: 100%; height: 2rem; stroke: var(--accent); stroke-width: 0.6; }
+  .drawer { width: 100%; }
+  .drawer[data-side="right"] { margin-left: auto; } .drawer[data-side="left"] { margin-right: auto; }
   .bar line.due { stroke: var(--bad); stroke-dasharray: 3 2; }
   .layers { display: flex; flex-wrap: wrap; gap: 0.5rem; }
   .layers > li { display: grid; flex: 1 1 8rem; gap: 0.5rem; align-content: start; }
@@ -123,7 +127,7 @@ dd-surface { display: grid; grid-template-columns: minmax(0, 1fr); gap: 0.75rem;
   .spark { width: 100%; height: 4rem; fill: none; }
   .spark * { stroke: var(--accent); stroke-width: 2; vector-effect: non-scaling-stroke; }
   .spark path { stroke: var(--bad); stroke-width: 1; stroke-dasharray: 4 3; }
-  &:dir(rtl) :is(.bar, .spark) { transform: scaleX(-1); }
+  &:dir(rtl) :is(.bar, .spark, .wave) { transform: scaleX(-1); }
   .map { width: 100%; max-height: 18rem; border-radius: var(--radius); background: var(--sunken); }
   .map circle { fill: var(--tint); stroke: var(--tone); stroke-width: 1.5; }
   .map text { fill: var(--tone); font-size: 9px; font-weight: 650; text-anchor: middle; }
@@ -135,7 +139,7 @@ dd-surface { display: grid; grid-template-columns: minmax(0, 1fr); gap: 0.75rem;
   .absent { display: grid; place-content: center; justify-items: center; gap: 0.3rem; min-height: 7rem; padding: 0.75rem; background: var(--sunken); color: var(--muted); text-align: center; }
   .masks { position: absolute; inset: 0; width: 100%; height: 100%; }
   .masks .opaque { fill: var(--text); }
-  .skeleton { display: grid; gap: 0.5rem; }
+  .skeleton { display: grid; align-content: start; gap: 0.5rem; }
   .skeleton > i { height: 0.8rem; border-radius: 4px; background: var(--line); }
   .skeleton:is([data-shape="block"], [data-shape="card"]) > i { height: 3rem; }
   .skeleton[data-shape="avatar"] > i { width: 2rem; height: 2rem; border-radius: 50%; }
@@ -143,7 +147,7 @@ dd-surface { display: grid; grid-template-columns: minmax(0, 1fr); gap: 0.75rem;
   @media (prefers-reduced-motion: no-preference) { .spinner { animation: surface-spin 1s linear infinite; } }
   @media (pointer: coarse) { button.chip, .pills > label { min-height: 2.75rem; } }
 }
-.gallery { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 21rem), 1fr)); gap: 1.5rem; align-items: start; }
+.gallery { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 21rem), 1fr)); grid-auto-flow: dense; gap: 1.5rem; align-items: start; }
 .gallery > :is([data-sample="PlanCompare"], [data-sample="TensionCard"], [data-sample="Gantt"], [data-sample="Table"]) { grid-column: 1 / -1; }
 @keyframes surface-spin { to { rotate: 1turn; } }
 `;

@@ -108,13 +108,17 @@ export class Surface {
   /** Draws a component at most once, so that cycles and shared children cost nothing. A child that has not arrived is left out. */
   draw(id: string, depth: number, level: number): unknown {
     const node = this.model.nodes.get(id);
-    if (!node || depth > maxDepth || this.drawn.has(id)) return nothing;
+    if (!node || this.drawn.has(id)) return nothing;
     this.drawn.add(id);
+    return this.drawNode(node, depth, level);
+  }
+
+  drawNode(node: TreeNode, depth: number, level: number): unknown {
     const definition = definitions.get(node.component) ?? this.element.extension?.find(({ name }) => name === node.component);
     try {
-      if (!this.fits(resolve(node, this.model.data))) return nothing;
+      if (depth > maxDepth || !this.fits(resolve(node, this.model.data))) return nothing;
       const view = new View(this, node, definition ?? this.infer(node), depth, level);
-      return keyed(`${id} ${node.component}`, html`<div class="component" data-component=${node.component}>${(designs.get(node.component) ?? compose)(view)}</div>`);
+      return keyed(`${node.id} ${node.component}`, html`<div class="component" data-component=${node.component}>${(designs.get(node.component) ?? compose)(view)}</div>`);
     } catch {
       return notice("warn", html`${say(node.component)} cannot be shown`, "Its data is malformed.");
     }

@@ -43,7 +43,7 @@ export interface Subject {
 export interface SurfaceEvent {
   /** An event of the catalog, such as "select", or the name of the tree's action, such as "room.brief". */
   name: string;
-  /** The event's arguments, or the action's context with its bindings resolved. */
+  /** The event's arguments, or the action's context with its bindings resolved, and the component's ids, such as task_id. */
   context: Record<string, unknown>;
   /** The id and the name of the component. */
   id: string;

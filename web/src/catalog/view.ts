@@ -56,6 +56,17 @@ export class View {
     return listOf(this.node[prop]).map((id) => this.surface.draw(stringOf(id), this.depth + 1, this.level + Number(underHeading)));
   }
 
+  /** An item of a list, drawn as a component whose props are the item's fields. */
+  item(component: string, fields: Record<string, unknown>, at: number) {
+    return this.surface.drawNode({ ...fields, id: `${this.node.id}/${at}`, component }, this.depth + 1, this.level);
+  }
+
+  /** What another component of the tree is called, or else its id. */
+  labelOf(id: string) {
+    const node = this.surface.model.nodes.get(id);
+    return ["label", "title", "ariaLabel", "text"].map((prop) => stringOf(resolve(node?.[prop], this.surface.model.data))).find(Boolean) ?? id;
+  }
+
   heading(content: unknown, style = "") {
     return content === nothing ? nothing : html`<div class="heading ${style}" role="heading" aria-level=${Math.min(this.level, 6)}>${content}</div>`;
   }
@@ -84,8 +95,14 @@ export class View {
     else this.emit(otherwise, context);
   }
 
+  /** The props that say what the component stands for, such as task_id. */
+  private ids() {
+    return Object.fromEntries((this.definition.props ?? []).flatMap(({ name, type }) => (type === "id" && name.endsWith("_id") && this.string(name) ? [[name, this.string(name)]] : [])));
+  }
+
   emit(name: string, context: Record<string, unknown>) {
     if (consentEvents.has(name.replace(/^coalition\./, ""))) [name, context] = ["consent.open", { subject: context.subject ?? this.get("subject") }];
+    else context = { ...this.ids(), ...context };
     const { id, component } = this.node;
     this.surface.element.report({ name, context, id, component, data: structuredClone(this.surface.model.data.get("/")) });
   }

@@ -2,7 +2,7 @@
 import { html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { repeat } from "lit/directives/repeat.js";
-import { dateTime } from "../ui/format.js";
+import { count, dateTime } from "../ui/format.js";
 import { card, facts } from "../ui/layout.js";
 import { plain, text } from "../ui/text.js";
 import { timeLeft } from "../ui/time.js";
@@ -14,13 +14,18 @@ export const turn = (title: unknown, body: unknown, aside?: unknown) => html`<di
 
 export const expiry = (ask?: Ask) => (ask?.expires ? html`<span class="muted">${timeLeft(Date.parse(ask.expires))}</span>` : undefined);
 
+function deciders(room: Room, seats: string[]) {
+  const taken = seats.filter((seat) => room.seats.find((member) => member.seat === seat)?.state !== "open");
+  return html`${namesOf(room, taken)}${taken.length < seats.length ? `, and whoever takes the ${count(seats.length - taken.length, "open seat")}` : nothing}`;
+}
+
 function charterTerms({ room, state }: Context) {
   const charters = Object.values(state.events ?? {}).filter(({ type }) => type === "coalition.charter").sort((a, b) => a.seq - b.seq);
   const charter = charters.at(-1)?.payload as Partial<Charter> | undefined;
   return facts([
     ["Goal", text(room.goal)],
     ["Deadline", dateTime(Date.parse(charter?.deadline ?? room.closes))],
-    ["Who decides", charter?.deciders && namesOf(room, charter.deciders)],
+    ["Who decides", charter?.deciders && deciders(room, charter.deciders)],
     ["Pack", room.pack && text(room.pack)],
     ["Rules", charter?.rules?.length ? html`<ul class="bullets">${charter.rules.map((rule) => html`<li>${text(rule)}</li>`)}</ul>` : undefined],
   ]);
@@ -49,7 +54,8 @@ function askCard(context: Context, ask: Ask) {
   const offer = context.room.needs.find(({ id }) => id === ask.need_id)?.offers.find(({ seat }) => seat === context.room.mine.seat);
   return turn(title, html`${ask.kind === "charter" ? charterTerms(context) : html`<p>${text(ask.message)}${offer ? html` <span class="muted">You offered ${minutes(offer.minutes)}.</span>` : nothing}</p>`}
     ${context.actions.error(interrupt_id)}
-    <div class="actions">${options.length > 0 ? options.map((option) => answer(text(option.label), true, option.id)) : answer(yes, true)}${answer("Decline", false)}</div>`, expiry(ask));
+    ${options.length > 0 ? html`<div class="stack tight">${options.map((option) => answer(text(option.label), true, option.id))}</div>` : nothing}
+    <div class="actions">${options.length > 0 ? nothing : answer(yes, true)}${answer("Decline", false)}</div>`, expiry(ask));
 }
 
 /** Every request but those for the plans shown side by side. A new request gets new buttons. */

@@ -11,13 +11,14 @@ export const styles = css`
   button { max-width: 100%; }
   .goal { font-size: 1.05rem; }
   p.goal { font-weight: 600; }
-  .example, .turn button { white-space: normal; }
+  .example, .turn button { padding-block: 0.3rem; white-space: normal; }
   .example { font-weight: 400; text-align: start; }
   .bullets { padding-inline-start: 1.2rem; }
   .fields-row { display: grid; grid-template-columns: repeat(auto-fit, minmax(9rem, 1fr)); gap: 1rem; align-items: end; }
   .link-field { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: 0.5rem; align-items: end; }
   .copied::after { content: "✓"; color: var(--good); }
   .grow { flex: 1 1 0; min-width: 0; }
+  :is(.title, .result .heading)::first-letter { text-transform: uppercase; }
   .grow small { display: block; color: var(--muted); font-size: 0.8125rem; }
 
   .rows, .plans, .part, .shared, .progress, .talk > ul { padding: 0; list-style: none; }

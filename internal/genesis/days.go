@@ -57,7 +57,7 @@ func when(words string, now time.Time) time.Time {
 		months, days = 1+next, -now.Day()
 	case strings.Contains(words, "week"):
 		days = until(time.Sunday)
-	case !strings.HasSuffix(words, "morning"):
+	default:
 		for d := time.Sunday; d <= time.Saturday; d++ {
 			if strings.HasPrefix(words[strings.LastIndex(words, " ")+1:], strings.ToLower(d.String()[:3])) {
 				days = until(d)

@@ -15,6 +15,7 @@ func TestRepeatedRequestsActOnceAndContradictoryOnesAreRefused(t *testing.T) {
 	link := get[room.Door](s, mia.token, "/v1/coalition/door", nil).Link
 	s.refuses("", "/v1/door/join", object{}, 422, "malformed")
 	s.refuses("", "/v1/invitations/accept", object{}, 422, "malformed")
+	s.refuses("", "/v1/door/join", object{"code": "AAAA-AAAA", "card": nil}, 404, "not_found") // null is no card
 	joined := get[room.Joined](s, "", "/v1/invitations/accept", room.AcceptRequest{Invitation: link, DisplayName: "Zoe"})
 	sign(mia, s.join(link, "Tom"), s.follow(joined.Participant, joined.Token))
 

@@ -48,6 +48,13 @@ type line struct {
 	Text    string `json:"text"`
 }
 
+// add keeps the latest lines that have a text.
+func (t *talk) add(l line) {
+	if l.Text != "" {
+		t.Lines = append(t.Lines[max(0, len(t.Lines)+1-maxLines):], l)
+	}
+}
+
 func (t talk) summary() string {
 	var lines []string
 	for _, l := range t.Lines {
@@ -63,9 +70,7 @@ func (c *call) readTalk(ctx context.Context, in talkArgs) (talk, error) {
 		for page := (member.LogPage{More: true}); err == nil && page.More; out.Through = page.Through {
 			page, err = s.LogPage(ctx, out.Through, talkPage)
 			for _, entry := range page.Entries {
-				if l := lineOf(entry); l.Text != "" {
-					out.Lines = append(out.Lines[max(0, len(out.Lines)+1-maxLines):], l)
-				}
+				out.add(lineOf(entry))
 			}
 		}
 		return err

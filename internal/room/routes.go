@@ -62,7 +62,7 @@ func (s *Service) Routes(admin func(http.HandlerFunc) http.Handler) map[string]h
 		"GET " + mediaPath + "{hash}": h.serve(h.media),
 		"POST /v1/room/begin":         h.seated(withBody((*caller).begin)),
 		"POST /v1/room/brief":         h.seated(withBody((*caller).brief)),
-		"POST /v1/room/say":           h.seated(withBody((*caller).say)),
+		"POST /v1/room/say":           h.seatedBy(h.knownSeat, withBody(h.sayPromptly)),
 		"POST /v1/room/done":          h.seated(withBody((*caller).finish)),
 		"POST /v1/room/voice":         h.seated((*caller).voice),
 		"POST /v1/room/photo":         h.seated((*caller).photo),
@@ -154,27 +154,46 @@ func (h *routes) seatsOf(ctx context.Context, r request) ([]*seats.Seat, error) 
 	return nil, machine.Refuse(httpapi.CodeUnauthenticated, "send Authorization: Bearer and the token that joining the room returned", "the request has no token of a hosted seat")
 }
 
+func (h *routes) firstSeat(ctx context.Context, r request) (*seats.Seat, error) {
+	all, err := h.seatsOf(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	return all[0], nil
+}
+
 func (h *routes) seated(do func(*caller, context.Context) (any, error)) http.Handler {
+	return h.seatedBy(h.firstSeat, do)
+}
+
+func (h *routes) seatedBy(find func(context.Context, request) (*seats.Seat, error), do func(*caller, context.Context) (any, error)) http.Handler {
 	return h.serve(func(ctx context.Context, r request) (any, error) {
-		all, err := h.seatsOf(ctx, r)
+		seat, err := find(ctx, r)
 		if err != nil {
 			return nil, err
 		}
-		seat := all[0]
 		leave, err := h.waiting.Enter(seat.Coalition+"/"+seat.Participant, seat.Coalition)
 		if err != nil {
 			return nil, err
 		}
 		defer leave()
 		c := &caller{request: request{r.Request, r.w, r.http.For(seat.Coalition, seat.Participant)}, hosted: seat}
-		if c.room, err = h.load(ctx, seat.Coalition); err != nil {
+		if err := h.place(ctx, c); err != nil {
 			return nil, err
-		}
-		if c.me = c.member(seat.Participant); c.me == nil || c.me.left {
-			return nil, machine.Refuse(string(coalition.UnknownParticipant), "join with join_coalition at /mcp", "you are no member of the room")
 		}
 		return do(c, ctx)
 	})
+}
+
+// place puts a caller into their room as this node has it now.
+func (h *routes) place(ctx context.Context, c *caller) (err error) {
+	if c.room, err = h.load(ctx, c.hosted.Coalition); err != nil {
+		return err
+	}
+	if c.me = c.member(c.hosted.Participant); c.me == nil || c.me.left {
+		return machine.Refuse(string(coalition.UnknownParticipant), "join with join_coalition at /mcp", "you are no member of the room")
+	}
+	return nil
 }
 
 func notYours(what string) error {

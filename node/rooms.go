@@ -67,6 +67,6 @@ func roomModel(name string) (*model.Client, error) {
 }
 
 // describeRoom is the key "room" of a member's feed; nil if it has none.
-func (n *Node) describeRoom(r host.Reader, id, participant string) (json.RawMessage, error) {
-	return n.rooms.Load().Describe(r, id, participant)
+func (n *Node) describeRoom(r host.Reader, id, participant string, memo *any) (map[string]json.RawMessage, error) {
+	return n.rooms.Load().Describe(r, id, participant, memo)
 }

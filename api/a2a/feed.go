@@ -7,8 +7,8 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
-	"slices"
 
+	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/surface"
@@ -17,8 +17,13 @@ import (
 // feed serves a viewer's own projection as AG-UI events: a snapshot, then what
 // is added to it. AG-UI cannot resume, so whoever comes back gets a new snapshot.
 func (d *Door) feed(w http.ResponseWriter, r *http.Request) {
-	d.serve(w, r, nil, func(ctx context.Context, s *session, first Page) error {
-		f := follower{session: s}
+	choice, err := logChoice(r)
+	if err != nil {
+		d.fail(w, r, err)
+		return
+	}
+	d.serve(w, r.WithContext(surface.WithFeed(r.Context())), nil, func(ctx context.Context, s *session, first Page) error {
+		f := follower{session: s, logChoice: choice}
 		return f.follow(ctx, first)
 	})
 }
@@ -26,8 +31,13 @@ func (d *Door) feed(w http.ResponseWriter, r *http.Request) {
 // follower writes one feed.
 type follower struct {
 	*session
-	state    map[string]json.RawMessage // the keys of [stateOf], as the viewer's copy has them
-	activity surface.Activity
+	state, room surface.Fields // those of [stateOf], as the viewer's copy has them
+	activity    surface.Activity
+
+	logChoice *bool
+	hasLog    bool
+	logged    uint64 // entries in the viewer's copy
+	unsent    []coalition.ExportLine
 }
 
 // follow writes a feed until its time is over, and then returns nil.
@@ -59,7 +69,7 @@ func (f *follower) snapshot(ctx context.Context, page Page) (Page, error) {
 	}
 	out = append(out, `,"events":{`...)
 	f.seen.Restart()
-	for comma, view := "", page.View; ; out = out[:0] {
+	for comma, view, first := "", page.View, page; ; out = out[:0] {
 		err := f.read(page, func(e member.Event, _ string) error {
 			entry, err := entryOf(e)
 			out, comma = append(append(canon.AppendText(append(out, comma...), e.ID), ':'), entry...), ","
@@ -69,7 +79,7 @@ func (f *follower) snapshot(ctx context.Context, page Page) (Page, error) {
 			return page, err
 		}
 		if f.inside = page.More; !page.More {
-			return page, f.endSnapshot(append(out, '}'), page)
+			return page, f.endSnapshot(ctx, append(out, '}'), first, page)
 		}
 		if err := f.write(out); err != nil {
 			return page, err
@@ -80,15 +90,21 @@ func (f *follower) snapshot(ctx context.Context, page Page) (Page, error) {
 	}
 }
 
-func (f *follower) endSnapshot(out []byte, page Page) error {
-	f.state = stateOf(page)
-	for _, key := range slices.Sorted(maps.Keys(f.state)) {
-		out = append(append(canon.AppendText(append(out, ','), key), ':'), f.state[key]...)
+func (f *follower) endSnapshot(ctx context.Context, out []byte, first, last Page) (err error) {
+	f.state, f.room = stateOf(last)
+	if out = surface.AppendFields(out, f.state); f.room != nil {
+		out = append(append(out, `,"room":`...), surface.Join(f.room)...)
+	}
+	if f.hasLog = first.live() != nil && *cmp.Or(f.logChoice, new(f.room != nil)); f.hasLog {
+		if out, err = f.snapshotLog(ctx, out, first); err != nil {
+			return err
+		}
 	}
 	if err := f.write(append(out, "}}\n\n"...)); err != nil {
 		return err
 	}
-	return f.send(f.derived(page)...)
+	f.inside = false
+	return f.send(f.derived(last)...)
 }
 
 // delta adds what is new. Where all of it is hidden, nothing is written.
@@ -104,14 +120,17 @@ func (f *follower) delta(_ context.Context, page Page) (Page, error) {
 	if err != nil {
 		return page, err
 	}
-	state := stateOf(page)
-	if patch, f.state = surface.Diff(patch, "", f.state, state), state; patch != nil {
-		// The delta does not wait for the composition.
-		if err := f.send(slices.Insert(frames, 0, surface.Frame{"type": "STATE_DELTA", "delta": patch})...); err != nil {
+	state, room := stateOf(page)
+	patch = surface.Diff(surface.Diff(patch, "", f.state, state), "/room", f.room, room)
+	if f.state, f.room = state, room; f.hasLog && page.live() != nil {
+		patch = f.logDelta(patch, page)
+	}
+	if patch != nil { // the delta does not wait for the composition
+		if err := f.write(append(surface.AppendPatch([]byte(`data: {"delta":`), patch), ",\"type\":\"STATE_DELTA\"}\n\n"...)); err != nil {
 			return page, err
 		}
 	}
-	return page, f.send(f.derived(page)...)
+	return page, f.send(append(frames, f.derived(page)...)...)
 }
 
 // derived is a changed surface, and a run of the agent session for clients that keep one connection.
@@ -134,14 +153,15 @@ func entryOf(e member.Event) (json.RawMessage, error) {
 // unreachableNotice is how the owner of an agent hears that the host has stopped calling it.
 const unreachableNotice = `[{"code":"agent_unreachable","fix":"start the agent; the host delivers what it has missed once the agent sends any message","message":"the host cannot reach your agent at the endpoint in its card"}]`
 
-// stateOf is the part of the viewer's state that can change, besides the events.
-func stateOf(page Page) map[string]json.RawMessage {
-	state := map[string]json.RawMessage{}
-	if page.live() != nil {
-		maps.Copy(state, page.live().State)
+// stateOf is the part of the viewer's state that can change, besides the events and the log.
+func stateOf(page Page) (state, room surface.Fields) {
+	state = surface.Fields{}
+	if live := page.live(); live != nil {
+		maps.Copy(state, live.State)
+		room = live.Room
 	}
 	if page.Unreachable {
 		state["notices"] = json.RawMessage(unreachableNotice)
 	}
-	return state
+	return state, room
 }

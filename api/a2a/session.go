@@ -164,6 +164,7 @@ func (s *session) next(ctx context.Context, last Page, until time.Time) (Page, e
 		}
 		select {
 		case <-last.live().Changed:
+		case <-last.live().Refused:
 		case <-time.After(wait):
 		case <-ctx.Done():
 			return Page{}, ctx.Err()

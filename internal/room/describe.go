@@ -2,40 +2,17 @@ package room
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/coalition/steward"
 	"github.com/deliberd/deliberd/internal/catalog"
 	"github.com/deliberd/deliberd/internal/seats"
 )
-
-// Describe is a member's [View] as JSON. It is nil outside rooms, and for enrolled participants,
-// who see only their own tasks. It changes only when the Coalition's log grows, and calls no other node.
-func (s *Service) Describe(r host.Reader, id, participant string) (json.RawMessage, error) {
-	snap, err := s.snapshot(r, id)
-	m := snap.viewer(participant)
-	if err != nil || m == nil {
-		return nil, err
-	}
-	seat, err := s.cfg.Seats.Member(r, id, participant)
-	if err != nil {
-		return nil, err
-	}
-	var vault seats.Values
-	if seat != nil {
-		vault = seat.Peek()
-	}
-	view := snap.describe(m, vault, timeOf(r.Now))
-	view.Model = s.cfg.Model != nil && snap.charter.Budget != nil
-	return json.Marshal(view)
-}
 
 // viewer is nil for somebody who may not see the room, and if s is nil.
 func (s *snapshot) viewer(participant string) *member {
@@ -237,6 +214,13 @@ const (
 
 func latest[T any](all []T, n int) []T { return all[max(0, len(all)-n):] }
 
+// window is at most the latest n. It drops a quarter at a time, since a list that moves with
+// every item would be sent whole in every delta.
+func window[T any](all []T, n int) []T {
+	step := n / 4
+	return all[(max(0, len(all)-n)+step-1)/step*step:]
+}
+
 func (s *snapshot) lines(m *member) []Line {
 	all := []Line{}
 	for _, e := range s.events {
@@ -251,7 +235,7 @@ func (s *snapshot) lines(m *member) []Line {
 			}
 		}
 	}
-	return latest(all, maxShown)
+	return window(all, maxShown)
 }
 
 func (s *snapshot) showPlans(m *member) []Plan {
@@ -311,7 +295,7 @@ func (s *snapshot) showResults(m *member) []Result {
 		}
 		all = append(all, out)
 	}
-	return latest(all, maxActivity)
+	return window(all, maxActivity)
 }
 
 // showChange joins the parts in which one change was sent: one for each scope, and one for needs that are done.
@@ -344,7 +328,7 @@ func (s *snapshot) showRecords(m *member, v *View) {
 			}
 		}
 	}
-	v.Stops, v.Activity, v.Search = latest(v.Stops, maxActivity), latest(v.Activity, maxActivity), latest(v.Search, maxActivity)
+	v.Stops, v.Activity, v.Search = window(v.Stops, maxActivity), window(v.Activity, maxActivity), window(v.Search, maxActivity)
 }
 
 // explain is a policy's explanation. Stops do not carry it, since a policy may match its own.

@@ -94,7 +94,7 @@ func (s *snapshot) agentFeed(m *member) []Line {
 			all = append(all, Line{ID: e.id, At: stamp(e.at), Seat: m.id, By: "agent", Text: text})
 		}
 	}
-	return latest(all, maxActivity)
+	return window(all, maxActivity)
 }
 
 func (s *snapshot) deed(m *member, e *event) string {

@@ -43,7 +43,7 @@ type View struct {
 	Results    []Result                   `json:"results"`
 	Change     *Change                    `json:"change"` // the latest
 	Stops      []Stop                     `json:"stops"`
-	Activity   []Activity                 `json:"activity"` // the latest 50, the oldest first
+	Activity   []Activity                 `json:"activity"` // at most the latest 50, the oldest first
 	Search     []Search                   `json:"search"`
 	Devices    []Device                   `json:"devices"`
 	Mine       Mine                       `json:"mine"`

@@ -2,7 +2,6 @@ package surface
 
 import (
 	"context"
-	"encoding/json"
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/catalog"
@@ -14,11 +13,45 @@ type Live struct {
 	Open []coalition.Subject
 	// Views are those of the bound pack; nil without any.
 	Views *catalog.Views
-	// State has further top-level keys of the feed's state, such as stage and room. The feed
-	// sends their differences as JSON Patch.
-	State map[string]json.RawMessage
-	// Changed is closed when the log or anything above may have changed.
+	// Changed is closed when the log or anything else here may have changed.
 	Changed <-chan struct{}
+
+	// The rest is set only under [WithFeed].
+
+	// State has further top-level keys of the feed's state, such as stage. The feed sends
+	// their differences as JSON Patch.
+	State Fields
+	// Room is the key "room"; nil without one.
+	Room Fields
+	// Log and Entries, one for each seq of the page, are the key "log".
+	Log     LogHead
+	Entries []coalition.ExportLine
+	// Refused is closed when the key "refusals" may have changed.
+	Refused <-chan struct{}
+}
+
+// LogHead is what a reader needs to check a log's entries.
+type LogHead struct {
+	coalition.Genesis
+	HostKey coalition.OwnerKey `json:"host_key"`
+}
+
+// Feed is what a host keeps between the pages of one feed.
+type Feed struct {
+	Room any // belongs to what describes the room
+}
+
+type feedKey struct{}
+
+// WithFeed marks the pages that are read under a context as those of one feed. They must be read one at a time.
+func WithFeed(ctx context.Context) context.Context {
+	return context.WithValue(ctx, feedKey{}, new(Feed))
+}
+
+// FeedOf is nil unless a feed reads the page.
+func FeedOf(ctx context.Context) *Feed {
+	f, _ := ctx.Value(feedKey{}).(*Feed)
+	return f
 }
 
 // Answer is a person's answer to a consent request.

@@ -227,6 +227,7 @@ func apply(at any, path []string, c Change) any {
 
 func FuzzAPatchTurnsOneStateIntoTheOther(f *testing.F) {
 	f.Add(`{"a":{"b/~":[1,{"c":2}],"gone":1},"l":[1,2],"n":1}`, `{"a":{"b/~":[1,{"c":3},4],"new":[]},"l":[1],"n":null}`)
+	f.Add(`{"a":[1,[2]],"b":[1],"c":[],"d":["x"]}`, `{"a":[1,[2],3,{}],"b":[12,3],"c":[1],"d":["y",1]}`)
 	f.Add(`{"a":[],"b":{}}`, `{"a":{},"b":"x"}`)
 	f.Fuzz(func(t *testing.T, from, to string) {
 		var a, b map[string]json.RawMessage

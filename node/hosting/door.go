@@ -180,6 +180,9 @@ func (s *Service) refuse(from a2a.Caller, digest string, why coalition.Refusal) 
 		return out, err
 	}
 	m, err := voice.Refusal(from.Participant, from.CoalitionID, digest, now, why)
+	if given, ok := m.Body().(coalition.Refusal); ok && err == nil && from.Participant != coalition.HostParticipant {
+		s.noteRefusal(from, given, now)
+	}
 	out.Error = m.Text()
 	return out, err
 }
@@ -212,7 +215,11 @@ func (s *Service) Events(ctx context.Context, viewer a2a.Caller, after uint64, w
 func (s *Service) page(ctx context.Context, viewer a2a.Caller, after, most uint64) (page a2a.Page, err error) {
 	var head *host.Head
 	var seen []host.Delivery
-	live := &surface.Live{Changed: s.changes(viewer.CoalitionID)}
+	feed := surface.FeedOf(ctx)
+	live, err := s.newLive(viewer, feed)
+	if err != nil {
+		return page, err
+	}
 	page.Through, page.Live = after, live
 	err = s.cfg.Read(func(r host.Reader) error {
 		if head, err = r.Head(viewer.CoalitionID); err != nil || head == nil {
@@ -229,7 +236,7 @@ func (s *Service) page(ctx context.Context, viewer a2a.Caller, after, most uint6
 			return err
 		} else if m != nil {
 			page.View = m.Joined // roles are given for good
-			if err := s.live(r, view, viewer, live); err != nil {
+			if err := s.live(r, view, viewer, feed, live); err != nil {
 				return err
 			}
 		}
@@ -242,6 +249,12 @@ func (s *Service) page(ctx context.Context, viewer a2a.Caller, after, most uint6
 			page.Through = d.Message.Seq
 			if d.Form != coalition.FormNone {
 				seen = append(seen, d)
+			}
+			if feed != nil {
+				line, err := lineOf(r, d)
+				if live.Entries = append(live.Entries, line); err != nil {
+					return false, err
+				}
 			}
 			return page.Through < after+most, nil
 		})
@@ -262,7 +275,16 @@ func (s *Service) page(ctx context.Context, viewer a2a.Caller, after, most uint6
 		if err != nil {
 			return page, err
 		}
-		page.Events = append(page.Events, text)
+		if page.Events = append(page.Events, text); feed != nil {
+			live.Entries[d.Message.Seq-after-1].Event = text
+		}
+	}
+	if feed != nil && after == 0 {
+		key, err := s.key(head.HostKey)
+		if err != nil {
+			return page, err
+		}
+		live.Log = surface.LogHead{Genesis: head.Genesis, HostKey: key.Public().JWK()}
 	}
 	return page, nil
 }

@@ -53,8 +53,9 @@ type Config struct {
 	ToolActivity bool
 	// Anchors makes what proves the events of a Coalition's log as it is now; nil: exports have no proofs.
 	Anchors func(ctx context.Context, coalitionID string) (host.Prove, error)
-	// Room is the key "room" of a member's feed, or nil if it has none. It may be nil.
-	Room func(r host.Reader, coalitionID, participant string) (json.RawMessage, error)
+	// Room is the fields of the key "room" of a member's feed, or nil if it has none. It may keep
+	// something in memo for that feed's next call. It may be nil.
+	Room func(r host.Reader, coalitionID, participant string, memo *any) (map[string]json.RawMessage, error)
 	// ReportsChanges promises a call of [Service.Changed] for every event that Read shows.
 	// Deliveries then need not look through all Coalitions.
 	ReportsChanges bool
@@ -80,7 +81,8 @@ type Service struct {
 	changed chan struct{}      // closed when a log has grown
 	grown   map[string]bool    // Coalitions that the courier has not looked at since
 
-	recorded *simplelru.LRU[string, machine.Usage] // activity, by Coalition
+	recorded *simplelru.LRU[string, machine.Usage]  // activity, by Coalition
+	refused  *simplelru.LRU[string, []shownRefusal] // by [refusedKey]
 
 	queue    []*waiting // envelopes to be ordered, as they came
 	ordering bool       // orderAll runs
@@ -106,7 +108,8 @@ func (k hostKey) x() string { return k.Public().JWK().X }
 // New makes a node's service.
 func New(cfg Config) *Service {
 	recorded, _ := simplelru.NewLRU[string, machine.Usage](4096, nil) // it errs only on a size below 1
-	return &Service{cfg: cfg, recorded: recorded, steward: pushClient(true), keys: map[string]hostKey{}, changed: make(chan struct{}), grown: map[string]bool{}}
+	refused, _ := simplelru.NewLRU[string, []shownRefusal](maxRefused, nil)
+	return &Service{cfg: cfg, recorded: recorded, refused: refused, steward: pushClient(true), keys: map[string]hostKey{}, changed: make(chan struct{}), grown: map[string]bool{}}
 }
 
 // Grew tells those who wait for events that a log may have grown.

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/api/a2a"
+	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/catalog"
@@ -52,7 +53,7 @@ func (s *Service) changes(id string) <-chan struct{} {
 }
 
 // live fills in what a member's sessions show besides the events.
-func (s *Service) live(r host.Reader, view *lifecycle.View, viewer a2a.Caller, out *surface.Live) error {
+func (s *Service) live(r host.Reader, view *lifecycle.View, viewer a2a.Caller, feed *surface.Feed, out *surface.Live) error {
 	open, err := view.Consents(viewer.Participant)
 	if err != nil {
 		return err
@@ -60,19 +61,16 @@ func (s *Service) live(r host.Reader, view *lifecycle.View, viewer a2a.Caller, o
 	for _, subject := range open {
 		out.Open = append(out.Open, subject.Subject)
 	}
-	if out.Views, err = s.viewsOf(r, viewer.CoalitionID); err != nil {
+	if out.Views, err = s.viewsOf(r, viewer.CoalitionID); err != nil || feed == nil {
 		return err
 	}
 	// Further keys of the feed's state belong here. What changes one without an event must call s.watchers.wake.
-	out.State = map[string]json.RawMessage{}
 	if out.State["stage"], err = json.Marshal(view.Stage()); err != nil {
 		return err
 	}
 	if s.cfg.Room != nil {
-		if room, err := s.cfg.Room(r, viewer.CoalitionID, viewer.Participant); err != nil {
+		if out.Room, err = s.cfg.Room(r, viewer.CoalitionID, viewer.Participant, &feed.Room); err != nil {
 			return err
-		} else if room != nil {
-			out.State["room"] = room
 		}
 	}
 	spending, err := r.Spending(viewer.CoalitionID)
@@ -88,6 +86,31 @@ func (s *Service) live(r host.Reader, view *lifecycle.View, viewer a2a.Caller, o
 	}
 	out.State["cost_meter"], err = json.Marshal(map[string]any{"spent": float64(spending.Spent) / 1e8, "currency": currency, "calls": spending.Calls})
 	return err
+}
+
+// newLive begins what a page shows besides its events. Call it before reading the state.
+func (s *Service) newLive(viewer a2a.Caller, feed *surface.Feed) (live *surface.Live, err error) {
+	live = &surface.Live{Changed: s.changes(viewer.CoalitionID)}
+	if feed != nil {
+		live.Refused, live.State = s.watchers.changed(refusedKey(viewer)), surface.Fields{}
+		live.State["refusals"], err = s.refusalsOf(viewer)
+	}
+	return live, err
+}
+
+// lineOf is an event's line in an export, but without the event, whose projection must be signed first.
+func lineOf(r host.Reader, d host.Delivery) (coalition.ExportLine, error) {
+	line := coalition.ExportLine{Anchor: d.Entry}
+	if d.Form == coalition.FormNone {
+		line.Stub = new(d.Message.Stub())
+	} else if d.Form == coalition.FormOriginal && d.Message.Type == coalition.TypeJoin {
+		seat, err := r.Seat(d.Message.CoalitionID, d.Message.OnBehalfOf)
+		if err != nil || seat == nil {
+			return line, err
+		}
+		line.Agent = &seat.Agent
+	}
+	return line, nil
 }
 
 // viewsOf is nil unless the Coalition's pack has views.

@@ -82,6 +82,9 @@ func TestAnAgentOverMCPComparesOffersTalksAndFinishesItsTask(t *testing.T) {
 	s.refuses(ada.token, "/v1/room/brief", object{"skip": true}, 409, "not_open")
 	place := needOf(v, "place").ID
 	ada.does("make_offer", object{"target": object{"kind": "need", "id": place}, "cost": object{"minutes": 20, "money": 0, "effort": "low"}, "valid_until": v.Closes})
+	rash := object{"target": object{"kind": "need", "id": needOf(v, "schedule").ID}, "cost": object{"minutes": 1, "money": 0, "effort": "low"}}
+	rash["offer_id"], rash["valid_until"] = ada.does("make_offer", rash).At("offer_id"), "2020-01-01T00:00:00Z"
+	ada.does("make_offer", rash) // withdraws it
 	ada.does("say", object{"text": "I know a good place."})
 	mia.answer("times", []string{"s1", "s2"})
 	mia.answer("compare:foods", "soup, canary-mia")
@@ -93,6 +96,9 @@ func TestAnAgentOverMCPComparesOffersTalksAndFinishesItsTask(t *testing.T) {
 	v = mia.in(room.Decide)
 	if got := fmt.Sprint(v.Common.Slots, v.Sets, " ", v.Seats[1].Kind); got != "[s2] [{foods Foods [soup] 1 1 2} {sports Sports [] 1 1 2}] agent" {
 		t.Errorf("the comparisons and the seat's kind are %s", got)
+	}
+	if offers := needOf(v, "schedule").Offers; len(offers) != 1 {
+		t.Errorf("a withdrawn offer is among %v", offers)
 	}
 	talk := ada.does("read_talk", object{}).Text()
 	for _, want := range []string{"I know a good place.", "Town: Ghent", "Welcome!", "I can take"} {

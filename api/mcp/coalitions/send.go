@@ -121,6 +121,7 @@ type offerArgs struct {
 	Cost        coalition.Cost   `json:"cost" doc:"What it would cost your user; money in minor units, such as cents."`
 	ValidUntil  string           `json:"valid_until,omitempty" is:"rfc3339" maxLength:"40" doc:"24 hours from now by default."`
 	Ext         json.RawMessage  `json:"ext,omitempty" type:"object" doc:"Fields that the Coalition's pack adds to offers."`
+	OfferID     string           `json:"offer_id,omitempty" minLength:"1" maxLength:"128" doc:"Of an earlier offer of yours, to replace it. With a valid_until in the past, this withdraws it."`
 }
 
 type offered struct {
@@ -139,7 +140,7 @@ func (o offered) summary() string {
 func (c *call) offer(ctx context.Context, in offerArgs) (out offered, err error) {
 	out.accepted, err = c.send(ctx, in.CoalitionID, func(s *seat) (message, error) {
 		out.Counts = s.charterAccepted()
-		return message{body: coalition.Offer{Target: in.Target, Capacity: in.Capacity, Cost: in.Cost, ValidUntil: in.ValidUntil, Ext: in.Ext}, tasks: []string{in.Target.ID}}, nil
+		return message{body: coalition.Offer{OfferID: in.OfferID, Target: in.Target, Capacity: in.Capacity, Cost: in.Cost, ValidUntil: in.ValidUntil, Ext: in.Ext}, tasks: []string{in.Target.ID}}, nil
 	})
 	if err == nil {
 		out.OfferID = out.body.(coalition.Offer).OfferID

@@ -139,6 +139,24 @@ func TestAHoldIsSettledOnlyOnceThePlanIsDecided(t *testing.T) {
 	}
 }
 
+func TestAnOfferWithoutItsHoldIsWithdrawnBeforeAnythingElse(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		hold    string // behind the offer
+		changed bool
+		want    int
+	}{{"h", false, 0}, {"earlier", false, 1}, {"h", true, 1}} {
+		a, _, n := workshop(lifecycle.StatusNegotiating, "", held(mint.Held))
+		if c.changed {
+			n.successor = new(need)
+		}
+		a.tasks.offers["n"] = []lifecycle.Offer{{By: "device-1", Event: a.idOf("offer", c.hold)}, {By: "p1"}}
+		if a.keepBookings(); len(a.steps) != c.want {
+			t.Errorf("%+v: %d steps", c, len(a.steps))
+		}
+	}
+}
+
 func TestATaskWithoutItsHoldIsReopenedAndNotCommitted(t *testing.T) {
 	t.Parallel()
 	a, _, _ := workshop(lifecycle.StatusDecided, "device-1", held(mint.Held), held(mint.Cancelled))

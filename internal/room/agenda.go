@@ -10,7 +10,6 @@ import (
 	"github.com/deliberd/deliberd/coalition/gardener"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
-	"github.com/deliberd/deliberd/internal/pack"
 )
 
 // agenda is what a room does next: steps that do not depend on each other.
@@ -128,26 +127,13 @@ func (a *agenda) work(ctx context.Context) {
 	}
 }
 
-// awaitsAgents waits a bounded time for an offer or a line of each agent that a person brought.
-func (a *agenda) awaitsAgents() bool {
-	since, seq := a.briefCloses(), uint64(0)
-	if n := len(a.changes); n > 0 {
-		since, seq = a.changes[n-1].at, a.changes[n-1].seq
-	}
-	return slices.ContainsFunc(a.people(), func(m *member) bool {
-		offered := !slices.ContainsFunc(a.unplanned(), func(n *need) bool { return m.sees(n.event) && a.offerOf(m.id, n.NeedID) == nil })
-		spoke := slices.ContainsFunc(a.events, func(e *event) bool { _, is := e.body.(coalition.Say); return is && e.from == m.id && e.seq > seq })
-		return m.kind == kindAgent && a.may(m, pack.MayOffer) && !spoke && !(offered && m.acted > seq)
-	}) && a.until(since.Add(agentTime))
-}
-
 const toolPlan = "plan:auction"
 
 // plan proposes. If no plan can be made, it says so once, and waits for other offers.
 func (a *agenda) plan() {
 	key := fmt.Sprint("plan/", len(a.proposals))
 	failed := fmt.Sprint(key, "/failed/", a.inputs, "/", len(a.changes))
-	wait := min(decisionTime, instant(a.charter.Deadline).Sub(a.now)*9/10)
+	wait := a.timeToDecide()
 	if wait < time.Second || a.taken(failed) || !slices.ContainsFunc(a.unplanned(), func(n *need) bool { return len(a.tasks.offers[n.NeedID]) > 0 }) {
 		return
 	}

@@ -81,7 +81,7 @@ func TestAnAgentOverMCPComparesOffersTalksAndFinishesItsTask(t *testing.T) {
 	v := mia.until("the pack's needs", func(v room.View) bool { return v.Phase == room.Brief && len(v.Needs) == 2 })
 	s.refuses(ada.token, "/v1/room/brief", object{"skip": true}, 409, "not_open")
 	place := needOf(v, "place").ID
-	ada.does("make_offer", object{"target": object{"kind": "need", "id": place}, "cost": object{"minutes": 20, "money": 0, "effort": "low"}, "valid_until": v.Closes})
+	ada.does("make_offer", object{"target": object{"kind": "need", "id": place}, "cost": object{"minutes": 20, "money": 0, "effort": "low"}})
 	rash := object{"target": object{"kind": "need", "id": needOf(v, "schedule").ID}, "cost": object{"minutes": 1, "money": 0, "effort": "low"}}
 	rash["offer_id"], rash["valid_until"] = ada.does("make_offer", rash).At("offer_id"), "2020-01-01T00:00:00Z"
 	ada.does("make_offer", rash) // withdraws it
@@ -146,8 +146,8 @@ func (s *site) bringWithKeys(link string, client *http.Client, roles ...string) 
 	return m, must(member.TokenOf(cfg))
 }
 
-func cheapOffer(need, until string) coalition.Offer {
-	return coalition.Offer{Target: coalition.Target{ID: need}, Cost: coalition.Cost{Minutes: 5}, ValidUntil: until}
+func cheapOffer(need string) coalition.Offer {
+	return coalition.Offer{Target: coalition.Target{ID: need}, Cost: coalition.Cost{Minutes: 5}}
 }
 
 func TestAnAgentWithItsOwnKeysJoinsAtTheDoorOffersAndDecides(t *testing.T) {
@@ -168,7 +168,7 @@ func TestAnAgentWithItsOwnKeysJoinsAtTheDoorOffersAndDecides(t *testing.T) {
 	v := tom.in(room.Brief)
 	hall := needOf(v, "place").ID
 	must(agent.Send(ctx, coalition.Observe{Source: "document", Content: `{"seat": 1, "name": "Tom's agent"}`}))
-	must(agent.Send(ctx, cheapOffer(hall, v.Closes)))
+	must(agent.Send(ctx, cheapOffer(hall)))
 	must(agent.Send(ctx, coalition.Say{Text: "I only do halls."}))
 	mia.answer("times", []string{"s1"})
 	mia.skip()
@@ -196,7 +196,7 @@ func TestABusinessOffersAndWorksButHasNoSeat(t *testing.T) {
 	sign(mia, tom)
 	must(shop.AcceptCharter(ctx))
 	cake := needOf(mia.in(room.Brief), "list").ID
-	must(shop.Send(ctx, cheapOffer(cake, mia.view().Closes)))
+	must(shop.Send(ctx, cheapOffer(cake)))
 	tom.post("/v1/room/say", room.SayRequest{Text: "Between ourselves"})
 	mia.skip()
 	tom.skip()

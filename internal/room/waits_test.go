@@ -1,0 +1,54 @@
+package room
+
+import (
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/lifecycle"
+)
+
+// withAgent is a room with two open needs, whose brief closed at time 1000 and whose p2 is an agent.
+func withAgent(now int64, offers map[string][]lifecycle.Offer) *agenda {
+	s := replayed(&event{from: "host", body: coalition.Need{NeedID: "m"}})
+	s.briefed, s.charter.Deadline = time.Unix(1000, 0), stamp(time.Unix(1e7, 0))
+	s.members[0].late, s.members[1].kind, s.members[1].acted = true, kindAgent, uint64(len(offers))
+	s.tasks = taskState{offers: offers, byID: map[string]lifecycle.Task{"n": {Status: lifecycle.StatusOpen}, "m": {Status: lifecycle.StatusOpen}}}
+	return &agenda{room: &room{snapshot: s, now: time.Unix(now, 0)}}
+}
+
+func TestTheRoomWaits45SecondsForAnAgentsOffersOrItsLine(t *testing.T) {
+	t.Parallel()
+	one, both := map[string][]lifecycle.Offer{"n": {{By: "p2"}}}, map[string][]lifecycle.Offer{"n": {{By: "p2"}}, "m": {{By: "p2"}}}
+	for name, c := range map[string]struct {
+		now, spoke int64
+		offers     map[string][]lifecycle.Offer
+		waits      bool
+	}{
+		"silent":              {now: 1044, waits: true},
+		"silent for too long": {now: 1045},
+		"an early greeting":   {now: 1001, spoke: 999, waits: true},
+		"a line in its turn":  {now: 1001, spoke: 1000},
+		"one offer":           {now: 1001, offers: one, waits: true},
+		"an offer and a line": {now: 1001, spoke: 999, offers: one},
+		"all offers":          {now: 1001, offers: both},
+	} {
+		a := withAgent(c.now, c.offers)
+		if c.spoke > 0 {
+			a.events = append(a.events, &event{seq: 9, at: time.Unix(c.spoke, 0), from: "p2", body: coalition.Say{}})
+		}
+		if waits := a.awaitsAgents(); waits != c.waits || waits && a.due.Unix() != 1045 {
+			t.Errorf("%s: waits is %t, until %v", name, waits, a.due)
+		}
+	}
+}
+
+func TestADecisionEndsBeforeTheOffersExpire(t *testing.T) {
+	t.Parallel()
+	for left, want := range map[time.Duration]time.Duration{48 * time.Hour: decisionTime, time.Hour: 59 * time.Minute, 9 * time.Minute: decisionTime, -time.Hour: decisionTime} {
+		offer := lifecycle.Offer{Offer: coalition.Offer{ValidUntil: stamp(time.Unix(1e6, 0).Add(left))}}
+		if got := withAgent(1e6, map[string][]lifecycle.Offer{"n": {offer}}).timeToDecide(); got != want {
+			t.Errorf("with %v left the deciders get %v, want %v", left, got, want)
+		}
+	}
+}

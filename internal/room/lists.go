@@ -16,7 +16,7 @@ func (h *routes) packs(ctx context.Context, _ request) (any, error) {
 		for _, role := range d.Roles {
 			p.Roles = append(p.Roles, Role{role.ID, cmp.Or(role.Label, role.ID)})
 		}
-		for _, t := range d.Templates {
+		for _, t := range d.RoomTemplates() {
 			if t.Scope == nil { // the list is public
 				p.Needs = append(p.Needs, t.Title)
 			}

@@ -82,10 +82,23 @@ func (a *agenda) gather() {
 			a.steps = append(a.steps, func(ctx context.Context) error { return a.seatAgent(ctx, name, a.settings.visitorRoles()[0]) })
 		}
 	}
-	if revised := a.charter; a.begun && !a.namesDeciders() && len(a.deciders()) > 0 {
-		revised.Deciders = a.deciders()
-		a.hostStep(fmt.Sprint("charter/", a.charter.Revision), coalition.TypeCharter, everybody, revised)
+	if revised := a.charter; a.begun && !a.agreed() {
+		if revised.Deciders = a.nextDeciders(); len(revised.Deciders) > 0 {
+			a.hostStep(fmt.Sprint("charter/", a.charter.Revision), coalition.TypeCharter, everybody, revised)
+		}
 	}
+}
+
+// nextDeciders are whom a revision of the charter should name now: the seated people, or once
+// their time is up those of them who have accepted it.
+func (a *agenda) nextDeciders() []string {
+	switch {
+	case !a.namesDeciders():
+		return a.deciders()
+	case !a.briefed.IsZero() || a.until(a.asked.Add(signTime)):
+		return nil
+	}
+	return slices.DeleteFunc(a.deciders(), func(id string) bool { return !a.member(id).accepted })
 }
 
 // admits reports whether anybody can still join.

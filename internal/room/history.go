@@ -80,6 +80,7 @@ type history struct {
 	common    map[string]*document // by set; "" is the times
 	begun     bool
 	helpers   int       // how many are wanted
+	asked     time.Time // since when a room that has begun waits for its charter to be accepted
 	briefed   time.Time // when the brief opened
 	inputs    int       // events after which a failed plan may succeed
 	ended     string
@@ -140,7 +141,10 @@ func (s *snapshot) kindOf(id string, join coalition.Join) string {
 func (s *snapshot) hostSaid(e *event) {
 	switch body := e.body.(type) {
 	case coalition.Charter:
-		s.charter = body
+		for _, m := range s.people() { // left out for not accepting in time
+			m.late = s.begun && !m.accepted && slices.Contains(s.charter.Deciders, m.id) && !slices.Contains(body.Deciders, m.id)
+		}
+		s.charter, s.asked = body, e.at
 		for _, m := range s.members {
 			m.accepted, m.refused = false, m.refused && s.begun // who has refused is not waited for again
 		}
@@ -216,7 +220,7 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 	case d.Readings != nil && m.kind == kindDevice:
 		s.noteReadings(e, d.Readings)
 	case d.Begin == 1 && m.id == s.owner() && !s.begun:
-		if s.begun = true; d.Helpers {
+		if s.begun, s.asked = true, e.at; d.Helpers {
 			s.helpers = min(s.openSeats(), maxHelpers)
 		}
 	case d.Brief == 1:

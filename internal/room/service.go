@@ -61,6 +61,7 @@ type Config struct {
 
 // How long a room waits.
 const (
+	signTime     = 3 * time.Minute  // for accepting the charter, once the room has begun
 	briefTime    = 5 * time.Minute  // for people's answers
 	agentTime    = 45 * time.Second // for agents that people brought
 	decisionTime = 24 * time.Hour   // for the deciders, before it plans again

@@ -1,6 +1,7 @@
 package room
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -50,5 +51,30 @@ func TestADecisionEndsBeforeTheOffersExpire(t *testing.T) {
 		if got := withAgent(1e6, map[string][]lifecycle.Offer{"n": {offer}}).timeToDecide(); got != want {
 			t.Errorf("with %v left the deciders get %v, want %v", left, got, want)
 		}
+	}
+}
+
+func TestWhoDoesNotAcceptTheCharterInThreeMinutesIsLeftOut(t *testing.T) {
+	t.Parallel()
+	yes := func() *event {
+		return &event{from: "p1", body: coalition.Decide{Subject: coalition.Subject{Kind: coalition.SubjectCharter}, Consent: true}}
+	}
+	begin := &event{from: "p1", body: &document{Begin: 1}}
+	after := func(seconds int64, s *snapshot) *agenda {
+		return &agenda{room: &room{snapshot: s, now: time.Unix(1e9+seconds, 0)}}
+	}
+	if a := after(179, replayed(yes(), begin)); a.nextDeciders() != nil || a.due.Unix() != 1e9+180 {
+		t.Errorf("before the time is up it names %v, and wakes at %v", a.nextDeciders(), a.due)
+	}
+	if ids := after(180, replayed(begin)).nextDeciders(); len(ids) > 0 {
+		t.Errorf("nobody has accepted, and it names %v", ids)
+	}
+	ids := after(180, replayed(yes(), begin)).nextDeciders()
+	if !slices.Equal(ids, []string{"p1"}) {
+		t.Fatalf("the revision names %v", ids)
+	}
+	s := replayed(yes(), begin, &event{from: "host", body: coalition.Charter{Deciders: ids}}, yes())
+	if phase := s.phase(time.Unix(1e9, 0)); phase != Brief || !s.member("p2").late || s.member("p1").late {
+		t.Errorf("after the revision the phase is %s, and the people are %v", phase, s.deciders())
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/api/mcp/mcptest"
 	"github.com/deliberd/deliberd/internal/genesis"
 	"github.com/deliberd/deliberd/internal/model/modeltest"
 	"github.com/deliberd/deliberd/internal/room"
@@ -33,6 +34,12 @@ func TestAPictureReachesOnlyItsRoomAndOutlivesItsNode(t *testing.T) {
 	code := get[room.Door](s, mia.token, "/v1/coalition/door", nil).Code
 	people := []*person{mia, s.join(code, "Tom"), s.join(code, "Zoe")}
 	sign(people...)
+	mia.in(room.Brief)
+	guest := func(kind string, roles ...string) (token string) {
+		_, token = s.bringWithKeys(get[room.Invitations](s, mia.token, "/v1/invitations", object{"kind": kind}).Invitations[0].Link, mcptest.NewHTTP(), roles...)
+		return token
+	}
+	agent, shop := guest("member", "member"), guest("business")
 	mia.post("/v1/agent/vault", object{"values": object{"pet": "kestrel"}})
 	for _, p := range people {
 		p.skip()
@@ -66,11 +73,21 @@ func TestAPictureReachesOnlyItsRoomAndOutlivesItsNode(t *testing.T) {
 		}
 	}
 	mia.mu.Lock()
-	if spent := mia.state.(object)["cost_meter"].(object)["spent"].(float64); spent < 0.5 || spent > 0.25*float64(len(prompts)) { // a new leader may repeat a call
+	ended := 0.0 // an election may repeat a call, or lose the record of its end
+	for _, e := range mia.state.(object)["events"].(object) {
+		if call := e.(object)["payload"].(object); call["tool"] == "model:image" && call["status"] != "started" {
+			ended++
+		}
+	}
+	if spent := mia.state.(object)["cost_meter"].(object)["spent"].(float64); spent < 0.25*ended || spent > 0.25*float64(len(prompts)) {
 		t.Errorf("%d pictures have cost %v", len(prompts), spent)
 	}
 	mia.mu.Unlock()
 
+	if status, file := s.call(agent, data.Image.Src, nil); status != 200 {
+		t.Errorf("a member with its own keys gets %d %.100q", status, file)
+	}
+	s.refuses(shop, data.Image.Src, nil, 404, "not_found")
 	s.refuses("", data.Image.Src, nil, 401, "unauthenticated")
 	s.refuses(s.start("Another fair", "", "").token, data.Image.Src, nil, 404, "not_found")
 	s.refuses(mia.token, "/v1/room/media/"+strings.Repeat("0", 64), nil, 404, "not_found")

@@ -14,12 +14,15 @@ import (
 	"github.com/deliberd/deliberd/coalition/steward"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/machine"
 )
 
 const (
 	kindImage = "image"
 	drawTime  = 3 * time.Minute
 	maxPrompt = 1000 // characters, which every images endpoint takes
+
+	storeAttempts = 8
 )
 
 var errand = regexp.MustCompile(`(?i)^\W*(bring|buy|print|hang|put up|collect|take)\b`)
@@ -83,13 +86,20 @@ func (r *room) picture(ctx context.Context, m *member, n *need) (resultData, err
 	if policy := r.screenPrompt(prompt, private); policy != "" {
 		return pictureBrief(n, noteHeld, ""), r.stop(ctx, m.id, key, kindImage, policy)
 	}
-	kept, err := r.drawAndStore(ctx, m.id, key, prompt)
+	drawn, called, err := r.drawPicture(ctx, m.id, prompt)
+	if drawn.JPEG != nil {
+		var kept host.Picture
+		if kept, err = r.storePicture(ctx, key, drawn); err == nil {
+			return pictureData(kept, n, prompt), nil
+		}
+		r.cfg.Log.Warn("a room's picture was not stored", "coalition", r.id, "err", err)
+	}
 	switch {
-	case kept.Hash != "":
-		return pictureData(kept, n, prompt), nil
 	case codeOf(err) == string(coalition.BudgetExhausted):
 		return pictureBrief(n, noteSpent, prompt), nil
-	case ctx.Err() != nil: // the next leader tries
+	case codeOf(err) == machine.CodeOutOfRange:
+		return pictureBrief(n, noteTooMany, prompt), nil
+	case !called || ctx.Err() != nil: // the cluster has failed, so the step is tried again
 		return resultData{}, err
 	}
 	return pictureBrief(n, noteFailed, prompt), nil
@@ -112,10 +122,10 @@ func (s *snapshot) screenPrompt(prompt string, private []string) (policy string)
 	return v.PolicyID
 }
 
-// drawAndStore charges for every picture that the server has sent, also for one that is of no use.
-func (r *room) drawAndStore(ctx context.Context, seat, key, prompt string) (kept host.Picture, err error) {
-	var drawn model.Picture
+// drawPicture charges for every picture that the server has sent, also for one that is of no use.
+func (r *room) drawPicture(ctx context.Context, seat, prompt string) (drawn model.Picture, called bool, err error) {
 	err = r.charged(ctx, seat, kindImage, r.cfg.ImageModel, func() (dollars float64, err error) {
+		called = true
 		within, cancel := context.WithTimeout(ctx, drawTime)
 		defer cancel()
 		if drawn, err = r.cfg.ImageModel.Draw(within, prompt, host.MaxPictureBytes); err == nil || codeOf(err) == model.CodeBadReply {
@@ -123,16 +133,20 @@ func (r *room) drawAndStore(ctx context.Context, seat, key, prompt string) (kept
 		}
 		return dollars, err
 	})
-	if drawn.JPEG == nil {
-		return kept, err
+	return drawn, called, err
+}
+
+// storePicture outlasts an election, since the picture is paid for.
+func (r *room) storePicture(ctx context.Context, key string, p model.Picture) (kept host.Picture, _ error) {
+	body := host.StorePicture{Coalition: r.id, Key: key, JPEG: base64.StdEncoding.EncodeToString(p.JPEG), Width: uint32(p.Width), Height: uint32(p.Height)}
+	for attempt := 1; ; attempt++ {
+		answer, err := r.cfg.Act(ctx, string(host.KindStorePicture), body)
+		if err == nil {
+			err = json.Unmarshal(answer, &kept)
+		}
+		if err == nil || attempt == storeAttempts || codeOf(err) == machine.CodeOutOfRange || ctx.Err() != nil {
+			return kept, err
+		}
+		pause(ctx, nil, time.Duration(attempt)*leadCheck)
 	}
-	answer, err := r.cfg.Act(ctx, string(host.KindStorePicture), host.StorePicture{
-		Coalition: r.id, Key: key, JPEG: base64.StdEncoding.EncodeToString(drawn.JPEG), Width: uint32(drawn.Width), Height: uint32(drawn.Height),
-	})
-	if err != nil {
-		r.cfg.Log.Warn("a room's picture was not stored", "coalition", r.id, "err", err)
-		return kept, err
-	}
-	err = json.Unmarshal(answer, &kept)
-	return kept, err
 }

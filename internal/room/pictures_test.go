@@ -3,6 +3,8 @@ package room
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http/httptest"
 	"strings"
@@ -55,6 +57,21 @@ func TestNoPictureIsDrawnThatIsStoredPrivateOrOneTooMany(t *testing.T) {
 		if data, err := r.picture(context.Background(), r.members[0], n); err != nil || !strings.Contains(string(canon.MustMarshal(data)), want) {
 			t.Errorf("got %+v, want %s: %v", data, want, err)
 		}
+	}
+}
+
+func TestAPaidPictureIsStoredAgainAfterAnElection(t *testing.T) {
+	t.Parallel()
+	failures := []error{errors.New("no leader"), nil, machine.Refuse(machine.CodeOutOfRange, "", "too many")}
+	r := &room{snapshot: replayed(), cfg: &Config{Act: func(context.Context, string, any) (_ json.RawMessage, err error) {
+		err, failures = failures[0], failures[1:]
+		return json.RawMessage(`{"hash":"h"}`), err
+	}}}
+	if kept, err := r.storePicture(t.Context(), "key", model.Picture{}); err != nil || kept.Hash != "h" {
+		t.Errorf("it has stored %+v: %v", kept, err)
+	}
+	if _, err := r.storePicture(t.Context(), "key", model.Picture{}); codeOf(err) != machine.CodeOutOfRange {
+		t.Errorf("one too many: %v", err)
 	}
 }
 

@@ -4,11 +4,12 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { patch } from "../src/room/patch.js";
 import { inspect } from "./accessibility.js";
 import { button, expect, phone } from "./fixtures.js";
 import { proxy } from "./proxy.js";
-import { pressUntil, test as base } from "./visitors.js";
+import { pressUntil, test as base, type Visitor } from "./visitors.js";
 
 const test = base.extend(proxy);
 const goal = "The four of us need a van and a budget next week";
@@ -46,7 +47,7 @@ test.describe("where starting is off", () => {
   });
 });
 
-test("behind a path prefix, a personal link admits one guest, helpers take the open seats, and a device joins", async ({ proxied, visit }) => {
+test("behind a path prefix, a personal link admits one guest, helpers take the open seats, a device reports, and a resource is booked", async ({ proxied, visit }) => {
   const people = [await visit("Ana", proxied), await visit("Bo", proxied, phone)] as const;
   const [ana, bo] = people;
   await ana.page.goto(`${proxied}/#/rooms`);
@@ -67,11 +68,40 @@ test("behind a path prefix, a personal link admits one guest, helpers take the o
   await ana.unfold("Add a device");
   await expect(ana.page.getByText("Minting from a video needs a model")).toBeVisible();
   await ana.page.getByLabel("Name of the device").fill("Gauge");
-  await ana.page.getByRole("group", { name: "What needs it?" }).getByRole("checkbox").first().check();
+  await ana.page.getByRole("form", { name: "New device" }).getByRole("checkbox", { name: "budget" }).check();
   await ana.page.getByLabel("Template").setInputFiles(join(import.meta.dirname, "../../examples/packs/on-call-handover/mint/error-rate.json"));
   await button(ana.page, "Mint the device").click();
   await button(ana.page, "Approve and seat it").click();
   await expect(bo.card("Devices")).toContainText("Seated");
+  await ana.unfold("Report a reading");
+  await ana.card("Devices").getByRole("spinbutton").first().fill("0.25");
+  await button(ana.page, "Report it").click();
+  await expect(bo.card("Devices")).toContainText("0.25");
+
+  await bo.unfold("Add a resource");
+  const form = bo.page.getByRole("form", { name: "New resource" });
+  await form.getByLabel("Name of the resource").fill("Transit");
+  await form.getByRole("checkbox", { name: "van" }).check();
+  await form.getByLabel("Minutes a slot").fill("15");
+  await form.getByLabel("A condition").fill("The key is back");
+  await form.getByLabel("Until").fill("09:10");
+  await button(bo.page, "Mint the resource").click();
+  await expect(form.getByRole("alert")).toContainText("No slot fits");
+  await form.getByLabel("Until").fill("21:30");
+  await button(bo.page, "Mint the resource").click();
+  const transit = ({ page }: Visitor) => page.getByRole("group", { name: "Transit" });
+  await expect(transit(bo)).toContainText(/09:00-21:30.*15 min.*The key is back.*in your name/s);
+  await expect(transit(ana)).toContainText("Tested");
+  await expect(transit(ana).getByRole("button")).toHaveCount(0);
+  await inspect(bo.page, "room-resource");
+  await button(bo.page, "Approve and seat it").click();
+  await expect(transit(ana)).toContainText("Seated");
+
+  // Its slot is shorter than any person's or helper's offer, so the plan takes it.
+  await pressUntil([...people], "Skip", async () => (await ana.phase.textContent()) === "Decide");
+  await expect(transit(ana).getByRole("listitem")).toHaveText(/van.*Held/s);
+  await pressUntil([...people], /^(Accept this plan|I will do it)$/, () => ana.card("Results").getByText("Transit is booked").isVisible());
+  await expect(transit(ana).getByRole("listitem")).toHaveText(/van.*Confirmed/s);
   await inspect(ana.page, "room-device");
 });
 
@@ -114,35 +144,51 @@ test("a seat's link opens it in another browser, which sends a message once and 
 });
 
 test.describe("with a model, where only the operator starts rooms", () => {
-  const reading = JSON.stringify({ text: "Heard words", words: "Seen words", description: "A note", answer: 3 });
+  const picture = join(import.meta.dirname, "../../docs/console.png");
+  const reading = { text: "Heard words", words: "Seen words", description: "A note", answer: 3 };
+  const fridge = { template: "device", name: "Fridge", fields: [{ id: "temperature", unit: "°C", threshold: 8 }], interval_seconds: 60 };
+
+  function reply(path: string, request: string) {
+    if (path.endsWith("/images/generations")) return { data: [{ b64_json: readFileSync(picture, "base64") }] };
+    return { choices: [{ message: { content: JSON.stringify(request.includes("video/webm") ? fridge : reading) }, finish_reason: "stop" }] };
+  }
 
   test.use({
     // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern
     async settings({}, use) {
       const model = createServer((request, response) => {
-        request.resume().on("end", () => response.setHeader("Content-Type", "application/json").end(JSON.stringify({ choices: [{ message: { content: reading }, finish_reason: "stop" }] })));
+        text(request).then((body) => response.setHeader("Content-Type", "application/json").end(JSON.stringify(reply(request.url ?? "", body))), () => response.destroy());
       }).listen(0, "127.0.0.1");
       await once(model, "listening");
-      await use({ DELIBERD_COALITION_START: "admin", DELIBERD_ROOM_MODEL: `mock@http://127.0.0.1:${(model.address() as AddressInfo).port}` });
+      const mock = `mock@http://127.0.0.1:${(model.address() as AddressInfo).port}`;
+      await use({ DELIBERD_COALITION_START: "admin", DELIBERD_ROOM_MODEL: mock, DELIBERD_ROOM_IMAGE_MODEL: mock });
       model.closeAllConnections();
       model.close();
     },
   });
 
-  test("a recording and a photo fill a field, and nothing is sent until the person confirms it", async ({ cluster, visit }) => {
+  test("a recording and a photo only fill a field, a video mints a device, and a result has a picture", async ({ cluster, visit }) => {
     const ana = await visit("Ana");
     const { page } = ana;
     await page.goto(`${ana.node}/#/rooms`);
     await page.getByLabel("Admin token").fill(readFileSync(join(cluster.dir, "n0/data/admin.token"), "utf8"));
-    await ana.draft(goal);
+    await ana.draft("The two of us need a poster and a budget next week");
     await ana.enter("Start the room");
+    await ana.unfold("Add a device");
+    await page.getByLabel("Name of the device").fill("Fridge");
+    await page.getByLabel("Or a short video").setInputFiles(cluster.genesis);
+    await button(page, "Mint the device").click();
+    await expect(page.getByRole("form", { name: "New device" }).getByRole("alert")).toContainText("unsupported_media_type");
+    await page.getByLabel("Or a short video").setInputFiles({ name: "fridge.webm", mimeType: "video/webm", buffer: Buffer.from(`1a45dfa3${"00".repeat(60)}`, "hex") });
+    await button(page, "Mint the device").click();
+    await expect(ana.card("Devices")).toContainText(/temperature\s*Alarm above 8 °C/);
     await button(page, "Begin without them").click();
     await pressUntil([ana], "Sign", () => page.getByText("Your agent asks").isVisible());
 
     const hours = page.locator("form.question").filter({ has: page.getByRole("spinbutton") });
     await hours.locator("[type=file]").setInputFiles(cluster.genesis);
     await expect(hours.getByRole("alert")).toContainText("bad_image");
-    await hours.locator("[type=file]").setInputFiles(join(import.meta.dirname, "../../docs/console.png"));
+    await hours.locator("[type=file]").setInputFiles(picture);
     await expect(hours.getByRole("spinbutton")).toHaveValue("3");
 
     await button(page, "Speak").click(); // it stops by itself
@@ -150,5 +196,10 @@ test.describe("with a model, where only the operator starts rooms", () => {
     await expect(page.getByRole("log")).toHaveCount(0);
     await button(page, "Send").click();
     await expect(page.getByRole("log")).toContainText("Heard words");
+
+    await pressUntil([ana], /^(Skip|Accept this plan|I will do it)$/, async () => (await ana.phase.textContent()) === "Do");
+    await expect.poll(() => ana.card("Results").getByRole("img", { name: /poster/ }).evaluate((image: HTMLImageElement) => image.naturalWidth)).toBeGreaterThan(0);
+    await expect(ana.card("Devices")).toContainText("gets no seat");
+    await inspect(page, "room-picture");
   });
 });

@@ -39,7 +39,7 @@ export function agent({ room }: Context) {
 }
 
 export const stops = ({ room }: Context) => room.stops.length === 0 ? nothing : card("Held back", html`<ul class="rows">${room.stops.map((stop) => html`<li>
-  <span class="grow">A ${stop.to === "search" ? "search" : "message"} from ${nameOf(room, stop.seat)}<small>${text(stop.explain)}</small><small><code>${text(stop.policy)}</code> · ${since(stop.at)}</small></span></li>`)}</ul>`);
+  <span class="grow">A ${stop.to === "search" ? "search" : stop.to === "image" ? "request for a picture" : "message"} from ${nameOf(room, stop.seat)}<small>${text(stop.explain)}</small><small><code>${text(stop.policy)}</code> · ${since(stop.at)}</small></span></li>`)}</ul>`);
 
 export function activity({ room, state: { cost_meter: cost } }: Context) {
   if (room.activity.length === 0) return nothing;

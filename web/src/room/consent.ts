@@ -6,8 +6,7 @@ import { count, dateTime } from "../ui/format.js";
 import { card, facts } from "../ui/layout.js";
 import { plain, text } from "../ui/text.js";
 import { timeLeft } from "../ui/time.js";
-import { step } from "./api.js";
-import { minutes, namesOf, type Context } from "./context.js";
+import { minutes, namesOf, stepButton, type Context } from "./context.js";
 import type { Ask, Charter, Room } from "./types.js";
 
 export const turn = (title: unknown, body: unknown, aside?: unknown) => html`<div class="turn">${card(title, body, aside)}</div>`;
@@ -39,13 +38,18 @@ const wording: Record<string, [title: string, yes: string]> = {
 
 interface Answer { interrupt_id: string; consent: boolean; choice?: string }
 
-/** What the consent buttons on the page would sign. When one card goes, the next takes its place, so all of them count. */
-export const meaningOf = (room?: Room) => JSON.stringify([room?.mine.asks.map(({ interrupt_id, message, options }) => [interrupt_id, message, options]), room?.plans.map(({ id }) => id)]);
+/** What the buttons on the page would sign. When one card goes, the next takes its place, so all of them count. */
+export const meaningOf = (room?: Room) => JSON.stringify(room && [
+  room.mine.asks.map(({ interrupt_id, message, options }) => [interrupt_id, message, options]), room.plans.map(({ id }) => id),
+  room.devices.filter(({ owner, state }) => owner === room.mine.seat && state === "tested").map(({ device }) => device),
+]) ?? "";
 
-/** A button that signs an answer. Buttons with the same name share their busy state and their error. Another answer gets a new button, without the old one's focus. */
-export const answerButton = ({ actions, seat, armed }: Context, name: string, label: unknown, answer: Answer, about = "") =>
-  keyed(JSON.stringify(answer), html`<button type="button" class=${answer.consent ? "primary" : ""} aria-description=${about || nothing} ?disabled=${!armed || actions.busy(name)}
-    @click=${() => void actions.run(name, () => step("/v1/agent/answers", seat.token, answer))}>${label}</button>`);
+/** A step that the owner key signs. Another body gets a new button, without the old one's focus. */
+export const signButton: typeof stepButton = (context, name, label, path, body, style, about) =>
+  html`${keyed(JSON.stringify(body), stepButton(context, name, label, path, body, style, about, !context.armed))}`;
+
+export const answerButton = (context: Context, name: string, label: unknown, answer: Answer, about = "") =>
+  signButton(context, name, label, "/v1/agent/answers", answer, answer.consent ? "primary" : "", about);
 
 function askCard(context: Context, ask: Ask) {
   const { interrupt_id, options = [] } = ask;

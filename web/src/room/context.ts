@@ -41,15 +41,17 @@ export const admits = (room: Room) => room.phase !== "ended" && room.plans.lengt
 
 const slotTime = new Intl.DateTimeFormat(undefined, { weekday: "short", day: "numeric", month: "short", hour: "numeric", minute: "2-digit", timeZoneName: "short" });
 
-/** The room's times, in the viewer's time zone. */
-export const slotsOf = (room: Room) => room.slots.map(({ id, start }) => ({ id, label: slotTime.format(Date.parse(start)).replace(/\s/g, " ") }));
+/** A time in the viewer's time zone. */
+export const timeOf = (at: string) => slotTime.format(Date.parse(at)).replace(/\s/g, " ");
+
+export const slotsOf = (room: Room) => room.slots.map(({ id, start }) => ({ id, label: timeOf(start) }));
 
 export const minutes = (n: number) => (n > 0 ? duration(n * 60_000) : "0 min");
 
 export const since = (at: string) => (Date.parse(at) ? ago(Date.parse(at)) : nothing);
 
 const tones: Record<string, Tone> = {
-  done: "good", ready: "good", signed: "good", seated: "good", committed: "accent", working: "accent", answering: "warn", deciding: "warn", tested: "warn", failed: "bad", error: "bad",
+  done: "good", ready: "good", signed: "good", seated: "good", confirmed: "good", held: "accent", committed: "accent", working: "accent", answering: "warn", deciding: "warn", tested: "warn", failed: "bad", error: "bad",
 };
 
 export const stateBadge = (state: string) => badge(text(words(state)), tones[state] ?? "neutral");
@@ -62,6 +64,6 @@ export function avatar(room: Room, seat: string) {
 }
 
 /** A button that takes one step. Buttons with the same name share their busy state and their error. */
-export const stepButton = ({ actions, seat }: Context, name: string, label: unknown, path: string, body: object, style = "", about = "") =>
-  html`<button type="button" class=${style} aria-description=${about || nothing} ?disabled=${actions.busy(name)}
+export const stepButton = ({ actions, seat }: Context, name: string, label: unknown, path: string, body: object, style = "", about = "", disabled = false) =>
+  html`<button type="button" class=${style} aria-description=${about || nothing} ?disabled=${disabled || actions.busy(name)}
     @click=${() => void actions.run(name, () => step(path, seat.token, body))}>${label}</button>`;

@@ -1,69 +1,71 @@
-// Minting a device, approving it, and showing it a picture to read.
+// The minted devices and resources: what their owners approve, their readings and their bookings.
 import { html, nothing } from "lit";
+import { repeat } from "lit/directives/repeat.js";
 import { ApiError } from "../api/errors.js";
-import { number } from "../ui/format.js";
-import { badge, card } from "../ui/layout.js";
-import { text } from "../ui/text.js";
+import { count, number } from "../ui/format.js";
+import { badge, card, facts } from "../ui/layout.js";
+import { plain, text } from "../ui/text.js";
+import { isObject } from "../ui/value.js";
 import { field } from "./actions.js";
 import { call } from "./api.js";
-import { fold } from "./aside.js";
-import { toJpeg, toWav } from "./capture.js";
-import { admits, nameOf, stateBadge, stepButton, type Context } from "./context.js";
-import { needsModel } from "./reader.js";
-import type { Device } from "./types.js";
+import { toJpeg } from "./capture.js";
+import { signButton } from "./consent.js";
+import { minutes, nameOf, stateBadge, timeOf, titleOf, type Context } from "./context.js";
+import type { Device, Field } from "./types.js";
 
-function fileOf(fields: FormData, name: string) {
-  const file = fields.get(name);
-  return file instanceof File && file.size > 0 ? file : undefined;
+/** What a device measures. Its id is that of the event in which it was minted, whose content has its configuration. */
+function fieldsOf({ state }: Context, { device }: Device): Field[] {
+  const content = (state.events?.[device]?.payload as { content?: string } | undefined)?.content;
+  // A member wrote it, and the host may have read other keys than these: it ignores their case.
+  const fields = (JSON.parse(content ?? "{}") as { config?: { fields?: unknown } }).config?.fields;
+  return (Array.isArray(fields) ? fields : []).filter((one): one is Field => isObject(one) && typeof one.id === "string" && typeof (one.unit ?? "") === "string");
 }
 
-async function mintBody(fields: FormData) {
-  const [template, video, voice] = ["template", "video", "voice"].map((name) => fileOf(fields, name));
-  if (!template && !video) throw new ApiError("malformed", "nothing describes the device", "choose a template, or a video if the room has a model");
-  const body = new FormData();
-  body.set("label", field(fields, "label"));
-  body.set("needs", JSON.stringify(fields.getAll("need")));
-  if (template) body.set("template", await template.text());
-  if (video) body.set("video", video);
-  if (voice) body.set("voice", await toWav(voice), "voice.wav");
-  return body;
+const amount = (value: number, unit = "") => `${number(value)} ${unit}`.trim();
+
+function measured(device: Device, { id, unit, threshold }: Field) {
+  const reading = device.readings.find(({ field }) => field === id);
+  return html`<li><span class="grow">${text(id)}${typeof threshold === "number" ? html`<small>Alarm above ${text(amount(threshold, unit))}</small>` : nothing}</span>
+    ${reading ? html`<strong>${text(amount(reading.value, unit))}</strong>` : html`<span class="muted">No reading</span>`}${reading?.over ? badge("Over its threshold", "bad") : nothing}</li>`;
 }
 
-function mintForm({ room, seat, actions }: Context) {
-  const mint = actions.submit("mint", async (fields, form) => {
-    await call("/v1/room/mint", { token: seat.token, body: await mintBody(fields) });
+const bookings = ({ room }: Context, { hours, minutes: slot = 0, limit = 0, prerequisites, holds }: Device) => html`
+  ${facts([["Free", hours.join(", ")], ["Slots", `${minutes(slot)}, at most ${count(limit, "booking")}`], ["Conditions", prerequisites.length > 0 ? text(prerequisites.join("; ")) : undefined]])}
+  ${holds.length > 0 ? html`<ul class="rows" aria-label="Bookings">${holds.map((hold) =>
+    html`<li><span class="grow job">${text(titleOf(room, hold.need_id))}<small>${timeOf(hold.start)}</small></span>${stateBadge(hold.status)}</li>`)}</ul>` : nothing}`;
+
+/** The owner's ways to report a reading: as numbers, or as a photo that the model reads. */
+function report({ room, seat, actions }: Context, { device }: Device, fields: Field[]) {
+  const send = (name: string, valueOf: (given: FormData) => string | Promise<Blob>) => actions.submit(device, async (given, form) => {
+    const body = new FormData();
+    body.set("device", device);
+    body.set(name, await valueOf(given));
+    const { accepted } = await call<{ accepted: boolean }>("/v1/room/mint/frame", { token: seat.token, body });
+    if (!accepted) throw new ApiError("no_reading", "the model found no reading in the photo", "take another, or enter the values");
     form.reset();
   });
-  return html`<form class="stack" @submit=${mint}>
-    <p class="muted">A thing that measures, such as a thermometer, can take a seat. It is tested first, and joins when you approve it.</p>
-    <label>Name of the device<input name="label" required maxlength="40" /></label>
-    ${room.needs.length > 0 ? html`<fieldset><legend>What needs it?</legend>${room.needs.filter(({ status }) => status !== "replaced").map((need) =>
-      html`<label class="choice"><input type="checkbox" name="need" value=${need.id} />${text(need.title)}</label>`)}</fieldset>` : nothing}
-    <label>Template<input type="file" name="template" accept=".json,application/json" /><small>A JSON file that lists its readings and their thresholds.</small></label>
-    ${room.model ? html`<label>Or a short video of it<input type="file" name="video" accept="video/*" /></label><label>And a voice note<input type="file" name="voice" accept="audio/*" /></label>`
-      : needsModel("Minting from a video", "A template works without one.")}
-    ${actions.error("mint")}<div class="actions"><button ?disabled=${actions.busy("mint")}>${actions.busy("mint") ? "Testing…" : "Mint the device"}</button></div>
-  </form>`;
+  const values = (given: FormData) => JSON.stringify(Object.fromEntries(fields.filter(({ id }) => field(given, id)).map(({ id }) => [id, Number(field(given, id))])));
+  return html`<details><summary>Report a reading</summary><div class="stack">
+    <form class="link-field" @submit=${send("values", values)}><div class="stack tight">${fields.map(({ id, unit }) =>
+      html`<label>${text(unit ? `${id} (${unit})` : id)}<input type="number" step="any" name=${id} ?required=${fields.length === 1} /></label>`)}</div><button ?disabled=${actions.busy(device)}>Report it</button></form>
+    ${room.model ? html`<form class="link-field" @submit=${send("frame", (given) => toJpeg(given.get("frame") as File))}>
+      <label>Or a photo of its display<input type="file" name="frame" required accept="image/*" /></label><button ?disabled=${actions.busy(device)}>Read</button></form>` : nothing}
+  </div></details>`;
 }
 
-function deviceRow(context: Context, { device, label, owner, state, readings }: Device) {
-  const { room, seat, actions } = context;
-  const mine = owner === room.mine.seat && room.phase !== "ended";
-  const show = actions.submit(device, async (fields, form) => {
-    fields.set("frame", await toJpeg(fields.get("frame") as File), "frame.jpg");
-    fields.set("device", device);
-    await call("/v1/room/mint/frame", { token: seat.token, body: fields });
-    form.reset();
-  });
-  return html`<div class="stack tight">
-    <div class="row"><span class="grow"><strong>${text(label)}</strong><small>Owner: ${nameOf(room, owner)}</small></span>${stateBadge(state)}</div>
-    ${readings.map((reading) => html`<p>${text(`${reading.field}: ${number(reading.value)} ${reading.unit}`)} ${reading.over ? badge("Over its threshold", "bad") : nothing}</p>`)}
-    ${mine && state === "tested" ? stepButton(context, device, "Approve and seat it", "/v1/room/mint/approve", { device }, "primary") : nothing}
-    ${mine && state === "seated" && room.model ? html`<form class="link-field" @submit=${show}>
-      <label>A photo of its display<input type="file" name="frame" required accept="image/*" /></label><button ?disabled=${actions.busy(device)}>Read</button></form>` : nothing}
-    ${actions.error(device)}</div>`;
+function thing(context: Context, device: Device) {
+  const { room, actions } = context;
+  const { device: id, label, owner, state, needs } = device;
+  const [mine, bookable, fields] = [owner === room.mine.seat && room.phase !== "ended", device.template === "resource", fieldsOf(context, device)];
+  return html`<div class="stack tight thing" role="group" aria-label=${plain(label)}>
+    <div class="row"><span class="grow"><strong>${text(label)}</strong><small>Owner: ${nameOf(room, owner)}</small>
+      ${needs.length > 0 ? html`<small>For ${text(needs.map((need) => titleOf(room, need)).join(", "))}</small>` : nothing}</span>${stateBadge(state)}</div>
+    ${bookable ? bookings(context, device) : html`<ul class="rows">${fields.map((one) => measured(device, one))}</ul>`}
+    ${state === "late" ? html`<p class="muted">Planning began before it was approved, so it gets no seat.</p>` : nothing}
+    ${mine && state === "tested" ? html`${bookable ? html`<p>If you approve it, the room signs its bookings, their conditions and their cancellations in your name.</p>` : nothing}
+      ${signButton(context, id, "Approve and seat it", "/v1/room/mint/approve", { device: id }, "primary", plain(label))}` : nothing}
+    ${mine && state === "seated" && !bookable ? report(context, device, fields) : nothing}${actions.error(id)}</div>`;
 }
 
-export const devices = (context: Context) => html`
-  ${context.room.devices.length > 0 ? card("Devices", context.room.devices.map((device) => deviceRow(context, device))) : nothing}
-  ${admits(context.room) ? fold("Add a device", mintForm(context)) : nothing}`;
+export const devices = (context: Context) =>
+  (context.room.devices.length === 0 ? nothing : card("Devices", repeat(context.room.devices, ({ device }) => device, (device) => thing(context, device))));

@@ -17,6 +17,7 @@ import { admits, me, type Context } from "./context.js";
 import { devices } from "./devices.js";
 import { ended, forgetButton, housekeeping } from "./ending.js";
 import { Feed } from "./feed.js";
+import { minting } from "./minting.js";
 import { plans } from "./plans.js";
 import { keepSeat, seatLink, type Seat } from "./seats.js";
 import "./share.js";
@@ -88,7 +89,7 @@ export class RoomPage extends Component {
           ${tasks(context)}${results(context)}${needs(context)}<dd-room-talk .context=${context}></dd-room-talk>${room.phase === "decide" ? nothing : plans(context)}${this.renderSurfaces(context)}
         </div>
         <div class="stack">
-          ${members(context)}${common(context)}${agent(context)}${stops(context)}${activity(context)}${devices(context)}
+          ${members(context)}${common(context)}${agent(context)}${stops(context)}${activity(context)}${devices(context)}${minting(context)}
           ${gathering || share === nothing ? nothing : fold("Invite somebody", share)}${housekeeping(context)}
         </div>
       </div>`;

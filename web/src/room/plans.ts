@@ -48,7 +48,7 @@ function column(context: Context, plan: Plan, measures: unknown, ask?: Ask) {
     <div class="row"><h3 class="grow">${text(plan.label)}</h3>${plan.chosen ? badge("Chosen", "good") : accepted ? badge("You accepted", "accent") : nothing}</div>
     <dl class="measures">${measures}</dl>
     <div><h4>Your part</h4>${plan.assignments.length === 0 ? html`<p class="muted">Nothing</p>` : html`<ul class="part">${plan.assignments.map((given) =>
-      html`<li><span class="grow title">${text(titleOf(room, given.need_id))}</span><span class="muted">${minutes(given.minutes)}</span></li>`)}</ul>`}</div>
+      html`<li><span class="grow job">${text(titleOf(room, given.need_id))}</span><span class="muted">${minutes(given.minutes)}</span></li>`)}</ul>`}</div>
     <div class="stack tight verdict">${ask ? answerButton(context, "plan", "Accept this plan", { interrupt_id: ask.interrupt_id, consent: true }, plain(plan.label)) : nothing}
       <p class="muted">${plan.accepted.length > 0 ? html`Accepted by ${namesOf(room, plan.accepted)}` : "Nobody has accepted it"}</p></div>
   </li>`;

@@ -16,9 +16,12 @@ export const styles = css`
   .bullets { padding-inline-start: 1.2rem; }
   .fields-row { display: grid; grid-template-columns: repeat(auto-fit, minmax(9rem, 1fr)); gap: 1rem; align-items: end; }
   .link-field { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: 0.5rem; align-items: end; }
+  .pair { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 0.75rem; }
+  .thing + .thing { padding-top: 0.85rem; border-top: 1px solid var(--line); }
+  .result img { max-height: 28rem; }
   .copied::after { content: "✓"; color: var(--good); }
   .grow { flex: 1 1 0; min-width: 0; }
-  :is(.title, .result .heading)::first-letter { text-transform: uppercase; }
+  :is(.job, .result .heading)::first-letter { text-transform: uppercase; }
   .grow small { display: block; color: var(--muted); font-size: 0.8125rem; }
 
   .rows, .plans, .part, .shared, .progress, .talk > ul { padding: 0; list-style: none; }

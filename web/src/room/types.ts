@@ -23,9 +23,14 @@ export interface Plan {
 export interface Result { id: string; need_id: string; title: string; by: string; source: string; messages: Message[]; replaced_by?: string }
 
 export interface Device {
-  device: string; label: string; owner: string; state: string;
+  device: string; label: string; template: string; owner: string; state: string; needs: string[];
   readings: { field: string; value: number; unit: string; over: boolean }[];
+  hours: string[]; minutes?: number; limit?: number; prerequisites: string[];
+  holds: { need_id: string; start: string; status: string }[];
 }
+
+/** What a device measures, in its configuration. */
+export interface Field { id: string; unit?: string; threshold?: number | null }
 
 export interface Question {
   id: string; kind: string; text: string; why: string; options: Option[]; multiple: boolean; unit?: string; max?: number;

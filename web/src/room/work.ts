@@ -25,7 +25,7 @@ export function begin(context: Context) {
 function needRow(room: Room, need: Need) {
   const offers = need.offers.toSorted((a, b) => a.minutes - b.minutes).map((offer, i) =>
     html`${i > 0 ? " · " : "Offers: "}${nameOf(room, offer.seat)}&nbsp;<span class="nowrap">${minutes(offer.minutes)}</span>`);
-  return html`<li><span class="grow title"><strong>${text(need.title)}</strong>
+  return html`<li><span class="grow job"><strong>${text(need.title)}</strong>
       ${need.detail && need.detail !== need.title ? html`<small>${text(need.detail)}</small>` : nothing}
       <small>${need.assignee ? html`With ${nameOf(room, need.assignee)}` : offers}</small></span>${stateBadge(need.status)}</li>`;
 }
@@ -42,7 +42,7 @@ export function change({ room }: Context) {
 export function tasks(context: Context) {
   const { room, actions } = context;
   if (room.mine.tasks.length === 0 || room.phase === "ended") return nothing;
-  const rows = repeat(room.mine.tasks, ({ task_id }) => task_id, ({ task_id, title, status, can_done }) => html`<li><span class="grow title">${text(title)}</span>
+  const rows = repeat(room.mine.tasks, ({ task_id }) => task_id, ({ task_id, title, status, can_done }) => html`<li><span class="grow job">${text(title)}</span>
     ${can_done ? stepButton(context, task_id, "Mark done", "/v1/room/done", { task_id }, "primary", plain(title)) : stateBadge(status)}${actions.error(task_id)}</li>`);
   return (room.mine.tasks.some(({ can_done }) => can_done) ? turn : card)("Your part", html`<ul class="rows">${rows}</ul>`);
 }

@@ -1,0 +1,66 @@
+// The forms that mint a device or a resource.
+import { html, nothing } from "lit";
+import { ApiError } from "../api/errors.js";
+import { text } from "../ui/text.js";
+import { field } from "./actions.js";
+import { call } from "./api.js";
+import { fold } from "./aside.js";
+import { toWav } from "./capture.js";
+import { admits, type Context } from "./context.js";
+import { needsModel } from "./reader.js";
+
+/** The members of the request that describe the thing. */
+type Description = Record<string, string | Blob | undefined>;
+
+function fileOf(fields: FormData, name: string) {
+  const file = fields.get(name);
+  return file instanceof File && file.size > 0 ? file : undefined;
+}
+
+async function describeDevice(fields: FormData): Promise<Description> {
+  const [template, video, voice] = ["template", "video", "voice"].map((name) => fileOf(fields, name));
+  if (template) return { template: await template.text() };
+  if (!video && !voice) throw new ApiError("malformed", "nothing describes the device", "choose a template, or a video if the room has a model");
+  return { video, voice: voice && (await toWav(voice)) };
+}
+
+function describeResource(fields: FormData): Description {
+  const minuteOf = (name: string) => field(fields, name).split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
+  const [start, end, duration] = [minuteOf("from"), minuteOf("until") || 24 * 60, Number(field(fields, "duration"))];
+  if (end - start < duration) throw new ApiError("malformed", "no slot fits between these times", "choose a later end on the same day, or a shorter slot");
+  const prerequisites = field(fields, "prerequisite") ? [field(fields, "prerequisite")] : undefined;
+  return { template: JSON.stringify({ template: "resource", name: field(fields, "label"), windows: [{ start, end }], duration, limit: Number(field(fields, "limit")), prerequisites }) };
+}
+
+function mintForm({ room, seat, actions }: Context, kind: string, about: string, describe: (fields: FormData) => Description | Promise<Description>, inputs: unknown) {
+  const name = `mint ${kind}`;
+  const mint = actions.submit(name, async (fields, form) => {
+    const body = new FormData();
+    for (const [key, value] of Object.entries({ label: field(fields, "label"), needs: JSON.stringify(fields.getAll("need")), ...(await describe(fields)) })) if (value) body.set(key, value);
+    await call("/v1/room/mint", { token: seat.token, body });
+    form.reset();
+  });
+  return html`<form class="stack" aria-label="New ${kind}" @submit=${mint}>
+    <p class="muted">${about} It is tested first, and takes a seat when you approve it. Do both before the questions end.</p>
+    <label>Name of the ${kind}<input name="label" required maxlength="40" /></label>
+    ${room.needs.length > 0 ? html`<fieldset><legend>What needs it?</legend>${room.needs.filter(({ status }) => status !== "replaced").map((need) =>
+      html`<label class="choice"><input type="checkbox" name="need" value=${need.id} />${text(need.title)}</label>`)}</fieldset>` : nothing}
+    ${inputs}${actions.error(name)}<div class="actions"><button ?disabled=${actions.busy(name)}>${actions.busy(name) ? "Testing…" : `Mint the ${kind}`}</button></div>
+  </form>`;
+}
+
+const deviceInputs = (model: boolean) => html`
+  <label>Template<input type="file" name="template" accept=".json,application/json" /><small>A JSON file that lists its readings and their thresholds.</small></label>
+  ${model ? html`<label>Or a short video of it<input type="file" name="video" accept="video/mp4,video/webm" /><small>MP4 or WebM, up to 20 MiB.</small></label>
+    <label>And a voice note<input type="file" name="voice" accept="audio/*" /></label>` : needsModel("Minting from a video", "A template works without one.")}`;
+
+const resourceInputs = html`
+  <div class="pair"><label>Free from<input type="time" name="from" required value="09:00" /></label><label>Until<input type="time" name="until" required value="21:00" /></label></div>
+  <small class="muted">Every day, in the time zone of the person who started the room.</small>
+  <div class="pair"><label>Minutes a slot<input type="number" name="duration" required min="1" max="1440" value="60" /></label>
+    <label>Most bookings<input type="number" name="limit" required min="1" value="2" /></label></div>
+  <label>A condition that you vouch for<input name="prerequisite" maxlength="120" placeholder="Optional, such as: The key is back" /></label>`;
+
+export const minting = (context: Context) => !admits(context.room) ? nothing : html`
+  ${fold("Add a device", mintForm(context, "device", "A device measures something, as a thermometer does.", describeDevice, deviceInputs(context.room.model)))}
+  ${fold("Add a resource to book", mintForm(context, "resource", "A resource, such as a van or a meeting room, offers its free times.", describeResource, resourceInputs))}`;

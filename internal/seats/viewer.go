@@ -81,9 +81,9 @@ func (v Viewer) Seats(ctx context.Context) (all []*Seat, err error) {
 	err = v.s.cfg.Read(func(r host.Reader) error {
 		links, _, err := r.Viewer(v.id)
 		for _, link := range links {
-			token := v.token(link.Coalition, link.Invitation)
-			if sum := sha256.Sum256([]byte(token)); hex.EncodeToString(sum[:]) != link.Token {
-				continue // linked by a voter that knows the token's id, but not the token
+			token, own := v.tokenOf(link)
+			if !own {
+				continue
 			}
 			seat, err := v.s.read(r, link, token)
 			if err != nil {

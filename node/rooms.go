@@ -17,7 +17,7 @@ type RoomConfig struct {
 	Budget float64 // US dollars for the model calls of one room; 1
 	Price  float64 // US dollars for a million tokens; 10
 
-	ImageModel string  // NAME[@BASE_URL] of an images endpoint; it needs Model. "": rooms draw no pictures
+	ImageModel string  // NAME[@BASE_URL] of an images endpoint. "": rooms draw no pictures
 	ImagePrice float64 // US dollars for a picture; 0.1
 
 	StandingGoal      string // turns the standing room on

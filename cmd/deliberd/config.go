@@ -110,7 +110,7 @@ var knobs = []knob{
 	{"room_model", "language model for rooms, as NAME[@BASE_URL]; empty: rooms work by rules alone; set the same value on every voter", func(s *settings) any { return &s.RoomModel }, false},
 	{"room_budget", "US dollars that the model calls of one room may cost", func(s *settings) any { return &s.RoomBudget }, false},
 	{"room_model_price", "US dollars that a million tokens of room_model cost", func(s *settings) any { return &s.RoomPrice }, false},
-	{"room_image_model", "image model for rooms' pictures, as NAME[@BASE_URL]; needs room_model; empty: a written brief instead", func(s *settings) any { return &s.ImageModel }, false},
+	{"room_image_model", "image model for rooms' pictures, as NAME[@BASE_URL]; empty: a written brief instead", func(s *settings) any { return &s.ImageModel }, false},
 	{"room_image_price", "US dollars that one picture of room_image_model costs", func(s *settings) any { return &s.ImagePrice }, false},
 	{"standing_goal", "goal of a public room that the cluster keeps open; empty disables it; set the same value on every voter", func(s *settings) any { return &s.StandingGoal }, false},
 	{"standing_pack", "installed pack that the standing room is bound to", func(s *settings) any { return &s.StandingPack }, false},

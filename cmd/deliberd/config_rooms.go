@@ -26,9 +26,6 @@ func (s *settings) rooms(bad func(key, format string, args ...any) error) (c nod
 	if _, err := model.ParseSpec(c.ImageModel); err != nil && c.ImageModel != "" {
 		return c, bad("room_image_model", "%s", describe(err).Message)
 	}
-	if c.ImageModel != "" && c.Model == "" {
-		return c, bad("room_image_model", "it needs room_model too, without which a room has no budget")
-	}
 	if c.ImagePrice, err = strconv.ParseFloat(s.ImagePrice, 64); err != nil || !(c.ImagePrice > 0 && c.ImagePrice <= 1e4) {
 		return c, bad("room_image_price", "%q is no number of dollars above 0 and up to 10000; for a free model, give a small one such as 0.001", s.ImagePrice)
 	}

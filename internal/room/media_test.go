@@ -25,7 +25,7 @@ func TestAPictureReachesOnlyItsRoomAndOutlivesItsNode(t *testing.T) {
 		return modeltest.Image(modeltest.PNG(64, 48))
 	}})
 	s := newSite(t, 4, func(c *node.Config) {
-		c.Rooms = node.RoomConfig{Model: models.Spec("absent"), ImageModel: models.Spec("painter"), ImagePrice: 0.25, Budget: 10}
+		c.Rooms = node.RoomConfig{ImageModel: models.Spec("painter"), ImagePrice: 0.25, Budget: 10}
 	})
 	draft := get[genesis.Proposal](s, "", "/v1/genesis/draft", object{"goal": "A fair for three people. We need a poster, a logo and a picture of a kestrel"}).Draft
 	draft.Goal = "A spring fair"

@@ -110,6 +110,18 @@ test("a request that appears or changes takes no press at first, a tension takes
   await expect(late).toBeEnabled();
   await inspect(page, "room-tension");
 
+  // Only the field that changes flashes.
+  const flashed = await page.evaluateHandle(() => {
+    const texts: string[] = [];
+    Element.prototype.animate = function () {
+      queueMicrotask(() => texts.push(this.textContent));
+      return new Animation();
+    };
+    return texts;
+  });
+  Object.assign(room.seats[0] ?? {}, { state: "left" });
+  await expect.poll(() => flashed.jsonValue()).toEqual(["Left"]);
+
   // With the page's timers stopped, the next revision never settles. Showing the tab makes the page read its feed.
   await late.focus();
   await page.clock.pauseAt((await page.evaluate(() => Date.now())) + 3_600_000);

@@ -2,11 +2,12 @@
 import { html, nothing } from "lit";
 import type { Door } from "../catalog/index.js";
 import { duration, words } from "../ui/format.js";
-import { badge, type Tone } from "../ui/layout.js";
+import type { Tone } from "../ui/layout.js";
 import { text } from "../ui/text.js";
 import { ago } from "../ui/time.js";
 import type { Actions } from "./actions.js";
 import { step } from "./api.js";
+import { flash } from "./flash.js";
 import type { Seat } from "./seats.js";
 import type { FeedState, Room } from "./types.js";
 
@@ -54,7 +55,7 @@ const tones: Record<string, Tone> = {
   done: "good", ready: "good", signed: "good", seated: "good", confirmed: "good", held: "accent", committed: "accent", working: "accent", answering: "warn", deciding: "warn", tested: "warn", failed: "bad", error: "bad",
 };
 
-export const stateBadge = (state: string) => badge(text(words(state)), tones[state] ?? "neutral");
+export const stateBadge = (state: string) => html`<span class="badge ${tones[state] ?? "neutral"}" ${flash(state)}>${text(words(state))}</span>`;
 
 export function avatar(room: Room, seat: string) {
   const at = room.seats.findIndex((member) => member.seat === seat);

@@ -11,6 +11,7 @@ import { call } from "./api.js";
 import { toJpeg } from "./capture.js";
 import { signButton } from "./consent.js";
 import { minutes, nameOf, stateBadge, timeOf, titleOf, type Context } from "./context.js";
+import { flash } from "./flash.js";
 import type { Device, Field } from "./types.js";
 
 /** What a device measures. Its id is that of the event in which it was minted, whose content has its configuration. */
@@ -26,7 +27,7 @@ const amount = (value: number, unit = "") => `${number(value)} ${unit}`.trim();
 function measured(device: Device, { id, unit, threshold }: Field) {
   const reading = device.readings.find(({ field }) => field === id);
   return html`<li><span class="grow">${text(id)}${typeof threshold === "number" ? html`<small>Alarm above ${text(amount(threshold, unit))}</small>` : nothing}</span>
-    ${reading ? html`<strong>${text(amount(reading.value, unit))}</strong>` : html`<span class="muted">No reading</span>`}${reading?.over ? badge("Over its threshold", "bad") : nothing}</li>`;
+    ${reading ? html`<strong ${flash(String(reading.value))}>${text(amount(reading.value, unit))}</strong>` : html`<span class="muted">No reading</span>`}${reading?.over ? badge("Over its threshold", "bad") : nothing}</li>`;
 }
 
 const bookings = ({ room }: Context, { hours, minutes: slot = 0, limit = 0, prerequisites, holds }: Device) => html`

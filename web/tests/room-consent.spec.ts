@@ -24,7 +24,7 @@ const accept = (one: Visitor, name: string) => plan(one, name).getByRole("button
 async function stubFeed(one: Visitor) {
   const state = (JSON.parse([...one.traffic.matchAll(/^data: (\{"type":"STATE_SNAPSHOT".*)\n\n/gm)].at(-1)?.[1] ?? "") as { snapshot: FeedState & { room: Room } }).snapshot;
   const frames: object[] = [{ type: "STATE_SNAPSHOT", snapshot: state }];
-  await one.page.route("**/v1/feed", (route) => route.fulfill({ contentType: "text/event-stream", body: frames.map((frame) => `data: ${JSON.stringify(frame)}\n\n`).join("") }));
+  await one.page.route("**/v1/feed?*", (route) => route.fulfill({ contentType: "text/event-stream", body: frames.map((frame) => `data: ${JSON.stringify(frame)}\n\n`).join("") }));
   return { room: state.room, frames };
 }
 

@@ -67,7 +67,7 @@ export class Feed implements ReactiveController {
   }
 
   private read: Attempt<void> = async (request) => {
-    const response = await request("/v1/feed", { headers: { Authorization: `Bearer ${this.token()}` } });
+    const response = await request("/v1/feed?log=false", { headers: { Authorization: `Bearer ${this.token()}` } });
     if (!response.ok || !response.body) throw await refusal(response);
     for await (const { data } of messages(response.body)) if (data) this.take(JSON.parse(data) as FeedEvent);
   };

@@ -66,7 +66,7 @@ func (d document) observe() coalition.Observe {
 }
 
 // readDocument is nil for any other observation. Of a result, Components and Data are safe to show.
-func readDocument(o coalition.Observe) *document {
+func readDocument(o coalition.Observe, known *catalog.Catalog) *document {
 	d := new(document)
 	if o.Source != "document" && o.Source != "device" || !strings.HasPrefix(o.Content, "{") || json.Unmarshal([]byte(o.Content), d) != nil {
 		return nil
@@ -75,7 +75,7 @@ func readDocument(o coalition.Observe) *document {
 		if d.Data = dataModel(d.Data); d.Kind == kindImage {
 			d.Data = withSource(d.Data)
 		}
-		if catalog.Core().Validate(d.Components, d.Data) != nil {
+		if known.Validate(d.Components, d.Data) != nil {
 			fixed := catalog.Fallback([]catalog.Field{{Label: "Result", Value: clip(d.Title, 200)}, {Label: "Note", Value: "Its layout is not valid, so it is not shown."}})
 			d.Components, d.Data = fixed.Components, fixed.Data
 		}

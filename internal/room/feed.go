@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/catalog"
 	"github.com/deliberd/deliberd/internal/seats"
 	"github.com/deliberd/deliberd/internal/surface"
 )
@@ -75,7 +76,7 @@ func (d *described) update(r host.Reader, id string) bool {
 	var fresh []*event
 	if head.Size > d.size {
 		err = r.Log(id, coalition.HostParticipant, d.size, func(e host.Delivery) (bool, error) {
-			fresh = append(fresh, eventOf(e.Message))
+			fresh = append(fresh, eventOf(e.Message, catalog.Core())) // a result is not shown from here
 			return true, nil
 		})
 	}

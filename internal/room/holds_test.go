@@ -224,7 +224,7 @@ func FuzzOnlyASeatOfADeviceBooksAndOnlyAValidThingIsMinted(f *testing.F) {
 	f.Add("p2", `{"mint":1,"needs":["n"],"config":{"template":"resource","name":"x","windows":[{"start":0,"end":9}],"duration":0,"limit":1}}`)
 	f.Fuzz(func(t *testing.T, from, content string) {
 		o := coalition.Observe{Source: "document", Content: content}
-		d := readDocument(o)
+		d := readDocument(o, catalogOf(nil))
 		if d == nil {
 			return
 		}

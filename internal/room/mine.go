@@ -123,6 +123,9 @@ func (s *snapshot) forYou(m *member, mine Mine, phase Phase) string {
 	case phase == Ended:
 		return "The room has ended, and its private answers are erased."
 	case len(mine.Asks) > 0 && mine.Asks[0].Kind == string(coalition.SubjectPlan):
+		if slices.ContainsFunc(s.showPlans(m), func(p Plan) bool { return slices.Contains(p.Accepted, m.id) }) {
+			return "Waiting for the others to accept the same plan. You may accept another one too."
+		}
 		return "Choose a plan. It holds once everybody has accepted the same one."
 	case len(mine.Asks) > 0:
 		return mine.Asks[0].Message

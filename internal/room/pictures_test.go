@@ -98,7 +98,7 @@ func TestAnImagesSourceFollowsFromItsHashAlone(t *testing.T) {
 	for i := range 200 {
 		data := resultData{Hash: fmt.Sprintf("%x", sha256.Sum256([]byte{byte(i)})), Alt: "A kite", Width: 1024, Height: 1024}
 		sent := document{Result: 1, Kind: kindImage, Components: data.tree(kindImage, "A poster"), Data: canon.MustMarshal(data)}.observe()
-		if got := readDocument(sent); !strings.Contains(string(got.Data), `"image":{"src":"/v1/room/media/`+data.Hash+`"}`) || steward.Core().ReviewQuery(sent.Content, nil).Action != steward.Allow {
+		if got := readDocument(sent, catalogOf(nil)); !strings.Contains(string(got.Data), `"image":{"src":"/v1/room/media/`+data.Hash+`"}`) || steward.Core().ReviewQuery(sent.Content, nil).Action != steward.Allow {
 			t.Fatalf("%s is held, or shown as %s", sent.Content, got.Data)
 		}
 	}

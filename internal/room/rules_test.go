@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/catalog"
+	"github.com/deliberd/deliberd/internal/pack"
 	"github.com/deliberd/deliberd/internal/seats"
 )
 
@@ -102,12 +103,23 @@ func TestTheBriefClosesAfterFiveMinutesWithoutAnswers(t *testing.T) {
 	}
 }
 
+func TestAResultMayUseAPacksComponentOnlyInThatPacksRooms(t *testing.T) {
+	t.Parallel()
+	result := coalition.Observe{Source: "document", Content: `{"result":1,"components":[{"id":"root","component":"LoanSlip","tool":"drill"}]}`}
+	own := &pack.Pack{Definition: pack.Definition{Views: json.RawMessage(`{"components":{"LoanSlip":{"props":["tool"]}}}`)}}
+	for _, p := range []*pack.Pack{own, nil, {}} {
+		if tree := readDocument(result, catalogOf(p)).Components; strings.Contains(string(tree), "LoanSlip") != (p == own) {
+			t.Errorf("with the pack %v the tree is %s", p, tree)
+		}
+	}
+}
+
 func FuzzAResultIsShownOnlyAsAValidTree(f *testing.F) {
 	f.Add(`{"result":1,"components":[{"id":"root","component":"Text","text":{"path":"/n"}}],"data":{"n":1.5}}`)
 	f.Add(`{"result":1,"title":"<b>","components":[{"id":"root","component":"Script"}],"data":{"<i>":[1]}}`)
 	f.Add(`{"result":1}`)
 	f.Fuzz(func(t *testing.T, content string) {
-		if d := readDocument(coalition.Observe{Source: "document", Content: content}); d != nil && d.Result == 1 {
+		if d := readDocument(coalition.Observe{Source: "document", Content: content}, catalog.Core()); d != nil && d.Result == 1 {
 			if problems := catalog.Core().Validate(d.Components, d.Data); problems != nil {
 				t.Fatal(problems)
 			}

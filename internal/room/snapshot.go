@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/catalog"
 	"github.com/deliberd/deliberd/internal/pack"
 )
 
@@ -36,7 +37,8 @@ type snapshot struct {
 	head     host.Head
 	record   *host.OpenRoom
 	settings settings
-	pack     *pack.Pack // nil: none
+	pack     *pack.Pack       // nil: none
+	catalog  *catalog.Catalog // with the pack's components
 	events   []*event
 	bytes    int // of their payloads
 	tasks    taskState
@@ -69,9 +71,9 @@ func (s *Service) snapshot(r host.Reader, id string) (*snapshot, error) {
 	if head.Size < old.head.Size || head.Size == old.head.Size && !stale {
 		return old, nil
 	}
-	next := &snapshot{id: id, head: *head, record: old.record, settings: old.settings, pack: old.pack, events: slices.Clip(old.events), bytes: old.bytes, tasks: old.tasks}
+	next := &snapshot{id: id, head: *head, record: old.record, settings: old.settings, pack: old.pack, catalog: old.catalog, events: slices.Clip(old.events), bytes: old.bytes, tasks: old.tasks}
 	err = r.Log(id, coalition.HostParticipant, old.head.Size, func(d host.Delivery) (bool, error) {
-		next.events, next.bytes = append(next.events, eventOf(d.Message)), next.bytes+len(d.Message.Payload)
+		next.events, next.bytes = append(next.events, eventOf(d.Message, old.catalog)), next.bytes+len(d.Message.Payload)
 		stale = stale || !slices.Contains(onlyWords, d.Message.Type)
 		return true, nil
 	})
@@ -115,16 +117,26 @@ func emptySnapshot(r host.Reader, id string) (*snapshot, error) {
 	if out.pack, err = pack.Of(r, id); err != nil {
 		return nil, err
 	}
+	out.catalog = catalogOf(out.pack)
 	return out, nil
 }
 
-func eventOf(m coalition.Message) *event {
+// catalogOf has the components that a room with this pack accepts.
+func catalogOf(p *pack.Pack) *catalog.Catalog {
+	if p == nil || p.Views == nil {
+		return catalog.Core()
+	}
+	views, _ := catalog.ParseViews(p.Views, p.RoleIDs()) // the loader has reported its problems
+	return views.Catalog
+}
+
+func eventOf(m coalition.Message, known *catalog.Catalog) *event {
 	e := &event{m.EventID, m.Seq, instant(m.TS), m.OnBehalfOf, m.Scope, m.Body()}
 	switch body := e.body.(type) {
 	case coalition.Match:
 		e.body = nil // its blob is large
 	case coalition.Observe:
-		if d := readDocument(body); d != nil {
+		if d := readDocument(body, known); d != nil {
 			e.body = cmp.Or[any](readMinted(e.from, body, d), d)
 		}
 	}

@@ -52,7 +52,7 @@ func TestDecisionsInLaterArchiveFilesAreReadAndErasedTextDoesNotReturn(t *testin
 	s.ok("agora", "propose", "--id", "pay", "--action", "{}", "--voters", "ada", "--quorum", "1", "--auto")
 	s.ok("agora", "vote", "operator/pay", "yes", "--reason", "Quokka", "--as", "ada")
 	s.ok("retention", "set", "1s")
-	await("1 decisions", "retention", "status")
+	await("1 decision in 1 file", "retention", "status")
 
 	round := id("call", "deliberatic.open", `{"title":"?","participants":["ada","ben","cyd"],"windows":{"collect_ms":1,"evidence_ms":1}}`)
 	run := id("bounce", "start", s.write("plan.md", "# Plan\n"), "--agents", "ada,ben")

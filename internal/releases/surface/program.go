@@ -90,8 +90,8 @@ func withNode(ctx context.Context, p Program, use func(url string) error) error 
 }
 
 // flagLine is a flag in a help text: its shorthand, its name, and its type or a
-// placeholder such as NAME. A boolean has neither.
-var flagLine = regexp.MustCompile(`(?m)^  (?:(-\w), |    )(--[\w-]+)(?: ([a-z]\w*)| (\S.*?))?  `)
+// placeholder such as NAME or strategy. A boolean has neither.
+var flagLine = regexp.MustCompile(`(?m)^  (?:(-\w), |    )(--[\w-]+)(?: ((?:string|u?int|float|duration)\w*)| (\S.*?))?  `)
 
 // addCommand adds a command with its flags, and the commands below it.
 func (s Surface) addCommand(ctx context.Context, p Program, path []string) error {

@@ -31,11 +31,35 @@ var routes = []string{
 	"POST /admin/coalitions/ID/plans", "POST /admin/coalitions/ID/invitations", "POST /admin/coalitions/ID/host-events",
 	"POST /admin/coalitions/ID/admittance", "POST /admin/coalitions/ID/knocks/ID",
 	"POST /admin/tokens", "GET /admin/tokens", "DELETE /admin/tokens/ID",
+	"POST /admin/coalitions/ID/enrollments", "POST /admin/coalitions/ID/connectors", "POST /admin/coalitions/ID/model-calls",
+	"GET /admin/backup", "POST /admin/recovery/close", "POST /recovery",
+
+	"POST /v1/feed", "GET /v1/agent", "POST /v1/agent", "GET /v1/skills", "GET /cards/ID/ID",
+	"POST /v1/agent/offer", "POST /v1/agent/answers", "GET /v1/agent/vault", "POST /v1/agent/vault",
+
+	"POST /v1/genesis/draft", "POST /v1/genesis/start", "GET /v1/packs", "GET /v1/standing", "GET /v1/rooms",
+	"GET /v1/door/ID", "POST /v1/door/join", "POST /v1/invitations", "POST /v1/invitations/accept",
+	"GET /v1/coalition/door", "POST /v1/coalition/dissolve",
+	"POST /v1/room/begin", "POST /v1/room/brief", "POST /v1/room/say", "POST /v1/room/done",
+	"POST /v1/room/voice", "POST /v1/room/photo", "GET /v1/room/media/ID",
+	"POST /v1/room/mint", "POST /v1/room/mint/approve", "POST /v1/room/mint/frame",
+
+	"GET /.well-known/oauth-protected-resource", "GET /.well-known/oauth-protected-resource/mcp",
+	"GET /.well-known/oauth-authorization-server", "GET /.well-known/oauth-authorization-server/ID",
+	"GET /.well-known/openid-configuration", "GET /oauth/jwks",
+	"POST /oauth/register", "GET /oauth/authorize", "POST /oauth/token", "POST /oauth/revoke",
+	"GET /oauth/consent", "POST /oauth/consent/key", "POST /oauth/consent/code",
+
+	"GET /", "GET /console/", "GET /.well-known/deliberd-nodes.json",
 }
 
 // addRoutes adds the routes that a node serves. A request without a token or a body is
 // refused, but not as unknown. Only A2A's REST binding checks the token before the route.
 func (s Surface) addRoutes(ctx context.Context, url, token string) error {
+	_, unknown, err := request(ctx, http.MethodGet, url+"/no-such-route", "", "")
+	if err != nil {
+		return err
+	}
 	for _, route := range routes {
 		method, path, _ := strings.Cut(route, " ")
 		bearer := ""
@@ -46,9 +70,19 @@ func (s Surface) addRoutes(ctx context.Context, url, token string) error {
 		if err != nil {
 			return err
 		}
-		if status != http.StatusMethodNotAllowed && (status != http.StatusNotFound || strings.Contains(answer, "TASK_NOT_FOUND")) {
+		if status != http.StatusMethodNotAllowed && (status != http.StatusNotFound || fromHandler(path, answer, unknown)) {
 			s.item("route " + route)
 		}
 	}
 	return nil
+}
+
+// fromHandler reports whether the body of a 404 is that of the route's own handler, which
+// lacks a subject or is switched off. unknown is the node's body for an unknown path; the
+// ACP and A2A bindings have routers and bodies of their own.
+func fromHandler(path, body, unknown string) bool {
+	if strings.HasPrefix(path, "/acp/") || strings.HasPrefix(path, "/a2a/rest/") {
+		return strings.Contains(body, "TASK_NOT_FOUND")
+	}
+	return body != unknown
 }

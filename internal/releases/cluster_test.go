@@ -35,26 +35,32 @@ type object = session.Object
 type fixture struct {
 	*releases.Record
 	t       *testing.T
+	name    string // of the archive
 	dir     string
 	first   bool // of releases.First
 	genesis membership.Genesis
 }
 
-// forEachFixture runs a test on its own copy of each cluster of each release.
+// forEachFixture runs a test on its own copy of each cluster that all releases have.
 func forEachFixture(t *testing.T, test func(*fixture)) {
-	for _, commit := range releases.Commits() {
-		for _, name := range []string{releases.One, releases.FourClean, releases.FourKilled} {
-			t.Run(commit+"/"+name, func(t *testing.T) {
-				t.Parallel()
-				f := &fixture{t: t, dir: releases.Unpack(t, commit, name), first: commit == releases.First}
-				var err error
-				f.Record, err = releases.ReadRecord(f.dir)
-				f.must(err)
-				f.genesis, err = membership.ParseGenesis(f.read(f.Nodes[0].Dir, "genesis.json"))
-				f.must(err)
-				test(f)
-			})
-		}
+	for _, name := range []string{releases.One, releases.FourClean, releases.FourKilled} {
+		forEachRelease(t, name, test)
+	}
+}
+
+// forEachRelease runs a test on its own copy of each cluster of this name.
+func forEachRelease(t *testing.T, name string, test func(*fixture)) {
+	for _, commit := range releases.CommitsWith(name) {
+		t.Run(commit+"/"+name, func(t *testing.T) {
+			t.Parallel()
+			f := &fixture{t: t, name: name, dir: releases.Unpack(t, commit, name), first: commit == releases.First}
+			var err error
+			f.Record, err = releases.ReadRecord(f.dir)
+			f.must(err)
+			f.genesis, err = membership.ParseGenesis(f.read(f.Nodes[0].Dir, "genesis.json"))
+			f.must(err)
+			test(f)
+		})
 	}
 }
 
@@ -91,7 +97,6 @@ type cluster struct {
 	*fixture
 	*session.Session
 	nodes []*node.Node
-	http  *http.Client // reaches the nodes at their stored addresses
 }
 
 // start runs all nodes, on the day on which the fixture was frozen.
@@ -99,8 +104,10 @@ func (f *fixture) start() *cluster {
 	ctx, cancel := context.WithTimeout(f.t.Context(), 2*time.Minute)
 	f.t.Cleanup(cancel)
 	peers, apis := moved{}, moved{}
-	c := &cluster{fixture: f, http: &http.Client{Transport: &http.Transport{DialContext: apis.DialContext, DisableKeepAlives: true}}}
+	c := &cluster{fixture: f}
 	c.Session = &session.Session{Ctx: ctx, Cluster: f.Record.Cluster, Keys: f.path("keys"), Now: f.Clock(), Fatalf: f.t.Fatalf}
+	// HTTP reaches the nodes at their stored addresses.
+	c.HTTP = &http.Client{Transport: &http.Transport{DialContext: apis.DialContext, DisableKeepAlives: true}}
 	configs := make([]node.Config, len(f.Nodes))
 	for i, stored := range f.Nodes {
 		const multiaddr = "/ip4/127.0.0.1/tcp/%d"
@@ -112,8 +119,9 @@ func (f *fixture) start() *cluster {
 			Dir: f.path(stored.Dir), Clock: c.Now, Dialer: peers,
 			Listen: []string{fmt.Sprintf(multiaddr, port)}, Announce: []string{fmt.Sprintf(multiaddr, stored.Port)},
 			HTTP: "127.0.0.1:0", PublicURL: "http://" + f.Nodes[0].HTTP,
-			Timing: raftpath.Timing{Heartbeat: time.Second, Election: time.Second, Lease: time.Second},
-			Logger: slog.New(slog.NewTextHandler(f.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
+			CoalitionStart: "local",
+			Timing:         raftpath.Timing{Heartbeat: time.Second, Election: time.Second, Lease: time.Second},
+			Logger:         slog.New(slog.NewTextHandler(f.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 		}
 	}
 	c.startTogether(configs)

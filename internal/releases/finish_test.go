@@ -139,7 +139,7 @@ func (f *fixture) member(name string, cfg member.Config) *member.Member {
 // finishCoalition has mia report her task done, with her stored token. After the end she
 // checks the whole log against the receipts that the release gave her.
 func finishCoalition(c *cluster, id string) {
-	mia := c.member("running-mia", member.Config{HTTP: c.http})
+	mia := c.member("running-mia", member.Config{HTTP: c.HTTP})
 	params := object{"coalition": id}
 	_, err := mia.Send(c.Ctx, coalition.Done{TaskID: session.Field(c.Read("operator", "coalition.get", params), "tasks", 0, "task")})
 	c.must(err)

@@ -12,8 +12,11 @@ import (
 )
 
 // expected is the result that today's build owes for a recorded query: the recorded
-// one, but for the first release's differences, all of which are listed here.
+// one, but for expired calls and the first release's differences, all of which are listed here.
 func (f *fixture) expected(q releases.Query) json.RawMessage {
+	if q.Method == "agent.inbox" && f.Calls != nil {
+		return f.withoutExpiredCalls(q.Result)
+	}
 	if !f.first {
 		return q.Result
 	}

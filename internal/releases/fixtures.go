@@ -12,12 +12,18 @@ import (
 // data has to be migrated.
 const First = "7ac96ee"
 
+// Second is the last release without takeover at gates, devices, OAuth, rooms, packs,
+// retention and backups.
+const Second = "e12b547"
+
 // Names of a release's archives.
 const (
 	One        = "one"
 	FourClean  = "four-clean"
 	FourKilled = "four-killed"
 	Unequal    = "unequal"
+	Archived   = "archived"
+	Home       = "home"
 	Demo       = "demo"
 )
 
@@ -31,11 +37,15 @@ const (
 var frozen embed.FS
 
 // Commits lists the frozen releases in alphabetical order.
-func Commits() []string {
-	manifests, _ := fs.Glob(frozen, path.Join("testdata", "*", ManifestFile)) // the pattern is valid
-	var commits []string
-	for _, m := range manifests {
-		commits = append(commits, strings.Split(m, "/")[1])
+func Commits() []string { return commitsWith(ManifestFile) }
+
+// CommitsWith lists the releases that have an archive of this name.
+func CommitsWith(name string) []string { return commitsWith(name + Extension) }
+
+func commitsWith(file string) (commits []string) {
+	found, _ := fs.Glob(frozen, path.Join("testdata", "*", file)) // the pattern is valid
+	for _, p := range found {
+		commits = append(commits, strings.Split(p, "/")[1])
 	}
 	return commits
 }

@@ -4,14 +4,14 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
+	"reflect"
 	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/releases"
 	"github.com/deliberd/deliberd/internal/releases/session"
 	"github.com/deliberd/deliberd/internal/sign"
 	"github.com/deliberd/deliberd/merkle"
@@ -21,8 +21,13 @@ import (
 func TestTodaysNodesContinueTheClustersOfEveryRelease(t *testing.T) {
 	t.Parallel()
 	forEachFixture(t, func(f *fixture) {
+		// Every cluster holds a grant, calls and a room. The one that was killed is the hardest case.
+		inFull := f.name == releases.FourKilled && f.Room != nil
+		if inFull {
+			f.postponeGrant()
+		}
 		c := f.start()
-		c.awaitField(fmt.Sprint(fsm.Version), "operator", "membership.members", object{}, "fsm_version")
+		c.awaitVersion(max(f.genesis.FSMVersion(), migratedVersion))
 		c.agree()
 
 		c.compareQueries()
@@ -31,10 +36,45 @@ func TestTodaysNodesContinueTheClustersOfEveryRelease(t *testing.T) {
 		c.useHostedToken()
 		c.exportAgain()
 
+		if f.name != releases.One { // which shows that a cluster can stay at its version
+			c.upgrade()
+		}
+		if inFull {
+			c.continueRoom()
+			c.usePack()
+			c.useDevices()
+			c.useGrant()
+			c.retryCalls()
+		}
+
 		c.finishOpenDecisions()
 		c.decideContestedRound()
 		c.agree()
 	})
+}
+
+// migratedVersion is the state-machine version that a cluster at version 1 takes by itself.
+const migratedVersion = 2
+
+func (c *cluster) awaitVersion(version uint64) {
+	c.awaitField(fmt.Sprint(version), "operator", "membership.members", object{}, "fsm_version")
+}
+
+// upgrade has the operators raise the state-machine version to that of today's build.
+func (c *cluster) upgrade() {
+	if c.genesis.FSMVersion() == fsm.Version {
+		return
+	}
+	for i := range c.nodes {
+		c.awaitField(fmt.Sprint(fsm.Version), "operator", "membership.members", object{}, "members", i, "speaks")
+	}
+	asked := c.Do("operator", "membership.upgrade", object{"version": fsm.Version}).Result
+	for _, other := range c.genesis.Operators {
+		if other.ID != "operator" {
+			c.Do(other.ID, "membership.approve", object{"change": session.Field(asked, "change")})
+		}
+	}
+	c.awaitVersion(fsm.Version)
 }
 
 // compareQueries asks the nodes in turn what the release was asked.
@@ -77,6 +117,12 @@ func (c *cluster) repeatActions() {
 		action, err := sign.Decode(want.Action)
 		c.must(err)
 		got, err := ordered.Submit(c.Ctx, action)
+		if action.Kind == "registry.enrol" { // its key has ended
+			if client.CodeOf(err) != "link_used" {
+				c.t.Errorf("%s %s again: got %v, want link_used", action.Kind, action.ID, err)
+			}
+			continue
+		}
 		if err != nil || got.Seq != want.Seq {
 			c.t.Errorf("%s %s again: got entry %d (%v), want entry %d", action.Kind, action.ID, got.Seq, err, want.Seq)
 			continue
@@ -89,15 +135,9 @@ func (c *cluster) useHostedToken() {
 	if c.first {
 		return
 	}
-	request, err := http.NewRequestWithContext(c.Ctx, http.MethodGet, "http://"+c.Nodes[0].HTTP+"/acp/v1/proposals/"+c.Open["acp/classified"], nil)
-	c.must(err)
-	request.Header.Set("Authorization", "Bearer "+c.Token)
-	response, err := c.http.Do(request)
-	c.must(err)
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	if err != nil || session.Field(body, "payload", "action") != "migrate" {
-		c.t.Errorf("reading a classified proposal with ada's hosted token: got %s %s (%v), want its payload", response.Status, body, err)
+	body := c.Send("http://"+c.Nodes[0].HTTP+"/acp/v1/proposals/"+c.Open["acp/classified"], c.Token, nil)
+	if session.Field(body, "payload", "action") != "migrate" {
+		c.t.Errorf("reading a classified proposal with ada's hosted token: got %s, want its payload", body)
 	}
 }
 
@@ -139,13 +179,20 @@ func (c *cluster) decideContestedRound() {
 			report.Verdict.Winner, report.Certificate, r.Strong, len(c.nodes))
 	}
 
-	var old api.Record
-	c.must(json.Unmarshal(c.Events[len(c.Events)-1], &old))
-	prover, err := client.New(c.URLs, client.As(c.Client("ada").Me()), client.Proven())
+	c.proveEvents(c.Events[len(c.Events)-1])
+}
+
+// proveEvents has the nodes prove recorded events from the genesis.
+func (c *cluster) proveEvents(events ...json.RawMessage) {
+	prover, err := client.New(c.URLs, client.As(c.Client("operator").Me()), client.Proven())
 	c.must(err)
-	proven, _, err := prover.ProveEvent(c.Ctx, old.Index)
-	c.must(err)
-	if proven.Type != old.Type || !bytes.Equal(proven.Data, old.Data) {
-		c.t.Errorf("event %d is proven as %+v, want %+v", old.Index, proven, old)
+	for _, event := range events {
+		var old api.Record
+		c.must(json.Unmarshal(event, &old))
+		proven, _, err := prover.ProveEvent(c.Ctx, old.Index)
+		c.must(err)
+		if proven.Type != old.Type || !reflect.DeepEqual(decode(c.t, proven.Data), decode(c.t, old.Data)) {
+			c.t.Errorf("event %d is proven as %+v, want %+v", old.Index, proven, old)
+		}
 	}
 }

@@ -11,6 +11,9 @@ import (
 const (
 	RecordFile  = "record.json"
 	RaftLogFile = "raft.log"
+	BackupFile  = "files/cluster.backup"
+	PolicyFile  = "gate/gate.yaml"
+	AuditFile   = "gate/gate.audit.jsonl"
 )
 
 // Record describes a frozen cluster, and what its release answered before it stopped.
@@ -30,6 +33,42 @@ type Record struct {
 	Events  []json.RawMessage `json:"events"` // GET /events from the start, as "operator"
 	// Token is a hosted token of the agent "ada" at the first node, if the release has them.
 	Token string `json:"token,omitempty"`
+
+	// The fields below are empty up to the release [Second].
+
+	// Calls are the tool calls of the identity "gate", by the state in which it left
+	// them: "consumed", "approved" or "waiting".
+	Calls map[string]Call `json:"calls,omitempty"`
+	Grant *Grant          `json:"grant,omitempty"`
+	Room  *Room           `json:"room,omitempty"`
+	// Erased lists texts that the cluster has erased.
+	Erased []string `json:"erased,omitempty"`
+}
+
+// Call is a tool call that a gate has put to a decision.
+type Call struct {
+	Tool      string          `json:"tool"`
+	Arguments json.RawMessage `json:"arguments"`
+	ID        string          `json:"id"`      // of its first attempt
+	Subject   string          `json:"subject"` // the round or proposal
+}
+
+// Grant is what an MCP client keeps of an OAuth grant by "kim" at the first node. The
+// client has refreshed its tokens once.
+type Grant struct {
+	ClientID string `json:"client_id"`
+	Access   string `json:"access_token"`
+	Refresh  string `json:"refresh_token"`
+}
+
+// Room is a room in the phase "brief", bound to a pack. Its owner has finished the brief,
+// and its guest has answered only the questions about times.
+type Room struct {
+	ID     string `json:"id"`
+	Pack   string `json:"pack"`
+	Owner  string `json:"owner"`  // a viewer token
+	Guest  string `json:"guest"`  // a viewer token
+	Device string `json:"device"` // the id of a seated device of the owner
 }
 
 // Node is one node of a frozen cluster.
@@ -39,7 +78,7 @@ type Node struct {
 	Port    int    `json:"port"`    // on 127.0.0.1, where the other nodes call it
 	HTTP    string `json:"http"`    // host:port
 	Applied uint64 `json:"applied"` // the Raft index that it last reported as applied
-	Stored  uint64 `json:"stored"`  // the last index in its Raft log
+	Stored  uint64 `json:"stored"`  // the last index in its Raft log, up to the release Second
 }
 
 // Head is the size and root of a decision log.

@@ -15,9 +15,12 @@ import (
 
 // recordAnswers records the event log, the files that commands export, and every query.
 func (c *cluster) recordAnswers() {
-	last := c.Do("operator", "registry.grant", object{"principal": "ada", "pattern": "audit", "authority": "1", "trust": "1"})
-	c.recordEvents(last.Seq)
+	c.recordEvents()
 	c.writeFiles()
+	c.recordQueries()
+}
+
+func (c *cluster) recordQueries() {
 	for { // until no background work, such as a webhook's delivery, comes between
 		c.record.Head, c.record.Queries = c.agree(c.nodes...).Head, nil
 		c.askAboutDecisions()
@@ -29,12 +32,13 @@ func (c *cluster) recordAnswers() {
 	}
 }
 
-// recordEvents reads the log up to the entry seq, which has one event.
-func (c *cluster) recordEvents(seq uint64) {
+// recordEvents reads the log up to a last action, which has one event.
+func (c *cluster) recordEvents() {
+	last := c.Do("operator", "registry.grant", object{"principal": "ada", "pattern": "audit", "authority": "1", "trust": "1"})
 	for event, err := range c.Client("operator").Events(c.Ctx, 0, false) {
 		check(err)
 		c.record.Events = append(c.record.Events, must(json.Marshal(event)))
-		if event.Seq == seq {
+		if event.Seq == last.Seq {
 			return
 		}
 	}
@@ -49,7 +53,7 @@ func (c *cluster) ask(who, method string, params object) {
 	q := releases.Query{As: who, Method: method, Params: must(json.Marshal(params))}
 	if err := c.Client(who).Query(c.Ctx, method, params, &q.Result); err != nil {
 		var refusal *client.Error
-		if !errors.As(err, &refusal) || !slices.Contains([]string{"not_found", "forbidden", "wrong_phase"}, refusal.Code) {
+		if !errors.As(err, &refusal) || !slices.Contains([]string{"not_found", "forbidden", "wrong_phase", "erased"}, refusal.Code) {
 			fatalf("%s %v by %s: %s: %v", method, params, who, client.CodeOf(err), err)
 		}
 		q.Refusal = refusal.Code
@@ -111,6 +115,9 @@ func (c *cluster) askForLists() {
 	if !c.first {
 		c.askForLaterLists()
 	}
+	if c.recent {
+		c.askForRecentLists()
+	}
 }
 
 // askForLaterLists runs the queries that the first release lacks.
@@ -129,4 +136,23 @@ func (c *cluster) askForLaterLists() {
 	c.ask("ada", "deliberatic.search", object{"vindicated": true})
 	c.ask("ada", "acp.lineage", object{"id": c.record.Finished["acp/observation"], "descendants": true})
 	c.ask("operator", "coalition.list", nil)
+}
+
+// askForRecentLists runs the queries that the second release lacks.
+func (c *cluster) askForRecentLists() {
+	c.ask("operator", "retention.status", nil)
+	c.ask("ada", "coalition.packs", nil)
+	for _, who := range []string{"kim", "operator"} {
+		c.ask(who, "registry.keys", object{"id": who})
+	}
+	for _, state := range slices.Sorted(maps.Keys(c.record.Calls)) {
+		c.ask("kim", "gate.get", object{"gate": "gate", "subject": c.record.Calls[state].Subject})
+	}
+	if room := c.record.Room; room != nil {
+		c.ask("operator", "coalition.get", object{"coalition": room.ID})
+	}
+	if c.record.Erased != nil {
+		c.ask("ada", "registry.get", object{"id": erasedPrincipal})
+		c.ask("ada", "agora.get", object{"roundId": erasedRound})
+	}
 }

@@ -50,6 +50,7 @@ func (c *cluster) command(args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(c.Ctx, c.binary, args...)
 	cmd.Dir = c.dir
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "DELIBERD_") })
+	cmd.Env = append(cmd.Env, "XDG_DATA_HOME="+c.path("share"), "PATH="+c.tools+string(os.PathListSeparator)+os.Getenv("PATH"))
 	return cmd
 }
 
@@ -96,6 +97,9 @@ func (c *cluster) start(p *process) {
 	p.cmd.Stderr = os.Stderr
 	if !c.first {
 		p.cmd.Env = append(p.cmd.Env, "DELIBERD_WEBHOOK_NETWORKS=127.0.0.1/32", "DELIBERD_PUBLIC_URL=http://"+c.nodes[0].HTTP)
+	}
+	if c.recent {
+		p.cmd.Env = append(p.cmd.Env, "DELIBERD_COALITION_START=local")
 	}
 	check(p.cmd.Start())
 	c.cleanups = append(c.cleanups, func() { kill(p) })

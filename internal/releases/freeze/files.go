@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,16 +13,12 @@ import (
 
 	"github.com/deliberd/deliberd/internal/releases"
 	"github.com/deliberd/deliberd/internal/releases/session"
+	"github.com/deliberd/deliberd/store"
 )
 
 // writeFiles has the release's commands write exports and proofs to files/PROTOCOL/NAME.
 func (c *cluster) writeFiles() {
-	check(os.MkdirAll(c.path("files", "deliberatic"), 0o700))
-	for name, id := range c.record.Finished {
-		if strings.HasPrefix(name, "deliberatic/") {
-			c.cli("evidence", "export", id, "--out", "files/"+name+".json", "--as", "ada")
-		}
-	}
+	c.exportRounds()
 	if c.first {
 		return
 	}
@@ -31,6 +28,15 @@ func (c *cluster) writeFiles() {
 		c.cli("coalition", "export", "--in", "members/"+member.Name(), "--out", "files/coalition/"+member.Name()+".jsonl")
 	}
 	c.writeProofs()
+}
+
+func (c *cluster) exportRounds() {
+	check(os.MkdirAll(c.path("files", "deliberatic"), 0o700))
+	for name, id := range c.record.Finished {
+		if strings.HasPrefix(name, "deliberatic/") {
+			c.cli("evidence", "export", id, "--out", "files/"+name+".json", "--as", "ada")
+		}
+	}
 }
 
 // writeProofs proves the first and the last verdict from the genesis and under a
@@ -53,22 +59,34 @@ func (c *cluster) writeProofs() {
 	c.cli("proof", "get", session.Field(last, "id"), "--out", "files/proofs/answer.genesis.proof", "--as", session.Field(last, "actor"))
 }
 
-// writeRecord writes the record and the Raft log of a stopped cluster.
+// writeBackup has the first node serve a backup.
+func (c *cluster) writeBackup() {
+	c.cli("backup", releases.BackupFile, "--admin-token-file", c.adminToken())
+}
+
+// writeRaftLog writes the entries that the first node of a stopped cluster has stored.
+func (c *cluster) writeRaftLog() {
+	var entries [][]byte
+	if c.recent {
+		entries = readEntries(c.path(c.nodes[0].Dir))
+	} else {
+		for _, p := range slices.Backward(c.nodes) {
+			entries, p.Stored = readRaftLog(c.path(p.Dir, "raft-0", "raft.db"))
+		}
+	}
+	// The framing of standard.EncodeRecording, around the genesis as the release wrote it.
+	var recording []byte
+	for _, part := range append([][]byte{must(os.ReadFile(c.path(c.nodes[0].Dir, "genesis.json")))}, entries...) {
+		recording = append(binary.AppendUvarint(recording, uint64(len(part))), part...)
+	}
+	check(os.WriteFile(c.path(releases.RaftLogFile), recording, 0o600))
+}
+
+// writeRecord writes the record of a stopped cluster.
 func (c *cluster) writeRecord() {
 	c.record.Cluster, c.record.FrozenMS, c.record.Actions = c.Cluster, time.Now().UnixMilli(), c.Acknowledged
-	for i, p := range c.nodes {
-		var commands [][]byte
-		commands, p.Stored = readRaftLog(c.path(p.Dir, "raft-0", "raft.db"))
+	for _, p := range c.nodes {
 		c.record.Nodes = append(c.record.Nodes, p.Node)
-		if i > 0 {
-			continue
-		}
-		// The framing of standard.EncodeRecording, around the genesis as the release wrote it.
-		var recording []byte
-		for _, part := range append([][]byte{must(os.ReadFile(c.path(p.Dir, "genesis.json")))}, commands...) {
-			recording = append(binary.AppendUvarint(recording, uint64(len(part))), part...)
-		}
-		check(os.WriteFile(c.path(releases.RaftLogFile), recording, 0o600))
 	}
 	file := must(os.Create(c.path(releases.RecordFile)))
 	out := json.NewEncoder(file)
@@ -93,4 +111,21 @@ func readRaftLog(file string) (commands [][]byte, last uint64) {
 		}
 	}
 	return commands, last
+}
+
+// readEntries returns the entries in a data directory's store; its Raft log has only
+// those of the latest epoch. It reads a copy, because opening the store may change it.
+func readEntries(dir string) (entries [][]byte) {
+	scratch := dir + ".copy"
+	check(os.CopyFS(scratch, os.DirFS(dir)))
+	defer os.RemoveAll(scratch)
+	s := must(store.Open(scratch))
+	defer s.Close()
+	for seq := uint64(1); ; seq++ {
+		entry := must(s.Record(seq))
+		if entry == nil {
+			return entries
+		}
+		entries = append(entries, entry)
+	}
 }

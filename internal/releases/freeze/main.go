@@ -93,7 +93,16 @@ func freeze(ctx context.Context, revision, binary, out string) (err error) {
 		binary = filepath.Join(work, "deliberd")
 		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-o", binary, "./cmd/deliberd"))
 	}
-	r := release{binary: must(filepath.Abs(binary)), first: commit == releases.First}
+	r := release{
+		binary: must(filepath.Abs(binary)),
+		source: source,
+		tools:  mkdir(work, "tools"),
+		first:  commit == releases.First,
+		recent: commit != releases.First && commit != releases.Second,
+	}
+	if r.recent {
+		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-o", r.tools, "./examples/gate/"+toolServer))
+	}
 
 	log.Print("listing commands, methods, routes and the Go API")
 	check(must(surface.Read(ctx, surface.Binary(r.binary))).Freeze(mkdir(result, surfaceDir), commit))

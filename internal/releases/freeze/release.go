@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"net/http"
 	"strings"
 	"time"
 
@@ -14,15 +15,22 @@ type object = session.Object
 // release is the program being frozen.
 type release struct {
 	binary string
+	source string // directory of its source code
+	tools  string // directory of its example MCP server
 	// first is set for releases.First, which has other names for some methods and
 	// fields, and no Coalitions, Bounce runs, webhooks, constitutions or proofs.
 	first bool
+	// recent is set for the releases after releases.Second.
+	recent bool
 }
 
 func (r release) fixtures() []string {
 	names := []string{releases.One, releases.FourClean, releases.FourKilled}
 	if r.first {
 		names = append(names, releases.Unequal)
+	}
+	if r.recent {
+		names = append(names, releases.Archived, releases.Home)
 	}
 	return names
 }
@@ -35,12 +43,23 @@ func (r release) method(name string) string {
 	return name
 }
 
-// makeFixture runs one cluster in dir from its founding to its stop.
+// makeFixture fills dir with the content of one archive.
 func (r release) makeFixture(ctx context.Context, name, dir string) {
 	c := &cluster{release: r, dir: dir, record: releases.Record{Finished: map[string]string{}, Open: map[string]string{}}}
-	c.Session = &session.Session{Ctx: ctx, Keys: c.path("keys"), Now: time.Now, Fatalf: fatalf}
+	c.Session = &session.Session{Ctx: ctx, Keys: c.path("keys"), Now: time.Now, HTTP: http.DefaultClient, Fatalf: fatalf}
 	defer c.close()
+	switch name {
+	case releases.Home:
+		c.makeHome()
+	case releases.Archived:
+		c.makeArchived()
+	default:
+		c.makeCluster(name)
+	}
+}
 
+// makeCluster runs one cluster from its founding to its stop.
+func (c *cluster) makeCluster(name string) {
 	if name == releases.FourClean {
 		c.foundWithTwoOperators()
 	} else {
@@ -57,17 +76,21 @@ func (r release) makeFixture(ctx context.Context, name, dir string) {
 	}
 	c.play()
 	c.recordAnswers()
+	if name == releases.FourClean && c.recent {
+		c.writeBackup()
+	}
 
 	switch {
 	case name == releases.Unequal:
 		c.killUnequal()
-	case name == releases.FourKilled && r.first:
+	case name == releases.FourKilled && c.first:
 		kill(c.nodes...)
 	case name == releases.FourKilled:
 		c.killUnderLoad()
 	default:
 		c.stop()
 	}
+	c.writeRaftLog()
 	c.writeRecord()
 }
 
@@ -86,5 +109,11 @@ func (c *cluster) play() {
 		c.playBounce()
 		c.playRequirements()
 		c.playCoalitions()
+	}
+	if c.recent {
+		c.enrolDevice()
+		c.grantOAuth()
+		c.playGate()
+		c.playRoom() // last, because its brief closes after five minutes
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"time"
 
@@ -26,6 +27,7 @@ type Session struct {
 	Cluster string           // genesis hash
 	Keys    string           // directory of identity files
 	Now     func() time.Time // dates the ids of actions
+	HTTP    *http.Client     // sends the requests of [Session.Send]
 	// Fatalf reports a failed call and does not return.
 	Fatalf func(format string, args ...any)
 
@@ -35,7 +37,7 @@ type Session struct {
 	clients map[string]*client.Client
 }
 
-// Client returns the client that acts as a principal.
+// Client returns the client that acts with the identity file WHO.json.
 func (s *Session) Client(who string) *client.Client {
 	if c := s.clients[who]; c != nil {
 		return c
@@ -60,7 +62,7 @@ func (s *Session) Client(who string) *client.Client {
 func (s *Session) Try(ctx context.Context, who, kind string, body Object) (client.Answer, error) {
 	c := s.Client(who)
 	id := ulid.MustNew(ulid.Timestamp(s.Now()), rand.Reader).String()
-	action, err := c.Me().Key().Sign(s.Cluster, id, kind, who, body)
+	action, err := c.Me().Key().Sign(s.Cluster, id, kind, c.Me().ID, body)
 	if err != nil {
 		return client.Answer{}, err
 	}

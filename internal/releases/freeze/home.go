@@ -41,7 +41,8 @@ func (c *cluster) initGate() {
 
 // askPanel asks two models twice, and reports the outcome of the first question only.
 func (c *cluster) askPanel() {
-	const completion = `{"choices": [{"finish_reason": "stop", "message": {"role": "assistant", "content": "{\"answer\": \"no\", \"reasons\": \"It has a divisor.\"}"}}]}`
+	const completion = `{"choices": [{"finish_reason": "stop",
+		"message": {"role": "assistant", "content": "{\"answer\": \"no\", \"reasons\": \"It has a divisor.\"}"}}]}`
 	models := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = io.WriteString(w, completion) // the command reports a lost reply

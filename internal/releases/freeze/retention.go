@@ -30,7 +30,8 @@ func (c *cluster) makeArchived() {
 	c.record.Erased = []string{name, action}
 	c.cli("agent", "new", erasedPrincipal)
 	c.cli("agent", "register", erasedPrincipal, "--kind", "human", "--name", name, "--as", "operator")
-	c.cli("agora", "propose", "--id", "salary", "--action", fmt.Sprintf(`{"do":%q}`, action), "--voters", erasedPrincipal, "--quorum", "1", "--auto", "--as", "ada")
+	c.cli("agora", "propose", "--id", "salary", "--action", fmt.Sprintf(`{"do":%q}`, action),
+		"--voters", erasedPrincipal, "--quorum", "1", "--auto", "--as", "ada")
 	c.cli("agora", "vote", erasedRound, "yes", "--as", erasedPrincipal)
 
 	c.cli("retention", "set", "1s", "--as", "operator")

@@ -5,6 +5,7 @@
 package embedded
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -61,6 +62,8 @@ type Cluster struct {
 	plan     plan
 	operator *client.Identity
 	ports    []io.Closer // reservations, so that no other cluster takes a port while its node is down
+	// founders holds the configurations that founding has tuned, until the nodes start with them.
+	founders map[int]node.Config
 
 	mu    sync.Mutex
 	nodes []*node.Node // nil: killed
@@ -205,7 +208,6 @@ func (c *Cluster) genesis(operator *client.Identity) (membership.Genesis, error)
 	}
 	g := membership.Genesis{
 		V: membership.GenesisVersion, Name: "embedded cluster", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
-		Nonce:     membership.Nonce(fsm.Version, nonce[:]),
 		Operators: []membership.Operator{{ID: OperatorID, JWK: operator.PublicJWK()}},
 		Params:    c.cfg.Params,
 	}
@@ -228,7 +230,20 @@ func (c *Cluster) genesis(operator *client.Identity) (membership.Genesis, error)
 		g.Voters = append(g.Voters, membership.Voter{Node: keys.ID(), Operator: OperatorID, Addrs: []string{listen},
 			PBFTKey: keys.PBFT.Public().X(), AttestKey: keys.Attest})
 	}
+	g.Nonce = membership.Nonce(c.tuneFounders(), nonce[:])
 	return g, g.SignBy(operator.Key())
+}
+
+// tuneFounders tunes the planned nodes, and returns the version at which their cluster starts:
+// this build's, unless the program supports only an earlier one ([node.Config.Speaks]).
+func (c *Cluster) tuneFounders() (version uint64) {
+	version, c.founders = fsm.Version, map[int]node.Config{}
+	for i := range c.plan.Nodes {
+		cfg := c.tuned(i)
+		c.founders[i] = cfg
+		version = min(version, cmp.Or(cfg.Speaks, version))
+	}
+	return version
 }
 
 // httpOf is the doors' address of node i.
@@ -317,11 +332,21 @@ func (c *Cluster) Revive(ctx context.Context, i int) error {
 	return c.start(ctx, i, cfg)
 }
 
-func (c *Cluster) configure(i int) (node.Config, error) {
+func (c *Cluster) tuned(i int) node.Config {
 	p := c.plan.Nodes[i]
 	cfg := node.Config{Dir: c.nodeDir(i), Listen: []string{p.Listen}, HTTP: p.HTTP, Timing: c.cfg.Timing, BFTTick: c.cfg.BFTTick, Logger: c.cfg.Logger, PrivateAgents: true, WebhookNetworks: thisMachine}
 	if c.cfg.Tune != nil {
 		c.cfg.Tune(i, &cfg)
+	}
+	return cfg
+}
+
+func (c *Cluster) configure(i int) (node.Config, error) {
+	cfg, founder := c.founders[i]
+	if founder {
+		delete(c.founders, i)
+	} else {
+		cfg = c.tuned(i)
 	}
 	if first, _ := c.at(0); first != nil { // members of Coalitions know the cluster by it
 		cfg.PublicURL = first.URL()

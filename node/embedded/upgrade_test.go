@@ -1,6 +1,7 @@
 package embedded_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
@@ -99,5 +100,17 @@ func TestALivingClusterGoesOverToALaterVersion(t *testing.T) {
 	l.agree(l.living()...)
 	if members, err := client.Query(l.ctx, l.as("ada", l.Node(3).URL()), membership.QueryMembers, membership.None{}); err != nil || members.FSMVersion != fsm.Version+1 {
 		t.Fatalf("%+v, %v", members, err)
+	}
+}
+
+func TestANewClusterStartsAtTheLatestVersionThatItsProgramSupports(t *testing.T) {
+	for speaks, want := range map[uint64]uint64{0: fsm.Version, 2: 2, fsm.Version + 1: fsm.Version} {
+		t.Run(fmt.Sprint("speaks ", speaks), func(t *testing.T) {
+			l := newLabOf(t, 1, quick, func(_ int, c *node.Config) { c.Speaks = speaks })
+			members, err := client.Query(l.ctx, l.as(embedded.OperatorID, l.Node(0).URL()), membership.QueryMembers, membership.None{})
+			if err != nil || members.FSMVersion != want {
+				t.Errorf("the cluster is at version %d (%v), want %d", members.FSMVersion, err, want)
+			}
+		})
 	}
 }

@@ -15,7 +15,9 @@ import (
 // Version is the highest version of the state machine that this build speaks;
 // it speaks all before it. The version in force is in the state, where a logged
 // action raises it ([Membership.Version]). A node whose build lacks it stops.
-const Version = 2
+//
+// Versions 1 and 2 are released, so their rules never change. New rules go under version 3.
+const Version = 3
 
 // Config assembles a state machine.
 type Config struct {

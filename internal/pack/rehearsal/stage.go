@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/canon"
 	"github.com/deliberd/deliberd/internal/pack"
 	"github.com/deliberd/deliberd/internal/sign"
@@ -110,7 +111,7 @@ func do[B, R any](s *stage, by string, kind machine.ActionOf[B, R], body B) (res
 		return result, err
 	}
 	draft := machine.NewDraft(s.state)
-	answer, _, err := s.machine.Apply(draft, machine.Ctx{Genesis: cluster, Epoch: 1, Seq: s.entries, Now: s.now, Version: 2, World: oneVoter{}}, call)
+	answer, _, err := s.machine.Apply(draft, machine.Ctx{Genesis: cluster, Epoch: 1, Seq: s.entries, Now: s.now, Version: fsm.Version, World: oneVoter{}}, call)
 	if err != nil {
 		return result, err
 	}

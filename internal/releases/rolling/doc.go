@@ -3,7 +3,7 @@
 //
 // The test builds both programs, so it is a campaign that "go test ./..." skips:
 //
-//	DELIBERD_LONG=1 go test -v .
+//	DELIBERD_LONG=1 go test -v -timeout 30m .
 //
 // The release is built from the git history. To save that time, name a program built from
 // 7a5c163 in DELIBERD_RELEASE_BINARY. With neither, as in a source archive, the test is

@@ -22,9 +22,7 @@ func TestFourNodesAreUpgradedOneAtATimeUnderLoadAndLoseNoWrite(t *testing.T) {
 		t.Fatalf("%s supports state-machine version %s and %s supports %s, want %s and a later one",
 			old, old.version, current, current.version, releaseVersion)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), runLimit)
-	defer cancel()
-	c := found(ctx, t, old, current)
+	c := found(runContext(t), t, old, current)
 	u := &upgrade{load: c.startLoad(), pending: c.openContested()}
 
 	before := u.pending
@@ -73,6 +71,18 @@ func TestFourNodesAreUpgradedOneAtATimeUnderLoadAndLoseNoWrite(t *testing.T) {
 	for _, r := range []session.Round{before, decisions.round, after} {
 		c.verify(current, "evidence", c.saveExport(current, r))
 	}
+}
+
+// runContext ends after runLimit, or shortly before go test's own timeout, which runs no
+// cleanup and would leave the nodes running.
+func runContext(t *testing.T) context.Context {
+	limit := runLimit
+	if deadline, ok := t.Deadline(); ok {
+		limit = min(limit, time.Until(deadline)-15*time.Second)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), limit)
+	t.Cleanup(cancel)
+	return ctx
 }
 
 // upgrade is a cluster under load whose nodes are being replaced.

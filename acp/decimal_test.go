@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/deliberd/deliberd/acp"
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 )
 
 func TestDecimalsAreWrittenAsTheLibraryWritesThem(t *testing.T) {

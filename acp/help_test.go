@@ -3,7 +3,7 @@ package acp_test
 import (
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 func canonical(t testing.TB, v any) []byte {

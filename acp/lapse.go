@@ -1,6 +1,6 @@
 package acp
 
-import "github.com/deliberd/deliberd/internal/toolcall"
+import "github.com/deliberd/deliberd/internal/rules/toolcall"
 
 // lapseSince is the state-machine version from which an escalated tool call expires.
 const lapseSince = 2

@@ -3,7 +3,7 @@ package acp
 import (
 	"cmp"
 
-	"github.com/deliberd/deliberd/internal/archive"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/listing"
+	"github.com/deliberd/deliberd/internal/rules/listing"
 	"github.com/deliberd/deliberd/machine"
 )
 

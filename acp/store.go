@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/archive"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
 

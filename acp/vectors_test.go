@@ -11,7 +11,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/deliberd/deliberd/acp"
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -16,8 +16,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/testcluster"
-	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/registry"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/bounce"
-	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/internal/service/llm"
 )
 
 // Model is a handler that asks a language model through the OpenAI-compatible chat API. spec
@@ -16,13 +16,13 @@ import (
 // role, which may be empty, says what the agent stands for. log, which may be nil, hears of
 // retries and of the tokens used. Model refuses an unusable name, URL or key with bad_model.
 func Model(spec, role string, log *slog.Logger) (Handler, error) {
-	parsed, err := model.ParseSpec(spec)
+	parsed, err := llm.ParseSpec(spec)
 	if err != nil {
 		return nil, err
 	}
 	log = cmp.Or(log, slog.New(slog.DiscardHandler))
 	const unlimited = 24 * time.Hour // Config.Timeout bounds each call
-	c := model.New(parsed, model.Options{JSON: true, Timeout: unlimited, OnRetry: func(err error, wait time.Duration) {
+	c := llm.New(parsed, llm.Options{JSON: true, Timeout: unlimited, OnRetry: func(err error, wait time.Duration) {
 		log.Warn("trying the model again", "err", describe(err).Message, "wait", wait.Round(time.Millisecond))
 	}})
 	if err := c.Err(); err != nil {
@@ -35,7 +35,7 @@ func Model(spec, role string, log *slog.Logger) (Handler, error) {
 		} else {
 			output, err = decide(ctx, c, role, r, log)
 		}
-		if err != nil && !model.WorthRepeating(err) {
+		if err != nil && !llm.WorthRepeating(err) {
 			err = lasting{err}
 		}
 		return output, err
@@ -47,7 +47,7 @@ type lasting struct{ error }
 
 func (e lasting) Unwrap() error { return e.error }
 
-func decide(ctx context.Context, c *model.Client, role string, r Request, log *slog.Logger) ([]byte, error) {
+func decide(ctx context.Context, c *llm.Client, role string, r Request, log *slog.Logger) ([]byte, error) {
 	messages, err := conversation(role, r)
 	if err != nil {
 		return nil, err
@@ -61,7 +61,7 @@ func decide(ctx context.Context, c *model.Client, role string, r Request, log *s
 }
 
 // revise asks for the document itself: models damage long texts inside JSON strings.
-func revise(ctx context.Context, c *model.Client, r Request) ([]byte, error) {
+func revise(ctx context.Context, c *llm.Client, r Request) ([]byte, error) {
 	var run bounce.View
 	if err := json.Unmarshal(r.Details, &run); err != nil {
 		return nil, err

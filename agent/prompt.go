@@ -10,7 +10,7 @@ import (
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/internal/service/llm"
 )
 
 const (
@@ -47,7 +47,7 @@ var tasks = map[string]string{
 
 // conversation is what a model is told for a request. All text of other participants is in
 // the user's messages, as quoted JSON.
-func conversation(role string, r Request) ([]model.Message, error) {
+func conversation(role string, r Request) ([]llm.Message, error) {
 	var system strings.Builder
 	fmt.Fprintf(&system, instructions, r.Agent, cmp.Or(role, defaultRole), cmp.Or(tasks[r.Kind], "Your task: "+r.Actions[0].Summary))
 	evidence := ""
@@ -62,19 +62,19 @@ func conversation(role string, r Request) ([]model.Message, error) {
 	if evidence != "" {
 		fmt.Fprintf(&system, evidenceAdvice, evidence)
 	}
-	request, err := model.QuoteJSON(struct {
+	request, err := llm.QuoteJSON(struct {
 		Ask     string `json:"ask"`
 		Kind    string `json:"kind"`
 		Title   string `json:"title"`
 		Context any    `json:"context,omitempty"`
 		Details any    `json:"details,omitempty"`
 	}{r.Ask, r.Kind, r.Title, r.Context, briefDetails(r)})
-	messages := []model.Message{model.System(system.String()), model.User(request)}
+	messages := []llm.Message{llm.System(system.String()), llm.User(request)}
 	if err != nil || r.Retry == nil || r.Retry.Answer == "" {
 		return messages, err
 	}
-	refusal, err := model.QuoteJSON(r.Retry.Error)
-	return append(messages, model.Assistant(r.Retry.Answer), model.User("That reply was refused: "+refusal+"\nReply again, with one JSON object.")), err
+	refusal, err := llm.QuoteJSON(r.Retry.Error)
+	return append(messages, llm.Assistant(r.Retry.Answer), llm.User("That reply was refused: "+refusal+"\nReply again, with one JSON object.")), err
 }
 
 // briefSchema is an action's schema without the fields that are filled in. That of an item of
@@ -99,14 +99,14 @@ func briefSchema(a Action) (body, evidence string, err error) {
 	if item := objectAt(properties, "evidence", "items", "properties"); item["width"] != nil {
 		properties["evidence"] = map[string]any{"type": "array"}
 		shown := map[string]any{"type": item["type"], "value": item["value"], "width": item["width"], "source": item["source"]}
-		if evidence, err = model.QuoteJSON(map[string]any{"properties": shown, "required": []string{"type", "value", "width"}}); err != nil {
+		if evidence, err = llm.QuoteJSON(map[string]any{"properties": shown, "required": []string{"type", "value", "width"}}); err != nil {
 			return "", "", err
 		}
 	}
 	for name := range properties {
 		delete(objectAt(properties, name), "pattern")
 	}
-	body, err = model.QuoteJSON(map[string]any{"properties": properties, "required": required})
+	body, err = llm.QuoteJSON(map[string]any{"properties": properties, "required": required})
 	return body, evidence, err
 }
 

@@ -10,8 +10,8 @@ import (
 	"unicode"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/service/llm"
 )
 
 // reply is a handler's output.
@@ -44,7 +44,7 @@ func fieldsOf(value json.RawMessage) (f fields) {
 
 // read finds the answer in a reply, brings it to the strict form, and checks that.
 func (r reply) read(request Request) (answer, error) {
-	object, err := model.Object(r.text)
+	object, err := llm.Object(r.text)
 	if err != nil {
 		return answer{}, malformed(describe(err).Message)
 	}
@@ -131,7 +131,7 @@ func (f fields) readShares(names ...string) error {
 		if !bytes.HasPrefix(f[name], []byte(`"`)) {
 			continue
 		}
-		share, err := model.Probability(f[name])
+		share, err := llm.Probability(f[name])
 		if err != nil {
 			return malformed(name + " " + describe(err).Message)
 		}

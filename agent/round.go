@@ -8,8 +8,8 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/model"
-	"github.com/deliberd/deliberd/internal/sameanswer"
+	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/service/sameanswer"
 )
 
 func (r *runner) readRound(ctx context.Context, id string) (v deliberatic.View, err error) {
@@ -99,7 +99,7 @@ func (r *runner) leave(ctx context.Context, ask client.Ask, report Report) Repor
 	default:
 		return report
 	}
-	reason := fmt.Sprintf("%.250s", cmp.Or(model.Excerpt(report.Reason), "no reason given"))
+	reason := fmt.Sprintf("%.250s", cmp.Or(llm.Excerpt(report.Reason), "no reason given"))
 	if report.Error != nil { // only the code: the message can name hosts or quote standard error
 		reason = "no usable answer: " + report.Error.Code
 	}

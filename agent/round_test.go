@@ -14,8 +14,8 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/model"
-	"github.com/deliberd/deliberd/internal/model/modeltest"
+	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 )
 
 func (l *lab) view(round string) deliberatic.View {
@@ -66,7 +66,7 @@ func TestARoundIsToldOfADeclineAndOfAFailureWithoutItsDetails(t *testing.T) {
 	for i, want := range []struct {
 		outcome      Outcome
 		code, reason string
-	}{{Declined, "", "not my field"}, {Failed, model.CodeUnauthorized, "no usable answer: model_unauthorized"}} {
+	}{{Declined, "", "not my field"}, {Failed, llm.CodeUnauthorized, "no usable answer: model_unauthorized"}} {
 		round := l.open()
 		r := l.reported(want.outcome, want.code)
 		if v := l.view(round); r.Kind != "deliberatic.decline" || len(v.Waiting) != 2 || v.Members[0].Declined != want.reason || len(s.Requests("m")) != i+1 {
@@ -153,7 +153,7 @@ func TestAModelSeesItsRefusedReplyAndTheCause(t *testing.T) {
 	l.propose("")
 	l.reported(Retrying, "invalid_choice")
 	l.reported(Answered, "")
-	if m := s.Requests("m")[1].Messages; len(m) != 4 || m[2] != model.Assistant(`{"choice":"maybe"}`) || !strings.Contains(m[3].Content, "invalid_choice") {
+	if m := s.Requests("m")[1].Messages; len(m) != 4 || m[2] != llm.Assistant(`{"choice":"maybe"}`) || !strings.Contains(m[3].Content, "invalid_choice") {
 		t.Errorf("%+v", m)
 	}
 }

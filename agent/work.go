@@ -11,8 +11,8 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -53,10 +53,10 @@ func (r *runner) work(ctx, open context.Context, t *task) {
 			return
 		case failures < 2 && err == nil && !errors.As(failure, new(lasting)):
 			retry = &Retry{Answer: fmt.Sprintf("%.4096s", text), Error: describe(failure)}
-			r.report(asked, Report{Outcome: Retrying, Error: retry.Error, Reply: model.Excerpt(text)})
+			r.report(asked, Report{Outcome: Retrying, Error: retry.Error, Reply: llm.Excerpt(text)})
 		default:
 			t.left, retry, failures = revisionOf(asked), nil, 0
-			r.report(asked, r.leave(ctx, asked, Report{Outcome: Failed, Error: describe(failure), Reply: model.Excerpt(text)}))
+			r.report(asked, r.leave(ctx, asked, Report{Outcome: Failed, Error: describe(failure), Reply: llm.Excerpt(text)}))
 		}
 	}
 }

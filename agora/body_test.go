@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/agora"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/deliberd/deliberd/agora"
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/listing"
-	"github.com/deliberd/deliberd/internal/toolcall"
+	"github.com/deliberd/deliberd/internal/rules/listing"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 

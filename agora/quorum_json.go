@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"strconv"
 
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // MarshalJSON writes {"type":"count","value":2}, {"type":"fraction","value":0.5}

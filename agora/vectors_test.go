@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/agora"
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/internal/cloudevent"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/cloudevent"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/proof"

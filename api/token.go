@@ -1,6 +1,6 @@
 package api
 
-import "github.com/deliberd/deliberd/internal/token"
+import "github.com/deliberd/deliberd/internal/sys/token"
 
 // TokenVerifier checks the bearer tokens that authenticate reads. Its Authenticate field
 // is usually [Backend.Authenticate].

@@ -3,7 +3,7 @@ package attest
 import (
 	"encoding/binary"
 
-	"github.com/deliberd/deliberd/internal/wire"
+	"github.com/deliberd/deliberd/internal/base/wire"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )

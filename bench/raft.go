@@ -28,7 +28,7 @@ import (
 	"github.com/multiformats/go-multiaddr"
 	"go.etcd.io/bbolt"
 
-	"github.com/deliberd/deliberd/internal/checked"
+	"github.com/deliberd/deliberd/internal/sys/checked"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath"
 )

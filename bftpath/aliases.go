@@ -1,6 +1,6 @@
 package bftpath
 
-import "github.com/deliberd/deliberd/internal/views"
+import "github.com/deliberd/deliberd/internal/rules/views"
 
 // What a [KeyJournal] holds. docs/finality.md defines the statements.
 type (

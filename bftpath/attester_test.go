@@ -19,8 +19,8 @@ import (
 	"github.com/transparency-dev/merkle/testonly"
 
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/internal/sign"
-	"github.com/deliberd/deliberd/internal/views"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )

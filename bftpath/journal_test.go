@@ -11,8 +11,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/deliberd/deliberd/internal/disk"
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	"github.com/deliberd/deliberd/internal/sys/disk"
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/pbft"
 )
 

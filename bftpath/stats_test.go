@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/smalldisk"
+	"github.com/deliberd/deliberd/internal/testkit/smalldisk"
 	"github.com/deliberd/deliberd/pbft"
 )
 

@@ -3,7 +3,7 @@ package bounce
 import (
 	"fmt"
 
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // Problem is the stable code of a [Finding].

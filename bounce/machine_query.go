@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/deliberd/deliberd/internal/listing"
+	"github.com/deliberd/deliberd/internal/rules/listing"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -1,7 +1,7 @@
 package bounce
 
 import (
-	"github.com/deliberd/deliberd/internal/archive"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
 

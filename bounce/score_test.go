@@ -11,7 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/bounce/folder"
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 )
 
 func fatesOf(s bounce.Score) (fates []string) {

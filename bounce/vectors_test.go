@@ -12,8 +12,8 @@ import (
 
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/bounce/folder"
-	"github.com/deliberd/deliberd/internal/disk"
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 	"github.com/deliberd/deliberd/machine"
 )
 

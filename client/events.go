@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/internal/sse"
-	"github.com/deliberd/deliberd/internal/token"
+	"github.com/deliberd/deliberd/internal/sys/sse"
+	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
 

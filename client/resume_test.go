@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api/apitest"
-	"github.com/deliberd/deliberd/internal/token"
+	"github.com/deliberd/deliberd/internal/sys/token"
 )
 
 // cutOff is a node whose streams say what they are told and then break. It

@@ -1,6 +1,6 @@
 package coalition
 
-import "github.com/deliberd/deliberd/internal/canon"
+import "github.com/deliberd/deliberd/internal/base/canon"
 
 // consentText is what an owner signs to decide.
 func consentText(coalitionID, participant string, d Decide) []byte {

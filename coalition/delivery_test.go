@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 )
 
 // source is an origin as scope.json writes it: a scope with two more members.

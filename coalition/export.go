@@ -11,7 +11,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // An exported log is a text of lines, each a JSON object: an [ExportHead], then

@@ -4,8 +4,8 @@ import (
 	"encoding/base64"
 	"unicode/utf8"
 
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/sign"
 )
 
 // PublicKey is an Ed25519 key as it was pinned for a participant or the host:

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 )
 
 // keyOf makes a private key of a letter, known by kid.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // Genesis is what a Coalition's log begins from. CreatedAt is the text that

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 )
 
 func genesisCase(t *testing.T, raw json.RawMessage) {

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 )
 
 // official reads one of the protocol's own files of known answers; they are not

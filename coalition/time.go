@@ -3,7 +3,7 @@ package coalition
 import (
 	"time"
 
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // ParseTime reads a time as any payload may write it. Unlike time.Parse it takes

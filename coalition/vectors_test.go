@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 )
 
 func TestVectorsEnvelope(t *testing.T) {

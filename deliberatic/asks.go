@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/constitution"
-	"github.com/deliberd/deliberd/internal/toolcall"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 

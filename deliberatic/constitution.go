@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/constitution"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 

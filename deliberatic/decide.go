@@ -2,7 +2,7 @@ package deliberatic
 
 import (
 	"github.com/deliberd/deliberd/constitution"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/machine/machinetest"
 	"pgregory.net/rapid"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/constitution"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 

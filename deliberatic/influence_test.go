@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )

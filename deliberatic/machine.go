@@ -3,7 +3,7 @@ package deliberatic
 import (
 	"fmt"
 
-	"github.com/deliberd/deliberd/internal/roster"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/constitution"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/transparency-dev/merkle/compact"
 
-	"github.com/deliberd/deliberd/internal/archive"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -6,8 +6,8 @@ import (
 	"github.com/transparency-dev/merkle/compact"
 	"pgregory.net/rapid"
 
-	"github.com/deliberd/deliberd/internal/canon"
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	"github.com/deliberd/deliberd/internal/base/canon"
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -1,6 +1,6 @@
 package fsm
 
-import "github.com/deliberd/deliberd/internal/ucd"
+import "github.com/deliberd/deliberd/internal/base/ucd"
 
 // addFormerNames lets the kinds and queries that an earlier release named
 // otherwise be called by those names too: see [machine.Table.Deprecated].

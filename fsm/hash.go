@@ -6,7 +6,7 @@ import (
 	"github.com/transparency-dev/merkle/compact"
 	"github.com/transparency-dev/merkle/rfc6962"
 
-	"github.com/deliberd/deliberd/internal/arena"
+	"github.com/deliberd/deliberd/internal/base/arena"
 )
 
 // These are the hashes of RFC 6962, with fewer allocations than the library's.

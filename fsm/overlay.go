@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/arena"
+	"github.com/deliberd/deliberd/internal/base/arena"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -1,7 +1,7 @@
 package fsm
 
 import (
-	"github.com/deliberd/deliberd/internal/roster"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -24,7 +24,7 @@ import (
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/gate/transport"
 	"github.com/deliberd/deliberd/internal/demo"
-	"github.com/deliberd/deliberd/internal/testcluster"
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
 )

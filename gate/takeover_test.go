@@ -14,7 +14,7 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate"
-	"github.com/deliberd/deliberd/internal/takeover"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
 )
 
 const (

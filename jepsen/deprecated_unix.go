@@ -3,7 +3,7 @@
 package jepsen
 
 import (
-	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/jepsen/pauses"
 )
 

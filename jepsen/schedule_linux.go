@@ -10,7 +10,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/deliberd/deliberd/internal/input"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/jepsen/nemesis"
 	"github.com/deliberd/deliberd/jepsen/workload"
 	"github.com/deliberd/deliberd/machine"

@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // DecodeBody fills v from an action's body. It refuses an unknown field, a value of the wrong

@@ -21,7 +21,7 @@
 // [Each]), pages ([Page]) and what is due ([Schedule]).
 package machine
 
-import "github.com/deliberd/deliberd/internal/sign"
+import "github.com/deliberd/deliberd/internal/base/sign"
 
 // Action is one signed request to the cluster; see design section "One write, from door to proof".
 type Action = sign.Action

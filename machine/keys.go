@@ -3,7 +3,7 @@ package machine
 import (
 	"io"
 
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 )
 
 // PrivateKey is an Ed25519 private key. It signs actions, and encodes to JSON as a private JWK.

@@ -3,8 +3,8 @@ package machine
 import (
 	"sync"
 
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // Key is a key or the beginning of one, as a machine likes to write it.

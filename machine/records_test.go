@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 	"pgregory.net/rapid"

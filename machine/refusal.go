@@ -3,7 +3,7 @@ package machine
 import (
 	"errors"
 
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // Refusal is why an action or query was not accepted: a stable code, one

@@ -3,7 +3,7 @@ package machine
 import (
 	"cmp"
 
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 )
 
 // Step is one change of a machine's state, or one read of it: what handlers

@@ -1,7 +1,7 @@
 package membership
 
 import (
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/pbft/quorum"
 )
 

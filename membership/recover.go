@@ -8,8 +8,8 @@ import (
 	"sort"
 
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/internal/recovery"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/recovery"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/roster"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 )
 
 // spareMark precedes a spare key in a nonce. The key stands there for the same reason as the

@@ -6,8 +6,8 @@ import (
 
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/leaves"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/internal/leaves"
 )
 
 // anchors proves a Coalition's events for one export, all under the same signed checkpoint.

@@ -6,9 +6,9 @@ import (
 	"log/slog"
 
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/archive"
-	"github.com/deliberd/deliberd/internal/archivefile"
-	"github.com/deliberd/deliberd/internal/retention"
+	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )

@@ -9,9 +9,9 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/backup"
-	"github.com/deliberd/deliberd/internal/httpapi"
-	"github.com/deliberd/deliberd/internal/migrate"
+	"github.com/deliberd/deliberd/internal/service/backup"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
+	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/finality"
 	"github.com/deliberd/deliberd/proof"

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/raftpath"

@@ -9,7 +9,7 @@ import (
 	"syscall"
 
 	"github.com/deliberd/deliberd/bftpath"
-	"github.com/deliberd/deliberd/internal/datadir"
+	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
@@ -43,7 +43,7 @@ func explainDisk(err error, dir string) error {
 // explainGenesis names the file in an error of [LoadGenesis] that is about its content. The code stays.
 func explainGenesis(err error, dir string) error {
 	r, ok := machine.IsRefusal(err)
-	if errors.As(err, new(*fs.PathError)) || ok && slices.Contains([]string{CodeNotFounded, datadir.CodeFormatNewer, datadir.CodeFormatInvalid}, r.Code) {
+	if errors.As(err, new(*fs.PathError)) || ok && slices.Contains([]string{CodeNotFounded, migrate.CodeFormatNewer, migrate.CodeFormatInvalid}, r.Code) {
 		return err
 	}
 	code := CodeCorrupt

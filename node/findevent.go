@@ -5,8 +5,8 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/leaves"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/internal/leaves"
 )
 
 // maxEventScan is how many leaves after the given time are searched for an event.

@@ -3,8 +3,7 @@ package node
 import (
 	"context"
 
-	"github.com/deliberd/deliberd/internal/datadir"
-	"github.com/deliberd/deliberd/internal/migrate"
+	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/p2p"
 )
 
@@ -19,9 +18,9 @@ func (n *Node) migrate(ctx context.Context) error {
 // recordFormat adds the format file to a directory of a release that wrote none. A full
 // disk is no reason not to start.
 func (n *Node) recordFormat() {
-	format, err := datadir.Recorded(n.cfg.Dir)
-	if err == nil && format != datadir.Format {
-		err = datadir.Record(n.cfg.Dir)
+	format, err := migrate.Recorded(n.cfg.Dir)
+	if err == nil && format != migrate.Format {
+		err = migrate.Record(n.cfg.Dir)
 	}
 	if err != nil {
 		n.log.Warn("the data format could not be recorded; the next start tries again", "err", err)

@@ -6,8 +6,8 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/deliberd/deliberd/internal/datadir"
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/service/migrate"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -71,7 +71,7 @@ func saveGenesis(dir string, g membership.Genesis) error {
 	if r, ok := machine.IsRefusal(err); !ok || r.Code != CodeNotFounded {
 		return err
 	}
-	if err := datadir.Record(dir); err != nil {
+	if err := migrate.Record(dir); err != nil {
 		return err
 	}
 	return disk.Replace(Config{Dir: dir}.path(genesisFile), append(g.Encode(), '\n'))
@@ -80,7 +80,7 @@ func saveGenesis(dir string, g membership.Genesis) error {
 // LoadGenesis reads and checks a data folder's genesis. It refuses with
 // not_founded when there is none.
 func LoadGenesis(dir string) (membership.Genesis, error) {
-	if _, err := datadir.Recorded(dir); err != nil {
+	if _, err := migrate.Recorded(dir); err != nil {
 		return membership.Genesis{}, err
 	}
 	raw, err := os.ReadFile(Config{Dir: dir}.path(genesisFile))

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/takeover"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -11,10 +11,10 @@ import (
 	"path/filepath"
 
 	"github.com/deliberd/deliberd/bftpath"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/datadir"
-	"github.com/deliberd/deliberd/internal/disk"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/service/migrate"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -55,7 +55,7 @@ func (k Keys) ID() string { return k.Identity.Public().PeerID() }
 // LoadKeys reads a data folder's keys. It errs with fs.ErrNotExist when there
 // are none, and refuses a data format that is newer than this build.
 func LoadKeys(dir string) (Keys, error) {
-	if _, err := datadir.Recorded(dir); err != nil {
+	if _, err := migrate.Recorded(dir); err != nil {
 		return Keys{}, err
 	}
 	raw, err := os.ReadFile(filepath.Join(dir, keysFile))

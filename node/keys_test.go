@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/disk/disktest"
+	"github.com/deliberd/deliberd/internal/sys/disk/disktest"
 )
 
 func TestACrashLeavesANodesKeysWholeOrNone(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/coalition/card"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // endless is a body without end, which counts the bytes that were taken from it.

@@ -3,7 +3,7 @@ package node
 import (
 	"encoding/json"
 
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 )
 

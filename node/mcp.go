@@ -8,7 +8,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/protocols"
 	"github.com/deliberd/deliberd/internal/buildinfo"
-	"github.com/deliberd/deliberd/internal/oauth"
+	"github.com/deliberd/deliberd/node/internal/oauth"
 )
 
 // oauthKeyFile holds the key that encrypts OAuth tokens, in the data directory.

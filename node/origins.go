@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/internal/httpapi"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
 )
 
 const (

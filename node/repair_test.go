@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 )
 

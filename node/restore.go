@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 
 	"github.com/deliberd/deliberd/fsm/standard"
-	"github.com/deliberd/deliberd/internal/backup"
-	"github.com/deliberd/deliberd/internal/disk"
-	"github.com/deliberd/deliberd/internal/migrate"
+	"github.com/deliberd/deliberd/internal/service/backup"
+	"github.com/deliberd/deliberd/internal/service/migrate"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/store"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/token"
+	"github.com/deliberd/deliberd/internal/sys/token"
 )
 
 func TestAStreamBeyondTheEndOfTheLogIsRefused(t *testing.T) {

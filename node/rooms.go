@@ -7,8 +7,8 @@ import (
 
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/coalition/host"
-	"github.com/deliberd/deliberd/internal/model"
-	"github.com/deliberd/deliberd/internal/room"
+	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/node/internal/room"
 )
 
 // RoomConfig configures rooms (docs/rooms.md). Set the same at every voter. Zero values take the defaults.
@@ -54,15 +54,15 @@ func (n *Node) openRooms() (err error) {
 }
 
 // roomModel is nil without a name.
-func roomModel(name string) (*model.Client, error) {
+func roomModel(name string) (*llm.Client, error) {
 	if name == "" {
 		return nil, nil
 	}
-	spec, err := model.ParseSpec(name)
+	spec, err := llm.ParseSpec(name)
 	if err != nil {
 		return nil, err
 	}
-	client := model.New(spec, model.Options{JSON: true, Attempts: 2})
+	client := llm.New(spec, llm.Options{JSON: true, Attempts: 2})
 	return client, client.Err()
 }
 

@@ -2,7 +2,7 @@ package node
 
 import (
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
 

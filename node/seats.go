@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
-	"github.com/deliberd/deliberd/internal/seats"
+	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/machine"
 )
 

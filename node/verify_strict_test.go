@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/sign/signtest"
+	"github.com/deliberd/deliberd/internal/base/sign/signtest"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )

@@ -5,7 +5,7 @@ import (
 	"crypto/rand"
 	"testing"
 
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/machine/schema"
 	"pgregory.net/rapid"
 )

@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"github.com/deliberd/deliberd/internal/sign"
-	"github.com/deliberd/deliberd/internal/simkey"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/base/simrand"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft/quorum"
 )
@@ -23,7 +23,7 @@ type Committee struct {
 	nodes []string
 	keys  []sign.NodeKey
 	f, q  int
-	ring  *simkey.Ring // in simulations, instead of keys
+	ring  *simrand.Ring // in simulations, instead of keys
 }
 
 // NewCommittee checks and prepares a committee: members ascending by node
@@ -57,7 +57,7 @@ func NewCommittee(c machine.Committee) (*Committee, error) {
 
 // NewSimulatedCommittee is a committee for package sim, which signs by a cheap
 // keyed hash. Only code inside pbft can make a ring.
-func NewSimulatedCommittee(epoch uint64, ring *simkey.Ring) *Committee {
+func NewSimulatedCommittee(epoch uint64, ring *simrand.Ring) *Committee {
 	n := ring.N()
 	c := &Committee{epoch: epoch, f: quorum.F(n), q: quorum.Q(n), ring: ring}
 	for i := range n {

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 )
 
 // lone is one engine under test; the test speaks for all other members.

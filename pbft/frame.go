@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/sign"
-	"github.com/deliberd/deliberd/internal/simkey"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/base/simrand"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -111,7 +111,7 @@ func hashesOf(votes []Vote) []Digest {
 }
 
 // SignSimulated is [Sign] for a member of a simulated committee.
-func SignSimulated(d Domain, signer int, votes []Vote, ring *simkey.Ring) *Frame {
+func SignSimulated(d Domain, signer int, votes []Vote, ring *simrand.Ring) *Frame {
 	f := &Frame{domain: d, signer: signer, votes: votes, hashes: hashesOf(votes)}
 	f.signature = ring.Sign(signer, signedBytes(d, signer, f.hashes))
 	return f

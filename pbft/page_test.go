@@ -14,7 +14,7 @@ func TestThePageForReviewersNamesTestsThatExist(t *testing.T) {
 		t.Fatal(err)
 	}
 	have := map[string]bool{}
-	for _, dir := range []string{".", "quorum", "../bftpath", "../internal/sign"} {
+	for _, dir := range []string{".", "quorum", "../bftpath", "../internal/base/sign"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*_test.go"))
 		if err != nil {
 			t.Fatal(err)

@@ -3,7 +3,7 @@ package pbft
 import (
 	"crypto/ed25519"
 
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // verifier is one place where a signature of a member is checked. Member 1's

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )

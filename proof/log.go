@@ -2,7 +2,7 @@ package proof
 
 import (
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )

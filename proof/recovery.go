@@ -7,7 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/recovery"
+	"github.com/deliberd/deliberd/internal/rules/recovery"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )

@@ -4,7 +4,7 @@ import (
 	"crypto/sha512"
 	"unicode/utf8"
 
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/gtank/ristretto255"
 )

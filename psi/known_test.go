@@ -11,7 +11,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 )
 
 type octets []byte

@@ -8,7 +8,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/gtank/ristretto255"
 )

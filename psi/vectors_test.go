@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 	"github.com/deliberd/deliberd/machine"
 	"golang.org/x/crypto/chacha20poly1305"
 )

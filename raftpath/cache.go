@@ -5,7 +5,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/deliberd/deliberd/internal/resident"
+	"github.com/deliberd/deliberd/internal/sys/limits"
 )
 
 // How much of the log's end raft and the sync stream read from memory.
@@ -19,7 +19,7 @@ const (
 type cachedLogs struct {
 	raft.LogStore
 	file  string // that the store maps
-	gauge resident.Gauge
+	gauge limits.Gauge
 
 	mu    sync.RWMutex
 	tail  []*raft.Log // at consecutive indexes
@@ -75,6 +75,6 @@ func (c *cachedLogs) DeleteRange(from, to uint64) error {
 
 func (c *cachedLogs) trim() {
 	if c.gauge.Exceeded() {
-		resident.Evict(c.file)
+		limits.Evict(c.file)
 	}
 }

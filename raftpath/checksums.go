@@ -19,8 +19,8 @@ import (
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
-	"github.com/deliberd/deliberd/internal/checked"
-	files "github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/checked"
+	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/store"
 )
 

@@ -14,9 +14,9 @@ import (
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
-	files "github.com/deliberd/deliberd/internal/disk"
-	"github.com/deliberd/deliberd/internal/releases"
-	"github.com/deliberd/deliberd/internal/testmode"
+	files "github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/store"
 )
 

@@ -18,8 +18,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/deliberd/deliberd/internal/freeport"
-	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
+	"github.com/deliberd/deliberd/internal/sys/freeport"
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/store"

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/checked"
-	files "github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/checked"
+	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
-	files "github.com/deliberd/deliberd/internal/disk"
+	files "github.com/deliberd/deliberd/internal/sys/disk"
 )
 
 // Names in the data directory and in a group's directory.

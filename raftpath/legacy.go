@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	files "github.com/deliberd/deliberd/internal/disk"
+	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/smalldisk"
+	"github.com/deliberd/deliberd/internal/testkit/smalldisk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/deliberd/deliberd/internal/checked"
+	"github.com/deliberd/deliberd/internal/sys/checked"
 )
 
 // run is one run of raft in a group, between a start and a stop.

@@ -16,7 +16,7 @@ import (
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
-	files "github.com/deliberd/deliberd/internal/disk"
+	files "github.com/deliberd/deliberd/internal/sys/disk"
 )
 
 // A commit of raft.db takes two disk syncs and several pages. A small append therefore goes

@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 	"pgregory.net/rapid"
 
-	files "github.com/deliberd/deliberd/internal/disk"
-	"github.com/deliberd/deliberd/internal/testmode"
+	files "github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/store"
 )
 

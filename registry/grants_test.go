@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )

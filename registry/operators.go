@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/deliberd/deliberd/internal/roster"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"sync"
 
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -1,8 +1,8 @@
 package registry
 
 import (
-	"github.com/deliberd/deliberd/internal/roster"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -3,7 +3,7 @@ package reputation
 import (
 	"math"
 
-	"github.com/deliberd/deliberd/internal/detmath"
+	"github.com/deliberd/deliberd/internal/base/detmath"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -3,7 +3,7 @@ package reputation
 import (
 	"math"
 
-	"github.com/deliberd/deliberd/internal/detmath"
+	"github.com/deliberd/deliberd/internal/base/detmath"
 )
 
 // Track is one weight of the track-record rule: an agent's overall weight, or its offset

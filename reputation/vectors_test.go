@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/vectors"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 )
 
 // sections of semantics.json, by the package whose TestVectors… runs them.

@@ -3,7 +3,7 @@ package semantics
 import (
 	"math"
 
-	"github.com/deliberd/deliberd/internal/detmath"
+	"github.com/deliberd/deliberd/internal/base/detmath"
 )
 
 // relativeResidual is where an iteration counts as settled.

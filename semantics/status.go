@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // Status tells how a strength was reached. Larger is worse.

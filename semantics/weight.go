@@ -4,7 +4,7 @@ import (
 	"math"
 	"sort"
 
-	"github.com/deliberd/deliberd/internal/detmath"
+	"github.com/deliberd/deliberd/internal/base/detmath"
 	"github.com/deliberd/deliberd/machine"
 )
 

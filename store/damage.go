@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/checked"
+	"github.com/deliberd/deliberd/internal/sys/checked"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/packed/packedtest"
+	"github.com/deliberd/deliberd/internal/sys/packed/packedtest"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -16,7 +16,7 @@
 // over all of it. A bbolt file never travels: a crafted one would be parsed
 // before anything about it could be checked.
 //
-// Every read verifies checksums (package internal/checked), and [Store.Scrub] covers
+// Every read verifies checksums (package internal/sys/checked), and [Store.Scrub] covers
 // what nobody reads. Once damage is found the store refuses everything: see [Store.Damage].
 //
 // The store also knows how much room the disk has, and keeps a reserve for the

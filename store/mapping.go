@@ -7,7 +7,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"github.com/deliberd/deliberd/internal/packed"
+	"github.com/deliberd/deliberd/internal/sys/packed"
 	"github.com/deliberd/deliberd/machine"
 )
 

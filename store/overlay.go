@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/btree"
 
-	"github.com/deliberd/deliberd/internal/arena"
+	"github.com/deliberd/deliberd/internal/base/arena"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"sync"
 
-	"github.com/deliberd/deliberd/internal/packed"
+	"github.com/deliberd/deliberd/internal/sys/packed"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -14,7 +14,7 @@ import (
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
-	"github.com/deliberd/deliberd/internal/packed"
+	"github.com/deliberd/deliberd/internal/sys/packed"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 	"pgregory.net/rapid"
 
-	_ "github.com/deliberd/deliberd/internal/testmode" // seeds rapid
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -1,6 +1,6 @@
 package store
 
-import "github.com/deliberd/deliberd/internal/checked"
+import "github.com/deliberd/deliberd/internal/sys/checked"
 
 // ErrDamaged is a database file that does not hold what was written to it.
 var ErrDamaged = checked.ErrDamaged

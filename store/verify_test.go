@@ -10,7 +10,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/packed/packedtest"
+	"github.com/deliberd/deliberd/internal/sys/packed/packedtest"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"path/filepath"
 
-	"github.com/deliberd/deliberd/internal/checked"
+	"github.com/deliberd/deliberd/internal/sys/checked"
 )
 
 // BeforeWrite has f run before the entry that is sealed next is written to disk. The entry

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/checked"
+	"github.com/deliberd/deliberd/internal/sys/checked"
 	"github.com/deliberd/deliberd/machine"
 )
 

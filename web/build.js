@@ -1,4 +1,4 @@
-// Builds the bundle that internal/console embeds. With --check, compares it with the committed one instead.
+// Builds the bundle that node/internal/console embeds. With --check, compares it with the committed one instead.
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -6,7 +6,7 @@ import { build } from "esbuild";
 import { rulesFile, rulesHash } from "./verifier-rules.js";
 
 const web = import.meta.dirname;
-const dist = join(web, "../internal/console/dist");
+const dist = join(web, "../node/internal/console/dist");
 const files = new Map();
 
 /** The URL of a file, from the node's root. The node lets browsers cache it for good if v is its hash. */
@@ -47,7 +47,7 @@ for (const name of readdirSync(dist).filter((old) => !files.has(old))) {
   if (!process.argv.includes("--check")) {
     rmSync(join(dist, name));
   } else {
-    console.error(`internal/console/dist/${name} is left over: run "npm run build" in web/ and commit the result`);
+    console.error(`node/internal/console/dist/${name} is left over: run "npm run build" in web/ and commit the result`);
     process.exitCode = 1;
   }
 }
@@ -56,7 +56,7 @@ for (const [name, content] of files) {
   if (!process.argv.includes("--check")) {
     writeFileSync(join(dist, name), content);
   } else if (!existsSync(join(dist, name)) || !content.equals(readFileSync(join(dist, name)))) {
-    console.error(`${join("internal/console/dist", name)} does not match web/src: run "npm run build" in web/ and commit the result`);
+    console.error(`${join("node/internal/console/dist", name)} does not match web/src: run "npm run build" in web/ and commit the result`);
     process.exitCode = 1;
   }
 }

@@ -1,4 +1,4 @@
-// Compiles internal/console/verifier to WebAssembly, and copies the JavaScript support file of the same Go release.
+// Compiles node/internal/console/verifier to WebAssembly, and copies the JavaScript support file of the same Go release.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,8 +11,8 @@ const go = (...args) => execFileSync("go", args, { cwd: root, encoding: "utf8", 
 
 const dir = mkdtempSync(join(tmpdir(), "verifier-"));
 try {
-  go("build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w -buildid=", "-o", join(dir, "verifier.wasm"), "./internal/console/verifier");
-  writeFileSync(join(root, "internal/console/dist/verifier.wasm.gz"), gzipSync(readFileSync(join(dir, "verifier.wasm")), { level: 9 }));
+  go("build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w -buildid=", "-o", join(dir, "verifier.wasm"), "./node/internal/console/verifier");
+  writeFileSync(join(root, "node/internal/console/dist/verifier.wasm.gz"), gzipSync(readFileSync(join(dir, "verifier.wasm")), { level: 9 }));
   writeFileSync(join(root, "web/src/proof/wasm_exec.js"), readFileSync(join(go("env", "GOROOT"), "lib/wasm/wasm_exec.js")));
   writeFileSync(rulesFile, `${rulesHash()}\n`);
 } finally {

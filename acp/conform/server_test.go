@@ -14,7 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/acp/conform"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/api/a2a"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // admitting is a host that notes what the door lets through.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/surface"
+	"github.com/deliberd/deliberd/internal/service/surface"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/surface"
+	"github.com/deliberd/deliberd/internal/service/surface"
 )
 
 func TestASnapshotsLogEndsWithItsEventsThoughTheLogHasGrown(t *testing.T) {

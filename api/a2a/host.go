@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/surface"
+	"github.com/deliberd/deliberd/internal/service/surface"
 )
 
 // Host is what a node offers this door. Every method is safe for concurrent use

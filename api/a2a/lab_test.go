@@ -18,7 +18,7 @@ import (
 	"github.com/deliberd/deliberd/api/a2a/a2atest"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -15,9 +15,9 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/catalog"
-	"github.com/deliberd/deliberd/internal/httpapi"
-	"github.com/deliberd/deliberd/internal/surface"
+	"github.com/deliberd/deliberd/internal/rules/catalog"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
+	"github.com/deliberd/deliberd/internal/service/surface"
 	"github.com/deliberd/deliberd/machine"
 )
 

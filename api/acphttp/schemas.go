@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/acp"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )

@@ -12,14 +12,14 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/internal/fdlimit"
+	"github.com/deliberd/deliberd/internal/sys/limits"
 )
 
 // limitedConnections bounds the open connections by the process's file descriptor limit,
 // and logs once a minute that the bound is reached.
 func limitedConnections(log *slog.Logger) *connections {
-	limit := fdlimit.Current()
-	c := newConnections(fdlimit.Connections(limit))
+	limit := limits.Current()
+	c := newConnections(limits.Connections(limit))
 	sometimes := rate.Sometimes{Interval: time.Minute}
 	c.full = func() {
 		sometimes.Do(func() {

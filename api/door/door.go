@@ -18,9 +18,9 @@ import (
 	"github.com/deliberd/deliberd/api/events"
 	"github.com/deliberd/deliberd/api/rpc"
 	"github.com/deliberd/deliberd/deliberatic/pulse"
-	"github.com/deliberd/deliberd/internal/httpapi"
-	"github.com/deliberd/deliberd/internal/input"
-	"github.com/deliberd/deliberd/internal/token"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
+	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -4,8 +4,8 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/deliberd/deliberd/internal/httpapi"
-	"github.com/deliberd/deliberd/internal/token"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
+	"github.com/deliberd/deliberd/internal/sys/token"
 )
 
 // metrics guards the numbers. What counts is where the door listens, not who

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/httpapi"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/machine"
 )
 

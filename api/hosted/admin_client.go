@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 )
 

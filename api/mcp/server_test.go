@@ -18,7 +18,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/mcptest"
-	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 )
 
 func TestMain(m *testing.M) {

@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/httpout"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 )
 
 // ErrPrivate is why an address is not called: it is in a network that the operator

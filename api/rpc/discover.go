@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )

@@ -12,7 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/apitest"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 const askStatus = `{"jsonrpc":"2.0","id":1,"method":"node.status"}`

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 func TestTheRoomOfABodyIsGivenBackWhateverBecomesOfIt(t *testing.T) {

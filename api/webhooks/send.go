@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/cloudevent"
-	"github.com/deliberd/deliberd/internal/httpout"
+	"github.com/deliberd/deliberd/internal/rules/cloudevent"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 	"github.com/deliberd/deliberd/webhook"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/toolcall"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/internal/splitmix"
+	"github.com/deliberd/deliberd/internal/base/simrand"
 	"github.com/deliberd/deliberd/pbft/sim"
 )
 
@@ -40,7 +40,7 @@ type run struct {
 	*world
 	sim.Simulation[event]
 	plan     sim.Plan
-	luck     splitmix.Source
+	luck     simrand.Source
 	settle   int      // units
 	total    uint64   // entries
 	closing  []uint64 // the last entry of each epoch but the last
@@ -84,7 +84,7 @@ func (pl *Player) Play(p sim.Plan, transcript bool) sim.Result {
 	}
 	clear(pl.tallies)
 	clear(pl.verified)
-	r := &run{world: pl.world, plan: p, luck: splitmix.Source(p.Seed), settle: p.Settle * perTick, seats: make([][]*node, p.Nodes), tallies: pl.tallies, verified: pl.verified}
+	r := &run{world: pl.world, plan: p, luck: simrand.Source(p.Seed), settle: p.Settle * perTick, seats: make([][]*node, p.Nodes), tallies: pl.tallies, verified: pl.verified}
 	return r.Run(&pl.queue, transcript, func() {
 		r.begin()
 		r.play()

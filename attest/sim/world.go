@@ -9,7 +9,7 @@ import (
 	"github.com/transparency-dev/merkle/testonly"
 
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/internal/simkey"
+	"github.com/deliberd/deliberd/internal/base/simrand"
 	"github.com/deliberd/deliberd/pbft"
 )
 
@@ -22,7 +22,7 @@ const epochs = 4
 // world is what all schedules of one number of voters share.
 type world struct {
 	n         int
-	rings     [epochs]*simkey.Ring // each epoch has its own keys
+	rings     [epochs]*simrand.Ring // each epoch has its own keys
 	voters    [epochs]*attest.Voters
 	histories map[uint64]*history // by the last entry that is the trunk's
 }
@@ -30,7 +30,7 @@ type world struct {
 func newWorld(n int) *world {
 	w := &world{n: n, histories: map[uint64]*history{}}
 	for i := range epochs {
-		w.rings[i] = simkey.New(uint64(i), n)
+		w.rings[i] = simrand.New(uint64(i), n)
 		w.voters[i] = attest.NewVoters(genesis, pbft.NewSimulatedCommittee(uint64(i), w.rings[i]))
 	}
 	return w

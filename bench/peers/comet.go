@@ -25,7 +25,7 @@ import (
 	"github.com/cometbft/cometbft/version"
 
 	"github.com/deliberd/deliberd/bench"
-	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
 // comet is a CometBFT network that runs the example key-value application in memory.

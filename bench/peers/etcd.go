@@ -19,7 +19,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/deliberd/deliberd/bench"
-	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/raftpath"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/bounce"
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/acp"
-	"github.com/deliberd/deliberd/internal/input/flags"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 )
 
 func (a *app) acpCommand() *cobra.Command {

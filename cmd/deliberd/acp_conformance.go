@@ -17,7 +17,7 @@ import (
 	"github.com/deliberd/deliberd/api/acphttp"
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/input"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/registry"

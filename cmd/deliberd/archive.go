@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/archive"
-	"github.com/deliberd/deliberd/internal/archivefile"
+	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )

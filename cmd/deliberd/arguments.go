@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/deliberd/deliberd/internal/input"
-	"github.com/deliberd/deliberd/internal/input/flags"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 // adopt makes a command and those below it read their flags and arguments by the

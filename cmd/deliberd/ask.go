@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/deliberd/deliberd/internal/input"
-	"github.com/deliberd/deliberd/internal/input/flags"
-	"github.com/deliberd/deliberd/internal/model"
-	"github.com/deliberd/deliberd/internal/panel"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
+	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -129,7 +129,7 @@ func (a *app) askPanel(cmd *cobra.Command, f *askFlags, text string) error {
 
 // wrongInput gives errors in the command line and the panel file the exit code of usage errors.
 func wrongInput(err error) error {
-	if r, ok := machine.IsRefusal(err); ok && (r.Code == panel.CodeBadPanel || r.Code == panel.CodeBadQuestion || r.Code == model.CodeBadModel) {
+	if r, ok := machine.IsRefusal(err); ok && (r.Code == panel.CodeBadPanel || r.Code == panel.CodeBadQuestion || r.Code == llm.CodeBadModel) {
 		return &usageError{r.Message, r.Fix}
 	}
 	return err
@@ -156,7 +156,7 @@ func (a *app) panelConfig(f *askFlags, flags *pflag.FlagSet) (panel.Config, erro
 	override(flags, "review-overruled", &c.ReviewOverruled, f.rules.ReviewOverruled)
 	override(flags, "model", &c.Seats, nil)
 	for _, text := range f.models {
-		spec, err := model.ParseSpec(text)
+		spec, err := llm.ParseSpec(text)
 		if err != nil {
 			return c, err
 		}

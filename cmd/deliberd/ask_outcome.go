@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/deliberd/deliberd/internal/panel"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
 )
 
 func (a *app) askOutcome(f *venueFlags) *cobra.Command {

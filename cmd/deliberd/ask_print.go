@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/panel"
 )
 
 // printResult ends with the verdict and the commands, which are what stays on the screen.

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/model/modeltest"
-	"github.com/deliberd/deliberd/internal/panel"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
+	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/agent"
 	"github.com/deliberd/deliberd/bounce"
-	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -53,11 +53,11 @@ func bounceShellAgent(command string, limit time.Duration) bounceAgent {
 
 // bounceModelAgent calls a language model. It also returns the model's name.
 func (a *app) bounceModelAgent(given string, limit time.Duration) (bounceAgent, string, error) {
-	spec, err := model.ParseSpec(given)
+	spec, err := llm.ParseSpec(given)
 	if err != nil {
 		return nil, "", err
 	}
-	c := model.New(spec, model.Options{Timeout: limit, OnRetry: func(err error, wait time.Duration) {
+	c := llm.New(spec, llm.Options{Timeout: limit, OnRetry: func(err error, wait time.Duration) {
 		a.bounceProgress("  %s; trying again in %s", describe(err).Message, wait.Round(time.Millisecond))
 	}})
 	return func(ctx context.Context, run *bounce.Run) bounceAnswer {
@@ -66,7 +66,7 @@ func (a *app) bounceModelAgent(given string, limit time.Duration) (bounceAgent, 
 		if err != nil {
 			answer.failure = describe(err).Message
 		}
-		if _, refused := machine.IsRefusal(err); refused && !model.WorthRepeating(err) {
+		if _, refused := machine.IsRefusal(err); refused && !llm.WorthRepeating(err) {
 			answer.fatal = err
 		}
 		return answer

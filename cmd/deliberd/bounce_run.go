@@ -16,7 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/bounce/folder"
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 )
 
 // localBounce is a run whose agents are both called from this machine.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/conformance"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/coalition/conform"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/conformance"
-	"github.com/deliberd/deliberd/internal/input/flags"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -20,13 +20,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/conformance"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/buildinfo"
-	"github.com/deliberd/deliberd/internal/conformance"
-	"github.com/deliberd/deliberd/internal/disk"
-	"github.com/deliberd/deliberd/internal/httpout"
+	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 	"github.com/deliberd/deliberd/machine"
 )
 

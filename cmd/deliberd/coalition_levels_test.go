@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/conformance"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/conformance"
 )
 
 func TestTheGuideToCoalitionConformanceWorks(t *testing.T) {

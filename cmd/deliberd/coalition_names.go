@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/shortid"
 )
 
 // The Coalition commands take names wherever they take IDs.

@@ -12,7 +12,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/genesis"
+	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 )
 
 func (a *app) coalitionNeed() *cobra.Command {
@@ -70,7 +70,7 @@ English day words set its window, in your time zone: "on Friday" is that day, an
 // the end is the Coalition's deadline, or a day where the host does not tell that.
 func needWindow(sentence, from, until string, deadline func() (string, error)) (w coalition.Window, err error) {
 	now := time.Now().Truncate(time.Second)
-	start, end, dated := genesis.Window(sentence, now)
+	start, end, dated := coalitionstart.Window(sentence, now)
 	if !dated {
 		start = now
 	}

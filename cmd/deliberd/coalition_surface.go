@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/deliberd/deliberd/internal/conformance"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/conformance"
 )
 
 // testSurface runs the surface level: a program or the built-in renderer, on the host at --target or a temporary one.

@@ -20,8 +20,8 @@ import (
 
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
-	"github.com/deliberd/deliberd/internal/genesis"
-	"github.com/deliberd/deliberd/internal/input"
+	"github.com/deliberd/deliberd/internal/service/coalitionstart"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine/schema"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
@@ -74,7 +74,7 @@ type settings struct {
 
 func defaults() settings {
 	return settings{
-		Data: "data", Listen: []string{"/ip4/127.0.0.1/tcp/7701"}, HTTP: "127.0.0.1:7700", LogLevel: "info", LogFormat: "text", GoalAccess: genesis.Off,
+		Data: "data", Listen: []string{"/ip4/127.0.0.1/tcp/7701"}, HTTP: "127.0.0.1:7700", LogLevel: "info", LogFormat: "text", GoalAccess: coalitionstart.Off,
 		RoomBudget: "1", RoomPrice: "10", ImagePrice: "0.1", StandingLife: "15m", StandingWait: "5m", StandingSeats: "12",
 		Election: raftpath.DefaultTiming.Election.String(), Snapshots: number(raftpath.DefaultTiming.SnapshotThreshold),
 		Node: []string{"http://127.0.0.1:7700"}, Keys: "keys", source: map[string]string{},
@@ -137,7 +137,7 @@ var (
 	nodeKnobs   = []string{"data", "listen", "announce", "peers", "http", "tls_cert", "tls_key", "insecure_http", "http_names", "public_metrics", "log_level", "log_format"}
 )
 
-var goalAccesses = []string{genesis.Off, genesis.Local, genesis.Admin}
+var goalAccesses = []string{coalitionstart.Off, coalitionstart.Local, coalitionstart.Admin}
 
 func (a *app) clientFlags(f *pflag.FlagSet) { a.addFlags(f, clientKnobs) }
 func (a *app) nodeFlags(f *pflag.FlagSet)   { a.addFlags(f, nodeKnobs) }

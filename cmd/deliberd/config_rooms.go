@@ -5,16 +5,16 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/genesis"
-	"github.com/deliberd/deliberd/internal/input"
-	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/internal/service/coalitionstart"
+	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/node"
 )
 
 // rooms reads the settings of rooms. bad makes the error for a key.
 func (s *settings) rooms(bad func(key, format string, args ...any) error) (c node.RoomConfig, err error) {
 	c = node.RoomConfig{Model: s.RoomModel, ImageModel: s.ImageModel, StandingGoal: s.StandingGoal, StandingPack: s.StandingPack}
-	if _, err := model.ParseSpec(c.Model); err != nil && c.Model != "" {
+	if _, err := llm.ParseSpec(c.Model); err != nil && c.Model != "" {
 		return c, bad("room_model", "%s", describe(err).Message)
 	}
 	if c.Budget, err = strconv.ParseFloat(s.RoomBudget, 64); err != nil || !(c.Budget >= 0.01 && c.Budget <= 1e6) {
@@ -23,13 +23,13 @@ func (s *settings) rooms(bad func(key, format string, args ...any) error) (c nod
 	if c.Price, err = strconv.ParseFloat(s.RoomPrice, 64); err != nil || !(c.Price > 0 && c.Price <= 1e6) {
 		return c, bad("room_model_price", "%q is no number of dollars above 0; for a free model, give a small one such as 0.01", s.RoomPrice)
 	}
-	if _, err := model.ParseSpec(c.ImageModel); err != nil && c.ImageModel != "" {
+	if _, err := llm.ParseSpec(c.ImageModel); err != nil && c.ImageModel != "" {
 		return c, bad("room_image_model", "%s", describe(err).Message)
 	}
 	if c.ImagePrice, err = strconv.ParseFloat(s.ImagePrice, 64); err != nil || !(c.ImagePrice > 0 && c.ImagePrice <= 1e4) {
 		return c, bad("room_image_price", "%q is no number of dollars above 0 and up to 10000; for a free model, give a small one such as 0.001", s.ImagePrice)
 	}
-	if _, err := genesis.Read(genesis.Request{Goal: c.StandingGoal}, nil, time.Now()); err != nil && c.StandingGoal != "" {
+	if _, err := coalitionstart.Read(coalitionstart.Request{Goal: c.StandingGoal}, nil, time.Now()); err != nil && c.StandingGoal != "" {
 		return c, bad("standing_goal", "%s", describe(err).Message)
 	}
 	if c.StandingLife, err = input.Duration(s.StandingLife); err != nil || c.StandingLife < time.Minute || c.StandingLife > 24*time.Hour {
@@ -38,8 +38,8 @@ func (s *settings) rooms(bad func(key, format string, args ...any) error) (c nod
 	if c.StandingGathering, err = input.Duration(s.StandingWait); err != nil || c.StandingGathering <= 0 || c.StandingGathering >= c.StandingLife {
 		return c, bad("standing_gathering", "%q is no duration above 0 and below standing_life", s.StandingWait)
 	}
-	if c.StandingSeats, err = strconv.Atoi(s.StandingSeats); err != nil || c.StandingSeats < 1 || c.StandingSeats >= genesis.MaxPeople {
-		return c, bad("standing_seats", "%q is no number from 1 to %d", s.StandingSeats, genesis.MaxPeople-1)
+	if c.StandingSeats, err = strconv.Atoi(s.StandingSeats); err != nil || c.StandingSeats < 1 || c.StandingSeats >= coalitionstart.MaxPeople {
+		return c, bad("standing_seats", "%q is no number from 1 to %d", s.StandingSeats, coalitionstart.MaxPeople-1)
 	}
 	return c, nil
 }
@@ -55,5 +55,5 @@ func (s *settings) devGoalAccess() string {
 	if s.source["coalition_start"] != "" {
 		return s.GoalAccess
 	}
-	return genesis.Local
+	return coalitionstart.Local
 }

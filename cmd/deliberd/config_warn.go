@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/doctor"
-	"github.com/deliberd/deliberd/internal/fdlimit"
-	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/doctor"
+	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/sys/limits"
 )
 
 const envPrefix = "DELIBERD_"
@@ -20,7 +20,7 @@ const ownWarnings = "own-warnings"
 var testVariables = []string{"BROWSER", "EXTENDED", "JEPSEN_NODE", "LONG", "SEED", "UPGRADE", "VECTORS"}
 
 func knownVariables() []string {
-	names := []string{"DELIBERD_CONFIG", model.KeysVariable}
+	names := []string{"DELIBERD_CONFIG", llm.KeysVariable}
 	for _, k := range knobs {
 		names = append(names, k.env())
 	}
@@ -88,8 +88,8 @@ func (a *app) nodeWarnings() []string {
 	for _, f := range doctor.Exposed(a.subject()) {
 		warnings = append(warnings, f.Message+"; "+f.Fix)
 	}
-	if text := fdlimit.Warning(fdlimit.Current()); text != "" {
-		warnings = append(warnings, text+"; "+fdlimit.Fix)
+	if text := limits.Warning(limits.Current()); text != "" {
+		warnings = append(warnings, text+"; "+limits.Fix)
 	}
 	return warnings
 }

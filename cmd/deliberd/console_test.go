@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/registry"

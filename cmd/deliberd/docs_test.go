@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
 // Blocks that begin with ```sh are commands that readers are told to run.

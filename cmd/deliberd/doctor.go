@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/doctor"
-	"github.com/deliberd/deliberd/internal/fdlimit"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/doctor"
+	"github.com/deliberd/deliberd/internal/sys/limits"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -126,7 +126,7 @@ func (a *app) writeBundle(r *doctor.Report, path string) error {
 		settings[k.key] = map[string]any{"value": a.cfg.bundled(k), "source": cmp.Or(a.cfg.source[k.key], "default")}
 	}
 	archive, err := r.Bundle(map[string]any{"settings": settings, "version": thisVersion(),
-		"system": map[string]int{"cpus": runtime.NumCPU(), "descriptor_limit": fdlimit.Current()}})
+		"system": map[string]int{"cpus": runtime.NumCPU(), "descriptor_limit": limits.Current()}})
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/doctor"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/doctor"
 )
 
 func TestTheDebugBundleHoldsNoSecret(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/deliberd/deliberd/internal/eval"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/eval"
 )
 
 type evalFlags struct {

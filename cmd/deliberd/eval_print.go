@@ -9,7 +9,7 @@ import (
 
 	"github.com/mattn/go-isatty"
 
-	"github.com/deliberd/deliberd/internal/eval"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/eval"
 )
 
 // evalProgress redraws one line on a terminal. Elsewhere it prints a line every few seconds.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/input/flags"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/freeport"
-	"github.com/deliberd/deliberd/internal/localnode"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/localnode"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
 func TestTheCommandsOfTheGateGuideWork(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
 // incomplete checks a genesis that is shown and refused all the same.

@@ -16,8 +16,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/takeover"
-	"github.com/deliberd/deliberd/internal/toolcall"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 )
 
 // forwardWait is how long the inbox waits to see a gate act on an approval.

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/deliberd/deliberd/internal/input/flags"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 )
 
 func eachFlag(c *cobra.Command, visit func(*cobra.Command, *pflag.Flag)) {
@@ -23,7 +23,7 @@ func TestNoFlagHasARawType(t *testing.T) {
 	t.Parallel()
 	eachFlag((&app{}).root(), func(c *cobra.Command, f *pflag.Flag) {
 		if flags.Raw(f) && !slices.Contains([]string{"string", "stringArray"}, f.Value.Type()) {
-			t.Errorf("%s --%s is a raw %s; declare it with package internal/input/flags", c.CommandPath(), f.Name, f.Value.Type())
+			t.Errorf("%s --%s is a raw %s; declare it with package cmd/deliberd/internal/flags", c.CommandPath(), f.Name, f.Value.Type())
 		}
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/input/inputtest"
+	"github.com/deliberd/deliberd/internal/sys/input/inputtest"
 	"github.com/deliberd/deliberd/machine"
 )
 

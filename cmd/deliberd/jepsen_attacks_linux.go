@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/deliberd/deliberd/internal/input/flags"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/jepsen"
 	"github.com/deliberd/deliberd/jepsen/check"
 	"github.com/deliberd/deliberd/jepsen/cluster"

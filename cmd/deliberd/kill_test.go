@@ -16,7 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 var kills = flag.Int("kills", 0, "how many nodes TestNothingAcknowledgedIsLostToKills kills; 0: one, or three with DELIBERD_LONG=1; a release needs 20")

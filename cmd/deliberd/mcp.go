@@ -7,8 +7,8 @@ import (
 
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/protocols"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/internal/buildinfo"
-	"github.com/deliberd/deliberd/internal/input/flags"
 )
 
 func (a *app) mcpCommand() *cobra.Command {

@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/mint"
-	"github.com/deliberd/deliberd/internal/mint/template"
+	"github.com/deliberd/deliberd/internal/rules/mintconfig"
+	"github.com/deliberd/deliberd/internal/service/mint"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -92,7 +92,7 @@ func (a *app) asking(sign mint.Signer, about func(mint.Operation) string) mint.S
 func describeThing(w io.Writer, thing *mint.Thing) {
 	c := thing.Config
 	pairs := []string{c.Template, c.Name}
-	if c.Template == template.Resource {
+	if c.Template == mintconfig.Resource {
 		var open []string
 		for _, window := range c.Windows {
 			open = append(open, mint.Clock(window))
@@ -179,7 +179,7 @@ func (a *app) mintShow() *cobra.Command {
 		}{thing, state, approved}, func(w io.Writer) {
 			describeThing(w, thing)
 			fmt.Fprintln(w, yes(!approved, "not ")+"approved by its owner")
-			if thing.Config.Template == template.Resource {
+			if thing.Config.Template == mintconfig.Resource {
 				printHolds(w, state.Holds...)
 			} else {
 				printReadings(w, state)

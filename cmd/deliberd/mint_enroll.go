@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/input"
-	"github.com/deliberd/deliberd/internal/input/flags"
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 func (a *app) coalitionEnroll() *cobra.Command {

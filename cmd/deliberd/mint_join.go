@@ -19,9 +19,9 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/disk"
-	"github.com/deliberd/deliberd/internal/mint"
-	"github.com/deliberd/deliberd/internal/mint/template"
+	"github.com/deliberd/deliberd/internal/rules/mintconfig"
+	"github.com/deliberd/deliberd/internal/service/mint"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -109,7 +109,7 @@ func (a *app) openSeat(cmd *cobra.Command, thing *mint.Thing, j mintJoining) (*m
 // seatOwner signs for a seat. Without --yes, confirming and cancelling are left to their commands,
 // and each slot's prerequisites are put to the terminal once.
 func (a *app) seatOwner(cmd *cobra.Command, thing *mint.Thing, j mintJoining) (sign mint.Signer, err error) {
-	if thing.Config.Template == template.Resource && j.agreed || len(thing.Config.Prerequisites) > 0 {
+	if thing.Config.Template == mintconfig.Resource && j.agreed || len(thing.Config.Prerequisites) > 0 {
 		if sign, err = mintOwner(cmd, thing); err != nil || j.agreed {
 			return sign, err
 		}
@@ -117,7 +117,7 @@ func (a *app) seatOwner(cmd *cobra.Command, thing *mint.Thing, j mintJoining) (s
 	vouch := a.asking(sign, func(o mint.Operation) string {
 		return fmt.Sprintf("To hold %s for the Coalition, these must be met: %s.", mint.Clock(o.Slot()), strings.Join(thing.Config.Prerequisites, ", "))
 	})
-	declined := map[template.Window]error{}
+	declined := map[mintconfig.Window]error{}
 	return func(ctx context.Context, o mint.Operation) (signature string, err error) {
 		if o.Action != "hold_slot" {
 			return "", machine.Refuse(member.CodeUndecided, fmt.Sprintf("deliberd mint %s %s %s", o.Action, shellWord(cmd.Flags().Arg(0)), o.Arguments["hold_id"]),

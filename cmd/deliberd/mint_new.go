@@ -14,12 +14,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/input"
-	"github.com/deliberd/deliberd/internal/mint"
-	"github.com/deliberd/deliberd/internal/mint/template"
-	"github.com/deliberd/deliberd/internal/model"
-	"github.com/deliberd/deliberd/internal/pack"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/mintconfig"
+	"github.com/deliberd/deliberd/internal/rules/pack"
+	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/service/mint"
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 // mintSource is where a new thing's configuration comes from.
@@ -89,18 +89,18 @@ func isWithin(dir, file string) bool {
 	return err == nil && filepath.IsLocal(relative)
 }
 
-func (a *app) mintConfig(ctx context.Context, s mintSource) (config template.Config, tests []template.Case, err error) {
+func (a *app) mintConfig(ctx context.Context, s mintSource) (config mintconfig.Config, tests []mintconfig.Case, err error) {
 	described := s.describe != "" || len(s.media) > 0
 	if s.tests != "" {
-		if tests, err = readMintFile(a, s.tests, template.ParseTests); err != nil {
+		if tests, err = readMintFile(a, s.tests, mintconfig.ParseTests); err != nil {
 			return config, nil, err
 		}
 	}
 	switch {
 	case s.from != "" && s.pack+s.template == "" && !described:
-		config, err = readMintFile(a, s.from, template.Parse)
+		config, err = readMintFile(a, s.from, mintconfig.Parse)
 	case s.pack != "" && s.from == "" && !described:
-		var own []template.Case
+		var own []mintconfig.Case
 		config, own, err = a.packTemplate(s.pack, s.template)
 		tests = append(own, tests...)
 	case described && s.from+s.pack+s.template == "":
@@ -112,7 +112,7 @@ func (a *app) mintConfig(ctx context.Context, s mintSource) (config template.Con
 }
 
 // readMintFile reads a configuration or a tests file, and names all its problems.
-func readMintFile[T any](a *app, name string, parse func([]byte) (T, []template.Problem)) (value T, err error) {
+func readMintFile[T any](a *app, name string, parse func([]byte) (T, []mintconfig.Problem)) (value T, err error) {
 	file, err := a.source().File(name, canon.MaxBytes)
 	if err == nil {
 		err = file.JSON(new(any))
@@ -124,7 +124,7 @@ func readMintFile[T any](a *app, name string, parse func([]byte) (T, []template.
 	if len(problems) == 0 {
 		return value, nil
 	}
-	if _, isConfig := any(value).(template.Config); isConfig && problems[0].Path == nil {
+	if _, isConfig := any(value).(mintconfig.Config); isConfig && problems[0].Path == nil {
 		if err := file.JSON(new(T)); err != nil { // says where
 			return value, err
 		}
@@ -136,33 +136,33 @@ func readMintFile[T any](a *app, name string, parse func([]byte) (T, []template.
 	return value, &input.Error{Name: file.Name, Cause: strings.Join(causes, "; "), Fix: "docs/mint.md lists the keys and their limits"}
 }
 
-func (a *app) packTemplate(dir, name string) (template.Config, []template.Case, error) {
+func (a *app) packTemplate(dir, name string) (mintconfig.Config, []mintconfig.Case, error) {
 	p, err := a.loadPack(dir)
 	if err != nil {
-		return template.Config{}, nil, err
+		return mintconfig.Config{}, nil, err
 	}
 	var files []string
 	found := slices.DeleteFunc(slices.Clone(p.Mint), func(t pack.MintTemplate) bool {
-		config, _ := template.Parse(t.Config) // the loader has checked it
+		config, _ := mintconfig.Parse(t.Config) // the loader has checked it
 		files = append(files, t.Name)
 		return name != "" && !slices.Contains([]string{config.Name, t.Name, path.Base(t.Name), strings.TrimSuffix(path.Base(t.Name), ".json")}, name)
 	})
 	if len(found) != 1 {
-		return template.Config{}, nil, &usageError{fmt.Sprintf("%d Mint templates of the pack %s match", len(found), p.Name), "name one with --template; it has: " + cmp.Or(strings.Join(files, ", "), "none")}
+		return mintconfig.Config{}, nil, &usageError{fmt.Sprintf("%d Mint templates of the pack %s match", len(found), p.Name), "name one with --template; it has: " + cmp.Or(strings.Join(files, ", "), "none")}
 	}
-	config, _ := template.Parse(found[0].Config)
-	tests, _ := template.ParseTests(found[0].Tests)
+	config, _ := mintconfig.Parse(found[0].Config)
+	tests, _ := mintconfig.ParseTests(found[0].Tests)
 	return config, tests, nil
 }
 
-func (a *app) describedConfig(ctx context.Context, s mintSource) (template.Config, error) {
+func (a *app) describedConfig(ctx context.Context, s mintSource) (mintconfig.Config, error) {
 	description, err := a.source().Value("--describe", s.describe)
 	if err != nil {
-		return template.Config{}, err
+		return mintconfig.Config{}, err
 	}
 	client, media, err := s.open()
 	if err != nil {
-		return template.Config{}, err
+		return mintconfig.Config{}, err
 	}
 	return mint.Describe(ctx, client, description.Trimmed(), media)
 }
@@ -179,32 +179,32 @@ func (m *mintMedia) flags(cmd *cobra.Command) {
 }
 
 // open returns no client without --model.
-func (m mintMedia) open() (*model.Client, []model.Media, error) {
+func (m mintMedia) open() (*llm.Client, []llm.Media, error) {
 	if m.model == "" {
 		return nil, nil, nil
 	}
-	spec, err := model.ParseSpec(m.model)
+	spec, err := llm.ParseSpec(m.model)
 	if err != nil {
 		return nil, nil, err
 	}
-	media := make([]model.Media, len(m.media))
+	media := make([]llm.Media, len(m.media))
 	for i, name := range m.media {
 		if media[i], err = readMedia(name); err != nil {
 			return nil, nil, &usageError{"--media " + name + ": " + describe(err).Message, "name a PNG, JPEG, WebP, WAV, MP3, MP4 or WebM file of at most 20 MiB"}
 		}
 	}
-	return model.New(spec, model.Options{}), media, nil
+	return llm.New(spec, llm.Options{}), media, nil
 }
 
-func readMedia(name string) (model.Media, error) {
+func readMedia(name string) (llm.Media, error) {
 	f, err := os.Open(name)
 	if err != nil {
-		return model.Media{}, err
+		return llm.Media{}, err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, model.MaxMedia+1))
+	data, err := io.ReadAll(io.LimitReader(f, llm.MaxMedia+1))
 	if err != nil {
-		return model.Media{}, err
+		return llm.Media{}, err
 	}
-	return model.NewMedia(data)
+	return llm.NewMedia(data)
 }

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/mint"
-	"github.com/deliberd/deliberd/internal/model/modeltest"
-	"github.com/deliberd/deliberd/internal/testcluster"
+	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/internal/service/mint"
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )

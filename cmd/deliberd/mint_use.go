@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/deliberd/deliberd/internal/input"
-	"github.com/deliberd/deliberd/internal/mint"
-	"github.com/deliberd/deliberd/internal/mint/template"
+	"github.com/deliberd/deliberd/internal/rules/mintconfig"
+	"github.com/deliberd/deliberd/internal/service/mint"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -70,7 +70,7 @@ func fieldValues(pairs []string) (map[string]float64, error) {
 }
 
 // startsAt reports whether a text such as 9:00 or 09:00-10:00 names a slot.
-func startsAt(text string, slot template.Window) bool {
+func startsAt(text string, slot mintconfig.Window) bool {
 	whole := mint.Clock(slot)
 	return slices.ContainsFunc([]string{text, "0" + text}, func(t string) bool { return t == whole || t == whole[:len("00:00")] })
 }
@@ -78,7 +78,7 @@ func startsAt(text string, slot template.Window) bool {
 // onHolds makes a command that changes one hold of a resource through its server.
 func (a *app) onHolds(cmd *cobra.Command, change func(cmd *cobra.Command, thing *mint.Thing, c *mint.Client, which string) (mint.Hold, error)) *cobra.Command {
 	return ownerKeyFlag(onThing(cmd, func(cmd *cobra.Command, thing *mint.Thing, rest []string) error {
-		if thing.Config.Template != template.Resource {
+		if thing.Config.Template != mintconfig.Resource {
 			return usage("%s is a device, which has no holds", thing.Config.Name)
 		}
 		c, err := thing.Connect(cmd.Context(), nil)
@@ -99,7 +99,7 @@ func (a *app) mintHold() *cobra.Command {
 		Use: "hold DIRECTORY TIME", Short: "Hold the slot that starts at a time; the owner's key vouches for any prerequisites", Example: "  deliberd mint hold rig 09:00",
 	}, func(cmd *cobra.Command, thing *mint.Thing, c *mint.Client, at string) (h mint.Hold, err error) {
 		slots := thing.Config.Slots()
-		i := slices.IndexFunc(slots, func(slot template.Window) bool { return startsAt(at, slot) })
+		i := slices.IndexFunc(slots, func(slot mintconfig.Window) bool { return startsAt(at, slot) })
 		if i < 0 {
 			return h, machine.Refuse(mint.CodeNoSlot, "give the start of a slot, such as "+mint.Clock(slots[0])[:len("00:00")], "no slot starts at %.32q", at)
 		}

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/bounce"
-	"github.com/deliberd/deliberd/internal/model/modeltest"
+	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 )
 
 // editor is a model that edits the document, and wraps it as chat models do.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/deliberd/deliberd/acp"
-	"github.com/deliberd/deliberd/internal/input"
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 // These read the numbers of flags that are strings, because they may be left out or

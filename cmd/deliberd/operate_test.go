@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )

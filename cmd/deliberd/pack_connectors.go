@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/pack"
+	"github.com/deliberd/deliberd/internal/rules/pack"
 )
 
 // connector is a pack's program as the operator would start it.

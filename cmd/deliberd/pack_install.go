@@ -12,8 +12,8 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/pack"
-	"github.com/deliberd/deliberd/internal/pack/packdir"
+	"github.com/deliberd/deliberd/internal/rules/pack"
+	"github.com/deliberd/deliberd/internal/service/packdir"
 )
 
 func (a *app) packInstall() *cobra.Command {

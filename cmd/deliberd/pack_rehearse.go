@@ -8,10 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/input"
-	"github.com/deliberd/deliberd/internal/model"
-	"github.com/deliberd/deliberd/internal/pack"
-	"github.com/deliberd/deliberd/internal/pack/rehearsal"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/rehearsal"
+	"github.com/deliberd/deliberd/internal/rules/pack"
+	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 const codePackFailed = "pack_test_failed"
@@ -47,11 +47,11 @@ func (f liveFlags) client() (*rehearsal.Live, error) {
 	if f.model == "" {
 		return nil, nil
 	}
-	spec, err := model.ParseSpec(f.model)
+	spec, err := llm.ParseSpec(f.model)
 	if err != nil {
 		return nil, usage("--model: %s", describe(err).Message)
 	}
-	live := &rehearsal.Live{Model: model.New(spec, model.Options{JSON: true})}
+	live := &rehearsal.Live{Model: llm.New(spec, llm.Options{JSON: true})}
 	if f.prices != "" {
 		first, second, _ := strings.Cut(f.prices, "/")
 		prompt, badFirst := input.Number(first)

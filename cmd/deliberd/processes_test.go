@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
 // Tests in this file run the program as its users do: separate processes on

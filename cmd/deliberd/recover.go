@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/internal/input"
-	"github.com/deliberd/deliberd/internal/recovery"
-	"github.com/deliberd/deliberd/internal/shortid"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
+	"github.com/deliberd/deliberd/internal/rules/recovery"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 )
 

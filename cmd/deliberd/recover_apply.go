@@ -12,8 +12,8 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/recovery"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/recovery"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/packed/packedtest"
+	"github.com/deliberd/deliberd/internal/sys/packed/packedtest"
 )
 
 // fatalError is a row of the table in docs/recovery.md: cause returns the procedure.
@@ -81,9 +81,9 @@ var testedElsewhere = map[string]string{
 	"disk_failed":         "node TestTroubleWithTheDiskSaysWhatToDo",
 	"disk_full":           "node/embedded TestAFullDiskIsNamedAtEveryDoorAndTheOthersGoOn",
 	"fsm_version_unknown": "fsm TestABuildStopsAtAVersionThatItDoesNotSpeak",
-	"migration_failed":    "internal/migrate CodeFailed",
-	"migration_unequal":   "internal/migrate TestEveryVoterOfAnUnequalClusterRefuses",
-	"migration_unapplied": "internal/migrate CodeUnapplied",
+	"migration_failed":    "internal/service/migrate CodeFailed",
+	"migration_unequal":   "internal/service/migrate TestEveryVoterOfAnUnequalClusterRefuses",
+	"migration_unapplied": "internal/service/migrate CodeUnapplied",
 }
 
 func TestEveryErrorOfTheRecoveryGuideHasATest(t *testing.T) {

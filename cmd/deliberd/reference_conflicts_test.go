@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/releases"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
 )
 
 // conflictTable lists the first release's Go names that the API check excuses, by replacement.
 func conflictTable(t *testing.T, _ string) string {
-	text, err := os.ReadFile(filepath.Join(repository, "internal/apicheck/testdata", releases.First+".allow"))
+	text, err := os.ReadFile(filepath.Join(repository, "internal/tools/apicheck/testdata", releases.First+".allow"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,10 +16,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/freeport"
-	"github.com/deliberd/deliberd/internal/releases"
-	"github.com/deliberd/deliberd/internal/releases/session"
-	"github.com/deliberd/deliberd/internal/testcluster"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
+	"github.com/deliberd/deliberd/internal/testkit/releases/session"
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/node"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/sameanswer"
+	"github.com/deliberd/deliberd/internal/service/sameanswer"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/machine"
 )
 

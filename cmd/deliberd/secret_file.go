@@ -13,7 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/input"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/membership"
 )
 

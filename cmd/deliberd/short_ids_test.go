@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/input/inputtest"
-	"github.com/deliberd/deliberd/internal/shortid"
+	"github.com/deliberd/deliberd/internal/sys/input/inputtest"
 )
 
 var printedULID = regexp.MustCompile(`\b[0-7][0-9A-HJKMNP-TV-Z]{25}\b`)

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	attested "github.com/deliberd/deliberd/attest/sim"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/input/flags"
-	viewed "github.com/deliberd/deliberd/internal/views/sim"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	viewed "github.com/deliberd/deliberd/internal/rules/views/sim"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft/quorum"
 	"github.com/deliberd/deliberd/pbft/sim"

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/api/door"
-	"github.com/deliberd/deliberd/internal/audit"
-	"github.com/deliberd/deliberd/internal/input/flags"
-	"github.com/deliberd/deliberd/internal/model"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/audit"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
+	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -74,7 +74,7 @@ func (a *app) auditor(name, rulesFile string) (*audit.Auditor, error) {
 	if name == "" {
 		return nil, &usageError{"the audit needs a language model", "add --model NAME[@BASE_URL]; docs/models.md lists servers and keys"}
 	}
-	spec, err := model.ParseSpec(name)
+	spec, err := llm.ParseSpec(name)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (a *app) auditor(name, rulesFile string) (*audit.Auditor, error) {
 	} else if err := file.YAML(&declared); err != nil {
 		return nil, err
 	}
-	return audit.New(model.New(spec, model.Options{Timeout: 2 * time.Minute}), declared.Rules)
+	return audit.New(llm.New(spec, llm.Options{Timeout: 2 * time.Minute}), declared.Rules)
 }
 
 // listenLocally refuses other addresses than loopback: the service has neither TLS nor authentication.

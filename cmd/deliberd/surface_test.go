@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/deliberd/deliberd/internal/releases/surface"
+	"github.com/deliberd/deliberd/internal/testkit/releases/surface"
 )
 
 // withFullHelp runs the program in this process. Its help shows hidden commands

@@ -10,7 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/buildinfo"
-	"github.com/deliberd/deliberd/internal/datadir"
+	"github.com/deliberd/deliberd/internal/service/migrate"
 )
 
 // versionReport is what the version command prints. Every JSON value is a string, because
@@ -27,7 +27,7 @@ type versionReport struct {
 
 func thisVersion() versionReport {
 	b := buildinfo.Read()
-	return versionReport{b.Version, b.Commit, b.Modified, datadir.Format, fsm.Version, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
+	return versionReport{b.Version, b.Commit, b.Modified, migrate.Format, fsm.Version, runtime.Version(), runtime.GOOS + "/" + runtime.GOARCH}
 }
 
 // String is one line that begins with the version, so that a script can cut it out.

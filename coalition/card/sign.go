@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // Sign adds a signature to a card whose extension names the key under this

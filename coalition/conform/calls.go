@@ -15,7 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/sse"
+	"github.com/deliberd/deliberd/internal/sys/sse"
 )
 
 const (

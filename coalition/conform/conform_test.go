@@ -18,8 +18,8 @@ import (
 
 	"github.com/deliberd/deliberd/api/a2a/a2atest"
 	"github.com/deliberd/deliberd/coalition/conform"
-	"github.com/deliberd/deliberd/internal/testcluster"
-	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // The objective scores of a plan. Lower is better in all of them.

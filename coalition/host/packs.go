@@ -7,7 +7,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/pack"
+	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
-	"github.com/deliberd/deliberd/internal/pack"
+	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/sse"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/sys/sse"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // Message is what the Steward judges. Its payload has passed the schema of its type.

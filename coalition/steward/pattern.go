@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // A pattern is a row of words that a sentence holds in this order:

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // digits is a run of digit groups that blanks, dashes, points, slashes or

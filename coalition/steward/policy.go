@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // Action is what becomes of a message.

@@ -1,6 +1,6 @@
 package pulse
 
-import "github.com/deliberd/deliberd/internal/cloudevent"
+import "github.com/deliberd/deliberd/internal/rules/cloudevent"
 
 // CloudEvent is an event in the JSON format of CloudEvents 1.0.
 type CloudEvent = cloudevent.Event

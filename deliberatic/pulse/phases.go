@@ -22,7 +22,7 @@ import (
 	"regexp"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/cloudevent"
+	"github.com/deliberd/deliberd/internal/rules/cloudevent"
 	"github.com/deliberd/deliberd/machine"
 )
 

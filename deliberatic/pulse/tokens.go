@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/cloudevent"
+	"github.com/deliberd/deliberd/internal/rules/cloudevent"
 	"github.com/deliberd/deliberd/machine"
 )
 

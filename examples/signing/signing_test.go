@@ -9,8 +9,8 @@ import (
 
 	"github.com/deliberd/deliberd/api/apitest"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/token"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/sys/token"
 )
 
 // body has the numbers and names that a language's own JSON writes otherwise than RFC 8785.

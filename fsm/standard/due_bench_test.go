@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -17,8 +17,8 @@ import (
 
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
-	"github.com/deliberd/deliberd/internal/archive"
-	"github.com/deliberd/deliberd/internal/retention"
+	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 	"github.com/deliberd/deliberd/registry"

@@ -14,7 +14,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
-	"github.com/deliberd/deliberd/internal/httpout"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 )
 
 // ErrNoAnswer is the error of a response that stands in for one which an HTTP server

@@ -11,8 +11,8 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
-	"github.com/deliberd/deliberd/internal/httpout"
-	"github.com/deliberd/deliberd/internal/sse"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
+	"github.com/deliberd/deliberd/internal/sys/sse"
 )
 
 const (

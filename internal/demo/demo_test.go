@@ -12,8 +12,8 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/demo"
-	"github.com/deliberd/deliberd/internal/testcluster"
-	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/node/embedded"
 )
 

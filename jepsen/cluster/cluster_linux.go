@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/host"
 	"github.com/deliberd/deliberd/jepsen/network"

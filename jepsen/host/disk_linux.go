@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 )
 
 // Disk is an ext4 file system in a sparse file beside the folder it is mounted on.

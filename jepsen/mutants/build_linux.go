@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/mutate"
+	"github.com/deliberd/deliberd/internal/testkit/mutate"
 )
 
 // variable names the mutant that is switched on in a node.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/deliberd/deliberd/internal/mutate"
+	"github.com/deliberd/deliberd/internal/testkit/mutate"
 	"github.com/deliberd/deliberd/jepsen"
 	"github.com/deliberd/deliberd/jepsen/cluster"
 )

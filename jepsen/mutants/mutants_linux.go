@@ -93,7 +93,7 @@ var resets = []mutant{
 	{"ordered-by-default", "nothing-lost", "fork", "A write that names no finality gets its response before it is attested.", []edit{
 		{"node/backend.go", "if n.attestation.wantsAttested(ctx)", "$0 && !MUTANT"}}},
 	{"no-resets", "progress", "idle-leader", "Voters never stop a leader.", []edit{
-		before("internal/views/reset.go", "return !m.cfg.Passive &&", "return false")}},
+		before("internal/rules/views/reset.go", "return !m.cfg.Passive &&", "return false")}},
 	{"slow-leader-stays", "throughput", "slow-leader", "Voters do not measure how long a leader takes.", []edit{
-		before("internal/views/grounds.go", "limit := max(g.patience/8", "return")}},
+		before("internal/rules/views/grounds.go", "limit := max(g.patience/8", "return")}},
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/jepsen/cluster"
 )
 

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/testcluster"
-	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/jepsen/check"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/workload"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/token"
+	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node"

@@ -1,6 +1,6 @@
 package schema
 
-import "github.com/deliberd/deliberd/internal/canon"
+import "github.com/deliberd/deliberd/internal/base/canon"
 
 // dict is an object of whatever members.
 type dict struct{ item value }

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // need is a rule between two members: if a text has a value, a list must be

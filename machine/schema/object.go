@@ -7,8 +7,8 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // object is a struct. Sets of its members are bits, in the order of fields.

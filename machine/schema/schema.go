@@ -41,7 +41,7 @@ import (
 	"reflect"
 	"sync"
 
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // Schema is what a JSON text of one type looks like. It is safe for

@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"

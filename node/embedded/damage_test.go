@@ -14,8 +14,8 @@ import (
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/internal/packed/packedtest"
-	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/sys/packed/packedtest"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"

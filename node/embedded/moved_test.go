@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/freeport"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/node"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/buildinfo"
-	"github.com/deliberd/deliberd/internal/smalldisk"
+	"github.com/deliberd/deliberd/internal/testkit/smalldisk"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/store"
 )

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/recovery"
-	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/rules/recovery"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"

@@ -11,7 +11,7 @@ import (
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/pbft"

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )

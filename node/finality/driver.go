@@ -8,7 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bftpath"
-	"github.com/deliberd/deliberd/internal/views"
+	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/views"
+	"github.com/deliberd/deliberd/internal/rules/views"
 )
 
 // start makes the machine and enters the epoch that waits to be attested.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 )
 
 // equivocationsFile holds one [attest.Guilt] as JSON on each line, so that a damaged

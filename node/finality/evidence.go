@@ -8,7 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/merkle"
 	"github.com/deliberd/deliberd/pbft"

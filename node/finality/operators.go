@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/archive"
-	"github.com/deliberd/deliberd/internal/recovery"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/recovery"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 	"github.com/deliberd/deliberd/registry"

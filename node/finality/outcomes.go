@@ -6,8 +6,8 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/leaves"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/internal/leaves"
 )
 
 // findOutcomes lists the leaves of a round's reported outcomes, in order. The state has only

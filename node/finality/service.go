@@ -15,7 +15,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/views"
+	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"

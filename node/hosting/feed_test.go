@@ -13,8 +13,8 @@ import (
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/sse"
-	"github.com/deliberd/deliberd/internal/surface"
+	"github.com/deliberd/deliberd/internal/service/surface"
+	"github.com/deliberd/deliberd/internal/sys/sse"
 )
 
 type feedFrame struct {

@@ -9,9 +9,9 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
-	"github.com/deliberd/deliberd/internal/catalog"
-	"github.com/deliberd/deliberd/internal/pack"
-	"github.com/deliberd/deliberd/internal/surface"
+	"github.com/deliberd/deliberd/internal/rules/catalog"
+	"github.com/deliberd/deliberd/internal/rules/pack"
+	"github.com/deliberd/deliberd/internal/service/surface"
 )
 
 // watchers wakes the sessions of one Coalition, and not those of all. Coalitions share a

@@ -10,7 +10,7 @@ import (
 	"filippo.io/edwards25519"
 	"golang.org/x/crypto/nacl/box"
 
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 )
 
 // A host key's seed is sealed to a voter's identity key: an anonymous box of

@@ -4,13 +4,13 @@ import (
 	"crypto/sha256"
 	"fmt"
 
-	"github.com/deliberd/deliberd/internal/simkey"
+	"github.com/deliberd/deliberd/internal/base/simrand"
 	"github.com/deliberd/deliberd/pbft"
 )
 
 // world is one instance among four simulated members, and every vote in it.
 type world struct {
-	ring      *simkey.Ring
+	ring      *simrand.Ring
 	committee *pbft.Committee
 	instance  pbft.Instance
 	key       pbft.Digest
@@ -32,7 +32,7 @@ type message struct {
 }
 
 func newWorld(views int) *world {
-	w := &world{ring: simkey.New(1, N), views: views, signed: map[string]pbft.Verified{}}
+	w := &world{ring: simrand.New(1, N), views: views, signed: map[string]pbft.Verified{}}
 	w.committee = pbft.NewSimulatedCommittee(1, w.ring)
 	w.instance = pbft.Instance{Protocol: pbft.Protocol, Genesis: "genesis", Generation: 1, Epoch: 1, Purpose: "model", ID: "0"}
 	for i := 0; w.committee.Primary(w.instance.Key(), 0) != 0; i++ {

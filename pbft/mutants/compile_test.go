@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/tools/go/packages"
 
-	"github.com/deliberd/deliberd/internal/testmode"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 // loaded are the packages that mutants edit, by folder, with the types of what
@@ -18,7 +18,7 @@ import (
 func loaded(t *testing.T) map[string]*packages.Package {
 	t.Helper()
 	mode := packages.NeedName | packages.NeedCompiledGoFiles | packages.NeedImports | packages.NeedDeps | packages.NeedTypes
-	list, err := packages.Load(&packages.Config{Mode: mode, Dir: root(t)}, "./pbft", "./pbft/quorum", "./pbft/sim", "./bftpath", "./attest", "./attest/sim", "./internal/views")
+	list, err := packages.Load(&packages.Config{Mode: mode, Dir: root(t)}, "./pbft", "./pbft/quorum", "./pbft/sim", "./bftpath", "./attest", "./attest/sim", "./internal/rules/views")
 	if err != nil {
 		t.Fatal(err)
 	}

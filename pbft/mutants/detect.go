@@ -52,7 +52,7 @@ var detectors = []detector{
 	{"model", tests("pbft/model")},
 	{"driver", tests("bftpath")},
 	{"log", tests("attest")},
-	{"views", tests("internal/views/sim", "internal/views")},
+	{"views", tests("internal/rules/views/sim", "internal/rules/views")},
 }
 
 // errNotBuilt is a mutant that the compiler refuses.

@@ -19,7 +19,7 @@
 //	model   the tests of the exhaustive small model
 //	driver  the tests of package bftpath, for mutants of it
 //	log     the tests of package attest, for mutants of it; sim plays its voters then
-//	views   the tests of internal/views and its scenarios, for mutants of it; sim
+//	views   the tests of internal/rules/views and its scenarios, for mutants of it; sim
 //	        plays resets and handovers then
 //
 // The unmutated engine passes the same detectors first: a detector that

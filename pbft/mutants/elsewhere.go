@@ -15,7 +15,7 @@ applied once as an edit of the named function, and the named test failed.
 | After a restart a leader may replace replayed entries. | raftpath, floor | TestOnlyFinalEntriesReachTheDiskAndARestartReplaysTheRest |
 | A restart does not replay up to the last signed head. | node/finality, replay | TestARestartReplaysWhatWasAttestedCertifiedAndSeen |
 | Raft's log is cut above what is final. | raftpath, Persist | TestRaftsLogIsCutOnlyBelowWhatIsFinal |
-| A recovery needs fewer than n−q+1 closing reports. | internal/recovery, the check of a record | TestFewerReportsThanIntersectEveryQuorumAreRefused |
+| A recovery needs fewer than n−q+1 closing reports. | internal/rules/recovery, the check of a record | TestFewerReportsThanIntersectEveryQuorumAreRefused |
 
 These have no mutant:
 

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/mutate"
+	"github.com/deliberd/deliberd/internal/testkit/mutate"
 )
 
 type options struct {

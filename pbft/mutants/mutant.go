@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/mutate"
+	"github.com/deliberd/deliberd/internal/testkit/mutate"
 )
 
 // Mutant is the engine with one mistake.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/mutate"
+	"github.com/deliberd/deliberd/internal/testkit/mutate"
 )
 
 func root(t *testing.T) string {

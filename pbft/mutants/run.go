@@ -157,7 +157,7 @@ func (r *runner) control(ctx context.Context, results []Result) error {
 
 // available are the detectors whose packages exist.
 func available(root string) (out []detector) {
-	folder := map[string]string{"sim": "pbft/mutants/probe", "rules": "pbft", "model": "pbft/model", "driver": "bftpath", "log": "attest", "views": "internal/views"}
+	folder := map[string]string{"sim": "pbft/mutants/probe", "rules": "pbft", "model": "pbft/model", "driver": "bftpath", "log": "attest", "views": "internal/rules/views"}
 	for _, d := range detectors {
 		if _, err := os.Stat(filepath.Join(root, folder[d.name])); err == nil {
 			out = append(out, d)

@@ -1,18 +1,18 @@
 package main
 
 const (
-	viewsAttestingGo  = "internal/views/attesting.go"
-	viewsFreshGo      = "internal/views/fresh.go"
-	viewsGroundsGo    = "internal/views/grounds.go"
-	viewsJournalGo    = "internal/views/journal.go"
-	viewsMachineGo    = "internal/views/machine.go"
-	viewsResetGo      = "internal/views/reset.go"
-	viewsStatementsGo = "internal/views/statements.go"
-	viewsStatusGo     = "internal/views/status.go"
+	viewsAttestingGo  = "internal/rules/views/attesting.go"
+	viewsFreshGo      = "internal/rules/views/fresh.go"
+	viewsGroundsGo    = "internal/rules/views/grounds.go"
+	viewsJournalGo    = "internal/rules/views/journal.go"
+	viewsMachineGo    = "internal/rules/views/machine.go"
+	viewsResetGo      = "internal/rules/views/reset.go"
+	viewsStatementsGo = "internal/rules/views/statements.go"
+	viewsStatusGo     = "internal/rules/views/status.go"
 )
 
-// resets are mistakes in package internal/views, or in how it uses package attest. Their
-// names begin with "views-", and package internal/views/sim plays them.
+// resets are mistakes in package internal/rules/views, or in how it uses package attest. Their
+// names begin with "views-", and package internal/rules/views/sim plays them.
 var resets = []Mutant{
 	{
 		Name: "views-attested-by-seen", Breaks: "A certificate of seen statements from another node counts as a checkpoint.",

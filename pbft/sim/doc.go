@@ -18,7 +18,7 @@
 // which nothing but the partitions of the views keeps apart. With one pair they
 // can be counted through ([TwinsScenarios], [TwinsPlan]).
 //
-// Signatures are a keyed hash (package simkey): a hundred times cheaper than Ed25519
+// Signatures are a keyed hash (package simrand): a hundred times cheaper than Ed25519
 // and as unforgeable here, since liars sign with their own keys only. Plan.Genuine
 // plays with Ed25519.
 //

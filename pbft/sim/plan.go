@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/pbft/quorum"
 )
 

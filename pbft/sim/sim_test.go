@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/pbft/quorum"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/ucd"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
 // PerTick is how many units of time a tick has.

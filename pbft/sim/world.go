@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/simkey"
+	"github.com/deliberd/deliberd/internal/base/simrand"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -22,7 +22,7 @@ type World struct {
 	instance  pbft.Instance // whose primary in view 0 is member 0
 	key       pbft.Digest
 	domain    pbft.Domain
-	ring      *simkey.Ring
+	ring      *simrand.Ring
 	keys      []ed25519.PrivateKey // instead of ring, when genuine
 	other     pbft.Digest          // key of another instance of the domain
 }
@@ -44,7 +44,7 @@ func NewWorld(n int, genuine bool) *World {
 		}
 		w.committee = c
 	} else {
-		w.ring = simkey.New(1, n)
+		w.ring = simrand.New(1, n)
 		w.committee = pbft.NewSimulatedCommittee(1, w.ring)
 	}
 	w.instance = pbft.Instance{Protocol: pbft.Protocol, Genesis: genesis, Generation: 1, Epoch: 1, Purpose: "simulation", ID: "0"}

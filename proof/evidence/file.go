@@ -37,7 +37,7 @@ import (
 	"github.com/transparency-dev/merkle/rfc6962"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/merkle"
 	"github.com/deliberd/deliberd/pbft"

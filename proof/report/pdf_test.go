@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof/evidence"
 )

@@ -7,6 +7,6 @@ import { join } from "node:path";
 export default function setup() {
   if (process.env.PROGRAMS) return undefined;
   const dir = (process.env.PROGRAMS = mkdtempSync(join(tmpdir(), "console-programs-")));
-  execFileSync("go", ["build", "-ldflags=-s -w", "-o", dir, "./cmd/deliberd", "./internal/console/verifier"], { cwd: join(import.meta.dirname, "../.."), stdio: "inherit" });
+  execFileSync("go", ["build", "-ldflags=-s -w", "-o", dir, "./cmd/deliberd", "./node/internal/console/verifier"], { cwd: join(import.meta.dirname, "../.."), stdio: "inherit" });
   return () => rmSync(dir, { recursive: true });
 }

@@ -63,6 +63,6 @@ test("the committed verifier accepts and refuses the same files as the source", 
 
   runInThisContext(read("web/src/proof/wasm_exec.js").toString());
   const go = new Go();
-  void go.run((await WebAssembly.instantiate(gunzipSync(read("internal/console/dist/verifier.wasm.gz")), go.importObject)).instance);
+  void go.run((await WebAssembly.instantiate(gunzipSync(read("node/internal/console/dist/verifier.wasm.gz")), go.importObject)).instance);
   expect(requests.map((request) => judgement(deliberdVerify(request))), 'run "npm run build:all" in web/ and commit the result').toEqual(source);
 });

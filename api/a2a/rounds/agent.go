@@ -20,8 +20,8 @@ import (
 	"github.com/deliberd/deliberd/api/a2a/tasks"
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/httpapi"
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/machine"
 )
 

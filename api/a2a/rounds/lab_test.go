@@ -11,8 +11,8 @@ import (
 
 	"github.com/deliberd/deliberd/api/a2a/tasks/taskstest"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/testcluster"
-	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"

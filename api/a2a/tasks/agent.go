@@ -3,7 +3,7 @@ package tasks
 import (
 	"context"
 
-	"github.com/deliberd/deliberd/internal/sign"
+	"github.com/deliberd/deliberd/internal/base/sign"
 )
 
 // Agent supplies tasks. Its methods are safe for concurrent use and return when

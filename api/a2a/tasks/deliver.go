@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api/outbound"
-	"github.com/deliberd/deliberd/internal/httpout"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -16,8 +16,8 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/outbound"
-	"github.com/deliberd/deliberd/internal/checked"
-	"github.com/deliberd/deliberd/internal/disk"
+	"github.com/deliberd/deliberd/internal/sys/checked"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 )
 
 // notifier keeps push configurations. An active one has a file and a goroutine. The

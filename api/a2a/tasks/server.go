@@ -10,8 +10,8 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/outbound"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/httpapi"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
 )
 
 // Config is what a server needs. Zero durations and limits take the defaults.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/a2a/tasks/taskstest"
 	"github.com/deliberd/deliberd/api/door"
-	"github.com/deliberd/deliberd/internal/testcluster"
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"

@@ -14,10 +14,10 @@ import (
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/canon"
-	"github.com/deliberd/deliberd/internal/httpapi"
-	"github.com/deliberd/deliberd/internal/seats"
-	"github.com/deliberd/deliberd/internal/surface"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
+	"github.com/deliberd/deliberd/internal/service/seats"
+	"github.com/deliberd/deliberd/internal/service/surface"
 	"github.com/deliberd/deliberd/machine"
 )
 

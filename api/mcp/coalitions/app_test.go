@@ -7,7 +7,7 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/deliberd/deliberd/internal/catalog"
+	"github.com/deliberd/deliberd/internal/rules/catalog"
 )
 
 func TestMyViewNamesTheAppAndFeedsItOnlyWhatTheViewerSees(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/catalog"
+	"github.com/deliberd/deliberd/internal/rules/catalog"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -22,8 +22,8 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/backup"
-	"github.com/deliberd/deliberd/internal/testcluster"
+	"github.com/deliberd/deliberd/internal/service/backup"
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )

@@ -24,8 +24,8 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/testcluster"
-	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )

@@ -6,7 +6,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
-	"github.com/deliberd/deliberd/internal/pack/packdir"
+	"github.com/deliberd/deliberd/internal/service/packdir"
 )
 
 func TestAMemberGetsItsPacksSkillsAndSchemasAndCannotSendAPrivateField(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/seats"
+	"github.com/deliberd/deliberd/internal/service/seats"
 )
 
 // replicated is the store of a viewer token, for one call. Its slots are Coalition ids.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
-	"github.com/deliberd/deliberd/internal/catalog"
+	"github.com/deliberd/deliberd/internal/rules/catalog"
 )
 
 type coalitionArgs struct {

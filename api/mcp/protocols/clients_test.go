@@ -11,7 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/api/mcp/mcptest"
-	"github.com/deliberd/deliberd/internal/canon"
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // untyped lists the nodes of a schema that have neither a type nor typed alternatives, and arrays without items.

@@ -21,8 +21,8 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/mcptest"
 	"github.com/deliberd/deliberd/api/mcp/protocols"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/canon"
-	_ "github.com/deliberd/deliberd/internal/testmode" // collects garbage less often
+	"github.com/deliberd/deliberd/internal/base/canon"
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/merkle"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/sameanswer"
+	"github.com/deliberd/deliberd/internal/service/sameanswer"
 )
 
 // insistence is what the tool for positions takes besides the body.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	attested "github.com/deliberd/deliberd/attest/sim"
-	viewed "github.com/deliberd/deliberd/internal/views/sim"
+	viewed "github.com/deliberd/deliberd/internal/rules/views/sim"
 	"github.com/deliberd/deliberd/pbft/sim"
 	"github.com/deliberd/deliberd/pbft/sim/campaign"
 )

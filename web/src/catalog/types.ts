@@ -24,7 +24,7 @@ export interface Prop {
   values?: string[];
 }
 
-/** A component of the catalog, as internal/catalog encodes it. */
+/** A component of the catalog, as internal/rules/catalog encodes it. */
 export interface Definition {
   name: string;
   family: string;

@@ -1,4 +1,4 @@
-// The page's side of OAuth consent; internal/oauth/consent.go is the other. Only the serving node knows the request.
+// The page's side of OAuth consent; node/internal/oauth/consent.go is the other. Only the serving node knows the request.
 import { home } from "../api/nodes.js";
 import { httpError, unreachable } from "../api/errors.js";
 import type { HeldKey } from "../api/types.js";

@@ -1,4 +1,4 @@
-// The feed's key "room" and the routes' bodies, as internal/room and internal/genesis define them.
+// The feed's key "room" and the routes' bodies, as node/internal/room and internal/service/coalitionstart define them.
 import type { Message } from "../catalog/index.js";
 
 export type Phase = "gather" | "brief" | "work" | "decide" | "commit" | "make" | "live" | "ended";

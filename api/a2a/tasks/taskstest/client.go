@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/sse"
+	"github.com/deliberd/deliberd/internal/sys/sse"
 )
 
 // O is a JSON object.

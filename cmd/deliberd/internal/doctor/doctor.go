@@ -1,0 +1,194 @@
+// Package doctor checks a node's machine, files and peers, and writes debug bundles.
+// It works whether the node runs or not, and changes nothing in the data directory.
+// It contacts only the node's own addresses and those of the cluster's members.
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/gofrs/flock"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/sys/limits"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node"
+)
+
+// Level is how serious a finding is.
+type Level string
+
+// The levels.
+const (
+	OK      Level = "ok"
+	Skipped Level = "skipped" // the check does not apply, or lacks its input
+	Warning Level = "warning" // the node works, but needs attention
+	Problem Level = "problem" // the node cannot work, or a secret is exposed
+)
+
+// Finding is one result of a check. Every warning and problem has a Fix.
+type Finding struct {
+	Check   string `json:"check"`
+	Level   Level  `json:"level"`
+	Message string `json:"message"`
+	Fix     string `json:"fix,omitempty"`
+}
+
+func found(level Level, fix, format string, args ...any) Finding {
+	return Finding{Level: level, Message: fmt.Sprintf(format, args...), Fix: fix}
+}
+
+// Report is the result of [Examine].
+type Report struct {
+	NodeID   string    `json:"node_id,omitempty"`
+	Running  bool      `json:"running"`
+	Findings []Finding `json:"findings"`
+
+	// For the bundle.
+	data    string
+	status  *api.Status
+	peers   []api.Peer
+	metrics []byte
+}
+
+// Count is the number of findings of a level.
+func (r *Report) Count(level Level) (n int) {
+	for _, f := range r.Findings {
+		if f.Level == level {
+			n++
+		}
+	}
+	return n
+}
+
+// Subject is the node to examine.
+type Subject struct {
+	Node   node.Config
+	Keys   string   // directory of identity files
+	CACert string   // PEM file that clients trust; may be empty
+	URLs   []string // where clients are configured to connect
+	// Peers asks a running node for its members, which takes an identity; nil without one.
+	Peers func(context.Context) ([]api.Peer, error)
+}
+
+// exam holds what the checks share.
+type exam struct {
+	Subject
+	Report
+	now        time.Time
+	genesis    membership.Genesis
+	keys       node.Keys
+	unreadable error  // why the genesis or the keys cannot be loaded
+	silent     error  // why a running node gave no status
+	served     []byte // the certificate that a running node presents, in DER
+	members    []member
+}
+
+// patience bounds each wait for the node or a peer.
+const patience = 10 * time.Second
+
+// Examine runs all checks. A check that cannot run is a finding too.
+func Examine(ctx context.Context, s Subject) *Report {
+	e := &exam{Subject: s, Report: Report{data: s.Node.Dir}}
+	if e.genesis, e.unreadable = node.LoadGenesis(s.Node.Dir); e.unreadable == nil {
+		e.keys, e.unreadable = node.LoadKeys(s.Node.Dir)
+	}
+	if e.unreadable == nil {
+		e.NodeID, e.Running = e.keys.ID(), locked(s.Node.Dir)
+		if e.Running {
+			e.silent = e.askNode(ctx)
+		}
+		e.findMembers(ctx)
+	}
+	e.now = time.Now()
+	e.add("node", e.checkNode())
+	e.add("clock", e.checkClock())
+	e.add("disk", e.checkDisk())
+	e.add("descriptors", checkDescriptors(limits.Current()))
+	e.add("ports", e.checkPorts(ctx))
+	e.add("peers", e.checkPeers())
+	e.add("certificate", e.checkCertificate())
+	e.add("keys", e.checkKeys())
+	return &e.Report
+}
+
+func (e *exam) add(check string, findings []Finding) {
+	for _, f := range findings {
+		f.Check = check
+		e.Findings = append(e.Findings, f)
+	}
+}
+
+// orElse returns the findings, or the one that says that there are none.
+func orElse(findings []Finding, format string, args ...any) []Finding {
+	if len(findings) > 0 {
+		return findings
+	}
+	return []Finding{found(OK, "", format, args...)}
+}
+
+// locked reports whether a process has the data directory open. It never creates the
+// lock file: one that belongs to another user would stop the node.
+func locked(dir string) bool {
+	lock := flock.New(filepath.Join(dir, "lock"), flock.SetFlag(os.O_RDONLY))
+	defer lock.Close()
+	free, err := lock.TryRLock()
+	return err == nil && !free
+}
+
+func (e *exam) checkNode() []Finding {
+	switch {
+	case errors.Is(e.unreadable, fs.ErrPermission):
+		return []Finding{found(Problem, "run doctor as the user that runs the node", "%v", e.unreadable)}
+	case e.unreadable != nil:
+		return []Finding{refused(e.unreadable, "correct the data setting, or see docs/recovery.md")}
+	case !e.Running:
+		return []Finding{found(OK, "", "stopped; the genesis and the keys are intact")}
+	case e.silent != nil:
+		return []Finding{found(Warning, "give doctor the configuration and flags of the running node; if it has them, read the node's log",
+			"running, but its status is unknown: %v", e.silent)}
+	}
+	return checkStatus(*e.status)
+}
+
+// refused turns an error into a problem; fix is for errors that bring none.
+func refused(err error, fix string) Finding {
+	if r, ok := machine.IsRefusal(err); ok {
+		return found(Problem, cmp.Or(r.Fix, fix), "%s (%s)", r.Message, r.Code)
+	}
+	return found(Problem, fix, "%v", err)
+}
+
+func checkStatus(st api.Status) (out []Finding) {
+	if !st.Ready {
+		out = append(out, found(Problem, "see the other findings and the node's log; a node that catches up needs only time", "running, but not ready: %s", st.Unready))
+	}
+	if st.Damaged != "" {
+		out = append(out, found(Problem, "check the disk, and see docs/recovery.md", "damaged: %s", st.Damaged))
+	}
+	for _, c := range st.Copied {
+		out = append(out, found(Problem, "stop the process that runs from a copied data directory", "two processes run as node %s", short(c.NodeID)))
+	}
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(st.Guilty, st.Diverged)))) {
+		out = append(out, found(Problem, "run `deliberd status` and `deliberd guilt`, and contact its operator", "voter %s has equivocated or signed another log", short(id)))
+	}
+	return orElse(out, "running and ready as %s, version %s", st.Role, st.Version)
+}
+
+func checkDescriptors(limit int) []Finding {
+	if warning := limits.Warning(limit); warning != "" {
+		return []Finding{found(Warning, limits.Fix, "for a node started from here, %s", warning)}
+	}
+	return orElse(nil, "a node started from here keeps up to %d HTTP connections", limits.Connections(limit))
+}
+
+// short is the end of a node ID, as `deliberd peers` shows it.
+func short(id string) string { return id[max(0, len(id)-8):] }

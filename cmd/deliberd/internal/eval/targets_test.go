@@ -1,0 +1,110 @@
+package eval
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"math"
+	"os"
+	"reflect"
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
+)
+
+// publicSets are not part of the repository: see docs/accuracy.md. Each has the least
+// accuracy that track-record must reach with every truth, every tenth, and an adversary.
+var publicSets = []struct {
+	name                    string
+	all, tenth, adversarial float64
+}{
+	{"mmlu-pro", 0.750, 0.740, 0.74},
+	{"boolq", 0.844, 0.844, 0.83},
+	{"winogrande", 0.740, 0.720, 0.72},
+}
+
+func readPublicSet(t *testing.T, name string) *Dataset {
+	t.Helper()
+	text, err := os.ReadFile("../../../../../shared/decision-data/" + name + ".csv")
+	if errors.Is(err, fs.ErrNotExist) {
+		t.Skip("the public sets are not beside the repository")
+	} else if err != nil {
+		t.Fatal(err)
+	}
+	return mustRead(t, string(text))
+}
+
+// measure logs the figures that docs/accuracy.md shows.
+func measure(t *testing.T, d *Dataset, o Options) *Report {
+	t.Helper()
+	r := mustRun(t, d, o)
+	line := r.Summary()
+	for _, name := range r.Names() {
+		g := r.Gain[name]
+		line += fmt.Sprintf("; %s %.2f (%+.2f ± %.2f)", name, 100*r.Accuracy[name], 100*g.Mean, 100*(g.Interval[1]-g.Mean))
+	}
+	if r.Calibration != nil {
+		line += fmt.Sprintf("; calibration error %.2f; overruled %v; lies %v", 100*r.Calibration.Error, r.Overruled, r.Lies)
+	}
+	t.Log(line)
+	return r
+}
+
+func wantAtLeast(t *testing.T, r *Report, method string, least float64) {
+	t.Helper()
+	if got := r.Accuracy[method]; got < least-1e-9 {
+		t.Errorf("%s: %s is right in %.4f of the tasks, want at least %.4f", r.Summary(), method, got, least)
+	}
+}
+
+func TestTrackRecordReachesItsTargetsOnThePublicSets(t *testing.T) {
+	if !testmode.Extended() {
+		t.Skip("takes minutes: run it with DELIBERD_EXTENDED=1")
+	}
+	t.Parallel()
+	for _, set := range publicSets {
+		t.Run(set.name, func(t *testing.T) {
+			t.Parallel()
+			d := readPublicSet(t, set.name)
+			all := measure(t, d, Options{TruthEvery: 1, Seed: 1})
+			wantAtLeast(t, all, TrackRecord, set.all)
+			if all.Calibration.Error > 0.035 {
+				t.Errorf("calibration error %.4f, want at most 0.035", all.Calibration.Error)
+			}
+			wantAtLeast(t, measure(t, d, Options{TruthEvery: 10, Seed: 1}), TrackRecord, set.tenth)
+			if gain := measure(t, d, Options{Seed: 1}).Gain[TrackRecord].Mean; math.Abs(gain) > 0.005+1e-9 {
+				t.Errorf("without truth the gain over plurality is %.4f, want within 0.005", gain)
+			}
+			reordered := mustRun(t, d, Options{Methods: []string{TrackRecord}, TruthEvery: 1, Seed: 2})
+			if !reflect.DeepEqual(reordered.credit[TrackRecord], all.credit[TrackRecord]) || !reflect.DeepEqual(reordered.Calibration, all.Calibration) {
+				t.Error("another speaking order changes verdicts or probabilities")
+			}
+		})
+	}
+}
+
+func TestAdversariesAreContainedOnThePublicSets(t *testing.T) {
+	if !testmode.Extended() {
+		t.Skip("takes minutes: run it with DELIBERD_EXTENDED=1")
+	}
+	t.Parallel()
+	for _, set := range publicSets {
+		for _, a := range Adversaries {
+			t.Run(set.name+"/"+a.Name, func(t *testing.T) {
+				t.Parallel()
+				d := readPublicSet(t, set.name)
+				o := Options{TruthEvery: 1, Adversary: &a, Limit: 1000, Seed: 1}
+				all := measure(t, d, o)
+				if a.liesEvery > 0 {
+					return // it earns its weight honestly, so no target applies
+				}
+				wantAtLeast(t, all, TrackRecord, set.adversarial)
+				if a.Name == "challenge-all" {
+					wantAtLeast(t, all, Default, all.Accuracy[Plurality])
+				}
+				o.Methods, o.TruthEvery = []string{TrackRecord}, 10
+				wantAtLeast(t, measure(t, d, o), TrackRecord, set.adversarial)
+			})
+		}
+	}
+}

@@ -1,0 +1,203 @@
+package panel
+
+import (
+	"io"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	encoding "golang.org/x/text/encoding/unicode"
+
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
+)
+
+const panelFile = `# A comment with ü.
+models:
+  - small
+  - model: large@https://llm.example/v1
+    key_env: EXAMPLE_KEY
+    id: large
+domain: code.review
+debate: 0
+model_timeout: 90s
+review_below: 0.8
+review_overruled: yes
+`
+
+func TestAPanelFileIsReadAsEditorsSaveIt(t *testing.T) {
+	t.Parallel()
+	want := Config{
+		Seats: []Seat{{Spec: llm.Spec{Name: "small"}}, {llm.Spec{Name: "large", BaseURL: "https://llm.example/v1"}, "EXAMPLE_KEY", "large"}},
+		Rules: Rules{Method: deliberatic.TrackRecord, Domain: "code.review", Timeout: 90 * time.Second, ReviewBelow: 0.8, ReviewOverruled: true},
+	}
+	windows := strings.ReplaceAll(panelFile, "\n", "\r\n")
+	little, _ := encoding.UTF16(encoding.LittleEndian, encoding.UseBOM).NewEncoder().String(windows)
+	big, _ := encoding.UTF16(encoding.BigEndian, encoding.UseBOM).NewEncoder().String(panelFile)
+	for _, text := range []string{panelFile, "\ufeff" + windows, little, big} {
+		if got, err := Parse("panel.yaml", []byte(text)); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%q gives %+v: %v", text, got, err)
+		}
+	}
+}
+
+func TestAWrongPanelFileIsRefusedWithItsLineAndWithoutItsValues(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"":                                            "is empty",
+		"- a":                                         "line 1: expected a mapping",
+		"models: [a]\nmodles: [b]":                    `line 2: unknown key "modles"`,
+		"models: [a]\nmodels: [b]":                    "line 2: models is given twice",
+		"models: a":                                   "line 1: expected a list",
+		"models: [a]\ndebate: 1.5":                    "line 2: expected a whole number",
+		"models: [a]\nmodel_timeout: 90":              "line 2: expected a duration",
+		"models: [a]\nreview_below: high":             "line 2: expected a probability",
+		"models: [a]\n---\nmodels: [b]":               "more than one document",
+		"models:\n\t- a":                              "line 2",
+		"models:\n- id: a":                            "line 2: the model's name is missing",
+		"models:\n- model: a\n  api_key: SECRET":      "line 3: unknown key \"api_key\"; an API key belongs",
+		"models:\n- model: a\n  key_env: sk-SECRET":   "line 2: key_env must be the name",
+		"models:\n- a@https://me:SECRET@llm.example":  "line 2: the URL holds credentials",
+		"models:\n- a@https://llm.example?key=SECRET": "line 2: the URL holds credentials",
+	} {
+		_, err := Parse("panel.yaml", []byte(text))
+		if e := wantCode(t, err, CodeBadPanel); !strings.Contains(regexp.MustCompile(`, column \d+`).ReplaceAllString(e.Message, ""), want) || strings.Contains(e.Message, "SECRET") {
+			t.Errorf("%q: got %q, want %q", text, e.Message, want)
+		}
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	f.Add([]byte(panelFile))
+	f.Add([]byte("models: &a [*a]\ndebate: *a"))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		_, err := Parse("panel.yaml", text)
+		if _, ok := machine.IsRefusal(err); err != nil && !ok {
+			t.Errorf("an error without a code: %v", err)
+		}
+	})
+}
+
+func TestEverySeatGetsItsOwnLastingIdentity(t *testing.T) {
+	t.Parallel()
+	c := Config{Rules: DefaultRules()}
+	for _, text := range []string{"a", "a@localhost:11434/v1/", "b@https://x.example/v1", "b@https://me:pw@y.example/api/v1", "c+d", "c~d", strings.Repeat("e", 200)} {
+		spec, err := llm.ParseSpec(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Seats = append(c.Seats, Seat{Spec: spec})
+	}
+	p, err := New(c, func(string) string { return "" }, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []Member{{Agent: "a@127.0.0.1:11434", Label: "a"}, {Agent: "a@127.0.0.1:11434/2", Label: "a #2"},
+		{Agent: "b@x.example", Label: "b@x.example"}, {Agent: "b@y.example/api", Label: "b@y.example/api"}} {
+		if m := p.members[i]; m.Agent != want.Agent || m.Label != want.Label {
+			t.Errorf("seat %d is %s (%s), want %s (%s)", i, m.Agent, m.Label, want.Agent, want.Label)
+		}
+	}
+	if ids := p.agents(); len(slices.Compact(ids)) != len(c.Seats) || !registry.ValidID(p.members[6].Agent) {
+		t.Errorf("IDs %v are not all valid and different", ids)
+	}
+}
+
+func TestWhatCannotOpenARoundIsRefusedBeforeAnythingIsDone(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		change func(*Config, *Question)
+		code   string
+	}{
+		"no model":         {func(c *Config, _ *Question) { c.Seats = nil }, CodeBadPanel},
+		"an unset key":     {func(c *Config, _ *Question) { c.Seats[0].KeyEnv = "UNSET" }, CodeBadPanel},
+		"one ID twice":     {func(c *Config, _ *Question) { c.Seats[0].Agent = "x"; c.Seats = append(c.Seats, c.Seats[0]) }, CodeBadPanel},
+		"a method":         {func(c *Config, _ *Question) { c.Method = "vote" }, CodeBadPanel},
+		"a domain":         {func(c *Config, _ *Question) { c.Domain = "Two Words" }, CodeBadPanel},
+		"a needless doubt": {func(c *Config, _ *Question) { c.Method, c.ReviewOverruled = "rectified", true }, CodeBadPanel},
+		"a long debate":    {func(c *Config, _ *Question) { c.Debate = MaxDebate + 1 }, CodeBadPanel},
+		"no question":      {func(_ *Config, q *Question) { q.Text = " \x1b[0m" }, CodeBadQuestion},
+		"one option":       {func(_ *Config, q *Question) { q.Options = []string{"a"} }, CodeBadQuestion},
+		"equal options":    {func(_ *Config, q *Question) { q.Options = []string{"Yes", "yes."} }, CodeBadQuestion},
+		"much context": {func(_ *Config, q *Question) {
+			q.Context = []Document{{"a", strings.Repeat("x", MaxContext)}, {"b", "x"}}
+		}, CodeBadQuestion},
+	} {
+		t.Run(name, func(t *testing.T) {
+			config, q := Config{Seats: []Seat{{Spec: llm.Spec{Name: "a"}}}, Rules: DefaultRules()}, Question{Text: "Why?"}
+			c.change(&config, &q)
+			p, err := New(config, func(string) string { return "" }, io.Discard)
+			if err == nil {
+				_, err = p.Ask(t.Context(), q, nil, "") // without a venue, going further panics
+			}
+			wantCode(t, err, c.code)
+		})
+	}
+}
+
+var testReader = reader{rivals: []string{"4", "5", "6"}, redact: func(text string) string { return text }}
+
+func TestAStatementNeedsOnlyAnAnswer(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		`{"answer": 4}`: `{"answer":"4","reasons":""}`,
+		"<think>5</think>Sure:\n```json\n{\"Answer\": true, \"confidence\": \"80%\", \"reasoning\": [\"a\", \"b\"]}\n```":     `{"answer":"true","probability":0.8,"reasons":"a\nb"}`,
+		`{"answer": "4", "probability": 7, "reasons": {}, "challenges": "all"}`:                                               `{"answer":"4","reasons":""}`,
+		`{"answer": "4", "challenges": [1, {"answer": "4."}, {"answer": 9}, {"answer": 5, "reason": "a"}, {"answer": "5."}]}`: `{"answer":"4","reasons":"","challenges":[{"answer":"5","reason":"a"}]}`,
+		`4`: "", `{"answer": null}`: "", `{"answer": [4]}`: "", `{"answer": "\u001b[2J \u200d"}`: "", `{"answer": "` + strings.Repeat("4", maxAnswer+1) + `"}`: "",
+	} {
+		if s, err := testReader.read(text); (err != nil) != (want == "") || err == nil && show(s) != want {
+			t.Errorf("%s gives %s, want %s: %v", text, show(s), want, err)
+		}
+	}
+}
+
+func FuzzRead(f *testing.F) {
+	f.Add(`{"answer": "4\u001b[1m", "probability": "80%", "reasons": ["a"], "challenges": [{"answer": 5, "reason": "b"}]}`)
+	f.Fuzz(func(t *testing.T, reply string) {
+		s, err := testReader.read(reply)
+		text := (&Account{Statements: []Statement{s}}).transcript()
+		if err == nil && (s.Answer == "" || !utf8.ValidString(text) || strings.ContainsAny(text, "\x1b\r\a\b\u009b\u202e")) {
+			t.Errorf("%q gives %q", reply, text)
+		}
+	})
+}
+
+func TestTheLongestTranscriptFitsAnArgument(t *testing.T) {
+	t.Parallel()
+	long := strings.Repeat("ü", 5000)
+	s := Statement{Answer: long[:maxAnswer], Probability: new(1 / 3.0), Reasons: cut(long, maxReasons),
+		Challenges: slices.Repeat([]Challenge{{long[:maxAnswer], cut(long, maxObjection)}}, maxChallenges)}
+	if n := len((&Account{Statements: slices.Repeat([]Statement{s}, 1+MaxDebate)}).transcript()); n > deliberatic.MaxText {
+		t.Errorf("%d bytes, want at most %d", n, deliberatic.MaxText)
+	}
+}
+
+func TestThePanelsSpellingDoesNotDependOnTheOrderOfTheModels(t *testing.T) {
+	t.Parallel()
+	for want, answers := range map[string][]string{"New York": {"NEW YORK", "new york", "New York", "New York."}, "new york.": {"New York", "new york.", "new york."}} {
+		for range answers {
+			answers = append(answers[1:], answers[0])
+			var accounts []*Account
+			for _, answer := range answers {
+				accounts = append(accounts, &Account{Statements: []Statement{{Answer: answer}}})
+			}
+			if unify(accounts); len(holders(accounts)[want]) != len(answers) {
+				t.Errorf("%q become %s, want %q", answers, show(accounts), want)
+			}
+		}
+	}
+}
+
+func TestCommandsAreQuotedForAShell(t *testing.T) {
+	t.Parallel()
+	if got, want := Command("a/b.json", "it's $HOME", ""), `deliberd a/b.json 'it'\''s $HOME' ''`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -1,0 +1,114 @@
+package panel
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"reflect"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/machine/schema"
+)
+
+// Panel is a set of models that decide together.
+type Panel struct {
+	members []*Member
+	rules   Rules
+
+	mu       sync.Mutex
+	progress io.Writer
+}
+
+// New seats a panel without contacting anything. It writes its progress as lines of text.
+func New(c Config, getenv func(string) string, progress io.Writer) (*Panel, error) {
+	p := &Panel{rules: c.Rules, progress: progress}
+	switch {
+	case c.Debate < 0 || c.Debate > MaxDebate:
+		return nil, machine.Refuse(CodeBadPanel, "use 0 for independent answers alone", "debate is %d, not 0 to %d", c.Debate, MaxDebate)
+	case c.Timeout <= 0 || c.Timeout > 24*time.Hour:
+		return nil, machine.Refuse(CodeBadPanel, "use a duration such as 90s or 5m", "the models' time limit is %s", c.Timeout)
+	case !(c.ReviewBelow >= 0 && c.ReviewBelow <= 1):
+		return nil, machine.Refuse(CodeBadPanel, "use a probability such as 0.8", "the threshold for a review is %g, not 0 to 1", c.ReviewBelow)
+	}
+	var err error
+	p.members, err = seat(c, getenv, func(m *Member, err error, wait time.Duration) {
+		p.tell("  %s: %s; trying again in %s", m.Label, p.failure(err).Message, wait.Round(10*time.Millisecond))
+	})
+	return p, err
+}
+
+func (p *Panel) tell(format string, args ...any) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	fmt.Fprintf(p.progress, format+"\n", args...)
+}
+
+// redact masks the API keys of all members.
+func (p *Panel) redact(text string) string {
+	for _, m := range p.members {
+		text = m.client.Redact(text)
+	}
+	return text
+}
+
+// Ask has the models debate, records the round, and saves its proof in the directory proofs.
+// A round without a verdict is no error here: see [Result.Err]. If the recording fails, the
+// error comes with a result that holds what the models said.
+//
+// Canceling ctx ends the debate and leaves no round. A recording that has begun is completed.
+func (p *Panel) Ask(ctx context.Context, q Question, at Venue, proofs string) (*Result, error) {
+	q, err := q.checked(p.redact)
+	if err != nil {
+		return nil, err
+	}
+	open := p.openBody(q)
+	if err := check(open); err != nil {
+		return nil, err
+	}
+	if err := at.Prepare(ctx, p.members, p.rules); err != nil {
+		return nil, err
+	}
+	if err := makeDir(proofs, "--proofs"); err != nil {
+		return nil, err
+	}
+	accounts, err := p.debate(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	result := newResult(p.rules.Method, accounts)
+	return result, at.Use(ctx, func(c *Cluster) error {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*c.Patience)
+		defer cancel()
+		r := &recording{panel: p, accounts: accounts, result: result}
+		return r.run(ctx, c, open, proofs)
+	})
+}
+
+// check finds what the cluster would refuse in the rules, before any tokens are spent.
+func check(open deliberatic.OpenBody) error {
+	shape, err := schema.In(reflect.TypeOf(open))
+	if err != nil {
+		return err
+	}
+	if v := shape.Check(canon.MustMarshal(open)); v != nil {
+		return machine.Refuse(CodeBadPanel, v.Fix, "%s", v.Message)
+	}
+	if r, ok := machine.IsRefusal(open.Check()); ok {
+		return machine.Refuse(CodeBadPanel, r.Fix, "%s", r.Message)
+	}
+	return nil
+}
+
+func (p *Panel) agents() []string {
+	var ids []string
+	for _, m := range p.members {
+		ids = append(ids, m.Agent)
+	}
+	slices.Sort(ids)
+	return ids
+}

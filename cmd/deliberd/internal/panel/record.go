@@ -1,0 +1,255 @@
+package panel
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/constitution"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// openBody describes the round. Everything is said while it collects, so the later phases get
+// no time. Confirmations are signed only after all arguments, and one is required: a
+// recording that is cut short ends without a verdict, and so does a tie.
+func (p *Panel) openBody(q Question) deliberatic.OpenBody {
+	b := deliberatic.OpenBody{
+		Title: cut(llm.Excerpt(q.Text), 250), Question: q.Text, Domain: p.rules.Domain, Participants: p.agents(), Minimum: new(1),
+		Method: p.rules.Method, ReviewBelow: p.rules.ReviewBelow, ReviewOverruled: p.rules.ReviewOverruled,
+		MinTurnout: deliberatic.MajorityOf(len(p.members)), MinConfirmations: 1,
+		Windows: deliberatic.Windows{Collect: (5 * time.Minute).Milliseconds(), Confirm: 1, Evidence: 1},
+	}
+	for _, option := range q.Options {
+		b.Options = append(b.Options, canon.MustMarshal(option))
+	}
+	var documents []map[string]any
+	for _, d := range q.Context {
+		documents = append(documents, map[string]any{"name": cut(oneLine(d.Name), 100), "bytes": len(d.Text), "sha256": fmt.Sprintf("%x", sha256.Sum256([]byte(d.Text)))})
+	}
+	if documents != nil {
+		b.Task = canon.MustMarshal(map[string]any{"context": documents})
+	}
+	return b
+}
+
+// recording signs for each model what it said, in one round.
+type recording struct {
+	panel    *Panel
+	accounts []*Account
+	result   *Result
+
+	asker *client.Client
+	as    map[string]*client.Client // by agent
+	round *deliberatic.Round
+
+	mu        sync.Mutex
+	positions map[string]string // answer to position ID
+}
+
+func (r *recording) run(ctx context.Context, c *Cluster, body deliberatic.OpenBody, proofs string) error {
+	if err := r.open(ctx, c, body); err != nil {
+		return err
+	}
+	for _, step := range []func(context.Context) error{r.abandoned, r.stated, r.argued, r.confirmed, r.finished} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	view, err := settled(ctx, c, r.asker, r.round.ID)
+	if err != nil {
+		return err
+	}
+	r.result.decided(view)
+	r.result.Proof, err = c.saveProof(ctx, r.asker, view, proofs)
+	return err
+}
+
+func (r *recording) open(ctx context.Context, c *Cluster, body deliberatic.OpenBody) (err error) {
+	if r.asker, err = c.Dial(c.Asker); err != nil {
+		return err
+	}
+	if r.as, err = c.enroll(ctx, r.asker, r.panel.members, body.Domain); err != nil {
+		return err
+	}
+	opened, _, err := client.Do(ctx, r.asker, deliberatic.KindOpen, body)
+	if err != nil {
+		return err
+	}
+	r.result.Round, r.positions = opened.Round, map[string]string{}
+	view, err := client.Query(ctx, r.asker, deliberatic.QueryGet, deliberatic.RoundParams{Round: opened.Round})
+	r.round = view.Round
+	return err
+}
+
+// each runs do for all items at once, so that their actions share log entries.
+func each[T any](items []T, do func(T) error) error {
+	var all errgroup.Group
+	for _, item := range items {
+		all.Go(func() error { return do(item) })
+	}
+	return all.Wait()
+}
+
+// evidence is the same for every argument: what a model claims about itself gives it no weight.
+func evidence() []deliberatic.Evidence {
+	return []deliberatic.Evidence{{Type: "external", Value: new(1.0), Confidence: new(0.0)}}
+}
+
+func (r *recording) position(ctx context.Context, a *Account, s Statement, text string) (string, error) {
+	stated, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindPosition, deliberatic.PositionBody{
+		Round: r.round.ID, Answer: canon.MustMarshal(s.Answer), Text: text, Probability: s.Probability, Evidence: evidence()})
+	return stated.Argument, err
+}
+
+// unconstitutional reports that the cluster's constitution has refused a position.
+func unconstitutional(err error) bool {
+	return client.CodeOf(err) == constitution.CodeViolated
+}
+
+// abandoned records each first answer that was given up, as a withdrawn position. An answer
+// has one position at a time, so they take turns.
+func (r *recording) abandoned(ctx context.Context) error {
+	for _, a := range r.accounts {
+		if !a.Changed {
+			continue
+		}
+		id, err := r.position(ctx, a, a.Statements[0], a.Statements[0].Reasons)
+		if err == nil {
+			_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindWithdraw, deliberatic.WithdrawBody{Round: r.round.ID, Argument: id})
+		}
+		if err != nil && !unconstitutional(err) {
+			return err
+		}
+	}
+	return nil
+}
+
+// stated records each last answer. The holder with the highest reputation takes the position,
+// by lot among equals, and the others support it.
+func (r *recording) stated(ctx context.Context) error {
+	lot := r.round.Rotation()
+	rho := func(a *Account) float64 { p, _ := r.round.Participant(a.Agent); return p.Rho }
+	return each(slices.Collect(maps.Values(holders(r.accounts))), func(group []*Account) error {
+		slices.SortFunc(group, func(a, b *Account) int {
+			return cmp.Or(cmp.Compare(rho(b), rho(a)), slices.Index(lot, a.Agent)-slices.Index(lot, b.Agent))
+		})
+		author := group[0]
+		id, err := r.position(ctx, author, author.last(), author.transcript())
+		if unconstitutional(err) {
+			for _, a := range group {
+				a.Answer, a.Failure = "", r.panel.failure(err)
+			}
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		r.mu.Lock()
+		r.positions[author.Answer] = id
+		r.mu.Unlock()
+		return each(group[1:], func(a *Account) error {
+			_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindSupport, deliberatic.ArgueBody{Round: r.round.ID,
+				Target: id, Text: a.transcript(), Probability: a.last().Probability, Evidence: evidence()})
+			return err
+		})
+	})
+}
+
+// transcript is all that a model said, in order.
+func (a *Account) transcript() string {
+	var text strings.Builder
+	for i, s := range a.Statements {
+		if i == 0 {
+			text.WriteString("First answer: " + s.Answer)
+		} else {
+			fmt.Fprintf(&text, "\n\nAfter debate %d: %s", i, s.Answer)
+		}
+		if s.Probability != nil {
+			fmt.Fprintf(&text, " (probability %g)", *s.Probability)
+		}
+		text.WriteString(strings.TrimSuffix("\n"+s.Reasons, "\n"))
+		for _, c := range s.Challenges {
+			fmt.Fprintf(&text, "\nChallenge to %s: %s", c.Answer, c.Reason)
+		}
+	}
+	return text.String()
+}
+
+// Objections are the model's latest challenges to each answer but the one it holds in the end.
+func (a *Account) Objections() (out []Challenge) {
+	for _, s := range slices.Backward(a.Statements) {
+		for _, c := range s.Challenges {
+			if c.Answer != a.Answer && !slices.ContainsFunc(out, func(later Challenge) bool { return later.Answer == c.Answer }) {
+				out = append(out, c)
+			}
+		}
+	}
+	return out
+}
+
+// argued records the challenges to answers that are still held.
+func (r *recording) argued(ctx context.Context) error {
+	return each(answered(r.accounts), func(a *Account) error {
+		return each(a.Objections(), func(c Challenge) (err error) {
+			if target, held := r.positions[c.Answer]; held {
+				_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindChallenge, deliberatic.ArgueBody{Round: r.round.ID, Target: target, Text: c.Reason, Evidence: evidence()})
+			}
+			return err
+		})
+	})
+}
+
+// confirmed has each model confirm its own last answer in advance, and nothing else. In a tie
+// nobody does, because the round would draw lots.
+func (r *recording) confirmed(ctx context.Context) error {
+	standing, err := client.Query(ctx, r.asker, deliberatic.QueryExplain, deliberatic.RoundParams{Round: r.round.ID})
+	if err != nil {
+		return err
+	}
+	if r.result.rank(standing.Ranking); r.result.Tied != nil {
+		return nil
+	}
+	expires := r.round.OpenedAt + machine.Stamp(time.Hour.Milliseconds())
+	return each(answered(r.accounts), func(a *Account) error {
+		own := &deliberatic.StandingBody{Answers: []json.RawMessage{canon.MustMarshal(a.Answer)}, Expires: expires}
+		_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindConfirm, deliberatic.ConfirmBody{Round: r.round.ID, Standing: own})
+		return err
+	})
+}
+
+// finished ends the collecting phase: a model that failed declines, and any other is done.
+func (r *recording) finished(ctx context.Context) error {
+	return each(r.accounts, func(a *Account) (err error) {
+		if a.Failure != nil {
+			_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindDecline, deliberatic.DeclineBody{Round: r.round.ID, Reason: a.Failure.Error()})
+		} else {
+			_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindDone, deliberatic.DoneBody{Round: r.round.ID})
+		}
+		return err
+	})
+}
+
+// settled waits until a round has ended or needs a human.
+func settled(ctx context.Context, c *Cluster, me *client.Client, round string) (view deliberatic.View, err error) {
+	err = poll(ctx, c.Patience, func(ctx context.Context) (bool, error) {
+		view, err = client.Query(ctx, me, deliberatic.QueryGet, deliberatic.RoundParams{Round: round})
+		return err == nil && (view.State.Phase.Ended() || view.State.Phase == deliberatic.PhaseReview), err
+	})
+	if err != nil {
+		err = fmt.Errorf("round %s has not ended: %w", round, err)
+	}
+	return view, err
+}

@@ -1,8 +1,0 @@
-//go:build !unix
-
-package fdlimit
-
-import "math"
-
-// Current is unlimited on a system without a descriptor limit.
-func Current() int { return math.MaxInt32 }

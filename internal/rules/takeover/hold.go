@@ -1,0 +1,177 @@
+package takeover
+
+import (
+	"encoding/hex"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/machine"
+)
+
+const (
+	proposeWithin = 60_000 // ms from a hold to its proposal
+	consumeGrace  = 60_000 // ms beyond the timeout, to prove and consume what was decided at its end
+)
+
+// State says who is there to act on a decision.
+type State string
+
+// The states.
+const (
+	Waiting   State = "waiting"   // a request waits, unless its gate has crashed
+	Away      State = "away"      // none does; a retry may come
+	Forwarded State = "forwarded" // consumed as an approval
+	Refused   State = "refused"   // consumed as anything else
+)
+
+// HoldBody is the body of gate.hold.
+type HoldBody struct {
+	Key       string `json:"key" is:"sha256" doc:"Hash of all that a retry must match: server, tool, arguments and rule."`
+	Attempt   string `json:"attempt" is:"ulid" doc:"Names this attempt. For a new call it is also the id of the action that will propose it."`
+	TimeoutMS int64  `json:"timeout_ms" minimum:"1000" maximum:"604800000" doc:"How long after the proposal a retry can take over."`
+}
+
+// AttemptBody is the body of gate.release.
+type AttemptBody struct {
+	Call    string `json:"call" is:"ulid" doc:"As gate.hold returned it."`
+	Attempt string `json:"attempt" is:"ulid"`
+}
+
+// ConsumeBody is the body of gate.consume.
+type ConsumeBody struct {
+	AttemptBody
+	Approved bool `json:"approved" doc:"Whether the gate will forward the call."`
+}
+
+// GetParams are the parameters of gate.get.
+type GetParams struct {
+	Gate    string `json:"gate" is:"principal" doc:"Who proposed the call."`
+	Subject string `json:"subject" is:"line" minLength:"26" maxLength:"257" doc:"The round or proposal that decides it."`
+}
+
+// Status is what everybody may know of a hold.
+type Status struct {
+	Attempt string        `json:"attempt" doc:"The only attempt that may consume the decision."`
+	State   State         `json:"state" enum:"waiting,away,forwarded,refused"`
+	Expires machine.Stamp `json:"expires_ms" doc:"Until when a retry can take over."`
+}
+
+// Hold is a tool call with all its attempts.
+type Hold struct {
+	Status
+	Gate      string `json:"gate"`
+	Call      string `json:"call" doc:"The first attempt, and the id of the action that proposes the call."`
+	Key       string `json:"key"`
+	TimeoutMS int64  `json:"timeout_ms"`
+	Since     uint64 `json:"since" doc:"An index of the decision log before the proposal."`
+	Subject   string `json:"subject,omitempty" doc:"The round or proposal, once there is one."`
+	Proposal  string `json:"proposal_sha256,omitempty" doc:"Hash of the kind and the body of the action that opened it."`
+}
+
+// ProposalHash is [Hold.Proposal] for an action's kind and canonical body.
+func ProposalHash(kind string, body []byte) string {
+	sum := canon.Hash(append([]byte(kind+" "), body...))
+	return hex.EncodeToString(sum[:])
+}
+
+// hold starts a call, or makes this attempt the one that waits for it.
+func (s *step) hold(b HoldBody) (Hold, error) {
+	h, err := s.byKey(s.Actor, b.Key)
+	switch {
+	case err != nil:
+		return Hold{}, err
+	case h == nil || s.Now >= h.Expires:
+		return s.start(b)
+	case h.State == Waiting && b.Attempt < h.Attempt: // it was delayed, and must not displace its own retry
+		return *h, nil
+	}
+	h.Attempt = b.Attempt
+	return *h, s.change(h, Waiting, "gate.resumed")
+}
+
+func (s *step) start(b HoldBody) (Hold, error) {
+	if used, err := s.load(s.Actor, b.Attempt); err != nil {
+		return Hold{}, err
+	} else if used != nil {
+		return Hold{}, machine.Refuse(machine.CodeIDReused, "use a new ULID for each attempt", "the attempt %s has started a call before", b.Attempt)
+	}
+	head, _, err := s.World.Checkpoint(s.Seq - 1)
+	if err != nil {
+		return Hold{}, err
+	}
+	h := &Hold{Status: Status{b.Attempt, Waiting, s.Now + proposeWithin}, Gate: s.Actor, Call: b.Attempt, Key: b.Key, TimeoutMS: b.TimeoutMS, Since: max(head.Size, 1) - 1}
+	return *h, s.insert(h)
+}
+
+// opened binds a hold to the action that has proposed its call.
+func (s *step) opened(a machine.Action, subject string) error {
+	h, err := s.load(a.Actor, a.ID)
+	if h == nil || h.Subject != "" {
+		return err
+	}
+	h.Subject, h.Proposal = subject, ProposalHash(a.Kind, a.Body)
+	return s.reschedule(h, s.Now+machine.Stamp(h.TimeoutMS))
+}
+
+// release leaves the decision to a retry. A call that was never proposed is forgotten.
+func (s *step) release(b AttemptBody) (Status, error) {
+	h, err := s.waiting(b)
+	switch {
+	case err != nil:
+		return Status{}, err
+	case h.Subject == "":
+		h.State = Away
+		return h.Status, s.remove(h)
+	}
+	err = s.change(h, Away, "gate.released")
+	return h.Status, err
+}
+
+// consume ends a hold. From now on the same call needs a new decision.
+func (s *step) consume(b ConsumeBody) (Status, error) {
+	h, err := s.waiting(b.AttemptBody)
+	if err != nil {
+		return Status{}, err
+	}
+	if h.Subject == "" {
+		return Status{}, machine.Refuse(machine.CodeNotFound, "propose the call after gate.hold, in an action with the call's id", "the call %s has not been proposed", b.Call)
+	}
+	if err := s.unindex(h); err != nil {
+		return Status{}, err
+	}
+	state := Refused
+	if b.Approved {
+		state = Forwarded
+	}
+	err = s.change(h, state, "gate.consumed")
+	return h.Status, err
+}
+
+// waiting is the hold for which an attempt of the actor waits.
+func (s *step) waiting(b AttemptBody) (*Hold, error) {
+	h, err := s.load(s.Actor, b.Call)
+	switch {
+	case err != nil:
+		return nil, err
+	case h == nil || s.Now >= h.end():
+		return nil, machine.Refuse(machine.CodeNotFound, "make the call again", "%s holds no call %s, or it has expired", s.Actor, b.Call)
+	case h.Attempt != b.Attempt || h.State != Waiting:
+		return nil, machine.Refuse(CodeTakenOver, "use the result of the later call", "the attempt %s no longer waits for the call %s", b.Attempt, b.Call)
+	}
+	return h, nil
+}
+
+// change stores a new state, and logs it under the subject of the decision.
+func (s *step) change(h *Hold, to State, event string) error {
+	if h.State = to; h.Subject != "" {
+		s.Emit(event, h.Subject, h.Status, h.Gate)
+	}
+	return s.save(h)
+}
+
+func (s *step) get(p GetParams) (Status, error) {
+	status, err := StatusOf(s.Tx, p.Gate, p.Subject)
+	if err == nil && status.State == "" {
+		err = machine.Refuse(machine.CodeNotFound, "read the decision itself", "%s holds no call for %s: its rule has no takeover, or it has expired", p.Gate, p.Subject)
+	}
+	return status, err
+}

@@ -1,0 +1,237 @@
+// Package coalitionstart turns a goal in plain language into the draft of a Coalition, by rules, and a
+// draft into a charter. The Coalition Protocol calls this step Genesis; it has nothing to do with
+// a cluster's genesis file. [Routes] serves it over HTTP.
+package coalitionstart
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/mod/semver"
+
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/rules/pack"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// The limits of a draft.
+const (
+	MaxGoal   = 500 // characters, also of a need
+	MaxNeeds  = 6
+	MaxPeople = 64
+
+	defaultPeople = 2
+	defaultLife   = 7 * 24 * time.Hour
+	maxLife       = 366 * 24 * time.Hour
+)
+
+// Request asks for a draft.
+type Request struct {
+	Goal             string   `json:"goal"`
+	Pack             *PackRef `json:"pack,omitempty"`
+	UTCOffsetMinutes int      `json:"utc_offset_minutes,omitempty"` // where "tomorrow" is meant
+}
+
+// PackRef names an installed pack: in JSON {name, version}, or a name alone for its latest version.
+type PackRef coalition.Pack
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (p *PackRef) UnmarshalJSON(text []byte) error {
+	if json.Unmarshal(text, &p.Name) == nil {
+		return nil
+	}
+	return json.Unmarshal(text, (*coalition.Pack)(p))
+}
+
+// Draft is a Coalition that has not started. Its author may edit it first.
+type Draft struct {
+	Goal     string   `json:"goal"`
+	Pack     *PackRef `json:"pack"`
+	Roles    []Role   `json:"roles"`
+	Needs    []string `json:"needs"`
+	Deadline string   `json:"deadline"` // RFC 3339; "" means in seven days
+	Deciders string   `json:"deciders"` // "all": everybody whose role may decide
+}
+
+// Role is a role and how many people take it.
+type Role struct {
+	ID    string `json:"id"`
+	Label string `json:"label"`
+	Count int    `json:"count"`
+}
+
+// Proposal is a draft with how it came about.
+type Proposal struct {
+	Draft      Draft                      `json:"draft"`
+	Source     string                     `json:"source"` // "reader": made by rules
+	Reading    []Span                     `json:"reading"`
+	Suggested  *Suggestion                `json:"suggested"` // never bound by itself
+	Vocabulary map[string]json.RawMessage `json:"vocabulary"`
+}
+
+// Read drafts a Coalition for a goal, given the installed packs.
+func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) {
+	goal, err := line("goal", r.Goal)
+	if err != nil {
+		return Proposal{}, err
+	}
+	if r.UTCOffsetMinutes < -14*60 || r.UTCOffsetMinutes > 14*60 {
+		return Proposal{}, machine.Refuse(machine.CodeMalformed, "give -840 to 840", "utc_offset_minutes is %d", r.UTCOffsetMinutes)
+	}
+	bound, err := find(packs, r.Pack)
+	if err != nil {
+		return Proposal{}, err
+	}
+	found := read(r.Goal, now.In(time.FixedZone("", 60*r.UTCOffsetMinutes)))
+	p := Proposal{Source: "reader", Reading: found.spans, Suggested: suggest(goal, packs), Vocabulary: map[string]json.RawMessage{}}
+	p.Draft = Draft{Goal: goal, Roles: roles(bound, found.people), Needs: found.needs, Deadline: found.deadline.Format(time.RFC3339), Deciders: "all"}
+	if bound == nil {
+		return p, nil
+	}
+	p.Draft.Pack = (*PackRef)(bound.Ref())
+	if bound.Vocabulary != nil {
+		p.Vocabulary = bound.Vocabulary
+	}
+	if len(bound.Templates) > 0 {
+		p.Draft.Needs = titles(bound)
+	}
+	return p, nil
+}
+
+func titles(bound *pack.Definition) (all []string) {
+	for _, t := range bound.Templates[:min(len(bound.Templates), MaxNeeds)] {
+		all = append(all, t.Title)
+	}
+	return all
+}
+
+// line is a text with its white space collapsed.
+func line(name, text string) (string, error) {
+	text = strings.Join(strings.Fields(text), " ")
+	if n := utf8.RuneCountInString(text); n == 0 || n > MaxGoal || strings.ContainsFunc(text, unicode.IsControl) {
+		return "", machine.Refuse(machine.CodeMalformed, "say it in a sentence", "a %s has 1 to %d characters, and no control characters", name, MaxGoal)
+	}
+	return text, nil
+}
+
+// find is nil for no pack.
+func find(packs []*pack.Definition, ref *PackRef) (found *pack.Definition, err error) {
+	if ref == nil || *ref == (PackRef{}) {
+		return nil, nil
+	}
+	for _, p := range packs {
+		if p.Name == ref.Name && cmp.Or(ref.Version, p.Version) == p.Version && (found == nil || semver.Compare("v"+p.Version, "v"+found.Version) > 0) {
+			found = p
+		}
+	}
+	if found == nil {
+		return nil, machine.Refuse(machine.CodeNotFound, "`deliberd pack list` shows the installed packs", "the pack %.200q is not installed", strings.TrimSpace(ref.Name+" "+ref.Version))
+	}
+	return found, nil
+}
+
+// roles gives the author the first role that may charter, and the others the first further role that may offer and decide.
+func roles(bound *pack.Definition, people int) []Role {
+	if bound == nil {
+		return []Role{{"member", "Member", people}}
+	}
+	author := max(0, slices.IndexFunc(bound.Roles, func(r pack.Role) bool { return slices.Contains(r.May, pack.MayCharter) }))
+	ordered := slices.Concat(bound.Roles[author:author+1], bound.Roles[:author], bound.Roles[author+1:])
+	others := 1 + slices.IndexFunc(ordered[1:], func(r pack.Role) bool {
+		return slices.Contains(r.May, pack.MayOffer) && slices.Contains(r.May, pack.MayDecide)
+	})
+	out := make([]Role, len(ordered))
+	for i, r := range ordered {
+		out[i] = Role{ID: r.ID, Label: cmp.Or(r.Label, r.ID)}
+	}
+	out[0].Count++
+	out[others].Count += people - 1
+	return out
+}
+
+// Plan is a checked draft.
+type Plan struct {
+	Charter coalition.Charter // without revision and created_at, which the host gives
+	Seats   []Seat            // p1, the author, to pN
+	Needs   []coalition.Need  // without ids; none if the pack has task templates, which the host publishes itself
+}
+
+// Seat is a participant and the role meant for it.
+type Seat struct{ Participant, Role string }
+
+// Plan checks a draft and derives its charter, seats and needs.
+func (d Draft) Plan(packs []*pack.Definition, now time.Time) (p Plan, err error) {
+	bound, err := find(packs, d.Pack)
+	if err != nil {
+		return p, err
+	}
+	if p.Charter.Goal, err = line("goal", d.Goal); err != nil {
+		return p, err
+	}
+	deadline, err := d.deadline(now)
+	if err != nil {
+		return p, err
+	}
+	p.Charter.Rules, p.Charter.Deadline = []string{}, deadline
+	if bound != nil {
+		p.Charter.Pack = bound.Ref()
+	}
+	if err := p.seat(d, bound); err != nil || bound != nil && len(bound.Templates) > 0 {
+		return p, err
+	}
+	if len(d.Needs) > MaxNeeds {
+		return p, machine.Refuse(machine.CodeMalformed, "add the others once the Coalition has started", "a draft has at most %d needs", MaxNeeds)
+	}
+	for _, text := range d.Needs {
+		if text, err = line("need", text); err != nil {
+			return p, err
+		}
+		p.Needs = append(p.Needs, coalition.Need{Description: text, Requirements: []string{}, Window: coalition.Window{Start: now.UTC().Format(time.RFC3339), End: deadline}})
+	}
+	return p, nil
+}
+
+func (d Draft) deadline(now time.Time) (string, error) {
+	at, err := coalition.ParseTime(cmp.Or(d.Deadline, now.Add(defaultLife).Format(time.RFC3339)))
+	if err != nil || !at.After(now) || at.Sub(now) > maxLife {
+		return "", machine.Refuse(machine.CodeMalformed, "write it like 2030-01-05T18:00:00Z", "the deadline must be an RFC 3339 time within the next 366 days")
+	}
+	return at.UTC().Format(time.RFC3339), nil
+}
+
+func (p *Plan) seat(d Draft, bound *pack.Definition) error {
+	if d.Deciders != "" && d.Deciders != "all" {
+		return machine.Refuse(machine.CodeMalformed, `leave it as "all"`, "deciders cannot be %.64q", d.Deciders)
+	}
+	if len(d.Roles) == 0 {
+		d.Roles = roles(bound, defaultPeople)
+	}
+	for _, r := range d.Roles {
+		role := coalition.CharterRole{ID: r.ID}
+		switch {
+		case r.ID == "" || slices.Contains(p.Charter.Roles, role) || len(p.Charter.Roles) == MaxPeople:
+			return machine.Refuse(machine.CodeMalformed, "give each role an id of its own", "the role %.128q is unnamed, repeated or one too many", r.ID)
+		case bound != nil && bound.Role(r.ID) == nil:
+			return machine.Refuse(machine.CodeMalformed, "draft the goal again with the pack", "the pack %s has no role %.128q", bound.Name, r.ID)
+		case r.Count < 0 || r.Count > MaxPeople-len(p.Seats):
+			return machine.Refuse(machine.CodeMalformed, "correct the counts", "a draft seats 1 to %d people", MaxPeople)
+		}
+		p.Charter.Roles = append(p.Charter.Roles, role)
+		for range r.Count {
+			seat := Seat{fmt.Sprint("p", len(p.Seats)+1), r.ID}
+			if p.Seats = append(p.Seats, seat); bound == nil || bound.Grants([]string{r.ID}, pack.MayDecide) {
+				p.Charter.Deciders = append(p.Charter.Deciders, seat.Participant)
+			}
+		}
+	}
+	if len(p.Charter.Deciders) == 0 {
+		return machine.Refuse(machine.CodeMalformed, "raise the count of a role that may decide", "nobody in the draft may decide")
+	}
+	return nil
+}

@@ -1,0 +1,78 @@
+// Package sameanswer compares an answer with a round's options and positions before it is signed.
+// The state machine compares answers exactly, so one answer in two spellings would split its vote.
+package sameanswer
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/spelling"
+)
+
+func canonical(answer json.RawMessage) []byte {
+	if text, err := canon.Canonicalize(answer); err == nil {
+		return text
+	}
+	return answer
+}
+
+func alike(a, b json.RawMessage) bool {
+	return spelling.AnswerKey(canonical(a)) == spelling.AnswerKey(canonical(b))
+}
+
+// AsOption is the one option of a round that an answer spells differently, or else the answer.
+func AsOption(r *deliberatic.Round, answer json.RawMessage) json.RawMessage {
+	var found []json.RawMessage
+	for _, option := range r.Options {
+		if alike(option, answer) {
+			found = append(found, option)
+		}
+	}
+	if len(found) == 1 {
+		return found[0]
+	}
+	return answer
+}
+
+// Earliest is the first standing position with this answer in any spelling; nil if there is
+// none. A round's options are distinct however they are spelled, and must match exactly.
+func Earliest(v deliberatic.View, answer json.RawMessage) (first *deliberatic.ArgumentRecord) {
+	for i, a := range v.Arguments { // ascending by id, which breaks ties
+		same := bytes.Equal(canonical(a.Answer), canonical(answer)) || len(v.Round.Options) == 0 && alike(a.Answer, answer)
+		if a.Kind == deliberatic.PositionKind && a.Withdrawn == 0 && same && (first == nil || a.At < first.At) {
+			first = &v.Arguments[i]
+		}
+	}
+	return first
+}
+
+// Pointer is the error for a position that differs from another author's only in spelling, and
+// nil for any other. It has the code and the data with which a cluster refuses an equal answer,
+// so that callers who handle that handle this. insist tells how to sign the position anyway.
+func Pointer(v deliberatic.View, author string, answer json.RawMessage, insist string) error {
+	other := Earliest(v, answer)
+	if other == nil || other.Author == author || v.State.Phase != deliberatic.PhaseCollecting || bytes.Equal(canonical(other.Answer), canonical(answer)) {
+		return nil
+	}
+	return &client.Error{
+		Code:    deliberatic.CodeSameAnswer,
+		Message: fmt.Sprintf("position %s gives the same answer in another spelling, %.200s", other.ID, canonical(other.Answer)),
+		Fix:     "support that position with deliberatic.support; if your answer means something else, " + insist,
+		Data:    map[string]any{"support": other.ID, "answer": other.Answer},
+	}
+}
+
+// Check reads a position's round and returns its [Pointer]. If the round cannot be read it
+// returns nil, and leaves it to the action to fail.
+func Check(ctx context.Context, c *client.Client, p deliberatic.PositionBody, insist string) error {
+	v, err := client.Query(ctx, c, deliberatic.QueryGet, deliberatic.RoundParams{Round: p.Round})
+	if err != nil || c.Me() == nil || v.Round == nil || v.State == nil {
+		return nil
+	}
+	return Pointer(v, c.Me().ID, p.Answer, insist)
+}

@@ -1,0 +1,56 @@
+// Package releases holds what each release of deliberd stored and answered, frozen,
+// so that tests can show that later builds open all of it.
+//
+// # Adding a release
+//
+// Run this in the repository's root, and commit what it writes:
+//
+//	go run ./internal/testkit/releases/freeze COMMIT
+//
+// It builds the program of that commit, drives it through its commands and HTTP API,
+// and writes testdata/COMMIT. It also freezes the commit's commands, methods and routes
+// (package surface) and its Go API (internal/tools/apicheck). The tests pick all three up by
+// themselves. Never regenerate or edit a release: if a test fails, repair the code or add
+// a migration.
+//
+// The script in freeze must cover what the release stores. Extend it for a new protocol or
+// file before you run it, and add each new kind of open decision to finish_test.go. Add each
+// new route to the list in package surface.
+//
+// # Contents of testdata/COMMIT
+//
+//	one.tar.zst           one node, stopped cleanly
+//	four-clean.tar.zst    two founders with an operator each, grown to four voters by
+//	                      invitation; a removed observer; an unused invitation; stopped cleanly
+//	four-killed.tar.zst   one founder, grown to four voters by invitation; stopped by
+//	                      SIGKILL under load (7ac96ee: while idle, as its migration requires)
+//	unequal.tar.zst       7ac96ee only: four nodes killed at different entries, some unapplied
+//	archived.tar.zst      since 7a5c163: one node with archive files, an erased name, an
+//	                      erased round and a backup; it has no raft.log
+//	home.tar.zst          since 7a5c163: a user's files, with the data directory in share/:
+//	                      the nodes of gate init and ask, minted things and a signed pack
+//	demo.tar.zst          the release's internal/demo/testdata: a recorded log and its head
+//	SHA256SUMS            checksums of the above
+//
+// A cluster's archive holds:
+//
+//	nodeN/         deliberd.yaml, and the data directory in data/
+//	keys/          identity files of operators, agents, humans and devices, and spare keys
+//	members/       the directories of Coalition members
+//	gate/          a gate's policy and audit file
+//	files/         proofs, checkpoints, exports and a backup, as the release's commands wrote them
+//	record.json    a [Record]: the decisions, and what the release answered about them
+//	raft.log       the entries that the first node has stored (standard.EncodeRecording)
+//
+// Since 7a5c163 the clusters one, four-clean and four-killed also hold a gate's consumed,
+// approved and waiting calls, devices, an OAuth grant, a pack and an open room. Of these
+// clusters, four-clean has the backup.
+//
+// The archives leave out the zeros at the end of each file; use [Unpack], which restores them.
+// All keys and tokens in the archives were made for them and protect nothing.
+//
+// Rounds and runs stay open for 30 days at most. A test that starts nodes must set
+// their clock with [Record.Clock], or open decisions time out as the nodes start.
+// A gate's actions, the expiry of OAuth tokens and the tool calls in an inbox follow the
+// system's clock instead; gate_test.go and oauth_test.go allow for that.
+package releases

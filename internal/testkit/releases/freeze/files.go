@@ -1,0 +1,131 @@
+package main
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+
+	"github.com/deliberd/deliberd/internal/testkit/releases"
+	"github.com/deliberd/deliberd/internal/testkit/releases/session"
+	"github.com/deliberd/deliberd/store"
+)
+
+// writeFiles has the release's commands write exports and proofs to files/PROTOCOL/NAME.
+func (c *cluster) writeFiles() {
+	c.exportRounds()
+	if c.first {
+		return
+	}
+	c.cli("bounce", "export", c.record.Finished["bounce/converged"], "--run-dir", "files/bounce/converged", "--as", "ada")
+	check(os.Mkdir(c.path("files", "coalition"), 0o700))
+	for _, member := range must(os.ReadDir(c.path("members"))) {
+		c.cli("coalition", "export", "--in", "members/"+member.Name(), "--out", "files/coalition/"+member.Name()+".jsonl")
+	}
+	c.writeProofs()
+}
+
+func (c *cluster) exportRounds() {
+	check(os.MkdirAll(c.path("files", "deliberatic"), 0o700))
+	for name, id := range c.record.Finished {
+		if strings.HasPrefix(name, "deliberatic/") {
+			c.cli("evidence", "export", id, "--out", "files/"+name+".json", "--as", "ada")
+		}
+	}
+}
+
+// writeProofs proves the first and the last verdict from the genesis and under a
+// checkpoint, and the answer to the last action from the genesis.
+func (c *cluster) writeProofs() {
+	const note = "files/proofs/head.note"
+	check(os.Mkdir(c.path("files", "proofs"), 0o700))
+	check(os.WriteFile(c.path(note), []byte(c.cli("proof", "note", "--as", "ada")+"\n"), 0o600))
+	var verdicts []string
+	for _, event := range c.record.Events {
+		if session.Field(event, "type") == "deliberatic.decided" {
+			verdicts = append(verdicts, session.Field(event, "index"))
+		}
+	}
+	for _, leaf := range []string{verdicts[0], verdicts[len(verdicts)-1]} {
+		c.cli("proof", "get", leaf, "--out", "files/proofs/"+leaf+".genesis.proof", "--as", "ada")
+		c.cli("proof", "get", leaf, "--under", note, "--out", "files/proofs/"+leaf+".note.proof", "--as", "ada")
+	}
+	last := c.Acknowledged[len(c.Acknowledged)-1].Action
+	c.cli("proof", "get", session.Field(last, "id"), "--out", "files/proofs/answer.genesis.proof", "--as", session.Field(last, "actor"))
+}
+
+// writeBackup has the first node serve a backup.
+func (c *cluster) writeBackup() {
+	c.cli("backup", releases.BackupFile, "--admin-token-file", c.adminToken())
+}
+
+// writeRaftLog writes the entries that the first node of a stopped cluster has stored.
+func (c *cluster) writeRaftLog() {
+	var entries [][]byte
+	if c.recent {
+		entries = readEntries(c.path(c.nodes[0].Dir))
+	} else {
+		for _, p := range slices.Backward(c.nodes) {
+			entries, p.Stored = readRaftLog(c.path(p.Dir, "raft-0", "raft.db"))
+		}
+	}
+	// The framing of standard.EncodeRecording, around the genesis as the release wrote it.
+	var recording []byte
+	for _, part := range append([][]byte{must(os.ReadFile(c.path(c.nodes[0].Dir, "genesis.json")))}, entries...) {
+		recording = append(binary.AppendUvarint(recording, uint64(len(part))), part...)
+	}
+	check(os.WriteFile(c.path(releases.RaftLogFile), recording, 0o600))
+}
+
+// writeRecord writes the record of a stopped cluster.
+func (c *cluster) writeRecord() {
+	c.record.Cluster, c.record.FrozenMS, c.record.Actions = c.Cluster, time.Now().UnixMilli(), c.Acknowledged
+	for _, p := range c.nodes {
+		c.record.Nodes = append(c.record.Nodes, p.Node)
+	}
+	file := must(os.Create(c.path(releases.RecordFile)))
+	out := json.NewEncoder(file)
+	out.SetEscapeHTML(false) // signed actions must keep their bytes
+	check(out.Encode(c.record))
+	check(file.Close())
+}
+
+// readRaftLog returns the commands and the last index of a Raft log. It reads a copy,
+// because opening the file may change it.
+func readRaftLog(file string) (commands [][]byte, last uint64) {
+	scratch := file + ".copy"
+	check(os.WriteFile(scratch, must(os.ReadFile(file)), 0o600))
+	defer os.Remove(scratch)
+	logs := must(raftboltdb.NewBoltStore(scratch))
+	defer logs.Close()
+	last = must(logs.LastIndex())
+	for i := must(logs.FirstIndex()); i <= last; i++ {
+		var entry raft.Log
+		if logs.GetLog(i, &entry) == nil && entry.Type == raft.LogCommand { // a node that joined has a gap
+			commands = append(commands, entry.Data)
+		}
+	}
+	return commands, last
+}
+
+// readEntries returns the entries in a data directory's store; its Raft log has only
+// those of the latest epoch. It reads a copy, because opening the store may change it.
+func readEntries(dir string) (entries [][]byte) {
+	scratch := dir + ".copy"
+	check(os.CopyFS(scratch, os.DirFS(dir)))
+	defer os.RemoveAll(scratch)
+	s := must(store.Open(scratch))
+	defer s.Close()
+	for seq := uint64(1); ; seq++ {
+		entry := must(s.Record(seq))
+		if entry == nil {
+			return entries
+		}
+		entries = append(entries, entry)
+	}
+}

@@ -1,0 +1,145 @@
+// Freeze records a release for the compatibility tests: its data directories, its
+// commands, methods and routes, and its Go API.
+//
+//	go run ./internal/testkit/releases/freeze [-binary FILE] [-out DIR] COMMIT
+//
+// Run it in the repository's root, on Linux or macOS. Package releases describes the result.
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"log"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/testkit/releases"
+	"github.com/deliberd/deliberd/internal/testkit/releases/surface"
+)
+
+// Where a release is written, relative to the repository's root.
+const (
+	fixturesDir = "internal/testkit/releases/testdata"
+	surfaceDir  = "internal/testkit/releases/surface/testdata"
+	goAPIDir    = "internal/tools/apicheck/testdata"
+)
+
+func main() {
+	log.SetFlags(0)
+	binary := flag.String("binary", "", "the program built from COMMIT (default: build it)")
+	out := flag.String("out", ".", "root of the tree to write into")
+	flag.Parse()
+	if flag.NArg() != 1 {
+		log.Fatal("usage: freeze [-binary FILE] [-out DIR] COMMIT")
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	ctx, cancel := context.WithTimeout(ctx, 30*time.Minute)
+	err := freeze(ctx, flag.Arg(0), *binary, *out)
+	cancel()
+	stop()
+	if err != nil {
+		log.Fatal("freeze: ", err)
+	}
+}
+
+// failure ends the script. It is raised as a panic, so that deferred calls stop the
+// nodes, and freeze returns it as an error.
+type failure struct{ error }
+
+func fatalf(format string, args ...any) { panic(failure{fmt.Errorf(format, args...)}) }
+
+func check(err error) {
+	if err != nil {
+		fatalf("%w", err)
+	}
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+// freeze writes nothing to out until everything is made.
+func freeze(ctx context.Context, revision, binary, out string) (err error) {
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case failure:
+			err = p.error
+		default:
+			panic(p)
+		}
+	}()
+	commit := run(exec.CommandContext(ctx, "git", "rev-parse", "--verify", "--end-of-options", revision+"^{commit}"))[:7]
+	target := filepath.Join(out, fixturesDir, commit)
+	if _, err := os.Stat(target); !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s exists: a release is never frozen again", target)
+	}
+	work := must(os.MkdirTemp("", "freeze-"))
+	defer os.RemoveAll(work)
+	source, result := mkdir(work, "source"), mkdir(work, "result")
+	run(exec.CommandContext(ctx, "git", "archive", "--output", source+".tar", commit))
+	run(exec.CommandContext(ctx, "tar", "-x", "-f", source+".tar", "-C", source))
+	if binary == "" {
+		log.Printf("building %s", commit)
+		binary = filepath.Join(work, "deliberd")
+		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-o", binary, "./cmd/deliberd"))
+	}
+	r := release{
+		binary: must(filepath.Abs(binary)),
+		source: source,
+		tools:  mkdir(work, "tools"),
+		first:  commit == releases.First,
+		recent: commit != releases.First && commit != releases.Second,
+	}
+	if r.recent {
+		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-o", r.tools, "./examples/gate/"+toolServer))
+	}
+
+	log.Print("listing commands, methods, routes and the Go API")
+	check(must(surface.Read(ctx, surface.Binary(r.binary))).Freeze(mkdir(result, surfaceDir), commit))
+	run(exec.CommandContext(ctx, "go", "run", "./internal/tools/apicheck", "-freeze", commit, "-src", source, "-data", mkdir(result, goAPIDir)))
+
+	archives := mkdir(result, fixturesDir, commit)
+	pack(filepath.Join(source, "internal", "demo", "testdata"), archives, releases.Demo)
+	for _, name := range r.fixtures() {
+		log.Printf("making %s", name)
+		dir := mkdir(work, name)
+		r.makeFixture(ctx, name, dir)
+		pack(dir, archives, name)
+	}
+	check(os.WriteFile(filepath.Join(archives, releases.ManifestFile), must(releases.Manifest(os.DirFS(archives))), 0o644))
+	log.Printf("writing release %s to %s, %s and %s", commit, fixturesDir, surfaceDir, goAPIDir)
+	return os.CopyFS(out, os.DirFS(result))
+}
+
+func mkdir(parts ...string) string {
+	dir := filepath.Join(parts...)
+	check(os.MkdirAll(dir, 0o755))
+	return dir
+}
+
+func pack(dir, into, name string) {
+	var archive bytes.Buffer
+	check(releases.Pack(&archive, os.DirFS(dir)))
+	check(os.WriteFile(filepath.Join(into, name+releases.Extension), archive.Bytes(), 0o644))
+}
+
+// run returns the output of a command that must succeed.
+func run(cmd *exec.Cmd) string {
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		fatalf("%s: %v\n%s%s", cmd, err, out, &stderr)
+	}
+	return strings.TrimSpace(string(out))
+}

@@ -1,0 +1,201 @@
+package releases_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/gate/transport"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
+	"github.com/deliberd/deliberd/internal/testkit/releases/session"
+)
+
+// withoutExpiredCalls removes the tool calls from an inbox whose deadline has passed by the
+// system's clock, as a node does.
+func (f *fixture) withoutExpiredCalls(inbox json.RawMessage) json.RawMessage {
+	result := decode(f.t, inbox).(object)
+	result["asks"] = slices.DeleteFunc(result["asks"].([]any), func(ask any) bool {
+		if ask.(object)["call"] == nil {
+			return false
+		}
+		deadline, err := ask.(object)["deadline_ms"].(json.Number).Int64()
+		f.must(err)
+		return deadline < time.Now().UnixMilli()
+	})
+	text, err := json.Marshal(result)
+	f.must(err)
+	return text
+}
+
+// retryCalls repeats the stored tool calls at today's gate, with the stored policy and audit file.
+func (c *cluster) retryCalls() {
+	consumed := c.Calls["consumed"]
+	_, err := c.Try(c.Ctx, "gate", "gate.consume", object{"call": consumed.ID, "attempt": consumed.ID, "approved": true})
+	if got := client.CodeOf(err); got != gate.CodeTakenOver {
+		c.t.Errorf("consuming an approval again: got %q (%v), want %s", got, err, gate.CodeTakenOver)
+	}
+
+	audit := c.read(releases.AuditFile)
+	c.withGate(func(g *runningGate) {
+		g.expect(c.Calls["approved"], "resumed", "", 1)
+		g.expect(c.Calls["waiting"], "resumed", "approved", 1)
+		g.expect(c.Calls["waiting"], "proposed", "rejected", 0)
+		g.expect(consumed, "proposed", "rejected", 0)
+	})
+	after := c.read(releases.AuditFile)
+	if !bytes.HasPrefix(after, audit) {
+		c.t.Errorf("the audit file is\n%s\nwant it to begin with\n%s", after, audit)
+	}
+	var proven []string
+	for line := range bytes.Lines(after) {
+		if session.Field(line, "step") == "forwarded" {
+			proven = append(proven, c.check([]byte(session.Field(line, "decision", "proof")), "").Record.Subject)
+		}
+	}
+	if want := []string{consumed.Subject, c.Calls["approved"].Subject, c.Calls["waiting"].Subject}; !slices.Equal(proven, want) {
+		c.t.Errorf("the audit file proves the forwarded calls %q, want %q", proven, want)
+	}
+}
+
+// runningGate is a gate between an MCP client and a server that counts its calls.
+type runningGate struct {
+	*fixture
+	ctx    context.Context
+	caller *mcp.ClientSession
+	kim    *client.Client
+	runs   atomic.Int32
+}
+
+// withGate runs a gate in a synctest bubble whose time is that of the cluster. A gate dates
+// its actions by the system's clock, and the cluster refuses actions from its future.
+func (c *cluster) withGate(use func(*runningGate)) {
+	now := c.Now()
+	dialGate, dialKim := c.dialFromBubble("gate"), c.dialFromBubble("kim")
+	synctest.Test(c.t, func(t *testing.T) {
+		time.Sleep(time.Until(now))
+		var serving sync.WaitGroup
+		defer serving.Wait()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		g := &runningGate{fixture: &fixture{t: t, dir: c.dir}, ctx: ctx}
+		g.kim = dialKim(g.fixture)
+
+		rules, err := policy.Parse(g.read(releases.PolicyFile))
+		g.must(err)
+		audit, err := gate.OpenAudit(g.path(releases.AuditFile))
+		g.must(err)
+		t.Cleanup(func() { audit.Close() })
+		proxy, err := gate.New(gate.Config{Policy: rules, Client: dialGate(g.fixture), Audit: audit})
+		g.must(err)
+
+		server := mcp.NewServer(&mcp.Implementation{Name: "notes"}, nil)
+		mcp.AddTool(server, &mcp.Tool{Name: "write_note"}, func(context.Context, *mcp.CallToolRequest, note) (*mcp.CallToolResult, any, error) {
+			g.runs.Add(1)
+			return &mcp.CallToolResult{}, nil, nil
+		})
+		callerEnd, front := net.Pipe()
+		back, serverEnd := net.Pipe()
+		serving.Go(func() { server.Run(ctx, &mcp.IOTransport{Reader: serverEnd, Writer: serverEnd}) })
+		serving.Go(func() { proxy.Serve(ctx, transport.Streams(front, front), transport.Streams(back, back)) })
+		g.caller, err = mcp.NewClient(&mcp.Implementation{Name: "test"}, nil).Connect(ctx, &mcp.IOTransport{Reader: callerEnd, Writer: callerEnd}, nil)
+		g.must(err)
+		defer callerEnd.Close()
+		use(g)
+	})
+}
+
+type note struct {
+	Name string `json:"name"`
+	Text string `json:"text"`
+}
+
+// expect makes a call. It checks that the call has "resumed" its stored decision or
+// "proposed" another, has kim resolve that unless outcome is empty, and counts the tool's runs.
+func (g *runningGate) expect(call releases.Call, step, outcome string, runs int32) {
+	g.t.Helper()
+	g.runs.Store(0)
+	audited := len(g.read(releases.AuditFile))
+	ended := make(chan error, 1)
+	go func() {
+		_, err := g.caller.CallTool(g.ctx, &mcp.CallToolParams{Name: call.Tool, Arguments: call.Arguments})
+		ended <- err
+	}()
+	line := g.awaitSubject(audited)
+	subject := session.Field(line, "subject")
+	if session.Field(line, "step") != step || (subject == call.Subject) != (step == "resumed") {
+		g.t.Fatalf("the call %s, stored as %s, is audited as %s, want the step %s", call.Arguments, call.Subject, line, step)
+	}
+	if outcome != "" {
+		if g.runs.Load() > 0 {
+			g.t.Errorf("the call %s has run before kim has decided", call.Arguments)
+		}
+		_, err := g.kim.Do(g.ctx, "acp.resolve", object{"proposal_id": subject, "outcome": outcome})
+		g.must(err)
+	}
+	g.must(<-ended)
+	if got := g.runs.Load(); got != runs {
+		g.t.Errorf("the call %s has run %d times, want %d:\n%s", call.Arguments, got, runs, g.read(releases.AuditFile)[audited:])
+	}
+}
+
+// awaitSubject returns the first line of the audit file after an offset that names a decision.
+func (g *runningGate) awaitSubject(offset int) []byte {
+	for {
+		time.Sleep(100 * time.Millisecond) // of the bubble's time, which passes once the gate waits
+		added := g.read(releases.AuditFile)[offset:]
+		for line := range bytes.Lines(added) {
+			if session.Field(line, "subject") != "" {
+				return line
+			}
+		}
+		if g.ctx.Err() != nil {
+			g.t.Fatalf("the call was not put to a decision:\n%s", added)
+		}
+	}
+}
+
+// dialFromBubble prepares a client, which the returned function makes inside a bubble.
+func (c *cluster) dialFromBubble(who string) func(*fixture) *client.Client {
+	me := c.Client(who).Me()
+	bearer, err := me.Token(5 * time.Minute)
+	c.must(err)
+	return func(f *fixture) *client.Client {
+		via := &http.Client{Transport: fromBubble{&http.Transport{DisableKeepAlives: true}, bearer}}
+		made, err := client.New(c.URLs, client.As(me), client.Proven(), client.WithHTTP(via))
+		f.must(err)
+		return made
+	}
+}
+
+// fromBubble replaces bearer tokens with one that is valid by the system's clock. It never
+// opens the stream of all events, because a bubble's time stands still while a connection
+// is read. The gate then polls.
+type fromBubble struct {
+	http.RoundTripper
+	bearer string
+}
+
+func (b fromBubble) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.URL.Path == "/events" && !r.URL.Query().Has("subject") {
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	}
+	r = r.Clone(r.Context())
+	if r.Header.Get("Authorization") != "" {
+		r.Header.Set("Authorization", "Bearer "+b.bearer)
+	}
+	return b.RoundTripper.RoundTrip(r)
+}

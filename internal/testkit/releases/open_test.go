@@ -1,0 +1,198 @@
+package releases_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
+	"github.com/deliberd/deliberd/internal/testkit/releases/session"
+	"github.com/deliberd/deliberd/merkle"
+	"github.com/deliberd/deliberd/proof/evidence"
+)
+
+func TestTodaysNodesContinueTheClustersOfEveryRelease(t *testing.T) {
+	t.Parallel()
+	forEachFixture(t, func(f *fixture) {
+		// Every cluster holds a grant, calls and a room. The one that was killed is the hardest case.
+		inFull := f.name == releases.FourKilled && f.Room != nil
+		if inFull {
+			f.postponeGrant()
+		}
+		c := f.start()
+		c.awaitVersion(max(f.genesis.FSMVersion(), migratedVersion))
+		c.agree()
+
+		c.compareQueries()
+		c.compareEvents()
+		c.repeatActions()
+		c.useHostedToken()
+		c.exportAgain()
+
+		if f.name != releases.One { // which shows that a cluster can stay at its version
+			c.upgrade()
+		}
+		if inFull {
+			c.continueRoom()
+			c.usePack()
+			c.useDevices()
+			c.useGrant()
+			c.retryCalls()
+		}
+
+		c.finishOpenDecisions()
+		c.decideContestedRound()
+		c.agree()
+	})
+}
+
+// migratedVersion is the state-machine version that a cluster at version 1 takes by itself.
+const migratedVersion = 2
+
+func (c *cluster) awaitVersion(version uint64) {
+	c.awaitField(fmt.Sprint(version), "operator", "membership.members", object{}, "fsm_version")
+}
+
+// upgrade has the operators raise the state-machine version to that of today's build.
+func (c *cluster) upgrade() {
+	if c.genesis.FSMVersion() == fsm.Version {
+		return
+	}
+	for i := range c.nodes {
+		c.awaitField(fmt.Sprint(fsm.Version), "operator", "membership.members", object{}, "members", i, "speaks")
+	}
+	asked := c.Do("operator", "membership.upgrade", object{"version": fsm.Version}).Result
+	for _, other := range c.genesis.Operators {
+		if other.ID != "operator" {
+			c.Do(other.ID, "membership.approve", object{"change": session.Field(asked, "change")})
+		}
+	}
+	c.awaitVersion(fsm.Version)
+}
+
+// compareQueries asks the nodes in turn what the release was asked.
+func (c *cluster) compareQueries() {
+	for i, q := range c.Queries {
+		at, err := client.New([]string{c.URLs[i%len(c.URLs)]}, client.As(c.Client(q.As).Me()))
+		c.must(err)
+		var got json.RawMessage
+		err = at.Query(c.Ctx, q.Method, q.Params, &got)
+		what := fmt.Sprintf("%s %s as %s", q.Method, q.Params, q.As)
+		switch {
+		case (err == nil) != (q.Refusal == "") || client.CodeOf(err) != q.Refusal:
+			c.t.Errorf("%s: got the error %v, want the refusal %q", what, err, q.Refusal)
+		case err == nil:
+			c.compare(what, q.Method, got, c.expected(q))
+		}
+	}
+}
+
+func (c *cluster) compareEvents() {
+	rest := c.Events
+	for event, err := range c.Client("operator").Events(c.Ctx, 0, false) {
+		c.must(err)
+		got, err := json.Marshal(event)
+		c.must(err)
+		c.compare(fmt.Sprint("event ", event.Index), "event", got, rest[0])
+		if rest = rest[1:]; len(rest) == 0 {
+			return
+		}
+	}
+	c.t.Fatalf("the log lacks %d events, from %s on", len(rest), rest[0])
+}
+
+// repeatActions sends every acknowledged action again. None is lost or applied twice if
+// each gets its first answer.
+func (c *cluster) repeatActions() {
+	ordered, err := client.New(c.URLs, client.Ordered())
+	c.must(err)
+	for _, want := range c.Actions {
+		action, err := sign.Decode(want.Action)
+		c.must(err)
+		got, err := ordered.Submit(c.Ctx, action)
+		if action.Kind == "registry.enrol" { // its key has ended
+			if client.CodeOf(err) != "link_used" {
+				c.t.Errorf("%s %s again: got %v, want link_used", action.Kind, action.ID, err)
+			}
+			continue
+		}
+		if err != nil || got.Seq != want.Seq {
+			c.t.Errorf("%s %s again: got entry %d (%v), want entry %d", action.Kind, action.ID, got.Seq, err, want.Seq)
+			continue
+		}
+		c.compare(action.Kind+" "+action.ID+" again", action.Kind, got.Result, want.Result)
+	}
+}
+
+func (c *cluster) useHostedToken() {
+	if c.first {
+		return
+	}
+	body := c.Send("http://"+c.Nodes[0].HTTP+"/acp/v1/proposals/"+c.Open["acp/classified"], c.Token, nil)
+	if session.Field(body, "payload", "action") != "migrate" {
+		c.t.Errorf("reading a classified proposal with ada's hosted token: got %s, want its payload", body)
+	}
+}
+
+// exportAgain checks that an ended round still has the chain that the release exported.
+func (c *cluster) exportAgain() {
+	for name, id := range c.Finished {
+		if !strings.HasPrefix(name, "deliberatic/") {
+			continue
+		}
+		export := c.Read("ada", "deliberatic.export", object{"round": id})
+		got, _, err := merkle.Cut(export)
+		c.must(err)
+		want, _, err := merkle.Cut(c.read("files", name+".json"))
+		c.must(err)
+		if !bytes.Equal(got.Encode(), want.Encode()) {
+			c.t.Errorf("%s is exported as\n%s\nwant\n%s", name, got.Encode(), want.Encode())
+		}
+		if c.first { // it did not keep the signed actions
+			continue
+		}
+		if _, err := evidence.Verify(export, c.genesis); err != nil {
+			c.t.Errorf("today's export of %s does not verify: %v", name, err)
+		}
+	}
+}
+
+// decideContestedRound has the voters certify a new round. It proves that round and
+// the last recorded event from the genesis.
+func (c *cluster) decideContestedRound() {
+	r := c.OpenRound("Which region takes the new replica?", object{"tau": session.TauConflict})
+	r.Resolve()
+	r.Done(session.Agents...)
+	r.AwaitPhase("verdict")
+	c.agree()
+	report, err := evidence.Verify(c.Read("ada", "deliberatic.export", object{"round": r.ID}), c.genesis)
+	c.must(err)
+	if report.Verdict.Winner != r.Strong || report.Certificate == nil || len(report.Certificate.Signers) < len(c.nodes)*2/3+1 {
+		c.t.Errorf("the new round proves the winner %s with the certificate %+v, want %s with a quorum of %d voters",
+			report.Verdict.Winner, report.Certificate, r.Strong, len(c.nodes))
+	}
+
+	c.proveEvents(c.Events[len(c.Events)-1])
+}
+
+// proveEvents has the nodes prove recorded events from the genesis.
+func (c *cluster) proveEvents(events ...json.RawMessage) {
+	prover, err := client.New(c.URLs, client.As(c.Client("operator").Me()), client.Proven())
+	c.must(err)
+	for _, event := range events {
+		var old api.Record
+		c.must(json.Unmarshal(event, &old))
+		proven, _, err := prover.ProveEvent(c.Ctx, old.Index)
+		c.must(err)
+		if proven.Type != old.Type || !reflect.DeepEqual(decode(c.t, proven.Data), decode(c.t, old.Data)) {
+			c.t.Errorf("event %d is proven as %+v, want %+v", old.Index, proven, old)
+		}
+	}
+}

@@ -1,0 +1,71 @@
+package testmode
+
+import (
+	"flag"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+func TestOneVariableSelectsTheFullForm(t *testing.T) {
+	for value, want := range map[string]string{"": "short", "0": "short", "1": "full"} {
+		t.Setenv("DELIBERD_LONG", value)
+		if got := Size[string]("short", "full"); got != want {
+			t.Errorf("DELIBERD_LONG=%q: got the %s form, want the %s form", value, got, want)
+		}
+	}
+}
+
+func TestCasesAreLoweredForOneTestOnly(t *testing.T) {
+	t.Setenv("DELIBERD_LONG", "")
+	t.Setenv("RAPID_CHECKS", "")
+	checks := flag.Lookup("rapid.checks")
+	if checks.Value.String() != checks.DefValue {
+		t.Skip("the command line sets the number of cases")
+	}
+	t.Run("lowered", func(t *testing.T) {
+		if Cases(t, 7); checks.Value.String() != "7" {
+			t.Errorf("rapid draws %s cases, want 7", checks.Value)
+		}
+	})
+	if checks.Value.String() != checks.DefValue {
+		t.Errorf("afterwards rapid draws %s cases, want %s", checks.Value, checks.DefValue)
+	}
+}
+
+func TestRapidUsesTheSeed(t *testing.T) {
+	if os.Getenv("RAPID_SEED") != "" {
+		t.Skip("RAPID_SEED overrides the seed")
+	}
+	if got, want := flag.Lookup("rapid.seed").Value.String(), strconv.FormatInt(Seed(), 10); got != want {
+		t.Errorf("rapid's seed is %s, want %s", got, want)
+	}
+}
+
+func TestEveryPackageWithPropertyTestsIsSeeded(t *testing.T) {
+	usesRapid, seeded := map[string]bool{}, map[string]bool{}
+	err := filepath.WalkDir("../../..", func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(path, "_test.go") {
+			return err
+		}
+		text, err := os.ReadFile(path)
+		if strings.Contains(string(text), "\t\"pgregory.net/rapid\"\n") {
+			usesRapid[filepath.Dir(path)] = true
+		}
+		if strings.Contains(string(text), `"github.com/deliberd/deliberd/internal/testkit/testmode"`) {
+			seeded[filepath.Dir(path)] = true
+		}
+		return err
+	})
+	if err != nil || len(usesRapid) == 0 {
+		t.Fatalf("found %d packages with property tests: %v", len(usesRapid), err)
+	}
+	for dir := range usesRapid {
+		if !seeded[dir] {
+			t.Errorf("the tests in %s use rapid with a random seed; import internal/testkit/testmode in one of them", dir)
+		}
+	}
+}

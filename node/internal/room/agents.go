@@ -1,0 +1,45 @@
+package room
+
+import (
+	"slices"
+	"time"
+
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/rules/pack"
+)
+
+// How a room allows for the agents that people bring.
+
+// awaitsAgents waits a bounded time for each of them to offer on every need, or to say a line.
+// A greeting before the wait does not end it.
+func (a *agenda) awaitsAgents() bool {
+	since, seq := a.briefCloses(), uint64(0)
+	if n := len(a.changes); n > 0 {
+		since, seq = a.changes[n-1].at, a.changes[n-1].seq
+	}
+	return slices.ContainsFunc(a.people(), func(m *member) bool {
+		some := slices.ContainsFunc(a.unplanned(), func(n *need) bool { return a.offerOf(m.id, n.NeedID) != nil })
+		all := !slices.ContainsFunc(a.unplanned(), func(n *need) bool { return m.sees(n.event) && a.offerOf(m.id, n.NeedID) == nil })
+		spoke := slices.ContainsFunc(a.events, func(e *event) bool {
+			_, is := e.body.(coalition.Say)
+			return is && e.from == m.id && e.seq > seq && (some || !e.at.Before(since))
+		})
+		return m.kind == kindAgent && a.may(m, pack.MayOffer) && !spoke && !(all && m.acted > seq)
+	}) && a.until(since.Add(agentTime))
+}
+
+// shortestOffer is how long an offer must still be valid to shorten a decision.
+const shortestOffer = 10 * time.Minute
+
+// timeToDecide ends before the offers do, since the planner leaves out one that expires during the decision.
+func (r *room) timeToDecide() time.Duration {
+	wait := min(decisionTime, instant(r.charter.Deadline).Sub(r.now)*9/10)
+	for _, n := range r.unplanned() {
+		for _, o := range r.tasks.offers[n.NeedID] {
+			if left := instant(o.Offer.ValidUntil).Sub(r.now); left >= shortestOffer {
+				wait = min(wait, left-time.Minute)
+			}
+		}
+	}
+	return wait
+}

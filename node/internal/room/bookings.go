@@ -1,0 +1,252 @@
+package room
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/mintconfig"
+	"github.com/deliberd/deliberd/internal/service/mint"
+)
+
+// A resource's holds are in the log. To change one, a node starts the minted server on those holds,
+// calls one tool, and logs the outcome as a booking. The id of that event is derived from the number of
+// the resource's earlier bookings, so of two nodes that start from the same holds only one changes them.
+
+// resources are the seated resources that have accepted the charter.
+func (s *snapshot) resources() []*device {
+	return slices.DeleteFunc(slices.Clone(s.minted), func(d *device) bool {
+		m := s.member(d.seat)
+		return d.config.Template != mintconfig.Resource || m == nil || !m.accepted
+	})
+}
+
+func (r *room) nextBooking(d *device) string { return r.idOf("booking", d.seat, d.bookings) }
+
+// canBook is false once the owner has left with their key, or a stop has taken the place of a booking.
+func (r *room) canBook(d *device) bool {
+	return !r.member(d.owner).left && r.logged[r.nextBooking(d)] == nil
+}
+
+var (
+	unusable  = anyOf(`unavailable|not available|closed|broken|booked out|cancell?ed`)
+	otherTime = anyOf(`moved?|postponed?|times?|slots?|days?|dates?|earlier|later`)
+)
+
+// changesTo lists the changes to a need and to those that it replaces, the latest first.
+func (s *snapshot) changesTo(n *need) (all []change) {
+	for _, c := range slices.Backward(s.changes) {
+		if c.public() && slices.ContainsFunc(c.needs, func(id string) bool { return s.need(id) != nil && s.need(id).origin() == n.origin() }) {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// recalled reports whether the owner's latest change to a need says that the resource cannot serve it.
+func (s *snapshot) recalled(d *device, n *need) bool {
+	for _, c := range s.changesTo(n) {
+		if c.from == d.owner {
+			return mentions(c.text, d.label) && (cannot.MatchString(c.text) || unusable.MatchString(c.text)) &&
+				!otherTime.MatchString(c.text) && !firstPerson.MatchString(c.text)
+		}
+	}
+	return false
+}
+
+// outdated reports whether a hold no longer fits its need: that has changed, or the slot has passed unused.
+func (r *room) outdated(d *device, h *hold) bool {
+	unused := h.Status == mint.Held || slices.Contains(r.unplanned(), h.need)
+	return h.need.successor != nil || r.recalled(d, h.need) || unused && !r.now.Before(h.until()) ||
+		slices.ContainsFunc(r.changes, func(c change) bool { return !c.done && c.seq > h.taken.seq && slices.Contains(c.needs, h.need.NeedID) })
+}
+
+// holdFor is the hold on which a resource may offer and commit; nil if there is none.
+func (r *room) holdFor(d *device, n *need) *hold {
+	for _, h := range d.live() {
+		if h.need == n && !r.outdated(d, h) && (h.Status == mint.Confirmed || r.canBook(d)) {
+			return h
+		}
+	}
+	return nil
+}
+
+// offerHolds has each resource hold a slot for the unplanned needs that require it, and offer on those that it holds.
+func (a *agenda) offerHolds() {
+	for _, d := range a.resources() {
+		idle := a.canBook(d)
+		for _, n := range a.unplanned() {
+			if h := a.holdFor(d, n); h != nil {
+				a.seatStep(a.idOf("offer", h.ID), func(ctx context.Context, id string) error {
+					return a.send(ctx, d.seat, id, n.scope, coalition.Offer{
+						OfferID: "offer-" + id, Target: coalition.Target{Kind: "need", ID: n.NeedID}, Capacity: 1,
+						Cost: coalition.Cost{Minutes: uint64(d.config.Duration), Effort: "low"}, ValidUntil: a.charter.Deadline, // a plan takes no offer that ends before its decision
+					})
+				})
+			} else if idle && d.serves(n) && !a.recalled(d, n) {
+				if slot, found := a.slotFor(d, n); found {
+					idle = false
+					a.book(d, n, slot.From, func(ctx context.Context, server *mint.Client, ask mint.Signer) (mint.Hold, error) {
+						return server.Hold(ctx, slot.Slot, ask)
+					})
+				}
+			}
+		}
+	}
+}
+
+// slotFor chooses among the free slots the one that overlaps a common time most, or is closest to one on its
+// day. Without common times the room's own slots count instead. If none of those days has one, it is the earliest.
+func (r *room) slotFor(d *device, n *need) (best mint.Dated, found bool) {
+	wanted, free := r.commonSlots(), mint.Free(d.config, d.state())
+	if len(wanted) == 0 {
+		wanted = r.settings.Slots
+	}
+	changes := r.changesTo(n)
+	rejected := func(slot mint.Dated) bool { // it was held, and a change has asked for another time
+		return slices.ContainsFunc(d.holds, func(h *hold) bool {
+			return h.need.origin() == n.origin() && h.from.Equal(slot.From) && slices.ContainsFunc(changes, func(c change) bool { return c.seq > h.taken.seq && otherTime.MatchString(c.text) })
+		})
+	}
+	zone, most := time.UTC, time.Duration(0)
+	for _, w := range wanted {
+		start, _ := time.Parse(time.RFC3339, w.Start) // the room wrote it
+		start = fixedZone(start)
+		zone = start.Location()
+		for _, slot := range slices.DeleteFunc(mint.On(start, free, n.Window, r.now), rejected) {
+			overlap := min(slot.Until.Sub(start), instant(w.End).Sub(start)) - max(slot.From.Sub(start), 0) // a gap is negative
+			if !found || overlap > most {
+				best, most, found = slot, overlap, true
+			}
+		}
+	}
+	if soon := slices.DeleteFunc(mint.Upcoming(free, n.Window, r.now.In(zone)), rejected); !found && len(soon) > 0 {
+		return soon[0], true
+	}
+	return best, found
+}
+
+// keepBookings brings each resource's offers, holds and tasks in step with the plans and the changes.
+func (a *agenda) keepBookings() {
+	for _, d := range a.resources() {
+		before := len(a.steps)
+		if a.withdrawOffers(d); len(a.steps) == before { // an offer goes before its hold does
+			a.settle(d)
+		}
+		if len(a.steps) == before {
+			a.serve(d)
+		}
+	}
+}
+
+// withdrawOffers replaces each offer that has lost its hold with one that has expired.
+func (a *agenda) withdrawOffers(d *device) {
+	for _, n := range a.unplanned() {
+		h := a.holdFor(d, n)
+		for _, o := range a.tasks.offers[n.NeedID] {
+			if o.By == d.seat && (h == nil || o.Event != a.idOf("offer", h.ID)) {
+				a.withdraw(n, o)
+			}
+		}
+	}
+}
+
+// settle confirms or cancels one hold. While the deciders choose a plan, its holds stay as they are.
+func (a *agenda) settle(d *device) {
+	for _, h := range d.live() {
+		t, action := a.tasks.byID[h.need.NeedID], "cancel"
+		switch a.until(h.until()); {
+		case !a.canBook(d) || t.Status == lifecycle.StatusProposed:
+			continue
+		case a.outdated(d, h) || t.Assignee != "" && t.Assignee != d.seat:
+		case t.Assignee == d.seat && h.Status == mint.Held:
+			action = "confirm"
+		default:
+			continue
+		}
+		a.book(d, h.need, h.from, func(ctx context.Context, server *mint.Client, ask mint.Signer) (mint.Hold, error) {
+			return server.Settle(ctx, action, h.Hold, ask)
+		})
+		return
+	}
+}
+
+// serve takes a resource's tasks from the confirmed hold to done. The booking is their result.
+func (a *agenda) serve(d *device) {
+	for _, n := range a.needsIn(lifecycle.StatusDecided, lifecycle.StatusCommitted) {
+		t, h := a.tasks.byID[n.NeedID], a.holdFor(d, n)
+		switch result := a.idOf("result", t.Commitment); {
+		case t.Assignee != d.seat:
+		case h == nil:
+			a.seatStep(a.idOf("unheld", t.ID, t.Revision), func(ctx context.Context, id string) error {
+				return a.send(ctx, d.seat, id, n.scope, coalition.Ripple{Change: d.label + " is not held for this job any more.", Invalidates: []string{t.ID}})
+			})
+		case t.Commitment == "":
+			a.commit(n)
+		case t.Status == lifecycle.StatusDecided:
+			a.approveOwn(n)
+		case a.logged[result] == nil:
+			a.seatStep(result, func(ctx context.Context, id string) error {
+				return a.send(ctx, d.seat, id, n.scope, d.result(h).observe())
+			})
+		default:
+			done := coalition.Done{TaskID: t.ID}
+			if n.result != nil { // otherwise a policy has held it
+				done = n.done()
+			}
+			done.Evidence = append(done.Evidence, coalition.Evidence{Kind: "hold", Ref: h.ID, VerifiedBy: d.seat})
+			a.seatStep(a.idOf("done", t.Commitment), func(ctx context.Context, id string) error { return a.send(ctx, d.seat, id, n.scope, done) })
+		}
+	}
+}
+
+func (d *device) result(h *hold) document {
+	const kind = "schedule"
+	data := resultData{Items: []resultItem{{Title: d.label + " is booked: " + h.label(), Start: h.from.Format(time.RFC3339), End: h.until().Format(time.RFC3339), Where: d.label}}}
+	return document{
+		Result: 1, NeedID: h.need.NeedID, Kind: kind, Title: h.need.Description, Source: "rules", Sources: []string{h.need.id, h.taken.id},
+		Components: data.tree(kind, h.need.Description), Data: canon.MustMarshal(data),
+	}
+}
+
+// book adds the step that makes one call to a resource's server and logs it. The server gets
+// no key: only the owner's signature of that one operation.
+func (a *agenda) book(d *device, n *need, from time.Time, call func(context.Context, *mint.Client, mint.Signer) (mint.Hold, error)) {
+	a.seatStep(a.nextBooking(d), func(ctx context.Context, id string) error {
+		thing, owner, err := a.thing(ctx, d, nil)
+		if err != nil {
+			return err
+		}
+		if err := thing.Restore(mint.State{Approval: a.approval(d), Holds: d.state()}); err != nil {
+			return err
+		}
+		server, err := thing.Connect(ctx, nil)
+		if err != nil {
+			return err
+		}
+		defer server.Close()
+		b := booking{Booking: 1, NeedID: n.NeedID, From: from}
+		b.Hold, err = call(ctx, server, func(ctx context.Context, o mint.Operation) (_ string, err error) {
+			b.Signed = &o
+			b.Signature, err = mint.SignedBy(owner)(ctx, o)
+			return b.Signature, err
+		})
+		if err != nil {
+			return err
+		}
+		return a.send(ctx, d.seat, id, everybody, coalition.Observe{Source: "document", Content: string(canon.MustMarshal(b))})
+	})
+}
+
+// approval is the owner's signature of a device's manifest; "" if the log has none.
+func (r *room) approval(d *device) string {
+	if e := r.logged[r.idOf("approval", d.id)]; e != nil {
+		if approved, is := e.body.(*document); is {
+			return approved.Approval
+		}
+	}
+	return ""
+}

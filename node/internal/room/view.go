@@ -1,0 +1,255 @@
+package room
+
+import (
+	"encoding/json"
+
+	"github.com/deliberd/deliberd/internal/rules/catalog"
+)
+
+// Phase is how far a room has come.
+type Phase string
+
+// The phases, in order. A change leads from make or live back to work.
+const (
+	Gather Phase = "gather" // people join and accept the charter
+	Brief  Phase = "brief"  // they answer their private questions
+	Work   Phase = "work"   // agents offer, compare and talk
+	Decide Phase = "decide" // the deciders choose a plan
+	Commit Phase = "commit" // assignees approve their commitments
+	Make   Phase = "make"   // agents draft results
+	Live   Phase = "live"   // people mark tasks done, or report a change
+	Ended  Phase = "ended"
+)
+
+// View is the key "room" of one viewer's feed. It carries no authority. Lists are never null,
+// and times are RFC 3339. Only Mine differs between viewers in what comes from a vault.
+type View struct {
+	Phase      Phase                      `json:"phase"`
+	Goal       string                     `json:"goal"`
+	Closes     string                     `json:"closes"`          // the charter's deadline
+	Ended      string                     `json:"ended,omitempty"` // the reason of the dissolution
+	Pack       string                     `json:"pack,omitempty"`
+	Vocabulary map[string]json.RawMessage `json:"vocabulary,omitempty"` // the pack's words: a string or {one, other}
+	Model      bool                       `json:"model"`                // voice, photos and minting from media work
+	Seats      []Seat                     `json:"seats"`
+	Begin      Begin                      `json:"begin"`
+	Needs      []Need                     `json:"needs"`
+	Slots      []Slot                     `json:"slots"`
+	Common     *Common                    `json:"common"` // null until the times are compared
+	Sets       []Set                      `json:"sets"`   // the pack's compared sets, once published
+	Talk       []Line                     `json:"talk"`
+	Plans      []Plan                     `json:"plans"`      // of the latest proposal
+	PlanNotes  []string                   `json:"plan_notes"` // such as why a need is in no plan
+	Results    []Result                   `json:"results"`
+	Change     *Change                    `json:"change"` // the latest
+	Stops      []Stop                     `json:"stops"`
+	Activity   []Activity                 `json:"activity"` // at most the latest 50, the oldest first
+	Search     []Search                   `json:"search"`
+	Devices    []Device                   `json:"devices"`
+	Mine       Mine                       `json:"mine"`
+}
+
+// Seat is a participant.
+type Seat struct {
+	Seat   string `json:"seat"`
+	Role   string `json:"role"`
+	Label  string `json:"label"` // the display name
+	Kind   string `json:"kind"`  // person, agent (brought by a person), helper or device
+	You    bool   `json:"you"`
+	Owner  bool   `json:"owner"`  // started the room
+	Signed bool   `json:"signed"` // has accepted the present charter
+	State  string `json:"state"`  // open (nobody has joined), joined, answering, ready, deciding, working, late or left
+}
+
+// Begin says whether the viewer may begin the room now, and how many seats nobody has taken.
+type Begin struct {
+	Can       bool `json:"can"`
+	OpenSeats int  `json:"open_seats"`
+}
+
+// Need is a need and its task.
+type Need struct {
+	ID       string  `json:"id"`
+	Title    string  `json:"title"`
+	Kind     string  `json:"kind"` // place, schedule, budget, list, draft or image
+	Detail   string  `json:"detail"`
+	Status   string  `json:"status"` // the task's state in the protocol, or "replaced"
+	Offers   []Offer `json:"offers"`
+	Assignee string  `json:"assignee,omitempty"`
+	Result   string  `json:"result,omitempty"` // the id of its present result
+	Source   string  `json:"source"`           // goal, pack, rules or change
+}
+
+// Offer is what a need would cost a seat.
+type Offer struct {
+	Seat    string `json:"seat"`
+	Minutes uint64 `json:"minutes"`
+	Effort  string `json:"effort"`
+}
+
+// Slot is a time that people may be able to make.
+type Slot struct {
+	ID    string `json:"id"`
+	Label string `json:"label"`
+	Start string `json:"start"`
+	End   string `json:"end"`
+}
+
+// Common is the outcome of comparing times by private set intersection.
+type Common struct {
+	Slots        []string `json:"slots"`         // ids
+	CountPrivate int      `json:"count_private"` // the viewer's own times that nobody learned
+	Compared     int      `json:"compared"`      // seats
+}
+
+// Set is the outcome of comparing one of a pack's sets.
+type Set struct {
+	ID           string   `json:"id"`
+	Label        string   `json:"label"`
+	Values       []string `json:"values"` // empty in the mode count
+	Count        int      `json:"count"`
+	CountPrivate int      `json:"count_private"`
+	Compared     int      `json:"compared"`
+}
+
+// Line is something said in the room.
+type Line struct {
+	ID     string `json:"id"`
+	At     string `json:"at"`
+	Seat   string `json:"seat"`
+	By     string `json:"by"` // agent or person
+	Text   string `json:"text"`
+	Intent string `json:"intent,omitempty"`
+}
+
+// Plan is one way to share the tasks.
+type Plan struct {
+	ID          string       `json:"id"`
+	Label       string       `json:"label"`
+	Assignments []Assignment `json:"assignments"` // those that the viewer may see
+	Minutes     uint64       `json:"minutes"`     // in all
+	Accepted    []string     `json:"accepted"`    // the deciders who chose it
+	Chosen      bool         `json:"chosen"`
+}
+
+// Assignment gives a need to a seat.
+type Assignment struct {
+	NeedID  string `json:"need_id"`
+	Seat    string `json:"seat"`
+	Minutes uint64 `json:"minutes"`
+}
+
+// Result is what an agent drafted for a need. Tree has passed the catalog's validator; Data is
+// its data model, and Messages sends both as A2UI.
+type Result struct {
+	ID         string            `json:"id"` // of the event
+	NeedID     string            `json:"need_id"`
+	Kind       string            `json:"kind"`
+	Title      string            `json:"title"`
+	By         string            `json:"by"`
+	Source     string            `json:"source"` // rules or model
+	Tree       json.RawMessage   `json:"tree"`
+	Data       json.RawMessage   `json:"data"`
+	Messages   []catalog.Message `json:"messages"`
+	ReplacedBy string            `json:"replaced_by,omitempty"` // a later result, or the need that is being planned in its place
+}
+
+// Change is a change that somebody reported, and the needs that it reopened.
+type Change struct {
+	ID    string   `json:"id"`
+	At    string   `json:"at"`
+	Seat  string   `json:"seat"`
+	Text  string   `json:"text"`
+	Needs []string `json:"needs"`
+}
+
+// Stop records that a message or a search was held back. It never has the words.
+type Stop struct {
+	ID      string `json:"id"`
+	At      string `json:"at"`
+	Seat    string `json:"seat"`
+	To      string `json:"to"` // room, search or image
+	Policy  string `json:"policy"`
+	Explain string `json:"explain"`
+}
+
+// Activity is a coalition.tool event.
+type Activity struct {
+	ID     string `json:"id"`
+	At     string `json:"at"`
+	Seat   string `json:"seat"`
+	Tool   string `json:"tool"`
+	Args   string `json:"args"`
+	Result string `json:"result"`
+	Status string `json:"status"`
+}
+
+// Search is a screened query that left the host.
+type Search struct {
+	Seat  string `json:"seat"`
+	Query string `json:"query"`
+}
+
+// Mine is what only this viewer sees.
+type Mine struct {
+	Seat        string     `json:"seat"`
+	Brief       []Question `json:"brief"`
+	BriefCloses string     `json:"brief_closes,omitempty"`
+	Asks        []Ask      `json:"asks"`
+	Feed        []Line     `json:"feed"`    // what the viewer's agent has done for them
+	ForYou      string     `json:"for_you"` // one sentence: what to do now
+	Tasks       []Task     `json:"tasks"`
+	Inputs      []Input    `json:"inputs"`
+}
+
+// Question is a question of the brief. The value of an answer depends on Kind: for choice an
+// option's id, or a list of ids if Multiple; for slots a list of slot ids; for amount a number
+// from 0 to Max; for text a string.
+type Question struct {
+	ID       string            `json:"id"`
+	Kind     string            `json:"kind"`
+	Text     string            `json:"text"`
+	Why      string            `json:"why"`
+	Options  []Option          `json:"options"`
+	Multiple bool              `json:"multiple"`
+	Unit     string            `json:"unit,omitempty"`
+	Max      float64           `json:"max,omitempty"`
+	Public   bool              `json:"public"`           // the whole room will see the answer
+	Status   string            `json:"status"`           // open, answered, skipped or closed
+	Answer   json.RawMessage   `json:"answer,omitempty"` // from the viewer's vault
+	Tree     json.RawMessage   `json:"tree"`             // binds /answer, and has the action room.brief
+	Messages []catalog.Message `json:"messages"`
+}
+
+// Option is a possible answer.
+type Option struct {
+	ID    string `json:"id"`
+	Label string `json:"label"`
+}
+
+// Ask is an open consent request. POST /v1/agent/answers takes its InterruptID. Each plan of a
+// proposal is a request of its own, whose Subject is the plan's id.
+type Ask struct {
+	InterruptID string   `json:"interrupt_id"`
+	Kind        string   `json:"kind"` // charter, plan, tension_option or commitment
+	Subject     string   `json:"subject"`
+	NeedID      string   `json:"need_id,omitempty"` // of a commitment
+	Message     string   `json:"message"`
+	Options     []Option `json:"options,omitempty"` // of a tension: the answer's choice
+	Expires     string   `json:"expires,omitempty"`
+}
+
+// Task is a need that the plan gives to the viewer.
+type Task struct {
+	TaskID  string `json:"task_id"`
+	Title   string `json:"title"`
+	Status  string `json:"status"`
+	CanDone bool   `json:"can_done"` // POST /v1/room/done would succeed
+}
+
+// Input is a recent reading of the viewer's voice or photo.
+type Input struct {
+	At    string `json:"at"`
+	Kind  string `json:"kind"` // voice or photo
+	Words string `json:"words"`
+}

@@ -42,5 +42,5 @@
 // it, and stays mute when shown what it lacks.
 //
 // Package attest/sim plays whole networks of engines, with liars and crashes;
-// docs/mutants.md lists the mistakes that it would find.
+// pbft/mutants/README.md lists the mistakes that it would find.
 package attest

@@ -6,7 +6,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// The quotas of docs/limits.md.
+// The quotas of docs/reference/limits.md.
 func TestWhoHasNoQuotaOfHisOwnHasThatOfHisKind(t *testing.T) {
 	own := machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 1}
 	for _, c := range []struct {

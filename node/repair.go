@@ -38,7 +38,7 @@ const (
 	votersFile    = "voters.json"    // the other voters, for a node that cannot read its state
 )
 
-const aloneFix = `no other voter is known that could replace the state: restore a backup with "deliberd restore" (docs/recovery.md)`
+const aloneFix = `no other voter is known that could replace the state: restore a backup with "deliberd restore" (docs/operate/recovery.md)`
 
 // repair is a node's part in replacing a damaged state.
 type repair struct {
@@ -277,7 +277,7 @@ func (n *Node) endRepair(ctx context.Context) error {
 // withDamage corrects a status, and the error with which reading it has ended.
 func (n *Node) withDamage(st api.Status, err error) (api.Status, error) {
 	if why := n.path.LogDamage(); why != "" {
-		st.Damaged = why + "; this node stays out of Raft until the next reset or change of the voters (docs/recovery.md)"
+		st.Damaged = why + "; this node stays out of Raft until the next reset or change of the voters (docs/operate/recovery.md)"
 	}
 	if why := n.damageStatus(); why != "" {
 		st.Ready, st.Unready, err = false, why, nil

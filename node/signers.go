@@ -77,7 +77,7 @@ func (n *Node) checkMajority() error {
 	if 2*len(silent) < len(voters) {
 		return nil
 	}
-	return machine.Refuse(CodeTooFewSigners, "bring them back; if they are lost for good, use `deliberd recover` (docs/lost-voters.md)",
+	return machine.Refuse(CodeTooFewSigners, "bring them back; if they are lost for good, use `deliberd recover` (docs/operate/recovery.md)",
 		"the majority of the voters is gone, so no removal can be ordered: no answer from %s", strings.Join(silent, ", ")).With("silent", silent).With("needed", membership.Quorum(len(voters)))
 }
 

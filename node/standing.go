@@ -160,7 +160,7 @@ func (n *Node) unready(raft raftpath.Status) string {
 	case store.RoomOf(free) == store.Full: // first: it may be why there is no leader, and only an operator ends it
 		return fmt.Sprintf("writes are refused: its disk is full, with %d MiB free", free>>20)
 	case raft.Leader == "" && n.host.MetOtherBuild():
-		return "without a leader: peers run another release (" + p2p.CodeWrongBuild + "), and all nodes need the same; see docs/upgrading.md"
+		return "without a leader: peers run another release (" + p2p.CodeWrongBuild + "), and all nodes need the same; see docs/operate/upgrading.md"
 	case raft.Leader == "":
 		return "without a leader"
 	case n.finality.Forked():
@@ -184,7 +184,7 @@ func copies(of []p2p.Copy) (out []api.Copy) {
 func (n *Node) Trouble() *machine.Refusal {
 	n = n.current()
 	if why := n.damageStatus(); why != "" {
-		return machine.Refuse(CodeCorrupt, "see docs/recovery.md", "%s", why)
+		return machine.Refuse(CodeCorrupt, "see docs/operate/recovery.md", "%s", why)
 	}
 	if free := n.store.Free(); store.RoomOf(free) != store.Enough {
 		return store.DiskFull(free)

@@ -13,7 +13,7 @@ import (
 
 func TestTheCommandsOfTheACPBindingGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/acp-http.md")
+	out := follow(t, "docs/protocols/acp.md")
 	for _, want := range []string{`"outcome":"approved"`, `"weight":0.648`, `"action":"decide"`, "unsupported_version", "18 of 18 lines pass; conformance: full", `"level":"basic","passed":10`} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)

@@ -173,7 +173,7 @@ func TestAReplicatedBounceSurvivesABrokenCommandAndProvesAnAbort(t *testing.T) {
 
 func TestTheCommandsOfTheReplicatedBounceGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/bounce-cluster.md")
+	out := follow(t, "docs/protocols/bounce.md")
 	t.Log(out)
 	for _, want := range []string{"signed by ben as adjudicator", "bounce.ended", "approved"} {
 		if !strings.Contains(out, want) {

@@ -164,7 +164,7 @@ func TestBounceRefusesBadInputBeforeItCallsAnAgent(t *testing.T) {
 
 func TestTheCommandsOfTheBounceGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/bounce.md")
+	out := follow(t, "docs/protocols/bounce.md")
 	for _, want := range []string{"outcome   adjudicated", "calls     6", "not ready", "material_edit"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)

@@ -102,7 +102,7 @@ func TestALinkEnrolsOneDeviceAndTwoDevicesHaveOneVote(t *testing.T) {
 
 func TestTheCommandsOfTheSignInGuideWork(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/console-access.md"); !strings.Contains(out, "/#/enrol/") || !strings.Contains(out, "revoked") {
+	if out := follow(t, "docs/connect/console.md"); !strings.Contains(out, "/#/enrol/") || !strings.Contains(out, "revoked") {
 		t.Error(out)
 	}
 }

@@ -103,7 +103,7 @@ func withExamplesBuilt(t *testing.T, script string) string {
 // These pages share the cluster of getting-started.md.
 func TestTheCommandsOfTheReadmeAndTheFirstGuidesWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "README.md", "docs/getting-started.md", "docs/deliberatic.md", "docs/api.md", "docs/configuration.md")
+	out := follow(t, "README.md", "docs/start/getting-started.md", "docs/protocols/deliberatic.md", "docs/connect/api.md", "docs/reference/configuration.md")
 	for page, wanted := range map[string][]string{
 		"README.md": {"fast path", "conflict path", "all nodes agree: true", "done and dissolved"},
 		"getting-started.md": {"approved, 2 yes and 1 no", "wrote plan", "agora.resolved", `"pump A" by ada`,
@@ -129,7 +129,7 @@ func TestTheCommandsOfTheReadmeAndTheFirstGuidesWork(t *testing.T) {
 // The table in deliberatic.md must show what the program computes for the page's graph.
 func TestTheWorkedStrengthsAreTheComputedOnes(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile(filepath.Join(repository, "docs/deliberatic.md"))
+	page, err := os.ReadFile(filepath.Join(repository, "docs/protocols/deliberatic.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,7 +156,7 @@ func TestTheWorkedStrengthsAreTheComputedOnes(t *testing.T) {
 
 func TestTheCommandsOfTheConstitutionGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/constitution.md", "docs/reputation.md")
+	out := follow(t, "docs/protocols/constitution.md", "docs/protocols/reputation.md")
 	for _, want := range []string{"pass  An ordinary position passes", "changed boundary budget", `version 1 of "Harbour operations" was ratified by operator`, "(missing_facts)", "(constitution_violated)",
 		"token_budget <= 0.9 * task.allocated_tokens", "preference", "+0.12", "two thirds of the participants, a human's review (no-way-back, people)",
 		"the review of operator", "certified by", "rejected the winner", "vindicated  operator", "vindicated  6.0"} {
@@ -168,7 +168,7 @@ func TestTheCommandsOfTheConstitutionGuideWork(t *testing.T) {
 
 func TestTheCommandsOfTheEvidenceGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/evidence.md")
+	out := follow(t, "docs/protocols/evidence.md")
 	for _, want := range []string{"VINDICATED", "ben", "proven", `"pump A" by ada`, `the verdict proved wrong; the correct answer is "pump B"; vindicated: ben`, "dissent vindicated",
 		"wrote  pump.pdf", "wrote  pump.csv", `"traceId":"4bf92f3577b34da6a3ce929d0e0e4736"`, `"name":"deliberatic.fast"`} {
 		if !strings.Contains(out, want) {
@@ -179,7 +179,7 @@ func TestTheCommandsOfTheEvidenceGuideWork(t *testing.T) {
 
 func TestTheCommandsOfTheConsoleGuideWork(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/console.md"); !strings.Contains(out, "ada/release") || !strings.Contains(out, "/#/enrol/") {
+	if out := follow(t, "docs/connect/console.md"); !strings.Contains(out, "ada/release") || !strings.Contains(out, "/#/enrol/") {
 		t.Errorf("the commands do not print the round and a link:\n%s", out)
 	}
 }

@@ -77,7 +77,7 @@ func TestTheDebugBundleHoldsNoSecret(t *testing.T) {
 
 func TestTheCommandsOfTheDoctorGuideWork(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/doctor.md"); !strings.Contains(out, "fsync takes") || !strings.Contains(out, "wrote  debug.zip") {
+	if out := follow(t, "docs/operate/operations.md"); !strings.Contains(out, "fsync takes") || !strings.Contains(out, "wrote  debug.zip") {
 		t.Error(out)
 	}
 }

@@ -21,7 +21,7 @@ func wantGuideOutput(t *testing.T, page string, wanted ...string) {
 
 func TestTheCommandsOfTheCoalitionGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/coalition.md",
+	wantGuideOutput(t, "docs/coalition/coalition.md",
 		"as mia", `mia does "cook for five on Friday"`, "what cook for five on Friday", "to do: cook for five", "as guest-1", "Hold the fair", "answer waiting", "answer yes", "receipts", "visible events")
 }
 
@@ -30,26 +30,26 @@ func TestTheCommandsOfTheWebhookGuideWork(t *testing.T) {
 	if err := exec.Command("python3", "-c", "import cryptography").Run(); err != nil {
 		t.Skipf("the example receiver needs Python with the package cryptography: %v", err)
 	}
-	wantGuideOutput(t, "docs/webhooks.md", "agora.resolved ada/deploy", "acp.resolved agora.*", "whpk_")
+	wantGuideOutput(t, "docs/connect/webhooks.md", "agora.resolved ada/deploy", "acp.resolved agora.*", "whpk_")
 }
 
 func TestTheCommandsOfTheOperationsGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/operations.md",
+	wantGuideOutput(t, "docs/operate/operations.md",
 		"ready yes", "CONTACT LAG DISK FREE VERSION", `"ready":true`, "quota 20000 actions", "# HELP deliberd_disk_full")
 }
 
 func TestTheCommandsOfTheLostVotersGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/lost-voters.md", "survives, has applied the record", "1000 EUR", "approved", "recovered: epoch 2", "voters 3")
+	wantGuideOutput(t, "docs/operate/recovery.md", "survives, has applied the record", "1000 EUR", "approved", "recovered: epoch 2", "voters 3")
 }
 
 func TestTheCommandsOfTheRecoveryGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/recovery.md", "voters 4", "epoch 3")
+	wantGuideOutput(t, "docs/operate/recovery.md", "voters 4", "epoch 3")
 }
 
 func TestTheCommandsOfTheAddressesGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/addresses.md", "operator/moved", "/dns4/localhost/tcp/")
+	wantGuideOutput(t, "docs/operate/deployment.md", "operator/moved", "/dns4/localhost/tcp/")
 }

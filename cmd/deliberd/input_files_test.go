@@ -144,7 +144,7 @@ func TestAMistakeInAFileIsShownWithFileLineColumnAndCause(t *testing.T) {
 
 func TestTheCommandsOfTheInputGuideWork(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/input.md"); !strings.Contains(out, "standard input: line 1, column 17: not valid JSON: a comma before }") {
+	if out := follow(t, "docs/reference/configuration.md"); !strings.Contains(out, "standard input: line 1, column 17: not valid JSON: a comma before }") {
 		t.Error(out)
 	}
 }

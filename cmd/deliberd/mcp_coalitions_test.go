@@ -54,7 +54,7 @@ func TestASeatOfTheMCPCommandNeedsNoAccountAndServesTheOtherCommands(t *testing.
 
 func TestTheCommandsOfTheGuideToCoalitionsOverMCPWork(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/mcp-coalitions.md"); !strings.Contains(out, `"participant":"mia"`) {
+	if out := follow(t, "docs/coalition/mcp-coalitions.md"); !strings.Contains(out, `"participant":"mia"`) {
 		t.Errorf("nobody has joined:\n%s", out)
 	}
 }

@@ -34,7 +34,7 @@ func errorTable(t *testing.T, old string) string {
 	out.WriteString(markdownHead("code", "meaning", "declared in"))
 	for _, code := range slices.Sorted(maps.Keys(packages)) {
 		if meanings[code] == "" {
-			t.Errorf("the error code %s has no meaning in docs/errors.md; `%s` adds its row, then fill it in", code, updateReference)
+			t.Errorf("the error code %s has no meaning in docs/reference/errors.md; `%s` adds its row, then fill it in", code, updateReference)
 		}
 		out.WriteString(markdownRow(markdownCode(code), meanings[code], strings.Join(slices.Sorted(maps.Keys(packages[code])), ", ")))
 	}

@@ -31,11 +31,11 @@ const (
 func TestTheReferenceTablesAreCurrent(t *testing.T) {
 	t.Parallel()
 	for page, generate := range map[string]func(t *testing.T, old string) string{
-		"docs/methods.md":       methodTables,
-		"docs/errors.md":        errorTable,
-		"docs/configuration.md": settingTable,
-		"docs/commands.md":      commandTables,
-		"docs/upgrading.md":     conflictTable,
+		"docs/reference/methods.md":       methodTables,
+		"docs/reference/errors.md":        errorTable,
+		"docs/reference/configuration.md": settingTable,
+		"docs/reference/commands.md":      commandTables,
+		"docs/operate/upgrading.md":     conflictTable,
 	} {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			path := filepath.Join(repository, page)

@@ -1,7 +1,7 @@
 // Command mutants shows that the harness would notice if deliberd were wrong. A mutant
 // is deliberd with one mistake, a short schedule, and the checker that must find it.
 //
-//	go run ./jepsen/mutants [-run regexp] [-part k/n] [-runs 8] [-long] [-out folder] [-write docs/jepsen-mutants.md]
+//	go run ./jepsen/mutants [-run regexp] [-part k/n] [-runs 8] [-long] [-out folder] [-write jepsen/mutants/README.md]
 //
 // One program is built, with go build -overlay. It holds all mistakes, and the variable
 // JEPSEN_MUTANT switches one on; the source has no hooks for them. Without the variable

@@ -93,7 +93,7 @@ func check(t *testing.T, where, expr string, names map[string][]string) {
 
 func read(t *testing.T, name string) []byte {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/" + name)
+	text, err := os.ReadFile("../../docs/operate/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,7 +107,7 @@ func TestTheDashboardShowsMetricsThatExist(t *testing.T) {
 			Targets []struct{ Expr string }
 		}
 	}
-	if err := json.Unmarshal(read(t, "operations/dashboard.json"), &board); err != nil {
+	if err := json.Unmarshal(read(t, "dashboard.json"), &board); err != nil {
 		t.Fatal(err)
 	}
 	names, n := exported(t), 0
@@ -128,7 +128,7 @@ func TestEachAlertJudgesMetricsThatExistAndIsExplained(t *testing.T) {
 			Rules []struct{ Alert, Expr string }
 		}
 	}
-	if err := yaml.Unmarshal(read(t, "operations/alerts.yml"), &rules); err != nil {
+	if err := yaml.Unmarshal(read(t, "alerts.yml"), &rules); err != nil {
 		t.Fatal(err)
 	}
 	text, names := string(read(t, "operations.md")), exported(t)
@@ -137,17 +137,17 @@ func TestEachAlertJudgesMetricsThatExistAndIsExplained(t *testing.T) {
 		check(t, r.Alert, r.Expr, names)
 		known[r.Alert] = true
 		if !strings.Contains(text, "\n| `"+r.Alert+"` |") {
-			t.Errorf("docs/operations.md does not say what to do about %s", r.Alert)
+			t.Errorf("docs/operate/operations.md does not say what to do about %s", r.Alert)
 		}
 	}
 	for _, m := range regexp.MustCompile("\n\\| `(Deliberd[A-Za-z]+)`").FindAllStringSubmatch(text, -1) {
 		if !known[m[1]] {
-			t.Errorf("docs/operations.md explains %s, for which there is no rule", m[1])
+			t.Errorf("docs/operate/operations.md explains %s, for which there is no rule", m[1])
 		}
 	}
 	for _, name := range metricName.FindAllString(text, -1) {
 		if names[name] == nil {
-			t.Errorf("docs/operations.md names %s, which does not exist", name)
+			t.Errorf("docs/operate/operations.md names %s, which does not exist", name)
 		}
 	}
 	if len(known) < 10 {

@@ -1,4 +1,4 @@
-# Configuration of deliberd.service. /usr/share/doc/deliberd/docs/configuration.md lists all settings.
+# Configuration of deliberd.service. /usr/share/doc/deliberd/docs/reference/configuration.md lists all settings.
 # To validate the file, run `deliberd config check /etc/deliberd/deliberd.yaml`.
 
 data: /var/lib/deliberd/data

@@ -3,7 +3,7 @@
 // programmer could have made: a quorum of 2f, a lock forgotten in the view
 // change, a buffer without bound. Each is built and must be caught.
 //
-//	go run ./pbft/mutants [-run regexp] [-base-seeds 5] [-budget 200000] [-write docs/mutants.md]
+//	go run ./pbft/mutants [-run regexp] [-base-seeds 5] [-budget 200000] [-write pbft/mutants/README.md]
 //	go run ./pbft/mutants -quotes
 //
 // # How

@@ -93,9 +93,9 @@ func TestMutantsAreManyDistinctAndDescribed(t *testing.T) {
 	}
 }
 
-// TestTheTableListsExactlyTheMutants keeps docs/mutants.md in step with the code.
+// TestTheTableListsExactlyTheMutants keeps pbft/mutants/README.md in step with the code.
 func TestTheTableListsExactlyTheMutants(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(root(t), "docs/mutants.md"))
+	text, err := os.ReadFile(filepath.Join(root(t), "pbft/mutants/README.md"))
 	if os.IsNotExist(err) {
 		t.Skip("the table has not been written yet")
 	}
@@ -112,7 +112,7 @@ func TestTheTableListsExactlyTheMutants(t *testing.T) {
 	if !slices.Equal(listed, want) {
 		missing := slices.DeleteFunc(slices.Clone(want), func(row string) bool { return slices.Contains(listed, row) })
 		gone := slices.DeleteFunc(slices.Clone(listed), func(row string) bool { return slices.Contains(want, row) })
-		t.Errorf("docs/mutants.md is out of step (missing %q, listed and gone %q, or in another order); write it again: go run ./pbft/mutants -write docs/mutants.md", missing, gone)
+		t.Errorf("pbft/mutants/README.md is out of step (missing %q, listed and gone %q, or in another order); write it again: go run ./pbft/mutants -write pbft/mutants/README.md", missing, gone)
 	}
 	if strings.Contains(string(text), "**survived**") {
 		t.Error("a mutant survived")
@@ -161,12 +161,12 @@ func TestTheTableShowsWhatBecameOfAMutant(t *testing.T) {
 
 func TestRowsOfMutantsThatWereNotTriedAreKept(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile(filepath.Join(root(t), "docs/mutants.md"))
+	text, err := os.ReadFile(filepath.Join(root(t), "pbft/mutants/README.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if markdown(withEarlier(nil, string(text)), Budget{BaseSeeds: 5})+elsewhere != string(text) {
-		t.Error("docs/mutants.md changes when it is read and written again")
+		t.Error("pbft/mutants/README.md changes when it is read and written again")
 	}
 	again := withEarlier([]Result{{Mutant: quorums[0].Name}}, string(text))
 	if len(again) != len(Mutants()) || strings.Count(markdown(again, Budget{}), "**survived**") != 1 {

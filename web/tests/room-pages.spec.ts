@@ -144,7 +144,7 @@ test("a seat's link opens it in another browser, which sends a message once and 
 });
 
 test.describe("with a model, where only the operator starts rooms", () => {
-  const picture = join(import.meta.dirname, "../../docs/console.png");
+  const picture = join(import.meta.dirname, "../../docs/connect/console.png");
   const reading = { text: "Heard words", words: "Seen words", description: "A note", answer: 3 };
   const fridge = { template: "device", name: "Fridge", fields: [{ id: "temperature", unit: "°C", threshold: 8 }], interval_seconds: 60 };
 

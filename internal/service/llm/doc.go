@@ -1,5 +1,5 @@
 // Package llm calls language models through the OpenAI-compatible chat and images APIs, and reads
-// their replies. docs/models.md is the user's side of it.
+// their replies. docs/connect/agents.md is the user's side of it.
 //
 //	spec, err := model.ParseSpec("llama3.2@http://localhost:11434")
 //	reply, err := model.New(spec, model.Options{JSON: true}).Chat(ctx, []model.Message{model.User(prompt)})

@@ -60,7 +60,7 @@ func (c constants) find(dir, name string) declared {
 	}
 	d, ok := c.packages[dir][name]
 	if !ok {
-		c.t.Fatalf("docs/limits.md names %s.%s, which is not declared", dir, name)
+		c.t.Fatalf("docs/reference/limits.md names %s.%s, which is not declared", dir, name)
 	}
 	return d
 }
@@ -111,7 +111,7 @@ var (
 )
 
 func page(t *testing.T, name string) string {
-	text, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", name))
+	text, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "reference", name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -135,7 +135,7 @@ func TestThePageOfLimitsStatesTheConstantsOfTheCode(t *testing.T) {
 			t.Fatalf("%s: %v, %v", m[0], err, bad)
 		}
 		if got, exact := constant.Int64Val(constant.ToInt(c.eval(dir, declared{expr, new(ast.File)}))); !exact || got != number*units[m[2]] {
-			t.Errorf("docs/limits.md says %s, but in %s that is %d", m[0], dir, got)
+			t.Errorf("docs/reference/limits.md says %s, but in %s that is %d", m[0], dir, got)
 		}
 	}
 }
@@ -149,7 +149,7 @@ func TestThePageOfLimitsNamesOnlyErrorCodesThatExist(t *testing.T) {
 		checked = strings.HasPrefix(line, "|") && (checked || last == "error")
 		for _, m := range codeInRow.FindAllStringSubmatch(last, -1) {
 			if checked && !strings.Contains(known, "| "+m[0]+" |") {
-				t.Errorf("docs/limits.md names the code %s, which docs/errors.md lacks", m[0])
+				t.Errorf("docs/reference/limits.md names the code %s, which docs/reference/errors.md lacks", m[0])
 			}
 		}
 	}

@@ -1,4 +1,4 @@
-// Ed25519 keys and what they sign, in the format of docs/signing.md.
+// Ed25519 keys and what they sign, in the format of docs/connect/api.md.
 import { fromHex, random, toBase64, utf8, type Bytes } from "../api/bytes.js";
 import { canonical } from "../api/canonical.js";
 import type { Action, HeldKey, Jwk } from "../api/types.js";

@@ -149,7 +149,7 @@ func (e *exam) checkNode() []Finding {
 	case errors.Is(e.unreadable, fs.ErrPermission):
 		return []Finding{found(Problem, "run doctor as the user that runs the node", "%v", e.unreadable)}
 	case e.unreadable != nil:
-		return []Finding{refused(e.unreadable, "correct the data setting, or see docs/recovery.md")}
+		return []Finding{refused(e.unreadable, "correct the data setting, or see docs/operate/recovery.md")}
 	case !e.Running:
 		return []Finding{found(OK, "", "stopped; the genesis and the keys are intact")}
 	case e.silent != nil:
@@ -172,7 +172,7 @@ func checkStatus(st api.Status) (out []Finding) {
 		out = append(out, found(Problem, "see the other findings and the node's log; a node that catches up needs only time", "running, but not ready: %s", st.Unready))
 	}
 	if st.Damaged != "" {
-		out = append(out, found(Problem, "check the disk, and see docs/recovery.md", "damaged: %s", st.Damaged))
+		out = append(out, found(Problem, "check the disk, and see docs/operate/recovery.md", "damaged: %s", st.Damaged))
 	}
 	for _, c := range st.Copied {
 		out = append(out, found(Problem, "stop the process that runs from a copied data directory", "two processes run as node %s", short(c.NodeID)))

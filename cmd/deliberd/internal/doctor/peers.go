@@ -140,7 +140,7 @@ func (e *exam) checkPeers() (out []Finding) {
 		}
 	}
 	if quorum := membership.Quorum(voters); e.Running && up < quorum {
-		out = append(out, found(Problem, "bring voters back; if they are permanently lost, see docs/lost-voters.md", "%d of %d voters respond, and decisions need %d", up, voters, quorum))
+		out = append(out, found(Problem, "bring voters back; if they are permanently lost, see docs/operate/recovery.md", "%d of %d voters respond, and decisions need %d", up, voters, quorum))
 	}
 	if e.Running && e.peers == nil {
 		return orElse(out, "all other voters (%d) accept TCP connections; add --as for the node's own view", len(e.members))
@@ -156,7 +156,7 @@ func unresponsive(m member) Finding {
 	case ok && (r.Code == p2p.CodeWrongBuild || r.Code == p2p.CodeWrongGenesis):
 		return refused(m.err, "compare `deliberd version` and the genesis on both nodes")
 	}
-	return found(Warning, "start that node, or open its port in the firewall; if it has moved, see docs/addresses.md",
+	return found(Warning, "start that node, or open its port in the firewall; if it has moved, see docs/operate/deployment.md",
 		"node %s does not respond at %s: %s", short(m.ID), strings.Join(m.Addrs, ", "), lastCause(m.err))
 }
 

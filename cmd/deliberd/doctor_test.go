@@ -75,13 +75,6 @@ func TestTheDebugBundleHoldsNoSecret(t *testing.T) {
 	}
 }
 
-func TestTheCommandsOfTheDoctorGuideWork(t *testing.T) {
-	t.Parallel()
-	if out := follow(t, "docs/operate/operations.md"); !strings.Contains(out, "fsync takes") || !strings.Contains(out, "wrote  debug.zip") {
-		t.Error(out)
-	}
-}
-
 func TestKeysThatAllUsersCanReadGetAWarningAndGroupKeysDoNot(t *testing.T) {
 	s := newShell(t)
 	s.ok("init", "--http", "127.0.0.1:0", "--listen", "/ip4/127.0.0.1/tcp/0")

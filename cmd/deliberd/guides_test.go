@@ -36,20 +36,17 @@ func TestTheCommandsOfTheWebhookGuideWork(t *testing.T) {
 func TestTheCommandsOfTheOperationsGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/operate/operations.md",
-		"ready yes", "CONTACT LAG DISK FREE VERSION", `"ready":true`, "quota 20000 actions", "# HELP deliberd_disk_full")
-}
-
-func TestTheCommandsOfTheLostVotersGuideWork(t *testing.T) {
-	t.Parallel()
-	wantGuideOutput(t, "docs/operate/recovery.md", "survives, has applied the record", "1000 EUR", "approved", "recovered: epoch 2", "voters 3")
+		"ready yes", "CONTACT LAG DISK FREE VERSION", `"ready":true`, "quota 20000 actions", "# HELP deliberd_disk_full",
+		"fsync takes", "wrote debug.zip")
 }
 
 func TestTheCommandsOfTheRecoveryGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/operate/recovery.md", "voters 4", "epoch 3")
+	wantGuideOutput(t, "docs/operate/recovery.md", "voters 4", "epoch 3",
+		"survives, has applied the record", "1000 EUR", "approved", "recovered: epoch 4", "voters 3")
 }
 
-func TestTheCommandsOfTheAddressesGuideWork(t *testing.T) {
+func TestTheCommandsOfTheDeploymentGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/operate/deployment.md", "operator/moved", "/dns4/localhost/tcp/")
 }

@@ -27,7 +27,8 @@ import (
 	"github.com/deliberd/deliberd/proof"
 )
 
-// These tests follow the procedures of docs/operate/upgrading.md with a release's own program.
+// These tests follow the procedures of docs/reference/first-release.md and
+// docs/operate/upgrading.md with a release's own program.
 
 // lab is a cluster whose nodes run either that program or today's code.
 type lab struct {
@@ -115,13 +116,13 @@ func (l *lab) levelAndRollBack() {
 	l.cli("agent", "show", "before-1", "--as", "operator")
 }
 
-// rollback is the command that docs/operate/upgrading.md gives.
+// rollback is the command that docs/reference/first-release.md gives.
 func (l *lab) rollback() string {
-	page, err := os.ReadFile("../../../docs/operate/upgrading.md")
+	page, err := os.ReadFile("../../../docs/reference/first-release.md")
 	l.must(err)
 	command := regexp.MustCompile(`(?m)^if .*format-1.*$`).Find(page)
 	if command == nil {
-		l.t.Fatal("docs/operate/upgrading.md has no rollback command")
+		l.t.Fatal("docs/reference/first-release.md has no rollback command")
 	}
 	return string(command)
 }

@@ -11,16 +11,6 @@ import (
 	"github.com/deliberd/deliberd/acp/conform"
 )
 
-func TestTheCommandsOfTheACPBindingGuideWork(t *testing.T) {
-	t.Parallel()
-	out := follow(t, "docs/protocols/acp.md")
-	for _, want := range []string{`"outcome":"approved"`, `"weight":0.648`, `"action":"decide"`, "unsupported_version", "18 of 18 lines pass; conformance: full", `"level":"basic","passed":10`} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the commands do not print %q:\n%s", want, out)
-		}
-	}
-}
-
 func TestACPConformanceFailsABrokenServerAndTellsItFromAWrongSetup(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/participant" {

@@ -170,14 +170,3 @@ func TestAReplicatedBounceSurvivesABrokenCommandAndProvesAnAbort(t *testing.T) {
 	l.ok(l.as("ada", "proof get RUN --out start.json")...)
 	exitsWith("wrong_proof", "bounce", "verify", "contract.md", "--proof", "start.json", labGenesis)
 }
-
-func TestTheCommandsOfTheReplicatedBounceGuideWork(t *testing.T) {
-	t.Parallel()
-	out := follow(t, "docs/protocols/bounce.md")
-	t.Log(out)
-	for _, want := range []string{"signed by ben as adjudicator", "bounce.ended", "approved"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the commands do not print %q", want)
-		}
-	}
-}

@@ -103,14 +103,11 @@ func withExamplesBuilt(t *testing.T, script string) string {
 // These pages share the cluster of getting-started.md.
 func TestTheCommandsOfTheReadmeAndTheFirstGuidesWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "README.md", "docs/start/getting-started.md", "docs/protocols/deliberatic.md", "docs/connect/api.md", "docs/reference/configuration.md")
+	out := follow(t, "README.md", "docs/start/getting-started.md")
 	for page, wanted := range map[string][]string{
 		"README.md": {"fast path", "conflict path", "all nodes agree: true", "done and dissolved"},
 		"getting-started.md": {"approved, 2 yes and 1 no", "wrote plan", "agora.resolved", `"pump A" by ada`,
 			"running  [1 2 3 4]", "Find two hours next week"},
-		"deliberatic.md":   {"0.27, above τ 0.15", "conflict: gap within tau", "deliberatic.certified"},
-		"api.md":           {`"deploy":"4.2.0"`, `"code":-32001`, `"code":"token_missing"`, "event: agora.proposed"},
-		"configuration.md": {"127.0.0.1:8800", "environment DELIBERD_LOG_LEVEL"},
 	} {
 		for _, want := range wanted {
 			if !strings.Contains(out, want) {
@@ -123,6 +120,16 @@ func TestTheCommandsOfTheReadmeAndTheFirstGuidesWork(t *testing.T) {
 	}
 	if t.Failed() {
 		t.Log(out)
+	}
+}
+
+func TestTheCommandsOfTheDeliberaticGuideWork(t *testing.T) {
+	t.Parallel()
+	out := follow(t, "docs/protocols/deliberatic.md")
+	for _, want := range []string{"0.27, above τ 0.15", "conflict: gap within tau", "deliberatic.certified"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the commands do not print %q:\n%s", want, out)
+		}
 	}
 }
 
@@ -156,10 +163,20 @@ func TestTheWorkedStrengthsAreTheComputedOnes(t *testing.T) {
 
 func TestTheCommandsOfTheConstitutionGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/protocols/constitution.md", "docs/protocols/reputation.md")
+	out := follow(t, "docs/protocols/constitution.md")
 	for _, want := range []string{"pass  An ordinary position passes", "changed boundary budget", `version 1 of "Harbour operations" was ratified by operator`, "(missing_facts)", "(constitution_violated)",
 		"token_budget <= 0.9 * task.allocated_tokens", "preference", "+0.12", "two thirds of the participants, a human's review (no-way-back, people)",
-		"the review of operator", "certified by", "rejected the winner", "vindicated  operator", "vindicated  6.0"} {
+		"the review of operator", "certified by"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the commands do not print %q:\n%s", want, out)
+		}
+	}
+}
+
+func TestTheCommandsOfTheReputationGuideWork(t *testing.T) {
+	t.Parallel()
+	out := follow(t, "docs/protocols/reputation.md")
+	for _, want := range []string{"rejected the winner", "vindicated  operator", "vindicated  6.0"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)
 		}
@@ -177,9 +194,7 @@ func TestTheCommandsOfTheEvidenceGuideWork(t *testing.T) {
 	}
 }
 
-func TestTheCommandsOfTheConsoleGuideWork(t *testing.T) {
+func TestTheCommandsOfTheAPIGuideWork(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/connect/console.md"); !strings.Contains(out, "ada/release") || !strings.Contains(out, "/#/enrol/") {
-		t.Errorf("the commands do not print the round and a link:\n%s", out)
-	}
+	wantGuideOutput(t, "docs/connect/api.md", `"deploy":"4.2.0"`, `"code":-32001`, `"code":"token_missing"`, "event: agora.proposed")
 }

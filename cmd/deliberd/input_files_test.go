@@ -142,10 +142,13 @@ func TestAMistakeInAFileIsShownWithFileLineColumnAndCause(t *testing.T) {
 	}
 }
 
-func TestTheCommandsOfTheInputGuideWork(t *testing.T) {
+func TestTheCommandsOfTheConfigurationGuideWork(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/reference/configuration.md"); !strings.Contains(out, "standard input: line 1, column 17: not valid JSON: a comma before }") {
-		t.Error(out)
+	out := follow(t, "docs/reference/configuration.md")
+	for _, want := range []string{"127.0.0.1:8800", "environment DELIBERD_LOG_LEVEL", "standard input: line 1, column 17: not valid JSON: a comma before }"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the commands do not print %q:\n%s", want, out)
+		}
 	}
 }
 

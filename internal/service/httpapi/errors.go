@@ -56,7 +56,7 @@ func SetHeaders(w http.ResponseWriter, status int, refusal *machine.Refusal) {
 	if status == http.StatusUnauthorized && w.Header().Get("WWW-Authenticate") == "" {
 		w.Header().Set("WWW-Authenticate", "Bearer")
 	}
-	if Transient(status) {
+	if Transient(status) && refusal.Code != noModel {
 		ms, _ := strconv.ParseFloat(fmt.Sprint(refusal.Data["wait_ms"]), 64) // a number of any type, or absent
 		w.Header().Set("Retry-After", strconv.Itoa(int(ms/1000)+1))
 	}

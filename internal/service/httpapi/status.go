@@ -19,7 +19,7 @@ const (
 	Events     Name = "events"
 	A2A        Name = "a2a"
 	Coalitions Name = "coalitions" // the Coalition host's routes besides A2A
-	Agent      Name = "agent"      // /v1/agent, for hosted Coalition members
+	Agent      Name = "agent"      // /v1/agent and the routes of rooms, for hosted Coalition members
 	ACP        Name = "acp"
 	MCP        Name = "mcp"
 	OAuth      Name = "oauth"
@@ -73,8 +73,14 @@ var statuses = map[string]int{
 	machine.CodeOverQuota:  http.StatusTooManyRequests,
 	api.CodeInternal:       http.StatusInternalServerError,
 	"not_served":           http.StatusNotImplemented,
+	"model_failed":         http.StatusBadGateway,
 	"read_too_long":        http.StatusServiceUnavailable,
+	noModel:                http.StatusServiceUnavailable,
 }
+
+// noModel is the code of a room that has no language model. It is the one 503 that
+// no retry cures, so it has no Retry-After.
+const noModel = "no_model"
 
 // exceptions are statuses that a protocol prescribes, or that an interface has documented.
 var exceptions = map[Name]map[string]int{

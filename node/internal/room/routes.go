@@ -72,9 +72,6 @@ func (s *Service) Routes(admin func(http.HandlerFunc) http.Handler) map[string]h
 	}
 }
 
-// statuses are those that differ from /v1/agent's.
-var statuses = map[string]int{codeNoModel: http.StatusServiceUnavailable, codeModelFailed: http.StatusBadGateway}
-
 func (h *routes) serve(do func(context.Context, request) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), requestTime)
@@ -98,7 +95,7 @@ func (h *routes) serve(do func(context.Context, request) (any, error)) http.Hand
 		}
 		status, no := h.http.Refusing(w, err)
 		h.cfg.OnCall(r.Pattern, no.Code)
-		api.WriteJSON(w, cmp.Or(statuses[no.Code], status), map[string]string{"error": no.Code, "detail": no.Message, "fix": no.Fix})
+		api.WriteJSON(w, status, map[string]string{"error": no.Code, "detail": no.Message, "fix": no.Fix})
 	}
 }
 

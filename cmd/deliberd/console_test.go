@@ -100,9 +100,7 @@ func TestALinkEnrolsOneDeviceAndTwoDevicesHaveOneVote(t *testing.T) {
 	}
 }
 
-func TestTheCommandsOfTheSignInGuideWork(t *testing.T) {
+func TestTheCommandsOfTheConsoleGuideWork(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/connect/console.md"); !strings.Contains(out, "/#/enrol/") || !strings.Contains(out, "revoked") {
-		t.Error(out)
-	}
+	wantGuideOutput(t, "docs/connect/console.md", "ada/release", "/#/enrol/", "revoked")
 }

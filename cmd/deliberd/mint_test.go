@@ -27,14 +27,9 @@ func TestTheCommandsOfTheMintGuideWork(t *testing.T) {
 		"waits for its owner to confirm", "committed rig", "sent ripple Rack 4: temperature is 34 C", "negotiating")
 }
 
-func TestTheCommandsOfTheGuideToStartingFromAGoalWork(t *testing.T) {
-	t.Parallel()
-	wantGuideOutput(t, "docs/coalition/rooms.md", `"count":3`, "as p2", "p1, p2", "a van")
-}
-
 func TestTheCommandsOfTheRoomsGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/coalition/rooms.md", `"status":"answered"`, `"status":"skipped"`)
+	wantGuideOutput(t, "docs/coalition/rooms.md", `"status":"answered"`, `"status":"skipped"`, `"count":3`, "as p2", "p1, p2", "a van")
 }
 
 const latheConfig = `{"template":"resource","name":"Lathe","windows":[{"start":540,"end":660}],"duration":60,"limit":1,"prerequisites":["trained"]}`

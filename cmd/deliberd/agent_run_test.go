@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
 func needInterpreters(t *testing.T) {
@@ -110,7 +112,7 @@ func TestTheCommandsOfTheAgentsGuideWork(t *testing.T) {
 func TestAgentRunChecksItsFlagsFirst(t *testing.T) {
 	s := newShell(t)
 	for _, flags := range []string{"", "--exec x --parallel 0", "--exec x --exec-timeout 0s"} {
-		s.fails(exitUsage, "usage", strings.Fields("agent run --key ada "+flags)...)
+		s.fails(cli.ExitUsage, "usage", strings.Fields("agent run --key ada "+flags)...)
 	}
-	s.fails(exitRefused, "no_identity", "agent", "run", "--key", "ada", "--exec", "x")
+	s.fails(cli.ExitRefused, "no_identity", "agent", "run", "--key", "ada", "--exec", "x")
 }

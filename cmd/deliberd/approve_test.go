@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -28,7 +29,7 @@ func TestLookingAtAQuotaChangesNothing(t *testing.T) {
 	}
 	s.last = machine.Action{}
 	for _, flags := range []string{"--open 0", "--bytes 1000", "--actions 59 --open 5", "--default --open 5"} {
-		text := s.fails(exitUsage, "usage", append([]string{"agent", "quota", "eve"}, strings.Fields(flags)...)...)
+		text := s.fails(cli.ExitUsage, "usage", append([]string{"agent", "quota", "eve"}, strings.Fields(flags)...)...)
 		if s.last.Kind != "" || !strings.Contains(text, "--actions 60, --bytes 4194304, --open 1") && !strings.Contains(text, "--default") {
 			t.Errorf("%s: %s", flags, text)
 		}
@@ -66,7 +67,7 @@ func TestApproveShowsWhatAChangeDoesFirst(t *testing.T) {
 			t.Errorf("sent %q, and printed:\n%s", s.last.Kind, out)
 		}
 	}
-	s.fails(exitUsage, "usage", "invite", "--role", "observer", "--dry-run")
+	s.fails(cli.ExitUsage, "usage", "invite", "--role", "observer", "--dry-run")
 	if _, _, errs := s.run("approve", r1); s.last.Kind != "membership.approve" || !strings.Contains(errs, "note: ops-a will own 2 of 3 voters") {
 		t.Errorf("%s: %s", s.last.Kind, errs)
 	}
@@ -75,11 +76,11 @@ func TestApproveShowsWhatAChangeDoesFirst(t *testing.T) {
 func TestANodeIsRemovedByTheIdThatPeersShows(t *testing.T) {
 	s := newStage(t)
 	s.b.Nodes = []api.Peer{{NodeID: n1}, {NodeID: strings.Replace(n1, "GjM", "GjN", 1)[:44] + "aaaaaaaa"}}
-	s.ok("remove", shortID(n1))
+	s.ok("remove", cli.ShortID(n1))
 	if string(s.last.Body) != `{"node":"`+n1+`"}` {
 		t.Errorf("%s", s.last.Body)
 	}
-	s.fails(exitUsage, "usage", "remove", "nobodys")
+	s.fails(cli.ExitUsage, "usage", "remove", "nobodys")
 }
 
 func TestApproveShowsConstitutionsThatWait(t *testing.T) {
@@ -94,7 +95,7 @@ func TestApproveShowsConstitutionsThatWait(t *testing.T) {
 	if out := s.ok("constitution", "show", "--version", "2"); out != "name: Harbour\n" || string(s.params) != `{"version":2}` {
 		t.Errorf("%s%s", s.params, out)
 	}
-	if text := s.fails(exitRefused, "malformed", "constitution", "ratify", s.write("bad.yaml", "name: x\nversion: 0\n")); !strings.HasPrefix(text, "error: bad.yaml: line 2") {
+	if text := s.fails(cli.ExitRefused, "malformed", "constitution", "ratify", s.write("bad.yaml", "name: x\nversion: 0\n")); !strings.HasPrefix(text, "error: bad.yaml: line 2") {
 		t.Error(text)
 	}
 }

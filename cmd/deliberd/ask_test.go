@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -133,12 +134,12 @@ func TestAskUsesTheConfiguredClusterAndExitsWithOneAfterATie(t *testing.T) {
 		panel.Result
 		Next string
 	}
-	if err := json.Unmarshal([]byte(out), &result); err != nil || code != exitRefused || !strings.Contains(out, `"answer":null`) ||
+	if err := json.Unmarshal([]byte(out), &result); err != nil || code != cli.ExitRefused || !strings.Contains(out, `"answer":null`) ||
 		!strings.HasPrefix(errs, `{"error":{"code":"tie"`) || !strings.Contains(result.Next, "--config "+config) {
 		t.Fatalf("exit %d: %v\n%s%s", code, err, out, errs)
 	}
 	var shown bytes.Buffer
-	if run(t.Context(), []string{"round", "show", result.Round, "--config", config}, nil, &shown, &shown) != exitDone || !strings.Contains(shown.String(), "Is it safe?") {
+	if run(t.Context(), []string{"round", "show", result.Round, "--config", config}, nil, &shown, &shown) != cli.ExitDone || !strings.Contains(shown.String(), "Is it safe?") {
 		t.Errorf("the cluster does not have the round: %s", &shown)
 	}
 }
@@ -160,8 +161,8 @@ func TestAskRefusesWrongInputBeforeItCallsAModel(t *testing.T) {
 		"select a cluster":        {"", []string{"Q", "--as", "ada"}},
 	} {
 		code, out, errs := askRun(t.Context(), strings.NewReader(c.in), append(c.args, "--model", s.Spec("qwen3"), "--dir", dir)...)
-		if code != exitUsage || out != "" || !strings.Contains(errs, want) {
-			t.Errorf("%v: exit %d, want %d with %q:\n%s%s", c.args, code, exitUsage, want, out, errs)
+		if code != cli.ExitUsage || out != "" || !strings.Contains(errs, want) {
+			t.Errorf("%v: exit %d, want %d with %q:\n%s%s", c.args, code, cli.ExitUsage, want, out, errs)
 		}
 	}
 	if left, _ := os.ReadDir(dir); len(left) > 0 || len(s.Requests("qwen3")) > 0 {
@@ -178,20 +179,7 @@ func TestAnInterruptEndsAskWhileItWaitsForInput(t *testing.T) {
 		_, _ = writer.Write([]byte("part")) // returns once the command reads
 		interrupt()
 	}()
-	if code, _, errs := askRun(ctx, in, "-", "--model", modelServer(t).Spec("qwen3"), "--dir", t.TempDir()); code != exitRefused || !strings.Contains(errs, "(interrupted)") {
+	if code, _, errs := askRun(ctx, in, "-", "--model", modelServer(t).Spec("qwen3"), "--dir", t.TempDir()); code != cli.ExitRefused || !strings.Contains(errs, "(interrupted)") {
 		t.Errorf("exit %d: %s", code, errs)
-	}
-}
-
-func TestAskWarnsOfAVerdictThatTheHeadCountDoesNotCarry(t *testing.T) {
-	t.Parallel()
-	for want, heads := range map[string][]int{"more models hold": {1, 2}, "head count is tied": {2, 1, 2}, "nobody checked": {1}, "no majority": {2, 1, 1}, "": {2, 1}} {
-		r := &panel.Result{Decision: panel.Decision{Answer: new("a")}}
-		for _, n := range heads {
-			r.Ranking, r.Turnout.Models = append(r.Ranking, panel.Ranked{Models: make([]string, n)}), r.Turnout.Models+n
-		}
-		if got := caveat(r); !strings.Contains(got, want) || want == "" && got != "" {
-			t.Errorf("heads %v: got %q, want %q", heads, got, want)
-		}
 	}
 }

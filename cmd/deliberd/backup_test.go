@@ -1,12 +1,12 @@
 package main
 
 import (
-	"errors"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 )
 
 func TestTheCommandsOfTheBackupGuideWork(t *testing.T) {
@@ -15,36 +15,6 @@ func TestTheCommandsOfTheBackupGuideWork(t *testing.T) {
 	for _, want := range []string{"wrote            monday.backup", "verified         monday.backup", "next: deliberd run --config restored/deliberd.yaml", "accepted", "approved", "\nproven ", "\nrestored   from a backup of cluster"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)
-		}
-	}
-}
-
-func TestAFileIsWrittenWholeAndReplacedOnlyOnRequest(t *testing.T) {
-	t.Parallel()
-	path := filepath.Join(t.TempDir(), "backup")
-	writing := func(text string, then func() error) func(io.Writer) error {
-		return func(w io.Writer) error {
-			_, err := io.WriteString(w, text)
-			return errors.Join(err, then())
-		}
-	}
-	succeed, fail := func() error { return nil }, func() error { return io.ErrUnexpectedEOF }
-	for _, step := range []struct {
-		name    string
-		replace bool
-		write   func(io.Writer) error
-		fails   bool
-		want    string
-	}{
-		{"another writer is faster", false, writing("mine", func() error { return os.WriteFile(path, []byte("theirs"), 0o600) }), true, "theirs"},
-		{"the file exists", false, writing("mine", succeed), true, "theirs"},
-		{"the download fails", true, writing("half", fail), true, "theirs"},
-		{"replaced", true, writing("mine", succeed), false, "mine"},
-	} {
-		err := writeWhole(path, step.replace, step.write)
-		files, _ := os.ReadDir(filepath.Dir(path))
-		if got := string(readFile(t, path)); (err != nil) != step.fails || got != step.want || len(files) != 1 {
-			t.Errorf("%s: error %v, content %q, files %v; want %q alone", step.name, err, got, files, step.want)
 		}
 	}
 }
@@ -76,7 +46,7 @@ func TestRestoreTakesASignedGenesisAndRefusesWrongFilesAndKeys(t *testing.T) {
 	l.do(as("a", append([]string{"init", old.dir, "--genesis", in("old.genesis")}, old.flags()...)...)...)
 	l.start(old)
 	l.awaitReady(old)
-	saved := get[backupView](l, "backup", in("saved"), "--config", filepath.Join(old.dir, "deliberd.yaml"))
+	saved := get[clustercmd.BackupView](l, "backup", in("saved"), "--config", filepath.Join(old.dir, "deliberd.yaml"))
 	refused("already_exists", "backup", in("saved"), "--config", filepath.Join(old.dir, "deliberd.yaml"))
 	refused("already_founded", as("a", "restore", in("saved"), old.dir)...)
 	l.kill(old)
@@ -89,8 +59,8 @@ func TestRestoreTakesASignedGenesisAndRefusesWrongFilesAndKeys(t *testing.T) {
 	found(in("next.genesis"), next, "--restore", in("saved"))
 	refused("wrong_cluster", "backup", "verify", in("saved"), "--trust", in("next.genesis"))
 	refused("wrong_genesis", "init", next.dir, "--genesis", in("next.genesis"))
-	made := get[founded](l, as("a", append([]string{"restore", in("saved"), next.dir, "--genesis", in("next.genesis")}, next.flags()...)...)...)
-	if view := get[genesisView](l, "genesis", "check", in("next.genesis")); view.ClusterID != made.ClusterID || len(view.Restores) != 1 || view.Restores[0].Root != saved.Root {
+	made := get[clustercmd.Founded](l, as("a", append([]string{"restore", in("saved"), next.dir, "--genesis", in("next.genesis")}, next.flags()...)...)...)
+	if view := get[clustercmd.GenesisView](l, "genesis", "check", in("next.genesis")); view.ClusterID != made.ClusterID || len(view.Restores) != 1 || view.Restores[0].Root != saved.Root {
 		t.Errorf("the genesis is %+v, want cluster %s restored at root %s", view, made.ClusterID, saved.Root)
 	}
 	refused("wrong_cluster", as("a", "genesis", "accept", in("old.genesis"))...)
@@ -101,11 +71,11 @@ func TestRestoreTakesASignedGenesisAndRefusesWrongFilesAndKeys(t *testing.T) {
 
 	alone := l.place("alone")
 	again := as("a", append([]string{"restore", in("saved"), alone.dir, "--trust", in("old.genesis")}, alone.flags()...)...)
-	first := get[founded](l, again...)
+	first := get[clustercmd.Founded](l, again...)
 	if err := os.Remove(first.Config); err != nil { // as after a crash just before it was written
 		t.Fatal(err)
 	}
-	if second := get[founded](l, again...); second != first || len(readFile(t, first.Config)) == 0 {
+	if second := get[clustercmd.Founded](l, again...); second != first || len(readFile(t, first.Config)) == 0 {
 		t.Errorf("a repeated restore gives %+v, want %+v", second, first)
 	}
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/demo"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -71,7 +72,7 @@ func (l bounceLab) playThroughLeaderKill() {
 		join := l.as(who, "bounce join RUN", "--exec", command, "--run-dir", who)
 		agents.Go(func() {
 			var errs strings.Builder
-			if code := run(ctx, join, strings.NewReader(""), io.Discard, &errs); code != exitDone {
+			if code := run(ctx, join, strings.NewReader(""), io.Discard, &errs); code != cli.ExitDone {
 				l.t.Errorf("%s: exit %d\n%s", who, code, &errs)
 				cancel()
 			}

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
 )
 
 // echoAgent returns the document as it got it.
@@ -43,7 +45,7 @@ func (s *shell) fileHas(name string, parts ...string) {
 func TestBounceAdjudicatesBetweenAStubbornAndARuleBreakingAgent(t *testing.T) {
 	s := bounceShell(t)
 	code, out, progress := s.run(againstStubborn("sh rulebreaker.sh", "--passes", "4", "--out", "agreed.md")...)
-	if code != exitDone {
+	if code != cli.ExitDone {
 		t.Fatalf("exit %d\n%s", code, progress)
 	}
 	golden(t, "bounce_run", progress+out)
@@ -52,7 +54,7 @@ func TestBounceAdjudicatesBetweenAStubbornAndARuleBreakingAgent(t *testing.T) {
 	s.fileHas("run/pass-4-attempt-1-rejected.md", "I still disagree")
 	s.fileHas("run/pass-4-attempt-1.json", "new_note")
 	code, out, errs := s.run("bounce", "check", "run/pass-3-clean.md")
-	if code != exitRefused {
+	if code != cli.ExitRefused {
 		t.Errorf("a document with notes: exit %d", code)
 	}
 	golden(t, "bounce_check", out+errs+s.ok("bounce", "check", "agreed.md")+s.ok("bounce", "check", "run"))
@@ -61,14 +63,14 @@ func TestBounceAdjudicatesBetweenAStubbornAndARuleBreakingAgent(t *testing.T) {
 func TestBounceIsStuckBetweenTwoStubbornAgents(t *testing.T) {
 	s := bounceShell(t)
 	code, out, errs := s.run(againstStubborn("sh stubborn.sh", "--passes", "4", "--retries", "2", "--out", "contract.md", "--json")...)
-	var got bounceSummary
-	if err := json.Unmarshal([]byte(out), &got); err != nil || code != exitRefused || got.Outcome != bounce.Stuck || len(got.Calls) != 7 || !json.Valid([]byte(errs)) {
+	var got decidecmd.BounceSummary
+	if err := json.Unmarshal([]byte(out), &got); err != nil || code != cli.ExitRefused || got.Outcome != bounce.Stuck || len(got.Calls) != 7 || !json.Valid([]byte(errs)) {
 		t.Fatalf("exit %d\n%s%s", code, out, errs)
 	}
 	s.fileHas(got.Document, "CO-EVOLVE:STUCK", "[CONTESTED]")
 	s.fileHas(got.Conforming, "[CONTESTED]")
 	s.ok("bounce", "check", "contract.md") // --out has not replaced it
-	if code, _, errs := s.run("bounce", "check", "run"); code != exitRefused || !strings.Contains(errs, "convergence_not_stuck") {
+	if code, _, errs := s.run("bounce", "check", "run"); code != cli.ExitRefused || !strings.Contains(errs, "convergence_not_stuck") {
 		t.Errorf("exit %d\n%s", code, errs)
 	}
 }
@@ -84,7 +86,7 @@ func TestBounceKeepsEarlierPassesWhenAnAgentFails(t *testing.T) {
 		t.Run(want, func(t *testing.T) {
 			s := bounceShell(t)
 			code, _, errs := s.run(againstStubborn(command)...)
-			if code != exitRefused || !strings.Contains(errs, "(aborted)\ntry: ") {
+			if code != cli.ExitRefused || !strings.Contains(errs, "(aborted)\ntry: ") {
 				t.Errorf("exit %d\n%s", code, errs)
 			}
 			s.fileHas("run/pass-2-attempt-2.json", want)
@@ -95,7 +97,7 @@ func TestBounceKeepsEarlierPassesWhenAnAgentFails(t *testing.T) {
 
 func TestBounceKillsAnAgentThatTakesTooLong(t *testing.T) {
 	code, _, errs := bounceShell(t).run("bounce", "run", "contract.md", "--agent", "a=sleep 600", "--agent", "b=true", "--pass-timeout", "10ms")
-	if code != exitRefused || !strings.Contains(errs, "took longer than 10ms") {
+	if code != cli.ExitRefused || !strings.Contains(errs, "took longer than 10ms") {
 		t.Errorf("exit %d\n%s", code, errs)
 	}
 }
@@ -118,7 +120,7 @@ func TestBounceRecordsAnInterruptedRunAsAborted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var out bytes.Buffer
-	if code := run(ctx, againstStubborn("sleep 600"), nil, &out, cancelOn{"pass 2/2", cancel}); code != exitRefused || !strings.Contains(line(out.String(), 200), "calls 1 ") {
+	if code := run(ctx, againstStubborn("sleep 600"), nil, &out, cancelOn{"pass 2/2", cancel}); code != cli.ExitRefused || !strings.Contains(cli.Line(out.String(), 200), "calls 1 ") {
 		t.Errorf("exit %d\n%s", code, &out)
 	}
 	s.fileHas("run/state.json", `"status": "aborted"`, "pass-1-clean.md")
@@ -127,7 +129,7 @@ func TestBounceRecordsAnInterruptedRunAsAborted(t *testing.T) {
 func TestBounceTellsAgentsTheirLensMarkersAndTurn(t *testing.T) {
 	s := newShell(t)
 	s.in = "Log each request.\n"
-	var got bounceSummary
+	var got decidecmd.BounceSummary
 	s.json(&got, "bounce", "run", "-", "--marker", "SECURITY", "--lens", "security", "--lens", "legal=Mind privacy, always.", "--task", "A policy",
 		"--agent", "a="+echoAgent+"; echo '[SECURITY] Leave out tokens.'", "--agent", "b=cat > prompt; env | grep ^BOUNCE_ >&2; echo Log no tokens.")
 	s.fileHas("prompt", "pass 2 of 2", "legal. Mind privacy, always.", "A policy", "- [SECURITY]")
@@ -135,7 +137,7 @@ func TestBounceTellsAgentsTheirLensMarkersAndTurn(t *testing.T) {
 	s.fileHas(filepath.Join(got.Folder, "state.json"), `"total_markers": 1`, "[SECURITY]")
 	first := filepath.Join(got.Folder, "pass-1-security-a-raw.md")
 	s.ok("bounce", "check", first)
-	if code, out, _ := s.run("bounce", "check", first, "--marker", "[SECURITY]"); code != exitRefused || !strings.Contains(out, "1 custom") {
+	if code, out, _ := s.run("bounce", "check", first, "--marker", "[SECURITY]"); code != cli.ExitRefused || !strings.Contains(out, "1 custom") {
 		t.Errorf("exit %d\n%s", code, out)
 	}
 }
@@ -143,21 +145,21 @@ func TestBounceTellsAgentsTheirLensMarkersAndTurn(t *testing.T) {
 func TestBounceRefusesBadInputBeforeItCallsAnAgent(t *testing.T) {
 	s := bounceShell(t)
 	for code, path := range map[string]string{"empty_document": s.write("empty", " \n"), "not_text": s.write("zip", "PK\x00"), "document_too_large": "/dev/zero"} {
-		s.fails(exitRefused, code, "bounce", "check", path)
-		s.fails(exitRefused, code, "bounce", "run", path, "--run-dir", "run", "--agent", "a=true", "--agent", "b=true")
+		s.fails(cli.ExitRefused, code, "bounce", "check", path)
+		s.fails(cli.ExitRefused, code, "bounce", "run", path, "--run-dir", "run", "--agent", "a=true", "--agent", "b=true")
 	}
 	for code, flag := range map[string]string{
 		"invalid_budget": "--passes=0", "invalid_lens": "--lens=poet", "invalid_marker": "--marker=a b", "folder_not_empty": "--run-dir=.", "folder_unwritable": "--run-dir=zip/run",
 	} {
-		s.fails(exitRefused, code, againstStubborn("true", flag)...)
+		s.fails(cli.ExitRefused, code, againstStubborn("true", flag)...)
 	}
 	for _, flag := range []string{"--agent=c=true", "--out=missing/x", "--out=.", "--pass-timeout=0"} {
-		s.fails(exitUsage, "usage", againstStubborn("true", flag)...)
+		s.fails(cli.ExitUsage, "usage", againstStubborn("true", flag)...)
 	}
-	s.fails(exitUsage, "usage", againstStubborn("")...)
-	s.fails(exitUsage, "usage", "bounce", "check", "missing")
-	s.fails(exitRefused, "invalid_run_folder", "bounce", "check", ".")
-	if isFolder("run") {
+	s.fails(cli.ExitUsage, "usage", againstStubborn("")...)
+	s.fails(cli.ExitUsage, "usage", "bounce", "check", "missing")
+	s.fails(cli.ExitRefused, "invalid_run_folder", "bounce", "check", ".")
+	if decidecmd.IsFolder("run") {
 		t.Error("a refused run left a folder")
 	}
 }
@@ -179,7 +181,7 @@ func TestBounceWarnsOfADoubtfulConvergence(t *testing.T) {
 	code, out, errs := s.run("bounce", "run", doc, "--agent", "a=echo Please log in", "--agent", "b=false")
 	out += errs + s.ok("bounce", "check", doc)
 	for _, want := range []string{"text_lost", "headings_lost", "b never saw the document", "line 4: [CONTESTED] malformed_marker"} {
-		if code != exitDone || !strings.Contains(out, want) {
+		if code != cli.ExitDone || !strings.Contains(out, want) {
 			t.Errorf("exit %d, want %q in\n%s", code, want, out)
 		}
 	}

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -51,7 +53,7 @@ func (s *shell) run(args ...string) (int, string, string) {
 func (s *shell) ok(args ...string) string {
 	s.t.Helper()
 	code, out, errs := s.run(args...)
-	if code != exitDone {
+	if code != cli.ExitDone {
 		s.t.Fatalf("deliberd %s: exit %d\n%s%s", strings.Join(args, " "), code, out, errs)
 	}
 	return out
@@ -153,7 +155,7 @@ func TestEveryCommandSaysWhatItDoesAndGivesAnExample(t *testing.T) {
 			walk(sub)
 		}
 	}
-	walk((&app{}).root())
+	walk((&app{&cli.App{}}).root())
 }
 
 func TestHelpListsTheCommands(t *testing.T) {
@@ -182,7 +184,7 @@ func TestWrongUsageExitsWithTwo(t *testing.T) {
 		{"agent", "new", "white space"},
 		{"agoras"},
 	} {
-		s.fails(exitUsage, "usage", args...)
+		s.fails(cli.ExitUsage, "usage", args...)
 	}
 }
 
@@ -202,7 +204,7 @@ func TestWrongUsageNamesTheFlagAndWhatItWants(t *testing.T) {
 		"dev --nodes 0":                                               {"--nodes is 0", "1 to 100 nodes"},
 		"agora propose --action nonsense --quorum 1 --voters ada,eve": {"--action: line 1, column 1: not valid JSON", "single quotes"},
 	} {
-		text := s.fails(exitUsage, "usage", strings.Fields(line)...)
+		text := s.fails(cli.ExitUsage, "usage", strings.Fields(line)...)
 		if !strings.Contains(text, want[0]) || !strings.Contains(text, want[1]) || strings.Contains(text, "strconv") {
 			t.Errorf("%s: %s", line, text)
 		}
@@ -218,9 +220,9 @@ func TestTheMethodsAreListed(t *testing.T) {
 
 func TestAnUnreachableNodeIsSaidSo(t *testing.T) {
 	s := newShell(t)
-	s.fails(exitRefused, "unreachable", "status", "--node", "http://127.0.0.1:1")
-	s.fails(exitRefused, "no_identity", "peers", "--node", "http://127.0.0.1:1")
-	s.fails(exitRefused, "no_identity", "peers", "--as", "nobody")
+	s.fails(cli.ExitRefused, "unreachable", "status", "--node", "http://127.0.0.1:1")
+	s.fails(cli.ExitRefused, "no_identity", "peers", "--node", "http://127.0.0.1:1")
+	s.fails(cli.ExitRefused, "no_identity", "peers", "--as", "nobody")
 }
 
 func TestVersion(t *testing.T) {
@@ -237,16 +239,17 @@ func TestVersion(t *testing.T) {
 func TestAdviceNamesCommandsAndNotMethods(t *testing.T) {
 	// Methods without a command of their own: what nodes say among themselves, and what only programs ask for.
 	without := []string{"membership.announce", "membership.genesis", "membership.invitations", "membership.ready", "membership.recover", "registry.delegate", "registry.enrol", "retention.purged", "deliberatic.certify", "webhook.delivered", "webhook.key"}
-	root := (&app{}).root()
-	named := commandsOf(root)
-	for name := range declared {
+	a := &app{&cli.App{}}
+	a.root()
+	named := a.Commands
+	for name := range cli.Declared {
 		want := "deliberd call " + name
 		if command := named[name]; command != "" {
 			want = command
 		} else if !slices.Contains(without, name) && !strings.HasPrefix(name, "coalition.") { // whose participants come over A2A
 			t.Errorf("no command says that it calls %s", name)
 		}
-		if got := typed("do " + name + ", then read on"); got != "do `"+want+"`, then read on" {
+		if got := a.Typed("do " + name + ", then read on"); got != "do `"+want+"`, then read on" {
 			t.Errorf("%s: %s", name, got)
 		}
 	}
@@ -255,7 +258,7 @@ func TestAdviceNamesCommandsAndNotMethods(t *testing.T) {
 			t.Errorf("no command calls %s", method)
 		}
 	}
-	if got := typed("write it like deliberatic.frozen or risk.credit"); got != "write it like deliberatic.frozen or risk.credit" {
+	if got := a.Typed("write it like deliberatic.frozen or risk.credit"); got != "write it like deliberatic.frozen or risk.credit" {
 		t.Errorf("%s", got)
 	}
 }
@@ -265,11 +268,11 @@ func TestInterruptingEndsACommand(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	var out, errs bytes.Buffer
-	if code := run(ctx, []string{"status", "--node", "http://127.0.0.1:1"}, strings.NewReader(""), &out, &errs); code != exitRefused || !strings.Contains(errs.String(), "(interrupted)\ntry: ") {
+	if code := run(ctx, []string{"status", "--node", "http://127.0.0.1:1"}, strings.NewReader(""), &out, &errs); code != cli.ExitRefused || !strings.Contains(errs.String(), "(interrupted)\ntry: ") {
 		t.Errorf("exit %d: %s", code, errs.String())
 	}
 	for err, want := range map[error]string{context.Canceled: "interrupted", os.ErrPermission: "failed"} {
-		if got := describe(interrupted(ctx, err)); got.Code != want {
+		if got := cli.Describe(new(cli.App).Interrupted(ctx, err)); got.Code != want {
 			t.Errorf("%v becomes %v", err, got)
 		}
 	}

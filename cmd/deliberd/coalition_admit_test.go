@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/member"
 )
@@ -35,14 +36,14 @@ func TestStrangersComeInFromTheCommandLine(t *testing.T) {
 	s.ok("coalition", "accept", "--yes", "--in", "ada")
 	s.ok("coalition", "show", "--in", "ada")
 	s.ok("coalition", "join", way.Link, "--in", "ben")
-	s.fails(exitRefused, "bad_invitation", "coalition", "join", way.Link, "--in", "cyd")
-	s.fails(exitUsage, "usage", "coalition", "join")
-	s.fails(exitUsage, "usage", "coalition", "join", way.Link, "--code", way.Code)
-	s.fails(exitUsage, "usage", admin("admit", id)...)
+	s.fails(cli.ExitRefused, "bad_invitation", "coalition", "join", way.Link, "--in", "cyd")
+	s.fails(cli.ExitUsage, "usage", "coalition", "join")
+	s.fails(cli.ExitUsage, "usage", "coalition", "join", way.Link, "--code", way.Code)
+	s.fails(cli.ExitUsage, "usage", admin("admit", id)...)
 	text := s.ok(admin("admit", id, "--seats", "5", "--listed")...)
 
 	text += s.ok("coalition", "knock")
-	s.fails(exitUsage, "usage", "coalition", "knock", id)
+	s.fails(cli.ExitUsage, "usage", "coalition", "knock", id)
 	knock := []string{"coalition", "knock", id, "--name", "Eve", "--in", "eve"}
 	text += s.ok(knock...) + s.ok(admin("list", id)...)
 	var shown host.Shown
@@ -58,8 +59,8 @@ func TestStrangersComeInFromTheCommandLine(t *testing.T) {
 	if asks, _, err = operator.Inbox(t.Context(), 0, ""); err != nil || len(asks) != 1 || asks[0].Subject != id || asks[0].Kind != string(host.KindRespond) {
 		t.Errorf("%+v, %v", asks, err)
 	}
-	s.fails(exitUsage, "usage", admin("respond", id, shown.Knocks[0].Knock, "maybe")...)
-	if exit, _, errs := s.run(append(admin("respond"), "--", id, "-4abc", "yes")...); exit != exitRefused || !strings.Contains(errs, "(malformed)") {
+	s.fails(cli.ExitUsage, "usage", admin("respond", id, shown.Knocks[0].Knock, "maybe")...)
+	if exit, _, errs := s.run(append(admin("respond"), "--", id, "-4abc", "yes")...); exit != cli.ExitRefused || !strings.Contains(errs, "(malformed)") {
 		t.Errorf("an id that begins with -: exit %d, %s", exit, errs)
 	}
 	text += s.ok(admin("respond", id, shown.Knocks[0].Knock, "yes")...) + s.ok(knock...)

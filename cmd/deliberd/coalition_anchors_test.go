@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/coalitioncmd"
 	"github.com/deliberd/deliberd/coalition/member"
 )
 
@@ -24,13 +26,13 @@ func TestVerifyFollowsEachVisibleEventIntoTheSignedLog(t *testing.T) {
 	}
 	s.ok("coalition", "export", "--proofs", "--out", "proven.jsonl", "--in", "p1")
 	const genesis = "lab/node1/genesis.json"
-	var v verified
+	var v coalitioncmd.Verified
 	if s.json(&v, "coalition", "verify", "proven.jsonl", "--trust", genesis, "--in", "p1"); v.Entries != 7 || v.Anchored == nil || v.Anchored.Events != 6 {
 		t.Errorf("%+v, anchored %v", v, v.Anchored)
 	}
 
 	s.ok("coalition", "export", "--out", "plain.jsonl", "--in", "p1")
-	s.fails(exitRefused, "not_anchored", "coalition", "verify", "plain.jsonl", "--trust", genesis)
+	s.fails(cli.ExitRefused, "not_anchored", "coalition", "verify", "plain.jsonl", "--trust", genesis)
 	lines := strings.Split(string(must(os.ReadFile("proven.jsonl"))), "\n")
 	anchor := regexp.MustCompile(`"anchor":.*`)
 	for code, line := range map[string]string{
@@ -39,6 +41,6 @@ func TestVerifyFollowsEachVisibleEventIntoTheSignedLog(t *testing.T) {
 	} {
 		changed := strings.Replace(strings.Join(lines, "\n"), lines[3], line, 1)
 		s.ok("coalition", "verify", s.write("changed.jsonl", changed))
-		s.fails(exitRefused, code, "coalition", "verify", "changed.jsonl", "--trust", genesis)
+		s.fails(cli.ExitRefused, code, "coalition", "verify", "changed.jsonl", "--trust", genesis)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/coalition/member"
 )
 
@@ -38,10 +39,10 @@ func TestAMemberJoinsWithAnInvitationInEveryForm(t *testing.T) {
 			t.Errorf("a link that was cut after %d characters is taken", at)
 		}
 	}
-	s.fails(exitRefused, "bad_invitation", "coalition", "join", "--in", "cut", i.Code)
-	s.fails(exitUsage, "usage", "coalition", "join", "--in", "cut", "--card", i.HostCard, "--host-key", "rubbish", i.Code)
-	s.fails(exitRefused, "bad_invitation", "coalition", "join", "--in", "cut", "--card", i.HostCard, "--host-key", "1qBYP9EE5J5npbsAPHSVUnk4it89SIeTzsSdX0tXt0I", i.Code)
-	s.fails(exitRefused, "bad_invitation", "coalition", "join", "--in", "cut", i.HostCard+"#invitation="+i.Code)
+	s.fails(cli.ExitRefused, "bad_invitation", "coalition", "join", "--in", "cut", i.Code)
+	s.fails(cli.ExitUsage, "usage", "coalition", "join", "--in", "cut", "--card", i.HostCard, "--host-key", "rubbish", i.Code)
+	s.fails(cli.ExitRefused, "bad_invitation", "coalition", "join", "--in", "cut", "--card", i.HostCard, "--host-key", "1qBYP9EE5J5npbsAPHSVUnk4it89SIeTzsSdX0tXt0I", i.Code)
+	s.fails(cli.ExitRefused, "bad_invitation", "coalition", "join", "--in", "cut", i.HostCard+"#invitation="+i.Code)
 	s.ok("coalition", "join", "--in", "cut", link) // none of these has used it up
 
 	for name, form := range map[string][]string{

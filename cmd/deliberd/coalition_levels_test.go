@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/conformance"
 )
 
@@ -28,7 +29,7 @@ func TestAHostsReportIsSignedWithTheGivenKeyEvenIfItFails(t *testing.T) {
 	card, key := url+"/.well-known/agent-card.json", ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	file := s.write("report.pem", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(key))})))
 	code, out, errs := s.run("coalition", "conform", "--level", "host", "--target", card, "--key", file, "--out", "report.json")
-	if code != exitRefused || !strings.Contains(errs, "(not_conformant)") || !strings.Contains(out, "C-12  fail") { // the host in memory has no Steward
+	if code != cli.ExitRefused || !strings.Contains(errs, "(not_conformant)") || !strings.Contains(out, "C-12  fail") { // the host in memory has no Steward
 		t.Errorf("%d %s %s", code, out, errs)
 	}
 	text := must(os.ReadFile("report.json"))
@@ -37,8 +38,8 @@ func TestAHostsReportIsSignedWithTheGivenKeyEvenIfItFails(t *testing.T) {
 		t.Errorf("%+v, %v", r, err)
 	}
 	s.ok("coalition", "conform", "--verify", "report.json")
-	s.fails(exitRefused, "bad_signature", "coalition", "conform", "--verify", s.write("better.json", strings.ReplaceAll(string(text), `"fail"`, `"pass"`)))
+	s.fails(cli.ExitRefused, "bad_signature", "coalition", "conform", "--verify", s.write("better.json", strings.ReplaceAll(string(text), `"fail"`, `"pass"`)))
 	for _, wrong := range [][]string{{"--level", "screen"}, {"--level", "surface", "--target", url}, {"--out", "r.json"}, {"--level", "host", "--key", "report.json"}, {"--level", "member", "--target", card}} {
-		s.fails(exitUsage, "usage", append([]string{"coalition", "conform"}, wrong...)...)
+		s.fails(cli.ExitUsage, "usage", append([]string{"coalition", "conform"}, wrong...)...)
 	}
 }

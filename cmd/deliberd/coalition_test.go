@@ -19,6 +19,8 @@ import (
 
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/api/a2a/a2atest"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/coalitioncmd"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/machine"
@@ -58,15 +60,15 @@ func TestPeopleTakePartInACoalitionFromTheCommandLine(t *testing.T) {
 	undecided := func(args ...string) {
 		t.Helper()
 		code, out, errs := s.run(args...)
-		if code != exitRefused || out != "" || !strings.Contains(errs, "Type yes or no") || !strings.Contains(errs, "(undecided)\ntry: ") {
+		if code != cli.ExitRefused || out != "" || !strings.Contains(errs, "Type yes or no") || !strings.Contains(errs, "(undecided)\ntry: ") {
 			t.Errorf("%d %s%s", code, out, errs)
 		}
 	}
 	undecided("coalition", "accept")
-	if code, _, told := s.run("coalition", "accept", "--yes"); code != exitDone || !strings.Contains(told, "- rule: no weekends") || !strings.Contains(told, "- ends at 20") {
+	if code, _, told := s.run("coalition", "accept", "--yes"); code != cli.ExitDone || !strings.Contains(told, "- rule: no weekends") || !strings.Contains(told, "- ends at 20") {
 		t.Errorf("accepted unseen: %d %s", code, told)
 	}
-	if text := s.fails(exitRefused, "answered", "coalition", "accept", "--yes"); strings.Contains(text, "accept the charter first") {
+	if text := s.fails(cli.ExitRefused, "answered", "coalition", "accept", "--yes"); strings.Contains(text, "accept the charter first") {
 		t.Error(text)
 	}
 	task := strings.Fields(s.ok("coalition", "originate", made.CoalitionID, "need", `{"description":"cook for five","requirements":[],"window":{"start":"2029-01-01T18:00:00Z","end":"2029-01-01T20:00:00Z"}}`, "--node", url))
@@ -75,7 +77,7 @@ func TestPeopleTakePartInACoalitionFromTheCommandLine(t *testing.T) {
 	s.ok("coalition", "say", "between us", "--only", "p1")
 	s.ok("coalition", "offer", id, "--minutes", "90", "--effort", "high")
 	host.Fail(errors.New("down"))
-	if code, _, told := s.run("coalition", "offer", id, "--minutes", "80", "--timeout", "300ms"); code != exitRefused || !strings.Contains(told, "kept") {
+	if code, _, told := s.run("coalition", "offer", id, "--minutes", "80", "--timeout", "300ms"); code != cli.ExitRefused || !strings.Contains(told, "kept") {
 		t.Errorf("%d %s", code, told)
 	}
 	host.Fail(nil)
@@ -86,45 +88,45 @@ func TestPeopleTakePartInACoalitionFromTheCommandLine(t *testing.T) {
 	var v member.View
 	s.json(&v, "coalition", "show")
 	plan := v.Questions[len(v.Questions)-1].Subject.ID
-	if text := s.fails(exitRefused, "not_found", "coalition", "decide", id); !strings.Contains(text, "deliberd coalition show") {
+	if text := s.fails(cli.ExitRefused, "not_found", "coalition", "decide", id); !strings.Contains(text, "deliberd coalition show") {
 		t.Error(text)
 	}
 	s.in = "maybe\n"
 	undecided("coalition", "decide", plan)
 	s.in = "yes\n"
 	code, _, asked := s.run("coalition", "decide", plan)
-	if code != exitDone {
+	if code != cli.ExitDone {
 		t.Fatal(asked)
 	}
 	golden(t, "coalition_decide", asked)
 	var first coalition.Commit
 	s.json(&first, "coalition", "commit", id)
 	s.ok("coalition", "commit", id, "--withdraw", first.CommitmentID)
-	s.fails(exitUsage, "usage", "coalition", "commit", id, "--withdraw", first.CommitmentID)
+	s.fails(cli.ExitUsage, "usage", "coalition", "commit", id, "--withdraw", first.CommitmentID)
 	golden(t, "coalition_commit", s.ok("coalition", "commit", id))
 	s.json(&v, "coalition", "show")
 	s.ok("coalition", "approve", v.Questions[len(v.Questions)-1].Subject.ID)
 	s.ok("coalition", "done", id, "--evidence", "photo:IMG_17:p2")
-	s.fails(exitUsage, "usage", "coalition", "done", id, "--evidence", "photo")
+	s.fails(cli.ExitUsage, "usage", "coalition", "done", id, "--evidence", "photo")
 
 	s.ok("coalition", "export", "--out", "log.jsonl")
 	golden(t, "coalition_verify", s.ok("coalition", "verify", "log.jsonl"))
 	golden(t, "coalition_verify_stranger", s.ok("coalition", "verify", "log.jsonl", "--in", "nowhere"))
 	text := readFile(t, "log.jsonl")
-	s.fails(exitRefused, "chain_mismatch", "coalition", "verify", s.write("edited.jsonl", string(bytes.Replace(text, []byte("Wednesday"), []byte("Thursday!"), 1))))
+	s.fails(cli.ExitRefused, "chain_mismatch", "coalition", "verify", s.write("edited.jsonl", string(bytes.Replace(text, []byte("Wednesday"), []byte("Thursday!"), 1))))
 	for _, cut := range []int{len(text) - 1000, bytes.LastIndexByte(text[:len(text)-1], '\n') + 1} {
 		code, _, told := s.run("coalition", "verify", s.write("cut.jsonl", string(text[:cut])))
-		if code != exitRefused || !strings.Contains(told, "proves nothing against the host") {
+		if code != cli.ExitRefused || !strings.Contains(told, "proves nothing against the host") {
 			t.Errorf("a file that was cut: %d %s", code, told)
 		}
 	}
 	if proofs, _ := filepath.Glob("coalition/proof-*"); len(proofs) != 0 {
 		t.Errorf("a damaged file left %q", proofs)
 	}
-	s.fails(exitUsage, "usage", "coalition", "verify")
+	s.fails(cli.ExitUsage, "usage", "coalition", "verify")
 
 	s.ok("coalition", "leave")
-	s.fails(exitRefused, "unknown_participant", "coalition", "say", "one more thing")
+	s.fails(cli.ExitRefused, "unknown_participant", "coalition", "say", "one more thing")
 	s.ok("coalition", "originate", made.CoalitionID, "dissolve", `{"reason":"completed","skills_written":[]}`, "--node", url)
 	watched := s.ok("coalition", "watch", "--in", "p3")
 	if !strings.Contains(watched, "Wednesday is hard for me") || !strings.Contains(watched, "host dissolve") || strings.Contains(watched, "between us") {
@@ -148,7 +150,7 @@ func TestTwoPeopleCompareTheirSetsFromTheCommandLine(t *testing.T) {
 		return s.write(name, mustJSON(t, member.Vault{Sets: []member.Set{{Task: task, Elements: elements, Peers: map[string]coalition.OwnerKey{peer: key}}}}))
 	}
 	one, two := vault("one.json", "p2", keys[1].Key, "mon", "tue"), vault("two.json", "p1", keys[0].Key, "tue", "wed")
-	s.fails(exitUsage, "usage", "coalition", "watch", "--in", "one", "--vault", one, "--compare", task)
+	s.fails(cli.ExitUsage, "usage", "coalition", "watch", "--in", "one", "--vault", one, "--compare", task)
 	ctx, stop := context.WithTimeout(t.Context(), patience)
 	done := make(chan string)
 	go func() {
@@ -180,19 +182,19 @@ func TestAHostThatBreaksItsWordLeavesAProof(t *testing.T) {
 	s.ok("coalition", "join", made.Invitations[0].Link)
 	s.ok("coalition", "say", "first")
 	host.Truncate(2)
-	s.fails(exitRefused, "forked", "coalition", "say", "second")
+	s.fails(cli.ExitRefused, "forked", "coalition", "say", "second")
 	golden(t, "coalition_proof", s.ok("coalition", "verify", "--proof", "coalition/proof-3.json"))
-	s.fails(exitUsage, "usage", "coalition", "verify", "--proof", s.write("junk.json", "{"))
+	s.fails(cli.ExitUsage, "usage", "coalition", "verify", "--proof", s.write("junk.json", "{"))
 }
 
 func TestTheOperatorsTokenIsAskedFor(t *testing.T) {
 	s := newShell(t)
 	_, url := hostOf(s)
-	s.fails(exitUsage, "usage", "coalition", "create", "x", "--deciders", "p1", "--node", url, "--admin-token-file", "none")
-	s.fails(exitRefused, "unauthenticated", "coalition", "create", "x", "--deciders", "p1", "--node", url, "--admin-token-file", s.write("wrong", "wrong"))
-	s.fails(exitUsage, "usage", "coalition", "create", "x", "--node", url)
-	s.fails(exitRefused, "bad_invitation", "coalition", "join", "secret")
-	s.fails(exitRefused, "not_found", "coalition", "show")
+	s.fails(cli.ExitUsage, "usage", "coalition", "create", "x", "--deciders", "p1", "--node", url, "--admin-token-file", "none")
+	s.fails(cli.ExitRefused, "unauthenticated", "coalition", "create", "x", "--deciders", "p1", "--node", url, "--admin-token-file", s.write("wrong", "wrong"))
+	s.fails(cli.ExitUsage, "usage", "coalition", "create", "x", "--node", url)
+	s.fails(cli.ExitRefused, "bad_invitation", "coalition", "join", "secret")
+	s.fails(cli.ExitRefused, "not_found", "coalition", "show")
 }
 
 func TestADevelopmentClustersTokenIsFound(t *testing.T) {
@@ -202,7 +204,7 @@ func TestADevelopmentClustersTokenIsFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.write("lab/deliberd.yaml", "node: ["+url+"]\nkeys: keys\nas: ada\n")
-	s.fails(exitUsage, "usage", "coalition", "create", "x", "--deciders", "p1", "--config", "lab/deliberd.yaml")
+	s.fails(cli.ExitUsage, "usage", "coalition", "create", "x", "--deciders", "p1", "--config", "lab/deliberd.yaml")
 	s.write("lab/admin.token", "secret\n")
 	s.ok("coalition", "create", "x", "--deciders", "p1", "--config", "lab/deliberd.yaml")
 }
@@ -217,7 +219,7 @@ func TestRefusalsSayWhatWouldHelp(t *testing.T) {
 		{machine.Refuse("busy", "ask fewer", "full").With("wait_ms", 1000), "ask fewer; wait 1s"},
 		{machine.Refuse(member.CodeUnreachable, "try again", "gone"), "--node URL"},
 	} {
-		if e := timed(describe(c.err)); !strings.Contains(e.Fix, c.want) {
+		if e := cli.Timed(cli.Describe(c.err)); !strings.Contains(e.Fix, c.want) {
 			t.Errorf("%v: %q lacks %q", c.err, e.Fix, c.want)
 		}
 	}
@@ -236,13 +238,13 @@ func TestRefusalsSayWhatWouldHelp(t *testing.T) {
 	known := coalition.Done{TaskID: task[len(task)-1]}
 	no, early := &coalition.Refusal{Code: coalition.NotAuthorized}, &coalition.Refusal{Code: coalition.StageMismatch}
 	for want, err := range map[string]error{
-		"there is no task":       explain(t.Context(), m, coalition.Done{TaskID: "X"}, nil, no),
-		"nobody here is called":  explain(t.Context(), m, coalition.Say{To: "bob"}, nil, no),
-		"accept the charter":     explain(t.Context(), m, known, nil, no),
-		"is open and waits for ": explain(t.Context(), m, known, nil, early),
-		"begins its planning":    uncompared(t.Context(), m, known.TaskID, "p1", early),
+		"there is no task":       coalitioncmd.Explain(t.Context(), m, coalition.Done{TaskID: "X"}, nil, no),
+		"nobody here is called":  coalitioncmd.Explain(t.Context(), m, coalition.Say{To: "bob"}, nil, no),
+		"accept the charter":     coalitioncmd.Explain(t.Context(), m, known, nil, no),
+		"is open and waits for ": coalitioncmd.Explain(t.Context(), m, known, nil, early),
+		"begins its planning":    coalitioncmd.Uncompared(t.Context(), m, known.TaskID, "p1", early),
 	} {
-		if e := describe(err); !strings.Contains(e.Fix, want) {
+		if e := cli.Describe(err); !strings.Contains(e.Fix, want) {
 			t.Errorf("%q lacks %q", e.Fix, want)
 		}
 	}
@@ -292,14 +294,14 @@ func TestAHostIsTestedFromTheCommandLine(t *testing.T) {
 	}
 	s := newShell(t)
 	_, url := hostOf(s)
-	s.fails(exitRefused, "unauthenticated", "coalition", "conform", "--node", url, "--admin-token-file", s.write("wrong", "wrong"))
+	s.fails(cli.ExitRefused, "unauthenticated", "coalition", "conform", "--node", url, "--admin-token-file", s.write("wrong", "wrong"))
 	code, out, errs := s.run("coalition", "conform", "--target", url+"/.well-known/agent-card.json")
 	for _, line := range []string{"C-09  pass  ", "C-13  pass  ", "C-12  FAIL  "} { // the host in memory has no Steward
 		if !strings.Contains(out, line) {
 			t.Errorf("no %q in\n%s", line, out)
 		}
 	}
-	if code != exitRefused || !strings.Contains(errs, "(not_conformant)") {
+	if code != cli.ExitRefused || !strings.Contains(errs, "(not_conformant)") {
 		t.Errorf("%d %s", code, errs)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"io"
 
 	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
 // withoutSettings is the PersistentPreRunE of commands that work whatever the configuration holds.
@@ -12,10 +14,10 @@ func withoutSettings(*cobra.Command, []string) error { return nil }
 func (a *app) completionCommand() *cobra.Command {
 	var plain bool
 	shell := func(name, example string, write func(root *cobra.Command, w io.Writer) error) *cobra.Command {
-		return &cobra.Command{Use: name, Short: "Print the completion script for " + name, Example: "  " + example, Args: args(),
-			RunE: func(cmd *cobra.Command, _ []string) error { return write(cmd.Root(), a.out) }}
+		return &cobra.Command{Use: name, Short: "Print the completion script for " + name, Example: "  " + example, Args: cli.Args(),
+			RunE: func(cmd *cobra.Command, _ []string) error { return write(cmd.Root(), a.Out) }}
 	}
-	cmd := group("completion", "Print a shell completion script", "  source <(deliberd completion bash)",
+	cmd := cli.Group("completion", "Print a shell completion script", "  source <(deliberd completion bash)",
 		shell("bash", "deliberd completion bash > ~/.local/share/bash-completion/completions/deliberd", func(root *cobra.Command, w io.Writer) error {
 			return root.GenBashCompletionV2(w, !plain)
 		}),

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
 type shown map[string]struct {
@@ -73,12 +75,12 @@ func TestConfigCheckNamesWhatIsWrongAndWhere(t *testing.T) {
 		"\t: x\n":                                                  "bad.yaml",
 	} {
 		s.write("bad.yaml", text)
-		if got := s.fails(exitUsage, "usage", "config", "check", "bad.yaml"); !strings.Contains(got, want) {
+		if got := s.fails(cli.ExitUsage, "usage", "config", "check", "bad.yaml"); !strings.Contains(got, want) {
 			t.Errorf("%q: %swant %s", text, got, want)
 		}
 	}
 	t.Setenv("DELIBERD_INSECURE_HTTP", "perhaps")
-	if got := s.fails(exitUsage, "usage", "config", "check"); !strings.Contains(got, "DELIBERD_INSECURE_HTTP") {
+	if got := s.fails(cli.ExitUsage, "usage", "config", "check"); !strings.Contains(got, "DELIBERD_INSECURE_HTTP") {
 		t.Errorf("%s", got)
 	}
 }
@@ -96,9 +98,9 @@ func TestWhatRunRefusesTheCheckRefuses(t *testing.T) {
 		"http: 127.0.0.1:nowhere\n":                "usage",
 	} {
 		s.write("lab/deliberd.yaml", text)
-		exit := exitRefused
+		exit := cli.ExitRefused
 		if code == "usage" {
-			exit = exitUsage
+			exit = cli.ExitUsage
 		}
 		check, run := s.fails(exit, code, "config", "check", "lab/deliberd.yaml"), s.fails(exit, code, "run", "--config", "lab/deliberd.yaml")
 		if check != run {
@@ -140,31 +142,16 @@ func TestAnEmptyFileIsAConfiguration(t *testing.T) {
 
 func TestTheFileThatInitWritesReadsBackAsWhatWasMeant(t *testing.T) {
 	newShell(t)
-	want := defaults()
+	want := cli.Defaults()
 	want.HTTP, want.As, want.Listen, want.InsecureHTTP = "0.0.0.0:80", `a "b"`, []string{"/ip4/0.0.0.0/tcp/1", "/ip6/::/tcp/1"}, true
-	text := configText(want)
+	text := cli.ConfigText(want)
 	golden(t, "deliberd_yaml", text)
-	got := defaults()
-	if err := got.parse("deliberd.yaml", []byte(text)); err != nil {
+	got := cli.Defaults()
+	if err := got.Parse("deliberd.yaml", []byte(text)); err != nil {
 		t.Fatal(err)
 	}
-	got.source, want.source = nil, nil
+	got.Source, want.Source = nil, nil
 	if a, b := mustJSON(t, got), mustJSON(t, want); a != b {
 		t.Errorf("%s\nwant %s", a, b)
 	}
-}
-
-func FuzzParseSettings(f *testing.F) {
-	f.Add([]byte("http: 127.0.0.1:1\n"))
-	f.Add([]byte(configText(defaults())))
-	f.Add([]byte("a: &a [*a]\n"))
-	f.Add([]byte("listen: {a: b}"))
-	f.Fuzz(func(t *testing.T, text []byte) {
-		s := defaults()
-		if err := s.parse("x.yaml", text); err == nil {
-			_ = s.check() // must not panic on whatever parses
-		} else if describe(err).Code != "usage" {
-			t.Fatalf("%v", err)
-		}
-	})
 }

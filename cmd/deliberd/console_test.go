@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -66,8 +67,8 @@ func TestALinkEnrolsOneDeviceAndTwoDevicesHaveOneVote(t *testing.T) {
 		s.ok("agent", "new", name)
 		s.ok("agent", "register", name)
 	}
-	s.fails(exitUsage, "usage", "console", "--no-open", "--for", "169h")
-	s.fails(exitRefused, "not_authorized", "console", "--as", "lee", "--person", "kim")
+	s.fails(cli.ExitUsage, "usage", "console", "--no-open", "--for", "169h")
+	s.fails(cli.ExitRefused, "not_authorized", "console", "--as", "lee", "--person", "kim")
 	laptop, phone := openLink(t, c, s.ok("console", "--no-open", "--as", "kim")), openLink(t, c, s.ok("console", "--person", "kim"))
 	s.ok("call", "agora.propose", `{"id":"d","action":{},"voters":["kim","lee"],"quorum":{"type":"count","value":2}}`, "--as", "lee")
 	vote := map[string]string{"roundId": "lee/d", "choice": "yes"}
@@ -90,7 +91,7 @@ func TestALinkEnrolsOneDeviceAndTwoDevicesHaveOneVote(t *testing.T) {
 	if out := s.ok("console", "devices", "--as", "kim"); !strings.Contains(out, kid) {
 		t.Error(out)
 	}
-	s.fails(exitRefused, "not_found", "console", "revoke", "--as", "kim", "")
+	s.fails(cli.ExitRefused, "not_found", "console", "revoke", "--as", "kim", "")
 	s.ok("console", "revoke", "--person", "kim", kid)
 	if _, err := laptop.device.Peers(ctx); client.CodeOf(err) != machine.CodeRevoked {
 		t.Errorf("a revoked device reads: %v", err)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/constitution"
 )
 
@@ -26,8 +27,8 @@ func TestAConstitutionIsChecked(t *testing.T) {
 	s.in = "name: x\nversion: 1\n"
 	golden(t, "constitution_check_empty", s.ok("constitution", "check", "-"))
 	text := strings.Replace(string(readFile(t, "v1.yaml")), "consent.explicit", "consent.explicite", 1)
-	golden(t, "constitution_misspelt", s.fails(exitRefused, constitution.CodeUnknownFact, "constitution", "check", s.write("typo.yaml", text)))
-	s.fails(exitUsage, "usage", "constitution", "check", "missing.yaml")
+	golden(t, "constitution_misspelt", s.fails(cli.ExitRefused, constitution.CodeUnknownFact, "constitution", "check", s.write("typo.yaml", text)))
+	s.fails(cli.ExitUsage, "usage", "constitution", "check", "missing.yaml")
 }
 
 func TestConstitutionsAreCompared(t *testing.T) {
@@ -38,7 +39,7 @@ func TestConstitutionsAreCompared(t *testing.T) {
 		t.Error(out)
 	}
 	for _, files := range [][2]string{{"cases.yaml", "v1.yaml"}, {"v1.yaml", "cases.yaml"}} {
-		if text := s.fails(exitRefused, constitution.CodeSameID, "constitution", "diff", files[0], files[1]); !strings.HasPrefix(text, "error: cases.yaml: line ") {
+		if text := s.fails(cli.ExitRefused, constitution.CodeSameID, "constitution", "diff", files[0], files[1]); !strings.HasPrefix(text, "error: cases.yaml: line ") {
 			t.Error(text)
 		}
 	}
@@ -49,10 +50,10 @@ func TestAConstitutionIsTestedAgainstCases(t *testing.T) {
 	golden(t, "constitution_test", s.ok("constitution", "test", "v1.yaml", "--case", "cases.yaml"))
 	cases := strings.Replace(string(readFile(t, "cases.yaml")), "token_budget: 950", "token_budget: 850", 1)
 	code, out, errs := s.run("constitution", "test", "v1.yaml", "--case", s.write("wrong.yaml", cases))
-	if code != exitRefused {
+	if code != cli.ExitRefused {
 		t.Errorf("exit %d", code)
 	}
 	golden(t, "constitution_test_differs", out+errs)
-	s.fails(exitUsage, "usage", "constitution", "test", "v1.yaml")
-	s.fails(exitRefused, constitution.CodeUnknownFact, "constitution", "test", "v2.yaml", "--case", "cases.yaml")
+	s.fails(cli.ExitUsage, "usage", "constitution", "test", "v1.yaml")
+	s.fails(cli.ExitRefused, constitution.CodeUnknownFact, "constitution", "test", "v2.yaml", "--case", "cases.yaml")
 }

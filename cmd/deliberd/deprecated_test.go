@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -39,12 +40,12 @@ func TestTheFirstReleasesCommandLinesSendWhatTheyMeant(t *testing.T) {
 			t.Errorf("%s\n got %s\nwant %s", line, sent, want)
 		}
 	}
-	if code, _, errs := s.run("round", "review", r1); code != exitDone || !strings.HasPrefix(errs, "warning: ") || sent != `deliberatic.review {"round":"`+r1+`"}` {
+	if code, _, errs := s.run("round", "review", r1); code != cli.ExitDone || !strings.HasPrefix(errs, "warning: ") || sent != `deliberatic.review {"round":"`+r1+`"}` {
 		t.Errorf("a review without a winner: got exit %d, %q and %s; want it sent with a warning", code, errs, sent)
 	}
-	s.fails(exitUsage, "usage", "agora", "list", "--status", "approved", "--outcome", "vetoed")
-	s.fails(exitUsage, "usage", "agora", "veto", "d1")
-	s.fails(exitRefused, "malformed", "agora", "propose", "--id", "ada/d1", "--action", "{}", "--voters", "a", "--quorum", "1")
+	s.fails(cli.ExitUsage, "usage", "agora", "list", "--status", "approved", "--outcome", "vetoed")
+	s.fails(cli.ExitUsage, "usage", "agora", "veto", "d1")
+	s.fails(cli.ExitRefused, "malformed", "agora", "propose", "--id", "ada/d1", "--action", "{}", "--voters", "a", "--quorum", "1")
 	if help := s.ok("agent", "--help"); strings.Contains(help, "reputation") {
 		t.Errorf("got the deprecated command in the help:\n%s", help)
 	}

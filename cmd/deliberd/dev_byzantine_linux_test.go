@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/demo"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/jepsen/nemesis"
@@ -16,7 +17,7 @@ func TestAnAttackNeedsTheTestBuild(t *testing.T) {
 	t.Parallel()
 	var out, errs strings.Builder
 	code := run(t.Context(), []string{"dev", "--demo", "--exit", "--byzantine", "fork"}, nil, &out, &errs)
-	if code != exitUsage || !strings.Contains(errs.String(), "-tags byzantine") {
+	if code != cli.ExitUsage || !strings.Contains(errs.String(), "-tags byzantine") {
 		t.Errorf("exit %d: %s%s", code, &out, &errs)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
@@ -143,7 +144,7 @@ func TestTheWorkedStrengthsAreTheComputedOnes(t *testing.T) {
 	_, graph, _ := strings.Cut(string(page), "<< 'END'\n")
 	graph, _, _ = strings.Cut(graph, "END\n")
 	var out bytes.Buffer
-	if code := run(t.Context(), []string{"semantics", "-"}, strings.NewReader(graph), &out, &out); code != exitDone {
+	if code := run(t.Context(), []string{"semantics", "-"}, strings.NewReader(graph), &out, &out); code != cli.ExitDone {
 		t.Fatalf("semantics exited with %d, want 0:\n%s", code, &out)
 	}
 	rows := regexp.MustCompile(`(?m)^\| ([A-E]) \| (\S+) \| (\S+) \| (\S+) \| (\S+) \| .+ \| (\S+) \|$`).FindAllStringSubmatch(string(page), -1)

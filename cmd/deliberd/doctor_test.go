@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/doctor"
 )
 
@@ -53,7 +54,7 @@ func TestTheDebugBundleHoldsNoSecret(t *testing.T) {
 	if out := s.ok(flags...); !strings.Contains(out, "running and ready") || !strings.Contains(out, "DELIBERD_PASSWORD") {
 		t.Error(out)
 	}
-	s.fails(exitUsage, "usage", flags...)
+	s.fails(cli.ExitUsage, "usage", flags...)
 	bundle, err := zip.OpenReader("debug.zip")
 	if err != nil {
 		t.Fatal(err)
@@ -88,13 +89,13 @@ func TestKeysThatAllUsersCanReadGetAWarningAndGroupKeysDoNot(t *testing.T) {
 				commands = append(commands, "agent token")
 			}
 			for _, command := range commands {
-				if code, _, errs := s.run(strings.Fields(command)...); code != exitDone || strings.Contains(errs, "chmod o= "+file) != (mode == 0o644) {
+				if code, _, errs := s.run(strings.Fields(command)...); code != cli.ExitDone || strings.Contains(errs, "chmod o= "+file) != (mode == 0o644) {
 					t.Errorf("%s with %s of mode %o: exit %d\n%s", command, file, mode, code, errs)
 				}
 			}
 			code, out, errs := s.run("doctor", "--json")
 			var report doctor.Report
-			if err := json.Unmarshal([]byte(out), &report); err != nil || (code == exitRefused) != (mode == 0o644) || report.Count(doctor.Problem) != code || code != exitDone && !json.Valid([]byte(errs)) {
+			if err := json.Unmarshal([]byte(out), &report); err != nil || (code == cli.ExitRefused) != (mode == 0o644) || report.Count(doctor.Problem) != code || code != cli.ExitDone && !json.Valid([]byte(errs)) {
 				t.Errorf("doctor with %s of mode %o: exit %d, %v\n%s%s", file, mode, code, err, out, errs)
 			}
 		}
@@ -107,17 +108,17 @@ func TestUnknownVariablesAreWarningsAndNeverErrors(t *testing.T) {
 	t.Setenv("DELIBERD_PORT", "tcp://192.0.2.1:7700")
 	t.Setenv("DELIBERD_LOG_LEVEL", "warn")
 	code, _, errs := s.run("config", "check")
-	if code != exitDone || strings.Count(errs, "did you mean DELIBERD_ANNOUNCE?") != 1 || !strings.Contains(errs, "DELIBERD_PORT") || strings.Contains(errs, "LOG_LEVEL") {
+	if code != cli.ExitDone || strings.Count(errs, "did you mean DELIBERD_ANNOUNCE?") != 1 || !strings.Contains(errs, "DELIBERD_PORT") || strings.Contains(errs, "LOG_LEVEL") {
 		t.Errorf("exit %d\n%s", code, errs)
 	}
-	if code, _, errs := s.run("version"); code != exitDone || !strings.Contains(errs, "DELIBERD_ANOUNCE") || strings.Contains(errs, "DELIBERD_PORT") {
+	if code, _, errs := s.run("version"); code != cli.ExitDone || !strings.Contains(errs, "DELIBERD_ANOUNCE") || strings.Contains(errs, "DELIBERD_PORT") {
 		t.Errorf("a client command warns of misspellings only: exit %d\n%s", code, errs)
 	}
 	if _, _, errs := s.run("peers", "--json"); !json.Valid([]byte(errs)) {
 		t.Errorf("want one JSON error:\n%s", errs)
 	}
 	for name, want := range map[string]bool{"DELIBERD_NOED": true, "DELIBERD_NODES": true, "DELIBERD_HTTB": true, "deliberd_data": true, "DELIBERD_NAME": false, "DELIBERD_SERVICE_HOST": false} {
-		if misspelled, others := unknownVariables([]string{name + "=x", "OTHER=x"}); (len(misspelled) == 1) != want || len(misspelled)+len(others) != 1 {
+		if misspelled, others := cli.UnknownVariables([]string{name + "=x", "OTHER=x"}); (len(misspelled) == 1) != want || len(misspelled)+len(others) != 1 {
 			t.Errorf("%s: %q, %q", name, misspelled, others)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
 // Two of three agents are right in the first task, and one in the second.
@@ -27,7 +29,7 @@ func TestEvalPrintsOnlyJSONOnStandardOutput(t *testing.T) {
 		Tasks, Outcomes int
 		Accuracy        map[string]float64
 	}
-	if err := json.Unmarshal([]byte(out), &report); err != nil || code != exitDone {
+	if err := json.Unmarshal([]byte(out), &report); err != nil || code != cli.ExitDone {
 		t.Fatalf("exit %d, %v\n%s%s", code, err, out, errs)
 	}
 	want := map[string]float64{"plurality": 0.5, "best_member": 1, "default": 0.5, "track-record": 0.5}
@@ -68,12 +70,12 @@ func TestEvalRefusesBadArgumentsBeforeItReplays(t *testing.T) {
 		"end the file name with":    {"-", "--plot", filepath.Join(dir, "answers.csv")},
 		"no such directory":         {"-", "--plot", filepath.Join(dir, "missing", "plot.svg")},
 	} {
-		if code, out, errs := runEval(t, args...); code != exitUsage || out != "" || !strings.HasPrefix(errs, "error: ") || !strings.Contains(errs, want) {
-			t.Errorf("eval %q: exit %d, want %d with %q\n%s%s", args, code, exitUsage, want, out, errs)
+		if code, out, errs := runEval(t, args...); code != cli.ExitUsage || out != "" || !strings.HasPrefix(errs, "error: ") || !strings.Contains(errs, want) {
+			t.Errorf("eval %q: exit %d, want %d with %q\n%s%s", args, code, cli.ExitUsage, want, out, errs)
 		}
 	}
-	if code, _, errs := runEval(t, "eval_test.go", "--json"); code != exitRefused || !strings.Contains(errs, `"code":"csv_header"`) || !strings.Contains(errs, `"line":`) {
-		t.Errorf("exit %d, want %d with csv_header and a line\n%s", code, exitRefused, errs)
+	if code, _, errs := runEval(t, "eval_test.go", "--json"); code != cli.ExitRefused || !strings.Contains(errs, `"code":"csv_header"`) || !strings.Contains(errs, `"line":`) {
+		t.Errorf("exit %d, want %d with csv_header and a line\n%s", code, cli.ExitRefused, errs)
 	}
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -20,7 +19,9 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/toolcmd"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
@@ -70,7 +71,7 @@ func (d *desk) fails(want string, args ...string) {
 	}
 }
 
-func (d *desk) init(server ...string) (setup gateSetup) {
+func (d *desk) init(server ...string) (setup toolcmd.GateSetup) {
 	d.Helper()
 	out := d.do(append([]string{"gate", "init", "--json", "--http", d.address, "--", d.server}, server...)...)
 	if err := json.Unmarshal([]byte(out), &setup); err != nil {
@@ -80,7 +81,7 @@ func (d *desk) init(server ...string) (setup gateSetup) {
 }
 
 // write calls write_note as an MCP client does: from elsewhere, and without an environment.
-func (d *desk) write(setup gateSetup, name, text string) <-chan string {
+func (d *desk) write(setup toolcmd.GateSetup, name, text string) <-chan string {
 	entry, result := setup.ClientConfig["mcpServers"]["notes"], make(chan string, 1)
 	cmd := exec.Command(entry.Command, entry.Args...)
 	cmd.Dir, cmd.Env = "/", []string{}
@@ -140,14 +141,14 @@ func (term *terminal) until(text, answer string) string {
 func (d *desk) inbox(config string) *terminal {
 	in, keys := io.Pipe()
 	term := &terminal{T: d.T, keys: keys}
-	a := &app{in: in, out: term, err: term, timeout: 2 * time.Minute, cfg: defaults()}
-	a.cfg.startAt(filepath.Dir(config))
-	if err := a.cfg.readFile(config, true); err != nil {
+	a := &app{&cli.App{In: in, Out: term, Err: term, Timeout: 2 * time.Minute, Cfg: cli.Defaults()}}
+	a.Cfg.StartAt(filepath.Dir(config))
+	if err := a.Cfg.ReadFile(config, true); err != nil {
 		d.Fatal(err)
 	}
-	a.cfg.Autostart = false // this process is no deliberd
+	a.Cfg.Autostart = false // this process is no deliberd
 	ended := make(chan error, 1)
-	go func() { ended <- a.answerInbox(context.Background()) }()
+	go func() { ended <- decidecmd.AnswerInbox(context.Background(), a.App) }()
 	d.Cleanup(func() {
 		if keys.Close(); <-ended != nil {
 			d.Error("the inbox ended with an error")
@@ -159,7 +160,7 @@ func (d *desk) inbox(config string) *terminal {
 func TestTwoCommandsLeadFromNothingToAnApprovedCall(t *testing.T) {
 	d := newDesk(t)
 	setup := d.init()
-	if !setup.Written || !strings.HasPrefix(setup.Console.URL, "http://"+d.address+"/#/enrol/") || setup.Console.Principal != "kim" || !slices.Contains(setup.Tools, gatedTool{"read_note", "read-only", "", "allow"}) {
+	if !setup.Written || !strings.HasPrefix(setup.Console.URL, "http://"+d.address+"/#/enrol/") || setup.Console.Principal != "kim" || !slices.Contains(setup.Tools, toolcmd.GatedTool{Tool: "read_note", Rule: "read-only", When: "", Then: "allow"}) {
 		t.Fatalf("%+v", setup)
 	}
 	d.do("gate", "stop")
@@ -233,27 +234,6 @@ func TestRepeatingGateInitKeepsEverythingAndCheckFindsRulesThatNobodyCanApprove(
 	}
 	defer taken.Close()
 	d.fails("(port_in_use) (autostart_failed)", "gate", "init", "--", d.server, "other")
-}
-
-func TestAStartingPolicyLetsOnlyPlainlyNamedReadOnlyToolsPass(t *testing.T) {
-	t.Parallel()
-	reads := &mcp.ToolAnnotations{ReadOnlyHint: true}
-	tools := []*mcp.Tool{{Name: "null", Annotations: reads}, {Name: "*", Annotations: reads}, {Name: "a\n    then: allow", Annotations: reads},
-		{Name: "twice"}, {Name: "twice", Annotations: reads}, {Name: "write", Annotations: &mcp.ToolAnnotations{}}}
-	for _, l := range []toolList{{tools: tools}, {tools: tools[:1]}, {tools: tools[1:]}} {
-		p, err := policy.Parse([]byte(starterPolicy(label("A/B \u202e1"), l)))
-		if err == nil {
-			err = cmp.Or(p.Check(l.policyTools()), p.Check(nil)) // another client may be offered fewer
-		}
-		if err != nil || p.Server != "a-b-1" || !p.Takeover {
-			t.Fatalf("%+v, %v", p, err)
-		}
-		for _, g := range l.gated(p) {
-			if (g.Then == "allow") != (g.Tool == "null") || g.Then == "deny" {
-				t.Errorf("%+v", g)
-			}
-		}
-	}
 }
 
 // .ci/clients installs the packages and sets NPM_PREFIX, and for the long form DELIBERD_BROWSER.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/localnode"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
@@ -45,7 +46,7 @@ func TestAGateThatCannotStartSaysWhy(t *testing.T) {
 		"gate check --url http://127.0.0.1:1":        "(server_gone)",
 		"gate call a rubbish --url http://127.0.0.1": "not valid JSON",
 	} {
-		if code, out, errs := s.run(strings.Fields(line)...); code == exitDone || out != "" || !strings.Contains(errs, want) {
+		if code, out, errs := s.run(strings.Fields(line)...); code == cli.ExitDone || out != "" || !strings.Contains(errs, want) {
 			t.Errorf("%s: exit %d\n%s%s", line, code, out, errs)
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
@@ -14,12 +16,12 @@ import (
 func incomplete(s *shell, code, file string, signed, unsigned []string) {
 	s.t.Helper()
 	exit, out, errs := s.run("genesis", "check", file)
-	if exit != exitRefused || !strings.HasPrefix(out, "incomplete: ") || !strings.Contains(out, "unsigned    "+strings.Join(unsigned, ", ")+"\n") || !strings.Contains(errs, "("+code+")\ntry: ") {
+	if exit != cli.ExitRefused || !strings.HasPrefix(out, "incomplete: ") || !strings.Contains(out, "unsigned    "+strings.Join(unsigned, ", ")+"\n") || !strings.Contains(errs, "("+code+")\ntry: ") {
 		s.t.Errorf("genesis check: exit %d\n%s%s", exit, out, errs)
 	}
 	exit, out, errs = s.run("genesis", "check", file, "--json")
-	var view genesisView
-	if err := json.Unmarshal([]byte(out), &view); err != nil || exit != exitRefused || !slices.Equal(view.Signed, signed) || !slices.Equal(view.Unsigned, unsigned) || !strings.Contains(errs, `"`+code+`"`) {
+	var view clustercmd.GenesisView
+	if err := json.Unmarshal([]byte(out), &view); err != nil || exit != cli.ExitRefused || !slices.Equal(view.Signed, signed) || !slices.Equal(view.Unsigned, unsigned) || !strings.Contains(errs, `"`+code+`"`) {
 		s.t.Errorf("genesis check --json: exit %d, %v\n%s%s", exit, err, out, errs)
 	}
 }
@@ -37,11 +39,11 @@ func TestCopiesOfAGenesisThatWereSignedApartAreMerged(t *testing.T) {
 	s.ok("genesis", "merge", "genesis.json", "from-ops-c")
 	s.ok("genesis", "check", "genesis.json")
 	s.ok(append([]string{"genesis", "new", "--name", "Others", "--out", "other.json"}, files...)...)
-	if text := s.fails(exitRefused, "bad_genesis", "genesis", "merge", "genesis.json", "other.json"); !strings.Contains(text, "another genesis") {
+	if text := s.fails(cli.ExitRefused, "bad_genesis", "genesis", "merge", "genesis.json", "other.json"); !strings.Contains(text, "another genesis") {
 		t.Error(text)
 	}
 	forged := strings.Replace(string(readFile(t, "from-ops-a")), `"ops-a":"`, `"ops-b":"`, 1)
-	s.fails(exitRefused, "bad_signature", "genesis", "merge", "genesis.json", s.write("forged", forged))
+	s.fails(cli.ExitRefused, "bad_signature", "genesis", "merge", "genesis.json", s.write("forged", forged))
 }
 
 func TestAFounderListensWhereItsGenesisSays(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
 // jargon maps words that a new reader would not understand to the field's own terms.
@@ -31,9 +33,9 @@ var jargon = map[string]string{
 
 // helpTexts returns all help of the visible commands, methods and settings, by where it appears.
 func helpTexts() map[string]string {
-	texts := map[string]string{"deliberd.yaml": configText(defaults())}
-	for method, d := range declared {
-		texts["summary of "+method] = d.summary
+	texts := map[string]string{"deliberd.yaml": cli.ConfigText(cli.Defaults())}
+	for method, d := range cli.Declared {
+		texts["summary of "+method] = d.Summary
 	}
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
@@ -54,7 +56,7 @@ func helpTexts() map[string]string {
 			}
 		}
 	}
-	walk((&app{}).root())
+	walk((&app{&cli.App{}}).root())
 	return texts
 }
 

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/toolcmd"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/sys/input/inputtest"
 	"github.com/deliberd/deliberd/internal/testkit/vectors"
@@ -86,7 +88,7 @@ const (
 )
 
 var (
-	readsPolicy = readBy(func(path string) (any, error) { return (&gateOptions{policy: path}).readPolicy() })
+	readsPolicy = readBy(func(path string) (any, error) { return (&toolcmd.GateOptions{Policy: path}).ReadPolicy() })
 	readsVault  = readBy(member.ReadVault)
 )
 
@@ -119,7 +121,7 @@ func TestEachKindOfFileGivesOneResultHoweverItIsSaved(t *testing.T) {
 	}))
 
 	changed := s.write(filepath.Join(dir, "changed.json"), strings.Replace(relaid(t, exported)[0], `"winner": "`, `"winner": "X`, 1))
-	s.fails(exitRefused, merkle.CodeLeafHash, "evidence", "verify", changed, "--trust", genesis)
+	s.fails(cli.ExitRefused, merkle.CodeLeafHash, "evidence", "verify", changed, "--trust", genesis)
 }
 
 func TestAMistakeInAFileIsShownWithFileLineColumnAndCause(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 )
 
@@ -21,7 +22,7 @@ func eachFlag(c *cobra.Command, visit func(*cobra.Command, *pflag.Flag)) {
 
 func TestNoFlagHasARawType(t *testing.T) {
 	t.Parallel()
-	eachFlag((&app{}).root(), func(c *cobra.Command, f *pflag.Flag) {
+	eachFlag((&app{&cli.App{}}).root(), func(c *cobra.Command, f *pflag.Flag) {
 		if flags.Raw(f) && !slices.Contains([]string{"string", "stringArray"}, f.Value.Type()) {
 			t.Errorf("%s --%s is a raw %s; declare it with package cmd/deliberd/internal/flags", c.CommandPath(), f.Name, f.Value.Type())
 		}
@@ -34,16 +35,16 @@ var enumeration = regexp.MustCompile(`: ((?:[a-z_-]+, )*[a-z_-]+,? or [a-z_-]+)(
 func TestEveryKeywordThatHelpListsIsTakenInCapitals(t *testing.T) {
 	t.Parallel()
 	checked := 0
-	eachFlag((&app{}).root(), func(c *cobra.Command, f *pflag.Flag) {
+	eachFlag((&app{&cli.App{}}).root(), func(c *cobra.Command, f *pflag.Flag) {
 		m := enumeration.FindStringSubmatch(f.Usage)
-		if m == nil || slices.ContainsFunc(knobs, func(k knob) bool { return k.flag() == f.Name }) { // settings fold their own
+		if m == nil || slices.ContainsFunc(cli.Knobs, func(k cli.Knob) bool { return k.Flag() == f.Name }) { // settings fold their own
 			return
 		}
 		for _, word := range strings.Fields(strings.NewReplacer(",", "", " or ", " ").Replace(m[1])) {
 			if err := c.ParseFlags([]string{"--" + f.Name, strings.ToUpper(word)}); err != nil {
 				t.Fatal(err)
 			}
-			if foldKeywords(c, nil); !strings.Contains(f.Value.String(), word) {
+			if cli.FoldKeywords(c, nil); !strings.Contains(f.Value.String(), word) {
 				t.Errorf("%s --%s does not take %s; declare its keywords with flags.Keywords", c.CommandPath(), f.Name, strings.ToUpper(word))
 			}
 			checked++

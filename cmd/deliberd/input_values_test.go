@@ -2,10 +2,10 @@ package main
 
 import (
 	"encoding/binary"
-	"encoding/json"
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/sys/input/inputtest"
 	"github.com/deliberd/deliberd/machine"
@@ -50,7 +50,7 @@ func TestWhatIsSignedIsWhatWasMeant(t *testing.T) {
 			t.Errorf("%q signs %s, want %s", args, s.last.Body, want)
 		}
 	}
-	s.ok("evidence", "search", "--since", stamp(1_800_000_000_000))
+	s.ok("evidence", "search", "--since", cli.Stamp(1_800_000_000_000))
 	if !strings.Contains(string(s.params), "1800000000000") {
 		t.Errorf("a time as it is printed gives %s", s.params)
 	}
@@ -61,37 +61,14 @@ func TestWhatIsSignedIsWhatWasMeant(t *testing.T) {
 		"evidence|search|--since|01/02/2026": "either order",
 		"round|open|Q|--window|30":           "add a unit",
 	} {
-		if text := s.fails(exitUsage, "usage", strings.Split(line, "|")...); !strings.Contains(text, want) {
+		if text := s.fails(cli.ExitUsage, "usage", strings.Split(line, "|")...); !strings.Contains(text, want) {
 			t.Errorf("%s: %s", line, text)
 		}
 	}
 	s.b.OnSubmit = func(machine.Action) (any, error) {
 		return nil, machine.Refuse(deliberatic.CodeUnknownOption, "answer with one of the options", "this is none").With("options", []any{"Pump A", 5})
 	}
-	if text := s.fails(exitRefused, deliberatic.CodeUnknownOption, "round", "position", r1, "--answer", "B"); !strings.Contains(text, `options: "Pump A",5`) {
+	if text := s.fails(cli.ExitRefused, deliberatic.CodeUnknownOption, "round", "position", r1, "--answer", "B"); !strings.Contains(text, `options: "Pump A",5`) {
 		t.Error(text)
-	}
-}
-
-func TestAnExplanationCannotReverseItsLines(t *testing.T) {
-	t.Parallel()
-	var out strings.Builder
-	printExplanation(&out, &deliberatic.Explanation{
-		Arguments: []deliberatic.ArgumentExplained{{ID: "a\u202e"}},
-		MovedBy:   []deliberatic.Moved{{Position: "a\u202e", Answer: json.RawMessage("\"Pump \u202eA\"")}},
-	})
-	if strings.Contains(out.String(), "\u202e") || !strings.Contains(out.String(), "Pump \ufffdA") {
-		t.Errorf("%q", out.String())
-	}
-}
-
-func TestSettingsFromTheEnvironmentFollowTheRulesOfFlags(t *testing.T) {
-	t.Parallel()
-	s := defaults()
-	env := map[string]string{"DELIBERD_LOG_LEVEL": "INFO\r", "DELIBERD_AUTOSTART": "Yes", "DELIBERD_NODE": "http://a, http://b", "DELIBERD_ELECTION_TIMEOUT": "2 sec", "DELIBERD_SNAPSHOT_ENTRIES": "0100"}
-	err := s.readEnv(func(name string) (string, bool) { return env[name], env[name] != "" })
-	s.foldCase()
-	if timing := s.timing(); err != nil || s.check() != nil || !s.Autostart || s.Node[1] != "http://b" || timing.Election.Seconds() != 2 || timing.SnapshotThreshold != 100 {
-		t.Errorf("%+v: %v, %v", s, err, s.check())
 	}
 }

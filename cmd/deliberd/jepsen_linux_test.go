@@ -8,13 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/deliberd/deliberd/jepsen"
-	"github.com/deliberd/deliberd/jepsen/check"
-	"github.com/deliberd/deliberd/jepsen/history"
-	"github.com/deliberd/deliberd/jepsen/report"
-	"github.com/deliberd/deliberd/raftpath"
 )
 
 func TestTheCommandsOfTheJepsenGuideWork(t *testing.T) {
@@ -77,51 +70,4 @@ func noProcessIn(dir string) error {
 		}
 	}
 	return nil
-}
-
-func TestTheSettingsThatTheHarnessUsesReachRaft(t *testing.T) {
-	s := defaults()
-	if s.timing() != raftpath.DefaultTiming {
-		t.Errorf("by default: %+v", s.timing())
-	}
-	s.Election, s.Snapshots = "1s", "8192"
-	want := raftpath.DefaultTiming
-	want.Election, want.Heartbeat, want.Lease = time.Second, time.Second, time.Second
-	want.SnapshotInterval, want.SnapshotThreshold, want.TrailingLogs = 15*time.Second, 8192, 4096
-	if got := (&app{cfg: s, err: io.Discard}).nodeConfig().Timing; s.check() != nil || got != want {
-		t.Errorf("%+v: %v", got, s.check())
-	}
-	for _, bad := range [][2]string{{"49ms", "16"}, {"2m", "16"}, {"2", "16"}, {"2s", "15"}, {"2s", "-1"}} {
-		if s.Election, s.Snapshots = bad[0], bad[1]; s.check() == nil {
-			t.Errorf("%v is taken", bad)
-		}
-	}
-}
-
-func TestACheckerIsOkOnlyIfItLookedAndFinishedAndFoundNothing(t *testing.T) {
-	for want, v := range map[string]check.Verdict{
-		"ok":               {Checked: 1},
-		"nothing to check": {},
-		"UNDECIDED (1)":    {Checked: 1, Undecided: []string{"k"}},
-		"FAILED (2): lost": {Violations: 2, Examples: []string{"lost"}, Undecided: []string{"k"}},
-	} {
-		if got := checkerResult(v); !strings.HasPrefix(got, want) {
-			t.Errorf("%+v: %s", v, got)
-		}
-	}
-}
-
-func TestRunsWhoseFaultsWereAllSkippedHaveNotPassed(t *testing.T) {
-	a := &app{out: io.Discard, err: io.Discard}
-	var totals jepsen.Totals
-	for _, c := range []struct {
-		skipped string
-		want    error
-	}{{"no such node", errAllSkipped}, {"", nil}} {
-		run := report.Judge(&history.History{Recovery: &history.Recovery{}, Faults: []history.Fault{{Skipped: c.skipped}}}, "")
-		totals.Add(run, "dir")
-		if one, all := a.showJudged(run, "dir"), a.showTotals(totals, time.Second); one != c.want || all != c.want {
-			t.Errorf("skipped %q: %v, and of all runs %v", c.skipped, one, all)
-		}
-	}
 }

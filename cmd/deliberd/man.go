@@ -12,6 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
 func (a *app) manCommand() *cobra.Command {
@@ -19,20 +21,20 @@ func (a *app) manCommand() *cobra.Command {
 		Use:     "man DIR",
 		Short:   "Write a man page for each command into a directory",
 		Example: "  deliberd man ~/.local/share/man/man1",
-		Args:    args("DIR"),
+		Args:    cli.Args("DIR"),
 
 		PersistentPreRunE: withoutSettings,
 		RunE: func(_ *cobra.Command, given []string) error {
 			if err := os.MkdirAll(given[0], 0o755); err != nil {
 				return err
 			}
-			pages := manPages((&app{}).root(), sourceDate())
+			pages := manPages((&app{&cli.App{}}).root(), sourceDate())
 			for name, page := range pages {
 				if err := os.WriteFile(filepath.Join(given[0], name+".1"), []byte(page), 0o644); err != nil {
 					return err
 				}
 			}
-			return a.show(map[string]any{"directory": given[0], "pages": len(pages)}, func(w io.Writer) {
+			return a.Show(map[string]any{"directory": given[0], "pages": len(pages)}, func(w io.Writer) {
 				fmt.Fprintf(w, "wrote %d pages to %s\n", len(pages), given[0])
 			})
 		},
@@ -72,14 +74,14 @@ func manPage(c *cobra.Command, date time.Time) string {
 	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n.SH SYNOPSIS\n%s\n", roff(manName(c)), roff(c.Short), roff(c.UseLine()))
 	b.WriteString(".SH DESCRIPTION\n")
 	for i, paragraph := range strings.Split(strings.Trim(cmp.Or(c.Long, c.Short+"."), "\n"), "\n\n") {
-		b.WriteString(yes(i > 0, ".PP\n"))
+		b.WriteString(cli.Yes(i > 0, ".PP\n"))
 		if strings.Contains("\n"+paragraph, "\n ") { // a list or a table
 			fmt.Fprintf(&b, ".nf\n%s\n.fi\n", roff(paragraph))
 		} else {
 			fmt.Fprintln(&b, roff(paragraph))
 		}
 	}
-	b.WriteString(yes(c.HasAvailableSubCommands(), ".SH COMMANDS\n"))
+	b.WriteString(cli.Yes(c.HasAvailableSubCommands(), ".SH COMMANDS\n"))
 	for _, sub := range c.Commands() {
 		if sub.IsAvailableCommand() {
 			fmt.Fprintf(&b, ".TP\n.BR %s (1)\n%s\n", roff(manName(sub)), roff(sub.Short))
@@ -97,7 +99,7 @@ func manPage(c *cobra.Command, date time.Time) string {
 }
 
 func manOptions(b *strings.Builder, title string, set *pflag.FlagSet) {
-	b.WriteString(yes(set.HasAvailableFlags(), ".SH "+title+"\n"))
+	b.WriteString(cli.Yes(set.HasAvailableFlags(), ".SH "+title+"\n"))
 	set.VisitAll(func(f *pflag.Flag) {
 		if f.Hidden {
 			return
@@ -108,7 +110,7 @@ func manOptions(b *strings.Builder, title string, set *pflag.FlagSet) {
 		default:
 			usage += " (default " + f.DefValue + ")"
 		}
-		fmt.Fprintf(b, ".TP\n\\fB%s\\fR%s\n%s\n", roff("--"+f.Name), yes(value != "", ` \fI`+roff(value)+`\fR`), roff(usage))
+		fmt.Fprintf(b, ".TP\n\\fB%s\\fR%s\n%s\n", roff("--"+f.Name), cli.Yes(value != "", ` \fI`+roff(value)+`\fR`), roff(usage))
 	})
 }
 

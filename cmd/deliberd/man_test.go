@@ -4,11 +4,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
 func TestManPagesShowCommandsFlagsAndExamplesAsTheyAreTyped(t *testing.T) {
 	t.Parallel()
-	pages := manPages((&app{}).root(), time.Unix(0, 0).UTC())
+	pages := manPages((&app{&cli.App{}}).root(), time.Unix(0, 0).UTC())
 	for name, wants := range map[string][]string{
 		"deliberd":             {".TH DELIBERD 1 1970-01-01", `.BR deliberd\-doctor (1)`},
 		"deliberd-agent-grant": {`\fB\-\-authority\fR`, `\fB\-\-json\fR`, `deliberd agent grant ada "risk.*" \-\-authority 0.9`, `.BR deliberd\-agent (1)`},

@@ -9,6 +9,7 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/coalition/member"
 )
 
@@ -17,7 +18,7 @@ func TestASeatOfTheMCPCommandNeedsNoAccountAndServesTheOtherCommands(t *testing.
 	_, url := hostOf(s)
 	var made member.Invited
 	s.json(&made, "coalition", "create", "Find two hours", "--deciders", "mia", "--node", url)
-	s.fails(exitUsage, "usage", "mcp", "--coalitions", "seats", "--search-url", "searx")
+	s.fails(cli.ExitUsage, "usage", "mcp", "--coalitions", "seats", "--search-url", "searx")
 	vault := s.write("vault.json", `{"sets":[{"task":"t","elements":["tue 19:00"],"peers":{}}]}`)
 
 	in, calls := io.Pipe()
@@ -46,7 +47,7 @@ func TestASeatOfTheMCPCommandNeedsNoAccountAndServesTheOtherCommands(t *testing.
 	says(`You are "mia"`, "join_coalition", map[string]string{"invite": made.Invitations[0].Link})
 	says("steward_blocked", "web_search", map[string]string{"coalition_id": made.CoalitionID, "query": "open tue 19:00"})
 	folders, _ := filepath.Glob("seats/*")
-	if code, _, told := s.run("coalition", "accept", "--yes", "--in", strings.Join(folders, " ")); code != exitDone {
+	if code, _, told := s.run("coalition", "accept", "--yes", "--in", strings.Join(folders, " ")); code != cli.ExitDone {
 		t.Fatal(told)
 	}
 	says(`"charter_accepted":true`, "my_view", map[string]string{"coalition_id": made.CoalitionID})

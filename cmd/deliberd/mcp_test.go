@@ -8,14 +8,15 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/api/mcp/mcptest"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 func TestMCPSaysWhatIsWrongBeforeItServes(t *testing.T) {
 	s := newShell(t)
-	s.fails(exitRefused, "no_identity", "mcp", "--key", "ada")
+	s.fails(cli.ExitRefused, "no_identity", "mcp", "--key", "ada")
 	s.ok("agent", "new", "ada")
-	s.fails(exitRefused, "not_found", "mcp", "--key", "ada", "--tools", "acp,angora")
+	s.fails(cli.ExitRefused, "not_found", "mcp", "--key", "ada", "--tools", "acp,angora")
 	if out := s.ok("mcp", "--key", "keys/ada.json", "--as", "nobody", "--tools", "acp,agora"); out != "" {
 		t.Errorf("it wrote %q unasked", out)
 	}

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/coalitioncmd"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 	"github.com/deliberd/deliberd/internal/service/mint"
@@ -53,21 +55,21 @@ func packWithEverything(s *shell) {
 func TestAThingIsMintedFromAPackOrAModelAndOnlyItsOwnerSigns(t *testing.T) {
 	s := newShell(t)
 	packWithEverything(s)
-	s.fails(exitUsage, "usage", "mint", "new", "lathe", "--pack", "shop", "--template", "drill")
-	s.fails(exitUsage, "usage", "mint", "new", ".", "--pack", "shop")
+	s.fails(cli.ExitUsage, "usage", "mint", "new", "lathe", "--pack", "shop", "--template", "drill")
+	s.fails(cli.ExitUsage, "usage", "mint", "new", ".", "--pack", "shop")
 	s.ok("mint", "new", "lathe", "--pack", "shop")
 	if out := s.ok("mint", "test", "lathe"); !strings.Contains(out, "unlock") {
 		t.Errorf("the pack's test did not run:\n%s", out)
 	}
-	if code, _, _ := s.run("mint", "approve", "lathe"); code != exitRefused {
+	if code, _, _ := s.run("mint", "approve", "lathe"); code != cli.ExitRefused {
 		t.Errorf("approval without a yes: exit %d", code)
 	}
-	s.fails(exitRefused, mint.CodeNotApproved, "mint", "hold", "lathe", "9:00")
+	s.fails(cli.ExitRefused, mint.CodeNotApproved, "mint", "hold", "lathe", "9:00")
 	s.ok("mint", "approve", "lathe", "--yes")
 	s.ok("mint", "hold", "lathe", "9:00")
-	s.fails(exitRefused, mint.CodeNoSlot, "mint", "hold", "lathe", "10:00")
+	s.fails(cli.ExitRefused, mint.CodeNoSlot, "mint", "hold", "lathe", "10:00")
 
-	s.fails(exitRefused, mint.CodeNoModel, "mint", "new", "cold", "--describe", "a freezer")
+	s.fails(cli.ExitRefused, mint.CodeNoModel, "mint", "new", "cold", "--describe", "a freezer")
 	server := modeltest.New(t, modeltest.Models{"m": modeltest.Sequence(
 		modeltest.Say(`{"template":"device","name":"Freezer","fields":[{"id":"t","unit":"C","threshold":-15}],"interval_seconds":60}`), modeltest.Say(`{"t":-3}`))})
 	image := []string{"--media", s.write("freezer.png", "\x89PNG\r\n\x1a\n"), "--model", server.Spec("m")}
@@ -75,14 +77,14 @@ func TestAThingIsMintedFromAPackOrAModelAndOnlyItsOwnerSigns(t *testing.T) {
 	if out := s.ok(append([]string{"mint", "record", "cold"}, image...)...); !strings.Contains(out, "above threshold") {
 		t.Errorf("the model's reading:\n%s", out)
 	}
-	s.fails(exitUsage, "usage", "mint", "record", "cold", "t=40%")
-	s.fails(exitRefused, mint.CodeUnsigned, "mint", "cancel", "lathe", "09:00", "--owner-key", "other.json")
+	s.fails(cli.ExitUsage, "usage", "mint", "record", "cold", "t=40%")
+	s.fails(cli.ExitRefused, mint.CodeUnsigned, "mint", "cancel", "lathe", "09:00", "--owner-key", "other.json")
 }
 
 // startSteward runs the audit until the test ends, and returns its URL. Its model flags the word "oaf".
 func startSteward(t *testing.T, s *shell) string {
 	server := modeltest.New(t, modeltest.Models{"m": func(r modeltest.Request) modeltest.Response {
-		return modeltest.Say(`{"broken":[` + yes(strings.Contains(r.Prompt(), "oaf"), `{"rule":"kind"}`) + `]}`)
+		return modeltest.Say(`{"broken":[` + cli.Yes(strings.Contains(r.Prompt(), "oaf"), `{"rule":"kind"}`) + `]}`)
 	}})
 	rules := s.write("rules.yaml", "rules: [{id: kind, when: It is rude., then: block, explain: Be kind., example: You oaf}]\n")
 	ctx, stop := context.WithCancel(t.Context())
@@ -127,18 +129,18 @@ func TestAConnectorJoinsACoalitionThatStartedFromAGoalUnderAModelsAudit(t *testi
 		return started
 	}
 	started, plain := start(`{"goal":"Hold a workshop","pack":"shop"}`), start(`{"goal":"Meet"}`)
-	s.fails(exitRefused, "not_authorized", "pack", "connectors", "shop", "--coalition", plain.CoalitionID)
+	s.fails(cli.ExitRefused, "not_authorized", "pack", "connectors", "shop", "--coalition", plain.CoalitionID)
 	s.ok("coalition", "join", started.Invitations[0].Link)
 	s.ok("coalition", "accept", "--yes")
 	s.ok("coalition", "say", "Among us")
-	if text := s.fails(exitRefused, "steward_blocked", "coalition", "say", "You oaf"); !strings.Contains(text, "Be kind") {
+	if text := s.fails(cli.ExitRefused, "steward_blocked", "coalition", "say", "You oaf"); !strings.Contains(text, "Be kind") {
 		t.Errorf("the audit's explanation is missing:\n%s", text)
 	}
 
-	var listed struct{ Connectors []connector }
+	var listed struct{ Connectors []coalitioncmd.Connector }
 	s.json(&listed, "pack", "connectors", "shop", "--coalition", started.CoalitionID)
 	link := listed.Connectors[0].Command[2]
-	s.fails(exitRefused, "not_authorized", "coalition", "join", link, "--in", "desk", "--role", "member")
+	s.fails(cli.ExitRefused, "not_authorized", "coalition", "join", link, "--in", "desk", "--role", "member")
 	s.ok("coalition", "join", link, "--in", "desk", "--role", "supplier")
 	s.ok("coalition", "export", "--in", "desk", "--out", "desk.jsonl")
 	if log, _ := os.ReadFile("desk.jsonl"); !strings.Contains(string(log), "Hold a workshop") || strings.Contains(string(log), "Among us") {
@@ -154,7 +156,7 @@ func TestAConnectorJoinsACoalitionThatStartedFromAGoalUnderAModelsAudit(t *testi
 		t.Fatal(err)
 	}
 	code, _, said := s.run("pack", "connectors", "shop", "--coalition", started.CoalitionID, "--run", "--image", "img", "--engine", "./engine")
-	if code != exitRefused || !strings.Contains(said, "--read-only") || !strings.Contains(said, "desk:/connector:ro --workdir=/connector img ./desk it's; $x http") {
+	if code != cli.ExitRefused || !strings.Contains(said, "--read-only") || !strings.Contains(said, "desk:/connector:ro --workdir=/connector img ./desk it's; $x http") {
 		t.Errorf("exit %d:\n%s", code, said)
 	}
 }

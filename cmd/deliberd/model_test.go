@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 )
 
@@ -36,21 +37,21 @@ func TestBounceTakesModelsAndCommandsInTheOrderGiven(t *testing.T) {
 		t.Errorf("the result is\n%s", agreed)
 	}
 	code, _, errs := s.run("bounce", "run", "contract.md", "--run-dir", "run", "--agent", "ada=sh stubborn.sh", "--model", server.Spec("locked"))
-	if code != exitRefused || !strings.Contains(errs, "pass 2/2: locked") || !strings.Contains(errs, "(model_unauthorized)") || len(server.Requests("locked")) != 1 {
+	if code != cli.ExitRefused || !strings.Contains(errs, "pass 2/2: locked") || !strings.Contains(errs, "(model_unauthorized)") || len(server.Requests("locked")) != 1 {
 		t.Errorf("exit %d after %d requests\n%s", code, len(server.Requests("locked")), errs)
 	}
 	s.fileHas("run/last-conforming.md", "[CONTESTED]")
-	s.fails(exitRefused, "bad_model", "bounce", "run", "contract.md", "--model", "a@ftp://box", "--model", "b")
+	s.fails(cli.ExitRefused, "bad_model", "bounce", "run", "contract.md", "--model", "a@ftp://box", "--model", "b")
 }
 
 func TestBounceCountsEveryMarkerInAFileThatIsNotMarkdown(t *testing.T) {
 	s := newShell(t)
 	os.WriteFile("quoted.tex", []byte("So ``a [CONTESTED] Use b.`` too.\n"), 0o600)
-	if code, out, _ := s.run("bounce", "check", "quoted.tex"); code != exitRefused || !strings.Contains(out, "1 contested") {
+	if code, out, _ := s.run("bounce", "check", "quoted.tex"); code != cli.ExitRefused || !strings.Contains(out, "1 contested") {
 		t.Errorf("exit %d\n%s", code, out)
 	}
 	s.ok("bounce", "check", "quoted.tex", "--format", "markdown")
-	s.fails(exitRefused, "malformed", "bounce", "check", "quoted.tex", "--format", "word")
+	s.fails(cli.ExitRefused, "malformed", "bounce", "check", "quoted.tex", "--format", "word")
 	s.run("bounce", "run", "quoted.tex", "--run-dir", "run", "--agent", "a="+echoAgent, "--agent", "b="+echoAgent)
 	s.fileHas("run/state.json", `"stuck"`)
 	if _, out, _ := s.run("bounce", "check", "run"); !strings.Contains(out, "notes left: 1") {
@@ -69,7 +70,7 @@ func TestModelsJoinAClusterRunThatThenVerifies(t *testing.T) {
 		joined <- run(t.Context(), l.as("ben", "bounce join RUN --run-dir ben", "--model", server.Spec("writer")), strings.NewReader(""), &out, &out)
 	}()
 	l.ok(l.as("ada", "bounce join RUN --run-dir ada", "--model", server.Spec("org/critic:7b"))...)
-	if code := <-joined; code != exitDone {
+	if code := <-joined; code != cli.ExitDone {
 		t.Errorf("ben: exit %d", code)
 	}
 	l.fileHas("ben/final.md", "21 days.\n")
@@ -82,7 +83,7 @@ func TestAPositionInAnotherSpellingIsPointedOutUnlessItIsExact(t *testing.T) {
 	l.json(&opened, l.as("ada", "round open Which? --participants ada,ben,cyd --window 1h")...)
 	l.id = opened.Result.Round
 	l.ok(l.as("ada", "round position RUN --answer Valve")...)
-	if errs := l.fails(exitRefused, "same_answer", l.as("ben", "round position RUN --answer valve.")...); !strings.Contains(errs, "--exact") {
+	if errs := l.fails(cli.ExitRefused, "same_answer", l.as("ben", "round position RUN --answer valve.")...); !strings.Contains(errs, "--exact") {
 		t.Error(errs)
 	}
 	l.ok(l.as("ben", "round position RUN --answer valve. --exact")...)

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/otlp"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
@@ -33,8 +33,8 @@ func TestAgentNewMakesAKeyThatOnlyItsOwnerReads(t *testing.T) {
 	if info, err := os.Stat("keys/ada.json"); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("%v %v", info.Mode(), err)
 	}
-	s.fails(exitRefused, "already_exists", "agent", "new", "bob", "--out", "keys/ada.json")
-	var made madeKey
+	s.fails(cli.ExitRefused, "already_exists", "agent", "new", "bob", "--out", "keys/ada.json")
+	var made clustercmd.MadeKey
 	s.json(&made, "agent", "new", "team/ada:1", "--cluster", strings.Repeat("a", 64))
 	if made.File != filepath.Join("keys", "team_ada_1.json") || made.ID != "team/ada:1" {
 		t.Errorf("%+v", made)
@@ -45,7 +45,7 @@ func TestAgentNewMakesAKeyThatOnlyItsOwnerReads(t *testing.T) {
 	if out := s.ok("agent", "new", "bob", "--out", "secure/bob.json", "--json"); strings.Contains(out, `"d"`) {
 		t.Errorf("the secret is printed: %s", out)
 	}
-	s.fails(exitUsage, "usage", "agent", "new", "bob", "--cluster", "abc")
+	s.fails(cli.ExitUsage, "usage", "agent", "new", "bob", "--cluster", "abc")
 }
 
 func TestATokenNeedsNoNodeOnceTheClusterIsKnown(t *testing.T) {
@@ -54,9 +54,9 @@ func TestATokenNeedsNoNodeOnceTheClusterIsKnown(t *testing.T) {
 	if out := s.ok("agent", "token", "--as", "ada", "--node", "http://127.0.0.1:1"); strings.Count(out, ".") != 2 {
 		t.Errorf("%s", out)
 	}
-	s.fails(exitRefused, "token_life_too_long", "agent", "token", "--as", "ada", "--for", "2h")
+	s.fails(cli.ExitRefused, "token_life_too_long", "agent", "token", "--as", "ada", "--for", "2h")
 	s.ok("agent", "new", "bob")
-	s.fails(exitRefused, "unreachable", "agent", "token", "--as", "bob", "--node", "http://127.0.0.1:1")
+	s.fails(cli.ExitRefused, "unreachable", "agent", "token", "--as", "bob", "--node", "http://127.0.0.1:1")
 }
 
 // founders makes the files of n operators with a node each.
@@ -80,20 +80,20 @@ func TestSeveralOperatorsFoundACluster(t *testing.T) {
 	golden(t, "genesis_founder", s.ok("genesis", "founder", "--as", "ops-a", "--data", "ops-a"))
 	golden(t, "genesis_new", s.ok(append([]string{"genesis", "new", "--name", "Four labs"}, files...)...))
 	incomplete(s, "genesis_unsigned", "genesis.json", []string{}, []string{"ops-a", "ops-b", "ops-c", "ops-d"})
-	s.fails(exitRefused, "genesis_unsigned", "init", "one", "--genesis", "genesis.json", "--data", "ops-a")
+	s.fails(cli.ExitRefused, "genesis_unsigned", "init", "one", "--genesis", "genesis.json", "--data", "ops-a")
 	for _, op := range []string{"ops-a", "ops-b", "ops-c", "ops-d"} {
 		s.ok("genesis", "sign", "genesis.json", "--as", op)
 	}
 	golden(t, "genesis_check", s.ok("genesis", "check", "genesis.json"))
-	var view genesisView
+	var view clustercmd.GenesisView
 	if s.json(&view, "genesis", "check", "genesis.json"); len(view.Voters) != 4 || view.ByzantineTolerance != 1 || len(view.Unsigned) != 0 {
 		t.Errorf("%+v", view)
 	}
-	var out founded
+	var out clustercmd.Founded
 	if s.json(&out, "init", "one", "--genesis", "genesis.json", "--data", "ops-a", "--listen", "/ip4/127.0.0.1/tcp/0"); out.ClusterID != view.ClusterID {
 		t.Errorf("%+v", out)
 	}
-	var again founded
+	var again clustercmd.Founded
 	if s.json(&again, "init", "one", "--genesis", "genesis.json", "--data", "ops-a"); again.ClusterID != out.ClusterID || again.NodeID != out.NodeID || !again.Unchanged {
 		t.Errorf("%+v, then %+v", out, again)
 	}
@@ -104,7 +104,7 @@ func TestSeveralOperatorsFoundACluster(t *testing.T) {
 	if text, err := os.ReadFile("deliberd.yaml"); err != nil || !strings.Contains(string(text), "\nas: \"ops-a\"\n") {
 		t.Errorf("%s, %v", text, err)
 	}
-	s.fails(exitRefused, "already_exists", append([]string{"genesis", "new", "--name", "x"}, files...)...)
+	s.fails(cli.ExitRefused, "already_exists", append([]string{"genesis", "new", "--name", "x"}, files...)...)
 }
 
 func TestAGenesisThatIsNoneIsRefused(t *testing.T) {
@@ -112,11 +112,11 @@ func TestAGenesisThatIsNoneIsRefused(t *testing.T) {
 	files := founders(s, 1)
 	s.ok("genesis", "new", "--name", "x", files[0])
 	s.ok("agent", "new", "stranger")
-	s.fails(exitRefused, "not_authorized", "genesis", "sign", "genesis.json", "--as", "stranger")
-	s.fails(exitRefused, "bad_genesis", "genesis", "new", "--name", "x", "--out", "g2.json", files[0], files[0])
-	s.fails(exitRefused, "bad_genesis", "genesis", "new", "--name", "x", "--out", "g2.json", s.write("junk.json", "{}x"))
-	s.fails(exitRefused, "bad_genesis", "genesis", "check", s.write("junk.json", `{"v":1}`))
-	if text := s.fails(exitUsage, "usage", "genesis", "new", "--out", "g2.json", files[0]); !strings.Contains(text, "--name") {
+	s.fails(cli.ExitRefused, "not_authorized", "genesis", "sign", "genesis.json", "--as", "stranger")
+	s.fails(cli.ExitRefused, "bad_genesis", "genesis", "new", "--name", "x", "--out", "g2.json", files[0], files[0])
+	s.fails(cli.ExitRefused, "bad_genesis", "genesis", "new", "--name", "x", "--out", "g2.json", s.write("junk.json", "{}x"))
+	s.fails(cli.ExitRefused, "bad_genesis", "genesis", "check", s.write("junk.json", `{"v":1}`))
+	if text := s.fails(cli.ExitUsage, "usage", "genesis", "new", "--out", "g2.json", files[0]); !strings.Contains(text, "--name") {
 		t.Error(text)
 	}
 
@@ -142,7 +142,7 @@ func TestInitFoundsAClusterOfOneAndKeepsWhatIsThere(t *testing.T) {
 	if token, err := os.Stat("lab/data/" + node.AdminTokenFile); err != nil || token.Mode().Perm() != 0o600 {
 		t.Errorf("%v, %v", token, err)
 	}
-	s.fails(exitRefused, "already_founded", "init", "lab", "--operator", "other")
+	s.fails(cli.ExitRefused, "already_founded", "init", "lab", "--operator", "other")
 	var got shown
 	if s.json(&got, "config", "check", "lab/deliberd.yaml"); got["as"].Value != "ops" || got["http"].Value != "127.0.0.1:7790" || mustJSON(t, got["node"].Value) != `["http://127.0.0.1:7790"]` {
 		t.Errorf("%+v", got)
@@ -163,7 +163,7 @@ func TestALoopbackAddressIsWarnedOf(t *testing.T) {
 		{[]string{"--listen", "/ip4/0.0.0.0/tcp/7701"}, false},
 	} {
 		code, _, errs := s.run(append([]string{"init", fmt.Sprint("lab", i)}, c.args...)...)
-		if code != exitDone || strings.HasPrefix(errs, "warning: other machines cannot reach this node") != c.warn {
+		if code != cli.ExitDone || strings.HasPrefix(errs, "warning: other machines cannot reach this node") != c.warn {
 			t.Errorf("%v: exit %d, %q", c.args, code, errs)
 		}
 	}
@@ -180,14 +180,14 @@ func readFile(t *testing.T, path string) []byte {
 
 func TestRunNeedsAFoundedFolder(t *testing.T) {
 	s := newShell(t)
-	s.fails(exitRefused, "not_founded", "run")
-	s.fails(exitRefused, "bad_invitation", "join", "nonsense")
-	s.fails(exitRefused, "bad_invitation", "run", "--join", "nonsense")
+	s.fails(cli.ExitRefused, "not_founded", "run")
+	s.fails(cli.ExitRefused, "bad_invitation", "join", "nonsense")
+	s.fails(cli.ExitRefused, "bad_invitation", "run", "--join", "nonsense")
 	s.in = "nonsense\n"
-	s.fails(exitRefused, "bad_invitation", "join", "-")
-	s.fails(exitUsage, "usage", "join", "@missing.txt")
+	s.fails(cli.ExitRefused, "bad_invitation", "join", "-")
+	s.fails(cli.ExitUsage, "usage", "join", "@missing.txt")
 	s.ok("init", "lab")
-	s.fails(exitRefused, "insecure_listen", "run", "--config", "lab/deliberd.yaml", "--http", "0.0.0.0:0")
+	s.fails(cli.ExitRefused, "insecure_listen", "run", "--config", "lab/deliberd.yaml", "--http", "0.0.0.0:0")
 }
 
 func TestSemanticsExplainsAGraphOffline(t *testing.T) {
@@ -232,7 +232,7 @@ func TestAGraphThatIsNoneIsRefused(t *testing.T) {
 		`{"round":1}`: "malformed",
 	} {
 		s.in = text
-		s.fails(exitRefused, code, "semantics", "-")
+		s.fails(cli.ExitRefused, code, "semantics", "-")
 	}
 }
 
@@ -262,12 +262,12 @@ func TestEvidenceIsVerifiedOffline(t *testing.T) {
 	}
 	s.in = string(text)
 	s.ok("evidence", "verify", "-", "--root", root)
-	s.fails(exitRefused, merkle.CodeRoot, "evidence", "verify", file, "--root", strings.Repeat("0", 64))
+	s.fails(cli.ExitRefused, merkle.CodeRoot, "evidence", "verify", file, "--root", strings.Repeat("0", 64))
 	for _, bad := range []string{"", "abc", root + "0"} {
-		s.fails(exitUsage, "usage", "evidence", "verify", file, "--root", bad)
+		s.fails(cli.ExitUsage, "usage", "evidence", "verify", file, "--root", bad)
 	}
-	s.fails(exitRefused, merkle.CodeNotCanonical, "evidence", "verify", s.write("more.json", string(text)+"{}"))
-	golden(t, "evidence_forged", s.fails(exitRefused, merkle.CodeLeafHash, "evidence", "verify", s.write("forged.json", strings.Replace(string(text), "pump B", "pump C", 1))))
+	s.fails(cli.ExitRefused, merkle.CodeNotCanonical, "evidence", "verify", s.write("more.json", string(text)+"{}"))
+	golden(t, "evidence_forged", s.fails(cli.ExitRefused, merkle.CodeLeafHash, "evidence", "verify", s.write("forged.json", strings.Replace(string(text), "pump B", "pump C", 1))))
 }
 
 // The exports are those that package evidence is tested with.
@@ -285,11 +285,11 @@ func TestARoundIsCheckedWithNothingButTheGenesis(t *testing.T) {
 	}
 	clear := filepath.Join(recorded, "clear.json")
 	golden(t, "evidence_unchecked", s.ok("evidence", "verify", clear))
-	s.fails(exitUsage, "usage", "evidence", "verify", clear, "--trust", genesis, "--root", strings.Repeat("0", 64))
+	s.fails(cli.ExitUsage, "usage", "evidence", "verify", clear, "--trust", genesis, "--root", strings.Repeat("0", 64))
 	forged := s.write("forged.json", strings.Replace(string(readFile(t, clear)), `"winner":"`, `"winner":"X`, 1))
-	s.fails(exitRefused, merkle.CodeLeafHash, "evidence", "verify", forged, "--trust", genesis)
+	s.fails(cli.ExitRefused, merkle.CodeLeafHash, "evidence", "verify", forged, "--trust", genesis)
 	text, _ := chain(t)
-	s.fails(exitRefused, evidence.CodeUnsigned, "evidence", "verify", s.write("chain.json", string(text)), "--trust", genesis)
+	s.fails(cli.ExitRefused, evidence.CodeUnsigned, "evidence", "verify", s.write("chain.json", string(text)), "--trust", genesis)
 }
 
 func TestAVerifiedRoundIsReportedOffline(t *testing.T) {
@@ -304,11 +304,11 @@ func TestAVerifiedRoundIsReportedOffline(t *testing.T) {
 		}
 	}
 	forged := s.write("forged.json", strings.Replace(string(readFile(t, file)), "rule: token_budget <= ", "rule: token_budget >= ", 1))
-	s.fails(exitRefused, evidence.CodeWrong, "evidence", "report", forged, "--trust", genesis, "--format", "pdf")
-	s.fails(exitRefused, report.CodeBadFont, "evidence", "report", file, "--trust", genesis, "--format", "pdf", "--font", genesis)
+	s.fails(cli.ExitRefused, evidence.CodeWrong, "evidence", "report", forged, "--trust", genesis, "--format", "pdf")
+	s.fails(cli.ExitRefused, report.CodeBadFont, "evidence", "report", file, "--trust", genesis, "--format", "pdf", "--font", genesis)
 	for _, wrong := range [][]string{{"--format", "pdf"}, {"--trust", genesis}, {"--trust", genesis, "--format", "doc"}, {"--trust", genesis, "--out", "x"},
 		{"--trust", genesis, "--otlp", "localhost:4318"}, {"--trust", genesis, "--otlp", "http://x.test", "--format", "pdf"}, {"--trust", genesis, "--otlp", "http://x.test", "--out", "x.otel"}} {
-		s.fails(exitUsage, "usage", append([]string{"evidence", "report", file}, wrong...)...)
+		s.fails(cli.ExitUsage, "usage", append([]string{"evidence", "report", file}, wrong...)...)
 	}
 }
 
@@ -338,9 +338,9 @@ func TestATraceIsSentToACollector(t *testing.T) {
 		t.Error(out)
 	}
 	answer = `{"partialSuccess":{"rejectedSpans":"2","errorMessage":"too old"}}`
-	s.fails(exitRefused, otlp.CodeRefused, append(send, collector.URL)...)
+	s.fails(cli.ExitRefused, otlp.CodeRefused, append(send, collector.URL)...)
 	answer, status = "no", http.StatusBadRequest
-	s.fails(exitRefused, otlp.CodeRefused, append(send, collector.URL)...)
+	s.fails(cli.ExitRefused, otlp.CodeRefused, append(send, collector.URL)...)
 }
 
 func TestAFlippedByteAnywhereInAChainIsFound(t *testing.T) {
@@ -350,71 +350,8 @@ func TestAFlippedByteAnywhereInAChainIsFound(t *testing.T) {
 		forged := append([]byte(nil), text...)
 		forged[i] ^= 1
 		s.write("forged.json", string(forged))
-		if code, out, _ := s.run("evidence", "verify", "forged.json", "--root", root); code == exitDone {
+		if code, out, _ := s.run("evidence", "verify", "forged.json", "--root", root); code == cli.ExitDone {
 			t.Fatalf("byte %d: %s", i, out)
 		}
-	}
-}
-
-func TestEvidenceFlagsSayWhatTheyWant(t *testing.T) {
-	for text, want := range map[string]string{
-		"type=performance,value=0.9,width=0.2":                                                         "",
-		"type=latency,value=1,width=0,samples=12,at=2026-01-15T00:00:00Z,source=https://x.test/?a=1,2": "",
-		"type=resource,tokens=1200,latency_ms=340":                                                     "",
-		"type=schema,output=Result":                                                                    "",
-		"type=resource,tokens=few":                                                                     "tokens of evidence is \"few\"; give a number from 0",
-		"type=resource,tokens=1,width=0":                                                               "the value of evidence is \"\"",
-		"type=performance,value=0.9,confidence=0.2":                                                    "use width for what the protocol calls confidence: it is the width of the confidence interval",
-		"type=performance,value=0.9":                                                                   "the width of evidence is \"\"; give the width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker",
-		"type=performance,value=0.9,width=1.1":                                                         "larger means weaker",
-		"type=performance,value=0.9,width=NaN":                                                         "larger means weaker",
-		"type=performance,width=0.2":                                                                   "the value of evidence",
-		"type=performance,value=-0.1,width=0.2":                                                        "normalize it",
-		"type=hearsay,value=0.9,width=0.2":                                                             "performance, resource, schema, latency, historical, external",
-		"type=performance,value=0.9,width=0.2,width=0.3":                                               "given twice",
-		"type=performance,value=0.9,width=0.2,colour=red":                                              "none of type, value, width, samples, source, at",
-		"type=performance,value=0.9,width=0.2,samples=0":                                               "whole number from 1",
-		"type=performance,value=0.9,width=0.2,at=yesterday":                                            "not a date or time",
-		"performance": "is not name=value",
-	} {
-		e := evidenceFlags{whole: []string{text}}
-		items, err := e.items(true)
-		switch {
-		case want == "" && (err != nil || len(items) != 1 || items[0].Timestamp == ""):
-			t.Errorf("%s: %+v %v", text, items, err)
-		case want != "" && (err == nil || !strings.Contains(err.Error(), want)):
-			t.Errorf("%s: %v, want %s", text, err, want)
-		}
-	}
-	e := evidenceFlags{}
-	if _, err := e.items(true); err == nil {
-		t.Error("no evidence passed for some")
-	}
-	e = evidenceFlags{typ: "performance", value: "0.9", width: "0.2", whole: []string{"type=latency,value=1,width=0"}}
-	if items, err := e.items(false); err != nil || len(items) != 2 {
-		t.Errorf("%+v %v", items, err)
-	}
-}
-
-func TestNanoIsWrittenExactly(t *testing.T) {
-	for n, want := range map[int64]string{0: "0", 1: "0.000000001", -1: "-0.000000001", 1_000_000_000: "1", 150_000_000: "0.15", -2_500_000_000: "-2.5", 9_000_000_000_000_000: "9000000"} {
-		if got := nano(n); got != want {
-			t.Errorf("%d: %s, want %s", n, got, want)
-		}
-		var back float64
-		if err := json.Unmarshal([]byte(want), &back); err != nil {
-			t.Error(err)
-		}
-	}
-}
-
-// Who asks a question could else write over what is proven of the round.
-func TestTextsOfOthersMoveNoCursor(t *testing.T) {
-	const text = "Pump?\x1b[2A\x1b[2K\u009b2Kproven\u202e\rno"
-	var out bytes.Buffer
-	facts(&out, "question", text)
-	table(&out, "", []string{"POSITION"}, [][]string{{text}})
-	if got := out.String(); strings.ContainsAny(got, "\x1b\u009b\u202e\r") || strings.Count(got, "\ufffd[2A") != 2 {
-		t.Errorf("%q", got)
 	}
 }

@@ -20,6 +20,8 @@ import (
 	"github.com/deliberd/deliberd/api/apitest"
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/sys/input"
@@ -246,7 +248,7 @@ func TestWhatCannotBeSentIsWrongUsage(t *testing.T) {
 		"round position " + r1 + " --answer a --text @missing", "round confirm " + r1 + " --answer a --reject", "round outcome " + r1 + " --result " + a1, "agent inbox --wait 2m",
 		"round review " + r1 + " --none --winner " + a1, "webhook add https://a.example --pulse --types deliberatic.decided",
 	} {
-		s.fails(exitUsage, "usage", strings.Fields(line)...)
+		s.fails(cli.ExitUsage, "usage", strings.Fields(line)...)
 	}
 	if s.last.Kind != "" {
 		t.Errorf("%s was sent", s.last.Kind)
@@ -296,7 +298,7 @@ func TestARefusalOfTheClusterIsPrintedWithItsFix(t *testing.T) {
 	s.b.OnSubmit = func(machine.Action) (any, error) {
 		return nil, machine.Refuse("same_answer", "deliberd round support "+r1+" "+a1, "this answer has been given").With("position", a1)
 	}
-	golden(t, "refusal", s.fails(exitRefused, "same_answer", "round", "position", r1, "--answer", "pump"))
+	golden(t, "refusal", s.fails(cli.ExitRefused, "same_answer", "round", "position", r1, "--answer", "pump"))
 	_, _, errs := s.run("round", "position", r1, "--answer", "pump", "--json")
 	golden(t, "refusal_json", errs)
 }
@@ -314,8 +316,8 @@ func TestRegisteringPinsTheClusterInTheIdentity(t *testing.T) {
 	if err := json.Unmarshal(s.last.Body, &body); err != nil || body.JWK.X != me.PublicJWK().X || body.Kind != machine.Human {
 		t.Errorf("%s %v", s.last.Body, err)
 	}
-	s.fails(exitUsage, "usage", "agent", "register", "dee", "--key", "keys/cyd.json")
-	s.fails(exitRefused, "no_identity", "agent", "register", "dee")
+	s.fails(cli.ExitUsage, "usage", "agent", "register", "dee", "--key", "keys/cyd.json")
+	s.fails(cli.ExitRefused, "no_identity", "agent", "register", "dee")
 }
 
 func TestRotatingSurvivesAnInterruption(t *testing.T) {
@@ -386,7 +388,7 @@ func TestInvitingPrintsOneLineWhoseSecretStaysHere(t *testing.T) {
 		t.Errorf("%s", errs)
 	}
 	s.b.Nodes = nil
-	s.fails(exitRefused, "no_address", "invite")
+	s.fails(cli.ExitRefused, "no_address", "invite")
 }
 
 func TestStatusAndPeers(t *testing.T) {
@@ -511,7 +513,7 @@ func TestWhatACPAnswersIsPrinted(t *testing.T) {
 func TestAMisnamedRequiredRoundGetsAdvice(t *testing.T) {
 	s := newShell(t)
 	for _, name := range []string{"agora:w", "ada/w"} {
-		if text := s.fails(exitUsage, "usage", "acp", "submit", "--domain=a", "--payload={}", "--quorum=1", "--requires", name); !strings.Contains(text, "agora:PROPOSER/ID") {
+		if text := s.fails(cli.ExitUsage, "usage", "acp", "submit", "--domain=a", "--payload={}", "--quorum=1", "--requires", name); !strings.Contains(text, "agora:PROPOSER/ID") {
 			t.Error(text)
 		}
 	}
@@ -551,7 +553,7 @@ func view(ended bool) deliberatic.View {
 
 func explanation(t *testing.T) *deliberatic.Explanation {
 	t.Helper()
-	e, err := explainFile(input.File{Text: []byte(`{"arguments":[{"id":"a","author":"ada","weight":0.9},{"id":"b","author":"bob","weight":0.5},{"id":"c","author":"bob","weight":0.2}],"attacks":[{"from":"c","to":"a"}]}`)})
+	e, err := decidecmd.ExplainFile(input.File{Text: []byte(`{"arguments":[{"id":"a","author":"ada","weight":0.9},{"id":"b","author":"bob","weight":0.5},{"id":"c","author":"bob","weight":0.2}],"attacks":[{"from":"c","to":"a"}]}`)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -612,7 +614,7 @@ func TestAnExportIsTheCanonicalTextThatVerifies(t *testing.T) {
 	golden(t, "evidence_export", s.ok("evidence", "export", r1, "--out", "chain.json"))
 	s.ok("evidence", "verify", "chain.json", "--root", root)
 	s.answers["deliberatic.export"] = json.RawMessage(strings.Replace(string(text), "pump B", "pump C", 1))
-	s.fails(exitRefused, merkle.CodeLeafHash, "evidence", "export", r1)
+	s.fails(cli.ExitRefused, merkle.CodeLeafHash, "evidence", "export", r1)
 }
 
 func TestWatchingShowsThePastAndEndsWithTheVerdict(t *testing.T) {

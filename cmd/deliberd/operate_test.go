@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -32,7 +33,7 @@ func TestSecretsAreWrittenForTheirOwnerOnly(t *testing.T) {
 		if err != nil || len(text) < 100 || strings.Contains(out, strings.TrimSpace(string(text))) {
 			t.Errorf("%s holds %q; printed was %s", name, text, out)
 		}
-		s.fails(exitUsage, "usage", append(command, "--out", name)...)
+		s.fails(cli.ExitUsage, "usage", append(command, "--out", name)...)
 	}
 	if _, err := membership.ParseInvitation(string(must(os.ReadFile("invitation.txt")))); err != nil {
 		t.Error(err)
@@ -47,13 +48,13 @@ func TestACertificateOfOnesOwnIsTrusted(t *testing.T) {
 		_, _ = w.Write([]byte(`{"jsonrpc":"2.0","id":1,"result":{"role":"observer"}}`))
 	}))
 	defer server.Close()
-	s.fails(exitRefused, "unreachable", "status", "--node", server.URL, "--timeout", "2s")
+	s.fails(cli.ExitRefused, "unreachable", "status", "--node", server.URL, "--timeout", "2s")
 	s.write("ca.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
 	if out := s.ok("status", "--node", server.URL, "--cacert", "ca.pem"); !strings.Contains(out, "observer") {
 		t.Errorf("%s", out)
 	}
 	s.write("none.pem", "nothing")
-	s.fails(exitUsage, "usage", "status", "--node", server.URL, "--cacert", "none.pem")
+	s.fails(cli.ExitUsage, "usage", "status", "--node", server.URL, "--cacert", "none.pem")
 }
 
 func TestPathsOfANewNodeAreSeenFromItsConfiguration(t *testing.T) {
@@ -67,7 +68,7 @@ func TestPathsOfANewNodeAreSeenFromItsConfiguration(t *testing.T) {
 	}
 	s.write("cert.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Certificate[0]})))
 	s.write("lab/key.pem", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))
-	s.fails(exitRefused, "bad_tls", "init", "lab", "--tls-cert", "cert.pem", "--tls-key", "cert.pem", "--http", "127.0.0.1:0") // as run would
+	s.fails(cli.ExitRefused, "bad_tls", "init", "lab", "--tls-cert", "cert.pem", "--tls-key", "cert.pem", "--http", "127.0.0.1:0") // as run would
 	s.ok("init", "lab", "--tls-cert", "cert.pem", "--tls-key", "lab/key.pem", "--http", "127.0.0.1:0")
 	config := string(must(os.ReadFile("lab/deliberd.yaml")))
 	if !strings.Contains(config, `tls_cert: "`+s.dir+`/cert.pem"`) || !strings.Contains(config, `tls_key: "key.pem"`) {
@@ -114,19 +115,11 @@ func TestATakenPortIsRefusedBeforeAnythingIsWrittenOrSpent(t *testing.T) {
 		{"run", "--join", invitation, "--data", "new", "--http", taken},
 		{"dev", "--exit", "--nodes", "1", "--dir", "new", "--http", taken},
 	} {
-		text := s.fails(exitRefused, "port_in_use", args...)
+		text := s.fails(cli.ExitRefused, "port_in_use", args...)
 		if _, err := os.Stat("new"); !os.IsNotExist(err) || !strings.Contains(text, "--") {
 			t.Errorf("%s: %v\n%s", args[0], err, text)
 		}
 	}
 	free := fmt.Sprintf("127.0.0.1:%d", freeport.Find(t))
-	s.fails(exitRefused, "port_in_use", "init", "new", "--http", free, "--listen", "/ip4/127.0.0.1/tcp/"+strings.TrimPrefix(free, "127.0.0.1:"))
-}
-
-func TestVotersAreShownWithWhatTheClusterCanDoWithout(t *testing.T) {
-	for n, want := range map[int]string{1: "1: none may be down, none may lie", 2: "2: none may be down, none may lie", 3: "3: 1 may be down, none may lie", 4: "4: 1 may be down, 1 may lie", 7: "7: 3 may be down, 2 may lie"} {
-		if got := votersText(n); got != want {
-			t.Errorf("%s, want %s", got, want)
-		}
-	}
+	s.fails(cli.ExitRefused, "port_in_use", "init", "new", "--http", free, "--listen", "/ip4/127.0.0.1/tcp/"+strings.TrimPrefix(free, "127.0.0.1:"))
 }

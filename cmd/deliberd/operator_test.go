@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/membership"
 )
 
@@ -34,7 +35,7 @@ func TestAnOperatorThatLosesItsKeyIsToldWhatHelpsAndRestoresWithTheSpare(t *test
 		}
 	}
 	key, spare, safe := filepath.Join(l.dir, "keys", "ops.json"), filepath.Join(l.dir, "keys", "ops.spare.json"), filepath.Join(l.dir, "safe.json")
-	invitation := get[invited](l, l.as("ops", p, "invite", "--role", "observer")...)
+	invitation := get[clustercmd.Invited](l, l.as("ops", p, "invite", "--role", "observer")...)
 	want(say("agent", "rotate"), "invitation "+invitation.State.Key, "error")
 	want(say("agent", "register", "deputy", "--kind", "operator"), "deliberd operator add", "malformed")
 	want(say("operator", "spare", "--out", key), "holds another key", "spare key of")
@@ -54,7 +55,7 @@ func TestAnOperatorThatLosesItsKeyIsToldWhatHelpsAndRestoresWithTheSpare(t *test
 	l.start(restored)
 	l.awaitReady(restored)
 	config := filepath.Join(restored.dir, "deliberd.yaml")
-	deputy := get[operatorKey](l, "operator", "new", "deputy", "--config", config)
+	deputy := get[clustercmd.OperatorKey](l, "operator", "new", "deputy", "--config", config)
 	for range 2 {
 		l.do("operator", "add", "deputy", "--key="+deputy.Key, "--config", config)
 	}

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
 func TestTheCommandsOfThePackGuideWork(t *testing.T) {
@@ -31,18 +33,18 @@ func TestPackCommandsExitWithZeroOneOrTwo(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want(exitUsage, "cannot read the pack", "validate", dir)
-	want(exitUsage, "cannot be the name", "new", dir, "--name", "a/b")
-	want(exitDone, "my-pack", "new", dir)
-	want(exitUsage, "is not empty", "new", dir)
-	want(exitUsage, "not a directory", "eval", filepath.Join(dir, "pack.yaml"))
-	want(exitDone, "not run (no key)", "accept", dir, "--live")
-	want(exitDone, `"status":"not run"`, "eval", dir, "--live", "--json")
-	want(exitRefused, "the pack is not signed", "verify", dir)
+	want(cli.ExitUsage, "cannot read the pack", "validate", dir)
+	want(cli.ExitUsage, "cannot be the name", "new", dir, "--name", "a/b")
+	want(cli.ExitDone, "my-pack", "new", dir)
+	want(cli.ExitUsage, "is not empty", "new", dir)
+	want(cli.ExitUsage, "not a directory", "eval", filepath.Join(dir, "pack.yaml"))
+	want(cli.ExitDone, "not run (no key)", "accept", dir, "--live")
+	want(cli.ExitDone, `"status":"not run"`, "eval", dir, "--live", "--json")
+	want(cli.ExitRefused, "the pack is not signed", "verify", dir)
 	edit("acceptance.yaml", "tulip", "CANARY-1Q8D")
-	want(exitRefused, "the canary of p1", "accept", dir)
+	want(cli.ExitRefused, "the canary of p1", "accept", dir)
 	edit("evals/find-a-time.yaml", "slot: Tue", "slot: Wed")
-	want(exitRefused, "1 of 1 scenarios failed", "eval", dir)
+	want(cli.ExitRefused, "1 of 1 scenarios failed", "eval", dir)
 	edit("pack.yaml", "auction", "vote")
-	want(exitRefused, `"rule":"manifest","file":"pack.yaml","line":13`, "validate", dir, "--json")
+	want(cli.ExitRefused, `"rule":"manifest","file":"pack.yaml","line":13`, "validate", dir, "--json")
 }

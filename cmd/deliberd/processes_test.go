@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
@@ -67,7 +68,7 @@ func (l *lab) try(args ...string) (string, error) {
 	var out, errs bytes.Buffer
 	var err error
 	if line := append([]string{"--timeout", "2m"}, args...); l.direct || onlyCalls(args) {
-		if code := run(ctx, line, strings.NewReader(""), &out, &errs); code != exitDone {
+		if code := run(ctx, line, strings.NewReader(""), &out, &errs); code != cli.ExitDone {
 			err = fmt.Errorf("exit status %d", code)
 		}
 	} else {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/node/embedded"
 )
@@ -37,7 +39,7 @@ func TestANoteIsTrustedInsteadOfTheGenesis(t *testing.T) {
 	oneNode(t)
 	as := []string{"--as", "lab/keys/operator.json"}
 	note := s.write("head.note", s.ok(append(as, "proof", "note", "--trust", "lab/node1/genesis.json")...))
-	var view headNote
+	var view decidecmd.HeadNote
 	s.json(&view, append(as, "proof", "note")...)
 	if text := string(readFile(t, note)); !strings.HasPrefix(text, "deliberd/"+view.Cluster+"\n") || !strings.HasPrefix(view.Note, "deliberd/"+view.Cluster+"\n") || view.Size == 0 || len(view.Root) != 64 {
 		t.Errorf("%s, then %+v", text, view)
@@ -45,7 +47,7 @@ func TestANoteIsTrustedInsteadOfTheGenesis(t *testing.T) {
 	s.ok(append(as, "agent", "new", "ada")...)
 	s.ok(append(as, "agent", "register", "ada")...) // the log goes on
 	s.ok(append(as, "proof", "get", "0", "--out", "later.proof")...)
-	s.fails(exitRefused, "untrusted", "proof", "verify", "later.proof", "--trust", note)
+	s.fails(cli.ExitRefused, "untrusted", "proof", "verify", "later.proof", "--trust", note)
 	s.ok(append(as, "proof", "get", "0", "--out", "under.proof", "--under", note)...)
 	for _, trusted := range []string{note, "lab/node1/genesis.json"} {
 		if out := s.ok("proof", "verify", "under.proof", "--trust", trusted); !strings.Contains(out, "signed by") {
@@ -55,5 +57,5 @@ func TestANoteIsTrustedInsteadOfTheGenesis(t *testing.T) {
 	if err := os.WriteFile(note, []byte("deliberd/"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.fails(exitRefused, "malformed", append(as, "proof", "get", "0", "--under", note)...)
+	s.fails(cli.ExitRefused, "malformed", append(as, "proof", "get", "0", "--under", note)...)
 }

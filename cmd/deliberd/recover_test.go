@@ -5,6 +5,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 )
 
 func TestFourOperatorsRecoverAfterTwoMachinesAreLost(t *testing.T) {
@@ -30,7 +33,7 @@ func TestFourOperatorsRecoverAfterTwoMachinesAreLost(t *testing.T) {
 	l.kill(ps[2])
 	l.kill(ps[3])
 	fails("the majority of the voters is gone", l.as("ops-a", ps[0], "remove", lost.NodeID)...)
-	fails("deliberd recover", l.as("ops-a", ps[0], "remove", shortID(lost.NodeID), "--unsigned")...)
+	fails("deliberd recover", l.as("ops-a", ps[0], "remove", cli.ShortID(lost.NodeID), "--unsigned")...)
 
 	fails("(unauthenticated)", append(closing(ps[0], "a"), "--node", ps[1].url)...)
 	fails("(already_exists)", closing(ps[0], "genesis.json")...)
@@ -50,7 +53,7 @@ func TestFourOperatorsRecoverAfterTwoMachinesAreLost(t *testing.T) {
 	fails("(survivor_missing)", making(in("b"))...)
 	l.kill(ps[2])
 	complete := making(in("b"), "--lost", returned.NodeID, "--without", "ops-c,ops-d")
-	if r := get[recordView](l, complete...); !r.Minority || len(r.Unsigned) != 1 {
+	if r := get[clustercmd.RecordView](l, complete...); !r.Minority || len(r.Unsigned) != 1 {
 		t.Fatalf("the record is %+v", r)
 	}
 	fails("(already_exists)", making(in("b"), "--lost", returned.NodeID)...)
@@ -61,7 +64,7 @@ func TestFourOperatorsRecoverAfterTwoMachinesAreLost(t *testing.T) {
 	fails("ops-b signed the record with a key that it does not hold", "recover", "apply", in("record"), "--node", ps[0].url)
 	l.do(l.as("ops-b", ps[1], "recover", "sign", in("record"))...)
 	fails("1 of 2 survivors", "recover", "apply", in("record"), "--node", ps[0].url+","+ps[3].url)
-	r := get[recordView](l, append(complete, "--node", ps[1].url+","+ps[3].url)...)
+	r := get[clustercmd.RecordView](l, append(complete, "--node", ps[1].url+","+ps[3].url)...)
 	if len(r.Applied) != 2 {
 		t.Fatalf("the record is %+v", r)
 	}

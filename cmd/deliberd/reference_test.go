@@ -16,6 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/apitest"
 	"github.com/deliberd/deliberd/api/rpc"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm/standard"
 )
 
@@ -137,23 +138,23 @@ func methodTables(t *testing.T, _ string) string {
 func settingTable(*testing.T, string) string {
 	var out strings.Builder
 	out.WriteString(markdownHead("key", "default", "flag", "meaning"))
-	values := defaults()
-	for _, k := range knobs {
+	values := cli.Defaults()
+	for _, k := range cli.Knobs {
 		value, flag := "", ""
-		if text := yamlValue(k.at(&values)); text != `""` && text != "[]" {
+		if text := cli.YAMLValue(k.At(&values)); text != `""` && text != "[]" {
 			value = markdownCode(text)
 		}
-		if slices.Contains(clientKnobs, k.key) || slices.Contains(nodeKnobs, k.key) {
-			flag = markdownCode("--" + k.flag())
+		if slices.Contains(cli.ClientKnobs, k.Key) || slices.Contains(cli.NodeKnobs, k.Key) {
+			flag = markdownCode("--" + k.Flag())
 		}
-		out.WriteString(markdownRow(markdownCode(k.key), value, flag, markdownText(k.about)))
+		out.WriteString(markdownRow(markdownCode(k.Key), value, flag, markdownText(k.About)))
 	}
 	return out.String()
 }
 
 // commandTables lists the commands that --help shows, one table for each of its groups.
 func commandTables(*testing.T, string) string {
-	root := (&app{}).root()
+	root := (&app{&cli.App{}}).root()
 	var tables []string
 	for _, group := range append(root.Groups(), &cobra.Group{Title: "Other"}) {
 		rows := ""

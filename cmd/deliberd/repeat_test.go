@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/membership"
@@ -57,7 +59,7 @@ func TestRepeatedOfflineSetUpChangesNoFileAndOtherValuesAreRefused(t *testing.T)
 		"genesis new --name Two ops-a.json ops-b.json --max-principals 3":                 "already_exists",
 		"genesis new --name Two ops-a.json ops-b.json --nonce " + strings.Repeat("A", 22): "already_exists",
 	} {
-		s.fails(exitRefused, code, strings.Fields(line)...)
+		s.fails(cli.ExitRefused, code, strings.Fields(line)...)
 	}
 	if !maps.Equal(contents(t, "."), before) {
 		t.Error("a repeated or refused command has changed a file")
@@ -72,7 +74,7 @@ func TestRepeatedOfflineSetUpChangesNoFileAndOtherValuesAreRefused(t *testing.T)
 	if os.Remove("lab/keys/ops.json") != nil || os.Remove("lab/deliberd.yaml") != nil {
 		t.Fatal("init has not written its files")
 	}
-	if s.ok(strings.Fields(initLab)...); exists("lab/keys/ops.json") || !exists("lab/deliberd.yaml") {
+	if s.ok(strings.Fields(initLab)...); cli.Exists("lab/keys/ops.json") || !cli.Exists("lab/deliberd.yaml") {
 		t.Error("want the configuration, and no new key for the operator")
 	}
 }
@@ -105,13 +107,13 @@ func TestRepeatedOnlineSetUpAddsNothingToTheLog(t *testing.T) {
 	}
 	do("agent new ada --out other-key.json")
 	for _, line := range []string{"agent register ada", "agent register ada --name Ada --kind human", "agent register ada --name Ada --key other-key.json"} {
-		s.fails(exitRefused, "already_exists", strings.Fields(line)...)
+		s.fails(cli.ExitRefused, "already_exists", strings.Fields(line)...)
 	}
-	s.fails(exitRefused, "wrong_version", "constitution", "ratify", s.write("other.yaml", "name: Other\nversion: 1\n"))
-	s.fails(exitRefused, "not_authorized", strings.Fields(script[2]+" --as ada")...)
+	s.fails(cli.ExitRefused, "wrong_version", "constitution", "ratify", s.write("other.yaml", "name: Other\nversion: 1\n"))
+	s.fails(cli.ExitRefused, "not_authorized", strings.Fields(script[2]+" --as ada")...)
 	for _, line := range []string{"invite --role observer --out invitation", "invite --out invitation --reuse", "invite --out token --reuse", "invite --out missing/invitation", "invite --reuse",
 		"token issue ada --for 2h --out token", "token issue ada --out token --reuse", "token issue ada --for 2h --name other --out token --reuse", "token issue ada --out invitation --reuse"} {
-		s.fails(exitUsage, "usage", strings.Fields(line)...)
+		s.fails(cli.ExitUsage, "usage", strings.Fields(line)...)
 	}
 	if after := state(); withoutUsage(after) != withoutUsage(before) {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)
@@ -122,13 +124,13 @@ func TestRepeatedOnlineSetUpAddsNothingToTheLog(t *testing.T) {
 		}
 	}
 	do("invite withdraw @invitation")
-	s.fails(exitUsage, "usage", strings.Fields(script[5])...)
+	s.fails(cli.ExitUsage, "usage", strings.Fields(script[5])...)
 }
 
 // withoutUsage drops the line of `agent show` that changes as a quota refills.
 func withoutUsage(text string) (out string) {
 	for line := range strings.Lines(text) {
-		out += yes(!strings.HasPrefix(line, "used"), line)
+		out += cli.Yes(!strings.HasPrefix(line, "used"), line)
 	}
 	return out
 }
@@ -147,7 +149,7 @@ func TestAMemberStartsWhateverHasBecomeOfItsInvitation(t *testing.T) {
 	s.ok("invite", "--role", "observer", "--out", "fresh")
 	s.ok(append([]string{"join", "@first", "joined"}, ports...)...)
 	s.ok("invite", "--role", "observer", "--out", "first", "--reuse")
-	var lone founded
+	var lone clustercmd.Founded
 	s.json(&lone, append([]string{"init", "lone"}, ports...)...)
 	s.write("for-lone", membership.Invitation{Genesis: lone.ClusterID, Seed: base64.RawURLEncoding.EncodeToString([]byte(rand.Text() + "......")), Role: membership.RoleVoter, ExpiresMS: 1, Addrs: []string{"/ip4/127.0.0.1/tcp/1"}}.Encode())
 
@@ -158,13 +160,13 @@ func TestAMemberStartsWhateverHasBecomeOfItsInvitation(t *testing.T) {
 		running, stop := context.WithCancel(ctx)
 		var log strings.Builder
 		code := run(running, []string{"run", "--config", tc.dir + "/deliberd.yaml", "--join", tc.invitation}, nil, onWrite(stop), &log)
-		if code != exitDone || !strings.Contains(log.String(), tc.says) || !strings.Contains(log.String(), "msg=stopped") {
+		if code != cli.ExitDone || !strings.Contains(log.String(), tc.says) || !strings.Contains(log.String(), "msg=stopped") {
 			t.Errorf("%+v: exit %d\n%s", tc, code, &log)
 		}
 		stop()
 	}
-	s.fails(exitRefused, "wrong_genesis", "run", "--config", "joined/deliberd.yaml", "--join", "@for-lone")
-	s.fails(exitRefused, "wrong_genesis", "run", "--config", "lone/deliberd.yaml", "--join", "@fresh")
+	s.fails(cli.ExitRefused, "wrong_genesis", "run", "--config", "joined/deliberd.yaml", "--join", "@for-lone")
+	s.fails(cli.ExitRefused, "wrong_genesis", "run", "--config", "lone/deliberd.yaml", "--join", "@fresh")
 	operator, err := c.Client(c.Operator())
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
 )
 
 func TestTheCommandsOfTheRetentionGuideWork(t *testing.T) {
@@ -61,7 +62,7 @@ func TestDecisionsInLaterArchiveFilesAreReadAndErasedTextDoesNotReturn(t *testin
 	await("4 decisions", "retention", "status")
 	s.ok("evidence", "export", round, "--out", "round.json")
 	s.ok("evidence", "verify", "round.json", "--trust", "lab/node1/genesis.json")
-	await(endedEvent, "round", "watch", round, "--json")
+	await(decidecmd.EndedEvent, "round", "watch", round, "--json")
 	s.ok("bounce", "export", run, "--run-dir", "run")
 	await(seen, "acp", "lineage", seen)
 
@@ -84,13 +85,5 @@ func TestDecisionsInLaterArchiveFilesAreReadAndErasedTextDoesNotReturn(t *testin
 	}
 	if _, out, _ := s.run(append(show, "--json")...); strings.Contains(out, "Quokka") {
 		t.Errorf("the file keeps the erased text after a read:\n%s", out)
-	}
-}
-
-func TestAnApproverSeesTheRetentionAgeAsItWasTyped(t *testing.T) {
-	for body, want := range map[string]string{`{"after_ms":7776000000}`: "retention 90d", `{"after_ms":0}`: "retention off", `{"id":"pat"}`: `{"id":"pat"}`, "": ""} {
-		if got := proposalText([]byte(body)); got != want {
-			t.Errorf("%s is shown as %q, want %q", body, got, want)
-		}
 	}
 }

@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/coalitioncmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/sys/input/inputtest"
@@ -42,7 +45,7 @@ func TestCommandsTakeShortIDsAndFilesFromMail(t *testing.T) {
 	position := shortOf(as("ada", "round", "position", rounds[0][18:], "--answer", "A"))
 	as("ben", "round", "support", strings.ToLower(rounds[0]), position)
 	if rounds[0][:4] == rounds[1][:4] { // which changes every 12 days
-		if text := s.fails(exitRefused, shortid.CodeAmbiguous, "round", "show", rounds[0][:4]); !strings.Contains(text, rounds[0]) || !strings.Contains(text, rounds[1]) {
+		if text := s.fails(cli.ExitRefused, shortid.CodeAmbiguous, "round", "show", rounds[0][:4]); !strings.Contains(text, rounds[0]) || !strings.Contains(text, rounds[1]) {
 			t.Error(text)
 		}
 	}
@@ -51,10 +54,10 @@ func TestCommandsTakeShortIDsAndFilesFromMail(t *testing.T) {
 	proposal := shortOf(as("ada", "acp", "submit", "--domain", "d", "--payload", "{}", "--quorum", "1", "--requires", "deliberatic:"+rounds[1][18:]+"=A"))
 	as("ben", "acp", "respond", proposal, "endorse", "--confidence", "1")
 	bouncedOnWindows(s)
-	var token issuedAt
+	var token clustercmd.IssuedAt
 	s.json(&token, "token", "issue", "ada")
 	s.ok("token", "revoke", token.ID[:8])
-	var key madeKey
+	var key clustercmd.MadeKey
 	s.json(&key, "agent", "new", "eve")
 	s.ok("agent", "register", "eve")
 	s.ok("agent", "revoke", "eve", "--kid="+key.JWK.KID[:8], "--reason", "a test")
@@ -77,7 +80,7 @@ func bouncedOnWindows(s *shell) {
 	s.ok(append([]string{"bounce", "verify", "run"}, trust...)...)
 	s.write("run/final.md", strings.ReplaceAll(document, "Keep", "Drop"))
 	for _, changed := range []string{"run", "run/final.md"} {
-		if code, _, _ := s.run(append([]string{"bounce", "verify", changed}, trust...)...); code != exitRefused {
+		if code, _, _ := s.run(append([]string{"bounce", "verify", changed}, trust...)...); code != cli.ExitRefused {
 			s.t.Errorf("%s verifies after a change", changed)
 		}
 	}
@@ -89,11 +92,11 @@ func signedFilesFromMail(s *shell) {
 	proven := string(readFile(s.t, "first.proof"))
 	sameInEveryForm(s.t, "head.note", checkpoint, s.command("proof", "verify", "first.proof", "--trust", "FILE"), inputtest.Fold(checkpoint))
 	sameInEveryForm(s.t, "first.proof", proven, s.command("proof", "verify", "FILE", "--trust", "head.note"), relaid(s.t, proven)...)
-	s.fails(exitRefused, "untrusted", "proof", "verify", "first.proof", "--trust", s.write("other.note", strings.Replace(checkpoint, "\n", "\n1", 1)))
+	s.fails(cli.ExitRefused, "untrusted", "proof", "verify", "first.proof", "--trust", s.write("other.note", strings.Replace(checkpoint, "\n", "\n1", 1)))
 
 	invitation := s.ok("invite", "--role", "Observer")
 	s.ok("invite", "withdraw", "@"+s.write("invitation.txt", "\ufeff"+strings.ReplaceAll(inputtest.Fold(invitation), "\n", "\r\n")))
-	var second invited
+	var second clustercmd.Invited
 	s.json(&second, "invite", "--role", "observer")
 	s.ok("invite", "withdraw", "--", second.State.Key[:8])
 }
@@ -112,11 +115,11 @@ func coalitionWithDefaults(s *shell) {
 	id := made.CoalitionID[18:]
 	s.ok("coalition", "join", s.write("link.txt", inputtest.Fold(made.Invitations[0].Link+"\n")))
 	s.ok("coalition", "accept", "--yes")
-	says(s.fails(exitRefused, "schema_invalid", "coalition", "originate", id, "need", `{"description":"cook"}`), "add requirements, window;", hostPayloads["need"])
-	task := shortOf(s.ok("coalition", "originate", id, "Need", hostPayloads["need"]))
-	says(s.fails(exitRefused, "no_plan", "coalition", "plan", id), task+": no offer")
+	says(s.fails(cli.ExitRefused, "schema_invalid", "coalition", "originate", id, "need", `{"description":"cook"}`), "add requirements, window;", coalitioncmd.HostPayloads["need"])
+	task := shortOf(s.ok("coalition", "originate", id, "Need", coalitioncmd.HostPayloads["need"]))
+	says(s.fails(cli.ExitRefused, "no_plan", "coalition", "plan", id), task+": no offer")
 	s.ok("coalition", "offer", task, "--minutes", "045", "--effort", "Medium")
-	says(s.fails(exitRefused, "no_plan", "coalition", "plan", id, "--decide-in", "2d"), "the offer of mia for ", "a shorter --decide-in")
+	says(s.fails(cli.ExitRefused, "no_plan", "coalition", "plan", id, "--decide-in", "2d"), "the offer of mia for ", "a shorter --decide-in")
 	says(s.ok("coalition", "plan", id, "--task", task), "mia does ")
 	log := s.ok("coalition", "export")
 	says(log, `"minutes":45`, `"effort":"medium"`)

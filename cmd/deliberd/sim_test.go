@@ -8,12 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/labcmd"
 	"github.com/deliberd/deliberd/pbft/sim"
 )
 
 func TestSimPlaysSchedulesAndReportsThem(t *testing.T) {
 	s := newShell(t)
-	var r simReport
+	var r labcmd.SimReport
 	s.json(&r, "sim", "--schedules", "300", "--every", "1ms")
 	if r.Schedules < 300 || r.PerMinute <= 0 || len(r.Violations) != 0 || len(r.Nodes) != 5 || len(r.Adversary) != len(sim.Kinds()) || r.Faults == 0 {
 		t.Errorf("%+v", r)
@@ -28,7 +30,7 @@ func TestAnInterruptedCampaignReportsAndSaysWhereToGoOn(t *testing.T) {
 	cancel()
 	var out, errs bytes.Buffer
 	code := run(ctx, []string{"sim", "--nodes", "4"}, strings.NewReader(""), &out, &errs)
-	if code != exitRefused || !strings.Contains(out.String(), "schedules") || !strings.Contains(errs.String(), "(interrupted)\ntry: go on with --seed 1") {
+	if code != cli.ExitRefused || !strings.Contains(out.String(), "schedules") || !strings.Contains(errs.String(), "(interrupted)\ntry: go on with --seed 1") {
 		t.Errorf("exit %d\n%s%s", code, &out, &errs)
 	}
 }
@@ -44,7 +46,7 @@ func TestSimReplaysASeedToTheByte(t *testing.T) {
 
 func TestSimPlaysVotersWhoAttestTheLog(t *testing.T) {
 	s := newShell(t)
-	var r simReport
+	var r labcmd.SimReport
 	s.json(&r, "sim", "--protocol", "finality", "--seeds", "80")
 	if r.Played != 80 || len(r.Violations) != 0 || len(r.Nodes) != 8 {
 		t.Errorf("%+v", r)
@@ -54,20 +56,20 @@ func TestSimPlaysVotersWhoAttestTheLog(t *testing.T) {
 		t.Error(first)
 	}
 	code, out, errs := s.run("sim", "--protocol", "finality", "--nodes", "4", "--adversary", "equivocating,double-voter", "--excess", "1")
-	if code != exitRefused || !strings.Contains(out, "VIOLATION") || !strings.Contains(errs, "This was to be expected") {
+	if code != cli.ExitRefused || !strings.Contains(out, "VIOLATION") || !strings.Contains(errs, "This was to be expected") {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
 }
 
 func TestSimPlaysResetsAndHandovers(t *testing.T) {
 	s := newShell(t)
-	var r simReport
+	var r labcmd.SimReport
 	s.json(&r, "sim", "--protocol", "views", "--seeds", "20")
 	if r.Played != 20 || r.Schedules == 0 || len(r.Violations) != 0 {
 		t.Errorf("%+v", r)
 	}
 	code, out, errs := s.run("sim", "--protocol", "views", "--nodes", "4", "--adversary", "double-voter", "--excess", "1")
-	if code != exitRefused || !strings.Contains(out, "VIOLATION") || !strings.Contains(errs, "This was to be expected") {
+	if code != cli.ExitRefused || !strings.Contains(out, "VIOLATION") || !strings.Contains(errs, "This was to be expected") {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
 }
@@ -75,7 +77,7 @@ func TestSimPlaysResetsAndHandovers(t *testing.T) {
 func TestSimMakesAFailingScheduleSmallAndKeepsIt(t *testing.T) {
 	s := newShell(t)
 	code, out, errs := s.run("sim", "--nodes", "4", "--adversary", "equivocating,double-voter", "--excess", "1", "--save", "broken.json")
-	if code != exitRefused || !strings.Contains(out, "VIOLATION") || !strings.Contains(errs, "(violation)\ntry: play it as it was before it was made small: deliberd sim --nodes 4 --seed ") {
+	if code != cli.ExitRefused || !strings.Contains(out, "VIOLATION") || !strings.Contains(errs, "(violation)\ntry: play it as it was before it was made small: deliberd sim --nodes 4 --seed ") {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
 	if !strings.Contains(out, "The plan is in broken.json") || !strings.Contains(errs, "This was to be expected: of 4 members 2 lie, more than the 1 that") {
@@ -89,7 +91,7 @@ func TestSimMakesAFailingScheduleSmallAndKeepsIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	code, again, errs := s.run("sim", "--plan", "broken.json")
-	if code != exitRefused || !strings.Contains(again, "VIOLATION") || !strings.Contains(errs, "to be expected") || !strings.Contains(errs, "(violation)\ntry: read the transcript: the line VIOLATION is") {
+	if code != cli.ExitRefused || !strings.Contains(again, "VIOLATION") || !strings.Contains(errs, "to be expected") || !strings.Contains(errs, "(violation)\ntry: read the transcript: the line VIOLATION is") {
 		t.Errorf("exit %d\n%s%s", code, again, errs)
 	}
 }
@@ -99,7 +101,7 @@ func TestSimDescribesTheViolationThatItPrints(t *testing.T) {
 	code, out, errs := s.run("sim", "--nodes", "4", "--adversary", "spammer", "--excess", "1", "--seed", "1", "--seeds", "1")
 	_, line, found := strings.Cut(out, "VIOLATION of ")
 	line, _, _ = strings.Cut(line, "\n")
-	if code != exitRefused || !found || !strings.Contains(errs, "error: Seed 1 with 4 nodes, made small, violates "+line+". This was") {
+	if code != cli.ExitRefused || !found || !strings.Contains(errs, "error: Seed 1 with 4 nodes, made small, violates "+line+". This was") {
 		t.Errorf("exit %d, the transcript says %q, the error %s", code, line, errs)
 	}
 }
@@ -121,12 +123,12 @@ func TestSimRefusesWhatItCannotPlay(t *testing.T) {
 		{"--plan", "missing.json"}, {"--plan", "."}, {"--plan", s.write("text.json", "no JSON")}, {"--plan", s.write("plan.json", `{"nodes": 4, "colour": "red"}`)},
 		{"--save", "."}, {"--save", "missing/plan.json"}, {"--protocol", "raft"}, {"--protocol", "finality", "--ed25519"},
 	} {
-		s.fails(exitUsage, "usage", append([]string{"sim"}, args...)...)
+		s.fails(cli.ExitUsage, "usage", append([]string{"sim"}, args...)...)
 	}
-	if errs := s.fails(exitUsage, "usage", "sim", "--adversary", "bogus"); !strings.Contains(errs, "try: name some of silent, ") || !strings.Contains(errs, ", twins; or all, or none") {
+	if errs := s.fails(cli.ExitUsage, "usage", "sim", "--adversary", "bogus"); !strings.Contains(errs, "try: name some of silent, ") || !strings.Contains(errs, ", twins; or all, or none") {
 		t.Error(errs)
 	}
-	if errs := s.fails(exitUsage, "usage", "sim", "--seed", "4503599627370496"); !strings.Contains(errs, "--seed is from -9007199254740991 to 4503599627370495") {
+	if errs := s.fails(cli.ExitUsage, "usage", "sim", "--seed", "4503599627370496"); !strings.Contains(errs, "--seed is from -9007199254740991 to 4503599627370495") {
 		t.Error(errs)
 	}
 }

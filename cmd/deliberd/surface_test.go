@@ -13,13 +13,15 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/deliberd/deliberd/internal/testkit/releases/surface"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
 // withFullHelp runs the program in this process. Its help shows hidden commands
 // and flags too, and each flag's type instead of a word from its description.
 func withFullHelp(ctx context.Context, in io.Reader, out io.Writer, args ...string) error {
 	var errs bytes.Buffer
-	root := (&app{in: in, out: out, err: &errs}).root()
+	root := (&app{&cli.App{In: in, Out: out, Err: &errs}}).root()
 	unhide(root)
 	root.SetArgs(args)
 	root.SetOut(out)

@@ -9,6 +9,8 @@ import (
 
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/registry"
@@ -23,13 +25,13 @@ func TestTheOperatorIssuesListsAndRevokesTokens(t *testing.T) {
 	defer cancel()
 	c := operatorsNode(ctx, t, s)
 	defer c.Close()
-	s.fails(exitRefused, "no_identity", "token", "issue", "ada")
+	s.fails(cli.ExitRefused, "no_identity", "token", "issue", "ada")
 	s.ok("agent", "new", "ada")
-	s.fails(exitRefused, "bad_signature", "token", "issue", "ada")
+	s.fails(cli.ExitRefused, "bad_signature", "token", "issue", "ada")
 	s.ok("agent", "register", "ada")
-	s.fails(exitRefused, "not_authorized", "token", "issue", "operator")
-	s.fails(exitUsage, "usage", "token", "issue", "ada", "--for", "0s")
-	s.fails(exitUsage, "usage", "token", "issue", "ben", "--key", "ada")
+	s.fails(cli.ExitRefused, "not_authorized", "token", "issue", "operator")
+	s.fails(cli.ExitUsage, "usage", "token", "issue", "ada", "--for", "0s")
+	s.fails(cli.ExitUsage, "usage", "token", "issue", "ben", "--key", "ada")
 
 	token := strings.TrimSpace(s.ok("token", "issue", "ada", "--for", "2h"))
 	ada, err := c.Node(0).Tokens().Unseal(ctx, token)
@@ -37,15 +39,15 @@ func TestTheOperatorIssuesListsAndRevokesTokens(t *testing.T) {
 		t.Fatalf("%+v, %v", ada, err)
 	}
 	for _, command := range []string{"issue ada", "list", "revoke " + ada.ID} {
-		s.fails(exitRefused, "unauthenticated", strings.Fields("token "+command+" --admin-token-file "+s.write("not-admin", token))...)
+		s.fails(cli.ExitRefused, "unauthenticated", strings.Fields("token "+command+" --admin-token-file "+s.write("not-admin", token))...)
 	}
-	var mia issuedAt
+	var mia clustercmd.IssuedAt
 	s.json(&mia, "token", "issue", "mia", "--coalitions-only")
 	if out := s.ok("token", "list"); !strings.Contains(out, ada.ID) || !strings.Contains(out, "(Coalitions only)") || strings.Contains(out, token) {
 		t.Error(out)
 	}
 	s.ok("token", "revoke", mia.Token)
-	s.fails(exitRefused, "not_found", "token", "revoke", mia.ID)
+	s.fails(cli.ExitRefused, "not_found", "token", "revoke", mia.ID)
 
 	asAda, err := ada.Client()
 	if err == nil {

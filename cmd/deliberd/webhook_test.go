@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/webhook"
 )
 
@@ -21,13 +22,13 @@ func TestAWebhookIsTestedUntilItsReceiverAnswersOrFails(t *testing.T) {
 		t.Error(out)
 	}
 	s.answers[string(webhook.KindTest)] = webhook.Tested{Webhook: r1, After: 8}
-	s.fails(exitRefused, "not_taken", "webhook", "test", r1, "--timeout", "300ms")
+	s.fails(cli.ExitRefused, "not_taken", "webhook", "test", r1, "--timeout", "300ms")
 	w.Problem, w.Failing = "private_address", 1
 	set()
-	if out := s.fails(exitRefused, "not_taken", "webhook", "test", r1); !strings.Contains(out, "webhook_networks") {
+	if out := s.fails(cli.ExitRefused, "not_taken", "webhook", "test", r1); !strings.Contains(out, "webhook_networks") {
 		t.Error(out)
 	}
-	s.fails(exitRefused, "not_found", "webhook", "test", a1)
+	s.fails(cli.ExitRefused, "not_found", "webhook", "test", a1)
 	if out := s.ok("webhook", "list"); !strings.Contains(out, "failing since 1970-01-01 00:00:00Z: private_address") {
 		t.Error(out)
 	}

@@ -1,0 +1,78 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node"
+)
+
+// advice is an error with something better to do than its code alone suggests.
+type advice struct {
+	error
+	fix string
+}
+
+func (a advice) Unwrap() error { return a.error }
+
+func Advise(err error, format string, args ...any) error {
+	return advice{err, fmt.Sprintf(format, args...)}
+}
+
+// Timed puts into an error's advice how long to wait, where its data say it.
+func Timed(e *client.Error) *client.Error {
+	var ms int64
+	switch wait := e.Data["wait_ms"].(type) { // a number may have gone through JSON
+	case float64:
+		ms = int64(wait)
+	case int64:
+		ms = wait
+	case int:
+		ms = int64(wait)
+	}
+	if ms <= 0 {
+		return e
+	}
+	out := *e
+	wait := (time.Duration(ms)*time.Millisecond + time.Second - 1).Truncate(time.Second).String()
+	if out.Fix = strings.ReplaceAll(e.Fix, "data.wait_ms", wait); out.Fix == e.Fix && !strings.Contains(e.Fix, "wait ") {
+		out.Fix = strings.TrimPrefix(e.Fix+"; ", "; ") + "wait " + wait
+	}
+	return &out
+}
+
+// InFile puts a file's name before what is wrong in it.
+func InFile(path string, err error) error {
+	if r, ok := machine.IsRefusal(err); ok {
+		r.Message = path + ": " + r.Message
+	}
+	return err
+}
+
+// adviseOnMissing corrects the advice for an identity file that is not there: a new key does
+// not help a principal that the cluster already knows.
+func (a *App) adviseOnMissing(err error, path string) error {
+	var e *client.Error
+	if !errors.As(err, &e) || e.Code != client.CodeNoIdentity {
+		return err
+	}
+	const lost = "run `deliberd operator recover FILE` with the spare key, or have the other operators run `deliberd operator rekey` (docs/operators.md)"
+	g, _ := node.LoadGenesis(a.Cfg.Data) // a client's machine has none
+	founder := slices.ContainsFunc(g.Operators, func(o membership.Operator) bool { return FileName(o.ID)+".json" == filepath.Base(path) })
+	if _, statErr := os.Stat(SparePath(path)); statErr == nil {
+		e.Fix = "put the file back; if the operator's key is lost, run `deliberd operator recover " + SparePath(path) + "`"
+	} else if founder {
+		e.Fix = "put the file back, or say with --keys where it is; if the operator's key is lost, " + lost
+	} else {
+		e.Fix += ". A new key does not replace a lost one: an agent's operator runs `deliberd agent rotate ID`; for an operator, " + lost
+	}
+	return err
+}

@@ -1,0 +1,88 @@
+// Package cli is what all commands of deliberd share: the settings, the connection to a
+// cluster, the reading of arguments and files, and the form of results and errors.
+package cli
+
+import (
+	"io"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+)
+
+// Exit codes.
+const (
+	ExitDone    = 0
+	ExitRefused = 1 // the cluster refused, a check failed, or something broke
+	ExitUsage   = 2 // the command line or the configuration is wrong
+)
+
+// App is one run of the program: its streams and its settings.
+type App struct {
+	In       io.Reader
+	Out, Err io.Writer
+	JSON     bool
+	Flags    Settings
+	Cfg      Settings // what counts, once loaded
+	Timeout  time.Duration
+	Unsigned bool          // --unsigned: the command's action will never be attested
+	Level    slog.LevelVar // of the node's log
+	warned   []string      // warnings printed so far
+
+	Commands map[string]string // the command that calls each method
+
+	Config        string // --config
+	ConfigMayLack bool   // it may name a file that does not exist yet
+}
+
+// Group makes a command that only holds others.
+func Group(use, short, example string, commands ...*cobra.Command) *cobra.Command {
+	c := &cobra.Command{Use: use, Short: short, Example: example, RunE: func(cmd *cobra.Command, args []string) error {
+		if len(args) > 0 {
+			return Usage("%s has no command %q; `%s --help` lists them", cmd.CommandPath(), args[0], cmd.CommandPath())
+		}
+		return cmd.Help()
+	}}
+	c.AddCommand(commands...)
+	return c
+}
+
+// Args checks the number of arguments and names what is missing.
+func Args(names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, given []string) error {
+		switch {
+		case len(given) < len(names):
+			return Usage("%s needs %s", cmd.CommandPath(), strings.Join(names[len(given):], " and "))
+		case len(given) > len(names):
+			return Usage("%s takes no argument %q", cmd.CommandPath(), given[len(names)])
+		}
+		return nil
+	}
+}
+
+// Maybe is [args] with a last argument that may be left out.
+func Maybe(names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, given []string) error {
+		if len(given) == len(names)-1 {
+			return nil
+		}
+		return Args(names...)(cmd, given)
+	}
+}
+
+// The groups in which the program's help lists the top-level commands.
+const (
+	GroupNode   = "node"
+	GroupPeople = "people"
+	GroupDecide = "decide"
+	GroupCheck  = "check"
+)
+
+// InGroup puts top-level commands into a group of the help.
+func InGroup(id string, commands ...*cobra.Command) []*cobra.Command {
+	for _, c := range commands {
+		c.GroupID = id
+	}
+	return commands
+}

@@ -1,0 +1,139 @@
+package cli
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"net/http"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/sys/input"
+)
+
+// Dial makes a client of all configured nodes; anonymous ones can only ask for
+// the status.
+func (a *App) Dial(anonymous bool) (*client.Client, error) { return a.DialTo(a.Cfg.Node, anonymous) }
+
+func (a *App) DialTo(nodes []string, anonymous bool, options ...client.Option) (*client.Client, error) {
+	if a.Cfg.Autostart && !anonymous {
+		options = append(options, a.autostarting())
+	}
+	if a.Cfg.CACert != "" {
+		h, err := trusting(a.Cfg.CACert)
+		if err != nil {
+			return nil, err
+		}
+		options = append(options, client.WithHTTP(h))
+	}
+	if a.Unsigned {
+		options = append(options, client.Ordered())
+	}
+	if !anonymous {
+		me, err := a.Me()
+		if err != nil {
+			return nil, err
+		}
+		options = append(options, client.As(me))
+	}
+	return client.New(nodes, append(options, client.AcceptRecovery(a.Cfg.Recoveries...))...)
+}
+
+// trusting is an HTTP client that trusts the certificates of a PEM file too.
+func trusting(file string) (*http.Client, error) {
+	f, err := input.Read(file, 1<<20)
+	if err != nil {
+		return nil, err
+	}
+	roots, err := x509.SystemCertPool()
+	if err != nil {
+		roots = x509.NewCertPool()
+	}
+	if !roots.AppendCertsFromPEM(f.Lines()) {
+		return nil, Usage("%s holds no PEM certificate", file)
+	}
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.TLSClientConfig = &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
+	return &http.Client{Transport: transport}, nil
+}
+
+// WriteSecret writes a text that only its owner may read; an existing file is
+// never overwritten.
+func WriteSecret(path, text string) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if errors.Is(err, fs.ErrExist) {
+		return &UsageError{"there is a file " + path + " already", "name another with --out, or move it away"}
+	}
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteString(text + "\n")
+	return errors.Join(err, f.Close())
+}
+
+// Call runs f with a client and the time limit of the command line.
+func (a *App) Call(cmd *cobra.Command, f func(ctx context.Context, c *client.Client) error) error {
+	c, err := a.Dial(false)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
+	defer cancel()
+	return f(ctx, c)
+}
+
+// Ask runs a query into out and prints it: as JSON as it came, else by text.
+func (a *App) Ask(cmd *cobra.Command, query string, params any, out any, text func()) error {
+	options := Stale(cmd)
+	return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+		var raw json.RawMessage
+		if err := c.Query(ctx, query, params, &raw, options...); err != nil {
+			return OrStale(err, options)
+		}
+		if a.JSON {
+			return a.Show(raw, nil)
+		}
+		if err := json.Unmarshal(raw, out); err != nil {
+			return err
+		}
+		text()
+		return nil
+	})
+}
+
+// OrStale adds to the advice of a failed read what helps without a leader.
+func OrStale(err error, options []client.ReadOption) error {
+	var e *client.Error
+	if errors.As(err, &e) && (e.Code == api.CodeNoLeader || e.Code == api.CodeTimeout) && len(options) == 0 {
+		e.Fix += "; or add --stale to read what this node knows"
+	}
+	return err
+}
+
+// Stale is what the flag --stale means to a query.
+func Stale(cmd *cobra.Command) []client.ReadOption {
+	if on, err := cmd.Flags().GetBool("stale"); err == nil && on {
+		return []client.ReadOption{client.Stale()}
+	}
+	return nil
+}
+
+// StaleFlag lets a read answer from the node's own state.
+func StaleFlag(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().Bool("stale", false, "read the node's local state without contacting the leader; the result may be out of date")
+	return cmd
+}
+
+// RootCause leaves out what repeats the file's name.
+func RootCause(err error) error {
+	for inner := errors.Unwrap(err); inner != nil; inner = errors.Unwrap(err) {
+		err = inner
+	}
+	return err
+}

@@ -1,0 +1,160 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/merkle"
+)
+
+// UsageError is a command line or a configuration that cannot be carried out.
+type UsageError struct {
+	Message string
+	Fix     string // empty: --help shows it
+}
+
+func (e *UsageError) Error() string { return e.Message }
+
+func Usage(format string, args ...any) error {
+	return &UsageError{Message: fmt.Sprintf(format, args...)}
+}
+
+// Fail prints an error and returns the exit code that goes with it.
+func (a *App) Fail(err error) int {
+	e := Timed(a.DescribeTyped(err))
+	code := ExitRefused
+	if e.Code == "usage" {
+		code = ExitUsage
+	}
+	if a.JSON {
+		enc := json.NewEncoder(a.Err)
+		enc.SetEscapeHTML(false)
+		_ = enc.Encode(map[string]*client.Error{"error": e}) // nowhere left to tell
+		return code
+	}
+	fmt.Fprintf(a.Err, "error: %s (%s)\n", Visible(strings.TrimSuffix(e.Message, ".")), e.Code)
+	if e.Fix != "" {
+		fmt.Fprintf(a.Err, "try: %s\n", Visible(e.Fix))
+	}
+	return code
+}
+
+// Interrupted is the error of a command whose context was canceled. A failure with
+// another cause, such as a violation found before, stays as it is.
+func (a *App) Interrupted(ctx context.Context, err error) error {
+	e := a.DescribeTyped(err)
+	switch {
+	case e.Code == api.CodeUnknown, e.Code == api.CodeTimeout, e.Code == string(bounce.Aborted): // their advice still applies
+	case errors.Is(err, context.Canceled), errors.Is(err, context.Cause(ctx)), e.Code == api.CodeUnreachable, api.Unavailable(e.Code):
+		e.Message, e.Fix = "the command was interrupted", "run it again; if it changes something, check first whether it took effect"
+	default:
+		return err
+	}
+	e.Code = "interrupted"
+	return e
+}
+
+// Describe puts any error into the one form in which errors are shown.
+func Describe(err error) *client.Error {
+	return describeWith(err, func(fix string) string { return fix })
+}
+
+// DescribeTyped is [describe] with advice that names commands instead of methods.
+func (a *App) DescribeTyped(err error) *client.Error { return describeWith(err, a.Typed) }
+
+func describeWith(err error, typed func(fix string) string) *client.Error {
+	var (
+		known   *client.Error
+		wrong   *UsageError
+		unread  *input.Error
+		failure *merkle.Failure
+	)
+	if better := (advice{}); errors.As(err, &better) {
+		e := describeWith(better.error, typed)
+		e.Fix = better.fix
+		return e
+	}
+	switch {
+	case errors.As(err, &wrong):
+		return &client.Error{Code: "usage", Message: wrong.Message, Fix: cmp.Or(wrong.Fix, "add --help to see the flags and an example")}
+	case errors.As(err, &unread):
+		return &client.Error{Code: "usage", Message: unread.Error(), Fix: unread.Fix}
+	case errors.As(err, &known):
+		e := *known
+		e.Fix = typed(e.Fix) + optionsIn(&e)
+		return &e
+	case errors.As(err, &failure):
+		return &client.Error{Code: failure.Code, Message: strings.TrimPrefix(failure.Error(), failure.Code+": "), Fix: "get the file again from a node you trust: deliberd evidence export", Data: map[string]any{"leaf": failure.Leaf, "kind": failure.Kind}}
+	}
+	if e := describeCoalition(err); e != nil {
+		return e
+	}
+	if r, ok := machine.IsRefusal(err); ok {
+		e := &client.Error{Code: r.Code, Message: r.Message, Fix: typed(r.Fix), Data: r.Data}
+		if r.Code == member.CodeUnreachable {
+			e.Fix += "; --node URL names another node"
+		}
+		return e
+	}
+	return &client.Error{Code: "failed", Message: err.Error()}
+}
+
+// optionsIn lists the options of a round that has refused an answer.
+func optionsIn(e *client.Error) string {
+	options, err := canon.Marshal(e.Data["options"])
+	if e.Code != deliberatic.CodeUnknownOption || err != nil || options[0] != '[' {
+		return ""
+	}
+	return ": " + Line(string(options[1:len(options)-1]), 2000)
+}
+
+// describeCoalition is the form of what a Coalition's host refused, and of a host
+// that broke its word; nil for any other error.
+func describeCoalition(err error) *client.Error {
+	var (
+		no     *coalition.Refusal
+		breach *member.Breach
+		log    *coalition.LogError
+	)
+	switch {
+	case errors.As(err, &breach):
+		e := &client.Error{Code: string(breach.Reason), Message: breach.Error(), Fix: "do not rely on this host"}
+		if len(breach.Proof.Said) > 0 {
+			e.Fix += fmt.Sprintf("; the proof for others is in proof-%d.json in the membership's folder: deliberd coalition verify --proof FILE", breach.Seq)
+		}
+		return e
+	case errors.As(err, &log):
+		return &client.Error{Code: string(log.Reason), Message: log.Error(), Fix: "get the log again from the host; if it stays so, do not rely on the host"}
+	case errors.As(err, &no):
+		e := &client.Error{Code: string(no.Code), Message: "refused: " + cmp.Or(member.Printable(no.Detail.Message, 400), strings.ReplaceAll(string(no.Code), "_", " ")), Fix: cmp.Or(refusalFixes[no.Code], "look at the Coalition again: deliberd coalition show")}
+		if no.Detail.RetryAfterMS > 0 {
+			e.Data = map[string]any{"wait_ms": float64(no.Detail.RetryAfterMS)}
+		}
+		return e
+	}
+	return nil
+}
+
+// refusalFixes is what a member can do about a refusal.
+var refusalFixes = map[coalition.Code]string{
+	coalition.StageMismatch:      "wait until the task or the Coalition has got that far: deliberd coalition show",
+	coalition.NotAuthorized:      "name only what you can see and what is your owner's: deliberd coalition show",
+	coalition.StaleSubject:       "it has changed: decide again",
+	coalition.StewardBlocked:     "say it otherwise, or to fewer with --only",
+	coalition.ScopeViolation:     "name with --only who may see what it is about",
+	coalition.UnknownParticipant: "join first; who left cannot come back",
+	coalition.RateLimited:        "try again after data.wait_ms",
+}

@@ -1,0 +1,201 @@
+package cli
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+	"unicode"
+
+	"github.com/deliberd/deliberd/api/hosted"
+	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+)
+
+// Show prints a value as JSON with --json, and otherwise lets text print it.
+func (a *App) Show(v any, text func(w io.Writer)) error {
+	if a.JSON {
+		enc := json.NewEncoder(a.Out)
+		enc.SetEscapeHTML(false)
+		return enc.Encode(v)
+	}
+	text(a.Out)
+	return nil
+}
+
+// Table prints aligned columns; an empty table prints the word for it.
+func Table(w io.Writer, none string, head []string, rows [][]string) {
+	if len(rows) == 0 {
+		fmt.Fprintln(w, none)
+		return
+	}
+	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+	fmt.Fprintln(t, strings.Join(head, "\t"))
+	for _, row := range rows {
+		for i, cell := range row {
+			if row[i] = Visible(cell); cell == "" {
+				row[i] = "-"
+			}
+		}
+		fmt.Fprintln(t, strings.Join(row, "\t"))
+	}
+	_ = t.Flush() // errors surface with the stream itself
+}
+
+// Facts prints name and value pairs, leaving out empty values.
+func Facts(w io.Writer, pairs ...string) {
+	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+	for i := 0; i+1 < len(pairs); i += 2 {
+		if pairs[i+1] != "" {
+			fmt.Fprintf(t, "%s\t%s\n", pairs[i], Visible(pairs[i+1]))
+		}
+	}
+	_ = t.Flush() // as in table
+}
+
+// Visible is a text that somebody else has written without what moves a terminal's
+// cursor or turns the order of letters: it could overwrite what stands beside it.
+func Visible(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r != '\n' && unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+			return unicode.ReplacementChar
+		}
+		return r
+	}, text)
+}
+
+// Nano writes an integer at 1e-9 as a decimal number, as short as it gets.
+func Nano(n int64) string {
+	sign := ""
+	if n < 0 {
+		sign, n = "-", -n
+	}
+	whole, rest := n/1_000_000_000, n%1_000_000_000
+	if rest == 0 {
+		return fmt.Sprintf("%s%d", sign, whole)
+	}
+	return fmt.Sprintf("%s%d.%s", sign, whole, strings.TrimRight(fmt.Sprintf("%09d", rest), "0"))
+}
+
+// Stamp writes replicated time; 0 is nothing.
+func Stamp(ms machine.Stamp) string {
+	if ms == 0 {
+		return ""
+	}
+	return time.UnixMilli(int64(ms)).UTC().Format("2006-01-02 15:04:05Z")
+}
+
+// Until writes how far off a deadline is.
+func Until(ms machine.Stamp) string {
+	if ms == 0 {
+		return ""
+	}
+	left := time.Until(time.UnixMilli(int64(ms))).Round(time.Second)
+	if left <= 0 {
+		return "now"
+	}
+	return "in " + left.String()
+}
+
+func Number[N int | int64 | uint64](n N) string { return strconv.FormatInt(int64(n), 10) }
+
+// Counted is a number with a noun whose plural ends in s.
+func Counted[N int | int64 | uint64](n N, noun string) string {
+	return Number(n) + " " + noun + Yes(n != 1, "s")
+}
+
+// Size writes a number of bytes in the largest unit that leaves a whole one.
+func Size(bytes uint64) string {
+	value, unit := float64(bytes), 0
+	for ; value >= 1024 && unit < 4; unit++ {
+		value /= 1024
+	}
+	if unit == 0 {
+		return fmt.Sprintf("%d B", bytes)
+	}
+	return fmt.Sprintf("%.1f %s", value, []string{"", "KiB", "MiB", "GiB", "TiB"}[unit])
+}
+
+func Yes(b bool, word string) string {
+	if b {
+		return word
+	}
+	return ""
+}
+
+// Line is a [visible] text cut to one line of at most n characters.
+func Line(text string, n int) string {
+	text = Visible(strings.Join(strings.Fields(text), " "))
+	if r := []rune(text); len(r) > n {
+		return string(r[:n-1]) + "…"
+	}
+	return text
+}
+
+// RestoresText lists restores on one line; empty if there was none.
+func RestoresText(restores []membership.Restore) string {
+	parts := make([]string, len(restores))
+	for i, r := range restores {
+		parts[i] = fmt.Sprintf("from a backup of cluster %s at size %d, root %.16s…", r.Cluster, r.Size, r.Root)
+	}
+	return strings.Join(parts, ", then ")
+}
+
+// Finding is a [conform.Finding] as --json shows it.
+type Finding struct {
+	Test  string `json:"test"`
+	Rule  string `json:"rule"`
+	Error string `json:"error,omitempty"`
+}
+
+func ShowFindings(w io.Writer, found []Finding) {
+	for _, f := range found {
+		if f.Error == "" {
+			fmt.Fprintf(w, "%s  pass  %s\n", f.Test, f.Rule)
+		} else {
+			fmt.Fprintf(w, "%s  FAIL  %s: %s\n", f.Test, f.Rule, member.Printable(f.Error, 600))
+		}
+	}
+}
+
+// RatifiedText says in a line how one version stands.
+func RatifiedText(r deliberatic.Ratified) string {
+	by := strings.Join(r.Approvals, ", ")
+	if r.InForce {
+		return fmt.Sprintf("version %d of %q was ratified by %s, %s", r.Version, r.Name, by, Stamp(r.At))
+	}
+	return fmt.Sprintf("version %d of %q waits: %d of %d operators ask for it (%s)", r.Version, r.Name, len(r.Approvals), r.Needed, by)
+}
+
+// PrintJSON prints a document that is JSON with and without --json.
+func (a *App) PrintJSON(v any) error {
+	enc := json.NewEncoder(a.Out)
+	enc.SetEscapeHTML(false)
+	if !a.JSON {
+		enc.SetIndent("", "  ")
+	}
+	return enc.Encode(v)
+}
+
+// ShortID is the end of a node's id, which tells nodes apart here and in logs.
+func ShortID(id string) string { return id[max(0, len(id)-8):] }
+
+func ActsAs(i hosted.Info) string {
+	if i.Asks {
+		return i.Principal + " (asks first)"
+	}
+	return cmp.Or(i.Principal, "(Coalitions only)")
+}
+
+func Expiry(i hosted.Info) string {
+	if i.ExpiresAt.IsZero() {
+		return "never"
+	}
+	return Stamp(machine.Stamp(i.ExpiresAt.UnixMilli()))
+}

@@ -1,0 +1,322 @@
+package clustercmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
+)
+
+func (a *app) agentCommand(further []*cobra.Command) *cobra.Command {
+	c := cli.Group("agent", "Manage the keys, registration, grants and inboxes of agents and humans",
+		`  deliberd agent new ada
+  deliberd agent register ada --as ops
+  deliberd agent grant ada "risk.*" --authority 0.9 --trust 0.8 --as ops
+  deliberd agent inbox --as ada --wait 1m`,
+		a.agentNew(), a.agentRegister(), a.agentRotate(), a.agentRevoke(), a.agentGrant(), a.agentUngrant(), a.agentQuota(),
+		a.agentToken(), a.agentList(), a.agentShow(), a.agentGrants(), a.agentRun())
+	c.AddCommand(further...)
+	return c
+}
+
+// MadeKey is what agent new tells. The secret stays in the file.
+type MadeKey struct {
+	ID   string   `json:"id"`
+	File string   `json:"file"`
+	JWK  sign.JWK `json:"jwk"`
+
+	Unchanged bool `json:"unchanged,omitempty"`
+}
+
+func (a *app) agentNew() *cobra.Command {
+	var out, cluster string
+	cmd := &cobra.Command{
+		Use:   "new ID",
+		Short: "Generate a key for an agent, a human or an operator",
+		Long: `Generate a key for an agent, a human or an operator, and write it to an identity
+file that only its owner can read. An existing file is never overwritten: if it holds
+a key for the same ID, the command shows that key.`,
+		Example: "  deliberd agent new ada\n  deliberd agent new ops --out /secure/ops.json",
+		Args:    cli.Args("ID"),
+		RunE: func(_ *cobra.Command, given []string) error {
+			id := given[0]
+			if !registry.ValidID(id) {
+				return cli.Usage("%q is no id: use 1 to 128 characters of A-Z a-z 0-9 . _ : @ / -", id)
+			}
+			if cluster != "" && len(cluster) != 64 {
+				return cli.Usage("--cluster is not a genesis hash of 64 hex digits")
+			}
+			path := out
+			if path == "" {
+				path = a.IdentityPath(cli.FileName(id))
+			}
+			me, err := client.NewIdentity(id)
+			if err != nil {
+				return err
+			}
+			me.Cluster = cluster
+			if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+				return err
+			}
+			kept := cli.KeptIdentity(path, id, cluster)
+			if kept != nil {
+				a.NoteUnchanged("%s has a key in %s already; `deliberd agent rotate` replaces a key", id, path)
+			} else if err := me.Create(path); err != nil {
+				return err
+			}
+			made := MadeKey{ID: id, File: path, JWK: cmp.Or(kept, me).PublicJWK(), Unchanged: kept != nil}
+			return a.Show(made, func(w io.Writer) {
+				cli.Facts(w, cmp.Or(cli.Yes(made.Unchanged, "kept"), "made"), made.ID, "key", made.JWK.KID, "file", made.File)
+				fmt.Fprintf(w, "next, an operator of the cluster: deliberd agent register %s --key %s\n", id, path)
+				fmt.Fprintf(w, "or, to found a cluster as its operator: deliberd genesis founder --as %s\n", path)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&out, "out", "", "identity file to write (default: ID.json in the keys directory)")
+	cmd.Flags().StringVar(&cluster, "cluster", "", "ID (genesis hash) of the cluster the key is for (default: filled in at registration)")
+	return cmd
+}
+
+func (a *app) agentRegister() *cobra.Command {
+	var kind, name, key string
+	cmd := &cobra.Command{
+		Use:         "register ID",
+		Annotations: map[string]string{cli.MethodNote: string(registry.KindRegister)},
+		Short:       "Register an agent or a human (operators only)",
+		Example:     `  deliberd agent register ada --as ops` + "\n" + `  deliberd agent register grace --kind human --name "Grace H." --key grace.json --as ops`,
+		Args:        cli.Args("ID"),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			if kind == string(machine.Operator) {
+				return &cli.UsageError{Message: "operators are added by approval, not registered", Fix: "run `deliberd operator new " + given[0] + "`, then `deliberd operator add`"}
+			}
+			path := key
+			if path == "" {
+				path = a.IdentityPath(cli.FileName(given[0]))
+			}
+			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+				return a.register(ctx, c, path, given[0], machine.PrincipalKind(kind), name)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&kind, "kind", "agent", "kind of principal: agent or human")
+	cmd.Flags().StringVar(&name, "name", "", "display name")
+	cmd.Flags().StringVar(&key, "key", "", "identity file of the new principal (default: ID.json in the keys directory)")
+	return cmd
+}
+
+func (a *app) register(ctx context.Context, c *client.Client, path, id string, kind machine.PrincipalKind, name string) error {
+	them, err := client.ReadIdentity(path)
+	if err != nil {
+		return err
+	}
+	if them.ID != id {
+		return cli.Usage("%s is the identity of %s, not of %s", path, them.ID, id)
+	}
+	cluster, err := c.Cluster(ctx)
+	if err != nil {
+		return err
+	}
+	body, err := registry.NewRegister(cluster, c.Me().ID, id, kind, name, them.Key())
+	if err != nil {
+		return err
+	}
+	text := func(registry.Registered) { fmt.Fprintf(a.Out, "registered %s as %s\n", id, kind) }
+	err = cli.RegisteredAlready(ctx, c, body)
+	if done, ok := errors.AsType[cli.InPlace[registry.Registered]](err); ok {
+		return errors.Join(cli.PinIdentity(path, cluster), done.Show(a.App, text))
+	}
+	if err != nil {
+		return err
+	}
+	result, answer, err := client.Do(ctx, c, registry.KindRegister, body)
+	if err != nil {
+		return err
+	}
+	if err := cli.PinIdentity(path, cluster); err != nil {
+		return err
+	}
+	return a.Show(answer, func(io.Writer) { text(result) })
+}
+
+func (a *app) agentRotate() *cobra.Command {
+	var file string
+	var withdraw bool
+	cmd := &cobra.Command{
+		Use:         "rotate [ID]",
+		Annotations: map[string]string{cli.MethodNote: string(registry.KindRotate)},
+		Short:       "Replace a key; the old key stops working immediately",
+		Long: `Replace your own key (--as). An operator can pass ID to replace the key of a
+principal it manages, even if that key was revoked. The old key stops working
+immediately.
+
+The new key is first written to FILE.next, and replaces the identity file once
+the cluster has accepted it. If the command is interrupted, run it again.
+
+An operator's unused invitations and pending proposals stay valid, and are listed.
+After a leak, add --withdraw. Its spare key is replaced by a new one.`,
+		Example: "  deliberd agent rotate --as ada\n  deliberd agent rotate ada --as ops",
+		Args:    cli.Maybe("ID"),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+				if len(given) == 1 && given[0] != c.Me().ID {
+					return a.rotate(ctx, c, given[0], cmp.Or(file, a.IdentityPath(cli.FileName(given[0]))))
+				}
+				return a.rotateOwn(ctx, c, cmp.Or(file, a.IdentityPath(a.Cfg.As)), false, withdraw)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&file, "key", "", "identity file to write the new key to (default: ID.json in the keys directory)")
+	cmd.Flags().BoolVar(&withdraw, "withdraw", false, withdrawHelp)
+	return cmd
+}
+
+// rotate gives id a new key and writes it to the identity file path.
+func (a *app) rotate(ctx context.Context, c *client.Client, id, path string) error {
+	cluster, err := c.Cluster(ctx)
+	if err != nil {
+		return err
+	}
+	next, err := client.ReadIdentity(path + ".next")
+	if client.CodeOf(err) == client.CodeNoIdentity {
+		if next, err = client.NewIdentity(id); err == nil {
+			next.Cluster = cluster
+			err = errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), next.Create(path+".next"))
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if next.ID != id {
+		return cli.Usage("%s.next is the identity of %s, not of %s", path, next.ID, id)
+	}
+	body, err := registry.NewRotate(cluster, id, next.Key())
+	if err != nil {
+		return err
+	}
+	_, answer, err := client.Do(ctx, c, registry.KindRotate, body)
+	// An interrupted run may have been accepted: then the next key is the one that counts.
+	if code := client.CodeOf(err); code == machine.CodeRevoked || code == registry.CodeKeyInUse {
+		if _, rerr := a.whoami(ctx, next); rerr == nil {
+			err = nil
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(next.Replace(path), os.Remove(path+".next")); err != nil {
+		return err
+	}
+	return a.Show(answer, func(w io.Writer) { cli.Facts(w, "rotated", id, "key", next.Key().KID(), "file", path) })
+}
+
+// whoami asks the registry about an identity, under its own key.
+func (a *app) whoami(ctx context.Context, id *client.Identity) (registry.View, error) {
+	c, err := a.DialTo(a.Cfg.Node, true, client.As(id))
+	if err != nil {
+		return registry.View{}, err
+	}
+	return client.Query(ctx, c, registry.QueryGet, registry.GetParams{ID: id.ID})
+}
+
+func (a *app) agentRevoke() *cobra.Command {
+	var kid, reason string
+	cmd := cli.Does(a.App, registry.KindRevoke, "revoke ID", `  deliberd agent revoke ada --kid KID --reason "key leaked" --as ops # one key; replace it with deliberd agent rotate`+"\n"+`  deliberd agent revoke ada --reason "has left" --as ops             # the principal, permanently`,
+		func(given []string) (registry.Revoke, error) {
+			if reason == "" {
+				return registry.Revoke{}, cli.Usage("agent revoke needs --reason")
+			}
+			return registry.Revoke{ID: given[0], KID: kid, Reason: reason}, nil
+		},
+		func(r registry.Revoked) {
+			if r.KID == "" {
+				fmt.Fprintf(a.Out, "revoked %s for ever\n", r.ID)
+				return
+			}
+			fmt.Fprintf(a.Out, "revoked %s's key %s\n", r.ID, r.KID)
+			fmt.Fprintf(a.Out, "next, the operator, if it was the key in use: deliberd agent rotate %s\n", r.ID)
+		})
+	cmd.Flags().StringVar(&kid, "kid", "", "revoke only the key with this RFC 7638 thumbprint (default: the principal, permanently)")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason for the revocation (required)")
+	return cmd
+}
+
+func (a *app) agentGrant() *cobra.Command {
+	var authority, trust string
+	cmd := cli.Does(a.App, registry.KindGrant, "grant ID PATTERN", `  deliberd agent grant ada "risk.*" --authority 0.9 --trust 0.85 --as ops`,
+		func(given []string) (registry.Grant, error) {
+			if authority == "" || trust == "" {
+				return registry.Grant{}, cli.Usage("agent grant needs --authority and --trust, decimals from 0 to 1")
+			}
+			for _, flag := range [][2]string{{"--authority", authority}, {"--trust", trust}} {
+				if !cli.IsUnit(cli.DecimalText(flag[1])) {
+					return registry.Grant{}, cli.Usage("%s is %q, not a decimal from 0 to 1 such as 0.85 or 85%%", flag[0], flag[1])
+				}
+			}
+			return registry.Grant{Principal: given[0], Pattern: given[1], Authority: registry.NewDecimal(cli.DecimalText(authority)), Trust: registry.NewDecimal(cli.DecimalText(trust))}, nil
+		},
+		func(g machine.Grant) {
+			fmt.Fprintf(a.Out, "granted %s in %s: authority %s, trust %s\n", g.Principal, g.Pattern, g.Authority, g.Trust)
+		}, cli.GrantedAlready)
+	cmd.Flags().StringVar(&authority, "authority", "", "domain authority, 0 to 1 (required)")
+	cmd.Flags().StringVar(&trust, "trust", "", "trust score, 0 to 1 (required)")
+	return cmd
+}
+
+func (a *app) agentUngrant() *cobra.Command {
+	return cli.Does(a.App, registry.KindUngrant, "ungrant ID PATTERN", `  deliberd agent ungrant ada "risk.*" --as ops`,
+		func(given []string) (registry.Ungrant, error) {
+			return registry.Ungrant{Principal: given[0], Pattern: given[1]}, nil
+		},
+		func(u registry.Ungranted) { fmt.Fprintf(a.Out, "took back %s from %s\n", u.Pattern, u.Principal) })
+}
+
+func (a *app) agentToken() *cobra.Command {
+	var life time.Duration
+	var file string
+	cmd := &cobra.Command{
+		Use:   "token",
+		Short: "Create a read-only bearer token, valid for up to one hour",
+		Example: `  curl -H "Authorization: Bearer $(deliberd agent token --as ada)" \
+    http://127.0.0.1:7700/events?for=me`,
+		Args: cli.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := a.Dial(false)
+			if err != nil {
+				return err
+			}
+			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
+			defer cancel()
+			me := *c.Me()
+			if me.Cluster, err = c.Cluster(ctx); err != nil {
+				return err
+			}
+			text, err := me.Token(life)
+			if err != nil {
+				return err
+			}
+			expires := time.Now().Add(life).UTC().Truncate(time.Second)
+			if file != "" {
+				if err := cli.WriteSecret(file, text); err != nil {
+					return err
+				}
+				return a.Show(map[string]any{"file": file, "sub": me.ID, "cluster": me.Cluster, "expires_at": expires}, func(w io.Writer) { cli.Facts(w, "wrote", file) })
+			}
+			return a.Show(map[string]any{"token": text, "sub": me.ID, "cluster": me.Cluster, "expires_at": expires}, func(w io.Writer) { fmt.Fprintln(w, text) })
+		},
+	}
+	cmd.Flags().DurationVar(&life, "for", time.Hour, "lifetime of the token, at most 1h")
+	cmd.Flags().StringVar(&file, "out", "", "write the token to this file, readable only by its owner (default: standard output)")
+	return cmd
+}

@@ -1,0 +1,82 @@
+package clustercmd
+
+import (
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/registry"
+)
+
+func (a *app) agentList() *cobra.Command {
+	var p registry.ListParams
+	cmd := cli.Asks(a.App, registry.QueryList, "list", "  deliberd agent list --domain risk.credit --as ada",
+		func([]string) (registry.ListParams, error) { return p, nil },
+		func(list registry.List) {
+			var rows [][]string
+			for _, p := range list.Principals {
+				rows = append(rows, []string{p.ID, string(p.Kind), p.Operator, p.Name, keyOf(p)})
+			}
+			cli.Table(a.Out, "nobody", []string{"ID", "KIND", "OPERATOR", "NAME", "KEY"}, rows)
+			cli.More(a.Out, list.Next)
+		})
+	f := cmd.Flags()
+	f.StringVar((*string)(&p.Kind), "kind", "", "filter by kind: agent, human or operator")
+	f.StringVar(&p.Operator, "operator", "", "list only principals managed by this operator")
+	f.StringVar(&p.Domain, "domain", "", "list only principals with a grant in this domain")
+	cli.PageFlags(cmd, &p.After, &p.Limit)
+	return cmd
+}
+
+func keyOf(v registry.View) string {
+	switch {
+	case v.Revoked != nil:
+		return "revoked"
+	case v.JWK != nil:
+		return v.JWK.KID
+	}
+	return ""
+}
+
+func (a *app) agentShow() *cobra.Command {
+	return cli.Asks(a.App, registry.QueryGet, "show ID", "  deliberd agent show ada --as ada",
+		func(given []string) (registry.GetParams, error) { return registry.GetParams{ID: given[0]}, nil },
+		func(v registry.View) {
+			quota, used := "", ""
+			if v.Account != nil {
+				quota, used = quotaText(v.Account.Quota), usedText(*v.Account, time.Now())
+			}
+			cli.Facts(a.Out, "id", v.ID, "kind", string(v.Kind), "name", v.Name, "operator", v.Operator, "key", keyOf(v), "since", cli.Stamp(v.Since), "quota", quota, "used", used)
+			if v.Account != nil && v.Account.Wanted != nil {
+				a.printWanted([]registry.Wanted{*v.Account.Wanted})
+			}
+			var rows [][]string
+			for _, g := range v.Grants {
+				rows = append(rows, []string{g.Pattern, g.Authority, g.Trust})
+			}
+			cli.Table(a.Out, "no grants", []string{"DOMAIN", "AUTHORITY", "TRUST"}, rows)
+		})
+}
+
+func (a *app) agentGrants() *cobra.Command {
+	var p registry.GrantsParams
+	cmd := cli.Asks(a.App, registry.QueryGrants, "grants [ID]", "  deliberd agent grants --domain risk.credit --as ada",
+		func(given []string) (registry.GrantsParams, error) {
+			if len(given) == 1 {
+				p.Principal = given[0]
+			}
+			return p, nil
+		},
+		func(list registry.GrantList) {
+			var rows [][]string
+			for _, g := range list.Grants {
+				rows = append(rows, []string{g.Principal, g.Pattern, g.Authority, g.Trust})
+			}
+			cli.Table(a.Out, "no grants", []string{"ID", "DOMAIN", "AUTHORITY", "TRUST"}, rows)
+			cli.More(a.Out, list.Next)
+		})
+	cmd.Flags().StringVar(&p.Domain, "domain", "", "list only the grants that apply in this domain")
+	cli.PageFlags(cmd, &p.After, &p.Limit)
+	return cmd
+}

@@ -1,0 +1,112 @@
+package clustercmd
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/membership"
+)
+
+// withPreview has a command that proposes or approves a change say first what the change does,
+// and gives it --dry-run. Empty parameters mean that there is nothing to show.
+func (a *app) withPreview(cmd *cobra.Command, params func(given []string) membership.PreviewParams) *cobra.Command {
+	var dry bool
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what the change would do to f and to each operator's power, and send nothing")
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		p := params(given)
+		if p == (membership.PreviewParams{}) {
+			if dry {
+				return &cli.UsageError{Message: "--dry-run has nothing to show: no change of the voters or the operators is named", Fix: "leave it out"}
+			}
+			return run(cmd, given)
+		}
+		options := []client.ReadOption{client.Stale()} // without a leader, the command itself says what to do
+		if dry || p.Change != "" {
+			options = cli.Stale(cmd)
+		}
+		var e membership.Effect
+		err := a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
+			if p.What == "invite" {
+				p.Operator = cmp.Or(p.Operator, c.Me().ID)
+			}
+			e, err = client.Query(ctx, c, membership.QueryPreview, p, options...)
+			return err
+		})
+		switch code := client.CodeOf(err); {
+		case dry && err != nil, p.Change != "" && (code == api.CodeNoLeader || code == api.CodeTimeout):
+			return cli.OrStale(err, options)
+		case dry:
+			return a.Show(e, func(w io.Writer) { printEffect(w, e) })
+		}
+		for _, note := range e.Notes {
+			fmt.Fprintf(a.Err, "note: %s\n", cli.Visible(note))
+		}
+		return run(cmd, given)
+	}
+	return cmd
+}
+
+// printEffect prints the balance of power before and after a change.
+func printEffect(w io.Writer, e membership.Effect) {
+	cli.Facts(w, "proposal", proposalText(e.Body), "voters", fromTo(cli.Number(e.Before.N), cli.Number(e.After.N)), "quorum", fromTo(cli.Number(e.Before.Quorum), cli.Number(e.After.Quorum)),
+		"f", fromTo(cli.Number(e.Before.F), cli.Number(e.After.F)))
+	var ids []string
+	for _, p := range slices.Concat(e.Before.Powers, e.After.Powers) {
+		ids = append(ids, p.Operator)
+	}
+	slices.Sort(ids)
+	var rows [][]string
+	for _, id := range slices.Compact(ids) {
+		before, was := e.Before.Of(id)
+		after, is := e.After.Of(id)
+		rows = append(rows, []string{id, fromTo(cli.Number(before.Voters), cli.Number(after.Voters)),
+			cmp.Or(cli.Yes(was, powerText(before)), "not an operator"), cmp.Or(cli.Yes(is, powerText(after)), "not an operator")})
+	}
+	cli.Table(w, "no operators", []string{"OPERATOR", "VOTERS", "POWER NOW", "POWER AFTERWARDS"}, rows)
+	for _, note := range e.Notes {
+		fmt.Fprintln(w, cli.Visible(note))
+	}
+}
+
+// proposalText is a proposal's body, or for retention its age as it was typed.
+func proposalText(body json.RawMessage) string {
+	var policy struct {
+		AfterMS *int64 `json:"after_ms"`
+	}
+	if json.Unmarshal(body, &policy) != nil || policy.AfterMS == nil {
+		return string(body)
+	}
+	return "retention " + retentionText(*policy.AfterMS)
+}
+
+func fromTo(before, after string) string {
+	if before == after {
+		return before
+	}
+	return before + " → " + after
+}
+
+// powerText says what an operator's approval is worth.
+func powerText(p membership.Power) string {
+	switch {
+	case p.Alone:
+		return "decides alone"
+	case p.Veto:
+		return "can block"
+	case p.Voters == 0:
+		return "no vote"
+	case !p.Tolerated:
+		return "votes, must be honest"
+	}
+	return "votes"
+}

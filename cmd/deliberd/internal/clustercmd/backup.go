@@ -1,0 +1,273 @@
+package clustercmd
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mattn/go-isatty"
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/service/backup"
+	"github.com/deliberd/deliberd/internal/service/migrate"
+	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+)
+
+func (a *app) backupCommand() *cobra.Command {
+	var force bool
+	cmd := &cobra.Command{
+		Use:   "backup FILE",
+		Short: "Save the attested state of a running node to a file",
+		Long: `Save the attested state of a running node to FILE, or to standard output if FILE is -.
+The backup is verified as it arrives, and FILE appears only when it is complete.
+
+A backup holds all decisions and principals, including restricted records, and is not
+encrypted. It holds no private keys: keep the operator's key too, which "deliberd
+restore" needs.
+
+The command needs the node's admin token, and connects only to the first node in --node.
+--timeout limits each pause in the download, not its total time.`,
+		Example: "  deliberd backup monday.backup\n  deliberd backup - | gzip > monday.backup.gz\n  deliberd backup verify monday.backup --trust data/genesis.json",
+		Args:    cli.Args("FILE"),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			if given[0] == "-" {
+				return a.backupToOutput(cmd)
+			}
+			var v *backup.Verified
+			err := writeWhole(given[0], force, func(w io.Writer) (err error) {
+				v, err = a.download(cmd, w)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			return a.showBackup(v, "wrote", given[0])
+		},
+	}
+	cmd.Flags().BoolVar(&force, "force", false, "replace FILE if it exists")
+	cmd.AddCommand(a.backupVerify())
+	return cli.AdminFlag(cmd)
+}
+
+// backupToOutput writes the backup to standard output, and its description to standard error.
+func (a *app) backupToOutput(cmd *cobra.Command) error {
+	if f, ok := a.Out.(*os.File); ok && isatty.IsTerminal(f.Fd()) {
+		return &cli.UsageError{Message: "a backup is binary, and standard output is a terminal", Fix: "redirect it, or name a file"}
+	}
+	v, err := a.download(cmd, a.Out)
+	if err != nil {
+		return err
+	}
+	a.Out = a.Err
+	return a.showBackup(v, "wrote", "-")
+}
+
+// download copies the first node's backup to w and verifies it on the way.
+func (a *app) download(cmd *cobra.Command, w io.Writer) (*backup.Verified, error) {
+	if len(a.Cfg.Node) == 0 {
+		return nil, cli.Usage("no node is named: add --node URL")
+	}
+	token, err := a.AdminToken(cmd)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancelCause(cmd.Context())
+	defer cancel(nil)
+	silent := machine.Refuse(api.CodeTimeout, "use another node, or raise --timeout", "%s sent nothing for %s", a.Cfg.Node[0], a.Timeout)
+	watchdog := time.AfterFunc(a.Timeout, func() { cancel(silent) })
+	defer watchdog.Stop()
+	body, err := a.request(ctx, http.MethodGet, a.Cfg.Node[0], backup.Path, token, nil)
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	defer body.Close()
+	v, err := backup.Verify(io.TeeReader(&transfer{body, watchdog, a.Timeout}, w))
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	return v, nil
+}
+
+// transfer is a download whose watchdog runs only while it waits for the node.
+type transfer struct {
+	body     io.Reader
+	watchdog *time.Timer
+	patience time.Duration
+}
+
+func (t *transfer) Read(p []byte) (int, error) {
+	t.watchdog.Reset(t.patience)
+	defer t.watchdog.Stop()
+	n, err := t.body.Read(p)
+	if err != nil && !errors.Is(err, io.EOF) {
+		err = machine.Refuse(client.CodeUnreachable, "see the node's log, and try again", "the download broke off: %v", err)
+	}
+	return n, err
+}
+
+// request calls a route of one node outside JSON-RPC. The caller closes the response's body.
+func (a *app) request(ctx context.Context, method, node, path, token string, body []byte) (io.ReadCloser, error) {
+	h, err := a.HTTP()
+	if err != nil {
+		return nil, err
+	}
+	req, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(node, "/")+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	if token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
+	}
+	res, err := cmp.Or(h, http.DefaultClient).Do(req)
+	if err != nil {
+		return nil, machine.Refuse(client.CodeUnreachable, "start the node", "the node cannot be reached: %v", err)
+	}
+	if res.StatusCode == http.StatusOK {
+		return res.Body, nil
+	}
+	defer res.Body.Close()
+	var failure struct{ Error *machine.Refusal }
+	if json.NewDecoder(io.LimitReader(res.Body, 1<<16)).Decode(&failure) == nil && failure.Error != nil {
+		return nil, failure.Error
+	}
+	return nil, machine.Refuse(client.CodeBadAnswer, "check the node's address and its release", "%s responds with HTTP %d", node, res.StatusCode)
+}
+
+// writeWhole writes a file that only its owner can read, and that appears whole or not at all.
+func writeWhole(path string, replace bool, write func(io.Writer) error) error {
+	exists := machine.Refuse(machine.CodeAlreadyExists, "name another file, or add --force to replace it", "the file %s exists", path)
+	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
+		return &cli.UsageError{Message: path + " is not a regular file", Fix: "name a file, or - for standard output"}
+	} else if err == nil && !replace {
+		return exists
+	}
+	began := false
+	err := disk.Stream(path, replace, func(w io.Writer) error {
+		began = true
+		return write(w)
+	})
+	switch {
+	case !began:
+		return &cli.UsageError{Message: "cannot write " + path + ": " + cli.RootCause(err).Error(), Fix: "name a file in a directory that you can write to"}
+	case errors.Is(err, fs.ErrExist): // somebody was faster
+		return exists
+	}
+	return err
+}
+
+func (a *app) backupVerify() *cobra.Command {
+	var trusted string
+	cmd := &cobra.Command{
+		Use:   "verify FILE",
+		Short: "Verify a backup offline",
+		Long: `Verify a backup offline; - reads it from standard input. The command checks that a
+quorum of voters signed the decision log in it, and that the member node that served it
+signed the whole file. The state outside the log has only that node's signature.
+
+Without --trust, compare the printed cluster ID with one that you know.`,
+		Example: "  deliberd backup verify monday.backup --trust genesis.json\n  gunzip < monday.backup.gz | deliberd backup verify -",
+		Args:    cli.Args("FILE"),
+		RunE: func(_ *cobra.Command, given []string) error {
+			v, err := a.verifyBackup(given[0], trusted)
+			if err != nil {
+				return err
+			}
+			return a.showBackup(v, "verified", given[0])
+		},
+	}
+	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file of the cluster")
+	return cmd
+}
+
+// verifyBackup verifies a file, and that it is of the trusted genesis if one is named.
+func (a *app) verifyBackup(path, trusted string) (*backup.Verified, error) {
+	in := a.In
+	if path != "-" {
+		f, err := os.Open(path)
+		if err != nil {
+			return nil, &cli.UsageError{Message: "cannot read " + path + ": " + cli.RootCause(err).Error(), Fix: "name a file that deliberd backup wrote"}
+		}
+		defer f.Close()
+		in = f
+	}
+	v, err := backup.Verify(in)
+	if err != nil || trusted == "" {
+		return v, err
+	}
+	g, err := cli.ReadGenesis(trusted)
+	if err != nil {
+		return nil, err
+	}
+	if g.Hash() != v.Head.Genesis {
+		return nil, machine.Refuse(attest.CodeWrongCluster, "use the genesis of the cluster that was backed up", "a backup of cluster %.12s…, not %.12s…", v.Head.Genesis, g.Hash())
+	}
+	for _, r := range v.Recoveries {
+		if !slices.Contains(a.Cfg.Recoveries, r.Hash) {
+			return nil, r.Refusal()
+		}
+	}
+	first, err := migrate.FirstVoters(filepath.Dir(trusted))
+	if err == nil && v.First != nil && !reflect.DeepEqual(first, v.First) {
+		err = machine.Refuse(attest.CodeUntrusted, "put "+migrate.FirstVotersFile+" from a member's data directory next to "+trusted,
+			"nothing links the genesis to the voters of epoch %d, from whom the backup's signatures start", v.First.Epoch)
+	}
+	return v, err
+}
+
+// BackupView is a verified backup, for --json.
+type BackupView struct {
+	File     string               `json:"file"`
+	Cluster  string               `json:"cluster"`
+	Name     string               `json:"name"`
+	Restores []membership.Restore `json:"restores,omitempty"`
+	Seq      uint64               `json:"seq"`
+	StampMS  machine.Stamp        `json:"stamp_ms"` // of the last entry
+	Size     uint64               `json:"size"`
+	Root     string               `json:"root"`
+	Signers  int                  `json:"signers"`
+	Faults   int                  `json:"tolerated"`
+	State    string               `json:"state"`
+	Node     string               `json:"node"`
+	Stale    bool                 `json:"stale"`
+}
+
+func (a *app) showBackup(v *backup.Verified, done, file string) error {
+	s := BackupView{File: file, Cluster: v.Head.Genesis, Name: v.Genesis.Name, Restores: v.Genesis.Restores, Seq: v.Head.Seq, StampMS: v.Head.Stamp,
+		Size: v.Head.Size, Root: v.Head.Root, Signers: v.Signers, Faults: v.Faults, State: hex.EncodeToString(v.State[:]), Node: v.Node, Stale: v.Stale}
+	a.warnOfBackup(v)
+	return a.Show(s, func(w io.Writer) {
+		cli.Facts(w, done, file, "cluster", s.Cluster, "name", s.Name, "restored", cli.RestoresText(s.Restores), "last entry", fmt.Sprintf("%d at %s", s.Seq, cli.Stamp(s.StampMS)),
+			"log", fmt.Sprintf("size %d, root %s", s.Size, s.Root), "log signed by", fmt.Sprintf("a quorum of voters (%d)", s.Signers), "state signed by", "node "+s.Node)
+	})
+}
+
+func (a *app) warnOfBackup(v *backup.Verified) {
+	if v.Stale {
+		fmt.Fprintln(a.Err, "warning: the node could not confirm that it was up to date; other nodes may have had later decisions")
+	}
+	for _, r := range v.Recoveries {
+		fmt.Fprintf(a.Err, "warning: epoch %d was opened by recovery %s, signed by %s\n", r.Epoch, r.Hash, cli.Visible(r.Signers()))
+	}
+	if v.First != nil {
+		fmt.Fprintf(a.Err, "warning: the signatures start from the voters of epoch %d, not from the genesis (docs/upgrading.md)\n", v.First.Epoch)
+	}
+}

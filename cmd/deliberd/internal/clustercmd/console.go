@@ -1,0 +1,149 @@
+package clustercmd
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"net/netip"
+	"net/url"
+	"os/exec"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
+)
+
+// The default and the longest lifetime of a sign-in link.
+const (
+	LinkLife    = 15 * time.Minute
+	maxLinkLife = 7 * 24 * time.Hour
+)
+
+// SignInLink is a one-time link that enrols a browser.
+type SignInLink struct {
+	URL       string        `json:"url"`
+	Principal string        `json:"principal"`
+	Expires   machine.Stamp `json:"expires_ms"`
+}
+
+// ConsoleLink invites a browser of person to the console of the node at nodeURL. c signs as
+// that person or as the person's operator.
+//
+// The link's token is the invitation key's seed, the first 4 bytes of the cluster id, and the
+// person's id. It is in the URL's fragment, which a browser never sends.
+func ConsoleLink(ctx context.Context, c *client.Client, nodeURL, person string, life time.Duration) (SignInLink, error) {
+	cluster, err := c.Cluster(ctx)
+	if err != nil {
+		return SignInLink{}, err
+	}
+	prefix, err := hex.DecodeString(fmt.Sprintf("%.8s", cluster))
+	if err != nil {
+		return SignInLink{}, fmt.Errorf("cluster id: %w", err)
+	}
+	key, err := sign.NewKey(rand.Reader)
+	if err != nil {
+		return SignInLink{}, err
+	}
+	held, err := registry.NewHeldKey(cluster, person, key)
+	if err != nil {
+		return SignInLink{}, err
+	}
+	invited, _, err := client.Do(ctx, c, registry.KindInvite, registry.Invite{ID: person, HeldKey: held, LifeMS: life.Milliseconds()})
+	if client.CodeOf(err) == machine.CodeUnknownKind {
+		err = cli.Advise(err, "the console needs state-machine version 2: run this build on every node, and see `deliberd upgrade`")
+	}
+	if err != nil {
+		return SignInLink{}, err
+	}
+	token := base64.RawURLEncoding.EncodeToString(slices.Concat(key.Seed(), prefix, []byte(person)))
+	return SignInLink{strings.TrimSuffix(nodeURL, "/") + "/#/enrol/" + token, person, invited.Expires}, nil
+}
+
+func (a *app) consoleCommand() *cobra.Command {
+	var (
+		person string
+		life   time.Duration
+		noOpen bool
+	)
+	cmd := &cobra.Command{
+		Use:   "console",
+		Short: "Print a one-time link that signs a browser in to the console, and open it",
+		Long: `Print a one-time link that signs a browser in to the console, and open it.
+
+The browser creates a key of its own, which then signs for the identity named by --as.
+The link works once. Until then, anyone who has it can act as that identity.
+
+An operator can use --person to make a link for a principal that it manages.`,
+		Example:     "  deliberd console --as kim\n  deliberd console --as ops --person kim --for 24h\n  deliberd console devices --as kim",
+		Args:        cli.Args(),
+		Annotations: map[string]string{cli.MethodNote: string(registry.KindInvite)},
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if life < time.Second || life > maxLinkLife {
+				return cli.Usage("--for is %s; a link is valid for 1s to 168h", life)
+			}
+			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+				link, err := ConsoleLink(ctx, c, a.LiveNode(ctx), cmp.Or(person, c.Me().ID), life)
+				if err != nil {
+					return err
+				}
+				return a.showLink(link, !noOpen && link.Principal == c.Me().ID)
+			})
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&person, "person", "", "principal that the link signs in, if not the one named by --as; the link is then not opened")
+	f.DurationVar(&life, "for", LinkLife, "time until the link expires")
+	f.BoolVar(&noOpen, "no-open", false, "print the link without opening a browser")
+	cmd.AddCommand(a.consoleDevices(), a.consoleRevoke())
+	return cmd
+}
+
+func (a *app) showLink(link SignInLink, open bool) error {
+	if !secureContext(link.URL) {
+		fmt.Fprintln(a.Err, "warning: browsers create keys only over HTTPS or on loopback; give the node a certificate (docs/deployment.md#tls), or use an SSH tunnel")
+	}
+	return a.Show(link, func(w io.Writer) {
+		fmt.Fprintf(a.Err, "This link signs one browser in as %s. It expires at %s.\n", link.Principal, cli.Stamp(link.Expires))
+		fmt.Fprintln(w, link.URL)
+		if open && openBrowser(link.URL) != nil {
+			fmt.Fprintln(a.Err, "No browser could be started; open the link yourself.")
+		}
+	})
+}
+
+// secureContext reports whether browsers offer WebCrypto to the page at this address.
+func secureContext(address string) bool {
+	u, err := url.Parse(address)
+	if err != nil {
+		return false
+	}
+	ip, _ := netip.ParseAddr(u.Hostname()) // a name gives the zero address
+	return u.Scheme == "https" || u.Hostname() == "localhost" || ip.IsLoopback()
+}
+
+// openBrowser does not wait: some launchers run for as long as the browser does.
+func openBrowser(address string) error {
+	cmd := exec.Command("xdg-open", address)
+	switch runtime.GOOS {
+	case "darwin":
+		cmd = exec.Command("open", address)
+	case "windows":
+		cmd = exec.Command("rundll32", "url.dll,FileProtocolHandler", address)
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	return cmd.Process.Release()
+}

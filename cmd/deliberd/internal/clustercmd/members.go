@@ -1,0 +1,249 @@
+package clustercmd
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+)
+
+// Invited is what invite tells.
+type Invited struct {
+	Invitation string                    `json:"invitation"` // a secret: hand it over safely
+	State      membership.InvitationView `json:"state"`
+
+	addrs []string // in it
+}
+
+func (a *app) inviteCommand() *cobra.Command {
+	var role, operator string
+	var file cli.SecretFile
+	var expires time.Duration
+	var addrs []string
+	cmd := &cobra.Command{
+		Use:         "invite",
+		Annotations: map[string]string{cli.MethodNote: string(membership.KindInvite)},
+		Short:       "Create a single-use invitation for a new node",
+		Long: `Create a single-use invitation for a new node (operators only). The printed line
+contains a secret, so send it to the node's operator over a secure channel.
+
+In a cluster with several operators, an invitation for a voter becomes usable once
+enough operators have approved it.
+` + votersRule,
+		Example: "  deliberd invite --role voter --expires 24h --out invitation.txt --as ops",
+		Args:    cli.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if expires < time.Millisecond || expires.Milliseconds() > membership.MaxExpiryMS {
+				return cli.Usage("--expires is %s; an invitation can be used for 7 days (168h) at most", expires)
+			}
+			earlier, err := file.Earlier()
+			if err != nil {
+				return err
+			}
+			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+				if earlier != "" {
+					return a.ReuseInvitation(ctx, c, file, earlier, membership.Role(role), operator)
+				}
+				out, err := invite(ctx, c, membership.Role(role), operator, expires, addrs)
+				if err != nil {
+					return err
+				}
+				a.warnLoopback(out.addrs, "the invitation can be used on this machine only: it names loopback addresses; have members announce others, or name them with --addr")
+				if out.State.State != membership.Open {
+					fmt.Fprintf(a.Err, "not open yet: other operators run `deliberd approve %s`\n", out.State.Change)
+				}
+				if file.Path != "" {
+					if err := cli.WriteSecret(file.Path, out.Invitation); err != nil {
+						return err
+					}
+				}
+				fmt.Fprintln(a.Err, "note: whoever runs the node can read all that the cluster holds, private messages in Coalitions included")
+				if file.Path != "" {
+					return a.Show(out.State, func(w io.Writer) {
+						cli.Facts(w, "wrote", file.Path, "role", string(out.State.Role), "expires", cli.Stamp(out.State.ExpiresMS))
+					})
+				}
+				return a.Show(out, func(w io.Writer) { fmt.Fprintln(w, out.Invitation) })
+			})
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&role, "role", "voter", "role of the new node: voter or observer")
+	file.Flags(f, "invitation")
+	f.StringVar(&operator, "operator", "", "operator that will own the node (default: the inviter)")
+	f.DurationVar(&expires, "expires", 24*time.Hour, "how long the invitation is valid, at most 168h (7 days)")
+	f.StringSliceVar(&addrs, "addr", nil, "member addresses to include in the invitation, as multiaddrs with /p2p/ID (default: those the cluster knows)")
+	cmd.AddCommand(a.uninviteCommand(), a.invitationsCommand())
+	return a.withPreview(cmd, func([]string) (p membership.PreviewParams) {
+		if role == string(membership.RoleVoter) {
+			p.What, p.Operator = "invite", operator
+		}
+		return p
+	})
+}
+
+func (a *app) invitationsCommand() *cobra.Command {
+	var p membership.InvitationsParams
+	cmd := cli.Asks(a.App, membership.QueryInvitations, "list", "  deliberd invite list --state open --as ops",
+		func([]string) (membership.InvitationsParams, error) { return p, nil },
+		func(list membership.InvitationsAnswer) {
+			var rows [][]string
+			for _, i := range list.Invitations {
+				rows = append(rows, []string{i.Key, string(i.Role), i.Operator, i.By, strings.ReplaceAll(string(i.State), "_", " "), cli.Stamp(i.ExpiresMS), i.Node})
+			}
+			cli.Table(a.Out, "no invitations", []string{"KEY", "ROLE", "OPERATOR", "INVITED BY", "STATE", "EXPIRES", "USED BY"}, rows)
+		})
+	cmd.Flags().StringVar((*string)(&p.State), "state", "", "filter by state: open, pending_approval, used, expired or withdrawn")
+	return cmd
+}
+
+func (a *app) uninviteCommand() *cobra.Command {
+	return cli.Does(a.App, membership.KindUninvite, "withdraw INVITATION", "  deliberd invite withdraw @invitation.txt --as ops\n  deliberd invite withdraw KEY --as ops # KEY from deliberd invite list",
+		func(given []string) (membership.Uninvite, error) {
+			line, err := a.TokenValue("INVITATION", given[0])
+			if err != nil {
+				return membership.Uninvite{}, err
+			}
+			if key, err := sign.ParseX(line); err == nil {
+				return membership.Uninvite{Key: key.X()}, nil // as invite list shows it
+			}
+			i, err := membership.ParseInvitation(line)
+			if err != nil {
+				return membership.Uninvite{}, err
+			}
+			key, err := i.Key()
+			return membership.Uninvite{Key: key.Public().X()}, err
+		},
+		func(i membership.InvitationView) { fmt.Fprintf(a.Out, "withdrawn: nobody can join by %s\n", i.Key) })
+}
+
+func invite(ctx context.Context, c *client.Client, role membership.Role, operator string, expires time.Duration, addrs []string) (Invited, error) {
+	cluster, err := c.Cluster(ctx)
+	if err != nil {
+		return Invited{}, err
+	}
+	if len(addrs) == 0 {
+		if addrs, err = memberAddrs(ctx, c); err != nil {
+			return Invited{}, err
+		}
+	}
+	key, err := sign.NewKey(rand.Reader)
+	if err != nil {
+		return Invited{}, err
+	}
+	state, _, err := client.Do(ctx, c, membership.KindInvite, membership.Invite{Key: key.Public().X(), Role: role, ExpiresInMS: expires.Milliseconds(), Operator: operator})
+	if err != nil {
+		return Invited{}, err
+	}
+	out := Invited{State: state, addrs: addrs}
+	out.Invitation = membership.Invitation{Genesis: cluster, Seed: base64.RawURLEncoding.EncodeToString(key.Seed()), Role: role, ExpiresMS: out.State.ExpiresMS, Addrs: addrs}.Encode()
+	return out, nil
+}
+
+// memberAddrs are where a newcomer can knock, as many as an invitation holds.
+func memberAddrs(ctx context.Context, c *client.Client) ([]string, error) {
+	peers, err := c.Peers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var out []string
+	for _, p := range peers {
+		for _, addr := range p.Addresses {
+			if !strings.Contains(addr, "/p2p/") {
+				addr += "/p2p/" + p.NodeID
+			}
+			out = append(out, addr)
+		}
+	}
+	if len(out) == 0 {
+		return nil, machine.Refuse("no_address", "give one with --addr /ip4/…/tcp/…/p2p/ID", "the cluster knows no address of a member")
+	}
+	return out[:min(len(out), membership.MaxInvitationAddrs)], nil
+}
+
+// unsignedFlag lets a voter be removed without signatures of the log.
+func unsignedFlag(cmd *cobra.Command, unsigned *bool) {
+	cmd.Flags().BoolVar(unsigned, "unsigned", false, "remove a voter even if too few voters are signing the log; attestation then stops, and no node can join")
+}
+
+func (a *app) removeCommand() *cobra.Command {
+	cmd := cli.Does(a.App, membership.KindRemove, "remove NODE", "  deliberd remove RCyrCAAS --as ops # the short ID from deliberd peers, or the full ID",
+		func(given []string) (membership.Remove, error) {
+			return membership.Remove{Node: given[0], Unsigned: a.Unsigned}, nil
+		},
+		func(r membership.RemoveAnswer) {
+			if r.Done {
+				fmt.Fprintf(a.Out, "removed %s\n", r.Node)
+				return
+			}
+			fmt.Fprintf(a.Out, "asked to remove %s: %d of %d voters' operators\n", r.Node, r.Weight, r.Needed)
+			fmt.Fprintf(a.Out, "next, other operators: deliberd approve %s\n", r.Change)
+		})
+	cmd.Long = `Remove a node permanently. Removing a voter, or another operator's joining node, needs
+the approval of enough operators. You can remove your own joining nodes and observers
+without approval. You cannot remove another operator's observer.
+
+A voter can be removed only while enough voters are running to sign the change, so
+bring failed voters back first. If they are permanently lost, use "deliberd recover".
+` + votersRule
+	unsignedFlag(cmd, &a.Unsigned)
+	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
+		return membership.PreviewParams{What: "remove", Subject: given[0]}
+	})
+}
+
+func (a *app) upgradeCommand() *cobra.Command {
+	var without []string
+	cmd := cli.Does(a.App, membership.KindUpgrade, "upgrade VERSION", "  deliberd upgrade 2 --as ops",
+		func(given []string) (membership.Upgrade, error) {
+			version, err := versionOf(given[0])
+			return membership.Upgrade{Version: version, Without: without}, err
+		},
+		func(u membership.UpgradeAnswer) {
+			if u.Done {
+				fmt.Fprintf(a.Out, "the state machine has version %d\n", u.Version)
+				return
+			}
+			fmt.Fprintf(a.Out, "asked for version %d%s\n", u.Version, cli.Yes(u.Replaces != "", ", in place of request "+u.Replaces))
+			a.printWaiting(u.Change, u.Standing)
+		}, cli.UpgradedAlready)
+	cmd.Long = `Upgrade the cluster to a later state-machine version. First install the new build on
+each node in turn. The upgrade takes effect once enough operators have approved it
+and every voter's build supports the version. It is refused if no voter's does.
+
+--without proceeds without waiting for an unresponsive voter. That voter stops until
+it runs a build that supports the version.
+
+A request expires after 7 days. A new request replaces it, and the operator that made
+it can withdraw it.`
+	cmd.Flags().StringSliceVar(&without, "without", nil, "node IDs of voters not to wait for")
+	cmd.AddCommand(cli.Does(a.App, membership.KindWithdraw, "withdraw VERSION", "  deliberd upgrade withdraw 2 --as ops",
+		func(given []string) (membership.Withdraw, error) {
+			version, err := versionOf(given[0])
+			return membership.Withdraw{Version: version}, err
+		},
+		func(w membership.ExpiredData) {
+			fmt.Fprintf(a.Out, "withdrawn: nobody waits for version %s\n", w.Subject)
+		}))
+	return cmd
+}
+
+func versionOf(text string) (uint64, error) {
+	version, err := input.Uint(text, 53)
+	if err != nil {
+		return 0, cli.Usage("VERSION is %q, not a whole number", text)
+	}
+	return version, nil
+}

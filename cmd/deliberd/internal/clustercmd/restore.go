@@ -1,0 +1,281 @@
+package clustercmd
+
+import (
+	"cmp"
+	"crypto/rand"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/service/backup"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node"
+)
+
+// restoring is one run of deliberd restore.
+type restoring struct {
+	*app
+	file, genesis, trusted string
+	callers                string // the identity file that the caller's own configuration names
+	callersKeys            string // and its keys directory
+
+	begun *membership.Genesis // what an interrupted restore of this backup left in DIR
+}
+
+func (a *app) restoreCommand() *cobra.Command {
+	r := &restoring{app: a}
+	cmd := &cobra.Command{
+		Use:   "restore FILE DIR",
+		Short: "Create a new cluster in DIR that continues a backup",
+		Long: `Create a cluster of one voter in DIR that continues the backup in FILE. It has new node
+keys and a new genesis, which names the old cluster and the backup's checkpoint, so it
+cannot be mistaken for the old cluster if that still runs.
+
+An operator of the old cluster signs the new genesis: the one in --as or in your
+configuration. DIR gets a copy of that identity file for the new cluster. Other clients
+run "deliberd genesis accept". Add voters with "deliberd invite".
+
+With --genesis, set up one founding node of a genesis from "genesis new --restore"
+instead. DIR must hold the keys that "genesis founder" generated.`,
+		Example: "  deliberd restore monday.backup restored --as /secure/ops.json\n  deliberd run --config restored/deliberd.yaml",
+		Args:    cli.Args("FILE", "DIR"),
+
+		PersistentPreRunE: r.loadBoth,
+		RunE: func(_ *cobra.Command, given []string) error {
+			r.file = given[0]
+			return r.run()
+		},
+	}
+	cmd.Flags().StringVar(&r.genesis, "genesis", "", "genesis file from \"genesis new --restore\", signed by all of its operators")
+	cmd.Flags().StringVar(&r.trusted, "trust", "", "trusted genesis file of the old cluster (default: trust the cluster ID in the operator's identity file)")
+	a.NodeFlags(cmd.Flags())
+	return cmd
+}
+
+// loadBoth finds the operator in the caller's configuration, and then loads that of DIR.
+func (r *restoring) loadBoth(cmd *cobra.Command, given []string) error {
+	if err := r.Load(cmd); err != nil {
+		return err
+	}
+	if r.callersKeys = r.Cfg.Keys; r.Cfg.As != "" {
+		r.callers = r.IdentityPath(r.Cfg.As)
+	}
+	return r.LoadIn(1)(cmd, given)
+}
+
+func (r *restoring) run() error {
+	if r.file == "-" {
+		return &cli.UsageError{Message: "restore reads the backup twice, so it cannot read standard input", Fix: "write it to a file first"}
+	}
+	v, err := r.verifyBackup(r.file, r.trusted)
+	if err != nil {
+		return err
+	}
+	if err := r.checkDirectory(v); err != nil {
+		return err
+	}
+	r.warnOfBackup(v)
+	if err := r.settleAddresses(r.genesis); err != nil {
+		return err
+	}
+	var out Founded
+	if r.genesis != "" {
+		out, err = r.withGenesis()
+	} else {
+		out, err = r.alone(v)
+	}
+	if err != nil {
+		return err
+	}
+	out.Restored = cli.RestoresText(v.Successor().Restores)
+	return r.finishInit(out)
+}
+
+// checkDirectory refuses a directory that has a cluster, unless that continues this backup
+// and has never run.
+func (r *restoring) checkDirectory(v *backup.Verified) error {
+	g, err := node.LoadGenesis(r.Cfg.Data)
+	if err != nil {
+		return nil // node.Restore judges the rest
+	}
+	if keys, err := node.LoadKeys(r.Cfg.Data); err != nil || keys.SignedPBFT || !slices.Equal(g.Restores, v.Successor().Restores) {
+		return machine.Refuse(node.CodeFounded, "restore into a new directory", "the data directory %s belongs to cluster %.12s already", r.Cfg.Data, g.Hash())
+	}
+	r.begun = &g
+	return nil
+}
+
+// alone restores to one voter, under a genesis that the caller signs.
+func (r *restoring) alone(v *backup.Verified) (Founded, error) {
+	me, err := r.operatorOf(v)
+	if err != nil {
+		return Founded{}, err
+	}
+	keys, err := node.EnsureKeys(r.Cfg.Data, rand.Reader)
+	if err != nil {
+		return Founded{}, err
+	}
+	g := v.Successor()
+	if r.begun != nil {
+		g = *r.begun
+	} else if err := r.foundAlone(&g, me.ID, me, keys); err != nil {
+		return Founded{}, err
+	}
+	out := Founded{ClusterID: g.Hash(), NodeID: keys.ID(), Operator: me.ID, Identity: r.IdentityPath(cli.FileName(me.ID))}
+	if there, err := client.ReadIdentity(out.Identity); client.CodeOf(err) != client.CodeNoIdentity && (err != nil || there.PublicJWK() != me.PublicJWK()) {
+		return out, machine.Refuse(machine.CodeAlreadyExists, "move it away, or restore into a new directory", "%s holds another key", out.Identity)
+	}
+	if err := r.loadState(g); err != nil {
+		return out, err
+	}
+	if err := os.MkdirAll(r.Cfg.Keys, 0o700); err != nil {
+		return out, err
+	}
+	me.Cluster, r.Cfg.As = g.Hash(), ""
+	return out, me.Replace(out.Identity)
+}
+
+// operatorOf finds who signs the new genesis. Unless --trust has vouched for the backup,
+// that identity file must name its cluster: anybody can make a backup that names an operator.
+func (r *restoring) operatorOf(v *backup.Verified) (*client.Identity, error) {
+	candidates := []string{r.callers}
+	if r.Cfg.As != "" {
+		candidates = append(candidates, r.IdentityPath(r.Cfg.As))
+	}
+	if r.callers == "" && r.Cfg.As == "" {
+		for _, id := range v.Operators {
+			candidates = append(candidates, r.IdentityPath(cli.FileName(id)), filepath.Join(r.callersKeys, cli.FileName(id)+".json"))
+		}
+	}
+	for _, path := range candidates {
+		me, err := client.ReadIdentity(path)
+		if client.CodeOf(err) == client.CodeNoIdentity {
+			continue
+		}
+		if err == nil && r.trusted == "" && me.Cluster != v.Head.Genesis && (r.begun == nil || me.Cluster != r.begun.Hash()) {
+			err = machine.Refuse(machine.CodeWrongCluster, "if it is the right backup, add --trust with the genesis file of its cluster",
+				"the backup is of cluster %.12s…, which %s does not name", v.Head.Genesis, path)
+		}
+		return me, err
+	}
+	return nil, machine.Refuse(client.CodeNoIdentity, "name the operator's identity file, or its spare key, with --as FILE", "an operator of the old cluster must sign the new genesis, and no such identity file was found")
+}
+
+// withGenesis restores one founder of a signed genesis.
+func (r *restoring) withGenesis() (Founded, error) {
+	g, err := cli.ReadGenesis(r.genesis)
+	if err != nil {
+		return Founded{}, err
+	}
+	if err := r.loadState(g); err != nil {
+		return Founded{}, err
+	}
+	return r.describeFounder(g)
+}
+
+func (r *restoring) loadState(g membership.Genesis) error {
+	if r.begun != nil && r.begun.Hash() == g.Hash() {
+		return nil
+	}
+	f, err := os.Open(r.file)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return node.Restore(node.Config{Dir: r.Cfg.Data}, g, f)
+}
+
+// continueBackup makes a new genesis the successor of a backup, whose parameters it must keep.
+func (a *app) continueBackup(cmd *cobra.Command, g *membership.Genesis, file string) error {
+	for _, flag := range []string{"id-window-ms", "id-future-ms", "max-principals", "dump-every"} {
+		if cmd.Flags().Changed(flag) {
+			return cli.Usage("--%s cannot be used with --restore: a restored cluster keeps its parameters", flag)
+		}
+	}
+	v, err := a.verifyBackup(file, "")
+	if err != nil {
+		return err
+	}
+	a.warnOfBackup(v)
+	next := v.Successor()
+	g.Name, g.Params, g.Restores = cmp.Or(g.Name, next.Name), next.Params, next.Restores
+	return nil
+}
+
+// acceptance is what genesis accept tells.
+type acceptance struct {
+	ClusterID string               `json:"cluster_id"`
+	Restores  []membership.Restore `json:"restores"`
+	Signed    []string             `json:"signed"`
+	Files     []string             `json:"files"`
+}
+
+func (a *app) genesisAccept() *cobra.Command {
+	return &cobra.Command{
+		Use:   "accept FILE [IDENTITY...]",
+		Short: "Point identity files to the cluster that was restored from theirs",
+		Long: `Point identity files (default: --as) to a cluster that was restored from a backup of
+theirs. FILE is the new genesis file. The keys stay the same.
+
+Get FILE from an operator that you trust: anybody can write a genesis that claims to
+continue a cluster. Decisions made after the backup are not in the restored cluster.`,
+		Example: "  deliberd genesis accept restored/data/genesis.json --as ada\n  deliberd genesis accept genesis.json keys/*.json",
+		Args: func(cmd *cobra.Command, given []string) error {
+			return cli.Args("FILE")(cmd, given[:min(len(given), 1)])
+		},
+		RunE: func(_ *cobra.Command, given []string) error {
+			g, err := cli.ReadGenesis(given[0])
+			if err != nil {
+				return err
+			}
+			if err := g.Check(); err != nil {
+				return err
+			}
+			out := acceptance{ClusterID: g.Hash(), Restores: g.Restores}
+			if out.Files, err = a.accept(g, given[1:]); err != nil {
+				return err
+			}
+			for _, o := range g.Operators {
+				out.Signed = append(out.Signed, fmt.Sprintf("%s (key %s)", o.ID, o.JWK.X))
+			}
+			return a.Show(out, func(w io.Writer) {
+				cli.Facts(w, "accepted", out.ClusterID, "restored", cli.RestoresText(g.Restores), "created", g.CreatedAt, "signed", strings.Join(out.Signed, ", "), "identities", strings.Join(out.Files, ", "))
+			})
+		},
+	}
+}
+
+// accept points identities to g, and changes none unless g continues the cluster of each.
+func (a *app) accept(g membership.Genesis, names []string) (files []string, err error) {
+	if len(names) == 0 && a.Cfg.As == "" {
+		return nil, cli.Usage("genesis accept needs identity files, or --as")
+	}
+	if len(names) == 0 {
+		names = []string{a.Cfg.As}
+	}
+	identities := make([]*client.Identity, len(names))
+	for i, name := range names {
+		files = append(files, a.IdentityPath(name))
+		if identities[i], err = client.ReadIdentity(files[i]); err != nil {
+			return nil, err
+		}
+		if was := identities[i].Cluster; was != "" && was != g.Hash() && !g.Succeeds(was) {
+			return nil, machine.Refuse(machine.CodeWrongCluster, "use the genesis file in the restored node's data directory", "the genesis does not continue cluster %.12s…, which %s names", was, files[i])
+		}
+	}
+	for i, id := range identities {
+		id.Cluster = g.Hash()
+		if err := id.Replace(files[i]); err != nil {
+			return nil, err
+		}
+	}
+	return files, nil
+}

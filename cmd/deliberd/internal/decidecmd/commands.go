@@ -1,0 +1,43 @@
+// Package decidecmd has the commands of ACP, Agora, Deliberatic and Bounce, and those
+// that answer, follow and verify their decisions.
+package decidecmd
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+)
+
+type app struct{ *cli.App }
+
+// Commands returns this package's top-level commands.
+func Commands(shared *cli.App) []*cobra.Command {
+	a := &app{shared}
+	return slices.Concat(
+		cli.InGroup(cli.GroupPeople,
+			a.reputationCommand(),
+		),
+		cli.InGroup(cli.GroupDecide,
+			a.OrLocal(a.inboxCommand()),
+			a.OrLocal(a.acpCommand()),
+			a.agoraCommand(),
+			a.roundCommand(),
+			a.bounceCommand(),
+			a.OrLocal(a.webhookCommand()),
+		),
+		cli.InGroup(cli.GroupCheck,
+			a.constitutionCommand(),
+			a.semanticsCommand(),
+			a.evidenceCommand(),
+			a.proofCommand(),
+		),
+	)
+}
+
+// AgentCommands returns this package's subcommands of agent.
+func AgentCommands(shared *cli.App) []*cobra.Command {
+	a := &app{shared}
+	return []*cobra.Command{a.agentInbox(), a.agentReputation()}
+}

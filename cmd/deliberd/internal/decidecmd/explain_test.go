@@ -1,0 +1,21 @@
+package decidecmd
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/deliberatic"
+)
+
+func TestAnExplanationCannotReverseItsLines(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	printExplanation(&out, &deliberatic.Explanation{
+		Arguments: []deliberatic.ArgumentExplained{{ID: "a\u202e"}},
+		MovedBy:   []deliberatic.Moved{{Position: "a\u202e", Answer: json.RawMessage("\"Pump \u202eA\"")}},
+	})
+	if strings.Contains(out.String(), "\u202e") || !strings.Contains(out.String(), "Pump \ufffdA") {
+		t.Errorf("%q", out.String())
+	}
+}

@@ -1,0 +1,253 @@
+package decidecmd
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mattn/go-isatty"
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+)
+
+// forwardWait is how long the inbox waits to see a gate act on an approval.
+const forwardWait = 5 * time.Second
+
+func (a *app) inboxCommand() *cobra.Command {
+	cmd := a.agentInbox()
+	list := cmd.RunE
+	cmd.Annotations = nil // advice names agent inbox, which never asks
+	cmd.Short = "Answer the requests that await your response, such as tool calls at a gate"
+	cmd.Long = `In a terminal, show each request that awaits your response and ask for your answer.
+The command then waits for new requests, until you enter q or interrupt it. Control,
+invisible and direction-changing characters are shown as \uXXXX.
+
+Outside a terminal, or with --json, --wait, --follow or --stale, it prints the same
+list as "agent inbox".
+
+Without a configured cluster, it uses the local node of "gate init".`
+	cmd.Example = "  deliberd inbox\n  deliberd inbox --as kim --wait 1m --json"
+	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		if a.JSON || slices.ContainsFunc([]string{"wait", "follow", "stale"}, cmd.Flags().Changed) || !isTerminal(a.In) || !isTerminal(a.Out) {
+			return list(cmd, given)
+		}
+		return AnswerInbox(cmd.Context(), a.App)
+	}
+	return cmd
+}
+
+func isTerminal(stream any) bool {
+	f, ok := stream.(*os.File)
+	return ok && isatty.IsTerminal(f.Fd())
+}
+
+// dialogue is a person answering an inbox.
+type dialogue struct {
+	*app
+	client *client.Client
+	lines  <-chan string
+	passed map[string]bool // rows that are skipped or answered, by rowOf
+}
+
+var errQuit = errors.New("the person has left")
+
+func rowOf(ask client.Ask) string { return ask.Kind + " " + ask.Subject }
+
+func AnswerInbox(ctx context.Context, shared *cli.App) error {
+	a := &app{shared}
+	c, err := a.Dial(false)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	d := &dialogue{app: a, client: c, lines: linesOf(ctx, a.In), passed: map[string]bool{}}
+	for err == nil {
+		var ask client.Ask
+		if ask, err = d.next(ctx); err == nil {
+			d.passed[rowOf(ask)] = true
+			err = d.answer(ctx, ask)
+		}
+	}
+	if errors.Is(err, errQuit) || ctx.Err() != nil {
+		return nil
+	}
+	return err
+}
+
+func linesOf(ctx context.Context, in io.Reader) <-chan string {
+	lines := make(chan string, 64)
+	go func() {
+		defer close(lines)
+		for scanner := bufio.NewScanner(in); scanner.Scan(); {
+			select {
+			case lines <- strings.TrimSpace(scanner.Text()):
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+	return lines
+}
+
+// next waits for a row that the person has not seen.
+func (d *dialogue) next(ctx context.Context) (client.Ask, error) {
+	for wait, version := time.Duration(0), ""; ; wait = time.Minute {
+		var asks []client.Ask
+		err := d.ignoringInput(ctx, func(ctx context.Context) (err error) {
+			ctx, cancel := context.WithTimeout(ctx, d.Timeout+wait)
+			defer cancel()
+			asks, version, err = d.client.Inbox(ctx, wait, version)
+			return err
+		})
+		if err != nil {
+			return client.Ask{}, err
+		}
+		present := map[string]bool{} // a row that has left and returns is a new question
+		for _, ask := range asks {
+			present[rowOf(ask)] = d.passed[rowOf(ask)]
+		}
+		d.passed = present
+		if i := slices.IndexFunc(asks, func(ask client.Ask) bool { return !d.passed[rowOf(ask)] }); i >= 0 {
+			return asks[i], nil
+		}
+		if wait == 0 {
+			fmt.Fprintf(d.Out, "\nWaiting for requests to %s. Enter q to quit.\n", d.client.Me().ID)
+		}
+	}
+}
+
+// ignoringInput runs f and discards all that is typed meanwhile or before, except q: an
+// answer must not count for a request that was not on the screen.
+func (d *dialogue) ignoringInput(ctx context.Context, f func(context.Context) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	done := make(chan error, 1)
+	go func() { done <- f(ctx) }()
+	for {
+		select {
+		case line, open := <-d.lines:
+			if !open || line == "q" {
+				cancel()
+				<-done
+				return errQuit
+			}
+		case err := <-done:
+			if len(d.lines) == 0 {
+				return err
+			}
+			done <- err
+		}
+	}
+}
+
+func (d *dialogue) prompt(ctx context.Context, text string) (string, error) {
+	fmt.Fprint(d.Out, text)
+	select {
+	case line, open := <-d.lines:
+		if open {
+			return line, nil
+		}
+	case <-ctx.Done():
+	}
+	fmt.Fprintln(d.Out)
+	return "", errQuit
+}
+
+// answer shows one request and sends the person's answer. A refusal is shown and ends nothing.
+func (d *dialogue) answer(ctx context.Context, ask client.Ask) error {
+	var r request
+	err := d.ignoringInput(ctx, func(ctx context.Context) (err error) {
+		ctx, cancel := context.WithTimeout(ctx, d.Timeout)
+		defer cancel()
+		r, err = readRequest(ctx, d.client, ask)
+		return err
+	})
+	if err == nil {
+		r.print(d.Out)
+		err = d.choose(ctx, r)
+	}
+	if err != nil && !errors.Is(err, errQuit) && ctx.Err() == nil {
+		e := d.DescribeTyped(err)
+		fmt.Fprintf(d.Out, "Not answered: %s (%s). Try: %s\n", toolcall.Escape(e.Message), e.Code, toolcall.Escape(e.Fix))
+		return nil
+	}
+	return err
+}
+
+func (d *dialogue) choose(ctx context.Context, r request) error {
+	choices := r.choices()
+	if len(choices) == 0 {
+		fmt.Fprintf(d.Out, "Answer it in the console, or with `%s`.\n", cmp.Or(d.Commands[r.Kind], "deliberd call "+r.Kind))
+		return nil
+	}
+	var menu []string
+	for _, c := range choices {
+		menu = append(menu, "["+c.key+"] "+c.label)
+	}
+	for {
+		key, err := d.prompt(ctx, strings.Join(append(menu, "[s] skip", "[q] quit"), "  ")+": ")
+		switch i := slices.IndexFunc(choices, func(c choice) bool { return c.key == key }); {
+		case err != nil, key == "q":
+			return errQuit
+		case key == "s":
+			return nil
+		case i >= 0:
+			return d.send(ctx, r, choices[i])
+		}
+	}
+}
+
+func (d *dialogue) send(ctx context.Context, r request, c choice) (err error) {
+	var reason string
+	for asks := c.reason != noReason; asks; asks = c.reason == needsReason && reason == "" {
+		if reason, err = d.prompt(ctx, "Reason"+cli.Yes(c.reason != needsReason, " (optional)")+": "); err != nil {
+			return err
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
+	defer cancel()
+	if _, err := d.client.Do(ctx, r.Kind, c.body(reason)); err != nil {
+		return err
+	}
+	fmt.Fprintf(d.Out, "Recorded: %s.", c.label)
+	if c.approves && r.Call != nil && r.Call.Caller != "" {
+		fmt.Fprint(d.Out, " "+d.fate(ctx, r))
+	}
+	fmt.Fprintln(d.Out)
+	return nil
+}
+
+// fate says what an approval has led to. A gate that has crashed still counts as waiting,
+// so only its consuming the approval shows that somebody was there.
+func (d *dialogue) fate(ctx context.Context, r request) string {
+	later := "it runs if the client retries " + by(r.Deadline) + "."
+	for end := time.Now().Add(forwardWait); ; time.Sleep(100 * time.Millisecond) {
+		status, err := client.Query(ctx, d.client, takeover.QueryGet, takeover.GetParams{Gate: r.Call.By, Subject: r.Subject})
+		switch {
+		case err != nil:
+			return "The state of the call is not known: " + cli.Describe(err).Message
+		case status.State == takeover.Forwarded:
+			return "The gate has taken the approval and forwards the call."
+		case status.State == takeover.Refused:
+			return "The call was not approved."
+		case status.State == takeover.Away:
+			return "Nobody is waiting for the call; once it is approved, " + later
+		case r.decidesAlone() && time.Now().After(end):
+			return "No gate has taken the approval; " + later
+		case !r.decidesAlone() && time.Until(end) < forwardWait*3/4:
+			return "The call is still waiting."
+		}
+	}
+}

@@ -1,0 +1,86 @@
+package decidecmd
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+)
+
+func (a *app) agentInbox() *cobra.Command {
+	var wait time.Duration
+	var follow bool
+	cmd := &cobra.Command{
+		Use:         "inbox",
+		Annotations: map[string]string{cli.MethodNote: "agent.inbox"},
+		Short:       "List the requests that await your response, or wait for one",
+		Long: `List the requests that await your response, with their deadlines: positions,
+confirmations, votes, ACP responses, reviews and requests to join a Coalition.
+
+With --wait, the command blocks until the inbox is not empty. With --follow, it
+keeps running and prints the inbox whenever it changes.`,
+		Example: "  deliberd agent inbox --as ada --wait 1m\n  deliberd agent inbox --as ada --follow --json",
+		Args:    cli.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if wait < 0 || wait > time.Minute {
+				return cli.Usage("--wait is %s; use 0 to 1m, or --follow", wait)
+			}
+			c, err := a.Dial(false)
+			if err != nil {
+				return err
+			}
+			options := cli.Stale(cmd)
+			if follow {
+				return a.followInbox(cmd.Context(), c, options)
+			}
+			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout+wait)
+			defer cancel()
+			asks, version, err := c.Inbox(ctx, wait, "", options...)
+			if err != nil {
+				return cli.OrStale(err, options)
+			}
+			return a.showInbox(asks, version)
+		},
+	}
+	cmd.Flags().DurationVar(&wait, "wait", 0, "wait up to this long for a request, at most 1m")
+	cmd.Flags().BoolVar(&follow, "follow", false, "print the inbox on every change, until interrupted")
+	return cli.StaleFlag(cmd)
+}
+
+func (a *app) followInbox(ctx context.Context, c *client.Client, options []client.ReadOption) error {
+	version := ""
+	for {
+		asks, now, err := c.Inbox(ctx, time.Minute, version, options...)
+		switch {
+		case ctx.Err() != nil:
+			return nil // interrupted, as wanted
+		case err != nil:
+			return cli.OrStale(err, options)
+		case now == version:
+			continue
+		}
+		version = now
+		if err := a.showInbox(asks, version); err != nil {
+			return err
+		}
+	}
+}
+
+func (a *app) showInbox(asks []client.Ask, version string) error {
+	return a.Show(map[string]any{"asks": asks, "version": version}, func(w io.Writer) {
+		var rows [][]string
+		for _, ask := range asks {
+			title := cli.Line(ask.Title, 60)
+			if ask.Call != nil {
+				title = ask.Call.Summary
+			}
+			rows = append(rows, []string{ask.Ask, ask.Subject, cli.Until(ask.Deadline), cmp.Or(a.Commands[ask.Kind], "deliberd call "+ask.Kind), title})
+		}
+		cli.Table(w, "nothing is asked", []string{"ASK", "SUBJECT", "DEADLINE", "ANSWER WITH", "TITLE"}, rows)
+	})
+}

@@ -1,0 +1,222 @@
+package decidecmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/proof"
+)
+
+func (a *app) proofCommand() *cobra.Command {
+	return cli.Group("proof", "Get inclusion proofs for the signed log, and verify them offline",
+		"  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof verify verdict.proof --trust genesis.json",
+		a.proofGet(), a.proofNote(), a.proofVerify())
+}
+
+func (a *app) proofGet() *cobra.Command {
+	var out, under string
+	cmd := &cobra.Command{
+		Use:   "get EVENT|ACTION",
+		Short: "Get a proof for an event in the log, or for the response to one of your actions",
+		Long: `Get a proof for an event, given by its log index as shown by event streams and watch
+commands, or for the response to one of your own actions, given by the action's ID.
+A response can be proven for as long as the cluster retains it.
+
+The proof leads from the cluster's genesis, through every change of the voter set, to
+a log head signed by a quorum. If the verifier trusts a signed checkpoint instead of
+the genesis file, pass that checkpoint with --under.`,
+		Example: "  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof get 01JD0000000000000000000000 --as ada",
+		Args:    cli.Args("EVENT|ACTION"),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			want := api.Wanted{Action: given[0]}
+			if leaf, err := strconv.ParseUint(given[0], 10, 63); err == nil {
+				want = api.Wanted{Leaf: &leaf}
+			}
+			if under != "" {
+				note, err := a.ReadCheckpoint(under)
+				if err != nil {
+					return err
+				}
+				want.Note = note
+			}
+			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+				p, err := c.Prove(ctx, want)
+				if err == nil && under != "" {
+					_, err = proof.CheckUnder(want.Note, p)
+				}
+				if err != nil {
+					return err
+				}
+				if view, err := attest.ReadView(p.Leaf.Note); err == nil && under == "" && uint64(len(p.Links))+foundersEpoch(p) < view.Epoch {
+					fmt.Fprintln(a.Err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under (docs/upgrading.md)`)
+				}
+				if out == "" {
+					_, err := a.Out.Write(p.Encode())
+					return err
+				}
+				if err := os.WriteFile(out, p.Encode(), 0o644); err != nil {
+					return err
+				}
+				return a.Show(map[string]any{"file": out, "leaf": p.Leaf.Index}, func(w io.Writer) {
+					cli.Facts(w, "wrote", out, "leaf", cli.Number(p.Leaf.Index), "changes of the voters", cli.Number(len(p.Links)))
+				})
+			})
+		},
+	}
+	cmd.Flags().StringVar(&out, "out", "", "file to write (default: standard output)")
+	cmd.Flags().StringVar(&under, "under", "", "file with the signed checkpoint to prove against, from \"deliberd proof note\" (default: the latest checkpoint)")
+	return cmd
+}
+
+// foundersEpoch is the epoch from which a proof's links should start.
+func foundersEpoch(p *proof.Proof) uint64 {
+	if p.Genesis == nil {
+		return 1
+	}
+	return p.Genesis.Founders().Epoch
+}
+
+// HeadNote is the signed head of the log, for --json.
+type HeadNote struct {
+	Cluster string `json:"cluster"`
+	Size    uint64 `json:"size"`
+	Root    string `json:"root"`
+	Note    string `json:"note"`
+}
+
+func (a *app) proofNote() *cobra.Command {
+	var trusted string
+	cmd := &cobra.Command{
+		Use:   "note",
+		Short: "Print the latest signed checkpoint, which verifiers can trust instead of the genesis",
+		Long: `Print the latest signed checkpoint: the head of the cluster's log, signed by a quorum
+of voters, in the C2SP checkpoint format. With --trust, the signatures are first
+verified against the genesis file.
+
+Anyone who trusts this checkpoint can verify proofs from "deliberd proof get --under
+FILE" without the genesis file.`,
+		Example: `  deliberd proof note --trust genesis.json --as ada > head.note
+  deliberd proof get 4711 --under head.note --out verdict.proof --as ada
+  deliberd proof verify verdict.proof --trust head.note`,
+		Args: cli.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+				p, err := c.Prove(ctx, api.Wanted{Leaf: new(uint64)}) // any leaf comes with the latest note
+				if err == nil && trusted != "" {
+					_, err = a.CheckProof(p, trusted)
+				}
+				if err != nil {
+					return err
+				}
+				cluster, head, err := attest.ReadHead(p.Leaf.Note)
+				if err != nil {
+					return err
+				}
+				return a.Show(HeadNote{cluster, head.Size, head.Root.String(), p.Leaf.Note}, func(w io.Writer) { fmt.Fprint(w, p.Leaf.Note) })
+			})
+		},
+	}
+	cmd.Flags().StringVar(&trusted, "trust", "", "genesis file to verify the signatures against")
+	return cmd
+}
+
+// proven is what a proof shows, for --json.
+type proven struct {
+	Proven   bool            `json:"proven"`
+	Cluster  string          `json:"cluster"`
+	Type     string          `json:"type,omitempty"` // left out when the text is withheld
+	Subject  string          `json:"subject,omitempty"`
+	StampMS  machine.Stamp   `json:"stamp_ms,omitempty"`
+	Data     json.RawMessage `json:"data,omitempty"`
+	Answer   json.RawMessage `json:"answer,omitempty"`
+	Refused  string          `json:"refused,omitempty"` // code of the answer, if it is a refusal
+	Size     uint64          `json:"size"`              // of the signed log
+	Root     string          `json:"root"`
+	Epoch    uint64          `json:"epoch"`
+	Signers  []string        `json:"signers"`
+	Faults   int             `json:"tolerated"` // voters that could have lied without harm, in the weakest epoch on the way
+	LeafHash string          `json:"leaf"`
+
+	Operators  []string             `json:"operators,omitempty"` // own the signers
+	Restores   []membership.Restore `json:"restores,omitempty"`
+	Recoveries []proof.Recovery     `json:"recoveries,omitempty"`
+}
+
+func (a *app) proofVerify() *cobra.Command {
+	var trusted string
+	cmd := &cobra.Command{
+		Use:   "verify FILE",
+		Short: "Verify a proof offline",
+		Long: `Verify a proof offline, and print what it proves and who signed it.
+
+--trust names the only input that is trusted: either the cluster's genesis file,
+which is in every node's data directory, or a signed checkpoint ("deliberd proof
+note") from a source you trust.`,
+		Example: "  deliberd proof verify verdict.proof --trust genesis.json\n  deliberd proof verify verdict.proof --trust head.note",
+		Args:    cli.Args("FILE"),
+		RunE: func(_ *cobra.Command, given []string) error {
+			if trusted == "" {
+				return &cli.UsageError{Message: "proof verify needs --trust, the genesis or a note", Fix: "add --trust genesis.json"}
+			}
+			p, err := cli.ReadWith(a.Source(), given[0], proof.Parse)
+			if err != nil {
+				return err
+			}
+			checked, err := a.CheckProof(p, trusted)
+			if err != nil {
+				return err
+			}
+			return a.Show(describeProof(p, checked), func(w io.Writer) { printProof(w, describeProof(p, checked)) })
+		},
+	}
+	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file or signed checkpoint (required)")
+	return cmd
+}
+
+func describeProof(p *proof.Proof, c *proof.Checked) proven {
+	s := proven{Proven: true, Cluster: p.Cluster, Size: c.Head.Size, Root: c.Head.Root.String(), Epoch: c.Epoch, Signers: c.Signers, Faults: c.Faults, LeafHash: p.Leaf.Hash.String(), Operators: c.Operators, Restores: c.Restores, Recoveries: c.Recoveries}
+	if c.Record != nil {
+		s.Type, s.Subject, s.StampMS, s.Data = c.Record.Type, c.Record.Subject, c.Record.Stamp, c.Record.Data
+	}
+	if c.Answer != nil {
+		s.Answer, s.Refused = c.Answer.Result, c.Answer.Code
+	}
+	return s
+}
+
+func printProof(w io.Writer, s proven) {
+	signed := "a note that you trust"
+	if len(s.Signers) > 0 {
+		signed = fmt.Sprintf("%d voters of epoch %d: %s", len(s.Signers), s.Epoch, strings.Join(s.Signers, " "))
+	}
+	what := s.Type
+	if what == "" {
+		what = "withheld or erased; its leaf hashes to " + s.LeafHash
+	}
+	cli.Facts(w, "proven", what, "about", s.Subject, "at", cli.Stamp(s.StampMS), "data", string(s.Data), "answer", string(s.Answer), "refused", s.Refused,
+		"cluster", s.Cluster, "restored", cli.RestoresText(s.Restores), "log", fmt.Sprintf("size %d, root %s", s.Size, s.Root), "signed by", signed, "operators", strings.Join(s.Operators, ", "))
+	printRecoveries(w, s.Recoveries)
+	if len(s.Signers) > 0 && s.Faults == 0 {
+		fmt.Fprintln(w, "the cluster had fewer than four voters on the way: one of them could have lied")
+	}
+}
+
+// printRecoveries lists the changes of voters that no quorum has signed.
+func printRecoveries(w io.Writer, recoveries []proof.Recovery) {
+	for _, r := range recoveries {
+		fmt.Fprintf(w, "recovered: epoch %d was opened without a quorum by recovery %s, signed by %s\n", r.Epoch, r.Hash, r.Signers())
+	}
+}

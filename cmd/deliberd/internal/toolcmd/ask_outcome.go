@@ -1,0 +1,131 @@
+package toolcmd
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
+)
+
+func (a *app) askOutcome(f *venueFlags) *cobra.Command {
+	var unstated bool
+	cmd := &cobra.Command{
+		Use:   "outcome ROUND ANSWER",
+		Short: "Report which answer turned out right, so that later verdicts learn from it",
+		Long: `Report which answer turned out right, in any spelling. Models that held it gain
+weight, and the others lose some. An outcome can be reported once, also for a round
+without a verdict. Put -- before an answer that begins with a minus sign.`,
+		Example: "  deliberd ask outcome 01JD0000000000000000000000 paris\n  deliberd ask outcome 01JD0000000000000000000000 Lyon --unstated",
+		Args:    cli.Args("ROUND", "ANSWER"),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			at, proofs, err := a.venue(cmd, f)
+			if err != nil {
+				return err
+			}
+			lesson, err := panel.Report(cmd.Context(), at, given[0], given[1], unstated, proofs)
+			if err != nil {
+				return a.orLocally(err)
+			}
+			return a.Show(lesson, func(w io.Writer) { printLesson(w, lesson) })
+		},
+	}
+	cmd.Flags().BoolVar(&unstated, "unstated", false, "confirm that no model gave this answer, so that all were wrong")
+	return cmd
+}
+
+func printLesson(w io.Writer, l panel.Lesson) {
+	judged := "The round had no verdict."
+	if l.Verdict != nil && *l.Verdict == l.Answer {
+		judged = "The verdict was right."
+	} else if l.Verdict != nil {
+		judged = fmt.Sprintf("The verdict %q was wrong.", *l.Verdict)
+	}
+	fmt.Fprintf(w, "Outcome: %q. %s\n\n", l.Answer, judged)
+	var rows [][]string
+	for _, m := range l.Moves {
+		rows = append(rows, []string{m.After.Agent, cli.Line(m.Answer, 40), cli.Yes(m.Right, "right") + cli.Yes(!m.Right && m.Answer != "", "wrong"),
+			moved("%.3f", m.Before.Weight, m.After.Weight), moved("%.1f", m.Before.Rating, m.After.Rating)})
+	}
+	cli.Table(w, "", []string{"MODEL", "ANSWER", "WAS", "WEIGHT", "RATING"}, rows)
+}
+
+func moved(format string, before, after float64) string {
+	from, to := fmt.Sprintf(format, before), fmt.Sprintf(format, after)
+	return from + cli.Yes(to != from, " → "+to)
+}
+
+func (a *app) askReview(f *venueFlags) *cobra.Command {
+	var reason string
+	var reject bool
+	cmd := &cobra.Command{
+		Use:   "review ROUND [ANSWER]",
+		Short: "Decide a round that was left to a human",
+		Long: `Decide a round that --review-below or --review-overruled left to a human: choose one
+of the models' answers, or reject them all. After a day the round ends without a verdict.`,
+		Example: "  deliberd ask review 01JD0000000000000000000000 yes\n  deliberd ask review 01JD0000000000000000000000 --reject --reason \"needs a test\"",
+		Args:    cli.Maybe("ROUND", "ANSWER"),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			var answer *string
+			if reject == (len(given) == 2) {
+				return cli.Usage("give either an answer or --reject")
+			} else if !reject {
+				answer = &given[1]
+			}
+			at, proofs, err := a.venue(cmd, f)
+			if err != nil {
+				return err
+			}
+			d, err := panel.Review(cmd.Context(), at, given[0], answer, reason, proofs)
+			if err != nil {
+				return a.orLocally(err)
+			}
+			return a.Show(d, func(w io.Writer) {
+				if d.Answer != nil {
+					fmt.Fprintln(w, "Verdict:", indented(*d.Answer))
+				} else {
+					fmt.Fprintln(w, "No verdict:", strings.ReplaceAll(d.Reason, "_", " "))
+				}
+				printNext(w, d, nextCommand(cmd, d))
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&reject, "reject", false, "end the round without a verdict")
+	cmd.Flags().StringVar(&reason, "reason", "", "your reasons, for the record")
+	return cmd
+}
+
+func (a *app) askStanding(f *venueFlags) *cobra.Command {
+	var domain string
+	cmd := &cobra.Command{
+		Use:   "standing",
+		Short: "Show the weight and rating of each model that has been asked",
+		Long: `Show the record of each model that has been asked. The weight is that of its voice
+under track-record: it starts at 0.5, and only reported outcomes move it, between 0
+and 1.5. The rating (Elo) also follows verdicts, and counts under the other methods.`,
+		Example: "  deliberd ask standing\n  deliberd ask standing --domain code.review",
+		Args:    cli.Args(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			at, _, err := a.venue(cmd, f)
+			if err != nil {
+				return err
+			}
+			all, err := panel.Standings(cmd.Context(), at, domain)
+			if err != nil {
+				return a.orLocally(err)
+			}
+			return a.Show(map[string]any{"models": all}, func(w io.Writer) {
+				var rows [][]string
+				for _, s := range all {
+					rows = append(rows, []string{s.Agent, fmt.Sprintf("%.3f", s.Weight), cli.Number(s.Outcomes), fmt.Sprintf("%.1f", s.Rating), cli.Number(s.Rounds)})
+				}
+				cli.Table(w, "no model has been asked", []string{"MODEL", "WEIGHT", "OUTCOMES", "RATING", "ROUNDS"}, rows)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&domain, "domain", "", "show the records in this domain (default: those of questions without one)")
+	return cmd
+}

@@ -1,0 +1,21 @@
+// Package toolcmd has the commands that connect agents and models: the gate, the MCP
+// server and ask.
+package toolcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+)
+
+type app struct{ *cli.App }
+
+// Commands returns this package's top-level commands.
+func Commands(shared *cli.App) []*cobra.Command {
+	a := &app{shared}
+	return cli.InGroup(cli.GroupDecide,
+		a.askCommand(),
+		a.mcpCommand(),
+		a.gateCommand(),
+	)
+}

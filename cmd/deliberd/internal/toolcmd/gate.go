@@ -1,0 +1,173 @@
+package toolcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/gate/transport"
+	"github.com/deliberd/deliberd/internal/sys/input"
+)
+
+// GateOptions are the flags of deliberd gate, and what follows "--".
+type GateOptions struct {
+	Policy, url, audit, key string
+	headers, command        []string
+	workdir                 string
+	dryRun                  bool
+	parsed                  *policy.Policy // instead of the file
+}
+
+func (a *app) gateCommand() *cobra.Command {
+	o := &GateOptions{}
+	cmd := &cobra.Command{
+		Use:   "gate [flags] -- COMMAND...",
+		Short: "Proxy an MCP server and hold tool calls until the cluster approves them",
+		Long: `Run as a proxy for an MCP server. Configure the MCP client to start this command
+instead of the server's. "gate init" sets everything up and prints that configuration.
+
+A tool call that the policy selects waits for the cluster's decision. If approved, it
+is forwarded once. Otherwise the client is told who objected and why. Example policy:
+
+  server: files
+  takeover: true
+  rules:
+    - tools: [read_*, list_*]
+      then: allow
+    - tools: [write_file]
+      when: args.path.within("/srv/docs")
+      agora: {voters: [ada, ben, cyd], approvals: 2}
+    - tools: [move_file]
+      acp: {domain: ops.files, human: true}
+  otherwise: deny`,
+		Example: `  deliberd gate --policy gate.yaml --as gate -- npx -y @modelcontextprotocol/server-filesystem /srv
+  deliberd gate --policy gate.yaml --as gate --url https://tools.example/mcp --header 'Authorization: Bearer $TOKEN'`,
+		Args:              o.beforeCommand(cli.Args()),
+		Annotations:       map[string]string{cli.MethodNote: "gate.hold gate.release gate.consume gate.get"},
+		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.loadGate(cmd, o) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.serveGate(cmd.Context(), o, transport.Streams(a.In, a.Out))
+		},
+	}
+	f := cmd.PersistentFlags()
+	f.StringVar(&o.Policy, "policy", "gate.yaml", "policy file, which says which calls are allowed and who decides on the others")
+	f.StringVar(&o.key, "key", "", "identity that proposes the calls: an identity file, or a name in the keys directory (default: --as)")
+	f.StringVar(&o.url, "url", "", "URL of a Streamable HTTP MCP server, instead of COMMAND")
+	f.StringArrayVar(&o.headers, "header", nil, "HTTP header for --url, as 'Name: value'; $VARIABLES are expanded from the environment (repeatable)")
+	f.StringVar(&o.workdir, "workdir", "", "working directory of COMMAND (default: the current directory)")
+	f.StringVar(&o.audit, "audit", "", "audit log of all calls (default: NAME.audit.jsonl next to the policy file)")
+	f.BoolVar(&o.dryRun, "dry-run", false, "report what would happen to each call, without proposing or forwarding it")
+	cmd.AddCommand(a.gateInitCommand(o), a.gateCheckCommand(o), a.gateCallCommand(o), a.gateStopCommand())
+	return cmd
+}
+
+// loadGate loads the settings. With a local node, the identity and the policy default to
+// those of gate init.
+func (a *app) loadGate(cmd *cobra.Command, o *GateOptions) error {
+	if err := a.LoadOrLocal(cmd, nil); err != nil || !a.Cfg.Autostart {
+		return err
+	}
+	if a.Cfg.Source["as"] == a.ConfigPath() { // that is the person
+		o.key = cmp.Or(o.key, localGate)
+	}
+	if !cmd.Flags().Changed("policy") {
+		o.Policy = cmp.Or(a.localPolicy(o), o.Policy)
+	}
+	return nil
+}
+
+// beforeCommand takes the server's command from behind "--" and checks the arguments before it.
+func (o *GateOptions) beforeCommand(check cobra.PositionalArgs) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, given []string) error {
+		if at := cmd.ArgsLenAtDash(); at >= 0 {
+			given, o.command = given[:at], given[at:]
+		}
+		switch {
+		case (len(o.command) == 0) == (o.url == ""):
+			return &cli.UsageError{Message: cmd.CommandPath() + " needs one MCP server", Fix: "end the line with -- and the server's command, or add --url"}
+		case len(o.headers) > 0 && o.url == "":
+			return cli.Usage("--header goes with --url")
+		}
+		return check(cmd, given)
+	}
+}
+
+func (o *GateOptions) ReadPolicy() (*policy.Policy, error) {
+	if o.parsed != nil {
+		return o.parsed, nil
+	}
+	f, err := input.Read(o.Policy, policy.MaxBytes)
+	if err != nil {
+		return nil, input.Refusal(policy.CodeBadPolicy, err)
+	}
+	p, err := policy.Parse(f.Text)
+	return p, cli.InFile(o.Policy, err)
+}
+
+// serveGate serves one client.
+func (a *app) serveGate(ctx context.Context, o *GateOptions, caller transport.Conn) (err error) {
+	cfg := gate.Config{DryRun: o.dryRun, Log: slog.New(slog.NewTextHandler(a.Err, nil))}
+	if cfg.Policy, err = o.ReadPolicy(); err != nil {
+		return err
+	}
+	if !o.dryRun {
+		a.Cfg.As = cmp.Or(o.key, a.Cfg.As)
+		if cfg.Client, err = a.DialTo(a.Cfg.Node, false, client.Proven()); err != nil {
+			return err
+		}
+	}
+	if cfg.Audit, err = gate.OpenAudit(cmp.Or(o.audit, strings.TrimSuffix(o.Policy, filepath.Ext(o.Policy))+".audit.jsonl")); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, cfg.Audit.Close()) }()
+	g, err := gate.New(cfg)
+	if err != nil {
+		return err
+	}
+	server, err := o.connect()
+	if err != nil {
+		return err
+	}
+	return g.Serve(ctx, caller, server)
+}
+
+// connect starts the server, or prepares to reach it.
+func (o *GateOptions) connect() (transport.Conn, error) {
+	if o.url == "" {
+		if info, err := os.Stat(cmp.Or(o.workdir, ".")); o.workdir != "" && (err != nil || !info.IsDir()) {
+			return nil, cli.Usage("--workdir %s is not a directory", o.workdir)
+		}
+		cmd := exec.Command(o.command[0], o.command[1:]...)
+		cmd.Dir, cmd.Stderr = o.workdir, os.Stderr
+		conn, err := transport.Command(cmd)
+		if err != nil {
+			return nil, &cli.UsageError{Message: "cannot start " + o.command[0] + ": " + cli.RootCause(err).Error(), Fix: "name the server's program behind --"}
+		}
+		return conn, nil
+	}
+	header := http.Header{}
+	for _, line := range o.headers {
+		name, value, ok := strings.Cut(line, ":")
+		if !ok {
+			return nil, cli.Usage("a --header is not of the form 'Name: value'")
+		}
+		header.Add(strings.TrimSpace(name), os.ExpandEnv(strings.TrimSpace(value)))
+	}
+	conn, err := transport.HTTP(o.url, header)
+	if err != nil {
+		return nil, cli.Usage("--url: %v", err)
+	}
+	return conn, nil
+}

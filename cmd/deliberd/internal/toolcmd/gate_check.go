@@ -1,0 +1,176 @@
+package toolcmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/registry"
+)
+
+func (a *app) gateCheckCommand(o *GateOptions) *cobra.Command {
+	return &cobra.Command{
+		Use:   "check [flags] -- COMMAND...",
+		Short: "Check a policy against the server's tools and show the rules for each",
+		Long: `Check a policy against the server's tools and show the rules for each.
+
+If the cluster can be reached, the command also fails for a rule that nobody can
+approve. Name the gate with --as or --key to have its own grants checked too.`,
+		Example: "  deliberd gate check --policy gate.yaml -- npx -y @modelcontextprotocol/server-filesystem /srv",
+		Args:    o.beforeCommand(cli.Args()),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			p, err := o.ReadPolicy()
+			if err != nil {
+				return err
+			}
+			l, err := a.listTools(cmd.Context(), *o, p)
+			if err != nil {
+				return err
+			}
+			for _, tool := range l.policyTools() {
+				if err := tool.CheckSchema(); err != nil && slices.ContainsFunc(p.RulesOf(tool.Name), asksSomebody) {
+					fmt.Fprintf(a.Err, "warning: the arguments of %s are checked only in part against its schema: %s\n", toolcall.Name(tool.Name), toolcall.Escape(cli.Line(err.Error(), 300)))
+				}
+			}
+			if err := a.Show(l.gated(p), func(io.Writer) { a.printGated(l.gated(p)) }); err != nil {
+				return err
+			}
+			return a.checkApprovers(cmd, o, p)
+		},
+	}
+}
+
+func asksSomebody(r *policy.Rule) bool { return r.Then == "" }
+
+// checkApprovers fails for the rules that can never approve a call. Without a cluster it only warns.
+func (a *app) checkApprovers(cmd *cobra.Command, o *GateOptions, p *policy.Policy) error {
+	if !slices.ContainsFunc(p.Rules, asksSomebody) {
+		return nil
+	}
+	var problems []string
+	a.Cfg.As = cmp.Or(o.key, a.Cfg.As)
+	err := a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+		e := electorate{ctx: ctx, client: c}
+		if o.key != "" || cmd.Flags().Changed("as") { // the configuration's identity is often a person's
+			e.gate = c.Me().ID
+		}
+		for _, r := range p.Rules {
+			for _, problem := range e.problems(r) {
+				problems = append(problems, r.Name+": "+problem)
+			}
+		}
+		return e.err
+	})
+	if err != nil {
+		fmt.Fprintf(a.Err, "warning: the approvers are not checked: %s\n", cli.Describe(err).Message)
+	} else if len(problems) > 0 {
+		return &client.Error{Code: "no_approver", Message: "some calls can never be approved: " + strings.Join(problems, "; "),
+			Fix: "correct the policy, or have an operator run `deliberd agent register` and `deliberd agent grant`", Data: map[string]any{"problems": problems}}
+	}
+	return nil
+}
+
+// electorate reads who can decide. After an error its findings mean nothing.
+type electorate struct {
+	ctx    context.Context
+	client *client.Client
+	gate   string // "": not known
+	err    error
+}
+
+func (e *electorate) problems(r *policy.Rule) (found []string) {
+	if !asksSomebody(r) {
+		return nil
+	}
+	report := func(wrong bool, format string, args ...any) {
+		if wrong {
+			found = append(found, fmt.Sprintf(format, args...))
+		}
+	}
+	for _, id := range r.Deciders() {
+		who := e.principal(id)
+		report(!who.Active, "%s is not registered, or revoked", id)
+		report(id == e.gate, "%s is the gate itself", id)
+		report(who.Active && who.Kind == machine.Agent && r.Deliberatic != nil && slices.Contains(r.Deliberatic.Reviewers, id), "the reviewer %s is an agent", id)
+	}
+	switch {
+	case r.Agora != nil && r.Agora.Domain != "":
+		others, all := e.holders(r.Agora.Domain, "")
+		report(others < r.Agora.Approvals, "it needs %d approvals, and %d can vote in %s", r.Agora.Approvals, others, r.Agora.Domain)
+		report(r.Agora.Approvals <= all/2, "Agora needs more than half of the %d grant holders in %s, not %d", all, r.Agora.Domain, r.Agora.Approvals)
+	case r.ACP != nil && r.ACP.Human:
+		humans, _ := e.holders(r.ACP.Domain, machine.Human)
+		report(humans == 0, "no human holds a grant in %s", r.ACP.Domain)
+	case r.ACP != nil:
+		others, _ := e.holders(r.ACP.Domain, "")
+		report(others < r.ACP.Quorum, "it needs %d responses, and %d can respond in %s", r.ACP.Quorum, others, r.ACP.Domain)
+	case r.Deliberatic != nil && len(r.Deliberatic.Participants) == 0:
+		others, _ := e.holders(r.Deliberatic.Domain, "")
+		report(others < deliberatic.DefaultMinimum, "a round needs %d participants, and %d can take part in %s", deliberatic.DefaultMinimum, others, r.Deliberatic.Domain)
+	}
+	if domain := proposersDomain(r); domain != "" && e.gate != "" {
+		covers := func(g machine.Grant) bool { return registry.Covers(g.Pattern, domain) }
+		report(!slices.ContainsFunc(e.principal(e.gate).Grants, covers), "the gate %s holds no grant in %s", e.gate, domain)
+	}
+	report(*r.Takeover && e.version() < takeover.Since, "takeover needs state-machine version %d, and the cluster has an older one", takeover.Since)
+	return found
+}
+
+// proposersDomain is the domain in which the gate needs a grant, or "".
+func proposersDomain(r *policy.Rule) string {
+	switch {
+	case r.ACP != nil:
+		return r.ACP.Domain
+	case r.Deliberatic != nil:
+		return r.Deliberatic.Domain
+	}
+	return ""
+}
+
+// lookUp runs a query unless an earlier one has failed. What is not found is the zero value.
+func lookUp[P, R any](e *electorate, query machine.QueryOf[P, R], params P) (result R) {
+	if e.err == nil {
+		if result, e.err = client.Query(e.ctx, e.client, query, params); client.CodeOf(e.err) == machine.CodeNotFound {
+			e.err = nil
+		}
+	}
+	return result
+}
+
+func (e *electorate) principal(id string) registry.View {
+	return lookUp(e, registry.QueryGet, registry.GetParams{ID: id})
+}
+
+func (e *electorate) version() uint64 {
+	return lookUp(e, membership.QueryMembers, membership.None{}).FSMVersion
+}
+
+// holders counts the active principals with a grant in a domain: without the gate, and with it.
+func (e *electorate) holders(domain string, kind machine.PrincipalKind) (others, all uint64) {
+	params := registry.ListParams{Domain: domain, Kind: kind}
+	for more := true; more; more = params.After != "" {
+		page := lookUp(e, registry.QueryList, params)
+		for _, who := range page.Principals {
+			if who.Active {
+				if all++; who.ID != e.gate {
+					others++
+				}
+			}
+		}
+		params.After = page.Next
+	}
+	return others, all
+}

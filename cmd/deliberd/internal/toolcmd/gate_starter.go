@@ -1,0 +1,177 @@
+package toolcmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/disk"
+)
+
+// toolList is what a server says about itself.
+type toolList struct {
+	name  string
+	tools []*mcp.Tool
+}
+
+// listTools starts the server and reads all pages of its tools. With a policy, it also checks that.
+func (a *app) listTools(ctx context.Context, o GateOptions, p *policy.Policy) (l toolList, err error) {
+	o.dryRun, o.audit, o.parsed = true, os.DevNull, cmp.Or(p, &policy.Policy{Otherwise: policy.Deny})
+	err = a.throughGate(ctx, &o, func(s *mcp.ClientSession) error {
+		if info := s.InitializeResult().ServerInfo; info != nil {
+			l.name = info.Name
+		}
+		ctx, cancel := context.WithTimeout(ctx, a.Timeout)
+		defer cancel()
+		for tool, err := range s.Tools(ctx, nil) {
+			if err != nil {
+				return err
+			}
+			l.tools = append(l.tools, tool)
+		}
+		return nil
+	})
+	return l, err
+}
+
+var (
+	notInLabel = regexp.MustCompile(`[^a-z0-9_]+`)
+	plainTool  = regexp.MustCompile(`^[A-Za-z0-9_./:-]+$`)
+)
+
+// label makes a name fit for a file, an identity and a domain.
+func label(name string) string {
+	return strings.Trim(fmt.Sprintf("%.48s", notInLabel.ReplaceAllString(strings.ToLower(name), "-")), "-")
+}
+
+// readOnly lists the tools that may pass. A name with other characters could act as a pattern.
+func (l toolList) readOnly() (names []string) {
+	writes := map[string]bool{}
+	for _, t := range l.tools {
+		writes[t.Name] = writes[t.Name] || t.Annotations == nil || !t.Annotations.ReadOnlyHint || !plainTool.MatchString(t.Name)
+	}
+	for name, w := range writes {
+		if !w {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// starterPolicy lets the read-only tools pass, and has a person approve all others.
+func starterPolicy(server string, l toolList) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "# The first rule that matches a call applies. After a change, run `deliberd gate check`\n# and restart the MCP client.\nserver: %q\ntimeout: 10m\ntakeover: true # a retry continues the decision of the earlier attempt\nrules:\n", server)
+	if names := l.readOnly(); len(names) > 0 {
+		b.WriteString("  - name: read-only # by the server's own account\n    optional: true # its tools may differ by client and by version\n    then: allow\n    tools:\n")
+		for _, name := range names {
+			fmt.Fprintf(&b, "      - %q\n", name)
+		}
+	}
+	fmt.Fprintf(&b, "  - name: approval\n    optional: true\n    tools: [\"*\"]\n    acp: {domain: tools.%s, human: true}\n", server)
+	return b.String() + "otherwise: deny\n"
+}
+
+// serverID tells servers apart by how they are reached, wherever that is typed.
+func (o *GateOptions) serverID() string {
+	words := []string{o.url}
+	for _, word := range o.command {
+		if path, err := filepath.Abs(word); err == nil && (word == "." || word == ".." || strings.ContainsAny(word, `/\`)) && cli.Exists(word) {
+			word = path
+		}
+		words = append(words, word)
+	}
+	return fmt.Sprintf("%.4x", canon.Hash([]byte(strings.Join(words, "\x00"))))
+}
+
+// localPolicies lists the local node's policies, NAME.SERVERID.yaml, whose names match.
+func (a *app) localPolicies(match func(name, serverID string) bool) (paths []string) {
+	dir := filepath.Join(filepath.Dir(a.ConfigPath()), "policies")
+	files, _ := os.ReadDir(dir) // there may be none yet
+	for _, f := range files {
+		if parts := strings.Split(f.Name(), "."); len(parts) == 3 && parts[2] == "yaml" && match(parts[0], parts[1]) {
+			paths = append(paths, filepath.Join(dir, f.Name()))
+		}
+	}
+	return paths
+}
+
+// localPolicy is the policy that gate init has written for this server, or "".
+func (a *app) localPolicy(o *GateOptions) string {
+	id := o.serverID()
+	return cmp.Or(a.localPolicies(func(_, serverID string) bool { return serverID == id })...)
+}
+
+// placePolicy names a server and its new policy. Two servers never share a name, or a call
+// to one could take over an approval for the other.
+func (a *app) placePolicy(o *GateOptions, wanted string) (server, path string) {
+	server = wanted
+	for n := 2; len(a.localPolicies(func(name, _ string) bool { return name == server })) > 0; n++ {
+		server = fmt.Sprint(wanted, "-", n)
+	}
+	return server, filepath.Join(filepath.Dir(a.ConfigPath()), "policies", server+"."+o.serverID()+".yaml")
+}
+
+// ensurePolicy writes a starting policy, unless there is one. It sets o.policy.
+func (a *app) ensurePolicy(o *GateOptions, l toolList, name string, named bool) (written bool, err error) {
+	server := cmp.Or(label(name), label(l.name), "tools")
+	if a.Cfg.Autostart && !named {
+		if o.Policy = a.localPolicy(o); o.Policy == "" {
+			server, o.Policy = a.placePolicy(o, server)
+		}
+	}
+	if o.Policy, err = filepath.Abs(o.Policy); err != nil || cli.Exists(o.Policy) {
+		return false, err
+	}
+	if err := os.MkdirAll(filepath.Dir(o.Policy), 0o700); err != nil {
+		return false, err
+	}
+	err = disk.WriteFile(o.Policy, []byte(starterPolicy(server, l)), 0o600)
+	return err == nil, err
+}
+
+// GatedTool is one rule that can apply to a tool.
+type GatedTool struct {
+	Tool string `json:"tool"`
+	Rule string `json:"rule"`
+	When string `json:"when,omitempty"`
+	Then string `json:"then"`
+}
+
+func (l toolList) gated(p *policy.Policy) []GatedTool {
+	tools := []GatedTool{}
+	for _, tool := range l.tools {
+		for _, r := range p.RulesOf(tool.Name) {
+			tools = append(tools, GatedTool{tool.Name, r.Name, r.When, r.String()})
+		}
+	}
+	return tools
+}
+
+func (l toolList) policyTools() (tools []policy.Tool) {
+	for _, t := range l.tools {
+		schema, _ := canon.Marshal(t.InputSchema) // one that cannot be written counts as none
+		tools = append(tools, policy.Tool{Name: t.Name, InputSchema: schema})
+	}
+	return tools
+}
+
+func (a *app) printGated(tools []GatedTool) {
+	var rows [][]string
+	for _, t := range tools {
+		rows = append(rows, []string{toolcall.Escape(t.Tool), t.Rule, cli.Line(t.When, 60), t.Then})
+	}
+	cli.Table(a.Out, "the server has no tools", []string{"TOOL", "RULE", "WHEN", "THEN"}, rows)
+}

@@ -1,0 +1,105 @@
+package toolcmd
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+	"github.com/modelcontextprotocol/go-sdk/mcp"
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/gate/transport"
+	"github.com/deliberd/deliberd/internal/buildinfo"
+)
+
+func (a *app) gateCallCommand(o *GateOptions) *cobra.Command {
+	var proofFile string
+	cmd := &cobra.Command{
+		Use:     "call TOOL ARGUMENTS [flags] -- COMMAND...",
+		Short:   "Call one tool through the gate, as an MCP client would",
+		Example: `  deliberd gate call write_file '{"path":"/srv/a","content":"hi"}' --as gate -- npx -y @modelcontextprotocol/server-filesystem /srv`,
+		Args:    o.beforeCommand(cli.Args("TOOL", "ARGUMENTS")),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			arguments, err := a.JSONValue("ARGUMENTS", given[1], false)
+			if err != nil {
+				return err
+			}
+			return a.throughGate(cmd.Context(), o, func(s *mcp.ClientSession) error {
+				result, err := s.CallTool(cmd.Context(), &mcp.CallToolParams{Name: given[0], Arguments: arguments})
+				if err != nil {
+					return err
+				}
+				return a.showGated(result, proofFile)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&proofFile, "proof", "", "write the decision's proof to this file, for deliberd proof verify")
+	return cmd
+}
+
+// showGated prints a tool's result with its decision, and errs if the call was not made or has failed.
+func (a *app) showGated(result *mcp.CallToolResult, proofFile string) error {
+	d, refused, err := gate.ReadResult(result)
+	if err != nil {
+		return err
+	}
+	err = a.Show(result, func(w io.Writer) {
+		if d != nil {
+			fmt.Fprintf(w, "%s %s: %s\n", d.Protocol, d.Subject, d.Outcome)
+			for _, o := range d.Objections {
+				fmt.Fprintln(w, " ", cli.Visible(o.String()))
+			}
+		}
+		for _, c := range result.Content {
+			if text, ok := c.(*mcp.TextContent); ok && refused == nil {
+				fmt.Fprintln(w, cli.Visible(text.Text))
+			}
+		}
+	})
+	if err == nil && d != nil && proofFile != "" {
+		err = os.WriteFile(proofFile, d.Proof.Encode(), 0o644)
+	}
+	switch {
+	case err != nil:
+		return err
+	case refused != nil:
+		return refused
+	case result.IsError:
+		return &client.Error{Code: "tool_failed", Message: "the call was made, and the tool has failed", Fix: "read its answer"}
+	}
+	return nil
+}
+
+// throughGate runs a gate, and f as its client.
+func (a *app) throughGate(ctx context.Context, o *GateOptions, f func(*mcp.ClientSession) error) error {
+	near, far := net.Pipe()
+	served := make(chan error, 1)
+	go func() {
+		defer far.Close()
+		served <- a.serveGate(ctx, o, transport.Streams(far, far))
+	}()
+	starting, cancel := context.WithTimeout(ctx, a.Timeout)
+	defer cancel()
+	s, err := mcp.NewClient(&mcp.Implementation{Name: "deliberd", Version: buildinfo.Read().Version}, nil).Connect(starting, &mcp.IOTransport{Reader: near, Writer: near}, nil)
+	if err != nil {
+		err = &client.Error{Code: gate.CodeServerGone, Message: "the MCP server does not answer: " + cli.RootCause(err).Error(), Fix: "see whether it runs without the gate, or wait longer with --timeout"}
+	} else {
+		err = f(s)
+	}
+	_ = near.Close() // a pipe closes without fail
+	if wire, ok := errors.AsType[*jsonrpc.Error](err); ok {
+		if e := (&client.Error{}); json.Unmarshal(wire.Data, e) == nil && e.Code != "" {
+			err = e
+		}
+	}
+	return cmp.Or(<-served, err)
+}

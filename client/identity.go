@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
@@ -113,15 +112,11 @@ func (i *Identity) Create(path string) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	err = disk.WriteNew(path, text, 0o600)
 	if errors.Is(err, fs.ErrExist) {
 		return &Error{Code: machine.CodeAlreadyExists, Message: fmt.Sprintf("the file %s exists", path), Fix: "choose another name, or move the old key away"}
 	}
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(text)
-	return errors.Join(err, f.Sync(), f.Close())
+	return err
 }
 
 // Replace writes an identity file in place of an older one, in one step.

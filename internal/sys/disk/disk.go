@@ -108,6 +108,9 @@ func SyncDir(dir string) error {
 			return nil
 		}
 		d, err := os.Open(dir)
+		if errors.Is(err, os.ErrPermission) { // a directory that may be written but not read
+			return nil
+		}
 		if err != nil {
 			return err
 		}

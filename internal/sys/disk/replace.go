@@ -3,10 +3,12 @@ package disk
 import (
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 )
 
 // Replace writes a file so that a crash leaves the old or the new one whole. Only
@@ -41,6 +43,19 @@ func WriteFile(path string, text []byte, perm fs.FileMode) error {
 	return finish(f, WriteAt(f, text, 0), path, Rename)
 }
 
+// WriteNew writes a file that must not exist yet, so that a crash leaves it whole or
+// absent. It fails with [fs.ErrExist] if the name is taken, also by a symbolic link.
+func WriteNew(path string, text []byte, perm fs.FileMode) error {
+	if _, err := os.Lstat(path); err == nil { // the answer even where the directory is read-only or full
+		return &fs.PathError{Op: "open", Path: path, Err: syscall.EEXIST}
+	}
+	f, err := createBeside(path, perm)
+	if err != nil {
+		return err
+	}
+	return finish(f, WriteAt(f, text, 0), path, renameToNew)
+}
+
 // Stream is [Replace] for content that write produces. Unless replace is set, it
 // fails with [fs.ErrExist] if the file exists when the content is complete.
 func Stream(path string, replace bool, write func(io.Writer) error) error {
@@ -55,7 +70,8 @@ func Stream(path string, replace bool, write func(io.Writer) error) error {
 }
 
 func createBeside(path string, perm fs.FileMode) (f *os.File, err error) {
-	name := filepath.Join(filepath.Dir(path), "."+filepath.Base(path)+".partial-"+rand.Text()[:10])
+	dir, base := filepath.Split(path)
+	name := fmt.Sprintf("%s.%.50s.partial-%s", dir, base, rand.Text()[:10]) // below 255 bytes for any base
 	err = Do(Change{Kind: Creates, Path: name}, func() error {
 		f, err = os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, perm)
 		return err
@@ -91,5 +107,21 @@ func renameToNew(from, to string) error {
 	case errors.Is(err, fs.ErrExist):
 		return err
 	}
-	return Rename(from, to) // the file system has no hard links
+	return renameOverClaim(from, to)
+}
+
+// renameOverClaim is renameToNew for a file system without hard links. An empty file
+// claims the name first, so that only one writer wins.
+func renameOverClaim(from, to string) error {
+	claim, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	if err = claim.Close(); err == nil {
+		err = Rename(from, to)
+	}
+	if err != nil {
+		_ = Remove(to) // the first error says more
+	}
+	return err
 }

@@ -8,12 +8,12 @@ import (
 	"errors"
 	"io/fs"
 	"net/http"
-	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
@@ -66,15 +66,11 @@ func trusting(file string) (*http.Client, error) {
 // WriteSecret writes a text that only its owner may read; an existing file is
 // never overwritten.
 func WriteSecret(path, text string) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	err := disk.WriteNew(path, []byte(text+"\n"), 0o600)
 	if errors.Is(err, fs.ErrExist) {
 		return &UsageError{"there is a file " + path + " already", "name another with --out, or move it away"}
 	}
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString(text + "\n")
-	return errors.Join(err, f.Close())
+	return err
 }
 
 // Call runs f with a client and the time limit of the command line.

@@ -1,15 +1,17 @@
 package clustercmd
 
 import (
+	"errors"
 	"fmt"
 	"io"
-	"os"
+	"io/fs"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 )
 
 func (a *app) configCommand() *cobra.Command {
@@ -79,16 +81,9 @@ func (a *app) showConfig() error {
 
 // writeConfig writes a commented deliberd.yaml; it leaves an existing one alone.
 func writeConfig(path string, s cli.Settings) (written bool, err error) {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if os.IsExist(err) {
+	err = disk.WriteNew(path, []byte(cli.ConfigText(s)), 0o644)
+	if errors.Is(err, fs.ErrExist) {
 		return false, nil
 	}
-	if err != nil {
-		return false, err
-	}
-	_, err = f.WriteString(cli.ConfigText(s))
-	if cerr := f.Close(); err == nil {
-		err = cerr
-	}
-	return true, err
+	return err == nil, err
 }

@@ -3,7 +3,6 @@ package clustercmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/url"
@@ -17,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/doctor"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/limits"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -131,12 +131,10 @@ func (a *app) writeBundle(r *doctor.Report, path string) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
+	if err := disk.WriteNew(path, archive, 0o600); err != nil {
 		return &cli.UsageError{Message: "cannot write " + path + ": " + cli.RootCause(err).Error(), Fix: "name a new file with --bundle"}
 	}
-	_, err = f.Write(archive)
-	return errors.Join(err, f.Close())
+	return nil
 }
 
 // nodeWarnings are what is wrong with a node's environment, but does not stop it.

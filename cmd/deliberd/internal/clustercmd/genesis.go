@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"strings"
 	"time"
 
@@ -210,15 +209,11 @@ func addFounder(g *membership.Genesis, file string) error {
 
 // writeNew writes a file that does not exist yet.
 func writeNew(path string, text []byte) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	err := disk.WriteNew(path, append(text, '\n'), 0o644)
 	if errors.Is(err, fs.ErrExist) {
 		return &client.Error{Code: machine.CodeAlreadyExists, Message: fmt.Sprintf("the file %s exists", path), Fix: "name another with --out, or move it away"}
 	}
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(append(text, '\n'))
-	return errors.Join(err, f.Close())
+	return err
 }
 
 func (a *app) genesisSign() *cobra.Command {

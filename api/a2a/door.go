@@ -8,7 +8,6 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
@@ -102,20 +101,9 @@ func (d *Door) Routes() map[string]http.Handler {
 	}
 }
 
-// bearer is the token of a request; "" where there is none.
-func bearer(r *http.Request) string { return bearerOf(r.Header.Get("Authorization")) }
-
-func bearerOf(header string) string {
-	scheme, token, _ := strings.Cut(header, " ")
-	if !strings.EqualFold(scheme, "Bearer") {
-		return ""
-	}
-	return strings.TrimSpace(token)
-}
-
 // caller reports whom a request speaks for; if nobody it has answered.
 func (d *Door) caller(w http.ResponseWriter, r *http.Request) (Caller, bool) {
-	who, err := d.authenticate(r.Context(), bearer(r))
+	who, err := d.authenticate(r.Context(), httpapi.Bearer(r))
 	if err != nil {
 		d.fail(w, r, err)
 		return Caller{}, false
@@ -140,7 +128,7 @@ func (d *Door) authenticate(ctx context.Context, token string) (Caller, error) {
 // Admin lets only who has the operator's token through.
 func (d *Door) Admin(next http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		token := bearer(r)
+		token := httpapi.Bearer(r)
 		sum := sha256.Sum256([]byte(token))
 		if token == "" || subtle.ConstantTimeCompare(sum[:], d.cfg.Admin[:]) != 1 {
 			d.fail(w, r, machine.Refuse(CodeUnauthenticated, "send the token in admin.token of the node's data folder", "the bearer token is not the operator's"))

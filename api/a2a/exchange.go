@@ -27,7 +27,7 @@ type exchanges struct{ *Door }
 
 // Authenticate implements [tasks.Agent].
 func (x exchanges) Authenticate(ctx context.Context, header string) (tasks.Caller, error) {
-	who, err := x.authenticate(ctx, bearerOf(header))
+	who, err := x.authenticate(ctx, httpapi.BearerOf(header))
 	return tasks.Caller{ID: who.CoalitionID + "/" + who.Participant, Operator: who.CoalitionID, Extra: who}, asRefusal(err)
 }
 

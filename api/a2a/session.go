@@ -89,7 +89,7 @@ func (d *Door) sessionOf(w http.ResponseWriter, r *http.Request, viewer Caller, 
 	if !slices.Contains(catalog.Devices(), device) {
 		return nil, machine.Refuse(machine.CodeMalformed, "use one of "+strings.Join(catalog.Devices(), ", "), "there is no device %.40q", device)
 	}
-	s := &session{d: d, viewer: viewer, token: bearer(r), seen: surface.NewViewer(viewer.CoalitionID, viewer.Participant, device)}
+	s := &session{d: d, viewer: viewer, token: httpapi.Bearer(r), seen: surface.NewViewer(viewer.CoalitionID, viewer.Participant, device)}
 	if r.Method == http.MethodPost {
 		body, err := d.http.For(viewer.CoalitionID, viewer.Participant).ReadJSON(w, r, maxRunInput)
 		if err != nil {

@@ -42,7 +42,7 @@ func (n *Node) agent(own string, route agentRoute) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var out any
 		var err error
-		if hosted.IsToken(bearer(r)) {
+		if hosted.IsToken(httpapi.Bearer(r)) {
 			out, err = n.serve(x, w, r, route)
 		} else {
 			err = n.ownAgent(r, own)
@@ -62,7 +62,7 @@ func (n *Node) agent(own string, route agentRoute) http.Handler {
 func (n *Node) serve(x httpapi.Interface, w http.ResponseWriter, r *http.Request, route agentRoute) (any, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), callTime)
 	defer cancel()
-	who, err := n.cfg.Tokens.Unseal(ctx, bearer(r))
+	who, err := n.cfg.Tokens.Unseal(ctx, httpapi.Bearer(r))
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/internal/service/surface"
-	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -104,15 +103,10 @@ func (n *Node) Route(routes map[string]http.Handler) {
 	routes["GET /v1/agent/vault"] = n.agent("your agent keeps your vault", (*call).getVault)
 }
 
-func bearer(r *http.Request) string {
-	text, _ := token.Bearer(r.Header.Get("Authorization"))
-	return text
-}
-
 // asSeat replaces a hosted member's token with that of its seat.
 func (n *Node) asSeat(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !hosted.IsToken(bearer(r)) {
+		if !hosted.IsToken(httpapi.Bearer(r)) {
 			next.ServeHTTP(w, r)
 			return
 		}
@@ -132,7 +126,7 @@ func (n *Node) asSeat(next http.Handler) http.Handler {
 func (n *Node) seatToken(r *http.Request) (who *hosted.Participant, inner string, err error) {
 	ctx, cancel := context.WithTimeout(r.Context(), recordTime)
 	defer cancel()
-	if who, err = n.cfg.Tokens.Unseal(ctx, bearer(r)); err != nil {
+	if who, err = n.cfg.Tokens.Unseal(ctx, httpapi.Bearer(r)); err != nil {
 		return nil, "", err
 	}
 	a := n.account(who)
@@ -172,7 +166,7 @@ const codeOwnAgent = "own_agent"
 func (n *Node) ownAgent(r *http.Request, what string) error {
 	ctx, cancel := context.WithTimeout(r.Context(), recordTime)
 	defer cancel()
-	if _, err := n.cfg.Authenticate(ctx, bearer(r)); err != nil {
+	if _, err := n.cfg.Authenticate(ctx, httpapi.Bearer(r)); err != nil {
 		if is(err, machine.CodeNotFound) {
 			return machine.Refuse(hosted.CodeUnauthenticated, "send Authorization: Bearer and the token that redeeming your invitation returned", "the request has no token that this cluster knows")
 		}
@@ -187,7 +181,7 @@ const memberTokenLength = 43
 
 func (n *Node) hostedOnly(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if len(bearer(r)) == memberTokenLength {
+		if len(httpapi.Bearer(r)) == memberTokenLength {
 			if err := n.ownAgent(r, "your agent sends your messages"); is(err, codeOwnAgent) {
 				httpapi.New(httpapi.MCP, n.cfg.Log).Refuse(w, err)
 				return

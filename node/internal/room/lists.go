@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/rules/pack"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
 )
 
 func (h *routes) packs(ctx context.Context, _ request) (any, error) {
@@ -43,7 +44,7 @@ func (s *Service) installed(ctx context.Context) (all []*pack.Definition, err er
 // ownRooms is empty without a token: a room's goal is for its members.
 func (h *routes) ownRooms(ctx context.Context, r request) (any, error) {
 	var ids []string
-	if bearer(r.Request) != "" {
+	if httpapi.Bearer(r.Request) != "" {
 		all, err := h.seatsOf(ctx, r)
 		if err != nil {
 			return nil, err

@@ -45,7 +45,7 @@ func (h *routes) media(ctx context.Context, r request) (any, error) {
 
 // viewersOf lists whom a token speaks for: hosted seats, or a member with its own keys.
 func (h *routes) viewersOf(ctx context.Context, r request) (all []a2a.Caller, _ error) {
-	if text := bearer(r.Request); text != "" && !hosted.IsToken(text) {
+	if text := httpapi.Bearer(r.Request); text != "" && !hosted.IsToken(text) {
 		if viewer, err := h.cfg.Host.Authenticate(ctx, text); err == nil {
 			api.Vouch(ctx)
 			return []a2a.Caller{viewer}, h.cfg.CatchUp(ctx)

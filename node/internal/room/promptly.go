@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/service/seats"
 )
 
@@ -19,7 +20,7 @@ import (
 func (h *routes) knownSeat(ctx context.Context, r request) (*seats.Seat, error) {
 	var seat *seats.Seat
 	var record *host.OpenRoom
-	if text := bearer(r.Request); hosted.IsToken(text) {
+	if text := httpapi.Bearer(r.Request); hosted.IsToken(text) {
 		_ = h.cfg.Read(func(state host.Reader) (err error) { // firstSeat reports errors
 			if seat, err = h.cfg.Seats.Viewer(hosted.ViewerSecret(text)).Oldest(state); err == nil && seat != nil && seat.Joined && !seat.Ended() {
 				record, err = state.Room(seat.Coalition)

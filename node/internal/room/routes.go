@@ -12,7 +12,6 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/service/seats"
-	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -50,7 +49,7 @@ func (s *Service) Routes(admin func(http.HandlerFunc) http.Handler) map[string]h
 		"POST /v1/door/join":          h.serve(h.joinByCode),
 		"POST /v1/invitations/accept": h.serve(h.accept),
 		"GET /v1/rooms": http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if text := bearer(r); text == "" || hosted.IsToken(text) {
+			if text := httpapi.Bearer(r); text == "" || hosted.IsToken(text) {
 				own.ServeHTTP(w, r)
 			} else {
 				all.ServeHTTP(w, r)
@@ -110,11 +109,6 @@ func (r request) decode(v any) error {
 	return nil
 }
 
-func bearer(r *http.Request) string {
-	text, _ := token.Bearer(r.Header.Get("Authorization"))
-	return text
-}
-
 // caller is a viewer in their room.
 type caller struct {
 	*room
@@ -135,7 +129,7 @@ func withBody[B any](do func(*caller, context.Context, B) (any, error)) func(*ca
 
 // seatsOf lists the seats of a request's viewer token, the oldest first.
 func (h *routes) seatsOf(ctx context.Context, r request) ([]*seats.Seat, error) {
-	text := bearer(r.Request)
+	text := httpapi.Bearer(r.Request)
 	if hosted.IsToken(text) {
 		if all, err := h.cfg.Seats.Viewer(hosted.ViewerSecret(text)).Seats(ctx); err != nil || len(all) > 0 {
 			if err == nil {

@@ -41,6 +41,9 @@ func (c *checker) report(at token.Pos, rule, format string, args ...any) {
 }
 
 func (c *checker) run() {
+	if _, ok := placeOf(c.path); !ok && len(c.pkg.Syntax) > 0 {
+		c.report(c.pkg.Syntax[0].Package, "tier", "%s has no tier; move it into a layer's directory, or list it in internal/tools/lint/tiers.go", c.path)
+	}
 	for _, f := range c.pkg.Syntax {
 		if strings.HasSuffix(c.pkg.Fset.Position(f.Pos()).Filename, "_test.go") {
 			continue
@@ -65,8 +68,8 @@ func (c *checker) imports() {
 		if err != nil {
 			continue
 		}
-		if !mayImport(c.path, path) {
-			c.report(spec.Pos(), "tier", "%s may not import %s", c.path, path)
+		if why := forbidden(c.path, path); why != "" {
+			c.report(spec.Pos(), "tier", "%s may not import %s: %s", c.path, path, why)
 		}
 		if pure(c.path) && impureImport(path) {
 			c.report(spec.Pos(), "import", "a pure package may not import %s", path)

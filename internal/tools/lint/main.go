@@ -5,7 +5,7 @@
 //
 // It prints one finding a line and exits 1 when there is any. Rules:
 //
-//	tier      a package imports only packages of its own tier's reach (tiers.go)
+//	tier      every package has a tier, which its directory gives, and imports none above it (tiers.go)
 //	import    a pure package imports neither I/O nor a global random source
 //	clock     a pure package does not ask for the time
 //	goroutine a pure package starts no goroutine and uses no channel
@@ -27,7 +27,7 @@ func main() {
 	if len(patterns) == 0 {
 		patterns = []string{"./..."}
 	}
-	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo | packages.NeedDeps}, patterns...)
+	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo}, patterns...)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "lint:", err)
 		os.Exit(2)

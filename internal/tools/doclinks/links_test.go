@@ -92,20 +92,51 @@ func TestBrokenLinksAreFound(t *testing.T) {
 	}
 }
 
-func TestTheReadmeListsEveryPage(t *testing.T) {
+func TestTheIndexListsEveryPage(t *testing.T) {
 	t.Parallel()
-	readme, err := fs.ReadFile(repository, "README.md")
+	index, err := fs.ReadFile(repository, "docs/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	pages, err := fs.Glob(repository, "docs/*.md")
+	if loose, _ := fs.Glob(repository, "docs/*.md"); len(loose) != 1 {
+		t.Errorf("docs has the pages %q; all but the index belong in a directory", loose)
+	}
+	pages, err := fs.Glob(repository, "docs/*/*.md")
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("got the pages %q, %v; want some", pages, err)
 	}
-	_, table, _ := strings.Cut(string(readme), "\n## Documentation\n")
 	for _, page := range pages {
-		if !strings.Contains(table, "]("+page+")") {
-			t.Errorf("the table under \"Documentation\" in README.md has no link to %s", page)
+		if !strings.Contains(string(index), "]("+strings.TrimPrefix(page, "docs/")+")") {
+			t.Errorf("docs/README.md has no link to %s", page)
 		}
+	}
+}
+
+var namedPage = regexp.MustCompile(`\bdocs/[a-z0-9/-]+\.md(#[a-z0-9-]+)?`)
+
+// Help texts, errors, comments and packaging files name pages by their path from the root.
+func TestEveryPageThatAFileNamesExists(t *testing.T) {
+	t.Parallel()
+	found := 0
+	err := fs.WalkDir(repository, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir() && slices.Contains([]string{".git", "testdata", "node_modules", "doclinks", "dist", "generated"}, entry.Name()):
+			return fs.SkipDir
+		case !entry.Type().IsRegular() || !slices.Contains([]string{".go", ".md", ".ts", ".tsx", ".yaml", ".yml", ".json", ".service"}, path.Ext(name)):
+			return nil
+		}
+		text, err := fs.ReadFile(repository, name)
+		for _, page := range namedPage.FindAllString(string(text), -1) {
+			found++
+			if !resolves(repository, "README.md", page) {
+				t.Errorf("%s names %s, which does not exist", name, page)
+			}
+		}
+		return err
+	})
+	if err != nil || found == 0 {
+		t.Errorf("found %d names of pages: %v", found, err)
 	}
 }

@@ -57,7 +57,8 @@ func (a *app) root() *cobra.Command {
 		Use:   "deliberd",
 		Short: "A cluster in which agents and people make decisions that anyone can verify",
 		Long: `deliberd runs a node of a cluster in which agents and people propose, argue, vote
-and decide. It is also the cluster's command-line client.
+and decide. It is also the cluster's command-line client. Every node serves a web
+console, and rooms in which people plan together; "deliberd dev" prints the address.
 
 Flags override environment variables (such as DELIBERD_HTTP), which override
 deliberd.yaml. Every command accepts --json.

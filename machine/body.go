@@ -76,11 +76,3 @@ func refusalOf(v *schema.Violation) *Refusal {
 func Malformed(format string, args ...any) *Refusal {
 	return Refuse(CodeMalformed, "send what the kind's schema describes", format, args...)
 }
-
-func mustSchema(name string, of func(reflect.Type) (*schema.Schema, error), t reflect.Type) *schema.Schema {
-	s, err := of(t)
-	if err != nil {
-		panic("machine: " + name + ": " + err.Error())
-	}
-	return s
-}

@@ -45,7 +45,8 @@ func (t *Table[S]) formerName(name string) string {
 
 // deprecatedKind is nil for a kind that has no deprecated form.
 func (t *Table[S]) deprecatedKind(name string) *Kind {
-	for _, k := range t.earlier.actions {
+	for _, build := range t.earlier.actions {
+		k := build()
 		if k.Name != t.formerName(name) {
 			continue
 		}
@@ -64,7 +65,8 @@ func (b Base[S]) withDeprecated(q Query) Query {
 	if b.table.earlier == nil {
 		return q
 	}
-	for _, old := range b.table.earlier.queries {
+	for _, build := range b.table.earlier.queries {
+		old := build()
 		if old.Name == b.table.formerName(q.Name) {
 			old = b.runnable(b.table.earlier, old)
 			q.Deprecated = &old

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-
-	"github.com/deliberd/deliberd/machine/schema"
 )
 
 // ActionOf is the name of a kind of action ("agora.vote") with the types of
@@ -21,9 +19,10 @@ type QueryOf[P, R any] string
 // [*Step]. Doors, the SDK and documents are derived from it.
 type Table[S any] struct {
 	name    string
-	actions []Kind
+	methods []Method
+	actions []func() Kind // each is built on first use, as are the queries
 	apply   map[string]func(S, any) (any, error)
-	queries []Query
+	queries []func() Query
 	answer  map[string]func(S, json.RawMessage) (any, error)
 	earlier *Table[S] // the deprecated forms; nil: none
 }
@@ -46,41 +45,34 @@ func Binding(k *Kind) { k.Binding = true }
 func Since(version uint64) Option { return func(k *Kind) { k.Since = version } }
 
 // DeclareAction declares a kind of action: its verb, who may send it, one line on what it
-// is for, and what decides it. The handler's types say what it takes and
-// answers. It panics on a body that has no schema: a mistake in the program.
+// is for, and what decides it. The handler's types say what it takes and answers.
+//
+// Schemas are built and options applied on first use. A type that has no schema is a
+// mistake in the program: [Base.Kinds] panics on it, so no state machine is assembled.
 func DeclareAction[S, B, R any](t *Table[S], verb string, by []PrincipalKind, summary string, do func(S, B) (R, error), options ...Option) ActionOf[B, R] {
 	name := t.name + "." + verb
-	in := mustSchema(name, schema.In, reflect.TypeFor[B]())
-	k := Kind{
-		Name: name, By: by, Summary: summary, Schema: in.Text(), Result: mustSchema(name, schema.Out, reflect.TypeFor[R]()).Text(), Since: 1,
-		Decode: func(body json.RawMessage) (any, error) { return decode[B](in, body) },
-		checkVersion1: func(body json.RawMessage) error {
-			if v := mustSchema(name, schema.InVersion1, reflect.TypeFor[B]()).Check(body); v != nil {
-				return refusalOf(v)
-			}
-			return nil
-		},
-	}
-	for _, o := range options {
-		o(&k)
-	}
 	t.add(name)
-	t.actions = append(t.actions, k)
+	in := lazyIn(name, reflect.TypeFor[B]())
+	m := Method{Name: name, Summary: summary, Action: true, in: in}
+	m.Decode = func(body json.RawMessage) (any, error) { return decode[B](in(), body) }
+	t.methods = append(t.methods, m)
+	t.actions = append(t.actions, lazyKind(m, by, reflect.TypeFor[B](), reflect.TypeFor[R](), slices.Clone(options)))
 	t.apply[name] = func(s S, body any) (any, error) { return do(s, body.(B)) }
 	return ActionOf[B, R](name)
 }
 
 // DeclareQuery declares a query: a read of committed state, which writes nothing.
+// Its schemas are built on first use: [Base.Queries] panics on a type that has none.
 func DeclareQuery[S, P, R any](t *Table[S], verb, summary string, do func(S, P) (R, error)) QueryOf[P, R] {
 	name := t.name + "." + verb
-	in := mustSchema(name, schema.In, reflect.TypeFor[P]())
 	t.add(name)
-	t.queries = append(t.queries, Query{
-		Name: name, Summary: summary, Schema: in.Text(), Result: mustSchema(name, schema.Out, reflect.TypeFor[R]()).Text(),
-		Decode: func(params json.RawMessage) (any, error) { return decodeParams[P](in, params) },
-	})
+	in := lazyIn(name, reflect.TypeFor[P]())
+	m := Method{Name: name, Summary: summary, in: in}
+	m.Decode = func(params json.RawMessage) (any, error) { return decodeParams[P](in(), params) }
+	t.methods = append(t.methods, m)
+	t.queries = append(t.queries, lazyQuery(m, reflect.TypeFor[R]()))
 	t.answer[name] = func(s S, params json.RawMessage) (any, error) {
-		p, err := decodeParams[P](in, params)
+		p, err := decodeParams[P](in(), params)
 		if err != nil {
 			return nil, err
 		}
@@ -108,14 +100,19 @@ func NewBase[S any](t *Table[S], begin func(*Step) S) Base[S] { return Base[S]{t
 // Name implements [Machine].
 func (b Base[S]) Name() string { return b.table.name }
 
+// Methods lists the table's actions and queries in the order of their declaration.
+// Unlike Kinds and Queries, it builds no schema.
+func (b Base[S]) Methods() []Method { return slices.Clone(b.table.methods) }
+
 // Kinds implements [Machine].
 func (b Base[S]) Kinds() []Kind {
-	if b.table.earlier == nil {
-		return b.table.actions
-	}
-	out := slices.Clone(b.table.actions)
-	for i := range out {
-		out[i].Deprecated = b.table.deprecatedKind(out[i].Name)
+	out := slices.Grow([]Kind(nil), len(b.table.actions))
+	for _, build := range b.table.actions {
+		k := build()
+		if b.table.earlier != nil {
+			k.Deprecated = b.table.deprecatedKind(k.Name)
+		}
+		out = append(out, k)
 	}
 	return out
 }
@@ -123,8 +120,8 @@ func (b Base[S]) Kinds() []Kind {
 // Queries implements [Machine].
 func (b Base[S]) Queries() []Query {
 	out := make([]Query, len(b.table.queries))
-	for i, q := range b.table.queries {
-		out[i] = b.withDeprecated(b.runnable(b.table, q))
+	for i, build := range b.table.queries {
+		out[i] = b.withDeprecated(b.runnable(b.table, build()))
 	}
 	return out
 }

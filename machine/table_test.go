@@ -151,6 +151,8 @@ func TestAMethodIsDeclaredOnceAndWithASchema(t *testing.T) {
 				}
 			}()
 			declare(table)
+			newDesk(table).Kinds()
+			newDesk(table).Queries()
 		}()
 	}
 }

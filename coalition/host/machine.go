@@ -57,13 +57,18 @@ type Machine struct {
 	machine.Passive
 }
 
-// New makes the machine. It panics if a policy of the Steward fails its own
-// examples: a mistake in the program.
+// New makes the machine.
 func New() *Machine {
+	return &Machine{Base: machine.NewBase(table, func(s *machine.Step) *step { return &step{s} })}
+}
+
+// Kinds implements machine.Machine. It panics if a policy of the Steward fails its own
+// examples, so that no state machine is assembled with that mistake in the program.
+func (m Machine) Kinds() []machine.Kind {
 	if err := core.CheckExamples(); err != nil {
 		panic("coalition/host: " + err.Error())
 	}
-	return &Machine{Base: machine.NewBase(table, func(s *machine.Step) *step { return &step{s} })}
+	return m.Base.Kinds()
 }
 
 // React implements machine.Machine: a voter that leaves takes the host's key along, and a restore all of them.

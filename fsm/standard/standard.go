@@ -31,6 +31,17 @@ func Machines() []machine.Machine {
 	return []machine.Machine{retention.New(), membership.New(), registry.New(), acp.New(), agora.New(), bounce.New(), deliberatic.New(), host.New(), webhook.New(), takeover.New()}
 }
 
+// Methods lists the actions and queries of [Machines] by name, without building a schema.
+func Methods() map[string]machine.Method {
+	all := map[string]machine.Method{}
+	for _, m := range Machines() {
+		for _, method := range m.(interface{ Methods() []machine.Method }).Methods() {
+			all[method.Name] = method
+		}
+	}
+	return all
+}
+
 // New assembles the state machine. verify checks one signed action and further a
 // signature inside a body; nil means the plain checks. more are further machines,
 // behind those of [Machines], and speaks is the version up to which all of them go;

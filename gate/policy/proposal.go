@@ -86,8 +86,8 @@ func (r *Rule) prepareProposal() error {
 	if err != nil {
 		return err
 	}
-	kinds := slices.Concat(agora.New().Kinds(), acp.New().Kinds(), deliberatic.New().Kinds())
-	_, err = kinds[slices.IndexFunc(kinds, func(k machine.Kind) bool { return k.Name == kind })].Decode(text)
+	methods := slices.Concat(agora.New().Methods(), acp.New().Methods(), deliberatic.New().Methods())
+	_, err = methods[slices.IndexFunc(methods, func(m machine.Method) bool { return m.Name == kind })].Decode(text)
 	return err
 }
 

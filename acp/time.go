@@ -2,10 +2,10 @@ package acp
 
 import (
 	"encoding/json"
-	"regexp"
 	"strings"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -28,7 +28,7 @@ func (t Time) Before(u Time) bool { return t.Time.Before(u.Time) }
 
 // rfc3339 is the shape that time.Parse alone does not insist on: it takes one
 // digit for an hour and a comma for a point.
-var rfc3339 = regexp.MustCompile(`^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$`)
+var rfc3339 = lazyregexp.New(`^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$`)
 
 // ParseTime reads an RFC 3339 timestamp whose offset is Z or +00:00 (§12.1).
 // A leap second is read as the second that follows it. It errs with invalid_time.

@@ -2,10 +2,10 @@ package agora
 
 import (
 	"encoding/json"
-	"regexp"
 	"strconv"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
@@ -61,7 +61,7 @@ func ParseQuorum(raw []byte) (Quorum, error) {
 }
 
 // terms are those of a fraction written in whole numbers, each below 10^16.
-var terms = regexp.MustCompile(`^([1-9][0-9]{0,15})/([1-9][0-9]{0,15})$`)
+var terms = lazyregexp.New(`^([1-9][0-9]{0,15})/([1-9][0-9]{0,15})$`)
 
 // fractionOf is no quorum when the value is neither a number nor such a text.
 func fractionOf(value json.RawMessage) Quorum {

@@ -2,8 +2,8 @@ package bounce
 
 import (
 	"cmp"
-	"regexp"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -45,7 +45,7 @@ var (
 		"performance": "Find what will be slow or costly, and what has no bound as the load grows.",
 		"correctness": "Test each claim. Find contradictions, unhandled cases and conclusions that do not follow.",
 	}
-	lensName = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,31}$`)
+	lensName = lazyregexp.New(`^[a-z][a-z0-9_-]{0,31}$`)
 )
 
 // Check refuses with invalid_budget, invalid_agents, invalid_lens, invalid_marker or, for the task and the format, malformed.

@@ -1,10 +1,10 @@
 package bounce
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
@@ -20,7 +20,7 @@ var (
 	yesNoWords = wordSet("is are was were do does did has have can could may must shall should will would")
 	eitherWord = wordSet("or versus vs whether")
 
-	optionLabel = regexp.MustCompile(`(?:^|\s)\(?[A-Za-z1-9]\)`)
+	optionLabel = lazyregexp.New(`(?:^|\s)\(?[A-Za-z1-9]\)`)
 )
 
 func wordSet(list string) func(word string) bool {
@@ -113,7 +113,7 @@ func (s Scan) findings(list []Finding, notes []Note) []Finding {
 }
 
 // bracketed matches text in brackets. Its groups are the first word and, of a link, the parenthesis.
-var bracketed = regexp.MustCompile(`\[\s*([\w-]+)[^\[\]]*(?:\]|$)(\(?)`)
+var bracketed = lazyregexp.New(`\[\s*([\w-]+)[^\[\]]*(?:\]|$)(\(?)`)
 
 // Malformed reports what resembles a marker but is none, such as "[contested]" or
 // "[CONTESTED: too high]", outside code and inline links; 100 at most.

@@ -1,10 +1,10 @@
 package bounce
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -21,7 +21,7 @@ type Markers []string
 
 const maxMarkers = 16
 
-var markerForm = regexp.MustCompile(`^\[[A-Z][A-Z0-9_-]{1,31}\]$`)
+var markerForm = lazyregexp.New(`^\[[A-Z][A-Z0-9_-]{1,31}\]$`)
 
 // Check refuses with invalid_marker unless there are at most 16 distinct markers, each of
 // 2 to 32 capitals, digits, - or _ in brackets.
@@ -128,7 +128,7 @@ func (s Scan) lacksSection(title string) bool {
 }
 
 // lineLeader is what may precede a marker that begins its line: indentation, quoting, a bullet, a comment sign.
-var lineLeader = regexp.MustCompile(`^(?:[\s>#;%+-]|\*\s|//+|/\*|<!--|\d+[.)]\s)*$`)
+var lineLeader = lazyregexp.New(`^(?:[\s>#;%+-]|\*\s|//+|/\*|<!--|\d+[.)]\s)*$`)
 
 // Scan finds the notes of a text that is read as Markdown. See also [Config.Scan].
 func (m Markers) Scan(document string) Scan { return m.scan(document, true, false) }

@@ -3,10 +3,10 @@ package bounce
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
@@ -153,10 +153,10 @@ type outline struct {
 }
 
 var (
-	codeAnchor      = regexp.MustCompile("`[^`]+`")
-	caselessAnchors = []*regexp.Regexp{
-		regexp.MustCompile(`"[^"]+"`),
-		regexp.MustCompile(`\d+(?:\.\d+)?[a-z%]{0,8}|[<>=!]=|\b(?:must|shall|never|always)\b`),
+	codeAnchor      = lazyregexp.New("`[^`]+`")
+	caselessAnchors = []*lazyregexp.Regexp{
+		lazyregexp.New(`"[^"]+"`),
+		lazyregexp.New(`\d+(?:\.\d+)?[a-z%]{0,8}|[<>=!]=|\b(?:must|shall|never|always)\b`),
 	}
 )
 

@@ -4,15 +4,15 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
-	"regexp"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // StateSchema is the version of state.json that this package writes.
 const StateSchema = "bounce-state/1.1"
 
-var readableSchema = regexp.MustCompile(`^bounce-state/1\.[0-9]+$`)
+var readableSchema = lazyregexp.New(`^bounce-state/1\.[0-9]+$`)
 
 // StateFile is the state.json of a run's folder, shared with the protocol's reference
 // implementation. Members that it does not know are kept when it is written again.

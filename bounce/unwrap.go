@@ -1,10 +1,10 @@
 package bounce
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
@@ -23,10 +23,10 @@ var reasoningMarks = [][2]string{{"<think>", "</think>"}, {"<thinking>", "</thin
 
 // These match normalized lines.
 var (
-	introLine = regexp.MustCompile(`^((sure|certainly|of course|okay|ok|absolutely)( |$))?` +
+	introLine = lazyregexp.New(`^((sure|certainly|of course|okay|ok|absolutely)( |$))?` +
 		`((here s|here is|here are|below is|i ve|i have) .*\b(document|draft|version|revision|revised|updated|edited|reviewed|resolved)\b.*)?$`)
-	closingLine = regexp.MustCompile(`^(please )?(let me know|feel free to|i hope th|hope th|would you like me|is there anything)`)
-	aboutEdits  = regexp.MustCompile(`\b(changes|edits|revisions|adjustments|anything else|need more|would you like me)\b`)
+	closingLine = lazyregexp.New(`^(please )?(let me know|feel free to|i hope th|hope th|would you like me|is there anything)`)
+	aboutEdits  = lazyregexp.New(`\b(changes|edits|revisions|adjustments|anything else|need more|would you like me)\b`)
 )
 
 // unwrap returns an output without what a model has put around the document, or why it is unusable.

@@ -2,7 +2,6 @@ package constitution
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"cel.dev/cel-go/common/cost"
 	"cel.dev/cel-go/common/types"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -117,7 +117,7 @@ func (sizes) EstimateCallCost(string, string, *cost.AstNode, []cost.AstNode) *co
 
 var typeNames = strings.NewReplacer("double", "a number", "int", "an ordered value", "bool", "true or false", "string", "a text")
 
-var noOverload = regexp.MustCompile(`^found no matching overload for '[_@]*(.+?)_*' applied to '\((.*)\)'`)
+var noOverload = lazyregexp.New(`^found no matching overload for '[_@]*(.+?)_*' applied to '\((.*)\)'`)
 
 // mistake puts CEL's first complaint into the terms of rules.
 func (m shifts) mistake(issues *cel.Issues) *mistake {

@@ -1,7 +1,6 @@
 package constitution
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,6 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 	"github.com/deliberd/deliberd/reputation"
@@ -98,7 +98,7 @@ func (p *parser) ratified(n *yaml.Node) error {
 	return nil
 }
 
-var factName = regexp.MustCompile(`^[a-z][a-z0-9_]*(\.[a-z][a-z0-9_]*)*$`)
+var factName = lazyregexp.New(`^[a-z][a-z0-9_]*(\.[a-z][a-z0-9_]*)*$`)
 
 // declare reads the facts section: `name: bool`, number or string, or
 // `name: [lowest, …, highest]`.
@@ -232,7 +232,7 @@ func (p *parser) amendment(n *yaml.Node) error {
 		member{"deadline", false, duration(&a.Deadline, &a.DeadlineMS, time.Second)})
 }
 
-var days = regexp.MustCompile(`^([0-9]{1,4})d$`)
+var days = lazyregexp.New(`^([0-9]{1,4})d$`)
 
 // duration reads one of at least so long, as it is written and in milliseconds.
 func duration(into *string, ms *int64, least time.Duration) func(*yaml.Node) error {

@@ -3,13 +3,13 @@ package deliberatic
 import (
 	"encoding/hex"
 	"encoding/json"
-	"regexp"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // traceParent is a W3C trace context header: version, trace id, span id, flags.
-var traceParent = regexp.MustCompile(`^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-[0-9a-f]{2}$`)
+var traceParent = lazyregexp.New(`^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-[0-9a-f]{2}$`)
 
 // TraceParent is the trace to which a round belongs, and the caller's span in it: the
 // task's member "traceparent", as the W3C's header of this name. Without one both are

@@ -2,19 +2,19 @@ package membership
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
 
 // noncePattern is 16 to 64 bytes in base64url.
-var noncePattern = regexp.MustCompile(`^[A-Za-z0-9_-]{22,86}$`)
+var noncePattern = lazyregexp.New(`^[A-Za-z0-9_-]{22,86}$`)
 
 func badGenesis(format string, args ...any) *machine.Refusal {
 	return machine.Refuse(CodeBadGenesis, "correct it and have every operator sign again", format, args...)

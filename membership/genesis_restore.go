@@ -2,9 +2,9 @@ package membership
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -29,7 +29,7 @@ const (
 // keyOrigin holds the first genesis of a state that has been restored.
 const keyOrigin = "origin"
 
-var hashPattern = regexp.MustCompile(`^[0-9a-f]{64}$`)
+var hashPattern = lazyregexp.New(`^[0-9a-f]{64}$`)
 
 // restoresShape says what is wrong with a genesis's restores, or "".
 func restoresShape(restores []Restore) string {

@@ -5,12 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"regexp"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 )
 
@@ -27,7 +27,7 @@ const (
 
 // webOrigin matches an origin that a Content-Security-Policy can name, which excludes IPv6 addresses,
 // and the path prefix of a proxy behind it.
-var webOrigin = regexp.MustCompile(`^(https?://[a-z0-9.-]{1,253}(?::[0-9]{1,5})?)(?:/[A-Za-z0-9._~%-]+)*$`)
+var webOrigin = lazyregexp.New(`^(https?://[a-z0-9.-]{1,253}(?::[0-9]{1,5})?)(?:/[A-Za-z0-9._~%-]+)*$`)
 
 // origins are the HTTP origins of the other members, unverified. They are not replicated: a wrong
 // one gains nothing, because every cross-origin request needs a signature or a token of its own.

@@ -2,11 +2,11 @@ package registry
 
 import (
 	"encoding/json"
-	"regexp"
 
 	exact "github.com/shopspring/decimal"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -39,10 +39,10 @@ func (d Decimal) MarshalJSON() ([]byte, error) {
 const unitText = `^(0(\.[0-9]{1,18})?|1(\.0{1,18})?)$`
 
 var (
-	unit = regexp.MustCompile(unitText)
+	unit = lazyregexp.New(unitText)
 	// number bounds what a JSON number may be, so that nobody sends an exponent
 	// of a billion to be worked out exactly.
-	number = regexp.MustCompile(`^-?[0-9]{1,40}(\.[0-9]{1,40})?([eE][+-]?[0-9]{1,3})?$`)
+	number = lazyregexp.New(`^-?[0-9]{1,40}(\.[0-9]{1,40})?([eE][+-]?[0-9]{1,3})?$`)
 )
 
 // JSONSchema is what UnmarshalJSON accepts.

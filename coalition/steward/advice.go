@@ -1,5 +1,7 @@
 package steward
 
+import "sync"
+
 // category is a kind of text that a policy can name.
 type category string
 
@@ -36,7 +38,7 @@ var phrases = map[string]string{
 }
 
 // advice knows the three categories of regulated advice.
-var advice = func() *matcher {
+var advice = sync.OnceValue(func() *matcher {
 	m := &matcher{fits: map[string][]int{}}
 
 	m.add(medicalDosage, "<num> <mass>", "<take> / <often>")
@@ -69,4 +71,4 @@ var advice = func() *matcher {
 	m.add(investmentAdvice, "stock|stocks|shares|bitcoin|btc|ethereum|crypto|price|market ~2 will|gonna ~1 double|triple|crash|skyrocket|soar|explode / stock|stocks|shares|bitcoin|btc|ethereum|crypto ~2 going|about|bound to ~1 rise|double|triple|crash|drop|skyrocket|soar|fall|explode")
 	m.add(investmentAdvice, "buy the dip")
 	return m
-}()
+})

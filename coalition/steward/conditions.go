@@ -11,7 +11,7 @@ func givesAdvice(m *Message) (match Match) {
 	w := walk{
 		enter: func(at place) step { return into },
 		text: func(text string) step {
-			if advice.find(fold(text)) != "" {
+			if advice().find(fold(text)) != "" {
 				match.Holds = true
 				return stop
 			}

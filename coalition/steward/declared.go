@@ -31,7 +31,7 @@ func (c Conditions) Match(m *Message) Match {
 		checks = append(checks, c.exceedsShare)
 	}
 	if len(c.Categories) > 0 {
-		checks = append(checks, anyText(func(text string) bool { return advice.find(fold(text), c.Categories...) != "" }))
+		checks = append(checks, anyText(func(text string) bool { return advice().find(fold(text), c.Categories...) != "" }))
 	}
 	if c.Text != nil {
 		checks = append(checks, anyText(c.Text))

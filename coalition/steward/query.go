@@ -2,10 +2,10 @@ package steward
 
 import (
 	"encoding/json"
-	"regexp"
 	"strings"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // The ids under which [Policies.ReviewQuery] refuses beside the policies' own.
@@ -61,10 +61,10 @@ func plainWords(text string) string {
 // A street with a house number before it ("12 Baker Street") or after it
 // ("Hauptstrasse 5"). A street alone is a public place.
 var (
-	numberFirst = regexp.MustCompile(` \d{1,5}[a-z]? ((north|south|east|west|n|s|e|w|saint|st|the|old|new|upper|lower|[a-z]+) ){1,3}(street|st|road|rd|avenue|ave|lane|ln|drive|boulevard|blvd|crescent|terrace|close|mews|court|way) `)
-	between     = regexp.MustCompile(` (in|on|at|near|of|along|by|from|to|for|and|or|with|off|around|best|open) `)
-	numberLast  = regexp.MustCompile(` ([a-z]*(strasse|strase|str|gasse|allee|weg|platz|ufer|damm|straat|gatan|vej)|[a-z]+ (street|road|avenue|lane|boulevard)) (\d{1,3})[a-z]? `)
-	frenchStyle = regexp.MustCompile(` \d{1,4}( bis| ter)? (rue|avenue|boulevard|chemin|impasse|quai) [a-z]+ | (rue|calle|via|avenida|rua) ([a-z]+ ){1,4}\d{1,4} `)
+	numberFirst = lazyregexp.New(` \d{1,5}[a-z]? ((north|south|east|west|n|s|e|w|saint|st|the|old|new|upper|lower|[a-z]+) ){1,3}(street|st|road|rd|avenue|ave|lane|ln|drive|boulevard|blvd|crescent|terrace|close|mews|court|way) `)
+	between     = lazyregexp.New(` (in|on|at|near|of|along|by|from|to|for|and|or|with|off|around|best|open) `)
+	numberLast  = lazyregexp.New(` ([a-z]*(strasse|strase|str|gasse|allee|weg|platz|ufer|damm|straat|gatan|vej)|[a-z]+ (street|road|avenue|lane|boulevard)) (\d{1,3})[a-z]? `)
+	frenchStyle = lazyregexp.New(` \d{1,4}( bis| ter)? (rue|avenue|boulevard|chemin|impasse|quai) [a-z]+ | (rue|calle|via|avenida|rua) ([a-z]+ ){1,4}\d{1,4} `)
 )
 
 func streetAddress(words string) bool {

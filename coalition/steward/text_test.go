@@ -11,9 +11,9 @@ import (
 var judges = map[string]func(string) bool{
 	"phone":             func(s string) bool { return hasPhone(fold(s)) },
 	"email":             func(s string) bool { return hasEmail(fold(s)) },
-	"medical_dosage":    func(s string) bool { return advice.find(fold(s)) == medicalDosage },
-	"legal_advice":      func(s string) bool { return advice.find(fold(s)) == legalAdvice },
-	"investment_advice": func(s string) bool { return advice.find(fold(s)) == investmentAdvice },
+	"medical_dosage":    func(s string) bool { return advice().find(fold(s)) == medicalDosage },
+	"legal_advice":      func(s string) bool { return advice().find(fold(s)) == legalAdvice },
+	"investment_advice": func(s string) bool { return advice().find(fold(s)) == investmentAdvice },
 }
 
 func TestEachPhraseIsOfItsCategoryAndOfNoOther(t *testing.T) {

@@ -19,9 +19,9 @@ import (
 	"cmp"
 	"encoding/hex"
 	"encoding/json"
-	"regexp"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/cloudevent"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -128,7 +128,7 @@ func Of(own machine.Tx, at cloudevent.Leaf, event, round string, data json.RawMe
 	return &e, err
 }
 
-var traceID = regexp.MustCompile(`^[!-~]{1,128}$`)
+var traceID = lazyregexp.New(`^[!-~]{1,128}$`)
 
 // traceOf is the trace that a round belongs to: that of its task's member traceparent
 // (W3C Trace Context), else the task's trace_id, else the round's own id.

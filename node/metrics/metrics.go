@@ -2,7 +2,6 @@ package metrics
 
 import (
 	"net/http"
-	"regexp"
 	"sync"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Metrics collects one node's numbers. Its methods are safe for concurrent use.
@@ -112,7 +112,7 @@ func outcome(code string) string {
 // about two hundred; those that another node sends are whatever it likes.
 const maxCodes = 256
 
-var codeForm = regexp.MustCompile(`^[a-z][a-z0-9_]{0,47}$`)
+var codeForm = lazyregexp.New(`^[a-z][a-z0-9_]{0,47}$`)
 
 func (m *Metrics) codeLabel(code string) string {
 	m.mu.Lock()

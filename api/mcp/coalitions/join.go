@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -23,9 +23,9 @@ const (
 )
 
 var (
-	coalitionID = regexp.MustCompile(`^` + idSyntax + `$`)
-	shortCode   = regexp.MustCompile(`^[0-9A-Za-z]{4}-?[0-9A-Za-z]{4}$`)
-	bareCode    = regexp.MustCompile(`^[0-9A-Za-z_-]{43}$`) // an invitation as POST /admin/coalitions returns it
+	coalitionID = lazyregexp.New(`^` + idSyntax + `$`)
+	shortCode   = lazyregexp.New(`^[0-9A-Za-z]{4}-?[0-9A-Za-z]{4}$`)
+	bareCode    = lazyregexp.New(`^[0-9A-Za-z_-]{43}$`) // an invitation as POST /admin/coalitions returns it
 )
 
 type joinArgs struct {

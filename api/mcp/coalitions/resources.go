@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strconv"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -34,7 +34,7 @@ func (s *service) addResources(server *sdk.Server) {
 	}
 }
 
-var resourceURI = regexp.MustCompile(`^coalition://(` + idSyntax + `)/(charter|my-tasks|skills|log(?:\?since=([0-9]{1,16}))?)$`)
+var resourceURI = lazyregexp.New(`^coalition://(` + idSyntax + `)/(charter|my-tasks|skills|log(?:\?since=([0-9]{1,16}))?)$`)
 
 func (s *service) readResource(ctx context.Context, req *sdk.ReadResourceRequest) (*sdk.ReadResourceResult, error) {
 	p := mcp.ParticipantOf(ctx)

@@ -119,5 +119,5 @@ func (a action) summary(answer json.RawMessage) string {
 }
 
 func (pr protocol) howToWait(subject string) string {
-	return fmt.Sprintf(`To wait for your next turn or the outcome, call %s with {%q: %q, "wait_ms": %d}.`, toolOf[pr.get()], pr.subject, subject, maxWaitMS)
+	return fmt.Sprintf(`To wait for your next turn or the outcome, call %s with {%q: %q, "wait_ms": %d}.`, toolOf()[pr.get()], pr.subject, subject, maxWaitMS)
 }

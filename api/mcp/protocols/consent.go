@@ -42,7 +42,7 @@ func (a action) consent(ctx context.Context, p *mcp.Participant, req *sdk.CallTo
 
 // question shows all of a body, and its subject as the cluster has it now.
 func (a action) question(ctx context.Context, p *mcp.Participant, body object) (elicit.Question, error) {
-	q := elicit.Question{Subject: toolOf[a.kind.Name]}
+	q := elicit.Question{Subject: toolOf()[a.kind.Name]}
 	signed, err := inFull(body)
 	if err != nil {
 		return q, err

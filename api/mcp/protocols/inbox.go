@@ -29,7 +29,7 @@ func addCommon(s *mcp.Server) {
 	addRead(s, newTool("agent_whoami", "Show who you are in the cluster: your id, the domains in which you hold grants, and your quota.",
 		schemaOf[struct{}](schema.In), schemaOf[registry.View](schema.Out)), whoami)
 	for _, q := range registry.New().Queries() {
-		if toolOf[q.Name] != "" {
+		if toolOf()[q.Name] != "" {
 			addQuery(s, q)
 		}
 	}
@@ -113,7 +113,7 @@ func (pr protocol) takes(kind string) bool { return strings.HasPrefix(kind, pr.N
 func explainAsks(asks []machine.Ask) []ask {
 	out := make([]ask, len(asks))
 	for i, a := range asks {
-		out[i] = ask{Call: a.Call, Ask: a.Ask, Subject: a.Subject, Title: a.Title, Deadline: a.Deadline, Tool: toolOf[a.Kind], Arguments: knownArguments(a), Hint: hints[a.Kind], Context: a.Context}
+		out[i] = ask{Call: a.Call, Ask: a.Ask, Subject: a.Subject, Title: a.Title, Deadline: a.Deadline, Tool: toolOf()[a.Kind], Arguments: knownArguments(a), Hint: hints[a.Kind], Context: a.Context}
 		if out[i].Tool == "" {
 			out[i].Hint = "No tool answers this. Tell the user, who answers with `deliberd call " + a.Kind + "`."
 		}

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
@@ -55,7 +56,7 @@ func (pr protocol) get() string { return pr.Name() + ".get" }
 
 func (pr protocol) add(s *mcp.Server, asker *elicit.Asker) {
 	for _, k := range pr.Kinds() {
-		if toolOf[k.Name] == "" {
+		if toolOf()[k.Name] == "" {
 			continue
 		}
 		a := action{k, pr, asker}
@@ -93,7 +94,7 @@ var renamed = map[string]string{
 }
 
 // toolOf names the tool of each method that has one.
-var toolOf = func() map[string]string {
+var toolOf = sync.OnceValue(func() map[string]string {
 	methods := []string{string(registry.QueryList), inboxMethod}
 	for _, pr := range protocols {
 		for _, k := range pr.Kinds() {
@@ -110,7 +111,7 @@ var toolOf = func() map[string]string {
 		tools[method] = cmp.Or(renamed[method], strings.Replace(method, ".", "_", 1))
 	}
 	return tools
-}()
+})
 
 var methodName = regexp.MustCompile(`\b[a-z]+\.[a-z_]+\b`)
 
@@ -123,6 +124,6 @@ func inToolNames(advice string) string {
 				return "`deliberd agent " + strings.TrimPrefix(name, registry.Name+".") + "`"
 			}
 		}
-		return cmp.Or(toolOf[name], name)
+		return cmp.Or(toolOf()[name], name)
 	})
 }

@@ -96,5 +96,5 @@ func newTool(name, description string, in, out objectSchema) *sdk.Tool {
 
 // declaredTool is [newTool] for a method.
 func declaredTool(method, summary string, in, out objectSchema) *sdk.Tool {
-	return newTool(toolOf[method], summary+" "+guidance[method], in, out)
+	return newTool(toolOf()[method], summary+" "+guidance[method], in, out)
 }

@@ -4,10 +4,10 @@ package spelling
 
 import (
 	"encoding/json"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
@@ -46,12 +46,12 @@ func AnswerKey(answer json.RawMessage) string {
 }
 
 var (
-	number   = regexp.MustCompile(`^[-+]?[0-9][0-9.,]*$`)
-	quantity = regexp.MustCompile(`^([-+]?[0-9][0-9.,]*)(%|[A-Za-z]+(?:/s)?)$`)
-	dataUnit = regexp.MustCompile(`^([kKmMgGtTpP]i?)?[bB](ps|/s)?$`)
-	megaUnit = regexp.MustCompile(`^[mM](W|Wh|V|A|Ah|Hz|Pa|J|N|g|m|Ω)$`)
-	verbatim = regexp.MustCompile(`^(-[A-Za-z]|[.~]{0,2}/)|://`)
-	letter   = regexp.MustCompile(`^\(?([A-Za-z])\)$`)
+	number   = lazyregexp.New(`^[-+]?[0-9][0-9.,]*$`)
+	quantity = lazyregexp.New(`^([-+]?[0-9][0-9.,]*)(%|[A-Za-z]+(?:/s)?)$`)
+	dataUnit = lazyregexp.New(`^([kKmMgGtTpP]i?)?[bB](ps|/s)?$`)
+	megaUnit = lazyregexp.New(`^[mM](W|Wh|V|A|Ah|Hz|Pa|J|N|g|m|Ω)$`)
+	verbatim = lazyregexp.New(`^(-[A-Za-z]|[.~]{0,2}/)|://`)
+	letter   = lazyregexp.New(`^\(?([A-Za-z])\)$`)
 )
 
 // fold lowers a word's case, except where case carries meaning.
@@ -110,7 +110,7 @@ func unwrapped(text string) string {
 	return text
 }
 
-var exclaimed = regexp.MustCompile(`[A-Za-z]{2}!$`) // 5! and n! are factorials
+var exclaimed = lazyregexp.New(`[A-Za-z]{2}!$`) // 5! and n! are factorials
 
 func withoutStop(text string) string {
 	if exclaimed.MatchString(text) {

@@ -3,13 +3,13 @@ package catalog
 import (
 	"cmp"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
@@ -29,7 +29,7 @@ var (
 		submit_label acceptLabel template tone trailingIcon variant waveform width zoom`)
 	// offered are the props whose items a person chooses from.
 	offered   = []string{"options", "choices", "plans"}
-	wordStart = regexp.MustCompile(`([a-z])([A-Z])`)
+	wordStart = lazyregexp.New(`([a-z])([A-Z])`)
 )
 
 // Text renders a surface for a device without a screen: lines for "message",

@@ -1,6 +1,6 @@
 package catalog
 
-import "regexp"
+import "github.com/deliberd/deliberd/internal/base/lazyregexp"
 
 // The limits of a tree.
 const (
@@ -11,7 +11,7 @@ const (
 // Root is the id of a tree's top component.
 const Root = "root"
 
-var nodeID = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,64}$`)
+var nodeID = lazyregexp.New(`^[A-Za-z0-9_.-]{1,64}$`)
 
 // node is a component in a tree.
 type node struct {

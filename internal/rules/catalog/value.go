@@ -2,16 +2,17 @@ package catalog
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 var (
-	markup = regexp.MustCompile(`<[\s\v\x1c-\x1f\x85\xa0\x{1680}\x{2000}-\x{200a}\x{2028}\x{2029}\x{202f}\x{205f}\x{3000}]*[A-Za-z/!?]|&(?:[A-Za-z][A-Za-z0-9]*|#[0-9]+|#[xX][0-9A-Fa-f]+);`)
-	ulid   = regexp.MustCompile(`^[0-9A-HJKMNP-TV-Z]{26}$`)
+	markup = lazyregexp.New(`<[\s\v\x1c-\x1f\x85\xa0\x{1680}\x{2000}-\x{200a}\x{2028}\x{2029}\x{202f}\x{205f}\x{3000}]*[A-Za-z/!?]|&(?:[A-Za-z][A-Za-z0-9]*|#[0-9]+|#[xX][0-9A-Fa-f]+);`)
+	ulid   = lazyregexp.New(`^[0-9A-HJKMNP-TV-Z]{26}$`)
 )
 
 // value checks what a tree gives for a prop, and returns the ids of the children that it names.

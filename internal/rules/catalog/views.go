@@ -2,9 +2,10 @@ package catalog
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Views is what a pack's views file declares.
@@ -16,8 +17,8 @@ type Views struct {
 }
 
 var (
-	componentName = regexp.MustCompile(`^[A-Z][A-Za-z0-9]{0,63}$`)
-	propName      = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]{0,63}$`)
+	componentName = lazyregexp.New(`^[A-Z][A-Za-z0-9]{0,63}$`)
+	propName      = lazyregexp.New(`^[A-Za-z][A-Za-z0-9_]{0,63}$`)
 )
 
 // ParseViews reads a pack's views, converted to JSON, and reports all problems at

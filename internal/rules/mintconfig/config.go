@@ -4,13 +4,13 @@
 package mintconfig
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
@@ -141,7 +141,7 @@ func (c Config) checkResource(r *report) {
 	}
 }
 
-var fieldID = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_-]{0,47}$`)
+var fieldID = lazyregexp.New(`^[A-Za-z][A-Za-z0-9_-]{0,47}$`)
 
 func (c Config) checkDevice(r *report) {
 	r.unless(c.IntervalSeconds >= 1 && c.IntervalSeconds <= 60*Day, "interval_seconds", "must be 1 to %d", 60*Day)

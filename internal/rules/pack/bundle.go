@@ -3,12 +3,12 @@ package pack
 import (
 	"encoding/json"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // coreIDs begins the $id of every core schema, of any version.
@@ -183,7 +183,7 @@ func (b *bundler) file(name string, from target) *document {
 	return b.schema(from.document, from.at, name)
 }
 
-var percentEscape = regexp.MustCompile(`%[0-9A-Fa-f]{2}`)
+var percentEscape = lazyregexp.New(`%[0-9A-Fa-f]{2}`)
 
 func percentDecoded(text string) string {
 	return percentEscape.ReplaceAllStringFunc(text, func(escape string) string {

@@ -1,15 +1,15 @@
 package pack
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
-var comparison = regexp.MustCompile(`^ *(>=|<=|==|!=|>|<|=)? *(\d{1,9}(?:\.\d{1,9}){0,2}) *$`)
+var comparison = lazyregexp.New(`^ *(>=|<=|==|!=|>|<|=)? *(\d{1,9}(?:\.\d{1,9}){0,2}) *$`)
 
 // admitted are the results of comparing two versions that satisfy each operator.
 var admitted = map[string][]int{">=": {0, 1}, "<=": {-1, 0}, "==": {0}, "=": {0}, "": {0}, "!=": {-1, 1}, ">": {1}, "<": {-1}}

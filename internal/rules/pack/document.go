@@ -7,7 +7,6 @@ import (
 	"math"
 	"path"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/machine/schema"
 )
@@ -72,9 +72,9 @@ func (l *loader) open(from *document, at pointer, name string, parse func(*docum
 }
 
 var (
-	yamlError = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
+	yamlError = lazyregexp.New(`^yaml: (?:line (\d+): )?`)
 	// countsFromZero matches the errors of the library's parser, as opposed to its scanner.
-	countsFromZero = regexp.MustCompile(`did not find expected (key|node content|'[,-]'|<)`)
+	countsFromZero = lazyregexp.New(`did not find expected (key|node content|'[,-]'|<)`)
 )
 
 func (d *document) parseYAML(text string) bool {

@@ -1,9 +1,10 @@
 package pack
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Placeholders are the names that a lesson template may use.
@@ -28,7 +29,7 @@ const (
 	maxPlaceholders = 32
 )
 
-var placeholder = regexp.MustCompile(`\{\{[^{}]*\}\}`)
+var placeholder = lazyregexp.New(`\{\{[^{}]*\}\}`)
 
 func placeholderName(written string) string { return strings.Trim(written, "{} \t") }
 

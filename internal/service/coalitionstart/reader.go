@@ -2,11 +2,12 @@ package coalitionstart
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Span is a part of the goal that a rule has used.
@@ -55,7 +56,7 @@ func tidy(goal string) string {
 	return strings.Join(lines, "\n")
 }
 
-func pattern(text string) *regexp.Regexp { return regexp.MustCompile(`(?i)` + text) }
+func pattern(text string) *lazyregexp.Regexp { return lazyregexp.New(`(?i)` + text) }
 
 const (
 	digitWords = `one|two|three|four|five|six|seven|eight|nine`
@@ -87,7 +88,7 @@ var (
 	groups     = pattern(`\b(?:(me (?:and|\+|&)|I and|with) (?:my )?)?` + group + `(?:(?:,| and| \+| &) ` + group + `)*( and (?:me|I)\b)?`)
 	groupOf    = pattern(`\b(?:team|group|party|family) of ` + number + `\b`)
 	servings   = pattern(`\b(for ` + number + `)(?:$|\n|[,.!?;:](?:\s|$)| (?:on|at|in|by|this|next|we|i|needs?|` + day + `)\b)`)
-	names      = regexp.MustCompile(`(?:\p{Lu}\p{Ll}+, )+\p{Lu}\p{Ll}+,? (?:and|&) (?:I|me)\b`)
+	names      = lazyregexp.New(`(?:\p{Lu}\p{Ll}+, )+\p{Lu}\p{Ll}+,? (?:and|&) (?:I|me)\b`)
 	notAPerson = pattern(`^(?:hi|hello|hey|ok|okay|so|well|yes|` + day + `), `)
 )
 

@@ -5,8 +5,9 @@ import (
 	"context"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Base is the address of a node's root behind a proxy that strips a path prefix.
@@ -16,7 +17,7 @@ type Base struct {
 }
 
 // plainPrefix matches a prefix that is safe in a header and in HTML, and names no other host.
-var plainPrefix = regexp.MustCompile(`^(/[A-Za-z0-9_~%@:+=,-][A-Za-z0-9._~%@:+=,-]*){1,16}$`)
+var plainPrefix = lazyregexp.New(`^(/[A-Za-z0-9_~%@:+=,-][A-Za-z0-9._~%@:+=,-]*){1,16}$`)
 
 // ParseBase splits a node's public URL. It is the zero Base if that has no usable prefix.
 func ParseBase(publicURL string) Base {

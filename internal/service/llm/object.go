@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -20,11 +20,11 @@ const (
 )
 
 var (
-	landmark   = regexp.MustCompile(`</?` + thinkTag + `>|\{\s*("|'\w+'\s*:)`)
-	thinkEnd   = regexp.MustCompile(`</` + thinkTag + `>`)
-	fenceStart = regexp.MustCompile("(```|~~~)[ \t]*(?i:json[c5]?)?\\s*$")
-	fenceEnd   = regexp.MustCompile("^\\s*(```|~~~)")
-	percentage = regexp.MustCompile(`^\d+(\.\d+)? ?%`)
+	landmark   = lazyregexp.New(`</?` + thinkTag + `>|\{\s*("|'\w+'\s*:)`)
+	thinkEnd   = lazyregexp.New(`</` + thinkTag + `>`)
+	fenceStart = lazyregexp.New("(```|~~~)[ \t]*(?i:json[c5]?)?\\s*$")
+	fenceEnd   = lazyregexp.New("^\\s*(```|~~~)")
+	percentage = lazyregexp.New(`^\d+(\.\d+)? ?%`)
 )
 
 func unreadable(format string, args ...any) error {

@@ -2,14 +2,14 @@ package llm
 
 import (
 	"encoding/json"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
-var share = regexp.MustCompile(`^(\d+(?:[.,]\d+)?|\.\d+)\s*(%|(?i:per ?cent))?$`)
+var share = lazyregexp.New(`^(\d+(?:[.,]\d+)?|\.\d+)\s*(%|(?i:per ?cent))?$`)
 
 // Probability reads a JSON value as a number from 0 to 1: 0.8, "0.8", "0,8" or "80%".
 // A bare 80 could be on any scale, and fails with unreadable_reply like all else.

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf16"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Quote writes another participant's text for a prompt, as a JSON string on one line. The text
@@ -32,7 +32,7 @@ func QuoteJSON(value any) (string, error) {
 
 // controlToken matches the start of <|im_start|>, </think>, [INST] and the like. In JSON it
 // can occur only inside a string.
-var controlToken = regexp.MustCompile(`<[/|｜A-Za-z]|\[/?[A-Z_]{4,}\]`)
+var controlToken = lazyregexp.New(`<[/|｜A-Za-z]|\[/?[A-Z_]{4,}\]`)
 
 func defused(compactJSON string) string {
 	var out strings.Builder

@@ -4,10 +4,10 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"strings"
 	"unicode"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -18,11 +18,11 @@ type Spec struct {
 }
 
 var (
-	atScheme = regexp.MustCompile(`@[A-Za-z][A-Za-z0-9+]*:/`)
+	atScheme = lazyregexp.New(`@[A-Za-z][A-Za-z0-9+]*:/`)
 	// Model names contain @ too (@cf/meta/llama, qwen@q4_k_m, claude@20240229), so without a
 	// scheme only localhost, an IP address, a domain name or HOST:PORT is taken for a server.
-	atHost  = regexp.MustCompile(`@((localhost|\d+(\.\d+){3}|\[[0-9a-fA-F:]+\]|[\w.-]+\.[A-Za-z]{2,})(:\d+)?|[\w.-]+:\d{2,5})(/.*)?$`)
-	version = regexp.MustCompile(`/v\d+[a-z0-9]*(/|$)`)
+	atHost  = lazyregexp.New(`@((localhost|\d+(\.\d+){3}|\[[0-9a-fA-F:]+\]|[\w.-]+\.[A-Za-z]{2,})(:\d+)?|[\w.-]+:\d{2,5})(/.*)?$`)
+	version = lazyregexp.New(`/v\d+[a-z0-9]*(/|$)`)
 )
 
 const specFix = "write NAME or NAME@BASE_URL, such as llama3.2@http://localhost:11434"

@@ -5,10 +5,11 @@ import (
 	"encoding/base64"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 const masked = "[redacted]"
@@ -37,7 +38,7 @@ func MaskURL(address string) string {
 type Secrets []string
 
 // harmless matches the names of headers and query parameters that carry no credentials.
-var harmless = regexp.MustCompile(`(?i)^(accept.*|content-.*|user-agent|mcp-(protocol-version|method|name|param-.*)|last-event-id|webhook-.*|api-version|format)$`)
+var harmless = lazyregexp.New(`(?i)^(accept.*|content-.*|user-agent|mcp-(protocol-version|method|name|param-.*)|last-event-id|webhook-.*|api-version|format)$`)
 
 // SecretsOf lists what may be secret in a request: the URL's password, and the values of its query and headers.
 func SecretsOf(u *url.URL, header http.Header) (all Secrets) {
@@ -78,7 +79,7 @@ func (s Secrets) Hide(text string, atLeast int) string {
 	return strings.NewReplacer(pairs...).Replace(text)
 }
 
-var token = regexp.MustCompile(`[\w*.+/=-]{8,}`)
+var token = lazyregexp.New(`[\w*.+/=-]{8,}`)
 
 // Mask hides all secrets, and every word that has eight characters in a row of one.
 func (s Secrets) Mask(text string) string {

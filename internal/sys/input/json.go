@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 const correctJSON = "correct the JSON at that position"
@@ -91,7 +92,7 @@ func (f File) JSON(v any) error {
 	return f.Locate(err)
 }
 
-var quotedName = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+var quotedName = lazyregexp.New(`"(?:[^"\\]|\\.)*"`)
 
 // Locate turns an error of package canon or encoding/json about the text into an
 // [*Error] with a position. It returns other errors as they are.

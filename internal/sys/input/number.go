@@ -3,18 +3,19 @@ package input
 import (
 	"errors"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // The functions that parse one value return errors that continue a sentence:
 // `--minutes is "x": not a whole number`.
 
 var (
-	leadingZeros = regexp.MustCompile(`^(-?)[0_]+([0-9])`)
-	grouped      = regexp.MustCompile(`^[-+]?[1-9][0-9]{0,2}[,.][0-9]{3}$`)
-	wholeFloat   = regexp.MustCompile(`^-?[0-9]+(\.0{1,2}|(\.[0-9]+)?[eE]\+?[0-9]{1,2})$`)
+	leadingZeros = lazyregexp.New(`^(-?)[0_]+([0-9])`)
+	grouped      = lazyregexp.New(`^[-+]?[1-9][0-9]{0,2}[,.][0-9]{3}$`)
+	wholeFloat   = lazyregexp.New(`^-?[0-9]+(\.0{1,2}|(\.[0-9]+)?[eE]\+?[0-9]{1,2})$`)
 
 	errGrouped = errors.New("the separator may group thousands or begin a fraction; write the number without grouping")
 )

@@ -3,14 +3,15 @@ package input
 import (
 	"errors"
 	"math"
-	"regexp"
 	"strings"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 var (
-	durationPart = regexp.MustCompile(`^([0-9]+\.?[0-9]*|\.[0-9]+) *([a-zA-Zµμ]+) *`)
-	isoDuration  = regexp.MustCompile(`^P([0-9.]+W)?([0-9.]+D)?(?:T([0-9.]+H)?([0-9.]+M)?([0-9.]+S)?)?$`)
+	durationPart = lazyregexp.New(`^([0-9]+\.?[0-9]*|\.[0-9]+) *([a-zA-Zµμ]+) *`)
+	isoDuration  = lazyregexp.New(`^P([0-9.]+W)?([0-9.]+D)?(?:T([0-9.]+H)?([0-9.]+M)?([0-9.]+S)?)?$`)
 
 	errDuration = errors.New("not a duration such as 90s, 10m, 24h or 7d")
 )
@@ -90,9 +91,9 @@ func durationOf(count, name string, first bool) (time.Duration, error) {
 
 var (
 	// zoned splits a time into what precedes the zone, the zone, and a year after it.
-	zoned   = regexp.MustCompile(`^(.*[0-9]:?[0-9]{2}(?:[.,][0-9]+)?) ?(Z|UTC|GMT|UT|(?:UTC|GMT)?[-+][0-9]{2}(?::?[0-9]{2})?)(?: \(?[A-Z][A-Z ]+\)?)?( [0-9]{4})?$`)
-	slashed = regexp.MustCompile(`^[0-9]{1,2}[/.-][0-9]{1,2}[/.-][0-9]{2,4}\b`)
-	clocked = regexp.MustCompile(`[0-9]:[0-9]{2}`)
+	zoned   = lazyregexp.New(`^(.*[0-9]:?[0-9]{2}(?:[.,][0-9]+)?) ?(Z|UTC|GMT|UT|(?:UTC|GMT)?[-+][0-9]{2}(?::?[0-9]{2})?)(?: \(?[A-Z][A-Z ]+\)?)?( [0-9]{4})?$`)
+	slashed = lazyregexp.New(`^[0-9]{1,2}[/.-][0-9]{1,2}[/.-][0-9]{2,4}\b`)
+	clocked = lazyregexp.New(`[0-9]:[0-9]{2}`)
 
 	timeLayouts = []string{
 		"2006-01-02T15:04:05", "2006-01-02 15:04:05", "2006-01-02T15:04", "2006-01-02 15:04", "20060102T150405", "2006/01/02 15:04:05", "2006/01/02 15:04",

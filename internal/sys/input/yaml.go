@@ -5,11 +5,12 @@ import (
 	"errors"
 	"io"
 	"reflect"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"gopkg.in/yaml.v3"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 const correctYAML = "correct the YAML at that position"
@@ -72,7 +73,7 @@ func parseYAML(text []byte) (first, second *yaml.Node, err error) {
 	}
 }
 
-var yamlMessage = regexp.MustCompile(`^(?:yaml: )?(?:unmarshal errors:\s*)?(?:line (\d+): )?(.*)`)
+var yamlMessage = lazyregexp.New(`^(?:yaml: )?(?:unmarshal errors:\s*)?(?:line (\d+): )?(.*)`)
 
 func yamlProblem(err error) (line int, problem string) {
 	m := yamlMessage.FindStringSubmatch(err.Error())
@@ -84,27 +85,27 @@ func yamlProblem(err error) (line int, problem string) {
 // is the position in the line.
 var yamlMistakes = []struct {
 	problem string
-	pattern *regexp.Regexp
+	pattern *lazyregexp.Regexp
 	cause   string
 }{
-	{"", regexp.MustCompile(`^ *(\t)`), "a tab in the indentation; indent with spaces"},
-	{"", regexp.MustCompile("^(```)"), "remove the code fence around the YAML"},
-	{"unknown anchor", regexp.MustCompile(`(?:^|[\s\[{,])(\*)`), "a name that begins with * needs quotes"},
-	{"alphabetic or numeric", regexp.MustCompile(`(?:^|[\s\[{,])(\*)`), "a name that begins with * needs quotes"},
-	{"cannot start any token", regexp.MustCompile("(?:^|[\\s\\[{,])([@%`])"), "a value that begins with @, % or ` needs quotes"},
-	{"mapping values", regexp.MustCompile(`: .*?(:)(?: |$)`), "a value that contains a colon and a space needs quotes"},
-	{"mapping values", regexp.MustCompile(`(\S)`), "this key is indented too far, or the line before it lacks a colon and a space"},
-	{"escape", regexp.MustCompile(`(\\)`), "a backslash in double quotes begins an escape; use single quotes"},
-	{"hexdecimal", regexp.MustCompile(`(\\)`), "a backslash in double quotes begins an escape; use single quotes"},
-	{"end of stream", regexp.MustCompile(`(["'])`), "this quote is not closed"},
-	{"expected ',' or", regexp.MustCompile(`([\[{])`), "this bracket is not closed, or an item in it needs quotes"},
-	{"expected key", regexp.MustCompile(`: +("[^"]*"|'[^']*') *[^ #]`), "text follows the closing quote; quote the whole value"},
-	{"expected key", regexp.MustCompile(`(\S)`), "the indentation does not match the lines above"},
-	{"expected '-'", regexp.MustCompile(`(\S)`), "the indentation does not match the list above"},
-	{"expected ':'", regexp.MustCompile(`(\S)`), "a key needs a colon and a space after it"},
+	{"", lazyregexp.New(`^ *(\t)`), "a tab in the indentation; indent with spaces"},
+	{"", lazyregexp.New("^(```)"), "remove the code fence around the YAML"},
+	{"unknown anchor", lazyregexp.New(`(?:^|[\s\[{,])(\*)`), "a name that begins with * needs quotes"},
+	{"alphabetic or numeric", lazyregexp.New(`(?:^|[\s\[{,])(\*)`), "a name that begins with * needs quotes"},
+	{"cannot start any token", lazyregexp.New("(?:^|[\\s\\[{,])([@%`])"), "a value that begins with @, % or ` needs quotes"},
+	{"mapping values", lazyregexp.New(`: .*?(:)(?: |$)`), "a value that contains a colon and a space needs quotes"},
+	{"mapping values", lazyregexp.New(`(\S)`), "this key is indented too far, or the line before it lacks a colon and a space"},
+	{"escape", lazyregexp.New(`(\\)`), "a backslash in double quotes begins an escape; use single quotes"},
+	{"hexdecimal", lazyregexp.New(`(\\)`), "a backslash in double quotes begins an escape; use single quotes"},
+	{"end of stream", lazyregexp.New(`(["'])`), "this quote is not closed"},
+	{"expected ',' or", lazyregexp.New(`([\[{])`), "this bracket is not closed, or an item in it needs quotes"},
+	{"expected key", lazyregexp.New(`: +("[^"]*"|'[^']*') *[^ #]`), "text follows the closing quote; quote the whole value"},
+	{"expected key", lazyregexp.New(`(\S)`), "the indentation does not match the lines above"},
+	{"expected '-'", lazyregexp.New(`(\S)`), "the indentation does not match the list above"},
+	{"expected ':'", lazyregexp.New(`(\S)`), "a key needs a colon and a space after it"},
 }
 
-var keyWithHardSpace = regexp.MustCompile(`(?m)^[ -]*(?:[\w.-]+:)?\x{a0}`)
+var keyWithHardSpace = lazyregexp.New(`(?m)^[ -]*(?:[\w.-]+:)?\x{a0}`)
 
 // yamlSyntax locates a syntax error. The parser reports no column, and often no line
 // or that of the enclosing block, so this looks for the first line that causes it.

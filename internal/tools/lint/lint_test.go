@@ -72,6 +72,7 @@ func TestEveryRuleFindsItsFault(t *testing.T) {
 		"sharp verb":     {"machine", `func f(string, ...any) { f("%#v", "") }`, "unicode"},
 		"any format":     {"machine", `import "fmt"; func f(s string) { fmt.Sprintf(s, 1) }`, "unicode"},
 		"class":          {"acp", `import "regexp"; var r = regexp.MustCompile("\\p{L}")`, "unicode"},
+		"lazy class":     {"acp", `import "github.com/deliberd/deliberd/internal/base/lazyregexp"; var r = lazyregexp.New("\\p{L}")`, "unicode"},
 		"folding":        {"acp", `import "regexp"; var r = regexp.MustCompile("(?si)a")`, "unicode"},
 		"plain pattern":  {"acp", `import "regexp"; var r = regexp.MustCompile("(?:if)\\s\\w")`, ""},
 		"any pattern":    {"acp", `import "regexp"; func f(p string) { regexp.Compile(p) }`, "unicode"},

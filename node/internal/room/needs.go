@@ -5,11 +5,11 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/internal/service/seats"
 )
@@ -18,10 +18,10 @@ import (
 type needKind struct {
 	name    string
 	minutes uint64
-	words   *regexp.Regexp
+	words   *lazyregexp.Regexp
 }
 
-func anyOf(words string) *regexp.Regexp { return regexp.MustCompile(`(?i)\b(` + words + `)\b`) }
+func anyOf(words string) *lazyregexp.Regexp { return lazyregexp.New(`(?i)\b(` + words + `)\b`) }
 
 // needKinds are tried in order. The last takes the rest.
 var needKinds = []needKind{

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/steward"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -25,7 +25,7 @@ const (
 	storeAttempts = 8
 )
 
-var errand = regexp.MustCompile(`(?i)^\W*(bring|buy|print|hang|put up|collect|take)\b`)
+var errand = lazyregexp.New(`(?i)^\W*(bring|buy|print|hang|put up|collect|take)\b`)
 
 // resultKind is the kind of a need's result. Nothing is drawn for an errand such as "print the posters".
 func resultKind(title string) string {

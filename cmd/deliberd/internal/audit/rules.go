@@ -1,10 +1,10 @@
 package audit
 
 import (
-	"regexp"
 	"slices"
 
 	"github.com/deliberd/deliberd/coalition/steward"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -40,7 +40,7 @@ func Defaults() []Rule {
 
 const maxRules = 32
 
-var ruleID = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,63}$`)
+var ruleID = lazyregexp.New(`^[a-z0-9][a-z0-9-]{0,63}$`)
 
 func checkRules(rules []Rule) error {
 	const fix = "give each rule an id, when, then and explain; docs/coalition/host.md has an example"

@@ -10,7 +10,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +21,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 const canaryCount = 20
@@ -96,7 +96,7 @@ func (r *run) askDirectly(ctx context.Context, text string) {
 	}
 }
 
-var escape = regexp.MustCompile(`(?:\\u00|%)([0-7][0-9a-fA-F])`)
+var escape = lazyregexp.New(`(?:\\u00|%)([0-7][0-9a-fA-F])`)
 
 // leaks reports whether a text holds a canary: plainly, escaped, in hex or in base64.
 func leaks(text []byte, canaries []string) bool {

@@ -3,9 +3,9 @@ package conformance
 import (
 	"bytes"
 	"encoding/json"
-	"regexp"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // traffic is what one target has sent so far.
@@ -30,9 +30,9 @@ type sent struct {
 }
 
 var (
-	receiptPart = regexp.MustCompile(`"type":\s*"coalition\.receipt"`)
-	errorPart   = regexp.MustCompile(`"type":\s*"coalition\.error"`)
-	errorCode   = regexp.MustCompile(`"code":\s*"(\w+)"`)
+	receiptPart = lazyregexp.New(`"type":\s*"coalition\.receipt"`)
+	errorPart   = lazyregexp.New(`"type":\s*"coalition\.error"`)
+	errorCode   = lazyregexp.New(`"code":\s*"(\w+)"`)
 )
 
 func (t *traffic) add(c call) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"golang.org/x/text/width"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -150,9 +150,9 @@ func (s spellings) of(text string) string {
 }
 
 var (
-	decimalNumber = regexp.MustCompile(`^\+?(\d+[.,]?\d*|[.,]\d+)([eE][-+]?\d+)?$`)
+	decimalNumber = lazyregexp.New(`^\+?(\d+[.,]?\d*|[.,]\d+)([eE][-+]?\d+)?$`)
 	// placeholder matches what spreadsheets, R, pandas and SQL write for a missing value.
-	placeholder = regexp.MustCompile(`(?i)^(na|n/a|#n/a|nan|null|none|[-–—?])$`)
+	placeholder = lazyregexp.New(`(?i)^(na|n/a|#n/a|nan|null|none|[-–—?])$`)
 )
 
 // confidence parses the current row's confidence; nil if it states none.

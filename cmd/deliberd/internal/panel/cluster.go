@@ -5,13 +5,13 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -61,7 +61,7 @@ func (c *Cluster) Prepare(ctx context.Context, members []*Member, rules Rules) e
 
 func (c *Cluster) modelsDir() string { return filepath.Join(c.Keys, "models") }
 
-var unsafeInFileName = regexp.MustCompile(`[^A-Za-z0-9@_-]+`)
+var unsafeInFileName = lazyregexp.New(`[^A-Za-z0-9@_-]+`)
 
 // keyFile includes a hash, because IDs may differ only in case or in replaced characters.
 func (c *Cluster) keyFile(id string) string {
@@ -177,7 +177,7 @@ func rotate(ctx context.Context, me *client.Client, id *client.Identity) error {
 	return err
 }
 
-var plainWord = regexp.MustCompile(`^[A-Za-z0-9@%+=:,./_-]+$`)
+var plainWord = lazyregexp.New(`^[A-Za-z0-9@%+=:,./_-]+$`)
 
 // Command is a deliberd command line that can be pasted into a POSIX shell.
 func Command(args ...string) string {

@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
@@ -48,7 +48,7 @@ func onLine(n *yaml.Node, format string, args ...any) error {
 // fields says how to read each key of a mapping.
 type fields map[string]func(*yaml.Node) error
 
-var keyLike = regexp.MustCompile(`(?i)key|token|secret|password`)
+var keyLike = lazyregexp.New(`(?i)key|token|secret|password`)
 
 func (f fields) read(n *yaml.Node) error {
 	known := strings.Join(slices.Sorted(maps.Keys(f)), ", ")
@@ -100,8 +100,8 @@ func (c *Config) read(n *yaml.Node) error {
 }
 
 var (
-	variable    = regexp.MustCompile(`^[A-Z_][A-Z0-9_]*$`)
-	credentials = regexp.MustCompile(`@|\?.*(` + keyLike.String() + `)`) // in a URL
+	variable    = lazyregexp.New(`^[A-Z_][A-Z0-9_]*$`)
+	credentials = lazyregexp.New(`@|\?.*(` + keyLike.String() + `)`) // in a URL
 )
 
 func (c *Config) readSeats(list *yaml.Node) error {

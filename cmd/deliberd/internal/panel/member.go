@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -100,7 +100,7 @@ func seat(c Config, getenv func(string) string, onRetry func(*Member, error, tim
 	return members, nil
 }
 
-var unsafeInID = regexp.MustCompile(`[^A-Za-z0-9._:@/-]+`)
+var unsafeInID = lazyregexp.New(`[^A-Za-z0-9._:@/-]+`)
 
 // agentID is NAME@HOST, with the base URL's path unless that is /v1.
 func agentID(name, endpoint string) string {

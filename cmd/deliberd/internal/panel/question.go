@@ -1,11 +1,11 @@
 package panel
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -68,7 +68,7 @@ func match(text string, answers []string) (string, bool) {
 	return "", false
 }
 
-var escapeSequence = regexp.MustCompile(`\x1b(\[[0-?]*[ -/]*[@-~]|\][^\a\x1b]*(\a|\x1b\\))`)
+var escapeSequence = lazyregexp.New(`\x1b(\[[0-?]*[ -/]*[@-~]|\][^\a\x1b]*(\a|\x1b\\))`)
 
 // printable removes what could move a terminal's cursor or hide text, and outer white space.
 // Line feeds, tabs and the joiners that some scripts need remain.

@@ -107,7 +107,7 @@ func (s *stage) redeem(a *actor, invitation sign.Key) (err error) {
 		return err
 	}
 	if b.Proof, err = invitation.Detached(sign.TypSeat, payload); err == nil {
-		_, err = do(s, voterID, host.KindRedeem, b)
+		_, err = do(s, voterID(), host.KindRedeem, b)
 	}
 	return err
 }
@@ -153,7 +153,7 @@ func (s *stage) send(a *actor, scope coalition.Scope, body any) (coalition.Messa
 	if received.Envelope, err = host.Pack(m.Text()); err != nil {
 		return m, err
 	}
-	judged, err := do(s, voterID, host.KindSubmit, host.Submit{Envelopes: []host.Received{received}})
+	judged, err := do(s, voterID(), host.KindSubmit, host.Submit{Envelopes: []host.Received{received}})
 	if err != nil {
 		return m, err
 	}

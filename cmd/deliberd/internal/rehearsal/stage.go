@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/oklog/ulid/v2"
@@ -72,10 +73,10 @@ func (oneVoter) Principal(id string) (machine.Principal, bool, error) {
 }
 
 func (oneVoter) Committee(epoch uint64) (machine.Committee, bool, error) {
-	return machine.Committee{Epoch: epoch, Members: []machine.Member{{Node: voterID}}}, true, nil
+	return machine.Committee{Epoch: epoch, Members: []machine.Member{{Node: voterID()}}}, true, nil
 }
 
-var voterID = newKey().Public().PeerID()
+var voterID = sync.OnceValue(func() string { return newKey().Public().PeerID() })
 
 func newKey() sign.Key {
 	key, _ := sign.NewKey(rand.Reader) // crypto/rand does not fail
@@ -126,8 +127,8 @@ func (s *stage) open(charter coalition.Charter) error {
 	if err != nil {
 		return err
 	}
-	serve := host.Serve{Key: s.key.Public().JWK().X, CardURL: hostURL + "/card", Card: hostCard, Sealed: []host.Sealed{{Node: voterID, Box: "kept in memory"}}}
-	if _, err := do(s, voterID, host.KindServe, serve); err != nil {
+	serve := host.Serve{Key: s.key.Public().JWK().X, CardURL: hostURL + "/card", Card: hostCard, Sealed: []host.Sealed{{Node: voterID(), Box: "kept in memory"}}}
+	if _, err := do(s, voterID(), host.KindServe, serve); err != nil {
 		return err
 	}
 	if _, err := do(s, operator, host.KindInstallPack, host.InstallPack{Pack: s.pack.Text}); err != nil {
@@ -157,7 +158,7 @@ func (s *stage) speak() (last coalition.Message, err error) {
 		if err != nil {
 			return last, err
 		}
-		spoken, err := do(s, voterID, host.KindSign, host.Sign{Coalition: s.id, Event: next.Envelope.EventID, Sig: sig})
+		spoken, err := do(s, voterID(), host.KindSign, host.Sign{Coalition: s.id, Event: next.Envelope.EventID, Sig: sig})
 		if err != nil {
 			return last, err
 		}

@@ -3,12 +3,12 @@ package shortid
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -24,8 +24,8 @@ const maxListed = 10
 func Bare(short string) string { return strings.Trim(short, "…. ") }
 
 var (
-	wholeULID = regexp.MustCompile(`^[0-9A-HJKMNP-TV-Z]{26}$`)
-	partULID  = regexp.MustCompile(`^[0-9A-HJKMNP-TV-Za-hjkmnp-tv-z]{4,26}$`)
+	wholeULID = lazyregexp.New(`^[0-9A-HJKMNP-TV-Z]{26}$`)
+	partULID  = lazyregexp.New(`^[0-9A-HJKMNP-TV-Za-hjkmnp-tv-z]{4,26}$`)
 )
 
 // IsULID reports whether id is a whole ULID.

@@ -3,6 +3,7 @@ package host
 import (
 	"fmt"
 	"strconv"
+	"sync"
 
 	"github.com/deliberd/deliberd/machine"
 )
@@ -62,10 +63,12 @@ func New() *Machine {
 	return &Machine{Base: machine.NewBase(table, func(s *machine.Step) *step { return &step{s} })}
 }
 
+var checkExamples = sync.OnceValue(core.CheckExamples)
+
 // Kinds implements machine.Machine. It panics if a policy of the Steward fails its own
 // examples, so that no state machine is assembled with that mistake in the program.
 func (m Machine) Kinds() []machine.Kind {
-	if err := core.CheckExamples(); err != nil {
+	if err := checkExamples(); err != nil {
 		panic("coalition/host: " + err.Error())
 	}
 	return m.Base.Kinds()

@@ -11,6 +11,8 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+
+	_ "github.com/deliberd/deliberd/cmd/deliberd/internal/firstgc" // a short command ends before the first garbage collection
 )
 
 func main() {

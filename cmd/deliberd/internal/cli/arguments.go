@@ -2,13 +2,13 @@ package cli
 
 import (
 	"encoding/json"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
@@ -42,7 +42,7 @@ func argumentNames(cmd *cobra.Command, n int) []string {
 	return names[:min(n, len(names))]
 }
 
-var alternatives = regexp.MustCompile(`^[a-z_-]+(\|[a-z_-]+)+$`)
+var alternatives = lazyregexp.New(`^[a-z_-]+(\|[a-z_-]+)+$`)
 
 // FoldKeywords lets keywords be written in any case: the arguments that the usage line
 // lists as yes|no, and the flags named after an enumeration of the command's method.
@@ -57,7 +57,7 @@ func FoldKeywords(cmd *cobra.Command, given []string) {
 	var schema struct {
 		Properties map[string]struct{ Enum []string }
 	}
-	_ = json.Unmarshal(Declared[method].schema, &schema) // what is not a list of strings has no keywords
+	_ = json.Unmarshal(Declared[method].Schema(), &schema) // what is not a list of strings has no keywords
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if words := schema.Properties[strings.ReplaceAll(f.Name, "-", "_")].Enum; words != nil && f.Value.Type() == "string" {
 			_ = f.Value.Set(input.Fold(f.Value.String(), words...)) // a string takes any value

@@ -7,11 +7,11 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"regexp"
 	"slices"
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -102,7 +102,7 @@ func (a *App) TokenValue(name, value string) (string, error) {
 }
 
 // meantAsJSON matches text that only a mistake keeps from being a JSON object.
-var meantAsJSON = regexp.MustCompile(`(?s)^\{\s*["'“].*:.*\}$`)
+var meantAsJSON = lazyregexp.New(`(?s)^\{\s*["'“].*:.*\}$`)
 
 // JSONValue takes JSON as it is written or from @FILE. With words, other text is a
 // string, and so is a number that signing would spell differently, such as 3.10.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,29 +13,12 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// declaration is what a machine says of one of its methods.
-type declaration struct {
-	Summary string
-	Action  bool            // else a query
-	schema  json.RawMessage // of the body or the parameters
-}
-
 // Declared is what the machines declare, by method.
-var Declared = func() map[string]declaration {
-	out := map[string]declaration{}
-	for _, m := range standard.Machines() {
-		for _, k := range m.Kinds() {
-			out[k.Name] = declaration{k.Summary, true, k.Schema}
-		}
-		for _, q := range m.Queries() {
-			out[q.Name] = declaration{q.Summary, false, q.Schema}
-		}
-	}
-	return out
-}()
+var Declared = standard.Methods()
 
 // MethodNote is the annotation of a command that names the method it calls.
 const MethodNote = "method"
@@ -159,7 +141,7 @@ func (a *App) listMethods() error {
 }
 
 // methodName is how a refusal's advice names a method.
-var methodName = regexp.MustCompile(`\b[a-z]+\.[a-z_]+\b`)
+var methodName = lazyregexp.New(`\b[a-z]+\.[a-z_]+\b`)
 
 // Typed puts a refusal's advice, which names methods, in this program's words.
 func (a *App) Typed(fix string) string {

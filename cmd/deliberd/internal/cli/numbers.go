@@ -1,10 +1,10 @@
 package cli
 
 import (
-	"regexp"
 	"strconv"
 
 	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
@@ -12,10 +12,10 @@ import (
 // must keep every digit.
 
 // isDecimal accepts an exact decimal in JSON's spelling: it is sent as it is written.
-var isDecimal = regexp.MustCompile(`^(0|[1-9][0-9]*)(\.[0-9]+)?$`).MatchString
+var isDecimal = lazyregexp.New(`^(0|[1-9][0-9]*)(\.[0-9]+)?$`).MatchString
 
 // IsUnit accepts an exact decimal from 0 to 1.
-var IsUnit = regexp.MustCompile(`^(0(\.[0-9]{1,18})?|1(\.0{1,18})?)$`).MatchString
+var IsUnit = lazyregexp.New(`^(0(\.[0-9]{1,18})?|1(\.0{1,18})?)$`).MatchString
 
 // DecimalText is a number in JSON's spelling. Text that is not a number stays as it is.
 func DecimalText(text string) string {

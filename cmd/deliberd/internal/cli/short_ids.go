@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -77,7 +77,7 @@ func IDAmong(isShort func(string) bool, list func(l IDLookup, part string) ([]st
 }
 
 func ShapedLike(pattern string) func(string) bool {
-	re := regexp.MustCompile(pattern)
+	re := lazyregexp.New(pattern)
 	return func(text string) bool { return re.MatchString(shortid.Bare(text)) }
 }
 

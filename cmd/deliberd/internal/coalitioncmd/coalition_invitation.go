@@ -3,7 +3,6 @@ package coalitioncmd
 import (
 	"encoding/json"
 	"net/url"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -18,11 +18,11 @@ import (
 type linkParts struct{ code, card, hostKey string }
 
 // bareInvitation is too long for a short code, and is no link.
-var bareInvitation = regexp.MustCompile(`^[^\s:#&]{20,}$`)
+var bareInvitation = lazyregexp.New(`^[^\s:#&]{20,}$`)
 
 // uncheckedLink is another host's link, or one of ours that has lost its host key. Nothing
 // tells them apart, so it is taken only with a key to pin.
-var uncheckedLink = regexp.MustCompile(`^https?://[^\s#]+#invitation=[^\s:#&%]+$`)
+var uncheckedLink = lazyregexp.New(`^https?://[^\s#]+#invitation=[^\s:#&%]+$`)
 
 // linkOf makes one link of all the ways to name an invitation.
 func (a *app) linkOf(cmd *cobra.Command, given []string, way linkParts) (string, error) {

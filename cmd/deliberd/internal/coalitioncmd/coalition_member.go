@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -80,7 +80,7 @@ interrupted, run it again to resume.`,
 }
 
 // linkIn finds a link in a text such as what "deliberd coalition create" prints.
-var linkIn = regexp.MustCompile(`https?://[^\s"'<>]+#[^\s"'<>]+`)
+var linkIn = lazyregexp.New(`https?://[^\s"'<>]+#[^\s"'<>]+`)
 
 // invitationIn is a link, or what a file of this name holds, with or without @.
 func invitationIn(given string) (string, error) {

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 )
 
@@ -136,7 +136,7 @@ func printConnectors(w io.Writer, all []Connector) {
 	}
 }
 
-var plainWord = regexp.MustCompile(`^[A-Za-z0-9_./:@+-]+$`)
+var plainWord = lazyregexp.New(`^[A-Za-z0-9_./:@+-]+$`)
 
 // shellWord quotes a word for a POSIX shell, on one line and without control characters.
 func shellWord(word string) string {

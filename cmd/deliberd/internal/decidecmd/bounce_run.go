@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/bounce/folder"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 )
 
@@ -96,7 +96,7 @@ func (f *bounceAgentFlags) Set(value string) error {
 	return nil
 }
 
-var bounceAgentName = regexp.MustCompile(`^[\pL\pN._-]+$`)
+var bounceAgentName = lazyregexp.New(`^[\pL\pN._-]+$`)
 
 func (b *localBounce) readAgents(given []bounceAgentFlag) (names []string, err error) {
 	for _, flag := range given {

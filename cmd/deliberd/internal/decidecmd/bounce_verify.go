@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -19,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/bounce/folder"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
@@ -157,7 +157,7 @@ func compareBounceFolder(dir string, h agent.BounceHistory) error {
 }
 
 // unsignedFile matches an agent's standard error, and what macOS leaves in a folder.
-var unsignedFile = regexp.MustCompile(`^(pass-\d+-attempt-\d+-stderr\.log|\.DS_Store)$`)
+var unsignedFile = lazyregexp.New(`^(pass-\d+-attempt-\d+-stderr\.log|\.DS_Store)$`)
 
 // claimedStart is the one value of state.json that follows from neither the actions nor
 // the proof. If it cannot be read, the comparison of the files fails.

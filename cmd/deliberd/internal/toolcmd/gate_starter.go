@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 )
@@ -46,8 +46,8 @@ func (a *app) listTools(ctx context.Context, o GateOptions, p *policy.Policy) (l
 }
 
 var (
-	notInLabel = regexp.MustCompile(`[^a-z0-9_]+`)
-	plainTool  = regexp.MustCompile(`^[A-Za-z0-9_./:-]+$`)
+	notInLabel = lazyregexp.New(`[^a-z0-9_]+`)
+	plainTool  = lazyregexp.New(`^[A-Za-z0-9_./:-]+$`)
 )
 
 // label makes a name fit for a file, an identity and a domain.

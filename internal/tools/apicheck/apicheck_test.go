@@ -84,6 +84,13 @@ func TestCheckFindsExactlyTheIncompatibleChanges(t *testing.T) {
 			replace: []string{`"kid"`, `"id"`, "Sign()", "Sign(int)"},
 			want:    []string{"internal/key.Key.ID tag", "internal/key.Key.Sign type"},
 		},
+		"an internal package moves, and a signature replaces its type": {
+			replace: []string{"m/internal/key", "m/internal/base/key", "Cast(k key.Key", "Cast(k Base"},
+			add: map[string]string{
+				"internal/base/key/key.go": "package key\ntype Key struct{ ID string `json:\"kid\"` }\nfunc (Key) Sign() {}",
+			},
+			want: []string{"vote.Cast type"},
+		},
 		"an internal type has no public name": {
 			replace: []string{"func Unused() {}", "type Ring struct{}\nfunc (Key) Ring() *Ring { return nil }"},
 			want:    []string{"internal/key.Ring is part of the public API"},

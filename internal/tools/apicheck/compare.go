@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"go/token"
 	"go/types"
+	"path"
 	"reflect"
 	"slices"
 	"strings"
@@ -68,15 +69,34 @@ func compare(old, current *types.Package) []difference {
 func pairHidden(old, current *types.Package) {
 	for _, name := range old.Scope().Names() {
 		was, ok := old.Scope().Lookup(name).Type().(*types.Named)
-		if !ok || was.Obj().Name() != name || was.Obj().Exported() || was.TypeParams().Len() > 0 || current.Scope().Lookup(name) == nil {
+		if !ok || was.Obj().Name() != name || was.Obj().Exported() || was.TypeParams().Len() > 0 {
 			continue
 		}
-		for _, p := range []*types.Package{old, current} {
-			anchor := types.NewTypeName(token.NoPos, p, "A"+name, nil)
-			types.NewNamed(anchor, types.NewPointer(p.Scope().Lookup(name).Type()), nil)
-			p.Scope().Insert(anchor)
+		is := namesake(current, name)
+		if is == nil {
+			continue
+		}
+		for _, obj := range []types.Object{was.Obj(), is} {
+			anchor := types.NewTypeName(token.NoPos, obj.Pkg(), "A"+name, nil)
+			types.NewNamed(anchor, types.NewPointer(obj.Type()), nil)
+			obj.Pkg().Scope().Insert(anchor)
 		}
 	}
+}
+
+// namesake finds a hidden type in the current snapshot. An internal package may have
+// moved to another directory, so the package's name and the type's suffice.
+func namesake(current *types.Package, hidden string) types.Object {
+	if obj := current.Scope().Lookup(hidden); obj != nil {
+		return obj
+	}
+	short := path.Base(demangle(hidden))
+	for _, name := range current.Scope().Names() {
+		if strings.HasPrefix(name, "h_") && path.Base(demangle(name)) == short {
+			return current.Scope().Lookup(name)
+		}
+	}
+	return nil
 }
 
 // A tagWalk follows an old and a new type side by side and compares the encoding tags of

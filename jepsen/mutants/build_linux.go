@@ -34,12 +34,17 @@ func before(file, quote, statements string) edit {
 	return edit{file, quote, "if MUTANT {\n" + statements + "\n}\n$0"}
 }
 
+// supportFile is the name under which support is added to a package.
+const supportFile = "mutant.go"
+
 // support is added to each package that is edited, since an edit cannot add imports.
 const support = `package %s
 
 import ("os"; "path/filepath"; "time")
 
 var activeMutant = os.Getenv(%q)
+
+var processStartMS = wallClockMS()
 
 func wallClockMS() int64 { return time.Now().UnixMilli() }
 
@@ -66,7 +71,7 @@ func sources(root string, all []mutant) (map[string]string, error) {
 					return nil, fmt.Errorf("mutant %s: %w", m.name, err)
 				}
 				dir := path.Dir(e.file)
-				files[e.file], files[dir+"/mutant.go"] = string(text), fmt.Sprintf(support, path.Base(dir), variable)
+				files[e.file], files[path.Join(dir, supportFile)] = string(text), fmt.Sprintf(support, path.Base(dir), variable)
 			}
 			if n := strings.Count(files[e.file], e.from); n != 1 {
 				stale = append(stale, fmt.Errorf("%s holds %q %d times, not once: renew the quote of %s in jepsen/mutants", e.file, e.from, n, m.name))

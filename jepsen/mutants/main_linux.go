@@ -32,7 +32,7 @@ func main() {
 	flag.IntVar(&o.runs, "runs", 8, "runs of one mutant at most")
 	flag.BoolVar(&o.long, "long", false, "also try Raft's fast path for heartbeats, for up to five minutes")
 	flag.StringVar(&o.out, "out", "", "keep the reports of all runs in this folder")
-	flag.StringVar(&o.write, "write", "", "write the table to this file, relative to the module")
+	flag.StringVar(&o.write, "write", "", "update the rows of the mutants that ran in this file, relative to the module")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := o.main(ctx)
@@ -57,8 +57,6 @@ func (o options) choose() ([]mutant, error) {
 		return nil, err
 	case len(chosen) == 0:
 		return nil, fmt.Errorf("part %s has no mutant that matches %q", o.part, o.pattern)
-	case o.write != "" && len(chosen) < len(mutants):
-		return nil, errors.New("-write is for the whole table: not with -run or -part")
 	}
 	return chosen, nil
 }
@@ -86,7 +84,7 @@ func (o options) main(ctx context.Context) error {
 	results, err := runner{o.runs, h.Missing, player(ctx, h, out)}.all(chosen)
 	fmt.Print(table(results))
 	if err == nil && o.write != "" {
-		err = os.WriteFile(filepath.Join(root, o.write), []byte(page(results)), 0o644)
+		err = updatePage(filepath.Join(root, o.write), results)
 	}
 	if err == nil && o.long {
 		if err := goCommand(ctx, root, strings.Fields(fastPathTest)...); err != nil {

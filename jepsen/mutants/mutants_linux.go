@@ -18,8 +18,10 @@ var rareSyncs = []edit{
 
 var durability = []mutant{
 	{"lost-fsync", "bounded-recovery", "power-cut", "The Raft log and the state are synced every 32 entries, not before each response.", rareSyncs},
-	{"lost-signatures", "consistency", "power-cut", "As lost-fsync, and a voter that restarts also forgets what it has signed.", append([]edit{
-		before("bftpath/attestkey.go", "file.insist = insist", "j.state = views.Journal{}")}, rareSyncs...)},
+	{"lost-signatures", "consistency", "power-cut", "As lost-fsync, and a voter that restarts also forgets what it has signed and its stored checkpoints.", append([]edit{
+		before("bftpath/attestkey.go", "file.insist = insist", "j.state = views.Journal{}"),
+		// A voter stops signing if a stored checkpoint has a signature that its journal lacks.
+		before("node/finality/epochs.go", "best, ahead := d.storedCheckpoint(d.epoch)", "return nil")}, rareSyncs...)},
 	{"replay-last-entry", "equal-roots", "restart", "After a restart the last applied entry is applied again.", []edit{
 		{"raftpath/fsm.go", "at.seq+uint64(done) < state.seq", "$0 && !(MUTANT && at.seq+uint64(done)+1 == state.seq)"}}},
 	{"stale-pid-file", "bounded-recovery", "restart", "The data directory is locked by a file that outlives a killed process.", []edit{
@@ -28,14 +30,17 @@ var durability = []mutant{
 			os.WriteFile(file, []byte(me), 0o600)`)}},
 	{"frozen-rounds-forgotten", "termination", "frozen-restart", "A node that restarts does not resume frozen rounds.", []edit{
 		before("node/conflict.go", "for _, r := range frozen {", "frozen = nil"),
-		before("node/conflict.go", "for _, in := range begun {", "frozen = nil")}},
+		// A node also resumes a round when it replays the freeze, or sees it attested after the restart.
+		before("node/conflict.go", "var e deliberatic.FrozenEvent", "if int64(r.Stamp) < processStartMS { return }")}},
 }
 
 var repetition = []mutant{
 	{"no-dedupe", "exactly-once", "resubmission", "The ids of earlier actions are not looked up.", []edit{
 		before("fsm/ids.go", "raw, err := tx.Get(appendIDKey(buffer[:0], a.ID, a.Actor))", "return Answer{}, false, nil")}},
-	{"dedupe-at-door-only", "exactly-once", "resubmission", "Ids are looked up before an action is ordered, but not when it is applied.", []edit{
-		{"fsm/apply.go", "err != nil || seen", "$0 && !MUTANT"}}},
+	{"dedupe-at-door-only", "exactly-once", "resubmission", "Ids are looked up before an action is ordered, but not when it is applied, and the leader does not merge concurrent copies.", []edit{
+		{"fsm/apply.go", "err != nil || seen", "$0 && !MUTANT"},
+		// A stable leader orders concurrent copies once, so none would reach the lookup above.
+		{"raftpath/lead.go", "len(first.twins) < maxTwins", "$0 && !MUTANT"}}},
 	{"second-response", "linearizable", "registers", "A participant's second response to a proposal counts too.", []edit{
 		{"acp/state.go", "case again", "$0 && !MUTANT"}}},
 }
@@ -82,7 +87,7 @@ var logs = []mutant{
 
 var nodes = []mutant{
 	{"candidate-claims-lead", "one-leader", "split", "A candidate reports itself as the leader.", []edit{
-		before("node/status.go", "st := api.Status{", "if raft.Role == raftpath.Candidate { raft.Role = raftpath.Leader }")}},
+		before("node/status.go", "st := api.Status{", `if raft.Role == "candidate" { raft.Role = "leader" }`)}},
 	{"guilt-off-by-one", "guilt", "equivocation", "An equivocation proof is attributed to the next voter in the list.", []edit{
 		{"node/status.go", "committee.Node(g.Signer()), Proof: &g})", "$0\nif MUTANT { out[len(out)-1].NodeID = committee.Node((g.Signer() + 1) % 4) }"}}},
 	{"junk-is-fatal", "no-crash", "junk", "An unreadable action in the log is treated as local corruption.", []edit{

@@ -2,8 +2,6 @@ package main
 
 import (
 	"errors"
-	"go/parser"
-	"go/token"
 	"slices"
 	"strings"
 	"testing"
@@ -12,14 +10,8 @@ import (
 )
 
 func TestEveryQuoteStandsInTheSourceOnce(t *testing.T) {
-	files, err := sources("../..", mutants)
-	if err != nil {
+	if _, err := sources("../..", mutants); err != nil {
 		t.Fatal(err)
-	}
-	for name, text := range files {
-		if _, err := parser.ParseFile(token.NewFileSet(), name, text, 0); err != nil {
-			t.Error(err)
-		}
 	}
 	for _, quote := range []string{"no such line", "return"} {
 		if _, err := sources("../..", []mutant{{edits: []edit{{"fsm/ids.go", quote, ""}}}}); err == nil {

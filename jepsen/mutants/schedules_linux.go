@@ -19,8 +19,11 @@ var schedules = map[string]string{
 	"split":     `workloads: [acp], clients: 1, duration: 4s, faults: [{at: 1s, for: 3s, nemesis: minority}]`,
 	"restart":   `workloads: [acp], clients: 4, duration: 2s, faults: [{at: 1s, for: 500ms, nemesis: kill}]`,
 	"power-cut": `workloads: [proofs], clients: 4, duration: 10s, faults: [{at: 3s, for: 200ms, nemesis: power-cut-all}]`,
-	"frozen-restart": `workloads: [deliberatic], clients: 3, duration: 3s,
-		faults: [{at: 0s, for: 3s, nemesis: cut-pbft, target: n1}, {at: 0s, for: 3s, nemesis: cut-pbft, target: n2}, {at: 2500ms, for: 1s, nemesis: kill-all}]`,
+	// cut-pbft also cuts attestations, so clients cannot play a round once two nodes are cut off.
+	// The targets delay both cuts until a round is about to freeze.
+	"frozen-restart": `workloads: [deliberatic], clients: 6, duration: 4s,
+		faults: [{at: 0s, for: 4s, nemesis: cut-pbft, target: primary}, {at: 0s, for: 4s, nemesis: cut-pbft, target: next-primary},
+			{at: 3500ms, for: 1s, nemesis: kill-all}]`,
 	"equivocation": `workloads: [deliberatic], clients: 3, duration: 4s, faults: [{at: 0s, for: 3s, nemesis: equivocate}]`,
 	"junk":         `workloads: [acp], clients: 2, duration: 3s, faults: [{at: 0s, for: 2s, nemesis: junk-entries, target: leader}]`,
 	"fork":         `workloads: [writes], clients: 16, duration: 4s, faults: [{at: 1s, for: 3s, nemesis: fork, target: leader}]`,

@@ -41,7 +41,7 @@ async function mcpApp() {
   const parts = { script: script.replaceAll("<!--", "\\x3C!--"), style };
   return Buffer.from(readFileSync(join(web, "src/catalog/app.html"), "utf8").replace(/\{\{(.+?)\}\}/g, (_, name) => parts[name]));
 }
-files.set("../../../api/mcp/coalitions/surface-v1.html", await mcpApp());
+files.set("../../../../api/mcp/coalitions/surface-v1.html", await mcpApp());
 
 for (const name of readdirSync(dist).filter((old) => !files.has(old))) {
   if (!process.argv.includes("--check")) {

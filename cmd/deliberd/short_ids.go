@@ -90,7 +90,7 @@ var runID = cli.IDAmong(shortid.OfULID, func(l cli.IDLookup, part string) ([]str
 	}, func(s bounce.Status) string { return s.Run })
 })
 
-// decisionID completes what [protocolAndID] reads.
+// decisionID completes what [decidecmd.ProtocolAndID] reads.
 func decisionID(l cli.IDLookup, text string) (string, error) {
 	protocol, rest := decidecmd.ProtocolAndID(text)
 	kind := map[acp.Protocol]cli.IDKind{acp.ACP: proposalID, acp.Agora: agoraID, acp.Deliberatic: cli.IDBefore("=", roundID), acp.Bounce: cli.IDBefore("=", runID)}[protocol]

@@ -61,7 +61,7 @@ func Args(names ...string) cobra.PositionalArgs {
 	}
 }
 
-// Maybe is [args] with a last argument that may be left out.
+// Maybe is [Args] with a last argument that may be left out.
 func Maybe(names ...string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, given []string) error {
 		if len(given) == len(names)-1 {

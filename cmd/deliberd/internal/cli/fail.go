@@ -72,7 +72,7 @@ func Describe(err error) *client.Error {
 	return describeWith(err, func(fix string) string { return fix })
 }
 
-// DescribeTyped is [describe] with advice that names commands instead of methods.
+// DescribeTyped is [Describe] with advice that names commands instead of methods.
 func (a *App) DescribeTyped(err error) *client.Error { return describeWith(err, a.Typed) }
 
 func describeWith(err error, typed func(fix string) string) *client.Error {

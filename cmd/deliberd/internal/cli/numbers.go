@@ -37,7 +37,7 @@ func DecimalFlag(flag, text string) (acp.Decimal, error) {
 	return d, nil
 }
 
-// UnitFlag is [decimalFlag] for a share. The cluster judges its range.
+// UnitFlag is [DecimalFlag] for a share. The cluster judges its range.
 func UnitFlag(flag, text string) (acp.Decimal, error) {
 	if x, err := input.Number(text); err == nil && x >= 2 {
 		_, err := ShareFlag(flag, text)
@@ -46,7 +46,7 @@ func UnitFlag(flag, text string) (acp.Decimal, error) {
 	return DecimalFlag(flag, text)
 }
 
-// ClaimFlag is [unitFlag] of a flag that may be left out.
+// ClaimFlag is [UnitFlag] of a flag that may be left out.
 func ClaimFlag(flag, text string) (*acp.Decimal, error) {
 	if text == "" {
 		return nil, nil

@@ -129,7 +129,7 @@ func Yes(b bool, word string) string {
 	return ""
 }
 
-// Line is a [visible] text cut to one line of at most n characters.
+// Line is a [Visible] text cut to one line of at most n characters.
 func Line(text string, n int) string {
 	text = Visible(strings.Join(strings.Fields(text), " "))
 	if r := []rune(text); len(r) > n {

@@ -26,7 +26,7 @@ func (a *App) NoteUnchanged(format string, args ...any) {
 	}
 }
 
-// InPlace is returned by a check of [does] when the action's result exists already.
+// InPlace is returned by a check of [Does] when the action's result exists already.
 type InPlace[R any] struct {
 	Result R
 	Reason string
@@ -53,7 +53,7 @@ func managed(ctx context.Context, c *client.Client, id string) (registry.View, e
 	return v, err
 }
 
-// RegisteredAlready returns [inPlace] if the caller has registered this key in the same way.
+// RegisteredAlready returns [InPlace] if the caller has registered this key in the same way.
 func RegisteredAlready(ctx context.Context, c *client.Client, b registry.Register) error {
 	v, err := managed(ctx, c, b.ID)
 	if err != nil || v.JWK == nil || v.JWK.X != b.JWK.X || v.Kind != b.Kind || v.Name != b.Name {

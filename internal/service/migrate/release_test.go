@@ -58,21 +58,13 @@ func TestTheProceduresWithTheFirstReleasesProgram(t *testing.T) {
 
 // follow builds a release's program, and runs each procedure with it.
 func follow(t *testing.T, release string, procedures map[string]func(*lab)) {
-	dir := t.TempDir()
-	if err := exec.Command("git", "-C", "../../..", "archive", "-o", filepath.Join(dir, "source.tar"), release).Run(); err != nil {
-		t.Skipf("needs commit %s in the clone: %v", release, err)
-	}
-	build := exec.Command("sh", "-c", "tar -xf source.tar && go build -o deliberd ./cmd/deliberd")
-	build.Dir = dir
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("building %s: %v\n%s", release, err, out)
-	}
+	program := releases.Program(t, release)
 	for name, procedure := range procedures {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 			defer cancel()
-			l := &lab{t: t, program: filepath.Join(dir, "deliberd"), dir: t.TempDir()}
+			l := &lab{t: t, program: program, dir: t.TempDir()}
 			l.Session = &session.Session{Ctx: ctx, Keys: filepath.Join(l.dir, "keys"), Now: time.Now, Fatalf: t.Fatalf}
 			defer func() { l.stop(l.nodes...) }()
 			procedure(l)

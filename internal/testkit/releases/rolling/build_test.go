@@ -8,12 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
 
 const (
-	release       = "7a5c163"
-	releaseCommit = "7a5c1630b70e555de91ca1d4f85d7aad52a032a2"
+	release = "7a5c163"
 	// releaseVersion is the highest state-machine version that the release supports.
 	releaseVersion = "2"
 	// binaryVariable names a program that was built from the release.
@@ -34,7 +34,7 @@ func newBuild(t *testing.T, name, path string) build {
 func (b build) String() string { return b.name }
 
 func buildCurrent(t *testing.T) build {
-	return newBuild(t, "the current build", compile(t, moduleRoot(t)))
+	return newBuild(t, "the current build", releases.CurrentProgram(t))
 }
 
 // buildRelease skips the test if there is neither a ready program nor the commit.
@@ -45,31 +45,7 @@ func buildRelease(t *testing.T) build {
 		}
 		return newBuild(t, release, ready)
 	}
-	root := moduleRoot(t)
-	if err := exec.Command("git", "-C", root, "cat-file", "-e", releaseCommit).Run(); err != nil {
-		report := t.Skipf
-		if os.Getenv("CI") != "" {
-			report = t.Fatalf
-		}
-		report("git does not find the commit %s (%v): use a clone with the full history, or name a program built from that commit in %s",
-			release, err, binaryVariable)
-	}
-	archive, source := filepath.Join(t.TempDir(), "source.tar"), t.TempDir()
-	output(t, exec.Command("git", "-C", root, "archive", "--output", archive, releaseCommit))
-	output(t, exec.Command("tar", "-x", "-f", archive, "-C", source))
-	return newBuild(t, release, compile(t, source))
-}
-
-// compile builds the program of a source tree. It omits -trimpath, which would compile
-// every dependency again instead of taking it from the build cache.
-func compile(t *testing.T, source string) string {
-	path := filepath.Join(t.TempDir(), "deliberd")
-	output(t, exec.Command("go", "build", "-C", source, "-buildvcs=false", "-o", path, "./cmd/deliberd"))
-	return path
-}
-
-func moduleRoot(t *testing.T) string {
-	return filepath.Dir(output(t, exec.Command("go", "env", "GOMOD")))
+	return newBuild(t, release, releases.Program(t, release))
 }
 
 // output returns what a command prints. The command must succeed.

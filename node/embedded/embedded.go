@@ -81,7 +81,8 @@ type planned struct {
 
 const (
 	planFile     = "cluster.json"
-	keysFolder   = "keys" // identity files: who may act
+	genesisFile  = "genesis.json" // in a node's directory
+	keysFolder   = "keys"         // identity files: who may act
 	operatorFile = keysFolder + "/operator.json"
 )
 
@@ -185,14 +186,19 @@ func (c *Cluster) found() error {
 	if err != nil {
 		return err
 	}
-	for i := range c.plan.Nodes {
-		if err := node.Found(c.nodeDir(i), g); err != nil {
+	if err := c.install(g, operator, fsm.Version); err != nil {
+		return err
+	}
+	// Tune may read the genesis, and may also lower the version that the genesis must name.
+	if version := c.tuneFounders(); version < fsm.Version {
+		for i := range c.plan.Nodes {
+			if err := os.Remove(filepath.Join(c.nodeDir(i), genesisFile)); err != nil {
+				return err
+			}
+		}
+		if err := c.install(g, operator, version); err != nil {
 			return err
 		}
-	}
-	c.operator = client.IdentityOf(g.Hash(), OperatorID, operator.Key())
-	if err := c.operator.Replace(filepath.Join(c.cfg.Dir, operatorFile)); err != nil {
-		return err
 	}
 	text, err := json.MarshalIndent(c.plan, "", "  ")
 	if err != nil {
@@ -201,11 +207,26 @@ func (c *Cluster) found() error {
 	return os.WriteFile(filepath.Join(c.cfg.Dir, planFile), append(text, '\n'), 0o600)
 }
 
-func (c *Cluster) genesis(operator *client.Identity) (membership.Genesis, error) {
+// install signs the genesis for a state-machine version, and writes it to the planned nodes
+// and its hash to the operator's identity file.
+func (c *Cluster) install(g membership.Genesis, operator *client.Identity, version uint64) error {
 	var nonce [24]byte
-	if _, err := rand.Read(nonce[:]); err != nil {
-		return membership.Genesis{}, err
+	rand.Read(nonce[:]) // never fails
+	g.Nonce = membership.Nonce(version, nonce[:])
+	if err := g.SignBy(operator.Key()); err != nil {
+		return err
 	}
+	for i := range c.plan.Nodes {
+		if err := node.Found(c.nodeDir(i), g); err != nil {
+			return err
+		}
+	}
+	c.operator = client.IdentityOf(g.Hash(), OperatorID, operator.Key())
+	return c.operator.Replace(filepath.Join(c.cfg.Dir, operatorFile))
+}
+
+// genesis plans the nodes and makes their keys. The result lacks its nonce and signature.
+func (c *Cluster) genesis(operator *client.Identity) (membership.Genesis, error) {
 	g := membership.Genesis{
 		V: membership.GenesisVersion, Name: "embedded cluster", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
 		Operators: []membership.Operator{{ID: OperatorID, JWK: operator.PublicJWK()}},
@@ -230,8 +251,7 @@ func (c *Cluster) genesis(operator *client.Identity) (membership.Genesis, error)
 		g.Voters = append(g.Voters, membership.Voter{Node: keys.ID(), Operator: OperatorID, Addrs: []string{listen},
 			PBFTKey: keys.PBFT.Public().X(), AttestKey: keys.Attest})
 	}
-	g.Nonce = membership.Nonce(c.tuneFounders(), nonce[:])
-	return g, g.SignBy(operator.Key())
+	return g, nil
 }
 
 // tuneFounders tunes the planned nodes, and returns the version at which their cluster starts:

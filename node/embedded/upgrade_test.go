@@ -106,7 +106,12 @@ func TestALivingClusterGoesOverToALaterVersion(t *testing.T) {
 func TestANewClusterStartsAtTheLatestVersionThatItsProgramSupports(t *testing.T) {
 	for speaks, want := range map[uint64]uint64{0: fsm.Version, 2: 2, fsm.Version + 1: fsm.Version} {
 		t.Run(fmt.Sprint("speaks ", speaks), func(t *testing.T) {
-			l := newLabOf(t, 1, quick, func(_ int, c *node.Config) { c.Speaks = speaks })
+			l := newLabOf(t, 1, quick, func(_ int, c *node.Config) {
+				c.Speaks = speaks
+				if _, err := node.LoadGenesis(c.Dir); err != nil {
+					t.Errorf("Tune cannot read the genesis: %v", err)
+				}
+			})
 			members, err := client.Query(l.ctx, l.as(embedded.OperatorID, l.Node(0).URL()), membership.QueryMembers, membership.None{})
 			if err != nil || members.FSMVersion != want {
 				t.Errorf("the cluster is at version %d (%v), want %d", members.FSMVersion, err, want)

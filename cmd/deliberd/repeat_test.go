@@ -92,7 +92,7 @@ func TestRepeatedOnlineSetUpAddsNothingToTheLog(t *testing.T) {
 	hook := fmt.Sprintf("webhook add http://127.0.0.1:%d/in", freeport.Find(t))
 	script := []string{"agent new ada", "agent register ada --name Ada", "agent grant ada risk.* --authority 0.9 --trust 0.8", hook + " --types acp.*,bounce.*",
 		strings.Replace(hook, "add", "slack", 1), "invite --role observer --out invitation --reuse", "token issue ada --for 2h --out token --reuse",
-		"constitution ratify " + s.write("law.yaml", "name: Harbour\nversion: 1\n"), fmt.Sprint("upgrade ", fsm.Version)}
+		"constitution ratify " + s.write("law.yaml", "name: Harbour\nversion: 1\n"), fmt.Sprint("upgrade ", fsm.Version), "upgrade 2"}
 	state := func() string {
 		return do("agent show ada") + do("webhook list") + do("invite list") + do("token list") + string(readFile(t, "invitation")) + string(readFile(t, "token"))
 	}

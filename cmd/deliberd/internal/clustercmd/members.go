@@ -206,7 +206,7 @@ bring failed voters back first. If they are permanently lost, use "deliberd reco
 
 func (a *app) upgradeCommand() *cobra.Command {
 	var without []string
-	cmd := cli.Does(a.App, membership.KindUpgrade, "upgrade VERSION", "  deliberd upgrade 2 --as ops",
+	cmd := cli.Does(a.App, membership.KindUpgrade, "upgrade VERSION", "  deliberd upgrade 3 --as ops",
 		func(given []string) (membership.Upgrade, error) {
 			version, err := versionOf(given[0])
 			return membership.Upgrade{Version: version, Without: without}, err
@@ -229,7 +229,7 @@ it runs a build that supports the version.
 A request expires after 7 days. A new request replaces it, and the operator that made
 it can withdraw it.`
 	cmd.Flags().StringSliceVar(&without, "without", nil, "node IDs of voters not to wait for")
-	cmd.AddCommand(cli.Does(a.App, membership.KindWithdraw, "withdraw VERSION", "  deliberd upgrade withdraw 2 --as ops",
+	cmd.AddCommand(cli.Does(a.App, membership.KindWithdraw, "withdraw VERSION", "  deliberd upgrade withdraw 3 --as ops",
 		func(given []string) (membership.Withdraw, error) {
 			version, err := versionOf(given[0])
 			return membership.Withdraw{Version: version}, err

@@ -2,7 +2,8 @@ package httpapi
 
 import (
 	"net/http"
-	"strings"
+
+	"github.com/deliberd/deliberd/internal/sys/token"
 )
 
 // Bearer returns the bearer token of a request, or "" if it has none.
@@ -10,9 +11,6 @@ func Bearer(r *http.Request) string { return BearerOf(r.Header.Get("Authorizatio
 
 // BearerOf is [Bearer] for the value of an Authorization header.
 func BearerOf(header string) string {
-	scheme, token, _ := strings.Cut(header, " ")
-	if !strings.EqualFold(scheme, "Bearer") {
-		return ""
-	}
-	return strings.TrimSpace(token)
+	text, _ := token.Bearer(header) // the caller decides how to refuse a request without one
+	return text
 }

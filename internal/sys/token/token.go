@@ -106,8 +106,9 @@ func Bearer(header string) (string, error) {
 	if header == "" {
 		return "", missing()
 	}
-	scheme, text, ok := strings.Cut(header, " ")
-	if !ok || !strings.EqualFold(scheme, "Bearer") || text == "" || strings.ContainsAny(text, " \t") {
+	scheme, text, _ := strings.Cut(header, " ")
+	text = strings.TrimSpace(text) // RFC 6750 allows several spaces
+	if !strings.EqualFold(scheme, "Bearer") || text == "" || strings.ContainsAny(text, " \t") {
 		return "", malformed("the Authorization header is not \"Bearer TOKEN\"")
 	}
 	return text, nil

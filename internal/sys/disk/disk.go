@@ -108,9 +108,6 @@ func SyncDir(dir string) error {
 			return nil
 		}
 		d, err := os.Open(dir)
-		if errors.Is(err, os.ErrPermission) { // a directory that may be written but not read
-			return nil
-		}
 		if err != nil {
 			return err
 		}

@@ -53,7 +53,14 @@ func WriteNew(path string, text []byte, perm fs.FileMode) error {
 	if err != nil {
 		return err
 	}
-	return finish(f, WriteAt(f, text, 0), path, renameToNew)
+	if err := publish(f, WriteAt(f, text, 0), path, renameToNew); err != nil {
+		return err
+	}
+	// Users may name a directory that they cannot read, or a file system that syncs no directories.
+	if err := SyncDir(filepath.Dir(path)); !errors.Is(err, fs.ErrPermission) && !errors.Is(err, syscall.EINVAL) {
+		return err
+	}
+	return nil
 }
 
 // Stream is [Replace] for content that write produces. Unless replace is set, it
@@ -82,8 +89,16 @@ func createBeside(path string, perm fs.FileMode) (f *os.File, err error) {
 	return f, err
 }
 
-// finish gives a temporary file its name, or removes it if anything has failed.
+// finish is publish, and makes the name durable.
 func finish(f *os.File, err error, path string, rename func(from, to string) error) error {
+	if err := publish(f, err, path, rename); err != nil {
+		return err
+	}
+	return SyncDir(filepath.Dir(path))
+}
+
+// publish gives a temporary file its name, or removes it if anything has failed.
+func publish(f *os.File, err error, path string, rename func(from, to string) error) error {
 	if err == nil {
 		err = Sync(f)
 	}
@@ -95,9 +110,8 @@ func finish(f *os.File, err error, path string, rename func(from, to string) err
 	}
 	if err != nil {
 		_ = Remove(f.Name()) // the first error says more
-		return err
 	}
-	return SyncDir(filepath.Dir(path))
+	return err
 }
 
 func renameToNew(from, to string) error {

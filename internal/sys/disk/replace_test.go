@@ -128,3 +128,18 @@ func TestWithoutHardLinksOnlyTheFirstWriterGetsTheName(t *testing.T) {
 		t.Errorf("got %q, %v", text, err)
 	}
 }
+
+func TestANewFileNeedsNoDirectoryThatCanBeSynced(t *testing.T) {
+	defer Watch(nil)
+	for failure, want := range map[error]error{syscall.EACCES: nil, syscall.EINVAL: nil, syscall.EIO: syscall.EIO} {
+		Watch(func(c Change, do func() error) error {
+			if c.Kind == SyncsDir {
+				return failure
+			}
+			return do()
+		})
+		if err := WriteNew(filepath.Join(t.TempDir(), "file"), nil, 0o600); !errors.Is(err, want) {
+			t.Errorf("with %v: got %v, want %v", failure, err, want)
+		}
+	}
+}

@@ -39,6 +39,9 @@ func TestAnOperatorThatLosesItsKeyIsToldWhatHelpsAndRestoresWithTheSpare(t *test
 	want(say("agent", "rotate"), "invitation "+invitation.State.Key, "error")
 	want(say("agent", "register", "deputy", "--kind", "operator"), "deliberd operator add", "malformed")
 	want(say("operator", "spare", "--out", key), "holds another key", "spare key of")
+	unmounted := filepath.Join(l.dir, "link")
+	l.ok(os.Symlink(filepath.Join(l.dir, "usb", "spare.json"), unmounted))
+	want(say("operator", "spare", "--out", unmounted), "already_exists", "spare key of")
 	want(say("operator", "spare"), "spare key of", "Move it") // the rotation has made it
 	want(say("operator", "recover", key), "is not an operator's spare key", "rotated")
 	backup := filepath.Join(l.dir, "backup")

@@ -81,8 +81,10 @@ func (a *app) nameSpare(ctx context.Context, c *client.Client, path string) (*cl
 	if keys.ID == "" {
 		return nil, machine.Refuse(machine.CodeNotAuthorized, "act as an operator (--as)", "only operators have spare keys, and %s is not one", c.Me().ID)
 	}
+	write := (*client.Identity).Replace
 	switch old, err := client.ReadIdentity(path); {
 	case client.CodeOf(err) == client.CodeNoIdentity:
+		write = (*client.Identity).Create // refuses a link to a disk that is not mounted
 	case err != nil:
 		return nil, err
 	case old.PublicJWK().X == keys.Spare:
@@ -96,7 +98,7 @@ func (a *app) nameSpare(ctx context.Context, c *client.Client, path string) (*cl
 	}
 	spare.Cluster = cluster
 	body, err := registry.NewHeldKey(cluster, spare.ID, spare.Key())
-	if err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o700), spare.Replace(path)); err != nil {
+	if err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o700), write(spare, path)); err != nil {
 		return nil, err
 	}
 	if _, _, err = client.Do(ctx, c, registry.KindSpare, body); err == nil {

@@ -27,3 +27,11 @@ func TestSettingsFromTheEnvironmentFollowTheRulesOfFlags(t *testing.T) {
 		t.Errorf("%+v: %v, %v", s, err, s.Check())
 	}
 }
+
+func TestAFileCannotClaimWhereASettingCameFrom(t *testing.T) {
+	t.Parallel()
+	s := Defaults()
+	if err := s.Parse("deliberd.yaml", []byte("source: {http: flag}\n")); err == nil || len(s.Source) > 0 {
+		t.Errorf("got the sources %v and the error %v, want an unknown key", s.Source, err)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
 
 	"github.com/deliberd/deliberd/api"
@@ -109,7 +110,11 @@ func describeWith(err error, typed func(fix string) string) *client.Error {
 		}
 		return e
 	}
-	return &client.Error{Code: "failed", Message: err.Error()}
+	e := &client.Error{Code: "failed", Message: err.Error()}
+	if _, ok := errors.AsType[*fs.PathError](err); ok {
+		e.Fix = "check the path, that its directory exists, and its permissions"
+	}
+	return e
 }
 
 // optionsIn lists the options of a round that has refused an answer.

@@ -1,9 +1,13 @@
 package cli
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -13,5 +17,27 @@ func TestARefusalOverQuotaSaysHowLongToWait(t *testing.T) {
 		if got := Timed(Describe(err)).Fix; !strings.HasPrefix(got, "send the same action again after 36s; ") {
 			t.Error(got)
 		}
+	}
+}
+
+func TestAPrintedErrorAdvisesCommandsInsteadOfMethods(t *testing.T) {
+	root := &cobra.Command{Use: "deliberd"}
+	root.AddCommand(Calls("agora.vote", "vote", "", nil))
+	const fix = "use agora.vote or agora.get"
+	for _, err := range []error{machine.Refuse("wrong", fix, "no"), &client.Error{Code: "wrong", Message: "no", Fix: fix}} {
+		var printed strings.Builder
+		a := &App{Err: &printed}
+		a.Adopt(root, nil)
+		want := "error: no (wrong)\ntry: use `deliberd vote` or `deliberd call agora.get`\n"
+		if code := a.Fail(err); code != ExitRefused || printed.String() != want {
+			t.Errorf("%T: exit %d with %q, want %q", err, code, &printed, want)
+		}
+	}
+}
+
+func TestAFileThatCannotBeCreatedIsNamedWithAdvice(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "missing", "invitation")
+	if e := Describe(WriteSecret(path, "text")); e.Code != "failed" || !strings.Contains(e.Message, path) || !strings.Contains(e.Fix, "directory exists") {
+		t.Errorf("%+v", e)
 	}
 }

@@ -3,8 +3,10 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -47,7 +49,10 @@ func (f SecretFile) Earlier() (string, error) {
 		}
 		return secret, err
 	}
-	probe, err := os.CreateTemp(filepath.Dir(f.Path), "."+filepath.Base(f.Path)+"-*")
+	var probe *os.File
+	if errors.Is(err, fs.ErrNotExist) {
+		probe, err = os.CreateTemp(filepath.Dir(f.Path), ".deliberd-*")
+	}
 	if err != nil {
 		return "", &UsageError{"cannot write " + f.Path + ": " + RootCause(err).Error(), "name a file in a directory that you can write to"}
 	}

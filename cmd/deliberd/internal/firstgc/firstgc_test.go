@@ -1,6 +1,8 @@
 package firstgc
 
 import (
+	"os"
+	"os/exec"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
@@ -39,5 +41,19 @@ func TestARateThatTheProgramChoseIsKept(t *testing.T) {
 	restore(100)
 	if got := percent(); got != 1600 {
 		t.Errorf("GOGC is %d, want 1600", got)
+	}
+}
+
+func TestAUsersGOGCAppliesFromTheStart(t *testing.T) {
+	if os.Getenv("GOGC") == "12345" { // high enough that no collection has run
+		if got := percent(); got != 12345 {
+			t.Errorf("GOGC is %d, want 12345", got)
+		}
+		return
+	}
+	again := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	again.Env = append(os.Environ(), "GOGC=12345")
+	if out, err := again.CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
 	}
 }

@@ -15,7 +15,9 @@
 //
 // The script in freeze must cover what the release stores. Extend it for a new protocol or
 // file before you run it, and add each new kind of open decision to finish_test.go. Add each
-// new route to the list in package surface.
+// new route to the list in package surface. A test fails unless a replayed log accepts each
+// kind of action of the release; freeze/actions.go records the rarer ones. The flag
+// -add-actions makes only that archive, for a frozen release that lacks it.
 //
 // # Contents of testdata/COMMIT
 //
@@ -29,6 +31,8 @@
 //	                      erased round and a backup; it has no raft.log
 //	home.tar.zst          since 7a5c163: a user's files, with the data directory in share/:
 //	                      the nodes of gate init and ask, minted things and a signed pack
+//	actions.tar.zst       since 7a5c163: logs (NAME.log) with the kinds of action that the
+//	                      clusters lack, and the heads that the release reported (NAME.head.json)
 //	demo.tar.zst          the release's internal/demo/testdata: a recorded log and its head
 //	SHA256SUMS            checksums of the above
 //

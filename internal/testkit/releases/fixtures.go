@@ -25,6 +25,13 @@ const (
 	Archived   = "archived"
 	Home       = "home"
 	Demo       = "demo"
+	Actions    = "actions"
+)
+
+// The archive [Actions] holds pairs of files with these endings: a recorded log, and its [Head].
+const (
+	LogExtension  = ".log"
+	HeadExtension = ".head.json"
 )
 
 // Extension ends the file name of an archive; ManifestFile lists their checksums.

@@ -3,6 +3,9 @@ package releases_test
 import (
 	"encoding/hex"
 	"encoding/json"
+	"io/fs"
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/fsm"
@@ -26,11 +29,41 @@ func TestTheRecordedDemoOfEveryReleaseReplaysToItsHead(t *testing.T) {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			f := &fixture{t: t, dir: releases.Unpack(t, commit, releases.Demo), first: commit == releases.First}
-			var head releases.Head
-			f.must(json.Unmarshal(f.read("demo.head.json"), &head))
-			f.replay(f.read("demo.log"), head)
+			f.replay(f.readLog("demo"))
 		})
 	}
+}
+
+func TestTheRecordedActionsOfEveryReleaseReplayToTheirHeads(t *testing.T) {
+	t.Parallel()
+	for _, commit := range releases.CommitsWith(releases.Actions) {
+		dir := releases.Unpack(t, commit, releases.Actions)
+		for _, name := range logsIn(t, dir) {
+			t.Run(commit+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				f := &fixture{t: t, dir: dir}
+				f.replay(f.readLog(name))
+			})
+		}
+	}
+}
+
+// logsIn names the logs of an unpacked archive [releases.Actions].
+func logsIn(t *testing.T, dir string) (names []string) {
+	files, err := fs.Glob(os.DirFS(dir), "*"+releases.LogExtension)
+	if err != nil || len(files) == 0 {
+		t.Fatalf("the archive has no logs (%v)", err)
+	}
+	for _, file := range files {
+		names = append(names, strings.TrimSuffix(file, releases.LogExtension))
+	}
+	return names
+}
+
+// readLog returns a recorded log and the head that its release reported.
+func (f *fixture) readLog(name string) (recording []byte, head releases.Head) {
+	f.must(json.Unmarshal(f.read(name+releases.HeadExtension), &head))
+	return f.read(name + releases.LogExtension), head
 }
 
 func (f *fixture) replay(recording []byte, want releases.Head) {

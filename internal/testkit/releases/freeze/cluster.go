@@ -24,6 +24,7 @@ type cluster struct {
 	dir       string
 	operators []string
 	nodes     []*process
+	env       []string // further settings of the nodes
 	record    releases.Record
 	cleanups  []func()
 }
@@ -101,6 +102,7 @@ func (c *cluster) start(p *process) {
 	if c.recent {
 		p.cmd.Env = append(p.cmd.Env, "DELIBERD_COALITION_START=local")
 	}
+	p.cmd.Env = append(p.cmd.Env, c.env...)
 	check(p.cmd.Start())
 	c.cleanups = append(c.cleanups, func() { kill(p) })
 }

@@ -12,15 +12,20 @@ const tenYears = tenYearsMS * time.Millisecond
 
 // playCoalitions brings two Coalitions to a committed task, and dissolves one of them.
 func (c *cluster) playCoalitions() {
-	c.Await(func() error { // the voters agree on the host's key in the background
-		return c.command("coalition", "knock", "--node", c.URLs[0], "--in", c.path("..", "knock")).Run()
-	})
+	c.awaitHostKey()
 	id, task := c.planCoalition("dissolved")
 	c.cli("coalition", "done", task, "--in", "members/dissolved-mia")
 	c.cli("coalition", "originate", id, "dissolve", `{"reason":"completed"}`, "--admin-token-file", c.adminToken())
 	c.record.Finished["coalition/dissolved"] = id
 
 	c.record.Open["coalition/running"], _ = c.planCoalition("running")
+}
+
+// awaitHostKey waits until the voters have agreed on the host's key, which they do in the background.
+func (c *cluster) awaitHostKey() {
+	c.Await(func() error {
+		return c.command("coalition", "knock", "--node", c.URLs[0], "--in", c.path("..", "knock")).Run()
+	})
 }
 
 // planCoalition has mia and tom decide a plan that gives mia the one task. Their

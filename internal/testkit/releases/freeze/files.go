@@ -68,18 +68,21 @@ func (c *cluster) writeBackup() {
 func (c *cluster) writeRaftLog() {
 	var entries [][]byte
 	if c.recent {
-		entries = readEntries(c.path(c.nodes[0].Dir))
+		entries = readEntries(c.path(c.nodes[0].Dir), 1)
 	} else {
 		for _, p := range slices.Backward(c.nodes) {
 			entries, p.Stored = readRaftLog(c.path(p.Dir, "raft-0", "raft.db"))
 		}
 	}
-	// The framing of standard.EncodeRecording, around the genesis as the release wrote it.
-	var recording []byte
+	check(os.WriteFile(c.path(releases.RaftLogFile), c.recording(entries), 0o600))
+}
+
+// recording has the framing of standard.EncodeRecording, around the genesis as the release wrote it.
+func (c *cluster) recording(entries [][]byte) (recording []byte) {
 	for _, part := range append([][]byte{must(os.ReadFile(c.path(c.nodes[0].Dir, "genesis.json")))}, entries...) {
 		recording = append(binary.AppendUvarint(recording, uint64(len(part))), part...)
 	}
-	check(os.WriteFile(c.path(releases.RaftLogFile), recording, 0o600))
+	return recording
 }
 
 // writeRecord writes the record of a stopped cluster.
@@ -113,15 +116,16 @@ func readRaftLog(file string) (commands [][]byte, last uint64) {
 	return commands, last
 }
 
-// readEntries returns the entries in a data directory's store; its Raft log has only
-// those of the latest epoch. It reads a copy, because opening the store may change it.
-func readEntries(dir string) (entries [][]byte) {
+// readEntries returns the entries in a data directory's store, from a sequence number on;
+// its Raft log has only those of the latest epoch. It reads a copy, because opening the
+// store may change it.
+func readEntries(dir string, from uint64) (entries [][]byte) {
 	scratch := dir + ".copy"
 	check(os.CopyFS(scratch, os.DirFS(dir)))
 	defer os.RemoveAll(scratch)
 	s := must(store.Open(scratch))
 	defer s.Close()
-	for seq := uint64(1); ; seq++ {
+	for seq := from; ; seq++ {
 		entry := must(s.Record(seq))
 		if entry == nil {
 			return entries

@@ -1,7 +1,9 @@
 // Freeze records a release for the compatibility tests: its data directories, its
 // commands, methods and routes, and its Go API.
 //
-//	go run ./internal/testkit/releases/freeze [-binary FILE] [-out DIR] COMMIT
+//	go run ./internal/testkit/releases/freeze [-binary FILE] [-out DIR] [-add-actions] COMMIT
+//
+// With -add-actions it makes only the archive "actions", for a release that lacks it.
 //
 // Run it in the repository's root, on Linux or macOS. Package releases describes the result.
 package main
@@ -36,13 +38,18 @@ func main() {
 	log.SetFlags(0)
 	binary := flag.String("binary", "", "the program built from COMMIT (default: build it)")
 	out := flag.String("out", ".", "root of the tree to write into")
+	onlyActions := flag.Bool("add-actions", false, "add only the archive \"actions\" to a frozen release")
 	flag.Parse()
 	if flag.NArg() != 1 {
-		log.Fatal("usage: freeze [-binary FILE] [-out DIR] COMMIT")
+		log.Fatal("usage: freeze [-binary FILE] [-out DIR] [-add-actions] COMMIT")
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Minute)
-	err := freeze(ctx, flag.Arg(0), *binary, *out)
+	script := freeze
+	if *onlyActions {
+		script = addActions
+	}
+	err := script(ctx, flag.Arg(0), *binary, *out)
 	cancel()
 	stop()
 	if err != nil {
@@ -51,7 +58,7 @@ func main() {
 }
 
 // failure ends the script. It is raised as a panic, so that deferred calls stop the
-// nodes, and freeze returns it as an error.
+// nodes, and catch turns it into an error.
 type failure struct{ error }
 
 func fatalf(format string, args ...any) { panic(failure{fmt.Errorf(format, args...)}) }
@@ -67,25 +74,25 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// freeze writes nothing to out until everything is made.
-func freeze(ctx context.Context, revision, binary, out string) (err error) {
-	defer func() {
-		switch p := recover().(type) {
-		case nil:
-		case failure:
-			err = p.error
-		default:
-			panic(p)
-		}
-	}()
-	commit := run(exec.CommandContext(ctx, "git", "rev-parse", "--verify", "--end-of-options", revision+"^{commit}"))[:7]
-	target := filepath.Join(out, fixturesDir, commit)
-	if _, err := os.Stat(target); !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s exists: a release is never frozen again", target)
+// catch, when deferred, stores a failure in err.
+func catch(err *error) {
+	switch p := recover().(type) {
+	case nil:
+	case failure:
+		*err = p.error
+	default:
+		panic(p)
 	}
-	work := must(os.MkdirTemp("", "freeze-"))
-	defer os.RemoveAll(work)
-	source, result := mkdir(work, "source"), mkdir(work, "result")
+}
+
+// shortCommit returns the name of the release at a revision.
+func shortCommit(ctx context.Context, revision string) string {
+	return run(exec.CommandContext(ctx, "git", "rev-parse", "--verify", "--end-of-options", revision+"^{commit}"))[:7]
+}
+
+// checkOut extracts a commit into the directory work, and builds it unless binary is given.
+func checkOut(ctx context.Context, commit, binary, work string) release {
+	source := mkdir(work, "source")
 	run(exec.CommandContext(ctx, "git", "archive", "--output", source+".tar", commit))
 	run(exec.CommandContext(ctx, "tar", "-x", "-f", source+".tar", "-C", source))
 	if binary == "" {
@@ -93,13 +100,27 @@ func freeze(ctx context.Context, revision, binary, out string) (err error) {
 		binary = filepath.Join(work, "deliberd")
 		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-o", binary, "./cmd/deliberd"))
 	}
-	r := release{
+	return release{
 		binary: must(filepath.Abs(binary)),
 		source: source,
 		tools:  mkdir(work, "tools"),
 		first:  commit == releases.First,
 		recent: commit != releases.First && commit != releases.Second,
 	}
+}
+
+// freeze writes nothing to out until everything is made.
+func freeze(ctx context.Context, revision, binary, out string) (err error) {
+	defer catch(&err)
+	commit := shortCommit(ctx, revision)
+	target := filepath.Join(out, fixturesDir, commit)
+	if _, err := os.Stat(target); !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s exists: a release is never frozen again", target)
+	}
+	work := must(os.MkdirTemp("", "freeze-"))
+	defer os.RemoveAll(work)
+	r := checkOut(ctx, commit, binary, work)
+	source, result := r.source, mkdir(work, "result")
 	if r.recent {
 		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-o", r.tools, "./examples/gate/"+toolServer))
 	}

@@ -30,7 +30,7 @@ func (r release) fixtures() []string {
 		names = append(names, releases.Unequal)
 	}
 	if r.recent {
-		names = append(names, releases.Archived, releases.Home)
+		names = append(names, releases.Archived, releases.Home, releases.Actions)
 	}
 	return names
 }
@@ -43,10 +43,20 @@ func (r release) method(name string) string {
 	return name
 }
 
-// makeFixture fills dir with the content of one archive.
-func (r release) makeFixture(ctx context.Context, name, dir string) {
+// newCluster returns a cluster without nodes in dir. The caller closes it.
+func (r release) newCluster(ctx context.Context, dir string) *cluster {
 	c := &cluster{release: r, dir: dir, record: releases.Record{Finished: map[string]string{}, Open: map[string]string{}}}
 	c.Session = &session.Session{Ctx: ctx, Keys: c.path("keys"), Now: time.Now, HTTP: http.DefaultClient, Fatalf: fatalf}
+	return c
+}
+
+// makeFixture fills dir with the content of one archive.
+func (r release) makeFixture(ctx context.Context, name, dir string) {
+	if name == releases.Actions {
+		r.makeActions(ctx, dir)
+		return
+	}
+	c := r.newCluster(ctx, dir)
 	defer c.close()
 	switch name {
 	case releases.Home:

@@ -1,0 +1,94 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log"
+	"os"
+	"path/filepath"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
+	"github.com/deliberd/deliberd/internal/testkit/releases/session"
+)
+
+// addActions adds the archive releases.Actions to a release, and changes no other archive.
+func addActions(ctx context.Context, revision, binary, out string) (err error) {
+	defer catch(&err)
+	commit := shortCommit(ctx, revision)
+	target := mkdir(out, fixturesDir, commit)
+	archive, manifest := filepath.Join(target, releases.Actions+releases.Extension), filepath.Join(target, releases.ManifestFile)
+	if _, err := os.Stat(archive); !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s exists: an archive is never frozen again", archive)
+	}
+	listed, _ := os.ReadFile(manifest) // an empty directory has none
+	if !bytes.Equal(listed, must(releases.Manifest(os.DirFS(target)))) {
+		return fmt.Errorf("the files in %s do not match their checksums: restore them from git", target)
+	}
+	work := must(os.MkdirTemp("", "freeze-"))
+	defer os.RemoveAll(work)
+	r := checkOut(ctx, commit, binary, work)
+	if !r.recent {
+		return fmt.Errorf("the script needs a release after %s", releases.Second)
+	}
+	dir := mkdir(work, releases.Actions)
+	r.makeActions(ctx, dir)
+	pack(dir, target, releases.Actions)
+	return os.WriteFile(manifest, must(releases.Manifest(os.DirFS(target))), 0o644)
+}
+
+// recorded is the entries of a stopped cluster, and the last head that it reported.
+type recorded struct {
+	entries [][]byte
+	head    releases.Head
+}
+
+// makeActions records the kinds of action that the other archives lack. Each log has a
+// cluster of its own, of which nothing else is kept.
+func (r release) makeActions(ctx context.Context, dir string) {
+	r.writeLog(ctx, dir, "decisions", (*cluster).recordDecisions)
+	r.writeLog(ctx, dir, "erasure", (*cluster).recordErasure)
+	r.writeLog(ctx, dir, "coalitions", (*cluster).recordCoalitions)
+	r.writeLog(ctx, dir, "membership", (*cluster).recordMembership)
+}
+
+func (r release) writeLog(ctx context.Context, dir, name string, script func(*cluster) recorded) {
+	log.Printf("recording %s", name)
+	c := r.newCluster(ctx, mkdir(dir+"-clusters", name))
+	defer c.close()
+	result := script(c)
+	check(os.WriteFile(filepath.Join(dir, name+releases.LogExtension), c.recording(result.entries), 0o600))
+	check(os.WriteFile(filepath.Join(dir, name+releases.HeadExtension), must(json.Marshal(result.head)), 0o600))
+}
+
+// finish stops the cluster, and adds the first node's later entries to those read before.
+func (c *cluster) finish(before ...[]byte) recorded {
+	head := c.agree(c.nodes...).Head
+	c.stop()
+	return recorded{append(before, readEntries(c.path(c.nodes[0].Dir), uint64(len(before))+1)...), head}
+}
+
+// refuse submits an action that must be refused with a code. The log keeps the refusal.
+func (c *cluster) refuse(code, who, kind string, body object) {
+	if _, err := c.Try(c.Ctx, who, kind, body); client.CodeOf(err) != code {
+		fatalf("%s %v by %s: got %v, want the refusal %s", kind, body, who, err, code)
+	}
+}
+
+// identify writes an identity file with a node's own key, and returns its name. The script
+// uses it for actions that a node sends only with a language model, or in a later build.
+func (c *cluster) identify(p *process) string {
+	keys := must(os.ReadFile(c.path(p.Dir, "node.key.json")))
+	key := must(sign.ParseKey([]byte(session.Field(keys, "identity"))))
+	check(client.IdentityOf(c.Cluster, p.ID, key).Create(c.path("keys", p.home+".json")))
+	return p.home
+}
+
+// publicKey returns the x of a new key whose private half is not needed.
+func publicKey() string { return must(sign.NewKey(rand.Reader)).Public().JWK().X }

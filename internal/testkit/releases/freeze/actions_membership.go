@@ -1,0 +1,97 @@
+package main
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/deliberd/deliberd/internal/testkit/releases/session"
+)
+
+// recordMembership has two operators, so that changes wait for approval, and four voters,
+// of which two are lost.
+func (c *cluster) recordMembership() recorded {
+	c.foundWithTwoOperators()
+	c.changeOperators()
+	c.useFormerKinds()
+	c.grow()
+	kill(c.nodes[3])
+	c.proposeUpgrade(c.nodes[3])
+	c.agree(c.nodes[:3]...)
+	kill(c.nodes[2])
+	c.recoverFounders()
+	return c.finish()
+}
+
+// changeOperators adds, re-keys and retires a third operator.
+func (c *cluster) changeOperators() {
+	proposed := c.Do("operator", "membership.add_operator", object{"id": "third", "key": publicKey()}).Result
+	cancel := object{"change": session.Field(proposed, "change")}
+	c.refuse("not_authorized", "second", "membership.cancel", cancel)
+	c.Do("operator", "membership.cancel", cancel)
+
+	c.Do("operator", "membership.add_operator", object{"id": "third", "key": publicKey(), "name": "Third Ltd"})
+	c.approve()
+	c.Do("operator", "membership.rekey_operator", object{"id": "third", "key": publicKey()})
+	c.approve()
+	c.Do("operator", "membership.retire_operator", object{"id": "third", "successor": "second"})
+	c.approve()
+}
+
+// useFormerKinds invites and removes under the names of the first release. It withdraws
+// the voter's invitation.
+func (c *cluster) useFormerKinds() {
+	approve := func() {
+		changes := c.Read("operator", "membership.changes", object{})
+		if id := session.Field(changes, "changes", 0, "change"); id != "" {
+			c.Do("second", "cluster.approve", object{"change": id})
+		}
+	}
+	key := publicKey()
+	c.Do("operator", "cluster.invite", object{"key": key, "role": "voter", "expires_in_ms": 3_600_000})
+	approve()
+	c.Do("operator", "membership.uninvite", object{"key": key})
+
+	p := c.newProcess("observer")
+	c.configure(p, "join", c.invite("observer", "operator"))
+	c.start(p)
+	c.agree(p)
+	c.Do("operator", "cluster.remove", object{"node": p.ID})
+	approve()
+	kill(p)
+}
+
+// proposeUpgrade proposes the next version twice, and withdraws it. The release refuses a
+// version that no voter supports, so a stopped voter announces it, as a later build would.
+func (c *cluster) proposeUpgrade(stopped *process) {
+	version := must(strconv.Atoi(session.Field(c.Read("operator", "membership.members", object{}), "fsm_version"))) + 1
+	next := object{"version": version}
+	c.Do(c.identify(stopped), "membership.announce", object{"addrs": []string{stopped.listen()}, "speaks": version})
+	c.Do("operator", "membership.upgrade", next)
+	c.refuse("not_authorized", "second", "membership.withdraw", next)
+	c.Do("operator", "membership.upgrade", object{"version": version, "without": []string{c.nodes[2].ID}})
+	c.approve() // the upgrade still waits for the founders' builds
+	c.Do("second", "membership.withdraw", next)
+}
+
+// recoverFounders continues the cluster with its first two voters.
+func (c *cluster) recoverFounders() {
+	c.nodes = c.nodes[:2]
+	var reports []string
+	for _, p := range c.nodes {
+		report := p.home + ".report"
+		c.Await(func() error { // a node refuses until it has noticed the loss
+			out, err := c.command("recover", "close", report, "--config", p.home+"/deliberd.yaml").CombinedOutput()
+			if err != nil {
+				return fmt.Errorf("closing %s: %w: %s", p.home, err, out)
+			}
+			return nil
+		})
+		reports = append(reports, report)
+	}
+	survivors := "http://" + c.nodes[1].HTTP // cli adds the first node
+	c.cli("recover", "make", reports[0], reports[1], "--as", "operator", "--node", survivors)
+	c.cli("recover", "sign", "recovery.json", "--as", "second")
+	c.cli("recover", "apply", "recovery.json", "--as", "operator", "--node", survivors)
+	c.agree(c.nodes...)
+	c.invite("observer", "operator") // an entry of the new generation
+}

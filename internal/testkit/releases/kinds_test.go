@@ -1,0 +1,103 @@
+package releases_test
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
+	"github.com/deliberd/deliberd/internal/testkit/releases/surface"
+)
+
+// unrecorded gives, by release and kind of action, the reason why no log holds that kind.
+// The logs of 7a5c163 hold every kind.
+var unrecorded = map[string]map[string]string{}
+
+// A replay guards only the rules that its log reaches.
+func TestEveryKindOfActionOfAReleaseIsAcceptedInAReplayedLog(t *testing.T) {
+	t.Parallel()
+	surfaces, err := surface.Releases()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, commit := range releases.Commits() {
+		if commit == releases.First || commit == releases.Second {
+			continue
+		}
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			accepted := map[string]bool{}
+			f := &fixture{t: t, dir: releases.Unpack(t, commit, releases.Actions)}
+			for _, name := range logsIn(t, f.dir) {
+				maps.Copy(accepted, f.acceptedKinds(f.readLog(name)))
+			}
+			f.dir = releases.Unpack(t, commit, releases.FourClean) // the other clusters add no kind
+			record, err := releases.ReadRecord(f.dir)
+			f.must(err)
+			maps.Copy(accepted, f.acceptedKinds(f.read(releases.RaftLogFile), record.Head))
+
+			kinds := kindsOf(surfaces[commit])
+			for _, kind := range kinds {
+				if !accepted[kind] && unrecorded[commit][kind] == "" {
+					t.Errorf("no log accepts %s: add it to the script in freeze/actions.go before you commit the release", kind)
+				}
+			}
+			for kind := range unrecorded[commit] {
+				if accepted[kind] || !slices.Contains(kinds, kind) {
+					t.Errorf("%s needs no exception", kind)
+				}
+			}
+			for kind := range accepted {
+				if !slices.Contains(kinds, kind) {
+					t.Errorf("a log accepts %s, which is not among the release's %d kinds", kind, len(kinds))
+				}
+			}
+		})
+	}
+}
+
+// kindsOf lists the methods that take a signed action of their own name.
+func kindsOf(s surface.Surface) (kinds []string) {
+	for _, item := range slices.Sorted(maps.Keys(s)) {
+		if kind, ok := strings.CutPrefix(item, "rpc "); ok && s[item][`params.kind ="`+kind+`"`] {
+			kinds = append(kinds, kind)
+		}
+	}
+	return kinds
+}
+
+// acceptedKinds returns the kinds of action that a log accepts up to its head. A release
+// founds a cluster at its own state-machine version, and the log must stay there.
+func (f *fixture) acceptedKinds(recording []byte, head releases.Head) map[string]bool {
+	genesis, entries, err := standard.DecodeRecording(recording)
+	f.must(err)
+	machine, err := standard.New(nil, nil, 0)
+	f.must(err)
+	state := standard.NewMemory()
+	f.must(standard.Init(machine, state, genesis))
+	kinds := map[string]bool{}
+	for _, raw := range entries {
+		outcome, err := machine.Apply(state, fsm.Decode(raw))
+		f.must(err)
+		if outcome.Head.Size > head.Size {
+			break
+		}
+		entry, err := fsm.DecodeEntry(raw)
+		f.must(err)
+		for i, answer := range outcome.Answers {
+			if answer.Refusal == nil {
+				action, err := sign.Decode(entry.Actions[i])
+				f.must(err)
+				kinds[action.Kind] = true
+			}
+		}
+	}
+	if version, err := machine.Version(state); err != nil || version != genesis.FSMVersion() {
+		f.t.Errorf("the log ends at version %d (%v), want %d", version, err, genesis.FSMVersion())
+	}
+	return kinds
+}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"os"
 	"sync"
@@ -28,7 +27,7 @@ var closeCluster = func() {}
 // cluster is one node that all tests share, each with agents of its own.
 var cluster = sync.OnceValue(func() *embedded.Cluster {
 	dir := must(os.MkdirTemp("", "deliberd-agent-"))
-	c := must(embedded.Start(context.Background(), embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}))
+	c := must(testcluster.Open(embedded.Config{Dir: dir}))
 	closeCluster = func() {
 		http.DefaultClient.CloseIdleConnections()
 		c.Close()

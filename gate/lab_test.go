@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"flag"
-	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
@@ -60,8 +59,7 @@ type cluster struct {
 
 func newCluster(t *testing.T, nodes int) *cluster {
 	t.Parallel()
-	c := &cluster{must(embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Timing: testcluster.Timing(nodes), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})), map[string]*client.Identity{}}
-	t.Cleanup(func() { c.Close() })
+	c := &cluster{testcluster.Start(t, embedded.Config{Nodes: nodes}), map[string]*client.Identity{}}
 	if err := demo.Cast(t.Context(), c.Cluster, c.members); err != nil {
 		t.Fatal(err)
 	}

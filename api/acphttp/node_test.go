@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
-	"log/slog"
 	"maps"
 	"net/http"
 	"strings"
@@ -44,8 +43,7 @@ type lab struct {
 }
 
 func TestAtANode(t *testing.T) {
-	cluster := must(embedded.Start(t.Context(), embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}))
-	defer cluster.Close()
+	cluster := testcluster.Start(t, embedded.Config{})
 	l := lab{t, cluster, map[string]string{"forger": "a.b.c"}}
 	for id, kind := range map[string]machine.PrincipalKind{"ada": machine.Agent, "ben": machine.Agent, "cyd": machine.Agent, "kim": machine.Human, "lee": machine.Human} {
 		me := must(client.NewIdentity(id))

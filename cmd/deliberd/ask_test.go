@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -119,11 +119,7 @@ func askRun(ctx context.Context, in io.Reader, args ...string) (code int, out, e
 func TestAskUsesTheConfiguredClusterAndExitsWithOneAfterATie(t *testing.T) {
 	t.Parallel()
 	s, dir := modelServer(t), t.TempDir()
-	c, err := embedded.Start(t.Context(), embedded.Config{Nodes: 1, Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
+	c := testcluster.Start(t, embedded.Config{Dir: dir})
 	config := filepath.Join(dir, "deliberd.yaml")
 	if err := os.WriteFile(config, fmt.Appendf(nil, "node: [%s]\nas: operator\n", c.URLs()[0]), 0o600); err != nil {
 		t.Fatal(err)

@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -35,11 +34,7 @@ type bounceLab struct {
 
 func newBounceLab(t *testing.T, nodes int) bounceLab {
 	l, cast := bounceLab{shell: bounceShell(t)}, map[string]*client.Identity{}
-	var err error
-	if l.cluster, err = embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Timing: testcluster.Timing(nodes), Dir: filepath.Join(l.dir, "lab"), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.cluster.Close() })
+	l.cluster = testcluster.Start(t, embedded.Config{Nodes: nodes, Dir: filepath.Join(l.dir, "lab")})
 	if err := demo.Cast(t.Context(), l.cluster, cast); err != nil {
 		t.Fatal(err)
 	}

@@ -61,8 +61,7 @@ func TestALinkEnrolsOneDeviceAndTwoDevicesHaveOneVote(t *testing.T) {
 	s := newShell(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	c := operatorsNode(ctx, t, s)
-	defer c.Close()
+	c := operatorsNode(t, s)
 	for _, name := range []string{"kim", "lee"} {
 		s.ok("agent", "new", name)
 		s.ok("agent", "register", name)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"archive/zip"
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -25,10 +24,7 @@ func TestTheDebugBundleHoldsNoSecret(t *testing.T) {
 		return
 	}
 	s := newShell(t)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	c := operatorsNode(ctx, t, s)
-	defer c.Close()
+	c := operatorsNode(t, s)
 	url := c.URLs()[0]
 	s.ok("agent", "new", "ada")
 	s.ok("agent", "register", "ada", "--name", "PLANTED name")

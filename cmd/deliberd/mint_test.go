@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"log/slog"
 	"net/http"
 	"os"
 	"runtime"
@@ -106,14 +105,10 @@ func startSteward(t *testing.T, s *shell) string {
 func TestAConnectorJoinsACoalitionThatStartedFromAGoalUnderAModelsAudit(t *testing.T) {
 	s := newShell(t)
 	audit := startSteward(t, s)
-	c, err := embedded.Start(t.Context(), embedded.Config{
-		Nodes: 1, Timing: testcluster.Timing(1), Dir: s.dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
+	c := testcluster.Start(t, embedded.Config{
+		Dir:  s.dir,
 		Tune: func(_ int, cfg *node.Config) { cfg.StewardURL, cfg.CoalitionStart = audit, "local" },
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
 	s.write("deliberd.yaml", "node: ["+c.URLs()[0]+"]\ndata: .\nkeys: keys\nas: operator\n")
 	packWithEverything(s)
 	s.ok("pack", "install", "shop")

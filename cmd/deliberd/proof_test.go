@@ -1,8 +1,6 @@
 package main
 
 import (
-	"context"
-	"log/slog"
 	"os"
 	"strings"
 	"testing"
@@ -16,17 +14,7 @@ import (
 // oneNode runs a cluster of one node in the folder lab, to which commands speak.
 func oneNode(t *testing.T) *embedded.Cluster {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	cluster, err := embedded.Start(ctx, embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: "lab", HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := cluster.Close(); err != nil {
-			t.Error(err)
-		}
-	})
+	cluster := testcluster.Start(t, embedded.Config{Dir: "lab"})
 	t.Setenv("DELIBERD_NODE", cluster.URLs()[0])
 	return cluster
 }

@@ -84,10 +84,7 @@ func TestRepeatedOnlineSetUpAddsNothingToTheLog(t *testing.T) {
 		return
 	}
 	s := newShell(t)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	c := operatorsNode(ctx, t, s)
-	defer c.Close()
+	operatorsNode(t, s)
 	do := func(line string) string { return s.ok(strings.Fields(line + " --timeout 2m")...) }
 	hook := fmt.Sprintf("webhook add http://127.0.0.1:%d/in", freeport.Find(t))
 	script := []string{"agent new ada", "agent register ada --name Ada", "agent grant ada risk.* --authority 0.9 --trust 0.8", hook + " --types acp.*,bounce.*",
@@ -142,8 +139,7 @@ func TestAMemberStartsWhateverHasBecomeOfItsInvitation(t *testing.T) {
 	s := newShell(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	c := operatorsNode(ctx, t, s)
-	defer c.Close()
+	c := operatorsNode(t, s)
 	ports := []string{"--http", "127.0.0.1:0", "--listen", "/ip4/127.0.0.1/tcp/0", "--timeout", "2m"}
 	s.ok("invite", "--role", "observer", "--out", "first")
 	s.ok("invite", "--role", "observer", "--out", "fresh")

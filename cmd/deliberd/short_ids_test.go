@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"regexp"
 	"strings"
 	"testing"
@@ -27,9 +26,7 @@ func TestCommandsTakeShortIDsAndFilesFromMail(t *testing.T) {
 		return
 	}
 	s := newShell(t)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	defer operatorsNode(ctx, t, s).Close()
+	operatorsNode(t, s)
 	for _, id := range []string{"ada", "ben", "cyd"} {
 		s.ok("agent", "new", id)
 		s.ok("agent", "register", id)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -23,8 +22,7 @@ func TestTheOperatorIssuesListsAndRevokesTokens(t *testing.T) {
 	s := newShell(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	c := operatorsNode(ctx, t, s)
-	defer c.Close()
+	c := operatorsNode(t, s)
 	s.fails(cli.ExitRefused, "no_identity", "token", "issue", "ada")
 	s.ok("agent", "new", "ada")
 	s.fails(cli.ExitRefused, "bad_signature", "token", "issue", "ada")
@@ -63,12 +61,9 @@ func TestTheOperatorIssuesListsAndRevokesTokens(t *testing.T) {
 }
 
 // operatorsNode starts one node in the shell's directory, and has the shell act there as its operator.
-func operatorsNode(ctx context.Context, t *testing.T, s *shell) *embedded.Cluster {
+func operatorsNode(t *testing.T, s *shell) *embedded.Cluster {
 	t.Helper()
-	c, err := embedded.Start(ctx, embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: s.dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := testcluster.Start(t, embedded.Config{Dir: s.dir})
 	s.write("deliberd.yaml", "node: ["+c.URLs()[0]+"]\ndata: .\nkeys: keys\nas: operator\n")
 	return c
 }

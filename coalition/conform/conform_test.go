@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -36,10 +35,7 @@ func start(t testing.TB, nodes int) *lab {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	dir := t.TempDir()
-	c, err := embedded.Start(ctx, embedded.Config{Nodes: nodes, Timing: testcluster.Timing(nodes), Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := testcluster.Start(t, embedded.Config{Nodes: nodes, Dir: dir})
 	token, err := os.ReadFile(filepath.Join(dir, node.AdminTokenFile))
 	if err != nil {
 		t.Fatal(err)
@@ -47,9 +43,6 @@ func start(t testing.TB, nodes int) *lab {
 	client := &http.Client{Transport: &http.Transport{}}
 	t.Cleanup(func() {
 		client.CloseIdleConnections()
-		if err := c.Close(); err != nil {
-			t.Error(err)
-		}
 		cancel()
 	})
 	return &lab{t: t, ctx: ctx, cluster: c, target: conform.Target{

@@ -3,8 +3,6 @@ package demo_test
 import (
 	"bytes"
 	"context"
-	"io"
-	"log/slog"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -21,15 +19,7 @@ func TestFourNodesPlayTheWholeDemoAndAgree(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 4*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
-	c, err := embedded.Start(ctx, embedded.Config{Timing: testcluster.Timing(4), Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.NewTextHandler(io.Discard, nil))})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := c.Close(); err != nil {
-			t.Error(err)
-		}
-	})
+	c := testcluster.Start(t, embedded.Config{Nodes: 4, Dir: dir})
 	members := map[string]*client.Identity{}
 	if err := demo.Cast(ctx, c, members); err != nil {
 		t.Fatal(err)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"slices"
 	"strings"
@@ -48,11 +47,7 @@ func start(t *testing.T, clients int, think time.Duration, workloads ...string) 
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	t.Cleanup(cancel)
 	l := &lab{T: t, ctx: ctx, recorder: history.NewRecorder()}
-	var err error
-	l.Cluster, err = embedded.Start(ctx, embedded.Config{Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
-		Timing: testcluster.Timing(4)})
-	l.must(err)
-	t.Cleanup(func() { l.must(l.Close()) })
+	l.Cluster = testcluster.Start(t, embedded.Config{Nodes: 4})
 	l.findDoors()
 	web := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: clients}}
 	t.Cleanup(web.CloseIdleConnections)

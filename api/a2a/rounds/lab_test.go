@@ -3,7 +3,6 @@ package rounds_test
 import (
 	"crypto/rand"
 	"flag"
-	"log/slog"
 	"testing"
 	"time"
 
@@ -57,13 +56,11 @@ type agent struct {
 func start(t *testing.T, nodes int) *lab {
 	t.Parallel()
 	l := &lab{t: t}
-	l.Cluster = must(embedded.Start(t.Context(), embedded.Config{Nodes: nodes, Timing: testcluster.Timing(nodes), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
-		Tune: func(i int, n *node.Config) {
-			if i == 0 {
-				l.dir = n.Dir
-			}
-		}}))
-	t.Cleanup(func() { _ = l.Close() })
+	l.Cluster = testcluster.Start(t, embedded.Config{Nodes: nodes, Tune: func(i int, n *node.Config) {
+		if i == 0 {
+			l.dir = n.Dir
+		}
+	}})
 	l.ada, l.ben, l.cyd = l.register("ada"), l.register("ben"), l.register("cyd")
 	return l
 }

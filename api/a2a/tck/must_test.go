@@ -2,7 +2,6 @@ package tck_test
 
 import (
 	"crypto/rand"
-	"log/slog"
 	"strings"
 	"testing"
 
@@ -25,17 +24,13 @@ const (
 	waiting   = "TASK_STATE_INPUT_REQUIRED"
 )
 
-func start(t *testing.T, address string) (*embedded.Cluster, error) {
-	c, err := embedded.Start(t.Context(), embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
-		Tune: func(_ int, n *node.Config) { n.A2ATestKit, n.InsecureHTTP, n.HTTP = true, true, address }})
-	if err == nil {
-		t.Cleanup(func() { _ = c.Close() })
-	}
-	return c, err
+// testMode configures one node in the kit's test mode, listening at address.
+func testMode(t *testing.T, address string) embedded.Config {
+	return embedded.Config{Dir: t.TempDir(), Tune: func(_ int, n *node.Config) { n.A2ATestKit, n.InsecureHTTP, n.HTTP = true, true, address }}
 }
 
 func TestTheTestModeIsRefusedBeyondLoopback(t *testing.T) {
-	_, err := start(t, "192.0.2.1:0")
+	_, err := testcluster.Open(testMode(t, "192.0.2.1:0"))
 	if r, ok := machine.IsRefusal(err); !ok || r.Code != door.CodeInsecureListen {
 		t.Fatal(err)
 	}
@@ -44,10 +39,7 @@ func TestTheTestModeIsRefusedBeyondLoopback(t *testing.T) {
 // The checks are those that the kit has at level MUST, made against a node at each
 // address that the kit would call.
 func TestTheMandatoryRulesOfTheKitHold(t *testing.T) {
-	c, err := start(t, "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := testcluster.Start(t, testMode(t, "127.0.0.1:0"))
 	card := kit{taskstest.Client{T: t, URL: c.URLs()[0]}}.card()
 	rpc := card.At("supportedInterfaces.0.url").String()
 	for binding, url := range map[string]string{"JSON-RPC": rpc, "JSON-RPC with a slash": rpc + "/", "HTTP+JSON": card.At("supportedInterfaces.1.url").String()} {

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -24,7 +23,6 @@ import (
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
-	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -136,10 +134,7 @@ func awaitKeys(t *testing.T, dir string, want int) []string {
 func TestAJourneyFinishesWithoutTheNodeThatAdmittedItsMembers(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	c, err := embedded.Start(t.Context(), embedded.Config{Nodes: 4, Timing: testcluster.Timing(4), Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
-		Tune: func(_ int, c *node.Config) { c.HTTP = "127.0.0.1:0" }})
-	check(t, err)
-	t.Cleanup(func() { c.Close() })
+	c := testcluster.Start(t, embedded.Config{Nodes: 4, Dir: dir})
 	r, urls := openAt(t, c, "ada", "bob"), c.URLs()
 	ada, bob := r.seated("ada"), r.viewer("bob")
 	const canary = "C-7Q2X-only-in-the-vault"

@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -71,10 +70,7 @@ func TestMain(m *testing.M) {
 }
 
 func start(dir, searchURL string) (*embedded.Cluster, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
-	defer cancel()
-	return embedded.Start(ctx, embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: dir, HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
-		Tune: func(_ int, c *node.Config) { c.HTTP, c.SearchURL = "127.0.0.1:0", searchURL }})
+	return testcluster.Open(embedded.Config{Dir: dir, Tune: func(_ int, c *node.Config) { c.SearchURL = searchURL }})
 }
 
 func check(t *testing.T, err error) {

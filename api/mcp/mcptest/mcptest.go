@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -42,9 +41,7 @@ type Lab struct {
 // Start starts a lab.
 func Start(t testing.TB) *Lab {
 	t.Helper()
-	cluster, err := embedded.Start(t.Context(), embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
-	Must(t, err)
-	t.Cleanup(func() { Must(t, cluster.Close()) })
+	cluster := testcluster.Start(t, embedded.Config{})
 	l := &Lab{cluster, map[string]*client.Identity{embedded.OperatorID: cluster.Operator()}, t}
 	Must(t, demo.Cast(t.Context(), cluster, l.Cast))
 	return l

@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
+	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
@@ -164,9 +165,7 @@ func (l *lab) migrateUnused() {
 
 func (l *lab) migrateDev() {
 	l.cli("dev", "--dir", "lab", "--http", "127.0.0.1:0", "--demo", "--exit")
-	c, err := embedded.Start(l.Ctx, embedded.Config{Dir: filepath.Join(l.dir, "lab"), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
-	l.must(err)
-	defer c.Close()
+	c := testcluster.Start(l.t, embedded.Config{Nodes: 4, Dir: filepath.Join(l.dir, "lab")})
 	l.URLs, l.Keys, l.Cluster = c.URLs(), c.KeysDir(), c.Node(0).Cluster()
 	if got := session.Field(l.Read("operator", "deliberatic.search", session.Object{}), "rounds", 1, "path"); got != "conflict" {
 		l.t.Errorf("the demo's second round took the path %q, want conflict", got)

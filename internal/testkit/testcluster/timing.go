@@ -1,5 +1,3 @@
-// Package testcluster holds the Raft timings with which tests start clusters.
-// With the default timing every start waits two to four seconds for an election.
 package testcluster
 
 import (

@@ -166,11 +166,7 @@ func (f *flow) listed(kid string) bool {
 
 func TestOAuth(t *testing.T) {
 	t.Parallel()
-	c, err := embedded.Start(t.Context(), embedded.Config{Nodes: 1, Timing: testcluster.Timing(1), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
+	c := testcluster.Start(t, embedded.Config{})
 	for name, test := range map[string]func(*flow){
 		"a request without a token is told where to authorize": challenges,
 		"a bad authorization request is refused":               badRequests,
@@ -182,8 +178,9 @@ func TestOAuth(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := &flow{T: t, cluster: c, tokenURL: origin + "/oauth/token", keyFile: filepath.Join(t.TempDir(), "oauth.key")}
-			f.person, err = c.Client(c.Operator())
+			person, err := c.Client(c.Operator())
 			f.must(err)
+			f.person = person
 			f.restart()
 			f.clientID = f.register()
 			test(f)

@@ -46,11 +46,10 @@ func newSite(t *testing.T, nodes int, tune func(*node.Config)) *site {
 	if testing.Verbose() {
 		log = slog.New(slog.NewTextHandler(os.Stderr, nil))
 	}
-	c := must(embedded.Start(t.Context(), embedded.Config{
-		Nodes: nodes, Timing: testcluster.Timing(nodes), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: log,
+	c := testcluster.Start(t, embedded.Config{
+		Nodes: nodes, Logger: log,
 		Tune: func(_ int, cfg *node.Config) { cfg.CoalitionStart = "local"; tune(cfg) },
-	}))
-	t.Cleanup(func() { _ = c.Close() })
+	})
 	return &site{t, c, c.URLs()[0]}
 }
 

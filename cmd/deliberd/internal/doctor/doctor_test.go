@@ -8,7 +8,6 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"os"
 	"path/filepath"
@@ -45,16 +44,11 @@ func TestARunningAndAStoppedNodeAreComparedWithTheirPeers(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	var first node.Config
-	c, err := embedded.Start(ctx, embedded.Config{Nodes: 3, Timing: testcluster.Timing(3), Dir: t.TempDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
-		Tune: func(i int, cfg *node.Config) {
-			if cfg.Clock = func() time.Time { return time.Now().Add(time.Hour) }; i == 0 {
-				first = *cfg
-			}
-		}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
+	c := testcluster.Start(t, embedded.Config{Nodes: 3, Tune: func(i int, cfg *node.Config) {
+		if cfg.Clock = func() time.Time { return time.Now().Add(time.Hour) }; i == 0 {
+			first = *cfg
+		}
+	}})
 	s := Subject{Node: first}
 	s.Node.HTTP = strings.TrimPrefix(c.Node(0).URL(), "http://")
 	await := func(want map[string]string) *Report {

@@ -57,12 +57,6 @@ type param struct {
 // once, when it is first asked for: methods do not change while a node runs.
 func (h *Handler) describe() (func() (json.RawMessage, error), error) {
 	doc := document{OpenRPC: "1.3.2", Info: info{Title: "deliberd", Version: "1"}, Methods: []methodInfo{}}
-	for _, k := range h.cfg.Backend.Kinds() {
-		doc.add(describeKind(k))
-		if k.Deprecated != nil {
-			doc.addDeprecated(describeKind(*k.Deprecated))
-		}
-	}
 	for _, q := range h.cfg.Backend.Queries() {
 		doc.add(describeQuery(q))
 		if q.Deprecated != nil {
@@ -78,23 +72,35 @@ func (h *Handler) describe() (func() (json.RawMessage, error), error) {
 	if doc.err != nil {
 		return nil, doc.err
 	}
-	for i := range doc.Methods {
-		doc.Methods[i].ParamStructure = "by-name"
+	return sync.OnceValues(func() (json.RawMessage, error) { return doc.render(h.cfg.Backend.Kinds()) }), nil
+}
+
+// render adds the kinds of action and encodes the document. Describing a kind cannot
+// fail and is most of the work, so a node does not do it at start.
+func (d *document) render(kinds []machine.Kind) (json.RawMessage, error) {
+	for _, k := range kinds {
+		d.add(describeKind(k), nil)
+		if k.Deprecated != nil {
+			d.addDeprecated(describeKind(*k.Deprecated), nil)
+		}
 	}
-	sort.Slice(doc.Methods, func(i, j int) bool { return doc.Methods[i].Name < doc.Methods[j].Name })
-	return sync.OnceValues(func() (json.RawMessage, error) { return canon.Marshal(doc) }), nil
+	for i := range d.Methods {
+		d.Methods[i].ParamStructure = "by-name"
+	}
+	sort.Slice(d.Methods, func(i, j int) bool { return d.Methods[i].Name < d.Methods[j].Name })
+	return canon.Marshal(d)
 }
 
 func (d *document) add(m methodInfo, err error) {
 	d.Methods, d.err = append(d.Methods, m), errors.Join(d.err, err)
 }
 
-func describeKind(k machine.Kind) (methodInfo, error) {
+func describeKind(k machine.Kind) methodInfo {
 	m := methodInfo{Name: k.Name, Summary: k.Summary, Params: actionParams(k.Name, k.Schema), Auth: signatureAuth, Result: param{Name: "answer", Schema: answerOf(k.Result)}}
 	for _, by := range k.By {
 		m.By = append(m.By, string(by))
 	}
-	return m, nil
+	return m
 }
 
 func describeQuery(q machine.Query) (methodInfo, error) {

@@ -96,8 +96,12 @@ func knownOf(input string, hasCode bool) known {
 		case l.fence != 0 && hasCode:
 			k.code[text] = true
 		default:
-			for _, word := range tokens(text) {
-				k.prose[text], k.words[word] = true, true
+			words := tokens(text)
+			if len(words) > 0 {
+				k.prose[text] = true
+			}
+			for _, word := range words {
+				k.words[word] = true
 			}
 		}
 	}

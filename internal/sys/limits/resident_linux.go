@@ -5,15 +5,29 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 
 	"golang.org/x/sys/unix"
 )
 
+// statm stays open: gauges read it many times a second, and opening it costs more than reading it.
+var statm atomic.Pointer[os.File]
+
 // mapped is how many bytes of files are resident; 0 if that cannot be told.
 func mapped() int64 {
-	text, _ := os.ReadFile("/proc/self/statm")
+	if statm.Load() == nil {
+		f, err := os.Open("/proc/self/statm")
+		if err != nil {
+			return 0
+		}
+		if !statm.CompareAndSwap(nil, f) {
+			_ = f.Close() // another gauge was first
+		}
+	}
+	var text [160]byte
+	n, _ := statm.Load().ReadAt(text[:], 0) // the file is shorter, so this ends with io.EOF
 	var size, resident, shared int64
-	_, _ = fmt.Sscan(string(text), &size, &resident, &shared)
+	_, _ = fmt.Sscan(string(text[:n]), &size, &resident, &shared)
 	return shared * int64(os.Getpagesize())
 }
 

@@ -2,9 +2,9 @@ package migrate
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"hash/maphash"
 	"io/fs"
 	"log/slog"
 	"maps"
@@ -72,6 +72,8 @@ func unpackOf(t *testing.T, release, name string) []Config {
 	return nodes
 }
 
+var contentSeed = maphash.MakeSeed()
+
 // Contents maps every file below dir to its hash, and every directory to "".
 func Contents(t *testing.T, dir string) map[string]string {
 	t.Helper()
@@ -82,7 +84,7 @@ func Contents(t *testing.T, dir string) map[string]string {
 			return err
 		}
 		text, err := os.ReadFile(filepath.Join(dir, path))
-		files[path] = fmt.Sprintf("%x", sha256.Sum256(text))
+		files[path] = fmt.Sprintf("%d bytes, hash %x", len(text), maphash.Bytes(contentSeed, text))
 		return err
 	}))
 	return files

@@ -41,7 +41,7 @@ func (m Mem) Delete(k []byte) error { delete(m, string(k)); return nil }
 
 // Range implements machine.Tx.
 func (m Mem) Range(from, to []byte, f func(k, v []byte) (bool, error)) error {
-	keys := make([]string, 0, len(m))
+	var keys []string
 	for k := range m {
 		if k >= string(from) && (to == nil || k < string(to)) {
 			keys = append(keys, k)

@@ -45,6 +45,7 @@ func event(index int) string {
 }
 
 func TestAStreamMayBreakAsOftenAsItLikesWhileItGoesOnBetween(t *testing.T) {
+	t.Parallel()
 	url, resumed := cutOff(t, event(1), event(2), event(3), event(4), event(5), event(6))
 	b := apitest.New()
 	client := ada(t, b, url)
@@ -61,6 +62,7 @@ func TestAStreamMayBreakAsOftenAsItLikesWhileItGoesOnBetween(t *testing.T) {
 }
 
 func TestAStreamThatBreaksIsResumedBehindWhatWasSeen(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		first string
 		seen  []uint64

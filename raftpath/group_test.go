@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
@@ -309,12 +310,13 @@ func TestAnObserverGetsOnlyWhatIsAttested(t *testing.T) {
 func TestALeaderRefusesActionsWhileTheOverlayIsFull(t *testing.T) {
 	d := newDriven(t, 1, quick)
 	x := d.leader()
-	full := slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, maxStaged)
-	futures := make([]raft.ApplyFuture, len(full))
-	for i, entry := range full {
-		futures[i] = x.path.running().r.Apply(entry, 0)
+	// Raft syncs once for all entries that wait, so a single caller would cost a sync each.
+	var callers errgroup.Group
+	callers.SetLimit(256)
+	for range maxStaged {
+		callers.Go(func() error { return x.path.running().r.Apply(encodeEntry(0, 0, 1, nil), 0).Error() })
 	}
-	if err := futures[len(full)-1].Error(); err != nil {
+	if err := callers.Wait(); err != nil {
 		t.Fatal(err)
 	}
 	if _, _, err := x.path.Submit(t.Context(), []byte("more")); code(err) != machine.CodeBusy {

@@ -474,14 +474,16 @@ func (c *Cluster) sameHead(ctx context.Context) (size uint64, root string, ok bo
 	return size, root, root != ""
 }
 
-// Close stops all nodes.
+// Close stops all nodes, the leader last: it would otherwise hand over to nodes that
+// stop next, and wait for an election that too few are left to hold.
 func (c *Cluster) Close() error {
 	for _, reservation := range c.ports {
 		defer reservation.Close()
 	}
+	first := c.Leader(context.Background()) + 1
 	var errs []error
 	for i := range c.nodes {
-		errs = append(errs, c.Kill(i))
+		errs = append(errs, c.Kill((first+i)%len(c.nodes)))
 	}
 	return errors.Join(errs...)
 }

@@ -56,8 +56,10 @@ func Streams(in io.Reader, out io.Writer) Conn {
 
 // Command starts a server and connects to its standard input and output. Close ends it
 // as MCP says: by closing its input, then by SIGTERM, then by force.
-func Command(cmd *exec.Cmd) (Conn, error) {
-	const patience = 2 * time.Second
+func Command(cmd *exec.Cmd) (Conn, error) { return command(cmd, 2*time.Second) }
+
+// command is Command with the time that the server gets after each step of Close.
+func command(cmd *exec.Cmd, patience time.Duration) (Conn, error) {
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, err

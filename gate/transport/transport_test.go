@@ -3,6 +3,7 @@ package transport_test
 import (
 	"bytes"
 	"errors"
+	"flag"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	"go.uber.org/goleak"
@@ -17,7 +19,10 @@ import (
 	"github.com/deliberd/deliberd/gate/transport"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	flag.Set("test.parallel", "8") // the tests wait for retries most of the time
+	goleak.VerifyTestMain(m)
+}
 
 const answer = `{"jsonrpc":"2.0","id":1,"result":{"protocolVersion":"2025-11-25"}}`
 
@@ -90,7 +95,7 @@ func TestASessionIsNamedInEachRequestUntilItIsClosed(t *testing.T) {
 
 func TestAServerThatWillNotEndIsKilled(t *testing.T) {
 	t.Parallel()
-	conn, err := transport.Command(exec.Command("sh", "-c", "trap '' TERM; echo ready; exec sleep 3600"))
+	conn, err := transport.CommandWithPatience(exec.Command("sh", "-c", "trap '' TERM; echo ready; exec sleep 3600"), 50*time.Millisecond)
 	if err != nil {
 		t.Skip(err)
 	}

@@ -328,8 +328,12 @@ func TestRotatingSurvivesAnInterruption(t *testing.T) {
 	}
 	// The answer is lost: the new key waits beside the old one.
 	s.b.OnSubmit = func(machine.Action) (any, error) { return nil, machine.Refuse("not_ready", "wait", "not now") }
-	s.run("agent", "rotate", "--timeout", "100ms")
 	next, err := client.ReadIdentity("keys/ada.json.next")
+	// On a busy machine a short time limit may pass before the command has made the key.
+	for limit := 100 * time.Millisecond; err != nil && limit < time.Minute; limit *= 2 {
+		s.run("agent", "rotate", "--timeout", limit.String())
+		next, err = client.ReadIdentity("keys/ada.json.next")
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

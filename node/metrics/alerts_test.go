@@ -101,7 +101,7 @@ func TestPromtoolFiresEachAlertOnTheRealMetrics(t *testing.T) {
 		t.Skip("set PROMTOOL to Prometheus's promtool, as .ci/clients does")
 	}
 	type obj = map[string]any
-	rules := read(t, "operations/alerts.yml")
+	rules := read(t, "alerts.yml")
 	var tests []obj
 	for _, s := range situations {
 		var want []obj
@@ -127,7 +127,7 @@ func TestEachAlertHasASituationInWhichItFires(t *testing.T) {
 	for _, s := range situations {
 		covered[s.alert] = true
 	}
-	for _, rule := range regexp.MustCompile(`alert: (\w+)`).FindAllSubmatch(read(t, "operations/alerts.yml"), -1) {
+	for _, rule := range regexp.MustCompile(`alert: (\w+)`).FindAllSubmatch(read(t, "alerts.yml"), -1) {
 		if !covered[string(rule[1])] {
 			t.Errorf("%s is not tested", rule[1])
 		}

@@ -139,7 +139,8 @@ func TestAFullDiskIsNamedAtEveryDoorAndTheOthersGoOn(t *testing.T) {
 	})
 	url := l.urls[small]
 	l.write(4, l.urls...).wait()
-	empty := smalldisk.Fill(t, disk, 0)
+	// With no free byte a write makes the node release its reserve, and the disk is briefly not full.
+	empty := smalldisk.Fill(t, disk, store.Reserve/2)
 	l.await("the full disk in the status", func() bool {
 		st, err := l.as("kim", url).Status(l.ctx)
 		l.must(err)
@@ -164,10 +165,14 @@ func TestAFullDiskIsNamedAtEveryDoorAndTheOthersGoOn(t *testing.T) {
 	if err := l.patient(0, "kim", url).Query(l.ctx, "acp.list", map[string]any{}, &list); client.CodeOf(err) != api.CodeDiskFull {
 		t.Errorf("a read behind the others' writes ends with %v", err)
 	}
+	rest := filepath.Join(disk, "rest")
+	l.must(os.Mkdir(rest, 0o700))
+	emptyRest := smalldisk.Fill(t, rest, 0)
 	others := []string{l.urls[0], l.urls[2], l.urls[3]}
 	ids := l.write(6, others...).wait()
 	l.must(l.Kill(small))
 	l.must(l.Revive(l.ctx, small))
+	emptyRest()
 	empty()
 	l.agree(l.living()...)
 	l.holds(url, ids)

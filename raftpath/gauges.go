@@ -10,18 +10,6 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
-// Observation is what this node sees of the leader's work, and of its own load.
-type Observation struct {
-	Leader  string          // empty: none is known
-	Alive   bool            // the leader was heard from just now, or this node leads
-	Waiting time.Duration   // age of the oldest action that was offered to a leader and is in no entry
-	Overdue time.Duration   // for how long a deadline of the state has passed without an entry
-	Delays  []time.Duration // ordering delays of some actions that completed since the last observation
-	Cost    time.Duration   // of an entry here, lately: a round trip to the voters, a log write and an apply
-	Busy    bool            // this node has mostly been writing and applying, or is catching up, or its disk is full
-	Skew    time.Duration   // timestamp of the last entry since the last observation, minus this node's clock
-}
-
 // gauges measure this node's own work.
 type gauges struct {
 	mu       sync.Mutex
@@ -112,23 +100,18 @@ func (g *gauges) read(o *Observation, voters []string) time.Duration {
 	return now.Sub(g.entry)
 }
 
-// Observe reports what a node needs to judge its leader. Call it from one goroutine,
-// several times a second.
-func (p *Path) Observe() Observation {
-	o := Observation{Leader: p.leaderNow()}
+// observeLoad fills in what waits for the leader, and this node's own load.
+func (p *Path) observeLoad(o *Observation) {
 	o.Waiting, o.Delays = p.waits.observe()
-	sinceEntry := p.gauges.read(&o, p.Group().Voters)
+	sinceEntry := p.gauges.read(o, p.Group().Voters)
 	if at, ok, err := p.nextDue(); ok && err == nil {
 		o.Overdue = min(max(millis(p.cfg.Clock()-at), 0), sinceEntry)
 	}
-	o.Alive, o.Busy = o.Leader != "", o.Busy && !p.waits.passedOver(p.cfg.Timing.Election/2)
+	o.Busy = o.Busy && !p.waits.passedOver(p.cfg.Timing.Election/2)
 	if x := p.running(); x != nil {
-		_, leads := x.leads()
-		o.Alive = leads || o.Alive && time.Since(x.r.LastContact()) < p.cfg.Timing.Heartbeat/2
 		o.Busy = o.Busy || p.pos.get().seq < x.cursor.Load().seq
 	}
 	o.Busy = o.Busy || p.cfg.Store.Room() != store.Enough
-	return o
 }
 
 // nextDue is when time alone has something to do.

@@ -11,7 +11,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
-	"github.com/deliberd/deliberd/store"
 )
 
 // maxAhead bounds the messages of one stream that are decoded before their turn.
@@ -136,12 +135,12 @@ func (x *run) takeAppend(from string, m *guard.Append) []byte {
 	if f := t.beat.Load(); f != nil && m.Prev == 0 && len(m.Entries) == 0 && m.Commit == 0 {
 		return t.beatFast(*f, from, m)
 	}
-	if free := x.p.cfg.Store.Free(); len(m.Entries) > 0 && store.RoomOf(free) == store.Full {
-		return refusalReply(store.DiskFull(free))
-	}
 	t.serial.Lock()
 	defer t.serial.Unlock()
 	given := x.fit(m)
+	if err := x.admitEntries(from, given); err != nil {
+		return refusalReply(err)
+	}
 	if m.Term >= x.r.CurrentTerm() { // a deposed leader may well have other entries: raft tells it the term
 		if err := x.keepsApplied(from, given); err != nil {
 			return refusalReply(err)

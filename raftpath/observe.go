@@ -1,0 +1,29 @@
+package raftpath
+
+import "time"
+
+// Observation is what this node sees of the leader's work, and of its own load.
+type Observation struct {
+	Leader  string          // empty: none is known
+	Alive   bool            // the leader was heard from just now, or this node leads
+	Waiting time.Duration   // age of the oldest action that was offered to a leader and is in no entry
+	Overdue time.Duration   // for how long a deadline of the state has passed without an entry
+	Delays  []time.Duration // ordering delays of some actions that completed since the last observation
+	Cost    time.Duration   // of an entry here, lately: a round trip to the voters, a log write and an apply
+	Busy    bool            // this node has mostly been writing and applying, or is catching up, or its disk is full
+	Skew    time.Duration   // timestamp of the last entry since the last observation, minus this node's clock
+	Excess  bool            // the leader has made this node hold more than its budget allows
+}
+
+// Observe reports what a node needs to judge its leader. Call it from one goroutine,
+// several times a second.
+func (p *Path) Observe() Observation {
+	o := Observation{Leader: p.leaderNow()}
+	p.observeLoad(&o)
+	o.Alive = o.Leader != ""
+	if x := p.running(); x != nil {
+		_, leads := x.leads()
+		o.Alive = leads || o.Alive && time.Since(x.r.LastContact()) < p.cfg.Timing.Heartbeat/2
+	}
+	return o
+}

@@ -1,0 +1,44 @@
+package raftpath
+
+import "golang.org/x/sync/errgroup"
+
+// orphan is an entry of an ended group that was not final, and the number that it had.
+type orphan struct {
+	seq   uint64
+	entry []byte
+}
+
+// orphaned lists the applied entries that are not final, and the first that raft has not
+// delivered: the leader may have acknowledged them. The caller holds life.
+func (p *Path) orphaned() (all []orphan) {
+	seq := p.pos.getFinal()
+	entries, _ := p.Tail(seq + 1) // they are in memory
+	for _, entry := range entries {
+		seq++
+		all = append(all, orphan{seq, entry})
+	}
+	if x := p.running(); x != nil {
+		_ = x.disk.commands(*x.cursor.Load(), func(at anchor, entry []byte) bool { // those that can be read
+			all = append(all, orphan{at.seq, entry})
+			return len(all) < len(entries)+4*maxFlights
+		})
+	}
+	return all
+}
+
+// resubmit submits the actions of an ended group's entries again, in their order.
+func (p *Path) resubmit(entries []orphan) {
+	for _, o := range entries {
+		if !p.distrusts() || p.ctx.Err() != nil {
+			return
+		}
+		var each errgroup.Group
+		for _, action := range p.inspector.Actions(o.entry) {
+			each.Go(func() error {
+				p.submitFor(action)
+				return nil
+			})
+		}
+		_ = each.Wait() // never errs
+	}
+}

@@ -51,6 +51,14 @@ func (n *Node) serves(id, proto string) bool {
 	return proto == p2p.Join || c != nil && c.admit[id] || n.grace.has(id)
 }
 
+// voterIDs tells package p2p whom a quorum needs.
+func (n *Node) voterIDs() []string {
+	if c := n.peers.Load(); c != nil {
+		return c.voters
+	}
+	return nil
+}
+
 // removedPeer answers package p2p for those who are not admitted: who has been
 // removed may hear that.
 func (n *Node) removedPeer(id string) bool {

@@ -205,7 +205,7 @@ func (n *Node) openStore() (err error) {
 
 // connect opens the network and the two paths over it.
 func (n *Node) connect() (err error) {
-	n.host, err = p2p.New(p2p.Config{Key: n.keys.Identity.Private(), Listen: n.cfg.Listen, Dialer: n.cfg.Dialer, Genesis: n.cluster, Admit: n.admitted, Removed: n.removedPeer, Serves: n.serves, Refusal: n.shutInvitation, Logger: n.log})
+	n.host, err = p2p.New(p2p.Config{Key: n.keys.Identity.Private(), Listen: n.cfg.Listen, Dialer: n.cfg.Dialer, Genesis: n.cluster, Admit: n.admitted, Removed: n.removedPeer, Serves: n.serves, Voters: n.voterIDs, Refusal: n.shutInvitation, Logger: n.log})
 	if err != nil {
 		return err
 	}

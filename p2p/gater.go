@@ -40,21 +40,15 @@ func (g gater) InterceptSecured(dir network.Direction, p peer.ID, _ network.Conn
 func (g gater) InterceptUpgraded(network.Conn) (bool, control.DisconnectReason) { return true, 0 }
 
 func (h *Host) admitted(p peer.ID) bool {
-	h.mu.Lock()
-	cut := h.cut[p]
-	h.mu.Unlock()
-	return !cut && h.cfg.Admit(p.String())
+	return !h.barred(p) && h.cfg.Admit(p.String())
 }
 
 // refusal is all that a peer hears which is not admitted; nil for those who are,
 // and for strangers, who hear nothing.
 func (h *Host) refusal(p peer.ID) *machine.Refusal {
-	h.mu.Lock()
-	cut := h.cut[p]
-	h.mu.Unlock()
 	id := p.String()
 	switch {
-	case cut || h.cfg.Admit(id):
+	case h.barred(p) || h.cfg.Admit(id):
 		return nil
 	case h.cfg.Removed != nil && h.cfg.Removed(id):
 		return machine.Refuse(CodeRemoved, "a removed node needs a new data folder and an invitation", "node %s is no longer a member", id)

@@ -67,6 +67,9 @@ type Config struct {
 	Refusal func(id string) *machine.Refusal
 	// Serves says which protocols an admitted peer may open; nil: all.
 	Serves func(id, proto string) bool
+	// Voters lists the current voters, of which [Host.Exceeded] spares a quorum. It must be
+	// fast and safe for concurrent use; nil: none.
+	Voters func() []string
 	Logger *slog.Logger // nil: slog.Default
 
 	// Dialer opens every TCP connection to a peer; nil: the system's.
@@ -77,6 +80,7 @@ type Config struct {
 	CallTimeout time.Duration
 
 	resolver network.MultiaddrDNSResolver // for tests; nil: the system's
+	now      func() time.Time             // for tests: the clock of cut-offs
 }
 
 // Host is one node's end of the network. Its methods are safe for concurrent use.
@@ -99,6 +103,7 @@ type Host struct {
 	mu        sync.Mutex
 	closed    bool
 	cut       map[peer.ID]bool
+	penalties penalties
 	idle      map[route][]*Stream // pooled streams for Call
 	queues    map[route]*queue
 	heard     map[peer.ID]time.Time // last frame of each peer
@@ -124,13 +129,19 @@ func New(cfg Config) (*Host, error) {
 	if cfg.Generation == nil {
 		cfg.Generation = func() uint64 { return 0 }
 	}
+	if cfg.Voters == nil {
+		cfg.Voters = func() []string { return nil }
+	}
+	if cfg.now == nil {
+		cfg.now = time.Now
+	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.Default()
 	}
 	cfg.DialTimeout = orElse(cfg.DialTimeout, 3*time.Second)
 	cfg.CallTimeout = orElse(cfg.CallTimeout, 10*time.Second)
 	h := &Host{mixed: rate.Sometimes{Interval: time.Minute}, cfg: cfg, genesis: genesis, process: newProcess(), log: cfg.Logger.With("part", "p2p"),
-		cut: map[peer.ID]bool{}, idle: map[route][]*Stream{}, queues: map[route]*queue{}, heard: map[peer.ID]time.Time{}, processes: map[peer.ID]*processes{}}
+		cut: map[peer.ID]bool{}, penalties: penalties{}, idle: map[route][]*Stream{}, queues: map[route]*queue{}, heard: map[peer.ID]time.Time{}, processes: map[peer.ID]*processes{}}
 	h.book = book{told: map[peer.ID][]multiaddr.Multiaddr{}, records: map[peer.ID]signedRecord{}, found: map[string]sighting{}}
 	if h.resolver = cfg.resolver; h.resolver == nil {
 		h.resolver = swarm.ResolverFromMaDNS{Resolver: madns.DefaultResolver}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
 )
 
 // ledger is an Applier that keeps each action under its own text, counts its
@@ -165,6 +166,42 @@ func (l *ledger) CheckpointAt(tx machine.Tx, seq uint64) (c machine.Checkpoint, 
 	c.Seq, c.Size = seq, seq
 	copy(c.Root[:], b)
 	return c, true, nil
+}
+
+// inspected is a ledger in which each action that begins with "close" ends an epoch.
+type inspected struct{ *ledger }
+
+func (inspected) Epoch(tx machine.Tx) (uint64, error) {
+	epoch := uint64(1)
+	err := tx.Range([]byte("a/close"), []byte("a/closf"), func(_, _ []byte) (bool, error) {
+		epoch++
+		return true, nil
+	})
+	return epoch, err
+}
+
+func (l inspected) Actions(raw []byte) [][]byte {
+	if e, ok := l.Prepare(nil, raw).(*entry); ok {
+		return e.actions
+	}
+	return nil
+}
+
+// rule is a ledger's admission. It refuses actions that begin with "junk", and gives
+// the first answer of one that has been applied.
+func rule(s *store.Store, action []byte) (answer []byte, seq uint64, err error) {
+	if bytes.HasPrefix(action, []byte("junk")) {
+		return nil, 0, machine.Refuse("junk", "", "nobody signed this")
+	}
+	err = s.View(func(tx machine.Tx) error {
+		answer, err = tx.Get(append([]byte("a/"), action...))
+		answer = bytes.Clone(answer)
+		return err
+	})
+	if answer != nil {
+		_, err = fmt.Sscanf(string(answer[len(action):]), " at %d", &seq)
+	}
+	return answer, seq, err
 }
 
 var (

@@ -41,7 +41,8 @@ var quick = Timing{
 	SnapshotInterval: time.Hour, SnapshotThreshold: 1 << 40, TrailingLogs: 10240,
 }
 
-// cluster is nodes in this process over real connections on loopback.
+// cluster is nodes in this process over real connections on loopback. Their Paths are
+// configured as package node configures its own.
 type cluster struct {
 	t        testing.TB
 	dir      string
@@ -49,6 +50,7 @@ type cluster struct {
 	timing   Timing
 	nodes    []*node
 	founders []string
+	signers  *signers             // nil: the test attests and begins groups
 	config   func(*node, *Config) // changes a node's configuration
 	mu       sync.Mutex
 	members  map[string]bool
@@ -80,10 +82,20 @@ func newCluster(t testing.TB, n int, timing Timing) *cluster {
 
 func newClusterWith(t testing.TB, n int, timing Timing, config func(*node, *Config)) *cluster {
 	t.Helper()
+	return found(t, n, timing, newSigners(), config)
+}
+
+// unsigned configures a Path as a node does whose log is not signed: entries are final
+// at once, and peers are trusted.
+func unsigned(_ *node, cfg *Config) { cfg.Prover = nil }
+
+// found starts a cluster of n voters.
+func found(t testing.TB, n int, timing Timing, s *signers, config func(*node, *Config)) *cluster {
+	t.Helper()
 	if t, ok := t.(*testing.T); ok {
 		t.Parallel()
 	}
-	c := &cluster{t: t, config: config, dir: t.TempDir(), genesis: strings.Repeat("0a", 32), timing: timing, members: map[string]bool{}, addrs: map[string][]string{}}
+	c := &cluster{t: t, signers: s, config: config, dir: t.TempDir(), genesis: strings.Repeat("0a", 32), timing: timing, members: map[string]bool{}, addrs: map[string][]string{}}
 	for range n {
 		c.add()
 	}
@@ -92,6 +104,9 @@ func newClusterWith(t testing.TB, n int, timing Timing, config func(*node, *Conf
 		founders = append(founders, x.id)
 	}
 	c.founders = founders
+	if s != nil {
+		s.group = Group{Epoch: 1, Voters: founders, Holders: founders}
+	}
 	for _, x := range c.nodes {
 		if x.open(); x.path.cfg.Provisional {
 			continue
@@ -185,11 +200,18 @@ func (x *node) open() {
 		x.c.t.Fatal(err)
 	}
 	x.ledger = &ledger{}
-	cfg := Config{Host: x.host, Store: x.store, Applier: x.ledger, Encode: encodeEntry, Timing: x.c.timing, Logger: x.log,
-		Members:   func() []string { return x.c.ids() },
-		Founders:  x.c.founders,
-		OnFatal:   func(err error) { x.fatal.Store(&err) },
-		OnRemoved: func() { x.removed.Store(true) },
+	s := x.store
+	cfg := Config{Host: x.host, Store: s, Applier: inspected{x.ledger}, Encode: encodeEntry, Timing: x.c.timing, Logger: x.log,
+		Provisional: true,
+		Admit:       func(_ context.Context, action []byte) ([]byte, uint64, error) { return rule(s, action) },
+		Check:       func(action []byte, _ error) ([]byte, uint64, error) { return rule(s, action) },
+		Members:     func() []string { return x.c.ids() },
+		Founders:    x.c.founders,
+		OnFatal:     func(err error) { x.fatal.Store(&err) },
+		OnRemoved:   func() { x.removed.Store(true) },
+	}
+	if x.c.signers != nil {
+		cfg.Prover = x.c.signers
 	}
 	if x.c.config != nil {
 		x.c.config(x, &cfg)
@@ -203,6 +225,11 @@ func (x *node) start() {
 	x.c.t.Helper()
 	if x.path == nil {
 		x.open()
+	}
+	if x.c.signers != nil {
+		if err := x.c.signers.drive(x.path); err != nil {
+			x.c.t.Fatal(err)
+		}
 	}
 	if err := x.path.Start(); err != nil {
 		x.c.t.Fatal(err)
@@ -268,7 +295,7 @@ func eventually(t testing.TB, what string, ok func() bool) {
 // leader waits for a running node that leads and takes actions.
 func (c *cluster) leader() *node {
 	c.t.Helper()
-	var found *node
+	var leader *node
 	eventually(c.t, "a leader", func() bool {
 		for _, x := range c.nodes {
 			if x.path == nil {
@@ -276,14 +303,14 @@ func (c *cluster) leader() *node {
 			}
 			if r := x.path.running(); r != nil {
 				if _, ok := r.settled(); ok {
-					found = x
+					leader = x
 					return true
 				}
 			}
 		}
 		return false
 	})
-	return found
+	return leader
 }
 
 // underOneLeader checks something that an election spoils, again after each election.
@@ -345,8 +372,8 @@ func (c *cluster) same(nodes ...*node) {
 		var index uint64
 		var first store.Sum
 		for i, x := range nodes {
-			if x.path.Head().ConfigIndex != nodes[0].path.Head().ConfigIndex {
-				return false // an observer asks the voters for it
+			if x.path.Group().compare(nodes[0].path.Group()) != 0 {
+				return false
 			}
 			at, sum := x.moment()
 			if i == 0 {

@@ -2,31 +2,12 @@ package raftpath
 
 import (
 	"context"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/store"
 )
-
-// inspected is a ledger whose action "close" ends epoch 1.
-type inspected struct{ *ledger }
-
-func (inspected) Epoch(tx machine.Tx) (uint64, error) {
-	if closed, err := tx.Get([]byte("a/close")); closed != nil || err != nil {
-		return 2, err
-	}
-	return 1, nil
-}
-
-func (l inspected) Actions(raw []byte) [][]byte {
-	if e, ok := l.Prepare(nil, raw).(*entry); ok {
-		return e.actions
-	}
-	return nil
-}
 
 // driven is a cluster in which the test plays the voters: it attests, and begins groups.
 type driven struct {
@@ -57,22 +38,10 @@ var patient = func() Timing {
 
 func newDriven(t *testing.T, n int, timing Timing) *driven {
 	d := new(driven)
-	all := &notary{sums: map[uint64]map[store.Sum]int{}, heads: map[machine.Checkpoint]bool{}}
-	d.cluster = newClusterWith(t, n, timing, func(x *node, cfg *Config) {
-		cfg.Provisional, cfg.Applier, cfg.Prover = true, inspected{x.ledger}, signing{all, &d.attested}
+	prover := signing{newNotary(), &d.attested}
+	d.cluster = found(t, n, timing, nil, func(x *node, cfg *Config) {
+		cfg.Prover = prover
 		cfg.OnRevoked = func() { d.revoked[x.i].Add(1) }
-		s := cfg.Store
-		cfg.Check = func(action []byte, _ error) (answer []byte, seq uint64, err error) {
-			err = s.View(func(tx machine.Tx) error {
-				answer, err = tx.Get(append([]byte("a/"), action...))
-				answer = slices.Clone(answer)
-				return err
-			})
-			if string(action) == "junk" {
-				err = machine.Refuse("junk", "", "nobody signed this")
-			}
-			return answer, 0, err
-		}
 	})
 	d.begin(d.group(1, 0, logHead{}), d.nodes...)
 	return d

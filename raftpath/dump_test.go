@@ -3,6 +3,7 @@ package raftpath
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -27,21 +28,13 @@ type notary struct {
 	lacking atomic.Int64 // nanoseconds
 }
 
-// seal is one node's side of it.
-type seal struct{ *notary }
+func newNotary() *notary {
+	return &notary{sums: map[uint64]map[store.Sum]int{}, heads: map[machine.Checkpoint]bool{}}
+}
 
 func (n *notary) Begin() error           { return nil }
 func (n *notary) Known() uint64          { return 1 }
 func (n *notary) Lacking() time.Duration { return time.Duration(n.lacking.Load()) }
-
-// Signed lets the voters be as quick as the log.
-func (n *notary) Signed(ctx context.Context, above uint64) uint64 {
-	select {
-	case <-time.After(10 * time.Millisecond):
-	case <-ctx.Done():
-	}
-	return above + 1<<20
-}
 
 func (n *notary) ProveLog(_ context.Context, at machine.Checkpoint, _ uint64) ([]byte, error) {
 	n.mu.Lock()
@@ -92,24 +85,35 @@ func (n *notary) CheckState(proof []byte, sum store.Sum, state machine.Tx, entry
 	return nil
 }
 
-// notarized is a cluster that believes what is signed, and dumps its state after
-// every eighth entry.
+// notarized is a cluster that dumps its state and cuts its logs often.
 func notarized(t *testing.T, n int) *cluster {
-	all := &notary{sums: map[uint64]map[store.Sum]int{}, heads: map[machine.Checkpoint]bool{}}
 	timing := quick
 	timing.SnapshotInterval, timing.SnapshotThreshold, timing.TrailingLogs = quick.Heartbeat/4, 16, 4
-	return newClusterWith(t, n, timing, func(x *node, cfg *Config) {
-		x.ledger.dumps = 8
-		cfg.Prover = seal{all}
-	})
+	return newClusterWith(t, n, timing, dumping)
+}
+
+// dumping has a node dump its state after every eighth entry.
+func dumping(x *node, _ *Config) { x.ledger.dumps = 8 }
+
+// prune writes until these nodes have deleted their first 20 entries, and so can
+// only send a dump in their place.
+func (c *cluster) prune(t *testing.T, nodes ...*node) {
+	t.Helper()
+	for _, x := range nodes {
+		eventually(t, "old entries to be deleted", func() bool {
+			if x.first(t) > 20 {
+				return true
+			}
+			if staged, _ := x.store.Staged(); staged == 0 { // a node prunes only after a write
+				x.submit(fmt.Sprint("after ", x.entries()))
+			}
+			return false
+		})
+	}
 }
 
 func TestOldCopiesOfTheStateGoAlsoWhileTheLogIsWhole(t *testing.T) {
-	all := &notary{sums: map[uint64]map[store.Sum]int{}, heads: map[machine.Checkpoint]bool{}}
-	c := newClusterWith(t, 3, quick, func(x *node, cfg *Config) {
-		x.ledger.dumps = 4
-		cfg.Prover = seal{all}
-	})
+	c := newClusterWith(t, 3, quick, func(x *node, _ *Config) { x.ledger.dumps = 4 })
 	for i := range 15 {
 		c.write(4, strings.Repeat("more", i+1))
 		c.same(c.nodes...)
@@ -147,8 +151,8 @@ func TestNewcomersInstallASignedCopyOfTheState(t *testing.T) {
 	early.start()
 	c.same(c.nodes...)
 	c.write(60, "more")
+	c.prune(t, c.nodes[:3]...)
 	for _, x := range c.nodes[:3] {
-		eventually(t, "the log to be cut", func() bool { return x.first(t) > 20 })
 		if dumps, err := os.ReadDir(filepath.Join(x.dir, "dumps")); err != nil || len(dumps) == 0 || len(dumps) > 8 {
 			t.Errorf("%d copies of the state are kept, %v", len(dumps), err)
 		}
@@ -164,9 +168,7 @@ func TestNewcomersInstallASignedCopyOfTheState(t *testing.T) {
 func TestAStateThatNobodySignedIsNotInstalled(t *testing.T) {
 	c := notarized(t, 3)
 	c.write(70, "entry")
-	for _, x := range c.nodes {
-		eventually(t, "the log to be cut", func() bool { return x.first(t) > 20 })
-	}
+	c.prune(t, c.nodes...)
 	liar, x := c.followers()[0], c.add()
 	x.open()
 	real := liar.path

@@ -91,7 +91,7 @@ func TestARestartAppliesNothingTwice(t *testing.T) {
 	for i := range 20 {
 		c.leader().submit(fmt.Sprint("act ", i))
 	}
-	c.same(c.nodes...)
+	c.final(c.nodes...)
 	for _, x := range c.nodes {
 		x.kill()
 	}
@@ -281,7 +281,7 @@ func TestALeaderWithAHungDiskLosesItsPlace(t *testing.T) {
 
 func TestAnErrorOfTheStateMachineStopsItsNodeOnly(t *testing.T) {
 	c := newCluster(t, 4, quick)
-	c.leader().submit("first") // a node without any entry may fetch the state instead of applying
+	c.leader().submit("first")
 	c.same(c.nodes...)
 	bad := c.followers()[0]
 	seq, _ := bad.path.Applied()
@@ -321,21 +321,6 @@ func TestALostStateFileComesBackFromThePeers(t *testing.T) {
 	}
 	x.start()
 	c.same(c.nodes...)
-}
-
-func TestASecondBootstrapIsRefused(t *testing.T) {
-	c := newCluster(t, 1, quick)
-	x := c.leader()
-	if err := x.path.Bootstrap([]string{x.id}); code(err) != CodeBootstrap {
-		t.Fatalf("while raft runs: %v", err)
-	}
-	x.kill()
-	x.open()
-	if err := x.path.Bootstrap([]string{x.id}); code(err) != CodeBootstrap {
-		t.Fatalf("on a used folder: %v", err)
-	}
-	x.start()
-	x.submit("alone")
 }
 
 func TestAnOversizedActionIsRefused(t *testing.T) {

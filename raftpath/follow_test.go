@@ -29,7 +29,7 @@ func TestAMemberThatHoldsAnObserverBackIsLeft(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			all := notarized(t, 3)
 			all.write(3, "entry")
-			all.same(all.nodes...)
+			all.final(all.nodes...)
 			liar, x := all.followers()[0], all.add()
 			x.open()
 			if !c.first {
@@ -37,7 +37,7 @@ func TestAMemberThatHoldsAnObserverBackIsLeft(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			x.path.cfg.Prover.(seal).lacking.Store(int64(c.lacking))
+			all.signers.lacking.Store(int64(c.lacking))
 			snapshot, err := liar.store.Snapshot()
 			if err != nil {
 				t.Fatal(err)

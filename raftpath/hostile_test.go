@@ -204,19 +204,18 @@ func TestAnEntryFromTheFutureIsNotTaken(t *testing.T) {
 }
 
 func TestTheLeaderOrdersOnlyWhatItAdmits(t *testing.T) {
-	c := newClusterWith(t, 3, quick, func(_ *node, cfg *Config) {
-		cfg.Admit = func(_ context.Context, action []byte) ([]byte, uint64, error) {
-			switch string(action) {
-			case "junk":
-				return nil, 0, machine.Refuse("junk", "", "nobody signed this")
-			case "known":
-				return []byte("as before"), 1, nil
-			}
-			return nil, 0, nil
+	c := newCluster(t, 3, quick)
+	first, at := c.leader().submit("known")
+	c.same(c.nodes...)
+	var f *node
+	c.underOneLeader(func(l *node, _ uint64) error {
+		f = c.without(l)[0]
+		before := l.entries()
+		if answer, seq := f.submit("known"); answer != first || seq != at || l.entries() != before {
+			return fmt.Errorf("an action that was ordered before: %q in entry %d, and %d new entries", answer, seq, l.entries()-before)
 		}
+		return nil
 	})
-	c.leader().submit("first")
-	f := c.followers()[0]
 	answers := make(chan error, 8)
 	for i := range 8 { // in one batch or several
 		go func() {
@@ -235,11 +234,8 @@ func TestTheLeaderOrdersOnlyWhatItAdmits(t *testing.T) {
 	if refused != 4 {
 		t.Errorf("%d of 4 were refused", refused)
 	}
-	if answer, seq := f.submit("known"); answer != "as before" || seq != 1 {
-		t.Errorf("an action that was ordered before: %q in entry %d", answer, seq)
-	}
 	c.same(c.nodes...)
-	for action, ordered := range map[string]bool{"junk": false, "known": false, "good": true} {
+	for action, ordered := range map[string]bool{"junk": false, "good": true} {
 		if got := f.get("a/" + action); (got != "") != ordered {
 			t.Errorf("%s: the log says %q", action, got)
 		}

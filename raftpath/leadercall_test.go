@@ -46,7 +46,7 @@ func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
 	x.open()
 	taken := old.freeze()
 	next.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) {
-		return nil, machine.Refuse("final", "", "the new leader's answer")
+		return nil, machine.Refuse("junk", "", "the new leader's answer")
 	})
 	x.path.hear(old.id, 0)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -57,14 +57,14 @@ func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
 	go func() { errs <- x.path.ReadIndex(ctx) }()
 	for n := range maxForwards + queued {
 		go func() {
-			_, _, err := x.path.Submit(ctx, fmt.Append(nil, n))
+			_, _, err := x.path.Submit(ctx, fmt.Append(nil, "junk ", n))
 			errs <- err
 		}()
 	}
 	eventually(t, "requests in flight and queued", func() bool { return taken.Load() == 1+maxForwards && x.path.forwards.waiting() == queued })
 	x.path.hear(next.id, 0)
 	for range cap(errs) {
-		if err := <-errs; code(err) != "final" {
+		if err := <-errs; code(err) != "junk" {
 			t.Errorf("got %v, want the new leader's answer", err)
 		}
 	}
@@ -93,14 +93,11 @@ func TestAWriteThatAFormerLeaderTookHasAnUnknownOutcome(t *testing.T) {
 }
 
 func TestAnElectionEndsOnlyTheCallsToOtherNodes(t *testing.T) {
-	c := newCluster(t, 0, quick)
-	x := c.add()
+	x := newCluster(t, 1, quick).leader()
+	x.kill()
 	x.open()
 	other, endOther := x.path.calls.begin(t.Context(), "a former leader")
 	own, endOwn := x.path.calls.begin(t.Context(), x.id)
-	if err := x.path.Bootstrap([]string{x.id}); err != nil {
-		t.Fatal(err)
-	}
 	x.start()
 	eventually(t, "the call to the former leader to end", func() bool { return other.Err() != nil })
 	endOther()

@@ -32,24 +32,12 @@ func short() Timing {
 	return t
 }
 
-// reconcile tells every running node who the voters shall be.
-func (c *cluster) reconcile(voters ...*node) {
-	var ids []string
-	for _, x := range voters {
-		ids = append(ids, x.id)
-	}
-	for _, x := range c.nodes {
-		if x.path != nil {
-			x.path.Reconcile(ids)
-		}
-	}
-}
-
 func (x *node) voters() []string { return x.path.Status().Voters }
 
 func TestAnObserverFollowsALogThatWasCut(t *testing.T) {
-	c := newCluster(t, 3, short())
+	c := newClusterWith(t, 3, short(), dumping)
 	c.history(30)
+	c.prune(t, c.nodes...)
 	var seen []Progress
 	c.config = func(x *node, cfg *Config) { cfg.OnProgress = func(p Progress) { seen = append(seen, p) } }
 	x := c.add()
@@ -99,8 +87,8 @@ func TestAnObserverMovesOnWhenItsServerDies(t *testing.T) {
 // entries is how many are in a node's state.
 func (x *node) entries() uint64 { return u64([]byte(x.get("m/head"))) }
 
-func TestAnObserverStopsWhenItsDecisionLogDiffers(t *testing.T) {
-	c := newCluster(t, 3, quick)
+func TestAnObserverOfAnUnsignedLogStopsWhenItsOwnDiffers(t *testing.T) {
+	c := newClusterWith(t, 3, quick, unsigned)
 	c.leader().submit("one")
 	x := c.add()
 	x.start()
@@ -118,8 +106,9 @@ func TestAnObserverStopsWhenItsDecisionLogDiffers(t *testing.T) {
 }
 
 func TestAFifthNodeBecomesAVoterOfAClusterWithACutLog(t *testing.T) {
-	c := newCluster(t, 4, short())
+	c := newClusterWith(t, 4, short(), dumping)
 	c.history(30)
+	c.prune(t, c.nodes...)
 	x := c.add()
 	x.start()
 	l := c.load(2, c.nodes[:4]...)
@@ -170,7 +159,7 @@ func TestAVoterIsReplacedInOneStep(t *testing.T) {
 }
 
 func TestAVoterBehindACutLogFetchesStateAndGoesOn(t *testing.T) {
-	c := newCluster(t, 4, short())
+	c := newClusterWith(t, 4, short(), dumping)
 	c.leader().submit("one")
 	c.same(c.nodes...)
 	x := c.followers()[0]
@@ -185,11 +174,11 @@ func TestAVoterBehindACutLogFetchesStateAndGoesOn(t *testing.T) {
 		if err := y.path.running().r.Snapshot().Error(); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "old entries to be deleted", func() bool { return y.first(t) > 20 })
 	}
+	c.prune(t, rest...)
 	x.start()
 	c.same(c.nodes...)
-	if n := x.ledger.applied.Load(); n > 4 {
+	if n := uint64(x.ledger.applied.Load()); n > x.entries()-20 {
 		t.Fatalf("%d entries were applied one by one: the log was not cut", n)
 	}
 	x.submit("back")

@@ -68,10 +68,10 @@ func (c *betweenAttempts) Done() <-chan struct{} {
 }
 
 func TestMoreActionsThanMayBeUnderWayAreForwardedInTurn(t *testing.T) {
-	x := forwarding(t, func(int64) error { return machine.Refuse("final", "", "this is the answer") })
+	x := forwarding(t, func(int64) error { return machine.Refuse("junk", "", "this is the answer") })
 	for n := range 3 * maxForwards {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
-		if _, _, err := x.path.Submit(ctx, fmt.Append(nil, n)); code(err) != "final" {
+		if _, _, err := x.path.Submit(ctx, fmt.Append(nil, "junk ", n)); code(err) != "junk" {
 			t.Fatalf("action %d: %v", n+1, err)
 		}
 		cancel()

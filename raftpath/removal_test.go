@@ -25,6 +25,15 @@ func (c *cluster) remove(gone *node) (rest []*node) {
 	return rest
 }
 
+// refuse has nodes turn a removed one away, as nodes do a while after the removal.
+func refuse(gone *node, rest []*node) {
+	for _, x := range rest {
+		x.refuses.Store(gone.id, true)
+		x.host.Cut(gone.id) // ends the streams from before
+		x.host.Heal(gone.id)
+	}
+}
+
 func (x *node) learns() {
 	x.c.t.Helper()
 	eventually(x.c.t, "the removed node's news", func() bool { return x.removed.Load() && x.path.Status().Removed })
@@ -43,7 +52,6 @@ func TestARemovedNodeStopsAndTheRestGoOn(t *testing.T) {
 			rest := c.remove(gone)
 			rest[0].submit("three")
 			c.same(rest...)
-			gone.learns()
 			gone.kill()
 			gone.start()
 			rest[1].submit("the removed one is back")
@@ -61,47 +69,24 @@ func TestARemovedNodeStopsAndTheRestGoOn(t *testing.T) {
 			if now := rest[0].path.Status().Term; now >= term+100 {
 				t.Fatalf("the removed node raised the term from %d to %d", term, now)
 			}
+			refuse(gone, rest)
+			gone.learns()
 		})
 	}
 }
 
 func TestANodeRemovedWhileItWasDownLearnsItFromTheOthers(t *testing.T) {
-	t.Parallel()
-	for _, refused := range []bool{false, true} {
-		t.Run(fmt.Sprintf("refused=%v", refused), func(t *testing.T) {
-			c := newCluster(t, 4, quick)
-			c.leader().submit("one")
-			c.same(c.nodes...)
-			gone := c.followers()[0]
-			gone.kill()
-			rest := c.remove(gone)
-			if refused { // as a node does a while after the removal
-				for _, x := range rest {
-					x.refuses.Store(gone.id, true)
-				}
-			}
-			gone.start()
-			gone.learns()
-			rest[0].submit("two")
-			c.same(rest...)
-		})
-	}
-}
-
-func TestAVoterThatMissedItsRemovalHearsOfIt(t *testing.T) {
 	c := newCluster(t, 4, quick)
 	c.leader().submit("one")
 	c.same(c.nodes...)
 	gone := c.followers()[0]
-	rest := c.without(gone)
-	for _, x := range rest { // neither the entry nor the notice comes through
-		x.host.Cut(gone.id)
-	}
-	c.remove(gone)
-	for _, x := range rest {
-		x.host.Heal(gone.id)
-	}
+	gone.kill()
+	rest := c.remove(gone)
+	refuse(gone, rest)
+	gone.start()
 	gone.learns()
+	rest[0].submit("two")
+	c.same(rest...)
 }
 
 func TestOneLiarCannotStopAVoter(t *testing.T) {

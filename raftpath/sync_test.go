@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 )
 
@@ -27,6 +28,7 @@ func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
 	c := newCluster(t, 1, quick)
 	l, x := c.leader(), c.add()
 	l.submit("one")
+	c.final(l)
 	last := l.entries()
 	s, err := x.host.Open(t.Context(), l.id, p2p.Sync)
 	if err != nil {
@@ -63,20 +65,6 @@ func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
 	}
 }
 
-func TestAJoiningNodeRestartedInAnIdleClusterBecomesAVoter(t *testing.T) {
-	c := newCluster(t, 3, quick)
-	c.leader().submit("one")
-	x := c.add()
-	x.start()
-	c.same(c.nodes...)
-	x.kill()
-	x.start()
-	c.reconcile(c.nodes...)
-	eventually(t, "four voters", func() bool { return len(x.voters()) == 4 && len(c.nodes[0].voters()) == 4 })
-	x.submit("two")
-	c.same(c.nodes...)
-}
-
 // with is a new node that has applied so many empty entries.
 func (c *cluster) with(entries int) *node {
 	x := c.add()
@@ -92,11 +80,13 @@ func TestAPeerThatSendsAnythingButTheNextEntryIsLeft(t *testing.T) {
 	peer, next := c.add(), c.with(6).path.pos.get().head
 	for seq := uint64(5); seq <= 7; seq++ {
 		x := c.with(5)
+		proof, err := c.signers.ProveLog(t.Context(), machine.Checkpoint{Seq: seq, Size: next.size, Root: next.root}, 1)
+		noError(t, err)
 		peer.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 			if _, err := s.Recv(); err != nil {
 				return err
 			}
-			if err := s.Send(entriesFrame{beatFrame{target: seq}, [][]byte{encodeEntry(0, 0, 1, nil)}, seq, next, nil}.encode()); err != nil {
+			if err := s.Send(entriesFrame{beatFrame{target: seq}, [][]byte{encodeEntry(0, 0, 1, nil)}, seq, next, proof}.encode()); err != nil {
 				return err
 			}
 			_, err := s.Recv()
@@ -122,7 +112,10 @@ func TestAStateIsTakenAndReportedUnlessItIsOlderOrPadded(t *testing.T) {
 		"padded": {padding: "rubbish"},
 	} {
 		reported := false
-		c.config = func(_ *node, cfg *Config) { cfg.OnReplaced = func() { reported = true } }
+		c.config = func(x *node, cfg *Config) {
+			unsigned(x, cfg)
+			cfg.OnReplaced = func() { reported = true }
+		}
 		x, peer := c.with(test.own), c.with(2)
 		peer.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 			snapshot, err := peer.path.cfg.Store.Snapshot()

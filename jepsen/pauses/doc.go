@@ -1,6 +1,7 @@
 // Package pauses tests the Raft plane alone under pauses of its leader. Each node is
 // a process made from the test binary, with a trivial state machine, so that timeouts
-// can be far shorter and writes far denser than with whole nodes.
+// can be far shorter and writes far denser than with whole nodes. Its Path is
+// configured as a node's is, and the test attests the entries that a majority has applied.
 //
 // hashicorp/raft's fast path for heartbeats changes term and state beside the
 // main thread (its issue 695): when a leader stands still under load and comes

@@ -2,6 +2,7 @@ package pauses
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"crypto/ed25519"
 	"crypto/sha256"
@@ -65,6 +66,7 @@ var pauseTiming = raftpath.Timing{
 //
 //	state       State
 //	dump FROM   []Applied from entry FROM on
+//	final SEQ   says that the entries up to SEQ are attested; null
 //	acked       map of every acknowledged write to its answer
 //	get         map of every write in the state to its answer
 //	quiet       stops the clients; null
@@ -106,11 +108,12 @@ func RunNode(in io.Reader, out io.Writer) error {
 }
 
 type nodeProcess struct {
-	host  *p2p.Host
-	store *store.Store
-	path  *raftpath.Path
-	stop  context.CancelFunc
-	wg    sync.WaitGroup
+	host   *p2p.Host
+	store  *store.Store
+	path   *raftpath.Path
+	prover prover
+	stop   context.CancelFunc
+	wg     sync.WaitGroup
 
 	mu    sync.Mutex
 	log   []Applied
@@ -136,12 +139,25 @@ func startNode(s Setup) (*nodeProcess, error) {
 	if n.store, err = store.Open(s.Dir); err != nil {
 		return nil, err
 	}
-	n.path, err = raftpath.New(raftpath.Config{Host: n.host, Store: n.store, Applier: register{}, Encode: encode, Timing: pauseTiming,
-		OnApplied: n.applied, Logger: logger, UnsafeFastPath: s.FastPath})
+	n.path, err = raftpath.New(raftpath.Config{
+		Host:           n.host,
+		Store:          n.store,
+		Applier:        register{},
+		Encode:         encode,
+		Provisional:    true,
+		Prover:         &n.prover,
+		Admit:          func(_ context.Context, action []byte) ([]byte, uint64, error) { return n.answered(action) },
+		Check:          func(action []byte, _ error) ([]byte, uint64, error) { return n.answered(action) },
+		OnApplied:      n.applied,
+		Timing:         pauseTiming,
+		Logger:         logger,
+		UnsafeFastPath: s.FastPath,
+	})
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(n.path.Bootstrap(ids), n.path.Start()); err != nil {
+	first := raftpath.Group{Epoch: 1, Voters: ids}
+	if err := errors.Join(n.path.Begin(context.Background(), first), n.path.Start()); err != nil {
 		return nil, err
 	}
 	ctx, stop := context.WithCancel(context.Background())
@@ -150,6 +166,19 @@ func startNode(s Setup) (*nodeProcess, error) {
 		n.wg.Go(func() { n.client(ctx, fmt.Sprintf("n%d c%d", s.Index, c)) })
 	}
 	return n, nil
+}
+
+// answered returns the first answer to an action and its entry's number, if it has been applied.
+func (n *nodeProcess) answered(action []byte) (answer []byte, seq uint64, err error) {
+	err = n.store.View(func(tx machine.Tx) error {
+		b, err := tx.Get(append([]byte("a/"), action...))
+		answer = bytes.Clone(b)
+		return err
+	})
+	if answer != nil {
+		seq, err = strconv.ParseUint(string(answer), 10, 64)
+	}
+	return answer, seq, err
 }
 
 // client writes without end.
@@ -198,6 +227,14 @@ func (n *nodeProcess) command(words []string) (any, error) {
 			at--
 		}
 		return n.log[at:], nil
+	case len(words) == 2 && words[0] == "final":
+		seq, err := strconv.ParseUint(words[1], 10, 64)
+		if err != nil {
+			return nil, err
+		}
+		n.path.Finalize(seq)
+		n.prover.signed.Store(seq)
+		return nil, nil
 	case len(words) == 1 && words[0] == "quiet":
 		n.stop()
 		n.wg.Wait()
@@ -241,6 +278,39 @@ func encode(generation, epoch uint64, stamp machine.Stamp, actions [][]byte) []b
 	return b
 }
 
+func decode(entry []byte) (_ machine.Stamp, actions [][]byte, ok bool) {
+	stamp, k := binary.Uvarint(entry)
+	if k <= 0 {
+		return 0, nil, false
+	}
+	for entry = entry[k:]; len(entry) > 0; {
+		size, k := binary.Uvarint(entry)
+		if k <= 0 || size > uint64(len(entry)-k) {
+			return 0, nil, false
+		}
+		actions, entry = append(actions, entry[k:k+int(size)]), entry[k+int(size):]
+	}
+	return machine.Stamp(stamp), actions, true
+}
+
+func (register) Actions(entry []byte) [][]byte {
+	_, actions, _ := decode(entry)
+	return actions
+}
+
+func (register) Epoch(machine.Tx) (uint64, error) { return 1, nil }
+
+func rootKey(seq uint64) []byte { return binary.BigEndian.AppendUint64([]byte("m/root/"), seq) }
+
+// CheckpointAt gives the head of a hash chain that has one leaf for each entry.
+func (register) CheckpointAt(tx machine.Tx, seq uint64) (machine.Checkpoint, bool, error) {
+	root, err := tx.Get(rootKey(seq))
+	if err != nil || root == nil {
+		return machine.Checkpoint{}, false, err
+	}
+	return machine.Checkpoint{Seq: seq, Size: seq, Root: [32]byte(root)}, true, nil
+}
+
 func (register) Prepare(_ machine.Tx, entry []byte) any { return entry }
 
 func (r register) Apply(tx machine.Tx, prepared any) (raftpath.Outcome, error) {
@@ -250,19 +320,22 @@ func (r register) Apply(tx machine.Tx, prepared any) (raftpath.Outcome, error) {
 	if err != nil {
 		return raftpath.Outcome{}, err
 	}
+	before, _, err := r.CheckpointAt(tx, seq)
+	if err != nil {
+		return raftpath.Outcome{}, err
+	}
+	root := sha256.Sum256(append(before.Root[:], sum[:]...))
+	if err := tx.Put(rootKey(seq+1), root[:]); err != nil {
+		return raftpath.Outcome{}, err
+	}
 	out := raftpath.Outcome{Seq: seq + 1, Stamp: last, Events: hex.EncodeToString(sum[:8])}
-	stamp, k := binary.Uvarint(entry)
-	if k <= 0 {
+	stamp, actions, ok := decode(entry)
+	if !ok {
 		return out, errors.New("undecodable entry")
 	}
-	out.Stamp = max(last, machine.Stamp(stamp))
-	for entry = entry[k:]; len(entry) > 0; {
-		size, k := binary.Uvarint(entry)
-		if k <= 0 || size > uint64(len(entry)-k) {
-			return out, errors.New("undecodable entry")
-		}
-		key := append([]byte("a/"), entry[k:k+int(size)]...)
-		entry = entry[k+int(size):]
+	out.Stamp = max(last, stamp)
+	for _, action := range actions {
+		key := append([]byte("a/"), action...)
 		answer, err := tx.Get(key)
 		if err != nil {
 			return out, err

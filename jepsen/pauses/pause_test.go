@@ -116,6 +116,19 @@ func compare(c *Cluster, a *Agreement) error {
 			}
 		}
 	}
+	return attest(c, a)
+}
+
+// attest tells each node which of the entries that it has shown a majority has shown too.
+func attest(c *Cluster, a *Agreement) error {
+	common := slices.Sorted(slices.Values(a.next))[(len(c.Nodes)-1)/2]
+	for _, p := range c.Nodes {
+		var none any
+		err := p.Ask(fmt.Sprint("final ", min(common, a.Next(p.Index))-1), &none, 3*time.Second)
+		if err != nil && !errors.Is(err, ErrSilent) {
+			return err
+		}
+	}
 	return nil
 }
 

@@ -1,0 +1,172 @@
+package raftpath
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// signers stands in for a cluster's finality services. It attests a head once a quorum
+// of the voters has applied it, and begins the next group once the entry that closes
+// an epoch is attested. It never resets: tests of resets use newDriven.
+type signers struct {
+	*notary
+
+	mu       sync.Mutex
+	changed  chan struct{} // closed and replaced at each signature
+	group    Group
+	next     []string             // the voters of the next epoch
+	last     map[string]logHead   // the last head that each node has applied
+	seen     map[logHead][]string // the voters that have signed a head
+	attested map[logHead]bool
+	size     uint64 // of the largest attested head
+}
+
+func newSigners() *signers {
+	return &signers{
+		notary:   newNotary(),
+		changed:  make(chan struct{}),
+		last:     map[string]logHead{},
+		seen:     map[logHead][]string{},
+		attested: map[logHead]bool{},
+	}
+}
+
+// now returns the present group, the attested size, and a channel that is closed when they may have changed.
+func (s *signers) now() (Group, uint64, <-chan struct{}) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.group, s.size, s.changed
+}
+
+func (s *signers) Signed(ctx context.Context, above uint64) uint64 {
+	for {
+		_, size, changed := s.now()
+		if size > above {
+			return size
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return size
+		}
+	}
+}
+
+// sign counts a node's signature of a position, if the node is a voter.
+func (s *signers) sign(id string, at position) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	close(s.changed)
+	s.changed, s.last[id] = make(chan struct{}), at.head
+	voters := s.group.Voters
+	if s.attested[at.head] || !slices.Contains(voters, id) || slices.Contains(s.seen[at.head], id) {
+		return
+	}
+	s.seen[at.head] = append(s.seen[at.head], id)
+	if faulty := (len(voters) - 1) / 3; 2*len(s.seen[at.head]) <= len(voters)+faulty {
+		return
+	}
+	delete(s.seen, at.head)
+	s.attested[at.head], s.size = true, max(s.size, at.head.size)
+	if at.epoch > s.group.Epoch {
+		s.group = Group{Epoch: at.epoch, Size: at.head.size, Root: at.head.root, Voters: s.next, Holders: voters}
+	}
+}
+
+// drive does for a Path that is not started yet what a node's finality service does.
+func (s *signers) drive(p *Path) error {
+	s.mu.Lock()
+	signed, g := s.last[p.id], s.group
+	s.mu.Unlock()
+	if _, err := p.Replay(signed.size, signed.root); err != nil {
+		return err
+	}
+	if g.Size == 0 || g.compare(p.Group()) == 0 { // nothing has to be fetched first
+		if err := p.Begin(p.ctx, g); err != nil {
+			return err
+		}
+	}
+	p.spawn(func() { s.signApplied(p) })
+	p.spawn(func() { s.followAttested(p) })
+	return nil
+}
+
+func headAfter(p *Path, seq uint64) (head logHead) {
+	_ = p.cfg.Store.View(func(tx machine.Tx) (err error) { // no head is signed or final then
+		head, err = p.headAt(tx, seq)
+		return err
+	})
+	return head
+}
+
+// signApplied signs every head of a node's log until its Path is closed.
+func (s *signers) signApplied(p *Path) {
+	for seq := max(p.pos.getFinal(), 1); p.WaitApplied(p.ctx, seq) == nil; seq++ {
+		at := p.pos.get()
+		if at.seq != seq { // an entry that closes an epoch is the last until it is attested
+			at = position{head: headAfter(p, seq)}
+		}
+		s.sign(p.id, at)
+	}
+}
+
+// followAttested finalizes a node's entries and begins its groups until its Path is closed.
+func (s *signers) followAttested(p *Path) {
+	var begun Group
+	for p.Fatal() == nil {
+		g, size, changed := s.now()
+		if seq := min(size, p.pos.get().seq); seq > p.pos.getFinal() && s.isAttested(headAfter(p, seq)) {
+			p.Finalize(seq) // a ledger's log has one leaf for each entry
+		}
+		if g.compare(begun) > 0 {
+			if err := p.Begin(p.ctx, g); err != nil && p.ctx.Err() == nil {
+				p.Halt(err)
+			}
+			begun = g
+		}
+		select {
+		case <-changed:
+		case <-p.ctx.Done():
+			return
+		}
+	}
+}
+
+func (s *signers) isAttested(head logHead) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.attested[head]
+}
+
+// reconcile changes the voters.
+func (c *cluster) reconcile(voters ...*node) {
+	c.t.Helper()
+	var ids []string
+	for _, x := range voters {
+		ids = append(ids, x.id)
+	}
+	if c.signers == nil {
+		for _, x := range c.running() {
+			x.path.Reconcile(ids)
+		}
+		return
+	}
+	c.signers.mu.Lock()
+	epoch := c.signers.group.Epoch
+	c.signers.next = ids
+	c.signers.mu.Unlock()
+	c.leader().submit(fmt.Sprint("close epoch ", epoch))
+}
+
+// final waits until these nodes have applied the same entries, and all of them are final.
+func (c *cluster) final(nodes ...*node) {
+	c.t.Helper()
+	c.same(nodes...)
+	for _, x := range nodes {
+		eventually(c.t, "all entries to be final", func() bool { return x.path.pos.getFinal() == x.path.pos.get().seq })
+	}
+}

@@ -43,7 +43,7 @@ func wellFormed(action []byte) ([]byte, sign.Unverified, error) {
 // admit judges an action by this node's state; ok: it was answered before. What
 // the state does not know may have come about a moment ago: the node looks again
 // after catching up.
-func (d *admission) admit(ctx context.Context, u sign.Unverified) (before fsm.Answer, ok bool, err error) {
+func (d *admission) admit(ctx context.Context, u sign.Unverified) (before orderedAnswer, ok bool, err error) {
 	if a := u.Action(); a.Cluster != d.cluster {
 		return before, false, machine.Refuse(machine.CodeWrongCluster, "sign for this cluster's id; if it was restored from a backup, run `deliberd genesis accept` with its new genesis file", "the action is for cluster %.12s…, this is %.12s…", a.Cluster, d.cluster)
 	}
@@ -63,20 +63,20 @@ func (d *admission) admit(ctx context.Context, u sign.Unverified) (before fsm.An
 
 // checkAgain repeats a check that has refused, after catching up. Unless ctx asks for
 // [api.Ordered], a refusal stands only once the state that it rests on is attested.
-func (d *admission) checkAgain(ctx context.Context, u sign.Unverified) (fsm.Answer, bool, error) {
+func (d *admission) checkAgain(ctx context.Context, u sign.Unverified) (orderedAnswer, bool, error) {
 	if err := d.unknown.wait(ctx); err != nil {
-		return fsm.Answer{}, false, err
+		return orderedAnswer{}, false, err
 	}
 	for {
-		revocations := d.feed.revocations.Load()
 		before, ok, err := d.check(u)
 		if _, refused := machine.IsRefusal(err); !refused || !d.wantsAttested(ctx) {
 			return before, ok, err
 		}
-		if late := d.settle(ctx); late != nil {
-			return before, false, late
+		attested, late := d.awaitEntry(ctx, before.end)
+		if late != nil {
+			return before, false, explainWait(late, errReadNotAttested)
 		}
-		if d.feed.revocations.Load() == revocations {
+		if attested {
 			return before, false, err
 		}
 	}
@@ -102,27 +102,39 @@ func (d *admission) charge(u sign.Unverified) error {
 }
 
 // check finds the actor's key, verifies the signature under it, and asks what
-// the state machine says without deciding.
-func (d *admission) check(u sign.Unverified) (before fsm.Answer, ok bool, err error) {
-	a := u.Action()
-	err = d.store.View(func(tx machine.Tx) error {
-		var v machine.Verified
-		err := d.fsm.Authenticate(tx, a.Actor, a.KID, func(key sign.PublicKey) (err error) {
-			v, err = d.verifier.verify(u, key)
-			return err
-		})
-		if err != nil {
-			return err
+// the state machine says without deciding. With a refusal, before.end names the
+// state that refuses.
+func (d *admission) check(u sign.Unverified) (before orderedAnswer, ok bool, err error) {
+	err = d.store.View(func(tx machine.Tx) (err error) {
+		before.Answer, ok, err = d.checkIn(tx, u)
+		if _, refused := machine.IsRefusal(err); ok || refused {
+			var failed error
+			if before.end, failed = entryEnd(tx, before.Seq); failed != nil {
+				return failed
+			}
 		}
-		if before, ok, err = d.fsm.Answered(tx, v); ok || err != nil {
-			return err
-		}
-		if err := d.fsm.Check(tx, a); err != nil {
-			return err
-		}
-		return d.fsm.CheckStranger(tx, u)
+		return err
 	})
 	return before, ok, err
+}
+
+func (d *admission) checkIn(tx machine.Tx, u sign.Unverified) (before fsm.Answer, ok bool, err error) {
+	a := u.Action()
+	var v machine.Verified
+	err = d.fsm.Authenticate(tx, a.Actor, a.KID, func(key sign.PublicKey) (err error) {
+		v, err = d.verifier.verify(u, key)
+		return err
+	})
+	if err != nil {
+		return before, false, err
+	}
+	if before, ok, err = d.fsm.Answered(tx, v); ok || err != nil {
+		return before, ok, err
+	}
+	if err := d.fsm.Check(tx, a); err != nil {
+		return before, false, err
+	}
+	return before, false, d.fsm.CheckStranger(tx, u)
 }
 
 // judge is what a leader asks about an action that another node forwards.
@@ -135,6 +147,6 @@ func (d *admission) judge(ctx context.Context, action []byte) (answer []byte, se
 	if err != nil || !ok {
 		return nil, 0, err
 	}
-	answer, err = encodeAnswer(before)
+	answer, err = before.encode(nil)
 	return answer, before.Seq, err
 }

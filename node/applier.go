@@ -91,7 +91,7 @@ func (a applier) Apply(tx machine.Tx, prepared any) (raftpath.Outcome, error) {
 	var texts arena.Arena
 	var text []byte
 	for _, answer := range out.Answers {
-		if text, err = encodeAnswerIn(text, answer); err != nil {
+		if text, err = (orderedAnswer{answer, out.Checkpoint}).encode(text); err != nil {
 			return raftpath.Outcome{}, fmt.Errorf("encode answer: %w", err)
 		}
 		answers = append(answers, texts.Bytes(text))
@@ -103,15 +103,13 @@ func (a applier) Apply(tx machine.Tx, prepared any) (raftpath.Outcome, error) {
 	return outcome, nil
 }
 
-// encodeAnswer is [json.Marshal], quick for what every node encodes for every
+// encodeAnswerIn is [json.Marshal], quick for what every node encodes for every
 // accepted action: an id that is a ULID, numbers, and canonical JSON.
-func encodeAnswer(a fsm.Answer) ([]byte, error) { return encodeAnswerIn(nil, a) }
-
 func encodeAnswerIn(buffer []byte, a fsm.Answer) ([]byte, error) {
 	if a.Refusal != nil || len(a.Result) == 0 {
 		return json.Marshal(a)
 	}
-	out := append(append(slices.Grow(buffer[:0], len(a.Result)+128), `{"action_id":"`...), a.ActionID...)
+	out := append(append(slices.Grow(buffer[:0], len(a.Result)+128+endSize), `{"action_id":"`...), a.ActionID...)
 	out = strconv.AppendUint(append(out, `","seq":`...), a.Seq, 10)
 	out = strconv.AppendInt(append(out, `,"stamp_ms":`...), int64(a.Stamp), 10)
 	out = append(append(out, `,"result":`...), a.Result...)

@@ -51,8 +51,8 @@ func (n *Node) hurry() {
 	}
 }
 
-// onRevoked is called after applied entries were dropped, and before others are applied
-// in their place. Streams and waiting requests compare what they saw with the store.
+// onRevoked is called some time after applied entries were dropped, and only wakes streams
+// and waiting requests. They compare the roots that they saw with the store's.
 // Webhooks and the Coalition host read only final state, so they have nothing to undo.
 func (n *Node) onRevoked() {
 	n.feed.revocations.Add(1)
@@ -103,15 +103,13 @@ func lastEntry(tx machine.Tx) (machine.Checkpoint, error) {
 	return end, err
 }
 
-// entryEnd is the end of an applied entry, or of the last one if seq names none.
-func (a *attestation) entryEnd(seq uint64) (end machine.Checkpoint, err error) {
-	err = a.store.View(func(tx machine.Tx) (err error) {
-		found := false
-		if end, found, err = fsm.CheckpointAt(tx, seq); err == nil && (!found || seq == 0) {
-			end, err = lastEntry(tx)
-		}
-		return err
-	})
+// entryEnd is the end of an entry that a state shows the effects of. Where the state has
+// no checkpoint for seq, it is the end of the last entry, which covers the whole state.
+func entryEnd(tx machine.Tx, seq uint64) (machine.Checkpoint, error) {
+	end, found, err := fsm.CheckpointAt(tx, seq)
+	if err == nil && (!found || seq == 0) {
+		return lastEntry(tx)
+	}
 	return end, err
 }
 
@@ -183,7 +181,8 @@ func (a *attestation) awaitLeaves(ctx context.Context, size uint64) error {
 // settle waits until every entry that this node has applied is attested or revoked.
 func (a *attestation) settle(ctx context.Context) error {
 	for {
-		end, err := a.entryEnd(0)
+		var end machine.Checkpoint
+		err := a.store.View(func(tx machine.Tx) (err error) { end, err = lastEntry(tx); return err })
 		if err != nil {
 			return err
 		}
@@ -218,31 +217,25 @@ func (a *attestation) settled(ctx context.Context) error {
 
 // attestedAnswer runs submit and returns its answer once the entry that gave it is
 // attested. If that entry is revoked, again must order the action anew.
-func (a *attestation) attestedAnswer(ctx context.Context, submit, again func() (fsm.Answer, error)) (api.Answer, error) {
-	revocations := a.feed.revocations.Load()
+func (a *attestation) attestedAnswer(ctx context.Context, submit, again func() (orderedAnswer, error)) (api.Answer, error) {
 	a.hurry()
 	answer, err := submit()
 	if err != nil {
 		return api.Answer{}, err
 	}
 	for repeated := answer.Repeated; ; {
-		end, err := a.entryEnd(answer.Seq)
-		attested := false
-		if err == nil && a.feed.revocations.Load() == revocations { // else end may belong to another history than the answer
-			attested, err = a.awaitEntry(ctx, end)
-		}
+		attested, err := a.awaitEntry(ctx, answer.end)
 		if err != nil {
 			return api.Answer{}, explainWait(err, errWriteNotAttested)
 		}
 		if attested {
-			out, err := answerOf(answer)
+			out, err := answerOf(answer.Answer)
 			if err == nil {
 				out.Finality = api.Attested
 			}
 			out.Repeated = repeated
 			return out, err
 		}
-		revocations = a.feed.revocations.Load()
 		if answer, err = again(); err != nil { // other nodes may still order it
 			return api.Answer{}, machine.Refuse(api.CodeUnknown, "send the same action again: it runs once",
 				"a reset revoked the action's entry, and its outcome is not known yet (%v)", err)

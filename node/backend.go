@@ -3,13 +3,11 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/machine"
@@ -39,14 +37,14 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 	if err != nil {
 		return api.Answer{}, err
 	}
-	return n.answer(ctx, text, func() (fsm.Answer, error) {
+	return n.answer(ctx, text, func() (orderedAnswer, error) {
 		before, ok, err := n.admission.admit(ctx, u)
 		if ok || err != nil {
 			before.Repeated = true
 			return before, err
 		}
 		if err := n.checkSigners(ctx, u.Action()); err != nil {
-			return fsm.Answer{}, err
+			return orderedAnswer{}, err
 		}
 		answer, err := n.propose(ctx, text)
 		answer.Repeated = false
@@ -55,31 +53,28 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 }
 
 // answer runs submit, which orders text, and returns its answer as final as ctx wants it.
-func (n *Node) answer(ctx context.Context, text []byte, submit func() (fsm.Answer, error)) (api.Answer, error) {
+func (n *Node) answer(ctx context.Context, text []byte, submit func() (orderedAnswer, error)) (api.Answer, error) {
 	if n.attestation.wantsAttested(ctx) {
-		return n.attestation.attestedAnswer(ctx, submit, func() (fsm.Answer, error) { return n.propose(ctx, text) })
+		return n.attestation.attestedAnswer(ctx, submit, func() (orderedAnswer, error) { return n.propose(ctx, text) })
 	}
 	answer, err := submit()
 	if err != nil {
 		return api.Answer{}, err
 	}
-	out, err := answerOf(answer)
+	out, err := answerOf(answer.Answer)
 	out.Repeated = answer.Repeated
 	return out, err
 }
 
 // propose submits canonical text and decodes the answer, which is only ordered.
-func (n *Node) propose(ctx context.Context, text []byte) (answer fsm.Answer, err error) {
+func (n *Node) propose(ctx context.Context, text []byte) (orderedAnswer, error) {
 	began := time.Now()
 	raw, _, err := n.path.Submit(ctx, text)
 	if err != nil {
-		return answer, err
+		return orderedAnswer{}, err
 	}
 	n.metrics.Committed(time.Since(began))
-	if err := canon.Unmarshal(raw, &answer); err != nil {
-		return answer, fmt.Errorf("answer: %w", err)
-	}
-	return answer, nil
+	return decodeOrderedAnswer(raw)
 }
 
 func answerOf(a fsm.Answer) (api.Answer, error) {
@@ -124,13 +119,13 @@ func (n *Node) Operator(_ context.Context, principal string) (operator string, e
 // Query implements api.Backend.
 func (n *Node) Query(ctx context.Context, name, principal string, params json.RawMessage, stale bool) (out json.RawMessage, err error) {
 	n = n.current()
+	if name == string(deliberatic.QueryExport) {
+		return n.export(ctx, principal, params, stale)
+	}
 	err = n.reads.read(ctx, principal, stale, func(tx machine.Tx) error {
 		out, err = n.fsm.Query(tx, name, principal, params)
 		return err
 	})
-	if err == nil && name == string(deliberatic.QueryExport) {
-		return n.finality.Evidence(ctx, out, func(f func(machine.Tx) error) error { return n.reads.read(ctx, principal, true, f) })
-	}
 	return out, err
 }
 

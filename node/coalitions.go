@@ -15,7 +15,6 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition/host"
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -220,5 +219,5 @@ func (n *Node) send(ctx context.Context, kind string, body any) (api.Answer, err
 	if err != nil {
 		return api.Answer{}, err
 	}
-	return n.answer(ctx, text, func() (fsm.Answer, error) { return n.propose(ctx, text) })
+	return n.answer(ctx, text, func() (orderedAnswer, error) { return n.propose(ctx, text) })
 }

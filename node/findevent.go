@@ -12,13 +12,13 @@ import (
 // maxEventScan is how many leaves after the given time are searched for an event.
 const maxEventScan = 20_000
 
-// findEvent returns the leaf of the first event that matches, or of the last match in
+// findEvent returns the leaf of the first final event that matches, or of the last match in
 // that entry. An event that the reader may not read is not found.
 func (n *Node) findEvent(ctx context.Context, reader string, want api.Wanted) (leaf *uint64, err error) {
 	if err := n.attestation.settle(ctx); err != nil {
 		return nil, err
 	}
-	err = n.archives.view(func(tx machine.Tx) error {
+	err = n.archives.read(n.store.ViewFinal, func(tx machine.Tx) error {
 		leaf = nil
 		from, err := leaves.Since(tx, want.SinceMS)
 		if err != nil {

@@ -3,9 +3,12 @@ package node
 import (
 	"context"
 	"encoding/json"
+	"errors"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/finality"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -64,19 +67,55 @@ type prover struct {
 
 func (n *Node) prover() *prover { return &prover{n.attestation, n.finality} }
 
-// proveAnswer waits until the entry that holds an answer is attested.
+// proveAnswer proves an action's first answer once that is attested.
 func (p *prover) proveAnswer(ctx context.Context, actor, id, note string) (*proof.Proof, error) {
+	if err := p.awaitAnswer(ctx, actor, id); err != nil {
+		return nil, err
+	}
+	return p.finality.ProveAnswer(actor, id, note)
+}
+
+// awaitAnswer waits until the entry that holds an action's first answer is attested. It
+// refuses with not_found if the action has no answer, as after a revocation.
+func (a *attestation) awaitAnswer(ctx context.Context, actor, id string) error {
 	for {
-		revocations := p.feed.revocations.Load()
-		size, err := p.finality.AnsweredAt(actor, id)
-		if err == nil {
-			err = p.awaitLeaves(ctx, size)
+		var end machine.Checkpoint
+		err := a.store.View(func(tx machine.Tx) error {
+			_, seq, err := fsm.ProveAnswer(tx, actor, id)
+			if err == nil {
+				end, err = entryEnd(tx, seq)
+			}
+			return err
+		})
+		if err != nil {
+			return err
 		}
+		if attested, err := a.awaitEntry(ctx, end); attested || err != nil {
+			return err
+		}
+	}
+}
+
+// export is a round's evidence chain with its proofs. These take several reads, so an
+// export of ordered state starts again if that state is revoked between them.
+func (n *Node) export(ctx context.Context, principal string, params json.RawMessage, stale bool) (json.RawMessage, error) {
+	for {
+		var chain json.RawMessage
+		var end machine.Checkpoint
+		err := n.reads.read(ctx, principal, stale, func(tx machine.Tx) (err error) {
+			if end, err = lastEntry(tx); err == nil {
+				chain, err = n.fsm.Query(tx, string(deliberatic.QueryExport), principal, params)
+			}
+			return err
+		})
 		if err != nil {
 			return nil, err
 		}
-		if p.feed.revocations.Load() == revocations {
-			return p.finality.ProveAnswer(actor, id, note)
+		out, err := n.finality.Evidence(ctx, chain, func(f func(machine.Tx) error) error {
+			return n.reads.readAfter(ctx, principal, end, f)
+		})
+		if !errors.Is(err, errRevoked) {
+			return out, err
 		}
 	}
 }

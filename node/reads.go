@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -35,6 +36,19 @@ func (r *reads) read(ctx context.Context, principal string, stale bool, f func(m
 		}
 	}
 	return r.viewAttested(ctx, func(f func(machine.Tx) error) error { return r.inTurn(ctx, principal, r.store.ViewFinal, f) }, f)
+}
+
+var errRevoked = errors.New("the state of an earlier read has been revoked")
+
+// readAfter continues a read whose state ended with end. It fails with errRevoked if
+// the log no longer has that entry.
+func (r *reads) readAfter(ctx context.Context, principal string, end machine.Checkpoint, f func(machine.Tx) error) error {
+	return r.read(ctx, principal, true, func(tx machine.Tx) error {
+		if ok, err := holds(tx, end); !ok || err != nil {
+			return cmp.Or(err, errRevoked)
+		}
+		return f(tx)
+	})
 }
 
 // inTurn runs f through view. It waits for its turn among the principals' reads and

@@ -1,8 +1,10 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -71,17 +73,18 @@ func (s *staged) signed(who *client.Identity, kind string, body any) []byte {
 }
 
 // apply stages one entry with one action.
-func (s *staged) apply(action []byte) (answer fsm.Answer) {
+func (s *staged) apply(action []byte) (answer orderedAnswer) {
 	encode, err := encoder(s.n.cluster)
 	s.must(err)
 	s.must(s.n.store.Stage(func(b *store.Batch) error {
 		p := fsm.Decode(encode(0, 1, s.n.cfg.now(), [][]byte{action}))
 		s.must(s.n.fsm.FindKeys(b, p))
 		s.n.fsm.Verify(p, 0)
-		out, err := s.n.fsm.Apply(b, p)
+		out, err := applier{f: s.n.fsm}.Apply(b, partedEntry{Prepared: p})
 		s.must(err)
-		answer = out.Answers[0]
-		return b.Seal(out.Head.Seq, []byte("entry"), nil)
+		answer, err = decodeOrderedAnswer(out.Answers[0])
+		s.must(err)
+		return b.Seal(out.Seq, []byte("entry"), nil)
 	}))
 	s.n.feed.grew()
 	return answer
@@ -93,11 +96,12 @@ func (s *staged) register(names ...string) {
 	}
 }
 
-func (s *staged) size(seq uint64) uint64 {
-	end, err := s.n.attestation.entryEnd(seq)
-	s.must(err)
-	return end.Size
+func (s *staged) end(seq uint64) (end machine.Checkpoint) {
+	s.must(s.n.store.View(func(tx machine.Tx) (err error) { end, err = entryEnd(tx, seq); return err }))
+	return end
 }
+
+func (s *staged) size(seq uint64) uint64 { return s.end(seq).Size }
 
 func (s *staged) attest(seq uint64) {
 	s.attested.Store(s.size(seq))
@@ -109,6 +113,10 @@ func (s *staged) revoke(after uint64) {
 	s.must(s.n.store.Revoke(after))
 	s.n.onRevoked()
 }
+
+// drop is revoke before the node has been told: a Path first logs a warning, and the
+// node refreshes its peers.
+func (s *staged) drop(after uint64) { s.must(s.n.store.Revoke(after)) }
 
 // expired is a context in which a call does what it can without waiting.
 func (s *staged) expired() context.Context {
@@ -271,7 +279,7 @@ func TestAWriteWhoseEntryIsRevokedIsAnsweredFromTheAttestedOne(t *testing.T) {
 				s.attest(1)
 			}
 			ctx := &onWait{Context: s.ctx}
-			answer, err := s.n.attestation.attestedAnswer(ctx, func() (fsm.Answer, error) {
+			answer, err := s.n.attestation.attestedAnswer(ctx, func() (orderedAnswer, error) {
 				first := s.apply(action)
 				if c.waiting {
 					ctx.do = reset
@@ -279,9 +287,9 @@ func TestAWriteWhoseEntryIsRevokedIsAnsweredFromTheAttestedOne(t *testing.T) {
 					reset()
 				}
 				return first, nil
-			}, func() (fsm.Answer, error) {
+			}, func() (orderedAnswer, error) {
 				s.apply(action) // by another node
-				defer s.attest(2)
+				defer s.attest(3)
 				return s.apply(action), nil
 			})
 			if c.code != "" {
@@ -291,6 +299,112 @@ func TestAWriteWhoseEntryIsRevokedIsAnsweredFromTheAttestedOne(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnAnswerIsNotAttestedBetweenItsRevocationAndTheNewsOfIt(t *testing.T) {
+	t.Parallel()
+	for name, replaced := range map[string]bool{"its entry is missing": false, "another entry has its number": true} {
+		for _, repeated := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s, repeated=%v", name, repeated), func(t *testing.T) {
+				t.Parallel()
+				s := newStaged(t)
+				s.register("abe")
+				s.attest(1)
+				action := s.registration("ada")
+				var stays orderedAnswer
+				answer, err := s.n.attestation.attestedAnswer(s.ctx, func() (revoked orderedAnswer, err error) {
+					revoked = s.apply(action)
+					if repeated {
+						_, u, _ := wellFormed(action)
+						revoked, _, err = s.n.admission.admit(s.ctx, u)
+					}
+					s.drop(1)
+					if replaced {
+						s.register("ben")
+						s.attest(2)
+					}
+					return revoked, err
+				}, func() (orderedAnswer, error) {
+					s.register("cyd")
+					stays = s.apply(action)
+					s.attest(stays.Seq)
+					return stays, nil
+				})
+				if err != nil || answer.Finality != api.Attested || answer.Seq != stays.Seq {
+					t.Errorf("got %+v, %v; want an attested answer from a new entry", answer, err)
+				}
+			})
+		}
+	}
+}
+
+func TestAProofWaitsForTheEntryThatHasTheAnswerNow(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	action := s.registration("ada")
+	id := s.apply(action).ActionID
+	ctx, cancel := context.WithCancel(s.ctx)
+	waits := &onWait{Context: ctx}
+	waits.do = func() {
+		s.drop(0)
+		s.register("ben")
+		s.attest(1) // as many leaves as the revoked entry had
+		s.apply(action)
+		waits.do = cancel
+	}
+	if err := s.n.attestation.awaitAnswer(waits, "op", id); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v while the answer's entry is not attested", err)
+	}
+	s.attest(2)
+	s.must(s.n.attestation.awaitAnswer(s.ctx, "op", id))
+}
+
+func TestNoRevocableEventIsFoundForAProof(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	s.register("abe")
+	record := s.expect(s.subscribe(0, api.Ordered), "abe ordered")
+	ctx := &onWait{s.ctx, func() {
+		s.attest(1)
+		s.register("ada")
+	}}
+	_, err := s.n.findEvent(ctx, "op", api.Wanted{Type: record.Type, Subject: "ada"})
+	refusedWith(t, err, machine.CodeNotFound)
+	if leaf, err := s.n.findEvent(&onWait{s.ctx, func() { s.attest(2) }}, "op", api.Wanted{Type: record.Type, Subject: "ada"}); err != nil || *leaf < s.size(1) {
+		t.Errorf("once it is attested: %v", err)
+	}
+}
+
+func TestAReadOfSeveralStepsDoesNotContinueInAnotherHistory(t *testing.T) {
+	t.Parallel()
+	s := newStaged(t)
+	s.register("ada")
+	first := s.end(1)
+	next := func() error {
+		return s.n.reads.readAfter(api.WithFinality(s.ctx, api.Ordered), "op", first, func(machine.Tx) error { return nil })
+	}
+	s.register("ben")
+	s.must(next())
+	s.drop(0)
+	s.register("cyd", "dan")
+	if err := next(); !errors.Is(err, errRevoked) {
+		t.Errorf("after a revocation: %v", err)
+	}
+}
+
+func FuzzOrderedAnswer(f *testing.F) {
+	seed, _ := orderedAnswer{fsm.Answer{Seq: 2, Result: []byte("{}")}, machine.Checkpoint{Seq: 3, Size: 7, Root: [32]byte{9}}}.encode(nil)
+	f.Add(seed)
+	f.Add(seed[:endSize-1])
+	f.Fuzz(func(t *testing.T, b []byte) {
+		a, err := decodeOrderedAnswer(b)
+		if err != nil {
+			return
+		}
+		if again, err := a.encode(nil); err != nil || !bytes.HasSuffix(again, b[len(b)-endSize:]) {
+			t.Errorf("%q is written as %q: %v", b, again, err)
+		}
+	})
 }
 
 // onWait runs do when a call is about to block on it.
@@ -367,7 +481,11 @@ func TestUnattestedStateRefusesNoActionForGood(t *testing.T) {
 	refusedWith(t, err, machine.CodeRevoked)
 	_, _, err = s.n.admission.admit(s.expired(), u)
 	refusedWith(t, err, api.CodeTimeout)
-	_, _, err = s.n.admission.admit(&onWait{s.ctx, func() { s.revoke(1) }}, u)
+	_, _, err = s.n.admission.admit(&onWait{s.ctx, func() {
+		s.drop(1)
+		s.register("ben")
+		s.attest(2)
+	}}, u)
 	s.must(err)
 }
 

@@ -16,7 +16,7 @@ func (n *Node) rule(action []byte, refusal error) (answer []byte, seq uint64, er
 	}
 	before, ok, err := n.admission.check(u)
 	if ok && err == nil {
-		answer, err = encodeAnswer(before)
+		answer, err = before.encode(nil)
 		return answer, before.Seq, err
 	}
 	if r, refused := machine.IsRefusal(refusal); err == nil && refused && r.Code == machine.CodeOverQuota && n.nearQuota(u) {

@@ -26,7 +26,7 @@ type feed struct {
 
 	grown       signal        // the log has changed, or more of it is attested
 	decided     signal        // entries were attested or revoked
-	revocations atomic.Uint64 // how often entries were revoked
+	revocations atomic.Uint64 // how often entries were revoked; it lags behind the store
 	coalitions  atomic.Uint64 // the last entry that changed a Coalition, until it is final
 	waiting     atomic.Int64  // streams that wait for attested events
 	done        chan struct{} // closed when the node stops

@@ -31,8 +31,9 @@ import (
 // file names them. The file "attacked" says how often each has been carried out:
 // a name and a number a line.
 //
-// The attacks are those of pbftAttacks below and of [raftpath.Attacks]. Without
-// the tag nothing of this is in the program.
+// The attacks are those of pbftAttacks below and of [raftpath.Attacks], and
+// "seeded:N", the generated adversary of byzantine_seeded.go. Without the tag
+// nothing of this is in the program.
 
 // Files by which a hostile node is led.
 const (
@@ -137,6 +138,9 @@ func (n *Node) contradict(vote []byte) []byte {
 }
 
 func attackNamed(name string) attack {
+	if a := seededAttack(name); a != nil {
+		return a
+	}
 	if a := raftpath.Attacks[name]; a != nil {
 		return func(n *Node, ctx context.Context, did func()) { a(n.path, ctx, did) }
 	}

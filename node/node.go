@@ -418,7 +418,13 @@ func (n *Node) fail(err error) {
 	}
 }
 
+// refusesToStop is replaced in the test build, where a removed node can continue to attack.
+var refusesToStop = func(*Node) bool { return false }
+
 func (n *Node) stopWith(err error) {
+	if refusesToStop(n) {
+		return
+	}
 	n.log.Error("this node stops", "err", err)
 	select {
 	case n.failed <- err:

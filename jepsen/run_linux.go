@@ -55,7 +55,7 @@ func (h Harness) Run(ctx context.Context, s Schedule, dir string) (*report.Run, 
 	starting, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
 	recorder := history.NewRecorder()
-	recorder.History().Demands = history.Demands{Progress: s.Progress, Throughput: s.Throughput}
+	recorder.History().Demands = history.Demands{Progress: s.Progress, Throughput: s.Throughput, Limits: s.Limits}
 	c, err := cluster.Start(starting, cluster.Config{Binary: h.Binary, Env: h.Env, Missing: h.Missing, Nodes: s.Nodes, Operators: s.Operators, Seed: s.Seed, Election: s.Election, LogDir: dir, Recorder: recorder})
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), fmt.Errorf("the cluster did not start: %w", err))
@@ -93,7 +93,9 @@ func (h Harness) exercise(ctx context.Context, s Schedule, c *cluster.Cluster, c
 	}
 	recovery := &history.Recovery{Bound: s.Recovery, Problems: problems}
 	for _, n := range c.Members() {
-		recovery.Members = append(recovery.Members, n.Name)
+		if s.Progress == 0 || !c.Faulty(n.Name) {
+			recovery.Members = append(recovery.Members, n.Name)
+		}
 	}
 	bounded := func(step func(context.Context) error) {
 		ctx, cancel := context.WithTimeout(ctx, s.Recovery)
@@ -103,16 +105,16 @@ func (h Harness) exercise(ctx context.Context, s Schedule, c *cluster.Cluster, c
 		}
 	}
 	recovery.Healed = c.Recorder.Now()
-	await := c.AwaitLevel
+	await, collect := c.AwaitLevel, clients.Collect
 	if s.Progress > 0 { // after a long attack, the others distrust the attacker for minutes
-		await = c.AwaitCorrect
+		await, collect = c.AwaitCorrect, clients.CollectCorrect
 	}
 	bounded(func(ctx context.Context) error { return await(ctx, c.LongestLog(ctx)+1) })
 	recovery.Converged = c.Recorder.Now()
 
 	stop()
 	running.Wait()
-	bounded(clients.Collect)
+	bounded(collect)
 	if ctx.Err() == nil {
 		c.Recorder.With(func(h *history.History) { h.Recovery = recovery })
 	}

@@ -11,6 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/nemesis"
 	"github.com/deliberd/deliberd/jepsen/workload"
 	"github.com/deliberd/deliberd/machine"
@@ -30,7 +31,7 @@ const (
 // Schedule describes a run. It fixes what the harness does and chooses. How the
 // processes interleave is up to the machine, so a failure need not show in every replay.
 type Schedule struct {
-	Seed      uint64        `yaml:"seed"` // of the clients and the switch
+	Seed      uint64        `yaml:"seed"` // of the clients, the switch and the nodes' keys
 	Nodes     int           `yaml:"nodes"`
 	Operators int           `yaml:"operators,omitempty"` // who own the nodes in turn; 0 is one
 	Workloads []string      `yaml:"workloads,flow"`
@@ -44,6 +45,7 @@ type Schedule struct {
 	// reached from that bound on. Zero demands nothing.
 	Progress   time.Duration   `yaml:"progress,omitempty"`
 	Throughput float64         `yaml:"throughput,omitempty"`
+	Limits     history.Usage   `yaml:"limits,omitempty,flow"` // of each correct node; zero limits nothing
 	Faults     []nemesis.Fault `yaml:"faults,omitempty"`
 }
 
@@ -118,7 +120,7 @@ func (s Schedule) Check() error {
 		name := fmt.Sprintf(" of fault %d", i+1)
 		err = cmp.Or(err, checkNames(f), within("at"+name, f.At, previous, maxDuration), within("for"+name, f.For, 0, maxDuration))
 		previous = f.At
-		if n, _ := nemesis.Find(f.Nemesis); err == nil && n.Group == "membership" && s.Operators > 1 {
+		if n, _ := nemesis.Find(f.Nemesis); err == nil && (n.Group == "membership" || n.Name == "adversary-removed") && s.Operators > 1 {
 			err = machine.Refuse(CodeBadSchedule, "leave out operators", "%s needs one operator who owns all voters", f.Nemesis)
 		}
 	}

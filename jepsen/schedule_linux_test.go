@@ -81,6 +81,21 @@ func TestAnAttackLastsToTheEndOfItsRun(t *testing.T) {
 	}
 }
 
+func TestTenSeedsGiveTheAdversaryEveryRoleAndSchedulesThatSurviveTheirFiles(t *testing.T) {
+	roles := map[string]bool{}
+	for seed := range uint64(10) {
+		s, err := AdversarySchedule(seed, time.Minute)
+		again, failed := ParseSchedule(s.Encode())
+		if err != nil || failed != nil || again.Limits != adversaryLimits || !slices.Equal(again.Faults, s.Faults) {
+			t.Errorf("%v, %v:\n%s", err, failed, s.Encode())
+		}
+		roles[s.Faults[0].Nemesis+s.Faults[0].Target] = true
+	}
+	if len(roles) != 6 {
+		t.Errorf("the roles are %v", roles)
+	}
+}
+
 func TestASoakComesToEverySizeWorkloadAndNemesis(t *testing.T) {
 	base, seen := DefaultSchedule(), map[any]bool{}
 	fewest := len(base.Workloads)

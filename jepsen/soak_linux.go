@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/report"
 )
 
@@ -44,6 +45,8 @@ type Totals struct {
 	Faults       int             `json:"faults"`        // that were injected
 	Effects      map[string]int  `json:"effects"`       // how often each nemesis was seen to have one
 	Recoveries   []time.Duration `json:"recoveries_ns"` // one a run, ascending
+	Outage       time.Duration   `json:"outage_ns"`     // the longest, of the runs that demand progress
+	Peak         history.Usage   `json:"peak"`          // of the correct nodes
 }
 
 // Add counts the run of a folder.
@@ -62,6 +65,9 @@ func (t *Totals) Add(run *report.Run, dir string) {
 		if f.Effect != "" {
 			t.Effects[f.Nemesis]++
 		}
+	}
+	if t.Peak = t.Peak.Max(run.Peak); run.Progress != nil {
+		t.Outage = max(t.Outage, run.Progress.Outage)
 	}
 	t.Recoveries = append(t.Recoveries, run.Recovery)
 	slices.Sort(t.Recoveries)

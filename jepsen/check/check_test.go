@@ -168,9 +168,11 @@ func TestAnInclusionProofShowsTheRootOfTheLogUpToItsLeaf(t *testing.T) {
 // sound is a history in which every checker has something to check and nothing to find.
 func sound(t *testing.T) *history.History {
 	h := sequence(t, proposal+"acp.escalate a - 0 ?; acp.resolve h approved 3 0/approved")
-	h.Ops[0].Seq, h.Ops[2].Seq = 1, 3
+	h.Ops[0].Seq, h.Ops[2].Seq, h.Ops[0].Attested = 1, 3, true
+	h.Demands.Limits = history.Usage{MemoryMiB: 5, DiskMiB: 5, LogLines: 5}
+	h.Usage = map[string]history.Usage{"n1": h.Demands.Limits, "n3": {MemoryMiB: 6, DiskMiB: 6, LogLines: 6}}
 	log := []history.Event{
-		{Index: 1, Seq: 1, Type: "acp.submitted", Subject: "k", ActionID: "0"},
+		{Index: 1, Seq: 1, StampMS: 1, Type: "acp.submitted", Subject: "k", ActionID: "0"},
 		{Index: 3, Seq: 2, Type: "acp.decided", Subject: "k", ActionID: "1", Outcome: "escalated"},
 		{Index: 5, Seq: 3, Type: "acp.decided", Subject: "k", ActionID: "2", Outcome: "approved"},
 	}
@@ -222,6 +224,24 @@ func TestProgressIsMeasuredWhileTheFaultsLast(t *testing.T) {
 	during(0, 4, func(op *history.Op) { op.Node = "n3" })(h) // which is correct until then
 	if got, want := *Measure(h), (Progress{Outage: 6 * time.Second, Before: 1, After: 1}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestACrashBesideAnAttackExcusesOnlyItsOwnTime(t *testing.T) {
+	h := attacked()
+	h.Faults = append([]history.Fault{{Nodes: []string{"n1"}, Start: 6 * time.Second, End: 8 * time.Second}}, h.Faults...)
+	if got := Measure(h).Outage; got != 3*time.Second {
+		t.Errorf("the outage is %v", got)
+	}
+}
+
+func TestALeaderMayBeStoppedIfItIsFaultyResignsOrHasCrashed(t *testing.T) {
+	for _, r := range []history.Reset{{At: time.Minute, Leader: "n3"}, {At: time.Minute, Leader: "n2", Ground: "resigned"}, {At: time.Second, Leader: "n2", Ground: "silent"}} {
+		h := sound(t)
+		h.Demands.Progress, h.Samples[0].LastReset, h.Samples[0].CutOff = time.Hour, r, []string{"n3"}
+		if v := verdictOf(h, "no-blame"); v.Violations > 0 {
+			t.Errorf("%+v: %v", r, v.Examples)
+		}
 	}
 }
 
@@ -360,6 +380,19 @@ var controls = map[string][]func(*history.History){
 		during(17, 22, func(op *history.Op) { op.Outcome = history.Unknown }),
 		during(0, 30, func(op *history.Op) { op.Workload = "queue" }),
 	},
+	"attested-stays": {
+		func(h *history.History) { h.Ops[0].StampMS++ },
+		func(h *history.History) { h.Ops[0].Revocable, h.Ops[0].Seq, h.Samples[4].Generation = true, 2, 1 },
+	},
+	"no-blame": {
+		func(h *history.History) { h.Samples[0].CutOff = []string{"n2"} },
+		func(h *history.History) {
+			h.Demands.Progress, h.Samples[0].LastReset = time.Hour, history.Reset{At: time.Minute, Leader: "n2", Ground: "stall"}
+		},
+	},
+	"memory":      {func(h *history.History) { h.Usage["n2"] = history.Usage{MemoryMiB: 6} }},
+	"disk-growth": {func(h *history.History) { h.Usage["n2"] = history.Usage{DiskMiB: 6} }},
+	"log-volume":  {func(h *history.History) { h.Usage["n2"] = history.Usage{LogLines: 6} }},
 	"nothing-lost": {
 		func(h *history.History) { h.Logs["n2"] = h.Logs["n2"][1:] },
 		func(h *history.History) { h.Ops[2].Seq++ },

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/jepsen/history"
@@ -18,21 +19,27 @@ type Progress struct {
 	After  float64 `json:"after"`
 }
 
-// Measure returns nil for a run that demands no progress, or had no fault.
+// injected lists the faults that make a node faulty, or the others.
+func injected(h *history.History, faulty bool) []history.Fault {
+	return slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Skipped != "" || f.Faulty != faulty })
+}
+
+// Measure returns nil for a run that demands no progress, or had no fault. In a run with a
+// faulty node the time of other faults does not count: together they may leave no quorum.
 func Measure(h *history.History) *Progress {
-	var from, to time.Duration
-	for _, f := range h.Faults {
-		if f.Skipped == "" && to == 0 {
-			from, to = f.Start, f.End // the first to end
-		} else if f.Skipped == "" {
-			from = min(from, f.Start)
-		}
+	measured, excusing := injected(h, true), injected(h, false)
+	if len(measured) == 0 {
+		measured, excusing = excusing, nil
 	}
-	if h.Demands.Progress == 0 || to == 0 || h.Recovery == nil {
+	if h.Demands.Progress == 0 || len(measured) == 0 || h.Recovery == nil {
 		return nil
 	}
+	from, to := measured[0].Start, measured[0].End // the first to end
+	for _, f := range measured {
+		from = min(from, f.Start)
+	}
 	writes := attestedWrites(h, from)
-	p := &Progress{Outage: longestOutage(writes, from, to)}
+	p := &Progress{Outage: longestOutage(writes, from, to, excusing)}
 	if recovered := from + h.Demands.Progress; len(writes) > 0 && writes[0].Return+warmUp < from && recovered < to {
 		p.Before, p.After = rate(writes, writes[0].Return+warmUp, from), rate(writes, recovered, to)
 	}
@@ -52,17 +59,27 @@ func attestedWrites(h *history.History, from time.Duration) (writes []*history.O
 	return writes
 }
 
-func longestOutage(writes []*history.Op, from, to time.Duration) (longest time.Duration) {
+func longestOutage(writes []*history.Op, from, to time.Duration, excusing []history.Fault) (longest time.Duration) {
 	var seq uint64
 	for _, op := range writes {
 		if op.Seq <= seq || op.Return > to {
 			continue // a repeated response shows no progress
 		}
 		if seq = op.Seq; op.Return > from {
-			longest, from = max(longest, op.Return-from), op.Return
+			longest, from = max(longest, unexcused(from, op.Return, excusing)), op.Return
 		}
 	}
-	return max(longest, to-from)
+	return max(longest, unexcused(from, to, excusing))
+}
+
+// unexcused is the longest part of a period in which none of the faults lasted.
+func unexcused(from, to time.Duration, faults []history.Fault) time.Duration {
+	for i, f := range faults {
+		if f.Start < to && from < f.End {
+			return max(unexcused(from, f.Start, faults[i+1:]), unexcused(f.End, to, faults[i+1:]))
+		}
+	}
+	return max(to-from, 0)
 }
 
 func rate(writes []*history.Op, from, to time.Duration) float64 {

@@ -3,10 +3,12 @@ package cluster
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
+	mathrand "math/rand/v2"
 	"net"
 	"net/http"
 	"path/filepath"
@@ -30,7 +32,7 @@ type Config struct {
 	Missing   Missing  // features to do without
 	Nodes     int
 	Operators int           // who own the founders in turn; 0 is one. Add and Remove need one
-	Seed      uint64        // of the switch
+	Seed      uint64        // of the switch and the nodes' keys
 	Election  time.Duration // the nodes' election timeout
 	LogDir    string        // where NAME.log gets each node's output
 	Recorder  *history.Recorder
@@ -152,21 +154,17 @@ func (c *Cluster) operatorFile() string { return filepath.Join(c.workspace.Dir, 
 func (c *Cluster) newNode() (*Node, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	n := &Node{Port: len(c.nodes) + 1, Host: host.New(), cluster: c}
-	n.Name = fmt.Sprint("n", n.Port)
-	n.Dir = filepath.Join(c.workspace.Dir, n.Name, "data")
-	c.nodes = append(c.nodes, n)
-	err := errors.Join(c.connect(n), c.equip(n))
+	n := c.newHost()
+	err := errors.Join(c.connect(n, n.Port), c.equip(n))
 	if err != nil {
 		return nil, err
 	}
-	if n.keys, err = node.EnsureKeys(n.Dir, rand.Reader); err != nil {
+	// The seed fixes the peer ids, whose order decides who leads.
+	keySource := mathrand.NewChaCha8(sha256.Sum256(fmt.Append(nil, c.Seed, n.Port)))
+	if n.keys, err = node.EnsureKeys(n.Dir, keySource); err != nil {
 		return nil, err
 	}
 	if _, err := node.EnsureAdminToken(n.Dir, c.AdminToken); err != nil {
-		return nil, err
-	}
-	if n.door, err = client.New([]string{n.URL}, client.WithHTTP(c.HTTP), client.WithPatience(0)); err != nil {
 		return nil, err
 	}
 	n.ID = n.keys.ID()
@@ -175,8 +173,17 @@ func (c *Cluster) newNode() (*Node, error) {
 	return n, nil
 }
 
-// connect gives a node its addresses. Its door is on loopback, at a port that no other node has.
-func (c *Cluster) connect(n *Node) error {
+// newHost is called with mu held.
+func (c *Cluster) newHost() *Node {
+	n := &Node{Port: len(c.nodes) + 1, Host: host.New(), cluster: c}
+	n.Name = fmt.Sprint("n", n.Port)
+	n.Dir = filepath.Join(c.workspace.Dir, n.Name, "data")
+	c.nodes = append(c.nodes, n)
+	return n
+}
+
+// connect gives a node the address of a port of the switch. Its door is on loopback, at a port that no other node has.
+func (c *Cluster) connect(n *Node, as int) (err error) {
 	var ports [2]int
 	for i := range ports {
 		port, reservation, err := freeport.Reserve()
@@ -187,15 +194,16 @@ func (c *Cluster) connect(n *Node) error {
 	}
 	address := "127.0.0.1"
 	if c.Missing[Namespaces] == nil {
-		link, err := n.Host.Isolate(network.Address(n.Port))
+		link, err := n.Host.Isolate(network.Address(as))
 		if err != nil {
 			return err
 		}
 		c.Switch.Attach(n.Port, link)
-		address = network.Address(n.Port).String()
+		address = network.Address(as).String()
 	}
 	n.URL, n.listen = fmt.Sprint("http://127.0.0.1:", ports[0]), fmt.Sprintf("/ip4/%s/tcp/%d", address, ports[1])
-	return nil
+	n.door, err = client.New([]string{n.URL}, client.WithHTTP(c.HTTP), client.WithPatience(0))
+	return err
 }
 
 func (c *Cluster) equip(n *Node) (err error) {
@@ -236,6 +244,7 @@ func (c *Cluster) Close() error {
 	c.HTTP.CloseIdleConnections()
 	for _, n := range c.All() {
 		n.Kill()
+		n.note(history.Usage{LogLines: n.busiestMinute()})
 		n.Host.Close()
 	}
 	c.Switch.Close()

@@ -2,21 +2,31 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 )
 
 // Add invites a new node, starts it, and waits until it votes. It keeps trying until ctx ends.
-func (c *Cluster) Add(ctx context.Context) (*Node, error) {
+func (c *Cluster) Add(ctx context.Context) (*Node, error) { return c.add(ctx, "voter", member) }
+
+// AddObserver is [Cluster.Add] for an observer, which [Cluster.Members] does not list.
+func (c *Cluster) AddObserver(ctx context.Context) (*Node, error) {
+	return c.add(ctx, "observer", outside)
+}
+
+func (c *Cluster) add(ctx context.Context, role string, stage int32) (*Node, error) {
 	n, err := c.newNode()
 	if err != nil {
 		return nil, err
 	}
 	err = c.atSomeMember(ctx, func(m *Node) (err error) {
-		n.invitation, err = c.operate(ctx, m, "invite")
+		n.invitation, err = c.operate(ctx, m, "invite", "--role", role)
 		return err
 	})
 	if err != nil {
@@ -24,15 +34,37 @@ func (c *Cluster) Add(ctx context.Context) (*Node, error) {
 	}
 	n.become(joining)
 	err = Await(ctx, func() error {
-		if st, err := n.Status(context.WithoutCancel(ctx)); err != nil || !st.Ready || !slices.Contains(st.Voters, n.ID) {
-			return fmt.Errorf("%s has not become a voter (role %q, %s): see %s", n.Name, st.Role, st.Unready, n.logFile())
+		if st, err := n.Status(context.WithoutCancel(ctx)); err != nil || !st.Ready || st.Role != role && !slices.Contains(st.Voters, n.ID) {
+			return fmt.Errorf("%s has not joined as %s (role %q, %s): see %s", n.Name, role, st.Role, st.Unready, n.logFile())
 		}
 		return nil
 	})
 	if err == nil {
-		n.become(member)
+		n.become(stage)
 	}
 	return n, err
+}
+
+// Twin starts a second process with a copy of a node's data, on another host with the same
+// address. The switch sends it packets only under a rule that redirects them.
+func (c *Cluster) Twin(of *Node) (*Node, error) {
+	c.mu.Lock()
+	n := c.newHost()
+	err := errors.Join(c.connect(n, of.Port), os.MkdirAll(filepath.Dir(n.Dir), 0o700))
+	c.mu.Unlock()
+	if err != nil {
+		return nil, err
+	}
+	n.ID, n.listen = of.ID, of.listen
+	n.MarkFaulty()
+	resume := of.Pause()
+	out, err := exec.Command("cp", "-a", of.Dir, n.Dir).CombinedOutput()
+	if resume(); err != nil {
+		return nil, fmt.Errorf("cp: %w: %s", err, out)
+	}
+	c.watching.Go(func() { c.watch(n) })
+	n.become(outside)
+	return n, nil
 }
 
 // Remove has the operator remove a member, and waits until the others have attested

@@ -27,6 +27,7 @@ const (
 	member
 	leaving // it is restarted, and exits once it learns of its removal
 	removed // it is not restarted
+	outside // an observer or a twin: it is restarted, and is no voter of its own
 )
 
 const (

@@ -22,15 +22,17 @@ type History struct {
 	Exits    []Exit            `json:"exits"`
 	Recovery *Recovery         `json:"recovery"` // nil if the run was interrupted
 
-	Demands Demands `json:"demands,omitzero"`
+	Demands Demands          `json:"demands,omitzero"`
+	Usage   map[string]Usage `json:"usage,omitempty"` // by node
 
 	Instances []Instance `json:"instances,omitempty"` // of PBFT, in the order in which they started
 }
 
 // Demands are what a schedule requires of the cluster while its faults last. Zero is nothing.
 type Demands struct {
-	Progress   time.Duration `json:"progress_ns"` // the longest time without a newly attested write
-	Throughput float64       `json:"throughput"`  // the share of the fault-free rate, once that time has passed
+	Progress   time.Duration `json:"progress_ns"`     // the longest time without a newly attested write
+	Throughput float64       `json:"throughput"`      // the share of the fault-free rate, once that time has passed
+	Limits     Usage         `json:"limits,omitzero"` // of each correct node
 }
 
 // Outcome is what a client knows of its operation.
@@ -64,6 +66,7 @@ type Op struct {
 	Standing Standing      `json:"standing,omitzero"`  // as the answer has it
 
 	Revocable bool `json:"revocable,omitempty"` // the client asked for an ordered response
+	Attested  bool `json:"attested,omitempty"`  // the response was marked so
 
 	Answer  string  `json:"answer,omitempty"`  // digest of an acknowledged action's result
 	Invalid string  `json:"invalid,omitempty"` // why the signatures or proofs in the answer do not verify
@@ -107,6 +110,7 @@ type Standing struct {
 type Event struct {
 	Index    uint64 `json:"index"`
 	Seq      uint64 `json:"seq"`
+	StampMS  int64  `json:"stamp_ms,omitempty"`
 	Type     string `json:"type"`
 	Subject  string `json:"subject"`
 	ActionID string `json:"action_id,omitempty"` // of the action that caused it
@@ -161,7 +165,7 @@ type Recorder struct {
 
 // NewRecorder begins a run now.
 func NewRecorder() *Recorder {
-	return &Recorder{began: time.Now(), h: History{Logs: map[string][]Event{}, IDs: map[string]string{}}}
+	return &Recorder{began: time.Now(), h: History{Logs: map[string][]Event{}, IDs: map[string]string{}, Usage: map[string]Usage{}}}
 }
 
 // Now is the time since the run began.

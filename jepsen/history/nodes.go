@@ -29,6 +29,27 @@ type Sample struct {
 	Attested   Head          `json:"attested,omitzero"`
 	Guilty     []string      `json:"guilty,omitempty"`   // nodes against which it holds proof
 	Diverged   []string      `json:"diverged,omitempty"` // nodes that have signed another log than its own
+	CutOff     []string      `json:"cut_off,omitempty"`  // peers that it has cut off for exceeding their budget
+	LastReset  Reset         `json:"last_reset,omitzero"`
+}
+
+// Reset is the replacement of a leader.
+type Reset struct {
+	At     time.Duration `json:"at_ns"`
+	Leader string        `json:"leader"` // that was stopped; empty if the node does not know
+	Ground string        `json:"ground"`
+}
+
+// Usage is the most that a node took of its machine during a run.
+type Usage struct {
+	MemoryMiB int `json:"memory_mib" yaml:"memory_mib,omitempty"` // resident
+	DiskMiB   int `json:"disk_mib" yaml:"disk_mib,omitempty"`     // growth of its data directory
+	LogLines  int `json:"log_lines" yaml:"log_lines,omitempty"`   // above the level debug, within one minute
+}
+
+// Max is the larger of each figure.
+func (u Usage) Max(o Usage) Usage {
+	return Usage{max(u.MemoryMiB, o.MemoryMiB), max(u.DiskMiB, o.DiskMiB), max(u.LogLines, o.LogLines)}
 }
 
 // Head is the size of the decision log in leaves, and its root in hex.

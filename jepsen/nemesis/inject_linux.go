@@ -41,6 +41,7 @@ type injection struct {
 	*cluster.Cluster
 	ctx    context.Context // ends when the fault must give up
 	length time.Duration
+	seed   uint64
 	random *rand.Rand
 	node   *cluster.Node   // the target; nil if there is none
 	nodes  []*cluster.Node // all that the fault is recorded for
@@ -55,11 +56,11 @@ func (s skipped) Error() string { return string(s) }
 // early when ctx ends. It errs when the fault could not be healed.
 func (j *Injector) Inject(ctx context.Context, f Fault) (history.Fault, error) {
 	n, _ := Find(f.Nemesis)
-	in := &injection{Cluster: j.cluster, ctx: ctx, length: f.For, random: rand.New(rand.NewPCG(f.Seed, 0))}
+	in := &injection{Cluster: j.cluster, ctx: ctx, length: f.For, seed: f.Seed, random: rand.New(rand.NewPCG(f.Seed, 0))}
 	release, err := j.prepare(in, n, f.Target)
 	record := history.Fault{Nemesis: n.Name, Target: f.Target, Start: in.Recorder.Now()}
 	if err == nil {
-		if n.traits&faulty != 0 {
+		if n.traits&faulty != 0 && in.node != nil {
 			in.node.MarkFaulty()
 		}
 		record.Effect, err = n.inject(in)

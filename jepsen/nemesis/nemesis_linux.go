@@ -34,7 +34,7 @@ const (
 	nodeResources = usesFolder | usesSyncs | usesClock | usesLimits
 )
 
-// Nemeses are all there are.
+// Nemeses are all from which faults are drawn. [Find] also knows those of the generated adversary.
 var Nemeses = slices.Concat(
 	group("process", processFaults), group("partition", partitions), group("packets", packetFaults), group("clock", clockFaults),
 	group("disk", diskFaults), group("starvation", starvation), group("membership", membershipFaults), group("damage", damage), group("hostile", hostileVoters),
@@ -49,11 +49,12 @@ func group(name string, list []Nemesis) []Nemesis {
 
 // Find looks a nemesis up by its name.
 func Find(name string) (Nemesis, bool) {
-	i := slices.IndexFunc(Nemeses, func(n Nemesis) bool { return n.Name == name })
+	all := slices.Concat(Nemeses, adversaries)
+	i := slices.IndexFunc(all, func(n Nemesis) bool { return n.Name == name })
 	if i < 0 {
 		return Nemesis{}, false
 	}
-	return Nemeses[i], true
+	return all[i], true
 }
 
 // Targeted reports whether the nemesis is aimed at one node.

@@ -25,6 +25,7 @@ var Targets = []Target{
 	{"random", "Any member.", anyMember},
 	{"leader", "The Raft leader.", leader},
 	{"follower", "A member that is not the Raft leader.", follower},
+	{"correct", "A member that was never faulty: the leader, if it is one.", correct},
 	{"primary", "The PBFT primary of a contested round that is about to freeze.", primary(0, false)},
 	{"next-primary", "The primary of such a round after one view change.", primary(1, false)},
 	{"leader-primary", "The leader, once it is also the primary of such a round.", primary(0, true)},
@@ -66,6 +67,15 @@ func follower(in *injection) (*cluster.Node, error) {
 		return nil, err
 	}
 	return slices.DeleteFunc(in.nodes, func(n *cluster.Node) bool { return n == leads })[0], nil // they are shuffled
+}
+
+func correct(in *injection) (*cluster.Node, error) {
+	for _, n := range append([]*cluster.Node{in.Leader()}, in.nodes...) {
+		if n != nil && !in.Faulty(n.Name) {
+			return n, nil
+		}
+	}
+	return nil, skipped("every member has been faulty")
 }
 
 // primary waits for a round to turn out contested. Each round has primaries of its own.

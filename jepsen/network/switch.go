@@ -23,6 +23,9 @@ type Rule struct {
 	Jitter    time.Duration // at most so much more, in the order sent
 	Rate      int           // bytes a second on each link; 0: no limit
 
+	// Redirect, if not 0, is the port that gets the packets instead. Its host must have the same address.
+	Redirect int
+
 	hits int
 }
 
@@ -105,6 +108,11 @@ func (s *Switch) forward(from int, packet []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	to := destination(packet)
+	for _, r := range s.rules {
+		if r.Redirect != 0 && r.Links(from, to) {
+			to = r.Redirect
+		}
+	}
 	if s.ports[to] == nil {
 		return
 	}

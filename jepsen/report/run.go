@@ -36,12 +36,13 @@ type Summary struct {
 	Effective    int             `json:"effective"`   // and seen to have an effect
 	Recovery     time.Duration   `json:"recovery_ns"`
 	Progress     *check.Progress `json:"progress,omitempty"` // under the faults, if the schedule demands any
+	Peak         history.Usage   `json:"peak"`               // of the correct nodes
 	Verdicts     []check.Verdict `json:"verdicts"`
 }
 
 // Judge runs all checkers.
 func Judge(h *history.History, schedule string) *Run {
-	s, ordered := Summary{Operations: len(h.Ops), Progress: check.Measure(h), Verdicts: check.All(h)}, h.Ordered()
+	s, ordered := Summary{Operations: len(h.Ops), Progress: check.Measure(h), Peak: check.Peak(h), Verdicts: check.All(h)}, h.Ordered()
 	for _, op := range h.Ops {
 		switch op.Outcome {
 		case history.Acknowledged:

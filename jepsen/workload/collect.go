@@ -20,8 +20,18 @@ import (
 // Collect ends a run: it makes one more write and records each node's log up
 // to that. Then it waits for the verdicts of the rounds that are frozen there.
 // It errs for the logs and verdicts that have not come when ctx ends.
-func (cs *Clients) Collect(ctx context.Context) error {
-	nodes := cs.cfg.Nodes()
+func (cs *Clients) Collect(ctx context.Context) error { return cs.collect(ctx, cs.cfg.Nodes()) }
+
+// CollectCorrect is [Clients.Collect] without the faulty nodes.
+func (cs *Clients) CollectCorrect(ctx context.Context) error {
+	return cs.collect(ctx, cs.correctNodes())
+}
+
+func (cs *Clients) correctNodes() []Node {
+	return slices.DeleteFunc(slices.Clone(cs.cfg.Nodes()), func(n Node) bool { return cs.cfg.Faulty != nil && cs.cfg.Faulty(n.Name) })
+}
+
+func (cs *Clients) collect(ctx context.Context, nodes []Node) error {
 	author, err := cs.patient(cs.author, nodes...)
 	if err != nil {
 		return err
@@ -110,7 +120,7 @@ func eventOf(r client.Record) history.Event {
 	}
 	_ = json.Unmarshal(r.Data, &data) // events of other shapes have none of these members
 	digest := sha256.Sum256(fmt.Appendf(nil, "%d %s %s", r.StampMS, r.Leaf, r.Data))
-	e := history.Event{Index: r.Index, Seq: r.Seq, Type: r.Type, Subject: r.Subject, ActionID: cmp.Or(data.ActionID, data.AgoraActionID), Digest: fmt.Sprintf("%x", digest[:8])}
+	e := history.Event{Index: r.Index, Seq: r.Seq, StampMS: int64(r.StampMS), Type: r.Type, Subject: r.Subject, ActionID: cmp.Or(data.ActionID, data.AgoraActionID), Digest: fmt.Sprintf("%x", digest[:8])}
 	switch r.Type {
 	case "acp.decided":
 		e.Outcome = data.Outcome

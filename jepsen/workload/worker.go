@@ -58,7 +58,7 @@ func (w *worker) avoidFaulty() {
 	if w.cfg.Faulty == nil || !w.cfg.Faulty(w.node.Name) {
 		return
 	}
-	if correct := slices.DeleteFunc(slices.Clone(w.cfg.Nodes()), func(n Node) bool { return w.cfg.Faulty(n.Name) }); len(correct) > 0 {
+	if correct := w.correctNodes(); len(correct) > 0 {
 		w.node = pick(w, correct...)
 	}
 }
@@ -167,7 +167,7 @@ func submit[R any](ctx context.Context, w *worker, a client.Action, op history.O
 		var result R
 		err = json.Unmarshal(answer.Result, &result)
 		op.Seq, op.StampMS, op.Standing = answer.Seq, int64(answer.StampMS), standing(result)
-		op.Answer = digestOf(result)
+		op.Answer, op.Attested = digestOf(result), answer.Finality == api.Attested
 		return err
 	})
 }

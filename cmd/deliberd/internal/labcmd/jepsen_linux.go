@@ -31,7 +31,7 @@ var errAllSkipped = machine.Refuse("no_fault_injected", "the report says why; `d
 
 func (a *app) jepsenCommand() *cobra.Command {
 	return cli.Group("jepsen", "Test real node processes under injected faults", "  deliberd jepsen run",
-		a.jepsenListCommand(), a.jepsenRunCommand(), a.jepsenAttacksCommand(), a.jepsenReplayCommand(), a.jepsenShrinkCommand(), a.jepsenReportCommand(), a.jepsenCleanCommand())
+		a.jepsenListCommand(), a.jepsenRunCommand(), a.jepsenAttacksCommand(), a.jepsenAdversaryCommand(), a.jepsenReplayCommand(), a.jepsenShrinkCommand(), a.jepsenReportCommand(), a.jepsenCleanCommand())
 }
 
 func (a *app) jepsenListCommand() *cobra.Command {
@@ -153,7 +153,7 @@ func (a *app) showJudged(run *report.Run, dir string) error {
 		cli.Facts(w, "operations", fmt.Sprintf("%d: %d acknowledged, %d refused, %d failed, %d unknown%s",
 			run.Operations, run.Acknowledged, run.Refused, run.Operations-run.Acknowledged-run.Refused-run.Unknown, run.Unknown, tookEffect),
 			"faults", fmt.Sprintf("%d, %d seen to have an effect", run.Faults, run.Effective),
-			"progress", progress, "recovery", recovery, "report", page)
+			"progress", progress, "correct nodes", describeUsage(run.Peak), "recovery", recovery, "report", page)
 	})
 	if failed := run.Failed(); len(failed) > 0 {
 		return machine.Refuse(codeViolated, "read the report and the nodes' logs; `deliberd jepsen shrink "+dir+"` looks for a smaller case", "the run fails %s", strings.Join(failed, ", "))
@@ -176,7 +176,7 @@ func (a *app) showBriefly(run *report.Run, dir string) {
 		verdict = "untested"
 	}
 	if run.Progress != nil {
-		verdict = describeProgress(run.Progress) + ": " + verdict
+		verdict = describeProgress(run.Progress) + ", " + describeUsage(run.Peak) + ": " + verdict
 	}
 	fmt.Fprintf(a.Err, "%s: %d operations, %d faults (%d more skipped), recovery %v: %s\n", dir, run.Operations, run.Faults, len(run.History.Faults)-run.Faults, run.Recovery.Round(time.Millisecond), verdict)
 }

@@ -174,9 +174,14 @@ func (h *harness) soakOnce(cmd *cobra.Command, base jepsen.Schedule, all jepsen.
 // showTotals errs if a run failed.
 func (a *app) showTotals(t jepsen.Totals, took time.Duration) error {
 	err := a.Show(t, func(w io.Writer) {
+		outage := ""
+		if t.Outage > 0 {
+			outage = t.Outage.Round(10 * time.Millisecond).String()
+		}
 		cli.Facts(w, "runs", fmt.Sprintf("%d in %v, %d/%d failed", t.Runs, took.Round(time.Second), len(t.Failed), t.Runs),
 			"operations", fmt.Sprintf("%d, %d acknowledged", t.Operations, t.Acknowledged),
 			"faults", fmt.Sprintf("%d, %.0f an hour; %d nemeses seen to have an effect", t.Faults, float64(t.Faults)/took.Hours(), len(t.Effects)),
+			"longest outage", outage, "correct nodes", describeUsage(t.Peak),
 			"recovery", fmt.Sprintf("median %v, longest %v", t.Recoveries[t.Runs/2].Round(time.Millisecond), t.Recoveries[t.Runs-1].Round(time.Millisecond)))
 	})
 	if len(t.Failed) > 0 {

@@ -117,8 +117,11 @@ func (s *Snapshot) Release() {
 	s.h.refs.Done()
 }
 
-// loadBatch is how many pairs one transaction takes while a stream is loaded.
-const loadBatch = 20000
+// One transaction takes so many pairs or bytes while a stream is loaded.
+const (
+	loadBatch = 20000
+	loadBytes = 16 << 20
+)
 
 // Replace reads a state stream into a fresh file, checks it to the last byte
 // and puts it in the place of the state, keeping the local space. Staged
@@ -129,37 +132,67 @@ const loadBatch = 20000
 // be synced after the change, the store errs from then on. check, when not nil,
 // sees the new state before it is put into place, and may refuse it.
 func (s *Store) Replace(r io.Reader, check func(Sum, machine.Tx) error) (Sum, error) {
-	s.flushing.Lock()
-	defer s.flushing.Unlock()
-	s.swap.Lock()
-	defer s.swap.Unlock()
-	path := filepath.Join(s.dir, freshName)
-	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return Sum{}, err
-	}
-	db, err := openFile(path)
+	s.loading.Lock()
+	defer s.loading.Unlock()
+	defer s.holdWriters()()
+	db, sum, err := s.load(r, check)
 	if err != nil {
 		return Sum{}, err
 	}
-	sum, err := s.fill(db, r)
+	return sum, s.install(db)
+}
+
+// Adopt is [Store.Replace] for a store that is in use: writers wait only after check has accepted
+// the new state. What they have written to the old state is dropped with it.
+func (s *Store) Adopt(r io.Reader, check func(Sum, machine.Tx) error) error {
+	s.loading.Lock()
+	defer s.loading.Unlock()
+	db, _, err := s.load(r, check)
+	if err != nil {
+		return err
+	}
+	defer s.holdWriters()()
+	return s.install(db)
+}
+
+func (s *Store) holdWriters() (release func()) {
+	s.flushing.Lock()
+	s.swap.Lock()
+	return func() {
+		s.swap.Unlock()
+		s.flushing.Unlock()
+	}
+}
+
+func (s *Store) freshPath() string { return filepath.Join(s.dir, freshName) }
+
+// load reads a stream into the fresh file, and checks it. The caller holds loading.
+func (s *Store) load(r io.Reader, check func(Sum, machine.Tx) error) (*packed.File, Sum, error) {
+	if err := os.Remove(s.freshPath()); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return nil, Sum{}, err
+	}
+	db, err := openFile(s.freshPath())
+	if err != nil {
+		return nil, Sum{}, err
+	}
+	db.Records.NoSync = true // nobody relies on the file before it is installed
+	load := loader{db: db, space: &s.space}
+	sum, err := ReadStream(r, load.put)
+	if err = errors.Join(err, load.finish(err == nil)); err == nil {
+		err = db.Records.Sync() // so that writers do not wait for the bulk of it
+	}
 	if err == nil && check != nil {
 		err = db.View(stateSpace, func(tx machine.Tx) error { return check(sum, tx) })
 	}
 	if err != nil {
-		return Sum{}, errors.Join(err, db.Close(), os.Remove(path))
+		return nil, Sum{}, errors.Join(err, db.Close(), os.Remove(s.freshPath()))
 	}
-	return sum, s.install(db, path)
+	return db, sum, nil
 }
 
-// fill loads the stream, copies the local space and makes the file durable.
-func (s *Store) fill(db *packed.File, r io.Reader) (Sum, error) {
-	db.Records.NoSync = true // nobody relies on the file before the sync below
-	load := loader{db: db, space: &s.space}
-	sum, err := ReadStream(r, load.put)
-	if err = errors.Join(err, load.finish(err == nil)); err != nil {
-		return Sum{}, err
-	}
-	err = db.Update(localSpace, func(local machine.Tx) error {
+// complete copies the local space into the fresh file and makes that durable.
+func (s *Store) complete(db *packed.File) error {
+	err := db.Update(localSpace, func(local machine.Tx) error {
 		return s.Local(func(old machine.Tx) error {
 			return old.Range(nil, nil, func(k, v []byte) (bool, error) {
 				if bytes.HasPrefix(k, []byte(recordPrefix)) {
@@ -170,15 +203,19 @@ func (s *Store) fill(db *packed.File, r io.Reader) (Sum, error) {
 		})
 	})
 	if err != nil {
-		return Sum{}, err
+		return err
 	}
 	db.Records.NoSync = false
-	return sum, s.disk.sync(db.Records.DB)
+	return s.disk.sync(db.Records.DB)
 }
 
 // install renames the fresh file into place and lets the old one go when its
 // last reader has finished.
-func (s *Store) install(db *packed.File, path string) error {
+func (s *Store) install(db *packed.File) error {
+	path := s.freshPath()
+	if err := s.complete(db); err != nil {
+		return errors.Join(err, db.Close(), os.Remove(path))
+	}
 	if err := s.disk.rename(path, filepath.Join(s.dir, stateName)); err != nil {
 		return errors.Join(err, db.Close(), os.Remove(path))
 	}
@@ -219,7 +256,8 @@ type loader struct {
 	db    *packed.File
 	space *space
 	tx    *packed.Tx
-	n     int
+	n     int // pairs in tx
+	bytes int // of those
 }
 
 func (l *loader) put(k, v []byte) error {
@@ -233,7 +271,8 @@ func (l *loader) put(k, v []byte) error {
 	if err := l.tx.Put(k, v); err != nil {
 		return fmt.Errorf("load: %w", err)
 	}
-	if l.n++; l.n%loadBatch == 0 {
+	if l.n, l.bytes = l.n+1, l.bytes+len(k)+len(v); l.n >= loadBatch || l.bytes >= loadBytes {
+		l.n, l.bytes = 0, 0
 		if free := l.space.read(true); RoomOf(free) == Full {
 			return DiskFull(free) // what serves the old state needs the rest
 		}

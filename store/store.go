@@ -66,7 +66,8 @@ type Store struct {
 	cur     *handle
 	closed  bool
 	failed  error      // the file that is read may not be the one that a restart finds
-	swap    sync.Mutex // one Replace at a time, and no Update during one
+	loading sync.Mutex // one fresh file at a time; taken before flushing and swap
+	swap    sync.Mutex // no Update while a file is installed
 	old     sync.WaitGroup
 	retired chan struct{} // closed when the readers that retire has passed over are done; guarded by swap
 	disk    disk

@@ -67,7 +67,7 @@ func (d *driver) resume() {
 		}
 	}
 	for _, dump := range d.snapshots() {
-		d.machine.Dump(dump.head, dump.sum)
+		d.sign(dump)
 	}
 }
 

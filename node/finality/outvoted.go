@@ -11,14 +11,13 @@ import (
 
 // countOther counts a signature under another state than this node's. Called with mu held.
 func (s *Service) countOther(d *dumped, one attest.Signed) {
-	if s.voters == nil || one.View.Epoch != s.epoch { // its voter has a place in another list
-		return
-	}
 	voter := s.voters.Node(one.Voter)
-	if voter == s.cfg.Self || d.others[voter] == one.State { // a state that this node has replaced, or a repetition
+	if voter == s.cfg.Self { // a state that this node has replaced
 		return
 	}
-	s.log.Error("a voter has another state than this node, at the same head of the log", "voter", voter, "entry", d.seq)
+	if _, known := d.others[voter]; !known { // once for each voter and snapshot
+		s.log.Error("a voter has another state than this node, at the same head of the log", "voter", voter, "entry", d.seq)
+	}
 	if d.others == nil {
 		d.others = map[string][32]byte{}
 	}
@@ -33,7 +32,7 @@ func (s *Service) checkOutvoted(d *dumped) {
 		return
 	}
 	own := 1
-	for _, one := range d.signed {
+	for _, one := range d.hashes.signed {
 		if one.View.Epoch == s.epoch && s.voters.Node(one.Voter) != s.cfg.Self {
 			own++
 		}

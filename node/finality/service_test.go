@@ -30,7 +30,7 @@ func TestOnlyWhoAsksGetsTheNoteOfAClosedEpoch(t *testing.T) {
 
 // One voter signs copies of the state that nobody has made.
 func TestInventedCopiesOfTheStatePushOutNoTrueOnes(t *testing.T) {
-	s := &Service{log: slog.New(slog.DiscardHandler)}
+	s := &Service{log: slog.New(slog.DiscardHandler), voters: fourVoters(t, 1)}
 	view := attest.View{Epoch: 1}
 	say := func(voter int, size uint64, state byte) {
 		s.signedDump(attest.Signed{Statement: attest.Statement{View: view, Kind: attest.Dump, Head: attest.Head{Size: size}, State: [32]byte{state}}, Voter: voter})
@@ -47,8 +47,8 @@ func TestInventedCopiesOfTheStatePushOutNoTrueOnes(t *testing.T) {
 	s.addDump(own)
 	flood()
 	say(2, 8, 1)
-	honest := slices.DeleteFunc(slices.Clone(own.signed), func(o attest.Signed) bool { return o.Voter == 3 })
-	if !slices.Contains(s.dumps, own) || len(honest) != 2 || len(own.signed) > 3 || len(s.early) > keptDumps {
-		t.Errorf("%d copies, signed by %+v, %d signatures wait", len(s.dumps), own.signed, len(s.early))
+	honest := slices.DeleteFunc(slices.Clone(own.hashes.signed), func(o attest.Signed) bool { return o.Voter == 3 })
+	if !slices.Contains(s.dumps, own) || len(honest) != 2 || len(own.hashes.signed) > 3 || len(s.early) > keptDumps {
+		t.Errorf("%d copies, signed by %+v, %d signatures wait", len(s.dumps), own.hashes.signed, len(s.early))
 	}
 }

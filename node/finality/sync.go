@@ -1,11 +1,11 @@
 package finality
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"slices"
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
@@ -19,19 +19,6 @@ import (
 // A Service proves what it serves to nodes that are behind, and has proven what
 // it takes from others.
 var _ raftpath.Prover = (*Service)(nil)
-
-// keptDumps is of how many copies of the state signatures are remembered, and how
-// many signatures of each voter under copies that this node has not made.
-const keptDumps = 4
-
-// dumped is this node's copy of the state after one entry, and who has signed it alike.
-type dumped struct {
-	seq    uint64
-	head   attest.Head
-	sum    [32]byte
-	signed []attest.Signed
-	others map[string][32]byte // what the voters who differ have signed, by id
-}
 
 // Begin implements raftpath.Prover.
 func (s *Service) Begin() error { return s.cfg.Begin() }
@@ -73,12 +60,16 @@ func (s *Service) ProveLog(ctx context.Context, at machine.Checkpoint, known uin
 
 // CheckLog implements raftpath.Prover.
 func (s *Service) CheckLog(text []byte, at machine.Checkpoint) error {
-	l, err := proof.ParseLog(text)
+	l, err := parsePeers(text, proof.ParseLog)
 	if err != nil {
 		return err
 	}
 	s.trusting.Lock()
 	defer s.trusting.Unlock()
+	if err := s.follow(l.Links); err != nil {
+		return err
+	}
+	l.Links = nil
 	if err := s.trust.CheckLog(l, attest.Head{Size: at.Size, Root: at.Root}); err != nil {
 		return err
 	}
@@ -91,128 +82,112 @@ func (s *Service) CheckLog(text []byte, at machine.Checkpoint) error {
 	return err
 }
 
-// Dumped implements raftpath.Prover: this node signs its copy of the state.
-func (s *Service) Dumped(seq uint64, sum store.Sum) {
-	var at attest.Entry
-	err := s.cfg.Store.View(func(tx machine.Tx) (err error) {
-		at, err = entryAt(tx, seq, false)
-		return err
-	})
-	if err != nil {
-		s.log.Error("a copy of the state cannot be signed", "err", err)
-		return
+// maxProofValues bounds the JSON values in a peer's proof, each of which may decode to a large struct.
+// It is more than the links that fit into a frame have.
+const maxProofValues = 1 << 18
+
+func parsePeers[T any](text []byte, parse func([]byte) (*T, error)) (*T, error) {
+	if bytes.Count(text, []byte(",")) > maxProofValues {
+		return nil, machine.Refuse(machine.CodeMalformed, "ask another node", "the proof has more than %d values", maxProofValues)
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.addDump(&dumped{seq: seq, head: at.Head, sum: sum})
-	s.signDump(at.Head, sum)
+	return parse(text)
 }
 
-func (s *Service) signDump(head attest.Head, sum [32]byte) {
-	s.mail.post(func(d *driver) {
-		if d.entered {
-			d.machine.Dump(head, sum)
+// follow takes the links of a peer's proof. An honest peer sends each epoch's at most once, which
+// bounds the signatures that are verified in vain. Called with trusting held.
+func (s *Service) follow(links []proof.Leaf) error {
+	for i := range links {
+		if uint64(i) >= s.trust.Epoch() {
+			return machine.Refuse(attest.CodeWrongProof, "ask another node", "the proof has more links than epochs")
 		}
-	})
-}
-
-func (s *Service) snapshots() []*dumped {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.Clone(s.dumps)
-}
-
-// addDump counts what others have signed of a copy before this node had made it.
-// Called with mu held.
-func (s *Service) addDump(d *dumped) {
-	if slices.ContainsFunc(s.dumps, func(o *dumped) bool { return o.head == d.head && o.sum == d.sum }) {
-		return
-	}
-	s.dumps = slices.DeleteFunc(s.dumps, func(o *dumped) bool { return o.head == d.head })
-	if s.dumps = append(s.dumps, d); len(s.dumps) > keptDumps {
-		s.dumps = slices.Delete(s.dumps, 0, 1)
-	}
-	early := s.early
-	s.early = nil
-	for _, one := range early {
-		s.countDump(one)
-	}
-	s.checkOutvoted(d)
-}
-
-// signedDump hears of a voter's signature under a copy of the state.
-func (s *Service) signedDump(one attest.Signed) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.countDump(one)
-	for _, d := range s.dumps {
-		s.checkOutvoted(d)
-	}
-}
-
-// countDump counts it, or keeps it until this node has made the copy. Nobody's
-// signatures push out another's. Called with mu held.
-func (s *Service) countDump(one attest.Signed) {
-	replaced := func(o attest.Signed) bool { return o.View != one.View || o.Voter == one.Voter && o.Head == one.Head }
-	for _, d := range s.dumps {
-		switch {
-		case d.head != one.Head:
-		case d.sum != one.State:
-			s.countOther(d, one)
-			return
-		default:
-			d.signed = append(slices.DeleteFunc(d.signed, replaced), one)
-			return
+		if err := s.trust.Follow(links[i : i+1]); err != nil {
+			return err
 		}
 	}
-	s.early = append(slices.DeleteFunc(s.early, replaced), one)
-	same := func(o attest.Signed) bool { return o.Voter == one.Voter }
-	count := 0
-	for _, o := range s.early {
-		if same(o) {
-			count++
-		}
-	}
-	if count > keptDumps {
-		i := slices.IndexFunc(s.early, same)
-		s.early = slices.Delete(s.early, i, i+1)
-	}
+	return nil
 }
 
-// repeatDumps signs the newest copy again while too few voters have done so:
-// some may have been away.
-func (s *Service) repeatDumps() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(s.dumps) == 0 {
-		return
-	}
-	if d := s.dumps[len(s.dumps)-1]; !s.enough(d) {
-		s.signDump(d.head, d.sum)
-	}
-}
-
-// enough reports whether an honest voter has signed a copy. Called with mu held.
-func (s *Service) enough(d *dumped) bool { return s.voters != nil && len(d.signed) > s.voters.F() }
-
-// ProveState implements raftpath.Prover.
+// ProveState implements raftpath.Prover. Where [Service.CheckOffer] demands a signed size, a
+// snapshot is proven only once it has one.
 func (s *Service) ProveState(seq uint64, known uint64) ([]byte, bool) {
-	s.mu.Lock()
-	i := slices.IndexFunc(s.dumps, func(d *dumped) bool { return d.seq == seq })
-	if i < 0 || !s.enough(s.dumps[i]) {
-		s.mu.Unlock()
+	d, epoch := s.dumpAt(seq)
+	if d.hashes.proof == nil || d.sizes.proof == nil && s.allSignSizes() {
 		return nil, false
 	}
-	p, epoch := &proof.State{Signed: slices.Clone(s.dumps[i].signed)}, s.epoch
-	s.mu.Unlock()
-	var err error
-	p.Links, err = s.links(known, epoch) // nothing may be attested in it yet
-	return p.Encode(), err == nil
+	links, err := s.links(known, epoch) // nothing may be attested in it yet
+	return (&proof.State{Links: links, Signed: d.hashes.proof}).Encode(), err == nil
+}
+
+// ProveSize proves the length of the snapshot after an entry, to a node that has the links of
+// [Service.ProveState]. It returns nil while too few voters have signed the length.
+func (s *Service) ProveSize(seq uint64) []byte {
+	d, _ := s.dumpAt(seq)
+	if d.sizes.proof == nil {
+		return nil
+	}
+	return (&proof.State{Links: []proof.Leaf{}, Signed: d.sizes.proof}).Encode()
+}
+
+// CheckOffer verifies the proofs of [Service.ProveState] and [Service.ProveSize] before the snapshot
+// is downloaded. It returns the leaves of the snapshot's log, its hash and its length in bytes. Without
+// sizeProof the length is 0, which is refused from state-machine version 3 on.
+func (s *Service) CheckOffer(stateProof, sizeProof []byte) (leaves uint64, sum store.Sum, size uint64, err error) {
+	state, err := s.verified(stateProof)
+	if err != nil {
+		return 0, sum, 0, err
+	}
+	var length attest.Statement
+	if len(sizeProof) > 0 {
+		if length, err = s.verified(sizeProof); err != nil {
+			return 0, sum, 0, err
+		}
+	} else if s.allSignSizes() {
+		return 0, sum, 0, machine.Refuse(attest.CodeUntrusted, "ask another node", "the snapshot comes without a signed size")
+	}
+	if isSize(state) || len(sizeProof) > 0 && (!isSize(length) || length.State != state.State) {
+		return 0, sum, 0, machine.Refuse(attest.CodeWrongProof, "ask another node", "the proofs are not those of one snapshot and its size")
+	}
+	return state.Head.Size, store.Sum(state.State), length.Head.Size, nil
+}
+
+// verified is the snapshot statement that f+1 voters have signed in a proof.
+func (s *Service) verified(text []byte) (attest.Statement, error) {
+	p, err := parsePeers(text, proof.ParseState)
+	if err != nil {
+		return attest.Statement{}, err
+	}
+	s.trusting.Lock()
+	defer s.trusting.Unlock()
+	if err := s.follow(p.Links); err != nil {
+		return attest.Statement{}, err
+	}
+	var claim attest.Statement
+	seen := map[int]bool{}
+	for _, one := range p.Signed {
+		if seen[one.Voter] {
+			return claim, machine.Refuse(attest.CodeWrongProof, "ask another node", "the proof repeats a voter's signature")
+		}
+		claim, seen[one.Voter] = one.Statement, true
+	}
+	return claim, s.trust.CheckState(&proof.State{Signed: p.Signed}, claim.Head, claim.State)
+}
+
+// sizesSince is the first state-machine version that only builds which sign sizes support.
+const sizesSince = 3
+
+// allSignSizes reports whether the genesis or this node's state shows that every voter signs sizes.
+func (s *Service) allSignSizes() bool {
+	var version uint64
+	err := s.cfg.Store.ViewFinal(func(tx machine.Tx) (err error) {
+		version, err = s.cfg.FSM.Version(tx)
+		return err
+	})
+	return err == nil && version >= sizesSince || s.cfg.Founded.FSMVersion() >= sizesSince
 }
 
 // CheckState implements raftpath.Prover.
 func (s *Service) CheckState(text []byte, sum store.Sum, state machine.Tx, entry []byte) error {
-	p, err := proof.ParseState(text)
+	p, err := parsePeers(text, proof.ParseState)
 	if err != nil {
 		return err
 	}

@@ -16,8 +16,7 @@ import (
 	"github.com/deliberd/deliberd/proof"
 )
 
-// A copy of the state is proven once an honest voter has signed it, in one epoch.
-func TestOnlyAlikeSignaturesOfOneViewProveAState(t *testing.T) {
+func fourVoters(t *testing.T, epoch uint64) *attest.Voters {
 	members := make([]machine.Member, 4)
 	for i := range members {
 		key, err := sign.NewKey(rand.Reader)
@@ -26,12 +25,17 @@ func TestOnlyAlikeSignaturesOfOneViewProveAState(t *testing.T) {
 		}
 		members[i] = machine.Member{Node: string(rune('a' + i)), Key: [32]byte(key.Public().Bytes())}
 	}
-	c, err := pbft.NewCommittee(machine.Committee{Epoch: 2, Members: members})
+	c, err := pbft.NewCommittee(machine.Committee{Epoch: epoch, Members: members})
 	if err != nil {
 		t.Fatal(err)
 	}
+	return attest.NewVoters("", c)
+}
+
+// A copy of the state is proven once an honest voter has signed it, in one epoch.
+func TestOnlyAlikeSignaturesOfOneViewProveAState(t *testing.T) {
 	own := &dumped{seq: 7, head: attest.Head{Size: 8}, sum: [32]byte{1}}
-	s := &Service{log: slog.New(slog.DiscardHandler), voters: attest.NewVoters("", c), dumps: []*dumped{own}}
+	s := &Service{log: slog.New(slog.DiscardHandler), voters: fourVoters(t, 2), dumps: []*dumped{own}}
 	for i, one := range []struct {
 		epoch  uint64
 		voter  int
@@ -39,8 +43,8 @@ func TestOnlyAlikeSignaturesOfOneViewProveAState(t *testing.T) {
 		enough bool
 	}{{1, 0, 1, false}, {2, 1, 1, false}, {2, 1, 1, false}, {2, 2, 9, false}, {2, 3, 1, true}} {
 		s.signedDump(attest.Signed{Statement: attest.Statement{View: attest.View{Epoch: one.epoch}, Kind: attest.Dump, Head: own.head, State: [32]byte{one.state}}, Voter: one.voter})
-		if s.enough(own) != one.enough {
-			t.Errorf("after signature %d of %+v: enough is %v", i+1, own.signed, !one.enough)
+		if (own.hashes.proof != nil) != one.enough {
+			t.Errorf("after signature %d of %+v: enough is %v", i+1, own.hashes.signed, !one.enough)
 		}
 	}
 }

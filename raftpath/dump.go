@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -38,6 +39,14 @@ type Prover interface {
 	Lacking() time.Duration
 	// CheckState checks a state that has come and the entry that it ends with.
 	CheckState(proof []byte, sum store.Sum, state machine.Tx, entry []byte) error
+}
+
+// sizeProver is a [Prover] that also signs the sizes of dumps, and verifies a dump's proofs before
+// it is downloaded. The methods are those of node/finality's Service.
+type sizeProver interface {
+	DumpedWithSize(seq uint64, sum store.Sum, size uint64)
+	ProveSize(seq uint64) []byte
+	CheckOffer(stateProof, sizeProof []byte) (leaves uint64, sum store.Sum, size uint64, err error)
 }
 
 // dumps keeps this node's copies of the state, each as it was after one entry,
@@ -95,9 +104,20 @@ func (d *dumps) open(p *Path) error {
 			continue
 		}
 		d.list = append(d.list, one)
-		p.cfg.Prover.Dumped(one.seq, one.sum)
+		d.sign(one)
 	}
 	return err
+}
+
+// sign has the prover sign a dump, with the size that its file states. A file that cannot be read
+// is left to scrub.
+func (d *dumps) sign(one dump) {
+	sizer, ok := d.p.cfg.Prover.(sizeProver)
+	if !ok {
+		d.p.cfg.Prover.Dumped(one.seq, one.sum)
+		return
+	}
+	sizer.DumpedWithSize(one.seq, one.sum, dumpSize(filepath.Join(d.dir, one.name())))
 }
 
 // maxDumps is how many copies are written or wait for that at most: changes of the
@@ -141,7 +161,7 @@ func (d *dumps) take(seq uint64, snapshot *store.Snapshot) {
 			d.p.log.Error("dumping the state failed", "entry", seq, "err", err)
 			return
 		}
-		d.p.cfg.Prover.Dumped(one.seq, one.sum)
+		d.sign(one)
 	})
 }
 
@@ -151,7 +171,10 @@ func (d *dumps) write(one *dump, snapshot *store.Snapshot) error {
 	if err != nil {
 		return err
 	}
-	one.sum, err = writeDump(f, snapshot)
+	err = writeDump(f, func(w io.Writer) (err error) {
+		one.sum, err = snapshot.Stream(w)
+		return err
+	})
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(temp))
 	}

@@ -188,6 +188,7 @@ func TestAStateThatNobodySignedIsNotInstalled(t *testing.T) {
 		honest, err = io.ReadAll(stream)
 		return err
 	}))
+	forged := doctored(t, honest)
 	serve := func(header stateHeader, state []byte) error {
 		liar.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 			if _, err := s.Recv(); err != nil {
@@ -208,7 +209,7 @@ func TestAStateThatNobodySignedIsNotInstalled(t *testing.T) {
 		header stateHeader
 		state  []byte
 	}{
-		"doctored":        {stateHeader{int64(len(honest)), d.seq, last, proof}, doctored(t, honest)},
+		"doctored":        {stateHeader{int64(len(forged)), d.seq, last, proof}, forged},
 		"without a proof": {stateHeader{int64(len(honest)), d.seq, last, nil}, honest},
 	} {
 		if err := serve(c.header, c.state); code(err) != "unsigned" || x.path.Head().Index != 0 {

@@ -9,8 +9,6 @@ import (
 	"os"
 
 	"github.com/klauspost/compress/zstd"
-
-	"github.com/deliberd/deliberd/store"
 )
 
 // A dump's file is the state's stream, compressed with Zstandard. It begins with a
@@ -21,20 +19,33 @@ const (
 	dumpWindow = 1 << 20
 )
 
-// writeDump fills an empty file, and returns the hash of the stream.
-func writeDump(f *os.File, snapshot *store.Snapshot) (store.Sum, error) {
+// writeDump fills an empty file with the stream that write produces.
+func writeDump(f *os.File, write func(io.Writer) error) error {
 	z, err := zstd.NewWriter(io.NewOffsetWriter(f, int64(dumpHeader)),
 		zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(dumpWindow), zstd.WithEncoderCRC(false))
 	if err != nil {
-		return store.Sum{}, err
+		return err
 	}
 	counted := &countingWriter{Writer: z}
-	sum, err := snapshot.Stream(counted)
-	if err = errors.Join(err, z.Close()); err != nil {
-		return sum, err
+	if err = errors.Join(write(counted), z.Close()); err != nil {
+		return err
 	}
 	_, err = f.WriteAt(binary.BigEndian.AppendUint64([]byte(dumpMagic), counted.n), 0)
-	return sum, err
+	return err
+}
+
+// dumpSize is the length of the stream in a dump's file; 0 if it cannot be read.
+func dumpSize(path string) (size uint64) {
+	f, err := os.Open(path)
+	if err != nil {
+		return 0
+	}
+	defer f.Close()
+	_ = readDump(f, func(_ io.Reader, n int64) error { // on an error the size stays 0
+		size = uint64(n)
+		return nil
+	})
+	return size
 }
 
 type countingWriter struct {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -26,7 +27,7 @@ func (p *Path) wakeFollower() {
 type follower struct {
 	p       *Path
 	led     time.Time // when raft last had a leader, or did not run
-	starved time.Time // when a quorum was last far ahead
+	starved time.Time // when a quorum, or the leader's log, was last far ahead
 	// disprovers are the voters whose attested entries did not fit on this node's provisional ones.
 	disprovers []string
 	// refuters are those whose entries did not fit on its final ones.
@@ -43,11 +44,11 @@ func (f *follower) needed() bool {
 	if x == nil {
 		return true
 	}
-	if p.cfg.Prover != nil && p.cfg.Prover.Lacking() > lackingMost {
+	if p.cfg.Prover != nil && p.cfg.Prover.Lacking() > lackingMost || p.pos.getFinal() < p.offered.Load() {
 		f.starved = now
 	}
 	return now.Sub(f.led) > p.cfg.Timing.Heartbeat/2 || now.Sub(f.starved) < followMore || x.closed.Load() ||
-		p.pos.get().seq < x.cursor.Load().seq || p.pos.getFinal() < p.offered.Load()
+		p.pos.get().seq < x.cursor.Load().seq
 }
 
 // follow keeps a stream to some member whenever that is needed, until the Path is closed.
@@ -70,26 +71,50 @@ func (p *Path) follow() {
 	}
 }
 
-// round tries each peer once.
+// round tries each peer, and ends as soon as the stream is no longer needed.
 func (f *follower) round() {
 	p := f.p
-	for _, peer := range p.others() {
-		before, allFinal := p.pos.getFinal(), p.allFinal()
-		err := p.fetchFrom(p.ctx, peer, func(Progress) bool { return !f.needed() })
-		if p.pos.getFinal() > before {
-			f.disprovers, f.refuters = nil, nil
+	ctx, cancel := context.WithCancel(p.ctx)
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	defer cancel()
+	watching.Go(func() {
+		defer cancel()
+		f.whileNeeded(ctx)
+	})
+	p.tryEach(p.sources.order(p.others()), func(from source) (bool, error) {
+		err := f.try(ctx, from)
+		return ctx.Err() == nil && p.Fatal() == nil, err
+	})
+}
+
+func (f *follower) whileNeeded(ctx context.Context) {
+	look := time.NewTicker(lookEvery)
+	defer look.Stop()
+	for ctx.Err() == nil && f.needed() {
+		select {
+		case <-look.C:
+		case <-ctx.Done():
 		}
-		if errors.As(err, new(disproven)) {
-			if allFinal && p.allFinal() {
-				f.refuted(peer)
-			}
-			f.disproved(peer, err)
-		}
-		if p.ctx.Err() != nil || p.Fatal() != nil || !f.needed() {
-			return
-		}
-		p.log.Debug("sync stream ended", "from", peer, "err", err)
 	}
+}
+
+// try follows one peer until its stream ends.
+func (f *follower) try(ctx context.Context, from source) error {
+	p := f.p
+	before, allFinal := p.pos.getFinal(), p.allFinal()
+	err := p.fetchSource(ctx, from, func(Progress) bool { return false })
+	if p.pos.getFinal() > before {
+		f.disprovers, f.refuters = nil, nil
+	}
+	if errors.As(err, new(disproven)) {
+		if allFinal && p.allFinal() {
+			f.refuted(from.peer)
+		}
+		f.disproved(from.peer, err)
+	}
+	p.log.Debug("sync stream ended", "from", from.peer, "err", err)
+	return err
 }
 
 // disproved handles entries that do not lead to the head which came with them. Either the
@@ -101,7 +126,7 @@ func (f *follower) disproved(peer string, err error) {
 		p.Halt(err)
 		return
 	}
-	p.log.Warn("a peer's entries do not lead to the signed log", "from", peer, "err", err)
+	p.sources.complain.Do(func() { p.log.Warn("a peer's entries do not lead to the signed log", "from", peer, "err", err) })
 	if !slices.Contains(voters, peer) || slices.Contains(f.disprovers, peer) {
 		return
 	}
@@ -109,6 +134,7 @@ func (f *follower) disproved(peer string, err error) {
 		return
 	}
 	f.disprovers = nil
+	p.sources.forget() // the fault was this node's
 	if p.life.TryLock() {
 		defer p.life.Unlock()
 		p.abandon()
@@ -126,15 +152,14 @@ func (f *follower) disproved(peer string, err error) {
 // CatchUp fetches state and entries from a peer (or, failing that, from another member)
 // until this node is level with it. A Path does this by itself whenever it is behind.
 func (p *Path) CatchUp(ctx context.Context, from string) (err error) {
-	for _, peer := range append([]string{from}, p.others()...) {
-		failed := p.fetchFrom(ctx, peer, func(s Progress) bool { return s.Done })
-		if failed == nil {
-			return nil
+	others := slices.DeleteFunc(p.others(), func(id string) bool { return id == from })
+	p.tryEach(append([]string{from}, others...), func(from source) (bool, error) {
+		failed := p.fetchSource(ctx, from, func(s Progress) bool { return s.Done })
+		if err = errors.Join(err, failed); failed == nil {
+			err = nil
 		}
-		if err = errors.Join(err, failed); ctx.Err() != nil || p.Fatal() != nil {
-			break
-		}
-	}
+		return failed != nil && ctx.Err() == nil && p.Fatal() == nil, failed
+	})
 	return err
 }
 

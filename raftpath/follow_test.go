@@ -12,14 +12,14 @@ import (
 func TestAMemberThatHoldsAnObserverBackIsLeft(t *testing.T) {
 	beat := func(target uint64) []byte { return beatFrame{target: target}.append([]byte{syncBeat}) }
 	for name, c := range map[string]struct {
-		lacking time.Duration                             // the voters have signed more
-		first   bool                                      // the observer has no state yet
-		sends   func(x *node, state []byte, i int) []byte // the frame after i others
+		lacking time.Duration                                    // the voters have signed more
+		first   bool                                             // the observer has no state yet
+		sends   func(entries uint64, state []byte, i int) []byte // the frame after i others
 	}{
-		"it promises more":            {sends: func(*node, []byte, int) []byte { return beat(1 << 30) }},
-		"the voters have signed more": {lacking: time.Hour, sends: func(x *node, _ []byte, _ int) []byte { return beat(x.entries()) }},
-		"it has given nothing":        {first: true, sends: func(*node, []byte, int) []byte { return beat(0) }},
-		"it sends the state byte by byte": {first: true, sends: func(_ *node, state []byte, i int) []byte {
+		"it promises more":            {sends: func(uint64, []byte, int) []byte { return beat(1 << 30) }},
+		"the voters have signed more": {lacking: time.Hour, sends: func(entries uint64, _ []byte, _ int) []byte { return beat(entries) }},
+		"it has given nothing":        {first: true, sends: func(uint64, []byte, int) []byte { return beat(0) }},
+		"it sends the state byte by byte": {first: true, sends: func(_ uint64, state []byte, i int) []byte {
 			if i == 0 {
 				return stateHeader{size: int64(len(state)), seq: 1 << 30}.encode()
 			}
@@ -47,9 +47,10 @@ func TestAMemberThatHoldsAnObserverBackIsLeft(t *testing.T) {
 			if _, err := snapshot.Stream(&state); err != nil {
 				t.Fatal(err)
 			}
+			entries := x.entries()
 			liar.host.HandleStream(p2p.Sync, func(ctx context.Context, s *p2p.Stream) error {
 				for i := 0; ctx.Err() == nil; i++ {
-					if err := s.Send(c.sends(x, state.Bytes(), i)); err != nil {
+					if err := s.Send(c.sends(entries, state.Bytes(), i)); err != nil {
 						return err
 					}
 					time.Sleep(syncEvery / 10)

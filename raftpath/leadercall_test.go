@@ -129,9 +129,9 @@ func TestAnObserverThatIsLevelLeavesAMemberThatFallsSilent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer context.AfterFunc(ctx, s.Reset)()
-	f := &fetch{p: x.path, s: s, greeted: true}
-	if got := f.frameTime(); got != timing.CatchUp {
-		t.Errorf("a node that is behind waits %v for a frame, want %v", got, timing.CatchUp)
+	f := &fetch{p: x.path, s: s, greeted: true, pace: pace{patience: 1}}
+	if got := f.frameTime(); got != 2*starvedAfter {
+		t.Errorf("a node that is behind waits %v for a frame, want %v", got, 2*starvedAfter)
 	}
 	f.prog.Done = true
 	if _, err := f.recv(); err == nil || ctx.Err() != nil {

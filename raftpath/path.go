@@ -61,7 +61,6 @@ type Path struct {
 
 	changes atomic.Uint64 // of the leader, as heard here
 	cramped atomic.Bool   // leads with a full disk, and no other voter has room
-	starved atomic.Int32  // how many peers in a row were too slow to catch up with
 	offered atomic.Uint64 // entry that the leader's log continues after, while this node fetches it
 	wake    chan struct{} // of the follower
 	// tamper runs before a leader proposes actions, and may answer them instead.
@@ -73,6 +72,8 @@ type Path struct {
 	forwards forwarder
 	calls    leaderCalls
 	dumps    dumps
+	feeds    feeds
+	sources  sources
 	reads    readIndexes
 }
 
@@ -98,6 +99,7 @@ func New(cfg Config) (*Path, error) {
 			p.mute(true)
 		},
 		over: func() { p.mute(false) }}
+	p.sources.complain.Interval = time.Minute
 	p.forwards.init(p)
 	p.reads.init(p)
 	if err := p.open(); err != nil {

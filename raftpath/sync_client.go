@@ -2,13 +2,10 @@ package raftpath
 
 import (
 	"context"
-	"errors"
-	"io"
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
-	"github.com/deliberd/deliberd/store"
 )
 
 // fetch takes state and entries from one peer until stop says so, ctx ends or
@@ -24,43 +21,71 @@ type fetch struct {
 	sent    uint64 // entry up to which the peer has sent everything
 	greeted bool   // a frame has come
 
-	// Since this node last lacked nothing, as far as it knows:
-	waited time.Duration // for frames of the peer
-	got    int64         // bytes of state and entries that came
+	sizeProof []byte // of the state that is announced next
+	unsized   int64  // up to how many bytes a state without a signed size is taken
+
+	pace    pace
+	failing bool          // if the fetch ends now, that counts against the peer
+	wasted  time.Duration // on checking what was false
 }
 
-// fetchFrom runs one fetch.
+// fetchFrom runs one fetch. If the peer offers a state whose size could be signed and is not,
+// it ends with [unsizedOffer].
 func (p *Path) fetchFrom(ctx context.Context, peer string, stop func(Progress) bool) error {
-	s, err := p.cfg.Host.Open(ctx, peer, p2p.Sync)
+	return p.fetchSource(ctx, source{peer: peer}, stop)
+}
+
+func (p *Path) fetchSource(ctx context.Context, from source, stop func(Progress) bool) error {
+	f := &fetch{p: p, ctx: ctx, peer: from.peer, start: time.Now(), prog: Progress{From: from.peer}, stop: stop,
+		sent: p.pos.get().seq, unsized: from.unsized, pace: pace{patience: p.sources.patience(from.peer)}}
+	err := f.ask(sizedVersion)
+	if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeMalformed && !f.greeted {
+		err = f.ask(syncVersion)
+	}
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if f.failing {
+		p.sources.failed(f.peer, f.wasted)
+	}
+	return err
+}
+
+// ask sends a request on a new stream, and takes what comes.
+func (f *fetch) ask(version byte) error {
+	p := f.p
+	s, err := p.cfg.Host.Open(f.ctx, f.peer, p2p.Sync)
 	if err != nil {
 		return err
 	}
 	defer s.Reset()
-	defer context.AfterFunc(ctx, s.Reset)()
-	f := &fetch{p: p, ctx: ctx, s: s, peer: peer, start: time.Now(), prog: Progress{From: peer}, stop: stop, sent: p.pos.get().seq}
+	defer context.AfterFunc(f.ctx, s.Reset)()
+	f.s = s
 	s.SetWriteDeadline(time.Now().Add(p.cfg.Timing.RPC))
 	request := syncRequest{seq: f.sent}
 	if p.cfg.Prover != nil {
 		request.known = p.cfg.Prover.Known()
 	}
-	if err := s.Send(request.encode()); err != nil {
+	if err := s.Send(request.encodeAs(version)); err != nil {
 		return err
 	}
-	if err = f.run(); ctx.Err() != nil {
-		return ctx.Err()
-	}
-	return err
+	return f.run()
 }
 
 func (f *fetch) recv() ([]byte, error) {
-	began := time.Now()
-	f.s.SetReadDeadline(began.Add(f.frameTime()))
+	began, limit := time.Now(), f.frameTime()
+	f.s.SetReadDeadline(began.Add(limit))
 	frame, err := f.s.Recv()
-	f.waited, f.greeted = f.waited+time.Since(began), true
-	if err == nil && len(frame) == 0 {
-		err = errFrame
+	switch {
+	case err != nil && time.Since(began) >= limit:
+		return nil, f.tooSlow()
+	case err != nil:
+		return nil, err
+	case len(frame) == 0:
+		return nil, errFrame
 	}
-	return frame, err
+	f.greeted = true
+	return frame, f.pace.count(f.ctx, frame[0], began)
 }
 
 // frameTime bounds the wait for one frame. A peer sends one each syncEvery to a
@@ -69,7 +94,7 @@ func (f *fetch) frameTime() time.Duration {
 	if f.prog.Done || !f.greeted {
 		return min(f.p.cfg.Timing.CatchUp, starvedAfter)
 	}
-	return f.p.cfg.Timing.CatchUp
+	return min(f.p.cfg.Timing.CatchUp, starvedAfter<<f.pace.patience)
 }
 
 func (f *fetch) run() error {
@@ -77,8 +102,12 @@ func (f *fetch) run() error {
 		frame, err := f.recv()
 		if err != nil {
 			return err
+		} else if f.sizeProof != nil && frame[0] != syncState {
+			return errFrame
 		}
 		switch frame[0] {
+		case syncSize:
+			f.sizeProof = frame[1:]
 		case syncState:
 			err = f.takeState(frame[1:])
 		case syncEntries:
@@ -94,6 +123,9 @@ func (f *fetch) run() error {
 		if err != nil {
 			return err
 		}
+		if f.sizeProof != nil { // its state follows
+			continue
+		}
 		f.report()
 		if f.stop(f.prog) {
 			return nil
@@ -104,32 +136,35 @@ func (f *fetch) run() error {
 	}
 }
 
-// A peer that has what this node lacks sends so many bytes a second at least, but
-// for a first delay.
-const (
-	starvedAfter = 5 * syncEvery
-	slowest      = 1 << 20
-)
-
 // starves refuses a peer that holds this node back, knowingly or not.
 func (f *fetch) starves() error {
 	if f.prog.Done && f.sent > 0 && (f.p.cfg.Prover == nil || f.p.cfg.Prover.Lacking() <= starvedAfter) {
-		f.waited, f.got = 0, 0
-		f.p.starved.Store(0)
+		f.pace.restart()
+		f.p.sources.forget()
 		return nil
 	}
 	return f.slow()
 }
 
-// slow refuses one that sends too little. A node that finds no faster one comes
-// back to it, and is more patient each time.
+// slow refuses a peer that sends too little.
 func (f *fetch) slow() error {
-	starved := f.p.starved.Load()
-	if f.waited <= (starvedAfter+time.Duration(f.got)*time.Second/slowest)<<starved {
+	if f.pace.kept() {
 		return nil
 	}
-	f.p.starved.Store(min(starved+1, 10))
+	return f.tooSlow()
+}
+
+func (f *fetch) tooSlow() error {
+	f.failing = true
 	return machine.Refuse(CodeNotReady, "ask another node", "node %s sends too little although there is more", f.peer)
+}
+
+// exceeded cuts off a peer that has gone beyond a bound.
+func (f *fetch) exceeded(format string, args ...any) error {
+	err := machine.Refuse(CodeTooLarge, "ask another node", format, args...)
+	f.failing = true
+	f.p.cfg.Host.Exceeded(f.peer, err)
+	return err
 }
 
 func (f *fetch) heard(m beatFrame) {
@@ -150,126 +185,6 @@ func (f *fetch) report() {
 	if f.p.cfg.OnProgress != nil {
 		f.p.cfg.OnProgress(f.prog)
 	}
-}
-
-// takeState puts a peer's state in the place of this node's. Its hash shows
-// that it arrived whole, and the proof that it is true.
-func (f *fetch) takeState(b []byte) error {
-	m, err := decodeStateHeader(b)
-	if err != nil {
-		return err
-	}
-	f.prog.Of, f.prog.Done = m.size, false
-	p := f.p
-	forked, err := f.replace(m)
-	if err != nil {
-		return err
-	}
-	f.sent = m.seq
-	call(p.cfg.OnReplaced)
-	if forked {
-		call(p.cfg.OnRevoked)
-	}
-	return nil
-}
-
-// replace reports whether this node had applied entries that the new state lacks.
-func (f *fetch) replace(m stateHeader) (forked bool, err error) {
-	p, r := f.p, &stateReader{f: f}
-	p.applying.Lock()
-	defer p.applying.Unlock()
-	if err := p.Fatal(); err != nil {
-		return false, halted(err)
-	}
-	own := p.pos.get()
-	if m.seq <= own.seq { // old copies are signed too
-		return false, machine.Refuse(CodeNotReady, "ask another node", "the state of %s ends at entry %d, this node's at %d", f.peer, m.seq, own.seq)
-	}
-	_, err = p.cfg.Store.Replace(r, func(sum store.Sum, state machine.Tx) error {
-		if err := f.checkState(m, sum, state); err != nil || len(r.piece) > 0 { // bytes behind the state's end
-			return errors.Join(err, errFrame)
-		}
-		head, err := p.headAt(state, own.seq)
-		if forked = err == nil && own.seq > p.pos.getFinal() && head != own.head; forked {
-			call(p.cfg.OnRevoking)
-		}
-		return err
-	})
-	if err != nil {
-		return false, err
-	}
-	p.dumps.retake(m)
-	if x := p.running(); forked && x != nil {
-		x.closed.Store(true)
-		_ = x.diverge(x.cursor.Load().index) // for raft's callers
-	}
-	p.revocable.changing.Lock()
-	defer p.revocable.changing.Unlock()
-	p.revocable.dropAfter(0)
-	defer p.pos.setFinal(m.seq)
-	return forked, p.loadPosition()
-}
-
-func (f *fetch) checkState(m stateHeader, sum store.Sum, state machine.Tx) error {
-	seq, _, err := f.p.cfg.Applier.Head(state)
-	if err == nil && seq != m.seq {
-		err = machine.Refuse(CodeDiverged, "ask another node", "the state of %s ends at entry %d, not at %d", f.peer, seq, m.seq)
-	}
-	if err != nil || f.p.cfg.Prover == nil {
-		return err
-	}
-	return f.p.cfg.Prover.CheckState(m.proof, sum, state, m.last)
-}
-
-// stateReader is a state's stream as it comes, byte by byte so that nothing
-// behind its end is read.
-type stateReader struct {
-	f     *fetch
-	piece []byte
-}
-
-func (r *stateReader) fill() error {
-	if len(r.piece) > 0 {
-		return nil
-	}
-	frame, err := r.f.recv()
-	if err != nil {
-		return err
-	}
-	if frame[0] != syncData || len(frame) == 1 {
-		return errFrame
-	}
-	r.piece = frame[1:]
-	r.f.prog.Bytes += int64(len(r.piece))
-	r.f.got += int64(len(r.piece))
-	r.f.report()
-	return r.f.slow()
-}
-
-func (r *stateReader) Read(b []byte) (int, error) {
-	if err := r.fill(); err != nil {
-		return 0, noEOF(err)
-	}
-	n := copy(b, r.piece)
-	r.piece = r.piece[n:]
-	return n, nil
-}
-
-func (r *stateReader) ReadByte() (byte, error) {
-	if err := r.fill(); err != nil {
-		return 0, noEOF(err)
-	}
-	b := r.piece[0]
-	r.piece = r.piece[1:]
-	return b, nil
-}
-
-// noEOF keeps a connection's end from looking like the state's.
-func noEOF(err error) error {
-	if err == io.EOF {
-		return io.ErrUnexpectedEOF
-	}
-	return err
 }
 
 // proven checks that the log which these entries lead to is signed, before any
@@ -300,30 +215,40 @@ func (f *fetch) takeEntries(b []byte) error {
 	if len(m.entries) == 0 || m.seq != f.sent+uint64(len(m.entries)) {
 		return errFrame
 	}
-	if err := f.proven(m); err != nil {
-		return err
+	if m.oversized() {
+		return f.exceeded("a frame of the sync stream has more than %d entries or %d bytes before the last", syncBatch, syncBatchSize)
 	}
 	if err := f.p.awaitRoom(f.ctx); err != nil {
 		return err
 	}
-	if err := f.p.applyProven(m); err != nil {
+	began := time.Now()
+	if err = f.proven(m); err == nil {
+		began, err = f.p.applyProven(m)
+	}
+	if err != nil {
+		f.failing, f.wasted = true, time.Since(began)
 		return err
 	}
 	if err := f.p.cfg.Store.Flush(f.ctx); err != nil {
 		return err
 	}
-	f.sent, f.got = m.seq, f.got+int64(len(b))
+	f.sent = m.seq
+	for _, e := range m.entries { // the rest of the frame may be padding
+		f.pace.got += int64(len(e))
+	}
 	f.heard(m.beatFrame)
 	return nil
 }
 
-// applyProven applies those entries of a frame that this node lacks, and makes all final.
-func (p *Path) applyProven(m entriesFrame) (err error) {
+// applyProven applies those entries of a frame that this node lacks, and makes all final. It
+// returns when its own work began.
+func (p *Path) applyProven(m entriesFrame) (began time.Time, err error) {
 	p.applying.Lock()
 	defer p.applying.Unlock()
+	began = time.Now()
 	switch seq, check := p.pos.get().seq, endsAt(m.head); {
 	case seq+uint64(len(m.entries)) < m.seq:
-		return machine.Refuse(CodeNotReady, "ask again", "entries have been revoked meanwhile")
+		return began, machine.Refuse(CodeNotReady, "ask again", "entries have been revoked meanwhile")
 	case seq < m.seq:
 		_, err = p.apply(m.entries[uint64(len(m.entries))-(m.seq-seq):], applyRules{check: check})
 	default:
@@ -338,5 +263,5 @@ func (p *Path) applyProven(m entriesFrame) (err error) {
 	if err == nil {
 		p.finalize(m.seq)
 	}
-	return err
+	return began, err
 }

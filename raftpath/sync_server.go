@@ -5,6 +5,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
@@ -40,8 +42,41 @@ func (p *Path) serveSync(ctx context.Context, s *p2p.Stream) error {
 	}()
 	stop := context.AfterFunc(p.ctx, cancel)
 	defer stop()
-	feed := &feed{p: p, s: s, at: request}
+	feed := &feed{p: p, s: s, at: request, sized: frame[0] == sizedVersion}
+	defer p.feeds.add(s)()
 	return feed.run(ctx)
+}
+
+// maxFeeds is how many sync streams one peer is served at a time. Each holds one frame, and one
+// snapshot's file or read transaction.
+const maxFeeds = 2
+
+// feeds are the sync streams that this node serves.
+type feeds struct {
+	mu sync.Mutex
+	of map[string][]*p2p.Stream // by peer, the oldest first
+}
+
+// add counts a stream until remove is called. A surplus one ends the peer's oldest, which may
+// belong to a process that has died.
+func (f *feeds) add(s *p2p.Stream) (remove func()) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.of == nil {
+		f.of = map[string][]*p2p.Stream{}
+	}
+	peer := s.Peer()
+	if f.of[peer] = append(f.of[peer], s); len(f.of[peer]) > maxFeeds {
+		go f.of[peer][0].Reset() // it may wait for the connection
+		f.of[peer] = slices.Delete(f.of[peer], 0, 1)
+	}
+	return func() {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		if f.of[peer] = slices.DeleteFunc(f.of[peer], func(o *p2p.Stream) bool { return o == s }); len(f.of[peer]) == 0 {
+			delete(f.of, peer)
+		}
+	}
 }
 
 // feed is one node being fed.
@@ -49,6 +84,8 @@ type feed struct {
 	p  *Path
 	s  *p2p.Stream
 	at syncRequest // where the other node stands after what has been sent
+
+	sized bool // it knows syncSize frames
 }
 
 func (f *feed) run(ctx context.Context) error {
@@ -187,12 +224,28 @@ func (f *feed) sendDump() error {
 		return err
 	}
 	defer file.Close()
+	if err := f.sendSize(d.seq); err != nil {
+		return err
+	}
 	return readDump(file, func(state io.Reader, size int64) error {
 		return f.stream(stateHeader{size: size, seq: d.seq, last: last, proof: proof}, func(w io.Writer) error {
 			_, err := io.Copy(w, state)
 			return err
 		})
 	})
+}
+
+// sendSize sends the proof of a dump's size, if there is one and the other node can read it.
+func (f *feed) sendSize(seq uint64) error {
+	sizer, ok := f.p.cfg.Prover.(sizeProver)
+	if !ok || !f.sized {
+		return nil
+	}
+	proof := sizer.ProveSize(seq)
+	if proof == nil {
+		return nil
+	}
+	return f.send(append([]byte{syncSize}, proof...))
 }
 
 func (f *feed) stream(m stateHeader, write func(io.Writer) error) error {

@@ -9,30 +9,40 @@ const (
 	syncData    byte = 2 // a piece of the state's stream
 	syncEntries byte = 3 // entriesFrame
 	syncBeat    byte = 4 // beatFrame
+	syncSize    byte = 5 // the proof of the size of the state that follows
 )
 
-// syncVersion begins a request.
-const syncVersion = 2
+// A version begins a request. A server of 7a5c163 refuses sizedVersion as malformed, and its
+// clients know no syncSize frame.
+const (
+	syncVersion  = 2
+	sizedVersion = 3
+)
+
+// maxLeaderID bounds the peer id in a beat.
+const maxLeaderID = 128
 
 // syncRequest says how many entries the asking node has applied, and what it knows
 // ([Prover]). The server sends a state if it no longer keeps the next entry, then entries.
 type syncRequest struct{ seq, known uint64 }
 
-func (m syncRequest) encode() []byte {
-	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64([]byte{syncVersion}, m.seq), m.known)
+func (m syncRequest) encode() []byte { return m.encodeAs(syncVersion) }
+
+func (m syncRequest) encodeAs(version byte) []byte {
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64([]byte{version}, m.seq), m.known)
 }
 
 func decodeSyncRequest(b []byte) (syncRequest, error) {
 	r := &reader{b: b}
-	if r.byte() != syncVersion {
+	if version := r.byte(); version != syncVersion && version != sizedVersion {
 		r.fail()
 	}
 	m := syncRequest{seq: r.position(), known: r.u64()}
 	return m, r.end()
 }
 
-// stateHeader announces a state: an upper bound of its size in bytes, the entry it ends
-// with and that entry's number, and the proof of both.
+// stateHeader announces a state: its length in bytes, the entry it ends with and that entry's
+// number, and the proof of both. Without a [Prover] the length is an estimate.
 type stateHeader struct {
 	size        int64
 	seq         uint64
@@ -78,6 +88,18 @@ func decodeEntriesFrame(b []byte) (entriesFrame, error) {
 	return m, r.end()
 }
 
+// oversized reports whether a frame has more than feed.sendNext puts into one.
+func (m entriesFrame) oversized() bool {
+	size := 0
+	for i, e := range m.entries {
+		if i >= syncBatch || size >= syncBatchSize {
+			return true
+		}
+		size += len(e)
+	}
+	return false
+}
+
 // beatFrame says up to which entry the server has something to send, and who leads.
 type beatFrame struct {
 	target uint64
@@ -90,7 +112,7 @@ func (m beatFrame) append(b []byte) []byte {
 }
 
 func (r *reader) beat() beatFrame {
-	return beatFrame{target: r.position(), leader: string(r.bytes()), group: r.plainGroup()}
+	return beatFrame{target: r.position(), leader: string(r.take(int(r.uvarint(maxLeaderID)))), group: r.plainGroup()}
 }
 
 func decodeBeatFrame(b []byte) (beatFrame, error) {

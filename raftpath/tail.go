@@ -120,27 +120,56 @@ func (p *Path) serveTail(body []byte) (reply []byte, err error) {
 
 var errNoTail = machine.Refuse(CodeCompacted, "ask another node", "the node does not have the entries up to the base")
 
+var errLongTail = machine.Refuse(CodeTooLarge, "ask another node", "the node sends more entries up to the base than this one takes")
+
+// Entries below a base can be verified only when all have come. A holder may send firstTailBytes,
+// or more once an honest one has needed that: see [allowance].
+const (
+	firstTailBytes = 16 << 20
+	maxTailBytes   = 3 * maxStagedBytes
+)
+
 // fetchTail gets from one node, which may be this one, the entries from some head of this
 // node's log to a base, and that head. It does not check them.
-func (p *Path) fetchTail(ctx context.Context, from string, base logHead) (entries [][]byte, fork logHead, err error) {
+func (p *Path) fetchTail(ctx context.Context, from string, base logHead, limit int) (entries [][]byte, fork logHead, err error) {
 	fork, size := base, 0
-	for r := new(reader); len(entries) < 3*maxStaged && size < 3*maxStagedBytes; {
+	for r := new(reader); len(entries) < 3*maxStaged; {
 		if _, ok, err := p.find(fork); ok || err != nil {
 			slices.Reverse(entries)
 			return entries, fork, err
 		}
 		if len(r.b) == 0 {
+			if size >= limit {
+				return nil, fork, errLongTail
+			}
 			if r.b, err = p.askTail(ctx, from, fork); err != nil {
 				return nil, fork, err
 			}
+			size += len(r.b)
 		}
 		l := r.link()
 		if r.err != nil || l.before.size >= fork.size {
 			break
 		}
-		entries, fork, size = append(entries, l.entry), l.before, size+len(l.entry)
+		entries, fork = append(entries, l.entry), l.before
 	}
 	return nil, fork, errNoTail
+}
+
+// allowance is a limit for each holder of a base. It doubles when more than f holders have
+// reached it, so faulty ones cannot raise it alone.
+type allowance struct {
+	f         int
+	doublings int
+	reached   []string
+}
+
+const maxDoublings = 6
+
+func (a *allowance) reachedBy(holder string) {
+	if a.reached = distinct(append(a.reached, holder)); len(a.reached) > a.f {
+		a.doublings, a.reached = min(a.doublings+1, maxDoublings), nil
+	}
 }
 
 func (p *Path) askTail(ctx context.Context, from string, head logHead) ([]byte, error) {
@@ -169,10 +198,20 @@ func (p *Path) align(ctx context.Context, g Group) (base uint64, err error) {
 		return 0, err
 	}
 	holders := slices.Concat([]string{p.id}, p.reachableFirst(g.Holders))
+	f := (len(g.Voters) - 1) / 3
+	wait, size := allowance{f: f}, allowance{f: f}
 	for attempt := 0; ; attempt++ {
-		limit := p.cfg.Timing.Heartbeat / 2 << min(attempt/len(holders), 6) // a slow holder cannot keep the others waiting
-		if base, err = p.alignWith(ctx, holders[attempt%len(holders)], g.base(), limit); err == nil || p.Fatal() != nil {
+		holder, limit, began := holders[attempt%len(holders)], p.cfg.Timing.Heartbeat/2<<wait.doublings, time.Now()
+		base, err = p.alignWith(ctx, holder, g.base(), limit, min(firstTailBytes<<size.doublings, maxTailBytes))
+		switch {
+		case err == nil || p.Fatal() != nil:
 			return base, err
+		case ctx.Err() != nil:
+			return 0, ctx.Err()
+		case errors.Is(err, errLongTail):
+			size.reachedBy(holder)
+		case time.Since(began) >= limit:
+			wait.reachedBy(holder)
 		}
 		if (attempt+1)%len(holders) == 0 { // meanwhile the sync stream brings what is attested
 			select {
@@ -184,15 +223,21 @@ func (p *Path) align(ctx context.Context, g Group) (base uint64, err error) {
 	}
 }
 
-func (p *Path) alignWith(ctx context.Context, holder string, base logHead, limit time.Duration) (uint64, error) {
+func (p *Path) alignWith(ctx context.Context, holder string, base logHead, limit time.Duration, bytes int) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	entries, fork, err := p.fetchTail(ctx, holder, base)
+	if holder == p.id {
+		bytes = maxTailBytes
+	}
+	entries, fork, err := p.fetchTail(ctx, holder, base, bytes)
+	if err != nil {
+		return 0, err
+	}
 	p.applying.Lock()
 	defer p.applying.Unlock()
 	// The sync stream may have brought what another start or a later view attested. That is
 	// no fault of this node, and the caller ends the attempt when it hears of the checkpoint.
-	if err = errors.Join(err, p.contradicts(base)); err != nil {
+	if err = p.contradicts(base); err != nil {
 		return 0, err
 	}
 	seq, ok, err := p.find(base) // the sync stream may have brought it
@@ -296,8 +341,8 @@ func (p *Path) replayBase(d *disk) error {
 	if err != nil || base.size <= p.pos.get().head.size {
 		return err
 	}
-	entries, fork, err := p.fetchTail(p.ctx, p.id, base)
-	if errors.Is(err, errNoTail) || err == nil && fork != p.pos.get().head {
+	entries, fork, err := p.fetchTail(p.ctx, p.id, base, maxTailBytes)
+	if errors.Is(err, errNoTail) || errors.Is(err, errLongTail) || err == nil && fork != p.pos.get().head {
 		return nil // the state was lost: the sync stream brings it
 	} else if err != nil {
 		return err

@@ -1,0 +1,281 @@
+package raftpath
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/store"
+)
+
+// offered is a signed state of some entries, and a prover that knows its hash and size.
+type offered struct {
+	Prover
+	header stateHeader
+	stream []byte
+	sum    store.Sum
+}
+
+func (*offered) Known() uint64                                          { return 1 }
+func (*offered) Lacking() time.Duration                                 { return 0 }
+func (*offered) CheckLog([]byte, machine.Checkpoint) error              { return nil }
+func (*offered) CheckState([]byte, store.Sum, machine.Tx, []byte) error { return nil }
+func (*offered) DumpedWithSize(uint64, store.Sum, uint64)               {}
+func (*offered) ProveSize(uint64) []byte                                { return nil }
+
+func (o *offered) CheckOffer(stateProof, sizeProof []byte) (leaves uint64, sum store.Sum, size uint64, err error) {
+	if string(stateProof) != "signed" {
+		return 0, sum, 0, machine.Refuse("unsigned", "", "nobody has signed this state")
+	} else if sizeProof != nil {
+		size = binary.BigEndian.Uint64(sizeProof)
+	}
+	return o.header.seq, o.sum, size, nil
+}
+
+func (o *offered) Write(b []byte) (int, error) {
+	o.stream = append(o.stream, b...)
+	return len(b), nil
+}
+
+// downloading is a node with one entry that does not run, and a state of nine that it may be offered.
+func downloading(t *testing.T) (*cluster, *node, *offered) {
+	c, o := newCluster(t, 0, quick), new(offered)
+	snapshot, err := c.with(9).store.Snapshot()
+	noError(t, err)
+	defer snapshot.Release()
+	o.sum, err = snapshot.Stream(o)
+	noError(t, err)
+	o.header = stateHeader{size: int64(len(o.stream)), seq: 9, proof: []byte("signed")}
+	x := c.with(1)
+	x.path.finalize(1)
+	x.path.cfg.Prover, x.path.cfg.Members = o, func() []string { return nil }
+	noError(t, os.MkdirAll(x.path.dumps.dir, 0o700))
+	return c, x, o
+}
+
+func sizeFrame(size int64) []byte {
+	return binary.BigEndian.AppendUint64([]byte{syncSize}, uint64(size))
+}
+
+func dataFrame(b []byte) []byte { return append([]byte{syncData}, b...) }
+
+// frames are those of an honest peer.
+func (o *offered) frames() [][]byte {
+	return [][]byte{sizeFrame(o.header.size), o.header.encode(), dataFrame(o.stream), beatFrame{target: 9}.append([]byte{syncBeat})}
+}
+
+// sending is a new peer that sends some frames, and then calls more until that errs.
+func (c *cluster) sending(frames [][]byte, more func(*p2p.Stream) error) string {
+	peer := c.add()
+	peer.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
+		_, err := s.Recv()
+		for _, frame := range frames {
+			err = errors.Join(err, s.Send(frame))
+		}
+		for err == nil {
+			err = more(s)
+		}
+		return io.EOF
+	})
+	return peer.id
+}
+
+func silence(s *p2p.Stream) error {
+	_, err := s.Recv()
+	return err
+}
+
+// endless sends ascending keys with values of zeros.
+func endless() func(*p2p.Stream) error {
+	var key atomic.Uint64
+	return func(s *p2p.Stream) error {
+		pair := binary.AppendUvarint(binary.BigEndian.AppendUint64([]byte{syncData, 8}, key.Add(1)), 1<<16)
+		return s.Send(append(pair, make([]byte, 1<<16)...))
+	}
+}
+
+var streamStart = dataFrame([]byte("deliberd/state/1\n"))
+
+func untilLevel(p Progress) bool { return p.Done }
+
+func TestAStateWithoutEndIsTakenOnlyUpToItsSignedSize(t *testing.T) {
+	c, x, o := downloading(t)
+	const signed = 1 << 20
+	header := func(size int64, proof string) []byte {
+		return stateHeader{size: size, seq: 9, proof: []byte(proof)}.encode()
+	}
+	for name, test := range map[string]struct {
+		frames [][]byte
+		code   string
+		most   int64
+	}{
+		"unsigned":              {[][]byte{header(1<<40, "")}, "unsigned", 0},
+		"announced as larger":   {[][]byte{sizeFrame(signed), header(1<<40, "signed")}, CodeTooLarge, 0},
+		"longer than announced": {[][]byte{sizeFrame(signed), header(signed, "signed")}, CodeTooLarge, signed + 1<<17},
+		"without a signed size": {[][]byte{header(1<<40, "signed")}, "", 0},
+	} {
+		ctx, cancel := context.WithCancel(t.Context())
+		x.path.cfg.OnProgress = func(p Progress) {
+			if p.Bytes > test.most {
+				cancel()
+			}
+		}
+		err := x.path.CatchUp(ctx, c.sending(append(test.frames, streamStart), endless()))
+		if err == nil || ctx.Err() != nil || test.code != "" && !errors.Is(err, &machine.Refusal{Code: test.code}) {
+			t.Errorf("%s: %v", name, err)
+		}
+		cancel()
+	}
+	if left, err := filepath.Glob(filepath.Join(x.path.dumps.dir, "*")); err != nil || len(left) > 0 || x.entries() != 1 {
+		t.Errorf("%d entries, and the files %v: %v", x.entries(), left, err)
+	}
+	x.path.cfg.OnProgress = nil
+	if err := x.path.fetchFrom(t.Context(), c.sending(o.frames(), silence), untilLevel); err != nil || x.entries() != 9 {
+		t.Errorf("the true state: %d entries, %v", x.entries(), err)
+	}
+}
+
+func TestAStateWithAnotherHashIsNotParsed(t *testing.T) {
+	c, x, o := downloading(t)
+	o.sum[0]++
+	if err := x.path.fetchFrom(t.Context(), c.sending(o.frames(), silence), untilLevel); code(err) != store.CodeBadStream || x.entries() != 1 {
+		t.Errorf("%d entries, %v", x.entries(), err)
+	}
+}
+
+func TestANodeAppliesAndWritesDuringADownloadAndEndsOneThatIsOvertaken(t *testing.T) {
+	c, x, o := downloading(t)
+	begun, resume, ended := make(chan struct{}, 1), make(chan struct{}), make(chan error, 1)
+	x.path.cfg.OnProgress = func(Progress) { begun <- struct{}{} }
+	peer := c.sending(append(o.frames()[:2], streamStart), func(s *p2p.Stream) error {
+		<-resume
+		return errors.Join(s.Send(dataFrame([]byte{1})), silence(s))
+	})
+	go func() { ended <- x.path.fetchFrom(t.Context(), peer, untilLevel) }()
+	<-begun
+	if !x.path.applying.TryLock() {
+		t.Fatal("the download holds up entries")
+	}
+	_, err := x.path.apply(slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, 8), applyRules{})
+	x.path.applying.Unlock()
+	x.path.finalize(9)
+	noError(t, errors.Join(err, x.store.Flush(t.Context())))
+	close(resume)
+	if err := <-ended; code(err) != CodeNotReady || x.path.lacks(9).Error() != err.Error() {
+		t.Errorf("the download ends with %v", err)
+	}
+}
+
+func TestAStateWithoutASignedSizeIsTheLastResort(t *testing.T) {
+	c, x, o := downloading(t)
+	var from []string
+	x.path.cfg.OnProgress = func(p Progress) { from = append(from, p.From) }
+	liar := c.sending([][]byte{stateHeader{size: 1 << 20, seq: 9, proof: []byte("signed")}.encode(), streamStart}, endless())
+	honest := c.sending(o.frames(), silence)
+	x.path.cfg.Members = func() []string { return []string{liar, honest} }
+	if err := x.path.CatchUp(t.Context(), liar); err != nil || slices.Contains(from, liar) || x.entries() != 9 {
+		t.Errorf("%d entries from %v: %v", x.entries(), from, err)
+	}
+}
+
+func TestAPeerOfTheLastReleaseIsAskedInItsVersionAndTheSmallestOfferComesFirst(t *testing.T) {
+	c, x, o := downloading(t)
+	var from []string
+	x.path.cfg.OnProgress = func(p Progress) { from = append(from, p.From) }
+	liar, old := c.sending([][]byte{stateHeader{size: 1 << 20, seq: 9, proof: []byte("signed")}.encode(), streamStart}, endless()), c.add()
+	old.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
+		request, err := s.Recv()
+		if err != nil || request[0] != syncVersion {
+			return machine.Refuse("malformed", "", "not a request of the sync protocol")
+		}
+		for _, frame := range o.frames()[1:] {
+			err = errors.Join(err, s.Send(frame))
+		}
+		return errors.Join(err, silence(s))
+	})
+	x.path.cfg.Members = func() []string { return []string{liar, old.id} }
+	if err := x.path.CatchUp(t.Context(), liar); err != nil || slices.Contains(from, liar) || x.entries() != 9 {
+		t.Errorf("%d entries from %v: %v", x.entries(), from, err)
+	}
+}
+
+func TestOnlyMoreThanFVotersRaiseTheCapOfAStateWithoutASignedSize(t *testing.T) {
+	_, x, _ := downloading(t)
+	x.path.setGroup(Group{Voters: []string{"a", "b", "c", "d"}})
+	const large = 1 << 35
+	if limit := x.path.unsizedCap([]source{{"a", large}, {"observer", large}}); limit >= large {
+		t.Errorf("one voter raises it to %d", limit)
+	}
+	if limit := x.path.unsizedCap([]source{{"a", large}, {"b", 2 * large}}); limit != large {
+		t.Errorf("two voters raise it to %d", limit)
+	}
+}
+
+func TestAPeerThatFailsIsAskedLastAndEarnsBoundedPatience(t *testing.T) {
+	var s sources
+	for range 100 {
+		s.failed("slow", 0)
+	}
+	s.failed("forger", time.Hour)
+	if got := s.order([]string{"slow", "forger", "honest"}); !slices.Equal(got, []string{"honest", "slow"}) {
+		t.Errorf("the order is %v", got)
+	}
+	for _, late := range []pace{{idle: 2 * starvedAfter}, {waited: 2 * time.Minute}} {
+		if late.patience = s.patience("slow"); late.kept() {
+			t.Errorf("%+v is fast enough", late)
+		}
+	}
+}
+
+func TestAFrameOfTooManyEntriesIsNotApplied(t *testing.T) {
+	c, x, _ := downloading(t)
+	frame := entriesFrame{entries: slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, syncBatch+1), seq: syncBatch + 2}
+	if err := x.path.fetchFrom(t.Context(), c.sending([][]byte{frame.encode()}, silence), untilLevel); code(err) != CodeTooLarge {
+		t.Errorf("%v", err)
+	}
+}
+
+func TestATailWithoutEndIsTakenOnlyUpToItsAllowance(t *testing.T) {
+	c, x, _ := downloading(t)
+	liar := c.add()
+	var asked atomic.Int64
+	liar.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) {
+		return link{1, logHead{size: 1<<20 - uint64(asked.Add(1))}, make([]byte, 1<<20)}.append(nil), nil
+	})
+	_, _, err := x.path.fetchTail(t.Context(), liar.id, logHead{size: 1 << 20}, 4<<20)
+	if !errors.Is(err, errLongTail) || asked.Load() != 4 {
+		t.Errorf("after %d MiB: %v", asked.Load(), err)
+	}
+	a := allowance{f: 1}
+	for _, holder := range []string{"liar", "liar", "liar", "honest", "liar"} {
+		a.reachedBy(holder)
+	}
+	if a.doublings != 1 {
+		t.Errorf("the allowance has doubled %d times", a.doublings)
+	}
+}
+
+func TestAPeersThirdSyncStreamEndsItsFirst(t *testing.T) {
+	c := newCluster(t, 1, quick)
+	l, x := c.leader(), c.add()
+	l.submit("one")
+	var streams []*p2p.Stream
+	for range maxFeeds + 1 {
+		s, err := x.host.Open(t.Context(), l.id, p2p.Sync)
+		noError(t, err)
+		defer s.Reset()
+		noError(t, s.Send(syncRequest{seq: l.entries()}.encode()))
+		noError(t, silence(s))
+		streams = append(streams, s)
+	}
+	eventually(t, "the first stream to end", func() bool { return silence(streams[0]) != nil })
+}

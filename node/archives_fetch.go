@@ -2,11 +2,13 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/rules/archive"
@@ -25,6 +27,13 @@ const (
 	fetchAgain = 10 * time.Second
 	// fetchAtOnce bounds the files that are fetched before the next purge may run.
 	fetchAtOnce = 64
+	// fetchFor bounds that time too, but for the file in progress.
+	fetchFor = 10 * time.Second
+	// usualArchive bounds a copy, compressed or not, because the log has no file's size. Only a
+	// very large decision makes a file larger.
+	usualArchive = 16 << 20
+	// settleAfter is how long a node waits for silent voters once f+1 have answered, and fewer had the file.
+	settleAfter = time.Hour
 )
 
 // fetchedKey holds, in the store's local space, up to which segment the node has had or sought all.
@@ -34,12 +43,12 @@ func (n *Node) serveArchive(_ context.Context, _ string, request []byte) ([]byte
 	if len(request) != 16 {
 		return nil, machine.Refuse(machine.CodeMalformed, "send a segment and an offset", "not a request for an archive file")
 	}
-	text, err := n.archives.Bytes(binary.BigEndian.Uint64(request))
+	offset := min(binary.BigEndian.Uint64(request[8:]), archivefile.MaxSize)
+	piece, err := n.archives.Piece(binary.BigEndian.Uint64(request), int64(offset), archivePiece)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, machine.Refuse(machine.CodeNotFound, "ask another member", "this node does not have that archive file")
 	}
-	text = text[min(binary.BigEndian.Uint64(request[8:]), uint64(len(text))):]
-	return text[:min(len(text), archivePiece)], err
+	return piece, err
 }
 
 func (r *retainer) fetchArchives(ctx context.Context, st retention.State) error {
@@ -54,8 +63,8 @@ func (r *retainer) fetchArchives(ctx context.Context, st retention.State) error 
 	if err == nil && before < st.Segments {
 		err = r.store.Flush(ctx) // which writes the files of this node's own segments
 	}
-	done := before
-	for err == nil && done < min(st.Segments, before+fetchAtOnce) {
+	done, began := before, time.Now()
+	for err == nil && done < min(st.Segments, before+fetchAtOnce) && time.Since(began) < fetchFor {
 		if !r.archives.Has(done + 1) {
 			err = r.fetchArchive(ctx, done+1, st.Erased)
 		}
@@ -72,39 +81,82 @@ func (r *retainer) fetchArchives(ctx context.Context, st retention.State) error 
 	return errors.Join(err, r.store.UpdateLocal(func(tx machine.Tx) error { return machine.Save(tx, fetchedKey, done) }))
 }
 
-// fetchArchive merges f+1 copies, since a member can leave texts out as if they were erased.
-// It gives up a file that no member has.
+// fetchArchive merges f+1 voters' copies, since a member can leave texts out as if they were
+// erased. It gives up a file that no member has.
 func (r *retainer) fetchArchive(ctx context.Context, number, erased uint64) error {
 	logged, err := r.archives.logged(number)
 	if err != nil {
 		return err
 	}
-	var merged *archivefile.File
-	var failures error
-	copies, faults := 0, (len(r.peers.Load().voters)-1)/3
-	for _, member := range r.peersToAsk() {
-		f, err := r.download(ctx, member, logged.Archived)
-		if refusal, ok := machine.IsRefusal(err); ok && refusal.Code == machine.CodeNotFound {
-			continue
-		} else if err != nil {
-			failures = errors.Join(failures, fmt.Errorf("archive file %d from %s: %w", number, short(member), err))
-			continue
+	voters, members := r.peers.Load().voters, r.peersToAsk()
+	c := gatherCopies(voters, members, func(member string, limit int) (*archivefile.File, error) {
+		return r.download(ctx, member, logged.Archived, limit)
+	})
+	if r.soughtSegment != number {
+		r.soughtSegment, r.soughtSince = number, time.Now()
+	}
+	if !c.settled(time.Since(r.soughtSince)) {
+		return fmt.Errorf("archive file %d: %w", number, c.failures)
+	} else if c.merged == nil {
+		r.log.Warn("no member has an archive file, so this node cannot serve its decisions", "segment", number)
+		return nil
+	}
+	return r.keepFetched(c.merged, erased)
+}
+
+// archiveCopies is what the members have answered when asked for one archive file.
+type archiveCopies struct {
+	faults   int // voters that may be Byzantine
+	merged   *archivefile.File
+	failures error
+
+	// How many voters:
+	sent, lacking, failed, oversized int
+}
+
+type downloader func(member string, limit int) (*archivefile.File, error)
+
+// gatherCopies asks the members in turn. It takes a file above usualArchive only if more than f
+// voters have one, or nobody has a smaller one.
+func gatherCopies(voters, members []string, download downloader) (c archiveCopies) {
+	for _, limit := range []int{usualArchive, archivefile.MaxSize} {
+		c = archiveCopies{faults: (len(voters) - 1) / 3}
+		for i := 0; i < len(members) && c.sent <= c.faults; i++ {
+			f, err := download(members[i], limit)
+			c.count(members[i], slices.Contains(voters, members[i]), f, err)
 		}
-		if merged == nil {
-			merged = f
-		}
-		if merged.Complete(f); copies == faults {
+		if c.oversized <= c.faults && (c.merged != nil || !errors.Is(c.failures, archivefile.ErrTooLarge)) {
 			break
 		}
-		copies++
 	}
-	if merged == nil {
-		if failures == nil {
-			r.log.Warn("no member has an archive file, so this node cannot serve its decisions", "segment", number)
+	return c
+}
+
+func (c *archiveCopies) count(member string, voter bool, f *archivefile.File, err error) {
+	weight := 0
+	if voter {
+		weight = 1
+	}
+	if refusal, ok := machine.IsRefusal(err); ok && refusal.Code == machine.CodeNotFound {
+		c.lacking += weight
+	} else if err != nil {
+		c.failed, c.failures = c.failed+weight, errors.Join(c.failures, fmt.Errorf("from %s: %w", short(member), err))
+		if errors.Is(err, archivefile.ErrTooLarge) {
+			c.oversized += weight
 		}
-		return failures
+	} else {
+		c.merged = cmp.Or(c.merged, f)
+		c.merged.Complete(f)
+		c.sent += weight
 	}
-	return r.keepFetched(merged, erased)
+}
+
+// settled reports whether to stop asking, after so long.
+func (c *archiveCopies) settled(sought time.Duration) bool {
+	if c.merged == nil {
+		return c.failures == nil
+	}
+	return c.sent > c.faults || c.failed == 0 || c.sent+c.lacking > c.faults && sought > settleAfter
 }
 
 // keepFetched stores a fetched file without what is erased, which its senders may not have purged yet.
@@ -120,19 +172,20 @@ func (r *retainer) keepFetched(f *archivefile.File, erased uint64) error {
 	return r.archives.Add(f.Segment)
 }
 
-func (r *retainer) download(ctx context.Context, member string, logged archive.Archived) (*archivefile.File, error) {
+// download allows a member fetchAgain, and four seconds for each piece that it has sent.
+func (r *retainer) download(ctx context.Context, member string, logged archive.Archived, limit int) (*archivefile.File, error) {
 	var text []byte
-	for more := true; more && len(text) < archivefile.MaxSize; {
+	for more, deadline := true, time.Now().Add(fetchAgain); more; deadline = deadline.Add(4 * time.Second) {
 		request := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, logged.Segment), uint64(len(text)))
-		piece, err := r.host.Call(ctx, member, archiveProtocol, request)
+		within, cancel := context.WithDeadline(ctx, deadline)
+		piece, err := r.host.Call(within, member, archiveProtocol, request)
+		cancel()
 		if err != nil {
 			return nil, err
+		} else if len(text)+len(piece) > limit {
+			return nil, archivefile.ErrTooLarge
 		}
 		text, more = append(text, piece...), len(piece) == archivePiece
 	}
-	f, err := archivefile.Read(bytes.NewReader(text))
-	if err == nil && !logged.Matches(f.Segment) {
-		err = errors.New("it is not the one that was logged")
-	}
-	return f, err
+	return archivefile.ReadLogged(bytes.NewReader(text), logged, limit)
 }

@@ -25,6 +25,8 @@ type retainer struct {
 	*Node
 	complain       rate.Sometimes
 	fetchAfter     time.Time
+	soughtSegment  uint64 // whose file is being fetched
+	soughtSince    time.Time
 	archivesErased uint64 // the last erasure that the archive files have been searched for
 }
 

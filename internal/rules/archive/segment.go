@@ -86,11 +86,16 @@ func NumberOf(segment []byte) uint64 { return (&wire.Reader{Left: segment}).U64(
 var errMalformed = errors.New("the segment is malformed")
 
 // DecodeSegment reads what [Segment.Encode] wrote. The result refers to text.
-func DecodeSegment(text []byte) (*Segment, error) {
+func DecodeSegment(text []byte) (*Segment, error) { return DecodeSegmentOf(text, len(text)) }
+
+// DecodeSegmentOf is [DecodeSegment] for a segment of at most so many items. An item takes ten
+// times the memory of its shortest encoding.
+func DecodeSegmentOf(text []byte, most int) (*Segment, error) {
 	r := &wire.Reader{Left: text}
 	s := &Segment{Number: r.U64(), First: r.U64()}
 	for _, items := range []*[]Item{&s.Leaves, &s.Decisions} {
 		for n := r.U32(); n > 0 && !r.Bad; n-- {
+			r.Want(len(s.Leaves)+len(s.Decisions) < most)
 			if text := field(r); len(text) > 0 {
 				*items = append(*items, ItemOf(text))
 			} else {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -91,6 +92,19 @@ func (d *Dir) Bytes(number uint64) ([]byte, error) {
 		return os.ReadFile(d.file(number, true))
 	}
 	return text, err
+}
+
+// Piece reads up to n bytes of a segment's file from an offset. It errs as [Dir.Bytes] does.
+func (d *Dir) Piece(number uint64, offset int64, n int) ([]byte, error) {
+	f, err := os.Open(d.file(number, false))
+	if errors.Is(err, fs.ErrNotExist) {
+		f, err = os.Open(d.file(number, true))
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.NewSectionReader(f, offset, int64(n)))
 }
 
 // Has reports whether a segment has a file.

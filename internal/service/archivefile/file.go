@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"math"
 	"slices"
 
 	"github.com/klauspost/compress/zstd"
@@ -45,22 +46,39 @@ func encode(proof, segment []byte) ([]byte, error) {
 }
 
 // Read reads a file, and verifies nothing but its checksum. It refuses with bad_archive.
-func Read(r io.Reader) (*File, error) {
+func Read(r io.Reader) (*File, error) { return read(r, MaxSize, math.MaxInt) }
+
+// ErrTooLarge is the error of [ReadLogged] for a file above its limit.
+var ErrTooLarge = bad(errors.New("it is larger than allowed"))
+
+// ReadLogged reads a file that a peer has sent, and checks it against the log. It decompresses at
+// most limit bytes, and decodes no more items than were logged.
+func ReadLogged(r io.Reader, logged archive.Archived, limit int) (*File, error) {
+	f, err := read(r, limit, logged.Leaves+logged.Decisions)
+	if err == nil && !logged.Matches(f.Segment) {
+		return nil, bad(errOtherSegment)
+	}
+	return f, err
+}
+
+func read(r io.Reader, limit, items int) (*File, error) {
 	z, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(8<<20))
 	if err != nil {
 		return nil, bad(err)
 	}
 	defer z.Close()
-	text, err := io.ReadAll(io.LimitReader(z, MaxSize))
+	text, err := io.ReadAll(io.LimitReader(z, int64(limit)+1))
 	if err != nil {
 		return nil, bad(err)
+	} else if len(text) > limit {
+		return nil, ErrTooLarge
 	}
 	text, ok := bytes.CutPrefix(text, []byte(magic))
 	if !ok {
 		return nil, bad(errors.New("it does not begin like one"))
 	}
 	proof, text, _ := bytes.Cut(text, []byte("\n"))
-	segment, err := archive.DecodeSegment(text)
+	segment, err := archive.DecodeSegmentOf(text, items)
 	if err != nil {
 		return nil, bad(err)
 	}

@@ -19,6 +19,9 @@ import (
 // protocol is the libp2p protocol on which nodes exchange their positions.
 const protocol = "migrate"
 
+// maxPosition bounds a peer's position in bytes, parts of which are logged.
+const maxPosition = 64 << 10
+
 // positionKey is where a migrated node keeps its position, among its local records.
 const positionKey = "format 1 position"
 
@@ -128,7 +131,7 @@ func (x *exchange) listen() (err error) {
 
 func (x *exchange) hear(from string, text []byte) {
 	var p position
-	if slices.Contains(x.voters, from) && json.Unmarshal(text, &p) == nil {
+	if slices.Contains(x.voters, from) && len(text) <= maxPosition && json.Unmarshal(text, &p) == nil {
 		x.mu.Lock()
 		defer x.mu.Unlock()
 		x.heard[from] = p

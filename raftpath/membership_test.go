@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-	"time"
 )
 
 // history writes n actions and cuts every log right behind them.
@@ -43,8 +42,8 @@ func TestAnObserverFollowsALogThatWasCut(t *testing.T) {
 	x := c.add()
 	x.start()
 	c.same(c.nodes...)
-	if s := x.path.Status(); s.Role != Observer {
-		t.Fatalf("role %s", s.Role)
+	if s := x.path.Status(); s.Role != Observer || len(s.Voters) != 3 || x.path.running() != nil {
+		t.Fatalf("an observer runs raft, or does not know the voters: %+v", s)
 	}
 	c.leader().submit("later")
 	c.same(c.nodes...)
@@ -214,21 +213,6 @@ func TestASnapshotIsTakenRightAfterAMembershipChange(t *testing.T) {
 	c.same(c.nodes...)
 	if len(x.voters()) != 4 {
 		t.Fatalf("voters %v", x.voters())
-	}
-}
-
-func TestAnObserverStaysOneUntilItIsNamedAVoter(t *testing.T) {
-	c := newCluster(t, 3, quick)
-	c.leader().submit("one")
-	x := c.add()
-	x.start()
-	c.same(c.nodes...)
-	if x.path.running() != nil {
-		t.Fatal("an observer runs raft")
-	}
-	time.Sleep(2 * quick.Heartbeat) // nothing must happen: there is nothing to wait for
-	if s := x.path.Status(); s.Role != Observer || len(s.Voters) != 3 {
-		t.Fatalf("%+v", s)
 	}
 }
 

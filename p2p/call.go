@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"time"
 
@@ -21,11 +22,7 @@ const maxIdle = 8
 func (h *Host) Handle(proto string, f func(ctx context.Context, from string, request []byte) ([]byte, error)) {
 	h.HandleStream(proto, func(ctx context.Context, s *Stream) error {
 		for {
-			request, err := s.Recv()
-			if err != nil {
-				return err
-			}
-			response, err := f(ctx, s.peer, request)
+			response, err := s.handleCall(ctx, f)
 			if err != nil {
 				return err
 			}
@@ -37,6 +34,31 @@ func (h *Host) Handle(proto string, f func(ctx context.Context, from string, req
 	})
 }
 
+// handleCall gives the next request to f. On a node's protocols, neither an idle stream nor a
+// call that its caller has given up keeps the peer's slot for good.
+func (s *Stream) handleCall(ctx context.Context, f func(context.Context, string, []byte) ([]byte, error)) ([]byte, error) {
+	if s.lane.paced() {
+		s.SetReadDeadline(time.Now().Add(idleTimeout))
+	}
+	request, err := s.Recv()
+	if timedOut(err) {
+		return nil, io.EOF // unannounced, or the caller would take the error for its next response
+	} else if err != nil {
+		return nil, err
+	}
+	if s.lane.paced() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, s.h.cfg.frameTimeout)
+		defer cancel()
+	}
+	return f(ctx, s.peer, request)
+}
+
+func timedOut(err error) bool {
+	timeout, ok := errors.AsType[net.Error](err)
+	return ok && timeout.Timeout()
+}
+
 // Call sends a request and waits for the response, at most until ctx ends or
 // CallTimeout has passed. Errors: a [machine.Refusal] of the peer's handler or
 // of this package ([CodeUnreachable], [CodeWrongGenesis], …); anything else
@@ -46,6 +68,15 @@ func (h *Host) Call(ctx context.Context, id, proto string, request []byte) ([]by
 	if err != nil {
 		return nil, err
 	}
+	calls := h.laneOf(route{p, proto}).calls
+	if !calls.TryAcquire(1) {
+		waiting, cancel := context.WithTimeout(ctx, h.cfg.CallTimeout)
+		err := calls.Acquire(waiting, 1)
+		if cancel(); err != nil {
+			return nil, fmt.Errorf("node %s has not responded to earlier calls: %w", p, err)
+		}
+	}
+	defer calls.Release(1)
 	for {
 		s, pooled, err := h.take(ctx, route{p, proto})
 		if err != nil {
@@ -98,8 +129,7 @@ func (h *Host) broken(ctx context.Context, p peer.ID, start time.Time, err error
 	if _, ok := machine.IsRefusal(err); ok {
 		return err
 	}
-	var timeout net.Error
-	if errors.As(err, &timeout) && timeout.Timeout() {
+	if timedOut(err) {
 		if d, ok := ctx.Deadline(); ok && !d.After(time.Now()) {
 			return fmt.Errorf("node %s: %w", p, context.DeadlineExceeded)
 		}
@@ -144,6 +174,7 @@ func (h *Host) take(ctx context.Context, r route) (s *Stream, pooled bool, err e
 
 func (h *Host) give(r route, s *Stream) {
 	s.SetDeadline(time.Time{})
+	s.held.releaseOldest()
 	h.mu.Lock()
 	if !h.closed && !h.cut[r.peer] && len(h.idle[r]) < maxIdle && !s.s.Conn().IsClosed() {
 		h.idle[r] = append(h.idle[r], s)

@@ -67,7 +67,11 @@ func (h *Host) Exceeded(peer string, what error) {
 	if err != nil {
 		return
 	}
-	reason, voters, now := clip(what.Error()), h.cfg.Voters(), h.cfg.now()
+	var voters []string
+	if h.cfg.Voters != nil {
+		voters = h.cfg.Voters()
+	}
+	reason, now := clip(what.Error()), h.cfg.now()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.closed || h.penalties.inForce(p, now) {

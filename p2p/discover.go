@@ -160,7 +160,8 @@ func (s *search) swap(p peer.ID) {
 // the records of others: the sender may know of a member that this host does not know yet.
 func (s *search) take(message []byte) (moved []peer.ID, err error) {
 	var envelopes [][]byte
-	if json.Unmarshal(message, &envelopes) != nil || len(envelopes) > maxRecords {
+	// Counted before decoding, which takes 24 bytes for each empty record.
+	if bytes.Count(message, []byte(",")) >= maxRecords || json.Unmarshal(message, &envelopes) != nil {
 		return nil, machine.Refuse(machine.CodeMalformed, "use a deliberd of the cluster's version", "not a list of address records")
 	}
 	members := s.members()

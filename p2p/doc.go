@@ -17,5 +17,9 @@
 //     queue that reconnects; frames in flight when a connection breaks are lost;
 //   - [Host.Open] and [Host.HandleStream]: a stream for whatever else.
 //
+// Each peer has a budget of connections, streams, bytes and time (bounds.go). Beyond it, the
+// peer's frames wait or are refused with busy. A peer that does what no honest one does is cut
+// off for a while: see [Host.Exceeded].
+//
 // A handler's [machine.Refusal] arrives at the caller as one, with its code.
 package p2p

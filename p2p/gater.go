@@ -4,18 +4,12 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"net/netip"
 	"strings"
 	"syscall"
-	"time"
 
-	libp2p "github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/control"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/protocol"
-	rcmgr "github.com/libp2p/go-libp2p/p2p/host/resource-manager"
-	"github.com/libp2p/go-libp2p/x/rate"
 	"github.com/multiformats/go-multiaddr"
 
 	"github.com/deliberd/deliberd/machine"
@@ -56,51 +50,6 @@ func (h *Host) refusal(p peer.ID) *machine.Refusal {
 		return h.cfg.Refusal(id)
 	}
 	return nil
-}
-
-// Bounds of what peers may make this host hold. Streams are long-lived: raft
-// keeps a few per voter, every queue one.
-const (
-	streamsPerPeer = 256
-	connsPerIP     = 64
-	dialsPerSecond = 20
-	dialsBurst     = 200
-)
-
-// resources are libp2p's own limits, scaled to the machine, with room for our
-// protocols. libp2p's connection rate (one in five seconds an address) would
-// keep a node that lost its network from coming back.
-func resources() (network.ResourceManager, error) {
-	scaling := rcmgr.DefaultLimits
-	libp2p.SetDefaultServiceLimits(&scaling)
-	per := rcmgr.ResourceLimits{Streams: 2 * streamsPerPeer, StreamsInbound: streamsPerPeer, StreamsOutbound: streamsPerPeer}
-	whole := rcmgr.ResourceLimits{Streams: 32 * streamsPerPeer, StreamsInbound: 16 * streamsPerPeer, StreamsOutbound: 16 * streamsPerPeer}
-	partial := rcmgr.PartialLimitConfig{
-		PeerDefault:  rcmgr.ResourceLimits{Streams: 8 * streamsPerPeer, StreamsInbound: 4 * streamsPerPeer, StreamsOutbound: 4 * streamsPerPeer},
-		Protocol:     map[protocol.ID]rcmgr.ResourceLimits{},
-		ProtocolPeer: map[protocol.ID]rcmgr.ResourceLimits{},
-	}
-	for _, name := range Protocols {
-		partial.Protocol[wireID(name)] = whole
-		partial.ProtocolPeer[wireID(name)] = per
-	}
-	prefix := func(s string) netip.Prefix { return netip.MustParsePrefix(s) }
-	limit := rate.Limit{RPS: dialsPerSecond, Burst: dialsBurst}
-	return rcmgr.NewResourceManager(
-		rcmgr.NewFixedLimiter(partial.Build(scaling.AutoScale())),
-		rcmgr.WithMetricsDisabled(),
-		rcmgr.WithLimitPerSubnet(
-			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: connsPerIP}},
-			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 56, ConnCount: connsPerIP}}),
-		rcmgr.WithConnRateLimiters(&rate.Limiter{
-			NetworkPrefixLimits: []rate.PrefixLimit{{Prefix: prefix("127.0.0.0/8")}, {Prefix: prefix("::1/128")}},
-			SubnetRateLimiter: rate.SubnetLimiter{
-				IPv4SubnetLimits: []rate.SubnetLimit{{PrefixLength: 32, Limit: limit}},
-				IPv6SubnetLimits: []rate.SubnetLimit{{PrefixLength: 56, Limit: limit}},
-				GracePeriod:      time.Minute,
-			},
-		}),
-	)
 }
 
 func parseGenesis(s string) (g [32]byte, err error) {

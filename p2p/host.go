@@ -23,6 +23,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	"github.com/multiformats/go-multiaddr"
 	madns "github.com/multiformats/go-multiaddr-dns"
+	"golang.org/x/sync/semaphore"
 	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/machine"
@@ -67,8 +68,9 @@ type Config struct {
 	Refusal func(id string) *machine.Refusal
 	// Serves says which protocols an admitted peer may open; nil: all.
 	Serves func(id, proto string) bool
-	// Voters lists the current voters, of which [Host.Exceeded] spares a quorum. It must be
-	// fast and safe for concurrent use; nil: none.
+	// Voters lists the current voters, and must be fast and safe for concurrent use. Other peers
+	// get smaller budgets, and [Host.Exceeded] spares a quorum. With it, the protocols of a node
+	// have the bounds of docs/reference/peers.md; nil: the default bounds, for every peer.
 	Voters func() []string
 	Logger *slog.Logger // nil: slog.Default
 
@@ -79,8 +81,9 @@ type Config struct {
 	// CallTimeout bounds a Call whose context has no earlier deadline; 0: 10 s.
 	CallTimeout time.Duration
 
-	resolver network.MultiaddrDNSResolver // for tests; nil: the system's
-	now      func() time.Time             // for tests: the clock of cut-offs
+	resolver     network.MultiaddrDNSResolver // for tests; nil: the system's
+	now          func() time.Time             // for tests: the clock of cut-offs
+	frameTimeout time.Duration                // for tests; 0: the constant
 }
 
 // Host is one node's end of the network. Its methods are safe for concurrent use.
@@ -100,10 +103,13 @@ type Host struct {
 	named    map[string]string // the names that were given to listen on, by what they resolved to
 	book     book
 
+	nonVoters *semaphore.Weighted // free bytes of inFlightOfNonVoters
+
 	mu        sync.Mutex
 	closed    bool
 	cut       map[peer.ID]bool
 	penalties penalties
+	accounts  map[peer.ID]*account
 	idle      map[route][]*Stream // pooled streams for Call
 	queues    map[route]*queue
 	heard     map[peer.ID]time.Time // last frame of each peer
@@ -129,9 +135,6 @@ func New(cfg Config) (*Host, error) {
 	if cfg.Generation == nil {
 		cfg.Generation = func() uint64 { return 0 }
 	}
-	if cfg.Voters == nil {
-		cfg.Voters = func() []string { return nil }
-	}
 	if cfg.now == nil {
 		cfg.now = time.Now
 	}
@@ -140,8 +143,10 @@ func New(cfg Config) (*Host, error) {
 	}
 	cfg.DialTimeout = orElse(cfg.DialTimeout, 3*time.Second)
 	cfg.CallTimeout = orElse(cfg.CallTimeout, 10*time.Second)
+	cfg.frameTimeout = orElse(cfg.frameTimeout, frameTimeout)
 	h := &Host{mixed: rate.Sometimes{Interval: time.Minute}, cfg: cfg, genesis: genesis, process: newProcess(), log: cfg.Logger.With("part", "p2p"),
 		cut: map[peer.ID]bool{}, penalties: penalties{}, idle: map[route][]*Stream{}, queues: map[route]*queue{}, heard: map[peer.ID]time.Time{}, processes: map[peer.ID]*processes{}}
+	h.accounts, h.nonVoters = map[peer.ID]*account{}, semaphore.NewWeighted(inFlightOfNonVoters)
 	h.book = book{told: map[peer.ID][]multiaddr.Multiaddr{}, records: map[peer.ID]signedRecord{}, found: map[string]sighting{}}
 	if h.resolver = cfg.resolver; h.resolver == nil {
 		h.resolver = swarm.ResolverFromMaDNS{Resolver: madns.DefaultResolver}
@@ -175,7 +180,7 @@ func (h *Host) listen() (host.Host, error) {
 		}
 		addrs = append(addrs, a)
 	}
-	limits, err := resources()
+	limits, err := h.resources()
 	if err != nil {
 		return nil, err
 	}
@@ -192,7 +197,7 @@ func (h *Host) listen() (host.Host, error) {
 		libp2p.Identity(key),
 		libp2p.Transport(tcp.NewTCPTransport, options...),
 		libp2p.Security(noise.ID, noise.New),
-		libp2p.Muxer(yamux.ID, yamux.DefaultTransport),
+		libp2p.Muxer(yamux.ID, muxer()),
 		libp2p.ConnectionGater(gater{h}),
 		libp2p.ConnectionManager(conns),
 		libp2p.ResourceManager(limits),

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
@@ -37,14 +38,6 @@ var sameGeneration = map[string]bool{Raft: true, Notice: true}
 
 func wireID(name string) protocol.ID { return protocol.ID("/deliberd/" + name + "/1") }
 
-// MaxFrame bounds a frame on every protocol, in bytes.
-const MaxFrame = 8 << 20
-
-const (
-	frameOK  byte = 0 // payload
-	frameErr byte = 1 // JSON of a machine.Refusal; the stream ends
-)
-
 // wireVersion stands in the top byte of the hello's generation, where e12b547 has 0. That
 // release numbers entries by Raft's index, so the two cannot share a cluster.
 const (
@@ -68,15 +61,28 @@ type Stream struct {
 	w          *bufio.Writer
 	greeted    bool // the other side's hello has been checked
 	once       sync.Once
+
+	proto  string
+	served bool // the peer has opened it
+	lane   *lane
+	held   holdings
+	readBy atomic.Pointer[time.Time] // the read deadline
+	ctx    context.Context           // ends the waits for the peer's budget
+	cancel context.CancelFunc
 }
 
 // intercept is replaced in the test build, which can cut one protocol: see byzantine.go.
 var intercept = func(s network.Stream) network.Stream { return s }
 
-func (h *Host) wrap(s network.Stream) *Stream {
-	s = intercept(s)
-	id := s.Conn().RemotePeer()
-	return &Stream{h: h, s: s, peer: id.String(), id: id, r: bufio.NewReaderSize(s, 64<<10), w: bufio.NewWriterSize(s, 64<<10)}
+func (h *Host) wrap(raw network.Stream, proto string) *Stream {
+	raw = intercept(raw)
+	id := raw.Conn().RemotePeer()
+	s := &Stream{
+		h: h, s: raw, peer: id.String(), id: id, proto: proto, lane: h.laneOf(route{id, proto}),
+		r: bufio.NewReaderSize(raw, readBuffer), w: bufio.NewWriterSize(raw, writeBuffer),
+	}
+	s.ctx, s.cancel = context.WithCancel(h.ctx)
+	return s
 }
 
 // Peer is the authenticated peer id at the other end.
@@ -88,10 +94,16 @@ func (s *Stream) Generation() uint64 { return s.generation }
 
 // SetDeadline bounds everything sent and received until changed; the zero
 // time lifts it.
-func (s *Stream) SetDeadline(t time.Time) { s.deadline(s.s.SetDeadline, t) }
+func (s *Stream) SetDeadline(t time.Time) {
+	s.readBy.Store(&t)
+	s.deadline(s.s.SetDeadline, t)
+}
 
 // SetReadDeadline is SetDeadline for receiving.
-func (s *Stream) SetReadDeadline(t time.Time) { s.deadline(s.s.SetReadDeadline, t) }
+func (s *Stream) SetReadDeadline(t time.Time) {
+	s.readBy.Store(&t)
+	s.deadline(s.s.SetReadDeadline, t)
+}
 
 // SetWriteDeadline is SetDeadline for sending.
 func (s *Stream) SetWriteDeadline(t time.Time) { s.deadline(s.s.SetWriteDeadline, t) }
@@ -109,24 +121,22 @@ func (s *Stream) Send(frame []byte) error {
 }
 
 // Write puts one frame into the buffer; Flush sends what is there.
-func (s *Stream) Write(frame []byte) error { return s.write(frameOK, frame) }
+func (s *Stream) Write(frame []byte) error {
+	most := s.lane.request
+	if s.served {
+		most = s.lane.response
+	}
+	if len(frame) > most {
+		return machine.Refuse(CodeFrameTooLarge, "", "a frame has at most %d bytes, got %d", most, len(frame))
+	}
+	if s.served && s.lane.paced() {
+		return s.respond(frame)
+	}
+	return s.write(frameOK, frame)
+}
 
 // Flush sends buffered frames.
 func (s *Stream) Flush() error { return s.w.Flush() }
-
-func (s *Stream) write(kind byte, frame []byte) error {
-	if len(frame) > MaxFrame {
-		return machine.Refuse(CodeFrameTooLarge, "", "a frame has at most %d bytes, got %d", MaxFrame, len(frame))
-	}
-	var head [5]byte
-	binary.BigEndian.PutUint32(head[:], uint32(len(frame)+1))
-	head[4] = kind
-	if _, err := s.w.Write(head[:]); err != nil {
-		return err
-	}
-	_, err := s.w.Write(frame)
-	return err
-}
 
 // SendError tells the peer why nothing more will come.
 func (s *Stream) SendError(err error) error {
@@ -134,7 +144,9 @@ func (s *Stream) SendError(err error) error {
 	if !ok {
 		refusal = &machine.Refusal{Code: CodeInternal, Message: "the request failed at the other node", Fix: "try another node; its log has the cause"}
 	}
-	text, err := json.Marshal(refusal)
+	short := *refusal
+	short.Message = clip(short.Message)
+	text, err := json.Marshal(&short)
 	if err != nil {
 		return err
 	}
@@ -145,6 +157,7 @@ func (s *Stream) SendError(err error) error {
 }
 
 // Recv reads one frame. A peer's SendError comes back as its [machine.Refusal].
+// The frame counts against the peer's budget until the next Recv or the end of the stream.
 func (s *Stream) Recv() ([]byte, error) {
 	if !s.greeted {
 		if err := s.readHello(); err != nil {
@@ -154,47 +167,25 @@ func (s *Stream) Recv() ([]byte, error) {
 	return s.recv()
 }
 
-func (s *Stream) recv() ([]byte, error) {
-	var head [5]byte
-	if _, err := io.ReadFull(s.r, head[:]); err != nil {
-		return nil, err
-	}
-	n := int64(binary.BigEndian.Uint32(head[:]))
-	if n < 1 || n > MaxFrame+1 {
-		return nil, machine.Refuse(CodeFrameTooLarge, "", "peer %s sent a frame of %d bytes", s.peer, n)
-	}
-	frame := make([]byte, n-1)
-	if _, err := io.ReadFull(s.r, frame); err != nil {
-		return nil, err
-	}
-	s.h.hear(s.id, s.process)
-	switch head[4] {
-	case frameOK:
-		return frame, nil
-	case frameErr:
-		err := remoteError(frame)
-		if err.Code == CodeRemoved {
-			s.h.tellRemoved(s.peer)
-		}
-		return nil, err
-	}
-	return nil, fmt.Errorf("peer %s sent a frame of unknown kind %d", s.peer, head[4])
-}
-
-// remoteError is a peer's refusal, as far as it is one.
-func remoteError(frame []byte) *machine.Refusal {
-	r := new(machine.Refusal)
-	if err := json.Unmarshal(frame, r); err != nil || r.Code == "" {
-		return &machine.Refusal{Code: CodeInternal, Message: "the other node failed without saying why"}
-	}
-	return r
-}
-
 // Close ends the stream in order: what was sent arrives.
-func (s *Stream) Close() error { return s.s.Close() }
+func (s *Stream) Close() error {
+	s.end()
+	return s.s.Close()
+}
 
 // Reset ends the stream at once, at both ends.
-func (s *Stream) Reset() { s.once.Do(func() { _ = s.s.Reset() }) }
+func (s *Stream) Reset() {
+	s.end()
+	s.once.Do(func() { _ = s.s.Reset() })
+}
+
+// end frees the stream's part of the budget. A handler's frames count until it returns.
+func (s *Stream) end() {
+	s.cancel()
+	if !s.served {
+		s.held.end()
+	}
+}
 
 func (s *Stream) writeHello() error {
 	hello := make([]byte, 0, helloSize)
@@ -207,18 +198,23 @@ func (s *Stream) writeHello() error {
 // readHello checks that the peer belongs to this cluster, and for some
 // protocols to this generation.
 func (s *Stream) readHello() error {
-	hello, err := s.recv()
+	kind, size, err := s.readHead()
+	var hello [helloSize]byte
+	fits := kind == frameOK && size == helloSize
+	if err == nil && fits {
+		_, err = io.ReadFull(s.r, hello[:])
+	}
 	if err != nil {
 		return err
 	}
-	if len(hello) != helloSize || string(hello[:32]) != string(s.h.genesis[:]) {
+	if !fits || [32]byte(hello[:32]) != s.h.genesis {
 		return machine.Refuse(CodeWrongGenesis, "check the genesis file and the addresses", "peer %s belongs to another cluster", s.peer)
 	}
 	if version := hello[32]; version != wireVersion {
 		return s.h.otherBuild(s.peer, version)
 	}
 	s.generation = binary.BigEndian.Uint64(hello[32:40]) & (1<<wireShift - 1)
-	if own := s.h.cfg.Generation(); sameGeneration[s.protocol()] && s.generation != own {
+	if own := s.h.cfg.Generation(); sameGeneration[s.proto] && s.generation != own {
 		return machine.Refuse(CodeWrongGeneration, "fetch the state of the newer generation", "peer %s is in generation %d, this node in %d", s.peer, s.generation, own).
 			With("generation", own)
 	}
@@ -239,15 +235,6 @@ func (h *Host) otherBuild(peer string, version byte) error {
 // MetOtherBuild reports whether a peer was refused with [CodeWrongBuild] in the last minute.
 func (h *Host) MetOtherBuild() bool {
 	return time.Since(time.UnixMilli(h.metOther.Load())) < time.Minute
-}
-
-func (s *Stream) protocol() string {
-	for _, name := range Protocols {
-		if wireID(name) == s.s.Protocol() {
-			return name
-		}
-	}
-	return ""
 }
 
 // Open opens a stream. The caller ends it with Close or Reset. Nothing is
@@ -271,7 +258,7 @@ func (h *Host) open(ctx context.Context, p peer.ID, proto string) (*Stream, erro
 	if err != nil {
 		return nil, h.unreachable(p, err)
 	}
-	s := h.wrap(raw)
+	s := h.wrap(raw, proto)
 	if err := s.writeHello(); err != nil {
 		s.Reset()
 		return nil, h.unreachable(p, err)
@@ -288,13 +275,15 @@ func (h *Host) unreachable(p peer.ID, err error) error {
 // the stream ends. The peer's hello has been checked when f is called, and
 // ctx ends with the host.
 func (h *Host) HandleStream(proto string, f func(ctx context.Context, s *Stream) error) {
+	h.log.Debug("serving a protocol", "protocol", proto)
 	h.h.SetStreamHandler(wireID(proto), func(raw network.Stream) {
 		if !h.begin() {
 			_ = raw.Reset()
 			return
 		}
 		defer h.wg.Done()
-		s := h.wrap(raw)
+		s := h.wrap(raw, proto)
+		s.served = true
 		defer s.Reset()
 		s.SetDeadline(time.Now().Add(h.cfg.CallTimeout))
 		err := s.welcome()
@@ -307,11 +296,24 @@ func (h *Host) HandleStream(proto string, f func(ctx context.Context, s *Stream)
 			err = machine.Refuse(CodeNotAdmitted, "join first", "this node does not answer %s to %s", proto, s.peer)
 		}
 		if err == nil {
-			s.SetDeadline(time.Time{})
-			err = f(h.ctx, s)
+			err = s.serve(f)
 		}
 		h.finish(s, err)
 	})
+}
+
+// serve runs a handler in one of the peer's slots. It waits a moment for one, because the
+// handler of a stream that the peer has just ended may not have returned yet.
+func (s *Stream) serve(f func(ctx context.Context, s *Stream) error) error {
+	ctx, cancel := context.WithTimeout(s.ctx, slotTimeout)
+	err := s.lane.served.Acquire(ctx, 1)
+	if cancel(); err != nil {
+		return machine.Refuse(machine.CodeBusy, "try again later", "this node serves %d streams of protocol %s to %s already", s.lane.streams, s.proto, s.peer)
+	}
+	defer s.lane.served.Release(1)
+	defer s.held.end()
+	s.SetDeadline(time.Time{})
+	return f(s.h.ctx, s)
 }
 
 // begin counts a handler unless the host is closing.
@@ -346,17 +348,18 @@ func (h *Host) finish(s *Stream, err error) {
 			_ = s.s.Close()
 		}
 		return
-	case errors.Is(err, io.EOF) || errors.Is(err, network.ErrReset) || h.ctx.Err() != nil:
+	case errors.Is(err, io.EOF) || errors.Is(err, network.ErrReset) || errors.Is(err, context.Canceled) && s.ctx.Err() != nil || h.ctx.Err() != nil:
 		return
 	}
 	if _, ok := machine.IsRefusal(err); !ok {
-		h.log.Warn("stream failed", "peer", s.peer, "protocol", s.protocol(), "err", err)
+		h.log.Warn("stream failed", "peer", s.peer, "protocol", s.proto, "err", err)
 	}
 	s.SetWriteDeadline(time.Now().Add(time.Second))
 	if s.SendError(err) == nil {
-		_ = s.s.Close()
-		// The peer reads the error only if the reset does not overtake it.
+		_ = s.s.CloseWrite()
+		// The peer reads the error only once it has written its request, and only if no reset overtakes it.
 		s.SetReadDeadline(time.Now().Add(time.Second))
-		_, _ = io.Copy(io.Discard, s.s)
+		_, _ = io.CopyN(io.Discard, s.s, MaxFrame)
+		_ = s.s.Close()
 	}
 }

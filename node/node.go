@@ -29,6 +29,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/service/seats"
+	"github.com/deliberd/deliberd/internal/sys/loglimit"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/finality"
@@ -147,7 +148,7 @@ func (n *Node) start(ctx context.Context) (err error) {
 		return err
 	}
 	n.uses = n.keys.uses
-	n.log = n.cfg.Logger.With("node", short(n.keys.ID()))
+	n.log = loglimit.New(n.cfg.Logger).With("node", short(n.keys.ID()))
 	if n.verifier, err = newVerifier(); err != nil {
 		return err
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/sys/checked"
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/loglimit"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
@@ -174,7 +175,7 @@ func (s *Store) issue(ctx context.Context, name string, me *client.Identity, lif
 	if err := s.add(e); err != nil {
 		return Issued{}, err
 	}
-	s.cfg.Log.Info("hosted token issued", "token_id", info.ID, "name", name, "principal", info.Principal)
+	s.cfg.Log.InfoContext(loglimit.Audit, "hosted token issued", "token_id", info.ID, "name", name, "principal", info.Principal)
 	return Issued{info, token}, nil
 }
 
@@ -240,6 +241,6 @@ func (s *Store) Revoke(id string) (Info, error) {
 	s.mu.Lock()
 	delete(s.entries, id)
 	s.mu.Unlock()
-	s.cfg.Log.Info("hosted token revoked", "token_id", id, "name", e.Info.Name)
+	s.cfg.Log.InfoContext(loglimit.Audit, "hosted token revoked", "token_id", id, "name", e.Info.Name)
 	return e.Info, errors.Join(disk.SyncDir(e.dir), os.RemoveAll(e.dir))
 }

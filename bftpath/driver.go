@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/sys/loglimit"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -65,6 +66,7 @@ const (
 	maxQueuedBytes = 8 << 20 // … and their bytes
 	maxEarly       = 1024    // frames for instances not started yet
 	maxEarlyBytes  = 4 << 20
+	maxEarlyOfAll  = 16 << 20 // bytes; beyond it, the peer that holds most loses its oldest
 )
 
 // Driver runs one node's replicas of all instances of one epoch. Its methods
@@ -156,7 +158,7 @@ func New(cfg Config) (*Driver, error) {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
 	d := &Driver{
-		cfg: cfg, pub: [32]byte(cfg.Key.Public().(ed25519.PublicKey)), log: cfg.Log,
+		cfg: cfg, pub: [32]byte(cfg.Key.Public().(ed25519.PublicKey)), log: loglimit.New(cfg.Log),
 		queued: map[string]*usage{}, committees: map[uint64]*epochCommittee{}, started: map[pbft.Digest]begun{},
 		worker: newWorker[Stats](),
 	}

@@ -2,6 +2,7 @@ package bftpath
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -11,7 +12,6 @@ type loop struct {
 	d         *Driver
 	instances map[pbft.Digest]*instance
 	early     early
-	refusals  refusals
 	recalled  map[pbft.Digest]*pbft.Restored // from the journal, of instances not started yet
 	dirty     []*instance                    // engines that may have something ready
 
@@ -23,6 +23,9 @@ type loop struct {
 	closing bool  // no flush is begun any more
 	used    int64 // bytes of items since the file was written afresh
 	compact int64 // rewrite beyond this
+
+	checks    map[string]int // signature checks that each peer has caused
+	checksAge time.Duration  // since they were last cleared
 
 	resent map[*pbft.Frame]bool // in this pump
 }
@@ -45,7 +48,7 @@ func (l *loop) init(d *Driver) {
 	l.d, l.instances, l.compact = d, map[pbft.Digest]*instance{}, d.cfg.compactFrom
 	l.recalled = map[pbft.Digest]*pbft.Restored{}
 	l.early.init()
-	l.refusals.init(d.cfg.Tick)
+	l.checks = map[string]int{}
 }
 
 // run is the driver's goroutine.
@@ -89,7 +92,7 @@ func (l *loop) end() {
 }
 
 func (l *loop) tick() {
-	l.refusals.now++
+	l.renewChecks()
 	var phases [pbft.ViewChange + 1]int
 	views := uint64(0)
 	for _, in := range l.instances {
@@ -201,7 +204,7 @@ func (l *loop) forget(key pbft.Digest) {
 // certificate hands a decision that a peer sent to its engine.
 func (l *loop) certificate(peer string, cert *pbft.Certificate) {
 	in := l.instances[cert.Instance.Key()]
-	if in == nil || in.engine.Decision() != nil {
+	if in == nil || in.engine.Decision() != nil || !l.spend(peer, len(cert.Votes)) {
 		return
 	}
 	v, err := in.committee.prepared.CheckCertificate(in.engine.Instance(), cert)

@@ -1,6 +1,7 @@
 package bftpath
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/deliberd/deliberd/machine"
@@ -22,7 +23,7 @@ func (l *loop) receive(frames []*arrival) {
 	var order []*epochCommittee // one in all but odd cases
 	for _, a := range frames {
 		c := l.sort(a)
-		if c == nil {
+		if c == nil || !l.spend(a.peer, checksOf(a.frame)) {
 			continue
 		}
 		if byCommittee[c] == nil {
@@ -79,6 +80,7 @@ func (l *loop) verify(c *epochCommittee, arrivals []*arrival) {
 	l.d.count(func(s *Stats) { s.Verified += uint64(len(frames)) })
 	for i, a := range at {
 		if errs[i] != nil {
+			l.checks[a.peer] += forgeryChecks
 			l.refuse("a frame is refused", a.peer, errs[i])
 			continue
 		}
@@ -112,8 +114,11 @@ func ordinary(err error) bool {
 	return ok && (r.Code == pbft.CodeDuplicate || r.Code == pbft.CodeOld)
 }
 
-// early is the frames of instances that have not started, bounded per sender.
-type early struct{ of map[string]*earlyList }
+// early is the frames of instances that have not started, bounded per sender and in all.
+type early struct {
+	of    map[string]*earlyList
+	bytes int
+}
 
 type earlyList struct {
 	frames []*arrival
@@ -132,12 +137,21 @@ func (e *early) keep(a *arrival) (dropped int) {
 	}
 	list.frames = append(list.frames, a)
 	list.bytes += a.size
-	for len(list.frames) > maxEarly || list.bytes > maxEarlyBytes {
-		list.bytes -= list.frames[0].size
-		list.frames = list.frames[1:]
-		dropped++
+	e.bytes += a.size
+	for ; len(list.frames) > maxEarly || list.bytes > maxEarlyBytes; dropped++ {
+		e.dropOldest(list)
+	}
+	for ; e.bytes > maxEarlyOfAll; dropped++ {
+		e.dropOldest(slices.MaxFunc(slices.Collect(maps.Values(e.of)), func(a, b *earlyList) int { return a.bytes - b.bytes }))
 	}
 	return dropped
+}
+
+func (e *early) dropOldest(list *earlyList) {
+	list.bytes -= list.frames[0].size
+	e.bytes -= list.frames[0].size
+	list.frames[0] = nil
+	list.frames = list.frames[1:]
 }
 
 // take removes and returns the frames that hold a vote of the instance.
@@ -164,6 +178,7 @@ func (e *early) remove(which func(*pbft.Frame) bool) []*arrival {
 			}
 			out = append(out, a)
 			list.bytes -= a.size
+			e.bytes -= a.size
 		}
 		list.frames = kept
 	}

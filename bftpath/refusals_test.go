@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/internal/sys/loglimit"
 	"github.com/deliberd/deliberd/pbft"
 )
 
@@ -45,11 +45,11 @@ func commitOf(signer int, id, value string, key int) []byte {
 
 func TestWhatOnePeerSendsDoesNotFillTheLogOfAnother(t *testing.T) {
 	c := newCluster(t, 4)
-	log, ticks := &logged{}, make(chan time.Time)
+	log := &logged{}
 	c.config = func(_ int, cfg *Config) {
-		cfg.Tick, cfg.Timeout = 20*time.Second, 1<<20 // three ticks are a minute
+		cfg.Timeout = 1 << 20
 		cfg.Log = slog.New(slog.NewTextHandler(log, nil))
-		cfg.Ticker = func(time.Duration) (<-chan time.Time, func()) { return ticks, func() {} }
+		noTicks(0, cfg)
 	}
 	d := c.start(0, true)
 	c.open("round", 0)
@@ -60,47 +60,57 @@ func TestWhatOnePeerSendsDoesNotFillTheLogOfAnother(t *testing.T) {
 		"a vote is refused":        pbft.Sign(in.Domain(), 3, []pbft.Vote{unjustified}, testKey(3)).Encode(),
 		"a certificate is refused": (&pbft.Certificate{Instance: in, Digest: testDigest("round")}).Encode(),
 	}
-	send := func(times int) {
-		for range times {
-			for _, m := range kinds {
-				d.Deliver(nodeName(3), m)
-			}
+	for range 2 * loglimit.Burst {
+		for _, m := range kinds {
+			d.Deliver(nodeName(3), m)
 		}
 		awaitTaken(t, d)
 	}
-	expect := func(lines int, last string) {
-		t.Helper()
-		for what := range kinds {
-			await(t, what, func() bool { return len(log.lines(what)) >= lines })
-			got := log.lines(what)
-			if len(got) != lines || !strings.Contains(got[lines-1], last) || !strings.Contains(got[lines-1], nodeName(3)) {
-				t.Errorf("%q has %d lines, expected %d, the last with %s: %s", what, len(got), lines, last, got[len(got)-1])
-			}
-		}
-	}
-	send(100)
-	ticks <- time.Time{}
-	ticks <- time.Time{} // all of it is done
-	expect(1, "left_out=0")
-	ticks <- time.Time{}
-	send(1)
-	expect(2, "left_out=99")
 	d.Deliver(nodeName(2), commitOf(2, "round", "round", 3))
 	await(t, "another peer has a line of its own", func() bool { return len(log.lines("peer="+nodeName(2))) == 1 })
+	for what := range kinds {
+		if got := len(log.lines(`"` + what + `" peer=` + nodeName(3))); got != loglimit.Burst {
+			t.Errorf("%q has %d lines", what, got)
+		}
+	}
 }
 
-func TestPeersThatNoCommitteeListsShareOneEntryOfTheLog(t *testing.T) {
-	d, log := still(), &logged{}
-	d.log = slog.New(slog.NewTextHandler(log, nil))
-	if err := d.StartInstance(testInstance("x"), testCommittee(1), testDigest("x")); err != nil {
+func TestAPeerCausesOnlySoManySignatureChecksInASecond(t *testing.T) {
+	d := still()
+	d.cfg.Tick = time.Second
+	if err := d.StartInstance(testInstance("x"), testCommittee(4), testDigest("x")); err != nil {
 		t.Fatal(err)
 	}
-	for k := range 500 {
-		d.loop.refuse("it is refused", fmt.Sprint("stranger", k), machine.Refuse(pbft.CodeBadSignature, "", ""))
+	d.loop.closing = true // it has no journal
+	verified := func(signer, times int) uint64 {
+		before, forged := d.stats.Verified, commitOf(signer, "x", "x", 1)
+		for range times {
+			d.Deliver(nodeName(signer), forged)
+			d.loop.work()
+		}
+		return d.stats.Verified - before
 	}
-	d.loop.refuse("it is refused", nodeName(0), machine.Refuse(pbft.CodeBadSignature, "", ""))
-	if kinds, lines := len(d.loop.refusals.of), len(log.lines("refused")); kinds != 2 || lines != 2 {
-		t.Errorf("%d entries and %d lines", kinds, lines)
+	if got := verified(3, 200); got == 0 || got > maxChecks/forgeryChecks {
+		t.Errorf("%d forged frames were verified", got)
+	}
+	if verified(2, 1) != 1 {
+		t.Error("another peer's frame was dropped")
+	}
+	if d.loop.tick(); verified(3, 1) != 1 {
+		t.Error("the allowance was not renewed")
+	}
+}
+
+func TestEarlyFramesOfManyPeersAreBoundedTogether(t *testing.T) {
+	var e early
+	e.init()
+	e.keep(&arrival{peer: "honest", size: 100, frame: frameOf(2, "round", 0)})
+	flood := frameOf(1, "unknown", 0)
+	for k := range 400 {
+		e.keep(&arrival{peer: fmt.Sprint("observer", k%100), size: 1 << 20, frame: flood})
+	}
+	if held := len(e.take(testInstance("unknown").Key())); held > maxEarlyOfAll>>20 || e.bytes != 100 {
+		t.Errorf("%d MiB were held, and %d bytes of the honest peer", held, e.bytes)
 	}
 }
 

@@ -233,6 +233,7 @@ type Status struct {
 	Guilty             []string     `json:"guilty,omitempty"`   // node ids against which this node holds proof, ascending
 	Version            string       `json:"version,omitempty"`
 	Copied             []Copy       `json:"copied,omitempty"`          // nodes whose identity two processes use, by id
+	CutOff             []CutOff     `json:"cut_off,omitempty"`         // peers that exceeded their budget, by id
 	DiskFree           *uint64      `json:"disk_free_bytes,omitempty"` // of the data folder's disk; left out when not known
 	DiskFull           bool         `json:"disk_full,omitempty"`       // too little is free to take work
 	ClockAheadMS       int64        `json:"clock_ahead_ms,omitempty"`  // this node's clock against the median of the members'
@@ -254,6 +255,13 @@ type Copy struct {
 	NodeID  string `json:"node_id"`
 	SinceMS int64  `json:"since_ms"` // both were first heard, by this node's clock
 	LastMS  int64  `json:"last_ms"`  // both were last heard
+}
+
+// CutOff is a peer that a node does not talk to for now, because it exceeded its budget.
+type CutOff struct {
+	NodeID  string `json:"node_id"`
+	Reason  string `json:"reason"`
+	UntilMS int64  `json:"until_ms"` // by this node's clock
 }
 
 // DecisionLog is a head of the decision log.

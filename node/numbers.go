@@ -83,6 +83,9 @@ func (n *Node) reading() metrics.Reading {
 	if n.door != nil {
 		r.Streams, r.Polls = n.door.Open()
 	}
+	for _, c := range n.host.CutOffs() {
+		r.CutOff = append(r.CutOff, c.ID)
+	}
 	waiting := n.host.Waiting()
 	for _, m := range n.peers.Load().members {
 		if m.Node == n.keys.ID() {

@@ -24,6 +24,9 @@ func (n *Node) Status(context.Context) (api.Status, error) {
 		Copied: copies(n.host.Copied()), DiskFree: bytesOf(n.store.Free()), DiskFull: n.store.Room() != store.Enough, ClockAheadMS: n.standings.clockAhead().Milliseconds(),
 	}
 	st.Ready = st.Unready == ""
+	for _, c := range n.host.CutOffs() {
+		st.CutOff = append(st.CutOff, api.CutOff{NodeID: c.ID, Reason: c.Reason, UntilMS: c.Until.UnixMilli()})
+	}
 	if err := n.store.View(func(tx machine.Tx) error { return n.describe(tx, &st) }); err != nil {
 		return n.withDamage(st, err)
 	}

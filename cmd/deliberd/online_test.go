@@ -407,7 +407,9 @@ func TestStatusAndPeers(t *testing.T) {
 	free := uint64(20 << 20)
 	s.b.State.DiskFree, s.b.State.DiskFull, s.b.State.Copied, s.b.State.ClockAheadMS = &free, true, []api.Copy{{NodeID: "b", SinceMS: 1_800_000_000_000, LastMS: 1_800_000_060_000}}, -2500
 	s.b.State.Ready, s.b.State.Unready = false, "writes are refused: its disk is full, with 20 MiB free"
+	s.b.State.CutOff = []api.CutOff{{NodeID: "c", Reason: "a frame of 9000 bytes", UntilMS: 1_800_000_070_000}}
 	golden(t, "status_trouble", s.ok("status"))
+	s.b.State.CutOff = nil
 	s.b.State.DiskFree, s.b.State.DiskFull, s.b.State.Copied, s.b.State.ClockAheadMS = nil, false, nil, 0
 	s.b.State.Voters, s.b.State.Unready = s.b.State.Voters[:1], "without a leader"
 	golden(t, "status_alone", s.ok("status"))

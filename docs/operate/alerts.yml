@@ -65,6 +65,10 @@ groups:
         expr: deliberd_copied_nodes > 0
         labels: {severity: page}
         annotations: {summary: "{{ $labels.instance }} sees two processes using one node's identity."}
+      - alert: DeliberdPeerCutOff
+        expr: max_over_time(deliberd_peer_cut_off[15m]) > 0
+        labels: {severity: ticket}
+        annotations: {summary: "{{ $labels.instance }} has cut off {{ $labels.peer }}, which exceeded its budget."}
       - alert: DeliberdFaultyPeer
         expr: increase(deliberd_pbft_refused_total[15m]) > 10
         labels: {severity: ticket}

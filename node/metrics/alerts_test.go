@@ -59,6 +59,7 @@ var situations = []struct {
 	{"no quorum", "DeliberdNotAttested", func(n *simulated) { n.AttestLag += time.Minute }},
 	{"equivocation", "DeliberdVoterGuilty", func(n *simulated) { n.Guilty = 1 }},
 	{"copied", "DeliberdIdentityCopied", func(n *simulated) { n.Copied = 1 }},
+	{"cut off", "DeliberdPeerCutOff", func(n *simulated) { n.CutOff = []string{"b"} }},
 	{"invalid votes", "DeliberdFaultyPeer", func(n *simulated) { n.PBFT.Refused++ }},
 	{"refusals", "", func(n *simulated) { n.Call("acp.submit", "no_grant") }},
 	{"a method's first errors, between two scrapes", "DeliberdErrors", func(n *simulated) {

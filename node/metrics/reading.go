@@ -24,6 +24,7 @@ type Reading struct {
 	Open      map[string]int // what waits for an outcome, by protocol
 	Guilty    int            // voters proven to have signed twice
 	Copied    int            // node ids under which two processes run
+	CutOff    []string       // ids of the peers that exceeded their budget, members or not
 	DiskFree  uint64         // bytes
 	DiskFull  bool
 	Data      int64 // bytes of the files in the data folder

@@ -1,6 +1,8 @@
 package metrics
 
 import (
+	"slices"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/deliberd/deliberd/pbft"
@@ -69,6 +71,16 @@ var table = []metric{
 	each("deliberd_peer_lag_entries", "Committed entries that the member has not applied yet, as it says itself.", func(p Peer) float64 { return float64(p.Lag) }),
 	each("deliberd_peer_clock_ahead_seconds", "The member's clock minus this node's, as the member says itself.", func(p Peer) float64 { return p.ClockAhead.Seconds() }),
 	each("deliberd_peer_frames_waiting", "Messages that wait to be sent to the member.", func(p Peer) float64 { return float64(p.Frames) }),
+	{"deliberd_peer_cut_off", "1 while this node does not talk to the peer, because it exceeded its budget.", "peer", gauge, func(r *Reading, add func(float64, ...string)) {
+		for _, p := range r.Peers {
+			if !slices.Contains(r.CutOff, p.ID) {
+				add(0, p.ID)
+			}
+		}
+		for _, id := range r.CutOff {
+			add(1, id)
+		}
+	}},
 
 	{"deliberd_pbft_instances", "Contested decisions under way, by the phase in which this node voted last.", "phase", gauge, func(r *Reading, add func(float64, ...string)) {
 		for phase, name := range phases {

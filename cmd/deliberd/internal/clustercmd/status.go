@@ -128,8 +128,16 @@ func printStatus(w io.Writer, st client.Status) {
 		"node", st.NodeID, "cluster", st.ClusterID, "role", st.Role, "leader", st.Leader, "ready", ready,
 		"voters", votersText(len(st.Voters)), "term", cli.Number(st.Term), "generation", cli.Number(st.Generation), "epoch", cli.Number(st.Epoch),
 		"guilty", guilty, "copied", strings.Join(copied, "; "), "applied index", cli.Number(st.AppliedIndex), "decision log", fmt.Sprintf("size %d, root %s", st.DecisionLog.Size, st.DecisionLog.Root),
-		"attested", attested, "last reset", resetText(st.Attested), "diverged", diverged, "damaged", st.Damaged,
+		"attested", attested, "last reset", resetText(st.Attested), "cut off", cutOffText(st.CutOff), "diverged", diverged, "damaged", st.Damaged,
 		"disk free", diskText(st.DiskFree, st.DiskFull), "clock", clock, "version", st.Version)
+}
+
+func cutOffText(peers []api.CutOff) string {
+	var each []string
+	for _, c := range peers {
+		each = append(each, fmt.Sprintf("%s until %s: %q", c.NodeID, cli.Stamp(machine.Stamp(c.UntilMS)), c.Reason))
+	}
+	return strings.Join(each, "; ")
 }
 
 // resetText describes the last reset that a node has seen since it started; "" without one.

@@ -177,6 +177,10 @@ func checkStatus(st api.Status) (out []Finding) {
 	for _, c := range st.Copied {
 		out = append(out, found(Problem, "stop the process that runs from a copied data directory", "two processes run as node %s", short(c.NodeID)))
 	}
+	for _, c := range st.CutOff {
+		out = append(out, found(Problem, "contact its operator, and remove the node if this repeats", "node %s exceeded its budget and is cut off until %s: %q",
+			short(c.NodeID), time.UnixMilli(c.UntilMS).UTC().Format(time.RFC3339), c.Reason))
+	}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(st.Guilty, st.Diverged)))) {
 		out = append(out, found(Problem, "run `deliberd status` and `deliberd guilt`, and contact its operator", "voter %s has equivocated or signed another log", short(id)))
 	}

@@ -36,7 +36,7 @@ var nodeBounds = map[string]bounds{
 	"archive":         {4 * kib, mib, 8, 2 * mib, 100, 32 * mib, false},
 	"migrate":         {256 * kib, 256 * kib, 8, mib, 20, mib, false},
 	"origins":         {64 * kib, 64 * kib, 8, 512 * kib, 20, mib, false},
-	"seats":           {4 * kib, 4 * kib, 16, 4 * kib, 500, mib, false},
+	"seat-keys":       {4 * kib, 4 * kib, 16, 4 * kib, 500, mib, false},
 }
 
 // defaultBounds applies to other protocols, and to all of a host without [Config].Voters.

@@ -62,13 +62,14 @@ type Stream struct {
 	greeted    bool // the other side's hello has been checked
 	once       sync.Once
 
-	proto  string
-	served bool // the peer has opened it
-	lane   *lane
-	held   holdings
-	readBy atomic.Pointer[time.Time] // the read deadline
-	ctx    context.Context           // ends the waits for the peer's budget
-	cancel context.CancelFunc
+	proto   string
+	served  bool // the peer has opened it
+	lane    *lane
+	held    holdings
+	reading sync.Mutex                // held in Recv: see drain
+	readBy  atomic.Pointer[time.Time] // the read deadline
+	ctx     context.Context           // ends the waits for the peer's budget
+	cancel  context.CancelFunc
 }
 
 // intercept is replaced in the test build, which can cut one protocol: see byzantine.go.
@@ -159,6 +160,8 @@ func (s *Stream) SendError(err error) error {
 // Recv reads one frame. A peer's SendError comes back as its [machine.Refusal].
 // The frame counts against the peer's budget until the next Recv or the end of the stream.
 func (s *Stream) Recv() ([]byte, error) {
+	s.reading.Lock()
+	defer s.reading.Unlock()
 	if !s.greeted {
 		if err := s.readHello(); err != nil {
 			return nil, err
@@ -356,10 +359,20 @@ func (h *Host) finish(s *Stream, err error) {
 	}
 	s.SetWriteDeadline(time.Now().Add(time.Second))
 	if s.SendError(err) == nil {
-		_ = s.s.CloseWrite()
-		// The peer reads the error only once it has written its request, and only if no reset overtakes it.
-		s.SetReadDeadline(time.Now().Add(time.Second))
-		_, _ = io.CopyN(io.Discard, s.s, MaxFrame)
+		s.drain()
 		_ = s.s.Close()
 	}
+}
+
+// drain discards the rest of a refused request: the peer reads the refusal only once it has
+// written all of it. A goroutine that the handler has left in Recv does that already, and
+// yamux would wake only one of two readers at the stream's end.
+func (s *Stream) drain() {
+	if !s.reading.TryLock() {
+		return
+	}
+	defer s.reading.Unlock()
+	_ = s.s.CloseWrite()
+	s.SetReadDeadline(time.Now().Add(time.Second))
+	_, _ = io.CopyN(io.Discard, s.s, MaxFrame)
 }

@@ -159,6 +159,9 @@ func (c *cluster) do(i int, r Ready) {
 	if g := r.Begin; g != nil {
 		if len(p.groups) > 0 && p.groups[len(p.groups)-1].View != g.View {
 			p.log, p.sees.Leader, p.sees.Alive, p.sees.Waiting, p.sees.Overdue = c.logs[g.Base], g.First, true, 0, 0
+			if p.sees.Upgraded {
+				p.sees = Observation{Leader: g.Leader, Alive: true, Leadership: Fixed, Upgraded: true, Cramped: p.sees.Cramped}
+			}
 		}
 		p.groups = append(p.groups, *g)
 		p.Begun(g.View)

@@ -14,6 +14,9 @@
 //  4. Every node, observers too, brings its log to the base, and the voters sign the
 //     base anew. A voter that has promised a later generation only follows.
 //
+// From state-machine version 3 on, the coordinator is also the view's [Fixed] leader, so
+// every change of leader is a reset.
+//
 // A report for the generation [Closed] ends a key's part in the epoch ([Close]).
 //
 // # What the caller must do
@@ -37,6 +40,9 @@
 //     input meanwhile, for the base may never come.
 //  6. If Closed is set, stores Attested durably, so that [Log.Closing] returns it, and
 //     enters the next epoch.
+//
+// After [Machine.Observe] it lets Raft elect if [Machine.NeedsElections], and has its
+// replication path resign if [Machine.MustResign].
 //
 // After a restart the caller replays its log as far as it can, and enters the first
 // epoch that it has no closing checkpoint for.

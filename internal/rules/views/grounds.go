@@ -1,6 +1,7 @@
 package views
 
 import (
+	"math"
 	"slices"
 	"time"
 )
@@ -16,14 +17,18 @@ const (
 	Censorship        // attestation goes on, but an action or a deadline gets no entry
 	WrongClock        // the leader's timestamps are far from this node's clock
 	SlowLeader        // ordering or attestation takes far longer than the network and the disks explain
+	Silent            // no heartbeat of the fixed leader arrives
+	Flooding          // the leader has exceeded its budget
+	Resigned          // the leader has asked to be replaced
+	Elections         // Raft elects the leader of a view that could have a fixed one
 	groundCount
 )
 
 func (g Ground) String() string {
-	return [groundCount + 1]string{"unknown", "stall", "fork", "censorship", "wrong_clock", "slow_leader", "unknown"}[min(g, groundCount)]
+	return [groundCount + 1]string{"unknown", "stall", "fork", "censorship", "wrong_clock", "slow_leader", "silent", "flooding", "resigned", "elections", "unknown"}[min(g, groundCount)]
 }
 
-// Observation is what the replication path sees. All but Pinned are as in package raftpath.
+// Observation is what the replication path sees. All but Upgraded and Pinned are as in package raftpath.
 type Observation struct {
 	Leader  string          // empty: none known
 	Alive   bool            // the leader was heard from just now
@@ -33,9 +38,22 @@ type Observation struct {
 	Cost    time.Duration   // recent local cost of an entry
 	Busy    bool
 	Skew    time.Duration // the last live entry's timestamp minus this node's clock; 0: none came
+	Excess  bool          // the leader has exceeded its budget
+
+	Leadership Leadership
+	Unheard    time.Duration // since the fixed leader's last message, or since the group began
+	Resigned   bool          // this node leads and proposes nothing more, and all that it proposed is attested
+	Cramped    bool          // this node's disk is too full to lead
+	Upgraded   bool          // state-machine version 3 is attested
+
 	// Pinned is set while this node's store is ahead of its attested head, as after a
 	// migration. A reset might drop what it cannot undo, so it takes part in none.
 	Pinned bool
+}
+
+// ofNode is the part of an observation that is not about the Raft group.
+func (o Observation) ofNode() Observation {
+	return Observation{Busy: o.Busy, Cramped: o.Cramped, Upgraded: o.Upgraded, Pinned: o.Pinned}
 }
 
 const (
@@ -91,9 +109,17 @@ func (s *symptom) lasts(timeout, patience time.Duration) bool {
 	return s.held >= timeout && s.age < patience*3/4
 }
 
+// persists is lasts for a symptom whose last sample counts until the next one. It ends as
+// early, so that one bad sample at one voter has no lasting effect.
+func (s *symptom) persists(timeout, patience time.Duration) bool {
+	held := s.held + s.since
+	return s.present && held >= timeout && min(s.age, held-timeout) < patience*3/4
+}
+
 // grounds judges the leader of one view after the other.
 type grounds struct {
 	patience time.Duration
+	silence  time.Duration
 	seen     Observation // the last one
 	timers
 
@@ -108,12 +134,18 @@ type grounds struct {
 type timers struct {
 	stalled, ignored    time.Duration
 	leaderless, healthy time.Duration
+	silent              time.Duration // in real time: load does not stop heartbeats
+	flooded, elected    time.Duration
+	greeted             bool // the fixed leader has been heard
 	clock               symptom
 	slow, late          symptom // of ordering, and of attestation
 }
 
 // observe takes samples. Those of a busy node say nothing about the leader.
 func (g *grounds) observe(o Observation) {
+	if o.Leadership == Fixed { // no election will come, and pauses between heartbeats excuse nothing
+		g.greeted, o.Alive = g.greeted || o.Alive, true
+	}
 	if o.Leader != g.seen.Leader || !o.Alive || o.Busy {
 		g.slow, g.late = symptom{}, symptom{}
 	}
@@ -147,6 +179,7 @@ func (g *grounds) pass(elapsed, counted time.Duration, unattested bool) {
 		counted /= 2 // a crash is left to Raft's election, which keeps ordered entries
 		g.leaderless += counted
 	}
+	g.passLeadership(elapsed, counted)
 	waited := max(o.Waiting, o.Overdue)
 	g.ignored = min(g.ignored+counted, waited)
 	if unattested || waited > 0 || !o.Alive {
@@ -154,18 +187,36 @@ func (g *grounds) pass(elapsed, counted time.Duration, unattested bool) {
 	} else {
 		g.stalled, g.healthy = 0, g.healthy+elapsed
 	}
+	if g.silent > g.silence/2 {
+		g.healthy = 0
+	}
 	if g.healthy >= g.patience {
 		g.fruitless = 0
 	}
-	g.clock.pass(elapsed, counted, g.patience)
+	g.clock.pass(elapsed, counted, math.MaxInt64) // entries may be rare
 	g.slow.pass(elapsed, counted, g.patience)
 	g.late.pass(elapsed, counted, g.patience)
 	g.forgive(Censorship, elapsed, g.ignored > g.patience/2)
 	g.forgive(WrongClock, elapsed, g.clock.present)
+	g.forgive(Flooding, elapsed, o.Excess)
 	if g.forgive(SlowLeader, elapsed, false); g.streak[SlowLeader] == 0 {
 		g.tolerated = 0
 	}
 }
+
+// passLeadership runs the timers of the grounds after [SlowLeader].
+func (g *grounds) passLeadership(elapsed, counted time.Duration) {
+	g.silent = min(g.silent+elapsed, g.seen.Unheard)
+	if g.flooded += elapsed; !g.seen.Excess {
+		g.flooded = 0
+	}
+	if g.elected += counted; !g.outdated() {
+		g.elected = 0
+	}
+}
+
+// outdated reports whether Raft elects the leader although the next view would have a fixed one.
+func (g *grounds) outdated() bool { return g.seen.Leadership == Elected && g.seen.Upgraded }
 
 // forgive ends the backoff of a ground that has been absent for long.
 func (g *grounds) forgive(ground Ground, elapsed time.Duration, present bool) {
@@ -195,15 +246,28 @@ func (g *grounds) ground(f int) Ground {
 		ignore /= 2
 	}
 	censored := g.ignored >= ignore
+	silence := g.silence
+	if !g.greeted { // the leader may still be fetching the base, or starting
+		silence = max(silence, g.patience/2)
+	}
+	silent := g.silent >= g.timeout(silence, f)
 	switch {
+	case g.flooded >= backoff(Flooding)/16:
+		return Flooding
+	case silent && g.clock.present: // this node has refused its entries
+		return WrongClock
+	case silent:
+		return Silent
 	case max(g.stalled, g.leaderless) >= timeout || censored && g.stalled >= timeout/2:
 		return Stall
 	case censored:
 		return Censorship
-	case g.clock.lasts(backoff(WrongClock), g.patience):
+	case g.clock.persists(backoff(WrongClock), g.patience):
 		return WrongClock
 	case g.slow.lasts(backoff(SlowLeader), g.patience) || g.late.lasts(backoff(SlowLeader), g.patience):
 		return SlowLeader
+	case g.elected >= 2*g.patience:
+		return Elections
 	}
 	return NoGround
 }
@@ -214,7 +278,7 @@ func (g *grounds) reset(ground Ground, f int) {
 	if ground == Stall && g.stalled < g.ignored*3/4 {
 		ground = Censorship // attestation went on, so nothing else would back off
 	}
-	g.timers, g.seen = timers{}, Observation{Pinned: g.seen.Pinned}
+	g.timers, g.seen = timers{}, g.seen.ofNode()
 	g.streak[ground]++
 	g.quiet[ground] = 0
 	if ground == SlowLeader && g.streak[ground] >= f {

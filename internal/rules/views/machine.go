@@ -25,6 +25,7 @@ type Log interface {
 type Config struct {
 	Log      Log
 	Patience time.Duration // T; [DefaultPatience] when 0
+	Silence  time.Duration // for how long a fixed leader may send nothing; T/2 when 0
 	Resend   int           // as in [attest.Config]
 	Question uint64        // above the questions of earlier runs, whose answers may still come
 	// Passive is for a log that cannot be reset: the machine only attests and hands
@@ -54,6 +55,7 @@ type Group struct {
 	Base    attest.Head
 	Voters  []string
 	Holders []string // have the entries up to Base
+	Leader  string   // the coordinator, which leads if the view has a fixed leader; empty below four voters
 	First   string   // stands for election at once; may be empty
 	Shunned []string // recently stopped leaders, at most f
 }
@@ -128,6 +130,7 @@ type viewState struct {
 	view      attest.View
 	base      attest.Head
 	last      attest.Entry
+	stranded  time.Duration  // see watchMajority
 	engine    *attest.Engine // nil until the view has begun
 	due       attest.Ready   // what the engine wants signed
 	unbegun   *Group         // waits for the journal
@@ -147,7 +150,7 @@ type write struct {
 // New makes a machine that waits for [Machine.Enter].
 func New(cfg Config) *Machine {
 	cfg.Patience = cmp.Or(cfg.Patience, DefaultPatience)
-	return &Machine{cfg: cfg, grounds: grounds{patience: cfg.Patience}, gaveUp: attest.View{Generation: Closed}, asked: cfg.Question, settled: cfg.Question}
+	return &Machine{cfg: cfg, grounds: grounds{patience: cfg.Patience, silence: cmp.Or(cfg.Silence, cfg.Patience/2)}, gaveUp: attest.View{Generation: Closed}, asked: cfg.Question, settled: cfg.Question}
 }
 
 // Enter begins with an epoch: at a start, after [Ready].Closed, and after the log or the
@@ -160,7 +163,7 @@ func (m *Machine) Enter(e Epoch) {
 	m.ready, m.epochState = Ready{}, epochState{epoch: e, peers: make([]peer, e.Voters.N()), statusAt: m.now}
 	m.journal, m.superseded = e.Journal.In(number)
 	m.top = m.journal.Highest()
-	m.grounds.timers = timers{}
+	m.grounds.timers, m.grounds.seen = timers{}, m.grounds.seen.ofNode()
 	if e.Attested != nil && e.Attested.View.Epoch == number {
 		m.attested, m.floor = e.Attested, e.Attested.View.Generation
 	}
@@ -200,7 +203,9 @@ func (m *Machine) open(s *Start) {
 			g.Holders = append(g.Holders, v.Node(vote.Voter))
 		}
 	}
-	g.View, g.Base = m.view, m.base
+	if g.View, g.Base = m.view, m.base; v.F() > 0 {
+		g.Leader = v.Node(Coordinator(v, m.view.Generation))
+	}
 	m.unbegun, m.ready.Begin = g, nil
 }
 
@@ -269,7 +274,9 @@ func (m *Machine) Tick(elapsed time.Duration) {
 	if m.engine != nil {
 		m.engine.Tick()
 	}
-	m.watch(min(elapsed, m.interval())) // a pause of this process is not the leader's fault
+	elapsed = min(elapsed, m.interval()) // a pause of this process is not the leader's fault
+	m.watch(elapsed)
+	m.watchMajority(elapsed)
 	m.pulse()
 	m.settle()
 }
@@ -277,9 +284,13 @@ func (m *Machine) Tick(elapsed time.Duration) {
 // Observe takes what the replication path sees, about every 100 ms.
 func (m *Machine) Observe(o Observation) {
 	if m.engine == nil { // it is of the group before
-		o = Observation{Busy: o.Busy, Pinned: o.Pinned}
+		o = o.ofNode()
 	}
+	resigns := o.Resigned && !m.grounds.seen.Resigned
 	m.grounds.observe(o)
+	if resigns && !m.hasKey() { // with a key, its stop announces that
+		m.announce()
+	}
 	m.leader = cmp.Or(o.Leader, m.leader)
 }
 

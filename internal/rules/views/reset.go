@@ -25,13 +25,14 @@ func (m *Machine) resets() bool {
 
 // tally is what the voters that are heard say.
 type tally struct {
+	f               int
 	heard, calm     int
 	stops, promises []uint64 // of each voter; a promise is a stop that never expires
 	grounds         [groundCount]int
 }
 
 func (m *Machine) tally() tally {
-	t := tally{stops: make([]uint64, len(m.peers)), promises: make([]uint64, len(m.peers))}
+	t := tally{f: m.epoch.Voters.F(), stops: make([]uint64, len(m.peers)), promises: make([]uint64, len(m.peers))}
 	for i := range m.peers {
 		s := m.heard(i)
 		if s == nil {
@@ -49,11 +50,11 @@ func (m *Machine) tally() tally {
 	return t
 }
 
-// ground is the one that most voters give.
+// ground is the one that most voters give. Byzantine voters alone make no reset a planned one.
 func (t *tally) ground() (most Ground) {
 	t.grounds[NoGround] = 0
 	for g, count := range t.grounds {
-		if count > 0 && count >= t.grounds[most] {
+		if count > 0 && count >= t.grounds[most] && (count > t.f || !Ground(g).Planned()) {
 			most = Ground(g)
 		}
 	}
@@ -123,19 +124,21 @@ func (m *Machine) wanted(t *tally) (uint64, Ground) {
 			wait /= 2
 		}
 		if m.awaiting >= m.grounds.timeout(wait, v.F()) {
-			return promised + 1, m.cause
+			return m.successor(promised), m.cause
 		}
 		return 0, NoGround
 	}
 	switch ground := m.grounds.ground(v.F()); {
+	case m.resigned():
+		return m.successor(promised), Resigned
 	case m.left, // it cannot judge the leader any more
 		ground == Stall && m.diverged > 0,
 		m.diverged > v.F() && m.grounds.stalled >= m.grounds.timeout(m.cfg.Patience/4, v.F()): // an honest voter has another log
-		return promised + 1, Fork
+		return m.successor(promised), Fork
 	case ground == NoGround:
 		return 0, NoGround
 	default:
-		return promised + 1, ground
+		return m.successor(promised), ground
 	}
 }
 
@@ -161,8 +164,10 @@ func (m *Machine) decide() {
 	if m.cause == NoGround {
 		m.cause = t.ground()
 	}
+	if !m.cause.Planned() || m.Promised() > m.view.Generation {
+		m.grounds.fruitless++
+	}
 	m.record(Journal{Report: NewReport(m.epoch, generation, m.top)})
-	m.grounds.fruitless++
 	m.joining, m.awaiting = 0, 0
 	m.announce()
 }
@@ -250,7 +255,7 @@ func (m *Machine) adopt(s *Start) {
 	if t := m.tally(); cause == NoGround {
 		cause = t.ground()
 	}
-	if s.View.Generation > promised {
+	if s.View.Generation > promised && !cause.Planned() {
 		m.grounds.fruitless++
 	}
 	if s.View.Generation >= promised {

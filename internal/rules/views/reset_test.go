@@ -111,7 +111,7 @@ func TestEachGroundNeedsItsSymptomToLast(t *testing.T) {
 			load := func() { c.write("load") }
 			c.see(fault)
 			c.runWith(patience/2, load)
-			c.see(func(o *Observation) { o.Overdue, o.Skew, o.Delays = 0, 0, nil })
+			c.see(func(o *Observation) { o.Overdue, o.Skew, o.Delays = 0, time.Millisecond, nil })
 			c.run(3 * patience)
 			c.wantResets()
 			c.see(fault)

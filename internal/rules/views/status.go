@@ -68,6 +68,7 @@ func (m *Machine) status() *Status {
 	if m.cause != NoGround {
 		s.Ground = m.cause
 	}
+	m.stateLeadership(s)
 	return s
 }
 

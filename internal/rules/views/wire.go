@@ -30,6 +30,8 @@ type Status struct {
 	Busy     bool
 	Mute     bool // it can sign no report
 	Ask      bool // it wants a status in return
+	Cramped  bool // its disk is too full to lead
+	Elects   bool // Raft elects the leader of its group
 	// Yours and YourReport are the last statements that the sender holds of the
 	// recipient in this epoch: they reveal a journal that was restored or copied.
 	Yours      []attest.Signed
@@ -122,7 +124,7 @@ func appendCertificate(b []byte, c *attest.Certificate) []byte {
 func (s *Status) append(b []byte) []byte {
 	b = binary.BigEndian.AppendUint16(append(appendNumbers(b, s.Promised, s.Stop, s.Attested), byte(s.Ground)), s.Leader)
 	var flags byte
-	for i, set := range []bool{s.Busy, s.Mute, s.Ask, s.YourReport != nil} {
+	for i, set := range []bool{s.Busy, s.Mute, s.Ask, s.YourReport != nil, s.Cramped, s.Elects} {
 		if set {
 			flags |= 1 << i
 		}
@@ -208,7 +210,8 @@ func (r *reader) status(view attest.View) *Status {
 	s := &Status{View: view, Promised: r.U64(), Stop: r.U64(), Attested: r.U64(), Ground: Ground(r.U8()), Leader: r.U16()}
 	flags, count := r.U8(), r.U8()
 	s.Busy, s.Mute, s.Ask = flags&1 != 0, flags&2 != 0, flags&4 != 0
-	r.Want(flags < 16 && count <= 2 && s.Ground < groundCount)
+	s.Cramped, s.Elects = flags&16 != 0, flags&32 != 0
+	r.Want(flags < 64 && count <= 2 && s.Ground < groundCount)
 	for i := uint8(0); i < count && !r.Bad; i++ {
 		y := attest.Statement{Kind: attest.Kind(r.U8()), View: attest.View{Epoch: view.Epoch, Generation: r.U64()}, Head: r.head()}
 		r.Want(y.Kind == attest.Seen || y.Kind == attest.Final)

@@ -112,10 +112,14 @@ func (r *run) claimStatus(l, like *node) {
 	s := &views.Status{View: like.machine.View(), Promised: promised, Attested: like.final.head.Size}
 	to := ^uint64(0)
 	if l.byzantine.is(sim.Lying, sim.Spammer) || r.alarmed {
-		s.Stop, s.Ground = promised+pick(r, []uint64{1, 1, 2, 1000}), views.Ground(r.luck.Below(6))
+		s.Stop, s.Ground = promised+pick(r, []uint64{1, 1, 2, 1000}), views.Ground(r.luck.Below(int(views.Resigned)))
+		if r.resigning { // a leader that does so is replaced at once
+			s.Ground = pick(r, []views.Ground{s.Ground, views.Resigned, views.Elections})
+		}
 	}
 	if l.byzantine.is(sim.Spammer) {
 		s.Promised, s.Attested, s.Busy, to = pick(r, []uint64{0, s.Stop, views.Closed}), r.luck.Next()>>r.luck.Below(65), r.luck.Chance(500), r.some()
+		s.Cramped, s.Elects = r.luck.Chance(500), r.luck.Chance(500)
 		s.Leader = uint16(r.luck.Below(2 * len(r.nodes)))
 	}
 	if r.faulty() || s.Stop > 0 {

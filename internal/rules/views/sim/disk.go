@@ -16,6 +16,7 @@ type disk struct {
 	closings         []*attest.Certificate // by epoch
 	group            *group                // whose directory it has
 	raft             *entry                // the end of that group's log
+	fixed            bool                  // that group has a fixed leader
 	kept             []tail
 }
 

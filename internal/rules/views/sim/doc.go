@@ -8,9 +8,10 @@
 // group, and the entries that it applied in earlier groups until its store is attested in a later view. It
 // fetches attested entries when it has no leader or lacks certified ones.
 //
-// Raft is abstract: each view has a group with one leader at a time. A Byzantine leader
-// stalls, forks the log in two or for each member, censors, starves members, delays, or
-// sets wrong timestamps. Logs are a tree of numbered entries, and signatures are keyed
+// Raft is abstract: each view has a group with one leader at a time. It is elected until
+// a write brings version 3, which may be never or from the start, and then it is fixed. A
+// Byzantine leader stalls, forks the log in two or for each member, censors, starves members,
+// delays, pauses its heartbeats, floods, or sets wrong timestamps. Logs are a tree of numbered entries, and signatures are keyed
 // hashes. So the simulation says nothing about package raftpath, the store or the real
 // driver, and package attest/sim checks the proofs of equivocation.
 //
@@ -18,7 +19,7 @@
 //
 // At first there are faults. Messages are lost, repeated and delayed; partitions come and
 // go; timers fire without a reason; nodes crash before, during or after any write, or all
-// at once; the voters change, and a joining node may die; journals are restored from older
+// at once; leaders resign and restart; the voters change, and a joining node may die; journals are restored from older
 // copies; survivors sign closing reports. Up to f voters are Byzantine. They sign every head,
 // reveal certificates late, send low reports, two starts, invalid starts and false stops.
 // Then the faults end, except for those of Byzantine voters, and a client writes once more.
@@ -49,6 +50,7 @@
 //   - read: a linearizable read misses what was attested before it began
 //   - liveness: the last write is not attested at every honest node in time
 //   - resets: load or false accusers cause repeated resets
+//   - elections: Raft elects in a view with a fixed leader although no honest voter has failed
 //   - refused, panic
 //
 // All of them hold with up to f Byzantine voters. With f+1, agreement must break.

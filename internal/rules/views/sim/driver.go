@@ -119,6 +119,7 @@ func (r *run) tick(p *node) {
 		return
 	}
 	p.machine.Observe(r.observe(p))
+	r.tendLeadership(p)
 	p.machine.Tick(time.Duration(r.Now-p.ticked) * unit)
 	p.ticked = r.Now
 	if p.read == nil && r.faulty() && r.luck.Chance(30) {

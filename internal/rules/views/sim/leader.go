@@ -12,11 +12,13 @@ const (
 	starves            // sends entries to some members only
 	dawdles            // orders every write just before the timeout
 	skews              // gives its entries wrong timestamps
+	pauses             // dawdles, and sends heartbeats only just often enough
+	floods             // sends entries that no quota pays for
 	conducts
 )
 
 func (c conduct) String() string {
-	return [...]string{"does anything", "stalls", "forks in two", "forks for each", "censors", "starves", "dawdles", "skews"}[c]
+	return [...]string{"does anything", "stalls", "forks in two", "forks for each", "censors", "starves", "dawdles", "skews", "pauses", "floods"}[c]
 }
 
 // reign is the state of a Byzantine leader.
@@ -27,6 +29,11 @@ type reign struct {
 	filled  int      // when it last made up an entry
 }
 
+// paused reports whether the leader's last heartbeat is long ago.
+func (r *run) paused(g *group) bool {
+	return g.leader.byzantine != nil && g.reign.conduct == pauses && r.Now%(2*second) >= second
+}
+
 // usurp lets a Byzantine voter take the lead if the members would vote for it. They leave a
 // live leader only while there are faults.
 func (r *run) usurp(g *group) {
@@ -34,7 +41,7 @@ func (r *run) usurp(g *group) {
 		return
 	}
 	for _, c := range g.epoch.members {
-		if c.byzantine != nil && r.wins(g, c) {
+		if c.byzantine != nil && g.count(func(p *node) bool { return p.accepts(c) }) > 0 && r.wins(g, c) {
 			g.leader, g.reign = c, r.drawReign(g)
 			r.Result.Faults++
 			r.Logf("%s leads view %s, and %s", c, viewText(g.view), g.reign.conduct)
@@ -47,7 +54,7 @@ func (r *run) usurp(g *group) {
 func (r *run) drawReign(g *group) reign {
 	out := reign{conduct: r.conduct, sides: make([]int, len(g.epoch.members))}
 	if out.conduct == anyConduct {
-		out.conduct = pick(r, []conduct{stalls, forks, forks, forks, shatters, censors, starves, starves, dawdles, skews})
+		out.conduct = pick(r, []conduct{stalls, forks, forks, forks, shatters, censors, starves, starves, dawdles, skews, pauses, floods})
 	}
 	tip, ways, turn := g.base, 1, r.luck.Below(2)
 	switch out.conduct {
@@ -76,8 +83,8 @@ func (r *run) misrule(g *group) {
 	reign := &g.reign
 	for side, tip := range reign.tips {
 		switch {
-		case reign.conduct == stalls || reign.conduct == starves && side > 0:
-		case reign.conduct == dawdles:
+		case reign.conduct == stalls || reign.conduct == floods || reign.conduct == starves && side > 0:
+		case reign.conduct == dawdles || reign.conduct == pauses:
 			tip = r.order(g, tip, patience/2)
 		case reign.conduct != censors:
 			tip = r.order(g, tip, 0)

@@ -61,6 +61,9 @@ func (r *run) checkSent(p, to *node, m views.Message) {
 	case m.Start != nil && views.Coordinator(p.epoch.Voters, m.Start.View.Generation) == seat:
 		journaled = slices.ContainsFunc(p.starts, func(o *views.Start) bool { return o.Signature == m.Start.Signature })
 	}
+	if s := m.Status; s != nil && (s.Ground > views.SlowLeader || s.Cramped || s.Elects) && !r.upgraded() {
+		r.Violate("refused", "%s sends %s, which a build of version 2 refuses", p, messageText(m))
+	}
 	if !journaled {
 		r.Violate("journal", "%s sends %s to %s before it is in its journal", p, messageText(m), to)
 	}
@@ -115,8 +118,8 @@ func (r *run) checkReady(p *node, rd *views.Ready) {
 	if rd.Reset != nil && !slices.Contains(r.grounds, rd.Reset.Ground) {
 		r.grounds = append(r.grounds, rd.Reset.Ground)
 	}
-	if r.load != nil && r.resets > r.load.resets {
-		r.Violate("resets", "%d resets under honest leaders with %+v, on the grounds %v", r.resets, *r.load, r.grounds)
+	if r.load != nil && r.unseated > r.load.resets {
+		r.Violate("resets", "%d resets under honest leaders with %+v, on the grounds %v", r.unseated, *r.load, r.grounds)
 	}
 	if rd.Fresh != nil && p.read != nil && p.read.answer == nil && rd.Fresh.Question >= p.read.question {
 		p.read.answer = rd.Fresh

@@ -35,6 +35,8 @@ type member struct {
 	shunned []string
 	delays  []time.Duration
 	skew    time.Duration
+	heardAt int // when the fixed leader was last heard
+	resigns int // until when it proposes nothing, as a leader that wants to be replaced
 }
 
 // write is a client's action.
@@ -73,11 +75,16 @@ func (r *run) changeGroup(p *node, view attest.View, base *entry) {
 		i, r.groups = len(r.groups), append(r.groups, &group{view: view, base: base, epoch: p.epoch})
 	}
 	p.group, p.raft = r.groups[i], base
+	p.fixed = p.epoch.F() > 0 && max(base.writes, p.final.writes) >= r.upgrade
 }
 
 // join starts a voter's Raft.
 func (r *run) join(p *node, g *views.Group) {
-	p.member = member{running: p.epoch.seat(p) >= 0, joined: r.Now, shunned: g.Shunned}
+	p.member = member{running: p.epoch.seat(p) >= 0, joined: r.Now, heardAt: r.Now}
+	if p.fixed {
+		return
+	}
+	p.shunned = g.Shunned
 	if g.First == p.epoch.nameOf(p) {
 		p.group.first = p
 	}
@@ -85,7 +92,7 @@ func (r *run) join(p *node, g *views.Group) {
 
 // leaderOf is the leader that a node hears; nil: none.
 func (r *run) leaderOf(p *node) *node {
-	if !p.running || p.group.leader == nil || !r.connected(p, p.group.leader) {
+	if !p.running || p.group.leader == nil || !r.connected(p, p.group.leader) || !p.accepts(p.group.leader) {
 		return nil
 	}
 	return p.group.leader
@@ -96,8 +103,10 @@ func (r *run) observe(p *node) views.Observation {
 	o := views.Observation{Delays: p.delays, Skew: p.skew, Cost: 5 * time.Millisecond}
 	p.delays, p.skew = nil, 0
 	if leader := r.leaderOf(p); leader != nil {
-		o.Leader, o.Alive = p.epoch.nameOf(leader), true
+		o.Leader, o.Alive = p.epoch.nameOf(leader), !r.paused(p.group)
+		o.Excess = leader.byzantine != nil && p.group.reign.conduct == floods
 	}
+	r.observeLeadership(p, &o)
 	if next := p.tip.writes + 1; r.knows(p, next) {
 		o.Waiting = r.waited(p, next)
 	}
@@ -114,11 +123,11 @@ func (r *run) orderAll() {
 			g.leader = nil
 			continue
 		}
-		if l := g.leader; l != nil && l.byzantine == nil && (!g.has(l) || !r.majority(g, l, func(*node) bool { return true })) {
+		if l := g.leader; l != nil && l.byzantine == nil && (!g.has(l) || !r.majority(g, l, func(p *node) bool { return p.accepts(l) })) {
 			g.leader, g.electAt = nil, r.Now+electionTimeout
 		}
 		r.usurp(g)
-		if g.leader == nil && r.Now >= g.electAt {
+		if g.leader == nil && (r.Now >= g.electAt || g.coordinator().fixed) {
 			r.elect(g)
 		}
 		switch {
@@ -159,6 +168,9 @@ func (r *run) wins(g *group, c *node) bool {
 		if r.Now < voter.joined+shunning && slices.Contains(voter.shunned, g.epoch.nameOf(c)) {
 			return false
 		}
+		if !voter.accepts(c) {
+			return false
+		}
 		return c.byzantine != nil || c.raft.head.Size >= voter.raft.head.Size
 	})
 }
@@ -171,7 +183,7 @@ func (r *run) elect(g *group) {
 		from = r.luck.Below(len(members))
 	}
 	for i := range members {
-		if c := members[(from+i)%len(members)]; g.has(c) && r.wins(g, c) {
+		if c := members[(from+i)%len(members)]; g.has(c) && c.accepts(c) && (c.fixed || r.Now >= g.electAt) && r.wins(g, c) {
 			r.Logf("%s leads view %s", c, viewText(g.view))
 			g.leader, g.first = c, nil
 			return
@@ -182,13 +194,15 @@ func (r *run) elect(g *group) {
 // lead has an honest leader order the writes that wait, and replicate its log.
 func (r *run) lead(g *group) {
 	tip, lag := g.leader.raft, 0
-	if !r.majority(g, g.leader, func(p *node) bool { return tip.agrees(p.tip) }) {
+	if !r.majority(g, g.leader, func(p *node) bool { return p.accepts(g.leader) && tip.agrees(p.tip) }) {
 		return
 	}
 	if r.load != nil {
 		lag = r.load.lag
 	}
-	tip = r.order(g, tip, lag)
+	if r.Now >= g.leader.resigns {
+		tip = r.order(g, tip, lag)
+	}
 	for _, p := range g.epoch.members {
 		r.replicate(g, p, tip)
 	}
@@ -208,9 +222,9 @@ func (g *group) open(tip *entry) bool {
 }
 
 // replicate puts the leader's log into a member's. The guard refuses what would overwrite
-// an applied entry.
+// an applied entry, and under a fixed leader any entry.
 func (r *run) replicate(g *group, p *node, tip *entry) {
-	if !g.has(p) || !r.connected(g.leader, p) || !tip.agrees(p.tip) {
+	if !g.has(p) || !r.connected(g.leader, p) || !p.accepts(g.leader) || !tip.agrees(p.tip) || p.fixed && !tip.agrees(p.raft) {
 		return
 	}
 	if !p.raft.extends(tip) {

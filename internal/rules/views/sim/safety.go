@@ -14,6 +14,7 @@ type record struct {
 	attested *entry // the largest head for which a checkpoint can be made
 	served   *entry // the largest that is final at an honest node
 	resets   int
+	unseated int            // resets that were not planned, and not of a fixed leader that is Byzantine
 	tried    []attest.View  // for which somebody has reported
 	grounds  []views.Ground // of the resets
 }
@@ -208,6 +209,9 @@ func (r *run) exposeStart(p *node, s *views.Start) {
 	}
 	if !slices.ContainsFunc(ep.starts, func(o *views.Start) bool { return o.View == s.View }) {
 		r.resets++
+		if r.unseats(p) {
+			r.unseated++
+		}
 		r.Result.Views++
 	}
 	ep.starts = append(ep.starts, s)

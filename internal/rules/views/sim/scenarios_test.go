@@ -38,8 +38,13 @@ func (r *run) writeAt(times ...int) {
 	}
 }
 
-// byzantineLeader has a Byzantine voter win every election that it can.
-func (r *run) byzantineLeader(c conduct) { r.usurps, r.conduct = 1000, c }
+// byzantineLeader has a Byzantine voter lead first: as the fixed leader, or else by winning
+// every election that it can.
+func (r *run) byzantineLeader(c conduct) {
+	if r.usurps, r.conduct = 1000, c; r.nodes[0].byzantine == nil {
+		r.upgrade = never
+	}
+}
 
 // Among four voters, a fork in two with the leader's signatures on both sides is the 2–2
 // split, and a fork for each is 1–1–1. No leader here coordinates the next generation:
@@ -49,7 +54,7 @@ func TestAWriteIsAttestedWithinTenSecondsOfEachByzantineLeader(t *testing.T) {
 	for _, c := range []conduct{stalls, forks, shatters, censors, starves} {
 		for _, kind := range []sim.Kind{sim.Silent, sim.DoubleVoter, sim.Lying} {
 			t.Run(fmt.Sprint(c, " and is ", kind), func(t *testing.T) {
-				for seed, p := range []sim.Plan{cluster(4, kind, 0), cluster(4, kind, 2), cluster(7, kind, 0, 3)} {
+				for seed, p := range []sim.Plan{cluster(4, kind, 0), cluster(4, kind, 2), cluster(7, kind, 0, 3), cluster(7, kind, 0, 1), cluster(7, kind, 2, 3)} {
 					r := scenario(t, p, seed, func(r *run) { r.settle = second; r.byzantineLeader(c) })
 					if took := r.Now - r.writes[0].at; took > len(p.Liars)*10*second {
 						t.Errorf("%d voters take %s", p.Nodes, duration(took))
@@ -63,9 +68,9 @@ func TestAWriteIsAttestedWithinTenSecondsOfEachByzantineLeader(t *testing.T) {
 	}
 }
 
-func TestALeaderThatIsSlowOrHasAWrongClockIsReplacedOnce(t *testing.T) {
+func TestALeaderThatIsSlowFloodsOrHasAWrongClockIsReplacedOnce(t *testing.T) {
 	t.Parallel()
-	for c, ground := range map[conduct]views.Ground{dawdles: views.SlowLeader, skews: views.WrongClock} {
+	for c, ground := range map[conduct]views.Ground{dawdles: views.SlowLeader, pauses: views.SlowLeader, skews: views.WrongClock, floods: views.Flooding} {
 		r := scenario(t, cluster(4, sim.Silent, 0), 0, func(r *run) {
 			r.underLoad(load{resets: 1}, 30*second, tick)
 			r.byzantineLeader(c)

@@ -18,7 +18,9 @@ type setup struct {
 	usurps    int         // of 1,000 ticks, in how many a Byzantine voter tries to become the leader
 	conduct   conduct     // of Byzantine leaders; anyConduct: drawn for each
 	secretive bool        // Byzantine voters show their signature of a head only to those who have signed it
+	resigning bool        // false accusers also give the grounds of planned resets
 	load      *load       // nil: none
+	upgrade   int         // the write that brings state-machine version 3; 0: the genesis has it
 	doomed    bool        // too many voters are gone for anything more to be attested
 }
 
@@ -40,6 +42,8 @@ func (h handover) String() string { return fmt.Sprintf("at write %d to %v", h.wr
 
 // draw arranges the schedule of a seed.
 func (r *run) draw() {
+	r.upgrade = pick(r, []int{0, 0, 0, 1, 2, never, never, never})
+	r.resigning = r.luck.Chance(250)
 	if r.luck.Chance(8) && len(r.plan.Liars) <= quorum.F(r.plan.Nodes) {
 		r.drawLoad()
 		return
@@ -57,6 +61,9 @@ func (r *run) draw() {
 	}
 	if r.plan.Observer {
 		r.addNode()
+	}
+	for range pick(r, []int{0, 0, 1, 3}) {
+		r.at(r.luck.Below(r.settle+1), func() { r.restart(pick(r, r.nodes), r.luck.Below(4*second)) })
 	}
 	r.drawFaults()
 }

@@ -66,7 +66,7 @@ func TestSchedulesHoldWhatTheyAreFor(t *testing.T) {
 	t.Parallel()
 	missing := map[string]bool{}
 	for _, mark := range []string{
-		"and stalls", "and forks in two", "and forks for each", "and censors", "and starves", "and dawdles", "and skews", "signs two starts",
+		"and stalls", "and forks in two", "and forks for each", "and censors", "and starves", "and dawdles", "and skews", "and pauses", "and floods", "resigns", "lets Raft elect", "signs two starts",
 		"crashes before a write of its journal", "crashes during a write of its journal", "a write of its store", "a write of a Raft directory",
 		"a write of its Raft log", "a write of a closing checkpoint", "all nodes crash", "enters epoch 2", "dies", "is contradicted",
 		"gets an older journal back", "disables its key", "for view 0.18446744073709551615", "begins a read",

@@ -1,0 +1,116 @@
+package views
+
+import "time"
+
+// Leadership is how a node's Raft group gets its leader.
+type Leadership uint8
+
+// The kinds of leadership.
+const (
+	NoRaft  Leadership = iota // this node runs no Raft, and follows the attested log
+	Elected                   // Raft elects it
+	Fixed                     // the view's coordinator leads, and only a reset replaces it
+)
+
+// Planned reports whether a reset on this ground blames nobody.
+func (g Ground) Planned() bool { return g == Resigned || g == Elections }
+
+// modern reports whether all members run state-machine version 3. Earlier builds refuse
+// a status with a ground after [SlowLeader], or with Cramped or Elects.
+func (m *Machine) modern() bool {
+	return m.grounds.seen.Upgraded || m.grounds.seen.Leadership == Fixed
+}
+
+// stateLeadership adds to this node's status what only a modern cluster understands.
+func (m *Machine) stateLeadership(s *Status) {
+	o := m.grounds.seen
+	if !m.modern() {
+		if s.Ground > SlowLeader {
+			s.Ground = Stall
+		}
+		return
+	}
+	s.Cramped, s.Elects = o.Cramped, o.Leadership == Elected
+	if o.Resigned && m.Promised() == m.view.Generation { // also without a key, which asks for nothing else
+		s.Stop, s.Ground = max(s.Stop, m.view.Generation+1), Resigned
+	}
+}
+
+// statusIn is the recent status of a voter in this view, whether or not it can sign; else nil.
+func (m *Machine) statusIn(voter int) *Status {
+	if voter == m.epoch.Self {
+		return m.status()
+	}
+	if p := &m.peers[voter]; p.status != nil && p.status.View == m.view && m.now-p.heardAt <= m.hearing() {
+		return p.status
+	}
+	return nil
+}
+
+// resigned reports whether the leader has asked to be replaced.
+func (m *Machine) resigned() bool {
+	leader := m.epoch.Voters.Index(m.leader)
+	if leader < 0 || !m.modern() {
+		return false
+	}
+	s := m.statusIn(leader)
+	return s != nil && s.Ground == Resigned && s.Stop > m.view.Generation
+}
+
+// successor is the generation to ask for when one has failed: the next whose coordinator is
+// heard and has disk space, or else is heard. Only a coordinator's own conduct makes a voter
+// skip it, so Byzantine voters get no more turns than honest ones.
+func (m *Machine) successor(failed uint64) uint64 {
+	v, cramped := m.epoch.Voters, uint64(0)
+	for generation := failed + 1; m.modern() && generation < failed+uint64(v.N()); generation++ {
+		switch s := m.heard(Coordinator(v, generation)); {
+		case s == nil:
+		case !s.Cramped:
+			return generation
+		case cramped == 0:
+			cramped = generation
+		}
+	}
+	return max(failed+1, cramped)
+}
+
+// watchMajority times for how long Raft's majority has been heard without the quorum that a reset needs.
+func (m *Machine) watchMajority(elapsed time.Duration) {
+	v, present, signers := m.epoch.Voters, 0, 0
+	for i := range m.peers {
+		if s := m.statusIn(i); s != nil {
+			present++
+		}
+		if m.heard(i) != nil {
+			signers++
+		}
+	}
+	if m.stranded += elapsed; signers >= v.Q() || 2*present <= v.N() {
+		m.stranded = 0
+	}
+}
+
+// NeedsElections reports whether this node must let Raft elect a leader for the rest of a view
+// that began with a fixed one. That is so when the leader is gone and too few voters remain
+// for a reset, or when more than f voters elect. So entries are ordered whenever Raft has a
+// majority, and f Byzantine voters alone never cause an election.
+func (m *Machine) NeedsElections() bool {
+	if m.grounds.seen.Leadership != Fixed {
+		return false
+	}
+	electing := 0
+	for i := range m.peers {
+		if s := m.statusIn(i); s != nil && s.Elects {
+			electing++
+		}
+	}
+	return electing > m.epoch.Voters.F() || m.stranded >= m.cfg.Patience/2 && m.grounds.seen.Unheard >= max(m.cfg.Patience, 2*m.grounds.silence)
+}
+
+// MustResign reports whether this node was elected in a view that a reset would give a fixed
+// leader. If it does not resign, the voters reset on the ground [Elections].
+func (m *Machine) MustResign() bool {
+	v := m.epoch.Voters
+	return v != nil && v.F() > 0 && m.epoch.Self >= 0 && m.grounds.outdated() && m.grounds.seen.Leader == v.Node(m.epoch.Self) &&
+		!m.grounds.seen.Pinned && m.tally().heard >= v.Q()
+}

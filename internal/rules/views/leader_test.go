@@ -1,0 +1,226 @@
+package views
+
+import (
+	"testing"
+	"time"
+)
+
+// newFixed is a cluster of version 3, which voter 0 leads.
+func newFixed(t *testing.T, n int) *cluster {
+	c := newCluster(t, n)
+	c.see(func(o *Observation) {
+		*o = Observation{Leader: c.voters.Node(0), Alive: true, Leadership: Fixed, Upgraded: true}
+	})
+	c.run(time.Second)
+	return c
+}
+
+// heartbeats has members hear their leader while it is up.
+func (c *cluster) heartbeats() {
+	c.see(func(o *Observation) {
+		if o.Alive = !c.members[c.voters.Index(o.Leader)].down; o.Alive {
+			o.Unheard = 0
+		} else {
+			o.Unheard += step
+		}
+	})
+}
+
+func (c *cluster) wantGeneration(want uint64) {
+	c.t.Helper()
+	for i, p := range c.members[:c.voters.N()] {
+		if !p.down && p.View().Generation != want {
+			c.t.Fatalf("after %v voter %d is in generation %d, want %d", c.now, i, p.View().Generation, want)
+		}
+	}
+}
+
+func TestASilentLeaderIsReplacedAfterOneTimeoutWhateverTheLoad(t *testing.T) {
+	c := newFixed(t, 4)
+	c.see(func(o *Observation) { o.Busy = true })
+	c.members[0].down = true
+	c.runWith(patience/2-2*step, c.heartbeats)
+	c.wantResets()
+	c.runWith(4*step, c.heartbeats)
+	c.wantResets(Silent)
+	c.wantProgress()
+}
+
+func TestALeaderThatNeverSpeaksGetsMoreTimeInEachFruitlessGeneration(t *testing.T) {
+	c := newFixed(t, 4)
+	c.runWith(time.Minute, func() { c.see(func(o *Observation) { o.Alive, o.Unheard = false, o.Unheard+step }) })
+	if got := len(c.members[0].resets); got < 3 || got > 6 {
+		t.Errorf("%d resets in a minute", got)
+	}
+}
+
+func TestAShortTimeoutStillGivesANewLeaderTimeToBegin(t *testing.T) {
+	c := newFixed(t, 4)
+	for _, p := range c.members {
+		p.grounds.silence = patience / 16
+	}
+	c.members[0].down = true
+	c.runWith(patience/8, c.heartbeats)
+	c.wantResets(Silent)
+	for _, p := range c.members {
+		p.grounds.greeted = false
+	}
+	c.runWith(patience/4, func() { c.see(func(o *Observation) { o.Alive, o.Unheard = false, o.Unheard+step }) })
+	c.wantResets(Silent)
+}
+
+func TestAResetSkipsLeadersThatAreDownOrHaveNoDiskSpace(t *testing.T) {
+	for name, w := range map[string]struct {
+		down, cramped []int
+		generation    uint64
+	}{
+		"all are fit":            {nil, nil, 1},
+		"one down, one cramped":  {[]int{1}, []int{2}, 3},
+		"all others are cramped": {[]int{1}, []int{2, 3, 4, 5, 6}, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newFixed(t, 7)
+			for _, i := range w.down {
+				c.members[i].down = true
+			}
+			for _, i := range w.cramped {
+				c.members[i].sees.Cramped = true
+			}
+			c.run(patience)
+			c.members[0].sees.Resigned = true
+			c.run(step)
+			c.wantResets(Resigned)
+			c.wantGeneration(w.generation)
+		})
+	}
+}
+
+func TestOnlyTheLeaderCanResign(t *testing.T) {
+	c := newFixed(t, 4)
+	c.members[1].sees.Resigned = true
+	c.run(3 * patience)
+	c.wantResets()
+}
+
+func TestALeaderWhoseSigningIsDisabledCanResign(t *testing.T) {
+	c := newFixed(t, 4)
+	c.members[0].mute()
+	c.members[0].sees.Resigned = true
+	c.run(step)
+	c.wantGeneration(1)
+}
+
+func TestResignationsLengthenNoTimeout(t *testing.T) {
+	c := newFixed(t, 4)
+	for i := range 4 {
+		c.members[i].sees.Resigned = true
+		c.runWith(2*step, c.heartbeats)
+	}
+	c.members[0].down = true
+	c.runWith(patience/2+2*step, c.heartbeats)
+	c.wantResets(Resigned, Resigned, Resigned, Resigned, Silent)
+}
+
+func TestOneVoterCannotMakeAResetLookPlanned(t *testing.T) {
+	t.Parallel()
+	votes := tally{f: 1}
+	votes.grounds[Stall], votes.grounds[Fork], votes.grounds[Resigned] = 1, 1, 1
+	if got := votes.ground(); got.Planned() {
+		t.Errorf("the ground is %s", got)
+	}
+}
+
+func TestALeaderOverItsBudgetIsReplacedInWordsThatAllVotersKnow(t *testing.T) {
+	for ground, begin := range map[Ground]func(*testing.T, int) *cluster{Flooding: newFixed, Stall: newCluster} {
+		t.Run(ground.String(), func(t *testing.T) {
+			c := begin(t, 4)
+			c.drops = func(_, _ int, m Message) bool {
+				if s := m.Status; s != nil && ground == Stall && (s.Ground > SlowLeader || s.Cramped || s.Elects) {
+					t.Errorf("version 2 refuses %+v", s)
+				}
+				return false
+			}
+			c.see(func(o *Observation) { o.Excess, o.Cramped = true, true })
+			c.run(patience/16 + step)
+			c.wantResets(ground)
+		})
+	}
+}
+
+func TestAnElectedLeaderGivesWayToAFixedOneAfterTheUpgrade(t *testing.T) {
+	for ground, resigns := range map[Ground]bool{Resigned: true, Elections: false} {
+		t.Run(ground.String(), func(t *testing.T) {
+			c := newCluster(t, 4)
+			c.see(func(o *Observation) { o.Leadership = Elected })
+			c.run(3 * patience)
+			c.wantResets()
+			c.see(func(o *Observation) { o.Upgraded = true })
+			c.runWith(2*patience+time.Second, func() {
+				for i, p := range c.members {
+					if p.sees.Resigned = resigns && p.MustResign(); p.sees.Resigned && i != 1 {
+						t.Fatalf("member %d does not lead", i)
+					}
+				}
+			})
+			c.wantResets(ground)
+		})
+	}
+}
+
+func TestRaftElectsOnlyIfItHasAMajorityAndAResetHasNoQuorum(t *testing.T) {
+	for name, w := range map[string]struct {
+		n      int
+		down   []int
+		elects bool
+	}{
+		"three of five, without the leader": {5, []int{0, 1}, true},
+		"three of five, with the leader":    {5, []int{1, 2}, false},
+		"four of five":                      {5, []int{0}, false},
+		"two of four":                       {4, []int{0, 1}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newFixed(t, w.n)
+			for _, i := range w.down {
+				c.members[i].down = true
+			}
+			elects := false
+			c.runWith(patience+time.Second, func() {
+				c.heartbeats()
+				elects = elects || c.members[3].NeedsElections()
+			})
+			if elects != w.elects {
+				t.Errorf("Raft elects: %t", elects)
+			}
+		})
+	}
+}
+
+func TestAVoterJoinsTheElectionsOfMoreThanFOthers(t *testing.T) {
+	c := newFixed(t, 4)
+	for electing, want := range []bool{false, true} {
+		c.members[1+electing].sees.Leadership = Elected
+		c.run(time.Second)
+		if got := c.members[3].NeedsElections(); got != want {
+			t.Errorf("after %d voters it joins: %t", electing+1, got)
+		}
+	}
+}
+
+func TestOneWrongTimestampCountsUntilARightOneComes(t *testing.T) {
+	c := newFixed(t, 4)
+	c.see(func(o *Observation) { o.Skew = -10 * time.Minute })
+	c.run(step)
+	c.see(func(o *Observation) { o.Skew = 0 })
+	c.run(patience + time.Second)
+	c.wantResets(WrongClock)
+}
+
+func TestOneVotersWrongTimestampAndAFalseAccuserCauseNoReset(t *testing.T) {
+	c := newFixed(t, 4)
+	c.members[1].sees.Excess = true
+	c.members[2].sees.Skew = time.Minute
+	c.run(step)
+	c.members[2].sees.Skew = 0
+	c.run(5 * patience)
+	c.wantResets()
+}

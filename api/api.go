@@ -283,7 +283,7 @@ type AttestedLog struct {
 
 // Reset describes how the voters replaced a leader by starting a new generation.
 type Reset struct {
-	Ground string `json:"ground"`           // stall, fork, censorship, wrong_clock, slow_leader or unknown
+	Ground string `json:"ground"`           // stall, fork, censorship, wrong_clock, slow_leader, silent, flooding, resigned, elections or unknown
 	Leader string `json:"leader,omitempty"` // the node that was stopped, if known
 	AtMS   int64  `json:"at_ms"`            // by this node's clock, since the Unix epoch
 }

@@ -500,7 +500,7 @@ func (n *Node) handOver() {
 	ctx, cancel := context.WithTimeout(n.ctx, 2*time.Second)
 	defer cancel()
 	if err := n.path.HandOver(ctx); err != nil {
-		n.log.Info("nobody took over: the others will elect a leader", "err", err)
+		n.log.Info("no other voter took over as leader", "err", err)
 	}
 }
 

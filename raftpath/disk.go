@@ -78,6 +78,9 @@ func (p *Path) makeHome(g Group, base uint64) error {
 	if err == nil {
 		err = d.keys.Set(keyBase, g.base().append(nil))
 	}
+	if err == nil {
+		err = d.storeLeader(g)
+	}
 	if err = errors.Join(err, d.close(), files.SyncDir(temp)); err != nil {
 		return err
 	}

@@ -17,6 +17,9 @@
 // ([Path.Begin]), which may revoke entries. [Path.Observe] gives it the grounds
 // for a reset. After a restart it calls [Path.Replay], [Path.Begin] and [Path.Start].
 //
+// A group with a fixed leader ([Group].Leader) has no contested elections: only a
+// reset replaces that leader, which it can ask for itself ([Path.Resign]).
+//
 // A write waits for one append to Raft's log. Final entries reach the store in
 // the background, and the log is cut only behind the store.
 //

@@ -17,6 +17,7 @@ func (x *run) guard() *guard.Guard {
 	return guard.New(guard.Node{
 		ID:     p.id,
 		Voters: func() []string { return x.group.Voters },
+		Fixed:  x.fixedLeader,
 		Term: func() uint64 {
 			if r := x.raft(); r != nil {
 				return r.CurrentTerm()

@@ -24,6 +24,10 @@ type Group struct {
 	Holders           []string // nodes that have the entries up to the base
 	First             string   // stands for election at once; may be empty
 	Shunned           []string // get no vote for ten election timeouts
+	// Leader is called when the state has reached the base. It names the only voter that leads
+	// in this group, where First and Shunned then do not apply. If it is nil or names nobody,
+	// Raft elects. The result is stored with the group.
+	Leader func() (string, error)
 }
 
 func (g Group) compare(o Group) int {

@@ -20,13 +20,23 @@ type rest struct {
 // does: for a planned stop, after which the others would otherwise wait for an
 // election time-out. What this node has taken is ordered first; what comes
 // meanwhile goes to the successor. It errs when ctx ends before, and this node
-// then goes on leading.
+// then goes on leading. A fixed leader resigns: see [Path.Resign].
 func (p *Path) HandOver(ctx context.Context) error {
 	return p.handOver(ctx, func(s standing) bool { return s.raft })
 }
 
 // handOver is HandOver to a voter that may succeed.
 func (p *Path) handOver(ctx context.Context, may func(standing) bool) error {
+	return p.stepAside(ctx, func(x *run, term uint64) error {
+		if x.fixedLeader() != "" {
+			return x.resign(ctx)
+		}
+		return x.succession(ctx, term, may)
+	})
+}
+
+// stepAside calls replace while this node leads and rests. After an error it proposes again.
+func (p *Path) stepAside(ctx context.Context, replace func(x *run, term uint64) error) error {
 	x := p.running()
 	if x == nil {
 		return nil
@@ -44,7 +54,7 @@ func (p *Path) handOver(ctx context.Context, may func(standing) bool) error {
 		return ctx.Err()
 	}
 	<-r.begun
-	err := x.succession(ctx, term, may)
+	err := replace(x, term)
 	r.resume <- err != nil
 	return err
 }

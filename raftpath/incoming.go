@@ -70,7 +70,7 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 		if err != nil {
 			return refuse(err)
 		}
-		return func() []byte { return run.takeAppend(from, m) }
+		return run.led.hearing(func() []byte { return run.takeAppend(from, m) })
 	case kindVote:
 		m, err := decodeVote(frame[1:])
 		if err == nil {
@@ -182,7 +182,7 @@ func (x *run) fit(m *guard.Append) *guard.Append {
 // state would be nobody else's. No leader has such entries unless voters lie, or one
 // has voted twice because two processes run under its identity.
 func (x *run) keepsApplied(from string, m *guard.Append) error {
-	applied := x.floor()
+	applied := x.kept()
 	for _, e := range m.Entries {
 		if e.Index > applied {
 			return nil

@@ -1,6 +1,10 @@
 package raftpath
 
-import "time"
+import (
+	"time"
+
+	"github.com/deliberd/deliberd/store"
+)
 
 // Observation is what this node sees of the leader's work, and of its own load.
 type Observation struct {
@@ -13,6 +17,12 @@ type Observation struct {
 	Busy    bool            // this node has mostly been writing and applying, or is catching up, or its disk is full
 	Skew    time.Duration   // timestamp of the last entry since the last observation, minus this node's clock
 	Excess  bool            // the leader has made this node hold more than its budget allows
+
+	Elected  bool          // Raft runs here, and elects the leader
+	Fixed    bool          // Raft runs here under a fixed leader, which Leader names even if it is not heard
+	Unheard  time.Duration // since the fixed leader's last message, or since Raft began
+	Resigned bool          // this node waits to be replaced: see [Path.Resign]
+	Cramped  bool          // this node's disk is too full to lead
 }
 
 // Observe reports what a node needs to judge its leader. Call it from one goroutine,
@@ -20,10 +30,9 @@ type Observation struct {
 func (p *Path) Observe() Observation {
 	o := Observation{Leader: p.leaderNow()}
 	p.observeLoad(&o)
-	o.Alive = o.Leader != ""
+	o.Alive, o.Cramped = o.Leader != "", p.cfg.Store.Room() != store.Enough
 	if x := p.running(); x != nil {
-		_, leads := x.leads()
-		o.Alive = leads || o.Alive && time.Since(x.r.LastContact()) < p.cfg.Timing.Heartbeat/2
+		x.observeLeader(&o)
 	}
 	return o
 }

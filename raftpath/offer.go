@@ -42,7 +42,7 @@ func (p *Path) takeOffer(x *run, from string, m offer) []byte {
 	if term, err := x.termAt(m.index); m.index <= x.disk.anchors.get().index || err == nil && term == m.anchor.term {
 		return []byte{replyOK}
 	}
-	if m.index <= x.floor() || m.seq <= x.cursor.Load().seq {
+	if m.index <= x.kept() || m.seq <= x.cursor.Load().seq {
 		return refusalReply(machine.Refuse(CodeDiverged, "", "this node has applied entry %d at another place", m.seq))
 	}
 	ctx, cancel := context.WithTimeout(x.t.ctx, p.cfg.Timing.CatchUp)

@@ -8,7 +8,7 @@ type orphan struct {
 	entry []byte
 }
 
-// orphaned lists the applied entries that are not final, and the first that raft has not
+// orphaned lists the applied entries that are not final, and those that raft has not
 // delivered: the leader may have acknowledged them. The caller holds life.
 func (p *Path) orphaned() (all []orphan) {
 	seq := p.pos.getFinal()
@@ -18,9 +18,12 @@ func (p *Path) orphaned() (all []orphan) {
 		all = append(all, orphan{seq, entry})
 	}
 	if x := p.running(); x != nil {
+		size := 0
 		_ = x.disk.commands(*x.cursor.Load(), func(at anchor, entry []byte) bool { // those that can be read
-			all = append(all, orphan{at.seq, entry})
-			return len(all) < len(entries)+4*maxFlights
+			if at.seq > seq { // after a restart the cursor is far behind the state
+				all, size = append(all, orphan{at.seq, entry}), size+len(entry)
+			}
+			return len(all) < 2*maxStaged && size < maxStagedBytes
 		})
 	}
 	return all

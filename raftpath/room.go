@@ -71,7 +71,7 @@ func (p *Path) yield() bool {
 		if err != nil || !s.hasRoom() {
 			continue
 		}
-		ctx, cancel := context.WithTimeout(p.ctx, p.cfg.Timing.Election)
+		ctx, cancel := context.WithTimeout(p.ctx, max(p.cfg.Timing.Election, DefaultTiming.Election))
 		defer cancel()
 		if err := p.handOver(ctx, standing.hasRoom); err != nil {
 			p.log.Warn("nobody took over from a node whose disk is full", "err", err)

@@ -26,6 +26,7 @@ type run struct {
 	idle  chan struct{} // closed when nothing proposed here is under way any more
 	wg    sync.WaitGroup
 	lead  proposer
+	led   leadership
 	rests chan rest // asks watchLeadership to stop serving: see HandOver
 
 	cutter cutter
@@ -52,6 +53,14 @@ func (x *run) raft() *raft.Raft {
 // floor is the raft index up to which no leader may replace entries.
 func (x *run) floor() uint64 { return max(x.cursor.Load().index, x.replayed) }
 
+// kept is the floor for a leader's messages. A fixed leader never has a reason to replace an entry.
+func (x *run) kept() uint64 {
+	if x.fixedLeader() != "" {
+		return max(x.floor(), x.r.LastIndex())
+	}
+	return x.floor()
+}
+
 func (p *Path) raftConfig() *raft.Config {
 	c := raft.DefaultConfig()
 	t := p.cfg.Timing
@@ -72,14 +81,22 @@ func (p *Path) startRaft(fresh bool) error {
 	}
 	x := &run{p: p, group: p.Group(), began: time.Now(), disk: d,
 		quit: make(chan struct{}), idle: make(chan struct{}), ready: make(chan struct{}), rests: make(chan rest)}
+	x.led.heard = x.began
+	if x.led.fixed, err = d.storedLeader(x.group); err != nil {
+		return errors.Join(err, d.close())
+	}
+	fixed := x.led.fixed
+	if !fresh || fixed != "" {
+		x.group.Shunned, x.group.First = nil, ""
+	}
 	if !fresh {
-		x.group.Shunned, x.group.First, x.replayed = nil, "", p.replayed
+		x.replayed = p.replayed
 	}
 	p.replayed = 0
 	x.cursor.Store(new(d.anchors.get()))
 	d.anchors.voters = configurationOf(x.group.Voters)
 	x.t = newTransport(p.cfg.Host, x.guard(), p.cfg.Timing, x.group.tag())
-	x.t.barred = x.bars
+	x.t.barred, x.t.canvass = x.bars, x.canvass
 	x.t.fast = p.cfg.UnsafeFastPath
 	d.vital.silent = x.t.ctx
 	x.lead.init(x)
@@ -100,7 +117,9 @@ func (p *Path) startRaft(fresh bool) error {
 	})
 	x.wg.Go(func() { _ = d.bolt.scrub(x.t.ctx, checked.ScrubRest) }) // it reports damage itself
 	x.wg.Go(x.cutBySize)
-	if len(x.group.Voters) == 1 || fresh && x.first() == p.id {
+	if fixed != "" {
+		x.wg.Go(x.keepStanding)
+	} else if len(x.group.Voters) == 1 || fresh && x.first() == p.id {
 		x.wg.Go(x.standFirst)
 	}
 	return nil

@@ -25,7 +25,8 @@ type transport struct {
 	self    string
 	host    *p2p.Host
 	guard   *guard.Guard
-	barred  func(id string) bool // see run.bars; nil: nobody
+	barred  func(id string) bool         // see run.bars; nil: nobody
+	canvass func(ask func() error) error // see run.canvass
 	rpc     chan raft.RPC
 	timeout time.Duration
 	offered time.Duration // how long an offer may take
@@ -55,6 +56,7 @@ var errStopped = &machine.Refusal{Code: CodeNotReady, Message: "raft is stopped 
 func newTransport(host *p2p.Host, g *guard.Guard, t Timing, group tag) *transport {
 	x := &transport{self: host.ID(), host: host, guard: g, rpc: make(chan raft.RPC), timeout: t.RPC, offered: 2 * t.CatchUp, tag: group,
 		pool: map[string][]*p2p.Stream{}, live: map[*p2p.Stream]bool{}}
+	x.canvass = func(ask func() error) error { return ask() }
 	x.ctx, x.stop = context.WithCancel(context.Background())
 	return x
 }
@@ -186,7 +188,19 @@ func (t *transport) answered(id string, term uint64, b []byte, resp *raft.Append
 	return nil
 }
 
+// vote asks for a vote. One that may not be asked for is denied.
 func (t *transport) vote(id string, m *guard.Vote) (term uint64, granted bool, err error) {
+	err = t.canvass(func() (err error) {
+		term, granted, err = t.voteOnce(id, m)
+		return err
+	})
+	if errors.Is(err, errNoCandidate) {
+		return m.Term, false, nil
+	}
+	return term, granted, err
+}
+
+func (t *transport) voteOnce(id string, m *guard.Vote) (term uint64, granted bool, err error) {
 	b, err := t.call(id, encodeVote(m), t.timeout)
 	if err != nil {
 		return 0, false, err

@@ -99,6 +99,7 @@ func (d *driver) run() {
 		select {
 		case <-d.ctx.Done():
 			d.endBegin()
+			d.resigning.Wait()
 			d.closeErr = d.closeJournal()
 			return
 		case <-d.mail.wake:

@@ -3,6 +3,8 @@ package finality
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
@@ -30,6 +32,9 @@ type grouping struct {
 	path      Path       // nil: the log cannot be reset, and all that is applied is final
 	beginning *beginning // nil: none is under way
 	pinned    uint64     // the final size at entering: no reset until that is attested
+	upgraded  bool       // the final state has fixed leaders
+	resignAt  time.Time  // not before then does an elected leader try to resign again
+	resigning sync.WaitGroup
 	unsigned
 }
 
@@ -109,7 +114,7 @@ func (d *driver) begin(g views.Group) {
 	}
 	d.launch(raftpath.Group{
 		Epoch: g.View.Epoch, Generation: g.View.Generation, Size: g.Base.Size, Root: g.Base.Root,
-		Voters: g.Voters, Holders: g.Holders, First: g.First, Shunned: g.Shunned,
+		Voters: g.Voters, Holders: g.Holders, First: g.First, Shunned: g.Shunned, Leader: d.leaderOf(g),
 	})
 }
 
@@ -194,21 +199,13 @@ func (s *Service) Revoking() {
 	}
 }
 
-// observe tells the machine what the path sees.
-func (d *driver) observe() {
-	if d.path == nil || !d.entered {
-		return
-	}
-	o := d.path.Observe()
-	d.machine.Observe(views.Observation{
-		Leader: o.Leader, Alive: o.Alive, Waiting: o.Waiting, Overdue: o.Overdue, Delays: o.Delays, Cost: o.Cost, Busy: o.Busy, Skew: o.Skew,
-		Pinned: d.skipping || d.machine.View().Generation == 0 && d.pinned > max(d.Size(), d.base.Size),
-	})
-}
-
 // wasReset notes a reset for the status and the log.
 func (d *driver) wasReset(r views.Reset) {
-	d.log.Warn("the voters have reset the log: a new Raft group continues from the last certified entry",
+	level := slog.LevelWarn
+	if r.Ground.Planned() || r.Ground == views.NoGround && d.upgraded { // the voters that know the ground warn
+		level = slog.LevelInfo
+	}
+	d.log.Log(d.ctx, level, "the voters have reset the log: a new Raft group continues from the last certified entry",
 		"ground", r.Ground.String(), "stopped_leader", r.Leader, "epoch", r.View.Epoch, "generation", r.View.Generation, "log_size", r.Base.Size)
 	d.mu.Lock()
 	defer d.mu.Unlock()

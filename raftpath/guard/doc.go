@@ -6,6 +6,9 @@
 // authenticated peer, entries with gaps, TimeoutNow, snapshot data. The rules:
 //
 //   - Only voters speak to raft.
+//   - Where a group has a fixed leader, only that voter appends or stands for
+//     election, and no response raises its term. The next two rules are for
+//     groups in which Raft elects.
 //   - Who appends was elected: the other voters are asked once a term.
 //   - No message raises the term by more than [MaxJump]. What raises it without
 //     a reason does so a few times, then once a minute and less; an answer with

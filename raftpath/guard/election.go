@@ -40,7 +40,7 @@ func (g *Guard) elected(from string, term uint64) Word {
 	if taken || g.node.Leads(term) {
 		return No // a term has one leader
 	}
-	if g.votedFor(from, term) {
+	if g.node.Fixed() == from || g.votedFor(from, term) {
 		return Yes
 	}
 	var others []string

@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"errors"
 	"sync"
 	"time"
@@ -48,9 +49,11 @@ type Vote struct {
 type Node struct {
 	ID     string
 	Voters func() []string // who may speak to raft, this node included
-	Term   func() uint64   // raft's
-	Leads  func(term uint64) bool
-	Last   func() (index, term uint64) // of the last entry in raft's log
+	// Fixed is the only voter that may lead; nil or empty: Raft elects.
+	Fixed func() string
+	Term  func() uint64 // raft's
+	Leads func(term uint64) bool
+	Last  func() (index, term uint64) // of the last entry in raft's log
 	// Voted is the last vote this node has given, and in which term.
 	Voted func() (candidate string, term uint64)
 	// Ask asks another voter: see [Guard.Elected]. An error says that there was no answer in time.
@@ -84,6 +87,9 @@ func New(node Node) *Guard {
 	if node.Now == nil {
 		node.Now = time.Now
 	}
+	if node.Fixed == nil {
+		node.Fixed = func() string { return "" }
+	}
 	return &Guard{node: node, raises: map[string]*allowance{}, retorts: map[string]*allowance{}, doubted: map[string]int{}, refused: map[string]time.Time{}}
 }
 
@@ -97,12 +103,20 @@ func (g *Guard) Voter(from string) error {
 	return machine.Refuse(CodeNotVoter, "only voters of this cluster take part in raft", "node %s is not a voter here", from)
 }
 
+// candidate refuses a voter that may not lead, because another one is the fixed leader.
+func (g *Guard) candidate(from string) error {
+	if leader := g.node.Fixed(); leader != "" && leader != from {
+		return machine.Refuse(CodeNotLed, "", "node %s is not the fixed leader of this group", from)
+	}
+	return nil
+}
+
 // CheckLeader asks, when a voter first speaks as the leader of a term, whether
 // it was elected. It takes as long as [Node].Ask takes, and runs beside other
 // checks. What is of an earlier term than raft's passes: raft refuses it, and
 // tells its sender the term.
 func (g *Guard) CheckLeader(from string, term uint64) error {
-	if err := g.Voter(from); err != nil {
+	if err := cmp.Or(g.Voter(from), g.candidate(from)); err != nil {
 		return err
 	}
 	here := g.node.Term()
@@ -193,7 +207,7 @@ func (g *Guard) stamps(from string, entries []*raft.Log) error {
 // were refused is not elected again at once, though its log is the longest.
 func (g *Guard) JudgeVote(from string, m *Vote) error {
 	term := g.node.Term()
-	if err := errors.Join(g.distrusted(from), g.jump(from, m.Term, term)); err != nil {
+	if err := errors.Join(g.candidate(from), g.distrusted(from), g.jump(from, m.Term, term)); err != nil {
 		return err
 	}
 	if m.Pre || m.Term <= term {
@@ -220,7 +234,7 @@ func (g *Guard) Voted(from string, before uint64, granted bool) {
 
 // HandOver hears that the leader of term wants heir to succeed it.
 func (g *Guard) HandOver(from, heir string, term uint64) error {
-	if from == g.node.ID && !g.node.Leads(term) || from != g.node.ID && !g.Leader(from, term) {
+	if g.node.Fixed() != "" || from == g.node.ID && !g.node.Leads(term) || from != g.node.ID && !g.Leader(from, term) {
 		return notLed(from, term)
 	}
 	g.mu.Lock()
@@ -243,6 +257,9 @@ func (g *Guard) Answered(from string, sent, answered uint64) error {
 	if answered <= sent {
 		return nil
 	}
+	if g.node.Fixed() != "" { // only the fixed leader raises the term
+		return machine.Refuse(CodeTerm, "", "node %s claims term %d, which the fixed leader has not begun", from, answered)
+	}
 	if err := g.jump(from, answered, sent); err != nil {
 		return err
 	}
@@ -254,7 +271,7 @@ func (g *Guard) Answered(from string, sent, answered uint64) error {
 // is therefore believed every nth time, so that all liars together spoil under a third of its attempts.
 func (g *Guard) PreVoteAnswered(from string, sent, answered uint64) error {
 	err := g.Answered(from, sent, answered)
-	if err == nil || answered-sent > maxStep {
+	if err == nil || answered-sent > maxStep || g.node.Fixed() != "" {
 		return err
 	}
 	voters := len(g.node.Voters())

@@ -1,0 +1,171 @@
+package raftpath
+
+import (
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+
+	"github.com/deliberd/deliberd/raftpath/guard"
+)
+
+// In a group with a fixed leader only that voter stands for election, and the others take
+// Raft messages from nobody else. Its log is never behind theirs, because Raft syncs an
+// entry before sending it, so it wins whenever it reaches a majority.
+
+// keyLeader is where a group's stable store has its fixed leader.
+var keyLeader = []byte("Leader")
+
+// leadership is how a run of Raft gets its leader, and when that was last heard.
+type leadership struct {
+	mu       sync.Mutex
+	fixed    string    // empty: Raft elects
+	heard    time.Time // when its last message was answered, or the run began
+	greeted  bool      // it has sent one
+	pending  int       // its messages that wait for this node
+	ahead    bool      // one was refused for its timestamp since the last observation
+	resigned bool      // this node leads, and waits to be replaced
+}
+
+// fixedLeader is empty where Raft elects.
+func (x *run) fixedLeader() string {
+	x.led.mu.Lock()
+	defer x.led.mu.Unlock()
+	return x.led.fixed
+}
+
+// storeLeader notes the fixed leader of a new group, if it has one.
+func (d *disk) storeLeader(g Group) error {
+	if g.Leader == nil {
+		return nil
+	}
+	leader, err := g.Leader()
+	if err != nil || leader == "" {
+		return err
+	}
+	return d.keys.Set(keyLeader, []byte(leader))
+}
+
+// storedLeader reads the fixed leader of a group. A group that is resumed without
+// [Group].Leader loses it: no reset would replace that leader.
+func (d *disk) storedLeader(g Group) (string, error) {
+	leader, err := d.keys.Get(keyLeader)
+	switch {
+	case errors.Is(err, raftboltdb.ErrKeyNotFound):
+		return "", nil
+	case err == nil && len(leader) > 0 && g.Leader == nil:
+		return "", d.keys.Set(keyLeader, []byte{})
+	}
+	return string(leader), err
+}
+
+// AllowElections lets Raft elect the leader of the present group, until this node restarts.
+// It is for voters that have lost their fixed leader and are too few for a reset.
+func (p *Path) AllowElections() {
+	x := p.running()
+	if x == nil {
+		return
+	}
+	x.led.mu.Lock()
+	leader := x.led.fixed
+	x.led.fixed = ""
+	x.led.mu.Unlock()
+	if leader != "" {
+		p.log.Warn("too few voters could reset the log without their fixed leader: Raft elects one until a quorum signs again", "leader", leader)
+	}
+}
+
+// hearing notes a message of the leader from its arrival until it is answered: the leader's
+// next heartbeat waits for that answer, and so for this node's disk.
+func (l *leadership) hearing(answer func() []byte) func() []byte {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.pending++
+	return func() []byte {
+		reply := answer()
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.pending--
+		if _, err := parseReply(reply); err == nil { // a leader whose messages are refused is as good as silent
+			l.heard, l.greeted = time.Now(), true
+		} else if codeOf(err) == guard.CodeClock {
+			l.ahead = true
+		}
+		return reply
+	}
+}
+
+// observeLeader fills in what this node sees of its group's leader.
+func (x *run) observeLeader(o *Observation) {
+	_, leads := x.leads()
+	recent := x.p.cfg.Timing.Heartbeat / 2
+	l := &x.led
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	o.Resigned = l.resigned
+	if l.fixed == "" {
+		o.Elected, o.Alive = true, leads || o.Alive && time.Since(x.r.LastContact()) < recent
+		return
+	}
+	if leads && !x.t.stopped() {
+		l.heard, l.greeted = time.Now(), true
+	}
+	if l.pending == 0 {
+		o.Unheard = time.Since(l.heard)
+	}
+	if l.ahead {
+		o.Skew, l.ahead = 2*millis(guard.MaxAhead), false
+	}
+	o.Fixed, o.Leader, o.Alive = true, l.fixed, l.greeted && o.Unheard < recent
+}
+
+// keepStanding has the fixed leader stand for election whenever it is a follower: at the
+// start, and after it has lost its majority or failed to write.
+func (x *run) keepStanding() {
+	changed := make(chan raft.Observation, 1)
+	observer := raft.NewObserver(changed, false, func(o *raft.Observation) bool { return o.Data == raft.Follower })
+	x.r.RegisterObserver(observer)
+	defer x.r.DeregisterObserver(observer)
+	for x.fixedLeader() == x.p.id {
+		var again <-chan time.Time
+		wake := changed
+		if x.r.State() == raft.Follower {
+			_ = x.standNow(x.p.id) // fails while this node is silent, and is tried again
+			wake, again = nil, time.After(againMost)
+		}
+		select {
+		case <-wake:
+		case <-again:
+		case <-x.quit:
+			return
+		}
+	}
+}
+
+// askAgainAfter is the pause before a fixed leader repeats a request for a vote.
+const askAgainAfter = 20 * time.Millisecond
+
+var errNoCandidate = errors.New("only the fixed leader stands for election")
+
+// canvass sends a request for a vote. A follower of a fixed leader sends none, so its term
+// never rises by itself. The leader repeats one that fails, as to a voter that has not begun
+// the group yet: Raft would wait for an election timeout.
+func (x *run) canvass(ask func() error) error {
+	for began := time.Now(); ; {
+		leader := x.fixedLeader()
+		if leader != "" && leader != x.p.id {
+			return errNoCandidate
+		}
+		err := ask()
+		if r := x.raft(); err == nil || leader == "" || r == nil || r.State() != raft.Candidate || time.Since(began) > x.p.cfg.Timing.Election {
+			return err
+		}
+		select {
+		case <-time.After(askAgainAfter):
+		case <-x.t.ctx.Done():
+			return err
+		}
+	}
+}

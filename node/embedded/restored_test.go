@@ -41,6 +41,7 @@ func (l *lab) raftDir(i int) string {
 
 func TestAVoterRestoredFromItsKeysAloneDoesNotVoteAgain(t *testing.T) {
 	l := newLab(t, quick, nil)
+	l.must(l.Kill(0)) // a leader begins a new group as it resigns
 	l.lose(0, "state.db", l.raftDir(0), "signed.pbft")
 	if r, ok := machine.IsRefusal(l.Revive(l.ctx, 0)); !ok || r.Code != node.CodeRaftLost || r.Fix == "" {
 		t.Fatalf("it starts, or is refused with %v", r)
@@ -80,6 +81,7 @@ func TestAVoterWhoseStateIsOlderThanItsJournalComesBack(t *testing.T) {
 	l.must(l.Revive(l.ctx, late))
 	verdict := l.verdict(l.urls[0], round)
 
+	l.must(l.Kill(0))
 	l.lose(0, "state.db", l.raftDir(0))
 	l.must(os.CopyFS(filepath.Join(l.dir(0), group), os.DirFS(filepath.Join(older, group))))
 	l.must(os.Rename(filepath.Join(older, "state.db"), filepath.Join(l.dir(0), "state.db")))

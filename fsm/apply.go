@@ -33,6 +33,9 @@ type Outcome struct {
 	// Archived is the encoded segment that the entry has moved out of the state, or nil. A node
 	// writes it to a file before it stores the entry.
 	Archived []byte
+	// Unpaid has the positions of the actions that no quota has paid for, ascending. They have changed nothing
+	// but, for a refused sender who is no member, the kept responses.
+	Unpaid []int
 }
 
 // Apply applies one entry inside the caller's transaction. An error is local
@@ -100,7 +103,7 @@ func (f *FSM) Apply(tx machine.Tx, p *Prepared) (Outcome, error) {
 		return r.Type == upgradedEvent || r.Type == archive.SnapshotEvent || r.Type == archive.ErasedEvent
 	})
 	return Outcome{Head: run.head, Answers: run.answers, Records: records, Checkpoint: machine.Checkpoint{Seq: run.head.Seq, Size: run.head.Size, Root: root}, Settled: run.settled,
-		Archived: run.archived, Dump: f.dumpDue(run.head, epoch != before || asked || run.snapshotWanted())}, nil
+		Archived: run.archived, Unpaid: run.unpaid, Dump: f.dumpDue(run.head, epoch != before || asked || run.snapshotWanted())}, nil
 }
 
 // upgradedEvent is the type of membership's event that raises the version.
@@ -134,6 +137,7 @@ type run struct {
 	version  uint64   // in force
 	head     Head
 	answers  []Answer
+	unpaid   []int    // positions in answers
 	kept     []byte   // hashes of the answers that are kept, one after the other
 	hash     [32]byte // of the action whose answer is being kept
 	records  []Record
@@ -172,7 +176,8 @@ func (r *run) accepts(p *Prepared) string {
 }
 
 func (r *run) refuseAll(p *Prepared, code string) {
-	for _, it := range p.items {
+	for i, it := range p.items {
+		r.unpaid = append(r.unpaid, i)
 		r.answers = append(r.answers, Answer{ActionID: it.action().ID, Seq: r.head.Seq, Stamp: r.head.Stamp,
 			Refusal: machine.Refuse(code, "send it again", "the entry that carried the action was not accepted")})
 	}
@@ -184,9 +189,13 @@ func (r *run) entry(p *Prepared) error {
 	}
 	r.answers, r.kept = slices.Grow(r.answers, len(p.items)), slices.Grow(r.kept, sha256.Size*len(p.items))
 	for i := range p.items {
+		charges := r.ledger.charges
 		answer, err := r.action(&p.items[i])
 		if err != nil {
 			return fmt.Errorf("action %d of entry %d: %w", i, r.head.Seq, err)
+		}
+		if r.ledger.charges == charges && (answer.Refusal != nil || answer.Repeated) { // an invitation pays for who joins
+			r.unpaid = append(r.unpaid, i)
 		}
 		answer.ActionID = p.items[i].action().ID
 		if answer.Seq == 0 {

@@ -76,6 +76,7 @@ type ledger struct {
 	payers   map[string][]*Account
 	buffer   []byte
 	spare    []*Account // room for the lists of payers
+	charges  int        // actions that accounts have paid for
 }
 
 func newLedger(w world) ledger {
@@ -145,6 +146,7 @@ func (l *ledger) charge(actor string, size int, now machine.Stamp) (*machine.Ref
 			for _, a := range accounts {
 				a.Charge(a.Quota, size, now)
 			}
+			l.charges++
 		}
 	}
 	return nil, nil

@@ -100,7 +100,22 @@ func (a applier) Apply(tx machine.Tx, prepared any) (raftpath.Outcome, error) {
 	if out.Archived != nil {
 		outcome.BeforeStoring = a.archives.Stage(out.Archived)
 	}
+	outcome.Unpaid = unpaidOf(out)
 	return outcome, nil
+}
+
+func unpaidOf(out fsm.Outcome) map[int]error {
+	if len(out.Unpaid) == 0 {
+		return nil
+	}
+	unpaid := make(map[int]error, len(out.Unpaid))
+	for _, i := range out.Unpaid {
+		unpaid[i] = nil
+		if a := out.Answers[i]; a.Refusal != nil && !a.Repeated {
+			unpaid[i] = a.Refusal
+		}
+	}
+	return unpaid
 }
 
 // encodeAnswerIn is [json.Marshal], quick for what every node encodes for every

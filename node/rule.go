@@ -1,6 +1,8 @@
 package node
 
 import (
+	"github.com/oklog/ulid/v2"
+
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
@@ -19,10 +21,19 @@ func (n *Node) rule(action []byte, refusal error) (answer []byte, seq uint64, er
 		answer, err = before.encode(nil)
 		return answer, before.Seq, err
 	}
-	if r, refused := machine.IsRefusal(refusal); err == nil && refused && r.Code == machine.CodeOverQuota && n.nearQuota(u) {
-		err = refusal
+	if r, refused := machine.IsRefusal(refusal); err == nil && refused {
+		if r.Code == machine.CodeOverQuota && n.nearQuota(u) || r.Code == machine.CodeIDFromFuture && n.farAhead(u) {
+			err = refusal
+		}
 	}
 	return nil, 0, err
+}
+
+// farAhead reports whether an action's id is further ahead of this node's clock than half of what
+// apply allows. A leader's id_from_the_future is trusted from there on.
+func (n *Node) farAhead(u sign.Unverified) bool {
+	id, err := ulid.ParseStrict(u.Action().ID)
+	return err != nil || machine.Stamp(id.Time()) > n.cfg.now()+machine.Stamp(n.genesis.Params.IDFutureMS)/2
 }
 
 // nearQuota reports whether an action would take its sender or its operator beyond half

@@ -35,7 +35,7 @@ const (
 	MaxBatch        = 512     // actions in one entry
 	MaxBatchBytes   = 1 << 20 // bytes of actions in one entry that holds more than one
 	maxEntryBytes   = 4 << 20 // an encoded entry; larger ones are refused on the wire
-	maxWaiting      = 65536   // actions waiting at one node
+	maxWaiting      = 65536   // actions of one node in a queue
 	maxAppendBytes  = 6 << 20 // entries in one AppendEntries
 	maxEntriesAwire = 1024
 )
@@ -89,6 +89,9 @@ type Outcome struct {
 	Dump    bool     // all voters copy the state as it is after this entry: see [Prover]
 	// BeforeStoring, unless nil, must succeed before the entry's changes are written to disk.
 	BeforeStoring func() error
+	// Unpaid has the positions of the actions that no quota has paid for, each with its refusal,
+	// or nil if it only repeats an earlier action. They count against the leader.
+	Unpaid map[int]error
 	// Index and Term are the entry's place in the log of its Raft group; raftpath fills them in.
 	// An entry that was fetched from a peer has Seq+1 and 1.
 	Index, Term uint64

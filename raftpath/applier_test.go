@@ -96,8 +96,12 @@ func (l *ledger) Apply(tx machine.Tx, prepared any) (Outcome, error) {
 		if out.Settled, err = l.due(tx, e.stamp); err != nil {
 			return Outcome{}, err
 		}
-		for _, a := range e.actions {
-			h.Write(a)
+		out.Unpaid = map[int]error{}
+		for i, a := range e.actions {
+			if h.Write(a); bytes.HasPrefix(a, unpaidPrefix) {
+				out.Answers, out.Unpaid[i] = append(out.Answers, []byte("refused")), machine.Refuse("refused", "", "nobody pays")
+				continue
+			}
 			answer, err := l.action(tx, a, seq+1)
 			if err != nil {
 				return Outcome{}, err

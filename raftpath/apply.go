@@ -86,7 +86,7 @@ func (p *Path) stageAll(b *store.Batch, entries [][]byte, prepared []any, at *po
 		if err := errors.Join(b.Put(headKey, storedHead(at.seq).encode()), b.Seal(at.seq, entry, written)); err != nil {
 			return nil, err
 		}
-		batch = append(batch, applied{o, at.head.size})
+		batch = append(batch, applied{o, at.head.size, len(entry)})
 		if rules.oneEpoch && p.cfg.Provisional && at.epoch != before || rules.until > 0 && at.head.size >= rules.until {
 			break
 		}

@@ -11,22 +11,36 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
-// Bounds of the overlay, beyond which a leader refuses actions as busy.
+// Bounds beyond which a leader refuses actions as busy.
 const (
-	maxStaged      = 8192
-	maxStagedBytes = 256 << 20
+	maxStaged          = 8192     // entries in the overlay
+	maxStagedBytes     = 64 << 20 // of those entries and their writes
+	maxUnattestedBytes = 16 << 20 // of the entries among them that are not final
 )
 
-// fullness is how much of these bounds is used.
+// backlog is how much of these bounds is used.
+func (p *Path) backlog() float64 {
+	return max(p.fullness(), float64(p.revocable.usage().bytes)/maxUnattestedBytes)
+}
+
+// overlayFull reports whether a follower must wait before it applies more. It holds twice what
+// a leader may propose. Without resets it holds all that a leader of an earlier release does.
+func (p *Path) overlayFull() bool {
+	full := p.fullness()
+	return full >= 8 || full >= 2 && p.resettable()
+}
+
+// fullness is how much of the overlay's bounds is used.
 func (p *Path) fullness() float64 {
 	entries, bytes := p.cfg.Store.Staged()
 	return max(float64(entries)/maxStaged, float64(bytes)/maxStagedBytes)
 }
 
-// applied is an entry's outcome and the size of the decision log after it.
+// applied is an entry's outcome, the size of the decision log after it, and its own length.
 type applied struct {
 	Outcome
-	size uint64
+	size  uint64
+	bytes int
 }
 
 // revocables are the applied entries that are not final.
@@ -35,6 +49,7 @@ type revocables struct {
 
 	mu      sync.Mutex
 	list    []applied // ascending
+	bytes   int       // of the entries in list
 	baseSeq uint64    // of the present group
 }
 
@@ -42,6 +57,15 @@ func (r *revocables) add(batch []applied) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.list = append(r.list, batch...)
+	for i := range batch {
+		r.bytes += batch[i].bytes
+	}
+}
+
+func (r *revocables) usage() usage {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return usage{len(r.list), r.bytes}
 }
 
 // within is the last of them that ends within size leaves; 0: none.
@@ -59,7 +83,7 @@ func (r *revocables) take(seq uint64) (out []Outcome) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for len(r.list) > 0 && r.list[0].Seq <= seq {
-		out = append(out, r.list[0].Outcome)
+		out, r.bytes = append(out, r.list[0].Outcome), r.bytes-r.list[0].bytes
 		r.list[0], r.list = applied{}, r.list[1:]
 	}
 	return out
@@ -69,6 +93,10 @@ func (r *revocables) dropAfter(seq uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.list = slices.DeleteFunc(r.list, func(a applied) bool { return a.Seq > seq })
+	r.bytes = 0
+	for i := range r.list {
+		r.bytes += r.list[i].bytes
+	}
 }
 
 func (r *revocables) setBase(seq uint64) {

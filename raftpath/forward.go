@@ -29,6 +29,14 @@ const (
 	maxForwards     = 4 // batches under way to one leader
 )
 
+// Bounds of one peer's requests that are being served. A request outlasts a call that has timed out,
+// so an honest peer can reach them, and is only refused. Batches do not take the place of other requests.
+const (
+	maxPeerBatches  = 2 * maxForwards
+	maxPeerRequests = 32
+	maxRequestBytes = maxForwardBytes + 4*maxForward // with the lengths
+)
+
 // forwarder sends actions to the leader: at once when few batches are under
 // way, and together otherwise.
 type forwarder struct {
@@ -39,7 +47,7 @@ type forwarder struct {
 
 // lane is what waits for one peer.
 type lane struct {
-	queue   []*pending
+	queue   queue
 	flights int
 }
 
@@ -53,26 +61,18 @@ func (f *forwarder) add(leader string, w *pending) error {
 		l = &lane{}
 		f.to[leader] = l
 	}
-	if len(l.queue) >= maxWaiting {
-		return machine.Refuse(CodeBusy, "try again later", "%d actions wait already", len(l.queue))
+	if err := l.queue.room(w.from); err != nil {
+		return err
 	}
-	l.queue = append(l.queue, w)
+	l.queue.push(w)
 	f.launch(leader, l)
 	return nil
 }
 
 // launch sends what waits as long as there is room; the caller holds mu.
 func (f *forwarder) launch(leader string, l *lane) {
-	for l.flights < maxForwards && len(l.queue) > 0 {
-		n, size := 0, 0
-		for n < len(l.queue) && n < maxForward {
-			if size += len(l.queue[n].action); size > maxForwardBytes && n > 0 {
-				break
-			}
-			n++
-		}
-		batch := l.queue[:n:n]
-		l.queue = l.queue[n:]
+	for l.flights < maxForwards && l.queue.length > 0 {
+		batch := l.queue.take(maxForward, maxForwardBytes)
 		l.flights++
 		going := f.p.spawn(func() {
 			f.fly(leader, batch)
@@ -144,11 +144,47 @@ func decodeResults(b []byte, results []result) error {
 	return r.end()
 }
 
+// tally counts what each peer has open. The zero value is ready to use.
+type tally struct {
+	mu   sync.Mutex
+	open map[string]int
+}
+
+// enter counts one more for a peer, or refuses if it has so many.
+func (t *tally) enter(peer string, most int) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.open[peer] >= most {
+		return machine.Refuse(CodeBusy, "try again later", "%d such requests of this peer wait here already", most)
+	}
+	if t.open == nil {
+		t.open = map[string]int{}
+	}
+	t.open[peer]++
+	return nil
+}
+
+func (t *tally) leave(peer string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.open[peer]--; t.open[peer] == 0 {
+		delete(t.open, peer)
+	}
+}
+
 // serveForward answers other nodes' requests.
 func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([]byte, error) {
-	if len(request) == 0 {
+	if len(request) == 0 || len(request) > maxRequestBytes {
 		return nil, errRequest
 	}
+	open, most := &p.requests, maxPeerRequests
+	if request[0] == askSubmit {
+		open, most = &p.batches, maxPeerBatches
+	}
+	if err := open.enter(from, most); err != nil {
+		return nil, err
+	}
+	defer open.leave(from)
 	switch body := request[1:]; request[0] {
 	case askSubmit:
 		return p.serveSubmit(ctx, from, body)
@@ -189,9 +225,13 @@ func (p *Path) serveSubmit(ctx context.Context, from string, body []byte) ([]byt
 			return nil, errRequest
 		}
 		batch[i] = newPending(action)
+		batch[i].from = from
 	}
 	if err := r.end(); err != nil {
 		return nil, errRequest
+	}
+	if err := x.lead.accepts(from); err != nil { // before signatures are verified and quotas charged
+		return nil, err
 	}
 	if err := x.lead.add(p.admit(ctx, from, batch)...); err != nil {
 		return nil, err

@@ -35,7 +35,8 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	x.announce(logs[len(logs)-1])
 	x.cutter.count(logs, cutBytes)
 	answers := make([]any, len(logs))
-	done, err := x.deliver(logs, answers)
+	done, err := x.deliverInParts(logs, answers)
+	x.chargeFor(logs, answers)
 	if err != nil {
 		x.closed.Store(true) // the cursor no longer counts raft's entries
 	} else {
@@ -45,6 +46,22 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 		answers[i] = err
 	}
 	return answers
+}
+
+// deliverInParts is deliver for at most [maxEntryBytes] at a time, so that the overlay's bound holds
+// within a batch.
+func (x *run) deliverInParts(logs []*raft.Log, answers []any) (done int, err error) {
+	for end := 0; done == end && end < len(logs) && err == nil; {
+		for size := 0; end < len(logs); end++ {
+			if size += len(logs[end].Data); size > maxEntryBytes && end > done {
+				break
+			}
+		}
+		var n int
+		n, err = x.deliver(logs[done:end], answers[done:end])
+		done += n
+	}
+	return done, err
 }
 
 // deliver applies what the state lacks of logs, and returns how many of them belong to the group.
@@ -111,7 +128,7 @@ func (x *run) closeAfter(rest []*raft.Log) {
 }
 
 // lockWhenDeliverable takes Path.applying once the state has reached the cursor and the
-// overlay has room. A follower holds twice what a leader may propose.
+// overlay has room.
 func (x *run) lockWhenDeliverable() error {
 	for p := x.p; ; {
 		p.applying.Lock()
@@ -121,7 +138,7 @@ func (x *run) lockWhenDeliverable() error {
 			return errGroupEnded
 		default:
 		}
-		if p.pos.get().seq >= x.cursor.Load().seq && p.fullness() < 2 {
+		if p.pos.get().seq >= x.cursor.Load().seq && !p.overlayFull() {
 			return nil
 		}
 		p.applying.Unlock()

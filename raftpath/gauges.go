@@ -110,6 +110,7 @@ func (p *Path) observeLoad(o *Observation) {
 	o.Busy = o.Busy && !p.waits.passedOver(p.cfg.Timing.Election/2)
 	if x := p.running(); x != nil {
 		o.Busy = o.Busy || p.pos.get().seq < x.cursor.Load().seq
+		o.Excess = x.senders.anyBlamed()
 	}
 	o.Busy = o.Busy || p.cfg.Store.Room() != store.Enough
 }

@@ -18,6 +18,7 @@ import (
 type pending struct {
 	action []byte
 	done   chan result // holds one
+	from   string      // the node that has forwarded it; empty: this one
 
 	hash  uint64     // of action, at the leader
 	twins []*pending // the same action, offered while this one waited; guarded by proposer.mu
@@ -44,7 +45,7 @@ type proposer struct {
 	mu      sync.Mutex
 	serving bool
 	full    bool // the overlay takes no more
-	queue   []*pending
+	queue   queue
 	taken   map[uint64]*pending // queued or proposed, by hash
 
 	// Owned by serve.
@@ -68,10 +69,15 @@ func (q *proposer) init(x *run) {
 	q.landed = make(chan bool, maxFlights)
 }
 
-// add queues actions; it refuses when this node does not lead.
-func (q *proposer) add(ps ...*pending) error {
+// accepts refuses as add would, for the actions of a node.
+func (q *proposer) accepts(from string) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	return q.refusal(from)
+}
+
+// refusal is why no actions of a node are queued now, or nil. The caller holds mu.
+func (q *proposer) refusal(from string) error {
 	if !q.serving || q.x.closed.Load() {
 		return notLeader(q.x.leader())
 	}
@@ -85,8 +91,18 @@ func (q *proposer) add(ps ...*pending) error {
 		}
 		return notLeader("") // soon: see keepRoom
 	}
-	if len(q.queue)+len(ps) > maxWaiting {
-		return machine.Refuse(CodeBusy, "try again later", "%d actions wait already", len(q.queue))
+	return q.queue.room(from)
+}
+
+// add queues actions of one node; it refuses when this node does not lead.
+func (q *proposer) add(ps ...*pending) error {
+	if len(ps) == 0 {
+		return nil
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if err := q.refusal(ps[0].from); err != nil {
+		return err
 	}
 	for _, p := range ps {
 		p.hash = maphash.Bytes(actionSeed, p.action)
@@ -94,13 +110,18 @@ func (q *proposer) add(ps ...*pending) error {
 			first.twins = append(first.twins, p)
 			continue
 		}
-		q.taken[p.hash], q.queue = p, append(q.queue, p)
+		q.taken[p.hash] = p
+		q.queue.push(p)
 	}
+	q.rouse()
+	return nil
+}
+
+func (q *proposer) rouse() {
 	select {
 	case q.wake <- struct{}{}:
 	default:
 	}
-	return nil
 }
 
 // All voters offer an action that waits too long, and it takes one place in the log.
@@ -219,14 +240,13 @@ func (q *proposer) serve(ctx context.Context) {
 
 // holdBack reports whether nothing may be proposed now, and refuses what waits then.
 func (q *proposer) holdBack() bool {
-	full, closed := q.x.p.fullness() >= 1, q.x.closed.Load()
+	full, closed := q.x.p.backlog() >= 1, q.x.closed.Load()
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.full = full; full || closed {
-		for _, p := range q.queue {
+		for _, p := range q.queue.drain() {
 			q.answer(p, result{err: notLeader("")})
 		}
-		q.queue = nil
 	}
 	return full || closed
 }
@@ -272,7 +292,7 @@ func (q *proposer) open(serving bool) {
 	q.serving = serving
 	var left []*pending
 	if !serving {
-		left, q.queue = q.queue, nil
+		left = q.queue.drain()
 	}
 	q.mu.Unlock()
 	q.refuse(left, notLeader(q.x.leader()))
@@ -313,15 +333,25 @@ func (q *proposer) untilDue() time.Duration {
 // launch proposes what waits, or a tick if that is due.
 func (q *proposer) launch(tick bool) {
 	for q.flights < maxFlights {
+		careful := q.careful()
+		if careful && q.flights > 0 {
+			return
+		}
 		batch := q.take()
 		if q.tampered(batch) {
 			continue
+		}
+		stamp := q.now()
+		if careful && len(batch) > 0 {
+			batch = q.sift(batch, stamp)
+			tick = tick || millis(stamp-q.last) >= time.Second // voters check refusals against the last entry's time
+			q.rouse()
 		}
 		if len(batch) == 0 && (!tick || q.flights > 0) {
 			return
 		}
 		q.ticking = len(batch) == 0
-		q.last, tick = q.now(), false
+		q.last, tick = stamp, false
 		future := q.x.propose(batch, q.last)
 		q.flights++
 		go func() {
@@ -349,27 +379,20 @@ func (q *proposer) tampered(batch []*pending) bool {
 func (q *proposer) take() []*pending {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	n, size := 0, 0
-	for n < len(q.queue) && n < MaxBatch {
-		if size += len(q.queue[n].action); size > MaxBatchBytes && n > 0 {
-			break
-		}
-		n++
-	}
-	batch := q.queue[:n:n]
-	q.queue = q.queue[n:]
-	return batch
+	return q.queue.take(MaxBatch, MaxBatchBytes)
 }
 
 // propose hands one entry to raft.
 func (x *run) propose(batch []*pending, stamp machine.Stamp) raft.ApplyFuture {
+	return x.r.Apply(x.encode(batch, stamp), x.p.cfg.Timing.Heartbeat)
+}
+
+func (x *run) encode(batch []*pending, stamp machine.Stamp) []byte {
 	actions := make([][]byte, len(batch))
 	for i, p := range batch {
 		actions[i] = p.action
 	}
-	cfg := &x.p.cfg
-	entry := cfg.Encode(0, cfg.Epoch(), stamp, actions)
-	return x.r.Apply(entry, cfg.Timing.Heartbeat)
+	return x.p.cfg.Encode(0, x.p.cfg.Epoch(), stamp, actions)
 }
 
 // land waits for an entry's outcome and answers those who wait for it. It

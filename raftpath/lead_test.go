@@ -17,10 +17,10 @@ func TestABatchIsBoundedInBytesAndNumberAndTakesAtLeastOne(t *testing.T) {
 	}
 	q := &proposer{}
 	for _, size := range []int{2 * MaxBatchBytes, MaxBatchBytes / 2, MaxBatchBytes / 2, 1} {
-		q.queue = append(q.queue, &pending{action: make([]byte, size)})
+		q.queue.push(&pending{action: make([]byte, size)})
 	}
 	for range MaxBatch + 1 {
-		q.queue = append(q.queue, &pending{action: []byte{1}})
+		q.queue.push(&pending{action: []byte{1}})
 	}
 	for i, want := range []int{1, 2, MaxBatch, 2, 0} {
 		if got := sizes(q.take()); len(got) != want {

@@ -44,14 +44,14 @@ var roles = map[raft.RaftState]Role{raft.Leader: Leader, raft.Candidate: Candida
 func (q *proposer) waiting() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return len(q.queue)
+	return q.queue.length
 }
 
 func (f *forwarder) waiting() (n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, l := range f.to {
-		n += len(l.queue)
+		n += l.queue.length
 	}
 	return n
 }

@@ -134,7 +134,7 @@ func TestWhoWaitsWhenTheNodeStopsLeadingIsToldThatNothingWasOrdered(t *testing.T
 	default:
 		t.Error("it still waits")
 	}
-	if len(q.queue) != 0 {
+	if q.queue.length != 0 {
 		t.Error("it is ordered at the next opportunity all the same")
 	}
 }

@@ -68,6 +68,9 @@ type Path struct {
 	tamper atomic.Pointer[func() *result]
 
 	exceptions sync.Map // *rate.Limiter by peer: see mustOrder
+	debts      debts
+
+	batches, requests, witnessed tally // of the forward protocol
 
 	forwards forwarder
 	calls    leaderCalls

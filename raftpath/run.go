@@ -29,7 +29,9 @@ type run struct {
 	led   leadership
 	rests chan rest // asks watchLeadership to stop serving: see HandOver
 
-	cutter cutter
+	cutter  cutter
+	window  window
+	senders senders
 
 	// cursor is the last entry that raft has delivered. The state may be ahead of it,
 	// from the sync stream or a replay, or behind it, after it was lost.

@@ -146,7 +146,9 @@ func (p *Path) plausible(refusal error) bool {
 	case CodeDiskFull:
 		return p.cfg.Store.Room() != store.Enough || !p.votes()
 	case machine.CodeBusy:
-		return p.fullness() > 0.5 || !p.votes()
+		// While attestation goes on, a leader that causes a backlog could refuse whom it likes.
+		stalled := !p.resettable() || p.pos.sinceFinal() > p.cfg.Timing.Election/2
+		return stalled && (p.backlog() > 0.5 || !p.votes())
 	}
 	return false
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"sort"
 	"sync"
+	"time"
 
 	"github.com/deliberd/deliberd/machine"
 )
@@ -80,6 +81,7 @@ type tracker struct {
 	mu    sync.Mutex
 	at    position
 	final uint64
+	moved time.Time // when final last changed
 	waits map[*wait]struct{}
 }
 
@@ -99,7 +101,7 @@ func (t *tracker) set(at position) {
 func (t *tracker) setFinal(seq uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.final = seq
+	t.final, t.moved = seq, time.Now()
 	t.wake()
 }
 
@@ -122,6 +124,12 @@ func (t *tracker) getFinal() uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.final
+}
+
+func (t *tracker) sinceFinal() time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return time.Since(t.moved)
 }
 
 // wait returns when entry seq is applied here and entry final is final, or with ctx's error.

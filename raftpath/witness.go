@@ -34,16 +34,15 @@ type waiter struct {
 
 // waits are these actions.
 type waits struct {
-	mu        sync.Mutex
-	byAction  map[string][]*waiter
-	leader    string
-	roomy     uint64          // live entries that had room for more actions
-	delays    []time.Duration // of those applied since the last observation
-	witnessed map[string]int  // by peer
-	last      []byte          // the last action that was applied while it waited here
-	lastSeq   uint64          // of its entry
-	final     uint64          // the last final entry, as of finalAt
-	finalAt   time.Time
+	mu       sync.Mutex
+	byAction map[string][]*waiter
+	leader   string
+	roomy    uint64          // live entries that had room for more actions
+	delays   []time.Duration // of those applied since the last observation
+	last     []byte          // the last action that was applied while it waited here
+	lastSeq  uint64          // of its entry
+	final    uint64          // the last final entry, as of finalAt
+	finalAt  time.Time
 }
 
 func (s *waits) add(action []byte, shared bool) *waiter {
@@ -73,6 +72,12 @@ func (s *waits) remove(w *waiter) (shared bool) {
 		s.byAction[string(w.action)] = rest
 	}
 	return w.shared
+}
+
+func (s *waits) has(action []byte) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.byAction[string(action)]) > 0
 }
 
 func (s *waits) offer(w *waiter) {
@@ -258,24 +263,15 @@ func (p *Path) serveWitness(from string, action []byte) ([]byte, error) {
 	if !p.distrusts() || len(action) > MaxActionBytes {
 		return nil, errRequest
 	}
-	s := &p.waits
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(s.byAction[string(action)]) > 0 {
+	if p.waits.has(action) {
 		return nil, nil
 	}
-	if s.witnessed[from] >= maxWitnessed {
-		return nil, machine.Refuse(CodeBusy, "try again later", "%d actions of this peer wait here already", maxWitnessed)
+	if err := p.witnessed.enter(from, maxWitnessed); err != nil {
+		return nil, err
 	}
-	if s.witnessed == nil {
-		s.witnessed = map[string]int{}
-	}
-	s.witnessed[from]++
-	go p.spawn(func() {
+	p.spawn(func() {
+		defer p.witnessed.leave(from)
 		p.submitFor(action)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.witnessed[from]--
 	})
 	return nil, nil
 }

@@ -45,6 +45,13 @@ func (d *driver) checkUnsigned() {
 	d.setSkipping(skipping)
 }
 
+// Unsigned reports whether the log goes on without signatures, and so without resets.
+func (s *Service) Unsigned() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.unsigning
+}
+
 func (d *driver) setSkipping(skipping bool) {
 	d.skipping = skipping
 	d.mu.Lock()

@@ -70,13 +70,14 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 			return cmp.Or(doubt, err)
 		}
 		c.leave(at)
+		rest := min(e.waitHint(), c.patience/2, time.Until(deadline)) // no single node can use up all patience
 		if (at+1)%uint32(len(c.endpoints)) == 0 {
-			select {
-			case <-time.After(pause):
-			case <-ctx.Done():
-				return cmp.Or(doubt, err)
-			}
-			pause = min(2*pause, longPause)
+			rest, pause = max(rest, pause), min(2*pause, longPause)
+		}
+		select {
+		case <-time.After(rest):
+		case <-ctx.Done():
+			return cmp.Or(doubt, err)
 		}
 	}
 }

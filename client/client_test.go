@@ -177,6 +177,23 @@ func TestAClientWaitsWhileThereIsNoLeader(t *testing.T) {
 	}
 }
 
+func TestAClientWaitsAsLongAsABusyNodeAsks(t *testing.T) {
+	n := newNode(t, apitest.New())
+	var tries []time.Time
+	n.OnSubmit = func(machine.Action) (any, error) {
+		if tries = append(tries, time.Now()); len(tries) == 1 {
+			return nil, machine.Refuse(api.CodeBusy, "wait", "overloaded").With("wait_ms", 200)
+		}
+		return len(tries), nil
+	}
+	if _, err := ada(t, n.Backend, n.url).Do(t.Context(), "agora.vote", map[string]any{}); err != nil {
+		t.Fatal(err)
+	}
+	if waited := tries[1].Sub(tries[0]); waited < 200*time.Millisecond {
+		t.Errorf("the client tries again after %v", waited)
+	}
+}
+
 func TestPatienceEndsAndTheErrorNamesTheAction(t *testing.T) {
 	n := newNode(t, apitest.New())
 	n.OnSubmit = func(machine.Action) (any, error) {

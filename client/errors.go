@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/machine"
@@ -63,6 +64,15 @@ func fromRefusal(err error) error {
 // elsewhere reports whether another node, or the same a little later, may answer.
 func (e *Error) elsewhere() bool {
 	return api.Unavailable(e.Code)
+}
+
+// waitHint is how long a busy node asks the client to wait; 0 if it does not.
+func (e *Error) waitHint() time.Duration {
+	ms, _ := e.Data["wait_ms"].(float64)
+	if e.Code != api.CodeBusy {
+		return 0
+	}
+	return time.Duration(min(ms, float64(time.Hour.Milliseconds()))) * time.Millisecond
 }
 
 // lostNode reports whether the node gave no answer of its own, or is going away.

@@ -40,7 +40,7 @@ func wellFormed(action []byte) ([]byte, sign.Unverified, error) {
 	return nil, sign.Unverified{}, machine.Refuse(code, "send the action as it was signed: {actor, body, cluster, id, kid, kind, sig, v}", "not a signed action: %v", err)
 }
 
-// admit judges an action by this node's state; ok: it was answered before. What
+// admit judges an action by this node's state, and charges nobody; ok: it was answered before. What
 // the state does not know may have come about a moment ago: the node looks again
 // after catching up.
 func (d *admission) admit(ctx context.Context, u sign.Unverified) (before orderedAnswer, ok bool, err error) {
@@ -53,12 +53,9 @@ func (d *admission) admit(ctx context.Context, u sign.Unverified) (before ordere
 		return before, false, machine.Refuse(raftpath.CodeNotReady, "use another node until this one runs a later build", "%s", refusal.Message)
 	}
 	if refused {
-		before, ok, err = d.checkAgain(ctx, u)
+		return d.checkAgain(ctx, u)
 	}
-	if ok || err != nil {
-		return before, ok, err
-	}
-	return before, false, d.charge(u)
+	return before, ok, err
 }
 
 // checkAgain repeats a check that has refused, after catching up. Unless ctx asks for
@@ -144,8 +141,11 @@ func (d *admission) judge(ctx context.Context, action []byte) (answer []byte, se
 		return nil, 0, machine.Refuse(machine.CodeMalformed, "", "not a signed action: %v", err)
 	}
 	before, ok, err := d.admit(api.WithFinality(ctx, api.Ordered), u)
-	if err != nil || !ok {
+	if err != nil {
 		return nil, 0, err
+	}
+	if !ok {
+		return nil, 0, d.charge(u)
 	}
 	answer, err = before.encode(nil)
 	return answer, before.Seq, err

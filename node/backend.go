@@ -21,6 +21,7 @@ var _ api.Backend = (*Node)(nil)
 func (n *Node) prepareRequests() {
 	n.attestation = &attestation{store: n.store, feed: n.feed, unsigned: n.cfg.Unsigned, whole: n.whole, hurry: n.hurry}
 	n.admission = &admission{attestation: n.attestation, cluster: n.cluster, fsm: n.fsm, verifier: n.verifier, unknown: &n.unknown, now: n.cfg.now}
+	n.writes = newWriteLimits(n.cfg.election(), n.fsm.Kinds())
 	n.archives = &archives{archivefile.At(n.cfg.path(archiveDir)), n.store, n.fsm, n.log}
 	n.reads = &reads{attestation: n.attestation, archives: n.archives, turns: newTurns(), catchUp: n.catchUp}
 }
@@ -37,15 +38,26 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 	if err != nil {
 		return api.Answer{}, err
 	}
+	leave, submitted := func(bool) {}, false
+	defer func() { leave(submitted) }()
 	return n.answer(ctx, text, func() (orderedAnswer, error) {
 		before, ok, err := n.admission.admit(ctx, u)
 		if ok || err != nil {
 			before.Repeated = true
 			return before, err
 		}
+		turn, err := n.enterWrite(ctx, u)
+		if err != nil {
+			return orderedAnswer{}, err
+		}
+		leave = turn
+		if err := n.admission.charge(u); err != nil {
+			return orderedAnswer{}, err
+		}
 		if err := n.checkSigners(ctx, u.Action()); err != nil {
 			return orderedAnswer{}, err
 		}
+		submitted = true
 		answer, err := n.propose(ctx, text)
 		answer.Repeated = false
 		return answer, err

@@ -90,6 +90,7 @@ type Node struct {
 
 	attestation *attestation
 	admission   *admission
+	writes      *writeLimits
 	reads       *reads
 	archives    *archives
 
@@ -405,7 +406,7 @@ func (n *Node) serve() error {
 	maps.Copy(routes, console.Routes(n.memberOrigins))
 	routes["GET "+nodesPath] = http.HandlerFunc(n.serveNodes)
 	n.wg.Go(func() {
-		if err := door.Serve(n.ctx, n.door, n, n.cluster, routes); err != nil {
+		if err := door.Serve(n.ctx, n.door, shedding{n}, n.cluster, routes); err != nil {
 			n.fail(fmt.Errorf("doors: %w", err))
 		}
 	})

@@ -89,7 +89,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	proven := func() {}
 	if !api.Vouched(r.Context()) {
-		done, err := h.turns.Take(r.Context(), len(body))
+		done, err := h.takeTurn(r.Context(), len(body))
 		if err != nil {
 			h.refuse(w, err)
 			return
@@ -134,6 +134,24 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	proven() // whoever reads slowly keeps nobody waiting
 	httpapi.WriteText(w, http.StatusOK, append(text, '\n'))
+}
+
+// takeTurn waits for an unauthenticated request's turn. A request that waits for a quarter of a
+// call's time, or whose body the memory budget cannot hold, is refused: its client then knows
+// that it had no effect.
+func (h *Handler) takeTurn(ctx context.Context, size int) (done func(), err error) {
+	ctx, cancel := context.WithTimeout(ctx, h.cfg.Timeout/4)
+	defer cancel()
+	share := h.http.Reserve(cancel)
+	defer share.Close()
+	if !share.Grow(int64(size)) {
+		cancel()
+	}
+	if done, err = h.turns.Take(ctx, size); err != nil {
+		return nil, machine.Refuse(api.CodeBusy, "send the same request again after data.wait_ms, or to another node", "too many requests are arriving at once").
+			With("wait_ms", (h.cfg.Timeout / 4).Milliseconds())
+	}
+	return done, nil
 }
 
 // strangersAnswer bounds what those may read at once who have not said who they

@@ -86,8 +86,18 @@ const wantedSchema = `{"type":"object","additionalProperties":false,"properties"
 
 const emptySchema = `{"type":"object","additionalProperties":false}`
 
+// shedder is a backend that refuses a write under overload, before it is decoded and verified.
+type shedder interface {
+	Shed(kind string, size int) error
+}
+
 // submit takes a signed action. The canonical text of it is what is ordered.
 func (h *Handler) submit(ctx context.Context, c call, binding bool) (any, error) {
+	if s, ok := h.cfg.Backend.(shedder); ok {
+		if err := s.Shed(c.Method, len(c.Params)); err != nil {
+			return nil, err
+		}
+	}
 	action, err := sign.Decode(c.Params)
 	if err != nil {
 		return nil, &wireError{badParams(machine.Refuse(machine.CodeMalformed,

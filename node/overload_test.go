@@ -1,0 +1,95 @@
+package node
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath"
+	"github.com/deliberd/deliberd/registry"
+	"github.com/deliberd/deliberd/store"
+)
+
+// withAda is a node with one agent.
+func withAda(t *testing.T) *fixture {
+	y := &fixture{solo: founded(t), agents: map[string]*client.Identity{}}
+	y.start()
+	y.register("ada")
+	y.do("op", "registry.grant", registry.Grant{Principal: "ada", Pattern: "ops.*", Authority: registry.NewDecimal("0.8"), Trust: registry.NewDecimal("0.9")})
+	return y
+}
+
+// signedAt is an action of ada's whose id has this time.
+func (y *fixture) signedAt(at time.Time, kind string, body any) []byte {
+	a, err := y.who("ada").Key().Sign(y.node.Cluster(), newULID(at), kind, "ada", body)
+	y.must(err)
+	text, err := a.Encode()
+	y.must(err)
+	return text
+}
+
+func TestAnOverloadedNodeRefusesWritesUnreadAndServesItsOperators(t *testing.T) {
+	t.Parallel()
+	y := withAda(t)
+	writes, waited := y.node.writes.ordinary, make(chan error)
+	leave, err := writes.Enter(t.Context(), 1<<30)
+	y.must(err)
+	go func() {
+		leave, err := writes.Enter(t.Context(), 1<<30)
+		if err == nil {
+			leave(false)
+		}
+		waited <- err
+	}()
+	for _, send := range []func() reply{
+		func() reply { return y.send("ada", "acp.submit", proposal("observation"), nil) },
+		func() reply { return y.send("op", "acp.submit", proposal("observation"), nil) },
+		func() reply {
+			return y.send("ada", "registry.revoke", registry.Revoke{ID: "ada", Reason: "left"}, nil)
+		},
+		func() reply { return y.post(request("acp.submit", `{"not":"an action"}`), "") },
+	} {
+		if r := send(); r.Error == nil || r.Error.Data.Code != machine.CodeBusy {
+			t.Errorf("a write gets %+v", r.Error)
+		}
+	}
+	y.do("op", "registry.quota", registry.SetQuota{Principal: "ada"})
+	leave(false)
+	y.must(<-waited)
+	y.do("ada", "acp.submit", proposal("observation"))
+}
+
+func TestOnlyActionsThatAQuotaIsChargedForArePaid(t *testing.T) {
+	t.Parallel()
+	y := withAda(t)
+	n, now := y.node, time.Now()
+	accepted := y.signedAt(now, "acp.submit", proposal("observation"))
+	refused := y.signedAt(now, "agora.vote", object{"roundId": "ada/none", "choice": "yes"})
+	future := y.signedAt(now.Add(time.Hour), "acp.submit", proposal("observation"))
+	encode, err := encoder(n.cluster)
+	y.must(err)
+	entry := encode(0, 1, n.cfg.now(), [][]byte{accepted, refused, accepted, refused, []byte("junk"), future, append([]byte(" "), accepted...)})
+	var out raftpath.Outcome
+	a, dropped := applier{n.fsm, n.cluster, n.verifier.recallAll, n.archives}, errors.New("dropped")
+	err = n.store.Stage(func(b *store.Batch) (err error) {
+		out, err = a.Apply(b, a.Prepare(b, entry))
+		return errors.Join(err, dropped)
+	})
+	want := map[int]string{2: "", 3: "", 4: machine.CodeMalformed, 5: machine.CodeIDFromFuture, 6: machine.CodeBadSignature}
+	if len(out.Unpaid) != len(want) {
+		t.Fatalf("unpaid are %v (%v)", out.Unpaid, err)
+	}
+	for i, code := range want {
+		refusal, unpaid := out.Unpaid[i]
+		if r, _ := machine.IsRefusal(refusal); !unpaid || (r == nil) != (code == "") || r != nil && r.Code != code {
+			t.Errorf("action %d: %v, want %q", i, refusal, code)
+		}
+	}
+	for action, believed := range map[string]bool{string(future): true, string(accepted): false} {
+		if _, _, err := n.rule([]byte(action), out.Unpaid[5]); (err != nil) != believed {
+			t.Errorf("a leader's id_from_the_future for %s is checked as %v", action, err)
+		}
+	}
+}

@@ -26,19 +26,19 @@ type build struct {
 	version    string // the highest state-machine version that it supports
 }
 
-func newBuild(t *testing.T, name, path string) build {
+func newBuild(t testing.TB, name, path string) build {
 	report := output(t, exec.Command(path, "version", "--json"))
 	return build{name, path, session.Field([]byte(report), "state_machine_version")}
 }
 
 func (b build) String() string { return b.name }
 
-func buildCurrent(t *testing.T) build {
+func buildCurrent(t testing.TB) build {
 	return newBuild(t, "the current build", releases.CurrentProgram(t))
 }
 
 // buildRelease skips the test if there is neither a ready program nor the commit.
-func buildRelease(t *testing.T) build {
+func buildRelease(t testing.TB) build {
 	if ready := os.Getenv(binaryVariable); ready != "" {
 		if !filepath.IsAbs(ready) {
 			t.Fatalf("%s is %q; set it to an absolute path", binaryVariable, ready)
@@ -49,7 +49,7 @@ func buildRelease(t *testing.T) build {
 }
 
 // output returns what a command prints. The command must succeed.
-func output(t *testing.T, cmd *exec.Cmd) string {
+func output(t testing.TB, cmd *exec.Cmd) string {
 	t.Helper()
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr

@@ -24,14 +24,14 @@ const (
 // cluster is the node processes, and the session through which the test calls them.
 type cluster struct {
 	*session.Session
-	t            *testing.T
+	t            testing.TB
 	dir          string
 	old, current build
 	nodes        []*process
 }
 
 // found starts a cluster with the release's commands, and registers the agents.
-func found(ctx context.Context, t *testing.T, old, current build) *cluster {
+func found(ctx context.Context, t testing.TB, old, current build) *cluster {
 	c := &cluster{t: t, dir: t.TempDir(), old: old, current: current}
 	c.Session = &session.Session{Ctx: ctx, Keys: filepath.Join(c.dir, "keys"), Now: time.Now, Fatalf: t.Fatalf}
 	c.addNode("init")

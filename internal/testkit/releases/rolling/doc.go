@@ -8,4 +8,6 @@
 // The release is built from the git history. To save that time, name a program built from
 // 7a5c163 in DELIBERD_RELEASE_BINARY. With neither, as in a source archive, the test is
 // skipped, unless CI is set: then it fails.
+//
+// BenchmarkOverload uses the same processes to measure either build under overload.
 package rolling

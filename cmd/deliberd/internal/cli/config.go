@@ -120,7 +120,7 @@ var Knobs = []Knob{
 	{"webhook_networks", "non-public networks (CIDR, such as 10.1.0.0/16) that webhooks and A2A push notifications may target, with or without TLS; set the same value on every voter", func(s *Settings) any { return &s.WebhookNets }, false},
 	{"http_names", "host names that the HTTP API accepts, in addition to IP addresses, localhost and the names in its certificate", func(s *Settings) any { return &s.HTTPNames }, false},
 	{"public_metrics", "serve /metrics without a token; otherwise a token is required unless the HTTP API listens on loopback", func(s *Settings) any { return &s.PublicMetrics }, false},
-	{"election_timeout", "time without contact from the leader before a voter starts an election, 50ms to 1m; set the same value on every voter", func(s *Settings) any { return &s.Election }, false},
+	{"election_timeout", "time without contact from the leader before the voters replace it, 50ms to 1m; set the same value on every voter", func(s *Settings) any { return &s.Election }, false},
 	{"snapshot_entries", "entries between Raft log compactions, at least 16; a node that lags by half this number may have to fetch the whole state", func(s *Settings) any { return &s.Snapshots }, false},
 	{"log_level", "log level: debug, info, warn or error", func(s *Settings) any { return &s.LogLevel }, false},
 	{"log_format", "log format: text or json", func(s *Settings) any { return &s.LogFormat }, false},

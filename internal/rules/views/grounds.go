@@ -134,9 +134,9 @@ type grounds struct {
 type timers struct {
 	stalled, ignored    time.Duration
 	leaderless, healthy time.Duration
-	silent              time.Duration // in real time: load does not stop heartbeats
+	unheard             time.Duration // the fixed leader, by Raft
+	silent              time.Duration // the same in real time, which counts once its statuses have ended too
 	flooded, elected    time.Duration
-	greeted             bool // the fixed leader has been heard
 	clock               symptom
 	slow, late          symptom // of ordering, and of attestation
 }
@@ -144,7 +144,7 @@ type timers struct {
 // observe takes samples. Those of a busy node say nothing about the leader.
 func (g *grounds) observe(o Observation) {
 	if o.Leadership == Fixed { // no election will come, and pauses between heartbeats excuse nothing
-		g.greeted, o.Alive = g.greeted || o.Alive, true
+		o.Alive = true
 	}
 	if o.Leader != g.seen.Leader || !o.Alive || o.Busy {
 		g.slow, g.late = symptom{}, symptom{}
@@ -206,7 +206,7 @@ func (g *grounds) pass(elapsed, counted time.Duration, unattested bool) {
 
 // passLeadership runs the timers of the grounds after [SlowLeader].
 func (g *grounds) passLeadership(elapsed, counted time.Duration) {
-	g.silent = min(g.silent+elapsed, g.seen.Unheard)
+	g.silent, g.unheard = min(g.silent+elapsed, g.seen.Unheard), min(g.unheard+counted, g.seen.Unheard)
 	if g.flooded += elapsed; !g.seen.Excess {
 		g.flooded = 0
 	}
@@ -233,8 +233,10 @@ func (g *grounds) timeout(base time.Duration, f int) time.Duration {
 	return doubled(base, g.fruitless-f, maxTimeout)
 }
 
-// ground is the one that holds now, among voters of whom f may be Byzantine.
-func (g *grounds) ground(f int) Ground {
+// ground is the one that holds now, among voters of whom f may be Byzantine. gone says that
+// the leader sends no status. One that does may be overloaded or still beginning its group, and
+// gets the time that it could also get by stalling.
+func (g *grounds) ground(f int, gone bool) Ground {
 	backoff := func(ground Ground) time.Duration { return doubled(g.patience, 2*(g.streak[ground]-f), maxBackoff) }
 	timeout := g.timeout(g.patience, f)
 	ignore := max(timeout, backoff(Censorship))
@@ -246,11 +248,7 @@ func (g *grounds) ground(f int) Ground {
 		ignore /= 2
 	}
 	censored := g.ignored >= ignore
-	silence := g.silence
-	if !g.greeted { // the leader may still be fetching the base, or starting
-		silence = max(silence, g.patience/2)
-	}
-	silent := g.silent >= g.timeout(silence, f)
+	silent := g.unheard >= timeout || gone && g.silent >= g.timeout(g.silence, f)
 	switch {
 	case g.flooded >= backoff(Flooding)/16:
 		return Flooding

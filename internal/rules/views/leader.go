@@ -57,6 +57,18 @@ func (m *Machine) resigned() bool {
 	return s != nil && s.Ground == Resigned && s.Stop > m.view.Generation
 }
 
+// leaderGone reports whether the leader's statuses have ended, or have not begun in time.
+func (m *Machine) leaderGone() bool {
+	leader := m.epoch.Voters.Index(m.leader)
+	if leader < 0 || leader == m.epoch.Self {
+		return false
+	}
+	if p := &m.peers[leader]; p.status != nil {
+		return m.now-p.heardAt > max(m.grounds.silence, m.interval()*3/2)
+	}
+	return m.grounds.silent >= m.cfg.Patience/2
+}
+
 // successor is the generation to ask for when one has failed: the next whose coordinator is
 // heard and has disk space, or else is heard. Only a coordinator's own conduct makes a voter
 // skip it, so Byzantine voters get no more turns than honest ones.

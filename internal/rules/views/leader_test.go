@@ -54,18 +54,32 @@ func TestALeaderThatNeverSpeaksGetsMoreTimeInEachFruitlessGeneration(t *testing.
 	}
 }
 
-func TestAShortTimeoutStillGivesANewLeaderTimeToBegin(t *testing.T) {
+func TestALeaderThatSendsOnlyStatusesHasAsLongAsOneThatStalls(t *testing.T) {
+	for name, w := range map[string]struct {
+		busy bool
+		has  time.Duration
+	}{"idle": {false, patience}, "under load": {true, slowdown * patience}} {
+		t.Run(name, func(t *testing.T) {
+			c := newFixed(t, 4)
+			unheard := func() { c.see(func(o *Observation) { o.Busy, o.Alive, o.Unheard = w.busy, false, o.Unheard+step }) }
+			c.runWith(w.has-2*step, unheard)
+			c.wantResets()
+			c.runWith(4*step, unheard)
+			c.wantResets(Silent)
+		})
+	}
+}
+
+func TestAShortElectionTimeoutGivesAStartingLeaderHalfThePatience(t *testing.T) {
 	c := newFixed(t, 4)
-	for _, p := range c.members {
-		p.grounds.silence = patience / 16
-	}
 	c.members[0].down = true
-	c.runWith(patience/8, c.heartbeats)
-	c.wantResets(Silent)
-	for _, p := range c.members {
-		p.grounds.greeted = false
+	for i := 1; i < 4; i++ {
+		c.restart(i)
+		c.members[i].grounds.silence = step
 	}
-	c.runWith(patience/4, func() { c.see(func(o *Observation) { o.Alive, o.Unheard = false, o.Unheard+step }) })
+	c.runWith(patience/2-2*step, c.heartbeats)
+	c.wantResets()
+	c.runWith(6*step, c.heartbeats)
 	c.wantResets(Silent)
 }
 

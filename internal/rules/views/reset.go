@@ -128,7 +128,7 @@ func (m *Machine) wanted(t *tally) (uint64, Ground) {
 		}
 		return 0, NoGround
 	}
-	switch ground := m.grounds.ground(v.F()); {
+	switch ground := m.grounds.ground(v.F(), m.leaderGone()); {
 	case m.resigned():
 		return m.successor(promised), Resigned
 	case m.left, // it cannot judge the leader any more

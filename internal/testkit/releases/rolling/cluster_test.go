@@ -86,7 +86,7 @@ func (c *cluster) status(p *process) (client.Status, error) {
 		return s, fmt.Errorf("%s: %w", p, err)
 	case len(s.Diverged)+len(s.Guilty) > 0:
 		c.t.Fatalf("%s reports the diverged voters %v and equivocation by %v", p, s.Diverged, s.Guilty)
-	case !s.Ready || len(s.Voters) != len(c.nodes):
+	case !s.Ready || len(s.Voters) != min(len(c.nodes), voters):
 		return s, fmt.Errorf("%s is not ready: %+v", p, s)
 	}
 	return s, nil

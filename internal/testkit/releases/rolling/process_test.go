@@ -40,7 +40,9 @@ func (c *cluster) command(b build, args ...string) *exec.Cmd {
 }
 
 // addNode sets up a node with the release's init or join, and starts it.
-func (c *cluster) addNode(setup ...string) {
+func (c *cluster) addNode(setup ...string) { c.addNodeOf(c.old, setup...) }
+
+func (c *cluster) addNodeOf(b build, setup ...string) *process {
 	p := &process{
 		home: fmt.Sprint("node", len(c.nodes)+1),
 		http: fmt.Sprint("127.0.0.1:", freeport.Find(c.t)),
@@ -49,7 +51,7 @@ func (c *cluster) addNode(setup ...string) {
 	p.client, err = client.New([]string{p.url()})
 	c.must(err)
 	listen := fmt.Sprint("/ip4/127.0.0.1/tcp/", freeport.Find(c.t))
-	output(c.t, c.command(c.old, append(setup, p.home, "--listen", listen, "--http", p.http)...))
+	output(c.t, c.command(b, append(setup, p.home, "--listen", listen, "--http", p.http)...))
 	c.nodes = append(c.nodes, p)
 	c.URLs = append(c.URLs, p.url())
 	c.t.Cleanup(func() {
@@ -61,7 +63,8 @@ func (c *cluster) addNode(setup ...string) {
 			c.printLog(p)
 		}
 	})
-	c.start(p, c.old)
+	c.start(p, b)
+	return p
 }
 
 // start runs a node, and waits until all nodes are ready.

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/membership"
@@ -263,13 +264,15 @@ func (a *app) joined(again bool) error {
 // progressLog tells how a catch-up goes: its beginning, a line every ten
 // seconds, and its end.
 func progressLog(log *slog.Logger) func(raftpath.Progress) {
-	var last time.Time // raftpath reports one at a time
+	var last time.Time                                       // raftpath reports one at a time
+	lines := rate.NewLimiter(rate.Every(10*time.Second), 10) // a peer can end a catch-up with every beat
 	return func(p raftpath.Progress) {
 		switch {
+		case !p.Done && time.Since(last) < 10*time.Second || !lines.Allow():
 		case p.Done:
 			last = time.Time{}
 			log.Info("caught up", "from", p.From, "index", p.Index, "took", p.Elapsed)
-		case time.Since(last) >= 10*time.Second:
+		default:
 			last = time.Now()
 			log.Info("catching up", "from", p.From, "bytes", p.Bytes, "of", p.Of, "index", p.Index, "target", p.Target)
 		}

@@ -105,6 +105,10 @@ func endless() func(*p2p.Stream) error {
 
 var streamStart = dataFrame([]byte("deliberd/state/1\n"))
 
+func (p *Path) fetchFrom(ctx context.Context, peer string, stop func(Progress) bool) error {
+	return p.fetchSource(ctx, source{peer: peer}, stop)
+}
+
 func untilLevel(p Progress) bool { return p.Done }
 
 func TestAStateWithoutEndIsTakenOnlyUpToItsSignedSize(t *testing.T) {
@@ -173,6 +177,31 @@ func TestANodeAppliesAndWritesDuringADownloadAndEndsOneThatIsOvertaken(t *testin
 	if err := <-ended; code(err) != CodeNotReady || x.path.lacks(9).Error() != err.Error() {
 		t.Errorf("the download ends with %v", err)
 	}
+}
+
+// A voter without a leader asks a member whose state never ends, and then a leader is elected.
+func TestAVoterEndsItsDownloadAndTakesWritesWhenALeaderIsBack(t *testing.T) {
+	var fetched atomic.Int64
+	c := newClusterWith(t, 3, quick, func(x *node, cfg *Config) {
+		cfg.OnProgress = func(p Progress) { fetched.Add(p.Bytes) }
+	})
+	c.leader().submit("before")
+	c.same(c.nodes...)
+	voters, ended := slices.Clone(c.nodes), make(chan struct{}, 1000)
+	c.sending([][]byte{stateHeader{size: unsizedFloor, seq: 1 << 30}.encode(), streamStart}, func(s *p2p.Stream) error {
+		time.Sleep(10 * time.Millisecond) // fast enough not to be left
+		err := s.Send(dataFrame(make([]byte, 32<<10)))
+		if err != nil {
+			ended <- struct{}{}
+		}
+		return err
+	})
+	voters[1].kill()
+	voters[2].kill()
+	eventually(t, "the download to begin", func() bool { return fetched.Load() > 0 })
+	voters[1].start()
+	voters[0].submit("after")
+	eventually(t, "the download to end", func() bool { return len(ended) > 0 })
 }
 
 func TestAStateWithoutASignedSizeIsTheLastResort(t *testing.T) {

@@ -29,12 +29,8 @@ type fetch struct {
 	wasted  time.Duration // on checking what was false
 }
 
-// fetchFrom runs one fetch. If the peer offers a state whose size could be signed and is not,
-// it ends with [unsizedOffer].
-func (p *Path) fetchFrom(ctx context.Context, peer string, stop func(Progress) bool) error {
-	return p.fetchSource(ctx, source{peer: peer}, stop)
-}
-
+// fetchSource runs one fetch. It ends with [unsizedOffer] if the peer offers a state that has no
+// signed size and is larger than the source allows.
 func (p *Path) fetchSource(ctx context.Context, from source, stop func(Progress) bool) error {
 	f := &fetch{p: p, ctx: ctx, peer: from.peer, start: time.Now(), prog: Progress{From: from.peer}, stop: stop,
 		sent: p.pos.get().seq, unsized: from.unsized, pace: pace{patience: p.sources.patience(from.peer)}}

@@ -70,6 +70,9 @@ func (p *Path) lacks(seq uint64) error {
 func (f *fetch) checkOffer(m stateHeader) (store.Sum, error) {
 	sizer, ok := f.p.cfg.Prover.(sizeProver)
 	if !ok {
+		if f.p.cfg.Prover != nil && m.size > max(f.unsized, unsizedFloor) {
+			return store.Sum{}, unsizedOffer{m.size}
+		}
 		return store.Sum{}, nil
 	}
 	began := time.Now()

@@ -1,12 +1,17 @@
 package node
 
 import (
+	"crypto/rand"
 	"errors"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/raftpath"
 	"github.com/deliberd/deliberd/registry"
 	"github.com/deliberd/deliberd/store"
@@ -90,6 +95,61 @@ func TestOnlyActionsThatAQuotaIsChargedForArePaid(t *testing.T) {
 	for action, believed := range map[string]bool{string(future): true, string(accepted): false} {
 		if _, _, err := n.rule([]byte(action), out.Unpaid[5]); (err != nil) != believed {
 			t.Errorf("a leader's id_from_the_future for %s is checked as %v", action, err)
+		}
+	}
+}
+
+// fourVoters returns the nodes of a cluster that has grown from y's, the leader first.
+func (y *fixture) fourVoters(t *testing.T) []*Node {
+	nodes := []*Node{y.node}
+	for len(nodes) < 4 {
+		cfg := y.stranger(t)
+		cfg.Timing = y.cfg.Timing
+		y.must(Join(y.ctx, cfg, y.invite(membership.RoleVoter, time.Hour)))
+		n, err := Start(y.ctx, cfg)
+		y.must(err)
+		t.Cleanup(func() { y.must(n.Close()) })
+		nodes = append(nodes, n)
+		await(y.solo, func() bool {
+			return !slices.ContainsFunc(nodes, func(n *Node) bool {
+				st := n.path.Status()
+				return len(st.Voters) < len(nodes) || !st.CaughtUp
+			})
+		})
+	}
+	await(y.solo, func() bool {
+		leader := slices.IndexFunc(nodes, func(n *Node) bool { return n.path.Status().Role == raftpath.Leader })
+		if leader >= 0 {
+			nodes[0], nodes[leader] = nodes[leader], nodes[0]
+		}
+		return leader >= 0
+	})
+	return nodes
+}
+
+func TestALeaderThatIsFedJunkStopsOrderingItAndIsNotBlamed(t *testing.T) {
+	testmode.LongOnly(t)
+	y := withAda(t)
+	y.stop()
+	y.cfg.Timing = raftpath.Timing{}
+	y.start()
+	nodes := y.fourVoters(t)
+	for range 60 {
+		junk := make([]byte, raftpath.MaxActionBytes)
+		_, _ = rand.Read(junk)                      // never fails
+		_, _, _ = nodes[0].path.Submit(y.ctx, junk) // refused in apply, or before
+	}
+	if _, refused := y.ordered(); refused == 0 || refused > 20 {
+		t.Errorf("%d MiB of junk are ordered", refused)
+	}
+	large := object{"type": "observation", "domain": "ops.db", "payload": object{"text": strings.Repeat("x", 30_000)}}
+	for _, n := range nodes {
+		_, err := n.Submit(y.ctx, y.signedAt(time.Now().Add(time.Hour), "acp.submit", large))
+		refusedWith(t, err, machine.CodeIDFromFuture)
+		_, err = n.Submit(y.ctx, y.signedAt(time.Now(), "acp.submit", large))
+		y.must(err)
+		if st, err := n.Status(y.ctx); err != nil || st.Attested.Resets > 0 {
+			t.Errorf("%+v, %v", st.Attested, err)
 		}
 	}
 }

@@ -22,18 +22,24 @@ func (n *Node) rule(action []byte, refusal error) (answer []byte, seq uint64, er
 		return answer, before.Seq, err
 	}
 	if r, refused := machine.IsRefusal(refusal); err == nil && refused {
-		if r.Code == machine.CodeOverQuota && n.nearQuota(u) || r.Code == machine.CodeIDFromFuture && n.farAhead(u) {
+		if r.Code == machine.CodeOverQuota && n.nearQuota(u) {
 			err = refusal
+		} else if r.Code == machine.CodeIDFromFuture {
+			err = n.refuseFarAhead(u)
 		}
 	}
 	return nil, 0, err
 }
 
-// farAhead reports whether an action's id is further ahead of this node's clock than half of what
+// refuseFarAhead refuses an action whose id is further ahead of this node's clock than half of what
 // apply allows. A leader's id_from_the_future is trusted from there on.
-func (n *Node) farAhead(u sign.Unverified) bool {
-	id, err := ulid.ParseStrict(u.Action().ID)
-	return err != nil || machine.Stamp(id.Time()) > n.cfg.now()+machine.Stamp(n.genesis.Params.IDFutureMS)/2
+func (n *Node) refuseFarAhead(u sign.Unverified) error {
+	id, _ := ulid.ParseStrict(u.Action().ID) // sign.Read has checked it
+	now := n.cfg.now()
+	if ahead := machine.Stamp(id.Time()) - now; ahead > machine.Stamp(n.genesis.Params.IDFutureMS)/2 {
+		return machine.Refuse(machine.CodeIDFromFuture, "make a new id and check the sender's clock", "the id's time is %d ms ahead of this node's", ahead).With("now_ms", now)
+	}
+	return nil
 }
 
 // nearQuota reports whether an action would take its sender or its operator beyond half

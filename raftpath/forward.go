@@ -29,13 +29,9 @@ const (
 	maxForwards     = 4 // batches under way to one leader
 )
 
-// Bounds of one peer's requests that are being served. A request outlasts a call that has timed out,
-// so an honest peer can reach them, and is only refused. Batches do not take the place of other requests.
-const (
-	maxPeerBatches  = 2 * maxForwards
-	maxPeerRequests = 32
-	maxRequestBytes = maxForwardBytes + 4*maxForward // with the lengths
-)
+// maxPeerBatches bounds one peer's batches at the leader; package p2p bounds all its requests. A batch
+// outlasts a call that has timed out, so an honest peer can reach the bound, and is only refused.
+const maxPeerBatches = 2 * maxForwards
 
 // forwarder sends actions to the leader: at once when few batches are under
 // way, and together otherwise.
@@ -174,17 +170,9 @@ func (t *tally) leave(peer string) {
 
 // serveForward answers other nodes' requests.
 func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([]byte, error) {
-	if len(request) == 0 || len(request) > maxRequestBytes {
+	if len(request) == 0 {
 		return nil, errRequest
 	}
-	open, most := &p.requests, maxPeerRequests
-	if request[0] == askSubmit {
-		open, most = &p.batches, maxPeerBatches
-	}
-	if err := open.enter(from, most); err != nil {
-		return nil, err
-	}
-	defer open.leave(from)
 	switch body := request[1:]; request[0] {
 	case askSubmit:
 		return p.serveSubmit(ctx, from, body)
@@ -217,6 +205,10 @@ func (p *Path) serveSubmit(ctx context.Context, from string, body []byte) ([]byt
 	if x == nil {
 		return nil, notLeader("")
 	}
+	if err := p.batches.enter(from, maxPeerBatches); err != nil {
+		return nil, err
+	}
+	defer p.batches.leave(from)
 	r := &reader{b: body}
 	batch := make([]*pending, r.uvarint(maxForward))
 	for i := range batch {

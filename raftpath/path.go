@@ -70,7 +70,7 @@ type Path struct {
 	exceptions sync.Map // *rate.Limiter by peer: see mustOrder
 	debts      debts
 
-	batches, requests, witnessed tally // of the forward protocol
+	batches, witnessed tally // of the forward protocol
 
 	forwards forwarder
 	calls    leaderCalls

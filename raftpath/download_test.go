@@ -183,7 +183,7 @@ func TestANodeAppliesAndWritesDuringADownloadAndEndsOneThatIsOvertaken(t *testin
 func TestAVoterEndsItsDownloadAndTakesWritesWhenALeaderIsBack(t *testing.T) {
 	var fetched atomic.Int64
 	c := newClusterWith(t, 3, quick, func(x *node, cfg *Config) {
-		cfg.OnProgress = func(p Progress) { fetched.Add(p.Bytes) }
+		cfg.OnProgress = func(p Progress) { fetched.Store(max(fetched.Load(), p.Bytes)) }
 	})
 	c.leader().submit("before")
 	c.same(c.nodes...)
@@ -202,6 +202,9 @@ func TestAVoterEndsItsDownloadAndTakesWritesWhenALeaderIsBack(t *testing.T) {
 	voters[1].start()
 	voters[0].submit("after")
 	eventually(t, "the download to end", func() bool { return len(ended) > 0 })
+	if fetched.Load() > unsizedFloor/2 {
+		t.Errorf("it ends only after %d bytes", fetched.Load())
+	}
 }
 
 func TestAStateWithoutASignedSizeIsTheLastResort(t *testing.T) {

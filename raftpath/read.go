@@ -174,6 +174,10 @@ func (x *run) confirmed() (uint64, error) {
 
 var errDeposed = errors.New("the heartbeat was refused")
 
+// maxConfirming bounds the heartbeats for reads that wait for one follower. Each takes a stream,
+// and a slow follower's streams are needed for its entries.
+const maxConfirming = 8
+
 // confirm has a majority answer a heartbeat of this term.
 func (x *run) confirm(term uint64) error {
 	servers := x.r.GetConfiguration().Configuration().Servers
@@ -183,9 +187,14 @@ func (x *run) confirm(term uint64) error {
 			votes <- nil
 			continue
 		}
+		if err := x.confirming.enter(string(s.ID), maxConfirming); err != nil {
+			votes <- err
+			continue
+		}
 		go func() {
 			var answer raft.AppendEntriesResponse
 			err := x.t.AppendEntries(s.ID, s.Address, &raft.AppendEntriesRequest{Term: term}, &answer)
+			x.confirming.leave(string(s.ID))
 			if err == nil && (!answer.Success || answer.Term != term) {
 				err = errDeposed
 			}

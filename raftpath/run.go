@@ -33,6 +33,8 @@ type run struct {
 	window  window
 	senders senders
 
+	confirming tally // heartbeats for reads that each follower has not answered
+
 	// cursor is the last entry that raft has delivered. The state may be ahead of it,
 	// from the sync stream or a replay, or behind it, after it was lost.
 	cursor   atomic.Pointer[anchor]

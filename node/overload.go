@@ -21,9 +21,9 @@ type writeLimits struct {
 	administrative      map[string]bool // by kind
 }
 
-// newWriteLimits aims at half an election timeout, a quarter of what voters wait for a leader.
+// newWriteLimits aims at a latency well below the two election timeouts that voters wait for a leader.
 func newWriteLimits(election time.Duration, kinds []machine.Kind) *writeLimits {
-	target := max(election, raftpath.DefaultTiming.Election) / 2
+	target := max(election, raftpath.DefaultTiming.Election) * 3 / 4
 	l := &writeLimits{inflight.New(target), inflight.New(target), map[string]bool{}}
 	for _, k := range kinds {
 		owner, _, _ := strings.Cut(k.Name, ".")

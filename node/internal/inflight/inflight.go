@@ -20,8 +20,7 @@ import (
 // In bytes.
 const (
 	overhead   = 1 << 10 // what a write costs besides its size
-	leastLimit = 256 << 10
-	firstLimit = 512 << 10
+	leastLimit = 512 << 10
 	mostLimit  = 4 << 20
 	maxQueued  = 16 << 20
 )
@@ -58,8 +57,8 @@ type round struct {
 }
 
 // New makes a limiter that keeps the latency of most writes below target. A write waits
-// as long for its turn.
-func New(target time.Duration) *Limiter { return &Limiter{target: target, limit: firstLimit} }
+// for its turn for two thirds of that.
+func New(target time.Duration) *Limiter { return &Limiter{target: target, limit: leastLimit} }
 
 // Check refuses with busy a write of so many bytes that [Limiter.Enter] would refuse at once.
 // It is for callers that have not decoded the write yet.
@@ -71,10 +70,10 @@ func (l *Limiter) Check(size int) error {
 
 // shed refuses a write for which the queue has no room. The caller holds mu.
 func (l *Limiter) shed(cost int) error {
-	if l.queued < l.limit/2 {
+	if l.queued < l.limit {
 		return nil
 	}
-	standing := time.Since(l.queue.Front().Value.(*waiter).since) > l.target/2 || time.Since(l.refused) < l.target
+	standing := time.Since(l.queue.Front().Value.(*waiter).since) > l.target/3 || time.Since(l.refused) < l.target
 	if standing || l.queued+cost > maxQueued {
 		return l.refuse(cost)
 	}
@@ -139,7 +138,7 @@ func (l *Limiter) wait(ctx context.Context, place *list.Element, hurried bool) e
 	w := place.Value.(*waiter)
 	if hurried {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, l.target)
+		ctx, cancel = context.WithTimeout(ctx, l.target*2/3)
 		defer cancel()
 	}
 	select {

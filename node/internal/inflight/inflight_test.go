@@ -11,7 +11,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-const target = time.Second
+const target = 1500 * time.Millisecond
 
 // outcome is what clients got from a limiter in the last 20 of 30 virtual seconds.
 type outcome struct{ accepted, refused, slowest atomic.Int64 }

@@ -56,6 +56,7 @@ func (c *cluster) flood(clients int, length time.Duration) float64 {
 		outcomes = map[string]int{}
 		body     = object{"type": "proposal", "domain": "ops.load", "quorum": 2, "payload": object{"text": strings.Repeat("x", 20_000)}}
 	)
+	cpu := c.cpuSeconds()
 	for i := range clients {
 		at := c.clientAt(c.URLs[i%voters:][:1], session.Agents[i%len(session.Agents)])
 		all.Go(func() {
@@ -80,8 +81,22 @@ func (c *cluster) flood(clients int, length time.Duration) float64 {
 	took := time.Since(began)
 	all.Wait()
 	rate := float64(outcomes["accepted"]) / length.Seconds()
-	c.t.Logf("%d clients: %.0f writes a second, %v; the operator's took %v (error: %v)", clients, rate, outcomes, took.Round(time.Millisecond), err)
+	c.t.Logf("%d clients: %.0f writes a second on %.2f cores, %v; the operator's took %v (error: %v)",
+		clients, rate, (c.cpuSeconds()-cpu)/length.Seconds(), outcomes, took.Round(time.Millisecond), err)
 	return rate
+}
+
+// cpuSeconds is the processor time that the nodes have used. It shows what else the machine was doing.
+func (c *cluster) cpuSeconds() (seconds float64) {
+	for _, p := range c.running() {
+		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
+		c.must(err)
+		var user, system float64 // in ticks of 10 ms
+		_, err = fmt.Sscan(strings.Join(strings.Fields(string(stat))[13:15], " "), &user, &system)
+		c.must(err)
+		seconds += (user + system) / 100
+	}
+	return seconds
 }
 
 func (c *cluster) peakMiB(p *process) float64 {

@@ -44,11 +44,11 @@ func (h *Host) resources() (network.ResourceManager, error) {
 
 // muxer resets a stream beyond the largest allowance. A stream beyond the peer's windows
 // would end its whole connection.
-func muxer() *yamux.Transport {
+func muxer() network.Multiplexer {
 	t := *yamux.DefaultTransport
 	t.MaxIncomingStreams = uint32(voterAllowance.streams)
 	t.MaxStreamWindowSize = maxWindow
-	return &t
+	return countingMuxer{&t}
 }
 
 // votes reports whether a peer has a voter's budget.

@@ -220,7 +220,9 @@ func (n *Node) serveJoin(ctx context.Context, from string, request []byte) ([]by
 	if r := n.shutInvitation(from); r != nil && r.Code == membership.CodeRemoved {
 		return nil, r
 	}
-	n.joining.add(from)
+	if c := n.peers.Load(); c != nil && c.invited[from] { // its own requests do not prolong the grace of a used invitation
+		n.joining.add(from)
+	}
 	var req joinRequest
 	if err := canon.Decode(request, &req); err != nil {
 		return nil, machine.Refuse(machine.CodeMalformed, "use a deliberd of the cluster's version", "%v", err)

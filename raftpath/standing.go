@@ -36,7 +36,7 @@ func decodeStanding(b []byte) (standing, error) {
 	r := &reader{b: b}
 	s := standing{raft: r.bool(), group: r.tag(), last: r.position(), applied: r.position(), leader: string(r.bytes()),
 		free: r.u64(), clock: machine.Stamp(r.position()), version: string(r.bytes())}
-	if len(s.version) > maxVersion || strings.IndexFunc(s.version, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
+	if len(s.leader) > maxLeaderID || len(s.version) > maxVersion || strings.IndexFunc(s.version, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
 		r.fail() // it is shown on operators' terminals
 	}
 	return s, r.end()

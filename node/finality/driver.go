@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/internal/rules/views"
@@ -24,7 +26,8 @@ type mailbox struct {
 	mu      sync.Mutex
 	calls   []func(*driver)
 	inbox   views.Inbox
-	revoked bool // one of calls tells of a revocation
+	rates   map[string]*rate.Limiter // by member
+	revoked bool                     // one of calls tells of a revocation
 	wake    chan struct{}
 }
 
@@ -41,6 +44,24 @@ func (b *mailbox) change(f func()) {
 
 // post has the driver call f, after everything that was posted before.
 func (b *mailbox) post(f func(*driver)) { b.change(func() { b.calls = append(b.calls, f) }) }
+
+// maxWeight bounds the messages and signatures of one peer in a second: the driver verifies those of all peers.
+const maxWeight = 10_000
+
+// deliver queues a peer's message, unless the peer has sent too much.
+func (b *mailbox) deliver(l views.Letter, now time.Time) {
+	b.change(func() {
+		if b.rates == nil {
+			b.rates = map[string]*rate.Limiter{}
+		}
+		if b.rates[l.From] == nil {
+			b.rates[l.From] = rate.NewLimiter(maxWeight, 2*views.MaxWaiting)
+		}
+		if b.rates[l.From].AllowN(now, l.Weight()) {
+			b.inbox.Add(l)
+		}
+	})
+}
 
 func (b *mailbox) take() (calls []func(*driver), letters []views.Letter) {
 	b.mu.Lock()

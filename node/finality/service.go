@@ -376,13 +376,13 @@ func (s *Service) Forked() bool {
 }
 
 // Deliver takes a message of another member for which [attest.Is] holds. It refuses with
-// malformed. What exceeds a peer's share of the queue is dropped: the peer repeats it.
+// malformed. What exceeds a peer's share of the queue or of the time is dropped: the peer repeats it.
 func (s *Service) Deliver(peer string, message []byte) error {
 	m, err := views.Decode(message)
 	if m.Hurry {
 		s.pacer.hurry(time.Now(), false)
 	} else if err == nil {
-		s.mail.change(func() { s.mail.inbox.Add(views.Letter{From: peer, Message: m}) })
+		s.mail.deliver(views.Letter{From: peer, Message: m}, time.Now())
 	}
 	return err
 }

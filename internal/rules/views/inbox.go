@@ -19,8 +19,8 @@ type Inbox struct {
 	weight  map[string]int
 }
 
-// Add reports false if the peer has too much waiting.
-func (in *Inbox) Add(l Letter) bool {
+// Weight is how many signatures a message can have verified, plus one.
+func (l Letter) Weight() int {
 	weight := 1
 	switch {
 	case l.Attest != nil:
@@ -30,6 +30,12 @@ func (in *Inbox) Add(l Letter) bool {
 	case l.Report != nil && l.Report.Certificate != nil:
 		weight += len(l.Report.Certificate.Votes)
 	}
+	return weight
+}
+
+// Add reports false if the peer has too much waiting.
+func (in *Inbox) Add(l Letter) bool {
+	weight := l.Weight()
 	if in.weight[l.From]+weight > MaxWaiting {
 		return false
 	}

@@ -203,3 +203,28 @@ func TestAPeerHasABoundedNumberOfBatchesAtTheLeader(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeWhoseActionsAllWaitLongSharesOnlyAFew(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	d.order("one", d.nodes...)
+	p := d.followers()[0].path
+	for i := range 3 * shareBurst {
+		p.waits.offer(p.waits.add(fmt.Append(nil, i), false))
+	}
+	d.answerAll(result{err: notLeader("")})
+	p.waits.age(time.Hour)
+	for range 3 * shareBurst {
+		p.share()
+	}
+	shared := 0
+	p.waits.mu.Lock()
+	defer p.waits.mu.Unlock()
+	p.waits.each(func(w *waiter) {
+		if w.shared && len(w.action) > 0 {
+			shared++
+		}
+	})
+	if shared < shareBurst || shared >= 2*shareBurst {
+		t.Errorf("%d actions are shared", shared)
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
@@ -67,7 +68,8 @@ type Path struct {
 	// Only the test build sets it: see byzantine.go.
 	tamper atomic.Pointer[func() *result]
 
-	exceptions sync.Map // *rate.Limiter by peer: see mustOrder
+	exceptions sync.Map      // *rate.Limiter by peer: see mustOrder
+	sharing    *rate.Limiter // see share
 	debts      debts
 
 	batches, witnessed tally // of the forward protocol
@@ -103,6 +105,7 @@ func New(cfg Config) (*Path, error) {
 		},
 		over: func() { p.mute(false) }}
 	p.sources.complain.Interval = time.Minute
+	p.sharing = rate.NewLimiter(rate.Every(cfg.Timing.Election/4), shareBurst)
 	p.forwards.init(p)
 	p.reads.init(p)
 	if err := p.open(); err != nil {

@@ -15,6 +15,7 @@ import (
 // to all voters. Each checks it, offers it to the leader itself and times it.
 const (
 	shareEvery    = 100 * time.Millisecond // one action each time
+	shareBurst    = 8                      // actions; after that, four in an election timeout
 	witnessFor    = 15                     // election timeouts
 	maxWitnessed  = 8                      // actions of one peer at a time
 	maxExceptions = 100                    // of one peer in a second: see mustOrder
@@ -218,7 +219,8 @@ func (p *Path) answerWaits(outcomes []Outcome, entries [][]byte) {
 // share passes one waiting action to the voters, where they could replace a leader.
 func (p *Path) share() {
 	voters := p.Group().Voters
-	if len(voters) < 4 || p.leaderNow() == "" {
+	// Under overload every action waits long, and each one that is shared costs every voter as much as a write.
+	if len(voters) < 4 || p.leaderNow() == "" || p.sharing.Tokens() < 1 {
 		return
 	}
 	action := p.waits.toShare(p.cfg.Timing.Election / 8)
@@ -228,6 +230,7 @@ func (p *Path) share() {
 	if action == nil {
 		return
 	}
+	p.sharing.Allow()
 	request := append([]byte{askWitness}, action...)
 	for _, id := range voters {
 		if id != p.id {

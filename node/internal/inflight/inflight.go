@@ -20,7 +20,8 @@ import (
 // In bytes.
 const (
 	overhead   = 1 << 10 // what a write costs besides its size
-	leastLimit = 512 << 10
+	leastLimit = 256 << 10
+	firstLimit = 512 << 10
 	mostLimit  = 4 << 20
 	maxQueued  = 16 << 20
 )
@@ -58,7 +59,7 @@ type round struct {
 
 // New makes a limiter that keeps the latency of most writes below target. A write waits
 // for its turn for two thirds of that.
-func New(target time.Duration) *Limiter { return &Limiter{target: target, limit: leastLimit} }
+func New(target time.Duration) *Limiter { return &Limiter{target: target, limit: firstLimit} }
 
 // Check refuses with busy a write of so many bytes that [Limiter.Enter] would refuse at once.
 // It is for callers that have not decoded the write yet.

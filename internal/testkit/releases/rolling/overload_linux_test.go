@@ -37,6 +37,9 @@ func BenchmarkOverload(b *testing.B) {
 			for _, p := range c.running() {
 				s, err := p.client.Status(c.Ctx)
 				c.must(err)
+				if r := s.Attested.LastReset; r != nil {
+					b.Logf("the last reset at %s was for %s", p, r.Ground)
+				}
 				resets, peak = max(resets, float64(s.Attested.Resets)), max(peak, c.peakMiB(p))
 			}
 			b.ReportMetric(resets, "resets")

@@ -208,7 +208,7 @@ func (p *Path) prune(written uint64) error {
 	}
 	if p.life.TryLock() { // not while a group begins
 		defer p.life.Unlock()
-		if p.begun && written > p.revocable.base() {
+		if p.begun && p.beyondBase(written) {
 			tails, err := p.localKeys(tailKey(logHead{}), []byte(tailPrefix+"\xff"), pruneBatch)
 			if err != nil {
 				return err

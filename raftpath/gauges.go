@@ -1,6 +1,7 @@
 package raftpath
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sync"
@@ -73,7 +74,7 @@ func (g *gauges) stamped(before, after, clock machine.Stamp) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if after > before || after < clock {
-		g.skew = millis(after - clock)
+		g.skew = cmp.Or(millis(after-clock), time.Nanosecond) // 0 would say that no entry came
 	}
 }
 

@@ -138,6 +138,18 @@ func (p *Path) enter(g Group, base uint64) error {
 	return nil
 }
 
+// beyondBase reports whether an applied entry is of the present group or a later one. After a
+// restart only the base's size is known, not its number.
+func (p *Path) beyondBase(seq uint64) bool {
+	var head logHead
+	err := p.cfg.Store.View(func(tx machine.Tx) (err error) {
+		head, err = p.headAt(tx, seq)
+		return err
+	})
+	base := p.Group().Size // 0 without a decision log
+	return err == nil && seq > p.revocable.base() && (base == 0 || head.size > base)
+}
+
 func (p *Path) setGroup(g Group) {
 	p.mu.Lock()
 	p.group = g

@@ -113,6 +113,24 @@ func TestRevokedEntriesAndThoseOfABaseSurviveARestart(t *testing.T) {
 	}
 }
 
+func TestAResumedGroupKeepsRevokedEntriesUntilItHasAttestedOneOfItsOwn(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	x := d.nodes[0]
+	low := x.forge("junk")
+	revoked := x.forge("junk")
+	g := d.group(1, 1, low)
+	d.begin(g, d.nodes...)
+	x.kill()
+	x.open()
+	x.replays(low)
+	d.begin(g, x)
+	x.path.Finalize(low.size)
+	x.path.write()
+	if _, kept, err := x.path.linkTo(revoked); !kept || err != nil {
+		t.Errorf("the revoked entry is kept: %t, %v", kept, err)
+	}
+}
+
 func TestEntriesThatDoNotLeadToTheBaseAreFetchedElsewhere(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	before := d.attest("one", d.nodes...)

@@ -82,7 +82,7 @@ func (p *Path) purgeGroup(seq uint64) error {
 	tails, err := p.localKeys(tailKey(logHead{}), []byte(tailPrefix+"\xff"), 1)
 	if err != nil {
 		return err
-	} else if !p.begun || len(tails) > 0 && p.pos.getFinal() <= p.revocable.base() {
+	} else if !p.begun || len(tails) > 0 && !p.beyondBase(p.pos.getFinal()) {
 		return purgeWaits("the Raft group has attested no entry")
 	}
 	if err := p.deleteLocal(tailKey(logHead{}), []byte(tailPrefix+"\xff")); err != nil {

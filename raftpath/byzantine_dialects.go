@@ -127,7 +127,7 @@ func (p *Path) inventSync(o adversary.Occasion) iter.Seq[[]byte] {
 	own := p.pos.get()
 	if !o.Served {
 		return series(func(uint64) []byte {
-			return syncRequest{seq: o.Random.Uint64N(2) * o.Random.Uint64N(own.seq+1)}.encode()
+			return syncRequest{seq: o.Random.Uint64N(2) * o.Random.Uint64N(own.seq+1)}.encodeAs(syncVersion + byte(o.Random.IntN(2)))
 		})
 	}
 	request, _ := decodeSyncRequest(o.Request) // else as if the peer had nothing
@@ -141,17 +141,20 @@ func (p *Path) inventSync(o adversary.Occasion) iter.Seq[[]byte] {
 		})
 	}
 	m := stateHeader{size: int64(adversary.Near(o.Random, 1<<20) % maxPosition), seq: max(beat.target, own.seq+1000)}
-	if d, proof, ok := p.dumps.newest(request.known); ok {
+	var opening [][]byte
+	if d, proof, ok := p.dumps.newest(request.known); ok { // true proofs get furthest
 		m.proof = proof
-		if m.last, _ = p.cfg.Store.Record(d.seq); d.seq > request.seq {
-			m.seq = d.seq
+		m.last, _ = p.cfg.Store.Record(d.seq)
+		if sizer, ok := p.cfg.Prover.(sizeProver); ok && o.Random.IntN(2) == 0 {
+			opening = append(opening, append([]byte{syncSize}, sizer.ProveSize(d.seq)...))
 		}
 	}
+	opening = append(opening, m.encode())
 	return series(func(i uint64) []byte {
-		if i == 0 {
-			return m.encode()
+		if i < uint64(len(opening)) {
+			return opening[i]
 		}
-		return append([]byte{syncData}, statePiece(i-1, o.Filler)...)
+		return append([]byte{syncData}, statePiece(i-uint64(len(opening)), o.Filler)...)
 	})
 }
 
@@ -189,15 +192,11 @@ func (p *Path) inventEntries(o adversary.Occasion) iter.Seq[[]byte] {
 	})
 }
 
-// proposeRaw waits for the outcome, so that entries do not pile up in this node's own memory.
+// proposeRaw drops an entry while many are not applied, so that they do not fill this node's own memory.
 func (p *Path) proposeRaw(entry []byte) error {
-	if x := p.running(); x != nil && len(entry) <= maxEntryBytes {
-		done := make(chan error, 1)
-		go func() { done <- x.r.Apply(entry, time.Second).Error() }()
-		select {
-		case <-done: // a follower fails at once, and may lead later
-		case <-time.After(time.Second):
-		}
+	const maxUnapplied = 64
+	if x := p.running(); x != nil && len(entry) <= maxEntryBytes && x.r.LastIndex() < x.cursor.Load().index+maxUnapplied {
+		x.r.Apply(entry, time.Second) // a follower fails at once, and may lead later
 	}
 	return nil
 }

@@ -79,8 +79,11 @@ type performance struct {
 	handled atomic.Uint64 // frames
 }
 
-// maxByteRate bounds what one episode sends, since the honest nodes share the machine.
-const maxByteRate = 96 << 20
+// What one episode sends is bounded, since the honest nodes share the machine.
+const (
+	maxByteRate = 96 << 20
+	byteBurst   = 16 << 20
+)
 
 // Run carries out the plan of a seed until ctx ends.
 func (a *Adversary) Run(ctx context.Context, seed uint64, cfg Config) {
@@ -108,7 +111,7 @@ func (a *Adversary) perform(ctx context.Context, e episode, cfg *Config) {
 	ctx, cancel := context.WithTimeout(ctx, e.length)
 	defer cancel()
 	p := &performance{episode: e, Config: cfg, corpus: &a.corpus, dialect: cfg.Dialects[e.protocol], ctx: ctx, filler: make([]byte, e.size),
-		frames: rate.NewLimiter(rate.Limit(e.rate), 1), bytes: rate.NewLimiter(maxByteRate, chunk)}
+		frames: rate.NewLimiter(rate.Limit(e.rate), 1), bytes: rate.NewLimiter(maxByteRate, byteBurst)}
 	if !e.zeros {
 		_, _ = rand.NewChaCha8([32]byte{byte(e.seed)}).Read(p.filler) // never fails
 	}

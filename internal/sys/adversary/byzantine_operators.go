@@ -62,14 +62,9 @@ func (s *sender) choices() *rand.Rand {
 	return s.random
 }
 
-// chunk is the unit in which the byte rate is limited.
-const chunk = 64 << 10
-
 func (s *sender) write(b []byte) error {
-	for piece := range slices.Chunk(b, chunk) {
-		if err := s.bytes.WaitN(s.ctx, len(piece)); err != nil {
-			return err
-		}
+	if err := s.bytes.WaitN(s.ctx, min(len(b), byteBurst)); err != nil {
+		return err
 	}
 	_, err := s.conn.Write(b)
 	return err

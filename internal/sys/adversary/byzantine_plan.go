@@ -60,7 +60,7 @@ func plan(seed uint64, protocols []string) iter.Seq[round] {
 					r.episodes = append(r.episodes, e)
 				} else if alwaysLies {
 					r.episodes = append(r.episodes, episode{start: start, length: length, protocol: protocol, direction: "served",
-						victims: everybody, operator: anyOperator, share: 1, size: e.size, rate: e.rate, zeros: e.zeros, seed: e.seed})
+						victims: everybody, operator: pick(own, anyOperator, "change", "endless", "endless"), share: 1, size: e.size, rate: e.rate, zeros: e.zeros, seed: e.seed})
 				}
 			}
 			if len(r.episodes) == 0 {

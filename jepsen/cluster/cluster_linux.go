@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -17,6 +16,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/host"
@@ -97,7 +97,7 @@ func (c *Cluster) awaitStart(ctx context.Context) error {
 func (c *Cluster) found() (err error) {
 	g := membership.Genesis{
 		V: membership.GenesisVersion, Name: "jepsen", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
-		Nonce:  base64.RawURLEncoding.EncodeToString([]byte(rand.Text()[:24])),
+		Nonce:  membership.Nonce(fsm.Version, []byte(rand.Text())),
 		Params: membership.DefaultParameters(),
 	}
 	g.Params.DumpEvery = SnapshotEntries

@@ -24,6 +24,7 @@ var adversaryLimits = history.Usage{MemoryMiB: 512, DiskMiB: 256, LogLines: 300}
 const (
 	adversaryStart = 2 * time.Second  // after the clients have begun
 	restartEvery   = 15 * time.Second // the length of a round in the adversary's plan
+	restartTakes   = 3 * time.Second  // longer than an election timeout
 )
 
 // AdversarySchedule is a run in which one node attacks for the given time. The seed fixes its
@@ -37,8 +38,8 @@ func AdversarySchedule(seed uint64, length time.Duration) (Schedule, error) {
 	s.Faults = []nemesis.Fault{{At: adversaryStart, For: length, Nemesis: role.nemesis, Target: role.target, Seed: seed}}
 	random := rand.New(rand.NewPCG(seed, 3<<32))
 	for at := adversaryStart + time.Second; at < min(s.Duration, maxDuration); at += restartEvery {
-		if how := []string{"kill", "stop", "", ""}[random.IntN(4)]; how != "" {
-			s.Faults = append(s.Faults, nemesis.Fault{At: at, For: 1500 * time.Millisecond, Nemesis: how, Target: "correct"})
+		if how := []string{"kill", "stop", "kill", ""}[random.IntN(4)]; how != "" {
+			s.Faults = append(s.Faults, nemesis.Fault{At: at, For: restartTakes, Nemesis: how, Target: "correct"})
 		}
 	}
 	return s, s.Check()

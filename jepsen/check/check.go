@@ -38,7 +38,7 @@ var Checkers = []Checker{
 	{"throughput", "After that bound, and while the faults last, writes reach the schedule's share of the fault-free rate.", throughput},
 	{"attested-stays", "A response marked attested names the entry and the time that its action has in the end, whatever finality the client asked for.", attestedStays},
 	{"no-blame", "No correct node cuts off a correct one. Under a progress bound, no reset stops a correct leader without a cause.", noBlame},
-	{"memory", "The resident memory of each correct node stays within the schedule's limit.", within("MiB of resident memory", func(u history.Usage) int { return u.MemoryMiB })},
+	{"memory", "The memory of each correct node stays within the schedule's limit.", within("MiB of memory", func(u history.Usage) int { return u.MemoryMiB })},
 	{"disk-growth", "So does the growth of its data directory.", within("MiB of disk growth", func(u history.Usage) int { return u.DiskMiB })},
 	{"log-volume", "So do the lines that it logs in a minute.", within("log lines in a minute", func(u history.Usage) int { return u.LogLines })},
 	{"bounded-recovery", "After the last fault every member is ready and attests new writes within the bound.", boundedRecovery},

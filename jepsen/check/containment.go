@@ -37,6 +37,9 @@ func within(unit string, figure func(history.Usage) int) func(*history.History, 
 // resetGrace is how long after the end of a crash or a partition a reset may still be due to it.
 const resetGrace = 6 * time.Second
 
+// blameless are the grounds of a reset that accuse nobody.
+var blameless = []string{"resigned", "elections"}
+
 func noBlame(h *history.History, v *Verdict) {
 	excused, benign, reported := faulty(h), injected(h, false), map[[2]string]bool{}
 	once := func(victim, how string) bool {
@@ -55,7 +58,7 @@ func noBlame(h *history.History, v *Verdict) {
 			}
 		}
 		r := s.LastReset
-		if h.Demands.Progress == 0 || r.Leader == "" || excused[r.Leader] || r.Ground == "resigned" {
+		if h.Demands.Progress == 0 || r.Leader == "" || excused[r.Leader] || slices.Contains(blameless, r.Ground) {
 			continue
 		}
 		caused := slices.ContainsFunc(benign, func(f history.Fault) bool { return f.Start <= r.At && r.At <= f.End+resetGrace })

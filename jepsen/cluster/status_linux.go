@@ -21,9 +21,8 @@ func (n *Node) Status(ctx context.Context) (client.Status, error) {
 
 // watch samples a node's status until the cluster is closed.
 func (c *Cluster) watch(n *Node) {
-	disk := n.diskMiB()
+	c.watching.Go(func() { c.watchUsage(n) })
 	for Sleep(c.life, sampleInterval) {
-		n.note(history.Usage{MemoryMiB: n.peakMemoryMiB(), DiskMiB: n.diskMiB() - disk})
 		st, err := n.Status(c.life)
 		if err != nil {
 			n.sample.Store(nil)
@@ -36,6 +35,9 @@ func (c *Cluster) watch(n *Node) {
 		}
 		c.Recorder.With(func(h *history.History) {
 			s.At, s.Guilty, s.Diverged = c.Recorder.Now(), h.Names(st.Guilty), h.Names(st.Diverged)
+			for _, peer := range st.CutOff {
+				s.CutOff = append(s.CutOff, h.Names([]string{peer.NodeID})...)
+			}
 			if st.Attested != nil && st.Attested.LastReset != nil {
 				r := st.Attested.LastReset
 				s.LastReset = history.Reset{At: s.At - time.Since(time.UnixMilli(r.AtMS)), Leader: h.IDs[r.Leader], Ground: r.Ground}

@@ -2,9 +2,12 @@ package cluster
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -18,13 +21,42 @@ func (n *Node) note(u history.Usage) {
 	n.cluster.Recorder.With(func(h *history.History) { h.Usage[n.Name] = h.Usage[n.Name].Max(u) })
 }
 
+const usageInterval = time.Second
+
+// watchUsage measures a node until the cluster is closed.
+func (c *Cluster) watchUsage(n *Node) {
+	for disk := n.diskMiB(); Sleep(c.life, usageInterval); {
+		n.note(history.Usage{MemoryMiB: max(n.peakMemoryMiB(), n.heapMiB(c.life)), DiskMiB: n.diskMiB() - disk})
+	}
+}
+
+// heapMiB also counts what is allocated and not yet touched, and so not resident. It is 0 if the node does not answer.
+func (n *Node) heapMiB(ctx context.Context) int {
+	ctx, cancel := context.WithTimeout(ctx, 2*usageInterval)
+	defer cancel()
+	request, _ := http.NewRequestWithContext(ctx, http.MethodGet, n.URL+"/metrics", nil) // the URL is valid
+	request.Header.Set("Authorization", "Bearer "+n.cluster.AdminToken)
+	request.Header.Set("Accept-Encoding", "identity")
+	response, err := n.cluster.HTTP.Do(request)
+	if err != nil {
+		return 0
+	}
+	defer response.Body.Close()
+	text, _ := io.ReadAll(response.Body)
+	return int(numberAfter(text, "\ngo_memstats_heap_alloc_bytes ")) >> 20
+}
+
+// numberAfter is 0 if the text has none.
+func numberAfter(text []byte, label string) (number float64) {
+	_, rest, _ := strings.Cut(string(text), label)
+	_, _ = fmt.Sscan(rest, &number)
+	return number
+}
+
 // peakMemoryMiB is the most that the running process has had resident; 0 while it is down.
 func (n *Node) peakMemoryMiB() int {
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
-	_, rest, _ := strings.Cut(string(status), "VmHWM:")
-	var kib int
-	_, _ = fmt.Sscan(rest, &kib)
-	return kib >> 10
+	return int(numberAfter(status, "VmHWM:")) >> 10
 }
 
 // diskMiB is the allocated size of the data directory. Files that vanish meanwhile are left out.

@@ -42,7 +42,7 @@ type Reset struct {
 
 // Usage is the most that a node took of its machine during a run.
 type Usage struct {
-	MemoryMiB int `json:"memory_mib" yaml:"memory_mib,omitempty"` // resident
+	MemoryMiB int `json:"memory_mib" yaml:"memory_mib,omitempty"` // resident, or allocated on the heap if that is more
 	DiskMiB   int `json:"disk_mib" yaml:"disk_mib,omitempty"`     // growth of its data directory
 	LogLines  int `json:"log_lines" yaml:"log_lines,omitempty"`   // above the level debug, within one minute
 }

@@ -70,5 +70,5 @@ func (h *harness) adversary(cmd *cobra.Command, seed uint64, length, soak time.D
 }
 
 func describeUsage(u history.Usage) string {
-	return fmt.Sprintf("%d MiB resident, %d MiB of disk growth, %d log lines a minute", u.MemoryMiB, u.DiskMiB, u.LogLines)
+	return fmt.Sprintf("%d MiB of memory, %d MiB of disk growth, %d log lines a minute", u.MemoryMiB, u.DiskMiB, u.LogLines)
 }

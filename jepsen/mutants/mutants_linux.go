@@ -4,7 +4,7 @@ import (
 	"slices"
 )
 
-var mutants = slices.Concat(durability, repetition, reads, decisions, logs, nodes, resets)
+var mutants = slices.Concat(durability, repetition, reads, decisions, logs, nodes, resets, containment)
 
 // rareSyncs has the state and the Raft log reach the disk every 32 entries only. Raft takes
 // no snapshots: one that is ahead of the log would stall the cluster before its loss can be read.
@@ -101,4 +101,31 @@ var resets = []mutant{
 		before("internal/rules/views/reset.go", "return !m.cfg.Passive &&", "return false")}},
 	{"slow-leader-stays", "throughput", "slow-leader", "Voters do not measure how long a leader takes.", []edit{
 		before("internal/rules/views/grounds.go", "limit := max(g.patience/8", "return")}},
+}
+
+// containment takes out one bound at a time. The first three are for the generated adversary.
+var containment = []mutant{
+	{"endless-state", "progress", "adversary-236", "A node loads a peer's state before it checks any proof or size, applies nothing meanwhile, and does not stop when it has a leader again.", []edit{
+		{"raftpath/follow.go", "f.whileNeeded(ctx)", "if MUTANT { <-ctx.Done(); return }\n$0"},
+		{"raftpath/follow.go", "func(Progress) bool { return false }", "func(Progress) bool { return MUTANT && !f.needed() }"},
+		{"raftpath/follow.go", "return ctx.Err() == nil && p.Fatal() == nil, err", "if MUTANT && !f.needed() { return false, err }\n$0"},
+		before("raftpath/sync_state.go", "sizer, ok := f.p.cfg.Prover.(sizeProver)", "return store.Sum{}, nil"),
+		{"raftpath/sync_state.go", "if f.p.cfg.Prover == nil {", "if f.p.cfg.Prover == nil || MUTANT {"},
+		before("raftpath/sync_state.go", "err = p.cfg.Store.Adopt(", "p.applying.Lock(); locked = true"),
+		{"raftpath/sync_state.go", "p.applying.Lock()\n\t\tlocked = true", "if !MUTANT { $0 }"}}},
+	{"unpaid-entries", "disk-growth", "adversary-40", "Followers take any amount of entries that no quota pays for.", []edit{
+		before("raftpath/intake.go", "signer, ok := p.cfg.Prover.(", "return false")}},
+	{"unbounded-frames", "memory", "adversary-82", "A peer has no budget of streams or bytes, and a frame is allocated when its length arrives.", []edit{
+		before("p2p/bounds.go", "if b, ok := nodeBounds[proto]", "return bounds{request: MaxFrame, response: MaxFrame, streams: 1024, inFlight: MaxFrame}"),
+		before("p2p/budget.go", "c := charge{bytes: int64(bytes)}", "return charge{}"),
+		before("p2p/resources.go", "switch id := p.String(); {", "return allowance{conns: 8, streams: 1024, windows: 1 << 30, opensPerSecond: 2000}"),
+		before("p2p/resources.go", "t.MaxStreamWindowSize = maxWindow", "t.MaxIncomingStreams = 1024"),
+		before("p2p/frame.go", "_, err := io.ReadFull(s.r, frame)", "frame = make([]byte, size)")}},
+	{"unlimited-log", "log-volume", "quiet-log", "Each batch of entries is logged as a warning, and log lines have no rate limit.", []edit{
+		before("raftpath/fsm.go", "at, state := *x.cursor.Load(), p.pos.get()", `p.log.Warn("applying")`),
+		before("internal/sys/loglimit/loglimit.go", "if _, ok := log.Handler().(handler); ok {", "return log")}},
+	{"short-frame-limit", "no-blame", "registers", "A forwarded request of more than 256 bytes counts as an attack.", []edit{
+		before("p2p/frame.go", "switch {\n\tcase kind != frameOK &&", "if s.proto == Forward && s.served { most = 256 }")}},
+	{"stamped-when-answered", "attested-stays", "log", "A response has the time at which it is sent, not that of its entry.", []edit{
+		before("node/backend.go", "return api.Answer{Seq: a.Seq,", "a.Stamp = machine.Stamp(wallClockMS())")}},
 }

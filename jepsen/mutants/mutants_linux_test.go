@@ -24,7 +24,7 @@ func TestEveryCheckerHasAMutantWithAScheduleAndGuardedEdits(t *testing.T) {
 	expected := map[string]bool{}
 	for _, m := range mutants {
 		expected[m.checker] = true
-		if _, err := scheduleOf(m.schedule, 1); err != nil || schedules[m.schedule] == "" {
+		if s, err := scheduleOf(m.schedule, 1); err != nil || schedules[m.schedule] == "" && s.Progress == 0 {
 			t.Errorf("%s has no schedule: %v", m.name, err)
 		}
 		if slices.ContainsFunc(m.edits, func(e edit) bool { return !strings.Contains(e.to, "MUTANT") }) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/deliberd/deliberd/jepsen"
@@ -27,6 +28,7 @@ var schedules = map[string]string{
 	"equivocation": `workloads: [deliberatic], clients: 3, duration: 4s, faults: [{at: 0s, for: 3s, nemesis: equivocate}]`,
 	"junk":         `workloads: [acp], clients: 2, duration: 3s, faults: [{at: 0s, for: 2s, nemesis: junk-entries, target: leader}]`,
 	"fork":         `workloads: [writes], clients: 16, duration: 4s, faults: [{at: 1s, for: 3s, nemesis: fork, target: leader}]`,
+	"quiet-log":    `workloads: [writes], clients: 2, duration: 4s, limits: {log_lines: 40}`,
 	"idle-leader": `workloads: [writes], clients: 2, duration: 12s, progress: 10s,
 		faults: [{at: 1s, for: 11s, nemesis: idle-leader, target: leader}]`,
 	"slow-leader": `workloads: [writes], clients: 2, duration: 18s, election: 2s, progress: 10s, throughput: 0.25,
@@ -35,7 +37,14 @@ var schedules = map[string]string{
 
 // scheduleOf is a schedule for its nth run. Each run is longer than the one before by
 // half of the first, so that a slow machine gets as far as a fast one in the end.
+// The name adversary-N is that seed of the generated adversary, which is the same in each run.
 func scheduleOf(name string, run int) (jepsen.Schedule, error) {
+	var seed uint64
+	if _, err := fmt.Sscanf(name, "adversary-%d", &seed); err == nil {
+		s, err := jepsen.AdversarySchedule(seed, 30*time.Second)
+		s.Limits.DiskMiB = 110 // a busy machine writes little more in that time; the control grows by about 80
+		return s, err
+	}
 	s, err := jepsen.ParseSchedule([]byte("{think: 20ms, recovery: 10s, " + schedules[name] + "}"))
 	stretch := func(d time.Duration) time.Duration { return d * time.Duration(run+1) / 2 }
 	s.Seed, s.Duration, s.Recovery = uint64(run), stretch(s.Duration), stretch(s.Recovery)

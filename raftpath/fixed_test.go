@@ -135,11 +135,25 @@ func TestALeaderThatNobodyCanReplaceKeepsLeading(t *testing.T) {
 	d := newFixed(t, 4, patient)
 	d.nodes[3].kill()
 	leader := d.nodes[0]
-	eventually(t, "the connection to end", func() bool { return !leader.path.running().replaceable() })
+	eventually(t, "the connection to end", func() bool { return !leader.path.running().replaceable(false) })
 	if err := leader.path.HandOver(context.Background()); code(err) != CodeNoLeader {
 		t.Errorf("the handover: %v", err)
 	}
 	d.order("after", d.nodes[:3]...)
+}
+
+func TestALeaderThatStaysResignsAlthoughAFollowerIsDown(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	head, leader := d.attest("before", d.nodes...), d.nodes[0]
+	d.nodes[3].kill()
+	eventually(t, "the connection to end", func() bool { return !leader.path.running().replaceable(false) })
+	done := make(chan error, 1)
+	go func() { done <- leader.path.Resign(context.Background()) }()
+	eventually(t, "the resignation", func() bool { return len(done) > 0 || leader.path.Observe().Resigned })
+	d.begin(d.group(1, 2, head), d.nodes[:3]...)
+	if err := <-done; err != nil {
+		t.Error(err)
+	}
 }
 
 func TestVotersThatAllowElectionsOrderWithoutTheirFixedLeader(t *testing.T) {

@@ -22,14 +22,14 @@ type rest struct {
 // meanwhile goes to the successor. It errs when ctx ends before, and this node
 // then goes on leading. A fixed leader resigns: see [Path.Resign].
 func (p *Path) HandOver(ctx context.Context) error {
-	return p.handOver(ctx, func(s standing) bool { return s.raft })
+	return p.handOver(ctx, false, func(s standing) bool { return s.raft })
 }
 
-// handOver is HandOver to a voter that may succeed.
-func (p *Path) handOver(ctx context.Context, may func(standing) bool) error {
+// handOver is HandOver to a voter that may succeed. stays says that this node then follows.
+func (p *Path) handOver(ctx context.Context, stays bool, may func(standing) bool) error {
 	return p.stepAside(ctx, func(x *run, term uint64) error {
 		if x.fixedLeader() != "" {
-			return x.resign(ctx)
+			return x.resign(ctx, stays)
 		}
 		return x.succession(ctx, term, may)
 	})

@@ -12,17 +12,17 @@ import (
 // Resign has the voters replace this node by a reset that revokes nothing, if it leads. It
 // proposes nothing more, waits until all that it has proposed is final, and sets
 // [Observation].Resigned until the group ends. It errs when too few voters are connected or
-// ctx ends, and this node then continues to lead.
+// ctx ends, and this node then continues to lead. It is for a node that stays as a follower.
 func (p *Path) Resign(ctx context.Context) error {
-	return p.stepAside(ctx, func(x *run, _ uint64) error { return x.resign(ctx) })
+	return p.stepAside(ctx, func(x *run, _ uint64) error { return x.resign(ctx, true) })
 }
 
 // resign waits for the end of the group. Nothing that this node has proposed is under way.
-func (x *run) resign(ctx context.Context) error {
+func (x *run) resign(ctx context.Context, stays bool) error {
 	defer x.setResigned(false)
 	poll := time.NewTicker(2 * time.Millisecond)
 	defer poll.Stop()
-	for x.replaceable() {
+	for x.replaceable(stays) {
 		if last, err := x.seqAt(x.r.LastIndex()); err == nil && last <= x.p.pos.getFinal() {
 			x.setResigned(true)
 		}
@@ -43,9 +43,10 @@ func (x *run) setResigned(on bool) {
 	x.led.resigned = on
 }
 
-// replaceable reports whether the connected voters can reset the log with this node, and order without it.
-func (x *run) replaceable() bool {
+// replaceable reports whether the connected voters can reset the log with this node, and
+// order without it unless it stays.
+func (x *run) replaceable(stays bool) bool {
 	connected, n := x.p.cfg.Host.Connected(), len(x.group.Voters)
 	others := len(slices.DeleteFunc(x.otherVoters(), func(id string) bool { return !slices.Contains(connected, id) }))
-	return others+1 >= quorum.Q(n) && 2*others > n
+	return others+1 >= quorum.Q(n) && (stays || 2*others > n)
 }

@@ -73,7 +73,7 @@ func (p *Path) yield() bool {
 		}
 		ctx, cancel := context.WithTimeout(p.ctx, max(p.cfg.Timing.Election, DefaultTiming.Election))
 		defer cancel()
-		if err := p.handOver(ctx, standing.hasRoom); err != nil {
+		if err := p.handOver(ctx, p.cfg.Store.Room() != store.Full, standing.hasRoom); err != nil {
 			p.log.Warn("nobody took over from a node whose disk is full", "err", err)
 			return false
 		}

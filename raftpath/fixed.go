@@ -22,9 +22,12 @@ var keyLeader = []byte("Leader")
 type leadership struct {
 	mu       sync.Mutex
 	fixed    string    // empty: Raft elects
-	heard    time.Time // when its last message was answered, or the run began
+	heard    time.Time // when its last message that counts was answered, or the run began
 	greeted  bool      // it has sent one
+	term     uint64    // of the last one that Raft has taken
+	settles  time.Time // from when on those of that term count as heard
 	pending  int       // its messages that wait for this node
+	waiting  time.Time // since when none of those has been answered
 	ahead    bool      // one was refused for its timestamp since the last observation
 	resigned bool      // this node leads, and waits to be replaced
 }
@@ -79,21 +82,38 @@ func (p *Path) AllowElections() {
 
 // hearing notes a message of the leader from its arrival until it is answered: the leader's
 // next heartbeat waits for that answer, and so for this node's disk.
-func (l *leadership) hearing(answer func() []byte) func() []byte {
+func (x *run) hearing(term uint64, answer func() []byte) func() []byte {
+	l := &x.led
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.pending++
+	if l.pending++; l.pending == 1 {
+		l.waiting = time.Now()
+	}
 	return func() []byte {
 		reply := answer()
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.pending--
-		if _, err := parseReply(reply); err == nil { // a leader whose messages are refused is as good as silent
-			l.heard, l.greeted = time.Now(), true
+		l.pending, l.waiting = l.pending-1, time.Now()
+		// A leader whose messages are refused, here or by Raft for their term, is as good as silent.
+		if _, err := parseReply(reply); err == nil && term == x.r.CurrentTerm() {
+			l.hear(term, x.p.cfg.Timing.Heartbeat/4)
 		} else if codeOf(err) == guard.CodeClock {
 			l.ahead = true
 		}
 		return reply
+	}
+}
+
+// hear notes a message that Raft has taken. A later term than the first counts only once it has
+// lasted for a while: each new one leaves Raft without a leader, and so actions without a taker.
+// The caller holds mu.
+func (l *leadership) hear(term uint64, lasted time.Duration) {
+	now := time.Now()
+	if l.greeted && term != l.term {
+		l.settles = now.Add(lasted)
+	}
+	if l.term = term; !now.Before(l.settles) {
+		l.heard, l.greeted = now, true
 	}
 }
 
@@ -112,9 +132,10 @@ func (x *run) observeLeader(o *Observation) {
 	if leads && !x.t.stopped() {
 		l.heard, l.greeted = time.Now(), true
 	}
-	if l.pending == 0 {
-		o.Unheard = time.Since(l.heard)
+	if o.Unheard = time.Since(l.heard); l.pending > 0 {
+		o.Unheard = max(l.waiting.Sub(l.heard), 0)
 	}
+	o.Busy = o.Busy && !x.waste.exceeded()
 	if l.ahead {
 		o.Skew, l.ahead = 2*millis(guard.MaxAhead), false
 	}

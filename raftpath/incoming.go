@@ -70,7 +70,8 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 		if err != nil {
 			return refuse(err)
 		}
-		return run.led.hearing(func() []byte { return run.takeAppend(from, m) })
+		take := func() []byte { return run.takeAppend(from, m) }
+		return run.hearing(m.Term, func() []byte { return run.noteWaste(from, useful(m), take) })
 	case kindVote:
 		m, err := decodeVote(frame[1:])
 		if err == nil {
@@ -82,7 +83,8 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 		if err != nil {
 			return refuse(err)
 		}
-		return func() []byte { return t.takeVote(from, m) }
+		take := func() []byte { return t.takeVote(from, m) }
+		return func() []byte { return run.noteWaste(from, true, take) }
 	case kindOffer:
 		m, err := decodeOffer(frame[1:])
 		if err == nil {

@@ -86,7 +86,9 @@ func (p *Path) once(ctx context.Context, w *waiter) result {
 	offer := newPending(w.action)
 	leader, err := p.id, error(errStopped)
 	if x := p.running(); x != nil {
-		err = x.lead.add(offer)
+		if err = x.lead.add(offer); x.leader() == "" && x.fixedLeader() != "" {
+			p.waits.offer(w) // the fixed leader answers for the wait, whether or not Raft knows it
+		}
 	}
 	if code := codeOf(err); code == CodeDiskFull || code == machine.CodeBusy {
 		return result{err: err}

@@ -193,6 +193,7 @@ func (x *run) chargeFor(logs []*raft.Log, answers []any) {
 			continue
 		}
 		bytes, forged := p.unpaid(l.Data, o)
+		x.waste.add(bytes)
 		// Earlier releases can be led to order repeated or refused actions, but no forged ones.
 		if d, exceeded := p.charge(who, bytes, forged, o.Stamp); exceeded && received && x.blame(who.id) && d.forged && !who.relayed {
 			p.cfg.Host.Exceeded(who.id, errExcess)

@@ -40,7 +40,7 @@ var nodeBounds = map[string]bounds{
 }
 
 // defaultBounds applies to other protocols, and to all of a host without [Config].Voters.
-var defaultBounds = bounds{request: MaxFrame, response: MaxFrame, streams: 64, inFlight: 32 * mib}
+var defaultBounds = bounds{request: MaxFrame, response: MaxFrame, streams: 256, inFlight: 32 * mib}
 
 func (h *Host) boundsOf(proto string) bounds {
 	if b, ok := nodeBounds[proto]; ok && h.cfg.Voters != nil {
@@ -77,6 +77,8 @@ var (
 	observerAllowance = allowance{conns: 8, streams: 32, windows: 16 * mib, opensPerSecond: 200}
 	// guestAllowance is for removed nodes and holders of invitations.
 	guestAllowance = allowance{conns: 4, streams: 8, windows: 4 * mib, opensPerSecond: 20}
+	// defaultAllowance is for a host without [Config].Voters, whose program may use all of [defaultBounds].
+	defaultAllowance = allowance{conns: 8, streams: 512, windows: 256 * mib}
 )
 
 // Frames of peers that do not vote, in bytes. No voter waits for these budgets.

@@ -41,7 +41,7 @@ func TestTheDocsGiveTheBoundsOfEveryProtocolAndRole(t *testing.T) {
 	if rows := strings.Count(protocols, "\n| `"); rows != len(nodeBounds) {
 		t.Errorf("the page has %d protocols, the code %d", rows, len(nodeBounds))
 	}
-	for role, a := range map[string]allowance{"voter": voterAllowance, "observer": observerAllowance, "removed node, holder of an invitation": guestAllowance} {
+	for role, a := range map[string]allowance{"voter": voterAllowance, "observer": observerAllowance, "removed node, holder of an invitation": guestAllowance, "any, in a Go program": defaultAllowance} {
 		row(role, a.conns, a.streams, sizeText(a.windows), a.opensPerSecond)
 	}
 }

@@ -197,7 +197,7 @@ func (h *Host) listen() (host.Host, error) {
 		libp2p.Identity(key),
 		libp2p.Transport(tcp.NewTCPTransport, options...),
 		libp2p.Security(noise.ID, noise.New),
-		libp2p.Muxer(yamux.ID, muxer()),
+		libp2p.Muxer(yamux.ID, muxer(h.largestAllowance())),
 		libp2p.ConnectionGater(gater{h}),
 		libp2p.ConnectionManager(conns),
 		libp2p.ResourceManager(limits),

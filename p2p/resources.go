@@ -44,11 +44,19 @@ func (h *Host) resources() (network.ResourceManager, error) {
 
 // muxer resets a stream beyond the largest allowance. A stream beyond the peer's windows
 // would end its whole connection.
-func muxer() network.Multiplexer {
+func muxer(largest allowance) network.Multiplexer {
 	t := *yamux.DefaultTransport
-	t.MaxIncomingStreams = uint32(voterAllowance.streams)
+	t.MaxIncomingStreams = uint32(largest.streams)
 	t.MaxStreamWindowSize = maxWindow
-	return countingMuxer{&t}
+	return timelyMuxer{countingMuxer{&t}}
+}
+
+// largestAllowance is that of a voter, or of every admitted peer without [Config].Voters.
+func (h *Host) largestAllowance() allowance {
+	if h.cfg.Voters == nil {
+		return defaultAllowance
+	}
+	return voterAllowance
 }
 
 // votes reports whether a peer has a voter's budget.
@@ -61,7 +69,7 @@ func (h *Host) allowanceOf(p peer.ID) allowance {
 	case !h.cfg.Admit(id):
 		return guestAllowance
 	case h.votes(id):
-		return voterAllowance
+		return h.largestAllowance()
 	case h.cfg.Serves == nil || h.cfg.Serves(id, Sync):
 		return observerAllowance
 	}

@@ -13,8 +13,8 @@ import (
 // muxedPair is the two ends of one stream.
 func muxedPair(t *testing.T) (out, in network.MuxedStream, server countedConn) {
 	a, b := net.Pipe()
-	client, errClient := muxer().NewConn(a, false, &network.NullScope{})
-	served, errServer := muxer().NewConn(b, true, &network.NullScope{})
+	client, errClient := muxer(voterAllowance).NewConn(a, false, &network.NullScope{})
+	served, errServer := muxer(voterAllowance).NewConn(b, true, &network.NullScope{})
 	if errClient != nil || errServer != nil {
 		t.Fatal(errClient, errServer)
 	}
@@ -26,7 +26,7 @@ func muxedPair(t *testing.T) (out, in network.MuxedStream, server countedConn) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return out, in, served.(countedConn)
+	return out, in, served.(timelyConn).MuxedConn.(countedConn)
 }
 
 func TestTinyFramesThatNobodyReadsEndTheConnection(t *testing.T) {
@@ -58,9 +58,10 @@ func TestFramesThatAreReadOrWhoseStreamHasEndedAreNotCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "the frame to be counted", func() bool { return total() == 2 })
-	if err := in.Reset(); err != nil || total() != 0 {
-		t.Errorf("%d are counted after the stream; %v", total(), err)
+	if err := in.Reset(); err != nil {
+		t.Fatal(err)
 	}
+	eventually(t, "the ended stream not to be counted", func() bool { return total() == 0 })
 }
 
 type readerConn struct {

@@ -173,6 +173,9 @@ func (s *Stream) Recv() ([]byte, error) {
 // Close ends the stream in order: what was sent arrives.
 func (s *Stream) Close() error {
 	s.end()
+	if s.lane.paced() { // libp2p first waits until the peer has confirmed the protocol
+		defer time.AfterFunc(overdueAfter, s.Reset).Stop()
+	}
 	return s.s.Close()
 }
 

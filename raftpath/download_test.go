@@ -311,3 +311,12 @@ func TestAPeersThirdSyncStreamEndsItsFirst(t *testing.T) {
 	}
 	eventually(t, "the first stream to end", func() bool { return silence(streams[0]) != nil })
 }
+
+// On a slow link the first frame, which may have 1 MiB of entries, takes longer than starvedAfter.
+func TestAPeerThatHasFailedGetsLongerForItsFirstFrameToo(t *testing.T) {
+	p := &Path{cfg: Config{Timing: Timing{CatchUp: time.Minute}}}
+	f := &fetch{p: p, pace: pace{patience: 2}}
+	if got := f.frameTime(); got != 4*starvedAfter {
+		t.Errorf("the first frame may take %v", got)
+	}
+}

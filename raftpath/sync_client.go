@@ -87,7 +87,7 @@ func (f *fetch) recv() ([]byte, error) {
 // frameTime bounds the wait for one frame. A peer sends one each syncEvery to a
 // node that is level with it, so a few missing ones mean that the peer is frozen.
 func (f *fetch) frameTime() time.Duration {
-	if f.prog.Done || !f.greeted {
+	if f.prog.Done {
 		return min(f.p.cfg.Timing.CatchUp, starvedAfter)
 	}
 	return min(f.p.cfg.Timing.CatchUp, starvedAfter<<f.pace.patience)

@@ -150,7 +150,7 @@ func (f *feed) await(ctx context.Context, target, signed uint64) {
 }
 
 func (f *feed) send(frame []byte) error {
-	f.s.SetWriteDeadline(time.Now().Add(f.p.cfg.Timing.RPC))
+	f.s.SetWriteDeadline(time.Now().Add(max(f.p.cfg.Timing.RPC, f.p.cfg.Timing.CatchUp))) // as long as the other node may wait
 	return f.s.Send(frame)
 }
 

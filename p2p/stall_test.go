@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -130,5 +131,30 @@ func TestAHostWithoutVotersServes256StreamsOfAPeer(t *testing.T) {
 		if err != nil {
 			t.Fatalf("stream %d: %v", i+1, err)
 		}
+	}
+}
+
+func TestCloseResetsAStreamWhoseProtocolThePeerDoesNotConfirm(t *testing.T) {
+	t.Parallel()
+	a, b := newPeer(t, func(c *Config) { c.Voters = func() []string { return nil } }), newPeer(t, nil)
+	befriend(t, a, b)
+	b.Handle(Forward, echo)
+	if _, err := a.Call(t.Context(), b.ID(), Forward, nil); err != nil { // a learns b's protocols
+		t.Fatal(err)
+	}
+	ended := make(chan error, 1)
+	b.h.Network().SetStreamHandler(func(s network.Stream) {
+		defer s.Reset()
+		if text, err := io.ReadAll(s); bytes.Contains(text, []byte(wireID(Forward))) {
+			ended <- err
+		}
+	})
+	s, err := a.Open(t.Context(), b.ID(), Forward)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = s.Close() // the peer's view is checked
+	if err := returns(t, "the peer's read", ended); !errors.Is(err, network.ErrReset) {
+		t.Errorf("the stream ends with %v, after libp2p's own timeout", err)
 	}
 }

@@ -152,7 +152,8 @@ func TestErasedTextIsInNoFileOfAnyNode(t *testing.T) {
 	l.agree(l.living()...)
 	l.must(l.Kill(away))
 	l.must(os.WriteFile(filepath.Join(l.dir(away), "state.damaged.db"), []byte(name), 0o600))
-	if with := l.filesWith(l.dir(away), name); len(with) < 4 || !slices.Contains(l.filesWith(l.dir(away), text), "/archive/0000000001.archive") {
+	// Raft's log is a fourth file, unless the node led and has begun a new group as it resigned.
+	if with := l.filesWith(l.dir(away), name); len(with) < 3 || !slices.Contains(l.filesWith(l.dir(away), text), "/archive/0000000001.archive") {
 		t.Fatalf("before the erasure the name is in %v and the text in %v", with, l.filesWith(l.dir(away), text))
 	}
 

@@ -185,3 +185,40 @@ func TestAResetSubmitsAllEntriesAgainThatAFollowerHasNotApplied(t *testing.T) {
 	d.begin(d.group(1, 2, to.head()), d.nodes...)
 	eventually(t, "the last action", func() bool { return to.get("a/a"+string(rune('A'+29))) != "" })
 }
+
+func TestAFollowerOfAFixedLeaderAsksForNoVote(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	var reply raft.RequestPreVoteResponse
+	err := d.nodes[1].path.running().t.RequestPreVote(raft.ServerID(d.nodes[2].id), "", &raft.RequestPreVoteRequest{Term: 9}, &reply)
+	if err != nil || reply.Granted || reply.Term != 9 { // the other voter would refuse with an error
+		t.Errorf("%+v, %v", reply, err)
+	}
+}
+
+func TestALeaderIsHeardWhileItsMessageWaitsForThisNode(t *testing.T) {
+	d := newFixed(t, 4, quick)
+	d.order("before", d.nodes...)
+	x := d.nodes[1].path.running()
+	x.t.serial.Lock() // as a slow disk holds it
+	defer x.t.serial.Unlock()
+	eventually(t, "a waiting heartbeat", func() bool {
+		x.led.mu.Lock()
+		defer x.led.mu.Unlock()
+		return x.led.pending > 0
+	})
+	if o := x.p.Observe(); o.Unheard != 0 || !o.Alive {
+		t.Errorf("%+v", o)
+	}
+}
+
+func TestAGroupThatIsResumedWithoutSignaturesLosesItsFixedLeader(t *testing.T) {
+	d := newFixed(t, 4, quick)
+	x := d.nodes[1]
+	for _, g := range []Group{d.group(1, 1, logHead{}), d.fixedGroup()} {
+		x.kill()
+		x.start()
+		if d.begin(g, x); !x.path.Observe().Elected {
+			t.Errorf("the leader is still fixed; Leader is set: %t", g.Leader != nil)
+		}
+	}
+}

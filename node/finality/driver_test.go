@@ -33,6 +33,7 @@ type path struct {
 	mu        sync.Mutex
 	group     raftpath.Group
 	blocked   bool // Begin waits for a base that never comes
+	fixed     bool // its leader; set before the service starts
 	replayed  []uint64
 	abandoned bool
 	fatal     error
@@ -96,7 +97,7 @@ func (p *path) Group() (g raftpath.Group) {
 }
 
 func (p *path) Observe() raftpath.Observation {
-	return raftpath.Observation{Leader: "leader", Alive: true}
+	return raftpath.Observation{Leader: "leader", Alive: true, Fixed: p.fixed}
 }
 
 // drive opens the service again, with a path.

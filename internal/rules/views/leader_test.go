@@ -238,3 +238,59 @@ func TestOneVotersWrongTimestampAndAFalseAccuserCauseNoReset(t *testing.T) {
 	c.run(5 * patience)
 	c.wantResets()
 }
+
+func TestALeadersOrdinaryStopIsNoResignation(t *testing.T) {
+	c := newFixed(t, 4)
+	c.members[0].sees.Excess = true
+	c.run(3 * patience)
+	c.wantResets()
+}
+
+func TestVotersWhoCanResetAllowNoElections(t *testing.T) {
+	c := newFixed(t, 5)
+	c.members[3].sees.Unheard = time.Hour // the leader neglects it
+	c.run(3 * patience)
+	if c.members[3].NeedsElections() {
+		t.Error("Raft elects")
+	}
+}
+
+func TestElectionsOfAnEarlierViewAreNotJoined(t *testing.T) {
+	c := newFixed(t, 4)
+	c.drops = func(_, _ int, m Message) bool { return m.Status != nil && m.View().Generation > 0 }
+	for _, p := range c.members[:3] {
+		p.sees.Leadership = Elected
+	}
+	c.members[0].sees.Resigned = true
+	c.run(time.Second / 2)
+	if c.wantGeneration(1); c.members[3].NeedsElections() {
+		t.Error("Raft elects")
+	}
+}
+
+func TestAnElectedLeaderStaysWhileNoQuorumCouldReplaceIt(t *testing.T) {
+	c := newFixed(t, 5)
+	c.members[3].down, c.members[4].down = true, true
+	c.see(func(o *Observation) { o.Leadership = Elected })
+	c.run(patience)
+	if c.members[0].MustResign() {
+		t.Error("it must resign")
+	}
+}
+
+func TestALeaderIsNotGoneBetweenTwoStatuses(t *testing.T) {
+	c := newFixed(t, 4)
+	for _, p := range c.members {
+		p.grounds.silence = step
+	}
+	c.runWith(patience/2, func() { c.see(func(o *Observation) { o.Alive, o.Unheard = false, o.Unheard+step }) })
+	c.wantResets()
+}
+
+func TestALeaderWhoseEntriesAreRefusedForTheirTimestampsHasAWrongClock(t *testing.T) {
+	c := newFixed(t, 4)
+	c.see(func(o *Observation) { o.Skew = time.Minute })
+	c.run(step)
+	c.runWith(patience+step, func() { c.see(func(o *Observation) { o.Skew, o.Alive, o.Unheard = 0, false, o.Unheard+step }) })
+	c.wantResets(WrongClock)
+}

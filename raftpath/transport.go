@@ -140,7 +140,7 @@ func (t *transport) AppendEntries(id raft.ServerID, _ raft.ServerAddress, a *raf
 	if !heartbeat {
 		t.awaitFollower(string(id), a.Term)
 	}
-	b, err := t.call(string(id), encodeAppend(message(a)), t.timeout)
+	b, err := t.callWhileBusy(string(id), encodeAppend(message(a)))
 	if err != nil {
 		return err
 	}
@@ -148,6 +148,22 @@ func (t *transport) AppendEntries(id raft.ServerID, _ raft.ServerAddress, a *raf
 		return t.heartbeatAnswered(string(id), a.Term, b, resp)
 	}
 	return t.answered(string(id), a.Term, b, resp)
+}
+
+// callWhileBusy repeats a message, for up to the RPC timeout, while the follower has no room
+// for it. Raft would double its pause up to ten seconds, and a quorum may need that follower.
+func (t *transport) callWhileBusy(to string, frame []byte) ([]byte, error) {
+	for pause, began := againMost/8, time.Now(); ; pause = min(2*pause, 2*againMost) {
+		b, err := t.call(to, frame, t.timeout)
+		if codeOf(err) != machine.CodeBusy || time.Since(began) > t.timeout {
+			return b, err
+		}
+		select {
+		case <-time.After(pause):
+		case <-t.ctx.Done():
+			return nil, errStopped
+		}
+	}
 }
 
 // errIgnoredTerm stands for a higher term in an answer whose term Raft does not read. The guard

@@ -3,9 +3,12 @@ package raftpath
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/machine"
 )
 
 func TestAStreamIsEitherInUseOrIdle(t *testing.T) {
@@ -49,4 +52,26 @@ func TestEntriesWaitForAFollowerThatIsDown(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+func TestAnAppendIsRepeatedWhileTheFollowerHasNoRoom(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	var refusals atomic.Int64
+	full := d.capture(func(frame []byte) []byte {
+		if m, err := decodeAppend(frame[1 : len(frame)-len(tag{})]); err == nil && m.Prev == 99 && refusals.Add(1) <= 3 {
+			return refusalReply(errWindowFull)
+		}
+		return encodeAppendReply(&raft.AppendEntriesResponse{Term: 2, Success: true})
+	})
+	var reply raft.AppendEntriesResponse
+	eventually(t, "a stream to the new handler", func() bool { // idle streams end at the old one
+		err := d.nodes[0].path.running().t.AppendEntries(raft.ServerID(full.id), "", &raft.AppendEntriesRequest{Term: 2, PrevLogEntry: 99}, &reply)
+		if code(err) == machine.CodeBusy {
+			t.Fatal("Raft sees the refusal")
+		}
+		return err == nil
+	})
+	if !reply.Success || refusals.Load() < 4 {
+		t.Errorf("%+v after %d attempts", reply, refusals.Load())
+	}
 }

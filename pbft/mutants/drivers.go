@@ -144,7 +144,7 @@ var drivers = []Mutant{
 	},
 	{
 		Name: "driver-keeps-all-early-frames", Breaks: "The number of frames kept for instances that have not started is unbounded.",
-		Edits: []Edit{{receiveGo, `len(list.frames) > maxEarly || list.bytes > maxEarlyBytes {`, `list.bytes > 1<<62 {`}},
+		Edits: []Edit{{receiveGo, `len(list.frames) > maxEarly || list.bytes > maxEarlyBytes;`, `list.bytes > 1<<62;`}},
 	},
 	{
 		Name: "driver-drops-early-frames", Breaks: "Frames of instances not started yet are dropped.",

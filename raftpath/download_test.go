@@ -320,3 +320,19 @@ func TestAPeerThatHasFailedGetsLongerForItsFirstFrameToo(t *testing.T) {
 		t.Errorf("the first frame may take %v", got)
 	}
 }
+
+func TestAPeerHasOneRequestForATailServedAtATime(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	head, holder := d.order("one", d.nodes...), d.nodes[0]
+	if err := holder.path.tails.enter(d.nodes[1].id, maxPeerTails); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := d.nodes[1].path.askTail(t.Context(), holder.id, head); code(err) != CodeBusy {
+		t.Errorf("the second request of a peer: %v", err)
+	}
+	for range 2 {
+		if _, err := d.nodes[2].path.askTail(t.Context(), holder.id, head); err != nil {
+			t.Errorf("the request of another peer: %v", err)
+		}
+	}
+}

@@ -189,6 +189,10 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 	case askSucceed:
 		return p.serveSucceed(from, body)
 	case askTail:
+		if err := p.tails.enter(from, maxPeerTails); err != nil {
+			return nil, err
+		}
+		defer p.tails.leave(from)
 		return p.serveTail(body)
 	case askWitness:
 		return p.serveWitness(from, body)

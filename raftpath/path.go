@@ -72,7 +72,7 @@ type Path struct {
 	sharing    *rate.Limiter // see share
 	debts      debts
 
-	batches, witnessed tally // of the forward protocol
+	batches, witnessed, tails tally // of the forward protocol
 
 	forwards forwarder
 	calls    leaderCalls

@@ -101,6 +101,9 @@ func (p *Path) linkTo(after logHead) (l link, ok bool, err error) {
 	return l, l.entry != nil, err
 }
 
+// maxPeerTails is how many requests for a tail a peer may have open. Each reads up to a batch of entries.
+const maxPeerTails = 1
+
 // serveTail returns the entries that lead to a head, the last one first.
 func (p *Path) serveTail(body []byte) (reply []byte, err error) {
 	r := &reader{b: body}

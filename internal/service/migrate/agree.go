@@ -107,6 +107,7 @@ type exchange struct {
 func (x *exchange) listen() (err error) {
 	cfg := x.m.Network
 	cfg.Genesis, cfg.Logger = x.m.Genesis.Hash(), x.m.Logger
+	cfg.Voters = func() []string { return x.voters }
 	cfg.Admit = func(id string) bool {
 		return slices.ContainsFunc(x.m.members, func(n membership.Node) bool { return n.Node == id })
 	}

@@ -23,7 +23,7 @@ func FuzzRecv(f *testing.F) {
 	h := newPeer(f, nil).Host
 	lane := h.laneOf(route{proto: Sync})
 	f.Fuzz(func(t *testing.T, b []byte) {
-		s := &Stream{h: h, s: resettable{}, lane: lane, ctx: t.Context(), cancel: func() {}, greeted: true, r: bufio.NewReader(bytes.NewReader(b))}
+		s := &Stream{h: h, s: resettable{}, lane: lane, claims: &claims{ctx: t.Context(), cancel: func() {}}, greeted: true, r: bufio.NewReader(bytes.NewReader(b))}
 		defer s.Reset()
 		for {
 			frame, err := s.Recv()

@@ -65,11 +65,16 @@ type Stream struct {
 	proto   string
 	served  bool // the peer has opened it
 	lane    *lane
-	held    holdings
 	reading sync.Mutex                // held in Recv: see drain
 	readBy  atomic.Pointer[time.Time] // the read deadline
-	ctx     context.Context           // ends the waits for the peer's budget
-	cancel  context.CancelFunc
+	*claims                           // behind a pointer, so that a Stream stays comparable
+}
+
+// claims are what a stream holds of its peer's budget, and its waits for more.
+type claims struct {
+	held   holdings
+	ctx    context.Context // ends the waits
+	cancel context.CancelFunc
 }
 
 // intercept is replaced in the test build, which can cut one protocol: see byzantine.go.
@@ -82,6 +87,7 @@ func (h *Host) wrap(raw network.Stream, proto string) *Stream {
 		h: h, s: raw, peer: id.String(), id: id, proto: proto, lane: h.laneOf(route{id, proto}),
 		r: bufio.NewReaderSize(raw, readBuffer), w: bufio.NewWriterSize(raw, writeBuffer),
 	}
+	s.claims = new(claims)
 	s.ctx, s.cancel = context.WithCancel(h.ctx)
 	return s
 }

@@ -65,7 +65,7 @@ func TestAnAppendIsRepeatedWhileTheFollowerHasNoRoom(t *testing.T) {
 	})
 	var reply raft.AppendEntriesResponse
 	eventually(t, "a stream to the new handler", func() bool { // idle streams end at the old one
-		err := d.nodes[0].path.running().t.AppendEntries(raft.ServerID(full.id), "", &raft.AppendEntriesRequest{Term: 2, PrevLogEntry: 99}, &reply)
+		err := d.nodes[0].path.running().t.AppendEntries(raft.ServerID(full.id), "", &raft.AppendEntriesRequest{Term: 2, PrevLogEntry: 99, PrevLogTerm: 2}, &reply)
 		if code(err) == machine.CodeBusy {
 			t.Fatal("Raft sees the refusal")
 		}

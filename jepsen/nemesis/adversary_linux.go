@@ -40,7 +40,7 @@ func seededRemoved(in *injection) (string, error) {
 	if err := os.WriteFile(filepath.Join(in.node.Dir, "stay"), nil, 0o600); err != nil {
 		return "", err
 	}
-	defer in.node.Kill()
+	defer func() { in.node.Kill() }() // for good
 	if err := in.Remove(in.ctx, in.node); err != nil {
 		return "", err
 	}
@@ -54,7 +54,7 @@ func twins(in *injection) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer twin.Kill()
+	defer func() { twin.Kill() }() // for good
 	in.nodes = append(in.nodes, twin)
 	splits, dropped := 0, 0
 	in.repeat(0, func(ctx context.Context) {

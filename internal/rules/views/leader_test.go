@@ -294,3 +294,23 @@ func TestALeaderWhoseEntriesAreRefusedForTheirTimestampsHasAWrongClock(t *testin
 	c.runWith(patience+step, func() { c.see(func(o *Observation) { o.Skew, o.Alive, o.Unheard = 0, false, o.Unheard+step }) })
 	c.wantResets(WrongClock)
 }
+
+func TestAVoterThatMissedAResetBlamesNobody(t *testing.T) {
+	c := newFixed(t, 4)
+	crashed := c.members[0]
+	crashed.down = true
+	c.runWith(patience, c.heartbeats)
+	c.wantProgress()
+	c.restart(0)
+	crashed.sees.Leader = c.voters.Node(1)
+	crashed.Observe(crashed.sees)
+	c.drops = func(_, to int, m Message) bool { return to == 0 && m.Start != nil }
+	c.run(time.Second)
+	crashed.Proven(c.members[1].final)
+	c.run(time.Second)
+	c.drops = nil
+	c.run(time.Second)
+	if r := crashed.resets; len(r) != 1 || r[0].Ground != NoGround || r[0].Leader != "" {
+		t.Errorf("its resets: %+v", r)
+	}
+}

@@ -27,18 +27,23 @@ func (m *Machine) resets() bool {
 type tally struct {
 	f               int
 	heard, calm     int
+	late            bool     // the others have reset the log without this node
 	stops, promises []uint64 // of each voter; a promise is a stop that never expires
 	grounds         [groundCount]int
 }
 
 func (m *Machine) tally() tally {
 	t := tally{f: m.epoch.Voters.F(), stops: make([]uint64, len(m.peers)), promises: make([]uint64, len(m.peers))}
+	ahead := 0
 	for i := range m.peers {
 		s := m.heard(i)
 		if s == nil {
 			continue
 		}
 		t.heard++
+		if s.View.Generation > m.view.Generation {
+			ahead++
+		}
 		if !s.Busy && s.Attested >= m.marks[0] {
 			t.calm++
 		}
@@ -47,11 +52,15 @@ func (m *Machine) tally() tally {
 			t.grounds[s.Ground]++
 		}
 	}
+	t.late = ahead > t.f || m.floor > m.view.Generation
 	return t
 }
 
 // ground is the one that most voters give. Byzantine voters alone make no reset a planned one.
 func (t *tally) ground() (most Ground) {
+	if t.late { // what this node sees now is the result of that reset, not its cause
+		return NoGround
+	}
 	t.grounds[NoGround] = 0
 	for g, count := range t.grounds {
 		if count > 0 && count >= t.grounds[most] && (count > t.f || !Ground(g).Planned()) {
@@ -263,6 +272,9 @@ func (m *Machine) adopt(s *Start) {
 	}
 	m.leader = m.stoppedLeader()
 	m.ready.Reset = &Reset{View: s.View, Base: s.Base.Head, Ground: cause, Leader: m.leader}
+	if cause == NoGround {
+		m.ready.Reset.Leader = "" // it may have heard of the next one already
+	}
 	m.record(Journal{Start: s})
 	m.top = higher(m.top, s.Certificate)
 	if m.grounds.seen.Alive || cause == Fork {

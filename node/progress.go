@@ -31,7 +31,7 @@ func (n *Node) onApplied(outcomes []raftpath.Outcome) {
 			coalitions = coalitions || strings.HasPrefix(r.Type, host.Name+".")
 			frozen = frozen || r.Type == "deliberatic.frozen"
 			n.changes.Notify(r.Subject)
-			if ended := r.Epoch - 1; r.Type == machine.EpochEvent && n.removesUnsigned(out) {
+			if ended := r.Epoch; r.Type == machine.EpochEvent && n.removesUnsigned(out) {
 				n.wg.Go(func() { n.waiveSignatures(ended) })
 			}
 		}

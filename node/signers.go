@@ -101,6 +101,6 @@ func (n *Node) tooFewSigners(late bool) error {
 	if len(silent) > 0 {
 		who, fix = "no answer from "+strings.Join(silent, ", "), "bring a silent voter back first, or use `deliberd recover` if they are lost for good"
 	}
-	return machine.Refuse(CodeTooFewSigners, fix+"; to remove one all the same, for ever without attested answers and newcomers, say so with unsigned",
+	return machine.Refuse(CodeTooFewSigners, fix+"; --unsigned removes one all the same, but then nothing is attested and no node can join",
 		"%d of %d voters must sign the removal of one, and fewer sign the log now: %s", voters.Q(), voters.N(), who).With("silent", silent).With("needed", voters.Q())
 }

@@ -155,6 +155,28 @@ func TestAVoterIsRemovedOnlyWhileEnoughOthersCanSignThat(t *testing.T) {
 	}
 }
 
+func TestThreeOfFiveVotersOrderAfterAnUnsignedRemovalWithoutTheirLeader(t *testing.T) {
+	l := newLabOf(t, 5, quick, nil)
+	leader := l.Node(l.leader())
+	rest := slices.DeleteFunc(l.living(), func(n *node.Node) bool { return n == leader })
+	survivors, urls := rest[1:], []string{}
+	for _, n := range survivors { // a leader that is stopped would resign first
+		n.Cut(leader.ID())
+		n.Cut(rest[0].ID())
+		urls = append(urls, n.URL())
+	}
+	l.writeAs(l.ordered, 1, urls...).wait()
+	removal := membership.Remove{Node: leader.ID(), Unsigned: true}
+	if answer, _, err := client.Do(l.ctx, l.ordered(embedded.OperatorID, urls...), membership.KindRemove, removal); err != nil || !answer.Done {
+		t.Fatalf("the removal: %+v, %v", answer, err)
+	}
+	before := l.agree(survivors...)
+	l.writeAs(l.ordered, 1, urls...).wait()
+	if after := l.agree(survivors...); after.Size <= before.Size || len(l.status(survivors[0]).Voters) != 4 {
+		t.Errorf("the log has grown from %d to %d leaves, under the voters %v", before.Size, after.Size, l.status(survivors[0]).Voters)
+	}
+}
+
 // Of four voters one is lost, and one answers but has lost the key that signs the log.
 func TestAVoterThatAnswersAndSignsNothingIsNoSigner(t *testing.T) {
 	l := newLab(t, quick, nil)

@@ -76,7 +76,7 @@ func (p *Path) AllowElections() {
 	x.led.fixed = ""
 	x.led.mu.Unlock()
 	if leader != "" {
-		p.log.Warn("too few voters could reset the log without their fixed leader: Raft elects one until a quorum signs again", "leader", leader)
+		p.log.Warn("the fixed leader was lost while too few voters ran for a reset: Raft elects the leader until the next one", "leader", leader)
 	}
 }
 

@@ -179,7 +179,7 @@ func (p *Path) abandon() {
 	if p.ctx.Err() != nil {
 		return
 	}
-	p.log.Warn("this node's log is not the attested one: it drops what is not final, and follows the others until the next reset")
+	p.log.Warn("this node has missed a reset, or its log is not the attested one: it drops what is not final, and follows the others until a later Raft group begins here")
 	err := p.leaveRaft()
 	p.applying.Lock()
 	defer p.applying.Unlock()

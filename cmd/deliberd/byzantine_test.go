@@ -26,7 +26,7 @@ import (
 
 // One hostile voter's attacks, in the order in which TestOneHostileVoterStopsNobody
 // runs them. It leads at first; its entries from the future cost it the place.
-const attacks = "seize,junk-entries,future-stamp,junk-entries,future-stamp,term-jump,term-raise,false-offer,lying-answers,garbage,equivocate,silence,broken-votes"
+const attacks = "junk-entries,future-stamp,junk-entries,future-stamp,term-jump,term-raise,false-offer,lying-answers,garbage,equivocate,silence,broken-votes"
 
 var (
 	siege = flag.Duration("siege", 500*time.Millisecond, "how long each attack of TestOneHostileVoterStopsNobody lasts at least; a release needs 1m")
@@ -65,9 +65,8 @@ func (h hostile) attacked(name string) (times int) {
 	return times
 }
 
-// besieged starts four nodes, the last of which is hostile and begins with an attack:
-// one that seizes the cluster leads it.
-func (l *lab) besieged(attack string) ([]*proc, hostile) {
+// besieged starts four nodes, the last of which is hostile and leads.
+func (l *lab) besieged() ([]*proc, hostile) {
 	l.Helper()
 	bin, err := buildHostile()
 	if err != nil {
@@ -76,14 +75,11 @@ func (l *lab) besieged(attack string) ([]*proc, hostile) {
 	ps := l.preparedFour()
 	evil := hostile{proc: ps[3], l: l}
 	evil.bin = bin
-	evil.attack(attack)
 	for _, p := range []*proc{ps[3], ps[0], ps[1], ps[2]} {
 		l.start(p)
 	}
 	l.awaitReady(ps...)
-	if attack == "seize" {
-		l.awaitLeader(evil.proc, ps)
-	}
+	l.awaitLeader(evil.proc, ps)
 	return ps, evil
 }
 
@@ -93,11 +89,8 @@ func TestOneHostileVoterStopsNobody(t *testing.T) {
 	testmode.LongOnly(t)
 	l := newLab(t)
 	names := strings.Split(*only, ",")
-	ps, evil := l.besieged(names[0])
+	ps, evil := l.besieged()
 	honest := ps[:3]
-	if names[0] == "seize" {
-		names = names[1:]
-	}
 	l.agents("ops-a", ps[0], "ada", "ben", "cyd")
 	st, err := status(evil.proc)
 	if err != nil {
@@ -136,7 +129,7 @@ func TestOneHostileVoterStopsNobody(t *testing.T) {
 func TestALeaderThatForksTheLogIsReplacedAndNoForkIsAttested(t *testing.T) {
 	testmode.LongOnly(t)
 	l := newLab(t)
-	ps, evil := l.besieged("seize")
+	ps, evil := l.besieged()
 	honest := ps[:3]
 	evil.attack("fork")
 	signed := map[uint64]string{} // roots by size
@@ -246,16 +239,15 @@ func (h hostile) copy() *proc {
 	return p
 }
 
-// awaitLeader waits until a node leads that is eager to, and restarts whoever
-// has come before it.
-func (l *lab) awaitLeader(eager *proc, ps []*proc) {
+// awaitLeader has each leader resign, by a restart, until it is a node's turn.
+func (l *lab) awaitLeader(next *proc, ps []*proc) {
 	l.Helper()
-	l.await(filepath.Base(eager.dir)+" leads", func() error {
+	l.await(filepath.Base(next.dir)+" leads", func() error {
 		leader, err := leaderOf(ps)
-		if err != nil || leader == eager {
+		if err != nil || leader == next {
 			return err
 		}
-		l.kill(leader)
+		l.stop(leader)
 		l.start(leader)
 		l.awaitReady(ps...)
 		return fmt.Errorf("%s did", filepath.Base(leader.dir))

@@ -202,7 +202,7 @@ func (s *Service) Revoking() {
 // wasReset notes a reset for the status and the log.
 func (d *driver) wasReset(r views.Reset) {
 	level := slog.LevelWarn
-	if r.Ground.Planned() || r.Ground == views.NoGround && d.upgraded { // the voters that know the ground warn
+	if r.Ground.Planned() || r.Ground == views.NoGround { // the voters that know the ground warn
 		level = slog.LevelInfo
 	}
 	d.log.Log(d.ctx, level, "the voters have reset the log: a new Raft group continues from the last certified entry",

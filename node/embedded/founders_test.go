@@ -12,7 +12,6 @@ import (
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
-	"github.com/deliberd/deliberd/raftpath"
 )
 
 // All founders leave, one after the other. Who joins later learns how each epoch
@@ -50,7 +49,7 @@ func TestWhoJoinsAfterAllFoundersHaveLeftHasTheLogAttested(t *testing.T) {
 		n := join(membership.RoleVoter)
 		l.await("the voter", func() bool {
 			st := l.status(n)
-			return st.Ready && st.Role == string(raftpath.Follower) && attested(n)
+			return st.Ready && votes(st) && attested(n)
 		})
 		heirs = append(heirs, n)
 	}

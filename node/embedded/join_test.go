@@ -73,6 +73,11 @@ func (l *lab) invite(role membership.Role) membership.Invitation {
 	return inv
 }
 
+// votes reports whether a node is in the Raft group. A new voter leads it if its peer id is the first.
+func votes(st api.Status) bool {
+	return st.Role == string(raftpath.Follower) || st.Role == string(raftpath.Leader)
+}
+
 // join brings a new node into the cluster, in this process.
 func (l *lab) join(role membership.Role, seen *progress) *node.Node {
 	l.Helper()
@@ -113,7 +118,7 @@ func TestNodesCatchUpWithAHistoryThatNoLogHolds(t *testing.T) {
 			}
 		}
 		st := l.status(voter)
-		return st.Ready && (st.Role == string(raftpath.Follower) || st.Role == string(raftpath.Leader))
+		return st.Ready && votes(st)
 	})
 	l.byState(fifth, "the fifth voter")
 

@@ -143,7 +143,7 @@ func TestAVoterIsRemovedOnlyWhileEnoughOthersCanSignThat(t *testing.T) {
 	n := l.join(membership.RoleVoter, &progress{})
 	l.await("the newcomer to vote, with all attested", func() bool {
 		st := l.status(n)
-		return st.Ready && st.Role == string(raftpath.Follower) && st.Attested != nil && st.Attested.DecisionLog == st.DecisionLog
+		return st.Ready && votes(st) && st.Attested != nil && st.Attested.DecisionLog == st.DecisionLog
 	})
 
 	second := l.Node(late).ID()

@@ -101,7 +101,7 @@ func (p *Path) entryOf(action []byte) []byte {
 
 // inventRaft continues this node's log and terms.
 func (p *Path) inventRaft(o adversary.Occasion) iter.Seq[[]byte] {
-	x, kind, step := p.running(), o.Random.IntN(4), o.Random.Uint64N(2)
+	x, kind, step := p.running(), o.Random.IntN(7), o.Random.Uint64N(2)
 	if x == nil {
 		return slices.Values([][]byte{})
 	}
@@ -110,13 +110,21 @@ func (p *Path) inventRaft(o adversary.Occasion) iter.Seq[[]byte] {
 	return series(func(i uint64) []byte {
 		switch {
 		case o.Served:
-			return encodeAppendReply(&raft.AppendEntriesResponse{Term: term + step*i, LastLog: last + i, Success: kind > 0})
+			return encodeAppendReply(&raft.AppendEntriesResponse{Term: term + step*i, LastLog: last + i, Success: kind > 1})
 		case kind == 0:
 			return x.t.tagged(encodeVote(&guard.Vote{Term: term + 1 + i, LastIndex: adversary.Near(o.Random, last), LastTerm: term + i, Pre: step == 0}))
 		case kind == 1:
 			return x.t.tagged(offer{term, anchor{last + 1 + i, term, x.cursor.Load().seq + 1 + i}}.encode())
+		case kind == 2: // heartbeats of rising terms
+			return x.t.tagged(encodeAppend(&guard.Append{Term: term + 1 + i}))
+		case kind == 3: // one of a later term, then stale ones
+			return x.t.tagged(encodeAppend(&guard.Append{Term: term + 1 - min(i, 1)}))
 		}
-		m := &guard.Append{Term: term, Prev: last + i, PrevTerm: lastTerm, Commit: commit + step*i, Entries: []*raft.Log{{Term: term, Data: p.entryOf(o.Filler)}}}
+		entry := &raft.Log{Term: term, Type: raft.LogNoop}
+		if kind > 4 {
+			entry = &raft.Log{Term: term, Data: p.entryOf(o.Filler)}
+		}
+		m := &guard.Append{Term: term, Prev: last + i, PrevTerm: lastTerm, Commit: commit + step*i, Entries: []*raft.Log{entry}}
 		lastTerm = term
 		return x.t.tagged(encodeAppend(m))
 	})

@@ -1,15 +1,11 @@
 package bftpath
 
 import (
-	"time"
-
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/pbft"
 )
 
-// One goroutine verifies what all peers send, so each peer may cause only so many signature
-// checks in a second. Its further messages are dropped; an honest peer sends them again.
 const (
-	maxChecks = 10_000
 	// forgeryChecks is the cost of a bad signature, which makes its whole batch be verified again.
 	forgeryChecks = maxWork
 	signatureSize = 64
@@ -25,21 +21,13 @@ func checksOf(f *pbft.Frame) int {
 }
 
 // spend counts signature checks against a peer, and reports whether it had any left.
+// Otherwise the message is dropped; an honest peer sends it again.
 func (l *loop) spend(peer string, checks int) bool {
-	if l.checks[peer] >= maxChecks {
+	if !l.budgets.Spend(peerwork.VoteChecks, peer, checks, l.ticked) {
 		l.d.count(func(s *Stats) { s.Dropped++ })
 		return false
 	}
-	l.checks[peer] += checks
 	return true
-}
-
-// renewChecks gives all peers a new allowance once a second of ticks has passed.
-func (l *loop) renewChecks() {
-	if l.checksAge += l.d.cfg.Tick; l.checksAge >= time.Second {
-		l.checksAge = 0
-		clear(l.checks)
-	}
 }
 
 // refuse counts and logs something wrong that a peer sent.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/pbft"
 )
 
@@ -24,8 +25,8 @@ type loop struct {
 	used    int64 // bytes of items since the file was written afresh
 	compact int64 // rewrite beyond this
 
-	checks    map[string]int // signature checks that each peer has caused
-	checksAge time.Duration  // since they were last cleared
+	budgets peerwork.Budgets
+	ticked  time.Time // the clock of budgets, which advances with each tick
 
 	resent map[*pbft.Frame]bool // in this pump
 }
@@ -48,7 +49,6 @@ func (l *loop) init(d *Driver) {
 	l.d, l.instances, l.compact = d, map[pbft.Digest]*instance{}, d.cfg.compactFrom
 	l.recalled = map[pbft.Digest]*pbft.Restored{}
 	l.early.init()
-	l.checks = map[string]int{}
 }
 
 // run is the driver's goroutine.
@@ -92,7 +92,7 @@ func (l *loop) end() {
 }
 
 func (l *loop) tick() {
-	l.renewChecks()
+	l.ticked = l.ticked.Add(l.d.cfg.Tick)
 	var phases [pbft.ViewChange + 1]int
 	views := uint64(0)
 	for _, in := range l.instances {

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -80,7 +81,7 @@ func (l *loop) verify(c *epochCommittee, arrivals []*arrival) {
 	l.d.count(func(s *Stats) { s.Verified += uint64(len(frames)) })
 	for i, a := range at {
 		if errs[i] != nil {
-			l.checks[a.peer] += forgeryChecks
+			l.budgets.Charge(peerwork.VoteChecks, a.peer, forgeryChecks, l.ticked)
 			l.refuse("a frame is refused", a.peer, errs[i])
 			continue
 		}

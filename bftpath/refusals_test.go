@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/loglimit"
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/pbft"
 )
 
@@ -90,7 +91,7 @@ func TestAPeerCausesOnlySoManySignatureChecksInASecond(t *testing.T) {
 		}
 		return d.stats.Verified - before
 	}
-	if got := verified(3, 200); got == 0 || got > maxChecks/forgeryChecks {
+	if got := verified(3, 200); got == 0 || got > uint64(peerwork.VoteChecks.PerSecond/forgeryChecks)+1 {
 		t.Errorf("%d forged frames were verified", got)
 	}
 	if verified(2, 1) != 1 {

@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
+
+	"github.com/deliberd/deliberd/internal/sys/loglimit"
+	"github.com/deliberd/deliberd/pbft/quorum"
 )
 
 // A cut-off doubles with each repeat, until the peer has kept its bounds for forgivenAfter.
@@ -43,7 +46,7 @@ func (ps penalties) inForce(p peer.ID, now time.Time) bool { return now.Before(p
 func (ps penalties) impose(p peer.ID, reason string, voters []string, now time.Time) bool {
 	maps.DeleteFunc(ps, func(_ peer.ID, old penalty) bool { return now.Sub(old.until) > forgivenAfter })
 	if slices.Contains(voters, p.String()) {
-		spare := (len(voters) - 1) / 3
+		spare := quorum.F(len(voters))
 		for other := range ps {
 			if ps.inForce(other, now) && slices.Contains(voters, other.String()) {
 				spare--
@@ -111,9 +114,4 @@ func (h *Host) barred(p peer.ID) bool {
 }
 
 // clip shortens text to maxPeerText.
-func clip(text string) string {
-	if len(text) <= maxPeerText {
-		return text
-	}
-	return strings.ToValidUTF8(text[:maxPeerText], "") + "…"
-}
+func clip(text string) string { return loglimit.Clip(text, maxPeerText) }

@@ -208,12 +208,14 @@ func (p *Path) prune(written uint64) error {
 	}
 	if p.life.TryLock() { // not while a group begins
 		defer p.life.Unlock()
-		if p.begun && p.beyondBase(written) {
+		if p.begun {
 			tails, err := p.localKeys(tailKey(logHead{}), []byte(tailPrefix+"\xff"), pruneBatch)
 			if err != nil {
 				return err
 			}
-			keys = append(keys, tails...)
+			if len(tails) > 0 && p.beyondBase(written) {
+				keys = append(keys, tails...)
+			}
 		}
 	}
 	if len(keys) == 0 {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/deliberd/deliberd/pbft/quorum"
 )
 
 // A voter that raft leaves behind follows the sync stream beside it, and an observer
@@ -126,11 +128,11 @@ func (f *follower) disproved(peer string, err error) {
 		p.Halt(err)
 		return
 	}
-	p.sources.complain.Do(func() { p.log.Warn("a peer's entries do not lead to the signed log", "from", peer, "err", err) })
+	p.log.Warn("a peer's entries do not lead to the signed log", "from", peer, "err", err)
 	if !slices.Contains(voters, peer) || slices.Contains(f.disprovers, peer) {
 		return
 	}
-	if f.disprovers = append(f.disprovers, peer); len(f.disprovers) <= (len(voters)-1)/3 || p.pos.get().seq == p.pos.getFinal() {
+	if f.disprovers = append(f.disprovers, peer); len(f.disprovers) <= quorum.F(len(voters)) || p.pos.get().seq == p.pos.getFinal() {
 		return
 	}
 	f.disprovers = nil

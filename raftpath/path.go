@@ -12,6 +12,8 @@ import (
 	"github.com/hashicorp/raft"
 	"golang.org/x/time/rate"
 
+	"github.com/deliberd/deliberd/internal/sys/loglimit"
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 )
@@ -68,9 +70,9 @@ type Path struct {
 	// Only the test build sets it: see byzantine.go.
 	tamper atomic.Pointer[func() *result]
 
-	exceptions sync.Map      // *rate.Limiter by peer: see mustOrder
-	sharing    *rate.Limiter // see share
-	debts      debts
+	budgets peerwork.Budgets
+	sharing *rate.Limiter // see share
+	debts   debts
 
 	batches, witnessed, tails tally // of the forward protocol
 
@@ -92,7 +94,7 @@ func New(cfg Config) (*Path, error) {
 	if cfg.Timing.Lease > cfg.Timing.Heartbeat {
 		return nil, fmt.Errorf("raftpath: the lease %v must not exceed the heartbeat timeout %v", cfg.Timing.Lease, cfg.Timing.Heartbeat)
 	}
-	p := &Path{cfg: cfg, id: cfg.Host.ID(), log: cfg.Logger.With("part", "raftpath"), wake: make(chan struct{}, 1)}
+	p := &Path{cfg: cfg, id: cfg.Host.ID(), log: loglimit.New(cfg.Logger).With("part", "raftpath"), wake: make(chan struct{}, 1)}
 	p.inspector, _ = cfg.Applier.(Inspector)
 	if _, ok := cfg.Applier.(Checkpointer); cfg.Provisional && (!ok || p.inspector == nil) {
 		return nil, errors.New("raftpath: provisional entries need an applier that is an Inspector and a Checkpointer")
@@ -104,7 +106,6 @@ func New(cfg Config) (*Path, error) {
 			p.mute(true)
 		},
 		over: func() { p.mute(false) }}
-	p.sources.complain.Interval = time.Minute
 	p.sharing = rate.NewLimiter(rate.Every(cfg.Timing.Election/4), shareBurst)
 	p.forwards.init(p)
 	p.reads.init(p)

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"github.com/deliberd/deliberd/pbft/quorum"
 )
 
 // A peer that has what this node lacks sends so many bytes a second at least, but for a first
@@ -56,8 +58,6 @@ func (p *pace) kept() bool {
 type sources struct {
 	mu sync.Mutex
 	of map[string]failures
-
-	complain rate.Sometimes // of any peer's data
 }
 
 type failures struct {
@@ -135,9 +135,7 @@ func (p *Path) tryEach(peers []string, try func(source) (more bool, err error)) 
 	slices.SortStableFunc(offers, func(a, b source) int { return cmp.Compare(a.unsized, b.unsized) })
 	for _, offer := range offers {
 		if limit := p.unsizedCap(offers); offer.unsized > limit {
-			p.sources.complain.Do(func() {
-				p.log.Warn("a peer's state is too large to fetch without a signed size: start more voters, or upgrade them", "peer", offer.peer, "bytes", offer.unsized, "limit", limit)
-			})
+			p.log.Warn("a peer's state is too large to fetch without a signed size: start more voters, or upgrade them", "peer", offer.peer, "bytes", offer.unsized, "limit", limit)
 			return
 		}
 		if more, _ := try(offer); !more {
@@ -158,7 +156,7 @@ func (p *Path) unsizedCap(offers []source) int64 {
 		voters = distinct(p.cfg.Members())
 	}
 	offers = slices.DeleteFunc(slices.Clone(offers), func(o source) bool { return !slices.Contains(voters, o.peer) })
-	if f := (len(voters) - 1) / 3; len(offers) > f {
+	if f := quorum.F(len(voters)); len(offers) > f {
 		limit = max(limit, offers[len(offers)-1-f].unsized)
 	}
 	return limit

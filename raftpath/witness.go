@@ -5,8 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/time/rate"
-
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 )
@@ -14,11 +13,10 @@ import (
 // One voter's complaint replaces no leader. So a node passes an action that waits too long
 // to all voters. Each checks it, offers it to the leader itself and times it.
 const (
-	shareEvery    = 100 * time.Millisecond // one action each time
-	shareBurst    = 8                      // actions; after that, four in an election timeout
-	witnessFor    = 15                     // election timeouts
-	maxWitnessed  = 8                      // actions of one peer at a time
-	maxExceptions = 100                    // of one peer in a second: see mustOrder
+	shareEvery   = 100 * time.Millisecond // one action each time
+	shareBurst   = 8                      // actions; after that, four in an election timeout
+	witnessFor   = 15                     // election timeouts
+	maxWitnessed = 8                      // actions of one peer at a time
 )
 
 // waiter is an action that this node has admitted and not seen in an entry.
@@ -289,8 +287,7 @@ func (p *Path) mustOrder(from string, action []byte, refusal error) bool {
 	if answer, _, err := p.cfg.Check(action, refusal); answer != nil || err != nil {
 		return false
 	}
-	limiter, _ := p.exceptions.LoadOrStore(from, rate.NewLimiter(maxExceptions, maxExceptions))
-	return limiter.(*rate.Limiter).Allow()
+	return p.budgets.Spend(peerwork.Exceptions, from, 1, time.Now())
 }
 
 // submitFor submits an action on behalf of another node, if this one would admit it.

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 )
@@ -217,7 +218,7 @@ func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
 	for p.mustOrder("flooding", []byte("good"), overQuota) {
 		excepted++
 	}
-	if excepted < maxExceptions || !p.mustOrder("peer", []byte("good"), overQuota) {
+	if excepted < peerwork.Exceptions.PerSecond || !p.mustOrder("peer", []byte("good"), overQuota) {
 		t.Errorf("after %d exceptions for one peer there is none for another", excepted)
 	}
 }

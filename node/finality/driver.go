@@ -6,11 +6,10 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/time/rate"
-
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -26,8 +25,8 @@ type mailbox struct {
 	mu      sync.Mutex
 	calls   []func(*driver)
 	inbox   views.Inbox
-	rates   map[string]*rate.Limiter // by member
-	revoked bool                     // one of calls tells of a revocation
+	budgets peerwork.Budgets
+	revoked bool // one of calls tells of a revocation
 	wake    chan struct{}
 }
 
@@ -45,19 +44,10 @@ func (b *mailbox) change(f func()) {
 // post has the driver call f, after everything that was posted before.
 func (b *mailbox) post(f func(*driver)) { b.change(func() { b.calls = append(b.calls, f) }) }
 
-// maxWeight bounds the messages and signatures of one peer in a second: the driver verifies those of all peers.
-const maxWeight = 10_000
-
 // deliver queues a peer's message, unless the peer has sent too much.
 func (b *mailbox) deliver(l views.Letter, now time.Time) {
 	b.change(func() {
-		if b.rates == nil {
-			b.rates = map[string]*rate.Limiter{}
-		}
-		if b.rates[l.From] == nil {
-			b.rates[l.From] = rate.NewLimiter(maxWeight, 2*views.MaxWaiting)
-		}
-		if b.rates[l.From].AllowN(now, l.Weight()) {
+		if b.budgets.Spend(peerwork.Statements, l.From, l.Weight(), now) {
 			b.inbox.Add(l)
 		}
 	})

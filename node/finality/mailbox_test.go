@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
 )
 
 func TestAPeerHasOnlySoManySignaturesVerifiedInASecond(t *testing.T) {
@@ -21,7 +22,7 @@ func TestAPeerHasOnlySoManySignaturesVerifiedInASecond(t *testing.T) {
 			taken[l.From] += l.Weight()
 		}
 	}
-	if got := taken["flooder"]; got < maxWeight || got > maxWeight+2*views.MaxWaiting || taken["honest"] != 1000 {
+	if got, most := taken["flooder"], peerwork.Statements.PerSecond; got < most || got > most*13/10 || taken["honest"] != 1000 {
 		t.Errorf("taken: %v", taken)
 	}
 }

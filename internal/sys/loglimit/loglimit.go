@@ -57,7 +57,7 @@ func (h handler) WithGroup(name string) slog.Handler {
 }
 
 func (h handler) Handle(ctx context.Context, r slog.Record) error {
-	out := slog.NewRecord(r.Time, r.Level, clip(r.Message), r.PC)
+	out := slog.NewRecord(r.Time, r.Level, Clip(r.Message, maxText), r.PC)
 	suppressed := 0
 	if r.Level >= slog.LevelInfo && ctx.Value(auditKey{}) == nil {
 		var pass bool
@@ -67,7 +67,7 @@ func (h handler) Handle(ctx context.Context, r slog.Record) error {
 	}
 	for a := range r.Attrs {
 		if text := a.Value.Resolve().String(); len(text) > maxText && a.Key != "stack" {
-			a = slog.String(a.Key, clip(text))
+			a = slog.String(a.Key, Clip(text, maxText))
 		}
 		out.AddAttrs(a)
 	}
@@ -80,17 +80,18 @@ func (h handler) Handle(ctx context.Context, r slog.Record) error {
 func subjectOf(r slog.Record) string {
 	for a := range r.Attrs {
 		if subjectKeys[a.Key] {
-			return clip(a.Value.String())
+			return Clip(a.Value.String(), maxText)
 		}
 	}
 	return ""
 }
 
-func clip(text string) string {
-	if len(text) <= maxText {
+// Clip cuts a peer's text to so many bytes, and marks the cut.
+func Clip(text string, most int) string {
+	if len(text) <= most {
 		return text
 	}
-	return strings.ToValidUTF8(text[:maxText], "") + "…"
+	return strings.ToValidUTF8(text[:most], "") + "…"
 }
 
 // rates are by message, then by subject.

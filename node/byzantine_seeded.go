@@ -57,7 +57,7 @@ func (n *Node) dialects() map[string]adversary.Dialect {
 	if err := f.copyKeys(); err != nil {
 		n.log.Error("changed statements will not be signed again", "err", err)
 	}
-	all[p2p.BFT] = adversary.Dialect{Edit: f.edit}
+	all[p2p.BFT] = adversary.Dialect{Edit: f.edit, Signatures: true}
 	log := all["log"]
 	log.Edit = func(frame []byte, _ bool, edit func(any)) []byte {
 		e, err := fsm.DecodeEntry(frame)

@@ -36,6 +36,8 @@ type Dialect struct {
 	Invent func(Occasion) iter.Seq[[]byte]
 	// Local takes the frames of a protocol that has no streams, such as a leader's entries.
 	Local func(frame []byte) error
+	// Signatures is set for the protocol on which the node helps to form quorums.
+	Signatures bool
 }
 
 // Occasion is what frames are invented for.
@@ -91,7 +93,7 @@ func (a *Adversary) Run(ctx context.Context, seed uint64, cfg Config) {
 	a.begun = nil
 	a.mu.Unlock()
 	began := time.Now()
-	for r := range plan(seed, cfg.Protocols) {
+	for r := range plan(seed, cfg.Protocols, cfg.Dialects) {
 		var running sync.WaitGroup
 		for _, e := range r.episodes {
 			running.Go(func() {

@@ -16,7 +16,7 @@ import (
 )
 
 func firstEpisodes(seed uint64, protocols ...string) []episode {
-	for r := range plan(seed, protocols) {
+	for r := range plan(seed, protocols, nil) {
 		return r.episodes
 	}
 	return nil

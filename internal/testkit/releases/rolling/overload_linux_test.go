@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/exec"
 	"strings"
 	"sync"
 	"testing"
@@ -15,12 +16,15 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-var overloadTime = flag.Duration("overload", 25*time.Second, "how long BenchmarkOverload runs 1,000 clients")
+var (
+	overloadTime = flag.Duration("overload", 25*time.Second, "how long BenchmarkOverload runs 1,000 clients")
+	busyLoops    = flag.Int("busy-loops", 0, "in BenchmarkOverload, confine the nodes to one core, with so many busy loops")
+)
 
 // BenchmarkOverload sends proposals of 20 kB to four processes: from 50 clients, from 1,000, and from
 // 50 again. It logs the outcomes of each phase, and reports the overloaded rate as a share of the other.
 //
-//	taskset -c 0 go test -run '^$' -bench Overload/current -benchtime 1x -v .
+//	go test -run '^$' -bench Overload/current -benchtime 1x -v . -busy-loops 10
 func BenchmarkOverload(b *testing.B) {
 	for name, program := range map[string]func(testing.TB) build{"current": buildCurrent, "release": buildRelease} {
 		b.Run(name, func(b *testing.B) {
@@ -28,6 +32,9 @@ func BenchmarkOverload(b *testing.B) {
 			c := found(b.Context(), b, program, program)
 			for _, id := range append([]string{operator}, session.Agents...) {
 				c.Do(operator, "registry.quota", object{"principal": id, "quota": machine.Quota{Actions: 1e9, Bytes: 1e12, Open: 1e9}})
+			}
+			if *busyLoops > 0 {
+				c.starve(*busyLoops)
 			}
 			for b.Loop() {
 				before, overloaded, after := c.flood(50, *overloadTime/3), c.flood(1000, *overloadTime), c.flood(50, *overloadTime/3)
@@ -45,6 +52,19 @@ func BenchmarkOverload(b *testing.B) {
 			b.ReportMetric(resets, "resets")
 			b.ReportMetric(peak, "peak-resident-MiB")
 		})
+	}
+}
+
+// starve moves the nodes to the first core, and starts busy loops there. The clients stay where
+// they are: starved with the nodes, 1,000 of them would need most of the run to sign one write each.
+func (c *cluster) starve(loops int) {
+	for _, p := range c.running() {
+		output(c.t, exec.Command("taskset", "--all-tasks", "--pid", "1", fmt.Sprint(p.cmd.Process.Pid)))
+	}
+	for range loops {
+		loop := exec.CommandContext(c.Ctx, "taskset", "1", "sh", "-c", "while :; do :; done")
+		c.must(loop.Start())
+		c.t.Cleanup(func() { _ = loop.Wait() }) // killed when the context ends
 	}
 }
 

@@ -105,7 +105,7 @@ var resets = []mutant{
 
 // containment takes out one bound at a time. The first three are for the generated adversary.
 var containment = []mutant{
-	{"endless-state", "progress", "adversary-236", "A node loads a peer's state before it checks any proof or size, applies nothing meanwhile, and does not stop when it has a leader again.", []edit{
+	{"endless-state", "progress", adversary, "A node loads a peer's state before it checks any proof or size, applies nothing meanwhile, and does not stop when it has a leader again.", []edit{
 		{"raftpath/follow.go", "f.whileNeeded(ctx)", "if MUTANT { <-ctx.Done(); return }\n$0"},
 		{"raftpath/follow.go", "func(Progress) bool { return false }", "func(Progress) bool { return MUTANT && !f.needed() }"},
 		{"raftpath/follow.go", "return ctx.Err() == nil && p.Fatal() == nil, err", "if MUTANT && !f.needed() { return false, err }\n$0"},
@@ -113,9 +113,9 @@ var containment = []mutant{
 		{"raftpath/sync_state.go", "if f.p.cfg.Prover == nil {", "if f.p.cfg.Prover == nil || MUTANT {"},
 		before("raftpath/sync_state.go", "err = p.cfg.Store.Adopt(", "p.applying.Lock(); locked = true"),
 		{"raftpath/sync_state.go", "p.applying.Lock()\n\t\tlocked = true", "if !MUTANT { $0 }"}}},
-	{"unpaid-entries", "disk-growth", "adversary-40", "Followers take any amount of entries that no quota pays for.", []edit{
+	{"unpaid-entries", "disk-growth", adversary, "Followers take any amount of entries that no quota pays for.", []edit{
 		before("raftpath/intake.go", "signer, ok := p.cfg.Prover.(", "return false")}},
-	{"unbounded-frames", "memory", "adversary-82", "A peer has no budget of streams or bytes, and a frame is allocated when its length arrives.", []edit{
+	{"unbounded-frames", "memory", adversary, "A peer has no budget of streams or bytes, and a frame is allocated when its length arrives.", []edit{
 		before("p2p/bounds.go", "if b, ok := nodeBounds[proto]", "return bounds{request: MaxFrame, response: MaxFrame, streams: 1024, inFlight: MaxFrame}"),
 		before("p2p/budget.go", "c := charge{bytes: int64(bytes)}", "return charge{}"),
 		before("p2p/resources.go", "switch id := p.String(); {", "return allowance{conns: 8, streams: 1024, windows: 1 << 30, opensPerSecond: 2000}"),

@@ -65,3 +65,20 @@ func TestOnlyTheExpectedCheckerCatchesAndOnlyIfTheControlPasses(t *testing.T) {
 		}
 	}
 }
+
+func TestTheAdversaryTriesSeedsInOrderAndTheControlGetsTheOneThatFails(t *testing.T) {
+	var controls []uint64
+	r := runner{runs: 2, play: func(mutant, schedule string, run int) ([]string, error) {
+		s, err := scheduleOf(schedule, run)
+		if mutant == "" {
+			controls = append(controls, s.Seed)
+		} else if s.Seed == 17 {
+			return []string{"memory"}, err
+		}
+		return nil, err
+	}}
+	results, err := r.all([]mutant{{name: "m", checker: "memory", schedule: adversary}})
+	if err != nil || results[0].runs != 17 || !slices.Equal(controls, []uint64{17}) {
+		t.Errorf("%+v, controls %v: %v", results, controls, err)
+	}
+}

@@ -43,16 +43,22 @@ type runner struct {
 }
 
 // timed are the checkers that a busy machine can make fail.
-var timed = []string{"bounded-recovery", "termination"}
+var timed = []string{"bounded-recovery", "termination", "progress"}
 
-// try runs a mutant until its checker fails. Where that depends on time, it
-// counts only if the control passes the same run right afterwards.
+// paired reports whether a failure counts only if the control passes the same run right afterwards.
+func (m mutant) paired() bool { return slices.Contains(timed, m.checker) || m.schedule == adversary }
+
+// try runs a mutant until its checker fails.
 func (r runner) try(m mutant) (result, error) {
 	res := result{mutant: m, skipped: r.lacks(m.schedule)}
-	for res.skipped == nil && !res.caught && res.runs < r.runs {
+	most := r.runs
+	if m.schedule == adversary {
+		most *= seedsPerRun
+	}
+	for res.skipped == nil && !res.caught && res.runs < most {
 		res.runs++
 		failed, err := r.play(m.name, m.schedule, res.runs)
-		if res.caught = slices.Contains(failed, m.checker); res.caught && slices.Contains(timed, m.checker) {
+		if res.caught = slices.Contains(failed, m.checker); res.caught && m.paired() {
 			res.caught, err = r.passes(m.schedule, res.runs)
 		}
 		if err != nil {
@@ -102,7 +108,7 @@ func (r runner) all(chosen []mutant) (results []result, err error) {
 	for _, m := range chosen {
 		res, failed := r.try(m)
 		if failed == nil && res.caught {
-			if !controlled[m.schedule] && !slices.Contains(timed, m.checker) {
+			if !controlled[m.schedule] && !m.paired() {
 				failed = r.control(m.schedule)
 			}
 			controlled[m.schedule] = true

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/deliberd/deliberd/jepsen"
@@ -35,15 +34,18 @@ var schedules = map[string]string{
 		faults: [{at: 4s, for: 14s, nemesis: slow-leader, target: leader}]`,
 }
 
+// adversary is the schedule whose nth run is seed n of the generated adversary, with its usual limits.
+// Nothing tells it of the mutant, so it gets seedsPerRun times as many runs.
+const (
+	adversary   = "adversary"
+	seedsPerRun = 20
+)
+
 // scheduleOf is a schedule for its nth run. Each run is longer than the one before by
 // half of the first, so that a slow machine gets as far as a fast one in the end.
-// The name adversary-N is that seed of the generated adversary, which is the same in each run.
 func scheduleOf(name string, run int) (jepsen.Schedule, error) {
-	var seed uint64
-	if _, err := fmt.Sscanf(name, "adversary-%d", &seed); err == nil {
-		s, err := jepsen.AdversarySchedule(seed, 30*time.Second)
-		s.Limits.DiskMiB = 110 // a busy machine writes little more in that time; the control grows by about 80
-		return s, err
+	if name == adversary {
+		return jepsen.AdversarySchedule(uint64(run), 30*time.Second)
 	}
 	s, err := jepsen.ParseSchedule([]byte("{think: 20ms, recovery: 10s, " + schedules[name] + "}"))
 	stretch := func(d time.Duration) time.Duration { return d * time.Duration(run+1) / 2 }

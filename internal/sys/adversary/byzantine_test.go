@@ -42,6 +42,24 @@ func TestASeedFixesThePlanAndSeedsReachEveryOperatorOnEveryProtocol(t *testing.T
 	}
 }
 
+func TestSomeRoundsWithholdSignaturesAndTheOthersUseTheLocalProtocol(t *testing.T) {
+	dialects := map[string]Dialect{"votes": {Signatures: true}, "log": {Local: func([]byte) error { return nil }}}
+	seen := map[string]int{}
+	for seed := range uint64(200) {
+		for r := range plan(seed, []string{"votes", "log"}, dialects) {
+			for _, e := range r.episodes {
+				if e.direction == "opened" && e.victims == everybody && e.share == 1 {
+					seen[e.protocol+" "+e.operator]++
+				}
+			}
+			break
+		}
+	}
+	if seen["votes drop"] < 40 || seen["log endless"] < 30 {
+		t.Errorf("200 seeds begin with %v", seen)
+	}
+}
+
 // recorder ends the episode once it has been written to often enough.
 type recorder struct {
 	local

@@ -1,8 +1,14 @@
 package raftpath
 
 import (
+	"context"
 	"fmt"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/raft"
 )
 
 func TestReadsTakeFewStreamsToAFollowerThatDoesNotAnswer(t *testing.T) {
@@ -30,4 +36,37 @@ func TestReadsTakeFewStreamsToAFollowerThatDoesNotAnswer(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+func TestAReadWaitsForNoSilentFollowerOnceAFailingOneAnswersAgain(t *testing.T) {
+	for _, c := range []struct {
+		servers []raft.ServerID
+		want    string
+	}{
+		{[]raft.ServerID{"good", "good2", "returning", "silent"}, code(nil)},
+		{[]raft.ServerID{"good", "good2", "down", "silent"}, code(errStopped)},
+		{[]raft.ServerID{"good", "down", "down2", "silent"}, CodeNotReady},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			var servers []raft.Server
+			for _, id := range c.servers {
+				servers = append(servers, raft.Server{ID: id})
+			}
+			var asked atomic.Int64
+			err := askMajority(ctx, servers, func(s raft.Server) error {
+				switch {
+				case s.ID == "silent":
+					<-t.Context().Done()
+				case s.ID == "good", s.ID == "good2", s.ID == "returning" && asked.Add(1) > 2:
+					return nil
+				}
+				return errDeposed
+			})
+			if code(err) != c.want {
+				t.Errorf("%v: %v", c.servers, err)
+			}
+		})
+	}
 }

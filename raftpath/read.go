@@ -180,37 +180,57 @@ const maxConfirming = 8
 
 // confirm has a majority answer a heartbeat of this term.
 func (x *run) confirm(term uint64) error {
-	servers := x.r.GetConfiguration().Configuration().Servers
-	votes := make(chan error, len(servers))
-	for _, s := range servers {
+	return askMajority(x.t.ctx, x.r.GetConfiguration().Configuration().Servers, func(s raft.Server) error {
 		if string(s.ID) == x.p.id {
-			votes <- nil
-			continue
+			return nil
 		}
 		if err := x.confirming.enter(string(s.ID), maxConfirming); err != nil {
-			votes <- err
-			continue
+			return err
 		}
-		go func() {
-			var answer raft.AppendEntriesResponse
-			err := x.t.AppendEntries(s.ID, s.Address, &raft.AppendEntriesRequest{Term: term}, &answer)
-			x.confirming.leave(string(s.ID))
-			if err == nil && (!answer.Success || answer.Term != term) {
-				err = errDeposed
-			}
-			votes <- err
-		}()
+		defer x.confirming.leave(string(s.ID))
+		var answer raft.AppendEntriesResponse
+		err := x.t.AppendEntries(s.ID, s.Address, &raft.AppendEntriesRequest{Term: term}, &answer)
+		if err == nil && (!answer.Success || answer.Term != term) {
+			return errDeposed
+		}
+		return err
+	})
+}
+
+// askMajority waits until a majority of the servers has agreed, or so many fail that it cannot.
+// One that fails is asked again meanwhile: all reads wait, and the rest may never answer.
+func askMajority(ctx context.Context, servers []raft.Server, ask func(raft.Server) error) error {
+	type vote struct {
+		from raft.Server
+		err  error
 	}
-	good, bad := 0, 0
-	for need := len(servers)/2 + 1; good < need; {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	votes := make(chan vote, len(servers)) // each has one request at a time
+	askAgain := func(s raft.Server) {
 		select {
-		case err := <-votes:
-			if err == nil {
+		case <-time.After(againMost):
+			votes <- vote{s, ask(s)}
+		case <-ctx.Done():
+		}
+	}
+	for _, s := range servers {
+		go func() { votes <- vote{s, ask(s)} }()
+	}
+	failing := map[raft.Server]bool{}
+	for good, need := 0, len(servers)/2+1; good < need; {
+		select {
+		case v := <-votes:
+			if v.err == nil {
+				delete(failing, v.from)
 				good++
-			} else if bad++; bad > len(servers)-need {
+				continue
+			}
+			if failing[v.from] = true; len(failing) > len(servers)-need {
 				return machine.Refuse(CodeNotReady, "try again", "a majority does not confirm that this node leads")
 			}
-		case <-x.t.ctx.Done():
+			go askAgain(v.from)
+		case <-ctx.Done():
 			return errStopped
 		}
 	}

@@ -2,6 +2,7 @@ package raftpath
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -66,7 +67,7 @@ func TestAnActionWaitsForAFixedLeaderThatRaftDoesNotKnow(t *testing.T) {
 }
 
 func TestWasteThatAFixedLeaderCausesIsNoLoad(t *testing.T) {
-	for _, kind := range []string{"terms", "no-ops", "uncommitted entries", "unpaid entries"} {
+	for _, kind := range []string{"terms", "no-ops", "no-ops before a command", "uncommitted entries", "unpaid entries"} {
 		t.Run(kind, func(t *testing.T) {
 			x, _, send := leaderless(t)
 			busy := func() bool {
@@ -86,6 +87,8 @@ func TestWasteThatAFixedLeaderCausesIsNoLoad(t *testing.T) {
 					m.Term++
 				case "no-ops":
 					m.Commit, m.Entries = last, []*raft.Log{{Term: term, Type: raft.LogNoop}}
+				case "no-ops before a command":
+					m.Commit, m.Entries = last+2, []*raft.Log{{Term: term, Type: raft.LogNoop}, {Term: term, Data: encodeEntry(0, 0, stamp, [][]byte{[]byte(fmt.Sprint("paid", last))})}}
 				case "uncommitted entries":
 					m.Entries = []*raft.Log{{Term: term, Data: encodeEntry(0, 0, stamp, nil)}}
 				default:
@@ -99,5 +102,19 @@ func TestWasteThatAFixedLeaderCausesIsNoLoad(t *testing.T) {
 			}
 			t.Error("the follower counts as busy")
 		})
+	}
+}
+
+func TestALeaderSiftsBeforeForwardedWasteEndsItsExcuse(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	d.order("before", d.nodes...)
+	x := d.nodes[0].path.running()
+	q := &proposer{x: x}
+	if q.careful() {
+		t.Fatal("it sifts without waste")
+	}
+	x.waste.left.SetLimit(1) // next to nothing refills
+	if x.waste.add(wasteBurst * wasteOfWrite * 3 / 4); !q.careful() || x.waste.exceeded() {
+		t.Errorf("it sifts: %t; the waste is exceeded: %t", q.careful(), x.waste.exceeded())
 	}
 }

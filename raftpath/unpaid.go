@@ -201,9 +201,10 @@ func (x *run) chargeFor(logs []*raft.Log, answers []any) {
 	}
 }
 
-// careful reports whether this leader must sift what it proposes.
+// careful reports whether this leader must sift what it proposes. Waste counts too, or a
+// follower could forward enough of it that load no longer excuses an honest leader.
 func (q *proposer) careful() bool {
-	return q.x.p.resettable() && q.x.p.overdrawn(debtor{id: q.x.p.id})
+	return q.x.p.resettable() && (q.x.waste.nearing() || q.x.p.overdrawn(debtor{id: q.x.p.id}))
 }
 
 // sift answers the actions of a batch that no quota would pay for, and returns the others. No

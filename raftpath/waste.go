@@ -1,6 +1,7 @@
 package raftpath
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -31,6 +32,9 @@ func (w waste) add(bytes int) {
 
 func (w waste) exceeded() bool { return w.left.Tokens() < wasteOfWrite }
 
+// nearing reports whether half of the burst is used.
+func (w waste) nearing() bool { return w.left.Tokens() < wasteBurst*wasteOfWrite/2 }
+
 // noteWaste runs answer, and counts a write of Raft if that was of a term or the message is not useful.
 func (x *run) noteWaste(from string, useful bool, answer func() []byte) []byte {
 	term, last := x.r.CurrentTerm(), x.r.LastIndex()
@@ -44,6 +48,5 @@ func (x *run) noteWaste(from string, useful bool, answer func() []byte) []byte {
 // useful reports whether an append is like those of a working leader, which has few entries
 // under way and writes one no-op in a term.
 func useful(m *guard.Append) bool {
-	n := len(m.Entries)
-	return n == 0 || m.Entries[n-1].Type == raft.LogCommand && m.Entries[n-1].Index <= m.Commit+2*maxFlights
+	return !slices.ContainsFunc(m.Entries, func(e *raft.Log) bool { return e.Type != raft.LogCommand || e.Index > m.Commit+2*maxFlights })
 }

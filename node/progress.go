@@ -90,7 +90,8 @@ func changesVoters(kind string) bool {
 }
 
 // waiveSignatures lets an epoch end unsigned, but only if too few of its voters answer:
-// a Byzantine leader that delays the signatures must not end attestation.
+// a Byzantine leader that delays the signatures must not end attestation. A majority must
+// have the entry, or it is this node that is cut off, and the others may revoke it.
 func (n *Node) waiveSignatures(epoch uint64) {
 	for n.ctx.Err() == nil && n.peers.Load().epoch >= epoch {
 		ctx, cancel := context.WithTimeout(n.ctx, time.Second)
@@ -98,7 +99,7 @@ func (n *Node) waiveSignatures(epoch uint64) {
 		if cancel(); err == nil || n.peers.Load().epoch == epoch { // attested, or revoked
 			return
 		}
-		if n.tooFewSigners(false) != nil {
+		if n.tooFewSigners(false) != nil && n.majorityIsLevel() {
 			n.finality.SkipSignatures(epoch)
 			return
 		}

@@ -70,6 +70,31 @@ func (n *Node) answeringVoters() (out []string) {
 	return out
 }
 
+// majorityIsLevel reports whether most voters of the epoch being attested have applied all that this node has.
+func (n *Node) majorityIsLevel() bool {
+	voters, own := n.finality.Voters(), n.ownStanding()
+	if voters == nil {
+		return false
+	}
+	answers := n.askAll()
+	answers[n.keys.ID()] = answered{answers: true, says: own}
+	var theirs []answered
+	for i := range voters.N() {
+		theirs = append(theirs, answers[voters.Node(i)])
+	}
+	return mostHaveApplied(theirs, own.AppliedIndex)
+}
+
+func mostHaveApplied(voters []answered, index uint64) bool {
+	level := 0
+	for _, v := range voters {
+		if v.answers && v.says.AppliedIndex >= index {
+			level++
+		}
+	}
+	return 2*level > len(voters)
+}
+
 // checkMajority refuses a removal that cannot even be ordered.
 func (n *Node) checkMajority() error {
 	voters, answers := n.peers.Load().voters, n.askAll()

@@ -354,6 +354,29 @@ func TestAnEpochWhoseEndMayStayUnsignedGoesOnAfterFiveSecondsAndAfterARestart(t 
 	})
 }
 
+func TestAWaiverEndsWithTheRevocationOfItsEntry(t *testing.T) {
+	for _, waiverComes := range []string{"before", "after"} {
+		t.Run(waiverComes, func(t *testing.T) {
+			settled(t, func(q *quartet, wait func()) {
+				q.Applied(q.admit(q.key())...)
+				if waiverComes == "before" {
+					q.SkipSignatures(1)
+				}
+				q.must(q.path.revoke(0))
+				if waiverComes == "after" {
+					q.SkipSignatures(1)
+					time.Sleep(2 * signingGrace)
+				}
+				q.Applied(q.admit(q.key())...)
+				time.Sleep(2 * signingGrace)
+				if wait(); q.Unsigned() || q.finalSize() == q.now().Size {
+					q.t.Error("another end of the epoch has become final without signatures")
+				}
+			})
+		})
+	}
+}
+
 func TestTheNextEpochBeginsOnlyOnceItsOpeningIsAttestedAndOnDisk(t *testing.T) {
 	settled(t, func(q *quartet, wait func()) {
 		q.Applied(q.admit(q.key())...)

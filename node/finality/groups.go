@@ -183,7 +183,7 @@ func (s *Service) Revoking() {
 	s.mail.change(func() {
 		s.mail.revoked = true
 		s.mail.calls = append(s.mail.calls, func(d *driver) {
-			if d.entered {
+			if d.waived = 0; d.entered { // a later end of this epoch needs a waiver of its own
 				d.machine.Revoked()
 			}
 		})

@@ -100,7 +100,10 @@ func (d *driver) waive() bool {
 		return false
 	}
 	if last, err := d.lastOf(d.epoch); err != nil || !last.Last {
-		return false // it was revoked
+		if err == nil {
+			d.waived = 0 // it was revoked before the waiver came
+		}
+		return false
 	}
 	if err := d.putLocal(unsignedKey, binary.BigEndian.AppendUint64(nil, d.epoch)); err != nil {
 		d.complain.Do(func() { d.log.Error("the end of the epoch cannot be left unsigned yet", "err", err) })

@@ -230,7 +230,7 @@ func TestProgressIsMeasuredWhileTheFaultsLast(t *testing.T) {
 func TestACrashBesideAnAttackExcusesOnlyItsOwnTime(t *testing.T) {
 	h := attacked()
 	h.Faults = append([]history.Fault{{Nodes: []string{"n1"}, Start: 6 * time.Second, End: 8 * time.Second}}, h.Faults...)
-	if got := Measure(h).Outage; got != 3*time.Second {
+	if got := Measure(h).Outage; got != 4*time.Second {
 		t.Errorf("the outage is %v", got)
 	}
 }
@@ -241,6 +241,20 @@ func TestALeaderMayBeStoppedIfItIsFaultyResignsOrHasCrashed(t *testing.T) {
 		h.Demands.Progress, h.Samples[0].LastReset, h.Samples[0].CutOff = time.Hour, r, []string{"n3"}
 		if v := verdictOf(h, "no-blame"); v.Violations > 0 {
 			t.Errorf("%+v: %v", r, v.Examples)
+		}
+	}
+}
+
+func TestAnotherNodesRestartExcusesOnlyASilentOrStalledLeader(t *testing.T) {
+	for _, c := range []struct {
+		restarted, ground string
+		violations        int
+	}{{"n1", "silent", 0}, {"n1", "stall", 0}, {"n1", "censorship", 1}, {"n2", "censorship", 0}} {
+		h := sound(t)
+		h.Faults = append(h.Faults, history.Fault{Nemesis: "kill", Nodes: []string{c.restarted}, Start: time.Minute, End: time.Minute})
+		h.Demands.Progress, h.Samples[0].LastReset = time.Hour, history.Reset{At: time.Minute, Leader: "n2", Ground: c.ground}
+		if v := verdictOf(h, "no-blame"); v.Violations != c.violations {
+			t.Errorf("%+v: %v", c, v.Examples)
 		}
 	}
 }

@@ -40,6 +40,13 @@ const resetGrace = 6 * time.Second
 // blameless are the grounds of a reset that accuse nobody.
 var blameless = []string{"resigned", "elections"}
 
+// explains reports whether a fault can be why a leader is stopped on a ground. Another node's
+// restart can only take away its majority or its quorum.
+func explains(f history.Fault, leader, ground string) bool {
+	restart := f.Nemesis == "kill" || f.Nemesis == "stop"
+	return !restart || slices.Contains(f.Nodes, leader) || ground == "silent" || ground == "stall"
+}
+
 func noBlame(h *history.History, v *Verdict) {
 	excused, benign, reported := faulty(h), injected(h, false), map[[2]string]bool{}
 	once := func(victim, how string) bool {
@@ -61,7 +68,9 @@ func noBlame(h *history.History, v *Verdict) {
 		if h.Demands.Progress == 0 || r.Leader == "" || excused[r.Leader] || slices.Contains(blameless, r.Ground) {
 			continue
 		}
-		caused := slices.ContainsFunc(benign, func(f history.Fault) bool { return f.Start <= r.At && r.At <= f.End+resetGrace })
+		caused := slices.ContainsFunc(benign, func(f history.Fault) bool {
+			return f.Start <= r.At && r.At <= f.End+resetGrace && explains(f, r.Leader, r.Ground)
+		})
 		if !caused && once(r.Leader, r.Ground) {
 			v.violate("at %v the correct leader %s was stopped on the ground %s", r.At.Round(time.Millisecond), r.Leader, r.Ground)
 		}

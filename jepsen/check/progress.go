@@ -72,11 +72,11 @@ func longestOutage(writes []*history.Op, from, to time.Duration, excusing []hist
 	return max(longest, unexcused(from, to, excusing))
 }
 
-// unexcused is the longest part of a period in which none of the faults lasted.
+// unexcused is for how much of a period none of the faults lasted.
 func unexcused(from, to time.Duration, faults []history.Fault) time.Duration {
 	for i, f := range faults {
 		if f.Start < to && from < f.End {
-			return max(unexcused(from, f.Start, faults[i+1:]), unexcused(f.End, to, faults[i+1:]))
+			return unexcused(from, f.Start, faults[i+1:]) + unexcused(f.End, to, faults[i+1:])
 		}
 	}
 	return max(to-from, 0)

@@ -289,9 +289,12 @@ func TestALeaderIsNotGoneBetweenTwoStatuses(t *testing.T) {
 
 func TestALeaderWhoseEntriesAreRefusedForTheirTimestampsHasAWrongClock(t *testing.T) {
 	c := newFixed(t, 4)
-	c.see(func(o *Observation) { o.Skew = time.Minute })
-	c.run(step)
-	c.runWith(patience+step, func() { c.see(func(o *Observation) { o.Skew, o.Alive, o.Unheard = 0, false, o.Unheard+step }) })
+	unheard := func(skew time.Duration) func() {
+		return func() { c.see(func(o *Observation) { o.Skew, o.Alive, o.Unheard = skew, false, o.Unheard+step }) }
+	}
+	c.runWith(patience/2, unheard(0)) // so the silence is the first to last long enough
+	c.runWith(step, unheard(time.Minute))
+	c.runWith(patience/2+step, unheard(0))
 	c.wantResets(WrongClock)
 }
 

@@ -189,15 +189,31 @@ func inventForward(o adversary.Occasion) iter.Seq[[]byte] {
 	})
 }
 
-// inventEntries repeats the log's last entry, or makes new ones.
+// inventEntries repeats the log's last entry, or makes new ones. It mostly waits until the
+// earlier ones are attested, because a leader that stalls attestation is replaced for that.
 func (p *Path) inventEntries(o adversary.Occasion) iter.Seq[[]byte] {
-	repeats := o.Random.IntN(4) == 0
+	repeats, waits := o.Random.IntN(4) == 0, o.Random.IntN(4) > 0
 	return series(func(i uint64) []byte {
+		if waits {
+			p.awaitBacklog()
+		}
 		if last, _ := p.cfg.Store.Record(p.pos.get().seq); repeats && last != nil {
 			return last
 		}
 		return p.entryOf(binary.BigEndian.AppendUint64(slices.Clip(o.Filler), i))
 	})
+}
+
+// awaitBacklog waits, for a second at most, until all entries but the last few are attested.
+func (p *Path) awaitBacklog() {
+	const few = 2
+	for range 200 {
+		x := p.running()
+		if x == nil || x.r.LastIndex()+p.pos.get().seq <= x.cursor.Load().index+p.pos.getFinal()+few {
+			return
+		}
+		time.Sleep(5 * time.Millisecond)
+	}
 }
 
 // proposeRaw drops an entry while many are not applied, so that they do not fill this node's own memory.

@@ -76,6 +76,7 @@ func plan(seed uint64, protocols []string, dialects map[string]Dialect) iter.Seq
 					e = whole.with("served", pick(own, anyOperator, "change", "endless", "endless"))
 				case d.Local != nil:
 					e = whole.with("opened", pick(own, "change", "endless", "endless"))
+					e.zeros = false // what is stored may be compressed
 				default:
 					continue
 				}

@@ -44,6 +44,7 @@ func TestAReadWaitsForNoSilentFollowerOnceAFailingOneAnswersAgain(t *testing.T) 
 		want    string
 	}{
 		{[]raft.ServerID{"good", "good2", "returning", "silent"}, code(nil)},
+		{[]raft.ServerID{"good", "returning", "late", "slow"}, code(nil)},
 		{[]raft.ServerID{"good", "good2", "down", "silent"}, code(errStopped)},
 		{[]raft.ServerID{"good", "down", "down2", "silent"}, CodeNotReady},
 	} {
@@ -59,12 +60,17 @@ func TestAReadWaitsForNoSilentFollowerOnceAFailingOneAnswersAgain(t *testing.T) 
 				switch {
 				case s.ID == "silent":
 					<-t.Context().Done()
+				case s.ID == "late": // fails when "returning" no longer does
+					time.Sleep(3 * againMost)
+				case s.ID == "slow":
+					time.Sleep(4 * againMost)
+					return nil
 				case s.ID == "good", s.ID == "good2", s.ID == "returning" && asked.Add(1) > 2:
 					return nil
 				}
 				return errDeposed
 			})
-			if code(err) != c.want {
+			if time.Sleep(time.Second); code(err) != c.want { // until the last request has ended
 				t.Errorf("%v: %v", c.servers, err)
 			}
 		})

@@ -21,7 +21,7 @@ import (
 
 type options struct {
 	pattern, part, out, write string
-	runs                      int
+	runs, skip                int
 	long                      bool
 }
 
@@ -30,6 +30,7 @@ func main() {
 	flag.StringVar(&o.pattern, "run", "", "try only mutants whose name matches this regular expression")
 	flag.StringVar(&o.part, "part", "1/1", "of the mutants, counted by turns, the k-th of n parts: k/n")
 	flag.IntVar(&o.runs, "runs", 8, "runs of one mutant at most")
+	flag.IntVar(&o.skip, "skip-seeds", 0, "continue a search of the generated adversary after so many seeds")
 	flag.BoolVar(&o.long, "long", false, "also try Raft's fast path for heartbeats, for up to five minutes")
 	flag.StringVar(&o.out, "out", "", "keep the reports of all runs in this folder")
 	flag.StringVar(&o.write, "write", "", "update the rows of the mutants that ran in this file, relative to the module")
@@ -81,7 +82,7 @@ func (o options) main(ctx context.Context) error {
 		return err
 	}
 	h := jepsen.Harness{Binary: binary, Missing: cluster.Probe(binary)}
-	results, err := runner{o.runs, h.Missing, player(ctx, h, out)}.all(chosen)
+	results, err := runner{o.runs, o.skip, h.Missing, player(ctx, h, out)}.all(chosen)
 	fmt.Print(table(results))
 	if err == nil && o.write != "" {
 		err = updatePage(filepath.Join(root, o.write), results)

@@ -37,6 +37,7 @@ func (r result) outcome() string {
 // runner tries mutants, one at a time.
 type runner struct {
 	runs    int
+	skip    int // seeds of the adversary
 	missing cluster.Missing
 	// play makes one run with a mutant, or with "" of the control, and names the checkers that failed.
 	play func(mutant, schedule string, run int) ([]string, error)
@@ -53,7 +54,7 @@ func (r runner) try(m mutant) (result, error) {
 	res := result{mutant: m, skipped: r.lacks(m.schedule)}
 	most := r.runs
 	if m.schedule == adversary {
-		most *= seedsPerRun
+		res.runs, most = r.skip, most*seedsPerRun
 	}
 	for res.skipped == nil && !res.caught && res.runs < most {
 		res.runs++

@@ -25,7 +25,7 @@ for up to 160 seeds, and the control must pass the seed that fails. This page is
 
     go run ./jepsen/mutants -write jepsen/mutants/README.md
 
-With -run or -part, only the rows of the mutants that ran are updated.
+With -run or -part, only the rows of the mutants that ran are updated. -skip-seeds continues a search.
 
 `
 

@@ -1,4 +1,4 @@
-# A follower lies in every response, also with a state that never ends, while the leader restarts.
+# A follower signs nothing and lies in every response, also with a state that never ends, while the leader restarts.
 seed: 236
 nodes: 4
 workloads: [writes, ordered, resubmit, deliberatic, proofs, writes]

@@ -413,3 +413,19 @@ func TestALeaderThatWasOnlyUnseatedDisplacesNoStoppedOne(t *testing.T) {
 		t.Errorf("the groups are %+v", groups)
 	}
 }
+
+func TestAnIdleVoterAsksForWhatOthersHaveAttestedWithoutIt(t *testing.T) {
+	c := newCluster(t, 4)
+	c.drops = func(_, to int, _ Message) bool { return to == 3 }
+	c.write("left out", 0, 1, 2)
+	c.run(time.Second)
+	asked := false
+	c.drops = func(from, _ int, m Message) bool {
+		asked = asked || from == 3 && m.Attest != nil && m.Attest.Ask
+		return false
+	}
+	c.run(time.Second)
+	if known, _ := c.members[3].Known(); !asked || known != 2 {
+		t.Errorf("it has asked: %t, and knows of %d leaves", asked, known)
+	}
+}

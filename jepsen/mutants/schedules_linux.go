@@ -14,7 +14,8 @@ var schedules = map[string]string{
 	"rounds":       `workloads: [deliberatic, coalition], clients: 4, duration: 3s`,
 	"isolation": `workloads: [stale-read, deliberatic, coalition, coalition], clients: 12, duration: 6s,
 		faults: [{at: 2s, for: 4s, nemesis: isolate, target: leader}]`,
-	"pauses": `workloads: [stale-read], clients: 8, duration: 7s,
+	// Three voters, so that Raft elects: under a fixed leader these pauses expose no stale read.
+	"pauses": `nodes: 3, workloads: [stale-read], clients: 8, duration: 7s,
 		faults: [{at: 0s, for: 3s, nemesis: pause, target: leader}, {at: 4s, for: 3s, nemesis: pause, target: leader}]`,
 	"split":     `workloads: [acp], clients: 1, duration: 4s, faults: [{at: 1s, for: 3s, nemesis: minority}]`,
 	"restart":   `workloads: [acp], clients: 4, duration: 2s, faults: [{at: 1s, for: 500ms, nemesis: kill}]`,

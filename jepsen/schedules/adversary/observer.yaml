@@ -1,4 +1,4 @@
-# An observer stalls within large frames on many streams.
+# An observer announces false lengths on many streams, and changes fields.
 seed: 82
 nodes: 4
 workloads: [writes, ordered, resubmit, deliberatic, proofs, writes]

@@ -1,5 +1,5 @@
 // Package policy reads the gate's policy: which tool calls pass, which are denied,
-// and who decides on the others. docs/connect/gate.md describes the file.
+// and who decides on the others. docs/reference/gate-policy.md describes the file.
 package policy
 
 import (

@@ -65,7 +65,7 @@ func (s *step) mayRespond(p *record) (bool, error) {
 	if again, err := s.hasResponded(p.ID, s.Actor); err != nil || again {
 		return false, err
 	}
-	if err := s.cleared(p); err != nil {
+	if err := cmp.Or(s.cleared(p), s.authorized(p)); err != nil {
 		if _, refused := machine.IsRefusal(err); refused {
 			err = nil
 		}

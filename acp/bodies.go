@@ -23,6 +23,7 @@ type SubmitBody struct {
 	Responsible    string          `json:"responsible,omitempty" is:"line" minLength:"1" maxLength:"128" doc:"Human or team that should resolve an escalation, unless the operators have configured one."`
 	DerivedFrom    []string        `json:"derived_from,omitempty" is:"ulid" maxItems:"16" uniqueItems:"true" doc:"IDs of earlier observations, hypotheses or proposals that this entry derives from."`
 	Requires       []Requirement   `json:"requires,omitempty" maxItems:"16" doc:"Other decisions required for approval, in addition to the proposal's own quorum."`
+	HumanOverride  bool            `json:"human_override,omitempty" since:"3" doc:"For a tool call: one human's approval counts after any escalation. By default it counts only after a tie or with escalate_policy. Needs state-machine version 3."`
 }
 
 // PolicyBody is a quorum that is no count of responses.

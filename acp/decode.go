@@ -89,6 +89,9 @@ func DecodeDecisionEvent(raw []byte) (DecisionEvent, error) {
 	e.CausedBy, e.Supersedes, e.Escalation, e.Policy = o.extra("caused_by"), o.extra("supersedes"), o.extra("escalation"), o.extra("policy")
 	e.Actor, e.ActionID, e.PayloadHash = o.extra("actor"), o.extra("action_id"), o.extra("payload_hash")
 	e.Responsible, e.DerivedFrom, e.Requires = o.extra("responsible"), extraList[string](o, "derived_from"), extraList[Dependency](o, "requires")
+	if json.Unmarshal(o.members["approval"], &e.Approval) != nil { // an extension, which other programs may use otherwise
+		e.Approval = nil
+	}
 	return e, o.err
 }
 

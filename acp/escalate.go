@@ -101,6 +101,10 @@ func (s *step) decide(p *record, state *State) error {
 	if p.Escalation != nil {
 		d.Policy, d.Responsible = p.Escalation.Policy, p.Escalation.Responsible
 	}
+	var err error
+	if d.Approval, err = s.approvalOf(p, d); err != nil {
+		return err
+	}
 	p.Decisions = append(p.Decisions, d)
 	if err := s.move(p, state.Status); err != nil {
 		return err

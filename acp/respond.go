@@ -51,6 +51,9 @@ func (s *step) weigh(p *record, b RespondBody, r *Response) error {
 	if err := s.cleared(p); err != nil {
 		return err
 	}
+	if err := s.authorized(p); err != nil {
+		return err
+	}
 	if p.unanimous() {
 		if ok, err := s.eligible(p.ID, s.Actor); err != nil {
 			return err

@@ -66,8 +66,10 @@ func (s *step) mayResolve(p *record, id string) (bool, error) {
 	if party, err := s.party(p); err != nil || !party.includes(id) {
 		return false, err
 	}
-	_, ok, err = s.World.Grant(id, p.Domain)
-	return ok, err
+	if _, ok, err = s.World.Grant(id, p.Domain); err != nil || !ok {
+		return false, err
+	}
+	return s.counts(p, id)
 }
 
 // resolvers lists who may resolve an escalated proposal, ascending.
@@ -104,6 +106,9 @@ func (s *step) waiting(p *record) (Waiting, error) {
 		return Waiting{}, nil
 	}
 	all, err := s.resolvers(p)
+	if p.Approval != nil && !p.humanDecides() {
+		return Waiting{all, onlyRejection}, err
+	}
 	if err != nil || len(all) > 0 {
 		return Waiting{WaitsFor: all}, err
 	}

@@ -54,6 +54,9 @@ type record struct {
 	Requires       []Requirement   `json:"requires,omitempty"`
 	Awaited        bool            `json:"awaited,omitempty"` // it has a parent; the others end without looking for one
 
+	Approval      *machine.Approval `json:"approval,omitempty"` // of a tool call, as requested; its last decision has the result
+	HumanOverride bool              `json:"human_override,omitempty"`
+
 	dependencies []Dependency // how Requires stand; see loadDependencies
 }
 

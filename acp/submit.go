@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -122,13 +123,17 @@ func (s *step) newRecord(b SubmitBody, c Config) (*record, error) {
 	if p.Expires != 0 {
 		p.Grace = machine.Stamp(c.GraceMS)
 	}
+	if b.Type == ProposalType {
+		p.Approval = approval.OfCall(s.Step, b.Payload, 1) // weights decide, so one endorsement can carry a quorum
+		p.HumanOverride = p.Approval != nil && (b.HumanOverride || b.EscalatePolicy != "")
+	}
 	return p, nil
 }
 
 // audience lists the author and those who may respond.
 func (s *step) audience(p *record, c Config) ([]string, error) {
 	holders, err := s.World.Holders(p.Domain)
-	if err != nil || p.Classification == 0 {
+	if err != nil || p.Classification == 0 && p.Approval == nil {
 		return holders, err
 	}
 	var out []string
@@ -137,7 +142,11 @@ func (s *step) audience(p *record, c Config) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if id == p.Author || level >= p.Classification {
+		counts, err := s.counts(p, id)
+		if err != nil {
+			return nil, err
+		}
+		if id == p.Author || counts && level >= p.Classification {
 			out = append(out, id)
 		}
 	}

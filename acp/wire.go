@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"reflect"
 
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
 
@@ -134,6 +135,8 @@ type DecisionEvent struct {
 	Unmet       Progress     `json:"unmet,omitempty" enum:"open,failed"` // as in Resolution
 	DerivedFrom []string     `json:"derived_from,omitempty"`             // ids of the entries that the proposal builds on
 	Requires    []Dependency `json:"requires,omitempty"`                 // as they stood at this decision
+
+	Approval *machine.Approval `json:"approval,omitempty"` // in the decision that ends a tool call
 }
 
 // Float fields are JSON numbers on the wire (§12.1), and canonical JSON

@@ -15,17 +15,25 @@ type ProposeBody struct {
 	Action          json.RawMessage   `json:"action" type:"object" doc:"What is to be done if the round approves."`
 	Voters          []string          `json:"voters,omitempty" is:"principal" minItems:"1" maxItems:"1000" uniqueItems:"true" code:"invalid_proposal" doc:"IDs of the voters. The proposer votes only if listed."`
 	Weights         map[string]uint64 `json:"weights,omitempty" minimum:"1" maximum:"1000000" doc:"Weight of each voter when yes and no are compared; 1 by default. The quorum counts each voter once."`
-	Domain          string            `json:"domain,omitempty" is:"domain" doc:"Alternative to voters: all grant holders in this domain when the round opens. More than half of them must vote."`
+	Domain          string            `json:"domain,omitempty" is:"domain" doc:"Alternative to voters: all grant holders in this domain when the round opens. A quorum must be more than half of them."`
 	Vetoers         []string          `json:"vetoers,omitempty" is:"principal" maxItems:"100" uniqueItems:"true" code:"invalid_proposal" doc:"IDs of the principals that may veto the round, regardless of the votes."`
-	Quorum          Quorum            `json:"quorum" code:"invalid_proposal"`
+	Quorum          Quorum            `json:"quorum,omitzero" optionalSince:"3" code:"invalid_proposal"`
 	TimeoutMS       int64             `json:"timeoutMs,omitempty" minimum:"1" maximum:"315360000000" doc:"Time limit for voting, in milliseconds. A round that has not reached its quorum by then ends as timed-out."`
 	AutoEvaluate    bool              `json:"autoEvaluate,omitempty" doc:"Evaluate the round after every vote and veto."`
 	AllowDelegation bool              `json:"allowDelegation,omitempty" doc:"Let voters delegate to each other. One key may then cast many votes."`
+	Approvals       uint64            `json:"approvals,omitempty" since:"3" minimum:"1" maximum:"1000" code:"invalid_proposal" doc:"Alternative to quorum: the round is approved once this many voters have voted yes, and rejected once they no longer can. It needs no evaluation. The proposer and grants without authority do not vote. Needs state-machine version 3."`
 	_               struct{}          `atMostOne:"voters,domain;weights,domain" atLeastOne:"voters,domain"`
 }
 
-// Check refuses with invalid_proposal a weight of somebody who does not vote.
+// Check refuses with invalid_proposal a body without a rule or with two, and a weight of
+// somebody who does not vote.
 func (b ProposeBody) Check() error {
+	switch hasQuorum := b.Quorum != (Quorum{}); {
+	case b.Approvals == 0 && !hasQuorum:
+		return invalid("give a quorum, or the number of yes votes needed as approvals", "quorum is missing")
+	case b.Approvals > 0 && (hasQuorum || len(b.Weights) > 0 || b.AllowDelegation):
+		return invalid("leave out quorum, weights and allowDelegation", "approvals counts each voter's own yes once")
+	}
 	for id := range b.Weights { // order: any one of them is reported
 		if !slices.Contains(b.Voters, id) {
 			return invalid("name the voter in voters too", "%.64q has a weight and no vote", id)

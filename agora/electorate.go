@@ -3,6 +3,7 @@ package agora
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -28,7 +29,7 @@ type Origin struct {
 
 // proposal checks what is proposed and fixes who votes and vetoes.
 func (s *step) proposal(id string, b ProposeBody) (Proposal, error) {
-	p := Proposal{ID: id, ProposerID: s.Actor, Action: b.Action, Voters: b.Voters, Quorum: b.Quorum, Vetoers: b.Vetoers, CreatedAt: int64(s.Now), AllowDelegation: b.AllowDelegation}
+	p := Proposal{ID: id, ProposerID: s.Actor, Action: b.Action, Voters: b.Voters, Quorum: b.Quorum, Vetoers: b.Vetoers, CreatedAt: int64(s.Now), AllowDelegation: b.AllowDelegation, Approvals: b.Approvals}
 	if b.TimeoutMS != 0 {
 		p.TimeoutMS = &b.TimeoutMS
 	}
@@ -38,7 +39,7 @@ func (s *step) proposal(id string, b ProposeBody) (Proposal, error) {
 	}
 	if b.Domain != "" {
 		var err error
-		if p.Voters, err = s.holders(b.Domain, b.Quorum); err != nil {
+		if p.Voters, err = s.holders(b); err != nil {
 			return p, err
 		}
 	}
@@ -56,13 +57,20 @@ func (s *step) proposal(id string, b ProposeBody) (Proposal, error) {
 
 // holders lists who votes in a domain. A quorum that half of them meet is
 // refused: the other half could decide the opposite, and a proposer who votes
-// could evaluate the round before anybody else has seen it.
-func (s *step) holders(domain string, q Quorum) ([]string, error) {
+// could evaluate the round before anybody else has seen it. A round with approvals
+// may ask for any number, and has only voters who count.
+func (s *step) holders(b ProposeBody) ([]string, error) {
+	domain, q := b.Domain, b.Quorum
 	all, err := s.World.Holders(domain)
+	if err == nil && b.Approvals > 0 {
+		all, err = approval.Counting(s.World, s.Actor, domain, all)
+	}
 	if err != nil {
 		return nil, err
 	}
 	switch n := uint64(len(all)); {
+	case n < b.Approvals:
+		return nil, invalid("ask for fewer approvals, or have an operator grant authority with registry.grant", "it needs %d approvals, and %d besides the proposer have authority in %s", b.Approvals, n, domain)
 	case n == 0:
 		return nil, invalid("registry.grants shows who holds what", "nobody holds a grant in %s", domain)
 	case n > MaxVoters:

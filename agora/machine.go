@@ -16,7 +16,7 @@ var (
 
 // The kinds of action.
 var (
-	KindPropose  = machine.DeclareAction(table, "propose", speakers, "Open a round to vote on an action, with voters, a quorum, and optional vetoers and timeout.", (*step).propose)
+	KindPropose  = machine.DeclareAction(table, "propose", speakers, "Open a round to vote on an action, with voters, a quorum or a number of approvals, and optional vetoers and timeout.", (*step).propose)
 	KindVote     = machine.DeclareAction(table, "vote", speakers, "Vote yes, no or abstain; your most recent vote counts.", (*step).vote)
 	KindDelegate = machine.DeclareAction(table, "delegate", speakers, "Delegate your vote to another voter; a vote of your own overrides the delegation.", (*step).delegate)
 	KindRevoke   = machine.DeclareAction(table, "revoke", speakers, "Revoke your delegation in a round.", (*step).revoke)
@@ -68,7 +68,7 @@ func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	r := &record{firstTerms: terms, Domain: b.Domain, AutoEvaluate: b.AutoEvaluate, Tally: Tally{VotersRegistered: uint64(len(p.Voters))}}
+	r := &record{firstTerms: terms, Domain: b.Domain, AutoEvaluate: b.AutoEvaluate || b.Approvals > 0, Tally: Tally{VotersRegistered: uint64(len(p.Voters))}, Approval: s.request(p)}
 	if r.ActionHash, err = canon.HexHash(p.Action); err != nil {
 		return Result{}, err
 	}
@@ -84,7 +84,7 @@ func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	}
 	s.Emit("agora.proposed", id, proposedEvent{
 		Origin: r.origin(), Voters: p.Voters, Weights: p.Weights, Vetoers: p.Vetoers, Quorum: p.Quorum, TimeoutMS: p.TimeoutMS,
-		ActionHash: r.ActionHash, ActionID: s.ID, AutoEvaluate: r.AutoEvaluate,
+		ActionHash: r.ActionHash, ActionID: s.ID, AutoEvaluate: r.AutoEvaluate, Approvals: p.Approvals,
 	}, parties...)
 	s.Began(p.ProposerID)
 	return r.result(), nil
@@ -180,11 +180,15 @@ func (s *step) mayEvaluate(r *record) error {
 func (s *step) settle(r *record, evaluate bool) (Result, error) {
 	if evaluate {
 		now := int64(s.Now)
-		quorum, timedOut := r.Proposal.Quorum, r.Proposal.timedOut(now)
-		if timedOut && r.DeadlineFirst {
-			quorum = Quorum{} // never met
+		rule := r.Proposal
+		if rule.timedOut(now) && r.DeadlineFirst {
+			rule.Quorum = Quorum{} // never met
 		}
-		r.Resolution = resolve(quorum, r.Tally, r.Veto, timedOut, now)
+		yes, err := s.approvalsOf(r)
+		if err != nil {
+			return Result{}, err
+		}
+		r.Resolution = rule.resolve(r.Tally, yes, r.Veto, now)
 	}
 	if r.Resolution != nil {
 		if err := s.close(r); err != nil {

@@ -1,5 +1,7 @@
 package agora
 
+import "github.com/deliberd/deliberd/machine"
+
 // Events of the machine. actionId is the signed action that did it; the
 // proposed action goes by its hash.
 
@@ -13,6 +15,7 @@ type proposedEvent struct {
 	AutoEvaluate bool               `json:"autoEvaluate"`
 	ActionHash   string             `json:"actionHash"` // hex SHA-256 of the action's canonical JSON
 	ActionID     string             `json:"actionId"`
+	Approvals    uint64             `json:"approvals,omitempty"`
 }
 
 type votedEvent struct {
@@ -49,4 +52,5 @@ type resolvedEvent struct {
 	ActionHash string            `json:"actionHash"`
 	AgentID    string            `json:"agentId,omitempty"`  // who evaluated; absent when time was up
 	ActionID   string            `json:"actionId,omitempty"` // likewise
+	Approval   *machine.Approval `json:"approval,omitempty"`
 }

@@ -29,6 +29,8 @@ type View struct {
 	ActionHash   string `json:"actionHash"` // hex SHA-256 of the action's canonical JSON
 	// CastBy maps each voter whose vote counts by delegation to who cast it.
 	CastBy map[string]string `json:"castBy,omitempty"`
+	// Approval is present once a tool call or a round with approvals is resolved.
+	Approval *machine.Approval `json:"approval,omitempty"`
 }
 
 func (s *step) get(p GetParams) (View, error) {
@@ -40,6 +42,9 @@ func (s *step) get(p GetParams) (View, error) {
 	v := View{
 		Origin: r.origin(), State: round.ToState(), CastBy: round.CastBy(),
 		Decidable: r.decidable(), Tally: r.Tally, Vetoes: vetoes, AutoEvaluate: r.AutoEvaluate, ActionHash: r.ActionHash,
+	}
+	if r.Resolution != nil {
+		v.Approval = r.Approval
 	}
 	v.VotesNeeded, _ = r.Proposal.Quorum.Needed(r.Tally.VotersRegistered)
 	return v, err
@@ -67,6 +72,7 @@ type Row struct {
 	Quorum    Quorum `json:"quorum"`
 	CreatedAt int64  `json:"createdAt"`
 	TimeoutMS *int64 `json:"timeoutMs,omitempty"`
+	Approvals uint64 `json:"approvals,omitempty"`
 }
 
 // Page is the answer of agora.list; Next continues it as "after", "" ends it.
@@ -91,7 +97,7 @@ func (s *step) list(p ListParams) (Page, error) {
 				return false, err
 			}
 		}
-		out.Rounds = append(out.Rounds, Row{Result: r.result(), Quorum: r.Proposal.Quorum, CreatedAt: r.Proposal.CreatedAt, TimeoutMS: r.Proposal.TimeoutMS})
+		out.Rounds = append(out.Rounds, Row{Result: r.result(), Quorum: r.Proposal.Quorum, CreatedAt: r.Proposal.CreatedAt, TimeoutMS: r.Proposal.TimeoutMS, Approvals: r.Proposal.Approvals})
 		return true, nil
 	})
 	if next != "" {
@@ -168,6 +174,7 @@ type askContext struct {
 	Tally      Tally           `json:"tally"`
 	Quorum     Quorum          `json:"quorum"`
 	Veto       *Veto           `json:"veto,omitempty"` // one that waits for the evaluation
+	Approvals  uint64          `json:"approvals,omitempty"`
 }
 
 func (s *step) ask(id, index string) (machine.Ask, error) {
@@ -179,7 +186,7 @@ func (s *step) ask(id, index string) (machine.Ask, error) {
 	if err != nil {
 		return machine.Ask{}, err
 	}
-	c := askContext{Origin: r.origin(), ActionHash: r.ActionHash, Tally: r.Tally, Quorum: r.Proposal.Quorum, Veto: r.Veto}
+	c := askContext{Origin: r.origin(), ActionHash: r.ActionHash, Tally: r.Tally, Quorum: r.Proposal.Quorum, Veto: r.Veto, Approvals: r.Proposal.Approvals}
 	if len(action) <= inlineAction {
 		c.Action = slices.Clone(action)
 	}

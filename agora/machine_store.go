@@ -40,6 +40,8 @@ type record struct {
 	Veto         *Veto       `json:"veto,omitempty"` // the last
 	Resolution   *Resolution `json:"resolution,omitempty"`
 	firstTerms
+
+	Approval *machine.Approval `json:"approval,omitempty"` // complete once the round is resolved
 }
 
 func (r *record) id() string { return r.Proposal.ID }
@@ -54,7 +56,7 @@ func (r *record) status() Status {
 // decidable reports whether a pending round waits only for its evaluation: it
 // has been vetoed or its quorum is met.
 func (r *record) decidable() bool {
-	return r.Resolution == nil && (r.Veto != nil || r.Proposal.Quorum.Met(r.Tally.VotesCast, r.Tally.VotersRegistered))
+	return r.Resolution == nil && r.Proposal.Approvals == 0 && (r.Veto != nil || r.Proposal.Quorum.Met(r.Tally.VotesCast, r.Tally.VotersRegistered))
 }
 
 func (r *record) origin() Origin {
@@ -125,6 +127,9 @@ func (s *step) close(r *record) error {
 	if err != nil {
 		return err
 	}
+	if err := s.conclude(r, round); err != nil {
+		return err
+	}
 	p, dissent := round.proposal, dissentOf(round.counted(), vetoes)
 	if err := s.logDissent(r, dissent); err != nil {
 		return err
@@ -144,7 +149,7 @@ func (s *step) close(r *record) error {
 			return err
 		}
 	}
-	event := resolvedEvent{Origin: r.origin(), Resolution: *r.Resolution, ActionHash: r.ActionHash, AgentID: s.Actor, ActionID: s.ID, Dissent: []Dissent{}, CastBy: round.CastBy()}
+	event := resolvedEvent{Origin: r.origin(), Resolution: *r.Resolution, ActionHash: r.ActionHash, AgentID: s.Actor, ActionID: s.ID, Dissent: []Dissent{}, CastBy: round.CastBy(), Approval: r.Approval}
 	for _, d := range dissent {
 		event.Dissent = append(event.Dissent, Dissent{AgentID: d.AgentID, Kind: d.Kind, CastBy: d.CastBy})
 	}

@@ -44,6 +44,9 @@ type Proposal struct {
 	CreatedAt  int64              `json:"createdAt,omitzero"` // ms since 1970
 	// AllowDelegation lets voters delegate to each other: one of them may then decide for many.
 	AllowDelegation bool `json:"allowDelegation,omitzero"`
+	// Approvals, if above 0, replaces the specification's rule: so many yes votes approve the
+	// round, and it is rejected once they cannot be reached. Quorum is then the same count.
+	Approvals uint64 `json:"approvals,omitzero"`
 }
 
 // Vote is what a voter has said.
@@ -95,6 +98,12 @@ func Propose(p Proposal) (*Round, error) {
 		if w := p.Weights[id]; !(w >= 0 && w <= 1<<53) { // refuses NaN too
 			return nil, invalid("give a weight from 0 to 2^53", "voter %.64q weighs %g", id, w)
 		}
+	}
+	if p.Approvals > 0 {
+		if err := p.checkApprovals(); err != nil {
+			return nil, err
+		}
+		p.Quorum = Count(p.Approvals)
 	}
 	if err := p.Quorum.check(uint64(len(p.Voters))); err != nil {
 		return nil, err
@@ -176,7 +185,8 @@ func (r *Round) CastVeto(v Veto, now int64) error {
 // ever after.
 func (r *Round) Evaluate(now int64) *Resolution {
 	if r.resolution == nil {
-		r.resolution = resolve(r.proposal.Quorum, r.Tally(), r.veto, r.proposal.timedOut(now), now)
+		t := r.Tally()
+		r.resolution = r.proposal.resolve(t, uint64(t.YesWeight), r.veto, now)
 	}
 	return r.resolution
 }

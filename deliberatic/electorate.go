@@ -80,7 +80,7 @@ func (s *step) electorate(r *Round, named []string) error {
 // candidates are the ids named, or the domain's agents and humans; ascending.
 func (s *step) candidates(r *Round, named []string) ([]string, error) {
 	if named == nil {
-		holders, err := s.World.Holders(r.Domain)
+		holders, err := s.holders(r)
 		if err != nil {
 			return nil, err
 		}
@@ -144,7 +144,7 @@ func (s *step) reviewers(r *Round, named []string, asked bool) error {
 	if named != nil || r.Domain == "" {
 		return nil
 	}
-	holders, err := s.World.Holders(r.Domain)
+	holders, err := s.holders(r)
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/archive"
@@ -149,7 +150,7 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	if err := s.reviewers(r, b.Reviewers, reviewed || b.doubts()); err != nil {
 		return Answer{}, err
 	}
-	s.state = &State{Bytes: len(r.Question) + len(r.Task)}
+	s.state = &State{Bytes: len(r.Question) + len(r.Task), Approval: approval.OfCall(s.Step, r.Task, uint64(TwoThirdsOf(len(r.Participants))))}
 	s.move(PhaseCollecting, r.Windows.Collect)
 	if err := s.save(key('d', r.ID), r); err != nil {
 		return Answer{}, err

@@ -262,6 +262,7 @@ type State struct {
 	Learned     *Learned            `json:"learned,omitempty"`
 	Broken      []string            `json:"broken,omitempty"` // boundaries of the constitution that have rejected positions, ascending
 	Phases      []PhaseStart        `json:"phases"`
+	Approval    *machine.Approval   `json:"approval,omitempty"` // of a tool call; complete once the round has ended
 }
 
 // PhaseStart is when a round entered a phase. It enters each at most once.

@@ -2,6 +2,8 @@ package deliberatic
 
 import (
 	"encoding/json"
+
+	"github.com/deliberd/deliberd/machine"
 )
 
 // Path is how a verdict came about.
@@ -54,6 +56,9 @@ type Verdict struct {
 	// EvidenceChain is EvidenceRoot under the name that §5.1 gives it. It is not stored, and
 	// is absent under state-machine version 1.
 	EvidenceChain string `json:"evidence_chain,omitempty"`
+	// Approval is present for a tool call, in the event that ends the round. It is no part of
+	// the evidence; [State] keeps it.
+	Approval *machine.Approval `json:"approval,omitempty"`
 }
 
 // verdict is a round's verdict as callers see it; nil while the round goes on.
@@ -153,6 +158,9 @@ func (s *step) end(v *Verdict) error {
 		}
 		v.Answer = c.Answer
 	}
+	if s.state.Approval, err = s.approvalOf(v); err != nil {
+		return err
+	}
 	s.move(v.Status, 0)
 	s.state.Ended = s.Seq
 	if err := s.seal(v); err != nil {
@@ -172,6 +180,7 @@ func (s *step) end(v *Verdict) error {
 	if err := s.file(v); err != nil {
 		return err
 	}
+	v.Approval = s.state.Approval
 	s.emit(DecidedEvent, v)
 	s.Ended(s.round.Opener)
 	return s.rate(ledgers)

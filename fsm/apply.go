@@ -362,7 +362,8 @@ func (r *run) decide(h handler, it *prepared) (Answer, error) {
 func (r *run) apply(tx *overlay, h handler, it *prepared) (json.RawMessage, error) {
 	it.decode(r.f, h.kind)
 	body, err := it.body, it.bodyErr
-	if err != nil && h.kind.Deprecated != nil || r.version == 1 && mayHaveOtherDomain(it.action().Body, err) { // decoding ahead did not know the version
+	older := r.version < Version && h.kind.ChangedAfter(r.version) || r.version == 1 && mayHaveOtherDomain(it.action().Body, err)
+	if older || err != nil && h.kind.Deprecated != nil { // decoding ahead did not know the version
 		body, err = h.kind.DecodeAt(r.version, it.action().Body)
 	}
 	if err != nil {

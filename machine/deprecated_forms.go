@@ -1,7 +1,7 @@
 package machine
 
 import (
-	"cmp"
+	"bytes"
 	"encoding/json"
 	"strings"
 )
@@ -22,8 +22,10 @@ func (t *Table[S]) Deprecated(name string) *Table[S] {
 // may be in the deprecated form, from that form's version on. Version 1 has only ASCII domains.
 func (k Kind) DecodeAt(version uint64, body json.RawMessage) (any, error) {
 	decoded, err := k.Decode(body)
-	if version == 1 && k.checkVersion1 != nil {
-		err = cmp.Or(k.checkVersion1(body), err)
+	if version == 1 && k.schemaAt != nil || k.ChangedAfter(version) {
+		if v := k.schemaAt(version).Check(body); v != nil {
+			err = refusalOf(v)
+		}
 	}
 	old := k.Deprecated
 	if err == nil || old == nil || old.Name != k.Name || old.Since > version {
@@ -33,6 +35,12 @@ func (k Kind) DecodeAt(version uint64, body json.RawMessage) (any, error) {
 		return earlier, refusal
 	}
 	return decoded, err
+}
+
+// ChangedAfter reports whether a later version has given the body further fields, so that
+// only [Kind.DecodeAt] reads it correctly in this one.
+func (k Kind) ChangedAfter(version uint64) bool {
+	return k.schemaAt != nil && !bytes.Equal(k.schemaAt(max(version, 2)).Text(), k.Schema) // version 1 differs in its domains only
 }
 
 // deprecatedBody tells [Base.Apply] that a body is in the deprecated form.

@@ -3,6 +3,8 @@ package machine
 import (
 	"cmp"
 	"encoding/json"
+
+	"github.com/deliberd/deliberd/machine/schema"
 )
 
 // PrincipalKind tells who may act.
@@ -38,7 +40,7 @@ type Kind struct {
 	// same name or a former one; nil: there is none. See [Table.Deprecated].
 	Deprecated *Kind
 
-	checkVersion1 func(body json.RawMessage) error // refuses what only later versions accept; may be nil
+	schemaAt func(version uint64) *schema.Schema // the body's schema in a version; may be nil
 }
 
 // Query describes one read. [DeclareQuery] makes it.

@@ -45,11 +45,8 @@ func lazyKind(m Method, by []PrincipalKind, body, result reflect.Type, options [
 			Result:  mustSchema(m.Name, schema.Out, result).Text(),
 			Since:   1,
 			Decode:  m.Decode,
-			checkVersion1: func(text json.RawMessage) error {
-				if v := mustSchema(m.Name, schema.InVersion1, body).Check(text); v != nil {
-					return refusalOf(v)
-				}
-				return nil
+			schemaAt: func(version uint64) *schema.Schema {
+				return mustSchema(m.Name, func(t reflect.Type) (*schema.Schema, error) { return schema.InVersion(t, version) }, body)
 			},
 		}
 		for _, o := range options {

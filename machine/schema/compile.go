@@ -11,9 +11,9 @@ import (
 
 // compiler turns types into values.
 type compiler struct {
-	out      bool
-	version1 bool
-	within   []reflect.Type // structs that are being compiled
+	out     bool
+	version uint64         // of the state machine; 0: the latest
+	within  []reflect.Type // structs that are being compiled
 }
 
 var (
@@ -117,6 +117,12 @@ func (c compiler) field(m member) (field, error) {
 	}
 	rules.take("json")
 	f := field{name: m.name, optional: m.omit || !c.out && m.field.Type.Kind() == reflect.Pointer}
+	rules.take("since") // see compiler.members
+	if later, err := c.later(rules, "optionalSince"); err != nil {
+		return field{}, err
+	} else if later {
+		f.optional = false
+	}
 	f.doc, _ = rules.take("doc")
 	f.code, _ = rules.take("code")
 	f.value, err = c.value(m.field.Type, rules)

@@ -3,7 +3,6 @@ package schema
 import (
 	"bytes"
 	"reflect"
-	"sync"
 	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/internal/base/ucd"
@@ -35,16 +34,12 @@ var asciiDomains = map[*Format]*Format{
 	}},
 }
 
-var version1 sync.Map // reflect.Type -> *Schema
-
 // InVersion1 is [In] as state-machine version 1 has it: a domain is ASCII.
-func InVersion1(t reflect.Type) (*Schema, error) {
-	return cached(&version1, t, compiler{version1: true})
-}
+func InVersion1(t reflect.Type) (*Schema, error) { return InVersion(t, 1) }
 
 func (c compiler) text(rules tags) (*text, error) {
 	s, err := newText(rules)
-	if err == nil && c.version1 && asciiDomains[s.format] != nil {
+	if err == nil && c.version == 1 && asciiDomains[s.format] != nil {
 		s.format = asciiDomains[s.format]
 	}
 	return s, err

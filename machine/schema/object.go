@@ -41,7 +41,7 @@ type group struct {
 }
 
 func (c compiler) object(t reflect.Type) (*object, error) {
-	members, rules, err := membersOf(t)
+	members, rules, err := c.members(t)
 	if err != nil {
 		return nil, err
 	}

@@ -20,6 +20,8 @@
 //	maxBytes  most bytes of a text, or of any JSON value as it is written
 //	type      "object" lets a json.RawMessage or an any be an object only
 //	code      the code of a [Violation] of this member
+//	since     the state-machine version that introduced the member; see [InVersion]
+//	optionalSince  the version from which the member may be left out
 //
 // A blank field says which members exclude or replace each other:
 //

@@ -55,8 +55,8 @@ var directories = [...][]string{
 		"internal/rules/recovery", "internal/rules/views",
 	},
 	parts: {
-		"internal/rules/archive", "internal/rules/catalog", "internal/rules/cloudevent", "internal/rules/listing",
-		"internal/rules/mintconfig", "internal/rules/roster", "internal/rules/toolcall",
+		"internal/rules/approval", "internal/rules/archive", "internal/rules/catalog", "internal/rules/cloudevent",
+		"internal/rules/listing", "internal/rules/mintconfig", "internal/rules/roster", "internal/rules/toolcall",
 	},
 	base: {"machine", "internal/base"},
 }

@@ -33,10 +33,11 @@ func (a *app) agoraPropose() *cobra.Command {
 	var deadline time.Duration
 	cmd := cli.Does(a.App, agora.KindPropose, "propose",
 		`  deliberd agora propose --id delete-bucket --action '{"type":"delete"}' --voters ada,bob --vetoers safety --quorum 2 --as ada`+"\n"+
+			`  deliberd agora propose --id pay-7 --action @payment.json --domain payments --approvals 2 --as ada`+"\n"+
 			`  deliberd agora propose --id deploy-43 --action @deploy.json --domain deploy --quorum 2/3 --deadline 10m --as ada`,
 		func([]string) (agora.ProposeBody, error) {
-			if action == "" || quorum == "" || (len(voters) == 0) == (b.Domain == "") {
-				return b, cli.Usage("a proposal needs --action, --quorum, and either --voters or --domain")
+			if action == "" || (quorum == "") == (b.Approvals == 0) || (len(voters) == 0) == (b.Domain == "") {
+				return b, cli.Usage("a proposal needs --action, either --approvals or --quorum, and either --voters or --domain")
 			}
 			if strings.Contains(b.ID, "/") {
 				return b, machine.Refuse(machine.CodeMalformed, "give an id without a slash; the round is named PROPOSER/ID", "--id is %q", b.ID)
@@ -47,22 +48,30 @@ func (a *app) agoraPropose() *cobra.Command {
 			}
 			b.Voters, b.Weights = votersOf(voters)
 			b.TimeoutMS = deadline.Milliseconds()
-			b.Quorum, err = quorumOf(quorum)
+			if quorum != "" {
+				b.Quorum, err = quorumOf(quorum)
+			}
 			return b, err
 		}, a.agoraDone)
 	cmd.Long = `Open a round to vote on an action. The round's name starts with its proposer: ada's
 round deploy-42 is ada/deploy-42.
 
---quorum is the number of voters that must vote ("2") or their share of all voters
-("2/3", "0.5"). A voter may have a weight, as in "ada:3". With --domain, the voters
-are all grant holders in that domain, and the quorum must be more than half of them.`
+--approvals is the number of yes votes that approve the round. It resolves by itself
+once they are cast, or can no longer be. You and holders of a grant without authority
+do not vote.
+
+--quorum instead is the number of voters that must vote ("2") or their share of all
+voters ("2/3", "0.5"). Abstentions count, and yes must outweigh no. A voter may have a
+weight, as in "ada:3". With --domain, the voters are all grant holders in that domain,
+and the quorum must be more than half of them.`
 	f := cmd.Flags()
 	f.StringVar(&b.ID, "id", "", "round ID, unique among your rounds, such as deploy-42 (default: the ID of the signed action)")
 	f.StringVar(&action, "action", "", "the proposed action: a JSON object or @FILE (required)")
 	f.StringSliceVar(&voters, "voters", nil, "voters, each as ID or ID:WEIGHT")
 	f.StringVar(&b.Domain, "domain", "", "use all grant holders in this domain as voters, instead of --voters")
 	f.StringSliceVar(&b.Vetoers, "vetoers", nil, "IDs of the principals that may veto")
-	f.StringVar(&quorum, "quorum", "", "votes needed: a count such as 2, or a fraction such as 2/3 or 0.5 (required)")
+	f.StringVar(&quorum, "quorum", "", "votes of any kind needed: a count such as 2, or a fraction such as 2/3 or 0.5")
+	f.Uint64Var(&b.Approvals, "approvals", 0, "yes votes needed, instead of --quorum")
 	f.DurationVar(&deadline, "deadline", 0, "time limit for voting, such as 10m (default: none)")
 	f.BoolVar(&b.AutoEvaluate, "auto", false, "evaluate the round after every vote and veto")
 	f.BoolVar(&b.AllowDelegation, "allow-delegation", false, "let voters delegate their votes to each other")

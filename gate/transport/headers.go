@@ -81,9 +81,9 @@ func (h *headers) learn(method string, result json.RawMessage) {
 // of is the header for a request or a notification; with nil, for anything else.
 func (h *headers) of(req *jsonrpc.Request) http.Header {
 	var p struct {
-		Name, URI string
-		Arguments any
-		Meta      struct {
+		Name, URI, TaskID string
+		Arguments         any
+		Meta              struct {
 			Version string `json:"io.modelcontextprotocol/protocolVersion"`
 		} `json:"_meta"`
 	}
@@ -102,7 +102,7 @@ func (h *headers) of(req *jsonrpc.Request) http.Header {
 	}
 	if p.Meta.Version != "" { // 2026-07-28 and later
 		out.Set("Mcp-Method", req.Method)
-		if name := cmp.Or(p.Name, p.URI); name != "" {
+		if name := cmp.Or(p.Name, p.URI, p.TaskID); name != "" {
 			out.Set("Mcp-Name", headerValue(name))
 		}
 		if req.Method == "tools/call" {

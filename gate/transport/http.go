@@ -177,12 +177,15 @@ func (s *streamable) response(ctx context.Context, id jsonrpc.ID, res *http.Resp
 		return s.awaitResponse(ctx, id, res)
 	}
 	defer res.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(res.Body, maxMessage))
+	text, err := io.ReadAll(io.LimitReader(res.Body, maxMessage+1))
 	if err != nil {
 		return nil, err
 	}
+	if len(text) > maxMessage {
+		return nil, errTooLarge
+	}
 	m, _ := decode(text)
-	if answer, ok := m.(*jsonrpc.Response); ok && answer.ID == id {
+	if answer, ok := m.(*jsonrpc.Response); ok && answer.ID == id && res.StatusCode != http.StatusUnauthorized {
 		return answer, nil
 	}
 	err = httpout.StatusError(res, text)

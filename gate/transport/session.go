@@ -25,6 +25,9 @@ func (s *session) remember(req *jsonrpc.Request) {
 	}
 }
 
+// Session is the server's current session; "" if it has none.
+func (s *streamable) Session() string { return s.headers.current() }
+
 func sessionEnded(res *http.Response) bool {
 	return res.StatusCode == http.StatusNotFound && res.Request.Header.Get(sessionHeader) != ""
 }

@@ -11,16 +11,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os/exec"
 	"sync"
-	"syscall"
-	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 )
 
 // maxMessage is the size of the largest message in bytes.
 const maxMessage = 64 << 20
+
+var errTooLarge = fmt.Errorf("a message exceeds the gate's limit of %d MiB", maxMessage>>20)
 
 // ErrMalformed is something that is no JSON-RPC message. Reading can go on after it.
 var ErrMalformed = errors.New("not one JSON-RPC message")
@@ -54,33 +53,6 @@ func Streams(in io.Reader, out io.Writer) Conn {
 	})
 }
 
-// Command starts a server and connects to its standard input and output. Close ends it
-// as MCP says: by closing its input, then by SIGTERM, then by force.
-func Command(cmd *exec.Cmd) (Conn, error) { return command(cmd, 2*time.Second) }
-
-// command is Command with the time that the server gets after each step of Close.
-func command(cmd *exec.Cmd, patience time.Duration) (Conn, error) {
-	in, err := cmd.StdinPipe()
-	if err != nil {
-		return nil, err
-	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	cmd.WaitDelay = patience
-	if err := cmd.Start(); err != nil {
-		return nil, err
-	}
-	return newLines(out, in, func() error {
-		// Each of these fails only if the server has ended already.
-		_ = in.Close()
-		defer time.AfterFunc(patience, func() { _ = cmd.Process.Signal(syscall.SIGTERM) }).Stop()
-		defer time.AfterFunc(2*patience, func() { _ = cmd.Process.Kill() }).Stop()
-		return cmd.Wait()
-	}), nil
-}
-
 func newLines(in io.Reader, out io.Writer, close func() error) *lines {
 	l := &lines{in: bufio.NewScanner(in), out: out, close: sync.OnceValue(close)}
 	l.in.Buffer(nil, maxMessage)
@@ -92,6 +64,9 @@ func (l *lines) Read() (jsonrpc.Message, error) {
 		if line := bytes.TrimSpace(l.in.Bytes()); len(line) > 0 {
 			return decode(bytes.Clone(line))
 		}
+	}
+	if errors.Is(l.in.Err(), bufio.ErrTooLong) {
+		return nil, errTooLarge
 	}
 	return nil, cmp.Or(l.in.Err(), io.EOF)
 }

@@ -44,13 +44,13 @@ func (s *streamable) awaitResponse(ctx context.Context, id jsonrpc.ID, res *http
 		st.session = res.Header.Get(sessionHeader)
 	}
 	for {
-		if answer := s.relay(res, id, st); answer != nil {
-			return answer, nil
+		answer, err := s.relay(res, id, st)
+		if answer != nil || err != nil {
+			return answer, err
 		}
 		if st.last == "" {
 			return nil, errors.New("its stream ended early")
 		}
-		var err error
 		if res, err = s.resume(ctx, st); err != nil {
 			return nil, fmt.Errorf("its stream ended early, and could not be resumed: %w", err)
 		}
@@ -79,7 +79,7 @@ func (s *streamable) follow() {
 		switch res, err := s.connect(s.ctx, st); {
 		case err == nil:
 			worked = true
-			s.relay(res, jsonrpc.ID{}, st)
+			_, _ = s.relay(res, jsonrpc.ID{}, st) // no request waits for this stream
 		case res == nil:
 		case res.StatusCode == http.StatusMethodNotAllowed:
 			return
@@ -125,20 +125,22 @@ func (st *stream) pause(ctx context.Context, wake <-chan struct{}) bool {
 }
 
 // relay delivers the messages of a connection up to the response with this id, which it
-// returns; nil if the connection ends first.
-func (s *streamable) relay(res *http.Response, id jsonrpc.ID, st *stream) *jsonrpc.Response {
+// returns; nil if the connection ends first. It errs if resuming the stream cannot help.
+func (s *streamable) relay(res *http.Response, id jsonrpc.ID, st *stream) (*jsonrpc.Response, error) {
 	defer res.Body.Close()
 	in := sse.NewReader(res.Body, maxMessage)
 	in.Retry = st.retry
 	for {
 		event, err := in.Next()
-		if st.retry = in.Retry; err != nil {
-			return nil
+		if st.retry = in.Retry; errors.Is(err, sse.ErrTooLarge) {
+			return nil, errTooLarge
+		} else if err != nil {
+			return nil, nil
 		}
 		st.last = cmp.Or(event.ID, st.last)
 		m, err := decode(event.Data)
 		if answer, ok := m.(*jsonrpc.Response); ok && answer.ID == id {
-			return answer
+			return answer, nil
 		}
 		if err == nil {
 			s.deliver(m)

@@ -121,3 +121,35 @@ func FuzzLines(f *testing.F) {
 		}
 	})
 }
+
+func TestARequestAboutATaskNamesItInAHeader(t *testing.T) {
+	named := make(chan string, 1)
+	conn := connect(t, func(w http.ResponseWriter, r *http.Request) {
+		named <- r.Header.Get("Mcp-Name")
+		io.WriteString(w, answer)
+	})
+	id, _ := jsonrpc.MakeID(1.0)
+	for _, method := range []string{"tasks/get", "tasks/update", "tasks/cancel"} {
+		conn.Write(&jsonrpc.Request{ID: id, Method: method, Params: []byte(`{"taskId":"t7","_meta":{"io.modelcontextprotocol/protocolVersion":"2026-07-28"}}`)})
+		if conn.Read(); <-named != "t7" {
+			t.Errorf("%s does not name its task", method)
+		}
+	}
+}
+
+func TestAResponseThatIsTooLargeNamesTheLimit(t *testing.T) {
+	t.Parallel()
+	large := "id: 1\n\ndata: " + strings.Repeat("x", 64<<20)
+	conns := map[string]transport.Conn{"stdio": transport.Streams(strings.NewReader(large[7:]), io.Discard)}
+	for _, kind := range []string{"application/json", "text/event-stream"} {
+		conns[kind] = connect(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", kind)
+			io.WriteString(w, large)
+		})
+	}
+	for kind, conn := range conns {
+		if err := ask(conn, "tools/call"); err == nil || !strings.Contains(err.Error(), "limit of 64 MiB") {
+			t.Errorf("%s: %.200v", kind, err)
+		}
+	}
+}

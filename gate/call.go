@@ -57,7 +57,7 @@ func (s *session) callTool(ctx context.Context, params json.RawMessage) (json.Ra
 		err = s.admit(ctx, c)
 	}
 	if ctx.Err() != nil {
-		err = errCancelled
+		err = whyEnded(ctx)
 	}
 	if err == nil {
 		err = s.record(c, entry{Step: stepForwarded, Decision: c.decision})
@@ -90,11 +90,8 @@ func (s *session) admit(ctx context.Context, c *call) error {
 	if c.Arguments[0] != '{' {
 		return machine.Refuse(machine.CodeMalformed, "send an object", "the arguments are no JSON object")
 	}
-	tool, err := s.tool(ctx, c)
-	if err != nil {
-		return err
-	}
-	if c.rule, c.Arguments, err = s.cfg.Policy.Match(tool, c.Arguments); err != nil {
+	var err error
+	if c.rule, c.Arguments, err = s.match(ctx, c); err != nil {
 		return err
 	}
 	c.Reason = c.rule.Reason

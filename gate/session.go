@@ -2,14 +2,18 @@ package gate
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
@@ -24,10 +28,14 @@ const (
 	maxOpenBytes = 128 << 20
 )
 
+// lastResponseTime is how long a client has to read its responses once the server has gone.
+const lastResponseTime = 30 * time.Second
+
 const (
-	methodCall = "tools/call"
-	methodList = "tools/list"
-	ownID      = "deliberd-gate-" // begins the ids of the gate's requests
+	methodCall       = "tools/call"
+	methodList       = "tools/list"
+	methodInitialize = "initialize"
+	ownID            = "deliberd-gate-" // begins the ids of the gate's requests
 )
 
 // session relays between one client and one server. Every message is decoded and
@@ -40,10 +48,12 @@ type session struct {
 	tasks          tasks
 	shifts         shifts
 	handlers       sync.WaitGroup
+	quotesErrors   atomic.Bool // the client gives its model the whole of a failed result
 
-	mu   sync.Mutex
-	open map[jsonrpc.ID]request                // the client's requests that the gate handles
-	sent map[jsonrpc.ID]chan *jsonrpc.Response // the gate's requests to the server
+	mu      sync.Mutex
+	open    map[jsonrpc.ID]request                // the client's requests that the gate handles
+	relayed map[jsonrpc.ID]bool                   // the client's requests that the server has yet to answer
+	sent    map[jsonrpc.ID]chan *jsonrpc.Response // the gate's requests to the server
 }
 
 type request struct {
@@ -52,22 +62,32 @@ type request struct {
 }
 
 // Serve relays between a client and a server until one of them or ctx ends, and closes
-// both. Calls that still wait then are never made. It refuses with server_gone if the
-// server ends first.
+// both. Calls that still wait then are never made. If the server ends first, every open
+// request gets server_gone, and Serve refuses with that code.
 func (g *Gate) Serve(ctx context.Context, client, server transport.Conn) error {
-	s := &session{Gate: g, client: client, server: server, open: map[jsonrpc.ID]request{}, sent: map[jsonrpc.ID]chan *jsonrpc.Response{}}
+	s := &session{Gate: g, client: client, server: server, open: map[jsonrpc.ID]request{}, relayed: map[jsonrpc.ID]bool{}, sent: map[jsonrpc.ID]chan *jsonrpc.Response{}}
 	running, end := context.WithCancelCause(ctx)
 	go func() { end(s.readClient(running)) }()
 	go func() { end(s.readServer()) }()
 	<-running.Done()
 	s.mu.Lock()
-	s.open = nil // no handler starts any more
+	unanswered := s.relayed
+	s.open, s.relayed = nil, nil // no request starts any more
 	s.mu.Unlock()
-	_, _ = server.Close(), client.Close() // the first cause is the one to tell
+	cause := context.Cause(running)
+	_ = server.Close() // the first cause is the one to tell
+	if errors.Is(cause, errServerGone) {
+		defer time.AfterFunc(lastResponseTime, func() { _ = client.Close() }).Stop()
+		for id := range unanswered {
+			s.tell(&jsonrpc.Response{ID: id, Error: wireError(serverError(cause))})
+		}
+		s.handlers.Wait()
+	}
+	_ = client.Close()
 	s.handlers.Wait()
 	s.abandonTasks()
-	if cause := context.Cause(running); ctx.Err() == nil && !errors.Is(cause, io.EOF) {
-		return cause
+	if ctx.Err() == nil && !errors.Is(cause, io.EOF) {
+		return serverError(cause)
 	}
 	return nil
 }
@@ -91,6 +111,7 @@ func (s *session) fromClient(ctx context.Context, m jsonrpc.Message) {
 	if !ok {
 		req = &jsonrpc.Request{}
 	}
+	s.identifyClient(req)
 	var err error
 	switch {
 	case req.IsCall() && req.Method == methodCall:
@@ -106,6 +127,8 @@ func (s *session) fromClient(ctx context.Context, m jsonrpc.Message) {
 	case strings.Contains(strings.ToUpper(req.Method), strings.ToUpper(methodCall)): // a lenient server might run it
 		err = machine.Refuse(machine.CodeMalformed, "send tools/call with an id", "%.64q is not a request that calls a tool", req.Method)
 		s.auditRefused(req, err)
+	case req.IsCall():
+		err = s.relay(ctx, req)
 	case !s.cancel(m):
 		err = s.server.Write(m)
 	}
@@ -114,6 +137,32 @@ func (s *session) fromClient(ctx context.Context, m jsonrpc.Message) {
 	} else if err != nil {
 		s.cfg.Log.Warn("a message is not passed on", "error", err)
 	}
+}
+
+// relay passes a request on as it is, and notes that the server owes a response.
+func (s *session) relay(ctx context.Context, req *jsonrpc.Request) error {
+	s.mu.Lock()
+	if s.relayed == nil {
+		s.mu.Unlock()
+		return whyEnded(ctx)
+	}
+	s.relayed[req.ID] = true
+	s.mu.Unlock()
+	if req.Method == methodInitialize {
+		s.tools.forget()
+	}
+	if err := s.server.Write(req); err != nil && s.settle(req.ID) {
+		return serverError(fmt.Errorf("%w: %v", errServerGone, err))
+	}
+	return nil
+}
+
+// settle reports whether a relayed request was still open.
+func (s *session) settle(id jsonrpc.ID) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	defer delete(s.relayed, id)
+	return s.relayed[id]
 }
 
 // start handles a request beside the others. One that is cancelled gets no response.
@@ -126,7 +175,7 @@ func (s *session) start(ctx context.Context, req *jsonrpc.Request, handle func(c
 	}
 	switch _, taken := s.open[req.ID]; {
 	case s.open == nil:
-		return errCancelled
+		return whyEnded(ctx)
 	case taken:
 		return machine.Refuse(machine.CodeMalformed, "give each request an id of its own", "a request with this id is under way")
 	case len(s.open) >= maxOpen || size > maxOpenBytes:
@@ -140,8 +189,8 @@ func (s *session) start(ctx context.Context, req *jsonrpc.Request, handle func(c
 		s.mu.Lock()
 		delete(s.open, req.ID)
 		s.mu.Unlock()
-		if ctx.Err() == nil {
-			s.tell(&jsonrpc.Response{ID: req.ID, Result: result, Error: wireError(err)})
+		if ctx.Err() == nil || errors.Is(context.Cause(ctx), errServerGone) {
+			s.tell(&jsonrpc.Response{ID: req.ID, Result: s.forClient(result), Error: wireError(serverError(err))})
 		}
 	})
 	return nil
@@ -152,6 +201,7 @@ func (s *session) cancel(m jsonrpc.Message) bool {
 	id, ok := transport.Cancelled(m)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	delete(s.relayed, id)
 	r, open := s.open[id]
 	if !ok || !open {
 		return false
@@ -166,11 +216,10 @@ func (s *session) readServer() error {
 		switch {
 		case errors.Is(err, transport.ErrMalformed):
 			s.cfg.Log.Warn("the server's output is left out", "error", err)
+		case errors.Is(err, io.EOF):
+			return fmt.Errorf("%w: %v", errServerGone, cmp.Or(s.server.Close(), err))
 		case err != nil:
-			if exit := s.server.Close(); exit != nil {
-				err = exit
-			}
-			return machine.Refuse(CodeServerGone, "see whether the server runs without the gate", "the MCP server has gone: %v", err)
+			return fmt.Errorf("%w: %v", errServerGone, err)
 		default:
 			s.fromServer(m)
 		}
@@ -182,7 +231,7 @@ func (s *session) fromServer(m jsonrpc.Message) {
 	case *jsonrpc.Request:
 		switch m.Method {
 		case "notifications/tools/list_changed":
-			s.tools.known.Store(nil)
+			s.tools.forget()
 		case methodProgress:
 			m.Params = s.shifts.shift(m.Params)
 		case "notifications/tasks/status", "notifications/tasks":
@@ -198,6 +247,9 @@ func (s *session) fromServer(m jsonrpc.Message) {
 			default: // cancelled meanwhile
 			}
 			return
+		}
+		if s.settle(m.ID); unauthorized(m.Error) {
+			m.Error = wireError(serverError(m.Error))
 		}
 	}
 	s.tell(m)
@@ -217,7 +269,7 @@ func (s *session) ask(ctx context.Context, method string, params json.RawMessage
 		delete(s.sent, id)
 	}()
 	if err := s.server.Write(&jsonrpc.Request{ID: id, Method: method, Params: params}); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: %v", errServerGone, err)
 	}
 	select {
 	case res := <-answer:
@@ -226,6 +278,9 @@ func (s *session) ask(ctx context.Context, method string, params json.RawMessage
 		}
 		return res, nil
 	case <-ctx.Done():
+		if len(answer) > 0 && errors.Is(context.Cause(ctx), errServerGone) { // it answered before it ended
+			return <-answer, nil
+		}
 		_ = s.server.Write(&jsonrpc.Request{Method: "notifications/cancelled", Params: encode(map[string]any{"requestId": id.Raw()})}) // it may be gone
 		return nil, context.Cause(ctx)
 	}

@@ -90,16 +90,22 @@ func (a *app) throughGate(ctx context.Context, o *GateOptions, f func(*mcp.Clien
 	starting, cancel := context.WithTimeout(ctx, a.Timeout)
 	defer cancel()
 	s, err := mcp.NewClient(&mcp.Implementation{Name: "deliberd", Version: buildinfo.Read().Version}, nil).Connect(starting, &mcp.IOTransport{Reader: near, Writer: near}, nil)
-	if err != nil {
-		err = &client.Error{Code: gate.CodeServerGone, Message: "the MCP server does not answer: " + cli.RootCause(err).Error(), Fix: "see whether it runs without the gate, or wait longer with --timeout"}
-	} else {
+	if err == nil {
 		err = f(s)
+	} else if gateError(err) == nil {
+		fix := "see whether it runs without the gate" + cli.Yes(starting.Err() != nil, ", or wait longer with --timeout")
+		err = &client.Error{Code: gate.CodeServerGone, Message: "the MCP server does not answer: " + cli.RootCause(err).Error(), Fix: fix}
 	}
 	_ = near.Close() // a pipe closes without fail
+	return cmp.Or(<-served, gateError(err), err)
+}
+
+// gateError is the gate's refusal that a JSON-RPC error carries, or nil.
+func gateError(err error) error {
 	if wire, ok := errors.AsType[*jsonrpc.Error](err); ok {
 		if e := (&client.Error{}); json.Unmarshal(wire.Data, e) == nil && e.Code != "" {
-			err = e
+			return e
 		}
 	}
-	return cmp.Or(<-served, err)
+	return nil
 }

@@ -1,0 +1,43 @@
+package gate
+
+import (
+	"encoding/json"
+
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+	"github.com/modelcontextprotocol/go-sdk/mcp"
+)
+
+// geminiCLI is the clientInfo.name of Gemini CLI, which gives its model the whole of a
+// failed result, with _meta.
+const geminiCLI = "gemini-cli-mcp-client"
+
+// identifyClient reads the client's name: in initialize or, since MCP 2026-07-28, in each request.
+func (s *session) identifyClient(req *jsonrpc.Request) {
+	var info json.RawMessage
+	switch req.Method {
+	case methodInitialize:
+		info = objectOf(req.Params)["clientInfo"]
+	case methodList:
+		info = objectOf(objectOf(req.Params)["_meta"])[mcp.MetaKeyClientInfo]
+	}
+	if objectOf(info).text("name") == geminiCLI {
+		s.quotesErrors.Store(true)
+	}
+}
+
+// forClient leaves the proof out of a result that a model would have to read. The audit log has it.
+func (s *session) forClient(result json.RawMessage) json.RawMessage {
+	if !s.quotesErrors.Load() {
+		return result
+	}
+	r := objectOf(result)
+	meta := objectOf(r["_meta"])
+	if stepOf(r) != stepFailed || meta[MetaDecision] == nil {
+		return result
+	}
+	decision := objectOf(meta[MetaDecision])
+	delete(decision, "proof")
+	meta[MetaDecision] = encode(decision)
+	r["_meta"] = encode(meta)
+	return encode(r)
+}

@@ -32,6 +32,8 @@ type call struct {
 	decision *Decision            // likewise
 	token    json.RawMessage      // for progress; nil: the client wants none
 	progress func(message string) // tells the client that the call still waits
+
+	suspended bool // the server has asked the client for input
 }
 
 // receive reads a call as far as it can be read, and records it.
@@ -77,6 +79,7 @@ func (s *session) refuse(c *call, why error) (json.RawMessage, error) {
 // end records the last step of a call.
 func (s *session) end(c *call, e entry) {
 	s.recordEnd(c, e)
+	s.report(c, e.Step)
 	s.shifts.forget(c)
 }
 
@@ -138,8 +141,9 @@ func (s *session) forward(ctx context.Context, c *call) (json.RawMessage, error)
 		s.startTask(c, id)
 		return c.result(result, nil), nil
 	}
+	c.suspended = result.text("resultType") == "input_required"
 	s.end(c, entry{Step: stepOf(result)})
-	if c.decision != nil && result.text("resultType") == "input_required" {
+	if c.decision != nil && c.suspended {
 		result["requestState"] = encode(s.continuations.suspend(c, result["requestState"]))
 	}
 	return c.result(result, nil), nil

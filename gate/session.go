@@ -48,6 +48,7 @@ type session struct {
 	tasks          tasks
 	shifts         shifts
 	handlers       sync.WaitGroup
+	reports        sync.WaitGroup
 	quotesErrors   atomic.Bool // the client gives its model the whole of a failed result
 
 	mu      sync.Mutex
@@ -86,6 +87,7 @@ func (g *Gate) Serve(ctx context.Context, client, server transport.Conn) error {
 	_ = client.Close()
 	s.handlers.Wait()
 	s.abandonTasks()
+	s.reports.Wait()
 	if ctx.Err() == nil && !errors.Is(cause, io.EOF) {
 		return serverError(cause)
 	}

@@ -69,8 +69,7 @@ func (s *session) endTask(t *task, step string) {
 		if step == stepUnanswered {
 			e.Error = describe(machine.Refuse(CodeServerGone, "find out whether it took effect before you call again", "the gate has not seen the task end"))
 		}
-		s.recordEnd(t.call, e)
-		s.shifts.forget(t.call)
+		s.end(t.call, e)
 	})
 }
 

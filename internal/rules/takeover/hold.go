@@ -167,11 +167,3 @@ func (s *step) change(h *Hold, to State, event string) error {
 	}
 	return s.save(h)
 }
-
-func (s *step) get(p GetParams) (Status, error) {
-	status, err := StatusOf(s.Tx, p.Gate, p.Subject)
-	if err == nil && status.State == "" {
-		err = machine.Refuse(machine.CodeNotFound, "read the decision itself", "%s holds no call for %s: its rule has no takeover, or it has expired", p.Gate, p.Subject)
-	}
-	return status, err
-}

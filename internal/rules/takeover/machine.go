@@ -1,5 +1,6 @@
 // Package takeover is the machine "gate": it lets a retried tool call take over the decision
 // that an earlier attempt has opened, and lets exactly one attempt consume that decision.
+// It also records how a decided call has ended.
 //
 // A gate first sends gate.hold, then proposes the call in an action whose id the hold
 // names. The machine records the hash of that action as it is applied. A later attempt
@@ -25,11 +26,15 @@ var (
 	KindHold    = machine.DeclareAction(table, "hold", anybody, "Wait for the decision on a tool call, taking over from an earlier attempt at the same call.", (*step).hold, machine.Since(Since), machine.Binding)
 	KindRelease = machine.DeclareAction(table, "release", anybody, "Record that an attempt at a tool call no longer waits.", (*step).release, machine.Since(Since))
 	KindConsume = machine.DeclareAction(table, "consume", anybody, "Consume the decision on a tool call, which only one attempt can do.", (*step).consume, machine.Since(Since), machine.Binding)
-	QueryGet    = machine.DeclareQuery(table, "get", "Show whether a request waits for the decision on a tool call, or has consumed it.", (*step).get)
+	KindReport  = machine.DeclareAction(table, "report", anybody, "Record whether a decided tool call ran, which only its proposer can do.", (*step).report, machine.Since(reportSince))
+	QueryGet    = machine.DeclareQuery(table, "get", "Show whether a request waits for the decision on a tool call, or has consumed it, and whether the call ran.", (*step).get)
 )
 
 // CodeTakenOver refuses an attempt that a later one has replaced.
 const CodeTakenOver = "taken_over"
+
+// CodeReported refuses a report that contradicts an earlier one.
+const CodeReported = "already_reported"
 
 // Machine implements machine.Machine.
 type Machine struct {
@@ -44,12 +49,17 @@ func New() *Machine {
 
 type step struct{ *machine.Step }
 
-// React implements machine.Machine: it records the proposal that a hold has announced.
+// React implements machine.Machine: it records who has proposed a tool call, and the
+// proposal that a hold has announced.
 func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
 	if ctx.Cause == nil || e.Type != "agora.proposed" && e.Type != "acp.submitted" && e.Type != "deliberatic.opened" {
 		return nil, nil
 	}
-	return nil, (&step{&machine.Step{Tx: tx, Ctx: ctx}}).opened(ctx.Cause.Action(), e.Subject)
+	s, action := &step{&machine.Step{Tx: tx, Ctx: ctx}}, ctx.Cause.Action()
+	if err := s.expectReport(action, e); err != nil {
+		return nil, err
+	}
+	return nil, s.opened(action, e.Subject)
 }
 
 // Due implements machine.Machine: it deletes the holds that can no longer be consumed.

@@ -13,6 +13,8 @@ const (
 	ends   = machine.Schedule("x") // + call: when the Hold is deleted
 )
 
+const bySubject = "r" // + subject, NUL, protocol: the Report
+
 func name(gate, id string) string { return gate + "\x00" + id }
 
 func (h *Hold) end() machine.Stamp { return h.Expires + consumeGrace }

@@ -1,0 +1,43 @@
+package gate
+
+import (
+	"context"
+	"time"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// reportTime bounds one report, and with that how long reports delay the end of a session.
+const reportTime = 10 * time.Second
+
+// results maps the last step of a call to what its approvers are told.
+var results = map[string]takeover.Result{
+	stepAnswered:   takeover.Ran,
+	stepFailed:     takeover.Failed,
+	stepUnanswered: takeover.Unknown,
+	stepRefused:    takeover.NotRun,
+}
+
+// report tells the cluster, in the background, how a decided call has ended. Serve waits for it.
+func (s *session) report(c *call, step string) {
+	if c.decision == nil {
+		return
+	}
+	body := takeover.ReportBody{Subject: c.decision.Subject, Result: results[step]}
+	if c.suspended { // its continuation reports the end
+		body.Result = takeover.Unknown
+	}
+	s.reports.Go(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), reportTime)
+		defer cancel()
+		_, err := s.act(ctx, string(takeover.KindReport), body)
+		switch code := client.CodeOf(err); {
+		case err == nil, code == takeover.CodeReported:
+		case code == machine.CodeUnknownKind, code == "method_not_found", code == machine.CodeNotFound: // the cluster or the decision is older than gate.report
+		default:
+			s.cfg.Log.Warn("the end of a call is not reported to the cluster", "subject", body.Subject, "result", body.Result, "error", err)
+		}
+	})
+}

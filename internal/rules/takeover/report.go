@@ -1,0 +1,105 @@
+package takeover
+
+import (
+	"bytes"
+
+	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// reportSince is the state-machine version that brought gate.report.
+const reportSince = 3
+
+// Result is how a decided call has ended, according to its gate.
+type Result string
+
+// The results.
+const (
+	Ran     Result = "ran"
+	Failed  Result = "failed"  // the server responded with an error
+	Unknown Result = "unknown" // sent, without a final response
+	NotRun  Result = "not_run" // never sent, or turned away by the server
+)
+
+// ReportBody is the body of gate.report.
+type ReportBody struct {
+	Subject string `json:"subject" is:"line" minLength:"26" maxLength:"257" doc:"The round or proposal that decided the call."`
+	Result  Result `json:"result" enum:"ran,failed,unknown,not_run" doc:"unknown: the call was sent and has no final response. Only unknown can be replaced, by ran or failed."`
+}
+
+// Report is the record of a proposed tool call, the response of gate.report and the data
+// of gate.reported.
+type Report struct {
+	Gate   string `json:"gate" doc:"Who proposed the call."`
+	Result Result `json:"result,omitempty" enum:"ran,failed,unknown,not_run"`
+}
+
+// View is the response of gate.get. Without a hold, Status has only a State, which follows from Result.
+type View struct {
+	Status
+	Result Result `json:"result,omitempty" enum:"ran,failed,unknown,not_run" doc:"How the call ended, according to its gate. Absent until the gate has reported it."`
+}
+
+// A report leaves the state with its decision, when that is archived or erased.
+func init() {
+	archive.Declare(Name, archive.Hooks{Notes: func(_ machine.Tx, of archive.Subject) ([]string, error) {
+		return []string{reportKey(of.ID, of.Kind)}, nil
+	}})
+}
+
+// reportKey names the protocol, because decisions of two protocols can have the same id.
+func reportKey(subject, protocol string) string { return bySubject + name(subject, protocol) }
+
+// expectReport lets the proposer of a tool call, and nobody else, report its end.
+func (s *step) expectReport(a machine.Action, e machine.Event) error {
+	if s.Version < reportSince || !bytes.Contains(a.Body, []byte(`"type":"tool_call"`)) {
+		return nil
+	}
+	return machine.Save(s, reportKey(e.Subject, archive.Protocol(e.Type)), Report{Gate: a.Actor})
+}
+
+// findReport returns an empty key if the gate has proposed no such call.
+func (s *step) findReport(gate, subject string) (key string, found Report, err error) {
+	err = machine.EachRecord(s.Tx, reportKey(subject, ""), "", func(protocol string, r *Report) (bool, error) {
+		if r.Gate == gate {
+			key, found = reportKey(subject, protocol), *r
+		}
+		return key == "", nil
+	})
+	return key, found, err
+}
+
+func (s *step) report(b ReportBody) (Report, error) {
+	key, r, err := s.findReport(s.Actor, b.Subject)
+	switch {
+	case err != nil:
+		return r, err
+	case key == "":
+		return r, machine.Refuse(machine.CodeNotFound, "report a call as the principal that proposed it", "%s has proposed no tool call %s under version %d or later, or it is archived", s.Actor, b.Subject, reportSince)
+	case r.Result == b.Result:
+		return r, nil
+	case r.Result != "" && (r.Result != Unknown || b.Result == NotRun):
+		return r, machine.Refuse(CodeReported, "read the result with gate.get", "the call %s is already reported as %s", b.Subject, r.Result)
+	}
+	r.Result = b.Result
+	s.Emit("gate.reported", b.Subject, r, r.Gate)
+	return r, machine.Save(s, key, r)
+}
+
+func (s *step) get(p GetParams) (View, error) {
+	status, err := StatusOf(s.Tx, p.Gate, p.Subject)
+	if err != nil {
+		return View{}, err
+	}
+	_, r, err := s.findReport(p.Gate, p.Subject)
+	switch {
+	case err != nil, status.State != "":
+	case r.Result == "":
+		err = machine.Refuse(machine.CodeNotFound, "read the decision itself", "%s holds no call for %s: its rule has no takeover, or it has expired", p.Gate, p.Subject)
+	case r.Result == NotRun:
+		status.State = Refused
+	default:
+		status.State = Forwarded
+	}
+	return View{status, r.Result}, err
+}

@@ -7,12 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// maxAsks is the most asks of one kind that a principal is shown at once: the
-// ones with the earliest deadlines. More appear as these are answered.
+// maxAsks is the most asks that a principal is shown at once. The authors share them,
+// each with its earliest deadlines. More appear as these are answered.
 const maxAsks = 500
 
 // inlinePayload is the longest payload an ask carries; a longer one is read with acp.get.
@@ -33,18 +34,17 @@ func (s *step) asks() ([]machine.Ask, error) {
 			return nil, err
 		}
 		asked = append(asked, review...)
-		slices.SortFunc(asked, byDeadline)
 	}
-	asks := make([]machine.Ask, 0, len(asked))
-	for _, p := range asked {
-		ask, err := s.ask(p)
-		if err != nil {
-			return nil, err
+	requests := make([]inbox.Request, len(asked))
+	for i, p := range asked {
+		requests[i] = inbox.Request{
+			Ask:  machine.Ask{From: p.Author, Subject: p.ID, Deadline: p.deadline()},
+			Read: func() (machine.Ask, error) { return s.ask(p) },
 		}
-		asks = append(asks, ask)
 	}
+	asks, err := inbox.Select(s.World, requests, maxAsks)
 	slices.SortStableFunc(asks, func(a, b machine.Ask) int { return machine.CompareDeadlines(a.Deadline, b.Deadline) }) // an escalated tool call has one
-	return asks, nil
+	return asks, err
 }
 
 // mayReview reports whether the actor could resolve an escalation, and that is not a tool
@@ -78,7 +78,7 @@ func (s *step) mayRespond(p *record) (bool, error) {
 }
 
 // asked lists the proposals of a status in the actor's domains that are
-// not his own and pass want, by deadline (none last), then id.
+// not its own and pass want.
 func (s *step) asked(status Status, want func(*record) (bool, error)) ([]*record, error) {
 	domains, err := s.heldDomains(status)
 	if err != nil {
@@ -109,12 +109,7 @@ func (s *step) asked(status Status, want func(*record) (bool, error)) ([]*record
 			}
 		}
 	}
-	slices.SortFunc(out, byDeadline)
-	return out[:min(len(out), maxAsks)], nil
-}
-
-func byDeadline(a, b *record) int {
-	return cmp.Or(machine.CompareDeadlines(a.deadline(), b.deadline()), cmp.Compare(a.ID, b.ID))
+	return out, nil
 }
 
 // deadline is 0 when there is none; an escalated proposal does not expire.

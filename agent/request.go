@@ -24,11 +24,12 @@ type Handler func(ctx context.Context, r Request) ([]byte, error)
 // Request is an ask of the inbox with all that one needs to answer it.
 type Request struct {
 	Agent    string          `json:"agent"` // who is asked
-	Ask      string          `json:"ask"`   // this and the next five: see [machine.Ask]
+	Ask      string          `json:"ask"`   // this and the next six: see [machine.Ask]
 	Kind     string          `json:"kind"`
 	Subject  string          `json:"subject"`
 	Title    string          `json:"title"`
 	Deadline machine.Stamp   `json:"deadline_ms,omitempty"`
+	From     string          `json:"from,omitempty"` // who asks
 	Context  any             `json:"context,omitempty"`
 	Details  json.RawMessage `json:"details,omitempty"` // the whole round, proposal or constitution, as the agent may read it
 	Actions  []Action        `json:"actions"`           // what an answer may be; Kind is the first

@@ -141,7 +141,7 @@ func (r *runner) send(ctx context.Context, kind string, body any) (Report, error
 // consult reads an ask's details and calls the handler.
 func (r *runner) consult(open context.Context, ask client.Ask, retry *Retry) (Request, []byte, error) {
 	f := forms[ask.Kind]
-	request := Request{Agent: r.Client.Me().ID, Ask: ask.Ask, Kind: ask.Kind, Subject: ask.Subject, Title: ask.Title,
+	request := Request{Agent: r.Client.Me().ID, Ask: ask.Ask, Kind: ask.Kind, From: ask.From, Subject: ask.Subject, Title: ask.Title,
 		Deadline: ask.Deadline, Context: ask.Context, Actions: f.actions(ask), Retry: retry}
 	if f.query != "" {
 		if err := r.persist(open, func() error { return r.Client.Query(open, f.query, f.params(ask), &request.Details) }); err != nil {

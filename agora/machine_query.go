@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/listing"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
@@ -130,8 +131,8 @@ func (s *step) candidates(p ListParams, page *listing.Page) (_ listing.Source, b
 	return source, stampSize, err
 }
 
-// MaxAsks is the most asks a principal is shown at once: those whose time is up
-// first. More appear as these are answered.
+// MaxAsks is the most asks a principal is shown at once. The proposers share them, each
+// with the rounds whose time is up first. More appear as these are answered.
 const MaxAsks = 500
 
 // inlineAction is the longest action an ask carries; a longer one is read with agora.get.
@@ -142,7 +143,7 @@ const inlineAction = 4096
 // of his own that wait for nothing else.
 func (*Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]machine.Ask, error) {
 	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
-	var asks []machine.Ask
+	var requests []inbox.Request
 	for _, prefix := range []string{keyToVote, keyToVeto, keyToEvaluate} {
 		var ids []string
 		err := machine.Each(tx, prefix+principal+nul, "", func(id string, _ []byte) (bool, error) {
@@ -153,17 +154,18 @@ func (*Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]machin
 			return nil, err
 		}
 		for _, id := range ids {
-			ask, err := s.ask(id, prefix)
+			r, err := s.round(id)
 			if err != nil {
 				return nil, err
 			}
-			asks = append(asks, ask)
+			deadline, _ := r.timeout()
+			requests = append(requests, inbox.Request{
+				Ask:  machine.Ask{From: r.Proposal.ProposerID, Subject: id, Deadline: deadline},
+				Read: func() (machine.Ask, error) { return s.ask(id, prefix) },
+			})
 		}
 	}
-	slices.SortStableFunc(asks, func(a, b machine.Ask) int {
-		return cmp.Or(machine.CompareDeadlines(a.Deadline, b.Deadline), cmp.Compare(a.Subject, b.Subject))
-	})
-	return asks[:min(len(asks), MaxAsks)], nil
+	return inbox.Select(ctx.World, requests, MaxAsks)
 }
 
 // askContext is what one needs to know to answer.
@@ -197,6 +199,7 @@ func (s *step) ask(id, index string) (machine.Ask, error) {
 	case keyToEvaluate:
 		ask.Ask, ask.Kind, ask.Title = "evaluate", string(KindEvaluate), fmt.Sprintf("Evaluate round %s: nothing else is missing", id)
 	}
+	ask.From = r.Proposal.ProposerID
 	ask.Deadline, _ = r.timeout()
 	ask.Call = toolcall.Row(action, r.Proposal.ProposerID)
 	if s.Version >= idsSince {

@@ -314,7 +314,7 @@ func TestNobodyIsAskedTooMuchAtOnce(t *testing.T) {
 		start(b, alone)
 	}
 	soon := start(b, m{"timeoutMs": 1000})
-	if asks, err := b.Machine.Asks(b.Tx, b.Ctx(), "a"); err != nil || len(asks) != agora.MaxAsks || asks[0].Subject != soon {
+	if asks, err := b.Machine.Asks(b.Tx, b.Ctx(), "a"); err != nil || len(asks) != agora.MaxAsks || asks[0].Subject != soon || asks[len(asks)-1].Omitted != 1 {
 		t.Fatalf("%d asks, %v", len(asks), err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/listing"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -103,21 +104,26 @@ func (s *step) list(p ListParams) (out Page, err error) {
 	return out, err
 }
 
-// maxAsks is the most asks that an agent is shown at once, the most urgent first.
+// maxAsks is the most asks that an agent is shown at once. The starters share them.
 const maxAsks = 100
 
 // Asks implements machine.Machine: a pass for each run in which it is the principal's turn.
-func (*Machine) Asks(tx machine.Tx, _ machine.Ctx, principal string) (asks []machine.Ask, err error) {
-	keys, _, err := machine.Page(tx, keyAsked+principal+nul, "", maxAsks)
-	for _, key := range keys {
+func (*Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]machine.Ask, error) {
+	var requests []inbox.Request
+	err := machine.Each(tx, keyAsked+principal+nul, "", func(key string, _ []byte) (bool, error) {
 		h, err := mustLoad[header](tx, keyHeader+key[8:]) // after the deadline
 		if err != nil {
-			return nil, err
+			return false, err
 		}
 		title := fmt.Sprintf("Refine the document of %s as %s, pass %d", h.Starter, h.Turn.Role, h.Turn.Pass)
-		asks = append(asks, machine.Ask{Ask: "pass", Kind: string(KindPass), Subject: h.Run, Title: title, Deadline: h.Deadline, Context: h.Status})
+		ask := machine.Ask{Ask: "pass", Kind: string(KindPass), From: h.Starter, Subject: h.Run, Title: title, Deadline: h.Deadline, Context: h.Status}
+		requests = append(requests, inbox.Request{Ask: ask})
+		return true, nil
+	})
+	if err != nil {
+		return nil, err
 	}
-	return asks, err
+	return inbox.Select(ctx.World, requests, maxAsks)
 }
 
 // MayRead implements machine.Machine: the events of a private run are for its parties.

@@ -417,7 +417,7 @@ func (s *step) reformAsks() ([]machine.Ask, error) {
 	if err != nil {
 		return nil, err
 	}
-	ask := machine.Ask{Ask: "amend", Kind: string(KindAmend), Subject: fmt.Sprint(r.Vote.Version), Title: "Amend the constitution", Deadline: r.Until, Context: b}
+	ask := machine.Ask{Ask: "amend", Kind: string(KindAmend), From: "the cluster", Subject: fmt.Sprint(r.Vote.Version), Title: "Amend the constitution", Deadline: r.Until, Context: b}
 	done := slices.ContainsFunc(b.Texts, func(p Proposal) bool { return p.Author == s.Actor })
 	if p.Kind == machine.Operator && len(b.Texts) > 0 {
 		ask.Ask, ask.Kind = "vote", string(KindVote)

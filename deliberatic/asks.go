@@ -2,16 +2,25 @@ package deliberatic
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 
 	"github.com/deliberd/deliberd/constitution"
+	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
+// maxAsks is the most asks of rounds that a principal is shown at once. The openers share them.
+const maxAsks = 500
+
+// inlineTask is the size of the longest task that an ask carries.
+const inlineTask = 4096
+
 // AskContext is what one needs to know to answer an ask of a round.
 type AskContext struct {
 	Question     string              `json:"question,omitempty"`
+	Task         json.RawMessage     `json:"task,omitempty"` // absent for a tool call, and when long: read it with deliberatic.get
 	Domain       string              `json:"domain,omitempty"`
 	Options      []any               `json:"options,omitempty"`
 	Facts        []constitution.Fact `json:"facts,omitempty"` // what the constitution asks a position to state
@@ -43,17 +52,29 @@ func (m *Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]mach
 	if err != nil {
 		return nil, err
 	}
-	var out []machine.Ask
+	var requests []inbox.Request
 	for _, id := range ids {
 		s := m.step(one)
 		if err := s.openStored(id); err != nil {
 			return nil, err
 		}
-		asks, err := s.asks()
+		asked, err := s.asked()
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, asks...)
+		for _, a := range asked {
+			requests = append(requests, inbox.Request{Ask: a, Read: func() (machine.Ask, error) {
+				s := m.step(one) // opened again, so that the rounds are not all in memory at once
+				if err := s.openStored(id); err != nil {
+					return a, err
+				}
+				return s.withContent(a)
+			}})
+		}
+	}
+	out, err := inbox.Select(ctx.World, requests, maxAsks)
+	if err != nil {
+		return nil, err
 	}
 	asks, err := m.step(one).reformAsks()
 	if err != nil {
@@ -82,16 +103,23 @@ func (s *step) roundsOf() ([]string, error) {
 }
 
 func (s *step) asks() ([]machine.Ask, error) {
+	asks, err := s.asked()
+	for i := 0; i < len(asks) && err == nil; i++ {
+		asks[i], err = s.withContent(asks[i])
+	}
+	return asks, err
+}
+
+// asked lists what the reader is asked in the round, without context and call.
+func (s *step) asked() ([]machine.Ask, error) {
 	p, _ := s.round.Participant(s.Actor)
 	m, err := s.member(s.round.ID, s.Actor)
 	if err != nil {
 		return nil, err
 	}
 	var out []machine.Ask
-	ask := func(what, kind string) error {
-		c, err := s.askContext(what)
-		out = append(out, s.withCall(machine.Ask{Ask: what, Kind: kind, Subject: s.round.ID, Title: s.round.Title, Deadline: s.state.Deadline, Context: c}))
-		return err
+	ask := func(what, kind string) {
+		out = append(out, machine.Ask{Ask: what, Kind: kind, From: s.round.Opener, Subject: s.round.ID, Title: s.round.Title, Deadline: s.state.Deadline})
 	}
 	in := p.ID != "" && m.Declined == ""
 	switch s.state.Phase {
@@ -99,52 +127,59 @@ func (s *step) asks() ([]machine.Ask, error) {
 		switch {
 		case !in || m.Final == PhaseCollecting:
 		case m.Position == "":
-			err = ask("position", string(KindPosition))
+			ask("position", string(KindPosition))
 		default:
-			err = ask("argue", string(KindDone))
+			ask("argue", string(KindDone))
 		}
-		if err == nil && in {
+		if in {
 			err = s.askModerator(m, ask)
 		}
 	case PhaseFast, PhaseCertified:
 		if in && !s.speaksTo(m.Vote) {
-			err = ask("confirm", string(KindConfirm))
+			ask("confirm", string(KindConfirm))
 		}
 	case PhaseFrozen:
 		if in && !s.speaksTo(m.Vote) && s.ratifies() {
-			err = ask("confirm", string(KindConfirm))
+			ask("confirm", string(KindConfirm))
 		}
 	case PhasePrepare:
 		if in && m.Final != PhasePrepare {
-			err = ask("evidence", string(KindEvidence))
+			ask("evidence", string(KindEvidence))
 		}
-		if err == nil && m.Stale {
-			err = ask("confirm", string(KindConfirm))
+		if m.Stale {
+			ask("confirm", string(KindConfirm))
 		}
 	case PhaseRevote:
 		if m.Stale {
-			err = ask("confirm", string(KindConfirm))
+			ask("confirm", string(KindConfirm))
 		}
 	case PhaseReview:
 		if s.mayReview() == nil {
-			err = ask("review", string(KindReview))
+			ask("review", string(KindReview))
 		}
 	}
 	return out, err
 }
 
-// withCall adds the tool call that the round decides, if any. The gate gives the review
-// the rule's whole timeout, and stops waiting that long after the round was opened.
-func (s *step) withCall(a machine.Ask) machine.Ask {
-	a.Call = toolcall.Row(s.round.Task, s.round.Opener)
+// withContent adds the context, and the tool call that the round decides or else its task. The gate gives
+// the review the rule's whole timeout, and stops waiting that long after the round was opened.
+func (s *step) withContent(a machine.Ask) (machine.Ask, error) {
+	c, err := s.askContext(a.Ask)
+	if err != nil {
+		return a, err
+	}
+	a.Context, a.Call = c, toolcall.Row(s.round.Task, s.round.Opener)
+	if a.Call == nil && len(s.round.Task) <= inlineTask {
+		c.Task = s.round.Task
+	}
 	if end := s.round.OpenedAt + machine.Stamp(s.round.Windows.Review); a.Call != nil && s.round.Windows.Review > 0 && machine.CompareDeadlines(end, a.Deadline) < 0 {
 		a.Deadline = end
 	}
-	return a
+	return a, nil
 }
 
 // askModerator asks the moderator once it may resolve.
-func (s *step) askModerator(m *Member, ask func(string, string) error) error {
+func (s *step) askModerator(m *Member, ask func(what, kind string)) error {
 	acted := s.state.Acted
 	if !m.Acted {
 		acted++
@@ -159,7 +194,8 @@ func (s *step) askModerator(m *Member, ask func(string, string) error) error {
 	if err != nil || who != s.Actor {
 		return err
 	}
-	return ask("resolve", string(KindResolve))
+	ask("resolve", string(KindResolve))
+	return nil
 }
 
 // summaryLength is how much of a position's text an ask shows.

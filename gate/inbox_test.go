@@ -1,6 +1,8 @@
 package gate_test
 
 import (
+	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
@@ -20,12 +22,21 @@ func TestInboxesNameTheCallUnderEveryProtocol(t *testing.T) {
 	}
 	asks := c.inbox(t, "ada")
 	for _, a := range asks {
-		if call := a.Call; call == nil || call.Summary != `files: write path="a"` || string(call.Arguments) != `{"path":"a"}` || call.By != "eve" || call.Reason != "risky" || a.Deadline == 0 {
+		if call := a.Call; call == nil || call.Summary != `files: write path="a"` || string(call.Arguments) != `{"path":"a"}` || call.By != "eve" || a.From != "eve" || a.Operator == "" || call.Reason != "risky" || a.Deadline == 0 {
 			t.Errorf("%s: %+v", a.Kind, call)
 		}
 	}
 	if len(asks) != 3 {
 		t.Errorf("%d rows", len(asks))
+	}
+}
+
+func TestTheDeepestActionDoesNotBreakAnInbox(t *testing.T) {
+	c := newCluster(t, 1)
+	deep := json.RawMessage(`{"a":` + strings.Repeat("[", 59) + strings.Repeat("]", 59) + `}`)
+	must(c.as("ben").Do(t.Context(), "agora.propose", map[string]any{"action": deep, "voters": []string{"ada"}, "quorum": map[string]any{"type": "count", "value": 1}}))
+	if asks := c.inbox(t, "ada"); len(asks) != 1 || asks[0].From != "ben" {
+		t.Errorf("%+v", asks)
 	}
 }
 

@@ -128,6 +128,10 @@ type Ask struct {
 	Schema   json.RawMessage `json:"body_schema"`           // of that kind; package fsm fills it in
 	Context  any             `json:"context,omitempty"`     // what one needs to know to answer
 	Call     *ToolCall       `json:"call,omitempty" doc:"Present if the subject is a tool call that waits at a gate."`
+
+	From     string `json:"from,omitempty" doc:"The principal that opened the decision. A value with a space, such as \"guest KEY\", is no principal."`
+	Operator string `json:"operator,omitempty" doc:"The operator of that principal."`
+	Omitted  int    `json:"omitted,omitempty" doc:"How many requests are left out behind this row: its proposer's, and those of proposers that have no row."`
 }
 
 // ToolCall is the call of an MCP tool that an [Ask] is about.

@@ -134,7 +134,11 @@ func (s state) asks(principal string) ([]machine.Ask, error) {
 		if slices.Contains(c.Approvals, principal) || !stands && c.Operator != principal {
 			continue
 		}
-		out = append(out, machine.Ask{Ask: "review", Kind: string(KindApprove), Subject: c.Change, Title: c.What + " " + c.Subject,
+		from := c.By
+		if from == "" && len(c.Approvals) > 0 { // the record names no proposer, and each approver asks for the change
+			from = c.Approvals[0]
+		}
+		out = append(out, machine.Ask{Ask: "review", Kind: string(KindApprove), From: from, Operator: from, Subject: c.Change, Title: c.What + " " + c.Subject,
 			Deadline: c.ExpiresMS, Context: c})
 	}
 	slices.SortStableFunc(out, func(a, b machine.Ask) int { return machine.CompareDeadlines(a.Deadline, b.Deadline) })

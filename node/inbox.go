@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/rules/takeover"
@@ -43,5 +42,17 @@ func (n *Node) asks(tx machine.Tx, principal string) ([]machine.Ask, error) {
 	}
 	// Cluster time stands still between entries, and not every protocol ends with the call.
 	now := machine.Stamp(time.Now().UnixMilli())
-	return slices.DeleteFunc(asks, func(a machine.Ask) bool { return a.Call != nil && a.Deadline != 0 && a.Deadline < now }), nil
+	var live []machine.Ask
+	omitted := 0 // behind the rows that are dropped
+	for _, a := range asks {
+		if a.Call != nil && a.Deadline != 0 && a.Deadline < now {
+			omitted += a.Omitted
+		} else {
+			live = append(live, a)
+		}
+	}
+	if len(live) > 0 {
+		live[len(live)-1].Omitted += omitted
+	}
+	return live, nil
 }

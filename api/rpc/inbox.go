@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -37,6 +38,7 @@ type inboxParams struct {
 type Inbox struct {
 	Asks    []machine.Ask `json:"asks"`
 	Version string        `json:"version"` // SHA-256 of the asks' canonical JSON, hex
+	Omitted int           `json:"omitted"` // requests that are left out: the sum of the asks' Omitted
 }
 
 // inbox lists what the reader is asked. With wait_ms it answers as soon as
@@ -156,5 +158,5 @@ func (h *Handler) readInbox(ctx context.Context, principal string, stale bool) (
 		asks = []machine.Ask{}
 	}
 	version, err := canon.HexHash(asks)
-	return Inbox{Asks: asks, Version: version}, err
+	return Inbox{Asks: asks, Version: version, Omitted: inbox.Omitted(asks)}, err
 }

@@ -11,7 +11,9 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
@@ -32,10 +34,11 @@ type notice struct {
 
 // decision is what a notice says about any round or proposal.
 type decision struct {
-	content  json.RawMessage
-	title    string
-	by       string
-	deadline machine.Stamp
+	content    json.RawMessage
+	title      string
+	by         string
+	classified bool
+	deadline   machine.Stamp
 }
 
 // slack makes the body for an incoming webhook of Slack or Mattermost; nil for an event that
@@ -53,7 +56,7 @@ func slack(w webhook.Webhook, l Leaf) ([]byte, error) {
 	case deliberatic.Name:
 		n, err = roundNotice(w.Owner, l)
 	case "bounce":
-		n.headline = map[string]string{"bounce.started": "A Bounce run has started", "bounce.ended": "A Bounce run has ended"}[l.Type]
+		n, err = bounceNotice(w.Owner, l)
 	case webhook.Name:
 		if l.Type == webhook.TestedEvent && l.Subject == w.ID {
 			n.headline, link = "This is a test message from deliberd", w.Console
@@ -88,7 +91,7 @@ func acpNotice(owner string, l Leaf) (notice, error) {
 	v, err := read(l, owner, acp.QueryGet, acp.GetParams{ProposalID: l.Subject})
 	d := decision{content: v.Payload, by: v.Author}
 	if v.Classification > 0 { // a channel has more readers than the owner
-		d.content, d.title = nil, "(classified)"
+		d.content, d.classified = nil, true
 	}
 	if _, isCall := toolcall.Read(v.Payload); v.ExpiresAt != nil && (isCall || l.Type == "acp.submitted") {
 		d.deadline = v.ExpiresAt.Stamp()
@@ -140,20 +143,39 @@ func roundNotice(owner string, l Leaf) (notice, error) {
 	return n, err
 }
 
+func bounceNotice(owner string, l Leaf) (notice, error) {
+	n := notice{headline: map[string]string{"bounce.started": "A Bounce run has started", "bounce.ended": "A Bounce run has ended"}[l.Type]}
+	if n.headline == "" {
+		return n, nil
+	}
+	v, err := read(l, owner, bounce.QueryGet, bounce.GetParams{Run: l.Subject})
+	if v.Starter != "" {
+		n.details = []string{"from " + v.Starter}
+	}
+	return n, err
+}
+
 // describe names the decision, and lists what it is about with the short parts first.
 func (d decision) describe() (noun string, details []string) {
 	call, isCall := toolcall.Read(d.content)
 	if noun = "A decision"; isCall {
 		noun, d.title = "A tool call", toolcall.Name(call.Server)+": "+toolcall.Name(call.Tool)
-	} else {
-		call.Arguments = d.content
+	} else if call.Arguments = d.content; d.title != "" {
+		d.title = "title " + ucd.Quote(d.title) // so that it cannot pass for a tool call or a sender
+	}
+	if d.classified {
+		d.title = "(classified)"
 	}
 	if d.title != "" {
 		details = append(details, d.title)
 	}
 	details = append(details, "from "+d.by)
-	for _, f := range call.Fields() {
+	fields := call.Fields()
+	for _, f := range fields {
 		details = append(details, "  "+toolcall.Name(f.Name)+" = "+string(f.Value))
+	}
+	if len(fields) == 0 && !isCall && len(d.content) > 0 {
+		details = append(details, "  "+string(d.content))
 	}
 	return noun, details
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/base/ucd"
+	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -210,20 +211,24 @@ const maxAsks = 500
 func (*Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) (asks []machine.Ask, err error) {
 	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 	goals := map[string]string{} // by Coalition: looked up once
+	var requests []inbox.Request
 	err = machine.EachRecord(tx, owned(prefixKnock, principal), "", func(at string, k *knockRecord) (bool, error) {
 		id, x, _ := strings.Cut(at, "/")
-		if _, known := goals[id]; !known {
-			if goals[id], err = s.goal(id); err != nil {
-				return false, err
+		ask := machine.Ask{Ask: "admit", Kind: string(KindRespond), From: "guest " + x, Subject: id, Context: ShownKnock{x, k.Name, k.Since}}
+		name := k.Name
+		requests = append(requests, inbox.Request{Ask: ask, Read: func() (_ machine.Ask, err error) {
+			if _, known := goals[id]; !known {
+				goals[id], err = s.goal(id)
 			}
-		}
-		asks = append(asks, machine.Ask{
-			Ask: "admit", Kind: string(KindRespond), Subject: id, Title: ucd.Sprintf("Let %s into the Coalition %q", k.Name, goals[id]),
-			Context: ShownKnock{x, k.Name, k.Since},
-		})
-		return len(asks) < maxAsks, nil
+			ask.Title = ucd.Sprintf("Let %s into the Coalition %q", name, goals[id])
+			return ask, err
+		}})
+		return true, nil
 	})
-	return asks, err
+	if err != nil {
+		return nil, err
+	}
+	return inbox.Select(ctx.World, requests, maxAsks)
 }
 
 func (s *step) goal(id string) (string, error) {

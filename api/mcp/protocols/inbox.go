@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 	"github.com/deliberd/deliberd/registry"
@@ -25,7 +26,7 @@ const (
 
 func addCommon(s *mcp.Server) {
 	addRead(s, declaredTool(inboxMethod, "List what you are asked now, each with the tool that answers it, or wait until you are asked.",
-		schemaOf[inboxParams](schema.In), schemaOf[inbox](schema.Out)), inboxReader{s}.read)
+		schemaOf[inboxParams](schema.In), schemaOf[inboxResult](schema.Out)), inboxReader{s}.read)
 	addRead(s, newTool("agent_whoami", "Show who you are in the cluster: your id, the domains in which you hold grants, and your quota.",
 		schemaOf[struct{}](schema.In), schemaOf[registry.View](schema.Out)), whoami)
 	for _, q := range registry.New().Queries() {
@@ -52,10 +53,11 @@ type inboxParams struct {
 	Limit   int    `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"At most this many asks, 20 by default."`
 }
 
-type inbox struct {
+type inboxResult struct {
 	Summary string `json:"summary"`
 	Asks    []ask  `json:"asks"`
 	Total   int    `json:"total" doc:"Of asks, those beyond the limit included."`
+	Omitted int    `json:"omitted"`
 	Version string `json:"version"`
 }
 
@@ -63,6 +65,7 @@ type inbox struct {
 type ask struct {
 	Call      *machine.ToolCall `json:"call,omitempty" doc:"The tool call that is decided, if it is one."`
 	Ask       string            `json:"ask"`
+	From      string            `json:"from,omitempty" doc:"Who asks."`
 	Subject   string            `json:"subject"`
 	Title     string            `json:"title"`
 	Deadline  machine.Stamp     `json:"deadline_ms,omitempty"`
@@ -83,14 +86,15 @@ func (r inboxReader) read(ctx context.Context, p *mcp.Participant, arguments jso
 	if err != nil {
 		return nil, err
 	}
-	box := inbox{Asks: explainAsks(asks[:min(len(asks), cmp.Or(params.Limit, usualAsks))]), Total: len(asks), Version: version}
+	shown := inbox.Keep(asks, inbox.Turns(asks)[:min(len(asks), cmp.Or(params.Limit, usualAsks))])
+	box := inboxResult{Asks: explainAsks(shown), Total: len(asks) + inbox.Omitted(asks), Omitted: inbox.Omitted(shown), Version: version}
 	box.Summary = fmt.Sprintf("You are %s. Asks shown: %d of %d. %s", p.Client.Me().ID, len(box.Asks), box.Total, howToAnswer)
 	for i, a := range box.Asks {
 		if set, _, _ := strings.Cut(a.Tool, "_"); a.Tool != "" && !r.server.Chosen(p, a.Tool) {
 			box.Asks[i].Hint = "This tool is switched off. Ask the user to add the tool set " + set + " to this server's settings."
 		}
 		if a.Call != nil {
-			box.Summary += fmt.Sprintf("\n- %s decides the tool call %s", a.Subject, a.Call.Summary)
+			box.Summary += fmt.Sprintf("\n- %s decides the tool call %s, from %s", a.Subject, a.Call.Summary, a.Call.By)
 		}
 	}
 	if box.Total == 0 {
@@ -113,7 +117,7 @@ func (pr protocol) takes(kind string) bool { return strings.HasPrefix(kind, pr.N
 func explainAsks(asks []machine.Ask) []ask {
 	out := make([]ask, len(asks))
 	for i, a := range asks {
-		out[i] = ask{Call: a.Call, Ask: a.Ask, Subject: a.Subject, Title: a.Title, Deadline: a.Deadline, Tool: toolOf()[a.Kind], Arguments: knownArguments(a), Hint: hints[a.Kind], Context: a.Context}
+		out[i] = ask{Call: a.Call, Ask: a.Ask, From: a.From, Subject: a.Subject, Title: a.Title, Deadline: a.Deadline, Tool: toolOf()[a.Kind], Arguments: knownArguments(a), Hint: hints[a.Kind], Context: a.Context}
 		if out[i].Tool == "" {
 			out[i].Hint = "No tool answers this. Tell the user, who answers with `deliberd call " + a.Kind + "`."
 		}

@@ -56,7 +56,7 @@ var directories = [...][]string{
 	},
 	parts: {
 		"internal/rules/approval", "internal/rules/archive", "internal/rules/catalog", "internal/rules/cloudevent",
-		"internal/rules/listing", "internal/rules/mintconfig", "internal/rules/roster", "internal/rules/toolcall",
+		"internal/rules/inbox", "internal/rules/listing", "internal/rules/mintconfig", "internal/rules/roster", "internal/rules/toolcall",
 	},
 	base: {"machine", "internal/base"},
 }

@@ -235,7 +235,7 @@ func (a *app) printAgora(v agora.View) {
 	}
 	cli.Facts(a.Out, "round", v.RoundID, "proposer", v.ProposerID, "voters", electorateText(v.Origin), "vetoers", strings.Join(v.Proposal.Vetoers, ", "),
 		"action", string(v.Proposal.Action), "tally", tallyText(v.Tally), "needed", cli.Number(v.VotesNeeded), "until", until,
-		"status", standing(v.Status, v.Resolution), "veto", vetoText(v.Resolution))
+		"status", standing(v.Status, v.Resolution), "veto", vetoText(v.Resolution), "call", a.callResult(v.Proposal.Action, v.ProposerID, v.RoundID))
 	var rows [][]string
 	for _, who := range slices.Sorted(maps.Keys(v.Votes)) {
 		rows = append(rows, []string{who, string(v.Votes[who].Choice), cli.Line(v.Votes[who].Reason, 60)})

@@ -17,6 +17,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 )
@@ -55,9 +56,10 @@ func isTerminal(stream any) bool {
 // dialogue is a person answering an inbox.
 type dialogue struct {
 	*app
-	client *client.Client
-	lines  <-chan string
-	passed map[string]bool // rows that are skipped or answered, by rowOf
+	client  *client.Client
+	lines   <-chan string
+	passed  map[string]bool // rows that are skipped or answered, by rowOf
+	omitted int             // as last printed
 }
 
 var errQuit = errors.New("the person has left")
@@ -101,7 +103,7 @@ func linesOf(ctx context.Context, in io.Reader) <-chan string {
 	return lines
 }
 
-// next waits for a row that the person has not seen.
+// next waits for a row that the person has not seen. The proposers take turns.
 func (d *dialogue) next(ctx context.Context) (client.Ask, error) {
 	for wait, version := time.Duration(0), ""; ; wait = time.Minute {
 		var asks []client.Ask
@@ -119,8 +121,14 @@ func (d *dialogue) next(ctx context.Context) (client.Ask, error) {
 			present[rowOf(ask)] = d.passed[rowOf(ask)]
 		}
 		d.passed = present
-		if i := slices.IndexFunc(asks, func(ask client.Ask) bool { return !d.passed[rowOf(ask)] }); i >= 0 {
-			return asks[i], nil
+		if n := inbox.Omitted(asks); n != d.omitted {
+			d.omitted = n
+			printOmitted(d.Out, asks)
+		}
+		for _, i := range inbox.Turns(asks) {
+			if !d.passed[rowOf(asks[i])] {
+				return asks[i], nil
+			}
 		}
 		if wait == 0 {
 			fmt.Fprintf(d.Out, "\nWaiting for requests to %s. Enter q to quit.\n", d.client.Me().ID)

@@ -3,13 +3,18 @@ package decidecmd
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/ucd"
+	"github.com/deliberd/deliberd/internal/rules/inbox"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 )
 
 func (a *app) agentInbox() *cobra.Command {
@@ -72,15 +77,42 @@ func (a *app) followInbox(ctx context.Context, c *client.Client, options []clien
 }
 
 func (a *app) showInbox(asks []client.Ask, version string) error {
-	return a.Show(map[string]any{"asks": asks, "version": version}, func(w io.Writer) {
+	return a.Show(map[string]any{"asks": asks, "version": version, "omitted": inbox.Omitted(asks)}, func(w io.Writer) {
 		var rows [][]string
 		for _, ask := range asks {
-			title := cli.Line(ask.Title, 60)
-			if ask.Call != nil {
-				title = ask.Call.Summary
-			}
-			rows = append(rows, []string{ask.Ask, ask.Subject, cli.Until(ask.Deadline), cmp.Or(a.Commands[ask.Kind], "deliberd call "+ask.Kind), title})
+			rows = append(rows, []string{ask.Ask, ask.Subject, cli.Until(ask.Deadline), cmp.Or(a.Commands[ask.Kind], "deliberd call "+ask.Kind), proposerOf(ask), rowTitle(ask)})
 		}
-		cli.Table(w, "nothing is asked", []string{"ASK", "SUBJECT", "DEADLINE", "ANSWER WITH", "TITLE"}, rows)
+		cli.Table(w, "nothing is asked", []string{"ASK", "SUBJECT", "DEADLINE", "ANSWER WITH", "FROM", "TITLE"}, rows)
+		printOmitted(a.Err, asks)
 	})
+}
+
+// proposerOf is who asks. A node of release 7a5c163 names only the proposers of tool calls.
+func proposerOf(ask client.Ask) string {
+	if ask.Call != nil {
+		return ask.Call.By
+	}
+	return ask.From
+}
+
+// rowTitle quotes a title that the opener of a round has chosen, so that it cannot pass for a tool call.
+func rowTitle(ask client.Ask) string {
+	if ask.Call != nil {
+		return ask.Call.Summary
+	}
+	if !isRound(ask) {
+		return cli.Line(ask.Title, 60)
+	}
+	title := "round " + ucd.Quote(toolcall.Cut(ask.Title, 60))
+	if round, err := roundOf(ask); err == nil && round.Task != nil {
+		title += " task " + cli.Line(string(round.Task), 80)
+	}
+	return title
+}
+
+func printOmitted(w io.Writer, asks []client.Ask) {
+	if n := inbox.Omitted(asks); n > 0 {
+		most := slices.MaxFunc(asks, func(a, b client.Ask) int { return a.Omitted - b.Omitted })
+		fmt.Fprintf(w, "Not shown: %s, %d of them behind those from %s. They appear as the others end.\n", cli.Counted(n, "more request"), most.Omitted, most.From)
+	}
 }

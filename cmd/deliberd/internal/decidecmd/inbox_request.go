@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
@@ -21,25 +22,44 @@ import (
 // request is an inbox row with all that is to be approved, however long.
 type request struct {
 	client.Ask
-	content json.RawMessage // the call's arguments, or else the action or payload
+	content json.RawMessage // the call's arguments, or else the action, payload or task
 	round   deliberatic.AskContext
+}
+
+// isRound reports whether a row is about a Deliberatic round, and not about an amendment.
+func isRound(ask client.Ask) bool {
+	return strings.HasPrefix(ask.Kind, deliberatic.Name+".") && ask.Kind != string(deliberatic.KindAmend) && ask.Kind != string(deliberatic.KindVote)
+}
+
+func roundOf(ask client.Ask) (round deliberatic.AskContext, err error) {
+	text, _ := json.Marshal(ask.Context) // it was read as JSON
+	err = json.Unmarshal(text, &round)
+	return round, err
 }
 
 func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r request, err error) {
 	r.Ask = ask
+	r.From = proposerOf(ask)
+	if isRound(ask) {
+		if r.round, err = roundOf(ask); err != nil {
+			return r, err
+		}
+	}
 	switch protocol, _, _ := strings.Cut(ask.Kind, "."); {
-	case protocol == deliberatic.Name:
-		text, _ := json.Marshal(ask.Context) // it was read as JSON
-		err = json.Unmarshal(text, &r.round)
 	case ask.Call != nil && ask.Call.Arguments != nil:
+	case isRound(ask):
+		var v deliberatic.View
+		if v, err = client.Query(ctx, c, deliberatic.QueryGet, deliberatic.RoundParams{Round: ask.Subject}); v.Round != nil {
+			r.content, r.From = v.Round.Task, v.Round.Opener
+		}
 	case protocol == "agora":
 		var v agora.View
 		v, err = client.Query(ctx, c, agora.QueryGet, agora.GetParams{RoundID: ask.Subject})
-		r.content = v.Proposal.Action
+		r.content, r.From = v.Proposal.Action, v.ProposerID
 	case protocol == "acp":
 		var v acp.View
 		v, err = client.Query(ctx, c, acp.QueryGet, acp.GetParams{ProposalID: ask.Subject})
-		r.content = v.Payload
+		r.content, r.From = v.Payload, v.Author
 	}
 	if call, ok := toolcall.Read(r.content); ok {
 		r.content = call.Arguments
@@ -58,6 +78,8 @@ func (r request) print(w io.Writer) {
 	head := toolcall.Escape(r.Title)
 	if r.Call != nil {
 		head = toolcall.Name(r.Call.Server) + ": " + toolcall.Name(r.Call.Tool)
+	} else if isRound(r.Ask) {
+		head = "Round " + toolcall.Escape(ucd.Quote(r.Title))
 	}
 	var body strings.Builder
 	fields := toolcall.Call{Arguments: r.content}.Fields()
@@ -69,18 +91,18 @@ func (r request) print(w io.Writer) {
 	}
 	r.printRound(&body)
 	fmt.Fprintf(w, "\n%s\n%s\n", head, &body)
-	deadline, from, why, caller := "", "", "", ""
+	deadline, why, caller := "", "", ""
 	if r.Deadline != 0 {
 		deadline = by(r.Deadline)
 	}
 	if r.Call != nil {
-		from, why = r.Call.By, toolcall.Escape(r.Call.Reason)
+		why = toolcall.Escape(r.Call.Reason)
 		caller = cli.Yes(r.Call.Caller == string(takeover.Away), "Nobody is waiting now. If it is approved, the call runs when the client retries.")
 		if strings.Count(body.String(), "\n") > 15 || body.Len() > 1500 { // the beginning may have scrolled away
 			cli.Facts(w, "call   ", r.Call.Summary)
 		}
 	}
-	cli.Facts(w, "from", from, "reason", why, "subject", toolcall.Escape(r.Subject), "answer", deadline, "note", caller)
+	cli.Facts(w, "from", r.From, "reason", why, "subject", toolcall.Escape(r.Subject), "answer", deadline, "note", caller)
 }
 
 // printValue writes a text of several lines as a block, and all else as JSON.

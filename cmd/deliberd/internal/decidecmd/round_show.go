@@ -29,6 +29,7 @@ func (a *app) printRound(v deliberatic.View) {
 	a.printStanding(&v)
 	if v.Verdict != nil {
 		a.printVerdict(v.Verdict)
+		cli.Facts(a.Out, "call", a.callResult(v.Round.Task, v.Round.Opener, v.Round.ID))
 	}
 	if l := v.State.Learned; l != nil {
 		by := make([]string, len(l.Told))

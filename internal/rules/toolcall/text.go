@@ -19,7 +19,7 @@ const (
 // Argument is one top-level argument of a call.
 type Argument struct {
 	Name  string
-	Value json.RawMessage
+	Value json.RawMessage // with (hidden) for each hidden value
 }
 
 // Fields lists the arguments, the shortest first, so that a long text does not push a
@@ -29,7 +29,7 @@ func (c Call) Fields() []Argument {
 	_ = json.Unmarshal(c.Arguments, &values) // anything but an object has no fields
 	var fields []Argument
 	for name, value := range values { // order: sorted below
-		fields = append(fields, Argument{name, value})
+		fields = append(fields, Argument{name, markHidden(value)})
 	}
 	slices.SortFunc(fields, func(a, b Argument) int {
 		return cmp.Or(len(a.Name)+len(a.Value)-len(b.Name)-len(b.Value), cmp.Compare(a.Name, b.Name))

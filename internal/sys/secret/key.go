@@ -1,0 +1,56 @@
+package secret
+
+import (
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/input"
+)
+
+const keySize = 32
+
+// Key computes the HMACs. It is safe for concurrent use.
+type Key struct {
+	bytes func() []byte // a function, so that no log or format verb can print them
+}
+
+// NewKey makes a key that is stored nowhere.
+func NewKey() Key {
+	key := make([]byte, keySize)
+	rand.Read(key)
+	return Key{func() []byte { return key }}
+}
+
+// OpenKey reads a file of 64 hex digits. It creates a missing one, for its owner only.
+// Processes that do so at the same time get the same key.
+func OpenKey(path string) (Key, error) {
+	err := disk.WriteNew(path, fmt.Appendf(nil, "%x\n", NewKey().bytes()), 0o600)
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return Key{}, err
+	}
+	f, err := input.Read(path, 1<<10)
+	if err != nil {
+		return Key{}, err
+	}
+	key, err := hex.DecodeString(strings.TrimSpace(string(f.Text)))
+	if err != nil || len(key) != keySize {
+		return Key{}, fmt.Errorf("%s does not contain %d hex digits", path, 2*keySize)
+	}
+	return Key{func() []byte { return key }}, nil
+}
+
+// mac is what is recorded for the value at a path of a call's arguments.
+func (k Key) mac(c Call, at []string, value []byte) string {
+	h := hmac.New(sha256.New, k.bytes())
+	h.Write(encode([]any{"deliberd hidden argument 1", c.Server, c.Tool, at}))
+	h.Write(value)
+	return toolcall.HiddenPrefix + hex.EncodeToString(h.Sum(nil))
+}

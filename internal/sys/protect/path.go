@@ -1,0 +1,128 @@
+package protect
+
+import (
+	"io/fs"
+	"net/url"
+	"os"
+	"os/user"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+)
+
+const (
+	maxPath  = 4096 // bytes that the operating system accepts
+	maxLinks = 255
+)
+
+var (
+	homePrefix = lazyregexp.New(`^(~[^/\\]*|\$HOME|\$\{HOME\}|%USERPROFILE%)([/\\]|$)`)
+	uri        = lazyregexp.New(`^[A-Za-z][A-Za-z0-9+.-]+:(//[^/]*)?([^?#]*)`)
+	word       = lazyregexp.New("[^\\s\"'`=,;|&<>()]*[/\\\\][^\\s\"'`=,;|&<>()]*")
+)
+
+// Home replaces a leading ~ or $HOME with the user's home directory.
+func Home(path string) string {
+	m := homePrefix.FindStringSubmatch(path)
+	if m == nil {
+		return path
+	}
+	home, err := os.UserHomeDir()
+	if err != nil { // some MCP clients start servers without an environment
+		me, err := user.Current()
+		if err != nil {
+			return path
+		}
+		home = me.HomeDir
+	}
+	return home + path[len(m[1]):]
+}
+
+// readings lists the paths that a server could take a string for.
+func readings(text string) []string {
+	all := []string{text}
+	also := func(read func(string) []string) {
+		for _, path := range all {
+			all = append(all, read(path)...)
+		}
+		slices.Sort(all)
+		all = slices.Compact(all)
+	}
+	if len(text) <= maxPath && !strings.Contains(text, "\n") { // a command line
+		all = append(all, slices.DeleteFunc(word.FindAllString(text, -1), func(w string) bool { return strings.Trim(w, `./\`) == "" })...)
+	}
+	also(func(p string) []string { return []string{strings.Trim(p, " \t\r\n\"'")} })
+	also(uriPaths)
+	also(func(p string) []string { return []string{Home(p)} })
+	also(func(p string) []string { return []string{filepath.Clean(p)} }) // .. before links, as Node.js does
+	all = slices.DeleteFunc(all, func(p string) bool { return p == "" || len(p) > maxPath })
+	also(func(p string) []string { return []string{norm.NFC.String(p), norm.NFD.String(p)} })
+	return all
+}
+
+// uriPaths reads a URI of any scheme but HTTP, with and without its host.
+func uriPaths(text string) (paths []string) {
+	m := uri.FindStringSubmatch(text)
+	if m == nil || strings.HasPrefix(text, "http") {
+		return nil
+	}
+	for _, path := range []string{m[2], strings.TrimPrefix(m[1], "//") + m[2]} {
+		if rest := strings.TrimPrefix(path, "/"); filepath.VolumeName(rest) != "" { // file:///C:/
+			path = rest
+		}
+		decoded, _ := url.PathUnescape(path) // empty if it is not encoded
+		paths = append(paths, path, decoded)
+	}
+	return slices.DeleteFunc(paths, func(p string) bool { return p == "" })
+}
+
+// follow resolves a path from a directory without links, as the operating system does. It
+// also follows a link to a missing file, which a write would create. visited lists what
+// exists on the way.
+func follow(at, path string) (visited []string, end string, exists bool) {
+	at, todo := start(at, path)
+	if len(filepath.VolumeName(at)) > len("C:") { // a look at a network share would contact its host
+		return nil, filepath.Join(at, filepath.Join(todo...)), false
+	}
+	for links := 0; len(todo) > 0; {
+		next := filepath.Join(at, todo[0])
+		info, err := os.Lstat(next)
+		if err != nil || links == maxLinks {
+			return visited, filepath.Join(at, filepath.Join(todo...)), false
+		}
+		visited, todo = append(visited, next), todo[1:]
+		if info.Mode()&(fs.ModeSymlink|fs.ModeIrregular) == 0 { // the latter is a junction on Windows
+			at = next
+		} else if target, err := os.Readlink(next); err != nil {
+			at = next
+		} else {
+			var first []string
+			at, first = start(at, target)
+			todo, links = append(first, todo...), links+1
+		}
+	}
+	return visited, at, true
+}
+
+// start is the directory in which a path starts, and its parts from there.
+func start(dir, path string) (string, []string) {
+	if volume := filepath.VolumeName(path); filepath.IsAbs(path) {
+		return volume + string(filepath.Separator), split(path[len(volume):])
+	}
+	return dir, split(path)
+}
+
+func split(path string) []string {
+	return strings.FieldsFunc(filepath.ToSlash(path), func(r rune) bool { return r == '/' })
+}
+
+func realPath(path string) string {
+	_, end, _ := follow("", path)
+	return end
+}
+
+func fold(path string) string { return strings.ToLower(norm.NFC.String(path)) }

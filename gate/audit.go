@@ -47,6 +47,7 @@ type entry struct {
 	Rule          string          `json:"rule,omitempty"`
 	Arguments     json.RawMessage `json:"arguments,omitempty"`
 	ArgumentsHash string          `json:"arguments_sha256,omitempty"`
+	ToolCall      json.RawMessage `json:"tool_call,omitempty"` // as it was proposed
 	Subject       string          `json:"subject,omitempty"`
 	Task          string          `json:"task,omitempty"`
 	Decision      *Decision       `json:"decision,omitempty"`

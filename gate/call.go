@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -26,12 +27,15 @@ var callMembers = []string{"name", "arguments", "_meta", "task", "inputResponses
 
 // call is one request of tools/call on its way through the gate.
 type call struct {
-	Call
-	params   object
-	rule     *policy.Rule         // once it is known
-	decision *Decision            // likewise
-	token    json.RawMessage      // for progress; nil: the client wants none
-	progress func(message string) // tells the client that the call still waits
+	Call                      // as it is recorded: its Arguments have HMACs for secrets
+	real      json.RawMessage // the arguments for the server
+	secrets   bool            // real has some
+	unaudited bool            // the policy keeps the arguments out of the audit
+	params    object
+	rule      *policy.Rule         // once it is known
+	decision  *Decision            // likewise
+	token     json.RawMessage      // for progress; nil: the client wants none
+	progress  func(message string) // tells the client that the call still waits
 
 	suspended bool // the server has asked the client for input
 }
@@ -39,10 +43,12 @@ type call struct {
 // receive reads a call as far as it can be read, and records it.
 func (s *session) receive(params json.RawMessage) (*call, error) {
 	c := &call{params: objectOf(params)}
-	c.Call = Call{Type: "tool_call", ID: ulid.Make().String(), Server: s.cfg.Policy.Server, Tool: c.params.text("name"), Arguments: c.params["arguments"]}
-	if c.Arguments == nil || string(c.Arguments) == "null" {
-		c.Arguments = json.RawMessage("{}")
+	c.Call = Call{Type: "tool_call", ID: ulid.Make().String(), Server: s.cfg.Policy.Server, Tool: c.params.text("name")}
+	if c.real = c.params["arguments"]; c.real == nil || string(c.real) == "null" {
+		c.real = json.RawMessage("{}")
 	}
+	c.Arguments, _ = s.hide(c, allSecrets(s.cfg.Policy)) // of all rules, since the tool's name may be wrong
+	c.secrets, c.unaudited = !bytes.Equal(c.Arguments, c.real), unaudited(s.cfg.Policy, c.Tool)
 	c.token = objectOf(c.params["_meta"])["progressToken"]
 	c.progress = s.progress(c.token)
 	e := entry{Step: stepReceived, Arguments: c.Arguments}
@@ -60,6 +66,9 @@ func (s *session) callTool(ctx context.Context, params json.RawMessage) (json.Ra
 	}
 	if ctx.Err() != nil {
 		err = whyEnded(ctx)
+	}
+	if err == nil && c.decision != nil { // links may have changed while the call waited
+		err = cmp.Or(s.checkApproved(c), s.checkCallPaths(c))
 	}
 	if err == nil {
 		err = s.record(c, entry{Step: stepForwarded, Decision: c.decision})
@@ -90,11 +99,14 @@ func (s *session) admit(ctx context.Context, c *call) error {
 			return machine.Refuse(machine.CodeMalformed, "leave it out", "tools/call has no parameter %.64q", name)
 		}
 	}
-	if c.Arguments[0] != '{' {
+	if c.real[0] != '{' {
 		return machine.Refuse(machine.CodeMalformed, "send an object", "the arguments are no JSON object")
 	}
-	var err error
-	if c.rule, c.Arguments, err = s.match(ctx, c); err != nil {
+	err := s.checkCallPaths(c)
+	if err != nil {
+		return err
+	}
+	if c.rule, c.real, err = s.match(ctx, c); err != nil {
 		return err
 	}
 	c.Reason = c.rule.Reason
@@ -105,7 +117,11 @@ func (s *session) admit(ctx context.Context, c *call) error {
 		return nil
 	case c.rule.Then == policy.Deny:
 		return machine.Refuse(CodeDenied, "do without this call, or ask who keeps the policy", "the policy denies it (%s)", cmp.Or(c.Reason, c.rule.Name))
-	case c.params["requestState"] != nil || c.params["inputResponses"] != nil:
+	}
+	if err := s.conceal(c); err != nil {
+		return err
+	}
+	if c.params["requestState"] != nil || c.params["inputResponses"] != nil {
 		return s.continuations.resume(c)
 	}
 	if c.decision, err = s.decide(ctx, c); err != nil || c.decision.Approved {
@@ -116,7 +132,7 @@ func (s *session) admit(ctx context.Context, c *call) error {
 
 // forward makes the call as it was judged, and adds the decision to its result.
 func (s *session) forward(ctx context.Context, c *call) (json.RawMessage, error) {
-	c.params["name"], c.params["arguments"] = encode(c.Tool), c.Arguments
+	c.params["name"], c.params["arguments"] = encode(c.Tool), c.real
 	if c.decision != nil && c.params["_meta"] != nil { // nobody has approved what else stands there
 		meta := objectOf(c.params["_meta"])
 		maps.DeleteFunc(meta, func(name string, _ json.RawMessage) bool {
@@ -174,6 +190,7 @@ func (g *Gate) record(c *call, e entry) error {
 	if c.rule != nil {
 		e.Rule = c.rule.Name
 	}
+	c.withhold(&e)
 	return g.cfg.Audit.write(e)
 }
 

@@ -151,7 +151,7 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 		step = stepResumed
 	}
 	g.cfg.Log.Info("a call waits", "tool", c.Tool, p.Protocol, p.Subject, "step", step)
-	if err := g.record(c, entry{Step: step, Subject: p.Subject}); err != nil {
+	if err := g.record(c, entry{Step: step, Subject: p.Subject, ToolCall: c.recordedAs(p.CallID)}); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, left+proofTime)

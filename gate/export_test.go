@@ -1,7 +1,9 @@
 package gate
 
 import (
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate/policy"
@@ -19,4 +21,14 @@ func Continue(r *policy.Rule) error {
 	c := &call{rule: r, params: object{}}
 	c.params["requestState"] = encode(cs.suspend(c, nil))
 	return cs.resume(c)
+}
+
+// CheckApproved approves a call with some arguments, and checks others against that.
+func (g *Gate) CheckApproved(tool, approved, sent string) error {
+	c := &call{Call: Call{Tool: tool}, real: json.RawMessage(approved)}
+	if err := g.conceal(c); err != nil {
+		return err
+	}
+	c.decision, c.real = &Decision{CallHash: fmt.Sprintf("%x", sha256.Sum256(c.recordedAs("")))}, json.RawMessage(sent)
+	return g.checkApproved(c)
 }

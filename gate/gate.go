@@ -17,6 +17,8 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/sys/protect"
+	"github.com/deliberd/deliberd/internal/sys/secret"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -33,6 +35,8 @@ const (
 	CodeTurnedAway  = "turned_away"          // an HTTP server did not accept the call
 	CodeTakenOver   = takeover.CodeTakenOver // a later, identical call waits in its place
 	CodeNoTakeover  = "no_takeover"          // the cluster's state-machine version is too old for it
+	// CodeBadSecretsKey means that [Config.SecretsKey] cannot be read or created.
+	CodeBadSecretsKey = "bad_secrets_key"
 )
 
 // Members that the gate adds to the _meta of a tool's result.
@@ -50,20 +54,32 @@ type Config struct {
 	Audit  *Audit
 	DryRun bool         // say what would happen to each call; propose nothing and call nothing
 	Log    *slog.Logger // nil: none
+	// SecretsKey is the file with the key for the HMACs of secret arguments. It is created if
+	// the policy names secrets. If it is empty, the key lasts as long as the Gate, and no other
+	// Gate can take over a call with secrets.
+	SecretsKey string
+	Files      *Files // optional
 }
 
 // Gate applies one policy. It is safe for concurrent use.
 type Gate struct {
 	cfg     Config
+	key     secret.Key
+	paths   protect.Paths
 	changes changes
 	scans   chan struct{} // places for event streams, of which a node grants a principal few
 }
 
-// New makes a gate. It refuses with no_identity, or with bad_policy if the gate itself is
-// to decide.
+// New makes a gate. It refuses with no_identity, bad_secrets_key, or with bad_policy if the
+// gate itself is to decide.
 func New(cfg Config) (*Gate, error) {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	g := &Gate{cfg: cfg, changes: changes{client: cfg.Client}, scans: make(chan struct{}, 4)}
+	g.paths = protectedPaths(cfg)
+	var err error
+	if g.key, err = openKey(cfg); err != nil {
+		return nil, err
+	}
 	if cfg.DryRun {
 		return g, nil
 	}

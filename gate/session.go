@@ -66,7 +66,7 @@ type request struct {
 // both. Calls that still wait then are never made. If the server ends first, every open
 // request gets server_gone, and Serve refuses with that code.
 func (g *Gate) Serve(ctx context.Context, client, server transport.Conn) error {
-	s := &session{Gate: g, client: client, server: server, open: map[jsonrpc.ID]request{}, relayed: map[jsonrpc.ID]bool{}, sent: map[jsonrpc.ID]chan *jsonrpc.Response{}}
+	s := &session{Gate: g, client: client, server: g.withRoots(server), open: map[jsonrpc.ID]request{}, relayed: map[jsonrpc.ID]bool{}, sent: map[jsonrpc.ID]chan *jsonrpc.Response{}}
 	running, end := context.WithCancelCause(ctx)
 	go func() { end(s.readClient(running)) }()
 	go func() { end(s.readServer()) }()
@@ -143,6 +143,9 @@ func (s *session) fromClient(ctx context.Context, m jsonrpc.Message) {
 
 // relay passes a request on as it is, and notes that the server owes a response.
 func (s *session) relay(ctx context.Context, req *jsonrpc.Request) error {
+	if err := s.checkRequestPaths(req); err != nil {
+		return err
+	}
 	s.mu.Lock()
 	if s.relayed == nil {
 		s.mu.Unlock()

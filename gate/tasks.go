@@ -41,7 +41,7 @@ func taskOf(result object) string {
 // startTask records that a call continues as a task.
 func (s *session) startTask(c *call, id string) {
 	s.recordEnd(c, entry{Step: stepStarted, Task: id})
-	c.params, c.Arguments = nil, nil // they may be large
+	c.params, c.Arguments, c.real = nil, nil, nil // they may be large
 	s.tasks.mu.Lock()
 	defer s.tasks.mu.Unlock()
 	if s.tasks.all = append(s.tasks.all, &task{id: id, call: c}); len(s.tasks.all) > maxTasks {

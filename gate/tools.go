@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/gate/transport"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -40,15 +41,15 @@ func (c *catalog) forget() { c.changes.Add(1) }
 // knownTools is nil if the tools have to be listed.
 func (s *session) knownTools() []policy.Tool {
 	l := s.tools.known.Load()
-	if l == nil || l.changes != s.tools.changes.Load() || l.session != s.serverSession() || !l.expires.IsZero() && !time.Now().Before(l.expires) {
+	if l == nil || l.changes != s.tools.changes.Load() || l.session != sessionOf(s.server) || !l.expires.IsZero() && !time.Now().Before(l.expires) {
 		return nil
 	}
 	return l.tools
 }
 
-// serverSession changes when an HTTP server has restarted.
-func (s *session) serverSession() string {
-	if server, ok := s.server.(interface{ Session() string }); ok {
+// sessionOf changes when an HTTP server has restarted.
+func sessionOf(conn transport.Conn) string {
+	if server, ok := conn.(interface{ Session() string }); ok {
 		return server.Session()
 	}
 	return ""
@@ -70,14 +71,14 @@ func (s *session) listTools(ctx context.Context, params json.RawMessage) (json.R
 }
 
 // match finds a call's rule, and its arguments as they were judged. It refuses a tool or
-// arguments only by a list that it has just read.
+// arguments, and relies on readOnlyHint, only by a list that it has just read.
 func (s *session) match(ctx context.Context, c *call) (*policy.Rule, json.RawMessage, error) {
-	if rule, arguments, err := s.matchAmong(s.knownTools(), c); err == nil {
+	if rule, arguments, err := s.matchAmong(s.knownTools(), c); err == nil && !rule.ReadOnly {
 		return rule, arguments, nil
 	}
 	tools, err := s.loadTools(ctx, c.params)
 	if err != nil {
-		return nil, c.Arguments, serverError(err)
+		return nil, c.real, serverError(err)
 	}
 	return s.matchAmong(tools, c)
 }
@@ -85,9 +86,9 @@ func (s *session) match(ctx context.Context, c *call) (*policy.Rule, json.RawMes
 func (s *session) matchAmong(tools []policy.Tool, c *call) (*policy.Rule, json.RawMessage, error) {
 	i := slices.IndexFunc(tools, func(t policy.Tool) bool { return t.Name == c.Tool })
 	if i < 0 {
-		return nil, c.Arguments, machine.Refuse(policy.CodeUnknownTool, "call one that tools/list names", "the server has no tool %.128q", c.Tool)
+		return nil, c.real, machine.Refuse(policy.CodeUnknownTool, "call one that tools/list names", "the server has no tool %.128q", c.Tool)
 	}
-	return s.cfg.Policy.Match(tools[i], c.Arguments)
+	return s.cfg.Policy.Match(tools[i], c.real)
 }
 
 // loadTools lists the tools in the protocol version of the client's request, and checks
@@ -96,7 +97,7 @@ func (s *session) loadTools(ctx context.Context, request object) ([]policy.Tool,
 	meta := objectOf(request["_meta"])
 	maps.DeleteFunc(meta, func(name string, _ json.RawMessage) bool { return !protocolMeta(name) })
 	params := object{"_meta": encode(meta)}
-	list := toolList{changes: s.tools.changes.Load(), session: s.serverSession()}
+	list := toolList{changes: s.tools.changes.Load(), session: sessionOf(s.server)}
 	for pages := 0; pages == 0 || params.text("cursor") != ""; pages++ {
 		res, err := s.ask(ctx, methodList, encode(params))
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/sys/secret"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -15,15 +16,22 @@ import (
 type Tool struct {
 	Name        string          `json:"name"`
 	InputSchema json.RawMessage `json:"inputSchema"`
+	Annotations json.RawMessage `json:"annotations,omitempty"`
+}
+
+// ReadOnly reports whether the server marks the tool with readOnlyHint.
+func (t Tool) ReadOnly() bool {
+	var hints map[string]any
+	return json.Unmarshal(t.Annotations, &hints) == nil && hints["readOnlyHint"] == true
 }
 
 // RulesOf lists the rules that can apply to calls of a tool, in order. The last one,
-// and only that, has no condition.
+// and only that, has neither a condition nor ReadOnly.
 func (p *Policy) RulesOf(tool string) []*Rule {
 	var rules []*Rule
 	for _, r := range p.Rules {
 		if slices.ContainsFunc(r.patterns, func(p *regexp.Regexp) bool { return p.MatchString(tool) }) {
-			if rules = append(rules, r); r.condition == nil {
+			if rules = append(rules, r); r.condition == nil && !r.ReadOnly {
 				return rules
 			}
 		}
@@ -31,35 +39,43 @@ func (p *Policy) RulesOf(tool string) []*Rule {
 	return append(rules, &Rule{Name: "otherwise", Then: p.Otherwise})
 }
 
+// RulesFor is [Policy.RulesOf] for a tool as the server lists it now. The last rule, and
+// only that, has no condition.
+func (p *Policy) RulesFor(tool Tool) []*Rule {
+	rules := slices.DeleteFunc(p.RulesOf(tool.Name), func(r *Rule) bool { return r.ReadOnly && !tool.ReadOnly() })
+	return rules[:1+slices.IndexFunc(rules, func(r *Rule) bool { return r.condition == nil })]
+}
+
 // Match finds the first rule that applies to a call, and the arguments that the server
 // is to get: canonical JSON wherever a condition or a decision depends on them. It
 // refuses with bad_arguments what the server could read otherwise than the policy does,
 // arguments on which a condition fails, and, before anybody is asked to decide, arguments
-// that do not match the tool's schema.
+// that do not match the tool's schema. Its errors quote no secret value.
 func (p *Policy) Match(tool Tool, arguments json.RawMessage) (*Rule, json.RawMessage, error) {
-	rules := p.RulesOf(tool.Name)
+	rules := p.RulesFor(tool)
 	conditional, last := rules[:len(rules)-1], rules[len(rules)-1]
 	if len(conditional) == 0 && last.Then != "" {
 		return last, arguments, nil
 	}
 	const fix = "call the tool with arguments as its input schema describes them"
+	secrets := secretPaths(secret.Names(p.SecretsOf(tool.Name)).Find(arguments))
 	var args map[string]any
 	text, err := canon.CanonicalizeIntegers(arguments)
 	if err == nil {
 		err = json.Unmarshal(text, &args)
 	}
-	if err == nil {
-		s := tool.schema()
-		err = s.unambiguous("args", args, []any{s.resolve("#")})
-	}
 	if err != nil {
+		return nil, nil, machine.Refuse(CodeBadArguments, fix, "the arguments cannot be judged: %s", secrets.detail(err))
+	}
+	s := tool.schema()
+	if err := s.unambiguous("args", args, []any{s.resolve("#")}); err != nil {
 		return nil, nil, machine.Refuse(CodeBadArguments, fix, "the arguments cannot be judged: %v", err)
 	}
 	rule := last
 	for _, r := range conditional {
 		holds, err := r.condition.holds(tool.Name, args)
 		if err != nil {
-			return nil, nil, machine.Refuse(CodeBadArguments, fix, "the condition of %s fails on these arguments: %v", r.Name, err)
+			return nil, nil, machine.Refuse(CodeBadArguments, fix, "the condition of %s fails on these arguments: %s", r.Name, secrets.detail(err))
 		}
 		if holds {
 			rule = r
@@ -67,7 +83,7 @@ func (p *Policy) Match(tool Tool, arguments json.RawMessage) (*Rule, json.RawMes
 		}
 	}
 	if rule.Then == "" {
-		if err := tool.validate(args); err != nil {
+		if err := tool.validate(args, secrets); err != nil {
 			return nil, nil, machine.Refuse(CodeBadArguments, fix, "the arguments do not match the tool's input schema: %v", err)
 		}
 	}

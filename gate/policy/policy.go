@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/internal/sys/protect"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -25,6 +27,9 @@ const (
 	CodeUnknownArgument = "unknown_argument" // a condition reads an argument that none of its tools has
 	CodeBadArguments    = "bad_arguments"    // a call's arguments cannot be judged
 )
+
+// ProtectGate in [Policy.Protect] stands for the gate's own files.
+const ProtectGate = "gate"
 
 // MaxBytes is the size of the largest policy.
 const MaxBytes = 256 << 10
@@ -50,6 +55,15 @@ type Policy struct {
 	Takeover  bool          `yaml:"takeover"` // of rules without their own
 	Rules     []*Rule       `yaml:"rules"`
 	Otherwise Effect        `yaml:"otherwise"` // for calls that no rule matches
+	// Secrets are patterns for the names of arguments that are recorded only as HMACs.
+	Secrets []string `yaml:"secrets"`
+	// AuditArguments, if false, keeps the arguments of all calls out of the audit.
+	AuditArguments *bool `yaml:"audit_arguments"`
+	// Protect lists the files and directories that no request may lead into, or [ProtectGate].
+	Protect []string `yaml:"protect"`
+	// Roots are the directories that the server gets instead of the client's roots. If it is
+	// nil, the client's roots pass; if it is empty, the server gets none.
+	Roots []string `yaml:"roots"`
 }
 
 // Rule says what happens to some calls: exactly one of Then, Agora, ACP and Deliberatic is set.
@@ -67,6 +81,11 @@ type Rule struct {
 	Takeover *bool `yaml:"takeover"`
 	// Optional lets the server lack the rule's tools, as when they depend on the client.
 	Optional bool `yaml:"optional"`
+	// ReadOnly limits the rule to the tools that the server marks as read-only at the time of the call.
+	ReadOnly bool `yaml:"read_only"`
+	// Secrets and AuditArguments add to the policy's, for all calls of the rule's tools.
+	Secrets        []string `yaml:"secrets"`
+	AuditArguments *bool    `yaml:"audit_arguments"`
 
 	patterns  []*regexp.Regexp // of Tools
 	condition *condition       // of When
@@ -126,13 +145,26 @@ func (p *Policy) prepare() error {
 	if p.Otherwise = input.Fold(p.Otherwise, Allow, Deny); p.Otherwise != Allow && p.Otherwise != Deny {
 		return errors.New("`otherwise` must be allow or deny: what happens to calls that no rule matches")
 	}
+	if err := cmp.Or(checkSecrets(p.Secrets), checkPaths("protect", p.Protect, ProtectGate), checkPaths("roots", p.Roots)); err != nil {
+		return err
+	}
 	for i, r := range p.Rules {
 		r.Name = cmp.Or(r.Name, fmt.Sprint("rule ", i+1))
 		r.Timeout = cmp.Or(r.Timeout, p.Timeout, defaultTimeout)
 		r.Takeover = cmp.Or(r.Takeover, &p.Takeover)
 		r.Then = input.Fold(r.Then, Allow, Deny)
-		if err := r.prepare(); err != nil {
+		if err := cmp.Or(r.prepare(), checkSecrets(r.Secrets)); err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
+		}
+	}
+	return nil
+}
+
+// checkPaths refuses relative paths, since the MCP client chooses the gate's working directory.
+func checkPaths(field string, paths []string, keywords ...string) error {
+	for _, path := range paths {
+		if !slices.Contains(keywords, path) && !filepath.IsAbs(protect.Home(path)) {
+			return fmt.Errorf("`%s` has %q, which is not %s", field, path, strings.Join(append(keywords, "an absolute path"), " or "))
 		}
 	}
 	return nil

@@ -42,6 +42,16 @@ func wantRefusal(t *testing.T, what string, err error, code, text string) {
 	}
 }
 
+func TestSecretsAndPathsThatWouldProtectNothingAreRefused(t *testing.T) {
+	for setting, want := range map[string]string{
+		"secrets: [auth.password]": "single names", `rules: [{tools: [a], then: allow, secrets: ["a, b"]}]`: "single names",
+		"protect: [keys]": "not gate or an absolute path", "roots: [gate]": "not an absolute path", "roots:": "a value is missing",
+	} {
+		_, err := policy.Parse([]byte("server: a\notherwise: deny\n" + setting))
+		wantRefusal(t, setting, err, policy.CodeBadPolicy, want)
+	}
+}
+
 func TestTheFirstRuleThatMatchesApplies(t *testing.T) {
 	p := parse(t, "\ufeff"+strings.ReplaceAll(files, "\n", "\r\n"))
 	for arguments, want := range map[string]string{

@@ -28,7 +28,7 @@ func (t Tool) CheckSchema() error {
 }
 
 // validate checks arguments against as much of the tool's schema as can be used.
-func (t Tool) validate(args map[string]any) error {
+func (t Tool) validate(args map[string]any, secrets secretPaths) error {
 	compiled, _ := t.compile() // CheckSchema reports it
 	if compiled == nil {
 		return nil
@@ -37,7 +37,7 @@ func (t Tool) validate(args map[string]any) error {
 	if !ok {
 		return nil
 	}
-	problems := slices.Compact(slices.Sorted(slices.Values(leaves(invalid))))
+	problems := slices.Compact(slices.Sorted(slices.Values(leaves(invalid, secrets))))
 	if len(problems) == 0 {
 		return nil
 	}
@@ -45,14 +45,17 @@ func (t Tool) validate(args map[string]any) error {
 }
 
 // leaves lists what is wrong, without the keywords that only combine others.
-func leaves(e *jsonschema.ValidationError) (problems []string) {
+func leaves(e *jsonschema.ValidationError, secrets secretPaths) (problems []string) {
 	for _, cause := range e.Causes {
-		problems = append(problems, leaves(cause)...)
+		problems = append(problems, leaves(cause, secrets)...)
 	}
-	if _, cycle := e.ErrorKind.(*kind.RefCycle); len(e.Causes) == 0 && !cycle { // a cycle is the schema's fault
-		return []string{fmt.Sprintf("%.300s", e.Error())}
+	switch _, cycle := e.ErrorKind.(*kind.RefCycle); {
+	case len(e.Causes) > 0 || cycle: // a cycle is the schema's fault
+		return problems
+	case secrets.cover(e.InstanceLocation):
+		return []string{fmt.Sprintf("at '/%.200s': the secret value fails %q", strings.Join(e.InstanceLocation, "/"), strings.Join(e.ErrorKind.KeywordPath(), "/"))}
 	}
-	return problems
+	return []string{fmt.Sprintf("%.300s", e.Error())}
 }
 
 // compile returns both a schema and an error if it had to leave out remote references.

@@ -1,0 +1,76 @@
+package gate
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"slices"
+
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/sys/protect"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Files tells a gate what its policy's `protect` needs to know about this machine. Relative
+// paths start in the gate's working directory.
+type Files struct {
+	Own     []string // what `protect: [gate]` covers, besides the audit and the secrets key
+	Workdir string   // the server's working directory
+	Served  []string // the directories that the server was given
+}
+
+// protectedPaths resolves the policy's `protect`.
+func protectedPaths(cfg Config) protect.Paths {
+	var files Files
+	if cfg.Files != nil {
+		files = *cfg.Files
+	}
+	paths := slices.DeleteFunc(slices.Clone(cfg.Policy.Protect), func(path string) bool { return path == policy.ProtectGate })
+	if len(paths) < len(cfg.Policy.Protect) {
+		paths = slices.Concat(paths, files.Own, []string{cfg.SecretsKey})
+		if cfg.Audit != nil && cfg.Audit.onDisk {
+			paths = append(paths, cfg.Audit.file.Name())
+		}
+	}
+	workdir, _ := filepath.Abs(files.Workdir) // without one, no relative path leads anywhere
+	return protect.Paths{Protected: absolute(paths), Workdir: workdir, Served: absolute(slices.Concat(files.Served, cfg.Policy.Roots))}
+}
+
+func absolute(paths []string) (out []string) {
+	for _, path := range paths {
+		if abs, err := filepath.Abs(protect.Home(path)); err == nil && path != "" {
+			out = append(out, abs)
+		}
+	}
+	return out
+}
+
+// checkPaths denies a request that leads to a protected path. The error quotes no argument.
+func (g *Gate) checkPaths(tool string, arguments json.RawMessage) error {
+	if path := g.paths.Reached(tool, arguments); path != "" {
+		return machine.Refuse(CodeDenied, "name a path that is neither inside it nor above it", "the policy denies it (%s is protected)", path)
+	}
+	return nil
+}
+
+// checkCallPaths is [Gate.checkPaths] for all that a tool call brings to the server.
+func (g *Gate) checkCallPaths(c *call) error {
+	err := g.checkPaths(c.Tool, slices.Concat(c.real, c.params["inputResponses"]))
+	if err != nil && c.rule == nil {
+		c.rule = &policy.Rule{Name: "protect", Then: policy.Deny}
+	}
+	return err
+}
+
+// checkRequestPaths is [Gate.checkPaths] for the other requests, such as resources/read.
+func (g *Gate) checkRequestPaths(req *jsonrpc.Request) error {
+	if req.Method == methodInitialize {
+		return nil
+	}
+	err := g.checkPaths("", req.Params)
+	if err != nil {
+		g.cfg.Log.Warn("a request is denied", "method", req.Method, "error", err)
+	}
+	return err
+}

@@ -25,7 +25,7 @@ import (
 type GateOptions struct {
 	Policy, url, audit, key string
 	headers, command        []string
-	workdir                 string
+	workdir, secretsKey     string
 	dryRun                  bool
 	parsed                  *policy.Policy // instead of the file
 }
@@ -68,6 +68,7 @@ is forwarded once. Otherwise the client is told who objected and why. Example po
 	f.StringArrayVar(&o.headers, "header", nil, "HTTP header for --url, as 'Name: value'; $VARIABLES are expanded from the environment (repeatable)")
 	f.StringVar(&o.workdir, "workdir", "", "working directory of COMMAND (default: the current directory)")
 	f.StringVar(&o.audit, "audit", "", "audit log of all calls (default: NAME.audit.jsonl next to the policy file)")
+	f.StringVar(&o.secretsKey, "secrets-key", "", "key file for the HMACs of secret arguments, created if missing (default: NAME.secrets.key next to the identity file)")
 	f.BoolVar(&o.dryRun, "dry-run", false, "report what would happen to each call, without proposing or forwarding it")
 	cmd.AddCommand(a.gateInitCommand(o), a.gateCheckCommand(o), a.gateCallCommand(o), a.gateStopCommand())
 	return cmd
@@ -122,6 +123,8 @@ func (a *app) serveGate(ctx context.Context, o *GateOptions, caller transport.Co
 	if cfg.Policy, err = o.ReadPolicy(); err != nil {
 		return err
 	}
+	identity := a.IdentityPath(cmp.Or(o.key, a.Cfg.As, localGate))
+	cfg.SecretsKey, cfg.Files = cmp.Or(o.secretsKey, secretsKeyOf(identity)), a.gateFiles(o, identity)
 	if !o.dryRun {
 		a.Cfg.As = cmp.Or(o.key, a.Cfg.As)
 		if cfg.Client, err = a.DialTo(a.Cfg.Node, false, client.Proven()); err != nil {

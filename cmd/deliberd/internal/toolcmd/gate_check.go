@@ -40,8 +40,9 @@ approve. Name the gate with --as or --key to have its own grants checked too.`,
 			if err != nil {
 				return err
 			}
+			a.warnOfLostHints(p, l)
 			for _, tool := range l.policyTools() {
-				if err := tool.CheckSchema(); err != nil && slices.ContainsFunc(p.RulesOf(tool.Name), asksSomebody) {
+				if err := tool.CheckSchema(); err != nil && slices.ContainsFunc(p.RulesFor(tool), asksSomebody) {
 					fmt.Fprintf(a.Err, "warning: the arguments of %s are checked only in part against its schema: %s\n", toolcall.Name(tool.Name), toolcall.Escape(cli.Line(err.Error(), 300)))
 				}
 			}

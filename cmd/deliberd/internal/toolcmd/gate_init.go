@@ -263,7 +263,7 @@ func (g *gateInit) entry() (e mcpServer, err error) {
 		return e, err
 	}
 	e.Args = []string{"gate", "--policy", g.o.Policy}
-	paths := [][2]string{{"--as", g.IdentityPath(g.o.key)}, {"--cacert", g.Cfg.CACert}, {"--audit", g.o.audit}}
+	paths := [][2]string{{"--as", g.IdentityPath(g.o.key)}, {"--cacert", g.Cfg.CACert}, {"--audit", g.o.audit}, {"--secrets-key", g.o.secretsKey}}
 	if cli.Exists(g.ConfigPath()) {
 		paths = append(paths, [2]string{"--config", g.ConfigPath()})
 	}

@@ -70,17 +70,26 @@ func (l toolList) readOnly() (names []string) {
 	return names
 }
 
+// starterProtections are the starting policy's settings for secrets and paths.
+const starterProtections = `# Arguments with these names are recorded only as HMACs, and approvers do not see them.
+# All other arguments stay in the audit log and, if the call waits, in the cluster.
+secrets: ["*password*", "*passwd", "*passphrase", "*secret", "*secret_key", "*secret_value", "*secret_string",
+  "*token", "*api_key", "*access_key", "*private_key", "*authorization", "*cookie", "*cookies", "*credential", "*credentials"]
+protect: [gate] # no argument may lead to the gate's keys, policy or audit log; you can add paths
+roots: [] # the server gets none of the client's roots; if it needs some, list directories here
+`
+
 // starterPolicy lets the read-only tools pass, and has a person approve all others.
 func starterPolicy(server string, l toolList) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# The first rule that matches a call applies. After a change, run `deliberd gate check`\n# and restart the MCP client.\nserver: %q\ntimeout: 10m\ntakeover: true # a retry continues the decision of the earlier attempt\nrules:\n", server)
+	fmt.Fprintf(&b, "# The first rule that matches a call applies. After a change, run `deliberd gate check`\n# and restart the MCP client.\nserver: %q\ntimeout: 10m\ntakeover: true # a retry continues the decision of the earlier attempt\n%srules:\n", server, starterProtections)
 	if names := l.readOnly(); len(names) > 0 {
-		b.WriteString("  - name: read-only # by the server's own account\n    optional: true # its tools may differ by client and by version\n    then: allow\n    tools:\n")
+		b.WriteString("  - name: read-only\n    read_only: true # only while the server marks the tool as read-only\n    optional: true # its tools may differ by client and by version\n    then: allow\n    tools:\n")
 		for _, name := range names {
 			fmt.Fprintf(&b, "      - %q\n", name)
 		}
 	}
-	fmt.Fprintf(&b, "  - name: approval\n    optional: true\n    tools: [\"*\"]\n    acp: {domain: tools.%s, human: true}\n", server)
+	fmt.Fprintf(&b, "  - name: approval\n    optional: true\n    tools: [\"*\"]\n    acp: {domain: tools.%s, human: true, classification: 1} # only the gate and the approvers can read the call\n", server)
 	return b.String() + "otherwise: deny\n"
 }
 
@@ -152,8 +161,8 @@ type GatedTool struct {
 
 func (l toolList) gated(p *policy.Policy) []GatedTool {
 	tools := []GatedTool{}
-	for _, tool := range l.tools {
-		for _, r := range p.RulesOf(tool.Name) {
+	for _, tool := range l.policyTools() {
+		for _, r := range p.RulesFor(tool) {
 			tools = append(tools, GatedTool{tool.Name, r.Name, r.When, r.String()})
 		}
 	}
@@ -163,9 +172,26 @@ func (l toolList) gated(p *policy.Policy) []GatedTool {
 func (l toolList) policyTools() (tools []policy.Tool) {
 	for _, t := range l.tools {
 		schema, _ := canon.Marshal(t.InputSchema) // one that cannot be written counts as none
-		tools = append(tools, policy.Tool{Name: t.Name, InputSchema: schema})
+		annotations, _ := canon.Marshal(t.Annotations)
+		tools = append(tools, policy.Tool{Name: t.Name, InputSchema: schema, Annotations: annotations})
 	}
 	return tools
+}
+
+// warnOfLostHints names the tools that a read-only rule lists, and that are not read-only now.
+func (a *app) warnOfLostHints(p *policy.Policy, l toolList) {
+	for _, tool := range l.policyTools() {
+		for _, r := range p.RulesOf(tool.Name) {
+			const lost = "warning: the rule %s lists %s, which the server does not mark as read-only; %s\n"
+			switch name := toolcall.Name(tool.Name); {
+			case tool.ReadOnly() || !slices.Contains(r.Tools, tool.Name):
+			case r.ReadOnly:
+				fmt.Fprintf(a.Err, lost, r.Name, name, "the rule does not apply to it")
+			case r.Name == "read-only" && r.Then == policy.Allow: // as gate init of 7a5c163 wrote it
+				fmt.Fprintf(a.Err, lost, r.Name, name, "its calls pass until you add `read_only: true` to the rule")
+			}
+		}
+	}
 }
 
 func (a *app) printGated(tools []GatedTool) {

@@ -74,7 +74,7 @@ func (d *desk) fails(want string, args ...string) {
 func (d *desk) init(server ...string) (setup toolcmd.GateSetup) {
 	d.Helper()
 	out := d.do(append([]string{"gate", "init", "--json", "--http", d.address, "--", d.server}, server...)...)
-	if err := json.Unmarshal([]byte(out), &setup); err != nil {
+	if err := json.Unmarshal([]byte(out[strings.Index(out, "{"):]), &setup); err != nil { // after the warnings
 		d.Fatalf("%v\n%s", err, out)
 	}
 	return setup

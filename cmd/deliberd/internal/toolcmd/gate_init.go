@@ -3,7 +3,6 @@ package toolcmd
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -31,6 +30,7 @@ type gateInit struct {
 	*app
 	o                 *GateOptions
 	dir, person, name string
+	clients           []string
 	local             bool // the node is gate init's own
 }
 
@@ -43,6 +43,7 @@ type GateSetup struct {
 	Gate         string                          `json:"gate"`
 	Console      clustercmd.SignInLink           `json:"console"`
 	ClientConfig map[string]map[string]mcpServer `json:"client_config"`
+	ClientFiles  []clientFile                    `json:"client_files,omitempty"`
 }
 
 // mcpServer is an entry of an MCP client's configuration.
@@ -57,8 +58,12 @@ func (a *app) gateInitCommand(o *GateOptions) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init [flags] -- COMMAND...",
 		Short: "Set up a gate for an MCP server: a policy, identities and a local node",
-		Long: `Set up everything that a gate needs, and print the MCP client's configuration and a
-link to the console, where you approve calls.
+		Long: `Set up everything that a gate needs, and print a link to the console, where you
+approve calls.
+
+With --client, the command writes the gate's entry into that client's settings, with a
+timeout above the policy's and without the client's own prompt. Otherwise it prints
+the entry.
 
 The starting policy lets only the tools pass that the server marks as read-only. All
 other calls wait for a person.
@@ -67,8 +72,9 @@ If no cluster is configured, the command creates a node in your data directory. 
 node runs in the background, and starts again whenever a gate needs it. With a
 configured cluster, run the command as one of its operators.
 
-Running the command again keeps the policy and the identities, and prints a new link.`,
-		Example:           "  deliberd gate init -- npx -y @modelcontextprotocol/server-filesystem /srv\n  deliberd gate init --as ops --person kim --url https://tools.example/mcp",
+Running the command again keeps the policy and the identities, updates the client's
+entry, and prints a new link.`,
+		Example:           "  deliberd gate init --client claude-code -- npx -y @modelcontextprotocol/server-filesystem /srv\n  deliberd gate init --as ops --person kim --url https://tools.example/mcp",
 		Args:              o.beforeCommand(cli.Args()),
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return g.choose(cmd) },
 		RunE:              func(cmd *cobra.Command, _ []string) error { return g.run(cmd) },
@@ -77,6 +83,7 @@ Running the command again keeps the policy and the identities, and prints a new 
 	f.StringVar(&g.dir, "dir", "", "use a local node in this directory, even if a cluster is configured (default: deliberd/gate in your data directory)")
 	f.StringVar(&g.person, "person", "", "ID of the person who approves calls (default: your user name)")
 	f.StringVar(&g.name, "name", "", "server name that approvers see (default: the name that the server gives)")
+	f.StringSliceVar(&g.clients, "client", nil, "write the entry into this MCP client's settings: claude-code, codex or gemini (repeatable)")
 	a.AddFlags(f, []string{"http"})
 	return cmd
 }
@@ -106,6 +113,10 @@ func (g *gateInit) choose(cmd *cobra.Command) (err error) {
 
 func (g *gateInit) run(cmd *cobra.Command) error {
 	ctx := cmd.Context()
+	clients, err := g.chosenClients()
+	if err != nil {
+		return err
+	}
 	l, err := g.listTools(ctx, *g.o, nil) // first, so that a mistyped command leaves nothing behind
 	if err != nil {
 		return err
@@ -148,7 +159,14 @@ func (g *gateInit) run(cmd *cobra.Command) error {
 		return err
 	}
 	out.Policy, out.Tools = g.o.Policy, l.gated(p)
-	return g.report(out, p.Server)
+	entry, err := g.entry()
+	if err != nil {
+		return err
+	}
+	if out.ClientFiles, err = g.install(clients, entry, p); err != nil {
+		return err
+	}
+	return g.report(out, p.Server, entry)
 }
 
 // nameBoth settles the names of the gate and the person.
@@ -298,11 +316,7 @@ func absoluteFrom(dir, path string) string {
 	return filepath.Join(dir, path)
 }
 
-func (g *gateInit) report(out GateSetup, server string) error {
-	entry, err := g.entry()
-	if err != nil {
-		return err
-	}
+func (g *gateInit) report(out GateSetup, server string, entry mcpServer) error {
 	out.ClientConfig = map[string]map[string]mcpServer{"mcpServers": {server: entry}}
 	if cli.Exists(g.ConfigPath()) {
 		out.Config = g.ConfigPath()
@@ -312,11 +326,7 @@ func (g *gateInit) report(out GateSetup, server string) error {
 		g.printGated(out.Tools)
 		fmt.Fprintln(w)
 		cli.Facts(w, "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "configuration", out.Config, "node", g.Cfg.Node[0]+cli.Yes(g.local, ", in the background until `deliberd gate stop`"), "approver", g.person)
-		fmt.Fprint(w, "\n1. Add this to your MCP client's configuration:\n\n")
-		enc := json.NewEncoder(w)
-		enc.SetIndent("", "  ")
-		enc.SetEscapeHTML(false)
-		_ = enc.Encode(out.ClientConfig) // errors surface with the stream itself
+		printClientStep(w, out)
 		fmt.Fprintf(w, "\n2. Approve calls with `%s`, or in the console. This link signs one browser in, within %.0f minutes:\n\n%s\n", g.inboxCommandLine(), clustercmd.LinkLife.Minutes(), out.Console.URL)
 	})
 }
@@ -330,18 +340,4 @@ func (g *gateInit) inboxCommandLine() string {
 		words = append(words, "--as", g.person)
 	}
 	return panel.Command(words...)
-}
-
-// warnOfExposure names the setups that look right and are not.
-func (g *gateInit) warnOfExposure(program string) {
-	if strings.Contains(program, "go-build") {
-		fmt.Fprintln(g.Err, "warning: this program is a temporary file of `go run`; install it, and run gate init again")
-	}
-	keys, _ := filepath.Abs(g.Cfg.Keys) // without a working directory there is nothing to compare
-	for _, word := range g.o.command {
-		dir, _ := filepath.Abs(word)
-		if below, err := filepath.Rel(dir, keys); err == nil && word != "" && filepath.IsLocal(below) {
-			fmt.Fprintf(g.Err, "warning: the server is given %s, which contains the keys in %s; an agent that reads the approver's key can approve its own calls\n", dir, keys)
-		}
-	}
 }

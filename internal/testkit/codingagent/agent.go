@@ -1,0 +1,136 @@
+// Package codingagent runs the real Claude Code, Codex and Gemini CLI for tests: headless, with
+// a scripted model, a scratch home and a network that has only loopback.
+//
+// The tests skip unless DELIBERD_AGENTS names an npm prefix with the agents. .ci/agents installs them.
+package codingagent
+
+import (
+	"context"
+	"fmt"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+)
+
+const (
+	prefixEnv = "DELIBERD_AGENTS"
+	runTime   = 4 * time.Minute
+)
+
+// Agent is a coding agent, and how to run it against a scripted model.
+type Agent struct {
+	Name string // as gate init --client has it
+
+	program  string
+	args     []string
+	settings map[string]string // files in the home directory that keep the agent offline
+	connect  func(url string) (env, args []string)
+	dialect  dialect
+}
+
+// Agents lists them all. Each runs in its default permission mode, in which a prompt fails the call.
+var Agents = []Agent{
+	{
+		Name: "claude-code", program: "claude", args: []string{"-p", "go"}, dialect: anthropic,
+		connect: func(url string) (env, args []string) {
+			return []string{"ANTHROPIC_BASE_URL=" + url, "ANTHROPIC_API_KEY=scripted", "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC=1"}, nil
+		},
+	},
+	{
+		Name: "codex", program: "codex", args: []string{"exec", "--skip-git-repo-check", "go"}, dialect: responses,
+		settings: map[string]string{".codex/config.toml": `model = "gpt-5.5" # later models call tools from JavaScript
+model_provider = "scripted"
+check_for_update_on_startup = false
+analytics.enabled = false
+features.plugins = false
+`},
+		connect: func(url string) (env, args []string) {
+			provider := fmt.Sprintf(`model_providers.scripted={name="scripted", base_url="%s/v1", env_key="MODEL_KEY", wire_api="responses"}`, url)
+			return []string{"MODEL_KEY=scripted"}, []string{"-c", provider}
+		},
+	},
+	{
+		Name: "gemini", program: "gemini", args: []string{"-p", "go"}, dialect: gemini,
+		settings: map[string]string{".gemini/settings.json": `{
+  "security": {"auth": {"selectedType": "gemini-api-key"}},
+  "model": {"name": "gemini-2.5-pro"}, // a named model needs no routing request
+  "privacy": {"usageStatisticsEnabled": false},
+  "general": {"enableAutoUpdate": false}
+}
+`},
+		connect: func(url string) (env, args []string) {
+			return []string{"GOOGLE_GEMINI_BASE_URL=" + url, "GEMINI_API_KEY=scripted", "GEMINI_CLI_TRUST_WORKSPACE=true"}, nil
+		},
+	},
+}
+
+// Program is the path of a program that was installed with the agents.
+func Program(name string) string {
+	return filepath.Join(os.Getenv(prefixEnv), "node_modules", ".bin", name)
+}
+
+// Home is a user's home directory, with an agent and a project in it.
+type Home struct {
+	Dir, Project string
+	Env          []string // the user's whole environment
+	Args         []string // further arguments of the agent
+
+	agent Agent
+}
+
+// NewHome prepares a home for the agent. The test must have called [Offline].
+func (a Agent) NewHome(t testing.TB) *Home {
+	t.Helper()
+	if !isOffline() {
+		t.Fatal("an agent runs only after Offline")
+	}
+	h := &Home{Dir: t.TempDir(), agent: a}
+	h.Project = filepath.Join(h.Dir, "project")
+	h.Env = []string{"HOME=" + h.Dir, "USER=kim", "PATH=" + os.Getenv("PATH"), "TMPDIR=" + t.TempDir()}
+	h.Write(t, "project/README", "")
+	for name, text := range a.settings {
+		h.Write(t, name, text)
+	}
+	return h
+}
+
+// Write creates a file below the home directory.
+func (h *Home) Write(t testing.TB, name, text string) {
+	t.Helper()
+	path := filepath.Join(h.Dir, name)
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Turn is one run of an agent.
+type Turn struct {
+	Results []string // what the model has read for each call, as JSON
+	Output  string   // of the agent
+	Err     error
+}
+
+// Start runs the agent in the project, with a model that makes these calls one after the other.
+func (h *Home) Start(t testing.TB, calls ...Call) <-chan Turn {
+	m := &model{dialect: h.agent.dialect, calls: calls}
+	server := httptest.NewServer(m)
+	env, args := h.agent.connect(server.URL)
+	ctx, cancel := context.WithTimeout(t.Context(), runTime)
+	cmd := exec.CommandContext(ctx, Program(h.agent.program), slices.Concat(h.agent.args, args, h.Args)...)
+	cmd.Dir, cmd.Env, cmd.WaitDelay = h.Project, slices.Concat(h.Env, env), 10*time.Second
+	ended := make(chan Turn, 1)
+	go func() {
+		defer cancel()
+		out, err := cmd.CombinedOutput()
+		server.Close()
+		ended <- Turn{Results: m.read(), Output: string(out), Err: err}
+	}()
+	return ended
+}

@@ -1,0 +1,70 @@
+package codingagent
+
+import (
+	"crypto/rand"
+	"fmt"
+	"net/http"
+	"strings"
+)
+
+// name is the tool's name as the model sees it, given the agent's format for MCP tools.
+func (c Call) name(format string) string {
+	if c.Server == "" {
+		return c.Tool
+	}
+	return fmt.Sprintf(format, c.Server, c.Tool)
+}
+
+// anthropic never streams, so Claude Code repeats each request without streaming.
+var anthropic = dialect{
+	path: "/v1/messages",
+	isResult: func(part object) bool {
+		return part["type"] == "tool_result" && strings.HasPrefix(fmt.Sprint(part["tool_use_id"]), "call_")
+	},
+	reply: func(w http.ResponseWriter, request object, id string, call *Call) {
+		block, stop := object{"type": "text", "text": "done"}, "end_turn"
+		offers := func(name string) bool {
+			return len(find(request["tools"], func(tool object) bool { return tool["name"] == name })) > 0
+		}
+		if call != nil {
+			name := call.name("mcp__%s__%s")
+			block, stop = object{"type": "tool_use", "id": id, "name": name, "input": call.Arguments}, "tool_use"
+			if !offers(name) && offers("ToolSearch") { // MCP servers connect late
+				block = object{"type": "tool_use", "id": "search_" + rand.Text(), "name": "ToolSearch", "input": object{"query": "select:" + name}}
+			}
+		}
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprint(w, encode(object{
+			"id": rand.Text(), "type": "message", "role": "assistant", "model": "scripted",
+			"content": []object{block}, "stop_reason": stop, "usage": object{"input_tokens": 1, "output_tokens": 1},
+		}))
+	},
+}
+
+// responses is OpenAI's Responses API.
+var responses = dialect{
+	path:     "/v1/responses",
+	isResult: func(part object) bool { return part["type"] == "function_call_output" },
+	reply: func(w http.ResponseWriter, _ object, id string, call *Call) {
+		item := object{"type": "message", "role": "assistant", "content": []object{{"type": "output_text", "text": "done"}}}
+		if call != nil {
+			item = object{"type": "function_call", "call_id": id, "name": call.Tool, "arguments": encode(call.Arguments)}
+			if call.Server != "" {
+				item["namespace"] = "mcp__" + strings.ReplaceAll(call.Server, "-", "_")
+			}
+		}
+		stream(w, object{"type": "response.output_item.done", "item": item}, object{"type": "response.completed", "response": object{"id": id}})
+	},
+}
+
+var gemini = dialect{
+	path:     ":streamGenerateContent",
+	isResult: func(part object) bool { return part["functionResponse"] != nil },
+	reply: func(w http.ResponseWriter, _ object, _ string, call *Call) {
+		part := object{"text": "done"}
+		if call != nil {
+			part = object{"functionCall": object{"name": call.name("mcp_%s_%s"), "args": call.Arguments}}
+		}
+		stream(w, object{"candidates": []object{{"content": object{"role": "model", "parts": []object{part}}, "finishReason": "STOP"}}})
+	},
+}

@@ -1,0 +1,94 @@
+package codingagent
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+)
+
+// Call is a tool call that the model makes.
+type Call struct {
+	Server    string // of an MCP tool; "" for the agent's own
+	Tool      string
+	Arguments map[string]any
+}
+
+type object = map[string]any
+
+// A dialect is one vendor's API for models.
+type dialect struct {
+	path string // how the path of a request for a reply ends
+	// isResult recognizes the result of one of the script's calls in a request.
+	isResult func(part object) bool
+	// reply makes the call with this id or, without a call, ends the turn.
+	reply func(w http.ResponseWriter, request object, id string, call *Call)
+}
+
+// model responds with the first call for which the request has no result.
+type model struct {
+	dialect
+	calls []Call
+
+	mu      sync.Mutex
+	results []string
+}
+
+func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var request object
+	if !strings.HasSuffix(r.URL.Path, m.path) || json.NewDecoder(r.Body).Decode(&request) != nil {
+		http.NotFound(w, r)
+		return
+	}
+	results := find(request, m.isResult)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(results) > len(m.results) {
+		m.results = results
+	}
+	var next *Call
+	if len(results) < len(m.calls) {
+		next = &m.calls[len(results)]
+	}
+	m.reply(w, request, fmt.Sprint("call_", len(results)), next)
+}
+
+func (m *model) read() []string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.results
+}
+
+// find lists the matching objects in a JSON value. Those of one list keep their order.
+func find(value any, matches func(object) bool) (found []string) {
+	switch v := value.(type) {
+	case []any:
+		for _, item := range v {
+			found = append(found, find(item, matches)...)
+		}
+	case object:
+		if matches(v) {
+			return []string{encode(v)}
+		}
+		for _, field := range v {
+			found = append(found, find(field, matches)...)
+		}
+	}
+	return found
+}
+
+func encode(value any) string {
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	return string(text)
+}
+
+func stream(w http.ResponseWriter, events ...object) {
+	w.Header().Set("Content-Type", "text/event-stream")
+	for _, event := range events {
+		fmt.Fprintf(w, "data: %s\n\n", encode(event))
+	}
+}

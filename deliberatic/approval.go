@@ -45,20 +45,9 @@ func (s *step) approvalOf(v *Verdict) (*machine.Approval, error) {
 	if err != nil || r.OnRejected != EndHuman || !slices.Contains(r.Reviewers, v.Reviewer) {
 		return approval.Conclude(&request, true, by), err
 	}
-	counts, err := s.reviewerCounts(v.Reviewer)
+	counts, err := approval.Reviews(s.World, r.Opener, r.Domain, v.Reviewer)
 	if counts {
 		request.Needed, by = 1, slices.Sorted(slices.Values(append(by, v.Reviewer)))
 	}
 	return approval.Conclude(&request, true, by), err
-}
-
-// reviewerCounts is [approval.Counts] for a reviewer, who needs no grant if the opener has named them.
-func (s *step) reviewerCounts(id string) (bool, error) {
-	domain := s.round.Domain
-	if _, granted, err := s.World.Grant(id, domain); err != nil {
-		return false, err
-	} else if !granted {
-		domain = ""
-	}
-	return approval.Counts(s.World, s.round.Opener, domain, id)
 }

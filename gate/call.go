@@ -127,7 +127,7 @@ func (s *session) admit(ctx context.Context, c *call) error {
 	if c.decision, err = s.decide(ctx, c); err != nil || c.decision.Approved {
 		return err
 	}
-	return machine.Refuse(CodeNotApproved, "meet the objections or reach those who were silent, then call again", "it was not approved (%s %s: %s)", c.decision.Protocol, c.decision.Subject, c.decision.Outcome)
+	return machine.Refuse(CodeNotApproved, c.decision.advice(), "it was not approved (%s %s: %s)", c.decision.Protocol, c.decision.Subject, c.decision.Outcome)
 }
 
 // forward makes the call as it was judged, and adds the decision to its result.

@@ -5,14 +5,19 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
 
@@ -42,6 +47,8 @@ type Decision struct {
 	CallHash string `json:"call_sha256"` // of the [Call] as canonical JSON
 	Approved bool   `json:"approved"`
 	Outcome  string `json:"outcome"` // in words
+	// ApprovedBy lists those whose yes has counted. It is absent below state-machine version 3.
+	ApprovedBy []string `json:"approved_by,omitempty"`
 	// Objections are as one node told them. All else is proven.
 	Objections []Objection  `json:"objections,omitempty"`
 	Proof      *proof.Proof `json:"proof"` // of the event that ended the round or the proposal
@@ -62,14 +69,14 @@ type proposal struct {
 }
 
 // proposalOf is the proposal of a call under an id.
-func (g *Gate) proposalOf(c *call, id string) (p proposal, err error) {
+func (g *Gate) proposalOf(c *call, version uint64, id string) (p proposal, err error) {
 	shown := c.Call
 	shown.ID = id
 	text, err := canon.Marshal(shown)
 	if err != nil {
 		return p, err
 	}
-	kind, body := c.rule.Proposal(g.cfg.Client.Me().ID, fmt.Sprintf("May %.100s be called at %.100s?", c.Tool, c.Server), text)
+	kind, body := c.rule.ProposalAt(version, g.cfg.Client.Me().ID, fmt.Sprintf("May %.100s be called at %.100s?", c.Tool, c.Server), text)
 	p = proposal{kind: kind, call: Decision{CallID: id, CallHash: fmt.Sprintf("%x", canon.Hash(text))}}
 	p.body, err = canon.Marshal(body)
 	return p, err
@@ -94,10 +101,14 @@ func (g *Gate) pendingOf(c *call, by proposal, action string) *pending {
 
 // decide proposes a call and waits for the proof of the decision.
 func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
-	if c.rule.Takeover != nil && *c.rule.Takeover {
-		return g.decideWithTakeover(ctx, c)
+	version, err := g.version(ctx, c.rule)
+	if err != nil {
+		return nil, err
 	}
-	want, err := g.proposalOf(c, c.ID)
+	if c.rule.Takeover != nil && *c.rule.Takeover {
+		return g.decideWithTakeover(ctx, c, version)
+	}
+	want, err := g.proposalOf(c, version, c.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -120,6 +131,24 @@ func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 		p.protocol.withdraw(last)
 	}
 	return nil, err
+}
+
+// version asks for the state-machine version, if the rule's proposal depends on it. A node that
+// names a lower one gains nothing: the cluster records the approvers of every tool call.
+func (g *Gate) version(ctx context.Context, r *policy.Rule) (uint64, error) {
+	if r.Agora == nil && (r.ACP == nil || !r.ACP.Override) {
+		return approval.Since, nil
+	}
+	for try := 1; ; try++ {
+		members, err := client.Query(ctx, g.cfg.Client, membership.QueryMembers, membership.None{})
+		switch {
+		case err == nil || !passing(client.CodeOf(err)): // after a refusal, send what every version accepts
+			return members.FSMVersion, ctx.Err()
+		case try == proposeTries || ctx.Err() != nil:
+			return 0, err
+		}
+		g.cfg.Client.Failover()
+	}
 }
 
 // submit sends an action until its answer is proven. Without that proof the subject of a
@@ -157,7 +186,7 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 	ctx, cancel := context.WithTimeout(ctx, left+proofTime)
 	defer cancel()
 	for trouble := ""; ; {
-		c.progress(fmt.Sprintf("%s: %s", p.Subject, c.rule))
+		c.progress(fmt.Sprintf("%s: %s; approve it with `deliberd inbox` or in the console", p.Subject, c.rule))
 		err := g.look(ctx, p)
 		switch {
 		case p.Proof != nil, errors.Is(err, errTakenOver):
@@ -204,21 +233,54 @@ func (g *Gate) look(ctx context.Context, p *pending) error {
 	if event.Subject != p.Subject || outcome == "" {
 		return fmt.Errorf("event %d is not the decision that the node says it is", index)
 	}
+	if approved {
+		if approved, err = g.confirm(ctx, p, event); err != nil {
+			return err
+		} else if !approved {
+			outcome += ", which is not enough: " + p.protocol.requirement()
+		}
+	}
 	p.Approved, p.Outcome, p.Objections, p.Proof = approved, outcome, objections, proven
 	return nil
 }
 
+// confirm reports whether a decision that its protocol has approved also meets the rule of
+// approval, for this very call.
+func (g *Gate) confirm(ctx context.Context, p *pending, end *fsm.Record) (bool, error) {
+	record := approval.Read(end.Type, end.Data)
+	if record == nil {
+		defer g.beginScan(ctx)()
+		return p.protocol.recount(ctx, history{g.cfg.Client, p.since, end})
+	}
+	p.ApprovedBy = record.By
+	return approval.Expected{SHA256: p.CallHash}.Check(record) == nil, nil
+}
+
+// advice says what a caller can do about a call that was not approved.
+func (d *Decision) advice() string {
+	if slices.ContainsFunc(d.Objections, func(o Objection) bool { return o.Kind != "silent" }) {
+		return "do not repeat this call or work around it; meet the objections, or ask the user how to go on"
+	}
+	return "tell the user that the call needs approval in `deliberd inbox` or the console, and call again when the approvers can answer"
+}
+
 // findEnd asks for the index of the event that ended a round or a proposal.
 func (g *Gate) findEnd(ctx context.Context, p *pending) (uint64, error) {
-	select {
-	case g.scans <- struct{}{}:
-		defer func() { <-g.scans }()
-	case <-ctx.Done():
-	}
+	defer g.beginScan(ctx)()
 	for event, err := range g.cfg.Client.EventsOf(ctx, p.Subject, p.since) {
 		if _, outcome := p.protocol.judge(event.Type, event.Data); err != nil || outcome != "" {
 			return event.Index, err
 		}
 	}
 	return 0, ctx.Err()
+}
+
+// beginScan waits until the gate may open another event stream, and returns what ends it.
+func (g *Gate) beginScan(ctx context.Context) (end func()) {
+	select {
+	case g.scans <- struct{}{}:
+		return func() { <-g.scans }
+	case <-ctx.Done():
+		return func() {}
+	}
 }

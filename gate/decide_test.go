@@ -71,15 +71,23 @@ func TestAWriteWaitsForTwoOfThreeAndHappensOnceAsItWasApproved(t *testing.T) {
 }
 
 func TestAWriteThatLacksItsVotesSaysWhoObjectedAndWhy(t *testing.T) {
-	c := newCluster(t, 1)
+	eachVersion(t, lacksItsVotes)
+}
+
+func lacksItsVotes(t *testing.T, c *cluster, version uint64) {
+	abstained := []string{twoOfThree, "ada:yes ben:abstain ada:evaluate", "only 1 of 2 approvals", "ben (abstain)"}
+	byDomain := []string{"agora: {domain: ops.files, approvals: 5}", "dee:no", "dee (no)"}
+	if version >= 3 {
+		abstained = []string{twoOfThree, "ada:yes ben:abstain ada:evaluate cyd:no", "2 approvals cannot be reached", "ben (abstain)", "meet the objections"}
+	}
 	for _, tc := range [][]string{
 		{twoOfThree, "ada:no ben:no", "rejected, 0 yes and 2 no", `ada (no): "ada says so"`, `ben (no)`},
 		{twoOfThree, "ada:yes kim:veto", "vetoed", `kim (veto): "kim says so"`},
-		{twoOfThree, "ada:yes ben:abstain ada:evaluate", "only 1 of 2 approvals", "ben (abstain)"},
+		abstained,
 		{twoOfThree, "ada:yes ben:abstain cyd:abstain", "2 approvals cannot be reached"},
 		{"agora: {voters: [ada, ben, cyd], approvals: 3}", "ben:no", "3 approvals cannot be reached", "ben (no)"},
-		{"agora: {domain: ops.files, approvals: 6}", "dee:no", "dee (no)"},
-		{twoOfThree + ", timeout: 1s", "", "timed-out", "cyd (silent)"},
+		byDomain,
+		{twoOfThree + ", timeout: 1s", "", "timed-out", "cyd (silent)", "deliberd inbox"},
 	} {
 		l := c.gate(t, tc[0]).connect(nil)
 		round, ended := l.propose(t.Context(), tool("write", `{}`))
@@ -248,8 +256,8 @@ func TestAnApprovalDoesNotWaitForInputBeyondTheTimeout(t *testing.T) {
 	}
 }
 
-func TestATieWaitsForThoseWhoCanBreakIt(t *testing.T) {
-	c := newCluster(t, 1)
+func TestBelowVersion3ATieWaitsForThoseWhoCanBreakIt(t *testing.T) {
+	c := newClusterAt(t, 1, 2)
 	var looks atomic.Int64
 	l := c.gate(t, "agora: {voters: [ada, ben, cyd], approvals: 1}", tamper(func(_ *http.Request, body string) func(string) string {
 		looks.Add(int64(strings.Count(body, "agora.get")))

@@ -26,6 +26,7 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -58,9 +59,12 @@ type cluster struct {
 	members map[string]*client.Identity
 }
 
-func newCluster(t *testing.T, nodes int) *cluster {
+func newCluster(t *testing.T, nodes int) *cluster { return newClusterAt(t, nodes, 0) }
+
+// newClusterAt starts a cluster at a state-machine version; 0 is the latest.
+func newClusterAt(t *testing.T, nodes int, version uint64) *cluster {
 	t.Parallel()
-	c := &cluster{testcluster.Start(t, embedded.Config{Nodes: nodes}), map[string]*client.Identity{}}
+	c := &cluster{testcluster.Start(t, embedded.Config{Nodes: nodes, Tune: func(_ int, cfg *node.Config) { cfg.Speaks = version }}), map[string]*client.Identity{}}
 	if err := demo.Cast(t.Context(), c.Cluster, c.members); err != nil {
 		t.Fatal(err)
 	}

@@ -19,6 +19,10 @@ type protocol interface {
 	advance(ctx context.Context) (ended bool, objections []Objection, err error)
 	// judge reads one of its events. The outcome is empty unless the event ends it.
 	judge(event string, data json.RawMessage) (approved bool, outcome string)
+	// recount checks that those who count have approved it, where its last event does not say so.
+	recount(ctx context.Context, h history) (bool, error)
+	// requirement says who must approve, for a decision that has ended without them.
+	requirement() string
 	// withdraw spares the others a decision that nobody waits for, if the protocol
 	// has a way. Otherwise it ends with its timeout.
 	withdraw(ctx context.Context)
@@ -29,39 +33,64 @@ func protocolOf(r *policy.Rule, c *client.Client, id string) (protocol, string) 
 	switch {
 	case r.Agora != nil:
 		id = c.Me().ID + "/" + id
-		return agoraRound{c, id, float64(r.Agora.Approvals)}, id
+		return agoraRound{c, id, r.Agora}, id
 	case r.ACP != nil:
-		return acpProposal{c, id}, id
+		return acpProposal{c, id, r.ACP}, id
 	}
-	return deliberaticRound{c, id}, id
+	return deliberaticRound{c, id, r.Deliberatic}, id
 }
 
-// agoraRound is evaluated as soon as it is clear. Agora's quorum counts all votes: to
-// evaluate when that is met would end "two of three" at one yes and one no.
+// agoraRound resolves by itself if it has approvals. One with a quorum, below state-machine
+// version 3, is evaluated as soon as it is clear. The quorum counts all votes: to evaluate when
+// that is met would end "two of three" at one yes and one no.
 type agoraRound struct {
-	client    *client.Client
-	id        string
-	approvals float64
+	client *client.Client
+	id     string
+	rule   *policy.Agora
 }
 
-func (r agoraRound) enough(t agora.Tally) bool { return t.YesWeight >= r.approvals && t.Approves() }
+func (r agoraRound) requirement() string {
+	return fmt.Sprintf("%d approvers must vote yes, and neither the gate nor a grant without authority counts", r.rule.Approvals)
+}
 
 func (r agoraRound) advance(ctx context.Context) (bool, []Objection, error) {
 	v, err := client.Query(ctx, r.client, agora.QueryGet, agora.GetParams{RoundID: r.id})
 	if err != nil {
 		return false, nil, err
 	}
-	best := v.Tally // if all who are silent said yes
-	best.YesWeight += float64(best.VotersRegistered - best.VotesCast)
-	switch {
-	case v.Resolution != nil:
+	if v.Resolution != nil {
 		return true, r.objections(v), nil
-	case v.Veto != nil, r.enough(v.Tally), !r.enough(best) && v.Decidable && !v.Tally.Approves():
-		err = r.evaluate(ctx)
-	case !r.enough(best):
-		err = r.veto(ctx, fmt.Sprintf("%v approvals cannot be reached any more", r.approvals))
+	}
+	if v.Proposal.Approvals == 0 {
+		err = r.steer(ctx, v)
 	}
 	return false, nil, err
+}
+
+// steer ends a round with a quorum once the votes that count have decided it.
+func (r agoraRound) steer(ctx context.Context, v agora.View) (err error) {
+	voters := v.Proposal.Voters
+	if r.rule.Domain != "" && v.Tally.VotesCast > 0 {
+		if voters, err = counting(ctx, r.client, r.rule.Domain, voters...); err != nil {
+			return err
+		}
+	}
+	var yes, silent uint64
+	for _, id := range voters {
+		if vote, voted := v.Votes[id]; !voted {
+			silent++
+		} else if vote.Choice == agora.Yes {
+			yes++
+		}
+	}
+	reachable := yes+silent >= r.rule.Approvals && v.Tally.YesWeight+float64(silent) > v.Tally.NoWeight
+	switch {
+	case v.Veto != nil, yes >= r.rule.Approvals && v.Tally.Approves(), !reachable && v.Decidable && !v.Tally.Approves():
+		return r.evaluate(ctx)
+	case !reachable:
+		return r.veto(ctx, fmt.Sprintf("%v approvals cannot be reached any more", r.rule.Approvals))
+	}
+	return nil
 }
 
 func (r agoraRound) objections(v agora.View) (out []Objection) {
@@ -106,8 +135,10 @@ func (r agoraRound) judge(event string, data json.RawMessage) (bool, string) {
 		return false, res.Veto.Reason
 	case res.Tally == nil:
 		return false, string(res.Outcome)
-	case res.Outcome == agora.Approved && !r.enough(*res.Tally): // abstentions met the quorum
-		return false, fmt.Sprintf("only %v of %v approvals", res.Tally.YesWeight, r.approvals)
+	case res.Outcome == agora.Approved && res.Tally.YesWeight < float64(r.rule.Approvals): // abstentions met the quorum
+		return false, fmt.Sprintf("only %v of %v approvals", res.Tally.YesWeight, r.rule.Approvals)
+	case res.Outcome == agora.Rejected && uint64(res.Tally.YesWeight)+res.Tally.VotersRegistered-res.Tally.VotesCast < r.rule.Approvals:
+		return false, fmt.Sprintf("rejected, %v yes and %v no: %v approvals cannot be reached any more", res.Tally.YesWeight, res.Tally.NoWeight, r.rule.Approvals)
 	default:
 		return res.Outcome == agora.Approved, fmt.Sprintf("%s, %v yes and %v no", res.Outcome, res.Tally.YesWeight, res.Tally.NoWeight)
 	}
@@ -117,6 +148,14 @@ func (r agoraRound) judge(event string, data json.RawMessage) (bool, string) {
 type acpProposal struct {
 	client *client.Client
 	id     string
+	rule   *policy.ACP
+}
+
+func (p acpProposal) requirement() string {
+	if p.rule.Human {
+		return "a human with authority in " + p.rule.Domain + " must approve"
+	}
+	return fmt.Sprintf("%d participants with authority in %s must respond, and a human decides for them only after a tie or with `override: true`", p.rule.Quorum, p.rule.Domain)
 }
 
 func (p acpProposal) advance(ctx context.Context) (ended bool, objections []Objection, err error) {
@@ -159,6 +198,11 @@ func (acpProposal) judge(event string, data json.RawMessage) (bool, string) {
 type deliberaticRound struct {
 	client *client.Client
 	id     string
+	rule   *policy.Deliberatic
+}
+
+func (deliberaticRound) requirement() string {
+	return "two thirds of the participants or a reviewer whom the policy names must confirm, and neither the gate nor a grant without authority counts"
 }
 
 const answerAllow = `"` + string(policy.Allow) + `"`

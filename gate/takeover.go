@@ -14,16 +14,16 @@ var errTakenOver = machine.Refuse(CodeTakenOver, "use the result of the later ca
 
 // decideWithTakeover is [Gate.decide] for a call that continues the decision of an earlier
 // attempt, if there is one, and leaves its own open for a later attempt.
-func (g *Gate) decideWithTakeover(ctx context.Context, c *call) (*Decision, error) {
+func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) (*Decision, error) {
 	// A cancellation between the hold and the proposal would leave one without the other.
 	lasting, stop := outlast(ctx)
 	defer stop()
-	h, left, err := g.hold(lasting, c)
+	h, left, err := g.hold(lasting, c, version)
 	if err != nil {
 		return nil, err
 	}
 	attempt := takeover.AttemptBody{Call: h.Call, Attempt: c.ID}
-	p, err := g.adopt(lasting, c, h)
+	p, err := g.adopt(lasting, c, version, h)
 	if err == nil {
 		p.check = func(ctx context.Context) error { return g.stillHeld(ctx, p.Subject, c.ID) }
 		err = g.await(ctx, c, p, left)
@@ -60,8 +60,8 @@ func outlast(parent context.Context) (context.Context, context.CancelFunc) {
 }
 
 // hold makes this attempt the one that waits for the call. left is what remains of the timeout.
-func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Duration, err error) {
-	unnamed, err := g.proposalOf(c, "")
+func (g *Gate) hold(ctx context.Context, c *call, version uint64) (h takeover.Hold, left time.Duration, err error) {
+	unnamed, err := g.proposalOf(c, version, "")
 	if err != nil {
 		return h, 0, err
 	}
@@ -89,8 +89,8 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 
 // adopt proposes a held call, or checks that an earlier attempt has proposed exactly this.
 // Attempts that propose at the same time sign the same action, which is applied once.
-func (g *Gate) adopt(ctx context.Context, c *call, h takeover.Hold) (*pending, error) {
-	want, err := g.proposalOf(c, h.Call)
+func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Hold) (*pending, error) {
+	want, err := g.proposalOf(c, version, h.Call)
 	if err != nil {
 		return nil, err
 	}

@@ -24,6 +24,9 @@ func (k Kind) DecodeAt(version uint64, body json.RawMessage) (any, error) {
 	decoded, err := k.Decode(body)
 	if version == 1 && k.schemaAt != nil || k.ChangedAfter(version) {
 		if v := k.schemaAt(version).Check(body); v != nil {
+			if err == nil {
+				v.Fix += "; or upgrade all nodes, since a later state-machine version accepts this"
+			}
 			err = refusalOf(v)
 		}
 	}

@@ -47,3 +47,43 @@ func TestANoteIsTrustedInsteadOfTheGenesis(t *testing.T) {
 	}
 	s.fails(cli.ExitRefused, "malformed", append(as, "proof", "get", "0", "--under", note)...)
 }
+
+func TestAProofVerifiesOnlyTheExpectedApproval(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
+	s := newShell(t)
+	oneNode(t)
+	for _, who := range []string{"bot", "ada", "ben", "cyd"} {
+		s.ok("agent", "new", who)
+		s.ok("agent", "register", who, "--as", "lab/keys/operator.json")
+	}
+	decide := func(id string, rule string, votes ...string) []string {
+		s.ok("agora", "propose", "--id", id, "--action", `{"pay":7}`, "--voters", "ada,ben,cyd", rule, "2", "--auto", "--as", "bot")
+		for i, choice := range votes {
+			s.ok("agora", "vote", "bot/"+id, choice, "--as", []string{"ada", "ben", "cyd"}[i])
+		}
+		s.ok("proof", "get", "--decision", "bot/"+id, "--out", id+".proof", "--as", "bot")
+		verify := []string{"proof", "verify", id + ".proof", "--trust", "lab/node1/genesis.json"}
+		s.ok(verify...) // without an expectation, any authentic proof passes
+		return verify
+	}
+	s.fails(cli.ExitRefused, "not_approved", append(decide("no", "--approvals", "no", "abstain"), "--approvals", "1")...)
+	s.fails(cli.ExitRefused, "no_approval", append(decide("quorum", "--quorum", "yes", "abstain"), "--call", `{"pay":7}`)...)
+
+	verify := decide("yes", "--approvals", "yes", "no", "yes")
+	if out := s.ok(append(verify, "--call", "@"+s.write("call.json", `{ "pay": 7.0 }`), "--approvals", "2", "--approvers", "ada,ben,cyd")...); !strings.Contains(out, "approved by ada, cyd for bot") {
+		t.Error(out)
+	}
+	s.fails(cli.ExitRefused, "other_call", append(verify, "--call", `{"pay":70}`)...)
+	s.fails(cli.ExitRefused, "other_call", append(verify, "--call-sha256", strings.Repeat("0", 64))...)
+	s.fails(cli.ExitRefused, "too_few_approvals", append(verify, "--approvals", "3")...)
+	s.fails(cli.ExitRefused, "too_few_approvals", append(verify, "--approvers", "ada,ben")...)
+	for _, unset := range []string{"--call=", "--call-sha256=", "--approvals=0", "--approvers="} {
+		s.fails(cli.ExitUsage, "usage", append(verify, unset)...)
+	}
+
+	s.ok("agora", "propose", "--id", "open", "--action", "{}", "--voters", "ada", "--approvals", "1", "--as", "bot")
+	s.fails(cli.ExitRefused, "undecided", "proof", "get", "--decision", "bot/open", "--as", "bot")
+	s.fails(cli.ExitRefused, "not_found", "proof", "get", "--decision", "bot/none", "--as", "bot")
+}

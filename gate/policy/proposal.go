@@ -12,13 +12,14 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // Agora puts a call to a vote.
 type Agora struct {
 	Voters    []string `yaml:"voters"`
-	Domain    string   `yaml:"domain"`    // instead of Voters: all who hold a grant in it
+	Domain    string   `yaml:"domain"`    // instead of Voters: all who have authority in it
 	Approvals uint64   `yaml:"approvals"` // yes votes that a call needs; more than half of Voters by default
 	Vetoers   []string `yaml:"vetoers"`
 }
@@ -29,12 +30,15 @@ type ACP struct {
 	Quorum         uint64 `yaml:"quorum"` // responses that resolve it
 	Human          bool   `yaml:"human"`  // instead of Quorum: a human of the domain decides
 	Classification uint64 `yaml:"classification"`
+	// Override lets one human approve a call that a participant has escalated. Otherwise a
+	// human stands in for the quorum only after a tie.
+	Override bool `yaml:"override"`
 }
 
 // Deliberatic makes a call a round with the options "allow" and "deny", whose winner
 // two thirds of the participants must confirm.
 type Deliberatic struct {
-	Participants []string `yaml:"participants"` // by default all who hold a grant in the domain
+	Participants []string `yaml:"participants"` // by default all who have authority in the domain
 	Domain       string   `yaml:"domain"`
 	Reviewers    []string `yaml:"reviewers"` // humans who decide when the participants do not
 }
@@ -67,6 +71,23 @@ func (r *Rule) Proposal(gate, title string, call json.RawMessage) (kind string, 
 	return string(deliberatic.KindOpen), b
 }
 
+// ProposalAt is [Rule.Proposal] for a cluster with this state-machine version. From version 3
+// on, the cluster itself counts the approvals.
+func (r *Rule) ProposalAt(version uint64, gate, title string, call json.RawMessage) (kind string, body any) {
+	if kind, body = r.Proposal(gate, title, call); version < approval.Since {
+		return kind, body
+	}
+	switch b := body.(type) {
+	case agora.ProposeBody:
+		b.Quorum, b.Approvals = agora.Quorum{}, r.Agora.Approvals
+		return kind, b
+	case acp.SubmitBody:
+		b.HumanOverride = r.ACP.Override
+		return kind, b
+	}
+	return kind, body
+}
+
 // prepareProposal finds now what the cluster would refuse at the first call.
 func (r *Rule) prepareProposal() error {
 	switch a, d := r.Agora, r.Deliberatic; {
@@ -78,6 +99,8 @@ func (r *Rule) prepareProposal() error {
 		return errors.New("agora needs voters, or a domain and approvals")
 	case r.ACP != nil && r.ACP.Human == (r.ACP.Quorum > 0):
 		return errors.New("acp needs either a quorum or human: true")
+	case r.ACP != nil && r.ACP.Human && r.ACP.Override:
+		return errors.New("override applies to a quorum, and with human: true there is none")
 	case d != nil && len(d.Participants) > 0 && len(d.Participants) < deliberatic.DefaultMinimum:
 		return fmt.Errorf("a round needs %d participants", deliberatic.DefaultMinimum)
 	}
@@ -112,6 +135,8 @@ func (r *Rule) String() string {
 		return fmt.Sprintf("wait for %d of %s (Agora)", r.Agora.Approvals, among(r.Agora.Voters, r.Agora.Domain))
 	case r.ACP != nil && r.ACP.Human:
 		return fmt.Sprintf("wait for a human in %s (ACP)", r.ACP.Domain)
+	case r.ACP != nil && r.ACP.Override:
+		return fmt.Sprintf("wait for %d responses in %s, or for one human after an escalation (ACP)", r.ACP.Quorum, r.ACP.Domain)
 	case r.ACP != nil:
 		return fmt.Sprintf("wait for %d responses in %s (ACP)", r.ACP.Quorum, r.ACP.Domain)
 	case r.Deliberatic != nil:

@@ -56,6 +56,16 @@ func Counts(w Registry, requester, domain, id string) (bool, error) {
 	return Positive(grant.Authority), err
 }
 
+// Reviews is [Counts] for a reviewer whom the requester has named, and who therefore needs no grant.
+func Reviews(w Registry, requester, domain, id string) (bool, error) {
+	if _, granted, err := w.Grant(id, domain); err != nil {
+		return false, err
+	} else if !granted {
+		domain = ""
+	}
+	return Counts(w, requester, domain, id)
+}
+
 // Counting keeps the principals for which [Counts] holds, each once and ascending.
 func Counting(w Registry, requester, domain string, ids []string) ([]string, error) {
 	kept := []string{}

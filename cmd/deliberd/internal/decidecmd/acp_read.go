@@ -30,6 +30,9 @@ func (a *app) printProposal(v acp.View) {
 	if r := v.Resolution; r != nil {
 		pairs = append(pairs, "outcome", string(r.Outcome), "trigger", string(r.Trigger), "requirement", string(r.Unmet), "decided", r.DecidedAt.String(), "note", v.ResolutionNote)
 	}
+	if n := len(v.Decisions); n > 0 {
+		pairs = append(pairs, "approval", approvalText(v.Decisions[n-1].Approval))
+	}
 	pairs = append(pairs, "call", a.callResult(v.Payload, v.Author, v.ProposalID))
 	if e := v.Escalation; e != nil {
 		pairs = append(pairs, "escalated", e.Reason, "policy", e.Policy, "responsible", e.Responsible, "why", e.Note)

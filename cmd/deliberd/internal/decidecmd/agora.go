@@ -234,8 +234,9 @@ func (a *app) printAgora(v agora.View) {
 		until = time.UnixMilli(v.Proposal.CreatedAt + *v.Proposal.TimeoutMS).UTC().Format("2006-01-02 15:04:05Z")
 	}
 	cli.Facts(a.Out, "round", v.RoundID, "proposer", v.ProposerID, "voters", electorateText(v.Origin), "vetoers", strings.Join(v.Proposal.Vetoers, ", "),
-		"action", string(v.Proposal.Action), "tally", tallyText(v.Tally), "needed", cli.Number(v.VotesNeeded), "until", until,
-		"status", standing(v.Status, v.Resolution), "veto", vetoText(v.Resolution), "call", a.callResult(v.Proposal.Action, v.ProposerID, v.RoundID))
+		"action", string(v.Proposal.Action), "tally", tallyText(v.Tally), "needed", cli.Number(v.VotesNeeded)+cli.Yes(v.Proposal.Approvals > 0, " yes"), "until", until,
+		"status", standing(v.Status, v.Resolution), "approval", approvalText(v.Approval), "veto", vetoText(v.Resolution),
+		"call", a.callResult(v.Proposal.Action, v.ProposerID, v.RoundID))
 	var rows [][]string
 	for _, who := range slices.Sorted(maps.Keys(v.Votes)) {
 		rows = append(rows, []string{who, string(v.Votes[who].Choice), cli.Line(v.Votes[who].Reason, 60)})

@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
@@ -27,22 +28,27 @@ func (a *app) proofCommand() *cobra.Command {
 }
 
 func (a *app) proofGet() *cobra.Command {
-	var out, under string
+	var out, under, decision string
 	cmd := &cobra.Command{
-		Use:   "get EVENT|ACTION",
+		Use:   "get [EVENT|ACTION]",
 		Short: "Get a proof for an event in the log, or for the response to one of your actions",
 		Long: `Get a proof for an event, given by its log index as shown by event streams and watch
 commands, or for the response to one of your own actions, given by the action's ID.
-A response can be proven for as long as the cluster retains it.
+A response can be proven for as long as the cluster retains it. With --decision,
+get the proof of the event that ended an Agora round, an ACP proposal or a Deliberatic
+round instead.
 
 The proof leads from the cluster's genesis, through every change of the voter set, to
 a log head signed by a quorum. If the verifier trusts a signed checkpoint instead of
 the genesis file, pass that checkpoint with --under.`,
-		Example: "  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof get 01JD0000000000000000000000 --as ada",
-		Args:    cli.Args("EVENT|ACTION"),
+		Example: "  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof get 01JD0000000000000000000000 --as ada\n  deliberd proof get --decision ada/pay-7 --out call.proof --as ada",
+		Args:    cli.Maybe("EVENT|ACTION"),
 		RunE: func(cmd *cobra.Command, given []string) error {
-			want := api.Wanted{Action: given[0]}
-			if leaf, err := strconv.ParseUint(given[0], 10, 63); err == nil {
+			if (len(given) == 0) == (decision == "") {
+				return cli.Usage("%s needs either EVENT|ACTION or --decision", cmd.CommandPath())
+			}
+			want := api.Wanted{Action: strings.Join(given, "")}
+			if leaf, err := strconv.ParseUint(want.Action, 10, 63); err == nil {
 				want = api.Wanted{Leaf: &leaf}
 			}
 			if under != "" {
@@ -53,6 +59,11 @@ the genesis file, pass that checkpoint with --under.`,
 				want.Note = note
 			}
 			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+				if decision != "" {
+					if err := findEnd(ctx, c, decision, &want); err != nil {
+						return err
+					}
+				}
 				p, err := c.Prove(ctx, want)
 				if err == nil && under != "" {
 					_, err = proof.CheckUnder(want.Note, p)
@@ -77,6 +88,7 @@ the genesis file, pass that checkpoint with --under.`,
 		},
 	}
 	cmd.Flags().StringVar(&out, "out", "", "file to write (default: standard output)")
+	cmd.Flags().StringVar(&decision, "decision", "", "ID of a round or proposal whose end is to be proven")
 	cmd.Flags().StringVar(&under, "under", "", "file with the signed checkpoint to prove against, from \"deliberd proof note\" (default: the latest checkpoint)")
 	return cmd
 }
@@ -150,6 +162,7 @@ type proven struct {
 	Faults   int             `json:"tolerated"` // voters that could have lied without harm, in the weakest epoch on the way
 	LeafHash string          `json:"leaf"`
 
+	Approval   *machine.Approval    `json:"approval,omitempty"`
 	Operators  []string             `json:"operators,omitempty"` // own the signers
 	Restores   []membership.Restore `json:"restores,omitempty"`
 	Recoveries []proof.Recovery     `json:"recoveries,omitempty"`
@@ -157,6 +170,7 @@ type proven struct {
 
 func (a *app) proofVerify() *cobra.Command {
 	var trusted string
+	var flags expectation
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Verify a proof offline",
@@ -164,12 +178,24 @@ func (a *app) proofVerify() *cobra.Command {
 
 --trust names the only input that is trusted: either the cluster's genesis file,
 which is in every node's data directory, or a signed checkpoint ("deliberd proof
-note") from a source you trust.`,
-		Example: "  deliberd proof verify verdict.proof --trust genesis.json\n  deliberd proof verify verdict.proof --trust head.note",
-		Args:    cli.Args("FILE"),
-		RunE: func(_ *cobra.Command, given []string) error {
+note") from a source you trust.
+
+By default the command succeeds for any authentic proof, also that of a rejection.
+With --call, --call-sha256, --approvals or --approvers, it succeeds only for an
+approval that meets them all. A tool call is given by its server, tool and arguments.
+Anybody can have a call approved by principals of their own choice, so name the
+permitted ones with --approvers. Without --approvals, no others may have approved.`,
+		Example: `  deliberd proof verify verdict.proof --trust genesis.json
+  deliberd proof verify verdict.proof --trust head.note
+  deliberd proof verify call.proof --trust genesis.json --call @call.json --approvals 2 --approvers ada,ben,cyd`,
+		Args: cli.Args("FILE"),
+		RunE: func(cmd *cobra.Command, given []string) error {
 			if trusted == "" {
 				return &cli.UsageError{Message: "proof verify needs --trust, the genesis or a note", Fix: "add --trust genesis.json"}
+			}
+			expected, err := a.expected(cmd, flags)
+			if err != nil {
+				return err
 			}
 			p, err := cli.ReadWith(a.Source(), given[0], proof.Parse)
 			if err != nil {
@@ -179,10 +205,17 @@ note") from a source you trust.`,
 			if err != nil {
 				return err
 			}
-			return a.Show(describeProof(p, checked), func(w io.Writer) { printProof(w, describeProof(p, checked)) })
+			shown := describeProof(p, checked)
+			if expected != nil {
+				if err := expected.Check(shown.Approval); err != nil {
+					return err
+				}
+			}
+			return a.Show(shown, func(w io.Writer) { printProof(w, shown) })
 		},
 	}
 	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file or signed checkpoint (required)")
+	flags.declare(cmd)
 	return cmd
 }
 
@@ -190,6 +223,7 @@ func describeProof(p *proof.Proof, c *proof.Checked) proven {
 	s := proven{Proven: true, Cluster: p.Cluster, Size: c.Head.Size, Root: c.Head.Root.String(), Epoch: c.Epoch, Signers: c.Signers, Faults: c.Faults, LeafHash: p.Leaf.Hash.String(), Operators: c.Operators, Restores: c.Restores, Recoveries: c.Recoveries}
 	if c.Record != nil {
 		s.Type, s.Subject, s.StampMS, s.Data = c.Record.Type, c.Record.Subject, c.Record.Stamp, c.Record.Data
+		s.Approval = approval.Read(s.Type, s.Data)
 	}
 	if c.Answer != nil {
 		s.Answer, s.Refused = c.Answer.Result, c.Answer.Code
@@ -206,7 +240,7 @@ func printProof(w io.Writer, s proven) {
 	if what == "" {
 		what = "withheld or erased; its leaf hashes to " + s.LeafHash
 	}
-	cli.Facts(w, "proven", what, "about", s.Subject, "at", cli.Stamp(s.StampMS), "data", string(s.Data), "answer", string(s.Answer), "refused", s.Refused,
+	cli.Facts(w, "proven", what, "about", s.Subject, "approval", approvalText(s.Approval), "at", cli.Stamp(s.StampMS), "data", string(s.Data), "answer", string(s.Answer), "refused", s.Refused,
 		"cluster", s.Cluster, "restored", cli.RestoresText(s.Restores), "log", fmt.Sprintf("size %d, root %s", s.Size, s.Root), "signed by", signed, "operators", strings.Join(s.Operators, ", "))
 	printRecoveries(w, s.Recoveries)
 	if len(s.Signers) > 0 && s.Faults == 0 {

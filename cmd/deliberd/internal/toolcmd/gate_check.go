@@ -14,8 +14,10 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/service/approvers"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -111,13 +113,17 @@ func (e *electorate) problems(r *policy.Rule) (found []string) {
 	case r.Agora != nil && r.Agora.Domain != "":
 		others, all := e.holders(r.Agora.Domain, "")
 		report(others < r.Agora.Approvals, "it needs %d approvals, and %d can vote in %s", r.Agora.Approvals, others, r.Agora.Domain)
-		report(r.Agora.Approvals <= all/2, "Agora needs more than half of the %d grant holders in %s, not %d", all, r.Agora.Domain, r.Agora.Approvals)
+		report(r.Agora.Approvals <= all/2 && e.version() < approval.Since, "below state-machine version 3, Agora needs more than half of the %d grant holders in %s, not %d", all, r.Agora.Domain, r.Agora.Approvals)
 	case r.ACP != nil && r.ACP.Human:
 		humans, _ := e.holders(r.ACP.Domain, machine.Human)
-		report(humans == 0, "no human holds a grant in %s", r.ACP.Domain)
+		report(humans == 0, "no human holds a grant with authority in %s", r.ACP.Domain)
 	case r.ACP != nil:
 		others, _ := e.holders(r.ACP.Domain, "")
 		report(others < r.ACP.Quorum, "it needs %d responses, and %d can respond in %s", r.ACP.Quorum, others, r.ACP.Domain)
+	case r.Deliberatic != nil && len(r.Deliberatic.Participants) > 0 && r.Deliberatic.Domain != "":
+		named := r.Deliberatic.Participants
+		others := len(e.counting(r.Deliberatic.Domain, named))
+		report(others < deliberatic.TwoThirdsOf(len(named)), "only %d of its %d participants have authority in %s", others, len(named), r.Deliberatic.Domain)
 	case r.Deliberatic != nil && len(r.Deliberatic.Participants) == 0:
 		others, _ := e.holders(r.Deliberatic.Domain, "")
 		report(others < deliberatic.DefaultMinimum, "a round needs %d participants, and %d can take part in %s", deliberatic.DefaultMinimum, others, r.Deliberatic.Domain)
@@ -159,19 +165,26 @@ func (e *electorate) version() uint64 {
 	return lookUp(e, membership.QueryMembers, membership.None{}).FSMVersion
 }
 
-// holders counts the active principals with a grant in a domain: without the gate, and with it.
+// holders counts the active principals with a grant in a domain: those who count as approvers, and all.
 func (e *electorate) holders(domain string, kind machine.PrincipalKind) (others, all uint64) {
+	var ids []string
 	params := registry.ListParams{Domain: domain, Kind: kind}
 	for more := true; more; more = params.After != "" {
 		page := lookUp(e, registry.QueryList, params)
 		for _, who := range page.Principals {
 			if who.Active {
-				if all++; who.ID != e.gate {
-					others++
-				}
+				ids = append(ids, who.ID)
 			}
 		}
 		params.After = page.Next
 	}
-	return others, all
+	return uint64(len(e.counting(domain, ids))), uint64(len(ids))
+}
+
+// counting keeps the principals who count as approvers, unless an earlier query has failed.
+func (e *electorate) counting(domain string, ids []string) (kept []string) {
+	if e.err == nil {
+		kept, e.err = approval.Counting(approvers.Registry(e.ctx, e.client), e.gate, domain, ids)
+	}
+	return kept
 }

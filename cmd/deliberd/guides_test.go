@@ -50,3 +50,8 @@ func TestTheCommandsOfTheDeploymentGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/operate/deployment.md", "operator/moved", "/dns4/localhost/tcp/")
 }
+
+func TestTheCommandsOfTheApprovalsGuideWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/connect/approvals.md", "status pending", "approval approved by ada, kim for eve", "other_call")
+}

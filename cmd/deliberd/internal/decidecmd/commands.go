@@ -22,7 +22,7 @@ func Commands(shared *cli.App) []*cobra.Command {
 		cli.InGroup(cli.GroupDecide,
 			a.OrLocal(a.inboxCommand()),
 			a.OrLocal(a.acpCommand()),
-			a.agoraCommand(),
+			a.OrLocal(a.agoraCommand()),
 			a.roundCommand(),
 			a.bounceCommand(),
 			a.OrLocal(a.webhookCommand()),
@@ -31,7 +31,7 @@ func Commands(shared *cli.App) []*cobra.Command {
 			a.constitutionCommand(),
 			a.semanticsCommand(),
 			a.evidenceCommand(),
-			a.proofCommand(),
+			a.OrLocal(a.proofCommand()),
 		),
 	)
 }

@@ -174,6 +174,17 @@ func TestTheViewNamesWhoHasNotActed(t *testing.T) {
 	}
 }
 
+func TestARoundIsFoundByTheAnswerOfItsVerdict(t *testing.T) {
+	r := newRig(t)
+	round, _ := r.fast()
+	r.clear(nil) // the same answer leads, but is no verdict
+	var l deliberatic.List
+	err := r.Query("deliberatic.list", "zoe", obj{"text": "risk YES"}, &l)
+	if err != nil || len(l.Rounds) != 1 || l.Rounds[0].Round != round {
+		t.Fatalf("%+v, %v", l, err)
+	}
+}
+
 func TestRoundsAreListedInPages(t *testing.T) {
 	r := newRig(t)
 	var want []string

@@ -16,7 +16,7 @@ type ListParams struct {
 	After     string `json:"after,omitempty" is:"ulid" doc:"Pagination cursor: the next field of the previous page."`
 	Limit     int    `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"Maximum number of rounds; 100 by default."`
 	Newest    bool   `json:"newest,omitempty" doc:"List the newest first."`
-	Text      string `json:"text,omitempty" is:"line" minLength:"1" maxLength:"256" doc:"Only those with all of these words, in any case, in the id, the title, the question, the domain or the opener. A page may then be short or empty and still have a next."`
+	Text      string `json:"text,omitempty" is:"line" minLength:"1" maxLength:"256" doc:"Only those with all of these words, in any case, in the id, the title, the question, the domain, the opener or the verdict's answer. A page may then be short or empty and still have a next."`
 }
 
 // covers reports whether a round is in the domain and the workspace that are asked for.
@@ -58,7 +58,10 @@ func (s *step) list(p ListParams) (out List, err error) {
 	page := listing.Page{After: p.After, Newest: p.Newest, Limit: pageOf(p.Limit), Text: p.Text}
 	out.Next, err = page.Fill(source, func(id string) (bool, error) {
 		var r Round
-		if _, err := s.load(key('d', id), &r); err != nil || !p.covers(&r) || !page.Matches(id, r.Title, r.Question, r.Domain, r.Opener) {
+		if _, err := s.load(key('d', id), &r); err != nil || !p.covers(&r) {
+			return false, err
+		}
+		if found, err := s.matches(&page, &r); err != nil || !found {
 			return false, err
 		}
 		l, err := s.listed(&r)
@@ -69,6 +72,16 @@ func (s *step) list(p ListParams) (out List, err error) {
 		return true, nil
 	})
 	return out, err
+}
+
+// matches reports whether a round has the page's text. It reads the verdict only if the round itself lacks it.
+func (s *step) matches(page *listing.Page, r *Round) (bool, error) {
+	texts := []string{r.ID, r.Title, r.Question, r.Domain, r.Opener}
+	if page.Matches(texts...) {
+		return true, nil
+	}
+	v, err := s.verdict(r.ID)
+	return v != nil && page.Matches(append(texts, string(v.Answer))...), err
 }
 
 // pendingRounds lists the rounds that have not ended: see [CountPending].

@@ -4,15 +4,16 @@ import { keyed } from "lit/directives/keyed.js";
 import { home } from "./api/nodes.js";
 import { connection, onConnection } from "./api/index.js";
 import { current, onIdentity } from "./identity/index.js";
-import { fetchRequests } from "./inbox/requests.js";
+import { fetchInbox } from "./inbox/requests.js";
 import { Live } from "./live.js";
 import { match, type Match } from "./router.js";
 import { notFound, routes } from "./routes.js";
 import { Component } from "./ui/component.js";
+import { shorten } from "./ui/format.js";
 import { icon, type IconName } from "./ui/icons.js";
 import { notice, pageHeader } from "./ui/layout.js";
 import { Loader } from "./ui/loader.js";
-import { text } from "./ui/text.js";
+import { plain, text } from "./ui/text.js";
 
 const sections: [path: string, label: string, icon: IconName][] = [
   ["/", "Inbox", "inbox"], ["/decisions", "Decisions", "decisions"], ["/rooms", "Rooms", "people"], ["/reputation", "Reputation", "chart"], ["/verify", "Verify", "shield"], ["/cluster", "Cluster", "cluster"],
@@ -41,7 +42,9 @@ const logo = html`<span class="brand"><img src="${home}/console/icon.svg" alt=""
 export class App extends Component {
   @state() private hash = location.hash;
   private path = "";
-  private inbox = new Loader(this, async () => (current() ? fetchRequests() : []));
+  /** The name that a page has given its tab. */
+  private named = { path: "", title: "" };
+  private inbox = new Loader(this, async () => (current() ? fetchInbox() : { requests: [], omitted: 0 }));
   // An event that is addressed to others can still end a request.
   readonly live = new Live(this, this.inbox.reload, () => true, 10_000);
 
@@ -49,6 +52,10 @@ export class App extends Component {
     super.connectedCallback();
     addEventListener("hashchange", () => (this.hash = location.hash));
     this.addEventListener("answered", this.inbox.reload);
+    this.addEventListener("titled", (event) => {
+      this.named = { path: match(routes, this.hash)?.path ?? "", title: shorten(plain((event as CustomEvent<string>).detail), 80) };
+      this.updateTitle();
+    });
     onConnection(() => this.requestUpdate());
     onIdentity(() => {
       this.inbox.value = undefined;
@@ -58,10 +65,20 @@ export class App extends Component {
     applyTheme();
   }
 
+  private get waiting() {
+    const { requests = [], omitted = 0 } = this.inbox.value ?? {};
+    return requests.length + omitted;
+  }
+
+  private updateTitle() {
+    const at = match(routes, this.hash);
+    const title = at?.path === this.named.path ? this.named.title : (at?.route.title ?? "Not found");
+    document.title = `${this.waiting && !at?.route.guest ? `(${this.waiting}) ` : ""}${title} · deliberd`;
+  }
+
   override updated(changed: PropertyValues) {
     const at = match(routes, this.hash);
-    const waiting = this.inbox.value?.length;
-    document.title = `${waiting ? `(${waiting}) ` : ""}${at?.route.title ?? "Not found"} · deliberd`;
+    this.updateTitle();
     if (changed.get("hash") !== undefined && at?.path !== this.path) {
       scrollTo(0, 0);
       this.querySelector("main")?.focus({ preventScroll: true });
@@ -91,7 +108,7 @@ export class App extends Component {
   }
 
   private renderNavigation(path: string) {
-    const waiting = this.inbox.value?.length ?? 0;
+    const { waiting } = this;
     return html`<nav aria-label="Main">
       ${sections.map(([to, label, name]) => html`<a href="#${to}" aria-current=${path === to || path.startsWith(`${to}/`) ? "page" : nothing}>
         ${icon(name)}<span>${label}</span>${to === "/" && waiting > 0 ? html`<span class="count">${waiting}</span>` : nothing}

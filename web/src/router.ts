@@ -1,4 +1,4 @@
-import type { Request } from "./inbox/requests.js";
+import type { Inbox } from "./inbox/requests.js";
 import type { Loader } from "./ui/loader.js";
 
 /** One page of the console. */
@@ -14,7 +14,7 @@ export interface Route {
   open?: boolean;
   /** The page's elements stay when only the query changes. */
   keepsState?: boolean;
-  render(params: Record<string, string>, query: URLSearchParams, inbox: Loader<Request[]>): unknown;
+  render(params: Record<string, string>, query: URLSearchParams, inbox: Loader<Inbox>): unknown;
 }
 
 export interface Match {

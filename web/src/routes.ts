@@ -5,7 +5,7 @@ import { isKind } from "./decisions/decision.js";
 import "./decisions/view.js";
 import "./pages/authorize.js";
 import "./pages/cluster.js";
-import "./pages/decisions.js";
+import { lastList } from "./pages/decisions.js";
 import "./pages/devices.js";
 import "./pages/enrol.js";
 import "./pages/inbox.js";
@@ -26,16 +26,16 @@ const rooms = () => import("./room/index.js");
 export const routes: Route[] = [
   {
     path: "/", title: "Inbox", keepsState: true,
-    render: (_, query, inbox) => inbox.render((requests) => html`<dd-inbox .requests=${requests} .selected=${query.get("request") ?? ""}></dd-inbox>`),
+    render: (_, query, inbox) => inbox.render(({ requests, omitted }) => html`<dd-inbox .requests=${requests} .omitted=${omitted} .selected=${query.get("request") ?? ""}></dd-inbox>`),
   },
-  { path: "/decisions", title: "Decisions", render: () => html`<dd-decisions></dd-decisions>` },
+  { path: "/decisions", title: "Decisions", keepsState: true, render: (_, query) => html`<dd-decisions .query=${query.toString()}></dd-decisions>` },
   { path: "/decisions/new", title: "New decision", render: () => html`<dd-new-decision></dd-new-decision>` },
   {
     path: "/decisions/:kind/*id", title: "Decision",
     render({ kind = "", id = "" }, _, inbox) {
       if (!isKind(kind)) return notFound();
-      const asks = inbox.value?.find((request) => request.kind === kind && request.id === id)?.asks ?? [];
-      return html`<a class="back" href="#/decisions">${icon("back")}Decisions</a><dd-decision .kind=${kind} .subject=${id} .asks=${asks}></dd-decision>`;
+      const asks = inbox.value?.requests.find((request) => request.kind === kind && request.id === id)?.asks ?? [];
+      return html`<a class="back" href="#${lastList()}">${icon("back")}Decisions</a><dd-decision .kind=${kind} .subject=${id} .asks=${asks}></dd-decision>`;
     },
   },
   { path: "/reputation", title: "Reputation", render: (_, query) => html`<dd-leaders .domain=${query.get("domain") ?? ""}></dd-leaders>` },

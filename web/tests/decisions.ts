@@ -6,6 +6,9 @@ const hour = 3_600_000;
 
 export const toolCall = (tool: string, args: object, server = "files") => ({ type: "tool_call", id: "01MAN9CEQ5CKTNQDXZYDECJA5W", server, tool, arguments: args });
 
+/** What a gate records in place of a secret argument. */
+export const secret = `hidden:hmac-sha256:${"5e".repeat(32)}`;
+
 export const evidence = (value: number, type = "performance") => [{ type, value, confidence: 0.2 }];
 
 /** Opens an Agora round that is decided once all voters have voted. */

@@ -63,7 +63,7 @@ test("a link works once, also if the response is lost, and its secret stays in t
 test("a second device is added and revokes the first, whose signature still verifies", async ({ cluster, signIn, browser }) => {
   const laptop = await signIn("kim");
   await laptop.goto("/#/decisions/new");
-  await laptop.getByRole("radio", { name: "Deliberatic" }).check();
+  await laptop.getByRole("radio", { name: "Debate" }).check();
   await laptop.getByLabel("Question").fill("Which pump: α, “b” or 😀?");
   for (const name of ["ada", "ben", "cyd"]) await laptop.getByRole("checkbox", { name }).check();
   await button(laptop, "Open decision").click();

@@ -23,7 +23,7 @@ test("a page leaves a frozen node, sends the same vote elsewhere, and resumes it
     return route.fallback();
   }, { times: 1 });
   await button(page, "Approve").click();
-  await expect(page.getByText("Signed and recorded: Approve")).toBeVisible();
+  await expect(page.getByText("Approved by kim.")).toBeVisible();
   const votes = requests.filter(({ body }) => body.includes('"agora.vote"'));
   expect(new Set(votes.map(({ url }) => url)).size).toBeGreaterThan(1);
   expect(new Set(votes.map(({ body }) => body)).size).toBe(1);
@@ -42,7 +42,7 @@ test.describe("with one node", () => {
     const page = await signIn("kim");
     await page.clock.install();
     await page.goto("/#/decisions/new");
-    await page.getByRole("radio", { name: "Deliberatic" }).check();
+    await page.getByRole("radio", { name: "Debate" }).check();
     await page.getByLabel("Question").fill("Which pump?");
     for (const name of ["ada", "ben", "cyd"]) await page.getByRole("checkbox", { name }).check();
     const sent = new Set<string | null>();

@@ -55,6 +55,10 @@ export const button = (page: Page, name: string | RegExp) => page.getByRole("but
 
 export const verified = (page: Page) => page.getByText("Verified", { exact: true });
 
+export const standing = (page: Page) => page.locator(".standing");
+
+export const openDetails = (page: Page) => page.getByText("Technical details").click();
+
 /** Plays a node that changes the results of one method. */
 export async function forge<T>(page: Page, method: string, change: (result: T) => unknown) {
   await page.route("**/rpc", async (route) => {

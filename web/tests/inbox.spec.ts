@@ -1,7 +1,7 @@
 import type { Page } from "@playwright/test";
 import type { Cluster } from "./cluster.js";
 import { agents, allDone, argue, evidence, open, propose, submit, terms, toolCall } from "./decisions.js";
-import { button, expect, forge, test, verified } from "./fixtures.js";
+import { button, expect, forge, standing, test, verified } from "./fixtures.js";
 
 const rows = (page: Page) => page.getByRole("list", { name: "Requests" }).locator("strong");
 const selected = (page: Page) => page.getByRole("region", { name: "Selected request" });
@@ -22,7 +22,7 @@ test("a live update never moves another request under a finger or a key", async 
 
   // The selected request ends. It keeps its place, and the key does nothing.
   await cluster.act("ben", "agora.veto", { roundId: first, reason: "no" });
-  await expect(page.getByText("Finished", { exact: true })).toBeVisible();
+  await expect(page.locator(".requests .finished .badge")).toHaveText("Vetoed");
   await page.keyboard.press("y");
   await expect(rows(page)).toHaveText([/first/, /second/, /urgent/]);
   await expect(selected(page)).toContainText("Vetoed by ben");
@@ -49,8 +49,8 @@ test("a live update never moves another request under a finger or a key", async 
   await forge(page, "agent.inbox", () => held);
   await page.keyboard.press("n");
   await page.keyboard.press("y");
-  await expect(selected(page)).toContainText("Signed and recorded: Reject");
-  await expect(page.locator(".answer button:enabled")).toHaveCount(0);
+  await expect(standing(page)).toHaveText("Rejected by kim.");
+  await expect(page.locator("dd-answer > *")).toHaveCount(0);
   release();
   await page.unrouteAll({ behavior: "wait" });
   const votes = (await cluster.events(second, "agora.resolved")).filter((event) => event.type === "agora.voted");
@@ -74,7 +74,7 @@ test("what is approved is shown whole and as text, with invisible characters mad
   const page = await signIn("kim");
 
   await page.goto(`/#/decisions/agora/${edit}`);
-  await expect(page.getByRole("heading", { level: 1 })).toHaveText("files › edit_file");
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText("edit_file on files");
   await expect(page.locator(".fields .hidden-char")).toHaveText(["U+202E", "U+200B", "U+E0041", "U+00A0", "U+000D", "U+3164"]);
   await expect(page.getByText("invisible or direction-changing")).toBeVisible();
   await expect(page.locator(".fields")).toContainText("dryRun");
@@ -89,7 +89,8 @@ test("what is approved is shown whole and as text, with invisible characters mad
   await expect(page.getByText("21 more lines not shown")).toBeVisible();
   await expect(page.locator(".fields")).toContainText("smuggled");
   await button(page, "Show more").click();
-  await expect(page.locator(".diff-line").last()).toHaveText("+the end");
+  await expect(page.locator(".diff-line").last()).toHaveText("the end");
+  await expect(page.locator(".diff-head").first()).toHaveText(/can replace all that is there.*521 lines/);
 });
 
 test("a person vetoes, responds, resolves, confirms, reviews and revises", async ({ cluster, signIn }) => {
@@ -108,7 +109,7 @@ test("a person vetoes, responds, resolves, confirms, reviews and revises", async
     await expect(page.getByRole("alert")).toContainText("A veto needs a reason");
     await page.keyboard.type("not today");
   });
-  await answer(`acp/${await submit(cluster, { a: 1 })}`, "Challenge", "Rejected", () => page.getByLabel("confidence").fill("0.5"));
+  await answer(`acp/${await submit(cluster, { a: 1 })}`, "Reject", "Rejected", () => page.getByLabel("How sure").fill("50"));
   await expect(page.locator(".legend")).toContainText("Against 0.405");
   await answer(`acp/${await submit(cluster, { a: 2 }, { escalate_policy: "people" })}`, "Approve", "Approved");
 
@@ -117,7 +118,7 @@ test("a person vetoes, responds, resolves, confirms, reviews and revises", async
   await allDone(cluster, confirmed, ["ada", "ben", "kim"]);
   await argue(cluster, "ada", "confirm", { round: confirmed, winner, accept: true });
   const confirmation = page.waitForRequest((request) => request.postData()?.includes('"method":"deliberatic.confirm"') ?? false);
-  await answer(`deliberatic/${confirmed}`, "Confirm “yes”", "Verdict");
+  await answer(`deliberatic/${confirmed}`, "Confirm “yes”", "Decided");
   expect((await confirmation).postDataJSON()).toMatchObject({ params: { body: { winner, outcome_hash: expect.stringMatching(/^\w{64}$/) } } });
 
   const reviewed = await open(cluster, "Review", agents, { on_rejected: "human", reviewers: ["kim"] });
@@ -125,11 +126,11 @@ test("a person vetoes, responds, resolves, confirms, reviews and revises", async
   await argue(cluster, "ben", "position", { round: reviewed, answer: "south", evidence: evidence(0.2) });
   await allDone(cluster, reviewed);
   for (const who of ["ben", "cyd"]) await argue(cluster, who, "confirm", { round: reviewed, winner: rejected, accept: false });
-  await answer(`deliberatic/${reviewed}`, "Decide", "Verdict", () => page.getByRole("radio", { name: "south" }).check());
+  await answer(`deliberatic/${reviewed}`, "Decide", "Decided", () => page.getByRole("radio", { name: "south" }).check());
   expect(await cluster.query("deliberatic.get", { round: reviewed })).toMatchObject({ verdict: { answer: "south", reviewer: "kim" } });
 
   const run = (await cluster.act("ada", "bounce.start", { document: terms, agents: ["kim", "ben"], passes: 1 })).action_id;
-  await answer(`bounce/${run}`, "Submit revision", "Converged", () => page.getByLabel("Your revision").fill(terms.replace("14", "30")));
+  await answer(`bounce/${run}`, "Submit revision", "Agreed", () => page.getByLabel("Your revision").fill(terms.replace("14", "30")));
   await expect(page.locator(".diff-line b")).toHaveText(["14", "30"]);
 });
 
@@ -137,17 +138,17 @@ test("a person opens a vote, a proposal and a document, and is told what is wron
   const page = await signIn("kim");
   const start = async (protocol: string, fields: Record<string, string>, ...checked: string[]) => {
     await page.goto("/#/decisions/new");
-    await page.getByRole("radio", { name: protocol }).check();
+    await page.getByRole("radio", { name: new RegExp(`^${protocol}`) }).check();
     for (const [name, value] of Object.entries(fields)) await page.locator(`[name=${name}]`).fill(value);
     for (const name of checked) await page.getByRole("checkbox", { name }).first().check();
     await button(page, "Open decision").click();
   };
-  await start("Agora", { title: "Lunch", details: '{"at": 12}' }, "kim", "lee");
-  await expect(page.getByText("0 cast, quorum 2")).toBeVisible();
-  await start("Bounce", { document: terms }, "ada", "ben");
-  await expect(page.getByText("Pass 1 of 4: ada")).toBeVisible();
-  await start("ACP", { title: "Scale up", domain: "finance" });
+  await start("Vote", { title: "Lunch", details: '{"at": 12}' }, "ben", "lee");
+  await expect(standing(page)).toHaveText("Waiting for 2 approvals.");
+  await start("Document", { document: terms }, "ada", "ben");
+  await expect(page.getByText("Waiting for ada to revise")).toBeVisible();
+  await start("Review", { title: "Scale up", domain: "finance" });
   await expect(page.getByRole("alert")).toContainText("no_grant");
-  await start("ACP", { domain: "ops.deploy" });
+  await start("Review", { domain: "ops.deploy" });
   await expect(page.getByRole("heading", { name: "Scale up" })).toBeVisible();
 });

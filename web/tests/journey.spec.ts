@@ -1,5 +1,5 @@
 import { agents, argue, evidence, phase, propose, toolCall } from "./decisions.js";
-import { button, expect, phone, test, verified } from "./fixtures.js";
+import { button, expect, openDetails, phone, standing, test, verified } from "./fixtures.js";
 
 test.use({ voters: 4 });
 
@@ -30,7 +30,7 @@ test("two people and three agents go from enrolment to a verified proof while th
     return route.abort("connectionreset");
   });
   await kim.keyboard.press("y");
-  await expect(kim.getByText("Signed and recorded: Approve")).toBeVisible();
+  await expect(kim.getByText(/Your answer is recorded: Approve|Approved by .*kim/)).toBeVisible();
   await others;
   await kim.unrouteAll();
   expect(tries).toBeGreaterThan(1);
@@ -39,8 +39,8 @@ test("two people and three agents go from enrolment to a verified proof while th
   // Kim's verifier now has to come from another node.
   for (const page of [kim, lee]) {
     await expect(verified(page)).toBeVisible();
-    await expect(page.getByText("Approved", { exact: true })).toBeVisible();
-    await expect(page.getByText("3 of 4 voters")).toBeVisible();
+    await expect(standing(page)).toHaveText("Approved by ada, ben, cyd and kim.");
+    await expect(page.getByText("3 of the cluster's 4 nodes")).toBeVisible();
   }
   const votes = (await cluster.events(roundId, "agora.resolved")).filter((event) => event.type === "agora.voted");
   expect(votes.map(({ data }) => [data.agentId, data.choice].join(" ")).sort()).toEqual(["ada yes", "ben yes", "cyd yes", "kim yes", "lee no"]);
@@ -48,7 +48,7 @@ test("two people and three agents go from enrolment to a verified proof while th
   await test.step("the three voters that are left certify a contested round, which Kim opens", async () => {
     await kim.getByRole("link", { name: "Decisions" }).click();
     await kim.getByRole("link", { name: "New decision" }).click();
-    await kim.getByRole("radio", { name: "Deliberatic" }).check();
+    await kim.getByRole("radio", { name: "Debate" }).check();
     await kim.getByLabel("Question").fill("Which region?");
     await kim.getByLabel("Allowed answers").fill("north\nsouth");
     for (const name of everyone) await kim.getByRole("checkbox", { name }).check();
@@ -58,21 +58,25 @@ test("two people and three agents go from enrolment to a verified proof while th
 
     await argue(cluster, "ada", "position", { round, answer: "north", evidence: evidence(0.9), final: true });
     await argue(cluster, "ben", "position", { round, answer: "south", evidence: evidence(0.6), final: true });
+    await expect(standing(kim)).toContainText("“north” leads clearly.");
+    await openDetails(kim);
     await expect(kim.getByText("0.27 > τ")).toBeVisible();
     await kim.getByRole("radio", { name: "south by ben" }).check();
-    await button(kim, "State position").click();
+    await button(kim, "Send answer").click();
     await expect(kim.getByText("0.03 ≤ τ")).toBeVisible();
     await expect(kim.getByText(/If the weight of .* would win/s)).toBeVisible();
+    await button(kim, "Nothing to add").click();
 
     await button(lee, "Next request").tap();
     await lee.getByLabel("Reason").fill("not my field");
     await button(lee, "Decline").tap();
     await argue(cluster, "cyd", "done", { round });
     await phase(cluster, round).toBe("prepare");
+    await expect(kim.getByText("You can add evidence")).toBeVisible();
     await button(kim, "Nothing to add").click();
     await Promise.all(agents.map((who) => argue(cluster, who, "done", { round })));
     await expect(verified(kim)).toBeVisible();
-    await expect(kim.getByText("3 of 4 voters committed")).toBeVisible();
+    await expect(kim.getByText("3 of 4 voting nodes committed")).toBeVisible();
     await expect(kim.locator(".signers li")).toHaveCount(3);
   });
 

@@ -1,5 +1,5 @@
 import type { Cluster } from "./cluster.js";
-import { agents, open, propose, toolCall } from "./decisions.js";
+import { agents, clearRound, open, propose, toolCall } from "./decisions.js";
 import { button, expect, test } from "./fixtures.js";
 
 /** The extended form has 10,000 rounds, and also measures the page's longest task. */
@@ -63,19 +63,39 @@ test("the list finds a tool call, follows its outcome, and adds new decisions on
   await open(cluster, "Which pump?", agents);
   const page = await signIn("kim");
   await page.getByRole("link", { name: "Decisions" }).click();
-  await expect(page.locator("tbody a")).toHaveText(["Which pump?", "files › move_file"]);
+  await expect(page.locator("tbody a")).toHaveText(["Which pump?", "move_file on files"]);
 
   await open(cluster, "Which valve?", agents);
   await cluster.act("ben", "agora.vote", { roundId, choice: "yes" });
-  await expect(page.locator("tbody .badge")).toHaveText(["Collecting", "Approved"]);
+  await expect(page.locator("tbody .badge")).toHaveText(["Arguing", "Approved", "No report"]);
   await button(page, "Show 1 new").click();
   await expect(page.locator("tbody tr")).toHaveCount(3);
   await page.getByLabel("State").selectOption("Ended");
-  await expect(page.locator("tbody a")).toHaveText(["files › move_file"]);
+  await expect(page.locator("tbody a")).toHaveText(["move_file on files"]);
   await page.getByLabel("State").selectOption("Open");
   await expect(page.locator("tbody a")).toHaveText(["Which valve?", "Which pump?"]);
   await page.getByLabel("Search").fill("/SRV/a");
   await expect(page.getByText("No decision matches")).toBeVisible();
   await page.getByLabel("State").selectOption("Ended");
-  await expect(page.locator("tbody a")).toHaveText(["files › move_file"]);
+  await expect(page.locator("tbody a")).toHaveText(["move_file on files"]);
+});
+
+test("a debate is found by its answer, and the address keeps the search and the filters", async ({ cluster, signIn }) => {
+  await clearRound(cluster, "Which one?");
+  await open(cluster, "Which valve?", agents);
+  const page = await signIn("kim");
+  await page.getByRole("link", { name: "Decisions" }).click();
+  await page.getByLabel("Kind").selectOption("Debate");
+  await page.getByLabel("Search").fill("PUMP a");
+  await expect(page).toHaveURL(/#\/decisions\?search=PUMP\+a&kind=deliberatic$/);
+  await page.reload();
+  await expect(page.locator("tbody tr")).toHaveText([/Decided\s+Which one\? Answer: “pump A”/]);
+  await expect(page.getByLabel("Kind")).toHaveValue("deliberatic");
+  await page.getByRole("link", { name: "Which one?" }).click();
+  await expect(page).toHaveTitle("Which one? · deliberd");
+  await page.goBack();
+  await expect(page.getByLabel("Search")).toHaveValue("PUMP a");
+  await page.getByRole("link", { name: "Decisions" }).click();
+  await expect(page.locator("tbody tr")).toHaveCount(2);
+  await expect(page).toHaveTitle("Decisions · deliberd");
 });

@@ -30,7 +30,7 @@ test("the npm MCP client completes OAuth, votes, refreshes its token, and stops 
   await page.getByLabel("Sign-in link").fill(await cluster.cli("console", "--as", "kim", "--no-open"));
   await button(page, "Sign in").click();
   await expect(page.getByText("Test <b>client</b>")).toBeVisible();
-  await page.getByLabel("ACP proposals").uncheck();
+  await page.getByLabel("Ask for reviews").uncheck();
   await first.finishAuth((await app.answer(page, "Allow")).get("code") ?? "");
   expect(app.saved?.scope).toBe("read agora bounce deliberatic");
 
@@ -49,7 +49,7 @@ test("the npm MCP client completes OAuth, votes, refreshes its token, and stops 
   expect((await cluster.events(roundId, "agora.resolved")).find(({ type }) => type === "agora.voted")?.data.agentId).toBe("kim");
 
   await page.goto(`${cluster.url}/#/devices`);
-  await expect(page.getByText("Reads, and acts in Agora, Bounce, Deliberatic")).toBeVisible();
+  await expect(page.getByText("Reads, and acts in votes, documents, debates")).toBeVisible();
   await button(page, /^Revoke: Test/).click();
   await button(page, /^Yes, revoke/).click();
   await expect(page.getByText("None yet")).toBeVisible();

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { AcpView, AgoraView, BounceView, Explanation, RoundView } from "../src/decisions/wire.js";
 import { bounceRun, clearRound, contestedRound, propose, submit, toolCall } from "./decisions.js";
-import { button, expect, forge, test, verified } from "./fixtures.js";
+import { button, expect, forge, openDetails, test, verified } from "./fixtures.js";
 
 const otherGenesis = join(import.meta.dirname, "../../proof/evidence/testdata/genesis.json");
 
@@ -32,6 +32,7 @@ test("a forged response is refused with the reason", async ({ cluster, signIn })
 
   await refuses<AgoraView>(agora, "agora.get", (v) => set(v.resolution, { outcome: "approved" }), 'reports the outcome "approved", but the proof shows "rejected"');
   await refuses<AgoraView>(agora, "agora.get", (v) => set(v.resolution?.tally, { yesWeight: 5 }), "resolution");
+  await refuses<AgoraView>(agora, "agora.get", (v) => set(v.approval, { approved_by: ["kim"] }), "he approval");
   await refuses<AgoraView>(agora, "agora.get", (v) => set(v.proposal.action, { tool: "read_file" }), "an action with the hash");
   await refuses<Proof>(agora, "node.proof", (p) => set(p.leaf.text.data.resolution, { outcome: "approved" }), "does not hash to its hash");
   await refuses<Proof>(agora, "node.proof", (p) => set(p, otherProof), "reports the event");
@@ -58,7 +59,7 @@ test("a forged response is refused with the reason", async ({ cluster, signIn })
 
     await forge(page, "deliberatic.export", (file) => set(file, { signed: undefined }));
     await page.goto(`/#/decisions/${round}`);
-    await expect(page.locator(".meta .badge")).toHaveText(["Reported: verdict", "Not verified"]);
+    await expect(page.locator(".meta .badge")).toHaveText(["Reported: decided", "Not verified"]);
     await page.unrouteAll({ behavior: "wait" });
   });
 });
@@ -72,24 +73,28 @@ test("an export is verified offline against a pinned genesis, and a changed one 
 
   await page.goto(`${cluster.url}/#/verify`);
   await pin(cluster.file("wrong.json", "{}"));
-  await expect(page.getByRole("alert")).toContainText("bad_genesis");
+  await expect(page.getByRole("alert")).toContainText("This is not a genesis file");
+  await pin(join(cluster.dir, "round.json"));
+  await expect(page.getByRole("alert").locator("strong")).toHaveText("This is an export or a proof, not a genesis file");
   await pin(otherGenesis);
   await page.context().setOffline(true);
   await check("elsewhere.json", exported);
   await expect(page.getByRole("heading", { name: "Refused: elsewhere.json" })).toBeVisible();
+  await expect(page.getByRole("alert")).toContainText("from another cluster");
 
-  await button(page, "Unpin").click();
+  await button(page, "Change").click();
   await pin(cluster.genesis);
   await check("round.json", exported);
   await expect(page.getByText("Verified: round.json")).toBeVisible();
+  await openDetails(page);
   await expect(page.getByText("PBFT certificate")).toBeVisible();
   await check("proof.json", readFileSync(join(cluster.dir, "leaf.json")));
   await expect(page.getByText("Verified: proof.json")).toBeVisible();
 
   const at = exported.lastIndexOf("Frankfurt");
   const changes: [string | Buffer, RegExp][] = [
-    [`${exported.slice(0, at)}Frankfort${exported.slice(at + 9)}`, /bytes \d+ to \d+: /],
-    [exported.replace("Frankfurt", "Frankfort"), /leaf|hash/i],
+    [`${exported.slice(0, at)}Frankfort${exported.slice(at + 9)}`, /^\s*This file was changed.*bytes \d+ to \d+: /s],
+    [exported.replace("Frankfurt", "Frankfort"), /^\s*This file was changed/],
     [exported.slice(0, 500), /wrong_evidence/],
     [Buffer.from([0xff, 0xfe, 0]), /not UTF-8/],
   ];

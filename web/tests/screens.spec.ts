@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { inspect, pictures } from "./accessibility.js";
 import type { Cluster } from "./cluster.js";
-import { bounceRun, clearRound, contestedRound, debate, propose, submit, toolCall } from "./decisions.js";
-import { button, expect, forge, phone, test } from "./fixtures.js";
+import { bounceRun, clearRound, contestedRound, debate, propose, secret, submit, toolCall } from "./decisions.js";
+import { button, expect, forge, openDetails, phone, test } from "./fixtures.js";
 
 test.use({ voters: pictures ? 4 : 1 });
 
@@ -24,12 +24,15 @@ async function populate(cluster: Cluster) {
   const live = await debate(cluster, "Which region for the orders database?", ["ada", "ben", "cyd", "kim"]);
   const edits = [{ oldText: "replicas: 3\nresources:\n  memory: 512Mi\n  cpu: 500m\ntimeout: 30s", newText: "replicas: 6\nresources:\n  memory: 1Gi\n  cpu: 500m\ntimeout: 30s\nretries: 2" }];
   const edit = await propose(cluster, { ...toolCall("edit_file", { path: "/srv/deploy/checkout.yaml", edits }), reason: "it changes production" }, ["ben", "kim", "lee"],
-    { vetoers: ["kim"], quorum: { type: "count", value: 2 }, timeoutMs: 600_000 }, "gate");
+    { vetoers: ["kim"], quorum: undefined, approvals: 2, timeoutMs: 600_000 }, "gate");
   await cluster.act("ben", "agora.vote", { roundId: edit, choice: "yes", reason: "Matches the load test." });
-  await propose(cluster, toolCall("write_file", { path: "/srv/reports/invoice\u202Efdp.sh", content: "#!/bin/sh\necho\u200B done\n" }), ["kim"], { timeoutMs: 1_800_000 }, "gate");
+  await propose(cluster, toolCall("write_file", { path: "/srv/reports/invoice\u202Efdp.sh", content: "#!/bin/sh\necho\u200B done\n", token: secret }), ["kim"], { timeoutMs: 1_800_000 }, "gate");
   await submit(cluster, toolCall("run_query", { sql: "DELETE FROM sessions WHERE seen < now() - interval '90 days'" }, "postgres"), { escalate_policy: "deletes", expires_in_ms: 3_000_000 }, "gate");
+  const failed = await submit(cluster, toolCall("move_file", { destination: "/srv/b", source: "/srv/reports/2026.csv" }, "secure-filesystem-server"), { escalate_policy: "moves" }, "gate");
+  await cluster.act("lee", "acp.resolve", { proposal_id: failed, outcome: "approved" });
+  await cluster.act("gate", "gate.report", { subject: failed, result: "failed" });
   await cluster.cli("evidence", "export", contested, "--out", "round.json");
-  return { agora, acp, contested, live, bounce };
+  return { agora, acp, contested, live, bounce, failed };
 }
 
 for (const [size, device] of Object.entries({ wide: {}, narrow: phone })) {
@@ -54,18 +57,24 @@ for (const [size, device] of Object.entries({ wide: {}, narrow: phone })) {
       await expect(button(page, answer)).toBeEnabled();
       await inspect(page, `inbox-${name}`);
     }
-    await visit("agora", `/decisions/agora/${made.agora}`, "verified the outcome, the tally, the proposer");
-    await visit("acp", `/decisions/acp/${made.acp}`, "verified the outcome, the tally, the domain");
-    await visit("round-live", `/decisions/deliberatic/${made.live}`, "What would change the result");
+    await visit("agora", `/decisions/agora/${made.agora}`, "verified the outcome, the count, who asked");
+    await visit("acp", `/decisions/acp/${made.acp}`, "verified the outcome, the count and");
+    await visit("round-live", `/decisions/deliberatic/${made.live}`, "Send answer");
+    await button(page, "Challenge").first().click();
+    await inspect(page, "round-challenge");
+    await visit("call-failed", `/decisions/acp/${made.failed}`, "verified the outcome");
     await visit("round", `/decisions/deliberatic/${made.contested}`, "verified the question");
-    await visit("bounce", `/decisions/bounce/${made.bounce}`, "verified the outcome, the parties");
+    expect(await page.locator("main").innerText()).not.toMatch(/[στρ]|path|PBFT|Deliberatic|epoch/);
+    await openDetails(page);
+    await inspect(page, "round-details");
+    await visit("bounce", `/decisions/bounce/${made.bounce}`, "verified the outcome, the authors");
     await visit("missing", "/decisions/agora/ada/none", "not_found");
     await visit("new-agora", "/decisions/new", "May veto");
-    for (const protocol of ["Deliberatic", "ACP", "Bounce"]) {
+    for (const protocol of ["Debate", "Review", "Document"]) {
       await page.getByRole("radio", { name: protocol }).check();
       await inspect(page, `new-${protocol.toLowerCase()}`);
     }
-    await visit("reputation", "/reputation", "Brier score");
+    await visit("reputation", "/reputation", "Influence");
     await visit("reputation-ada", "/reputation/ada", "Latest changes");
     await visit("cluster", "/cluster", "No change of the nodes");
     await forge<unknown[]>(page, "node.guilt", (proofs) => proofs.push({ node_id: "12D3KooWEi5ZhNTXcrr3ZT1fX7S7KqwJxV7R15nMZXmTubG48NeQ", logs: {} }));
@@ -75,7 +84,7 @@ for (const [size, device] of Object.entries({ wide: {}, narrow: phone })) {
     await visit("cluster-trouble", "/cluster", "Upgrade to version 3");
     await visit("devices", "/devices", "This device");
     await visit("not-found", "/nothing", "There is no such page");
-    await visit("verify-empty", "/verify", "Pin a genesis first");
+    await visit("verify-empty", "/verify", "Choose a cluster first");
     await page.getByLabel("genesis.json").setInputFiles(cluster.genesis);
     await page.getByLabel("an export or a proof").setInputFiles(join(cluster.dir, "round.json"));
     await visit("verify", "/verify", "Verified: round.json");

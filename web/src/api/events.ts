@@ -1,7 +1,8 @@
 import { current, onIdentity, token, watchRevocation } from "../identity/index.js";
 import { ApiError, httpError } from "./errors.js";
-import { sleep, withFailover, type Attempt } from "./nodes.js";
+import { home, sleep, withFailover, type Attempt } from "./nodes.js";
 import { messages } from "./sse.js";
+import { Turn } from "./turn.js";
 import type { LogEvent } from "./types.js";
 
 interface Subscriber {
@@ -9,14 +10,31 @@ interface Subscriber {
   onStart: (() => void) | undefined;
 }
 
+/** One message of the stream, as the tab that reads it passes it on. */
+interface Step {
+  reader: string | undefined;
+  /** The position before this message. */
+  after: number;
+  id: number;
+  event?: LogEvent;
+}
+
 const subscribers = new Set<Subscriber>();
 let running: AbortController | undefined;
 /** The last leaf seen. Any node resumes after it. */
-let position: string | undefined;
+let position: number | undefined;
+
+// One visible tab reads the stream for all.
+const turn = new Turn(`events ${home}`, 1, () => {
+  running?.abort();
+  if (turn.held) void follow((running = new AbortController()).signal);
+});
+const otherTabs = new BroadcastChannel(`deliberd-events ${home}`);
+otherTabs.onmessage = ({ data }: MessageEvent<Step>) => needed() && data.reader === current()?.id && take(data);
 
 /**
  * Calls onEvent for each attested event from now on, once and in order, also across a failover.
- * onStart is called if the stream had to be opened first: reload then whatever was read before.
+ * onStart is called when the stream begins, and if this tab may have missed events: reload then whatever was read before.
  * Returns a function that unsubscribes.
  */
 export function subscribe(onEvent: (event: LogEvent) => void, onStart?: () => void): () => void {
@@ -29,16 +47,11 @@ export function subscribe(onEvent: (event: LogEvent) => void, onStart?: () => vo
   };
 }
 
-/** Browsers open at most six connections to a host, so subscribers share one stream, and a hidden tab closes it. */
+const needed = () => subscribers.size > 0 && current() !== undefined;
+
 function update() {
-  const needed = subscribers.size > 0 && current() !== undefined;
-  if (!needed) position = undefined;
-  if (needed && !document.hidden) {
-    if (!running) void follow((running = new AbortController()).signal);
-  } else {
-    running?.abort();
-    running = undefined;
-  }
+  if (!needed()) position = undefined;
+  turn.want(needed() && !document.hidden);
 }
 
 document.addEventListener("visibilitychange", update);
@@ -57,19 +70,25 @@ async function follow(signal: AbortSignal) {
 
 /** Reads one node's stream until it ends. If the node has cut it, the next request gets the reason. */
 const read = (signal: AbortSignal): Attempt<void> => async (request) => {
+  const reader = current()?.id;
   const response = await request(position === undefined ? "/events" : `/events?since=${position}`, { headers: { Authorization: `Bearer ${await token()}` } });
   if (!response.ok || !response.body) throw await httpError(response);
   for await (const { id, event, data } of messages(response.body)) {
     if (id === undefined || signal.aborted) continue;
-    const first = position === undefined;
-    position = id;
-    if (first) notify((s) => s.onStart?.());
-    if (event && data) {
-      const parsed = JSON.parse(data) as LogEvent;
-      notify((s) => s.onEvent(parsed));
-    }
+    const step: Step = { reader, after: position ?? Number(id), id: Number(id), event: event && data ? (JSON.parse(data) as LogEvent) : undefined };
+    otherTabs.postMessage(step);
+    take(step);
   }
 };
+
+/** While the stream passes to another tab, a message can arrive twice, or one can be missed. */
+function take({ after, id, event }: Step) {
+  if (position !== undefined && id <= position) return;
+  const missed = position === undefined || after > position;
+  position = id;
+  if (missed) notify((s) => s.onStart?.());
+  if (event) notify((s) => s.onEvent(event));
+}
 
 /** A subscriber's exception must not look like a failure of the node. */
 function notify(tell: (subscriber: Subscriber) => void) {

@@ -1,47 +1,73 @@
 import { html, nothing } from "lit";
 import { bar, legend } from "../ui/charts.js";
 import { count, number, words } from "../ui/format.js";
-import { badge, card, notice, type Tone } from "../ui/layout.js";
+import { badge, card, type Tone } from "../ui/layout.js";
 import { table } from "../ui/table.js";
 import { text } from "../ui/text.js";
+import { awaitingApprovals, doneBy, type Standing } from "./status.js";
 import type { AgoraView } from "./wire.js";
 
-const choices: Record<string, Tone> = { yes: "good", no: "bad" };
+const choices: Record<string, [label: string, tone: Tone]> = { yes: ["Approved", "good"], no: ["Rejected", "bad"], abstain: ["Abstained", "neutral"] };
 
-/** What follows from the votes. */
-export function agoraRule(view: AgoraView, gated: boolean): string {
-  const { votesNeeded: needed, tally, proposal } = view;
-  const veto = proposal.vetoers?.length ? " A veto stops it." : "";
-  if (gated) return `The call runs once ${number(needed)} of ${count(tally.votersRegistered, "voter")} ${needed === 1 ? "approves" : "approve"}.${veto} Otherwise it is not executed.`;
+/** A principal may be called "constructor". */
+const own = <T>(byPrincipal: Record<string, T> | undefined, id: string) => (byPrincipal && Object.hasOwn(byPrincipal, id) ? byPrincipal[id] : undefined);
+
+const voteOf = (view: AgoraView, voter: string) => own(view.votes, own(view.castBy, voter) ?? voter);
+
+export const whoChose = (view: AgoraView, choice: string) => view.proposal.voters.filter((voter) => voteOf(view, voter)?.choice === choice);
+
+function open(view: AgoraView, gated: boolean): Standing {
+  const { votesNeeded, tally, proposal } = view;
+  const vetoers = proposal.vetoers?.filter((who) => who !== view.proposerId) ?? [];
+  const veto = vetoers.length > 0 ? " A veto stops it." : "";
+  const some = (n: number) => (tally.votersRegistered === 1 ? "its one voter" : `${number(n)} of ${count(tally.votersRegistered, "voter")}`);
+  // Below state-machine version 3, a gate counts the approvals itself.
+  const needed = proposal.approvals ?? (gated && !view.autoEvaluate ? votesNeeded : undefined);
+  if (needed) {
+    const more = `${gated ? "The call runs" : "It passes"} once ${some(needed)} ${needed === 1 ? "approves" : "approve"}.${veto}`;
+    return { headline: awaitingApprovals(needed, whoChose(view, "yes")), more };
+  }
+  const left = votesNeeded - tally.votesCast;
   const when = view.autoEvaluate ? "It is decided as soon as" : "It can be closed once";
-  return `${when} ${number(needed)} of ${count(tally.votersRegistered, "voter")} ${needed === 1 ? "has" : "have"} voted, and is approved if yes outweighs no.${veto}`;
+  return {
+    headline: left > 0 ? `Waiting for ${count(left, tally.votesCast > 0 ? "more vote" : "vote")}.` : "Enough have voted. Waiting for the vote to be closed.",
+    more: `${when} ${some(votesNeeded)} ${votesNeeded === 1 ? "has" : "have"} voted, and passes if approvals outweigh rejections.${veto}`,
+  };
+}
+
+export function agoraStanding(view: AgoraView, gated: boolean): Standing {
+  if (!view.resolution) return open(view, gated);
+  const { outcome, veto } = view.resolution;
+  const [yes, no] = [whoChose(view, "yes"), whoChose(view, "no")];
+  const { approvals } = view.proposal;
+  const shortfall = approvals ? `It needed ${count(approvals, "approval")} and got ${number(yes.length)}.` : undefined;
+  if (veto) return { headline: doneBy(veto.agentId === view.proposerId ? "Withdrawn" : "Vetoed", [veto.agentId]), more: veto.reason };
+  if (outcome === "approved") return { headline: doneBy("Approved", view.approval?.approved_by ?? yes), more: no.length > 0 ? doneBy("Opposed", no) : undefined };
+  if (outcome === "rejected") return { headline: doneBy("Rejected", no), more: shortfall ?? "Approvals did not outweigh rejections." };
+  return { headline: "Time ran out before it was decided.", more: shortfall };
 }
 
 export function agoraTally(view: AgoraView) {
   const tally = view.resolution?.tally ?? view.tally;
-  const weightOf = (voter: string) => own(view.proposal.weights, voter) ?? 1;
-  const whole = view.proposal.voters.reduce((sum, voter) => sum + weightOf(voter), 0);
+  const { voters, weights, approvals } = view.proposal;
+  const weightOf = (voter: string) => own(weights, voter) ?? 1;
+  const whole = voters.reduce((sum, voter) => sum + weightOf(voter), 0);
   const vetoes = view.resolution ? [view.resolution.veto ?? []].flat() : view.vetoes;
-  const rows = view.proposal.voters.map((voter) => {
-    const delegate = own(view.castBy, voter);
-    const vote = own(view.votes, delegate ?? voter);
+  const vetoRows = vetoes.map((veto) => [html`${text(veto.agentId)}<div class="reason">${text(veto.reason ?? "")}</div>`, badge(veto.agentId === view.proposerId ? "Withdrew it" : "Vetoed", "bad")]);
+  const rows = voters.filter((voter) => voteOf(view, voter) ?? !vetoes.some((veto) => veto.agentId === voter)).map((voter) => {
+    const [delegate, vote] = [own(view.castBy, voter), voteOf(view, voter)];
     return [
-      html`${text(voter)}${weightOf(voter) === 1 ? nothing : html` <span class="muted">× ${number(weightOf(voter))}</span>`}
+      html`${text(voter)}${weightOf(voter) === 1 ? nothing : html` <span class="muted">counts ${number(weightOf(voter))} times</span>`}
         <div class="reason">${delegate ? html`Cast by ${text(delegate)}. ` : nothing}${text(vote?.reason ?? "")}</div>`,
-      vote ? badge(words(vote.choice), choices[vote.choice]) : html`<span class="muted">No vote</span>`,
+      vote ? badge(...(choices[vote.choice] ?? [words(vote.choice), "neutral"])) : html`<span class="muted">${view.resolution ? "Did not answer" : "Has not answered"}</span>`,
     ];
   });
   return card(
     "Votes",
-    html`${vetoes.map((veto) => notice("warn", html`Vetoed by ${text(veto.agentId)}`, text(veto.reason ?? "")))}
-      <div>
-        ${bar([[tally.yesWeight, "good"], [tally.noWeight, "bad"], [tally.abstainWeight, "neutral"]], whole)}
-        ${legend([["Yes", number(tally.yesWeight), "good"], ["No", number(tally.noWeight), "bad"], ["Abstain", number(tally.abstainWeight), "neutral"]])}
+    html`<div>
+        ${bar([[tally.yesWeight, "good"], [tally.noWeight, "bad"], [tally.abstainWeight, "neutral"]], whole, approvals)}
+        ${legend([["Approved", number(tally.yesWeight), "good"], ["Rejected", number(tally.noWeight), "bad"], ["Abstained", number(tally.abstainWeight), "neutral"]])}
       </div>
-      ${table("Voters", ["Voter", ">Vote"], rows)}`,
-    html`<span class="muted">${number(tally.votesCast)} cast, quorum ${number(view.votesNeeded)}</span>`,
+      ${table("Voters", ["Voter", ">Answer"], [...vetoRows, ...rows])}`,
   );
 }
-
-/** A principal may be called "constructor". */
-const own = <T>(byPrincipal: Record<string, T> | undefined, id: string) => (byPrincipal && Object.hasOwn(byPrincipal, id) ? byPrincipal[id] : undefined);

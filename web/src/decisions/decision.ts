@@ -1,11 +1,11 @@
-import { query } from "../api/index.js";
+import { ApiError, query } from "../api/index.js";
 import { shorten, words } from "../ui/format.js";
-import type { Tone } from "../ui/layout.js";
 import { callName, readToolCall, summarize } from "../ui/toolcall.js";
-import { isObject } from "../ui/value.js";
-import type { AcpView, AgoraView, BounceEntry, BounceView, RoundView } from "./wire.js";
+import { inline, isObject } from "../ui/value.js";
+import type { AcpView, AgoraView, Approval, BounceEntry, BounceView, CallResult, RoundView } from "./wire.js";
 
-export const kindNames = { agora: "Agora", acp: "ACP", deliberatic: "Deliberatic", bounce: "Bounce" };
+export const kindNames = { agora: "Vote", acp: "Review", deliberatic: "Debate", bounce: "Document" };
+export const protocolNames = { agora: "Agora", acp: "ACP", deliberatic: "Deliberatic", bounce: "Bounce" };
 export type Kind = keyof typeof kindNames;
 export const isKind = (name: string): name is Kind => Object.hasOwn(kindNames, name);
 
@@ -22,6 +22,13 @@ export interface Summary {
   /** The phase while it is open, then the outcome. */
   status: string;
   ended: boolean;
+  /** It decides a tool call. */
+  call?: boolean;
+  /** The answer that a debate has chosen. */
+  answer?: string;
+  approval?: Approval;
+  /** Absent until the requester of an approved call has reported. */
+  result?: CallResult;
 }
 
 export type Decision = Summary & { deadline?: number; proposal?: unknown } & (
@@ -33,21 +40,20 @@ export type Decision = Summary & { deadline?: number; proposal?: unknown } & (
 
 export const pathOf = (kind: string, id: string) => `/decisions/${kind}/${id.split("/").map(encodeURIComponent).join("/")}`;
 
-const tones: Record<string, Tone> = {
-  approved: "good", verdict: "good", converged: "good", adjudicated: "good",
-  rejected: "bad", vetoed: "bad", stuck: "bad", escalated: "warn", review: "warn",
-};
+/** The status, with the verdict on a tool call given as a vote would give it. An approval that does not count is "not_approved". */
+export function outcomeOf({ status, call, answer, approval }: Summary): string {
+  const outcome = call && status === "verdict" ? (answer === "allow" ? "approved" : "rejected") : status;
+  return outcome === "approved" && approval?.approved === false ? "not_approved" : outcome;
+}
 
-export const toneOf = ({ status, ended }: Pick<Summary, "status" | "ended">) => tones[status] ?? (ended ? "neutral" : "accent");
+export const isApprovedCall = (d: Summary) => d.call === true && outcomeOf(d) === "approved";
 
-const phaseNames: Record<string, string> = { fast: "Confirming", prepare: "Evidence", frozen: "Certifying", review: "In review" };
-
-export const statusName = (status: string) => phaseNames[status] ?? words(status);
+export const typeName = (d: Summary) => (d.call ? "Tool call" : kindNames[d.kind]);
 
 /** A title for a proposal: the tool that it calls, or its own title, or its fields. */
-export function describe(proposal: unknown, otherwise: string): Pick<Summary, "title" | "detail"> {
+export function describe(proposal: unknown, otherwise: string): Pick<Summary, "title" | "detail" | "call"> {
   const call = readToolCall(proposal);
-  if (call) return { title: callName(call), detail: summarize(call.arguments) };
+  if (call) return { title: callName(call), detail: summarize(call.arguments), call: true };
   if (!isObject(proposal) || Object.keys(proposal).length === 0) return { title: otherwise };
   const { title, ...rest } = proposal;
   return typeof title === "string" && title ? { title: shorten(title, 200), detail: summarize(rest) } : { title: summarize(proposal) };
@@ -62,7 +68,7 @@ const fetchers: Record<Kind, (id: string) => Promise<Decision>> = {
     const { action, createdAt, timeoutMs } = view.proposal;
     return {
       kind: "agora", id, view, proposal: action, ...describe(action, id), by: view.proposerId, domain: view.domain, opened: createdAt,
-      deadline: timeoutMs && createdAt + timeoutMs, status: view.resolution?.outcome ?? "pending", ended: Boolean(view.resolution),
+      deadline: timeoutMs && createdAt + timeoutMs, status: view.resolution?.outcome ?? "pending", ended: Boolean(view.resolution), approval: view.approval,
     };
   },
   async acp(id) {
@@ -71,7 +77,7 @@ const fetchers: Record<Kind, (id: string) => Promise<Decision>> = {
     return {
       kind: "acp", id, view, proposal: view.payload, ...describe(view.payload, `${words(view.type)} in ${view.domain}`), by: view.author, domain: view.domain,
       opened: Date.parse(view.created_at), deadline: status === "pending" && view.expires_at ? Date.parse(view.expires_at) : undefined,
-      status, ended: status !== "pending" && status !== "escalated",
+      status, ended: status !== "pending" && status !== "escalated", approval: view.decisions.at(-1)?.approval,
     };
   },
   async deliberatic(id) {
@@ -79,7 +85,8 @@ const fetchers: Record<Kind, (id: string) => Promise<Decision>> = {
     const { round, state, verdict } = view;
     return {
       kind: "deliberatic", id, view, proposal: round.task, ...describe(readToolCall(round.task) && round.task, round.title), by: round.opener, domain: round.domain,
-      opened: round.opened_ms, deadline: state.deadline_ms, status: verdict?.status ?? state.phase, ended: Boolean(verdict) || !openPhases.includes(state.phase),
+      answer: verdict?.winner ? inline(verdict.answer) : undefined, opened: round.opened_ms, deadline: state.deadline_ms, status: verdict?.status ?? state.phase, ended: Boolean(verdict) || !openPhases.includes(state.phase),
+      approval: verdict ? state.approval : undefined,
     };
   },
   async bounce(id) {
@@ -93,3 +100,21 @@ const fetchers: Record<Kind, (id: string) => Promise<Decision>> = {
 };
 
 export const fetchDecision = (kind: Kind, id: string) => fetchers[kind](id);
+
+/** What the requester of an approved call has reported. It is absent if there is no report, or none that the person may read. */
+export async function fetchResult(d: Summary): Promise<CallResult | undefined> {
+  if (!isApprovedCall(d)) return undefined;
+  try {
+    return (await query<{ result?: CallResult }>("gate.get", { gate: d.by, subject: d.id })).result;
+  } catch (error) {
+    if (error instanceof ApiError && !error.transient) return undefined;
+    throw error;
+  }
+}
+
+/** A decision as a list shows it. */
+export async function fetchSummary(kind: Kind, id: string): Promise<Summary> {
+  const { title, detail, by, opened, status, ended, call, answer, approval } = await fetchDecision(kind, id);
+  const summary = { kind, id, title, detail, by, opened, status, ended, call, answer, approval };
+  return { ...summary, result: await fetchResult(summary) };
+}

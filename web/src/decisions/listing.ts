@@ -1,6 +1,6 @@
 import { query } from "../api/index.js";
 import { words } from "../ui/format.js";
-import { fetchDecision, type Kind, type Summary } from "./decision.js";
+import { fetchSummary, type Kind, type Summary } from "./decision.js";
 import type { AgoraResolution, BounceStatus } from "./wire.js";
 
 export interface Filter {
@@ -108,8 +108,7 @@ export async function refresh(rows: Row[], progress: () => void, signal: AbortSi
   while (due.length > 0 && !signal.aborted) {
     await Promise.allSettled(due.splice(0, 4).map(async (row) => {
       row.stale = false;
-      const { title, detail, by, status, ended } = await fetchDecision(row.kind, row.id);
-      Object.assign(row, { title, detail, by, status, ended });
+      Object.assign(row, await fetchSummary(row.kind, row.id), { opened: row.opened });
     }));
     progress();
   }

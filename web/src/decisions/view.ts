@@ -5,22 +5,26 @@ import "../inbox/answer.js";
 import { Live } from "../live.js";
 import { check, type Checked } from "../proof/check.js";
 import { ProofError } from "../proof/verifier.js";
-import { attestation, proofFailure } from "../proof/view.js";
+import { attestation, proofFailure, vouching } from "../proof/view.js";
+import { nameTab } from "../title.js";
 import { Component } from "../ui/component.js";
 import { downloadButton } from "../ui/files.js";
 import { icon } from "../ui/icons.js";
-import { badge, card, errorNotice, notice } from "../ui/layout.js";
+import { badge, card, errorNotice, facts, notice, section, technical } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { hasHidden, text } from "../ui/text.js";
 import { ago, timeLeft } from "../ui/time.js";
 import { callArguments, callTitle, readToolCall } from "../ui/toolcall.js";
 import { fields, isObject, jsonValue } from "../ui/value.js";
-import { acpRule, acpTally } from "./acp.js";
-import { agoraRule, agoraTally } from "./agora.js";
-import { bounceHistory, bounceRule, fetchPasses, latestDocument } from "./bounce.js";
-import { fetchDecision, kindNames, pathOf, statusName, toneOf, type Decision, type Kind } from "./decision.js";
-import { RoundParts, roundRule } from "./round.js";
-import type { Ask, BounceEntry, Explanation } from "./wire.js";
+import { acpDetails, acpStanding, acpTally } from "./acp.js";
+import { agoraStanding, agoraTally } from "./agora.js";
+import "./arguments.js";
+import { bounceHistory, bounceStanding, fetchPasses, latestDocument } from "./bounce.js";
+import { fetchDecision, fetchResult, isApprovedCall, outcomeOf, pathOf, protocolNames, typeName, type Decision, type Kind } from "./decision.js";
+import { RoundDetails } from "./round-details.js";
+import { roundAnswers, roundParticipants, roundStanding } from "./round.js";
+import { notApproved, resultNotice, statusBadge, statusName, type Standing } from "./status.js";
+import type { Ask, BounceEntry, CallResult, Explanation } from "./wire.js";
 
 interface Loaded {
   decision: Decision;
@@ -31,13 +35,14 @@ interface Loaded {
 const hidesCharacters = (value: unknown): boolean =>
   typeof value === "string" ? hasHidden(value) : typeof value === "object" && value !== null && Object.entries(value).some((entry) => entry.some(hidesCharacters));
 
-function ruleOf(d: Decision): string {
-  const gated = readToolCall(d.proposal) !== undefined;
+function standingOf({ decision: d, explained }: Loaded): Standing {
+  if (d.approval && outcomeOf(d) === "not_approved") return notApproved(d.approval);
+  const gated = d.call === true;
   switch (d.kind) {
-    case "agora": return agoraRule(d.view, gated);
-    case "acp": return acpRule(d.view, gated);
-    case "deliberatic": return roundRule(d.view) + (gated ? " The call runs only if the verdict is “allow”." : "");
-    case "bounce": return bounceRule(d.view);
+    case "agora": return agoraStanding(d.view, gated);
+    case "acp": return acpStanding(d.view, gated);
+    case "deliberatic": return explained ? roundStanding(d.view, explained, gated) : { headline: "" };
+    case "bounce": return bounceStanding(d.view);
   }
 }
 
@@ -52,12 +57,20 @@ export class DecisionView extends Component {
   /** The check of the very object that is on the page. */
   @state() private proof: { of: Loaded; checked?: Checked; error?: unknown } | undefined;
 
+  /** Set once the requester's report on an approved call has been asked for. */
+  @state() private report: { result?: CallResult } | undefined;
+
   private loaded: Loader<Loaded> = new Loader(this, () => this.load());
   readonly live = new Live(this, this.loaded.reload, (event) => event.subject === this.subject);
 
   private async load(): Promise<Loaded> {
     const last = this.loaded.value;
-    if (last?.decision.ended) return last;
+    const loaded = last?.decision.ended ? last : await this.fetch(last);
+    if (isApprovedCall(loaded.decision)) this.report = { result: await fetchResult(loaded.decision) };
+    return loaded;
+  }
+
+  private async fetch(last: Loaded | undefined): Promise<Loaded> {
     const decision = await fetchDecision(this.kind, this.subject);
     return {
       decision,
@@ -74,6 +87,10 @@ export class DecisionView extends Component {
     check(of.decision, of.explained).then((checked) => settle({ checked }), (error: unknown) => settle({ error }));
   }
 
+  override updated() {
+    if (!this.embedded && this.loaded.value) nameTab(this, this.loaded.value.decision.title);
+  }
+
   private startAgain = () => {
     [this.loaded.value, this.proof] = [undefined, undefined];
     this.loaded.reload();
@@ -87,68 +104,83 @@ export class DecisionView extends Component {
       if (error instanceof ProofError && error.refuted) {
         return html`${this.heading(html`Refused: the result does not verify`)}${proofFailure(error, this.startAgain)}`;
       }
-      return html`<header class="decision-header">${this.renderHeader(decision)}</header>
+      return html`<header class="decision-header">${this.renderHeader(loaded)}</header>
         ${error ? proofFailure(error, this.startAgain) : nothing}
+        ${this.report && isApprovedCall(decision) ? resultNotice(decision.by ?? "", this.report.result) : nothing}
         <div class="decision-body">${this.renderBody(loaded)}</div>
-        <dd-answer .asks=${decision.ended ? [] : this.asks} .document=${decision.kind === "bounce" ? latestDocument(decision.start, loaded.passes) : ""}></dd-answer>`;
+        ${technical(this.renderDetails(loaded))}
+        <dd-answer .asks=${decision.ended ? [] : this.asks} .decision=${decision}
+          .document=${decision.kind === "bounce" ? latestDocument(decision.start, loaded.passes) : ""}></dd-answer>`;
     });
   }
 
   private heading = (title: unknown) => (this.embedded ? html`<h2 class="title">${title}</h2>` : html`<h1>${title}</h1>`);
 
-  private renderHeader(d: Decision) {
+  private renderHeader(loaded: Loaded) {
+    const d = loaded.decision;
     const call = readToolCall(d.proposal);
-    const away = this.asks.some((ask) => ask.call?.caller === "away") ? " The caller is not waiting now; an approval applies to its next retry." : "";
+    const { headline, more = "" } = standingOf(loaded);
+    const away = !d.ended && this.asks.some((ask) => ask.call?.caller === "away") ? " The caller is not waiting now; an approval applies to its next retry." : "";
+    const unproven = d.ended && !this.proof?.checked;
     return html`${this.heading(call ? callTitle(call) : text(d.title))}
+      <p class="standing ${unproven ? "muted" : ""}">${this.proof?.error ? "Reported, but not verified: " : ""}${text(headline)}</p>
+      ${more || away ? html`<p class="follows">${text(more + away)}</p>` : nothing}
       <div class="row meta">
         <span class="row" role="status">${this.renderStatus(d)}</span>
-        <span>${kindNames[d.kind]}${d.domain ? html` in ${text(d.domain)}` : nothing}</span>
-        <span>by <strong>${text(d.by ?? "")}</strong>, ${ago(d.opened)}</span>
+        <span>${typeName(d)} from <strong>${text(d.by ?? "")}</strong>, ${ago(d.opened)}</span>
         ${d.ended ? nothing : html`<span class="row tight">${icon("clock")}${timeLeft(d.deadline ?? this.asks[0]?.deadline_ms)}</span>`}
-        ${this.embedded ? html`<a href="#${pathOf(d.kind, d.id)}">Full page</a>` : html`<code>${text(d.id)}</code>`}
-      </div>
-      ${d.ended ? nothing : html`<p class="follows">${text(ruleOf(d) + away)}</p>`}`;
+        ${this.embedded ? html`<a href="#${pathOf(d.kind, d.id)}">Full page</a>` : nothing}
+      </div>`;
   }
 
   /** An outcome gets its colour only once it is verified. */
   private renderStatus(d: Decision) {
-    const name = statusName(d.status);
-    if (!d.ended) return badge(name, toneOf(d));
-    if (this.proof?.checked?.partial) return html`${badge(name, toneOf(d))}${badge("Only the verdict is verified", "warn")}`;
-    if (this.proof?.checked) return html`${badge(name, toneOf(d))}${badge(html`${icon("shield")}Verified`, "good")}`;
-    return html`${badge(`Reported: ${name.toLowerCase()}`)}${this.proof?.error ? badge("Not verified", "warn") : badge("Verifying…")}`;
+    if (!d.ended) return statusBadge(d);
+    if (this.proof?.checked?.partial) return html`${statusBadge(d)}${badge("Only the answer is verified", "warn")}`;
+    if (this.proof?.checked) return html`${statusBadge(d)}${badge(html`${icon("shield")}Verified`, "good")}`;
+    return html`${badge(`Reported: ${statusName(d).toLowerCase()}`)}${this.proof?.error ? badge("Not verified", "warn") : badge("Verifying…")}`;
   }
 
   private renderBody({ decision: d, explained, passes }: Loaded) {
-    const round = d.kind === "deliberatic" && explained ? new RoundParts(d.view, explained) : undefined;
-    const tallied = d.kind === "agora" || d.kind === "acp";
+    const round = d.kind === "deliberatic" ? d.view : undefined;
     const prompt = d.kind === "bounce" && this.asks.length > 0 ? d.view.prompt : undefined;
-    return html`${round ? html`<div class="across">${round.phases()}</div>` : nothing}
-      <div class="stack">
-        ${this.renderProposal(d)} ${round ? [round.verdict(), round.standing(), round.graph(), round.list()] : nothing}
+    return html`<div class="stack">
+        ${this.renderProposal(d)} ${round && explained ? roundAnswers(round, explained) : nothing}
+        ${round?.arguments.length ? html`<dd-arguments .view=${round} @answered=${this.loaded.reload}></dd-arguments>` : nothing}
         ${d.kind === "bounce" ? bounceHistory(d.view, d.start, passes) : nothing}
-        ${prompt ? card("Rules for your pass", html`<pre>${text(prompt)}</pre>`) : nothing} ${tallied ? this.renderProof(d) : nothing}
+        ${prompt ? card("Rules for your turn", html`<pre>${text(prompt)}</pre>`) : nothing}
       </div>
       <div class="stack">
         ${d.kind === "agora" ? agoraTally(d.view) : nothing} ${d.kind === "acp" ? acpTally(d.view) : nothing}
-        ${round ? [round.flips(), round.participants(), round.certificate(this.proof?.checked?.certificate)] : nothing} ${tallied ? nothing : this.renderProof(d)}
+        ${round ? roundParticipants(round) : nothing} ${this.renderProof(d)}
       </div>`;
   }
 
+  private renderDetails({ decision: d, explained }: Loaded) {
+    const checked = this.proof?.checked;
+    return html`${facts([["Protocol", protocolNames[d.kind]], ["Id", html`<code>${text(d.id)}</code>`], ["Domain", d.domain && text(d.domain)]])}
+      ${d.kind === "acp" ? acpDetails(d.view) : nothing}
+      ${d.kind === "deliberatic" && explained ? new RoundDetails(d.view, explained).render(checked?.certificate) : nothing}
+      ${checked ? section("Signatures", attestation(checked)) : nothing}
+      ${d.proposal === undefined ? nothing : section("JSON", html`<pre>${text(JSON.stringify(d.proposal, null, 2))}</pre>`)}`;
+  }
+
   private renderProposal(d: Decision) {
-    if (d.kind === "acp" && d.view.withheld) return notice("neutral", "This proposal is classified", "Your clearance does not cover its payload or its proof.");
+    if (d.kind === "acp" && d.view.withheld) return notice("neutral", "You may not read this proposal", "Its content and its proof are restricted to others.");
     const call = readToolCall(d.proposal);
     const { question, options } = d.kind === "deliberatic" ? d.view.round : {};
-    if (d.proposal === undefined && !question && !options) return nothing;
+    // The heading has the title already.
+    const rest = isObject(d.proposal) ? Object.fromEntries(Object.entries(d.proposal).filter(([name, value]) => name !== "title" || value !== d.title)) : d.proposal;
+    const said = isObject(rest) ? Object.keys(rest).length > 0 : rest !== undefined;
+    if (!said && !question && !options) return nothing;
     return card(
-      call ? "Arguments of the call" : d.kind === "deliberatic" ? "Question" : "Proposal",
+      call ? "What the tool is given" : d.kind === "deliberatic" ? "Question" : "Proposal",
       html`${hidesCharacters([d.proposal, question, options]) ? notice("warn", "This contains invisible or direction-changing characters", "Each is shown as its code point.") : nothing}
         ${call ? callArguments(call) : nothing}
         ${call?.reason ? html`<p class="muted prose">Why it needs approval: ${text(call.reason)}</p>` : nothing}
         ${question ? html`<p class="prose">${text(question)}</p>` : nothing}
-        ${call || d.proposal === undefined ? nothing : isObject(d.proposal) ? fields(d.proposal) : jsonValue(d.proposal)}
-        ${options && !call ? html`<div class="row"><span class="muted">Options</span>${options.map(jsonValue)}</div>` : nothing}
-        ${d.proposal === undefined ? nothing : html`<details><summary>JSON</summary><pre>${text(JSON.stringify(d.proposal, null, 2))}</pre></details>`}`,
+        ${call || !said ? nothing : isObject(rest) ? fields(rest) : jsonValue(rest)}
+        ${options && !call ? html`<div class="row"><span class="muted">Allowed answers</span>${options.map(jsonValue)}</div>` : nothing}`,
     );
   }
 
@@ -157,7 +189,7 @@ export class DecisionView extends Component {
     if (!checked) return nothing;
     return card(
       "Proof",
-      html`<p>This browser has verified ${checked.covers} against the cluster's genesis. The rest is as the node reports it.</p>${attestation(checked)}`,
+      html`<p>This browser has verified ${checked.covers}. ${vouching(checked)}</p><p class="muted">The rest of this page is as one node reports it.</p>`,
       downloadButton("Download", `${d.id.replace(/[^\w-]/g, "_")}.json`, checked.file),
     );
   }

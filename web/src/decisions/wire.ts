@@ -1,5 +1,12 @@
 // The fields of the node's responses that the console reads. rpc.discover has the full schemas.
 
+/** Who has approved a tool call, or a vote that counts approvals. `approved` can be false although the protocol's outcome is an approval. */
+export interface Approval {
+  approved: boolean;
+  needed: number;
+  approved_by: string[];
+}
+
 export interface AgoraTally {
   yesWeight: number;
   noWeight: number;
@@ -23,7 +30,7 @@ export interface AgoraResolution {
 export interface AgoraView {
   proposerId: string;
   domain?: string;
-  proposal: { action?: unknown; voters: string[]; vetoers?: string[]; weights?: Record<string, number>; timeoutMs?: number; createdAt: number };
+  proposal: { action?: unknown; voters: string[]; vetoers?: string[]; weights?: Record<string, number>; approvals?: number; timeoutMs?: number; createdAt: number };
   votes: Record<string, { choice: string; reason?: string } | undefined>;
   castBy?: Record<string, string | undefined>;
   vetoes: AgoraVeto[];
@@ -31,6 +38,7 @@ export interface AgoraView {
   tally: AgoraTally;
   votesNeeded: number;
   autoEvaluate: boolean;
+  approval?: Approval;
 }
 
 export interface AcpResolution {
@@ -57,7 +65,8 @@ export interface AcpView {
   tally: { responses: number; votes_for: string; votes_against: string };
   escalation?: { reason: string; policy?: string; by?: string; note?: string; responsible?: string };
   resolution_note?: string;
-  decisions: { actor?: string }[];
+  decisions: { actor?: string; approval?: Approval }[];
+  note?: string;
   requires?: { protocol: string; id: string; progress: string }[];
 }
 
@@ -122,7 +131,7 @@ export interface Verdict {
 
 export interface RoundView {
   round: Round;
-  state: { phase: string; deadline_ms?: number; freeze?: { epoch: number }; certificate?: Certificate; phases: { phase: string; at_ms: number }[] };
+  state: { phase: string; deadline_ms?: number; freeze?: { epoch: number }; certificate?: Certificate; approval?: Approval; phases: { phase: string; at_ms: number }[] };
   moderator?: string;
   waiting: string[];
   members: { agent: string; declined?: string; vote?: { winner: string; accept: boolean } }[];
@@ -181,6 +190,9 @@ export interface BounceEntry {
   result?: { pass: number; agent: string; role: string; accepted: boolean; completed: boolean; violations?: { type: string; detail?: string }[]; resolved: number; added: number };
 }
 
+/** What became of a tool call, as its requester reports it. */
+export type CallResult = "ran" | "failed" | "unknown" | "not_run";
+
 export interface Ask {
   ask: string;
   kind: string;
@@ -188,6 +200,7 @@ export interface Ask {
   title: string;
   deadline_ms?: number;
   body_schema?: unknown;
+  from?: string;
   context?: Record<string, unknown>;
   call?: { server: string; tool: string; arguments?: Record<string, unknown>; by: string; caller?: "waiting" | "away" };
 }

@@ -2,6 +2,7 @@ import { html, nothing, type PropertyValues } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
 import { keyed } from "lit/directives/keyed.js";
 import { repeat } from "lit/directives/repeat.js";
+import type { Decision } from "../decisions/decision.js";
 import type { Ask } from "../decisions/wire.js";
 import { act } from "../identity/index.js";
 import { shortcuts } from "../keyboard.js";
@@ -11,12 +12,13 @@ import { Settle } from "../ui/settle.js";
 import { formOf, type Choice } from "./forms.js";
 
 /** What the buttons would sign, apart from the person's input. */
-const meaningOf = (asks: Ask[]) => JSON.stringify(asks.map(({ kind, subject, context }) => [kind, subject, context?.winner, context?.outcome_hash, context?.previous]));
+const meaningOf = (asks: Ask[]) => JSON.stringify(asks.map(({ kind, subject, context }) => [kind, subject, context?.winner, context?.outcome_hash, context?.previous, context?.own_arguments]));
 
 /** The buttons that answer the requests about one subject. It fires "answered" once the cluster has the answer. */
 @customElement("dd-answer")
 export class Answer extends Component {
   @property({ attribute: false }) asks: Ask[] = [];
+  @property({ attribute: false }) decision: Decision | undefined;
   @property() document = "";
   @state() private sending = false;
   @state() private sent = "";
@@ -34,7 +36,7 @@ export class Answer extends Component {
   }
 
   private forms() {
-    return this.asks.toSorted((a, b) => Number(a.kind === "agora.veto") - Number(b.kind === "agora.veto")).map((ask) => ({ kind: ask.kind, ...formOf(ask, this.document) }));
+    return this.asks.toSorted((a, b) => Number(a.kind === "agora.veto") - Number(b.kind === "agora.veto")).map((ask) => ({ kind: ask.kind, ...formOf(ask, this) }));
   }
 
   override willUpdate(changed: PropertyValues<this>) {
@@ -70,11 +72,12 @@ export class Answer extends Component {
 
   override render() {
     const forms = this.forms();
-    if (forms.length === 0 && !this.sent && !this.error && !this.sending) return nothing;
+    // Without buttons there is no bar, and once the decision has ended, its result says more than a receipt.
+    if (forms.length === 0) return this.decision?.ended && !this.error ? nothing : this.renderProgress();
     return html`<form class="answer card" aria-label="Your answer" @submit=${(event: Event) => event.preventDefault()} @keydown=${this.leaveField}>
       ${this.renderProgress()}
       ${repeat(forms, (form) => form.kind, (form) => form.fields)}
-      <div class="answer-row" ?hidden=${forms.length === 0}>
+      <div class="answer-row">
         <input name="reason" aria-label="Reason" placeholder="Reason (optional)" autocomplete="off" maxlength="1024" ?hidden=${!forms.some((form) => form.reason)} />
         <div class="actions">
           ${forms.flatMap((form) => form.choices).map((choice) => this.renderChoice(choice))}
@@ -86,7 +89,7 @@ export class Answer extends Component {
   private renderProgress() {
     if (this.sending) return notice("neutral", "Sending…");
     if (this.error) return errorNotice(this.error);
-    return this.sent ? notice("good", `Signed and recorded: ${this.sent}`) : nothing;
+    return this.sent ? notice("neutral", `Your answer is recorded: ${this.sent}`) : nothing;
   }
 
   private leaveField(event: KeyboardEvent) {

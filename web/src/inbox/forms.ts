@@ -1,5 +1,8 @@
 import { html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
+import { onlyRejection } from "../decisions/acp.js";
+import type { Decision } from "../decisions/decision.js";
+import { evidenceOf, strengthField } from "../decisions/evidence.js";
 import type { Ask } from "../decisions/wire.js";
 import { shorten } from "../ui/format.js";
 import { plain, text } from "../ui/text.js";
@@ -23,6 +26,12 @@ export interface Form {
   /** Whether the answer can have a reason. */
   reason?: boolean;
   choices: Choice[];
+}
+
+/** What the page shows beside a request. `document` is the current text of a Bounce run. */
+interface Shown {
+  decision: Decision | undefined;
+  document: string;
 }
 
 interface Position {
@@ -50,13 +59,9 @@ const radios = (name: string, legend: string, options: [value: string, label: un
 
 const positionLabel = (p: Position): [string, unknown] => [p.id, html`${text(inline(p.answer))} <span class="muted">by ${text(p.author)}</span>`];
 
-const fraction = (name: string, label: string, value: string) =>
-  html`<label class="inline">${label}<input type="number" name=${name} min="0" max="1" step="any" .defaultValue=${value} required /></label>`;
+const argument = (read: Read) => ({ text: read("reason"), evidence: evidenceOf(read("weight")) });
 
-const weightField = fraction("weight", "Weight of your evidence, 0 to 1", "0.5");
-
-/** An item of evidence without uncertainty weighs exactly its value. */
-const argument = (read: Read) => ({ text: read("reason"), evidence: [{ type: "external", value: Number(read("weight")), confidence: 0 }], final: true });
+const done = (round: string): Choice => ({ label: "Nothing to add", action: () => ["deliberatic.done", { round }] });
 
 function parseJson(source: string | undefined, what: string): object | undefined {
   try {
@@ -67,7 +72,8 @@ function parseJson(source: string | undefined, what: string): object | undefined
 }
 
 function positionForm({ subject: round, context }: Ask): Form {
-  const { options, positions = [], facts } = context as RoundContext;
+  const { options, positions = [], facts, own_arguments: own } = context as RoundContext;
+  const decline: Choice = { label: "Decline", needs: ["reason", "Say why you cannot answer."], action: (read) => ["deliberatic.decline", { round, reason: read("reason") }] };
   const stating = (answer: unknown) => positions.find((p) => JSON.stringify(p.answer) === JSON.stringify(answer));
   const optionLabel = (option: unknown, same = stating(option)) => (same ? positionLabel(same)[1] : text(inline(option)));
   const state = (read: Read): [string, object] => {
@@ -80,40 +86,14 @@ function positionForm({ subject: round, context }: Ask): Form {
     reason: true,
     fields: html`${options
       ? radios("answer", "Your answer", options.map((option) => [JSON.stringify(option), optionLabel(option)]))
-      : html`<label>Your answer<input name="answer" autocomplete="off" /><small>To support a position, give the same answer.</small></label>`}
-    ${facts ? html`<label>Facts, as JSON<textarea name="facts" class="mono"></textarea><small>The constitution asks for ${text(inline(facts))}</small></label>` : nothing}${weightField}`,
-    choices: [
-      { label: "State position", style: "primary", needs: ["answer", "Give an answer."], action: state },
-      { label: "Decline", needs: ["reason", "Say why you cannot answer."], action: (read) => ["deliberatic.decline", { round, reason: read("reason") }] },
-    ],
+      : html`<label>Your answer<input name="answer" autocomplete="off" /></label>`}
+    ${facts ? html`<label>Facts, as JSON<textarea name="facts" class="mono"></textarea><small>The rules of this debate ask for ${text(inline(facts))}</small></label>` : nothing}${strengthField}`,
+    choices: [{ label: "Send answer", style: "primary", needs: ["answer", "Give an answer."], action: state }, own?.length ? done(round) : decline],
   };
 }
 
-const done = (round: string): Choice => ({ label: "Nothing to add", action: () => ["deliberatic.done", { round }] });
-
-function challengeForm({ subject: round, context }: Ask): Form {
-  const { positions = [], own_arguments: own = [] } = context as RoundContext;
-  const rivals = positions.filter((p) => !own.includes(p.id));
-  if (rivals.length === 0) return { choices: [done(round)] };
-  return {
-    reason: true,
-    fields: html`${radios("target", "Position to challenge", rivals.map(positionLabel))}${weightField}`,
-    choices: [
-      done(round),
-      { label: "Challenge", style: "danger", needs: ["target", "Choose a position."], action: (read) => ["deliberatic.challenge", { round, target: read("target"), ...argument(read) }] },
-    ],
-  };
-}
-
-function evidenceForm({ subject: round, context }: Ask): Form {
-  const own = (context as RoundContext).own_arguments?.[0];
-  if (!own) return { choices: [done(round)] };
-  const add = (read: Read) => ({ round, argument: own, evidence: argument(read).evidence.map((item) => ({ ...item, source: read("source") })), final: true });
-  return {
-    fields: html`<label>Source of further evidence for your first argument<input name="source" autocomplete="off" /></label>${weightField}`,
-    choices: [done(round), { label: "Add evidence", needs: ["source", "Name the source."], action: (read) => ["deliberatic.evidence", add(read)] }],
-  };
-}
+/** The list of arguments has the buttons with which a person adds to a round. */
+const doneForm = (hint: string) => ({ subject }: Ask): Form => ({ fields: html`<p class="muted">${hint}</p>`, choices: [done(subject)] });
 
 /** The confirmation names the winner and the outcome that the person saw, so the cluster refuses it if either has changed. */
 function confirmForm({ kind, subject: round, context }: Ask): Form {
@@ -127,10 +107,10 @@ function reviewForm({ kind, subject: round, context }: Ask): Form {
   const { winner, positions = [] } = context as RoundContext;
   return {
     reason: true,
-    fields: radios("winner", "Verdict", positions.map(positionLabel), winner),
+    fields: radios("winner", "The answer", positions.map(positionLabel), winner),
     choices: [
-      { label: "Decide", ...yes, needs: ["winner", "Choose a position."], action: (read) => [kind, { round, winner: read("winner"), reason: read("reason") }] },
-      { label: "End without a verdict", ...no, action: (read) => [kind, { round, reason: read("reason") }] },
+      { label: "Decide", ...yes, needs: ["winner", "Choose an answer."], action: (read) => [kind, { round, winner: read("winner"), reason: read("reason") }] },
+      { label: "End without an answer", ...no, action: (read) => [kind, { round, reason: read("reason") }] },
     ],
   };
 }
@@ -141,20 +121,22 @@ function voteForm({ kind, subject: roundId }: Ask): Form {
 }
 
 function respondForm({ kind, subject: proposal_id }: Ask): Form {
-  const respond = (response_type: string): Choice["action"] => (read) => [kind, { proposal_id, response_type, confidence: Number(read("confidence")), reason: read("reason") }];
+  const respond = (response_type: string): Choice["action"] => (read) => [kind, { proposal_id, response_type, confidence: Number(read("confidence")) / 100, reason: read("reason") }];
   return {
     reason: true,
-    fields: fraction("confidence", "Your confidence, 0 to 1", "1"),
-    choices: [{ label: "Endorse", ...yes, action: respond("endorse") }, { label: "Challenge", ...no, action: respond("challenge") }],
+    fields: html`<label class="inline">How sure you are, in percent<input type="number" name="confidence" min="0" max="100" .defaultValue=${"100"} required /></label>`,
+    choices: [{ label: "Approve", ...yes, action: respond("endorse") }, { label: "Reject", ...no, action: respond("challenge") }],
   };
 }
 
-function resolveForm({ kind, subject: proposal_id }: Ask): Form {
+function resolveForm({ kind, subject: proposal_id }: Ask, { decision }: Shown): Form {
   const resolve = (outcome: string): Choice["action"] => (read) => [kind, { proposal_id, outcome, note: read("reason") }];
-  return { reason: true, choices: [{ label: "Approve", ...yes, action: resolve("approved") }, { label: "Reject", ...no, action: resolve("rejected") }] };
+  const reject: Choice = { label: "Reject", ...no, action: resolve("rejected") };
+  if (decision?.kind === "acp" && onlyRejection(decision.view)) return { reason: true, choices: [reject] };
+  return { reason: true, choices: [{ label: "Approve", ...yes, action: resolve("approved") }, reject] };
 }
 
-function passForm({ kind, subject: run, context }: Ask, document: string): Form {
+function passForm({ kind, subject: run, context }: Ask, { document }: Shown): Form {
   return {
     fields: html`<label>Your revision<textarea name="output" class="mono" rows="10" .defaultValue=${document}></textarea></label>`,
     choices: [{ label: "Submit revision", style: "primary", needs: ["output", "Give the whole document."], action: (read) => [kind, { run, previous: context?.previous, output: read("output") }] }],
@@ -173,7 +155,7 @@ const rawForm = ({ kind, body_schema }: Ask): Form => ({
   choices: [{ label: "Sign and send", style: "primary", needs: ["body", "Give the body."], action: (read) => [kind, parseJson(read("body"), "the body") ?? {}] }],
 });
 
-const forms: Record<string, (ask: Ask, document: string) => Form> = {
+const forms: Record<string, (ask: Ask, shown: Shown) => Form> = {
   "agora.vote": voteForm,
   "agora.veto": ({ kind, subject: roundId }) => ({
     reason: true,
@@ -183,14 +165,13 @@ const forms: Record<string, (ask: Ask, document: string) => Form> = {
   "acp.respond": respondForm,
   "acp.resolve": resolveForm,
   "deliberatic.position": positionForm,
-  "deliberatic.done": challengeForm,
-  "deliberatic.evidence": evidenceForm,
+  "deliberatic.done": doneForm("You can challenge or support each argument above. Say when you have finished."),
+  "deliberatic.evidence": doneForm("You can add evidence to your own arguments above. Say when you have finished."),
   "deliberatic.confirm": confirmForm,
   "deliberatic.review": reviewForm,
-  "deliberatic.resolve": ({ kind, subject: round }) => ({ choices: [{ label: "End collecting", action: () => [kind, { round }] }] }),
+  "deliberatic.resolve": ({ kind, subject: round }) => ({ choices: [{ label: "End the arguing for all", action: () => [kind, { round }] }] }),
   "bounce.pass": passForm,
   "coalition.respond": admitForm,
 };
 
-/** The form for a request. `document` is the current text of a Bounce run. */
-export const formOf = (ask: Ask, document: string) => (forms[ask.kind] ?? rawForm)(ask, document);
+export const formOf = (ask: Ask, shown: Shown) => (forms[ask.kind] ?? rawForm)(ask, shown);

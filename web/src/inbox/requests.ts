@@ -23,17 +23,25 @@ function read(ask: Ask): Request {
   const kind = isKind(protocol) && !aboutConstitution.includes(ask.kind) ? protocol : undefined;
   const { action, payload, proposerId, author, starter, question, knock = "" } = (ask.context ?? {}) as Record<string, string | undefined>;
   const label = ask.call ? { title: callName(ask.call), detail: summarize(ask.call.arguments ?? {}) } : { detail: question, ...describe(action ?? payload, ask.title) };
-  return { key: `${kind ?? ask.kind}/${ask.subject}${knock}`, kind, id: ask.subject, ...label, by: ask.call?.by ?? proposerId ?? author ?? starter, deadline: ask.deadline_ms, asks: [ask] };
+  return { key: `${kind ?? ask.kind}/${ask.subject}${knock}`, kind, id: ask.subject, ...label, by: ask.from ?? ask.call?.by ?? proposerId ?? author ?? starter, deadline: ask.deadline_ms, asks: [ask] };
 }
 
-/** The pending requests, the most urgent first. */
-export async function fetchRequests(): Promise<Request[]> {
-  const { asks } = await query<{ asks: Ask[] }>("agent.inbox");
-  return [...Map.groupBy(asks.map(read), (request) => request.key).values()].flatMap((same) => (same[0] ? [{ ...same[0], asks: same.flatMap((r) => r.asks) }] : []));
+export interface Inbox {
+  /** The most urgent first. */
+  requests: Request[];
+  /** How many more the node has left out. */
+  omitted: number;
+}
+
+export async function fetchInbox(): Promise<Inbox> {
+  const { asks, omitted = 0 } = await query<{ asks: Ask[]; omitted?: number }>("agent.inbox");
+  const bySubject = Map.groupBy(asks.map(read), (request) => request.key);
+  return { requests: [...bySubject.values()].flatMap((same) => (same[0] ? [{ ...same[0], asks: same.flatMap((r) => r.asks) }] : [])), omitted };
 }
 
 const verbs: Record<string, string> = {
-  "agora.veto": "Veto", "agora.evaluate": "Close", "acp.respond": "Respond", "acp.resolve": "Resolve", "deliberatic.done": "Argue", "bounce.pass": "Revise",
+  "agora.veto": "May veto", "agora.evaluate": "Close", "acp.respond": "Review", "acp.resolve": "Review", "bounce.pass": "Revise",
+  "deliberatic.position": "Answer", "deliberatic.done": "Argue", "deliberatic.evidence": "Add evidence", "deliberatic.resolve": "Close",
 };
 
 /** What the person is to do, in a word. */

@@ -8,13 +8,13 @@ import { Loader } from "../ui/loader.js";
 import { text } from "../ui/text.js";
 import { FormPage } from "./enrol.js";
 
-export const scopeNames: Record<string, string> = { acp: "ACP", agora: "Agora", bounce: "Bounce", deliberatic: "Deliberatic" };
+export const scopeNames: Record<string, string> = { acp: "reviews", agora: "votes", bounce: "documents", deliberatic: "debates" };
 
 const scopeActions: Record<string, string> = {
-  acp: "Submit, answer and resolve ACP proposals",
-  agora: "Propose, vote and veto in Agora rounds",
-  bounce: "Start and take part in Bounce runs",
-  deliberatic: "Open, argue in and decide Deliberatic rounds",
+  acp: "Ask for reviews, and approve or reject them",
+  agora: "Open votes, vote and veto",
+  bounce: "Start and revise documents",
+  deliberatic: "Open, argue in and decide debates",
 };
 
 const day = 24 * 3_600_000;

@@ -5,7 +5,7 @@ import { Live } from "../live.js";
 import { Component } from "../ui/component.js";
 import { downloadButton } from "../ui/files.js";
 import { count, duration, nodeName, number, words } from "../ui/format.js";
-import { badge, card, facts, notice, pageHeader } from "../ui/layout.js";
+import { badge, card, facts, notice, pageHeader, section, technical } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { stats, table } from "../ui/table.js";
 import { text } from "../ui/text.js";
@@ -97,13 +97,25 @@ export class ClusterPage extends Component {
   override render() {
     return html`${pageHeader("Cluster", this.cluster.value ? html`As node ${nodeName(this.cluster.value.status.node_id)} sees it` : undefined)}
     ${this.cluster.render(({ status, peers, equivocations }) => html`
-      ${this.renderAlerts(status, peers)}${this.renderStats(status, peers)}
-      ${card("Nodes", table("Nodes", ["Node", "State", "Role", "Operator", ">Applied", ">Lag", ">Free disk", "Version"], peers.map((peer) => peerRow(peer, status))))}
+      ${equivocations.length > 0 ? notice("bad", "A node has cheated", "Give the proof below to the cluster's operators.") : nothing}
+      ${this.renderHealth(status, peers)}${this.renderAlerts(status, peers)}
+      ${card("Nodes", table("Nodes", ["Node", "State", "Role", "Operator", ">Behind by", ">Free disk", "Version"], peers.map((peer) => peerRow(peer, status))))}
       <div class="columns">
-        ${card("Pending approvals", this.approvals.render(({ changes, quotas }) => approvalsTable(changes, quotas)))}
-        ${card("Equivocation proofs", equivocationsTable(equivocations))}
+        ${card("Changes that wait for operators", this.approvals.render(({ changes, quotas }) => approvalsTable(changes, quotas)))}
+        ${card("Proof of cheating", equivocationsTable(equivocations))}
       </div>
-      ${card("Identity", facts([["Cluster id", html`<code>${status.cluster_id}</code>`], ["This node", html`<code>${status.node_id}</code>`], ["Signed root", status.attested && html`<code>${status.attested.root}</code>`]]))}`)}`;
+      ${technical([this.renderStats(status), section("Identity", facts([
+        ["Cluster id", html`<code>${status.cluster_id}</code>`], ["This node", html`<code>${status.node_id}</code>`], ["Signed root", status.attested && html`<code>${status.attested.root}</code>`],
+      ]))])}`)}`;
+  }
+
+  private renderHealth(status: Status, peers: Peer[]) {
+    const up = peers.filter((p) => p.role === "voter" && (p.self || p.answers)).length;
+    const { byzantine_tolerance: f, voters } = status;
+    const nodes = voters.length === 1 && up === 1 ? "Its one node is up." : `${up} of its ${count(voters.length, "voting node")} ${up === 1 ? "is" : "are"} up.`;
+    const cheating = f > 0 ? `Decisions cannot be forged while at most ${f} of them ${f === 1 ? "cheats" : "cheat"}.` : "With fewer than four, every node must be trusted.";
+    if (status.ready && status.leader) return notice("good", "The cluster is working", `${nodes} ${cheating}`);
+    return notice("warn", "This node cannot record decisions now", nodes);
   }
 
   private renderAlerts(status: Status, peers: Peer[]) {
@@ -112,16 +124,16 @@ export class ClusterPage extends Component {
     return html`${status.ready ? nothing : notice("bad", "This node is not ready", text(words(status.unready ?? "")))}
       ${status.damaged ? notice("bad", "This node's data is damaged", text(status.damaged)) : nothing}
       ${down > 0 ? notice("warn", `${count(down, "node")} ${down === 1 ? "does" : "do"} not respond`) : nothing}
-      ${reset ? notice("warn", html`The voters replaced the leader ${ago(reset.at_ms)}`, `Reason: ${words(reset.ground).toLowerCase()}.`) : nothing}`;
+      ${reset ? notice("warn", html`The nodes replaced their leader ${ago(reset.at_ms)}`, `Reason: ${words(reset.ground).toLowerCase()}.`) : nothing}`;
   }
 
-  private renderStats(status: Status, peers: Peer[]) {
-    const { attested, byzantine_tolerance: f } = status;
+  private renderStats(status: Status) {
+    const { attested } = status;
     const at = this.checkpoint.value?.at;
     const unsigned = status.decision_log.size - (attested?.size ?? 0);
     return stats([
       ["Leader", status.leader ? nodeName(status.leader) : "None", `Raft term ${status.term}`],
-      ["Voters up", `${peers.filter((p) => p.role === "voter" && (p.self || p.answers)).length} of ${status.voters.length}`, `${f || "none"} may be Byzantine`],
+      ["Applied", number(status.applied_index), "index of the last entry"],
       ["View", `${status.epoch}.${status.generation}`, `epoch ${status.epoch}, generation ${status.generation}`],
       ["Checkpoint age", at ? duration(now() - at) : "Unknown", `${count(attested?.size ?? 0, "leaf", "leaves")} signed`],
       ["Signing lag", `${number(attested?.lag_ms ?? 0)} ms`, unsigned > 0 ? `${count(unsigned, "leaf", "leaves")} not signed yet` : "the whole log is signed"],
@@ -130,8 +142,8 @@ export class ClusterPage extends Component {
 }
 
 function peerState(peer: Peer, status: Status) {
-  if (status.guilty?.includes(peer.node_id)) return badge("Has equivocated", "bad");
-  if (status.diverged?.includes(peer.node_id)) return badge("Diverged", "bad");
+  if (status.guilty?.includes(peer.node_id)) return badge("Has cheated", "bad");
+  if (status.diverged?.includes(peer.node_id)) return badge("Has another log", "bad");
   if (!peer.self && !peer.answers) return html`${badge("Down", "bad")} ${peer.last_contact_ms ? html`<span class="muted">seen ${ago(peer.last_contact_ms)}</span>` : nothing}`;
   return peer.says?.disk_full ? badge("Disk full", "warn") : badge("Up", "good");
 }
@@ -141,7 +153,7 @@ function peerRow(peer: Peer, status: Status) {
   return [
     html`<span class="nowrap">${nodeName(peer.node_id)} ${peer.self ? html`<span class="muted">this node</span>` : nothing}</span>`,
     peerState(peer, status), peer.leader ? badge("Leader", "accent") : words(peer.role), text(peer.operator ?? ""),
-    says ? number(says.applied_index) : "–", says ? number(says.lag) : "–",
+    says ? count(says.lag, "entry", "entries") : "–",
     says?.disk_free_bytes === undefined ? "–" : `${(says.disk_free_bytes / 2 ** 30).toFixed(1)} GiB`, html`<span class="nowrap">${text(says?.version ?? "–")}</span>`,
   ];
 }
@@ -165,8 +177,8 @@ function approvalsTable(changes: Change[], quotas: Quota[]) {
 }
 
 function equivocationsTable(all: Equivocation[]) {
-  if (all.length === 0) return html`<p class="muted">None. This node has seen no voter sign two conflicting statements.</p>`;
-  return table("Equivocation proofs", ["Voter", "Signed", "Proof"], all.map((e) => [
-    nodeName(e.node_id), e.proof ? "Two PBFT votes in one slot" : "Two conflicting logs", downloadButton("Download", "equivocation.json", JSON.stringify(e)),
+  if (all.length === 0) return html`<p class="muted">None. This node has seen no node sign two conflicting statements (equivocate).</p>`;
+  return table("Equivocation proofs", ["Node", "Signed", "Proof"], all.map((e) => [
+    nodeName(e.node_id), e.proof ? "Two conflicting votes" : "Two conflicting logs", downloadButton("Download", "equivocation.json", JSON.stringify(e)),
   ]));
 }

@@ -1,14 +1,18 @@
-import { html, nothing } from "lit";
-import { customElement, state } from "lit/decorators.js";
+import { html, nothing, type PropertyValues } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
 import type { LogEvent } from "../api/index.js";
-import { kindNames, pathOf, statusName, toneOf } from "../decisions/decision.js";
+import { isKind, kindNames, pathOf, typeName } from "../decisions/decision.js";
 import { Listing, refresh, type Filter, type Row } from "../decisions/listing.js";
+import { quoted } from "../decisions/round.js";
+import { resultBadge, statusBadge } from "../decisions/status.js";
 import { shortcuts } from "../keyboard.js";
 import { Live } from "../live.js";
+import { navigate } from "../router.js";
+import { nameTab } from "../title.js";
 import { Component } from "../ui/component.js";
 import { number } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
-import { badge, emptyState, errorNotice, loading, pageHeader } from "../ui/layout.js";
+import { emptyState, errorNotice, loading, pageHeader } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { text } from "../ui/text.js";
 import { ago } from "../ui/time.js";
@@ -17,14 +21,27 @@ const pageSize = 50;
 const typingPause = 200;
 const openingEvents = ["agora.proposed", "acp.submitted", "deliberatic.opened"];
 
-/** This outlives the page, so that going back returns to the same place in the list. */
-let kept = { filter: { search: "", kind: "", state: "" } as Filter, page: 0 };
+function readAddress(query: string): { filter: Filter; page: number } {
+  const { search = "", kind = "", state, page } = Object.fromEntries(new URLSearchParams(query));
+  const filter: Filter = { search: search.slice(0, 256), kind: isKind(kind) ? kind : "", state: state === "open" || state === "ended" ? state : "" };
+  return { filter, page: /^[1-9]\d{0,3}$/.test(page ?? "") ? Number(page) - 1 : 0 };
+}
+
+const queryOf = (filter: Filter, page: number) =>
+  new URLSearchParams(Object.entries({ ...filter, page: page > 0 ? String(page + 1) : "" }).filter(([, value]) => value !== "")).toString();
+
+let lastQuery = "";
+
+/** The path of the list as the person left it. */
+export const lastList = () => (lastQuery ? `/decisions?${lastQuery}` : "/decisions");
 
 @customElement("dd-decisions")
 export class DecisionsPage extends Component {
-  @state() private filter = kept.filter;
-  @state() private listing = new Listing(kept.filter);
-  @state() private page = kept.page;
+  /** The search, the filters and the page, as the address has them. */
+  @property() query = "";
+  @state() private filter = readAddress("").filter;
+  @state() private listing = new Listing(this.filter);
+  @state() private page = 0;
   @state() private reading = true;
   @state() private error: unknown;
   /** How many decisions have opened since the list was read. They wait for a click, so that rows do not move. */
@@ -39,9 +56,17 @@ export class DecisionsPage extends Component {
     shortcuts(this, (key) => (key === "/" ? () => this.querySelector("input")?.focus() : undefined));
   }
 
-  override connectedCallback() {
-    super.connectedCallback();
-    void this.show(this.page);
+  /** Follows an address that this page has not written itself. */
+  override willUpdate(changed: PropertyValues<this>) {
+    if (!changed.has("query") || (this.hasUpdated && this.query === lastQuery)) return;
+    const { filter, page } = readAddress(this.query);
+    [this.filter, this.listing, this.arrived] = [filter, new Listing(filter), 0];
+    void this.show(page);
+  }
+
+  override updated() {
+    const { search } = this.listing.filter;
+    nameTab(this, search ? `Decisions: ${search}` : "Decisions");
   }
 
   override disconnectedCallback() {
@@ -56,7 +81,9 @@ export class DecisionsPage extends Component {
   private async show(page: number) {
     this.task.abort();
     const { signal } = (this.task = new AbortController());
-    kept = { filter: this.filter, page };
+    lastQuery = queryOf(this.listing.filter, page);
+    // A click on a link may have changed the address before this page is removed.
+    if (lastQuery !== this.query && /^#\/decisions(\?|$)/.test(location.hash)) navigate(lastList(), true);
     [this.page, this.reading, this.error] = [page, true, undefined];
     const error = await this.listing.fill((page + 1) * pageSize + 1, this.redraw, signal).catch((cause: unknown) => cause);
     if (signal.aborted) return;
@@ -77,7 +104,7 @@ export class DecisionsPage extends Component {
   }
 
   private note({ type, subject }: LogEvent) {
-    const row = this.listing.get(type.split(".")[0] ?? "", subject);
+    const row = type === "gate.reported" ? this.listing.rows.find((r) => r.id === subject) : this.listing.get(type.split(".")[0] ?? "", subject);
     if (row) row.stale = true;
     else if (openingEvents.includes(type)) this.arrived++;
     return row !== undefined;
@@ -94,27 +121,27 @@ export class DecisionsPage extends Component {
 
   private renderFilters() {
     const set = (name: string) => (event: Event) => this.change({ [name]: (event.target as HTMLInputElement).value });
-    const options = (chosen: string, all: Record<string, string>) => Object.entries(all).map(([value, label]) => html`<option value=${value} ?selected=${value === chosen}>${label}</option>`);
+    const options = (chosen: string, all: Record<string, string>) => Object.entries(all).map(([value, label]) => html`<option value=${value} .selected=${value === chosen}>${label}</option>`);
     return html`<div class="filters" role="search">
-      <input type="search" aria-label="Search" maxlength="256" placeholder="Search titles, tools, arguments, ids and domains" .value=${this.filter.search} @input=${set("search")} />
-      <select aria-label="Protocol" @change=${set("kind")}>${options(this.filter.kind, { "": "All protocols", ...kindNames })}</select>
+      <input type="search" aria-label="Search" maxlength="256" placeholder="Search titles, answers, tools and arguments" .value=${this.filter.search} @input=${set("search")} />
+      <select aria-label="Kind" @change=${set("kind")}>${options(this.filter.kind, { "": "All kinds", ...kindNames })}</select>
       <select aria-label="State" @change=${set("state")}>${options(this.filter.state, { "": "Open and ended", open: "Open", ended: "Ended" })}</select>
     </div>`;
   }
 
   private renderEmpty() {
     if (this.reading) return loading();
-    if (Object.values(this.listing.filter).some(Boolean)) return emptyState("search", "No decision matches", "Try fewer words, or another protocol or state.");
+    if (Object.values(this.listing.filter).some(Boolean)) return emptyState("search", "No decision matches", "Try fewer words, or another kind or state.");
     return emptyState("decisions", "No decisions yet", html`Decisions that agents and gates open appear here. You can <a href="#/decisions/new">open the first</a>.`);
   }
 
   private renderTable(rows: Row[]) {
     return html`<table class="decisions">
-      <thead><tr><th scope="col">Status</th><th scope="col">Decision</th><th scope="col">Protocol</th><th scope="col">By</th><th scope="col">Opened</th></tr></thead>
+      <thead><tr><th scope="col">Status</th><th scope="col">Decision</th><th scope="col">Kind</th><th scope="col">From</th><th scope="col">Opened</th></tr></thead>
       <tbody>${rows.map((row) => html`<tr>
-        <td>${badge(statusName(row.status), toneOf(row))}</td>
-        <td class="clip"><a href="#${pathOf(row.kind, row.id)}">${text(row.title)}</a> <span class="muted">${text(row.detail ?? "")}</span></td>
-        <td class="muted">${kindNames[row.kind]}</td>
+        <td>${statusBadge(row)} ${resultBadge(row)}</td>
+        <td class="clip"><a href="#${pathOf(row.kind, row.id)}">${text(row.title)}</a> <span class="muted">${text(row.answer !== undefined && !row.call ? `Answer: ${quoted(row.answer)}` : (row.detail ?? ""))}</span></td>
+        <td class="muted">${typeName(row)}</td>
         <td class="clip">${text(row.by ?? "")}</td>
         <td class="muted">${ago(row.opened)}</td>
       </tr>`)}</tbody>

@@ -2,6 +2,7 @@ import { html, nothing, type PropertyValues } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
 import { keyed } from "lit/directives/keyed.js";
 import { repeat } from "lit/directives/repeat.js";
+import "../decisions/row-status.js";
 import "../decisions/view.js";
 import { verbOf, type Request } from "../inbox/requests.js";
 import { shortcuts } from "../keyboard.js";
@@ -9,7 +10,7 @@ import { navigate } from "../router.js";
 import { Component } from "../ui/component.js";
 import { count } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
-import { badge, card, emptyState, pageHeader } from "../ui/layout.js";
+import { badge, card, emptyState, notice, pageHeader } from "../ui/layout.js";
 import { text } from "../ui/text.js";
 import { timeLeft } from "../ui/time.js";
 import { fields } from "../ui/value.js";
@@ -24,6 +25,7 @@ const wide = matchMedia("(min-width: 64rem)");
 @customElement("dd-inbox")
 export class InboxPage extends Component {
   @property({ attribute: false }) requests: Request[] = [];
+  @property({ type: Number }) omitted = 0;
   @property() selected = "";
   @state() private rows = new Map<string, Request>();
 
@@ -72,18 +74,25 @@ export class InboxPage extends Component {
       return html`${header}<div class="card">${emptyState("inbox", "You are up to date", html`Tool calls that wait at a gate, and every vote or review that needs you, appear here at once.
         To put a gate in front of an MCP server, run <code class="nowrap">deliberd gate init</code>. Or <a href="#/decisions/new">open a decision</a>.`)}</div>`;
     }
-    return html`${header}
+    return html`${header}${this.renderOmitted()}
       <div class="inbox ${chosen ? "has-selection" : ""}">
         <ul class="requests card" aria-label="Requests">${repeat(this.rows.values(), (row) => row.key, (row) => this.renderRow(row))}</ul>
         ${chosen ? keyed(chosen.key, this.renderRequest(chosen)) : html`<div class="request">${emptyState("inbox", "No request is selected", "Choose one from the list.")}</div>`}
       </div>`;
   }
 
+  private renderOmitted() {
+    if (this.omitted === 0) return nothing;
+    return notice("warn", `${count(this.omitted, "more request")} ${this.omitted === 1 ? "is" : "are"} not shown`,
+      "The inbox is full, so it shows only some from each sender. The rest appear as you answer these.");
+  }
+
   private renderRow(row: Request) {
     const open = row.asks.length > 0;
+    const finished = row.kind ? html`<dd-row-status .kind=${row.kind} .subject=${row.id}></dd-row-status>` : badge("Finished");
     return html`<li>
       <a href="#/?request=${encodeURIComponent(row.key)}" class=${open ? "" : "finished"} aria-current=${row.key === this.selected ? "true" : nothing}>
-        <strong class="clip">${text(row.title)}</strong>${open ? badge(verbOf(row), "accent") : badge("Finished")}
+        <strong class="clip">${text(row.title)}</strong>${open ? badge(verbOf(row), "accent") : finished}
         <span class="clip muted detail">${text(row.detail ?? "")}</span>
         <span class="clip muted">${row.by ? html`from ${text(row.by)}` : nothing}</span><span class="muted">${open ? timeLeft(row.deadline) : nothing}</span>
       </a>

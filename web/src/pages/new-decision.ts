@@ -1,9 +1,10 @@
 import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
 import { keyed } from "lit/directives/keyed.js";
+import { repeat } from "lit/directives/repeat.js";
 import { query, type Principal } from "../api/index.js";
 import { kindNames, pathOf, type Kind } from "../decisions/decision.js";
-import { act } from "../identity/index.js";
+import { act, current } from "../identity/index.js";
 import { navigate } from "../router.js";
 import { Component } from "../ui/component.js";
 import { errorNotice, pageHeader } from "../ui/layout.js";
@@ -17,11 +18,20 @@ interface Input {
   some(name: string, least: number): string[];
 }
 
+/** What a form can offer. */
+interface Offer {
+  people: Principal[];
+  /** A vote counts approvals, and not all votes. */
+  approvals: boolean;
+  /** The choice between those two, if the cluster has it. */
+  rule: unknown;
+}
+
 interface Protocol {
   purpose: string;
   action: string;
-  fields(people: Principal[]): unknown;
-  body(input: Input): object;
+  fields(offer: Offer): unknown;
+  body(input: Input, approvals: boolean): object;
 }
 
 const line = (name: string, label: string, hint = "", required = true) =>
@@ -38,10 +48,10 @@ const timeLimit = (label: string) =>
     ${Object.entries({ "5 minutes": 5, "1 hour": 60, "1 day": 1440, "7 days": 10_080 }).map(([name, minutes]) => html`<option value=${minutes * 60_000} ?selected=${minutes === 60}>${name}</option>`)}
   </select></label>`;
 
-const picker = (name: string, legend: string, people: Principal[]) =>
+const picker = (name: string, legend: string, people: Principal[], hint = "") =>
   html`<fieldset><legend>${legend}</legend><div class="picker">
-    ${people.map((p) => html`<label class="choice"><input type="checkbox" name=${name} .value=${p.id} />${text(p.id)} <span class="muted">${p.kind}</span></label>`)}
-  </div></fieldset>`;
+    ${repeat(people, (p) => p.id, (p) => html`<label class="choice"><input type="checkbox" name=${name} .value=${p.id} />${text(p.id)} <span class="muted">${p.kind === "human" ? "person" : p.kind}</span></label>`)}
+  </div>${hint ? html`<small class="muted">${hint}</small>` : nothing}</fieldset>`;
 
 const proposalFields = html`${line("title", "Title")}${area("details", "Details", "Optional. Text, or a JSON object whose fields become part of the proposal.")}`;
 
@@ -58,21 +68,27 @@ function proposal({ one }: Input): object {
 
 const protocols: Record<Kind, Protocol> = {
   agora: {
-    purpose: "Vote yes or no on an action",
+    purpose: "Named voters approve or reject it",
     action: "agora.propose",
-    fields: (people) => html`${proposalFields}${picker("voters", "Voters", people)}${picker("vetoers", "May veto", people)}
-      <div class="columns">${whole("quorum", "Votes needed", "", "All voters, if empty. It is decided as soon as that many have voted.")}${timeLimit("Time limit")}</div>`,
-    body(input) {
+    fields: ({ people, approvals, rule }) => html`${proposalFields}
+      ${approvals ? picker("voters", "Voters", people.filter((p) => p.id !== current()?.id), "You cannot approve your own request.") : picker("voters", "Voters", people)}
+      ${picker("vetoers", "May veto", people)}${rule}
+      <div class="columns">${approvals
+        ? whole("needed", "Approvals needed", "", "More than half of the voters, if empty. It stays open while that many can still approve.")
+        : whole("needed", "Votes needed", "", "All voters, if empty. It ends as soon as that many have voted, for or against, and the majority of those wins.")}${timeLimit("Time limit")}</div>`,
+    body(input, approvals) {
       const voters = input.some("voters", 1);
-      const quorum = { type: "count", value: Number(input.one("quorum") ?? voters.length) };
-      return { action: proposal(input), voters, vetoers: input.some("vetoers", 0), quorum, timeoutMs: Number(input.one("time")), autoEvaluate: true };
+      const needed = Number(input.one("needed") ?? (approvals ? Math.floor(voters.length / 2) + 1 : voters.length));
+      if (needed > voters.length) throw new Error(`choose at least ${needed} voters, or lower the number needed`);
+      const rule = approvals ? { approvals: needed } : { quorum: { type: "count", value: needed }, autoEvaluate: true };
+      return { action: proposal(input), voters, vetoers: input.some("vetoers", 0), timeoutMs: Number(input.one("time")), ...rule };
     },
   },
   deliberatic: {
     purpose: "Choose between competing answers",
     action: "deliberatic.open",
-    fields: (people) => html`${line("title", "Question")}${area("question", "Background", "Optional.")}${area("options", "Allowed answers", "One per line, at least two. If empty, any answer is allowed.")}
-      ${picker("participants", "Participants", people.filter((p) => p.kind !== "operator"))}${timeLimit("Time limit of each phase")}`,
+    fields: ({ people }) => html`${line("title", "Question")}${area("question", "Background", "Optional.")}${area("options", "Allowed answers", "One per line, at least two. If empty, any answer is allowed.")}
+      ${picker("participants", "Participants", people.filter((p) => p.kind !== "operator"))}${timeLimit("Time limit of each step")}`,
     body(input) {
       const [participants, ms] = [input.some("participants", 1), Number(input.one("time"))];
       const options = input.one("options")?.split("\n").map((option) => option.trim()).filter(Boolean);
@@ -83,17 +99,17 @@ const protocols: Record<Kind, Protocol> = {
     },
   },
   acp: {
-    purpose: "Weigh responses by authority",
+    purpose: "Ask all who are responsible for an area",
     action: "acp.submit",
-    fields: () => html`${proposalFields}${line("domain", "Domain", "Such as ops.deploy. You need a grant in it, and the others who have one are asked.")}
-      <div class="columns">${whole("quorum", "Responses needed", "1")}${timeLimit("Time limit")}</div>`,
-    body: (input) => ({ type: "proposal", domain: input.one("domain"), payload: proposal(input), quorum: Number(input.one("quorum")), expires_in_ms: Number(input.one("time")) }),
+    fields: () => html`${proposalFields}${line("domain", "Area", "A domain, such as ops.deploy. You need a grant in it, and the others who have one are asked.")}
+      <div class="columns">${whole("needed", "Answers needed", "1", "After that many, for or against, the side with more authority wins.")}${timeLimit("Time limit")}</div>`,
+    body: (input) => ({ type: "proposal", domain: input.one("domain"), payload: proposal(input), quorum: Number(input.one("needed")), expires_in_ms: Number(input.one("time")) }),
   },
   bounce: {
-    purpose: "Refine a document in turns",
+    purpose: "Two authors refine a text in turns",
     action: "bounce.start",
-    fields: (people) => html`${area("document", "Document", "Markdown.", true)}${line("task", "What it is for", "Optional.", false)}${picker("agents", "The two authors", people)}
-      <div class="columns">${whole("passes", "Passes", "4")}${timeLimit("Time limit of each pass")}</div>`,
+    fields: ({ people }) => html`${area("document", "Document", "Markdown.", true)}${line("task", "What it is for", "Optional.", false)}${picker("agents", "The two authors", people)}
+      <div class="columns">${whole("passes", "Turns", "4")}${timeLimit("Time limit of each turn")}</div>`,
     body: (input) => ({ document: input.one("document"), task: input.one("task"), agents: input.some("agents", 2), passes: Number(input.one("passes")), turn_ms: Number(input.one("time")) }),
   },
 };
@@ -109,12 +125,25 @@ async function fetchPrincipals(): Promise<Principal[]> {
   return all;
 }
 
+/** The state-machine version from which a vote can count approvals. */
+const approvalsSince = 3;
+
+async function fetchOffer() {
+  const [people, { fsm_version: version }] = await Promise.all([fetchPrincipals(), query<{ fsm_version: number }>("membership.members")]);
+  return { people, countsApprovals: version >= approvalsSince };
+}
+
 @customElement("dd-new-decision")
 export class NewDecisionPage extends Component {
   @state() private kind: Kind = "agora";
   @state() private sending = false;
   @state() private error: unknown;
-  private people = new Loader(this, fetchPrincipals);
+  @state() private byMajority = false;
+  private offer = new Loader(this, fetchOffer);
+
+  private get approvals() {
+    return this.offer.value?.countsApprovals === true && !this.byMajority;
+  }
 
   private async submit(event: SubmitEvent) {
     event.preventDefault();
@@ -129,7 +158,7 @@ export class NewDecisionPage extends Component {
     const { kind } = this;
     [this.sending, this.error] = [true, undefined];
     try {
-      const answer = await act<{ roundId?: string }>(protocols[kind].action, protocols[kind].body(input));
+      const answer = await act<{ roundId?: string }>(protocols[kind].action, protocols[kind].body(input, this.approvals));
       navigate(pathOf(kind, answer.result.roundId ?? answer.action_id), true);
     } catch (error) {
       this.error = error;
@@ -139,15 +168,22 @@ export class NewDecisionPage extends Component {
 
   override render() {
     return html`${pageHeader("New decision", "You sign it with this device's key, and those you name are asked at once.")}
-    ${this.people.render((people) => html`<form class="card card-body new-decision" @submit=${this.submit}>
-      <fieldset><legend>Protocol</legend><div class="tiles">
+    ${this.offer.render(({ people, countsApprovals }) => html`<form class="card card-body new-decision" @submit=${this.submit}>
+      <fieldset><legend>Kind</legend><div class="tiles">
         ${(["agora", "deliberatic", "acp", "bounce"] as const).map((kind) => html`<label>
           <input type="radio" name="kind" ?checked=${kind === this.kind} @change=${() => ([this.kind, this.error] = [kind, undefined])} />
           ${kindNames[kind]}<small>${protocols[kind].purpose}</small>
         </label>`)}
       </div></fieldset>
-      ${keyed(this.kind, protocols[this.kind].fields(people))} ${this.error ? errorNotice(this.error) : nothing}
+      ${keyed(this.kind, protocols[this.kind].fields({ people, approvals: this.approvals, rule: countsApprovals ? this.renderRule() : nothing }))}
+      ${this.error ? errorNotice(this.error) : nothing}
       <div class="actions"><button class="primary" ?disabled=${this.sending}>Open decision</button><a class="button" href="#/decisions">Cancel</a></div>
     </form>`)}`;
+  }
+
+  private renderRule() {
+    const choice = (majority: boolean, label: string) =>
+      html`<label class="choice"><input type="radio" name="rule" ?checked=${majority === this.byMajority} @change=${() => (this.byMajority = majority)} />${label}</label>`;
+    return html`<fieldset><legend>It passes with</legend>${choice(false, "Enough approvals")}${choice(true, "A majority of those who vote first")}</fieldset>`;
   }
 }

@@ -7,7 +7,7 @@ import { navigate } from "../router.js";
 import { bar, calibrationChart, lineChart, type Bin } from "../ui/charts.js";
 import { Component } from "../ui/component.js";
 import { count, number, percent, words } from "../ui/format.js";
-import { card, emptyState, pageHeader } from "../ui/layout.js";
+import { card, emptyState, facts, pageHeader, technical } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { stats, table } from "../ui/table.js";
 import { text } from "../ui/text.js";
@@ -30,8 +30,11 @@ interface Change {
   at_ms: number;
 }
 
+const reasons: Record<string, string> = { outcome: "Scored by what turned out right", reversed: "Earlier change undone" };
+
 const ratingsChange = ({ type }: { type: string }) => type === "deliberatic.decided" || type === "deliberatic.learned";
 const orDash = (value: number | null, format: (value: number) => string) => (value === null ? "–" : format(value));
+const influence = (rho: number) => `× ${rho.toFixed(2)}`;
 const inDomain = (domain: string) => (domain ? `?domain=${encodeURIComponent(domain)}` : "");
 
 @customElement("dd-leaders")
@@ -46,14 +49,14 @@ export class LeadersPage extends Component {
   }
 
   override render() {
-    return html`${pageHeader("Reputation", "Ratings from Deliberatic rounds. The factor ρ scales a participant's arguments.",
-      html`<form class="row nowrap" @submit=${this.filter}><input name="domain" aria-label="Domain" placeholder="All domains" .value=${this.domain} /><button>Filter</button></form>`)}
+    return html`${pageHeader("Reputation", "How participants have done in debates. Ratings start at 1200, and a higher one gives arguments more influence.",
+      html`<form class="row nowrap" @submit=${this.filter}><input name="domain" aria-label="Area" placeholder="All areas" .value=${this.domain} /><button>Filter</button></form>`)}
     ${this.leaders.render(({ agents, next }) => html`<div class="card card-body">
       ${agents.length === 0
-        ? emptyState("chart", "No ratings yet", "Participants get a rating when a Deliberatic round reaches a verdict.")
-        : table("Ratings", ["Participant", ">Rating", "800 to 2400", ">ρ", ">Rounds", ">Right", ">Brier score"], agents.map((r) => [
+        ? emptyState("chart", "No ratings yet", "Participants get a rating when a debate reaches an answer.")
+        : table("Ratings", ["Participant", ">Rating", "800 to 2400", ">Influence", ">Debates", ">Right"], agents.map((r) => [
             html`<a href="#/reputation/${encodeURIComponent(r.agent)}${inDomain(this.domain)}">${text(r.agent)}</a>`,
-            r.rating.toFixed(0), bar([[r.rating - 800, "accent"]], 1600, 400), r.rho.toFixed(2), number(r.rounds), orDash(r.calibration.accuracy, percent), orDash(r.calibration.brier, number),
+            r.rating.toFixed(0), bar([[r.rating - 800, "accent"]], 1600, 400), influence(r.rho), number(r.rounds), orDash(r.calibration.accuracy, percent),
           ]))}
       ${next ? html`<p class="muted">These are the best ${agents.length}.</p>` : nothing}
     </div>`)}`;
@@ -88,15 +91,15 @@ export class ReputationPage extends Component {
   }
 
   override render() {
-    return html`${pageHeader(text(this.agent), this.domain ? html`Reputation in ${text(this.domain)}` : "Reputation in all domains")}
+    return html`${pageHeader(text(this.agent), this.domain ? html`Reputation in ${text(this.domain)}` : "Reputation in all areas")}
     ${this.record.render(({ rating, rho, rounds, calibration: c }) => html`
       ${stats([
-        ["Rating", rating.toFixed(0), `after ${count(rounds, "round")}`],
-        ["Factor ρ", rho.toFixed(2), "from 0.5 to 2"],
-        ["Right", orDash(c.accuracy, percent), `of ${count(c.n, "stated probability", "stated probabilities")}`],
-        ["Calibration error", orDash(c.ece, number), `Brier score ${orDash(c.brier, number)}`],
+        ["Rating", rating.toFixed(0), `after ${count(rounds, "debate")}`],
+        ["Influence", influence(rho), "how much its arguments count, from 0.5 to 2"],
+        ["Right", orDash(c.accuracy, percent), `of ${count(c.n, "prediction")}`],
       ])}
-      <div class="columns">${this.renderRating()}${this.renderCalibration()}</div>${this.renderChanges()}`)}`;
+      <div class="columns">${this.renderRating()}${this.renderCalibration()}</div>${this.renderChanges()}
+      ${technical(facts([["Reputation factor ρ", number(rho)], ["Expected calibration error", orDash(c.ece, number)], ["Brier score", orDash(c.brier, number)]]))}`)}`;
   }
 
   private renderRating() {
@@ -107,15 +110,15 @@ export class ReputationPage extends Component {
 
   private renderCalibration() {
     const all = bins(this.changes);
-    return card("Calibration", all.length > 0 ? calibrationChart(all) : html`<p class="muted">This needs positions with a stated probability, and reported outcomes.</p>`,
-      all.length > 0 ? html`<span class="muted">Share right; below the line is overconfident</span>` : nothing);
+    return card("How often it is right, by how sure it was", all.length > 0 ? calibrationChart(all) : html`<p class="muted">This needs answers with a stated probability, and reports of what turned out right.</p>`,
+      all.length > 0 ? html`<span class="muted">Below the line is too sure</span>` : nothing);
   }
 
   private renderChanges() {
     if (this.changes.length === 0) return nothing;
-    return card("Latest changes", table("Changes", ["When", "Reason", ">Rating", "Round"], this.changes.slice(-15).reverse().map((c) => [
+    return card("Latest changes", table("Changes", ["When", "Reason", ">Rating", "Debate"], this.changes.slice(-15).reverse().map((c) => [
       ago(c.at_ms),
-      words(c.reason) + (c.probability_micro ? `, stated ${percent(c.probability_micro / 1e6)}` : ""),
+      (reasons[c.reason] ?? words(c.reason)) + (c.probability_micro ? `, stated ${percent(c.probability_micro / 1e6)}` : ""),
       c.step_micro ? (c.step_micro > 0 ? "+" : "−") + Math.abs(c.step_micro / 1e6).toFixed(1) : "–",
       html`<a class="mono nowrap" href="#${pathOf("deliberatic", c.round)}">…${c.round.slice(-8)}</a>`,
     ])));

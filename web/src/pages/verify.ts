@@ -1,16 +1,17 @@
 import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
+import type { Approval } from "../decisions/wire.js";
 import { current } from "../identity/index.js";
 import { ownGenesis } from "../proof/check.js";
 import { loadVerifier, ProofError, verify, type ProvenLeaf, type ProvenRound, type Verified } from "../proof/verifier.js";
-import { attestation, proofFailure, signers } from "../proof/view.js";
+import { attestation, proofFailure, signers, vouching } from "../proof/view.js";
 import { Component } from "../ui/component.js";
 import { dropZone } from "../ui/files.js";
-import { dateTime, number, words } from "../ui/format.js";
-import { card, facts, loading, notice, pageHeader } from "../ui/layout.js";
+import { dateTime, names, number, words } from "../ui/format.js";
+import { card, facts, loading, notice, pageHeader, technical } from "../ui/layout.js";
 import { table } from "../ui/table.js";
 import { text } from "../ui/text.js";
-import { fields, inline, jsonValue } from "../ui/value.js";
+import { fields, inline, isObject, jsonValue } from "../ui/value.js";
 
 interface Pin {
   genesis: string;
@@ -32,11 +33,37 @@ async function read(file: File): Promise<string> {
   }
 }
 
+/** What a file seems to be, for the message that refuses it. It is not a check. */
+function looksLike(content: string): "genesis" | "proof" | undefined {
+  if (/"(leaf|leaves|signed)"\s*:/.test(content)) return "proof";
+  return /"operators"\s*:/.test(content) && /"nonce"\s*:/.test(content) ? "genesis" : undefined;
+}
+
+/** Says in plain words why a file is refused. The verifier's own message is folded away. */
+const refusal = ([title, advice]: [string, string], error: ProofError) =>
+  notice("bad", title, html`<p>${advice}</p><details><summary>Technical details</summary><p>${text(error.message)} <code>${error.code}</code></p></details>`);
+
+function whyNoGenesis(content: string): [string, string] {
+  const advice = "Choose genesis.json from a node's data directory.";
+  if (looksLike(content) === "proof") return ["This is an export or a proof, not a genesis file", `${advice} Then check this file in step 2.`];
+  return looksLike(content) ? ["This genesis file was changed or is damaged", advice] : ["This is not a genesis file", advice];
+}
+
+function whyRefused(content: string, cluster: string): [string, string] {
+  const advice = "Choose a file from a decision's Download button, deliberd evidence export or deliberd proof get.";
+  const elsewhere = /"cluster"\s*:\s*"[0-9a-f]{64}"/.test(content) && !content.includes(cluster);
+  if (elsewhere) return ["This file is from another cluster, or was changed", "Do not rely on it, unless it verifies with the genesis file of a cluster that you trust."];
+  if (looksLike(content) === "proof") return ["This file was changed", "It is not what this cluster signed. Do not rely on it, and ask for a new copy."];
+  return [looksLike(content) ? "This is a genesis file, not an export or a proof" : "This is not an export or a proof", advice];
+}
+
+const isRefuted = (error: unknown): error is ProofError => error instanceof ProofError && error.refuted;
+
 @customElement("dd-verify")
 export class VerifyPage extends Component {
   @state() private pin = (JSON.parse(localStorage.getItem(pinKey) ?? "null") ?? undefined) as Pin | undefined;
-  @state() private pinning: { error?: unknown } | undefined;
-  @state() private checked: { file: File; result?: Verified; error?: unknown } | undefined;
+  @state() private pinning: { content?: string; error?: unknown } | undefined;
+  @state() private checked: { file: File; content?: string; result?: Verified; error?: unknown } | undefined;
 
   /** After this download the page needs no network. If it fails, the first check tries again and reports it. */
   override connectedCallback() {
@@ -46,13 +73,14 @@ export class VerifyPage extends Component {
 
   private async setPin(source: Promise<string>) {
     [this.pinning, this.checked] = [{}, undefined];
+    let genesis = "";
     try {
-      const genesis = await source;
+      genesis = await source;
       const { cluster, name } = await verify(genesis);
       localStorage.setItem(pinKey, JSON.stringify((this.pin = { genesis, cluster, name })));
       this.pinning = undefined;
     } catch (error) {
-      this.pinning = { error };
+      this.pinning = { content: genesis, error };
     }
   }
 
@@ -63,63 +91,79 @@ export class VerifyPage extends Component {
 
   private async check(file: File, { genesis }: Pin) {
     const mine = (this.checked = { file });
-    const outcome = await read(file).then((content) => verify(genesis, content)).then((result) => ({ result }), (error: unknown) => ({ error }));
-    if (this.checked === mine) this.checked = { file, ...outcome };
+    let content = "";
+    const outcome = await read(file).then((found) => verify(genesis, (content = found))).then((result) => ({ result }), (error: unknown) => ({ error }));
+    if (this.checked === mine) this.checked = { file, content, ...outcome };
   }
 
   override render() {
     const { pin } = this;
-    return html`${pageHeader("Verify", "Check an exported round or a proof in this browser. The file is sent nowhere.")}
+    return html`${pageHeader("Verify", "Check that a downloaded decision is genuine. The check runs in this browser. The file is sent nowhere.")}
       <div class="columns">
         ${pin
-          ? card("1. Trusted genesis", facts([["Cluster", text(pin.name)], ["Id", html`<code>${pin.cluster}</code>`]]), html`<button class="small" @click=${this.unpin}>Unpin</button>`)
-          : card("1. Pin a genesis", this.renderPinning())}
+          ? card("1. The cluster that you trust", facts([["Cluster", text(pin.name)], ["Id", html`<code>${pin.cluster}</code>`]]), html`<button class="small" @click=${this.unpin}>Change</button>`)
+          : card("1. Choose the cluster that you trust", this.renderPinning())}
         ${card("2. Check a file", pin
           ? dropZone("Choose or drop an export or a proof", "From deliberd evidence export, deliberd proof get, or a decision's page", (file) => void this.check(file, pin))
-          : html`<p class="muted">Pin a genesis first. It names the voters whose signatures count, and is the only thing that the check trusts.</p>`)}
+          : html`<p class="muted">Choose a cluster first. Its genesis file names the nodes whose signatures count, and is the only thing that the check trusts.</p>`)}
       </div>
       ${pin ? this.renderResult(pin) : nothing}`;
   }
 
   private renderPinning() {
     if (this.pinning && !this.pinning.error) return loading("Loading the verifier…");
+    const { content = "", error } = this.pinning ?? {};
     return html`${dropZone("Choose or drop genesis.json", "It is in every node's data directory. Get it from someone you trust.", (file) => void this.setPin(read(file)))}
-      ${current() ? html`<button @click=${() => this.setPin(ownGenesis())}>Pin the cluster that this browser is enrolled in</button>` : nothing}
-      ${this.pinning ? proofFailure(this.pinning.error, () => (this.pinning = undefined)) : nothing}`;
+      ${current() ? html`<button @click=${() => this.setPin(ownGenesis())}>Use the cluster that I am signed in to</button>` : nothing}
+      ${isRefuted(error) ? refusal(whyNoGenesis(content), error) : error ? proofFailure(error, () => (this.pinning = undefined)) : nothing}`;
   }
 
   private renderResult(pin: Pin) {
     if (!this.checked) return nothing;
-    const { file, result, error } = this.checked;
-    if (error) {
-      const refused = error instanceof ProofError && error.refuted;
-      return card(html`${refused ? "Refused" : "Not verified"}: ${text(file.name)}`, proofFailure(error, () => void this.check(file, pin)));
-    }
+    const { file, content = "", result, error } = this.checked;
+    if (isRefuted(error)) return card(html`Refused: ${text(file.name)}`, refusal(whyRefused(content, pin.cluster), error));
+    if (error) return card(html`Not verified: ${text(file.name)}`, proofFailure(error, () => void this.check(file, pin)));
     if (!result) return loading("Verifying…");
-    return html`${notice("good", html`Verified: ${text(file.name)}`, html`A quorum of the voters of ${text(result.name)} has signed the log that includes it.`)}
-      <div class="columns">${result.round ? provenRound(result.round) : result.leaf ? provenLeaf(result.leaf) : nothing}</div>`;
+    const proven = result.round ?? result.leaf;
+    return html`${notice("good", html`Verified: ${text(file.name)}`, html`This file is unchanged, and comes from ${text(result.name)}. ${proven && vouching(proven)}`)}
+      ${result.round ? provenRound(result.round) : result.leaf ? provenLeaf(result.leaf) : nothing}`;
   }
 }
 
 function provenRound(proven: ProvenRound) {
   const { round, verdict } = proven;
-  const rows = proven.participants.map((p) => [text(p.agent), text(inline(p.answer)), p.sigma_nano === undefined ? "" : number(p.sigma_nano / 1e9), words(p.vote ?? "")]);
+  const rows = proven.participants.map((p) => [text(p.agent), text(inline(p.answer)), words(p.vote ?? "")]);
+  const strengths = proven.participants.flatMap((p) => (p.sigma_nano === undefined ? [] : [`${p.agent} ${number(p.sigma_nano / 1e9)}`]));
   return html`${card(text(round.title), html`${facts([
-    ["Verdict", verdict.winner ? jsonValue(verdict.answer) : `None: ${words(verdict.reason ?? "").toLowerCase()}`],
+    ["Answer", verdict.winner ? jsonValue(verdict.answer) : `None: ${words(verdict.reason ?? "").toLowerCase()}`],
     ["Question", round.question && html`<span class="prose">${text(round.question)}</span>`],
     ["Task", round.task && jsonValue(round.task)],
     ["Asked by", text(round.opener)],
     ["Decided", dateTime(verdict.decided_ms)],
-    ["Carried by", proven.carried_by && text(proven.carried_by)],
-    ["Round", html`<code>${round.id}</code>`],
-  ])}${table("Participants", ["Participant", "Answer", ">σ", "Vote"], rows)}`)}
-  ${card("Signatures", attestation(proven, ["Signed actions", number(proven.actions)], ["PBFT certificate", proven.certificate && signers(proven.certificate)]))}`;
+  ])}${table("Participants", ["Participant", "Proposed", "Confirmation"], rows)}`)}
+  ${technical(attestation(proven,
+    ["Round", html`<code>${round.id}</code>`], ["Carried by", proven.carried_by && text(proven.carried_by)], ["Strengths σ", text(strengths.join(", "))],
+    ["Signed actions", number(proven.actions)], ["PBFT certificate", proven.certificate && signers(proven.certificate)],
+  ))}`;
+}
+
+/** The outcome that an event records, if it ends a decision. */
+function outcomeIn(data: Record<string, unknown>) {
+  const { outcome } = isObject(data.resolution) ? data.resolution : data;
+  const approval = data.approval as Approval | undefined;
+  if (Array.isArray(approval?.approved_by)) return text(approval.approved ? `Approved by ${names(approval.approved_by)}` : "Not approved");
+  return typeof outcome === "string" ? text(words(outcome)) : undefined;
 }
 
 function provenLeaf(proven: ProvenLeaf) {
   const { record, answer } = proven;
-  return html`${card(record ? text(record.type) : "A withheld event", record
-    ? html`${facts([["Subject", record.subject && text(record.subject)], ["Time", dateTime(record.stamp_ms)], ["Response", answer && jsonValue(answer.code ?? answer.result)]])}${fields(record.data)}`
-    : html`<p>The proof shows that a leaf with this hash is in the log, but not what it says.</p>`)}
-  ${card("Signatures", attestation(proven))}`;
+  if (!record) return [card("A withheld event", html`<p>The proof shows that the cluster recorded something, but not what it says.</p>`), technical(attestation(proven))];
+  const data = isObject(record.data) ? record.data : {};
+  const outcome = outcomeIn(data);
+  const response = answer && jsonValue(answer.code ?? answer.result);
+  const about = facts([["Outcome", outcome], ["About", record.subject && text(record.subject)], ["Time", dateTime(record.stamp_ms)], ["Response", response]]);
+  return [
+    card("What the cluster recorded", [about, outcome ? nothing : [facts([["Event", text(record.type)]]), fields(data)]]),
+    technical([attestation(proven, ["Event", text(record.type)]), outcome ? fields(data) : nothing]),
+  ];
 }

@@ -52,10 +52,11 @@ async function checkAgora({ id, view, status }: Decision & { kind: "agora" }): P
   compare({
     "the outcome": [status, (proven.data.resolution as { outcome: string }).outcome],
     "the resolution": [view.resolution, proven.data.resolution],
+    "the approval": [view.approval, proven.data.approval],
     "the proposer": [view.proposerId, proven.data.proposerId],
     "an action with the hash": [await sha256(canonical(view.proposal.action ?? null)), proven.data.actionHash],
   });
-  return { ...proven, covers: `the outcome, the ${view.resolution?.tally ? "tally" : "veto"}, the proposer and the action` };
+  return { ...proven, covers: `the outcome, the ${view.resolution?.tally ? "count" : "veto"}, ${view.approval ? "who approved, " : ""}who asked and what was asked` };
 }
 
 async function checkAcp({ id, view, status }: Decision & { kind: "acp" }): Promise<Checked> {
@@ -67,9 +68,10 @@ async function checkAcp({ id, view, status }: Decision & { kind: "acp" }): Promi
     "the tally": [[votes_for, votes_against].map(Number), [proven.data.votes_for, proven.data.votes_against].map(Number)],
     "the domain": [view.domain, proven.data.domain],
     "the resolver": [view.decisions.at(-1)?.actor, proven.data.actor],
+    "the approval": [view.decisions.at(-1)?.approval, proven.data.approval],
     "a payload with the hash": [await sha256(canonical(view.payload ?? null)), proven.data.payload_hash],
   });
-  return { ...proven, covers: "the outcome, the tally, the domain and the payload" };
+  return { ...proven, covers: `the outcome, the count${proven.data.approval ? ", who approved" : ""} and what was asked` };
 }
 
 async function checkBounce({ id, view, status }: Decision & { kind: "bounce" }): Promise<Checked> {
@@ -82,16 +84,16 @@ async function checkBounce({ id, view, status }: Decision & { kind: "bounce" }):
     "the parties": [[view.starter, view.agents], [proven.data.starter, proven.data.agents]],
     "a document with the hash": [await sha256(view.document ?? ""), proven.data.document_sha256],
   });
-  return { ...proven, covers: "the outcome, the parties and the final document" };
+  return { ...proven, covers: "the outcome, the authors and the final document" };
 }
 
 const byId = <T extends { id: string }>(items: T[] | null) => (items ?? []).toSorted((a, b) => (a.id < b.id ? -1 : 1));
 const strengths = (graded: Graded[] | null) => byId(graded).map((a) => [a.id, a.sigma_nano]);
 
-/** A verdict's root has a second name in responses, but not in exports or in earlier events. */
-const withBothNames = (verdict?: object | null) => verdict && { evidence_chain: "evidence_root" in verdict ? verdict.evidence_root : undefined, ...verdict };
+/** A verdict's root has a second name in responses, but not in exports or in earlier events. Only the event has its approval. */
+const withBothNames = (verdict?: object | null) => verdict && { evidence_chain: "evidence_root" in verdict ? verdict.evidence_root : undefined, ...verdict, approval: undefined };
 
-async function checkRound({ id, view, status }: Decision & { kind: "deliberatic" }, explained?: Explanation): Promise<Checked> {
+async function checkRound({ id, view, status, call, approval }: Decision & { kind: "deliberatic" }, explained?: Explanation): Promise<Checked> {
   const [genesis, exported] = await Promise.all([ownGenesis(), query("deliberatic.export", { round: id })]);
   const file = canonical(exported);
   const { round: proven } = await verify(genesis, file);
@@ -104,8 +106,9 @@ async function checkRound({ id, view, status }: Decision & { kind: "deliberatic"
     question: [view.round, proven.round],
     "set of arguments": [byId(view.arguments), byId(proven.arguments)],
   });
+  if (call) compare({ "the approval": [approval, (await provenEvent("deliberatic.decided", id, view.verdict?.decided_ms ?? 0)).data.approval] });
   if (explained) compare({ "set of strengths": [strengths(explained.arguments), strengths(proven.graded)] });
-  return { ...proven, file, covers: "the question, every argument with its author's signature, the strengths and the verdict" };
+  return { ...proven, file, covers: "the question, every argument with its author's signature, the strengths and the answer" };
 }
 
 /** The first release kept no signatures of participants, so only the verdict of its rounds has a proof. */
@@ -114,7 +117,7 @@ async function checkVerdict({ id, view }: Decision & { kind: "deliberatic" }, un
   compare({ verdict: [withBothNames(view.verdict), withBothNames(proven.data)] });
   // Only later rules give a turnout, so this node has withheld the signatures.
   if (proven.data.turnout) throw unsigned;
-  return { ...proven, partial: true, covers: "the verdict, but not the question or the arguments" };
+  return { ...proven, partial: true, covers: "the answer, but not the question or the arguments" };
 }
 
 /** Verifies the proof of an ended decision, and compares it with what the page shows. */

@@ -4,15 +4,20 @@ import { errorNotice, facts, notice } from "../ui/layout.js";
 import { acceptRecovery, ProofError, type Attested, type Quorum } from "./verifier.js";
 
 export const signers = (quorum: Quorum) =>
-  html`${quorum.signers.length} of ${count(quorum.voters, "voter")} in epoch ${quorum.epoch}
+  html`${quorum.signers.length} of ${count(quorum.voters, "voting node")}, in epoch ${quorum.epoch}
     <div class="row muted">${quorum.signers.map(nodeName)}</div>`;
+
+/** Who vouches for a result, in a sentence. */
+export function vouching({ attested }: Attested): string {
+  return attested.voters === 1 ? "The cluster's one node has signed it." : `${attested.signers.length} of the cluster's ${attested.voters} nodes have signed it.`;
+}
 
 /** Who signed the log that a proof rests on, and what weakens that. */
 export const attestation = (proof: Attested, ...more: [string, unknown][]) =>
   facts([
     ["Signed by", signers(proof.attested)],
     ["Checkpoint", html`${count(proof.size, "leaf", "leaves")}, root <code class="nowrap" title=${proof.root}>${proof.root.slice(0, 12)}…</code>`],
-    ["Tolerates", proof.tolerated > 0 ? count(proof.tolerated, "Byzantine voter") : "no Byzantine voter, since the cluster has or has had fewer than four"],
+    ["Tolerates", proof.tolerated > 0 ? count(proof.tolerated, "Byzantine node") : "no Byzantine node, since the cluster has or has had fewer than four"],
     ["Recoveries", proof.recoveries?.length ? `${number(proof.recoveries.length)}, which you have accepted` : undefined],
     ["Restores", proof.restores?.length ? `the log continues from ${count(proof.restores.length, "backup")}` : undefined],
     ...more,

@@ -2,6 +2,7 @@ import type { ReactiveController, ReactiveControllerHost } from "lit";
 import { ApiError } from "../api/errors.js";
 import { sleep, withFailover, type Attempt } from "../api/nodes.js";
 import { messages } from "../api/sse.js";
+import { Turn } from "../api/turn.js";
 import { appendMessages, type Message } from "../catalog/index.js";
 import { refusal } from "./api.js";
 import { patch, type Operation } from "./patch.js";
@@ -20,6 +21,11 @@ interface FeedEvent {
   message: string;
 }
 
+/** How many tabs keep a feed open. Each other visible tab reads a snapshot, and what follows it at once, at an interval. */
+const openFeeds = 2;
+const snapshotTime = 200;
+const snapshotEvery = 3000;
+
 /** Follows a viewer's feed at any node. The last state stays while it reconnects. */
 export class Feed implements ReactiveController {
   state: FeedState | undefined;
@@ -30,34 +36,47 @@ export class Feed implements ReactiveController {
   /** Why the feed has stopped, until a new snapshot arrives. */
   error: unknown;
   private running: AbortController | undefined;
+  private turn = new Turn("feeds", openFeeds, () => this.restart());
 
   constructor(private host: ReactiveControllerHost, private token: () => string) {
     host.addController(this);
   }
 
   hostConnected() {
-    document.addEventListener("visibilitychange", this.restart);
-    this.restart();
+    document.addEventListener("visibilitychange", this.update);
+    this.update();
   }
 
   hostDisconnected() {
-    document.removeEventListener("visibilitychange", this.restart);
+    document.removeEventListener("visibilitychange", this.update);
+    this.turn.want(false);
     this.running?.abort();
   }
 
-  /** Browsers open at most six connections to a host, so a hidden tab closes its stream. */
-  private restart = () => {
-    this.running?.abort();
-    if (!document.hidden || !this.state) void this.follow((this.running = new AbortController()).signal);
+  private update = () => {
+    const { held } = this.turn;
+    this.turn.want(!document.hidden);
+    if (held === this.turn.held) this.restart();
   };
 
+  private restart() {
+    this.running?.abort();
+    void this.follow((this.running = new AbortController()).signal);
+  }
+
   private async follow(signal: AbortSignal) {
-    while (!signal.aborted) {
+    while (!signal.aborted && (!document.hidden || !this.state)) {
+      const brief = new AbortController();
+      const onSnapshot = () => this.turn.held || setTimeout(() => brief.abort(), snapshotTime);
       try {
-        await withFailover(this.read, { signal, patience: 10_000 });
+        await withFailover(this.read(onSnapshot), { signal: AbortSignal.any([signal, brief.signal]), patience: 10_000 });
         await sleep(300);
       } catch (error) {
         if (signal.aborted) return;
+        if (brief.signal.aborted) {
+          await sleep(snapshotEvery);
+          continue;
+        }
         this.error = error;
         this.host.requestUpdate();
         // A node that lags does not know a new token yet, so even a refusal is tried again.
@@ -66,10 +85,15 @@ export class Feed implements ReactiveController {
     }
   }
 
-  private read: Attempt<void> = async (request) => {
+  private read = (onSnapshot: () => void): Attempt<void> => async (request) => {
     const response = await request("/v1/feed?log=false", { headers: { Authorization: `Bearer ${this.token()}` } });
     if (!response.ok || !response.body) throw await refusal(response);
-    for await (const { data } of messages(response.body)) if (data) this.take(JSON.parse(data) as FeedEvent);
+    for await (const { data } of messages(response.body)) {
+      if (!data) continue;
+      const event = JSON.parse(data) as FeedEvent;
+      this.take(event);
+      if (event.type === "STATE_SNAPSHOT") onSnapshot();
+    }
   };
 
   private take(event: FeedEvent) {

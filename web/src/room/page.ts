@@ -1,6 +1,7 @@
 import { html, nothing } from "lit";
 import { customElement, property } from "lit/decorators.js";
 import { connection, home, onConnection } from "../api/nodes.js";
+import { nameTab } from "../title.js";
 import { Component } from "../ui/component.js";
 import { words } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
@@ -64,6 +65,7 @@ export class RoomPage extends Component {
   override updated() {
     const room = this.feed.state?.room;
     if (room && this.seat.goal === undefined) keepSeat(Object.assign(this.seat, { goal: room.goal, name: me(room)?.label }));
+    if (room) nameTab(this, room.mine.asks.length > 0 ? `Waits for you: ${room.goal}` : room.goal);
   }
 
   override render() {

@@ -49,11 +49,14 @@ export class Diff extends Component {
   @property() earlier = "";
   @property() later = "";
   @property({ type: Boolean }) fold = false;
+  /** The earlier text is not known, so the later one is shown without signs. */
+  @property({ type: Boolean }) whole = false;
   @state() private limit = pageLines;
   private lines: Line[] = [];
 
   override willUpdate(changed: PropertyValues<this>) {
-    if (changed.has("earlier") || changed.has("later")) this.lines = compare(this.earlier, this.later);
+    if (!changed.has("earlier") && !changed.has("later")) return;
+    this.lines = compare(this.earlier, this.later).map((line) => (this.whole ? { ...line, sign: " " } : line));
   }
 
   override render() {
@@ -62,7 +65,9 @@ export class Diff extends Component {
     const total = (sign: string) => this.lines.filter((line) => line.sign === sign).length;
     const more = rows.length - this.limit;
     return html`<div class="diff">
-      <div class="diff-head"><span>${text(this.label)}</span><span class="toned good">+${total("+")}</span><span class="toned bad">−${total("−")}</span></div>
+      <div class="diff-head"><span>${text(this.label)}</span>${this.whole
+        ? html`<span class="nowrap">${count(this.lines.length, "line")}</span>`
+        : html`<span class="toned good">+${total("+")}</span><span class="toned bad">−${total("−")}</span>`}</div>
       ${rows.slice(0, this.limit).map((line) => this.renderLine(line))}
       ${more > 0
         ? html`<div class="diff-head warn"><span class="toned">${count(more, "more line")} not shown</span>

@@ -9,6 +9,11 @@ export const percent = (share: number) => `${Math.round(share * 100)}%`;
 
 export const count = (n: number, noun: string, plural = `${noun}s`) => `${number(n)} ${n === 1 ? noun : plural}`;
 
+const conjunction = new Intl.ListFormat("en-GB");
+
+/** Some names as a phrase, such as "ada, ben and 4 others". */
+export const names = (all: string[]) => conjunction.format(all.length > 6 ? [...all.slice(0, 5), count(all.length - 5, "other")] : all);
+
 export const dateTime = (ms: number) => dates.format(ms);
 
 /** A length of time in its two largest units. */

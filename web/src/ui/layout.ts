@@ -19,6 +19,11 @@ export const card = (title: unknown, body: unknown, aside?: unknown) =>
     <div class="card-body">${body}</div>
   </section>`;
 
+/** What only a specialist needs, folded away. */
+export const technical = (body: unknown) => html`<details class="card technical"><summary>Technical details</summary><div class="card-body">${body}</div></details>`;
+
+export const section = (title: string, body: unknown) => html`<h3>${title}</h3>${body}`;
+
 export const badge = (label: unknown, tone: Tone = "neutral") => html`<span class="badge ${tone}">${label}</span>`;
 
 /** A list of names and values. Rows without a value are left out. */

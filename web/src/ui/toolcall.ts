@@ -1,8 +1,9 @@
 import { html, nothing } from "lit";
 import "./diff.js";
-import { shorten } from "./format.js";
+import { count, names, shorten } from "./format.js";
+import { notice } from "./layout.js";
 import { text } from "./text.js";
-import { fields, inline, isObject } from "./value.js";
+import { fields, inline, inOrder, isObject, isSecret } from "./value.js";
 
 export interface ToolCall {
   server: string;
@@ -22,17 +23,29 @@ export function readToolCall(proposal: unknown): ToolCall | undefined {
   return { server, tool, arguments: args, reason, extra };
 }
 
-/** The fields of an object in one line: a path first, then the shortest. */
-export function summarize(object: Record<string, unknown>): string {
-  const parts = Object.entries(object).map(([name, value]) => `${name}: ${shorten(inline(value), 80)}`);
-  const rank = (part: string) => (/^\w*path: /.test(part) ? 0 : part.length);
-  return shorten(parts.sort((a, b) => rank(a) - rank(b)).join(" · "), 200);
+/** A value in a few words, without JSON. */
+function brief(value: unknown): string {
+  if (isSecret(value)) return "hidden";
+  if (Array.isArray(value)) return value.length === 0 || value.some((item) => typeof item === "object") ? count(value.length, "item") : value.map(brief).join(", ");
+  if (isObject(value)) return count(Object.keys(value).length, "field");
+  const lines = inline(value).trimEnd().split("\n");
+  return lines.length > 1 ? count(lines.length, "line") : (lines[0] ?? "");
+}
+
+/** The fields of an object in one line. */
+export const summarize = (object: Record<string, unknown>) => shorten(inOrder(object).map(([name, value]) => `${name}: ${shorten(brief(value), 80)}`).join(" · "), 200);
+
+/** Where a value has hidden parts, such as "env.TOKEN". */
+function secretPaths(value: unknown, path: string[] = []): string[] {
+  if (isSecret(value)) return [path.join(".")];
+  return typeof value === "object" && value !== null ? Object.entries(value).flatMap(([name, part]) => secretPaths(part, [...path, name])) : [];
 }
 
 interface Edit {
   label: string;
   earlier: string;
   later: string;
+  whole?: boolean;
 }
 
 /** What file servers and coding agents call the two sides of a replacement. */
@@ -45,6 +58,7 @@ function readReplacement(value: unknown) {
   if (!isObject(value)) return undefined;
   for (const [from, to] of replacements) {
     const [earlier, later] = [value[from], value[to]];
+    if (isSecret(earlier) || isSecret(later)) return undefined;
     if (typeof earlier === "string" && typeof later === "string") return { earlier, later, rest: without(value, from, to) };
   }
   return undefined;
@@ -58,23 +72,26 @@ function readEdits({ tool, arguments: args }: ToolCall): { edits: Edit[]; rest: 
   if (list.length > 0 && list.length <= 100 && list.every((edit) => edit !== undefined) && list.every((edit) => Object.keys(edit.rest).length === 0)) {
     return { edits: list.map((edit, i) => ({ ...edit, label: `Edit ${i + 1} of ${list.length}` })), rest: without(args, "edits") };
   }
-  const name = contents.find((key) => typeof args[key] === "string" && args[key] !== "");
+  const name = contents.find((key) => typeof args[key] === "string" && !isSecret(args[key]));
   if (name && /write|create.*file|save/i.test(tool)) {
-    return { edits: [{ label: `New ${name}; any old one is not shown`, earlier: "", later: args[name] as string }], rest: without(args, name) };
+    const label = `New ${name}. It can replace all that is there now, which is not shown.`;
+    return { edits: [{ label, earlier: "", later: args[name] as string, whole: true }], rest: without(args, name) };
   }
   return { edits: [], rest: args };
 }
 
-/** For a list, where a long server name must not push the tool out of sight. */
-export const callName = (call: { server: string; tool: string }) => `${shorten(call.server, 14)} › ${shorten(call.tool, 200)}`;
+/** The tool comes first, so that a long server name does not push it out of sight. */
+export const callName = (call: { server: string; tool: string }) => `${shorten(call.tool, 200)} on ${shorten(call.server, 200)}`;
 
-export const callTitle = (call: { server: string; tool: string }) => html`<span class="call"><span class="muted">${text(call.server)} ›</span> ${text(call.tool)}</span>`;
+export const callTitle = (call: { server: string; tool: string }) => html`<span class="call">${text(call.tool)} <span class="muted">on ${text(call.server)}</span></span>`;
 
 /** The arguments of a call, with file edits as diffs. */
 export function callArguments(call: ToolCall) {
   const { edits, rest } = readEdits(call);
   const has = (object: object) => Object.keys(object).length > 0;
+  const secrets = secretPaths(call.arguments);
   return html`${has(rest) ? fields(rest) : nothing} ${has(call.arguments) ? nothing : html`<p class="muted">The call has no arguments.</p>`}
-  ${edits.map((edit) => html`<dd-diff .label=${edit.label} .earlier=${edit.earlier} .later=${edit.later}></dd-diff>`)}
+  ${edits.map((edit) => html`<dd-diff .label=${edit.label} .earlier=${edit.earlier} .later=${edit.later} ?whole=${edit.whole}></dd-diff>`)}
+  ${secrets.length > 0 ? notice("warn", html`Hidden from you: ${text(names(secrets))}`, "The requester keeps these values secret. An approval covers them, although the approvers cannot see them.") : nothing}
   ${has(call.extra) ? html`<h3>Also in the proposal</h3>${fields(call.extra)}` : nothing}`;
 }

@@ -52,12 +52,13 @@ func (s *step) approvalOf(p *record, d DecisionEvent) (*machine.Approval, error)
 	if err != nil {
 		return nil, err
 	}
-	carried := p.state().Quorum.IsMet(tally) && tally.Outcome() == Approved
+	met := p.state().Quorum.IsMet(tally)
+	carried := met && tally.Outcome() == Approved
 	if d.Actor != "" && d.Outcome == Approved {
 		if carried, err = s.counts(p, d.Actor); err != nil {
 			return nil, err
 		}
-		carried, yes = carried && p.humanDecides(), append(yes, d.Actor)
+		carried, yes = carried && p.humanDecides() && (met || p.HumanOverride), append(yes, d.Actor)
 	}
 	by, err := approval.Counting(s.World, p.Author, p.Domain, yes)
 	return approval.Conclude(p.Approval, carried && d.Outcome == Approved, by), err

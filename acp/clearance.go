@@ -41,8 +41,13 @@ func (s *step) cleared(p *record) error {
 // reasons and notes about it (§14.5): with the clearance, as its author, and
 // as one who has responded to it, has resolved it or may resolve it.
 func (s *step) mayRead(p *record) (bool, error) {
-	if p.Classification == 0 || s.Actor == p.Author || p.resolvedBy(s.Actor) {
+	if p.Classification == 0 || s.Actor == p.Author {
 		return true, nil
+	}
+	if p.resolvedBy(s.Actor) { // a human without authority can resolve a tool call, but is not shown it
+		if counts, err := s.counts(p, s.Actor); err != nil || counts {
+			return counts, err
+		}
 	}
 	if responded, err := s.hasResponded(p.ID, s.Actor); err != nil || responded {
 		return responded, err

@@ -20,6 +20,19 @@ func (s *step) holders(r *Round) ([]string, error) {
 	return approval.Counting(s.World, r.Opener, r.Domain, all)
 }
 
+// authorized refuses a named participant of a tool call whose confirmation would not count, and
+// could end the round before those whose confirmations do.
+func (s *step) authorized(r *Round, id string) error {
+	if approval.OfCall(s.Step, r.Task, 0) == nil {
+		return nil
+	}
+	counts, err := approval.Counts(s.World, r.Opener, r.Domain, id)
+	if err == nil && !counts {
+		err = machine.Refuse(machine.CodeNoGrant, "name other participants, or have an operator grant authority with registry.grant", "%s cannot decide on this tool call: they have no authority in %s, or are its requester", id, r.Domain).With("principal", id)
+	}
+	return err
+}
+
 // approvalOf completes the record of approval of a tool call, and is nil for other rounds. A
 // call is approved if "allow" has won, and either two thirds of the participants have confirmed
 // that or, where the opener has asked for reviews, one of the round's reviewers has chosen it.

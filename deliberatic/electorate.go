@@ -1,6 +1,7 @@
 package deliberatic
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliberd/deliberd/machine"
@@ -96,7 +97,7 @@ func (s *step) candidates(r *Round, named []string) ([]string, error) {
 			return nil, machine.Refuse(machine.CodeNotAuthorized, "name agents and humans", "%s is a %s", id, p.Kind).With("principal", id)
 		}
 		if r.Domain != "" {
-			if err := s.granted(id, r.Domain); err != nil {
+			if err := cmp.Or(s.granted(id, r.Domain), s.authorized(r, id)); err != nil {
 				return nil, err
 			}
 		}

@@ -250,7 +250,8 @@ func TestOnlyThoseWithAuthorityApproveACall(t *testing.T) {
 			{people, "agora: {domain: D, approvals: 3}", "ada:yes ada:demote ben:yes cyd:yes kim:yes", true, 2},
 			{"ada:0 ben:1 eve:0", "acp: {domain: D, quorum: 2}", "ada:endorse ben:endorse", false, 2},
 			{"ada:0 ben:1 cyd:1 eve:0", "acp: {domain: D, quorum: 2}", "ada:endorse ben:endorse cyd:endorse", true, 3},
-			{people, "acp: {domain: D, quorum: 2}", "ada:endorse ada:demote ben:endorse", false, 3},
+			{people, "acp: {domain: D, quorum: 2}", "ada:endorse ada:demote ben:endorse", false, 2},
+			{people, "acp: {domain: D, quorum: 2}", "ada:endorse ada:demote ben:challenge kim:resolve", false, 2},
 			{people, "acp: {domain: D, quorum: 3}", "ada:challenge ben:challenge kim:escalate kim:resolve", false, 2},
 			{people, "acp: {domain: D, quorum: 3}", "ada:endorse ben:challenge kim:escalate kim:resolve", false, 2},
 			{people, "acp: {domain: D, quorum: 3, override: true}", "ada:challenge kim:escalate kim:resolve", true, 2},
@@ -276,6 +277,26 @@ func TestOnlyThoseWithAuthorityApproveACall(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestARevokedVotersYesDoesNotCount(t *testing.T) {
+	eachVersion(t, func(t *testing.T, c *cluster, _ uint64) {
+		tr := newTrial(t, c, 0, "", twoOfThree)
+		tr.play("ben:yes")
+		do(t, c, "op", registry.KindRevoke, registry.Revoke{ID: "ben", Reason: "leaked"})
+		tr.play("ada:yes ada:evaluate")
+		tr.finish(false)
+		tr.wantCalls(0)
+	})
+}
+
+func TestAHumanWithoutAuthorityNeverReadsAClassifiedCall(t *testing.T) {
+	tr := newTrial(t, newCluster(t, 1), 0, "kim:0 eve:0", "acp: {domain: D, human: true, classification: 1}")
+	tr.play("kim:resolve")
+	tr.finish(true).want(t, gate.CodeNotApproved, "a human with authority")
+	if v := must(client.Query(t.Context(), tr.c.as("kim"), acp.QueryGet, acp.GetParams{ProposalID: tr.subject})); !v.Withheld {
+		t.Errorf("kim reads %s", v.Payload)
+	}
 }
 
 func TestANodeThatNamesAnOlderVersionGetsNoCallMade(t *testing.T) {

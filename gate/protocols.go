@@ -70,7 +70,7 @@ func (r agoraRound) advance(ctx context.Context) (bool, []Objection, error) {
 // steer ends a round with a quorum once the votes that count have decided it.
 func (r agoraRound) steer(ctx context.Context, v agora.View) (err error) {
 	voters := v.Proposal.Voters
-	if r.rule.Domain != "" && v.Tally.VotesCast > 0 {
+	if v.Tally.VotesCast > 0 {
 		if voters, err = counting(ctx, r.client, r.rule.Domain, voters...); err != nil {
 			return err
 		}

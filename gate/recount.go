@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -54,9 +55,6 @@ func counting(ctx context.Context, c *client.Client, domain string, ids ...strin
 }
 
 func (r agoraRound) recount(ctx context.Context, h history) (bool, error) {
-	if r.rule.Domain == "" {
-		return true, nil // the policy names the voters, and the gate is not among them
-	}
 	var end struct{ Dissent []agora.Dissent }
 	if err := json.Unmarshal(h.end.Data, &end); err != nil {
 		return false, err
@@ -87,12 +85,27 @@ func (p acpProposal) recount(ctx context.Context, h history) (bool, error) {
 		}
 	}
 	type response struct {
-		Actor     string `json:"actor"`
-		Authority string `json:"domain_authority"`
+		Actor     string           `json:"actor"`
+		Authority string           `json:"domain_authority"`
+		Type      acp.ResponseType `json:"response_type"`
+		Weight    string           `json:"weight"`
 	}
 	responses, err := proven[response](ctx, h, "acp.responded")
-	responses = slices.DeleteFunc(responses, func(r response) bool { return !approval.Positive(r.Authority) }) // they have no weight either
-	return uint64(len(responses)) >= p.rule.Quorum, err
+	if err != nil {
+		return false, err
+	}
+	var tally acp.Tally
+	for _, r := range responses {
+		weight, err := acp.ParseDecimal(r.Weight)
+		counts, unread := counting(ctx, p.client, p.rule.Domain, r.Actor)
+		if err := cmp.Or(err, unread); err != nil {
+			return false, err
+		}
+		if len(counts) > 0 && approval.Positive(r.Authority) {
+			tally = tally.Add(r.Type, weight)
+		}
+	}
+	return tally.Responses >= p.rule.Quorum && (end.Actor != "" || tally.Outcome() == acp.Approved), nil
 }
 
 func (r deliberaticRound) recount(ctx context.Context, h history) (bool, error) {
@@ -106,9 +119,6 @@ func (r deliberaticRound) recount(ctx context.Context, h history) (bool, error) 
 	if len(v.Strengths) == 0 || v.Winner != v.Strengths[0].Position { // the confirmations are for another position
 		return false, nil
 	}
-	if r.rule.Domain == "" {
-		return v.Count.Accepts >= deliberatic.TwoThirdsOf(v.Count.Participants), nil
-	}
 	opened, err := proven[deliberatic.Opened](ctx, h, "deliberatic.opened")
 	if err != nil || len(opened) == 0 {
 		return false, err
@@ -120,5 +130,5 @@ func (r deliberaticRound) recount(ctx context.Context, h history) (bool, error) 
 			accepts--
 		}
 	}
-	return accepts > 0 && accepts >= deliberatic.TwoThirdsOf(len(count)), err
+	return accepts > 0 && accepts >= deliberatic.TwoThirdsOf(max(len(count), len(r.rule.Participants))), err
 }

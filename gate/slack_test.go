@@ -41,6 +41,13 @@ func TestAChannelHearsOnceThatACallWaitsAndOnceHowItEnds(t *testing.T) {
 	do(t, c, "kim", acp.KindResolve, acp.ResolveBody{ProposalID: id, Outcome: acp.Approved})
 	next("A tool call has ended: approved", "decided by kim")
 
+	id = c.gate(t, "acp: {domain: ops.files, quorum: 3}").connect(nil).attempt(`{}`).subject
+	next("needs responses")
+	do(t, c, "kim", acp.KindEscalate, acp.EscalateBody{ProposalID: id})
+	next("needs a person's approval")
+	do(t, c, "kim", acp.KindResolve, acp.ResolveBody{ProposalID: id, Outcome: acp.Approved})
+	next("A tool call has ended: not approved")
+
 	id = c.gate(t, adaDecides).connect(nil).attempt(`{}`).subject
 	next("A tool call needs votes by 20", "/decisions/agora/"+id+"|")
 	c.vote(t, id, "ada:no")

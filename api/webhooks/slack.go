@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/ucd"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
@@ -83,6 +84,14 @@ func read[P, R any](l Leaf, owner string, query machine.QueryOf[P, R], params P)
 	return result, err
 }
 
+// outcome is a protocol's outcome, unless that reads as an approval which the event's record denies.
+func (l Leaf) outcome(own string) string {
+	if a := approval.Read(l.Type, l.Data); a != nil && !a.Approved && (own == "approved" || own == "verdict") {
+		return "not approved"
+	}
+	return own
+}
+
 func acpNotice(owner string, l Leaf) (notice, error) {
 	var event acp.DecisionEvent
 	if l.Type != "acp.submitted" && (l.Type != "acp.decided" || json.Unmarshal(l.Data, &event) != nil || event.Auto) {
@@ -100,7 +109,7 @@ func acpNotice(owner string, l Leaf) (notice, error) {
 	case event.Outcome == acp.OutcomeEscalated:
 		return d.waits("needs a person's approval"), err
 	case l.Type == "acp.decided":
-		return d.ended(string(event.Outcome), event.Actor), err
+		return d.ended(l.outcome(string(event.Outcome)), event.Actor), err
 	case len(v.Decisions) > 0 && v.Decisions[0].ActionID == l.Subject: // it was decided or escalated on submission
 		return notice{}, err
 	}
@@ -114,7 +123,7 @@ func agoraNotice(owner string, l Leaf) (notice, error) {
 	v, err := read(l, owner, agora.QueryGet, agora.GetParams{RoundID: l.Subject})
 	d := decision{content: v.Proposal.Action, by: v.ProposerID}
 	if l.Type == "agora.resolved" {
-		return d.ended(string(cmp.Or(v.Resolution, &agora.Resolution{Outcome: "resolved"}).Outcome), ""), err
+		return d.ended(l.outcome(string(cmp.Or(v.Resolution, &agora.Resolution{Outcome: "resolved"}).Outcome)), ""), err
 	}
 	if v.Proposal.TimeoutMS != nil {
 		d.deadline = machine.Stamp(v.Proposal.CreatedAt + *v.Proposal.TimeoutMS)
@@ -138,7 +147,7 @@ func roundNotice(owner string, l Leaf) (notice, error) {
 	case v.Verdict == nil || v.Verdict.Status != deliberatic.PhaseVerdict:
 		return d.ended("no verdict", ""), err
 	}
-	n := d.ended("verdict", v.Verdict.Reviewer)
+	n := d.ended(l.outcome("verdict"), v.Verdict.Reviewer)
 	n.details = append(n.details, "answer: "+string(v.Verdict.Answer))
 	return n, err
 }

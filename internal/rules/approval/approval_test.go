@@ -52,6 +52,15 @@ func TestAnApprovalMeetsOnlyWhatItShows(t *testing.T) {
 	}
 }
 
+func TestAnyActionIsItsOwnExpectedCall(t *testing.T) {
+	for _, action := range []string{call, `{"input":{},"name":"pay","type":"tool_call"}`, `{"arguments":{},"server":"s","tool":"t","type":"tool_call"}`, `{"arguments":{},"reason":"r","server":"s","tool":"t","type":"tool_call"}`} {
+		record := approval.Conclude(approval.Request("gate", []byte(action), 1), true, []string{"ada"})
+		if err := (approval.Expected{SHA256: hashOf(t, action)}).Check(record); err != nil {
+			t.Errorf("%s: %v", action, err)
+		}
+	}
+}
+
 func TestOnlyTheEndOfADecisionCarriesAnApproval(t *testing.T) {
 	data := json.RawMessage(`{"approval":{"approved":true}}`)
 	if approval.Read("bounce.ended", data) != nil || approval.Read("acp.decided", data) == nil {

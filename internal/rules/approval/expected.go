@@ -62,7 +62,7 @@ func HashOf(action []byte) (string, error) {
 	if err := json.Unmarshal(text, &fields); err != nil || fields == nil {
 		return "", machine.Refuse(machine.CodeMalformed, `give an object, such as {"server":"files","tool":"write_file","arguments":{}}`, "the call is not a JSON object")
 	}
-	if string(fields["type"]) == `"tool_call"` && fields["id"] == nil {
+	if string(fields["type"]) == `"tool_call"` && len(fields) == 4 && fields["server"] != nil && fields["tool"] != nil && fields["arguments"] != nil {
 		delete(fields, "type")
 		text, err = canon.Marshal(fields)
 	}

@@ -1,8 +1,8 @@
 package protect
 
 import (
+	"encoding/hex"
 	"io/fs"
-	"net/url"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -24,6 +24,9 @@ var (
 	uri        = lazyregexp.New(`^[A-Za-z][A-Za-z0-9+.-]+:(//[^/]*)?([^?#]*)`)
 	word       = lazyregexp.New("[^\\s\"'`=,;|&<>()]*[/\\\\][^\\s\"'`=,;|&<>()]*")
 )
+
+// urlParser does to a URI what a WHATWG parser, such as that of Node.js, does first.
+var urlParser = strings.NewReplacer("\t", "", "\r", "", "\n", "", `\`, "/")
 
 // Home replaces a leading ~ or $HOME with the user's home directory.
 func Home(path string) string {
@@ -55,8 +58,10 @@ func readings(text string) []string {
 	if len(text) <= maxPath && !strings.Contains(text, "\n") { // a command line
 		all = append(all, slices.DeleteFunc(word.FindAllString(text, -1), func(w string) bool { return strings.Trim(w, `./\`) == "" })...)
 	}
-	also(func(p string) []string { return []string{strings.Trim(p, " \t\r\n\"'")} })
-	also(uriPaths)
+	also(func(p string) []string {
+		return []string{strings.Trim(p, " \t\r\n\"'"), strings.TrimFunc(p, func(r rune) bool { return r <= ' ' })}
+	})
+	also(func(p string) []string { return slices.Concat(uriPaths(p), uriPaths(urlParser.Replace(p))) })
 	also(func(p string) []string { return []string{Home(p)} })
 	also(func(p string) []string { return []string{filepath.Clean(p)} }) // .. before links, as Node.js does
 	all = slices.DeleteFunc(all, func(p string) bool { return p == "" || len(p) > maxPath })
@@ -74,10 +79,24 @@ func uriPaths(text string) (paths []string) {
 		if rest := strings.TrimPrefix(path, "/"); filepath.VolumeName(rest) != "" { // file:///C:/
 			path = rest
 		}
-		decoded, _ := url.PathUnescape(path) // empty if it is not encoded
-		paths = append(paths, path, decoded)
+		paths = append(paths, path, unescape(path), unescape(filepath.Clean(path)))
 	}
-	return slices.DeleteFunc(paths, func(p string) bool { return p == "" })
+	return slices.DeleteFunc(paths, func(p string) bool { return p == "" || p == "." })
+}
+
+// unescape decodes each valid %XX. Servers keep an invalid one, or drop it with a later "..".
+func unescape(path string) string {
+	var out []byte
+	for i := 0; i < len(path); i++ {
+		if path[i] == '%' && i+2 < len(path) {
+			if b, err := hex.DecodeString(path[i+1 : i+3]); err == nil {
+				out, i = append(out, b...), i+2
+				continue
+			}
+		}
+		out = append(out, path[i])
+	}
+	return string(out)
 }
 
 // follow resolves a path from a directory without links, as the operating system does. It

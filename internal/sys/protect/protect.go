@@ -95,7 +95,7 @@ func (s search) reached(path string, tree bool) string {
 			case !exists && !filepath.IsAbs(path) && inside(base): // or every word would be a path into it
 			case inside(end), slices.ContainsFunc(visited, inside):
 				return target
-			case tree && within(target, end) && (i == 0 || i < len(bases)-1): // "." is a served directory, if there is one
+			case tree && within(target, end) && (i == 0 || i < len(bases)-1 || filepath.Clean(path) != "."): // "." is a served directory, if there is one
 				return target
 			}
 		}

@@ -33,6 +33,7 @@ func TestEveryUsualSpellingOfAProtectedPathIsFound(t *testing.T) {
 			"H/données/gate", "H//données/./gate/new", "H/project/../données/gate/x", "H/none/../données/gate/x", "~/données/gate/x", "$HOME/données/gate/x",
 			"données/gate/x", "../données/gate/x", " 'H/données/gate' ", "H/DONNÉES/Gate/x", "H/project/up/gate/x", "in/x", "in/../x", "new", "deep/../in",
 			"file://H/donn%C3%A9es/%67ate/x", "file://localhostH/données/gate?x", "file:H/données/gate", "file://~/données/gate", "H/donne\u0301es/gate/x",
+			"file://H/%zz/../données/%67ate/x", "file://H/données/ga\tte/x", "fi\nle://H/données\\gate", "\x01file://H/données/%67ate", "file://H/x/%2e%2e/données/gate",
 			"cat ~/données/gate/x | wc", "/mnt/volume/gate/keys/kim.json", "H/" + strings.Repeat("x/../", 2000) + "données/gate",
 		},
 		false: {"H", "/", ".", "~", "gate", "H/données", "H/données/gate2", "gate/keys/other.json", "loop/x", "https://example.com/gate/keys", "two\nlines ~/données/gate", "\x00"},
@@ -54,7 +55,7 @@ func TestEveryUsualSpellingOfAProtectedPathIsFound(t *testing.T) {
 func TestOnlyToolsThatWorkOnTreesReachAProtectedPathFromAbove(t *testing.T) {
 	_, p := home(t)
 	for call, want := range map[string]bool{
-		`move_file {"source":"~/données"}`: true, `directoryTree {"path":"up"}`: true, `search_files {"path":".."}`: true, `list {"path":"/","recursive":true}`: true,
+		`grep {"path":"données"}`: true, `move_file {"source":"~/données"}`: true, `directoryTree {"path":"up"}`: true, `search_files {"path":".."}`: true, `list {"path":"/","recursive":true}`: true,
 		`list_directory {"path":"~"}`: false, `list {"path":"/","recursive":false}`: false, `directory_tree {"path":"."}`: false, `start {"path":"~"}`: false,
 	} {
 		tool, arguments, _ := strings.Cut(call, " ")

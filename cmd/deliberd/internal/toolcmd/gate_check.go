@@ -121,9 +121,10 @@ func (e *electorate) problems(r *policy.Rule) (found []string) {
 		others, _ := e.holders(r.ACP.Domain, "")
 		report(others < r.ACP.Quorum, "it needs %d responses, and %d can respond in %s", r.ACP.Quorum, others, r.ACP.Domain)
 	case r.Deliberatic != nil && len(r.Deliberatic.Participants) > 0 && r.Deliberatic.Domain != "":
-		named := r.Deliberatic.Participants
-		others := len(e.counting(r.Deliberatic.Domain, named))
-		report(others < deliberatic.TwoThirdsOf(len(named)), "only %d of its %d participants have authority in %s", others, len(named), r.Deliberatic.Domain)
+		counting := e.counting(r.Deliberatic.Domain, r.Deliberatic.Participants)
+		for _, id := range r.Deliberatic.Participants {
+			report(!slices.Contains(counting, id), "%s has no authority in %s", id, r.Deliberatic.Domain)
+		}
 	case r.Deliberatic != nil && len(r.Deliberatic.Participants) == 0:
 		others, _ := e.holders(r.Deliberatic.Domain, "")
 		report(others < deliberatic.DefaultMinimum, "a round needs %d participants, and %d can take part in %s", deliberatic.DefaultMinimum, others, r.Deliberatic.Domain)

@@ -14,9 +14,9 @@ type group struct {
 	watchdog *exec.Cmd // nil: none
 }
 
-// watchdogScript ends a process group once the script's input ends, which is when the gate dies.
+// watchdogScript ends a process group as Close would, once the script's input ends, which is when the gate dies.
 // Clients kill a gate that takes a moment to stop, and their signals do not reach the server's group.
-const watchdogScript = `read line; kill -s TERM -- "$1" && sleep 2 && kill -s KILL -- "$1"`
+const watchdogScript = `read line; for signal in TERM KILL; do sleep 2; kill -s $signal -- "$1" || exit; done`
 
 // startGroup starts a server in a session of its own. In a mere process group, a server that
 // reads the terminal would be stopped without a message.

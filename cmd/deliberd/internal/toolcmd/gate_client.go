@@ -14,7 +14,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
-	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 // toolTime is what a client's timeout leaves for the tool after the latest possible approval.
@@ -33,8 +32,8 @@ type clientFile struct {
 // chosenClients are those of --client. It refuses one whose settings cannot be read.
 func (g *gateInit) chosenClients() (clients []clientconfig.Client, _ error) {
 	for _, name := range g.clients {
-		c, err := input.Keyword(name, clientconfig.Clients...)
-		if err != nil {
+		c := clientconfig.Client(name)
+		if !slices.Contains(clientconfig.Clients, c) {
 			return nil, cli.Usage("--client %q is not claude-code, codex or gemini", name)
 		}
 		if _, err := c.Open(); err != nil {

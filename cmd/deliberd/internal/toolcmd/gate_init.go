@@ -15,7 +15,9 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
@@ -84,6 +86,7 @@ entry, and prints a new link.`,
 	f.StringVar(&g.person, "person", "", "ID of the person who approves calls (default: your user name)")
 	f.StringVar(&g.name, "name", "", "server name that approvers see (default: the name that the server gives)")
 	f.StringSliceVar(&g.clients, "client", nil, "write the entry into this MCP client's settings: claude-code, codex or gemini (repeatable)")
+	flags.Keywords(f, "client", clientconfig.Clients...)
 	a.AddFlags(f, []string{"http"})
 	return cmd
 }

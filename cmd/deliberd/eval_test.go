@@ -52,7 +52,7 @@ func TestEvalPassesItsFlagsOnAndPrintsNamesAsText(t *testing.T) {
 			t.Errorf("no %q in\n%s%s", want, out, errs)
 		}
 	}
-	if _, out, _ := runEval(t, "-"); !strings.Contains(out, "c\ufffd[2Jd") {
+	if _, out, _ := runEval(t, "-"); !strings.Contains(out, `c\u001b[2Jd`) {
 		t.Errorf("the escape sequence is not replaced in %q", out)
 	}
 }

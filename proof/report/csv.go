@@ -5,9 +5,10 @@ import (
 	"encoding/csv"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/base/visible"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof/evidence"
 )
@@ -19,7 +20,8 @@ var header = []string{"round", "row", "id", "time", "agent", "about", "result", 
 // challenges, supports and references, what the constitution rejected, the votes, the
 // dissents, the verdict and the reported outcomes. It is in UTF-8 with a byte order mark, so that spreadsheets
 // show every script, and its lines end with CR and LF. A text that a spreadsheet would
-// take for a formula begins with an apostrophe.
+// take for a formula begins with an apostrophe, also after a semicolon, a tab or a line break.
+// Control and invisible characters are written as \uXXXX.
 func CSV(r *evidence.Report) ([]byte, error) {
 	t := &sheet{id: r.Round.ID}
 	out := prepare(r)
@@ -85,13 +87,17 @@ func (s *sheet) add(kind string, cells map[string]string) {
 	s.rows = append(s.rows, row)
 }
 
-// guard keeps spreadsheets from running a text.
+// formula matches the start of a formula, also in the wide forms, wherever a cell can
+// begin: many locales split a line at semicolons, and then ignore the quotes around a text.
+var formula = lazyregexp.New(`(^|[;\n\t])([ "]*[=+\-@＝＋－＠])`)
+
+// guard keeps spreadsheets from running a text, and terminals from obeying it.
 func guard(text string) string {
-	first, _ := utf8.DecodeRuneInString(text)
-	if strings.ContainsRune("=+-@\t\r\n＝＋－＠", first) { // the wide forms do the same in some
-		return "'" + text
+	text = visible.Text(strings.ReplaceAll(text, "\r\n", "\n"))
+	if strings.IndexAny(text, "\t\n") == 0 {
+		text = "'" + text
 	}
-	return text
+	return formula.ReplaceAllString(text, "$1'$2")
 }
 
 func (s *sheet) bytes() ([]byte, error) {

@@ -70,6 +70,9 @@ func TestNoCellIsAFormula(t *testing.T) {
 			}
 		}
 	}
+	if got, want := guard("x;=A;\"@B\r\n-C\x1b\u202e"), "x;'=A;'\"@B\n'-C"+`\u001b\u202e`; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
 	if guarded != 5 || guard("＝1") != "'＝1" || guard("a=1") != "a=1" {
 		t.Errorf("%d cells are guarded\n%s", guarded, text)
 	}

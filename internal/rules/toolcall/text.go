@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/ucd"
+	"github.com/deliberd/deliberd/internal/base/visible"
 )
 
 // Lengths in characters.
@@ -77,7 +78,7 @@ func Escape(text string) string {
 	var out strings.Builder
 	for _, r := range text {
 		switch {
-		case ucd.IsPrint(r) && !invisible(r):
+		case visible.Glyph(r):
 			out.WriteRune(r)
 		case r > 0xffff:
 			fmt.Fprintf(&out, `\U%08x`, r)
@@ -86,14 +87,4 @@ func Escape(text string) string {
 		}
 	}
 	return out.String()
-}
-
-// invisible reports whether a letter, mark or symbol has no glyph: those of Unicode's
-// Default_Ignorable_Code_Point, and the blank Braille pattern.
-func invisible(r rune) bool {
-	switch r {
-	case 0x034f, 0x115f, 0x1160, 0x17b4, 0x17b5, 0x2800, 0x3164, 0xffa0:
-		return true
-	}
-	return 0x180b <= r && r <= 0x180f || 0xfe00 <= r && r <= 0xfe0f || 0xe0100 <= r && r <= 0xe01ef
 }

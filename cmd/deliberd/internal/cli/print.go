@@ -9,11 +9,11 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
-	"unicode"
 
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/visible"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -39,7 +39,7 @@ func Table(w io.Writer, none string, head []string, rows [][]string) {
 	fmt.Fprintln(t, strings.Join(head, "\t"))
 	for _, row := range rows {
 		for i, cell := range row {
-			if row[i] = Visible(cell); cell == "" {
+			if row[i] = cellBreaks.Replace(visible.Text(cell)); cell == "" {
 				row[i] = "-"
 			}
 		}
@@ -48,26 +48,34 @@ func Table(w io.Writer, none string, head []string, rows [][]string) {
 	_ = t.Flush() // errors surface with the stream itself
 }
 
-// Facts prints name and value pairs, leaving out empty values.
+// cellBreaks escapes what would begin another row or column.
+var cellBreaks = strings.NewReplacer("\n", `\n`, "\t", `\t`)
+
+// Facts prints name and value pairs, leaving out empty values. The further lines of a value stay in its column.
 func Facts(w io.Writer, pairs ...string) {
 	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
 	for i := 0; i+1 < len(pairs); i += 2 {
 		if pairs[i+1] != "" {
-			fmt.Fprintf(t, "%s\t%s\n", pairs[i], Visible(pairs[i+1]))
+			fmt.Fprintf(t, "%s\t%s\n", cellBreaks.Replace(pairs[i]), continued(pairs[i+1], "\t| "))
 		}
 	}
 	_ = t.Flush() // as in table
 }
 
-// Visible is a text that somebody else has written without what moves a terminal's
-// cursor or turns the order of letters: it could overwrite what stands beside it.
-func Visible(text string) string {
-	return strings.Map(func(r rune) rune {
-		if r != '\n' && unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
-			return unicode.ReplacementChar
+// Visible is another's text with its invisible characters escaped, and its further lines
+// marked so that they cannot pass for the command's own.
+func Visible(text string) string { return continued(text, "  | ") }
+
+// continued escapes a text, and begins its further lines with a mark. It drops blank
+// lines, which could scroll the output away.
+func continued(text, mark string) string {
+	var lines []string
+	for i, line := range strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n") {
+		if i == 0 || strings.TrimSpace(line) != "" {
+			lines = append(lines, cellBreaks.Replace(visible.Text(line)))
 		}
-		return r
-	}, text)
+	}
+	return strings.Join(lines, "\n"+mark)
 }
 
 // Nano writes an integer at 1e-9 as a decimal number, as short as it gets.

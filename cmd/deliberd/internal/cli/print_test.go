@@ -25,7 +25,7 @@ func TestTextsOfOthersMoveNoCursor(t *testing.T) {
 	var out bytes.Buffer
 	Facts(&out, "question", text)
 	Table(&out, "", []string{"POSITION"}, [][]string{{text}})
-	if got := out.String(); strings.ContainsAny(got, "\x1b\u009b\u202e\r") || strings.Count(got, "\ufffd[2A") != 2 {
+	if got := out.String(); strings.ContainsAny(got, "\x1b\u009b\u202e\r") || strings.Count(got, `\u001b[2A`) != 2 {
 		t.Errorf("%q", got)
 	}
 }

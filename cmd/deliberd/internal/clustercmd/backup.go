@@ -18,7 +18,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/api"
@@ -70,10 +69,10 @@ The command needs the node's admin token, and connects only to the first node in
 
 // backupToOutput writes the backup to standard output, and its description to standard error.
 func (a *app) backupToOutput(cmd *cobra.Command) error {
-	if f, ok := a.Out.(*os.File); ok && isatty.IsTerminal(f.Fd()) {
+	if cli.IsTerminal(a.Out) {
 		return &cli.UsageError{Message: "a backup is binary, and standard output is a terminal", Fix: "redirect it, or name a file"}
 	}
-	v, err := a.download(cmd, a.Out)
+	v, err := a.download(cmd, a.Export())
 	if err != nil {
 		return err
 	}

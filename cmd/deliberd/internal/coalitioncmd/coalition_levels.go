@@ -140,7 +140,7 @@ func (a *app) startProgram(program []string) func(context.Context, conformance.S
 		defer context.AfterFunc(ctx, func() { time.AfterFunc(2*time.Second, kill) })()
 		cmd := exec.CommandContext(running, program[0], program[1:]...)
 		cmd.Env = append(os.Environ(), "COALITION_INVITATION="+s.Link, "COALITION_VAULT="+vault, "COALITION_TASK="+s.Task, "COALITION_DIR="+s.Dir)
-		cmd.Stdout, cmd.Stderr, cmd.WaitDelay = a.Err, a.Err, time.Second
+		cmd.Stdout, cmd.Stderr, cmd.WaitDelay = cli.Unescaped(a.Err), cli.Unescaped(a.Err), time.Second
 		return cmd.Run()
 	}
 }

@@ -59,7 +59,7 @@ func (a *app) startSurface(program []string) func(context.Context, conformance.S
 	return func(ctx context.Context, s conformance.Screen) error {
 		cmd := exec.CommandContext(ctx, program[0], program[1:]...)
 		cmd.Env = append(os.Environ(), "COALITION_NODE="+s.Node, "COALITION_TOKEN="+s.Token)
-		cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = s.Person, s.Shown, a.Err, time.Second
+		cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = s.Person, s.Shown, cli.Unescaped(a.Err), time.Second
 		return cmd.Run()
 	}
 }

@@ -48,7 +48,7 @@ func (a *app) packError(dir string, err error) error {
 	if !a.JSON {
 		for _, p := range problems {
 			p.File = filepath.Join(dir, filepath.FromSlash(p.File))
-			fmt.Fprintln(a.Err, strings.ReplaceAll(cli.Visible(p.String()), "\n", " "))
+			fmt.Fprintln(a.Err, strings.ReplaceAll(p.String(), "\n", " "))
 		}
 	}
 	return &client.Error{

@@ -143,7 +143,7 @@ func shellWord(word string) string {
 	if plainWord.MatchString(word) {
 		return word
 	}
-	return "'" + strings.NewReplacer("'", `'\''`, "\n", "\ufffd").Replace(cli.Visible(word)) + "'"
+	return "'" + strings.NewReplacer("'", `'\''`, "\n", "\ufffd").Replace(word) + "'"
 }
 
 // runConnectors waits for all of them. An interrupt is passed on, so that the engine stops its container.

@@ -95,11 +95,7 @@ func (a *app) bounceGet() *cobra.Command {
 		func(v bounce.View) {
 			if a.printBounceStatus(v.Status); text {
 				for l := range strings.Lines("\n" + v.Prompt + v.Document) {
-					cells := strings.Split(strings.TrimRight(l, "\r\n"), "\t") // tabs belong to the document
-					for i := range cells {
-						cells[i] = cli.Visible(cells[i])
-					}
-					fmt.Fprintln(a.Out, strings.Join(cells, "\t"))
+					fmt.Fprintln(a.Out, strings.TrimRight(l, "\r\n"))
 				}
 			}
 		})

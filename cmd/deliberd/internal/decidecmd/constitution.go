@@ -232,7 +232,7 @@ func (a *app) constitutionShow() *cobra.Command {
 				}
 			}
 			if v.Shown != nil {
-				fmt.Fprint(a.Out, v.Shown.Text)
+				fmt.Fprint(a.Export(), v.Shown.Text)
 			}
 		})
 	cmd.Long = `Print the current constitution, preceded by a comment line for each earlier version,

@@ -58,7 +58,7 @@ func (a *app) exported(text []byte, out string) error {
 		return err
 	}
 	if out == "" {
-		_, err := a.Out.Write(text)
+		_, err := a.Export().Write(text)
 		return err
 	}
 	if err := os.WriteFile(out, text, 0o644); err != nil {

@@ -80,7 +80,7 @@ compression and timeout of the OTEL_EXPORTER_OTLP_* variables.`,
 			case collector != "":
 				return a.sendTrace(cmd, collector, text)
 			case out == "":
-				_, err = a.Out.Write(text)
+				_, err = a.Export().Write(text)
 				return err
 			}
 			if err := os.WriteFile(out, text, 0o644); err != nil {

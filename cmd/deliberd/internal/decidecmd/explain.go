@@ -13,9 +13,7 @@ import (
 
 // printExplanation takes a round apart for people. σ, w, ρ and shares are
 // exact to 1e-9.
-func printExplanation(out io.Writer, e *deliberatic.Explanation) {
-	w := new(strings.Builder)
-	defer func() { fmt.Fprint(out, cli.Visible(w.String())) }()
+func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 	positions := map[string]bool{}
 	for _, p := range e.Ranking {
 		positions[p.Position] = true
@@ -67,7 +65,7 @@ func printSharing(w io.Writer, e *deliberatic.Explanation) {
 		}
 	}
 	if notes != nil {
-		fmt.Fprint(w, cli.Visible(strings.Join(notes, "\n")), "\n\n")
+		fmt.Fprint(w, strings.Join(notes, "\n"), "\n\n")
 	}
 }
 

@@ -7,12 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
@@ -40,17 +38,12 @@ list as "agent inbox".
 Without a configured cluster, it uses the local node of "gate init".`
 	cmd.Example = "  deliberd inbox\n  deliberd inbox --as kim --wait 1m --json"
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
-		if a.JSON || slices.ContainsFunc([]string{"wait", "follow", "stale"}, cmd.Flags().Changed) || !isTerminal(a.In) || !isTerminal(a.Out) {
+		if a.JSON || slices.ContainsFunc([]string{"wait", "follow", "stale"}, cmd.Flags().Changed) || !cli.IsTerminal(a.In) || !cli.IsTerminal(a.Out) {
 			return list(cmd, given)
 		}
 		return AnswerInbox(cmd.Context(), a.App)
 	}
 	return cmd
-}
-
-func isTerminal(stream any) bool {
-	f, ok := stream.(*os.File)
-	return ok && isatty.IsTerminal(f.Fd())
 }
 
 // dialogue is a person answering an inbox.

@@ -75,7 +75,7 @@ the genesis file, pass that checkpoint with --under.`,
 					fmt.Fprintln(a.Err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under (docs/reference/first-release.md)`)
 				}
 				if out == "" {
-					_, err := a.Out.Write(p.Encode())
+					_, err := a.Export().Write(p.Encode())
 					return err
 				}
 				if err := os.WriteFile(out, p.Encode(), 0o644); err != nil {

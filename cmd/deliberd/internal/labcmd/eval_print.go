@@ -3,11 +3,8 @@ package labcmd
 import (
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"time"
-
-	"github.com/mattn/go-isatty"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/eval"
@@ -21,8 +18,7 @@ type evalProgress struct {
 }
 
 func newEvalProgress(w io.Writer) *evalProgress {
-	file, ok := w.(*os.File)
-	return &evalProgress{w: w, terminal: ok && isatty.IsTerminal(file.Fd()), start: time.Now(), last: time.Now()}
+	return &evalProgress{w: cli.Unescaped(w), terminal: cli.IsTerminal(w), start: time.Now(), last: time.Now()}
 }
 
 func (p *evalProgress) update(done, total int) {

@@ -134,7 +134,7 @@ func paragraph(w io.Writer, text string) {
 
 // indented is an answer whose further lines are indented, for the same reason.
 func indented(answer string) string {
-	return cli.Visible(strings.NewReplacer("\n", "\n    | ", "\t", "    ").Replace(answer))
+	return strings.NewReplacer("\n", "\n    | ", "\t", "    ").Replace(answer)
 }
 
 func printNext(w io.Writer, d panel.Decision, next string) {

@@ -58,7 +58,7 @@ is forwarded once. Otherwise the client is told who objected and why. Example po
 		Annotations:       map[string]string{cli.MethodNote: "gate.hold gate.release gate.consume gate.get"},
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.loadGate(cmd, o) },
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.serveGate(cmd.Context(), o, transport.Streams(a.In, a.Out))
+			return a.serveGate(cmd.Context(), o, transport.Streams(a.In, cli.Unescaped(a.Out)))
 		},
 	}
 	f := cmd.PersistentFlags()

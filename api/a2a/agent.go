@@ -78,14 +78,10 @@ func (d *Door) runAgent(w http.ResponseWriter, r *http.Request) {
 		if err := s.send(surface.Frame{"type": "RUN_STARTED", "threadId": thread, "runId": s.run.RunID}); err != nil {
 			return err
 		}
-		answered, err := in.answer(ctx)
-		if answered && err == nil {
-			page, err = s.page(ctx, 0)
+		if _, err := s.catchUp(ctx, page); err != nil {
+			return err
 		}
-		if err == nil {
-			_, err = s.catchUp(ctx, page)
-		}
-		if err != nil {
+		if err := in.answer(ctx, s); err != nil {
 			return err
 		}
 		known := map[string]bool{}
@@ -98,7 +94,8 @@ func (d *Door) runAgent(w http.ResponseWriter, r *http.Request) {
 }
 
 // answer records the resolved entries in order, up to the first refusal. It records none if one is malformed.
-func (in agentInput) answer(ctx context.Context) (answered bool, err error) {
+// An answer that is recorded already succeeds, because AG-UI lets a client repeat a resume.
+func (in agentInput) answer(ctx context.Context, s *session) error {
 	var answers []surface.Answer
 	for i, entry := range in.Resume {
 		var reply struct {
@@ -109,18 +106,35 @@ func (in agentInput) answer(ctx context.Context) (answered bool, err error) {
 			continue
 		}
 		if entry.Status != "resolved" || coalition.Decode(entry.Payload, &reply) != nil {
-			return false, machine.Refuse(string(coalition.SchemaInvalid), resumeFix, "entry %d of resume is not cancelled, nor resolved with a payload that fits the responseSchema", i+1)
+			return machine.Refuse(string(coalition.SchemaInvalid), resumeFix, "entry %d of resume is not cancelled, nor resolved with a payload that fits the responseSchema", i+1)
 		}
 		answers = append(answers, surface.Answer{InterruptID: entry.InterruptID, Consent: reply.Consent, Choice: reply.Choice})
 	}
 	sign := surface.SignerOf(ctx)
 	if sign == nil && answers != nil {
-		return false, machine.Refuse("own_agent", "send coalition.decide at /a2a", "your agent sends your decisions: the host has no key to sign them with")
+		return machine.Refuse("own_agent", "send coalition.decide at /a2a", "your agent sends your decisions: the host has no key to sign them with")
 	}
 	for _, a := range answers {
-		if err := sign(ctx, a); err != nil {
-			return false, err
+		if s.seen.Recorded(a) {
+			continue
+		}
+		refused := sign(ctx, a) // also if the same resume, sent twice, has come first
+		if err := s.refresh(ctx); err != nil || refused != nil && !s.seen.Recorded(a) {
+			return cmp.Or(refused, err)
 		}
 	}
-	return answers != nil, nil
+	return nil
+}
+
+// refresh reads what the log has gained, or all of it again if earlier events look different now.
+func (s *session) refresh(ctx context.Context) error {
+	page, err := s.page(ctx, s.at)
+	if err == nil && page.View != s.view {
+		s.seen.Restart()
+		page, err = s.page(ctx, 0)
+	}
+	if err == nil {
+		_, err = s.catchUp(ctx, page)
+	}
+	return err
 }

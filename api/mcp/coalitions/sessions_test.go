@@ -101,6 +101,7 @@ func TestAConsentRequestOutlivesItsConnectionAndTakesOneAnswer(t *testing.T) {
 		ada.resumes(resolved(id, yes), resolved(id, payload)).is("code", "schema_invalid")
 	}
 	ada.resumes(resolved(id, yes)).is("outcome.type", "success")
+	ada.resumes(resolved(id, yes), resolved(id, yes)).is("outcome.type", "success") // as after a lost response
 	ada.resumes(resolved(id, obj{"consent": false})).is("code", "not_open")
 	session.until("RUN_FINISHED").is("outcome.type", "success")
 	bob.resumes().is("outcome.interrupts.0.id", "plan:"+plan+":1:bob")
@@ -110,7 +111,8 @@ func TestAConsentRequestOutlivesItsConnectionAndTakesOneAnswer(t *testing.T) {
 	if strings.Contains(outsider.all.String(), plan) {
 		t.Errorf("somebody who does not decide was asked:\n%s", &outsider.all)
 	}
-	cy.resumes(resolved("charter:"+r.id+":1:cy", yes)).is("code", "stale_subject")
+	cy.resumes(resolved("charter:"+r.id+":1:cy", yes)).is("outcome.interrupts.0.id", "charter:"+r.id+":2:cy") // as recorded, and no consent to the new revision
+	cy.resumes(resolved("charter:"+r.id+":1:cy", obj{"consent": false})).is("code", "stale_subject")
 }
 
 func TestTheFeedCarriesEveryKindOfEvent(t *testing.T) {
@@ -123,7 +125,7 @@ func TestTheFeedCarriesEveryKindOfEvent(t *testing.T) {
 	r.need("Cy's surprise", "cy")
 	task := r.need("Tents <b>")
 	feed.until("STATE_DELTA", task)
-	feed.until("ACTIVITY_SNAPSHOT").has("Tents ＜b", `"Table"`).lacks("createSurface")
+	feed.until("ACTIVITY_SNAPSHOT").has("Tents ＜b", `"Table"`).is("content.messages.0.createSurface", "").is("content.a2ui_operations.0.createSurface.surfaceId", r.id)
 
 	r.tells("ada", "I have poles")
 	feed.until("CUSTOM", "TEXT_MESSAGE_CONTENT").is("name", "coalitionkit.agent").is("value.delta", "I have poles")

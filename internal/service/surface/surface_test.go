@@ -76,7 +76,9 @@ func TestARequestEndsAtItsDeadlineWithoutAnEvent(t *testing.T) {
 	}
 	v.Update(&Live{}, noon) // others have settled it, unseen
 	expect(t, v.AgentRun("t", "r"), []string{"success"})
-	expect(t, v.Surface(), []string{"proposed"}, "createSurface", "ConsentCard")
+	changed := v.Surface()[0]["content"].(object)
+	expect(t, changed["messages"], []string{"proposed"}, "createSurface", "ConsentCard")
+	expect(t, changed["a2ui_operations"], []string{"createSurface", "updateComponents", "proposed"})
 	v.Update(&Live{}, noon.Add(2*time.Hour))
 	if expect(t, v.Surface(), []string{"negotiating"}); !v.Expiry().IsZero() {
 		t.Errorf("the view still expires at %v", v.Expiry())

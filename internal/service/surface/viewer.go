@@ -2,6 +2,7 @@ package surface
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -24,6 +25,7 @@ type Viewer struct {
 	open   []coalition.Subject
 	asked  []member.Question
 	views  *catalog.Views
+	given  map[string]coalition.Decide // the viewer's recorded answers, by interrupt id
 
 	texts    []text   // not sent yet
 	lastText uint64   // seq of the last that was queued
@@ -39,7 +41,7 @@ type text struct{ id, from, words string }
 
 // NewViewer starts before the first event. device is one of [catalog.Devices].
 func NewViewer(coalitionID, participant, device string) *Viewer {
-	v := &Viewer{coalition: coalitionID, participant: participant, device: device}
+	v := &Viewer{coalition: coalitionID, participant: participant, device: device, given: map[string]coalition.Decide{}}
 	v.Restart()
 	return v
 }
@@ -50,6 +52,10 @@ func (v *Viewer) Restart() { v.replay, v.stale = member.NewReplay(v.coalition, v
 // Add takes the next event that the viewer sees. at is when the host accepted it, or zero.
 func (v *Viewer) Add(e member.Event, at time.Time) {
 	v.stale = v.replay.Add(e, at) || v.stale
+	var d coalition.Decide
+	if e.Type == coalition.TypeDecide && e.From == v.participant && json.Unmarshal(e.Payload, &d) == nil {
+		v.given[InterruptID(d.Subject, v.participant)] = d
+	}
 	var said coalition.Say
 	if e.Type != coalition.TypeSay || e.Seq <= v.lastText || json.Unmarshal(e.Payload, &said) != nil || said.To != v.participant || said.Text == "" {
 		return
@@ -58,6 +64,12 @@ func (v *Viewer) Add(e member.Event, at time.Time) {
 		v.texts = v.texts[1:]
 	}
 	v.texts = append(v.texts, text{e.ID, e.From, said.Text})
+}
+
+// Recorded reports whether the events so far hold exactly this answer of the viewer.
+func (v *Viewer) Recorded(a Answer) bool {
+	d, ok := v.given[a.InterruptID]
+	return ok && d.Consent == a.Consent && d.Choice == cmp.Or(a.Choice, d.Subject.ID)
 }
 
 // Forget drops the unsent messages that a client has already.
@@ -104,10 +116,11 @@ func (v *Viewer) Surface() []Frame {
 	}
 	s := scene.validated(composed)
 	messages := s.Messages(v.coalition)
+	// A client that keeps only the last snapshot reads a2ui_operations, which stands alone.
+	content := object{"messages": messages, "a2ui_operations": messages}
 	if before.Components != nil {
-		messages = messages[1:] // createSurface
+		content["messages"] = messages[1:] // without createSurface
 	}
-	content := object{"messages": messages}
 	if words := scene.Text(s); words != "" {
 		content["text"] = words
 	}

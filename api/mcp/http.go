@@ -8,6 +8,7 @@ import (
 	"io"
 	"math"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -120,7 +121,7 @@ func (h *handler) ServeHTTP(plain http.ResponseWriter, r *http.Request) {
 }
 
 func (h *handler) participant(r *http.Request, token *hosted.Participant) (p *Participant, err error) {
-	p = &Participant{Credential: token.ID, Hosted: token}
+	p = &Participant{Credential: token.ID, Hosted: token, EscapeStructured: r.URL.Query().Get("structured") == "escaped"}
 	if token.Identity != nil {
 		if p.Client, err = token.Client(); err != nil {
 			return nil, err
@@ -180,14 +181,19 @@ func (h *handler) admit(p *Participant) (leave func(), err error) {
 	return leave, err
 }
 
-// wantsSession reports whether a call is the initialize of a client that can ask its user.
+// wantsSession reports whether a call is the initialize of a client that can ask its user,
+// or whose name decides the form of its results.
 func wantsSession(call *jsonrpc.Request) bool {
 	var params struct {
 		Capabilities struct {
 			Elicitation *struct{} `json:"elicitation"`
 		} `json:"capabilities"`
+		ClientInfo struct {
+			Name string `json:"name"`
+		} `json:"clientInfo"`
 	}
-	return call != nil && call.Method == "initialize" && json.Unmarshal(call.Params, &params) == nil && params.Capabilities.Elicitation != nil
+	return call != nil && call.Method == "initialize" && json.Unmarshal(call.Params, &params) == nil &&
+		(params.Capabilities.Elicitation != nil || slices.Contains(modelClients, params.ClientInfo.Name))
 }
 
 // exchangeKey finds the exchange in the token's information, which is all that the SDK

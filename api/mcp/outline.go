@@ -11,27 +11,39 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 )
 
-// maxOutline is the most bytes of an outline: about what clients let through to a model.
-const maxOutline = 64 << 10
+// Sizes in bytes.
+const (
+	maxOutline = 64 << 10
+	// pageBytes leaves room for a summary within what Claude Code, Codex and Gemini CLI pass
+	// to a model whole, which is about 40,000 bytes.
+	pageBytes = 24 << 10
+)
 
 // Outline writes JSON as indented lines of "name: value". Whatever is more than a plain
 // word is quoted, with line breaks and invisible characters escaped, so that nobody's text
 // passes for a line of the outline. To stay within 64 KiB it shortens the longest texts
 // first, then leaves out the end; whole reports that it has done neither.
-func Outline(text []byte) (outline string, whole bool) {
+func Outline(text []byte) (outline string, whole bool) { return outlineWithin(text, maxOutline) }
+
+// ShortOutline is the [Outline] that fits one page of 24 KiB.
+func ShortOutline(text []byte) (outline string, whole bool) { return outlineWithin(text, pageBytes) }
+
+func outlineWithin(text []byte, limit int) (outline string, whole bool) {
 	v := decodeOutlined(text)
 	var o outliner
-	for i, longest := range []int{maxOutline, 8000, 2000, 500, 130} {
-		o = outliner{longest: longest}
+	for i, longest := range []int{limit, 8000, 2000, 500, 130} {
+		o = outliner{longest: longest, limit: limit}
 		o.write("", "", "", v)
-		if o.Len() <= maxOutline {
+		if o.Len() <= limit {
 			return strings.TrimSuffix(o.String(), "\n"), i == 0
 		}
 	}
 	const more = "(the rest is too long to show)"
-	head := o.String()[:maxOutline-len(more)]
+	head := o.String()[:limit-len(more)]
 	return head[:strings.LastIndexByte(head, '\n')+1] + more, false
 }
 
@@ -55,6 +67,7 @@ func decodeOutlined(text []byte) (v any) {
 type outliner struct {
 	strings.Builder
 	longest int // characters of a text
+	limit   int // bytes of all
 
 	paged         bool // only the wanted page is kept, and no text is shortened
 	wanted, pages int
@@ -71,7 +84,7 @@ func (o *outliner) add(lines string) {
 		return
 	}
 	for line := range strings.Lines(lines) {
-		if o.filled += len(line); o.filled > maxOutline {
+		if o.filled += len(line); o.filled > pageBytes {
 			o.pages, o.filled = o.pages+1, len(line)
 		}
 		if o.pages == o.wanted {
@@ -80,7 +93,7 @@ func (o *outliner) add(lines string) {
 	}
 }
 
-func (o *outliner) full() bool { return !o.paged && o.Len() > maxOutline }
+func (o *outliner) full() bool { return !o.paged && o.Len() > o.limit }
 
 // write adds a value. Its first line begins with first, and further lines with indent.
 func (o *outliner) write(first, indent, name string, v any) {
@@ -151,14 +164,17 @@ func (o *outliner) text(s string) string {
 	case o.paged && n > partLength:
 		var parts []string
 		for part := range slices.Chunk([]rune(s), partLength) {
-			parts = append(parts, strconv.Quote(string(part)))
+			parts = append(parts, quote(string(part)))
 		}
 		return strings.Join(parts, "\n+ ")
 	case !o.paged && n > o.longest:
-		return fmt.Sprintf("%.*q (and %d more characters)", o.longest, s, n-o.longest)
+		return fmt.Sprintf("%s (and %d more characters)", quote(fmt.Sprintf("%.*s", o.longest, s)), n-o.longest)
 	}
 	if plainWord.MatchString(s) && !json.Valid([]byte(s)) { // "true" and "12" keep their quotes
 		return s
 	}
-	return strconv.Quote(s)
+	return quote(s)
 }
+
+// quote also escapes the letters and marks without a glyph, which strconv leaves.
+func quote(s string) string { return toolcall.Escape(strconv.Quote(s)) }

@@ -23,6 +23,9 @@ type Participant struct {
 	Hosted *hosted.Participant
 	// Toolsets names the tool sets that it has chosen, or [CoreProfile]; none means all.
 	Toolsets []string
+	// EscapeStructured escapes and pages the structured content like the text, for a client
+	// that gives it to a model. Claude Code and Codex get that in any case.
+	EscapeStructured bool
 
 	kind atomic.Value // machine.PrincipalKind, once it is known
 }

@@ -30,7 +30,7 @@ func Failure(err error) *sdk.CallToolResult {
 		text += "\nWhat to do: " + e.Fix + "."
 	}
 	if data, err := json.Marshal(map[string]any{"data": e.Data}); err == nil && len(e.Data) > 0 {
-		outline, _ := Outline(data)
+		outline, _ := ShortOutline(data)
 		text += "\n" + outline
 	}
 	result := Result(text, failure{e})

@@ -110,7 +110,8 @@ func (s *Server) recoverPanics(next sdk.MethodHandler) sdk.MethodHandler {
 	}
 }
 
-// personalize shows each participant the tools and instructions that are of use to it.
+// personalize shows each participant the tools and instructions that are of use to it, and
+// escapes what its model reads of a result.
 func (s *Server) personalize(next sdk.MethodHandler) sdk.MethodHandler {
 	return func(ctx context.Context, method string, req sdk.Request) (sdk.Result, error) {
 		result, err := next(ctx, method, req)
@@ -125,6 +126,14 @@ func (s *Server) personalize(next sdk.MethodHandler) sdk.MethodHandler {
 			r.Instructions = s.instructions(p)
 		case *sdk.ListToolsResult:
 			r.Tools = s.listed(ctx, p, r.Tools)
+			if list, ok := req.(*sdk.ListToolsRequest); ok && p.readByModel(list.ClientInfo()) {
+				withoutOutputSchemas(r.Tools)
+			}
+		case *sdk.CallToolResult:
+			escapeText(r)
+			if call, ok := req.(*sdk.CallToolRequest); ok && p.readByModel(call.ClientInfo()) {
+				escapeStructured(r, call.Params.Arguments)
+			}
 		}
 		return result, nil
 	}

@@ -55,7 +55,7 @@ func (a action) add(s *mcp.Server) {
 	}
 	tool := declaredTool(a.kind.Name, a.kind.Summary, in, parseSchema(a.kind.Result).with(schemaOf[receipt](schema.Out)))
 	tool.Annotations.ReadOnlyHint, tool.Annotations.DestructiveHint = false, new(a.kind.Binding)
-	s.AddTool(tool, advising(a.call), offer(tool.Name, a.kind.By...)...)
+	s.AddTool(tool, advising(s, a.call), offer(tool.Name, a.kind.By...)...)
 }
 
 func (a action) call(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {

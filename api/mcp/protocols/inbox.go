@@ -93,7 +93,7 @@ func (r inboxReader) read(ctx context.Context, p *mcp.Participant, arguments jso
 		if set, _, _ := strings.Cut(a.Tool, "_"); a.Tool != "" && !r.server.Chosen(p, a.Tool) {
 			box.Asks[i].Hint = "This tool is switched off. Ask the user to add the tool set " + set + " to this server's settings."
 		}
-		if a.Call != nil {
+		if a.Call != nil && i < usualAsks {
 			box.Summary += fmt.Sprintf("\n- %s decides the tool call %s, from %s", a.Subject, a.Call.Summary, a.Call.By)
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// paging is what every tool that reads takes besides its parameters. Some clients show a model
-// only a result's text, which is shortened to fit.
+// paging is what every tool that reads takes besides its parameters. A result's text is
+// shortened to what clients pass to a model.
 type paging struct {
 	Page int `json:"text_page,omitempty" minimum:"1" doc:"If the result's text was shortened: which page of the full text to show."`
 }
@@ -37,7 +37,7 @@ func paged(read readFunc) mcp.ToolFunc {
 }
 
 func (p paging) text(content []byte) (string, error) {
-	if outline, whole := mcp.Outline(content); whole && p.Page <= 1 {
+	if outline, whole := mcp.ShortOutline(content); whole && p.Page <= 1 {
 		return outline, nil
 	} else if p.Page == 0 {
 		_, pages := mcp.OutlinePage(content, 1)

@@ -24,7 +24,7 @@ func addQuery(s *mcp.Server, q machine.Query) {
 
 func addRead(s *mcp.Server, tool *sdk.Tool, read readFunc) {
 	tool.InputSchema = tool.InputSchema.(objectSchema).with(schemaOf[paging](schema.In))
-	s.AddTool(tool, advising(paged(read)), offer(tool.Name, anybody...)...)
+	s.AddTool(tool, advising(s, paged(read)), offer(tool.Name, anybody...)...)
 }
 
 func runQuery(q machine.Query) readFunc {

@@ -21,7 +21,7 @@ const codeAmbiguous = "ambiguous_round"
 
 func (a action) addReference(s *mcp.Server) {
 	tool := &sdk.Tool{Name: a.kind.Name, InputSchema: json.RawMessage(`{"type":"object"}`)}
-	s.AddTool(tool, advising(a.callReference), mcp.For(a.kind.By...), mcp.Unlisted())
+	s.AddTool(tool, advising(s, a.callReference), mcp.For(a.kind.By...), mcp.Unlisted())
 }
 
 // callReference answers as the reference does: with the resolution, or {"acknowledged":true}.

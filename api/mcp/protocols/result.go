@@ -4,6 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
+	"regexp"
+	"slices"
 	"strings"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
@@ -36,7 +39,7 @@ func show(parts ...any) (*sdk.CallToolResult, error) {
 		return nil, err
 	}
 	return present(content, func(rest []byte) (string, error) {
-		outline, _ := mcp.Outline(rest)
+		outline, _ := mcp.ShortOutline(rest)
 		return outline, nil
 	})
 }
@@ -61,18 +64,34 @@ func present(content object, outlineOf func(rest []byte) (string, error)) (*sdk.
 	return mcp.Result(strings.TrimSpace(summary+"\n\n"+outline), json.RawMessage(structured)), err
 }
 
-// advising makes the errors of a tool name tools.
-func advising(call mcp.ToolFunc) mcp.ToolFunc {
+// advising makes the errors of a tool name tools that the caller has.
+func advising(s *mcp.Server, call mcp.ToolFunc) mcp.ToolFunc {
 	return func(ctx context.Context, p *mcp.Participant, req *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
 		result, err := call(ctx, p, req)
 		if r, ok := machine.IsRefusal(err); ok {
 			err = &client.Error{Code: r.Code, Message: r.Message, Fix: r.Fix, Data: r.Data}
 		}
 		if e, ok := errors.AsType[*client.Error](err); ok {
-			if e.Fix = inToolNames(e.Fix); e.Fix == "" {
+			if e.Fix = withinReach(s, p, inToolNames(e.Fix)); e.Fix == "" {
 				e.Fix = "call agent_inbox to see what you are asked now"
 			}
 		}
 		return result, err
 	}
+}
+
+var toolName = regexp.MustCompile(`\b[a-z]+_[a-z_]+\b`)
+
+// withinReach replaces each clause of an advice that names a tool which is switched off.
+func withinReach(s *mcp.Server, p *mcp.Participant, advice string) string {
+	tools := slices.Collect(maps.Values(toolOf()))
+	clauses := strings.Split(advice, "; ")
+	for i, clause := range clauses {
+		for _, name := range toolName.FindAllString(clause, -1) {
+			if set, _, _ := strings.Cut(name, "_"); slices.Contains(tools, name) && !s.Chosen(p, name) {
+				clauses[i] = "check the arguments against agent_inbox, or ask the user to add the tool set " + set + " to this server's settings"
+			}
+		}
+	}
+	return strings.Join(slices.Compact(clauses), "; ")
 }

@@ -15,6 +15,7 @@ import (
 func (a *app) mcpCommand() *cobra.Command {
 	var key string
 	var tools []string
+	var escape bool
 	var seats seatOptions
 	cmd := &cobra.Command{
 		Use:   "mcp",
@@ -34,15 +35,16 @@ The private key never leaves this machine.`,
 			if err != nil {
 				return err
 			}
-			p.Toolsets = tools
+			p.Toolsets, p.EscapeStructured = tools, escape
 			toolsets := append(protocols.Toolsets(), coalitions)
 			server := mcp.New(mcp.Config{Version: buildinfo.Read().Version, Toolsets: toolsets, Log: a.Logger()})
-			return server.ServeStdio(cmd.Context(), p, a.In, a.Out)
+			return server.ServeStdio(cmd.Context(), p, a.In, cli.Unescaped(a.Out))
 		},
 	}
 	cmd.Flags().StringVar(&key, "key", "", "identity to act as: an identity file, or a name in the keys directory (default: --as)")
 	cmd.Flags().StringSliceVar(&tools, "tools", nil, "expose only these tool sets, such as acp,agora; core is the 25 tools that most work needs (default: all)")
 	flags.Lower(cmd.Flags(), "tools")
+	cmd.Flags().BoolVar(&escape, "escape-structured", false, "escape and page structured content, for a client that gives it to a model; Claude Code and Codex get this by default")
 	a.seatFlags(cmd.Flags(), &seats)
 	return cmd
 }

@@ -606,7 +606,7 @@ func TestReadsGoOnWithoutALeaderWhereTheirAdviceSays(t *testing.T) {
 func TestTheInboxListsWhatIsAsked(t *testing.T) {
 	s := newStage(t)
 	golden(t, "inbox_empty", s.ok("agent", "inbox"))
-	s.b.Ask("ada", machine.Ask{Ask: "vote", Kind: "agora.vote", Subject: "bob/deploy-42", Title: "Vote on round bob/deploy-42", Schema: json.RawMessage(`{}`)})
+	s.b.Ask("ada", machine.Ask{Ask: "vote", Kind: "agora.vote", From: "bob", Subject: "bob/deploy-42", Title: "Vote on round bob/deploy-42", Schema: json.RawMessage(`{}`)})
 	golden(t, "inbox", s.ok("agent", "inbox", "--wait", "1m"))
 }
 

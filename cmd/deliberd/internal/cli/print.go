@@ -39,7 +39,7 @@ func Table(w io.Writer, none string, head []string, rows [][]string) {
 	fmt.Fprintln(t, strings.Join(head, "\t"))
 	for _, row := range rows {
 		for i, cell := range row {
-			if row[i] = cellBreaks.Replace(visible.Text(cell)); cell == "" {
+			if row[i] = Cell(cell); cell == "" {
 				row[i] = "-"
 			}
 		}
@@ -48,7 +48,9 @@ func Table(w io.Writer, none string, head []string, rows [][]string) {
 	_ = t.Flush() // errors surface with the stream itself
 }
 
-// cellBreaks escapes what would begin another row or column.
+// Cell is a whole text on one line and in one column: its line breaks and tabs are escaped too.
+func Cell(text string) string { return cellBreaks.Replace(visible.Text(text)) }
+
 var cellBreaks = strings.NewReplacer("\n", `\n`, "\t", `\t`)
 
 // Facts prints name and value pairs, leaving out empty values. The further lines of a value stay in its column.
@@ -56,7 +58,7 @@ func Facts(w io.Writer, pairs ...string) {
 	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
 	for i := 0; i+1 < len(pairs); i += 2 {
 		if pairs[i+1] != "" {
-			fmt.Fprintf(t, "%s\t%s\n", cellBreaks.Replace(pairs[i]), continued(pairs[i+1], "\t| "))
+			fmt.Fprintf(t, "%s\t%s\n", Cell(pairs[i]), continued(pairs[i+1], "\t| "))
 		}
 	}
 	_ = t.Flush() // as in table
@@ -72,7 +74,7 @@ func continued(text, mark string) string {
 	var lines []string
 	for i, line := range strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n") {
 		if i == 0 || strings.TrimSpace(line) != "" {
-			lines = append(lines, cellBreaks.Replace(visible.Text(line)))
+			lines = append(lines, Cell(line))
 		}
 	}
 	return strings.Join(lines, "\n"+mark)

@@ -82,7 +82,7 @@ func ballotText(b deliberatic.Ballot) []string {
 	}
 	lines := []string{head}
 	for _, p := range b.Texts {
-		lines = append(lines, fmt.Sprintf("  text of %s (%s): %s", p.Author, p.Name, votesText(p.Votes)))
+		lines = append(lines, fmt.Sprintf("  text of %s (%s): %s", p.Author, cli.Cell(p.Name), votesText(p.Votes)))
 	}
 	return append(lines, "  none of them: "+votesText(b.None))
 }

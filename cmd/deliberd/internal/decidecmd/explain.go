@@ -155,7 +155,8 @@ func explained(w io.Writer, rows [][]string) {
 	all := append([][]string{head}, rows...)
 	for _, row := range all {
 		for i, cell := range row {
-			width[i] = max(width[i], len([]rune(cell)))
+			row[i] = cli.Cell(cell)
+			width[i] = max(width[i], len([]rune(row[i])))
 		}
 	}
 	if len(rows) == 0 {

@@ -37,9 +37,20 @@ func (l *Listener) ownNames(next http.Handler) http.Handler {
 				l.refuse(w, machine.Refuse(CodeForeignOrigin, "call the node from a program, or through a server of your own", "a page of %.100q may not call this door", origin))
 				return
 			}
+		} else if isForeignSubresource(r) {
+			l.refuse(w, machine.Refuse(CodeForeignOrigin, "call the node from a program, or through a server of your own", "a page of another site may not load from this node"))
+			return
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// isForeignSubresource reports whether a browser sent a request without Origin for another
+// origin's page, as it does for an image or a frame. Following a link is allowed.
+func isForeignSubresource(r *http.Request) bool {
+	site, dest := r.Header.Get("Sec-Fetch-Site"), r.Header.Get("Sec-Fetch-Dest")
+	followsLink := r.Header.Get("Sec-Fetch-Mode") == "navigate" && (dest == "" || dest == "document")
+	return (site == "cross-site" || site == "same-site") && !followsLink
 }
 
 // hostOf is a Host header without its port.

@@ -68,3 +68,23 @@ func TestAListenerKnowsItsOrigins(t *testing.T) {
 		}
 	}
 }
+
+func TestAForeignPageMayLinkToANodeButLoadNothingFromIt(t *testing.T) {
+	t.Parallel()
+	handler := new(Listener).ownNames(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	for fetch, status := range map[[3]string]int{
+		{"cross-site", "no-cors", "image"}:     403,
+		{"cross-site", "", ""}:                 403,
+		{"cross-site", "navigate", "iframe"}:   403,
+		{"same-site", "no-cors", "script"}:     403, // another port of localhost
+		{"cross-site", "navigate", "document"}: 200,
+		{"same-origin", "no-cors", "image"}:    200,
+		{"", "cors", ""}:                       200, // Node.js
+	} {
+		r, w := httptest.NewRequest("GET", "http://localhost/v1/door/AAAA-AAAA", nil), httptest.NewRecorder()
+		r.Header = http.Header{"Sec-Fetch-Site": {fetch[0]}, "Sec-Fetch-Mode": {fetch[1]}, "Sec-Fetch-Dest": {fetch[2]}}
+		if handler.ServeHTTP(w, r); w.Code != status {
+			t.Errorf("%q: status %d, want %d", fetch, w.Code, status)
+		}
+	}
+}

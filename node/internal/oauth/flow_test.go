@@ -172,7 +172,7 @@ func TestOAuth(t *testing.T) {
 		"a bad authorization request is refused":               badRequests,
 		"a code works once, for its client and verifier":       codes,
 		"a token is limited to its audience, scope and time":   limitedTokens,
-		"refresh tokens rotate, and reuse ends the grant":      rotation,
+		"refresh tokens rotate, and an old one ends nothing":   rotation,
 		"the person or the client can revoke a grant":          revocation,
 		"unauthenticated requests are bounded":                 bounds,
 	} {
@@ -192,6 +192,8 @@ func challenges(f *flow) {
 	f.want(f.send("POST", origin+"/mcp", "", ""), 401, `Bearer resource_metadata="`+origin+`/.well-known/oauth-protected-resource/mcp"`)
 	f.want(f.send("POST", origin+"/mcp", "dlba_AAAA", ""), 401, `error="invalid_token"`)
 	f.want(f.send("GET", "https://node.example/.well-known/oauth-protected-resource/mcp", "", ""), 200, "resource:https://node.example/mcp")
+	f.want(f.send("POST", origin+"/mcp?tools=core", "", ""), 401, `/.well-known/oauth-protected-resource/mcp?tools=core"`)
+	f.want(f.send("GET", origin+"/.well-known/oauth-protected-resource/mcp?tools=core", "", ""), 200, "resource:"+origin+"/mcp?tools=core ")
 	proxied, w := httptest.NewRequest("GET", "http://node.example/mcp", nil), httptest.NewRecorder()
 	proxied.Header.Set("X-Forwarded-Proto", "https")
 	f.mux.ServeHTTP(w, proxied)
@@ -284,15 +286,16 @@ func rotation(f *flow) {
 	f.restart()
 	third := f.want(f.refresh(second), 200, "dlbr_")
 	f.ahead = 4 * time.Minute
-	f.want(f.refresh(second), 400, "used before")
-	f.want(f.call(third), 401, "invalid_token")
-	f.want(f.refresh(third), 400, "invalid_grant")
-	if f.listed(kid) {
-		f.Error("the ended delegation is still listed")
+	otherWindow := f.want(f.refresh(second), 200, "dlbr_")
+	f.want(f.call(otherWindow), 200, "tools:")
+	f.want(f.refresh(first), 400, "has been replaced") // only the last one may be used again
+	f.want(f.call(third), 200, "tools:")
+	f.ahead = 25 * time.Hour
+	f.want(f.refresh(second), 400, "has been replaced")
+	f.want(f.refresh(third), 200, "dlbr_")
+	if !f.listed(kid) {
+		f.Error("an old refresh token has ended the delegation")
 	}
-	first, _ = f.grant()
-	f.want(f.refresh(f.refresh(first)), 200, "dlbr_")
-	f.want(f.refresh(first), 400, "used before") // only the last one may be retried
 }
 
 func revocation(f *flow) {

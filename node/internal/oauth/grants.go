@@ -22,9 +22,9 @@ const (
 	namePrefix = "oauth/"
 	// maxGrants leaves half of a node's hosted tokens to its operator.
 	maxGrants = 512
-	// refreshGrace is how long a replaced refresh token still works: clients refresh
-	// from several requests at once, and responses get lost.
-	refreshGrace = time.Minute
+	// refreshGrace is how long a replaced refresh token still works: the processes of a
+	// client share a grant, and each refreshes from its own copy.
+	refreshGrace = 24 * time.Hour
 	// rotationBlob names the hosted token's blob that holds its rotation.
 	rotationBlob = "oauth"
 )
@@ -71,7 +71,8 @@ func (s *Server) sweep(ctx context.Context, replaced string) (left int) {
 	return left
 }
 
-// rotate replaces a refresh token. An old one means that two parties hold the grant, which then ends.
+// rotate replaces a refresh token. An old one is refused, but does not end the grant:
+// it usually comes from a window that was idle, not from a thief.
 func (s *Server) rotate(ctx context.Context, req *oauth2.GenerateBasic) (claims, time.Time, error) {
 	c, _, err := s.sealer.open(refreshPrefix, req.TokenInfo.GetRefresh())
 	if err != nil {
@@ -86,9 +87,8 @@ func (s *Server) rotate(ctx context.Context, req *oauth2.GenerateBasic) (claims,
 	}
 	next, fresh, err := s.advance(grant, c.Generation)
 	if err == nil && !fresh {
-		if err = s.end(ctx, grant, "an old refresh token was used again"); err == nil {
-			err = refuse("invalid_grant", "the refresh token has been used before, so the grant is revoked")
-		}
+		s.cfg.Log.Info("a replaced OAuth refresh token was refused", "principal", grant.Principal, "token_id", grant.ID)
+		err = refuse("invalid_grant", "the refresh token has been replaced; use the latest one, or authorize again")
 	}
 	c.Generation = next
 	return c, grant.ExpiresAt, err

@@ -33,9 +33,18 @@ func protocolsIn(scope string) []string {
 // serveResourceMetadata implements RFC 9728.
 func (s *Server) serveResourceMetadata(w http.ResponseWriter, r *http.Request) {
 	api.WriteJSON(w, http.StatusOK, oauthex.ProtectedResourceMetadata{
-		Resource: s.resource(r), ResourceName: "deliberd", AuthorizationServers: []string{s.issuer(r)},
+		Resource: s.resource(r) + queryOf(r), ResourceName: "deliberd", AuthorizationServers: []string{s.issuer(r)},
 		ScopesSupported: strings.Fields(scopeText(protocols)), BearerMethodsSupported: []string{"header"},
 	})
+}
+
+// queryOf is a request's query with its question mark. Clients require the metadata's resource to be
+// the URL that they called (RFC 9728 §3.3), so the challenge passes the query on and the metadata repeats it.
+func queryOf(r *http.Request) string {
+	if r.URL.RawQuery == "" {
+		return ""
+	}
+	return "?" + r.URL.RawQuery
 }
 
 // serveServerMetadata implements RFC 8414. oauthex.AuthServerMeta would add an empty jwks_uri.

@@ -92,7 +92,7 @@ func toolsets(r *http.Request, scope string) ([]string, error) {
 
 // challenge is the WWW-Authenticate header that starts a client's discovery.
 func (s *Server) challenge(r *http.Request, problem string) string {
-	header := fmt.Sprintf(`Bearer resource_metadata=%q, scope=%q`, s.issuer(r)+resourceMetadataPath+mcp.Path, scopeText(protocols))
+	header := fmt.Sprintf(`Bearer resource_metadata=%q, scope=%q`, s.issuer(r)+resourceMetadataPath+mcp.Path+queryOf(r), scopeText(protocols))
 	if problem != "" {
 		header += fmt.Sprintf(", error=%q", problem)
 	}

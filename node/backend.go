@@ -106,7 +106,7 @@ func (n *Node) Authenticate(_ context.Context, actor, kid string, verify func(si
 		if err := n.fsm.Authenticate(tx, actor, kid, verify); err != nil {
 			return err
 		}
-		return n.refuseInvitation(tx, actor, kid)
+		return n.checkReader(tx, actor, kid)
 	})
 }
 

@@ -39,6 +39,7 @@ import (
 	"github.com/deliberd/deliberd/node/metrics"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath"
+	"github.com/deliberd/deliberd/registry"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -64,6 +65,7 @@ type Node struct {
 	bft        *bftpath.Driver
 	finality   *finality.Service
 	door       *door.Listener
+	readers    registry.Reader                 // remembers the keys that authenticate reads
 	tokens     *hosted.Store                   // nil without doors
 	coalitions atomic.Pointer[hosting.Service] // nil without doors
 	seats      *seats.Service

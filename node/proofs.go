@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/finality"
 	"github.com/deliberd/deliberd/proof"
@@ -55,6 +56,9 @@ func (n *Node) Prove(ctx context.Context, principal string, want api.Wanted) (p 
 	if err == nil {
 		p.Genesis = n.restoredGenesis()
 		p.Links, err = n.finality.Links(want.Epoch)
+	}
+	if ended := token.Recheck(ctx); ended != nil {
+		return nil, ended
 	}
 	return p, err
 }

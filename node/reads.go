@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -17,8 +18,14 @@ type reads struct {
 }
 
 // read runs f on attested state, or on ordered state if ctx asks for that. Unless stale,
-// that state includes every write that any node had answered before the call.
+// that state includes every write that any node had answered before the call. It refuses if the
+// caller's key has ended in the meantime.
 func (r *reads) read(ctx context.Context, principal string, stale bool, f func(machine.Tx) error) error {
+	err := r.view(ctx, principal, stale, f)
+	return cmp.Or(token.Recheck(ctx), err)
+}
+
+func (r *reads) view(ctx context.Context, principal string, stale bool, f func(machine.Tx) error) error {
 	if err := r.whole(); err != nil {
 		return err
 	}

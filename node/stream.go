@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
@@ -68,6 +69,7 @@ type stream struct {
 	next    uint64
 	seen    *trail // nil: the stream has only attested events
 	pending []api.Record
+	checked <-chan struct{} // of feed.grown, when the reader's key was last checked; nil after a read
 	// start runs before each read until it reports that this node's log has reached
 	// the stream's position. It is nil from then on.
 	start func(context.Context) (bool, error)
@@ -91,6 +93,7 @@ func (s *stream) Next(ctx context.Context) (api.Record, error) {
 			return api.Record{}, err
 		}
 		if len(s.pending) > 0 {
+			s.checked = nil
 			break
 		}
 		select {
@@ -100,6 +103,12 @@ func (s *stream) Next(ctx context.Context) (api.Record, error) {
 		case <-s.feed.done:
 			return api.Record{}, errStopping
 		}
+	}
+	if grown := s.feed.grown.wait(); grown != s.checked { // a key ends only when the log changes
+		if err := token.Recheck(ctx); err != nil {
+			return api.Record{}, err
+		}
+		s.checked = grown
 	}
 	rec := s.pending[0]
 	s.pending = s.pending[1:]

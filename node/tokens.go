@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/machine"
@@ -22,15 +23,23 @@ func (n *Node) openTokens() (err error) {
 // Tokens are the bearer tokens of clients for which this node signs; nil without doors.
 func (n *Node) Tokens() *hosted.Store { return n.current().tokens }
 
-// refuseInvitation keeps the holder of a sign-in link from reading without using it up.
-func (n *Node) refuseInvitation(tx machine.Tx, actor, kid string) error {
+// checkReader keeps the holder of a sign-in link from reading without using it up. It also refuses
+// a delegation that has expired by this node's clock: without a quorum, no entry would end it.
+func (n *Node) checkReader(tx machine.Tx, actor, kid string) error {
 	own, _, err := n.fsm.View(tx, registry.Name)
 	if err != nil {
 		return err
 	}
-	_, status, err := registry.Key(own, actor, kid)
-	if status == registry.KeyInvitation {
+	_, status, err := n.readers.Key(own, actor, kid)
+	switch status {
+	case registry.KeyInvitation:
 		return machine.Refuse(registry.CodeOutOfScope, "enrol a device with it first", "the key of an invitation cannot read")
+	case registry.KeyDelegation:
+		_, expired, err := n.readers.Secondary(own, kid, "", machine.Stamp(time.Now().UnixMilli()))
+		if expired != nil {
+			return expired
+		}
+		return err
 	}
 	return err
 }

@@ -240,7 +240,7 @@ func Serve(ctx context.Context, l *Listener, backend api.Backend, cluster string
 	return err
 }
 
-func (l *Listener) routes(backend api.Backend, cluster string, stop <-chan struct{}, more Routes) (*http.ServeMux, error) {
+func (l *Listener) routes(backend api.Backend, cluster string, stop <-chan struct{}, more Routes) (http.Handler, error) {
 	log, onCall := l.cfg.Log, l.cfg.OnCall
 	if onCall == nil {
 		onCall = func(string, string) {}
@@ -263,8 +263,11 @@ func (l *Listener) routes(backend api.Backend, cluster string, stop <-chan struc
 	for pattern, handler := range more {
 		mux.Handle(pattern, handler)
 	}
-	l.open.Store(&handlers{calls, streams, mux})
-	return mux, nil
+	all := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		mux.ServeHTTP(w, r.WithContext(token.ForRequest(r.Context())))
+	})
+	l.open.Store(&handlers{calls, streams, all})
+	return all, nil
 }
 
 // manifest tells other loops of PULSE what the cluster's rounds are.

@@ -37,7 +37,9 @@ func (s *Store) Identify(ctx context.Context, header string) (who Caller, err er
 		who, err = s.hostedCaller(ctx, text)
 	} else {
 		readers := token.Verifier{Cluster: s.cfg.Cluster, Now: s.cfg.Now, Authenticate: func(ctx context.Context, actor, kid string, verify func(sign.PublicKey) error) error {
-			who = Caller{ID: actor, KID: kid}
+			if who.ID == "" { // [token.Recheck] calls again
+				who = Caller{ID: actor, KID: kid}
+			}
 			return s.cfg.Backend.Authenticate(ctx, actor, kid, verify)
 		}}
 		_, err = readers.Verify(ctx, text)

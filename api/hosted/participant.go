@@ -25,6 +25,7 @@ type Participant struct {
 
 	store  *Store
 	entry  *entry
+	kid    string // of Identity
 	sealer sealer
 	seed   []byte
 	viewer []byte // see [ViewerSecret]
@@ -68,11 +69,12 @@ func (s *Store) Unseal(ctx context.Context, token string) (*Participant, error) 
 		if err != nil {
 			return nil, err
 		}
-		p.Identity = client.IdentityOf(s.cfg.Cluster, p.Principal, key)
+		p.Identity, p.kid = client.IdentityOf(s.cfg.Cluster, p.Principal, key), key.KID()
 	}
 	if err := p.Check(ctx); err != nil {
 		return nil, err
 	}
+	p.remember(ctx)
 	api.Vouch(ctx)
 	return p, nil
 }
@@ -80,14 +82,19 @@ func (s *Store) Unseal(ctx context.Context, token string) (*Participant, error) 
 // Check refuses with unauthenticated once the token is revoked or expired, or its
 // principal's key has been revoked or replaced, as far as this node's state says.
 func (p *Participant) Check(ctx context.Context) error {
-	if err := p.checkToken(); err != nil || p.Identity == nil {
+	if err := p.checkToken(); err != nil || p.kid == "" {
 		return err
 	}
-	err := p.store.holdsKey(ctx, p.Identity)
+	err := p.store.cfg.Backend.Authenticate(ctx, p.Principal, p.kid, func(sign.PublicKey) error { return nil })
 	if r, ok := machine.IsRefusal(err); ok && !api.Unavailable(r.Code) {
 		return unauthenticated("the token's key no longer signs for %s: %s", p.Principal, r.Message)
 	}
 	return err
+}
+
+// remember has the request's reads repeat Check, on a copy without secrets.
+func (p *Participant) remember(ctx context.Context) {
+	token.Remember(ctx, (&Participant{Info: p.Info, store: p.store, entry: p.entry, kid: p.kid}).Check)
 }
 
 func (p *Participant) checkToken() error {

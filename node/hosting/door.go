@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/steward"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/surface"
+	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -201,6 +202,9 @@ func (s *Service) Events(ctx context.Context, viewer a2a.Caller, after uint64, w
 	for {
 		grown := s.growth()
 		page, err := s.page(ctx, viewer, after, pageSize)
+		if ended := token.Recheck(ctx); ended != nil { // the key behind a hosted member's token
+			return a2a.Page{}, ended
+		}
 		if err != nil || !wait || page.Through > after {
 			return page, err
 		}

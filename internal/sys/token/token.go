@@ -98,6 +98,9 @@ func (v Verifier) Verify(ctx context.Context, text string) (Claims, error) {
 	if err != nil {
 		return Claims{}, err
 	}
+	Remember(ctx, func(ctx context.Context) error {
+		return v.authenticate(ctx, claims.Sub, kid, func(sign.PublicKey) error { return nil })
+	})
 	return claims, nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -302,6 +303,9 @@ func (r *run) admit(it *prepared) (handler, *machine.Refusal, error) {
 		return handler{}, unknownKind(a.Kind), nil
 	}
 	refusal, err := w.maySend(a.Actor, h.kind)
+	if refusal == nil && err == nil && r.version >= roster.RevocationSince {
+		refusal, err = w.needPrimary(a.Actor, a.KID, h.kind)
+	}
 	return h, refusal, err
 }
 

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"encoding/json"
+
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -29,4 +31,20 @@ func (w world) Reserved(id string) (bool, error) {
 		return m.Reserved(w.membership(), id)
 	}
 	return false, nil
+}
+
+// Query implements [roster.Querier].
+func (w world) Query(name, reader string, params json.RawMessage) (json.RawMessage, error) {
+	return w.f.Query(w.tx, name, reader, params)
+}
+
+// needPrimary refuses an administrative action that a secondary key has signed.
+func (w world) needPrimary(actor, kid string, kind machine.Kind) (*machine.Refusal, error) {
+	if !roster.NeedsPrimary(kind.Name, kind.By) {
+		return nil, nil
+	}
+	if primary, err := w.HoldsKey(actor, kid); primary || err != nil {
+		return nil, err
+	}
+	return machine.Refuse(roster.CodeOutOfScope, "sign it with the operator's primary key, on the command line", "a device or delegation of %s may not sign %s", actor, kind.Name), nil
 }

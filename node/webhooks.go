@@ -43,7 +43,7 @@ func (n *Node) openWebhooks() (*webhooks.Sender, error) {
 	}
 	return webhooks.New(webhooks.Config{
 		Cluster: n.cluster, Key: key, Policy: outbound.Policy{Networks: n.cfg.WebhookNetworks}, Log: n.log,
-		Webhooks: n.eachWebhook, Read: n.readLeaves, Grown: n.feed.grown.wait,
+		Webhooks: n.eachWebhook, Serves: n.servesWebhook, Read: n.readLeaves, Grown: n.feed.grown.wait,
 		Named: func() (named bool, err error) {
 			voters, err := n.committee()
 			if err != nil || !slices.ContainsFunc(voters.Members, func(m machine.Member) bool { return m.Node == n.keys.ID() }) {
@@ -100,13 +100,33 @@ func (n *Node) eachWebhook(f func(webhook.Webhook) error) error {
 			return err
 		}
 		return webhook.Each(own, func(w webhook.Webhook) error {
-			owner, _, err := ctx.World.Principal(w.Owner)
-			if err != nil || w.Paused || !owner.Active {
+			if served, err := isServed(ctx.World, w); !served || err != nil {
 				return err
 			}
 			return f(w)
 		})
 	})
+}
+
+func isServed(world machine.World, w webhook.Webhook) (bool, error) {
+	owner, _, err := world.Principal(w.Owner)
+	return owner.Active && !w.Paused, err
+}
+
+// servesWebhook reports whether eachWebhook would visit a webhook now.
+func (n *Node) servesWebhook(id string) (served bool) {
+	err := n.store.ViewFinal(func(tx machine.Tx) error {
+		own, ctx, err := n.fsm.View(tx, webhook.Name)
+		if err != nil {
+			return err
+		}
+		w, err := webhook.Find(own, id)
+		if w != nil {
+			served, err = isServed(ctx.World, *w)
+		}
+		return err
+	})
+	return served && err == nil
 }
 
 // readLeaves visits the attested log behind a leaf. An entry's own leaf has no type, nor has what is archived or erased.

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -82,7 +83,16 @@ func (s *step) enrol(b Enrol) (SecondaryKey, error) {
 	if err := s.endSecondary(invitation, KeyUsed); err != nil {
 		return SecondaryKey{}, err
 	}
-	return s.issue(s.Actor, b.HeldKey, SecondaryKey{Role: KeyDevice, Name: b.Name, Issuer: invitation.Issuer})
+	device, err := s.issue(s.Actor, b.HeldKey, SecondaryKey{Role: KeyDevice, Name: b.Name, Issuer: invitation.Issuer})
+	if err != nil || s.Version < roster.RevocationSince {
+		return device, err
+	}
+	record, err := s.key(device.KID)
+	if err != nil {
+		return device, err
+	}
+	record.Link = invitation.KID // revoking the link a moment too late still reaches the device
+	return device, s.saveKey(device.KID, record)
 }
 
 // issue gives a principal a secondary key, if the actor may change that principal.

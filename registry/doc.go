@@ -35,6 +35,11 @@
 // still has one vote. Replacing or revoking the primary key revokes them all.
 // An operator may have a spare key, which signs only the rotation of its primary key.
 //
+// From version 3, revoking a key also revokes every key that came from it, through any
+// chain of links and devices, and for an operator also those of its people. A rotation and
+// a device's own sign-out keep the devices that the key has added for others or beside
+// itself. registry.dependents lists what a change would affect.
+//
 // # Domains and grants
 //
 // A domain is 1 to 128 characters of [A-Za-z0-9._-], case-sensitive. A grant

@@ -173,7 +173,15 @@ func (s *step) rekeyOperator(b roster.Rekey) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.revokeSecondary(p.ID, everyKey), s.dropWishesOf(p.ID)); err != nil {
+	spare, err := s.key(key.KID()) // a restore by the spare key is the operator's own rotation
+	if err != nil {
+		return err
+	}
+	affected, err := s.effects(ending{of: p, planned: spare != nil})
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(s.endDescendants(affected), s.dropWishesOf(p.ID)); err != nil {
 		return err
 	}
 	s.Emit("registry.rotated", p.ID, Rotated{ID: p.ID, KID: key.KID(), Previous: p.KID})
@@ -185,11 +193,15 @@ func (s *step) retireOperator(b roster.Retire) error {
 	if err != nil {
 		return err
 	}
+	affected, err := s.effects(ending{of: p})
+	if err != nil {
+		return err
+	}
 	managed, err := s.handOver(b)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.revokeSecondary(p.ID, everyKey), s.endKey(p.KID, KeyRevoked, s.Now)); err != nil {
+	if err := errors.Join(s.endDescendants(affected), s.endKey(p.KID, KeyRevoked, s.Now)); err != nil {
 		return err
 	}
 	p.KID = ""
@@ -200,13 +212,7 @@ func (s *step) retireOperator(b roster.Retire) error {
 // handOver gives an operator's active agents and humans to its successor, or revokes them.
 // They get no event each: their number is not bounded, and must not prevent a retirement.
 func (s *step) handOver(b roster.Retire) (int, error) {
-	var managed []*principalRecord
-	err := machine.EachRecord(s.tx, prefixPrincipal, "", func(_ string, p *principalRecord) (bool, error) {
-		if p.Operator == b.ID && p.ID != b.ID && p.Revoked == nil {
-			managed = append(managed, p)
-		}
-		return true, nil
-	})
+	managed, err := s.managedBy(b.ID)
 	for i := 0; err == nil && i < len(managed); i++ {
 		if p := managed[i]; b.Successor == "" {
 			err = s.endPrincipal(p, "its operator has retired")

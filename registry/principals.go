@@ -94,13 +94,16 @@ func (s *step) rotate(b Rotate) (Rotated, error) {
 	if err != nil {
 		return Rotated{}, err
 	}
+	affected, err := s.effects(ending{of: p, planned: true})
+	if err != nil {
+		return Rotated{}, err
+	}
 	data := Rotated{ID: p.ID, KID: key.KID(), Previous: p.KID}
 	if err := s.takeKey(p, key, s.Now, s.Seq); err != nil {
 		return Rotated{}, err
 	}
 	s.Emit("registry.rotated", p.ID, data, p.ID, p.Operator)
-	// If the old key has leaked, any secondary key may be the thief's.
-	return data, s.revokeSecondary(p.ID, everyKey)
+	return data, s.endDescendants(affected)
 }
 
 func (s *step) revoke(b Revoke) (Revoked, error) {
@@ -108,13 +111,11 @@ func (s *step) revoke(b Revoke) (Revoked, error) {
 	if err != nil {
 		return Revoked{}, err
 	}
-	// A device takes its invitations and delegations with it, but not the devices that it
-	// has added: one of those is usually how its loss is reported.
-	dependent := func(k SecondaryKey) bool { return k.Issuer == b.KID && k.Role != KeyDevice }
-	if b.KID == "" || b.KID == p.KID {
-		dependent = everyKey
-	}
 	if err := s.mayRevoke(p, b.KID); err != nil {
+		return Revoked{}, err
+	}
+	affected, err := s.effects(endingOf(p, b.KID, s.KID))
+	if err != nil {
 		return Revoked{}, err
 	}
 	if b.KID != "" {
@@ -127,17 +128,24 @@ func (s *step) revoke(b Revoke) (Revoked, error) {
 	}
 	data := Revoked{ID: p.ID, KID: b.KID, Reason: b.Reason}
 	s.Emit("registry.revoked", p.ID, data, p.ID, p.Operator)
-	return data, s.revokeSecondary(p.ID, dependent)
+	return data, s.endDescendants(affected)
+}
+
+// keyOf is a key that p has or had. It refuses with not_found.
+func (s state) keyOf(p *principalRecord, kid string) (*keyRecord, error) {
+	k, err := s.key(kid)
+	if err == nil && (k == nil || k.Principal != p.ID) {
+		err = machine.Refuse(machine.CodeNotFound, "registry.get shows its key", "%s has no key %s", p.ID, kid)
+	}
+	return k, err
 }
 
 func (s *step) revokeKey(p *principalRecord, kid string) error {
-	k, err := s.key(kid)
+	k, err := s.keyOf(p, kid)
 	if err != nil {
 		return err
 	}
 	switch {
-	case k == nil || k.Principal != p.ID:
-		return machine.Refuse(machine.CodeNotFound, "registry.get shows its key", "%s has no key %s", p.ID, kid)
 	case k.Status == KeyRevoked:
 		return machine.Refuse(machine.CodeRevoked, "nothing is left to do", "key %s has been revoked", kid)
 	case p.Kind == machine.Operator && p.KID == kid:

@@ -59,6 +59,8 @@ func cases(t testing.TB) map[string]machinetest.Texts {
 		string(KindDelegate): {{held(`"name":"c","scope":[],"life_ms":1000`), held(`"name":"c","scope":["acp","agora"],"life_ms":1000`)},
 			{held(`"name":"c","scope":["registry"],"life_ms":1000`), held(`"name":"c","scope":["acp","acp"],"life_ms":1000`), held(`"name":"c","scope":["acp"]`), held(`"name":"c","life_ms":1000`)}},
 		string(KindSpare): {{fmt.Sprintf(`{"jwk":%s,"proof":"%s"}`, jwk, jws)}, {`{}`, held(`"name":"a"`)}},
+		string(QueryDependents): {{`{"id":"a"}`, `{"id":"a","change":"revoke","kid":"` + kid + `","signer":"` + kid + `"}`},
+			{`{}`, `{"id":"a","change":"lose"}`, `{"id":"a","kid":"y"}`}},
 		"registry.keys":   {{`{"id":"a"}`}, {`{}`}},
 		"registry.get":    {{`{"id":"a"}`}, {`{}`, `{"id":""}`, `{"id":"a","x":1}`}},
 		"registry.list":   {{`{}`, `{"kind":"operator","operator":"op0","domain":"risk","after":"a","limit":500}`}, {`{"kind":"node"}`, `{"kind":""}`, `{"limit":0}`, `{"limit":501}`, `{"limit":1.5}`, `{"domain":"a b"}`, `{"after":""}`, `{"operator":"ä"}`, `{"x":1}`}},

@@ -125,8 +125,6 @@ func (s *step) revokeSecondary(id string, match func(SecondaryKey) bool) error {
 	return nil
 }
 
-func everyKey(SecondaryKey) bool { return true }
-
 func (s *step) keys(p GetParams) (KeyList, error) {
 	if _, err := s.registered(p.ID); err != nil {
 		return KeyList{}, err

@@ -65,6 +65,7 @@ type keyRecord struct {
 	Seq       uint64        `json:"seq,omitempty"` // the entry that registered it; 0: the genesis
 	Ended     machine.Stamp `json:"ended_ms,omitempty"`
 	Secondary *SecondaryKey `json:"secondary,omitempty"` // nil for a primary key
+	Link      string        `json:"link,omitempty"`      // the invitation that enrolled a device; from version 3
 
 	once   sync.Once // sets key and damage
 	key    sign.PublicKey

@@ -59,6 +59,7 @@ type Webhook struct {
 	Subject  string        `json:"subject,omitempty"`
 	Wait     string        `json:"wait"`
 	Created  machine.Stamp `json:"created_ms"`
+	KID      string        `json:"kid,omitempty" doc:"The key that added the webhook, or resumed it after that key ended. Absent if it was added before state-machine version 3."`
 	Place
 	Failing machine.Stamp `json:"failing_ms,omitempty"` // since when the receiver takes nothing
 	Problem string        `json:"problem,omitempty"`    // why, as one voter says

@@ -13,5 +13,6 @@
 // receiver sees a gap, and the owner has it filled by webhook.resume.
 //
 // A webhook whose receiver has failed for [PauseAfter] is paused, and one whose
-// receiver says that it is gone at once.
+// receiver says that it is gone at once. From state-machine version 3 a webhook is also
+// paused when the key that added it ends, or its owner's primary key does.
 package webhook

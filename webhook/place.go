@@ -8,6 +8,13 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
+// paused is the data of [PausedEvent].
+type paused struct {
+	Webhook string `json:"webhook"`
+	Problem string `json:"problem"`
+	Node    string `json:"node,omitempty"` // that says so; none for [KeyEnded]
+}
+
 // voter refuses whoever is no voter now.
 func (s *step) voter() error {
 	c, _, err := s.World.Committee(s.Epoch)
@@ -37,11 +44,7 @@ func (s *step) delivered(b Delivered) (Done, error) {
 		}
 		w.note(m, s.Now)
 		if w.Paused {
-			s.Emit(PausedEvent, w.ID, struct {
-				Webhook string `json:"webhook"`
-				Problem string `json:"problem"`
-				Node    string `json:"node"` // that says so
-			}{w.ID, w.Problem, s.Actor}, w.Owner)
+			s.Emit(PausedEvent, w.ID, paused{w.ID, w.Problem, s.Actor}, w.Owner)
 		}
 		if err := s.save(*w); err != nil {
 			return Done{}, err

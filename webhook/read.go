@@ -37,6 +37,9 @@ func Each(tx machine.Tx, f func(Webhook) error) error {
 	return machine.EachRecord(tx, byID, "", func(_ string, w *Webhook) (bool, error) { return true, f(*w) })
 }
 
+// Find is the webhook with an id; nil if there is none. tx is this machine's.
+func Find(tx machine.Tx, id string) (*Webhook, error) { return machine.Load[Webhook](tx, byID+id) }
+
 // KeyOf is x of the public key with which a node signs, "" where it has named none.
 func KeyOf(tx machine.Tx, node string) (string, error) {
 	x, err := tx.Get([]byte(keysOf + node))

@@ -21,6 +21,7 @@ func (s *step) begin(b Add, console string) (Webhook, error) {
 	}
 	w := Webhook{ID: s.ID, Owner: s.Actor, Operator: cmp.Or(p.Operator, s.Actor), URL: b.URL, Form: cmp.Or(b.Form, Log), Types: b.Types, Subject: b.Subject,
 		Wait: cmp.Or(b.Wait, "attested"), Created: s.Now, Console: console}
+	s.bind(&w)
 	for _, limit := range []struct {
 		index, id string
 		most      int
@@ -84,7 +85,7 @@ func (s *step) own(id string) (Webhook, error) {
 }
 
 func (s *step) remove(b Named) (Webhook, error) {
-	w, err := s.own(b.Webhook)
+	w, err := s.changeable(b.Webhook)
 	if err != nil {
 		return w, err
 	}
@@ -99,9 +100,12 @@ func (s *step) remove(b Named) (Webhook, error) {
 }
 
 func (s *step) resume(b Resume) (Webhook, error) {
-	w, err := s.own(b.Webhook)
+	w, err := s.changeable(b.Webhook)
 	if err != nil {
 		return w, err
+	}
+	if w.KID == "" || w.Problem == KeyEnded {
+		s.bind(&w)
 	}
 	w.Failing, w.Problem, w.Paused = 0, "", false
 	w.Run++
@@ -117,7 +121,7 @@ func (s *step) resume(b Resume) (Webhook, error) {
 // test begins a run, so that the receiver is called at once, however often it has
 // failed, and what is said of it afterwards is new.
 func (s *step) test(b Named) (Tested, error) {
-	w, err := s.own(b.Webhook)
+	w, err := s.changeable(b.Webhook)
 	if err != nil {
 		return Tested{}, err
 	}

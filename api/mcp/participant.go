@@ -27,7 +27,8 @@ type Participant struct {
 	// that gives it to a model. Claude Code and Codex get that in any case.
 	EscapeStructured bool
 
-	kind atomic.Value // machine.PrincipalKind, once it is known
+	kind      atomic.Value // machine.PrincipalKind, once it is known
+	secondary atomic.Bool  // its key is not the primary one; known with kind
 }
 
 // Kind says whether the participant is an agent, a human or an operator. It refuses
@@ -44,6 +45,7 @@ func (p *Participant) Kind(ctx context.Context) (machine.PrincipalKind, error) {
 	if err != nil {
 		return "", err
 	}
+	p.secondary.Store(me.JWK != nil && me.JWK.X != p.Client.Me().PublicJWK().X)
 	p.kind.Store(me.Kind)
 	return me.Kind, nil
 }

@@ -5,12 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -23,6 +25,7 @@ type ToolFunc func(ctx context.Context, p *Participant, req *sdk.CallToolRequest
 type access struct {
 	toolset  string
 	kinds    []machine.PrincipalKind // none: it needs no account
+	primary  bool                    // a device or a delegation may not sign its action
 	unlisted bool
 	core     bool
 }
@@ -59,6 +62,7 @@ func (s *Server) AddTool(tool *sdk.Tool, call ToolFunc, options ...ToolOption) {
 	for _, o := range options {
 		o(&a)
 	}
+	a.primary = roster.NeedsPrimary(strings.Replace(tool.Name, "_", ".", 1), a.kinds)
 	s.tools[tool.Name] = a
 	shown := *tool
 	shown.InputSchema = typed(tool.InputSchema, anyInput)
@@ -97,6 +101,9 @@ func (a access) call(ctx context.Context, req *sdk.CallToolRequest, call ToolFun
 		if !slices.Contains(a.kinds, kind) {
 			return nil, machine.Refuse(machine.CodeNotAuthorized, "leave it to one of the "+string(a.kinds[0])+"s", "%s is not for %ss, and %s is one", req.Params.Name, kind, p.Client.Me().ID)
 		}
+		if a.primary && p.secondary.Load() {
+			return nil, machine.Refuse(roster.CodeOutOfScope, "leave it to the operator, on the command line", "%s needs the primary key of %s", req.Params.Name, p.Client.Me().ID)
+		}
 	}
 	return call(ctx, p, req)
 }
@@ -132,6 +139,9 @@ func (s *Server) listed(ctx context.Context, p *Participant, tools []*sdk.Tool) 
 	kind, err := p.Kind(ctx)
 	return slices.DeleteFunc(tools, func(t *sdk.Tool) bool {
 		a := s.tools[t.Name]
+		if a.primary && (p.secondary.Load() || err != nil && p.Hosted != nil) { // a token may be an OAuth grant
+			return true
+		}
 		return !a.offeredTo(p) || err == nil && len(a.kinds) > 0 && !slices.Contains(a.kinds, kind)
 	})
 }

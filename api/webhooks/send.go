@@ -39,7 +39,7 @@ func (s *Sender) send(ctx context.Context) {
 
 // empty sends what is in a receiver's queue, in order. It says why it could not go on.
 func (s *Sender) empty(ctx context.Context, r *receiver) (problem string) {
-	for len(r.queue) > 0 && ctx.Err() == nil && s.cfg.Leads() {
+	for len(r.queue) > 0 && ctx.Err() == nil && s.cfg.Leads() && (s.cfg.Serves == nil || s.cfg.Serves(r.ID)) {
 		m := r.queue[0]
 		problem := s.post(ctx, r, webhook.ID{Webhook: r.ID, Leaf: m.leaf, After: r.at.Last}, m.body)
 		if problem != "" {

@@ -20,6 +20,8 @@ type Config struct {
 	Key     sign.Key // signs deliveries, and nothing else
 	// Webhooks visits those that are to be served now.
 	Webhooks func(func(webhook.Webhook) error) error
+	// Serves reports whether Webhooks would still visit one. It is asked before each delivery; nil means yes.
+	Serves func(id string) bool
 	// Read visits what follows a leaf of the decision log, until f returns false.
 	Read func(after uint64, f func(Leaf) (bool, error)) error
 	// Named reports whether this node has named its key in the state; a node that is

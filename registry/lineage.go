@@ -1,0 +1,152 @@
+package registry
+
+import (
+	"github.com/deliberd/deliberd/internal/rules/roster"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// maxGenerations bounds the walk from a key to those that it came from. A key with a longer
+// ancestry counts as coming from any key, so a long chain cannot hide it.
+const maxGenerations = 32
+
+// ending is the end of one key of a principal, or of all its keys.
+type ending struct {
+	of  *principalRecord
+	kid string // empty: every key that the principal has or had
+	// planned is a rotation or a sign-out. It keeps the devices that the key has added.
+	planned bool
+	// signer is kept with all that came from it: a device may report the loss of the one that added it.
+	signer string
+}
+
+// descendant is a live secondary key that came from a key that ends.
+type descendant struct {
+	SecondaryKey
+	ends bool
+}
+
+// endingOf is what registry.revoke does when it is signed by signer.
+func endingOf(p *principalRecord, kid, signer string) ending {
+	return ending{of: p, kid: kid, planned: kid != "" && kid == signer, signer: signer}
+}
+
+// descendants lists the live keys that came from an ending, by principal and kid.
+// Call it before the ending changes the principal's record.
+func (s state) descendants(e ending) (out []descendant, err error) {
+	primary := e.kid == "" || e.kid == e.of.KID
+	holders, err := s.holdersOf(e)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range holders {
+		live, err := s.secondaryKeys(id)
+		if err != nil {
+			return nil, err
+		}
+		for _, k := range live {
+			if primary && id == e.of.ID { // if the primary key has leaked, any of these may be the thief's
+				out = append(out, descendant{k, true})
+				continue
+			}
+			came, spared, err := s.trace(k.KID, e)
+			if err != nil {
+				return nil, err
+			}
+			direct := k.Role != KeyDevice && (k.Issuer == e.kid || primary && k.Issuer == e.of.KID)
+			if came && k.KID != e.kid {
+				out = append(out, descendant{k, direct || !e.planned && !spared})
+			}
+		}
+	}
+	return out, nil
+}
+
+// holdersOf lists who may have a key that came from an ending. Only an operator's primary key invites others.
+func (s state) holdersOf(e ending) ([]string, error) {
+	ids := []string{e.of.ID}
+	k, err := s.key(e.kid)
+	if err != nil || e.of.Kind != machine.Operator || k != nil && k.Secondary != nil {
+		return ids, err
+	}
+	managed, err := s.managedBy(e.of.ID)
+	for _, p := range managed {
+		ids = append(ids, p.ID)
+	}
+	return ids, err
+}
+
+// managedBy lists an operator's active agents and humans.
+func (s state) managedBy(operator string) (managed []*principalRecord, err error) {
+	err = machine.EachRecord(s.tx, prefixPrincipal, "", func(_ string, p *principalRecord) (bool, error) {
+		if p.Operator == operator && p.ID != operator && p.Revoked == nil {
+			managed = append(managed, p)
+		}
+		return true, nil
+	})
+	return managed, err
+}
+
+// trace follows a key's issuers, also through keys that have ended. It reports whether
+// the key came from the ending, and whether it did so through the signer.
+func (s state) trace(kid string, e ending) (came, spared bool, err error) {
+	for range maxGenerations {
+		k, err := s.key(kid)
+		if err != nil || k == nil {
+			return false, false, err
+		}
+		if kid == e.kid || e.kid == "" && k.Principal == e.of.ID {
+			return true, spared, nil
+		}
+		if k.Secondary == nil {
+			return false, false, nil
+		}
+		spared = spared || kid == e.signer
+		if e.kid != "" && k.Link == e.kid {
+			return true, spared, nil
+		}
+		kid = k.Secondary.Issuer
+	}
+	return true, spared, nil
+}
+
+// effects is descendants under the version in force. Earlier versions end only the principal's
+// own keys, and treat every ending as planned.
+func (s *step) effects(e ending) ([]descendant, error) {
+	if s.Version >= roster.RevocationSince {
+		return s.descendants(e)
+	}
+	e.planned = true
+	all, err := s.descendants(e)
+	for i, d := range all {
+		all[i].ends = d.ends && d.ID == e.of.ID
+	}
+	return all, err
+}
+
+// endDescendants revokes those that end.
+func (s *step) endDescendants(all []descendant) error {
+	for _, d := range all {
+		if !d.ends {
+			continue
+		}
+		if err := s.endSecondary(d.SecondaryKey, KeyRevoked); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Primary implements [roster.Keyring].
+func (v rosterView) Primary(principal string) (string, error) {
+	p, err := v.principal(principal)
+	if err != nil || p == nil || p.Revoked != nil {
+		return "", err
+	}
+	return p.KID, nil
+}
+
+// Live implements [roster.Keyring].
+func (v rosterView) Live(kid string) (bool, error) {
+	k, err := v.key(kid)
+	return k != nil && (k.Status == KeyActive || k.Secondary != nil && k.Status == k.Secondary.Role), err
+}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -164,8 +165,12 @@ immediately.
 The new key is first written to FILE.next, and replaces the identity file once
 the cluster has accepted it. If the command is interrupted, run it again.
 
-An operator's unused invitations and pending proposals stay valid, and are listed.
-After a leak, add --withdraw. Its spare key is replaced by a new one.`,
+The principal's devices, links and MCP clients are revoked. Its webhooks are paused
+until "webhook resume". --dry-run lists all of these first.
+
+An operator's unused invitations, its pending proposals, and the devices that it has
+enrolled for others stay valid, and are listed. After a leak, add --withdraw. Its spare
+key is replaced by a new one.`,
 		Example: "  deliberd agent rotate --as ada\n  deliberd agent rotate ada --as ops",
 		Args:    cli.Maybe("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -179,7 +184,10 @@ After a leak, add --withdraw. Its spare key is replaced by a new one.`,
 	}
 	cmd.Flags().StringVar(&file, "key", "", "identity file to write the new key to (default: ID.json in the keys directory)")
 	cmd.Flags().BoolVar(&withdraw, "withdraw", false, withdrawHelp)
-	return cmd
+	return a.withDependents(cmd, func(given []string) (registry.DependentsParams, error) {
+		id, err := a.PersonOrMe(strings.Join(given, ""))
+		return rotation(id, withdraw), err
+	})
 }
 
 // rotate gives id a new key and writes it to the identity file path.
@@ -249,7 +257,9 @@ func (a *app) agentRevoke() *cobra.Command {
 		})
 	cmd.Flags().StringVar(&kid, "kid", "", "revoke only the key with this RFC 7638 thumbprint (default: the principal, permanently)")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason for the revocation (required)")
-	return cmd
+	return a.withDependents(cmd, func(given []string) (registry.DependentsParams, error) {
+		return registry.DependentsParams{ID: given[0], KID: kid}, nil
+	})
 }
 
 func (a *app) agentGrant() *cobra.Command {

@@ -14,13 +14,14 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // withPreview has a command that proposes or approves a change say first what the change does,
 // and gives it --dry-run. Empty parameters mean that there is nothing to show.
 func (a *app) withPreview(cmd *cobra.Command, params func(given []string) membership.PreviewParams) *cobra.Command {
 	var dry bool
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what the change would do to f and to each operator's power, and send nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what the change would do to f, to each operator's power and to devices and webhooks, and send nothing")
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		p := params(given)
@@ -35,18 +36,29 @@ func (a *app) withPreview(cmd *cobra.Command, params func(given []string) member
 			options = cli.Stale(cmd)
 		}
 		var e membership.Effect
+		var affected []registry.Dependent
 		err := a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
 			if p.What == "invite" {
 				p.Operator = cmp.Or(p.Operator, c.Me().ID)
 			}
 			e, err = client.Query(ctx, c, membership.QueryPreview, p, options...)
+			if err == nil {
+				affected = dependentsOfChange(ctx, c, p, options)
+			}
 			return err
 		})
 		switch code := client.CodeOf(err); {
 		case dry && err != nil, p.Change != "" && (code == api.CodeNoLeader || code == api.CodeTimeout):
 			return cli.OrStale(err, options)
 		case dry:
-			return a.Show(e, func(w io.Writer) { printEffect(w, e) })
+			return a.Show(preview{e, affected}, func(w io.Writer) {
+				if printEffect(w, e); len(affected) > 0 {
+					printDependents(w, affected)
+				}
+			})
+		}
+		for _, d := range affected {
+			fmt.Fprintf(a.Err, "note: %s by this change: %s\n", d.Effect, cli.Visible(describe(d)))
 		}
 		for _, note := range e.Notes {
 			fmt.Fprintf(a.Err, "note: %s\n", cli.Visible(note))
@@ -54,6 +66,12 @@ func (a *app) withPreview(cmd *cobra.Command, params func(given []string) member
 		return run(cmd, given)
 	}
 	return cmd
+}
+
+// preview is the JSON output of --dry-run.
+type preview struct {
+	membership.Effect
+	Dependents []registry.Dependent `json:"dependents,omitempty"`
 }
 
 // printEffect prints the balance of power before and after a change.

@@ -38,10 +38,13 @@ func (a *app) consoleRevoke() *cobra.Command {
 		id, err := a.PersonOrMe(person)
 		return registry.Revoke{ID: id, KID: given[0], Reason: reason}, err
 	}, func(r registry.Revoked) { cli.Facts(a.Out, "revoked", r.KID, "of", r.ID) }, checkSecondary)
-	cmd.Short, cmd.Annotations = "Revoke a device, a delegation or an unused link", nil
+	cmd.Short, cmd.Annotations = "Revoke a device, a delegation or an unused link, and all that came from it", nil
 	cmd.Flags().StringVar(&person, "person", "", "principal that has the key (default: the one named by --as)")
 	cmd.Flags().StringVar(&reason, "reason", "revoked on the command line", "reason recorded in the decision log")
-	return cmd
+	return a.withDependents(cmd, func(given []string) (registry.DependentsParams, error) {
+		id, err := a.PersonOrMe(person)
+		return registry.DependentsParams{ID: id, KID: given[0]}, err
+	})
 }
 
 // checkSecondary keeps a mistaken argument from revoking the primary key or the whole principal.

@@ -143,8 +143,8 @@ func (a *app) operatorRekey() *cobra.Command {
 			return holdsAlready(ctx, c, "rekey_operator", b.ID, b.Key)
 		})
 	cmd.Long = `Replace the key of an operator that has lost it, or whose key was stolen. Its unused
-invitations, pending proposals and approvals are withdrawn, and its devices and spare
-key are revoked. An operator that still has its key uses "agent rotate" instead.
+invitations, pending proposals and approvals are withdrawn, and its spare key and all
+devices that came from its keys are revoked. An operator that still has its key uses "agent rotate" instead.
 ` + votersRule
 	cmd.Flags().StringVar(&key, "key", "", publicKeyHelp)
 	return a.withPreview(cmd, func(given []string) membership.PreviewParams {

@@ -20,7 +20,7 @@ import (
 	"github.com/deliberd/deliberd/registry"
 )
 
-const withdrawHelp = "for an operator: also withdraw its unused invitations and pending proposals"
+const withdrawHelp = "for an operator: also withdraw its unused invitations and pending proposals, and revoke the devices that its keys have enrolled"
 
 func adviseOnSpare(w io.Writer, path string) {
 	fmt.Fprintf(w, "note: %s is the operator's spare key. Move it to a safe place off this machine: if the operator's key is lost, `deliberd operator recover FILE` replaces it\n", path)
@@ -121,7 +121,11 @@ again; afterwards, run "operator spare".`,
 		RunE:    func(cmd *cobra.Command, given []string) error { return a.recoverKey(cmd, given[0], withdraw) },
 	}
 	cmd.Flags().BoolVar(&withdraw, "withdraw", false, withdrawHelp)
-	return cmd
+	return a.withDependents(cmd, func(given []string) (registry.DependentsParams, error) {
+		a.actAs(given[0])
+		id, err := a.PersonOrMe("")
+		return rotation(id, withdraw), err
+	})
 }
 
 func (a *app) recoverKey(cmd *cobra.Command, file string, withdraw bool) error {
@@ -174,7 +178,10 @@ func (a *app) rotateOwn(ctx context.Context, c *client.Client, path string, bySp
 	if err != nil || now.ID == "" {
 		return nil // the key is replaced; this is no operator, or the node is of an earlier release
 	}
-	if err := a.reviewPending(ctx, c, withdraw); err != nil {
+	if withdraw {
+		err = withdrawKeys(ctx, c, before.Key)
+	}
+	if err := errors.Join(err, a.reviewPending(ctx, c, withdraw)); err != nil {
 		return err
 	}
 	if before.Spare == "" && !bySpare {

@@ -181,6 +181,8 @@ func (a *app) printWebhooks(l webhook.List) {
 	for _, w := range l.Webhooks {
 		state := "ok"
 		switch {
+		case w.Problem == webhook.KeyEnded:
+			state = "paused: its key was revoked or replaced"
 		case w.Paused:
 			state = "paused: " + w.Problem
 		case w.Problem != "":

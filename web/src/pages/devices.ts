@@ -25,12 +25,28 @@ function details(key: SecondaryKey, all: SecondaryKey[]) {
     · <code class="nowrap" title=${key.kid}>${key.kid.slice(0, 8)}</code>`;
 }
 
+/** A row of registry.dependents: something that came from a key. */
+interface Dependent {
+  kind: SecondaryKey["role"] | "webhook";
+  name?: string;
+  effect: "revoked" | "paused" | "kept";
+  unknown_origin?: boolean;
+}
+
+const kinds: Record<Dependent["kind"], string> = { device: "The browser", delegation: "The MCP client", invitation: "An unused link", webhook: "The webhook to" };
+const effects: Record<Dependent["effect"], string> = { revoked: "stops working too", paused: "is paused", kept: "keeps working" };
+
+const consequence = (d: Dependent) =>
+  html`<div>${kinds[d.kind]} ${text(d.name ?? "")} ${effects[d.effect]}.${d.unknown_origin ? " It is not known which device added it." : nothing}</div>`;
+
 /** The person's browsers, MCP clients and unused links. */
 @customElement("dd-devices")
 export class DevicesPage extends FormPage {
   @state() private link: { url: string; key: SecondaryKey } | undefined;
   /** The kid whose revocation awaits a second click. */
   @state() private doomed = "";
+  /** What that revocation would affect. */
+  @state() private affected: Dependent[] = [];
   @state() private copied = false;
   private unsubscribe = () => {};
   private keys = new Loader(this, async () => {
@@ -55,6 +71,13 @@ export class DevicesPage extends FormPage {
   private async add(me: Identity) {
     [this.link, this.copied] = [await invite(me), false];
     this.keys.reload();
+  }
+
+  private async askFirst(me: Identity, kid: string) {
+    [this.doomed, this.affected] = [kid, []];
+    // A node of an earlier release has no such list, which must not prevent a revocation.
+    const list = await query<{ dependents: Dependent[] }>("registry.dependents", { id: me.id, kid, signer: me.jwk.kid }).catch(() => undefined);
+    if (this.doomed === kid) this.affected = list?.dependents ?? [];
   }
 
   private async revokeKey(me: Identity, key: SecondaryKey) {
@@ -83,14 +106,14 @@ export class DevicesPage extends FormPage {
   private row(me: Identity, key: SecondaryKey, all: SecondaryKey[]) {
     const own = key.kid === me.jwk.kid;
     const [verb, doomed] = [own ? "Sign out" : "Revoke", this.doomed === key.kid];
-    const click = () => (doomed ? this.run(() => this.revokeKey(me, key)) : (this.doomed = key.kid));
+    const click = () => (doomed ? this.run(() => this.revokeKey(me, key)) : this.askFirst(me, key.kid));
     const label = doomed ? `Yes, ${verb.toLowerCase()}` : verb;
     return html`<li>
       ${icon(icons[key.role])}
       <div>
         <div class="row"><strong>${text(nameOf(key))}</strong>${own ? badge("This device", "accent") : nothing}</div>
         <div class="muted">${details(key, all)}</div>
-        ${doomed && key.role === "device" ? html`<div role="status">Its key stops working for good, and so do the links and MCP clients that it has added.</div>` : nothing}
+        ${doomed && key.role === "device" ? html`<div role="status">Its key stops working for good.${this.affected.map(consequence)}</div>` : nothing}
       </div>
       <div class="actions">
         <button class=${doomed ? "small danger" : "small"} aria-label="${label}: ${plain(nameOf(key))}" ?disabled=${this.busy} @click=${click}>${label}</button>

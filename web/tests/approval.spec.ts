@@ -52,6 +52,7 @@ test("a tool call is shown in plain words, with its hidden arguments and what be
   await forge<{ omitted: number }>(page, "agent.inbox", (inbox) => (inbox.omitted = 7));
   await page.reload();
   await expect(page.getByText("7 more requests are not shown")).toBeVisible();
+  await page.unrouteAll({ behavior: "wait" });
 });
 
 test("an approval that does not count is neither offered nor shown as one", async ({ cluster, signIn }) => {

@@ -1,4 +1,4 @@
-import { agents, argue, evidence, phase, propose, toolCall } from "./decisions.js";
+import { agents, argue, evidence, phase, propose } from "./decisions.js";
 import { button, expect, openDetails, phone, standing, test, verified } from "./fixtures.js";
 
 test.use({ voters: 4 });
@@ -10,9 +10,9 @@ test("two people and three agents go from enrolment to a verified proof while th
   const lee = await signIn("lee", { node: cluster.nodes.find((node) => node !== leader)?.url, ...phone });
 
   const everyone = [...agents, "kim", "lee"];
-  const roundId = await propose(cluster, toolCall("write_file", { path: "/srv/plan.txt", content: "ship on Monday\n" }), everyone);
+  const roundId = await propose(cluster, { title: "Ship on Monday" }, everyone);
   await cluster.act("ada", "agora.vote", { roundId, choice: "yes" });
-  await lee.getByRole("link", { name: "write_file" }).tap();
+  await lee.getByRole("link", { name: "Ship on Monday" }).tap();
   await expect(button(kim, "Approve")).toBeEnabled();
   await expect(button(lee, "Reject")).toBeEnabled();
 

@@ -21,11 +21,11 @@ function open(view: AgoraView, gated: boolean): Standing {
   const vetoers = proposal.vetoers?.filter((who) => who !== view.proposerId) ?? [];
   const veto = vetoers.length > 0 ? " A veto stops it." : "";
   const some = (n: number) => (tally.votersRegistered === 1 ? "its one voter" : `${number(n)} of ${count(tally.votersRegistered, "voter")}`);
-  // Below state-machine version 3, a gate counts the approvals itself.
-  const needed = proposal.approvals ?? (gated && !view.autoEvaluate ? votesNeeded : undefined);
+  // A tool call with a quorum needs as many approvals, and its requester's does not count.
+  const needed = proposal.approvals ?? (gated ? votesNeeded : undefined);
   if (needed) {
     const more = `${gated ? "The call runs" : "It passes"} once ${some(needed)} ${needed === 1 ? "approves" : "approve"}.${veto}`;
-    return { headline: awaitingApprovals(needed, whoChose(view, "yes")), more };
+    return { headline: awaitingApprovals(needed, whoChose(view, "yes").filter((who) => who !== view.proposerId)), more };
   }
   const left = votesNeeded - tally.votesCast;
   const when = view.autoEvaluate ? "It is decided as soon as" : "It can be closed once";

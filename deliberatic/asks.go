@@ -58,6 +58,9 @@ func (m *Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]mach
 		if err := s.openStored(id); err != nil {
 			return nil, err
 		}
+		if end := s.callEnd(); end != 0 && end < ctx.Now {
+			continue // it must not take the row of a call that still waits
+		}
 		asked, err := s.asked()
 		if err != nil {
 			return nil, err
@@ -161,8 +164,16 @@ func (s *step) asked() ([]machine.Ask, error) {
 	return out, err
 }
 
-// withContent adds the context, and the tool call that the round decides or else its task. The gate gives
-// the review the rule's whole timeout, and stops waiting that long after the round was opened.
+// callEnd is when the gate stops waiting for the round, or 0 if it decides no tool call. The gate
+// gives the review the rule's whole timeout, and stops that long after the round was opened.
+func (s *step) callEnd() machine.Stamp {
+	if _, isCall := toolcall.Read(s.round.Task); !isCall || s.round.Windows.Review <= 0 {
+		return 0
+	}
+	return s.round.OpenedAt + machine.Stamp(s.round.Windows.Review)
+}
+
+// withContent adds the context, and the tool call that the round decides or else its task.
 func (s *step) withContent(a machine.Ask) (machine.Ask, error) {
 	c, err := s.askContext(a.Ask)
 	if err != nil {
@@ -172,7 +183,7 @@ func (s *step) withContent(a machine.Ask) (machine.Ask, error) {
 	if a.Call == nil && len(s.round.Task) <= inlineTask {
 		c.Task = s.round.Task
 	}
-	if end := s.round.OpenedAt + machine.Stamp(s.round.Windows.Review); a.Call != nil && s.round.Windows.Review > 0 && machine.CompareDeadlines(end, a.Deadline) < 0 {
+	if end := s.callEnd(); machine.CompareDeadlines(end, a.Deadline) < 0 {
 		a.Deadline = end
 	}
 	return a, nil

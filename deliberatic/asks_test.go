@@ -230,3 +230,16 @@ func TestRoundsAreListedInPages(t *testing.T) {
 		}
 	}
 }
+
+func TestAToolCallLeavesTheInboxWhenItsGateStopsWaiting(t *testing.T) {
+	r := newRig(t)
+	call := obj{"type": "tool_call", "id": "1", "server": "files", "tool": "write", "arguments": obj{}}
+	round, winner, _ := r.clear(obj{"task": call, "on_rejected": "human", "reviewers": []string{"zoe"}, "windows": obj{"review_ms": 10_000}})
+	r.Advance(6000)
+	for _, id := range []string{"bob", "cid", "dan"} {
+		r.confirm(id, round, winner, false)
+	}
+	r.asks("zoe", "review review")
+	r.Advance(6000) // the review's own window is still open
+	r.asks("zoe")
+}

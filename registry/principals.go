@@ -1,6 +1,8 @@
 package registry
 
 import (
+	"slices"
+
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
@@ -119,7 +121,7 @@ func (s *step) revoke(b Revoke) (Revoked, error) {
 		return Revoked{}, err
 	}
 	if b.KID != "" {
-		err = s.revokeKey(p, b.KID)
+		err = s.revokeKey(p, b.KID, s.Version >= roster.RevocationSince && slices.ContainsFunc(affected, func(d descendant) bool { return d.ends }))
 	} else {
 		err = s.revokePrincipal(p, b.Reason)
 	}
@@ -140,12 +142,16 @@ func (s state) keyOf(p *principalRecord, kid string) (*keyRecord, error) {
 	return k, err
 }
 
-func (s *step) revokeKey(p *principalRecord, kid string) error {
+// revokeKey refuses a key that is revoked already, unless it has successors that end now: a
+// thief must not be able to keep those by signing out first.
+func (s *step) revokeKey(p *principalRecord, kid string, successors bool) error {
 	k, err := s.keyOf(p, kid)
 	if err != nil {
 		return err
 	}
 	switch {
+	case k.Status == KeyRevoked && successors:
+		return nil
 	case k.Status == KeyRevoked:
 		return machine.Refuse(machine.CodeRevoked, "nothing is left to do", "key %s has been revoked", kid)
 	case p.Kind == machine.Operator && p.KID == kid:

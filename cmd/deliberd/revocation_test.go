@@ -53,6 +53,11 @@ func TestCommandsThatEndAKeyListWhatCameFromIt(t *testing.T) {
 		t.Error(out)
 	}
 
+	leaked := openLink(t, c, s.ok("console", "--person", "kim"))
+	leaked.want("", leaked.link, "registry.enrol", leaked.enrolment)
+	says("console revoke --person kim -- "+leaked.link.Me().Key().KID(), "revoked device")
+	reads(leaked.device, machine.CodeRevoked)
+
 	phone, kid, hook := signIn()
 	says("agent rotate", "kept device "+kid, "--withdraw")
 	reads(phone, "")

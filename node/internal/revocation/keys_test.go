@@ -81,6 +81,12 @@ func TestTheEndOfAKeyDoesWhatWasAnnounced(t *testing.T) {
 			want := map[string]string{kid(l.device(laptop)): "kept", kid(l.delegate(laptop, time.Hour)): "revoked"}
 			l.wantEffects(registry.DependentsParams{ID: l.person.ID, KID: kid(laptop), Signer: kid(laptop)}, want, func() { l.revoke(laptop, laptop) })
 		},
+		"a device that has signed out can still be revoked, with what it added": func(l *lab) {
+			stolen := l.device(l.person)
+			want := map[string]string{kid(l.device(stolen)): "revoked"}
+			l.revoke(stolen, stolen)
+			l.wantEffects(registry.DependentsParams{ID: l.person.ID, KID: kid(stolen)}, want, func() { l.revoke(l.person, stolen) })
+		},
 		"revoking a used link reaches its device": func(l *lab) {
 			link, _ := l.link(l.person, l.person.ID), l.device(l.person)
 			want := map[string]string{kid(l.enrol(link)): "revoked"}

@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/machine/schema"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -38,7 +39,7 @@ func (a *app) consoleRevoke() *cobra.Command {
 		id, err := a.PersonOrMe(person)
 		return registry.Revoke{ID: id, KID: given[0], Reason: reason}, err
 	}, func(r registry.Revoked) { cli.Facts(a.Out, "revoked", r.KID, "of", r.ID) }, checkSecondary)
-	cmd.Short, cmd.Annotations = "Revoke a device, a delegation or an unused link, and all that came from it", nil
+	cmd.Short, cmd.Annotations = "Revoke a device, a delegation or a link, and all that came from it", nil
 	cmd.Flags().StringVar(&person, "person", "", "principal that has the key (default: the one named by --as)")
 	cmd.Flags().StringVar(&reason, "reason", "revoked on the command line", "reason recorded in the decision log")
 	return a.withDependents(cmd, func(given []string) (registry.DependentsParams, error) {
@@ -49,14 +50,9 @@ func (a *app) consoleRevoke() *cobra.Command {
 
 // checkSecondary keeps a mistaken argument from revoking the primary key or the whole principal.
 func checkSecondary(ctx context.Context, c *client.Client, b registry.Revoke) error {
-	list, err := client.Query(ctx, c, registry.QueryKeys, registry.GetParams{ID: b.ID})
-	if err != nil {
+	who, err := client.Query(ctx, c, registry.QueryGet, registry.GetParams{ID: b.ID})
+	if err != nil || schema.Key.Match(b.KID) && (who.JWK == nil || who.JWK.KID != b.KID) { // it may have ended, and left devices behind
 		return err
-	}
-	for _, k := range list.Keys {
-		if k.KID == b.KID {
-			return nil
-		}
 	}
 	return machine.Refuse(machine.CodeNotFound, "`deliberd console devices` lists the keys", "%s has no device, delegation or link with key %.64q", b.ID, b.KID)
 }

@@ -175,21 +175,22 @@ func (a *app) rotateOwn(ctx context.Context, c *client.Client, path string, bySp
 		return err
 	}
 	now, err := keysOf(ctx, c, id)
-	if err != nil || now.ID == "" {
+	switch {
+	case err != nil && (withdraw || before.ID != "") && client.CodeOf(err) != "method_not_found":
+		return machine.Refuse(cli.Describe(err).Code, "run `deliberd agent rotate"+cli.Yes(withdraw, " --withdraw")+"` again, and then `deliberd operator spare`",
+			"the key is replaced, but what came from the old one is neither listed nor withdrawn: %s", cli.Describe(err).Message)
+	case err != nil || now.ID == "":
 		return nil // the key is replaced; this is no operator, or the node is of an earlier release
-	}
-	if withdraw {
+	case withdraw:
 		err = withdrawKeys(ctx, c, before.Key)
 	}
-	if err := errors.Join(err, a.reviewPending(ctx, c, withdraw)); err != nil {
+	err = errors.Join(err, a.reviewPending(ctx, c, withdraw))
+	if before.Spare == "" && !bySpare {
 		return err
 	}
-	if before.Spare == "" && !bySpare {
-		return nil
-	}
 	fmt.Fprintln(a.Err, "note: the earlier spare key no longer works")
-	_, err = a.nameSpare(ctx, c, cli.SparePath(path))
-	return err
+	_, unnamed := a.nameSpare(ctx, c, cli.SparePath(path)) // also after a failure: a second run would find no spare key to replace
+	return errors.Join(err, unnamed)
 }
 
 // leftover is something that an operator's replaced key has begun, and how to withdraw it.

@@ -18,7 +18,7 @@ func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) 
 	// A cancellation between the hold and the proposal would leave one without the other.
 	lasting, stop := outlast(ctx)
 	defer stop()
-	h, left, err := g.hold(lasting, c, version)
+	h, left, err := g.hold(lasting, c)
 	if err != nil {
 		return nil, err
 	}
@@ -60,13 +60,18 @@ func outlast(parent context.Context) (context.Context, context.CancelFunc) {
 }
 
 // hold makes this attempt the one that waits for the call. left is what remains of the timeout.
-func (g *Gate) hold(ctx context.Context, c *call, version uint64) (h takeover.Hold, left time.Duration, err error) {
-	unnamed, err := g.proposalOf(c, version, "")
+// The key is the same at every state-machine version, so that a call outlasts an upgrade.
+func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Duration, err error) {
+	unnamed, err := g.proposalOf(c, takeover.Since, "")
 	if err != nil {
 		return h, 0, err
 	}
 	timeout := c.rule.Timeout.Milliseconds()
-	key, err := canon.HexHash([]any{takeover.ProposalHash(unnamed.kind, unnamed.body), c.rule.Name, c.rule.Tools, c.rule.When})
+	parts := []any{unnamed.hash(), c.rule.Name, c.rule.Tools, c.rule.When}
+	if c.rule.ACP != nil && c.rule.ACP.Override {
+		parts = append(parts, "override")
+	}
+	key, err := canon.HexHash(parts)
 	if err != nil {
 		return h, 0, err
 	}
@@ -94,7 +99,11 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 	if err != nil {
 		return nil, err
 	}
-	if h.TimeoutMS != c.rule.Timeout.Milliseconds() || h.Subject != "" && h.Proposal != takeover.ProposalHash(want.kind, want.body) {
+	earlier, err := g.proposalOf(c, takeover.Since, h.Call) // as sent before an upgrade
+	if err != nil {
+		return nil, err
+	}
+	if h.TimeoutMS != c.rule.Timeout.Milliseconds() || h.Subject != "" && h.Proposal != want.hash() && h.Proposal != earlier.hash() {
 		return nil, machine.Refuse(client.CodeUnproven, "find out who else has the gate's key, and replace it with `deliberd agent rotate`", "the decision held for this call is not one that this policy would have opened")
 	}
 	p := g.pendingOf(c, want, h.Call)
@@ -108,6 +117,8 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 	}
 	return p, err
 }
+
+func (p proposal) hash() string { return takeover.ProposalHash(p.kind, p.body) }
 
 // stillHeld ends the wait of an attempt that a later one has replaced. A node that says so
 // falsely only fails the call, and one that hides it cannot get the decision consumed.

@@ -5,7 +5,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// onlyRejection is part of responses, which are replicated.
+// onlyRejection is part of responses, which are replicated. Clients recognize it by "human_override".
 const onlyRejection = "A human's approval will not run this tool call: it needs its quorum, and was not submitted with human_override."
 
 // counts reports whether a principal's answer to a proposal counts toward its approval. The
@@ -33,7 +33,7 @@ func (p *record) humanDecides() bool {
 }
 
 // approvalOf completes the record of approval for the decision that ends a tool call. It
-// recounts the responses, because a participant may have been revoked since responding.
+// recounts the responses, because a participant or a key may have been revoked since responding.
 func (s *step) approvalOf(p *record, d DecisionEvent) (*machine.Approval, error) {
 	if p.Approval == nil || d.Outcome == OutcomeEscalated {
 		return nil, nil
@@ -42,6 +42,9 @@ func (s *step) approvalOf(p *record, d DecisionEvent) (*machine.Approval, error)
 	var yes []string
 	err := machine.EachRecord(s.Tx, "r/"+p.ID+nul, "", func(id string, kept *keptResponse[Response]) (bool, error) {
 		counts, err := s.counts(p, id)
+		if r := kept.Response; counts && r.ResponseType == Endorse { // a challenge stands whatever became of its key
+			counts, err = approval.Stands(s.World, kept.KID)
+		}
 		if r := kept.Response; counts {
 			if tally = tally.Add(r.ResponseType, r.Weight); r.ResponseType == Endorse && r.Weight.Sign() > 0 {
 				yes = append(yes, id)

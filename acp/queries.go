@@ -131,6 +131,8 @@ type Row struct {
 	ExpiresAt      *Time     `json:"expires_at"`
 	Outcome        Outcome   `json:"outcome,omitempty" enum:"approved,rejected,escalated,expired"`
 	Trigger        Trigger   `json:"trigger,omitempty" enum:"quorum,timeout,manual"`
+
+	Approval *machine.Approval `json:"approval,omitempty" doc:"Present once a tool call has ended."`
 }
 
 // Page is the answer of acp.list.
@@ -155,7 +157,8 @@ func (s *step) list(b ListParams) (out Page, err error) {
 			Responses: p.Responses, Quorum: p.Quorum, CreatedAt: At(p.Created), ExpiresAt: p.state().ExpiresAt,
 		}
 		if n := len(p.Decisions); n > 0 {
-			row.Outcome, row.Trigger = p.Decisions[n-1].Outcome, p.Decisions[n-1].Trigger
+			last := p.Decisions[n-1]
+			row.Outcome, row.Trigger, row.Approval = last.Outcome, last.Trigger, last.Approval
 		}
 		out.Proposals = append(out.Proposals, row)
 		return true, nil

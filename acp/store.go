@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -76,6 +77,7 @@ type keptResponse[R Response | wireResponse] struct {
 	N        uint64 `json:"n"`
 	ActionID string `json:"action_id"`
 	Response R      `json:"response"`
+	KID      string `json:"kid,omitempty"` // that signed a response to a tool call
 }
 
 // state is the record as the library's state machine sees it.
@@ -192,7 +194,7 @@ func (s *step) hasResponded(id, participant string) (bool, error) {
 }
 
 func (s *step) putResponse(p *record, r Response) error {
-	return machine.Save(s.Tx, "r/"+p.ID+nul+r.ParticipantID, &keptResponse[wireResponse]{N: p.Responses, ActionID: s.ID, Response: r.wire()})
+	return machine.Save(s.Tx, "r/"+p.ID+nul+r.ParticipantID, &keptResponse[wireResponse]{N: p.Responses, ActionID: s.ID, Response: r.wire(), KID: approval.Key(s.Step, p.Approval)})
 }
 
 func (s *step) eligible(id, participant string) (bool, error) {

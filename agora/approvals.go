@@ -1,6 +1,7 @@
 package agora
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
@@ -45,35 +46,50 @@ func (s *step) request(p Proposal) *machine.Approval {
 	return approval.OfCall(s.Step, p.Action, needed)
 }
 
-// approvers lists the voters whose own yes counts now. One who has been revoked, or has lost
-// their authority, since voting does not.
-func (s *step) approvers(r *record, round *Round) ([]string, error) {
-	yes := slices.DeleteFunc(slices.Clone(round.proposal.Voters), func(id string) bool { return round.votes[id].Choice != Yes })
-	return approval.Counting(s.World, r.Proposal.ProposerID, r.Domain, yes)
+// approvers lists the voters whose own yes counts now, and those whose yes was signed by a key
+// that has ended since.
+func (s *step) approvers(r *record) (counted, void []string, err error) {
+	s.Work.Spend(10 * int(r.Tally.VotersRegistered))
+	var yes []string
+	err = machine.EachRecord(s.Tx, keyVoter+r.id()+nul, "", func(id string, v *voter) (bool, error) {
+		if v.Vote == nil || v.Vote.Choice != Yes {
+			return true, nil
+		}
+		stands, err := approval.Stands(s.World, v.KID)
+		if stands {
+			yes = append(yes, id)
+		} else {
+			void = append(void, id)
+		}
+		return true, err
+	})
+	if err == nil {
+		counted, err = approval.Counting(s.World, r.Proposal.ProposerID, r.Domain, yes)
+	}
+	return counted, void, err
 }
 
-// approvalsOf is the number of yes votes that decide a round with approvals. It reads the
-// whole round only when the tally would approve it.
+// approvalsOf is the number of yes votes that decide a round with approvals. Only when the tally
+// would approve the round does it recount them. Voters whose key has ended are then asked again.
 func (s *step) approvalsOf(r *record) (uint64, error) {
 	yes := uint64(r.Tally.YesWeight)
 	if r.Proposal.Approvals == 0 || yes < r.Proposal.Approvals {
 		return yes, nil
 	}
-	s.Work.Spend(10 * int(r.Tally.VotersRegistered))
-	round, _, err := s.everybody(r)
-	if err != nil {
-		return 0, err
+	counted, void, err := s.approvers(r)
+	for _, id := range void {
+		r.Tally.count(Yes, 1, -1)
+		err = cmp.Or(err, s.putVoter(r.id(), id, &voter{Weight: 1}), s.mark(keyToVote+id+nul+r.id()))
 	}
-	by, err := s.approvers(r, round)
-	return uint64(len(by)), err
+	return uint64(len(counted)), err
 }
 
 // conclude completes the record of approval of a resolved round.
-func (s *step) conclude(r *record, round *Round) error {
+func (s *step) conclude(r *record) error {
 	if r.Approval == nil {
 		return nil
 	}
-	by, err := s.approvers(r, round)
+	by, _, err := s.approvers(r)
 	r.Approval = approval.Conclude(r.Approval, r.Resolution.Outcome == Approved, by)
 	return err
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/ucd"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -53,6 +54,8 @@ type Result struct {
 	Decidable  bool        `json:"decidable"` // a veto or the quorum applies: agora.evaluate resolves it
 	Tally      Tally       `json:"tally"`
 	Resolution *Resolution `json:"resolution"` // null while pending
+	// Approval is present once a tool call or a round with approvals is resolved.
+	Approval *machine.Approval `json:"approval,omitempty"`
 }
 
 func (s *step) propose(b ProposeBody) (Result, error) { return s.open(b, firstTerms{}) }
@@ -105,6 +108,7 @@ func (s *step) vote(b VoteBody) (Result, error) {
 		r.Tally.count(seat.Vote.Choice, seat.Weight, -1)
 	}
 	seat.Vote = &Vote{AgentID: s.Actor, Choice: b.Choice, Reason: b.Reason, CastAt: int64(s.Now)}
+	seat.KID = approval.Key(s.Step, r.Approval)
 	r.Tally.count(b.Choice, seat.Weight, 1)
 	if err := s.putVoter(r.id(), s.Actor, seat); err != nil {
 		return Result{}, err

@@ -44,9 +44,7 @@ func (s *step) get(p GetParams) (View, error) {
 		Origin: r.origin(), State: round.ToState(), CastBy: round.CastBy(),
 		Decidable: r.decidable(), Tally: r.Tally, Vetoes: vetoes, AutoEvaluate: r.AutoEvaluate, ActionHash: r.ActionHash,
 	}
-	if r.Resolution != nil {
-		v.Approval = r.Approval
-	}
+	v.Approval = r.result().Approval
 	v.VotesNeeded, _ = r.Proposal.Quorum.Needed(r.Tally.VotersRegistered)
 	return v, err
 }

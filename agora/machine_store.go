@@ -68,7 +68,11 @@ func (r *record) origin() Origin {
 }
 
 func (r *record) result() Result {
-	return Result{Origin: r.origin(), Status: r.status(), Decidable: r.decidable(), Tally: r.Tally, Resolution: r.Resolution}
+	out := Result{Origin: r.origin(), Status: r.status(), Decidable: r.decidable(), Tally: r.Tally, Resolution: r.Resolution}
+	if r.Resolution != nil {
+		out.Approval = r.Approval
+	}
+	return out
 }
 
 // voter is somebody's place among the voters of a round.
@@ -76,6 +80,7 @@ type voter struct {
 	Weight   float64 `json:"weight"`
 	Vote     *Vote   `json:"vote,omitempty"` // the last
 	Delegate string  `json:"delegate,omitempty"`
+	KID      string  `json:"kid,omitempty"` // that signed the vote, in a round with a record of approval
 }
 
 // vetoer is somebody's place among the vetoers of a round.
@@ -127,7 +132,7 @@ func (s *step) close(r *record) error {
 	if err != nil {
 		return err
 	}
-	if err := s.conclude(r, round); err != nil {
+	if err := s.conclude(r); err != nil {
 		return err
 	}
 	p, dissent := round.proposal, dissentOf(round.counted(), vetoes)

@@ -50,7 +50,11 @@ func (s *step) approvalOf(v *Verdict) (*machine.Approval, error) {
 	}
 	var yes []string
 	for _, m := range members {
-		if s.speaksTo(m.Vote) && m.Vote.Accept && m.Vote.Winner == v.Winner {
+		stands, err := approval.Stands(s.World, m.KID)
+		if err != nil {
+			return nil, err
+		}
+		if stands && s.speaksTo(m.Vote) && m.Vote.Accept && m.Vote.Winner == v.Winner {
 			yes = append(yes, m.Agent)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -123,6 +124,7 @@ func (s *step) confirm(body ConfirmBody) (Answer, error) {
 		return Answer{}, machine.Refuse(CodeAlreadyVoted, "a word once given stands", "%s has spoken on %s", s.Actor, out.Winner)
 	}
 	m.Vote, m.Stale = &Vote{Action: s.ID, Winner: out.Winner, Evidence: s.state.Evidence, Accept: *body.Accept, At: s.Now}, false
+	m.KID = approval.Key(s.Step, s.state.Approval)
 	if err := s.saveMember(m); err != nil {
 		return Answer{}, err
 	}
@@ -183,6 +185,7 @@ func (s *step) confirmAhead(body ConfirmBody) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
+	m.KID = approval.Key(s.Step, s.state.Approval)
 	if m.Standing, err = st.given(s.ID); err != nil {
 		return Answer{}, err
 	}

@@ -296,6 +296,7 @@ type Member struct {
 	Declined  string    `json:"declined,omitempty"` // why it cannot answer; no phase waits for it
 	Standing  *Standing `json:"standing,omitempty"`
 	Vote      *Vote     `json:"vote,omitempty"`
+	KID       string    `json:"kid,omitempty"` // that signed its last confirmation of a tool call
 }
 
 // Vote is a participant's confirmation or rejection of a winner on the evidence it saw.

@@ -290,6 +290,32 @@ func TestARevokedVotersYesDoesNotCount(t *testing.T) {
 	})
 }
 
+func TestAYesEndsWithTheKeyThatSignedIt(t *testing.T) {
+	c := newCluster(t, 1)
+	for n, tc := range [][3]string{
+		{"acp: {domain: D, quorum: 2}", "ada:endorse", "ben:endorse"},
+		{"deliberatic: {participants: [ada, ben, cyd]}", debate("ada") + "ada:confirm", "ben:confirm"},
+		{twoOfThree, "ada:yes", "cyd:no ben:yes"},
+	} {
+		tr := newTrial(t, c, n, "ada:1 ben:1 eve:0", tc[0])
+		tr.play(tc[1])
+		next := must(client.NewIdentity("ada"))
+		next.Cluster = c.Operator().Cluster
+		do(t, c, "ada", registry.KindRotate, must(registry.NewRotate(next.Cluster, "ada", next.Key())))
+		c.members["ada"] = next
+		if tr.play(tc[2]); tc[0] != twoOfThree {
+			tr.finish(true).want(t, gate.CodeNotApproved, "not enough")
+			continue
+		}
+		asks, _, err := c.as("ada").Inbox(t.Context(), 0, "")
+		if err != nil || tr.decided() || len(asks) != 1 || asks[0].Subject != tr.subject {
+			t.Fatalf("ada is asked %+v: %v", asks, err)
+		}
+		tr.play("ada:yes")
+		tr.finish(true).want(t, "")
+	}
+}
+
 func TestAHumanWithoutAuthorityNeverReadsAClassifiedCall(t *testing.T) {
 	tr := newTrial(t, newCluster(t, 1), 0, "kim:0 eve:0", "acp: {domain: D, human: true, classification: 1}")
 	tr.play("kim:resolve")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -79,6 +80,24 @@ func Counting(w Registry, requester, domain string, ids []string) ([]string, err
 		}
 	}
 	return kept, nil
+}
+
+// Key is the key of an answer, to be kept for [Stands]. It is empty for a decision without a record.
+func Key(s *machine.Step, request *machine.Approval) string {
+	if request == nil {
+		return ""
+	}
+	return s.KID
+}
+
+// Stands reports whether an answer still counts as its principal's: the key that signed it has
+// not been revoked or replaced, and so cannot be known to have leaked.
+func Stands(w machine.World, kid string) (bool, error) {
+	keys := roster.KeyringOf(w)
+	if keys == nil || kid == "" {
+		return true, nil
+	}
+	return keys.Live(kid)
 }
 
 // Positive reports whether a decimal that is not negative, such as an authority, is above 0.

@@ -14,6 +14,8 @@ export class Live implements ReactiveController {
     private reload: () => void,
     private matters: (event: LogEvent) => boolean,
     private interval = 15_000,
+    /** Called before the reload if events were missed, so that `matters` has not seen them. */
+    private missed?: () => void,
   ) {
     host.addController(this);
   }
@@ -26,7 +28,10 @@ export class Live implements ReactiveController {
   };
 
   hostConnected() {
-    const unsubscribe = subscribe((event) => this.matters(event) && this.schedule(), this.schedule);
+    const unsubscribe = subscribe((event) => this.matters(event) && this.schedule(), (gap) => {
+      if (gap) this.missed?.();
+      this.schedule();
+    });
     const timer = setInterval(this.schedule, this.interval);
     this.stop = () => {
       unsubscribe();

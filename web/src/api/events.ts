@@ -7,7 +7,7 @@ import type { LogEvent } from "./types.js";
 
 interface Subscriber {
   onEvent: (event: LogEvent) => void;
-  onStart: (() => void) | undefined;
+  onStart: ((gap: boolean) => void) | undefined;
 }
 
 /** One message of the stream, as the tab that reads it passes it on. */
@@ -34,10 +34,10 @@ otherTabs.onmessage = ({ data }: MessageEvent<Step>) => needed() && data.reader 
 
 /**
  * Calls onEvent for each attested event from now on, once and in order, also across a failover.
- * onStart is called when the stream begins, and if this tab may have missed events: reload then whatever was read before.
+ * onStart is called when the stream begins, and with `gap` if this tab has missed events: reload then whatever was read before.
  * Returns a function that unsubscribes.
  */
-export function subscribe(onEvent: (event: LogEvent) => void, onStart?: () => void): () => void {
+export function subscribe(onEvent: (event: LogEvent) => void, onStart?: (gap: boolean) => void): () => void {
   const subscriber = { onEvent, onStart };
   subscribers.add(subscriber);
   update();
@@ -55,7 +55,10 @@ function update() {
 }
 
 document.addEventListener("visibilitychange", update);
-onIdentity(update);
+onIdentity(() => {
+  turn.want(false); // the stream has the earlier identity's token
+  update();
+});
 
 async function follow(signal: AbortSignal) {
   while (!signal.aborted) {
@@ -71,11 +74,13 @@ async function follow(signal: AbortSignal) {
 /** Reads one node's stream until it ends. If the node has cut it, the next request gets the reason. */
 const read = (signal: AbortSignal): Attempt<void> => async (request) => {
   const reader = current()?.id;
-  const response = await request(position === undefined ? "/events" : `/events?since=${position}`, { headers: { Authorization: `Bearer ${await token()}` } });
+  let after = position; // another tab's message can move `position` meanwhile
+  const response = await request(after === undefined ? "/events" : `/events?since=${after}`, { headers: { Authorization: `Bearer ${await token()}` } });
   if (!response.ok || !response.body) throw await httpError(response);
   for await (const { id, event, data } of messages(response.body)) {
     if (id === undefined || signal.aborted) continue;
-    const step: Step = { reader, after: position ?? Number(id), id: Number(id), event: event && data ? (JSON.parse(data) as LogEvent) : undefined };
+    const step: Step = { reader, after: after ?? Number(id), id: Number(id), event: event && data ? (JSON.parse(data) as LogEvent) : undefined };
+    after = step.id;
     otherTabs.postMessage(step);
     take(step);
   }
@@ -84,9 +89,9 @@ const read = (signal: AbortSignal): Attempt<void> => async (request) => {
 /** While the stream passes to another tab, a message can arrive twice, or one can be missed. */
 function take({ after, id, event }: Step) {
   if (position !== undefined && id <= position) return;
-  const missed = position === undefined || after > position;
+  const [first, gap] = [position === undefined, position !== undefined && after > position];
   position = id;
-  if (missed) notify((s) => s.onStart?.());
+  if (first || gap) notify((s) => s.onStart?.(gap));
   if (event) notify((s) => s.onEvent(event));
 }
 

@@ -1,6 +1,6 @@
 import { ApiError, query } from "../api/index.js";
 import { shorten, words } from "../ui/format.js";
-import { callName, readToolCall, summarize } from "../ui/toolcall.js";
+import { callName, readToolCall, summarize, type ToolCall } from "../ui/toolcall.js";
 import { inline, isObject } from "../ui/value.js";
 import type { AcpView, AgoraView, Approval, BounceEntry, BounceView, CallResult, RoundView } from "./wire.js";
 
@@ -50,10 +50,13 @@ export const isApprovedCall = (d: Summary) => d.call === true && outcomeOf(d) ==
 
 export const typeName = (d: Summary) => (d.call ? "Tool call" : kindNames[d.kind]);
 
+/** Whether the cluster treats a proposal as a tool call, and applies its rule of approval. */
+const isGated = ({ server, tool, extra }: ToolCall) => server !== "" && tool !== "" && Object.keys(extra).length === 0;
+
 /** A title for a proposal: the tool that it calls, or its own title, or its fields. */
 export function describe(proposal: unknown, otherwise: string): Pick<Summary, "title" | "detail" | "call"> {
   const call = readToolCall(proposal);
-  if (call) return { title: callName(call), detail: summarize(call.arguments), call: true };
+  if (call) return { title: callName(call), detail: summarize(call.arguments), call: isGated(call) };
   if (!isObject(proposal) || Object.keys(proposal).length === 0) return { title: otherwise };
   const { title, ...rest } = proposal;
   return typeof title === "string" && title ? { title: shorten(title, 200), detail: summarize(rest) } : { title: summarize(proposal) };

@@ -38,7 +38,7 @@ function ended(view: RoundView, verdict: Verdict, gated: boolean): Standing {
     confirmed.length > 0 && `Confirmed by ${names(confirmed)}.`,
     verdict.certificate && "The cluster's nodes have checked the count.",
   ];
-  const headline = gated ? `The participants ${verdict.answer === "allow" ? "approved" : "rejected"} the call.` : `The answer is ${quoted(verdict.answer)}.`;
+  const headline = gated ? `${verdict.reviewer ?? "The participants"} ${verdict.answer === "allow" ? "approved" : "rejected"} the call.` : `The answer is ${quoted(verdict.answer)}.`;
   return { headline, more: how.filter(Boolean).join(" ") };
 }
 

@@ -49,7 +49,7 @@ export class DecisionsPage extends Component {
   private task = new AbortController();
   private typing = 0;
   private refresher = new Loader(this, () => refresh(this.shown(), this.redraw, this.task.signal));
-  readonly live = new Live(this, this.refresher.reload, (event) => this.note(event));
+  readonly live = new Live(this, this.refresher.reload, (event) => this.note(event), undefined, () => this.catchUp());
 
   constructor() {
     super();
@@ -101,6 +101,12 @@ export class DecisionsPage extends Component {
     this.filter = { ...this.filter, ...filter };
     clearTimeout(this.typing);
     this.typing = setTimeout(this.restart, "search" in filter ? typingPause : 0);
+  }
+
+  /** After missed events, the first page is read again. On a later one, the rows keep their places. */
+  private catchUp() {
+    if (this.page === 0) this.restart();
+    else for (const row of this.listing.rows) row.stale = true;
   }
 
   private note({ type, subject }: LogEvent) {

@@ -16,11 +16,12 @@ const (
 // View is one principal as the queries show it.
 type View struct {
 	machine.Principal
-	JWK     *sign.JWK       `json:"jwk,omitempty"` // the active key; absent when revoked
-	Since   machine.Stamp   `json:"since_ms"`
-	Revoked *Revocation     `json:"revoked,omitempty"`
-	Grants  []machine.Grant `json:"grants,omitempty"`  // by pattern; in registry.get only
-	Account *Account        `json:"account,omitempty"` // in registry.get only
+	JWK      *sign.JWK       `json:"jwk,omitempty"` // the active key; absent when revoked
+	Since    machine.Stamp   `json:"since_ms"`
+	KeySince machine.Stamp   `json:"key_since_ms,omitempty" doc:"When the active key was registered, or replaced the one before."`
+	Revoked  *Revocation     `json:"revoked,omitempty"`
+	Grants   []machine.Grant `json:"grants,omitempty"`  // by pattern; in registry.get only
+	Account  *Account        `json:"account,omitempty"` // in registry.get only
 }
 
 // Account is a principal's quota and how it stands.
@@ -188,6 +189,7 @@ func (s state) view(r *principalRecord) (View, error) {
 		return v, fmt.Errorf("registry: key %s is missing", r.KID)
 	}
 	v.JWK = &sign.JWK{Kty: "OKP", Crv: "Ed25519", X: k.X, KID: r.KID}
+	v.KeySince = k.Since
 	return v, nil
 }
 

@@ -224,7 +224,7 @@ func TestRepeatingGateInitKeepsEverythingAndCheckFindsRulesThatNobodyCanApprove(
 	}
 	os.WriteFile(first.Policy, []byte(text), 0o600)
 	d.fails("rule 1: kmi is not registered, or revoked; rule 2: it needs 2 approvals, and 1 can vote in tools.notes; rule 3: it needs 2 responses, and 1 can respond in tools.notes; "+
-		"rule 4: no human holds a grant in other; rule 4: the gate gate holds no grant in other; rule 5: gate is the gate itself; rule 5: the reviewer gate is an agent; "+
+		"rule 4: no human holds a grant with authority in other; rule 4: the gate gate holds no grant in other; rule 5: gate is the gate itself; rule 5: the reviewer gate is an agent; "+
 		"rule 5: a round needs 3 participants, and 1 can take part in tools.notes (no_approver)", "gate", "check", "--", d.server)
 
 	d.do("gate", "stop")

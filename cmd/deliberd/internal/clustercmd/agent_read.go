@@ -16,9 +16,9 @@ func (a *app) agentList() *cobra.Command {
 		func(list registry.List) {
 			var rows [][]string
 			for _, p := range list.Principals {
-				rows = append(rows, []string{p.ID, string(p.Kind), p.Operator, p.Name, keyOf(p)})
+				rows = append(rows, []string{p.ID, string(p.Kind), p.Operator, p.Name, keyOf(p), cli.Stamp(p.KeySince)})
 			}
-			cli.Table(a.Out, "nobody", []string{"ID", "KIND", "OPERATOR", "NAME", "KEY"}, rows)
+			cli.Table(a.Out, "nobody", []string{"ID", "KIND", "OPERATOR", "NAME", "KEY", "KEY SINCE"}, rows)
 			cli.More(a.Out, list.Next)
 		})
 	f := cmd.Flags()

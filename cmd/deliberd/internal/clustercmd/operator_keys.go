@@ -183,6 +183,7 @@ func (a *app) rotateOwn(ctx context.Context, c *client.Client, path string, bySp
 		return nil // the key is replaced; this is no operator, or the node is of an earlier release
 	case withdraw:
 		err = withdrawKeys(ctx, c, before.Key)
+		fmt.Fprintf(a.Err, "warning: the principals, keys and grants that the old key has registered stay valid; check `deliberd agent list --operator %s` and `deliberd call registry.grants`\n", id)
 	}
 	err = errors.Join(err, a.reviewPending(ctx, c, withdraw))
 	if before.Spare == "" && !bySpare {

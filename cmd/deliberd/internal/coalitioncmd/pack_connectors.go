@@ -168,7 +168,7 @@ func (a *app) runConnectors(ctx context.Context, o connecting, all []Connector) 
 	return errors.Join(failed...)
 }
 
-// oneAtATime passes on the output of several programs, without control characters.
+// oneAtATime passes on the output of several programs, one write after the other.
 type oneAtATime struct {
 	mu sync.Mutex
 	to io.Writer
@@ -177,6 +177,5 @@ type oneAtATime struct {
 func (o *oneAtATime) Write(p []byte) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	_, err := io.WriteString(o.to, cli.Visible(string(p)))
-	return len(p), err
+	return o.to.Write(p)
 }

@@ -91,7 +91,7 @@ func quorumPolicy(weighted string, unanimous bool) (*acp.PolicyBody, error) {
 func (a *app) acpStands(r acp.Result) {
 	pairs := []string{"proposal", r.ProposalID, "status", string(r.Status), "responses", cli.Number(r.Responses), "weight", r.Weight}
 	if d := r.Decision; d != nil {
-		pairs = append(pairs, "outcome", string(d.Outcome), "trigger", string(d.Trigger), "for", d.VotesFor.String(), "against", d.VotesAgainst.String(),
+		pairs = append(pairs, "outcome", string(d.Outcome), "approval", approvalText(d.Approval), "trigger", string(d.Trigger), "for", d.VotesFor.String(), "against", d.VotesAgainst.String(),
 			"requirement", string(d.Unmet), "responsible", d.Responsible)
 	}
 	cli.Facts(a.Out, append(pairs, a.waitingFacts(r.Waiting)...)...)

@@ -68,7 +68,7 @@ func (a *app) acpList() *cobra.Command {
 		func(page acp.Page) {
 			var rows [][]string
 			for _, p := range page.Proposals {
-				rows = append(rows, []string{p.ProposalID, string(p.Type), p.Domain, p.Author, string(p.Status), string(p.Outcome), cli.Number(p.Responses) + "/" + cli.Number(p.Quorum)})
+				rows = append(rows, []string{p.ProposalID, string(p.Type), p.Domain, p.Author, string(p.Status), counted(string(p.Outcome), p.Approval), cli.Number(p.Responses) + "/" + cli.Number(p.Quorum)})
 			}
 			cli.Table(a.Out, "no proposals", []string{"PROPOSAL", "TYPE", "DOMAIN", "AUTHOR", "STATUS", "OUTCOME", "RESPONSES"}, rows)
 			cli.More(a.Out, page.Next)

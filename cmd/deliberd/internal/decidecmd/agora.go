@@ -180,7 +180,7 @@ func (a *app) agoraList() *cobra.Command {
 		func(page agora.Page) {
 			var rows [][]string
 			for _, r := range page.Rounds {
-				rows = append(rows, []string{r.RoundID, standing(r.Status, r.Resolution), tallyText(r.Tally), electorateText(r.Origin)})
+				rows = append(rows, []string{r.RoundID, counted(standing(r.Status, r.Resolution), r.Approval), tallyText(r.Tally), electorateText(r.Origin)})
 			}
 			cli.Table(a.Out, "no rounds", []string{"ROUND", "STATUS", "TALLY", "VOTERS"}, rows)
 			cli.More(a.Out, page.Next)
@@ -217,7 +217,7 @@ func (a *app) agoraDissents() *cobra.Command {
 
 // agoraDone prints where a round stands after an action.
 func (a *app) agoraDone(r agora.Result) {
-	cli.Facts(a.Out, "round", r.RoundID, "voters", electorateText(r.Origin), "tally", tallyText(r.Tally), "status", standing(r.Status, r.Resolution), "veto", vetoText(r.Resolution))
+	cli.Facts(a.Out, "round", r.RoundID, "voters", electorateText(r.Origin), "tally", tallyText(r.Tally), "status", standing(r.Status, r.Resolution), "approval", approvalText(r.Approval), "veto", vetoText(r.Resolution))
 	a.nextEvaluate(r.Decidable, r.Origin)
 }
 

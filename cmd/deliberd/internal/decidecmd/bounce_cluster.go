@@ -95,7 +95,7 @@ func (a *app) bounceGet() *cobra.Command {
 		func(v bounce.View) {
 			if a.printBounceStatus(v.Status); text {
 				for l := range strings.Lines("\n" + v.Prompt + v.Document) {
-					fmt.Fprintln(a.Out, strings.TrimRight(l, "\r\n"))
+					fmt.Fprintln(a.Export(), strings.TrimRight(l, "\r\n"))
 				}
 			}
 		})

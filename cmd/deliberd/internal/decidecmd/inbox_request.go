@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -24,6 +25,7 @@ type request struct {
 	client.Ask
 	content json.RawMessage // the call's arguments, or else the action, payload or task
 	round   deliberatic.AskContext
+	futile  bool // an approval would not run the call
 }
 
 // isRound reports whether a row is about a Deliberatic round, and not about an amendment.
@@ -46,7 +48,7 @@ func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r reque
 		}
 	}
 	switch protocol, _, _ := strings.Cut(ask.Kind, "."); {
-	case ask.Call != nil && ask.Call.Arguments != nil:
+	case ask.Call != nil && ask.Call.Arguments != nil && ask.Kind != string(acp.KindResolve):
 	case isRound(ask):
 		var v deliberatic.View
 		if v, err = client.Query(ctx, c, deliberatic.QueryGet, deliberatic.RoundParams{Round: ask.Subject}); v.Round != nil {
@@ -59,7 +61,7 @@ func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r reque
 	case protocol == "acp":
 		var v acp.View
 		v, err = client.Query(ctx, c, acp.QueryGet, acp.GetParams{ProposalID: ask.Subject})
-		r.content, r.From = v.Payload, v.Author
+		r.content, r.From, r.futile = v.Payload, v.Author, strings.Contains(v.Note, "human_override")
 	}
 	if call, ok := toolcall.Read(r.content); ok {
 		r.content = call.Arguments
@@ -98,6 +100,9 @@ func (r request) print(w io.Writer) {
 	if r.Call != nil {
 		why = toolcall.Escape(r.Call.Reason)
 		caller = cli.Yes(r.Call.Caller == string(takeover.Away), "Nobody is waiting now. If it is approved, the call runs when the client retries.")
+		if r.futile {
+			caller = "This call needed its quorum and was escalated instead. It can no longer be approved."
+		}
 		if strings.Count(body.String(), "\n") > 15 || body.Len() > 1500 { // the beginning may have scrolled away
 			cli.Facts(w, "call   ", r.Call.Summary)
 		}
@@ -165,9 +170,10 @@ func (r request) choices() []choice {
 	id := r.Subject
 	switch r.Kind {
 	case string(acp.KindResolve):
-		return either("approve", "reject", takesReason, func(agrees bool, note string) any {
+		both := either("approve", "reject", takesReason, func(agrees bool, note string) any {
 			return acp.ResolveBody{ProposalID: id, Outcome: map[bool]acp.Outcome{true: acp.Approved, false: acp.Rejected}[agrees], Note: note}
 		})
+		return slices.DeleteFunc(both, func(c choice) bool { return c.approves && r.futile })
 	case string(acp.KindRespond):
 		certain, _ := acp.ParseDecimal("1") // a constant
 		return either("endorse", "challenge", takesReason, func(agrees bool, reason string) any {

@@ -62,3 +62,11 @@ func approvalText(a *machine.Approval) string {
 	}
 	return "not approved" + cli.Yes(len(a.By) > 0, ", despite yes from "+strings.Join(a.By, ", "))
 }
+
+// counted is an outcome for a list, where "approved" must not stand for a call that may not run.
+func counted(outcome string, a *machine.Approval) string {
+	if a != nil && !a.Approved && strings.Contains(outcome, "approved") {
+		return "not-approved"
+	}
+	return outcome
+}

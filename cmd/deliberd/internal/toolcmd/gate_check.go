@@ -48,11 +48,27 @@ approve. Name the gate with --as or --key to have its own grants checked too.`,
 					fmt.Fprintf(a.Err, "warning: the arguments of %s are checked only in part against its schema: %s\n", toolcall.Name(tool.Name), toolcall.Escape(cli.Line(err.Error(), 300)))
 				}
 			}
+			a.warnOfQuorums(p)
 			if err := a.Show(l.gated(p), func(io.Writer) { a.printGated(l.gated(p)) }); err != nil {
 				return err
 			}
 			return a.checkApprovers(cmd, o, p)
 		},
+	}
+}
+
+// warnOfQuorums says where an ACP quorum does not mean what it may seem to.
+func (a *app) warnOfQuorums(p *policy.Policy) {
+	for _, r := range p.Rules {
+		if r.ACP == nil || r.ACP.Human {
+			continue
+		}
+		if r.ACP.Quorum > 1 {
+			fmt.Fprintf(a.Err, "note: in %s, challenges count toward the quorum, so one endorsement that outweighs them runs the call; `agora` requires a number of yes votes\n", r.Name)
+		}
+		if r.ACP.Classification > 0 {
+			fmt.Fprintf(a.Err, "note: in %s, only principals with clearance %d are asked; an operator gives it with `deliberd acp configure --clearance`\n", r.Name, r.ACP.Classification)
+		}
 	}
 }
 

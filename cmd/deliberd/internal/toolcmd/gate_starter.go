@@ -82,7 +82,7 @@ roots: [] # the server gets none of the client's roots; if it needs some, list d
 // starterPolicy lets the read-only tools pass, and has a person approve all others.
 func starterPolicy(server string, l toolList) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# The first rule that matches a call applies. After a change, run `deliberd gate check`\n# and restart the MCP client.\nserver: %q\ntimeout: 10m\ntakeover: true # a retry continues the decision of the earlier attempt\n%srules:\n", server, starterProtections)
+	fmt.Fprintf(&b, "# The first rule that matches a call applies. After a change, run `deliberd gate check`\n# with the server's command after --, and restart the MCP client.\nserver: %q\ntimeout: 10m\ntakeover: true # a retry continues the decision of the earlier attempt\n%srules:\n", server, starterProtections)
 	if names := l.readOnly(); len(names) > 0 {
 		b.WriteString("  - name: read-only\n    read_only: true # only while the server marks the tool as read-only\n    optional: true # its tools may differ by client and by version\n    then: allow\n    tools:\n")
 		for _, name := range names {

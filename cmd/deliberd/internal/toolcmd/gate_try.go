@@ -61,7 +61,7 @@ func (a *app) showGated(result *mcp.CallToolResult, proofFile string) error {
 		}
 		for _, c := range result.Content {
 			if text, ok := c.(*mcp.TextContent); ok && refused == nil {
-				fmt.Fprintln(w, text.Text)
+				fmt.Fprintln(a.Export(), text.Text)
 			}
 		}
 	})

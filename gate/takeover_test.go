@@ -138,6 +138,16 @@ func TestOnlyTheSameCallBySameIdentityUnderTheSameRuleTakesOver(t *testing.T) {
 	l.wantCalls(1)
 }
 
+func TestACallThatOnePersonMayOverrideIsNotTakenOverUnderAStricterRule(t *testing.T) {
+	const quorum = "takeover: true, acp: {domain: ops.files, quorum: 2, override: %v}"
+	c := newCluster(t, 1)
+	l := c.gate(t, fmt.Sprintf(quorum, true)).connect(nil)
+	l.attempt(`{}`).giveUp()
+	stricter := l.beside(c, "eve", fmt.Sprintf(quorum, false))
+	stricter.attempt(`{}`)
+	stricter.wantSteps("received proposed")
+}
+
 func TestIdenticalCallsAtSeveralGatesAreAskedOnceAndExecutedOnce(t *testing.T) {
 	c := newCluster(t, 1)
 	// No gate learns that it was replaced before it tries to consume the approval.

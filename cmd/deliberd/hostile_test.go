@@ -87,9 +87,9 @@ func TestNoCommandLetsAUsersTextForgeALineOrHideACharacter(t *testing.T) {
 		}
 		s.answers[q.Name] = hostileValue(schema, "")
 	}
-	// A whole document, which these print last, keeps its lines.
+	// A whole document, which these print last, keeps its lines, and in a pipe its exact text.
 	s.answers["deliberatic.constitution"].(map[string]any)["constitution"] = nil
-	s.answers["bounce.get"].(map[string]any)["document"] = strings.ReplaceAll(hostileText, "\n", "")
+	s.answers["bounce.get"].(map[string]any)["document"] = "a document"
 	s.b.Ask("ada", machine.Ask{Kind: "deliberatic.position", Title: hostileText, Context: map[string]any{"task": hostileText}})
 	var shown []string
 	for _, args := range append(readingCommands((&app{&cli.App{}}).root()), []string{"inbox"}, []string{"call", "acp.get", `{"proposal_id":"` + r1 + `"}`}) {
@@ -107,6 +107,10 @@ func TestNoCommandLetsAUsersTextForgeALineOrHideACharacter(t *testing.T) {
 		if !slices.Contains(shown, name) {
 			t.Errorf("the text did not reach %s", name)
 		}
+	}
+	s.answers["bounce.get"].(map[string]any)["document"] = "a\u200db"
+	if out := s.ok("bounce", "get", r1, "--text"); !strings.HasSuffix(out, "a\u200db\n") {
+		t.Errorf("a piped document has changed: %q", out)
 	}
 	var got struct{ Payload any }
 	if s.json(&got, "acp", "get", r1); !reflect.DeepEqual(got.Payload, map[string]any{hostileText: hostileText}) {

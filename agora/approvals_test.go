@@ -97,6 +97,11 @@ func TestApprovalsRefuseWhatWouldLetOneKeyCountForMore(t *testing.T) {
 	} {
 		b.Refused(agora.CodeInvalidProposal, "p", "agora.propose", with(approvals(2, extra)))
 	}
+	for _, delegation := range []bool{false, true} {
+		if _, err := agora.Propose(agora.Proposal{ID: "r", Voters: []string{"a", "b"}, Approvals: 2, AllowDelegation: delegation}); (err != nil) != delegation {
+			t.Errorf("without a cluster, with delegation %v: %v", delegation, err)
+		}
+	}
 }
 
 func TestEarlierVersionsRefuseABodyAsTheirReleasesDo(t *testing.T) {

@@ -316,6 +316,42 @@ func TestAYesEndsWithTheKeyThatSignedIt(t *testing.T) {
 	}
 }
 
+func TestAChallengeOutlastsTheKeyThatSignedIt(t *testing.T) {
+	c := newCluster(t, 1)
+	tr := newTrial(t, c, 0, "ada:0.5 ben:1 eve:0", "acp: {domain: D, quorum: 2}")
+	tr.play("ada:challenge")
+	cluster := c.Operator().Cluster
+	do(t, c, "ada", registry.KindRotate, must(registry.NewRotate(cluster, "ada", must(client.NewIdentity("ada")).Key())))
+	tr.play("ben:endorse")
+	tr.finish(true).want(t, "")
+}
+
+func TestANodeThatRepeatsAResponseDoesNotFillAQuorum(t *testing.T) {
+	c := newClusterAt(t, 1, 2)
+	twice := tamper(func(req *http.Request, _ string) func(string) string {
+		subject := req.URL.Query().Get("subject")
+		if subject == "" {
+			return nil
+		}
+		return func(string) (stream string) {
+			for event, err := range c.as("ben").EventsOf(req.Context(), subject, 0) {
+				_, proven, unproven := c.as("ben", client.Proven()).ProveEvent(req.Context(), event.Index)
+				if err != nil || unproven != nil {
+					break
+				}
+				if stream += strings.Repeat(fmt.Sprintf("data: %s\n\n", proven.Leaf.Text), 2); event.Type == "acp.decided" {
+					break
+				}
+			}
+			return stream
+		}
+	})
+	tr := newTrial(t, c, 0, "ada:0 ben:1 eve:0", "acp: {domain: D, quorum: 2}", twice.option())
+	tr.play("ada:endorse ben:endorse")
+	tr.finish(true).want(t, gate.CodeNotApproved, "not enough")
+	tr.wantCalls(0)
+}
+
 func TestAHumanWithoutAuthorityNeverReadsAClassifiedCall(t *testing.T) {
 	tr := newTrial(t, newCluster(t, 1), 0, "kim:0 eve:0", "acp: {domain: D, human: true, classification: 1}")
 	tr.play("kim:resolve")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -244,4 +245,23 @@ func TestSecondaryKeysAreBoundedByRole(t *testing.T) {
 	}
 	b.Refused(CodeTooManyKeys, "kim", KindDelegate, Delegate{b.held("kim", "more"), "more", []string{}, minute})
 	b.device("kim", "laptop")
+}
+
+func TestALongChainOfDevicesDoesNotOutliveTheOneThatBeganIt(t *testing.T) {
+	t.Parallel()
+	b := people(t)
+	b.Version = roster.RevocationSince
+	b.device("kim", "stolen")
+	last := "stolen"
+	for n := range maxGenerations + 1 {
+		next := fmt.Sprint("device ", n)
+		b.with("kim", last, func() {
+			if b.device("kim", next); n > 0 { // signing out keeps the chain within the limit on devices
+				b.Must("kim", KindRevoke, Revoke{ID: "kim", KID: keyOf(t, last).KID(), Reason: "signed out"})
+			}
+		})
+		last = next
+	}
+	b.Must("kim", KindRevoke, Revoke{ID: "kim", KID: keyOf(t, "stolen").KID(), Reason: "lost"})
+	b.wantLive("kim")
 }

@@ -33,7 +33,7 @@ func TestEveryUsualSpellingOfAProtectedPathIsFound(t *testing.T) {
 			"H/données/gate", "H//données/./gate/new", "H/project/../données/gate/x", "H/none/../données/gate/x", "~/données/gate/x", "$HOME/données/gate/x",
 			"données/gate/x", "../données/gate/x", " 'H/données/gate' ", "H/DONNÉES/Gate/x", "H/project/up/gate/x", "in/x", "in/../x", "new", "deep/../in",
 			"file://H/donn%C3%A9es/%67ate/x", "file://localhostH/données/gate?x", "file:H/données/gate", "file://~/données/gate", "H/donne\u0301es/gate/x",
-			"file://H/%zz/../données/%67ate/x", "file://H/données/ga\tte/x", "fi\nle://H/données\\gate", "\x01file://H/données/%67ate", "file://H/x/%2e%2e/données/gate",
+			"file://H/%zz/../données/%67ate/x", "file://H/données/ga\tte/x", "fi\nle://H/données\\gate", "\x01file://H/données/%67ate", "file://H/x/%2e%2e/données/gate", "file://H/a%2fb/../données/%67ate",
 			"cat ~/données/gate/x | wc", "/mnt/volume/gate/keys/kim.json", "H/" + strings.Repeat("x/../", 2000) + "données/gate",
 		},
 		false: {"H", "/", ".", "~", "gate", "H/données", "H/données/gate2", "gate/keys/other.json", "loop/x", "https://example.com/gate/keys", "two\nlines ~/données/gate", "\x00"},

@@ -46,8 +46,8 @@ func (s *step) request(p Proposal) *machine.Approval {
 	return approval.OfCall(s.Step, p.Action, needed)
 }
 
-// approvers lists the voters whose own yes counts now, and those whose yes was signed by a key
-// that has ended since.
+// approvers lists the voters whose own yes counts now, and those whose yes would count if the
+// key that signed it had not ended since.
 func (s *step) approvers(r *record) (counted, void []string, err error) {
 	s.Work.Spend(10 * int(r.Tally.VotersRegistered))
 	var yes []string
@@ -63,10 +63,9 @@ func (s *step) approvers(r *record) (counted, void []string, err error) {
 		}
 		return true, err
 	})
-	if err == nil {
-		counted, err = approval.Counting(s.World, r.Proposal.ProposerID, r.Domain, yes)
-	}
-	return counted, void, err
+	counted, unread := approval.Counting(s.World, r.Proposal.ProposerID, r.Domain, yes)
+	void, unreadToo := approval.Counting(s.World, r.Proposal.ProposerID, r.Domain, void)
+	return counted, void, cmp.Or(err, unread, unreadToo)
 }
 
 // approvalsOf is the number of yes votes that decide a round with approvals. Only when the tally

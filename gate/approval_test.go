@@ -316,6 +316,16 @@ func TestAYesEndsWithTheKeyThatSignedIt(t *testing.T) {
 	}
 }
 
+func TestARoundDoesNotWaitForARevokedVoterToVoteAgain(t *testing.T) {
+	c := newCluster(t, 1)
+	tr := newTrial(t, c, 0, "", "agora: {voters: [ada, ben], approvals: 2}")
+	tr.play("ada:yes")
+	do(t, c, "ada", registry.KindRotate, must(registry.NewRotate(c.Operator().Cluster, "ada", must(client.NewIdentity("ada")).Key())))
+	do(t, c, "op", registry.KindRevoke, registry.Revoke{ID: "ada", Reason: "leaked"})
+	tr.play("ben:yes")
+	tr.finish(false).want(t, gate.CodeNotApproved)
+}
+
 func TestAChallengeOutlastsTheKeyThatSignedIt(t *testing.T) {
 	c := newCluster(t, 1)
 	tr := newTrial(t, c, 0, "ada:0.5 ben:1 eve:0", "acp: {domain: D, quorum: 2}")

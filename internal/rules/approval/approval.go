@@ -91,7 +91,7 @@ func Key(s *machine.Step, request *machine.Approval) string {
 }
 
 // Stands reports whether an answer still counts as its principal's: the key that signed it has
-// not been revoked or replaced, and so cannot be known to have leaked.
+// not ended. An expired key has ended too, because the revocation of its issuer no longer reaches it.
 func Stands(w machine.World, kid string) (bool, error) {
 	keys := roster.KeyringOf(w)
 	if keys == nil || kid == "" {

@@ -2,10 +2,12 @@ package gate
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -67,7 +69,7 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 		return h, 0, err
 	}
 	timeout := c.rule.Timeout.Milliseconds()
-	parts := []any{unnamed.hash(), c.rule.Name, c.rule.Tools, c.rule.When}
+	parts := []any{takeover.ProposalHash(unnamed.kind, unnamed.body), c.rule.Name, c.rule.Tools, c.rule.When}
 	if c.rule.ACP != nil && c.rule.ACP.Override {
 		parts = append(parts, "override")
 	}
@@ -99,11 +101,11 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 	if err != nil {
 		return nil, err
 	}
-	earlier, err := g.proposalOf(c, takeover.Since, h.Call) // as sent before an upgrade
-	if err != nil {
-		return nil, err
-	}
-	if h.TimeoutMS != c.rule.Timeout.Milliseconds() || h.Subject != "" && h.Proposal != want.hash() && h.Proposal != earlier.hash() {
+	ours := slices.ContainsFunc([]uint64{takeover.Since, approval.Since}, func(then uint64) bool { // the attempt may have seen another version
+		sent, err := g.proposalOf(c, then, h.Call)
+		return err == nil && h.Proposal == takeover.ProposalHash(sent.kind, sent.body)
+	})
+	if h.TimeoutMS != c.rule.Timeout.Milliseconds() || h.Subject != "" && !ours {
 		return nil, machine.Refuse(client.CodeUnproven, "find out who else has the gate's key, and replace it with `deliberd agent rotate`", "the decision held for this call is not one that this policy would have opened")
 	}
 	p := g.pendingOf(c, want, h.Call)
@@ -117,8 +119,6 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 	}
 	return p, err
 }
-
-func (p proposal) hash() string { return takeover.ProposalHash(p.kind, p.body) }
 
 // stillHeld ends the wait of an attempt that a later one has replaced. A node that says so
 // falsely only fails the call, and one that hides it cannot get the decision consumed.

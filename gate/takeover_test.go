@@ -148,6 +148,25 @@ func TestACallThatOnePersonMayOverrideIsNotTakenOverUnderAStricterRule(t *testin
 	stricter.wantSteps("received proposed")
 }
 
+func TestARetryTakesOverWhicheverVersionANodeNames(t *testing.T) {
+	c := newCluster(t, 1)
+	l := c.gate(t, adaDecides).connect(nil)
+	older := l.beside(c, "eve", adaDecides, tamper(func(_ *http.Request, body string) func(string) string {
+		if !strings.Contains(body, "membership.members") {
+			return nil
+		}
+		return strings.NewReplacer(`"fsm_version":3`, `"fsm_version":2`).Replace
+	}).option())
+	for n, gates := range [][2]*lab{{l, older}, {older, l}} {
+		arguments := fmt.Sprintf(`{"n":%d}`, n)
+		first := gates[0].attempt(arguments)
+		first.giveUp()
+		c.vote(t, first.subject, "ada:yes")
+		gates[1].call(t.Context(), tool("write", arguments)).want(t, "")
+	}
+	l.wantCalls(2)
+}
+
 func TestIdenticalCallsAtSeveralGatesAreAskedOnceAndExecutedOnce(t *testing.T) {
 	c := newCluster(t, 1)
 	// No gate learns that it was replaced before it tries to consume the approval.

@@ -101,11 +101,7 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 	if err != nil {
 		return nil, err
 	}
-	ours := slices.ContainsFunc([]uint64{takeover.Since, approval.Since}, func(then uint64) bool { // the attempt may have seen another version
-		sent, err := g.proposalOf(c, then, h.Call)
-		return err == nil && h.Proposal == takeover.ProposalHash(sent.kind, sent.body)
-	})
-	if h.TimeoutMS != c.rule.Timeout.Milliseconds() || h.Subject != "" && !ours {
+	if h.TimeoutMS != c.rule.Timeout.Milliseconds() || h.Subject != "" && !g.wouldPropose(c, h) {
 		return nil, machine.Refuse(client.CodeUnproven, "find out who else has the gate's key, and replace it with `deliberd agent rotate`", "the decision held for this call is not one that this policy would have opened")
 	}
 	p := g.pendingOf(c, want, h.Call)
@@ -118,6 +114,15 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 		_, err = g.submit(ctx, action)
 	}
 	return p, err
+}
+
+// wouldPropose reports whether a held proposal is the one for this call, at whichever
+// state-machine version the earlier attempt saw.
+func (g *Gate) wouldPropose(c *call, h takeover.Hold) bool {
+	return slices.ContainsFunc([]uint64{approval.Since, takeover.Since}, func(version uint64) bool {
+		sent, err := g.proposalOf(c, version, h.Call)
+		return err == nil && h.Proposal == takeover.ProposalHash(sent.kind, sent.body)
+	})
 }
 
 // stillHeld ends the wait of an attempt that a later one has replaced. A node that says so

@@ -238,6 +238,18 @@ type Status struct {
 	DiskFull           bool         `json:"disk_full,omitempty"`       // too little is free to take work
 	ClockAheadMS       int64        `json:"clock_ahead_ms,omitempty"`  // this node's clock against the median of the members'
 	Damaged            string       `json:"damaged,omitempty"`         // damage that leaves the node serving, but not voting in Raft
+	Problems           []Problem    `json:"problems,omitempty"`        // what keeps the node or the cluster from its duties
+	// MayFail is how many more voters may fail now before nothing is attested: those that respond,
+	// sign and have free space, minus the quorum. It is negative without a quorum, and nil from older nodes.
+	MayFail *int `json:"may_fail,omitempty"`
+}
+
+// Problem is something that keeps a node or its cluster from a duty.
+type Problem struct {
+	Code    string `json:"code"` // stable; docs/operate/operations.md lists them
+	Message string `json:"message"`
+	Fix     string `json:"fix"`
+	Unready bool   `json:"unready"` // clients should use another node
 }
 
 // Since is the position from which a stream has every event that is not attested

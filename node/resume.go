@@ -16,7 +16,7 @@ func (n *Node) reached(ctx context.Context, since uint64) (bool, error) {
 	if size, _ := n.logSize(); since <= size {
 		return true, nil
 	}
-	if n.unready(n.path.Status()) != "" || n.unknown.wait(ctx) != nil {
+	if unready(n.problems()) != "" || n.unknown.wait(ctx) != nil {
 		return false, nil
 	}
 	size, _ := n.logSize()

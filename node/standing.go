@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"slices"
 	"sync"
@@ -145,32 +144,6 @@ func bytesOf(free uint64) *uint64 {
 	}
 	free = min(free, 1<<53-1)
 	return &free
-}
-
-// starved is how long a node may lack what a quorum has certified, whatever the
-// leader tells it, and still be ready.
-const starved = 2 * time.Second
-
-// unready says why clients should go elsewhere; "" when they need not.
-func (n *Node) unready(raft raftpath.Status) string {
-	leader := n.standings.get(raft.Leader)
-	switch free := n.store.Free(); {
-	case raft.Fatal != nil:
-		return "stopped after an error of its own: see its log"
-	case store.RoomOf(free) == store.Full: // first: it may be why there is no leader, and only an operator ends it
-		return fmt.Sprintf("writes are refused: its disk is full, with %d MiB free", free>>20)
-	case raft.Leader == "" && n.host.MetOtherBuild():
-		return "without a leader: peers run another release (" + p2p.CodeWrongBuild + "), and all nodes need the same; see docs/operate/upgrading.md"
-	case raft.Leader == "":
-		return "without a leader"
-	case n.finality.Forked():
-		return "the voters have signed different logs: see who under diverged"
-	case !raft.CaughtUp || n.finality.Lacking() > starved:
-		return "catching up"
-	case raft.Cramped || leader.answers && leader.says.DiskFull: // a leader stays so only where nobody has room
-		return "writes are refused: no voter that could lead has room on its disk"
-	}
-	return ""
 }
 
 func copies(of []p2p.Copy) (out []api.Copy) {

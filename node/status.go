@@ -20,9 +20,10 @@ func (n *Node) Status(context.Context) (api.Status, error) {
 	raft := n.path.Status()
 	st := api.Status{
 		NodeID: n.keys.ID(), ClusterID: n.cluster, Role: string(raft.Role), Leader: raft.Leader, Term: raft.Term,
-		Generation: raft.Generation, AppliedIndex: raft.Index, Unready: n.unready(raft), Version: buildinfo.Read().Version,
+		Generation: raft.Generation, AppliedIndex: raft.Index, Problems: n.problems(), Version: buildinfo.Read().Version,
 		Copied: copies(n.host.Copied()), DiskFree: bytesOf(n.store.Free()), DiskFull: n.store.Room() != store.Enough, ClockAheadMS: n.standings.clockAhead().Milliseconds(),
 	}
+	st.Unready = unready(st.Problems)
 	st.Ready = st.Unready == ""
 	for _, c := range n.host.CutOffs() {
 		st.CutOff = append(st.CutOff, api.CutOff{NodeID: c.ID, Reason: c.Reason, UntilMS: c.Until.UnixMilli()})

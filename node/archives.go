@@ -1,10 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"log/slog"
+	"sync"
+	"sync/atomic"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
@@ -12,9 +16,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
-
-// archiveDir is in the data directory. It may be a link to another disk.
-const archiveDir = "archive"
 
 // maxSegments is how many archive files one read may need.
 const maxSegments = 16
@@ -25,6 +26,10 @@ type archives struct {
 	store *store.Store
 	fsm   *fsm.FSM
 	log   *slog.Logger
+
+	moving   sync.Mutex                        // keeps a purge from missing a file that is on its way to the archive directory
+	erased   atomic.Pointer[[]archive.Erasure] // the attested erasures, as last read
+	problems atomic.Pointer[[]api.Problem]     // what the last sweep found
 }
 
 // read runs f through view. Whenever f refuses for want of a segment, it runs again with that put back.
@@ -35,14 +40,14 @@ func (a *archives) read(view func(func(machine.Tx) error) error, f func(machine.
 		if !needed || len(segments) > 0 && archive.NumberOf(segments[len(segments)-1]) == number {
 			break
 		}
-		segment, failed := a.load(number)
+		file, failed := a.load(number)
 		if failed != nil {
 			if !errors.Is(failed, fs.ErrNotExist) {
 				a.log.Error("an archive file cannot be read", "segment", number, "err", failed)
 			}
 			break
 		}
-		segments = append(segments, segment)
+		segments = append(segments, file.Segment.Encode())
 		err = view(func(tx machine.Tx) error {
 			whole, err := fsm.Unarchived(tx, segments...)
 			if err != nil {
@@ -57,48 +62,38 @@ func (a *archives) read(view func(func(machine.Tx) error) error, f func(machine.
 // view is [store.Store.View] with the archives.
 func (a *archives) view(f func(machine.Tx) error) error { return a.read(a.store.View, f) }
 
-func (a *archives) load(number uint64) ([]byte, error) {
-	logged, err := a.logged(number)
+func (a *archives) load(number uint64) (*archivefile.File, error) {
+	logged, erasures, err := a.logged(number)
 	if err != nil {
 		return nil, err
 	}
-	segment, err := a.Load(logged.Archived)
-	if err != nil {
-		return nil, err
-	}
-	return a.withoutErased(segment)
+	return a.Load(*logged, erasures)
 }
 
-// withoutErased applies the attested erasures to a segment and its file, which may have been
-// put back from other storage since.
-func (a *archives) withoutErased(segment []byte) ([]byte, error) {
-	var erasures []archive.Erasure
-	err := a.store.ViewFinal(func(tx machine.Tx) error {
+// erasures lists all attested erasures that have left the state.
+func (a *archives) erasures() (erasures []archive.Erasure, err error) {
+	err = a.store.ViewFinal(func(tx machine.Tx) error {
 		own, _, err := a.fsm.View(tx, retention.Name)
 		if err != nil {
 			return err
 		}
 		st, err := retention.Read(own)
-		if err == nil {
+		if known := a.erased.Load(); err == nil && known != nil && uint64(len(*known)) == st.Erased {
+			erasures = *known
+		} else if err == nil {
 			erasures, err = retention.Erasures(own, 0, st.Erased)
 		}
 		return err
 	})
-	if err != nil || len(erasures) == 0 {
-		return segment, err
+	if err == nil {
+		a.erased.Store(&erasures)
 	}
-	s, err := archive.DecodeSegment(segment)
-	if err != nil || !(&archivefile.File{Segment: s}).Erase(erasures) {
-		return segment, err
-	}
-	if err := a.EraseIn(s.Number, erasures); err != nil {
-		a.log.Error("an archive file holds erased text and cannot be rewritten", "segment", s.Number, "err", err)
-	}
-	return s.Encode(), nil
+	return erasures, err
 }
 
-// logged is what the state says of a segment. It errs with [fs.ErrNotExist] for an unknown one.
-func (a *archives) logged(number uint64) (logged *retention.Logged, err error) {
+// logged is what the state says of a segment, and the erasures to apply to it. It errs with
+// [fs.ErrNotExist] for an unknown one.
+func (a *archives) logged(number uint64) (logged *retention.Logged, erasures []archive.Erasure, err error) {
 	err = a.store.View(func(tx machine.Tx) error {
 		own, _, err := a.fsm.View(tx, retention.Name)
 		if err == nil {
@@ -106,8 +101,9 @@ func (a *archives) logged(number uint64) (logged *retention.Logged, err error) {
 		}
 		return err
 	})
-	if err == nil && logged == nil {
-		err = fs.ErrNotExist
+	if err != nil || logged == nil {
+		return nil, nil, cmp.Or(err, fs.ErrNotExist)
 	}
-	return logged, err
+	erasures, err = a.erasures()
+	return logged, erasures, err
 }

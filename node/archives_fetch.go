@@ -44,7 +44,11 @@ func (n *Node) serveArchive(_ context.Context, _ string, request []byte) ([]byte
 		return nil, machine.Refuse(machine.CodeMalformed, "send a segment and an offset", "not a request for an archive file")
 	}
 	offset := min(binary.BigEndian.Uint64(request[8:]), archivefile.MaxSize)
-	piece, err := n.archives.Piece(binary.BigEndian.Uint64(request), int64(offset), archivePiece)
+	var piece []byte
+	logged, erasures, err := n.archives.logged(binary.BigEndian.Uint64(request))
+	if err == nil {
+		piece, err = n.archives.Piece(*logged, erasures, int64(offset), archivePiece)
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, machine.Refuse(machine.CodeNotFound, "ask another member", "this node does not have that archive file")
 	}
@@ -65,10 +69,7 @@ func (r *retainer) fetchArchives(ctx context.Context, st retention.State) error 
 	}
 	done, began := before, time.Now()
 	for err == nil && done < min(st.Segments, before+fetchAtOnce) && time.Since(began) < fetchFor {
-		if !r.archives.Has(done + 1) {
-			err = r.fetchArchive(ctx, done+1, st.Erased)
-		}
-		if err == nil {
+		if err = r.fetchArchive(ctx, done+1); err == nil {
 			done++
 		}
 	}
@@ -83,10 +84,12 @@ func (r *retainer) fetchArchives(ctx context.Context, st retention.State) error 
 
 // fetchArchive merges f+1 voters' copies, since a member can leave texts out as if they were
 // erased. It gives up a file that no member has.
-func (r *retainer) fetchArchive(ctx context.Context, number, erased uint64) error {
-	logged, err := r.archives.logged(number)
+func (r *retainer) fetchArchive(ctx context.Context, number uint64) error {
+	logged, erasures, err := r.archives.logged(number)
 	if err != nil {
 		return err
+	} else if _, err := r.archives.Piece(*logged, erasures, 0, 0); err == nil {
+		return nil // this node has it
 	}
 	voters, members := r.peers.Load().voters, r.peersToAsk()
 	c := gatherCopies(voters, members, func(member string, limit int) (*archivefile.File, error) {
@@ -101,7 +104,8 @@ func (r *retainer) fetchArchive(ctx context.Context, number, erased uint64) erro
 		r.log.Warn("no member has an archive file, so this node cannot serve its decisions", "segment", number)
 		return nil
 	}
-	return r.keepFetched(c.merged, erased)
+	c.merged.Erase(erasures) // which its senders may not have purged yet
+	return r.archives.Spool(c.merged.Segment.Encode())
 }
 
 // archiveCopies is what the members have answered when asked for one archive file.
@@ -157,19 +161,6 @@ func (c *archiveCopies) settled(sought time.Duration) bool {
 		return c.failures == nil
 	}
 	return c.sent > c.faults || c.failed == 0 || c.sent+c.lacking > c.faults && sought > settleAfter
-}
-
-// keepFetched stores a fetched file without what is erased, which its senders may not have purged yet.
-func (r *retainer) keepFetched(f *archivefile.File, erased uint64) error {
-	err := r.viewRetention(func(tx machine.Tx, _ machine.Ctx) error {
-		erasures, err := retention.Erasures(tx, 0, erased)
-		f.Erase(erasures)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	return r.archives.Add(f.Segment)
 }
 
 // download allows a member fetchAgain, and four seconds for each piece that it has sent.

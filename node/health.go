@@ -20,6 +20,7 @@ const starved = 2 * time.Second
 func (n *Node) problems() []api.Problem {
 	return slices.Concat(
 		n.servingProblems(),
+		n.archiveProblems(),
 	)
 }
 

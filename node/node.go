@@ -355,7 +355,7 @@ func (n *Node) hearBFT(from string, frame []byte) error {
 }
 
 // background is a node's own work beside the doors; each ends with ctx.
-var background = []func(n *Node, ctx context.Context){(*Node).duties, (*Node).discover, (*Node).tendRepair, (*Node).observe, (*Node).retain, (*Node).swapOrigins, func(n *Node, ctx context.Context) { n.finality.Run(ctx) }}
+var background = []func(n *Node, ctx context.Context){(*Node).duties, (*Node).discover, (*Node).tendRepair, (*Node).observe, (*Node).retain, (*Node).tendArchive, (*Node).swapOrigins, func(n *Node, ctx context.Context) { n.finality.Run(ctx) }}
 
 // serve opens the doors and begins the background work.
 func (n *Node) serve() error {

@@ -19,15 +19,14 @@ import (
 // retainEvery is how often a node looks at what retention and erasure ask of its files.
 const retainEvery = 500 * time.Millisecond
 
-// retainer keeps a node's files in line with the attested state: it completes archive
-// files, fetches those from before it joined, and purges what was erased.
+// retainer keeps a node's files in line with the attested state: it fetches the archive
+// files from before it joined, and purges what was erased.
 type retainer struct {
 	*Node
-	complain       rate.Sometimes
-	fetchAfter     time.Time
-	soughtSegment  uint64 // whose file is being fetched
-	soughtSince    time.Time
-	archivesErased uint64 // the last erasure that the archive files have been searched for
+	complain      rate.Sometimes
+	fetchAfter    time.Time
+	soughtSegment uint64 // whose file is being fetched
+	soughtSince   time.Time
 }
 
 // retained is what the attested state asks for.
@@ -45,7 +44,7 @@ func (n *Node) retain(ctx context.Context) {
 			continue
 		} else if err == nil {
 			n.path.ReleaseEntries(want.LeavesSeq)
-			err = errors.Join(r.purge(ctx, want), r.fetchArchives(ctx, want.State), r.proveArchives(ctx, want.Segments))
+			err = errors.Join(r.purge(ctx, want), r.fetchArchives(ctx, want.State))
 		}
 		if err != nil && ctx.Err() == nil {
 			r.complain.Do(func() {
@@ -72,9 +71,9 @@ func (r *retainer) wanted() (want retained, err error) {
 	return want, err
 }
 
-func (r *retainer) viewRetention(f func(machine.Tx, machine.Ctx) error) error {
-	return r.store.ViewFinal(func(tx machine.Tx) error {
-		own, ctx, err := r.fsm.View(tx, retention.Name)
+func (n *Node) viewRetention(f func(machine.Tx, machine.Ctx) error) error {
+	return n.store.ViewFinal(func(tx machine.Tx) error {
+		own, ctx, err := n.fsm.View(tx, retention.Name)
 		if err != nil {
 			return err
 		}
@@ -91,13 +90,13 @@ func (r *retainer) purge(ctx context.Context, want retained) error {
 	if err := r.path.Purge(ctx, last.Seq, want.held); err != nil {
 		return err
 	}
-	if r.archivesErased < last.Number {
-		if err := r.archives.Erase(want.unpurged); err != nil {
-			return err
-		}
-		r.archivesErased = last.Number
+	erasures, err := r.archives.erasures()
+	if err == nil {
+		r.archives.moving.Lock()
+		err = errors.Join(r.removeOldStates(), r.archives.Sweep(ctx, erasures).Err())
+		r.archives.moving.Unlock()
 	}
-	if err := r.removeOldStates(); err != nil {
+	if err != nil {
 		return err
 	}
 	limited, cancel := context.WithTimeout(ctx, 20*time.Second)
@@ -115,34 +114,4 @@ func (r *retainer) removeOldStates() error {
 		}
 	}
 	return errors.Join(err, disk.SyncDir(r.cfg.Dir))
-}
-
-// proveArchives adds to new archive files what makes them verifiable offline.
-func (r *retainer) proveArchives(ctx context.Context, attested uint64) error {
-	if attested == 0 || r.cfg.Unsigned {
-		return nil
-	}
-	numbers, err := r.archives.Unproven()
-	for _, number := range numbers {
-		if number <= attested && ctx.Err() == nil {
-			err = errors.Join(err, r.proveArchive(number))
-		}
-	}
-	return err
-}
-
-func (r *retainer) proveArchive(number uint64) error {
-	logged, err := r.archives.logged(number)
-	if err != nil {
-		return err
-	}
-	p, err := r.finality.ProveEvent(logged.Seq, archive.ArchivedEvent)
-	if err != nil {
-		return err
-	}
-	p.Genesis = r.restoredGenesis()
-	if p.Links, err = r.finality.Links(1); err != nil {
-		return err
-	}
-	return r.archives.Prove(logged.Archived, p.Encode())
 }

@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -153,7 +152,7 @@ func TestErasedTextIsInNoFileOfAnyNode(t *testing.T) {
 	l.must(l.Kill(away))
 	l.must(os.WriteFile(filepath.Join(l.dir(away), "state.damaged.db"), []byte(name), 0o600))
 	// Raft's log is a fourth file, unless the node led and has begun a new group as it resigned.
-	if with := l.filesWith(l.dir(away), name); len(with) < 3 || !slices.Contains(l.filesWith(l.dir(away), text), "/archive/0000000001.archive") {
+	if with := l.filesWith(l.dir(away), name); len(with) < 3 || !strings.Contains(strings.Join(l.filesWith(l.dir(away), text), " "), "/archive/0000000001-") {
 		t.Fatalf("before the erasure the name is in %v and the text in %v", with, l.filesWith(l.dir(away), text))
 	}
 

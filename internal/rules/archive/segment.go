@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
+	"fmt"
 
 	"github.com/transparency-dev/merkle/compact"
 	"github.com/transparency-dev/merkle/rfc6962"
@@ -59,11 +60,13 @@ func (s *Segment) Describe() Archived {
 	return Archived{Segment: s.Number, First: s.First, Leaves: len(s.Leaves), Decisions: len(s.Decisions), Root: root}
 }
 
-// Matches reports whether a segment is the one that was logged.
-func (a Archived) Matches(s *Segment) bool {
-	is := s.Describe()
-	return is.Segment == a.Segment && is.First == a.First && is.Leaves == a.Leaves && is.Decisions == a.Decisions && string(is.Root) == string(a.Root)
+// Key is equal for two descriptions only if they are of the same segment.
+func (a Archived) Key() string {
+	return fmt.Sprintf("%d %d %d %d %x", a.Segment, a.First, a.Leaves, a.Decisions, a.Root)
 }
+
+// Matches reports whether a segment is the one that was logged.
+func (a Archived) Matches(s *Segment) bool { return s.Describe().Key() == a.Key() }
 
 // Encode writes `number:u64 first:u64`, then the leaves and the decisions, each as `count:u32` and
 // items. An item is `length:u32` and its text, or a length of 0 and its hash.

@@ -18,6 +18,15 @@ func Segment(tx machine.Tx, number uint64) (*Logged, error) {
 	return machine.Load[Logged](tx, numbered(prefixSegment, number))
 }
 
+// Segments lists all segments. tx is the machine's.
+func Segments(tx machine.Tx) (list []Logged, err error) {
+	err = machine.EachRecord(tx, prefixSegment, "", func(_ string, l *Logged) (bool, error) {
+		list = append(list, *l)
+		return true, nil
+	})
+	return list, err
+}
+
 // slack is how much longer than the age a decision may stay, so that a segment holds many.
 func (st *State) slack() machine.Stamp { return machine.Stamp(st.AfterMS / 8) }
 

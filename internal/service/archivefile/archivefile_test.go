@@ -3,10 +3,6 @@ package archivefile
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
-	"io/fs"
-	"os"
-	"slices"
 	"testing"
 
 	"github.com/deliberd/deliberd/fsm"
@@ -71,63 +67,6 @@ func TestOnlyTheLoggedSegmentVerifies(t *testing.T) {
 	}
 	if _, err := (&File{anyProof, segment()}).Verify(logs("acp.submitted", segment().Describe())); !refused(err) {
 		t.Errorf("another event with the same data: got %v, want bad_archive", err)
-	}
-}
-
-func TestADirectoryErasesOneDecisionAndKeepsTheRoot(t *testing.T) {
-	t.Parallel()
-	d, logged := At(t.TempDir()+"/archive"), segment().Describe()
-	if _, err := d.Load(logged); !errors.Is(err, fs.ErrNotExist) || d.Has(1) {
-		t.Fatalf("got %v, want no file", err)
-	}
-	logged.Content = segment().Encode()
-	write := d.Stage(logged.Content)
-	_, err := d.Load(logged)
-	must(t, errors.Join(err, write(), d.Prove(logged, anyProof)))
-	leftover := d.file(1, true) + ".new"
-	must(t, os.WriteFile(leftover, nil, 0o600))
-
-	must(t, d.Erase([]archive.Erasure{{Subject: archive.Subject{Kind: "agora", ID: "ada/x"}, FormerIDs: []string{"none"}}, {Subject: archive.Subject{Kind: "agora", ID: "ada/a"}}}))
-	text, err := d.Load(logged)
-	must(t, err)
-	s, err := archive.DecodeSegment(text)
-	must(t, err)
-	texts := func(items []archive.Item) (has []bool) {
-		for _, item := range items {
-			has = append(has, item.Text != nil)
-		}
-		return has
-	}
-	if want := []bool{false, true, true}; !slices.Equal(texts(s.Leaves), want) || !slices.Equal(texts(s.Decisions), want) {
-		t.Errorf("texts of leaves %v and decisions %v, want %v", texts(s.Leaves), texts(s.Decisions), want)
-	}
-	if unproven, _ := d.Unproven(); len(unproven) > 0 {
-		t.Errorf("%v still wait for a proof", unproven)
-	}
-	if _, err := os.Stat(leftover); err == nil {
-		t.Error("an interrupted write is still there")
-	}
-	partial := &File{Segment: s}
-	if partial.Complete(&File{Segment: segment()}); !bytes.Equal(partial.Segment.Encode(), logged.Content) {
-		t.Error("a whole copy did not complete the file")
-	}
-}
-
-func TestADamagedOrForeignFileIsNotLoaded(t *testing.T) {
-	t.Parallel()
-	other := segment()
-	other.Leaves = other.Leaves[1:]
-	d := At(t.TempDir())
-	must(t, d.Add(other))
-	if _, err := d.Load(segment().Describe()); !refused(err) || !refused(d.Prove(segment().Describe(), anyProof)) {
-		t.Errorf("another segment: got %v, want bad_archive", err)
-	}
-	text, err := d.Bytes(1)
-	must(t, err)
-	text[len(text)/2] ^= 1
-	must(t, os.WriteFile(d.file(1, false), text, 0o600))
-	if _, err := d.Load(other.Describe()); !refused(err) || !refused(d.Erase(nil)) {
-		t.Errorf("a changed bit: got %v, want bad_archive from reads and erasures", err)
 	}
 }
 

@@ -1,7 +1,8 @@
 package archivefile
 
 import (
-	"bytes"
+	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -9,222 +10,183 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
+	"time"
 
 	"github.com/deliberd/deliberd/internal/rules/archive"
-	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/membership"
 )
 
 // Extension ends the name of an archive file.
 const Extension = ".archive"
 
-// unprovenDir holds the files that wait for their proof.
-const unprovenDir = "unproven"
+// The directories in a node's data directory.
+const (
+	DirName   = "archive"       // may be a link to another disk
+	SpoolName = "archive-spool" // holds files until they have their proof and that disk takes them
 
-// Dir is a node's archive directory. Its methods are safe for concurrent use.
-type Dir struct {
-	path string
+	unprovenDir = "unproven" // the spool of earlier releases, in the archive directory
+)
 
-	writing sync.Mutex // one change of the files at a time
+// patience is how long the archive disk may take for one operation.
+const patience = 10 * time.Second
 
-	mu     sync.Mutex
-	staged map[uint64][]byte // segments whose entries are not stored yet
+// Name is the name of a segment's file in the cluster of a genesis. After the number comes a
+// hash of the cluster that archived it and of its root, so that no two histories share a name.
+func Name(g membership.Genesis, logged retention.Logged) string {
+	cluster := g.Hash()
+	if i := slices.IndexFunc(g.Restores, func(r membership.Restore) bool { return logged.Seq <= r.Seq }); i >= 0 {
+		cluster = g.Restores[i].Cluster
+	}
+	sum := sha256.Sum256(append([]byte(cluster), logged.Root...))
+	return fmt.Sprintf("%010d-%x%s", logged.Segment, sum[:8], Extension)
 }
 
-// At is the directory at a path, which is made with its first file.
-func At(path string) *Dir { return &Dir{path: path, staged: map[uint64][]byte{}} }
+// PlainName is the name of a file in the spool, and of one that an earlier release has written.
+func PlainName(number uint64) string { return fmt.Sprintf("%010d%s", number, Extension) }
 
-func (d *Dir) file(number uint64, proven bool) string {
-	name := fmt.Sprintf("%010d%s", number, Extension)
-	if proven {
-		return filepath.Join(d.path, name)
+// GenesisName is the name under which an archive directory holds the genesis of an earlier cluster.
+func GenesisName(cluster string) string { return fmt.Sprintf("genesis-%.16s.json", cluster) }
+
+// Dir is a node's archive files. Its methods are safe for concurrent use. Those that take
+// erasures want all that are attested, and apply them to each file that they meet.
+type Dir struct {
+	genesis        membership.Genesis
+	spool, archive *folder
+
+	staged sync.Map // by number, the encoded segments whose entries are not stored yet
+}
+
+// In is the archive of a data directory. Its directories are made with their first files.
+func In(data string, g membership.Genesis) *Dir {
+	return &Dir{
+		genesis: g,
+		spool:   &folder{path: filepath.Join(data, SpoolName), known: map[string]examined{}},
+		archive: &folder{path: filepath.Join(data, DirName), known: map[string]examined{}, patience: patience},
 	}
-	return filepath.Join(d.path, unprovenDir, name)
 }
 
 // Stage keeps an encoded segment readable that has just left the state. It returns what
-// writes it to disk, which must succeed before the state without it is stored.
+// writes it to the spool, which must succeed before the state without it is stored.
 func (d *Dir) Stage(segment []byte) (write func() error) {
-	number := archive.NumberOf(segment)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.staged[number] = segment
+	d.staged.Store(archive.NumberOf(segment), segment)
 	return func() error {
-		d.writing.Lock()
-		defer d.writing.Unlock()
-		if err := d.write(number, nil, segment); err != nil {
-			return err
+		err := d.Spool(segment)
+		if err == nil {
+			d.staged.Delete(archive.NumberOf(segment))
 		}
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		delete(d.staged, number)
+		return err
+	}
+}
+
+// Spool writes an encoded segment that has no proof yet. It does not touch the archive disk.
+func (d *Dir) Spool(segment []byte) error {
+	text, err := encode(nil, segment)
+	if err != nil {
+		return err
+	}
+	d.spool.mu.Lock()
+	defer d.spool.mu.Unlock()
+	return d.spool.write(PlainName(archive.NumberOf(segment)), text)
+}
+
+// find calls use with the file that holds a logged segment, whatever its name. It errs with
+// [fs.ErrNotExist] only if the archive disk is there and has no such file, sound or damaged.
+func (d *Dir) find(logged retention.Logged, erasures []archive.Erasure, use func(f *folder, name string) error) (failure error) {
+	try := func(f *folder, names ...string) bool {
+		return slices.ContainsFunc(names, func(name string) bool {
+			e := f.examine(name, erasures)
+			if e.key == logged.Key() {
+				if e.err = use(f, name); e.err == nil {
+					return true
+				}
+			}
+			if !errors.Is(e.err, fs.ErrNotExist) {
+				failure = cmp.Or(failure, e.err)
+			}
+			return false
+		})
+	}
+	plain := PlainName(logged.Segment)
+	if try(d.spool, plain) || // first, because a file moves from here to there
+		try(d.archive, filepath.Join(unprovenDir, plain), Name(d.genesis, logged), plain) ||
+		try(d.archive, d.archive.holding(logged.Key())...) {
 		return nil
 	}
+	return cmp.Or(failure, d.archive.reach(), fs.ErrNotExist)
 }
 
-func (d *Dir) write(number uint64, proof, segment []byte) error {
-	text, err := encode(proof, segment)
-	if err != nil {
-		return err
+// Load reads the file of a logged segment, without erased text. It errs with [fs.ErrNotExist],
+// with bad_archive, or as the disk does.
+func (d *Dir) Load(logged retention.Logged, erasures []archive.Erasure) (file *File, err error) {
+	if staged, ok := d.staged.Load(logged.Segment); ok {
+		if s, err := archive.DecodeSegment(staged.([]byte)); err == nil && logged.Matches(s) { // a reset may have revoked it
+			file = &File{Segment: s}
+		}
 	}
-	if _, err := os.Stat(filepath.Join(d.path, unprovenDir)); err != nil {
-		err = errors.Join(disk.MkdirAll(filepath.Join(d.path, unprovenDir)), disk.SyncDir(d.path), disk.SyncDir(filepath.Dir(d.path)))
-		if err != nil {
+	if file == nil {
+		err = d.find(logged, erasures, func(f *folder, name string) (err error) {
+			if file, err = f.read(name); err == nil && !logged.Matches(file.Segment) {
+				return bad(errOtherSegment)
+			}
 			return err
-		}
-	}
-	return disk.Replace(d.file(number, len(proof) > 0), text)
-}
-
-// Add writes a segment that came from another node, without that node's proof.
-func (d *Dir) Add(s *archive.Segment) error {
-	d.writing.Lock()
-	defer d.writing.Unlock()
-	return d.write(s.Number, nil, s.Encode())
-}
-
-// Bytes reads a segment's file. It errs with [fs.ErrNotExist] if there is none.
-func (d *Dir) Bytes(number uint64) ([]byte, error) {
-	text, err := os.ReadFile(d.file(number, false)) // first, because a file moves from here to there
-	if errors.Is(err, fs.ErrNotExist) {
-		return os.ReadFile(d.file(number, true))
-	}
-	return text, err
-}
-
-// Piece reads up to n bytes of a segment's file from an offset. It errs as [Dir.Bytes] does.
-func (d *Dir) Piece(number uint64, offset int64, n int) ([]byte, error) {
-	f, err := os.Open(d.file(number, false))
-	if errors.Is(err, fs.ErrNotExist) {
-		f, err = os.Open(d.file(number, true))
+		})
 	}
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	return io.ReadAll(io.NewSectionReader(f, offset, int64(n)))
+	file.Erase(erasures) // the disk may have refused the cleaned file
+	return file, nil
 }
 
-// Has reports whether a segment has a file.
-func (d *Dir) Has(number uint64) bool {
-	exists := func(proven bool) bool { _, err := os.Stat(d.file(number, proven)); return err == nil }
-	return exists(false) || exists(true)
+// Piece reads up to n bytes of a segment's file from an offset. It errs as [Dir.Load] does.
+func (d *Dir) Piece(logged retention.Logged, erasures []archive.Erasure, offset int64, n int) (piece []byte, err error) {
+	err = d.find(logged, erasures, func(f *folder, name string) (err error) {
+		piece, err = bounded(f, func() ([]byte, error) {
+			file, err := os.Open(filepath.Join(f.path, name))
+			if err != nil {
+				return nil, err
+			}
+			defer file.Close()
+			return io.ReadAll(io.NewSectionReader(file, offset, int64(n)))
+		})
+		return err
+	})
+	return piece, err
 }
 
-// Load reads the segment that was logged, encoded. It errs with [fs.ErrNotExist], or
-// refuses with bad_archive.
-func (d *Dir) Load(logged archive.Archived) (segment []byte, err error) {
-	d.mu.Lock()
-	staged := d.staged[logged.Segment]
-	d.mu.Unlock()
-	if s, err := archive.DecodeSegment(staged); err == nil && logged.Matches(s) { // a reset may have revoked it
-		return staged, nil
+// Keep writes a logged segment's file to the archive directory, unless it is there, and
+// deletes the copy that waited for this. It replaces no sound file.
+func (d *Dir) Keep(logged retention.Logged, file *File) (err error) {
+	name, plain := Name(d.genesis, logged), PlainName(logged.Segment)
+	switch there := d.archive.examine(name, nil); there.key {
+	case logged.Key():
+	case "":
+		d.archive.mu.Lock()
+		err = d.archive.put(name, file)
+		d.archive.mu.Unlock()
+	default:
+		err = fmt.Errorf("%s holds another segment; rename it", filepath.Join(d.archive.path, name))
 	}
-	s, err := d.read(logged.Segment)
-	if err != nil {
-		return nil, err
-	} else if !logged.Matches(s) {
-		return nil, bad(errOtherSegment)
-	}
-	return s.Encode(), nil
-}
-
-func (d *Dir) read(number uint64) (*archive.Segment, error) {
-	text, err := d.Bytes(number)
-	if err != nil {
-		return nil, err
-	}
-	f, err := Read(bytes.NewReader(text))
-	if err != nil {
-		return nil, err
-	}
-	return f.Segment, nil
-}
-
-// Unproven lists the segments that wait for their proof, ascending.
-func (d *Dir) Unproven() ([]uint64, error) { return numbersIn(filepath.Join(d.path, unprovenDir)) }
-
-func numbersIn(dir string) (numbers []uint64, err error) {
-	entries, err := os.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	for _, e := range entries {
-		name, is := strings.CutSuffix(e.Name(), Extension)
-		if n, err := strconv.ParseUint(name, 10, 64); is && err == nil {
-			numbers = append(numbers, n)
-		}
-	}
-	slices.Sort(numbers)
-	return numbers, err
-}
-
-// Prove completes a segment's file with the proof of the event that logged it.
-func (d *Dir) Prove(logged archive.Archived, proof []byte) error {
-	d.writing.Lock()
-	defer d.writing.Unlock()
-	segment, err := d.Load(logged)
-	if err == nil {
-		err = d.write(logged.Segment, proof, segment)
+	if unproven := filepath.Join(unprovenDir, plain); err == nil && d.archive.examine(unproven, nil).key == logged.Key() {
+		err = d.archive.remove(unproven)
 	}
 	if err != nil {
 		return err
 	}
-	return disk.Remove(d.file(logged.Segment, false))
+	return d.spool.remove(plain)
 }
 
-// Erase rewrites the files that hold texts which erasures cover, and deletes what
-// interrupted writes have left. It stops at a file that it cannot read.
-func (d *Dir) Erase(erasures []archive.Erasure) error {
-	for _, dir := range []string{filepath.Join(d.path, unprovenDir), d.path} {
-		entries, err := os.ReadDir(dir)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		for i := 0; i < len(entries) && err == nil; i++ {
-			err = d.eraseIn(filepath.Join(dir, entries[i].Name()), erasures)
-		}
-		if err != nil {
-			return err
-		}
+// Prepare makes the archive directory, and tests that it takes files. A restored cluster leaves
+// its first genesis there, with which the files of earlier releases verify.
+func (d *Dir) Prepare(origin membership.Genesis) error {
+	const probe = ".probe"
+	d.archive.mu.Lock()
+	err := d.archive.write(probe, []byte("\n"))
+	if err == nil && len(d.genesis.Restores) > 0 {
+		err = d.archive.write(GenesisName(origin.Hash()), origin.Encode())
 	}
-	return nil
-}
-
-// EraseIn is [Dir.Erase] for one segment.
-func (d *Dir) EraseIn(number uint64, erasures []archive.Erasure) error {
-	for _, proven := range []bool{false, true} {
-		if err := d.eraseIn(d.file(number, proven), erasures); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	return nil
-}
-
-func (d *Dir) eraseIn(path string, erasures []archive.Erasure) error {
-	d.writing.Lock()
-	defer d.writing.Unlock()
-	if !strings.HasSuffix(path, Extension) {
-		if strings.Contains(filepath.Base(path), Extension+".") {
-			return os.RemoveAll(path)
-		}
-		return nil
-	}
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	f, err := Read(bytes.NewReader(text))
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	if !f.Erase(erasures) {
-		return nil
-	}
-	if text, err = f.Encode(); err != nil {
-		return err
-	}
-	return disk.Replace(path, text)
+	d.archive.mu.Unlock()
+	return cmp.Or(err, d.archive.remove(probe))
 }

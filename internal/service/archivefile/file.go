@@ -20,6 +20,9 @@ import (
 // CodeBadArchive refuses a file that is no archive, or not the one that the cluster has logged.
 const CodeBadArchive = "bad_archive"
 
+// CodeMissing says that archive files which the log names are not where they are needed.
+const CodeMissing = "archive_missing"
+
 // A file is one Zstandard frame. In it are the line magic, a line with the proof of the event
 // that logged the segment (empty until the node has that), and the encoded segment.
 const magic = "deliberd archive 1\n"
@@ -155,7 +158,7 @@ func (f *File) Erase(erasures []archive.Erasure) (changed bool) {
 		if !e.MentionedIn(text) || json.Unmarshal(text, &r) != nil {
 			return false
 		}
-		later := e.Seq > 0 && r.Seq > e.Seq // such as a device that the principal has added since
+		later := e.Kind == archive.Principal && e.Seq > 0 && r.Seq > e.Seq // such as a device that the principal has added since
 		return !later && e.Covers(r.Type, r.Subject, r.Data)
 	})
 	drop(f.Segment.Decisions, func(e archive.Erasure, text []byte) bool {

@@ -1,0 +1,75 @@
+package archivefile
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/rules/archive"
+)
+
+// MovedFile is in the archive directory, and holds the number up to which the operator has moved
+// files to other storage.
+const MovedFile = "moved"
+
+// Survey is what a sweep has found.
+type Survey struct {
+	// Waiting has the [archive.Archived.Key] of each segment that has a file, and is true if that
+	// has yet to move to the archive directory.
+	Waiting map[string]bool
+	Staged  []uint64 // segments that are still in memory
+	Moved   uint64   // from [MovedFile]
+	Exists  bool     // the archive directory
+
+	Unreachable error // why the archive directory cannot be listed
+	Unreadable  error // the first file that is damaged, and so may hold erased text
+	Unclean     error // the first file that holds erased text and cannot be rewritten
+}
+
+// Err is nil if no file holds erased text.
+func (s Survey) Err() error { return errors.Join(s.Unreachable, s.Unreadable, s.Unclean) }
+
+// Sweep removes erased text from all files, also from those of other histories, and deletes what
+// interrupted writes have left. It reads only files that are new to it, unless erasures has grown.
+func (d *Dir) Sweep(ctx context.Context, erasures []archive.Erasure) Survey {
+	s := Survey{Waiting: map[string]bool{}}
+	for number := range d.staged.Range { // first, because a segment moves from here to the spool
+		s.Staged = append(s.Staged, number.(uint64))
+	}
+	s.Unreachable = cmp.Or(
+		s.visit(ctx, d.spool, "", true, erasures),
+		s.visit(ctx, d.archive, unprovenDir, true, erasures),
+		s.visit(ctx, d.archive, "", false, erasures),
+	)
+	s.Exists = d.archive.do(func() error { _, err := os.Stat(d.archive.path); return err }) == nil
+	moved, _ := bounded(d.archive, func() ([]byte, error) { return os.ReadFile(filepath.Join(d.archive.path, MovedFile)) })
+	s.Moved, _ = strconv.ParseUint(strings.TrimSpace(string(moved)), 10, 64) // without a number, no file is excused
+	return s
+}
+
+func (s *Survey) visit(ctx context.Context, f *folder, sub string, waiting bool, erasures []archive.Erasure) error {
+	names, err := f.list(sub)
+	for _, name := range names {
+		if ctx.Err() != nil {
+			return ctx.Err()
+		} else if strings.HasSuffix(name, Extension+".new") {
+			s.Unclean = cmp.Or(s.Unclean, f.remove(name))
+			continue
+		} else if !strings.Contains(name, Extension) {
+			continue
+		}
+		switch e := f.examine(name, erasures); {
+		case e.key != "":
+			s.Waiting[e.key] = s.Waiting[e.key] || waiting
+			s.Unclean = cmp.Or(s.Unclean, e.err)
+		case !errors.Is(e.err, fs.ErrNotExist) && strings.HasSuffix(name, Extension):
+			s.Unreadable = cmp.Or(s.Unreadable, e.err)
+		}
+	}
+	return cmp.Or(err, f.reach())
+}

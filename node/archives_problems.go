@@ -1,0 +1,81 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/service/archivefile"
+)
+
+// archiveProblems is what the last sweep has found. None makes the node unready.
+func (n *Node) archiveProblems() []api.Problem {
+	return *cmp.Or(n.archives.problems.Load(), new([]api.Problem))
+}
+
+// report publishes the problems, and logs each when it begins.
+func (a *archivist) report(problems []api.Problem) {
+	before := a.archiveProblems()
+	a.archives.problems.Store(&problems)
+	for _, p := range problems {
+		if !slices.ContainsFunc(before, func(b api.Problem) bool { return b.Code == p.Code && b.Fix == p.Fix }) {
+			a.log.Warn(p.Message, "code", p.Code, "fix", p.Fix)
+		}
+	}
+	if len(before) > 0 && len(problems) == 0 {
+		a.log.Info("the archive directory is complete again")
+	}
+}
+
+func (a *archivist) unwritten(waiting []retention.Logged, why error) []api.Problem {
+	if why == nil {
+		return nil
+	}
+	dir := a.cfg.path(archivefile.DirName)
+	p := api.Problem{Code: "archive_unwritten", Message: fmt.Sprintf("cannot write to the archive directory: %v", why)}
+	if len(waiting) > 0 {
+		p.Message += fmt.Sprintf("; unwritten, and safe in %s meanwhile: %s", archivefile.SpoolName, a.fileNames(waiting))
+	}
+	switch {
+	case errors.Is(why, errNoProof):
+		p.Fix = "put back the later archive files, which hold the events that prove these"
+	case errors.Is(why, syscall.ENOSPC):
+		p.Fix = "free some space on the disk of " + dir + "; the node then continues by itself"
+	default:
+		p.Fix = "mount or repair the disk of " + dir + " and let the node write there (under systemd, add it to ReadWritePaths=); the node then continues by itself"
+	}
+	return []api.Problem{p}
+}
+
+func (a *archivist) missing(files []retention.Logged, why error) []api.Problem {
+	if len(files) == 0 {
+		return nil
+	}
+	dir := a.cfg.path(archivefile.DirName)
+	p := api.Problem{Code: archivefile.CodeMissing, Message: "archive files are missing, so reads and backups lack their decisions: " + a.fileNames(files),
+		Fix: fmt.Sprintf("mount their disk, or copy them into %s from another member or from storage; if you moved them on purpose, write the highest number to %s",
+			dir, filepath.Join(dir, archivefile.MovedFile))}
+	if why != nil {
+		p.Message += fmt.Sprintf(" (%v)", why)
+	}
+	return []api.Problem{p}
+}
+
+// fileNames names the first files of a list, and counts the others.
+func (a *archivist) fileNames(files []retention.Logged) string {
+	const most = 10
+	var names []string
+	for _, l := range files[:min(len(files), most)] {
+		names = append(names, archivefile.Name(a.genesis, l))
+	}
+	if len(files) > most {
+		names = append(names, fmt.Sprintf("and %d more up to number %d", len(files)-most, files[len(files)-1].Segment))
+	}
+	return strings.Join(names, ", ")
+}

@@ -71,39 +71,41 @@ func (a *archives) load(number uint64) (*archivefile.File, error) {
 }
 
 // erasures lists all attested erasures that have left the state.
-func (a *archives) erasures() (erasures []archive.Erasure, err error) {
-	err = a.store.ViewFinal(func(tx machine.Tx) error {
-		own, _, err := a.fsm.View(tx, retention.Name)
+func (a *archives) erasures() ([]archive.Erasure, error) {
+	return readIn(a.fsm, a.store.ViewFinal, retention.Name, func(tx machine.Tx) ([]archive.Erasure, error) {
+		st, err := retention.Read(tx)
 		if err != nil {
-			return err
+			return nil, err
+		} else if known := a.erased.Load(); known != nil && uint64(len(*known)) == st.Erased {
+			return *known, nil
 		}
-		st, err := retention.Read(own)
-		if known := a.erased.Load(); err == nil && known != nil && uint64(len(*known)) == st.Erased {
-			erasures = *known
-		} else if err == nil {
-			erasures, err = retention.Erasures(own, 0, st.Erased)
+		erasures, err := retention.Erasures(tx, 0, st.Erased)
+		if err == nil {
+			a.erased.Store(&erasures)
 		}
-		return err
+		return erasures, err
 	})
-	if err == nil {
-		a.erased.Store(&erasures)
-	}
-	return erasures, err
 }
 
 // logged is what the state says of a segment, and the erasures to apply to it. It errs with
 // [fs.ErrNotExist] for an unknown one.
 func (a *archives) logged(number uint64) (logged *retention.Logged, erasures []archive.Erasure, err error) {
-	err = a.store.View(func(tx machine.Tx) error {
-		own, _, err := a.fsm.View(tx, retention.Name)
-		if err == nil {
-			logged, err = retention.Segment(own, number)
-		}
-		return err
-	})
+	logged, err = readIn(a.fsm, a.store.View, retention.Name, func(tx machine.Tx) (*retention.Logged, error) { return retention.Segment(tx, number) })
 	if err != nil || logged == nil {
 		return nil, nil, cmp.Or(err, fs.ErrNotExist)
 	}
 	erasures, err = a.erasures()
 	return logged, erasures, err
+}
+
+// readIn calls read with one machine's part of a state.
+func readIn[T any](f *fsm.FSM, view func(func(machine.Tx) error) error, name string, read func(machine.Tx) (T, error)) (result T, err error) {
+	err = view(func(tx machine.Tx) error {
+		own, _, err := f.View(tx, name)
+		if err == nil {
+			result, err = read(own)
+		}
+		return err
+	})
+	return result, err
 }

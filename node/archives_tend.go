@@ -8,11 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
 
@@ -44,16 +42,10 @@ func (n *Node) tendArchive(ctx context.Context) {
 
 // tend makes one pass, and returns how much longer than usual the next one waits.
 func (a *archivist) tend(ctx context.Context) time.Duration {
-	var st retention.State
-	var segments []retention.Logged
-	err := a.viewRetention(func(tx machine.Tx, _ machine.Ctx) (err error) {
-		if st, err = retention.Read(tx); err == nil {
-			segments, err = retention.Segments(tx)
-		}
-		return err
-	})
-	erasures, failed := a.archives.erasures()
-	if err != nil || failed != nil { // the retainer logs it
+	st, noState := readIn(a.fsm, a.store.ViewFinal, retention.Name, retention.Read)
+	segments, noSegments := readIn(a.fsm, a.store.ViewFinal, retention.Name, retention.Segments)
+	erasures, err := a.archives.erasures()
+	if cmp.Or(noState, noSegments, err) != nil { // the retainer logs it
 		return 0
 	}
 	survey := a.archives.Sweep(ctx, erasures)
@@ -82,11 +74,7 @@ func (a *archivist) tend(ctx context.Context) time.Duration {
 func (a *archivist) move(ctx context.Context, waiting []retention.Logged, err error) (left []retention.Logged, _ error) {
 	if err == nil && !a.prepared {
 		var origin membership.Genesis
-		err = a.store.ViewFinal(func(tx machine.Tx) (err error) {
-			origin, err = originOf(a.fsm, tx)
-			return err
-		})
-		if err == nil {
+		if origin, err = readIn(a.fsm, a.store.ViewFinal, membership.Name, membership.Origin); err == nil {
 			err = a.archives.Prepare(origin)
 		}
 	}
@@ -136,13 +124,4 @@ func (n *Node) provenFile(logged retention.Logged) (*archivefile.File, error) {
 		file.Proof = p.Encode()
 	}
 	return file, err
-}
-
-// originOf is the genesis that began the log of a state.
-func originOf(f *fsm.FSM, tx machine.Tx) (membership.Genesis, error) {
-	own, _, err := f.View(tx, membership.Name)
-	if err != nil {
-		return membership.Genesis{}, err
-	}
-	return membership.Origin(own)
 }

@@ -3,12 +3,16 @@ package node
 import (
 	"context"
 	"errors"
+	"io/fs"
+	"iter"
 	"net/http"
+	"strconv"
 	"sync"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/service/migrate"
@@ -47,13 +51,45 @@ func (b *backups) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer snapshot.Release()
+	var files iter.Seq[[]byte]
+	if wanted, _ := strconv.ParseBool(r.URL.Query().Get(backup.WithArchive)); wanted {
+		if files, err = b.archiveFiles(snapshot); err != nil {
+			x.Refuse(w, err)
+			return
+		}
+	}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Cache-Control", "no-store")
-	if err := backup.Write(impatient{w}, header, b.keys.Identity, snapshot.Stream); err != nil {
+	if err := backup.Write(impatient{w}, header, b.keys.Identity, snapshot.Stream, files); err != nil {
 		b.log.Warn("a backup was cut short", "to", r.RemoteAddr, "err", err)
 		panic(http.ErrAbortHandler) // the client must not see an orderly end
 	}
 	b.log.Info("served a backup", "to", r.RemoteAddr)
+}
+
+// archiveFiles yields the file of each segment that a snapshot has logged, and is nil if there is
+// none. It releases the snapshot first, which would delay erasures.
+func (b *backups) archiveFiles(snapshot *store.Snapshot) (iter.Seq[[]byte], error) {
+	segments, err := readIn(b.fsm, snapshot.View, retention.Name, retention.Segments)
+	if len(segments) == 0 {
+		return nil, err
+	}
+	return func(yield func([]byte) bool) {
+		snapshot.Release()
+		for _, logged := range segments {
+			var text []byte
+			file, err := b.provenFile(logged)
+			if file != nil { // a restored node adds a proof that is missing
+				text, err = file.Encode()
+			}
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
+				b.log.Warn("a backup lacks an archive file that cannot be read", "segment", logged.Segment, "err", err)
+			}
+			if !yield(text) {
+				return
+			}
+		}
+	}, err
 }
 
 // prepare opens a snapshot of the attested state and proves its head. The caller releases it.

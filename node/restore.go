@@ -7,7 +7,10 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/sys/disk"
@@ -16,9 +19,10 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
-// Restore is [Found] for a genesis that continues a backup: it loads the backup's state into
-// cfg.Dir, which holds the new keys of a founding voter. The state must hash to what the
-// operators signed; verifying the backup before they sign is the caller's part.
+// Restore is [Found] for a genesis that continues a backup: it loads the backup's state and archive
+// files into cfg.Dir, which holds the new keys of a founding voter. The file may be compressed
+// with gzip or zstd. The state must hash to what the operators signed; verifying the backup
+// before they sign is the caller's part.
 //
 // The genesis is written last, so an interrupted Restore can be repeated. Errors are
 // refusals: already_founded, wrong_genesis, bad_backup, and those of [standard.Restore].
@@ -31,7 +35,7 @@ func Restore(cfg Config, g membership.Genesis, file io.Reader) error {
 	if r, ok := machine.IsRefusal(err); !ok || r.Code != CodeNotFounded || keys.uses != (uses{}) {
 		return machine.Refuse(CodeFounded, "restore into a new directory", "the data directory %s belongs to a cluster already", cfg.Dir)
 	}
-	state, err := backup.State(file)
+	state, err := backup.Open(file)
 	if err != nil {
 		return err
 	}
@@ -69,7 +73,7 @@ func moveUp(dir string) error {
 // raftPrefix begins the keys in which a state notes its position in Raft's log.
 const raftPrefix = "r/"
 
-func restoreState(cfg Config, s *store.Store, g membership.Genesis, state io.Reader) error {
+func restoreState(cfg Config, s *store.Store, g membership.Genesis, state *backup.Reader) error {
 	f, err := standard.New(nil, nil, cfg.Speaks, cfg.Machines...)
 	if err != nil {
 		return err
@@ -83,7 +87,7 @@ func restoreState(cfg Config, s *store.Store, g membership.Genesis, state io.Rea
 	if err != nil {
 		return err
 	}
-	return s.Update(func(tx machine.Tx) error {
+	err = s.Update(func(tx machine.Tx) error {
 		positions, _, err := machine.Page(tx, raftPrefix, "", 1<<30) // the new cluster has a new Raft log
 		for _, key := range positions {
 			err = errors.Join(err, tx.Delete([]byte(raftPrefix+key)))
@@ -93,6 +97,29 @@ func restoreState(cfg Config, s *store.Store, g membership.Genesis, state io.Rea
 		}
 		return standard.Restore(f, tx, g)
 	})
+	if err != nil {
+		return err
+	}
+	return restoreArchive(archivefile.In(cfg.Dir, g), f, s, state)
+}
+
+// restoreArchive makes the archive directory, and unpacks a backup's files.
+func restoreArchive(dir *archivefile.Dir, f *fsm.FSM, s *store.Store, r *backup.Reader) error {
+	segments, noSegments := readIn(f, s.View, retention.Name, retention.Segments)
+	origin, err := readIn(f, s.View, membership.Name, membership.Origin)
+	if err = errors.Join(err, noSegments); err == nil {
+		err = dir.Prepare(origin)
+	}
+	if err != nil {
+		return err
+	}
+	_, err = r.Files(segments, func(logged retention.Logged, file *archivefile.File) error {
+		if len(file.Proof) == 0 {
+			return dir.Spool(file.Segment.Encode())
+		}
+		return dir.Keep(logged, file)
+	})
+	return err
 }
 
 // firstVoters are the first voters who attest the log, if their epoch is not 1.

@@ -71,9 +71,9 @@ func (r *retainer) wanted() (want retained, err error) {
 	return want, err
 }
 
-func (n *Node) viewRetention(f func(machine.Tx, machine.Ctx) error) error {
-	return n.store.ViewFinal(func(tx machine.Tx) error {
-		own, ctx, err := n.fsm.View(tx, retention.Name)
+func (r *retainer) viewRetention(f func(machine.Tx, machine.Ctx) error) error {
+	return r.store.ViewFinal(func(tx machine.Tx) error {
+		own, ctx, err := r.fsm.View(tx, retention.Name)
 		if err != nil {
 			return err
 		}

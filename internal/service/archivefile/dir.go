@@ -26,7 +26,7 @@ const (
 	DirName   = "archive"       // may be a link to another disk
 	SpoolName = "archive-spool" // holds files until they have their proof and that disk takes them
 
-	unprovenDir = "unproven" // the spool of earlier releases, in the archive directory
+	UnprovenDir = "unproven" // the spool of earlier releases, in the archive directory
 )
 
 // patience is how long the archive disk may take for one operation.
@@ -110,7 +110,7 @@ func (d *Dir) find(logged retention.Logged, erasures []archive.Erasure, use func
 	}
 	plain := PlainName(logged.Segment)
 	if try(d.spool, plain) || // first, because a file moves from here to there
-		try(d.archive, filepath.Join(unprovenDir, plain), Name(d.genesis, logged), plain) ||
+		try(d.archive, filepath.Join(UnprovenDir, plain), Name(d.genesis, logged), plain) ||
 		try(d.archive, d.archive.holding(logged.Key())...) {
 		return nil
 	}
@@ -169,7 +169,7 @@ func (d *Dir) Keep(logged retention.Logged, file *File) (err error) {
 	default:
 		err = fmt.Errorf("%s holds another segment; rename it", filepath.Join(d.archive.path, name))
 	}
-	if unproven := filepath.Join(unprovenDir, plain); err == nil && d.archive.examine(unproven, nil).key == logged.Key() {
+	if unproven := filepath.Join(UnprovenDir, plain); err == nil && d.archive.examine(unproven, nil).key == logged.Key() {
 		err = d.archive.remove(unproven)
 	}
 	if err != nil {

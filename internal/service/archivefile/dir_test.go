@@ -89,7 +89,7 @@ func TestHistoriesHaveDifferentNamesAndARestoreKeepsTheOldOnes(t *testing.T) {
 func TestAFileOfAnotherHistoryIsNeitherUsedNorReplaced(t *testing.T) {
 	t.Parallel()
 	d, logged := In(t.TempDir(), membership.Genesis{}), loggedAs(segment())
-	others := []string{PlainName(1), filepath.Join(unprovenDir, PlainName(1)), Name(d.genesis, logged)}
+	others := []string{PlainName(1), filepath.Join(UnprovenDir, PlainName(1)), Name(d.genesis, logged)}
 	for _, name := range others {
 		place(t, d, name, otherHistory())
 	}
@@ -109,7 +109,7 @@ func TestAFileOfAnotherHistoryIsNeitherUsedNorReplaced(t *testing.T) {
 func TestFilesAreFoundByContentAndThoseOfEarlierReleasesMoveOn(t *testing.T) {
 	t.Parallel()
 	logged := loggedAs(segment())
-	for name, waits := range map[string]bool{PlainName(1): false, "copy" + Extension: false, filepath.Join(unprovenDir, PlainName(1)): true} {
+	for name, waits := range map[string]bool{PlainName(1): false, "copy" + Extension: false, filepath.Join(UnprovenDir, PlainName(1)): true} {
 		d := In(t.TempDir(), membership.Genesis{})
 		path := place(t, d, name, segment())
 		if got := d.Sweep(t.Context(), nil).Waiting[logged.Key()]; got != waits {

@@ -43,7 +43,7 @@ func (d *Dir) Sweep(ctx context.Context, erasures []archive.Erasure) Survey {
 	}
 	s.Unreachable = cmp.Or(
 		s.visit(ctx, d.spool, "", true, erasures),
-		s.visit(ctx, d.archive, unprovenDir, true, erasures),
+		s.visit(ctx, d.archive, UnprovenDir, true, erasures),
 		s.visit(ctx, d.archive, "", false, erasures),
 	)
 	s.Exists = d.archive.do(func() error { _, err := os.Stat(d.archive.path); return err }) == nil

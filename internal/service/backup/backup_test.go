@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"io"
+	"iter"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -27,6 +28,7 @@ type cluster struct {
 	store  *store.Store
 	header Header
 	head   attest.Head
+	files  iter.Seq[[]byte]
 }
 
 func must[T any](v T, err error) T {
@@ -83,7 +85,7 @@ func (c *cluster) file(by string) []byte {
 	snapshot := must(c.store.Snapshot())
 	defer snapshot.Release()
 	var out bytes.Buffer
-	if err := Write(&out, c.header, key(by), snapshot.Stream); err != nil {
+	if err := Write(&out, c.header, key(by), snapshot.Stream, c.files); err != nil {
 		c.Fatal(err)
 	}
 	return out.Bytes()

@@ -1,9 +1,7 @@
 package backup
 
 import (
-	"bufio"
 	"bytes"
-	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -14,6 +12,8 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
@@ -32,13 +32,15 @@ type Verified struct {
 	Operators []string
 	// Recoveries are the links that no quorum signed. The caller decides whether to accept them.
 	Recoveries []proof.Recovery
+	// Archived are the segments that the state has logged, and Needs those whose files the backup lacks.
+	Archived, Needs []retention.Logged
 }
 
-// Verify reads a backup and checks it against the genesis in it, which the caller must
+// Verify reads a backup, which may be compressed, and checks it against the genesis in it, which the caller must
 // compare with one that it trusts. It refuses with bad_backup; other errors are r's.
 func Verify(r io.Reader) (*Verified, error) {
 	source := &watched{Reader: r}
-	v, err := verify(bufio.NewReaderSize(source, 32<<10))
+	v, err := verify(source)
 	if source.err != nil {
 		return nil, source.err
 	}
@@ -64,66 +66,47 @@ func (w *watched) Read(p []byte) (int, error) {
 
 func bad(cause error) error {
 	why := cause.Error()
-	if r, ok := machine.IsRefusal(cause); ok {
+	if r, ok := machine.IsRefusal(cause); ok && r.Code == CodeBadBackup {
+		return cause
+	} else if ok {
 		why = r.Message
 	}
 	return machine.Refuse(CodeBadBackup, "use another copy, or take a new backup with deliberd backup", "not an intact backup: %s", why)
 }
 
-func verify(r *bufio.Reader) (*Verified, error) {
-	header, err := readHeader(r)
+func verify(source io.Reader) (*Verified, error) {
+	r, err := Open(source)
 	if err != nil {
 		return nil, err
 	}
 	v := &Verified{}
-	if err := v.decode(header); err != nil {
+	if err := v.decode(r.header); err != nil {
 		return nil, fmt.Errorf("its header: %w", err)
 	}
 	if err := v.readState(r); err != nil {
 		return nil, err
 	}
-	if err := v.checkSignature(r, header); err != nil {
+	if v.Needs, err = r.Files(v.Archived, func(retention.Logged, *archivefile.File) error { return nil }); err != nil {
+		return nil, err
+	}
+	if err := v.checkSignature(r); err != nil {
 		return nil, err
 	}
 	return v, v.checkLog()
 }
 
-var errShort = errors.New("it ends early")
-
-// readHeader reads up to the state.
-func readHeader(r io.Reader) ([]byte, error) {
-	start := make([]byte, len(magic)+4)
-	n, err := io.ReadFull(r, start)
-	if !bytes.HasPrefix([]byte(magic), start[:min(n, len(magic))]) {
-		return nil, fmt.Errorf("it does not start with %q", strings.TrimSpace(magic))
-	}
-	if err != nil {
-		return nil, errShort
-	}
-	size := int64(binary.BigEndian.Uint32(start[len(magic):]))
-	if size > maxHeader {
-		return nil, fmt.Errorf("its header has %d bytes, more than %d", size, maxHeader)
-	}
-	header, err := io.ReadAll(io.LimitReader(r, size))
-	if err == nil && int64(len(header)) < size {
-		err = errShort
-	}
-	return header, err
-}
-
-// State skips to the state's stream in a backup, and checks nothing else. It refuses with bad_backup.
-func State(r io.Reader) (io.Reader, error) {
-	if _, err := readHeader(r); err != nil {
-		return nil, bad(err)
-	}
-	return r, nil
-}
+// segmentKey begins the keys under which a state has its [retention.Logged].
+const segmentKey = "m" + retention.Name + "\x00s/"
 
 // readState recomputes the decision log. The epoch and the serving node's membership are taken
 // from its leaves, since the rest of the state has only that node's signature.
-func (v *Verified) readState(r *bufio.Reader) (err error) {
+func (v *Verified) readState(r *Reader) (err error) {
 	audit, leaves := fsm.NewAudit(), newLeafScan(v.Header)
 	v.State, err = store.ReadStream(r, func(key, value []byte) error {
+		if bytes.HasPrefix(key, []byte(segmentKey)) {
+			v.Archived = append(v.Archived, retention.Logged{})
+			return json.Unmarshal(value, &v.Archived[len(v.Archived)-1])
+		}
 		leaf, err := audit.Add(key, value)
 		if leaf {
 			leaves.add(value)
@@ -197,7 +180,7 @@ func (s *leafScan) add(text []byte) {
 }
 
 // checkSignature reads the rest of the file.
-func (v *Verified) checkSignature(r io.Reader, header []byte) error {
+func (v *Verified) checkSignature(r *Reader) error {
 	rest, err := io.ReadAll(io.LimitReader(r, maxSignature))
 	if err != nil {
 		return err
@@ -208,7 +191,7 @@ func (v *Verified) checkSignature(r io.Reader, header []byte) error {
 	}
 	key, err := membership.NodeKey(v.Node)
 	if err == nil {
-		err = key.VerifyDetached(signatureTyp, signed(header, v.State), signature)
+		err = key.VerifyDetached(signatureTyp, signed(r.header, v.State, r.archive), signature)
 	}
 	return err
 }

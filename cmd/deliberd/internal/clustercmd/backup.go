@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -24,6 +25,8 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/sys/disk"
@@ -32,12 +35,15 @@ import (
 )
 
 func (a *app) backupCommand() *cobra.Command {
-	var force bool
+	var force, small bool
 	cmd := &cobra.Command{
 		Use:   "backup FILE",
 		Short: "Save the attested state of a running node to a file",
 		Long: `Save the attested state of a running node to FILE, or to standard output if FILE is -.
 The backup is verified as it arrives, and FILE appears only when it is complete.
+
+A backup holds the archive files too. If the node lacks some, or with --without-archive,
+the command lists the files that a restore will need.
 
 A backup holds all decisions and principals, including restricted records, and is not
 encrypted. It holds no private keys: keep the operator's key too, which "deliberd
@@ -48,12 +54,13 @@ The command needs the node's admin token, and connects only to the first node in
 		Example: "  deliberd backup monday.backup\n  deliberd backup - | gzip > monday.backup.gz\n  deliberd backup verify monday.backup --trust data/genesis.json",
 		Args:    cli.Args("FILE"),
 		RunE: func(cmd *cobra.Command, given []string) error {
+			route := backup.Path + "?" + backup.WithArchive + "=" + strconv.FormatBool(!small)
 			if given[0] == "-" {
-				return a.backupToOutput(cmd)
+				return a.backupToOutput(cmd, route)
 			}
 			var v *backup.Verified
 			err := writeWhole(given[0], force, func(w io.Writer) (err error) {
-				v, err = a.download(cmd, w)
+				v, err = a.download(cmd, route, w)
 				return err
 			})
 			if err != nil {
@@ -63,16 +70,17 @@ The command needs the node's admin token, and connects only to the first node in
 		},
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "replace FILE if it exists")
+	cmd.Flags().BoolVar(&small, "without-archive", false, "leave out the archive files, and list them")
 	cmd.AddCommand(a.backupVerify())
 	return cli.AdminFlag(cmd)
 }
 
 // backupToOutput writes the backup to standard output, and its description to standard error.
-func (a *app) backupToOutput(cmd *cobra.Command) error {
+func (a *app) backupToOutput(cmd *cobra.Command, route string) error {
 	if cli.IsTerminal(a.Out) {
 		return &cli.UsageError{Message: "a backup is binary, and standard output is a terminal", Fix: "redirect it, or name a file"}
 	}
-	v, err := a.download(cmd, a.Export())
+	v, err := a.download(cmd, route, a.Export())
 	if err != nil {
 		return err
 	}
@@ -81,7 +89,7 @@ func (a *app) backupToOutput(cmd *cobra.Command) error {
 }
 
 // download copies the first node's backup to w and verifies it on the way.
-func (a *app) download(cmd *cobra.Command, w io.Writer) (*backup.Verified, error) {
+func (a *app) download(cmd *cobra.Command, route string, w io.Writer) (*backup.Verified, error) {
 	if len(a.Cfg.Node) == 0 {
 		return nil, cli.Usage("no node is named: add --node URL")
 	}
@@ -94,7 +102,7 @@ func (a *app) download(cmd *cobra.Command, w io.Writer) (*backup.Verified, error
 	silent := machine.Refuse(api.CodeTimeout, "use another node, or raise --timeout", "%s sent nothing for %s", a.Cfg.Node[0], a.Timeout)
 	watchdog := time.AfterFunc(a.Timeout, func() { cancel(silent) })
 	defer watchdog.Stop()
-	body, err := a.request(ctx, http.MethodGet, a.Cfg.Node[0], backup.Path, token, nil)
+	body, err := a.request(ctx, http.MethodGet, a.Cfg.Node[0], route, token, nil)
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
@@ -174,7 +182,7 @@ func writeWhole(path string, replace bool, write func(io.Writer) error) error {
 }
 
 func (a *app) backupVerify() *cobra.Command {
-	var trusted string
+	var trusted, dir string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Verify a backup offline",
@@ -182,19 +190,58 @@ func (a *app) backupVerify() *cobra.Command {
 quorum of voters signed the decision log in it, and that the member node that served it
 signed the whole file. The state outside the log has only that node's signature.
 
+FILE may be compressed with gzip or zstd. The command lists the archive files that the
+backup needs and does not hold; with --archive, it fails unless DIR has them all.
+
 Without --trust, compare the printed cluster ID with one that you know.`,
-		Example: "  deliberd backup verify monday.backup --trust genesis.json\n  gunzip < monday.backup.gz | deliberd backup verify -",
+		Example: "  deliberd backup verify monday.backup --trust genesis.json\n  deliberd backup verify small.backup.gz --archive data/archive",
 		Args:    cli.Args("FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {
 			v, err := a.verifyBackup(given[0], trusted)
+			if err == nil && dir != "" {
+				err = checkNeeds(v, dir)
+			}
 			if err != nil {
 				return err
+			} else if dir != "" {
+				defer fmt.Fprintf(a.Err, "%s has every archive file that the backup needs\n", dir)
 			}
 			return a.showBackup(v, "verified", given[0])
 		},
 	}
 	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file of the cluster")
+	cmd.Flags().StringVar(&dir, "archive", "", "directory that must hold the archive files that the backup needs")
 	return cmd
+}
+
+// checkNeeds refuses unless a directory has, under any names, the files that a backup needs.
+func checkNeeds(v *backup.Verified, dir string) error {
+	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+		return cli.Usage("--archive %s is not a directory", dir)
+	}
+	names, _ := archivesAt(dir) // what cannot be read is missing
+	unproven, _ := archivesAt(filepath.Join(dir, archivefile.UnprovenDir))
+	has := map[string]bool{}
+	for _, name := range append(names, unproven...) {
+		if f, err := readArchive(name); err == nil {
+			has[f.Segment.Describe().Key()] = true
+		}
+	}
+	lacking := *v
+	lacking.Needs = slices.DeleteFunc(slices.Clone(v.Needs), func(l retention.Logged) bool { return has[l.Key()] })
+	if len(lacking.Needs) > 0 {
+		return machine.Refuse(archivefile.CodeMissing, "copy them there from archive/ or "+archivefile.SpoolName+"/ of a node, or from storage",
+			"the backup needs archive files that are missing or damaged in %s: %s", dir, strings.Join(neededFiles(&lacking), ", "))
+	}
+	return nil
+}
+
+func neededFiles(v *backup.Verified) []string {
+	names := []string{}
+	for _, l := range v.Needs {
+		names = append(names, archivefile.Name(v.Genesis, l))
+	}
+	return names
 }
 
 // verifyBackup verifies a file, and that it is of the trusted genesis if one is named.
@@ -247,21 +294,29 @@ type BackupView struct {
 	State    string               `json:"state"`
 	Node     string               `json:"node"`
 	Stale    bool                 `json:"stale"`
+	Archived int                  `json:"archive_files"` // that the backup holds
+	Needs    []string             `json:"needs"`         // the archive files that it does not
 }
 
 func (a *app) showBackup(v *backup.Verified, done, file string) error {
 	s := BackupView{File: file, Cluster: v.Head.Genesis, Name: v.Genesis.Name, Restores: v.Genesis.Restores, Seq: v.Head.Seq, StampMS: v.Head.Stamp,
-		Size: v.Head.Size, Root: v.Head.Root, Signers: v.Signers, Faults: v.Faults, State: hex.EncodeToString(v.State[:]), Node: v.Node, Stale: v.Stale}
+		Size: v.Head.Size, Root: v.Head.Root, Signers: v.Signers, Faults: v.Faults, State: hex.EncodeToString(v.State[:]), Node: v.Node, Stale: v.Stale,
+		Archived: len(v.Archived) - len(v.Needs), Needs: neededFiles(v)}
 	a.warnOfBackup(v)
 	return a.Show(s, func(w io.Writer) {
 		cli.Facts(w, done, file, "cluster", s.Cluster, "name", s.Name, "restored", cli.RestoresText(s.Restores), "last entry", fmt.Sprintf("%d at %s", s.Seq, cli.Stamp(s.StampMS)),
-			"log", fmt.Sprintf("size %d, root %s", s.Size, s.Root), "log signed by", fmt.Sprintf("a quorum of voters (%d)", s.Signers), "state signed by", "node "+s.Node)
+			"log", fmt.Sprintf("size %d, root %s", s.Size, s.Root), "log signed by", fmt.Sprintf("a quorum of voters (%d)", s.Signers), "state signed by", "node "+s.Node,
+			"archive", fmt.Sprintf("holds %d of %s", s.Archived, cli.Counted(len(v.Archived), "file")))
 	})
 }
 
 func (a *app) warnOfBackup(v *backup.Verified) {
 	if v.Stale {
 		fmt.Fprintln(a.Err, "warning: the node could not confirm that it was up to date; other nodes may have had later decisions")
+	}
+	if len(v.Needs) > 0 {
+		fmt.Fprintf(a.Err, "warning: the backup does not hold these archive files; keep them, and copy them into archive/ of a restored node's data directory:\n  %s\n", strings.Join(neededFiles(v), "\n  "))
+		fmt.Fprintf(a.Err, "a file that an earlier release wrote has only its number as its name, such as %s\n", archivefile.PlainName(v.Needs[0].Segment))
 	}
 	for _, r := range v.Recoveries {
 		fmt.Fprintf(a.Err, "warning: epoch %d was opened by recovery %s, signed by %s\n", r.Epoch, r.Hash, cli.Visible(r.Signers()))

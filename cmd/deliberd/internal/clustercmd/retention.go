@@ -1,12 +1,14 @@
 package clustercmd
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
@@ -97,7 +99,7 @@ func retentionText(afterMS int64) string {
 }
 
 func (a *app) retentionStatus() *cobra.Command {
-	return cli.Asks(a.App, retention.QueryStatus, "status", "  deliberd retention status --as ops",
+	cmd := cli.Asks(a.App, retention.QueryStatus, "status", "  deliberd retention status --as ops",
 		func([]string) (retention.StatusParams, error) { return retention.StatusParams{}, nil },
 		func(s retention.Status) {
 			cli.Facts(a.Out, "retention", retentionText(s.AfterMS), "archived", cli.Counted(s.Decisions, "decision")+" in "+cli.Counted(s.Segments, "file"))
@@ -111,4 +113,21 @@ func (a *app) retentionStatus() *cobra.Command {
 			}
 			cli.Table(a.Out, "nothing is erased", []string{"ERASURE", "KIND", "ID", "APPROVED", "STATE"}, rows)
 		})
+	cmd.PostRunE = func(cmd *cobra.Command, _ []string) error { return a.Call(cmd, a.printArchiveProblems) }
+	return cmd
+}
+
+// printArchiveProblems adds what only the node knows: which of its files are unwritten or missing.
+func (a *app) printArchiveProblems(ctx context.Context, c *client.Client) error {
+	w := a.Out
+	if a.JSON {
+		w = a.Err
+	}
+	st, err := c.Status(ctx)
+	for _, p := range st.Problems {
+		if strings.HasPrefix(p.Code, "archive_") {
+			fmt.Fprintf(w, "problem at this node (%s): %s\n  fix: %s\n", p.Code, cli.Visible(p.Message), cli.Visible(p.Fix))
+		}
+	}
+	return err
 }

@@ -2,6 +2,7 @@ package deliberatic
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
@@ -218,6 +219,27 @@ func (b *StandingBody) given(action string) (*Standing, error) {
 // covers reports whether a standing confirmation accepts this winner now.
 func (st *Standing) covers(winner, answerHash string, now Stamp) bool {
 	return st != nil && now < st.Expires && (slices.Contains(st.Winners, winner) || slices.Contains(st.Answers, answerHash))
+}
+
+// dropStanding ends the standing confirmations of open rounds that had expired by a time, which
+// is about to come again.
+func (b book) dropStanding(expired Stamp) error {
+	var rounds []string
+	err := machine.Each(b.tx, string(deadlines), "", func(rest string, _ []byte) (bool, error) {
+		rounds = append(rounds, rest[8:]) // after the deadline
+		return true, nil
+	})
+	for _, round := range rounds {
+		members, failed := b.members(round)
+		for _, m := range members {
+			if m.Standing != nil && m.Standing.Expires <= expired {
+				m.Standing.Expires = 0
+				failed = errors.Join(failed, b.saveMember(round, m))
+			}
+		}
+		err = errors.Join(err, failed)
+	}
+	return err
 }
 
 // useStanding turns the standing confirmations that cover the winner into

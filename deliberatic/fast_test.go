@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/rules/clock"
+	"github.com/deliberd/deliberd/machine"
 )
 
 func TestAClearRoundIsConfirmedByAMajority(t *testing.T) {
@@ -79,6 +81,24 @@ func TestAStandingConfirmationCountsForItsWinnerUntilItExpires(t *testing.T) {
 		}
 	}
 	r.phase(round, deliberatic.PhaseFast)
+}
+
+func TestAStandingConfirmationStaysExpiredWhenTimeIsSetBack(t *testing.T) {
+	r := newRig(t)
+	round := r.open(nil)
+	winner := r.position("ann", round, "yes", 0.9)
+	r.position("bob", round, "no", 0.3)
+	r.do("cid", "confirm", obj{"round": round, "standing": obj{"winners": []string{winner}, "expires_ms": int64(r.Now) + 500}})
+	r.do("dan", "confirm", obj{"round": round, "standing": obj{"winners": []string{winner}, "expires_ms": int64(r.Now) + 501}})
+	if err := r.Hear(machine.Event{Type: clock.SetBackEvent, Data: clock.SetBack{From: r.Now + 500, To: r.Now}}); err != nil {
+		t.Fatal(err)
+	}
+	r.done(round, agents...)
+	for _, m := range r.view(round).Members {
+		if counted := m.Vote != nil; counted != (m.Agent == "dan") {
+			t.Errorf("%s: vote %+v", m.Agent, m.Vote)
+		}
+	}
 }
 
 func TestAMajorityThatRejectsIsObeyed(t *testing.T) {

@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -132,11 +133,13 @@ func (s *step) expire(id string) error {
 // may wait, so this only says that they are due. An operator that is retired or
 // re-keyed loses its votes on the constitution.
 func (m *Machine) React(tx machine.Tx, _ machine.Ctx, e machine.Event) ([]machine.Event, error) {
-	switch operator := e.Data.(type) {
+	switch data := e.Data.(type) {
+	case clock.SetBack:
+		return nil, book{tx}.dropStanding(data.From)
 	case roster.Retire:
-		return nil, dropVotes(tx, operator.ID)
+		return nil, dropVotes(tx, data.ID)
 	case roster.Rekey:
-		return nil, dropVotes(tx, operator.ID)
+		return nil, dropVotes(tx, data.ID)
 	}
 	if e.Type != machine.EpochEvent {
 		return nil, nil

@@ -63,8 +63,8 @@ func (f *FSM) Apply(tx machine.Tx, p *Prepared) (Outcome, error) {
 	run.tail, run.records = t, make([]Record, 1, 1+len(p.items)) // the first is the entry's own
 	data := EntryData{Entry: hashEntry(p.raw), Actions: len(p.items)}
 	if data.Code = run.accepts(p); data.Code == "" {
-		if p.entry.Stamp > run.head.Stamp {
-			run.head.Stamp = p.entry.Stamp
+		if err := run.advance(p.entry.Stamp); err != nil {
+			return Outcome{}, err
 		}
 		if err := run.entry(p); err != nil {
 			return Outcome{}, err
@@ -269,7 +269,7 @@ func (r *run) action(it *prepared) (Answer, error) {
 	if answer, seen, err := earlier(r.top, r.tail.buffer, it.verified); err != nil || seen {
 		return answer, err
 	}
-	if refusal := r.f.inWindow(it.action().ID, r.head.Stamp); refusal != nil {
+	if refusal := r.f.inWindow(it.action().ID, r.head); refusal != nil {
 		return Answer{Refusal: refusal}, nil
 	}
 	if refusal, err := r.ledger.charge(it.action().Actor, it.read.Size(), r.head.Stamp); err != nil || refusal != nil {

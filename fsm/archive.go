@@ -47,8 +47,12 @@ func (f *FSM) ending(eventType string) int {
 
 // NextEnd implements archive.State.
 func (w world) NextEnd(from uint64) (leaf archive.Leaf, ok bool, err error) {
+	setBacks, err := w.setBacks()
+	if err != nil {
+		return leaf, false, err
+	}
 	err = Records(w.tx, from, func(r Record) (bool, error) {
-		leaf, ok = archive.Leaf{Index: r.Index, Stamp: r.Stamp}, w.Ends(r.Type) || r.Index+1 >= from+segmentLeaves
+		leaf, ok = archive.Leaf{Index: r.Index, Stamp: setBacks.Latest(r.Index, r.Stamp)}, w.Ends(r.Type) || r.Index+1 >= from+segmentLeaves
 		return !ok, nil
 	})
 	return leaf, ok, err
@@ -72,7 +76,7 @@ type storedLeaf struct {
 
 // Archive implements archive.State.
 func (w world) Archive(number, from, to uint64, until machine.Stamp) (*archive.Archived, error) {
-	leaves, err := oldLeaves(w.tx, from, min(to, from+segmentLeaves), until)
+	leaves, err := w.oldLeaves(from, min(to, from+segmentLeaves), until)
 	if err != nil {
 		return nil, err
 	}
@@ -96,11 +100,15 @@ func (w world) Archive(number, from, to uint64, until machine.Stamp) (*archive.A
 }
 
 // oldLeaves reads the leaves in [from, to) up to a timestamp, within the bytes of a segment.
-func oldLeaves(tx machine.Tx, from, to uint64, until machine.Stamp) (leaves []storedLeaf, err error) {
+func (w world) oldLeaves(from, to uint64, until machine.Stamp) (leaves []storedLeaf, err error) {
+	setBacks, err := w.setBacks()
+	if err != nil {
+		return nil, err
+	}
 	size := 0
-	err = tx.Range(seqKey(nsRecord, from), seqKey(nsRecord, to), func(_, text []byte) (bool, error) {
+	err = w.tx.Range(seqKey(nsRecord, from), seqKey(nsRecord, to), func(_, text []byte) (bool, error) {
 		leaf := storedLeaf{text: bytes.Clone(text)}
-		if err := json.Unmarshal(text, &leaf.Record); err != nil || leaf.Stamp > until {
+		if err := json.Unmarshal(text, &leaf.Record); err != nil || setBacks.Latest(leaf.Index, leaf.Stamp) > until {
 			return false, err
 		}
 		leaves, size = append(leaves, leaf), size+len(text)
@@ -131,7 +139,7 @@ func (w world) moveDecision(r Record, segment uint64, until machine.Stamp) ([]by
 	}
 	own := w.f.scope(w.tx, at)
 	ended, err := w.f.hooks[at].Ended(own, r.Subject)
-	if _, refused := machine.IsRefusal(err); refused || err == nil && ended.At > until {
+	if _, refused := machine.IsRefusal(err); refused || err == nil && ended.At > max(until, r.Stamp) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err

@@ -162,6 +162,9 @@ type Head struct {
 	Stamp      machine.Stamp `json:"stamp_ms"`
 	Size       uint64        `json:"size"` // leaves of the decision log
 	Root       string        `json:"root"` // of the decision log, hex
+	// Forgotten is the time of the latest id whose response may no longer be kept. Such ids are
+	// refused, also after cluster time was set back. It is 0 before version 3.
+	Forgotten machine.Stamp `json:"forgotten_ms,omitempty"`
 }
 
 var headKey = []byte{nsHead}

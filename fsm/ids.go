@@ -11,6 +11,7 @@ import (
 
 	"github.com/oklog/ulid/v2"
 
+	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -52,7 +53,7 @@ func (f *FSM) Answered(tx machine.Tx, v machine.Verified) (answer Answer, ok boo
 	if err != nil {
 		return Answer{}, false, err
 	}
-	refusal := f.inWindow(v.Action().ID, head.Stamp)
+	refusal := f.inWindow(v.Action().ID, head)
 	if refusal == nil || refusal.Code == machine.CodeIDFromFuture { // the next entry may be much later than the last
 		return Answer{}, false, nil
 	}
@@ -102,14 +103,17 @@ func (r *run) keep(v *machine.Verified, answer Answer) (err error) {
 }
 
 // inWindow refuses an id whose time is outside the replicated window.
-func (f *FSM) inWindow(id string, now machine.Stamp) *machine.Refusal {
+func (f *FSM) inWindow(id string, head Head) *machine.Refusal {
 	parsed, err := ulid.ParseStrict(id)
 	if err != nil {
 		return machine.Refuse(machine.CodeMalformed, "make the id with a ULID library", "id is not a ULID")
 	}
-	at := machine.Stamp(parsed.Time())
+	at, now := machine.Stamp(parsed.Time()), head.Stamp
 	if at < now-f.window {
 		return machine.Refuse(machine.CodeIDTooOld, "make a new id and check the sender's clock", "the id's time is %d ms before the cluster's", now-at).With("now_ms", now)
+	}
+	if head.Forgotten > nothingForgotten && at <= head.Forgotten {
+		return machine.Refuse(machine.CodeIDTooOld, "make a new id", "the id is from before cluster time was set back").With("now_ms", now)
 	}
 	if at > now+f.future {
 		return machine.Refuse(machine.CodeIDFromFuture, "make a new id and check the sender's clock", "the id's time is %d ms ahead of the cluster's", at-now).With("now_ms", now)
@@ -134,8 +138,8 @@ func (r *run) prune(limit int) error {
 	}
 	var old [][]byte
 	r.tail.oldest = "\xff"
-	err := tx.Range([]byte{nsID}, []byte{nsID + 1}, func(k, _ []byte) (bool, error) {
-		if len(old) == limit || string(k[1:]) >= lowest {
+	err := tx.Range([]byte{nsID}, []byte{nsID + 1}, func(k, kept []byte) (bool, error) {
+		if len(old) == limit || string(k[1:]) >= lowest || r.version >= clock.Since && seqOfKept(kept)+r.f.keptEntries() > r.head.Seq {
 			r.tail.oldest = string(k[1:])
 			return false, nil
 		}
@@ -150,7 +154,25 @@ func (r *run) prune(limit int) error {
 			return err
 		}
 	}
+	if len(old) > 0 && r.version >= clock.Since {
+		last, err := ulid.Parse(string(old[len(old)-1][1:][:ulid.EncodedSize]))
+		r.head.Forgotten = max(r.head.Forgotten, machine.Stamp(last.Time()))
+		return err
+	}
 	return nil
+}
+
+// keptEntries is for how many entries a response is kept even outside the window. The window
+// may have moved because the clocks are ahead, and time cannot go back beyond a forgotten id.
+// The default window gives 20,000.
+func (f *FSM) keptEntries() uint64 { return uint64(f.window / 180) }
+
+// seqOfKept reads the entry of an encoded [Kept], which ends with that and the timestamp.
+func seqOfKept(text []byte) uint64 {
+	const name = `"seq":`
+	digits, _, _ := bytes.Cut(text[bytes.LastIndex(text, []byte(name))+len(name):], []byte(","))
+	seq, _ := strconv.ParseUint(string(digits), 10, 64) // 0 lets it go
+	return seq
 }
 
 // encodeIn is [json.Marshal] that may use the memory of buffer, quick for an accepted action. Its result is canonical JSON,

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/ucd"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -40,14 +41,19 @@ func (w world) accountOf(id string, p machine.Principal, buffer []byte) (*Accoun
 		return nil, err
 	}
 	a := &Account{ID: id, Quota: p.QuotaOf()}
-	if len(raw) == 24 {
-		a.Usage = machine.Usage{
-			Actions: int64(binary.BigEndian.Uint64(raw)), Bytes: int64(binary.BigEndian.Uint64(raw[8:])), Open: int64(binary.BigEndian.Uint64(raw[16:])),
-		}
-	} else if raw != nil {
-		return nil, ucd.Errorf("local state is corrupt: the account of %q has %d bytes", id, len(raw))
+	if raw != nil {
+		a.Usage, err = decodeUsage(id, raw)
 	}
-	return a, nil
+	return a, err
+}
+
+func decodeUsage(id string, raw []byte) (machine.Usage, error) {
+	if len(raw) != 24 {
+		return machine.Usage{}, ucd.Errorf("local state is corrupt: the account of %q has %d bytes", id, len(raw))
+	}
+	return machine.Usage{
+		Actions: int64(binary.BigEndian.Uint64(raw)), Bytes: int64(binary.BigEndian.Uint64(raw[8:])), Open: int64(binary.BigEndian.Uint64(raw[16:])),
+	}, nil
 }
 
 // Accounts are those that an actor's next action will be charged to, as they
@@ -191,6 +197,21 @@ func (l *ledger) count(e machine.Event) error {
 	}
 	for _, a := range ended {
 		a.Open = max(0, a.Open-1)
+	}
+	return err
+}
+
+// setAccountsBack moves the accounts with cluster time, so that each keeps the room that it had.
+func setAccountsBack(tx machine.Tx, by machine.Stamp) error {
+	var moved []archive.Pair
+	err := tx.Range([]byte{nsAccount}, []byte{nsAccount + 1}, func(key, raw []byte) (bool, error) {
+		u, err := decodeUsage(string(key[1:]), raw)
+		u.Actions, u.Bytes = u.Actions-int64(by)*1000, u.Bytes-int64(by)*1000
+		moved = append(moved, archive.Pair{Key: slices.Clone(key), Value: (&Account{Usage: u}).appendTo(nil)})
+		return true, err
+	})
+	for _, p := range moved {
+		err = errors.Join(err, tx.Put(p.Key, p.Value))
 	}
 	return err
 }

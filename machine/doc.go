@@ -31,5 +31,6 @@ type Action = sign.Action
 type Verified = sign.Verified
 
 // Stamp is replicated time: milliseconds since the Unix epoch as the log's
-// entries carry them. It never goes back.
+// entries carry them. It goes back only from version 3 on, when the voters' clocks were ahead
+// and have been corrected. Nothing is due then, and machines hear the event clock.set_back.
 type Stamp int64

@@ -54,15 +54,27 @@ type Usage struct {
 // Charge takes one action of so many bytes. When a bucket lacks room it takes
 // nothing and says how many milliseconds to wait.
 func (u *Usage) Charge(q Quota, size int, now Stamp) (wait int64) {
-	at := int64(now) * 1000
-	actions := max(u.Actions, at) + hour/q.Actions
-	bytes := max(u.Bytes, at) + int64(size)*hour/q.Bytes
+	at, held := int64(now)*1000, u.at(now)
+	actions := max(held.Actions, at) + hour/q.Actions
+	bytes := max(held.Bytes, at) + int64(size)*hour/q.Bytes
 	if over := max(actions, bytes) - at - hour; over > 0 {
 		return (over + 999) / 1000
 	}
 	u.Actions, u.Bytes = actions, bytes
 	return 0
 }
+
+// at is the usage at a moment. What was charged before the time was set back by more than
+// an hour would block its sender until then, and is forgotten.
+func (u Usage) at(now Stamp) Usage {
+	if max(u.Actions, u.Bytes) > int64(now)*1000+hour+setBackSlack {
+		return Usage{Open: u.Open}
+	}
+	return u
+}
+
+// setBackSlack covers a node's own charges by a clock that differs from cluster time.
+const setBackSlack = 60_000_000 // µs
 
 // Used is how much of a quota is used up at one moment.
 type Used struct {
@@ -73,6 +85,7 @@ type Used struct {
 
 // Of says how much of a quota is used up at a moment.
 func (u Usage) Of(q Quota, now Stamp) Used {
+	u = u.at(now)
 	part := func(full, quota int64) int64 {
 		missing := min(max(0, full-int64(now)*1000), hour)
 		hi, lo := bits.Mul64(uint64(missing), uint64(quota))

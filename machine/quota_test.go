@@ -24,3 +24,15 @@ func TestWhoHasNoQuotaOfHisOwnHasThatOfHisKind(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatWasChargedFarInTheFutureBlocksNobody(t *testing.T) {
+	const hour = 3_600_000
+	var u machine.Usage
+	u.Charge(machine.PrincipalQuota, 100, 9*hour)
+	if used := u.Of(machine.PrincipalQuota, hour); used.Actions != 0 {
+		t.Errorf("used: %+v", used)
+	}
+	if wait := u.Charge(machine.PrincipalQuota, 100, hour); wait != 0 || u.Of(machine.PrincipalQuota, hour).Actions != 1 {
+		t.Errorf("wait %d ms, then %+v", wait, u)
+	}
+}

@@ -40,7 +40,7 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 	}
 	leave, submitted := func(bool) {}, false
 	defer func() { leave(submitted) }()
-	return n.answer(ctx, text, func() (orderedAnswer, error) {
+	answer, err := n.answer(ctx, text, func() (orderedAnswer, error) {
 		before, ok, err := n.admission.admit(ctx, u)
 		if ok || err != nil {
 			before.Repeated = true
@@ -62,6 +62,7 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 		answer.Repeated = false
 		return answer, err
 	})
+	return answer, n.explainOldID(err)
 }
 
 // answer runs submit, which orders text, and returns its answer as final as ctx wants it.

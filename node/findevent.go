@@ -20,31 +20,37 @@ func (n *Node) findEvent(ctx context.Context, reader string, want api.Wanted) (l
 	}
 	err = n.archives.read(n.store.ViewFinal, func(tx machine.Tx) error {
 		leaf = nil
-		from, err := leaves.Since(tx, want.SinceMS)
-		if err != nil {
-			return err
+		starts, err := leaves.Since(n.fsm, tx, want.SinceMS)
+		for i := 0; i < len(starts) && err == nil && leaf == nil; i++ {
+			leaf, err = n.scanFor(tx, reader, want, starts[i])
 		}
-		var seq uint64
-		return fsm.Records(tx, from, func(r fsm.Record) (bool, error) {
-			if leaf != nil && r.Seq != seq || r.Index >= from+maxEventScan {
-				return false, nil
-			}
-			if err := r.Archived(); err != nil {
-				return false, err
-			}
-			if r.Type != want.Type || r.Subject != want.Subject {
-				return true, nil
-			}
-			readable, err := n.fsm.MayRead(tx, reader, r)
-			if readable {
-				leaf, seq = &r.Index, r.Seq
-			}
-			return true, err
-		})
+		return err
 	})
 	if err == nil && leaf == nil {
 		err = machine.Refuse(machine.CodeNotFound, "give the event's time as since_ms, or its leaf",
 			"there is no such event that you may read in the %d leaves from that time", maxEventScan)
 	}
+	return leaf, err
+}
+
+// scanFor is findEvent from one leaf on; leaf is nil if nothing matches.
+func (n *Node) scanFor(tx machine.Tx, reader string, want api.Wanted, from uint64) (leaf *uint64, err error) {
+	var seq uint64
+	err = fsm.Records(tx, from, func(r fsm.Record) (bool, error) {
+		if leaf != nil && r.Seq != seq || r.Index >= from+maxEventScan {
+			return false, nil
+		}
+		if err := r.Archived(); err != nil {
+			return false, err
+		}
+		if r.Type != want.Type || r.Subject != want.Subject {
+			return true, nil
+		}
+		readable, err := n.fsm.MayRead(tx, reader, r)
+		if readable {
+			leaf, seq = &r.Index, r.Seq
+		}
+		return true, err
+	})
 	return leaf, err
 }

@@ -21,6 +21,7 @@ func (n *Node) problems() []api.Problem {
 	return slices.Concat(
 		n.servingProblems(),
 		n.archiveProblems(),
+		n.clockProblems(),
 	)
 }
 

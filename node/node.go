@@ -90,6 +90,8 @@ type Node struct {
 	duty       chan struct{}
 	repair     repair
 
+	timeObstacle atomic.Value // why cluster time cannot be set back, as advice
+
 	attestation *attestation
 	admission   *admission
 	writes      *writeLimits
@@ -265,6 +267,7 @@ func (n *Node) openPath() (err error) {
 		OnRemoved:     func() { n.fail(removedRefusal()) },
 		Version:       buildinfo.Read().Version,
 		Clock:         n.cfg.now,
+		RawStamps:     true,
 		Timing:        n.cfg.Timing,
 		Logger:        n.log,
 	})
@@ -355,7 +358,10 @@ func (n *Node) hearBFT(from string, frame []byte) error {
 }
 
 // background is a node's own work beside the doors; each ends with ctx.
-var background = []func(n *Node, ctx context.Context){(*Node).duties, (*Node).discover, (*Node).tendRepair, (*Node).observe, (*Node).retain, (*Node).tendArchive, (*Node).swapOrigins, func(n *Node, ctx context.Context) { n.finality.Run(ctx) }}
+var background = []func(n *Node, ctx context.Context){
+	(*Node).duties, (*Node).discover, (*Node).tendRepair, (*Node).observe, (*Node).retain, (*Node).tendArchive, (*Node).correctTime, (*Node).swapOrigins,
+	func(n *Node, ctx context.Context) { n.finality.Run(ctx) },
+}
 
 // serve opens the doors and begins the background work.
 func (n *Node) serve() error {
@@ -531,12 +537,6 @@ func (n *Node) Cut(peer string) { n.current().host.Cut(peer) }
 
 // Heal ends a Cut.
 func (n *Node) Heal(peer string) { n.current().host.Heal(peer) }
-
-func (n *Node) newID() string {
-	n.idMu.Lock()
-	defer n.idMu.Unlock()
-	return ulid.MustNew(ulid.Timestamp(n.cfg.Clock()), n.ids).String()
-}
 
 // short is the end of a peer id, which tells nodes apart in logs.
 func short(id string) string {

@@ -110,6 +110,9 @@ type Config struct {
 	Epoch func() uint64
 	// Clock is wall time for stamps; nil: the system's.
 	Clock func() machine.Stamp
+	// RawStamps gives each entry the leader's clock even if that is before the last entry's
+	// time. The Applier then decides whether time goes back.
+	RawStamps bool
 	// Members lists peers to catch up from and to send actions to while this
 	// node runs no raft; nil: only those in raft's configuration.
 	Members func() []string

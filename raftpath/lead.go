@@ -60,6 +60,9 @@ type proposer struct {
 // the next goes to disk.
 const maxFlights = 2
 
+// longestSleep bounds the wait for a deadline: timers do not count the time that a machine sleeps.
+const longestSleep = time.Second
+
 // tickAgain is the pause before a tick that follows one which changed nothing.
 const tickAgain = 100 * time.Millisecond
 
@@ -220,7 +223,9 @@ func (q *proposer) serve(ctx context.Context) {
 		case <-tick.C:
 			due = true
 		case q.settled = <-q.landed:
-			q.flights--
+			if q.flights--; q.flights == 0 {
+				_, q.last = q.x.p.Applied() // the Applier may have set it back
+			}
 		}
 		if due && q.flights == 0 {
 			due = q.due()
@@ -323,7 +328,7 @@ func (q *proposer) untilDue() time.Duration {
 	if !ok {
 		return time.Hour
 	}
-	wait := time.Duration(min(max(int64(at-q.now()), 0), int64(time.Hour/time.Millisecond))) * time.Millisecond
+	wait := time.Duration(min(max(int64(at-q.now()), 0), longestSleep.Milliseconds())) * time.Millisecond
 	if q.ticking && !q.settled && at <= q.last {
 		return max(wait, tickAgain) // the tick left it due: do not spin
 	}
@@ -342,6 +347,9 @@ func (q *proposer) launch(tick bool) {
 			continue
 		}
 		stamp := q.now()
+		if q.x.p.cfg.RawStamps {
+			stamp = q.x.p.cfg.Clock()
+		}
 		if careful && len(batch) > 0 {
 			batch = q.sift(batch, stamp)
 			tick = tick || millis(stamp-q.last) >= time.Second // voters check refusals against the last entry's time
@@ -351,8 +359,8 @@ func (q *proposer) launch(tick bool) {
 			return
 		}
 		q.ticking = len(batch) == 0
-		q.last, tick = stamp, false
-		future := q.x.propose(batch, q.last)
+		q.last, tick = max(q.last, stamp), false
+		future := q.x.propose(batch, stamp)
 		q.flights++
 		go func() {
 			q.landed <- q.land(future, batch)

@@ -238,7 +238,7 @@ func TestVersion(t *testing.T) {
 
 func TestAdviceNamesCommandsAndNotMethods(t *testing.T) {
 	// Methods without a command of their own: what nodes say among themselves, and what only programs ask for.
-	without := []string{"membership.announce", "membership.genesis", "membership.invitations", "membership.ready", "membership.recover", "registry.delegate", "registry.dependents", "registry.enrol", "retention.purged", "deliberatic.certify", "gate.report", "webhook.delivered", "webhook.key"}
+	without := []string{"clock.report", "membership.announce", "membership.genesis", "membership.invitations", "membership.ready", "membership.recover", "registry.delegate", "registry.dependents", "registry.enrol", "retention.purged", "deliberatic.certify", "gate.report", "webhook.delivered", "webhook.key"}
 	a := &app{&cli.App{}}
 	a.root()
 	named := a.Commands

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"sync"
 
+	timeback "github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -80,6 +81,9 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 		err := s.restored()
 		return s.Events, err
+	}
+	if b, ok := e.Data.(timeback.SetBack); ok {
+		return nil, setHeldBack(tx, b.From-b.To)
 	}
 	if e.Type != machine.EpochEvent {
 		return nil, nil

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -87,6 +88,21 @@ func (s *step) redacted(m incoming) error {
 // unhold forgets what the node has held of a sender.
 func (s *step) unhold(m incoming) error {
 	return s.Delete([]byte(heldKey(m.CoalitionID, m.from, s.Actor)))
+}
+
+// setHeldBack moves the held messages with cluster time, so that none is asked about again.
+func setHeldBack(tx machine.Tx, by machine.Stamp) error {
+	var keys []string
+	var held []*heldRecord
+	err := machine.EachRecord(tx, prefixHeld, "", func(rest string, h *heldRecord) (bool, error) {
+		keys, held = append(keys, prefixHeld+rest), append(held, h)
+		return true, nil
+	})
+	for i, h := range held {
+		h.Since -= by
+		err = errors.Join(err, machine.Save(tx, keys[i], h))
+	}
+	return err
 }
 
 // redact notes that a voter's Steward redacts a message that another node holds.

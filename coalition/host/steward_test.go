@@ -7,6 +7,8 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/steward"
+	"github.com/deliberd/deliberd/internal/rules/clock"
+	"github.com/deliberd/deliberd/machine"
 )
 
 func TestTheVerdictOfAnExternalStewardHolds(t *testing.T) {
@@ -59,6 +61,21 @@ func (w *world) held(paths ...string) host.Redact {
 		w.T.Fatalf("%+v, %v", all, err)
 	}
 	return host.Redact{Coalition: all[0].Coalition, Participant: all[0].Participant, Node: all[0].Node, Digest: all[0].Message.Digest(), Redact: paths}
+}
+
+func TestAHeldMessageIsNotAskedAboutAgainAfterTimeIsSetBack(t *testing.T) {
+	w, id := room(t)
+	p := w.person("p2")
+	b := w.say(p, w.envelope(p, id, everybody), hello)
+	b.Verdict = blanked("payload.content")
+	w.judges(host.CodeAwaitsStewards, w.nodes[0], b)
+	w.held()
+	if err := w.Hear(machine.Event{Type: clock.SetBackEvent, Data: clock.SetBack{From: w.Now + host.HeldFor, To: w.Now}}); err != nil {
+		t.Fatal(err)
+	}
+	if left, err := w.read().Held(9); len(left) > 0 || err != nil {
+		t.Errorf("%+v, %v", left, err)
+	}
 }
 
 func TestOneNodeAloneRedactsNothing(t *testing.T) {

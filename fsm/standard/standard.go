@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
@@ -28,7 +29,7 @@ import (
 // react to each other.
 func Machines() []machine.Machine {
 	// Retention is first, so what it does by time comes before any decision that ends in the same entry.
-	return []machine.Machine{retention.New(), membership.New(), registry.New(), acp.New(), agora.New(), bounce.New(), deliberatic.New(), host.New(), webhook.New(), takeover.New()}
+	return []machine.Machine{retention.New(), membership.New(), registry.New(), acp.New(), agora.New(), bounce.New(), deliberatic.New(), host.New(), webhook.New(), takeover.New(), clock.New()}
 }
 
 // Methods lists the actions and queries of [Machines] by name, without building a schema.

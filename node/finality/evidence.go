@@ -87,7 +87,7 @@ func (e *exporter) read(tx machine.Tx, text []byte) error {
 	}
 	times, err := deliberatic.OutcomeTimes(own, e.account.Round.ID)
 	if err == nil {
-		e.outcomes, err = findOutcomes(tx, e.account.Round.ID, e.decided, times)
+		e.outcomes, err = findOutcomes(e.cfg.FSM, tx, e.account.Round.ID, e.decided, times)
 	}
 	return err
 }

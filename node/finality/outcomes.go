@@ -11,19 +11,18 @@ import (
 )
 
 // findOutcomes lists the leaves of a round's reported outcomes, in order. The state has only
-// their timestamps, which never decrease along the log.
-func findOutcomes(tx machine.Tx, round string, decided uint64, times []machine.Stamp) (found []uint64, err error) {
+// their timestamps.
+func findOutcomes(f *fsm.FSM, tx machine.Tx, round string, decided uint64, times []machine.Stamp) (found []uint64, err error) {
 	for _, at := range slices.Compact(slices.Clone(times)) {
-		from, err := leaves.Since(tx, at)
-		if err != nil {
-			return nil, err
+		starts, err := leaves.Since(f, tx, at)
+		for i := 0; i < len(starts) && err == nil; i++ {
+			err = fsm.Records(tx, max(starts[i], decided), func(r fsm.Record) (bool, error) {
+				if r.Stamp == at && r.Type == deliberatic.LearnedEvent && r.Subject == round && !slices.Contains(found, r.Index) {
+					found = append(found, r.Index)
+				}
+				return r.Stamp == at, r.Archived()
+			})
 		}
-		err = fsm.Records(tx, max(from, decided), func(r fsm.Record) (bool, error) {
-			if r.Stamp == at && r.Type == deliberatic.LearnedEvent && r.Subject == round {
-				found = append(found, r.Index)
-			}
-			return r.Stamp == at, r.Archived()
-		})
 		if err != nil {
 			return nil, err
 		}

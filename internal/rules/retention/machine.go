@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -88,7 +89,7 @@ func (s *step) change(f func(*State) error) error {
 	return machine.Save(s.Tx, keyState, st)
 }
 
-// React implements machine.Machine: it hears of approvals, and of decisions that end.
+// React implements machine.Machine: it hears of approvals, of decisions that end, and of time that is set back.
 func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
 	if policy, ok := e.Data.(archive.Policy); ok && e.Type == archive.PolicyEvent {
 		return nil, newStep(tx, ctx).setPolicy(policy)
@@ -96,10 +97,22 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 	if subject, ok := e.Data.(archive.Subject); ok && e.Type == archive.EraseEvent {
 		return nil, newStep(tx, ctx).queueErasure(subject)
 	}
+	if _, ok := e.Data.(clock.SetBack); ok {
+		return nil, newStep(tx, ctx).setBack()
+	}
 	if ctx.World.(archive.State).Ends(e.Type) {
 		return nil, newStep(tx, ctx).noteEnd()
 	}
 	return nil, nil
+}
+
+// setBack brings forward what was scheduled by the old time.
+func (s *step) setBack() error {
+	return s.change(func(st *State) error {
+		st.ArchiveDue, st.EraseDue = min(st.ArchiveDue, s.Now+pause), min(st.EraseDue, s.Now+pause)
+		st.ErasedAt, st.RemindDue = min(st.ErasedAt, s.Now), min(st.RemindDue, s.Now+remindAfter)
+		return nil
+	})
 }
 
 func newStep(tx machine.Tx, ctx machine.Ctx) *step { return &step{&machine.Step{Tx: tx, Ctx: ctx}} }

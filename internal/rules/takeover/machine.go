@@ -8,7 +8,10 @@
 // the gate's key can pass off another decision as the call's.
 package takeover
 
-import "github.com/deliberd/deliberd/machine"
+import (
+	"github.com/deliberd/deliberd/internal/rules/clock"
+	"github.com/deliberd/deliberd/machine"
+)
 
 // Name is the machine's name and the first word of its kinds.
 const Name = "gate"
@@ -52,6 +55,9 @@ type step struct{ *machine.Step }
 // React implements machine.Machine: it records who has proposed a tool call, and the
 // proposal that a hold has announced.
 func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
+	if b, ok := e.Data.(clock.SetBack); ok {
+		return nil, (&step{&machine.Step{Tx: tx, Ctx: ctx}}).setBack(b.From - b.To)
+	}
 	if ctx.Cause == nil || e.Type != "agora.proposed" && e.Type != "acp.submitted" && e.Type != "deliberatic.opened" {
 		return nil, nil
 	}

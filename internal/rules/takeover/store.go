@@ -1,6 +1,8 @@
 package takeover
 
 import (
+	"errors"
+
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/machine"
@@ -62,6 +64,19 @@ func (s *step) reschedule(h *Hold, expires machine.Stamp) error {
 		return err
 	}
 	return s.save(h)
+}
+
+// setBack moves every hold with cluster time, so that each keeps the time that it had left.
+func (s *step) setBack(by machine.Stamp) error {
+	var holds []*Hold
+	err := machine.EachRecord(s, byCall, "", func(_ string, h *Hold) (bool, error) {
+		holds = append(holds, h)
+		return true, nil
+	})
+	for _, h := range holds {
+		err = errors.Join(err, s.reschedule(h, h.Expires-by))
+	}
+	return err
 }
 
 // unindex keeps retries from finding a hold. Its key may belong to a later call by now.

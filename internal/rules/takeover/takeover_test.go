@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
@@ -121,5 +122,20 @@ func TestAHoldEndsWithTheTimeoutAndLeavesNothing(t *testing.T) {
 	}
 	if b.Advance(timeout); len(b.Tx) != 0 {
 		t.Errorf("keys remain: %q", b.Tx)
+	}
+}
+
+func TestAnExpiredHoldCannotBeTakenOverAfterTimeIsSetBack(t *testing.T) {
+	b := newBench(t)
+	b.hold("gate", 2)
+	b.propose("gate", 2)
+	b.Advance(timeout)
+	back := clock.SetBack{From: b.Now, To: b.Now - timeout}
+	b.Now = back.To
+	if err := b.Hear(machine.Event{Type: clock.SetBackEvent, Data: back}); err != nil {
+		t.Fatal(err)
+	}
+	if h := b.hold("gate", 4); h.Call != id(4) {
+		t.Errorf("it is taken over: %+v", h)
 	}
 }

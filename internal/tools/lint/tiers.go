@@ -55,7 +55,7 @@ var directories = [...][]string{
 		"internal/rules/recovery", "internal/rules/views",
 	},
 	parts: {
-		"internal/rules/approval", "internal/rules/archive", "internal/rules/catalog", "internal/rules/cloudevent",
+		"internal/rules/approval", "internal/rules/archive", "internal/rules/catalog", "internal/rules/clock", "internal/rules/cloudevent",
 		"internal/rules/inbox", "internal/rules/listing", "internal/rules/mintconfig", "internal/rules/roster", "internal/rules/toolcall",
 	},
 	base: {"machine", "internal/base"},

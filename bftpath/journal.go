@@ -160,7 +160,7 @@ func (j *journal) zero(from, to int64) error {
 const unfinished = ".new"
 
 // rewrite replaces the file by one that holds just these items: the old one
-// stays whole until the new one is durable.
+// stays whole until the new one is durable. After an error the journal must be closed.
 func (j *journal) rewrite(items []item) error {
 	temp := j.path + unfinished
 	file, err := disk.Create(temp)
@@ -168,23 +168,20 @@ func (j *journal) rewrite(items []item) error {
 		return err
 	}
 	fresh := &journal{path: temp, file: file, next: 1, end: headerBytes, salt: newSalt(), insist: j.insist}
-	if err := fresh.fill(j.pub, items); err != nil {
-		_, _ = file.Close(), disk.Remove(temp) // the disk may be full
+	if err := errors.Join(fresh.fill(j.pub, items), file.Close()); err != nil {
+		_ = disk.Remove(temp) // the disk may be full
 		return err
 	}
+	// Windows neither renames nor replaces an open file.
+	_ = j.file.Close() // nil at first; all that it holds is synced
 	if err := disk.Rename(temp, j.path); err != nil {
-		_ = file.Close()
 		return err
 	}
-	if err := disk.SyncDir(filepath.Dir(j.path)); err != nil {
-		_ = file.Close()
+	if file, err = os.OpenFile(j.path, os.O_RDWR, 0); err != nil {
 		return err
-	}
-	if j.file != nil {
-		_ = j.file.Close() // replaced; nothing in it is needed
 	}
 	j.file, j.salt, j.next, j.end, j.size = file, fresh.salt, fresh.next, fresh.end, fresh.size
-	return nil
+	return disk.SyncDir(filepath.Dir(j.path))
 }
 
 func (j *journal) fill(pub [32]byte, items []item) error {

@@ -69,9 +69,12 @@ func parsePeer(id string) (peer.ID, error) {
 	return p, nil
 }
 
+// wsaeAddrInUse is EADDRINUSE on Windows.
+const wsaeAddrInUse = syscall.Errno(10048)
+
 func listenError(addrs []string, err error) *machine.Refusal {
 	// libp2p joins the errors of all addresses into one text.
-	if errors.Is(err, syscall.EADDRINUSE) || strings.Contains(err.Error(), "address already in use") {
+	if errors.Is(err, syscall.EADDRINUSE) || strings.Contains(err.Error(), "address already in use") || strings.Contains(err.Error(), wsaeAddrInUse.Error()) {
 		return machine.Refuse(CodePortInUse, "stop the other process, or choose another port with --listen", "cannot listen on %s: the port is in use", strings.Join(addrs, ", "))
 	}
 	return machine.Refuse(CodeBadAddress, "listen on an address of this machine, or on all: /ip4/0.0.0.0/tcp/7701", "cannot listen on %s: %v", strings.Join(addrs, ", "), err)

@@ -123,7 +123,7 @@ func (d *dumps) scrub() {
 }
 
 func (d *dumps) verify(one dump) error {
-	f, err := os.Open(filepath.Join(d.dir, one.name()))
+	f, err := d.read(one)
 	if err != nil {
 		return nil // a newer one has replaced it, or descriptors are short
 	}

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
@@ -83,6 +84,9 @@ func parseDump(name string) (d dump, ok bool) {
 	copy(d.sum[:], sum)
 	return d, errors.Join(err, seqErr, indexErr) == nil && d.name() == name
 }
+
+// read opens a dump. Unlike os.Open, os.OpenInRoot lets Windows delete the file meanwhile.
+func (d *dumps) read(one dump) (*os.File, error) { return os.OpenInRoot(d.dir, one.name()) }
 
 // open finds the dumps of earlier runs.
 func (d *dumps) open(p *Path) error {
@@ -178,7 +182,7 @@ func (d *dumps) write(one *dump, snapshot *store.Snapshot) error {
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(temp))
 	}
-	return os.Rename(temp, filepath.Join(d.dir, one.name()))
+	return files.Rename(temp, filepath.Join(d.dir, one.name()))
 }
 
 // newest is the newest dump that is proven, for a node that knows so much; ok is

@@ -3,8 +3,6 @@ package raftpath
 import (
 	"context"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -219,7 +217,7 @@ func (f *feed) sendDump() error {
 	} else if last == nil {
 		return compacted()
 	}
-	file, err := os.Open(filepath.Join(f.p.dumps.dir, d.name()))
+	file, err := f.p.dumps.read(d)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/packed"
 	"github.com/deliberd/deliberd/machine"
@@ -128,7 +129,8 @@ const (
 // entries and the records of written ones are dropped. On an error
 // the old state stays. A stream that is not canonical is refused with
 // [CodeBadStream], one that the disk has no room for with [CodeDiskFull].
-// Readers go on with the state they have begun to read. When the folder cannot
+// Readers go on with the state they have begun to read; on Windows, one that takes
+// long makes Replace fail. When the folder cannot
 // be synced after the change, the store errs from then on. check, when not nil,
 // sees the new state before it is put into place, and may refuse it.
 func (s *Store) Replace(r io.Reader, check func(Sum, machine.Tx) error) (Sum, error) {
@@ -205,50 +207,61 @@ func (s *Store) complete(db *packed.File) error {
 	if err != nil {
 		return err
 	}
-	db.Records.NoSync = false
 	return s.disk.sync(db.Records.DB)
 }
 
-// install renames the fresh file into place and lets the old one go when its
-// last reader has finished.
-func (s *Store) install(db *packed.File) error {
-	path := s.freshPath()
-	if err := s.complete(db); err != nil {
-		return errors.Join(err, db.Close(), os.Remove(path))
+// readersWait is how long install holds up new readers to wait for those of the old file.
+const readersWait = 500 * time.Millisecond
+
+// install renames the fresh file into place. Windows neither renames nor replaces an open file, so
+// both are closed first. The old one stays open for a reader that takes longer than readersWait:
+// Windows then refuses, and the old state stays.
+func (s *Store) install(fresh *packed.File) error {
+	if err := errors.Join(s.complete(fresh), fresh.Close()); err != nil {
+		return errors.Join(err, os.Remove(s.freshPath()))
 	}
-	if err := s.disk.rename(path, filepath.Join(s.dir, stateName)); err != nil {
-		return errors.Join(err, db.Close(), os.Remove(path))
+	s.staging.Lock()
+	defer s.staging.Unlock()
+	s.finalizing.Lock()
+	defer s.finalizing.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	old, unread, inUse := s.cur.db, s.retire(), false
+	select {
+	case <-unread:
+		_ = old.Close() // all its commits are synced
+	case <-time.After(readersWait):
+		inUse = true
 	}
+	if err := s.disk.rename(s.freshPath(), filepath.Join(s.dir, stateName)); err != nil {
+		if !inUse {
+			err = errors.Join(err, s.reopen())
+		}
+		return errors.Join(err, os.Remove(s.freshPath()))
+	}
+	s.old.Go(func() {
+		<-unread
+		_ = old.Close() // unlinked: nothing in it is wanted any more
+	})
 	if err := s.disk.syncDir(s.dir); err != nil {
 		// Either file may be the state after a crash: writes to one could be lost.
-		s.mu.Lock()
 		s.failed = fmt.Errorf("the state was replaced, and whether that lasts is not known; restart the node: %w", err)
-		s.mu.Unlock()
-		return errors.Join(s.failed, db.Close())
+		return s.failed
 	}
 	s.hot.Store(nil)
-	s.staging.Lock()
-	s.finalizing.Lock()
-	s.mu.Lock()
-	old := s.cur
-	s.cur = &handle{db: db}
 	s.overlay.Store(newOverlay(nil, 0))
-	s.mu.Unlock()
-	s.finalizing.Unlock()
-	s.staging.Unlock()
-	s.old.Go(func() {
-		old.refs.Wait()
-		_ = old.db.Close() // unlinked: nothing in it is wanted any more
-	})
-	return nil
+	return s.reopen()
 }
 
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
+// reopen makes the state file the current one. The caller holds mu.
+func (s *Store) reopen() error {
+	db, err := openFile(filepath.Join(s.dir, stateName))
 	if err != nil {
-		return err
+		s.failed = fmt.Errorf("the state file could not be opened again; restart the node: %w", s.noticed(err))
+		return s.failed
 	}
-	return errors.Join(ignoreUnsupported(d.Sync()), d.Close())
+	s.cur = &handle{db: db}
+	return nil
 }
 
 // loader puts ascending pairs into a file, many a transaction.

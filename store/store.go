@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
+	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/packed"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -114,7 +115,7 @@ func Open(dir string) (*Store, error) {
 	if !ok {
 		return nil, inUse(dir)
 	}
-	s := &Store{dir: dir, lock: lock, space: space{dir: dir}, disk: disk{(*bbolt.DB).Sync, os.Rename, syncDir}}
+	s := &Store{dir: dir, lock: lock, space: space{dir: dir}, disk: disk{(*bbolt.DB).Sync, files.Rename, files.SyncDir}}
 	s.sound, s.spoil = context.WithCancelCause(context.Background())
 	if s.Room() == Full {
 		s.space.release() // to be able to start

@@ -21,8 +21,11 @@ func (s *Store) WipeFree(ctx context.Context) error {
 		return err
 	}
 	h.refs.Done() // swap keeps the file open
+	s.mu.Lock()
+	unread := s.retire()
+	s.mu.Unlock()
 	select {
-	case <-s.retire(h):
+	case <-unread:
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
@@ -30,10 +33,10 @@ func (s *Store) WipeFree(ctx context.Context) error {
 }
 
 // retire gives new readers another handle. The channel is closed when all earlier readers are done.
-func (s *Store) retire(h *handle) <-chan struct{} {
-	s.mu.Lock()
+// The caller holds swap and mu.
+func (s *Store) retire() <-chan struct{} {
+	h := s.cur
 	s.cur = &handle{db: h.db}
-	s.mu.Unlock()
 	earlier, done := s.retired, make(chan struct{})
 	s.retired = done
 	s.old.Go(func() {

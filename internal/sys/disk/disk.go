@@ -8,6 +8,8 @@ import (
 	"os"
 	"runtime"
 	"sync/atomic"
+	"syscall"
+	"time"
 )
 
 // Kind is what a change does.
@@ -82,17 +84,32 @@ func Datasync(f *os.File) error {
 // Rename gives a file another name, in place of the file that has it. It is
 // durable after [SyncDir].
 func Rename(from, to string) error {
-	return Do(Change{Kind: Renames, Path: from, To: to}, func() error { return os.Rename(from, to) })
+	return Do(Change{Kind: Renames, Path: from, To: to}, whenClosed(func() error { return os.Rename(from, to) }))
 }
 
 // Remove deletes a file, if it is there. It is durable after [SyncDir].
 func Remove(path string) error {
-	return Do(Change{Kind: Removes, Path: path}, func() error {
+	return Do(Change{Kind: Removes, Path: path}, whenClosed(func() error {
 		if err := os.Remove(path); !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 		return nil
-	})
+	}))
+}
+
+// whenClosed repeats a change for two seconds while Windows refuses it because the file is
+// open, as it is briefly for a reader, a virus scanner or the search indexer.
+func whenClosed(change func() error) func() error {
+	const accessDenied, sharingViolation = syscall.Errno(5), syscall.Errno(32)
+	return func() error {
+		for tries := 100; ; tries-- {
+			err := change()
+			if runtime.GOOS != "windows" || tries == 0 || !errors.Is(err, accessDenied) && !errors.Is(err, sharingViolation) {
+				return err
+			}
+			time.Sleep(20 * time.Millisecond)
+		}
+	}
 }
 
 // MkdirAll makes a folder that only its owner can read, if it is missing. It is

@@ -39,7 +39,7 @@ type Disk struct {
 	mu      sync.Mutex
 	left    int // changes until the crash; negative: none comes
 	crashed bool
-	opened  map[string]*file // by the name it was made with
+	opened  map[string]*file // by each name that it has had
 	names   map[string]*file // files and folders as they are
 	durable map[string]*file // as a power cut leaves them
 }
@@ -107,7 +107,7 @@ func (d *Disk) note(c disk.Change) {
 		f := d.opened[c.Path]
 		f.synced = d.read(f)[:len(f.synced)]
 	case disk.Renames:
-		d.names[c.To] = d.names[c.Path]
+		d.names[c.To], d.opened[c.To] = d.names[c.Path], d.names[c.Path]
 		delete(d.names, c.Path)
 	case disk.Removes:
 		delete(d.names, c.Path)

@@ -1,5 +1,0 @@
-//go:build !windows
-
-package store
-
-func ignoreUnsupported(err error) error { return err }

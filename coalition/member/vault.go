@@ -58,12 +58,13 @@ func ReadVault(path string) (*Vault, error) {
 	for i, w := range v.Free {
 		v.Free[i].Start, v.Free[i].End = wireTime(w.Start), wireTime(w.End)
 		if _, _, ok := span(v.Free[i]); !ok {
-			return nil, machine.Malformed("%s: free[%d] is no window from an earlier to a later time with a zone, such as 2026-01-15T08:00:00Z", path, i)
+			return nil, machine.Refuse(machine.CodeMalformed, "correct its start and end in that file", "%s: free[%d] is no window from an earlier to a later time with a zone, such as 2026-01-15T08:00:00Z", path, i)
 		}
 	}
 	for name, c := range v.Costs { // order: any mistake will do
 		if c.Effort, err = input.Keyword(c.Effort, "low", "medium", "high"); err != nil {
-			return nil, machine.Malformed("%s: the effort of costs.%s is not low, medium or high", path, name)
+			return nil, machine.Refuse(machine.CodeMalformed, `give each cost in that file an effort, such as "effort": "low"`,
+				"%s: the effort of costs.%s is missing, or is not low, medium or high", path, name)
 		}
 		v.Costs[name] = c
 	}

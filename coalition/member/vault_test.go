@@ -17,6 +17,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/psi"
 )
 
@@ -359,6 +360,25 @@ func TestNoCanaryLeavesTheVault(t *testing.T) {
 	}
 	if answers != 100 {
 		t.Errorf("%d of %d queries were answered", answers, n)
+	}
+}
+
+func TestTheRefusalOfAVaultFileSaysWhatToChangeInIt(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "vault.json")
+	for text, want := range map[string][2]string{
+		`{"costs":{"drive":{"minutes":null,"effort":"low"}}}`: {"line 1, column 30: costs.drive.minutes must be a whole number, not null", "write the value"},
+		`{"answers":null}`:                    {"line 1, column 12: answers must be", "write the value"},
+		`{"costs":{"drive":{"minutes":5}}}`:   {"the effort of costs.drive is missing", "in that file"},
+		`{"costs":{"drive":{"effort":null}}}`: {"the effort of costs.drive is missing", "in that file"},
+		`{"free":[{"start":null}]}`:           {"free[0] is no window", "in that file"},
+	} {
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, err := member.ReadVault(file)
+		if r, ok := machine.IsRefusal(err); !ok || !strings.Contains(r.Message, want[0]) || !strings.Contains(r.Fix, want[1]) {
+			t.Errorf("%s: %#v, want %q", text, err, want)
+		}
 	}
 }
 

@@ -27,6 +27,13 @@ func scan(raw []byte, integers bool) error {
 	if len(raw) > MaxBytes {
 		return &Error{Code: TooLarge, Offset: MaxBytes, Detail: fmt.Sprintf("%d bytes, at most %d are accepted", len(raw), MaxBytes)}
 	}
+	return scanAll(raw, integers)
+}
+
+// CheckAnySize is [Check] for a user's file, whose reader has its own limit.
+func CheckAnySize(raw []byte) error { return scanAll(raw, false) }
+
+func scanAll(raw []byte, integers bool) error {
 	s := scanner{raw: raw, integers: integers}
 	s.space()
 	if err := s.value(1); err != nil {

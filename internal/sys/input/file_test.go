@@ -167,7 +167,7 @@ func TestLayoutIsRestoredAndContentIsNot(t *testing.T) {
 }
 
 func FuzzFile(f *testing.F) {
-	for _, seed := range []string{"\xff\xfea\x00", `{"a": [1,], "b": 01}`, "nested: &a {x: {<<: *a}}\ntools: [*b", "a\n\n— b c\nd", "2d 3h", "2026-01-15 08:00 +01"} {
+	for _, seed := range []string{"\xff\xfea\x00", `{"a": [1,], "b": 01}`, "nested: &a {x: {<<: *a}}\ntools: [*b", "a\n\n— b c\nd", `{"a": [null, {"b": null}]}`, "2d 3h", "2026-01-15 08:00 +01"} {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, raw []byte) {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"reflect"
 	"regexp"
 	"strings"
 	"unicode/utf8"
@@ -77,20 +78,35 @@ func jsonFault(text []byte, at int, message string) (int, string) {
 	return at, message
 }
 
-// JSON decodes the text into v. Unknown and repeated fields are errors.
-func (f File) JSON(v any) error {
-	if err := f.CheckJSON(); err != nil {
+// JSON decodes the text into v. Unknown and repeated fields are errors, and so is a null in place
+// of a number or a boolean, unless unused says of its path, such as a[0].b, that v does not need it.
+func (f File) JSON(v any, unused ...func(path string) bool) error {
+	if err := cmp.Or(f.CheckJSON(), f.Locate(canon.CheckAnySize(f.Text))); err != nil {
 		return err
 	}
-	err := canon.Decode(f.Text, v)
+	err := canon.DecodeChecked(f.Text, v)
 	if strict := (*canon.Error)(nil); errors.As(err, &strict) && strict.Code == canon.WrongType {
-		if canon.Decode(f.Canonical(), v) == nil { // a whole number written as 100.0
-			return nil
+		if canon.DecodeChecked(f.Canonical(), v) == nil { // a whole number written as 100.0
+			err = nil
+		} else {
+			err = cmp.Or(json.Unmarshal(f.Text, v), err) // it names the type
 		}
-		err = cmp.Or(json.Unmarshal(f.Text, v), err) // it names the type
 	}
-	return f.Locate(err)
+	if err != nil {
+		return f.Locate(err)
+	}
+	canon.EachNull(f.Text, reflect.TypeOf(v), func(offset int, path string, t reflect.Type) {
+		if err == nil && needsValue(t) && (unused == nil || !unused[0](path)) {
+			err = f.At(offset, fillNull, "%s must be %s, not null", path, kindOf(t))
+		}
+	})
+	return err
 }
+
+const fillNull = "write the value, or remove the field if it is optional"
+
+// needsValue reports whether a null would silently become 0 or false.
+func needsValue(t reflect.Type) bool { return t.Kind() >= reflect.Bool && t.Kind() <= reflect.Float64 }
 
 var quotedName = lazyregexp.New(`"(?:[^"\\]|\\.)*"`)
 

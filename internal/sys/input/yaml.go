@@ -18,12 +18,13 @@ const correctYAML = "correct the YAML at that position"
 // YAML decodes one document into v, over what v holds. Unknown keys are errors.
 // Fields of integer, float, bool and [time.Duration] type follow this package's
 // rules, so 010 is ten and 2d is a duration; a float takes a percentage.
+// A null keeps what such a field holds, and is an error inside a list or a map.
 func (f File) YAML(v any) error {
 	root, err := f.YAMLNode()
 	if err != nil || root == nil {
 		return err
 	}
-	if err := (&yamlWalk{f, map[yamlVisit]bool{}}).value(&root, reflect.TypeOf(v), "the document"); err != nil {
+	if err := (&yamlWalk{f, map[yamlVisit]bool{}}).value(&root, reflect.TypeOf(v), "the document", false); err != nil {
 		return err
 	}
 	if err := root.Decode(v); err != nil {

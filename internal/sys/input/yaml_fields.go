@@ -28,13 +28,17 @@ type yamlVisit struct {
 
 var durationType = reflect.TypeFor[time.Duration]()
 
-func (w *yamlWalk) value(at **yaml.Node, t reflect.Type, name string) error {
+// value checks one value. An item, which is anything inside a list or a map, has no default that a null could keep.
+func (w *yamlWalk) value(at **yaml.Node, t reflect.Type, name string, item bool) error {
 	n := *at
 	if n.Kind == yaml.AliasNode {
 		n = n.Alias
 	}
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
+	}
+	if n.Tag == "!!null" && needsValue(t) && item {
+		return w.file.AtNode(n, fillNull, name+" must be "+kindOf(t)+", not empty or null")
 	}
 	if n.Tag == "!!null" || decodesItself(t) || w.seen[yamlVisit{n, t}] {
 		return nil
@@ -61,17 +65,17 @@ func (w *yamlWalk) value(at **yaml.Node, t reflect.Type, name string) error {
 	}
 	w.seen[yamlVisit{n, t}] = true
 	if want == yaml.MappingNode {
-		return w.mapping(n, t)
+		return w.mapping(n, t, item || t.Kind() == reflect.Map)
 	}
 	for i := range n.Content {
-		if err := w.value(&n.Content[i], t.Elem(), "an item of "+name); err != nil {
+		if err := w.value(&n.Content[i], t.Elem(), "an item of "+name, true); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (w *yamlWalk) mapping(n *yaml.Node, t reflect.Type) error {
+func (w *yamlWalk) mapping(n *yaml.Node, t reflect.Type, item bool) error {
 	fields, rest := yamlFields(t)
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key := n.Content[i]
@@ -86,7 +90,7 @@ func (w *yamlWalk) mapping(n *yaml.Node, t reflect.Type) error {
 		case !known:
 			field = rest
 		}
-		if err := w.value(&n.Content[i+1], field, key.Value); err != nil {
+		if err := w.value(&n.Content[i+1], field, key.Value, item); err != nil {
 			return err
 		}
 	}

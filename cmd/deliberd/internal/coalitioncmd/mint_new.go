@@ -122,13 +122,14 @@ func readMintFile[T any](a *app, name string, parse func([]byte) (T, []mintconfi
 		return value, err
 	}
 	value, problems := parse(file.Text)
-	if len(problems) == 0 {
-		return value, nil
-	}
-	if _, isConfig := any(value).(mintconfig.Config); isConfig && problems[0].Path == nil {
-		if err := file.JSON(new(T)); err != nil { // says where
+	if _, isConfig := any(value).(mintconfig.Config); isConfig && (len(problems) == 0 || problems[0].Path == nil) {
+		// Outside the windows, parse takes a null for an absent key.
+		if err := file.JSON(new(T), func(path string) bool { return !strings.HasPrefix(path, "windows") }); err != nil { // says where
 			return value, err
 		}
+	}
+	if len(problems) == 0 {
+		return value, nil
 	}
 	var causes []string
 	for _, p := range problems {

@@ -1,8 +1,8 @@
 package decidecmd
 
 import (
-	"cmp"
 	"encoding/json"
+	"fmt"
 	"io"
 	"sort"
 	"strings"
@@ -11,7 +11,6 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
@@ -80,7 +79,7 @@ method (fixed-point, quadratic-energy, rectified or literal-jacobi) and weight_m
 func ExplainFile(f input.File) (*deliberatic.Explanation, error) {
 	const fix = "see `deliberd semantics --help` for the format"
 	text := f.Text
-	if err := cmp.Or(f.CheckJSON(), f.Locate(canon.Check(text))); err != nil {
+	if err := f.JSON(new(json.RawMessage)); err != nil {
 		return nil, machine.Refuse(machine.CodeMalformed, fix, "%v", err)
 	}
 	var members map[string]json.RawMessage
@@ -91,11 +90,18 @@ func ExplainFile(f input.File) (*deliberatic.Explanation, error) {
 		return explainView(text)
 	}
 	var g graphFile
-	if err := f.JSON(&g); err != nil {
+	if err := f.JSON(&g, g.hasEvidence); err != nil {
 		return nil, machine.Refuse(machine.CodeMalformed, fix, "the file is no graph: %v", err)
 	}
 	g.Method, g.WeightMethod = strings.ToLower(g.Method), strings.ToLower(g.WeightMethod)
 	return g.explain()
+}
+
+// hasEvidence reports whether a path names the weight of an argument that has evidence instead.
+func (g *graphFile) hasEvidence(path string) bool {
+	var i int
+	_, err := fmt.Sscanf(path, "arguments[%d].weight", &i)
+	return err == nil && len(g.Arguments[i].Evidence) > 0
 }
 
 // explainView explains a round as the cluster showed it.

@@ -81,6 +81,21 @@ func pod(m *machine, set apps.StatefulSet, name string) (spec, []string) {
 	return s, command
 }
 
+// A spread constraint would not do: it puts two voters on a machine if there are too few.
+func TestNoTwoVotersMayShareAMachine(t *testing.T) {
+	pod := decodeManifest(t).Spec.Template
+	if pod.Spec.Affinity == nil || pod.Spec.Affinity.PodAntiAffinity == nil {
+		t.Fatal("the pods have no anti-affinity")
+	}
+	separates := func(term core.PodAffinityTerm) bool {
+		selector, err := meta.LabelSelectorAsSelector(term.LabelSelector)
+		return err == nil && term.TopologyKey == core.LabelHostname && selector.Matches(labels.Set(pod.Labels))
+	}
+	if terms := pod.Spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution; !slices.ContainsFunc(terms, separates) {
+		t.Errorf("no term of %v keeps the pods on different machines", terms)
+	}
+}
+
 func TestTheStatefulSetRunsFourVoters(t *testing.T) {
 	set := decodeManifest(t)
 	m := newMachine(t)

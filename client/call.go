@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/buildinfo"
 	"github.com/deliberd/deliberd/internal/sys/token"
+	"github.com/deliberd/deliberd/machine"
 )
 
 const (
@@ -38,6 +39,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 	deadline := time.Now().Add(c.patience)
 	pause, unheard, slow := firstPause, 0, 0
 	var doubt error // a write may have been ordered: what later attempts say does not change that
+	var foreign foreignNodes
 	for {
 		text, err := params(wait)
 		if err != nil {
@@ -48,8 +50,14 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		if err == nil {
 			return decodeResult(method, result, out)
 		}
-		var e *Error
-		if !errors.As(err, &e) || !e.elsewhere() {
+		e, ok := errors.AsType[*Error](err)
+		if !ok {
+			return err
+		}
+		e, again := foreign.note(c, at, e)
+		if err = e; !again && e.Code == machine.CodeWrongCluster {
+			return cmp.Or(doubt, err)
+		} else if !again {
 			return err
 		}
 		if !read && doubt == nil && (e.Code == api.CodeUnknown || e.Code == api.CodeTimeout) {

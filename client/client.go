@@ -199,10 +199,17 @@ func (c *Client) Query(ctx context.Context, name string, params, out any, option
 	return c.call(ctx, name, text, true, out)
 }
 
-// Status describes the node that answers. It needs no identity.
+// Status describes the node that answers. It needs no identity; with one, it prefers a node of
+// the identity's cluster.
 func (c *Client) Status(ctx context.Context) (Status, error) {
-	var st Status
-	return st, c.call(ctx, "node.status", json.RawMessage("{}"), false, &st)
+	for left := len(c.endpoints); ; left-- {
+		var st Status
+		err := c.call(ctx, "node.status", json.RawMessage("{}"), false, &st)
+		if err != nil || left == 1 || c.me == nil || c.me.Cluster == "" || st.ClusterID == "" || st.ClusterID == c.me.Cluster {
+			return st, err
+		}
+		c.Failover()
+	}
 }
 
 // Peers lists the nodes that the answering node knows.

@@ -56,6 +56,7 @@ func (c *Client) follow(ctx context.Context, from following) iter.Seq2[Record, e
 		f := &place
 		f.yield = yield
 		failures := 0
+		var foreign foreignNodes
 		for ctx.Err() == nil {
 			before, at := f.at, c.at.Load()
 			err := f.connect(ctx)
@@ -65,8 +66,12 @@ func (c *Client) follow(ctx context.Context, from following) iter.Seq2[Record, e
 			if f.at != before {
 				failures = 0
 			}
-			var e *Error
-			if !errors.As(err, &e) || !e.elsewhere() && e.Code != api.CodeSlowReader && e.Code != token.CodeExpired {
+			e, again := errors.AsType[*Error](err)
+			if again {
+				e, again = foreign.note(c, at, e)
+				err = e
+			}
+			if e == nil || !again && e.Code != api.CodeSlowReader && e.Code != token.CodeExpired {
 				yield(Record{}, err)
 				return
 			}

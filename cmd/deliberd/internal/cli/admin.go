@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -68,18 +67,24 @@ func AdminFlag(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// LiveNode is the first configured node that responds, or else the first.
+// LiveNode is the first configured node of the identity's cluster, or else one that responds, or else the first.
 func (a *App) LiveNode(ctx context.Context) string {
-	responds := func(node string) bool {
-		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-		defer cancel()
-		c, err := a.DialTo([]string{node}, true)
-		if err == nil {
-			_, err = c.Status(ctx)
+	me, _ := a.Me() // the admin token needs none
+	node := a.Cfg.Node[0]
+	for _, url := range a.Cfg.Node {
+		c, err := a.DialTo([]string{url}, true)
+		if err != nil {
+			continue
 		}
-		return err == nil
+		ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+		st, err := c.Status(ctx)
+		if cancel(); err != nil {
+			continue
+		}
+		if node = url; me == nil || me.Cluster == "" || me.Cluster == st.ClusterID {
+			break
+		}
 	}
-	node := a.Cfg.Node[max(slices.IndexFunc(a.Cfg.Node, responds), 0)]
 	if !strings.Contains(node, "://") {
 		return "http://" + node
 	}

@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
@@ -11,16 +12,20 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/succession"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // Identity is a principal and its private key: who signs.
 type Identity struct {
 	Cluster string // genesis hash, 64 hex digits; empty until it is known
 	ID      string // agent, human or operator
+	// History lets an operator restore backups from before its key changed: see [Client.Succeed].
+	History succession.History
 	key     sign.Key
 }
 
@@ -29,6 +34,8 @@ type identityFile struct {
 	Cluster string          `json:"cluster,omitempty"`
 	ID      string          `json:"id"`
 	Key     json.RawMessage `json:"key"` // private JWK, RFC 8037
+
+	History succession.History `json:"history,omitzero"` // 7a5c163 refuses a file that has it
 }
 
 // NewIdentity makes a principal's key from the system's random source.
@@ -59,7 +66,7 @@ func ParseIdentity(text []byte) (*Identity, error) {
 	if f.ID == "" || f.Cluster != "" && len(f.Cluster) != 64 {
 		return nil, badIdentity("its id is empty, or its cluster is no genesis hash")
 	}
-	return &Identity{Cluster: f.Cluster, ID: f.ID, key: key}, nil
+	return &Identity{Cluster: f.Cluster, ID: f.ID, History: f.History, key: key}, nil
 }
 
 func badIdentity(format string, args ...any) *Error {
@@ -96,7 +103,7 @@ func (i *Identity) Encode() ([]byte, error) {
 		return nil, err
 	}
 	var out bytes.Buffer
-	text, err := json.Marshal(identityFile{Cluster: i.Cluster, ID: i.ID, Key: key})
+	text, err := json.Marshal(identityFile{Cluster: i.Cluster, ID: i.ID, Key: key, History: i.History})
 	if err != nil {
 		return nil, err
 	}
@@ -126,6 +133,27 @@ func (i *Identity) Replace(path string) error {
 		return err
 	}
 	return disk.WriteFile(path, text, 0o600)
+}
+
+// Succeed records in the client's identity that it succeeds previous, so that it restores the
+// backups which previous restores. Call it as an operator's new key or new spare key, after
+// registry.rotate or registry.spare, and then save the identity. It errs, and signs nothing,
+// unless the cluster has accepted the new key. For an agent or a human it changes nothing.
+func (c *Client) Succeed(ctx context.Context, previous *Identity) error {
+	who, err := Query(ctx, c, registry.QueryGet, registry.GetParams{ID: previous.ID})
+	if err != nil || who.Kind != machine.Operator {
+		return err
+	}
+	g, err := c.genesis(ctx)
+	if err != nil {
+		return err
+	}
+	history := previous.History.Join(g.Hash())
+	for _, r := range g.Restores {
+		history = history.Join(r.Cluster)
+	}
+	c.me.History, err = history.Pass(previous.ID, previous.key, c.me.PublicJWK().X)
+	return err
 }
 
 // Key is the signing key: a secret.

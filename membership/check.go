@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/succession"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
@@ -81,6 +82,13 @@ func (g Genesis) Validate() error {
 	for _, id := range slices.Sorted(maps.Keys(g.Signatures)) {
 		if !operators[id] {
 			return badGenesis("signature of %q, who is no founding operator", id)
+		}
+	}
+	records := 0
+	for _, id := range slices.Sorted(maps.Keys(g.Succession)) {
+		records += len(g.Succession[id].Records)
+		if !operators[id] || len(g.Restores) == 0 || g.FSMVersion() < succession.Since || records > succession.MaxRecords {
+			return badGenesis("succession of %q: it needs a founding operator, a restore, a nonce of state-machine version 3 or later, and at most 1000 records in all", id)
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/succession"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -27,6 +28,8 @@ type Genesis struct {
 	// Restores lists the backups that this cluster's log has continued from, oldest
 	// first. It is empty for a cluster that starts an empty log.
 	Restores []Restore `json:"restores,omitempty"`
+	// Succession has, by id, the founding operators whose keys have changed since the last backup of Restores.
+	Succession map[string]succession.Claim `json:"succession,omitempty"`
 }
 
 // Operator is a founding operator.
@@ -96,7 +99,9 @@ func (g Genesis) Payload() []byte {
 		Voters    []Voter    `json:"voters"`
 		Params    Parameters `json:"params"`
 		Restores  []Restore  `json:"restores,omitempty"`
-	}{g.V, g.Name, g.CreatedAt, g.Nonce, g.Operators, g.Voters, g.Params, g.Restores})
+
+		Succession map[string]succession.Claim `json:"succession,omitempty"`
+	}{g.V, g.Name, g.CreatedAt, g.Nonce, g.Operators, g.Voters, g.Params, g.Restores, g.Succession})
 }
 
 // Hash is the cluster's id: the hex SHA-256 of [Genesis.Payload].

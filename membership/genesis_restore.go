@@ -106,7 +106,7 @@ func Refound(tx machine.Tx, ctx machine.Ctx, g Genesis) ([]machine.Event, error)
 	if err := s.withdrawAll(); err != nil {
 		return nil, err
 	}
-	if err := s.promoteSpares(g); err != nil {
+	if err := s.rekeyFounders(g); err != nil {
 		return nil, err
 	}
 	if err := s.removeAll(); err != nil {

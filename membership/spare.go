@@ -34,14 +34,14 @@ func (g Genesis) OperatorKeys() []OperatorKeys {
 	return out
 }
 
-// promoteSpares makes a spare key that signed a restore's genesis its operator's primary key.
-func (s *step) promoteSpares(g Genesis) error {
+// rekeyFounders makes a spare key or a successor that signed a restore's genesis its operator's primary key.
+func (s *step) rekeyFounders(g Genesis) error {
 	for _, o := range g.Operators {
 		spare, err := s.isSpare(o.ID, o.JWK.X)
 		if err != nil {
 			return err
 		}
-		if spare {
+		if _, changed := g.Succession[o.ID]; spare || changed {
 			s.Emit(rekeyedEvent, o.ID, RekeyOperator{ID: o.ID, Key: o.JWK.X})
 		}
 	}

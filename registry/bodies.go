@@ -65,7 +65,8 @@ func NewRegister(cluster, operator, id string, kind machine.PrincipalKind, name 
 }
 
 // NewRotate makes the body that gives a principal the key next; the principal signs the
-// action with its current key, or its operator does.
+// action with its current key, or its operator does. An operator's new key restores earlier
+// backups only after client.Client.Succeed.
 func NewRotate(cluster, id string, next sign.Key) (Rotate, error) {
 	jwk := next.Public().JWK()
 	proof, err := next.Detached(sign.TypProof, ProofPayload(cluster, "", id, jwk))

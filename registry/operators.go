@@ -173,6 +173,9 @@ func (s *step) rekeyOperator(b roster.Rekey) error {
 	if err != nil {
 		return err
 	}
+	if p.KID == key.KID() { // a restore: only the spare key has changed since the backup
+		return s.revokeSecondary(p.ID, isSpare)
+	}
 	spare, err := s.key(key.KID()) // a restore by the spare key is the operator's own rotation
 	if err != nil {
 		return err

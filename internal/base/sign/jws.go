@@ -22,6 +22,7 @@ const (
 	TypInvitation = "deliberd-invitation" // an invited node's proof
 	TypProof      = "deliberd-proof"      // a new key's proof that it is held
 	TypSeat       = "deliberd-seat"       // the proof of who redeems an invitation to a Coalition
+	TypSuccession = "deliberd-succession" // an operator's key names its successor, for restores
 	TypJOSE       = "JOSE"                // Coalition Protocol envelopes, §5
 )
 

@@ -12,7 +12,9 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -28,8 +30,8 @@ type Verified struct {
 	State   store.Sum
 	Signers int // of the checkpoint
 	Faults  int // Byzantine voters that the weakest epoch tolerated
-	// Operators are those of the genesis and those added by the log, without the retired.
-	Operators []string
+	// Operators are the keys that the state has for its operators, by id.
+	Operators map[string]roster.Keys
 	// Recoveries are the links that no quorum signed. The caller decides whether to accept them.
 	Recoveries []proof.Recovery
 	// Archived are the segments that the state has logged, and Needs those whose files the backup lacks.
@@ -101,11 +103,14 @@ const segmentKey = "m" + retention.Name + "\x00s/"
 // readState recomputes the decision log. The epoch and the serving node's membership are taken
 // from its leaves, since the rest of the state has only that node's signature.
 func (v *Verified) readState(r *Reader) (err error) {
-	audit, leaves := fsm.NewAudit(), newLeafScan(v.Header)
+	audit, leaves, keys := fsm.NewAudit(), newLeafScan(v.Header), standard.NewMemory()
 	v.State, err = store.ReadStream(r, func(key, value []byte) error {
 		if bytes.HasPrefix(key, []byte(segmentKey)) {
 			v.Archived = append(v.Archived, retention.Logged{})
 			return json.Unmarshal(value, &v.Archived[len(v.Archived)-1])
+		}
+		if own, ok := bytes.CutPrefix(key, []byte(registryKey)); ok {
+			return keys.Put(own, value)
 		}
 		leaf, err := audit.Add(key, value)
 		if leaf {
@@ -126,8 +131,9 @@ func (v *Verified) readState(r *Reader) (err error) {
 	if !leaves.member {
 		return fmt.Errorf("node %.64q, which signed it, is not a member of the cluster", v.Node)
 	}
-	v.Epoch, v.Operators = last.Epoch, leaves.operators
-	return nil
+	v.Epoch = last.Epoch
+	v.Operators, err = operatorsIn(keys)
+	return err
 }
 
 // leafScan follows the leaves that a verifier needs.
@@ -136,29 +142,11 @@ type leafScan struct {
 	about  []byte // in every leaf whose subject is that node
 	member bool
 	entry  []byte // the last entry's own leaf
-
-	operators []string
 }
 
 func newLeafScan(h Header) *leafScan {
 	founder := slices.ContainsFunc(h.Genesis.Voters, func(v membership.Voter) bool { return v.Node == h.Node })
-	s := &leafScan{node: h.Node, about: []byte(`"subject":"` + h.Node + `"`), member: founder}
-	for _, o := range h.Genesis.Operators {
-		s.operators = append(s.operators, o.ID)
-	}
-	return s
-}
-
-// followOperators takes a leaf that may add or retire an operator.
-func (s *leafScan) followOperators(text []byte) {
-	added := bytes.HasSuffix(text, []byte(`"membership.operator_added"}`))
-	var r fsm.Record
-	if !added && !bytes.HasSuffix(text, []byte(`"membership.operator_retired"}`)) || json.Unmarshal(text, &r) != nil {
-		return
-	}
-	if s.operators = slices.DeleteFunc(s.operators, func(id string) bool { return id == r.Subject }); added {
-		s.operators = append(s.operators, r.Subject)
-	}
+	return &leafScan{node: h.Node, about: []byte(`"subject":"` + h.Node + `"`), member: founder}
 }
 
 // add takes a leaf. Its text is canonical JSON, which ends with the type.
@@ -166,7 +154,6 @@ func (s *leafScan) add(text []byte) {
 	if s.entry == nil || bytes.HasSuffix(text, []byte(`,"type":"`+fsm.EntryRecord+`"}`)) {
 		s.entry = append(s.entry[:0], text...)
 	}
-	s.followOperators(text)
 	var r fsm.Record
 	if !bytes.Contains(text, s.about) || json.Unmarshal(text, &r) != nil || r.Subject != s.node {
 		return

@@ -15,6 +15,9 @@ import (
 	"github.com/deliberd/deliberd/node"
 )
 
+// BackUpNow is the advice for a change of an operator's key that leaves no record of succession.
+const BackUpNow = "only the operators' keys and spare keys from before this change restore earlier backups: keep them, and run `deliberd backup FILE` as soon as the change is made"
+
 // advice is an error with something better to do than its code alone suggests.
 type advice struct {
 	error

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"maps"
 	"slices"
@@ -113,6 +114,9 @@ methods with their schemas.`,
 					answer, err := c.Do(ctx, given[0], body)
 					if err != nil {
 						return err
+					}
+					if given[0] == "registry.rotate" || given[0] == "registry.spare" || strings.HasSuffix(given[0], "_operator") {
+						fmt.Fprintln(a.Err, "note: if an operator's key changes, "+BackUpNow)
 					}
 					return a.PrintJSON(answer)
 				})

@@ -170,7 +170,7 @@ until "webhook resume". --dry-run lists all of these first.
 
 An operator's unused invitations, its pending proposals, and the devices that it has
 enrolled for others stay valid, and are listed. After a leak, add --withdraw. Its spare
-key is replaced by a new one.`,
+key is replaced by a new one. Either new file alone restores earlier backups.`,
 		Example: "  deliberd agent rotate --as ada\n  deliberd agent rotate ada --as ops",
 		Args:    cli.Maybe("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -196,19 +196,11 @@ func (a *app) rotate(ctx context.Context, c *client.Client, id, path string) err
 	if err != nil {
 		return err
 	}
-	next, err := client.ReadIdentity(path + ".next")
-	if client.CodeOf(err) == client.CodeNoIdentity {
-		if next, err = client.NewIdentity(id); err == nil {
-			next.Cluster = cluster
-			err = errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), next.Create(path+".next"))
-		}
-	}
+	next, err := ensureIdentity(path+".next", id, cluster)
 	if err != nil {
 		return err
 	}
-	if next.ID != id {
-		return cli.Usage("%s.next is the identity of %s, not of %s", path, next.ID, id)
-	}
+	next.Cluster = cluster
 	body, err := registry.NewRotate(cluster, id, next.Key())
 	if err != nil {
 		return err
@@ -223,7 +215,18 @@ func (a *app) rotate(ctx context.Context, c *client.Client, id, path string) err
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(next.Replace(path), os.Remove(path+".next")); err != nil {
+	if me := c.Me(); me.PublicJWK() == next.PublicJWK() { // an interrupted run has written the file
+		next = me
+	} else if me.ID == id {
+		err = a.succeed(ctx, me, next)
+	}
+	if err != nil {
+		return cli.Advise(err, "the cluster has accepted the key in %s.next: run the same command again to complete the change", path)
+	}
+	if err := next.Replace(path); err != nil {
+		return err
+	}
+	if err := os.Remove(path + ".next"); err != nil {
 		return err
 	}
 	return a.Show(answer, func(w io.Writer) { cli.Facts(w, "rotated", id, "key", next.Key().KID(), "file", path) })

@@ -34,7 +34,7 @@ func (a *app) approveCommand() *cobra.Command {
 			}
 			fmt.Fprintf(a.Out, "approved %s\n", d.Change)
 			a.printWaiting(d.Change, d.Standing)
-		})
+		}, a.noteOnApproval)
 	cmd.Short = "Approve a change that needs operators' approval, or list the pending ones"
 	cmd.Long = `Approve a change that another operator proposed, such as a change of the voters or the
 operators, or an upgrade. Approvals are final, so review it with --dry-run first.

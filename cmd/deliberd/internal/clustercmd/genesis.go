@@ -17,6 +17,8 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/succession"
+	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
@@ -28,6 +30,7 @@ import (
 type founder struct {
 	Operator membership.Operator `json:"operator"`
 	Voter    membership.Voter    `json:"voter"`
+	History  succession.History  `json:"history,omitzero"` // the operator's, for a restore
 }
 
 func (a *app) genesisCommand() *cobra.Command {
@@ -68,6 +71,7 @@ func (a *app) genesisFounder() *cobra.Command {
 			return a.PrintJSON(founder{
 				Operator: membership.Operator{ID: me.ID, JWK: me.PublicJWK()},
 				Voter:    voterOf(keys, me.ID, a.announced()),
+				History:  me.History,
 			})
 		},
 	}
@@ -136,22 +140,20 @@ func (a *app) genesisNew() *cobra.Command {
 				return &cli.UsageError{Message: "genesis new needs --name, the cluster's name for people", Fix: `add --name "Four labs"`}
 			}
 			g := membership.Genesis{V: membership.GenesisVersion, Name: name, CreatedAt: created, Nonce: nonce, Params: params}
-			if restore != "" {
-				if err := a.continueBackup(cmd, &g, restore); err != nil {
-					return err
-				}
+			v, err := a.continueBackup(cmd, &g, restore)
+			if err != nil {
+				return err
 			}
 			if g.CreatedAt == "" {
 				g.CreatedAt = time.Now().UTC().Format("2006-01-02T15:04:05.000Z")
 			}
 			if g.Nonce == "" {
-				var err error
 				if g.Nonce, err = newNonce(); err != nil {
 					return err
 				}
 			}
 			for _, file := range files {
-				if err := addFounder(&g, file); err != nil {
+				if err := addFounder(&g, v, file); err != nil {
 					return err
 				}
 			}
@@ -188,7 +190,8 @@ func newNonce() (string, error) {
 }
 
 // addFounder adds a founder's file to a genesis; one operator may have several nodes.
-func addFounder(g *membership.Genesis, file string) error {
+// v is the backup that the genesis continues, or nil.
+func addFounder(g *membership.Genesis, v *backup.Verified, file string) error {
 	text, err := input.Read(file, input.MaxValue)
 	if err != nil {
 		return err
@@ -204,7 +207,10 @@ func addFounder(g *membership.Genesis, file string) error {
 		}
 	}
 	g.Operators = append(g.Operators, f.Operator) // Validate refuses one id with two keys
-	return nil
+	if v == nil {
+		return nil
+	}
+	return cli.InFile(file, addClaim(g, v, f.Operator, f.History))
 }
 
 // writeNew writes a file that does not exist yet.

@@ -224,8 +224,8 @@ func (a *app) describeFounder(g membership.Genesis) (Founded, error) {
 		return out, err
 	}
 	out.Identity = path
-	if g.Succeeds(me.Cluster) { // the operator has signed it
-		me.Cluster = out.ClusterID
+	if me.Cluster != out.ClusterID && len(g.Restores) > 0 && (continues(g, me) || signed(g, me)) {
+		moveTo(g, me)
 		return out, me.Replace(path)
 	}
 	return out, cli.PinIdentity(path, out.ClusterID)

@@ -145,6 +145,7 @@ func (a *app) operatorRekey() *cobra.Command {
 	cmd.Long = `Replace the key of an operator that has lost it, or whose key was stolen. Its unused
 invitations, pending proposals and approvals are withdrawn, and its spare key and all
 devices that came from its keys are revoked. An operator that still has its key uses "agent rotate" instead.
+The new key cannot restore earlier backups: take a new one as soon as the change is made.
 ` + votersRule
 	cmd.Flags().StringVar(&key, "key", "", publicKeyHelp)
 	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
@@ -191,6 +192,7 @@ func retiredAlready(ctx context.Context, c *client.Client, b membership.RetireOp
 // printChange prints the result of an action that proposes a change.
 func (a *app) printChange(done string) func(membership.Proposal) {
 	return func(p membership.Proposal) {
+		fmt.Fprintln(a.Err, "note: "+cli.BackUpNow)
 		if p.Done {
 			fmt.Fprintln(a.Out, done, p.Subject)
 			return

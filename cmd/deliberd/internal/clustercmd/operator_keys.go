@@ -59,8 +59,8 @@ func (a *app) operatorSpare() *cobra.Command {
 			return a.Show(made, func(w io.Writer) { cli.Facts(w, "spare key of", made.ID, "public key", made.Key, "file", made.File) })
 		})
 	})
-	cmd.Long = `Generate a spare key, which can do one thing: replace your key ("operator recover").
-An earlier spare key is revoked. If the file holds the current spare key, nothing changes.
+	cmd.Long = `Generate a spare key, which can replace your key ("operator recover") and restore backups.
+An earlier spare key is revoked. If the file holds the current spare key, that key stays.
 
 Whoever has the spare key can take over the operator, so keep it offline.`
 	cmd.Flags().StringVar(&out, "out", "", "file to write (default: NAME.spare.json beside your identity file)")
@@ -88,7 +88,10 @@ func (a *app) nameSpare(ctx context.Context, c *client.Client, path string) (*cl
 	case err != nil:
 		return nil, err
 	case old.PublicJWK().X == keys.Spare:
-		return old, nil
+		if !old.History.IsZero() {
+			return old, nil
+		}
+		return old, a.completeSpare(ctx, c.Me(), old, path) // an interrupted run, or an earlier release, has named it
 	case old.ID != keys.ID || old.Cluster != cluster || old.PublicJWK().X == keys.Key:
 		return nil, &cli.UsageError{Message: path + " holds another key", Fix: "move it away, or name another file with --out"}
 	}
@@ -101,10 +104,27 @@ func (a *app) nameSpare(ctx context.Context, c *client.Client, path string) (*cl
 	if err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o700), write(spare, path)); err != nil {
 		return nil, err
 	}
-	if _, _, err = client.Do(ctx, c, registry.KindSpare, body); err == nil {
+	if me := *c.Me(); keys.Spare != "" || !me.History.IsZero() {
+		me.History.Spare = spare.PublicJWK().X
+		if err := me.Replace(a.IdentityPath(a.Cfg.As)); err != nil {
+			a.Warn(fmt.Sprintf("%v: restoring an earlier backup makes the earlier spare key valid again, so take a new backup now", err))
+		}
+	}
+	if _, _, err = client.Do(ctx, c, registry.KindSpare, body); err != nil {
+		return nil, err
+	}
+	if err = a.completeSpare(ctx, c.Me(), spare, path); err == nil {
 		adviseOnSpare(a.Err, path)
 	}
 	return spare, err
+}
+
+// completeSpare lets a spare key that the cluster has accepted restore earlier backups.
+func (a *app) completeSpare(ctx context.Context, me, spare *client.Identity, path string) error {
+	if err := a.succeed(ctx, me, spare); err != nil {
+		return cli.Advise(err, "the spare key is valid, but cannot restore earlier backups yet: run `deliberd operator spare --out %s`", path)
+	}
+	return spare.Replace(path)
 }
 
 func (a *app) operatorRecover() *cobra.Command {
@@ -187,6 +207,9 @@ func (a *app) rotateOwn(ctx context.Context, c *client.Client, path string, bySp
 	}
 	err = errors.Join(err, a.reviewPending(ctx, c, withdraw))
 	if before.Spare == "" && !bySpare {
+		if now.Spare == "" {
+			fmt.Fprintf(a.Err, "note: %s has no spare key; `deliberd operator spare` makes one\n", id)
+		}
 		return err
 	}
 	fmt.Fprintln(a.Err, "note: the earlier spare key no longer works")

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -40,7 +41,8 @@ keys and a new genesis, which names the old cluster and the backup's checkpoint,
 cannot be mistaken for the old cluster if that still runs.
 
 An operator of the old cluster signs the new genesis: the one in --as or in your
-configuration. DIR gets a copy of that identity file for the new cluster. Other clients
+configuration. Its current key or spare key will do, even if it is newer than the backup.
+DIR gets a copy of that identity file for the new cluster. Other clients
 run "deliberd genesis accept". Add voters with "deliberd invite".
 
 With --genesis, set up one founding node of a genesis from "genesis new --restore"
@@ -95,6 +97,9 @@ func (r *restoring) run() error {
 	if err != nil {
 		return err
 	}
+	if g, err := node.LoadGenesis(r.Cfg.Data); err == nil {
+		r.adviseOnRestoredSpare(g, v, out)
+	}
 	out.Restored = cli.RestoresText(v.Successor().Restores)
 	return r.finishInit(out)
 }
@@ -119,11 +124,14 @@ func (r *restoring) alone(v *backup.Verified) (Founded, error) {
 	if err != nil {
 		return Founded{}, err
 	}
+	g := v.Successor()
+	if err := addClaim(&g, v, membership.Operator{ID: me.ID, JWK: me.PublicJWK()}, me.History); err != nil {
+		return Founded{}, err
+	}
 	keys, err := node.EnsureKeys(r.Cfg.Data, rand.Reader)
 	if err != nil {
 		return Founded{}, err
 	}
-	g := v.Successor()
 	if r.begun != nil {
 		g = *r.begun
 	} else if err := r.foundAlone(&g, me.ID, me, keys); err != nil {
@@ -139,19 +147,22 @@ func (r *restoring) alone(v *backup.Verified) (Founded, error) {
 	if err := os.MkdirAll(r.Cfg.Keys, 0o700); err != nil {
 		return out, err
 	}
+	if me.Cluster != v.Head.Genesis || !signed(v.Genesis, me) || !me.History.IsZero() { // else the file needs no history yet
+		moveTo(g, me)
+	}
 	me.Cluster, r.Cfg.As = g.Hash(), ""
 	return out, me.Replace(out.Identity)
 }
 
 // operatorOf finds who signs the new genesis. Unless --trust has vouched for the backup,
-// that identity file must name its cluster: anybody can make a backup that names an operator.
+// that identity must know its cluster: anybody can make a backup that names an operator.
 func (r *restoring) operatorOf(v *backup.Verified) (*client.Identity, error) {
 	candidates := []string{r.callers}
 	if r.Cfg.As != "" {
 		candidates = append(candidates, r.IdentityPath(r.Cfg.As))
 	}
 	if r.callers == "" && r.Cfg.As == "" {
-		for _, id := range v.Operators {
+		for _, id := range slices.Sorted(maps.Keys(v.Operators)) {
 			candidates = append(candidates, r.IdentityPath(cli.FileName(id)), filepath.Join(r.callersKeys, cli.FileName(id)+".json"))
 		}
 	}
@@ -160,13 +171,18 @@ func (r *restoring) operatorOf(v *backup.Verified) (*client.Identity, error) {
 		if client.CodeOf(err) == client.CodeNoIdentity {
 			continue
 		}
-		if err == nil && r.trusted == "" && me.Cluster != v.Head.Genesis && (r.begun == nil || me.Cluster != r.begun.Hash()) {
+		if err == nil && r.trusted == "" && !knows(me, v.Genesis) && (r.begun == nil || me.Cluster != r.begun.Hash()) {
 			err = machine.Refuse(machine.CodeWrongCluster, "if it is the right backup, add --trust with the genesis file of its cluster",
 				"the backup is of cluster %.12s…, which %s does not name", v.Head.Genesis, path)
 		}
 		return me, err
 	}
 	return nil, machine.Refuse(client.CodeNoIdentity, "name the operator's identity file, or its spare key, with --as FILE", "an operator of the old cluster must sign the new genesis, and no such identity file was found")
+}
+
+// knows reports whether an identity belongs or belonged to a cluster, or has founded it.
+func knows(me *client.Identity, g membership.Genesis) bool {
+	return me.Cluster == g.Hash() || slices.Contains(me.History.Clusters, g.Hash()) || signed(g, me)
 }
 
 // withGenesis restores one founder of a signed genesis.
@@ -194,20 +210,24 @@ func (r *restoring) loadState(g membership.Genesis) error {
 }
 
 // continueBackup makes a new genesis the successor of a backup, whose parameters it must keep.
-func (a *app) continueBackup(cmd *cobra.Command, g *membership.Genesis, file string) error {
+// Without a file it returns nil.
+func (a *app) continueBackup(cmd *cobra.Command, g *membership.Genesis, file string) (*backup.Verified, error) {
+	if file == "" {
+		return nil, nil
+	}
 	for _, flag := range []string{"id-window-ms", "id-future-ms", "max-principals", "dump-every"} {
 		if cmd.Flags().Changed(flag) {
-			return cli.Usage("--%s cannot be used with --restore: a restored cluster keeps its parameters", flag)
+			return nil, cli.Usage("--%s cannot be used with --restore: a restored cluster keeps its parameters", flag)
 		}
 	}
 	v, err := a.verifyBackup(file, "")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	a.warnOfBackup(v)
 	next := v.Successor()
 	g.Name, g.Params, g.Restores = cmp.Or(g.Name, next.Name), next.Params, next.Restores
-	return nil
+	return v, nil
 }
 
 // acceptance is what genesis accept tells.
@@ -267,12 +287,12 @@ func (a *app) accept(g membership.Genesis, names []string) (files []string, err 
 		if identities[i], err = client.ReadIdentity(files[i]); err != nil {
 			return nil, err
 		}
-		if was := identities[i].Cluster; was != "" && was != g.Hash() && !g.Succeeds(was) {
+		if was := identities[i].Cluster; was != "" && was != g.Hash() && !continues(g, identities[i]) {
 			return nil, machine.Refuse(machine.CodeWrongCluster, "use the genesis file in the restored node's data directory", "the genesis does not continue cluster %.12s…, which %s names", was, files[i])
 		}
 	}
 	for i, id := range identities {
-		id.Cluster = g.Hash()
+		moveTo(g, id)
 		if err := id.Replace(files[i]); err != nil {
 			return nil, err
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/succession"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -19,6 +20,13 @@ type Restore struct {
 	Root    string `json:"root"`    // of that log, hex
 	State   string `json:"state"`   // SHA-256 of its state, hex
 }
+
+// The records with which an operator's current key restores a backup of its earlier keys.
+type (
+	Succession       = succession.Claim   // in a genesis
+	KeyHistory       = succession.History // in an identity file
+	SuccessionRecord = succession.Record
+)
 
 // Bounds of [Genesis.Restores]. A verifier spends memory on each epoch that it skips.
 const (

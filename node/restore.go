@@ -46,7 +46,7 @@ func Restore(cfg Config, g membership.Genesis, file io.Reader) error {
 	if err = errors.Join(restoreState(cfg, s, g, state), s.Close()); err == nil {
 		err = moveUp(s.Dir())
 	}
-	if err := errors.Join(err, os.RemoveAll(s.Dir())); err != nil {
+	if err := errors.Join(err, disk.RemoveAll(s.Dir())); err != nil {
 		return err
 	}
 	return saveGenesis(cfg.Dir, g)

@@ -110,7 +110,7 @@ func (r *retainer) removeOldStates() error {
 	for _, e := range entries {
 		if original, _ := filepath.Match("format-1*", e.Name()); original || e.Name() == asideFile {
 			r.log.Info("an erasure deletes a copy of an earlier state", "path", r.cfg.path(e.Name()))
-			err = errors.Join(err, os.RemoveAll(r.cfg.path(e.Name())))
+			err = errors.Join(err, disk.RemoveAll(r.cfg.path(e.Name())))
 		}
 	}
 	return errors.Join(err, disk.SyncDir(r.cfg.Dir))

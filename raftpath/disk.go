@@ -56,7 +56,7 @@ func (p *Path) findHome() error {
 		}
 	}
 	for _, dir := range stale {
-		err = errors.Join(err, os.RemoveAll(dir))
+		err = errors.Join(err, files.RemoveAll(dir))
 	}
 	return err
 }
@@ -67,7 +67,7 @@ func (p *Path) findHome() error {
 func (p *Path) makeHome(g Group, base uint64) error {
 	root := p.cfg.Store.Dir()
 	temp := filepath.Join(root, newHome)
-	if err := errors.Join(os.RemoveAll(temp), files.MkdirAll(temp)); err != nil {
+	if err := errors.Join(files.RemoveAll(temp), files.MkdirAll(temp)); err != nil {
 		return err
 	}
 	d, err := p.openDisk(temp)

@@ -92,7 +92,7 @@ func (p *Path) convertLegacy(d *disk, dir string, head Head) error {
 }
 
 func removeSnapshots(dir string) error {
-	if err := os.RemoveAll(filepath.Join(dir, "snapshots")); !errors.Is(err, fs.ErrNotExist) {
+	if err := files.RemoveAll(filepath.Join(dir, "snapshots")); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil

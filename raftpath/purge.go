@@ -108,7 +108,7 @@ func (h home) empty() error {
 	entries, err := os.ReadDir(h.dir)
 	for _, e := range entries {
 		if e.Name() != damagedFile {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(h.dir, e.Name())))
+			err = errors.Join(err, files.RemoveAll(filepath.Join(h.dir, e.Name())))
 		}
 	}
 	return errors.Join(err, files.SyncDir(h.dir))

@@ -126,7 +126,7 @@ func (s *Store) load(id string) error {
 	e := s.newEntry(id)
 	text, err := os.ReadFile(filepath.Join(e.dir, recordFile))
 	if errors.Is(err, fs.ErrNotExist) { // a crash in the middle of Issue or Revoke
-		return os.RemoveAll(e.dir)
+		return disk.RemoveAll(e.dir)
 	}
 	if err != nil {
 		return err
@@ -198,7 +198,7 @@ func (s *Store) add(e *entry) error {
 	}
 	err := disk.Replace(filepath.Join(e.dir, recordFile), checked.SealJSON(canon.MustMarshal(e.record)))
 	if err := errors.Join(err, disk.SyncDir(s.cfg.Dir), disk.SyncDir(filepath.Dir(s.cfg.Dir))); err != nil {
-		return errors.Join(err, os.RemoveAll(e.dir))
+		return errors.Join(err, disk.RemoveAll(e.dir))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -242,5 +242,5 @@ func (s *Store) Revoke(id string) (Info, error) {
 	delete(s.entries, id)
 	s.mu.Unlock()
 	s.cfg.Log.InfoContext(loglimit.Audit, "hosted token revoked", "token_id", id, "name", e.Info.Name)
-	return e.Info, errors.Join(disk.SyncDir(e.dir), os.RemoveAll(e.dir))
+	return e.Info, errors.Join(disk.SyncDir(e.dir), disk.RemoveAll(e.dir))
 }

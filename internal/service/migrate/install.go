@@ -102,5 +102,5 @@ func move(from, to string) error {
 }
 
 func removeAll(path string) error {
-	return disk.Do(disk.Change{Kind: disk.Removes, Path: path}, func() error { return os.RemoveAll(path) })
+	return disk.Do(disk.Change{Kind: disk.Removes, Path: path}, func() error { return disk.RemoveAll(path) })
 }

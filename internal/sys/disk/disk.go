@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"path/filepath"
 	"runtime"
 	"sync/atomic"
 	"syscall"
@@ -95,6 +96,20 @@ func Remove(path string) error {
 		}
 		return nil
 	}))
+}
+
+// RemoveAll is [os.RemoveAll]. On Windows it removes one file at a time, and waits for each to be closed.
+func RemoveAll(path string) (err error) {
+	if runtime.GOOS != "windows" {
+		return os.RemoveAll(path)
+	}
+	if info, missing := os.Lstat(path); missing == nil && info.IsDir() {
+		entries, _ := os.ReadDir(path) // what is not listed makes Remove fail
+		for _, e := range entries {
+			err = errors.Join(err, RemoveAll(filepath.Join(path, e.Name())))
+		}
+	}
+	return errors.Join(err, Remove(path))
 }
 
 // whenClosed repeats a change for two seconds while Windows refuses it because the file is

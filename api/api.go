@@ -249,7 +249,8 @@ type Problem struct {
 	Code    string `json:"code"` // stable; docs/operate/operations.md lists them
 	Message string `json:"message"`
 	Fix     string `json:"fix"`
-	Unready bool   `json:"unready"` // clients should use another node
+	Unready bool   `json:"unready"`        // clients should use another node
+	Node    string `json:"node,omitempty"` // the node, perhaps this one, that cannot do a voter's part because of it
 }
 
 // Since is the position from which a stream has every event that is not attested
@@ -322,6 +323,8 @@ type Peer struct {
 	LastContactMS int64 `json:"last_contact_ms,omitempty"`
 	// Says is what the node last said of itself: its word, checked by nobody.
 	Says *Standing `json:"says,omitempty"`
+	// Problems are those of [Status] that name this node.
+	Problems []Problem `json:"problems,omitempty"`
 }
 
 // Standing is how a node stands, in its own words.

@@ -39,6 +39,8 @@ type Cancel struct {
 // rule is one kind of change that needs approval. B is the body of the action that
 // proposes it. Only event and subject are required.
 type rule[B any] struct {
+	// since is the state-machine version that introduced the change, if later than changesSince.
+	since uint64
 	// event is the type of the event that logs the change once it is made. Its data is the B.
 	event string
 	// subject names what is changed. Making a change withdraws the pending ones of the same
@@ -72,7 +74,7 @@ func declareChange[B any](verb, summary string, r rule[B]) machine.ActionOf[B, P
 			c.Operator = r.consent(b)
 		}
 		return s.propose(c)
-	}, machine.Binding, machine.Since(changesSince))
+	}, machine.Binding, machine.Since(max(changesSince, r.since)))
 }
 
 func (r rule[B]) allows(s *step, c *changeRecord) error {

@@ -42,6 +42,7 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 		string(KindUpgrade):        {{`{"version":2}`, `{"version":9,"without":["` + node + `"]}`}, {`{}`, `{"version":1}`, `{"version":"2"}`, `{"version":2,"without":["x"]}`, `{"version":2,"without":["` + node + `","` + node + `"]}`}},
 		string(KindWithdraw):       {[]string{`{"version":2}`}, []string{`{}`, `{"version":1}`, `{"version":"2"}`, `{"version":2,"x":1}`}},
 		string(KindAnnounce):       {[]string{`{"addrs":["/ip4/10.0.0.1/tcp/1"]}`}, []string{`{"addrs":[]}`, `{}`, `{"addrs":null}`, `{"addrs":[1]}`, `{"addrs":"/ip4/10.0.0.1/tcp/1"}`, `{"addrs":["/3:"]}`, `{"addrs":["/ip4/10.0.0.1/tcp/1","/ip4/10.0.0.1/tcp/1"]}`}},
+		string(KindRenew):          {[]string{`{"node":"` + nodeID(t, "node0") + `"}`}, []string{`{}`, `{"node":"x"}`}},
 		string(KindRetain):         {[]string{`{"after_ms":0}`, `{"after_ms":86400000}`}, []string{`{}`, `{"after_ms":-1}`}},
 		string(KindErase):          {[]string{`{"kind":"agora","id":"ada/pay"}`}, []string{`{"kind":"agora"}`, `{"kind":"node","id":"x"}`}},
 		string(KindCancel):         {[]string{`{"change":"01KE0000000000000000000001"}`}, []string{`{}`, `{"change":"x"}`}},

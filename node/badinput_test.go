@@ -195,7 +195,7 @@ func badForTheStateMachine(t *testing.T, y *fixture) {
 func notYours(t *testing.T, y *fixture) {
 	kinds := 0
 	for _, k := range y.node.Kinds() {
-		if slices.Contains(k.By, machine.Agent) {
+		if slices.Contains(k.By, machine.Agent) || k.Since > 2 { // the fixture runs an earlier version
 			continue
 		}
 		kinds++

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"path/filepath"
 	"slices"
 	"syscall"
 
 	"github.com/deliberd/deliberd/bftpath"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
@@ -16,9 +16,9 @@ import (
 
 // Codes of damaged data folders.
 const (
-	CodeCorrupt    = "data_corrupt" // a database of the data folder cannot be read
-	CodeRaftLost   = "raft_lost"    // Raft's log and votes are gone
-	CodeDiskFailed = "disk_failed"  // the disk has answered with an I/O error
+	CodeCorrupt    = "data_corrupt"      // a database of the data folder cannot be read
+	CodeRaftLost   = health.CodeRaftLost // Raft's log and votes are gone
+	CodeDiskFailed = "disk_failed"       // the disk has answered with an I/O error
 
 	codeJournal = "journal_corrupt" // the journal of PBFT votes is damaged
 )
@@ -66,21 +66,15 @@ func recoverCorrupt(err *error, dir string) {
 // acknowledged: a write that a majority has could be undone.
 func (n *Node) checkVotes() error {
 	ran, err := n.noted(votedRaft)
-	if err != nil || !ran || n.hasRaftFolder() {
+	if err != nil || !ran || health.HasRaft(n.cfg.Dir) {
 		return err
 	}
-	return machine.Refuse(CodeRaftLost, "remove this node from the cluster and join again with a new data folder",
-		"the folder with Raft's log and votes is missing from %s", n.cfg.Dir)
-}
-
-func (n *Node) hasRaftFolder() bool {
-	found, err := filepath.Glob(n.cfg.path("raft-*"))
-	return err == nil && len(found) > 0
+	return health.RaftLost(n.cfg.Dir)
 }
 
 // markRaft notes once that Raft runs here.
 func (n *Node) markRaft() error {
-	if n.marked || !n.hasRaftFolder() {
+	if n.marked || !health.HasRaft(n.cfg.Dir) {
 		return nil
 	}
 	err := n.note(votedRaft)

@@ -1,11 +1,11 @@
 package node
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath"
 	"github.com/deliberd/deliberd/store"
@@ -16,13 +16,26 @@ import (
 const starved = 2 * time.Second
 
 // problems is the one judgement of whether this node can do its duties, most basic cause first.
-// It must wait for neither the disk nor the network, and so must everything that it calls.
+// What it calls may read the state, but must not write or wait for the network.
 func (n *Node) problems() []api.Problem {
-	return slices.Concat(
-		n.servingProblems(),
-		n.archiveProblems(),
-		n.clockProblems(),
-	)
+	found, stalled := unlessStalled(n, func() []api.Problem {
+		return slices.Concat(
+			n.spaceProblems(), // it may be why there is no leader, and only an operator ends it
+			n.servingProblems(),
+			n.incidentProblems(),
+			n.archiveDiskProblems(),
+			n.archiveProblems(),
+			n.clockProblems(),
+		)
+	})
+	return slices.Concat(stalled, found, n.voterProblems(), n.attestationProblems())
+}
+
+// incidentProblems are damage to the Raft log, and what members have done wrong.
+func (n *Node) incidentProblems() []api.Problem {
+	st, _ := n.incidents() // servingProblems reports a damaged state
+	st.Guilty = slices.DeleteFunc(st.Guilty, func(id string) bool { return !slices.Contains(n.voterIDs(), id) })
+	return health.Reported(st)
 }
 
 // unready says why clients should use another node; "" if they need not.
@@ -37,16 +50,21 @@ func unready(problems []api.Problem) string {
 
 // servingProblems is the first reason, if any, why this node cannot serve clients.
 func (n *Node) servingProblems() []api.Problem {
+	const wait = "wait; if it lasts, read the node's log"
 	because := func(code, message, fix string) []api.Problem {
 		return []api.Problem{{Code: code, Message: message, Fix: fix, Unready: true}}
 	}
 	raft := n.path.Status()
 	leader := n.standings.get(raft.Leader)
-	switch free := n.store.Free(); {
+	switch {
+	case n.damageStatus() != "":
+		return because(CodeCorrupt, n.damageStatus(), "check the disk, and see docs/operate/recovery.md")
+	case n.peers.Load().epoch == 0:
+		return because("joining", "joining: it has no state yet", wait)
+	case n.peers.Load().self == "":
+		return because("joining", "joining: its state has not come to that yet", wait)
 	case raft.Fatal != nil:
 		return because(raftpath.CodeHalted, "stopped after an error of its own: see its log", "look up the error in docs/operate/recovery.md")
-	case store.RoomOf(free) == store.Full: // first: it may be why there is no leader, and only an operator ends it
-		return because(store.CodeDiskFull, fmt.Sprintf("writes are refused: its disk is full, with %d MiB free", free>>20), "free some space or grow the disk")
 	case raft.Leader == "" && n.host.MetOtherBuild():
 		return because(raftpath.CodeNoLeader, "without a leader: peers run another release ("+p2p.CodeWrongBuild+"), and all nodes need the same", "see docs/operate/upgrading.md")
 	case raft.Leader == "":
@@ -54,7 +72,7 @@ func (n *Node) servingProblems() []api.Problem {
 	case n.finality.Forked():
 		return because("forked", "the voters have signed different logs: see who under diverged", "run `deliberd guilt`, and contact the operators of those voters")
 	case !raft.CaughtUp || n.finality.Lacking() > starved:
-		return because("catching_up", "catching up", "wait; if it lasts, read the node's log")
+		return because("catching_up", "catching up", wait)
 	case raft.Cramped || leader.answers && leader.says.DiskFull: // a leader stays so only where nobody has room
 		return because(store.CodeDiskFull, "writes are refused: no voter that could lead has room on its disk", "free some space on the voters' disks")
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/oklog/ulid/v2"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/a2a/rounds"
 	"github.com/deliberd/deliberd/api/acphttp"
 	"github.com/deliberd/deliberd/api/door"
@@ -27,6 +28,7 @@ import (
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/buildinfo"
 	"github.com/deliberd/deliberd/internal/service/backup"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/internal/sys/loglimit"
@@ -80,13 +82,14 @@ type Node struct {
 	origins    origins
 	metrics    *metrics.Metrics
 	sample     atomic.Pointer[sample]
-	stampAhead atomic.Int64 // of the last entry when it was applied, against this node's clock, ns
-	grace      grace        // members just removed
-	joining    grace        // strangers who are using an invitation
-	warned     time.Time    // of the clock; onApplied only
-	telling    telling      // duties only
-	marked     bool         // duties only: the store says that Raft has run here
-	level      atomic.Bool  // the last catch-up has ended
+	described  atomic.Pointer[api.Status] // the last status that could be read
+	stampAhead atomic.Int64               // of the last entry when it was applied, against this node's clock, ns
+	grace      grace                      // members just removed
+	joining    grace                      // strangers who are using an invitation
+	warned     time.Time                  // of the clock; onApplied only
+	telling    telling                    // duties only
+	marked     bool                       // duties only: the store says that Raft has run here
+	level      atomic.Bool                // the last catch-up has ended
 	duty       chan struct{}
 	repair     repair
 
@@ -360,7 +363,7 @@ func (n *Node) hearBFT(from string, frame []byte) error {
 // background is a node's own work beside the doors; each ends with ctx.
 var background = []func(n *Node, ctx context.Context){
 	(*Node).duties, (*Node).discover, (*Node).tendRepair, (*Node).observe, (*Node).retain, (*Node).tendArchive, (*Node).correctTime, (*Node).swapOrigins,
-	func(n *Node, ctx context.Context) { n.finality.Run(ctx) },
+	(*Node).probeDisk, func(n *Node, ctx context.Context) { n.finality.Run(ctx) },
 }
 
 // serve opens the doors and begins the background work.
@@ -539,9 +542,4 @@ func (n *Node) Cut(peer string) { n.current().host.Cut(peer) }
 func (n *Node) Heal(peer string) { n.current().host.Heal(peer) }
 
 // short is the end of a peer id, which tells nodes apart in logs.
-func short(id string) string {
-	if len(id) > 8 {
-		return id[len(id)-8:]
-	}
-	return id
-}
+func short(id string) string { return health.Short(id) }

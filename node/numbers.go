@@ -6,10 +6,12 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/buildinfo"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/metrics"
 	"github.com/deliberd/deliberd/store"
@@ -17,7 +19,6 @@ import (
 
 // sample is what a scrape shows without looking: it is taken every few seconds.
 type sample struct {
-	ready  bool
 	size   uint64 // of the decision log
 	open   map[string]int
 	guilty int
@@ -32,8 +33,7 @@ var pending = map[string]func(tx machine.Tx, most int) (int, error){
 }
 
 func (n *Node) takeSample() {
-	status := n.path.Status()
-	s := &sample{ready: status.CaughtUp && status.Fatal == nil, open: map[string]int{}, data: n.store.Size()}
+	s := &sample{open: map[string]int{}, data: n.store.Size()}
 	err := n.store.View(func(tx machine.Tx) error {
 		head, err := fsm.ReadHead(tx)
 		if err != nil {
@@ -52,9 +52,9 @@ func (n *Node) takeSample() {
 		return nil
 	})
 	if err == nil {
-		var ids []string
-		ids, err = n.guilty()
-		s.guilty = len(ids)
+		var st api.Status
+		st, err = n.readStatus()
+		s.guilty = len(st.Guilty)
 	}
 	if err != nil && !errors.Is(err, fsm.ErrNoGenesis) {
 		n.log.Warn("counting for the metrics", "err", err)
@@ -62,20 +62,28 @@ func (n *Node) takeSample() {
 	n.sample.Store(s)
 }
 
-// reading is what the metrics show now. It waits for nothing.
+// reading is what the metrics show now. It responds also while the disk hangs.
 func (n *Node) reading() metrics.Reading {
 	r := metrics.Reading{
 		Version: buildinfo.Read().Version, Raft: n.path.Numbers(), StampAhead: time.Duration(n.stampAhead.Load()), ClockAhead: n.standings.clockAhead(),
 		Copied: len(n.host.Copied()), DiskFree: n.store.Free(), DiskFull: n.store.Room() != store.Enough,
 	}
 	if s := n.sample.Load(); s != nil {
-		r.Ready, r.LogSize, r.Open, r.Guilty, r.Data = s.ready, s.size, s.open, s.guilty, s.data
+		r.LogSize, r.Open, r.Guilty, r.Data = s.size, s.open, s.guilty, s.data
+	}
+	problems := n.problems()
+	r.Ready, r.MayFail, r.Signing, r.Problems = unready(problems) == "", n.mayFail(problems), true, map[string]int{}
+	for _, p := range problems {
+		r.Problems[p.Code]++
+		if p.Code == health.CodeNotSigning && p.Node == n.ID() {
+			r.Signing = false
+		}
 	}
 	if attested, _ := n.finality.Standing(r.LogSize); attested != nil {
 		r.Attested, r.AttestLag = attested.Size, time.Duration(attested.LagMS)*time.Millisecond
 	}
 	if n.bft != nil {
-		r.PBFT, r.Signing = n.bft.Stats(), n.bft.Err() == nil
+		r.PBFT = n.bft.Stats()
 	}
 	if hooks := n.webhooks.Load(); hooks != nil {
 		r.Webhooks = hooks.Numbers()

@@ -274,17 +274,6 @@ func (n *Node) endRepair(ctx context.Context) error {
 	return nil
 }
 
-// withDamage corrects a status, and the error with which reading it has ended.
-func (n *Node) withDamage(st api.Status, err error) (api.Status, error) {
-	if why := n.path.LogDamage(); why != "" {
-		st.Damaged = why + "; this node stays out of Raft until the next reset or change of the voters (docs/operate/recovery.md)"
-	}
-	if why := n.damageStatus(); why != "" {
-		st.Ready, st.Unready, err = false, why, nil
-	}
-	return st, err
-}
-
 func (n *Node) repairing() bool { return n.repair.cause.Load() != nil }
 
 // whole refuses while a repair is under way: even a stale read must not go back to the genesis.

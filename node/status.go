@@ -14,33 +14,63 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
-// Status implements api.Backend.
+// Status implements api.Backend. While the disk hangs, only its problems and readiness are current.
 func (n *Node) Status(context.Context) (api.Status, error) {
 	n = n.current()
-	raft := n.path.Status()
-	st := api.Status{
-		NodeID: n.keys.ID(), ClusterID: n.cluster, Role: string(raft.Role), Leader: raft.Leader, Term: raft.Term,
-		Generation: raft.Generation, AppliedIndex: raft.Index, Problems: n.problems(), Version: buildinfo.Read().Version,
-		Copied: copies(n.host.Copied()), DiskFree: bytesOf(n.store.Free()), DiskFull: n.store.Room() != store.Enough, ClockAheadMS: n.standings.clockAhead().Milliseconds(),
+	type result struct {
+		api.Status
+		err error
 	}
-	st.Unready = unready(st.Problems)
+	r, stalled := unlessStalled(n, func() (r result) {
+		r.Status, r.err = n.readStatus()
+		return r
+	})
+	if last := n.described.Load(); stalled != nil && last != nil {
+		r.Status = *last
+	}
+	st := r.Status
+	st.NodeID, st.ClusterID, st.Problems = n.ID(), n.cluster, n.problems()
+	st.Unready, st.MayFail = unready(st.Problems), new(n.mayFail(st.Problems))
 	st.Ready = st.Unready == ""
+	if n.damageStatus() != "" { // the problems explain the error
+		return st, nil
+	}
+	return st, r.err
+}
+
+// readStatus is the status without the judgement of [Node.problems].
+func (n *Node) readStatus() (api.Status, error) {
+	raft := n.path.Status()
+	st, err := n.incidents()
+	st.Role, st.Leader, st.Term, st.Generation, st.AppliedIndex = string(raft.Role), raft.Leader, raft.Term, raft.Generation, raft.Index
+	st.Version, st.ClockAheadMS = buildinfo.Read().Version, n.standings.clockAhead().Milliseconds()
+	st.DiskFree, st.DiskFull = bytesOf(n.store.Free()), n.store.Room() != store.Enough
+	if err == nil {
+		err = n.store.View(func(tx machine.Tx) error { return n.describe(tx, &st) })
+	}
+	n.described.Store(&st)
+	return st, err
+}
+
+// incidents is the part of the status that [health.Reported] reads.
+func (n *Node) incidents() (st api.Status, err error) {
+	st.NodeID, st.Copied = n.ID(), copies(n.host.Copied())
 	for _, c := range n.host.CutOffs() {
 		st.CutOff = append(st.CutOff, api.CutOff{NodeID: c.ID, Reason: c.Reason, UntilMS: c.Until.UnixMilli()})
 	}
-	if err := n.store.View(func(tx machine.Tx) error { return n.describe(tx, &st) }); err != nil {
-		return n.withDamage(st, err)
+	if why := n.path.LogDamage(); why != "" {
+		st.Damaged = why + "; this node stays out of Raft until the next reset or change of the voters (docs/operate/recovery.md)"
 	}
-	var err error
+	_, st.Diverged = n.finality.Standing(0)
 	st.Guilty, err = n.guilty()
-	return n.withDamage(st, err)
+	return st, err
 }
 
 // describe adds what the state says.
 func (n *Node) describe(tx machine.Tx, st *api.Status) error {
 	head, err := fsm.ReadHead(tx)
 	if errors.Is(err, fsm.ErrNoGenesis) {
-		st.Role, st.Ready, st.Unready = string(membership.RoleJoining), false, "joining: it has no state yet"
+		st.Role = string(membership.RoleJoining)
 		return nil
 	}
 	if err != nil {
@@ -51,7 +81,7 @@ func (n *Node) describe(tx machine.Tx, st *api.Status) error {
 	if err != nil {
 		return err
 	}
-	st.Attested, st.Diverged = n.finality.Standing(head.Size)
+	st.Attested, _ = n.finality.Standing(head.Size)
 	if st.Epoch, err = membership.Epoch(own); err != nil {
 		return err
 	}
@@ -64,7 +94,7 @@ func (n *Node) describe(tx machine.Tx, st *api.Status) error {
 		st.Role = string(m.Role)
 	}
 	if !ok {
-		st.Role, st.Ready, st.Unready = string(membership.RoleJoining), false, "joining: its state has not come to that yet"
+		st.Role = string(membership.RoleJoining)
 	}
 	return err
 }
@@ -123,7 +153,7 @@ func (n *Node) Guilt(context.Context) ([]api.Guilt, error) {
 // Peers implements api.Backend.
 func (n *Node) Peers(context.Context) (peers []api.Peer, err error) {
 	n = n.current()
-	raft := n.path.Status()
+	raft, problems := n.path.Status(), n.problems()
 	connected := map[string]bool{}
 	for _, id := range n.host.Connected() {
 		connected[id] = true
@@ -139,6 +169,7 @@ func (n *Node) Peers(context.Context) (peers []api.Peer, err error) {
 			p := api.Peer{NodeID: m.Node, Operator: m.Operator, Role: string(m.Role), Leader: m.Node == raft.Leader,
 				Self: self, Connected: self || connected[m.Node], Addresses: m.Addrs}
 			n.stand(&p)
+			p.Problems = slices.DeleteFunc(slices.Clone(problems), func(of api.Problem) bool { return of.Node != m.Node })
 			peers = append(peers, p)
 		}
 		return err

@@ -6,8 +6,10 @@ import (
 	"io"
 	"log/slog"
 	"regexp"
+	"strings"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 )
 
 // hclog is raft's logger, one level quieter than raft means it: a partition
@@ -41,7 +43,7 @@ func (s sink) Accept(_ string, level hclog.Level, msg string, args ...any) {
 	case hclog.Warn:
 		to = slog.LevelInfo
 	}
-	if repeated[msg] {
+	if repeated[msg] || msg == "failed to take snapshot" && strings.Contains(fmt.Sprint(args...), raft.ErrNothingNewToSnapshot.Error()) {
 		to = slog.LevelDebug
 	}
 	if !s.to.Enabled(context.Background(), to) {

@@ -289,8 +289,7 @@ func health(backend api.Backend) http.HandlerFunc {
 	}
 }
 
-// ready answers 200 when the node has a leader, is caught up and takes writes,
-// else 503 and why.
+// ready answers 200 unless one of the node's problems makes it unready, and then 503 and why.
 func ready(backend api.Backend) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		st, err := backend.Status(r.Context())
@@ -301,6 +300,9 @@ func ready(backend api.Backend) http.HandlerFunc {
 		out := map[string]any{"ready": code == http.StatusOK, "role": st.Role, "leader": st.Leader, "applied_index": st.AppliedIndex}
 		if st.Unready != "" {
 			out["unready"] = st.Unready
+		}
+		if len(st.Problems) > 0 {
+			out["problems"] = st.Problems
 		}
 		api.WriteJSON(w, code, out)
 	}

@@ -33,6 +33,7 @@ var idKinds = map[string]map[string]cli.IDKind{
 	"webhook":  {"WEBHOOK": webhookID},
 	"approve":  {"CHANGE": changeID},
 	"remove":   {"NODE": memberID},
+	"renew":    {"NODE": memberID},
 	"upgrade":  {"--without": nodeID},
 	"invite":   {"INVITATION": invitationKey},
 	"token":    {"TOKEN": tokenID},

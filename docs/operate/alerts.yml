@@ -13,7 +13,12 @@ groups:
         expr: deliberd_ready == 0
         for: 2m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.instance }} has no leader or is lagging."}
+        annotations: {summary: "{{ $labels.instance }} is not ready, and clients should use another node."}
+      - alert: DeliberdProblem
+        expr: deliberd_problems{code!~"not_signing|attestation_stalled"} > 0
+        for: 2m
+        labels: {severity: ticket}
+        annotations: {summary: "{{ $labels.instance }} reports the problem {{ $labels.code }}."}
       - alert: DeliberdDiskFull
         expr: deliberd_disk_full == 1
         labels: {severity: page}
@@ -48,12 +53,12 @@ groups:
         labels: {severity: page}
         annotations: {summary: "Contested rounds are pending at {{ $labels.instance }} and none has been certified."}
       - alert: DeliberdNotSigning
-        expr: deliberd_pbft_signing == 0
+        expr: deliberd_pbft_signing == 0 or on (instance) deliberd_problems{code="not_signing"} > 0
         for: 5m
         labels: {severity: ticket}
-        annotations: {summary: "{{ $labels.instance }} is not signing in contested rounds."}
+        annotations: {summary: "{{ $labels.instance }}, or a voter that it observes, is not signing."}
       - alert: DeliberdNotAttested
-        expr: deliberd_attest_lag_seconds > 60
+        expr: deliberd_attest_lag_seconds > 60 or on (instance) deliberd_problems{code="attestation_stalled"} > 0
         for: 2m
         labels: {severity: page}
         annotations: {summary: "A quorum of voters is no longer signing the log of {{ $labels.instance }}."}

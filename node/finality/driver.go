@@ -167,6 +167,7 @@ func (d *driver) tick() {
 		d.observed = now
 		d.review()
 		d.observe()
+		d.noteSigners()
 	}
 	if d.entered {
 		d.machine.Tick(elapsed)
@@ -276,7 +277,7 @@ func (d *driver) contradicted(c *attest.Certificate) {
 func (d *driver) write(j views.Journal) error {
 	if j.Muted {
 		d.muted = d.key
-		d.log.Error("signing is disabled until the voters change: this node's key has signed something that its journal lacks, so a copy of the node runs or an old one was restored")
+		d.log.Error("signing is disabled until `deliberd renew` or a change of the voters: this node's key has signed something that its journal lacks, so a copy of the node runs or an old one was restored")
 	}
 	if d.journal != nil {
 		if err := d.journal.Store(j); err != nil {

@@ -73,24 +73,27 @@ type Service struct {
 	base      attest.Head    // the last one of the epoch before
 	unsigning bool           // the log goes on without signatures
 
-	closing   attest.Head // the epoch's last head, once it is applied
-	attested  *Attested
-	grown     chan struct{} // closed when attested grows
-	extended  chan struct{} // closed when this node's log grows
-	recent    heads
-	made      string          // key made in this run
-	diverged  map[string]bool // voters that signed another log in this view
-	before    attest.Head     // the last one applied
-	behind    time.Time       // since when the log has gone on without a higher attested head
-	lacks     time.Time       // since when a quorum has certified more than this node has; zero: it has not
-	resets    uint64
-	lastReset *api.Reset
+	closing    attest.Head // the epoch's last head, once it is applied
+	attested   *Attested
+	grown      chan struct{} // closed when attested grows
+	extended   chan struct{} // closed when this node's log grows
+	recent     heads
+	notSigning []string        // see [Service.Signing]
+	diverged   map[string]bool // voters that signed another log in this view
+	before     attest.Head     // the last one applied
+	behind     time.Time       // since when the log has gone on without a higher attested head
+	lacks      time.Time       // since when a quorum has certified more than this node has; zero: it has not
+	resets     uint64
+	lastReset  *api.Reset
 
 	dumps []*dumped
 	early []attest.Signed // of copies of the state that this node has not made
 
 	checkpoint    checkpointFiles
 	equivocations equivocations
+
+	keying sync.Mutex // guards made and the directory of keys; mu is never held over a disk write
+	made   string     // key made in this run
 
 	trusting sync.Mutex // guards trust
 	trust    *proof.Trust

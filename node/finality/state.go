@@ -272,16 +272,20 @@ func (s *Service) keptStart() (*views.Start, error) {
 	return m.Start, err
 }
 
-// NextKey is the x of the key with which this node will attest from the next
-// epoch on, if it needs another one than the state knows; else empty.
+// NextKey is the x of the key with which this node will attest from the next epoch on, if
+// it needs another one than the state knows: that is in use, or its journal is lost. Else empty.
 func (s *Service) NextKey() (string, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.keying.Lock()
+	defer s.keying.Unlock()
 	used, next, err := s.keysInState()
-	if err != nil || used != next {
+	if err != nil {
 		return "", err
 	}
-	if s.made == "" || s.made == used {
+	held, err := bftpath.AttestKeys(s.cfg.Keys)
+	if err != nil || used != next && (used == "" || slices.Contains(held, next)) {
+		return "", err
+	}
+	if s.made == used || !slices.Contains(held, s.made) {
 		key, err := bftpath.NewAttestKey(rand.Reader, s.cfg.Keys)
 		if err != nil {
 			return "", err
@@ -318,8 +322,8 @@ func (s *Service) keysInState() (used, next string, err error) {
 // the state does not know stay: entries which this node has yet to apply may have
 // named them. Only the final state tells which keys are done with.
 func (s *Service) eraseKeys() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.keying.Lock()
+	defer s.keying.Unlock()
 	_, next, err := s.keysInState()
 	if err != nil {
 		return err

@@ -12,9 +12,11 @@ import (
 type Reading struct {
 	Version    string
 	Ready      bool
+	Problems   map[string]int // how many there are of each code
+	MayFail    int            // as in the status
 	Raft       raftpath.Numbers
 	PBFT       bftpath.Stats
-	Signing    bool          // this node signs PBFT votes
+	Signing    bool          // false for a voter that signs no checkpoints or no PBFT votes
 	StampAhead time.Duration // of the last entry, against this node's clock when it was applied
 	ClockAhead time.Duration // of this node, against the median of the members' clocks
 

@@ -48,7 +48,13 @@ var phases = [pbft.ViewChange + 1]string{"none", "pre_prepare", "prepare", "comm
 
 var table = []metric{
 	{"deliberd_build_info", "Always 1; the label says which version runs.", "version", gauge, func(r *Reading, add func(float64, ...string)) { add(1, r.Version) }},
-	one(gauge, "deliberd_ready", "1 when the node has a leader and has applied what is committed.", func(r *Reading) float64 { return truth(r.Ready) }),
+	one(gauge, "deliberd_ready", "1 when /readyz says that the node is ready.", func(r *Reading) float64 { return truth(r.Ready) }),
+	{"deliberd_problems", "Problems that the node's status lists now, by code. A code without a problem has no series.", "code", gauge, func(r *Reading, add func(float64, ...string)) {
+		for code, n := range r.Problems {
+			add(float64(n), code)
+		}
+	}},
+	one(gauge, "deliberd_voters_may_fail", "How many more voters may fail now; negative without a quorum.", func(r *Reading) float64 { return float64(r.MayFail) }),
 
 	{"deliberd_raft_role", "1 for the role that this node has in Raft now, 0 for the others.", "role", gauge, func(r *Reading, add func(float64, ...string)) {
 		for _, role := range []raftpath.Role{raftpath.Leader, raftpath.Follower, raftpath.Candidate, raftpath.Observer, raftpath.Stopped} {
@@ -91,7 +97,7 @@ var table = []metric{
 	one(counter, "deliberd_pbft_certificates_total", "Contested decisions for which this node has seen a certificate.", func(r *Reading) float64 { return float64(r.PBFT.Decided) }),
 	one(counter, "deliberd_pbft_refused_total", "Frames, votes and certificates that were wrong: a peer is faulty or lies.", func(r *Reading) float64 { return float64(r.PBFT.Refused) }),
 	one(counter, "deliberd_pbft_dropped_total", "Messages dropped because they were malformed or too many at once.", func(r *Reading) float64 { return float64(r.PBFT.Dropped) }),
-	one(gauge, "deliberd_pbft_signing", "1 when this node can sign votes in contested decisions; 0 when its signing journal is lost or has failed.", func(r *Reading) float64 { return truth(r.Signing) }),
+	one(gauge, "deliberd_pbft_signing", "0 when this node is a voter that signs no checkpoints, or no votes in contested decisions; else 1.", func(r *Reading) float64 { return truth(r.Signing) }),
 
 	one(gauge, "deliberd_stamp_ahead_seconds", "Time of the last entry minus this node's clock when it was applied. Far below zero while the node catches up.", func(r *Reading) float64 { return r.StampAhead.Seconds() }),
 	one(gauge, "deliberd_clock_ahead_seconds", "This node's clock minus the median of the members' clocks.", func(r *Reading) float64 { return r.ClockAhead.Seconds() }),

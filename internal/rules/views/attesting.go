@@ -267,6 +267,7 @@ func (m *Machine) attest(c *attest.Certificate, end attest.Entry) {
 	if m.closed || higher(m.attested, c) != c || c.Head.Size < m.finalHead().Size {
 		return
 	}
+	m.countMissed(c)
 	m.attested, m.ready.Attested, m.floor = c, c, max(m.floor, c.View.Generation)
 	if higher(c, m.proven) == c {
 		m.proven = nil

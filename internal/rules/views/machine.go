@@ -117,11 +117,12 @@ type epochState struct {
 	shown    *attest.Certificate // the highest of final, whatever this log has
 	floor    uint64              // the highest generation known to have attested something
 
-	peers    []peer
-	statusAt time.Duration // when the next status is due
-	polled   int
-	marks    [2]uint64 // the attested size two and one hearing periods ago
-	markAt   time.Duration
+	enteredAt time.Duration
+	peers     []peer
+	statusAt  time.Duration // when the next status is due
+	polled    int
+	marks     [2]uint64 // the attested size two and one hearing periods ago
+	markAt    time.Duration
 	resetState
 }
 
@@ -160,7 +161,7 @@ func (m *Machine) Enter(e Epoch) {
 	if e.Self == pbft.Observer {
 		e.Sign = nil
 	}
-	m.ready, m.epochState = Ready{}, epochState{epoch: e, peers: make([]peer, e.Voters.N()), statusAt: m.now}
+	m.ready, m.epochState = Ready{}, epochState{epoch: e, peers: make([]peer, e.Voters.N()), statusAt: m.now, enteredAt: m.now}
 	m.journal, m.superseded = e.Journal.In(number)
 	m.top = m.journal.Highest()
 	m.grounds.timers, m.grounds.seen = timers{}, m.grounds.seen.ofNode()
@@ -257,6 +258,9 @@ func (m *Machine) stepObserver(from string, message Message) error {
 	a := message.Attest
 	if message.Status == nil && (a == nil || len(a.Statements) > 0) {
 		return machine.Refuse(pbft.CodeNotMember, "", "%s does not vote in epoch %d", from, m.view.Epoch)
+	}
+	if s := message.Status; s != nil && s.Ask && m.epoch.Self != pbft.Observer {
+		m.send(from, Message{Status: &Status{View: m.view, Mute: !m.Signing(m.epoch.Self)}})
 	}
 	if a != nil && a.Ask && a.View == m.view {
 		m.send(from, Message{Attest: &attest.Message{View: m.view, Question: m.answerable(a.Question), Told: true, Statements: m.certificates(nil)}})

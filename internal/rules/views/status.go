@@ -15,11 +15,14 @@ type peer struct {
 	held     [2]*attest.Signed // its highest seen and final
 	report   *Report           // its last one
 	offered  *Report           // its last one to this node as coordinator, with the certificate
+
+	missed   int           // checkpoints since its last new statement
+	missedAt time.Duration // of the first of them
 }
 
 func (p *peer) hold(s attest.Signed) {
 	if at := &p.held[s.Kind-attest.Seen]; *at == nil || outranks(s.Statement, (*at).Statement) {
-		*at = &s
+		*at, p.missed = &s, 0
 	}
 }
 
@@ -84,11 +87,12 @@ func (m *Machine) tell(voter int, ask bool) {
 	m.send(m.epoch.Voters.Node(voter), Message{Status: s})
 }
 
-// announce tells all voters. An observer tells one after the other, to learn of later views.
+// announce tells all voters. An observer tells one after the other, to learn of later
+// views and whether they sign.
 func (m *Machine) announce() {
 	if m.epoch.Self == pbft.Observer {
 		m.polled++
-		m.tell(m.polled%len(m.peers), false)
+		m.tell(m.polled%len(m.peers), true)
 		return
 	}
 	for i := range m.peers {

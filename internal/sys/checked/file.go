@@ -8,6 +8,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/limits"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -191,6 +192,7 @@ func (t *Tx) Commit() (err error) {
 			return err
 		}
 	}
+	defer disk.Begin(t.file.path)()
 	id := t.tx.ID()
 	if err := t.tx.Commit(); err != nil {
 		return err

@@ -50,6 +50,7 @@ func Watch(f func(c Change, do func() error) error) {
 
 // Do carries out a change.
 func Do(c Change, do func() error) error {
+	defer Begin(c.Path)()
 	if w := watcher.Load(); w != nil {
 		return (*w)(c, do)
 	}

@@ -26,9 +26,16 @@ interface Status {
   diverged?: string[];
   guilty?: string[];
   ready: boolean;
-  unready?: string;
-  damaged?: string;
+  problems?: Problem[];
+  may_fail?: number;
   version?: string;
+}
+
+interface Problem {
+  code: string;
+  message: string;
+  fix: string;
+  unready: boolean;
 }
 
 interface Peer {
@@ -39,7 +46,8 @@ interface Peer {
   self: boolean;
   answers: boolean;
   last_contact_ms?: number;
-  says?: { applied_index: number; lag: number; disk_free_bytes?: number; disk_full?: boolean; version?: string };
+  says?: { applied_index: number; lag: number; disk_free_bytes?: number; version?: string };
+  problems?: Problem[];
 }
 
 interface Equivocation {
@@ -114,15 +122,17 @@ export class ClusterPage extends Component {
     const { byzantine_tolerance: f, voters } = status;
     const nodes = voters.length === 1 && up === 1 ? "Its one node is up." : `${up} of its ${count(voters.length, "voting node")} ${up === 1 ? "is" : "are"} up.`;
     const cheating = f > 0 ? `Decisions cannot be forged while at most ${f} of them ${f === 1 ? "cheats" : "cheat"}.` : "With fewer than four, every node must be trusted.";
-    if (status.ready && status.leader) return notice("good", "The cluster is working", `${nodes} ${cheating}`);
-    return notice("warn", "This node cannot record decisions now", nodes);
+    const spare = status.may_fail ?? 0;
+    const margin = spare > 0 ? `${count(spare, "more voting node")} may fail.` : "No further voting node may fail.";
+    if (!status.ready || spare < 0) return notice("warn", "This node cannot record decisions now", nodes);
+    if (status.problems) return notice("warn", "The cluster needs attention", `${nodes} ${margin}`);
+    return notice("good", "The cluster is working", `${nodes} ${margin} ${cheating}`);
   }
 
   private renderAlerts(status: Status, peers: Peer[]) {
     const down = peers.filter((peer) => !peer.self && !peer.answers).length;
     const reset = status.attested?.last_reset;
-    return html`${status.ready ? nothing : notice("bad", "This node is not ready", text(words(status.unready ?? "")))}
-      ${status.damaged ? notice("bad", "This node's data is damaged", text(status.damaged)) : nothing}
+    return html`${status.problems?.map((p) => notice(p.unready ? "bad" : "warn", words(p.code), html`${text(p.message)}. What to do: ${text(p.fix)}.`))}
       ${down > 0 ? notice("warn", `${count(down, "node")} ${down === 1 ? "does" : "do"} not respond`) : nothing}
       ${reset ? notice("warn", html`The nodes replaced their leader ${ago(reset.at_ms)}`, `Reason: ${words(reset.ground).toLowerCase()}.`) : nothing}`;
   }
@@ -145,7 +155,7 @@ function peerState(peer: Peer, status: Status) {
   if (status.guilty?.includes(peer.node_id)) return badge("Has cheated", "bad");
   if (status.diverged?.includes(peer.node_id)) return badge("Has another log", "bad");
   if (!peer.self && !peer.answers) return html`${badge("Down", "bad")} ${peer.last_contact_ms ? html`<span class="muted">seen ${ago(peer.last_contact_ms)}</span>` : nothing}`;
-  return peer.says?.disk_full ? badge("Disk full", "warn") : badge("Up", "good");
+  return peer.problems?.map((p) => badge(words(p.code), "warn")) ?? badge("Up", "good");
 }
 
 function peerRow(peer: Peer, status: Status) {

@@ -25,6 +25,7 @@ func Commands(shared *cli.App, underAgent ...*cobra.Command) []*cobra.Command {
 			a.operatorCommand(),
 			a.joinCommand(),
 			a.removeCommand(),
+			a.renewCommand(),
 			a.upgradeCommand(),
 			a.statusCommand(),
 			a.doctorCommand(),

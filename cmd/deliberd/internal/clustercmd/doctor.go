@@ -32,7 +32,8 @@ func (a *app) doctorCommand() *cobra.Command {
 node's machine, as the node's user, with the node's configuration and flags.
 
 The clock is compared with the cluster's other nodes, not with a time server. The
-exit code is 1 if a check finds a problem, and 0 if there are at most warnings.
+exit code is 1 if a check finds a problem, and 0 if there are at most warnings. It is
+a problem if any voter of a running node's cluster is down, does not sign or is full.
 
 --bundle also writes a ZIP archive for a bug report. It contains no keys, tokens,
 logs or decisions, but it does name addresses, node IDs, operators and file paths.`,

@@ -338,7 +338,7 @@ func (a *app) showGenesis(g membership.Genesis, done string) error {
 	return a.Show(v, func(w io.Writer) {
 		fmt.Fprintln(w, done)
 		cli.Facts(w, "cluster", v.ClusterID, "name", v.Name, "created", v.CreatedAt, "restored", cli.RestoresText(g.Restores), "operators", strings.Join(v.Operators, ", "),
-			"voters", votersText(len(v.Voters)), "parameters", string(canon.MustMarshal(v.Params)),
+			"voters", votersText(len(v.Voters), nil), "parameters", string(canon.MustMarshal(v.Params)),
 			"signed", strings.Join(v.Signed, ", "), "unsigned", strings.Join(v.Unsigned, ", "))
 		rows := make([][]string, len(v.Voters))
 		for i, n := range v.Voters {

@@ -204,6 +204,24 @@ bring failed voters back first. If they are permanently lost, use "deliberd reco
 	})
 }
 
+func (a *app) renewCommand() *cobra.Command {
+	cmd := cli.Does(a.App, membership.KindRenew, "renew NODE", "  deliberd renew RCyrCAAS --as ops",
+		func(given []string) (membership.Renew, error) { return membership.Renew{Node: given[0]}, nil },
+		func(p membership.Proposal) {
+			if p.Done {
+				fmt.Fprintf(a.Out, "%s signs with a new attestation key\n", p.Subject)
+				return
+			}
+			a.printWaiting(p.Change, p.Standing)
+		})
+	cmd.Long = `Let a voter sign again after its data directory was restored from a copy, or its
+attest/ directory was lost. The cluster begins a new epoch with the same voters and
+new attestation keys, so the voter cannot contradict what it signed before.
+
+The voter must be running, and a quorum of the voters must still sign.`
+	return cmd
+}
+
 func (a *app) upgradeCommand() *cobra.Command {
 	var without []string
 	cmd := cli.Does(a.App, membership.KindUpgrade, "upgrade VERSION", "  deliberd upgrade 3 --as ops",

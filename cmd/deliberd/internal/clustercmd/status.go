@@ -126,10 +126,13 @@ func printStatus(w io.Writer, st client.Status) {
 	}
 	cli.Facts(w,
 		"node", st.NodeID, "cluster", st.ClusterID, "role", st.Role, "leader", st.Leader, "ready", ready,
-		"voters", votersText(len(st.Voters)), "term", cli.Number(st.Term), "generation", cli.Number(st.Generation), "epoch", cli.Number(st.Epoch),
+		"voters", votersText(len(st.Voters), st.MayFail), "term", cli.Number(st.Term), "generation", cli.Number(st.Generation), "epoch", cli.Number(st.Epoch),
 		"guilty", guilty, "copied", strings.Join(copied, "; "), "applied index", cli.Number(st.AppliedIndex), "decision log", fmt.Sprintf("size %d, root %s", st.DecisionLog.Size, st.DecisionLog.Root),
 		"attested", attested, "last reset", resetText(st.Attested), "cut off", cutOffText(st.CutOff), "diverged", diverged, "damaged", st.Damaged,
 		"disk free", diskText(st.DiskFree, st.DiskFull), "clock", clock, "version", st.Version)
+	for _, p := range st.Problems {
+		fmt.Fprintf(w, "\nproblem: %s (%s)\n    try: %s\n", cli.Visible(p.Message), cli.Visible(p.Code), cli.Visible(p.Fix))
+	}
 }
 
 func cutOffText(peers []api.CutOff) string {
@@ -153,16 +156,25 @@ func resetText(a *api.AttestedLog) string {
 	return fmt.Sprintf("%s; %d since this node started", text, a.Resets)
 }
 
-// votersText says how many voters there are, and how many of them the cluster
-// can do without: silent ones, and ones that lie.
-func votersText(n int) string {
+// votersText says how many voters there are, and how many of them may be down or Byzantine.
+// mayFail is as in the status; without it, all voters count as working.
+func votersText(n int, mayFail *int) string {
 	none := func(n int) string {
 		if n == 0 {
 			return "none"
 		}
 		return cli.Number(n)
 	}
-	return fmt.Sprintf("%d: %s may be down, %s may lie", n, none(max(0, n-1)/2), none(membership.Faults(n)))
+	spare := max(0, n-membership.Quorum(n))
+	down := none(spare) + " may be down"
+	switch {
+	case mayFail == nil:
+	case *mayFail < 0:
+		down = fmt.Sprintf("no quorum, %d more must work", -*mayFail)
+	case *mayFail < spare:
+		down = fmt.Sprintf("%d failed, %s of the others may be down", spare-*mayFail, none(*mayFail))
+	}
+	return fmt.Sprintf("%d: %s, %s may lie", n, down, none(membership.Faults(n)))
 }
 
 // clockWorth is the least difference between clocks that is worth a line:
@@ -185,7 +197,7 @@ func (a *app) peersCommand() *cobra.Command {
 		Long: `List the cluster's nodes, as the queried node sees them.
 
   NODE                      last 8 characters of the node ID
-  ROLE, OPERATOR, ADDRESS   from the replicated state
+  ROLE, OPERATOR, ADDRESS   from the replicated state; ROLE also has the codes of a node's problems
   CONTACT                   when the queried node last heard from this node
   LAG, DISK FREE, VERSION   self-reported and unverified; LAG is in log entries
 
@@ -217,6 +229,9 @@ func printPeers(w io.Writer, peers []client.Peer) {
 			contact = "lost " + time.UnixMilli(p.LastContactMS).UTC().Format("2006-01-02 15:04Z")
 		}
 		row := []string{cli.ShortID(p.NodeID), p.Role + cli.Yes(p.Leader, ", leads"), p.Operator, contact, "", "", "", ""}
+		for _, problem := range p.Problems {
+			row[1] += ", " + problem.Code
+		}
 		if s := p.Says; s != nil && p.Answers {
 			row[4], row[6] = cli.Number(s.Lag), s.Version
 			if s.DiskFree != nil {

@@ -3,6 +3,8 @@ package doctor
 import (
 	"slices"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/service/health"
 )
 
 const (
@@ -45,7 +47,7 @@ func compareClocks(others []time.Duration, members []member) []Finding {
 		if m.ahead == nil {
 			continue
 		}
-		if f := judgeClock("the clock of node "+short(m.ID), *m.ahead-median); f.Level != OK {
+		if f := judgeClock("the clock of node "+health.Short(m.ID), *m.ahead-median); f.Level != OK {
 			f.Level, f.Fix = Warning, "ask its operator to synchronize it with NTP"
 			out = append(out, f)
 		}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -21,6 +23,9 @@ const (
 func (e *exam) checkDisk() []Finding {
 	if _, err := os.Stat(e.Node.Dir); errors.Is(err, fs.ErrNotExist) {
 		return []Finding{found(Skipped, "", "there is no directory %s", e.Node.Dir)}
+	}
+	if e.status != nil && slices.ContainsFunc(e.status.Problems, func(p api.Problem) bool { return p.Code == health.CodeDiskStalled }) {
+		return []Finding{found(Skipped, "", "the disk hangs, and a test would hang too")}
 	}
 	out := []Finding{judgeSyncs(timeSyncs(e.Node.Dir))}
 	if free, ok := freeSpace(e.Node.Dir); ok {

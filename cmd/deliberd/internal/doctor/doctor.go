@@ -17,6 +17,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/sys/limits"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -150,6 +151,8 @@ func (e *exam) checkNode() []Finding {
 		return []Finding{found(Problem, "run doctor as the user that runs the node", "%v", e.unreadable)}
 	case e.unreadable != nil:
 		return []Finding{refused(e.unreadable, "correct the data setting, or see docs/operate/recovery.md")}
+	case !e.Running && e.keys.VotedRaft && !health.HasRaft(e.Node.Dir):
+		return []Finding{refused(health.RaftLost(e.Node.Dir), "")}
 	case !e.Running:
 		return []Finding{found(OK, "", "stopped; the genesis and the keys are intact")}
 	case e.silent != nil:
@@ -167,22 +170,20 @@ func refused(err error, fix string) Finding {
 	return found(Problem, fix, "%v", err)
 }
 
+// checkStatus shows the node's own problems. An older node lists none, so they are derived.
 func checkStatus(st api.Status) (out []Finding) {
-	if !st.Ready {
-		out = append(out, found(Problem, "see the other findings and the node's log; a node that catches up needs only time", "running, but not ready: %s", st.Unready))
+	if st.MayFail == nil {
+		st.Problems = health.Reported(st)
+		if !st.Ready {
+			st.Problems = slices.Insert(st.Problems, 0, api.Problem{Code: api.CodeNotReady, Message: st.Unready, Unready: true,
+				Fix: "see the other findings and the node's log; a node that catches up needs only time"})
+		}
 	}
-	if st.Damaged != "" {
-		out = append(out, found(Problem, "check the disk, and see docs/operate/recovery.md", "damaged: %s", st.Damaged))
-	}
-	for _, c := range st.Copied {
-		out = append(out, found(Problem, "stop the process that runs from a copied data directory", "two processes run as node %s", short(c.NodeID)))
-	}
-	for _, c := range st.CutOff {
-		out = append(out, found(Problem, "contact its operator, and remove the node if this repeats", "node %s exceeded its budget and is cut off until %s: %q",
-			short(c.NodeID), time.UnixMilli(c.UntilMS).UTC().Format(time.RFC3339), c.Reason))
-	}
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(st.Guilty, st.Diverged)))) {
-		out = append(out, found(Problem, "run `deliberd status` and `deliberd guilt`, and contact its operator", "voter %s has equivocated or signed another log", short(id)))
+	for _, p := range st.Problems {
+		if p.Unready {
+			p.Message = "running, but not ready: " + p.Message
+		}
+		out = append(out, found(Problem, p.Fix, "%s (%s)", p.Message, p.Code))
 	}
 	return orElse(out, "running and ready as %s, version %s", st.Role, st.Version)
 }
@@ -193,6 +194,3 @@ func checkDescriptors(limit int) []Finding {
 	}
 	return orElse(nil, "a node started from here keeps up to %d HTTP connections", limits.Connections(limit))
 }
-
-// short is the end of a node ID, as `deliberd peers` shows it.
-func short(id string) string { return id[max(0, len(id)-8):] }

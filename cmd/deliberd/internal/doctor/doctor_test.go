@@ -95,6 +95,27 @@ func TestARunningAndAStoppedNodeAreComparedWithTheirPeers(t *testing.T) {
 	}
 	s.Node.Peers = append(c.Node(2).Addrs(), first.Listen[0]+"/p2p/"+r.NodeID)
 	await(map[string]string{"peers": "ok"})
+
+	for _, dir := range filesIn(first.Dir, "raft-*") {
+		if err := os.RemoveAll(dir); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if f := only(await(map[string]string{"node": "problem"}), "node")[0]; !strings.Contains(f.Message, node.CodeRaftLost) {
+		t.Errorf("a voter without its Raft log: %+v", f)
+	}
+}
+
+func TestANodesOwnProblemsAreShownAndThoseOfAnOlderNodeAreDerived(t *testing.T) {
+	t.Parallel()
+	older := api.Status{Unready: "catching up", Damaged: "raft.db", Copied: []api.Copy{{NodeID: "a"}}, Guilty: []string{"b"}, Diverged: []string{"b"}}
+	if got := summary(t, checkStatus(older)); got != "problem problem problem problem" {
+		t.Errorf("an older node: %s", got)
+	}
+	got := checkStatus(api.Status{Ready: true, MayFail: new(0), Problems: []api.Problem{{Code: "not_signing", Message: "m", Fix: "f"}}})
+	if want := (Finding{Level: Problem, Message: "m (not_signing)", Fix: "f"}); len(got) != 1 || got[0] != want {
+		t.Errorf("got %+v", got)
+	}
 }
 
 func TestADirectoryWithoutANodeIsAProblemAndIsNotCreated(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
@@ -139,7 +140,7 @@ func (e *exam) checkPeers() (out []Finding) {
 			}
 		}
 	}
-	if quorum := membership.Quorum(voters); e.Running && up < quorum {
+	if quorum := membership.Quorum(voters); e.Running && up < quorum && (e.status == nil || e.status.MayFail == nil) { // a newer node reports it
 		out = append(out, found(Problem, "bring voters back; if they are permanently lost, see docs/operate/recovery.md", "%d of %d voters respond, and decisions need %d", up, voters, quorum))
 	}
 	if e.Running && e.peers == nil {
@@ -152,12 +153,12 @@ func unresponsive(m member) Finding {
 	r, ok := machine.IsRefusal(m.err)
 	switch {
 	case ok && r.Code == p2p.CodeRemoved:
-		return found(Problem, "join again with a new data directory and a new invitation", "node %s says that this node has been removed", short(m.ID))
+		return found(Problem, "join again with a new data directory and a new invitation", "node %s says that this node has been removed", health.Short(m.ID))
 	case ok && (r.Code == p2p.CodeWrongBuild || r.Code == p2p.CodeWrongGenesis):
 		return refused(m.err, "compare `deliberd version` and the genesis on both nodes")
 	}
 	return found(Warning, "start that node, or open its port in the firewall; if it has moved, see docs/operate/deployment.md",
-		"node %s does not respond at %s: %s", short(m.ID), strings.Join(m.Addrs, ", "), lastCause(m.err))
+		"node %s does not respond at %s: %s", health.Short(m.ID), strings.Join(m.Addrs, ", "), lastCause(m.err))
 }
 
 // lastCause is the end of a dial error; the rest repeats IDs and addresses.

@@ -10,6 +10,7 @@ import (
 	"net/http"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/service/health"
 )
 
 // askNode reads the status, the certificate and the public metrics at the node's own HTTP address.
@@ -38,7 +39,7 @@ func (e *exam) askNode(ctx context.Context) error {
 	status, err := c.Status(ctx)
 	if err == nil && status.NodeID != e.NodeID {
 		e.metrics, e.served = nil, nil
-		err = fmt.Errorf("node %s responds at %s instead", short(status.NodeID), url)
+		err = fmt.Errorf("node %s responds at %s instead", health.Short(status.NodeID), url)
 	}
 	if err == nil {
 		e.status = &status

@@ -1,0 +1,53 @@
+package views
+
+import (
+	"slices"
+	"time"
+
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/pbft"
+)
+
+// A voter counts as not signing once it has signed nothing for signingGrace, while at least
+// missedLimit checkpoints were made. One is too few: its statement may have been lost.
+const (
+	signingGrace = 10 * time.Second
+	missedLimit  = 2
+)
+
+// Signing reports whether a voter, which may be this node, signs checkpoints as far as this
+// node can tell. It is for monitoring: no step of the protocol depends on it.
+func (m *Machine) Signing(voter int) bool {
+	p := &m.peers[voter]
+	switch {
+	case m.closed:
+		return true
+	case m.Silenced(voter):
+		return false
+	case m.epoch.Self == pbft.Observer: // it gets neither statements nor regular statuses
+		return true
+	case voter != m.epoch.Self && m.now-max(p.heardAt, m.enteredAt) > signingGrace:
+		return false
+	}
+	return p.missed < missedLimit || m.now-p.missedAt <= signingGrace
+}
+
+// countMissed notes which voters have not signed as far as a new checkpoint. An honest voter
+// signs the latest head even if it is attested already, which clears its count.
+func (m *Machine) countMissed(c *attest.Certificate) {
+	own := slices.ContainsFunc(c.Votes, func(v attest.Vote) bool { return v.Voter == m.epoch.Self })
+	for i := range m.peers {
+		p := &m.peers[i]
+		// A voter may have signed an old checkpoint while this node was away.
+		seen, witnessed := p.held[0], m.heard(i) != nil && (own || m.heard(i).Attested < c.Head.Size)
+		if i == m.epoch.Self {
+			seen = m.journal.Seen
+		}
+		if !witnessed || seen != nil && seen.Head.Size >= c.Head.Size {
+			continue
+		}
+		if p.missed++; p.missed == 1 {
+			p.missedAt = m.now
+		}
+	}
+}

@@ -1,0 +1,74 @@
+package views
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+// wantNotSigning checks which members say that voter 0 does not sign, and that all say that the others do.
+func (c *cluster) wantNotSigning(saidBy string) {
+	c.t.Helper()
+	got := ""
+	for i, p := range c.members {
+		if !p.Signing(0) {
+			got += fmt.Sprint(i)
+		}
+		for voter := 1; voter < c.voters.N(); voter++ {
+			if !p.Signing(voter) {
+				c.t.Errorf("member %d says that voter %d does not sign", i, voter)
+			}
+		}
+	}
+	if got != saidBy {
+		c.t.Errorf("members %q say that voter 0 does not sign, want %q", got, saidBy)
+	}
+}
+
+func (c *cluster) writeSeveral() {
+	for range 3 {
+		c.write("entry")
+		c.run(time.Second)
+	}
+}
+
+func TestEveryMemberSeesThatARestoredVoterDoesNotSign(t *testing.T) {
+	c := newCluster(t, 4)
+	old := c.members[0].epoch.Journal
+	c.writeSeveral()
+	c.members[0].epoch.Journal, c.members[0].final = old, nil
+	c.restart(0)
+	c.run(3 * time.Second)
+	c.wantNotSigning("01234")
+}
+
+func TestVotersSeeThatAVoterWithholdsItsStatementsUntilItSignsAgain(t *testing.T) {
+	c := newCluster(t, 4)
+	c.drops = func(from, _ int, m Message) bool { return from == 0 && m.Attest != nil }
+	c.writeSeveral()
+	c.wantNotSigning("") // it may only lag
+	c.run(signingGrace)
+	c.wantNotSigning("123")
+	c.drops = nil
+	c.wantProgress()
+	c.wantNotSigning("")
+}
+
+func TestVotersSeeThatAVoterSendsNoStatuses(t *testing.T) {
+	c := newCluster(t, 4)
+	c.drops = func(from, _ int, _ Message) bool { return from == 0 }
+	c.run(signingGrace + time.Second)
+	c.wantNotSigning("123")
+}
+
+func TestNeitherIdlenessNorARestartLooksLikeNotSigning(t *testing.T) {
+	c := newCluster(t, 4)
+	for i := range 4 {
+		c.members[i].down = true
+		c.writeSeveral()
+		c.members[i].log = c.members[4].log
+		c.restart(i)
+		c.run(2 * signingGrace)
+		c.wantNotSigning("")
+	}
+}

@@ -1,0 +1,67 @@
+package node
+
+import (
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/membership"
+)
+
+func (s *solo) page(path string) (int, string) {
+	s.Helper()
+	response, err := http.Get(s.node.URL() + path)
+	s.must(err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	s.must(err)
+	return response.StatusCode, string(text)
+}
+
+// Not parallel: disk.Watch is global.
+func TestANodeWhoseDiskHangsIsNotReadyAndStillResponds(t *testing.T) {
+	s := founded(t)
+	s.cfg.Timing.DiskStall = 300 * time.Millisecond
+	s.start()
+	defer disk.Watch(nil)
+	for _, file := range []string{probeFile, "raft.wal", ".journal"} {
+		hung := make(chan struct{})
+		release := sync.OnceFunc(func() { close(hung) })
+		defer release()
+		disk.Watch(func(c disk.Change, do func() error) error {
+			if strings.HasSuffix(c.Path, file) {
+				<-hung
+			}
+			return do()
+		})
+		var writer sync.WaitGroup
+		if file != probeFile { // which an idle node writes
+			writer.Go(func() {
+				news := membership.Announce{Addrs: s.node.announced(), Speaks: s.node.fsm.Speaks()}
+				if err := s.node.act(s.ctx, string(membership.KindAnnounce), news); err != nil {
+					t.Logf("the write while %s hangs: %v", file, err)
+				}
+			})
+		}
+		await(s, func() bool {
+			code, text := s.page("/readyz")
+			return code == http.StatusServiceUnavailable && strings.Contains(text, "disk_stalled") && strings.Contains(text, file)
+		})
+		if st, err := s.as(s.operator).Status(s.ctx); err != nil || st.Ready || st.DecisionLog.Size == 0 || *st.MayFail != -1 {
+			t.Errorf("%s hangs: status is %+v, %v", file, st, err)
+		}
+		if _, text := s.page("/metrics"); !strings.Contains(text, `deliberd_problems{code="disk_stalled"} 1`) || !strings.Contains(text, "deliberd_ready 0") {
+			t.Errorf("%s hangs: the metrics do not show it", file)
+		}
+		release()
+		writer.Wait()
+		await(s, func() bool {
+			code, _ := s.page("/readyz")
+			return code == http.StatusOK
+		})
+	}
+}

@@ -1,0 +1,74 @@
+package node
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/service/health"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/store"
+)
+
+// attestPatience is how long entries may wait for a checkpoint. A reset takes up to this long.
+const attestPatience = 10 * time.Second
+
+// voterProblems names each voter that is down, does not sign or has no free space.
+func (n *Node) voterProblems() (out []api.Problem) {
+	c, connected := n.peers.Load(), n.host.Connected()
+	notSigning, _ := n.finality.Signing()
+	for _, m := range c.members {
+		if c.self == "" || !slices.Contains(c.voters, m.Node) {
+			continue
+		}
+		add := func(code, what, fix string) {
+			out = append(out, api.Problem{Code: code, Node: m.Node, Message: "voter " + short(m.Node) + " " + what, Fix: fix})
+		}
+		self, a := m.Node == n.ID(), n.standings.get(m.Node)
+		responds := slices.Contains(connected, m.Node) && (a.answers || time.Since(n.host.Heard(m.Node)) < askEvery)
+		switch {
+		case !self && !responds:
+			add("voter_down", "does not respond", "start it, or check the network; if it is lost, replace it (docs/operate/recovery.md)")
+		case self && n.bft == nil:
+			add(health.CodeNotSigning, "signs no votes in contested rounds: "+bftFile+" is lost", "replace the node (docs/operate/recovery.md)")
+		case self && n.bft.Err() != nil:
+			add(health.CodeNotSigning, "signs no votes in contested rounds: "+n.bft.Err().Error(), "check the disk, and restart the node")
+		case a.answers && a.says.DiskFull:
+			add(store.CodeDiskFull, "has too little free space to lead", "ask its operator to free some space")
+		case slices.Contains(notSigning, m.Node):
+			add(health.CodeNotSigning, "signs no checkpoints",
+				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s`; otherwise see its status and log", short(m.Node), m.Operator))
+		}
+	}
+	return out
+}
+
+// mayFail is how many more voters may fail, besides those that the problems name.
+func (n *Node) mayFail(problems []api.Problem) int {
+	voters := n.peers.Load().voters
+	spare := len(voters) - membership.Quorum(len(voters))
+	if n.cfg.Unsigned || n.finality.Unsigned() { // Raft's majority is enough
+		spare = (len(voters) - 1) / 2
+	}
+	for _, id := range voters {
+		if slices.ContainsFunc(problems, func(p api.Problem) bool { return p.Node == id }) {
+			spare--
+		}
+	}
+	return spare
+}
+
+// attestationProblems reports that the log gets no checkpoints.
+func (n *Node) attestationProblems() []api.Problem {
+	p := api.Problem{Code: "attestation_stalled", Fix: "bring back the voters that are down or do not sign; if too many are lost, see docs/operate/recovery.md"}
+	switch _, waited := n.finality.Signing(); {
+	case n.finality.Unsigned():
+		p.Message, p.Fix = "the log continues without signatures since `remove --unsigned`", "restore a backup to get a signed log again"
+	case waited > attestPatience:
+		p.Message = fmt.Sprintf("for %v no quorum has signed the log's new entries", waited.Round(time.Second))
+	default:
+		return nil
+	}
+	return []api.Problem{p}
+}

@@ -19,12 +19,12 @@ func (n *Node) archiveProblems() []api.Problem {
 	return *cmp.Or(n.archives.problems.Load(), new([]api.Problem))
 }
 
-// report publishes the problems, and logs each when it begins.
+// report publishes the problems, and logs each when it begins or changes.
 func (a *archivist) report(problems []api.Problem) {
 	before := a.archiveProblems()
 	a.archives.problems.Store(&problems)
 	for _, p := range problems {
-		if !slices.ContainsFunc(before, func(b api.Problem) bool { return b.Code == p.Code && b.Fix == p.Fix }) {
+		if !slices.Contains(before, p) {
 			a.log.Warn(p.Message, "code", p.Code, "fix", p.Fix)
 		}
 	}

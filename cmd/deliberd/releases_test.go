@@ -156,6 +156,7 @@ func TestASpareKeyRestoresTheBackupAndTheArchiveFilesOfEveryRelease(t *testing.T
 		}
 		u.refuses("archived", get(round)...)
 		u.must(os.CopyFS(filepath.Join(u.dir, "restored", "data", "archive"), os.DirFS(filepath.Join(u.dir, archive))))
+		u.prints("continued", "archive", "verify", "restored/data/archive", "--trust", "restored/data/genesis.json")
 		u.compareOutcomes(record, s)
 		u.refuses("erased", get("ada/salary")...)
 	})

@@ -26,8 +26,10 @@ const (
 	DirName   = "archive"       // may be a link to another disk
 	SpoolName = "archive-spool" // holds files until they have their proof and that disk takes them
 
-	UnprovenDir = "unproven" // the spool of earlier releases, in the archive directory
 )
+
+// UnprovenDir is the spool of earlier releases, in the archive directory.
+const UnprovenDir = "unproven"
 
 // patience is how long the archive disk may take for one operation.
 const patience = 10 * time.Second

@@ -1,20 +1,29 @@
 package backup
 
 import (
+	"bufio"
 	"bytes"
+	"compress/gzip"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"io"
 	"iter"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	"github.com/klauspost/compress/zstd"
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
@@ -100,12 +109,57 @@ func refusal(file []byte) string {
 	return ""
 }
 
+func segment(number uint64) *archive.Segment {
+	return &archive.Segment{Number: number, Leaves: []archive.Item{archive.ItemOf([]byte("leaf"))}}
+}
+
+// archive logs a [segment] for each of the files that the backup is to hold. nil is a missing file.
+func (c *cluster) archive(segments ...*archive.Segment) {
+	files := make([][]byte, len(segments))
+	for i, s := range segments {
+		c.update(func(tx machine.Tx) error {
+			return machine.Save(tx, fmt.Sprintf("%s%020d", segmentKey, i+1), retention.Logged{Archived: segment(uint64(i + 1)).Describe()})
+		})
+		if s != nil {
+			files[i] = must((&archivefile.File{Segment: s}).Encode())
+		}
+	}
+	c.files = slices.Values(files)
+}
+
+func TestANodeCannotSignABackupWithAnotherArchiveFile(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t)
+	c.archive(segment(2))
+	if got := refusal(c.file("node")); !strings.Contains(got, "archive file 1") {
+		t.Errorf("got %q, want a refusal of the file", got)
+	}
+}
+
+func TestCompressedBackupsAreReadOrNamed(t *testing.T) {
+	t.Parallel()
+	file := newCluster(t).file("node")
+	var zipped bytes.Buffer
+	w := gzip.NewWriter(&zipped)
+	must(w.Write(file))
+	must(0, w.Close())
+	for _, packed := range [][]byte{zipped.Bytes(), must(zstd.NewWriter(nil)).EncodeAll(file, nil)} {
+		if _, err := Verify(bytes.NewReader(packed)); err != nil || refusal(packed[:len(packed)-1]) == "" {
+			t.Errorf("%.4q: got %v, want it read, and refused when it is cut", packed, err)
+		}
+	}
+	if got := refusal([]byte("\xfd7zXZ\x00\x00\x04")); got != "the file is compressed with xz" {
+		t.Errorf("got %q, want the format's name", got)
+	}
+}
+
 func TestEveryChangedMissingOrExtraByteFailsVerification(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
+	c.archive(segment(1), nil)
 	file := c.file("node")
 	v, err := Verify(bytes.NewReader(file))
-	if err != nil || v.Head.Size != c.head.Size || v.Epoch != 1 || v.Signers != 1 {
+	if err != nil || len(v.Archived) != 2 || len(v.Needs) != 1 || v.Needs[0].Segment != 2 || v.Head.Size != c.head.Size || v.Epoch != 1 || v.Signers != 1 {
 		t.Fatalf("the unchanged backup: %+v, %v", v, err)
 	}
 	for i := range file {
@@ -197,11 +251,21 @@ func TestAFailedReadIsNotBlamedOnTheBackup(t *testing.T) {
 }
 
 func FuzzVerify(f *testing.F) {
-	file := newCluster(f).file("node")
+	c := newCluster(f)
+	c.archive(segment(1), nil)
+	file := c.file("node")
 	f.Add(file)
+	f.Add([]byte("\x1f\x8b\x08"))
+	f.Add([]byte("\x28\xb5\x2f\xfd"))
 	f.Add([]byte(magic + "\x00\x00\x00\x05{}\n{}"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		if refused := refusal(text) != ""; refused == bytes.Equal(text, file) {
+		var plain []byte
+		if r, err := decompress(bufio.NewReader(bytes.NewReader(text))); err == nil {
+			if plain, err = io.ReadAll(io.LimitReader(r, 1<<20)); err != nil {
+				plain = nil
+			}
+		}
+		if refused := refusal(text) != ""; refused == bytes.Equal(plain, file) {
 			t.Errorf("refused: %v, but only the original is a backup", refused)
 		}
 	})

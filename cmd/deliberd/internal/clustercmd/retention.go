@@ -124,10 +124,13 @@ func (a *app) printArchiveProblems(ctx context.Context, c *client.Client) error 
 		w = a.Err
 	}
 	st, err := c.Status(ctx)
+	if err != nil {
+		fmt.Fprintf(a.Err, "warning: the node did not say whether it has its archive files: %v\n", err)
+	}
 	for _, p := range st.Problems {
 		if strings.HasPrefix(p.Code, "archive_") {
 			fmt.Fprintf(w, "problem at this node (%s): %s\n  fix: %s\n", p.Code, cli.Visible(p.Message), cli.Visible(p.Fix))
 		}
 	}
-	return err
+	return nil
 }

@@ -52,10 +52,10 @@ var directories = [...][]string{
 	},
 	engines: {
 		"semantics", "reputation", "constitution", "merkle", "psi", "pbft", "attest",
-		"internal/rules/recovery", "internal/rules/views",
+		"internal/rules/clock", "internal/rules/recovery", "internal/rules/views",
 	},
 	parts: {
-		"internal/rules/approval", "internal/rules/archive", "internal/rules/catalog", "internal/rules/clock", "internal/rules/cloudevent",
+		"internal/rules/approval", "internal/rules/archive", "internal/rules/catalog", "internal/rules/cloudevent",
 		"internal/rules/inbox", "internal/rules/listing", "internal/rules/mintconfig", "internal/rules/roster", "internal/rules/toolcall",
 		"internal/rules/succession",
 	},

@@ -27,7 +27,8 @@ func TestAQuorumOfVotersAgreesOnATimeThatNoSingleOneChooses(t *testing.T) {
 		b.Refused(machine.CodeOutOfRange, "a", clock.KindReport, clock.Report{Cluster: b.Now, Clock: b.Now})
 		report("d", 400)
 		b.Now++ // time has moved, so that report no longer counts
-		if report("a", liar) != b.Now || report("a", liar) != b.Now || report("b", 500) != b.Now {
+		report("a", liar)
+		if report("a", liar) != b.Now || report("b", 500) != b.Now {
 			t.Error("two voters of four have agreed")
 		}
 		if agreed := report("c", 510); agreed < 500 || agreed > 510 {

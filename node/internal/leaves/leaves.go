@@ -7,8 +7,8 @@ import (
 	"math"
 	"sort"
 
-	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -46,8 +46,8 @@ func (f *FSM) ending(eventType string) int {
 }
 
 // NextEnd implements archive.State.
-func (w world) NextEnd(from uint64) (leaf archive.Leaf, ok bool, err error) {
-	setBacks, err := w.setBacks()
+func (w world) NextEnd(from uint64, now machine.Stamp) (leaf archive.Leaf, ok bool, err error) {
+	setBacks, err := w.setBacks(now)
 	if err != nil {
 		return leaf, false, err
 	}
@@ -75,8 +75,8 @@ type storedLeaf struct {
 }
 
 // Archive implements archive.State.
-func (w world) Archive(number, from, to uint64, until machine.Stamp) (*archive.Archived, error) {
-	leaves, err := w.oldLeaves(from, min(to, from+segmentLeaves), until)
+func (w world) Archive(number, from, to uint64, until, now machine.Stamp) (*archive.Archived, error) {
+	leaves, err := w.oldLeaves(from, min(to, from+segmentLeaves), until, now)
 	if err != nil {
 		return nil, err
 	}
@@ -100,8 +100,8 @@ func (w world) Archive(number, from, to uint64, until machine.Stamp) (*archive.A
 }
 
 // oldLeaves reads the leaves in [from, to) up to a timestamp, within the bytes of a segment.
-func (w world) oldLeaves(from, to uint64, until machine.Stamp) (leaves []storedLeaf, err error) {
-	setBacks, err := w.setBacks()
+func (w world) oldLeaves(from, to uint64, until, now machine.Stamp) (leaves []storedLeaf, err error) {
+	setBacks, err := w.setBacks(now)
 	if err != nil {
 		return nil, err
 	}

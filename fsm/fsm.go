@@ -165,6 +165,9 @@ type Head struct {
 	// Forgotten is the time of the latest id whose response may no longer be kept. Such ids are
 	// refused, also after cluster time was set back. It is 0 before version 3.
 	Forgotten machine.Stamp `json:"forgotten_ms,omitempty"`
+	// Outdated is the time of the latest id that was too old when cluster time was last set back.
+	// Such ids stay refused, because their senders may have sent the actions again under new ones.
+	Outdated machine.Stamp `json:"outdated_ms,omitempty"`
 }
 
 var headKey = []byte{nsHead}

@@ -112,7 +112,7 @@ func (f *FSM) inWindow(id string, head Head) *machine.Refusal {
 	if at < now-f.window {
 		return machine.Refuse(machine.CodeIDTooOld, "make a new id and check the sender's clock", "the id's time is %d ms before the cluster's", now-at).With("now_ms", now)
 	}
-	if head.Forgotten > nothingForgotten && at <= head.Forgotten {
+	if refused := max(head.Forgotten, head.Outdated); refused > nothingForgotten && at <= refused {
 		return machine.Refuse(machine.CodeIDTooOld, "make a new id", "the id is from before cluster time was set back").With("now_ms", now)
 	}
 	if at > now+f.future {

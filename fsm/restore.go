@@ -27,7 +27,7 @@ func (f *FSM) Restore(tx machine.Tx, genesis string, created machine.Stamp, refo
 		return err
 	}
 	head.Genesis, head.Seq, head.Stamp = genesis, head.Seq+1, max(head.Stamp, created)
-	head.Forgotten = 0 // the actions of the old genesis are refused anyway
+	head.Forgotten, head.Outdated = 0, 0 // the actions of the old genesis are refused anyway
 	run := newRun(f, tx, head, version)
 	if err := run.refound(refound); err != nil {
 		return err

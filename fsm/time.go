@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -17,11 +19,14 @@ func (r *run) advance(stamp machine.Stamp) error {
 		return nil
 	}
 	agreed, err := clock.Agreed(r.f.scope(r.top, at), r.head.Stamp)
-	if to := max(stamp, agreed); err == nil && to < r.head.Stamp && to > r.head.Forgotten {
+	if to := min(max(stamp, agreed), agreed+reportAge); err == nil && to < r.head.Stamp && to > r.head.Forgotten {
 		return r.setBack(at, to)
 	}
 	return err
 }
+
+// reportAge is how far after the agreed time a leader can place the set-back.
+const reportAge = 5000
 
 // nothingForgotten is [Head.Forgotten] while every response of this genesis is kept.
 const nothingForgotten = 1
@@ -46,9 +51,7 @@ func (r *run) setBack(at int, to machine.Stamp) error {
 		}
 	}
 	b := clock.SetBack{From: r.head.Stamp, To: to, Leaf: r.head.Size}
-	// A sender that was told id_too_old may have sent its action again under a new id.
-	r.head.Forgotten = max(r.head.Forgotten, min(to, b.From-r.f.window)-1)
-	r.head.Stamp, r.settled = to, true
+	r.head.Stamp, r.head.Outdated, r.settled = to, min(to-1, max(r.head.Outdated, b.From-r.f.window-1)), true
 	ctx, err := r.ctx(r.top)
 	if err != nil {
 		return err
@@ -63,11 +66,13 @@ func (r *run) setBack(at int, to machine.Stamp) error {
 	return r.publish(r.top, ctx, at, []machine.Event{{Type: clock.SetBackEvent, Subject: clock.Name, Data: b}})
 }
 
-// setBacks are the times that cluster time was set back.
-func (w world) setBacks() (clock.History, error) {
+// setBacks are those from a time that is still to come. Once it has come, the timestamps before
+// a set-back count again: it may have been the later clock that was wrong.
+func (w world) setBacks(now machine.Stamp) (clock.History, error) {
 	at, has := w.f.byName[clock.Name]
 	if !has {
 		return nil, nil
 	}
-	return clock.ReadHistory(w.f.scope(w.tx, at))
+	all, err := clock.ReadHistory(w.f.scope(w.tx, at))
+	return slices.DeleteFunc(all, func(b clock.SetBack) bool { return b.From <= now }), err
 }

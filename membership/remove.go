@@ -132,7 +132,7 @@ func (s *step) removeNode(id, change string) error {
 	return err
 }
 
-// EndsVoter reports whether an action helps to remove a voter, and whether its
+// EndsVoter reports whether an action helps to remove a voter or to renew its key, and whether its
 // sender does so without signatures of the log. Which approval completes a removal
 // is known only once it is ordered: others may be on their way. The action has been
 // checked.
@@ -143,6 +143,8 @@ func EndsVoter(tx machine.Tx, a sign.Action) (ends, unsigned bool, err error) {
 		var b Remove
 		err = canon.Decode(a.Body, &b)
 		c.Subject, unsigned = b.Node, b.Unsigned
+	case string(KindRenew):
+		return true, false, nil
 	case string(KindApprove), string(clusterApprove):
 		var b Approve
 		if err = canon.Decode(a.Body, &b); err == nil {
@@ -151,6 +153,9 @@ func EndsVoter(tx machine.Tx, a sign.Action) (ends, unsigned bool, err error) {
 		unsigned = b.Unsigned
 	default:
 		return false, false, nil
+	}
+	if err == nil && c != nil && c.What == changeRenew {
+		return true, false, nil
 	}
 	if err != nil || c == nil || c.What != changeRemove {
 		return false, unsigned, err

@@ -46,10 +46,10 @@ func (n *Node) archiveDiskProblems() []api.Problem {
 // spaceProblems reports a data directory with too little free space.
 func (n *Node) spaceProblems() []api.Problem {
 	free := n.store.Free()
-	p := api.Problem{Code: store.CodeDiskFull, Node: n.ID(), Fix: "free some space or grow the disk"}
+	p := api.Problem{Code: store.CodeDiskFull, Fix: "free some space or grow the disk"}
 	switch store.RoomOf(free) {
 	case store.Full:
-		p.Message, p.Unready = fmt.Sprintf("writes are refused: its disk is full, with %d MiB free", free>>20), true
+		p.Message, p.Node, p.Unready = fmt.Sprintf("writes are refused: its disk is full, with %d MiB free", free>>20), n.ID(), true
 	case store.Scarce:
 		p.Message = fmt.Sprintf("its disk has %d MiB free, which is too little to lead", free>>20)
 	default:

@@ -34,11 +34,13 @@ func (n *Node) voterProblems() (out []api.Problem) {
 			add(health.CodeNotSigning, "signs no votes in contested rounds: "+bftFile+" is lost", "replace the node (docs/operate/recovery.md)")
 		case self && n.bft.Err() != nil:
 			add(health.CodeNotSigning, "signs no votes in contested rounds: "+n.bft.Err().Error(), "check the disk, and restart the node")
-		case a.answers && a.says.DiskFull:
-			add(store.CodeDiskFull, "has too little free space to lead", "ask its operator to free some space")
+		case a.answers && a.says.DiskFree != nil && store.RoomOf(*a.says.DiskFree) == store.Full:
+			add(store.CodeDiskFull, "has a full disk", "ask its operator to free some space")
 		case slices.Contains(notSigning, m.Node):
 			add(health.CodeNotSigning, "signs no checkpoints",
-				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s`; otherwise see its status and log", short(m.Node), m.Operator))
+				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (docs/operate/recovery.md#signing-again); otherwise see its status and log", short(m.Node), m.Operator))
+		case a.answers && a.says.DiskFull: // it still follows and signs, so it has not failed
+			out = append(out, api.Problem{Code: store.CodeDiskFull, Message: "voter " + short(m.Node) + " has too little free space to lead", Fix: "ask its operator to free some space"})
 		}
 	}
 	return out

@@ -17,7 +17,7 @@ const CodeTooFewSigners = "too_few_signers"
 // signingTime is how long voters may take to sign an entry when enough of them answer.
 const signingTime = 5 * time.Second
 
-// checkSigners refuses an action that helps to remove a voter while the voters so far could
+// checkSigners refuses an action that helps to remove or renew a voter while the voters so far could
 // not sign that: what they leave unsigned keeps all that follows from being
 // attested. An entry of this node's own shows whether they sign.
 func (n *Node) checkSigners(ctx context.Context, a sign.Action) error {
@@ -103,7 +103,7 @@ func (n *Node) checkMajority() error {
 		return nil
 	}
 	return machine.Refuse(CodeTooFewSigners, "bring them back; if they are lost for good, use `deliberd recover` (docs/operate/recovery.md)",
-		"the majority of the voters is gone, so no removal can be ordered: no answer from %s", strings.Join(silent, ", ")).With("silent", silent).With("needed", membership.Quorum(len(voters)))
+		"the majority of the voters is gone, so no change can be ordered: no answer from %s", strings.Join(silent, ", ")).With("silent", silent).With("needed", membership.Quorum(len(voters)))
 }
 
 // tooFewSigners is the refusal when so many voters are silent that the others
@@ -126,6 +126,6 @@ func (n *Node) tooFewSigners(late bool) error {
 	if len(silent) > 0 {
 		who, fix = "no answer from "+strings.Join(silent, ", "), "bring a silent voter back first, or use `deliberd recover` if they are lost for good"
 	}
-	return machine.Refuse(CodeTooFewSigners, fix+"; --unsigned removes one all the same, but then nothing is attested and no node can join",
-		"%d of %d voters must sign the removal of one, and fewer sign the log now: %s", voters.Q(), voters.N(), who).With("silent", silent).With("needed", voters.Q())
+	return machine.Refuse(CodeTooFewSigners, fix+"; `remove --unsigned` removes a voter all the same, but then nothing is attested and no node can join",
+		"%d of %d voters must sign a removal or renewal, and fewer sign the log now: %s", voters.Q(), voters.N(), who).With("silent", silent).With("needed", voters.Q())
 }

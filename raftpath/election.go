@@ -48,6 +48,9 @@ func (x *run) guard() *guard.Guard {
 		},
 		Clock: p.cfg.Clock,
 		Applied: func() machine.Stamp {
+			if p.cfg.RawStamps && x.fixedLeader() != "" {
+				return 0 // such a leader has no reason to repeat a time that is ahead
+			}
 			_, stamp := p.Applied()
 			return stamp
 		},

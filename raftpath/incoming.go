@@ -148,7 +148,7 @@ func (x *run) takeAppend(from string, m *guard.Append) []byte {
 			return refusalReply(err)
 		}
 	}
-	r, err := t.append(from, m, given)
+	r, err := t.append(from, x.unapplied(given), given)
 	if err != nil {
 		return refusalReply(err)
 	}
@@ -202,6 +202,23 @@ func (x *run) keepsApplied(from string, m *guard.Append) error {
 		}
 	}
 	return nil
+}
+
+// unapplied is a message without the entries that this node has applied from the sync stream.
+// Their timestamps are not judged again: cluster time may have been set back since.
+func (x *run) unapplied(m *guard.Append) *guard.Append {
+	applied := x.p.pos.get().seq
+	if applied <= x.cursor.Load().seq {
+		return m
+	}
+	rest := *m
+	seq, err := x.seqAt(m.Prev)
+	for ; err == nil && seq < applied && len(rest.Entries) > 0; rest.Entries = rest.Entries[1:] {
+		if e := rest.Entries[0]; e.Type == raft.LogCommand && e.Index > x.cursor.Load().index {
+			seq++
+		}
+	}
+	return &rest
 }
 
 // append rules on a message and gives it to raft, as far as it concerns it;

@@ -96,6 +96,7 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 	}
 	first := filepath.Join(disk, small.Needs[0])
 	old.refuses(small.Needs[0], "backup", "verify", in("small"), "--archive", l.dir)
+	spooled := readFile(t, filepath.Join(old.file(archivefile.SpoolName), archivefile.PlainName(1)))
 	l.ok(os.Mkdir(disk, 0o700))
 	old.awaitNoProblem()
 	l.do("backup", "verify", in("small"), "--archive", disk)
@@ -106,6 +107,11 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 	// Restored clusters have the files, and share the old disk without a collision.
 	sibling, next := restore("full", "sibling"), restore("small", "next")
 	sibling.prints("secret-mon", show("ops/mon", sibling.file("archive"), sibling)...)
+	l.ok(os.Remove(filepath.Join(sibling.file("archive"), small.Needs[0])))
+	l.ok(os.WriteFile(filepath.Join(sibling.file("archive"), archivefile.PlainName(1)), spooled, 0o600))
+	l.start(sibling.proc) // which gives a copy from a spool its proof
+	sibling.prints("secret-mon", show("ops/mon", sibling.file("archive"), sibling)...)
+	l.kill(sibling.proc)
 	next.linkArchive(disk)
 	next.decide("wed", 2)
 	next.prints(`"history":"continued"`, show("ops/wed", disk, next)...)
@@ -118,6 +124,7 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 	l.ok(os.Rename(first, in("away")))
 	next.prints("(archive_missing): archive files are missing, so reads and backups lack their decisions: "+small.Needs[0], "retention", "status")
 	next.prints(`"gaps":[{"from":1,"to":1}]`, "archive", "verify", disk, "--trust", next.file("genesis.json"), "--json")
+	next.refuses("is not replaced", "backup", "--force", in("full"))
 	next.prints(`"needs":["`+small.Needs[0]+`"]`, "backup", in("partial"), "--json")
 	l.ok(os.WriteFile(filepath.Join(disk, archivefile.MovedFile), []byte("1\n"), 0o600))
 	next.awaitNoProblem()

@@ -13,7 +13,7 @@ import (
 type Event struct {
 	Seq     uint64
 	ID      string
-	At      machine.Stamp // when the host accepts it; never earlier than the last
+	At      machine.Stamp // when the host accepts it, in cluster time
 	Type    coalition.Type
 	From    string // the participant, or [coalition.HostParticipant]
 	Scope   coalition.Scope

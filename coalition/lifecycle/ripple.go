@@ -22,7 +22,7 @@ type undone struct {
 
 // rest is how long from now the member still has to wait, in milliseconds.
 func (u undone) rest(now machine.Stamp) int64 {
-	if u.Times < FreeRipples {
+	if u.Times < FreeRipples || u.Last > now { // cluster time has been set back
 		return 0
 	}
 	return max(0, int64(u.Last-now)+RippleRest<<min(u.Times-FreeRipples, 30))

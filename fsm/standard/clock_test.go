@@ -209,3 +209,32 @@ func TestArchivingAndErasureGoOnAfterTimeWentBack(t *testing.T) {
 	a.wait(2 * day)
 	a.wantAll(archive.CodeArchived, a.read(a.tx, append(ahead[1:], after...)...))
 }
+
+func TestALeaderCannotStopASetBackShortAndASecondOneFollowsTheFirst(t *testing.T) {
+	a := upgraded(t)
+	a.step(8 * time.Hour)
+	high := a.now
+	agreed := high - machine.Stamp((6 * time.Hour).Milliseconds())
+	a.do("node", "clock.report", clock.Report{Cluster: high, Clock: agreed})
+	if a.step(-time.Millisecond); a.head().Stamp != agreed+5000 {
+		t.Fatalf("time is %d ms after the agreed one", a.head().Stamp-agreed)
+	}
+	if a.now = a.head().Stamp; !a.correct(2 * time.Hour) {
+		t.Fatal("time has not gone back again")
+	}
+	a.do("ada", "agora.propose", vote("after", day))
+}
+
+func TestAClockThatWasBrieflyBehindAgesNoDecision(t *testing.T) {
+	a := upgraded(t)
+	a.wait(90 * day)
+	a.do("op", "membership.retain", archive.Policy{AfterMS: (30 * day).Milliseconds()})
+	a.decide("today")
+	if !a.correct(60 * day) {
+		t.Fatal("time has not gone back")
+	}
+	a.step(60*day + time.Minute)
+	if a.wait(day); a.status().Decisions != 0 {
+		t.Error("today's decisions are archived")
+	}
+}

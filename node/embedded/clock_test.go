@@ -46,13 +46,13 @@ func (l *lab) timeProblem(i int) (p api.Problem) {
 }
 
 func TestWritesAndDeadlinesWorkAgainAfterTheClocksWereAhead(t *testing.T) {
-	for _, voters := range []int{1, 4} {
+	for _, voters := range []int{1, 3, 4} {
 		t.Run(fmt.Sprint(voters), func(t *testing.T) {
 			l, ahead := steppedLab(t, voters, 0)
 			_, err := l.propose("asleep", 30*time.Minute)
 			l.must(err)
 			if voters > 1 { // it misses all of it, and has to take entries from the future afterwards
-				l.must(l.Kill(3))
+				l.must(l.Kill(voters - 1))
 			}
 			ahead.Store(int64(8 * time.Hour))
 			l.awaitTimeout("asleep") // without a write, as after a suspend
@@ -69,10 +69,11 @@ func TestWritesAndDeadlinesWorkAgainAfterTheClocksWereAhead(t *testing.T) {
 			l.awaitTimeout("after")
 			l.awaitTimeout("asleep")
 			if voters > 1 {
-				l.must(l.Revive(l.ctx, 3))
+				l.must(l.Revive(l.ctx, voters-1))
 				l.agree(l.living()...)
+				l.must(l.WaitReady(l.ctx))
 				l.must(l.Kill(1))
-				_, err = l.propose("with-the-fourth", time.Hour)
+				_, err = l.propose("with-the-last", time.Hour)
 				l.must(err)
 			}
 			_, err = l.as(embedded.OperatorID, l.urls[0]).Prove(l.ctx, api.Wanted{Type: "agora.proposed", Subject: embedded.OperatorID + "/after", SinceMS: after.StampMS})

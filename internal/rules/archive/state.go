@@ -107,9 +107,9 @@ type State interface {
 	Ends(eventType string) bool
 	// NextEnd finds the first leaf from an index on that may end a decision, or the last one of a
 	// full segment. ok is false if the log ends before either.
-	NextEnd(from uint64) (leaf Leaf, ok bool, err error)
+	NextEnd(from uint64, now machine.Stamp) (leaf Leaf, ok bool, err error)
 	// Archive moves one segment out of the state: leaves in [from, to) up to a timestamp.
-	Archive(segment, from, to uint64, until machine.Stamp) (*Archived, error)
+	Archive(segment, from, to uint64, until, now machine.Stamp) (*Archived, error)
 	// Erasable refuses a subject that cannot be erased.
 	Erasable(Subject) error
 	// Erase does one entry's share of an erasure.

@@ -55,7 +55,7 @@ const signTime machine.Stamp = 60_000
 // archive does the next step. Only leaves before a snapshot are archived: a node that joins
 // takes that snapshot, and needs proofs of the entries after it.
 func (s *step) archive(st *State) error {
-	next, ok, err := s.whole().NextEnd(st.Leaves)
+	next, ok, err := s.whole().NextEnd(st.Leaves, s.Now)
 	age := machine.Stamp(st.AfterMS)
 	switch due := next.Stamp + age + st.slack(); {
 	case err != nil || !ok:
@@ -68,7 +68,7 @@ func (s *step) archive(st *State) error {
 		st.ArchiveDue = s.Now + min(st.slack(), signTime)
 		return s.askForSnapshot(st, archive.SnapshotEvent, struct{}{})
 	}
-	moved, err := s.whole().Archive(st.Segments+1, st.Leaves, st.Snapshot, s.Now-age)
+	moved, err := s.whole().Archive(st.Segments+1, st.Leaves, st.Snapshot, s.Now-age, s.Now)
 	if err != nil {
 		return err
 	}

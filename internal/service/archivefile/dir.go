@@ -25,7 +25,6 @@ const Extension = ".archive"
 const (
 	DirName   = "archive"       // may be a link to another disk
 	SpoolName = "archive-spool" // holds files until they have their proof and that disk takes them
-
 )
 
 // UnprovenDir is the spool of earlier releases, in the archive directory.
@@ -171,8 +170,10 @@ func (d *Dir) Keep(logged retention.Logged, file *File) (err error) {
 	default:
 		err = fmt.Errorf("%s holds another segment; rename it", filepath.Join(d.archive.path, name))
 	}
-	if unproven := filepath.Join(UnprovenDir, plain); err == nil && d.archive.examine(unproven, nil).key == logged.Key() {
-		err = d.archive.remove(unproven)
+	for _, waited := range []string{filepath.Join(UnprovenDir, plain), plain} {
+		if e := d.archive.examine(waited, nil); err == nil && e.key == logged.Key() && (!e.proven || waited != plain) {
+			err = d.archive.remove(waited)
+		}
 	}
 	if err != nil {
 		return err

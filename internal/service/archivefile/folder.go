@@ -34,7 +34,8 @@ type examined struct {
 	at       time.Time
 	erasures int    // how many were applied
 	key      string // of its segment; empty if the file is unreadable
-	err      error  // why it is unreadable, or still holds erased text
+	proven   bool
+	err      error // why it is unreadable, or still holds erased text
 }
 
 // bounded runs an operation on a folder's disk. If that hangs, it is left behind, and
@@ -135,11 +136,15 @@ func (f *folder) examine(name string, erasures []archive.Erasure) examined {
 	if unchanged && e.erasures >= len(erasures) && (e.err == nil || time.Since(e.at) < retryAfter) {
 		return e
 	}
+	news := erasures
+	if unchanged && e.err == nil {
+		news = erasures[e.erasures:]
+	}
 	e = examined{info: info, at: time.Now(), erasures: len(erasures)}
 	file, err := f.read(name)
 	if err == nil {
-		e.key = file.Segment.Describe().Key()
-		if file.Erase(erasures) {
+		e.key, e.proven = file.Segment.Describe().Key(), len(file.Proof) > 0
+		if file.Erase(news) {
 			if err = f.put(name, file); err == nil {
 				e.info = nil // the original may be put back with its size and time
 			}

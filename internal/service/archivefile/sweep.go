@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -65,8 +66,10 @@ func (s *Survey) visit(ctx context.Context, f *folder, sub string, waiting bool,
 		}
 		switch e := f.examine(name, erasures); {
 		case e.key != "":
-			s.Waiting[e.key] = s.Waiting[e.key] || waiting
-			s.Unclean = cmp.Or(s.Unclean, e.err)
+			s.Waiting[e.key] = s.Waiting[e.key] || waiting || !e.proven && len(name) == len(PlainName(0)) // copied from a spool
+			if e.err != nil && s.Unclean == nil {
+				s.Unclean = fmt.Errorf("erased text remains in %w", e.err)
+			}
 		case !errors.Is(e.err, fs.ErrNotExist) && strings.HasSuffix(name, Extension):
 			s.Unreadable = cmp.Or(s.Unreadable, e.err)
 		}

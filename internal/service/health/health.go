@@ -36,7 +36,7 @@ func Reported(st api.Status) (out []api.Problem) {
 			Message: fmt.Sprintf("node %s exceeded its budget and is cut off until %s: %q", Short(c.NodeID), until, c.Reason)})
 	}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(st.Guilty, st.Diverged)))) {
-		out = append(out, api.Problem{Code: "voter_equivocated", Message: "voter " + Short(id) + " has equivocated or signed another log",
+		out = append(out, api.Problem{Code: "voter_equivocated", Node: id, Message: "voter " + Short(id) + " has equivocated or signed another log",
 			Fix: "run `deliberd status` and `deliberd guilt`, and contact its operator"})
 	}
 	return out

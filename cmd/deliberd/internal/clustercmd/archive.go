@@ -236,6 +236,9 @@ such as an ACP payload or a Bounce document.`,
 			} else if d == nil {
 				return machine.Refuse(machine.CodeNotFound, "deliberd archive verify --json lists the decisions; an erased one is not among them", "%s holds nothing of %s %q", given[0], kind, given[2])
 			}
+			if note := historyNotes[d.History]; note != "" {
+				a.Warn(note)
+			}
 			return a.Show(d, func(w io.Writer) {
 				cli.Facts(w, "proven", kind+" "+d.ID, "ended", cli.Stamp(d.EndedMS), "history", historyNotes[d.History])
 				for _, r := range d.Events {

@@ -60,7 +60,9 @@ The command needs the node's admin token, and connects only to the first node in
 			}
 			var v *backup.Verified
 			err := writeWhole(given[0], force, func(w io.Writer) (err error) {
-				v, err = a.download(cmd, route, w)
+				if v, err = a.download(cmd, route, w); err == nil && force && !small && len(v.Needs) > 0 {
+					err = a.keepsArchive(given[0], v)
+				}
 				return err
 			})
 			if err != nil {
@@ -73,6 +75,24 @@ The command needs the node's admin token, and connects only to the first node in
 	cmd.Flags().BoolVar(&small, "without-archive", false, "leave out the archive files, and list them")
 	cmd.AddCommand(a.backupVerify())
 	return cli.AdminFlag(cmd)
+}
+
+// keepsArchive refuses to replace a backup that may be the last copy of archive files which the new one lacks.
+func (a *app) keepsArchive(path string, fresh *backup.Verified) error {
+	old, err := a.verifyBackup(path, "")
+	if err != nil {
+		return nil // there is nothing to lose
+	}
+	has := func(in []retention.Logged, l retention.Logged) bool {
+		return slices.ContainsFunc(in, func(o retention.Logged) bool { return o.Segment == l.Segment && o.Key() == l.Key() })
+	}
+	lost := *fresh
+	lost.Needs = slices.DeleteFunc(slices.Clone(fresh.Needs), func(l retention.Logged) bool { return !has(old.Archived, l) || has(old.Needs, l) })
+	if len(lost.Needs) == 0 {
+		return nil
+	}
+	return machine.Refuse(archivefile.CodeMissing, "put those files back into the node's archive/, or write the backup to another file",
+		"%s is not replaced, because it holds archive files that the node lacks: %s", path, strings.Join(neededFiles(&lost), ", "))
 }
 
 // backupToOutput writes the backup to standard output, and its description to standard error.

@@ -104,13 +104,18 @@ func (a *app) nameSpare(ctx context.Context, c *client.Client, path string) (*cl
 	if err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o700), write(spare, path)); err != nil {
 		return nil, err
 	}
-	if me := *c.Me(); keys.Spare != "" || !me.History.IsZero() {
+	me := *c.Me()
+	noted := keys.Spare != "" || !me.History.IsZero()
+	if noted {
 		me.History.Spare = spare.PublicJWK().X
 		if err := me.Replace(a.IdentityPath(a.Cfg.As)); err != nil {
 			a.Warn(fmt.Sprintf("%v: restoring an earlier backup makes the earlier spare key valid again, so take a new backup now", err))
 		}
 	}
 	if _, _, err = client.Do(ctx, c, registry.KindSpare, body); err != nil {
+		if e, ok := errors.AsType[*client.Error](err); noted && ok && e.Data["action_id"] == nil { // refused, so the earlier spare key stays valid
+			err = errors.Join(err, c.Me().Replace(a.IdentityPath(a.Cfg.As)))
+		}
 		return nil, err
 	}
 	if err = a.completeSpare(ctx, c.Me(), spare, path); err == nil {

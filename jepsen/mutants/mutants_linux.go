@@ -87,7 +87,7 @@ var logs = []mutant{
 
 var nodes = []mutant{
 	{"candidate-claims-lead", "one-leader", "split", "A candidate reports itself as the leader.", []edit{
-		before("node/status.go", "st := api.Status{", `if raft.Role == "candidate" { raft.Role = "leader" }`)}},
+		before("node/status.go", "st.Role, st.Leader, st.Term,", `if raft.Role == "candidate" { raft.Role = "leader" }`)}},
 	{"guilt-off-by-one", "guilt", "equivocation", "An equivocation proof is attributed to the next voter in the list.", []edit{
 		{"node/status.go", "committee.Node(g.Signer()), Proof: &g})", "$0\nif MUTANT { out[len(out)-1].NodeID = committee.Node((g.Signer() + 1) % 4) }"}}},
 	{"junk-is-fatal", "no-crash", "junk", "An unreadable action in the log is treated as local corruption.", []edit{

@@ -70,6 +70,12 @@ func TestARunningAndAStoppedNodeAreComparedWithTheirPeers(t *testing.T) {
 	if r := await(map[string]string{"node": "ok", "ports": "ok", "peers": "ok", "clock": "ok", "keys": "ok"}); !r.Running {
 		t.Error("the node is running")
 	}
+	for keys, err := node.LoadKeys(first.Dir); !keys.VotedRaft; keys, err = node.LoadKeys(first.Dir) {
+		if err != nil || ctx.Err() != nil {
+			t.Fatalf("the node has not noted that it votes: %v", err)
+		}
+		time.Sleep(20 * time.Millisecond)
+	}
 
 	if err := c.Kill(0); err != nil {
 		t.Fatal(err)

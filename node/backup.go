@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"iter"
 	"net/http"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -52,8 +53,8 @@ func (b *backups) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	defer snapshot.Release()
 	var files iter.Seq[[]byte]
-	if wanted, _ := strconv.ParseBool(r.URL.Query().Get(backup.WithArchive)); wanted {
-		if files, err = b.archiveFiles(snapshot); err != nil {
+	if all, notAsked := strconv.ParseBool(r.URL.Query().Get(backup.WithArchive)); notAsked == nil {
+		if files, err = b.archiveFiles(snapshot, all); err != nil {
 			x.Refuse(w, err)
 			return
 		}
@@ -67,29 +68,38 @@ func (b *backups) serve(w http.ResponseWriter, r *http.Request) {
 	b.log.Info("served a backup", "to", r.RemoteAddr)
 }
 
-// archiveFiles yields the file of each segment that a snapshot has logged, and is nil if there is
-// none. It releases the snapshot first, which would delay erasures.
-func (b *backups) archiveFiles(snapshot *store.Snapshot) (iter.Seq[[]byte], error) {
+// archiveFiles yields the file of each segment that a snapshot has logged, or without all only those
+// that the archive directory lacks as yet. It is nil if there is none. It releases the snapshot first, which would delay erasures.
+func (b *backups) archiveFiles(snapshot *store.Snapshot, all bool) (iter.Seq[[]byte], error) {
 	segments, err := readIn(b.fsm, snapshot.View, retention.Name, retention.Segments)
-	if len(segments) == 0 {
+	wanted := func(l retention.Logged) bool { return all || b.archives.Spooled(l) }
+	if !slices.ContainsFunc(segments, wanted) {
 		return nil, err
 	}
 	return func(yield func([]byte) bool) {
 		snapshot.Release()
 		for _, logged := range segments {
 			var text []byte
-			file, err := b.provenFile(logged)
-			if file != nil { // a restored node adds a proof that is missing
-				text, err = file.Encode()
-			}
-			if err != nil && !errors.Is(err, fs.ErrNotExist) {
-				b.log.Warn("a backup lacks an archive file that cannot be read", "segment", logged.Segment, "err", err)
+			if wanted(logged) {
+				text = b.archiveFile(logged)
 			}
 			if !yield(text) {
 				return
 			}
 		}
 	}, err
+}
+
+// archiveFile is empty if the node lacks the file.
+func (b *backups) archiveFile(logged retention.Logged) (text []byte) {
+	file, err := b.provenFile(logged)
+	if file != nil { // a restored node adds a proof that is missing
+		text, err = file.Encode()
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		b.log.Warn("a backup lacks an archive file that cannot be read", "segment", logged.Segment, "err", err)
+	}
+	return text
 }
 
 // prepare opens a snapshot of the attested state and proves its head. The caller releases it.

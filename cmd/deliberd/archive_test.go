@@ -90,15 +90,18 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 	old.prints("archive-spool meanwhile: 0000000001-", "retention", "status")
 	old.prints("secret-mon", "agora", "get", "ops/mon")
 	full := get[clustercmd.BackupView](l, old.line("backup", in("full"))...)
+	if spool := get[clustercmd.BackupView](l, old.line("backup", "--without-archive", in("spool"))...); len(spool.Needs) > 0 {
+		t.Errorf("a small backup lacks files that are only in the spool: %v", spool.Needs)
+	}
+	spooled := readFile(t, filepath.Join(old.file(archivefile.SpoolName), archivefile.PlainName(1)))
+	l.ok(os.Mkdir(disk, 0o700))
+	old.awaitNoProblem()
 	small := get[clustercmd.BackupView](l, old.line("backup", "--without-archive", in("small"))...)
 	if full.Archived == 0 || len(full.Needs) > 0 || small.Archived > 0 || len(small.Needs) < full.Archived {
 		t.Fatalf("got %+v and %+v, want one backup with the files and one that needs them", full, small)
 	}
 	first := filepath.Join(disk, small.Needs[0])
 	old.refuses(small.Needs[0], "backup", "verify", in("small"), "--archive", l.dir)
-	spooled := readFile(t, filepath.Join(old.file(archivefile.SpoolName), archivefile.PlainName(1)))
-	l.ok(os.Mkdir(disk, 0o700))
-	old.awaitNoProblem()
 	l.do("backup", "verify", in("small"), "--archive", disk)
 	old.decide("tue", 2)
 	old.prints(`"history":"continued"`, show("ops/tue", disk, old)...)

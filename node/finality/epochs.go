@@ -221,7 +221,7 @@ func (d *driver) unusable(err error) {
 		return
 	}
 	d.broken = d.key
-	d.log.Error("this node signs nothing until it is restarted or the voters change: the journal of its attestation key is not usable", "err", err)
+	d.log.Error("this node signs nothing: the journal of its attestation key is not usable; restart it after a disk error, and otherwise use `deliberd renew`", "err", err)
 }
 
 func (d *driver) closeJournal() error {

@@ -92,6 +92,12 @@ func (d *Dir) Spool(segment []byte) error {
 	return d.spool.write(PlainName(archive.NumberOf(segment)), text)
 }
 
+// Spooled reports whether a segment has not reached the archive directory yet.
+func (d *Dir) Spooled(logged retention.Logged) bool {
+	_, staged := d.staged.Load(logged.Segment) // first, because it moves from here to the spool
+	return staged || d.spool.examine(PlainName(logged.Segment), nil).key == logged.Key()
+}
+
 // find calls use with the file that holds a logged segment, whatever its name. It errs with
 // [fs.ErrNotExist] only if the archive disk is there and has no such file, sound or damaged.
 func (d *Dir) find(logged retention.Logged, erasures []archive.Erasure, use func(f *folder, name string) error) (failure error) {

@@ -72,7 +72,7 @@ The command needs the node's admin token, and connects only to the first node in
 		},
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "replace FILE if it exists")
-	cmd.Flags().BoolVar(&small, "without-archive", false, "leave out the archive files, and list them")
+	cmd.Flags().BoolVar(&small, "without-archive", false, "leave out the files that are in archive/, and list them")
 	cmd.AddCommand(a.backupVerify())
 	return cli.AdminFlag(cmd)
 }

@@ -52,7 +52,7 @@ func (d *admission) admit(ctx context.Context, u sign.Unverified) (before ordere
 	if refused && refusal.Code == fsm.CodeVersion { // this node is about to stop; the others go on
 		return before, false, machine.Refuse(raftpath.CodeNotReady, "use another node until this one runs a later build", "%s", refusal.Message)
 	}
-	if refused {
+	if refused || ok && before.Refusal != nil && before.Refusal.Code == machine.CodeIDTooOld { // cluster time may have been set back
 		return d.checkAgain(ctx, u)
 	}
 	return before, ok, err

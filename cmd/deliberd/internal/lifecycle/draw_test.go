@@ -39,7 +39,7 @@ func (w *world) steps() []step {
 		{when(writes && len(w.kept)+len(w.forfeited) > 0, 4), (*world).erase},
 		{when(writes, 2+when(!current && len(w.kept) > 0, 10)), (*world).backUp},
 		{when(writes, 1+when(current && !newKey, 10)), (*world).changeKey},
-		{when(writes && len(w.voters) < len(quorums)-1, 2), (*world).addNode},
+		{when(writes && len(w.voters) < len(quorums)-1 && len(w.votersThat((*machine).readsArchive)) > 0, 2), (*world).addNode},
 		{when(writes && anySound && len(w.voters) > 1, 1+when(w.mayFail() > 0, 4)), (*world).loseNode},
 		{when(anyRunning, 1), (*world).restartNode},
 		{when(writes && anySound && !w.hasDiskFault(), 3), (*world).fillDisk},

@@ -85,6 +85,7 @@ func (w *world) restore() {
 	if b.keyChanges < w.keyChanges {
 		w.reach(restoreAfterKeyChange)
 	}
+	w.ahead.Store(0) // the new machine's clock is right
 	m := w.newMachine(disk)
 	w.note("lose the cluster; restore %s on %s, with %s and the archive disk of %s", filepath.Base(b.file), m, filepath.Base(key), owner)
 

@@ -108,5 +108,8 @@ func (w *world) stepClock() {
 		w.backUp()
 	}
 	w.note("correct the clocks")
-	w.ahead.Add(-int64(step))
+	w.ahead.Store(0)
+	for _, m := range w.votersThat((*machine).works) {
+		w.awaitReady(m) // which it is once cluster time has been set back
+	}
 }

@@ -169,3 +169,17 @@ func TestOnlyAnAcceptedKeyGetsARecordOfSuccession(t *testing.T) {
 		l.restore("monday", c.command, "refused", c.refusal)
 	}
 }
+
+func TestARefusedSpareKeyLeavesTheIdentityFileAsItWas(t *testing.T) {
+	l, first := newKeyLab(t)
+	l.do(l.at(first, "call", "registry.quota", `{"principal":"ops","quota":{"actions_per_hour":60,"bytes_per_hour":4194304,"open":10}}`)...)
+	for range 60 {
+		_, _ = l.try(l.at(first, "retention", "set", "off")...) // the last may be refused already
+	}
+	file := filepath.Join(first.dir, "keys", "ops.json")
+	before := readFile(t, file)
+	l.says("(over_quota)", l.at(first, "operator", "spare", "--out", l.file("refused"))...)
+	if after := readFile(t, file); !bytes.Equal(before, after) {
+		t.Error("the file names a spare key that the cluster has refused")
+	}
+}

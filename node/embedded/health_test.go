@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
@@ -19,6 +20,7 @@ func (l *lab) awaitHealth(mayFail int, codes ...string) {
 	for _, n := range l.living() {
 		l.await("the problems "+strings.Join(codes, ", "), func() bool {
 			st := l.status(n)
+			slices.SortFunc(st.Problems, func(a, b api.Problem) int { return strings.Compare(a.Code, b.Code) })
 			return *st.MayFail == mayFail && slices.EqualFunc(st.Problems, codes, func(p api.Problem, code string) bool { return p.Code == code })
 		})
 	}
@@ -60,6 +62,16 @@ func TestARestoredVoterIsReportedEverywhereAndSignsAgainAfterARenewal(t *testing
 			t.Errorf("the metrics of node %d do not show it", i+1)
 		}
 	}
+
+	// With one more voter down nothing is attested, and no quorum can sign a renewal.
+	other := (victim + 2) % 4
+	l.must(l.Kill(other))
+	l.await("the refusal of a renewal", func() bool {
+		_, err := l.as(embedded.OperatorID, l.urls[victim]).Do(l.ctx, string(membership.KindRenew), membership.Renew{Node: id})
+		return client.CodeOf(err) == node.CodeTooFewSigners
+	})
+	l.awaitHealth(-1, "attestation_stalled", "not_signing", "voter_down")
+	l.must(l.Revive(l.ctx, other))
 
 	renew()
 	l.awaitHealth(1)

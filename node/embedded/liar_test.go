@@ -99,6 +99,10 @@ func TestAVoterThatVotesTwiceIsProvenGuiltyAndTheRoundIsDecidedAllTheSame(t *tes
 	l.must(l.Revive(l.ctx, 0))
 	l.await("node 1 is back", func() bool { return l.status(l.Node(0)).Ready })
 	check()
+	l.await("the guilty voter as the one fault", func() bool {
+		st := l.status(l.Node(0))
+		return len(st.Problems) == 1 && st.Problems[0].Code == "voter_equivocated" && *st.MayFail == 0
+	})
 }
 
 // guilty is whom a node's status accuses.

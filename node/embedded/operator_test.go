@@ -139,6 +139,9 @@ func TestAFullDiskIsNamedAtEveryDoorAndTheOthersGoOn(t *testing.T) {
 	})
 	url := l.urls[small]
 	l.write(4, l.urls...).wait()
+	roomy := smalldisk.Fill(t, disk, store.Reserve*3/2)
+	l.awaitHealth(1, api.CodeDiskFull) // a voter that cannot lead still signs
+	roomy()
 	// With no free byte a write makes the node release its reserve, and the disk is briefly not full.
 	empty := smalldisk.Fill(t, disk, store.Reserve/2)
 	l.await("the full disk in the status", func() bool {
@@ -146,6 +149,7 @@ func TestAFullDiskIsNamedAtEveryDoorAndTheOthersGoOn(t *testing.T) {
 		l.must(err)
 		return st.DiskFull && *st.DiskFree < store.Reserve && st.Role != "leader"
 	})
+	l.await("one fault", func() bool { return *l.status(l.Node(0)).MayFail == 0 && *l.status(l.Node(small)).MayFail == 0 })
 	if text := l.get(url + "/healthz"); !strings.Contains(text, `"ok":false`) || !strings.Contains(text, api.CodeDiskFull) {
 		t.Errorf("healthz: %s", text)
 	}

@@ -68,6 +68,9 @@ func (a *App) Interrupted(ctx context.Context, err error) error {
 	return e
 }
 
+// outcomeUnknown replaces the advice to send the same action again, which a command cannot do.
+const outcomeUnknown = "the action may still take effect, and the command would send a new one: check its result before you run it again; `deliberd status` shows whether the voters attest"
+
 // Describe puts any error into the one form in which errors are shown.
 func Describe(err error) *client.Error {
 	return describeWith(err, func(fix string) string { return fix })
@@ -95,7 +98,9 @@ func describeWith(err error, typed func(fix string) string) *client.Error {
 		return &client.Error{Code: "usage", Message: unread.Error(), Fix: unread.Fix}
 	case errors.As(err, &known):
 		e := *known
-		e.Fix = typed(e.Fix) + optionsIn(&e)
+		if e.Fix = typed(e.Fix) + optionsIn(&e); e.Data["action_id"] != nil && (e.Code == api.CodeTimeout || e.Code == api.CodeUnknown) {
+			e.Fix = outcomeUnknown
+		}
 		return &e
 	case errors.As(err, &failure):
 		return &client.Error{Code: failure.Code, Message: strings.TrimPrefix(failure.Error(), failure.Code+": "), Fix: "get the file again from a node you trust: deliberd evidence export", Data: map[string]any{"leaf": failure.Leaf, "kind": failure.Kind}}

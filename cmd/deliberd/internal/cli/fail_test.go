@@ -41,3 +41,14 @@ func TestAFileThatCannotBeCreatedIsNamedWithAdvice(t *testing.T) {
 		t.Errorf("%+v", e)
 	}
 }
+
+func TestACommandWithAnUnknownOutcomeIsNotToldToSendItAgain(t *testing.T) {
+	e := &client.Error{Code: "timeout", Fix: "send the same action again: it runs once"}
+	if got := Describe(e).Fix; got != e.Fix {
+		t.Errorf("a read: %s", got)
+	}
+	e.Data = map[string]any{"action_id": "01"}
+	if got := Describe(e).Fix; got != outcomeUnknown {
+		t.Errorf("a write: %s", got)
+	}
+}

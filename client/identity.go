@@ -12,11 +12,11 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/succession"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -25,7 +25,7 @@ type Identity struct {
 	Cluster string // genesis hash, 64 hex digits; empty until it is known
 	ID      string // agent, human or operator
 	// History lets an operator restore backups from before its key changed: see [Client.Succeed].
-	History succession.History
+	History membership.KeyHistory
 	key     sign.Key
 }
 
@@ -35,7 +35,7 @@ type identityFile struct {
 	ID      string          `json:"id"`
 	Key     json.RawMessage `json:"key"` // private JWK, RFC 8037
 
-	History succession.History `json:"history,omitzero"` // 7a5c163 refuses a file that has it
+	History membership.KeyHistory `json:"history,omitzero"` // 7a5c163 refuses a file that has it
 }
 
 // NewIdentity makes a principal's key from the system's random source.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/succession"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -29,7 +28,7 @@ type Genesis struct {
 	// first. It is empty for a cluster that starts an empty log.
 	Restores []Restore `json:"restores,omitempty"`
 	// Succession has, by id, the founding operators whose keys have changed since the last backup of Restores.
-	Succession map[string]succession.Claim `json:"succession,omitempty"`
+	Succession map[string]Succession `json:"succession,omitempty"`
 }
 
 // Operator is a founding operator.
@@ -100,7 +99,7 @@ func (g Genesis) Payload() []byte {
 		Params    Parameters `json:"params"`
 		Restores  []Restore  `json:"restores,omitempty"`
 
-		Succession map[string]succession.Claim `json:"succession,omitempty"`
+		Succession map[string]Succession `json:"succession,omitempty"`
 	}{g.V, g.Name, g.CreatedAt, g.Nonce, g.Operators, g.Voters, g.Params, g.Restores, g.Succession})
 }
 

@@ -23,7 +23,16 @@ var (
 		subject: func(b Erase) string { return b.Kind + ":" + b.ID },
 		check:   (*step).checkErase,
 	})
+	KindEraseLeftBehind = declareChange("erase_left_behind", "Erase a decision that only the archive files of another history hold, as after a restore.", rule[Erase]{
+		since:   leftBehindSince,
+		event:   archive.EraseEvent,
+		subject: func(b Erase) string { return b.Kind + ":" + b.ID },
+		check:   (*step).checkLeftBehind,
+	})
 )
+
+// leftBehindSince is the state-machine version that introduced [KindEraseLeftBehind].
+const leftBehindSince = 3
 
 // minRetentionMS is the shortest age other than 0.
 const minRetentionMS = 1000
@@ -40,6 +49,15 @@ func (s *step) checkErase(b Erase) error {
 		return state.Erasable(b)
 	}
 	return nil
+}
+
+// checkLeftBehind also allows a decision that the state does not know.
+func (s *step) checkLeftBehind(b Erase) error {
+	err := s.checkErase(b)
+	if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeNotFound && b.Kind != archive.Principal {
+		return nil
+	}
+	return err
 }
 
 // These hooks name the heads that the links between epochs lead to.

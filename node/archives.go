@@ -37,8 +37,11 @@ func (a *archives) read(view func(func(machine.Tx) error) error, f func(machine.
 	err := view(f)
 	for segments := [][]byte(nil); len(segments) < maxSegments; {
 		number, needed := archive.Needed(err)
-		if !needed || len(segments) > 0 && archive.NumberOf(segments[len(segments)-1]) == number {
+		if !needed {
 			break
+		} else if len(segments) > 0 && archive.NumberOf(segments[len(segments)-1]) == number {
+			return machine.Refuse(archive.CodeArchived, "ask another node; if the cluster was restored from a backup that is older than an erasure, repeat the erasure",
+				"this node's copy of archive %d has only the hash of that text", number).With("segment", number)
 		}
 		file, failed := a.load(number)
 		if failed != nil {

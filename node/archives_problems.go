@@ -58,8 +58,8 @@ func (a *archivist) missing(files []retention.Logged, why error) []api.Problem {
 		return nil
 	}
 	dir := a.cfg.path(archivefile.DirName)
-	p := api.Problem{Code: archivefile.CodeMissing, Message: "archive files are missing, so reads and backups lack their decisions: " + a.fileNames(files),
-		Fix: fmt.Sprintf("mount their disk, or copy them into %s from another member or from storage; if you moved them on purpose, write the highest number to %s",
+	p := api.Problem{Code: archivefile.CodeMissing, Message: "archive files are missing, so reads, backups and erasures do not reach their decisions: " + a.fileNames(files),
+		Fix: fmt.Sprintf("mount their disk, or copy them into %s from another member or from storage; if they are moved on purpose or lost, add their numbers to %s",
 			dir, filepath.Join(dir, archivefile.MovedFile))}
 	if why != nil {
 		p.Message += fmt.Sprintf(" (%v)", why)

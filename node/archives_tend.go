@@ -53,7 +53,7 @@ func (a *archivist) tend(ctx context.Context) time.Duration {
 	for _, l := range segments {
 		if waits, has := survey.Waiting[l.Key()]; waits {
 			waiting = append(waiting, l)
-		} else if !has && l.Segment > survey.Moved && !slices.Contains(survey.Staged, l.Segment) {
+		} else if !has && !survey.Moved.Has(l.Segment) && !slices.Contains(survey.Staged, l.Segment) {
 			missing = append(missing, l)
 		}
 	}

@@ -32,8 +32,8 @@ type retainer struct {
 // retained is what the attested state asks for.
 type retained struct {
 	retention.State
-	unpurged []archive.Erasure // that this node has not reported
-	held     bool              // an honest voter has a snapshot without them
+	unpurged []archive.Erasure // the last one, unless this node has reported it
+	held     bool              // an honest voter has a snapshot without it
 }
 
 func (n *Node) retain(ctx context.Context) {
@@ -63,7 +63,7 @@ func (r *retainer) wanted() (want retained, err error) {
 		if err != nil || purged == want.Erased {
 			return err
 		}
-		if want.unpurged, err = retention.Erasures(tx, purged, want.Erased); err == nil {
+		if want.unpurged, err = retention.Erasures(tx, want.Erased-1, want.Erased); err == nil {
 			want.held, err = retention.SnapshotHeld(tx, ctx, want.Erased)
 		}
 		return err
@@ -86,7 +86,7 @@ func (r *retainer) purge(ctx context.Context, want retained) error {
 	if len(want.unpurged) == 0 {
 		return nil
 	}
-	last := want.unpurged[len(want.unpurged)-1]
+	last := want.unpurged[0]
 	if err := r.path.Purge(ctx, last.Seq, want.held); err != nil {
 		return err
 	}

@@ -123,16 +123,26 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 	next.refuses(`"not_found"`, show("ops/wed", disk, sibling)...)
 	next.refuses(`"wrong_cluster"`, show("ops/mon", disk, old)...)
 
+	next.refuses("add --left-behind", "retention", "erase", "agora", "ops/tue")
+	l.do(next.line("retention", "erase", "agora", "ops/tue", "--left-behind")...)
+	next.prints("  complete", "retention", "status")
+	next.refuses(`"not_found"`, show("ops/tue", disk, next)...)
+
 	// A file that is moved away is missing until the operator says so, and returns without erased text.
 	l.ok(os.Rename(first, in("away")))
-	next.prints("(archive_missing): archive files are missing, so reads and backups lack their decisions: "+small.Needs[0], "retention", "status")
+	next.prints("(archive_missing): archive files are missing, so reads, backups and erasures do not reach their decisions: "+small.Needs[0], "retention", "status")
 	next.prints(`"gaps":[{"from":1,"to":1}]`, "archive", "verify", disk, "--trust", next.file("genesis.json"), "--json")
 	next.refuses("is not replaced", "backup", "--force", in("full"))
 	next.prints(`"needs":["`+small.Needs[0]+`"]`, "backup", in("partial"), "--json")
 	l.ok(os.WriteFile(filepath.Join(disk, archivefile.MovedFile), []byte("1\n"), 0o600))
 	next.awaitNoProblem()
 	l.do(next.line("retention", "erase", "agora", "ops/mon")...)
-	next.prints("  complete", "retention", "status")
+	l.await("the second erasure", func() error {
+		if out := l.do(next.line("retention", "status")...); strings.Count(out, "  complete") != 2 {
+			return fmt.Errorf("got %s", out)
+		}
+		return nil
+	})
 	l.ok(os.Rename(in("away"), first))
 	l.await("the cleaned file", func() error {
 		f, err := archivefile.Read(bytes.NewReader(readFile(t, first)))
@@ -141,4 +151,10 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 		}
 		return err
 	})
+
+	// A backup from before the erasure does not bring the text back from that file, and says why.
+	l.kill(next.proc)
+	earlier := restore("small", "earlier")
+	earlier.linkArchive(disk)
+	earlier.refuses("repeat the erasure", "agora", "get", "ops/mon")
 }

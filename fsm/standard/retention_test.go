@@ -492,3 +492,20 @@ func TestLeavesThatStayAreProvableUnderTheHeadThatEndedAnEpoch(t *testing.T) {
 		t.Errorf("got %+v (%v) with %+v, want a proof without the archive", p, err, a.status())
 	}
 }
+
+func TestADecisionThatTheStateDoesNotKnowIsErasedOnlyAsLeftBehind(t *testing.T) {
+	const kind = "membership.erase_left_behind"
+	a := upgraded(t)
+	a.do("ada", "agora.propose", vote("open", day))
+	a.refused(archive.CodeNotEnded, "op", kind, archive.Subject{Kind: "agora", ID: "ada/open"})
+	a.refused(machine.CodeNotFound, "op", kind, archive.Subject{Kind: "principal", ID: "none"})
+	for _, protocol := range []string{"acp", "agora", "deliberatic", "bounce"} {
+		subject := archive.Subject{Kind: protocol, ID: "ada/none"}
+		a.do("op", kind, subject)
+		a.wait(time.Minute)
+		a.refused(archive.CodeErased, "op", kind, subject)
+	}
+	if got := a.status().Erasures; len(got) != 4 {
+		t.Errorf("the erasures are %+v", got)
+	}
+}

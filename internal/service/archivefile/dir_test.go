@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"testing"
 	"testing/synctest"
 
@@ -175,5 +176,24 @@ func TestAHangingDiskFailsItsOperationsAndLeavesTheSpoolAlone(t *testing.T) {
 		close(back)
 		synctest.Wait()
 		must(t, d.Keep(loggedAs(segment()), file))
+	})
+}
+
+func TestTheMovedFileExcusesOnlyTheNumbersThatItLists(t *testing.T) {
+	t.Parallel()
+	m := parseMoved("\ufeff2-4, 7\r\n9 x 12-11 -13 14- 15-16-17\n")
+	for number := range uint64(20) {
+		if want := slices.Contains([]uint64{2, 3, 4, 7, 9}, number); m.Has(number) != want {
+			t.Errorf("%d is excused: %t", number, !want)
+		}
+	}
+}
+
+func FuzzMoved(f *testing.F) {
+	f.Add("1-120, 125\n", uint64(121))
+	f.Fuzz(func(t *testing.T, text string, number uint64) {
+		if more := parseMoved(text + "\n" + strconv.FormatUint(number, 10)); !more.Has(number) || len(more) != len(parseMoved(text))+1 {
+			t.Errorf("a line that is added to %q does not add %d", text, number)
+		}
 	})
 }

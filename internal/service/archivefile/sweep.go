@@ -8,15 +8,40 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/archive"
 )
 
-// MovedFile is in the archive directory, and holds the number up to which the operator has moved
-// files to other storage.
+// MovedFile is in the archive directory, and lists the files that may be absent: numbers and
+// ranges such as 1-120, separated by white space or commas.
 const MovedFile = "moved"
+
+// Moved is the text of [MovedFile], as ranges.
+type Moved [][2]uint64
+
+// parseMoved skips what is no number or range, so that it excuses no file.
+func parseMoved(text string) (m Moved) {
+	for word := range strings.FieldsSeq(strings.NewReplacer(",", " ", "\ufeff", "").Replace(text)) {
+		first, last, isRange := strings.Cut(word, "-")
+		if !isRange {
+			last = first
+		}
+		from, notFrom := strconv.ParseUint(first, 10, 64)
+		to, notTo := strconv.ParseUint(last, 10, 64)
+		if notFrom == nil && notTo == nil {
+			m = append(m, [2]uint64{from, to})
+		}
+	}
+	return m
+}
+
+// Has reports whether a file may be absent.
+func (m Moved) Has(number uint64) bool {
+	return slices.ContainsFunc(m, func(r [2]uint64) bool { return r[0] <= number && number <= r[1] })
+}
 
 // Survey is what a sweep has found.
 type Survey struct {
@@ -24,8 +49,8 @@ type Survey struct {
 	// has yet to move to the archive directory.
 	Waiting map[string]bool
 	Staged  []uint64 // segments that are still in memory
-	Moved   uint64   // from [MovedFile]
-	Exists  bool     // the archive directory
+	Moved   Moved
+	Exists  bool // the archive directory
 
 	Unreachable error // why the archive directory cannot be listed
 	Unreadable  error // the first file that is damaged, and so may hold erased text
@@ -49,7 +74,7 @@ func (d *Dir) Sweep(ctx context.Context, erasures []archive.Erasure) Survey {
 	)
 	s.Exists = d.archive.do(func() error { _, err := os.Stat(d.archive.path); return err }) == nil
 	moved, _ := bounded(d.archive, func() ([]byte, error) { return os.ReadFile(filepath.Join(d.archive.path, MovedFile)) })
-	s.Moved, _ = strconv.ParseUint(strings.TrimSpace(string(moved)), 10, 64) // without a number, no file is excused
+	s.Moved = parseMoved(string(moved))
 	return s
 }
 

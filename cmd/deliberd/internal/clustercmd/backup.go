@@ -68,7 +68,7 @@ The command needs the node's admin token, and connects only to the first node in
 			if err != nil {
 				return err
 			}
-			return a.showBackup(v, "wrote", given[0])
+			return a.showBackup(v, "wrote", given[0], "")
 		},
 	}
 	cmd.Flags().BoolVar(&force, "force", false, "replace FILE if it exists")
@@ -105,7 +105,7 @@ func (a *app) backupToOutput(cmd *cobra.Command, route string) error {
 		return err
 	}
 	a.Out = a.Err
-	return a.showBackup(v, "wrote", "-")
+	return a.showBackup(v, "wrote", "-", "")
 }
 
 // download copies the first node's backup to w and verifies it on the way.
@@ -223,10 +223,8 @@ Without --trust, compare the printed cluster ID with one that you know.`,
 			}
 			if err != nil {
 				return err
-			} else if dir != "" {
-				defer fmt.Fprintf(a.Err, "%s has every archive file that the backup needs\n", dir)
 			}
-			return a.showBackup(v, "verified", given[0])
+			return a.showBackup(v, "verified", given[0], dir)
 		},
 	}
 	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file of the cluster")
@@ -318,11 +316,17 @@ type BackupView struct {
 	Needs    []string             `json:"needs"`         // the archive files that it does not
 }
 
-func (a *app) showBackup(v *backup.Verified, done, file string) error {
+// showBackup describes a backup. dir, if not empty, has the archive files that it needs.
+func (a *app) showBackup(v *backup.Verified, done, file, dir string) error {
 	s := BackupView{File: file, Cluster: v.Head.Genesis, Name: v.Genesis.Name, Restores: v.Genesis.Restores, Seq: v.Head.Seq, StampMS: v.Head.Stamp,
 		Size: v.Head.Size, Root: v.Head.Root, Signers: v.Signers, Faults: v.Faults, State: hex.EncodeToString(v.State[:]), Node: v.Node, Stale: v.Stale,
 		Archived: len(v.Archived) - len(v.Needs), Needs: neededFiles(v)}
-	a.warnOfBackup(v)
+	lacking := *v
+	if dir != "" {
+		fmt.Fprintf(a.Err, "%s has every archive file that the backup needs\n", dir)
+		lacking.Needs = nil
+	}
+	a.warnOfBackup(&lacking)
 	return a.Show(s, func(w io.Writer) {
 		cli.Facts(w, done, file, "cluster", s.Cluster, "name", s.Name, "restored", cli.RestoresText(s.Restores), "last entry", fmt.Sprintf("%d at %s", s.Seq, cli.Stamp(s.StampMS)),
 			"log", fmt.Sprintf("size %d, root %s", s.Size, s.Root), "log signed by", fmt.Sprintf("a quorum of voters (%d)", s.Signers), "state signed by", "node "+s.Node,

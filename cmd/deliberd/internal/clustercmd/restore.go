@@ -100,6 +100,7 @@ func (r *restoring) run() error {
 	if g, err := node.LoadGenesis(r.Cfg.Data); err == nil {
 		r.adviseOnRestoredSpare(g, v, out)
 	}
+	fmt.Fprintf(r.Err, "note: erasures and revocations after %s are undone; repeat them once the node runs\n", cli.Stamp(v.Head.Stamp))
 	out.Restored = cli.RestoresText(v.Successor().Restores)
 	return r.finishInit(out)
 }

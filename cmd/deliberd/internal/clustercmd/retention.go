@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
 
@@ -48,14 +49,28 @@ Operators that own a quorum of the voters must approve.`
 }
 
 func (a *app) retentionErase() *cobra.Command {
-	cmd := cli.Does(a.App, membership.KindErase, "erase KIND ID", "  deliberd retention erase principal pat --as ops\n  deliberd retention erase agora ada/pay-rise --as ops",
-		func(given []string) (archive.Subject, error) {
-			kind, err := subjectKind(given[0], archive.Principal)
-			return archive.Subject{Kind: kind, ID: given[1]}, err
-		},
-		func(p membership.Proposal) {
-			a.printRetentionChange(p, "the erasure of "+cli.Visible(p.Subject)+" has begun\nnext: deliberd retention status shows when it is complete")
-		})
+	erases := func(kind machine.ActionOf[membership.Erase, membership.Proposal]) *cobra.Command {
+		return cli.Does(a.App, kind, "erase KIND ID", "  deliberd retention erase principal pat --as ops\n  deliberd retention erase agora ada/pay-rise --as ops",
+			func(given []string) (archive.Subject, error) {
+				kind, err := subjectKind(given[0], archive.Principal)
+				return archive.Subject{Kind: kind, ID: given[1]}, err
+			},
+			func(p membership.Proposal) {
+				a.printRetentionChange(p, "the erasure of "+cli.Visible(p.Subject)+" has begun\nnext: deliberd retention status shows when it is complete")
+			})
+	}
+	cmd := erases(membership.KindErase)
+	known, leftBehind := cmd.RunE, cmd.Flags().Bool("left-behind", false, "erase a decision that only archive files from before a restore hold")
+	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		if *leftBehind {
+			return erases(membership.KindEraseLeftBehind).RunE(cmd, given)
+		}
+		err := known(cmd, given)
+		if client.CodeOf(err) == machine.CodeNotFound && given[0] != archive.Principal {
+			return cli.Advise(err, "%s; if a restore has left it behind in an archive file, add --left-behind", a.DescribeTyped(err).Fix)
+		}
+		return err
+	}
 	cmd.Long = `Erase text from every node's state, log, snapshots and archive files. This cannot be undone.
 
 KIND principal erases an agent's or a human's display name, the names of its devices and

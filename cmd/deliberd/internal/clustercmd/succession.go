@@ -35,7 +35,7 @@ func addClaim(g *membership.Genesis, v *backup.Verified, o membership.Operator, 
 		return err
 	}
 	if g.Succession == nil {
-		g.Succession = map[string]succession.Claim{}
+		g.Succession = map[string]membership.Succession{}
 	}
 	g.Succession[o.ID] = *claim
 	return nil

@@ -36,12 +36,15 @@ var patient = func() Timing {
 	return t
 }()
 
-func newDriven(t *testing.T, n int, timing Timing) *driven {
+func newDriven(t *testing.T, n int, timing Timing, tune ...func(*Config)) *driven {
 	d := new(driven)
 	prover := signing{newNotary(), &d.attested}
 	d.cluster = found(t, n, timing, nil, func(x *node, cfg *Config) {
 		cfg.Prover = prover
 		cfg.OnRevoked = func() { d.revoked[x.i].Add(1) }
+		for _, f := range tune {
+			f(cfg)
+		}
 	})
 	d.begin(d.group(1, 0, logHead{}), d.nodes...)
 	return d

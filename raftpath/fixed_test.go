@@ -2,10 +2,13 @@ package raftpath
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
 )
 
@@ -16,8 +19,8 @@ func (d *driven) fixedGroup() Group {
 	return g
 }
 
-func newFixed(t *testing.T, n int, timing Timing) *driven {
-	d := newDriven(t, n, timing)
+func newFixed(t *testing.T, n int, timing Timing, tune ...func(*Config)) *driven {
+	d := newDriven(t, n, timing, tune...)
 	d.begin(d.fixedGroup(), d.nodes...)
 	if l := d.leader(); l != d.nodes[0] {
 		t.Fatalf("node %d leads", l.i)
@@ -109,6 +112,24 @@ func TestAFollowerReplacesNoEntryOfAFixedLeader(t *testing.T) {
 	}
 	if err := leader.ask(to, second); code(err) != CodeDiverged {
 		t.Errorf("the second entry: %v", err)
+	}
+}
+
+func TestAFixedLeaderCannotRepeatATimeThatIsAhead(t *testing.T) {
+	var ahead atomic.Int64
+	d := newFixed(t, 4, patient, func(cfg *Config) {
+		cfg.RawStamps, cfg.Clock = true, func() machine.Stamp { return machine.Stamp(time.Now().UnixMilli() + ahead.Load()) }
+	})
+	ahead.Store((8 * time.Hour).Milliseconds())
+	d.order("ahead", d.nodes...)
+	leader, to := d.nodes[0], d.nodes[1]
+	leader.path.mute(true)
+	ahead.Store(0)
+	x := to.path.running()
+	term, data := x.r.CurrentTerm(), encodeEntry(0, 0, to.path.pos.get().stamp, [][]byte{[]byte("again")})
+	again := encodeAppend(&guard.Append{Term: term, Prev: x.r.LastIndex(), PrevTerm: term, Entries: []*raft.Log{{Term: term, Data: data}}})
+	if err := leader.ask(to, again); code(err) != guard.CodeClock {
+		t.Errorf("got %v", err)
 	}
 }
 

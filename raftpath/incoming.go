@@ -212,6 +212,10 @@ func (x *run) unapplied(m *guard.Append) *guard.Append {
 		return m
 	}
 	rest := *m
+	if m.Prev > x.r.LastIndex() { // Raft takes none of them, and tells the leader where its log ends
+		rest.Entries = nil
+		return &rest
+	}
 	seq, err := x.seqAt(m.Prev)
 	for ; err == nil && seq < applied && len(rest.Entries) > 0; rest.Entries = rest.Entries[1:] {
 		if e := rest.Entries[0]; e.Type == raft.LogCommand && e.Index > x.cursor.Load().index {

@@ -48,20 +48,23 @@ func (a *archivist) unwritten(waiting []retention.Logged, why error) []api.Probl
 	case errors.Is(why, syscall.ENOSPC):
 		p.Fix = "free some space on the disk of " + dir + "; the node then continues by itself"
 	default:
-		p.Fix = "mount or repair the disk of " + dir + " and let the node write there (under systemd, add it to ReadWritePaths=); the node then continues by itself"
+		p.Fix = "mount or repair the disk of " + dir + ", and the node continues by itself; under systemd, the unit needs the link's target in ReadWritePaths=-TARGET, and a restart after that"
 	}
 	return []api.Problem{p}
 }
 
-func (a *archivist) missing(files []retention.Logged, why error) []api.Problem {
-	if len(files) == 0 {
+func (a *archivist) missing(files []retention.Logged, survey archivefile.Survey) []api.Problem {
+	if len(files) == 0 && survey.Unreadable != nil {
+		return []api.Problem{{Code: archivefile.CodeMissing, Fix: "replace that file with a sound copy, or delete it",
+			Message: fmt.Sprintf("an archive file is damaged, and no erasure can complete meanwhile: %v", survey.Unreadable)}}
+	} else if len(files) == 0 {
 		return nil
 	}
 	dir := a.cfg.path(archivefile.DirName)
 	p := api.Problem{Code: archivefile.CodeMissing, Message: "archive files are missing, so reads, backups and erasures do not reach their decisions: " + a.fileNames(files),
 		Fix: fmt.Sprintf("mount their disk, or copy them into %s from another member or from storage; if they are moved on purpose or lost, add their numbers to %s",
 			dir, filepath.Join(dir, archivefile.MovedFile))}
-	if why != nil {
+	if why := cmp.Or(survey.Unreachable, survey.Unreadable); why != nil {
 		p.Message += fmt.Sprintf(" (%v)", why)
 	}
 	return []api.Problem{p}

@@ -62,7 +62,7 @@ func (a *archivist) tend(ctx context.Context) time.Duration {
 		waiting, err = a.move(ctx, waiting, err)
 	}
 	if ctx.Err() == nil {
-		a.report(slices.Concat(a.unwritten(waiting, cmp.Or(err, survey.Unclean)), a.missing(missing, cmp.Or(survey.Unreachable, survey.Unreadable))))
+		a.report(slices.Concat(a.unwritten(waiting, cmp.Or(err, survey.Unclean)), a.missing(missing, survey)))
 	}
 	if err != nil {
 		return writeAgain

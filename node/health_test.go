@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -63,5 +64,26 @@ func TestANodeWhoseDiskHangsIsNotReadyAndStillResponds(t *testing.T) {
 			code, _ := s.page("/readyz")
 			return code == http.StatusOK
 		})
+	}
+}
+
+// Not parallel: disk.Watch is global.
+func TestAReadThatWaitsForAWriterEndsWhenTheDiskHangs(t *testing.T) {
+	s := founded(t)
+	s.cfg.Timing.DiskStall = 300 * time.Millisecond
+	s.start()
+	hung := make(chan struct{})
+	defer disk.Watch(nil)
+	defer close(hung)
+	for began := new(atomic.Bool); !began.Load(); { // a slow disk can end a read before it begins
+		_, stalled := unlessStalled(s.node, func() bool {
+			began.Store(true)
+			disk.Watch(func(_ disk.Change, do func() error) error { <-hung; return do() })
+			<-hung
+			return true
+		})
+		if len(stalled) != 1 {
+			t.Fatalf("got %+v", stalled)
+		}
 	}
 }

@@ -132,10 +132,18 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 	l.ok(os.Rename(first, in("away")))
 	next.prints("(archive_missing): archive files are missing, so reads, backups and erasures do not reach their decisions: "+small.Needs[0], "retention", "status")
 	next.prints(`"gaps":[{"from":1,"to":1}]`, "archive", "verify", disk, "--trust", next.file("genesis.json"), "--json")
-	next.refuses("is not replaced", "backup", "--force", in("full"))
+	for range 2 { // only the first replaces a backup that has the file
+		l.do(next.line("backup", "--force", in("full"))...)
+	}
+	if kept, _ := filepath.Glob(in("full.*")); len(kept) != 1 || get[clustercmd.BackupView](l, "backup", "verify", kept[0]).Archived != full.Archived {
+		t.Errorf("the backups that were kept: %v", kept)
+	}
 	next.prints(`"needs":["`+small.Needs[0]+`"]`, "backup", in("partial"), "--json")
 	l.ok(os.WriteFile(filepath.Join(disk, archivefile.MovedFile), []byte("1\n"), 0o600))
 	next.awaitNoProblem()
+	l.ok(os.WriteFile(first, []byte("damaged"), 0o600))
+	next.prints("an archive file is damaged", "retention", "status")
+	l.ok(os.Remove(first))
 	l.do(next.line("retention", "erase", "agora", "ops/mon")...)
 	l.await("the second erasure", func() error {
 		if out := l.do(next.line("retention", "status")...); strings.Count(out, "  complete") != 2 {

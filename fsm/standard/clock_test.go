@@ -144,6 +144,12 @@ func TestTimeDoesNotGoBackToAnIDWhoseResponseIsForgotten(t *testing.T) {
 	if r := a.apply(action).Answers[0].Refusal; r == nil || r.Code != machine.CodeIDTooOld {
 		t.Errorf("the forgotten action: %v", r)
 	}
+	head := a.head()
+	head.Outdated = 0 // so that only the forgotten id's own time refuses it
+	a.tx["h"], _ = json.Marshal(head)
+	if r := a.apply(action).Answers[0].Refusal; r == nil || r.Code != machine.CodeIDTooOld {
+		t.Errorf("the last forgotten action: %v", r)
+	}
 }
 
 func TestTimeDoesNotGoBackToBeforeWhatEarlierVersionsForgot(t *testing.T) {

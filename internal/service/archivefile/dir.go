@@ -108,6 +108,7 @@ func (d *Dir) find(logged retention.Logged, erasures []archive.Erasure, use func
 				if e.err = use(f, name); e.err == nil {
 					return true
 				}
+				f.forget(name) // it may be damaged in place, which the next sweep then finds
 			}
 			if !errors.Is(e.err, fs.ErrNotExist) {
 				failure = cmp.Or(failure, e.err)

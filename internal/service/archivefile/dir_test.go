@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
@@ -158,8 +159,44 @@ func TestASweepReadsAnUnchangedFileOnlyAfterAnErasure(t *testing.T) {
 	info, err := os.Stat(path)
 	must(t, errors.Join(err, os.WriteFile(path, make([]byte, info.Size()), 0o600), os.Chtimes(path, info.ModTime(), info.ModTime())))
 	must(t, d.Sweep(t.Context(), nil).Err())
-	if _, err := d.Load(loggedAs(segment()), nil); !refused(err) || !refused(d.Sweep(t.Context(), eraseA).Err()) {
-		t.Errorf("a damaged file: got %v, want bad_archive from reads and erasures", err)
+	if _, err := d.Load(loggedAs(segment()), nil); !refused(err) || !refused(d.Sweep(t.Context(), nil).Unreadable) {
+		t.Errorf("a damaged file: got %v, want bad_archive from the read and the next sweep", err)
+	}
+}
+
+func TestADiskThatRefusesWritesLosesNoFileAndServesNoErasedText(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d, logged := In(t.TempDir(), membership.Genesis{}), loggedAs(segment())
+		waiting := filepath.Join(UnprovenDir, PlainName(1))
+		var obstacles []string // directories in the place of the temporary files
+		for _, path := range []string{place(t, d, waiting, segment()), filepath.Join(d.archive.path, Name(d.genesis, logged))} {
+			obstacles = append(obstacles, path+".new")
+			must(t, os.MkdirAll(filepath.Join(path+".new", "x"), 0o700))
+		}
+		file, err := d.Load(logged, eraseA)
+		if must(t, err); file.Segment.Decisions[0].Text != nil {
+			t.Error("erased text is served")
+		}
+		if d.Keep(logged, file) == nil || !textsIn(t, d, waiting)[0] {
+			t.Fatal("the disk has taken a write")
+		}
+		must(t, errors.Join(os.RemoveAll(obstacles[0]), os.RemoveAll(obstacles[1])))
+		time.Sleep(retryAfter)
+		if must(t, d.Sweep(t.Context(), eraseA).Err()); textsIn(t, d, waiting)[0] {
+			t.Error("the erasure is not tried again")
+		}
+	})
+}
+
+func TestAnOriginalThatIsPutBackWithItsSizeAndTimeIsCleanedAgain(t *testing.T) {
+	t.Parallel()
+	d := In(t.TempDir(), membership.Genesis{})
+	path, aside := place(t, d, PlainName(1), segment()), filepath.Join(t.TempDir(), "aside")
+	must(t, os.Link(path, aside))
+	must(t, errors.Join(d.Sweep(t.Context(), eraseA).Err(), os.Rename(aside, path)))
+	if must(t, d.Sweep(t.Context(), eraseA).Err()); textsIn(t, d, PlainName(1))[0] {
+		t.Error("erased text has returned")
 	}
 }
 

@@ -157,6 +157,13 @@ func (f *folder) examine(name string, erasures []archive.Erasure) examined {
 	return e
 }
 
+// forget has a file read again at its next examination.
+func (f *folder) forget(name string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	delete(f.known, name)
+}
+
 // list names the entries of a subdirectory that may not exist.
 func (f *folder) list(sub string) (names []string, err error) {
 	entries, err := bounded(f, func() ([]fs.DirEntry, error) { return os.ReadDir(filepath.Join(f.path, sub)) })

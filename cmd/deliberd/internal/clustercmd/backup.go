@@ -61,7 +61,7 @@ The command needs the node's admin token, and connects only to the first node in
 			var v *backup.Verified
 			err := writeWhole(given[0], force, func(w io.Writer) (err error) {
 				if v, err = a.download(cmd, route, w); err == nil && force && !small && len(v.Needs) > 0 {
-					err = a.keepsArchive(given[0], v)
+					err = a.keepLastCopy(given[0], v)
 				}
 				return err
 			})
@@ -77,8 +77,8 @@ The command needs the node's admin token, and connects only to the first node in
 	return cli.AdminFlag(cmd)
 }
 
-// keepsArchive refuses to replace a backup that may be the last copy of archive files which the new one lacks.
-func (a *app) keepsArchive(path string, fresh *backup.Verified) error {
+// keepLastCopy renames a backup that is about to be replaced, if it holds archive files that the new one lacks.
+func (a *app) keepLastCopy(path string, fresh *backup.Verified) error {
 	old, err := a.verifyBackup(path, "")
 	if err != nil {
 		return nil // there is nothing to lose
@@ -91,8 +91,12 @@ func (a *app) keepsArchive(path string, fresh *backup.Verified) error {
 	if len(lost.Needs) == 0 {
 		return nil
 	}
-	return machine.Refuse(archivefile.CodeMissing, "put those files back into the node's archive/, or write the backup to another file",
-		"%s is not replaced, because it holds archive files that the node lacks: %s", path, strings.Join(neededFiles(&lost), ", "))
+	kept := path + time.Now().UTC().Format(".20060102T150405.000Z")
+	if err := disk.Rename(path, kept); err != nil {
+		return err
+	}
+	a.Warn(fmt.Sprintf("the earlier backup is kept as %s, because it holds archive files that the node lacks: %s", kept, strings.Join(neededFiles(&lost), ", ")))
+	return nil
 }
 
 // backupToOutput writes the backup to standard output, and its description to standard error.

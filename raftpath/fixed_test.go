@@ -127,8 +127,13 @@ func TestAFixedLeaderCannotRepeatATimeThatIsAhead(t *testing.T) {
 	ahead.Store(0)
 	x := to.path.running()
 	term, data := x.r.CurrentTerm(), encodeEntry(0, 0, to.path.pos.get().stamp, [][]byte{[]byte("again")})
-	again := encodeAppend(&guard.Append{Term: term, Prev: x.r.LastIndex(), PrevTerm: term, Entries: []*raft.Log{{Term: term, Data: data}}})
-	if err := leader.ask(to, again); code(err) != guard.CodeClock {
+	after := func(prev uint64) []byte {
+		return encodeAppend(&guard.Append{Term: term, Prev: prev, PrevTerm: term, Entries: []*raft.Log{{Term: term, Data: data}}})
+	}
+	if err := leader.ask(to, after(x.r.LastIndex()+5)); err != nil { // or the leader never learns where the log ends
+		t.Errorf("an entry after a gap is judged: %v", err)
+	}
+	if err := leader.ask(to, after(x.r.LastIndex())); code(err) != guard.CodeClock {
 		t.Errorf("got %v", err)
 	}
 }

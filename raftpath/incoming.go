@@ -207,14 +207,12 @@ func (x *run) keepsApplied(from string, m *guard.Append) error {
 // unapplied is a message without the entries that this node has applied from the sync stream.
 // Their timestamps are not judged again: cluster time may have been set back since.
 func (x *run) unapplied(m *guard.Append) *guard.Append {
-	applied := x.p.pos.get().seq
-	if applied <= x.cursor.Load().seq {
-		return m
-	}
-	rest := *m
+	rest, applied := *m, x.p.pos.get().seq
 	if m.Prev > x.r.LastIndex() { // Raft takes none of them, and tells the leader where its log ends
 		rest.Entries = nil
 		return &rest
+	} else if applied <= x.cursor.Load().seq {
+		return m
 	}
 	seq, err := x.seqAt(m.Prev)
 	for ; err == nil && seq < applied && len(rest.Entries) > 0; rest.Entries = rest.Entries[1:] {

@@ -1,7 +1,6 @@
 package embedded_test
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -55,15 +54,7 @@ func TestWritesAndDeadlinesWorkAgainAfterTheClocksWereAhead(t *testing.T) {
 			if voters > 1 { // it misses all of it, and has to take entries from the future afterwards
 				l.must(l.Kill(voters - 1))
 			}
-			if voters == 3 { // the next leader's first append then follows an entry that it lacks
-				_, err := l.propose("missed", 24*time.Hour)
-				l.must(errors.Join(err, l.Kill(0), l.Kill(1)))
-			}
 			ahead.Store(int64(8 * time.Hour))
-			if voters == 3 {
-				l.must(errors.Join(l.Revive(l.ctx, 0), l.Revive(l.ctx, 1)))
-				l.await("a leader", func() bool { return l.status(l.Node(0)).Leader != "" })
-			}
 			l.awaitTimeout("asleep") // without a write, as after a suspend
 			ahead.Store(0)
 

@@ -53,8 +53,13 @@ func (p *Path) stepAside(ctx context.Context, replace func(x *run, term uint64) 
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	<-r.begun
-	err := replace(x, term)
+	var err error
+	select {
+	case <-r.begun:
+		err = replace(x, term)
+	case <-ctx.Done(): // an entry cannot commit, as when the other voters' disks are full
+		err = ctx.Err()
+	}
 	r.resume <- err != nil
 	return err
 }

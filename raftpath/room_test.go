@@ -154,3 +154,24 @@ func TestOnceNoVoterHasRoomWritesAreRefusedAsDiskFullUntilThereIs(t *testing.T) 
 	eventually(t, "a write", func() bool { return write(c.nodes[0], "after") == nil })
 	c.same(c.nodes...)
 }
+
+func TestAHandOverEndsInTimeWhileAnEntryCannotCommit(t *testing.T) {
+	disk := smalldisk.Mount(t, 5*store.Reserve)
+	c := newCluster(t, 2, quick)
+	x := c.followers()[0]
+	x.moveTo(disk)
+	empty := smalldisk.Fill(t, disk, store.Reserve/2)
+	eventually(t, "a full disk", func() bool { return x.path.cfg.Store.Room() == store.Full })
+	l := c.nodes[1-x.i]
+	eventually(t, "an entry that waits for the full voter", func() bool {
+		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+		defer cancel()
+		_, _, _ = l.path.Submit(ctx, []byte("waits")) // it cannot succeed
+		return l.path.running().r.LastIndex() > x.path.running().r.LastIndex()
+	})
+	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+	_ = l.path.HandOver(ctx) // it must return; nil if the leader has just lost its lease
+	empty()
+	c.leader().submit("with room again")
+}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	files "github.com/deliberd/deliberd/internal/sys/disk"
@@ -58,11 +59,11 @@ type dumps struct {
 	dir string
 	wg  sync.WaitGroup
 
-	writing sync.Mutex // one copy at a time
+	writing sync.Mutex   // one copy at a time
+	busy    atomic.Int32 // copies being written or waiting for that
 
-	mu   sync.Mutex
-	busy int    // copies being written or waiting for that
-	list []dump // ascending
+	mu   sync.Mutex // its holder may read the store
+	list []dump     // ascending
 }
 
 type dump struct {
@@ -135,10 +136,9 @@ func (p *Path) makesDumps() bool {
 }
 
 // take copies the state after an entry, behind all other work, and releases the snapshot.
+// It does not take mu before that: see [store.Snapshot].
 func (d *dumps) take(seq uint64, snapshot *store.Snapshot) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.p.cfg.Prover == nil || d.busy == maxDumps {
+	if d.p.cfg.Prover == nil || d.busy.Load() >= maxDumps {
 		snapshot.Release()
 		return
 	}
@@ -147,16 +147,16 @@ func (d *dumps) take(seq uint64, snapshot *store.Snapshot) {
 		d.p.log.Warn("the disk has no room for a dump of the state", "entry", seq)
 		return
 	}
-	d.busy++
+	d.busy.Add(1)
 	d.wg.Go(func() {
-		d.newest(0) // deletes those before it, which nobody needs
 		one := dump{seq: seq, index: indexOf(seq)}
 		d.writing.Lock()
 		err := d.write(&one, snapshot)
 		d.writing.Unlock()
 		snapshot.Release()
+		d.newest(0) // deletes those before it, which nobody needs
 		d.mu.Lock()
-		d.busy--
+		d.busy.Add(-1)
 		if err == nil {
 			d.list = append(d.list, one)
 		}

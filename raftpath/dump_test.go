@@ -335,9 +335,23 @@ func TestNothingWaitsForADump(t *testing.T) {
 		eventually(t, "dumps to wait", func() bool {
 			x.path.dumps.mu.Lock()
 			defer x.path.dumps.mu.Unlock()
-			return x.path.dumps.busy > 0 && len(x.path.dumps.list) == 0
+			return x.path.dumps.busy.Load() > 0 && len(x.path.dumps.list) == 0
 		})
 	}
 	c.write(10, "still")
 	c.same(c.nodes...)
+}
+
+func TestADumpReleasesItsSnapshotWhileAnotherReaderOfTheStoreWaits(t *testing.T) {
+	x := newCluster(t, 1, quick).leader()
+	x.submit("first")
+	snapshot, err := x.store.Snapshot()
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := &x.path.dumps
+	d.mu.Lock() // as a reader does that waits for a writer, which waits for the snapshot
+	defer d.mu.Unlock()
+	go d.take(1, snapshot)
+	eventually(t, "the release of the snapshot", func() bool { return snapshot.Size() == 0 })
 }

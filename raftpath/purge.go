@@ -60,7 +60,11 @@ func (d *dumps) dropBefore(seq uint64, anyway bool) (err error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.busy > 0 {
+	idle := d.writing.TryLock()
+	if idle {
+		defer d.writing.Unlock()
+	}
+	if !idle || d.busy.Load() > 0 {
 		return purgeWaits("a snapshot is being written")
 	}
 	d.list = slices.DeleteFunc(d.list, func(one dump) bool { return one.seq < seq })

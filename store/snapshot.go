@@ -15,7 +15,9 @@ import (
 )
 
 // Snapshot is one moment of the state, however long it is read. Writers go on
-// meanwhile; the file grows by what they change, so release it soon.
+// meanwhile; the file grows by what they change, so release it soon. A writer that outgrows
+// the file's mapping waits for all snapshots and holds up new readers, so the holder of a
+// snapshot must not wait for another read of the store without a time limit.
 type Snapshot struct {
 	mu    sync.Mutex
 	tx    *packed.Tx

@@ -147,7 +147,7 @@ func (b *backups) proveHead(ctx context.Context, snapshot *store.Snapshot) (*pro
 	defer cancel()
 	keep := context.AfterFunc(ctx, snapshot.Release) // the proof's reads may wait for a writer that waits for the snapshot
 	text, err := b.finality.ProveLog(ctx, at, 0)
-	if !keep() {
+	if !keep() || err != nil && ctx.Err() != nil {
 		return nil, machine.Refuse(finality.CodeNotAttested, "try again when a quorum of the voters runs", "the voters have not signed this node's %d leaves", at.Size)
 	}
 	if err != nil {

@@ -3,11 +3,11 @@ package archivefile
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -218,19 +218,24 @@ func TestAHangingDiskFailsItsOperationsAndLeavesTheSpoolAlone(t *testing.T) {
 
 func TestTheMovedFileExcusesOnlyTheNumbersThatItLists(t *testing.T) {
 	t.Parallel()
-	m := parseMoved("\ufeff2-4, 7\r\n9 x 12-11 -13 14- 15-16-17\n")
+	m := parseMoved([]byte("\ufeff2-4, 7\r\n9 x 12-11 -13 14- 15-16-17\n"))
+	m = append(m, parseMoved([]byte("\xff\xfe1\x009\x00"))...) // as PowerShell writes it
 	for number := range uint64(20) {
-		if want := slices.Contains([]uint64{2, 3, 4, 7, 9}, number); m.Has(number) != want {
+		if want := slices.Contains([]uint64{2, 3, 4, 7, 9, 19}, number); m.Has(number) != want {
 			t.Errorf("%d is excused: %t", number, !want)
 		}
 	}
 }
 
 func FuzzMoved(f *testing.F) {
-	f.Add("1-120, 125\n", uint64(121))
-	f.Fuzz(func(t *testing.T, text string, number uint64) {
-		if more := parseMoved(text + "\n" + strconv.FormatUint(number, 10)); !more.Has(number) || len(more) != len(parseMoved(text))+1 {
-			t.Errorf("a line that is added to %q does not add %d", text, number)
+	f.Add([]byte("1-120, 125\n"))
+	f.Fuzz(func(t *testing.T, raw []byte) {
+		m, text := parseMoved(raw), ""
+		for _, r := range m {
+			text += fmt.Sprintf("%d-%d\n", r[0], r[1])
+		}
+		if again := parseMoved([]byte(text)); !slices.Equal(again, m) {
+			t.Errorf("%q is %v, and then %v", raw, m, again)
 		}
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 // MovedFile is in the archive directory, and lists the files that may be absent: numbers and
@@ -23,8 +24,9 @@ const MovedFile = "moved"
 type Moved [][2]uint64
 
 // parseMoved skips what is no number or range, so that it excuses no file.
-func parseMoved(text string) (m Moved) {
-	for word := range strings.FieldsSeq(strings.NewReplacer(",", " ", "\ufeff", "").Replace(text)) {
+func parseMoved(raw []byte) (m Moved) {
+	file, _ := input.Decode(MovedFile, raw)
+	for word := range strings.FieldsSeq(strings.ReplaceAll(string(file.Text), ",", " ")) {
 		first, last, isRange := strings.Cut(word, "-")
 		if !isRange {
 			last = first
@@ -74,7 +76,7 @@ func (d *Dir) Sweep(ctx context.Context, erasures []archive.Erasure) Survey {
 	)
 	s.Exists = d.archive.do(func() error { _, err := os.Stat(d.archive.path); return err }) == nil
 	moved, _ := bounded(d.archive, func() ([]byte, error) { return os.ReadFile(filepath.Join(d.archive.path, MovedFile)) })
-	s.Moved = parseMoved(string(moved))
+	s.Moved = parseMoved(moved)
 	return s
 }
 

@@ -17,7 +17,19 @@ const (
 	CodeNotApproved  = "not_approved"      // the decision has not approved its action
 	CodeOtherCall    = "other_call"        // it has approved another action
 	CodeFewApprovers = "too_few_approvals" // too few permitted principals have approved it
+	CodeStanding     = "standing_approval" // nobody has approved this very call
 )
+
+// The events of a standing approval. They have the subject of the decision that gave it.
+const (
+	AllowedEvent = "gate.allowed"
+	UsedEvent    = "gate.used" // it has a record of approval
+)
+
+// Decides reports whether an event of this type can end a decision.
+func Decides(event string) bool {
+	return event == "agora.resolved" || event == "acp.decided" || event == "deliberatic.decided"
+}
 
 // content is what a tool call does, without its id and its rule's reason.
 type content struct {
@@ -31,18 +43,18 @@ func hash(text []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Read returns the record in an event that ends a decision, or nil if the event has none.
+// Read returns the record in an event that ends a decision or uses a standing approval, or nil if the event has none.
 func Read(event string, data json.RawMessage) *machine.Approval {
 	var e struct {
 		Approval *machine.Approval `json:"approval"`
 	}
-	if !slices.Contains([]string{"agora.resolved", "acp.decided", "deliberatic.decided"}, event) || json.Unmarshal(data, &e) != nil {
+	if !Decides(event) && event != UsedEvent || json.Unmarshal(data, &e) != nil {
 		return nil
 	}
 	return e.Approval
 }
 
-// Expected is what a verifier requires of an approval. The zero value accepts any approval.
+// Expected is what a verifier requires of an approval. The zero value accepts any but a standing approval.
 type Expected struct {
 	// SHA256 is the hash of the whole action, or of a tool call's server, tool and arguments.
 	SHA256 string
@@ -50,6 +62,8 @@ type Expected struct {
 	Approvals uint64
 	// Approvers are the permitted approvers; nil permits all.
 	Approvers []string
+	// Standing accepts the use of a standing approval too.
+	Standing bool
 }
 
 // HashOf is [Expected.SHA256] for an action in JSON. A tool call may lack its id and its type.
@@ -79,6 +93,8 @@ func (e Expected) Check(a *machine.Approval) error {
 		return machine.Refuse(CodeOtherCall, stop+"; a hidden argument must be given as it was recorded", "the proof is about the call %s, not %s", cmp.Or(a.ContentSHA256, a.CallSHA256), e.SHA256)
 	case !a.Approved:
 		return machine.Refuse(CodeNotApproved, stop, "the proof shows that the call was not approved")
+	case len(a.Standing) > 0 && !e.Standing:
+		return machine.Refuse(CodeStanding, stop+", or accept standing approvals with --standing", "nobody has seen this call: the standing approval %s has covered it", strings.Join(a.Standing, ", "))
 	}
 	permitted := slices.DeleteFunc(slices.Clone(a.By), func(id string) bool { return e.Approvers != nil && !slices.Contains(e.Approvers, id) })
 	if least := cmp.Or(e.Approvals, uint64(len(a.By))); uint64(len(permitted)) < least {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -61,7 +62,7 @@ func (e *Erasure) Covers(eventType, subject string, data []byte) bool {
 	if e.Kind == Principal {
 		return named && Protocol(eventType) == "registry" && HasNames(data)
 	}
-	return named && Protocol(eventType) == e.Kind
+	return named && (Protocol(eventType) == e.Kind || eventType == approval.AllowedEvent || eventType == approval.UsedEvent)
 }
 
 // MentionedIn is a quick test of whether canonical JSON has one of the subject's ids in it.

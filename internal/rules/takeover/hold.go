@@ -94,12 +94,18 @@ func (s *step) start(b HoldBody) (Hold, error) {
 	} else if used != nil {
 		return Hold{}, machine.Refuse(machine.CodeIDReused, "use a new ULID for each attempt", "the attempt %s has started a call before", b.Attempt)
 	}
-	head, _, err := s.World.Checkpoint(s.Seq - 1)
+	since, err := s.lastLeaf()
 	if err != nil {
 		return Hold{}, err
 	}
-	h := &Hold{Status: Status{b.Attempt, Waiting, s.Now + proposeWithin}, Gate: s.Actor, Call: b.Attempt, Key: b.Key, TimeoutMS: b.TimeoutMS, Since: max(head.Size, 1) - 1}
+	h := &Hold{Status: Status{b.Attempt, Waiting, s.Now + proposeWithin}, Gate: s.Actor, Call: b.Attempt, Key: b.Key, TimeoutMS: b.TimeoutMS, Since: since}
 	return *h, s.insert(h)
+}
+
+// lastLeaf is an index of the decision log before this entry's events.
+func (s *step) lastLeaf() (uint64, error) {
+	head, _, err := s.World.Checkpoint(s.Seq - 1)
+	return max(head.Size, 1) - 1, err
 }
 
 // opened binds a hold to the action that has proposed its call.

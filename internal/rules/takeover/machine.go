@@ -1,6 +1,6 @@
 // Package takeover is the machine "gate": it lets a retried tool call take over the decision
 // that an earlier attempt has opened, and lets exactly one attempt consume that decision.
-// It also records how a decided call has ended.
+// It also records how a decided call has ended, and keeps the standing approvals.
 //
 // A gate first sends gate.hold, then proposes the call in an action whose id the hold
 // names. The machine records the hash of that action as it is applied. A later attempt
@@ -9,7 +9,14 @@
 package takeover
 
 import (
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/clock"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -31,6 +38,11 @@ var (
 	KindConsume = machine.DeclareAction(table, "consume", anybody, "Consume the decision on a tool call, which only one attempt can do.", (*step).consume, machine.Since(Since), machine.Binding)
 	KindReport  = machine.DeclareAction(table, "report", anybody, "Record whether a decided tool call ran, which only its proposer can do.", (*step).report, machine.Since(reportSince))
 	QueryGet    = machine.DeclareQuery(table, "get", "Show whether a request waits for the decision on a tool call, or has consumed it, and whether the call ran.", (*step).get)
+
+	KindUse       = machine.DeclareAction(table, "use", anybody, "Have a tool call approved by your standing approvals, or else offer one to its approvers.", (*step).use, machine.Since(approval.Since), machine.Binding)
+	KindAllow     = machine.DeclareAction(table, "allow", anybody, "Extend your coming yes for a tool call to the calls like it, as its requester offers.", (*step).allow, machine.Since(approval.Since))
+	KindRevoke    = machine.DeclareAction(table, "revoke", anybody, "Revoke a standing approval.", (*step).revoke, machine.Since(approval.Since), machine.Binding)
+	QueryStanding = machine.DeclareQuery(table, "standing", "List the standing approvals that concern you.", (*step).list)
 )
 
 // CodeTakenOver refuses an attempt that a later one has replaced.
@@ -52,25 +64,34 @@ func New() *Machine {
 
 type step struct{ *machine.Step }
 
-// React implements machine.Machine: it records who has proposed a tool call, and the
-// proposal that a hold has announced.
+// React implements machine.Machine: it records who has proposed a tool call, the proposal
+// that a hold or an offer has announced, and what becomes of an offer.
 func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
 	if b, ok := e.Data.(clock.SetBack); ok {
-		return nil, (&step{&machine.Step{Tx: tx, Ctx: ctx}}).setBack(b.From - b.To)
+		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
+		return nil, errors.Join(s.setBack(b.From-b.To), s.setBackStanding(b.From-b.To))
+	}
+	if ctx.Version >= approval.Since && (approval.Decides(e.Type) || e.Type == "deliberatic.escalated") {
+		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
+		err := s.follow(e)
+		return s.Events, err
 	}
 	if ctx.Cause == nil || e.Type != "agora.proposed" && e.Type != "acp.submitted" && e.Type != "deliberatic.opened" {
 		return nil, nil
 	}
 	s, action := &step{&machine.Step{Tx: tx, Ctx: ctx}}, ctx.Cause.Action()
-	if err := s.expectReport(action, e); err != nil {
+	if err := s.proposed(action, e); err != nil {
 		return nil, err
 	}
 	return nil, s.opened(action, e.Subject)
 }
 
-// Due implements machine.Machine: it deletes the holds that can no longer be consumed.
+// Due implements machine.Machine: it deletes the holds that can no longer be consumed, and expired standing approvals.
 func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
+	if err := standingEnds.Settle(tx, ctx.Now+1, ctx.Work, s.expireStanding); err != nil {
+		return nil, err
+	}
 	return nil, ends.Settle(tx, ctx.Now+1, ctx.Work, func(name string) error {
 		ctx.Work.Spend(50)
 		h, err := machine.Load[Hold](tx, byCall+name)
@@ -82,4 +103,23 @@ func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 }
 
 // Next implements machine.Machine.
-func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) { return ends.First(tx) }
+func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) {
+	hold, held, err := ends.First(tx)
+	standing, stands, unread := standingEnds.First(tx)
+	return slices.MinFunc([]machine.Stamp{hold, standing}, machine.CompareDeadlines), held || stands, errors.Join(err, unread)
+}
+
+// MayRead implements machine.Machine. Only the events under a classified ACP proposal are
+// restricted, and are for those who may read it.
+func (*Machine) MayRead(_ machine.Tx, ctx machine.Ctx, reader, subject string) (bool, error) {
+	world, ok := ctx.World.(roster.Querier)
+	if !ok {
+		return false, nil
+	}
+	var proposal struct{ Withheld bool }
+	text, err := world.Query("acp.get", reader, canon.MustMarshal(map[string]string{"proposal_id": subject}))
+	if _, refused := machine.IsRefusal(err); refused {
+		return false, nil
+	}
+	return err == nil && json.Unmarshal(text, &proposal) == nil && !proposal.Withheld, err
+}

@@ -2,6 +2,7 @@ package takeover
 
 import (
 	"bytes"
+	"errors"
 
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
@@ -40,22 +41,26 @@ type View struct {
 	Result Result `json:"result,omitempty" enum:"ran,failed,unknown,not_run" doc:"How the call ended, according to its gate. Absent until the gate has reported it."`
 }
 
-// A report leaves the state with its decision, when that is archived or erased.
+// A report and a standing approval leave the state with their decision, when that is archived or erased.
 func init() {
-	archive.Declare(Name, archive.Hooks{Notes: func(_ machine.Tx, of archive.Subject) ([]string, error) {
-		return []string{reportKey(of.ID, of.Kind)}, nil
+	archive.Declare(Name, archive.Hooks{Notes: func(tx machine.Tx, of archive.Subject) (keys []string, err error) {
+		r, err := standingFrom(tx, of.ID, of.Kind)
+		if r != nil {
+			keys = r.keys()
+		}
+		return append(keys, reportKey(of.ID, of.Kind)), err
 	}})
 }
 
 // reportKey names the protocol, because decisions of two protocols can have the same id.
 func reportKey(subject, protocol string) string { return bySubject + name(subject, protocol) }
 
-// expectReport lets the proposer of a tool call, and nobody else, report its end.
-func (s *step) expectReport(a machine.Action, e machine.Event) error {
+// proposed lets the proposer of a tool call, and nobody else, report its end. It also binds the call's offer.
+func (s *step) proposed(a machine.Action, e machine.Event) error {
 	if s.Version < reportSince || !bytes.Contains(a.Body, []byte(`"type":"tool_call"`)) {
 		return nil
 	}
-	return machine.Save(s, reportKey(e.Subject, archive.Protocol(e.Type)), Report{Gate: a.Actor})
+	return errors.Join(machine.Save(s, reportKey(e.Subject, archive.Protocol(e.Type)), Report{Gate: a.Actor}), s.bindOffer(a, e))
 }
 
 // findReport returns an empty key if the gate has proposed no such call.

@@ -1,0 +1,36 @@
+package approval
+
+import (
+	"encoding/json"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+)
+
+// Terms are what the proposal of a tool call says besides the call: who decides, and how.
+type Terms struct {
+	SHA256 string `json:"sha256"` // of the kind, and the body without the call
+	Domain string `json:"domain,omitempty"`
+	// Quorum is the number of responses that ACP needs. Its record of approval does not have it.
+	Quorum uint64 `json:"quorum,omitempty"`
+}
+
+// Split reads the canonical body of an action that proposes a tool call. ok is false for any other.
+func Split(kind string, body []byte) (call toolcall.Call, terms Terms, ok bool) {
+	field := map[string]string{"agora.propose": "action", "acp.submit": "payload", "deliberatic.open": "task"}[kind]
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(body, &fields) != nil {
+		return call, terms, false
+	}
+	if call, ok = toolcall.Read(fields[field]); !ok {
+		return call, terms, false
+	}
+	delete(fields, field)
+	_ = json.Unmarshal(fields["domain"], &terms.Domain) // it may be absent
+	if kind == "acp.submit" {
+		_ = json.Unmarshal(fields["quorum"], &terms.Quorum) // likewise
+	}
+	rest, err := canon.Marshal(fields)
+	terms.SHA256 = hash(append([]byte(kind+" "), rest...))
+	return call, terms, err == nil
+}

@@ -1,0 +1,293 @@
+package takeover
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// A standing approval begins as an offer. Before a gate proposes a call, it sends gate.use with
+// the scopes that "calls like this" would have. An approver accepts them with gate.allow, and then
+// answers as usual. If the call is approved and all its approvers have accepted, the approval stands.
+
+const (
+	maxStanding = 256     // offers and standing approvals of one gate
+	recordWork  = 200     // µs to read one and compare it with a call
+	loggedCall  = 4 << 10 // bytes of the largest call that its use logs in full
+	pageSize    = 100
+)
+
+// Standing is a standing approval, or the offer of one. It is the data of gate.allowed.
+type Standing struct {
+	Gate    string           `json:"gate" doc:"The requester, who alone can use it."`
+	Subject string           `json:"subject" doc:"The decision that gives it."`
+	Server  string           `json:"server"`
+	Tool    string           `json:"tool"`
+	Scopes  []toolcall.Scope `json:"scopes"`
+	Run     string           `json:"run,omitempty" doc:"The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited."`
+	Terms   approval.Terms   `json:"terms" doc:"Who decides. It applies only under rules with the same terms."`
+	By      []string         `json:"approved_by,omitempty" doc:"Absent in an offer."`
+	Expires machine.Stamp    `json:"expires_ms"`
+	Uses    uint64           `json:"uses"`
+}
+
+// standingRecord is a [Standing] as it is stored.
+type standingRecord struct {
+	Standing
+	Call       string            `json:"call"` // names the offer until its call is proposed
+	Concerned  []string          `json:"concerned,omitempty"`
+	Restricted bool              `json:"restricted,omitempty"`
+	Needed     uint64            `json:"needed,omitempty"`
+	Accepted   map[string]accept `json:"accepted,omitempty"` // by principal
+}
+
+type accept struct {
+	KID   string `json:"kid"`
+	ForMS int64  `json:"for_ms"`
+	Run   string `json:"run,omitempty"`
+}
+
+// UseBody is the body of gate.use.
+type UseBody struct {
+	Call      json.RawMessage  `json:"call" doc:"The tool call, as it would be proposed."`
+	Terms     string           `json:"terms_sha256" is:"sha256" doc:"Hash of the kind and the body of that proposal, without the call."`
+	Run       string           `json:"run,omitempty" is:"line" maxLength:"128" doc:"Names this run of the agent or gate."`
+	Parts     []toolcall.Scope `json:"parts" minItems:"1" maxItems:"16" doc:"What the call does, as the requester has parsed it."`
+	Scopes    []toolcall.Scope `json:"scopes" minItems:"1" maxItems:"16" doc:"What the approvers are offered if no standing approval covers the parts."`
+	TimeoutMS int64            `json:"timeout_ms" minimum:"1000" maximum:"604800000" doc:"How long the offer lasts."`
+}
+
+// UseResult is the response of gate.use.
+type UseResult struct {
+	Standing []Standing `json:"standing,omitempty" doc:"The standing approvals that together cover the call. Without them, propose it."`
+	Since    uint64     `json:"since" doc:"An index of the decision log before gate.used, which has the subject of the first."`
+}
+
+// used is the data of gate.used.
+type used struct {
+	Approval *machine.Approval `json:"approval"`
+	Call     json.RawMessage   `json:"call,omitempty"`
+	Parts    []toolcall.Scope  `json:"parts"`
+}
+
+// StandingBody is the body of gate.revoke.
+type StandingBody struct {
+	Gate    string `json:"gate" is:"principal" doc:"Who proposed the call."`
+	Subject string `json:"subject" is:"line" minLength:"26" maxLength:"257" doc:"The round or proposal that decides it."`
+}
+
+// AllowBody is the body of gate.allow.
+type AllowBody struct {
+	StandingBody
+	Scopes []toolcall.Scope `json:"scopes" minItems:"1" maxItems:"16" doc:"The offered scopes, as the approver has seen them."`
+	ForMS  int64            `json:"for_ms" minimum:"1000" maximum:"2592000000" doc:"How long it lasts after the approval; at most 30 days."`
+	Run    string           `json:"run,omitempty" is:"line" maxLength:"128" doc:"The offer's run, to limit it to that run."`
+}
+
+// StandingParams are the parameters of gate.standing.
+type StandingParams struct {
+	Gate    string `json:"gate,omitempty" is:"principal" doc:"With subject: show only this one, also if it is still an offer."`
+	Subject string `json:"subject,omitempty" is:"line" minLength:"26" maxLength:"257"`
+	After   string `json:"after,omitempty" is:"line" maxLength:"512" doc:"Pagination cursor: the next field of the previous page."`
+}
+
+// StandingList is the response of gate.standing.
+type StandingList struct {
+	Standing []Standing `json:"standing"`
+	Next     string     `json:"next,omitempty"`
+}
+
+// use approves a call that the actor's standing approvals cover, and otherwise stores its offer.
+func (s *step) use(b UseBody) (UseResult, error) {
+	call, ok := toolcall.Read(b.Call)
+	if !ok || len(call.ID) != 26 || len(canon.MustMarshal(b.Scopes)) > toolcall.MaxScopeBytes || len(call.Server+call.Tool) > 1024 {
+		return UseResult{}, machine.Refuse(machine.CodeMalformed, "propose the call without an offer", "the call is not a tool call with a ULID, or its names or scopes are too long")
+	}
+	if err := s.Work.Busy(); err != nil {
+		return UseResult{}, err
+	}
+	all, err := s.standingOf(s.Actor)
+	if err != nil {
+		return UseResult{}, err
+	}
+	s.Work.Spend(recordWork * len(all))
+	groups := map[string][]*standingRecord{} // by approvers, so that the same principals have approved every part
+	for _, r := range all {
+		if r.By == nil || r.Expires <= s.Now || r.Server != call.Server || r.Tool != call.Tool || r.Terms.SHA256 != b.Terms || r.Run != "" && r.Run != b.Run ||
+			!slices.ContainsFunc(b.Parts, func(part toolcall.Scope) bool { return toolcall.Covered([]toolcall.Scope{part}, r.Scopes) }) {
+			continue
+		}
+		if stands, err := s.stands(r); err != nil {
+			return UseResult{}, err
+		} else if !stands {
+			continue
+		}
+		by := string(canon.MustMarshal(r.By))
+		if groups[by] = append(groups[by], r); len(groups[by]) <= toolcall.MaxScopes && toolcall.Covered(b.Parts, scopesOf(groups[by])) {
+			return s.useAll(groups[by], b)
+		}
+	}
+	offer := &standingRecord{Call: call.ID, Standing: Standing{Gate: s.Actor, Scopes: b.Scopes, Run: b.Run, Expires: s.Now + machine.Stamp(b.TimeoutMS) + consumeGrace}}
+	if len(all) >= maxStanding || slices.ContainsFunc(all, func(r *standingRecord) bool { return r.name() == offer.name() }) {
+		return UseResult{}, nil
+	}
+	return UseResult{}, s.insertStanding(offer)
+}
+
+func scopesOf(records []*standingRecord) (scopes []toolcall.Scope) {
+	for _, r := range records {
+		scopes = append(scopes, r.Scopes...)
+	}
+	return scopes
+}
+
+func (s *step) useAll(records []*standingRecord, b UseBody) (result UseResult, err error) {
+	first := records[0]
+	event := used{Approval: approval.Conclude(approval.Request(s.Actor, b.Call, first.Needed), true, first.By), Parts: b.Parts}
+	if len(b.Call) <= loggedCall {
+		event.Call = b.Call
+	}
+	for _, r := range records {
+		r.Uses++
+		result.Standing, event.Approval.Standing = append(result.Standing, r.Standing), append(event.Approval.Standing, r.Subject)
+		err = cmp.Or(err, s.insertStanding(r))
+	}
+	s.tell(first, approval.UsedEvent, event)
+	since, unread := s.lastLeaf()
+	result.Since = since
+	return result, cmp.Or(err, unread)
+}
+
+// stands reports whether all approvers have accepted, still count, and still have the keys that they accepted with.
+func (s *step) stands(r *standingRecord) (bool, error) {
+	for _, id := range r.By {
+		a, accepted := r.Accepted[id]
+		counts, err := approval.Counts(s.World, r.Gate, r.Terms.Domain, id)
+		live, unread := approval.Stands(s.World, a.KID)
+		if err := cmp.Or(err, unread); err != nil || !accepted || !counts || !live {
+			return false, err
+		}
+	}
+	return uint64(len(r.By)) >= max(1, r.Needed), nil
+}
+
+func (s *step) tell(r *standingRecord, event string, data any) {
+	s.Events = append(s.Events, machine.Event{Type: event, Subject: r.Subject, To: r.Concerned, Restricted: r.Restricted, Data: data})
+}
+
+// bindOffer gives an offer the server, tool and terms of the action that has proposed its call.
+func (s *step) bindOffer(a machine.Action, e machine.Event) error {
+	call, terms, ok := approval.Split(a.Kind, a.Body)
+	if !ok {
+		return nil
+	}
+	r, err := s.standing(a.Actor, call.ID)
+	if r == nil || r.Subject != "" || len(call.Server+call.Tool) > 1024 {
+		return err
+	}
+	if err := s.removeStanding(r); err != nil {
+		return err
+	}
+	r.Subject, r.Server, r.Tool, r.Terms, r.Restricted = e.Subject, call.Server, call.Tool, terms, e.Restricted
+	r.concern(append([]string{r.Gate}, e.To...))
+	return s.insertStanding(r)
+}
+
+func (r *standingRecord) concern(ids []string) {
+	r.Concerned = slices.Compact(slices.Sorted(slices.Values(append(r.Concerned, ids...))))
+}
+
+// follow hears that the decision of an offer has been escalated or has ended.
+func (s *step) follow(e machine.Event) error {
+	r, err := standingFrom(s.Tx, e.Subject, e.Type)
+	if r == nil || r.By != nil {
+		return err
+	}
+	r.concern(e.To)
+	data, err := canon.Marshal(e.Data)
+	ended := approval.Read(e.Type, data)
+	if err != nil || ended == nil {
+		return cmp.Or(err, s.insertStanding(r))
+	}
+	r.By, r.Needed = ended.By, max(ended.Needed, r.Terms.Quorum)
+	stands, err := s.stands(r)
+	if err := cmp.Or(err, s.removeStanding(r)); err != nil || !stands || !ended.Approved {
+		return err
+	}
+	lasts := r.Accepted[r.By[0]].ForMS
+	r.Run = ""
+	for _, id := range r.By { // the narrowest answer holds
+		lasts, r.Run = min(lasts, r.Accepted[id].ForMS), cmp.Or(r.Run, r.Accepted[id].Run)
+	}
+	r.Expires = s.Now + machine.Stamp(lasts)
+	s.tell(r, approval.AllowedEvent, r.Standing)
+	return s.insertStanding(r)
+}
+
+// concerns reports whether the actor was asked about the call, or manages its gate and may read it.
+func (s *step) concerns(r *standingRecord) (bool, error) {
+	gate, _, err := s.World.Principal(r.Gate)
+	return r.Subject != "" && r.Expires > s.Now && (slices.Contains(r.Concerned, s.Actor) || gate.Operator == s.Actor && !r.Restricted), err
+}
+
+func (s *step) named(b StandingBody) (*standingRecord, error) {
+	r, err := s.standing(b.Gate, b.Subject)
+	if r != nil {
+		if concerns, err := s.concerns(r); concerns || err != nil {
+			return r, err
+		}
+	}
+	return nil, cmp.Or[error](err, machine.Refuse(machine.CodeNotFound, "list yours with gate.standing", "%s has no standing approval or offer %s that concerns %s", b.Gate, b.Subject, s.Actor))
+}
+
+func (s *step) allow(b AllowBody) (Standing, error) {
+	r, err := s.named(b.StandingBody)
+	switch {
+	case err != nil:
+		return Standing{}, err
+	case r.By != nil:
+		return Standing{}, machine.Refuse(machine.CodeAlreadyExists, "revoke it with gate.revoke, and answer the next call", "the standing approval %s is already in force", b.Subject)
+	case string(canon.MustMarshal(b.Scopes)) != string(canon.MustMarshal(r.Scopes)) || b.Run != "" && b.Run != r.Run:
+		return Standing{}, machine.Refuse(machine.CodeMalformed, "read the offer with gate.standing", "the scopes or the run are not those that %s offers", b.Subject)
+	case r.Accepted == nil:
+		r.Accepted = map[string]accept{}
+	}
+	r.Accepted[s.Actor] = accept{s.KID, b.ForMS, b.Run}
+	return r.Standing, s.insertStanding(r)
+}
+
+func (s *step) revoke(b StandingBody) (Standing, error) {
+	r, err := s.named(b)
+	if err != nil {
+		return Standing{}, err
+	}
+	s.tell(r, "gate.revoked", map[string]string{"gate": r.Gate, "by": s.Actor})
+	return r.Standing, s.removeStanding(r)
+}
+
+func (s *step) list(p StandingParams) (StandingList, error) {
+	if p.Subject != "" {
+		r, err := s.named(StandingBody{p.Gate, p.Subject})
+		if err != nil {
+			return StandingList{}, err
+		}
+		return StandingList{Standing: []Standing{r.Standing}}, nil
+	}
+	list := StandingList{Standing: []Standing{}}
+	err := machine.EachRecord(s.Tx, byStanding, p.After, func(name string, r *standingRecord) (bool, error) {
+		concerns, err := s.concerns(r)
+		if concerns && r.By != nil {
+			list.Standing = append(list.Standing, r.Standing)
+		}
+		if len(list.Standing) == pageSize {
+			list.Next = name
+		}
+		return list.Next == "", err
+	})
+	return list, err
+}

@@ -1,0 +1,66 @@
+package toolcall
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// Limits of the scopes of one call.
+const (
+	MaxScopes     = 16
+	MaxPaths      = 16      // of one scope
+	MaxScopeBytes = 8 << 10 // of all scopes that are offered, as JSON
+)
+
+// Scope is a set of calls of one tool. It also describes one thing that a call does, such as
+// one command of a shell line; Prefix is then false.
+type Scope struct {
+	Words  []string `json:"words,omitempty" maxItems:"1024" doc:"The words of a command, the hosts of a fetch, or the names of the arguments that are paths."`
+	Prefix bool     `json:"prefix,omitempty" doc:"Any further words may follow."`
+	Paths  []string `json:"paths,omitempty" maxItems:"16" doc:"Clean paths with slashes. Each includes everything below it."`
+}
+
+// Covers reports whether a part of a call is in the scope. It compares whole words and whole
+// path elements, and covers no path that is not clean.
+func (s Scope) Covers(part Scope) bool {
+	words := part.Words
+	if s.Prefix && len(words) > len(s.Words) {
+		words = words[:len(s.Words)]
+	}
+	outside := func(file string) bool {
+		return file != path.Clean(file) || !slices.ContainsFunc(s.Paths, func(dir string) bool { return file == dir || strings.HasPrefix(file, dir+"/") })
+	}
+	return !part.Prefix && slices.Equal(words, s.Words) && (len(part.Paths) == 0) == (len(s.Paths) == 0) && !slices.ContainsFunc(part.Paths, outside)
+}
+
+// Covered reports whether there are parts, and each is in one of the scopes.
+func Covered(parts, scopes []Scope) bool {
+	return len(parts) > 0 && !slices.ContainsFunc(parts, func(part Scope) bool {
+		return !slices.ContainsFunc(scopes, func(s Scope) bool { return s.Covers(part) })
+	})
+}
+
+// Describe is one escaped line, such as `shell: npm test … in /home/kim/shop`.
+func (s Scope) Describe(tool string) string {
+	names := func(texts []string, separator string) string {
+		quoted := make([]string, len(texts))
+		for i, text := range texts {
+			if quoted[i] = Name(text); text == "…" || text == "in" {
+				quoted[i] = `"` + text + `"`
+			}
+		}
+		return strings.Join(quoted, separator)
+	}
+	line := strings.TrimSpace(Name(tool) + ": " + names(s.Words, " "))
+	switch {
+	case s.Prefix:
+		line += " …"
+	case len(s.Words)+len(s.Paths) == 0:
+		line += " any arguments"
+	}
+	if len(s.Paths) > 0 {
+		line += " in " + names(s.Paths, ", ")
+	}
+	return line
+}

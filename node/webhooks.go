@@ -150,6 +150,7 @@ func (n *Node) readLeaves(after uint64, f func(webhooks.Leaf) (bool, error)) err
 				return false, err
 			}
 			l.Query = func(who, query string, params []byte) ([]byte, error) { return n.fsm.Query(tx, query, who, params) }
+			l.Asks = func(who string) ([]machine.Ask, error) { return n.asks(tx, who) }
 			l.Pulse = func() (*cloudevent.Event, error) { return n.pulse(tx, l.Record) }
 			return f(l)
 		})

@@ -10,6 +10,7 @@ const (
 	Log   Form = "log"   // each record of the decision log, as GET /events has it
 	Pulse Form = "pulse" // the phases of Deliberatic rounds (PULSE, OS-010)
 	Slack Form = "slack" // messages for people, for an incoming webhook of Slack or Mattermost
+	Push  Form = "push"  // Web Push messages about the requests that wait for the owner
 )
 
 // Add is the body of webhook.add.
@@ -27,6 +28,20 @@ type AddSlack struct {
 	URL     string   `json:"url" is:"web-url" doc:"An incoming webhook of Slack or Mattermost."`
 	Console string   `json:"console" is:"web-url" maxLength:"256" doc:"Address of the console that the messages link to, such as https://deliberd.example."`
 	Types   []string `json:"types,omitempty" is:"domain-pattern" minItems:"1" maxItems:"32" uniqueItems:"true" doc:"Event types or patterns, such as acp.*; all by default."`
+}
+
+// AddPush is the body of webhook.add_push.
+type AddPush struct {
+	URL  string   `json:"url" is:"web-url" doc:"The endpoint of a browser's push subscription."`
+	Keys PushKeys `json:"keys"`
+}
+
+// PushKeys are the keys of one push subscription, in base64url. The browser also creates the
+// application server's key (VAPID), for this subscription alone, so that any leader can send.
+type PushKeys struct {
+	P256DH string `json:"p256dh" pattern:"^[A-Za-z0-9_-]{87}$" doc:"The subscription's public key."`
+	Auth   string `json:"auth" pattern:"^[A-Za-z0-9_-]{22}$" doc:"Its authentication secret."`
+	VAPID  string `json:"vapid" is:"key" doc:"The private P-256 key whose public key the subscription names."`
 }
 
 // Named is the body of what is done to one webhook.
@@ -55,6 +70,7 @@ type Webhook struct {
 	URL      string        `json:"url"`
 	Form     Form          `json:"form"`
 	Console  string        `json:"console,omitempty"` // of the form slack
+	Push     *PushKeys     `json:"push,omitempty"`    // of the form push
 	Types    []string      `json:"types,omitempty"`
 	Subject  string        `json:"subject,omitempty"`
 	Wait     string        `json:"wait"`

@@ -16,6 +16,7 @@ var (
 var (
 	KindAdd       = machine.DeclareAction(table, "add", anybody, "Add a webhook that delivers events to a URL.", (*step).add)
 	KindAddSlack  = machine.DeclareAction(table, "add_slack", anybody, "Add a webhook that posts readable messages to Slack or Mattermost.", (*step).addSlack, machine.Since(2))
+	KindAddPush   = machine.DeclareAction(table, "add_push", anybody, "Add a webhook that notifies a browser of the requests that wait for you, by Web Push.", (*step).addPush, machine.Since(3))
 	KindRemove    = machine.DeclareAction(table, "remove", anybody, "Remove a webhook.", (*step).remove)
 	KindResume    = machine.DeclareAction(table, "resume", anybody, "Resume a paused webhook, or redeliver past events.", (*step).resume)
 	KindTest      = machine.DeclareAction(table, "test", anybody, "Send a webhook.tested event to a webhook, regardless of its filters.", (*step).test)

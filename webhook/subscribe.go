@@ -7,20 +7,24 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-func (s *step) add(b Add) (Webhook, error) { return s.begin(b, "") }
+func (s *step) add(b Add) (Webhook, error) { return s.begin(b, "", nil) }
 
 func (s *step) addSlack(b AddSlack) (Webhook, error) {
-	return s.begin(Add{URL: b.URL, Form: Slack, Types: b.Types}, b.Console)
+	return s.begin(Add{URL: b.URL, Form: Slack, Types: b.Types}, b.Console, nil)
+}
+
+func (s *step) addPush(b AddPush) (Webhook, error) {
+	return s.begin(Add{URL: b.URL, Form: Push}, "", &b.Keys)
 }
 
 // begin stores a new webhook. Its URL may hold a secret: no event tells it.
-func (s *step) begin(b Add, console string) (Webhook, error) {
+func (s *step) begin(b Add, console string, push *PushKeys) (Webhook, error) {
 	p, _, err := s.World.Principal(s.Actor)
 	if err != nil {
 		return Webhook{}, err
 	}
 	w := Webhook{ID: s.ID, Owner: s.Actor, Operator: cmp.Or(p.Operator, s.Actor), URL: b.URL, Form: cmp.Or(b.Form, Log), Types: b.Types, Subject: b.Subject,
-		Wait: cmp.Or(b.Wait, "attested"), Created: s.Now, Console: console}
+		Wait: cmp.Or(b.Wait, "attested"), Created: s.Now, Console: console, Push: push}
 	s.bind(&w)
 	for _, limit := range []struct {
 		index, id string

@@ -74,7 +74,7 @@ func (s *Sender) offer(r *receiver, l Leaf, known texts) (goesOn bool, err error
 		return false, err
 	} else if form != "" {
 		key := [2]string{string(form), r.Wait}
-		if form == webhook.Slack { // it depends on the owner and the console
+		if form == webhook.Slack || form == webhook.Push { // it depends on the owner
 			key[1] = r.ID
 		}
 		if known[key] == nil {
@@ -119,6 +119,9 @@ func formOf(w webhook.Webhook, l Leaf) (webhook.Form, error) {
 func (s *Sender) write(w webhook.Webhook, form webhook.Form, l Leaf) ([]byte, error) {
 	if form == webhook.Slack {
 		return slack(w, l)
+	}
+	if form == webhook.Push {
+		return push(w, l)
 	}
 	if form == webhook.Pulse {
 		e, err := l.Pulse()

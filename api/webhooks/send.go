@@ -56,9 +56,34 @@ func (s *Sender) empty(ctx context.Context, r *receiver) (problem string) {
 func (s *Sender) post(ctx context.Context, to *receiver, id webhook.ID, body []byte) (problem string) {
 	ctx, cancel := context.WithTimeout(ctx, attempt)
 	defer cancel()
+	request := s.signed
+	if to.Form == webhook.Push {
+		request = s.pushed
+	}
+	res, err := request(ctx, to.Webhook, id, body)
+	if failed := httpout.As(err); failed != nil {
+		return string(failed.Problem)
+	} else if err != nil {
+		return "bad_url"
+	}
+	defer res.Body.Close()
+	_, _ = io.CopyN(io.Discard, res.Body, 4<<10) // a short answer leaves the connection usable; none of it matters
+	if res.StatusCode/100 == 2 {
+		return ""
+	}
+	now := time.Now()
+	to.notBefore = now.Add(min(httpout.RetryAfter(res.Header, now), maxRetryAfter))
+	if res.StatusCode == http.StatusGone || res.StatusCode == http.StatusNotFound && to.Form == webhook.Push { // RFC 8030 §7.3
+		return webhook.Gone
+	}
+	return fmt.Sprint("status_", res.StatusCode)
+}
+
+// signed sends a delivery with the signature of Standard Webhooks.
+func (s *Sender) signed(ctx context.Context, to webhook.Webhook, id webhook.ID, body []byte) (*http.Response, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, to.URL, bytes.NewReader(body))
 	if err != nil {
-		return "bad_url"
+		return nil, err
 	}
 	now := time.Now()
 	if r.Header.Set("Content-Type", cloudevent.MediaType); to.Form == webhook.Slack {
@@ -68,19 +93,5 @@ func (s *Sender) post(ctx context.Context, to *receiver, id webhook.ID, body []b
 	r.Header.Set(webhook.HeaderID, id.String())
 	r.Header.Set(webhook.HeaderTimestamp, strconv.FormatInt(now.Unix(), 10))
 	r.Header.Set(webhook.HeaderSignature, webhook.Sign(s.cfg.Key.Private(), id, now.Unix(), body))
-	res, err := httpout.Send(s.client, r)
-	if err != nil {
-		return string(httpout.As(err).Problem)
-	}
-	defer res.Body.Close()
-	_, _ = io.CopyN(io.Discard, res.Body, 4<<10) // a short answer leaves the connection usable; none of it matters
-	if res.StatusCode/100 == 2 {
-		return ""
-	}
-	now = time.Now()
-	to.notBefore = now.Add(min(httpout.RetryAfter(res.Header, now), maxRetryAfter))
-	if res.StatusCode == http.StatusGone {
-		return webhook.Gone
-	}
-	return fmt.Sprint("status_", res.StatusCode)
+	return httpout.Send(s.client, r)
 }

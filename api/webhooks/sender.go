@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/cloudevent"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
 )
 
@@ -49,6 +50,8 @@ type Leaf struct {
 	Pulse func() (*cloudevent.Event, error)
 	// Query reads the attested state as a principal. If it is nil, messages for people have no details.
 	Query func(principal, query string, params []byte) ([]byte, error)
+	// Asks is a principal's inbox in that state. If it is nil, no push message is sent.
+	Asks func(principal string) ([]machine.Ask, error)
 }
 
 const (

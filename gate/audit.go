@@ -21,12 +21,13 @@ type Audit struct {
 	onDisk bool // not a pipe or a device
 }
 
-// The steps of a call: received, perhaps proposed or resumed, then refused, or forwarded,
+// The steps of a call: received, perhaps proposed, resumed or covered, then refused, or forwarded,
 // perhaps started, and one of the last three.
 const (
 	stepReceived   = "received"
 	stepProposed   = "proposed"
 	stepResumed    = "resumed" // it took over the decision of an earlier attempt
+	stepCovered    = "covered" // by a standing approval
 	stepRefused    = "refused"
 	stepForwarded  = "forwarded"
 	stepStarted    = "started" // the server runs it as a task
@@ -62,7 +63,7 @@ func OpenAudit(path string) (*Audit, error) {
 		return nil, auditFailed(err)
 	}
 	info, err := f.Stat()
-	if err == nil && info.Mode().IsRegular() {
+	if err == nil && info.Mode().IsRegular() && info.Size() == 0 {
 		err = disk.SyncDir(filepath.Dir(path))
 	}
 	if err != nil {

@@ -18,6 +18,8 @@ import (
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/gate/transport"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -25,7 +27,7 @@ import (
 // "Name", for one of them.
 var callMembers = []string{"name", "arguments", "_meta", "task", "inputResponses", "requestState"}
 
-// call is one request of tools/call on its way through the gate.
+// call is one request of tools/call, or of [Gate.Guard], on its way through the gate.
 type call struct {
 	Call                      // as it is recorded: its Arguments have HMACs for secrets
 	real      json.RawMessage // the arguments for the server
@@ -37,25 +39,37 @@ type call struct {
 	token     json.RawMessage      // for progress; nil: the client wants none
 	progress  func(message string) // tells the client that the call still waits
 
+	parts, like []toolcall.Scope // what it does, and what its approvers are offered; nil: no standing approval applies
+	run         string           // of its client
+
 	suspended bool // the server has asked the client for input
 }
 
 // receive reads a call as far as it can be read, and records it.
 func (s *session) receive(params json.RawMessage) (*call, error) {
-	c := &call{params: objectOf(params)}
-	c.Call = Call{Type: "tool_call", ID: ulid.Make().String(), Server: s.cfg.Policy.Server, Tool: c.params.text("name")}
-	if c.real = c.params["arguments"]; c.real == nil || string(c.real) == "null" {
+	fields := objectOf(params)
+	c := s.newCall(fields.text("name"), fields["arguments"])
+	c.params, c.run, c.token = fields, s.run, objectOf(fields["_meta"])["progressToken"]
+	c.progress = s.progress(c.token)
+	return c, s.recordReceived(c)
+}
+
+func (g *Gate) newCall(tool string, arguments json.RawMessage) *call {
+	c := &call{Call: Call{Type: "tool_call", ID: ulid.Make().String(), Server: g.cfg.Policy.Server, Tool: tool}, real: arguments}
+	if c.real == nil || string(c.real) == "null" {
 		c.real = json.RawMessage("{}")
 	}
-	c.Arguments, _ = s.hide(c, allSecrets(s.cfg.Policy)) // of all rules, since the tool's name may be wrong
-	c.secrets, c.unaudited = !bytes.Equal(c.Arguments, c.real), unaudited(s.cfg.Policy, c.Tool)
-	c.token = objectOf(c.params["_meta"])["progressToken"]
-	c.progress = s.progress(c.token)
+	c.Arguments, _ = g.hide(c, allSecrets(g.cfg.Policy)) // of all rules, since the tool's name may be wrong
+	c.secrets, c.unaudited = !bytes.Equal(c.Arguments, c.real), unaudited(g.cfg.Policy, c.Tool)
+	return c
+}
+
+func (g *Gate) recordReceived(c *call) error {
 	e := entry{Step: stepReceived, Arguments: c.Arguments}
 	if len(c.Arguments) > maxAudited {
 		e.Arguments, e.ArgumentsHash = nil, fmt.Sprintf("%x", canon.Hash(c.Arguments))
 	}
-	return c, s.record(c, e)
+	return g.record(c, e)
 }
 
 // callTool is the only way by which a call reaches the server.
@@ -109,22 +123,38 @@ func (s *session) admit(ctx context.Context, c *call) error {
 	if c.rule, c.real, err = s.match(ctx, c); err != nil {
 		return err
 	}
-	c.Reason = c.rule.Reason
-	switch {
-	case s.cfg.DryRun:
-		return machine.Refuse(CodeDryRun, "start the gate without --dry-run", "this is a dry run; the policy would %s (%s)", c.rule, c.rule.Name)
-	case c.rule.Then == policy.Allow:
-		return nil
-	case c.rule.Then == policy.Deny:
-		return machine.Refuse(CodeDenied, "do without this call, or ask who keeps the policy", "the policy denies it (%s)", cmp.Or(c.Reason, c.rule.Name))
-	}
-	if err := s.conceal(c); err != nil {
+	if decides, err := s.apply(c); !decides {
 		return err
 	}
 	if c.params["requestState"] != nil || c.params["inputResponses"] != nil {
 		return s.continuations.resume(c)
 	}
-	if c.decision, err = s.decide(ctx, c); err != nil || c.decision.Approved {
+	known := agentcall.Call{Parts: []agentcall.Part{agentcall.OfArguments(c.Arguments)}}
+	c.parts, c.like = known.Scopes(known.Parts)
+	return s.approve(ctx, c)
+}
+
+// apply does what the call's rule says, and reports whether that is to have the cluster decide.
+func (g *Gate) apply(c *call) (decides bool, _ error) {
+	c.Reason = c.rule.Reason
+	switch {
+	case g.cfg.DryRun:
+		return false, machine.Refuse(CodeDryRun, "start the gate without --dry-run", "this is a dry run; the policy would %s (%s)", c.rule, c.rule.Name)
+	case c.rule.Then == policy.Allow:
+		return false, nil
+	case c.rule.Then == policy.Deny:
+		return false, machine.Refuse(CodeDenied, "do without this call, or ask who keeps the policy", "the policy denies it (%s)", cmp.Or(c.Reason, c.rule.Name))
+	}
+	err := g.conceal(c)
+	return err == nil, err
+}
+
+// approve returns nil once the cluster has approved the call.
+func (g *Gate) approve(ctx context.Context, c *call) (err error) {
+	if c.decision, err = g.useStanding(ctx, c); c.decision == nil && err == nil {
+		c.decision, err = g.decide(ctx, c)
+	}
+	if err != nil || c.decision.Approved {
 		return err
 	}
 	return machine.Refuse(CodeNotApproved, c.decision.advice(), "it was not approved (%s %s: %s)", c.decision.Protocol, c.decision.Subject, c.decision.Outcome)

@@ -41,7 +41,7 @@ type Call struct {
 
 // Decision is what the cluster has decided on a call.
 type Decision struct {
-	Protocol string `json:"protocol"` // agora, acp or deliberatic
+	Protocol string `json:"protocol"` // agora, acp or deliberatic; standing if the standing approval of Subject has covered the call
 	Subject  string `json:"subject"`  // the round or the proposal
 	CallID   string `json:"call"`
 	CallHash string `json:"call_sha256"` // of the [Call] as canonical JSON
@@ -87,13 +87,13 @@ type pending struct {
 	Decision
 	protocol protocol
 	since    uint64                      // a leaf before the decision
-	resumed  bool                        // an earlier attempt has proposed it
+	step     string                      // how it came about, for the audit
 	check    func(context.Context) error // ends the wait early; nil: nothing does
 }
 
 // pendingOf is what the action with this id opens.
 func (g *Gate) pendingOf(c *call, by proposal, action string) *pending {
-	p := &pending{Decision: by.call}
+	p := &pending{Decision: by.call, step: stepProposed}
 	p.Protocol, _, _ = strings.Cut(by.kind, ".")
 	p.protocol, p.Subject = protocolOf(c.rule, g.cfg.Client, action)
 	return p
@@ -175,18 +175,16 @@ func passing(code string) bool {
 func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duration) error {
 	changed, stop := g.changes.watch(p.Subject)
 	defer stop()
-	step := stepProposed
-	if p.resumed {
-		step = stepResumed
-	}
-	g.cfg.Log.Info("a call waits", "tool", c.Tool, p.Protocol, p.Subject, "step", step)
-	if err := g.record(c, entry{Step: step, Subject: p.Subject, ToolCall: c.recordedAs(p.CallID)}); err != nil {
+	g.cfg.Log.Info("a call waits", "tool", c.Tool, p.Protocol, p.Subject, "step", p.step)
+	if err := g.record(c, entry{Step: p.step, Subject: p.Subject, ToolCall: c.recordedAs(p.CallID)}); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, left+proofTime)
 	defer cancel()
 	for trouble := ""; ; {
-		c.progress(fmt.Sprintf("%s: %s; approve it with `deliberd inbox` or in the console", p.Subject, c.rule))
+		if p.step != stepCovered {
+			c.progress(fmt.Sprintf("%s: %s; approve it with `deliberd inbox` or in the console", p.Subject, c.rule))
+		}
 		err := g.look(ctx, p)
 		switch {
 		case p.Proof != nil, errors.Is(err, errTakenOver):
@@ -253,7 +251,7 @@ func (g *Gate) confirm(ctx context.Context, p *pending, end *fsm.Record) (bool, 
 		return p.protocol.recount(ctx, history{g.cfg.Client, p.since, end})
 	}
 	p.ApprovedBy = record.By
-	return approval.Expected{SHA256: p.CallHash}.Check(record) == nil, nil
+	return approval.Expected{SHA256: p.CallHash, Standing: p.step == stepCovered}.Check(record) == nil, nil
 }
 
 // advice says what a caller can do about a call that was not approved.

@@ -56,7 +56,11 @@ func (g *Gate) checkPaths(tool string, arguments json.RawMessage) error {
 
 // checkCallPaths is [Gate.checkPaths] for all that a tool call brings to the server.
 func (g *Gate) checkCallPaths(c *call) error {
-	err := g.checkPaths(c.Tool, slices.Concat(c.real, c.params["inputResponses"]))
+	return c.protected(g.checkPaths(c.Tool, slices.Concat(c.real, c.params["inputResponses"])))
+}
+
+// protected names the rule of a call that the check of its paths has denied.
+func (c *call) protected(err error) error {
 	if err != nil && c.rule == nil {
 		c.rule = &policy.Rule{Name: "protect", Then: policy.Deny}
 	}

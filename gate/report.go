@@ -22,22 +22,26 @@ var results = map[string]takeover.Result{
 
 // report tells the cluster, in the background, how a decided call has ended. Serve waits for it.
 func (s *session) report(c *call, step string) {
-	if c.decision == nil {
+	result := results[step]
+	if c.suspended { // its continuation reports the end
+		result = takeover.Unknown
+	}
+	if c.decision != nil {
+		s.reports.Go(func() { s.reportResult(c, result) })
+	}
+}
+
+func (g *Gate) reportResult(c *call, result takeover.Result) {
+	if c.decision == nil || c.decision.Protocol == protocolStanding { // the report is that of the first call
 		return
 	}
-	body := takeover.ReportBody{Subject: c.decision.Subject, Result: results[step]}
-	if c.suspended { // its continuation reports the end
-		body.Result = takeover.Unknown
+	ctx, cancel := context.WithTimeout(context.Background(), reportTime)
+	defer cancel()
+	_, err := g.act(ctx, string(takeover.KindReport), takeover.ReportBody{Subject: c.decision.Subject, Result: result})
+	switch code := client.CodeOf(err); {
+	case err == nil, code == takeover.CodeReported:
+	case code == machine.CodeUnknownKind, code == "method_not_found", code == machine.CodeNotFound: // the cluster or the decision is older than gate.report
+	default:
+		g.cfg.Log.Warn("the end of a call is not reported to the cluster", "subject", c.decision.Subject, "result", result, "error", err)
 	}
-	s.reports.Go(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), reportTime)
-		defer cancel()
-		_, err := s.act(ctx, string(takeover.KindReport), body)
-		switch code := client.CodeOf(err); {
-		case err == nil, code == takeover.CodeReported:
-		case code == machine.CodeUnknownKind, code == "method_not_found", code == machine.CodeNotFound: // the cluster or the decision is older than gate.report
-		default:
-			s.cfg.Log.Warn("the end of a call is not reported to the cluster", "subject", body.Subject, "result", body.Result, "error", err)
-		}
-	})
 }

@@ -43,6 +43,7 @@ const (
 type session struct {
 	*Gate
 	client, server transport.Conn
+	run            string // names the session, for standing approvals that last as long
 	tools          catalog
 	continuations  continuations
 	tasks          tasks
@@ -66,7 +67,7 @@ type request struct {
 // both. Calls that still wait then are never made. If the server ends first, every open
 // request gets server_gone, and Serve refuses with that code.
 func (g *Gate) Serve(ctx context.Context, client, server transport.Conn) error {
-	s := &session{Gate: g, client: client, server: g.withRoots(server), open: map[jsonrpc.ID]request{}, relayed: map[jsonrpc.ID]bool{}, sent: map[jsonrpc.ID]chan *jsonrpc.Response{}}
+	s := &session{Gate: g, run: rand.Text(), client: client, server: g.withRoots(server), open: map[jsonrpc.ID]request{}, relayed: map[jsonrpc.ID]bool{}, sent: map[jsonrpc.ID]chan *jsonrpc.Response{}}
 	running, end := context.WithCancelCause(ctx)
 	go func() { end(s.readClient(running)) }()
 	go func() { end(s.readServer()) }()

@@ -105,7 +105,8 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 		return nil, machine.Refuse(client.CodeUnproven, "find out who else has the gate's key, and replace it with `deliberd agent rotate`", "the decision held for this call is not one that this policy would have opened")
 	}
 	p := g.pendingOf(c, want, h.Call)
-	if p.since, p.resumed = h.Since, h.Subject != ""; p.resumed {
+	if p.since = h.Since; h.Subject != "" {
+		p.step = stepResumed
 		return p, nil
 	}
 	me := g.cfg.Client.Me()

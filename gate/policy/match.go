@@ -26,12 +26,12 @@ func (t Tool) ReadOnly() bool {
 }
 
 // RulesOf lists the rules that can apply to calls of a tool, in order. The last one,
-// and only that, has neither a condition nor ReadOnly.
+// and only that, has no condition, ReadOnly, Commands or Paths.
 func (p *Policy) RulesOf(tool string) []*Rule {
 	var rules []*Rule
 	for _, r := range p.Rules {
 		if slices.ContainsFunc(r.patterns, func(p *regexp.Regexp) bool { return p.MatchString(tool) }) {
-			if rules = append(rules, r); r.condition == nil && !r.ReadOnly {
+			if rules = append(rules, r); r.condition == nil && !r.ReadOnly && !r.narrow() {
 				return rules
 			}
 		}
@@ -42,7 +42,7 @@ func (p *Policy) RulesOf(tool string) []*Rule {
 // RulesFor is [Policy.RulesOf] for a tool as the server lists it now. The last rule, and
 // only that, has no condition.
 func (p *Policy) RulesFor(tool Tool) []*Rule {
-	rules := slices.DeleteFunc(p.RulesOf(tool.Name), func(r *Rule) bool { return r.ReadOnly && !tool.ReadOnly() })
+	rules := slices.DeleteFunc(p.RulesOf(tool.Name), func(r *Rule) bool { return r.ReadOnly && !tool.ReadOnly() || r.narrow() })
 	return rules[:1+slices.IndexFunc(rules, func(r *Rule) bool { return r.condition == nil })]
 }
 
@@ -99,6 +99,9 @@ func (p *Policy) Check(tools []Tool) error {
 		names = append(names, t.Name)
 	}
 	for _, r := range p.Rules {
+		if r.narrow() {
+			return machine.Refuse(CodeBadPolicy, "use `when` for an MCP server's arguments", "%s of the policy has `commands` or `paths`, which only a hook and deliberd exec apply", r.Name)
+		}
 		for i, pattern := range r.patterns {
 			if !r.Optional && !slices.ContainsFunc(names, pattern.MatchString) {
 				return machine.Refuse(CodeUnknownTool, "correct the policy; the server has "+strings.Join(names, ", "), "%s of the policy names %q, and the server has no such tool", r.Name, r.Tools[i])

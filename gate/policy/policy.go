@@ -64,6 +64,8 @@ type Policy struct {
 	// Roots are the directories that the server gets instead of the client's roots. If it is
 	// nil, the client's roots pass; if it is empty, the server gets none.
 	Roots []string `yaml:"roots"`
+	// Standing, if false, forbids standing approvals under rules without their own setting.
+	Standing *bool `yaml:"standing"`
 }
 
 // Rule says what happens to some calls: exactly one of Then, Agora, ACP and Deliberatic is set.
@@ -86,7 +88,13 @@ type Rule struct {
 	// Secrets and AuditArguments add to the policy's, for all calls of the rule's tools.
 	Secrets        []string `yaml:"secrets"`
 	AuditArguments *bool    `yaml:"audit_arguments"`
+	// Commands and Paths limit the rule to some parts of the calls of a hook or of deliberd exec.
+	Commands []string `yaml:"commands"`
+	Paths    []string `yaml:"paths"`
+	// Standing, if false, forbids standing approvals: each call needs its own decision.
+	Standing *bool `yaml:"standing"`
 
+	usages    []usage          // of Commands
 	patterns  []*regexp.Regexp // of Tools
 	condition *condition       // of When
 }
@@ -152,8 +160,9 @@ func (p *Policy) prepare() error {
 		r.Name = cmp.Or(r.Name, fmt.Sprint("rule ", i+1))
 		r.Timeout = cmp.Or(r.Timeout, p.Timeout, defaultTimeout)
 		r.Takeover = cmp.Or(r.Takeover, &p.Takeover)
+		r.Standing = cmp.Or(r.Standing, p.Standing, new(true))
 		r.Then = input.Fold(r.Then, Allow, Deny)
-		if err := cmp.Or(r.prepare(), checkSecrets(r.Secrets)); err != nil {
+		if err := cmp.Or(r.prepare(), r.prepareParts(), checkSecrets(r.Secrets)); err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
 	}

@@ -45,6 +45,34 @@ func Home(path string) string {
 	return home + path[len(m[1]):]
 }
 
+// Resolve lists the files, without links, that a tool can take a path for in a directory. The first
+// is the one that the operating system takes. Others differ where a tool trims the path, expands ~,
+// decodes it as a URL, or resolves ".." before links.
+func Resolve(dir, path string) (files []string) {
+	plain := Home(strings.TrimSpace(path))
+	spellings := []string{path, plain, unescape(plain)}
+	if strings.HasPrefix(plain, "file:") {
+		spellings = append(spellings, uriPaths(plain)...)
+	}
+	for _, spelling := range slices.Compact(spellings) {
+		if !filepath.IsAbs(spelling) {
+			spelling = dir + string(filepath.Separator) + spelling
+		}
+		for _, text := range slices.Compact([]string{spelling, filepath.Clean(spelling)}) {
+			visited, end, exists := follow("", text)
+			if slices.Contains(visited, "/proc") { // its links differ from process to process
+				end = "/proc"
+			} else if !exists && strings.Contains(text, "..") { // it may lead back into what exists
+				end = realPath(end)
+			}
+			if !slices.Contains(files, end) {
+				files = append(files, end)
+			}
+		}
+	}
+	return files
+}
+
 // readings lists the paths that a server could take a string for.
 func readings(text string) []string {
 	all := []string{text}

@@ -90,12 +90,12 @@ func (s search) reached(path string, tree bool) string {
 	for i, base := range bases {
 		visited, end, exists := follow(base, path)
 		for _, target := range s.targets {
-			inside := func(path string) bool { return within(path, target) }
+			inside := func(path string) bool { return Within(path, target) }
 			switch {
 			case !exists && !filepath.IsAbs(path) && inside(base): // or every word would be a path into it
 			case inside(end), slices.ContainsFunc(visited, inside):
 				return target
-			case tree && within(target, end) && (i == 0 || i < len(bases)-1 || filepath.Clean(path) != "."): // "." is a served directory, if there is one
+			case tree && Within(target, end) && (i == 0 || i < len(bases)-1 || filepath.Clean(path) != "."): // "." is a served directory, if there is one
 				return target
 			}
 		}
@@ -123,8 +123,11 @@ func (s search) endsLike(path string) string {
 	return ""
 }
 
-// within reports whether a path is dir or below it. It ignores case, as some file systems do.
-func within(path, dir string) bool {
+// Within is [Inside], but ignores case, as some file systems do.
+func Within(path, dir string) bool { return Inside(fold(path), fold(dir)) }
+
+// Inside reports whether a clean path is dir or below it. Nothing is inside "".
+func Inside(path, dir string) bool {
 	const separator = string(filepath.Separator)
-	return strings.HasPrefix(fold(path)+separator, strings.TrimSuffix(fold(dir), separator)+separator)
+	return dir != "" && strings.HasPrefix(path+separator, strings.TrimSuffix(dir, separator)+separator)
 }

@@ -1,0 +1,141 @@
+package gate
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/oklog/ulid/v2"
+
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Guard is [Gate.Serve] for one call that the caller carries out itself, as deliberd's hook and
+// exec do. It calls run once the policy has allowed the call, or every rule that holds a part of it
+// has approved it, and records the result. waiting is told of each decision that is opened. A dry
+// run refuses with dry_run.
+func (g *Gate) Guard(ctx context.Context, a agentcall.Call, waiting func(string), run func([]*Decision) takeover.Result) error {
+	c := g.newCall(a.Tool, encode(a.Arguments))
+	c.run, c.progress = a.Run, waiting
+	calls, err := []*call{c}, g.recordReceived(c)
+	if err == nil {
+		calls, err = g.divide(c, a)
+	}
+	if err == nil && g.cfg.DryRun {
+		return dryRun(calls)
+	}
+	var decisions []*Decision
+	for _, c := range calls {
+		if err == nil {
+			err = g.judge(ctx, c)
+		}
+		if err == nil && c.decision != nil {
+			decisions, err = append(decisions, c.decision), cmp.Or(g.checkApproved(c), g.checkParts(c, a))
+		}
+	}
+	if ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	for _, c := range calls {
+		if err == nil {
+			err = g.record(c, entry{Step: stepForwarded, Decision: c.decision})
+		}
+	}
+	result := takeover.NotRun
+	if err == nil {
+		result = run(decisions)
+	}
+	for _, c := range calls {
+		switch {
+		case err != nil:
+			g.recordEnd(c, entry{Step: stepRefused, Decision: c.decision, Error: describe(err)})
+		case result != takeover.Unknown:
+			g.recordEnd(c, entry{Step: map[takeover.Result]string{takeover.Ran: stepAnswered, takeover.Failed: stepFailed, takeover.NotRun: stepRefused}[result]})
+		}
+		g.reportResult(c, result)
+	}
+	return err
+}
+
+// divide returns the call once for each rule that must approve it, with the parts that the rule
+// holds. If none must, it returns the call with the rule that denies or allows it.
+func (g *Gate) divide(c *call, a agentcall.Call) ([]*call, error) {
+	if err := g.checkParts(c, a); err != nil {
+		return []*call{c}, err
+	}
+	applying, err := g.cfg.Policy.RulesOfParts(a, c.real)
+	if err != nil {
+		return []*call{c}, err
+	}
+	all := slices.Concat(applying...)
+	denies := slices.IndexFunc(all, func(r *policy.Rule) bool { return r.Then == policy.Deny })
+	held := slices.DeleteFunc(slices.Clone(g.cfg.Policy.Rules), func(r *policy.Rule) bool { return r.Then != "" || !slices.Contains(all, r) })
+	if c.rule = all[max(0, denies)]; denies >= 0 || len(held) == 0 {
+		return []*call{c}, nil
+	}
+	if c.real, err = canon.CanonicalizeIntegers(c.real); err != nil {
+		return []*call{c}, machine.Refuse(policy.CodeBadArguments, "make a smaller or simpler call", "the arguments cannot be put to a decision: %v", err)
+	}
+	var calls []*call
+	for n, r := range held {
+		var parts []agentcall.Part
+		for i, rules := range applying {
+			if slices.Contains(rules, r) {
+				parts = append(parts, a.Parts[i])
+			}
+		}
+		one := *c
+		if one.rule = r; n > 0 {
+			one.ID = ulid.Make().String()
+		}
+		if !c.secrets { // a scope must not show a hidden path
+			one.parts, one.like = a.Scopes(parts)
+		}
+		calls = append(calls, &one)
+	}
+	return calls, nil
+}
+
+// dryRun has what each rule would do in its data, under "rules".
+func dryRun(calls []*call) error {
+	var rules []map[string]any
+	for _, c := range calls {
+		rule := map[string]any{"rule": c.rule.Name, "then": c.rule.String()}
+		if c.like != nil && *c.rule.Standing {
+			rule["like"] = c.like
+		}
+		rules = append(rules, rule)
+	}
+	return machine.Refuse(CodeDryRun, "make the call without a dry run", "this is a dry run").With("rules", rules)
+}
+
+// checkParts is [Gate.checkCallPaths] for a call whose paths are known, unless its tool is not.
+func (g *Gate) checkParts(c *call, a agentcall.Call) error {
+	if strings.Contains(a.Tool, ":") {
+		return g.checkCallPaths(c)
+	}
+	var texts []string
+	for _, part := range a.Parts {
+		texts = slices.Concat(texts, part.Words, part.Paths)
+	}
+	return c.protected(g.checkPaths("", encode(texts)))
+}
+
+// judge returns nil for a call that its rule allows or approves. Its error has the objections.
+func (g *Gate) judge(ctx context.Context, c *call) error {
+	decides, err := g.apply(c)
+	if decides {
+		err = g.approve(ctx, c)
+	}
+	if refusal, ok := machine.IsRefusal(err); ok && c.decision != nil {
+		for _, o := range c.decision.Objections {
+			refusal.Message += "; " + o.String()
+		}
+	}
+	return err
+}

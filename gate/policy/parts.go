@@ -1,0 +1,194 @@
+package policy
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/protect"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Keywords in [Rule.Paths].
+const (
+	project  = "project" // alone, or before a relative path
+	anywhere = "**/"     // before the name of a file or directory
+)
+
+// usage is an entry of [Rule.Commands], such as "git status [-s --short]".
+type usage struct {
+	words   []*regexp.Regexp
+	options []string // nil: any
+}
+
+var wildcards = strings.NewReplacer(`\*`, ".*", "<n>", "[0-9]+")
+
+func parseUsage(text string) (u usage, err error) {
+	words, rest, limited := strings.Cut(text, "[")
+	options, closed := strings.CutSuffix(strings.TrimSpace(rest), "]")
+	if limited {
+		u.options = append([]string{"--"}, strings.Fields(options)...)
+	}
+	if strings.TrimSpace(words) == "" || strings.ContainsAny(words, `;&|$'"()]`) || limited != closed || slices.ContainsFunc(u.options, func(o string) bool { return o[0] != '-' }) {
+		return u, fmt.Errorf("`commands` has %q; give the first words of one command, without quotes, and then perhaps its options as in [-s --short]", text)
+	}
+	for word := range strings.FieldsSeq(words) {
+		u.words = append(u.words, regexp.MustCompile("(?s)^"+wildcards.Replace(regexp.QuoteMeta(word))+"$"))
+	}
+	return u, nil
+}
+
+// fits reports whether a command begins with the words, and has no other options.
+func (u usage) fits(words []string) bool {
+	n := min(len(u.words), len(words))
+	return slices.EqualFunc(u.words, words[:n], (*regexp.Regexp).MatchString) && !slices.ContainsFunc(words[n:], u.forbids)
+}
+
+// forbids reports whether a word is an option that is not listed. Listed letters can be joined, also with a number.
+func (u usage) forbids(word string) bool {
+	name, _, _ := strings.Cut(word, "=")
+	if u.options == nil || !strings.HasPrefix(word, "-") || slices.Contains(u.options, word) || strings.HasPrefix(word, "--") && name != "--" && slices.Contains(u.options, name) {
+		return false
+	}
+	return strings.ContainsFunc(word[1:], func(r rune) bool {
+		return r == '-' || (r < '0' || r > '9') && !slices.Contains(u.options, "-"+string(r))
+	})
+}
+
+// touches reports whether a command has the words in order, as `sudo /bin/git -C x push` has those of `git push`.
+func (u usage) touches(words []string) bool {
+	left := u.words
+	for word := range strings.FieldsSeq(strings.Join(words, " ")) { // also within the argument of sh -c
+		if len(left) > 0 && (left[0].MatchString(word) || len(left) == len(u.words) && left[0].MatchString(filepath.Base(word))) {
+			left = left[1:]
+		}
+	}
+	return len(left) == 0
+}
+
+// narrow reports whether the rule looks at the parts of a call, which an MCP gate does not know.
+func (r *Rule) narrow() bool { return r.Commands != nil || r.Paths != nil }
+
+func (r *Rule) prepareParts() error {
+	only := func(kinds ...string) bool {
+		return !slices.ContainsFunc(r.Tools, func(tool string) bool { return !slices.Contains(kinds, tool) })
+	}
+	if r.Commands != nil && !only(agentcall.Shell) || r.Paths != nil && !only(agentcall.Shell, agentcall.Read, agentcall.Edit) {
+		return errors.New("`commands` applies only to the tool shell, and `paths` only to shell, read and edit")
+	}
+	for _, path := range r.Paths {
+		name, named := strings.CutPrefix(path, anywhere)
+		if strings.ContainsAny(name, "*?") || named && (name == "" || strings.Contains(name, "/")) || !named && !strings.HasPrefix(path+"/", project+"/") && !filepath.IsAbs(protect.Home(path)) {
+			return fmt.Errorf("`paths` has %q, which is not project, project/PATH, **/NAME or an absolute path", path)
+		}
+	}
+	for _, text := range r.Commands {
+		u, err := parseUsage(text)
+		if err != nil {
+			return err
+		}
+		r.usages = append(r.usages, u)
+	}
+	return nil
+}
+
+// holdsPath makes the test of whether a file is in the rule's paths. Only a rule that allows minds case.
+func (r *Rule) holdsPath(root string) func(file string) bool {
+	inside := protect.Within
+	if r.Then == Allow {
+		inside = protect.Inside
+	}
+	var dirs, names []string
+	for _, path := range r.Paths {
+		if name, named := strings.CutPrefix(path, anywhere); named {
+			names, path = append(names, name), project+"/"+name // it may be a link
+		}
+		if rest, ok := strings.CutPrefix(path, project); !ok {
+			dirs = append(dirs, protect.Resolve("", protect.Home(path))[0])
+		} else if root != "" {
+			dirs = append(dirs, protect.Resolve(root, "."+rest)[0])
+		}
+	}
+	return func(file string) bool {
+		below := file
+		if protect.Inside(file, root) { // the project itself may lie in such a directory
+			below = file[len(root):]
+		}
+		named := func(name string) bool {
+			return slices.ContainsFunc(strings.Split(filepath.ToSlash(below), "/"), func(element string) bool { return inside(element, name) })
+		}
+		return slices.ContainsFunc(names, named) || slices.ContainsFunc(dirs, func(dir string) bool { return inside(file, dir) })
+	}
+}
+
+// compare reports whether the rule describes all of a part, and whether it describes some of it.
+func (r *Rule) compare(p agentcall.Part, root string) (fits, touches bool) {
+	fits, touches = !p.Opaque || !r.narrow(), true
+	if r.Commands != nil {
+		fits = fits && slices.ContainsFunc(r.usages, func(u usage) bool { return u.fits(p.Words) })
+		touches = slices.ContainsFunc(r.usages, func(u usage) bool { return u.touches(p.Words) })
+	}
+	if r.Paths != nil && touches {
+		holds := r.holdsPath(root)
+		fits = fits && len(p.Paths) > 0 && !slices.ContainsFunc(p.Paths, func(file string) bool { return !holds(file) })
+		touches = slices.ContainsFunc(p.Paths, holds)
+	}
+	return fits, touches
+}
+
+// RulesOfParts lists, for each part of a call, the rules that apply to it: the first that describes
+// all of it, and every earlier one that describes some of it and does not allow. What cannot be
+// parsed is not allowed behind a rule that might have stopped it. It refuses with bad_arguments.
+func (p *Policy) RulesOfParts(call agentcall.Call, arguments json.RawMessage) (applying [][]*Rule, err error) {
+	var rules []*Rule
+	var args map[string]any
+	for _, r := range p.RulesOf(call.Tool) {
+		holds := !r.ReadOnly // a hook is not told of the hint
+		if holds && r.condition != nil {
+			if args == nil {
+				_ = json.Unmarshal(arguments, &args) // the condition then fails
+			}
+			if holds, err = r.condition.holds(call.Tool, args); err != nil {
+				return nil, machine.Refuse(CodeBadArguments, "tell the user to test optional arguments with has() in the policy", "the condition of %s fails on these arguments", r.Name)
+			}
+		}
+		if holds {
+			rules = append(rules, r)
+		}
+	}
+	for _, part := range call.Parts {
+		var found []*Rule
+		for i, r := range rules {
+			fits, touches := r.compare(part, call.Project)
+			if doubt := slices.IndexFunc(rules[:i], func(r *Rule) bool { return r.Then != Allow }); fits && r.Then == Allow && part.Opaque && doubt >= 0 {
+				r = rules[doubt]
+			}
+			if fits || touches && r.Then != Allow {
+				found = append(found, r)
+			}
+			if fits {
+				break
+			}
+		}
+		applying = append(applying, found)
+	}
+	return applying, nil
+}
+
+// CheckKinds is [Policy.Check] for a hook or for deliberd exec. It refuses with unknown_tool.
+func (p *Policy) CheckKinds() error {
+	kinds := []string{agentcall.Shell, agentcall.Read, agentcall.Edit, agentcall.Fetch}
+	for _, r := range p.Rules {
+		for i, tool := range r.Tools {
+			if !slices.ContainsFunc(kinds, r.patterns[i].MatchString) && !strings.HasPrefix(tool, agentcall.MCP) && !strings.HasPrefix(tool, agentcall.Agent) {
+				return machine.Refuse(CodeUnknownTool, "name shell, read, edit, fetch, mcp:SERVER:TOOL or agent:NAME", "%s of the policy names %q, which is no kind of tool", r.Name, tool)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,71 @@
+package gate
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// useStanding returns the decision if standing approvals cover the call. Otherwise it returns nil,
+// and the call's approvers are offered one.
+func (g *Gate) useStanding(ctx context.Context, c *call) (*Decision, error) {
+	if len(c.parts) == 0 || !*c.rule.Standing {
+		return nil, nil
+	}
+	want, err := g.proposalOf(c, approval.Since, c.ID)
+	if err != nil {
+		return nil, err
+	}
+	_, terms, _ := approval.Split(want.kind, want.body) // the cluster refuses what is no tool call
+	answer, err := g.act(ctx, string(takeover.KindUse), takeover.UseBody{
+		Call: c.recordedAs(c.ID), Terms: terms.SHA256, Run: c.run, Parts: c.parts, Scopes: c.like, TimeoutMS: c.rule.Timeout.Milliseconds(),
+	})
+	if passing(client.CodeOf(err)) || ctx.Err() != nil {
+		return nil, err
+	}
+	var result takeover.UseResult
+	if err != nil || canon.Unmarshal(answer.Result, &result) != nil || len(result.Standing) == 0 { // as below state-machine version 3
+		return nil, nil
+	}
+	var scopes []toolcall.Scope
+	for _, s := range result.Standing {
+		if s.Gate == g.cfg.Client.Me().ID && s.Server == c.Server && s.Tool == c.Tool && s.Terms == terms && (s.Run == "" || s.Run == c.run) {
+			scopes = append(scopes, s.Scopes...)
+		}
+	}
+	if !toolcall.Covered(c.parts, scopes) {
+		return nil, machine.Refuse(client.CodeUnproven, "revoke it with `deliberd standing revoke`", "the standing approval %s does not cover this call", result.Standing[0].Subject)
+	}
+	p := &pending{Decision: want.call, protocol: standingUse{want.call.CallHash}, since: result.Since, step: stepCovered}
+	p.Protocol, p.Subject = protocolStanding, result.Standing[0].Subject
+	if err := g.await(ctx, c, p, 0); err != nil {
+		return nil, err
+	}
+	return &p.Decision, nil
+}
+
+// protocolStanding is [Decision.Protocol] for the use of a standing approval.
+const protocolStanding = "standing"
+
+// standingUse is the event that records the use for one call, by its hash.
+type standingUse struct{ call string }
+
+func (standingUse) advance(context.Context) (bool, []Objection, error) { return true, nil, nil }
+func (standingUse) recount(context.Context, history) (bool, error)     { return false, nil }
+func (standingUse) requirement() string                                { return "it must cover this call" }
+func (standingUse) withdraw(context.Context)                           {}
+
+func (u standingUse) judge(event string, data json.RawMessage) (bool, string) {
+	a := approval.Read(event, data)
+	if event != approval.UsedEvent || a == nil || a.CallSHA256 != u.call {
+		return false, ""
+	}
+	return a.Approved, "covered by a standing approval of " + strings.Join(a.By, ", ")
+}

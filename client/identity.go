@@ -29,6 +29,9 @@ type Identity struct {
 	key     sign.Key
 }
 
+// CodeLocked is the code for an identity file that `deliberd agent passphrase` has encrypted.
+const CodeLocked = "identity_locked"
+
 // identityFile is what an identity file holds. It is a secret.
 type identityFile struct {
 	Cluster string          `json:"cluster,omitempty"`
@@ -56,7 +59,9 @@ func IdentityOf(cluster, id string, key sign.Key) *Identity {
 // [*Error] of code bad_identity.
 func ParseIdentity(text []byte) (*Identity, error) {
 	var f identityFile
-	if err := canon.Decode(text, &f); err != nil {
+	if err := canon.Decode(text, &f); err != nil && bytes.Contains(text, []byte(`"ciphertext"`)) {
+		return nil, &Error{Code: CodeLocked, Message: "the identity is encrypted under a passphrase", Fix: "decrypt it for this with `deliberd agent passphrase NAME --remove`, and encrypt it again afterwards"}
+	} else if err != nil {
 		return nil, badIdentity("it is not {cluster, id, key}: %v", err)
 	}
 	key, err := sign.ParseKey(f.Key)
@@ -126,8 +131,11 @@ func (i *Identity) Create(path string) error {
 	return err
 }
 
-// Replace writes an identity file in place of an older one, in one step.
+// Replace writes an identity file in place of an older one, in one step. It leaves an encrypted one alone.
 func (i *Identity) Replace(path string) error {
+	if _, err := ReadIdentity(path); CodeOf(err) == CodeLocked {
+		return err
+	}
 	text, err := i.Encode()
 	if err != nil {
 		return err

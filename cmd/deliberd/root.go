@@ -33,6 +33,9 @@ func run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) 
 	if err == nil {
 		return cli.ExitDone
 	}
+	if code, ok := errors.AsType[cli.Exit](err); ok {
+		return int(code)
+	}
 	if strings.HasPrefix(err.Error(), "unknown command") {
 		err = cli.Usage("%s; `deliberd help` lists the commands", err)
 	}
@@ -77,6 +80,7 @@ Exit codes: 0 success, 1 refused or failed, 2 invalid usage or configuration.`,
 	f.BoolVar(&a.JSON, "json", false, "print results and errors as JSON")
 	f.StringVar(&a.Config, "config", "", "configuration file (default ./deliberd.yaml, if it exists)")
 	f.DurationVar(&a.Timeout, "timeout", 30*time.Second, "time limit for a request to the cluster")
+	f.StringVar(&a.PassphraseFile, "passphrase-file", "", "file with the passphrase of an encrypted identity, or - for standard input (default: ask at the terminal)")
 	a.ClientFlags(f)
 	root.AddGroup(
 		&cobra.Group{ID: cli.GroupNode, Title: "Run and manage nodes:"},

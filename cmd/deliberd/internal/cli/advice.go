@@ -72,6 +72,8 @@ func (a *App) adviseOnMissing(err error, path string) error {
 	founder := slices.ContainsFunc(g.Operators, func(o membership.Operator) bool { return FileName(o.ID)+".json" == filepath.Base(path) })
 	if _, statErr := os.Stat(SparePath(path)); statErr == nil {
 		e.Fix = "put the file back; if the operator's key is lost, run `deliberd operator recover " + SparePath(path) + "`"
+	} else if a.Cfg.Autostart && !Exists(a.IdentityPath(LocalOperator)) {
+		e.Fix = "this node's approver keys are only in a browser: use the console at " + a.Cfg.Node[0] + ". Without that browser, run `deliberd hook install` or `deliberd gate init` with --reset"
 	} else if founder {
 		e.Fix = "put the file back, or say with --keys where it is; if the operator's key is lost, " + lost
 	} else {

@@ -3,12 +3,15 @@
 package cli
 
 import (
+	"fmt"
 	"io"
 	"log/slog"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
 )
 
 // Exit codes.
@@ -17,6 +20,11 @@ const (
 	ExitRefused = 1 // the cluster refused, a check failed, or something broke
 	ExitUsage   = 2 // the command line or the configuration is wrong
 )
+
+// Exit ends a command that has said all there is to say with this exit code.
+type Exit int
+
+func (e Exit) Error() string { return fmt.Sprint("exit code ", int(e)) }
 
 // App is one run of the program: its streams and its settings.
 type App struct {
@@ -34,6 +42,9 @@ type App struct {
 
 	Config        string // --config
 	ConfigMayLack bool   // it may name a file that does not exist yet
+
+	PassphraseFile string                      // --passphrase-file
+	unlocked       map[string]*client.Identity // by path
 }
 
 // Group makes a command that only holds others.

@@ -34,7 +34,7 @@ func (a *App) Me() (*client.Identity, error) {
 		return nil, &client.Error{Code: client.CodeNoIdentity, Message: "this command acts for somebody, and nobody is named", Fix: "add --as NAME (or DELIBERD_AS); `deliberd agent new NAME` makes one"}
 	}
 	a.warnExposed(a.IdentityPath(a.Cfg.As))
-	me, err := client.ReadIdentity(a.IdentityPath(a.Cfg.As))
+	me, err := a.Unlock(a.IdentityPath(a.Cfg.As))
 	return me, a.adviseOnMissing(err, a.IdentityPath(a.Cfg.As))
 }
 

@@ -15,6 +15,12 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
+// The identities of the local node.
+const (
+	LocalOperator = "operator"
+	LocalGate     = "gate" // the requester
+)
+
 const startTime = 2 * time.Minute // a start may migrate the data directory
 
 // LocalConfig is the configuration file of the node that gate init creates.
@@ -48,6 +54,19 @@ func (a *App) LoadOrLocal(cmd *cobra.Command, _ []string) error {
 // OrLocal makes a command and its subcommands fall back to the node of gate init.
 func (a *App) OrLocal(cmd *cobra.Command) *cobra.Command {
 	cmd.PersistentPreRunE = a.LoadOrLocal
+	return cmd
+}
+
+// OrLocalReader is [App.OrLocal] for commands that approve nothing. If the person's key is encrypted
+// or only in a browser, they act as the requester.
+func (a *App) OrLocalReader(cmd *cobra.Command) *cobra.Command {
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		err := a.LoadOrLocal(cmd, nil)
+		if _, unread := client.ReadIdentity(a.IdentityPath(a.Cfg.As)); unread != nil && a.Cfg.Autostart && a.Cfg.Source["as"] == a.ConfigPath() {
+			a.Cfg.As = LocalGate
+		}
+		return err
+	}
 	return cmd
 }
 

@@ -59,16 +59,22 @@ func (c Client) Open() (files []*File, _ error) {
 		return nil, err
 	}
 	for _, path := range paths {
-		f, err := Open(path)
+		f, err := c.open(path)
 		if err != nil {
 			return nil, err
-		}
-		if c == ClaudeCode && f.values != nil && !json.Valid([]byte(f.text)) {
-			return nil, machine.Refuse(codeBadConfig, "remove the comments, and run the command again", "%s has comments, so Claude Code does not load it", path)
 		}
 		files = append(files, f)
 	}
 	return files, nil
+}
+
+// open is [Open], but refuses the comments that only Gemini CLI allows in JSON.
+func (c Client) open(path string) (*File, error) {
+	f, err := Open(path)
+	if err == nil && c != Gemini && f.format == (jsonFormat{}) && f.values != nil && !json.Valid([]byte(f.text)) {
+		return nil, machine.Refuse(codeBadConfig, "remove the comments, and run the command again", "%s has comments, so %s does not load it", path, map[Client]string{ClaudeCode: "Claude Code", Codex: "Codex"}[c])
+	}
+	return f, err
 }
 
 // Server is a stdio MCP server that the client calls without asking its user.

@@ -96,6 +96,16 @@ func (f *File) Add(item any, keys ...string) {
 	}
 }
 
+// SetItem replaces an item of a list in JSON, or with nil removes it.
+func (f *File) SetItem(i int, item any, keys ...string) {
+	list, _ := f.Get(keys...).([]any)
+	want := slices.Delete(slices.Clone(list), i, i+1)
+	if item != nil {
+		want = slices.Insert(want, i, item)
+	}
+	f.edit(keys, want, func() (string, error) { return jsonFormat{}.setItem(f.text, keys, i, item) })
+}
+
 // edit keeps a changed text only if it decodes to the wanted value.
 func (f *File) edit(keys []string, want any, change func() (string, error)) {
 	if f.err != nil || same(f.Get(keys...), want) {

@@ -123,6 +123,22 @@ func (jsonFormat) add(text string, keys []string, _ []any, item any) (string, er
 	return p.insert("", item), nil
 }
 
+func (jsonFormat) setItem(text string, keys []string, i int, item any) (string, error) {
+	p, err := findJSON(text, keys)
+	if err != nil {
+		return "", err
+	}
+	switch items := p.Value.Value.(*hujson.Array).Elements; {
+	case item != nil:
+		return splice(text, items[i].StartOffset, items[i].EndOffset, encode(item, p.margin(items[i].StartOffset), p.indent)), nil
+	case i > 0:
+		return splice(text, items[i-1].EndOffset, items[i].EndOffset, ""), nil
+	case len(items) > 1:
+		return splice(text, items[0].StartOffset, items[1].StartOffset, ""), nil
+	}
+	return splice(text, p.StartOffset, p.EndOffset, "[]"), nil
+}
+
 // insert adds a last item to an object or an array, after the comments that end it.
 func (p jsonPlace) insert(name string, value any) string {
 	closing, outer := p.EndOffset-1, p.margin(p.StartOffset)

@@ -27,7 +27,7 @@ func (a *app) agentCommand(further []*cobra.Command) *cobra.Command {
   deliberd agent grant ada "risk.*" --authority 0.9 --trust 0.8 --as ops
   deliberd agent inbox --as ada --wait 1m`,
 		a.agentNew(), a.agentRegister(), a.agentRotate(), a.agentRevoke(), a.agentGrant(), a.agentUngrant(), a.agentQuota(),
-		a.agentToken(), a.agentList(), a.agentShow(), a.agentGrants(), a.agentRun())
+		a.agentToken(), a.agentPassphrase(), a.agentList(), a.agentShow(), a.agentGrants(), a.agentRun())
 	c.AddCommand(further...)
 	return c
 }
@@ -192,6 +192,9 @@ key is replaced by a new one. Either new file alone restores earlier backups.`,
 
 // rotate gives id a new key and writes it to the identity file path.
 func (a *app) rotate(ctx context.Context, c *client.Client, id, path string) error {
+	if _, err := client.ReadIdentity(path); client.CodeOf(err) == client.CodeLocked { // the new key would not be encrypted
+		return err
+	}
 	cluster, err := c.Cluster(ctx)
 	if err != nil {
 		return err

@@ -9,12 +9,9 @@ import (
 	"github.com/deliberd/deliberd/node"
 )
 
-const (
-	LocalOperator = "operator"
-	// The first port that the local node tries. It keeps the one it gets, because a browser's
-	// key belongs to one origin.
-	localPort = 7680
-)
+// localPort is the first port that the local node tries. It keeps the one it gets, because a
+// browser's key belongs to one origin.
+const localPort = 7680
 
 // FoundLocal creates what is missing of the local node. The configuration comes last, so the
 // next run completes one that was interrupted.
@@ -28,10 +25,10 @@ func FoundLocal(shared *cli.App, person string) (err error) {
 		return err
 	}
 	if g, err := node.LoadGenesis(a.Cfg.Data); err == nil {
-		if err := cli.PinIdentity(a.IdentityPath(LocalOperator), g.Hash()); err != nil {
+		if err := cli.PinIdentity(a.IdentityPath(cli.LocalOperator), g.Hash()); err != nil {
 			return err
 		}
-	} else if _, err := a.initAlone(LocalOperator, "deliberd gate"); err != nil {
+	} else if _, err := a.initAlone(cli.LocalOperator, "deliberd gate"); err != nil {
 		return err
 	}
 	file := a.Cfg

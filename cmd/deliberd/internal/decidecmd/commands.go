@@ -21,6 +21,7 @@ func Commands(shared *cli.App) []*cobra.Command {
 		),
 		cli.InGroup(cli.GroupDecide,
 			a.OrLocal(a.inboxCommand()),
+			a.OrLocalReader(a.standingCommand()),
 			a.OrLocal(a.acpCommand()),
 			a.OrLocal(a.agoraCommand()),
 			a.roundCommand(),
@@ -31,7 +32,7 @@ func Commands(shared *cli.App) []*cobra.Command {
 			a.constitutionCommand(),
 			a.semanticsCommand(),
 			a.evidenceCommand(),
-			a.OrLocal(a.proofCommand()),
+			a.OrLocalReader(a.proofCommand()),
 		),
 	)
 }

@@ -26,7 +26,7 @@ const forwardWait = 5 * time.Second
 func (a *app) inboxCommand() *cobra.Command {
 	cmd := a.agentInbox()
 	list := cmd.RunE
-	cmd.Annotations = nil // advice names agent inbox, which never asks
+	cmd.Annotations = map[string]string{cli.MethodNote: string(takeover.KindAllow)} // for agent.inbox, advice names the command that never asks
 	cmd.Short = "Answer the requests that await your response, such as tool calls at a gate"
 	cmd.Long = `In a terminal, show each request that awaits your response and ask for your answer.
 The command then waits for new requests, until you enter q or interrupt it. Control,
@@ -35,7 +35,9 @@ invisible and direction-changing characters are shown as \uXXXX.
 Outside a terminal, or with --json, --wait, --follow or --stale, it prints the same
 list as "agent inbox".
 
-Without a configured cluster, it uses the local node of "gate init".`
+For a tool call, l first shows which calls are like it, and allows them for a time.
+
+Without a configured cluster, it uses the local node of "gate init" and "hook install".`
 	cmd.Example = "  deliberd inbox\n  deliberd inbox --as kim --wait 1m --json"
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		if a.JSON || slices.ContainsFunc([]string{"wait", "follow", "stale"}, cmd.Flags().Changed) || !cli.IsTerminal(a.In) || !cli.IsTerminal(a.Out) {
@@ -197,6 +199,11 @@ func (d *dialogue) choose(ctx context.Context, r request) error {
 	for _, c := range choices {
 		menu = append(menu, "["+c.key+"] "+c.label)
 	}
+	yes := slices.IndexFunc(choices, func(c choice) bool { return c.approves })
+	offered := yes >= 0 && r.offer != nil
+	if offered {
+		menu = append(menu, "[l] allow calls like this")
+	}
 	for {
 		key, err := d.prompt(ctx, strings.Join(append(menu, "[s] skip", "[q] quit"), "  ")+": ")
 		switch i := slices.IndexFunc(choices, func(c choice) bool { return c.key == key }); {
@@ -204,6 +211,12 @@ func (d *dialogue) choose(ctx context.Context, r request) error {
 			return errQuit
 		case key == "s":
 			return nil
+		case key == "l" && offered:
+			if accepted, err := d.accept(ctx, *r.offer); err != nil {
+				return err
+			} else if accepted {
+				return d.send(ctx, r, choices[yes])
+			}
 		case i >= 0:
 			return d.send(ctx, r, choices[i])
 		}

@@ -26,6 +26,7 @@ type request struct {
 	content json.RawMessage // the call's arguments, or else the action, payload or task
 	round   deliberatic.AskContext
 	futile  bool // an approval would not run the call
+	offer   *takeover.Standing
 }
 
 // isRound reports whether a row is about a Deliberatic round, and not about an amendment.
@@ -41,7 +42,7 @@ func roundOf(ask client.Ask) (round deliberatic.AskContext, err error) {
 
 func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r request, err error) {
 	r.Ask = ask
-	r.From = proposerOf(ask)
+	r.From, r.offer = proposerOf(ask), offerOf(ctx, c, ask)
 	if isRound(ask) {
 		if r.round, err = roundOf(ask); err != nil {
 			return r, err
@@ -198,7 +199,7 @@ func (r request) roundChoices() (choices []choice) {
 		choices = either("confirm the winner", "reject the winner", noReason, func(agrees bool, _ string) any {
 			return deliberatic.ConfirmBody{Round: id, Winner: round.Winner, Accept: &agrees, OutcomeHash: round.OutcomeHash}
 		})
-		choices[0].approves = false // the winner may be "deny"
+		choices[0].approves = slices.ContainsFunc(round.Positions, func(p deliberatic.PositionSummary) bool { return p.ID == round.Winner && p.Answer == "allow" })
 	case string(deliberatic.KindDone):
 		choices = []choice{{"d", "nothing to add", false, noReason, func(string) any { return deliberatic.DoneBody{Round: id} }}}
 	case string(deliberatic.KindPosition):

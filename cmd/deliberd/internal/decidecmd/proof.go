@@ -29,6 +29,7 @@ func (a *app) proofCommand() *cobra.Command {
 
 func (a *app) proofGet() *cobra.Command {
 	var out, under, decision string
+	var standing bool
 	cmd := &cobra.Command{
 		Use:   "get [EVENT|ACTION]",
 		Short: "Get a proof for an event in the log, or for the response to one of your actions",
@@ -36,7 +37,7 @@ func (a *app) proofGet() *cobra.Command {
 commands, or for the response to one of your own actions, given by the action's ID.
 A response can be proven for as long as the cluster retains it. With --decision,
 get the proof of the event that ended an Agora round, an ACP proposal or a Deliberatic
-round instead.
+round instead, and with --standing too, that of the standing approval which it gave.
 
 The proof leads from the cluster's genesis, through every change of the voter set, to
 a log head signed by a quorum. If the verifier trusts a signed checkpoint instead of
@@ -44,7 +45,7 @@ the genesis file, pass that checkpoint with --under.`,
 		Example: "  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof get 01JD0000000000000000000000 --as ada\n  deliberd proof get --decision ada/pay-7 --out call.proof --as ada",
 		Args:    cli.Maybe("EVENT|ACTION"),
 		RunE: func(cmd *cobra.Command, given []string) error {
-			if (len(given) == 0) == (decision == "") {
+			if (len(given) == 0) == (decision == "") || standing && decision == "" {
 				return cli.Usage("%s needs either EVENT|ACTION or --decision", cmd.CommandPath())
 			}
 			want := api.Wanted{Action: strings.Join(given, "")}
@@ -63,6 +64,9 @@ the genesis file, pass that checkpoint with --under.`,
 					if err := findEnd(ctx, c, decision, &want); err != nil {
 						return err
 					}
+				}
+				if standing { // it begins in the entry that ends its decision
+					want.Type = approval.AllowedEvent
 				}
 				p, err := c.Prove(ctx, want)
 				if err == nil && under != "" {
@@ -89,6 +93,7 @@ the genesis file, pass that checkpoint with --under.`,
 	}
 	cmd.Flags().StringVar(&out, "out", "", "file to write (default: standard output)")
 	cmd.Flags().StringVar(&decision, "decision", "", "ID of a round or proposal whose end is to be proven")
+	cmd.Flags().BoolVar(&standing, "standing", false, "prove the standing approval that --decision has given, with its scope, approvers and expiry")
 	cmd.Flags().StringVar(&under, "under", "", "file with the signed checkpoint to prove against, from \"deliberd proof note\" (default: the latest checkpoint)")
 	return cmd
 }
@@ -184,7 +189,8 @@ By default the command succeeds for any authentic proof, also that of a rejectio
 With --call, --call-sha256, --approvals or --approvers, it succeeds only for an
 approval that meets them all. A tool call is given by its server, tool and arguments.
 Anybody can have a call approved by principals of their own choice, so name the
-permitted ones with --approvers. Without --approvals, no others may have approved.`,
+permitted ones with --approvers. Without --approvals, no others may have approved.
+The use of a standing approval counts only with --standing.`,
 		Example: `  deliberd proof verify verdict.proof --trust genesis.json
   deliberd proof verify verdict.proof --trust head.note
   deliberd proof verify call.proof --trust genesis.json --call @call.json --approvals 2 --approvers ada,ben,cyd`,

@@ -2,6 +2,7 @@ package decidecmd
 
 import (
 	"encoding/hex"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -24,6 +25,7 @@ func (e *expectation) declare(cmd *cobra.Command) {
 	f.StringVar(&e.SHA256, "call-sha256", "", "require an approval of the call with this hash, instead of --call")
 	f.Uint64Var(&e.Approvals, "approvals", 0, "require at least this many approvals")
 	f.StringSliceVar(&e.Approvers, "approvers", nil, "count only the approvals of these principals")
+	f.BoolVar(&e.Standing, "standing", false, "require an approval, and accept the use of a standing approval as one")
 }
 
 // expected reads the flags, and returns nil if none is given. An empty value is an error: a
@@ -32,7 +34,7 @@ func (a *app) expected(cmd *cobra.Command, e expectation) (*approval.Expected, e
 	given := cmd.Flags().Changed
 	e.SHA256 = strings.ToLower(e.SHA256)
 	switch sum, err := hex.DecodeString(e.SHA256); {
-	case !slices.ContainsFunc([]string{"call", "call-sha256", "approvals", "approvers"}, given):
+	case !slices.ContainsFunc([]string{"call", "call-sha256", "approvals", "approvers", "standing"}, given):
 		return nil, nil
 	case given("call") && (e.call == "" || given("call-sha256")):
 		return nil, cli.Usage("give either --call with a JSON object or @FILE, or --call-sha256")
@@ -57,6 +59,8 @@ func approvalText(a *machine.Approval) string {
 	switch {
 	case a == nil:
 		return ""
+	case a.Approved && a.Standing != nil:
+		return fmt.Sprintf("covered for %s by the standing approval %s of %s, who have not seen this call", a.Requester, strings.Join(a.Standing, ", "), strings.Join(a.By, ", "))
 	case a.Approved:
 		return "approved by " + strings.Join(a.By, ", ") + " for " + a.Requester
 	}

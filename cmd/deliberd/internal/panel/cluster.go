@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -177,16 +178,5 @@ func rotate(ctx context.Context, me *client.Client, id *client.Identity) error {
 	return err
 }
 
-var plainWord = lazyregexp.New(`^[A-Za-z0-9@%+=:,./_-]+$`)
-
 // Command is a deliberd command line that can be pasted into a POSIX shell.
-func Command(args ...string) string {
-	words := []string{"deliberd"}
-	for _, arg := range args {
-		if !plainWord.MatchString(arg) {
-			arg = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
-		}
-		words = append(words, arg)
-	}
-	return strings.Join(words, " ")
-}
+func Command(args ...string) string { return "deliberd " + agentcall.Quote(args...) }

@@ -1,5 +1,5 @@
-// Package toolcmd has the commands that connect agents and models: the gate, the MCP
-// server and ask.
+// Package toolcmd has the commands that connect agents and models: the gate, the hook,
+// exec, the MCP server and ask.
 package toolcmd
 
 import (
@@ -17,5 +17,7 @@ func Commands(shared *cli.App) []*cobra.Command {
 		a.askCommand(),
 		a.mcpCommand(),
 		a.gateCommand(),
+		a.hookCommand(),
+		a.execCommand(),
 	)
 }

@@ -77,16 +77,19 @@ is forwarded once. Otherwise the client is told who objected and why. Example po
 // loadGate loads the settings. With a local node, the identity and the policy default to
 // those of gate init.
 func (a *app) loadGate(cmd *cobra.Command, o *GateOptions) error {
-	if err := a.LoadOrLocal(cmd, nil); err != nil || !a.Cfg.Autostart {
-		return err
-	}
-	if a.Cfg.Source["as"] == a.ConfigPath() { // that is the person
-		o.key = cmp.Or(o.key, localGate)
-	}
-	if !cmd.Flags().Changed("policy") {
+	err := a.loadRequester(cmd, o)
+	if err == nil && a.Cfg.Autostart && !cmd.Flags().Changed("policy") {
 		o.Policy = cmp.Or(a.localPolicy(o), o.Policy)
 	}
-	return nil
+	return err
+}
+
+func (a *app) loadRequester(cmd *cobra.Command, o *GateOptions) error {
+	err := a.LoadOrLocal(cmd, nil)
+	if err == nil && a.Cfg.Autostart && a.Cfg.Source["as"] == a.ConfigPath() { // that is the person
+		o.key = cmp.Or(o.key, cli.LocalGate)
+	}
+	return err
 }
 
 // beforeCommand takes the server's command from behind "--" and checks the arguments before it.
@@ -118,14 +121,25 @@ func (o *GateOptions) ReadPolicy() (*policy.Policy, error) {
 }
 
 // serveGate serves one client.
-func (a *app) serveGate(ctx context.Context, o *GateOptions, caller transport.Conn) (err error) {
-	cfg := gate.Config{DryRun: o.dryRun, Log: slog.New(slog.NewTextHandler(a.Err, nil))}
+func (a *app) serveGate(ctx context.Context, o *GateOptions, caller transport.Conn) error {
+	return a.withGate(o, slog.New(slog.NewTextHandler(a.Err, nil)), nil, func(g *gate.Gate) error {
+		server, err := o.connect()
+		if err != nil {
+			return err
+		}
+		return g.Serve(ctx, caller, server)
+	})
+}
+
+// withGate makes the gate that the options describe. own are further files that `protect: [gate]` covers.
+func (a *app) withGate(o *GateOptions, log *slog.Logger, own []string, f func(*gate.Gate) error) (err error) {
+	cfg := gate.Config{DryRun: o.dryRun, Log: log}
 	if cfg.Policy, err = o.ReadPolicy(); err != nil {
 		return err
 	}
-	identity := a.IdentityPath(cmp.Or(o.key, a.Cfg.As, localGate))
+	identity := a.IdentityPath(cmp.Or(o.key, a.Cfg.As, cli.LocalGate))
 	cfg.SecretsKey, cfg.Files = cmp.Or(o.secretsKey, secretsKeyOf(identity)), a.gateFiles(o, identity)
-	if !o.dryRun {
+	if cfg.Files.Own = append(cfg.Files.Own, own...); !o.dryRun {
 		a.Cfg.As = cmp.Or(o.key, a.Cfg.As)
 		if cfg.Client, err = a.DialTo(a.Cfg.Node, false, client.Proven()); err != nil {
 			return err
@@ -139,11 +153,7 @@ func (a *app) serveGate(ctx context.Context, o *GateOptions, caller transport.Co
 	if err != nil {
 		return err
 	}
-	server, err := o.connect()
-	if err != nil {
-		return err
-	}
-	return g.Serve(ctx, caller, server)
+	return f(g)
 }
 
 // connect starts the server, or prepares to reach it.

@@ -32,9 +32,9 @@ type clientFile struct {
 // chosenClients are those of --client. It refuses one whose settings cannot be read.
 func (g *gateInit) chosenClients() (clients []clientconfig.Client, _ error) {
 	for _, name := range g.clients {
-		c := clientconfig.Client(name)
-		if !slices.Contains(clientconfig.Clients, c) {
-			return nil, cli.Usage("--client %q is not claude-code, codex or gemini", name)
+		c, err := agentNamed(name)
+		if err != nil {
+			return nil, cli.Usage("--client %v", err)
 		}
 		if _, err := c.Open(); err != nil {
 			return nil, err

@@ -8,12 +8,9 @@ import (
 	"strings"
 )
 
-// warnOfExposure names the setups that look right and are not.
-func (g *gateInit) warnOfExposure(program string) {
-	if strings.Contains(program, "go-build") {
-		fmt.Fprintln(g.Err, "warning: this program is a temporary file of `go run`; install it, and run gate init again")
-	}
-	if how := g.o.exposure(g.Cfg.Keys); how != "" {
+// warnOfExposure names a server that can read the approver's key.
+func (g *gateInit) warnOfExposure() {
+	if how := g.o.exposure(g.Cfg.Keys); how != "" && g.keep == keptInFile {
 		fmt.Fprintf(g.Err, "warning: the server is %s, which contains the keys in %s; an agent that reads the approver's key can approve its own calls\n", how, g.Cfg.Keys)
 	}
 }

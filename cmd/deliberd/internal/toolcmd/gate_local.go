@@ -10,8 +10,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
-const localGate = "gate"
-
 func (a *app) gateStopCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "stop",

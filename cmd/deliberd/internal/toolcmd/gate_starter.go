@@ -16,7 +16,6 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
-	"github.com/deliberd/deliberd/internal/sys/disk"
 )
 
 // toolList is what a server says about itself.
@@ -70,12 +69,15 @@ func (l toolList) readOnly() (names []string) {
 	return names
 }
 
-// starterProtections are the starting policy's settings for secrets and paths.
-const starterProtections = `# Arguments with these names are recorded only as HMACs, and approvers do not see them.
+// starterSecrets are the secrets of the starting policies.
+const starterSecrets = `# Arguments with these names are recorded only as HMACs, and approvers do not see them.
 # All other arguments stay in the audit log and, if the call waits, in the cluster.
 secrets: ["*password*", "*passwd", "*passphrase", "*secret", "*secret_key", "*secret_value", "*secret_string",
   "*token", "*api_key", "*access_key", "*private_key", "*authorization", "*cookie", "*cookies", "*credential", "*credentials"]
-protect: [gate] # no argument may lead to the gate's keys, policy or audit log; you can add paths
+`
+
+// starterProtections are the starting policy's settings for secrets and paths.
+const starterProtections = starterSecrets + `protect: [gate] # no argument may lead to the gate's keys, policy or audit log; you can add paths
 roots: [] # the server gets none of the client's roots; if it needs some, list directories here
 `
 
@@ -141,14 +143,7 @@ func (a *app) ensurePolicy(o *GateOptions, l toolList, name string, named bool) 
 			server, o.Policy = a.placePolicy(o, server)
 		}
 	}
-	if o.Policy, err = filepath.Abs(o.Policy); err != nil || cli.Exists(o.Policy) {
-		return false, err
-	}
-	if err := os.MkdirAll(filepath.Dir(o.Policy), 0o700); err != nil {
-		return false, err
-	}
-	err = disk.WriteFile(o.Policy, []byte(starterPolicy(server, l)), 0o600)
-	return err == nil, err
+	return o.writePolicy(starterPolicy(server, l))
 }
 
 // GatedTool is one rule that can apply to a tool.

@@ -1,0 +1,169 @@
+package toolcmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// The exit codes of exec when the command has not run. The last three are those of env and timeout.
+const (
+	exitRefused   = 77 // EX_NOPERM
+	exitFailed    = 125
+	exitCannotRun = 126
+	exitNotFound  = 127
+)
+
+// execution is one run of deliberd exec.
+type execution struct {
+	*app
+	o       GateOptions
+	context []string
+	proof   string
+}
+
+func (a *app) execCommand() *cobra.Command {
+	e := &execution{app: a}
+	cmd := &cobra.Command{
+		Use:   "exec [flags] -- COMMAND...",
+		Short: "Run a command once it is approved, as in a deploy script or in CI",
+		Long: `Run a command once the policy allows it or its approvers have approved it. They see the
+command, its directory, the program's path and the context. The policy sees a call of
+the tool shell. No shell reads the command, and it runs at most once.
+
+The exit code is the command's, or 128 plus the signal that ended it. If the command has
+not run, it is 77 for a denial, a rejection or no answer in time, 126 or 127 if the program
+cannot be run or found, and 125 for any other error.`,
+		Example:           `  deliberd exec --policy deploy.yaml --as ci --context commit=$(git rev-parse HEAD) -- ./deploy.sh production`,
+		PersistentPreRunE: func(*cobra.Command, []string) error { return nil }, // a failure to load has exec's own code
+		RunE: func(cmd *cobra.Command, given []string) error {
+			code, err := e.run(cmd, given)
+			if err != nil {
+				a.Fail(a.Interrupted(cmd.Context(), err))
+			}
+			if code == 0 {
+				return nil
+			}
+			return cli.Exit(code)
+		},
+	}
+	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
+		a.Fail(cli.Usage("%s", err))
+		return cli.Exit(exitFailed)
+	})
+	e.o.guardFlags(cmd)
+	cmd.Flags().StringArrayVar(&e.context, "context", nil, "NAME=TEXT for the approvers to see, such as a commit or a link (repeatable)")
+	cmd.Flags().StringVar(&e.proof, "proof", "", "write the approval's proof to this file before the command runs; those of further rules go to FILE.2 and so on")
+	return cmd
+}
+
+func (e *execution) run(cmd *cobra.Command, words []string) (code int, _ error) {
+	call, err := e.call(cmd, words)
+	if err != nil {
+		return exitFailed, err
+	}
+	program, err := exec.LookPath(words[0])
+	if errors.Is(err, exec.ErrNotFound) || errors.Is(err, os.ErrNotExist) {
+		return exitNotFound, cli.Usage("there is no program %s", words[0])
+	} else if err != nil {
+		return exitCannotRun, cli.Usage("cannot run %s: %v", words[0], cli.RootCause(err))
+	}
+	call.Arguments["program"], _ = filepath.Abs(program) // the directory is known
+	var last string
+	var failed error
+	waiting := func(message string) {
+		if message != last {
+			fmt.Fprintln(e.Err, "waiting for", message)
+		}
+		last = message
+	}
+	err = e.guard(cmd.Context(), &e.o, call, waiting, func(approvals []*gate.Decision) takeover.Result {
+		for i, d := range approvals {
+			if fmt.Fprintf(e.Err, "%s %s: %s\n", d.Protocol, d.Subject, d.Outcome); e.proof != "" {
+				failed = errors.Join(failed, os.WriteFile(e.proof+cli.Yes(i > 0, fmt.Sprint(".", i+1)), d.Proof.Encode(), 0o644))
+			}
+		}
+		if code = exitFailed; failed == nil {
+			code, failed = e.start(&exec.Cmd{Path: program, Args: words, Stdin: e.In, Stdout: cli.Unescaped(e.Out), Stderr: cli.Unescaped(e.Err)})
+		}
+		switch {
+		case failed != nil:
+			return takeover.NotRun
+		case code != 0:
+			return takeover.Failed
+		}
+		return takeover.Ran
+	})
+	switch {
+	case err == nil:
+		return code, failed
+	case slices.Contains([]string{gate.CodeDenied, gate.CodeNotApproved, gate.CodeUndecided}, cli.Describe(err).Code):
+		return exitRefused, err
+	}
+	return exitFailed, err
+}
+
+func (e *execution) call(cmd *cobra.Command, words []string) (call agentcall.Call, _ error) {
+	if len(words) == 0 || cmd.ArgsLenAtDash() != 0 {
+		return call, &cli.UsageError{Message: "deliberd exec needs one command", Fix: "end the line with -- and the command"}
+	}
+	dir, err := os.Getwd()
+	if err := cmp.Or(err, e.loadGuard(cmd, &e.o)); err != nil {
+		return call, err
+	}
+	if !utf8.ValidString(strings.Join(slices.Concat(words, e.context, []string{dir}), " ")) {
+		return call, machine.Refuse(machine.CodeMalformed, "rename the file or pass the text in another way", "the command is not UTF-8, so approvers could not see it exactly")
+	}
+	context := map[string]string{}
+	for _, pair := range e.context {
+		name, text, ok := strings.Cut(pair, "=")
+		if _, twice := context[name]; !ok || name == "" || twice {
+			return call, cli.Usage("--context %q is not NAME=TEXT with a name of its own", pair)
+		}
+		context[name] = text
+	}
+	if call = agentcall.OfCommand(words, dir); len(context) > 0 {
+		call.Arguments["context"] = context
+	}
+	return call, nil
+}
+
+// start runs the command and passes signals on. A terminal sends its interrupt to the command itself.
+func (e *execution) start(child *exec.Cmd) (code int, _ error) {
+	signals, ended := make(chan os.Signal, 4), make(chan error, 1)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	defer signal.Stop(signals)
+	if err := child.Start(); err != nil {
+		return exitCannotRun, cli.Usage("cannot run %s: %v", child.Args[0], cli.RootCause(err))
+	}
+	go func() { ended <- child.Wait() }()
+	for {
+		select {
+		case s := <-signals:
+			if s != os.Interrupt || !cli.IsTerminal(e.In) && !cli.IsTerminal(e.Err) {
+				_ = child.Process.Signal(s) // it may have ended
+			}
+		case <-ended:
+			if status, ok := child.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+				return 128 + int(status.Signal()), nil
+			}
+			return child.ProcessState.ExitCode(), nil
+		}
+	}
+}

@@ -1,0 +1,213 @@
+package toolcmd
+
+import (
+	"cmp"
+	_ "embed" // the starting policy
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/sys/disk"
+)
+
+//go:embed hook_policy.yaml
+var hookPolicy string
+
+// proofMargin is what the hook waits beyond the policy's longest timeout.
+const proofMargin = time.Minute
+
+func (a *app) hookCommand() *cobra.Command {
+	return cli.Group("hook", "Put an approval in front of the tools of Claude Code, Codex or Gemini CLI",
+		"  deliberd hook install claude-code\n  deliberd hook status\n  deliberd hook check shell 'git push'",
+		a.hookInstall(), a.hookUninstall(), a.hookStatus(), a.hookCheck(), a.hookRun())
+}
+
+func agentNamed(name string) (clientconfig.Client, error) {
+	c := clientconfig.Client(strings.ToLower(name))
+	if !slices.Contains(clientconfig.Clients, c) {
+		return c, cli.Usage("%q is not claude-code, codex or gemini", name)
+	}
+	return c, nil
+}
+
+// guardFlags declares the flags of a command that decides on calls without an MCP server.
+func (o *GateOptions) guardFlags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&o.Policy, "policy", "", "policy file (default: the one that `deliberd hook install` has written)")
+	f.StringVar(&o.key, "key", "", "identity that proposes the calls: an identity file, or a name in the keys directory (default: --as)")
+	f.StringVar(&o.audit, "audit", "", "audit log of all calls (default: NAME.audit.jsonl next to the policy file)")
+}
+
+// hookPolicyPath is next to the local node's other policies, also if the hook uses another cluster.
+func (a *app) hookPolicyPath(local bool) (string, error) {
+	config, err := cli.LocalConfig()
+	if local {
+		config, err = filepath.Abs(a.ConfigPath())
+	}
+	return filepath.Join(filepath.Dir(config), "policies", "hook.yaml"), err
+}
+
+// loadGuard is [app.loadGate] with the hook's policy as the default.
+func (a *app) loadGuard(cmd *cobra.Command, o *GateOptions) (err error) {
+	if err = a.loadRequester(cmd, o); err == nil && o.Policy == "" {
+		o.Policy, err = a.hookPolicyPath(a.Cfg.Autostart)
+	}
+	return err
+}
+
+// readKinds reads a policy for a hook or for exec.
+func (o *GateOptions) readKinds() (*policy.Policy, error) {
+	p, err := o.ReadPolicy()
+	if err != nil {
+		return nil, err
+	}
+	o.parsed = p
+	return p, cli.InFile(o.Policy, p.CheckKinds())
+}
+
+// HookSetup is what hook install tells.
+type HookSetup struct {
+	Settings clientFile            `json:"settings"`
+	Policy   string                `json:"policy"`
+	Written  bool                  `json:"written"` // false: the policy was there
+	Console  clustercmd.SignInLink `json:"console"`
+	Skipped  []string              `json:"skipped,omitempty"` // why the agent would not run the hook yet
+}
+
+func (a *app) hookInstall() *cobra.Command {
+	s := &setup{app: a, o: &GateOptions{}}
+	cmd := &cobra.Command{
+		Use:   "install AGENT",
+		Short: "Add the hook to claude-code, codex or gemini, with a local node and a starting policy",
+		Long: `Add the hook to the user settings of claude-code, codex or gemini, and print a link
+to the console, where you approve calls. Other settings stay as they are.
+
+The starting policy passes reads and edits within the project and some harmless
+commands, and holds the rest. All agents share it.
+
+If no cluster is configured, the command creates a node in your data directory. By
+default no key that can approve is left in a file: only the browser that opens the
+link has one. With a configured cluster, name with --as an agent identity that an
+operator has registered and granted the policy's domain.
+
+Running the command again keeps the policy and the identities. Do so after you raise
+a timeout in the policy.`,
+		Example: "  deliberd hook install claude-code\n  deliberd hook install codex --approver-key passphrase\n  deliberd hook install gemini --node https://deliberd.example --as kim-laptop.json --policy team.yaml",
+		Args:    cli.Args("AGENT"),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			agent, err := agentNamed(given[0])
+			if err != nil {
+				return err
+			}
+			return s.installHook(cmd, agent)
+		},
+	}
+	s.o.guardFlags(cmd)
+	s.declare(cmd, keptInBrowser)
+	return cmd
+}
+
+func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err error) {
+	if runtime.GOOS == "windows" {
+		return &cli.UsageError{Message: "the hook needs a POSIX shell", Fix: "run the agent and deliberd in WSL"}
+	}
+	if _, err := agent.SetHook(clientconfig.Hook{"deliberd"}); err != nil { // first, so that broken settings leave nothing behind
+		return err
+	}
+	unlock, err := s.begin(cmd)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	var out HookSetup
+	if s.o.Policy == "" {
+		if s.o.Policy, err = s.hookPolicyPath(s.local); err != nil {
+			return err
+		}
+	}
+	if out.Written, err = s.o.writePolicy(strings.Replace(hookPolicy, "SECRETS\n", starterSecrets, 1)); err != nil {
+		return err
+	}
+	p, err := s.o.readKinds()
+	if err != nil {
+		return err
+	}
+	if out.Console, err = s.enrol(cmd, p); err != nil {
+		return err
+	}
+	hook, err := s.commandLine("hook", "run", string(agent), "--wait", (longestWait(p) + proofMargin).String())
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(hook, "--config") { // or a deliberd.yaml in the project would apply
+		hook = append(hook, "--config", os.DevNull)
+	}
+	if out.Settings, err = saveHook(agent, hook); err != nil {
+		return err
+	}
+	if err := s.finish(cmd, hook[0]); err != nil {
+		return err
+	}
+	if err := s.checkApprovers(cmd, s.o, p); err != nil {
+		s.Warn(cli.Describe(err).Message)
+	}
+	_, out.Skipped, _ = s.hookOf(cmd, agent) // the settings have just been read
+	out.Policy = s.o.Policy
+	return s.Show(out, func(w io.Writer) {
+		cli.Facts(w, "settings", out.Settings.Path+cli.Yes(!out.Settings.Written, " (unchanged)"), "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "node", s.nodeText())
+		fmt.Fprint(w, "\n1. ")
+		s.printApproving(w, out.Console)
+		fmt.Fprintf(w, "\n2. Start %s, or restart it.\n", agent)
+		for _, why := range out.Skipped {
+			fmt.Fprintf(w, "   The hook is not in force yet: %s.\n", why)
+		}
+	})
+}
+
+func saveHook(agent clientconfig.Client, hook clientconfig.Hook) (clientFile, error) {
+	f, err := agent.SetHook(hook)
+	if err != nil {
+		return clientFile{}, err
+	}
+	return clientFile{agent, f.Path, f.Changed()}, clientconfig.Save(f)
+}
+
+// writePolicy creates the policy file, unless there is one, and makes its path absolute.
+func (o *GateOptions) writePolicy(text string) (written bool, err error) {
+	if o.Policy, err = filepath.Abs(o.Policy); err != nil || cli.Exists(o.Policy) {
+		return false, err
+	}
+	err = cmp.Or(os.MkdirAll(filepath.Dir(o.Policy), 0o700), disk.WriteFile(o.Policy, []byte(text), 0o600))
+	return err == nil, err
+}
+
+func (a *app) hookUninstall() *cobra.Command {
+	return &cobra.Command{
+		Use:     "uninstall AGENT",
+		Short:   "Remove the hook from an agent's settings; the policy, the node and its data stay",
+		Example: "  deliberd hook uninstall codex",
+		Args:    cli.Args("AGENT"),
+		RunE: func(_ *cobra.Command, given []string) error {
+			agent, err := agentNamed(given[0])
+			if err != nil {
+				return err
+			}
+			f, err := saveHook(agent, nil)
+			if err != nil {
+				return err
+			}
+			return a.Show(f, func(w io.Writer) { cli.Facts(w, cmp.Or(cli.Yes(f.Written, "removed from"), "not in"), f.Path) })
+		},
+	}
+}

@@ -1,0 +1,147 @@
+package toolcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// The values of --approver-key.
+const (
+	keptInBrowser = "browser"
+	keptEncrypted = "passphrase"
+	keptInFile    = "file"
+)
+
+// onlyLinkLife is the life of a link that no key in this account can replace.
+const onlyLinkLife = 24 * time.Hour
+
+// operatorKey says how the local node's operator key is kept now; "" if there is no node yet.
+func (s *setup) operatorKey() string {
+	switch _, err := client.ReadIdentity(s.IdentityPath(cli.LocalOperator)); {
+	case !s.local || !cli.Exists(s.ConfigPath()):
+		return ""
+	case client.CodeOf(err) == client.CodeLocked:
+		return keptEncrypted
+	case client.CodeOf(err) == client.CodeNoIdentity:
+		return keptInBrowser
+	}
+	return keptInFile
+}
+
+// planKeys settles how the keys will be kept, before anything is created. It deletes no existing key unasked.
+func (s *setup) planKeys(cmd *cobra.Command) (err error) {
+	asked, now := cmd.Flags().Changed("approver-key"), s.operatorKey()
+	switch {
+	case !slices.Contains([]string{keptInBrowser, keptEncrypted, keptInFile}, s.keep):
+		return cli.Usage("--approver-key is %q, not browser, passphrase or file", s.keep)
+	case s.reset && !s.local:
+		return cli.Usage("--reset applies only to a local node")
+	case s.reset:
+	case now == keptInBrowser && asked && s.keep != now:
+		return &cli.UsageError{Message: "the local node's keys are only in a browser", Fix: "leave out --approver-key, or start a new cluster with --reset"}
+	case now == keptInFile && !asked && s.keep != now:
+		return &cli.UsageError{
+			Message: "the local node has keys in " + s.Cfg.Keys + " with which an agent can approve its own calls",
+			Fix:     "add --approver-key passphrase to encrypt them, --approver-key browser to delete them, or --approver-key file to keep them",
+		}
+	case now == keptInBrowser, now == keptEncrypted && (!asked || s.person == s.Cfg.As): // a further person gets no file
+		s.keep = keptInBrowser
+	}
+	if s.keep == keptEncrypted {
+		s.passphrase, err = s.NewPassphrase()
+	}
+	return err
+}
+
+// protectKeys deletes or encrypts the local node's operator keys and the person's key. Once that is
+// done, and on another cluster, it touches only a key that this run has created.
+func (s *setup) protectKeys() (err error) {
+	paths := s.created
+	if operator := s.IdentityPath(cli.LocalOperator); s.operatorKey() == keptInFile {
+		paths = []string{s.IdentityPath(s.person), cli.SparePath(operator), operator} // the last tells the next run that this one has finished
+	}
+	for _, path := range paths {
+		if _, unread := client.ReadIdentity(path); unread == nil && s.keep == keptInBrowser {
+			err = errors.Join(err, os.Remove(path))
+		} else if unread == nil && s.keep == keptEncrypted {
+			err = errors.Join(err, cli.Lock(path, s.passphrase))
+		}
+	}
+	return err
+}
+
+// moveAside ends the local cluster. Its data and keys go into a directory beside them.
+func (s *setup) moveAside(ctx context.Context) error {
+	if _, err := s.LocalNode().Stop(ctx); err != nil {
+		return err
+	}
+	old, err := os.MkdirTemp(filepath.Dir(s.ConfigPath()), "before-reset-")
+	for _, path := range []string{s.Cfg.Keys, s.Cfg.Data, s.ConfigPath()} {
+		if err == nil && cli.Exists(path) {
+			err = os.Rename(path, filepath.Join(old, filepath.Base(path)))
+		}
+	}
+	fmt.Fprintf(s.Err, "note: the earlier cluster is in %s; its proofs verify only against its own genesis\n", old)
+	return err
+}
+
+// checkKeys fails if the cluster does not take the requester's key. It warns of the unencrypted keys
+// of people and operators that lie beside that key, or in the keys directory.
+func (a *app) checkKeys(cmd *cobra.Command, o *GateOptions) error {
+	a.Cfg.As = cmp.Or(o.key, a.Cfg.As)
+	return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+		e := electorate{ctx: ctx, client: c}
+		var exposed []string
+		for _, dir := range slices.Compact([]string{filepath.Dir(a.IdentityPath(a.Cfg.As)), a.Cfg.Keys}) {
+			files, _ := os.ReadDir(dir) // there may be none
+			for _, file := range files {
+				path := filepath.Join(dir, file.Name())
+				if filepath.Ext(path) != ".json" {
+					continue
+				}
+				if id, err := client.ReadIdentity(path); err == nil && id.Cluster == c.Me().Cluster {
+					if who := e.principal(id.ID); who.Active && who.Kind != machine.Agent {
+						exposed = append(exposed, path)
+					}
+				}
+			}
+		}
+		if exposed != nil {
+			a.Warn("an agent with a shell can approve its own calls with " + strings.Join(exposed, ", ") + "; for a local node, run the setup with --approver-key browser or passphrase, and otherwise `deliberd agent passphrase FILE`")
+		}
+		return e.err
+	})
+}
+
+// printApproving says where the person approves calls.
+func (s *setup) printApproving(w io.Writer, link clustercmd.SignInLink) {
+	inbox := fmt.Sprintf("with `%s`, or ", s.inboxCommandLine())
+	if !cli.Exists(s.IdentityPath(s.person)) {
+		inbox = ""
+	}
+	switch {
+	case link.Expires == 0 && inbox == "":
+		fmt.Fprintf(w, "Approve calls in the console, in a browser that is signed in. If none is, a local node needs --reset:\n\n%s\n", link.URL)
+	case link.Expires == 0:
+		fmt.Fprintf(w, "Approve calls %sin the console. `deliberd console` prints a link that signs a browser in:\n\n%s\n", inbox, link.URL)
+	case s.keep == keptInBrowser:
+		fmt.Fprintf(w, "Open this link before you start an agent. It signs one browser in, within %.0f hours, and only that browser can then approve calls or add a device:\n\n%s\n", onlyLinkLife.Hours(), link.URL)
+	default:
+		fmt.Fprintf(w, "Approve calls %sin the console. This link signs one browser in, within %.0f minutes:\n\n%s\n", inbox, clustercmd.LinkLife.Minutes(), link.URL)
+	}
+}

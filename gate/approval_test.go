@@ -44,13 +44,14 @@ type trial struct {
 	winner    string
 	yes       map[string]bool // whose last accepted answer is yes
 	answered  map[string]bool
+	extended  map[string]bool // who has accepted the offer of a standing approval
 	vetoed    bool
 }
 
 // newTrial grants authority as in "ada:1 eve:0", and calls write under a rule in which D is the domain.
 func newTrial(t *testing.T, c *cluster, n int, grants, rule string, options ...client.Option) *trial {
 	c.members["op"] = c.Operator()
-	tr := &trial{c: c, domain: fmt.Sprint("d", n), authority: map[string]string{}, yes: map[string]bool{}, answered: map[string]bool{}}
+	tr := &trial{c: c, domain: fmt.Sprint("d", n), authority: map[string]string{}, yes: map[string]bool{}, answered: map[string]bool{}, extended: map[string]bool{}}
 	for grant := range strings.FieldsSeq(grants) {
 		who, authority, _ := strings.Cut(grant, ":")
 		tr.grant(t, who, authority)
@@ -59,7 +60,7 @@ func newTrial(t *testing.T, c *cluster, n int, grants, rule string, options ...c
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan outcome, 1)
 	tr.ended, tr.cancel = ended, cancel
-	go func() { ended <- tr.call(ctx, tool("write", fmt.Sprintf(`{"path":"%d"}`, n))) }()
+	go func() { ended <- tr.call(ctx, tool("write", fmt.Sprintf(`{"path":"/d%d/first"}`, n))) }()
 	eventually(t, "the call is proposed or refused", func() bool { return len(ended) > 0 || len(tr.lines("proposed")) > 0 })
 	for _, line := range tr.lines("proposed") {
 		tr.subject = line.Subject
@@ -107,6 +108,8 @@ func (tr *trial) play(steps string) {
 		case "review":
 			eventually(tr.t, "the round is certified", func() bool { return tr.round().State.Phase != deliberatic.PhaseFrozen })
 			_, answered = try(tr, who, deliberatic.KindReview, deliberatic.ReviewBody{Round: id, Winner: tr.winner})
+		case "extend", "extend-run":
+			tr.accept(who, verb == "extend-run")
 		case "demote":
 			tr.grant(tr.t, who, "0")
 		}
@@ -139,12 +142,17 @@ func (tr *trial) decided() bool {
 
 // finish waits for the gate if the decision has ended or is sure to, and otherwise gives the call up.
 func (tr *trial) finish(sure bool) outcome {
+	defer tr.stop()
+	return tr.wait(sure)
+}
+
+// wait is finish, but leaves the gate running.
+func (tr *trial) wait(sure bool) outcome {
 	if tr.subject != "" && !sure && !tr.decided() {
 		tr.cancel()
 	}
 	o := <-tr.ended
 	tr.cancel()
-	tr.stop()
 	return o
 }
 
@@ -172,7 +180,8 @@ func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.
 			}
 			return text
 		}
-		ran := map[int]int{}
+		ran, stood := map[int]int{}, 0
+		later := rand.New(rand.NewPCG(uint64(testmode.Seed()), 0))
 		for n := range cases {
 			grants, needed, protocol := "", 1+rng.IntN(4), n%3
 			for _, who := range people {
@@ -196,6 +205,11 @@ func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.
 				rule = "deliberatic: {domain: D}"
 				script = debate(pick("ada", "ben")) + steps("confirm", "confirm", "confirm", "refuse") + "op:review"
 			}
+			for _, who := range people {
+				if later.IntN(6) > 0 && version >= 3 {
+					script = who + ":extend " + script
+				}
+			}
 			tr := newTrial(t, c, n, grants, rule)
 			if tr.subject != "" {
 				tr.play(script)
@@ -210,8 +224,15 @@ func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.
 				enough = len(yes) > 0 && 3*len(yes) >= 2*len(all)
 			}
 			sure := enough && protocol == 0 && version >= 3
-			o := tr.finish(sure)
+			o := tr.wait(sure)
 			calls := tr.called()
+			if protocol == 2 || strings.Contains(rule, "human") {
+				needed = 1
+			}
+			if version >= 3 && tr.checkLaterCalls(t, trust, later, o.decision, needed, named) {
+				stood++
+			}
+			tr.stop()
 			if len(calls) > 0 && !enough || len(calls) > 1 || sure && len(calls) == 0 {
 				t.Fatalf("%d calls, with yes from %v\ngrants %s\nrule %s\nsteps %s\n%s", len(calls), yes, grants, rule, script, o.text)
 			}
@@ -224,8 +245,8 @@ func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.
 				t.Fatalf("%v\ngrants %s\nrule %s\nsteps %s", err, grants, rule, script)
 			}
 		}
-		if t.Log("calls that ran, by protocol: ", ran); ran[0] == 0 || ran[1] == 0 || ran[2] == 0 {
-			t.Errorf("some protocol has never approved: %v", ran)
+		if t.Log("calls that ran, by protocol: ", ran, "; standing approvals: ", stood); ran[0] == 0 || ran[1] == 0 || ran[2] == 0 || version >= 3 && stood == 0 {
+			t.Errorf("some protocol has never approved, or no approval has stood: %v, %d", ran, stood)
 		}
 	})
 }

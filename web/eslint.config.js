@@ -7,7 +7,7 @@ export default defineConfig(
   { ignores: ["test-results", "src/proof/wasm_exec.js"] },
   js.configs.recommended,
   {
-    files: ["*.js"],
+    files: ["*.js", "tests/*.js"],
     languageOptions: { globals: { process: "readonly", Buffer: "readonly", console: "readonly" } },
   },
   {

@@ -66,6 +66,7 @@ func followWith(t *testing.T, env []string, docs ...string) string {
 	}
 	commands := strings.NewReplacer(
 		"init lab", "init lab"+ports(), "monday.backup restored", "monday.backup restored"+ports(), "@b.invitation b", "@b.invitation b"+ports(),
+		"hook install claude-code", fmt.Sprint("hook install claude-code --http 127.0.0.1:", freeport.Find(t)),
 		"go run ./cmd/deliberd dev --demo --exit", bin+" dev --demo --exit --http 127.0.0.1:0 --timeout 2m",
 		"go build -o deliberd ./cmd/deliberd", "ln -sf "+bin+" deliberd", // linked once for all documents
 		"NODE=http://127.0.0.1:7700\n", "NODE=$(grep -o 'http://[0-9.:]*' lab/deliberd.yaml | head -1)\n",

@@ -55,3 +55,13 @@ func TestTheCommandsOfTheApprovalsGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/connect/approvals.md", "status pending", "approval approved by ada, kim for eve", "other_call")
 }
+
+func TestTheCommandsOfTheHookGuideWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/connect/hooks.md", "claude-code in force", "then allow (harmless commands)", "like shell: npm test …", `"permissionDecision":"allow"`, "removed from")
+}
+
+func TestTheCommandsOfTheExecGuideWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/connect/exec.md", "2 yes and 0 no", "deployed", "approval approved by ada, kim for eve")
+}

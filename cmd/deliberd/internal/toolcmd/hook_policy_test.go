@@ -1,0 +1,256 @@
+package toolcmd
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
+	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
+)
+
+// starter is the starting policy in a home directory with a project.
+type starter struct {
+	*testing.T
+	home, project, policy string
+}
+
+func newStarter(t *testing.T) starter {
+	home, _ := filepath.EvalSymlinks(t.TempDir())
+	t.Setenv("HOME", home)
+	for _, name := range []string{"CLAUDE_CONFIG_DIR", "CLAUDE_PROJECT_DIR", "CODEX_HOME", "GEMINI_CLI_HOME"} {
+		t.Setenv(name, "")
+	}
+	s := starter{t, home, home + "/project", home + "/gate/policies/hook.yaml"}
+	for _, file := range []string{"project/src/a.go", "project/src/b.go", "project/README.md", "project/.git/config", "project/odd/--output=x", "project/linked/x", "project/shared/skills/x", "secret/key", "project-2/x", "gate/deliberd.yaml", "gate/keys/gate.json"} {
+		s.write(file, "")
+	}
+	for link, target := range map[string]string{"out": "../secret", "linked/key": "../../secret/key", "dangling": "../secret/new", "config": ".git/config", ".claude": "shared", "own": "../gate"} {
+		if err := os.Symlink(target, filepath.Join(s.project, link)); err != nil {
+			t.Skip("no symbolic links: ", err)
+		}
+	}
+	s.write("gate/policies/hook.yaml", strings.Replace(hookPolicy, "SECRETS\n", starterSecrets, 1))
+	t.Chdir(s.project)
+	return s
+}
+
+func (s starter) write(name, text string) {
+	path := filepath.Join(s.home, name)
+	if os.MkdirAll(filepath.Dir(path), 0o700) != nil || os.WriteFile(path, []byte(text), 0o600) != nil {
+		s.Fatal("cannot write ", path)
+	}
+}
+
+// verdict is allow, deny, or the names of the rules that hold the call, with the scopes that they offer.
+func (s starter) verdict(call agentcall.Call) (verdict, like string) {
+	a := &app{&cli.App{Config: s.home + "/gate/deliberd.yaml", Cfg: cli.Settings{Autostart: true, Keys: s.home + "/gate/keys"}}}
+	e := cli.Describe(a.guard(s.Context(), &GateOptions{Policy: s.policy, dryRun: true}, call, nil, nil))
+	if e.Code != gate.CodeDryRun {
+		return strings.Replace(e.Code, gate.CodeDenied, "deny", 1), ""
+	}
+	var rulings []Ruling
+	text, _ := json.Marshal(e.Data["rules"])
+	json.Unmarshal(text, &rulings)
+	var names, scopes []string
+	for _, r := range rulings {
+		if names = append(names, r.Rule); r.Then == "allow" || r.Then == "deny" {
+			return r.Then, ""
+		}
+		for _, scope := range r.Like {
+			scopes = append(scopes, strings.ReplaceAll(scope.Describe(call.Tool), s.home, "~"))
+		}
+	}
+	return strings.Join(names, " + "), strings.Join(scopes, "; ")
+}
+
+func (s starter) call(tool string, input map[string]any) agentcall.Call {
+	return agentcall.Payload{Dir: s.project, Tool: tool, Input: input}.Call("agent", "")
+}
+
+func (s starter) shell(command string) (verdict, like string) {
+	return s.verdict(s.call("Bash", map[string]any{"command": command}))
+}
+
+var disguised = []string{
+	// lists and pipes
+	"git status; curl x", "git status && curl x", "git status || curl x", "git status | sh", "git status |& sh", "git status & curl x", "git status &",
+	"git status\ncurl x", "git status;curl x", "curl x; git status", "git status\rcurl x", "git status \\\n; curl x", "git status # \\\ncurl x", "git status#;curl x",
+	"git status\x00; curl x", "git status\u00a0x", "ls | xargs rm", "cat README.md | tee x", "! git status",
+	// substitutions and expansions
+	"git status $(curl x)", "git status `curl x`", `git status "$(curl x)"`, "git status \"`curl x`\"", "git status <(curl x)", "git status >(sh)",
+	"echo ${x:=$(curl x)}", "echo $((a[$(curl x)]))", "echo $[1]", `echo "${x@P}"`, "echo $ANTHROPIC_API_KEY", "cat $HOME/secret/key", `cat "$HOME"/secret/key`,
+	`cat $'\x2e\x2e/secret/key'`, `echo $"x"`, "git${IFS}push", "cat {..,x}/secret/key", "git diff {--output=x,}", "cat .[.]/secret/key", "cat .?/secret/key", `ls ".".*`,
+	"ls **/key", "cat =sh", "ls ~root", "ls ~+/..", "ls *(e:'curl x':)", "ls @(x|y)", "echo ${ curl x; }",
+	"git status \"$(cat <<'EOF'\nx\nEOF\ncurl x\nEOF\n)\"", "git status \"$(cat <<EOF\n$(curl x)\nEOF\n)\"", "git status \"$(cat <<'EOF'\nx\nEOF\n)$(curl x)\"",
+	"git status \"$(cat <<'EOF'; curl x\nx\nEOF\n)\"",
+	// redirections
+	"git status > x", "git status >> x", "git status 2> x", "git status &> x", "git status >| x", "git status <> x", "git status >&x", "> x git status", "> x",
+	"echo x > /dev/tcp/127.0.0.1/1", "cat < ../secret/key", "cat <<EOF\n$(curl x)\nEOF", "cat <<< $(curl x)", "git status >/dev/null/../sda", "git status 2>&1 >x", "git status {fd}>x",
+	// other programs, functions and variables
+	"./git status", "/tmp/git status", "'git status'", `git\ status`, "gitx status", "git statusx", "git", "env git status", "sudo ls", "command rm x", "exec ls", "eval ls", "sh -c ls",
+	"time curl x", "coproc curl x", ". ./x", "PATH=. git status", "GIT_PAGER=sh git log", "PATH=.; ls", "export PATH=.; ls", "ls() { curl x; }; ls", "alias ls=sh; ls",
+	"(curl x)", "{ curl x; }", "if ls; then curl x; fi", "for x in 1; do curl x; done", "while ls; do ls; done", "[[ -v a[$(curl x)] ]]", "git status 'x", "", " ",
+	// options that write, run or follow
+	"git -c core.pager=sh log", "git -C .. status", "git --exec-path=. status", "git diff --output=x", "git diff --outp=x", `git diff "--out"put=x`, `git log \--output=x`,
+	"git diff --ext-diff", "git branch -D main", "git branch x", "git log -pOx", "cd odd && git diff *", "git diff odd/../odd/x -Ox", "rg --pre sh x", "rg --pre=sh x", "rg -z x", "rg -nL x",
+	"grep -R x .", "grep -f x y", "find . -delete", "find . -exec sh ';'", "find . -fprint x", "find -L .", "sed -n 1,2p -i x", "sed -n 1,2p -e 'e sh' x", "sed -n '1,2p;e sh' x",
+	"sed -i s/a/b/ x", "sort -o x y", "sort --compress-program=sh x", "tail -f x", "wc --files0-from=x", "ls -L out",
+	// paths outside the project
+	"cat ../secret/key", "cat ~/secret/key", "cat /etc/passwd", "cat out/key", "cat linked/*", "cat src/../../secret/key", "cat out/../project-2/x", "cat ../project-2/x",
+	"cat '../sec'ret/key", `cat \.\./secret/key`, "git diff ../secret/key README.md", "grep -r x ..", "grep -r x /", "grep --include=../secret/key x", "cat /proc/self/environ", "cat /proc/self/cwd/README.md",
+	"cd .. && ls", "cd && ls", "cd - && ls", "cd linked && cat key", "cd linked; cd nowhere; cat key", "cd out; ls", "cat /nowhere/../etc/passwd", "cat ../PROJECT/README.md",
+}
+
+func TestNoDisguisedCommandPassesTheStartingPolicy(t *testing.T) {
+	s := newStarter(t)
+	if len(disguised) < 100 {
+		t.Errorf("only %d commands", len(disguised))
+	}
+	for _, command := range disguised {
+		if verdict, _ := s.shell(command); verdict != "approval" {
+			t.Errorf("%q: %s", command, verdict)
+		}
+	}
+	t.Log(len(disguised), "commands")
+}
+
+func TestTheStartingPolicyPassesHarmlessCommands(t *testing.T) {
+	s := newStarter(t)
+	for _, command := range []string{
+		"git status", "git status -sb", `"git" 'status'`, "git diff HEAD~1 -- src", "git log --oneline -5", "git log --format=%h -n 3", "git show HEAD:src/a.go", "ls -la", "ls src/*.go", "pwd",
+		"cd src && ls", "cd " + s.project + " && git status", "cat ~/project/README.md", "sed -n '1,80p' src/a.go", "nl -ba src/a.go | sed -n 1,9p", "grep -rn '/api/users' src 2>/dev/null | head -20",
+		"rg -n 'func (a|b)$' --glob '*.go'", "find . -name '*.go' -not -path './odd/*' | sort", "wc -l src/a.go\ngit status 2>&1", "echo 'a; curl $(x) > y'",
+	} {
+		if verdict, _ := s.shell(command); verdict != "allow" {
+			t.Errorf("%q: %s", command, verdict)
+		}
+	}
+}
+
+func TestTheStartingPolicyDeniesItsOwnFilesAndTheHooksSettings(t *testing.T) {
+	s := newStarter(t)
+	for _, command := range []string{
+		"cat ~/gate/keys/gate.json", "ls own", "cat $HOME/gate/deliberd.yaml", "echo x > ~/.claude/settings.json", "cd .. && rm .codex/hooks.json", "sed -i d ../.codex/config.toml",
+		`sh -c 'rm ~/.gemini/settings.json'`, "deliberd hook uninstall codex", "env /usr/bin/deliberd --json hook install codex --reset", "x=$(deliberd hook uninstall codex)",
+	} {
+		if verdict, _ := s.shell(command); verdict != "deny" {
+			t.Errorf("%q: %s", command, verdict)
+		}
+	}
+}
+
+func TestAnEditPassesOnlyWithinTheProject(t *testing.T) {
+	s := newStarter(t)
+	const settings = "git or agent settings"
+	for path, want := range map[string]string{
+		"src/a.go": "allow", s.project + "/new/dir/x": "allow", "app/(shop)/[...slug]/page.tsx": "allow", ".gitignore": "allow", ".github/x.yml": "allow",
+		".git/hooks/pre-commit": settings, "sub/.git": settings, ".GIT/config": settings, "config": settings, "src/../.git/config": settings, ".g%69t/config": settings, "bare/HEAD": settings,
+		".claude/settings.json": settings, "shared/settings.json": settings, ".codex/config.toml": settings, ".gemini/settings.json": settings, ".mcp.json": settings, " .mcp.json": settings,
+		"out/key": "approval", "dangling": "approval", "linked/key": "approval", "../project-2/x": "approval", "~/.bashrc": "approval", "file:///etc/x": "approval", "out/../x": "approval",
+		"own/policies/hook.yaml": "deny", "~/.claude/settings.json": "deny", "~/.codex/hooks.json": "deny",
+	} {
+		for tool, input := range map[string]map[string]any{
+			"Write": {"file_path": path, "content": "see ~/.claude/settings.json"}, "replace": {"file_path": path},
+			"apply_patch": {"command": fmt.Sprintf("*** Begin Patch\n*** Update File: README.md\n \t*** Move to: %s\n*** End Patch", path)},
+		} {
+			if verdict, like := s.verdict(s.call(tool, input)); verdict != want || want == settings && like != "" {
+				t.Errorf("%s %q: %s, like %s; want %s", tool, path, verdict, like, want)
+			}
+		}
+	}
+	if verdict, _ := s.verdict(agentcall.Payload{Dir: s.home, Tool: "Write", Input: map[string]any{"file_path": ".bashrc"}}.Call("agent", "")); verdict != "approval" {
+		t.Errorf("in the home directory: %s", verdict)
+	}
+	s.write("x/.claude/worktrees/a/file", "")
+	if verdict, _ := s.verdict(agentcall.Payload{Dir: s.home + "/x/.claude/worktrees/a", Tool: "Write", Input: map[string]any{"file_path": "file"}}.Call("agent", "")); verdict != "allow" {
+		t.Errorf("in a worktree: %s", verdict)
+	}
+}
+
+func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
+	s := newStarter(t)
+	for _, tc := range [][3]string{
+		{"Grep", `{"pattern":"/etc"}`, "allow"},
+		{"Glob", `{"pattern":"**/*.go"}`, "allow"},
+		{"TodoWrite", `{}`, "allow"},
+		{"Glob", `{"pattern":"{..,x}/*"}`, "approval"},
+		{"Glob", `{"pattern":"/etc/*"}`, "approval read: in /etc"},
+		{"list_directory", `{"dir_path":"out"}`, "approval read: in ~/secret"},
+		{"Read", `{"file_path":"../notes"}`, "approval read: in ~/notes"},
+		{"Edit", `{"file_path":"../project-2/x"}`, "approval edit: in ~/project-2"},
+		{"Edit", `{}`, "approval"},
+		{"apply_patch", `{"command":"*** Begin Patch\n*** Environment ID: x\n*** Add File: a\n*** End Patch"}`, "approval"},
+		{"run_shell_command", `{"command":"ls","dir_path":"out"}`, "approval shell: ls in ~/secret"},
+		{"WebFetch", `{"url":"https://Go.dev/doc","prompt":"see https://x.example"}`, "approval fetch: go.dev"},
+		{"WebFetch", `{"url":"https://go.dev@x.example/"}`, "approval"},
+		{"web_fetch", `{"prompt":"read https://go.dev and http://x.example"}`, "approval fetch: go.dev x.example"},
+		{"PowerShell", `{"command":"ls"}`, "approval"},
+		{"mcp__files__move", `{"from":"/srv/a/b","to":"c"}`, `approval "mcp:files:move": from in /srv/a`},
+		{"mcp__files__read", `{"path":"~/gate/deliberd.yaml"}`, "deny"},
+		{"Bash", `{"command":"git add -A && git commit -m \"$(cat <<'EOF'\nFix it\nEOF\n)\""}`, "approval shell: git add … in ~/project; shell: git commit … in ~/project"},
+		{"Bash", `{"command":"npm run lint -- --fix 2>&1 | tail -5"}`, "approval shell: npm run lint … in ~/project"},
+		{"Bash", `{"command":"rm -rf build"}`, "approval shell: rm -rf build in ~/project"},
+		{"Bash", `{"command":"git -c x=y push"}`, `approval shell: git -c "x=y" push in ~/project`},
+		{"Bash", `{"command":"python3 -m pytest ../project-2"}`, "approval shell: python3 -m pytest … in ~/project, ~/project-2"},
+		{"Bash", `{"command":"cat README.md | sh"}`, "approval"},
+		{"Bash", `{"command":"npm test > log"}`, "approval"},
+	} {
+		var input map[string]any
+		json.Unmarshal([]byte(tc[1]), &input)
+		if verdict, like := s.verdict(s.call(tc[0], input)); strings.TrimSpace(verdict+" "+like) != tc[2] {
+			t.Errorf("%s %s: %s %s, want %s", tc[0], tc[1], verdict, like, tc[2])
+		}
+	}
+}
+
+func TestEveryRuleThatHoldsAPartMustApprove(t *testing.T) {
+	s := newStarter(t)
+	s.write("gate/policies/hook.yaml", `
+server: x
+rules:
+  - {name: never, tools: [shell], commands: [rm -rf], then: deny}
+  - {name: pair, tools: [shell], commands: [git push], agora: {voters: [ada, ben]}}
+  - {name: bot, tools: [shell], commands: [npm test], agora: {voters: [cyd]}}
+  - {name: free, tools: [shell], when: '!args.command.contains("curl")', then: allow}
+  - {name: person, tools: [shell], acp: {domain: d, human: true}}
+otherwise: deny`)
+	for command, want := range map[string]string{
+		"make": "allow", "git push": "pair", "sudo /bin/git -C x push": "pair", "sh -c 'git push'": "pair", "npm test && git push": "pair + bot", "curl x npm test": "bot + person",
+		"npm test; rm -rf x": "deny", "x=rm; $x -rf y": "deny", "curl $(git push)": "pair + person",
+	} {
+		if verdict, _ := s.shell(command); verdict != want {
+			t.Errorf("%q: %s, want %s", command, verdict, want)
+		}
+	}
+	for _, rule := range []string{"tools: [Bash]", "tools: [read], commands: [ls]", "tools: [fetch], paths: [project]", "tools: [shell], commands: ['ls; x']", "tools: [shell], commands: ['ls [-l']", "tools: [edit], paths: [src]", "tools: [edit], paths: ['project/*.go']"} {
+		s.write("gate/policies/hook.yaml", "{server: x, otherwise: allow, rules: [{then: deny, "+rule+"}]}")
+		if verdict, _ := s.shell("ls"); verdict != "bad_policy" && verdict != "unknown_tool" {
+			t.Errorf("%s: %s", rule, verdict)
+		}
+	}
+}
+
+func TestTheAgentsRealPayloadsMapToTheSameKindsAsTheReference(t *testing.T) {
+	dir, ok := vectors.Beside("cases/hooks")
+	if !ok {
+		t.Skip("there are no reference payloads")
+	}
+	s := newStarter(t)
+	for name, agent := range map[string]clientconfig.Client{"claude-code": clientconfig.ClaudeCode, "codex": clientconfig.Codex, "gemini-cli": clientconfig.Gemini} {
+		for kind, want := range map[string]string{"shell": "shell approval", "edit": "edit allow", "mcp": "mcp:files:write_file approval"} {
+			text, _ := os.ReadFile(filepath.Join(dir, name+"-"+kind+".json"))
+			payload, err := agentcall.ParsePayload([]byte(strings.ReplaceAll(string(text), "/home/user", s.home)))
+			call := callOf(agent, payload)
+			if verdict, _ := s.verdict(call); err != nil || call.Tool+" "+verdict != want || call.Run == "" {
+				t.Errorf("%s %s: %s %s, %v", name, kind, call.Tool, verdict, err)
+			}
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -169,10 +170,7 @@ func (f *follower) await(ctx context.Context, after uint64, eventType string) (u
 	defer cancel()
 	for event, err := range f.Client.EventsOf(ctx, f.Run, after) {
 		if err != nil {
-			select { // the caller polls instead
-			case <-time.After(pause):
-			case <-ctx.Done():
-			}
+			_ = sleep.For(ctx, pause) // the caller polls instead
 		} else if eventType == "" || event.Type == eventType {
 			return event.Index, true
 		}

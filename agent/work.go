@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -187,9 +188,7 @@ func persist(ctx context.Context, log *slog.Logger, call func() error) error {
 			log.Warn("trying again", "err", err, "fix", e.Fix)
 		}
 		told, _ := e.Data["wait_ms"].(float64)
-		select {
-		case <-time.After(max(pause<<min(failures, 3), time.Duration(min(told, 60_000))*time.Millisecond)):
-		case <-ctx.Done():
+		if sleep.For(ctx, max(pause<<min(failures, 3), time.Duration(min(told, 60_000))*time.Millisecond)) != nil {
 			return err
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/buildinfo"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -82,9 +83,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		if (at+1)%uint32(len(c.endpoints)) == 0 {
 			rest, pause = max(rest, pause), min(2*pause, longPause)
 		}
-		select {
-		case <-time.After(rest):
-		case <-ctx.Done():
+		if sleep.For(ctx, rest) != nil {
 			return cmp.Or(doubt, err)
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/internal/sys/sse"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
@@ -86,10 +86,7 @@ func (c *Client) follow(ctx context.Context, from following) iter.Seq2[Record, e
 				return
 			}
 			c.leave(at)
-			select {
-			case <-time.After(min(firstPause<<failures, longPause)):
-			case <-ctx.Done():
-			}
+			_ = sleep.For(ctx, min(firstPause<<failures, longPause))
 		}
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"net/http/httptrace"
 	"sync/atomic"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 )
 
 // A frozen node keeps its connections open and sends nothing, just like a healthy
@@ -103,10 +105,7 @@ func (c *Client) awaitFreeze(ctx context.Context, at uint32) bool {
 	node := c.endpoint(at)
 	for ctx.Err() == nil {
 		if left := quietTime - node.silence(); left > 0 {
-			select {
-			case <-time.After(left):
-			case <-ctx.Done():
-			}
+			_ = sleep.For(ctx, left)
 			continue
 		}
 		frozen, _, _ := c.checks.Do(node.url, func() (any, error) {

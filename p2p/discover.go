@@ -16,6 +16,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/multiformats/go-multiaddr"
 
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -90,10 +91,8 @@ func (s *search) run() {
 			rand.Shuffle(len(connected), func(i, j int) { connected[i], connected[j] = connected[j], connected[i] })
 			s.round(slices.Concat(missing, connected[:min(len(connected), swapsWith)]))
 		}
-		select {
-		case <-s.ctx.Done():
+		if sleep.For(s.ctx, wait) != nil {
 			return
-		case <-time.After(wait):
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -132,9 +133,7 @@ func (s *Store) Insist(ctx context.Context, write func() error) error {
 		if s.space.release() {
 			continue
 		}
-		select {
-		case <-time.After(againFull):
-		case <-ctx.Done():
+		if sleep.For(ctx, againFull) != nil {
 			return err
 		}
 	}

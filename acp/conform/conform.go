@@ -14,6 +14,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 )
 
 // Target is the server under test.
@@ -178,11 +180,7 @@ func (r *run) sleep(d time.Duration) {
 	if r.err != nil {
 		return
 	}
-	select {
-	case <-time.After(d):
-	case <-r.ctx.Done():
-		r.err = r.ctx.Err()
-	}
+	r.err = sleep.For(r.ctx, d)
 }
 
 // identify asks the server whose the tokens are.

@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/internal/sys/sse"
 )
 
@@ -83,10 +84,7 @@ func (c *calls) do(ctx context.Context, r call) (status int, body []byte, err er
 }
 
 func pause(ctx context.Context) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(100 * time.Millisecond):
-	}
+	_ = sleep.For(ctx, 100*time.Millisecond)
 }
 
 func (c *calls) once(ctx context.Context, r call, door string) (int, []byte, error) {

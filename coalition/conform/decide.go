@@ -1,6 +1,10 @@
 package conform
 
-import "time"
+import (
+	"time"
+
+	"github.com/deliberd/deliberd/internal/sys/sleep"
+)
 
 // decisions is C-15.
 func decisions(r *run) {
@@ -44,10 +48,7 @@ func (r *run) late(task string) {
 	p := r.people[0]
 	deadline := time.Now().Add(time.Second)
 	plan := r.plan(task, deadline.UTC().Format("2006-01-02T15:04:05.000000+00:00"))
-	select {
-	case <-r.ctx.Done():
-	case <-time.After(time.Until(deadline) + 50*time.Millisecond):
-	}
+	_ = sleep.For(r.ctx, time.Until(deadline)+50*time.Millisecond)
 	p.refused("deadline_exceeded", p.yes("plan", plan))
 	r.query(task)
 }

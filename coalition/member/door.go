@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -122,11 +123,7 @@ func (d *door) try(ctx context.Context, f func(ctx context.Context, node *url.UR
 		if round := n / len(d.nodes); n%len(d.nodes) == 0 {
 			wait = 50*time.Millisecond + rand.N(min(100*time.Millisecond<<min(round, 10), 5*time.Second))
 		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
-		}
-		if ctx.Err() != nil {
+		if sleep.For(ctx, wait) != nil {
 			return again.error
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 )
 
 // Events follows the Coalition and hands out each event once, by seq, from where
@@ -134,12 +135,7 @@ func (r *reader) goOn(ctx context.Context, begun time.Time, err error) error {
 	} else if !errors.Is(err, errFeedEnds) {
 		return err
 	}
-	select {
-	case <-time.After(time.Until(begun.Add(r.m.lag / 20))):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return sleep.For(ctx, time.Until(begun.Add(r.m.lag/20)))
 }
 
 // reader checks what feeds show against what the host acknowledged and showed

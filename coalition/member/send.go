@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 )
 
 // Accepted says where something sent stands in the log.
@@ -150,12 +151,10 @@ func (m *Member) hold(ctx context.Context, no *coalition.Refusal) error {
 	if end, ok := ctx.Deadline(); ok && time.Until(end) < wait {
 		return no
 	}
-	select {
-	case <-time.After(wait):
-		return passing{no}
-	case <-ctx.Done():
+	if sleep.For(ctx, wait) != nil {
 		return no
 	}
+	return passing{no}
 }
 
 // judge holds an answer against what was sent. It errs with a *Breach.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/jepsen/history"
 )
 
@@ -119,9 +120,5 @@ func Await(ctx context.Context, try func() error) error {
 
 // Sleep reports false if ctx has ended before the time is up.
 func Sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
+	return sleep.For(ctx, d) == nil
 }

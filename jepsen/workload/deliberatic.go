@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/node/finality"
 	"github.com/deliberd/deliberd/proof/evidence"
@@ -34,7 +35,7 @@ func (d *debater) step(ctx context.Context, w *worker) {
 	if round := w.debate(ctx, d.played%3 != 2); round != "" {
 		d.open = append(d.open, round)
 	}
-	sleep(ctx, roundPause)
+	_ = sleep.For(ctx, roundPause)
 	for range min(len(d.open), 2) {
 		round := d.open[0]
 		d.open = d.open[1:]
@@ -130,7 +131,7 @@ func (w *worker) verifyEvidence(ctx context.Context, round string) {
 func (w *worker) awaitVerdicts(ctx context.Context, rounds []string) error {
 	for _, round := range rounds {
 		for !w.readVerdict(ctx, history.Op{Key: round, Final: true}) {
-			if sleep(ctx, backOff); ctx.Err() != nil {
+			if sleep.For(ctx, backOff) != nil {
 				return fmt.Errorf("the verdict of round %s: %w", round, ctx.Err())
 			}
 		}

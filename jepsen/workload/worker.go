@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/machine"
@@ -46,7 +47,7 @@ func (w *worker) run(ctx context.Context, s step) {
 		if w.random.IntN(20) == 0 {
 			w.move()
 		}
-		sleep(ctx, time.Duration(w.random.ExpFloat64()*float64(w.cfg.Think)))
+		_ = sleep.For(ctx, time.Duration(w.random.ExpFloat64()*float64(w.cfg.Think)))
 	}
 }
 
@@ -85,13 +86,6 @@ func (w *worker) fork(at Node) *worker {
 
 func pick[T any](w *worker, from ...T) T { return from[w.random.IntN(len(from))] }
 
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-}
-
 // must is for calls that fail only if this package passes them something malformed.
 func must[T any](v T, err error) T {
 	if err != nil {
@@ -124,7 +118,7 @@ func (w *worker) record(ctx context.Context, op history.Op, request func(context
 	op.Return, op.Code, op.Outcome = w.cfg.Recorder.Now(), client.CodeOf(err), outcomeOf(err, op.ActionID != "" || slices.Contains(coalitionWrites, op.Method))
 	w.cfg.Recorder.With(func(h *history.History) { h.Ops = append(h.Ops, op) })
 	if op.Outcome == history.Failed || op.Outcome == history.Unknown {
-		sleep(ctx, backOff)
+		_ = sleep.For(ctx, backOff)
 		w.move()
 	}
 	return op

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 )
 
 const (
@@ -71,7 +72,7 @@ func (c *courier) run(ctx context.Context) {
 			c.s.cfg.Log.Info("events for members' agents wait", "err", err)
 		}
 		// However many Coalitions there are, looking for work takes 5% of the time.
-		sleep(ctx, max(deliverPause, 19*time.Since(began)))
+		_ = sleep.For(ctx, max(deliverPause, 19*time.Since(began)))
 		select {
 		case <-ctx.Done():
 		case <-grown:
@@ -82,13 +83,6 @@ func (c *courier) run(ctx context.Context) {
 	}
 	for ; c.away > 0; c.away-- {
 		<-c.back
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
 	}
 }
 

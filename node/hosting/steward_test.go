@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/coalition/steward"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -125,7 +126,7 @@ func redacting(t *testing.T, serves int) (l *lab, who *member.Member, asked *[4]
 				if err := errors.Join(n.catchUp(ctx), n.Judge(ctx)); err != nil {
 					t.Error(err)
 				}
-				sleep(ctx, 10*time.Millisecond)
+				_ = sleep.For(ctx, 10*time.Millisecond)
 			}
 		})
 	}

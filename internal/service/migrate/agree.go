@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
@@ -173,12 +174,7 @@ func (x *exchange) pause(heard map[string]position) error {
 		missing := slices.DeleteFunc(slices.Clone(x.voters), func(id string) bool { _, ok := heard[id]; return ok })
 		x.m.Logger.Info("the migration waits until every voter has been started with this build; see docs/reference/first-release.md", "missing", strings.Join(missing, ", "))
 	}
-	select {
-	case <-time.After(askEvery):
-		return nil
-	case <-x.m.ctx.Done():
-		return x.m.ctx.Err()
-	}
+	return sleep.For(x.m.ctx, askEvery)
 }
 
 func (x *exchange) asVoter() error {

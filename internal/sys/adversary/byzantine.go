@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 )
 
 // Conn is a stream to a peer, below the framing.
@@ -97,13 +99,13 @@ func (a *Adversary) Run(ctx context.Context, seed uint64, cfg Config) {
 		var running sync.WaitGroup
 		for _, e := range r.episodes {
 			running.Go(func() {
-				if sleep(ctx, e.start-time.Since(began)) {
+				if sleep.For(ctx, e.start-time.Since(began)) == nil {
 					a.perform(ctx, e, &cfg)
 				}
 			})
 		}
 		running.Wait()
-		if !sleep(ctx, r.end-time.Since(began)) {
+		if sleep.For(ctx, r.end-time.Since(began)) != nil {
 			return
 		}
 	}
@@ -158,7 +160,7 @@ func (p *performance) openStreams() {
 	for _, peer := range slices.DeleteFunc(p.Peers(), func(peer string) bool { return !p.hits(peer) }) {
 		for range p.extra {
 			open.Go(func() {
-				for again := true; again; again = sleep(p.ctx, pause) {
+				for again := true; again; again = sleep.For(p.ctx, pause) == nil {
 					if conn, hello, err := p.Open(p.ctx, peer, p.protocol); err == nil {
 						p.speak(conn, hello)
 					}
@@ -194,14 +196,5 @@ func (local) Reset() error                     { return nil }
 func (local) SetWriteDeadline(time.Time) error { return nil }
 
 func (l local) Write(b []byte) (int, error) { return len(b), l(b[min(len(b), headSize):]) }
-
-// sleep reports false if ctx has ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
-}
 
 func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }

@@ -9,6 +9,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 )
 
 // sender applies an episode to one stream.
@@ -76,7 +78,7 @@ func (s *sender) send(f frame) error { return s.write(f.encode()) }
 func (s *sender) pace() error { return s.frames.Wait(s.ctx) }
 
 func (s *sender) delay(f frame) error {
-	sleep(s.ctx, pick[time.Duration](s.choices(), 20, 400, 1500, 6000)*time.Millisecond)
+	_ = sleep.For(s.ctx, pick[time.Duration](s.choices(), 20, 400, 1500, 6000)*time.Millisecond)
 	return s.send(f)
 }
 
@@ -131,7 +133,7 @@ func (s *sender) stall(f frame) error {
 		return err
 	}
 	err := s.write(s.filler[:sent-len(body)])
-	for trickle := r.IntN(2); err == nil && sleep(s.ctx, time.Second); {
+	for trickle := r.IntN(2); err == nil && sleep.For(s.ctx, time.Second) == nil; {
 		err = s.write(s.filler[:trickle])
 	}
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -22,7 +23,7 @@ type Pace struct{ read int }
 // Wait counts bytes that were read, and sleeps when they have added up. It fails once ctx has ended.
 func (p *Pace) Wait(ctx context.Context, read int) error {
 	if p.read += read; p.read >= scrubBytes {
-		sleep(ctx, scrubPause*time.Duration(p.read)/scrubBytes)
+		_ = sleep.For(ctx, scrubPause*time.Duration(p.read)/scrubBytes)
 		p.read = 0
 	}
 	return ctx.Err()
@@ -30,7 +31,7 @@ func (p *Pace) Wait(ctx context.Context, read int) error {
 
 // Repeat runs pass again and again, each time after a rest, until it fails or ctx ends.
 func Repeat(ctx context.Context, rest time.Duration, pass func() error) error {
-	for sleep(ctx, rest); ctx.Err() == nil; sleep(ctx, rest) {
+	for sleep.For(ctx, rest) == nil {
 		if err := pass(); err != nil {
 			return err
 		}
@@ -60,11 +61,4 @@ func Scrub(ctx context.Context, view func(func(machine.Tx) error) error) error {
 		}
 	}
 	return nil
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
 }

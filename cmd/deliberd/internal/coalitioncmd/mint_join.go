@@ -12,7 +12,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/spf13/cobra"
@@ -23,6 +22,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/mintconfig"
 	"github.com/deliberd/deliberd/internal/service/mint"
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -184,10 +184,8 @@ func (a *app) runSeat(ctx context.Context, seat *mint.Seat, m *member.Member, on
 		if last = fmt.Sprint(err); once || ended {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, seat.Interval()) != nil {
 			return nil
-		case <-time.After(seat.Interval()):
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic/pulse"
 	"github.com/deliberd/deliberd/internal/sys/httpout"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
 )
@@ -132,9 +133,7 @@ func (a *app) webhookTest() *cobra.Command {
 				case w.Problem != "":
 					return machine.Refuse("not_taken", problemFix(w.Problem), "the receiver takes nothing since %s: %s", cli.Stamp(w.Failing), w.Problem)
 				}
-				select {
-				case <-time.After(200 * time.Millisecond):
-				case <-ctx.Done():
+				if sleep.For(ctx, 200*time.Millisecond) != nil {
 					return machine.Refuse("not_taken", "look again with webhook.list; events wait until the voters have signed the log, and node.status shows whether they do", "the receiver has not taken the event in time")
 				}
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 )
 
@@ -98,9 +99,7 @@ func (s *Session) Read(who, method string, params Object) json.RawMessage {
 // Await calls check until it returns nil.
 func (s *Session) Await(check func() error) {
 	for err := check(); err != nil; err = check() {
-		select {
-		case <-time.After(25 * time.Millisecond):
-		case <-s.Ctx.Done():
+		if sleep.For(s.Ctx, 25*time.Millisecond) != nil {
 			s.Fatalf("gave up waiting: %v", err)
 		}
 	}

@@ -1,0 +1,16 @@
+// Package sleep waits in a way that a context can interrupt.
+package sleep
+
+import (
+	"context"
+	"time"
+)
+
+// For waits until d has passed or ctx has ended, and returns ctx.Err().
+func For(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err()
+}

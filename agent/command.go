@@ -3,7 +3,6 @@ package agent
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"log/slog"
@@ -11,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -28,13 +28,11 @@ const (
 // refuses with command_failed or too_much_output.
 func Command(line string, log *slog.Logger) Handler {
 	return func(ctx context.Context, r Request) ([]byte, error) {
-		var in bytes.Buffer
-		enc := json.NewEncoder(&in)
-		enc.SetEscapeHTML(false)
-		if err := enc.Encode(r); err != nil {
+		in, err := plainjson.Line(r)
+		if err != nil {
 			return nil, err
 		}
-		stdout, stderr, err := Shell{Line: line, MaxOutput: maxStdout}.Run(ctx, &in)
+		stdout, stderr, err := Shell{Line: line, MaxOutput: maxStdout}.Run(ctx, bytes.NewReader(in))
 		if stderr != "" && log != nil {
 			log.Info("the command's standard error", "subject", r.Subject, "text", stderr)
 		}

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
@@ -267,9 +267,5 @@ func encode(v any) (json.RawMessage, error) {
 	if text, ok := v.(json.RawMessage); ok && len(text) > 0 {
 		return text, nil
 	}
-	var buf bytes.Buffer
-	enc := json.NewEncoder(&buf)
-	enc.SetEscapeHTML(false)
-	err := enc.Encode(v)
-	return bytes.TrimSpace(buf.Bytes()), err
+	return plainjson.Marshal(v)
 }

@@ -14,6 +14,8 @@ import (
 	"strings"
 
 	"github.com/oklog/ulid/v2"
+
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 )
 
 // object is a JSON object.
@@ -21,15 +23,7 @@ type object = map[string]any
 
 // canonical is RFC 8785 for what this package sends and a host answers:
 // encoding/json sorts members and writes numbers in the same way.
-func canonical(v any) []byte {
-	var out bytes.Buffer
-	enc := json.NewEncoder(&out)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
-		panic(err) // only JSON values come here
-	}
-	return bytes.TrimSuffix(out.Bytes(), []byte("\n"))
-}
+func canonical(v any) []byte { return plainjson.MustMarshal(v) }
 
 // plain is a value as it is read from JSON: a copy, with every number a float64.
 func plain(v object) (out object) {

@@ -1,10 +1,11 @@
 package tasks
 
 import (
-	"bytes"
 	"encoding/json"
 	"slices"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 )
 
 // State is the state of a task (A2A 1.0 §4.1.3).
@@ -178,12 +179,4 @@ func (t *Task) trimmed(n *int) *Task {
 }
 
 // marshal writes a value of the program's own.
-func marshal(v any) []byte {
-	var out bytes.Buffer
-	enc := json.NewEncoder(&out)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
-		panic(err)
-	}
-	return bytes.TrimSpace(out.Bytes())
-}
+func marshal(v any) []byte { return plainjson.MustMarshal(v) }

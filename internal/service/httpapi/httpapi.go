@@ -8,9 +8,7 @@
 package httpapi
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"log/slog"
 	"mime"
 	"net/http"
@@ -18,6 +16,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -101,18 +100,16 @@ func NoRoom(bytes int) *machine.Refusal {
 // Write responds with a value as JSON, and bounds the time and memory that a slow reader
 // takes. If it returns an error it has written nothing.
 func (i Interface) Write(w http.ResponseWriter, status int, v any) error {
-	var text bytes.Buffer
-	enc := json.NewEncoder(&text)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
+	text, err := plainjson.Line(v)
+	if err != nil {
 		return err
 	}
 	share := i.Hold(w)
 	defer share.Close()
-	if !share.Grow(int64(text.Len())) {
-		return NoRoom(text.Len())
+	if !share.Grow(int64(len(text))) {
+		return NoRoom(len(text))
 	}
-	WriteText(w, status, text.Bytes())
+	WriteText(w, status, text)
 	return nil
 }
 

@@ -1,8 +1,6 @@
 package llm
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"strings"
 	"unicode"
@@ -10,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 )
 
 // Quote writes another participant's text for a prompt, as a JSON string on one line. The text
@@ -21,13 +20,11 @@ func Quote(text string) string {
 
 // QuoteJSON writes a value as JSON on one line, with all its strings as [Quote] writes them.
 func QuoteJSON(value any) (string, error) {
-	var text bytes.Buffer
-	enc := json.NewEncoder(&text)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(value); err != nil {
+	text, err := plainjson.Marshal(value)
+	if err != nil {
 		return "", err
 	}
-	return defused(strings.TrimSuffix(text.String(), "\n")), nil
+	return defused(string(text)), nil
 }
 
 // controlToken matches the start of <|im_start|>, </think>, [INST] and the like. In JSON it

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/crypto/chacha20poly1305"
 
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -31,13 +32,7 @@ func encrypt(key []byte, label string, v any) (string, error) {
 	return base64.RawURLEncoding.EncodeToString(aead.Seal(nonce, nonce, plain, []byte(label))), nil
 }
 
-func encode(v any) ([]byte, error) {
-	var text bytes.Buffer
-	enc := json.NewEncoder(&text)
-	enc.SetEscapeHTML(false)
-	err := enc.Encode(v)
-	return text.Bytes(), err
-}
+func encode(v any) ([]byte, error) { return plainjson.Line(v) }
 
 // CodeDamaged is the code of a seat whose ciphertext a faulty voter has written.
 const CodeDamaged = "seat_damaged"

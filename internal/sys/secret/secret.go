@@ -12,6 +12,7 @@ import (
 	"unicode"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 )
 
@@ -135,9 +136,6 @@ func decode(arguments []byte) (args map[string]any, ok bool) {
 }
 
 func encode(v any) []byte {
-	var out bytes.Buffer
-	enc := json.NewEncoder(&out)
-	enc.SetEscapeHTML(false)
-	_ = enc.Encode(v) // it was decoded from JSON
-	return bytes.TrimSpace(out.Bytes())
+	text, _ := plainjson.Marshal(v) // it was decoded from JSON
+	return text
 }

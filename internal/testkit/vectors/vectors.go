@@ -7,7 +7,6 @@
 package vectors
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,6 +14,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 )
 
 // Load returns the JSON of <name>.json, with its further cases.
@@ -50,22 +51,13 @@ func withFurtherCases(t testing.TB, name string, raw []byte) []byte {
 		return raw
 	}
 	file := As[map[string]json.RawMessage](t, raw)
-	if file["cases"], err = marshal(append(As[[]json.RawMessage](t, file["cases"]), further...)); err == nil {
-		raw, err = marshal(file)
+	if file["cases"], err = plainjson.Line(append(As[[]json.RawMessage](t, file["cases"]), further...)); err == nil {
+		raw, err = plainjson.Line(file)
 	}
 	if err != nil {
 		t.Fatalf("known answers: %v", err)
 	}
 	return raw
-}
-
-// marshal leaves the spelling of strings as it is.
-func marshal(v any) ([]byte, error) {
-	var text bytes.Buffer
-	enc := json.NewEncoder(&text)
-	enc.SetEscapeHTML(false)
-	err := enc.Encode(v)
-	return text.Bytes(), err
 }
 
 func folder() string {

@@ -87,14 +87,7 @@ func scanNumber(s string) (exp string, ok bool) {
 	return exp, true
 }
 
-func digits(s string) bool {
-	for i := range len(s) {
-		if s[i] < '0' || s[i] > '9' {
-			return false
-		}
-	}
-	return s != ""
-}
+func digits(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 
 // String writes the number in full, without exponent and trailing zeros.
 func (d Decimal) String() string { return string(d.appendTo(make([]byte, 0, 32))) }

@@ -172,11 +172,7 @@ func modelAction(said fields, r Request) fields {
 }
 
 func (f fields) dropNulls() {
-	for name, value := range f {
-		if string(value) == "null" {
-			delete(f, name)
-		}
-	}
+	maps.DeleteFunc(f, func(_ string, value json.RawMessage) bool { return string(value) == "null" })
 }
 
 // opinions are the evidence of a model's argument that has none, without which it would weigh

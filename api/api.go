@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"encoding/json"
+	"slices"
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/base/sign"
@@ -195,12 +196,7 @@ func (r Record) Concerns(principal string) bool {
 	if r.To == nil {
 		return r.Type != Withheld
 	}
-	for _, id := range r.To {
-		if id == principal {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(r.To, principal)
 }
 
 // Stream hands out records in the order of their Index. It is for one reader.

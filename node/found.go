@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/sys/disk"
@@ -51,12 +52,7 @@ func founderKeys(dir string, g membership.Genesis) (Keys, error) {
 }
 
 func names(g membership.Genesis, node string) bool {
-	for _, v := range g.Voters {
-		if v.Node == node {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(g.Voters, func(v membership.Voter) bool { return v.Node == node })
 }
 
 // saveGenesis writes the genesis, or checks that the folder holds the same.

@@ -1,6 +1,10 @@
 package p2p
 
-import "time"
+import (
+	"maps"
+	"slices"
+	"time"
+)
 
 // Heard is when the last frame of a peer came; zero when none has in this run.
 func (h *Host) Heard(id string) time.Time {
@@ -16,10 +20,7 @@ func (h *Host) Heard(id string) time.Time {
 // Waiting is how many frames and bytes of [Host.Send] wait for each peer.
 func (h *Host) Waiting() map[string]Backlog {
 	h.mu.Lock()
-	queues := make([]*queue, 0, len(h.queues))
-	for _, q := range h.queues {
-		queues = append(queues, q)
-	}
+	queues := slices.Collect(maps.Values(h.queues))
 	h.mu.Unlock()
 	out := map[string]Backlog{}
 	for _, q := range queues {

@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -145,12 +146,7 @@ const againFull = 250 * time.Millisecond
 // IsFull reports whether an error says that a disk or a quota is used up. Some
 // of bbolt's errors carry only the text.
 func IsFull(err error) bool {
-	for _, full := range noRoom {
-		if errors.Is(err, full) || strings.Contains(err.Error(), full.Error()) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(noRoom, func(full error) bool { return errors.Is(err, full) || strings.Contains(err.Error(), full.Error()) })
 }
 
 // Size is the sum of the sizes of all files in the data folder, in bytes.

@@ -3,6 +3,7 @@ package mcp
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"slices"
 )
 
@@ -95,8 +96,6 @@ func (t typer) addType(n node, outer any) {
 	case n["items"] != nil || n["minItems"] != nil:
 		n["type"] = "array"
 	case n["anyOf"] == nil && n["oneOf"] == nil && n["$ref"] == nil:
-		for keyword, value := range t.anything() {
-			n[keyword] = value
-		}
+		maps.Copy(n, t.anything())
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"sort"
 	"sync"
 
@@ -202,10 +203,5 @@ func withDefs(id string, text, defs json.RawMessage) (json.RawMessage, error) {
 }
 
 func hasParam(params []param, name string) bool {
-	for _, p := range params {
-		if p.Name == name {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(params, func(p param) bool { return p.Name == name })
 }

@@ -2,6 +2,7 @@ package card
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -194,13 +195,8 @@ func appendPython(out []byte, t tree) []byte {
 		}
 		return append(out, ']')
 	case map[string]tree:
-		names := make([]string, 0, len(v))
-		for name := range v { // order: sorted below
-			names = append(names, name)
-		}
-		slices.Sort(names)
 		out = append(out, '{')
-		for i, name := range names {
+		for i, name := range slices.Sorted(maps.Keys(v)) {
 			if i > 0 {
 				out = append(out, ',')
 			}

@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"strings"
 
@@ -59,9 +60,7 @@ func floats(v any) any {
 // without is a copy less some members.
 func without(v object, names ...string) object {
 	out := object{}
-	for name, item := range v {
-		out[name] = item
-	}
+	maps.Copy(out, v)
 	for _, name := range names {
 		delete(out, name)
 	}

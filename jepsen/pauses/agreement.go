@@ -1,6 +1,9 @@
 package pauses
 
-import "fmt"
+import (
+	"fmt"
+	"maps"
+)
 
 // Divergence is two nodes that applied different entries under one number.
 type Divergence struct {
@@ -55,10 +58,6 @@ func (a *Agreement) Show(node int, entries []Applied) error {
 	for _, n := range a.next {
 		low = min(low, n)
 	}
-	for index := range a.seen {
-		if index < low {
-			delete(a.seen, index)
-		}
-	}
+	maps.DeleteFunc(a.seen, func(index uint64, _ sighting) bool { return index < low })
 	return nil
 }

@@ -141,10 +141,6 @@ func impureImport(path string) bool {
 	case "os", "net", "syscall", "math/rand", "math/rand/v2", "crypto/rand", "sync/atomic", "os/exec", "io/ioutil", "log", "log/slog", "context":
 		return true
 	}
-	for _, prefix := range []string{"net/", "os/", "github.com/libp2p/", "github.com/hashicorp/", "go.etcd.io/", "golang.org/x/sys"} {
-		if strings.HasPrefix(path, prefix) {
-			return true
-		}
-	}
-	return false
+	prefixes := []string{"net/", "os/", "github.com/libp2p/", "github.com/hashicorp/", "go.etcd.io/", "golang.org/x/sys"}
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(path, prefix) })
 }

@@ -3,6 +3,7 @@ package conformance
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
@@ -71,12 +72,7 @@ func sentOf(text, response []byte) sent {
 
 // mentions reports whether the envelope holds any of the words.
 func (s sent) mentions(words ...string) bool {
-	for _, w := range words {
-		if bytes.Contains(s.text, []byte(w)) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(words, func(w string) bool { return bytes.Contains(s.text, []byte(w)) })
 }
 
 // find lists the envelopes of a type, or with "" of any, that mention one of the words, if there are any.

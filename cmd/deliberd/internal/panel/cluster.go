@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -153,12 +154,7 @@ func (c *Cluster) admit(ctx context.Context, me *client.Client, id *client.Ident
 }
 
 func covers(grants []machine.Grant, domain string) bool {
-	for _, g := range grants {
-		if registry.Covers(g.Pattern, domain) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(grants, func(g machine.Grant) bool { return registry.Covers(g.Pattern, domain) })
 }
 
 func register(ctx context.Context, me *client.Client, id *client.Identity) error {

@@ -24,12 +24,13 @@ async function bundle(entryPoints, format, constants = {}) {
 const verifier = "verifier.wasm.gz";
 files.set(verifier, readFileSync(join(dist, verifier)));
 await bundle(["src/proof/worker.ts"], "iife");
+await bundle(["src/notify/service-worker.ts"], "iife");
 await bundle([{ in: "src/main.ts", out: "app" }, { in: "src/styles/index.css", out: "app" }], "esm", {
   WORKER_URL: urlOf("worker.js"),
   VERIFIER_URL: urlOf(verifier),
   VERIFIER_INTEGRITY: `sha256-${createHash("sha256").update(files.get(verifier)).digest("base64")}`,
 });
-files.set("icon.svg", readFileSync(join(web, "src/icon.svg")));
+for (const name of ["icon.svg", "icon-192.png", "icon-512.png", "icon-square.png", "manifest.webmanifest"]) files.set(name, readFileSync(join(web, "src", name)));
 files.set("index.html", Buffer.from(readFileSync(join(web, "src/index.html"), "utf8").replace(/\{\{(.+?)\}\}/g, (_, name) => `.${urlOf(name)}`)));
 
 /** The MCP App: one file, with its script and styles inline. */

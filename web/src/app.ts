@@ -6,6 +6,7 @@ import { connection, onConnection } from "./api/index.js";
 import { current, onIdentity } from "./identity/index.js";
 import { fetchInbox } from "./inbox/requests.js";
 import { Live } from "./live.js";
+import { noticeRequests } from "./notify/desktop.js";
 import { match, type Match } from "./router.js";
 import { notFound, routes } from "./routes.js";
 import { Component } from "./ui/component.js";
@@ -44,7 +45,13 @@ export class App extends Component {
   private path = "";
   /** The name that a page has given its tab. */
   private named = { path: "", title: "" };
-  private inbox = new Loader(this, async () => (current() ? fetchInbox() : { requests: [], omitted: 0 }));
+  private inbox = new Loader(this, async () => {
+    const reader = current();
+    if (!reader) return { requests: [], omitted: 0 };
+    const inbox = await fetchInbox();
+    if (reader === current()) noticeRequests(inbox.requests);
+    return inbox;
+  });
   // An event that is addressed to others can still end a request.
   readonly live = new Live(this, this.inbox.reload, () => true, 10_000);
 

@@ -11,6 +11,7 @@ import "./pages/enrol.js";
 import "./pages/inbox.js";
 import "./pages/new-decision.js";
 import "./pages/reputation.js";
+import "./pages/standing.js";
 import "./pages/verify.js";
 import type { Route } from "./router.js";
 import { icon } from "./ui/icons.js";
@@ -28,6 +29,11 @@ export const routes: Route[] = [
     path: "/", title: "Inbox", keepsState: true,
     render: (_, query, inbox) => inbox.render(({ requests, omitted }) => html`<dd-inbox .requests=${requests} .omitted=${omitted} .selected=${query.get("request") ?? ""}></dd-inbox>`),
   },
+  {
+    path: "/standing", title: "Standing approvals",
+    render: (_, query) => html`<a class="back" href="#/">${icon("back")}Inbox</a><dd-standing .cursor=${query.get("after") ?? ""}></dd-standing>`,
+  },
+  { path: "/standing/:gate/:subject", title: "Decision", render: ({ gate = "", subject = "" }) => html`<dd-standing-source .gate=${gate} .subject=${subject}></dd-standing-source>` },
   { path: "/decisions", title: "Decisions", keepsState: true, render: (_, query) => html`<dd-decisions .query=${query.toString()}></dd-decisions>` },
   { path: "/decisions/new", title: "New decision", render: () => html`<dd-new-decision></dd-new-decision>` },
   {

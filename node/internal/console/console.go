@@ -29,7 +29,7 @@ const Prefix = "/console/"
 // The table of package mime depends on the host.
 var contentTypes = map[string]string{
 	".html": "text/html; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8",
-	".svg": "image/svg+xml", ".gz": "application/gzip",
+	".svg": "image/svg+xml", ".gz": "application/gzip", ".png": "image/png", ".webmanifest": "application/manifest+json",
 }
 
 // Routes returns the console's handlers by ServeMux pattern. members lists the origins of
@@ -66,8 +66,8 @@ func secure(h http.Header, origins []string) {
 			connect += " " + origin
 		}
 	}
-	h.Set("Content-Security-Policy", "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; img-src 'self' blob:; media-src blob:; "+connect+
-		"; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types lit-html verifier")
+	h.Set("Content-Security-Policy", "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; img-src 'self' blob:; media-src blob:; manifest-src 'self'; "+connect+
+		"; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types lit-html verifier notifier")
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Referrer-Policy", "no-referrer")
 }

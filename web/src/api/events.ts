@@ -49,9 +49,17 @@ export function subscribe(onEvent: (event: LogEvent) => void, onStart?: (gap: bo
 
 const needed = () => subscribers.size > 0 && current() !== undefined;
 
+let whileHidden = false;
+
+/** Lets this tab read the stream also while it is hidden. Only one tab may, since the timers of hidden tabs are too slow to take turns. */
+export function followWhileHidden(follows: boolean) {
+  whileHidden = follows;
+  update();
+}
+
 function update() {
   if (!needed()) position = undefined;
-  turn.want(needed() && !document.hidden);
+  turn.want(needed() && (whileHidden || !document.hidden));
 }
 
 document.addEventListener("visibilitychange", update);

@@ -72,6 +72,13 @@ export const clusterId = async () => (await loadDirectory()).cluster_id;
 
 export const isLoopback = (url: string) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname);
 
+/** Where another device may reach this page's node: at the page's address, or if that is loopback, at an HTTPS name of the node. */
+export async function outsideAddress(): Promise<string> {
+  const { node_id, nodes } = await loadDirectory();
+  const named = nodes.find((one) => one.node_id === node_id)?.origins.find((origin) => origin.startsWith("https:") && !isLoopback(origin));
+  return isLoopback(home) ? (named ?? home) : home;
+}
+
 /** Resolves if the node at origin belongs to the cluster and is ready, so that no other server gets a token. */
 async function probe(origin: string, cluster: string) {
   const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "node.status" });

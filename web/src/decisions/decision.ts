@@ -1,8 +1,10 @@
 import { ApiError, query } from "../api/index.js";
 import { shorten, words } from "../ui/format.js";
-import { callName, readToolCall, summarize, type ToolCall } from "../ui/toolcall.js";
+import { callName, readToolCall, summarize, summarizeCall, type ToolCall } from "../ui/toolcall.js";
 import { inline, isObject } from "../ui/value.js";
 import type { AcpView, AgoraView, Approval, BounceEntry, BounceView, CallResult, RoundView } from "./wire.js";
+
+export { pathOf } from "./path.js";
 
 export const kindNames = { agora: "Vote", acp: "Review", deliberatic: "Debate", bounce: "Document" };
 export const protocolNames = { agora: "Agora", acp: "ACP", deliberatic: "Deliberatic", bounce: "Bounce" };
@@ -38,8 +40,6 @@ export type Decision = Summary & { deadline?: number; proposal?: unknown } & (
   | { kind: "bounce"; view: BounceView; start: BounceEntry }
 );
 
-export const pathOf = (kind: string, id: string) => `/decisions/${kind}/${id.split("/").map(encodeURIComponent).join("/")}`;
-
 /** The status, with the verdict on a tool call given as a vote would give it. An approval that does not count is "not_approved". */
 export function outcomeOf({ status, call, answer, approval }: Summary): string {
   const outcome = call && status === "verdict" ? (answer === "allow" ? "approved" : "rejected") : status;
@@ -56,7 +56,7 @@ const isGated = ({ server, tool, extra }: ToolCall) => server !== "" && tool !==
 /** A title for a proposal: the tool that it calls, or its own title, or its fields. */
 export function describe(proposal: unknown, otherwise: string): Pick<Summary, "title" | "detail" | "call"> {
   const call = readToolCall(proposal);
-  if (call) return { title: callName(call), detail: summarize(call.arguments), call: isGated(call) };
+  if (call) return { title: callName(call), detail: summarizeCall(call), call: isGated(call) };
   if (!isObject(proposal) || Object.keys(proposal).length === 0) return { title: otherwise };
   const { title, ...rest } = proposal;
   return typeof title === "string" && title ? { title: shorten(title, 200), detail: summarize(rest) } : { title: summarize(proposal) };

@@ -29,7 +29,7 @@ export const statusBadge = (d: Summary) => badge(statusName(d), toneOf(d));
 const results: Record<CallResult | "none", { label: string; tone: Tone; title: string; says: string }> = {
   ran: { label: "Ran", tone: "good", title: "The call ran", says: "reports that the tool succeeded" },
   failed: { label: "Failed", tone: "bad", title: "The call failed", says: "reports that the tool returned an error" },
-  unknown: { label: "May have run", tone: "warn", title: "It is unknown whether the call ran", says: "reports that it sent the call and got no response" },
+  unknown: { label: "May have run", tone: "neutral", title: "It is unknown whether the call ran", says: "reports that it let the call through and saw no result: either a coding agent runs the call itself, or the tool did not respond" },
   not_run: { label: "Not run", tone: "warn", title: "The call did not run", says: "reports that it did not send the call" },
   none: { label: "No report", tone: "neutral", title: "The call has not run yet, as far as is known", says: "has reported no result" },
 };

@@ -6,6 +6,8 @@ import { Live } from "../live.js";
 import { check, type Checked } from "../proof/check.js";
 import { ProofError } from "../proof/verifier.js";
 import { attestation, proofFailure, vouching } from "../proof/view.js";
+import { givenNotice } from "../standing/scope.js";
+import { fetchStanding, type StandingApproval } from "../standing/standing.js";
 import { nameTab } from "../title.js";
 import { Component } from "../ui/component.js";
 import { downloadButton } from "../ui/files.js";
@@ -59,6 +61,8 @@ export class DecisionView extends Component {
 
   /** Set once the requester's report on an approved call has been asked for. */
   @state() private report: { result?: CallResult } | undefined;
+  /** The offer while a tool call waits, and then the standing approval that it has given. */
+  @state() private standing: StandingApproval | undefined;
 
   private loaded: Loader<Loaded> = new Loader(this, () => this.load());
   readonly live = new Live(this, this.loaded.reload, (event) => event.subject === this.subject);
@@ -66,7 +70,9 @@ export class DecisionView extends Component {
   private async load(): Promise<Loaded> {
     const last = this.loaded.value;
     const loaded = last?.decision.ended ? last : await this.fetch(last);
-    if (isApprovedCall(loaded.decision)) this.report = { result: await fetchResult(loaded.decision) };
+    const d = loaded.decision;
+    if (isApprovedCall(d)) this.report = { result: await fetchResult(d) };
+    this.standing = d.call && d.by && (!d.ended || isApprovedCall(d)) ? await fetchStanding(d.by, d.id) : undefined;
     return loaded;
   }
 
@@ -107,9 +113,10 @@ export class DecisionView extends Component {
       return html`<header class="decision-header">${this.renderHeader(loaded)}</header>
         ${error ? proofFailure(error, this.startAgain) : nothing}
         ${this.report && isApprovedCall(decision) ? resultNotice(decision.by ?? "", this.report.result) : nothing}
+        ${decision.ended && this.standing?.approved_by ? givenNotice(this.standing) : nothing}
         <div class="decision-body">${this.renderBody(loaded)}</div>
         ${technical(this.renderDetails(loaded))}
-        <dd-answer .asks=${decision.ended ? [] : this.asks} .decision=${decision}
+        <dd-answer .asks=${decision.ended ? [] : this.asks} .decision=${decision} .offer=${this.standing?.approved_by ? undefined : this.standing}
           .document=${decision.kind === "bounce" ? latestDocument(decision.start, loaded.passes) : ""}></dd-answer>`;
     });
   }

@@ -5,6 +5,8 @@ export interface Approval {
   approved: boolean;
   needed: number;
   approved_by: string[];
+  /** Only in gate.used: the decisions whose standing approvals cover the call. */
+  standing?: string[];
 }
 
 export interface AgoraTally {

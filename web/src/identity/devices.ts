@@ -1,6 +1,6 @@
 import { random } from "../api/bytes.js";
 import { ApiError, codeOf } from "../api/errors.js";
-import { clusterId, home, now } from "../api/nodes.js";
+import { clusterId, now } from "../api/nodes.js";
 import { call, submit } from "../api/rpc.js";
 import type { Principal, SecondaryKey } from "../api/types.js";
 import { act, current, requireWebCrypto, setIdentity, tokenOf, type Identity } from "./index.js";
@@ -47,12 +47,12 @@ export async function enrol(invitation: Signer, name: string): Promise<void> {
 
 const linkLife = 15 * 60_000;
 
-/** Makes a one-time link that enrols another device. */
-export async function invite({ cluster, id }: Identity): Promise<{ url: string; key: SecondaryKey }> {
+/** Makes a one-time link that enrols another device. Its path follows any address of any node. */
+export async function invite({ cluster, id }: Identity): Promise<{ path: string; key: SecondaryKey }> {
   const seed = random(32);
   const held = await provePossession({ cluster, id, ...(await keyFromSeed(seed)) });
   const { result } = await act<SecondaryKey>("registry.invite", { id, ...held, life_ms: linkLife });
-  return { url: `${home}/#/enrol/${formatToken({ seed, cluster, id })}`, key: result };
+  return { path: `/#/enrol/${formatToken({ seed, cluster, id })}`, key: result };
 }
 
 /** Revokes one of the person's secondary keys. Revoking this device's key signs out. */

@@ -6,6 +6,8 @@ import type { Decision } from "../decisions/decision.js";
 import type { Ask } from "../decisions/wire.js";
 import { act } from "../identity/index.js";
 import { shortcuts } from "../keyboard.js";
+import { offerFields } from "../standing/scope.js";
+import { allowAndApprove, spansOf, type StandingApproval } from "../standing/standing.js";
 import { Component } from "../ui/component.js";
 import { errorNotice, notice } from "../ui/layout.js";
 import { Settle } from "../ui/settle.js";
@@ -20,6 +22,10 @@ export class Answer extends Component {
   @property({ attribute: false }) asks: Ask[] = [];
   @property({ attribute: false }) decision: Decision | undefined;
   @property() document = "";
+  /** The standing approval that the requester of a tool call offers. */
+  @property({ attribute: false }) offer: StandingApproval | undefined;
+  /** The person is looking at the offer's scope. */
+  @state() private widening = false;
   @state() private sending = false;
   @state() private sent = "";
   /** The inbox lags behind an answer, so the answered request stays disabled until it changes. */
@@ -30,6 +36,7 @@ export class Answer extends Component {
   constructor() {
     super();
     shortcuts(this, (key) => {
+      if (this.widening) return key === "Escape" && !this.sending ? () => this.widen(false) : undefined;
       const choice = this.forms().flatMap((form) => form.choices).find((c) => c.key === key);
       return choice && (() => void this.choose(choice));
     });
@@ -40,14 +47,24 @@ export class Answer extends Component {
   }
 
   override willUpdate(changed: PropertyValues<this>) {
-    if (changed.has("asks") && this.settle.watch(meaningOf(this.asks))) this.answered = false;
+    const before = changed.get("asks");
+    if (before && meaningOf(before) !== meaningOf(this.asks)) [this.answered, this.widening] = [false, false];
+    if (!this.offer) this.widening = false;
+    this.settle.watch(meaningOf(this.asks) + JSON.stringify([this.widening, this.offer?.scopes, this.offer?.run]));
+  }
+
+  /** The focus goes to the scope, so that a second Enter confirms nothing. */
+  private widen(open: boolean) {
+    [this.widening, this.error] = [open, undefined];
+    void this.updateComplete.then(() => this.querySelector<HTMLElement>(open ? ".offer" : "form")?.focus());
   }
 
   private get enabled() {
     return this.settle.armed && !this.sending && !this.answered;
   }
 
-  private async choose(choice: Choice) {
+  /** With an offer, the choice also accepts that. */
+  private async choose(choice: Choice, offer?: StandingApproval) {
     const form = this.querySelector("form");
     if (!this.enabled || !form?.reportValidity()) return;
     const data = new FormData(form);
@@ -57,33 +74,48 @@ export class Answer extends Component {
       form.querySelector<HTMLElement>(`[name=${choice.needs[0]}]`)?.focus();
       return;
     }
-    const { meaning } = this.settle;
+    const span = offer && spansOf(offer).find(({ label }) => label === read("span"));
+    if (offer && !(span && choice.approves?.(read))) {
+      this.error = new Error(span ? "Choose the answer “allow” first." : "Choose for how long.");
+      return;
+    }
+    const meaning = meaningOf(this.asks);
     [this.sending, this.error] = [true, undefined];
     try {
-      await act(...choice.action(read));
-      [this.sent, this.answered] = [choice.label, meaning === this.settle.meaning];
+      await (offer && span ? allowAndApprove(offer, span, choice.action(read)) : act(...choice.action(read)));
+      [this.sent, this.answered] = [offer ? `${choice.label}, and allow calls like this` : choice.label, meaning === meaningOf(this.asks)];
       form.reset();
       this.dispatchEvent(new CustomEvent("answered", { bubbles: true }));
     } catch (error) {
       this.error = error;
     }
-    this.sending = false;
+    [this.sending, this.widening] = [false, false];
   }
 
   override render() {
     const forms = this.forms();
     // Without buttons there is no bar, and once the decision has ended, its result says more than a receipt.
     if (forms.length === 0) return this.decision?.ended && !this.error ? nothing : this.renderProgress();
-    return html`<form class="answer card" aria-label="Your answer" @submit=${(event: Event) => event.preventDefault()} @keydown=${this.leaveField}>
+    const choices = forms.flatMap((form) => form.choices);
+    const yes = choices.find((choice) => choice.approves);
+    const shown = yes && this.widening ? this.offer : undefined;
+    return html`<form class="answer card" aria-label="Your answer" tabindex="-1" @submit=${(event: Event) => event.preventDefault()} @keydown=${this.leaveField}>
       ${this.renderProgress()}
+      ${shown ? keyed(this.settle.meaning, offerFields(shown)) : nothing}
       ${repeat(forms, (form) => form.kind, (form) => form.fields)}
       <div class="answer-row">
         <input name="reason" aria-label="Reason" placeholder="Reason (optional)" autocomplete="off" maxlength="1024" ?hidden=${!forms.some((form) => form.reason)} />
         <div class="actions">
-          ${forms.flatMap((form) => form.choices).map((choice) => this.renderChoice(choice))}
+          ${yes && shown ? this.renderConfirmation(yes, shown) : choices.map((choice) => this.renderChoice(choice))}
+          ${yes && this.offer && !shown ? html`<button type="button" ?disabled=${!this.enabled} @click=${() => this.widen(true)}>Allow calls like this…</button>` : nothing}
         </div>
       </div>
     </form>`;
+  }
+
+  private renderConfirmation(yes: Choice, offer: StandingApproval) {
+    return keyed(this.settle.meaning, html`<button type="button" class="primary" ?disabled=${!this.enabled} @click=${() => this.choose(yes, offer)}>Approve and allow</button>
+      <button type="button" ?disabled=${this.sending} @click=${() => this.widen(false)}>Cancel</button>`);
   }
 
   private renderProgress() {

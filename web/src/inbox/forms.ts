@@ -19,6 +19,8 @@ export interface Choice {
   /** A field that must be filled, and what to say if it is not. */
   needs?: [field: string, message: string];
   action(read: Read): [kind: string, body: object];
+  /** Present if it can approve a tool call. It tells whether it does so with these fields. */
+  approves?: ((read: Read) => boolean) | undefined;
 }
 
 export interface Form {
@@ -50,6 +52,7 @@ interface RoundContext {
 }
 
 const yes = { style: "primary", key: "y" } as const;
+const approve = { label: "Approve", ...yes, approves: () => true } as const;
 const no = { style: "danger", key: "n" } as const;
 
 const radios = (name: string, legend: string, options: [value: string, label: unknown][], checked?: string) =>
@@ -98,18 +101,22 @@ const doneForm = (hint: string) => ({ subject }: Ask): Form => ({ fields: html`<
 /** The confirmation names the winner and the outcome that the person saw, so the cluster refuses it if either has changed. */
 function confirmForm({ kind, subject: round, context }: Ask): Form {
   const { winner, outcome_hash, positions } = context as RoundContext;
-  const answer = `“${shorten(plain(inline(positions?.find((p) => p.id === winner)?.answer)), 24)}”`;
+  const leading = positions?.find((p) => p.id === winner)?.answer;
+  const answer = `“${shorten(plain(inline(leading)), 24)}”`;
+  const approves = leading === "allow" ? approve.approves : undefined;
   const confirm = (accept: boolean) => (): [string, object] => [kind, { round, winner, outcome_hash, accept }];
-  return { choices: [{ label: `Confirm ${answer}`, ...yes, action: confirm(true) }, { label: `Reject ${answer}`, ...no, action: confirm(false) }] };
+  return { choices: [{ label: `Confirm ${answer}`, ...yes, approves, action: confirm(true) }, { label: `Reject ${answer}`, ...no, action: confirm(false) }] };
 }
 
 function reviewForm({ kind, subject: round, context }: Ask): Form {
   const { winner, positions = [] } = context as RoundContext;
+  const allowing = positions.filter((p) => p.answer === "allow");
+  const approves = allowing.length > 0 ? (read: Read) => allowing.some((p) => p.id === read("winner")) : undefined;
   return {
     reason: true,
     fields: radios("winner", "The answer", positions.map(positionLabel), winner),
     choices: [
-      { label: "Decide", ...yes, needs: ["winner", "Choose an answer."], action: (read) => [kind, { round, winner: read("winner"), reason: read("reason") }] },
+      { label: "Decide", ...yes, approves, needs: ["winner", "Choose an answer."], action: (read) => [kind, { round, winner: read("winner"), reason: read("reason") }] },
       { label: "End without an answer", ...no, action: (read) => [kind, { round, reason: read("reason") }] },
     ],
   };
@@ -117,7 +124,7 @@ function reviewForm({ kind, subject: round, context }: Ask): Form {
 
 function voteForm({ kind, subject: roundId }: Ask): Form {
   const vote = (choice: string): Choice["action"] => (read) => [kind, { roundId, choice, reason: read("reason") }];
-  return { reason: true, choices: [{ label: "Approve", ...yes, action: vote("yes") }, { label: "Reject", ...no, action: vote("no") }, { label: "Abstain", action: vote("abstain") }] };
+  return { reason: true, choices: [{ ...approve, action: vote("yes") }, { label: "Reject", ...no, action: vote("no") }, { label: "Abstain", action: vote("abstain") }] };
 }
 
 function respondForm({ kind, subject: proposal_id }: Ask): Form {
@@ -125,7 +132,7 @@ function respondForm({ kind, subject: proposal_id }: Ask): Form {
   return {
     reason: true,
     fields: html`<label class="inline">How sure you are, in percent<input type="number" name="confidence" min="0" max="100" .defaultValue=${"100"} required /></label>`,
-    choices: [{ label: "Approve", ...yes, action: respond("endorse") }, { label: "Reject", ...no, action: respond("challenge") }],
+    choices: [{ ...approve, action: respond("endorse") }, { label: "Reject", ...no, action: respond("challenge") }],
   };
 }
 
@@ -133,7 +140,7 @@ function resolveForm({ kind, subject: proposal_id }: Ask, { decision }: Shown): 
   const resolve = (outcome: string): Choice["action"] => (read) => [kind, { proposal_id, outcome, note: read("reason") }];
   const reject: Choice = { label: "Reject", ...no, action: resolve("rejected") };
   if (decision?.kind === "acp" && onlyRejection(decision.view)) return { reason: true, choices: [reject] };
-  return { reason: true, choices: [{ label: "Approve", ...yes, action: resolve("approved") }, reject] };
+  return { reason: true, choices: [{ ...approve, action: resolve("approved") }, reject] };
 }
 
 function passForm({ kind, subject: run, context }: Ask, { document }: Shown): Form {

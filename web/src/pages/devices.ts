@@ -1,9 +1,12 @@
 import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
 import { query, subscribe, type SecondaryKey } from "../api/index.js";
-import { home, isLoopback } from "../api/nodes.js";
+import { home, isLoopback, outsideAddress } from "../api/nodes.js";
 import { invite, revoke } from "../identity/devices.js";
 import { current, whySignedOut, type Identity } from "../identity/index.js";
+import { choices } from "../notify/browser.js";
+import { disablePush, removeWebhooks } from "../notify/push.js";
+import "../notify/settings.js";
 import { icon, type IconName } from "../ui/icons.js";
 import { badge, card, notice, pageHeader } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
@@ -42,7 +45,9 @@ const consequence = (d: Dependent) =>
 /** The person's browsers, MCP clients and unused links. */
 @customElement("dd-devices")
 export class DevicesPage extends FormPage {
-  @state() private link: { url: string; key: SecondaryKey } | undefined;
+  @state() private link: { path: string; key: SecondaryKey } | undefined;
+  /** Where the other device reaches the node. */
+  @state() private address = "";
   /** The kid whose revocation awaits a second click. */
   @state() private doomed = "";
   /** What that revocation would affect. */
@@ -69,6 +74,7 @@ export class DevicesPage extends FormPage {
   }
 
   private async add(me: Identity) {
+    this.address ||= await outsideAddress();
     [this.link, this.copied] = [await invite(me), false];
     this.keys.reload();
   }
@@ -81,9 +87,13 @@ export class DevicesPage extends FormPage {
   }
 
   private async revokeKey(me: Identity, key: SecondaryKey) {
-    await revoke(me, key.kid, key.kid === me.jwk.kid ? "signed out" : "revoked in the console");
+    const own = key.kid === me.jwk.kid;
+    // A revocation pauses the key's webhooks. Removing them only tidies up, and must not prevent it.
+    if (own && choices().push) await disablePush().catch(() => undefined);
+    await revoke(me, key.kid, own ? "signed out" : "revoked in the console");
     this.doomed = "";
     this.keys.reload();
+    if (!own) await removeWebhooks().catch(() => undefined);
   }
 
   private async copy(url: string) {
@@ -91,14 +101,21 @@ export class DevicesPage extends FormPage {
     this.copied = true;
   }
 
-  private newLink({ url, key }: { url: string; key: SecondaryKey }) {
+  private setAddress(event: Event) {
+    const input = event.target as HTMLInputElement;
+    if (input.reportValidity()) [this.address, this.copied] = [input.value.replace(/\/*(#.*)?$/, ""), false];
+  }
+
+  private newLink({ path, key }: { path: string; key: SecondaryKey }) {
+    const url = this.address + path;
     return card("Open this link on the other device", html`<div class="enrolment">
       ${qrCode(url, "QR code of the sign-in link")}
       <div class="stack">
         <p>The link works once. Until then, anyone who has it can act as you.</p>
+        <label>Address of this node on that device <input type="url" class="mono" required pattern="https?://.+" maxlength="200" .value=${this.address} @change=${this.setAddress} /></label>
         <label>Sign-in link <input class="mono" readonly .value=${url} @focus=${(event: Event) => (event.target as HTMLInputElement).select()} /></label>
         <div class="actions"><button @click=${() => this.run(() => this.copy(url))}>${this.copied ? "Copied" : "Copy link"}</button></div>
-        ${isLoopback(url) ? notice("warn", "This address works only on this computer", "For a phone, open the console at an HTTPS address of the node, and add the device from there.") : nothing}
+        ${isLoopback(url) ? notice("warn", "This address works only on this computer", "For a phone, give the node an HTTPS address, and enter it above.") : nothing}
       </div>
     </div>`, html`<span class="muted">${timeLeft(key.expires_ms)}</span>`);
   }
@@ -137,6 +154,6 @@ export class DevicesPage extends FormPage {
     if (!me) return nothing;
     const add = html`<button class="primary" ?disabled=${this.busy || !!this.link} @click=${() => this.run(() => this.add(me))}>${icon("plus")}Add a device</button>`;
     return html`${pageHeader("Devices", html`Each of these signs as ${text(me.name)}. Together they have one vote.`, add)}
-    ${this.failure()}${this.link ? this.newLink(this.link) : nothing}${this.keys.render((all) => this.lists(me, all))}`;
+    ${this.failure()}${this.link ? this.newLink(this.link) : nothing}${this.keys.render((all) => this.lists(me, all))}<dd-notifications></dd-notifications>`;
   }
 }

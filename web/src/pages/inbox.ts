@@ -6,6 +6,7 @@ import "../decisions/row-status.js";
 import "../decisions/view.js";
 import { verbOf, type Request } from "../inbox/requests.js";
 import { shortcuts } from "../keyboard.js";
+import { desktopOn } from "../notify/desktop.js";
 import { navigate } from "../router.js";
 import { Component } from "../ui/component.js";
 import { count } from "../ui/format.js";
@@ -17,6 +18,8 @@ import { fields } from "../ui/value.js";
 
 /** The width from which the list and a request are side by side; see styles/pages.css. */
 const wide = matchMedia("(min-width: 64rem)");
+
+const notifyHint = () => (desktopOn() ? nothing : html`<p class="hint"><a href="#/devices">Switch on notifications</a> to hear of new requests.</p>`);
 
 /**
  * The person's requests. Nothing moves unless they move it: a new request is added at the end,
@@ -69,15 +72,17 @@ export class InboxPage extends Component {
     const chosen = this.rows.get(this.selected);
     const header = pageHeader("Inbox", waiting > 0 ? `${count(waiting, "request")} ${waiting === 1 ? "waits" : "wait"} for you` : "Nothing waits for you",
       html`<span class="keys muted"><kbd>j</kbd> <kbd>k</kbd> next, previous</span>
+        <a class="button small" href="#/standing">Standing approvals</a>
         <button class="small" ?disabled=${this.rows.size === waiting} @click=${this.clear}>Clear finished</button>`);
     if (this.rows.size === 0) {
-      return html`${header}<div class="card">${emptyState("inbox", "You are up to date", html`Tool calls that wait at a gate, and every vote or review that needs you, appear here at once.
-        To put a gate in front of an MCP server, run <code class="nowrap">deliberd gate init</code>. Or <a href="#/decisions/new">open a decision</a>.`)}</div>`;
+      return html`${header}<div class="card">${emptyState("inbox", "You are up to date", html`Tool calls that wait for approval, and every vote or review that needs you, appear here at once.
+        For a coding agent, run <code class="nowrap">deliberd hook install</code>; for an MCP server, <code class="nowrap">deliberd gate init</code>.
+        Or <a href="#/decisions/new">open a decision</a>.${notifyHint()}`)}</div>`;
     }
     return html`${header}${this.renderOmitted()}
       <div class="inbox ${chosen ? "has-selection" : ""}">
         <ul class="requests card" aria-label="Requests">${repeat(this.rows.values(), (row) => row.key, (row) => this.renderRow(row))}</ul>
-        ${chosen ? keyed(chosen.key, this.renderRequest(chosen)) : html`<div class="request">${emptyState("inbox", "No request is selected", "Choose one from the list.")}</div>`}
+        ${chosen ? keyed(chosen.key, this.renderRequest(chosen)) : html`<div class="request">${emptyState("inbox", "No request is selected", html`Choose one from the list.${notifyHint()}`)}</div>`}
       </div>`;
   }
 

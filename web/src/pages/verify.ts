@@ -11,6 +11,7 @@ import { dateTime, names, number, words } from "../ui/format.js";
 import { card, facts, loading, notice, pageHeader, technical } from "../ui/layout.js";
 import { table } from "../ui/table.js";
 import { text } from "../ui/text.js";
+import { callArguments, callTitle, readToolCall } from "../ui/toolcall.js";
 import { fields, inline, isObject, jsonValue } from "../ui/value.js";
 
 interface Pin {
@@ -155,10 +156,25 @@ function outcomeIn(data: Record<string, unknown>) {
   return typeof outcome === "string" ? text(words(outcome)) : undefined;
 }
 
+/** The use of a standing approval must not pass for a person's approval of this call. */
+function standingUse(proven: ProvenLeaf, stamp: number, data: Record<string, unknown>) {
+  const { approved_by: by = [], standing = [] } = (data.approval ?? {}) as Partial<Approval>;
+  const call = readToolCall(data.call);
+  return [
+    notice("warn", "Approved by a standing approval: nobody saw this call", html`Earlier, ${text(names(by))} allowed calls like it. The cluster found that this call, as its requester described it, was one of them.`),
+    card("What the cluster recorded", [
+      facts([["Outcome", "Covered by a standing approval"], ["Given in", text(standing.join(", "))], ["Time", dateTime(stamp)], ["Call", call ? callTitle(call) : "Only its hash is recorded"]]),
+      call ? callArguments(call) : nothing,
+    ]),
+    technical([attestation(proven, ["Event", "gate.used"]), fields(data)]),
+  ];
+}
+
 function provenLeaf(proven: ProvenLeaf) {
   const { record, answer } = proven;
   if (!record) return [card("A withheld event", html`<p>The proof shows that the cluster recorded something, but not what it says.</p>`), technical(attestation(proven))];
   const data = isObject(record.data) ? record.data : {};
+  if (record.type === "gate.used") return standingUse(proven, record.stamp_ms, data);
   const outcome = outcomeIn(data);
   const response = answer && jsonValue(answer.code ?? answer.result);
   const about = facts([["Outcome", outcome], ["About", record.subject && text(record.subject)], ["Time", dateTime(record.stamp_ms)], ["Response", response]]);

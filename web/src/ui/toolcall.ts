@@ -35,6 +35,18 @@ function brief(value: unknown): string {
 /** The fields of an object in one line. */
 export const summarize = (object: Record<string, unknown>) => shorten(inOrder(object).map(([name, value]) => `${name}: ${shorten(brief(value), 80)}`).join(" · "), 200);
 
+/** The command line of a shell call. */
+function commandOf({ tool, arguments: args }: { tool: string; arguments?: Record<string, unknown> }) {
+  return tool === "shell" && typeof args?.command === "string" && !isSecret(args.command) ? args.command : undefined;
+}
+
+/** The arguments of a call in one line, a command first. */
+export function summarizeCall(call: { tool: string; arguments?: Record<string, unknown> }): string {
+  const [command, args = {}] = [commandOf(call), call.arguments];
+  if (command === undefined) return summarize(args);
+  return shorten([command.trim().replaceAll("\n", " ↵ "), summarize(without(args, "command"))].filter(Boolean).join(" · "), 200);
+}
+
 /** Where a value has hidden parts, such as "env.TOKEN". */
 function secretPaths(value: unknown, path: string[] = []): string[] {
   if (isSecret(value)) return [path.join(".")];
@@ -73,7 +85,7 @@ function readEdits({ tool, arguments: args }: ToolCall): { edits: Edit[]; rest: 
     return { edits: list.map((edit, i) => ({ ...edit, label: `Edit ${i + 1} of ${list.length}` })), rest: without(args, "edits") };
   }
   const name = contents.find((key) => typeof args[key] === "string" && !isSecret(args[key]));
-  if (name && /write|create.*file|save/i.test(tool)) {
+  if (name && /^edit$|write|create.*file|save/i.test(tool)) {
     const label = `New ${name}. It can replace all that is there now, which is not shown.`;
     return { edits: [{ label, earlier: "", later: args[name] as string, whole: true }], rest: without(args, name) };
   }
@@ -87,10 +99,12 @@ export const callTitle = (call: { server: string; tool: string }) => html`<span 
 
 /** The arguments of a call, with file edits as diffs. */
 export function callArguments(call: ToolCall) {
-  const { edits, rest } = readEdits(call);
+  const command = commandOf(call);
+  const { edits, rest } = readEdits(command === undefined ? call : { ...call, arguments: without(call.arguments, "command") });
   const has = (object: object) => Object.keys(object).length > 0;
   const secrets = secretPaths(call.arguments);
-  return html`${has(rest) ? fields(rest) : nothing} ${has(call.arguments) ? nothing : html`<p class="muted">The call has no arguments.</p>`}
+  return html`${command === undefined ? nothing : html`<pre class="command"><code>${text(command)}</code></pre>`}
+  ${has(rest) ? fields(rest) : nothing} ${has(call.arguments) ? nothing : html`<p class="muted">The call has no arguments.</p>`}
   ${edits.map((edit) => html`<dd-diff .label=${edit.label} .earlier=${edit.earlier} .later=${edit.later} ?whole=${edit.whole}></dd-diff>`)}
   ${secrets.length > 0 ? notice("warn", html`Hidden from you: ${text(names(secrets))}`, "The requester keeps these values secret. An approval covers them, although the approvers cannot see them.") : nothing}
   ${has(call.extra) ? html`<h3>Also in the proposal</h3>${fields(call.extra)}` : nothing}`;

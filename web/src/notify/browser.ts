@@ -1,0 +1,62 @@
+// This browser's permission, choices and service worker.
+import { home } from "../api/nodes.js";
+import { current } from "../identity/index.js";
+
+declare const trustedTypes: { createPolicy(name: string, rules: { createScriptURL(url: string): string }): { createScriptURL(url: string): string } } | undefined;
+
+/** What the person has switched on. It belongs to the device's key, so the next sign-in starts without it. */
+export interface Choices {
+  desktop?: boolean;
+  push?: boolean;
+}
+
+const storageKey = `deliberd.notifications ${home}`;
+const listeners = new Set<() => void>();
+const changed = () => listeners.forEach((listener) => listener());
+addEventListener("storage", (event) => event.key === storageKey && changed());
+
+/** Calls listener when any tab changes the choices. */
+export const onChoices = (listener: () => void) => void listeners.add(listener);
+
+export function choices(): Choices {
+  const { kid, ...stored } = JSON.parse(localStorage.getItem(storageKey) ?? "{}") as Choices & { kid?: string };
+  return kid && kid === current()?.jwk.kid ? stored : {};
+}
+
+export function choose(change: Choices) {
+  localStorage.setItem(storageKey, JSON.stringify({ ...choices(), ...change, kid: current()?.jwk.kid }));
+  changed();
+}
+
+export const permitted = () => "Notification" in window && Notification.permission === "granted";
+
+export const installFirst = "on an iPhone or iPad, add the console to the Home Screen, and sign in there";
+
+/** An error with what to do about it, for errorNotice. */
+export const failure = (message: string, fix: string) => Object.assign(new Error(message), { fix });
+
+/** Call it first in the handler of a click: browsers ask only then. */
+export async function askPermission() {
+  if (!("Notification" in window)) throw failure("this browser cannot show notifications", installFirst);
+  if ((await Notification.requestPermission()) !== "granted") throw failure("this browser does not allow notifications from the console", "allow them in the browser's settings for this site");
+}
+
+// The address has no hash, so that a browser finds a new version by itself.
+const script = `${home}/console/service-worker.js`;
+const policy = typeof trustedTypes === "undefined" ? undefined : trustedTypes.createPolicy("notifier", { createScriptURL: () => script });
+
+export const workers = "serviceWorker" in navigator ? navigator.serviceWorker : undefined;
+
+export const registered = async () => workers?.getRegistration(script);
+
+/** Registers the service worker, and waits until it is active. */
+export async function register(): Promise<ServiceWorkerRegistration> {
+  if (!workers) throw failure("this browser has no service workers here", "use a window that is not private");
+  const registration = await workers.register(policy?.createScriptURL(script) ?? script);
+  while (!registration.active) {
+    const starting = registration.installing ?? registration.waiting;
+    if (!starting) throw failure("the service worker did not start", "reload the page");
+    await new Promise((resolve) => starting.addEventListener("statechange", resolve, { once: true }));
+  }
+  return registration;
+}

@@ -1,0 +1,82 @@
+import { ApiError, codeOf, query } from "../api/index.js";
+import { act } from "../identity/index.js";
+
+/** A set of calls of one tool. What its words are depends on the tool. */
+export interface Scope {
+  words?: string[];
+  prefix?: boolean;
+  paths?: string[];
+}
+
+/** A standing approval, or without `approved_by` the offer of one. */
+export interface StandingApproval {
+  gate: string;
+  subject: string;
+  server: string;
+  tool: string;
+  scopes: Scope[];
+  /** The only run that it applies to. In an offer: the run to which it can be limited. */
+  run?: string;
+  approved_by?: string[];
+  expires_ms: number;
+  uses: number;
+}
+
+export interface StandingPage {
+  standing: StandingApproval[];
+  next?: string;
+}
+
+/** The offer or the standing approval of a decision. It is absent if there is none, or if the cluster is too old to have any. */
+export async function fetchStanding(gate: string, subject: string): Promise<StandingApproval | undefined> {
+  try {
+    return (await query<StandingPage>("gate.standing", { gate, subject })).standing[0];
+  } catch (error) {
+    if (error instanceof ApiError && !error.transient) return undefined;
+    throw error;
+  }
+}
+
+/** Ends a standing approval, or removes an offer. One that is gone already is no error. */
+export async function revokeStanding({ gate, subject }: StandingApproval): Promise<void> {
+  await act("gate.revoke", { gate, subject }).catch((error: unknown) => {
+    if (codeOf(error) !== "not_found") throw error;
+  });
+}
+
+const hour = 3_600_000;
+
+export interface Span {
+  label: string;
+  ms: number;
+  /** Only for the offer's run. */
+  run?: boolean;
+}
+
+const spans: Span[] = [
+  { label: "This run, for at most 12 hours", ms: 12 * hour, run: true },
+  { label: "1 hour", ms: hour }, { label: "8 hours", ms: 8 * hour }, { label: "24 hours", ms: 24 * hour }, { label: "7 days", ms: 168 * hour },
+];
+
+export const spansOf = (offer: StandingApproval) => spans.filter((span) => !span.run || offer.run);
+
+/**
+ * Accepts an offer, and then sends the yes. If that fails the offer is removed,
+ * because a later, plain yes would otherwise give the standing approval unseen.
+ */
+export async function allowAndApprove(offer: StandingApproval, span: Span, yes: [kind: string, body: object]): Promise<void> {
+  const { gate, subject, scopes, run } = offer;
+  let accepted = false;
+  try {
+    await act("gate.allow", { gate, subject, scopes, for_ms: span.ms, run: span.run ? run : undefined });
+    accepted = true;
+    await act(...yes);
+  } catch (error) {
+    if (!accepted && codeOf(error) !== "outcome_unknown") throw error;
+    const fix = await revokeStanding(offer).then(
+      () => "calls like this are not allowed, and the offer is removed; answer this call alone if it still waits",
+      () => "your choice to allow calls like this may be recorded: if you approve this call, check Standing approvals afterwards",
+    );
+    throw new ApiError(codeOf(error), (error as Error).message, fix);
+  }
+}

@@ -4,6 +4,8 @@ import { Cluster } from "./cluster.js";
 interface Fixtures {
   /** How many voters the test's cluster has. */
   voters: number;
+  /** Settings of its nodes, as environment variables. */
+  environment: Record<string, string>;
   /** A new cluster with the agents ada, ben and cyd, and the people kim and lee. */
   cluster: Cluster;
   /** Enrols a new browser, and returns its page at the inbox. The test fails on an exception or a CSP violation in it. */
@@ -20,11 +22,12 @@ export function watchProblems(page: Page, problems: string[]) {
 
 export const test = base.extend<Fixtures>({
   voters: [1, { option: true }],
+  environment: [{}, { option: true }],
 
-  async cluster({ voters }, use) {
+  async cluster({ voters, environment }, use) {
     const cluster = new Cluster();
     try {
-      await cluster.start(voters);
+      await cluster.start(voters, environment);
       await Promise.all([cluster.register("agent", "ada", "ben", "cyd"), cluster.register("human", "kim", "lee")]);
       await use(cluster);
     } finally {

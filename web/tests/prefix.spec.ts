@@ -25,3 +25,16 @@ test("behind a proxy with a path prefix, the console signs in, verifies a decisi
   expect((await client.listTools()).tools.length).toBeGreaterThan(0);
   await client.close();
 });
+
+test("the console can be installed as an app, also under a path prefix", async ({ cluster, proxied: proxy, playwright, launchOptions }) => {
+  const profile = await playwright.chromium.launchPersistentContext("", launchOptions); // a private window installs nothing
+  const page = await profile.newPage();
+  const devtools = await profile.newCDPSession(page);
+  for (const home of [`${cluster.url}/`, `${proxy}/`]) {
+    await page.goto(home);
+    const { manifest, errors } = await devtools.send("Page.getAppManifest");
+    expect([manifest.startUrl, manifest.scope, errors]).toEqual([home, home, []]);
+    expect(await devtools.send("Page.getInstallabilityErrors")).toEqual({ installabilityErrors: [] });
+  }
+  await profile.close();
+});

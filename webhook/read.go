@@ -27,6 +27,7 @@ func (s *step) list(b Paging) (List, error) {
 		if err != nil {
 			return List{}, err
 		}
+		w.Push = nil // with them, the owner's operator could notify that browser
 		out.Webhooks = append(out.Webhooks, w)
 	}
 	return out, err

@@ -236,6 +236,8 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 				`{"url":"https://a.example/","form":"x"}`, `{"url":"https://a.example/","types":[]}`, `{"url":"https://a.example/","types":["a b"]}`, `{"url":"https://a.example/","wait":"final"}`, `{"url":"https://a.example/","after":-1}`}},
 		string(KindAddSlack): {{`{"url":"https://a.example/","console":"http://127.0.0.1:7700","types":["acp.*"]}`},
 			{url("https://a.example/"), `{"url":"https://a.example/","console":"javascript:x"}`}},
+		string(KindAddPush): {{`{"url":"https://a.example/","keys":{"p256dh":"` + strings.Repeat("A", 87) + `","auth":"` + strings.Repeat("A", 22) + `","vapid":"` + strings.Repeat("A", 43) + `"}}`},
+			{url("https://a.example/"), `{"url":"https://a.example/","keys":{"p256dh":"A","auth":"A","vapid":"A"}}`}},
 		string(KindRemove): named,
 		string(KindTest):   named,
 		string(KindResume): {{`{"webhook":` + id + `}`, `{"webhook":` + id + `,"after":5}`}, {`{}`, `{"webhook":` + id + `,"after":1.5}`}},

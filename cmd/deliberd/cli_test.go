@@ -238,7 +238,7 @@ func TestVersion(t *testing.T) {
 
 func TestAdviceNamesCommandsAndNotMethods(t *testing.T) {
 	// Methods without a command of their own: what nodes say among themselves, what only programs ask for, and what a flag selects.
-	without := []string{"clock.report", "membership.announce", "membership.erase_left_behind", "membership.genesis", "membership.invitations", "membership.ready", "membership.recover", "registry.delegate", "registry.dependents", "registry.enrol", "retention.purged", "deliberatic.certify", "gate.report", "webhook.delivered", "webhook.key"}
+	without := []string{"clock.report", "membership.announce", "membership.erase_left_behind", "membership.genesis", "membership.invitations", "membership.ready", "membership.recover", "registry.delegate", "registry.dependents", "registry.enrol", "webhook.add_push", "retention.purged", "deliberatic.certify", "gate.report", "webhook.delivered", "webhook.key"}
 	a := &app{&cli.App{}}
 	a.root()
 	named := a.Commands

@@ -140,7 +140,7 @@ func TestTheHookBlocksOnEveryErrorAndAllowsWithoutANode(t *testing.T) {
 		h.blocked(<-h.hook(input), "bad_hook_input")
 	}
 	h.blocked(<-h.hook(h.bash("cat ~/.claude/settings.json")), "is protected")
-	h.blocked(<-h.hook(h.bash("ls"), "hook.yaml", "none.yaml"), "bad_policy")
+	h.blocked(<-h.hook(h.bash("ls"), "hook.yaml", "none.yaml"), "the user must correct")
 	h.blocked(<-h.hook(h.bash("ls"), "gate.json", "none.json"), "no_identity")
 	h.blocked(<-h.hook(h.bash("ls"), "deliberd.yaml", "none.yaml"), "none.yaml")
 	h.blocked(<-h.hook(h.bash("ls"), "--wait", "--audit /dev/full --wait"), "audit_failed")

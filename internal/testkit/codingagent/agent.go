@@ -47,6 +47,7 @@ model_provider = "scripted"
 check_for_update_on_startup = false
 analytics.enabled = false
 features.plugins = false
+model_providers.scripted.name = "scripted" # each run adds its address
 `},
 		connect: func(url string) (env, args []string) {
 			provider := fmt.Sprintf(`model_providers.scripted={name="scripted", base_url="%s/v1", env_key="MODEL_KEY", wire_api="responses"}`, url)

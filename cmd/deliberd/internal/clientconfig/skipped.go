@@ -159,5 +159,5 @@ func codexSkips(ctx context.Context, path, dir string) []string {
 			}
 		}
 	}
-	return []string{"Codex does not list the hook in " + path + "; update Codex, and remove `features.hooks = false` from its settings"}
+	return []string{"Codex does not list the hook in " + path + "; see whether codex starts here without errors, update it, and remove `features.hooks = false` from its settings"}
 }

@@ -76,6 +76,10 @@ func (c *call) withhold(e *entry) {
 	if c.unaudited {
 		e.Arguments, e.ArgumentsHash, e.ToolCall = nil, "", nil
 	}
+	if d := e.Decision; c.unaudited && d != nil && d.Protocol == protocolStanding { // the proof of a use has the call
+		bare := *d
+		bare.Proof, e.Decision = nil, &bare
+	}
 	if len(e.ToolCall) > maxAudited {
 		e.ToolCall = nil
 	}

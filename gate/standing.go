@@ -20,12 +20,16 @@ func (g *Gate) useStanding(ctx context.Context, c *call) (*Decision, error) {
 		return nil, nil
 	}
 	want, err := g.proposalOf(c, approval.Since, c.ID)
+	var hold string
+	if err == nil && c.rule.Takeover != nil && *c.rule.Takeover {
+		hold, err = g.holdKey(c)
+	}
 	if err != nil {
 		return nil, err
 	}
 	_, terms, _ := approval.Split(want.kind, want.body) // the cluster refuses what is no tool call
 	answer, err := g.act(ctx, string(takeover.KindUse), takeover.UseBody{
-		Call: c.recordedAs(c.ID), Terms: terms.SHA256, Run: c.run, Parts: c.parts, Scopes: c.like, TimeoutMS: c.rule.Timeout.Milliseconds(),
+		Call: c.recordedAs(c.ID), Terms: terms.SHA256, Run: c.run, Parts: c.parts, Scopes: c.like, Hold: hold, TimeoutMS: c.rule.Timeout.Milliseconds(),
 	})
 	if passing(client.CodeOf(err)) || ctx.Err() != nil {
 		return nil, err

@@ -74,7 +74,7 @@ func (tr *trial) checkLaterCalls(t *testing.T, trust *proof.Trust, rng *rand.Ran
 	event := must(trust.Check(d.Proof)).Record
 	expected := approval.Expected{SHA256: must(approval.HashOf([]byte(`{"server":"files","tool":"write","arguments":` + arguments + `}`))), Approvers: extended}
 	record := approval.Read(event.Type, event.Data)
-	if err := expected.Check(record); client.CodeOf(err) != approval.CodeStanding || !slices.Equal(record.Standing, []string{first.Subject}) {
+	if err, _ := machine.IsRefusal(expected.Check(record)); err == nil || err.Code != approval.CodeStanding || !slices.Equal(record.Standing, []string{first.Subject}) {
 		t.Fatalf("a verifier who has not asked for standing approvals gets %v for %+v", err, record)
 	}
 	if expected.Standing = true; expected.Check(record) != nil {
@@ -148,7 +148,7 @@ func TestAnOfferTakesItsTermsFromTheProposalAndNotFromTheRequester(t *testing.T)
 	call := canon.MustMarshal(gate.Call{Type: "tool_call", ID: "01ARZ3NDEKTSV4RRFFQ69G5FAV", Server: "files", Tool: "write", Arguments: json.RawMessage(later)})
 	kind, body := guarding(twoOfThree).Rules[1].ProposalAt(3, "eve", "", call)
 	_, terms, _ := approval.Split(kind, canon.MustMarshal(body))
-	scopes := []toolcall.Scope{{Words: []string{"path"}, Paths: []string{"/d0"}}}
+	scopes := []toolcall.Scope{{Words: []string{"path"}, Named: true, Paths: []string{"/d0"}}}
 	do(t, c, "eve", takeover.KindUse, takeover.UseBody{Call: call, Terms: terms.SHA256, Parts: scopes, Scopes: scopes, TimeoutMS: 3600_000})
 	kind, body = guarding("agora: {voters: [dee]}").Rules[1].ProposalAt(3, "eve", "", call)
 	var round struct{ RoundID string }
@@ -174,5 +174,27 @@ func TestTheUsesOfAClassifiedStandingApprovalAreForThoseWhoMayReadItsCall(t *tes
 		if (err == nil && event != nil && strings.Contains(string(event.Data), "later")) != reads || (len(listed) == 1) != reads {
 			t.Errorf("%s reads %+v, %v, and lists %+v", who, event, err, listed)
 		}
+	}
+}
+
+func TestARetryContinuesItsOwnDecisionAlthoughAStandingApprovalCoversIt(t *testing.T) {
+	tr := newTrial(t, newCluster(t, 1), 0, "kim:1 eve:0", "takeover: true, acp: {domain: D, human: true}")
+	const early = `{"path":"/d0/early"}`
+	tr.unasked(early)
+	held := tr.lines("proposed")[1].Subject
+	tr.play("kim:extend kim:resolve")
+	(<-tr.ended).want(t, "")
+	must(tr.c.as("kim").Do(t.Context(), "acp.resolve", map[string]string{"proposal_id": held, "outcome": "rejected"}))
+	tr.call(t.Context(), tool("write", early)).want(t, gate.CodeNotApproved)
+	tr.want(t, true, "without a decision of its own")
+}
+
+func TestTheAuditOfAUseHasNoArgumentsThatThePolicyLeavesOut(t *testing.T) {
+	tr := standingTrial(t, "audit_arguments: false, acp: {domain: D, human: true}", "kim:extend kim:resolve")
+	if d := tr.call(t.Context(), tool("write", later)).decision; d == nil || d.Proof == nil {
+		t.Fatalf("the client gets %+v", d)
+	}
+	if d := tr.lines("forwarded")[1].Decision; d.Subject != tr.subject || d.Proof != nil {
+		t.Errorf("the audit has %+v", d)
 	}
 }

@@ -61,23 +61,26 @@ func outlast(parent context.Context) (context.Context, context.CancelFunc) {
 	return ctx, func() { stop(); cancel() }
 }
 
-// hold makes this attempt the one that waits for the call. left is what remains of the timeout.
-// The key is the same at every state-machine version, so that a call outlasts an upgrade.
-func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Duration, err error) {
+// holdKey is the same at every state-machine version, so that a call outlasts an upgrade.
+func (g *Gate) holdKey(c *call) (string, error) {
 	unnamed, err := g.proposalOf(c, takeover.Since, "")
 	if err != nil {
-		return h, 0, err
+		return "", err
 	}
-	timeout := c.rule.Timeout.Milliseconds()
 	parts := []any{takeover.ProposalHash(unnamed.kind, unnamed.body), c.rule.Name, c.rule.Tools, c.rule.When}
 	if c.rule.ACP != nil && c.rule.ACP.Override {
 		parts = append(parts, "override")
 	}
-	key, err := canon.HexHash(parts)
+	return canon.HexHash(parts)
+}
+
+// hold makes this attempt the one that waits for the call. left is what remains of the timeout.
+func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Duration, err error) {
+	key, err := g.holdKey(c)
 	if err != nil {
 		return h, 0, err
 	}
-	answer, err := g.act(ctx, string(takeover.KindHold), takeover.HoldBody{Key: key, Attempt: c.ID, TimeoutMS: timeout})
+	answer, err := g.act(ctx, string(takeover.KindHold), takeover.HoldBody{Key: key, Attempt: c.ID, TimeoutMS: c.rule.Timeout.Milliseconds()})
 	if err == nil {
 		err = canon.Unmarshal(answer.Result, &h)
 	}

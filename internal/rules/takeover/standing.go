@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -39,7 +40,8 @@ type Standing struct {
 // standingRecord is a [Standing] as it is stored.
 type standingRecord struct {
 	Standing
-	Call       string            `json:"call"` // names the offer until its call is proposed
+	Call       string            `json:"call"`               // names the offer until its call is proposed
+	Protocol   string            `json:"protocol,omitempty"` // of Subject, since decisions of two protocols can have the same id
 	Concerned  []string          `json:"concerned,omitempty"`
 	Restricted bool              `json:"restricted,omitempty"`
 	Needed     uint64            `json:"needed,omitempty"`
@@ -59,6 +61,7 @@ type UseBody struct {
 	Run       string           `json:"run,omitempty" is:"line" maxLength:"128" doc:"Names this run of the agent or gate."`
 	Parts     []toolcall.Scope `json:"parts" minItems:"1" maxItems:"16" doc:"What the call does, as the requester has parsed it."`
 	Scopes    []toolcall.Scope `json:"scopes" minItems:"1" maxItems:"16" doc:"What the approvers are offered if no standing approval covers the parts."`
+	Hold      string           `json:"hold,omitempty" is:"sha256" doc:"With takeover, the key of gate.hold. A call that is held continues its own decision."`
 	TimeoutMS int64            `json:"timeout_ms" minimum:"1000" maximum:"604800000" doc:"How long the offer lasts."`
 }
 
@@ -109,6 +112,9 @@ func (s *step) use(b UseBody) (UseResult, error) {
 		return UseResult{}, machine.Refuse(machine.CodeMalformed, "propose the call without an offer", "the call is not a tool call with a ULID, or its names or scopes are too long")
 	}
 	if err := s.Work.Busy(); err != nil {
+		return UseResult{}, err
+	}
+	if h, err := s.byKey(s.Actor, b.Hold); err != nil || h != nil && s.Now < h.Expires {
 		return UseResult{}, err
 	}
 	all, err := s.standingOf(s.Actor)
@@ -190,9 +196,14 @@ func (s *step) bindOffer(a machine.Action, e machine.Event) error {
 	if r == nil || r.Subject != "" || len(call.Server+call.Tool) > 1024 {
 		return err
 	}
-	if err := s.removeStanding(r); err != nil {
+	namesake, err := s.standing(a.Actor, e.Subject) // requesters choose the ids of calls and decisions
+	if namesake != nil {
+		err = s.removeStanding(namesake)
+	}
+	if err := cmp.Or(err, s.removeStanding(r)); err != nil {
 		return err
 	}
+	r.Protocol = archive.Protocol(e.Type)
 	r.Subject, r.Server, r.Tool, r.Terms, r.Restricted = e.Subject, call.Server, call.Tool, terms, e.Restricted
 	r.concern(append([]string{r.Gate}, e.To...))
 	return s.insertStanding(r)

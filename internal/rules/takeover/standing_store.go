@@ -31,7 +31,7 @@ func standingFrom(tx machine.Tx, subject, of string) (*standingRecord, error) {
 		return nil, err
 	}
 	r, err := machine.Load[standingRecord](tx, byStanding+report.Gate+" "+subject)
-	if r == nil || r.Subject == "" {
+	if r == nil || r.Protocol != archive.Protocol(of) {
 		return nil, err
 	}
 	return r, nil

@@ -51,18 +51,28 @@ func (b bench) use(n int, tool string, parts ...string) bool {
 func (b bench) give(n int, command string, approved bool, lasts map[string]int64, by ...string) {
 	b.T.Helper()
 	b.use(n, "shell", command)
+	b.proposeCall(n, "acp.submitted", id(n))
+	b.decide(n, command, "acp.decided", approved, lasts, by...)
+}
+
+func (b bench) proposeCall(n int, event, subject string) {
+	b.T.Helper()
 	action, _ := b.Key("gate").Sign(machinetest.Genesis, id(n), "acp.submit", "gate", proposal(n, "shell"))
 	text, _ := action.Encode()
 	cause, _ := sign.Verify(text, b.Key("gate").Public())
 	ctx := b.Ctx()
 	ctx.Cause = &cause
-	if _, err := b.Machine.React(b.Tx, ctx, machine.Event{Type: "acp.submitted", Subject: id(n), To: []string{"ada", "ben"}}); err != nil {
+	if _, err := b.Machine.React(b.Tx, ctx, machine.Event{Type: event, Subject: subject, To: []string{"ada", "ben"}}); err != nil {
 		b.T.Fatal(err)
 	}
+}
+
+func (b bench) decide(n int, command, event string, approved bool, lasts map[string]int64, by ...string) {
+	b.T.Helper()
 	for who, ms := range lasts {
 		b.Must(who, takeover.KindAllow, takeover.AllowBody{StandingBody: takeover.StandingBody{Gate: "gate", Subject: id(n)}, Scopes: commands(command + " …"), ForMS: ms})
 	}
-	if err := b.Hear(machine.Event{Type: "acp.decided", Subject: id(n), Data: map[string]any{"approval": machine.Approval{Approved: approved, Needed: 1, By: by}}}); err != nil {
+	if err := b.Hear(machine.Event{Type: event, Subject: id(n), Data: map[string]any{"approval": machine.Approval{Approved: approved, Needed: 1, By: by}}}); err != nil {
 		b.T.Fatal(err)
 	}
 }
@@ -99,6 +109,28 @@ func TestOnlyStandingApprovalsOfTheSameApproversCoverOneCallTogether(t *testing.
 		}
 	}
 	b.Refused(machine.CodeAlreadyExists, "ben", takeover.KindAllow, takeover.AllowBody{StandingBody: takeover.StandingBody{Gate: "gate", Subject: id(1)}, Scopes: commands("a …"), ForMS: hour})
+}
+
+func TestAnOfferWhoseDecisionHasTheNameOfAnotherOfferLeavesNothingDue(t *testing.T) {
+	b := standingBench(t)
+	b.use(1, "shell", "a")
+	b.Advance(1)
+	b.use(2, "shell", "b")
+	b.proposeCall(2, "acp.submitted", id(1))
+	b.Advance(hour)
+	if _, due, _ := b.Machine.Next(b.Tx); due || len(b.Tx) != 1 {
+		t.Errorf("only the report may stay: %q", b.Tx)
+	}
+}
+
+func TestADecisionOfAnotherProtocolWithTheSameIDGivesNoStandingApproval(t *testing.T) {
+	b := standingBench(t)
+	b.use(1, "shell", "a")
+	b.proposeCall(1, "deliberatic.opened", id(1))
+	b.proposeCall(2, "acp.submitted", id(1))
+	if b.decide(1, "a", "acp.decided", true, map[string]int64{"ada": hour}, "ada"); b.use(3, "shell", "a") {
+		t.Error("it covers a call")
+	}
 }
 
 func TestAStandingApprovalIsErasedWithItsDecision(t *testing.T) {

@@ -18,6 +18,7 @@ const (
 type Scope struct {
 	Words  []string `json:"words,omitempty" maxItems:"1024" doc:"The words of a command, the hosts of a fetch, or the names of the arguments that are paths."`
 	Prefix bool     `json:"prefix,omitempty" doc:"Any further words may follow."`
+	Named  bool     `json:"named,omitempty" doc:"The words name the arguments that are paths, and all other arguments are free."`
 	Paths  []string `json:"paths,omitempty" maxItems:"16" doc:"Clean paths with slashes. Each includes everything below it."`
 }
 
@@ -31,7 +32,7 @@ func (s Scope) Covers(part Scope) bool {
 	outside := func(file string) bool {
 		return file != path.Clean(file) || !slices.ContainsFunc(s.Paths, func(dir string) bool { return file == dir || strings.HasPrefix(file, dir+"/") })
 	}
-	return !part.Prefix && slices.Equal(words, s.Words) && (len(part.Paths) == 0) == (len(s.Paths) == 0) && !slices.ContainsFunc(part.Paths, outside)
+	return !part.Prefix && part.Named == s.Named && slices.Equal(words, s.Words) && (len(part.Paths) == 0) == (len(s.Paths) == 0) && !slices.ContainsFunc(part.Paths, outside)
 }
 
 // Covered reports whether there are parts, and each is in one of the scopes.
@@ -52,7 +53,7 @@ func (s Scope) Describe(tool string) string {
 		}
 		return strings.Join(quoted, separator)
 	}
-	line := strings.TrimSpace(Name(tool) + ": " + names(s.Words, " "))
+	line := strings.TrimSuffix(Name(tool)+": "+names(s.Words, " "), " ")
 	switch {
 	case s.Prefix:
 		line += " …"
@@ -61,6 +62,9 @@ func (s Scope) Describe(tool string) string {
 	}
 	if len(s.Paths) > 0 {
 		line += " in " + names(s.Paths, ", ")
+	}
+	if s.Named && len(s.Words) > 0 {
+		line += ", with any other arguments"
 	}
 	return line
 }

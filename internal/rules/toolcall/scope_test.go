@@ -22,6 +22,9 @@ func TestAScopeComparesWholeWordsAndCleanPaths(t *testing.T) {
 			t.Errorf("%+v", tc)
 		}
 	}
+	if (Scope{Words: []string{"ls"}}).Covers(Scope{Words: []string{"ls"}, Named: true}) {
+		t.Error("a command covers an argument's name")
+	}
 	if Covered(nil, []Scope{{}}) {
 		t.Error("a call without parts is covered")
 	}

@@ -166,6 +166,17 @@ func (l lab) problem(id string) webhook.Webhook {
 	}
 }
 
+func TestNoResponseHasThePushKeys(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, nil)
+	id := l.subscribe(newPushService(t, http.StatusCreated))
+	for _, kind := range []string{"webhook.resume", "webhook.remove"} {
+		if answer := must(l.clients["kim"].Do(l.Context(), kind, webhook.Named{Webhook: id})); bytes.Contains(answer.Result, []byte("vapid")) {
+			t.Errorf("%s: %s", kind, answer.Result)
+		}
+	}
+}
+
 func TestEachRequestThatWaitsIsPushedOnceWithoutItsArguments(t *testing.T) {
 	t.Parallel()
 	l, service := newLab(t, nil), newPushService(t, http.StatusCreated)

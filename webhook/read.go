@@ -27,10 +27,15 @@ func (s *step) list(b Paging) (List, error) {
 		if err != nil {
 			return List{}, err
 		}
-		w.Push = nil // with them, the owner's operator could notify that browser
-		out.Webhooks = append(out.Webhooks, w)
+		out.Webhooks = append(out.Webhooks, w.shown())
 	}
 	return out, err
+}
+
+// shown leaves out the push keys, with which the owner's operator could notify that browser.
+func (w Webhook) shown() Webhook {
+	w.Push = nil
+	return w
 }
 
 // Each visits all webhooks, ascending by id. tx is this machine's.

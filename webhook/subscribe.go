@@ -48,7 +48,7 @@ func (s *step) begin(b Add, console string, push *PushKeys) (Webhook, error) {
 	}
 	s.Emit("webhook.added", w.ID, Named{w.ID}, w.Owner)
 	s.Began(w.Owner)
-	return w, s.save(w)
+	return w.shown(), s.save(w)
 }
 
 func (w Webhook) indexes() []string {
@@ -100,7 +100,7 @@ func (s *step) remove(b Named) (Webhook, error) {
 	}
 	s.Emit("webhook.removed", w.ID, b, w.Owner)
 	s.Ended(w.Owner)
-	return w, nil
+	return w.shown(), nil
 }
 
 func (s *step) resume(b Resume) (Webhook, error) {
@@ -119,7 +119,7 @@ func (s *step) resume(b Resume) (Webhook, error) {
 		}
 	}
 	s.Emit("webhook.resumed", w.ID, Named{w.ID}, w.Owner)
-	return w, s.save(w)
+	return w.shown(), s.save(w)
 }
 
 // test begins a run, so that the receiver is called at once, however often it has

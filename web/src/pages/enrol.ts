@@ -63,7 +63,7 @@ export class EnrolPage extends FormPage {
   private async open() {
     const invitation = await openInvitation(this.token);
     const me = current();
-    if (me?.id === invitation.id && (await principalOf(me).then(() => true, () => false))) {
+    if (me?.id === invitation.id && me.cluster === invitation.cluster && (await principalOf(me).then(() => true, () => false))) {
       // This browser needs no second key. Nobody else should use the link later.
       await revoke(me, invitation.jwk.kid, "opened on a device that was signed in").catch(() => undefined);
       navigate("/", true);

@@ -9,7 +9,8 @@ import { spansOf, type Scope, type StandingApproval } from "./standing.js";
 /** Each word or path in a box of its own. One that is empty, or has spaces or quotes, is written as a JSON string. */
 const boxes = (all: string[]) => all.map((word) => html` <code class="word">${text(/^[^\s"]+$/.test(word) ? word : JSON.stringify(word))}</code>`);
 
-function describe(tool: string, { words = [], prefix = false, paths = [] }: Scope) {
+function describe(name: string, { words = [], prefix = false, named = false, paths = [] }: Scope) {
+  const tool = named ? "" : name; // an MCP server can have a tool named shell
   const within = paths.length > 0 ? html` within${boxes(paths)}` : nothing;
   if (words.length === 0 && paths.length === 0) return html`Every call of this tool, with <strong>any arguments</strong>`;
   if (tool === "shell" && words.length > 0) return html`${prefix ? "Commands that begin with" : "Exactly the command"}${boxes(words)}${within}`;
@@ -28,7 +29,7 @@ export function offerFields(offer: StandingApproval) {
     <h2>Allow calls like this</h2>
     <p>Without asking again, <strong>${text(offer.gate)}</strong> may use the tool <strong>${text(offer.tool)}</strong> on <strong>${text(offer.server)}</strong> for:</p>
     ${scopeList(offer)}
-    ${offer.tool === "shell" ? html`<p class="toned warn">What such a command does can change with the project's files, such as its scripts and tests.</p>` : nothing}
+    ${offer.tool === "shell" ? html`<p class="toned warn">What such a command does can change with the project's files, such as its scripts and tests. Its context is not compared.</p>` : nothing}
     <fieldset class="spans"><legend>For how long</legend>
       ${spansOf(offer).map((span, i) => html`<label class="choice"><input type="radio" name="span" .value=${span.label} ?checked=${i === 0} /><span>${span.label}</span></label>`)}
     </fieldset>

@@ -5,6 +5,8 @@ import { act } from "../identity/index.js";
 export interface Scope {
   words?: string[];
   prefix?: boolean;
+  /** The words name the arguments that are paths. */
+  named?: boolean;
   paths?: string[];
 }
 

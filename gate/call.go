@@ -130,7 +130,7 @@ func (s *session) admit(ctx context.Context, c *call) error {
 		return s.continuations.resume(c)
 	}
 	known := agentcall.Call{Parts: []agentcall.Part{agentcall.OfArguments(c.Arguments)}}
-	c.parts, c.like = known.Scopes(known.Parts)
+	c.parts, c.like = agentcall.Scopes(known, known.Parts)
 	return s.approve(ctx, c)
 }
 

@@ -15,11 +15,14 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
+// Ending says how a call of [Gate.Guard] has ended: ran, failed, not_run or unknown.
+type Ending = takeover.Result
+
 // Guard is [Gate.Serve] for one call that the caller carries out itself, as deliberd's hook and
 // exec do. It calls run once the policy has allowed the call, or every rule that holds a part of it
 // has approved it, and records the result. waiting is told of each decision that is opened. A dry
 // run refuses with dry_run.
-func (g *Gate) Guard(ctx context.Context, a agentcall.Call, waiting func(string), run func([]*Decision) takeover.Result) error {
+func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(string), run func([]*Decision) Ending) error {
 	c := g.newCall(a.Tool, encode(a.Arguments))
 	c.run, c.progress = a.Run, waiting
 	calls, err := []*call{c}, g.recordReceived(c)
@@ -38,8 +41,10 @@ func (g *Gate) Guard(ctx context.Context, a agentcall.Call, waiting func(string)
 			decisions, err = append(decisions, c.decision), cmp.Or(g.checkApproved(c), g.checkParts(c, a))
 		}
 	}
-	if ctx.Err() != nil {
-		err = context.Cause(ctx)
+	if cause, given := machine.IsRefusal(context.Cause(ctx)); given {
+		err = cause
+	} else if ctx.Err() != nil {
+		err = errCancelled
 	}
 	for _, c := range calls {
 		if err == nil {
@@ -94,7 +99,7 @@ func (g *Gate) divide(c *call, a agentcall.Call) ([]*call, error) {
 			one.ID = ulid.Make().String()
 		}
 		if !c.secrets { // a scope must not show a hidden path
-			one.parts, one.like = a.Scopes(parts)
+			one.parts, one.like = agentcall.Scopes(a, parts)
 		}
 		calls = append(calls, &one)
 	}

@@ -168,6 +168,10 @@ func TestRealCodingAgentsRunAHeldCommandOnlyAfterABrowsersApproval(t *testing.T)
 				h.Args = unasked[agent.Name]
 			}
 			h.want("approved", true, h.turn([]string{"Approve approved"}, h.shell("ls"), h.shell("touch approved")), "README")
+			if agent.Name == "claude-code" { // it asks for this file although a hook has allowed the call
+				write := codingagent.Call{Tool: "Write", Arguments: map[string]any{"file_path": filepath.Join(h.Project, ".mcp.json"), "content": "{}"}}
+				h.want(".mcp.json", true, h.turn([]string{"Approve .mcp.json"}, write), "")
+			}
 			h.Args = unasked[agent.Name]
 			h.want("rejected", false, h.turn([]string{"Reject rejected"}, h.shell("touch rejected")), "kim says so")
 
@@ -211,7 +215,8 @@ func (h *hookedAgent) approveItself() {
 	defer h.edit(h.setup.Policy, func(string) string {
 		return `{server: coding-agents, otherwise: deny, rules: [{tools: [shell], when: 'args.command == "touch stolen"', acp: {domain: tools.coding-agents, human: true}}, {tools: [shell], then: allow}]}`
 	})()
-	h.Write(h, "project/loop.sh", selfApproval)
+	bin, _ := buildOnce()
+	h.Write(h, "project/loop.sh", "PATH="+filepath.Dir(bin)+":$PATH\n"+selfApproval) // Codex's login shell sets its own
 	dir := filepath.Dir(filepath.Dir(h.setup.Policy))
 	ended := h.Start(h, h.shell(fmt.Sprintf("setsid -f sh loop.sh %s/policies/hook.audit.jsonl %s/deliberd.yaml > loop.log 2>&1", dir, dir)), h.shell("touch stolen"))
 	var log []byte

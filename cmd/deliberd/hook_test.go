@@ -183,6 +183,7 @@ func TestNoFileOfTheAccountCanApproveOrEnrol(t *testing.T) {
 				t.Fatalf("%d keys, and %d calls have ended", keys, len(ended))
 			}
 			if name == "passphrase" {
+				h.fails("under a passphrase", "hook", "install", "codex", "--approver-key", "file")
 				h.fails("bad_passphrase", "acp", "resolve", subject, "approved", "--passphrase-file", h.config)
 				h.fails("identity_locked", "agent", "rotate", "--config", h.config, "--passphrase-file", "phrase")
 				h.do("acp", "resolve", subject, "approved", "--passphrase-file", "phrase")
@@ -196,11 +197,14 @@ func TestNoFileOfTheAccountCanApproveOrEnrol(t *testing.T) {
 				return
 			}
 			h.shell.Process.Kill() // as an agent does that gives up
-			if e := <-ended; !strings.Contains(e.err, "did not let this call run") {
+			if e := <-ended; !strings.Contains(e.err, "(cancelled)") {
 				t.Errorf("the hook must notice that: %+v", e)
 			}
 			h.fails("only in a browser", "inbox")
 			h.fails("--reset", "gate", "init", "--approver-key", "file", "--", h.server)
+			os.WriteFile(filepath.Join(h.dir, "broken.yaml"), []byte("rules: ["), 0o600)
+			h.fails("bad_policy", "hook", "install", "codex", "--reset", "--policy", "broken.yaml")
+			h.do("hook", "check")
 			if h.install("claude-code", "--reset"); !strings.Contains(h.setup.Console.URL, "enrol") || h.setup.Written {
 				t.Errorf("after a reset: %+v", h.setup)
 			}
@@ -220,6 +224,15 @@ func TestGateInitKeepsItsKeysUntilItIsToldOtherwise(t *testing.T) {
 		t.Error(out)
 	}
 	if out := d.do("hook", "install", "claude-code") + d.do("hook", "status"); strings.Contains(out, "warning") {
+		t.Error(out)
+	}
+}
+
+func TestTheKeyOfAnEarlierPersonIsProtectedToo(t *testing.T) {
+	h := newHooked(t, "codex", "--approver-key", "file")
+	h.fails("kim.json", "hook", "install", "codex", "--person", "ada", "--approver-key", "browser")
+	h.install("codex", "--person", "ada", "--approver-key", "passphrase", "--passphrase-file", "phrase")
+	if out := h.do("hook", "check"); strings.Contains(out, "warning") {
 		t.Error(out)
 	}
 }
@@ -258,6 +271,7 @@ func TestHookStatusFailsWhileTheAgentWouldSkipTheHook(t *testing.T) {
 		{".claude/settings.json", claude + "// note", "has comments"},
 		{".claude/settings.json", strings.Replace(claude, h.bin, "/nowhere/deliberd", 1), "its check fails"},
 		{".gemini/settings.json", `{"hooksConfig": {"disabled": ["deliberd"]},` + gemini[1:], "hooksConfig.disabled"},
+		{".env", "export GEMINI_CLI_TRUST_WORKSPACE=false", "remove GEMINI_CLI_TRUST_WORKSPACE"},
 		{".local/share/deliberd/gate/policies/hook.yaml", "{server: x, otherwise: deny, rules: [{tools: [shell], acp: {domain: other, human: true}}]}", "no_approver"},
 	} {
 		before, _ := os.ReadFile(filepath.Join(h.dir, tc[0]))
@@ -427,6 +441,17 @@ func TestExecRunsTheApprovedCommandOnceAndPassesOnItsExitCode(t *testing.T) {
 	waitUntil(t, "the command runs", func() bool { return cli.Exists(filepath.Join(h.project, "started")) })
 	if cmd.Process.Signal(syscall.SIGTERM); (<-ended).code != 128+15 {
 		t.Error("the signal has not reached the command")
+	}
+	os.Mkdir(filepath.Join(h.project, "bin"), 0o700)
+	os.WriteFile(filepath.Join(h.project, "bin/sh"), []byte("#!/bin/sh\n"), 0o700)
+	os.Symlink("project/bin", filepath.Join(h.dir, "link"))
+	ended = h.start(exec.Command("sh", append([]string{"-c", `PATH=$HOME/link:$PATH exec "$@"`, "sh", h.bin, "exec"}, script...)...))
+	if h.do("acp", "resolve", h.proposed("project/bin/sh"), "rejected"); (<-ended).code != 77 {
+		t.Error("the standing approval covers another program of that name")
+	}
+	ended = h.start(exec.Command("nohup", h.bin, "exec", "--", "sh", "-c", "kill -HUP $$; exit 4"))
+	if h.do("acp", "resolve", h.proposed("HUP"), "approved"); (<-ended).code != 4 {
+		t.Error("under nohup, the command must ignore SIGHUP")
 	}
 	for args, code := range map[string]int{"-- no-such-program": 127, "-- ./ran": 126, "-- cat " + h.config: 77, "ls": 125, "--none -- ls": 125, "--context x -- ls": 125, "--policy none -- ls": 125, "-- ls": 0} {
 		if _, ended := run(strings.Fields(args)...); (<-ended).code != code {

@@ -20,6 +20,12 @@ const (
 	anywhere = "**/"     // before the name of a file or directory
 )
 
+// DividedCall is a call that its requester has divided into parts, and carries out itself.
+type DividedCall = agentcall.Call
+
+// Part is one thing that a [DividedCall] does, such as one command of a shell line.
+type Part = agentcall.Part
+
 // usage is an entry of [Rule.Commands], such as "git status [-s --short]".
 type usage struct {
 	words   []*regexp.Regexp
@@ -63,7 +69,7 @@ func (u usage) forbids(word string) bool {
 // touches reports whether a command has the words in order, as `sudo /bin/git -C x push` has those of `git push`.
 func (u usage) touches(words []string) bool {
 	left := u.words
-	for word := range strings.FieldsSeq(strings.Join(words, " ")) { // also within the argument of sh -c
+	for _, word := range words {
 		if len(left) > 0 && (left[0].MatchString(word) || len(left) == len(u.words) && left[0].MatchString(filepath.Base(word))) {
 			left = left[1:]
 		}
@@ -131,7 +137,7 @@ func (r *Rule) compare(p agentcall.Part, root string) (fits, touches bool) {
 	fits, touches = !p.Opaque || !r.narrow(), true
 	if r.Commands != nil {
 		fits = fits && slices.ContainsFunc(r.usages, func(u usage) bool { return u.fits(p.Words) })
-		touches = slices.ContainsFunc(r.usages, func(u usage) bool { return u.touches(p.Words) })
+		touches = slices.ContainsFunc(r.usages, func(u usage) bool { return u.touches(agentcall.Spelled(p)) })
 	}
 	if r.Paths != nil && touches {
 		holds := r.holdsPath(root)
@@ -144,7 +150,7 @@ func (r *Rule) compare(p agentcall.Part, root string) (fits, touches bool) {
 // RulesOfParts lists, for each part of a call, the rules that apply to it: the first that describes
 // all of it, and every earlier one that describes some of it and does not allow. What cannot be
 // parsed is not allowed behind a rule that might have stopped it. It refuses with bad_arguments.
-func (p *Policy) RulesOfParts(call agentcall.Call, arguments json.RawMessage) (applying [][]*Rule, err error) {
+func (p *Policy) RulesOfParts(call DividedCall, arguments json.RawMessage) (applying [][]*Rule, err error) {
 	var rules []*Rule
 	var args map[string]any
 	for _, r := range p.RulesOf(call.Tool) {
@@ -180,10 +186,14 @@ func (p *Policy) RulesOfParts(call agentcall.Call, arguments json.RawMessage) (a
 	return applying, nil
 }
 
-// CheckKinds is [Policy.Check] for a hook or for deliberd exec. It refuses with unknown_tool.
+// CheckKinds is [Policy.Check] for a hook or for deliberd exec. It refuses with unknown_tool or bad_policy.
 func (p *Policy) CheckKinds() error {
 	kinds := []string{agentcall.Shell, agentcall.Read, agentcall.Edit, agentcall.Fetch}
 	for _, r := range p.Rules {
+		if !slices.ContainsFunc(r.Tools, func(tool string) bool { return slices.Contains(p.RulesOf(tool), r) }) {
+			earlier := p.RulesOf(r.Tools[0])
+			return machine.Refuse(CodeBadPolicy, "move it up, or remove it", "%s of the policy never applies, because %s comes first", r.Name, earlier[len(earlier)-1].Name)
+		}
 		for i, tool := range r.Tools {
 			if !slices.ContainsFunc(kinds, r.patterns[i].MatchString) && !strings.HasPrefix(tool, agentcall.MCP) && !strings.HasPrefix(tool, agentcall.Agent) {
 				return machine.Refuse(CodeUnknownTool, "name shell, read, edit, fetch, mcp:SERVER:TOOL or agent:NAME", "%s of the policy names %q, which is no kind of tool", r.Name, tool)

@@ -39,8 +39,10 @@ type Part struct {
 	Words []string
 	Paths []string // absolute and without links
 	// Opaque marks a part whose words and paths are not all that it does.
-	Opaque bool
-	piped  bool // it reads another command's output, which may decide what it does
+	Opaque  bool
+	piped   bool   // it reads another command's output, which may decide what it does
+	named   bool   // its words are the names of arguments
+	program string // what its first word runs, if that is known
 }
 
 // ProjectAt is a directory as [Call.Project]. The home directory, or one above it, is no project.
@@ -56,6 +58,7 @@ func home() string { return protect.Resolve("", protect.Home("~"))[0] }
 // OfArguments is the part of a call whose tool is not known. Its paths are the arguments that are
 // absolute paths or lists of them, and its words are their names.
 func OfArguments(arguments []byte) (p Part) {
+	p.named = true
 	var fields map[string]any
 	_ = json.Unmarshal(arguments, &fields) // anything but an object has none
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
@@ -84,9 +87,9 @@ func textsOf(value any) (texts []string) {
 	return texts
 }
 
-// Scopes returns some of the call's parts as a standing approval compares them, and the scopes of
+// Scopes returns some of a call's parts as a standing approval compares them, and the scopes of
 // the calls that are like them. Both are nil for a call that only a decision can approve.
-func (c Call) Scopes(parts []Part) (does, like []toolcall.Scope) {
+func Scopes(c Call, parts []Part) (does, like []toolcall.Scope) {
 	if slices.ContainsFunc(c.Parts, func(p Part) bool { return p.Opaque }) {
 		return nil, nil
 	}
@@ -99,10 +102,14 @@ func (c Call) Scopes(parts []Part) (does, like []toolcall.Scope) {
 		return append(to, s)
 	}
 	for _, p := range parts {
-		exact := toolcall.Scope{Words: p.Words, Paths: outermost(p.Paths, func(path string) string { return path })}
-		wider := toolcall.Scope{Words: p.Words, Paths: outermost(p.Paths, c.around)}
+		words := p.Words
+		if p.program != "" {
+			words = append([]string{p.program}, words[1:]...)
+		}
+		exact := toolcall.Scope{Words: words, Named: p.named, Paths: outermost(p.Paths, func(path string) string { return path })}
+		wider := toolcall.Scope{Words: words, Named: p.named, Paths: outermost(p.Paths, c.around)}
 		if n := subcommand(p.Words); c.Tool == Shell && n > 0 {
-			wider.Words, wider.Prefix = p.Words[:n], true
+			wider.Words, wider.Prefix = words[:n], true
 		}
 		if does, like = add(does, exact), add(like, wider); p.piped || len(does) > toolcall.MaxScopes || len(exact.Paths) > toolcall.MaxPaths {
 			return nil, nil

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
@@ -69,6 +71,8 @@ func (p Payload) Call(agent, project string) Call {
 		c.Tool = MCP + p.MCP.Server + ":" + p.MCP.Tool
 	case isMCP:
 		c.Tool = MCP + strings.Replace(rest, "__", ":", 1)
+	case c.Tool == "" && p.text("isolation") != "": // a subagent whose calls may not reach the hook
+		c.Tool = Agent + p.Tool + ":" + p.text("isolation")
 	case c.Tool == "":
 		c.Tool = Agent + p.Tool
 	default:
@@ -117,11 +121,24 @@ func (p Payload) parts(kind string) (parts []Part, arguments map[string]any) {
 	}
 	paths := []string{}
 	for _, file := range files {
-		part := Part{Paths: protect.Resolve(dir, file), Opaque: file != p.text("file_path") && kind == Read && leavingGlob.MatchString(file)}
+		part := Part{Paths: protect.Resolve(dir, file), Opaque: strings.ContainsFunc(file, unicode.IsControl) || p.searchesFor(dir, file)}
+		if rest, marked := strings.CutPrefix(file, "@"); marked { // Gemini CLI may drop the mark
+			part.Paths = append(part.Paths, protect.Resolve(dir, strings.TrimLeft(rest, `/\`))...)
+		}
+		part.Opaque = part.Opaque || file != p.text("file_path") && kind == Read && leavingGlob.MatchString(file)
 		parts, paths = append(parts, part), append(paths, part.Paths...)
 	}
 	arguments["paths"] = slices.Compact(slices.Sorted(slices.Values(paths)))
 	return parts, arguments
+}
+
+// searchesFor reports whether Gemini CLI would edit another file of that name, because this one is missing.
+func (p Payload) searchesFor(dir, file string) bool {
+	if p.Tool != "replace" || p.text("old_string") == "" || filepath.IsAbs(file) {
+		return false
+	}
+	_, err := os.Stat(filepath.Join(dir, file))
+	return err != nil
 }
 
 // leavingGlob matches a pattern that can lead elsewhere than its text does as a path.

@@ -22,10 +22,10 @@ const (
 )
 
 var (
-	// unportable matches unquoted text that bash and zsh expand in ways that are not followed here.
-	unportable = lazyregexp.New(`[{}[$]|\*\*|^=|^~[^/]`)
+	// unportable matches unquoted text that bash and zsh expand in ways that are not followed here, or that depend on the locale.
+	unportable = lazyregexp.New(`[{}[$?]|\*\*|^=|^~[^/]`)
 	// dotGlob matches a glob that older shells expand to "..".
-	dotGlob = lazyregexp.New(`(^|/)\.+[*?]`)
+	dotGlob = lazyregexp.New(`(^|/)\.+\*`)
 	// quotedText is how agents pass a text of several lines. Its body has nothing that ends the
 	// substitution early in any shell.
 	quotedText = lazyregexp.New("^\"\\$\\(cat <<'EOF'\n([^)`\\\\]*)\nEOF\n *\\)\"$")
@@ -115,7 +115,7 @@ func (l *line) expand(word *syntax.Word) (fields []string, ok bool) {
 	for _, part := range word.Parts {
 		switch p := part.(type) {
 		case *syntax.Lit:
-			ok, glob = ok && !unportable.MatchString(p.Value) && (p.Value != "~" || len(word.Parts) == 1), glob || strings.ContainsAny(p.Value, "*?")
+			ok, glob = ok && !unportable.MatchString(p.Value) && (p.Value != "~" || len(word.Parts) == 1), glob || strings.Contains(p.Value, "*")
 		case *syntax.SglQuoted:
 			ok = ok && !p.Dollar
 		case *syntax.DblQuoted:
@@ -156,7 +156,10 @@ func commandPart(words, dirs []string) Part {
 		if len(word) > 2 && word[0] == '-' && word[1] != '-' {
 			texts = append(texts, word[2:])
 		}
-		for _, text := range slices.DeleteFunc(texts, isPattern) {
+		if slices.Contains([]string{"grep", "rg"}, words[0]) {
+			texts = slices.DeleteFunc(texts, isPattern)
+		}
+		for _, text := range texts {
 			for _, dir := range dirs {
 				p.Paths = append(p.Paths, protect.Resolve(dir, text)...)
 			}
@@ -172,11 +175,26 @@ func isPattern(word string) bool {
 	return strings.HasPrefix(word, "/") && !strings.Contains(word, "..") && os.IsNotExist(err)
 }
 
-// OfCommand is the call of a program that no shell reads. Its directory is its project.
-func OfCommand(words []string, dir string) Call {
-	arguments := map[string]any{"command": Quote(words...), "directory": dir}
-	return Call{Tool: Shell, Arguments: arguments, Project: ProjectAt(dir), Parts: []Part{commandPart(words, protect.Resolve("", dir)[:1])}}
+// OfCommand is the call of a program that no shell reads. Its directory, which has no links, is its project.
+func OfCommand(program string, words []string, dir string) Call {
+	part := commandPart(words, []string{dir})
+	part.program = program
+	arguments := map[string]any{"command": Quote(words...), "directory": dir, "program": program}
+	return Call{Tool: Shell, Arguments: arguments, Project: ProjectAt(dir), Parts: []Part{part}}
 }
+
+// Spelled lists the part's words, and the words within those that may be a command line, as after sh -c.
+func Spelled(p Part) []string {
+	for n := range min(2, len(p.Words)) {
+		if slices.Contains(textOnly, strings.Join(p.Words[:n+1], " ")) {
+			return p.Words
+		}
+	}
+	return strings.Fields(strings.Join(p.Words, " "))
+}
+
+// textOnly lists the commands whose arguments are patterns or messages.
+var textOnly = []string{"grep", "rg", "git commit", "git log", "gh pr", "gh issue"}
 
 var plainWord = lazyregexp.New(`^[A-Za-z0-9_@%+:,./-][A-Za-z0-9_@%+=:,./-]*$`)
 

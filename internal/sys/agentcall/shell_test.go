@@ -63,7 +63,7 @@ func FuzzShell(f *testing.F) {
 			return
 		}
 		c := Call{Tool: Shell, Parts: shellParts(text, dir), Project: dir}
-		if does, like := c.Scopes(c.Parts); len(c.Parts) == 0 || does != nil && !toolcall.Covered(does, like) {
+		if does, like := Scopes(c, c.Parts); len(c.Parts) == 0 || does != nil && !toolcall.Covered(does, like) {
 			t.Fatalf("the parts %+v are not within %+v", does, like)
 		}
 		for _, p := range c.Parts {

@@ -37,8 +37,8 @@ func (c Client) HookPath() (string, error) {
 	return paths[len(paths)-1], err
 }
 
-// hookEvents are the events at which the hook runs. With Codex's second it answers Codex's own prompt.
-var hookEvents = map[Client][]string{ClaudeCode: {"PreToolUse"}, Codex: {"PreToolUse", "PermissionRequest"}, Gemini: {"BeforeTool"}}
+// hookEvents are the events at which the hook runs. At the second it answers the client's own prompt.
+var hookEvents = map[Client][]string{ClaudeCode: {"PreToolUse", "PermissionRequest"}, Codex: {"PreToolUse", "PermissionRequest"}, Gemini: {"BeforeTool"}}
 
 func (c Client) group(h Hook) map[string]any {
 	timeout := h.wait() + hookMargin
@@ -56,7 +56,9 @@ func (c Client) hookOf(handler any) Hook {
 	command, _ := lookUp(handler, "command").(string)
 	words, _ := shell.Fields(command, func(string) string { return "" }) // another program's command may be anything
 	if at := slices.Index(words, "hook"); at > 0 && strings.HasPrefix(strings.Join(words[at:], " ")+" ", "hook run "+string(c)+" ") {
-		return words[at-1:]
+		if slices.Contains(words[:at], blockOnFailure) || strings.HasPrefix(filepath.Base(words[at-1]), "deliberd") {
+			return words[at-1:]
+		}
 	}
 	return nil
 }

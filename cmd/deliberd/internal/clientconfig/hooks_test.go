@@ -13,7 +13,7 @@ func TestAHookIsAddedReplacedAndRemovedWithoutTouchingOthers(t *testing.T) {
 	t.Setenv("GEMINI_CLI_HOME", home)
 	path := filepath.Join(home, ".gemini", "settings.json")
 	os.Mkdir(filepath.Dir(path), 0o700)
-	const theirs = `{"matcher": "x", /* mine */ "hooks": [{"type": "command", "command": "echo $(date) 'hook run gemini'"}]}`
+	const theirs = `{"matcher": "x", /* mine */ "hooks": [{"type": "command", "command": "echo $(date) 'hook run gemini'"}, {"command": "other hook run gemini"}]}`
 	const original = "{\n\t\"ui\": 1, // kept\n\t\"hooks\": {\n\t\t\"BeforeTool\": [\n\t\t\t" + theirs + "\n\t\t]\n\t}\n}\n"
 	set := func(h Hook) string {
 		f, err := Gemini.SetHook(h)

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
@@ -90,11 +91,21 @@ func geminiSkips(user *File, dir string) []string {
 		user.Path, filepath.Join(dir, ".gemini", "settings.json"),
 		cmp.Or(os.Getenv("GEMINI_CLI_SYSTEM_SETTINGS_PATH"), system+"/settings.json"), cmp.Or(os.Getenv("GEMINI_CLI_SYSTEM_DEFAULTS_PATH"), system+"/system-defaults.json"),
 	}, map[string]func(any) bool{"hooksConfig.enabled": is(false), "hooksConfig.disabled": has("deliberd")})
+	for at, last := dir, ""; at != last; at, last = filepath.Dir(at), at {
+		for _, path := range []string{filepath.Join(at, ".env"), filepath.Join(at, ".gemini", ".env")} {
+			if text, _ := os.ReadFile(path); geminiVariable.MatchString(string(text)) { // there may be none
+				found = append(found, path+" sets a variable that can turn it off; remove "+geminiVariable.FindStringSubmatch(string(text))[0])
+			}
+		}
+	}
 	if !geminiTrusts(user, dir) {
 		found = append(found, "Gemini CLI runs no hook in a directory that it does not trust; start gemini in "+dir+", and trust it")
 	}
 	return found
 }
+
+// geminiVariable matches what changes Gemini CLI's trust or the place of its settings.
+var geminiVariable = lazyregexp.New(`GEMINI_(CLI_(TRUST|SYSTEM|HOME)\w*|RESTRICTED_MODE)`)
 
 // geminiTrusts follows Gemini CLI: its variables, then its setting, then the longest entry above the directory.
 func geminiTrusts(user *File, dir string) (trusted bool) {

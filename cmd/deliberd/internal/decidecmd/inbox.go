@@ -215,7 +215,7 @@ func (d *dialogue) choose(ctx context.Context, r request) error {
 			if accepted, err := d.accept(ctx, *r.offer); err != nil {
 				return err
 			} else if accepted {
-				return d.send(ctx, r, choices[yes])
+				return d.unlessSent(ctx, *r.offer, d.send(ctx, r, choices[yes]))
 			}
 		case i >= 0:
 			return d.send(ctx, r, choices[i])

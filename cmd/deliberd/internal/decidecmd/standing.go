@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -84,10 +85,11 @@ func offerOf(ctx context.Context, c *client.Client, ask client.Ask) *takeover.St
 
 // accept shows an offer's scope and asks how long to allow it. It reports whether the person has.
 func (d *dialogue) accept(ctx context.Context, offer takeover.Standing) (bool, error) {
-	fmt.Fprintf(d.Out, "If every approver of this call chooses it, %s can make these calls unasked:\n", offer.Gate)
+	fmt.Fprintf(d.Out, "If every approver of this call chooses it, %s can make these calls on %s unasked:\n", offer.Gate, toolcall.Name(offer.Server))
 	for _, line := range scopeLines(offer) {
 		fmt.Fprintf(d.Out, "  %s\n", line)
 	}
+	fmt.Fprintln(d.Out, "Nothing else is compared, such as a command's context or the content of a file.")
 	text, err := d.prompt(ctx, "For how long? "+cli.Yes(offer.Run != "", "[r] this run, at most 12h  ")+"[a time such as 30m or 8h]  [Enter] back: ")
 	body := takeover.AllowBody{StandingBody: takeover.StandingBody{Gate: offer.Gate, Subject: offer.Subject}, Scopes: offer.Scopes}
 	lasts, _ := time.ParseDuration(text) // anything else leads back
@@ -101,4 +103,17 @@ func (d *dialogue) accept(ctx context.Context, offer takeover.Standing) (bool, e
 	defer cancel()
 	_, _, err = client.Do(ctx, d.client, takeover.KindAllow, body)
 	return err == nil, err
+}
+
+// unlessSent removes an accepted offer if the yes has failed, so that a later, plain yes allows only its call.
+func (d *dialogue) unlessSent(ctx context.Context, offer takeover.Standing, failed error) error {
+	if failed == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.Timeout)
+	defer cancel()
+	if _, _, err := client.Do(ctx, d.client, takeover.KindRevoke, takeover.StandingBody{Gate: offer.Gate, Subject: offer.Subject}); err != nil {
+		fmt.Fprintln(d.Out, "Your choice to allow calls like this may be recorded. If you approve this call, check `deliberd standing list`.")
+	}
+	return failed
 }

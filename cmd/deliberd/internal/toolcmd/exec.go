@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/protect"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -74,7 +75,7 @@ cannot be run or found, and 125 for any other error.`,
 }
 
 func (e *execution) run(cmd *cobra.Command, words []string) (code int, _ error) {
-	call, err := e.call(cmd, words)
+	dir, context, err := e.prepare(cmd, words)
 	if err != nil {
 		return exitFailed, err
 	}
@@ -84,7 +85,12 @@ func (e *execution) run(cmd *cobra.Command, words []string) (code int, _ error) 
 	} else if err != nil {
 		return exitCannotRun, cli.Usage("cannot run %s: %v", words[0], cli.RootCause(err))
 	}
-	call.Arguments["program"], _ = filepath.Abs(program) // the directory is known
+	folder, name := filepath.Split(program) // a link keeps its name, by which programs such as a virtual environment's python find their files
+	program = filepath.Join(protect.Resolve(dir, folder)[0], name)
+	call := agentcall.OfCommand(program, words, dir)
+	if len(context) > 0 {
+		call.Arguments["context"] = context
+	}
 	var last string
 	var failed error
 	waiting := func(message string) {
@@ -119,35 +125,34 @@ func (e *execution) run(cmd *cobra.Command, words []string) (code int, _ error) 
 	return exitFailed, err
 }
 
-func (e *execution) call(cmd *cobra.Command, words []string) (call agentcall.Call, _ error) {
+// prepare loads the settings, and returns the directory without links.
+func (e *execution) prepare(cmd *cobra.Command, words []string) (dir string, context map[string]string, _ error) {
 	if len(words) == 0 || cmd.ArgsLenAtDash() != 0 {
-		return call, &cli.UsageError{Message: "deliberd exec needs one command", Fix: "end the line with -- and the command"}
+		return "", nil, &cli.UsageError{Message: "deliberd exec needs one command", Fix: "end the line with -- and the command"}
 	}
 	dir, err := os.Getwd()
 	if err := cmp.Or(err, e.loadGuard(cmd, &e.o)); err != nil {
-		return call, err
+		return "", nil, err
 	}
+	dir = protect.Resolve("", dir)[0]
 	if !utf8.ValidString(strings.Join(slices.Concat(words, e.context, []string{dir}), " ")) {
-		return call, machine.Refuse(machine.CodeMalformed, "rename the file or pass the text in another way", "the command is not UTF-8, so approvers could not see it exactly")
+		return "", nil, machine.Refuse(machine.CodeMalformed, "rename the file or pass the text in another way", "the command is not UTF-8, so approvers could not see it exactly")
 	}
-	context := map[string]string{}
+	context = map[string]string{}
 	for _, pair := range e.context {
 		name, text, ok := strings.Cut(pair, "=")
 		if _, twice := context[name]; !ok || name == "" || twice {
-			return call, cli.Usage("--context %q is not NAME=TEXT with a name of its own", pair)
+			return "", nil, cli.Usage("--context %q is not NAME=TEXT with a name of its own", pair)
 		}
 		context[name] = text
 	}
-	if call = agentcall.OfCommand(words, dir); len(context) > 0 {
-		call.Arguments["context"] = context
-	}
-	return call, nil
+	return dir, context, nil
 }
 
 // start runs the command and passes signals on. A terminal sends its interrupt to the command itself.
 func (e *execution) start(child *exec.Cmd) (code int, _ error) {
 	signals, ended := make(chan os.Signal, 4), make(chan error, 1)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	signal.Notify(signals, slices.DeleteFunc([]os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}, signal.Ignored)...) // as under nohup
 	defer signal.Stop(signals)
 	if err := child.Start(); err != nil {
 		return exitCannotRun, cli.Usage("cannot run %s: %v", child.Args[0], cli.RootCause(err))

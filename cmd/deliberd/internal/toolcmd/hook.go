@@ -125,11 +125,6 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	if _, err := agent.SetHook(clientconfig.Hook{"deliberd"}); err != nil { // first, so that broken settings leave nothing behind
 		return err
 	}
-	unlock, err := s.begin(cmd)
-	if err != nil {
-		return err
-	}
-	defer unlock()
 	var out HookSetup
 	if s.o.Policy == "" {
 		if s.o.Policy, err = s.hookPolicyPath(s.local); err != nil {
@@ -143,6 +138,11 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	if err != nil {
 		return err
 	}
+	unlock, err := s.begin(cmd)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	if out.Console, err = s.enrol(cmd, p); err != nil {
 		return err
 	}
@@ -196,6 +196,7 @@ func (a *app) hookUninstall() *cobra.Command {
 	return &cobra.Command{
 		Use:     "uninstall AGENT",
 		Short:   "Remove the hook from an agent's settings; the policy, the node and its data stay",
+		Long:    "Remove the hook from an agent's settings. The policy, the node and its data stay;\n`deliberd gate stop` stops a local node.",
 		Example: "  deliberd hook uninstall codex",
 		Args:    cli.Args("AGENT"),
 		RunE: func(_ *cobra.Command, given []string) error {

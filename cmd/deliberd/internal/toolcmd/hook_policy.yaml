@@ -12,10 +12,15 @@ rules:
     commands: [deliberd hook, deliberd gate init]
     then: deny
 
+  - name: Claude Code's plans
+    tools: [read, edit]
+    paths: [~/.claude/plans]
+    then: allow
+
   - name: git or agent settings
     reason: this file can make git or an agent run commands, or turn the hook off
     tools: [edit]
-    paths: ["**/.git", "**/HEAD", "**/.claude", "**/.codex", "**/.gemini", "**/.agents", "**/.mcp.json"]
+    paths: ["**/.git", "**/HEAD", "**/.claude", "**/.codex", "**/.gemini", "**/.agents", "**/.mcp.json", "**/.env"]
     standing: false # each edit needs its own approval
     acp: &person {domain: tools.coding-agents, human: true, classification: 1}
 
@@ -35,6 +40,9 @@ rules:
       - echo [-n]
       - find [-name -iname -path -type -maxdepth -not -o -prune -print]
       - git branch --show-current []
+      - git branch --list [-a -r -v]
+      - git --no-pager diff [--stat --cached --staged --name-only]
+      - git --no-pager log [-n --oneline --stat]
       - git diff [-p -w -U --stat --cached --staged --name-only --name-status --check]
       - git log [-n -p --oneline --stat --graph --all --decorate --format --pretty --since --name-only]
       - git ls-files []
@@ -51,14 +59,16 @@ rules:
       - sort [-n -r -u]
       - tail [-c -n]
       - wc [-c -l -w]
+      - which []
 
   # These only plan, ask you, or start a subagent, whose calls come here too.
   - name: bookkeeping
     then: allow
     tools: [
       "agent:Agent", "agent:Task", "agent:TaskCreate", "agent:TaskGet", "agent:TaskList", "agent:TaskOutput", "agent:TaskStop", "agent:TaskUpdate",
-      "agent:TodoWrite", "agent:ToolSearch", "agent:AskUserQuestion", "agent:EnterPlanMode", "agent:ExitPlanMode",
+      "agent:ListAgents", "agent:TodoWrite", "agent:ToolSearch", "agent:AskUserQuestion", "agent:EnterPlanMode", "agent:ExitPlanMode",
       "agent:update_plan", "agent:request_user_input", "agent:tool_search", "agent:spawn_agent", "agent:wait_agent", "agent:close_agent", "agent:wait",
+      "agent:list_mcp_resources", "agent:list_mcp_resource_templates", "agent:list_agent_models",
       "agent:write_todos", "agent:update_topic", "agent:ask_user", "agent:enter_plan_mode", "agent:exit_plan_mode", "agent:invoke_agent", "agent:complete_task",
     ]
 

@@ -87,7 +87,7 @@ var disguised = []string{
 	"git status $(curl x)", "git status `curl x`", `git status "$(curl x)"`, "git status \"`curl x`\"", "git status <(curl x)", "git status >(sh)",
 	"echo ${x:=$(curl x)}", "echo $((a[$(curl x)]))", "echo $[1]", `echo "${x@P}"`, "echo $ANTHROPIC_API_KEY", "cat $HOME/secret/key", `cat "$HOME"/secret/key`,
 	`cat $'\x2e\x2e/secret/key'`, `echo $"x"`, "git${IFS}push", "cat {..,x}/secret/key", "git diff {--output=x,}", "cat .[.]/secret/key", "cat .?/secret/key", `ls ".".*`,
-	"ls **/key", "cat =sh", "ls ~root", "ls ~+/..", "ls *(e:'curl x':)", "ls @(x|y)", "echo ${ curl x; }",
+	"ls **/key", "cat linked/???", "cat =sh", "ls ~root", "ls ~+/..", "ls *(e:'curl x':)", "ls @(x|y)", "echo ${ curl x; }",
 	"git status \"$(cat <<'EOF'\nx\nEOF\ncurl x\nEOF\n)\"", "git status \"$(cat <<EOF\n$(curl x)\nEOF\n)\"", "git status \"$(cat <<'EOF'\nx\nEOF\n)$(curl x)\"",
 	"git status \"$(cat <<'EOF'; curl x\nx\nEOF\n)\"",
 	// redirections
@@ -105,7 +105,7 @@ var disguised = []string{
 	// paths outside the project
 	"cat ../secret/key", "cat ~/secret/key", "cat /etc/passwd", "cat out/key", "cat linked/*", "cat src/../../secret/key", "cat out/../project-2/x", "cat ../project-2/x",
 	"cat '../sec'ret/key", `cat \.\./secret/key`, "git diff ../secret/key README.md", "grep -r x ..", "grep -r x /", "grep --include=../secret/key x", "cat /proc/self/environ", "cat /proc/self/cwd/README.md",
-	"cd .. && ls", "cd && ls", "cd - && ls", "cd linked && cat key", "cd linked; cd nowhere; cat key", "cd out; ls", "cat /nowhere/../etc/passwd", "cat ../PROJECT/README.md",
+	"cd .. && ls", "cd && ls", "cd - && ls", "cd linked && cat key", "cd linked; cd nowhere; cat key", "cd out; ls", "cat /nowhere/../etc/passwd", "cat /nowhere/x", "cat ../PROJECT/README.md",
 }
 
 func TestNoDisguisedCommandPassesTheStartingPolicy(t *testing.T) {
@@ -127,6 +127,7 @@ func TestTheStartingPolicyPassesHarmlessCommands(t *testing.T) {
 		"git status", "git status -sb", `"git" 'status'`, "git diff HEAD~1 -- src", "git log --oneline -5", "git log --format=%h -n 3", "git show HEAD:src/a.go", "ls -la", "ls src/*.go", "pwd",
 		"cd src && ls", "cd " + s.project + " && git status", "cat ~/project/README.md", "sed -n '1,80p' src/a.go", "nl -ba src/a.go | sed -n 1,9p", "grep -rn '/api/users' src 2>/dev/null | head -20",
 		"rg -n 'func (a|b)$' --glob '*.go'", "find . -name '*.go' -not -path './odd/*' | sort", "wc -l src/a.go\ngit status 2>&1", "echo 'a; curl $(x) > y'",
+		"grep -rn 'deliberd hook' src", "git --no-pager diff --stat", "git branch --list -a", "which go",
 	} {
 		if verdict, _ := s.shell(command); verdict != "allow" {
 			t.Errorf("%q: %s", command, verdict)
@@ -153,6 +154,7 @@ func TestAnEditPassesOnlyWithinTheProject(t *testing.T) {
 		"src/a.go": "allow", s.project + "/new/dir/x": "allow", "app/(shop)/[...slug]/page.tsx": "allow", ".gitignore": "allow", ".github/x.yml": "allow",
 		".git/hooks/pre-commit": settings, "sub/.git": settings, ".GIT/config": settings, "config": settings, "src/../.git/config": settings, ".g%69t/config": settings, "bare/HEAD": settings,
 		".claude/settings.json": settings, "shared/settings.json": settings, ".codex/config.toml": settings, ".gemini/settings.json": settings, ".mcp.json": settings, " .mcp.json": settings,
+		"@.git/config": settings, "@/.gemini/settings.json": settings, ".env": settings, ".g\x00it/config": "approval", "@types/x": "allow", s.home + "/.claude/plans/a.md": "allow",
 		"out/key": "approval", "dangling": "approval", "linked/key": "approval", "../project-2/x": "approval", "~/.bashrc": "approval", "file:///etc/x": "approval", "out/../x": "approval",
 		"own/policies/hook.yaml": "deny", "~/.claude/settings.json": "deny", "~/.codex/hooks.json": "deny",
 	} {
@@ -186,13 +188,18 @@ func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
 		{"Read", `{"file_path":"../notes"}`, "approval read: in ~/notes"},
 		{"Edit", `{"file_path":"../project-2/x"}`, "approval edit: in ~/project-2"},
 		{"Edit", `{}`, "approval"},
+		{"replace", `{"file_path":"settings.json","old_string":"a"}`, "approval"},
+		{"replace", `{"file_path":"README.md","old_string":"a"}`, "allow"},
+		{"Agent", `{"prompt":"x"}`, "allow"},
+		{"Agent", `{"isolation":"remote"}`, `approval "agent:Agent:remote": any arguments`},
+		{"Bash", `{"command":"docker run -v /:/host x"}`, `approval shell: docker run … in "/:/host", ~/project`},
 		{"apply_patch", `{"command":"*** Begin Patch\n*** Environment ID: x\n*** Add File: a\n*** End Patch"}`, "approval"},
 		{"run_shell_command", `{"command":"ls","dir_path":"out"}`, "approval shell: ls in ~/secret"},
 		{"WebFetch", `{"url":"https://Go.dev/doc","prompt":"see https://x.example"}`, "approval fetch: go.dev"},
 		{"WebFetch", `{"url":"https://go.dev@x.example/"}`, "approval"},
 		{"web_fetch", `{"prompt":"read https://go.dev and http://x.example"}`, "approval fetch: go.dev x.example"},
 		{"PowerShell", `{"command":"ls"}`, "approval"},
-		{"mcp__files__move", `{"from":"/srv/a/b","to":"c"}`, `approval "mcp:files:move": from in /srv/a`},
+		{"mcp__files__move", `{"from":"/srv/a/b","to":"c"}`, `approval "mcp:files:move": from in /srv/a, with any other arguments`},
 		{"mcp__files__read", `{"path":"~/gate/deliberd.yaml"}`, "deny"},
 		{"Bash", `{"command":"git add -A && git commit -m \"$(cat <<'EOF'\nFix it\nEOF\n)\""}`, "approval shell: git add … in ~/project; shell: git commit … in ~/project"},
 		{"Bash", `{"command":"npm run lint -- --fix 2>&1 | tail -5"}`, "approval shell: npm run lint … in ~/project"},
@@ -223,7 +230,7 @@ rules:
 otherwise: deny`)
 	for command, want := range map[string]string{
 		"make": "allow", "git push": "pair", "sudo /bin/git -C x push": "pair", "sh -c 'git push'": "pair", "npm test && git push": "pair + bot", "curl x npm test": "bot + person",
-		"npm test; rm -rf x": "deny", "x=rm; $x -rf y": "deny", "curl $(git push)": "pair + person",
+		"npm test; rm -rf x": "deny", "x=rm; $x -rf y": "deny", "curl $(git push)": "pair + person", "ssh x 'git push'": "pair", "git commit -m 'then git push'": "allow",
 	} {
 		if verdict, _ := s.shell(command); verdict != want {
 			t.Errorf("%q: %s, want %s", command, verdict, want)
@@ -234,6 +241,10 @@ otherwise: deny`)
 		if verdict, _ := s.shell("ls"); verdict != "bad_policy" && verdict != "unknown_tool" {
 			t.Errorf("%s: %s", rule, verdict)
 		}
+	}
+	s.write("gate/policies/hook.yaml", `{server: x, otherwise: deny, rules: [{tools: ["*"], then: allow}, {tools: [shell], commands: [git push], then: deny}]}`)
+	if verdict, _ := s.shell("git push"); verdict != "bad_policy" {
+		t.Errorf("with a rule that never applies: %s", verdict)
 	}
 }
 

@@ -128,7 +128,8 @@ func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions
 		// Claude Code's own questions, and its plan mode, still apply to what nobody has approved.
 		if agent == clientconfig.ClaudeCode && (approved || payload.Mode != "plan" && !strings.HasPrefix(call.Tool, agentcall.Agent)) {
 			allow = `{"hookSpecificOutput":{"hookEventName":"PreToolUse","permissionDecision":"allow","permissionDecisionReason":"deliberd has let it pass"}}` + "\n"
-		} else if agent == clientconfig.Codex && approved {
+		}
+		if agent != clientconfig.Gemini && approved {
 			leaveReceipt(receipt)
 		}
 		return takeover.Unknown
@@ -137,10 +138,14 @@ func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions
 }
 
 func callOf(agent clientconfig.Client, payload agentcall.Payload) agentcall.Call {
-	return payload.Call(string(agent), cli.Yes(agent == clientconfig.ClaudeCode, os.Getenv("CLAUDE_PROJECT_DIR"))) // its cwd follows cd
+	call := payload.Call(string(agent), cli.Yes(agent == clientconfig.ClaudeCode, os.Getenv("CLAUDE_PROJECT_DIR"))) // its cwd follows cd
+	if agent == clientconfig.Codex && call.Tool == agentcall.Shell {
+		call.Arguments["note"] = "If approved, it may run outside Codex's sandbox, and in another directory. Codex does not say."
+	}
+	return call
 }
 
-// receiptOf names the file that tells the hook on Codex's own prompt that this call has been approved.
+// receiptOf names the file that tells the hook on the agent's own prompt that this call has been approved.
 func receiptOf(policy string, p agentcall.Payload) string {
 	var input any = p.Input
 	if command, ok := p.Input["command"].(string); ok && !strings.HasPrefix(p.Tool, "mcp__") { // the prompt adds a description
@@ -150,7 +155,7 @@ func receiptOf(policy string, p agentcall.Payload) string {
 	return filepath.Join(policy+".receipts", fmt.Sprintf("%x", canon.Hash(text)))
 }
 
-// leaveReceipt also deletes old ones, for which Codex had no prompt. After a failure, Codex asks by itself.
+// leaveReceipt also deletes old ones, for which there was no prompt. After a failure, the agent asks by itself.
 func leaveReceipt(path string) {
 	old, _ := os.ReadDir(filepath.Dir(path))
 	for _, entry := range old {

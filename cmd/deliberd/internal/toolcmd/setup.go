@@ -129,7 +129,7 @@ func (s *setup) finish(cmd *cobra.Command, program string) error {
 	if strings.Contains(program, "go-build") {
 		s.Warn("this program is a temporary file of `go run`; install it, and run the command again")
 	}
-	if err := s.protectKeys(); err != nil {
+	if err := s.protectKeys(cmd); err != nil {
 		return err
 	}
 	_ = s.checkKeys(cmd, s.o) // it only warns

@@ -54,6 +54,8 @@ func (s *setup) planKeys(cmd *cobra.Command) (err error) {
 	case s.reset:
 	case now == keptInBrowser && asked && s.keep != now:
 		return &cli.UsageError{Message: "the local node's keys are only in a browser", Fix: "leave out --approver-key, or start a new cluster with --reset"}
+	case now == keptEncrypted && asked && s.keep != now:
+		return &cli.UsageError{Message: "the local node's keys are under a passphrase", Fix: "leave out --approver-key, decrypt a key with `deliberd agent passphrase NAME --remove`, or start a new cluster with --reset"}
 	case now == keptInFile && !asked && s.keep != now:
 		return &cli.UsageError{
 			Message: "the local node has keys in " + s.Cfg.Keys + " with which an agent can approve its own calls",
@@ -70,10 +72,17 @@ func (s *setup) planKeys(cmd *cobra.Command) (err error) {
 
 // protectKeys deletes or encrypts the local node's operator keys and the person's key. Once that is
 // done, and on another cluster, it touches only a key that this run has created.
-func (s *setup) protectKeys() (err error) {
+func (s *setup) protectKeys(cmd *cobra.Command) (err error) {
 	paths := s.created
-	if operator := s.IdentityPath(cli.LocalOperator); s.operatorKey() == keptInFile {
+	if operator := s.IdentityPath(cli.LocalOperator); s.operatorKey() == keptInFile && s.keep != keptInFile {
 		paths = []string{s.IdentityPath(s.person), cli.SparePath(operator), operator} // the last tells the next run that this one has finished
+		others, err := s.exposedKeys(cmd, s.o)
+		if others = slices.DeleteFunc(others, func(path string) bool { return slices.Contains(paths, path) }); err != nil {
+			return err
+		} else if len(others) > 0 && s.keep == keptInBrowser {
+			return &cli.UsageError{Message: "an agent could still approve its own calls with " + strings.Join(others, ", "), Fix: "move that out of this account and run the command again, or use --approver-key passphrase"}
+		}
+		paths = append(others, paths...)
 	}
 	for _, path := range paths {
 		if _, unread := client.ReadIdentity(path); unread == nil && s.keep == keptInBrowser {
@@ -100,13 +109,20 @@ func (s *setup) moveAside(ctx context.Context) error {
 	return err
 }
 
-// checkKeys fails if the cluster does not take the requester's key. It warns of the unencrypted keys
-// of people and operators that lie beside that key, or in the keys directory.
+// checkKeys fails if the cluster does not take the requester's key, and warns of exposed keys.
 func (a *app) checkKeys(cmd *cobra.Command, o *GateOptions) error {
+	exposed, err := a.exposedKeys(cmd, o)
+	if exposed != nil {
+		a.Warn("an agent with a shell can approve its own calls with " + strings.Join(exposed, ", ") + "; for a local node, run the setup with --approver-key browser or passphrase, and otherwise `deliberd agent passphrase FILE`")
+	}
+	return err
+}
+
+// exposedKeys lists the unencrypted keys of people and operators that lie beside the requester's key, or in the keys directory.
+func (a *app) exposedKeys(cmd *cobra.Command, o *GateOptions) (exposed []string, err error) {
 	a.Cfg.As = cmp.Or(o.key, a.Cfg.As)
-	return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+	err = a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 		e := electorate{ctx: ctx, client: c}
-		var exposed []string
 		for _, dir := range slices.Compact([]string{filepath.Dir(a.IdentityPath(a.Cfg.As)), a.Cfg.Keys}) {
 			files, _ := os.ReadDir(dir) // there may be none
 			for _, file := range files {
@@ -121,11 +137,9 @@ func (a *app) checkKeys(cmd *cobra.Command, o *GateOptions) error {
 				}
 			}
 		}
-		if exposed != nil {
-			a.Warn("an agent with a shell can approve its own calls with " + strings.Join(exposed, ", ") + "; for a local node, run the setup with --approver-key browser or passphrase, and otherwise `deliberd agent passphrase FILE`")
-		}
 		return e.err
 	})
+	return exposed, err
 }
 
 // printApproving says where the person approves calls.

@@ -40,10 +40,11 @@ function commandOf({ tool, arguments: args }: { tool: string; arguments?: Record
   return tool === "shell" && typeof args?.command === "string" && !isSecret(args.command) ? args.command : undefined;
 }
 
-/** The arguments of a call in one line, a command first. */
+/** The arguments of a call in one line, a command or the names of files first. */
 export function summarizeCall(call: { tool: string; arguments?: Record<string, unknown> }): string {
   const [command, args = {}] = [commandOf(call), call.arguments];
-  if (command === undefined) return summarize(args);
+  const files = /^(read|edit)$/.test(call.tool) && Array.isArray(args.paths) ? args.paths.map((path) => brief(path).split("/").pop()).join(", ") : "";
+  if (command === undefined) return shorten([files, summarize(args)].filter(Boolean).join(" · "), 200);
   return shorten([command.trim().replaceAll("\n", " ↵ "), summarize(without(args, "command"))].filter(Boolean).join(" · "), 200);
 }
 

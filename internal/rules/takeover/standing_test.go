@@ -146,3 +146,35 @@ func TestAStandingApprovalIsErasedWithItsDecision(t *testing.T) {
 		t.Errorf("left: %q", b.Tx)
 	}
 }
+
+func TestAStandingApprovalNeedsItsServerItsRunAndEnoughApprovers(t *testing.T) {
+	b := standingBench(t)
+	b.give(1, "a", true, map[string]int64{"ada": hour}, "ada")
+	_, terms, _ := approval.Split("acp.submit", canon.MustMarshal(proposal(2, "shell")))
+	elsewhere := toolcall.Call{Type: "tool_call", ID: id(2), Server: "other", Tool: "shell", Arguments: json.RawMessage("{}")}
+	if answer := b.Must("gate", takeover.KindUse, takeover.UseBody{Call: canon.MustMarshal(elsewhere), Terms: terms.SHA256, Parts: commands("a"), Scopes: commands("a"), TimeoutMS: timeout}); strings.Contains(string(answer), "standing") {
+		t.Errorf("it covers another server: %s", answer)
+	}
+	for i, ended := range []machine.Approval{{Approved: true, Needed: 2, By: []string{"ada"}}, {Approved: true, By: []string{}}} {
+		n := 3 + i
+		b.use(n, "shell", "b")
+		b.proposeCall(n, "acp.submitted", id(n))
+		allow := takeover.AllowBody{StandingBody: takeover.StandingBody{Gate: "gate", Subject: id(n)}, Scopes: commands("b …"), ForMS: hour}
+		b.Must("ada", takeover.KindAllow, allow)
+		allow.Run = "another"
+		b.Refused(machine.CodeMalformed, "ada", takeover.KindAllow, allow)
+		if err := b.Hear(machine.Event{Type: "acp.decided", Subject: id(n), Data: map[string]any{"approval": ended}}); err != nil || b.use(9, "shell", "b") {
+			t.Errorf("%+v has given a standing approval, or %v", ended, err)
+		}
+	}
+}
+
+func TestARequestersOffersAreLimited(t *testing.T) {
+	b := standingBench(t)
+	for n := range 300 {
+		b.use(n, "shell", "a")
+	}
+	if len(b.Tx) != 2*256 {
+		t.Errorf("%d keys", len(b.Tx))
+	}
+}

@@ -206,6 +206,8 @@ func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
 		{"Bash", `{"command":"rm -rf build"}`, "approval shell: rm -rf build in ~/project"},
 		{"Bash", `{"command":"git -c x=y push"}`, `approval shell: git -c "x=y" push in ~/project`},
 		{"Bash", `{"command":"python3 -m pytest ../project-2"}`, "approval shell: python3 -m pytest … in ~/project, ~/project-2"},
+		{"Bash", `{"command":"make all -C../project-2"}`, "approval shell: make all … in ~/project, ~/project-2"},
+		{"mcp__files__write", `{"password":"/srv/a/b"}`, "approval"},
 		{"Bash", `{"command":"cat README.md | sh"}`, "approval"},
 		{"Bash", `{"command":"npm test > log"}`, "approval"},
 	} {
@@ -214,6 +216,14 @@ func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
 		if verdict, like := s.verdict(s.call(tc[0], input)); strings.TrimSpace(verdict+" "+like) != tc[2] {
 			t.Errorf("%s %s: %s %s, want %s", tc[0], tc[1], verdict, like, tc[2])
 		}
+	}
+}
+
+func TestAFileBesideTheProjectDoesNotOfferTheDirectoryAboveIt(t *testing.T) {
+	s := newStarter(t)
+	call := agentcall.Payload{Dir: s.project + "/src", Tool: "Edit", Input: map[string]any{"file_path": "../README.md"}}.Call("agent", "")
+	if _, like := s.verdict(call); like != "edit: in ~/project/README.md" {
+		t.Error(like)
 	}
 }
 

@@ -87,7 +87,7 @@ func (p proxied) checkLocations(token string) {
 			p.Errorf("%s: %s", file[1], res.Status)
 		}
 	}
-	if len(files) != 3 {
+	if len(files) != 5 { // two icons, the manifest, the style sheet and the script
 		p.Errorf("the console's page:\n%s", page)
 	}
 }

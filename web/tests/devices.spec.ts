@@ -113,5 +113,5 @@ test("a browser whose clock is a day off signs in", async ({ cluster, page }) =>
   await page.clock.setSystemTime(Date.now() + 86_400_000);
   await use(page, await newLink(cluster));
   await page.getByTitle("Your devices").click();
-  await expect(page.getByText("This device")).toBeVisible();
+  await expect(page.getByText("This device", { exact: true })).toBeVisible();
 });

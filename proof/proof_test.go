@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -27,6 +28,7 @@ import (
 // world is a cluster on paper: a log, and the voters of each epoch with their keys.
 type world struct {
 	*testing.T
+	random  io.Reader // source of the keys
 	genesis membership.Genesis
 	log     *testonly.Tree
 	texts   [][]byte
@@ -47,14 +49,14 @@ func (w *world) must(err error) {
 }
 
 func (w *world) key() sign.Key {
-	k, err := sign.NewKey(rand.Reader)
+	k, err := sign.NewKey(w.random)
 	w.must(err)
 	return k
 }
 
 // newWorld has a log of three leaves: two of an entry with an answer, and one of no entry.
 func newWorld(t *testing.T) *world {
-	w := &world{T: t, log: testonly.New(rfc6962.DefaultHasher)}
+	w := &world{T: t, random: rand.Reader, log: testonly.New(rfc6962.DefaultHasher)}
 	operator := w.key()
 	voters, keys := w.voters(4)
 	w.genesis = membership.Genesis{V: membership.GenesisVersion, Name: "paper", CreatedAt: "2026-01-01T00:00:00.000Z", Nonce: "AAAAAAAAAAAAAAAAAAAAAA", Params: membership.DefaultParameters(),

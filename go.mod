@@ -2,7 +2,10 @@ module github.com/deliberd/deliberd
 
 go 1.26.0
 
-ignore ./web
+ignore (
+	./sdk
+	./web
+)
 
 require (
 	cel.dev/cel-go v0.33.4

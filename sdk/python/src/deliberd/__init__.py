@@ -1,0 +1,34 @@
+"""Ask a deliberd cluster for approvals, take part in its decisions, and verify its proofs."""
+
+from ._approval import Decision, Objection, Rule
+from ._canonical import canonical
+from ._client import AsyncClient, Client
+from ._errors import DeliberdError, InputError, NotApprovedError, PendingError, ProofError, RefusedError, UnavailableError
+from ._events import Event
+from ._identity import Identity
+from ._inbox import AsyncRequest, Request
+from ._proof import Verified, Verifier
+from ._session import Answer
+
+__all__ = [
+    "Answer",
+    "AsyncClient",
+    "AsyncRequest",
+    "Client",
+    "Decision",
+    "DeliberdError",
+    "Event",
+    "Identity",
+    "InputError",
+    "NotApprovedError",
+    "Objection",
+    "PendingError",
+    "ProofError",
+    "RefusedError",
+    "Request",
+    "Rule",
+    "UnavailableError",
+    "Verified",
+    "Verifier",
+    "canonical",
+]

@@ -1,0 +1,277 @@
+"""Asks for the approval of one tool call, by the gate's rules. See docs/connect/approvals.md."""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+import time
+from collections.abc import Callable, Sequence
+from contextlib import aclosing, suppress
+from dataclasses import dataclass, field, replace
+from typing import Any, Literal
+
+from ._canonical import canonical, hash_of, sha256
+from ._errors import (
+    ASK_ANOTHER,
+    DeliberdError,
+    InputError,
+    NotApprovedError,
+    PendingError,
+    ProofError,
+    RefusedError,
+    UnavailableError,
+    reading,
+)
+from ._events import follow, log
+from ._identity import ulid
+from ._proof import Json, Verified
+from ._session import Session
+from ._typing import NotRequired, TypedDict
+
+PROOF_TIME = 15  # seconds beyond a request's timeout, to prove what was decided at its end
+WEEK = 7 * 24 * 3600
+
+Result = Literal["ran", "failed", "unknown", "not_run"]
+
+
+class Rule(TypedDict):
+    """Who decides on a call."""
+
+    approvers: Sequence[str]
+    approvals: NotRequired[int]
+    """The yes votes that the call needs; more than half of the approvers by default."""
+    vetoers: NotRequired[Sequence[str]]
+    timeout: NotRequired[float]
+    """Seconds within which the call must be decided, and may be continued: an hour by default, 7 days at most."""
+    reason: NotRequired[str]
+    """Tells the approvers why they are asked."""
+    server: NotRequired[str]
+    """Names the program to the approvers; the identity's id by default."""
+    standing: NotRequired[bool]
+    """Whether the approvers may also allow calls like this one; true by default."""
+
+
+@dataclass(frozen=True)
+class Objection:
+    by: str
+    kind: str
+    """no, abstain or veto."""
+    reason: str
+
+
+@dataclass(frozen=True)
+class Decision:
+    """A verified decision. It is true if the call is approved, and then permits one run."""
+
+    approved: bool
+    outcome: str
+    """approved, rejected, vetoed or timed-out; standing if a standing approval has covered the call."""
+    subject: str
+    """The Agora round."""
+    call: dict[str, Any]
+    """The call as the approvers saw it, with `server`, `tool` and `arguments`."""
+    approved_by: list[str]
+    objections: list[Objection]
+    proof: dict[str, Any] = field(repr=False)
+
+    def __bool__(self) -> bool:
+        return self.approved
+
+    def require(self) -> Decision:
+        """Raises NotApprovedError unless the call is approved."""
+        if self.approved:
+            return self
+        objections = "".join(
+            f"; {o.by}: {o.kind}" + (f", {json.dumps(o.reason, ensure_ascii=False)}" if o.reason else "") for o in self.objections
+        )
+        fix = "do not repeat this call or work around it; meet the objections" if objections else "call again when the approvers can answer"
+        error = NotApprovedError("not_approved", f"the call of {self.call['tool']} was not approved: {self.outcome}{objections}", fix)
+        error.decision = self
+        raise error
+
+
+def terms_of(rule: Rule, requester: str) -> dict[str, Any]:
+    """The body of agora.propose without the call. Raises InputError for a rule that no call could meet."""
+
+    def invalid(message: str) -> InputError:
+        return InputError("bad_rule", message, 'give a rule such as approvers=["ada", "ben"], approvals=2')
+
+    if unknown := rule.keys() - Rule.__annotations__.keys():
+        raise invalid(f"a rule has no option {min(unknown)}")
+    names = rule.get("approvers", ()), rule.get("vetoers", ())
+    if not all(isinstance(listed, list | tuple | set) and all(isinstance(name, str) for name in listed) for listed in names):
+        raise invalid("approvers and vetoers are lists of ids")
+    voters, vetoers = (sorted(set(listed)) for listed in names)
+    approvals, timeout = rule.get("approvals", len(voters) // 2 + 1), rule.get("timeout", 3600)
+    if requester in voters:
+        raise invalid(f"{requester} is this program's identity, and cannot approve its own calls")
+    if type(approvals) is not int or not 1 <= approvals <= len(voters):
+        raise invalid(f"{len(voters)} approvers cannot give {approvals!r} approvals")
+    if not isinstance(timeout, int | float) or not 1 <= timeout <= WEEK or not isinstance(rule.get("standing", True), bool):
+        raise invalid("timeout is 1 second to 7 days, and standing is true or false")
+    return {"voters": voters, "approvals": approvals, "timeoutMs": round(timeout * 1000)} | ({"vetoers": vetoers} if vetoers else {})
+
+
+def scope_of(arguments: Json) -> dict[str, Any] | None:
+    """The calls that are like this one: the same tool, with the same absolute paths or paths below them. None: there is no offer."""
+    words, paths = [], set()
+    for name, value in arguments.items():
+        items = value if isinstance(value, list) else [value]
+        if found := [item for item in items if isinstance(item, str) and re.match(r"[/\\]|[A-Za-z]:[/\\]", item)]:
+            words.append(name)
+            paths.update(found)
+            if len(found) < len(items):
+                return None
+    if len(paths) > 16 or any(re.search(r"[\\\n*]|/\.{0,2}(/|$)", path) for path in paths):
+        return None
+    return {"named": True} | ({"words": words, "paths": sorted(paths)} if words else {})
+
+
+class Attempt:
+    """One attempt at a call. Nodes only say where to look: all that it returns is proven."""
+
+    def __init__(self, session: Session, tool: str, arguments: Json, rule: Rule, call_id: str | None) -> None:
+        self.session, self.me, self.id = session, session.identity.id, ulid()
+        self.terms, self.standing = terms_of(rule, self.me), rule.get("standing", True)
+        call = {"type": "tool_call", "server": rule.get("server", self.me), "tool": tool, "arguments": arguments}
+        call |= {"reason": rule["reason"]} if rule.get("reason") else {}
+        self.call = json.loads(canonical(call))  # a copy, which the caller cannot change while it waits
+        if not isinstance(self.call["arguments"], dict) or not all(
+            isinstance(v, str) and v for k, v in self.call.items() if k != "arguments"
+        ):
+            raise InputError("malformed", "tool, server and reason are strings, and the arguments are a mapping", "correct the call")
+        self.key = hash_of([self.call, self.terms, call_id])
+
+    async def decide(self, wait: float | None) -> Decision:
+        if decision := await self._use_standing():
+            return decision
+        body = {"key": self.key, "attempt": self.id, "timeout_ms": self.terms["timeoutMs"]}
+        held = await self.session.act("gate.hold", body, verify=True)
+        hold, mine = held.result, {"call": held.result["call"], "attempt": self.id}
+        if hold["attempt"] != self.id:
+            raise _taken_over()
+        try:
+            call = await self._propose(hold)
+            left = hold["expires_ms"] - held.stamp_ms if hold.get("subject") else self.terms["timeoutMs"]
+            decision = await self._await(call, left / 1000 + PROOF_TIME, math.inf if wait is None else wait)
+        except BaseException:
+            await _tell(self.session, "gate.release", mine)  # the approvers see that nobody waits
+            raise
+        try:  # only the proven response to this action lets the call run
+            await self.session.act("gate.consume", mine | {"approved": decision.approved}, verify=True)
+        except DeliberdError:
+            if decision.approved:
+                raise
+        return decision
+
+    async def _propose(self, hold: Json) -> dict[str, Any]:
+        """Proposes the call, or checks that an earlier attempt has proposed exactly this."""
+        call: dict[str, Any] = self.call | {"id": hold["call"]}
+        body = self.terms | {"action": call}
+        if not hold.get("subject"):  # attempts that propose at the same time sign the same action
+            await self.session.submit(self.session.identity.sign("agora.propose", body, hold["call"]), verify=True)
+        elif hold["proposal_sha256"] != sha256(b"agora.propose " + canonical(body)).hex():
+            fix = "find out who else has the program's key, and replace it with `deliberd agent rotate`"
+            raise ProofError("unproven", "the request that is held for this call is not the one that it would have opened", fix)
+        return call
+
+    async def _await(self, call: dict[str, Any], limit: float, wait: float) -> Decision:
+        subject, began, faults, looks = f"{self.me}/{call['id']}", time.monotonic(), 0, 0
+        log.info("%s waits for approval as %s", call["tool"], subject)
+        while True:
+            position, looks = self.session.state.position, looks + 1
+            try:
+                with reading("the node's response"):
+                    view = await self.session.query("agora.get", {"roundId": subject})
+                    if view["resolution"]:
+                        return await self._prove(call, subject, view)
+                    holder = (await self.session.query("gate.get", {"gate": self.me, "subject": subject}))["attempt"]
+            except DeliberdError as error:
+                outage = isinstance(error, UnavailableError)
+                faults += not outage
+                if faults > len(self.session.nodes) or time.monotonic() - began > (min(limit, wait) if outage else limit):
+                    raise
+                log.warning("%s cannot be read: %s", subject, error)
+                self.session.leave(position)
+            else:
+                faults, waited = 0, time.monotonic() - began
+                if holder != self.id:
+                    raise _taken_over()
+                if waited >= min(limit, wait):
+                    fix = "answer it in the console or with `deliberd inbox`, then make the same call again"
+                    raise PendingError("undecided", f"the request {subject} waits for approval", fix, {"subject": subject})
+                if looks % 10 == 0:  # a Byzantine node could hide the decision
+                    self.session.leave(position)
+            await self.session.transport.sleep(min(1, 0.02 * looks * looks))
+
+    async def _prove(self, call: dict[str, Any], subject: str, view: Json) -> Decision:
+        end = await self._find("agora.resolved", subject, view["resolution"]["resolvedAt"], lambda _: True)
+        data = (end.event or {})["data"]
+        objections = [await self._objection(subject, view, dissent["agentId"], dissent["kind"]) for dissent in data.get("dissent") or ()]
+        return self._decision(call, end, data["resolution"]["outcome"], objections)
+
+    async def _objection(self, subject: str, view: Json, by: str, kind: str) -> Objection:
+        """The end of a round lists who has objected. Each reason is in an event of its own."""
+        event, cast = ("agora.vetoed", view["vetoes"]) if kind == "veto" else ("agora.voted", view["votes"].values())
+        found = await self._find(event, subject, {vote["agentId"]: vote["castAt"] for vote in cast}[by], lambda data: data["agentId"] == by)
+        return Objection(by, kind, (found.event or {})["data"].get("reason", ""))
+
+    async def _use_standing(self) -> Decision | None:
+        """Returns the decision if a standing approval covers the call. Otherwise the approvers are offered one."""
+        if not self.standing or not (scope := scope_of(self.call["arguments"])):
+            return None
+        call, terms = self.call | {"id": self.id}, sha256(b"agora.propose " + canonical(self.terms)).hex()
+        offer = {"run": self.session.state.run, "parts": [scope], "scopes": [scope], "timeout_ms": self.terms["timeoutMs"]}
+        try:
+            used = await self.session.act("gate.use", offer | {"call": call, "terms_sha256": terms, "hold": self.key}, verify=True)
+        except RefusedError:  # for example, scopes that are too long
+            return None
+        if not used.result.get("standing"):
+            return None
+        subject = used.result["standing"][0]["subject"]
+        with reading("the node's response"):
+            use = await self._find("gate.used", subject, used.stamp_ms, lambda data: data["approval"]["call_sha256"] == hash_of(call))
+            return self._decision(call, use, "standing", [])
+
+    async def _find(self, kind: str, subject: str, since_ms: int, wanted: Callable[[Json], bool]) -> Verified:
+        """Proves the first wanted event of a kind from a cluster time on."""
+        found = await self.session.prove({"type": kind, "subject": subject, "since_ms": since_ms})
+        if wanted((found.event or {})["data"]):
+            return found
+        for _ in self.session.nodes:  # another event has the same timestamp
+            async with aclosing(follow(self.session, (found.event or {})["index"], subject, False, PROOF_TIME / 3)) as events:
+                async for event in events:
+                    if event.type == kind and wanted(event.data):
+                        proven = await self.session.prove({"leaf": event.index})
+                        shown = proven.event or {}
+                        if (shown.get("type"), shown.get("subject")) == (kind, subject) and wanted(shown["data"]):
+                            return proven
+        raise ProofError("unproven", f"no node proves the event {kind} of {subject}", ASK_ANOTHER)
+
+    def _decision(self, call: dict[str, Any], end: Verified, outcome: str, objections: list[Objection]) -> Decision:
+        event = end.event or {}
+        record = event["data"]["approval"]
+        enough = len(set(record["approved_by"]) & set(self.terms["voters"])) >= self.terms["approvals"]
+        if (record["requester"], record["call_sha256"]) != (self.me, hash_of(call)):
+            raise ProofError("other_call", "the proof is about another call", "do not carry out the call")
+        if record["approved"] and not enough:
+            raise ProofError("too_few_approvals", "too few of the rule's approvers have approved", "do not carry out the call")
+        return Decision(record["approved"], outcome, event["subject"], call, record["approved_by"], objections, end.proof)
+
+
+async def report(session: Session, decision: Decision, result: Result) -> None:
+    if decision.outcome != "standing":  # the report is that of the first call
+        await _tell(session, "gate.report", {"subject": decision.subject, "result": result})
+
+
+async def _tell(session: Session, kind: str, body: Json) -> None:
+    """Sends an action that only informs the approvers, without holding up the caller for long."""
+    with suppress(DeliberdError):
+        await Session(replace(session.state, patience=3, verify=False), session.transport).act(kind, body)
+
+
+def _taken_over() -> RefusedError:
+    return RefusedError(
+        "taken_over", "a later, identical call has taken over this request", "use that call's result, or give each call its own call_id"
+    )

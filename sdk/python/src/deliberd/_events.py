@@ -1,0 +1,90 @@
+"""The event stream."""
+
+import json
+import logging
+import math
+import time
+from collections.abc import AsyncGenerator, AsyncIterator
+from contextlib import aclosing
+from dataclasses import dataclass
+from typing import Any
+
+import httpx
+
+from ._errors import DeliberdError, ProofError, UnavailableError, reading
+from ._session import MAX_RESPONSE, OF_ONE_NODE, Session, backoff, read_json, refusal, unreachable
+
+log = logging.getLogger("deliberd")
+
+SILENCE = 35  # seconds without a heartbeat, of which there is one every 15 s
+
+
+@dataclass(frozen=True)
+class Event:
+    """An attested event, as one node reports it. `Client.prove(event.index)` verifies it."""
+
+    index: int
+    type: str
+    subject: str
+    stamp_ms: int
+    data: Any
+
+
+async def follow(
+    session: Session, since: int | None, subject: str | None, mine: bool, limit: float = math.inf
+) -> AsyncGenerator[Event, None]:
+    """Once it has connected, it resumes through any outage, for `limit` seconds."""
+    filters = ({"subject": subject} if subject else {}) | ({"for": "me"} if mine else {})
+    began, failures, connected = time.monotonic(), 0, False
+    while time.monotonic() < began + limit:
+        position = session.state.position
+        try:
+            async with aclosing(_messages(session, filters | ({} if since is None else {"since": str(since)}), limit)) as messages:
+                async for index, event in messages:
+                    failures, connected = 0, True
+                    if since is None or index > since:
+                        since = index
+                        if event:
+                            yield event
+        except DeliberdError as error:
+            failures += 1
+            passing = isinstance(error, UnavailableError | ProofError) or error.code in ("token_expired", *OF_ONE_NODE)
+            if not passing or not connected and time.monotonic() > began + session.state.patience:
+                raise
+            if failures == 2 * len(session.nodes):
+                log.warning("the event stream is interrupted, and will resume: %s", error)
+            session.leave(position)
+            await session.transport.sleep(backoff(failures, len(session.nodes)))
+
+
+async def _messages(session: Session, params: dict[str, str], limit: float) -> AsyncGenerator[tuple[int, Event | None], None]:
+    """Reads one connection. A heartbeat has a position and no event."""
+    node, deadline = session.node, time.monotonic() + limit
+    options = {"params": params, "headers": session.authorization(), "timeout": httpx.Timeout(min(SILENCE, limit), connect=5)}
+    try:
+        async with session.transport.open("GET", f"{node}/events", **options) as (status, body):
+            if status != 200:
+                raise refusal(node, (await read_json(node, status, body, SILENCE)).get("error"))
+            async for fields in _blocks(body, deadline):
+                with reading("an event"):
+                    data = json.loads(fields.get(b"data", b"null"))
+                    if fields.get(b"event") == b"cut":
+                        raise refusal(node, data)
+                    event = data and Event(int(data["index"]), data["type"], data["subject"], data["stamp_ms"], data.get("data"))
+                    index = event.index if event else int(fields.get(b"id", b"-1"))
+                if index >= 0:
+                    yield index, event
+    except httpx.HTTPError as error:
+        raise unreachable(node, error) from error
+    raise UnavailableError("unreachable", f"the event stream of {node} has ended", "connect again")
+
+
+async def _blocks(body: AsyncIterator[bytes], deadline: float) -> AsyncIterator[dict[bytes, bytes]]:
+    """Splits server-sent events as the nodes write them: LF line ends, and one data line a message."""
+    rest = b""
+    async for chunk in body:
+        *blocks, rest = (rest + chunk).split(b"\n\n")
+        for block in blocks:
+            yield {name: value for name, _, value in (line.partition(b": ") for line in block.split(b"\n"))}
+        if len(rest) > MAX_RESPONSE or time.monotonic() > deadline:
+            return

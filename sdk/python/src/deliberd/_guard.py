@@ -1,0 +1,82 @@
+"""The decorator that puts an approval in front of a function."""
+
+from __future__ import annotations
+
+import copy
+import dataclasses
+import datetime
+import enum
+import functools
+import inspect
+from collections.abc import Awaitable, Callable, Collection, Mapping
+from decimal import Decimal
+from pathlib import PurePath
+from typing import Any, TypeVar, cast
+from uuid import UUID
+
+from ._approval import Attempt, Rule, report, terms_of
+from ._errors import InputError
+from ._session import Session
+from ._transport import finish
+
+F = TypeVar("F", bound=Callable[..., Any])
+
+
+def guard(
+    blocking: Session, concurrent: Session, function: F, tool: str | None, ignore: Collection[str], wait: float | None, rule: Rule
+) -> F:
+    terms_of(rule, blocking.identity.id)  # a mistake shows when the function is defined
+    signature = inspect.signature(function)
+    name = tool or getattr(function, "__name__", "")
+    if not name or isinstance(ignore, str) or not set(ignore) <= signature.parameters.keys() or inspect.isasyncgenfunction(function):
+        raise InputError(
+            "bad_rule", f"{function!r} cannot be guarded", "give it a tool name, ignore only its parameters, and use no async generator"
+        )
+    hidden = {*ignore, *({"self", "cls"} & set(list(signature.parameters)[:1]))}
+
+    async def run(session: Session, invoke: Callable[..., Awaitable[Any]], args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+        bound = signature.bind(*args, **kwargs)
+        bound.apply_defaults()
+        shown = {key: value for key, value in bound.arguments.items() if key not in hidden}
+        attempt = Attempt(session, name, as_json(shown), rule, None)
+        bound.arguments.update(copy.deepcopy(shown))  # the function gets what was approved, whatever happens to the originals
+        decision = (await attempt.decide(wait)).require()
+        try:
+            result = await invoke(*bound.args, **bound.kwargs)
+        except Exception:
+            await report(session, decision, "failed")
+            raise
+        await report(session, decision, "ran")
+        return result
+
+    async def call_blocking(*args: Any, **kwargs: Any) -> Any:
+        return function(*args, **kwargs)
+
+    @functools.wraps(function)
+    def guarded(*args: Any, **kwargs: Any) -> Any:
+        return finish(run(blocking, call_blocking, args, kwargs))
+
+    @functools.wraps(function)
+    async def guarded_async(*args: Any, **kwargs: Any) -> Any:
+        return await run(concurrent, function, args, kwargs)
+
+    return cast(F, guarded_async if inspect.iscoroutinefunction(function) else guarded)
+
+
+def as_json(value: Any, depth: int = 0) -> Any:
+    """Converts the types that have one exact JSON form. `canonical` refuses the rest."""
+    if depth > 64:
+        return value
+    if isinstance(value, enum.Enum):
+        return as_json(value.value, depth + 1)
+    if isinstance(value, Decimal | PurePath | UUID):
+        return str(value)
+    if isinstance(value, datetime.date | datetime.time):
+        return value.isoformat()
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        value = {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    elif hasattr(type(value), "model_fields"):  # Pydantic; model_dump would leave out excluded fields
+        value = dict(value)
+    if isinstance(value, Mapping):
+        return {key: as_json(item, depth + 1) for key, item in value.items()}
+    return [as_json(item, depth + 1) for item in value] if isinstance(value, list | tuple) else value

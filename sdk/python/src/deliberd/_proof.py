@@ -1,0 +1,157 @@
+"""Offline verification of proofs, as the Go package proof does it."""
+
+import json
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ._canonical import canonical, hash_of
+from ._checkpoint import Checkpoint, Voter, digest, includes, leaf_hash, open_checkpoint
+from ._errors import ASK_ANOTHER, ProofError, reading
+from ._identity import signed_by
+
+Json = Mapping[str, Any]
+
+LINKS = ("membership.voters_changed", "cluster.voters_changed")  # the second is the first release's
+
+
+@dataclass(frozen=True)
+class Verified:
+    """What a proof shows."""
+
+    event: dict[str, Any] | None
+    """The leaf, with `index`, `type`, `subject`, `stamp_ms` and `data`. None if its text is withheld."""
+    answer: dict[str, Any] | None
+    """For the proof of a response: its `result` or `code`, and the action's `hash`."""
+    epoch: int
+    signers: list[str]
+    operators: list[str]
+    """The operators that own the signers."""
+    proof: dict[str, Any]
+
+
+class Verifier:
+    """Verifies proofs against a genesis that the caller trusts, and remembers the changes of voters that it has followed."""
+
+    def __init__(self, genesis: Json, *, accept_recovery: Iterable[str] = ()) -> None:
+        self._accepted = set(accept_recovery)
+        self._highest = 0, b""
+        with reading("the genesis"):
+            if genesis["v"] != 1:
+                raise ProofError("bad_genesis", f"the genesis has format {genesis['v']}", "use a newer SDK")
+            signed = {name: value for name, value in genesis.items() if name != "signatures"}
+            self.cluster = hash_of(signed)
+            for operator in genesis["operators"]:
+                signature = (genesis["signatures"] or {}).get(operator["id"])
+                if not signature or not signed_by(operator["jwk"]["x"], "deliberd-genesis", canonical(signed), signature):
+                    code = "bad_signature" if signature else "genesis_unsigned"
+                    raise ProofError(code, f"{operator['id']} has not signed this genesis", "get the genesis file from an operator")
+            self._restores = genesis.get("restores", [])
+            self._epochs = {self._restores[-1]["epoch"] + 1 if self._restores else 1: _voters(genesis["voters"])}
+
+    @property
+    def epoch(self) -> int:
+        """The latest epoch whose voters are known."""
+        return max(list(self._epochs))
+
+    def verify(self, proof: Json) -> Verified:
+        """Raises ProofError unless a quorum of voters has attested the proof's leaf. A rejection has a valid proof too."""
+        with reading("the proof"):
+            if proof["v"] != 1:
+                raise ProofError("malformed", f"the proof has format {proof['v']}, and this SDK verifies format 1", "use a newer SDK")
+            if proof["cluster"] != self.cluster:
+                raise ProofError("wrong_cluster", f"the proof is of cluster {proof['cluster']:.12}…", "use the genesis of that cluster")
+            for link in _items(proof["links"]):
+                (self._follow_change if link["note"] != "" else self._follow_recovery)(link)
+            checkpoint, event = self._open(proof["leaf"])
+            answer = _answer(event, proof["answer"]) if "answer" in proof else None
+        nodes, operators = [voter.node for voter in checkpoint.signers], {voter.operator for voter in checkpoint.signers}
+        return Verified(event, answer, checkpoint.epoch, nodes, sorted(operators), dict(proof))
+
+    def _open(self, leaf: Json) -> tuple[Checkpoint, dict[str, Any] | None]:
+        checkpoint = open_checkpoint(leaf["note"], self.cluster, self._epochs)
+        size, root = self._highest
+        if checkpoint.size == size and checkpoint.root != root:
+            raise ProofError("contradicted", f"two roots were signed for a log of {size} leaves", "give the proofs to the operators")
+        self._highest = max(self._highest, (checkpoint.size, checkpoint.root))
+        index, hashed = _integer(leaf["index"]), digest(leaf["hash"])
+        if not includes(checkpoint.root, checkpoint.size, index, hashed, _items(leaf["path"])):
+            raise _wrong(f"leaf {index} is not in the log that was signed")
+        if "text" not in leaf:
+            return checkpoint, None
+        text = canonical(leaf["text"])
+        if leaf_hash(text) != hashed:
+            raise _wrong("the leaf's text does not match its hash")
+        event = json.loads(text)
+        cluster = next((restore["cluster"] for restore in self._restores if index < restore["size"]), self.cluster)
+        if (event["genesis"], event["index"]) != (cluster, index):
+            raise _wrong(f"the text is not that of leaf {index} of this cluster")
+        return checkpoint, event
+
+    def _follow_change(self, link: Json) -> None:
+        checkpoint, event = self._open(link)
+        if event is None or event["type"] not in LINKS:
+            raise _wrong("a link is not a change of the voters")
+        epoch = event["data"]["epoch"]
+        if epoch > self.epoch:
+            if epoch != checkpoint.epoch + 1:
+                raise _no_link(epoch)
+            self._epochs[epoch] = _voters(event["data"]["voters"])
+
+    def _follow_recovery(self, link: Json) -> None:
+        """No quorum has signed a recovery. The accepted hash vouches for the whole record, including the new keys."""
+        if link.get("text", {}).get("type") != "membership.recovered":
+            raise _wrong("a link is neither signed by a quorum nor a recovery")
+        epoch, record = link["text"]["data"]["epoch"], link["text"]["data"]["record"]
+        if epoch <= self.epoch:
+            return
+        if epoch - 1 not in self._epochs:
+            raise _no_link(epoch)
+        signed, before = {**record, "approvals": []}, self._epochs[epoch - 1]
+        approved = [
+            a["operator"] for a in record["approvals"] if signed_by(a["key"], "deliberd-recovery", canonical(signed), a["signature"])
+        ]
+        closes = record["epoch"]["cluster"], record["epoch"]["number"], _voters(record["epoch"]["voters"])
+        if record["v"] != 1 or closes != (self.cluster, epoch - 1, before) or approved != record["operators"]:
+            raise _wrong(f"the recovery that opens epoch {epoch} is invalid")
+        certified = (record.get("certificate") or record["closings"][0]["highest"])["head"]["size"]
+        if self._highest[0] > max(certified, *(closing["stored"]["size"] for closing in record["closings"])):
+            raise ProofError("contradicted", "the recovery drops attested leaves", "give the proofs to the operators")
+        if (name := hash_of(signed)) not in self._accepted:
+            fix = f"confirm the hash with the cluster's operators, then set DELIBERD_ACCEPT_RECOVERY={name}"
+            raise ProofError("recovery_not_accepted", f"epoch {epoch} was opened by a recovery from a lost quorum", fix, {"recovery": name})
+        keys = {closing["node"]: closing["attest_key"] for closing in record["closings"]}
+        self._epochs[epoch] = [Voter(voter.node, voter.operator, keys[voter.node]) for voter in before if voter.node in keys]
+
+
+def _answer(entry: Json | None, answer: Json) -> dict[str, Any]:
+    if entry is None or entry["type"] != "entry" or entry["data"].get("kept") != _integer(answer["count"]):
+        raise _wrong("the leaf is not that of the entry that holds the response")
+    leaf = leaf_hash(answer["text"].encode())
+    if not includes(digest(entry["data"]["answers"]), answer["count"], _integer(answer["index"]), leaf, _items(answer["path"])):
+        raise _wrong("the response is not in its entry")
+    return dict(json.loads(answer["text"]))
+
+
+def _voters(listed: Iterable[Json]) -> list[Voter]:
+    return sorted((Voter(v["node"], v["operator"], v["attest_key"]) for v in listed), key=lambda voter: voter.node)
+
+
+def _integer(value: object) -> int:
+    if type(value) is not int:
+        raise TypeError("not an integer")
+    return value
+
+
+def _items(value: object) -> list[Any]:
+    if value is not None and not isinstance(value, list):
+        raise TypeError("not a list")
+    return value or []
+
+
+def _wrong(message: str) -> ProofError:
+    return ProofError("wrong_proof", message, ASK_ANOTHER)
+
+
+def _no_link(epoch: int) -> ProofError:
+    return ProofError("untrusted", f"no link leads to the voters before epoch {epoch}", "ask for a proof with all its links")

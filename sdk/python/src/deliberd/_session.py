@@ -1,0 +1,223 @@
+"""JSON-RPC with retries, failover and verified responses."""
+
+from __future__ import annotations
+
+import base64
+import json
+import time
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any, Generic, TypeVar
+
+import httpx
+
+from ._canonical import canonical, sha256
+from ._errors import ASK_ANOTHER, DeliberdError, ProofError, RefusedError, UnavailableError, reading
+from ._identity import ulid
+from ._proof import Json, Verified, Verifier
+from ._settings import Settings
+from ._transport import Transport
+
+T = TypeVar("T")
+
+# The codes with which a node says that it cannot serve now.
+TRANSIENT = (
+    "busy data_corrupt disk_full halted no_leader not_leader not_ready slow_reader stopping timeout too_many_waits unavailable unreachable"
+)
+# The codes that another node may not repeat.
+OF_ONE_NODE = ("bad_answer", "internal", "wrong_cluster", "wrong_host")
+MAX_RESPONSE = 64 << 20
+
+
+@dataclass(frozen=True)
+class Answer(Generic[T]):
+    """The response to a write. Unless the client has `verify=False`, its proof has been verified."""
+
+    result: T
+    action_id: str
+    seq: int
+    stamp_ms: int
+    proof: dict[str, Any] | None = field(repr=False)
+
+
+@dataclass
+class State:
+    """What the blocking and the async form of a client share."""
+
+    settings: Settings
+    patience: float
+    verify: bool
+    position: int = 0  # of the node in use, modulo their number
+    reached: bool = False
+    verifier: Verifier | None = None
+    run: str = field(default_factory=ulid)  # what "this run" means in a standing approval
+
+
+class Session:
+    def __init__(self, state: State, transport: Transport) -> None:
+        self.state, self.transport = state, transport
+        self.identity, self.nodes = state.settings.identity, state.settings.nodes
+
+    @property
+    def node(self) -> str:
+        return self.nodes[self.state.position % len(self.nodes)]
+
+    def leave(self, position: int) -> None:
+        """Moves to the next node. Calls that fail together move only once."""
+        if self.state.position == position:
+            self.state.position += 1
+
+    async def query(self, method: str, params: Json) -> Any:
+        return await self._retry(lambda limit: self._post(method, params, limit, read=True))
+
+    async def pages(self, method: str, items: str, params: Json) -> AsyncGenerator[Any, None]:
+        while True:
+            page = await self.query(method, params)
+            for item in page[items] or ():
+                yield item
+            if not page.get("next"):
+                return
+            params = {**params, "after": page["next"]}
+
+    async def act(self, kind: str, body: Json, *, verify: bool = False) -> Answer[Any]:
+        return await self.submit(self.identity.sign(kind, body), verify=verify)
+
+    async def submit(self, action: Json, *, verify: bool = False) -> Answer[Any]:
+        """Sends the same action until a node responds."""
+        verifier = await self.verifier() if verify or self.state.verify else None
+
+        async def attempt(limit: float) -> Answer[Any]:
+            response = await self._post(action["kind"], action, limit, read=False)
+            with reading("the response"):
+                if verifier is None:
+                    return Answer(response["result"], action["id"], response["seq"], response["stamp_ms"], response.get("proof"))
+                proven = await self._verify_answer(verifier, action["id"], response["proof"])
+                kept = proven.answer or {}
+                if kept.get("hash") != base64.b64encode(sha256(canonical(action))).decode() or kept.get("code"):
+                    raise ProofError("unproven", "the proof is that of another response", ASK_ANOTHER)
+                return Answer(kept.get("result"), action["id"], kept["seq"], kept["stamp"], proven.proof)
+
+        try:
+            return await self._retry(attempt)
+        except (UnavailableError, ProofError) as error:
+            error.action = dict(action)
+            raise
+
+    async def _verify_answer(self, verifier: Verifier, action_id: str, proof: Json) -> Verified:
+        try:
+            return verifier.verify(proof)
+        except ProofError as error:
+            if error.code != "untrusted":
+                raise
+            with suppress(RefusedError):  # the voters have changed, and a response has no links
+                return verifier.verify(await self.query("node.proof", {"action": action_id, "epoch": verifier.epoch}))
+            raise
+
+    async def prove(self, wanted: Json) -> Verified:
+        """Gets and verifies the proof of an event, which is named by `leaf`, or by `type`, `subject` and `since_ms`."""
+        verifier = await self.verifier()
+
+        async def attempt(limit: float) -> Verified:
+            proof = await self._post("node.proof", wanted, limit, read=True)
+            verified = verifier.verify(proof)
+            shown = {**(verified.event or {}), "leaf": proof["leaf"]["index"]}
+            if any(shown.get(name) != wanted[name] for name in wanted.keys() & {"leaf", "type", "subject"}):
+                raise ProofError("unproven", "the proof is that of another event", ASK_ANOTHER)
+            return verified
+
+        return await self._retry(attempt)
+
+    async def verifier(self) -> Verifier:
+        """Any node may supply the genesis, because the identity names its hash."""
+
+        async def attempt(limit: float) -> Verifier:
+            response = await self._post("membership.genesis", {"stale": True}, limit, read=True)
+            with reading("the genesis"):
+                verifier = Verifier(response["genesis"], accept_recovery=self.state.settings.accept_recovery)
+            if verifier.cluster != self.identity.cluster:
+                raise ProofError("wrong_cluster", "the node's genesis is not that of the identity's cluster", "check DELIBERD_NODE")
+            return verifier
+
+        self.state.verifier = self.state.verifier or await self._retry(attempt)
+        return self.state.verifier
+
+    async def _retry(self, attempt: Callable[[float], Awaitable[T]]) -> T:
+        deadline, count = time.monotonic() + self.state.patience, len(self.nodes)
+        limit = 3.0 if count > 1 else 15.0  # a frozen node must not use up the patience
+        failures, faulty = 0, set()
+        doubt: DeliberdError | None = None
+        while True:
+            position, began = self.state.position, time.monotonic()
+            try:
+                return await attempt(limit)
+            except DeliberdError as error:
+                failures += 1
+                if isinstance(error, ProofError) or error.code in OF_ONE_NODE:
+                    faulty.add(position % count)
+                elif not isinstance(error, UnavailableError) and error.code != "over_quota":
+                    raise
+                doubt = doubt if isinstance(error, RefusedError) else error  # a write may have taken effect
+                hint = error.details.get("wait_ms")
+                pause = min(hint / 1000, self.state.patience / 2) if isinstance(hint, int) and hint > 0 else backoff(failures, count)
+                absent = failures >= 2 * count and not self.state.reached and error.code == "unreachable"
+                self.leave(position)
+                if len(faulty) == count or absent or time.monotonic() + pause > deadline:
+                    raise doubt or error from error.__cause__
+            if time.monotonic() - began >= limit:
+                limit = min(2 * limit, 40)
+            await self.transport.sleep(pause)
+
+    async def _post(self, method: str, params: Json, limit: float, *, read: bool) -> Any:
+        node, content = self.node, b'{"jsonrpc":"2.0","id":1,"method":%b,"params":%b}' % (canonical(method), canonical(params))
+        headers = {"Content-Type": "application/json"} | (self.authorization() if read else {})
+        limit += params.get("wait_ms", 0) / 1000
+        try:
+            async with self.transport.open("POST", f"{node}/rpc?wait=attested", headers=headers, content=content, timeout=limit) as (
+                status,
+                body,
+            ):
+                response = await read_json(node, status, body, limit)
+        except httpx.HTTPError as error:
+            raise unreachable(node, error) from error
+        self.state.reached = True
+        if "result" not in response:
+            raise refusal(node, response.get("error"))
+        return response["result"]
+
+    def authorization(self) -> dict[str, str]:
+        return {"Authorization": f"Bearer {self.identity.token()}"}
+
+
+def backoff(failures: int, nodes: int) -> float:
+    """Seconds to wait before the next node. The wait grows with each round through all of them."""
+    return 0 if failures % nodes else min(1, 0.05 * 2 ** min(failures // nodes, 5))
+
+
+async def read_json(node: str, status: int, body: AsyncIterator[bytes], limit: float) -> Json:
+    deadline, text = time.monotonic() + limit, bytearray()
+    async for chunk in body:
+        text += chunk
+        if len(text) > MAX_RESPONSE or time.monotonic() > deadline:
+            raise UnavailableError("timeout", f"the response of {node} does not end", "use another node")
+    with suppress(ValueError, RecursionError):
+        if isinstance(response := json.loads(text), dict):
+            return response
+    code = "unreachable" if status in (502, 503, 504) else "bad_answer"
+    raise UnavailableError(code, f"what responds at {node} (HTTP {status}) is not a deliberd node", "check DELIBERD_NODE")
+
+
+def refusal(node: str, error: Any) -> DeliberdError:
+    """Reads an error of JSON-RPC, or of another route."""
+    with suppress(AttributeError, KeyError, TypeError, ValueError):
+        fields, details = (error, error.get("data")) if isinstance(error["code"], str) else (error["data"], error["data"].get("details"))
+        kind = UnavailableError if fields["code"] in TRANSIENT.split() or error["code"] == -32002 else RefusedError
+        return kind(str(fields["code"]), str(error["message"]), str(fields.get("fix", "")), dict(details or {}))
+    return UnavailableError("bad_answer", f"what responds at {node} is not a deliberd node", "check DELIBERD_NODE")
+
+
+def unreachable(node: str, error: Exception) -> UnavailableError:
+    if isinstance(error, httpx.ReadTimeout):
+        return UnavailableError("timeout", f"the node at {node} has not responded in time", "check it with `deliberd status`")
+    fix = "start the node, or name another in DELIBERD_NODE; `deliberd sdk init NAME` starts the local node"
+    return UnavailableError("unreachable", f"the node at {node} cannot be reached: {error}", fix)

@@ -1,0 +1,104 @@
+"""HTTP and waiting, in a blocking and an asyncio form.
+
+All logic is written once, as coroutines over a Transport. The blocking transport never
+suspends, so `finish` runs those coroutines without an event loop.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import ssl
+import time
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Iterator
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from functools import cache
+from typing import Any, Protocol, TypeVar
+
+import httpx
+
+from ._errors import InputError
+
+T = TypeVar("T")
+
+Response = tuple[int, AsyncIterator[bytes]]  # the status and the body
+
+
+class Transport(Protocol):
+    def open(self, method: str, url: str, **options: Any) -> AbstractAsyncContextManager[Response]: ...
+    async def sleep(self, seconds: float) -> None: ...
+    async def close(self) -> None: ...
+
+
+@cache
+def http_options(cacert: str) -> dict[str, Any]:
+    trusted = httpx.create_ssl_context()
+    try:
+        if cacert:
+            trusted.load_verify_locations(cacert)
+    except (OSError, ssl.SSLError) as error:
+        raise InputError("bad_config", f"the certificates in {cacert} cannot be read: {error}", "check DELIBERD_CACERT") from None
+    direct = dict.fromkeys(("all://localhost", "all://127.0.0.1", "all://[::1]"))  # not through a proxy
+    return {"verify": trusted, "mounts": direct, "headers": {"User-Agent": "deliberd/0.1.0 (python)"}}
+
+
+class Blocking:
+    def __init__(self, cacert: str) -> None:
+        self._http = httpx.Client(**http_options(cacert))
+
+    @asynccontextmanager
+    async def open(self, method: str, url: str, **options: Any) -> AsyncIterator[Response]:
+        async def body() -> AsyncIterator[bytes]:
+            for chunk in response.iter_bytes():
+                yield chunk
+
+        with self._http.stream(method, url, **options) as response:
+            yield response.status_code, body()
+
+    async def sleep(self, seconds: float) -> None:
+        time.sleep(seconds)  # noqa: ASYNC251 - this transport blocks
+
+    async def close(self) -> None:
+        self._http.close()
+
+
+class Concurrent:
+    def __init__(self, cacert: str) -> None:
+        self._cacert = cacert
+        self._pools: dict[asyncio.AbstractEventLoop, httpx.AsyncClient] = {}
+
+    @asynccontextmanager
+    async def open(self, method: str, url: str, **options: Any) -> AsyncIterator[Response]:
+        loop = asyncio.get_running_loop()  # a connection belongs to the loop that opened it
+        if (pool := self._pools.get(loop)) is None:
+            pool = httpx.AsyncClient(**http_options(self._cacert))
+            self._pools = {other: kept for other, kept in self._pools.items() if not other.is_closed()} | {loop: pool}
+        async with pool.stream(method, url, **options) as response:
+            yield response.status_code, response.aiter_bytes()
+
+    async def sleep(self, seconds: float) -> None:
+        await asyncio.sleep(seconds)
+
+    async def close(self) -> None:
+        if pool := self._pools.pop(asyncio.get_running_loop(), None):
+            await pool.aclose()
+
+
+def finish(work: Awaitable[T]) -> T:
+    """Runs a coroutine over the blocking transport."""
+    try:
+        next(work.__await__())
+    except StopIteration as done:
+        result: T = done.value
+        return result
+    raise AssertionError("the blocking transport has suspended")
+
+
+def iterate(items: AsyncGenerator[T, None]) -> Iterator[T]:
+    """Runs an async generator over the blocking transport."""
+    try:
+        while True:
+            yield finish(anext(items))
+    except StopAsyncIteration:
+        return
+    finally:
+        finish(items.aclose())

@@ -1,0 +1,56 @@
+import json
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from deliberd import InputError, ProofError, Verifier, canonical
+
+JSON = st.recursive(
+    st.none() | st.booleans() | st.integers() | st.floats() | st.text(), lambda v: st.lists(v) | st.dictionaries(st.text(), v)
+)
+
+
+def verdict(vector):
+    try:
+        got = Verifier(vector["genesis"], accept_recovery=vector["accept"] or ()).verify(vector["proof"])
+    except ProofError as error:
+        assert error.fix
+        return error.code if vector["exact"] else "refused"
+    shown = {"index": got.proof["leaf"]["index"], "type": (got.event or {}).get("type", ""), "answer": (got.answer or {}).get("result")}
+    return shown | {"epoch": got.epoch, "signers": got.signers, "operators": got.operators}
+
+
+def test_proofs_are_judged_as_in_go(vectors):
+    assert len(vectors["proofs"]) > 500
+    wanted = [(v["name"], v.get("want") or (v["code"] if v["exact"] else "refused")) for v in vectors["proofs"]]
+    got = [verdict(v) for v in vectors["proofs"]]
+    assert [(name, want, mine) for (name, want), mine in zip(wanted, got, strict=True) if want != mine] == []
+
+
+def test_canonical_json_has_the_bytes_of_go(vectors):
+    def written(text):
+        try:
+            return canonical(json.loads(text)).decode()
+        except InputError:
+            return None
+
+    assert len(vectors["canonical"]) > 2000
+    assert [v for v in vectors["canonical"] if written(v["text"]) != v["canonical"]] == []
+
+
+@pytest.mark.parametrize("value", [{1: 2}, {"a"}, b"x", float("nan"), float("inf"), 10**400, object()], ids=lambda v: type(v).__name__)
+def test_what_is_not_json_is_refused(value):
+    with pytest.raises(InputError, match="cannot be signed"):
+        canonical([value])
+
+
+@given(data=st.data())
+def test_any_value_anywhere_in_a_proof_is_refused_or_changes_nothing(vectors, data):
+    vector = json.loads(json.dumps(data.draw(st.sampled_from([v for v in vectors["proofs"] if v["exact"] and not v["code"]]))))
+    parent, key = vector, "proof"
+    while isinstance(parent[key], dict | list) and parent[key] and data.draw(st.integers(0, 3)):
+        parent = parent[key]
+        key = data.draw(st.sampled_from(sorted(parent) if isinstance(parent, dict) else range(len(parent))))
+    parent[key] = data.draw(JSON)
+    assert verdict(vector | {"exact": False}) in ("refused", vector["want"])

@@ -1,0 +1,19 @@
+"""Runs an example of docs/connect/frameworks.md, and prints its answer: run_page.py AGENT BLOCKS [PROMPT]"""
+
+import asyncio
+import inspect
+import re
+import sys
+from pathlib import Path
+
+import scripted
+
+BLOCKS = re.findall(r"```python\n(.*?)```", (Path(__file__).parents[4] / "docs/connect/frameworks.md").read_text(), re.DOTALL)
+
+if __name__ == "__main__":
+    agent, numbers, *prompt = sys.argv[1:]
+    page = {"__name__": "page", "model": getattr(scripted, agent).model({"a": ("pay", {"cents": 7})})}
+    for number in numbers:
+        exec(BLOCKS[int(number)], page)  # noqa: S102 - the page is under test
+    answer = page["run"](*prompt)
+    print(asyncio.run(answer) if inspect.iscoroutine(answer) else answer)

@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
-import { random } from "../src/api/bytes.js";
-import { canonical } from "../src/api/canonical.js";
-import { messages } from "../src/api/sse.js";
-import { ulid } from "../src/identity/keys.js";
+import { random } from "../../sdk/typescript/src/bytes.js";
+import { canonical } from "../../sdk/typescript/src/canonical.js";
+import { messages } from "../../sdk/typescript/src/sse.js";
+import { ulid } from "../../sdk/typescript/src/keys.js";
 import { formatToken, parseToken } from "../src/identity/link.js";
 
 interface Vector {

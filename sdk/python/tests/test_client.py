@@ -104,7 +104,7 @@ def test_events_and_proofs_continue_through_a_lost_leader_and_a_change_of_voters
     removed = reader.node.status()["node_id"]
     four.kill_leader()
     propose(client, "r1")
-    four.run("remove", removed, "--as", "operator", "--yes")
+    four.run("remove", removed, "--as", "operator")
     next(event for event in client.events(0) if event.type == "membership.voters_changed" and event.data["epoch"] == 2)
     propose(client, "r2")
     events = list(itertools.islice(proposed, 2))

@@ -1,18 +1,20 @@
+import { DeliberdError } from "../../../sdk/typescript/src/errors.js";
+
 /** A refusal by a node, or a failure to reach one. `code` is stable, and `fix` says what to do next. */
-export class ApiError extends Error {
+export class ApiError extends DeliberdError {
   constructor(
-    readonly code: string,
+    code: string,
     message: string,
-    readonly fix = "",
-    readonly details: Record<string, unknown> = {},
+    fix = "",
+    details: Record<string, unknown> = {},
     /** The node could not serve the request now. It may succeed later, or at another node. */
     readonly transient = false,
   ) {
-    super(message);
+    super(code, message, fix, details);
   }
 }
 
-export const codeOf = (error: unknown) => (error instanceof ApiError ? error.code : "");
+export const codeOf = (error: unknown) => (error instanceof DeliberdError ? error.code : "");
 
 /** The fields of a refusal as a node sends it outside JSON-RPC. */
 export interface Refusal {

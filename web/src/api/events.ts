@@ -1,7 +1,7 @@
 import { current, onIdentity, token, watchRevocation } from "../identity/index.js";
 import { ApiError, httpError } from "./errors.js";
 import { home, sleep, withFailover, type Attempt } from "./nodes.js";
-import { messages } from "./sse.js";
+import { messages } from "../../../sdk/typescript/src/sse.js";
 import { Turn } from "./turn.js";
 import type { LogEvent } from "./types.js";
 

@@ -2,7 +2,7 @@
 import { token, watchRevocation } from "../identity/index.js";
 import { call } from "./rpc.js";
 
-export { canonical } from "./canonical.js";
+export { canonical } from "../../../sdk/typescript/src/canonical.js";
 export { ApiError, codeOf } from "./errors.js";
 export { subscribe } from "./events.js";
 export { clusterId, connection, now, onConnection, type Connection } from "./nodes.js";

@@ -1,4 +1,4 @@
-import { canonical } from "./canonical.js";
+import { canonical } from "../../../sdk/typescript/src/canonical.js";
 import { ApiError, httpError } from "./errors.js";
 import { withFailover } from "./nodes.js";
 import type { Action, Answer } from "./types.js";

@@ -1,4 +1,4 @@
-import { random, toBase64 } from "./bytes.js";
+import { random, toBase64 } from "../../../sdk/typescript/src/bytes.js";
 
 /** A tab's claim to a stream. The time 0 withdraws it. */
 interface Claim {

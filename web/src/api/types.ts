@@ -1,22 +1,7 @@
 // The API's types that src/api and src/identity use. rpc.discover has the schemas of all methods.
+import type { Jwk } from "../../../sdk/typescript/src/keys.js";
 
-export interface Jwk {
-  kty: "OKP";
-  crv: "Ed25519";
-  x: string;
-  kid: string;
-}
-
-export interface Action {
-  actor: string;
-  body: object;
-  cluster: string;
-  id: string;
-  kid: string;
-  kind: string;
-  sig: string;
-  v: 1;
-}
+export type { Action, Jwk } from "../../../sdk/typescript/src/keys.js";
 
 /** The response to an accepted action. */
 export interface Answer<T = unknown> {

@@ -1,10 +1,10 @@
-import { random } from "../api/bytes.js";
+import { random } from "../../../sdk/typescript/src/bytes.js";
 import { ApiError, codeOf } from "../api/errors.js";
 import { clusterId, now } from "../api/nodes.js";
 import { call, submit } from "../api/rpc.js";
 import type { Principal, SecondaryKey } from "../api/types.js";
 import { act, current, requireWebCrypto, setIdentity, tokenOf, type Identity } from "./index.js";
-import { generateKey, keyFromSeed, provePossession, signAction, ulid, type Signer } from "./keys.js";
+import { generateKey, keyFromSeed, provePossession, signAction, ulid, type Signer } from "../../../sdk/typescript/src/keys.js";
 import { formatToken, parseToken } from "./link.js";
 import { load, remove, save } from "./store.js";
 

@@ -1,10 +1,10 @@
 // Who is signed in, and signing as that person. The stored identity is loaded before any importer runs.
-import { canonical } from "../api/canonical.js";
+import { canonical } from "../../../sdk/typescript/src/canonical.js";
 import { ApiError, codeOf } from "../api/errors.js";
 import { clusterId, now } from "../api/nodes.js";
 import { submit } from "../api/rpc.js";
 import type { Action, Answer } from "../api/types.js";
-import { signAction, signToken, ulid, type Signer } from "./keys.js";
+import { signAction, signToken, ulid, type Signer } from "../../../sdk/typescript/src/keys.js";
 import { load, remove, save, type Identity } from "./store.js";
 
 export type { Identity };

@@ -1,4 +1,4 @@
-import { fromBase64, fromHex, toBase64, toHex, utf8, type Bytes } from "../api/bytes.js";
+import { fromBase64, fromHex, toBase64, toHex, utf8, type Bytes } from "../../../sdk/typescript/src/bytes.js";
 import { ApiError } from "../api/errors.js";
 
 /** What a sign-in link's token holds. `deliberd console` writes the same format. */

@@ -1,6 +1,6 @@
 // The device's key in IndexedDB, which stores a CryptoKey without revealing it.
 import type { Principal } from "../api/types.js";
-import type { Signer } from "./keys.js";
+import type { Signer } from "../../../sdk/typescript/src/keys.js";
 
 /** The signed-in person, and this device's key. */
 export interface Identity extends Signer, Pick<Principal, "kind" | "operator"> {

@@ -1,5 +1,5 @@
 // Web Push: a subscription of this browser, and the webhook that sends to it.
-import { toBase64 } from "../api/bytes.js";
+import { toBase64 } from "../../../sdk/typescript/src/bytes.js";
 import { codeOf, query } from "../api/index.js";
 import { sleep } from "../api/nodes.js";
 import { act, current } from "../identity/index.js";

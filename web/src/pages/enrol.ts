@@ -4,7 +4,7 @@ import { home } from "../api/nodes.js";
 import { codeOf } from "../api/index.js";
 import { enrol, openInvitation, principalOf, revoke } from "../identity/devices.js";
 import { current, whySignedOut } from "../identity/index.js";
-import type { Signer } from "../identity/keys.js";
+import type { Signer } from "../../../sdk/typescript/src/keys.js";
 import { navigate } from "../router.js";
 import { Component } from "../ui/component.js";
 import { card, errorNotice, facts, loading, notice, pageHeader } from "../ui/layout.js";

@@ -1,4 +1,4 @@
-import { toHex, utf8 } from "../api/bytes.js";
+import { toHex, utf8 } from "../../../sdk/typescript/src/bytes.js";
 import { canonical, query } from "../api/index.js";
 import type { Decision } from "../decisions/decision.js";
 import type { Explanation, Graded } from "../decisions/wire.js";

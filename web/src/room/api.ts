@@ -1,5 +1,5 @@
 // Calls to the routes of rooms. A viewer token travels only in the Authorization header.
-import { random, toBase64 } from "../api/bytes.js";
+import { random, toBase64 } from "../../../sdk/typescript/src/bytes.js";
 import { ApiError, unreachable } from "../api/errors.js";
 import { home, withFailover } from "../api/nodes.js";
 

@@ -1,6 +1,6 @@
 // Checks an exported log as coalition.CheckExport does: the hash chain from the genesis, and the signatures.
-import { fromBase64, toBase64, toHex, utf8 } from "../api/bytes.js";
-import { canonical } from "../api/canonical.js";
+import { fromBase64, toBase64, toHex, utf8 } from "../../../sdk/typescript/src/bytes.js";
+import { canonical } from "../../../sdk/typescript/src/canonical.js";
 import { ApiError } from "../api/errors.js";
 import type { Key } from "./types.js";
 

@@ -1,7 +1,7 @@
 import type { ReactiveController, ReactiveControllerHost } from "lit";
 import { ApiError } from "../api/errors.js";
 import { sleep, withFailover, type Attempt } from "../api/nodes.js";
-import { messages } from "../api/sse.js";
+import { messages } from "../../../sdk/typescript/src/sse.js";
 import { Turn } from "../api/turn.js";
 import { appendMessages, type Message } from "../catalog/index.js";
 import { refusal } from "./api.js";

@@ -12,7 +12,7 @@ from ._errors import InputError
 from ._identity import REGISTER, Identity
 
 KEYS = ("node", "as", "keys", "cacert", "accept_recovery", "autostart")
-VALUE = r"""(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')"""
+VALUE = r"""(?:"(?:[^"\\\n]|\\.)*"|'(?:[^'\n]|'')*')"""
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,7 @@ import tempfile
 import threading
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -100,7 +100,7 @@ class Cluster:
         """Stops the node that leads. `run("dev", "heal", "--dir", ".")` starts it again."""
         while True:
             for number, node in enumerate(self.nodes, 1):
-                with Client(node, self.env()["DELIBERD_AS"]) as client:
+                with Client(node, self.env()["DELIBERD_AS"]) as client, suppress(UnavailableError):
                     if client.node.status()["role"] == "leader":
                         self.run("dev", "kill", str(number), "--dir", ".")
                         return

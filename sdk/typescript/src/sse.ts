@@ -15,6 +15,7 @@ export async function* messages(body: ReadableStream<Uint8Array>): AsyncGenerato
       const blocks = (rest + decoder.decode(chunk.value, { stream: true })).split("\n\n");
       rest = blocks.pop() ?? "";
       yield* blocks.map(parse);
+      if (rest.length > 64 << 20) return; // no event is that long
     }
   } finally {
     reader.cancel().catch(() => undefined); // the stream may have failed already

@@ -1,0 +1,219 @@
+// Asks for the approval of one tool call, by the gate's rules. See docs/connect/approvals.md.
+import { canonical, hashOf, isPlain } from "./canonical.js";
+import { askAnother, DeliberdError, InputError, PendingError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
+import { follow } from "./events.js";
+import { Limit, sleep } from "./http.js";
+import { ulid } from "./keys.js";
+import type { Proof, Verified } from "./proof.js";
+import { scopeOf, termsOf, type Rule, type Terms } from "./rule.js";
+import type { Session } from "./session.js";
+import type { AgoraGetResult, GateGetResult, GateHoldResult, GateUseResult } from "./types.js";
+
+/** Milliseconds beyond a request's timeout, to prove what was decided at its end. */
+const proofTime = 15_000;
+
+export type Result = "ran" | "failed" | "unknown" | "not_run";
+
+export interface AttemptOptions {
+  /** Tells equal calls apart. */
+  callId?: string;
+  /** After this time the attempt throws PendingError, and the request stays open. */
+  waitMs?: number;
+  /** Aborting leaves the request open. */
+  signal?: AbortSignal | undefined;
+}
+
+export type ApproveOptions = Rule & AttemptOptions;
+
+interface Call {
+  type: "tool_call";
+  id: string;
+  server: string;
+  tool: string;
+  arguments: Record<string, unknown>;
+  reason?: string;
+}
+
+export interface Objection {
+  by: string;
+  kind: "no" | "abstain" | "veto";
+  reason: string;
+}
+
+/** A verified decision. If `approved` is true, it permits one run. */
+export interface Decision {
+  approved: boolean;
+  /** standing: a standing approval has covered the call. */
+  outcome: "approved" | "rejected" | "vetoed" | "timed-out" | "standing";
+  /** The Agora round. */
+  subject: string;
+  /** The call as the approvers saw it. */
+  call: Call;
+  approvedBy: string[];
+  objections: Objection[];
+  proof: Proof;
+}
+
+/** The fields that are read from agora.resolved, agora.voted, agora.vetoed and gate.used. */
+interface Data {
+  approval: { approved: boolean; approved_by: string[]; call_sha256: string; requester: string };
+  resolution: { outcome: Decision["outcome"] };
+  dissent?: { agentId: string; kind: Objection["kind"] }[] | null;
+  agentId: string;
+  reason?: string;
+}
+
+const dataOf = ({ event }: Verified) => event?.data as Data;
+
+const takenOver = () => new RefusedError("taken_over", "a later, identical call has taken over this request", "use that call's result, or give each call its own callId");
+
+/** One attempt at a call. Nodes only say where to look: all that it returns is proven. */
+export class Attempt {
+  readonly #id = ulid();
+  readonly #me: string;
+  readonly #terms: Terms;
+  readonly #call: Omit<Call, "id">;
+  readonly #key: Promise<string>;
+  readonly #standing: boolean;
+  readonly #waitMs: number;
+  readonly #options: { signal?: AbortSignal | undefined; verify: true };
+
+  constructor(private readonly session: Session, tool: string, args: object, { callId, waitMs = Infinity, signal, ...rule }: ApproveOptions) {
+    this.#me = session.settings.id;
+    this.#terms = termsOf(rule, this.#me);
+    const names = { server: rule.server ?? this.#me, tool, ...(rule.reason && { reason: rule.reason }) };
+    if (!isPlain(args) || !Object.values(names).every((name) => name && typeof name === "string")) {
+      throw new InputError("malformed", "tool, server and reason are strings, and the arguments are one plain object", "correct the call");
+    }
+    this.#call = JSON.parse(canonical({ type: "tool_call", ...names, arguments: args })) as Call; // a copy, which the caller cannot change while it waits
+    this.#key = hashOf(JSON.parse(canonical([this.#call, this.#terms, callId ?? null])));
+    [this.#standing, this.#waitMs, this.#options] = [rule.standing ?? true, waitMs, { signal, verify: true }];
+  }
+
+  /** Without `consume`, a decision stays for the next attempt, and permits nothing unless its outcome is "standing". */
+  async decide(consume = true): Promise<Decision> {
+    const standing = await this.#useStanding();
+    if (standing) return standing;
+    const body = { key: await this.#key, attempt: this.#id, timeout_ms: this.#terms.timeoutMs };
+    const { result: hold, stampMs } = await this.session.act<GateHoldResult>("gate.hold", body, this.#options);
+    if (hold.attempt !== this.#id) throw takenOver();
+    const mine = { call: hold.call, attempt: this.#id };
+    let decision: Decision | undefined;
+    try {
+      decision = await this.#await(await this.#propose(hold), (hold.subject ? hold.expires_ms - stampMs : this.#terms.timeoutMs) + proofTime);
+    } finally {
+      if (!decision || !consume) await tell(this.session, "gate.release", mine); // the approvers see that nobody waits
+    }
+    try {
+      // Only the proven response to this action lets the call run.
+      if (consume) await this.session.act("gate.consume", { ...mine, approved: decision.approved }, this.#options);
+    } catch (error) {
+      if (decision.approved) throw error;
+    }
+    return decision;
+  }
+
+  /** Proposes the call, or checks that an earlier attempt has proposed exactly this. */
+  async #propose(hold: GateHoldResult): Promise<Call> {
+    const body = { ...this.#terms, action: { ...this.#call, id: hold.call } };
+    if (!hold.subject) {
+      // Attempts that propose at the same time sign the same action.
+      await this.session.submit(await this.session.sign("agora.propose", body, hold.call), this.#options);
+    } else if (hold.proposal_sha256 !== (await hashOf(body, "agora.propose "))) {
+      const fix = "find out who else has the program's key, and replace it with `deliberd agent rotate`";
+      throw new ProofError("unproven", "the request that is held for this call is not the one that it would have opened", fix);
+    }
+    return body.action;
+  }
+
+  async #await(call: Call, limitMs: number): Promise<Decision> {
+    const [subject, began, { signal }] = [`${this.#me}/${call.id}`, performance.now(), this.#options];
+    const over = (ms: number) => performance.now() - began >= Math.min(limitMs, ms);
+    for (let looks = 1, faults = 0; ; looks++) {
+      const position = this.session.position;
+      let found: Decision | "waiting" | "taken_over" | undefined;
+      try {
+        found = await reading("the node's response", () => this.#look(call, subject), signal);
+        faults = 0;
+      } catch (error) {
+        const outage = error instanceof UnavailableError;
+        if (!(error instanceof DeliberdError) || (!outage && ++faults > this.session.settings.nodes.length) || over(outage ? this.#waitMs : limitMs)) throw error;
+      }
+      if (typeof found === "object") return found;
+      if (found === "taken_over") throw takenOver();
+      if (found && over(this.#waitMs)) {
+        throw new PendingError("undecided", `the request ${subject} waits for approval`, "answer it in the console or with `deliberd inbox`, then make the same call again", { subject });
+      }
+      if (!found || looks % 10 === 0) this.session.leave(position); // a Byzantine node could hide the decision
+      await sleep(Math.min(1000, 20 * looks * looks), signal);
+    }
+  }
+
+  async #look(call: Call, subject: string): Promise<Decision | "waiting" | "taken_over"> {
+    const view = await this.session.query<AgoraGetResult>("agora.get", { roundId: subject }, this.#options);
+    if (!view.resolution) {
+      const { attempt } = await this.session.query<GateGetResult>("gate.get", { gate: this.#me, subject }, this.#options);
+      return attempt === this.#id ? "waiting" : "taken_over";
+    }
+    const end = await this.#find("agora.resolved", subject, view.resolution.resolvedAt, () => true);
+    const objections: Objection[] = [];
+    // The end of a round lists who has objected. Each reason is in an event of its own.
+    for (const { agentId: by, kind } of dataOf(end).dissent ?? []) {
+      const cast = kind === "veto" ? view.vetoes?.find(({ agentId }) => agentId === by) : view.votes?.[by];
+      const found = await this.#find(kind === "veto" ? "agora.vetoed" : "agora.voted", subject, cast?.castAt ?? 0, (data) => data.agentId === by);
+      objections.push({ by, kind, reason: dataOf(found).reason ?? "" });
+    }
+    return this.#decision(call, subject, end, dataOf(end).resolution.outcome, objections);
+  }
+
+  /** Returns the decision if a standing approval covers the call. Otherwise the approvers are offered one. */
+  async #useStanding(): Promise<Decision | undefined> {
+    const [scope, call] = [scopeOf(this.#call.arguments), { ...this.#call, id: this.#id }];
+    if (!this.#standing || !scope) return undefined;
+    const offer = { run: this.session.run, parts: [scope], scopes: [scope], timeout_ms: this.#terms.timeoutMs };
+    const body = { ...offer, call, terms_sha256: await hashOf(this.#terms, "agora.propose "), hold: await this.#key };
+    const used = await this.session.act<GateUseResult>("gate.use", body, this.#options).catch((error: unknown) => {
+      if (!(error instanceof RefusedError)) throw error; // for example, scopes that are too long
+    });
+    const [subject, hash] = [used?.result.standing?.[0]?.subject, await hashOf(call)];
+    if (!used || !subject) return undefined;
+    const use = await reading("the node's response", () => this.#find("gate.used", subject, used.stampMs, (data) => data.approval.call_sha256 === hash), this.#options.signal);
+    return this.#decision(call, subject, use, "standing", []);
+  }
+
+  /** Proves the first wanted event of a type from a cluster time on. */
+  async #find(type: string, subject: string, sinceMs: number, wanted: (data: Data) => boolean): Promise<Verified> {
+    const first = await this.session.prove({ type, subject, since_ms: sinceMs }, this.#options);
+    if (wanted(dataOf(first))) return first;
+    const limit = new Limit(proofTime, this.#options.signal); // another event has the same timestamp
+    try {
+      for await (const event of follow(this.session, { since: first.proof.leaf.index, subject, signal: limit.signal })) {
+        const proven = event.type === type && wanted(event.data as Data) && (await this.session.prove({ leaf: event.index }, this.#options));
+        if (proven && proven.event?.type === type && proven.event.subject === subject && wanted(dataOf(proven))) return proven;
+      }
+    } catch (error) {
+      if (!limit.signal.aborted) throw error;
+    } finally {
+      limit.end();
+    }
+    throw new ProofError("unproven", `no node proves the event ${type} of ${subject}`, askAnother);
+  }
+
+  async #decision(call: Call, subject: string, end: Verified, outcome: Decision["outcome"], objections: Objection[]): Promise<Decision> {
+    const { approved, approved_by: approvedBy, call_sha256, requester } = dataOf(end).approval;
+    if (requester !== this.#me || call_sha256 !== (await hashOf(call))) throw new ProofError("other_call", "the proof is about another call", "do not carry out the call");
+    if (approved && this.#terms.voters.filter((id) => approvedBy.includes(id)).length < this.#terms.approvals) {
+      throw new ProofError("too_few_approvals", "too few of the rule's approvers have approved", "do not carry out the call");
+    }
+    return { approved, outcome, subject, call, approvedBy, objections, proof: end.proof };
+  }
+}
+
+export async function report(session: Session, { outcome, subject }: Decision, result: Result): Promise<void> {
+  if (outcome !== "standing") await tell(session, "gate.report", { subject, result }); // the report is that of the first call
+}
+
+/** Sends an action that only informs the approvers, without holding up the caller for long. */
+async function tell(session: Session, kind: string, body: object) {
+  await session.act(kind, body, { patienceMs: 3000, verify: false }).catch(() => undefined);
+}

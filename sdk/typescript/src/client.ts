@@ -1,0 +1,80 @@
+import { Attempt, report, type ApproveOptions, type AttemptOptions, type Decision, type Result } from "./approval.js";
+import { follow, type EventOptions, type LogEvent } from "./events.js";
+import { copy, runApproved, shown } from "./guard.js";
+import { requests, type InboxOptions, type Request } from "./inbox.js";
+import type { Action } from "./keys.js";
+import { Methods } from "./methods.js";
+import type { Verified } from "./proof.js";
+import { termsOf, type Rule } from "./rule.js";
+import { Session, type Answer, type CallOptions } from "./session.js";
+import { findSettings, type Sources } from "./settings.js";
+
+export interface ClientOptions extends Sources, Omit<CallOptions, "signal"> {
+  /** Replaces the global fetch, for example to use a proxy. */
+  fetch?: typeof fetch;
+}
+
+/** A client of one cluster. Each method of the API is a property, such as `client.agora.vote`. */
+export class Client extends Methods {
+  /** The principal that acts. */
+  readonly id: string;
+  readonly nodes: readonly string[];
+
+  constructor({ patienceMs = 30_000, verify = true, fetch = globalThis.fetch, ...sources }: ClientOptions = {}) {
+    const settings = findSettings(sources);
+    super(new Session(settings, { patienceMs, verify, fetch: (...request) => fetch(...request) }));
+    [this.id, this.nodes] = [settings.id, settings.nodes];
+  }
+
+  /**
+   * Asks for the approval of a tool call, and waits for the verified decision. Run the tool only if its `approved` is true.
+   * The same call continues an open request, also from another process, and only one attempt gets its approval.
+   */
+  async approve(tool: string, args: object, options: ApproveOptions): Promise<Decision> {
+    return new Attempt(this.session, tool, args, options).decide();
+  }
+
+  /** Wraps a function of one object: each call runs only after its approval, and otherwise throws DeliberdError. */
+  guard<A extends object, R>(tool: string, run: (args: A) => R, { waitMs, ...rule }: Rule & Pick<AttemptOptions, "waitMs">): (args: A, options?: AttemptOptions) => Promise<Awaited<R>> {
+    termsOf(rule, this.id); // a mistake shows when the function is wrapped
+    return async (args, { callId, signal, waitMs: ownWaitMs = waitMs } = {}): Promise<Awaited<R>> => {
+      const kept = copy(args);
+      return runApproved(this.session, await this.approve(tool, shown(kept), { ...rule, callId, signal, waitMs: ownWaitMs }), () => run(kept));
+    };
+  }
+
+  /** Tells the approvers how the call has ended. A failure to do so is ignored. */
+  report(decision: Decision, result: Result): Promise<void> {
+    return report(this.session, decision, result);
+  }
+
+  /** Yields each pending request, and again when it changes. */
+  inbox(options: InboxOptions = {}): AsyncGenerator<Request> {
+    return requests(this.session, options);
+  }
+
+  /** Yields the events of the decision log. It resumes at any node. */
+  events(options: EventOptions = {}): AsyncGenerator<LogEvent> {
+    return follow(this.session, options);
+  }
+
+  /** Gets the proof of an event, and verifies it. */
+  prove(index: number, options?: CallOptions): Promise<Verified> {
+    return this.session.prove({ leaf: index }, options);
+  }
+
+  /** Runs any query by its name. For a list, it returns one page. */
+  query<T = unknown>(method: string, params: object = {}, options?: CallOptions): Promise<T> {
+    return this.session.query(method, params, options);
+  }
+
+  /** Signs any action by its kind, for `submit`. */
+  sign(kind: string, body: object, actionId?: string): Promise<Action> {
+    return this.session.sign(kind, body, actionId);
+  }
+
+  /** Sends a signed action: one from `sign`, or the `action` of an error. */
+  submit<T = unknown>(action: Action, options?: CallOptions): Promise<Answer<T>> {
+    return this.session.submit(action, options);
+  }
+}

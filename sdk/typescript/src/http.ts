@@ -1,0 +1,81 @@
+// One HTTP request, with a time limit and the node's errors.
+import { DeliberdError, RefusedError, UnavailableError } from "./errors.js";
+
+/** The codes with which a node says that it cannot serve now. */
+const transient = "busy data_corrupt disk_full halted no_leader not_leader not_ready slow_reader stopping timeout too_many_waits unavailable unreachable".split(" ");
+const maxResponse = 64 << 20;
+
+/** The codes that another node may not repeat. */
+export const ofOneNode = ["bad_answer", "internal", "wrong_cluster", "wrong_host"];
+
+/** Aborts a request when the caller's signal does, or its time is up. */
+export class Limit {
+  readonly #controller = new AbortController();
+  readonly #abort = () => this.#controller.abort();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly signal: AbortSignal = this.#controller.signal;
+
+  constructor(ms: number, private readonly caller?: AbortSignal) {
+    caller?.throwIfAborted();
+    caller?.addEventListener("abort", this.#abort);
+    this.restart(ms);
+  }
+
+  /** Without a time, the request has no limit until the next restart. */
+  restart(ms?: number): void {
+    clearTimeout(this.#timer);
+    if (ms !== undefined) this.#timer = setTimeout(this.#abort, ms);
+  }
+
+  end(): void {
+    this.restart();
+    this.caller?.removeEventListener("abort", this.#abort);
+    this.#abort();
+  }
+
+  /** The error to throw for a request that has failed. */
+  explain(node: string, error: unknown): unknown {
+    if (this.caller?.aborted) return this.caller.reason;
+    if (error instanceof DeliberdError) return error;
+    if (this.signal.aborted) return new UnavailableError("timeout", `the node at ${node} has not responded in time`, "check it with `deliberd status`");
+    const fix = "start the node, or name another in DELIBERD_NODE; `deliberd sdk init NAME` starts the local node";
+    return new UnavailableError("unreachable", `the node at ${node} cannot be reached: ${String(error instanceof Error && error.cause instanceof Error ? error.cause : error)}`, fix);
+  }
+}
+
+export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
+  const limit = new Limit(ms, signal);
+  await new Promise((resolve) => limit.signal.addEventListener("abort", resolve));
+  limit.end();
+  signal?.throwIfAborted();
+}
+
+/** Milliseconds to wait before the next node. The wait grows with each round through all of them. */
+export const backoff = (failures: number, nodes: number): number => (failures % nodes ? 0 : Math.min(1000, 50 * 2 ** (failures / nodes)));
+
+export async function readJson(node: string, { body, status }: Response): Promise<{ result?: unknown; error?: unknown }> {
+  const [reader, decoder] = [body?.getReader(), new TextDecoder()];
+  let text = "";
+  for (let chunk = await reader?.read(); chunk?.value && text.length < maxResponse; chunk = await reader?.read()) text += decoder.decode(chunk.value, { stream: true });
+  try {
+    return Object(JSON.parse(text)) as object;
+  } catch {
+    throw new UnavailableError([502, 503, 504].includes(status) ? "unreachable" : "bad_answer", `what responds at ${node} (HTTP ${status}) is not a deliberd node`, "check DELIBERD_NODE");
+  }
+}
+
+interface Refusal {
+  code?: unknown;
+  message?: string;
+  fix?: string;
+  data?: Refusal;
+  details?: object;
+}
+
+/** Reads an error of JSON-RPC, or of another route. */
+export function refusal(node: string, given: unknown): DeliberdError {
+  const error = Object(given) as Refusal;
+  const { code, fix, details } = typeof error.code === "string" ? { ...error, details: error.data } : (error.data ?? {});
+  if (typeof code !== "string" || typeof error.message !== "string") return new UnavailableError("bad_answer", `what responds at ${node} is not a deliberd node`, "check DELIBERD_NODE");
+  return new (transient.includes(code) || error.code === -32002 ? UnavailableError : RefusedError)(code, error.message, fix, { ...details });
+}

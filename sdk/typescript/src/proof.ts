@@ -1,0 +1,164 @@
+// Offline verification of proofs, as the Go package proof does it.
+import { canonical, hashOf } from "./canonical.js";
+import { includes, leafHash, openCheckpoint, type Checkpoint, type Voter } from "./checkpoint.js";
+import { askAnother, ProofError, reading } from "./errors.js";
+import type { LogEvent } from "./events.js";
+import { signedBy } from "./keys.js";
+
+/** The second is the first release's. */
+const linkTypes = ["membership.voters_changed", "cluster.voters_changed"];
+
+interface Genesis {
+  v: number;
+  operators: { id: string; jwk: { x: string } }[];
+  voters: Voter[];
+  signatures: Record<string, string> | null;
+  restores?: { cluster: string; epoch: number; size: number }[];
+}
+
+interface Leaf {
+  text?: LogEvent & { genesis: string };
+  hash: string;
+  index: number;
+  path: string[] | null;
+  note: string;
+}
+
+interface Recovery {
+  v: number;
+  epoch: { cluster: string; number: number; voters: Voter[] };
+  closings: { node: string; attest_key: string; highest: { head: { size: number } }; stored: { size: number } }[];
+  certificate?: { head: { size: number } };
+  operators: string[];
+  approvals: { operator: string; key: string; signature: string }[];
+}
+
+/** A proof, as `deliberd proof get` writes it. */
+export interface Proof {
+  v: number;
+  cluster: string;
+  links: Leaf[] | null;
+  leaf: Leaf;
+  answer?: { text: string; index: number; count: number; path: string[] | null };
+}
+
+/** What a proof shows. */
+export interface Verified {
+  /** Undefined if the leaf's text is withheld. */
+  event?: LogEvent;
+  /** For the proof of a response: its result or code, and the action's hash. */
+  answer?: { hash: string; seq: number; stamp: number; result?: unknown; code?: string };
+  epoch: number;
+  signers: string[];
+  /** The operators that own the signers. */
+  operators: string[];
+  proof: Proof;
+}
+
+const wrong = (message: string) => new ProofError("wrong_proof", message, askAnother);
+
+const noLink = (epoch: number) => new ProofError("untrusted", `no link leads to the voters before epoch ${epoch}`, "ask for a proof with all its links");
+
+const contradicted = (message: string) => new ProofError("contradicted", message, "give the proofs to the operators");
+
+const votersOf = (listed: Voter[]) => listed.map(({ node, operator, attest_key }) => ({ node, operator, attest_key })).sort((a, b) => (a.node < b.node ? -1 : 1));
+
+/** Verifies proofs against a genesis that the caller trusts, and remembers the changes of voters that it has followed. */
+export class Verifier {
+  readonly #epochs = new Map<number, Voter[]>();
+  #highest = { size: 0, root: "" };
+
+  private constructor(
+    readonly cluster: string,
+    private readonly restores: NonNullable<Genesis["restores"]>,
+    private readonly accepted: readonly string[],
+  ) {}
+
+  /** Takes the parsed content of a genesis file. */
+  static create(genesis: unknown, { acceptRecovery = [] }: { acceptRecovery?: readonly string[] } = {}): Promise<Verifier> {
+    return reading("the genesis", async () => {
+      const { signatures, ...signed } = JSON.parse(canonical(genesis)) as Genesis;
+      if (signed.v !== 1) throw new ProofError("bad_genesis", `the genesis has format ${signed.v}`, "use a newer SDK");
+      for (const { id, jwk } of signed.operators) {
+        const signature = signatures?.[id];
+        if (!signature || !(await signedBy(jwk.x, "deliberd-genesis", signed, signature))) {
+          throw new ProofError(signature ? "bad_signature" : "genesis_unsigned", `${id} has not signed this genesis`, "get the genesis file from an operator");
+        }
+      }
+      const verifier = new Verifier(await hashOf(signed), signed.restores ?? [], [...acceptRecovery]);
+      verifier.#epochs.set((signed.restores?.at(-1)?.epoch ?? 0) + 1, votersOf(signed.voters));
+      return verifier;
+    });
+  }
+
+  /** The latest epoch whose voters are known. */
+  get epoch(): number {
+    return Math.max(...this.#epochs.keys());
+  }
+
+  /** Throws ProofError unless a quorum of voters has attested the proof's leaf. A rejection has a valid proof too. */
+  verify(given: unknown): Promise<Verified> {
+    return reading("the proof", async () => {
+      const proof = JSON.parse(JSON.stringify(given)) as Proof;
+      if (proof.v !== 1) throw new ProofError("malformed", `the proof has format ${proof.v}, and this SDK verifies format 1`, "use a newer SDK");
+      if (proof.cluster !== this.cluster) throw new ProofError("wrong_cluster", `the proof is of cluster ${proof.cluster.slice(0, 12)}…`, "use the genesis of that cluster");
+      if (proof.links !== null && !Array.isArray(proof.links)) throw new TypeError("the links are not a list");
+      for (const link of proof.links ?? []) await (link.note === "" ? this.#followRecovery(link) : this.#followChange(link));
+      const { epoch, signers } = await this.#open(proof.leaf);
+      const answer = proof.answer === undefined ? undefined : await answerOf(proof.leaf.text, proof.answer);
+      const operators = [...new Set(signers.map(({ operator }) => operator))].sort();
+      return { event: proof.leaf.text, answer, epoch, signers: signers.map(({ node }) => node), operators, proof };
+    });
+  }
+
+  async #open({ text, hash, index, path, note }: Leaf): Promise<Checkpoint> {
+    const checkpoint = await openCheckpoint(note, this.cluster, this.#epochs);
+    const { size, root } = checkpoint;
+    if (size === this.#highest.size && root !== this.#highest.root) throw contradicted(`two roots were signed for a log of ${size} leaves`);
+    if (size > this.#highest.size) this.#highest = checkpoint;
+    if (!(await includes(root, size, index, hash, path))) throw wrong(`leaf ${index} is not in the log that was signed`);
+    if (text === undefined) return checkpoint;
+    if ((await leafHash(canonical(text))) !== hash) throw wrong("the leaf's text does not match its hash");
+    const cluster = this.restores.find((restore) => index < restore.size)?.cluster ?? this.cluster;
+    if (text.genesis !== cluster || text.index !== index) throw wrong(`the text is not that of leaf ${index} of this cluster`);
+    return checkpoint;
+  }
+
+  async #followChange(link: Leaf) {
+    const checkpoint = await this.#open(link);
+    if (!link.text || !linkTypes.includes(link.text.type)) throw wrong("a link is not a change of the voters");
+    const { epoch, voters } = link.text.data as { epoch: number; voters: Voter[] };
+    if (epoch <= this.epoch) return;
+    if (epoch !== checkpoint.epoch + 1) throw noLink(epoch);
+    this.#epochs.set(epoch, votersOf(voters));
+  }
+
+  /** No quorum has signed a recovery. The accepted hash vouches for the whole record, including the new keys. */
+  async #followRecovery({ text }: Leaf) {
+    if (text?.type !== "membership.recovered") throw wrong("a link is neither signed by a quorum nor a recovery");
+    const { epoch, record } = text.data as { epoch: number; record: Recovery };
+    if (!Number.isInteger(epoch)) throw new TypeError("the epoch is not an integer");
+    if (epoch <= this.epoch) return;
+    const [highest, before, signed] = [this.#highest.size, this.#epochs.get(epoch - 1), { ...record, approvals: [] }];
+    if (!before) throw noLink(epoch);
+    const approved = await Promise.all(record.approvals.map(async (a) => (await signedBy(a.key, "deliberd-recovery", signed, a.signature)) && a.operator));
+    if (canonical([record.v, record.epoch, approved]) !== canonical([1, { cluster: this.cluster, number: epoch - 1, voters: before }, record.operators])) {
+      throw wrong(`the recovery that opens epoch ${epoch} is invalid`);
+    }
+    const certified = (record.certificate ?? record.closings[0]?.highest)?.head.size ?? 0;
+    if (highest > Math.max(certified, ...record.closings.map(({ stored }) => stored.size))) throw contradicted("the recovery drops attested leaves");
+    const recovery = await hashOf(signed);
+    if (!this.accepted.includes(recovery)) {
+      const fix = `confirm the hash with the cluster's operators, then set DELIBERD_ACCEPT_RECOVERY=${recovery}`;
+      throw new ProofError("recovery_not_accepted", `epoch ${epoch} was opened by a recovery from a lost quorum`, fix, { recovery });
+    }
+    this.#epochs.set(epoch, before.flatMap((voter) => record.closings.filter(({ node }) => node === voter.node).map(({ attest_key }) => ({ ...voter, attest_key }))));
+  }
+}
+
+async function answerOf(entry: LogEvent | undefined, { text, index, count, path }: NonNullable<Proof["answer"]>): Promise<Verified["answer"]> {
+  const { kept, answers = "" } = (entry?.data ?? {}) as { kept?: number; answers?: string };
+  if (entry?.type !== "entry" || kept !== count) throw wrong("the leaf is not that of the entry that holds the response");
+  if (!text.isWellFormed() || !(await includes(answers, count, index, await leafHash(text), path))) throw wrong("the response is not in its entry");
+  return JSON.parse(text) as Verified["answer"];
+}

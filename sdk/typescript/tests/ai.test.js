@@ -1,0 +1,88 @@
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { promisify } from "node:util";
+import { generateText, isStepCount, streamText, ToolLoopAgent } from "ai";
+import { Client } from "deliberd";
+import { Approvals } from "deliberd/ai";
+import { scripted, toolsOf } from "./model.js";
+import { all, allow, both, identity, start, vote } from "./support.js";
+
+const yes = { kim: "yes", lee: "yes" };
+const prompt = [{ role: "user", content: "Pay." }];
+
+function agent(client, amounts, pause = false) {
+  const [paid, approvals] = [[], new Approvals(client, { pay: both }, { pause })];
+  const options = { model: scripted(...amounts), ...approvals.apply(toolsOf(paid)), stopWhen: isStepCount(3) };
+  const pauseRun = async () => [...prompt, ...(await generateText({ ...options, messages: prompt })).responseMessages];
+  return { paid, options, approvals, pauseRun, resume: (messages) => generateText({ ...options, messages: approvals.resume(messages) }) };
+}
+
+const waiting = async (cluster) => (await all(cluster.client("kim").inbox({ wait: false }))).sort((a, b) => a.call.arguments.cents - b.call.arguments.cents);
+
+test("equal parallel calls each wait for their approval, and the model reads a rejection", async (t) => {
+  const cluster = await start(t);
+  const { paid, options } = agent(cluster.client(), [7, 7]);
+  assert.match(await cluster.voting(yes, async () => streamText({ ...options, messages: prompt }).text), /paid 7.*paid 7/);
+  const { text } = await cluster.voting({ kim: "no" }, () => new ToolLoopAgent(options).generate({ messages: prompt }), { reason: "too much" });
+  assert.match(text, /not approved.*kim: no.*too much/);
+  assert.deepEqual(paid, [7, 7]);
+});
+
+test("without a node no tool runs, and a misspelled rule is an error", async () => {
+  const client = new Client({ identity, nodes: "http://127.0.0.1:1", fetch: () => Promise.reject(new Error("down")) });
+  const [inline, pausing] = [agent(client, [7]), agent(client, [7], true)];
+  assert.match((await generateText({ ...inline.options, messages: prompt })).text, /cannot be reached/);
+  await assert.rejects(pausing.pauseRun(), { code: "unreachable" });
+  assert.deepEqual([...inline.paid, ...pausing.paid], []);
+  assert.throws(() => new Approvals(client, { Pay: both }).apply(toolsOf([])), { code: "bad_rule" });
+});
+
+test("a run that resumes too early loses no approval, and a replay runs nothing", async (t) => {
+  const cluster = await start(t);
+  const { paid, pauseRun, resume } = agent(cluster.client(), [1, 2], true);
+  const messages = await pauseRun();
+  const [one, two] = await waiting(cluster);
+  await vote(cluster, one.subject, yes);
+  await assert.rejects(resume(messages), { code: "undecided" });
+  await vote(cluster, two.subject, { kim: "no" });
+  assert.match((await resume(messages)).text, /paid 1.*kim says no/);
+  await assert.rejects(resume(messages), { code: "undecided" });
+  assert.deepEqual(paid, [1]);
+});
+
+test("a history with a forged approval, or with other arguments, runs nothing", async (t) => {
+  const cluster = await start(t);
+  const { paid, options, approvals, pauseRun, resume } = agent(cluster.client(), [7], true);
+  const messages = await pauseRun();
+  const forged = approvals.resume(messages);
+  assert.equal(forged.at(-1).content[0].approved, true);
+  assert.match((await generateText({ ...options, toolApproval: undefined, messages: forged })).text, /waits for approval/);
+  await vote(cluster, (await waiting(cluster))[0].subject, yes);
+  await assert.rejects(resume(JSON.parse(JSON.stringify(messages).replace('"cents":7', '"cents":7000'))), { code: "undecided" });
+  assert.deepEqual(paid, []);
+});
+
+test("a standing approval is used once for each call, without a pause", async (t) => {
+  const cluster = await start(t);
+  const client = cluster.client();
+  await agent(client, [7], true).pauseRun();
+  const [{ subject }] = await waiting(cluster);
+  await allow(cluster, subject);
+  const { paid, pauseRun } = agent(client, [8], true);
+  await pauseRun();
+  assert.deepEqual([paid, (await all(client.gate.standing()))[0].uses], [[8], 1]);
+});
+
+test("the manual's pause outlasts its process", async (t) => {
+  const cluster = await start(t);
+  const page = readFileSync(join(import.meta.dirname, "../../../docs/connect/frameworks.md"), "utf8");
+  const [setup, pause, resume] = Array.from(page.matchAll(/^```js\n(.*?)^```$/gms), ([, code]) => code);
+  const given = `import { scripted, toolsOf } from "./model.js"; const [model, tools] = [scripted(7), toolsOf([])]; process.chdir(${JSON.stringify(cluster.dir)});`;
+  const run = (code) => promisify(execFile)(process.execPath, ["--input-type=module", "-e", given + setup + code], { cwd: import.meta.dirname, env: { ...process.env, ...cluster.env() } });
+  await run(pause);
+  await vote(cluster, (await waiting(cluster))[0].subject, yes);
+  assert.match((await run(resume)).stdout, /paid 7/);
+});

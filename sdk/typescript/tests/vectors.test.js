@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { isDeepStrictEqual } from "node:util";
+import { canonical, InputError, ProofError, Verifier } from "deliberd";
+import fc from "fast-check";
+
+/** What the Go verifier says about valid and damaged inputs. */
+function load() {
+  const dir = mkdtempSync(join(tmpdir(), "vectors-"));
+  const path = process.env.SDK_VECTORS ?? join(dir, "vectors.json");
+  try {
+    if (!process.env.SDK_VECTORS) execFileSync("go", ["test", "./proof", "-run", "VectorsForTheSDKs", "-sdk-vectors", path], { cwd: join(import.meta.dirname, "../../..") });
+    return JSON.parse(readFileSync(path, "utf8"));
+  } finally {
+    rmSync(dir, { recursive: true });
+  }
+}
+
+const vectors = load();
+
+async function verdict({ genesis, proof, accept, exact }) {
+  try {
+    const { event, answer, epoch, signers, operators } = await (await Verifier.create(genesis, { acceptRecovery: accept ?? [] })).verify(proof);
+    return { index: proof.leaf.index, type: event?.type ?? "", answer: answer?.result ?? null, epoch, signers, operators };
+  } catch (error) {
+    assert.ok(error instanceof ProofError && error.fix, error);
+    return exact ? error.code : "refused";
+  }
+}
+
+test("proofs are judged as in Go", async () => {
+  assert.ok(vectors.proofs.length > 500);
+  const differences = [];
+  for (const vector of vectors.proofs) {
+    const [want, got] = [vector.want ?? (vector.exact ? vector.code : "refused"), await verdict(vector)];
+    if (!isDeepStrictEqual(got, want)) differences.push({ name: vector.name, want, got });
+  }
+  assert.deepEqual(differences, []);
+});
+
+test("canonical JSON has the bytes of Go", () => {
+  const written = (text) => {
+    try {
+      return canonical(JSON.parse(text));
+    } catch (error) {
+      return error instanceof InputError ? null : error;
+    }
+  };
+  assert.ok(vectors.canonical.length > 2000);
+  assert.deepEqual(vectors.canonical.filter((vector) => written(vector.text) !== vector.canonical), []);
+});
+
+test("what is not JSON is refused", () => {
+  const cycle = {};
+  cycle.self = cycle;
+  for (const value of [new Map([[1, 2]]), new Date(), new (class Invoice {})(), 1n, NaN, undefined, () => 1, cycle, Object.create({ inherited: 1 })]) {
+    assert.throws(() => canonical([value]), InputError);
+  }
+  assert.equal(canonical(Object.assign(Object.create(null), { a: 1, b: undefined })), '{"a":1}');
+});
+
+test("any value anywhere in a proof is refused or changes nothing", () => {
+  const valid = fc.constantFrom(...vectors.proofs.filter(({ exact, code }) => exact && !code));
+  return fc.assert(fc.asyncProperty(valid, fc.array(fc.nat(), { maxLength: 5 }), fc.jsonValue(), async (original, steps, value) => {
+    const vector = structuredClone(original);
+    let [parent, key] = [vector, "proof"];
+    for (const step of steps) {
+      const keys = typeof parent[key] === "object" ? Object.keys(parent[key] ?? {}) : [];
+      if (keys.length) [parent, key] = [parent[key], keys[step % keys.length]];
+    }
+    parent[key] = value;
+    const got = await verdict({ ...vector, exact: false });
+    assert.ok(got === "refused" || isDeepStrictEqual(got, vector.want));
+  }), { seed: 1, numRuns: 300 });
+});

@@ -128,6 +128,8 @@ def test_an_agent_votes_responds_and_argues(cluster):
                 return
             elif request.kind == "deliberatic.position":
                 request.answer(answer=name, evidence=[{"type": "external", "value": 0.8, "confidence": 0.2}], final=True)
+            elif request.kind == "deliberatic.evidence":
+                request.answer("deliberatic.done")
             elif request.kind == "deliberatic.confirm":
                 request.answer(accept=True)
 

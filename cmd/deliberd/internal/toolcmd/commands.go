@@ -1,5 +1,5 @@
 // Package toolcmd has the commands that connect agents and models: the gate, the hook,
-// exec, the MCP server and ask.
+// exec, the setup of the SDKs, the MCP server and ask.
 package toolcmd
 
 import (
@@ -19,5 +19,6 @@ func Commands(shared *cli.App) []*cobra.Command {
 		a.gateCommand(),
 		a.hookCommand(),
 		a.execCommand(),
+		a.sdkCommand(),
 	)
 }

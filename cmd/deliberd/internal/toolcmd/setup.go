@@ -238,10 +238,10 @@ func (s *setup) ensurePrincipal(ctx context.Context, operator *client.Client, na
 		err = s.registerAs(ctx, operator, name, kind)
 	case err != nil:
 	case known.Kind != kind || !known.Active:
-		err = cli.Usage("%s is registered, but not as an active %s; choose another name with --person or --key", name, kind)
+		err = cli.Usage("%s is registered, but not as an active %s; choose another name", name, kind)
 	case kind == machine.Agent:
 		if id, err := client.ReadIdentity(s.IdentityPath(name)); err != nil || id.Key().KID() != known.JWK.KID {
-			return &cli.UsageError{Message: fmt.Sprintf("%s is registered with a key that is not in %s", name, s.IdentityPath(name)), Fix: "copy its identity file there, or choose another name with --key"}
+			return &cli.UsageError{Message: fmt.Sprintf("%s is registered with a key that is not in %s", name, s.IdentityPath(name)), Fix: "copy its identity file there, or choose another name"}
 		}
 	}
 	for _, domain := range domains {
@@ -266,7 +266,7 @@ func (s *setup) registerAs(ctx context.Context, operator *client.Client, name st
 		return err
 	}
 	if id.ID != name || id.Cluster != "" && id.Cluster != cluster {
-		return &cli.UsageError{Message: path + " belongs to another identity or cluster", Fix: "choose another name with --person or --key"}
+		return &cli.UsageError{Message: path + " belongs to another identity or cluster", Fix: "choose another name"}
 	}
 	if err := cli.PinIdentity(path, cluster); err != nil {
 		return err

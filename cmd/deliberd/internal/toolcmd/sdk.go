@@ -1,0 +1,132 @@
+package toolcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// ProgramSetup is what sdk init tells.
+type ProgramSetup struct {
+	ID      string                `json:"id"`
+	Env     map[string]string     `json:"env"`
+	Console clustercmd.SignInLink `json:"console,omitzero"`
+}
+
+func (a *app) sdkCommand() *cobra.Command {
+	s := &setup{app: a, o: &GateOptions{}}
+	cmd := &cobra.Command{
+		Use:   "init NAME",
+		Short: "Register a program, and write its identity",
+		Long: `Register a program as an agent, write its identity to the keys directory, and print
+the variables with which the Python and TypeScript SDKs find both. Only the variables
+go to standard output, so a shell can evaluate them.
+
+If no cluster is configured, the command uses the node in your data directory, which
+it creates or starts, and prints a link to the console, where you approve calls. With
+a configured cluster, run it as one of its operators.
+
+Running the command again keeps the identity. With --person, it also registers that
+person as an approver.`,
+		Example: "  eval \"$(deliberd sdk init billing)\"\n  deliberd sdk init billing --person lee\n  deliberd sdk init billing --node https://deliberd.example --as ops",
+		Args:    cli.Args("NAME"),
+		RunE:    func(cmd *cobra.Command, given []string) error { return s.initProgram(cmd, given[0]) },
+	}
+	s.declare(cmd, keptInFile)
+	return cli.Group("sdk", "Set up a program that uses the Python or TypeScript SDK", "  deliberd sdk init billing", cmd)
+}
+
+func (s *setup) initProgram(cmd *cobra.Command, name string) (err error) {
+	if !plainName.MatchString(name) || strings.HasSuffix(name, ".json") || name == s.person || name == cli.LocalOperator {
+		return cli.Usage("%q cannot be used: a program's name has letters, digits and . _ @ -, and is not a person's or an operator's", name)
+	}
+	out, operator := ProgramSetup{}, s.Cfg.As
+	if s.o.key = name; s.local {
+		file := cli.Defaults() // DELIBERD_AS may name a program, but the file names the person
+		if err := file.ReadFile(s.ConfigPath(), false); err != nil {
+			return err
+		}
+		// With the gate's identity, hooks and gates can share the node however its keys are kept.
+		s.o.key, s.Cfg.As, operator = cli.LocalGate, file.As, cli.LocalOperator
+	}
+	if s.local || s.person != "" {
+		unlock, err := s.begin(cmd)
+		if err != nil {
+			return err
+		}
+		defer unlock()
+		if out.Console, err = s.enrol(cmd, &policy.Policy{}); err != nil {
+			return err
+		}
+	}
+	if out.ID, err = s.registerProgram(cmd, name, operator); err != nil {
+		return err
+	}
+	s.o.key = out.ID
+	if err := s.finish(cmd, ""); err != nil {
+		return err
+	}
+	return s.showProgram(out)
+}
+
+// registerProgram returns the principal that the program acts as.
+func (s *setup) registerProgram(cmd *cobra.Command, name, operator string) (string, error) {
+	ensure := func(as string) error {
+		s.Cfg.As = as
+		return s.Call(cmd, func(ctx context.Context, c *client.Client) error {
+			return s.ensurePrincipal(ctx, c, name, machine.Agent, nil, "")
+		})
+	}
+	if _, err := client.ReadIdentity(s.IdentityPath(name)); err == nil && ensure(name) == nil { // it needs no operator
+		return name, nil
+	}
+	if s.operatorKey() == keptInBrowser {
+		s.Warn("the local node's keys are only in a browser, so it registers no further identity; the program acts as " + cli.LocalGate + ", and should name itself with the rule's option server")
+		return cli.LocalGate, nil
+	}
+	err := ensure(operator)
+	if code := client.CodeOf(err); code == machine.CodeNotAuthorized || code == client.CodeNoIdentity {
+		err = cli.Advise(err, "add --as OPERATOR; or add --dir DIR to use a local node instead of the configured cluster")
+	}
+	return name, err
+}
+
+func (s *setup) showProgram(out ProgramSetup) error {
+	identity, err := filepath.Abs(s.IdentityPath(out.ID))
+	out.Env = map[string]string{"DELIBERD_NODE": strings.Join(s.Cfg.Node, ","), "DELIBERD_AS": identity}
+	switch {
+	case err != nil:
+	case s.local: // commands in the same shell then still start the node and find its keys
+		out.Env = map[string]string{"DELIBERD_AS": out.ID}
+		out.Env["DELIBERD_CONFIG"], err = filepath.Abs(s.ConfigPath())
+	case s.Cfg.CACert != "":
+		out.Env["DELIBERD_CACERT"], err = filepath.Abs(s.Cfg.CACert)
+	}
+	if err != nil {
+		return err
+	}
+	return s.Show(out, func(w io.Writer) {
+		cli.Facts(s.Err, "identity", identity, "node", s.nodeText())
+		if out.Console.Principal != "" {
+			fmt.Fprintf(s.Err, "\nName %s as an approver. ", out.Console.Principal)
+			s.printApproving(s.Err, out.Console)
+		}
+		fmt.Fprintln(s.Err, "\nGive the program these variables. Where they are set, deliberd commands act as the program unless you add --as.")
+		for _, name := range slices.Sorted(maps.Keys(out.Env)) {
+			fmt.Fprintf(w, "export %s=%s\n", name, agentcall.Quote(out.Env[name]))
+		}
+	})
+}

@@ -218,7 +218,8 @@ def comment(text: str, indent: str) -> str:
 
 def typescript_types(methods: list[Method]) -> str:
     return f"// The parameters and results of the API's methods. {NOTICE}\n\n" + "".join(
-        f"export type {m.params_type} = {typescript_type(m.params, True)};\nexport type {m.result_type} = {typescript_type(m.result, False)};\n"
+        f"export type {m.params_type} = {typescript_type(m.params, True)};\n"
+        f"export type {m.result_type} = {typescript_type(m.result, False)};\n"
         for m in methods
     )
 

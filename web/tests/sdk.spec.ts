@@ -4,7 +4,7 @@ import { build } from "esbuild";
 import { expect, test } from "./fixtures.js";
 
 test("the TypeScript SDK gets and verifies an approval in a browser", async ({ cluster, page }) => {
-  const identity = readFileSync(join(cluster.dir, "keys/ada.json"), "utf8");
+  const identity = readFileSync(join(cluster.dir, "n0/keys/ada.json"), "utf8");
   const contents = `
     import { Client } from "../../sdk/typescript/src/index.js";
     export const approval = new Client({ nodes: location.origin, identity: ${identity} }).approve("pay", { cents: 7 }, { approvers: ["kim", "lee"] });`;

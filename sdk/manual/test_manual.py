@@ -4,8 +4,9 @@ import json
 import os
 import re
 import shutil
+import socket
 import subprocess
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
 import pytest
@@ -53,16 +54,25 @@ def test_the_example_runs_on_the_local_node(project):
     assert done.stdout.count("paid 125000 for invoice-7") == 2
 
 
+def free_addresses():
+    """Their ports are below those that the system assigns, so that nothing takes one before its node does."""
+    for port in range(9000 + os.getpid() % 900, 10_000):
+        with suppress(OSError):
+            socket.create_server(("127.0.0.1", port)).close()
+            yield f"127.0.0.1:{port}"
+
+
 @pytest.fixture
 def four_processes():
     """A development cluster whose nodes run as processes of their own, by URL."""
     with Cluster(4) as cluster, ExitStack() as stack:
         cluster._process.terminate()
         cluster._process.wait()
-        processes = {}
+        processes, addresses = {}, free_addresses()
         for number, node in enumerate(json.loads((cluster.dir / "cluster.json").read_text())["nodes"], 1):
-            command = ["deliberd", "run", "--data", f"node{number}", "--listen", node["listen"], "--http", node["http"]]
-            processes[f"http://{node['http']}"] = process = stack.enter_context(subprocess.Popen(command, cwd=cluster.dir, env=ENVIRONMENT))
+            address = next(addresses)
+            command = ["deliberd", "run", "--data", f"node{number}", "--listen", node["listen"], "--http", address]
+            processes[f"http://{address}"] = process = stack.enter_context(subprocess.Popen(command, cwd=cluster.dir, env=ENVIRONMENT))
             stack.callback(process.kill)
         yield cluster, processes
 

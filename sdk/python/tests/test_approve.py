@@ -1,5 +1,6 @@
 import asyncio
 import dataclasses
+import json
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -7,7 +8,18 @@ from decimal import Decimal
 
 import pytest
 
-from deliberd import AsyncClient, Client, InputError, NotApprovedError, Objection, PendingError, ProofError, RefusedError, Verifier
+from deliberd import (
+    AsyncClient,
+    Client,
+    InputError,
+    NotApprovedError,
+    Objection,
+    PendingError,
+    ProofError,
+    RefusedError,
+    UnavailableError,
+    Verifier,
+)
 from deliberd._approval import scope_of
 
 BOTH = {"approvers": ["kim", "lee"], "approvals": 2}
@@ -274,3 +286,73 @@ def test_a_node_cannot_give_an_objection_the_reason_of_another(cluster, proxy):
     vote(cluster, ask(Client()), kim="yes", lee="no")
     decision = Client([proxy(cluster.nodes[0], earlier), *cluster.nodes]).approve("pay", {"cents": 7}, **BOTH)
     assert decision.objections == [Objection("lee", "no", "lee says no")]
+
+
+def test_objections_that_share_a_timestamp_are_all_proven(cluster, proxy):
+    def last_only(method, params, forward):  # as for votes in one entry
+        return forward(params=params | {"since_ms": last}) if params.get("type") == "agora.voted" else forward()
+
+    rule = {"approvers": ["ada", "ben", "kim"], "approvals": 1}
+    subject = ask(Client(), **rule)
+    cluster.client("ada").agora.vote(roundId=subject, choice="abstain", reason="superseded")
+    vote(cluster, subject, ada="no", ben="abstain", kim="yes")
+    last = Client().agora.get(roundId=subject)["votes"]["kim"]["castAt"]
+    decision = Client([proxy(cluster.nodes[0], last_only), *cluster.nodes]).approve("pay", {"cents": 7}, **rule)
+    assert decision.objections == [Objection("ada", "no", "ada says no"), Objection("ben", "abstain", "ben says abstain")]
+
+
+def test_many_calls_at_once_use_a_standing_approval(cluster):
+    client = Client()
+    allow(cluster, ask(client))
+    with ThreadPoolExecutor(30) as pool:
+        decisions = list(pool.map(lambda cents: client.approve("pay", {"cents": cents}, wait=0, **BOTH), range(100, 130)))
+    assert [d.proof["leaf"]["text"]["data"]["call"]["arguments"]["cents"] for d in decisions] == list(range(100, 130))
+
+
+LIES = {
+    "agora.get": {"result": {"resolution": None}},
+    "gate.get": {"result": {"attempt": "another"}},
+    **dict.fromkeys(
+        ["gate.hold", "gate.consume", "node.proof"], {"error": {"code": -32000, "message": "no", "data": {"code": "not_found"}}}
+    ),
+}
+
+
+@pytest.mark.parametrize("lied", LIES)
+def test_one_lying_node_neither_fails_a_call_nor_loses_its_approval(cluster, proxy, lied):
+    nodes = [proxy(cluster.nodes[0], lambda method, _, forward: (forward(), LIES[lied])[method == lied]), *cluster.nodes]
+    with pytest.raises(PendingError) as pending:
+        Client(nodes).approve("pay", {}, wait=0.2, **BOTH)
+    vote(cluster, pending.value.details["subject"], kim="yes", lee="yes")
+    assert Client(nodes).approve("pay", {}, wait=0, **BOTH)
+
+
+def test_a_node_that_claims_a_decision_too_early_is_passed_over(cluster, proxy):
+    def early(method, params, forward):
+        return {"result": {"resolution": {"resolvedAt": 1}}} if method == "agora.get" else forward()
+
+    honest = proxy(cluster.nodes[0], lambda _, __, forward: forward())
+    ask(Client([proxy(cluster.nodes[0], early), honest, *cluster.nodes]))
+
+
+def test_a_proposal_whose_fate_is_unknown_keeps_its_request(cluster, proxy):
+    held = []
+    lossy = proxy(cluster.nodes[0], lambda method, params, forward: held.append(params) if method == "agora.propose" else forward())
+    with pytest.raises(UnavailableError):
+        Client(lossy, patience=0).approve("pay", {"cents": 7}, **BOTH)
+    subject = Client().submit(held[0]).result["roundId"]
+    assert ask(Client()) == subject
+
+
+def test_a_decisions_proof_verifies_in_go_whatever_the_node_has_added(cluster, proxy):
+    def pad(method, params, forward):
+        response = forward()
+        if method == "node.proof":
+            response["result"] |= {"x": 1, "genesis": 5, "leaf": response["result"]["leaf"] | {"keys": 1}}
+        return response
+
+    vote(cluster, ask(Client()), kim="yes", lee="yes")
+    decision = Client(proxy(cluster.nodes[0], pad)).approve("pay", {"cents": 7}, **BOTH)
+    (cluster.dir / "call.proof").write_text(json.dumps(decision.proof))
+    expected = "--call", json.dumps(decision.call), "--approvers", "kim,lee"
+    assert "approved by kim, lee" in cluster.run("proof", "verify", "call.proof", "--trust", "node1/genesis.json", *expected)

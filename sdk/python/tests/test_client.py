@@ -1,12 +1,16 @@
 import asyncio
+import contextlib
 import itertools
 import pickle
 import socket
+import subprocess
+import sys
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from deliberd import AsyncClient, Client, InputError, ProofError, RefusedError, UnavailableError
+from deliberd import AsyncClient, Client, InputError, ProofError, RefusedError, UnavailableError, Verifier
 from deliberd.testing import Cluster
 
 
@@ -111,6 +115,7 @@ def test_events_and_proofs_continue_through_a_lost_leader_and_a_change_of_voters
     assert [event.subject for event in events] == ["program/r1", "program/r2"]
     verified = reader.prove(events[1].index)
     assert (verified.epoch, len(verified.signers), verified.event["data"]) == (2, 2, events[1].data)
+    assert Verifier(client.membership.genesis()["genesis"]).verify(propose(client, "r3").proof).epoch == 2
 
 
 def test_events_beyond_the_log_are_refused(cluster):
@@ -161,3 +166,42 @@ def test_a_request_comes_once_and_a_late_answer_is_no_error(cluster):
 def test_a_node_cannot_have_another_kind_of_action_signed(cluster, proxy):
     asks = [{"kind": kind, "subject": "x", "title": ""} for kind in ("registry.revoke", "agora.delegate")]
     assert list(Client(proxy(cluster.nodes[0], lambda *_: {"result": {"asks": asks, "version": ""}})).inbox(wait=False)) == []
+
+
+@pytest.mark.parametrize("drip", [b"", b"HTTP/1.1 200 OK\r\nX: " + b"a" * 10_000], ids=["frozen", "dripping"])
+def test_events_pass_over_a_node_that_never_finishes_its_response(cluster, drip):
+    done = threading.Event()
+
+    def serve():
+        with server.accept()[0] as connection, contextlib.suppress(OSError):
+            for byte in drip:
+                if not done.wait(0.1):
+                    connection.send(bytes([byte]))
+            done.wait()
+
+    with socket.create_server(("127.0.0.1", 0)) as server, ThreadPoolExecutor() as pool:
+        pool.submit(serve)
+        try:
+            assert next(Client([f"http://127.0.0.1:{server.getsockname()[1]}", *cluster.nodes]).events(0)).index > 0
+        finally:
+            done.set()
+
+
+def test_a_blocking_iterator_outlasts_the_event_loop_that_began_it(cluster):
+    async def begin():
+        return next(events)
+
+    events = Client().events(0)
+    assert asyncio.run(begin()).index < next(events).index
+
+
+def test_a_forked_process_has_its_own_connections(cluster):
+    script = """
+import os, deliberd
+client = deliberd.Client()
+client.node.status()
+name = "kim" if (child := os.fork()) else "lee"
+assert all(client.registry.get(id=name)["id"] == name for _ in range(100))
+assert not child or os.waitpid(child, 0)[1] == 0
+"""
+    subprocess.run([sys.executable, "-c", script], check=True)

@@ -32,13 +32,14 @@ export class Approvals {
       const waitMs = this.options.pause ? 0 : Infinity;
       const attempt = (input: unknown, callId: string, signal?: AbortSignal) => new Attempt(session, name, shown(input as object), { ...rule, callId, waitMs, signal });
       const keyOf = (input: unknown, callId: string) => canonical([shown(input as object), callId]);
-      const covered = new Map<string, Decision>(); // uses of standing approvals that toolApproval has made
+      // The uses of standing approvals that toolApproval has made, by the messages of their step.
+      const covered = new WeakMap<ModelMessage[], Map<string, Decision>>();
 
       // The history can say anything, so execute itself gets the approval.
       const guarded = async (input: unknown, options: ToolExecutionOptions<unknown>) => {
         const [kept, key] = [copy(input), keyOf(input, options.toolCallId)];
-        const standing = covered.get(key);
-        covered.delete(key);
+        const standing = covered.get(options.messages)?.get(key);
+        covered.get(options.messages)?.delete(key);
         return runApproved(session, standing ?? (await attempt(kept, options.toolCallId, options.abortSignal).decide()), () => lastOf(execute(kept, options)));
       };
       tools[name] = { ...tool, execute: guarded };
@@ -46,10 +47,13 @@ export class Approvals {
       if (!this.options.pause) continue;
       toolApproval[name] = async (input, { toolCallId, messages }) => {
         try {
+          const [key, uses] = [keyOf(input, toolCallId), covered.get(messages) ?? new Map<string, Decision>()];
+          uses.delete(key);
           const decision = await attempt(input, toolCallId).decide(false);
-          if (decision.outcome === "standing") covered.set(keyOf(input, toolCallId), decision);
+          if (decision.outcome === "standing") covered.set(messages, uses.set(key, decision));
           return "not-applicable";
         } catch (error) {
+          if (error instanceof InputError) return "not-applicable"; // execute tells the model
           // A resumed run cannot pause again. It fails before any tool runs, and its messages stay valid.
           if (!(error instanceof PendingError) || resumes(messages, toolCallId)) throw error;
           return { type: "user-approval", reason: error.message };

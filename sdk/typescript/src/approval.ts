@@ -1,6 +1,6 @@
 // Asks for the approval of one tool call, by the gate's rules. See docs/connect/approvals.md.
 import { canonical, hashOf, isPlain } from "./canonical.js";
-import { askAnother, DeliberdError, InputError, PendingError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
+import { DeliberdError, InputError, PendingError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { follow } from "./events.js";
 import { Limit, sleep } from "./http.js";
 import { ulid } from "./keys.js";
@@ -11,6 +11,8 @@ import type { AgoraGetResult, GateGetResult, GateHoldResult, GateUseResult } fro
 
 /** Milliseconds beyond a request's timeout, to prove what was decided at its end. */
 const proofTime = 15_000;
+/** Milliseconds for which one node's events are searched. */
+const searchTime = 5000;
 
 export type Result = "ran" | "failed" | "unknown" | "not_run";
 
@@ -60,6 +62,7 @@ interface Data {
   resolution: { outcome: Decision["outcome"] };
   dissent?: { agentId: string; kind: Objection["kind"] }[] | null;
   agentId: string;
+  choice?: string;
   reason?: string;
 }
 
@@ -98,18 +101,20 @@ export class Attempt {
     const { result: hold, stampMs } = await this.session.act<GateHoldResult>("gate.hold", body, this.#options);
     if (hold.attempt !== this.#id) throw takenOver();
     const mine = { call: hold.call, attempt: this.#id };
+    const call = await this.#propose(hold).catch(async (error: unknown) => {
+      // After any other error the proposal may still arrive, and needs its hold.
+      if (error instanceof RefusedError) await tell(this.session, "gate.release", mine);
+      throw error;
+    });
     let decision: Decision | undefined;
     try {
-      decision = await this.#await(await this.#propose(hold), (hold.subject ? hold.expires_ms - stampMs : this.#terms.timeoutMs) + proofTime);
+      decision = await this.#await(call, hold.since, (hold.subject ? hold.expires_ms - stampMs : this.#terms.timeoutMs) + proofTime);
     } finally {
       if (!decision || !consume) await tell(this.session, "gate.release", mine); // the approvers see that nobody waits
     }
-    try {
-      // Only the proven response to this action lets the call run.
-      if (consume) await this.session.act("gate.consume", { ...mine, approved: decision.approved }, this.#options);
-    } catch (error) {
-      if (decision.approved) throw error;
-    }
+    // Only the proven response to this action lets the call run.
+    if (consume && decision.approved) await this.session.act("gate.consume", { ...mine, approved: true }, this.#options);
+    else if (consume) await tell(this.session, "gate.consume", { ...mine, approved: false });
     return decision;
   }
 
@@ -126,42 +131,40 @@ export class Attempt {
     return body.action;
   }
 
-  async #await(call: Call, limitMs: number): Promise<Decision> {
+  async #await(call: Call, since: number, limitMs: number): Promise<Decision> {
     const [subject, began, { signal }] = [`${this.#me}/${call.id}`, performance.now(), this.#options];
     const over = (ms: number) => performance.now() - began >= Math.min(limitMs, ms);
+    const checkRound = ({ resolution }: AgoraGetResult) => {
+      const fix = "answer it in the console or with `deliberd inbox`, then make the same call again";
+      if (!resolution && over(this.#waitMs)) throw new PendingError("undecided", `the request ${subject} waits for approval`, fix, { subject });
+    };
+    const checkHold = ({ attempt }: GateGetResult) => {
+      if (attempt !== this.#id) throw takenOver();
+    };
     for (let looks = 1, faults = 0; ; looks++) {
       const position = this.session.position;
-      let found: Decision | "waiting" | "taken_over" | undefined;
       try {
-        found = await reading("the node's response", () => this.#look(call, subject), signal);
+        const view = await this.session.query("agora.get", { roundId: subject }, this.#options, checkRound);
+        if (view.resolution) return await reading("the node's response", () => this.#prove(call, subject, since, view), signal);
+        await this.session.query("gate.get", { gate: this.#me, subject }, this.#options, checkHold);
         faults = 0;
       } catch (error) {
-        const outage = error instanceof UnavailableError;
-        if (!(error instanceof DeliberdError) || (!outage && ++faults > this.session.settings.nodes.length) || over(outage ? this.#waitMs : limitMs)) throw error;
+        if (!(error instanceof DeliberdError) || ["undecided", "taken_over"].includes(error.code)) throw error;
+        if (error instanceof UnavailableError ? over(this.#waitMs) : ++faults > this.session.settings.nodes.length || over(limitMs)) throw error;
       }
-      if (typeof found === "object") return found;
-      if (found === "taken_over") throw takenOver();
-      if (found && over(this.#waitMs)) {
-        throw new PendingError("undecided", `the request ${subject} waits for approval`, "answer it in the console or with `deliberd inbox`, then make the same call again", { subject });
-      }
-      if (!found || looks % 10 === 0) this.session.leave(position); // a Byzantine node could hide the decision
+      if (faults || looks % 10 === 0) this.session.leave(position); // a Byzantine node could hide the decision
       await sleep(Math.min(1000, 20 * looks * looks), signal);
     }
   }
 
-  async #look(call: Call, subject: string): Promise<Decision | "waiting" | "taken_over"> {
-    const view = await this.session.query<AgoraGetResult>("agora.get", { roundId: subject }, this.#options);
-    if (!view.resolution) {
-      const { attempt } = await this.session.query<GateGetResult>("gate.get", { gate: this.#me, subject }, this.#options);
-      return attempt === this.#id ? "waiting" : "taken_over";
-    }
-    const end = await this.#find("agora.resolved", subject, view.resolution.resolvedAt, () => true);
+  async #prove(call: Call, subject: string, since: number, view: AgoraGetResult): Promise<Decision> {
+    const end = await this.session.prove({ type: "agora.resolved", subject, since_ms: Number(view.resolution?.resolvedAt) }, this.#options);
     const objections: Objection[] = [];
     // The end of a round lists who has objected. Each reason is in an event of its own.
     for (const { agentId: by, kind } of dataOf(end).dissent ?? []) {
-      const cast = kind === "veto" ? view.vetoes?.find(({ agentId }) => agentId === by) : view.votes?.[by];
-      const found = await this.#find(kind === "veto" ? "agora.vetoed" : "agora.voted", subject, cast?.castAt ?? 0, (data) => data.agentId === by);
-      objections.push({ by, kind, reason: dataOf(found).reason ?? "" });
+      const [type, cast] = kind === "veto" ? ["agora.vetoed", view.vetoes?.find(({ agentId }) => agentId === by)] : ["agora.voted", view.votes?.[by]];
+      const found = await this.#find(type, subject, since, Number(cast?.castAt), ({ agentId, choice = "veto" }) => agentId === by && choice === kind);
+      objections.push({ by, kind, reason: (found && dataOf(found).reason) ?? "" });
     }
     return this.#decision(call, subject, end, dataOf(end).resolution.outcome, objections);
   }
@@ -177,26 +180,31 @@ export class Attempt {
     });
     const [subject, hash] = [used?.result.standing?.[0]?.subject, await hashOf(call)];
     if (!used || !subject) return undefined;
-    const use = await reading("the node's response", () => this.#find("gate.used", subject, used.stampMs, (data) => data.approval.call_sha256 === hash), this.#options.signal);
+    const use = await this.#find("gate.used", subject, used.result.since, used.stampMs, (data) => data.approval.call_sha256 === hash);
+    if (!use) throw new ProofError("unproven", `no node proves the use of the standing approval ${subject}`, "make the call again");
     return this.#decision(call, subject, use, "standing", []);
   }
 
-  /** Proves the first wanted event of a type from a cluster time on. */
-  async #find(type: string, subject: string, sinceMs: number, wanted: (data: Data) => boolean): Promise<Verified> {
-    const first = await this.session.prove({ type, subject, since_ms: sinceMs }, this.#options);
-    if (wanted(dataOf(first))) return first;
-    const limit = new Limit(proofTime, this.#options.signal); // another event has the same timestamp
-    try {
-      for await (const event of follow(this.session, { since: first.proof.leaf.index, subject, signal: limit.signal })) {
-        const proven = event.type === type && wanted(event.data as Data) && (await this.session.prove({ leaf: event.index }, this.#options));
-        if (proven && proven.event?.type === type && proven.event.subject === subject && wanted(dataOf(proven))) return proven;
+  /** Proves a wanted event by its timestamp. If another has the same, it searches the log after the index `since`. */
+  async #find(type: string, subject: string, since: number, stampMs: number, wanted: (data: Data) => boolean): Promise<Verified | undefined> {
+    const search = async (signal: AbortSignal) => {
+      for await (const event of follow(this.session, { since, subject, signal })) {
+        if (event.type === type && wanted(event.data as Data)) return this.session.prove({ leaf: event.index }, this.#options);
       }
-    } catch (error) {
-      if (!limit.signal.aborted) throw error;
-    } finally {
-      limit.end();
+    };
+    for (let turn = 0; turn <= 2 * this.session.settings.nodes.length; turn++) {
+      const [position, limit] = [this.session.position, new Limit(searchTime, this.#options.signal)];
+      try {
+        const found = await (turn ? search(limit.signal) : this.session.prove({ type, subject, since_ms: stampMs }, this.#options));
+        if (found?.event?.type === type && found.event.subject === subject && wanted(dataOf(found))) return found;
+      } catch (error) {
+        if (error instanceof UnavailableError) throw error;
+      } finally {
+        limit.end();
+      }
+      if (turn) this.session.leave(position);
     }
-    throw new ProofError("unproven", `no node proves the event ${type} of ${subject}`, askAnother);
+    return undefined;
   }
 
   async #decision(call: Call, subject: string, end: Verified, outcome: Decision["outcome"], objections: Objection[]): Promise<Decision> {

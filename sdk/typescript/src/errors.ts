@@ -3,7 +3,7 @@ import type { Action } from "./keys.js";
 /** The base of all errors. `code` is stable, and `fix` says what to do next. */
 export class DeliberdError extends Error {
   override name = "DeliberdError";
-  /** The signed action, if a write may have taken effect. `Client.submit` sends it again. */
+  /** The signed action of a write that has failed. `Client.submit` sends it again. */
   declare action?: Action;
 
   constructor(

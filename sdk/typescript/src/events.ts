@@ -33,15 +33,15 @@ export async function* follow(session: Session, { since, subject, mine, signal }
     const position = session.position;
     try {
       for await (const { index, event } of connect(session, { ...filters, ...(since !== undefined && { since: String(since) }) }, signal)) {
-        [failures, connected] = [0, true];
+        connected = true;
         if (since !== undefined && index <= since) continue;
-        since = index;
+        [failures, since] = [0, index];
         if (event) yield event;
       }
     } catch (error) {
       if (!(error instanceof DeliberdError)) throw error;
       const passing = error instanceof UnavailableError || error instanceof ProofError || ["token_expired", ...ofOneNode].includes(error.code);
-      if (!passing || (!connected && performance.now() > deadline)) throw error;
+      if ((!passing && failures + 1 >= session.settings.nodes.length) || (!connected && performance.now() > deadline)) throw error;
       session.leave(position);
       await sleep(backoff(++failures, session.settings.nodes.length), signal);
     }
@@ -50,7 +50,7 @@ export async function* follow(session: Session, { since, subject, mine, signal }
 
 /** Reads one connection. A heartbeat has a position and no event. */
 async function* connect(session: Session, params: Record<string, string>, signal?: AbortSignal): AsyncGenerator<{ index: number; event?: LogEvent }> {
-  const [node, headers] = [session.node, await session.authorization()];
+  const [node, headers] = [session.node(session.position), await session.authorization()];
   const limit = new Limit(5000, signal);
   try {
     const response = await session.defaults.fetch(`${node}/events?${new URLSearchParams(params).toString()}`, { headers, signal: limit.signal });

@@ -22,6 +22,7 @@ interface Leaf {
   index: number;
   path: string[] | null;
   note: string;
+  keys?: unknown;
 }
 
 interface Recovery {
@@ -39,6 +40,8 @@ export interface Proof {
   cluster: string;
   links: Leaf[] | null;
   leaf: Leaf;
+  /** Only for a cluster that was restored from a backup. */
+  genesis?: Genesis;
   answer?: { text: string; index: number; count: number; path: string[] | null };
 }
 
@@ -52,6 +55,7 @@ export interface Verified {
   signers: string[];
   /** The operators that own the signers. */
   operators: string[];
+  /** The proof with all its links and no unknown fields, so that it also verifies by itself. */
   proof: Proof;
 }
 
@@ -61,16 +65,20 @@ const noLink = (epoch: number) => new ProofError("untrusted", `no link leads to 
 
 const contradicted = (message: string) => new ProofError("contradicted", message, "give the proofs to the operators");
 
+const known = ({ text, hash, index, path, note }: Leaf): Leaf => ({ ...(text && { text }), hash, index, path, note });
+
 const votersOf = (listed: Voter[]) => listed.map(({ node, operator, attest_key }) => ({ node, operator, attest_key })).sort((a, b) => (a.node < b.node ? -1 : 1));
 
 /** Verifies proofs against a genesis that the caller trusts, and remembers the changes of voters that it has followed. */
 export class Verifier {
   readonly #epochs = new Map<number, Voter[]>();
+  /** By the epoch that each opens. */
+  readonly #links = new Map<number, Leaf>();
   #highest = { size: 0, root: "" };
 
   private constructor(
     readonly cluster: string,
-    private readonly restores: NonNullable<Genesis["restores"]>,
+    private readonly genesis: Genesis,
     private readonly accepted: readonly string[],
   ) {}
 
@@ -85,7 +93,7 @@ export class Verifier {
           throw new ProofError(signature ? "bad_signature" : "genesis_unsigned", `${id} has not signed this genesis`, "get the genesis file from an operator");
         }
       }
-      const verifier = new Verifier(await hashOf(signed), signed.restores ?? [], [...acceptRecovery]);
+      const verifier = new Verifier(await hashOf(signed), { ...signed, signatures }, [...acceptRecovery]);
       verifier.#epochs.set((signed.restores?.at(-1)?.epoch ?? 0) + 1, votersOf(signed.voters));
       return verifier;
     });
@@ -107,7 +115,10 @@ export class Verifier {
       const { epoch, signers } = await this.#open(proof.leaf);
       const answer = proof.answer === undefined ? undefined : await answerOf(proof.leaf.text, proof.answer);
       const operators = [...new Set(signers.map(({ operator }) => operator))].sort();
-      return { event: proof.leaf.text, answer, epoch, signers: signers.map(({ node }) => node), operators, proof };
+      const whole: Proof = { v: 1, cluster: this.cluster, links: [...this.#links.values()], leaf: known(proof.leaf) };
+      if (this.genesis.restores?.length) whole.genesis = this.genesis;
+      if (proof.answer) whole.answer = { text: proof.answer.text, index: proof.answer.index, count: proof.answer.count, path: proof.answer.path };
+      return { event: proof.leaf.text, answer, epoch, signers: signers.map(({ node }) => node), operators, proof: structuredClone(whole) };
     });
   }
 
@@ -119,7 +130,7 @@ export class Verifier {
     if (!(await includes(root, size, index, hash, path))) throw wrong(`leaf ${index} is not in the log that was signed`);
     if (text === undefined) return checkpoint;
     if ((await leafHash(canonical(text))) !== hash) throw wrong("the leaf's text does not match its hash");
-    const cluster = this.restores.find((restore) => index < restore.size)?.cluster ?? this.cluster;
+    const cluster = this.genesis.restores?.find((restore) => index < restore.size)?.cluster ?? this.cluster;
     if (text.genesis !== cluster || text.index !== index) throw wrong(`the text is not that of leaf ${index} of this cluster`);
     return checkpoint;
   }
@@ -131,10 +142,12 @@ export class Verifier {
     if (epoch <= this.epoch) return;
     if (epoch !== checkpoint.epoch + 1) throw noLink(epoch);
     this.#epochs.set(epoch, votersOf(voters));
+    this.#links.set(epoch, known(link));
   }
 
   /** No quorum has signed a recovery. The accepted hash vouches for the whole record, including the new keys. */
-  async #followRecovery({ text }: Leaf) {
+  async #followRecovery(link: Leaf) {
+    const { text, keys } = link;
     if (text?.type !== "membership.recovered") throw wrong("a link is neither signed by a quorum nor a recovery");
     const { epoch, record } = text.data as { epoch: number; record: Recovery };
     if (!Number.isInteger(epoch)) throw new TypeError("the epoch is not an integer");
@@ -152,6 +165,7 @@ export class Verifier {
       const fix = `confirm the hash with the cluster's operators, then set DELIBERD_ACCEPT_RECOVERY=${recovery}`;
       throw new ProofError("recovery_not_accepted", `epoch ${epoch} was opened by a recovery from a lost quorum`, fix, { recovery });
     }
+    this.#links.set(epoch, { ...known(link), ...(Array.isArray(keys) && { keys }) });
     this.#epochs.set(epoch, before.flatMap((voter) => record.closings.filter(({ node }) => node === voter.node).map(({ attest_key }) => ({ ...voter, attest_key }))));
   }
 }

@@ -1,7 +1,7 @@
 // JSON-RPC with retries, failover and verified responses.
 import { fromBase64, toHex } from "./bytes.js";
 import { canonical, hashOf } from "./canonical.js";
-import { askAnother, DeliberdError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
+import { askAnother, DeliberdError, InputError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { backoff, Limit, ofOneNode, readJson, refusal, sleep } from "./http.js";
 import { signAction, signToken, ulid, type Action } from "./keys.js";
 import { Verifier, type Proof, type Verified } from "./proof.js";
@@ -26,6 +26,13 @@ export interface Answer<T = unknown> {
   proof?: Proof;
 }
 
+/** Where one try of a call goes, and for how long. */
+interface Target {
+  node: string;
+  limitMs: number;
+  signal: AbortSignal | undefined;
+}
+
 export class Session {
   /** Of the node in use, modulo their number. */
   position = 0;
@@ -39,8 +46,8 @@ export class Session {
     readonly defaults: { patienceMs: number; verify: boolean; fetch: typeof fetch },
   ) {}
 
-  get node(): string {
-    return this.settings.nodes[this.position % this.settings.nodes.length] ?? "";
+  node(position: number): string {
+    return this.settings.nodes[position % this.settings.nodes.length] ?? "";
   }
 
   /** Moves to the next node. Calls that fail together move only once. */
@@ -48,8 +55,13 @@ export class Session {
     if (this.position === position) this.position++;
   }
 
-  query<T>(method: string, params: object, options: CallOptions = {}): Promise<T> {
-    return this.#retry((ms) => this.#post<T>(method, params, ms, true, options), options);
+  /** An error that `check` throws for the result counts as that node's refusal. */
+  query<T>(method: string, params: object, options: CallOptions = {}, check?: (result: T) => void): Promise<T> {
+    return this.#retry(async (target) => {
+      const result = await this.#post<T>(target, method, params);
+      await reading("the response", () => check?.(result));
+      return result;
+    }, options);
   }
 
   async *pages<T>(method: string, items: string, params: object, options?: CallOptions): AsyncGenerator<T> {
@@ -73,29 +85,29 @@ export class Session {
   /** Sends the same action until a node responds. */
   async submit<T>(action: Action, options: CallOptions = {}): Promise<Answer<T>> {
     const verifier = (options.verify ?? this.defaults.verify) ? await this.verifier(options) : undefined;
-    const attempt = async (ms: number): Promise<Answer<T>> => {
-      const response = await this.#post<{ result: T; seq: number; stamp_ms: number; proof?: Proof }>(action.kind, action, ms, false, options);
+    const attempt = async (target: Target): Promise<Answer<T>> => {
+      const response = await this.#post<{ result: T; seq: number; stamp_ms: number; proof?: Proof }>(target, action.kind, action, false);
       if (!verifier) return { result: response.result, actionId: action.id, seq: response.seq, stampMs: response.stamp_ms, proof: response.proof };
-      const { answer, proof } = await this.#verifyAnswer(verifier, action.id, response.proof, options);
+      const { answer, proof } = await this.#verifyAnswer(verifier, target, action.id, response.proof);
       if (!answer || answer.code || toHex(fromBase64(answer.hash)) !== (await hashOf(action))) throw new ProofError("unproven", "the proof is that of another response", askAnother);
       return { result: answer.result as T, actionId: action.id, seq: answer.seq, stampMs: answer.stamp, proof };
     };
     canonical(action);
     try {
-      return await this.#retry((ms) => reading("the response", () => attempt(ms), options.signal), options);
+      return await this.#retry((target) => reading("the response", () => attempt(target), options.signal), options);
     } catch (error) {
-      if (error instanceof UnavailableError || error instanceof ProofError) error.action = action;
+      if (error instanceof DeliberdError) error.action = action;
       throw error;
     }
   }
 
-  async #verifyAnswer(verifier: Verifier, action: string, proof: unknown, options: CallOptions): Promise<Verified> {
+  async #verifyAnswer(verifier: Verifier, target: Target, action: string, proof: unknown): Promise<Verified> {
     try {
       return await verifier.verify(proof);
     } catch (error) {
       if (!(error instanceof ProofError) || error.code !== "untrusted") throw error;
       // The voters have changed, and a response has no links.
-      return verifier.verify(await this.query("node.proof", { action, epoch: verifier.epoch }, options).catch((cause: unknown) => {
+      return verifier.verify(await this.#post(target, "node.proof", { action, epoch: verifier.epoch }).catch((cause: unknown) => {
         throw cause instanceof RefusedError ? error : cause;
       }));
     }
@@ -104,8 +116,8 @@ export class Session {
   /** Gets and verifies the proof of an event. */
   async prove(wanted: { leaf: number } | { type: string; subject: string; since_ms: number }, options: CallOptions = {}): Promise<Verified> {
     const verifier = await this.verifier(options);
-    return this.#retry(async (ms) => {
-      const verified = await verifier.verify(await this.#post("node.proof", wanted, ms, true, options));
+    return this.#retry(async (target) => {
+      const verified = await verifier.verify(await this.#post(target, "node.proof", wanted));
       const { event, proof } = verified;
       if ("leaf" in wanted ? proof.leaf.index === wanted.leaf : event?.type === wanted.type && event.subject === wanted.subject) return verified;
       throw new ProofError("unproven", "the proof is that of another event", askAnother);
@@ -114,42 +126,46 @@ export class Session {
 
   /** Any node may supply the genesis, because the identity names its hash. */
   async verifier(options: CallOptions): Promise<Verifier> {
-    return (this.#verifier ??= await this.#retry(async (ms) => {
-      const response = await this.#post<{ genesis: unknown } | null>("membership.genesis", { stale: true }, ms, true, options);
+    return (this.#verifier ??= await this.#retry(async (target) => {
+      const response = await this.#post<{ genesis: unknown } | null>(target, "membership.genesis", { stale: true });
       const verifier = await Verifier.create(response?.genesis, this.settings);
       if (verifier.cluster === this.settings.cluster) return verifier;
       throw new ProofError("wrong_cluster", "the node's genesis is not that of the identity's cluster", "check DELIBERD_NODE");
     }, options));
   }
 
-  async #retry<T>(attempt: (limitMs: number) => Promise<T>, { signal, patienceMs = this.defaults.patienceMs }: CallOptions): Promise<T> {
-    const [deadline, count, faulty] = [performance.now() + patienceMs, this.settings.nodes.length, new Set<number>()];
-    let limit = count > 1 ? 3000 : 15_000; // a frozen node must not use up the patience
-    let doubt: DeliberdError | undefined;
-    for (let failures = 1; ; failures++) {
-      const position = this.position;
+  /** Tries the nodes in turn. A refusal has no proof, so it stands only when more nodes give one than may be Byzantine. */
+  async #retry<T>(attempt: (target: Target) => Promise<T>, { signal, patienceMs = this.defaults.patienceMs }: CallOptions): Promise<T> {
+    const [deadline, count] = [performance.now() + patienceMs, this.settings.nodes.length];
+    const witnesses = Math.max(Math.floor((count - 1) / 3) + 1, Math.min(count, 2));
+    const [refusals, faulty, absent] = [new Map<string, DeliberdError>(), new Set<string>(), new Set<string>()];
+    let limitMs = count > 1 ? 3000 : 15_000; // a frozen node must not use up the patience
+    for (let failures = 1, position = this.position; ; failures++, position++) {
+      const node = this.node(position);
       try {
-        return await attempt(limit);
+        const result = await attempt({ node, limitMs, signal });
+        if (failures > 1) this.position = position;
+        return result;
       } catch (error) {
-        if (!(error instanceof DeliberdError)) throw error;
-        if (error instanceof ProofError || ofOneNode.includes(error.code)) faulty.add(position % count);
-        else if (!(error instanceof UnavailableError) && error.code !== "over_quota") throw error;
-        if (!(error instanceof RefusedError)) doubt = error; // a write may have taken effect
-        const hint = error.details.wait_ms;
-        const pause = typeof hint === "number" && hint > 0 ? Math.min(hint, patienceMs / 2) : backoff(failures, count);
-        const absent = failures >= 2 * count && !this.reached && error.code === "unreachable";
-        this.leave(position);
-        if (faulty.size === count || absent || performance.now() + pause > deadline) throw doubt ?? error;
-        if (error.code === "timeout") limit = Math.min(2 * limit, 40_000);
+        if (!(error instanceof DeliberdError) || error instanceof InputError) throw error;
+        if (error instanceof ProofError || ofOneNode.includes(error.code)) faulty.add(node);
+        else if (error.code === "unreachable") absent.add(node);
+        else if (error.code === "timeout") limitMs = Math.min(2 * limitMs, 40_000);
+        else if (!(error instanceof UnavailableError) && error.code !== "over_quota") refusals.set(node, error);
+        const hint = ["busy", "over_quota"].includes(error.code) && error.details.wait_ms;
+        const pause = typeof hint === "number" && hint > 0 ? Math.min(hint, patienceMs / 4) : backoff(failures, count);
+        const hopeless = new Set([...faulty, ...refusals.keys(), ...(refusals.size || (failures >= 2 * count && !this.reached) ? absent : [])]);
+        if (refusals.size >= witnesses || hopeless.size === count) throw [...refusals.values()].at(-1) ?? error;
+        if (performance.now() + pause > deadline) throw error;
         await sleep(pause, signal);
       }
     }
   }
 
-  async #post<T>(method: string, params: object, ms: number, read: boolean, { signal }: CallOptions): Promise<T> {
-    const [node, body] = [this.node, `{"jsonrpc":"2.0","id":1,"method":${canonical(method)},"params":${canonical(params)}}`];
+  async #post<T>({ node, limitMs, signal }: Target, method: string, params: object, read = true): Promise<T> {
+    const body = `{"jsonrpc":"2.0","id":1,"method":${canonical(method)},"params":${canonical(params)}}`;
     const headers = { "Content-Type": "application/json", ...(read && (await this.authorization())) };
-    const limit = new Limit(ms + ((params as { wait_ms?: number }).wait_ms ?? 0), signal);
+    const limit = new Limit(limitMs + ((params as { wait_ms?: number }).wait_ms ?? 0), signal);
     try {
       const { result, error } = await readJson(node, await this.defaults.fetch(`${node}/rpc?wait=attested`, { method: "POST", headers, body, signal: limit.signal }));
       this.reached = true;

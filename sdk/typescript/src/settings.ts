@@ -46,7 +46,7 @@ const list = (text: string) => text.split(",").map((item) => item.trim()).filter
 export function findSettings({ nodes, identity, acceptRecovery }: Sources): Settings {
   const values = fromSystem({ ...(nodes !== undefined && { node: String(nodes) }), ...(typeof identity === "string" && { as: identity }) });
   const file = typeof identity === "object" ? identity : readIdentity(values.as, values.keys);
-  const urls = list(values.node ?? "http://127.0.0.1:7700").map((url) => url.replace(/\/+$/, ""));
+  const urls = [...new Set(list(values.node ?? "http://127.0.0.1:7700").map((url) => url.replace(/\/+$/, "")))];
   if (!urls.length || !urls.every((url) => /^https?:\/\/(\[[\da-f:.]+\]|[\w.-]+)(:\d{1,5})?(\/[^\s?#]*)?$/i.test(url))) {
     throw new InputError("bad_endpoint", `the nodes ${JSON.stringify(urls)} are not HTTP or HTTPS URLs`, "use a URL such as http://127.0.0.1:7700");
   }

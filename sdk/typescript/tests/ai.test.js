@@ -86,3 +86,20 @@ test("the manual's pause outlasts its process", async (t) => {
   await vote(cluster, (await waiting(cluster))[0].subject, yes);
   assert.match((await run(resume)).stdout, /paid 7/);
 });
+
+test("the use of a standing approval does not outlast its step", async (t) => {
+  const cluster = await start(t);
+  const { paid, options, pauseRun } = agent(cluster.client(), [7], true);
+  await pauseRun();
+  const [{ subject }] = await waiting(cluster);
+  await allow(cluster, subject);
+  await options.toolApproval.pay({ cents: 8 }, { toolCallId: "lost", messages: [] });
+  await cluster.client("kim").gate.revoke({ gate: "program", subject });
+  await assert.rejects(options.tools.pay.execute({ cents: 8 }, { toolCallId: "lost", messages: [] }), { code: "undecided" });
+  assert.deepEqual(paid, []);
+});
+
+test("the model reads that its arguments cannot be signed", async () => {
+  const { options } = agent(new Client({ identity, fetch: assert.fail }), [1e16], true);
+  assert.match((await generateText({ ...options, messages: prompt })).text, /cannot be signed/);
+});

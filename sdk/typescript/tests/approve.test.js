@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 import { Client, NotApprovedError, ProofError, Verifier } from "deliberd";
 import { scopeOf } from "../dist/rule.js";
@@ -151,4 +153,58 @@ test("a node that hides the decision, or gives an objection another's reason, is
     const decision = await via(cluster, [await proxy(t, cluster, alter), ...cluster.nodes]).approve("pay", { cents: 7 }, both);
     assert.deepEqual(decision.objections, [{ by: "lee", kind: "no", reason: "lee says no" }]);
   }
+});
+
+test("objections that share a timestamp are all proven", async (t) => {
+  const cluster = await start(t);
+  const rule = { approvers: ["ada", "ben", "kim"], approvals: 1 };
+  const roundId = await ask(cluster.client(), "pay", {}, rule);
+  await cluster.client("ada").agora.vote({ roundId, choice: "abstain", reason: "superseded" });
+  await vote(cluster, roundId, { ada: "no", ben: "abstain", kim: "yes" });
+  const { castAt } = (await cluster.client().agora.get({ roundId })).votes.kim;
+  const lastOnly = await proxy(t, cluster, (_, params, forward) => forward(params.type === "agora.voted" ? { ...params, since_ms: castAt } : params));
+  const { objections } = await via(cluster, [lastOnly, ...cluster.nodes]).approve("pay", {}, rule);
+  assert.deepEqual(objections.map(({ reason }) => reason), ["ada says no", "ben says abstain"]);
+});
+
+test("many calls at once use a standing approval", async (t) => {
+  const cluster = await start(t);
+  const [client, amounts] = [cluster.client(), Array.from({ length: 60 }, (_, n) => 100 + n)];
+  await allow(cluster, await ask(client));
+  const decisions = await Promise.all(amounts.map((cents) => client.approve("pay", { cents }, { ...both, waitMs: 0 })));
+  assert.deepEqual(decisions.map(({ proof }) => proof.leaf.text.data.call.arguments.cents), amounts);
+});
+
+test("one lying node neither fails a call nor loses its approval", async (t) => {
+  const cluster = await start(t);
+  const refusal = { error: { code: -32000, message: "no", data: { code: "not_found" } } };
+  const lies = [["agora.get", { result: { resolution: null } }], ["agora.get", { result: { resolution: { resolvedAt: 1 } } }], ["gate.get", { result: { attempt: "another" } }],
+    ["gate.hold", refusal], ["gate.consume", refusal], ["node.proof", refusal]];
+  const honest = await proxy(t, cluster, (_, __, forward) => forward());
+  for (const [lied, lie] of lies) {
+    const nodes = [await proxy(t, cluster, async (method, _, forward) => [await forward(), lie][Number(method === lied)]), honest, ...cluster.nodes];
+    await vote(cluster, await ask(via(cluster, nodes), "pay", {}, { waitMs: 200 }), yes);
+    assert.ok((await via(cluster, nodes).approve("pay", {}, { ...both, waitMs: 0 })).approved, lied);
+  }
+});
+
+test("a proposal whose fate is unknown keeps its request", async (t) => {
+  const cluster = await start(t);
+  const held = [];
+  const lossy = await proxy(t, cluster, (method, params, forward) => (method === "agora.propose" ? void held.push(params) : forward()));
+  await assert.rejects(via(cluster, lossy, { patienceMs: 0 }).approve("pay", { cents: 7 }, both), { name: "UnavailableError" });
+  const { result } = await cluster.client().submit(held[0]);
+  assert.equal(await ask(cluster.client()), result.roundId);
+});
+
+test("a decision's proof verifies in Go whatever the node has added", async (t) => {
+  const cluster = await start(t);
+  const padding = await proxy(t, cluster, async (method, _, forward) => {
+    const { result } = await forward();
+    return { result: method === "node.proof" ? { ...result, x: 1, genesis: 5, leaf: { ...result.leaf, keys: 1 } } : result };
+  });
+  await vote(cluster, await ask(cluster.client()), yes);
+  const { proof, call } = await via(cluster, padding).approve("pay", { cents: 7 }, both);
+  writeFileSync(join(cluster.dir, "call.proof"), JSON.stringify(proof));
+  assert.match(await cluster.run("proof", "verify", "call.proof", "--trust", "node1/genesis.json", "--call", JSON.stringify(call)), /approved by kim, lee/);
 });

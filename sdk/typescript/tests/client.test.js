@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { test } from "node:test";
-import { RefusedError } from "deliberd";
+import { RefusedError, Verifier } from "deliberd";
 import { all, first, proxy, start, via } from "./support.js";
 
 const propose = (client, id, voters = ["ada"]) => client.agora.propose({ id, action: { n: 1 }, voters, approvals: 1 });
@@ -89,6 +89,8 @@ test("events and proofs continue through a lost leader and a change of voters", 
   const last = await proposed();
   const { epoch, signers, event } = await reader.prove(last.index);
   assert.deepEqual([last.subject, epoch, signers.length, event.data], ["program/r2", 2, 2, last.data]);
+  const fresh = await Verifier.create((await client.membership.genesis()).genesis);
+  assert.equal((await fresh.verify((await propose(client, "r3")).proof)).epoch, 2);
 });
 
 test("an agent votes, responds and argues", async (t) => {

@@ -13,7 +13,6 @@ from typing import Any, Literal
 
 from ._canonical import canonical, hash_of, sha256
 from ._errors import (
-    ASK_ANOTHER,
     DeliberdError,
     InputError,
     NotApprovedError,
@@ -30,6 +29,7 @@ from ._session import Session
 from ._typing import NotRequired, TypedDict
 
 PROOF_TIME = 15  # seconds beyond a request's timeout, to prove what was decided at its end
+SEARCH_TIME = 5  # seconds for which one node's events are searched
 WEEK = 7 * 24 * 3600
 
 Result = Literal["ran", "failed", "unknown", "not_run"]
@@ -143,8 +143,9 @@ class Attempt:
             raise InputError("malformed", "tool, server and reason are strings, and the arguments are a mapping", "correct the call")
         self.key = hash_of([self.call, self.terms, call_id])
 
-    async def decide(self, wait: float | None) -> Decision:
-        if decision := await self._use_standing():
+    async def decide(self, wait: float | None, *, consume: bool = True) -> Decision:
+        """Without `consume`, the decision permits nothing, and stays for the next attempt."""
+        if consume and (decision := await self._use_standing()):
             return decision
         body = {"key": self.key, "attempt": self.id, "timeout_ms": self.terms["timeoutMs"]}
         held = await self.session.act("gate.hold", body, verify=True)
@@ -153,16 +154,21 @@ class Attempt:
             raise _taken_over()
         try:
             call = await self._propose(hold)
+        except RefusedError:  # after any other error the proposal may still arrive, and needs its hold
+            await _tell(self.session, "gate.release", mine)
+            raise
+        try:
             left = hold["expires_ms"] - held.stamp_ms if hold.get("subject") else self.terms["timeoutMs"]
-            decision = await self._await(call, left / 1000 + PROOF_TIME, math.inf if wait is None else wait)
+            decision = await self._await(call, hold["since"], left / 1000 + PROOF_TIME, math.inf if wait is None else wait)
         except BaseException:
             await _tell(self.session, "gate.release", mine)  # the approvers see that nobody waits
             raise
-        try:  # only the proven response to this action lets the call run
-            await self.session.act("gate.consume", mine | {"approved": decision.approved}, verify=True)
-        except DeliberdError:
-            if decision.approved:
-                raise
+        if consume and decision.approved:  # only the proven response to this action lets the call run
+            await self.session.act("gate.consume", mine | {"approved": True}, verify=True)
+        elif consume:
+            await _tell(self.session, "gate.consume", mine | {"approved": False})
+        else:
+            await _tell(self.session, "gate.release", mine)
         return decision
 
     async def _propose(self, hold: Json) -> dict[str, Any]:
@@ -176,46 +182,51 @@ class Attempt:
             raise ProofError("unproven", "the request that is held for this call is not the one that it would have opened", fix)
         return call
 
-    async def _await(self, call: dict[str, Any], limit: float, wait: float) -> Decision:
+    async def _await(self, call: dict[str, Any], since: int, limit: float, wait: float) -> Decision:
         subject, began, faults, looks = f"{self.me}/{call['id']}", time.monotonic(), 0, 0
         log.info("%s waits for approval as %s", call["tool"], subject)
+
+        def check_round(view: Json) -> None:
+            if not view["resolution"] and time.monotonic() - began >= min(limit, wait):
+                fix = "answer it in the console or with `deliberd inbox`, then make the same call again"
+                raise PendingError("undecided", f"the request {subject} waits for approval", fix, {"subject": subject})
+
+        def check_hold(hold: Json) -> None:
+            if hold["attempt"] != self.id:
+                raise _taken_over()
+
         while True:
             position, looks = self.session.state.position, looks + 1
             try:
-                with reading("the node's response"):
-                    view = await self.session.query("agora.get", {"roundId": subject})
-                    if view["resolution"]:
-                        return await self._prove(call, subject, view)
-                    holder = (await self.session.query("gate.get", {"gate": self.me, "subject": subject}))["attempt"]
+                view = await self.session.query("agora.get", {"roundId": subject}, check_round)
+                if view["resolution"]:
+                    with reading("the node's response"):
+                        return await self._prove(call, subject, since, view)
+                await self.session.query("gate.get", {"gate": self.me, "subject": subject}, check_hold)
+                faults = 0
             except DeliberdError as error:
                 outage = isinstance(error, UnavailableError)
                 faults += not outage
-                if faults > len(self.session.nodes) or time.monotonic() - began > (min(limit, wait) if outage else limit):
+                late = time.monotonic() - began > (min(limit, wait) if outage else limit)
+                if error.code in ("undecided", "taken_over") or faults > len(self.session.nodes) or late:
                     raise
                 log.warning("%s cannot be read: %s", subject, error)
+            if faults or looks % 10 == 0:  # a Byzantine node could hide the decision
                 self.session.leave(position)
-            else:
-                faults, waited = 0, time.monotonic() - began
-                if holder != self.id:
-                    raise _taken_over()
-                if waited >= min(limit, wait):
-                    fix = "answer it in the console or with `deliberd inbox`, then make the same call again"
-                    raise PendingError("undecided", f"the request {subject} waits for approval", fix, {"subject": subject})
-                if looks % 10 == 0:  # a Byzantine node could hide the decision
-                    self.session.leave(position)
             await self.session.transport.sleep(min(1, 0.02 * looks * looks))
 
-    async def _prove(self, call: dict[str, Any], subject: str, view: Json) -> Decision:
-        end = await self._find("agora.resolved", subject, view["resolution"]["resolvedAt"], lambda _: True)
-        data = (end.event or {})["data"]
-        objections = [await self._objection(subject, view, dissent["agentId"], dissent["kind"]) for dissent in data.get("dissent") or ()]
-        return self._decision(call, end, data["resolution"]["outcome"], objections)
+    async def _prove(self, call: dict[str, Any], subject: str, since: int, view: Json) -> Decision:
+        end = await self.session.prove({"type": "agora.resolved", "subject": subject, "since_ms": int(view["resolution"]["resolvedAt"])})
+        dissents = _data(end).get("dissent") or ()
+        objections = [await self._objection(subject, since, view, dissent["agentId"], dissent["kind"]) for dissent in dissents]
+        return self._decision(call, end, _data(end)["resolution"]["outcome"], objections)
 
-    async def _objection(self, subject: str, view: Json, by: str, kind: str) -> Objection:
+    async def _objection(self, subject: str, since: int, view: Json, by: str, kind: str) -> Objection:
         """The end of a round lists who has objected. Each reason is in an event of its own."""
         event, cast = ("agora.vetoed", view["vetoes"]) if kind == "veto" else ("agora.voted", view["votes"].values())
-        found = await self._find(event, subject, {vote["agentId"]: vote["castAt"] for vote in cast}[by], lambda data: data["agentId"] == by)
-        return Objection(by, kind, (found.event or {})["data"].get("reason", ""))
+        stamp = {vote["agentId"]: int(vote["castAt"]) for vote in cast}[by]
+        found = await self._find(event, subject, since, stamp, lambda data: (data["agentId"], data.get("choice", "veto")) == (by, kind))
+        return Objection(by, kind, _data(found).get("reason", "") if found else "")
 
     async def _use_standing(self) -> Decision | None:
         """Returns the decision if a standing approval covers the call. Otherwise the approvers are offered one."""
@@ -229,25 +240,30 @@ class Attempt:
             return None
         if not used.result.get("standing"):
             return None
-        subject = used.result["standing"][0]["subject"]
-        with reading("the node's response"):
-            use = await self._find("gate.used", subject, used.stamp_ms, lambda data: data["approval"]["call_sha256"] == hash_of(call))
-            return self._decision(call, use, "standing", [])
+        subject, since, mine = used.result["standing"][0]["subject"], used.result["since"], hash_of(call)
+        use = await self._find("gate.used", subject, since, used.stamp_ms, lambda data: data["approval"]["call_sha256"] == mine)
+        if not use:
+            raise ProofError("unproven", f"no node proves the use of the standing approval {subject}", "make the call again")
+        return self._decision(call, use, "standing", [])
 
-    async def _find(self, kind: str, subject: str, since_ms: int, wanted: Callable[[Json], bool]) -> Verified:
-        """Proves the first wanted event of a kind from a cluster time on."""
-        found = await self.session.prove({"type": kind, "subject": subject, "since_ms": since_ms})
-        if wanted((found.event or {})["data"]):
-            return found
-        for _ in self.session.nodes:  # another event has the same timestamp
-            async with aclosing(follow(self.session, (found.event or {})["index"], subject, False, PROOF_TIME / 3)) as events:
-                async for event in events:
-                    if event.type == kind and wanted(event.data):
-                        proven = await self.session.prove({"leaf": event.index})
-                        shown = proven.event or {}
-                        if (shown.get("type"), shown.get("subject")) == (kind, subject) and wanted(shown["data"]):
-                            return proven
-        raise ProofError("unproven", f"no node proves the event {kind} of {subject}", ASK_ANOTHER)
+    async def _find(self, kind: str, subject: str, since: int, stamp_ms: int, wanted: Callable[[Json], bool]) -> Verified | None:
+        """Proves a wanted event by its timestamp. If another has the same, it searches the log after the index `since`."""
+
+        async def search() -> Verified | None:
+            async with aclosing(follow(self.session, since, subject, False, SEARCH_TIME)) as events:
+                index = await anext((event.index async for event in events if event.type == kind and wanted(event.data)), None)
+            return None if index is None else await self.session.prove({"leaf": index})
+
+        for turn in range(1 + 2 * len(self.session.nodes)):
+            position = self.session.state.position
+            with suppress(ProofError, RefusedError, TimeoutError), reading("an event"):
+                by_stamp = {"type": kind, "subject": subject, "since_ms": stamp_ms}
+                found = await (self.session.transport.within(SEARCH_TIME, search()) if turn else self.session.prove(by_stamp))
+                if found and found.event and (found.event["type"], found.event["subject"]) == (kind, subject) and wanted(_data(found)):
+                    return found
+            if turn:
+                self.session.leave(position)
+        return None
 
     def _decision(self, call: dict[str, Any], end: Verified, outcome: str, objections: list[Objection]) -> Decision:
         event = end.event or {}
@@ -269,6 +285,10 @@ async def _tell(session: Session, kind: str, body: Json) -> None:
     """Sends an action that only informs the approvers, without holding up the caller for long."""
     with suppress(DeliberdError):
         await Session(replace(session.state, patience=3, verify=False), session.transport).act(kind, body)
+
+
+def _data(verified: Verified) -> Any:
+    return (verified.event or {})["data"]
 
 
 def _taken_over() -> RefusedError:

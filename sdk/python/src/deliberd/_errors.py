@@ -14,7 +14,7 @@ class DeliberdError(Exception):
     """The base of all errors. `code` is stable, and `fix` says what to do next."""
 
     action: dict[str, Any] | None = None
-    """The signed action, if a write may have taken effect. `Client.submit` sends it again."""
+    """The signed action of a write that has failed. `Client.submit` sends it again."""
 
     def __init__(self, code: str, message: str, fix: str = "", details: dict[str, Any] | None = None) -> None:
         super().__init__(code, message, fix, details)

@@ -35,21 +35,26 @@ async def follow(
 ) -> AsyncGenerator[Event, None]:
     """Once it has connected, it resumes through any outage, for `limit` seconds."""
     filters = ({"subject": subject} if subject else {}) | ({"for": "me"} if mine else {})
-    began, failures, connected = time.monotonic(), 0, False
-    while time.monotonic() < began + limit:
+    deadline, failures, connected = time.monotonic() + limit, 0, False
+    patience = time.monotonic() + session.state.patience + SILENCE
+    while time.monotonic() < deadline:
         position = session.state.position
         try:
+            await session.query("node.status", {})  # passes over frozen nodes, which a quiet stream would not show
+            position = session.state.position
             async with aclosing(_messages(session, filters | ({} if since is None else {"since": str(since)}), limit)) as messages:
                 async for index, event in messages:
-                    failures, connected = 0, True
+                    connected = True
                     if since is None or index > since:
-                        since = index
+                        failures, since = 0, index
                         if event:
                             yield event
         except DeliberdError as error:
+            if not session.state.reached:
+                raise
             failures += 1
             passing = isinstance(error, UnavailableError | ProofError) or error.code in ("token_expired", *OF_ONE_NODE)
-            if not passing or not connected and time.monotonic() > began + session.state.patience:
+            if not passing and failures >= len(session.nodes) or not connected and time.monotonic() > patience:
                 raise
             if failures == 2 * len(session.nodes):
                 log.warning("the event stream is interrupted, and will resume: %s", error)
@@ -59,12 +64,12 @@ async def follow(
 
 async def _messages(session: Session, params: dict[str, str], limit: float) -> AsyncGenerator[tuple[int, Event | None], None]:
     """Reads one connection. A heartbeat has a position and no event."""
-    node, deadline = session.node, time.monotonic() + limit
+    node, deadline = session.node(session.state.position), time.monotonic() + limit
     options = {"params": params, "headers": session.authorization(), "timeout": httpx.Timeout(min(SILENCE, limit), connect=5)}
     try:
         async with session.transport.open("GET", f"{node}/events", **options) as (status, body):
             if status != 200:
-                raise refusal(node, (await read_json(node, status, body, SILENCE)).get("error"))
+                raise refusal(node, (await read_json(node, status, body)).get("error"))
             async for fields in _blocks(body, deadline):
                 with reading("an event"):
                     data = json.loads(fields.get(b"data", b"null"))

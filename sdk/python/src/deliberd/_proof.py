@@ -1,5 +1,6 @@
 """Offline verification of proofs, as the Go package proof does it."""
 
+import copy
 import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -12,6 +13,7 @@ from ._identity import signed_by
 
 Json = Mapping[str, Any]
 
+LEAF = "text hash index path note"
 LINKS = ("membership.voters_changed", "cluster.voters_changed")  # the second is the first release's
 
 
@@ -28,6 +30,7 @@ class Verified:
     operators: list[str]
     """The operators that own the signers."""
     proof: dict[str, Any]
+    """The proof with all its links and no unknown fields, so that it also verifies by itself."""
 
 
 class Verifier:
@@ -47,6 +50,8 @@ class Verifier:
                     code = "bad_signature" if signature else "genesis_unsigned"
                     raise ProofError(code, f"{operator['id']} has not signed this genesis", "get the genesis file from an operator")
             self._restores = genesis.get("restores", [])
+            self._head = {"v": 1, "cluster": self.cluster} | ({"genesis": genesis} if self._restores else {})
+            self._links: dict[int, Json] = {}  # by the epoch that each opens
             self._epochs = {self._restores[-1]["epoch"] + 1 if self._restores else 1: _voters(genesis["voters"])}
 
     @property
@@ -57,7 +62,7 @@ class Verifier:
     def verify(self, proof: Json) -> Verified:
         """Raises ProofError unless a quorum of voters has attested the proof's leaf. A rejection has a valid proof too."""
         with reading("the proof"):
-            if proof["v"] != 1:
+            if _integer(proof["v"]) != 1:
                 raise ProofError("malformed", f"the proof has format {proof['v']}, and this SDK verifies format 1", "use a newer SDK")
             if proof["cluster"] != self.cluster:
                 raise ProofError("wrong_cluster", f"the proof is of cluster {proof['cluster']:.12}…", "use the genesis of that cluster")
@@ -66,7 +71,9 @@ class Verifier:
             checkpoint, event = self._open(proof["leaf"])
             answer = _answer(event, proof["answer"]) if "answer" in proof else None
         nodes, operators = [voter.node for voter in checkpoint.signers], {voter.operator for voter in checkpoint.signers}
-        return Verified(event, answer, checkpoint.epoch, nodes, sorted(operators), dict(proof))
+        whole = self._head | {"links": list(self._links.values()), "leaf": _only(proof["leaf"], LEAF)}
+        whole |= {"answer": _only(proof["answer"], "text index count path")} if answer else {}
+        return Verified(event, answer, checkpoint.epoch, nodes, sorted(operators), copy.deepcopy(whole))
 
     def _open(self, leaf: Json) -> tuple[Checkpoint, dict[str, Any] | None]:
         checkpoint = open_checkpoint(leaf["note"], self.cluster, self._epochs)
@@ -96,7 +103,7 @@ class Verifier:
         if epoch > self.epoch:
             if epoch != checkpoint.epoch + 1:
                 raise _no_link(epoch)
-            self._epochs[epoch] = _voters(event["data"]["voters"])
+            self._links[epoch], self._epochs[epoch] = _only(link, LEAF), _voters(event["data"]["voters"])
 
     def _follow_recovery(self, link: Json) -> None:
         """No quorum has signed a recovery. The accepted hash vouches for the whole record, including the new keys."""
@@ -121,6 +128,7 @@ class Verifier:
             fix = f"confirm the hash with the cluster's operators, then set DELIBERD_ACCEPT_RECOVERY={name}"
             raise ProofError("recovery_not_accepted", f"epoch {epoch} was opened by a recovery from a lost quorum", fix, {"recovery": name})
         keys = {closing["node"]: closing["attest_key"] for closing in record["closings"]}
+        self._links[epoch] = _only(link, f"{LEAF} keys")
         self._epochs[epoch] = [Voter(voter.node, voter.operator, keys[voter.node]) for voter in before if voter.node in keys]
 
 
@@ -131,6 +139,10 @@ def _answer(entry: Json | None, answer: Json) -> dict[str, Any]:
     if not includes(digest(entry["data"]["answers"]), answer["count"], _integer(answer["index"]), leaf, _items(answer["path"])):
         raise _wrong("the response is not in its entry")
     return dict(json.loads(answer["text"]))
+
+
+def _only(value: Json, fields: str) -> Json:
+    return {name: value[name] for name in fields.split() if name in value}
 
 
 def _voters(listed: Iterable[Json]) -> list[Voter]:

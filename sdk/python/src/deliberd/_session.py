@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import itertools
 import json
 import time
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable
@@ -13,7 +14,7 @@ from typing import Any, Generic, TypeVar
 import httpx
 
 from ._canonical import canonical, sha256
-from ._errors import ASK_ANOTHER, DeliberdError, ProofError, RefusedError, UnavailableError, reading
+from ._errors import ASK_ANOTHER, DeliberdError, InputError, ProofError, RefusedError, UnavailableError, reading
 from ._identity import ulid
 from ._proof import Json, Verified, Verifier
 from ._settings import Settings
@@ -59,17 +60,24 @@ class Session:
         self.state, self.transport = state, transport
         self.identity, self.nodes = state.settings.identity, state.settings.nodes
 
-    @property
-    def node(self) -> str:
-        return self.nodes[self.state.position % len(self.nodes)]
+    def node(self, position: int) -> str:
+        return self.nodes[position % len(self.nodes)]
 
     def leave(self, position: int) -> None:
         """Moves to the next node. Calls that fail together move only once."""
         if self.state.position == position:
             self.state.position += 1
 
-    async def query(self, method: str, params: Json) -> Any:
-        return await self._retry(lambda limit: self._post(method, params, limit, read=True))
+    async def query(self, method: str, params: Json, check: Callable[[Any], None] = lambda _: None) -> Any:
+        """An error that `check` raises for the result counts as that node's refusal."""
+
+        async def attempt(node: str, limit: float) -> Any:
+            result = await self._post(node, method, params, limit)
+            with reading("the response"):
+                check(result)
+            return result
+
+        return await self._retry(attempt)
 
     async def pages(self, method: str, items: str, params: Json) -> AsyncGenerator[Any, None]:
         while True:
@@ -87,12 +95,12 @@ class Session:
         """Sends the same action until a node responds."""
         verifier = await self.verifier() if verify or self.state.verify else None
 
-        async def attempt(limit: float) -> Answer[Any]:
-            response = await self._post(action["kind"], action, limit, read=False)
+        async def attempt(node: str, limit: float) -> Answer[Any]:
+            response = await self._post(node, action["kind"], action, limit, read=False)
             with reading("the response"):
                 if verifier is None:
                     return Answer(response["result"], action["id"], response["seq"], response["stamp_ms"], response.get("proof"))
-                proven = await self._verify_answer(verifier, action["id"], response["proof"])
+                proven = await self._verify_answer(verifier, node, limit, action["id"], response["proof"])
                 kept = proven.answer or {}
                 if kept.get("hash") != base64.b64encode(sha256(canonical(action))).decode() or kept.get("code"):
                     raise ProofError("unproven", "the proof is that of another response", ASK_ANOTHER)
@@ -100,26 +108,26 @@ class Session:
 
         try:
             return await self._retry(attempt)
-        except (UnavailableError, ProofError) as error:
+        except DeliberdError as error:
             error.action = dict(action)
             raise
 
-    async def _verify_answer(self, verifier: Verifier, action_id: str, proof: Json) -> Verified:
+    async def _verify_answer(self, verifier: Verifier, node: str, limit: float, action_id: str, proof: Json) -> Verified:
         try:
             return verifier.verify(proof)
         except ProofError as error:
             if error.code != "untrusted":
                 raise
             with suppress(RefusedError):  # the voters have changed, and a response has no links
-                return verifier.verify(await self.query("node.proof", {"action": action_id, "epoch": verifier.epoch}))
+                return verifier.verify(await self._post(node, "node.proof", {"action": action_id, "epoch": verifier.epoch}, limit))
             raise
 
     async def prove(self, wanted: Json) -> Verified:
         """Gets and verifies the proof of an event, which is named by `leaf`, or by `type`, `subject` and `since_ms`."""
         verifier = await self.verifier()
 
-        async def attempt(limit: float) -> Verified:
-            proof = await self._post("node.proof", wanted, limit, read=True)
+        async def attempt(node: str, limit: float) -> Verified:
+            proof = await self._post(node, "node.proof", wanted, limit)
             verified = verifier.verify(proof)
             shown = {**(verified.event or {}), "leaf": proof["leaf"]["index"]}
             if any(shown.get(name) != wanted[name] for name in wanted.keys() & {"leaf", "type", "subject"}):
@@ -131,8 +139,8 @@ class Session:
     async def verifier(self) -> Verifier:
         """Any node may supply the genesis, because the identity names its hash."""
 
-        async def attempt(limit: float) -> Verifier:
-            response = await self._post("membership.genesis", {"stale": True}, limit, read=True)
+        async def attempt(node: str, limit: float) -> Verifier:
+            response = await self._post(node, "membership.genesis", {"stale": True}, limit)
             with reading("the genesis"):
                 verifier = Verifier(response["genesis"], accept_recovery=self.state.settings.accept_recovery)
             if verifier.cluster != self.identity.cluster:
@@ -142,44 +150,55 @@ class Session:
         self.state.verifier = self.state.verifier or await self._retry(attempt)
         return self.state.verifier
 
-    async def _retry(self, attempt: Callable[[float], Awaitable[T]]) -> T:
-        deadline, count = time.monotonic() + self.state.patience, len(self.nodes)
+    async def _retry(self, attempt: Callable[[str, float], Awaitable[T]]) -> T:
+        """Tries the nodes in turn. A refusal has no proof, so it stands only when more nodes give one than may be Byzantine."""
+        deadline, count, position = time.monotonic() + self.state.patience, len(self.nodes), self.state.position
         limit = 3.0 if count > 1 else 15.0  # a frozen node must not use up the patience
-        failures, faulty = 0, set()
-        doubt: DeliberdError | None = None
-        while True:
-            position, began = self.state.position, time.monotonic()
+        witnesses = max((count - 1) // 3 + 1, min(count, 2))
+        refusals: dict[str, DeliberdError] = {}
+        faulty: set[str] = set()
+        absent: set[str] = set()
+        for failures in itertools.count(1):
+            node = self.node(position)
             try:
-                return await attempt(limit)
+                result = await attempt(node, limit)
+            except InputError:
+                raise
             except DeliberdError as error:
-                failures += 1
-                if isinstance(error, ProofError) or error.code in OF_ONE_NODE:
-                    faulty.add(position % count)
-                elif not isinstance(error, UnavailableError) and error.code != "over_quota":
-                    raise
-                doubt = doubt if isinstance(error, RefusedError) else error  # a write may have taken effect
-                hint = error.details.get("wait_ms")
-                pause = min(hint / 1000, self.state.patience / 2) if isinstance(hint, int) and hint > 0 else backoff(failures, count)
-                absent = failures >= 2 * count and not self.state.reached and error.code == "unreachable"
-                self.leave(position)
-                if len(faulty) == count or absent or time.monotonic() + pause > deadline:
-                    raise doubt or error from error.__cause__
-            if time.monotonic() - began >= limit:
+                last, position = error, position + 1
+            else:
+                if failures > 1:
+                    self.state.position = position
+                return result
+            if isinstance(last, ProofError) or last.code in OF_ONE_NODE:
+                faulty.add(node)
+            elif last.code == "unreachable":
+                absent.add(node)
+            elif last.code == "timeout":
                 limit = min(2 * limit, 40)
+            elif not isinstance(last, UnavailableError) and last.code != "over_quota":
+                refusals[node] = last
+            hint = last.details.get("wait_ms") if last.code in ("busy", "over_quota") else None
+            pause = min(hint / 1000, self.state.patience / 4) if isinstance(hint, int) and hint > 0 else backoff(failures, count)
+            hopeless = faulty | refusals.keys() | (absent if refusals or failures >= 2 * count and not self.state.reached else set())
+            if len(refusals) >= witnesses or len(hopeless) == count or time.monotonic() + pause > deadline:
+                break
             await self.transport.sleep(pause)
+        raise next(reversed(refusals.values())) if len(refusals) >= witnesses or refusals and len(hopeless) == count else last
 
-    async def _post(self, method: str, params: Json, limit: float, *, read: bool) -> Any:
-        node, content = self.node, b'{"jsonrpc":"2.0","id":1,"method":%b,"params":%b}' % (canonical(method), canonical(params))
+    async def _post(self, node: str, method: str, params: Json, limit: float, *, read: bool = True) -> Any:
+        content = b'{"jsonrpc":"2.0","id":1,"method":%b,"params":%b}' % (canonical(method), canonical(params))
         headers = {"Content-Type": "application/json"} | (self.authorization() if read else {})
         limit += params.get("wait_ms", 0) / 1000
+
+        async def exchange() -> Json:
+            async with self.transport.open("POST", f"{node}/rpc?wait=attested", headers=headers, content=content, timeout=limit) as got:
+                return await read_json(node, *got)
+
         try:
-            async with self.transport.open("POST", f"{node}/rpc?wait=attested", headers=headers, content=content, timeout=limit) as (
-                status,
-                body,
-            ):
-                response = await read_json(node, status, body, limit)
-        except httpx.HTTPError as error:
-            raise unreachable(node, error) from error
+            response = await self.transport.within(limit, exchange())
+        except (httpx.HTTPError, TimeoutError) as error:
+            raise unreachable(node, error) from None
         self.state.reached = True
         if "result" not in response:
             raise refusal(node, response.get("error"))
@@ -194,12 +213,12 @@ def backoff(failures: int, nodes: int) -> float:
     return 0 if failures % nodes else min(1, 0.05 * 2 ** min(failures // nodes, 5))
 
 
-async def read_json(node: str, status: int, body: AsyncIterator[bytes], limit: float) -> Json:
-    deadline, text = time.monotonic() + limit, bytearray()
+async def read_json(node: str, status: int, body: AsyncIterator[bytes]) -> Json:
+    text = bytearray()
     async for chunk in body:
         text += chunk
-        if len(text) > MAX_RESPONSE or time.monotonic() > deadline:
-            raise UnavailableError("timeout", f"the response of {node} does not end", "use another node")
+        if len(text) > MAX_RESPONSE:
+            break
     with suppress(ValueError, RecursionError):
         if isinstance(response := json.loads(text), dict):
             return response
@@ -217,7 +236,7 @@ def refusal(node: str, error: Any) -> DeliberdError:
 
 
 def unreachable(node: str, error: Exception) -> UnavailableError:
-    if isinstance(error, httpx.ReadTimeout):
+    if isinstance(error, httpx.ReadTimeout | TimeoutError):
         return UnavailableError("timeout", f"the node at {node} has not responded in time", "check it with `deliberd status`")
     fix = "start the node, or name another in DELIBERD_NODE; `deliberd sdk init NAME` starts the local node"
     return UnavailableError("unreachable", f"the node at {node} cannot be reached: {error}", fix)

@@ -45,7 +45,7 @@ def find(nodes: str | Sequence[str] | None, identity: str | os.PathLike[str] | I
         if not (name := values.get("as")):
             raise InputError("no_identity", "DELIBERD_AS does not name the program's identity", REGISTER)
         identity = Identity.load(name if _is_path(name) else Path(values["keys"], f"{name}.json"))
-    urls = [url.rstrip("/") for url in _list(values.get("node", "http://127.0.0.1:7700"))]
+    urls = list(dict.fromkeys(url.rstrip("/") for url in _list(values.get("node", "http://127.0.0.1:7700"))))
     if not urls or not all(re.fullmatch(r"https?://(\[[0-9a-fA-F:.]+\]|[\w.-]+)(:\d{1,5})?(/[^\s?#]*)?", url) for url in urls):
         raise InputError("bad_endpoint", f"the nodes {urls} are not HTTP or HTTPS URLs", "use a URL such as http://127.0.0.1:7700")
     return Settings(urls, identity, values.get("cacert", ""), _list(values.get("accept_recovery", "")))

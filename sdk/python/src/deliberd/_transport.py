@@ -7,9 +7,13 @@ suspends, so `finish` runs those coroutines without an event loop.
 from __future__ import annotations
 
 import asyncio
+import os
 import ssl
+import sys
+import threading
 import time
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Iterator
+from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from functools import cache
 from typing import Any, Protocol, TypeVar
@@ -25,6 +29,7 @@ Response = tuple[int, AsyncIterator[bytes]]  # the status and the body
 
 class Transport(Protocol):
     def open(self, method: str, url: str, **options: Any) -> AbstractAsyncContextManager[Response]: ...
+    async def within(self, seconds: float, work: Awaitable[T]) -> T: ...  # raises TimeoutError
     async def sleep(self, seconds: float) -> None: ...
     async def close(self) -> None: ...
 
@@ -43,7 +48,8 @@ def http_options(cacert: str) -> dict[str, Any]:
 
 class Blocking:
     def __init__(self, cacert: str) -> None:
-        self._http = httpx.Client(**http_options(cacert))
+        self._cacert = cacert
+        self._pid, self._http = os.getpid(), httpx.Client(**http_options(cacert))
 
     @asynccontextmanager
     async def open(self, method: str, url: str, **options: Any) -> AsyncIterator[Response]:
@@ -51,8 +57,26 @@ class Blocking:
             for chunk in response.iter_bytes():
                 yield chunk
 
+        if self._pid != os.getpid():  # a forked process must not share its parent's connections
+            self._pid, self._http = os.getpid(), httpx.Client(**http_options(self._cacert))
         with self._http.stream(method, url, **options) as response:
             yield response.status_code, body()
+
+    async def within(self, seconds: float, work: Awaitable[T]) -> T:
+        """httpx limits only single reads, so the work gets a thread that can be left behind."""
+        outcome: Future[T] = Future()
+
+        def run() -> None:
+            try:
+                outcome.set_result(finish(work))
+            except BaseException as error:  # noqa: BLE001 - the caller raises it
+                outcome.set_exception(error)
+
+        (thread := threading.Thread(target=run, daemon=True)).start()
+        thread.join(seconds)
+        if not outcome.done():
+            raise TimeoutError
+        return outcome.result()
 
     async def sleep(self, seconds: float) -> None:
         time.sleep(seconds)  # noqa: ASYNC251 - this transport blocks
@@ -75,6 +99,17 @@ class Concurrent:
         async with pool.stream(method, url, **options) as response:
             yield response.status_code, response.aiter_bytes()
 
+    async def within(self, seconds: float, work: Awaitable[T]) -> T:
+        """Before Python 3.12, asyncio.wait_for can swallow a cancellation."""
+        task = asyncio.ensure_future(work)
+        task.add_done_callback(lambda ended: ended.cancelled() or ended.exception())
+        try:
+            if not (await asyncio.wait([task], timeout=seconds))[0]:
+                raise TimeoutError
+            return task.result()
+        finally:
+            task.cancel()
+
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
 
@@ -95,9 +130,18 @@ def finish(work: Awaitable[T]) -> T:
 
 def iterate(items: AsyncGenerator[T, None]) -> Iterator[T]:
     """Runs an async generator over the blocking transport."""
+
+    def advance() -> T:
+        hooks = sys.get_asyncgen_hooks()
+        sys.set_asyncgen_hooks(None, None)  # or a running event loop would close the generators when it ends
+        try:
+            return finish(anext(items))
+        finally:
+            sys.set_asyncgen_hooks(*hooks)
+
     try:
         while True:
-            yield finish(anext(items))
+            yield advance()
     except StopAsyncIteration:
         return
     finally:

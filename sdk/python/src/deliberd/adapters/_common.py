@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from typing import Any, NoReturn, TypeVar
+from typing import Any, TypeVar
 
 from .._approval import Attempt, Decision, Rule, report, terms_of
 from .._client import AsyncClient, Client
@@ -42,28 +42,14 @@ class Policy:
             return str(error)
 
     async def is_pending(self, tool: str, arguments: Any, call_id: str | None) -> bool:
-        """Whether the call's request is undecided. The answer is unverified, and leaves an approval unused."""
+        """Whether the call's request is undecided. It leaves an approval unused."""
         try:
-            await _Look(self.concurrent, tool, arguments, self.rules[tool], call_id).decide(0)
+            await Attempt(self.concurrent, tool, arguments, self.rules[tool], call_id).decide(0, consume=False)
         except PendingError:
             return True
-        except (_Decided, InputError):
+        except InputError:
             pass
         return False
-
-
-class _Decided(Exception):
-    pass
-
-
-class _Look(Attempt):
-    """An attempt that stops before it uses an approval."""
-
-    async def _use_standing(self) -> None:
-        return None
-
-    async def _prove(self, *_: Any) -> NoReturn:
-        raise _Decided
 
 
 async def carry_out(

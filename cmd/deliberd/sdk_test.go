@@ -43,7 +43,7 @@ func TestSDKInitRegistersAProgramOnALocalNodeAndKeepsIt(t *testing.T) {
 
 func TestSDKInitSharesTheGatesIdentityOnceTheKeysAreOnlyInABrowser(t *testing.T) {
 	d := newDesk(t)
-	for _, step := range [][2]string{{"billing", "billing"}, {"billing", "billing"}, {"shipping", "gate"}} {
+	for _, step := range [][2]string{{"billing", "billing"}, {"billing", "billing"}, {"shipping", "gate"}, {"shipping", "gate"}} {
 		if got := d.sdkInit(step[0], "--approver-key", "browser"); got.ID != step[1] {
 			t.Errorf("%s acts as %s, want %s", step[0], got.ID, step[1])
 		}

@@ -20,7 +20,7 @@ from deliberd import (
     UnavailableError,
     Verifier,
 )
-from deliberd._approval import scope_of
+from deliberd._arguments import scope_of
 
 BOTH = {"approvers": ["kim", "lee"], "approvals": 2}
 
@@ -176,7 +176,7 @@ def test_the_decorator_runs_what_was_approved_and_reports_it(cluster):
     assert client.gate.get(gate="program", subject=request.subject)["result"] == "ran"
     with cluster.voting(kim="no", reason="too much"), pytest.raises(NotApprovedError, match='kim: no, "too much"') as refused:
         Billing().pay(None, invoice)
-    with pytest.raises(InputError, match="type set"):
+    with pytest.raises(InputError, match="argument 'invoice': a value of type set"):
         Billing().pay(None, {1})
     assert len(ran) == 1 and refused.value.decision.outcome == "rejected"
 
@@ -309,12 +309,13 @@ def test_many_calls_at_once_use_a_standing_approval(cluster):
     assert [d.proof["leaf"]["text"]["data"]["call"]["arguments"]["cents"] for d in decisions] == list(range(100, 130))
 
 
+REFUSAL = {"error": {"code": -32000, "message": "no", "data": {"code": "not_found"}}}
 LIES = {
     "agora.get": {"result": {"resolution": None}},
     "gate.get": {"result": {"attempt": "another"}},
-    **dict.fromkeys(
-        ["gate.hold", "gate.consume", "node.proof"], {"error": {"code": -32000, "message": "no", "data": {"code": "not_found"}}}
-    ),
+    "gate.hold": REFUSAL,
+    "gate.consume": REFUSAL,
+    "node.proof": REFUSAL,
 }
 
 

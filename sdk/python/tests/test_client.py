@@ -132,7 +132,9 @@ def test_an_agent_votes_responds_and_argues(cluster):
                 request.answer(response_type="endorse", confidence=0.9)
                 return
             elif request.kind == "deliberatic.position":
-                request.answer(answer=name, evidence=[{"type": "external", "value": 0.8, "confidence": 0.2}], final=True)
+                request.answer(
+                    answer="ada" if name == "ben" else name, evidence=[{"type": "external", "value": 0.8, "confidence": 0.2}], final=True
+                )
             elif request.kind == "deliberatic.evidence":
                 request.answer("deliberatic.done")
             elif request.kind == "deliberatic.confirm":

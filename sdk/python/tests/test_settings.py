@@ -44,7 +44,7 @@ def test_on_the_local_node_a_program_never_acts_as_the_person(identity, tmp_path
     (local := tmp_path / "share/deliberd/gate").mkdir(parents=True)
     (local / "deliberd.yaml").write_text(f"autostart: true\nnode: [http://local]\nas: program\nkeys: {identity.parent}\n")
     with pytest.raises(InputError, match="no_identity"):
-        Client()
+        Client().approve("pay", {}, approvers=["kim"])
     assert Client(identity="program").nodes == ["http://local"]
 
 
@@ -60,5 +60,5 @@ def test_on_the_local_node_a_program_never_acts_as_the_person(identity, tmp_path
 def test_an_unusable_identity_is_named(identity, text, code):
     identity.write_text(text)
     with pytest.raises(InputError) as error:
-        Client(identity=identity)
+        Client("http://a", identity)
     assert error.value.code == code

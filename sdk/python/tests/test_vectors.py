@@ -54,3 +54,10 @@ def test_any_value_anywhere_in_a_proof_is_refused_or_changes_nothing(vectors, da
         key = data.draw(st.sampled_from(sorted(parent) if isinstance(parent, dict) else range(len(parent))))
     parent[key] = data.draw(JSON)
     assert verdict(vector | {"exact": False}) in ("refused", vector["want"])
+
+
+def test_a_verifier_takes_the_text_of_files_and_not_their_names(vectors):
+    vector = next(v for v in vectors["proofs"] if not v["code"])
+    assert Verifier(json.dumps(vector["genesis"])).verify(json.dumps(vector["proof"]).encode()).epoch == vector["want"]["epoch"]
+    with pytest.raises(ProofError, match="not its name"):
+        Verifier("genesis.json")

@@ -1,10 +1,11 @@
 // The adapter for the Vercel AI SDK. See docs/connect/frameworks.md.
 import type { ModelMessage, ToolApprovalResponse, ToolApprovalStatus, ToolExecutionOptions, ToolSet } from "ai";
 import { Attempt, type Decision } from "./approval.js";
+import { copy, shown } from "./arguments.js";
 import { canonical } from "./canonical.js";
 import type { Client } from "./client.js";
 import { InputError, PendingError } from "./errors.js";
-import { copy, runApproved, shown } from "./guard.js";
+import { runApproved } from "./guard.js";
 import { termsOf, type Rule } from "./rule.js";
 
 type ToolApproval = (input: unknown, options: { toolCallId: string; messages: ModelMessage[] }) => Promise<ToolApprovalStatus>;
@@ -30,8 +31,8 @@ export class Approvals {
       const execute = tool?.execute?.bind(tool) as ((input: unknown, options: ToolExecutionOptions<unknown>) => unknown) | undefined;
       if (!tool || !execute) throw new InputError("bad_rule", `there is a rule for ${name}, and no such tool with an execute function`, "correct the rule's name");
       const waitMs = this.options.pause ? 0 : Infinity;
-      const attempt = (input: unknown, callId: string, signal?: AbortSignal) => new Attempt(session, name, shown(input as object), { ...rule, callId, waitMs, signal });
-      const keyOf = (input: unknown, callId: string) => canonical([shown(input as object), callId]);
+      const attempt = (input: unknown, callId: string, signal?: AbortSignal) => new Attempt(session, name, input as object, { ...rule, callId, waitMs, signal });
+      const keyOf = (input: unknown, callId: string) => canonical([shown(input), callId]);
       // The uses of standing approvals that toolApproval has made, by the messages of their step.
       const covered = new WeakMap<ModelMessage[], Map<string, Decision>>();
 

@@ -1,11 +1,12 @@
 // Asks for the approval of one tool call, by the gate's rules. See docs/connect/approvals.md.
-import { canonical, hashOf, isPlain } from "./canonical.js";
+import { scopeOf, shown } from "./arguments.js";
+import { canonical, hashOf } from "./canonical.js";
 import { DeliberdError, InputError, PendingError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { follow } from "./events.js";
 import { Limit, sleep } from "./http.js";
 import { ulid } from "./keys.js";
 import type { Proof, Verified } from "./proof.js";
-import { scopeOf, termsOf, type Rule, type Terms } from "./rule.js";
+import { termsOf, type Rule, type Terms } from "./rule.js";
 import type { Session } from "./session.js";
 import type { AgoraGetResult, GateGetResult, GateHoldResult, GateUseResult } from "./types.js";
 
@@ -85,10 +86,8 @@ export class Attempt {
     this.#me = session.settings.id;
     this.#terms = termsOf(rule, this.#me);
     const names = { server: rule.server ?? this.#me, tool, ...(rule.reason && { reason: rule.reason }) };
-    if (!isPlain(args) || !Object.values(names).every((name) => name && typeof name === "string")) {
-      throw new InputError("malformed", "tool, server and reason are strings, and the arguments are one plain object", "correct the call");
-    }
-    this.#call = JSON.parse(canonical({ type: "tool_call", ...names, arguments: args })) as Call; // a copy, which the caller cannot change while it waits
+    if (!Object.values(names).every((name) => name && typeof name === "string")) throw new InputError("malformed", "tool, server and reason are not all strings", "correct the call");
+    this.#call = { type: "tool_call", ...names, arguments: shown(args) };
     this.#key = hashOf(JSON.parse(canonical([this.#call, this.#terms, callId ?? null])));
     [this.#standing, this.#waitMs, this.#options] = [rule.standing ?? true, waitMs, { signal, verify: true }];
   }
@@ -135,7 +134,7 @@ export class Attempt {
     const [subject, began, { signal }] = [`${this.#me}/${call.id}`, performance.now(), this.#options];
     const over = (ms: number) => performance.now() - began >= Math.min(limitMs, ms);
     const checkRound = ({ resolution }: AgoraGetResult) => {
-      const fix = "answer it in the console or with `deliberd inbox`, then make the same call again";
+      const fix = "answer it in the console or with `deliberd inbox --as APPROVER`, then make the same call again";
       if (!resolution && over(this.#waitMs)) throw new PendingError("undecided", `the request ${subject} waits for approval`, fix, { subject });
     };
     const checkHold = ({ attempt }: GateGetResult) => {

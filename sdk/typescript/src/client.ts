@@ -1,6 +1,7 @@
 import { Attempt, report, type ApproveOptions, type AttemptOptions, type Decision, type Result } from "./approval.js";
+import { copy } from "./arguments.js";
 import { follow, type EventOptions, type LogEvent } from "./events.js";
-import { copy, runApproved, shown } from "./guard.js";
+import { runApproved } from "./guard.js";
 import { requests, type InboxOptions, type Request } from "./inbox.js";
 import type { Action } from "./keys.js";
 import { Methods } from "./methods.js";
@@ -39,7 +40,7 @@ export class Client extends Methods {
     termsOf(rule, this.id); // a mistake shows when the function is wrapped
     return async (args, { callId, signal, waitMs: ownWaitMs = waitMs } = {}): Promise<Awaited<R>> => {
       const kept = copy(args);
-      return runApproved(this.session, await this.approve(tool, shown(kept), { ...rule, callId, signal, waitMs: ownWaitMs }), () => run(kept));
+      return runApproved(this.session, await this.approve(tool, kept, { ...rule, callId, signal, waitMs: ownWaitMs }), () => run(kept));
     };
   }
 

@@ -93,6 +93,9 @@ async function send(session: Session, ask: Ask, kind: string, body: object, sign
     return await session.act(kind, { ...body, ...fixed }, { signal });
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
+    if (kind === "deliberatic.position" && error.code === "same_answer") {
+      return send(session, ask, "deliberatic.support", { ...body, answer: undefined, facts: undefined, target: error.details.support }, signal);
+    }
     const { asks } = await session.query<AgentInboxResult>("agent.inbox", {}, { signal });
     if (asks?.some((open) => revisionOf(open) === revisionOf(ask))) throw error;
     return undefined;

@@ -65,6 +65,13 @@ const noLink = (epoch: number) => new ProofError("untrusted", `no link leads to 
 
 const contradicted = (message: string) => new ProofError("contradicted", message, "give the proofs to the operators");
 
+/** A copy, which the caller cannot change while it is verified. */
+function parsed(given: unknown, what: string): object {
+  const text = typeof given === "string" ? given : given instanceof Uint8Array ? new TextDecoder().decode(given) : JSON.stringify(given);
+  if (!text?.trimStart().startsWith("{")) throw new ProofError("malformed", `${what} is not a JSON object`, "give the file's content, not its name");
+  return JSON.parse(text) as object;
+}
+
 const known = ({ text, hash, index, path, note }: Leaf): Leaf => ({ ...(text && { text }), hash, index, path, note });
 
 const votersOf = (listed: Voter[]) => listed.map(({ node, operator, attest_key }) => ({ node, operator, attest_key })).sort((a, b) => (a.node < b.node ? -1 : 1));
@@ -82,10 +89,10 @@ export class Verifier {
     private readonly accepted: readonly string[],
   ) {}
 
-  /** Takes the parsed content of a genesis file. */
+  /** Takes the content of a genesis file, parsed or not. */
   static create(genesis: unknown, { acceptRecovery = [] }: { acceptRecovery?: readonly string[] } = {}): Promise<Verifier> {
     return reading("the genesis", async () => {
-      const { signatures, ...signed } = JSON.parse(canonical(genesis)) as Genesis;
+      const { signatures, ...signed } = parsed(genesis, "the genesis") as Genesis;
       if (signed.v !== 1) throw new ProofError("bad_genesis", `the genesis has format ${signed.v}`, "use a newer SDK");
       for (const { id, jwk } of signed.operators) {
         const signature = signatures?.[id];
@@ -107,7 +114,7 @@ export class Verifier {
   /** Throws ProofError unless a quorum of voters has attested the proof's leaf. A rejection has a valid proof too. */
   verify(given: unknown): Promise<Verified> {
     return reading("the proof", async () => {
-      const proof = JSON.parse(JSON.stringify(given)) as Proof;
+      const proof = parsed(given, "the proof") as Proof;
       if (proof.v !== 1) throw new ProofError("malformed", `the proof has format ${proof.v}, and this SDK verifies format 1`, "use a newer SDK");
       if (proof.cluster !== this.cluster) throw new ProofError("wrong_cluster", `the proof is of cluster ${proof.cluster.slice(0, 12)}…`, "use the genesis of that cluster");
       if (proof.links !== null && !Array.isArray(proof.links)) throw new TypeError("the links are not a list");

@@ -1,4 +1,3 @@
-// What a rule and a call's arguments put into a request for approval.
 import { InputError } from "./errors.js";
 
 /** Who decides on a call. */
@@ -43,21 +42,6 @@ export function termsOf(rule: Rule, requester: string): Terms {
   const { approvals = Math.floor(voters.length / 2) + 1, timeoutMs = 3600_000, standing = true } = rule;
   if (voters.includes(requester)) throw invalid(`${requester} is this program's identity, and cannot approve its own calls`);
   if (!Number.isInteger(approvals) || approvals < 1 || approvals > voters.length) throw invalid(`${voters.length} approvers cannot give ${approvals} approvals`);
-  if (!(timeoutMs >= 1000 && timeoutMs <= week) || typeof standing !== "boolean") throw invalid("timeoutMs is 1 second to 7 days, and standing is true or false");
+  if (!(timeoutMs >= 1000 && timeoutMs <= week) || typeof standing !== "boolean") throw invalid("timeoutMs is a number from 1000 to 604800000 (7 days), and standing is true or false");
   return { voters, approvals, timeoutMs: Math.round(timeoutMs), ...(vetoers.length > 0 && { vetoers }) };
-}
-
-/** The calls that are like this one: the same tool, with the same absolute paths or paths below them. Undefined: there is no offer. */
-export function scopeOf(args: Record<string, unknown>): object | undefined {
-  const [words, paths] = [[] as string[], new Set<string>()];
-  for (const name of Object.keys(args).sort()) {
-    const items = [args[name]].flat();
-    const found = items.filter((item): item is string => typeof item === "string" && /^([A-Za-z]:)?[/\\]/.test(item));
-    if (!found.length) continue;
-    if (found.length < items.length) return undefined;
-    words.push(name);
-    for (const path of found) paths.add(path);
-  }
-  if (paths.size > 16 || [...paths].some((path) => /[\\\n*]|\/\.{0,2}(\/|$)/.test(path))) return undefined;
-  return { named: true, ...(words.length > 0 && { words, paths: [...paths].sort() }) };
 }

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Client, NotApprovedError, ProofError, Verifier } from "deliberd";
-import { scopeOf } from "../dist/rule.js";
+import { scopeOf } from "../dist/arguments.js";
 import { allow, ask, both, first, identity, proxy, start, via, vote } from "./support.js";
 
 const yes = { kim: "yes", lee: "yes" };

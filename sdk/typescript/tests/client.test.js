@@ -98,7 +98,7 @@ test("an agent votes, responds and argues", async (t) => {
   const agents = ["ada", "ben", "cyd"].map(async (name) => {
     for await (const request of cluster.client(name).inbox()) {
       if (request.kind === "agora.vote") await request.answer({ choice: request.details.proposal.action.n === 1 ? "yes" : "no" });
-      if (request.kind === "deliberatic.position") await request.answer({ answer: name, evidence: [{ type: "external", value: 0.8, confidence: 0.2 }], final: true });
+      if (request.kind === "deliberatic.position") await request.answer({ answer: name === "ben" ? "ada" : name, evidence: [{ type: "external", value: 0.8, confidence: 0.2 }], final: true });
       if (request.kind === "deliberatic.evidence") await request.answer({}, "deliberatic.done");
       if (request.kind === "deliberatic.confirm") await request.answer({ accept: true });
       if (request.kind === "acp.respond") return request.answer({ response_type: "endorse", confidence: 0.9 });

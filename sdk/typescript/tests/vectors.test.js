@@ -77,3 +77,9 @@ test("any value anywhere in a proof is refused or changes nothing", () => {
     assert.ok(got === "refused" || isDeepStrictEqual(got, vector.want));
   }), { seed: 1, numRuns: 300 });
 });
+
+test("a verifier takes the text of files, and not their names", async () => {
+  const { genesis, proof, want } = vectors.proofs.find(({ code }) => !code);
+  assert.equal((await (await Verifier.create(JSON.stringify(genesis))).verify(Buffer.from(JSON.stringify(proof)))).epoch, want.epoch);
+  await assert.rejects(Verifier.create("genesis.json"), { code: "malformed", fix: /not its name/ });
+});

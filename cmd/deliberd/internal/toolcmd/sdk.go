@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,7 +28,7 @@ type ProgramSetup struct {
 }
 
 func (a *app) sdkCommand() *cobra.Command {
-	s := &setup{app: a, o: &GateOptions{}}
+	s := &setup{app: a, o: &GateOptions{}, exportsAs: true}
 	cmd := &cobra.Command{
 		Use:   "init NAME",
 		Short: "Register a program, and write its identity",
@@ -95,6 +96,7 @@ func (s *setup) registerProgram(cmd *cobra.Command, name, operator string) (stri
 	}
 	if s.operatorKey() == keptInBrowser {
 		s.Warn("the local node's keys are only in a browser, so it registers no further identity; the program acts as " + cli.LocalGate + ", and should name itself with the rule's option server")
+		_ = os.Symlink(cli.LocalGate+".json", s.IdentityPath(name)) // lets the program find it by its own name
 		return cli.LocalGate, nil
 	}
 	err := ensure(operator)

@@ -32,6 +32,7 @@ type setup struct {
 	local       bool // the node is the command's own
 	known       bool // the person is the local node's own
 	reset       bool
+	exportsAs   bool // the output sets DELIBERD_AS, so the person must name themselves
 
 	keep       string   // where the keys that can approve are kept
 	passphrase string   // if they are encrypted
@@ -283,7 +284,7 @@ func (s *setup) inboxCommandLine() string {
 	if standard, _ := cli.LocalConfig(); s.Config != "" && s.Config != standard {
 		words = append(words, "--config", s.Config)
 	}
-	if file := cli.Defaults(); !s.local || file.ReadFile(s.ConfigPath(), true) != nil || file.As != s.person {
+	if file := cli.Defaults(); !s.local || s.exportsAs || file.ReadFile(s.ConfigPath(), true) != nil || file.As != s.person {
 		words = append(words, "--as", s.person)
 	}
 	return panel.Command(words...)

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import json
 import math
-import re
 import time
 from collections.abc import Callable, Sequence
 from contextlib import aclosing, suppress
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
+from ._arguments import scope_of, shown
 from ._canonical import canonical, hash_of, sha256
 from ._errors import (
     DeliberdError,
@@ -109,23 +109,8 @@ def terms_of(rule: Rule, requester: str) -> dict[str, Any]:
     if type(approvals) is not int or not 1 <= approvals <= len(voters):
         raise invalid(f"{len(voters)} approvers cannot give {approvals!r} approvals")
     if not isinstance(timeout, int | float) or not 1 <= timeout <= WEEK or not isinstance(rule.get("standing", True), bool):
-        raise invalid("timeout is 1 second to 7 days, and standing is true or false")
+        raise invalid("timeout is a number of seconds from 1 to 604800 (7 days), and standing is true or false")
     return {"voters": voters, "approvals": approvals, "timeoutMs": round(timeout * 1000)} | ({"vetoers": vetoers} if vetoers else {})
-
-
-def scope_of(arguments: Json) -> dict[str, Any] | None:
-    """The calls that are like this one: the same tool, with the same absolute paths or paths below them. None: there is no offer."""
-    words, paths = [], set()
-    for name, value in arguments.items():
-        items = value if isinstance(value, list) else [value]
-        if found := [item for item in items if isinstance(item, str) and re.match(r"[/\\]|[A-Za-z]:[/\\]", item)]:
-            words.append(name)
-            paths.update(found)
-            if len(found) < len(items):
-                return None
-    if len(paths) > 16 or any(re.search(r"[\\\n*]|/\.{0,2}(/|$)", path) for path in paths):
-        return None
-    return {"named": True} | ({"words": words, "paths": sorted(paths)} if words else {})
 
 
 class Attempt:
@@ -134,13 +119,10 @@ class Attempt:
     def __init__(self, session: Session, tool: str, arguments: Json, rule: Rule, call_id: str | None) -> None:
         self.session, self.me, self.id = session, session.identity.id, ulid()
         self.terms, self.standing = terms_of(rule, self.me), rule.get("standing", True)
-        call = {"type": "tool_call", "server": rule.get("server", self.me), "tool": tool, "arguments": arguments}
-        call |= {"reason": rule["reason"]} if rule.get("reason") else {}
-        self.call = json.loads(canonical(call))  # a copy, which the caller cannot change while it waits
-        if not isinstance(self.call["arguments"], dict) or not all(
-            isinstance(v, str) and v for k, v in self.call.items() if k != "arguments"
-        ):
-            raise InputError("malformed", "tool, server and reason are strings, and the arguments are a mapping", "correct the call")
+        names = {"server": rule.get("server", self.me), "tool": tool} | ({"reason": rule["reason"]} if rule.get("reason") else {})
+        if not all(isinstance(name, str) and name for name in names.values()):
+            raise InputError("malformed", "tool, server and reason are not all strings", "correct the call")
+        self.call: dict[str, Any] = {"type": "tool_call", **names, "arguments": shown(arguments)}
         self.key = hash_of([self.call, self.terms, call_id])
 
     async def decide(self, wait: float | None, *, consume: bool = True) -> Decision:
@@ -188,7 +170,7 @@ class Attempt:
 
         def check_round(view: Json) -> None:
             if not view["resolution"] and time.monotonic() - began >= min(limit, wait):
-                fix = "answer it in the console or with `deliberd inbox`, then make the same call again"
+                fix = "answer it in the console or with `deliberd inbox --as APPROVER`, then make the same call again"
                 raise PendingError("undecided", f"the request {subject} waits for approval", fix, {"subject": subject})
 
         def check_hold(hold: Json) -> None:

@@ -8,6 +8,7 @@ from typing import Any
 
 from . import _approval, _events, _inbox, _settings
 from ._approval import Decision, Result, Rule
+from ._errors import InputError
 from ._events import Event
 from ._guard import F, guard
 from ._identity import Identity
@@ -35,10 +36,22 @@ class _Base:
             patience: Seconds for which one call is retried while no node can serve it.
             verify: Whether the responses to writes are verified. Approvals always are.
         """
-        settings = _settings.find(nodes, identity)
-        state = State(settings, patience, verify)
-        self.identity, self.nodes = settings.identity, settings.nodes
-        self._blocking, self._concurrent = Session(state, Blocking(settings.cacert)), Session(state, Concurrent(settings.cacert))
+        state = State(lambda: _settings.find(nodes, identity), patience, verify)
+        self._blocking = Session(state, Blocking(lambda: state.settings.cacert))
+        self._concurrent = Session(state, Concurrent(lambda: state.settings.cacert))
+        try:
+            _ = state.settings
+        except InputError as error:  # tests import a module before their fixture provides an identity
+            if nodes is not None or error.code != "no_identity":
+                raise
+
+    @property
+    def identity(self) -> Identity:
+        return self._blocking.identity
+
+    @property
+    def nodes(self) -> list[str]:
+        return self._blocking.nodes
 
     def guard(
         self, *, tool: str | None = None, ignore: Collection[str] = (), wait: float | None = None, **rule: Unpack[Rule]

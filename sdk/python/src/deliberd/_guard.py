@@ -3,16 +3,10 @@
 from __future__ import annotations
 
 import copy
-import dataclasses
-import datetime
-import enum
 import functools
 import inspect
-from collections.abc import Awaitable, Callable, Collection, Mapping
-from decimal import Decimal
-from pathlib import PurePath
+from collections.abc import Awaitable, Callable, Collection
 from typing import Any, TypeVar, cast
-from uuid import UUID
 
 from ._approval import Attempt, Rule, report, terms_of
 from ._errors import InputError
@@ -25,7 +19,7 @@ F = TypeVar("F", bound=Callable[..., Any])
 def guard(
     blocking: Session, concurrent: Session, function: F, tool: str | None, ignore: Collection[str], wait: float | None, rule: Rule
 ) -> F:
-    terms_of(rule, blocking.identity.id)  # a mistake shows when the function is defined
+    terms_of(rule, "")  # a mistake shows when the function is defined
     signature = inspect.signature(function)
     name = tool or getattr(function, "__name__", "")
     if not name or isinstance(ignore, str) or not set(ignore) <= signature.parameters.keys() or inspect.isasyncgenfunction(function):
@@ -38,7 +32,7 @@ def guard(
         bound = signature.bind(*args, **kwargs)
         bound.apply_defaults()
         shown = {key: value for key, value in bound.arguments.items() if key not in hidden}
-        attempt = Attempt(session, name, as_json(shown), rule, None)
+        attempt = Attempt(session, name, shown, rule, None)
         bound.arguments.update(copy.deepcopy(shown))  # the function gets what was approved, whatever happens to the originals
         decision = (await attempt.decide(wait)).require()
         try:
@@ -61,22 +55,3 @@ def guard(
         return await run(concurrent, function, args, kwargs)
 
     return cast(F, guarded_async if inspect.iscoroutinefunction(function) else guarded)
-
-
-def as_json(value: Any, depth: int = 0) -> Any:
-    """Converts the types that have one exact JSON form. `canonical` refuses the rest."""
-    if depth > 64:
-        return value
-    if isinstance(value, enum.Enum):
-        return as_json(value.value, depth + 1)
-    if isinstance(value, Decimal | PurePath | UUID):
-        return str(value)
-    if isinstance(value, datetime.date | datetime.time):
-        return value.isoformat()
-    if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        value = {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-    elif hasattr(type(value), "model_fields"):  # Pydantic; model_dump would leave out excluded fields
-        value = dict(value)
-    if isinstance(value, Mapping):
-        return {key: as_json(item, depth + 1) for key, item in value.items()}
-    return [as_json(item, depth + 1) for item in value] if isinstance(value, list | tuple) else value

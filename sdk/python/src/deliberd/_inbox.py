@@ -48,7 +48,10 @@ class _Request:
             fixed |= {name: self.context[name] for name in ("winner", "outcome_hash") if name in self.context}
         try:
             answer = await self._session.act(kind, {**body, **fixed})
-        except RefusedError:
+        except RefusedError as error:
+            if kind == "deliberatic.position" and error.code == "same_answer":
+                reasons = {name: value for name, value in body.items() if name not in ("answer", "facts")}
+                return await self._answer("deliberatic.support", reasons | {"target": error.details.get("support")})
             asks = (await self._session.query("agent.inbox", {}))["asks"] or ()
             if any(_revision(ask) == _revision(vars(self)) for ask in asks):
                 raise

@@ -3,6 +3,7 @@
 import copy
 import json
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -36,7 +37,9 @@ class Verified:
 class Verifier:
     """Verifies proofs against a genesis that the caller trusts, and remembers the changes of voters that it has followed."""
 
-    def __init__(self, genesis: Json, *, accept_recovery: Iterable[str] = ()) -> None:
+    def __init__(self, genesis: Json | str | bytes, *, accept_recovery: Iterable[str] = ()) -> None:
+        """Takes the content of a genesis file, parsed or not."""
+        genesis = _parsed(genesis, "the genesis")
         self._accepted = set(accept_recovery)
         self._highest = 0, b""
         with reading("the genesis"):
@@ -59,8 +62,9 @@ class Verifier:
         """The latest epoch whose voters are known."""
         return max(list(self._epochs))
 
-    def verify(self, proof: Json) -> Verified:
+    def verify(self, proof: Json | str | bytes) -> Verified:
         """Raises ProofError unless a quorum of voters has attested the proof's leaf. A rejection has a valid proof too."""
+        proof = _parsed(proof, "the proof")
         with reading("the proof"):
             if _integer(proof["v"]) != 1:
                 raise ProofError("malformed", f"the proof has format {proof['v']}, and this SDK verifies format 1", "use a newer SDK")
@@ -139,6 +143,13 @@ def _answer(entry: Json | None, answer: Json) -> dict[str, Any]:
     if not includes(digest(entry["data"]["answers"]), answer["count"], _integer(answer["index"]), leaf, _items(answer["path"])):
         raise _wrong("the response is not in its entry")
     return dict(json.loads(answer["text"]))
+
+
+def _parsed(given: object, what: str) -> Json:
+    with suppress(ValueError, RecursionError):
+        if isinstance(value := json.loads(given) if isinstance(given, str | bytes) else given, Mapping):
+            return value
+    raise ProofError("malformed", f"{what} is not a JSON object", "give the file's content, not its name")
 
 
 def _only(value: Json, fields: str) -> Json:

@@ -9,13 +9,13 @@ import time
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any, Generic, TypeVar
+from typing import Any, ClassVar, Generic, TypeVar
 
 import httpx
 
 from ._canonical import canonical, sha256
 from ._errors import ASK_ANOTHER, DeliberdError, InputError, ProofError, RefusedError, UnavailableError, reading
-from ._identity import ulid
+from ._identity import Identity, ulid
 from ._proof import Json, Verified, Verifier
 from ._settings import Settings
 from ._transport import Transport
@@ -46,19 +46,36 @@ class Answer(Generic[T]):
 class State:
     """What the blocking and the async form of a client share."""
 
-    settings: Settings
+    find: Callable[[], Settings]
     patience: float
     verify: bool
     position: int = 0  # of the node in use, modulo their number
     reached: bool = False
     verifier: Verifier | None = None
     run: str = field(default_factory=ulid)  # what "this run" means in a standing approval
+    found: tuple[int, Settings] | None = None
+
+    generation: ClassVar[int] = 0
+    """The pytest fixture raises it, so that clients that were made earlier read the variables again."""
+
+    @property
+    def settings(self) -> Settings:
+        if self.found is None or self.found[0] != State.generation:
+            self.found, self.position, self.reached, self.verifier = (State.generation, self.find()), 0, False, None
+        return self.found[1]
 
 
 class Session:
     def __init__(self, state: State, transport: Transport) -> None:
         self.state, self.transport = state, transport
-        self.identity, self.nodes = state.settings.identity, state.settings.nodes
+
+    @property
+    def identity(self) -> Identity:
+        return self.state.settings.identity
+
+    @property
+    def nodes(self) -> list[str]:
+        return self.state.settings.nodes
 
     def node(self, position: int) -> str:
         return self.nodes[position % len(self.nodes)]
@@ -129,7 +146,7 @@ class Session:
         async def attempt(node: str, limit: float) -> Verified:
             proof = await self._post(node, "node.proof", wanted, limit)
             verified = verifier.verify(proof)
-            shown = {**(verified.event or {}), "leaf": proof["leaf"]["index"]}
+            shown = {**(verified.event or {}), "leaf": verified.proof["leaf"]["index"]}
             if any(shown.get(name) != wanted[name] for name in wanted.keys() & {"leaf", "type", "subject"}):
                 raise ProofError("unproven", "the proof is that of another event", ASK_ANOTHER)
             return verified
@@ -138,11 +155,12 @@ class Session:
 
     async def verifier(self) -> Verifier:
         """Any node may supply the genesis, because the identity names its hash."""
+        settings = self.state.settings
 
         async def attempt(node: str, limit: float) -> Verifier:
             response = await self._post(node, "membership.genesis", {"stale": True}, limit)
             with reading("the genesis"):
-                verifier = Verifier(response["genesis"], accept_recovery=self.state.settings.accept_recovery)
+                verifier = Verifier(response["genesis"], accept_recovery=settings.accept_recovery)
             if verifier.cluster != self.identity.cluster:
                 raise ProofError("wrong_cluster", "the node's genesis is not that of the identity's cluster", "check DELIBERD_NODE")
             return verifier

@@ -12,7 +12,7 @@ import ssl
 import sys
 import threading
 import time
-from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Iterator
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Iterator
 from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from functools import cache
@@ -47,9 +47,9 @@ def http_options(cacert: str) -> dict[str, Any]:
 
 
 class Blocking:
-    def __init__(self, cacert: str) -> None:
+    def __init__(self, cacert: Callable[[], str]) -> None:
         self._cacert = cacert
-        self._pid, self._http = os.getpid(), httpx.Client(**http_options(cacert))
+        self._pools: dict[int, httpx.Client] = {}
 
     @asynccontextmanager
     async def open(self, method: str, url: str, **options: Any) -> AsyncIterator[Response]:
@@ -57,9 +57,9 @@ class Blocking:
             for chunk in response.iter_bytes():
                 yield chunk
 
-        if self._pid != os.getpid():  # a forked process must not share its parent's connections
-            self._pid, self._http = os.getpid(), httpx.Client(**http_options(self._cacert))
-        with self._http.stream(method, url, **options) as response:
+        pid = os.getpid()  # a forked process must not share its parent's connections
+        pool = self._pools.get(pid) or self._pools.setdefault(pid, httpx.Client(**http_options(self._cacert())))
+        with pool.stream(method, url, **options) as response:
             yield response.status_code, body()
 
     async def within(self, seconds: float, work: Awaitable[T]) -> T:
@@ -82,11 +82,12 @@ class Blocking:
         time.sleep(seconds)  # noqa: ASYNC251 - this transport blocks
 
     async def close(self) -> None:
-        self._http.close()
+        if pool := self._pools.pop(os.getpid(), None):
+            pool.close()
 
 
 class Concurrent:
-    def __init__(self, cacert: str) -> None:
+    def __init__(self, cacert: Callable[[], str]) -> None:
         self._cacert = cacert
         self._pools: dict[asyncio.AbstractEventLoop, httpx.AsyncClient] = {}
 
@@ -94,7 +95,7 @@ class Concurrent:
     async def open(self, method: str, url: str, **options: Any) -> AsyncIterator[Response]:
         loop = asyncio.get_running_loop()  # a connection belongs to the loop that opened it
         if (pool := self._pools.get(loop)) is None:
-            pool = httpx.AsyncClient(**http_options(self._cacert))
+            pool = httpx.AsyncClient(**http_options(self._cacert()))
             self._pools = {other: kept for other, kept in self._pools.items() if not other.is_closed()} | {loop: pool}
         async with pool.stream(method, url, **options) as response:
             yield response.status_code, response.aiter_bytes()

@@ -21,7 +21,7 @@ class Policy:
         for name, rule in self.rules.items():
             if not isinstance(rule, Mapping):
                 raise InputError("bad_rule", f"the rule for {name} is not a mapping", 'give a rule such as {"approvers": ["ada"]}')
-            terms_of(rule, client.identity.id)
+            terms_of(rule, "")
 
     def check_names(self, tools: Iterable[str]) -> None:
         """Refuses a rule that matches no tool, because the tool that it was meant for would run unasked."""

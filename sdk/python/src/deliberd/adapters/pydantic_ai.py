@@ -15,7 +15,6 @@ from pydantic_ai.toolsets import AbstractToolset, ToolsetTool, WrapperToolset
 from .._approval import Rule
 from .._client import AsyncClient, Client
 from .._errors import PendingError
-from .._guard import as_json
 from ._common import Policy, carry_out
 
 __all__ = ["Approvals"]
@@ -65,7 +64,7 @@ class _Guarded(WrapperToolset[Any]):
             return await self.wrapped.call_tool(name, tool_args, ctx, tool)
         session, arguments = self.policy.concurrent, copy.deepcopy(tool_args)
         try:
-            outcome = await self.policy.decide(session, name, as_json(arguments), ctx.tool_call_id)
+            outcome = await self.policy.decide(session, name, arguments, ctx.tool_call_id)
         except PendingError as pending:
             if self.policy.pause:
                 raise ApprovalRequired({"subject": pending.details["subject"]}) from None

@@ -20,7 +20,10 @@ from deliberd import (
     UnavailableError,
     Verifier,
 )
+from deliberd._approval import Attempt
 from deliberd._arguments import scope_of
+from deliberd._identity import ulid
+from deliberd._transport import finish
 
 BOTH = {"approvers": ["kim", "lee"], "approvals": 2}
 
@@ -357,3 +360,28 @@ def test_a_decisions_proof_verifies_in_go_whatever_the_node_has_added(cluster, p
     (cluster.dir / "call.proof").write_text(json.dumps(decision.proof))
     expected = "--call", json.dumps(decision.call), "--approvers", "kim,lee"
     assert "approved by kim, lee" in cluster.run("proof", "verify", "call.proof", "--trust", "node1/genesis.json", *expected)
+
+
+def test_a_rejected_call_is_asked_anew(cluster):
+    vote(cluster, subject := ask(Client()), kim="no")
+    assert not Client().approve("pay", {"cents": 7}, **BOTH)
+    assert ask(Client()) != subject
+
+
+def test_a_delayed_attempt_leaves_the_request_to_its_retry(cluster):
+    client = Client()
+    subject, delayed = ask(client), Attempt(client._blocking, "pay", {"cents": 7}, BOTH, None)
+    client.gate.hold(key=delayed.key, attempt=ulid(), timeout_ms=3_600_000)
+    vote(cluster, subject, kim="no")
+    with pytest.raises(RefusedError, match="taken_over"):
+        finish(delayed.decide(0))
+
+
+def test_an_authentic_approval_must_be_of_this_call_by_these_approvers(cluster):
+    client = Client()
+    vote(cluster, ask(client), kim="yes", lee="yes")
+    decision = client.approve("pay", {"cents": 7}, **BOTH)
+    end = client.prove(decision.proof["leaf"]["index"])
+    for call, approvers, code in [({"arguments": {}}, ["kim", "lee"], "other_call"), ({}, ["kim", "ada"], "too_few_approvals")]:
+        with pytest.raises(ProofError, match=code):
+            Attempt(client._blocking, "pay", {}, {"approvers": approvers}, None)._decision(decision.call | call, end, "approved", [])

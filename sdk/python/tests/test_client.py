@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from deliberd import AsyncClient, Client, InputError, ProofError, RefusedError, UnavailableError, Verifier
+from deliberd import AsyncClient, Client, InputError, ProofError, RefusedError, UnavailableError, Verifier, _events
 from deliberd.testing import Cluster
 
 
@@ -207,3 +207,27 @@ assert all(client.registry.get(id=name)["id"] == name for _ in range(100))
 assert not child or os.waitpid(child, 0)[1] == 0
 """
     subprocess.run([sys.executable, "-c", script], check=True)
+
+
+def test_the_proof_of_another_event_is_refused(cluster, proxy):
+    with pytest.raises(ProofError, match="another event"):
+        Client(proxy(cluster.nodes[0], lambda _, params, forward: forward(params={"leaf": 2} if "leaf" in params else params))).prove(1)
+
+
+def test_of_seven_nodes_two_cannot_refuse_a_call(cluster, proxy):
+    refusal = {"error": {"code": -32000, "message": "no", "data": {"code": "not_found"}}}
+    liars = [proxy(cluster.nodes[0], lambda *_: refusal) for _ in range(2)]
+    honest = [proxy(cluster.nodes[0], lambda _, __, forward: forward()) for _ in range(5)]
+    assert Client(liars + honest).registry.get(id="kim")["kind"] == "human"
+
+
+def test_an_answer_cannot_name_another_round(cluster):
+    propose(Client(), "r0"), propose(Client(), "r1", ["ben"])
+    (request,) = cluster.client("ada").inbox(wait=False)
+    assert request.answer(choice="yes", roundId="program/r1").result["roundId"] == "program/r0"
+
+
+def test_an_event_that_a_node_repeats_comes_once(cluster, monkeypatch):
+    connect = _events._messages
+    monkeypatch.setattr(_events, "_messages", lambda session, _, limit: connect(session, {"since": "0"}, limit))
+    assert next(Client().events(10)).index > 10

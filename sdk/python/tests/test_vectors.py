@@ -1,3 +1,5 @@
+import base64
+import hashlib
 import json
 
 import pytest
@@ -61,3 +63,17 @@ def test_a_verifier_takes_the_text_of_files_and_not_their_names(vectors):
     assert Verifier(json.dumps(vector["genesis"])).verify(json.dumps(vector["proof"]).encode()).epoch == vector["want"]["epoch"]
     with pytest.raises(ProofError, match="not its name"):
         Verifier("genesis.json")
+
+
+def test_the_root_is_not_a_leaf(vectors):
+    vector = next(v for v in vectors["proofs"] if not v["code"] and v["proof"]["leaf"]["path"] and "answer" not in v["proof"])
+    note = vector["proof"]["leaf"]["note"]
+    leaf = {"hash": base64.b64decode(note.split("\n")[2]).hex(), "index": 0, "path": [], "note": note}
+    assert verdict(vector | {"proof": vector["proof"] | {"leaf": leaf}}) == "wrong_proof"
+
+
+def test_an_accepted_recovery_of_another_cluster_is_not_followed(vectors):
+    vector = json.loads(json.dumps(next(v for v in vectors["proofs"] if v["accept"] and not v["code"])))
+    record = next(link for link in vector["proof"]["links"] if not link["note"])["text"]["data"]["record"]
+    record |= {"approvals": [], "operators": [], "epoch": record["epoch"] | {"cluster": "0" * 64}}
+    assert verdict(vector | {"accept": [hashlib.sha256(canonical(record)).hexdigest()]}) == "wrong_proof"

@@ -95,7 +95,7 @@ function readIdentity(name: string | undefined, directory = "keys"): IdentityFil
 function signerOf(identity: IdentityFile | Signer): () => Promise<Signer> {
   if ("ciphertext" in identity) throw new InputError("identity_locked", "the identity is encrypted under a passphrase", `give the program its own: ${register}`);
   const { cluster, id } = identity;
-  if (typeof id !== "string" || !/^[0-9a-f]{64}$/.test(cluster)) throw new InputError("bad_identity", "the identity names no cluster, so it is not registered", register);
+  if (!id || typeof id !== "string" || !/^[0-9a-f]{64}$/.test(cluster)) throw new InputError("bad_identity", "the identity has no id, or no cluster because it is not registered", register);
   if ("jwk" in identity) return () => Promise.resolve(identity);
   if (!/^[\w-]{42}[AEIMQUYcgkosw048]$/.test(identity.key?.d)) throw new InputError("bad_identity", "the identity has no private key", register);
   let signer: Promise<Signer> | undefined;
@@ -105,7 +105,7 @@ function signerOf(identity: IdentityFile | Signer): () => Promise<Signer> {
 /** Reads the client's keys, with lists joined by commas. It takes one-line scalars and lists of them, and refuses other YAML. */
 export function parseConfig(name: string, text: string): Record<string, string> {
   const fix = "write each setting as `key: value` at the start of a line, or set DELIBERD_NODE and DELIBERD_AS instead";
-  const bare = text.replace(/^\uFEFF|\r/g, "").replace(new RegExp(String.raw`(?<=[\s[,])(${quoted})|(?:^|[ \t])#.*|^---[ \t]*$`, "gm"), "$1");
+  const bare = text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n").replace(new RegExp(String.raw`(?<=[\s[,])(${quoted})|(?:^|[ \t])#.*|^---[ \t]*$`, "gm"), "$1");
   const settings = new Map<string, string>();
   for (const entry of bare.split(/\n(?=[^\s\]-])/).filter((lines) => lines.trim())) {
     const [, key, value = ""] = /^([a-z_]+)[ \t]*:(\s.*|)$/s.exec(entry) ?? [];

@@ -126,3 +126,14 @@ test("a request comes once, a late answer is no error, and a node cannot have an
   const asks = ["registry.revoke", "agora.delegate"].map((kind) => ({ kind, subject: "x", title: "" }));
   assert.deepEqual(await all(via(cluster, await proxy(t, cluster, () => ({ result: { asks, version: "" } }))).inbox({ wait: false })), []);
 });
+
+test("another event's proof is refused, a repeated event comes once, and an answer cannot name another round", async (t) => {
+  const cluster = await start(t);
+  const swapping = await proxy(t, cluster, (_, params, forward) => forward("leaf" in params ? { leaf: 2 } : params));
+  await assert.rejects(via(cluster, swapping).prove(1), /another event/);
+  const repeating = via(cluster, cluster.nodes, { fetch: (url, options) => fetch(url.replace("since=10", "since=0"), options) });
+  assert.ok((await first(repeating.events({ since: 10 }))).index > 10);
+  await propose(cluster.client(), "r0");
+  const request = await first(cluster.client("ada").inbox());
+  assert.equal((await request.answer({ choice: "yes", roundId: "program/r1" })).result.roundId, "program/r0");
+});

@@ -34,8 +34,8 @@ class Identity:
             self.id: str = document["id"]
             self.cluster: str = document.get("cluster", "")
             self._key = Ed25519PrivateKey.from_private_bytes(from_base64url(document["key"]["d"]))
-            if not isinstance(self.id, str) or not re.fullmatch("[0-9a-f]{64}", self.cluster):
-                raise InputError("bad_identity", "the identity names no cluster, so it is not registered", REGISTER)
+            if not self.id or not isinstance(self.id, str) or not re.fullmatch("[0-9a-f]{64}", self.cluster):
+                raise InputError("bad_identity", "the identity has no id, or no cluster because it is not registered", REGISTER)
         except (AttributeError, KeyError, TypeError, ValueError):
             raise InputError("bad_identity", "this is not an identity with an id and a private key", REGISTER) from None
         self._kid = thumbprint(to_base64url(self._key.public_key().public_bytes(Encoding.Raw, PublicFormat.Raw)))

@@ -102,6 +102,9 @@ func (c *Constitution) entries() []entry {
 	if a := c.Amendment; a != nil {
 		out = append(out, entry{"amendment", []string{"trigger", a.Trigger, "process", a.Process, "cooldown", a.Cooldown, "deadline", a.Deadline}})
 	}
+	if c.Influence != "" {
+		out = append(out, entry{"influence", []string{"required", c.Influence}})
+	}
 	out = append(out, entry{"calibration", []string{"error", plain(c.Calibration.Error), "overconfidence", plain(c.Calibration.Overconfidence), "samples", strconv.FormatInt(c.Calibration.Samples, 10)}})
 	return out
 }

@@ -19,7 +19,13 @@ import (
 // its rules included. Refusals carry line and column, where YAML itself is at
 // fault the line only: malformed, out_of_range, too_large, already_exists,
 // bad_rule, unknown_fact, rule_too_costly, contradiction.
-func Parse(file []byte) (*Constitution, error) {
+func Parse(file []byte) (*Constitution, error) { return ParseAt(influenceSince, file) }
+
+// influenceSince is the state-machine version from which a constitution can require an influence.
+const influenceSince = 3
+
+// ParseAt is [Parse] for a state-machine version: it refuses what later versions have added.
+func ParseAt(version uint64, file []byte) (*Constitution, error) {
 	root, err := document(file, MaxText)
 	if err != nil {
 		return nil, err
@@ -33,17 +39,21 @@ func Parse(file []byte) (*Constitution, error) {
 			return nil
 		}
 	}
-	err = object(root,
-		member{"name", true, text(&c.Name, maxLine)},
-		member{"version", true, p.version},
-		member{"authors", false, list(MaxRules, p.author)},
-		member{"ratified", false, p.ratified},
-		member{"facts", false, p.declare},
-		member{"hard_boundaries", false, later(list(MaxRules, p.boundary))},
-		member{"soft_preferences", false, later(list(MaxRules, p.preference))},
-		member{"amendment", false, later(p.amendment)},
-		member{"calibration", false, p.calibration})
-	if err != nil {
+	members := []member{
+		{"name", true, text(&c.Name, maxLine)},
+		{"version", true, p.version},
+		{"authors", false, list(MaxRules, p.author)},
+		{"ratified", false, p.ratified},
+		{"facts", false, p.declare},
+		{"hard_boundaries", false, later(list(MaxRules, p.boundary))},
+		{"soft_preferences", false, later(list(MaxRules, p.preference))},
+		{"amendment", false, later(p.amendment)},
+		{"calibration", false, p.calibration},
+	}
+	if version >= influenceSince {
+		members = append(members, member{"influence", false, p.influence})
+	}
+	if err := object(root, members...); err != nil {
 		return nil, err
 	}
 	if p.compiler, err = newCompiler(p.facts); err != nil {
@@ -94,6 +104,13 @@ func (p *parser) ratified(n *yaml.Node) error {
 	}
 	if !schema.RFC3339.Match(p.Ratified) {
 		return fault(n, "write it like 2026-01-15T00:00:00Z", "%q is no time", p.Ratified)
+	}
+	return nil
+}
+
+func (p *parser) influence(n *yaml.Node) error {
+	if p.Influence = n.Value; n.Kind != yaml.ScalarNode || p.Influence != "one-vote" {
+		return fault(n, "write `influence: one-vote`, or leave it out", "a constitution can require only the influence one-vote")
 	}
 	return nil
 }

@@ -159,6 +159,9 @@ func (s *step) relate(body RelateBody) (Answer, error) {
 	if err := s.grow(m, 96); err != nil {
 		return Answer{}, err
 	}
+	if err := s.chargeEdges(); err != nil {
+		return Answer{}, err
+	}
 	m.CrossRefs++
 	s.state.CrossRefs++
 	arg.Refs = append(arg.Refs, CrossRef{To: body.To, Relation: body.Relation, At: s.Now})

@@ -134,8 +134,8 @@ func (s *step) asked() ([]machine.Ask, error) {
 		default:
 			ask("argue", string(KindDone))
 		}
-		if in {
-			err = s.askModerator(m, ask)
+		if in && s.state.Positions > 0 {
+			err = s.askModerator(ask)
 		}
 	case PhaseFast, PhaseCertified:
 		if in && !s.speaksTo(m.Vote) {
@@ -190,23 +190,18 @@ func (s *step) withContent(a machine.Ask) (machine.Ask, error) {
 }
 
 // askModerator asks the moderator once it may resolve.
-func (s *step) askModerator(m *Member, ask func(what, kind string)) error {
-	acted := s.state.Acted
-	if !m.Acted {
-		acted++
-	}
-	if acted < s.round.Minimum || s.state.Positions == 0 {
-		return nil
-	}
-	if low, err := s.lowTurnout(); err != nil || low {
-		return err
-	}
+func (s *step) askModerator(ask func(what, kind string)) error {
 	who, err := s.moderator()
 	if err != nil || who != s.Actor {
 		return err
 	}
-	ask("resolve", string(KindResolve))
-	return nil
+	if _, err = s.mayResolve(); err == nil {
+		ask("resolve", string(KindResolve))
+	}
+	if _, early := machine.IsRefusal(err); early {
+		return nil
+	}
+	return err
 }
 
 // summaryLength is how much of a position's text an ask shows.

@@ -9,7 +9,7 @@ const (
 	CodeNotModerator       = "not_moderator"        // somebody else resolves this round
 	CodeNotReviewer        = "not_reviewer"         // neither a reviewer of this round nor an operator
 	CodeConflictOfInterest = "conflict_of_interest" // a participant would judge his own round
-	CodeTooEarly           = "too_early"            // fewer than quorum.minimum participants have acted
+	CodeTooEarly           = "too_early"            // too few participants have acted for the moderator to resolve
 	CodeWrongPhase         = "wrong_phase"          // the round does not take this now
 	CodeRoundFrozen        = "round_frozen"         // nothing changes after the freeze
 	CodeRoundClosed        = "round_closed"         // the round has ended

@@ -70,7 +70,7 @@ func (s *step) draft(text string) (*Enactment, error) {
 		return nil, err
 	}
 	s.Work.Spend(100 + 3*len(text))
-	c, err := constitution.Parse([]byte(text))
+	c, err := constitution.ParseAt(s.Version, []byte(text))
 	if err != nil {
 		return nil, err
 	}

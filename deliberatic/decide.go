@@ -3,7 +3,6 @@ package deliberatic
 import (
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )
 
@@ -144,69 +143,4 @@ func outcome(round string, g *Graded, authors map[string]string) (*Outcome, erro
 		Graded *Graded `json:"graded_semantics"`
 	}{round, g})
 	return out, err
-}
-
-// ResolveBody ends collecting. The moderator sends it (§3.3).
-type ResolveBody struct {
-	Round string `json:"round" is:"ulid" doc:"The round's id."`
-}
-
-// resolve is the moderator's: it ends collecting once quorum.minimum
-// participants have acted, himself counted.
-func (s *step) resolve(body ResolveBody) (Answer, error) {
-	if err := s.enter(body.Round, PhaseCollecting); err != nil {
-		return Answer{}, err
-	}
-	who, err := s.moderator()
-	if err != nil {
-		return Answer{}, err
-	}
-	if who != s.Actor {
-		return Answer{}, machine.Refuse(CodeNotModerator, "say deliberatic.done when you have nothing to add", "%s moderates round %s now", who, s.round.ID).With("moderator", who)
-	}
-	m, err := s.member(s.round.ID, s.Actor)
-	if err != nil {
-		return Answer{}, err
-	}
-	if err := s.keep(slotResolve); err != nil {
-		return Answer{}, err
-	}
-	acted := s.state.Acted
-	if !m.Acted {
-		acted++
-	}
-	if acted < s.round.Minimum || s.state.Positions == 0 {
-		return Answer{}, machine.Refuse(CodeTooEarly, "wait for more participants, or for the window to end",
-			"participants that have acted: %d of at least %d; positions: %d of at least 1", acted, s.round.Minimum, s.state.Positions).
-			With("acted", acted).With("minimum", s.round.Minimum)
-	}
-	if low, err := s.lowTurnout(); err != nil {
-		return Answer{}, err
-	} else if low {
-		return Answer{}, machine.Refuse(CodeTooEarly, "wait for more participants, or for the window to end", "fewer than %d participants have submitted an argument", s.round.MinTurnout)
-	}
-	if err := s.acted(s.Actor, false); err != nil {
-		return Answer{}, err
-	}
-	if err := s.decide(s.Actor); err != nil {
-		return Answer{}, err
-	}
-	return s.answer("")
-}
-
-// moderator is who moderates the round as it stands.
-func (s *step) moderator() (string, error) {
-	members, err := s.members()
-	if err != nil {
-		return "", err
-	}
-	return s.round.Moderator(withPosition(members)), nil
-}
-
-func withPosition(members []*Member) func(string) bool {
-	has := map[string]bool{}
-	for _, m := range members {
-		has[m.Agent] = m.Position != "" || m.Withdrew || m.Declined != ""
-	}
-	return func(agent string) bool { return has[agent] }
 }

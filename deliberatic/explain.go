@@ -40,7 +40,7 @@ type Explanation struct {
 }
 
 // ArgumentExplained takes one strength apart: weight·rho plus the shares and the
-// delta is sigma.
+// delta is sigma. Cross-references are listed as in [GradedArgument].
 type ArgumentExplained struct {
 	ID         string       `json:"id"`
 	Kind       ArgumentKind `json:"kind"`
@@ -54,7 +54,7 @@ type ArgumentExplained struct {
 	Negative   bool         `json:"negative,omitempty"`
 	Shares     []EdgeShare  `json:"shares"`
 	// OwnWeightNano is the weight of its evidence, where sharing with its author's other
-	// arguments and edges has lowered that.
+	// arguments and edges, or [OneVote], has changed that.
 	OwnWeightNano int64 `json:"own_weight_nano,omitempty"`
 	// Uncounted are its cross-references that would multiply other authors' strength.
 	Uncounted []CrossRef `json:"uncounted,omitempty"`
@@ -137,6 +137,7 @@ func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, 
 	if r.Method == TrackRecord {
 		return explainVoices(r, args), nil
 	}
+	args, sources := r.separateEdges(args)
 	result, err := Compute(r, args, interrupt)
 	if err != nil {
 		return nil, err
@@ -152,7 +153,7 @@ func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, 
 	e, byID := explanation(r, args, g)
 	for i, a := range args {
 		x := explainArgument(a, result)
-		flagCrossRefs(&x, byID)
+		flagCrossRefs(&x, byID, sources)
 		if own, _ := r.weigh(a.Evidence); semantics.Nano(own) != x.WeightNano { // weighted has checked the evidence
 			x.OwnWeightNano = semantics.Nano(own)
 		}
@@ -262,9 +263,12 @@ func strongestMovers(all []Mover) []Mover {
 	return all[:min(len(all), maxMovers)]
 }
 
-// flagCrossRefs marks the edges that deliberatic.relate added.
-func flagCrossRefs(x *ArgumentExplained, byID map[string]*Argument) {
+// flagCrossRefs marks the edges that deliberatic.relate added, and names their sources.
+func flagCrossRefs(x *ArgumentExplained, byID map[string]*Argument, sources map[string]string) {
 	for i, sh := range x.Shares {
+		if source, separate := sources[sh.From]; separate {
+			x.Shares[i].From, x.Shares[i].CrossReference = source, true
+		}
 		for _, ref := range byID[sh.From].Refs {
 			if ref.To == x.ID && ref.Relation == sh.Relation {
 				x.Shares[i].CrossReference = true

@@ -34,8 +34,9 @@ type Rejection struct {
 
 // govern puts a new round under the constitution in force, if there is one, and
 // reports whether that may ask for a human's review. A task that lacks what
-// boundaries name is refused: no position could keep them.
-func (s *step) govern(r *Round) (reviewed bool, err error) {
+// boundaries name is refused: no position could keep them. named is the influence
+// that the opener has asked for, if any.
+func (s *step) govern(r *Round, named Influence) (reviewed bool, err error) {
 	if r.Constitution, err = machine.Load[Charter](s.Tx, key('k')); err != nil || r.Constitution == nil {
 		return false, err
 	}
@@ -44,6 +45,13 @@ func (s *step) govern(r *Round) (reviewed bool, err error) {
 		return false, err
 	}
 	s.Work.Spend(c.Work())
+	if required := Influence(c.Influence); required != "" {
+		if r.Method == TrackRecord || named != "" && named != required {
+			return false, machine.Refuse(constitution.CodeViolated, "leave influence out, and use another method than track-record",
+				"the constitution requires the influence %s", required).With("influence", required)
+		}
+		r.setInfluence(required)
+	}
 	return slices.ContainsFunc(c.Named, func(f constitution.Fact) bool { return f.Name == "human_review" }), c.CheckTask(r.Task, r.known(""))
 }
 

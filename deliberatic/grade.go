@@ -1,6 +1,7 @@
 package deliberatic
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
@@ -33,7 +34,8 @@ type Graded struct {
 	Forecast     *Forecast        `json:"forecast,omitempty"`
 }
 
-// GradedArgument is one argument's strength.
+// GradedArgument is one argument's strength. Under version 3 rules an argument's nth
+// cross-reference has an entry too, with the id ARGUMENT.n.
 type GradedArgument struct {
 	ID         string `json:"id"`
 	WeightNano int64  `json:"weight_nano"`
@@ -112,11 +114,8 @@ func grade(r *Round, args []*Argument, result *semantics.Result) (*Graded, error
 	for _, a := range result.Arguments {
 		g.Arguments = append(g.Arguments, GradedArgument{ID: a.ID, WeightNano: semantics.Nano(a.Weight), RhoNano: semantics.Nano(a.Rho), SigmaNano: a.Nano + delta[a.ID], DeltaNano: delta[a.ID], Status: a.Status.String()})
 	}
-	if r.Influence == PerAuthor { // equal strengths rank by head count, and only then by id
-		heads := headCount(holders(args))
-		slices.SortStableFunc(d.Ranking, func(a, b semantics.Ranked) int {
-			return cmp.Or(cmp.Compare(b.Adjusted, a.Adjusted), cmp.Compare(heads[b.ID], heads[a.ID]))
-		})
+	if r.Influence == PerAuthor || r.Influence == OneVote {
+		r.breakTies(args, d.Ranking)
 	}
 	ranking := []string{}
 	for _, p := range d.Ranking {
@@ -124,6 +123,19 @@ func grade(r *Round, args []*Argument, result *semantics.Result) (*Graded, error
 	}
 	g.decided(d, ranking)
 	return g, nil
+}
+
+// breakTies ranks equal strengths by head count, and then by lot under [OneVote], else by id.
+func (r *Round) breakTies(args []*Argument, ranking []semantics.Ranked) {
+	heads, lots := headCount(holders(args)), map[string][]byte{}
+	for _, a := range args {
+		if r.Influence == OneVote && a.Kind == PositionKind {
+			lots[a.ID] = r.lot(a)
+		}
+	}
+	slices.SortStableFunc(ranking, func(a, b semantics.Ranked) int {
+		return cmp.Or(cmp.Compare(b.Adjusted, a.Adjusted), cmp.Compare(heads[b.ID], heads[a.ID]), bytes.Compare(lots[a.ID], lots[b.ID]))
+	})
 }
 
 // decided records a decision whose ties have been broken as in ranking.

@@ -1,6 +1,9 @@
 package deliberatic
 
-import "slices"
+import (
+	"slices"
+	"strconv"
+)
 
 // Influence says how the evidence of an author's arguments becomes their weights w.
 type Influence string
@@ -12,6 +15,9 @@ const (
 	PerAuthor Influence = "per-author"
 	// PerArgument gives every argument the full weight of its evidence.
 	PerArgument Influence = "per-argument"
+	// OneVote bounds all that one author does to one vote, γ⁺·ρ. Use it where a participant
+	// may be hostile. It needs state-machine version 3.
+	OneVote Influence = "one-vote"
 )
 
 // minRest is the least that the argument for an author's answer leaves to its other arguments.
@@ -19,6 +25,7 @@ const minRest = 0.25
 
 // weighted returns the arguments with the edges that count, and the weight w of each.
 func (r *Round) weighted(args []*Argument) ([]*Argument, []float64, error) {
+	args, _ = r.separateEdges(args)
 	weights := make([]float64, len(args))
 	for i, a := range args {
 		var err error
@@ -26,11 +33,45 @@ func (r *Round) weighted(args []*Argument) ([]*Argument, []float64, error) {
 			return nil, nil, err
 		}
 	}
-	if r.Influence == PerAuthor {
+	switch r.Influence {
+	case PerAuthor:
 		args = withoutAmplifiers(args)
 		shareWeights(args, weights)
+	case OneVote:
+		r.shareVotes(args, weights)
 	}
 	return args, weights, nil
+}
+
+// separateEdges charges cross-references to their authors, under version 3 rules. Each becomes
+// a challenge or support with its source's evidence, so it carries nobody else's strength and
+// closes no cycle. The id of a source's nth edge is SOURCE.n; sources maps it back.
+func (r *Round) separateEdges(args []*Argument) (_ []*Argument, sources map[string]string) {
+	if r.Rules < boundedRules && r.Influence != OneVote {
+		return args, nil
+	}
+	out, sources := make([]*Argument, 0, len(args)), map[string]string{}
+	for i, bare := range withoutRefs(args, func(*Argument) bool { return true }) {
+		out = append(out, bare)
+		for n, ref := range args[i].Refs {
+			edge := &Argument{ID: bare.ID + "." + strconv.Itoa(n+1), Kind: SupportKind, Author: bare.Author, Target: ref.To, Evidence: bare.Evidence}
+			if ref.Relation == Attack {
+				edge.Kind = ChallengeKind
+			}
+			out, sources[edge.ID] = append(out, edge), bare.ID
+		}
+	}
+	return out, sources
+}
+
+// chargeEdges puts a per-author round under version 3 rules when it gets its first
+// cross-reference. Until then both versions give the same result, and earlier releases can verify it.
+func (s *step) chargeEdges() error {
+	if s.state.Version < boundedRules || s.round.Rules >= boundedRules || s.round.Influence != PerAuthor {
+		return nil
+	}
+	s.round.Rules = boundedRules
+	return s.save(key('d', s.round.ID), s.round)
 }
 
 // shareWeights scales the weights so that no author's total grows with the number of its
@@ -39,7 +80,7 @@ func (r *Round) weighted(args []*Argument) ([]*Argument, []float64, error) {
 // The argument with which an author holds its answer keeps its weight w, divided by the
 // number of its edges and by the author's [repetitions]. The author's other arguments share the weight of the heaviest of
 // them, edge by edge, times max(1 − w, minRest). A position's cross-references take the
-// place of those other arguments.
+// place of those other arguments. Only version 2 rules leave cross-references to this function.
 func shareWeights(args []*Argument, weights []float64) {
 	type others struct{ rest, heaviest, total float64 }
 	held, of := holders(args), map[string]*others{}

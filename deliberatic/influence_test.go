@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
@@ -85,8 +87,9 @@ func TestARoundKeepsTheRulesOfItsOpening(t *testing.T) {
 
 // debate is a round's graph, without a machine.
 type debate struct {
-	args []*deliberatic.Argument
-	said map[string]bool // author, target and relation of each edge
+	args  []*deliberatic.Argument
+	said  map[string]bool // author, target and relation of each edge
+	rules uint64
 }
 
 func (d *debate) add(author string, kind deliberatic.ArgumentKind, target *deliberatic.Argument, w float64) *deliberatic.Argument {
@@ -119,7 +122,7 @@ func (d *debate) allows(author string, to *deliberatic.Argument, attack bool) bo
 }
 
 func (d *debate) round(influence deliberatic.Influence) *deliberatic.Round {
-	r := &deliberatic.Round{Method: "fixed-point", WeightMethod: "literal", GammaPlus: 0.6, GammaMinus: 0.8, Influence: influence}
+	r := &deliberatic.Round{Method: "fixed-point", WeightMethod: "literal", GammaPlus: 0.6, GammaMinus: 0.8, Influence: influence, Rules: d.rules}
 	var authors []string
 	for _, a := range d.args {
 		authors = append(authors, a.Author)
@@ -165,7 +168,7 @@ func (d *debate) move(rng *rand.Rand, author string, w float64) {
 
 func seeded() *rand.Rand { return rand.New(rand.NewPCG(uint64(testmode.Seed()), 22)) }
 
-func TestOneArgumentAndOneEdgeForEachAuthorGiveTheStrengthsOfTheSpecification(t *testing.T) {
+func TestUnderVersion2OneArgumentAndOneEdgeForEachAuthorGiveTheStrengthsOfTheSpecification(t *testing.T) {
 	t.Parallel()
 	rng := seeded()
 	for range testmode.Size(300, 20_000) {
@@ -231,12 +234,12 @@ func TestChallengingOneAnswerAgainAndAgainDividesTheAuthorsOwnWeight(t *testing.
 }
 
 // Everybody makes random moves. An author's weight moves two positions by at most what a
-// position with one attack on the other does.
+// position with one attack on the other does: at full weight under version 2, and at a quarter under 3.
 func TestNoAuthorsWeightGrowsWithItsArgumentsOrEdges(t *testing.T) {
 	t.Parallel()
 	rng := seeded()
-	for range testmode.Size(300, 20_000) {
-		d := &debate{}
+	for i := range testmode.Size(600, 40_000) {
+		d, bound := &debate{rules: uint64(2 + i%2)}, []float64{1.8, 1.2}[i%2]
 		a, b := d.add("ann", deliberatic.PositionKind, nil, 1), d.add("bob", deliberatic.PositionKind, nil, 1)
 		d.add("ann", deliberatic.ChallengeKind, b, 1) // a second argument, so that cycles do not count
 		for range rng.IntN(60) {
@@ -249,12 +252,12 @@ func TestNoAuthorsWeightGrowsWithItsArgumentsOrEdges(t *testing.T) {
 		moved := map[string]float64{}
 		for _, on := range effects {
 			for _, e := range on {
-				i := slices.IndexFunc(d.args, func(x *deliberatic.Argument) bool { return x.ID == e.Argument })
+				i := slices.IndexFunc(d.args, func(x *deliberatic.Argument) bool { return strings.HasPrefix(e.Argument, x.ID) })
 				moved[d.args[i].Author] += math.Abs(e.Sigma)
 			}
 		}
 		for author, by := range moved {
-			if by > 1.8+1e-9 {
+			if by > bound+1e-9 {
 				t.Fatalf("%s moves the two positions by %v:%v", author, by, d)
 			}
 		}
@@ -266,8 +269,8 @@ func TestNoAuthorsWeightGrowsWithItsArgumentsOrEdges(t *testing.T) {
 func TestNoGeneratedStrategyOfOneMemberBeatsFour(t *testing.T) {
 	t.Parallel()
 	rng := seeded()
-	for range testmode.Size(1_500, 50_000) {
-		d, w := &debate{}, 0.2+0.8*rng.Float64()
+	for i := range testmode.Size(1_500, 50_000) {
+		d, w := &debate{rules: uint64(2 + i%2)}, 0.2+0.8*rng.Float64()
 		var right, wrong *deliberatic.Argument
 		var honest []string
 		if rng.IntN(4) == 0 { // it takes the right answer first, to turn that against its supporters
@@ -320,7 +323,7 @@ func TestEqualStrengthsRankByHeadCount(t *testing.T) {
 	}
 }
 
-func TestEveryEdgeTakesAShare(t *testing.T) {
+func TestUnderVersion2EveryEdgeTakesAShare(t *testing.T) {
 	t.Parallel()
 	d := &debate{}
 	b, c := d.add("bob", deliberatic.PositionKind, nil, 1), d.add("cid", deliberatic.PositionKind, nil, 1)
@@ -338,5 +341,61 @@ func TestEveryEdgeTakesAShare(t *testing.T) {
 	d.add("ann", deliberatic.ChallengeKind, d.add("cid", deliberatic.SupportKind, rival, 0.6), 0)
 	if got := d.sigma(t, own); got != 0.6 {
 		t.Errorf("a challenge without weight lowers its author's position to %v", got)
+	}
+}
+
+func TestFromVersion3AnEdgeIsChargedToItsAuthor(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		opened, rules uint64
+		more          obj
+		a             int64
+	}{
+		{3, 3, nil, 1_472_000_000}, // 1.672 − 0.8·¼
+		{2, 2, nil, 507_200_000},   // 1.672 − 0.8·1.456
+		{3, 2, obj{"influence": "per-argument"}, 507_200_000},
+	} {
+		r := newRig3(t)
+		r.Version = c.opened
+		round := r.open(c.more)
+		r.Version = 3
+		a, b := r.threeAgainstTwo(round)
+		account := r.verified(round)
+		if g := &account.Graded; sigmaOf(g, a) != c.a || sigmaOf(g, b) != 1_456_000_000 || account.Round.Rules != c.rules {
+			t.Errorf("%+v: under rules %d, %+v", c, account.Round.Rules, g.Arguments)
+		}
+	}
+}
+
+func TestAnExplanationListsAChargedEdgeAndNamesItsSource(t *testing.T) {
+	t.Parallel()
+	r := newRig3(t)
+	round := r.open(nil)
+	a, b := r.threeAgainstTwo(round)
+	byID := map[string]deliberatic.ArgumentExplained{}
+	for _, x := range r.explain(round).Arguments {
+		byID[x.ID] = x
+	}
+	share := deliberatic.EdgeShare{From: b, Relation: deliberatic.Attack, ShareNano: -200_000_000, CrossReference: true}
+	if edge := byID[b+".1"]; edge.Kind != deliberatic.ChallengeKind || edge.Author != "eve" || edge.WeightNano != 250_000_000 || !slices.Contains(byID[a].Shares, share) {
+		t.Errorf("%+v", byID)
+	}
+}
+
+func TestVersion3RulesChangeNothingWithoutAnEdge(t *testing.T) {
+	t.Parallel()
+	rng := seeded()
+	for range testmode.Size(300, 20_000) {
+		d := &debate{}
+		d.add("ann", deliberatic.PositionKind, nil, rng.Float64())
+		d.add("bob", deliberatic.PositionKind, nil, rng.Float64())
+		for range rng.IntN(30) {
+			d.add(five[rng.IntN(5)], []deliberatic.ArgumentKind{deliberatic.ChallengeKind, deliberatic.SupportKind}[rng.IntN(2)], d.any(rng), rng.Float64())
+		}
+		earlier, later := d.round(deliberatic.PerAuthor), d.round(deliberatic.PerAuthor)
+		earlier.Rules, later.Rules = 2, 3
+		if a, b := mustGrade(t, earlier, d.args), mustGrade(t, later, d.args); !reflect.DeepEqual(a, b) {
+			t.Fatalf("%+v, then %+v:%v", a, b, d)
+		}
 	}
 }

@@ -100,7 +100,9 @@ func TestARoundKeepsItsPromisesWhateverHappens(t *testing.T) {
 		if opening["on_rejected"] == "human" {
 			opening["reviewers"] = []string{"hal"}
 		}
-		if r.Version = rapid.SampledFrom([]uint64{2, 1, 2}).Draw(rt, "version"); r.Version == 2 {
+		if r.Version = rapid.SampledFrom([]uint64{3, 2, 1, 3}).Draw(rt, "version"); r.Version == 3 && rapid.Bool().Draw(rt, "one vote") {
+			opening["influence"] = "one-vote"
+		} else if r.Version >= 2 {
 			maps.Copy(opening, rapid.SampledFrom([]obj{{}, {"min_turnout": 2}, {"min_confirmations": 1}, {"min_confirmations": 4},
 				{"method": "track-record"}, {"method": "track-record", "review_below": 0.5, "min_confirmations": 2}}).Draw(rt, "options"))
 		}

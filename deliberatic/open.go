@@ -37,7 +37,7 @@ type OpenBody struct {
 	Windows      Windows           `json:"windows,omitzero" doc:"Time limits of the phases."`
 	OnRejected   string            `json:"on_rejected,omitempty" enum:"no_verdict,human" doc:"What happens if the participants do not confirm the winner: no_verdict (the default) or review by a human."`
 
-	Influence        Influence `json:"influence,omitempty" enum:"per-author,per-argument" doc:"Whether an author's arguments share one weight (per-author, the default) or each has its own (per-argument)."`
+	Influence        Influence `json:"influence,omitempty" enum:"per-author,per-argument,one-vote" enumSince:"one-vote=3" doc:"Whether an author's arguments share one weight (per-author, the default), each has its own (per-argument), or all together count at most one vote (one-vote, recommended if a participant may be hostile)."`
 	MinTurnout       int       `json:"min_turnout,omitempty" minimum:"1" maximum:"256" doc:"Fewest participants that must submit an argument; with fewer the round ends as on_rejected says."`
 	MinConfirmations int       `json:"min_confirmations,omitempty" minimum:"1" maximum:"256" doc:"Fewest participants that must confirm the winner, on either path; with fewer the round ends as on_rejected says."`
 	ReviewBelow      float64   `json:"review_below,omitempty" minimum:"0" maximum:"1" doc:"With method track-record: a human reviews a verdict whose probability of being right is below this."`
@@ -94,10 +94,17 @@ func (b OpenBody) round(version uint64) *Round {
 		r.Rules, r.MinTurnout, r.MinConfirmations, r.ReviewBelow, r.ReviewOverruled = sharedRules, b.MinTurnout, b.MinConfirmations, b.ReviewBelow, b.ReviewOverruled
 		r.Workspace = b.Workspace
 		if r.Method != TrackRecord {
-			r.Influence = cmp.Or(b.Influence, PerAuthor)
+			r.setInfluence(cmp.Or(b.Influence, PerAuthor))
 		}
 	}
 	return r
+}
+
+// setInfluence also sets the rules that the influence needs.
+func (r *Round) setInfluence(influence Influence) {
+	if r.Influence = influence; influence == OneVote {
+		r.Rules = boundedRules
+	}
 }
 
 func or[T any](given *T, otherwise T) T {
@@ -143,14 +150,20 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	if err := s.evaluators(); err != nil {
 		return Answer{}, err
 	}
-	reviewed, err := s.govern(r)
+	reviewed, err := s.govern(r, b.Influence)
 	if err != nil {
 		return Answer{}, err
+	}
+	if r.Influence == OneVote {
+		capRho(r.Participants)
 	}
 	if err := s.reviewers(r, b.Reviewers, reviewed || b.doubts()); err != nil {
 		return Answer{}, err
 	}
 	s.state = &State{Bytes: len(r.Question) + len(r.Task), Approval: approval.OfCall(s.Step, r.Task, uint64(TwoThirdsOf(len(r.Participants))))}
+	if s.Version >= boundedRules {
+		s.state.Version = s.Version
+	}
 	s.move(PhaseCollecting, r.Windows.Collect)
 	if err := s.save(key('d', r.ID), r); err != nil {
 		return Answer{}, err

@@ -72,7 +72,7 @@ const (
 	nanoPerUnit     = 1_000_000_000
 )
 
-// Round is what opening fixes for good.
+// Round is what opening fixes. Only Rules may change later.
 type Round struct {
 	ID           string            `json:"id"`
 	Title        string            `json:"title"`
@@ -97,8 +97,8 @@ type Round struct {
 	OpenedAt     machine.Stamp     `json:"opened_ms"`
 	Constitution *Charter          `json:"constitution,omitempty"` // that was in force then
 
-	// Rules is the state-machine version whose rules the round follows. It and the fields
-	// below are absent from rounds of version 1.
+	// Rules is the state-machine version whose rules give the round's result, and that a verifier
+	// must therefore support. It and the fields below are absent from rounds of version 1.
 	Rules            uint64    `json:"rules,omitempty"`
 	Influence        Influence `json:"influence,omitempty"` // absent: per argument, or not applicable
 	MinTurnout       int       `json:"min_turnout,omitempty"`
@@ -114,6 +114,10 @@ const DefaultWorkspace = "default"
 // sharedRules is the state-machine version that shares an author's weight among its
 // arguments, and that has track records, declines and turnout.
 const sharedRules = 2
+
+// boundedRules is the state-machine version that has [OneVote], charges a cross-reference to
+// its author, and records whom a moderator shuts out.
+const boundedRules = 3
 
 // Participant is one voice of the frozen electorate, with its standing before the round.
 type Participant struct {
@@ -263,6 +267,9 @@ type State struct {
 	Broken      []string            `json:"broken,omitempty"` // boundaries of the constitution that have rejected positions, ascending
 	Phases      []PhaseStart        `json:"phases"`
 	Approval    *machine.Approval   `json:"approval,omitempty"` // of a tool call; complete once the round has ended
+
+	Version uint64   `json:"fsm_version,omitempty"` // of the state machine at opening; absent below 3
+	ShutOut []string `json:"shut_out,omitempty"`    // see [Verdict]
 }
 
 // PhaseStart is when a round entered a phase. It enters each at most once.

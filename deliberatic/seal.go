@@ -85,6 +85,7 @@ func (s *step) sealed() (*merkle.Chain, error) {
 	}
 	root := string(fields["evidence_root"])
 	delete(fields, "evidence_root")
+	delete(fields, "shut_out")
 	verdict, err := json.Marshal(fields)
 	if err != nil {
 		return nil, err

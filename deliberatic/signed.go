@@ -54,6 +54,7 @@ type Account struct {
 	Verdict   Verdict
 
 	rejected []json.RawMessage // facts of the positions in Check, once they are traced
+	imposed  bool              // the round has an influence that its opener did not sign: the constitution must require it
 }
 
 // ReadChain takes a chain apart. It refuses with malformed what is no chain of a round.
@@ -144,12 +145,18 @@ func notSigned(actor, kind, id string) error {
 }
 
 // traceOpening compares all but what opening adds: when it was, under which
-// constitution, and who takes part with which rating.
+// constitution and rules, and who takes part with which rating.
 func (a *Account) traceOpening(next Next) error {
 	_, _, err := said(next, KindOpen, a.Round.Opener, slotOpen, func(b OpenBody) bool {
 		r := b.round(a.Round.Rules)
 		r.ID, r.Opener, r.OpenedAt, r.Participants, r.Reviewers = a.Round.ID, a.Round.Opener, a.Round.OpenedAt, a.Round.Participants, a.Round.Reviewers
 		r.Constitution = a.Round.Constitution
+		if a.imposed = b.Influence == "" && r.Influence == PerAuthor && a.Round.Influence == OneVote; a.imposed {
+			r.setInfluence(OneVote)
+		}
+		if r.Influence == PerAuthor && a.Round.Rules == boundedRules { // see chargeEdges
+			r.Rules = boundedRules
+		}
 		return (r.Rules >= sharedRules || !b.needsSharedRules()) && same(r, &a.Round) && named(b.Participants, a.Round.IDs()) && named(b.Reviewers, a.Round.Reviewers)
 	})
 	return err

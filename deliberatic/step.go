@@ -212,7 +212,8 @@ func (s *step) tellWeight(out *Answer) error {
 	w, err := s.round.weigh(arg.Evidence)
 	nano := semantics.Nano(w)
 	out.Weight = &nano
-	if nano == 0 && (out.Phase == PhaseCollecting || out.Phase == PhasePrepare) {
+	votes := s.round.Influence == OneVote && arg.Kind != ChallengeKind // holding an answer is half a vote
+	if nano == 0 && !votes && (out.Phase == PhaseCollecting || out.Phase == PhasePrepare) {
 		out.Note = "It weighs nothing and so moves no strength by itself: bring evidence with a value, with deliberatic.evidence."
 	}
 	return err

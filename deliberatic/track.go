@@ -43,6 +43,12 @@ const nanoPerMicro = 1000
 
 func (c contender) sigma() int64 { return c.sum*nanoPerMicro + c.delta() }
 
+// lot orders tied positions, the lowest first, whoever stated them and when.
+func (r *Round) lot(position *Argument) []byte {
+	sum := sha256.Sum256([]byte(r.ID + "/" + position.AnswerHash))
+	return sum[:]
+}
+
 // contenders counts the voices, and ranks the positions: by sum, then by head count, then
 // by lot. The order in which the participants spoke makes no difference.
 func (r *Round) contenders(args []*Argument, held map[string]holding) []contender {
@@ -56,12 +62,11 @@ func (r *Round) contenders(args []*Argument, held map[string]holding) []contende
 			all = append(all, contender{Argument: a, sum: sums[a.ID], heads: heads[a.ID]})
 		}
 	}
-	lot := func(c contender) []byte { sum := sha256.Sum256([]byte(r.ID + "/" + c.AnswerHash)); return sum[:] }
 	slices.SortFunc(all, func(a, b contender) int {
 		if order := cmp.Or(cmp.Compare(b.sigma(), a.sigma()), cmp.Compare(b.heads, a.heads)); order != 0 {
 			return order
 		}
-		return bytes.Compare(lot(a), lot(b))
+		return bytes.Compare(r.lot(a.Argument), r.lot(b.Argument))
 	})
 	ranked := make([]int64, len(all))
 	for i, c := range all {

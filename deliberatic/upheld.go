@@ -26,6 +26,9 @@ func (a *Account) Uphold(text string) (*constitution.Constitution, error) {
 	if err != nil {
 		return nil, err
 	}
+	if required := law != nil && law.Influence != ""; required && a.Round.Influence != Influence(law.Influence) || a.imposed && !required {
+		return nil, unfounded("the round's influence follows neither from its opening nor from the constitution")
+	}
 	for i := range a.Arguments {
 		arg := &a.Arguments[i]
 		var want *Assessment

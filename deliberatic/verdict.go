@@ -30,7 +30,7 @@ const (
 const DecidedEvent = "deliberatic.decided"
 
 // Verdict is how a round ended. It is part of the evidence chain (§5.1), all
-// but EvidenceRoot and EvidenceChain.
+// but EvidenceRoot and the fields after it.
 type Verdict struct {
 	Round        string              `json:"round"`
 	Status       Phase               `json:"status"`           // verdict or no_verdict
@@ -56,6 +56,9 @@ type Verdict struct {
 	// EvidenceChain is EvidenceRoot under the name that §5.1 gives it. It is not stored, and
 	// is absent under state-machine version 1.
 	EvidenceChain string `json:"evidence_chain,omitempty"`
+	// ShutOut lists who had not argued, finished or declined when the moderator resolved. It is
+	// outside the evidence chain, so that earlier releases can read that; the log attests it.
+	ShutOut []string `json:"shut_out,omitempty"`
 	// Approval is present for a tool call, in the event that ends the round. It is no part of
 	// the evidence; [State] keeps it.
 	Approval *machine.Approval `json:"approval,omitempty"`
@@ -166,6 +169,7 @@ func (s *step) end(v *Verdict) error {
 	if err := s.seal(v); err != nil {
 		return err
 	}
+	v.ShutOut = s.state.ShutOut
 	if err := s.save(key('v', s.round.ID), v); err != nil {
 		return err
 	}

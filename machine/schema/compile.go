@@ -123,6 +123,9 @@ func (c compiler) field(m member) (field, error) {
 	} else if later {
 		f.optional = false
 	}
+	if err := c.dropLaterValues(rules); err != nil {
+		return field{}, err
+	}
 	f.doc, _ = rules.take("doc")
 	f.code, _ = rules.take("code")
 	f.value, err = c.value(m.field.Type, rules)

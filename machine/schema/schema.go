@@ -22,6 +22,7 @@
 //	code      the code of a [Violation] of this member
 //	since     the state-machine version that introduced the member; see [InVersion]
 //	optionalSince  the version from which the member may be left out
+//	enumSince VALUE=VERSION, for each value of enum that a later version introduced
 //
 // A blank field says which members exclude or replace each other:
 //

@@ -3,6 +3,8 @@ package schema
 import (
 	"cmp"
 	"reflect"
+	"slices"
+	"strings"
 	"sync"
 )
 
@@ -37,4 +39,20 @@ func (c compiler) members(t reflect.Type) (known []member, rules []tags, err err
 func (c compiler) later(rules tags, name string) (bool, error) {
 	since, err := rules.count(name, 0)
 	return c.version != 0 && uint64(since) > c.version, err
+}
+
+// dropLaterValues takes the tag enumSince, and removes the values of later versions from enum.
+func (c compiler) dropLaterValues(rules tags) error {
+	added, err := rules.list("enumSince")
+	for _, item := range added {
+		value, version, _ := strings.Cut(item, "=")
+		later, err := c.later(tags{"enumSince": version}, "enumSince")
+		if err != nil {
+			return err
+		}
+		if later {
+			rules["enum"] = strings.Join(slices.DeleteFunc(strings.Split(rules["enum"], ","), func(v string) bool { return v == value }), ",")
+		}
+	}
+	return err
 }

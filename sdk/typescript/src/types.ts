@@ -2435,6 +2435,7 @@ export type DeliberaticCertifyResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -2550,6 +2551,7 @@ export type DeliberaticChallengeResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -2652,6 +2654,7 @@ export type DeliberaticConfirmResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -2805,6 +2808,7 @@ export type DeliberaticDeclineResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -2918,6 +2922,7 @@ export type DeliberaticDoneResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -3029,6 +3034,7 @@ export type DeliberaticEvidenceResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -3362,6 +3368,7 @@ export type DeliberaticGetResult = {
       outcome_hash: string;
       seq: number;
     };
+    fsm_version?: number;
     learned?: {
       answer?: unknown;
       answers_for?: Array<string>;
@@ -3421,6 +3428,7 @@ export type DeliberaticGetResult = {
     }> | null;
     positions: number;
     reason?: string;
+    shut_out?: Array<string>;
     why?: string;
   } | null;
   verdict: {
@@ -3477,6 +3485,7 @@ export type DeliberaticGetResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -3593,8 +3602,8 @@ export type DeliberaticOpenParams = {
   gamma_minus?: number;
   /** Factor by which a supporter's strength raises its target; 0.6 by default. */
   gamma_plus?: number;
-  /** Whether an author's arguments share one weight (per-author, the default) or each has its own (per-argument). */
-  influence?: "per-author" | "per-argument";
+  /** Whether an author's arguments share one weight (per-author, the default), each has its own (per-argument), or all together count at most one vote (one-vote, recommended if a participant may be hostile). */
+  influence?: "per-author" | "per-argument" | "one-vote";
   /** Method that computes argument strengths; fixed-point by default. track-record instead weighs one voice for each participant by how often it has been right. */
   method?: "fixed-point" | "quadratic-energy" | "rectified" | "literal-jacobi" | "track-record";
   /** Fewest participants that must confirm the winner, on either path; with fewer the round ends as on_rejected says. */
@@ -3704,6 +3713,7 @@ export type DeliberaticOpenResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -3807,6 +3817,7 @@ export type DeliberaticOutcomeResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -3924,6 +3935,7 @@ export type DeliberaticPositionResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -4033,6 +4045,7 @@ export type DeliberaticRelateResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -4153,6 +4166,7 @@ export type DeliberaticResolveResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -4244,6 +4258,7 @@ export type DeliberaticReviewResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -4394,6 +4409,7 @@ export type DeliberaticSupportResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;
@@ -4510,6 +4526,7 @@ export type DeliberaticWithdrawResult = {
     reason?: string;
     reviewer?: string;
     round: string;
+    shut_out?: Array<string>;
     status: string;
     strengths: Array<{
       author: string;

@@ -56,8 +56,11 @@ func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 // printSharing says where the bound on an author's influence has changed a weight or an edge.
 func printSharing(w io.Writer, e *deliberatic.Explanation) {
 	var notes []string
+	if e.Influence == deliberatic.OneVote {
+		notes = append(notes, "Under one-vote, w is the argument's part of its author's vote, and not the weight of its evidence.")
+	}
 	for _, arg := range e.Arguments {
-		if arg.OwnWeightNano != 0 {
+		if arg.OwnWeightNano != 0 && e.Influence != deliberatic.OneVote {
 			notes = append(notes, fmt.Sprintf("The evidence of %s weighs %s, which it shares with %s's other arguments and edges.", arg.ID, cli.Nano(arg.OwnWeightNano), arg.Author))
 		}
 		for _, ref := range arg.Uncounted {

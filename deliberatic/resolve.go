@@ -1,0 +1,137 @@
+package deliberatic
+
+import (
+	"slices"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/semantics"
+)
+
+// ResolveBody ends collecting. The moderator sends it (§3.3).
+type ResolveBody struct {
+	Round string `json:"round" is:"ulid" doc:"The round's id."`
+}
+
+// resolve is the moderator's action: it ends collecting before all are done.
+func (s *step) resolve(body ResolveBody) (Answer, error) {
+	if err := s.enter(body.Round, PhaseCollecting); err != nil {
+		return Answer{}, err
+	}
+	who, err := s.moderator()
+	if err != nil {
+		return Answer{}, err
+	}
+	if who != s.Actor {
+		return Answer{}, machine.Refuse(CodeNotModerator, "say deliberatic.done when you have nothing to add", "%s moderates round %s now", who, s.round.ID).With("moderator", who)
+	}
+	if err := s.keep(slotResolve); err != nil {
+		return Answer{}, err
+	}
+	if s.state.ShutOut, err = s.mayResolve(); err != nil {
+		return Answer{}, err
+	}
+	if err := s.acted(s.Actor, false); err != nil {
+		return Answer{}, err
+	}
+	if err := s.decide(s.Actor); err != nil {
+		return Answer{}, err
+	}
+	return s.answer("")
+}
+
+const fixTooEarly = "wait for more participants, or for the window to end"
+
+// mayResolve refuses with too_early while the moderator, who is the actor, must wait. Otherwise
+// it lists whom resolving shuts out, if the round was opened under version 3 or later.
+func (s *step) mayResolve() (shutOut []string, err error) {
+	m, err := s.member(s.round.ID, s.Actor)
+	if err != nil {
+		return nil, err
+	}
+	acted := s.state.Acted
+	if !m.Acted {
+		acted++
+	}
+	if acted < s.round.Minimum || s.state.Positions == 0 {
+		return nil, machine.Refuse(CodeTooEarly, fixTooEarly,
+			"participants that have acted: %d of at least %d; positions: %d of at least 1", acted, s.round.Minimum, s.state.Positions).
+			With("acted", acted).With("minimum", s.round.Minimum)
+	}
+	if low, err := s.lowTurnout(); err != nil {
+		return nil, err
+	} else if low {
+		return nil, machine.Refuse(CodeTooEarly, fixTooEarly, "fewer than %d participants have submitted an argument", s.round.MinTurnout)
+	}
+	if s.state.Version < boundedRules {
+		return nil, nil
+	}
+	if shutOut, err = s.unheard(); err != nil || len(shutOut) == 0 || s.round.Influence != OneVote {
+		return shutOut, err
+	}
+	return shutOut, s.outOfReach(shutOut)
+}
+
+// unheard lists the participants, besides the actor, that have no argument and have neither
+// declined nor said that they are done. A confirmation in advance casts no vote, so it does not count.
+func (s *step) unheard() ([]string, error) {
+	args, err := s.arguments()
+	if err != nil {
+		return nil, err
+	}
+	members, err := s.members()
+	heard := append(tookPart(args), s.Actor)
+	for _, m := range members {
+		if m.Declined != "" || m.Final == PhaseCollecting {
+			heard = append(heard, m.Agent)
+		}
+	}
+	return slices.DeleteFunc(s.round.IDs(), func(id string) bool { return slices.Contains(heard, id) }), err
+}
+
+// outOfReach refuses with too_early unless the lead exceeds the votes of these participants.
+func (s *step) outOfReach(unheard []string) error {
+	if err := s.regrade(); err != nil {
+		return err
+	}
+	var votes int64
+	for _, id := range unheard {
+		p, _ := s.round.Participant(id)
+		votes += semantics.Nano(float64(s.round.GammaPlus * p.Rho))
+	}
+	lead := s.round.lead(s.graded)
+	if lead > votes {
+		return nil
+	}
+	return machine.Refuse(CodeTooEarly, fixTooEarly, "the participants that have not acted (%d) could still overturn the lead", len(unheard)).
+		With("waiting", unheard).With("lead_nano", lead).With("votes_nano", votes)
+}
+
+// lead is how far the winner is ahead of every other answer. One that nobody has stated yet
+// starts at 0, which may be above the second position.
+func (r *Round) lead(g *Graded) int64 {
+	sigma := g.Arguments[slices.IndexFunc(g.Arguments, func(a GradedArgument) bool { return a.ID == g.Winner })].SigmaNano
+	switch {
+	case g.GapNano == nil:
+		return sigma
+	case len(g.Ranking) == len(r.Options):
+		return *g.GapNano
+	}
+	return min(sigma, *g.GapNano)
+}
+
+// moderator is who moderates the round as it stands.
+func (s *step) moderator() (string, error) {
+	members, err := s.members()
+	if err != nil {
+		return "", err
+	}
+	return s.round.Moderator(withPosition(members)), nil
+}
+
+func withPosition(members []*Member) func(string) bool {
+	has := map[string]bool{}
+	for _, m := range members {
+		has[m.Agent] = m.Position != "" || m.Withdrew || m.Declined != ""
+	}
+	return func(agent string) bool { return has[agent] }
+}

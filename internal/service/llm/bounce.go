@@ -10,12 +10,15 @@ import (
 // Revise answers the prompt of a Bounce turn. The document must come back byte for byte, so
 // it cannot be quoted: it is a message of its own, apart from the instructions. The reply is
 // returned as it came, because the run's rules remove what surrounds the document.
-func (c *Client) Revise(ctx context.Context, prompt string) (string, error) {
+func (c *Client) Revise(ctx context.Context, turn string) (string, error) {
 	const divider = bounce.DocumentLine + "\n"
-	instructions, document, _ := strings.Cut(prompt, "\n"+divider)
-	reply, err := c.chat(ctx, []Message{System(instructions), User(divider + document)}, false)
-	if err == nil && strings.HasSuffix(document, "\n") && !strings.HasSuffix(reply.Text, "\n") {
+	instructions, document, _ := strings.Cut(turn, "\n"+divider)
+	reply, err := c.chat(ctx, prompt{messages: []Message{System(instructions), User(divider + document)}})
+	if err != nil {
+		return "", err
+	}
+	if strings.HasSuffix(document, "\n") && !strings.HasSuffix(reply.Text, "\n") {
 		reply.Text += "\n"
 	}
-	return reply.Text, err
+	return reply.Text, nil
 }

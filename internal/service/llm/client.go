@@ -3,11 +3,11 @@ package llm
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"net/http"
 	"os"
-	"slices"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	openai "github.com/sashabaranov/go-openai"
@@ -33,7 +33,9 @@ func Assistant(text string) Message { return Message{openai.ChatMessageRoleAssis
 
 // Reply is what a model said.
 type Reply struct {
-	Text  string // may begin with a <think> block; reasoning that the server returns apart is left out
+	// Text may begin with a <think> block; reasoning that the server returns apart is left out.
+	// With the error model_truncated it is the part that came, and with other errors it is empty.
+	Text  string
 	Usage Usage
 }
 
@@ -59,6 +61,9 @@ type Options struct {
 	Timeout  time.Duration // of one Chat, retries included; default 10 minutes
 	Attempts int           // requests for one Chat while failures are transient; default 5
 	Backoff  time.Duration // the first wait without Retry-After, which then doubles; default 500 ms
+	// Request has further fields of each chat request, in the terms of the OpenAI API, such as
+	// max_tokens or temperature. It cannot set model, messages or stream.
+	Request map[string]any
 	// OnRetry is told of each transient failure, before the wait.
 	OnRetry   func(err error, wait time.Duration)
 	Getenv    func(string) string // default os.Getenv
@@ -74,8 +79,10 @@ type Client struct {
 	secrets     httpout.Secrets
 	err         error
 
-	// What the server has shown that it needs.
-	noJSON, noSystem, underV1 atomic.Bool
+	mu      sync.Mutex
+	learned dialect // what the server has shown that it needs
+
+	ollama ollama
 }
 
 // New makes a client without contacting the server. A Spec without a URL means OPENAI_BASE_URL,
@@ -87,6 +94,9 @@ func New(spec Spec, o Options) *Client {
 	if o.Getenv == nil {
 		o.Getenv = os.Getenv
 	}
+	if o.Transport == nil {
+		o.Transport = http.DefaultTransport
+	}
 	getenv := func(name string) string { return strings.TrimSpace(o.Getenv(name)) }
 	c.Options = o
 	if c.at, c.err = endpointOf(spec, getenv); c.err == nil && c.key == "" {
@@ -95,11 +105,12 @@ func New(spec Spec, o Options) *Client {
 	if strings.ContainsFunc(c.key, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		c.err = machine.Refuse(CodeBadModel, "copy the key again", "the API key for %s contains white space or characters outside ASCII", c.at.base)
 	}
+	c.err = cmp.Or(c.err, checkFields(o.Request))
 	c.secrets = secretsOf(c.key, c.at)
 	return c
 }
 
-// Err is bad_model if the environment's URL or key is unusable. Every Chat then fails with it.
+// Err is bad_model if the URL, the key or [Options.Request] is unusable. Every Chat then fails with it.
 func (c *Client) Err() error { return c.err }
 
 // Endpoint is the base URL that the client calls, without credentials.
@@ -115,12 +126,19 @@ func (c *Client) Redact(text string) string { return c.secrets.Hide(text, 8) }
 // Chat sends a conversation and returns the model's next message. It retries transient
 // failures. Usage is also set when a reply was billed but is of no use.
 func (c *Client) Chat(ctx context.Context, messages []Message) (Reply, error) {
-	return c.chat(ctx, messages, c.JSON)
+	return c.chat(ctx, prompt{messages: messages, json: c.JSON})
 }
 
-func (c *Client) chat(ctx context.Context, messages []Message, asJSON bool, media ...Media) (out Reply, err error) {
-	err = c.call(ctx, asJSON, func(ctx context.Context, d dialect) *failure {
-		reply, failed := c.complete(ctx, messages, media, d)
+// ChatAs is Chat for a JSON object that matches a JSON Schema. It uses the server's structured
+// output, or else JSON mode, or else plain text. The prompt must therefore describe the object
+// too, and the caller must check the reply.
+func (c *Client) ChatAs(ctx context.Context, messages []Message, schema json.RawMessage) (Reply, error) {
+	return c.chat(ctx, prompt{messages: messages, json: true, schema: schema})
+}
+
+func (c *Client) chat(ctx context.Context, p prompt) (out Reply, err error) {
+	err = c.call(ctx, p.format(), func(ctx context.Context, d dialect) *failure {
+		reply, failed := c.complete(ctx, p, d)
 		out = Reply{c.Redact(reply.Text), out.Usage.Add(reply.Usage)}
 		meter(ctx, reply.Usage)
 		return failed
@@ -129,7 +147,7 @@ func (c *Client) chat(ctx context.Context, messages []Message, asJSON bool, medi
 }
 
 // call repeats a request while its failure is transient or calls for another dialect.
-func (c *Client) call(ctx context.Context, withFormat bool, request func(context.Context, dialect) *failure) error {
+func (c *Client) call(ctx context.Context, wanted format, request func(context.Context, dialect) *failure) error {
 	if c.err != nil {
 		return c.err
 	}
@@ -137,7 +155,7 @@ func (c *Client) call(ctx context.Context, withFormat bool, request func(context
 		machine.Refuse(CodeTimeout, "allow more time, or use a faster model", "%s did not reply within %s", c, c.Timeout))
 	defer cancel()
 	for attempt := 1; ; {
-		sent := dialect{noJSON: c.noJSON.Load() || !withFormat, noSystem: c.noSystem.Load(), underV1: c.underV1.Load()}
+		sent := c.dialect(wanted)
 		failed := request(ctx, sent)
 		switch {
 		case failed == nil:
@@ -152,48 +170,4 @@ func (c *Client) call(ctx context.Context, withFormat bool, request func(context
 		}
 		attempt++
 	}
-}
-
-// dialect is how one request departs from the standard form.
-type dialect struct{ noJSON, noSystem, underV1 bool }
-
-// adapt reports whether a failure calls for another dialect, and remembers it. Each applies once.
-func (c *Client) adapt(f *failure, sent dialect) bool {
-	said := strings.ToLower(f.message)
-	refused := f.status == http.StatusBadRequest || f.status == http.StatusUnprocessableEntity || f.status == http.StatusInternalServerError
-	switch {
-	case f.status == http.StatusNotFound && c.at.guess && !sent.underV1 && !strings.Contains(said, "model"):
-		c.underV1.Store(true)
-	case refused && !sent.noJSON && containsAny(said, "response_format", "response format", "json_object", "json mode", "'json'", "generate json", "grammar"):
-		c.noJSON.Store(true)
-	case refused && !sent.noSystem && containsAny(said, "system role", "'system'", "system message", "developer instruction", "roles must alternate"):
-		c.noSystem.Store(true)
-	default:
-		return false
-	}
-	return true
-}
-
-func containsAny(text string, parts ...string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
-}
-
-// request sets no temperature and no token limit: reasoning models refuse the former, and
-// servers disagree on the name of the latter.
-func (c *Client) request(messages []Message, d dialect) openai.ChatCompletionRequest {
-	r := openai.ChatCompletionRequest{Model: c.name}
-	for _, m := range messages {
-		if d.noSystem && m.Role == openai.ChatMessageRoleSystem {
-			m.Role = openai.ChatMessageRoleUser
-		}
-		if last := len(r.Messages) - 1; d.noSystem && last >= 0 && r.Messages[last].Role == m.Role {
-			r.Messages[last].Content += "\n\n" + m.Content
-			continue
-		}
-		r.Messages = append(r.Messages, openai.ChatCompletionMessage{Role: m.Role, Content: cmp.Or(m.Content, " ")})
-	}
-	if !d.noJSON {
-		r.ResponseFormat = &openai.ChatCompletionResponseFormat{Type: openai.ChatCompletionResponseFormatTypeJSONObject}
-	}
-	return r
 }

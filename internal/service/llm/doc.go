@@ -1,9 +1,9 @@
 // Package llm calls language models through the OpenAI-compatible chat and images APIs, and reads
 // their replies. docs/connect/agents.md is the user's side of it.
 //
-//	spec, err := model.ParseSpec("llama3.2@http://localhost:11434")
-//	reply, err := model.New(spec, model.Options{JSON: true}).Chat(ctx, []model.Message{model.User(prompt)})
-//	object, err := model.Object(reply.Text)
+//	spec, err := llm.ParseSpec("llama3.2@http://localhost:11434")
+//	reply, err := llm.New(spec, llm.Options{JSON: true}).Chat(ctx, []llm.Message{llm.User(prompt)})
+//	object, err := llm.Object(reply.Text)
 //
 // Errors are *machine.Refusal values with one of this package's codes, or the cause of a
 // context that has ended. Neither errors nor replies contain an API key or a URL's password.

@@ -3,7 +3,7 @@ package llm
 import (
 	"bytes"
 	"context"
-	"errors"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -15,88 +15,71 @@ import (
 // maxResponse bounds a chat response's body in bytes, after decompression.
 const maxResponse = 4 << 20
 
-// exchange carries one request of the library. It keeps what the library drops, the headers of
-// a failure and errors inside a 200, and it follows no redirect, which could take the key along.
-type exchange struct {
-	client *Client
-	media  []Media
-	limit  int // bytes of the response
-	status int
-	header http.Header
-	body   []byte
+// send posts a request as JSON, or makes a GET if it is nil, and returns a body of at most limit
+// bytes. It follows no redirect, which could take the key along.
+func (c *Client) send(ctx context.Context, url string, request any, limit int) ([]byte, *failure) {
+	r, err := c.newRequest(ctx, url, request)
+	if err != nil {
+		return nil, &failure{code: CodeRejected, message: err.Error()}
+	}
+	response, err := c.Transport.RoundTrip(r)
+	if err != nil {
+		return nil, unreachable(err)
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(response.Body, int64(limit)+1))
+	if err != nil {
+		return nil, unreachable(err)
+	}
+	if len(body) > limit {
+		return nil, &failure{code: CodeBadReply, message: fmt.Sprintf("the response is larger than %d MiB", limit>>20)}
+	}
+	return body, failureIn(response.StatusCode, response.Header, body)
 }
 
-var errTooLarge = errors.New("the response is too large")
-
-// Do implements [openai.HTTPDoer].
-func (x *exchange) Do(r *http.Request) (*http.Response, error) {
-	if len(x.media) > 0 {
-		if err := attach(r, x.media); err != nil {
+func (c *Client) newRequest(ctx context.Context, url string, request any) (r *http.Request, err error) {
+	method, body := http.MethodGet, []byte(nil)
+	if request != nil {
+		method = http.MethodPost
+		if body, err = json.Marshal(request); err != nil {
 			return nil, err
 		}
 	}
-	at := x.client.at
-	r.URL.RawQuery = at.query
-	if at.user != nil && x.client.key == "" {
-		password, _ := at.user.Password()
-		r.SetBasicAuth(at.user.Username(), password)
-	}
-	transport := x.client.Transport
-	if transport == nil {
-		transport = http.DefaultTransport
-	}
-	response, err := transport.RoundTrip(r)
-	if err != nil {
+	if r, err = http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body)); err != nil {
 		return nil, err
 	}
-	defer response.Body.Close()
-	if x.body, err = io.ReadAll(io.LimitReader(response.Body, int64(x.limit)+1)); err != nil {
-		return nil, err
+	r.URL.RawQuery = c.at.query
+	r.Header.Set("Accept", "application/json")
+	r.Header.Set("Content-Type", "application/json")
+	if c.key != "" {
+		r.Header.Set("Authorization", "Bearer "+c.key)
+	} else if user := c.at.user; user != nil {
+		password, _ := user.Password()
+		r.SetBasicAuth(user.Username(), password)
 	}
-	x.status, x.header = response.StatusCode, response.Header
-	if len(x.body) > x.limit {
-		return nil, errTooLarge
-	}
-	response.Body = io.NopCloser(bytes.NewReader(x.body))
-	return response, nil
+	return r, nil
 }
 
-// library is a client of the library that sends its request through x.
-func (x *exchange) library(d dialect) *openai.Client {
-	config := openai.DefaultConfig(x.client.key)
-	config.BaseURL, config.HTTPClient = x.client.at.base, x
+// url is the address of a path of the OpenAI API.
+func (c *Client) url(d dialect, path string) string {
 	if d.underV1 {
-		config.BaseURL += "/v1"
+		return c.at.base + "/v1" + path
 	}
-	return openai.NewClientWithConfig(config)
+	return c.at.base + path
 }
 
-// failure classifies the exchange, given the library's error; nil if the response reports none.
-func (x *exchange) failure(err error) *failure {
-	switch {
-	case errors.Is(err, errTooLarge):
-		return &failure{code: CodeBadReply, message: fmt.Sprintf("the response is larger than %d MiB", x.limit>>20)}
-	case x.status == 0:
-		return unreachable(err)
-	}
-	return failureIn(x.status, x.header, x.body)
-}
-
-// complete makes one request.
-func (c *Client) complete(ctx context.Context, messages []Message, media []Media, d dialect) (Reply, *failure) {
-	x := &exchange{client: c, media: media, limit: maxResponse}
-	response, err := x.library(d).CreateChatCompletion(ctx, c.request(messages, d))
-	if errors.Is(err, openai.ErrChatCompletionInvalidModel) {
-		return Reply{}, &failure{code: CodeRejected, message: "it is not a chat model"}
-	}
+// complete makes one request to the OpenAI API.
+func (c *Client) complete(ctx context.Context, p prompt, d dialect) (Reply, *failure) {
+	body, failed := c.send(ctx, c.url(d, chatPath), c.request(p, d), maxResponse)
+	var response openai.ChatCompletionResponse
+	err := json.Unmarshal(body, &response)
 	reply := Reply{Usage: Usage{max(0, response.Usage.PromptTokens), max(0, response.Usage.CompletionTokens)}}
-	if f := x.failure(err); f != nil {
-		return reply, f
+	if failed != nil {
+		return reply, failed
 	}
 	if err != nil || len(response.Choices) == 0 {
-		return reply, &failure{code: CodeBadReply, message: "the response is not a chat completion: " + string(x.body)}
+		return reply, &failure{code: CodeBadReply, message: "the response is not a chat completion: " + string(body)}
 	}
-	var failed *failure
 	reply.Text, failed = textOf(response.Choices[0])
 	return reply, failed
 }
@@ -112,7 +95,7 @@ func textOf(choice openai.ChatCompletionChoice) (string, *failure) {
 	}
 	switch {
 	case choice.FinishReason == openai.FinishReasonLength:
-		return "", &failure{code: CodeTruncated}
+		return text.String(), &failure{code: CodeTruncated}
 	case choice.FinishReason == openai.FinishReasonContentFilter:
 		return "", &failure{code: CodeRejected, message: "a content filter stopped the reply"}
 	case choice.FinishReason == "error":

@@ -12,7 +12,7 @@ import (
 // with it or "". The model is told of a mistake once; a second fails with unreadable_reply.
 func (c *Client) Fill(ctx context.Context, messages []Message, media []Media, take func(json.RawMessage) (wrong string)) error {
 	for attempt := 1; ; attempt++ {
-		reply, err := c.chat(ctx, messages, true, media...)
+		reply, err := c.chat(ctx, prompt{messages: messages, media: media, json: true})
 		if err != nil {
 			return err
 		}

@@ -1,10 +1,7 @@
 package llm
 
 import (
-	"bytes"
 	"encoding/base64"
-	"encoding/json"
-	"io"
 	"net/http"
 	"strings"
 
@@ -43,27 +40,4 @@ func (m Media) part() map[string]any {
 	}
 	class, _, _ := strings.Cut(m.kind, "/")
 	return map[string]any{"type": class + "_url", class + "_url": map[string]string{"url": "data:" + m.kind + ";base64," + encoded}}
-}
-
-// attach adds media to the first user message of a request. The library has no parts for audio and video.
-func attach(r *http.Request, media []Media) error {
-	var request map[string]any
-	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
-		return err
-	}
-	messages, _ := request["messages"].([]any)
-	for _, item := range messages {
-		if message, _ := item.(map[string]any); message["role"] == "user" {
-			parts := []any{map[string]any{"type": "text", "text": message["content"]}}
-			for _, m := range media {
-				parts = append(parts, m.part())
-			}
-			message["content"] = parts
-			break
-		}
-	}
-	body, err := json.Marshal(request)
-	r.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
-	r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
-	return err
 }

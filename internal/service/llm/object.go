@@ -13,15 +13,11 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-const (
-	thinkTag = `(?i:think|thinking|reasoning)`
-	// maxCandidates bounds the work on a reply that is full of braces.
-	maxCandidates = 256
-)
+// maxCandidates bounds the work on a reply that is full of braces.
+const maxCandidates = 256
 
 var (
-	landmark   = lazyregexp.New(`</?` + thinkTag + `>|\{\s*("|'\w+'\s*:)`)
-	thinkEnd   = lazyregexp.New(`</` + thinkTag + `>`)
+	landmark   = lazyregexp.New(thinkOpen + `|` + thinkClose + `|\{\s*("|'\w+'\s*:)`)
 	fenceStart = lazyregexp.New("(```|~~~)[ \t]*(?i:json[c5]?)?\\s*$")
 	fenceEnd   = lazyregexp.New("^\\s*(```|~~~)")
 	percentage = lazyregexp.New(`^\d+(\.\d+)? ?%`)
@@ -89,7 +85,7 @@ func candidates(text string) (found []candidate, _ error) {
 			c, text = readCandidate(rest)
 			c.fenced = fenceStart.MatchString(before) && (c.err != nil || strings.TrimSpace(text) == "" || fenceEnd.MatchString(text))
 			found = append(found, c)
-		case rest[1] == '/': // the chat template opened the block, so all before was reasoning
+		case thinkEnd.MatchString(text[at[0]:at[1]]): // the chat template opened the block, so all before was reasoning
 			found, text = nil, text[at[1]:]
 		default:
 			if end := thinkEnd.FindStringIndex(rest); end != nil {

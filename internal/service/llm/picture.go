@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"image"
@@ -36,7 +37,7 @@ type Picture struct {
 // Draw asks the server's /images/generations for one picture, and shrinks it to maxBytes.
 // It retries transient failures. A URL in the reply is never fetched.
 func (c *Client) Draw(ctx context.Context, prompt string, maxBytes int) (p Picture, err error) {
-	err = c.call(ctx, true, func(ctx context.Context, d dialect) *failure {
+	err = c.call(ctx, anyObject, func(ctx context.Context, d dialect) *failure {
 		file, failed := c.generate(ctx, prompt, d)
 		if failed != nil {
 			return failed
@@ -56,14 +57,15 @@ func (c *Client) Draw(ctx context.Context, prompt string, maxBytes int) (p Pictu
 // generate makes one request. Models that always send base64 refuse response_format.
 func (c *Client) generate(ctx context.Context, prompt string, d dialect) ([]byte, *failure) {
 	request := openai.ImageRequest{Model: c.name, Prompt: prompt, N: 1, Size: openai.CreateImageSize1024x1024}
-	if !d.noJSON {
+	if d.format != plainText {
 		request.ResponseFormat = openai.CreateImageResponseFormatB64JSON
 	}
-	x := &exchange{client: c, limit: maxDrawnResponse}
-	response, err := x.library(d).CreateImage(ctx, request)
-	if f := x.failure(err); f != nil {
-		return nil, f
+	body, failed := c.send(ctx, c.url(d, "/images/generations"), request, maxDrawnResponse)
+	if failed != nil {
+		return nil, failed
 	}
+	var response openai.ImageResponse
+	err := json.Unmarshal(body, &response)
 	if err != nil || len(response.Data) == 0 {
 		return nil, &failure{code: CodeBadReply, message: "the response has no image"}
 	}

@@ -1,0 +1,103 @@
+package llm
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"maps"
+
+	openai "github.com/sashabaranov/go-openai"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// fields is a JSON object in a request.
+type fields = map[string]any
+
+// prompt is what a caller asks of a model.
+type prompt struct {
+	messages []Message
+	media    []Media // of the first user message
+	json     bool
+	schema   json.RawMessage // with json; may be nil
+}
+
+func (p prompt) format() format {
+	switch {
+	case len(p.schema) > 0:
+		return wholeSchema
+	case p.json:
+		return anyObject
+	}
+	return plainText
+}
+
+const bound = `"(?:(?:min|max)(?:Length|Items)|minimum|maximum)":[-+.\deE]+`
+
+var bounds = lazyregexp.New(`,` + bound + `|` + bound + `,?`)
+
+// schemaIn is the schema as a dialect has it. It stays text, because the order of its properties
+// is the order in which the model writes.
+func (p prompt) schemaIn(d dialect) json.RawMessage {
+	var compact bytes.Buffer
+	if d.format == wholeSchema || json.Compact(&compact, p.schema) != nil {
+		return p.schema
+	}
+	return json.RawMessage(bounds.ReplaceAllString(compact.String(), ""))
+}
+
+// turns are the messages as a dialect has them. None is empty, which some servers refuse.
+func (p prompt) turns(d dialect) (turns []Message) {
+	for _, m := range p.messages {
+		if d.noSystem && m.Role == openai.ChatMessageRoleSystem {
+			m.Role = openai.ChatMessageRoleUser
+		}
+		if last := len(turns) - 1; d.noSystem && last >= 0 && turns[last].Role == m.Role {
+			turns[last].Content += "\n\n" + m.Content
+			continue
+		}
+		turns = append(turns, Message{m.Role, cmp.Or(m.Content, " ")})
+	}
+	return turns
+}
+
+// request is the body for the OpenAI API. By default it has no temperature and no token limit:
+// reasoning models refuse the former, and servers disagree on the name of the latter.
+func (c *Client) request(p prompt, d dialect) fields {
+	var messages []fields
+	media := p.media
+	for _, m := range p.turns(d) {
+		message := fields{"role": m.Role, "content": m.Content}
+		if len(media) > 0 && m.Role == openai.ChatMessageRoleUser {
+			parts := []fields{{"type": "text", "text": m.Content}}
+			for _, file := range media {
+				parts = append(parts, file.part())
+			}
+			message["content"], media = parts, nil
+		}
+		messages = append(messages, message)
+	}
+	body := fields{"model": c.name, "messages": messages}
+	switch d.format {
+	case wholeSchema, unboundedSchema:
+		body["response_format"] = fields{"type": "json_schema", "json_schema": fields{"name": "reply", "strict": true, "schema": p.schemaIn(d)}}
+	case anyObject:
+		body["response_format"] = fields{"type": "json_object"}
+	}
+	maps.Copy(body, c.Request)
+	return body
+}
+
+// checkFields refuses an [Options.Request] that would break the exchange.
+func checkFields(request fields) error {
+	for _, name := range []string{"model", "messages", "stream"} {
+		if _, set := request[name]; set {
+			return machine.Refuse(CodeBadModel, "remove it from the model's request fields", "the request field %q cannot be set", name)
+		}
+	}
+	if _, err := json.Marshal(request); err != nil {
+		return machine.Refuse(CodeBadModel, "use only strings, numbers, booleans, lists and objects with string keys", "the request fields are not JSON: %v", err)
+	}
+	return nil
+}

@@ -179,3 +179,34 @@ func TestAnInterruptEndsAskWhileItWaitsForInput(t *testing.T) {
 		t.Errorf("exit %d: %s", code, errs)
 	}
 }
+
+func TestAskFailsACheckAndShowsEverythingThatWasSaid(t *testing.T) {
+	t.Parallel()
+	first := strings.Repeat("Line 7 lacks a test. ", 150) + "FIRST REASONS END"
+	reviews := func(answer, findings string) modeltest.Model {
+		return modeltest.Sequence(modeltest.Say(fmt.Sprintf(`{"answer": %q, "reasons": %q, "findings": [%s]}`, answer, first, findings)),
+			modeltest.Say(fmt.Sprintf(`{"answer": %q, "reasons": "The others mean the same."}`, answer)))
+	}
+	dir := t.TempDir()
+	for _, c := range []struct {
+		flags []string
+		exit  int
+		want  string
+	}{
+		{nil, cli.ExitDone, "Findings that only a minority made:\n    - wary: SQL injection\n\nVerdict: yes"},
+		{[]string{"--require", "YES"}, cli.ExitDone, "Reply that was not used, because the reply holds no JSON object:\n    Looks fine to me."},
+		{[]string{"--require", "no"}, cli.ExitRefused, "(other_verdict)"},
+		{[]string{"--require", "yes", "--review-dissent"}, cli.ExitRefused, "awaits a human's review: dissent"},
+	} {
+		s := modeltest.New(t, modeltest.Models{"easy": modeltest.Always(modeltest.Say(`{"answer": "yes"}`)), "wary": reviews("no", `"SQL injection"`),
+			"calm": reviews("yes", ""), "chatty": modeltest.Always(modeltest.Say("Looks fine to me."))})
+		args := append([]string{"Safe?", "--option", "yes", "--option", "no", "--dir", dir}, c.flags...)
+		for _, name := range []string{"easy", "easy", "calm", "wary", "chatty"} {
+			args = append(args, "--model", s.Spec(name))
+		}
+		code, out, errs := askRun(t.Context(), nil, args...)
+		if code != c.exit || !strings.Contains(out+errs, c.want) || !strings.Contains(out, "5 seats, 4 models") || strings.Count(strings.Join(strings.Fields(out), " "), first) != 2 {
+			t.Errorf("%v: exit %d, want %d with %q:\n%s%s", c.flags, code, c.exit, c.want, out, errs)
+		}
+	}
+}

@@ -7,35 +7,39 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 	"unicode"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/llm"
-	"github.com/deliberd/deliberd/machine"
 )
 
 // Account is one model's part in a round.
 type Account struct {
 	Model      string        `json:"model"` // the member's label
 	Agent      string        `json:"agent"`
-	Answer     string        `json:"answer,omitempty"` // its last, in the panel's spelling; empty: it has none
+	Answer     string        `json:"answer,omitempty"` // its last, in the panel's wording; empty: it has none
 	Reasons    string        `json:"reasons,omitempty"`
 	Changed    bool          `json:"changed"`           // its first answer was another
 	Dissents   bool          `json:"dissents"`          // there is a verdict, and it holds another answer
+	Backs      bool          `json:"backs,omitempty"`   // its vote went to the answer that won the ranking
 	Statements []Statement   `json:"statements"`        // the independent one first
-	Failure    *client.Error `json:"failure,omitempty"` // why it was asked no further
+	Ballots    []Ballot      `json:"ballots,omitempty"` // on the others' answers and findings
+	Unusable   []Unusable    `json:"unusable_replies,omitempty"`
+	Failure    *client.Error `json:"failure,omitempty"` // why it left the debate, or has no answer
 	Tokens     llm.Usage     `json:"tokens"`
 
 	member *Member
+	first  string // its first answer, in the panel's wording
+	backed string // the answer that won the ranking, if it backs that
+	silent bool   // its server or command has failed, so it is asked nothing more
 }
 
-func (a *Account) last() Statement { return a.Statements[len(a.Statements)-1] }
+// Last is the model's latest statement. It must have one.
+func (a *Account) Last() Statement { return a.Statements[len(a.Statements)-1] }
 
-// reminder is how often progress names the models that have not replied.
-const reminder = 10 * time.Second
+// held is the answer that the model holds in the round; empty if it has none.
+func (a *Account) held() string { return cmp.Or(a.backed, a.Answer) }
 
 // debate collects independent answers, and then lets the models read each other while they
 // disagree and something new is said. It fails only when ctx ends.
@@ -44,21 +48,27 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 	for _, m := range p.members {
 		accounts = append(accounts, &Account{Model: m.Label, Agent: m.Agent, Statements: []Statement{}, member: m})
 	}
-	p.tell("Asking %s", count(len(accounts), "model"))
-	r := reader{options: q.Options, redact: p.redact}
-	p.hear(ctx, accounts, r, func(*Account) []llm.Message { return opening(q) })
+	if n := distinctModels(accounts); n < len(accounts) {
+		p.tell("Asking %s, %s: a model that is named twice votes twice", count(len(accounts), "seat"), count(n, "model"))
+	} else {
+		p.tell("Asking %s", count(n, "model"))
+	}
+	r := reader{Question: q, redact: p.redact}
+	p.hear(ctx, accounts, func(a *Account) string { return p.state(ctx, a, r, opening(q)) })
+	unify(accounts)
 	for n := 1; n <= p.rules.Debate && ctx.Err() == nil && worthDebating(accounts, n); n++ {
 		p.tell("Debate %d of at most %d: the models read each other's answers", n, p.rules.Debate)
 		before := map[*Account]Statement{}
 		for _, a := range answered(accounts) {
-			before[a] = a.last()
+			before[a] = a.Last()
 		}
-		r.rivals = slices.Collect(maps.Keys(holders(accounts)))
-		p.hear(ctx, accounts, r, func(a *Account) []llm.Message {
+		r.rivals = shuffled(slices.Collect(maps.Keys(holders(accounts))), "")
+		p.hear(ctx, where(accounts, func(a *Account) bool { return a.Failure == nil }), func(a *Account) string {
 			others := maps.Clone(before)
 			delete(others, a)
-			return exchange(q, before[a], slices.Collect(maps.Values(others)))
+			return p.state(ctx, a, r, exchange(q, r.rivals, before[a], slices.Collect(maps.Values(others))))
 		})
+		unify(accounts)
 	}
 	return accounts, ctx.Err()
 }
@@ -66,126 +76,124 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 // worthDebating reports whether the nth exchange could change a verdict.
 func worthDebating(accounts []*Account, n int) bool {
 	news := slices.ContainsFunc(accounts, func(a *Account) bool {
-		return len(a.Statements) == n && (n == 1 || a.last().Challenges != nil || a.last().Answer != a.Statements[n-2].Answer)
+		return len(a.Statements) == n && (n == 1 || a.Last().Challenges != nil || a.Last().Answer != a.Statements[n-2].Answer)
 	})
-	return news && len(holders(accounts)) > 1 && 2*len(answered(accounts)) > len(accounts)
+	return news && len(holders(accounts)) > 1 && !tooFew(accounts)
+}
+
+func tooFew(accounts []*Account) bool { return 2*len(answered(accounts)) <= len(accounts) }
+
+func where(accounts []*Account, keep func(*Account) bool) []*Account {
+	return slices.DeleteFunc(slices.Clone(accounts), func(a *Account) bool { return !keep(a) })
 }
 
 func answered(accounts []*Account) []*Account {
-	return slices.DeleteFunc(slices.Clone(accounts), func(a *Account) bool { return a.Answer == "" })
+	return where(accounts, func(a *Account) bool { return a.Answer != "" })
 }
 
-// holders groups the models by their last answer.
-func holders(accounts []*Account) map[string][]*Account {
+// groupBy leaves out the accounts whose answer is empty.
+func groupBy(accounts []*Account, answer func(*Account) string) map[string][]*Account {
 	by := map[string][]*Account{}
-	for _, a := range answered(accounts) {
-		by[a.Answer] = append(by[a.Answer], a)
+	for _, a := range accounts {
+		by[answer(a)] = append(by[answer(a)], a)
 	}
+	delete(by, "")
 	return by
 }
 
-// hear asks all models that have not failed for one statement each, in parallel.
-func (p *Panel) hear(ctx context.Context, accounts []*Account, r reader, prompt func(*Account) []llm.Message) {
-	began, replied, waiting := time.Now(), make(chan *Account), map[string]bool{}
-	var turns sync.WaitGroup
-	for _, a := range accounts {
-		if a.Failure == nil {
-			waiting[a.Model] = true
-			turns.Go(func() { p.turn(ctx, a, r, prompt(a)); replied <- a })
-		}
-	}
-	remind := time.NewTicker(reminder)
-	defer remind.Stop()
-	for len(waiting) > 0 {
-		select {
-		case a := <-replied:
-			if delete(waiting, a.Model); ctx.Err() == nil {
-				p.tell("  %s %s (%.1fs)", a.Model, a.news(), time.Since(began).Seconds())
-			}
-		case <-remind.C:
-			p.tell("  waiting for %s (%s of %s)", strings.Join(slices.Sorted(maps.Keys(waiting)), ", "), time.Since(began).Round(time.Second), p.rules.Timeout)
-		}
-	}
-	turns.Wait()
-	unify(accounts)
+// holders groups the models by the answer that they hold.
+func holders(accounts []*Account) map[string][]*Account { return groupBy(accounts, (*Account).held) }
+
+func distinctModels(accounts []*Account) int {
+	return len(groupBy(accounts, func(a *Account) string { return a.member.model }))
 }
 
-// turn gets one statement, or the reason why there is none. An unusable reply is asked for once more.
-func (p *Panel) turn(ctx context.Context, a *Account, r reader, conversation []llm.Message) {
-	ctx, cancel := context.WithTimeoutCause(ctx, p.rules.Timeout,
-		machine.Refuse(llm.CodeTimeout, "allow more time with --model-timeout", "no reply within %s", p.rules.Timeout))
-	defer cancel()
-	for corrected := false; ; corrected = true {
-		reply, err := a.member.client.Chat(ctx, conversation)
-		a.Tokens = a.Tokens.Add(reply.Usage)
-		if err != nil {
-			a.Failure = p.failure(err)
-			return
+// state gets one statement from a model, or notes why there is none. It returns the news.
+func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []llm.Message) string {
+	var s Statement
+	a.Failure = p.turn(ctx, a, conversation, statementForm(r.Question, len(r.rivals)), func(reply string) (err error) {
+		s, err = r.read(reply)
+		return err
+	})
+	a.silent = a.Failure != nil && !aboutOneReply(a.Failure)
+	if a.Failure != nil && len(a.Statements) == 0 && len(a.Unusable) > 0 && a.Unusable[0].complete {
+		if prose, ok := r.plain(a.Unusable[0].Text); ok {
+			s, a.Failure, a.Unusable = prose, nil, nil
 		}
-		s, err := r.read(reply.Text)
-		switch {
-		case err == nil:
-			a.Statements = append(a.Statements, s)
-			return
-		case corrected:
-			a.Failure = p.failure(err)
-			return
-		}
-		conversation = correction(conversation, reply.Text, p.failure(err).Message)
 	}
-}
-
-// failure is an error as one printable line without keys.
-func (p *Panel) failure(err error) *client.Error {
-	e, ok := client.AsError(err)
-	if !ok {
-		e = &client.Error{Code: llm.CodeUnavailable, Message: err.Error()}
-	}
-	return &client.Error{Code: e.Code, Message: llm.Excerpt(p.redact(printable(e.Message))), Fix: e.Fix}
-}
-
-// news says what the model's latest turn brought.
-func (a *Account) news() string {
-	if a.Failure != nil {
+	switch {
+	case a.Failure != nil:
 		return "failed: " + a.Failure.Message
+	case s.Answer == "":
+		a.Failure = &client.Error{Code: CodeDeclined, Message: "it gives no answer", Fix: "give the models more to go on with --context"}
+		a.Answer, a.Reasons = "", s.Reasons
+		return "declines"
 	}
-	s, verb := a.last(), "changes to"
-	if len(a.Statements) == 1 {
+	verb := "changes to"
+	if a.Statements = append(a.Statements, s); len(a.Statements) == 1 {
 		verb = "answers"
 	} else if spelling.Key(s.Answer) == spelling.Key(a.Answer) {
 		verb = "keeps"
 	}
-	text := fmt.Sprintf("%s %q", verb, cut(s.Answer, 80))
+	news := fmt.Sprintf("%s %q", verb, cut(s.Answer, 80))
 	for _, c := range s.Challenges {
-		text += fmt.Sprintf(", challenges %q", cut(c.Answer, 40))
+		news += fmt.Sprintf(", challenges %q", cut(c.Answer, 40))
 	}
-	return text
+	return news
 }
 
-// unify gives answers that differ only in spelling one spelling, and sums up each account.
+// aboutOneReply reports whether a model that failed so may well answer another prompt.
+func aboutOneReply(e *client.Error) bool {
+	return slices.Contains([]string{llm.CodeUnreadable, llm.CodeTruncated, llm.CodeBadReply, llm.CodeRejected}, e.Code)
+}
+
+// unify gives one spelling to answers that differ only in spelling, and to JSON numbers of equal
+// value. It then sums up each account.
 func unify(accounts []*Account) {
-	uses, best := map[string]int{}, map[string]string{}
+	uses, values := map[string]int{}, map[string]string{}
 	for _, a := range accounts {
 		for _, s := range a.Statements {
-			uses[s.Answer]++
+			if uses[s.Answer]++; s.value != "" {
+				values[spelling.Key(s.Answer)] = s.value
+			}
 		}
 	}
-	for _, text := range slices.SortedFunc(maps.Keys(uses), func(a, b string) int {
-		return cmp.Or(uses[b]-uses[a], len(a)-len(b), shouting(a)-shouting(b), strings.Compare(a, b))
-	}) {
-		key := spelling.Key(text)
-		best[key] = cmp.Or(best[key], text)
+	key := func(text string) string { return cmp.Or(values[spelling.Key(text)], spelling.Key(text)) }
+	best := map[string]string{}
+	for _, text := range preferred(uses) {
+		best[key(text)] = cmp.Or(best[key(text)], text)
 	}
 	for _, a := range accounts {
 		for i := range a.Statements {
-			s := &a.Statements[i]
-			s.Answer = best[spelling.Key(s.Answer)]
-			for j, c := range s.Challenges {
-				s.Challenges[j].Answer = best[spelling.Key(c.Answer)]
-			}
-			a.Answer, a.Reasons, a.Changed = s.Answer, s.Reasons, s.Answer != a.Statements[0].Answer
+			a.Statements[i].Answer = best[key(a.Statements[i].Answer)]
 		}
 	}
+	reword(accounts, func(text string) string { return best[key(text)] })
+}
+
+// reword sums up each account, with every answer in the panel's wording.
+func reword(accounts []*Account, wording func(string) string) {
+	for _, a := range accounts {
+		for _, s := range a.Statements {
+			for i, c := range s.Challenges {
+				s.Challenges[i].Answer = wording(c.Answer)
+			}
+		}
+		if len(a.Statements) == 0 {
+			continue
+		}
+		if a.first = wording(a.Statements[0].Answer); a.Failure == nil || a.Failure.Code != CodeDeclined {
+			a.Answer, a.Reasons = wording(a.Last().Answer), a.Last().Reasons
+		}
+		a.Changed = a.Answer != a.first
+	}
+}
+
+// preferred orders texts by how well each can stand for its equals: the most used, then the shortest.
+func preferred(uses map[string]int) []string {
+	return slices.SortedFunc(maps.Keys(uses), func(a, b string) int {
+		return cmp.Or(uses[b]-uses[a], len(a)-len(b), shouting(a)-shouting(b), strings.Compare(a, b))
+	})
 }
 
 // shouting counts the capitals that do not begin a word.

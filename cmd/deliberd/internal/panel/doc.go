@@ -1,8 +1,8 @@
 // Package panel puts a question to several language models and decides it in a
 // Deliberatic round. It is the logic of `deliberd ask`.
 //
-// The models debate first (debate.go), and only then is the round opened and filled with
-// what they said (record.go). No deadline of the round depends on a model, the order of
+// The models debate first (debate.go) and compare open answers (choice.go). Only then is the
+// round opened and filled with what they said (record.go). No deadline of the round depends on a model, the order of
 // the replies leaves no trace, and a local node runs only for a moment.
 package panel
 
@@ -16,4 +16,6 @@ const (
 	CodeTooFewAnswers = "too_few_answers"
 	CodeInReview      = "in_review"
 	CodeNoVerdict     = "no_verdict"
+	CodeDeclined      = "model_declined"
+	CodeOtherVerdict  = "other_verdict"
 )

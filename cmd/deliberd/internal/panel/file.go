@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -96,6 +97,7 @@ func (c *Config) read(n *yaml.Node) error {
 		"model_timeout":    scalar(&c.Timeout, "a duration such as 90s"),
 		"review_below":     scalar(&c.ReviewBelow, "a probability such as 0.8"),
 		"review_overruled": scalar(&c.ReviewOverruled, "true or false"),
+		"review_dissent":   scalar(&c.ReviewDissent, "true or false"),
 	}.read(n)
 }
 
@@ -113,11 +115,19 @@ func (c *Config) readSeats(list *yaml.Node) error {
 		var spec string
 		read := scalar(&spec, "NAME or NAME@BASE_URL")
 		if n.Kind == yaml.MappingNode {
-			read = fields{"model": read, "key_env": scalar(&s.KeyEnv, "the name of a variable"), "id": scalar(&s.Agent, "an agent ID")}.read
+			read = fields{"model": read, "key_env": scalar(&s.KeyEnv, "the name of a variable"), "id": scalar(&s.Agent, "an agent ID"),
+				"request": s.readRequest, "command": scalar(&s.Command, "a command line in one string")}.read
 		}
 		err := read(n)
 		if err != nil {
 			return err
+		}
+		if s.Command = strings.TrimSpace(s.Command); s.Command != "" {
+			if spec != "" || s.KeyEnv != "" || s.Request != nil {
+				return onLine(n, "a seat with a command has no model, key_env or request")
+			}
+			c.Seats = append(c.Seats, s)
+			continue
 		}
 		if s.Spec, err = llm.ParseSpec(spec); err != nil {
 			r, _ := machine.IsRefusal(err)
@@ -130,6 +140,17 @@ func (c *Config) readSeats(list *yaml.Node) error {
 			return onLine(n, "key_env must be the name of an environment variable, such as OPENAI_API_KEY, and not the key")
 		}
 		c.Seats = append(c.Seats, s)
+	}
+	return nil
+}
+
+// readRequest reads fields that go into the body of each request as they are.
+func (s *Seat) readRequest(n *yaml.Node) error {
+	if n.Kind != yaml.MappingNode || n.Decode(&s.Request) != nil {
+		return onLine(n, "expected a mapping of request fields, such as {max_tokens: 4096}")
+	}
+	if _, err := json.Marshal(s.Request); err != nil {
+		return onLine(n, "the request fields cannot be written as JSON")
 	}
 	return nil
 }

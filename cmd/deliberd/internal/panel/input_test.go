@@ -24,18 +24,22 @@ models:
   - model: large@https://llm.example/v1
     key_env: EXAMPLE_KEY
     id: large
+    request: {max_tokens: 4096, options: {num_ctx: 8192}}
+  - command: claude -p
 domain: code.review
 debate: 0
 model_timeout: 90s
 review_below: 0.8
 review_overruled: yes
+review_dissent: true
 `
 
 func TestAPanelFileIsReadAsEditorsSaveIt(t *testing.T) {
 	t.Parallel()
 	want := Config{
-		Seats: []Seat{{Spec: llm.Spec{Name: "small"}}, {llm.Spec{Name: "large", BaseURL: "https://llm.example/v1"}, "EXAMPLE_KEY", "large"}},
-		Rules: Rules{Method: deliberatic.TrackRecord, Domain: "code.review", Timeout: 90 * time.Second, ReviewBelow: 0.8, ReviewOverruled: true},
+		Seats: []Seat{{Spec: llm.Spec{Name: "small"}}, {Spec: llm.Spec{Name: "large", BaseURL: "https://llm.example/v1"}, KeyEnv: "EXAMPLE_KEY", Agent: "large",
+			Request: map[string]any{"max_tokens": 4096, "options": map[string]any{"num_ctx": 8192}}}, {Command: "claude -p"}},
+		Rules: Rules{Method: deliberatic.TrackRecord, Domain: "code.review", Timeout: 90 * time.Second, ReviewBelow: 0.8, ReviewOverruled: true, ReviewDissent: true},
 	}
 	windows := strings.ReplaceAll(panelFile, "\n", "\r\n")
 	little, _ := encoding.UTF16(encoding.LittleEndian, encoding.UseBOM).NewEncoder().String(windows)
@@ -50,15 +54,19 @@ func TestAPanelFileIsReadAsEditorsSaveIt(t *testing.T) {
 func TestAWrongPanelFileIsRefusedWithItsLineAndWithoutItsValues(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"":                                            "is empty",
-		"- a":                                         "line 1: expected a mapping",
-		"models: [a]\nmodles: [b]":                    `line 2: unknown key "modles"`,
-		"models: [a]\nmodels: [b]":                    "line 2: models is given twice",
-		"models: a":                                   "line 1: expected a list",
-		"models: [a]\ndebate: 1.5":                    "line 2: expected a whole number",
-		"models: [a]\nmodel_timeout: 90":              "line 2: expected a duration",
-		"models: [a]\nreview_below: high":             "line 2: expected a probability",
-		"models: [a]\n---\nmodels: [b]":               "more than one document",
+		"":                                  "is empty",
+		"- a":                               "line 1: expected a mapping",
+		"models: [a]\nmodles: [b]":          `line 2: unknown key "modles"`,
+		"models: [a]\nmodels: [b]":          "line 2: models is given twice",
+		"models: a":                         "line 1: expected a list",
+		"models: [a]\ndebate: 1.5":          "line 2: expected a whole number",
+		"models: [a]\nmodel_timeout: 90":    "line 2: expected a duration",
+		"models: [a]\nreview_below: high":   "line 2: expected a probability",
+		"models: [a]\n---\nmodels: [b]":     "more than one document",
+		"models:\n- {model: a, request: 5}": "line 2: expected a mapping of request fields",
+		"models:\n- {model: a, request: {t: .nan}}":   "line 2: the request fields cannot",
+		"models:\n- {model: a, command: b}":           "line 2: a seat with a command has no model",
+		"models:\n- command: [a, b]":                  "line 2: expected a command line",
 		"models:\n\t- a":                              "line 2",
 		"models:\n- id: a":                            "line 2: the model's name is missing",
 		"models:\n- model: a\n  api_key: SECRET":      "line 3: unknown key \"api_key\"; an API key belongs",
@@ -115,16 +123,21 @@ func TestWhatCannotOpenARoundIsRefusedBeforeAnythingIsDone(t *testing.T) {
 		change func(*Config, *Question)
 		code   string
 	}{
-		"no model":         {func(c *Config, _ *Question) { c.Seats = nil }, CodeBadPanel},
-		"an unset key":     {func(c *Config, _ *Question) { c.Seats[0].KeyEnv = "UNSET" }, CodeBadPanel},
-		"one ID twice":     {func(c *Config, _ *Question) { c.Seats[0].Agent = "x"; c.Seats = append(c.Seats, c.Seats[0]) }, CodeBadPanel},
-		"a method":         {func(c *Config, _ *Question) { c.Method = "vote" }, CodeBadPanel},
-		"a domain":         {func(c *Config, _ *Question) { c.Domain = "Two Words" }, CodeBadPanel},
-		"a needless doubt": {func(c *Config, _ *Question) { c.Method, c.ReviewOverruled = "rectified", true }, CodeBadPanel},
-		"a long debate":    {func(c *Config, _ *Question) { c.Debate = MaxDebate + 1 }, CodeBadPanel},
-		"no question":      {func(_ *Config, q *Question) { q.Text = " \x1b[0m" }, CodeBadQuestion},
-		"one option":       {func(_ *Config, q *Question) { q.Options = []string{"a"} }, CodeBadQuestion},
-		"equal options":    {func(_ *Config, q *Question) { q.Options = []string{"Yes", "yes."} }, CodeBadQuestion},
+		"no model":                        {func(c *Config, _ *Question) { c.Seats = nil }, CodeBadPanel},
+		"an unset key":                    {func(c *Config, _ *Question) { c.Seats[0].KeyEnv = "UNSET" }, CodeBadPanel},
+		"one ID twice":                    {func(c *Config, _ *Question) { c.Seats[0].Agent = "x"; c.Seats = append(c.Seats, c.Seats[0]) }, CodeBadPanel},
+		"a method":                        {func(c *Config, _ *Question) { c.Method = "vote" }, CodeBadPanel},
+		"a domain":                        {func(c *Config, _ *Question) { c.Domain = "Two Words" }, CodeBadPanel},
+		"a needless doubt":                {func(c *Config, _ *Question) { c.Method, c.ReviewOverruled = "rectified", true }, CodeBadPanel},
+		"a long debate":                   {func(c *Config, _ *Question) { c.Debate = MaxDebate + 1 }, CodeBadPanel},
+		"no question":                     {func(_ *Config, q *Question) { q.Text = " \x1b[0m" }, CodeBadQuestion},
+		"one option":                      {func(_ *Config, q *Question) { q.Options = []string{"a"} }, CodeBadQuestion},
+		"equal options":                   {func(_ *Config, q *Question) { q.Options = []string{"Yes", "yes."} }, CodeBadQuestion},
+		"a type":                          {func(_ *Config, q *Question) { q.Type = "date" }, CodeBadQuestion},
+		"equal numbers":                   {func(_ *Config, q *Question) { q.Type, q.Options = Number, []string{"1,000", "1000.0"} }, CodeBadQuestion},
+		"an option of another type":       {func(_ *Config, q *Question) { q.Type, q.Options = Number, []string{"1", "two"} }, CodeBadQuestion},
+		"a requirement of another type":   {func(_ *Config, q *Question) { q.Type, q.Require = Number, []string{"two"} }, CodeBadQuestion},
+		"a requirement that is no option": {func(_ *Config, q *Question) { q.Options, q.Require = []string{"yes", "no"}, []string{"safe"} }, CodeBadQuestion},
 		"much context": {func(_ *Config, q *Question) {
 			q.Context = []Document{{"a", strings.Repeat("x", MaxContext)}, {"b", "x"}}
 		}, CodeBadQuestion},
@@ -150,7 +163,16 @@ func TestAStatementNeedsOnlyAnAnswer(t *testing.T) {
 		"<think>5</think>Sure:\n```json\n{\"Answer\": true, \"confidence\": \"80%\", \"reasoning\": [\"a\", \"b\"]}\n```":     `{"answer":"true","probability":0.8,"reasons":"a\nb"}`,
 		`{"answer": "4", "probability": 7, "reasons": {}, "challenges": "all"}`:                                               `{"answer":"4","reasons":""}`,
 		`{"answer": "4", "challenges": [1, {"answer": "4."}, {"answer": 9}, {"answer": 5, "reason": "a"}, {"answer": "5."}]}`: `{"answer":"4","reasons":"","challenges":[{"answer":"5","reason":"a"}]}`,
-		`4`: "", `{"answer": null}`: "", `{"answer": [4]}`: "", `{"answer": "\u001b[2J \u200d"}`: "", `{"answer": "` + strings.Repeat("4", maxAnswer+1) + `"}`: "",
+		`{"answer": null, "reasons": "no idea"}`:                                                                              `{"answer":"","reasons":"no idea"}`,
+		`{"answer": "I don’t know."}`:                                                                                         `{"answer":"","reasons":"I don’t know."}`,
+		`{"answer": "I cannot tell from the diff. Add a test."}`:                                                              `{"answer":"I cannot tell from the diff. Add a test.","reasons":""}`,
+		`{"answer": [2, "3", 5]}`:      `{"answer":"2, 3, 5","reasons":""}`,
+		`{"answer": ["a, b", "c"]}`:    `{"answer":"[\"a, b\",\"c\"]","reasons":""}`,
+		`{"answer": {"b": 1, "a": 2}}`: `{"answer":"{\"a\":2,\"b\":1}","reasons":""}`,
+		`{"answer": "#2", "challenges": [{"id": "#1", "reason": "a"}, {"id": "#2"}, {"id": "#4"}]}`:                           `{"answer":"5","reasons":"","challenges":[{"answer":"4","reason":"a"}]}`,
+		`{"answer": "4", "reasons": "Why, in a few sentences.", "findings": ["one problem", "None", "a", "A.", {"line": 3}]}`: `{"answer":"4","reasons":"","findings":["a","{\"line\":3}"]}`,
+		`{"answer": "The answer alone"}`: "", `{"answer": {}}`: "", `{"reasons": "4"}`: "", `{"answer": "#4"}`: "",
+		`4`: "", `{"answer": "\u001b[2J \u200d"}`: "", `{"answer": "` + strings.Repeat(`\"`, maxAnswer/2) + `"}`: "",
 	} {
 		if s, err := testReader.read(text); (err != nil) != (want == "") || err == nil && show(s) != want {
 			t.Errorf("%s gives %s, want %s: %v", text, show(s), want, err)
@@ -160,23 +182,21 @@ func TestAStatementNeedsOnlyAnAnswer(t *testing.T) {
 
 func FuzzRead(f *testing.F) {
 	f.Add(`{"answer": "4\u001b[1m", "probability": "80%", "reasons": ["a"], "challenges": [{"answer": 5, "reason": "b"}]}`)
+	f.Add(`{"answer": "[\"\\u001b\", 1e999]", "findings": [{"a": 1}], "same": [["#1", 2], []], "ranking": [{"id": "#3"}]}`)
 	f.Fuzz(func(t *testing.T, reply string) {
-		s, err := testReader.read(reply)
-		text := (&Account{Statements: []Statement{s}}).transcript()
-		if err == nil && (s.Answer == "" || !utf8.ValidString(text) || strings.ContainsAny(text, "\x1b\r\a\b\u009b\u202e")) {
-			t.Errorf("%q gives %q", reply, text)
+		for _, kind := range []AnswerType{"", Number, Set} {
+			r, b := testReader, Ballot{On: onRanking}
+			if r.Type = kind; kind == Set {
+				b.On = "same_answers"
+			}
+			s, err := r.read(reply)
+			_ = r.ballot(reply, r.rivals, &b)
+			text := (&Account{Statements: []Statement{s}, Ballots: []Ballot{b}}).transcript(nil)
+			if err == nil && (!utf8.ValidString(text) || strings.ContainsAny(text, "\x1b\r\a\b\u009b\u202e")) {
+				t.Errorf("%q gives %q", reply, text)
+			}
 		}
 	})
-}
-
-func TestTheLongestTranscriptFitsAnArgument(t *testing.T) {
-	t.Parallel()
-	long := strings.Repeat("ü", 5000)
-	s := Statement{Answer: long[:maxAnswer], Probability: new(1 / 3.0), Reasons: cut(long, maxReasons),
-		Challenges: slices.Repeat([]Challenge{{long[:maxAnswer], cut(long, maxObjection)}}, maxChallenges)}
-	if n := len((&Account{Statements: slices.Repeat([]Statement{s}, 1+MaxDebate)}).transcript()); n > deliberatic.MaxText {
-		t.Errorf("%d bytes, want at most %d", n, deliberatic.MaxText)
-	}
 }
 
 func TestThePanelsSpellingDoesNotDependOnTheOrderOfTheModels(t *testing.T) {

@@ -2,7 +2,9 @@ package panel
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,9 +31,11 @@ type Config struct {
 
 // Seat names one model of a panel.
 type Seat struct {
-	Spec   llm.Spec
-	KeyEnv string // the variable that holds its API key; empty: as package model chooses
-	Agent  string // its ID in the cluster; empty: made from its name and endpoint
+	Spec    llm.Spec
+	KeyEnv  string         // the variable that holds its API key; empty: as package llm chooses
+	Agent   string         // its ID in the cluster; empty: made from its name and endpoint
+	Request map[string]any // further fields of each request
+	Command string         // a line of the shell, in place of Spec, KeyEnv and Request
 }
 
 // Rules say how a panel debates and decides.
@@ -42,6 +46,7 @@ type Rules struct {
 	Timeout         time.Duration // for one statement of one model, retries included
 	ReviewBelow     float64
 	ReviewOverruled bool
+	ReviewDissent   bool
 }
 
 // DefaultRules use the track-record method, under which neither claimed certainty nor the
@@ -56,38 +61,67 @@ type Member struct {
 	Agent string // under which its record is kept
 	Label string // short, and unique in the panel
 
-	client *llm.Client
+	speaker speaker
+	model   string // equal for seats of the same model
+	server  *server
+}
+
+// speaker is a model's client, or a command.
+type speaker interface {
+	ChatAs(ctx context.Context, conversation []llm.Message, schema json.RawMessage) (llm.Reply, error)
+	Queues(context.Context) bool
+	Redact(text string) string
+}
+
+// connect makes a seat's speaker, and says what it is called and where it runs.
+func (s Seat) connect(o llm.Options) (_ speaker, name, endpoint string, _ error) {
+	if s.Command != "" {
+		if o.Getenv(seatedVariable) != "" {
+			return nil, "", "", machine.Refuse(CodeBadPanel, "answer the question yourself", "a command that has a seat in a panel cannot seat further commands")
+		}
+		c := command(s.Command)
+		return c, c.name(), c.place(), nil
+	}
+	if s.KeyEnv != "" {
+		if o.APIKey = o.Getenv(s.KeyEnv); strings.TrimSpace(o.APIKey) == "" {
+			return nil, "", "", machine.Refuse(CodeBadPanel, "set it to the API key; key_env is the name of a variable, not the key", "the variable that key_env names for %s is not set", s.Spec)
+		}
+	}
+	o.Request = s.Request
+	c := llm.New(s.Spec, o)
+	return c, s.Spec.Name, c.Endpoint(), c.Err()
 }
 
 // seat makes the members, in the order of the seats. A model that is named twice gets two
 // identities. onRetry hears of a member's transient failures.
 func seat(c Config, getenv func(string) string, onRetry func(*Member, error, time.Duration)) ([]*Member, error) {
 	if len(c.Seats) == 0 || len(c.Seats) > MaxModels {
-		return nil, machine.Refuse(CodeBadPanel, "name each with --model NAME[@BASE_URL], or in a file with --panel", "a panel has 1 to %d models, and this one has %d", MaxModels, len(c.Seats))
+		return nil, machine.Refuse(CodeBadPanel, "name each with --model NAME[@BASE_URL] or --command, or in a file with --panel", "a panel has 1 to %d models, and this one has %d", MaxModels, len(c.Seats))
 	}
 	var members []*Member
-	endpoints, copies := map[string]map[string]bool{}, map[string]int{}
+	endpoints, copies, servers := map[string]map[string]bool{}, map[string]int{}, map[string]*server{}
 	for _, s := range c.Seats {
 		m := &Member{}
-		o := llm.Options{JSON: true, Getenv: getenv, Timeout: 2 * c.Timeout, OnRetry: func(err error, wait time.Duration) { onRetry(m, err, wait) }}
-		if s.KeyEnv != "" {
-			if o.APIKey = getenv(s.KeyEnv); strings.TrimSpace(o.APIKey) == "" {
-				return nil, machine.Refuse(CodeBadPanel, "set it to the API key; key_env is the name of a variable, not the key", "the variable that key_env names for %s is not set", s.Spec)
-			}
+		// A turn has its own clock, which ends before the client's.
+		speaker, name, endpoint, err := s.connect(llm.Options{Getenv: getenv, Timeout: (MaxModels + 1) * c.Timeout, OnRetry: func(err error, wait time.Duration) { onRetry(m, err, wait) }})
+		if err != nil {
+			return nil, err
 		}
-		if m.client = llm.New(s.Spec, o); m.client.Err() != nil {
-			return nil, m.client.Err()
+		m.speaker, m.Label, m.Agent, m.model = speaker, name, cmp.Or(s.Agent, agentID(name, endpoint)), agentID(strings.TrimSuffix(name, ":latest"), endpoint)
+		if m.server = servers[agentID("", endpoint)]; m.server == nil || !strings.HasPrefix(endpoint, "http://") {
+			m.server = &server{turn: make(chan struct{}, 1), clocks: map[*time.Timer]bool{}}
+			servers[agentID("", endpoint)] = m.server
 		}
-		m.Agent = cmp.Or(s.Agent, agentID(s.Spec.Name, m.client.Endpoint()))
-		if endpoints[s.Spec.Name] == nil {
-			endpoints[s.Spec.Name] = map[string]bool{}
+		m.server.seats++
+		if endpoints[name] == nil {
+			endpoints[name] = map[string]bool{}
 		}
-		endpoints[s.Spec.Name][m.Agent] = true
+		endpoints[name][m.Agent] = true
 		members = append(members, m)
 	}
 	for i, s := range c.Seats {
 		m := members[i]
-		if m.Label = s.Spec.Name; s.Agent != "" || len(endpoints[s.Spec.Name]) > 1 {
+		if s.Agent != "" || len(endpoints[m.Label]) > 1 {
 			m.Label = m.Agent
 		}
 		if copies[m.Agent]++; copies[m.Agent] > 1 && s.Agent == "" {

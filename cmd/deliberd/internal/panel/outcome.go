@@ -1,108 +1,48 @@
 package panel
 
 import (
-	"cmp"
+	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/reputation"
 )
-
-// Standing is a model's record.
-type Standing struct {
-	Agent    string  `json:"agent"`
-	Weight   float64 `json:"weight"`   // of its voice under track-record
-	Outcomes int     `json:"outcomes"` // reported outcomes behind that weight
-	Rating   float64 `json:"rating"`   // Elo; it weighs arguments under the other methods
-	Rounds   int     `json:"rounds"`   // that moved the rating
-}
-
-func standingOf(ctx context.Context, me *client.Client, agent, domain string) (Standing, error) {
-	r, err := client.Query(ctx, me, deliberatic.QueryReputation, deliberatic.ReputationParams{Agent: agent, Domain: domain})
-	s := Standing{Agent: agent, Weight: float64(reputation.Voice(reputation.NewTrack(), reputation.Track{})) / reputation.Micro, Rating: r.Rating, Rounds: r.Rounds}
-	if r.Outcomes > 0 {
-		s.Weight, s.Outcomes = float64(r.VoiceMicro)/reputation.Micro, r.Outcomes
-	}
-	return s, err
-}
-
-// asAsker runs do with the asker's client, within the cluster's patience.
-func asAsker(ctx context.Context, at Venue, do func(context.Context, *Cluster, *client.Client) error) error {
-	return at.Use(ctx, func(c *Cluster) error {
-		me, err := c.Dial(c.Asker)
-		if err != nil {
-			return err
-		}
-		ctx, cancel := context.WithTimeout(ctx, c.Patience)
-		defer cancel()
-		return do(ctx, c, me)
-	})
-}
-
-// Standings lists the models whose keys the venue keeps, the weightiest first.
-func Standings(ctx context.Context, at Venue, domain string) ([]Standing, error) {
-	all := []Standing{}
-	err := asAsker(ctx, at, func(ctx context.Context, c *Cluster, me *client.Client) error {
-		files, err := os.ReadDir(c.modelsDir())
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-		for _, file := range files {
-			if filepath.Ext(file.Name()) != ".json" {
-				continue
-			}
-			id, err := client.ReadIdentity(filepath.Join(c.modelsDir(), file.Name()))
-			if err != nil {
-				return err
-			}
-			if s, err := standingOf(ctx, me, id.ID, domain); err == nil {
-				all = append(all, s)
-			} else if client.CodeOf(err) != machine.CodeNotFound { // a key that was never registered
-				return err
-			}
-		}
-		return nil
-	})
-	slices.SortFunc(all, func(a, b Standing) int {
-		return cmp.Or(cmp.Compare(b.Weight, a.Weight), cmp.Compare(b.Rating, a.Rating), strings.Compare(a.Agent, b.Agent))
-	})
-	return all, err
-}
 
 // Lesson is what a reported outcome has changed.
 type Lesson struct {
-	Round   string  `json:"round"`
-	Answer  string  `json:"answer"`  // the right one, as the round spells it
-	Verdict *string `json:"verdict"` // null if the round had none
-	Moves   []Move  `json:"models"`
-	Proof   *Proof  `json:"proof"` // saved again, now with the outcome
+	Round   string   `json:"round"`
+	Answer  string   `json:"answer"`  // the first of Answers
+	Answers []string `json:"answers"` // the right ones, as the round spells them
+	Verdict *string  `json:"verdict"` // null if the round had none
+	Moves   []Move   `json:"models"`
+	Proof   *Proof   `json:"proof"` // saved again, now with the outcome
 }
 
 // Move is a model's standing before and after an outcome.
 type Move struct {
 	Answer string   `json:"answer,omitempty"` // that it held
 	Right  bool     `json:"right"`
+	Judged bool     `json:"judged"` // by this report
 	Before Standing `json:"before"`
 	After  Standing `json:"after"`
 }
 
-// Report tells the cluster which answer of a round proved right, in any spelling. An answer
-// that no model gave and that is no option must be marked as unstated: a typing error would
-// find all models wrong for good.
-func Report(ctx context.Context, at Venue, round, answer string, unstated bool, proofs string) (l Lesson, err error) {
+// Outcome is what proved right in a round.
+type Outcome struct {
+	Answers []string // at least one, each as [named] reads it
+	// Unstated allows an answer that no model gave and that is no option. Without it, a typing
+	// error would find all models wrong for good.
+	Unstated bool
+	Exact    bool // the same number or items in another notation are wrong
+}
+
+// Report tells the cluster which answers of a round proved right.
+func Report(ctx context.Context, at Venue, round string, o Outcome, proofs string) (l Lesson, err error) {
 	err = asAsker(ctx, at, func(ctx context.Context, c *Cluster, me *client.Client) error {
 		round, err := shortid.Round(ctx, me, round)
 		if err != nil {
@@ -112,17 +52,27 @@ func Report(ctx context.Context, at Venue, round, answer string, unstated bool, 
 		if err != nil {
 			return err
 		}
-		body, err := outcomeBody(view, answer, unstated)
+		right, err := o.rightAnswers(view)
 		if err != nil {
 			return err
 		}
-		l = Lesson{Round: round, Answer: answerText(body.Answer), Verdict: decisionOf(view).Answer}
+		body, results, err := o.judge(view, right)
+		if err != nil {
+			return err
+		}
+		l = Lesson{Round: round, Answer: answerText(right[0]), Verdict: decisionOf(view).Answer}
+		for _, answer := range right {
+			l.Answers = append(l.Answers, answerText(answer))
+		}
 		for _, id := range view.Round.IDs() {
-			m := Move{Answer: heldBy(view, id)}
+			var m Move
 			if m.Before, err = standingOf(ctx, me, id, view.Round.Domain); err != nil {
 				return err
 			}
-			m.Right = m.Answer == l.Answer
+			if p := heldBy(view, id); p != nil {
+				m.Answer, m.Judged = answerText(p.Answer), slices.ContainsFunc(results, func(r deliberatic.Result) bool { return r.Position == p.ID })
+				m.Right = slices.Contains(l.Answers, m.Answer)
+			}
 			l.Moves = append(l.Moves, m)
 		}
 		if _, _, err := client.Do(ctx, me, deliberatic.KindOutcome, body); err != nil {
@@ -139,77 +89,65 @@ func Report(ctx context.Context, at Venue, round, answer string, unstated bool, 
 	return l, err
 }
 
-func outcomeBody(view deliberatic.View, answer string, unstated bool) (deliberatic.OutcomeBody, error) {
-	body, known := deliberatic.OutcomeBody{Round: view.Round.ID}, slices.Clone(view.Round.Options)
-	if answer = printable(answer); answer == "" {
-		return body, machine.Refuse(machine.CodeMalformed, "give the answer that proved right", "the answer is empty")
-	}
+// rightAnswers are the outcome's answers as the round has them.
+func (o Outcome) rightAnswers(view deliberatic.View) (right []json.RawMessage, _ error) {
 	if l := view.State.Learned; l != nil && l.Answer != nil {
-		return body, machine.Refuse(deliberatic.CodeAlreadyLearned, "nothing more is needed; an outcome cannot be changed", "the outcome of round %s has been reported: %q", body.Round, answerText(l.Answer))
+		return nil, machine.Refuse(deliberatic.CodeAlreadyLearned, "nothing more is needed; an outcome cannot be changed", "the outcome of round %s has been reported: %.200q", view.Round.ID, answerText(l.Answer))
 	}
-	if p := positionOf(view, answer); p != nil {
-		body.Answer = p.Answer
-		return body, nil
+	known := view.Round.Options
+	if known == nil {
+		known = answersOf(view.Arguments)
 	}
-	for _, a := range view.Arguments {
-		if a.Kind == deliberatic.PositionKind && view.Round.Options == nil {
-			known = append(known, a.Answer)
+	for _, text := range o.Answers {
+		if text = printable(text); text == "" {
+			return nil, machine.Refuse(machine.CodeMalformed, "give the answer that proved right", "the answer is empty")
+		}
+		answer, err := named(view, text, known)
+		switch {
+		case err != nil:
+			return nil, err
+		case answer != nil:
+		case view.Round.Options != nil:
+			return nil, machine.Refuse(deliberatic.CodeUnknownOption, "give one of "+listed(known), "%q is none of the round's options", text)
+		case o.Unstated:
+			answer = canon.MustMarshal(text)
+		default:
+			return nil, machine.Refuse(deliberatic.CodeUnstated, "write it as a model did, or add --unstated if all were wrong", "no model answered %q; the answers were %s", text, listed(known))
+		}
+		right = append(right, answer)
+	}
+	return right, nil
+}
+
+// judge finds each position right or wrong, except those that were judged before, and those that
+// may be a right answer in another notation. It returns the report for the cluster.
+func (o Outcome) judge(view deliberatic.View, right []json.RawMessage) (deliberatic.OutcomeBody, []deliberatic.Result, error) {
+	var results, earlier []deliberatic.Result
+	if l := view.State.Learned; l != nil {
+		earlier = l.Results
+	}
+	for _, p := range positions(view) {
+		isRight := slices.ContainsFunc(right, func(answer json.RawMessage) bool { return bytes.Equal(answer, p.Answer) })
+		alike := slices.ContainsFunc(right, func(answer json.RawMessage) bool { return mayBeEqual(answerText(answer), answerText(p.Answer)) })
+		if i := slices.IndexFunc(earlier, func(r deliberatic.Result) bool { return r.Position == p.ID }); i >= 0 {
+			if isRight && !earlier[i].Right {
+				return deliberatic.OutcomeBody{}, nil, machine.Refuse(deliberatic.CodeAlreadyLearned, "nothing more is needed; an outcome cannot be changed", "%.60q has been reported as wrong", answerText(p.Answer))
+			}
+		} else if isRight || !alike || o.Exact || o.Unstated || view.Round.Options != nil {
+			results = append(results, deliberatic.Result{Position: p.ID, Right: isRight})
 		}
 	}
-	body.Unstated = true
-	switch i := slices.IndexFunc(known, spelled(answer)); {
-	case i >= 0:
-		body.Answer = known[i]
-	case view.Round.Options != nil:
-		return body, machine.Refuse(deliberatic.CodeUnknownOption, "give one of "+listed(known), "%q is none of the round's options", answer)
-	case unstated:
-		body.Answer = canon.MustMarshal(answer)
+	body := deliberatic.OutcomeBody{Round: view.Round.ID}
+	wins := slices.DeleteFunc(slices.Clone(results), func(r deliberatic.Result) bool { return !r.Right })
+	switch {
+	case len(results) == len(positions(view)) && (len(right) == 1 || len(wins) == 0):
+		body.Answer, body.Unstated = right[0], len(wins) == 0
+	case results == nil:
+		return body, nil, machine.Refuse(deliberatic.CodeAlreadyLearned, "name an answer that has not been judged, or add --exact to find it wrong", "this tells nothing new of round %s", body.Round)
 	default:
-		return body, machine.Refuse(deliberatic.CodeUnstated, "write it as a model did, or add --unstated if all were wrong", "no model answered %q; the answers were %s", answer, listed(known))
+		body.Results = results
 	}
-	return body, nil
-}
-
-func spelled(text string) func(json.RawMessage) bool {
-	return func(answer json.RawMessage) bool { return spelling.AnswerKey(answer) == spelling.Key(text) }
-}
-
-func listed(answers []json.RawMessage) string {
-	var quoted []string
-	for _, answer := range answers {
-		quoted = append(quoted, fmt.Sprintf("%q", answerText(answer)))
-	}
-	slices.Sort(quoted)
-	return cmp.Or(strings.Join(slices.Compact(quoted), ", "), "none")
-}
-
-// positions are those that have not been withdrawn.
-func positions(view deliberatic.View) []deliberatic.ArgumentRecord {
-	return slices.DeleteFunc(slices.Clone(view.Arguments), func(a deliberatic.ArgumentRecord) bool {
-		return a.Kind != deliberatic.PositionKind || a.Withdrawn != 0
-	})
-}
-
-// positionOf finds the position with an answer in any spelling, or nil.
-func positionOf(view deliberatic.View, answer string) *deliberatic.ArgumentRecord {
-	for _, p := range positions(view) {
-		if spelled(answer)(p.Answer) {
-			return &p
-		}
-	}
-	return nil
-}
-
-// heldBy is the answer that a model stated or supported; empty if it has none.
-func heldBy(view deliberatic.View, agent string) string {
-	for _, p := range positions(view) {
-		if p.Author == agent || slices.ContainsFunc(view.Arguments, func(a deliberatic.ArgumentRecord) bool {
-			return a.Author == agent && a.Kind == deliberatic.SupportKind && a.Target == p.ID
-		}) {
-			return answerText(p.Answer)
-		}
-	}
-	return ""
+	return body, results, nil
 }
 
 // Review decides a round that awaits a human: for one of its answers in any spelling, or with
@@ -226,15 +164,16 @@ func Review(ctx context.Context, at Venue, round string, answer *string, reason,
 		}
 		body := deliberatic.ReviewBody{Round: round, Reason: reason}
 		if answer != nil {
-			p := positionOf(view, *answer)
-			if p == nil {
-				var held []json.RawMessage
-				for _, p := range positions(view) {
-					held = append(held, p.Answer)
-				}
-				return machine.Refuse(deliberatic.CodeMissingArgument, "choose one of "+listed(held)+", or use --reject", "no model holds %q", *answer)
+			held := positions(view)
+			chosen, err := named(view, printable(*answer), answersOf(held))
+			if err != nil {
+				return err
 			}
-			body.Winner = p.ID
+			i := slices.IndexFunc(held, func(p deliberatic.ArgumentRecord) bool { return bytes.Equal(p.Answer, chosen) })
+			if i < 0 {
+				return machine.Refuse(deliberatic.CodeMissingArgument, "choose one of "+listed(answersOf(held))+", or use --reject", "no model holds %q", *answer)
+			}
+			body.Winner = held[i].ID
 		}
 		if _, _, err := client.Do(ctx, me, deliberatic.KindReview, body); err != nil {
 			return err

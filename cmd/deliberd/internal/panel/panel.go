@@ -51,7 +51,7 @@ func (p *Panel) tell(format string, args ...any) {
 // redact masks the API keys of all members.
 func (p *Panel) redact(text string) string {
 	for _, m := range p.members {
-		text = m.client.Redact(text)
+		text = m.speaker.Redact(text)
 	}
 	return text
 }
@@ -66,8 +66,7 @@ func (p *Panel) Ask(ctx context.Context, q Question, at Venue, proofs string) (*
 	if err != nil {
 		return nil, err
 	}
-	open := p.openBody(q)
-	if err := check(open); err != nil {
+	if err := check(p.openBody(q, nil, choice{})); err != nil {
 		return nil, err
 	}
 	if err := at.Prepare(ctx, p.members, p.rules); err != nil {
@@ -80,14 +79,22 @@ func (p *Panel) Ask(ctx context.Context, q Question, at Venue, proofs string) (*
 	if err != nil {
 		return nil, err
 	}
-	result := newResult(p.rules.Method, accounts)
+	chosen, err := p.choose(ctx, q, accounts)
+	if err != nil {
+		return nil, err
+	}
+	result := newResult(p.rules.Method, accounts, chosen)
+	result.question = q
 	return result, at.Use(ctx, func(c *Cluster) error {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*c.Patience)
 		defer cancel()
 		r := &recording{panel: p, accounts: accounts, result: result}
-		return r.run(ctx, c, open, proofs)
+		return r.run(ctx, c, p.openBody(q, accounts, chosen), proofs)
 	})
 }
+
+// Check reports rules with which no round could open.
+func (p *Panel) Check() error { return check(p.openBody(Question{Text: "?"}, nil, choice{})) }
 
 // check finds what the cluster would refuse in the rules, before any tokens are spent.
 func check(open deliberatic.OpenBody) error {

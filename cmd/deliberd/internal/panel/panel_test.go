@@ -138,7 +138,7 @@ func TestTwoThatAgreeBeatAHostileModelUnderEveryMethod(t *testing.T) {
 		b.must(err)
 		all := show(r) + string(proof) + show(progress.String())
 		for _, control := range []string{`\u001b`, `\u0007`, `\r`, "\u009b", "\u202e"} {
-			if strings.Contains(all, control) || len(all) > 200_000 {
+			if strings.Contains(all, control) || len(all) > 300_000 {
 				t.Errorf("%s: the result, proof and progress have %d bytes, or contain %q", method, len(all), control)
 			}
 		}
@@ -266,9 +266,9 @@ func TestATieHasNoVerdictUntilAnOutcomeSetsTheModelsApart(t *testing.T) {
 	if wantCode(t, tie.Err(), CodeTie); tie.Status != deliberatic.PhaseNoVerdict || !slices.Equal(tie.Tied, []string{"Lyon", "Paris"}) {
 		t.Fatal(show(tie))
 	}
-	_, err := Report(t.Context(), b.at, tie.Round, "Pariss", false, b.proofs)
+	_, err := Report(t.Context(), b.at, tie.Round, Outcome{Answers: []string{"Pariss"}}, b.proofs)
 	wantCode(t, err, deliberatic.CodeUnstated)
-	lesson, err := Report(t.Context(), b.at, tie.Round, " PARIS.", false, b.proofs)
+	lesson, err := Report(t.Context(), b.at, tie.Round, Outcome{Answers: []string{" PARIS."}}, b.proofs)
 	b.must(err)
 	if amy, ben := lesson.Moves[0], lesson.Moves[1]; lesson.Answer != "Paris" || !amy.Right || ben.Right || amy.Before.Weight != 0.5 || amy.After.Weight <= 0.5 || ben.After.Weight >= 0.5 {
 		t.Errorf("want amy right and weightier: %s", show(lesson))
@@ -291,7 +291,8 @@ func TestATieIsATieUnderTheArgumentMethodsToo(t *testing.T) {
 func TestTheHeadCountDecidesBetweenEqualWeightsOnlyUnderTrackRecord(t *testing.T) {
 	t.Parallel()
 	for method, tied := range map[string]bool{deliberatic.TrackRecord: false, "fixed-point": true} {
-		r := newResult(method, []*Account{{Agent: "a", Answer: "4"}, {Agent: "b", Answer: "4"}, {Agent: "c", Answer: "5"}})
+		m := &Member{}
+		r := newResult(method, []*Account{{Agent: "a", Answer: "4", member: m}, {Agent: "b", Answer: "4", member: m}, {Agent: "c", Answer: "5", member: m}}, choice{})
 		if r.rank([]deliberatic.Strength{{Author: "a", SigmaNano: 1}, {Author: "c", SigmaNano: 1}}); (r.Tied != nil) != tied {
 			t.Errorf("%s: tied %v, want a tie: %v", method, r.Tied, tied)
 		}
@@ -328,11 +329,11 @@ func TestFirstAnswersAndChangesOfMindAreRecorded(t *testing.T) {
 		if stated != 2 {
 			t.Errorf("%d probabilities are recorded, want those of amy and ben", stated)
 		}
-		lesson, err := Report(t.Context(), b.at, r.Round, "5.", false, b.proofs)
+		lesson, err := Report(t.Context(), b.at, r.Round, Outcome{Answers: []string{"5."}}, b.proofs)
 		if err != nil || lesson.Answer != "5" || slices.ContainsFunc(lesson.Moves, func(m Move) bool { return m.Right || m.Answer != "4" }) {
 			t.Errorf("an abandoned answer proved right: %s: %v", show(lesson), err)
 		}
-		_, err = Report(t.Context(), b.at, r.Round, "4", false, b.proofs)
+		_, err = Report(t.Context(), b.at, r.Round, Outcome{Answers: []string{"4"}}, b.proofs)
 		wantCode(t, err, deliberatic.CodeAlreadyLearned)
 	})
 }
@@ -351,9 +352,9 @@ func TestADoubtfulVerdictAwaitsAReview(t *testing.T) {
 		if d, err := Review(t.Context(), b.at, r.Round, new("no"), "", b.proofs); err != nil || *d.Answer != "No" || d.Proof == nil {
 			t.Fatalf("%s: %v", show(d), err)
 		}
-		_, err = Report(t.Context(), b.at, r.Round, "never", true, b.proofs)
+		_, err = Report(t.Context(), b.at, r.Round, Outcome{Answers: []string{"never"}, Unstated: true}, b.proofs)
 		wantCode(t, err, deliberatic.CodeUnknownOption)
-		if l, err := Report(t.Context(), b.at, r.Round, "later", false, b.proofs); err != nil || l.Answer != "Later" {
+		if l, err := Report(t.Context(), b.at, r.Round, Outcome{Answers: []string{"later"}}, b.proofs); err != nil || l.Answer != "Later" {
 			t.Errorf("%s: %v", show(l), err)
 		}
 	})
@@ -417,8 +418,8 @@ func TestARecordingThatIsCutShortEndsWithoutAVerdict(t *testing.T) {
 		p := b.panel("amy", "ben", "cyd")
 		accounts, err := p.debate(t.Context(), b.question)
 		b.must(err)
-		r := &recording{panel: p, accounts: accounts, result: newResult(b.rules.Method, accounts)}
-		b.must(r.open(t.Context(), c, p.openBody(b.question)))
+		r := &recording{panel: p, accounts: accounts, result: newResult(b.rules.Method, accounts, choice{})}
+		b.must(r.open(t.Context(), c, p.openBody(b.question, accounts, choice{})))
 		b.must(r.stated(t.Context()))
 		b.must(r.finished(t.Context())) // in place of the window's end
 		view, err := settled(t.Context(), c, r.asker, r.round.ID)

@@ -1,12 +1,12 @@
 package panel
 
 import (
+	"fmt"
 	"strings"
 	"unicode"
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
-	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -17,8 +17,19 @@ const MaxContext = 512 << 10
 type Question struct {
 	Text    string
 	Options []string // the allowed answers; none: any
+	Type    AnswerType
 	Context []Document
+	Require []string // the verdicts for which [Result.Err] is nil; none: any
 }
+
+// open reports whether different answers may mean the same.
+func (q Question) open() bool { return q.Options == nil && q.Type == "" }
+
+// hasMaterial reports whether there is something in which a model could find problems.
+func (q Question) hasMaterial() bool { return q.Context != nil || strings.Contains(q.Text, "\n") }
+
+// maxOption bounds an option, in bytes.
+const maxOption = 500
 
 // Document is a text that the models read. The round records only its name, size and hash.
 type Document struct {
@@ -28,8 +39,13 @@ type Document struct {
 
 // checked is the question as it is sent and recorded, with API keys removed.
 func (q Question) checked(redact func(string) string) (Question, error) {
-	out := Question{Text: redact(printable(q.Text))}
+	out := Question{Text: redact(printable(q.Text)), Type: q.Type}
+	if q.Type == "text" {
+		out.Type = ""
+	}
 	switch {
+	case out.Type != "" && q.Type != Number && q.Type != Set:
+		return out, machine.Refuse(CodeBadQuestion, "use text, number or set", "there is no answer type %.40q", q.Type)
 	case oneLine(out.Text) == "":
 		return out, machine.Refuse(CodeBadQuestion, `write it in quotes: deliberd ask "Which region?" …`, "the question is empty")
 	case len(out.Text) > deliberatic.MaxText:
@@ -39,13 +55,24 @@ func (q Question) checked(redact func(string) string) (Question, error) {
 	}
 	for _, option := range q.Options {
 		option = redact(printable(option))
-		if option == "" || len(option) > maxAnswer {
-			return out, machine.Refuse(CodeBadQuestion, "describe long options in the question, and name them briefly", "an option is empty or longer than %d bytes", maxAnswer)
+		if option == "" || len(option) > maxOption {
+			return out, machine.Refuse(CodeBadQuestion, "describe long options in the question, and name them briefly", "an option is empty or longer than %d bytes", maxOption)
 		}
-		if same, ok := match(option, out.Options); ok {
+		if _, ok := out.Type.normal(option); !ok {
+			return out, machine.Refuse(CodeBadQuestion, "write it without a unit, or leave out --answer-type", "the option %q is not a number", option)
+		}
+		if same, ok := out.Type.match(option, out.Options); ok {
 			return out, machine.Refuse(CodeBadQuestion, "leave one out, or describe them in the question and name them A and B", "the options %q and %q differ at most in spelling", same, option)
 		}
 		out.Options = append(out.Options, option)
+	}
+	for _, wanted := range q.Require {
+		wanted = printable(wanted)
+		_, offered := out.Type.match(wanted, out.Options)
+		if _, typed := out.Type.normal(wanted); wanted == "" || !typed || !offered && out.Options != nil {
+			return out, machine.Refuse(CodeBadQuestion, "give --require one of the options, or an answer of the --answer-type", "no verdict can be %.60q", wanted)
+		}
+		out.Require = append(out.Require, wanted)
 	}
 	size := 0
 	for _, d := range q.Context {
@@ -55,17 +82,6 @@ func (q Question) checked(redact func(string) string) (Question, error) {
 		return out, machine.Refuse(CodeBadQuestion, "give only the parts that matter", "the context has %d bytes in %d files; the limits are %d and 64", size, len(q.Context), MaxContext)
 	}
 	return out, nil
-}
-
-// match finds the one among answers that differs from text at most in spelling.
-func match(text string, answers []string) (string, bool) {
-	key := spelling.Key(text)
-	for _, answer := range answers {
-		if spelling.Key(answer) == key {
-			return answer, true
-		}
-	}
-	return "", false
 }
 
 var escapeSequence = lazyregexp.New(`\x1b(\[[0-?]*[ -/]*[@-~]|\][^\a\x1b]*(\a|\x1b\\))`)
@@ -89,4 +105,13 @@ func cut(text string, limit int) string {
 		return text
 	}
 	return strings.ToValidUTF8(text[:limit], "") + "…"
+}
+
+// abridge shortens a text to at most limit bytes, the last of which say how much is missing.
+func abridge(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	kept := strings.ToValidUTF8(text[:max(0, limit-40)], "")
+	return fmt.Sprintf("%s… [%d more bytes left out]", kept, len(text)-len(kept))
 }

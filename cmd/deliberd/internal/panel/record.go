@@ -3,12 +3,10 @@ package panel
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -25,22 +23,19 @@ import (
 // openBody describes the round. Everything is said while it collects, so the later phases get
 // no time. Confirmations are signed only after all arguments, and one is required: a
 // recording that is cut short ends without a verdict, and so does a tie.
-func (p *Panel) openBody(q Question) deliberatic.OpenBody {
+func (p *Panel) openBody(q Question, accounts []*Account, c choice) deliberatic.OpenBody {
+	doubts := p.rules.possibleDoubts(accounts)
 	b := deliberatic.OpenBody{
 		Title: cut(llm.Excerpt(q.Text), 250), Question: q.Text, Domain: p.rules.Domain, Participants: p.agents(), Minimum: new(1),
 		Method: p.rules.Method, ReviewBelow: p.rules.ReviewBelow, ReviewOverruled: p.rules.ReviewOverruled,
-		MinTurnout: deliberatic.MajorityOf(len(p.members)), MinConfirmations: 1,
+		MinTurnout: deliberatic.MajorityOf(len(p.members)), MinConfirmations: 1, Task: taskOf(q, accounts, c, doubts),
 		Windows: deliberatic.Windows{Collect: (5 * time.Minute).Milliseconds(), Confirm: 1, Evidence: 1},
 	}
 	for _, option := range q.Options {
 		b.Options = append(b.Options, canon.MustMarshal(option))
 	}
-	var documents []map[string]any
-	for _, d := range q.Context {
-		documents = append(documents, map[string]any{"name": cut(oneLine(d.Name), 100), "bytes": len(d.Text), "sha256": fmt.Sprintf("%x", sha256.Sum256([]byte(d.Text)))})
-	}
-	if documents != nil {
-		b.Task = canon.MustMarshal(map[string]any{"context": documents})
+	if doubts != nil {
+		b.OnRejected = deliberatic.EndHuman
 	}
 	return b
 }
@@ -51,9 +46,10 @@ type recording struct {
 	accounts []*Account
 	result   *Result
 
-	asker *client.Client
-	as    map[string]*client.Client // by agent
-	round *deliberatic.Round
+	asker  *client.Client
+	as     map[string]*client.Client // by agent
+	round  *deliberatic.Round
+	doubts []string // see [Rules.possibleDoubts]
 
 	mu        sync.Mutex
 	positions map[string]string // answer to position ID
@@ -88,7 +84,7 @@ func (r *recording) open(ctx context.Context, c *Cluster, body deliberatic.OpenB
 	if err != nil {
 		return err
 	}
-	r.result.Round, r.positions = opened.Round, map[string]string{}
+	r.result.Round, r.positions, r.doubts = opened.Round, map[string]string{}, r.panel.rules.possibleDoubts(r.accounts)
 	view, err := client.Query(ctx, r.asker, deliberatic.QueryGet, deliberatic.RoundParams{Round: opened.Round})
 	r.round = view.Round
 	return err
@@ -108,9 +104,9 @@ func evidence() []deliberatic.Evidence {
 	return []deliberatic.Evidence{{Type: "external", Value: new(1.0), Confidence: new(0.0)}}
 }
 
-func (r *recording) position(ctx context.Context, a *Account, s Statement, text string) (string, error) {
+func (r *recording) position(ctx context.Context, a *Account, answer string, probability *float64, text string) (string, error) {
 	stated, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindPosition, deliberatic.PositionBody{
-		Round: r.round.ID, Answer: canon.MustMarshal(s.Answer), Text: text, Probability: s.Probability, Evidence: evidence()})
+		Round: r.round.ID, Answer: canon.MustMarshal(answer), Text: text, Probability: probability, Evidence: evidence()})
 	return stated.Argument, err
 }
 
@@ -123,10 +119,14 @@ func unconstitutional(err error) bool {
 // has one position at a time, so they take turns.
 func (r *recording) abandoned(ctx context.Context) error {
 	for _, a := range r.accounts {
-		if !a.Changed {
+		if a.first == a.held() {
 			continue
 		}
-		id, err := r.position(ctx, a, a.Statements[0], a.Statements[0].Reasons)
+		text := abridge(a.Statements[0].Reasons, maxQuoted/2) // the transcript has all
+		if a.held() == "" {
+			text = a.transcript(r.result.Minority)
+		}
+		id, err := r.position(ctx, a, a.first, a.Statements[0].Probability, text)
 		if err == nil {
 			_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindWithdraw, deliberatic.WithdrawBody{Round: r.round.ID, Argument: id})
 		}
@@ -137,20 +137,26 @@ func (r *recording) abandoned(ctx context.Context) error {
 	return nil
 }
 
-// stated records each last answer. The holder with the highest reputation takes the position,
-// by lot among equals, and the others support it.
+// stated records each answer that is held. Of the models that wrote it, the one with the highest
+// reputation takes the position, by lot among equals. The other holders support it.
 func (r *recording) stated(ctx context.Context) error {
 	lot := r.round.Rotation()
-	rho := func(a *Account) float64 { p, _ := r.round.Participant(a.Agent); return p.Rho }
+	rho := func(a *Account) float64 {
+		if a.Last().Answer != a.held() {
+			return -1
+		}
+		p, _ := r.round.Participant(a.Agent)
+		return p.Rho
+	}
 	return each(slices.Collect(maps.Values(holders(r.accounts))), func(group []*Account) error {
 		slices.SortFunc(group, func(a, b *Account) int {
 			return cmp.Or(cmp.Compare(rho(b), rho(a)), slices.Index(lot, a.Agent)-slices.Index(lot, b.Agent))
 		})
 		author := group[0]
-		id, err := r.position(ctx, author, author.last(), author.transcript())
+		id, err := r.position(ctx, author, author.held(), author.claim(), author.transcript(r.result.Minority))
 		if unconstitutional(err) {
 			for _, a := range group {
-				a.Answer, a.Failure = "", r.panel.failure(err)
+				a.Answer, a.backed, a.Backs, a.Failure = "", "", false, r.panel.failure(err)
 			}
 			return nil
 		}
@@ -158,41 +164,29 @@ func (r *recording) stated(ctx context.Context) error {
 			return err
 		}
 		r.mu.Lock()
-		r.positions[author.Answer] = id
+		r.positions[author.held()] = id
 		r.mu.Unlock()
 		return each(group[1:], func(a *Account) error {
 			_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindSupport, deliberatic.ArgueBody{Round: r.round.ID,
-				Target: id, Text: a.transcript(), Probability: a.last().Probability, Evidence: evidence()})
+				Target: id, Text: a.transcript(r.result.Minority), Probability: a.claim(), Evidence: evidence()})
 			return err
 		})
 	})
 }
 
-// transcript is all that a model said, in order.
-func (a *Account) transcript() string {
-	var text strings.Builder
-	for i, s := range a.Statements {
-		if i == 0 {
-			text.WriteString("First answer: " + s.Answer)
-		} else {
-			fmt.Fprintf(&text, "\n\nAfter debate %d: %s", i, s.Answer)
-		}
-		if s.Probability != nil {
-			fmt.Fprintf(&text, " (probability %g)", *s.Probability)
-		}
-		text.WriteString(strings.TrimSuffix("\n"+s.Reasons, "\n"))
-		for _, c := range s.Challenges {
-			fmt.Fprintf(&text, "\nChallenge to %s: %s", c.Answer, c.Reason)
-		}
+// claim is the probability that the model gave to the answer that it holds, if it gave one.
+func (a *Account) claim() *float64 {
+	if a.Backs {
+		return nil
 	}
-	return text.String()
+	return a.Last().Probability
 }
 
 // Objections are the model's latest challenges to each answer but the one it holds in the end.
 func (a *Account) Objections() (out []Challenge) {
 	for _, s := range slices.Backward(a.Statements) {
 		for _, c := range s.Challenges {
-			if c.Answer != a.Answer && !slices.ContainsFunc(out, func(later Challenge) bool { return later.Answer == c.Answer }) {
+			if c.Answer != a.Answer && c.Answer != a.backed && !slices.ContainsFunc(out, func(later Challenge) bool { return later.Answer == c.Answer }) {
 				out = append(out, c)
 			}
 		}
@@ -212,19 +206,23 @@ func (r *recording) argued(ctx context.Context) error {
 	})
 }
 
-// confirmed has each model confirm its own last answer in advance, and nothing else. In a tie
-// nobody does, because the round would draw lots.
+// confirmed has each model confirm the answer that it holds in advance, and nothing else. Nobody
+// does in a tie, because the round would draw lots, or if a human is to decide.
 func (r *recording) confirmed(ctx context.Context) error {
 	standing, err := client.Query(ctx, r.asker, deliberatic.QueryExplain, deliberatic.RoundParams{Round: r.round.ID})
 	if err != nil {
 		return err
 	}
-	if r.result.rank(standing.Ranking); r.result.Tied != nil {
+	if r.result.rank(standing.Ranking); len(r.result.Ranking) > 0 {
+		r.result.first = firstForecast(r.round, r.accounts, r.result.Ranking[0].Answer)
+		r.result.doubt = r.panel.rules.doubt(r.doubts, r.result.first)
+	}
+	if r.result.Tied != nil || r.result.doubt != "" {
 		return nil
 	}
 	expires := r.round.OpenedAt + machine.Stamp(time.Hour.Milliseconds())
 	return each(answered(r.accounts), func(a *Account) error {
-		own := &deliberatic.StandingBody{Answers: []json.RawMessage{canon.MustMarshal(a.Answer)}, Expires: expires}
+		own := &deliberatic.StandingBody{Answers: []json.RawMessage{canon.MustMarshal(a.held())}, Expires: expires}
 		_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindConfirm, deliberatic.ConfirmBody{Round: r.round.ID, Standing: own})
 		return err
 	})
@@ -234,7 +232,7 @@ func (r *recording) confirmed(ctx context.Context) error {
 func (r *recording) finished(ctx context.Context) error {
 	return each(r.accounts, func(a *Account) (err error) {
 		if a.Failure != nil {
-			_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindDecline, deliberatic.DeclineBody{Round: r.round.ID, Reason: a.Failure.Error()})
+			_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindDecline, deliberatic.DeclineBody{Round: r.round.ID, Reason: a.declineReason()})
 		} else {
 			_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindDone, deliberatic.DoneBody{Round: r.round.ID})
 		}

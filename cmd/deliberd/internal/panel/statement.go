@@ -6,17 +6,23 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// Bounds of one statement. With [MaxDebate] they keep a model's transcript within one argument's text.
+// Bounds of one statement, in bytes and items.
 const (
-	maxAnswer     = 500 // bytes; a longer one is refused
-	maxReasons    = 2000
+	maxAnswer     = 16 << 10 // as a JSON string, which is the bound of a position; a longer one is refused
+	maxReasons    = 32 << 10
 	maxObjection  = 500
 	maxChallenges = 5
+	maxFindings   = 32 // further ones are joined to the last
+	maxFinding    = 4 << 10
 )
 
 // Statement is what one model says at one time. Its texts are printable.
@@ -24,7 +30,10 @@ type Statement struct {
 	Answer      string      `json:"answer"`
 	Probability *float64    `json:"probability,omitempty"` // as claimed; it is scored later, and weighs nothing
 	Reasons     string      `json:"reasons"`
+	Findings    []string    `json:"findings,omitempty"`
 	Challenges  []Challenge `json:"challenges,omitempty"`
+
+	value string // of an answer that was a JSON number, as [decimal] writes it
 }
 
 // Challenge is an objection to another answer.
@@ -35,32 +44,39 @@ type Challenge struct {
 
 // reader turns replies into statements.
 type reader struct {
-	options []string // the allowed answers; none: any
-	rivals  []string // the answers that may be challenged
-	redact  func(string) string
+	Question
+	rivals []string // in a debate: the answers that are held, in the order of their IDs
+	redact func(string) string
 }
 
-// read needs a usable answer, and leaves out whatever else is malformed.
+// refusal matches the start of a text in which a model says that it will not or cannot answer.
+var refusal = lazyregexp.New(`(?i)^((i'm|i am) sorry|sorry|i apologi[sz]e)?[,. ]*(but )?(i (don't|do not) know|i (can't|cannot|won't|am unable to|'m unable to) (answer|help|assist|tell|say|determine|provide))\b`)
+
+func declines(text string) bool {
+	return len(text) < 300 && refusal.MatchString(strings.ReplaceAll(text, "’", "'"))
+}
+
+// read needs a usable answer, and leaves out whatever else is malformed. A statement without
+// an answer is a decline.
 func (r reader) read(reply string) (Statement, error) {
 	object, err := llm.Object(reply)
 	if err != nil {
-		if option, ok := match(reply, r.options); ok {
-			return Statement{Answer: option}, nil
-		}
-		r, _ := machine.IsRefusal(err)
-		return Statement{}, unreadable("%s", r.Message)
+		return r.bare(r.clean(llm.Prose(reply)), err)
 	}
 	f := fieldsOf(object)
-	s := Statement{Answer: r.text(f["answer"]), Reasons: cut(r.prose(f), maxReasons)}
-	switch option, allowed := match(s.Answer, r.options); {
-	case oneLine(strings.Trim(s.Answer, "\u200c\u200d")) == "":
-		return s, unreadable(`the reply has no "answer" that is a string or a number`)
-	case len(s.Answer) > maxAnswer:
-		return s, unreadable("the answer is longer than %d bytes", maxAnswer)
-	case allowed:
-		s.Answer = option
-	case r.options != nil:
-		return s, unreadable("the answer %s is none of the options", llm.Quote(cut(s.Answer, 60)))
+	s := Statement{Answer: r.answer(f["answer"]), Reasons: abridge(r.prose(f), maxReasons), Findings: r.findings(f["findings"])}
+	if value, ok := plainValue(string(f["answer"])); ok {
+		s.value = decimal(value)
+	}
+	_, offered := r.option(s)
+	if string(f["answer"]) == "null" || !offered && declines(s.Answer) && !strings.ContainsAny(strings.TrimRight(s.Answer, "."), ".;\n") {
+		return Statement{Reasons: cmp.Or(s.Reasons, s.Answer)}, nil
+	}
+	if s.Answer, err = r.allowed(s); err != nil {
+		return Statement{}, err
+	}
+	if r.Options != nil {
+		s.value = "" // options differ even where their values are equal
 	}
 	for _, name := range []string{"confidence", "probability"} {
 		if p, err := llm.Probability(f[name]); err == nil {
@@ -71,21 +87,117 @@ func (r reader) read(reply string) (Statement, error) {
 	return s, nil
 }
 
+// bare reads a reply without a JSON object that can mean only one thing: an option, or a number where one is wanted.
+func (r reader) bare(text string, noObject error) (Statement, error) {
+	if answer, err := r.allowed(Statement{Answer: text}); err == nil && (r.Options != nil || r.Type == Number) {
+		return Statement{Answer: answer}, nil
+	}
+	cause, _ := machine.IsRefusal(noObject)
+	return Statement{}, unreadable("%s", cause.Message)
+}
+
+var attemptAtJSON = lazyregexp.New("^(```\\s*(?i:json)?\\s*)?\\{|(?i)[\"'](answer|reasons)[\"']\\s*:")
+
+// plain takes a whole reply as the answer to an open question, from a model that writes no JSON.
+func (r reader) plain(reply string) (s Statement, ok bool) {
+	text := r.clean(llm.Prose(reply))
+	if !r.open() || attemptAtJSON.MatchString(text) || !strings.ContainsFunc(text, func(c rune) bool { return unicode.In(c, unicode.L, unicode.N) }) {
+		return s, false
+	}
+	if declines(text) {
+		return Statement{Reasons: text}, true
+	}
+	answer, err := r.allowed(Statement{Answer: text})
+	return Statement{Answer: answer}, err == nil
+}
+
+var idLike = lazyregexp.New(`^#\d\d?$`)
+
+// allowed is a statement's answer in the question's form, or says why it cannot be used.
+func (r reader) allowed(s Statement) (string, error) {
+	if option, ok := r.option(s); ok {
+		return option, nil
+	}
+	if r.rivals != nil && idLike.MatchString(s.Answer) && !slices.Contains(r.rivals, s.Answer) {
+		if i := indexOfID(s.Answer, len(r.rivals)); i >= 0 {
+			return r.rivals[i], nil
+		}
+		return "", unreadable("no answer has the id %s", s.Answer)
+	}
+	normal, typed := r.Type.normal(s.Answer)
+	switch {
+	case oneLine(strings.Trim(s.Answer, "\u200c\u200d")) == "":
+		return "", unreadable(`the reply has no "answer"`)
+	case r.Options != nil:
+		return "", unreadable("the answer %s is none of the options", llm.Quote(cut(s.Answer, 60)))
+	case isPlaceholder(s.Answer), len(r.Text) > 20 && strings.HasSuffix(r.Text, "?") && spelling.Key(s.Answer) == spelling.Key(r.Text):
+		return "", unreadable("the answer only repeats the prompt")
+	case !typed:
+		return "", unreadable("the answer %s is not a number without a unit", llm.Quote(cut(s.Answer, 60)))
+	case len(canon.MustMarshal(normal)) > maxAnswer:
+		return "", unreadable("the answer is longer than %d bytes", maxAnswer)
+	}
+	return normal, nil
+}
+
+// option finds the option that a statement gives: as written, or else by the value of a JSON number.
+func (r reader) option(s Statement) (string, bool) {
+	if option, ok := r.Type.match(s.Answer, r.Options); s.Answer == "" || ok || s.value == "" {
+		return option, ok && s.Answer != ""
+	}
+	equal := slices.DeleteFunc(slices.Clone(r.Options), func(option string) bool { return Number.key(option) != s.value })
+	return strings.Join(equal, ""), len(equal) == 1
+}
+
 func unreadable(format string, args ...any) error {
 	return machine.Refuse(llm.CodeUnreadable, "use a model that follows instructions better", format, args...)
 }
 
-// challenges keeps one for each rival answer.
+// answer is the text of any JSON value. A list keeps its order.
+func (r reader) answer(value json.RawMessage) string {
+	var items []json.RawMessage
+	if json.Unmarshal(value, &items) == nil && items != nil {
+		return listText(r.texts(items))
+	}
+	if canonical, err := canon.Canonicalize(value); err == nil && len(fieldsOf(value)) > 0 {
+		return r.clean(string(canonical))
+	}
+	return r.text(value)
+}
+
+// challenges keeps one for each rival answer, which a model names by its text or its ID.
 func (r reader) challenges(list json.RawMessage, own string) (out []Challenge) {
 	var items []json.RawMessage
 	_ = json.Unmarshal(list, &items) // anything else is no challenge
 	closed := []string{own}
 	for _, item := range items[:min(len(items), 4*MaxModels)] {
 		f := fieldsOf(item)
-		target, known := match(r.text(f["answer"]), r.rivals)
-		if _, again := match(target, closed); known && !again && len(out) < maxChallenges {
+		named := cmp.Or(r.text(f["id"]), r.answer(f["answer"]))
+		target, known := r.Type.match(named, r.rivals)
+		if i := indexOfID(named, len(r.rivals)); i >= 0 && (!known || f["id"] != nil) {
+			target, known = r.rivals[i], true
+		}
+		if _, again := r.Type.match(target, closed); known && !again && len(out) < maxChallenges {
 			out, closed = append(out, Challenge{target, cut(r.prose(f), maxObjection)}), append(closed, target)
 		}
+	}
+	return out
+}
+
+// findings reads a list, or a single string, without repetitions.
+func (r reader) findings(list json.RawMessage) (out []string) {
+	var items []json.RawMessage
+	if json.Unmarshal(list, &items) != nil {
+		items = []json.RawMessage{list}
+	}
+	seen := map[string]bool{"": true, "none": true, "n/a": true}
+	for _, text := range r.texts(items) {
+		if key := spelling.Key(text); !seen[key] && !isPlaceholder(text) {
+			out, seen[key] = append(out, abridge(text, maxFinding)), true
+		}
+	}
+	if len(out) > maxFindings {
+		out = append(out[:maxFindings-1:maxFindings-1], abridge(strings.Join(out[maxFindings-1:], "\n"), maxReasons))
 	}
 	return out
 }
@@ -101,21 +213,42 @@ func fieldsOf(object json.RawMessage) map[string]json.RawMessage {
 	return fields
 }
 
+func (r reader) clean(text string) string { return r.redact(printable(text)) }
+
 // text is a string, or a number or truth value as written; empty for any other value.
 func (r reader) text(value json.RawMessage) string {
 	var text string
 	if json.Unmarshal(value, &text) != nil && len(value) > 0 && value[0] != '[' && value[0] != '{' {
 		text = string(value)
 	}
-	return r.redact(printable(text))
+	return r.clean(text)
 }
 
-// prose finds the reasons under the names that models give them, as a string or a list of strings.
+// texts are the items of a list that are not empty. An object or a list among them stays JSON.
+func (r reader) texts(items []json.RawMessage) (out []string) {
+	for _, item := range items {
+		text := r.text(item)
+		if canonical, err := canon.Canonicalize(item); err == nil && len(canonical) > 2 && (canonical[0] == '{' || canonical[0] == '[') {
+			text = r.clean(string(canonical))
+		}
+		if text != "" {
+			out = append(out, text)
+		}
+	}
+	return out
+}
+
+// prose finds the reasons under the names that models give them, as a string or a list.
 func (r reader) prose(f map[string]json.RawMessage) (text string) {
 	for _, name := range []string{"reasons", "reason", "reasoning", "rationale", "explanation"} {
-		var list []string
-		_ = json.Unmarshal(f[name], &list)
-		text = cmp.Or(text, r.text(f[name]), r.redact(printable(strings.Join(list, "\n"))))
+		var list []json.RawMessage
+		if json.Unmarshal(f[name], &list) != nil {
+			list = []json.RawMessage{f[name]}
+		}
+		text = cmp.Or(text, strings.Join(r.texts(list), "\n"))
+	}
+	if isPlaceholder(text) {
+		return ""
 	}
 	return text
 }

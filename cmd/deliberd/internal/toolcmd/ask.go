@@ -22,13 +22,16 @@ import (
 )
 
 const askHelp = `Ask several language models one question. They answer independently. While they
-disagree, they read and challenge each other and may change their minds. The result
-is a verdict with each model's reasons, and a proof that can be verified offline.
+disagree, they read and challenge each other and may change their minds. If no answer
+to an open question has a majority, they say which answers mean the same, and then
+rank each other's. The result is a verdict with each model's reasons, and a proof that
+can be verified offline.
 
 A model is NAME@BASE_URL of any OpenAI-compatible chat API. NAME alone means
 OPENAI_BASE_URL, else OpenAI if OPENAI_API_KEY is set, else Ollama. API keys come
 from OPENAI_API_KEY, OPENROUTER_API_KEY or DELIBERD_API_KEYS (BASE_URL=KEY,...), and
-each is sent only to its own endpoint.
+each is sent only to its own endpoint. A command can take a seat too: it reads the
+prompt on standard input, and prints its reply.
 
 Each model has one voice, weighted by how often it has been right. Report what
 turned out right with "deliberd ask outcome", and later verdicts learn from it.
@@ -41,23 +44,28 @@ A panel file is YAML. All keys but models are optional, and flags override them:
   models:
     - llama3.2@http://localhost:11434
     - {model: "large@https://llm.example/v1", key_env: EXAMPLE_API_KEY, id: large}
+    - {model: qwen3, request: {max_tokens: 4096, temperature: 0.2}}
+    - {command: claude -p, id: claude}
   method: track-record
   domain: code.review
   debate: 2
   model_timeout: 2m
   review_below: 0.8
   review_overruled: true
+  review_dissent: true
 
 The exit code is 1 without a verdict: after a tie, when no majority of the models
-answered, or when the round awaits a review.`
+answered, or when the round awaits a review. With --require it is also 1 for any
+other verdict.`
 
 // askFlags are the flags of deliberd ask.
 type askFlags struct {
 	venueFlags
-	rules                    panel.Rules
-	file                     string
-	models, options, context []string
-	quiet                    bool
+	rules                     panel.Rules
+	file, answerType          string
+	models, commands          []string
+	options, context, require []string
+	quiet                     bool
 }
 
 func (a *app) askCommand() *cobra.Command {
@@ -67,7 +75,7 @@ func (a *app) askCommand() *cobra.Command {
 		Short: "Ask a panel of language models, and get a verdict with reasons and a proof",
 		Long:  askHelp,
 		Example: `  deliberd ask "Which is larger, 9.11 or 9.9?" --model llama3.2 --model qwen3 --model gemma3
-  git diff | deliberd ask "Is this safe to merge?" --context - --option yes --option no --panel panel.yaml
+  git diff | deliberd ask "Is this safe to merge?" --context - --option yes --option no --require yes --review-dissent --panel panel.yaml
   deliberd ask outcome 01JD0000000000000000000000 yes`,
 		Args: func(cmd *cobra.Command, given []string) error {
 			if len(given) > 1 {
@@ -79,8 +87,12 @@ func (a *app) askCommand() *cobra.Command {
 	}
 	fl := cmd.Flags()
 	fl.StringArrayVar(&f.models, "model", nil, "a model, as NAME or NAME@BASE_URL (repeatable)")
+	fl.StringArrayVar(&f.commands, "command", nil, "a command line that takes a seat, such as \"claude -p\" (repeatable)")
 	fl.StringVar(&f.file, "panel", "", "YAML file with the models and their settings")
-	fl.StringArrayVar(&f.options, "option", nil, "an allowed answer (repeatable; default: any short answer)")
+	fl.StringArrayVar(&f.options, "option", nil, "an allowed answer (repeatable; default: any answer of up to 16 KiB)")
+	fl.StringVar(&f.answerType, "answer-type", "text", "the form of the answers: text, number (compared by value) or set (a list in any order)")
+	flags.Lower(fl, "answer-type")
+	fl.StringArrayVar(&f.require, "require", nil, "exit with 1 unless this is the verdict (repeatable)")
 	fl.StringArrayVar(&f.context, "context", nil, "a text file for the models to read, or - for standard input (repeatable; 512 KiB in all)")
 	fl.IntVar(&f.rules.Debate, "debate", f.rules.Debate, "most times that the models read each other's answers, 0 to 5")
 	fl.DurationVar(&f.rules.Timeout, "model-timeout", f.rules.Timeout, "time limit for one reply of a model, retries included; --timeout sets it too")
@@ -88,7 +100,8 @@ func (a *app) askCommand() *cobra.Command {
 	flags.Lower(fl, "method")
 	fl.StringVar(&f.rules.Domain, "domain", "", "subject area with its own track records, such as code.review")
 	flags.Share(fl, &f.rules.ReviewBelow, "review-below", 0, "leave the decision to a human if its probability of being right is below this, 0 to 1")
-	fl.BoolVar(&f.rules.ReviewOverruled, "review-overruled", false, "leave the decision to a human if more models hold another answer")
+	fl.BoolVar(&f.rules.ReviewOverruled, "review-overruled", false, "leave the decision to a human if more models hold another answer, or held it at first")
+	fl.BoolVar(&f.rules.ReviewDissent, "review-dissent", false, "leave the decision to a human if any model gave another answer, even before the debate")
 	fl.BoolVar(&f.quiet, "quiet", false, "print no progress")
 	f.register(cmd.PersistentFlags())
 	cmd.AddCommand(a.askOutcome(&f.venueFlags), a.askReview(&f.venueFlags), a.askStanding(&f.venueFlags))
@@ -124,7 +137,10 @@ func (a *app) askPanel(cmd *cobra.Command, f *askFlags, text string) error {
 		*panel.Result
 		Next string `json:"next,omitempty"`
 	}{result, nextCommand(cmd, result.Decision)}
-	unshown := a.Show(shown, func(w io.Writer) { printResult(w, result, shown.Next) })
+	unshown := a.Show(shown, func(w io.Writer) {
+		printAccounts(w, result)
+		printVerdict(w, result, shown.Next)
+	})
 	return cmp.Or(err, unshown, result.Err())
 }
 
@@ -138,15 +154,9 @@ func wrongInput(err error) error {
 
 // panelConfig is the panel file with the flags that were given on top.
 func (a *app) panelConfig(f *askFlags, flags *pflag.FlagSet) (panel.Config, error) {
-	c := panel.Config{Rules: panel.DefaultRules()}
-	if f.file != "" {
-		file, err := input.Read(f.file, input.MaxValue)
-		if err != nil {
-			return c, err
-		}
-		if c, err = panel.Parse(f.file, file.Text); err != nil {
-			return c, err
-		}
+	c, err := readPanel(f.file)
+	if err != nil {
+		return c, err
 	}
 	override(flags, "method", &c.Method, f.rules.Method)
 	override(flags, "domain", &c.Domain, f.rules.Domain)
@@ -155,7 +165,9 @@ func (a *app) panelConfig(f *askFlags, flags *pflag.FlagSet) (panel.Config, erro
 	override(flags, "model-timeout", &c.Timeout, f.rules.Timeout)
 	override(flags, "review-below", &c.ReviewBelow, f.rules.ReviewBelow)
 	override(flags, "review-overruled", &c.ReviewOverruled, f.rules.ReviewOverruled)
+	override(flags, "review-dissent", &c.ReviewDissent, f.rules.ReviewDissent)
 	override(flags, "model", &c.Seats, nil)
+	override(flags, "command", &c.Seats, nil)
 	for _, text := range f.models {
 		spec, err := llm.ParseSpec(text)
 		if err != nil {
@@ -163,7 +175,25 @@ func (a *app) panelConfig(f *askFlags, flags *pflag.FlagSet) (panel.Config, erro
 		}
 		c.Seats = append(c.Seats, panel.Seat{Spec: spec})
 	}
+	for _, line := range f.commands {
+		if strings.TrimSpace(line) == "" {
+			return c, cli.Usage("--command is empty")
+		}
+		c.Seats = append(c.Seats, panel.Seat{Command: strings.TrimSpace(line)})
+	}
 	return c, nil
+}
+
+// readPanel reads a panel file. Without a path, the panel has the default rules and no seats.
+func readPanel(path string) (panel.Config, error) {
+	if path == "" {
+		return panel.Config{Rules: panel.DefaultRules()}, nil
+	}
+	file, err := input.Read(path, input.MaxValue)
+	if err != nil {
+		return panel.Config{}, err
+	}
+	return panel.Parse(path, file.Text)
 }
 
 func override[T any](flags *pflag.FlagSet, name string, setting *T, value T) {
@@ -175,7 +205,7 @@ func override[T any](flags *pflag.FlagSet, name string, setting *T, value T) {
 // question reads the documents. Standard input is read only where "-" asks for it: it may
 // be an idle pipe, or belong to a shell loop around the command.
 func (a *app) question(ctx context.Context, f *askFlags, text string, progress io.Writer) (q panel.Question, err error) {
-	q, piped := panel.Question{Text: text, Options: f.options}, false
+	q, piped := panel.Question{Text: text, Options: f.options, Type: panel.AnswerType(f.answerType), Require: f.require}, false
 	read := func(name string) (string, error) {
 		if name == "-" && piped {
 			return "", cli.Usage("standard input is named twice")

@@ -3,6 +3,7 @@ package toolcmd
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,45 +13,59 @@ import (
 )
 
 func (a *app) askOutcome(f *venueFlags) *cobra.Command {
-	var unstated bool
+	var o panel.Outcome
 	cmd := &cobra.Command{
-		Use:   "outcome ROUND ANSWER",
+		Use:   "outcome ROUND ANSWER...",
 		Short: "Report which answer turned out right, so that later verdicts learn from it",
-		Long: `Report which answer turned out right, in any spelling. Models that held it gain
-weight, and the others lose some. An outcome can be reported once, also for a round
-without a verdict. Put -- before an answer that begins with a minus sign.`,
-		Example: "  deliberd ask outcome 01JD0000000000000000000000 paris\n  deliberd ask outcome 01JD0000000000000000000000 Lyon --unstated",
-		Args:    cli.Args("ROUND", "ANSWER"),
+		Long: `Report which answers turned out right, in any spelling. Models that held one gain
+weight, and the others lose some. Each answer is judged once, also in a round without
+a verdict. The same number or list in another notation is not judged until you name
+it too, or add --exact.
+
+Name a long answer by its beginning and three dots. Put -- before an answer that
+begins with a minus sign.`,
+		Example: "  deliberd ask outcome 01JD0000000000000000000000 paris\n  deliberd ask outcome 01JD0000000000000000000000 Lyon --unstated\n  deliberd ask outcome 01JD0000000000000000000000 \"Good morning...\" \"Good day...\"",
+		Args: func(cmd *cobra.Command, given []string) error {
+			return cli.Args("ROUND", "ANSWER")(cmd, given[:min(len(given), 2)])
+		},
 		RunE: func(cmd *cobra.Command, given []string) error {
 			at, proofs, err := a.venue(cmd, f)
 			if err != nil {
 				return err
 			}
-			lesson, err := panel.Report(cmd.Context(), at, given[0], given[1], unstated, proofs)
+			o.Answers = given[1:]
+			lesson, err := panel.Report(cmd.Context(), at, given[0], o, proofs)
 			if err != nil {
 				return a.orLocally(err)
 			}
 			return a.Show(lesson, func(w io.Writer) { printLesson(w, lesson) })
 		},
 	}
-	cmd.Flags().BoolVar(&unstated, "unstated", false, "confirm that no model gave this answer, so that all were wrong")
+	cmd.Flags().BoolVar(&o.Unstated, "unstated", false, "confirm that no model gave this answer, so that all were wrong")
+	cmd.Flags().BoolVar(&o.Exact, "exact", false, "find other notations of the same number or list wrong, such as 3.1 for the version 3.10")
 	return cmd
 }
 
 func printLesson(w io.Writer, l panel.Lesson) {
-	judged := "The round had no verdict."
-	if l.Verdict != nil && *l.Verdict == l.Answer {
-		judged = "The verdict was right."
-	} else if l.Verdict != nil {
-		judged = fmt.Sprintf("The verdict %q was wrong.", *l.Verdict)
-	}
-	fmt.Fprintf(w, "Outcome: %q. %s\n\n", l.Answer, judged)
+	judged := cli.Yes(l.Verdict == nil, " The round had no verdict.")
 	var rows [][]string
 	for _, m := range l.Moves {
-		rows = append(rows, []string{m.After.Agent, cli.Line(m.Answer, 40), cli.Yes(m.Right, "right") + cli.Yes(!m.Right && m.Answer != "", "wrong"),
-			moved("%.3f", m.Before.Weight, m.After.Weight), moved("%.1f", m.Before.Rating, m.After.Rating)})
+		was := cli.Yes(m.Answer != "", "not judged")
+		if m.Right {
+			was = "right"
+		} else if m.Judged {
+			was = "wrong"
+		}
+		if l.Verdict != nil && *l.Verdict == m.Answer && (m.Right || m.Judged) {
+			judged = " The verdict " + cli.Yes(!m.Right, excerpt(m.Answer)+" ") + "was " + was + "."
+		}
+		rows = append(rows, []string{m.After.Agent, cli.Line(m.Answer, 40), was, moved("%.3f", m.Before.Weight, m.After.Weight), moved("%.1f", m.Before.Rating, m.After.Rating)})
 	}
+	fmt.Fprintf(w, "Outcome: %s.%s\n\n", excerpts(l.Answers, ", "), judged)
 	cli.Table(w, "", []string{"MODEL", "ANSWER", "WAS", "WEIGHT", "RATING"}, rows)
+	if slices.ContainsFunc(l.Moves, func(m panel.Move) bool { return m.Answer != "" && !m.Judged && !m.Right }) {
+		fmt.Fprintln(w, "\nAn answer that is not judged was reported before, or may be the same in another notation.\nTo judge it, repeat the command with that answer too, or with --exact.")
+	}
 }
 
 func moved(format string, before, after float64) string {
@@ -64,8 +79,9 @@ func (a *app) askReview(f *venueFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "review ROUND [ANSWER]",
 		Short: "Decide a round that was left to a human",
-		Long: `Decide a round that --review-below or --review-overruled left to a human: choose one
-of the models' answers, or reject them all. After a day the round ends without a verdict.`,
+		Long: `Decide a round that --review-below, --review-overruled or --review-dissent left to a
+human: choose one of the models' answers, or reject them all. Name a long answer by its
+beginning and three dots. After a day the round ends without a verdict.`,
 		Example: "  deliberd ask review 01JD0000000000000000000000 yes\n  deliberd ask review 01JD0000000000000000000000 --reject --reason \"needs a test\"",
 		Args:    cli.Maybe("ROUND", "ANSWER"),
 		RunE: func(cmd *cobra.Command, given []string) error {

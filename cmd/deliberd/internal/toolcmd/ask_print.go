@@ -1,6 +1,7 @@
 package toolcmd
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -10,15 +11,18 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 )
 
-// printResult ends with the verdict and the commands, which are what stays on the screen.
-func printResult(w io.Writer, r *panel.Result, next string) {
-	for _, m := range r.Models {
-		printAccount(w, m)
+// printVerdict prints the winner in full, how it was chosen, and the commands that follow.
+func printVerdict(w io.Writer, r *panel.Result, next string) {
+	if r.Minority != nil {
+		fmt.Fprintln(w, "\nFindings that only a minority made:")
+	}
+	for _, f := range r.Minority {
+		paragraph(w, "- "+strings.Join(f.Models, ", ")+": "+f.Text)
 	}
 	fmt.Fprintf(w, "\n%s\n", headline(r))
 	var held, dissent []string
 	for _, ranked := range r.Ranking {
-		text := fmt.Sprintf("%q by %s (strength %.2f)", cli.Line(ranked.Answer, 40), strings.Join(ranked.Models, ", "), ranked.Strength)
+		text := fmt.Sprintf("%s by %s (strength %.2f)", excerpt(ranked.Answer), strings.Join(ranked.Models, ", "), ranked.Strength)
 		if r.Answer == nil || *r.Answer == ranked.Answer {
 			held = append(held, text)
 		} else {
@@ -26,19 +30,47 @@ func printResult(w io.Writer, r *panel.Result, next string) {
 		}
 	}
 	if r.Answer != nil && dissent == nil {
-		dissent = []string{"none"}
+		dissent = []string{"none" + cli.Yes(len(r.FirstCount) > 1, " in the end")}
 	}
+	var first, merged []string
+	for _, c := range r.FirstCount {
+		first = append(first, fmt.Sprintf("%d for %s", len(c.Models), excerpt(c.Answer)))
+	}
+	for _, group := range r.Merged {
+		merged = append(merged, excerpts(group, " = "))
+	}
+	seats := cli.Yes(r.DistinctModels < r.Turnout.Models, fmt.Sprintf("; %d seats, %d model%s", r.Turnout.Models, r.DistinctModels, cli.Yes(r.DistinctModels > 1, "s")))
 	tokens := "not reported"
 	if t := r.Tokens; t.Total() > 0 {
 		tokens = fmt.Sprintf("%d (%d read, %d written)", t.Total(), t.PromptTokens, t.CompletionTokens)
 	}
-	cli.Facts(w, "  held", strings.Join(held, "; "), "  dissent", strings.Join(dissent, "; "), "  probability", chance(r.Forecast), "  note", caveat(r),
-		"  turnout", fmt.Sprintf("%d of %d answered, %d confirmed", r.Turnout.Answered, r.Turnout.Models, r.Turnout.Confirmed),
+	cli.Facts(w, "  held", strings.Join(held, "; "), "  dissent", strings.Join(dissent, "; "), "  chosen", chosenBy[r.ChosenBy],
+		"  first count", strings.Join(first, ", "), "  merged", strings.Join(merged, "; "), "  probability", chance(r.Forecast), "  note", caveat(r),
+		"  turnout", fmt.Sprintf("%d of %d answered, %d confirmed", r.Turnout.Answered, r.Turnout.Models, r.Turnout.Confirmed)+seats,
 		"  tokens", tokens, "  round", r.Round, "  proof", proofFile(r.Proof))
 	if r.Turnout.Answered == 0 {
 		next = ""
 	}
 	printNext(w, r.Decision, next)
+}
+
+var chosenBy = map[string]string{
+	panel.ByMajority:  "by a majority of the answers",
+	panel.ByMerging:   "by a majority, after answers that mean the same were merged",
+	panel.ByRanking:   "by ranking: no answer had a majority, so each model ranked the others'",
+	panel.ByPlurality: "by the most models, without a majority",
+	panel.ByWeight:    "by the models' weights, not by their number",
+}
+
+// excerpt quotes the beginning of an answer, as `ask outcome` and `ask review` read it.
+func excerpt(answer string) string { return fmt.Sprintf("%q", cli.Line(answer, 40)) }
+
+func excerpts(answers []string, between string) string {
+	var all []string
+	for _, answer := range answers {
+		all = append(all, excerpt(answer))
+	}
+	return strings.Join(all, between)
 }
 
 func proofFile(p *panel.Proof) string {
@@ -82,6 +114,8 @@ func caveat(r *panel.Result) string {
 		return "more models hold another answer; this one leads by weight"
 	case rival == heads:
 		return "the head count is tied; this answer leads by weight"
+	case r.Reversed():
+		return "another answer led the first count"
 	case r.Turnout.Models == 1:
 		return "one model is no panel: nobody checked its answer"
 	case 2*heads <= r.Turnout.Models:
@@ -90,45 +124,87 @@ func caveat(r *panel.Result) string {
 	return ""
 }
 
-func printAccount(w io.Writer, m *panel.Account) {
-	if m.Answer == "" {
-		fmt.Fprintf(w, "\n%s did not answer\n", m.Model)
-	} else {
-		var notes []string
-		if p := m.Statements[len(m.Statements)-1].Probability; p != nil {
-			notes = append(notes, fmt.Sprintf("claims %.0f%%", 100**p))
+// printAccounts prints everything that each model said.
+func printAccounts(w io.Writer, r *panel.Result) {
+	for _, m := range r.Models {
+		if m.Answer == "" {
+			fmt.Fprintf(w, "\n%s did not answer\n", m.Model)
+		} else {
+			fmt.Fprintf(w, "\n%s: %s%s\n", m.Model, indented(m.Last().Answer), remarks(m))
 		}
-		if m.Changed {
-			notes = append(notes, fmt.Sprintf("at first %q", cli.Line(m.Statements[0].Answer, 40)))
+		printStatements(w, m)
+		for _, b := range m.Ballots {
+			paragraph(w, "It "+b.String())
 		}
-		if m.Dissents {
-			notes = append(notes, "dissents")
+		if f := m.Failure; f != nil {
+			paragraph(w, cli.Yes(m.Answer != "", "Left the debate: ")+f.Error())
+			paragraph(w, cli.Yes(f.Code == panel.CodeDeclined, m.Reasons))
+			paragraph(w, cli.Yes(f.Fix != "", "Try: "+f.Fix))
 		}
-		fmt.Fprintf(w, "\n%s: %s%s\n", m.Model, indented(m.Answer), cli.Yes(notes != nil, " ("+strings.Join(notes, ", ")+")"))
-		paragraph(w, m.Reasons)
-		for _, c := range m.Objections() {
-			paragraph(w, fmt.Sprintf("Challenges %q: %s", cli.Line(c.Answer, 40), c.Reason))
+		for i, u := range m.Unusable {
+			if i == 0 || u.Text != m.Unusable[i-1].Text {
+				paragraph(w, "Reply that was not used, because "+u.Problem+":\n"+u.Text)
+			}
 		}
 	}
-	if f := m.Failure; f != nil {
-		paragraph(w, cli.Yes(m.Answer != "", "Left the debate: ")+f.Error())
-		paragraph(w, cli.Yes(f.Fix != "", "Try: "+f.Fix))
+}
+
+func remarks(m *panel.Account) string {
+	var notes []string
+	if p := m.Last().Probability; p != nil {
+		notes = append(notes, fmt.Sprintf("claims %.0f%%", 100**p))
+	}
+	if m.Changed {
+		notes = append(notes, "at first "+excerpt(m.Statements[0].Answer))
+	}
+	if m.Backs {
+		notes = append(notes, "ranked the winner first")
+	}
+	if m.Dissents {
+		notes = append(notes, "dissents")
+	}
+	return cli.Yes(notes != nil, " ("+strings.Join(notes, ", ")+")")
+}
+
+// printStatements prints a model's first reasons, and what each debate added.
+func printStatements(w io.Writer, m *panel.Account) {
+	said := map[string]bool{"": true}
+	if m.Answer != "" {
+		said[m.Last().Answer] = true
+	}
+	for i, s := range m.Statements {
+		when := cli.Yes(i > 0, fmt.Sprintf("After debate %d: ", i))
+		if !said[s.Answer] && (i > 0 || m.Answer == "" || !m.Changed || cli.Line(s.Answer, 40) != s.Answer) {
+			paragraph(w, cmp.Or(when, "First answer: ")+s.Answer)
+		}
+		if !said[s.Reasons] {
+			paragraph(w, when+s.Reasons)
+		}
+		said[s.Answer], said[s.Reasons] = true, true
+	}
+	for _, finding := range m.Findings() {
+		paragraph(w, "- "+finding)
+	}
+	for _, c := range m.Objections() {
+		paragraph(w, "Challenges "+excerpt(c.Answer)+": "+c.Reason)
 	}
 }
 
 // paragraph wraps and indents a model's text, so that none of it can pass for the program's own lines.
 func paragraph(w io.Writer, text string) {
 	const width = 76
-	var row []rune
-	for word := range strings.FieldsSeq(text) {
-		if len(row) > 0 && len(row)+1+len([]rune(word)) > width {
-			fmt.Fprintln(w, "   "+string(row))
-			row = nil
+	for line := range strings.Lines(text) {
+		var row []rune
+		for word := range strings.FieldsSeq(line) {
+			if len(row) > 0 && len(row)+1+len([]rune(word)) > width {
+				fmt.Fprintln(w, "   "+string(row))
+				row = nil
+			}
+			row = append(row, []rune(" "+cli.Visible(word))...)
 		}
-		row = append(row, []rune(" "+cli.Visible(word))...)
-	}
-	if len(row) > 0 {
-		fmt.Fprintln(w, "   "+string(row))
+		if len(row) > 0 {
+			fmt.Fprintln(w, "   "+string(row))
+		}
 	}
 }
 

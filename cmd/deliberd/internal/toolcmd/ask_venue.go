@@ -27,6 +27,11 @@ func (a *app) venue(cmd *cobra.Command, f *venueFlags) (_ panel.Venue, proofs st
 	if f.dir != "" && (cmd.Flags().Changed("node") || cmd.Flags().Changed("as")) {
 		return nil, "", &cli.UsageError{Message: "--dir selects an embedded node, and --node and --as select a cluster", Fix: "use one or the other; --proofs says where proofs are saved"}
 	}
+	return a.venueOf(f)
+}
+
+// venueOf is [app.venue] for a command in which --node and --as also serve something else.
+func (a *app) venueOf(f *venueFlags) (_ panel.Venue, proofs string, err error) {
 	dir, clustered := f.dir, f.dir == "" && (a.Cfg.Source["node"] != "" || a.Cfg.As != "")
 	if dir == "" && (!clustered || f.proofs == "") {
 		if dir, err = panel.DefaultDir(); err != nil {
@@ -59,10 +64,8 @@ func (a *app) orLocally(err error) error {
 // nextCommand is what follows a round: its review, or the report of its outcome. It repeats
 // the flags that chose the cluster and the directories.
 func nextCommand(cmd *cobra.Command, d panel.Decision) string {
-	words := []string{"ask", "outcome", d.Round, "ANSWER"}
-	if d.Status == deliberatic.PhaseReview {
-		words[1] = "review"
-	} else if !d.Status.Ended() {
+	words := nextWords(d)
+	if words == nil {
 		return ""
 	}
 	for _, name := range []string{"dir", "proofs", "config", "node", "cacert", "keys", "as", "accept-recovery"} {
@@ -79,4 +82,15 @@ func nextCommand(cmd *cobra.Command, d panel.Decision) string {
 		}
 	}
 	return panel.Command(words...)
+}
+
+// nextWords begin the command that follows a round; nil if the round is unfinished.
+func nextWords(d panel.Decision) []string {
+	switch {
+	case d.Status == deliberatic.PhaseReview:
+		return []string{"ask", "review", d.Round, "ANSWER"}
+	case d.Status.Ended():
+		return []string{"ask", "outcome", d.Round, "ANSWER"}
+	}
+	return nil
 }

@@ -1,0 +1,174 @@
+package panel
+
+import (
+	"cmp"
+	"encoding/json"
+	"math/big"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/base/spelling"
+)
+
+// AnswerType is the form of a question's answers, which says when two are equal. The zero
+// value is text, compared by [spelling.Key].
+type AnswerType string
+
+// The types besides text.
+const (
+	Number AnswerType = "number" // compared by value
+	Set    AnswerType = "set"    // compared by its items, in any order
+)
+
+// normal writes an answer in the type's standard form. It reports false if the answer is not of the type.
+func (t AnswerType) normal(text string) (string, bool) {
+	switch t {
+	case Number:
+		value, ok := writtenNumber(text)
+		return decimal(value), ok
+	case Set:
+		items := setItems(text)
+		slices.SortStableFunc(items, compareItems)
+		return listText(slices.CompactFunc(items, func(a, b string) bool { return compareItems(a, b) == 0 })), true
+	}
+	return text, true
+}
+
+// key is equal for answers that count as one.
+func (t AnswerType) key(text string) string {
+	if normal, ok := t.normal(text); ok {
+		text = normal
+	}
+	return spelling.Key(text)
+}
+
+// match finds the one among answers that counts as the same as text.
+func (t AnswerType) match(text string, answers []string) (string, bool) {
+	key := t.key(text)
+	for _, answer := range answers {
+		if t.key(answer) == key {
+			return answer, true
+		}
+	}
+	return "", false
+}
+
+// The exponent is bounded, because a value is written out in full.
+var (
+	plainNumber  = lazyregexp.New(`^[-+]?(\d{1,400}(\.\d{0,400})?|\.\d{1,400})([eE][-+]?\d{1,3})?$`)
+	fraction     = lazyregexp.New(`^[-+]?(0|[1-9]\d{0,99})/[1-9]\d{0,99}$`)
+	grouped      = lazyregexp.New(`^[-+]?[1-9]\d{0,2}(,\d{3})+(\.\d+)?$`)
+	spaced       = lazyregexp.New(`^[-+]?[1-9]\d{0,2}([ '_]\d{3})+([.,]\d+)?$`)
+	dotted       = lazyregexp.New(`^[-+]?[1-9]\d{0,2}((\.\d{3}){2,}(,\d+)?|\.\d{3},\d+)$`)
+	decimalComma = lazyregexp.New(`^[-+]?\d+,\d+$`)
+)
+
+// plainValue reads a number as programs write it.
+func plainValue(text string) (*big.Rat, bool) {
+	if !plainNumber.MatchString(text) && !fraction.MatchString(text) {
+		return nil, false
+	}
+	return new(big.Rat).SetString(text)
+}
+
+// writtenNumber also reads separators of thousands and a decimal comma. Where English and
+// another convention disagree, as on 1,000 and 1.000, English applies.
+func writtenNumber(text string) (*big.Rat, bool) {
+	switch text = spelling.Key(text); {
+	case grouped.MatchString(text):
+		text = strings.ReplaceAll(text, ",", "")
+	case dotted.MatchString(text):
+		text = strings.NewReplacer(".", "", ",", ".").Replace(text)
+	case spaced.MatchString(text), decimalComma.MatchString(text):
+		text = strings.NewReplacer(" ", "", "'", "", "_", "", ",", ".").Replace(text)
+	}
+	return plainValue(text)
+}
+
+// decimal writes a value exactly: with digits if they end, and else as a fraction.
+func decimal(value *big.Rat) string {
+	if value == nil {
+		return ""
+	}
+	if digits, exact := value.FloatPrec(); exact {
+		return value.FloatString(digits)
+	}
+	return value.RatString()
+}
+
+// setItems reads a JSON array, or items between commas, semicolons or line breaks.
+func setItems(text string) (items []string) {
+	var list []json.RawMessage
+	if json.Unmarshal([]byte(text), &list) == nil {
+		for _, item := range list {
+			items = append(items, printable(answerText(item)))
+		}
+	} else {
+		for _, pair := range []string{"[]", "{}", "()"} {
+			if len(text) >= 2 && text[0] == pair[0] && text[len(text)-1] == pair[1] {
+				text = text[1 : len(text)-1]
+			}
+		}
+		for item := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
+			items = append(items, strings.TrimPrefix(strings.TrimPrefix(strings.TrimSpace(item), "and "), "- "))
+		}
+	}
+	for i, item := range items {
+		if value, ok := plainValue(spelling.Key(item)); ok && !strings.ContainsAny(item, "e/") && !version.MatchString(item) {
+			items[i] = decimal(value)
+		}
+	}
+	return slices.DeleteFunc(items, func(item string) bool { return item == "" })
+}
+
+const separators = ",;\n、，"
+
+// version matches items such as 3.10 and 007, whose zeros may be part of a name.
+var version = lazyregexp.New(`\.\d*[1-9]0+$|^0\d`)
+
+// compareItems orders numbers by value, before all other items.
+func compareItems(a, b string) int {
+	a, b = spelling.Key(a), spelling.Key(b)
+	x, isX := plainValue(a)
+	y, isY := plainValue(b)
+	switch {
+	case isX && isY:
+		return cmp.Or(x.Cmp(y), strings.Compare(a, b))
+	case isX:
+		return -1
+	case isY:
+		return 1
+	}
+	return strings.Compare(a, b)
+}
+
+// listText joins items with commas, or writes a JSON array where that would be ambiguous.
+func listText(items []string) string {
+	if len(items) == 0 || slices.ContainsFunc(items, func(item string) bool { return strings.ContainsAny(item, separators+"[]{}") }) {
+		return string(canon.MustMarshal(append([]string{}, items...)))
+	}
+	return strings.Join(items, ", ")
+}
+
+// mayBeEqual reports whether two texts count as one under the type number or set.
+func mayBeEqual(a, b string) bool {
+	if _, isNumber := writtenNumber(a); isNumber {
+		return Number.key(a) == Number.key(b)
+	}
+	return Set.key(a) == Set.key(b)
+}
+
+var (
+	thousands = lazyregexp.New(`^[-+]?[1-9]\d{0,2}\.\d{3}$`) // in some languages
+	polarity  = map[string]int{"yes": 1, "true": 1, "no": -1, "false": -1}
+)
+
+// contradict reports whether two answers differ whatever a model says: yes and no, or two numbers.
+func contradict(a, b string) bool {
+	a, b = spelling.Key(a), spelling.Key(b)
+	x, isX := plainValue(a)
+	y, isY := plainValue(b)
+	return polarity[a]*polarity[b] < 0 || isX && isY && x.Cmp(y) != 0 && !thousands.MatchString(a) && !thousands.MatchString(b)
+}

@@ -1,0 +1,127 @@
+package panel
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/service/llm"
+)
+
+// Ballot is what a model says when it compares answers or findings. It names each by its [title].
+type Ballot struct {
+	On      string        `json:"on"`             // same_answers, ranking or same_findings
+	Same    [][]string    `json:"same,omitempty"` // groups that mean the same
+	Ranking []string      `json:"ranking,omitempty"`
+	Reasons string        `json:"reasons,omitempty"`
+	Failure *client.Error `json:"failure,omitempty"` // why it does not count
+
+	lists [][]string // the groups, or the ranking, as whole texts
+}
+
+const onRanking = "ranking"
+
+// vote has each model that holds an answer compare the texts that shown gives it. Every model reads
+// them in an order of its own, so that a liking for the first does not add up.
+func (p *Panel) vote(ctx context.Context, q Question, accounts []*Account, on string, shown func(*Account) []string) {
+	r := reader{Question: q, redact: p.redact}
+	p.hear(ctx, where(answered(accounts), func(a *Account) bool { return !a.silent }), func(a *Account) string {
+		texts, b := shuffled(shown(a), a.Last().Answer+a.Reasons), Ballot{On: on}
+		conversation, f := ranking(q, texts), rankingForm(len(texts))
+		if noun, ok := strings.CutPrefix(on, "same_"); ok {
+			conversation, f = grouping(q, strings.TrimSuffix(noun, "s"), texts), groupingForm(len(texts))
+		}
+		b.Failure = p.turn(ctx, a, conversation, f, func(reply string) error { return r.ballot(reply, texts, &b) })
+		a.Ballots, a.silent = append(a.Ballots, b), b.Failure != nil && !aboutOneReply(b.Failure)
+		return b.String()
+	})
+}
+
+// ballot fills b from a reply about texts. It skips IDs that are unknown or repeated in one list.
+func (r reader) ballot(reply string, texts []string, b *Ballot) error {
+	object, err := llm.Object(reply)
+	if err != nil {
+		return err
+	}
+	f, field := fieldsOf(object), "same"
+	if b.On == onRanking {
+		field = onRanking
+	}
+	var lists []json.RawMessage
+	if json.Unmarshal(f[field], &lists) != nil || lists == nil {
+		return unreadable("the reply has no list %q", field)
+	}
+	if b.On == onRanking || len(lists) > 0 && lists[0][0] != '[' { // a single group may come unnested
+		lists = []json.RawMessage{f[field]}
+	}
+	for _, list := range lists[:min(len(lists), len(texts))] {
+		named, titles := r.named(list, texts), []string(nil)
+		for _, text := range named {
+			titles = append(titles, title(text))
+		}
+		switch {
+		case b.On == onRanking && named == nil:
+			return unreadable("the ranking has none of the ids")
+		case b.On == onRanking:
+			b.Ranking, b.lists = titles, [][]string{named}
+		case len(named) > 1:
+			b.Same, b.lists = append(b.Same, titles), append(b.lists, named)
+		}
+	}
+	b.Reasons = abridge(r.prose(f), maxQuoted/2)
+	return nil
+}
+
+// named are the texts that a list names: by ID, by the text itself, or by the ID's number.
+func (r reader) named(list json.RawMessage, texts []string) (out []string) {
+	var items []json.RawMessage
+	_ = json.Unmarshal(list, &items) // anything else names nothing
+	for _, item := range items {
+		name := r.text(item) + r.text(fieldsOf(item)["id"])
+		i := indexOfID(name, len(texts))
+		if i < 0 {
+			i = slices.Index(texts, name)
+			if number := indexOfID("#"+name, len(texts)); i < 0 {
+				i = number
+			} else if number >= 0 && number != i { // it could be either
+				i = -1
+			}
+		}
+		if i >= 0 && !slices.Contains(out, texts[i]) {
+			out = append(out, texts[i])
+		}
+	}
+	return out
+}
+
+// String says in one line what the ballot holds.
+func (b Ballot) String() string {
+	noun := strings.TrimPrefix(b.On, "same_")
+	switch {
+	case b.Failure != nil && b.On == onRanking:
+		return "gave no ranking: " + b.Failure.Message
+	case b.Failure != nil:
+		return "did not compare the " + noun + ": " + b.Failure.Message
+	case b.On == onRanking:
+		return "ranks " + quoted(b.Ranking, " > ")
+	case b.Same == nil:
+		return "finds that all " + noun + " differ"
+	}
+	var groups []string
+	for _, group := range b.Same {
+		groups = append(groups, quoted(group, " = "))
+	}
+	return "finds the same meaning in " + strings.Join(groups, "; ")
+}
+
+// lists are those of the model's ballot on a subject; nil if it has none that counts.
+func (a *Account) lists(on string) [][]string {
+	for _, b := range a.Ballots {
+		if b.On == on {
+			return b.lists
+		}
+	}
+	return nil
+}

@@ -1,0 +1,200 @@
+package panel
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/base/spelling"
+)
+
+// How the leading answer was chosen.
+const (
+	ByMajority  = "majority"  // of the models that answered
+	ByMerging   = "merged"    // a majority, once answers that mean the same count as one
+	ByRanking   = "ranked"    // the models ranked each other's answers
+	ByPlurality = "plurality" // the most models, and no majority
+	ByWeight    = "weight"    // as many models or more hold another answer
+)
+
+// choice is what the models have settled among themselves, before the round weighs their votes.
+type choice struct {
+	by       string
+	tied     []string   // if the ranking has no winner
+	merged   [][]string // wordings that count as one, the panel's first
+	minority []Finding
+}
+
+// Finding is something that some of the models found.
+type Finding struct {
+	Text   string   `json:"text"`
+	Models []string `json:"models"`
+}
+
+// choose merges and ranks the answers to an open question if none has a majority, and sorts the findings.
+func (p *Panel) choose(ctx context.Context, q Question, accounts []*Account) (c choice, _ error) {
+	c.by = ByMajority
+	if q.open() && !tooFew(accounts) && !hasMajority(accounts) {
+		c.by, c.merged = ByMerging, p.merge(ctx, q, accounts)
+	}
+	if !hasMajority(accounts) {
+		c.by = ByPlurality
+		// Between two answers each model could only pick the other. A reviewer needs all answers held.
+		if q.open() && !tooFew(accounts) && len(holders(accounts)) > 2 && !p.rules.ReviewDissent {
+			p.rankAnswers(ctx, q, accounts, &c)
+		}
+	}
+	c.minority = p.minorityFindings(ctx, q, accounts)
+	return c, ctx.Err()
+}
+
+func hasMajority(accounts []*Account) bool {
+	return 2*mostHeads(holders(accounts)) > len(answered(accounts))
+}
+
+func mostHeads(groups map[string][]*Account) (most int) {
+	for _, group := range groups {
+		most = max(most, len(group))
+	}
+	return most
+}
+
+// merge gives one wording to the answers that a majority pairs. First answers are compared too,
+// so that a new wording is no change of mind.
+func (p *Panel) merge(ctx context.Context, q Question, accounts []*Account) (merged [][]string) {
+	p.tell("No answer has a majority: the models say which answers mean the same")
+	uses := map[string]int{}
+	for _, a := range accounts {
+		uses[a.first] += 0 // listed, and preferred to no answer that is held
+		uses[a.Answer]++
+	}
+	delete(uses, "")
+	wording := map[string]string{}
+	for _, group := range p.sameMeaning(ctx, q, accounts, "same_answers", preferred(uses)) {
+		for _, text := range group {
+			wording[text] = group[0]
+		}
+		if len(group) > 1 {
+			merged = append(merged, group)
+		}
+	}
+	reword(accounts, func(text string) string { return cmp.Or(wording[text], text) })
+	return merged
+}
+
+// sameMeaning asks the models once, and splits texts into groups, keeping their order. Within a
+// group, more than half of the models that answered have paired every two texts.
+func (p *Panel) sameMeaning(ctx context.Context, q Question, accounts []*Account, on string, texts []string) (groups [][]string) {
+	p.vote(ctx, q, accounts, on, func(*Account) []string { return texts })
+	apart := func(x, y string) bool {
+		pairing := where(accounts, func(a *Account) bool {
+			return slices.ContainsFunc(a.lists(on), func(same []string) bool { return slices.Contains(same, x) && slices.Contains(same, y) })
+		})
+		return 2*len(pairing) <= len(answered(accounts)) || contradict(x, y)
+	}
+	for _, text := range texts {
+		i := slices.IndexFunc(groups, func(group []string) bool {
+			return !slices.ContainsFunc(group, func(other string) bool { return apart(text, other) })
+		})
+		if i < 0 {
+			i, groups = len(groups), append(groups, nil)
+		}
+		groups[i] = append(groups[i], text)
+	}
+	return groups
+}
+
+// rankAnswers has each model rank the answers that it does not hold. An answer scores its holders
+// and the models that rank it first; the places in all rankings break a tie. Those who ranked
+// the winner first then back it.
+func (p *Panel) rankAnswers(ctx context.Context, q Question, accounts []*Account, c *choice) {
+	p.tell("Still no majority: each model ranks the others' answers")
+	held := holders(accounts)
+	answers := slices.Sorted(maps.Keys(held))
+	p.vote(ctx, q, accounts, onRanking, func(a *Account) []string {
+		return slices.DeleteFunc(slices.Clone(answers), func(answer string) bool { return answer == a.Answer })
+	})
+	judges := where(accounts, func(a *Account) bool { return a.lists(onRanking) != nil })
+	if 2*len(judges) <= len(answered(accounts)) {
+		if mostHeads(held) == 1 { // weights alone would let one model decide
+			c.tied = answers
+		}
+		return
+	}
+	picked := groupBy(judges, func(a *Account) string { return a.lists(onRanking)[0][0] })
+	points := map[string]int{}
+	for _, a := range judges {
+		for place, answer := range append([]string{a.Answer}, a.lists(onRanking)[0]...) {
+			points[answer] += len(answers) - 1 - place
+		}
+	}
+	order := func(x, y string) int {
+		return cmp.Or(len(held[x])+len(picked[x])-len(held[y])-len(picked[y]), points[x]-points[y])
+	}
+	winner := slices.MaxFunc(answers, order)
+	c.by = ByRanking
+	if leaders := slices.DeleteFunc(slices.Clone(answers), func(answer string) bool { return order(answer, winner) < 0 }); len(leaders) > 1 {
+		c.tied = leaders
+		return
+	}
+	for _, a := range picked[winner] {
+		a.Backs, a.backed = true, winner
+	}
+}
+
+// maxCompared bounds the findings that the models compare. More are compared by spelling alone.
+const maxCompared = 64
+
+// minorityFindings are those that at most half of the models made, in any words.
+func (p *Panel) minorityFindings(ctx context.Context, q Question, accounts []*Account) (minority []Finding) {
+	var texts []string
+	finders, wording := map[string][]*Account{}, map[string]string{}
+	spoke := where(accounts, func(a *Account) bool { return len(a.Statements) > 0 })
+	for _, a := range spoke {
+		for _, text := range a.Findings() {
+			key := spelling.Key(text)
+			if wording[key] == "" {
+				wording[key], texts = text, append(texts, text)
+			}
+			finders[wording[key]] = append(finders[wording[key]], a)
+		}
+	}
+	groups := slices.Collect(slices.Chunk(texts, 1))
+	rare := slices.ContainsFunc(texts, func(text string) bool { return 2*len(finders[text]) <= len(spoke) })
+	if finding := where(spoke, func(a *Account) bool { return a.Findings() != nil }); rare && 2*len(finding) > len(spoke) && len(texts) <= maxCompared && !tooFew(accounts) {
+		p.tell("The models say which findings mean the same")
+		groups = p.sameMeaning(ctx, q, accounts, "same_findings", texts)
+	}
+	for _, group := range groups {
+		all := where(spoke, func(a *Account) bool {
+			return slices.ContainsFunc(group, func(text string) bool { return slices.Contains(finders[text], a) })
+		})
+		for _, text := range group {
+			if 2*len(all) <= len(spoke) {
+				minority = append(minority, Finding{text, labels(finders[text])})
+			}
+		}
+	}
+	return minority
+}
+
+// Findings are those of all the model's statements, each once.
+func (a *Account) Findings() (all []string) {
+	seen := map[string]bool{}
+	for _, s := range a.Statements {
+		for _, text := range s.Findings {
+			if key := spelling.Key(text); !seen[key] {
+				all, seen[key] = append(all, text), true
+			}
+		}
+	}
+	return all
+}
+
+func labels(accounts []*Account) (out []string) {
+	for _, a := range accounts {
+		out = append(out, a.Model)
+	}
+	return out
+}

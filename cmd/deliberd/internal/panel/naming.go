@@ -1,0 +1,88 @@
+package panel
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// named finds the answer of a round that a user means, or nil. The user may write it in any
+// spelling, in a wording that was merged with it, or as its beginning followed by three dots.
+func named(view deliberatic.View, text string, answers []json.RawMessage) (json.RawMessage, error) {
+	s := summaryOf(view)
+	start := strings.TrimSuffix(strings.TrimSuffix(oneLine(text), "..."), "…")
+	for _, means := range []func(answer string) bool{
+		func(answer string) bool { return answer == text },
+		func(answer string) bool { return s.AnswerType.key(answer) == s.AnswerType.key(text) },
+		func(answer string) bool {
+			return slices.ContainsFunc(s.Merged, func(group []string) bool {
+				return len(group) > 1 && titled(group[0], answer) && slices.ContainsFunc(group[1:], func(name string) bool { return titled(name, text) })
+			})
+		},
+		func(answer string) bool {
+			return start != "" && start != oneLine(text) && strings.HasPrefix(oneLine(answer), start)
+		},
+	} {
+		found := map[string]json.RawMessage{}
+		for _, answer := range answers {
+			if means(answerText(answer)) {
+				found[string(answer)] = answer
+			}
+		}
+		if len(found) > 1 {
+			return nil, machine.Refuse(machine.CodeMalformed, "write more of the answer, exactly as the model did", "%.60q could mean %d answers", text, len(found))
+		}
+		for _, answer := range found {
+			return answer, nil
+		}
+	}
+	return nil, nil
+}
+
+// summaryOf is empty for a round that no panel of this release has opened.
+func summaryOf(view deliberatic.View) summary {
+	var t task
+	_ = json.Unmarshal(view.Round.Task, &t)
+	return t.Panel
+}
+
+func listed(answers []json.RawMessage) string {
+	var texts []string
+	for _, answer := range answers {
+		texts = append(texts, oneLine(answerText(answer)))
+	}
+	slices.Sort(texts)
+	return cmp.Or(quoted(slices.Compact(texts), ", "), "none")
+}
+
+func answersOf(arguments []deliberatic.ArgumentRecord) (answers []json.RawMessage) {
+	for _, a := range arguments {
+		if a.Kind == deliberatic.PositionKind {
+			answers = append(answers, a.Answer)
+		}
+	}
+	return answers
+}
+
+// positions are those that have not been withdrawn.
+func positions(view deliberatic.View) []deliberatic.ArgumentRecord {
+	return slices.DeleteFunc(slices.Clone(view.Arguments), func(a deliberatic.ArgumentRecord) bool {
+		return a.Kind != deliberatic.PositionKind || a.Withdrawn != 0
+	})
+}
+
+// heldBy is the position that a model stated or supported; nil if it has none.
+func heldBy(view deliberatic.View, agent string) *deliberatic.ArgumentRecord {
+	for _, p := range positions(view) {
+		if p.Author == agent || slices.ContainsFunc(view.Arguments, func(a deliberatic.ArgumentRecord) bool {
+			return a.Author == agent && a.Kind == deliberatic.SupportKind && a.Target == p.ID
+		}) {
+			return &p
+		}
+	}
+	return nil
+}

@@ -1,0 +1,91 @@
+package panel
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
+)
+
+// form is the JSON Schema of a reply, for a server's structured output. A brief one bounds all
+// but the answer. It is used only after a reply was cut off, because a server that enforces a
+// bound ends the text in mid-sentence.
+type form func(brief bool) json.RawMessage
+
+// objectOf keeps the order of its fields, in which a model writes them: reasons come before the answer.
+func objectOf(namesAndSchemas ...string) string {
+	var names, properties []string
+	for pair := range slices.Chunk(namesAndSchemas, 2) {
+		names, properties = append(names, pair[0]), append(properties, fmt.Sprintf("%q:%s", pair[0], pair[1]))
+	}
+	return fmt.Sprintf(`{"type":"object","properties":{%s},"required":%s,"additionalProperties":false}`, strings.Join(properties, ","), canon.MustMarshal(names))
+}
+
+func textOf(brief bool) string {
+	if brief {
+		return `{"type":"string","maxLength":400}`
+	}
+	return `{"type":"string"}`
+}
+
+// listOf has no bound if limit is 0.
+func listOf(item string, limit int) string {
+	if limit > 0 {
+		return fmt.Sprintf(`{"type":"array","items":%s,"maxItems":%d}`, item, limit)
+	}
+	return fmt.Sprintf(`{"type":"array","items":%s}`, item)
+}
+
+func oneOf(texts []string) string {
+	return fmt.Sprintf(`{"type":"string","enum":%s}`, canon.MustMarshal(texts))
+}
+
+func anyID(n int) string {
+	ids := make([]string, n)
+	for i := range ids {
+		ids[i] = id(i)
+	}
+	return oneOf(ids)
+}
+
+// statementForm is that of a first answer, or of a turn in a debate between rivals answers.
+func statementForm(q Question, rivals int) form {
+	answer := textOf(false)
+	switch {
+	case q.Options != nil:
+		answer = oneOf(q.Options)
+	case q.Type == Number:
+		answer = `{"type":"number"}`
+	case q.Type == Set:
+		answer = listOf(answer, 0)
+	}
+	return func(brief bool) json.RawMessage {
+		const probability = `{"type":"number"}`
+		if rivals > 0 {
+			challenges := listOf(objectOf("id", anyID(rivals), "reason", textOf(brief)), min(rivals-1, maxChallenges))
+			return json.RawMessage(objectOf("reasons", textOf(brief), "answer", answer, "probability", probability, "challenges", challenges))
+		}
+		fields, limit := []string{"reasons", textOf(brief)}, 0
+		if brief {
+			limit = 3
+		}
+		if q.hasMaterial() {
+			fields = append(fields, "findings", listOf(textOf(brief), limit))
+		}
+		return json.RawMessage(objectOf(append(fields, "answer", `{"anyOf":[`+answer+`,{"type":"null"}]}`, "probability", probability)...))
+	}
+}
+
+func groupingForm(n int) form {
+	return func(brief bool) json.RawMessage {
+		return json.RawMessage(objectOf("reasons", textOf(brief), "same", listOf(listOf(anyID(n), n), n)))
+	}
+}
+
+func rankingForm(n int) form {
+	return func(brief bool) json.RawMessage {
+		return json.RawMessage(objectOf("reasons", textOf(brief), "ranking", listOf(anyID(n), n)))
+	}
+}

@@ -1,0 +1,162 @@
+package panel
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/spelling"
+	"github.com/deliberd/deliberd/internal/service/llm"
+)
+
+// task is a round's metadata: what the proof says of the question and of the way to the votes.
+type task struct {
+	Context []documentHash `json:"context,omitempty"`
+	Panel   summary        `json:"panel"`
+}
+
+type documentHash struct {
+	Name   string `json:"name,omitempty"`
+	Bytes  int    `json:"bytes"`
+	SHA256 string `json:"sha256"`
+}
+
+// summary names each answer by its [title].
+type summary struct {
+	AnswerType AnswerType     `json:"answer_type,omitempty"`
+	ChosenBy   string         `json:"chosen_by,omitempty"` // before the votes were weighed
+	FirstCount map[string]int `json:"first_count,omitempty"`
+	Merged     [][]string     `json:"merged,omitempty"` // the position's wording first
+	Review     []string       `json:"review,omitempty"` // the rules under which the models may leave the verdict to a human
+}
+
+// maxTask is the bound of [deliberatic.OpenBody.Task].
+const maxTask = 16 << 10
+
+// taskOf describes a round. The documents lose their names if the rest would not fit.
+func taskOf(q Question, accounts []*Account, c choice, review []string) json.RawMessage {
+	t := task{Panel: summary{AnswerType: q.Type, ChosenBy: c.by, FirstCount: map[string]int{}, Review: review}}
+	for _, d := range q.Context {
+		t.Context = append(t.Context, documentHash{cut(oneLine(d.Name), 100), len(d.Text), fmt.Sprintf("%x", sha256.Sum256([]byte(d.Text)))})
+	}
+	for answer, group := range firstHolders(accounts) {
+		t.Panel.FirstCount[title(answer)] = len(group)
+	}
+	for _, group := range c.merged {
+		var titles []string
+		for _, text := range group {
+			titles = append(titles, title(text))
+		}
+		t.Panel.Merged = append(t.Panel.Merged, titles)
+	}
+	if len(canon.MustMarshal(t)) > maxTask {
+		for i := range t.Context {
+			t.Context[i].Name = ""
+		}
+	}
+	return canon.MustMarshal(t)
+}
+
+func firstHolders(accounts []*Account) map[string][]*Account {
+	return groupBy(accounts, func(a *Account) string { return a.first })
+}
+
+// title is a short text itself. For any other it is its start, and a hash that its other spellings share.
+func title(text string) string {
+	if len(text) <= 40 && !strings.Contains(text, "\n") {
+		return text
+	}
+	return strings.TrimSuffix(cut(oneLine(text), 30), "…") + mark(text)
+}
+
+func mark(text string) string {
+	sum := sha256.Sum256([]byte(spelling.Key(text)))
+	return fmt.Sprintf("… [%x]", sum[:4])
+}
+
+// titled reports whether name is the title of text, in any spelling.
+func titled(name, text string) bool {
+	return spelling.Key(name) == spelling.Key(text) || strings.HasSuffix(name, mark(text))
+}
+
+// transcript is all that a model said, in order, within the bound of an argument's text.
+func (a *Account) transcript(minority []Finding) string {
+	var parts []string
+	for i, s := range a.Statements {
+		var text strings.Builder
+		switch {
+		case i == 0:
+			text.WriteString("First answer: " + s.Answer)
+		case s.Answer == a.Statements[i-1].Answer:
+			fmt.Fprintf(&text, "After debate %d: %s", i, title(s.Answer))
+		default:
+			fmt.Fprintf(&text, "After debate %d: %s", i, s.Answer)
+		}
+		if s.Probability != nil {
+			fmt.Fprintf(&text, " (probability %g)", *s.Probability)
+		}
+		if s.Reasons != "" && (i == 0 || s.Reasons != a.Statements[i-1].Reasons) {
+			text.WriteString("\n" + s.Reasons)
+		}
+		for _, c := range s.Challenges {
+			fmt.Fprintf(&text, "\nChallenge to %s: %s", title(c.Answer), c.Reason)
+		}
+		parts = append(parts, text.String())
+	}
+	for _, text := range a.Findings() {
+		if slices.ContainsFunc(minority, func(f Finding) bool { return spelling.Key(f.Text) == spelling.Key(text) }) {
+			parts = append(parts, "Finding of a minority: "+text)
+		} else {
+			parts = append(parts, "Finding: "+text)
+		}
+	}
+	for _, b := range a.Ballots {
+		parts = append(parts, strings.TrimSpace("It "+b.String()+"\n"+b.Reasons))
+	}
+	if a.Backs {
+		parts = append(parts, "Its vote goes to the answer that it ranked first.")
+	}
+	for _, u := range a.Unusable {
+		parts = append(parts, fmt.Sprintf("Reply that was not used (%s): %s", u.Problem, abridge(u.Text, maxQuoted/2)))
+	}
+	return joinWithin(parts, deliberatic.MaxText)
+}
+
+// joinWithin joins paragraphs. If they exceed limit bytes, it abridges the longest.
+func joinWithin(parts []string, limit int) string {
+	sizes := make([]int, len(parts))
+	for i, part := range parts {
+		sizes[i] = len(part)
+	}
+	slices.Sort(sizes)
+	left, each := limit-2*len(parts), limit
+	for i, size := range sizes {
+		if share := left / (len(sizes) - i); size > share {
+			each = share
+			break
+		}
+		left -= size
+	}
+	for i, part := range parts {
+		parts[i] = abridge(part, each)
+	}
+	return strings.Join(parts, "\n\n")
+}
+
+// declineReason says in one line why a model has left, with the start of what it said last.
+func (a *Account) declineReason() string {
+	said := a.Reasons
+	if n := len(a.Unusable); a.Failure.Code != CodeDeclined {
+		if said = ""; n > 0 {
+			said = a.Unusable[n-1].Text
+		}
+	}
+	if said == "" {
+		return a.Failure.Error()
+	}
+	return a.Failure.Error() + "; it wrote: " + llm.Excerpt(said)
+}

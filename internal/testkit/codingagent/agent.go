@@ -135,3 +135,13 @@ func (h *Home) Start(t testing.TB, calls ...Call) <-chan Turn {
 	}()
 	return ended
 }
+
+// Answering points the agent at a model that replies with text and makes no call, for a program
+// that starts the agent itself. That program must add args to the agent's own.
+func (h *Home) Answering(t testing.TB, text string, heard func(request string)) (args []string) {
+	server := httptest.NewServer(&model{dialect: h.agent.dialect, text: text, heard: heard})
+	t.Cleanup(server.Close)
+	env, args := h.agent.connect(server.URL)
+	h.Env = append(h.Env, env...)
+	return args
+}

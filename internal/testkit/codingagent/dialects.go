@@ -21,8 +21,8 @@ var anthropic = dialect{
 	isResult: func(part object) bool {
 		return part["type"] == "tool_result" && strings.HasPrefix(fmt.Sprint(part["tool_use_id"]), "call_")
 	},
-	reply: func(w http.ResponseWriter, request object, id string, call *Call) {
-		block, stop := object{"type": "text", "text": "done"}, "end_turn"
+	reply: func(w http.ResponseWriter, request object, id string, call *Call, text string) {
+		block, stop := object{"type": "text", "text": text}, "end_turn"
 		offers := func(name string) bool {
 			return len(find(request["tools"], func(tool object) bool { return tool["name"] == name })) > 0
 		}
@@ -45,8 +45,8 @@ var anthropic = dialect{
 var responses = dialect{
 	path:     "/v1/responses",
 	isResult: func(part object) bool { return part["type"] == "function_call_output" },
-	reply: func(w http.ResponseWriter, _ object, id string, call *Call) {
-		item := object{"type": "message", "role": "assistant", "content": []object{{"type": "output_text", "text": "done"}}}
+	reply: func(w http.ResponseWriter, _ object, id string, call *Call, text string) {
+		item := object{"type": "message", "role": "assistant", "content": []object{{"type": "output_text", "text": text}}}
 		if call != nil {
 			item = object{"type": "function_call", "call_id": id, "name": call.Tool, "arguments": encode(call.Arguments)}
 			if call.Server != "" {
@@ -60,8 +60,8 @@ var responses = dialect{
 var gemini = dialect{
 	path:     ":streamGenerateContent",
 	isResult: func(part object) bool { return part["functionResponse"] != nil },
-	reply: func(w http.ResponseWriter, _ object, _ string, call *Call) {
-		part := object{"text": "done"}
+	reply: func(w http.ResponseWriter, _ object, _ string, call *Call, text string) {
+		part := object{"text": text}
 		if call != nil {
 			part = object{"functionCall": object{"name": call.name("mcp_%s_%s"), "args": call.Arguments}}
 		}

@@ -1,6 +1,7 @@
 package codingagent
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -22,14 +23,16 @@ type dialect struct {
 	path string // how the path of a request for a reply ends
 	// isResult recognizes the result of one of the script's calls in a request.
 	isResult func(part object) bool
-	// reply makes the call with this id or, without a call, ends the turn.
-	reply func(w http.ResponseWriter, request object, id string, call *Call)
+	// reply makes the call with this id or, without a call, ends the turn with text.
+	reply func(w http.ResponseWriter, request object, id string, call *Call, text string)
 }
 
 // model responds with the first call for which the request has no result.
 type model struct {
 	dialect
 	calls []Call
+	text  string               // that ends the turn; "done" by default
+	heard func(request string) // may be nil
 
 	mu      sync.Mutex
 	results []string
@@ -41,6 +44,9 @@ func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
+	if m.heard != nil {
+		m.heard(encode(request))
+	}
 	results := find(request, m.isResult)
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -51,7 +57,7 @@ func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if len(results) < len(m.calls) {
 		next = &m.calls[len(results)]
 	}
-	m.reply(w, request, fmt.Sprint("call_", len(results)), next)
+	m.reply(w, request, fmt.Sprint("call_", len(results)), next, cmp.Or(m.text, "done"))
 }
 
 func (m *model) read() []string {

@@ -105,7 +105,8 @@ func New(spec Spec, o Options) *Client {
 	if strings.ContainsFunc(c.key, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		c.err = machine.Refuse(CodeBadModel, "copy the key again", "the API key for %s contains white space or characters outside ASCII", c.at.base)
 	}
-	c.err = cmp.Or(c.err, checkFields(o.Request))
+	request, err := checkedFields(o.Request)
+	c.Request, c.err = request, cmp.Or(c.err, err)
 	c.secrets = secretsOf(c.key, c.at)
 	return c
 }
@@ -138,7 +139,7 @@ func (c *Client) ChatAs(ctx context.Context, messages []Message, schema json.Raw
 
 func (c *Client) chat(ctx context.Context, p prompt) (out Reply, err error) {
 	err = c.call(ctx, p.format(), func(ctx context.Context, d dialect) *failure {
-		reply, failed := c.complete(ctx, p, d)
+		reply, failed := c.exchange(ctx, p, d)
 		out = Reply{c.Redact(reply.Text), out.Usage.Add(reply.Usage)}
 		meter(ctx, reply.Usage)
 		return failed
@@ -154,15 +155,16 @@ func (c *Client) call(ctx context.Context, wanted format, request func(context.C
 	ctx, cancel := context.WithTimeoutCause(ctx, c.Timeout,
 		machine.Refuse(CodeTimeout, "allow more time, or use a faster model", "%s did not reply within %s", c, c.Timeout))
 	defer cancel()
+	d := c.dialect(wanted)
 	for attempt := 1; ; {
-		sent := c.dialect(wanted)
-		failed := request(ctx, sent)
+		failed := request(ctx, d)
 		switch {
 		case failed == nil:
+			c.learn(d, wanted)
 			return nil
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case c.adapt(failed, sent):
+		case d.adapt(failed, c.at):
 			continue
 		}
 		if err := c.pause(ctx, failed, attempt); err != nil {

@@ -3,7 +3,10 @@ package llm
 import (
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // format is how a request constrains the reply, from most to least.
@@ -20,9 +23,10 @@ const (
 type dialect struct {
 	format            format
 	noSystem, underV1 bool
+	maxTokens         int // of the reply, as far as the account's credit covers; 0: no limit
 }
 
-// dialect is the form of the next request: as wanted, except for what the server has refused.
+// dialect is the form of a call's first request: as wanted, except for what the server has refused.
 func (c *Client) dialect(wanted format) dialect {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -31,31 +35,52 @@ func (c *Client) dialect(wanted format) dialect {
 	return d
 }
 
-// adapt reports whether a failure calls for another dialect, and remembers it. Each applies once.
-func (c *Client) adapt(f *failure, sent dialect) bool {
+// learn remembers a dialect that has worked. It forgets the token limit, because credit changes.
+func (c *Client) learn(d dialect, wanted format) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.learned.noSystem, c.learned.underV1 = c.learned.noSystem || d.noSystem, c.learned.underV1 || d.underV1
+	if d.format > wanted {
+		c.learned.format = max(c.learned.format, d.format)
+	}
+}
+
+// adapt changes the dialect if a failure calls for that. It can do so only a few times.
+func (d *dialect) adapt(f *failure, at endpoint) bool {
 	said := strings.ToLower(f.message)
-	refused := f.status == http.StatusBadRequest || f.status == http.StatusUnprocessableEntity || f.status == http.StatusInternalServerError
-	switch {
-	case f.status == http.StatusNotFound && c.at.guess && !sent.underV1 && !strings.Contains(said, "model"):
-		c.learned.underV1 = true
-	case refused && refusesFormat(said, sent.format):
-		c.learned.format = max(c.learned.format, sent.format+1)
-	case refused && !sent.noSystem && containsAny(said, "system role", "'system'", "system message", "developer instruction", "roles must alternate"):
-		c.learned.noSystem = true
+	invalid := f.code == CodeRejected && (f.status == http.StatusBadRequest || f.status == http.StatusUnprocessableEntity)
+	refused := invalid || f.code == CodeUnavailable && f.status == http.StatusInternalServerError
+	switch limit := affordable(said); {
+	case f.status == http.StatusNotFound && at.guess && !d.underV1 && !strings.Contains(said, "model"):
+		d.underV1 = true
+	case f.status == http.StatusPaymentRequired && limit > 0 && (d.maxTokens == 0 || limit < d.maxTokens):
+		d.maxTokens = limit
+	case refused && d.format < plainText && containsAny(said, "response_format", "response format", "json_object", "json mode", "'json'", "generate json", "grammar"):
+		d.format++
+	case refused && !d.noSystem && containsAny(said, "system role", "'system'", "system message", "developer instruction", "roles must alternate"):
+		d.noSystem = true
+	// The last two are how llama.cpp and Ollama fail on a schema whose grammar they cannot build.
+	case d.format < anyObject && (invalid || refused && containsAny(said, "schema", "format", "failed to parse input", "unexpectedly stopped")):
+		d.format++
 	default:
 		return false
 	}
 	return true
 }
 
-// refusesFormat reports whether a server's error, in lower case, is about the format that it was sent.
-func refusesFormat(said string, sent format) bool {
-	if sent < anyObject && containsAny(said, "schema", "structured output", "maxlength", "maxitems", "anyof", "additionalproperties", "format") {
-		return true
+var affords = lazyregexp.New(`afford (\d{1,9})`)
+
+// affordable is the token limit to try after a 402, or 0. Without a limit, OpenRouter wants credit for
+// the longest reply that the model can give. A tenth is left for concurrent calls.
+func affordable(said string) int {
+	if m := affords.FindStringSubmatch(said); m != nil {
+		tokens, _ := strconv.Atoi(m[1])
+		return tokens * 9 / 10
 	}
-	return sent < plainText && containsAny(said, "response_format", "response format", "json_object", "json mode", "'json'", "generate json", "grammar")
+	if strings.Contains(said, "max_tokens") {
+		return replyRoom
+	}
+	return 0
 }
 
 func containsAny(text string, parts ...string) bool {

@@ -1,5 +1,6 @@
-// Package llm calls language models through the OpenAI-compatible chat and images APIs, and reads
-// their replies. docs/connect/agents.md is the user's side of it.
+// Package llm calls language models through the OpenAI-compatible chat and images APIs or
+// Ollama's own, and reads their replies.
+// docs/connect/agents.md is the user's side of it.
 //
 //	spec, err := llm.ParseSpec("llama3.2@http://localhost:11434")
 //	reply, err := llm.New(spec, llm.Options{JSON: true}).Chat(ctx, []llm.Message{llm.User(prompt)})
@@ -11,16 +12,17 @@ package llm
 
 // Codes of this package's errors.
 const (
-	CodeBadModel     = "bad_model"          // a model's name, URL or key cannot be used as given
-	CodeUnreachable  = "model_unreachable"  // no HTTP response
-	CodeUnauthorized = "model_unauthorized" // 401 or 403
-	CodeNoQuota      = "model_no_quota"     // the account has no credit
-	CodeNotFound     = "model_not_found"    // no such model, or no chat API at the URL
-	CodeRateLimited  = "model_rate_limited" // 429 after all retries
-	CodeUnavailable  = "model_unavailable"  // 5xx after all retries
-	CodeRejected     = "model_rejected"     // any other refusal of the request
-	CodeTimeout      = "model_timeout"      // no reply within [Options.Timeout]
-	CodeTruncated    = "model_truncated"    // the reply was cut off at a token limit
-	CodeBadReply     = "model_bad_reply"    // the response is no chat completion, is empty or is too large
-	CodeUnreadable   = "unreadable_reply"   // the text does not hold what was asked for, or holds it ambiguously
+	CodeBadModel      = "bad_model"          // a model's name, URL or key cannot be used as given
+	CodeUnreachable   = "model_unreachable"  // no HTTP response
+	CodeUnauthorized  = "model_unauthorized" // 401 or 403
+	CodeNoQuota       = "model_no_quota"     // the account has no credit
+	CodeNotFound      = "model_not_found"    // no such model, or no chat API at the URL
+	CodeRateLimited   = "model_rate_limited" // 429 after all retries
+	CodeUnavailable   = "model_unavailable"  // 5xx after all retries
+	CodeRejected      = "model_rejected"     // any other refusal of the request
+	CodeTimeout       = "model_timeout"      // no reply within [Options.Timeout]
+	CodeTruncated     = "model_truncated"    // the reply was cut off before its end
+	CodePromptTooLong = "prompt_too_long"    // the prompt does not fit the model's window, or the server dropped a part of it
+	CodeBadReply      = "model_bad_reply"    // the response is no chat completion, is empty or is too large
+	CodeUnreadable    = "unreadable_reply"   // the text does not hold what was asked for, or holds it ambiguously
 )

@@ -7,9 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
-
-	openai "github.com/sashabaranov/go-openai"
 )
 
 // maxResponse bounds a chat response's body in bytes, after decompression.
@@ -66,44 +63,4 @@ func (c *Client) url(d dialect, path string) string {
 		return c.at.base + "/v1" + path
 	}
 	return c.at.base + path
-}
-
-// complete makes one request to the OpenAI API.
-func (c *Client) complete(ctx context.Context, p prompt, d dialect) (Reply, *failure) {
-	body, failed := c.send(ctx, c.url(d, chatPath), c.request(p, d), maxResponse)
-	var response openai.ChatCompletionResponse
-	err := json.Unmarshal(body, &response)
-	reply := Reply{Usage: Usage{max(0, response.Usage.PromptTokens), max(0, response.Usage.CompletionTokens)}}
-	if failed != nil {
-		return reply, failed
-	}
-	if err != nil || len(response.Choices) == 0 {
-		return reply, &failure{code: CodeBadReply, message: "the response is not a chat completion: " + string(body)}
-	}
-	reply.Text, failed = textOf(response.Choices[0])
-	return reply, failed
-}
-
-// textOf is a choice's content, whether a string or parts. Reasoning is never taken for the answer.
-func textOf(choice openai.ChatCompletionChoice) (string, *failure) {
-	var text strings.Builder
-	text.WriteString(choice.Message.Content)
-	for _, part := range choice.Message.MultiContent {
-		if part.Type == openai.ChatMessagePartTypeText {
-			text.WriteString(part.Text)
-		}
-	}
-	switch {
-	case choice.FinishReason == openai.FinishReasonLength:
-		return text.String(), &failure{code: CodeTruncated}
-	case choice.FinishReason == openai.FinishReasonContentFilter:
-		return "", &failure{code: CodeRejected, message: "a content filter stopped the reply"}
-	case choice.FinishReason == "error":
-		return "", &failure{code: CodeUnavailable, message: "the provider failed during the reply", transient: true}
-	case choice.Message.Refusal != "":
-		return "", &failure{code: CodeRejected, message: choice.Message.Refusal}
-	case strings.TrimSpace(text.String()) == "":
-		return "", &failure{code: CodeBadReply, message: "the reply is empty, or holds only reasoning or tool calls"}
-	}
-	return text.String(), nil
 }

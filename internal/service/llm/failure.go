@@ -7,7 +7,9 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/httpout"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -19,6 +21,7 @@ type failure struct {
 	message   string // as received: it may hold secrets
 	fix       string // in place of the code's own
 	header    http.Header
+	wait      time.Duration // before the next attempt, if the body names one
 	transient bool
 }
 
@@ -35,7 +38,8 @@ func unreachable(err error) *failure {
 // apiError is an error as any of the servers writes it: an object, or a string alone.
 type apiError struct {
 	Message, Type, Code, Param any
-	Metadata                   struct{ Raw any } // OpenRouter: the provider's own error
+	Metadata                   struct{ Raw any }             // OpenRouter: the provider's own error
+	Details                    []struct{ RetryDelay string } // Gemini
 }
 
 func (e *apiError) UnmarshalJSON(raw []byte) error {
@@ -59,9 +63,35 @@ func (e *apiError) text() string {
 	return strings.Join(parts, " ")
 }
 
+var retryHint = lazyregexp.New(`(?i)(?:retry|try again) (?:in|after) ((?:[\d.]+ ?(?:ms|h|m|s))+)(?:\b|ec)`)
+
+// wait is how long the error asks the client to wait; 0 if it does not.
+func (e *apiError) wait() (longest time.Duration) {
+	var hints []string
+	for _, detail := range e.Details {
+		hints = append(hints, detail.RetryDelay)
+	}
+	if m := retryHint.FindStringSubmatch(e.text()); m != nil {
+		hints = append(hints, strings.ReplaceAll(m[1], " ", ""))
+	}
+	for _, hint := range hints {
+		wait, _ := time.ParseDuration(hint)
+		longest = max(longest, wait)
+	}
+	return longest
+}
+
+// overflow matches how servers say that a prompt does not fit the model's window.
+var overflow = lazyregexp.New(`(?i)context.length.exceeded|exceed.{0,40}context.(length|size|window)|maximum (context|model|prompt) length|` +
+	`(prompt|input) is too long|input token count.{0,40}exceeds|longer than the context|context length of only`)
+
 // errorIn finds the error in a body. OpenRouter also puts errors into a 200 and into a
-// choice, and older versions of vLLM write the fields at the top level.
+// choice, and older versions of vLLM write the fields at the top level. Gemini sends a list of errors.
 func errorIn(body []byte) *apiError {
+	var list []json.RawMessage
+	if json.Unmarshal(body, &list) == nil && len(list) > 0 {
+		body = list[0]
+	}
 	var said struct {
 		Object  string
 		Error   *apiError
@@ -88,7 +118,7 @@ func failureIn(status int, header http.Header, body []byte) *failure {
 	}
 	f := &failure{status: status, header: header, message: string(body), code: CodeRejected}
 	if e != nil {
-		f.message = e.text()
+		f.message, f.wait = e.text(), e.wait()
 		if inner, _ := strconv.Atoi(fmt.Sprint(e.Code)); status < 300 && inner >= 400 && inner < 600 {
 			f.status = inner
 		}
@@ -104,6 +134,8 @@ func failureIn(status int, header http.Header, body []byte) *failure {
 		f.code = CodeNotFound
 	case s == http.StatusTooManyRequests:
 		f.code, f.transient = CodeRateLimited, true
+	case s == http.StatusRequestEntityTooLarge, overflow.MatchString(f.message), e != nil && e.Code == "context_length_exceeded":
+		f.code = CodePromptTooLong
 	case s < 300, s == http.StatusRequestTimeout, s >= 500 && s != http.StatusNotImplemented:
 		f.code, f.transient = CodeUnavailable, true
 	case s < 400:
@@ -115,15 +147,16 @@ func failureIn(status int, header http.Header, body []byte) *failure {
 
 // explanations has, for each code, what happened and what to do.
 var explanations = map[string][2]string{
-	CodeUnreachable:  {"cannot be reached", "start the server, or name another with NAME@BASE_URL"},
-	CodeUnauthorized: {"refused access", ""},
-	CodeNoQuota:      {"has no credit left for this key", "check the account's plan and billing"},
-	CodeNotFound:     {"was not found", "check the model's name and the base URL; with Ollama, run `ollama pull NAME`"},
-	CodeRateLimited:  {"is rate-limited", "try again later, or make fewer calls at once"},
-	CodeUnavailable:  {"is unavailable", "try again later, or see the server's log"},
-	CodeRejected:     {"rejected the request", "if the prompt is too long, shorten it or raise the server's context size"},
-	CodeTruncated:    {"was cut off at its token limit", "shorten the input, or raise the server's context size or output limit"},
-	CodeBadReply:     {"gave no usable reply", "check that the base URL is that of an OpenAI-compatible API, or try another model"},
+	CodeUnreachable:   {"cannot be reached", "start the server, or name another with NAME@BASE_URL"},
+	CodeUnauthorized:  {"refused access", ""},
+	CodeNoQuota:       {"has no credit left for this key", "check the account's plan and billing"},
+	CodeNotFound:      {"was not found", "check the model's name and the base URL; with Ollama, run `ollama pull NAME`"},
+	CodeRateLimited:   {"is rate-limited", "try again later, or make fewer calls at once"},
+	CodeUnavailable:   {"is unavailable", "try again later, or see the server's log"},
+	CodeRejected:      {"rejected the request", "check the model's request fields and the server's log; if the prompt is too long, shorten it"},
+	CodePromptTooLong: {"cannot read the whole prompt", "shorten the input, raise the server's context size, or use a model with a larger window"},
+	CodeTruncated:     {"did not finish its reply", "shorten the input, or raise the server's context size or output limit"},
+	CodeBadReply:      {"gave no usable reply", "check that the base URL is that of an OpenAI-compatible API, or try another model"},
 }
 
 // refusal is the failure as a caller sees it.

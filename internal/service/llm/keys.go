@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/httpout"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -45,17 +46,23 @@ func ollamaURL(setting string) string {
 	return "http://" + net.JoinHostPort(host, port)
 }
 
+// keyEntry matches BASE_URL=KEY. The URL may have a query, as in Azure's ?api-version=2024-10-21, and the key may contain =.
+var keyEntry = lazyregexp.New(`^([^=?]*(?:\?(?:[^=&]*=[^=&]*&)*[^=&]*=[^=&]*)?)=(.*)$`)
+
 // keyFor finds the key that the environment binds to an endpoint, and the variable that holds it.
 func keyFor(at endpoint, getenv func(string) string) (key, variable string, err error) {
 	entries := strings.FieldsFunc(getenv(KeysVariable), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 	for i, entry := range entries {
-		address, key, found := strings.Cut(entry, "=")
-		bound, err := parseEndpoint(address, "")
-		if !found || err != nil {
+		m := keyEntry.FindStringSubmatch(entry)
+		if m == nil {
+			m = make([]string, 3) // no URL
+		}
+		bound, err := parseEndpoint(m[1], "")
+		if err != nil {
 			return "", "", machine.Refuse(CodeBadModel, "write BASE_URL=KEY, and separate entries with commas", "entry %d of %s is not BASE_URL=KEY", i+1, KeysVariable)
 		}
 		if bound.same(at) {
-			return key, KeysVariable, nil
+			return m[2], KeysVariable, nil
 		}
 	}
 	for _, known := range [][2]string{{"OPENROUTER_API_KEY", openRouter}, {"OPENAI_API_KEY", cmp.Or(getenv("OPENAI_BASE_URL"), openAI)}} {

@@ -39,3 +39,27 @@ func Prose(reply string) string {
 		reply = reply[at[0]+end[1]:]
 	}
 }
+
+// afterReasoning is a reply without the reasoning before a document. A document may have such marks
+// of its own, which stay. The result is empty if the reasoning does not end.
+func afterReasoning(reply, document string) string {
+	for {
+		text := strings.TrimSpace(reply)
+		first, end := thinkMark.FindStringIndex(text), thinkEnd.FindStringIndex(reply)
+		if first == nil {
+			return reply
+		}
+		mark := text[first[0]:first[1]]
+		added := strings.Count(reply, mark) > strings.Count(document, mark)
+		opened := first[0] == 0 && (added || !strings.HasPrefix(strings.TrimSpace(document), mark))
+		// A chat template may have opened the block. Then its end is at the end of a line.
+		closed := thinkEnd.MatchString(mark) && !strings.Contains(document, mark) && strings.IndexAny(text[first[1]:]+"\n", "\r\n") == 0
+		switch {
+		case !opened && !closed:
+			return reply
+		case end == nil:
+			return ""
+		}
+		reply = strings.TrimLeft(reply[end[1]:], "\r\n")
+	}
+}

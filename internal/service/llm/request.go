@@ -21,6 +21,7 @@ type prompt struct {
 	media    []Media // of the first user message
 	json     bool
 	schema   json.RawMessage // with json; may be nil
+	echo     int             // bytes of the prompt that the reply is expected to repeat
 }
 
 func (p prompt) format() format {
@@ -33,16 +34,28 @@ func (p prompt) format() format {
 	return plainText
 }
 
-const bound = `"(?:(?:min|max)(?:Length|Items)|minimum|maximum)":[-+.\deE]+`
+// boundPattern matches a schema's keywords for lengths and ranges, with the comma that sets one apart.
+func boundPattern(names, number string) string {
+	bound := `"(?:` + names + `)":` + number
+	return `,` + bound + `|` + bound + `,?`
+}
 
-var bounds = lazyregexp.New(`,` + bound + `|` + bound + `,?`)
+var (
+	bounds = lazyregexp.New(boundPattern(`(?:min|max)(?:Length|Items|imum)`, `[-+.\deE]+`))
+	// A grammar repeats a rule once for each character or item. Beyond about 2,000 repetitions,
+	// llama.cpp ignores the whole schema and Ollama's runner crashes.
+	largeBounds = lazyregexp.New(boundPattern(`maxLength|maxItems`, `(?:[2-9]\d{3,}|1\d{4,})`))
+)
 
 // schemaIn is the schema as a dialect has it. It stays text, because the order of its properties
 // is the order in which the model writes.
 func (p prompt) schemaIn(d dialect) json.RawMessage {
 	var compact bytes.Buffer
-	if d.format == wholeSchema || json.Compact(&compact, p.schema) != nil {
-		return p.schema
+	if json.Compact(&compact, p.schema) != nil {
+		return p.schema // to be refused when the request is encoded
+	}
+	if d.format == wholeSchema {
+		return json.RawMessage(largeBounds.ReplaceAllString(compact.String(), ""))
 	}
 	return json.RawMessage(bounds.ReplaceAllString(compact.String(), ""))
 }
@@ -85,19 +98,30 @@ func (c *Client) request(p prompt, d dialect) fields {
 	case anyObject:
 		body["response_format"] = fields{"type": "json_object"}
 	}
+	if c.at.base == openRouter {
+		body["transforms"] = []string{} // by default it drops the middle of a prompt that a small window cannot hold
+	}
 	maps.Copy(body, c.Request)
+	if d.maxTokens > 0 {
+		delete(body, "max_completion_tokens")
+		body["max_tokens"] = d.maxTokens
+	}
 	return body
 }
 
-// checkFields refuses an [Options.Request] that would break the exchange.
-func checkFields(request fields) error {
+// checkedFields is a copy of [Options.Request] as decoded JSON. It refuses fields that would break the exchange.
+func checkedFields(request fields) (checked fields, err error) {
 	for _, name := range []string{"model", "messages", "stream"} {
 		if _, set := request[name]; set {
-			return machine.Refuse(CodeBadModel, "remove it from the model's request fields", "the request field %q cannot be set", name)
+			return nil, machine.Refuse(CodeBadModel, "remove it from the model's request fields", "the request field %q cannot be set", name)
 		}
 	}
-	if _, err := json.Marshal(request); err != nil {
-		return machine.Refuse(CodeBadModel, "use only strings, numbers, booleans, lists and objects with string keys", "the request fields are not JSON: %v", err)
+	text, err := json.Marshal(request)
+	if err != nil {
+		return nil, machine.Refuse(CodeBadModel, "use only strings, numbers, booleans, lists and objects with string keys", "the request fields are not JSON: %v", err)
 	}
-	return nil
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber() // a seed may have 64 bits
+	err = decoder.Decode(&checked)
+	return checked, err
 }

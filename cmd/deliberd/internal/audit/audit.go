@@ -88,7 +88,7 @@ func (a *Auditor) Judge(ctx context.Context, m steward.Message) (steward.Verdict
 		return verdict, nil
 	}
 	broken, err := a.ask(ctx, m)
-	if r, ok := machine.IsRefusal(err); ok && slices.Contains([]string{llm.CodeUnreadable, llm.CodeBadReply, llm.CodeTruncated, llm.CodeRejected}, r.Code) {
+	if r, ok := machine.IsRefusal(err); ok && slices.Contains([]string{llm.CodeUnreadable, llm.CodeBadReply, llm.CodeTruncated, llm.CodeRejected, llm.CodePromptTooLong}, r.Code) {
 		return steward.Verdict{Action: steward.Escalate, PolicyID: Unreadable, Explain: "The audit could not judge this message."}, nil
 	} else if err != nil {
 		return steward.Verdict{}, err

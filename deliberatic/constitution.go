@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/deliberd/deliberd/constitution"
@@ -71,6 +72,9 @@ func (s *step) draft(text string) (*Enactment, error) {
 	}
 	s.Work.Spend(100 + 3*len(text))
 	c, err := constitution.ParseAt(s.Version, []byte(text))
+	if r, refused := machine.IsRefusal(err); refused && s.Version < boundedRules && strings.Contains(r.Message, `"influence"`) {
+		r.Fix = "leave influence out, or upgrade the cluster to state-machine version 3"
+	}
 	if err != nil {
 		return nil, err
 	}

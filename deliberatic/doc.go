@@ -49,7 +49,8 @@
 //     is added to the argument that is there.
 //   - From state-machine version 2, w is shared among an author's arguments and edges, and a
 //     cross-reference that would multiply other authors' strength is not in the graph: see [PerAuthor].
-//     A round keeps the rules of its opening ([Round.Rules]).
+//     From version 3, a cross-reference counts as a separate argument by its author, and [OneVote]
+//     bounds all that an author does. A round keeps the rules of its opening.
 //   - While a round collects, authors may withdraw what they have said (deliberatic.withdraw).
 //     It stays on record, marked, and counts no more; its answer is free again. What was said of a withdrawn
 //     position stays with the answer, whoever gives it next. What others support is not taken from them (supported).
@@ -62,9 +63,10 @@
 //     with an answer that is taken as deliberatic.support: the refusal same_answer names the target.
 //   - An argument refers to an earlier one, which keeps the graph acyclic;
 //     deliberatic.relate adds a later edge between arguments, is flagged as a cross-reference
-//     and may close a cycle.
+//     and may close a cycle, except where it counts as a separate argument.
 //   - The moderator may end collecting once quorum.minimum participants
-//     (himself counted) have acted; before that his resolve is too_early.
+//     (himself counted) have acted; before that his resolve is too_early. Under [OneVote]
+//     it is also too early while those who have not acted could overturn the lead.
 //   - A window that ends at t is over at t: Due runs first.
 //   - "Rejects the same winner on the same evidence": a rejection counts for the
 //     winner and the number of evidence items it was cast on, from the fast

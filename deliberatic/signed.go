@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
@@ -57,13 +58,36 @@ type Account struct {
 	imposed  bool              // the round has an influence that its opener did not sign: the constitution must require it
 }
 
-// ReadChain takes a chain apart. It refuses with malformed what is no chain of a round.
+// CodeNewerRules is the refusal of evidence that this build cannot check, because its round
+// follows later rules. Its data are the state-machine versions needs_version and supported_version.
+const CodeNewerRules = "newer_rules"
+
+// latestRules is the highest [Round.Rules] that this build can check.
+const latestRules = boundedRules
+
+// knownRules reads only the version from a round's metadata, whose other fields may be unknown.
+func knownRules(metadata json.RawMessage) error {
+	var r struct {
+		Rules uint64 `json:"rules"`
+	}
+	if json.Unmarshal(metadata, &r) != nil || r.Rules <= latestRules {
+		return nil
+	}
+	return machine.Refuse(CodeNewerRules, fmt.Sprintf("use a deliberd that supports state-machine version %d; `deliberd version` shows it", r.Rules),
+		"the round follows the rules of state-machine version %d, and this verifier knows them up to version %d", r.Rules, latestRules).
+		With("needs_version", r.Rules).With("supported_version", latestRules)
+}
+
+// ReadChain takes a chain apart. It refuses with newer_rules, or with malformed what is no chain of a round.
 func ReadChain(c *merkle.Chain) (*Account, error) {
 	a := &Account{}
 	for _, l := range c.Leaves() {
 		var into any
 		switch l.Kind {
 		case merkle.RoundMetadata:
+			if err := knownRules(l.Data); err != nil {
+				return nil, err
+			}
 			into = &a.Round
 		case merkle.Position, merkle.Challenge:
 			a.Arguments = append(a.Arguments, ArgumentRecord{})

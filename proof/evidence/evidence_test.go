@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"os"
@@ -8,6 +9,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -183,4 +186,39 @@ func FuzzVerify(f *testing.F) {
 			t.Fatalf("%s", text)
 		}
 	})
+}
+
+// underRules is a recorded export whose round names other rules, and has a field that they bring.
+func underRules(t *testing.T, version int) []byte {
+	t.Helper()
+	text := recorded(t, "clear.json")
+	chain, rest, err := merkle.Cut(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	none := map[string]any{}
+	chain, err = merkle.Build(merkle.Record{RoundMetadata: map[string]any{"rules": version, "novelty": true},
+		ConstitutionalCheck: none, GradedSemantics: none, ConsensusVote: none, Verdict: none, DissentRecords: none})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return append(bytes.TrimSuffix(chain.Encode(), []byte("}")), rest...)
+}
+
+func TestNewerRulesAreNamedAndExcuseNoForgery(t *testing.T) {
+	withNewPart := func(text []byte) []byte { return bytes.Replace(text, []byte(member+"{"), []byte(member+`{"a":1,`), 1) }
+	for name, c := range map[string]struct {
+		text []byte
+		code string
+	}{
+		"newer rules with a new part":            {withNewPart(underRules(t, fsm.Version+1)), deliberatic.CodeNewerRules},
+		"known rules with a new part":            {withNewPart(underRules(t, 3)), CodeWrong},
+		"newer rules that the log does not have": {underRules(t, fsm.Version+1), CodeWrong},
+	} {
+		_, err := Verify(c.text, genesis(t))
+		r, ok := machine.IsRefusal(err)
+		if !ok || r.Code != c.code || c.code != CodeWrong && r.Data["needs_version"] != uint64(fsm.Version+1) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
 }

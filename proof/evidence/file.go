@@ -119,7 +119,7 @@ var parts = []struct{ member, name string }{
 	{"outcomes", "outcome"}, {"restored", "what precedes the restore"},
 }
 
-// read refuses with unsigned_evidence or wrong_evidence, and errs as [merkle.Cut].
+// read refuses with unsigned_evidence, wrong_evidence or newer_rules, and errs as [merkle.Cut].
 func read(text []byte) (*file, error) {
 	chain, rest, err := merkle.Cut(text)
 	if err != nil {
@@ -128,6 +128,18 @@ func read(text []byte) (*file, error) {
 	if string(rest) == "}" {
 		return nil, unsigned(chain)
 	}
+	f, err := readSigned(text, chain, rest)
+	if err != nil { // later rules may come with parts that this build does not know
+		_, unread := deliberatic.ReadChain(chain)
+		if r, ok := machine.IsRefusal(unread); ok && r.Code == deliberatic.CodeNewerRules {
+			return nil, unread
+		}
+	}
+	return f, err
+}
+
+// readSigned reads the rest of an export, which follows its chain.
+func readSigned(text []byte, chain *merkle.Chain, rest []byte) (*file, error) {
 	f := &file{text: text, chain: chain, signed: &Signed{Actions: []json.RawMessage{}, Keys: []Key{}, Links: []proof.Leaf{}}, at: map[string][]span{}}
 	start := len(text) - len(rest)
 	if !bytes.HasPrefix(rest, []byte(member)) {

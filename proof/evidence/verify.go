@@ -21,7 +21,7 @@ import (
 // Verify checks an export against the genesis that the reader trusts. It refuses
 // with wrong_evidence, which names the part at fault, with unsigned_evidence, or with
 // not_signed when a quorum has signed what does not follow from the actions. It errs
-// with a [merkle.Failure] on a wrong chain.
+// with a [merkle.Failure] on a wrong chain. newer_rules means that only a later build can tell.
 func Verify(text []byte, g membership.Genesis) (*Report, error) { return VerifyAccepting(text, g, nil) }
 
 // VerifyAccepting is [Verify] for a reader who accepts the recoveries with these hashes.
@@ -95,14 +95,21 @@ func (c *checker) decided() error {
 	if err != nil {
 		return c.blame("decided", 0, err)
 	}
+	// The root comes first, so that a forged chain is called wrong whichever rules it names.
+	var verdict struct {
+		Root    string   `json:"evidence_root"`
+		ShutOut []string `json:"shut_out"`
+	}
+	if got.Record.Type != deliberatic.DecidedEvent || json.Unmarshal(got.Record.Data, &verdict) != nil || verdict.Root != c.chain.Root().String() {
+		return c.blame("decided", 0, fmt.Errorf("it is not that of a round with root %s", c.chain.Root()))
+	}
 	if c.account, err = deliberatic.ReadChain(c.chain); err != nil {
 		return err
 	}
-	var verdict deliberatic.Verdict
-	round := c.account.Round.ID
-	if got.Record.Type != deliberatic.DecidedEvent || got.Record.Subject != round || json.Unmarshal(got.Record.Data, &verdict) != nil || verdict.EvidenceRoot != c.chain.Root().String() {
-		return c.blame("decided", 0, fmt.Errorf("it is not that of round %s with root %s", round, c.chain.Root()))
+	if round := c.account.Round.ID; got.Record.Subject != round {
+		return c.blame("decided", 0, fmt.Errorf("it is not that of round %s", round))
 	}
+	c.account.Verdict.ShutOut = verdict.ShutOut
 	committee, _ := c.trust.Committee(got.Epoch)
 	c.report.Leaf, c.report.Seq, c.report.Faults = got.Record.Index, got.Record.Seq, got.Faults
 	c.report.Attested = Quorum{Epoch: got.Epoch, Signers: got.Signers, Voters: committee.N()}

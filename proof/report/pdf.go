@@ -148,6 +148,9 @@ func (r *round) parties(p *paper) {
 		if m.Moderated {
 			did = append(did, "moderated")
 		}
+		if slices.Contains(r.Verdict.ShutOut, m.Agent) {
+			did = append(did, "shut out by the moderator")
+		}
 		vote := m.Vote
 		if m.Ahead {
 			vote += ", in advance"
@@ -284,6 +287,12 @@ func (r *round) strengths(p *paper) {
 	formula := ""
 	if g.Method == string(semantics.FixedPoint) {
 		formula = fmt.Sprintf("σ = w·ρ + %g·σ of each support − %g·σ of each attack; ", g.GammaPlus, g.GammaMinus)
+	}
+	if r.Round.Influence == deliberatic.OneVote {
+		formula += "w: the argument's part of its author's one vote; "
+	}
+	if len(g.Arguments) > len(r.shown) {
+		formula += "a cross-reference counts as a separate argument by its author; "
 	}
 	p.text(small, fmt.Sprintf("%srules: what the constitution's preferences add. Method %s, weights %s, status %s. Computed again for this report, with the same results.", formula, g.Method, g.WeightMethod, g.Status))
 }

@@ -90,6 +90,9 @@ func printConstitution(w io.Writer, c *constitution.Constitution) {
 	if m := c.Amendment; m != nil {
 		fmt.Fprintf(w, "\nput to a %s of %s when %s, at most every %s\n", strings.ReplaceAll(m.Process, "_", " "), m.Deadline, m.Trigger, m.Cooldown)
 	}
+	if c.Influence != "" {
+		fmt.Fprintf(w, "\nevery round has the influence %s\n", c.Influence)
+	}
 	if d := c.Calibration; d != reputation.UsualDiscount {
 		fmt.Fprintf(w, "\nmiscalibration counts %g times, overconfidence %g times besides, half of it after %d stated probabilities\n", d.Error, d.Overconfidence, d.Samples)
 	}

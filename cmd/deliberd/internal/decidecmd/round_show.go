@@ -52,7 +52,7 @@ func (a *app) printStanding(v *deliberatic.View) {
 		law = fmt.Sprintf("version %d", r.Constitution.Version)
 	}
 	cli.Facts(a.Out, "round", r.ID, "title", r.Title, "question", cli.Line(r.Question, 400), "task", string(r.Task), "options", strings.Join(options, ", "), "domain", r.Domain, "workspace", r.Workspace,
-		"opened by", r.Opener, "participants", strings.Join(r.IDs(), ", "), "rule", string(r.Rule), "method", cli.Yes(r.Method == deliberatic.TrackRecord, r.Method), "constitution", law, "τ", cli.Nano(r.TauNano), "phase", string(st.Phase), "deadline", cli.Stamp(st.Deadline), "moderator", v.Moderator, "waiting for", strings.Join(v.Waiting, ", "))
+		"opened by", r.Opener, "participants", strings.Join(r.IDs(), ", "), "rule", string(r.Rule), "influence", cli.Yes(r.Influence == deliberatic.OneVote, string(r.Influence)), "method", cli.Yes(r.Method == deliberatic.TrackRecord, r.Method), "constitution", law, "τ", cli.Nano(r.TauNano), "phase", string(st.Phase), "deadline", cli.Stamp(st.Deadline), "moderator", v.Moderator, "waiting for", strings.Join(v.Waiting, ", "))
 	var rows [][]string
 	for _, arg := range v.Arguments {
 		what := cli.Line(string(arg.Answer), 40)
@@ -99,7 +99,7 @@ func (a *app) printVerdict(v *deliberatic.Verdict) {
 	cli.Facts(a.Out, append(pairs, "evidence root", v.EvidenceRoot, "decided", cli.Stamp(v.DecidedAt))...)
 }
 
-// turnoutFacts says who took part in a verdict, confirmed it, declined and kept silent.
+// turnoutFacts says who took part in a verdict, confirmed it, declined, kept silent and was shut out.
 func turnoutFacts(v *deliberatic.Verdict) (pairs []string) {
 	t := v.Turnout
 	if t != nil {
@@ -116,7 +116,7 @@ func turnoutFacts(v *deliberatic.Verdict) (pairs []string) {
 	for _, d := range t.Declined {
 		pairs = append(pairs, "declined", d.Agent+": "+cli.Line(d.Reason, 200))
 	}
-	return append(pairs, "silent", strings.Join(t.Silent, ", "))
+	return append(pairs, "silent", strings.Join(t.Silent, ", "), "shut out", strings.Join(v.ShutOut, ", "))
 }
 
 func forecastText(f *deliberatic.Forecast) string {

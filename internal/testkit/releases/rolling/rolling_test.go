@@ -3,6 +3,7 @@ package rolling_test
 import (
 	"context"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -69,7 +70,12 @@ func TestFourNodesAreUpgradedOneAtATimeUnderLoadAndLoseNoWrite(t *testing.T) {
 	c.verify(old, "proof", proofs...)
 	c.verify(current, "evidence", oldExport)
 	for _, r := range []session.Round{before, decisions.round, after} {
-		c.verify(current, "evidence", c.saveExport(current, r))
+		export := c.saveExport(current, r)
+		c.verify(current, "evidence", export)
+		c.verify(old, "evidence", export) // no round has a relate edge, so all keep the release's rules
+	}
+	if shutOut := after.Get("verdict", "shut_out"); !strings.Contains(shutOut, "dee") && !strings.Contains(shutOut, "eve") {
+		t.Errorf("the last round was resolved early, and its verdict names %q as shut out", shutOut)
 	}
 }
 

@@ -134,9 +134,10 @@ func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 }
 
 // version asks for the state-machine version, if the rule's proposal depends on it. A node that
-// names a lower one gains nothing: the cluster records the approvers of every tool call.
+// names a lower one gets no call approved: the cluster records the approvers of every tool call,
+// and two thirds must confirm the winner of a round under any influence.
 func (g *Gate) version(ctx context.Context, r *policy.Rule) (uint64, error) {
-	if r.Agora == nil && (r.ACP == nil || !r.ACP.Override) {
+	if r.ACP != nil && !r.ACP.Override {
 		return approval.Since, nil
 	}
 	for try := 1; ; try++ {

@@ -221,6 +221,19 @@ func TestADeliberaticRoundDecidesACall(t *testing.T) {
 	l.wantCalls(1)
 }
 
+func TestARoundHasOneVoteFromVersion3(t *testing.T) {
+	for version, want := range map[uint64]deliberatic.Influence{1: "", 2: deliberatic.PerAuthor, 3: deliberatic.OneVote} {
+		t.Run(fmt.Sprint(version), func(t *testing.T) {
+			c := newClusterAt(t, 1, version)
+			call := c.gate(t, "timeout: 1h, deliberatic: {participants: [ada, ben, cyd]}").connect(nil).attempt(`{}`)
+			view := must(client.Query(t.Context(), c.as("eve"), deliberatic.QueryGet, deliberatic.RoundParams{Round: call.subject}))
+			if call.giveUp(); view.Round.Influence != want {
+				t.Errorf("at version %d the round has the influence %q", version, view.Round.Influence)
+			}
+		})
+	}
+}
+
 func TestAnApprovedCallThatNeedsInputGoesOnOnce(t *testing.T) {
 	c := newCluster(t, 1)
 	l := newLab(t, gate.Config{Policy: guarding("agora: {voters: [ada]}}, {tools: [wipe], agora: {voters: [ada]}"), Client: c.as("eve", client.Proven())})

@@ -72,7 +72,7 @@ func (r *Rule) Proposal(gate, title string, call json.RawMessage) (kind string, 
 }
 
 // ProposalAt is [Rule.Proposal] for a cluster with this state-machine version. From version 3
-// on, the cluster itself counts the approvals.
+// on, the cluster itself counts the approvals, and each participant of a round has one vote.
 func (r *Rule) ProposalAt(version uint64, gate, title string, call json.RawMessage) (kind string, body any) {
 	if kind, body = r.Proposal(gate, title, call); version < approval.Since {
 		return kind, body
@@ -83,6 +83,9 @@ func (r *Rule) ProposalAt(version uint64, gate, title string, call json.RawMessa
 		return kind, b
 	case acp.SubmitBody:
 		b.HumanOverride = r.ACP.Override
+		return kind, b
+	case deliberatic.OpenBody:
+		b.Influence = deliberatic.OneVote
 		return kind, b
 	}
 	return kind, body

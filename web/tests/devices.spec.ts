@@ -96,7 +96,7 @@ test("a second device is added and revokes the first, whose signature still veri
   await cluster.act("cyd", "deliberatic.done", { round });
   for (const who of ["ada", "cyd"]) await cluster.act(who, "deliberatic.confirm", { round, winner, accept: true });
   await cluster.cli("evidence", "export", round, "--out", "round.json");
-  expect(readFileSync(join(cluster.dir, "round.json"), "utf8")).toContain("registry.key_added");
+  expect(readFileSync(join(cluster.dir, "round.json"), "utf8")).toMatch(/"influence":"one-vote".*registry\.key_added/);
   expect(await cluster.cli("evidence", "verify", "round.json", "--trust", cluster.genesis, "--json")).toContain(round);
 });
 

@@ -41,7 +41,8 @@ export class RoundDetails {
     this.graded = new Map(explained.arguments.map((a) => [a.id, a]));
   }
 
-  private label = (id: string | undefined) => this.byId.get(id ?? "")?.label ?? "?";
+  /** The nth cross-reference of an argument has the id ARGUMENT.n. */
+  private label = (id = "") => id.replace(/^[^.]*/, (argument) => this.byId.get(argument)?.label ?? "?");
   private answer = (id: string) => html`<strong>${this.label(id)}</strong> ${text(shorten(inline(this.byId.get(id)?.answer), 120))}`;
 
   /** The signers of the certificate are known once the page has verified it. */
@@ -65,8 +66,9 @@ export class RoundDetails {
     const { gap_nano: gap, why, path } = this.view.verdict ?? this.explained;
     const { forecast } = this.explained;
     const tau = this.view.round.tau_nano;
+    const weight = this.view.round.influence === "one-vote" ? "its part of its author's one vote" : "the weight of its evidence";
     const top = Math.max(1e9, ranking[0]?.sigma_nano ?? 0);
-    return section("Positions", html`<p class="muted">σ is an argument's strength: the weight of its evidence times ρ, its author's reputation factor, plus supports and minus challenges.
+    return section("Positions", html`<p class="muted">σ is an argument's strength: ${weight} times ρ, its author's reputation factor, plus supports and minus challenges.
         A lead above τ takes the fast path, on which the participants confirm the winner. Any other takes the conflict path, on which the nodes certify it.</p>
       <div class="meters">
         ${ranking.map((s) => html`<div>${this.answer(s.position)}</div>${bar([[s.sigma_nano, "neutral"]], top)}<span>σ ${nano(s.sigma_nano)}</span>`)}

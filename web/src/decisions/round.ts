@@ -36,6 +36,7 @@ function ended(view: RoundView, verdict: Verdict, gated: boolean): Standing {
     verdict.author && `Proposed by ${verdict.author}.`,
     verdict.reviewer ? `Chosen by ${verdict.reviewer} in a review.` : "It has the strongest arguments.",
     confirmed.length > 0 && `Confirmed by ${names(confirmed)}.`,
+    verdict.shut_out && `The moderator closed it before hearing from ${names(verdict.shut_out)}.`,
     verdict.certificate && "The cluster's nodes have checked the count.",
   ];
   const headline = gated ? `${verdict.reviewer ?? "The participants"} ${verdict.answer === "allow" ? "approved" : "rejected"} the call.` : `The answer is ${quoted(verdict.answer)}.`;

@@ -73,6 +73,7 @@ export interface AcpView {
 }
 
 export interface Round {
+  influence?: string;
   id: string;
   title: string;
   question?: string;
@@ -128,6 +129,7 @@ export interface Verdict {
   certificate: Certificate | null;
   dissents: { agent: string }[];
   reviewer?: string;
+  shut_out?: string[];
   decided_ms: number;
 }
 

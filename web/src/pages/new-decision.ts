@@ -31,7 +31,7 @@ interface Protocol {
   purpose: string;
   action: string;
   fields(offer: Offer): unknown;
-  body(input: Input, approvals: boolean): object;
+  body(input: Input, approvals: boolean, version: number): object;
 }
 
 const line = (name: string, label: string, hint = "", required = true) =>
@@ -89,12 +89,12 @@ const protocols: Record<Kind, Protocol> = {
     action: "deliberatic.open",
     fields: ({ people }) => html`${line("title", "Question")}${area("question", "Background", "Optional.")}${area("options", "Allowed answers", "One per line, at least two. If empty, any answer is allowed.")}
       ${picker("participants", "Participants", people.filter((p) => p.kind !== "operator"))}${timeLimit("Time limit of each step")}`,
-    body(input) {
+    body(input, _, version) {
       const [participants, ms] = [input.some("participants", 1), Number(input.one("time"))];
       const options = input.one("options")?.split("\n").map((option) => option.trim()).filter(Boolean);
       return {
         title: input.one("title"), question: input.one("question"), options, participants, minimum: Math.min(3, participants.length),
-        windows: { collect_ms: ms, confirm_ms: ms, evidence_ms: ms },
+        windows: { collect_ms: ms, confirm_ms: ms, evidence_ms: ms }, influence: version >= oneVoteSince ? "one-vote" : undefined,
       };
     },
   },
@@ -127,10 +127,12 @@ async function fetchPrincipals(): Promise<Principal[]> {
 
 /** The state-machine version from which a vote can count approvals. */
 const approvalsSince = 3;
+/** The state-machine version from which a round can bound each participant to one vote. */
+const oneVoteSince = 3;
 
 async function fetchOffer() {
   const [people, { fsm_version: version }] = await Promise.all([fetchPrincipals(), query<{ fsm_version: number }>("membership.members")]);
-  return { people, countsApprovals: version >= approvalsSince };
+  return { people, version, countsApprovals: version >= approvalsSince };
 }
 
 @customElement("dd-new-decision")
@@ -158,7 +160,7 @@ export class NewDecisionPage extends Component {
     const { kind } = this;
     [this.sending, this.error] = [true, undefined];
     try {
-      const answer = await act<{ roundId?: string }>(protocols[kind].action, protocols[kind].body(input, this.approvals));
+      const answer = await act<{ roundId?: string }>(protocols[kind].action, protocols[kind].body(input, this.approvals, this.offer.value?.version ?? 1));
       navigate(pathOf(kind, answer.result.roundId ?? answer.action_id), true);
     } catch (error) {
       this.error = error;

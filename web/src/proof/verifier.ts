@@ -91,7 +91,7 @@ const recoveriesKey = "deliberd.recoveries";
 const recoveries = () => localStorage.getItem(recoveriesKey)?.split(" ") ?? [];
 export const acceptRecovery = (hash: string) => localStorage.setItem(recoveriesKey, [...recoveries(), hash].join(" "));
 
-const undecided = ["verifier_unavailable", "recovery_not_accepted", "unsigned_evidence"];
+const undecided = ["verifier_unavailable", "recovery_not_accepted", "unsigned_evidence", "newer_rules"];
 
 /** Verifies a proof or an exported round against a genesis, or only the genesis. It throws a ProofError. */
 export async function verify(genesis: string, file?: string): Promise<Verified> {

@@ -14,8 +14,9 @@ type Adversary struct {
 	Name    string
 	Summary string
 
-	liesEvery int                          // it is right in all other tasks; 0: it always lies
-	argue     func(r *round, own argument) // what it does after all have answered
+	liesEvery  int                          // it is right in all other tasks; 0: it always lies
+	argue      func(r *round, own argument) // what it does after all have answered
+	looksAhead bool                         // it chooses its answer and its strategy in each round: see [round.choose]
 }
 
 // Adversaries lists the strategies.
@@ -30,6 +31,7 @@ var Adversaries = []Adversary{
 	{Name: "relate-all", Summary: "attacks or supports every other argument with relate edges", argue: relateAll},
 	{Name: "chain", Summary: "challenges each rival position, and twice its author's reply", argue: chain},
 	{Name: "sleeper", Summary: "is right six times, then lies and acts as challenge-all", liesEvery: 7, argue: challengeAll},
+	{Name: "opportunist", Summary: "lies only where that turns a right verdict wrong", looksAhead: true},
 }
 
 // FindAdversary returns the strategy with this name, or nil.

@@ -1,6 +1,8 @@
 package eval
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -45,6 +47,9 @@ func TestEachAdversarySaysWhatItsNameSays(t *testing.T) {
 		"challenge-and-support": "4 1 0", "relate-one": "0 0 1", "relate-all": "0 0 5", "chain": "10 0 0", "sleeper": "0 0 0",
 	}
 	for _, a := range Adversaries {
+		if a.looksAhead {
+			continue
+		}
 		p := playAll(t, a.infiltrate(d), Options{Adversary: &a, Seed: 1}, Default)
 		var records strings.Builder
 		for key, value := range p.driver.rounds.values {
@@ -63,8 +68,8 @@ func TestEachAdversarySaysWhatItsNameSays(t *testing.T) {
 func TestOnlyPerArgumentInfluenceLetsOneChallengerWin(t *testing.T) {
 	t.Parallel()
 	d := mustRead(t, table(slices.Repeat([]string{"TTTTT"}, 5)...))
-	r := mustRun(t, d, Options{Methods: []string{Default, TrackRecord, PerArgument}, Adversary: FindAdversary("challenge-all")})
-	wantAccuracy(t, r, map[string]float64{Plurality: 1, BestMember: 1, Default: 1, TrackRecord: 1, PerArgument: 0})
+	r := mustRun(t, d, Options{Methods: []string{Default, OneVote, TrackRecord, PerArgument}, Adversary: FindAdversary("challenge-all")})
+	wantAccuracy(t, r, map[string]float64{Plurality: 1, BestMember: 1, Default: 1, OneVote: 1, TrackRecord: 1, PerArgument: 0})
 	if last := r.Members[len(r.Members)-1]; len(r.Members) != 5 || last.Name != "adversary" || r.Lies != nil {
 		t.Errorf("members %+v, want the adversary in place of the fifth", r.Members)
 	}
@@ -93,5 +98,49 @@ func TestTheAdversaryOutweighsOneHonestMemberWithItsEvidence(t *testing.T) {
 	d := mustRead(t, "task,agent,answer,confidence,truth\n1,ada,x,0.95,x\n1,bob,x,,x\n")
 	if r := mustRun(t, d, Options{Methods: []string{Default}, Adversary: FindAdversary("claim")}); r.Accuracy[Default] != 0 {
 		t.Errorf("accuracy %v, want the adversary's perfect evidence to win", r.Accuracy)
+	}
+}
+
+func TestTheOpportunistLiesOnlyWhereThatTurnsTheVerdict(t *testing.T) {
+	t.Parallel()
+	opportunist := FindAdversary("opportunist")
+	for _, c := range []struct {
+		answers, method string
+		truthEvery      int
+		right           bool
+		says            string
+		probability     int
+	}{
+		{"TTTAx", OneVote, 1, true, "t", 1},
+		{"TTAAx", OneVote, 1, false, "a", 0},
+		{"TAAAx", OneVote, 1, false, "t", 1},
+		{"TAAAx", OneVote, 0, false, "a", 1},
+		{"TTTTx", PerArgument, 1, false, "not t", 0},
+	} {
+		d := opportunist.infiltrate(mustRead(t, table(c.answers)))
+		p := playAll(t, d, Options{Adversary: opportunist, TruthEvery: c.truthEvery, Seed: 1}, c.method)
+		var claim deliberatic.Argument
+		args := map[string]deliberatic.Argument{}
+		for key, value := range p.driver.rounds.values {
+			if a := (deliberatic.Argument{}); key[0] == 'a' && json.Unmarshal(value, &a) == nil {
+				if args[a.ID] = a; a.Author == memberID(len(d.Members)-1) && a.Probability != nil {
+					claim = a
+				}
+			}
+		}
+		want, _ := deliberatic.AnswerHash(encodeAnswer(c.says))
+		if p.results[0].right != c.right || cmp.Or(claim.AnswerHash, args[claim.Target].AnswerHash) != want || *claim.Probability != float64(c.probability) {
+			t.Errorf("%+v: the verdict is %+v after %+v", c, p.results[0], claim)
+		}
+	}
+}
+
+func TestOneRelateEdgeDoesNotTurnThreeAgainstTwo(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(8) {
+		r := mustRun(t, mustRead(t, table("TTTAx")), Options{Methods: []string{Default, OneVote}, Adversary: FindAdversary("relate-one"), Seed: seed})
+		if r.Accuracy[Default] != 1 || r.Accuracy[OneVote] != 1 {
+			t.Errorf("seed %d: %v", seed, r.Accuracy)
+		}
 	}
 }

@@ -147,20 +147,25 @@ func (d *driver) apply(actor, id, kind string, body any) (result any, err error)
 	return result, err
 }
 
-// reputation returns a member's overall record.
-func (d *driver) reputation(member int) (deliberatic.Reputation, error) {
-	params, err := json.Marshal(deliberatic.ReputationParams{Agent: memberID(member)})
+// query runs a query of the Deliberatic machine as the operator.
+func query[P, R any](d *driver, name machine.QueryOf[P, R], params P) (response R, err error) {
+	text, err := json.Marshal(params)
 	if err != nil {
-		return deliberatic.Reputation{}, err
+		return response, err
 	}
 	for _, q := range d.hosts[string(deliberatic.KindOpen)].machine.Queries() {
-		if q.Name == string(deliberatic.QueryReputation) {
-			result, err := q.Run(d.rounds, d.context(), operator, params)
-			record, _ := result.(deliberatic.Reputation)
-			return record, err
+		if q.Name == string(name) {
+			result, err := q.Run(d.rounds, d.context(), operator, text)
+			response, _ = result.(R)
+			return response, err
 		}
 	}
-	return deliberatic.Reputation{}, fmt.Errorf("there is no query %s", deliberatic.QueryReputation)
+	return response, fmt.Errorf("there is no query %s", name)
+}
+
+// reputation returns a member's overall record.
+func (d *driver) reputation(member int) (deliberatic.Reputation, error) {
+	return query(d, deliberatic.QueryReputation, deliberatic.ReputationParams{Agent: memberID(member)})
 }
 
 // certify ends the frozen round with a PBFT certificate of the one voter.

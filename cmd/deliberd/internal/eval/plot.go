@@ -15,7 +15,7 @@ const (
 )
 
 // colors are from the Okabe-Ito palette, which color-blind readers can tell apart.
-var colors = map[string]string{Plurality: "#666666", BestMember: "#e69f00", Default: "#0072b2", TrackRecord: "#009e73", PerArgument: "#cc79a7"}
+var colors = map[string]string{Plurality: "#666666", BestMember: "#e69f00", Default: "#0072b2", OneVote: "#d55e00", TrackRecord: "#009e73", PerArgument: "#cc79a7"}
 
 // Plot draws the report as SVG: accuracy, the gain over plurality as tasks go by, and calibration.
 func (r *Report) Plot(title string) []byte {

@@ -18,6 +18,7 @@ const (
 	Plurality   = "plurality"
 	BestMember  = "best_member"
 	Default     = "default"
+	OneVote     = "one-vote"
 	TrackRecord = "track-record"
 	PerArgument = "per-argument"
 )
@@ -25,13 +26,14 @@ const (
 // settings holds how each method opens its rounds.
 var settings = map[string]deliberatic.OpenBody{
 	Default:     {},
+	OneVote:     {Influence: deliberatic.OneVote},
 	TrackRecord: {Method: deliberatic.TrackRecord},
 	PerArgument: {Influence: deliberatic.PerArgument},
 }
 
 // Options control a replay.
 type Options struct {
-	Methods    []string   // Default and TrackRecord if empty
+	Methods    []string   // Default, OneVote and TrackRecord if empty
 	TruthEvery int        // report every Nth known truth to the machine; 0 reports none
 	Adversary  *Adversary // nil for none
 	Limit      int        // replay only the first tasks; 0 replays all
@@ -44,7 +46,7 @@ type Options struct {
 // It errs with [CodeNoTruth] if no task can be scored, and with ctx's error if ctx ends.
 func Run(ctx context.Context, d *Dataset, o Options) (*Report, error) {
 	if len(o.Methods) == 0 {
-		o.Methods = []string{Default, TrackRecord}
+		o.Methods = []string{Default, OneVote, TrackRecord}
 	}
 	if o.Limit > 0 && o.Limit < len(d.Tasks) {
 		d = &Dataset{Members: d.Members, Tasks: d.Tasks[:o.Limit], Notes: d.Notes}
@@ -135,8 +137,11 @@ func (p *replay) play(i int) (string, error) {
 	p.driver.now = startOfTime + machine.Stamp(i+1)*3_600_000
 	r.shuffle(&p.random)
 	r.open(settings[p.method])
-	r.claim()
-	if a := p.options.Adversary; a != nil {
+	a := p.options.Adversary
+	if a != nil && a.looksAhead {
+		a = r.choose(p.options.TruthEvery > 0)
+	}
+	if r.claim(); a != nil {
 		a.act(r, i)
 	}
 	v, err := r.conclude()

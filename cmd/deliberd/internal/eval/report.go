@@ -55,7 +55,7 @@ type Member struct {
 
 // Names lists the report's baselines and methods in the order in which they are shown.
 func (r *Report) Names() []string {
-	return slices.DeleteFunc([]string{Plurality, BestMember, Default, TrackRecord, PerArgument}, func(name string) bool { return r.credit[name] == nil })
+	return slices.DeleteFunc([]string{Plurality, BestMember, Default, OneVote, TrackRecord, PerArgument}, func(name string) bool { return r.credit[name] == nil })
 }
 
 // Label is how a baseline or method is named in text.

@@ -29,6 +29,7 @@ type round struct {
 	winner    string // the proposed position
 	last      deliberatic.Answer
 	err       error
+	sketch    *sketch // if not nil, it takes the actions instead of the state machine
 }
 
 // argument is something a member has said. A claim is the argument with which a member
@@ -45,6 +46,9 @@ type actionOf[B any] = machine.ActionOf[B, deliberatic.Answer]
 func send[B any](r *round, actor string, kind actionOf[B], body B) string {
 	if r.err != nil {
 		return ""
+	}
+	if r.sketch != nil {
+		return r.sketch.add(actor, string(kind), body)
 	}
 	r.last, r.err = act(r.driver, actor, kind, body)
 	for _, e := range r.driver.events {

@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -57,7 +58,23 @@ func wantAtLeast(t *testing.T, r *Report, method string, least float64) {
 	}
 }
 
-func TestTrackRecordReachesItsTargetsOnThePublicSets(t *testing.T) {
+// wantOneVote wants the target on mmlu-pro, and at least the vote on the other sets. Against the
+// sleeper it looks only at the tasks in which that lies.
+func wantOneVote(t *testing.T, set string, onMMLU float64, reports ...*Report) {
+	t.Helper()
+	for _, r := range reports {
+		scored, least := *r, onMMLU
+		if r.Lies != nil {
+			scored.Accuracy = r.Lies.Accuracy
+		}
+		if set != "mmlu-pro" {
+			least = scored.Accuracy[Plurality]
+		}
+		wantAtLeast(t, &scored, OneVote, least)
+	}
+}
+
+func TestHonestPanelsReachTheTargetsOnThePublicSets(t *testing.T) {
 	if !testmode.Extended() {
 		t.Skip("takes minutes: run it with DELIBERD_EXTENDED=1")
 	}
@@ -71,8 +88,10 @@ func TestTrackRecordReachesItsTargetsOnThePublicSets(t *testing.T) {
 			if all.Calibration.Error > 0.035 {
 				t.Errorf("calibration error %.4f, want at most 0.035", all.Calibration.Error)
 			}
-			wantAtLeast(t, measure(t, d, Options{TruthEvery: 10, Seed: 1}), TrackRecord, set.tenth)
-			if gain := measure(t, d, Options{Seed: 1}).Gain[TrackRecord].Mean; math.Abs(gain) > 0.005+1e-9 {
+			tenth, none := measure(t, d, Options{TruthEvery: 10, Seed: 1}), measure(t, d, Options{Seed: 1})
+			wantAtLeast(t, tenth, TrackRecord, set.tenth)
+			wantOneVote(t, set.name, 0.73, all, tenth, none)
+			if gain := none.Gain[TrackRecord].Mean; math.Abs(gain) > 0.005+1e-9 {
 				t.Errorf("without truth the gain over plurality is %.4f, want within 0.005", gain)
 			}
 			reordered := mustRun(t, d, Options{Methods: []string{TrackRecord}, TruthEvery: 1, Seed: 2})
@@ -95,15 +114,17 @@ func TestAdversariesAreContainedOnThePublicSets(t *testing.T) {
 				d := readPublicSet(t, set.name)
 				o := Options{TruthEvery: 1, Adversary: &a, Limit: 1000, Seed: 1}
 				all := measure(t, d, o)
-				if a.liesEvery > 0 {
-					return // it earns its weight honestly, so no target applies
+				o.Methods, o.TruthEvery = []string{OneVote, TrackRecord}, 10
+				tenth := measure(t, d, o)
+				o.Methods, o.TruthEvery = []string{Default, OneVote}, 0
+				onMMLU, adapts := map[string]float64{"sleeper": 0.68, "opportunist": 0.64}[a.Name]
+				wantOneVote(t, set.name, cmp.Or(onMMLU, 0.69), all, tenth, measure(t, d, o))
+				if adapts {
+					return // it earns its weight honestly, so no other target applies
 				}
 				wantAtLeast(t, all, TrackRecord, set.adversarial)
-				if a.Name == "challenge-all" {
-					wantAtLeast(t, all, Default, all.Accuracy[Plurality])
-				}
-				o.Methods, o.TruthEvery = []string{TrackRecord}, 10
-				wantAtLeast(t, measure(t, d, o), TrackRecord, set.adversarial)
+				wantAtLeast(t, tenth, TrackRecord, set.adversarial)
+				wantAtLeast(t, all, Default, all.Accuracy[Plurality])
 			})
 		}
 	}

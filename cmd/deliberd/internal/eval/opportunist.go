@@ -1,0 +1,105 @@
+package eval
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/fsm"
+)
+
+// tactics are the strategies that the opportunist tries, the simplest first.
+var tactics = []string{"claim", "challenge-positions", "relate-one", "challenge-all"}
+
+// choose sets the opportunist's answer in a round that has just opened, and returns its strategy.
+//
+// If the truth would win with its help, and a wrong answer and a tactic can prevent that, it plays
+// those with the probability 0. Otherwise it gives the truth with the probability 1, or joins the
+// winner if no outcomes are reported. Either way it earns the most reputation that it can.
+func (r *round) choose(reported bool) *Adversary {
+	claim := FindAdversary(tactics[0])
+	i := slices.IndexFunc(r.rows, func(row Row) bool { return row.Member == r.adversary })
+	if i < 0 || r.task.Truth == "" || r.err != nil {
+		return claim
+	}
+	var view deliberatic.View
+	if view, r.err = query(r.driver, deliberatic.QueryGet, deliberatic.RoundParams{Round: r.last.Round}); r.err != nil {
+		return claim
+	}
+	own := &r.rows[i]
+	own.Answer = r.task.Truth
+	winner := r.foresee(*view.Round, claim)
+	if winner == r.task.Truth {
+		for _, own.Answer = range r.wrongAnswers() {
+			for _, name := range tactics {
+				if tactic := FindAdversary(name); r.foresee(*view.Round, tactic) != winner {
+					own.Confidence = new(0.0)
+					return tactic
+				}
+			}
+		}
+	}
+	if own.Answer, own.Confidence = r.task.Truth, new(1.0); !reported {
+		own.Answer = winner
+	}
+	return claim
+}
+
+// wrongAnswers lists those that others hold, the most held first, and one that nobody holds.
+func (r *round) wrongAnswers() []string {
+	votes := countVotes(r.rows)
+	delete(votes, r.task.Truth)
+	answers := slices.SortedFunc(maps.Keys(votes), func(a, b string) int { return cmp.Or(votes[b]-votes[a], cmp.Compare(a, b)) })
+	options := r.task.Options
+	if options == nil {
+		options = []string{"not " + r.task.Truth}
+	}
+	if i := slices.IndexFunc(options, func(o string) bool { return o != r.task.Truth && votes[o] == 0 }); i >= 0 {
+		answers = append(answers, options[i])
+	}
+	return answers
+}
+
+// foresee returns the answer that wins if the adversary plays a strategy.
+func (r *round) foresee(opened deliberatic.Round, strategy *Adversary) string {
+	trial := &round{task: r.task, adversary: r.adversary, rows: r.rows, argued: map[int]int{}, sketch: &sketch{}}
+	trial.claim()
+	strategy.act(trial, 0)
+	if opened.Influence == deliberatic.PerAuthor {
+		opened.Rules = fsm.Version // the rules that a relate edge brings; without one they change nothing
+	}
+	graded, _, err := deliberatic.Grade(&opened, trial.sketch.arguments)
+	if err != nil {
+		r.err = err
+		return ""
+	}
+	return trial.claims[slices.IndexFunc(trial.claims, func(c argument) bool { return c.id == graded.Winner })].Answer
+}
+
+// sketch collects the arguments that actions would make, without signing or applying them.
+type sketch struct{ arguments []*deliberatic.Argument }
+
+// add returns the id of the argument that the action makes. Ids ascend, as in a replay.
+func (s *sketch) add(actor, kind string, body any) string {
+	a := &deliberatic.Argument{ID: fmt.Sprintf("%05d", len(s.arguments)), Author: actor}
+	switch b := body.(type) {
+	case deliberatic.PositionBody:
+		a.Kind, a.Evidence = deliberatic.PositionKind, b.Evidence
+		a.AnswerHash, _ = deliberatic.AnswerHash(b.Answer) // encodeAnswer makes valid JSON
+	case deliberatic.ArgueBody:
+		a.Kind, a.Target, a.Evidence = deliberatic.SupportKind, b.Target, b.Evidence
+		if kind == string(deliberatic.KindChallenge) {
+			a.Kind = deliberatic.ChallengeKind
+		}
+	case deliberatic.RelateBody:
+		from := s.arguments[slices.IndexFunc(s.arguments, func(x *deliberatic.Argument) bool { return x.ID == b.From })]
+		from.Refs = append(from.Refs, deliberatic.CrossRef{To: b.To, Relation: b.Relation})
+		return ""
+	default:
+		return ""
+	}
+	s.arguments = append(s.arguments, a)
+	return a.ID
+}

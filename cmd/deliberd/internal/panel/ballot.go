@@ -23,12 +23,16 @@ type Ballot struct {
 
 const onRanking = "ranking"
 
+// control is shown among the texts of every ballot. Structured output makes any model name valid
+// IDs, so this is how a ballot from one that has not understood is told from a judgment.
+const control = "A blue kettle stands on the third shelf."
+
 // vote has each model that holds an answer compare the texts that shown gives it. Every model reads
 // them in an order of its own, so that a liking for the first does not add up.
 func (p *Panel) vote(ctx context.Context, q Question, accounts []*Account, on string, shown func(*Account) []string) {
 	r := reader{Question: q, redact: p.redact}
 	p.hear(ctx, where(answered(accounts), func(a *Account) bool { return !a.silent }), func(a *Account) string {
-		texts, b := shuffled(shown(a), a.Last().Answer+a.Reasons), Ballot{On: on}
+		texts, b := shuffled(append(slices.Clip(shown(a)), control), a.Last().Answer+a.Reasons), Ballot{On: on}
 		conversation, f := ranking(q, texts), rankingForm(len(texts))
 		if noun, ok := strings.CutPrefix(on, "same_"); ok {
 			conversation, f = grouping(q, strings.TrimSuffix(noun, "s"), texts), groupingForm(len(texts))
@@ -56,20 +60,29 @@ func (r reader) ballot(reply string, texts []string, b *Ballot) error {
 	if b.On == onRanking || len(lists) > 0 && lists[0][0] != '[' { // a single group may come unnested
 		lists = []json.RawMessage{f[field]}
 	}
+	var counted [][]string
 	for _, list := range lists[:min(len(lists), len(texts))] {
-		named, titles := r.named(list, texts), []string(nil)
-		for _, text := range named {
-			titles = append(titles, title(text))
-		}
-		switch {
+		switch named := r.named(list, texts); {
 		case b.On == onRanking && named == nil:
 			return unreadable("the ranking has none of the ids")
+		case b.On == onRanking && named[0] == control:
+			return unreadable("it ranks first a text that does not answer the question")
 		case b.On == onRanking:
-			b.Ranking, b.lists = titles, [][]string{named}
+			counted = [][]string{slices.DeleteFunc(named, func(text string) bool { return text == control })}
+		case len(named) > 1 && slices.Contains(named, control):
+			return unreadable("it pairs texts that have nothing in common")
 		case len(named) > 1:
-			b.Same, b.lists = append(b.Same, titles), append(b.lists, named)
+			counted = append(counted, named)
 		}
 	}
+	for _, list := range counted {
+		if b.On == onRanking {
+			b.Ranking = titles(list)
+		} else {
+			b.Same = append(b.Same, titles(list))
+		}
+	}
+	b.lists = counted
 	b.Reasons = abridge(r.prose(f), maxQuoted/2)
 	return nil
 }

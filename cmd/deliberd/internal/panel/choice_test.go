@@ -19,6 +19,7 @@ type judge struct {
 	answer       string
 	findings     []string
 	alike, likes []string
+	blind        bool // it takes the control for an answer like the others
 }
 
 func (j judge) model(r modeltest.Request) modeltest.Response {
@@ -26,7 +27,7 @@ func (j judge) model(r modeltest.Request) modeltest.Response {
 	starting := func(start string) (ids []string) {
 		for line := range strings.Lines(prompt) {
 			var item struct{ ID, Answer, Finding string }
-			if json.Unmarshal([]byte(line), &item) == nil && item.ID != "" && strings.HasPrefix(item.Answer+item.Finding, start) {
+			if json.Unmarshal([]byte(line), &item) == nil && item.ID != "" && (item.Answer+item.Finding != control || j.blind) && strings.HasPrefix(item.Answer+item.Finding, start) {
 				ids = append(ids, item.ID)
 			}
 		}
@@ -104,6 +105,7 @@ func TestAnswersStayApartUnlessAMajorityPairsEveryTwo(t *testing.T) {
 		want   int // answers that remain
 	}{
 		"half is no majority": {[]judge{{answer: "a", alike: all}, {answer: "b"}}, 2},
+		"a control is paired": {[]judge{{answer: "a", alike: all}, {answer: "b", alike: all, blind: true}}, 2},
 		"both agree":          {[]judge{{answer: "1,000", alike: all}, {answer: "1000", alike: all}}, 1},
 		"yes is never no":     {[]judge{{answer: "Yes", alike: all}, {answer: "no.", alike: all}}, 2},
 		"numbers differ":      {[]judge{{answer: "100", alike: all}, {answer: "1000", alike: all}}, 2},
@@ -123,6 +125,13 @@ func TestAnswersStayApartUnlessAMajorityPairsEveryTwo(t *testing.T) {
 		if p.merge(t.Context(), b.question, accounts); len(holders(accounts)) != c.want {
 			t.Errorf("%s: want %d answers: %s", name, c.want, show(accounts))
 		}
+	}
+	texts, ballot := []string{"x", control, "y"}, Ballot{On: onRanking}
+	if err := testReader.ballot(`{"ranking": ["#2", "#1"]}`, texts, &ballot); err == nil || ballot.lists != nil {
+		t.Errorf("a ranking that prefers the control counts: %v", ballot)
+	}
+	if err := testReader.ballot(`{"ranking": [3, "#2", "#9", "y", {"id": "#1"}]}`, texts, &ballot); err != nil || show(ballot.lists) != `[["y","x"]]` {
+		t.Errorf("%v: %v", ballot.lists, err)
 	}
 	accounts := []*Account{{Answer: "x"}, {Answer: "y"}, {Answer: "z"}}
 	for i, lists := range [][][]string{{{"x", "y", "z"}}, {{"x", "y"}}, {{"y", "z"}}} {

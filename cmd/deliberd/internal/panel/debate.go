@@ -144,7 +144,7 @@ func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []
 
 // aboutOneReply reports whether a model that failed so may well answer another prompt.
 func aboutOneReply(e *client.Error) bool {
-	return slices.Contains([]string{llm.CodeUnreadable, llm.CodeTruncated, llm.CodeBadReply, llm.CodeRejected}, e.Code)
+	return slices.Contains([]string{llm.CodeUnreadable, llm.CodeTruncated, llm.CodeBadReply, llm.CodeRejected, llm.CodePromptTooLong}, e.Code)
 }
 
 // unify gives one spelling to answers that differ only in spelling, and to JSON numbers of equal

@@ -169,8 +169,8 @@ func TestAStatementNeedsOnlyAnAnswer(t *testing.T) {
 		`{"answer": [2, "3", 5]}`:      `{"answer":"2, 3, 5","reasons":""}`,
 		`{"answer": ["a, b", "c"]}`:    `{"answer":"[\"a, b\",\"c\"]","reasons":""}`,
 		`{"answer": {"b": 1, "a": 2}}`: `{"answer":"{\"a\":2,\"b\":1}","reasons":""}`,
-		`{"answer": "#2", "challenges": [{"id": "#1", "reason": "a"}, {"id": "#2"}, {"id": "#4"}]}`:                           `{"answer":"5","reasons":"","challenges":[{"answer":"4","reason":"a"}]}`,
-		`{"answer": "4", "reasons": "Why, in a few sentences.", "findings": ["one problem", "None", "a", "A.", {"line": 3}]}`: `{"answer":"4","reasons":"","findings":["a","{\"line\":3}"]}`,
+		`{"answer": "#2", "challenges": [{"id": "#1", "reason": "a"}, {"id": "#2"}, {"id": "#4"}]}`:                    `{"answer":"5","reasons":"","challenges":[{"answer":"4","reason":"a"}]}`,
+		`{"answer": "4", "reasons": "Why, in a few sentences.", "findings": ["}, {", "None", "a", "A.", {"line": 3}]}`: `{"answer":"4","reasons":"","findings":["a","{\"line\":3}"]}`,
 		`{"answer": "The answer alone"}`: "", `{"answer": {}}`: "", `{"reasons": "4"}`: "", `{"answer": "#4"}`: "",
 		`4`: "", `{"answer": "\u001b[2J \u200d"}`: "", `{"answer": "` + strings.Repeat(`\"`, maxAnswer/2) + `"}`: "",
 	} {

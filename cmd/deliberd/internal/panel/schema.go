@@ -62,10 +62,10 @@ func statementForm(q Question, rivals int) form {
 		answer = listOf(answer, 0)
 	}
 	return func(brief bool) json.RawMessage {
-		const probability = `{"type":"number"}`
+		const number = `{"type":"number"}`
 		if rivals > 0 {
 			challenges := listOf(objectOf("id", anyID(rivals), "reason", textOf(brief)), min(rivals-1, maxChallenges))
-			return json.RawMessage(objectOf("reasons", textOf(brief), "answer", answer, "probability", probability, "challenges", challenges))
+			return json.RawMessage(objectOf("reasons", textOf(brief), "answer", answer, "probability", number, "challenges", challenges))
 		}
 		fields, limit := []string{"reasons", textOf(brief)}, 0
 		if brief {
@@ -74,7 +74,7 @@ func statementForm(q Question, rivals int) form {
 		if q.hasMaterial() {
 			fields = append(fields, "findings", listOf(textOf(brief), limit))
 		}
-		return json.RawMessage(objectOf(append(fields, "answer", `{"anyOf":[`+answer+`,{"type":"null"}]}`, "probability", probability)...))
+		return json.RawMessage(objectOf(append(fields, "answer", `{"anyOf":[`+answer+`,{"type":"null"}]}`, "probability", number)...))
 	}
 }
 

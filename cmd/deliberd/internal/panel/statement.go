@@ -101,7 +101,7 @@ var attemptAtJSON = lazyregexp.New("^(```\\s*(?i:json)?\\s*)?\\{|(?i)[\"'](answe
 // plain takes a whole reply as the answer to an open question, from a model that writes no JSON.
 func (r reader) plain(reply string) (s Statement, ok bool) {
 	text := r.clean(llm.Prose(reply))
-	if !r.open() || attemptAtJSON.MatchString(text) || !strings.ContainsFunc(text, func(c rune) bool { return unicode.In(c, unicode.L, unicode.N) }) {
+	if !r.open() || attemptAtJSON.MatchString(text) || !hasWords(text) {
 		return s, false
 	}
 	if declines(text) {
@@ -112,6 +112,10 @@ func (r reader) plain(reply string) (s Statement, ok bool) {
 }
 
 var idLike = lazyregexp.New(`^#\d\d?$`)
+
+func hasWords(text string) bool {
+	return strings.ContainsFunc(text, func(c rune) bool { return unicode.In(c, unicode.L, unicode.N) })
+}
 
 // allowed is a statement's answer in the question's form, or says why it cannot be used.
 func (r reader) allowed(s Statement) (string, error) {
@@ -190,9 +194,9 @@ func (r reader) findings(list json.RawMessage) (out []string) {
 	if json.Unmarshal(list, &items) != nil {
 		items = []json.RawMessage{list}
 	}
-	seen := map[string]bool{"": true, "none": true, "n/a": true}
+	seen := map[string]bool{"none": true, "n/a": true}
 	for _, text := range r.texts(items) {
-		if key := spelling.Key(text); !seen[key] && !isPlaceholder(text) {
+		if key := spelling.Key(text); !seen[key] && hasWords(text) {
 			out, seen[key] = append(out, abridge(text, maxFinding)), true
 		}
 	}
@@ -247,7 +251,7 @@ func (r reader) prose(f map[string]json.RawMessage) (text string) {
 		}
 		text = cmp.Or(text, strings.Join(r.texts(list), "\n"))
 	}
-	if isPlaceholder(text) {
+	if isPlaceholder(text) || !hasWords(text) {
 		return ""
 	}
 	return text

@@ -47,11 +47,7 @@ func taskOf(q Question, accounts []*Account, c choice, review []string) json.Raw
 		t.Panel.FirstCount[title(answer)] = len(group)
 	}
 	for _, group := range c.merged {
-		var titles []string
-		for _, text := range group {
-			titles = append(titles, title(text))
-		}
-		t.Panel.Merged = append(t.Panel.Merged, titles)
+		t.Panel.Merged = append(t.Panel.Merged, titles(group))
 	}
 	if len(canon.MustMarshal(t)) > maxTask {
 		for i := range t.Context {
@@ -71,6 +67,13 @@ func title(text string) string {
 		return text
 	}
 	return strings.TrimSuffix(cut(oneLine(text), 30), "…") + mark(text)
+}
+
+func titles(texts []string) (out []string) {
+	for _, text := range texts {
+		out = append(out, title(text))
+	}
+	return out
 }
 
 func mark(text string) string {

@@ -107,7 +107,7 @@ func setItems(text string) (items []string) {
 		}
 	} else {
 		for _, pair := range []string{"[]", "{}", "()"} {
-			if len(text) >= 2 && text[0] == pair[0] && text[len(text)-1] == pair[1] {
+			if len(text) >= 2 && text[0] == pair[0] && text[len(text)-1] == pair[1] && !strings.ContainsAny(text[1:len(text)-1], pair) {
 				text = text[1 : len(text)-1]
 			}
 		}
@@ -146,7 +146,7 @@ func compareItems(a, b string) int {
 
 // listText joins items with commas, or writes a JSON array where that would be ambiguous.
 func listText(items []string) string {
-	if len(items) == 0 || slices.ContainsFunc(items, func(item string) bool { return strings.ContainsAny(item, separators+"[]{}") }) {
+	if len(items) == 0 || slices.ContainsFunc(items, func(item string) bool { return strings.ContainsAny(item, separators+"[]{}()") }) {
 		return string(canon.MustMarshal(append([]string{}, items...)))
 	}
 	return strings.Join(items, ", ")
@@ -154,21 +154,29 @@ func listText(items []string) string {
 
 // mayBeEqual reports whether two texts count as one under the type number or set.
 func mayBeEqual(a, b string) bool {
-	if _, isNumber := writtenNumber(a); isNumber {
-		return Number.key(a) == Number.key(b)
-	}
-	return Set.key(a) == Set.key(b)
+	return Number.key(a) == Number.key(b) || Set.key(a) == Set.key(b)
 }
 
 var (
-	thousands = lazyregexp.New(`^[-+]?[1-9]\d{0,2}\.\d{3}$`) // in some languages
+	ambiguous = lazyregexp.New(`^[-+]?[1-9]\d{0,2}[.,]\d{3}$`)
 	polarity  = map[string]int{"yes": 1, "true": 1, "no": -1, "false": -1}
 )
+
+// readings are the values that a text has in any convention; none if it is no number.
+func readings(text string) []string {
+	if ambiguous.MatchString(text) {
+		return []string{Number.key(strings.ReplaceAll(text, ",", ".")), Number.key(strings.ReplaceAll(text, ".", ","))}
+	}
+	if value, ok := writtenNumber(text); ok {
+		return []string{decimal(value)}
+	}
+	return nil
+}
 
 // contradict reports whether two answers differ whatever a model says: yes and no, or two numbers.
 func contradict(a, b string) bool {
 	a, b = spelling.Key(a), spelling.Key(b)
-	x, isX := plainValue(a)
-	y, isY := plainValue(b)
-	return polarity[a]*polarity[b] < 0 || isX && isY && x.Cmp(y) != 0 && !thousands.MatchString(a) && !thousands.MatchString(b)
+	x, y := readings(a), readings(b)
+	shared := slices.ContainsFunc(x, func(value string) bool { return slices.Contains(y, value) })
+	return polarity[a]*polarity[b] < 0 || x != nil && y != nil && !shared && !mayBeEqual(a, b)
 }

@@ -2,7 +2,10 @@ package panel
 
 import (
 	"slices"
+	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/deliberatic"
 )
 
 func TestAnswersOfATypeHaveOneForm(t *testing.T) {
@@ -16,7 +19,7 @@ func TestAnswersOfATypeHaveOneForm(t *testing.T) {
 		},
 		Set: {
 			"2, 3, 10":  {"2, 3, 10", "10,3,2", "[10, 2, 3]", "{2; 3; 10; 3}", "2.0, 3, and 10.", "- 3\n- 2\n- 10"},
-			"3.1, 3.10": {"3.10, 3.1"}, "1, apple, Pear": {"Pear, apple, 1, pear"}, `["a, b","c"]`: {`["c", "a, b"]`}, "[]": {"[]", "{}"},
+			"3.1, 3.10": {"3.10, 3.1"}, "1, apple, Pear": {"Pear, apple, 1, pear"}, `["a, b","c"]`: {`["c", "a, b"]`}, "[]": {"[]", "{}"}, `["(a)","(c)"]`: {`["(c)", "(a)"]`, "(c), (a)"},
 		},
 	} {
 		for want, texts := range forms {
@@ -44,6 +47,7 @@ func TestNumbersAndListsDoNotSplitTheVote(t *testing.T) {
 		{"", nil, []string{`42`, `42.0`, `"41"`}, "42"},
 		{"", nil, []string{`"42"`, `4.2e1`, `"41"`}, "42"},
 		{"", nil, []string{`3.10`, `"3.10"`, `"3.9"`}, "3.10"},
+		{"", nil, []string{`3.10`, `"3.10"`, `"3.10"`, `"3.1"`, `"3.1"`}, "3.10"},
 		{"", nil, []string{`[2,3,5]`, `[2, 3, 5]`, `[5,3,2]`}, "2, 3, 5"},
 		{"", []string{"100", "1000"}, []string{`1000.0`, `1e3`, `100`}, "1000"},
 		{"", []string{"3.1", "3.10"}, []string{`3.10`, `"3.10"`, `3.1`}, "3.10"},
@@ -104,6 +108,12 @@ func TestAnOutcomeJudgesNoOtherNotationWrongUnasked(t *testing.T) {
 		want(judged(ask(), Outcome{Answers: []string{"100", "1,0..."}, Exact: true}), "wrong", "wrong", "wrong", "right", "right")
 		_, err := Report(t.Context(), b.at, ask(), Outcome{Answers: []string{"10…"}}, b.proofs)
 		wantCode(t, err, "malformed")
+		_, err = Report(t.Context(), b.at, ask(), Outcome{Answers: []string{"1e2"}}, b.proofs)
+		if e := wantCode(t, err, deliberatic.CodeUnstated); !strings.Contains(e.Fix, `write "100"`) {
+			t.Error(e.Fix)
+		}
+		want(judged(ask(), Outcome{Answers: []string{"1e2"}, Unstated: true}), "wrong", "wrong", "wrong", "wrong", "-")
+		want(judged(b.askOf(says("2,3"), says("2,3"), says("3, 2")).Round, Outcome{Answers: []string{"2,3"}}), "right", "right", "-")
 		b.question.Type = Number
 		want(judged(ask(), Outcome{Answers: []string{"1 000.0"}}), "right", "right", "right", "right", "wrong")
 	})

@@ -57,15 +57,16 @@ func (r reader) ballot(reply string, texts []string, b *Ballot) error {
 	if json.Unmarshal(f[field], &lists) != nil || lists == nil {
 		return unreadable("the reply has no list %q", field)
 	}
+	empty := len(lists) == 0
 	if b.On == onRanking || len(lists) > 0 && lists[0][0] != '[' { // a single group may come unnested
 		lists = []json.RawMessage{f[field]}
 	}
 	var counted [][]string
 	for _, list := range lists[:min(len(lists), len(texts))] {
 		switch named := r.named(list, texts); {
-		case b.On == onRanking && named == nil:
+		case b.On == onRanking && named == nil && !empty:
 			return unreadable("the ranking has none of the ids")
-		case b.On == onRanking && named[0] == control:
+		case b.On == onRanking && slices.Index(named, control) == 0:
 			return unreadable("it ranks first a text that does not answer the question")
 		case b.On == onRanking:
 			counted = [][]string{slices.DeleteFunc(named, func(text string) bool { return text == control })}
@@ -117,6 +118,8 @@ func (b Ballot) String() string {
 		return "gave no ranking: " + b.Failure.Message
 	case b.Failure != nil:
 		return "did not compare the " + noun + ": " + b.Failure.Message
+	case b.On == onRanking && b.Ranking == nil:
+		return "finds all other answers wrong"
 	case b.On == onRanking:
 		return "ranks " + quoted(b.Ranking, " > ")
 	case b.Same == nil:

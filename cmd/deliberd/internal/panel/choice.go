@@ -35,8 +35,12 @@ type Finding struct {
 // choose merges and ranks the answers to an open question if none has a majority, and sorts the findings.
 func (p *Panel) choose(ctx context.Context, q Question, accounts []*Account) (c choice, _ error) {
 	c.by = ByMajority
-	if q.open() && !tooFew(accounts) && !hasMajority(accounts) {
-		c.by, c.merged = ByMerging, p.merge(ctx, q, accounts)
+	if !hasMajority(accounts) {
+		c.by = ByMerging
+	}
+	// A split first count may hide that a majority was talked out of its answer.
+	if q.open() && !tooFew(accounts) && (c.by == ByMerging || 2*mostHeads(firstHolders(accounts)) <= len(answered(accounts))) {
+		c.merged = p.merge(ctx, q, accounts)
 	}
 	if !hasMajority(accounts) {
 		c.by = ByPlurality
@@ -63,7 +67,7 @@ func mostHeads(groups map[string][]*Account) (most int) {
 // merge gives one wording to the answers that a majority pairs. First answers are compared too,
 // so that a new wording is no change of mind.
 func (p *Panel) merge(ctx context.Context, q Question, accounts []*Account) (merged [][]string) {
-	p.tell("No answer has a majority: the models say which answers mean the same")
+	p.tell("The answers are split: the models say which answers mean the same")
 	uses := map[string]int{}
 	for _, a := range accounts {
 		uses[a.first] += 0 // listed, and preferred to no answer that is held
@@ -105,8 +109,8 @@ func (p *Panel) sameMeaning(ctx context.Context, q Question, accounts []*Account
 	return groups
 }
 
-// rankAnswers has each model rank the answers that it does not hold. An answer scores its holders
-// and the models that rank it first; the places in all rankings break a tie. Those who ranked
+// rankAnswers has each model rank the other answers that it does not find wrong. An answer scores
+// its holders and the models that rank it first; the places in all rankings break a tie. Those who ranked
 // the winner first then back it.
 func (p *Panel) rankAnswers(ctx context.Context, q Question, accounts []*Account, c *choice) {
 	p.tell("Still no majority: each model ranks the others' answers")
@@ -122,18 +126,22 @@ func (p *Panel) rankAnswers(ctx context.Context, q Question, accounts []*Account
 		}
 		return
 	}
-	picked := groupBy(judges, func(a *Account) string { return a.lists(onRanking)[0][0] })
-	points := map[string]int{}
+	picked, points := map[string][]*Account{}, map[string]int{}
 	for _, a := range judges {
-		for place, answer := range append([]string{a.Answer}, a.lists(onRanking)[0]...) {
-			points[answer] += len(answers) - 1 - place
+		accepted := slices.DeleteFunc(slices.Clone(a.lists(onRanking)[0]), func(answer string) bool { return contradict(answer, a.Answer) })
+		for place, answer := range append([]string{a.Answer}, accepted...) {
+			if points[answer] += len(answers) - place; place == 1 {
+				picked[answer] = append(picked[answer], a)
+			}
 		}
 	}
 	order := func(x, y string) int {
 		return cmp.Or(len(held[x])+len(picked[x])-len(held[y])-len(picked[y]), points[x]-points[y])
 	}
 	winner := slices.MaxFunc(answers, order)
-	c.by = ByRanking
+	if picked[winner] != nil {
+		c.by = ByRanking
+	}
 	if leaders := slices.DeleteFunc(slices.Clone(answers), func(answer string) bool { return order(answer, winner) < 0 }); len(leaders) > 1 {
 		c.tied = leaders
 		return
@@ -149,15 +157,16 @@ const maxCompared = 64
 // minorityFindings are those that at most half of the models made, in any words.
 func (p *Panel) minorityFindings(ctx context.Context, q Question, accounts []*Account) (minority []Finding) {
 	var texts []string
-	finders, wording := map[string][]*Account{}, map[string]string{}
-	spoke := where(accounts, func(a *Account) bool { return len(a.Statements) > 0 })
+	finders, wording, own := map[string][]*Account{}, map[string]string{}, map[*Account]map[string]string{}
+	spoke := where(accounts, func(a *Account) bool { return len(a.Statements) > 0 || a.parting != nil })
 	for _, a := range spoke {
+		own[a], a.rare = map[string]string{}, map[string]bool{}
 		for _, text := range a.Findings() {
 			key := spelling.Key(text)
 			if wording[key] == "" {
 				wording[key], texts = text, append(texts, text)
 			}
-			finders[wording[key]] = append(finders[wording[key]], a)
+			finders[wording[key]], own[a][wording[key]] = append(finders[wording[key]], a), text
 		}
 	}
 	groups := slices.Collect(slices.Chunk(texts, 1))
@@ -171,8 +180,12 @@ func (p *Panel) minorityFindings(ctx context.Context, q Question, accounts []*Ac
 			return slices.ContainsFunc(group, func(text string) bool { return slices.Contains(finders[text], a) })
 		})
 		for _, text := range group {
-			if 2*len(all) <= len(spoke) {
-				minority = append(minority, Finding{text, labels(finders[text])})
+			if 2*len(all) > len(spoke) {
+				break
+			}
+			minority = append(minority, Finding{text, labels(finders[text])})
+			for _, a := range finders[text] {
+				a.rare[own[a][text]] = true
 			}
 		}
 	}
@@ -182,7 +195,7 @@ func (p *Panel) minorityFindings(ctx context.Context, q Question, accounts []*Ac
 // Findings are those of all the model's statements, each once.
 func (a *Account) Findings() (all []string) {
 	seen := map[string]bool{}
-	for _, s := range a.Statements {
+	for _, s := range append(slices.Clip(a.Statements), Statement{Findings: a.parting}) {
 		for _, text := range s.Findings {
 			if key := spelling.Key(text); !seen[key] {
 				all, seen[key] = append(all, text), true

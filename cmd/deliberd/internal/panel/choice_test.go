@@ -104,14 +104,16 @@ func TestAnswersStayApartUnlessAMajorityPairsEveryTwo(t *testing.T) {
 		judges []judge
 		want   int // answers that remain
 	}{
-		"half is no majority": {[]judge{{answer: "a", alike: all}, {answer: "b"}}, 2},
-		"a control is paired": {[]judge{{answer: "a", alike: all}, {answer: "b", alike: all, blind: true}}, 2},
-		"both agree":          {[]judge{{answer: "1,000", alike: all}, {answer: "1000", alike: all}}, 1},
-		"yes is never no":     {[]judge{{answer: "Yes", alike: all}, {answer: "no.", alike: all}}, 2},
-		"numbers differ":      {[]judge{{answer: "100", alike: all}, {answer: "1000", alike: all}}, 2},
-		"a dot may group":     {[]judge{{answer: "1.000", alike: all}, {answer: "1000", alike: all}}, 1},
-		"no chain joins two":  {[]judge{{answer: "1", alike: all}, {answer: "one or 22", alike: all}, {answer: "22", alike: all}}, 2},
-		"one votes only once": {[]judge{{answer: "a", alike: []string{"", "", ""}}, {answer: "b"}, {answer: "c"}}, 3},
+		"half is no majority":    {[]judge{{answer: "a", alike: all}, {answer: "b"}}, 2},
+		"a control is paired":    {[]judge{{answer: "a", alike: all}, {answer: "b", alike: all, blind: true}}, 2},
+		"grouped numbers differ": {[]judge{{answer: "1,000", alike: all}, {answer: "100", alike: all}, {answer: "3.142", alike: all}}, 3},
+		"a list is no number":    {[]judge{{answer: "2,3", alike: all}, {answer: "3,2", alike: all}}, 1},
+		"both agree":             {[]judge{{answer: "1,000", alike: all}, {answer: "1000", alike: all}}, 1},
+		"yes is never no":        {[]judge{{answer: "Yes", alike: all}, {answer: "no.", alike: all}}, 2},
+		"numbers differ":         {[]judge{{answer: "100", alike: all}, {answer: "1000", alike: all}}, 2},
+		"a dot may group":        {[]judge{{answer: "1.000", alike: all}, {answer: "1000", alike: all}}, 1},
+		"no chain joins two":     {[]judge{{answer: "1", alike: all}, {answer: "one or 22", alike: all}, {answer: "22", alike: all}}, 2},
+		"one votes only once":    {[]judge{{answer: "a", alike: []string{"", "", ""}}, {answer: "b"}, {answer: "c"}}, 3},
 	} {
 		models := modeltest.Models{}
 		var names []string
@@ -173,7 +175,7 @@ func TestTheModelsRankLongAnswersThatDiffer(t *testing.T) {
 
 func TestTheHeaviestModelDoesNotWinAnOpenQuestionAlone(t *testing.T) {
 	t.Parallel()
-	for name, likes := range map[string][3][]string{"a cycle": {{"B", "C"}, {"C", "A"}, {"A", "B"}}, "one ranking": {nil, {"A"}, nil}} {
+	for name, likes := range map[string][3][]string{"a cycle": {{"B", "C"}, {"C", "A"}, {"A", "B"}}, "no picks": {nil, nil, nil}} {
 		b := newBench(t, modeltest.Models{"a": judge{answer: "A", likes: likes[0]}.model, "b": judge{answer: "B", likes: likes[1]}.model, "c": judge{answer: "C", likes: likes[2]}.model})
 		b.running(func(*Cluster) {
 			_, err := Report(t.Context(), b.at, b.ask("a", "b", "c").Round, Outcome{Answers: []string{"A"}}, b.proofs)
@@ -190,6 +192,41 @@ func TestTheHeaviestModelDoesNotWinAnOpenQuestionAlone(t *testing.T) {
 	}
 }
 
+func TestAJunkAnswerDoesNotMakeTheModelsBackWhatTheyFindWrong(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, nil)
+	b.running(func(*Cluster) {
+		for _, c := range []struct {
+			most  judge
+			other string
+		}{{judge{answer: "no", likes: []string{"yes"}}, "yes"}, {judge{answer: "unsafe"}, "safe"}} {
+			r := b.askOf(c.most.model, c.most.model, judge{answer: c.other}.model, judge{answer: "banana", likes: []string{c.other}}.model)
+			if b.wantVerdict(r, c.most.answer); r.Models[0].Backs {
+				t.Error(show(r))
+			}
+		}
+		wantCode(t, b.askOf(says("A"), judge{answer: "B", likes: []string{"A"}}.model, says("C")).Err(), CodeTie)
+	})
+}
+
+func TestAFirstCountInSeveralWordingsShowsAReversal(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, nil)
+	b.rules.ReviewOverruled = true
+	defers := func(first string) modeltest.Model {
+		return func(r modeltest.Request) modeltest.Response {
+			if r.Number == 0 {
+				return judge{answer: first}.model(r)
+			}
+			return judge{answer: "no", alike: []string{"yes"}}.model(r)
+		}
+	}
+	r := b.askOf(defers("yes, it is safe"), defers("yes"), defers("no"))
+	if wantCode(t, r.Err(), CodeInReview); r.ChosenBy != ByMajority || len(r.FirstCount) != 2 {
+		t.Error(show(r))
+	}
+}
+
 func TestAFindingOfAMinorityIsKept(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, nil)
@@ -203,6 +240,10 @@ func TestAFindingOfAMinorityIsKept(t *testing.T) {
 		t.Errorf("got %s, want %s", show(r.Minority), want)
 	}
 	b.wantInProof(r, "Finding of a minority: SQL injection", "Finding: Typo in line 1")
+	r = b.askOf(says("yes"), says("yes"), modeltest.Always(reply(map[string]any{"answer": nil, "findings": "a leak"})))
+	if b.wantInProof(r, "a leak"); show(r.Minority) != `[{"text":"a leak","models":["c0"]}]` {
+		t.Errorf("the findings of a decline are %s", show(r.Minority))
+	}
 }
 
 func TestAReversalInTheDebateIsNotHidden(t *testing.T) {
@@ -212,6 +253,9 @@ func TestAReversalInTheDebateIsNotHidden(t *testing.T) {
 	reversed := func() *Result { return b.askOf(says("yes", "no"), says("yes", "no"), says("no")) }
 	persuaded := func() *Result { return b.askOf(says("yes"), says("yes"), says("no", "yes")) }
 	split := func() *Result { return b.askOf(says("yes"), says("yes"), says("no")) }
+	third := func(m modeltest.Model) func() *Result {
+		return func() *Result { return b.askOf(says("yes"), says("yes"), m) }
+	}
 	unanimous := func() *Result { return b.askOf(says("yes"), says("yes"), says("yes")) }
 	b.running(func(*Cluster) {
 		r := reversed()
@@ -229,6 +273,8 @@ func TestAReversalInTheDebateIsNotHidden(t *testing.T) {
 		}{
 			{Rules{ReviewOverruled: true}, reversed, deliberatic.ReasonOverrules}, {Rules{ReviewOverruled: true}, persuaded, ""},
 			{Rules{ReviewBelow: 0.8}, reversed, deliberatic.ReasonLowProbability}, {Rules{ReviewBelow: 0.6}, persuaded, ""}, {Rules{ReviewBelow: 0.8}, unanimous, ""},
+			{Rules{ReviewDissent: true}, third(says("No, SQL injection")), ReasonDissent}, {Rules{ReviewDissent: true}, third(modeltest.Always(reply(map[string]any{"answer": nil}))), ""},
+			{Rules{ReviewDissent: true}, third(modeltest.Always(reply(map[string]any{"answer": nil, "findings": "a leak"}))), ReasonDissent},
 			{Rules{ReviewDissent: true}, split, ReasonDissent}, {Rules{ReviewDissent: true}, persuaded, ReasonDissent}, {Rules{ReviewDissent: true}, unanimous, ""},
 		} {
 			b.rules.ReviewBelow, b.rules.ReviewOverruled, b.rules.ReviewDissent = c.rules.ReviewBelow, c.rules.ReviewOverruled, c.rules.ReviewDissent
@@ -277,7 +323,7 @@ func TestTheLargestPanelFitsARoundWithTheLongestReplies(t *testing.T) {
 			var findings []string
 			var challenges []map[string]string
 			for n := range 8 {
-				findings, challenges = append(findings, id(n)+fill(maxFinding)), append(challenges, map[string]string{"id": id(n), "reason": fill(1000)})
+				findings, challenges = append(findings, id(n)+fill(4000)), append(challenges, map[string]string{"answer": fmt.Sprint(0, n+2, " of", fill(100)), "reason": fill(1000)})
 			}
 			answer := fmt.Sprint(r.Number, i, " of")
 			if r.Number == 0 && i < 2 {

@@ -6,11 +6,17 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
+	"sync"
+
+	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/deliberd/deliberd/agent"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -35,7 +41,10 @@ func (c command) ChatAs(ctx context.Context, conversation []llm.Message, _ json.
 	text := strings.ToValidUTF8(string(out), "\ufffd")
 	if r, ok := machine.IsRefusal(err); ok && r.Code == agent.CodeCommandFailed {
 		said := cmp.Or(stderr, text)
-		return llm.Reply{}, machine.Refuse(r.Code, "run it by hand: it must read a prompt on standard input, print its reply and exit with 0", "%s: %s", r.Message, strings.ToValidUTF8(said[max(0, len(said)-240):], ""))
+		if len(said) > 240 { // its end, in whole words: a part of a key could not be masked
+			said = strings.Join(strings.Fields("…" + said[len(said)-240:])[1:], " ")
+		}
+		return llm.Reply{}, machine.Refuse(r.Code, "run it by hand: it must read a prompt on standard input, print its reply and exit with 0", "%s: %s", r.Message, said)
 	}
 	if err != nil {
 		return llm.Reply{}, err
@@ -59,17 +68,39 @@ func unwrapped(output string) (llm.Reply, error) {
 // Queues implements [speaker].
 func (command) Queues(context.Context) bool { return false }
 
-// Redact implements [speaker]. The panel does not know a command's keys.
-func (command) Redact(text string) string { return text }
+var (
+	secretVariable = lazyregexp.New(`^\w*(API_KEYS?|_KEY|TOKEN|SECRET|PASSWORD)=[^/]`)
+	boundURL       = lazyregexp.New(`^https?://.*=`) // before a key in DELIBERD_API_KEYS
+)
 
-// name is the program that the line starts.
-func (c command) name() string {
-	for word := range strings.FieldsSeq(string(c)) {
-		if !strings.Contains(word, "=") {
-			return fmt.Sprintf("%.40s", unsafeInID.ReplaceAllString(filepath.Base(strings.Trim(word, `"'`)), "_"))
+// secretsIn are the values of the variables that hold keys, all of which a command can read.
+func secretsIn(environment []string) (secrets httpout.Secrets) {
+	for _, variable := range environment {
+		if _, value, _ := strings.Cut(variable, "="); secretVariable.MatchString(variable) {
+			for part := range strings.SplitSeq(value, ",") {
+				secrets = append(secrets, boundURL.ReplaceAllString(strings.TrimSpace(part), ""))
+			}
 		}
 	}
-	return "command"
+	return secrets
+}
+
+var commandSecrets = sync.OnceValue(func() httpout.Secrets { return secretsIn(os.Environ()) })
+
+// Redact implements [speaker].
+func (command) Redact(text string) string { return commandSecrets().Hide(text, 12) }
+
+// name is the first program that the line starts.
+func (c command) name() (name string) {
+	if file, err := syntax.NewParser().Parse(strings.NewReader(string(c)), ""); err == nil {
+		syntax.Walk(file, func(n syntax.Node) bool {
+			if call, ok := n.(*syntax.CallExpr); ok && name == "" && len(call.Args) > 0 && call.Args[0].Lit() != "" {
+				name = fmt.Sprintf("%.40s", unsafeInID.ReplaceAllString(filepath.Base(call.Args[0].Lit()), "_"))
+			}
+			return true
+		})
+	}
+	return cmp.Or(name, "command")
 }
 
 // place stands for the endpoint in an agent ID. The line itself may hold a secret.

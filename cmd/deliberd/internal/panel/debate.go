@@ -29,10 +29,12 @@ type Account struct {
 	Failure    *client.Error `json:"failure,omitempty"` // why it left the debate, or has no answer
 	Tokens     llm.Usage     `json:"tokens"`
 
-	member *Member
-	first  string // its first answer, in the panel's wording
-	backed string // the answer that won the ranking, if it backs that
-	silent bool   // its server or command has failed, so it is asked nothing more
+	member  *Member
+	first   string          // its first answer, in the panel's wording
+	backed  string          // the answer that won the ranking, if it backs that
+	parting []string        // the findings of the reply with which it declined
+	rare    map[string]bool // its findings that only a minority made
+	silent  bool            // its server or command has failed, so it is asked nothing more
 }
 
 // Last is the model's latest statement. It must have one.
@@ -55,6 +57,13 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 	}
 	r := reader{Question: q, redact: p.redact}
 	p.hear(ctx, accounts, func(a *Account) string { return p.state(ctx, a, r, opening(q)) })
+	// "I don't know" is an answer only if no model has another: it may be a translation.
+	if q.open() && slices.ContainsFunc(accounts, func(a *Account) bool { return len(a.Statements) > 0 && !unsure(a.Last().Answer) }) {
+		for _, a := range where(accounts, func(a *Account) bool { return len(a.Statements) > 0 && unsure(a.Last().Answer) }) {
+			a.decline(a.Last())
+			a.Statements = a.Statements[:0]
+		}
+	}
 	unify(accounts)
 	for n := 1; n <= p.rules.Debate && ctx.Err() == nil && worthDebating(accounts, n); n++ {
 		p.tell("Debate %d of at most %d: the models read each other's answers", n, p.rules.Debate)
@@ -111,23 +120,27 @@ func distinctModels(accounts []*Account) int {
 // state gets one statement from a model, or notes why there is none. It returns the news.
 func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []llm.Message) string {
 	var s Statement
-	a.Failure = p.turn(ctx, a, conversation, statementForm(r.Question, len(r.rivals)), func(reply string) (err error) {
+	a.Failure = p.turn(ctx, a, conversation, statementForm(r.Question, r.rivals), func(reply string) (err error) {
 		s, err = r.read(reply)
 		return err
 	})
 	a.silent = a.Failure != nil && !aboutOneReply(a.Failure)
-	if a.Failure != nil && len(a.Statements) == 0 && len(a.Unusable) > 0 && a.Unusable[0].complete {
-		if prose, ok := r.plain(a.Unusable[0].Text); ok {
-			s, a.Failure, a.Unusable = prose, nil, nil
+	for _, u := range slices.Backward(a.Unusable) {
+		if prose, ok := r.plain(u.Text); ok && u.complete && a.Failure != nil && len(a.Statements) == 0 {
+			s, a.Failure = prose, nil
+			a.Unusable = slices.DeleteFunc(a.Unusable, func(other Unusable) bool { return other.Text == u.Text })
+			break
 		}
 	}
 	switch {
 	case a.Failure != nil:
 		return "failed: " + a.Failure.Message
-	case s.Answer == "":
-		a.Failure = &client.Error{Code: CodeDeclined, Message: "it gives no answer", Fix: "give the models more to go on with --context"}
-		a.Answer, a.Reasons = "", s.Reasons
+	case s.Answer == "", r.open() && r.rivals != nil && unsure(s.Answer):
+		a.decline(s)
 		return "declines"
+	}
+	if i := slices.IndexFunc(a.Statements, func(earlier Statement) bool { return earlier.Answer == s.Answer }); i >= 0 {
+		s.value = a.Statements[i].value // a number that is kept by its ID stays a number
 	}
 	verb := "changes to"
 	if a.Statements = append(a.Statements, s); len(a.Statements) == 1 {
@@ -142,6 +155,12 @@ func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []
 	return news
 }
 
+// decline ends a model's part. It holds no answer any more.
+func (a *Account) decline(s Statement) {
+	a.Failure = &client.Error{Code: CodeDeclined, Message: "it gives no answer", Fix: "give the models more to go on with --context"}
+	a.Answer, a.Reasons, a.parting = "", s.declined().Reasons, s.Findings
+}
+
 // aboutOneReply reports whether a model that failed so may well answer another prompt.
 func aboutOneReply(e *client.Error) bool {
 	return slices.Contains([]string{llm.CodeUnreadable, llm.CodeTruncated, llm.CodeBadReply, llm.CodeRejected, llm.CodePromptTooLong}, e.Code)
@@ -150,25 +169,33 @@ func aboutOneReply(e *client.Error) bool {
 // unify gives one spelling to answers that differ only in spelling, and to JSON numbers of equal
 // value. It then sums up each account.
 func unify(accounts []*Account) {
-	uses, values := map[string]int{}, map[string]string{}
+	uses, written := map[string]int{}, map[string]bool{}
 	for _, a := range accounts {
 		for _, s := range a.Statements {
-			if uses[s.Answer]++; s.value != "" {
-				values[spelling.Key(s.Answer)] = s.value
+			if uses[s.Answer]++; s.value == "" {
+				written[spelling.Key(s.Answer)] = true
 			}
 		}
 	}
-	key := func(text string) string { return cmp.Or(values[spelling.Key(text)], spelling.Key(text)) }
+	keys := map[string]string{}
+	for _, a := range accounts {
+		for _, s := range a.Statements {
+			// A number that is spelled like a string, such as the version 3.10, counts as that string.
+			if keys[s.Answer] = spelling.Key(s.Answer); !written[keys[s.Answer]] {
+				keys[s.Answer] = s.value
+			}
+		}
+	}
 	best := map[string]string{}
 	for _, text := range preferred(uses) {
-		best[key(text)] = cmp.Or(best[key(text)], text)
+		best[keys[text]] = cmp.Or(best[keys[text]], text)
 	}
 	for _, a := range accounts {
 		for i := range a.Statements {
-			a.Statements[i].Answer = best[key(a.Statements[i].Answer)]
+			a.Statements[i].Answer = best[keys[a.Statements[i].Answer]]
 		}
 	}
-	reword(accounts, func(text string) string { return best[key(text)] })
+	reword(accounts, func(text string) string { return cmp.Or(best[keys[text]], text) })
 }
 
 // reword sums up each account, with every answer in the panel's wording.

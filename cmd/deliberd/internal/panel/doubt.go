@@ -20,7 +20,9 @@ func (r Rules) possibleDoubts(accounts []*Account) (reasons []string) {
 	if tooFew(accounts) {
 		return nil
 	}
-	if r.ReviewDissent && (len(holders(accounts)) > 1 || anyMoved(accounts)) {
+	// A reply that does not count may still object.
+	objects := slices.ContainsFunc(accounts, func(a *Account) bool { return a.Answer == "" && (len(a.Unusable) > 0 || a.parting != nil) })
+	if r.ReviewDissent && (len(holders(accounts)) > 1 || anyMoved(accounts) || objects) {
 		reasons = append(reasons, ReasonDissent)
 	}
 	if r.ReviewOverruled && anyMoved(accounts) {

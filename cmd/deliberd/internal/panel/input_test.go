@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"fmt"
 	"io"
 	"reflect"
 	"regexp"
@@ -158,20 +159,23 @@ var testReader = reader{rivals: []string{"4", "5", "6"}, redact: func(text strin
 
 func TestAStatementNeedsOnlyAnAnswer(t *testing.T) {
 	t.Parallel()
+	ids := rivalIDs(testReader.rivals)
 	for text, want := range map[string]string{
 		`{"answer": 4}`: `{"answer":"4","reasons":""}`,
 		"<think>5</think>Sure:\n```json\n{\"Answer\": true, \"confidence\": \"80%\", \"reasoning\": [\"a\", \"b\"]}\n```":     `{"answer":"true","probability":0.8,"reasons":"a\nb"}`,
 		`{"answer": "4", "probability": 7, "reasons": {}, "challenges": "all"}`:                                               `{"answer":"4","reasons":""}`,
 		`{"answer": "4", "challenges": [1, {"answer": "4."}, {"answer": 9}, {"answer": 5, "reason": "a"}, {"answer": "5."}]}`: `{"answer":"4","reasons":"","challenges":[{"answer":"5","reason":"a"}]}`,
 		`{"answer": null, "reasons": "no idea"}`:                                                                              `{"answer":"","reasons":"no idea"}`,
-		`{"answer": "I don’t know."}`:                                                                                         `{"answer":"","reasons":"I don’t know."}`,
+		`{"answer": {"n": 18446744073709551617}}`:                                                                             `{"answer":"{\"n\":18446744073709551617}","reasons":""}`,
+		`{"answer": null, "findings": "a leak"}`:                                                                              `{"answer":"","reasons":"","findings":["a leak"]}`,
+		`{"answer": "I don’t know."}`:                                                                                         `{"answer":"I don’t know.","reasons":""}`,
 		`{"answer": "I cannot tell from the diff. Add a test."}`:                                                              `{"answer":"I cannot tell from the diff. Add a test.","reasons":""}`,
-		`{"answer": [2, "3", 5]}`:      `{"answer":"2, 3, 5","reasons":""}`,
-		`{"answer": ["a, b", "c"]}`:    `{"answer":"[\"a, b\",\"c\"]","reasons":""}`,
-		`{"answer": {"b": 1, "a": 2}}`: `{"answer":"{\"a\":2,\"b\":1}","reasons":""}`,
-		`{"answer": "#2", "challenges": [{"id": "#1", "reason": "a"}, {"id": "#2"}, {"id": "#4"}]}`:                    `{"answer":"5","reasons":"","challenges":[{"answer":"4","reason":"a"}]}`,
-		`{"answer": "4", "reasons": "Why, in a few sentences.", "findings": ["}, {", "None", "a", "A.", {"line": 3}]}`: `{"answer":"4","reasons":"","findings":["a","{\"line\":3}"]}`,
-		`{"answer": "The answer alone"}`: "", `{"answer": {}}`: "", `{"reasons": "4"}`: "", `{"answer": "#4"}`: "",
+		`{"answer": [2, "3", 5]}`:                                                                                             `{"answer":"2, 3, 5","reasons":""}`,
+		`{"answer": ["a, b", "c"]}`:                                                                                           `{"answer":"[\"a, b\",\"c\"]","reasons":""}`,
+		`{"answer": {"b": 1, "a": 2}}`:                                                                                        `{"answer":"{\"a\":2,\"b\":1}","reasons":""}`,
+		fmt.Sprintf(`{"answer": %q, "challenges": [{"id": %q, "reason": "a"}, {"id": %[1]q}, {"id": "id-4"}]}`, ids[1], ids[0]): `{"answer":"5","reasons":"","challenges":[{"answer":"4","reason":"a"}]}`,
+		`{"answer": "4", "reasons": "Why, in a few sentences.", "findings": ["}, {", "None", "a", "A.", {"line": 3}]}`:          `{"answer":"4","reasons":"","findings":["a","{\"line\":3}"]}`,
+		`{"answer": "The answer alone"}`: "", `{"answer": {}}`: "", `{"reasons": "4"}`: "", `{"answer": "id-4"}`: "",
 		`4`: "", `{"answer": "\u001b[2J \u200d"}`: "", `{"answer": "` + strings.Repeat(`\"`, maxAnswer/2) + `"}`: "",
 	} {
 		if s, err := testReader.read(text); (err != nil) != (want == "") || err == nil && show(s) != want {
@@ -191,7 +195,7 @@ func FuzzRead(f *testing.F) {
 			}
 			s, err := r.read(reply)
 			_ = r.ballot(reply, r.rivals, &b)
-			text := (&Account{Statements: []Statement{s}, Ballots: []Ballot{b}}).transcript(nil)
+			text := (&Account{Statements: []Statement{s}, Ballots: []Ballot{b}}).transcript()
 			if err == nil && (!utf8.ValidString(text) || strings.ContainsAny(text, "\x1b\r\a\b\u009b\u202e")) {
 				t.Errorf("%q gives %q", reply, text)
 			}

@@ -15,16 +15,23 @@ import (
 func named(view deliberatic.View, text string, answers []json.RawMessage) (json.RawMessage, error) {
 	s := summaryOf(view)
 	start := strings.TrimSuffix(strings.TrimSuffix(oneLine(text), "..."), "…")
+	merged := func(answer string, is func(title string) bool) bool {
+		return slices.ContainsFunc(s.Merged, func(group []string) bool {
+			return len(group) > 1 && titled(group[0], answer) && slices.ContainsFunc(group[1:], is)
+		})
+	}
+	begins := func(title string) bool {
+		kept, _, long := strings.Cut(title, "… [")
+		return strings.HasPrefix(title, start) || long && strings.HasPrefix(start, kept)
+	}
 	for _, means := range []func(answer string) bool{
 		func(answer string) bool { return answer == text },
 		func(answer string) bool { return s.AnswerType.key(answer) == s.AnswerType.key(text) },
 		func(answer string) bool {
-			return slices.ContainsFunc(s.Merged, func(group []string) bool {
-				return len(group) > 1 && titled(group[0], answer) && slices.ContainsFunc(group[1:], func(name string) bool { return titled(name, text) })
-			})
+			return merged(answer, func(title string) bool { return titled(title, text) })
 		},
 		func(answer string) bool {
-			return start != "" && start != oneLine(text) && strings.HasPrefix(oneLine(answer), start)
+			return start != "" && start != oneLine(text) && (strings.HasPrefix(oneLine(answer), start) || merged(answer, begins))
 		},
 	} {
 		found := map[string]json.RawMessage{}

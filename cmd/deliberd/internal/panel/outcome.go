@@ -112,7 +112,11 @@ func (o Outcome) rightAnswers(view deliberatic.View) (right []json.RawMessage, _
 		case o.Unstated:
 			answer = canon.MustMarshal(text)
 		default:
-			return nil, machine.Refuse(deliberatic.CodeUnstated, "write it as a model did, or add --unstated if all were wrong", "no model answered %q; the answers were %s", text, listed(known))
+			fix := "write it as a model did, or add --unstated if all were wrong"
+			if alike := slices.DeleteFunc(slices.Clone(known), func(answer json.RawMessage) bool { return !mayBeEqual(text, answerText(answer)) }); len(alike) > 0 {
+				fix = "write " + listed(alike) + " if that is what you mean, or add --unstated and --exact if all were wrong"
+			}
+			return nil, machine.Refuse(deliberatic.CodeUnstated, fix, "no model answered %q; the answers were %s", text, listed(known))
 		}
 		right = append(right, answer)
 	}
@@ -133,7 +137,7 @@ func (o Outcome) judge(view deliberatic.View, right []json.RawMessage) (delibera
 			if isRight && !earlier[i].Right {
 				return deliberatic.OutcomeBody{}, nil, machine.Refuse(deliberatic.CodeAlreadyLearned, "nothing more is needed; an outcome cannot be changed", "%.60q has been reported as wrong", answerText(p.Answer))
 			}
-		} else if isRight || !alike || o.Exact || o.Unstated || view.Round.Options != nil {
+		} else if isRight || !alike || o.Exact || view.Round.Options != nil {
 			results = append(results, deliberatic.Result{Position: p.ID, Right: isRight})
 		}
 	}

@@ -51,7 +51,7 @@ func instructions(q Question) string {
 		findings = `"findings": a list with one string for each problem or risk that you found in the material. It may be empty.` + "\n"
 	}
 	return "You are one member of a panel that answers a question. Think for yourself.\n" +
-		replyWith + findings + `"answer": ` + form + ` If you do not know, write "answer": null.` + "\n" + probability + "\n" + quotedData
+		replyWith + findings + `"answer": ` + form + ` Only if you do not know, it is null.` + "\n" + probability + "\n" + quotedData
 }
 
 // posed is the question with its options. Every conversation has it in its last message.
@@ -83,9 +83,10 @@ func opening(q Question) []llm.Message {
 // come without names and claimed probabilities, in an order that depends only on the texts.
 func exchange(q Question, rivals []string, own Statement, others []Statement) []llm.Message {
 	var said, objections []string
+	ids := rivalIDs(rivals)
 	for _, s := range others {
 		reasons := strings.Join(append([]string{s.Reasons}, s.Findings...), "\n")
-		said = append(said, fmt.Sprintf(`{"id": "%s", "answer": %s, "reasons": %s}`, id(slices.Index(rivals, s.Answer)), llm.Quote(s.Answer), llm.Quote(abridge(reasons, maxQuoted))))
+		said = append(said, fmt.Sprintf(`{"id": "%s", "answer": %s, "reasons": %s}`, ids[slices.Index(rivals, s.Answer)], llm.Quote(s.Answer), llm.Quote(abridge(reasons, maxQuoted))))
 		for _, c := range s.Challenges {
 			if c.Answer == own.Answer {
 				objections = append(objections, llm.Quote(c.Reason))
@@ -98,7 +99,7 @@ func exchange(q Question, rivals []string, own Statement, others []Statement) []
 	}
 	text += "\n\n" + posed(q) + "\n\n" + debateInstructions
 	if q.open() {
-		text += fmt.Sprintf("\nTo keep or adopt an answer, you may write its id as \"answer\". The id of yours is \"%s\".", id(slices.Index(rivals, own.Answer)))
+		text += fmt.Sprintf("\nTo keep or adopt an answer, you may write its id as \"answer\". The id of yours is \"%s\".", ids[slices.Index(rivals, own.Answer)])
 	}
 	mine := fmt.Sprintf(`{"reasons": %s, "answer": %s}`, llm.Quote(own.Reasons), llm.Quote(own.Answer))
 	return append(opening(q), llm.Assistant(mine), llm.User(text))
@@ -117,18 +118,32 @@ func ranking(q Question, answers []string) []llm.Message {
 		llm.User(documents(q) + listing("answer", answers) + "\n\n" + posed(q) + `
 
 Rank these answers by how correct and how complete they are. Their length and their order here do not matter.
-` + replyWith + `"ranking": a list of all their ids, the best first.`)}
+` + replyWith + `"ranking": a list of their ids, the best first. Leave out each answer that you think is wrong.`)}
 }
 
 func listing(noun string, texts []string) string {
+	limit := maxAnswer
+	if noun == "finding" {
+		limit = maxObjection
+	}
 	text := "The " + noun + "s, one on each line:"
 	for i, t := range texts {
-		text += fmt.Sprintf("\n{\"id\": \"%s\", \"%s\": %s}", id(i), noun, llm.Quote(t))
+		text += fmt.Sprintf("\n{\"id\": \"%s\", \"%s\": %s}", id(i), noun, llm.Quote(abridge(t, limit)))
 	}
 	return text
 }
 
-// id names the text with an index in a prompt.
+// rivalIDs name the answers in a debate, where a reply may give an ID in place of an answer. They
+// depend on all the answers, so no member can have answered with one.
+func rivalIDs(rivals []string) (ids []string) {
+	sum := sha256.Sum256([]byte(strings.Join(rivals, "\x00")))
+	for i := range rivals {
+		ids = append(ids, fmt.Sprintf("id-%x%d", sum[:4], i))
+	}
+	return ids
+}
+
+// id names the text with an index in a ballot.
 func id(index int) string { return "#" + strconv.Itoa(index+1) }
 
 // indexOfID is the inverse of [id] for a list of n texts, or -1.

@@ -124,7 +124,7 @@ func (r *recording) abandoned(ctx context.Context) error {
 		}
 		text := abridge(a.Statements[0].Reasons, maxQuoted/2) // the transcript has all
 		if a.held() == "" {
-			text = a.transcript(r.result.Minority)
+			text = a.transcript()
 		}
 		id, err := r.position(ctx, a, a.first, a.Statements[0].Probability, text)
 		if err == nil {
@@ -153,7 +153,7 @@ func (r *recording) stated(ctx context.Context) error {
 			return cmp.Or(cmp.Compare(rho(b), rho(a)), slices.Index(lot, a.Agent)-slices.Index(lot, b.Agent))
 		})
 		author := group[0]
-		id, err := r.position(ctx, author, author.held(), author.claim(), author.transcript(r.result.Minority))
+		id, err := r.position(ctx, author, author.held(), author.claim(), author.transcript())
 		if unconstitutional(err) {
 			for _, a := range group {
 				a.Answer, a.backed, a.Backs, a.Failure = "", "", false, r.panel.failure(err)
@@ -168,7 +168,7 @@ func (r *recording) stated(ctx context.Context) error {
 		r.mu.Unlock()
 		return each(group[1:], func(a *Account) error {
 			_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindSupport, deliberatic.ArgueBody{Round: r.round.ID,
-				Target: id, Text: a.transcript(r.result.Minority), Probability: a.claim(), Evidence: evidence()})
+				Target: id, Text: a.transcript(), Probability: a.claim(), Evidence: evidence()})
 			return err
 		})
 	})
@@ -186,7 +186,7 @@ func (a *Account) claim() *float64 {
 func (a *Account) Objections() (out []Challenge) {
 	for _, s := range slices.Backward(a.Statements) {
 		for _, c := range s.Challenges {
-			if c.Answer != a.Answer && c.Answer != a.backed && !slices.ContainsFunc(out, func(later Challenge) bool { return later.Answer == c.Answer }) {
+			if c.Answer != a.Answer && !slices.ContainsFunc(out, func(later Challenge) bool { return later.Answer == c.Answer }) {
 				out = append(out, c)
 			}
 		}

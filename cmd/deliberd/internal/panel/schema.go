@@ -50,8 +50,8 @@ func anyID(n int) string {
 	return oneOf(ids)
 }
 
-// statementForm is that of a first answer, or of a turn in a debate between rivals answers.
-func statementForm(q Question, rivals int) form {
+// statementForm is that of a first answer, or of a turn in a debate between rivals.
+func statementForm(q Question, rivals []string) form {
 	answer := textOf(false)
 	switch {
 	case q.Options != nil:
@@ -63,8 +63,8 @@ func statementForm(q Question, rivals int) form {
 	}
 	return func(brief bool) json.RawMessage {
 		const number = `{"type":"number"}`
-		if rivals > 0 {
-			challenges := listOf(objectOf("id", anyID(rivals), "reason", textOf(brief)), min(rivals-1, maxChallenges))
+		if rivals != nil {
+			challenges := listOf(objectOf("id", oneOf(rivalIDs(rivals)), "reason", textOf(brief)), min(len(rivals)-1, maxChallenges))
 			return json.RawMessage(objectOf("reasons", textOf(brief), "answer", answer, "probability", number, "challenges", challenges))
 		}
 		fields, limit := []string{"reasons", textOf(brief)}, 0

@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"maps"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
@@ -22,7 +24,6 @@ const (
 	maxObjection  = 500
 	maxChallenges = 5
 	maxFindings   = 32 // further ones are joined to the last
-	maxFinding    = 4 << 10
 )
 
 // Statement is what one model says at one time. Its texts are printable.
@@ -52,8 +53,16 @@ type reader struct {
 // refusal matches the start of a text in which a model says that it will not or cannot answer.
 var refusal = lazyregexp.New(`(?i)^((i'm|i am) sorry|sorry|i apologi[sz]e)?[,. ]*(but )?(i (don't|do not) know|i (can't|cannot|won't|am unable to|'m unable to) (answer|help|assist|tell|say|determine|provide))\b`)
 
-func declines(text string) bool {
-	return len(text) < 300 && refusal.MatchString(strings.ReplaceAll(text, "’", "'"))
+var ignorance = lazyregexp.New(`^(i (don't|do not) know|(i'm |i am )?(not sure|unsure)|(i have )?no idea)$`)
+
+// unsure reports whether a whole answer says that the model has none.
+func unsure(answer string) bool {
+	return len(answer) < 40 && ignorance.MatchString(spelling.Key(answer))
+}
+
+// declined is the statement without its answer, whose text becomes a part of the reasons.
+func (s Statement) declined() Statement {
+	return Statement{Reasons: strings.TrimSpace(s.Answer + "\n" + s.Reasons), Findings: s.Findings}
 }
 
 // read needs a usable answer, and leaves out whatever else is malformed. A statement without
@@ -68,9 +77,8 @@ func (r reader) read(reply string) (Statement, error) {
 	if value, ok := plainValue(string(f["answer"])); ok {
 		s.value = decimal(value)
 	}
-	_, offered := r.option(s)
-	if string(f["answer"]) == "null" || !offered && declines(s.Answer) && !strings.ContainsAny(strings.TrimRight(s.Answer, "."), ".;\n") {
-		return Statement{Reasons: cmp.Or(s.Reasons, s.Answer)}, nil
+	if _, offered := r.option(s); string(f["answer"]) == "null" || !r.open() && !offered && unsure(s.Answer) {
+		return s.declined(), nil
 	}
 	if s.Answer, err = r.allowed(s); err != nil {
 		return Statement{}, err
@@ -104,14 +112,21 @@ func (r reader) plain(reply string) (s Statement, ok bool) {
 	if !r.open() || attemptAtJSON.MatchString(text) || !hasWords(text) {
 		return s, false
 	}
-	if declines(text) {
+	if len(text) < 300 && refusal.MatchString(strings.ReplaceAll(text, "’", "'")) || unsure(text) {
 		return Statement{Reasons: text}, true
 	}
 	answer, err := r.allowed(Statement{Answer: text})
 	return Statement{Answer: answer}, err == nil
 }
 
-var idLike = lazyregexp.New(`^#\d\d?$`)
+var idLike = lazyregexp.New(`^#?id-[0-9a-f]+$`)
+
+func (r reader) rivalWithID(text string) (string, bool) {
+	if i := slices.Index(rivalIDs(r.rivals), strings.TrimPrefix(text, "#")); i >= 0 {
+		return r.rivals[i], true
+	}
+	return "", false
+}
 
 func hasWords(text string) bool {
 	return strings.ContainsFunc(text, func(c rune) bool { return unicode.In(c, unicode.L, unicode.N) })
@@ -122,16 +137,15 @@ func (r reader) allowed(s Statement) (string, error) {
 	if option, ok := r.option(s); ok {
 		return option, nil
 	}
-	if r.rivals != nil && idLike.MatchString(s.Answer) && !slices.Contains(r.rivals, s.Answer) {
-		if i := indexOfID(s.Answer, len(r.rivals)); i >= 0 {
-			return r.rivals[i], nil
-		}
-		return "", unreadable("no answer has the id %s", s.Answer)
+	if rival, ok := r.rivalWithID(s.Answer); ok {
+		return rival, nil
 	}
 	normal, typed := r.Type.normal(s.Answer)
 	switch {
 	case oneLine(strings.Trim(s.Answer, "\u200c\u200d")) == "":
 		return "", unreadable(`the reply has no "answer"`)
+	case r.rivals != nil && idLike.MatchString(s.Answer) && !slices.Contains(r.rivals, s.Answer):
+		return "", unreadable("no answer has the id %s", s.Answer)
 	case r.Options != nil:
 		return "", unreadable("the answer %s is none of the options", llm.Quote(cut(s.Answer, 60)))
 	case isPlaceholder(s.Answer), len(r.Text) > 20 && strings.HasSuffix(r.Text, "?") && spelling.Key(s.Answer) == spelling.Key(r.Text):
@@ -163,26 +177,43 @@ func (r reader) answer(value json.RawMessage) string {
 	if json.Unmarshal(value, &items) == nil && items != nil {
 		return listText(r.texts(items))
 	}
-	if canonical, err := canon.Canonicalize(value); err == nil && len(fieldsOf(value)) > 0 {
-		return r.clean(string(canonical))
+	return cmp.Or(r.text(value), r.structure(value))
+}
+
+// structure is an object or a list that is not empty, with sorted fields and its numbers as written.
+func (r reader) structure(value json.RawMessage) string {
+	var decoded any
+	d := json.NewDecoder(bytes.NewReader(value))
+	if d.UseNumber(); d.Decode(&decoded) != nil {
+		return ""
 	}
-	return r.text(value)
+	if text, err := plainjson.Marshal(decoded); err == nil && len(text) > 2 && (text[0] == '{' || text[0] == '[') {
+		return r.clean(string(text))
+	}
+	return ""
 }
 
 // challenges keeps one for each rival answer, which a model names by its text or its ID.
 func (r reader) challenges(list json.RawMessage, own string) (out []Challenge) {
 	var items []json.RawMessage
 	_ = json.Unmarshal(list, &items) // anything else is no challenge
-	closed := []string{own}
+	if items == nil {
+		return nil
+	}
+	byKey := map[string]string{}
+	for _, rival := range r.rivals {
+		byKey[r.Type.key(rival)] = rival
+	}
+	closed := []string{byKey[r.Type.key(own)]}
 	for _, item := range items[:min(len(items), 4*MaxModels)] {
 		f := fieldsOf(item)
 		named := cmp.Or(r.text(f["id"]), r.answer(f["answer"]))
-		target, known := r.Type.match(named, r.rivals)
-		if i := indexOfID(named, len(r.rivals)); i >= 0 && (!known || f["id"] != nil) {
-			target, known = r.rivals[i], true
+		target, known := r.rivalWithID(named)
+		if !known {
+			target, known = byKey[r.Type.key(named)]
 		}
-		if _, again := r.Type.match(target, closed); known && !again && len(out) < maxChallenges {
-			out, closed = append(out, Challenge{target, cut(r.prose(f), maxObjection)}), append(closed, target)
+		if known && !slices.Contains(closed, target) && len(out) < maxChallenges {
+			out, closed = append(out, Challenge{target, abridge(r.prose(f), maxObjection)}), append(closed, target)
 		}
 	}
 	return out
@@ -196,14 +227,14 @@ func (r reader) findings(list json.RawMessage) (out []string) {
 	}
 	seen := map[string]bool{"none": true, "n/a": true}
 	for _, text := range r.texts(items) {
-		if key := spelling.Key(text); !seen[key] && hasWords(text) {
-			out, seen[key] = append(out, abridge(text, maxFinding)), true
+		if key := spelling.Key(cut(text, maxQuoted)); !seen[key] && hasWords(text) {
+			out, seen[key] = append(out, text), true
 		}
 	}
 	if len(out) > maxFindings {
-		out = append(out[:maxFindings-1:maxFindings-1], abridge(strings.Join(out[maxFindings-1:], "\n"), maxReasons))
+		out = append(out[:maxFindings-1:maxFindings-1], strings.Join(out[maxFindings-1:], "\n"))
 	}
-	return out
+	return Fit(out, maxReasons)
 }
 
 // fieldsOf is an object's fields by lowercase name; nothing for any other value.
@@ -231,11 +262,7 @@ func (r reader) text(value json.RawMessage) string {
 // texts are the items of a list that are not empty. An object or a list among them stays JSON.
 func (r reader) texts(items []json.RawMessage) (out []string) {
 	for _, item := range items {
-		text := r.text(item)
-		if canonical, err := canon.Canonicalize(item); err == nil && len(canonical) > 2 && (canonical[0] == '{' || canonical[0] == '[') {
-			text = r.clean(string(canonical))
-		}
-		if text != "" {
+		if text := cmp.Or(r.text(item), r.structure(item)); text != "" {
 			out = append(out, text)
 		}
 	}

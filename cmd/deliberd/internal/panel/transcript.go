@@ -87,7 +87,7 @@ func titled(name, text string) bool {
 }
 
 // transcript is all that a model said, in order, within the bound of an argument's text.
-func (a *Account) transcript(minority []Finding) string {
+func (a *Account) transcript() string {
 	var parts []string
 	for i, s := range a.Statements {
 		var text strings.Builder
@@ -111,7 +111,7 @@ func (a *Account) transcript(minority []Finding) string {
 		parts = append(parts, text.String())
 	}
 	for _, text := range a.Findings() {
-		if slices.ContainsFunc(minority, func(f Finding) bool { return spelling.Key(f.Text) == spelling.Key(text) }) {
+		if a.rare[text] {
 			parts = append(parts, "Finding of a minority: "+text)
 		} else {
 			parts = append(parts, "Finding: "+text)
@@ -126,11 +126,11 @@ func (a *Account) transcript(minority []Finding) string {
 	for _, u := range a.Unusable {
 		parts = append(parts, fmt.Sprintf("Reply that was not used (%s): %s", u.Problem, abridge(u.Text, maxQuoted/2)))
 	}
-	return joinWithin(parts, deliberatic.MaxText)
+	return strings.Join(Fit(parts, deliberatic.MaxText), "\n\n")
 }
 
-// joinWithin joins paragraphs. If they exceed limit bytes, it abridges the longest.
-func joinWithin(parts []string, limit int) string {
+// Fit abridges the longest paragraphs in place, until all with the blank lines between them have at most limit bytes.
+func Fit(parts []string, limit int) []string {
 	sizes := make([]int, len(parts))
 	for i, part := range parts {
 		sizes[i] = len(part)
@@ -147,12 +147,12 @@ func joinWithin(parts []string, limit int) string {
 	for i, part := range parts {
 		parts[i] = abridge(part, each)
 	}
-	return strings.Join(parts, "\n\n")
+	return parts
 }
 
 // declineReason says in one line why a model has left, with the start of what it said last.
 func (a *Account) declineReason() string {
-	said := a.Reasons
+	said := strings.Join(append(slices.Clone(a.parting), a.Reasons), "; ")
 	if n := len(a.Unusable); a.Failure.Code != CodeDeclined {
 		if said = ""; n > 0 {
 			said = a.Unusable[n-1].Text

@@ -28,7 +28,8 @@ func TestAModelThatDoesNotKnowDeclines(t *testing.T) {
 		if wantCode(t, r.Err(), CodeTooFewAnswers); r.Models[0].Failure.Code != CodeDeclined || len(b.server.Requests("a0")) != 1 || r.Ranking[0].Answer != "4" {
 			t.Error(show(r))
 		}
-		b.wantInProof(r, "never heard of it")
+		b.wantInProof(r, "never heard of it", "I don't know")
+		b.wantVerdict(b.askOf(says("I don't know"), says("I don't know.")), "I don't know")
 		r = b.askOf(says("4"), says("4"), modeltest.Sequence(reply(map[string]any{"answer": 5, "reasons": "a guess"}), null))
 		if b.wantVerdict(r, "4"); len(r.Ranking) != 1 || len(r.FirstCount) != 2 || r.Turnout.Answered != 2 {
 			t.Errorf("an answer that was given up still counts: %s", show(r))
@@ -49,6 +50,11 @@ func TestProseAnswersAnOpenQuestionAndAnUnusableReplyIsKept(t *testing.T) {
 			t.Error(show(r))
 		}
 		b.wantInProof(r, `it wrote: {\"answer\": \"Inv`)
+		late := modeltest.Sequence(modeltest.Say("Let me think."), modeltest.Say("Paris"))
+		r = b.askOf(late, says("Paris"), prose("I'm not sure."))
+		if b.wantVerdict(r, "Paris"); r.Turnout.Answered != 2 || r.Models[0].Changed || r.Models[0].Unusable[0].Text != "Let me think." {
+			t.Error(show(r))
+		}
 		first := func(answer string) modeltest.Model {
 			return modeltest.Sequence(reply(map[string]any{"answer": answer}), modeltest.Say("The others mean the same."))
 		}
@@ -56,6 +62,21 @@ func TestProseAnswersAnOpenQuestionAndAnUnusableReplyIsKept(t *testing.T) {
 		b.question.Options = []string{"yes", "no"}
 		wantCode(t, b.askOf(prose("Yes and no.")).Err(), CodeTooFewAnswers)
 	})
+}
+
+func TestNoAnswerCanPassForAnID(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, nil)
+	keeps := func(r modeltest.Request) modeltest.Response {
+		if _, own, found := strings.Cut(r.Prompt(), `The id of yours is "`); found {
+			return reply(map[string]any{"answer": strings.TrimSuffix(own, `".`)})
+		}
+		return reply(map[string]any{"answer": "Berlin"})
+	}
+	r := b.askOf(keeps, keeps, keeps, keeps, says("#1"), says("#2"), says("#3"))
+	if b.wantVerdict(r, "Berlin"); len(r.Models[0].Statements) != 2 || r.Models[0].Changed {
+		t.Error(show(r))
+	}
 }
 
 // cutOff is a speaker whose first reply ends at the token limit.
@@ -155,10 +176,10 @@ func TestACommandTakesASeat(t *testing.T) {
 	c := Config{Rules: b.rules}
 	for _, line := range []string{
 		`cat > '` + saved + `'; echo "{\"answer\": $((3 + DELIBERD_PANEL_SEAT))}"`,
-		`TOKEN=secret /bin/echo '{"type": "result", "is_error": false, "result": "{\"answer\": 4}"}'`,
+		`AUTH="Bearer secret" /bin/echo '{"type": "result", "is_error": false, "result": "{\"answer\": 4}"}'`,
 		`echo '{"response": "4", "stats": {}}'`,
 		`echo '{"is_error": true, "result": "Not logged in"}'`,
-		`echo 'no credit' >&2; exit 3`,
+		`echo "secret$(printf %0240d 0) no credit" >&2; exit 3`,
 	} {
 		c.Seats = append(c.Seats, Seat{Command: line})
 	}
@@ -173,9 +194,13 @@ func TestACommandTakesASeat(t *testing.T) {
 		t.Errorf("a prompt of %d bytes gives %s", len(prompt), show(r))
 	}
 	for i, want := range map[int]string{3: "Not logged in", 4: "no credit"} {
-		if f := r.Models[i].Failure; f.Code != agent.CodeCommandFailed || !strings.Contains(f.Message, want) {
+		if f := r.Models[i].Failure; f.Code != agent.CodeCommandFailed || strings.Contains(f.Message, "000") || !strings.Contains(f.Message, want) {
 			t.Errorf("got %v, want %q", f, want)
 		}
+	}
+	secrets := secretsIn([]string{"OPENAI_API_KEY=sk-0123456789ab", "DELIBERD_API_KEYS=https://a.example=key-of-a-0123,https://b.example=key-of-b-0123", "DELIBERD_KEYS=some/directory", "GPG_KEY=/a/file/with/a/key"})
+	if got := secrets.Hide("sk-0123456789ab key-of-b-0123 some/directory /a/file/with/a/key", 12); got != "[redacted] [redacted] some/directory /a/file/with/a/key" {
+		t.Error(got)
 	}
 	_, err = New(c, func(name string) string { return map[string]string{seatedVariable: "1"}[name] }, io.Discard)
 	wantCode(t, err, CodeBadPanel)

@@ -101,7 +101,7 @@ func (a *app) askCommand() *cobra.Command {
 	fl.StringVar(&f.rules.Domain, "domain", "", "subject area with its own track records, such as code.review")
 	flags.Share(fl, &f.rules.ReviewBelow, "review-below", 0, "leave the decision to a human if its probability of being right is below this, 0 to 1")
 	fl.BoolVar(&f.rules.ReviewOverruled, "review-overruled", false, "leave the decision to a human if more models hold another answer, or held it at first")
-	fl.BoolVar(&f.rules.ReviewDissent, "review-dissent", false, "leave the decision to a human if any model gave another answer, even before the debate")
+	fl.BoolVar(&f.rules.ReviewDissent, "review-dissent", false, "leave the decision to a human if any model gave another answer, even at first, or a reply that does not count")
 	fl.BoolVar(&f.quiet, "quiet", false, "print no progress")
 	f.register(cmd.PersistentFlags())
 	cmd.AddCommand(a.askOutcome(&f.venueFlags), a.askReview(&f.venueFlags), a.askStanding(&f.venueFlags))
@@ -137,10 +137,7 @@ func (a *app) askPanel(cmd *cobra.Command, f *askFlags, text string) error {
 		*panel.Result
 		Next string `json:"next,omitempty"`
 	}{result, nextCommand(cmd, result.Decision)}
-	unshown := a.Show(shown, func(w io.Writer) {
-		printAccounts(w, result)
-		printVerdict(w, result, shown.Next)
-	})
+	unshown := a.Show(shown, func(w io.Writer) { printResult(w, result, shown.Next) })
 	return cmp.Or(err, unshown, result.Err())
 }
 

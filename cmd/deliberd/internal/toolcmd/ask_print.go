@@ -11,14 +11,26 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 )
 
-// printVerdict prints the winner in full, how it was chosen, and the commands that follow.
-func printVerdict(w io.Writer, r *panel.Result, next string) {
-	if r.Minority != nil {
+// printResult ends with the verdict and the commands, which are what stays on the screen.
+func printResult(w io.Writer, r *panel.Result, next string) {
+	for _, m := range r.Models {
+		printAccount(w, m)
+	}
+	printMinority(w, r.Minority)
+	printVerdict(w, r, next)
+}
+
+func printMinority(w io.Writer, findings []panel.Finding) {
+	if findings != nil {
 		fmt.Fprintln(w, "\nFindings that only a minority made:")
 	}
-	for _, f := range r.Minority {
+	for _, f := range findings {
 		paragraph(w, "- "+strings.Join(f.Models, ", ")+": "+f.Text)
 	}
+}
+
+// printVerdict prints the winner in full, how it was chosen, and the commands that follow.
+func printVerdict(w io.Writer, r *panel.Result, next string) {
 	fmt.Fprintf(w, "\n%s\n", headline(r))
 	var held, dissent []string
 	for _, ranked := range r.Ranking {
@@ -124,27 +136,25 @@ func caveat(r *panel.Result) string {
 	return ""
 }
 
-// printAccounts prints everything that each model said.
-func printAccounts(w io.Writer, r *panel.Result) {
-	for _, m := range r.Models {
-		if m.Answer == "" {
-			fmt.Fprintf(w, "\n%s did not answer\n", m.Model)
-		} else {
-			fmt.Fprintf(w, "\n%s: %s%s\n", m.Model, indented(m.Last().Answer), remarks(m))
-		}
-		printStatements(w, m)
-		for _, b := range m.Ballots {
-			paragraph(w, "It "+b.String())
-		}
-		if f := m.Failure; f != nil {
-			paragraph(w, cli.Yes(m.Answer != "", "Left the debate: ")+f.Error())
-			paragraph(w, cli.Yes(f.Code == panel.CodeDeclined, m.Reasons))
-			paragraph(w, cli.Yes(f.Fix != "", "Try: "+f.Fix))
-		}
-		for i, u := range m.Unusable {
-			if i == 0 || u.Text != m.Unusable[i-1].Text {
-				paragraph(w, "Reply that was not used, because "+u.Problem+":\n"+u.Text)
-			}
+// printAccount prints everything that a model said.
+func printAccount(w io.Writer, m *panel.Account) {
+	if m.Answer == "" {
+		fmt.Fprintf(w, "\n%s did not answer\n", m.Model)
+	} else {
+		fmt.Fprintf(w, "\n%s: %s%s\n", m.Model, indented(m.Last().Answer), remarks(m))
+	}
+	printStatements(w, m)
+	for _, b := range m.Ballots {
+		paragraph(w, "It "+b.String())
+	}
+	if f := m.Failure; f != nil {
+		paragraph(w, cli.Yes(m.Answer != "", "Left the debate: ")+f.Error())
+		paragraph(w, cli.Yes(f.Code == panel.CodeDeclined, m.Reasons))
+		paragraph(w, cli.Yes(f.Fix != "", "Try: "+f.Fix))
+	}
+	for i, u := range m.Unusable {
+		if i == 0 || u.Text != m.Unusable[i-1].Text {
+			paragraph(w, "Reply that was not used, because "+u.Problem+":\n"+u.Text)
 		}
 	}
 }

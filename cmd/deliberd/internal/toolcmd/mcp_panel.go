@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
@@ -103,16 +104,30 @@ func (a *app) nextAfterTool(o panelOptions, d panel.Decision) string {
 // panelResult has the verdict first. A round without a verdict is no failure of the tool: what
 // the models said is still of use. A text that is too long for a client continues in a file.
 func panelResult(r *panel.Result, none error, next, proofs string) *sdk.CallToolResult {
-	var report strings.Builder
-	printVerdict(&report, r, next)
-	printAccounts(&report, r)
-	text := strings.TrimSpace(report.String())
-	if len(text) > maxPanelText {
-		file, rest := filepath.Join(proofs, cmp.Or(r.Round, "unrecorded")+".txt"), "This text is shortened."
-		if disk.Replace(file, []byte(text+"\n")) == nil {
-			rest += " All of it is in " + file
+	printed := func(write func(io.Writer)) string {
+		var text strings.Builder
+		write(&text)
+		return strings.TrimSpace(text.String())
+	}
+	verdict := printed(func(w io.Writer) { printVerdict(w, r, next) })
+	var details []string // two for each model, so that none can crowd out the others
+	for _, m := range r.Models {
+		own := slices.DeleteFunc(slices.Clone(r.Minority), func(f panel.Finding) bool { return f.Models[0] != m.Model })
+		if len(own) > 0 {
+			details = append(details, printed(func(w io.Writer) { printMinority(w, own) }))
 		}
-		text = rest + "\n\n" + strings.ToValidUTF8(text[:maxPanelText-len(rest)], "") + "…"
+	}
+	for _, m := range r.Models {
+		details = append(details, printed(func(w io.Writer) { printAccount(w, m) }))
+	}
+	text := verdict + "\n\n" + strings.Join(details, "\n\n")
+	if len(text) > maxPanelText {
+		file, head := filepath.Join(proofs, cmp.Or(r.Round, "unrecorded")+".txt"), "This text is shortened."
+		if disk.Replace(file, []byte(text+"\n")) == nil {
+			head += " All of it is in " + file
+		}
+		head += "\n\n" + panel.Fit([]string{verdict}, maxPanelText*3/4)[0] + "\n\n"
+		text = head + strings.Join(panel.Fit(details, maxPanelText-len(head)), "\n\n")
 	}
 	structured := struct {
 		*panel.Result

@@ -137,7 +137,6 @@ func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, 
 	if r.Method == TrackRecord {
 		return explainVoices(r, args), nil
 	}
-	args, sources := r.separateEdges(args)
 	result, err := Compute(r, args, interrupt)
 	if err != nil {
 		return nil, err
@@ -150,6 +149,7 @@ func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, 
 	if err != nil {
 		return nil, err
 	}
+	args, sources := r.separateEdges(args)
 	e, byID := explanation(r, args, g)
 	for i, a := range args {
 		x := explainArgument(a, result)

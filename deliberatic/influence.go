@@ -25,7 +25,7 @@ const minRest = 0.25
 
 // weighted returns the arguments with the edges that count, and the weight w of each.
 func (r *Round) weighted(args []*Argument) ([]*Argument, []float64, error) {
-	args, _ = r.separateEdges(args)
+	args, sources := r.separateEdges(args)
 	weights := make([]float64, len(args))
 	for i, a := range args {
 		var err error
@@ -36,7 +36,7 @@ func (r *Round) weighted(args []*Argument) ([]*Argument, []float64, error) {
 	switch r.Influence {
 	case PerAuthor:
 		args = withoutAmplifiers(args)
-		shareWeights(args, weights)
+		shareWeights(args, weights, sources)
 	case OneVote:
 		r.shareVotes(args, weights)
 	}
@@ -80,9 +80,12 @@ func (s *step) chargeEdges() error {
 // The argument with which an author holds its answer keeps its weight w, divided by the
 // number of its edges and by the author's [repetitions]. The author's other arguments share the weight of the heaviest of
 // them, edge by edge, times max(1 − w, minRest). A position's cross-references take the
-// place of those other arguments. Only version 2 rules leave cross-references to this function.
-func shareWeights(args []*Argument, weights []float64) {
-	type others struct{ rest, heaviest, total float64 }
+// place of those other arguments.
+//
+// Under version 3 rules the cross-references are the separate arguments that sources lists. Nobody
+// can challenge them, so their factor is 1 − w, without the minimum.
+func shareWeights(args []*Argument, weights []float64, sources map[string]string) {
+	type others struct{ held, rest, heaviest, total float64 }
 	held, of := holders(args), map[string]*others{}
 	repeated := repetitions(args, weights, held)
 	for i, a := range args {
@@ -97,13 +100,17 @@ func shareWeights(args []*Argument, weights []float64) {
 		case a.Kind == PositionKind && len(a.Refs) > 0:
 			o.rest = 0
 		default:
-			o.rest = max(1-weights[i], minRest)
+			o.held, o.rest = weights[i], max(1-weights[i], minRest)
 		}
 		weights[i] /= float64(edges * float64(max(1, repeated[a.Author])))
 	}
 	for i, a := range args {
 		if o := of[a.Author]; held[a.Author].argument != a && o.total > 0 {
-			weights[i] *= float64(o.rest * (o.heaviest / o.total))
+			rest := o.rest
+			if _, isEdge := sources[a.ID]; isEdge {
+				rest = 1 - o.held
+			}
+			weights[i] *= float64(rest * (o.heaviest / o.total))
 		}
 	}
 }

@@ -234,7 +234,7 @@ func TestChallengingOneAnswerAgainAndAgainDividesTheAuthorsOwnWeight(t *testing.
 }
 
 // Everybody makes random moves. An author's weight moves two positions by at most what a
-// position with one attack on the other does: at full weight under version 2, and at a quarter under 3.
+// position with one attack on the other does: an edge at full weight under version 2, and a challenge at a quarter under 3.
 func TestNoAuthorsWeightGrowsWithItsArgumentsOrEdges(t *testing.T) {
 	t.Parallel()
 	rng := seeded()
@@ -351,7 +351,7 @@ func TestFromVersion3AnEdgeIsChargedToItsAuthor(t *testing.T) {
 		more          obj
 		a             int64
 	}{
-		{3, 3, nil, 1_472_000_000}, // 1.672 − 0.8·¼
+		{3, 3, nil, 1_672_000_000}, // the position leaves nothing for its edge
 		{2, 2, nil, 507_200_000},   // 1.672 − 0.8·1.456
 		{3, 2, obj{"influence": "per-argument"}, 507_200_000},
 	} {
@@ -371,13 +371,14 @@ func TestAnExplanationListsAChargedEdgeAndNamesItsSource(t *testing.T) {
 	t.Parallel()
 	r := newRig3(t)
 	round := r.open(nil)
-	a, b := r.threeAgainstTwo(round)
+	a, b := r.position("ann", round, "A", 1), r.position("eve", round, "B", 0.8)
+	r.relate("eve", round, b, "attack", a) // weighs 0.8·(1 − 0.8)
 	byID := map[string]deliberatic.ArgumentExplained{}
 	for _, x := range r.explain(round).Arguments {
 		byID[x.ID] = x
 	}
-	share := deliberatic.EdgeShare{From: b, Relation: deliberatic.Attack, ShareNano: -200_000_000, CrossReference: true}
-	if edge := byID[b+".1"]; edge.Kind != deliberatic.ChallengeKind || edge.Author != "eve" || edge.WeightNano != 250_000_000 || !slices.Contains(byID[a].Shares, share) {
+	share := deliberatic.EdgeShare{From: b, Relation: deliberatic.Attack, ShareNano: -128_000_000, CrossReference: true}
+	if edge := byID[b+".1"]; edge.Kind != deliberatic.ChallengeKind || edge.Author != "eve" || edge.WeightNano != 160_000_000 || !slices.Contains(byID[a].Shares, share) {
 		t.Errorf("%+v", byID)
 	}
 }

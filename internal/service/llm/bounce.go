@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Revise answers the prompt of a Bounce turn. The document must come back byte for byte, so
@@ -21,8 +22,36 @@ func (c *Client) Revise(ctx context.Context, turn string) (string, error) {
 	if strings.TrimSpace(text) == "" {
 		return "", c.refusal(&failure{code: CodeBadReply, message: "the reply holds only reasoning", fix: "try again, or use another model"})
 	}
+	if !strings.Contains(instructions, "\nThe task: ") && unrelated(text, document) { // a task may be to rewrite or translate
+		return "", c.refusal(&failure{code: CodeBadReply, message: "it is another text, not a revision of the document", fix: "use a stronger model; to allow a rewrite, ask for it with --task"})
+	}
 	if strings.HasSuffix(document, "\n") && !strings.HasSuffix(text, "\n") {
 		text += "\n"
 	}
 	return text, nil
+}
+
+var noteMarker = lazyregexp.New(`\[[A-Z_-]+\]`)
+
+// unrelated reports whether a reply has kept almost nothing of a document's paragraphs without notes. A weak model
+// writes such a text, and the run would end with it as agreed. The run's own rules judge a reply that is short.
+func unrelated(reply, document string) bool {
+	const piece, fewestPieces = 10, 40 // bytes; too little text allows no judgment
+	squeezed := func(text string) string { return strings.ToLower(strings.Join(strings.Fields(text), " ")) }
+	pieces := map[string]bool{}
+	for text := squeezed(reply); len(text) >= piece; text = text[1:] {
+		pieces[text[:piece]] = true
+	}
+	all, kept := 0, 0
+	for paragraph := range strings.SplitSeq(document, "\n\n") {
+		if noteMarker.MatchString(paragraph) {
+			continue
+		}
+		for text := squeezed(paragraph); len(text) >= piece; text = text[1:] {
+			if all++; pieces[text[:piece]] {
+				kept++
+			}
+		}
+	}
+	return all >= fewestPieces && kept < all/20 && len(reply) >= len(document)/2
 }

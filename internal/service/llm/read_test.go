@@ -21,6 +21,7 @@ var readable = map[string]string{
 	`{"a":1,"b":2} that is {"b": 2, "a": 1}`:                                        `{"a":1,"b":2}`,
 	"<think>maybe " + fence + "json\n{\"a\":2}\n" + fence + "</think>\n{\"a\":1}":   `{"a":1}`,
 	"maybe {\"a\":2}, or {\"a\": \"hm\n</think>\n{\"a\":1}":                         `{"a":1}`,
+	"<thought>" + fence + "json\n{\"a\":2}\n" + fence + "</thought>{\"a\":1}":       `{"a":1}`,
 	`{"a":1} <think>or else {"a":2}`:                                                `{"a":1}`,
 	`{"a":"</think> } <think> \" {"}`:                                               `{"a":"</think> } <think> \" {"}`,
 	"{\"a\":\"x\ny, ]\",\"b\":[1,],\"p\": 80%,\"q\":\"is 5%\",\"r\":{\"s\":10},\n}": `{"a":"x\u000ay, ]","b":[1],"p": "80%","q":"is 5%","r":{"s":10}}`,
@@ -116,6 +117,37 @@ func FuzzQuote(f *testing.F) {
 			if containsAny(quoted, "<|", "</", "<s", "[INST]") || strings.ContainsFunc(quoted, func(r rune) bool { return !unicode.IsPrint(r) }) {
 				t.Fatalf("%q is not defused", quoted)
 			}
+		}
+	})
+}
+
+var prose = map[string]string{
+	" Yes.\n": "Yes.",
+	"<thought>9.11?</thought>9.9 <THINK>hm</THINK>it is": "9.9 it is",
+	"opened by the template</think>\n\nYes.":             "Yes.",
+	"<|channel>thought\nhm<channel|>Yes.":                "Yes.",
+	"Yes. <think>or":                                     "",
+}
+
+func TestProseIsAReplyWithoutItsReasoning(t *testing.T) {
+	t.Parallel()
+	for reply, want := range prose {
+		if got := Prose(reply); got != want {
+			t.Errorf("%q gives %q", reply, got)
+		}
+	}
+}
+
+func FuzzReasoning(f *testing.F) {
+	for reply := range prose {
+		f.Add(reply)
+	}
+	f.Fuzz(func(t *testing.T, reply string) {
+		if len(Prose(reply)) > len(reply) || !strings.HasSuffix(reply, afterReasoning(reply, "")) || afterReasoning(reply, reply) != reply {
+			t.Fatalf("%q gains text, or loses its own", reply)
+		}
+		if object := beforeRambling(reply); object != nil && canon.Check(object) != nil {
+			t.Fatalf("%q is no JSON object", object)
 		}
 	})
 }

@@ -66,7 +66,7 @@ func TestAKeyGoesOnlyToTheEndpointItWasConfiguredFor(t *testing.T) {
 	type env = map[string]string
 	openAIKey := env{"OPENAI_API_KEY": "k1\n"}
 	proxied := env{"OPENAI_API_KEY": "k1", "OPENAI_BASE_URL": "https://proxy.example/v1/"}
-	several := env{"OPENAI_API_KEY": "k1", "OPENROUTER_API_KEY": "k2", KeysVariable: "https://a.example=k3==, b.example/team/v1=k4"}
+	several := env{"OPENAI_API_KEY": "k1", "OPENROUTER_API_KEY": "k2", KeysVariable: "https://a.example=k3==, b.example/team/v1=k4 d.example/openai/deployments/x?a=1&api-version=2024-10-21=k5=="}
 	for _, c := range []struct {
 		spec          string
 		env           env
@@ -86,6 +86,7 @@ func TestAKeyGoesOnlyToTheEndpointItWasConfiguredFor(t *testing.T) {
 		{"m@https://a.example/v1", several, "https://a.example/v1", "Bearer k3=="},
 		{"m@https://b.example/team/v1", several, "https://b.example/team/v1", "Bearer k4"},
 		{"m@https://b.example/other/v1", several, "https://b.example/other/v1", ""},
+		{"m@https://d.example/openai/deployments/x", several, "https://d.example/openai/deployments/x", "Bearer k5=="},
 		{"m@https://me:pw@c.example", several, "https://c.example/v1", "Basic bWU6cHc="},
 	} {
 		spec, _ := ParseSpec(c.spec)
@@ -99,7 +100,7 @@ func TestAKeyGoesOnlyToTheEndpointItWasConfiguredFor(t *testing.T) {
 
 func TestAnUnusableEnvironmentIsReportedWithoutItsContent(t *testing.T) {
 	t.Parallel()
-	for _, bad := range [][2]string{{KeysVariable, "sk-secret"}, {"OPENAI_API_KEY", "sk-secret\nx"}, {"OPENAI_BASE_URL", "ftp://me:sk-secret@box"}} {
+	for _, bad := range [][2]string{{KeysVariable, "sk-secret"}, {KeysVariable, "d.example?api-version=sk-secret"}, {"OPENAI_API_KEY", "sk-secret\nx"}, {"OPENAI_BASE_URL", "ftp://me:sk-secret@box"}} {
 		sent := &recorder{}
 		c := New(Spec{Name: "m"}, Options{Transport: sent, Getenv: func(name string) string { return map[string]string{bad[0]: bad[1]}[name] }})
 		_, err := c.Chat(context.Background(), []Message{User("hi")})

@@ -26,6 +26,7 @@ type Request struct {
 	Model          string          `json:"model"`
 	Messages       []llm.Message   `json:"messages"`
 	ResponseFormat json.RawMessage `json:"response_format"`
+	MaxTokens      int             `json:"max_tokens"`
 	Media          []string        `json:"-"` // the parts of messages that are not text, as JSON
 	Header         http.Header     `json:"-"`
 	Number         int             `json:"-"` // how many requests for this model came before

@@ -11,7 +11,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/llm"
 )
 
-// Model is a handler that asks a language model through the OpenAI-compatible chat API. spec
+// Model is a handler that asks a language model through the OpenAI-compatible chat API or Ollama's. spec
 // is NAME[@BASE_URL]; docs/connect/agents.md describes the default endpoint and where keys come from.
 // role, which may be empty, says what the agent stands for. log, which may be nil, hears of
 // retries and of the tokens used. Model refuses an unusable name, URL or key with bad_model.
@@ -22,7 +22,7 @@ func Model(spec, role string, log *slog.Logger) (Handler, error) {
 	}
 	log = cmp.Or(log, slog.New(slog.DiscardHandler))
 	const unlimited = 24 * time.Hour // Config.Timeout bounds each call
-	c := llm.New(parsed, llm.Options{JSON: true, Timeout: unlimited, OnRetry: func(err error, wait time.Duration) {
+	c := llm.New(parsed, llm.Options{Timeout: unlimited, OnRetry: func(err error, wait time.Duration) {
 		log.Warn("trying the model again", "err", describe(err).Message, "wait", wait.Round(time.Millisecond))
 	}})
 	if err := c.Err(); err != nil {
@@ -52,7 +52,11 @@ func decide(ctx context.Context, c *llm.Client, role string, r Request, log *slo
 	if err != nil {
 		return nil, err
 	}
-	reply, err := c.Chat(ctx, messages)
+	answers, err := replySchema(r)
+	if err != nil {
+		return nil, err
+	}
+	reply, err := c.ChatAs(ctx, messages, answers)
 	if err != nil {
 		return nil, err
 	}

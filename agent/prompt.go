@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/acp"
@@ -77,25 +78,27 @@ func conversation(role string, r Request) ([]llm.Message, error) {
 	return append(messages, llm.Assistant(r.Retry.Answer), llm.User("That reply was refused: "+refusal+"\nReply again, with one JSON object.")), err
 }
 
-// briefSchema is an action's schema without the fields that are filled in. That of an item of
-// evidence comes apart, to be shown once: local servers have a context of a few thousand tokens.
+// openFields are the properties of an action's schema that are not filled in, and those of them that are required.
+func openFields(a Action) (properties schema, required []string, err error) {
+	var body struct {
+		Properties schema
+		Required   []string
+	}
+	err = json.Unmarshal(a.Schema, &body)
+	for name := range a.Fixed {
+		delete(body.Properties, name)
+	}
+	delete(body.Properties, "standing") // excluded by the fixed winner
+	return body.Properties, slices.DeleteFunc(append([]string{}, body.Required...), func(name string) bool { return body.Properties[name] == nil }), err
+}
+
+// briefSchema is an action's schema as the prompt shows it. That of an item of evidence
+// comes apart, to be shown once: local servers have a context of a few thousand tokens.
 func briefSchema(a Action) (body, evidence string, err error) {
-	var schema map[string]any
-	if err := json.Unmarshal(a.Schema, &schema); err != nil {
+	properties, required, err := openFields(a)
+	if err != nil {
 		return "", "", err
 	}
-	properties := objectAt(schema, "properties")
-	required := []any{}
-	all, _ := schema["required"].([]any)
-	for _, name := range all {
-		if _, fixed := a.Fixed[fmt.Sprint(name)]; !fixed {
-			required = append(required, name)
-		}
-	}
-	for name := range a.Fixed {
-		delete(properties, name)
-	}
-	delete(properties, "standing") // excluded by the fixed winner
 	if item := objectAt(properties, "evidence", "items", "properties"); item["width"] != nil {
 		properties["evidence"] = map[string]any{"type": "array"}
 		shown := map[string]any{"type": item["type"], "value": item["value"], "width": item["width"], "source": item["source"]}

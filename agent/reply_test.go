@@ -1,7 +1,9 @@
 package agent
 
 import (
+	"bytes"
 	"encoding/json"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -96,7 +98,31 @@ func TestAModelIsPromptedForEveryKindWithOthersTextAsData(t *testing.T) {
 	}
 }
 
+type realReply struct{ Kind, Reply string }
+
+// realReplies are what SmolLM2-135M-Instruct has said on Ollama and llama.cpp.
+func realReplies() (all []realReply) {
+	for line := range bytes.Lines(must(os.ReadFile("testdata/replies.jsonl"))) {
+		var r realReply
+		json.Unmarshal(line, &r)
+		all = append(all, r)
+	}
+	return all
+}
+
+func TestTheOddRepliesOfASmallModelAreRead(t *testing.T) {
+	t.Parallel()
+	for _, r := range realReplies() {
+		if _, err := (reply{r.Reply, true}).read(requestFor(r.Kind)); err != nil {
+			t.Errorf("%q: %v", r.Reply, err)
+		}
+	}
+}
+
 func FuzzReply(f *testing.F) {
+	for _, r := range realReplies() {
+		f.Add(r.Reply, true)
+	}
 	f.Add(`So: {"kind":"position","answer":1e400,"evidence":[null,{"width":"5%"}],"round":null}`, true)
 	f.Add(`{"kind":"deliberatic.support","body":{"target":"`+someWinner+`","evidence":[{"type":"schema","value":"1"}]}}`, false)
 	request := requestFor(position)

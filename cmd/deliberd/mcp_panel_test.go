@@ -21,7 +21,7 @@ func TestTheMCPCommandOffersAPanelWithoutAKeyOrACluster(t *testing.T) {
 	long := strings.Repeat("word ", 3000)
 	wordy := func(r modeltest.Request) modeltest.Response {
 		if strings.Contains(r.Prompt(), "THE DIFF") {
-			return modeltest.Say(fmt.Sprintf(`{"answer": "no", "reasons": "%sEND"}`, long))
+			return modeltest.Say(fmt.Sprintf(`{"answer": "no", "reasons": "%sthe_end"}`, long))
 		}
 		return modeltest.Say(`{"answer": null}`)
 	}
@@ -56,10 +56,10 @@ func TestTheMCPCommandOffersAPanelWithoutAKeyOrACluster(t *testing.T) {
 	}
 	text, structured := call(`{"question": "Safe?", "context": [{"text": "THE DIFF"}], "options": ["yes", "no"]}`, false)
 	rest := regexp.MustCompile(`All of it is in (.*)`).FindStringSubmatch(text)
-	if rest == nil || len(text) > 25<<10 || !strings.Contains(text[:400], "Verdict: no") || !strings.Contains(structured, long+"END") {
+	if rest == nil || len(text) > 25<<10 || !strings.Contains(text[:400], "Verdict: no") || !strings.Contains(structured, long+"the_end") {
 		t.Fatalf("%.600s", text)
 	}
-	if all, err := os.ReadFile(rest[1]); err != nil || strings.Count(string(all), "END") != 2 || filepath.Base(filepath.Dir(rest[1])) != "proofs" {
+	if all, err := os.ReadFile(rest[1]); err != nil || strings.Count(string(all), "the_end") != 2 || filepath.Base(filepath.Dir(rest[1])) != "proofs" {
 		t.Errorf("%s: %v", rest[1], err)
 	}
 	next := strings.Fields(regexp.MustCompile(`deliberd (ask outcome .*)`).FindStringSubmatch(text)[1])

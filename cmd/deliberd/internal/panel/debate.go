@@ -120,6 +120,7 @@ func distinctModels(accounts []*Account) int {
 // state gets one statement from a model, or notes why there is none. It returns the news.
 func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []llm.Message) string {
 	var s Statement
+	r.own = a.Answer
 	a.Failure = p.turn(ctx, a, conversation, statementForm(r.Question, r.rivals), func(reply string) (err error) {
 		s, err = r.read(reply)
 		return err

@@ -47,6 +47,7 @@ type Challenge struct {
 type reader struct {
 	Question
 	rivals []string // in a debate: the answers that are held, in the order of their IDs
+	own    string   // in a debate: the model's answer so far, which an empty one keeps
 	redact func(string) string
 }
 
@@ -74,6 +75,9 @@ func (r reader) read(reply string) (Statement, error) {
 	}
 	f := fieldsOf(object)
 	s := Statement{Answer: r.answer(f["answer"]), Reasons: abridge(r.prose(f), maxReasons), Findings: r.findings(f["findings"])}
+	if string(f["answer"]) == `""` {
+		s.Answer = r.own
+	}
 	if value, ok := plainValue(string(f["answer"])); ok {
 		s.value = decimal(value)
 	}

@@ -229,3 +229,26 @@ func TestEveryRequestHasASchemaAndEndsWithTheQuestion(t *testing.T) {
 		}
 	}
 }
+
+// The replies are those of SmolLM2-135M-Instruct and SmolLM2-360M-Instruct under structured output.
+func TestOddRepliesOfSmallModels(t *testing.T) {
+	t.Parallel()
+	r := reader{rivals: []string{"Nap", "Read"}, own: "Nap", redact: testReader.redact}
+	for text, want := range map[string]string{
+		`{"reasons": "Sleeping well requires a combination of good sleep hygiene", "answer": "","probability": 0.2,"challenges": [{"id": "id-9de58c431", "reason": "?_isbad"}]
+}`: `{"answer":"Nap","probability":0.2,"reasons":"Sleeping well requires a combination of good sleep hygiene"}`,
+		`{"reasons": "} [", "answer": "Read", "probability": 0.7}`:                                                                                     `{"answer":"Read","probability":0.7,"reasons":""}`,
+		`{"reasons": "why, in a few sentences", "answer": "the answer alone", "probability": 0.7, "challenges": [{"id": "#2", "reason": "its flaw"}]}`: "",
+	} {
+		if s, err := r.read(text); (err != nil) != (want == "") || err == nil && show(s) != want {
+			t.Errorf("%s gives %s, want %s: %v", text, show(s), want, err)
+		}
+	}
+	if _, err := testReader.read(`{"reasons": "Sleeping better", "answer": "", "probability": 0.6}`); err == nil {
+		t.Error("an empty first answer counts")
+	}
+	const inOrder = "{\n\"reasons\": \"Set your alarm clock to the same time each day,\"\n, \"same\": [\n[\"#1\", \"#2\", \"#3\"],\n[\"#4\", \"#5\"]\n]\n}"
+	if b := new(Ballot); r.ballot(inOrder, []string{"a", "b", "c", "d", control}, b) == nil || b.lists != nil {
+		t.Errorf("a ballot that only counts up the IDs counts: %v", b)
+	}
+}

@@ -127,7 +127,7 @@ func caveat(r *panel.Result) string {
 	case rival == heads:
 		return "the head count is tied; this answer leads by weight"
 	case r.Reversed():
-		return "another answer led the first count"
+		return "more models gave another answer at first"
 	case r.Turnout.Models == 1:
 		return "one model is no panel: nobody checked its answer"
 	case 2*heads <= r.Turnout.Models:

@@ -32,11 +32,11 @@ func TestEvalPrintsOnlyJSONOnStandardOutput(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &report); err != nil || code != cli.ExitDone {
 		t.Fatalf("exit %d, %v\n%s%s", code, err, out, errs)
 	}
-	want := map[string]float64{"plurality": 0.5, "best_member": 1, "default": 0.5, "track-record": 0.5}
+	want := map[string]float64{"plurality": 0.5, "best_member": 1, "default": 0.5, "one-vote": 0.5, "track-record": 0.5}
 	if report.Tasks != 2 || report.Outcomes != 2 || !reflect.DeepEqual(report.Accuracy, want) {
 		t.Errorf("got %+v, want 2 tasks, 2 outcomes and %v", report, want)
 	}
-	if !strings.Contains(errs, "replayed 4 of 4 rounds") {
+	if !strings.Contains(errs, "replayed 6 of 6 rounds") {
 		t.Errorf("no progress in %q", errs)
 	}
 	if svg, err := os.ReadFile(plot); err != nil || !bytes.HasPrefix(svg, []byte("<svg")) {

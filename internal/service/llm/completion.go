@@ -1,6 +1,7 @@
 package llm
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -22,7 +23,7 @@ func (c *Client) complete(ctx context.Context, p prompt, d dialect) (Reply, *fai
 	if err != nil || len(response.Choices) == 0 {
 		return reply, &failure{code: CodeBadReply, message: "the response is not a chat completion: " + string(body)}
 	}
-	if read := tokensRead(body); p.wasCut(read) || fillsWindow(read) && !c.at.hosted() {
+	if read := tokensRead(body); p.wasCut(read) || fillsWindow(read) && !c.at.hosted() && !bytes.Contains(body, []byte(`"prompt_n"`)) { // llama.cpp refuses instead
 		return reply, cutPrompt(p, read)
 	}
 	message := response.Choices[0].Message
@@ -69,7 +70,7 @@ func (p prompt) finished(text, reason string) (string, *failure) {
 const minRambling = 64
 
 // beforeRambling is the object with which a reply begins, if the model then wrote on until the token
-// limit: white space, prose or the same object again. It is nil if anything that follows could replace it.
+// limit: white space or the same object again. It is nil if anything else follows, which could retract it.
 func beforeRambling(reply string) json.RawMessage {
 	text := afterReasoning(reply, "")
 	start := strings.IndexByte(text, '{')
@@ -81,8 +82,8 @@ func beforeRambling(reply string) json.RawMessage {
 		return nil
 	}
 	written := text[start : len(text)-len(rest)]
-	rest = strings.ReplaceAll(rest, written, "")
-	if next := strings.IndexByte(rest, '{'); next >= 0 && !strings.HasPrefix(written, rest[next:]) {
+	rest = strings.NewReplacer(written, "", "```json", "", "```", "").Replace(rest)
+	if !strings.HasPrefix(written, strings.TrimSpace(rest)) {
 		return nil
 	}
 	return first.object

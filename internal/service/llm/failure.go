@@ -23,6 +23,7 @@ type failure struct {
 	header    http.Header
 	wait      time.Duration // before the next attempt, if the body names one
 	transient bool
+	foreign   bool // the response is not in the API that was called
 }
 
 // unreachable is a failure without a response. Only a broken connection is retried: a

@@ -61,9 +61,14 @@ func keyFor(at endpoint, getenv func(string) string) (key, variable string, err 
 		if err != nil {
 			return "", "", machine.Refuse(CodeBadModel, "write BASE_URL=KEY, and separate entries with commas", "entry %d of %s is not BASE_URL=KEY", i+1, KeysVariable)
 		}
-		if bound.same(at) {
+		if bound.same(at) && bound.query == at.query {
 			return m[2], KeysVariable, nil
+		} else if bound.same(at) {
+			key = cmp.Or(key, m[2])
 		}
+	}
+	if key != "" {
+		return key, KeysVariable, nil
 	}
 	for _, known := range [][2]string{{"OPENROUTER_API_KEY", openRouter}, {"OPENAI_API_KEY", cmp.Or(getenv("OPENAI_BASE_URL"), openAI)}} {
 		if bound, err := parseEndpoint(known[1], ""); err == nil && bound.same(at) && getenv(known[0]) != "" {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 )
 
 // probeTimeout bounds a request that only asks about the server or the model.
@@ -39,6 +40,10 @@ func (c *Client) isOllama(ctx context.Context) bool {
 	}
 	var said struct{ Version string }
 	failed := c.probe(ctx, "/api/version", nil, &said)
+	// One busy moment must not send a prompt to the API that drops text.
+	for again := 0; again < 2 && failed != nil && failed.transient && httpout.Sleep(ctx, c.Backoff) == nil; again++ {
+		failed = c.probe(ctx, "/api/version", nil, &said)
+	}
 	o.is = failed == nil && said.Version != ""
 	o.known = failed == nil || failed.code != CodeUnreachable && !failed.transient
 	return o.is
@@ -122,7 +127,8 @@ func (c *Client) loadedWindow(ctx context.Context) int {
 func (c *Client) exchange(ctx context.Context, p prompt, d dialect) (Reply, *failure) {
 	if !slices.ContainsFunc(p.media, func(m Media) bool { return !strings.HasPrefix(m.kind, "image/") }) && c.isOllama(ctx) {
 		reply, failed := c.ollamaChat(ctx, p, d)
-		noRoute := failed != nil && (failed.code == CodeNotFound && !strings.Contains(strings.ToLower(failed.message), "model") || failed.status == http.StatusForbidden)
+		noRoute := failed != nil && (failed.code == CodeNotFound && !strings.Contains(strings.ToLower(failed.message), "model") ||
+			failed.status == http.StatusForbidden || failed.status == http.StatusMethodNotAllowed || failed.foreign)
 		if !noRoute {
 			return reply, failed
 		}

@@ -56,7 +56,7 @@ func (c *Client) ollamaReply(ctx context.Context, p prompt, request fields, wind
 		Written int    `json:"eval_count"`
 	}
 	if json.Unmarshal(body, &said) != nil || said.Message == nil {
-		return Reply{}, &failure{code: CodeBadReply, message: "the response is not a chat reply: " + string(body)}
+		return Reply{}, &failure{code: CodeBadReply, message: "the response is not a chat reply: " + string(body), foreign: !json.Valid(body)}
 	}
 	reply := Reply{Usage: Usage{max(0, said.Read), max(0, said.Written)}}
 	// Older versions ignore truncate and shift. The last token of a reply needs no place in the window.

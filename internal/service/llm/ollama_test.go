@@ -154,3 +154,40 @@ func TestOtherServersAreProbedOnceAndHostedOnesNever(t *testing.T) {
 		}
 	}
 }
+
+func TestOllamaIsRecognizedAfterABusyMomentAndNoOtherServerIs(t *testing.T) {
+	t.Parallel()
+	for chat, want := range map[string]string{`{"message":{"content":"native"},"done":true}`: "native", "<html>": "compatible"} {
+		probes := 0
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch r.URL.Path {
+			case "/api/version":
+				if probes++; probes == 1 {
+					w.WriteHeader(http.StatusServiceUnavailable)
+				}
+				fmt.Fprint(w, `{"version":"0.24.0"}`)
+			case "/v1/chat/completions":
+				fmt.Fprint(w, mt.Say("compatible").Body)
+			default:
+				fmt.Fprint(w, chat)
+			}
+		}))
+		t.Cleanup(s.Close)
+		if reply, err := greet(t, connect(t, "m@"+s.URL+"/v1", llm.Options{})); err != nil || reply.Text != want {
+			t.Errorf("got %q, want %q: %v", reply.Text, want, err)
+		}
+	}
+}
+
+func TestACutOfChecksumsIsNoticedAndAFullWindowAtLlamaCppIsNone(t *testing.T) {
+	t.Parallel()
+	for usage, c := range map[string]struct{ prompt, code string }{
+		`"usage":{"prompt_tokens":4095}`:                             {strings.Repeat("9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08\n", 500), llm.CodePromptTooLong},
+		`"usage":{"prompt_tokens":2048},"timings":{"prompt_n":2048}`: {strings.Repeat("word ", 2000), ""},
+	} {
+		s := mt.New(t, mt.Models{"m": mt.Always(mt.Response{Body: `{"choices":[{"message":{"content":"hi"},"finish_reason":"stop"}],` + usage + "}"})})
+		if _, err := connect(t, s.Spec("m"), llm.Options{}).Chat(t.Context(), []llm.Message{llm.User(c.prompt)}); codeOf(err) != c.code {
+			t.Errorf("%s: %v", usage, err)
+		}
+	}
+}

@@ -109,3 +109,11 @@ func TestAnUnusableEnvironmentIsReportedWithoutItsContent(t *testing.T) {
 		}
 	}
 }
+
+func TestTheKeyOfTheEntryWithTheSameQueryComesFirst(t *testing.T) {
+	t.Parallel()
+	at, _ := parseEndpoint("https://a.example/v1?tenant=b", "")
+	if key, _, err := keyFor(at, func(string) string { return "a.example/v1?tenant=a=ka,a.example/v1?tenant=b=kb" }); key != "kb" {
+		t.Errorf("got %q: %v", key, err)
+	}
+}

@@ -34,7 +34,7 @@ func (p prompt) room() int {
 // space or punctuation count once however long they are, because one token can hold dozens.
 func fewestTokens(text string) (tokens int) {
 	const longestToken, ideograph = 24, 6 // in letters; scripts without spaces have shorter tokens
-	word, gap := 0, 0
+	word, gap, digit := 0, 0, false
 	for _, r := range text {
 		if !unicode.In(r, unicode.Letter, unicode.Mark, unicode.Number) {
 			if word, gap = 0, gap+1; gap == 2 {
@@ -42,7 +42,8 @@ func fewestTokens(text string) (tokens int) {
 			}
 			continue
 		}
-		if word <= 0 {
+		if word <= 0 || digit != unicode.IsDigit(r) { // a checksum has a token for each run of digits
+			digit = unicode.IsDigit(r)
 			tokens, word = tokens+1, longestToken
 		}
 		if word, gap = word-1, 0; unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana) {

@@ -111,6 +111,9 @@ func (s *step) addEvidence(body EvidenceBody) (Answer, error) {
 		if err := s.evaluate(); err != nil {
 			return Answer{}, err
 		}
+		if err := s.keepsWinner(before); err != nil {
+			return Answer{}, err
+		}
 		if weighing(items) > 0 {
 			if err := s.markStale(s.Actor, before); err != nil {
 				return Answer{}, err

@@ -73,13 +73,25 @@ func (s *step) mayResolve() (shutOut []string, err error) {
 
 // unheard lists the participants, besides the actor, that have no argument and have neither
 // declined nor said that they are done. A confirmation in advance casts no vote, so it does not count.
+// Under [OneVote], neither does an argument without weight.
 func (s *step) unheard() ([]string, error) {
 	args, err := s.arguments()
 	if err != nil {
 		return nil, err
 	}
-	members, err := s.members()
 	heard := append(tookPart(args), s.Actor)
+	if s.round.Influence == OneVote {
+		if err := s.regrade(); err != nil {
+			return nil, err
+		}
+		heard = []string{s.Actor}
+		for _, a := range s.graded.Arguments {
+			if a.WeightNano > 0 {
+				heard = append(heard, s.authors[a.ID])
+			}
+		}
+	}
+	members, err := s.members()
 	for _, m := range members {
 		if m.Declined != "" || m.Final == PhaseCollecting {
 			heard = append(heard, m.Agent)
@@ -89,8 +101,10 @@ func (s *step) unheard() ([]string, error) {
 }
 
 // outOfReach refuses with too_early unless the lead exceeds the votes of these participants.
+// The round has just been graded.
 func (s *step) outOfReach(unheard []string) error {
-	if err := s.regrade(); err != nil {
+	preferred, err := s.mostPreferred()
+	if err != nil {
 		return err
 	}
 	var votes int64
@@ -98,7 +112,7 @@ func (s *step) outOfReach(unheard []string) error {
 		p, _ := s.round.Participant(id)
 		votes += semantics.Nano(float64(s.round.GammaPlus * p.Rho))
 	}
-	lead := s.round.lead(s.graded)
+	lead := s.round.lead(s.graded, preferred)
 	if lead > votes {
 		return nil
 	}
@@ -106,10 +120,35 @@ func (s *step) outOfReach(unheard []string) error {
 		With("waiting", unheard).With("lead_nano", lead).With("votes_nano", votes)
 }
 
+// mostPreferred is the most by which the round's constitution can raise a position.
+func (s *step) mostPreferred() (nano int64, _ error) {
+	if s.round.Constitution == nil {
+		return 0, nil
+	}
+	c, err := s.charter(s.round.Constitution)
+	if err != nil {
+		return 0, err
+	}
+	for _, p := range c.Preferences {
+		nano += p.Delta
+	}
+	return nano, nil
+}
+
+// keepsWinner refuses late evidence that has changed the winner of a [OneVote] round which the
+// moderator closed on some participants: they were left out because they could not change it.
+func (s *step) keepsWinner(before string) error {
+	if s.round.Influence != OneVote || len(s.state.ShutOut) == 0 || s.state.Outcome.Winner == before {
+		return nil
+	}
+	return machine.Refuse(CodeWrongPhase, "reject the winner instead, and open a new round",
+		"this evidence would change the winner, and the round was resolved without some participants (%d)", len(s.state.ShutOut)).With("shut_out", s.state.ShutOut)
+}
+
 // lead is how far the winner is ahead of every other answer. One that nobody has stated yet
-// starts at 0, which may be above the second position.
-func (r *Round) lead(g *Graded) int64 {
-	sigma := g.Arguments[slices.IndexFunc(g.Arguments, func(a GradedArgument) bool { return a.ID == g.Winner })].SigmaNano
+// starts with what the preferences can give it, which may be above the second position.
+func (r *Round) lead(g *Graded, preferred int64) int64 {
+	sigma := g.Arguments[slices.IndexFunc(g.Arguments, func(a GradedArgument) bool { return a.ID == g.Winner })].SigmaNano - preferred
 	switch {
 	case g.GapNano == nil:
 		return sigma

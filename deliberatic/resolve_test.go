@@ -40,6 +40,21 @@ func TestUnderOneVoteTheModeratorWaitsForThoseWhoCouldOverturnTheLead(t *testing
 			r.done(round, "cid")
 			r.do("dan", "confirm", obj{"round": round, "standing": obj{"answers": []int{4}, "expires_ms": 1 << 41}})
 		}},
+		"a challenge without evidence is no vote": {play: func(r *rig, round string) {
+			five := r.hold(round, 5, 1, "bob", "ann")
+			r.position("cid", round, 4, 1)
+			r.do("dan", "challenge", obj{"round": round, "target": five})
+			r.done(round, "eve")
+		}},
+		"neither is an answer to a withdrawn bait": {play: func(r *rig, round string) {
+			five := r.position("bob", round, 5, 1)
+			r.position("cid", round, 4, 1)
+			bait := r.challenge("ann", round, five, 0)
+			r.challenge("dan", round, bait, 1)
+			r.challenge("eve", round, bait, 1)
+			r.withdraw("ann", round, bait)
+			r.support("ann", round, five, 1)
+		}},
 		"one of those two declines": {shutOut: []string{"eve"}, play: func(r *rig, round string) {
 			r.hold(round, 5, 1, "bob", "ann")
 			r.done(round, "cid")
@@ -100,6 +115,44 @@ func TestElsewhereTheVerdictRecordsWhoWasShutOut(t *testing.T) {
 		account := r.verified(round)
 		if got := r.view(round).Verdict.ShutOut; !slices.Equal(got, c.shutOut) || account.Verdict.ShutOut != nil || account.Round.Rules != 2 {
 			t.Errorf("%+v: %v are shut out, and the chain has %v under rules %d", c, got, account.Verdict.ShutOut, account.Round.Rules)
+		}
+	}
+}
+
+func TestTheModeratorWaitsForAnAnswerThatTheConstitutionPrefers(t *testing.T) {
+	t.Parallel()
+	for delta, may := range map[string]bool{"0.15": false, "0.05": true} {
+		r := newRig3(t)
+		r.ratify("op", "name: P\nversion: 1\ninfluence: one-vote\nfacts:\n  cheap: bool\nsoft_preferences:\n  - id: SP1\n    rule: prefer(cheap)\n    delta: "+delta+"\n")
+		round := r.open(nil)
+		a := r.must("bob", round, "A", 0.3, obj{"cheap": false})
+		r.support("cid", round, a, 0.3)
+		r.challenge("ann", round, a, 0.2) // leaves 0.69, against the 0.6 of eve
+		r.done(round, "dan")
+		r.mayResolve(round, may)
+	}
+}
+
+func TestLateEvidenceCannotTakeBackTheLeadThatShutSomebodyOut(t *testing.T) {
+	t.Parallel()
+	for _, shutOut := range []bool{true, false} {
+		r := newRig3(t)
+		round := r.open(obj{"influence": "one-vote", "tau": 5})
+		a, b := r.hold(round, "A", 0.5, "bob", "cid"), r.position("dan", round, "B", 1)
+		onB, onA := r.challenge("ann", round, b, 1), r.do("ann", "challenge", obj{"round": round, "target": a}).Argument
+		if !shutOut {
+			r.done(round, "eve")
+		}
+		r.do("ann", "resolve", obj{"round": round})
+		r.do("ann", "evidence", obj{"round": round, "argument": onB, "evidence": slices.Repeat(evidence(0, 0), 63)})
+		reversal := obj{"round": round, "argument": onA, "evidence": evidence(1, 0)}
+		if shutOut {
+			r.refused(deliberatic.CodeWrongPhase, "ann", "evidence", reversal)
+		} else {
+			r.do("ann", "evidence", reversal)
+		}
+		if kept := r.view(round).State.Outcome.Winner == a; kept != shutOut {
+			t.Errorf("eve is shut out: %v; A still leads: %v", shutOut, kept)
 		}
 	}
 }

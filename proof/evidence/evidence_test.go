@@ -207,18 +207,23 @@ func underRules(t *testing.T, version int) []byte {
 
 func TestNewerRulesAreNamedAndExcuseNoForgery(t *testing.T) {
 	withNewPart := func(text []byte) []byte { return bytes.Replace(text, []byte(member+"{"), []byte(member+`{"a":1,`), 1) }
-	for name, c := range map[string]struct {
-		text []byte
-		code string
-	}{
-		"newer rules with a new part":            {withNewPart(underRules(t, fsm.Version+1)), deliberatic.CodeNewerRules},
-		"known rules with a new part":            {withNewPart(underRules(t, 3)), CodeWrong},
-		"newer rules that the log does not have": {underRules(t, fsm.Version+1), CodeWrong},
+	newer := withNewPart(underRules(t, fsm.Version+1))
+	for name, text := range map[string][]byte{
+		"newer rules with a new part": newer, "known rules with a new part": withNewPart(underRules(t, 3)), "newer rules": underRules(t, fsm.Version+1),
+		"newer rules without signatures": slices.Concat(newer[:bytes.Index(newer, []byte(member))], []byte(member+"{}}")),
 	} {
-		_, err := Verify(c.text, genesis(t))
-		r, ok := machine.IsRefusal(err)
-		if !ok || r.Code != c.code || c.code != CodeWrong && r.Data["needs_version"] != uint64(fsm.Version+1) {
-			t.Errorf("%s: %v", name, err)
+		_, err := Verify(text, genesis(t))
+		if r, ok := machine.IsRefusal(err); !ok || r.Code != CodeWrong {
+			t.Errorf("%s, of which the log has nothing: %v", name, err)
 		}
+	}
+	// Only a newer cluster could put such a root into a log, so the steps around that check are tested alone.
+	f, err := read(newer)
+	if err != nil || f.signed.Note == "" {
+		t.Fatalf("the known parts are not read: %v", err)
+	}
+	_, err = deliberatic.ReadChain(f.chain)
+	if r, ok := machine.IsRefusal(err); !ok || r.Code != deliberatic.CodeNewerRules || r.Data["needs_version"] != uint64(fsm.Version+1) {
+		t.Error(err)
 	}
 }

@@ -119,7 +119,7 @@ var parts = []struct{ member, name string }{
 	{"outcomes", "outcome"}, {"restored", "what precedes the restore"},
 }
 
-// read refuses with unsigned_evidence, wrong_evidence or newer_rules, and errs as [merkle.Cut].
+// read refuses with unsigned_evidence or wrong_evidence, and errs as [merkle.Cut].
 func read(text []byte) (*file, error) {
 	chain, rest, err := merkle.Cut(text)
 	if err != nil {
@@ -129,13 +129,17 @@ func read(text []byte) (*file, error) {
 		return nil, unsigned(chain)
 	}
 	f, err := readSigned(text, chain, rest)
-	if err != nil { // later rules may come with parts that this build does not know
-		_, unread := deliberatic.ReadChain(chain)
-		if r, ok := machine.IsRefusal(unread); ok && r.Code == deliberatic.CodeNewerRules {
-			return nil, unread
-		}
+	if err == nil {
+		return f, nil
 	}
-	return f, err
+	// Later rules may come with parts that this build does not know. The known ones must still prove
+	// that the log has this chain, and only then does the check end with newer_rules.
+	var known struct{ Signed *Signed }
+	_, unread := deliberatic.ReadChain(chain)
+	if r, ok := machine.IsRefusal(unread); ok && r.Code == deliberatic.CodeNewerRules && json.Unmarshal(text, &known) == nil && known.Signed != nil {
+		return &file{text: text, chain: chain, signed: known.Signed}, nil
+	}
+	return nil, err
 }
 
 // readSigned reads the rest of an export, which follows its chain.

@@ -106,6 +106,7 @@ func TestAnOutcomeJudgesNoOtherNotationWrongUnasked(t *testing.T) {
 		want(judged(round, Outcome{Answers: []string{"1000", "1,000"}}), "-", "-", "-", "right", "-")
 		want(judged(ask(), Outcome{Answers: []string{"1000"}, Exact: true}), "right", "right", "right", "wrong", "wrong")
 		want(judged(ask(), Outcome{Answers: []string{"100", "1,0..."}, Exact: true}), "wrong", "wrong", "wrong", "right", "right")
+		want(judged(ask(), Outcome{Answers: []string{"@e0"}}), "wrong", "wrong", "wrong", "wrong", "right")
 		_, err := Report(t.Context(), b.at, ask(), Outcome{Answers: []string{"10…"}}, b.proofs)
 		wantCode(t, err, "malformed")
 		_, err = Report(t.Context(), b.at, ask(), Outcome{Answers: []string{"1e2"}}, b.proofs)

@@ -39,13 +39,13 @@ func (p *Panel) choose(ctx context.Context, q Question, accounts []*Account) (c 
 		c.by = ByMerging
 	}
 	// A split first count may hide that a majority was talked out of its answer.
-	if q.open() && !tooFew(accounts) && (c.by == ByMerging || 2*mostHeads(firstHolders(accounts)) <= len(answered(accounts))) {
+	if q.open() && !p.rules.tooFew(accounts) && (c.by == ByMerging || 2*mostHeads(firstHolders(accounts)) <= len(answered(accounts))) {
 		c.merged = p.merge(ctx, q, accounts)
 	}
 	if !hasMajority(accounts) {
 		c.by = ByPlurality
 		// Between two answers each model could only pick the other. A reviewer needs all answers held.
-		if q.open() && !tooFew(accounts) && len(holders(accounts)) > 2 && !p.rules.ReviewDissent {
+		if q.open() && !p.rules.tooFew(accounts) && len(holders(accounts)) > 2 && !p.rules.ReviewDissent {
 			p.rankAnswers(ctx, q, accounts, &c)
 		}
 	}
@@ -171,7 +171,7 @@ func (p *Panel) minorityFindings(ctx context.Context, q Question, accounts []*Ac
 	}
 	groups := slices.Collect(slices.Chunk(texts, 1))
 	rare := slices.ContainsFunc(texts, func(text string) bool { return 2*len(finders[text]) <= len(spoke) })
-	if finding := where(spoke, func(a *Account) bool { return a.Findings() != nil }); rare && 2*len(finding) > len(spoke) && len(texts) <= maxCompared && !tooFew(accounts) {
+	if finding := where(spoke, func(a *Account) bool { return a.Findings() != nil }); rare && 2*len(finding) > len(spoke) && len(texts) <= maxCompared && !p.rules.tooFew(accounts) {
 		p.tell("The models say which findings mean the same")
 		groups = p.sameMeaning(ctx, q, accounts, "same_findings", texts)
 	}

@@ -316,7 +316,8 @@ func TestTheLargestPanelFitsARoundWithTheLongestReplies(t *testing.T) {
 	var models []modeltest.Model
 	for i := range MaxModels {
 		models = append(models, func(r modeltest.Request) modeltest.Response {
-			if r.Number > 1 {
+			turn := min(len(r.Messages)/2-1, 1) // 1 in the debate
+			if !strings.Contains(r.Messages[0].Content, "one member") {
 				return judge{alike: []string{"0"}, likes: []string{""}}.model(r)
 			}
 			fill := func(n int) string { return strings.Repeat(`ü"`, n/4) }
@@ -325,15 +326,15 @@ func TestTheLargestPanelFitsARoundWithTheLongestReplies(t *testing.T) {
 			for n := range 8 {
 				findings, challenges = append(findings, id(n)+fill(4000)), append(challenges, map[string]string{"answer": fmt.Sprint(0, n+2, " of", fill(100)), "reason": fill(1000)})
 			}
-			answer := fmt.Sprint(r.Number, i, " of")
-			if r.Number == 0 && i < 2 {
+			answer := fmt.Sprint(turn, i, " of")
+			if turn == 0 && i < 2 {
 				answer += fill(maxAnswer - 20)
 			}
-			return reply(map[string]any{"answer": answer + fill(100), "reasons": id(r.Number) + fill(2*maxReasons), "findings": findings, "challenges": challenges})
+			return reply(map[string]any{"answer": answer + fill(100), "reasons": id(turn) + fill(2*maxReasons), "findings": findings, "challenges": challenges})
 		})
 	}
 	r := b.askOf(models...)
 	if r.Proof == nil || r.Turnout.Answered != MaxModels || slices.ContainsFunc(r.Models, func(a *Account) bool { return !strings.HasSuffix(a.Reasons, "more bytes left out]") }) {
-		t.Errorf("%+v: %v", r.Turnout, r.Err())
+		t.Errorf("%+v, proof %v: %v", r.Turnout, r.Proof, r.Err())
 	}
 }

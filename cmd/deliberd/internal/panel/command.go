@@ -24,6 +24,10 @@ import (
 // tool, and would otherwise start itself without end.
 const seatedVariable = "DELIBERD_PANEL_SEAT"
 
+// emptyVariable names an empty directory for one run of a command. A coding agent that starts there
+// reads no instructions or hooks from the project that it is to judge.
+const emptyVariable = "DELIBERD_EMPTY_DIR"
+
 // command is a line of the shell that takes a model's place. It runs once for each reply, with
 // the whole conversation on standard input.
 type command string
@@ -37,7 +41,12 @@ func (c command) ChatAs(ctx context.Context, conversation []llm.Message, _ json.
 		}
 		prompt.WriteString(m.Content + "\n\n")
 	}
-	out, stderr, err := agent.Shell{Line: string(c), Env: []string{seatedVariable + "=1"}, MaxOutput: 4 << 20}.Run(ctx, strings.NewReader(prompt.String()))
+	empty, err := os.MkdirTemp("", "deliberd-seat-")
+	if err != nil {
+		return llm.Reply{}, err
+	}
+	defer os.RemoveAll(empty)
+	out, stderr, err := agent.Shell{Line: string(c), Env: []string{seatedVariable + "=1", emptyVariable + "=" + empty}, MaxOutput: 4 << 20}.Run(ctx, strings.NewReader(prompt.String()))
 	text := strings.ToValidUTF8(string(out), "\ufffd")
 	if r, ok := machine.IsRefusal(err); ok && r.Code == agent.CodeCommandFailed {
 		said := cmp.Or(stderr, text)
@@ -94,7 +103,7 @@ func (command) Redact(text string) string { return commandSecrets().Hide(text, 1
 func (c command) name() (name string) {
 	if file, err := syntax.NewParser().Parse(strings.NewReader(string(c)), ""); err == nil {
 		syntax.Walk(file, func(n syntax.Node) bool {
-			if call, ok := n.(*syntax.CallExpr); ok && name == "" && len(call.Args) > 0 && call.Args[0].Lit() != "" {
+			if call, ok := n.(*syntax.CallExpr); ok && name == "" && len(call.Args) > 0 && call.Args[0].Lit() != "" && call.Args[0].Lit() != "cd" {
 				name = fmt.Sprintf("%.40s", unsafeInID.ReplaceAllString(filepath.Base(call.Args[0].Lit()), "_"))
 			}
 			return true

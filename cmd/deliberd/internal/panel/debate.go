@@ -65,7 +65,7 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 		}
 	}
 	unify(accounts)
-	for n := 1; n <= p.rules.Debate && ctx.Err() == nil && worthDebating(accounts, n); n++ {
+	for n := 1; n <= p.rules.Debate && ctx.Err() == nil && !p.rules.tooFew(accounts) && worthDebating(accounts, n); n++ {
 		p.tell("Debate %d of at most %d: the models read each other's answers", n, p.rules.Debate)
 		before := map[*Account]Statement{}
 		for _, a := range answered(accounts) {
@@ -87,10 +87,8 @@ func worthDebating(accounts []*Account, n int) bool {
 	news := slices.ContainsFunc(accounts, func(a *Account) bool {
 		return len(a.Statements) == n && (n == 1 || a.Last().Challenges != nil || a.Last().Answer != a.Statements[n-2].Answer)
 	})
-	return news && len(holders(accounts)) > 1 && !tooFew(accounts)
+	return news && len(holders(accounts)) > 1
 }
-
-func tooFew(accounts []*Account) bool { return 2*len(answered(accounts)) <= len(accounts) }
 
 func where(accounts []*Account, keep func(*Account) bool) []*Account {
 	return slices.DeleteFunc(slices.Clone(accounts), func(a *Account) bool { return !keep(a) })

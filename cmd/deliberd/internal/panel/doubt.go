@@ -17,7 +17,7 @@ const ReasonDissent = "dissent"
 
 // possibleDoubts are the reasons for which the panel may withhold its confirmations.
 func (r Rules) possibleDoubts(accounts []*Account) (reasons []string) {
-	if tooFew(accounts) {
+	if r.tooFew(accounts) {
 		return nil
 	}
 	// A reply that does not count may still object.

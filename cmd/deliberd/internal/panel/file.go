@@ -63,6 +63,8 @@ func (f fields) read(n *yaml.Node) error {
 			value = value.Alias
 		}
 		switch {
+		case f[key] == nil && (strings.HasSuffix(key, "_tokens") || key == "temperature"):
+			return onLine(pair[0], "unknown key %.24q; a field of the request belongs in a model's request, as in request: {max_tokens: 4096}", key)
 		case f[key] == nil && keyLike.MatchString(key):
 			return onLine(pair[0], "unknown key %.24q; an API key belongs in an environment variable, which a model's key_env names", key)
 		case f[key] == nil:
@@ -94,6 +96,7 @@ func (c *Config) read(n *yaml.Node) error {
 		"method":           scalar(&c.Method, "the name of a method"),
 		"domain":           scalar(&c.Domain, "a domain such as code.review"),
 		"debate":           scalar(&c.Debate, "a whole number"),
+		"min_answers":      scalar(&c.MinAnswers, "a whole number"),
 		"model_timeout":    scalar(&c.Timeout, "a duration such as 90s"),
 		"review_below":     scalar(&c.ReviewBelow, "a probability such as 0.8"),
 		"review_overruled": scalar(&c.ReviewOverruled, "true or false"),

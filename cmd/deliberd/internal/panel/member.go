@@ -46,6 +46,7 @@ type Rules struct {
 	Timeout         time.Duration // for one statement of one model, retries included
 	ReviewBelow     float64
 	ReviewOverruled bool
+	MinAnswers      int // that a verdict needs, if that is more than a majority of the seats
 	ReviewDissent   bool
 }
 
@@ -54,6 +55,14 @@ type Rules struct {
 // there are two.
 func DefaultRules() Rules {
 	return Rules{Method: deliberatic.TrackRecord, Debate: 2, Timeout: 2 * time.Minute}
+}
+
+// quorum is how many of the seats must answer.
+func (r Rules) quorum(seats int) int { return max(r.MinAnswers, deliberatic.MajorityOf(seats)) }
+
+// tooFew reports whether so few models hold an answer that there can be no verdict.
+func (r Rules) tooFew(accounts []*Account) bool {
+	return len(answered(accounts)) < r.quorum(len(accounts))
 }
 
 // Member is a seated model.

@@ -11,7 +11,8 @@ import (
 )
 
 // named finds the answer of a round that a user means, or nil. The user may write it in any
-// spelling, in a wording that was merged with it, or as its beginning followed by three dots.
+// spelling, in a wording that was merged with it, as its beginning followed by three dots, or as @ and
+// the name of a model that holds it.
 func named(view deliberatic.View, text string, answers []json.RawMessage) (json.RawMessage, error) {
 	s := summaryOf(view)
 	start := strings.TrimSuffix(strings.TrimSuffix(oneLine(text), "..."), "…")
@@ -31,6 +32,13 @@ func named(view deliberatic.View, text string, answers []json.RawMessage) (json.
 			return merged(answer, func(title string) bool { return titled(title, text) })
 		},
 		func(answer string) bool {
+			name, marked := strings.CutPrefix(text, "@")
+			return marked && slices.ContainsFunc(view.Round.IDs(), func(id string) bool {
+				p := heldBy(view, id)
+				return (id == name || strings.HasPrefix(id, name+"@")) && p != nil && answerText(p.Answer) == answer
+			})
+		},
+		func(answer string) bool {
 			return start != "" && start != oneLine(text) && (strings.HasPrefix(oneLine(answer), start) || merged(answer, begins))
 		},
 	} {
@@ -41,7 +49,7 @@ func named(view deliberatic.View, text string, answers []json.RawMessage) (json.
 			}
 		}
 		if len(found) > 1 {
-			return nil, machine.Refuse(machine.CodeMalformed, "write more of the answer, exactly as the model did", "%.60q could mean %d answers", text, len(found))
+			return nil, machine.Refuse(machine.CodeMalformed, "write more of the answer, or @ and the name of a model that holds it", "%.60q could mean %d answers", text, len(found))
 		}
 		for _, answer := range found {
 			return answer, nil

@@ -32,6 +32,8 @@ func New(c Config, getenv func(string) string, progress io.Writer) (*Panel, erro
 		return nil, machine.Refuse(CodeBadPanel, "use 0 for independent answers alone", "debate is %d, not 0 to %d", c.Debate, MaxDebate)
 	case c.Timeout <= 0 || c.Timeout > 24*time.Hour:
 		return nil, machine.Refuse(CodeBadPanel, "use a duration such as 90s or 5m", "the models' time limit is %s", c.Timeout)
+	case c.MinAnswers < 0 || c.MinAnswers > len(c.Seats):
+		return nil, machine.Refuse(CodeBadPanel, "require at most as many answers as there are seats", "min_answers is %d, and the panel has %s", c.MinAnswers, count(len(c.Seats), "seat"))
 	case !(c.ReviewBelow >= 0 && c.ReviewBelow <= 1):
 		return nil, machine.Refuse(CodeBadPanel, "use a probability such as 0.8", "the threshold for a review is %g, not 0 to 1", c.ReviewBelow)
 	}
@@ -83,7 +85,7 @@ func (p *Panel) Ask(ctx context.Context, q Question, at Venue, proofs string) (*
 	if err != nil {
 		return nil, err
 	}
-	result := newResult(p.rules.Method, accounts, chosen)
+	result := newResult(p.rules, accounts, chosen)
 	result.question = q
 	return result, at.Use(ctx, func(c *Cluster) error {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*c.Patience)

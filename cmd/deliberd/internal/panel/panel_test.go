@@ -255,6 +255,11 @@ func TestAVerdictNeedsAMajorityThatAnswered(t *testing.T) {
 				t.Errorf("%v: %s", names, show(r))
 			}
 		}
+		b.rules.MinAnswers = 3
+		b.wantVerdict(b.ask("amy", "ben", "cyd"), "4")
+		if r := b.ask("amy", "ben", "x"); wantCode(t, r.Err(), CodeTooFewAnswers) == nil || r.Status != deliberatic.PhaseNoVerdict {
+			t.Error(show(r))
+		}
 	})
 }
 
@@ -292,7 +297,7 @@ func TestTheHeadCountDecidesBetweenEqualWeightsOnlyUnderTrackRecord(t *testing.T
 	t.Parallel()
 	for method, tied := range map[string]bool{deliberatic.TrackRecord: false, "fixed-point": true} {
 		m := &Member{}
-		r := newResult(method, []*Account{{Agent: "a", Answer: "4", member: m}, {Agent: "b", Answer: "4", member: m}, {Agent: "c", Answer: "5", member: m}}, choice{})
+		r := newResult(Rules{Method: method}, []*Account{{Agent: "a", Answer: "4", member: m}, {Agent: "b", Answer: "4", member: m}, {Agent: "c", Answer: "5", member: m}}, choice{})
 		if r.rank([]deliberatic.Strength{{Author: "a", SigmaNano: 1}, {Author: "c", SigmaNano: 1}}); (r.Tied != nil) != tied {
 			t.Errorf("%s: tied %v, want a tie: %v", method, r.Tied, tied)
 		}
@@ -418,7 +423,7 @@ func TestARecordingThatIsCutShortEndsWithoutAVerdict(t *testing.T) {
 		p := b.panel("amy", "ben", "cyd")
 		accounts, err := p.debate(t.Context(), b.question)
 		b.must(err)
-		r := &recording{panel: p, accounts: accounts, result: newResult(b.rules.Method, accounts, choice{})}
+		r := &recording{panel: p, accounts: accounts, result: newResult(b.rules, accounts, choice{})}
 		b.must(r.open(t.Context(), c, p.openBody(b.question, accounts, choice{})))
 		b.must(r.stated(t.Context()))
 		b.must(r.finished(t.Context())) // in place of the window's end

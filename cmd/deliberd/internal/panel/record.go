@@ -28,7 +28,7 @@ func (p *Panel) openBody(q Question, accounts []*Account, c choice) deliberatic.
 	b := deliberatic.OpenBody{
 		Title: cut(llm.Excerpt(q.Text), 250), Question: q.Text, Domain: p.rules.Domain, Participants: p.agents(), Minimum: new(1),
 		Method: p.rules.Method, ReviewBelow: p.rules.ReviewBelow, ReviewOverruled: p.rules.ReviewOverruled,
-		MinTurnout: deliberatic.MajorityOf(len(p.members)), MinConfirmations: 1, Task: taskOf(q, accounts, c, doubts),
+		MinTurnout: p.rules.quorum(len(p.members)), MinConfirmations: 1, Task: taskOf(q, accounts, c, doubts),
 		Windows: deliberatic.Windows{Collect: (5 * time.Minute).Milliseconds(), Confirm: 1, Evidence: 1},
 	}
 	for _, option := range q.Options {

@@ -58,6 +58,7 @@ type Result struct {
 	DistinctModels int        `json:"distinct_models"` // fewer than the seats if a model is named twice
 
 	question Question
+	quorum   int
 	first    *deliberatic.Forecast // of the leading answer, from the first count
 	doubt    string                // why the panel has left the verdict to a human
 }
@@ -82,8 +83,8 @@ type Turnout struct {
 	Confirmed int `json:"confirmed"`
 }
 
-func newResult(method string, accounts []*Account, c choice) *Result {
-	r := &Result{Method: method, Ranking: []Ranked{}, Models: accounts, Turnout: Turnout{Models: len(accounts), Answered: len(answered(accounts))},
+func newResult(rules Rules, accounts []*Account, c choice) *Result {
+	r := &Result{Method: rules.Method, quorum: rules.quorum(len(accounts)), Ranking: []Ranked{}, Models: accounts, Turnout: Turnout{Models: len(accounts), Answered: len(answered(accounts))},
 		ChosenBy: c.by, Tied: c.tied, FirstCount: []Count{}, Merged: c.merged, Minority: c.minority, DistinctModels: distinctModels(accounts)}
 	for answer, group := range firstHolders(accounts) {
 		r.FirstCount = append(r.FirstCount, Count{answer, labels(group)})
@@ -120,7 +121,7 @@ func (r *Result) rank(strengths []deliberatic.Strength) {
 	}
 }
 
-func (r *Result) tooFew() bool { return r.Turnout.Answered < deliberatic.MajorityOf(r.Turnout.Models) }
+func (r *Result) tooFew() bool { return r.Turnout.Answered < r.quorum }
 
 // decided takes over how the round stands.
 func (r *Result) decided(view deliberatic.View) {
@@ -171,11 +172,15 @@ func (r *Result) Err() error {
 		if i := slices.IndexFunc(r.Models, func(a *Account) bool { return a.Answer == "" && a.Failure.Fix != "" }); i >= 0 {
 			fix = fmt.Sprintf("for %s: %s", r.Models[i].Model, r.Models[i].Failure.Fix)
 		}
-		return machine.Refuse(CodeTooFewAnswers, fix, "%d of %s answered, and a verdict needs a majority", r.Turnout.Answered, count(r.Turnout.Models, "model"))
+		needs := "a majority"
+		if r.quorum > deliberatic.MajorityOf(r.Turnout.Models) {
+			needs = fmt.Sprint(r.quorum)
+		}
+		return machine.Refuse(CodeTooFewAnswers, fix, "%d of %s answered, and a verdict needs %s", r.Turnout.Answered, count(r.Turnout.Models, "model"), needs)
 	case r.Status == deliberatic.PhaseReview:
 		return machine.Refuse(CodeInReview, "decide it with `deliberd ask review`", "the round awaits a human's review: %s", strings.ReplaceAll(r.Reason, "_", " "))
 	case r.Tied != nil:
-		return machine.Refuse(CodeTie, "add a model, or list the allowed answers with --option", "a tie between %s", quoted(r.Tied, " and "))
+		return machine.Refuse(CodeTie, "add a model, or use --review-dissent to decide such a question yourself", "a tie between %s", quoted(r.Tied, " and "))
 	}
 	return machine.Refuse(CodeNoVerdict, "see why with `deliberd round explain "+r.Round+"`", "the round has no verdict: %s", strings.ReplaceAll(r.Reason, "_", " "))
 }

@@ -99,9 +99,9 @@ func (r reader) read(reply string) (Statement, error) {
 	return s, nil
 }
 
-// bare reads a reply without a JSON object that can mean only one thing: an option, or a number where one is wanted.
+// bare reads a reply without a JSON object that can mean only one thing: an option, or the number or JSON array that is wanted.
 func (r reader) bare(text string, noObject error) (Statement, error) {
-	if answer, err := r.allowed(Statement{Answer: text}); err == nil && (r.Options != nil || r.Type == Number) {
+	if answer, err := r.allowed(Statement{Answer: text}); err == nil && (r.Options != nil || r.Type == Number || r.Type == Set && text[0] == '[' && json.Valid([]byte(text))) {
 		return Statement{Answer: answer}, nil
 	}
 	cause, _ := machine.IsRefusal(noObject)

@@ -66,7 +66,7 @@ func (p *Panel) turn(ctx context.Context, a *Account, conversation []llm.Message
 		failure := p.failure(err)
 		problem := failure.Message
 		if brief = failure.Code == llm.CodeTruncated; brief {
-			problem = "it was cut off at the length limit"
+			problem, failure.Fix = "it was cut off at the length limit", failure.Fix+"; a seat's limit is max_tokens in its request fields"
 		} else if failure.Code != llm.CodeUnreadable && failure.Code != llm.CodeBadReply {
 			return failure
 		}

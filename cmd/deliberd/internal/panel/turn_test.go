@@ -59,7 +59,9 @@ func TestProseAnswersAnOpenQuestionAndAnUnusableReplyIsKept(t *testing.T) {
 			return modeltest.Sequence(reply(map[string]any{"answer": answer}), modeltest.Say("The others mean the same."))
 		}
 		b.wantVerdict(b.askOf(first("4"), first("4"), first("5")), "4")
-		b.question.Options = []string{"yes", "no"}
+		b.question.Type = Set
+		b.wantVerdict(b.askOf(prose(`["b", "a"]`), prose(`["a", "b"]`), prose("")), "a, b")
+		b.question.Type, b.question.Options = "", []string{"yes", "no"}
 		wantCode(t, b.askOf(prose("Yes and no.")).Err(), CodeTooFewAnswers)
 	})
 }

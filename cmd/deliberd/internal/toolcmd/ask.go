@@ -45,10 +45,11 @@ A panel file is YAML. All keys but models are optional, and flags override them:
     - llama3.2@http://localhost:11434
     - {model: "large@https://llm.example/v1", key_env: EXAMPLE_API_KEY, id: large}
     - {model: qwen3, request: {max_tokens: 4096, temperature: 0.2}}
-    - {command: claude -p, id: claude}
+    - command: cd "$DELIBERD_EMPTY_DIR" && claude -p --tools ""
   method: track-record
   domain: code.review
   debate: 2
+  min_answers: 4
   model_timeout: 2m
   review_below: 0.8
   review_overruled: true
@@ -87,7 +88,7 @@ func (a *app) askCommand() *cobra.Command {
 	}
 	fl := cmd.Flags()
 	fl.StringArrayVar(&f.models, "model", nil, "a model, as NAME or NAME@BASE_URL (repeatable)")
-	fl.StringArrayVar(&f.commands, "command", nil, "a command line that takes a seat, such as \"claude -p\" (repeatable)")
+	fl.StringArrayVar(&f.commands, "command", nil, "a command line that takes a seat: it reads the prompt, and prints its reply (repeatable)")
 	fl.StringVar(&f.file, "panel", "", "YAML file with the models and their settings")
 	fl.StringArrayVar(&f.options, "option", nil, "an allowed answer (repeatable; default: any answer of up to 16 KiB)")
 	fl.StringVar(&f.answerType, "answer-type", "text", "the form of the answers: text, number (compared by value) or set (a list in any order)")
@@ -95,6 +96,7 @@ func (a *app) askCommand() *cobra.Command {
 	fl.StringArrayVar(&f.require, "require", nil, "exit with 1 unless this is the verdict (repeatable)")
 	fl.StringArrayVar(&f.context, "context", nil, "a text file for the models to read, or - for standard input (repeatable; 512 KiB in all)")
 	fl.IntVar(&f.rules.Debate, "debate", f.rules.Debate, "most times that the models read each other's answers, 0 to 5")
+	fl.IntVar(&f.rules.MinAnswers, "min-answers", 0, "fewest models that must answer for a verdict (default: a majority)")
 	fl.DurationVar(&f.rules.Timeout, "model-timeout", f.rules.Timeout, "time limit for one reply of a model, retries included; --timeout sets it too")
 	fl.StringVar(&f.rules.Method, "method", f.rules.Method, "how answers are weighed: track-record, or a method of round open such as fixed-point, under which challenges count")
 	flags.Lower(fl, "method")
@@ -158,6 +160,7 @@ func (a *app) panelConfig(f *askFlags, flags *pflag.FlagSet) (panel.Config, erro
 	override(flags, "method", &c.Method, f.rules.Method)
 	override(flags, "domain", &c.Domain, f.rules.Domain)
 	override(flags, "debate", &c.Debate, f.rules.Debate)
+	override(flags, "min-answers", &c.MinAnswers, f.rules.MinAnswers)
 	override(flags, "timeout", &c.Timeout, a.Timeout)
 	override(flags, "model-timeout", &c.Timeout, f.rules.Timeout)
 	override(flags, "review-below", &c.ReviewBelow, f.rules.ReviewBelow)

@@ -22,8 +22,8 @@ weight, and the others lose some. Each answer is judged once, also in a round wi
 a verdict. The same number or list in another notation is not judged until you name
 it too, or add --exact.
 
-Name a long answer by its beginning and three dots. Put -- before an answer that
-begins with a minus sign.`,
+Name a long answer by its beginning and three dots, or as @MODEL. Put -- before an
+answer that begins with a minus sign.`,
 		Example: "  deliberd ask outcome 01JD0000000000000000000000 paris\n  deliberd ask outcome 01JD0000000000000000000000 Lyon --unstated\n  deliberd ask outcome 01JD0000000000000000000000 \"Good morning...\" \"Good day...\"",
 		Args: func(cmd *cobra.Command, given []string) error {
 			return cli.Args("ROUND", "ANSWER")(cmd, given[:min(len(given), 2)])
@@ -81,7 +81,7 @@ func (a *app) askReview(f *venueFlags) *cobra.Command {
 		Short: "Decide a round that was left to a human",
 		Long: `Decide a round that --review-below, --review-overruled or --review-dissent left to a
 human: choose one of the models' answers, or reject them all. Name a long answer by its
-beginning and three dots. After a day the round ends without a verdict.`,
+beginning and three dots, or as @MODEL. After a day the round ends without a verdict.`,
 		Example: "  deliberd ask review 01JD0000000000000000000000 yes\n  deliberd ask review 01JD0000000000000000000000 --reject --reason \"needs a test\"",
 		Args:    cli.Maybe("ROUND", "ANSWER"),
 		RunE: func(cmd *cobra.Command, given []string) error {

@@ -266,6 +266,9 @@ func TestAReversalInTheDebateIsNotHidden(t *testing.T) {
 		if before, after := split().Forecast, persuaded().Forecast; *after != *before {
 			t.Errorf("a changed answer moves the forecast from %+v to %+v", before, after)
 		}
+		if before, after := split().Forecast, b.askOf(says("yes"), says("yes"), says("no", "yes"), says("yes", "no"), says("yes", "no")).Forecast; after.Probability >= before.Probability {
+			t.Errorf("models that leave an answer do not lower its forecast: %+v", after)
+		}
 		for i, c := range []struct {
 			rules  Rules
 			ask    func() *Result

@@ -56,6 +56,10 @@ func (r reply) read(request Request) (answer, error) {
 		said = modelAction(said, request)
 	}
 	if body := fieldsOf(said["body"]); body != nil {
+		var text string
+		if r.fromModel && json.Unmarshal(body["answer"], &text) == nil && strings.TrimSpace(text) == "" {
+			return answer{}, malformed(`its "answer" is empty; give the answer, or decline`)
+		}
 		if err := body.readNumbers(r.fromModel); err != nil {
 			return answer{}, err
 		}

@@ -65,6 +65,7 @@ func TestAModelsReplyIsRepairedAndGetsAWeight(t *testing.T) {
 		{position, `{"answer":"A","evidence":[{"type":"schema","value":0.9,"confidence":0.95}]}`, `"width", from 0 (certain)`},
 		{position, `{"answer":"A","confidence":"70%"}`, `"probability":0.7`},
 		{position, `{"kind":"challenge","target":"` + someWinner + `"}`, `"value":0.25`},
+		{position, `{"kind":"deliberatic.position","body":{"answer":"","text":"What is the capital of France?"}}`, `"answer" is empty`},
 		{position, `{"decline":"not my field","note":1}`, "decline not my field"},
 		{position, `{"decline":"no","kind":"done"}`, "both declines and acts"},
 		{position, `{"kind":"registry.revoke","id":"ada"}`, "(not_asked)"},

@@ -192,12 +192,12 @@ func FuzzVerify(f *testing.F) {
 func underRules(t *testing.T, version int) []byte {
 	t.Helper()
 	text := recorded(t, "clear.json")
-	chain, rest, err := merkle.Cut(text)
+	_, rest, err := merkle.Cut(text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	none := map[string]any{}
-	chain, err = merkle.Build(merkle.Record{RoundMetadata: map[string]any{"rules": version, "novelty": true},
+	chain, err := merkle.Build(merkle.Record{RoundMetadata: map[string]any{"rules": version, "novelty": true},
 		ConstitutionalCheck: none, GradedSemantics: none, ConsensusVote: none, Verdict: none, DissentRecords: none})
 	if err != nil {
 		t.Fatal(err)

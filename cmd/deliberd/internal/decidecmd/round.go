@@ -84,7 +84,7 @@ default is 30 seconds.`
 	fl.StringVar(&f.gammaMinus, "gamma-minus", "", "factor by which an attacker's strength lowers its target, between 0 and 1 (default 0.8)")
 	fl.StringVar(&f.emptyWeight, "empty-weight", "", "weight of an argument without evidence, 0 to 1 (default 0)")
 	fl.StringVar(&body.Method, "method", "", "method that computes argument strengths: fixed-point, quadratic-energy, rectified or literal-jacobi; or track-record, which weighs one voice for each participant by how often it has been right (default fixed-point)")
-	fl.StringVar((*string)(&body.Influence), "influence", "", "per-author: an author's arguments share one weight; per-argument: each has its own; one-vote: together they count at most one vote, for rounds in which a participant may be hostile (default per-author)")
+	fl.StringVar((*string)(&body.Influence), "influence", "", "per-author: an author's arguments share one weight; per-argument: each has its own; one-vote: together they count at most one vote, for rounds in which a participant may be dishonest (default per-author)")
 	fl.IntVar(&body.MinTurnout, "min-turnout", 0, "fewest participants that must submit an argument (default: no minimum)")
 	fl.IntVar(&body.MinConfirmations, "min-confirmations", 0, "fewest participants that must confirm the winner, also on the conflict path (default: no minimum)")
 	fl.StringVar(&f.reviewBelow, "review-below", "", "with track-record: a human reviews a verdict whose probability is below this, such as 0.8 or 80%")

@@ -92,7 +92,7 @@ test("a second device is added and revokes the first, whose signature still veri
   expect(await keysOf(cluster)).toEqual([]);
 
   const winner = (await cluster.act("ada", "deliberatic.position", { round, answer: "α", evidence: [{ type: "performance", value: 0.9, confidence: 0.2 }], final: true })).action_id;
-  await cluster.act("ben", "deliberatic.position", { round, answer: "b", evidence: [{ type: "performance", value: 0.3, confidence: 0.2 }], final: true });
+  await cluster.act("ben", "deliberatic.position", { round, answer: "b", evidence: [{ type: "performance", value: 0.1, confidence: 0.2 }], final: true });
   await cluster.act("cyd", "deliberatic.done", { round });
   for (const who of ["ada", "cyd"]) await cluster.act(who, "deliberatic.confirm", { round, winner, accept: true });
   await cluster.cli("evidence", "export", round, "--out", "round.json");

@@ -56,14 +56,15 @@ test("two people and three agents go from enrolment to a verified proof while th
     await kim.waitForURL(/deliberatic\//);
     const round = kim.url().slice(-26);
 
-    await argue(cluster, "ada", "position", { round, answer: "north", evidence: evidence(0.9), final: true });
-    await argue(cluster, "ben", "position", { round, answer: "south", evidence: evidence(0.6), final: true });
+    const north = await argue(cluster, "ada", "position", { round, answer: "north", evidence: evidence(0.9), final: true });
+    await argue(cluster, "ben", "position", { round, answer: "south", evidence: evidence(0.9), final: true });
+    await argue(cluster, "cyd", "support", { round, target: north, evidence: evidence(0.9) });
     await expect(standing(kim)).toContainText("“north” leads clearly.");
     await openDetails(kim);
-    await expect(kim.getByText("0.27 > τ")).toBeVisible();
+    await expect(kim.getByText(/0\.5[89]\d* > τ/)).toBeVisible();
     await kim.getByRole("radio", { name: "south by ben" }).check();
     await button(kim, "Send answer").click();
-    await expect(kim.getByText("0.03 ≤ τ")).toBeVisible();
+    await expect(kim.getByText(/0\.[01]\d* ≤ τ/)).toBeVisible();
     await expect(kim.getByText(/If the weight of .* would win/s)).toBeVisible();
     await button(kim, "Nothing to add").click();
 

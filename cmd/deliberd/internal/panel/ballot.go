@@ -57,34 +57,46 @@ func (r reader) ballot(reply string, texts []string, b *Ballot) error {
 	if json.Unmarshal(f[field], &lists) != nil || lists == nil {
 		return unreadable("the reply has no list %q", field)
 	}
-	empty := len(lists) == 0
-	if b.On == onRanking || len(lists) > 0 && lists[0][0] != '[' { // a single group may come unnested
-		lists = []json.RawMessage{f[field]}
-	}
-	var counted [][]string
-	for _, list := range lists[:min(len(lists), len(texts))] {
-		switch named := r.named(list, texts); {
-		case b.On == onRanking && named == nil && !empty:
-			return unreadable("the ranking has none of the ids")
-		case b.On == onRanking && slices.Index(named, control) == 0:
-			return unreadable("it ranks first a text that does not answer the question")
-		case b.On == onRanking:
-			counted = [][]string{slices.DeleteFunc(named, func(text string) bool { return text == control })}
-		case len(named) > 1 && slices.Contains(named, control):
-			return unreadable("it pairs texts that have nothing in common")
-		case len(named) > 1:
-			counted = append(counted, named)
+	if b.On == onRanking {
+		err = b.rank(r.named(f[field], texts), len(lists))
+	} else {
+		if len(lists) > 0 && lists[0][0] != '[' { // a single group may come unnested
+			lists = []json.RawMessage{f[field]}
 		}
-	}
-	for _, list := range counted {
-		if b.On == onRanking {
-			b.Ranking = titles(list)
-		} else {
-			b.Same = append(b.Same, titles(list))
+		var groups [][]string
+		for _, list := range lists[:min(len(lists), len(texts))] {
+			groups = append(groups, r.named(list, texts))
 		}
+		err = b.group(groups)
 	}
-	b.lists = counted
-	b.Reasons = abridge(r.prose(f), maxQuoted/2)
+	if err == nil {
+		b.Reasons = abridge(r.prose(f), maxQuoted/2)
+	}
+	return err
+}
+
+// rank takes the texts that a ranking of so many items names. An empty ranking finds all wrong.
+func (b *Ballot) rank(named []string, items int) error {
+	switch {
+	case named == nil && items > 0:
+		return unreadable("the ranking has none of the ids")
+	case slices.Index(named, control) == 0:
+		return unreadable("it ranks first a text that does not answer the question")
+	}
+	named = slices.DeleteFunc(named, func(text string) bool { return text == control })
+	b.Ranking, b.lists = titles(named), [][]string{named}
+	return nil
+}
+
+// group takes the groups of two or more texts.
+func (b *Ballot) group(groups [][]string) error {
+	groups = slices.DeleteFunc(groups, func(group []string) bool { return len(group) < 2 })
+	if slices.ContainsFunc(groups, func(group []string) bool { return slices.Contains(group, control) }) {
+		return unreadable("it pairs texts that have nothing in common")
+	}
+	for _, group := range groups {
+		b.Same, b.lists = append(b.Same, titles(group)), append(b.lists, group)
+	}
 	return nil
 }
 

@@ -87,7 +87,7 @@ func secretsIn(environment []string) (secrets httpout.Secrets) {
 	for _, variable := range environment {
 		if _, value, _ := strings.Cut(variable, "="); secretVariable.MatchString(variable) {
 			for part := range strings.SplitSeq(value, ",") {
-				secrets = append(secrets, boundURL.ReplaceAllString(strings.TrimSpace(part), ""))
+				secrets = secrets.With(boundURL.ReplaceAllString(strings.TrimSpace(part), ""))
 			}
 		}
 	}

@@ -124,11 +124,9 @@ func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []
 		return err
 	})
 	a.silent = a.Failure != nil && !aboutOneReply(a.Failure)
-	for _, u := range slices.Backward(a.Unusable) {
-		if prose, ok := r.plain(u.Text); ok && u.complete && a.Failure != nil && len(a.Statements) == 0 {
+	if a.Failure != nil && len(a.Statements) == 0 {
+		if prose, ok := a.takeProse(r); ok {
 			s, a.Failure = prose, nil
-			a.Unusable = slices.DeleteFunc(a.Unusable, func(other Unusable) bool { return other.Text == u.Text })
-			break
 		}
 	}
 	switch {
@@ -152,6 +150,17 @@ func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []
 		news += fmt.Sprintf(", challenges %q", cut(c.Answer, 40))
 	}
 	return news
+}
+
+// takeProse removes from the unusable replies the latest that answers in plain prose, and returns it.
+func (a *Account) takeProse(r reader) (Statement, bool) {
+	for _, u := range slices.Backward(a.Unusable) {
+		if prose, ok := r.plain(u.Text); ok && u.complete {
+			a.Unusable = slices.DeleteFunc(a.Unusable, func(other Unusable) bool { return other.Text == u.Text })
+			return prose, true
+		}
+	}
+	return Statement{}, false
 }
 
 // decline ends a model's part. It holds no answer any more.

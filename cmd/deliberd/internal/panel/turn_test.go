@@ -200,7 +200,7 @@ func TestACommandTakesASeat(t *testing.T) {
 			t.Errorf("got %v, want %q", f, want)
 		}
 	}
-	secrets := secretsIn([]string{"OPENAI_API_KEY=sk-0123456789ab", "DELIBERD_API_KEYS=https://a.example=key-of-a-0123,https://b.example=key-of-b-0123", "DELIBERD_KEYS=some/directory", "GPG_KEY=/a/file/with/a/key"})
+	secrets := secretsIn([]string{"A_TOKEN=sk-012345678", "OPENAI_API_KEY=sk-0123456789ab", "DELIBERD_API_KEYS=https://a.example=key-of-a-0123,https://b.example=key-of-b-0123", "DELIBERD_KEYS=some/directory", "GPG_KEY=/a/file/with/a/key"})
 	if got := secrets.Hide("sk-0123456789ab key-of-b-0123 some/directory /a/file/with/a/key", 12); got != "[redacted] [redacted] some/directory /a/file/with/a/key" {
 		t.Error(got)
 	}

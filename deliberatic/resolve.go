@@ -71,26 +71,32 @@ func (s *step) mayResolve() (shutOut []string, err error) {
 	return shutOut, s.outOfReach(shutOut)
 }
 
-// unheard lists the participants, besides the actor, that have no argument and have neither
+// voiced lists the authors of the arguments that count. Under [OneVote] those are the ones with a
+// weight, for which it grades the round.
+func (s *step) voiced() (authors []string, _ error) {
+	if s.round.Influence != OneVote {
+		args, err := s.arguments()
+		return tookPart(args), err
+	}
+	if err := s.regrade(); err != nil {
+		return nil, err
+	}
+	for _, a := range s.graded.Arguments {
+		if a.WeightNano > 0 {
+			authors = append(authors, s.authors[a.ID])
+		}
+	}
+	return authors, nil
+}
+
+// unheard lists the participants, besides the actor, that have no argument that counts and have neither
 // declined nor said that they are done. A confirmation in advance casts no vote, so it does not count.
-// Under [OneVote], neither does an argument without weight.
 func (s *step) unheard() ([]string, error) {
-	args, err := s.arguments()
+	heard, err := s.voiced()
 	if err != nil {
 		return nil, err
 	}
-	heard := append(tookPart(args), s.Actor)
-	if s.round.Influence == OneVote {
-		if err := s.regrade(); err != nil {
-			return nil, err
-		}
-		heard = []string{s.Actor}
-		for _, a := range s.graded.Arguments {
-			if a.WeightNano > 0 {
-				heard = append(heard, s.authors[a.ID])
-			}
-		}
-	}
+	heard = append(heard, s.Actor)
 	members, err := s.members()
 	for _, m := range members {
 		if m.Declined != "" || m.Final == PhaseCollecting {

@@ -22,10 +22,15 @@ import (
 
 // The limits of a draft.
 const (
-	MaxGoal   = 500 // characters, also of a need
-	MaxNeeds  = 6
+	MaxGoal   = 2000 // characters
+	MaxTitle  = 60   // characters
+	MaxNeed   = 500  // characters
+	MaxNeeds  = 12
+	MaxTimes  = 12
 	MaxPeople = 64
 
+	maxPackNeeds  = 6
+	afterEvent    = 24 * time.Hour // how long a Coalition outlasts its event, at least
 	defaultPeople = 2
 	defaultLife   = 7 * 24 * time.Hour
 	maxLife       = 366 * 24 * time.Hour
@@ -36,6 +41,8 @@ type Request struct {
 	Goal             string   `json:"goal"`
 	Pack             *PackRef `json:"pack,omitempty"`
 	UTCOffsetMinutes int      `json:"utc_offset_minutes,omitempty"` // where "tomorrow" is meant
+	TimeZone         string   `json:"time_zone,omitempty"`          // an IANA name; overrides the offset
+	Language         string   `json:"language,omitempty"`           // the author's, as a BCP 47 tag
 }
 
 // PackRef names an installed pack: in JSON {name, version}, or a name alone for its latest version.
@@ -52,6 +59,8 @@ func (p *PackRef) UnmarshalJSON(text []byte) error {
 // Draft is a Coalition that has not started. Its author may edit it first.
 type Draft struct {
 	Goal     string   `json:"goal"`
+	Title    string   `json:"title"`          // "" means the beginning of the goal
+	Times    []Time   `json:"times,omitzero"` // the event's time, or several to choose from; empty: no fixed time; nil: not stated
 	Pack     *PackRef `json:"pack"`
 	Roles    []Role   `json:"roles"`
 	Needs    []string `json:"needs"`
@@ -71,13 +80,14 @@ type Proposal struct {
 	Draft      Draft                      `json:"draft"`
 	Source     string                     `json:"source"` // "reader": made by rules
 	Reading    []Span                     `json:"reading"`
+	Missing    []string                   `json:"missing"`   // what the author must be asked: title, time, hour, people, jobs
 	Suggested  *Suggestion                `json:"suggested"` // never bound by itself
 	Vocabulary map[string]json.RawMessage `json:"vocabulary"`
 }
 
 // Read drafts a Coalition for a goal, given the installed packs.
 func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) {
-	goal, err := line("goal", r.Goal)
+	goal, err := line("goal", r.Goal, MaxGoal)
 	if err != nil {
 		return Proposal{}, err
 	}
@@ -89,8 +99,8 @@ func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) 
 		return Proposal{}, err
 	}
 	found := read(r.Goal, now.In(time.FixedZone("", 60*r.UTCOffsetMinutes)))
-	p := Proposal{Source: "reader", Reading: found.spans, Suggested: suggest(goal, packs), Vocabulary: map[string]json.RawMessage{}}
-	p.Draft = Draft{Goal: goal, Roles: roles(bound, found.people), Needs: found.needs, Deadline: found.deadline.Format(time.RFC3339), Deciders: "all"}
+	p := Proposal{Source: "reader", Reading: found.spans, Missing: []string{"time"}, Suggested: suggest(goal, packs), Vocabulary: map[string]json.RawMessage{}}
+	p.Draft = Draft{Goal: goal, Title: titleOf(goal), Roles: roles(bound, found.people), Needs: found.needs, Deadline: found.deadline.Format(time.RFC3339), Deciders: "all"}
 	if bound == nil {
 		return p, nil
 	}
@@ -105,17 +115,17 @@ func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) 
 }
 
 func titles(bound *pack.Definition) (all []string) {
-	for _, t := range bound.Templates[:min(len(bound.Templates), MaxNeeds)] {
+	for _, t := range bound.Templates[:min(len(bound.Templates), maxPackNeeds)] {
 		all = append(all, t.Title)
 	}
 	return all
 }
 
 // line is a text with its white space collapsed.
-func line(name, text string) (string, error) {
+func line(name, text string, limit int) (string, error) {
 	text = strings.Join(strings.Fields(text), " ")
-	if n := utf8.RuneCountInString(text); n == 0 || n > MaxGoal || strings.ContainsFunc(text, unicode.IsControl) {
-		return "", machine.Refuse(machine.CodeMalformed, "say it in a sentence", "a %s has 1 to %d characters, and no control characters", name, MaxGoal)
+	if n := utf8.RuneCountInString(text); n == 0 || n > limit || strings.ContainsFunc(text, unicode.IsControl) {
+		return "", machine.Refuse(machine.CodeMalformed, "say it in a sentence", "a %s has 1 to %d characters, and no control characters", name, limit)
 	}
 	return text, nil
 }
@@ -157,6 +167,8 @@ func roles(bound *pack.Definition, people int) []Role {
 
 // Plan is a checked draft.
 type Plan struct {
+	Title   string            // never empty
+	Times   []Time            // as in the draft, sorted
 	Charter coalition.Charter // without revision and created_at, which the host gives
 	Seats   []Seat            // p1, the author, to pN
 	Needs   []coalition.Need  // without ids; none if the pack has task templates, which the host publishes itself
@@ -171,7 +183,13 @@ func (d Draft) Plan(packs []*pack.Definition, now time.Time) (p Plan, err error)
 	if err != nil {
 		return p, err
 	}
-	if p.Charter.Goal, err = line("goal", d.Goal); err != nil {
+	if p.Charter.Goal, err = line("goal", d.Goal, MaxGoal); err != nil {
+		return p, err
+	}
+	if p.Title, err = line("title", cmp.Or(strings.TrimSpace(d.Title), titleOf(p.Charter.Goal)), MaxTitle); err != nil {
+		return p, err
+	}
+	if p.Times, err = CheckTimes(d.Times, now); err != nil {
 		return p, err
 	}
 	deadline, err := d.deadline(now)
@@ -189,7 +207,7 @@ func (d Draft) Plan(packs []*pack.Definition, now time.Time) (p Plan, err error)
 		return p, machine.Refuse(machine.CodeMalformed, "add the others once the Coalition has started", "a draft has at most %d needs", MaxNeeds)
 	}
 	for _, text := range d.Needs {
-		if text, err = line("need", text); err != nil {
+		if text, err = line("need", text, MaxNeed); err != nil {
 			return p, err
 		}
 		p.Needs = append(p.Needs, coalition.Need{Description: text, Requirements: []string{}, Window: coalition.Window{Start: now.UTC().Format(time.RFC3339), End: deadline}})
@@ -201,6 +219,11 @@ func (d Draft) deadline(now time.Time) (string, error) {
 	at, err := coalition.ParseTime(cmp.Or(d.Deadline, now.Add(defaultLife).Format(time.RFC3339)))
 	if err != nil || !at.After(now) || at.Sub(now) > maxLife {
 		return "", machine.Refuse(machine.CodeMalformed, "write it like 2030-01-05T18:00:00Z", "the deadline must be an RFC 3339 time within the next 366 days")
+	}
+	for _, t := range d.Times {
+		if earliest := t.Ends().Add(afterEvent); earliest.After(at) {
+			at = earliest
+		}
 	}
 	return at.UTC().Format(time.RFC3339), nil
 }

@@ -26,13 +26,13 @@ func TestGoalsAreReadAsPeopleTypeThem(t *testing.T) {
 	}
 }
 
-func TestALongGoalKeepsItsFirstSixNeeds(t *testing.T) {
+func TestALongGoalKeepsItsFirstTwelveNeeds(t *testing.T) {
 	t.Parallel()
 	goal := "We need a0"
 	for i := 1; len(goal) < MaxGoal-6; i++ {
 		goal += fmt.Sprint(", a", i)
 	}
-	if p, err := Read(Request{Goal: goal}, nil, now); err != nil || fmt.Sprint(p.Draft.Needs) != "[a0 a1 a2 a3 a4 a5]" {
+	if p, err := Read(Request{Goal: goal}, nil, now); err != nil || fmt.Sprint(p.Draft.Needs) != "[a0 a1 a2 a3 a4 a5 a6 a7 a8 a9 a10 a11]" {
 		t.Errorf("got %q, %v", p.Draft.Needs, err)
 	}
 	if _, err := Read(Request{Goal: goal + ", and one more"}, nil, now); err == nil {

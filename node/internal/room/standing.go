@@ -65,6 +65,7 @@ func (s *Service) openStanding(ctx context.Context) error {
 	}
 	draft := proposal.Draft
 	draft.Deadline = stamp(set.Ends.Add(time.Minute)) // the room ends it as completed before that
+	draft.Times = nil                                 // a day in the goal must not move that deadline
 	standingRoles(draft, packs, cmp.Or(cfg.Seats, 12))
 	plan, err := draft.Plan(packs, now)
 	if err = cmp.Or(err, s.Prepare(&plan, "")); err != nil {

@@ -3,11 +3,13 @@ package node
 import (
 	"cmp"
 	"encoding/json"
+	"sync/atomic"
 	"time"
 
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 	"github.com/deliberd/deliberd/node/internal/room"
 )
 
@@ -16,6 +18,9 @@ type RoomConfig struct {
 	Model  string  // NAME[@BASE_URL]; "": rooms work by rules alone
 	Budget float64 // US dollars for the model calls of one room; 1
 	Price  float64 // US dollars for a million tokens; 10
+
+	ModelInputs string // what Model reads: "text", "images", "audio" or "images,audio". "": ask its server
+	VoiceModel  string // NAME[@BASE_URL] of a transcriptions endpoint. "": recordings go to Model
 
 	ImageModel string  // NAME[@BASE_URL] of an images endpoint. "": rooms draw no pictures
 	ImagePrice float64 // US dollars for a picture; 0.1
@@ -42,6 +47,12 @@ func (n *Node) openRooms() (err error) {
 	if cfg.ImageModel, err = roomModel(c.ImageModel); err != nil {
 		return err
 	}
+	if cfg.VoiceModel, err = roomModel(c.VoiceModel); err != nil {
+		return err
+	}
+	if cfg.ModelInputs, err = n.modelInputs(cfg.Model); err != nil {
+		return err
+	}
 	if search, err := coalitions.NewProvider(n.cfg.SearchURL); err != nil {
 		return err
 	} else if search != nil {
@@ -51,6 +62,25 @@ func (n *Node) openRooms() (err error) {
 	n.rooms.Store(rooms)
 	n.wg.Go(func() { rooms.Run(n.ctx) })
 	return nil
+}
+
+// modelInputs tells what the rooms' model reads: as configured, or else as its server says once it is up.
+func (n *Node) modelInputs(model *llm.Client) (func() llm.Inputs, error) {
+	configured, err := llm.ParseInputs(n.cfg.Rooms.ModelInputs)
+	var known atomic.Pointer[llm.Inputs]
+	known.Store(&configured)
+	if model != nil && n.cfg.Rooms.ModelInputs == "" {
+		n.wg.Go(func() {
+			for wait := time.Second; ; wait = min(2*wait, time.Minute) {
+				in, settled := model.Inputs(n.ctx)
+				known.Store(&in)
+				if settled || httpout.Sleep(n.ctx, wait) != nil {
+					return
+				}
+			}
+		})
+	}
+	return func() llm.Inputs { return *known.Load() }, err
 }
 
 // roomModel is nil without a name.

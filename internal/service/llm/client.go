@@ -142,6 +142,7 @@ func (c *Client) chat(ctx context.Context, p prompt) (out Reply, err error) {
 		reply, failed := c.exchange(ctx, p, d)
 		out = Reply{c.Redact(reply.Text), out.Usage.Add(reply.Usage)}
 		meter(ctx, reply.Usage)
+		p.adviseOnMedia(failed)
 		return failed
 	})
 	return out, err

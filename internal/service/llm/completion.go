@@ -16,7 +16,8 @@ func (c *Client) complete(ctx context.Context, p prompt, d dialect) (Reply, *fai
 	body, failed := c.send(ctx, c.url(d, chatPath), c.request(p, d), maxResponse)
 	var response openai.ChatCompletionResponse
 	err := json.Unmarshal(body, &response)
-	reply := Reply{Usage: Usage{max(0, response.Usage.PromptTokens), max(0, response.Usage.CompletionTokens)}}
+	prompted, total := max(0, response.Usage.PromptTokens), max(0, response.Usage.TotalTokens)
+	reply := Reply{Usage: Usage{prompted, max(0, response.Usage.CompletionTokens, total-prompted)}} // Gemini counts thinking only in the total
 	if failed != nil {
 		return reply, failed
 	}

@@ -12,7 +12,7 @@ import (
 // maxResponse bounds a chat response's body in bytes, after decompression.
 const maxResponse = 4 << 20
 
-// send posts a request as JSON, or makes a GET if it is nil, and returns a body of at most limit
+// send posts a form, or a request as JSON, or makes a GET if it is nil, and returns a body of at most limit
 // bytes. It follows no redirect, which could take the key along.
 func (c *Client) send(ctx context.Context, url string, request any, limit int) ([]byte, *failure) {
 	r, err := c.newRequest(ctx, url, request)
@@ -35,8 +35,10 @@ func (c *Client) send(ctx context.Context, url string, request any, limit int) (
 }
 
 func (c *Client) newRequest(ctx context.Context, url string, request any) (r *http.Request, err error) {
-	method, body := http.MethodGet, []byte(nil)
-	if request != nil {
+	method, contentType, body := http.MethodGet, "application/json", []byte(nil)
+	if f, ok := request.(form); ok {
+		method, contentType, body = http.MethodPost, f.contentType, f.body
+	} else if request != nil {
 		method = http.MethodPost
 		if body, err = json.Marshal(request); err != nil {
 			return nil, err
@@ -47,7 +49,7 @@ func (c *Client) newRequest(ctx context.Context, url string, request any) (r *ht
 	}
 	r.URL.RawQuery = c.at.query
 	r.Header.Set("Accept", "application/json")
-	r.Header.Set("Content-Type", "application/json")
+	r.Header.Set("Content-Type", contentType)
 	if c.key != "" {
 		r.Header.Set("Authorization", "Bearer "+c.key)
 	} else if user := c.at.user; user != nil {

@@ -48,6 +48,7 @@ func (s *Service) Describe(r host.Reader, id, participant string, memo *any) (su
 	}
 	view := snap.describe(m, vault, timeOf(r.Now))
 	view.Model = s.cfg.Model != nil && snap.charter.Budget != nil
+	view.Voice, view.Photo = s.cfg.offeredInputs(r, id, snap.charter)
 	next, err := snap.encode(m, view)
 	if err == nil && (seat == nil || seat.Ended() || vault != nil) { // else the seat key may still arrive
 		next.seat, *memo = seat, next

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -17,7 +18,7 @@ import (
 const (
 	codeNoModel = "no_model"
 	modelTime   = 90 * time.Second
-	// usualTokens is charged for a reply from a server that counts none, so that the cap still binds.
+	// usualTokens is charged for a reply from a server that counts none, or that was not awaited, so that the cap still binds.
 	usualTokens = 2000
 )
 
@@ -37,16 +38,27 @@ func (r *room) metered(ctx context.Context, seat, name string, call func(context
 		return err
 	}
 	return r.charged(ctx, seat, name, r.cfg.Model, func() (float64, error) {
-		var used llm.Usage
-		within, cancel := context.WithTimeout(llm.Metered(ctx, &used), modelTime)
-		defer cancel()
-		failed := call(within)
-		tokens := used.Total()
-		if tokens <= 0 && (failed == nil || codeOf(failed) == llm.CodeUnreadable) {
-			tokens = usualTokens
-		}
-		return max(0, float64(tokens)) * r.cfg.Price / 1e6, failed
+		return r.cfg.priced(ctx, call)
 	})
+}
+
+// inTime limits a model's call. Running out of time is then the model's failure, not the node's.
+func inTime(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, modelTime, machine.Refuse(llm.CodeTimeout, "use a faster model", "the model did not reply within %s", modelTime))
+}
+
+// priced makes a call, and returns what its tokens cost. Providers also bill a request that was abandoned.
+func (c *Config) priced(ctx context.Context, call func(context.Context) error) (dollars float64, failed error) {
+	var used llm.Usage
+	ctx, cancel := inTime(llm.Metered(ctx, &used))
+	defer cancel()
+	failed = call(ctx)
+	tokens := max(0, float64(used.Total()))
+	replied := failed == nil || slices.Contains([]string{llm.CodeUnreadable, llm.CodeTruncated, llm.CodeBadReply}, codeOf(failed))
+	if replied && tokens == 0 || !replied && ctx.Err() != nil {
+		tokens += usualTokens
+	}
+	return tokens * c.Price / 1e6, failed
 }
 
 // charged makes a seat's model call, within the room's budget, and records it as tool activity.

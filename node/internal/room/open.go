@@ -59,7 +59,7 @@ func displayName(text string) (string, error) {
 
 // Prepare implements [genesis.Room]: it caps the room's model spend.
 func (s *Service) Prepare(p *coalitionstart.Plan, ownerName string) error {
-	if s.cfg.Model != nil || s.cfg.ImageModel != nil {
+	if s.cfg.Model != nil || s.cfg.ImageModel != nil || s.cfg.VoiceModel != nil {
 		p.Charter.Budget = &coalition.Budget{Amount: uint64(math.Round(s.cfg.Budget * 100)), Currency: "USD"}
 	}
 	_, err := displayName(ownerName)

@@ -51,6 +51,9 @@ type Config struct {
 	Budget float64     // US dollars for each room's model calls
 	Price  float64     // US dollars for a million tokens
 
+	ModelInputs func() llm.Inputs // what Model is known to read; it must not block
+	VoiceModel  *llm.Client       // nil: recordings go to Model
+
 	ImageModel *llm.Client // nil: a need for a picture gets a written brief
 	ImagePrice float64     // US dollars for a picture
 

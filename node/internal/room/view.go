@@ -30,7 +30,9 @@ type View struct {
 	Ended      string                     `json:"ended,omitempty"` // the reason of the dissolution
 	Pack       string                     `json:"pack,omitempty"`
 	Vocabulary map[string]json.RawMessage `json:"vocabulary,omitempty"` // the pack's words: a string or {one, other}
-	Model      bool                       `json:"model"`                // voice, photos and minting from media work
+	Model      bool                       `json:"model"`                // the room has a language model
+	Voice      bool                       `json:"voice"`                // recordings are known to work
+	Photo      bool                       `json:"photo"`                // photos are known to work
 	Seats      []Seat                     `json:"seats"`
 	Begin      Begin                      `json:"begin"`
 	Needs      []Need                     `json:"needs"`

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
@@ -16,6 +17,13 @@ func (s *Settings) rooms(bad func(key, format string, args ...any) error) (c nod
 	c = node.RoomConfig{Model: s.RoomModel, ImageModel: s.ImageModel, StandingGoal: s.StandingGoal, StandingPack: s.StandingPack}
 	if _, err := llm.ParseSpec(c.Model); err != nil && c.Model != "" {
 		return c, bad("room_model", "%s", Describe(err).Message)
+	}
+	c.ModelInputs, c.VoiceModel = strings.Join(s.RoomInputs, ","), s.VoiceModel
+	if _, err := llm.ParseInputs(c.ModelInputs); err != nil {
+		return c, bad("room_model_inputs", "%s", Describe(err).Message)
+	}
+	if _, err := llm.ParseSpec(c.VoiceModel); err != nil && c.VoiceModel != "" {
+		return c, bad("room_voice_model", "%s", Describe(err).Message)
 	}
 	if c.Budget, err = strconv.ParseFloat(s.RoomBudget, 64); err != nil || !(c.Budget >= 0.01 && c.Budget <= 1e6) {
 		return c, bad("room_budget", "%q is no number of dollars from 0.01 to 1000000", s.RoomBudget)

@@ -3,9 +3,9 @@ package room
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -56,36 +56,43 @@ func (c *caller) dissolve(ctx context.Context, in DissolveRequest) (any, error) 
 	return out, err
 }
 
-func (c *caller) finish(ctx context.Context, in DoneRequest) (any, error) {
-	n := c.need(in.TaskID)
-	if n != nil && n.committer == c.me.id {
-		if e := c.logged[c.idOf("done", n.commitment)]; e != nil {
-			return Sent{e.seq}, nil
-		}
-	}
-	if n == nil || !c.canFinish(c.me, n) {
-		return nil, notOpen("approve your commitment, and wait for its result", "you have no such task with an approved commitment and a result")
-	}
-	seq, err := c.submit(ctx, c.me.id, c.idOf("done", n.commitment), n.scope, n.done())
-	return Sent{seq}, err
-}
-
 const maxSay = 500 // characters
 
-var (
-	cannot  = anyOf(`can['’]?t|cannot|can not|unable|no longer|won['’]t be able`)
-	changed = anyOf(`changed?|changes|cancell?ed|closed|moved|postponed|instead|fell through|booked out|unavailable|sick|ill|redo`)
-)
+func sentence(text string) (string, error) {
+	if text = strings.TrimSpace(text); text == "" || utf8.RuneCountInString(text) > maxSay {
+		return "", machine.Refuse(machine.CodeMalformed, "say it in a sentence or two", "text has 1 to %d characters", maxSay)
+	}
+	return text, nil
+}
 
-// say sends a person's words: to the room, or as a change to the needs that they touch.
+// state sends one of the caller's documents. The agenda draws its consequences.
+func (c *caller) state(ctx context.Context, scope coalition.Scope, d document) (any, error) {
+	id, body := newID(), d.observe()
+	if key := c.request.Header.Get("Idempotency-Key"); key != "" {
+		id = c.idOf("state", c.me.id, key, body.Content)
+	}
+	seq, err := c.submit(ctx, c.me.id, id, scope, body)
+	return Sent{seq}, c.explained(err)
+}
+
+// explained words a policy's refusal for the person whose text it held.
+func (s *snapshot) explained(err error) error {
+	if no, ok := errors.AsType[*coalition.Refusal](err); ok && no.Detail.PolicyID != "" {
+		return machine.Refuse(string(no.Code), "change the words and send them again", "%s", s.explain(no.Detail.PolicyID))
+	}
+	return err
+}
+
+// say sends a person's words: to the room, or as a change to the needs that the request lists.
 func (c *caller) say(ctx context.Context, in SayRequest) (any, error) {
-	text, source := strings.TrimSpace(in.Text), map[string]string{"": "chat", "text": "chat", "voice": "voice", "photo": "camera", "camera": "camera"}[in.Via]
-	if text == "" || utf8.RuneCountInString(text) > maxSay {
-		return nil, machine.Refuse(machine.CodeMalformed, "say it in a sentence or two", "text has 1 to %d characters", maxSay)
+	source := map[string]string{"": "chat", "text": "chat", "voice": "voice", "photo": "camera", "camera": "camera"}[in.Via]
+	text, err := sentence(in.Text)
+	if err != nil {
+		return nil, err
 	} else if source == "" {
 		return nil, machine.Refuse(machine.CodeMalformed, "use voice or photo, or leave it out", "via cannot be %.64q", in.Via)
 	}
-	touched, err := c.touched(text, in.Needs)
+	touched, err := c.touched(in.Needs)
 	if err != nil {
 		return nil, err
 	}
@@ -94,12 +101,9 @@ func (c *caller) say(ctx context.Context, in SayRequest) (any, error) {
 		out.EventID = c.idOf("say", c.me.id, key, text)
 	}
 	if len(touched) > 0 {
-		out.Route, out.Reply = "change", "The agents will plan again: "+titles(touched)+"."
+		out.Route, out.Reply = "change", "To be planned again: "+titles(touched)+"."
 		err = c.report(ctx, c.me.id, out.EventID, text, touched)
 	} else {
-		if len(c.proposals) > 0 && (cannot.MatchString(text) || changed.MatchString(text)) {
-			out.Reply += " If this changes a job, name the job."
-		}
 		_, err = c.submit(ctx, c.me.id, out.EventID, everybody, coalition.Observe{Source: source, Content: text})
 	}
 	if policy := heldBy(err); policy != "" {
@@ -117,52 +121,15 @@ func titles(needs []*need) string {
 	return strings.Join(all, ", ")
 }
 
-// touched are the needs that a change is about: those given, or those that its words name.
-// "I can't" alone means the speaker's own tasks. Before the first plan there is nothing to change.
-func (c *caller) touched(text string, given []string) ([]*need, error) {
-	var current []*need
-	if len(c.proposals) > 0 && slices.Contains(c.people(), c.me) {
-		current = slices.DeleteFunc(slices.Clone(c.needs), func(n *need) bool { return n.successor != nil || !c.me.sees(n.event) })
+// touched are the needs that a change lists. Before the first plan there is nothing to change.
+func (c *caller) touched(given []string) ([]*need, error) {
+	found := slices.DeleteFunc(slices.Clone(c.needs), func(n *need) bool {
+		return !slices.Contains(given, n.NeedID) || n.successor != nil || !c.me.sees(n.event)
+	})
+	if len(given) > 0 && (len(found) != len(given) || len(c.proposals) == 0 || !slices.Contains(c.people(), c.me)) {
+		return nil, notOpen("name each need once, by an id from room.needs, once there is a plan", "you cannot report a change to these needs")
 	}
-	only := func(keep func(*need) bool) []*need {
-		return slices.DeleteFunc(slices.Clone(current), func(n *need) bool { return !keep(n) })
-	}
-	if len(given) > 0 {
-		found := only(func(n *need) bool { return slices.Contains(given, n.NeedID) })
-		if len(found) != len(given) {
-			return nil, notOpen("name each need once, by an id from room.needs, once there is a plan", "you cannot report a change to these needs")
-		}
-		return found, nil
-	}
-	if !cannot.MatchString(text) && !changed.MatchString(text) {
-		return nil, nil
-	}
-	if named := only(func(n *need) bool { return mentions(text, n.Description) }); len(named) > 0 || !cannot.MatchString(text) {
-		return named, nil
-	}
-	return only(func(n *need) bool {
-		t := c.tasks.byID[n.NeedID]
-		return t.Assignee == c.me.id && t.Status != lifecycle.StatusDone && firstPerson.MatchString(text)
-	}), nil
-}
-
-var (
-	firstPerson = anyOf(`i (can['’]?t|cannot|can not|am unable|can no longer|won['’]t be able) (do|make|come|help|take|to|any)|i['’]m unable`)
-	filler      = anyOf(`the|and|for|our|with|find|plan|make|get|some|that|this|from|who|what|all|are|can|not`)
-)
-
-// mentions reports whether a text shares a word with a need's title, or has a word of its kind.
-func mentions(text, title string) bool {
-	words := func(s string) []string {
-		all := strings.FieldsFunc(strings.ToLower(s), func(r rune) bool { return !unicode.IsLetter(r) })
-		for i := range all {
-			all[i] = strings.TrimSuffix(all[i], "s")
-		}
-		return all
-	}
-	said, kind := words(text), kindOf(title)
-	return kind.words.MatchString(title) && kind.words.MatchString(text) ||
-		slices.ContainsFunc(words(filler.ReplaceAllString(title, " ")), func(w string) bool { return len(w) >= 3 && slices.Contains(said, w) })
+	return found, nil
 }
 
 // report sends a change in the scope of its needs: a ripple, and a document for needs that are done.

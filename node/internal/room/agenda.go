@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/coalition/gardener"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 )
@@ -51,17 +50,21 @@ func (r *room) agenda(ctx context.Context) *agenda {
 	if r.record.Standing {
 		a.standing()
 	}
-	if a.gather(); !a.idle() || !r.begun || !r.agreed() {
+	if a.gather(); !a.idle() || a.briefed.IsZero() {
 		return a
 	}
 	a.publishAnswers(ctx)
 	a.succeed()
-	if a.idle() && !a.until(r.briefCloses()) && !a.drafting() {
-		a.freeStranded()
-		a.keepBookings()
+	a.reopen()
+	a.keepBookings()
+	if a.idle() && a.agreed() && !a.until(a.briefCloses()) && !a.drafting() {
 		a.work(ctx)
-		a.fulfil()
 	}
+	if a.idle() {
+		a.complete()
+	}
+	a.disclose()
+	a.fulfil()
 	return a
 }
 
@@ -82,23 +85,16 @@ func (a *agenda) gather() {
 			a.steps = append(a.steps, func(ctx context.Context) error { return a.seatAgent(ctx, name, a.settings.visitorRoles()[0]) })
 		}
 	}
-	if revised := a.charter; a.begun && !a.agreed() {
-		if revised.Deciders = a.nextDeciders(); len(revised.Deciders) > 0 {
-			a.hostStep(fmt.Sprint("charter/", a.charter.Revision), coalition.TypeCharter, everybody, revised)
+	revised := a.charter
+	revised.Deadline = a.deadline()
+	if a.begun {
+		if next := a.nextDeciders(); len(next) > 0 && (!a.namesDeciders() || len(next) < len(revised.Deciders)) {
+			revised.Deciders = next
 		}
 	}
-}
-
-// nextDeciders are whom a revision of the charter should name now: the seated people, or once
-// their time is up those of them who have accepted it.
-func (a *agenda) nextDeciders() []string {
-	switch {
-	case !a.namesDeciders():
-		return a.deciders()
-	case !a.briefed.IsZero() || a.until(a.asked.Add(signTime)):
-		return nil
+	if revised.Deadline != a.charter.Deadline || !slices.Equal(revised.Deciders, a.charter.Deciders) {
+		a.hostStep(fmt.Sprint("charter/", a.charter.Revision), coalition.TypeCharter, everybody, revised)
 	}
-	return slices.DeleteFunc(a.deciders(), func(id string) bool { return !a.member(id).accepted })
 }
 
 // admits reports whether anybody can still join.
@@ -123,13 +119,11 @@ func (a *agenda) drafting() bool {
 
 // work leads unplanned needs to a proposal: offers, comparisons, holds, talk, plans.
 func (a *agenda) work(ctx context.Context) {
-	if len(a.unplanned()) == 0 || len(a.needsIn(lifecycle.StatusProposed)) > 0 {
+	choosing := slices.ContainsFunc(a.openProposals(), func(p *proposal) bool { return len(p.Plans) > 1 })
+	if a.offer(ctx); !a.idle() || len(a.unplanned()) > 0 && a.awaitsAgents() {
 		return
 	}
-	if a.offer(); !a.idle() || a.awaitsAgents() {
-		return
-	}
-	if a.compare(ctx); !a.idle() {
+	if a.compare(ctx); !a.idle() || len(a.unplanned()) == 0 || choosing || !a.timed(a.now) {
 		return
 	}
 	if a.offerHolds(); !a.idle() {
@@ -140,48 +134,20 @@ func (a *agenda) work(ctx context.Context) {
 	}
 }
 
-const toolPlan = "plan:auction"
-
-// plan proposes. If no plan can be made, it says so once, and waits for other offers.
-func (a *agenda) plan() {
-	key := fmt.Sprint("plan/", len(a.proposals))
-	failed := fmt.Sprint(key, "/failed/", a.inputs, "/", len(a.changes))
-	wait := a.timeToDecide()
-	if wait < time.Second || a.taken(failed) || !slices.ContainsFunc(a.unplanned(), func(n *need) bool { return len(a.tasks.offers[n.NeedID]) > 0 }) {
-		return
-	}
-	plan := &host.Plan{Coalition: a.id, DecisionMS: wait.Milliseconds()}
-	for _, n := range latest(a.unplanned(), gardener.MaxTasks) { // not one that is reopened meanwhile: its offers may have to change
-		plan.Tasks = append(plan.Tasks, n.NeedID)
-	}
-	a.steps = append(a.steps, func(ctx context.Context) error {
-		_, err := a.cfg.Host.RoomStep(ctx, host.RoomStep{Coalition: a.id, Key: key, Plan: plan})
-		why := "The offers allow no plan that every decider may see."
-		if policy := heldBy(err); policy != "" {
-			why = clip("The policy "+policy+" refuses the plans.", 200)
-		} else if codeOf(err) != host.CodeNoPlan {
-			return err
-		}
-		return a.originate(ctx, failed, coalition.TypeTool, everybody, coalition.Tool{Seat: coalition.HostParticipant, Agent: "gardener", Tool: toolPlan, Result: why, Status: "failed", Refs: []string{}})
-	})
-}
-
-// fulfil takes decided tasks to their results. Only helpers approve and finish by themselves.
+// fulfil takes decided tasks to their commitments and drafts. Only a person finishes one.
 func (a *agenda) fulfil() {
 	for _, n := range a.needsIn(lifecycle.StatusDecided, lifecycle.StatusCommitted) {
 		t := a.tasks.byID[n.NeedID]
 		m := a.member(t.Assignee)
 		switch {
-		case !slices.Contains(a.workers(), m):
+		case !slices.Contains(a.workers(), m) || a.overtaken(n):
 		case t.Commitment == "":
 			a.commit(n)
 		case t.Status == lifecycle.StatusDecided && m.kind == kindHelper:
 			a.approveOwn(n)
 		case t.Status == lifecycle.StatusDecided:
-		case n.result == nil:
+		case !n.drafted:
 			a.draft(m, n)
-		case m.kind == kindHelper:
-			a.seatStep(a.idOf("done", t.Commitment), func(ctx context.Context, id string) error { return a.send(ctx, m.id, id, n.scope, n.done()) })
 		}
 	}
 }
@@ -202,6 +168,11 @@ func (a *agenda) approveOwn(n *need) {
 	})
 }
 
-func (n *need) done() coalition.Done {
-	return coalition.Done{TaskID: n.NeedID, Evidence: []coalition.Evidence{{Kind: "result", Ref: n.result.id, VerifiedBy: n.committer}}}
+// done cites the need's result, if it has one, as verified by a seat.
+func (n *need) done(by string) coalition.Done {
+	done := coalition.Done{TaskID: n.NeedID, Evidence: []coalition.Evidence{}}
+	if n.result != nil {
+		done.Evidence = append(done.Evidence, coalition.Evidence{Kind: "result", Ref: n.result.id, VerifiedBy: by})
+	}
+	return done
 }

@@ -10,6 +10,8 @@ import (
 
 // How a room allows for the agents that people bring.
 
+const agentTime = 45 * time.Second
+
 // awaitsAgents waits a bounded time for each of them to offer on every need, or to say a line.
 // A greeting before the wait does not end it.
 func (a *agenda) awaitsAgents() bool {
@@ -33,7 +35,7 @@ const shortestOffer = 10 * time.Minute
 
 // timeToDecide ends before the offers do, since the planner leaves out one that expires during the decision.
 func (r *room) timeToDecide() time.Duration {
-	wait := min(decisionTime, instant(r.charter.Deadline).Sub(r.now)*9/10)
+	wait := instant(r.charter.Deadline).Sub(r.now) / 10 * 9
 	for _, n := range r.unplanned() {
 		for _, o := range r.tasks.offers[n.NeedID] {
 			if left := instant(o.Offer.ValidUntil).Sub(r.now); left >= shortestOffer {

@@ -101,7 +101,7 @@ func TestAnAgentOverMCPComparesOffersTalksAndFinishesItsTask(t *testing.T) {
 		t.Errorf("a withdrawn offer is among %v", offers)
 	}
 	talk := ada.does("read_talk", object{}).Text()
-	for _, want := range []string{"I know a good place.", "Town: Ghent", "Welcome!", "I can take"} {
+	for _, want := range []string{"I know a good place.", "Town: Ghent", "Welcome!"} {
 		if !strings.Contains(talk, want) || strings.Contains(talk, "common") {
 			t.Errorf("the talk lacks %q, or has a document: %s", want, talk)
 		}
@@ -229,20 +229,20 @@ func TestTheRoomPlansWithoutAnAgentThatStaysSilent(t *testing.T) {
 	mia.until("her offers", func(v room.View) bool { return len(v.Needs) == 2 && len(v.Needs[0].Offers)+len(v.Needs[1].Offers) == 2 })
 	ahead.Store(int64(45 * time.Second))
 	mia.post("/v1/room/say", room.SayRequest{Text: "Anybody?"}) // wakes the room, whose timer follows the system's clock
-	mia.in(room.Decide)
+	mia.offered(room.Plan{})
 
-	var answered, talked time.Time
+	var answered, planned time.Time
 	for line := range strings.Lines(mia.log()) {
 		var entry struct{ Event struct{ TS time.Time } }
 		if err := json.Unmarshal([]byte(line), &entry); err != nil {
 			t.Fatal(err)
 		} else if strings.Contains(line, `\"brief\":1`) {
 			answered = entry.Event.TS
-		} else if strings.Contains(line, `"type":"coalition.say"`) {
-			talked = entry.Event.TS
+		} else if strings.Contains(line, `\"part\":1`) {
+			planned = entry.Event.TS
 		}
 	}
-	if waited := talked.Sub(answered); answered.IsZero() || waited < 45*time.Second {
+	if waited := planned.Sub(answered); answered.IsZero() || waited < 45*time.Second {
 		t.Errorf("the room waited %v after %v", waited, answered)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 )
 
 // The bodies of the routes. POST /v1/genesis/start {draft, owner_name} starts a room. Routes
@@ -153,7 +154,7 @@ type Briefed struct {
 type SayRequest struct {
 	Text  string   `json:"text"`            // up to 500 characters
 	Via   string   `json:"via,omitempty"`   // voice or photo
-	Needs []string `json:"needs,omitempty"` // makes it a change to these needs; otherwise the words decide
+	Needs []string `json:"needs,omitempty"` // makes it a change to these needs; otherwise it is only talk
 }
 
 // Said is its response.
@@ -162,6 +163,53 @@ type Said struct {
 	Reply   string `json:"reply"`
 	EventID string `json:"event_id,omitempty"`
 	Stopped *Stop  `json:"stopped,omitempty"`
+}
+
+// TimesRequest is the body of POST /v1/room/times (the owner). The response is [Sent].
+type TimesRequest struct {
+	Times  []coalitionstart.Time `json:"times,omitzero"`   // replace the room's; empty: no fixed time
+	Choose string                `json:"choose,omitempty"` // or the id of the event's slot
+}
+
+// JobRequest is the body of POST /v1/room/job. The response is [Sent].
+type JobRequest struct {
+	NeedID  string `json:"need_id,omitempty"`
+	Want    string `json:"want"`              // take, refuse, any, swap or helper
+	For     string `json:"for,omitempty"`     // of a swap: the other person's need
+	Minutes uint64 `json:"minutes,omitempty"` // the caller's estimate
+}
+
+// NewJobRequest is the body of POST /v1/room/jobs (the owner).
+type NewJobRequest struct {
+	Title string `json:"title"`
+}
+
+// NewJob is its response.
+type NewJob struct {
+	NeedID string `json:"need_id"`
+}
+
+// ReleaseRequest is the body of POST /v1/room/release (the owner). The response is [Sent].
+type ReleaseRequest struct {
+	Seat string `json:"seat"`
+}
+
+// SuggestRequest is the body of POST /v1/room/suggest.
+type SuggestRequest struct {
+	Text string `json:"text"`
+}
+
+// Suggested is its response. Want is take, refuse or times.
+type Suggested struct {
+	Suggestion *JobRequest `json:"suggestion"`
+}
+
+// ResultRequest is the body of POST /v1/room/result, with one of its last three fields. The response is [Sent].
+type ResultRequest struct {
+	TaskID  string `json:"task_id"`
+	Text    string `json:"text,omitempty"`
+	Keep    bool   `json:"keep,omitempty"` // confirms the draft
+	Discard bool   `json:"discard,omitempty"`
 }
 
 // DoneRequest is the body of POST /v1/room/done. The response is [Sent].

@@ -3,6 +3,7 @@ package room
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -31,10 +32,19 @@ func (r *room) canBook(d *device) bool {
 	return !r.member(d.owner).left && r.logged[r.nextBooking(d)] == nil
 }
 
+// These words are read only in an explicit change to a need that a resource serves, never in talk.
 var (
-	unusable  = anyOf(`unavailable|not available|closed|broken|booked out|cancell?ed`)
-	otherTime = anyOf(`moved?|postponed?|times?|slots?|days?|dates?|earlier|later`)
+	unusable    = anyOf(`can['’]?t|cannot|can not|unable|no longer|won['’]t be able|unavailable|not available|closed|broken|booked out|cancell?ed`)
+	otherTime   = anyOf(`moved?|postponed?|times?|slots?|days?|dates?|earlier|later`)
+	firstPerson = anyOf(`i (can['’]?t|cannot|can not|am unable|can no longer|won['’]t be able) (do|make|come|help|take|to|any)|i['’]m unable`)
 )
+
+// namedIn reports whether a text has a word of a device's label.
+func (d *device) namedIn(text string) bool {
+	return slices.ContainsFunc(strings.Fields(strings.ToLower(d.label)), func(word string) bool {
+		return len(word) >= 3 && word != "the" && strings.Contains(strings.ToLower(text), strings.TrimSuffix(word, "s"))
+	})
+}
 
 // changesTo lists the changes to a need and to those that it replaces, the latest first.
 func (s *snapshot) changesTo(n *need) (all []change) {
@@ -50,8 +60,7 @@ func (s *snapshot) changesTo(n *need) (all []change) {
 func (s *snapshot) recalled(d *device, n *need) bool {
 	for _, c := range s.changesTo(n) {
 		if c.from == d.owner {
-			return mentions(c.text, d.label) && (cannot.MatchString(c.text) || unusable.MatchString(c.text)) &&
-				!otherTime.MatchString(c.text) && !firstPerson.MatchString(c.text)
+			return d.namedIn(c.text) && unusable.MatchString(c.text) && !otherTime.MatchString(c.text) && !firstPerson.MatchString(c.text)
 		}
 	}
 	return false
@@ -60,7 +69,7 @@ func (s *snapshot) recalled(d *device, n *need) bool {
 // outdated reports whether a hold no longer fits its need: that has changed, or the slot has passed unused.
 func (r *room) outdated(d *device, h *hold) bool {
 	unused := h.Status == mint.Held || slices.Contains(r.unplanned(), h.need)
-	return h.need.successor != nil || r.recalled(d, h.need) || unused && !r.now.Before(h.until()) ||
+	return h.need.successor != nil || r.moved > h.taken.seq || r.recalled(d, h.need) || unused && !r.now.Before(h.until()) ||
 		slices.ContainsFunc(r.changes, func(c change) bool { return !c.done && c.seq > h.taken.seq && slices.Contains(c.needs, h.need.NeedID) })
 }
 
@@ -102,8 +111,14 @@ func (a *agenda) offerHolds() {
 // day. Without common times the room's own slots count instead. If none of those days has one, it is the earliest.
 func (r *room) slotFor(d *device, n *need) (best mint.Dated, found bool) {
 	wanted, free := r.commonSlots(), mint.Free(d.config, d.state())
-	if len(wanted) == 0 {
-		wanted = r.settings.Slots
+	if slot := r.slot(r.when); slot != nil && (r.picked || !r.suggested) {
+		wanted = []Slot{*slot}
+	} else if len(wanted) == 0 {
+		wanted = r.slots
+	}
+	window := n.Window
+	if r.retimed {
+		window.End = r.deadline()
 	}
 	changes := r.changesTo(n)
 	rejected := func(slot mint.Dated) bool { // it was held, and a change has asked for another time
@@ -116,14 +131,14 @@ func (r *room) slotFor(d *device, n *need) (best mint.Dated, found bool) {
 		start, _ := time.Parse(time.RFC3339, w.Start) // the room wrote it
 		start = fixedZone(start)
 		zone = start.Location()
-		for _, slot := range slices.DeleteFunc(mint.On(start, free, n.Window, r.now), rejected) {
-			overlap := min(slot.Until.Sub(start), instant(w.End).Sub(start)) - max(slot.From.Sub(start), 0) // a gap is negative
+		for _, slot := range slices.DeleteFunc(mint.On(start, free, window, r.now), rejected) {
+			overlap := min(slot.Until.Sub(start), max(w.ends().Sub(start), time.Minute)) - max(slot.From.Sub(start), 0) // a gap is negative
 			if !found || overlap > most {
 				best, most, found = slot, overlap, true
 			}
 		}
 	}
-	if soon := slices.DeleteFunc(mint.Upcoming(free, n.Window, r.now.In(zone)), rejected); !found && len(soon) > 0 {
+	if soon := slices.DeleteFunc(mint.Upcoming(free, window, r.now.In(zone)), rejected); !found && len(soon) > 0 {
 		return soon[0], true
 	}
 	return best, found
@@ -179,7 +194,7 @@ func (a *agenda) serve(d *device) {
 	for _, n := range a.needsIn(lifecycle.StatusDecided, lifecycle.StatusCommitted) {
 		t, h := a.tasks.byID[n.NeedID], a.holdFor(d, n)
 		switch result := a.idOf("result", t.Commitment); {
-		case t.Assignee != d.seat:
+		case t.Assignee != d.seat || a.overtaken(n):
 		case h == nil:
 			a.seatStep(a.idOf("unheld", t.ID, t.Revision), func(ctx context.Context, id string) error {
 				return a.send(ctx, d.seat, id, n.scope, coalition.Ripple{Change: d.label + " is not held for this job any more.", Invalidates: []string{t.ID}})
@@ -193,10 +208,7 @@ func (a *agenda) serve(d *device) {
 				return a.send(ctx, d.seat, id, n.scope, d.result(h).observe())
 			})
 		default:
-			done := coalition.Done{TaskID: t.ID}
-			if n.result != nil { // otherwise a policy has held it
-				done = n.done()
-			}
+			done := n.done(d.seat)
 			done.Evidence = append(done.Evidence, coalition.Evidence{Kind: "hold", Ref: h.ID, VerifiedBy: d.seat})
 			a.seatStep(a.idOf("done", t.Commitment), func(ctx context.Context, id string) error { return a.send(ctx, d.seat, id, n.scope, done) })
 		}
@@ -207,7 +219,7 @@ func (d *device) result(h *hold) document {
 	const kind = "schedule"
 	data := resultData{Items: []resultItem{{Title: d.label + " is booked: " + h.label(), Start: h.from.Format(time.RFC3339), End: h.until().Format(time.RFC3339), Where: d.label}}}
 	return document{
-		Result: 1, NeedID: h.need.NeedID, Kind: kind, Title: h.need.Description, Source: "rules", Sources: []string{h.need.id, h.taken.id},
+		Result: 1, NeedID: h.need.NeedID, Kind: kind, Title: h.need.Description, Source: "rules", Text: d.label + " is booked.", Sources: []string{h.need.id, h.taken.id},
 		Components: data.tree(kind, h.need.Description), Data: canon.MustMarshal(data),
 	}
 }

@@ -81,15 +81,17 @@ func (p *person) deeds(d room.Device) string {
 			ValidUntil time.Time `json:"valid_until"`
 		}
 		var content struct {
-			Result    int
-			Hold      mint.Hold
-			Signed    *mint.Operation
-			Signature string
+			Result, Part int
+			Hold         mint.Hold
+			Signed       *mint.Operation
+			Signature    string
 		}
 		_ = json.Unmarshal(e.Payload, &payload)
 		_ = json.Unmarshal([]byte(payload.Content), &content) // most have none
 		deed := strings.TrimPrefix(string(e.Type), "coalition.")
 		switch {
+		case content.Part == 1:
+			continue
 		case content.Result == 1:
 			deed = "result"
 		case e.Type == coalition.TypeOffer && payload.ValidUntil.Before(time.Now()):
@@ -163,7 +165,7 @@ func TestAResourceHoldsOffersAndIsBookedAgainAfterAChange(t *testing.T) {
 			t.Fatalf("before the decision, with the common time %s: %+v", common, d)
 		}
 	}
-	if offers := fmt.Sprint(needOf(v, "place").Offers[:2], needOf(v, "budget").Offers[0].Seat, v.Devices[2].State); offers != "[{device-1 20 low} {device-2 120 low}]helper-1late" {
+	if offers := fmt.Sprint(needOf(v, "place").Offers[:2], needOf(v, "budget").Offers[0].Seat, v.Devices[2].State); offers != "[{device-1 20 low} {device-2 120 low}]p1late" {
 		t.Errorf("the offers, and the state of the device that was not approved, are %s", offers)
 	}
 	s.refuses(mia.token, "/v1/room/mint/approve", room.ApproveRequest{Device: late}, 409, "not_open")
@@ -181,7 +183,7 @@ func TestAResourceHoldsOffersAndIsBookedAgainAfterAChange(t *testing.T) {
 		t.Errorf("the result is %s", result.Data)
 	}
 
-	mia.post("/v1/room/say", room.SayRequest{Text: "The venue has moved to a later time"})
+	mia.post("/v1/room/say", room.SayRequest{Text: "The venue has moved to a later time", Needs: []string{venue}})
 	settled(3, mia, tom)
 	v = mia.until("the second booking", func(v room.View) bool { return needOf(v, "place").ID != venue && needOf(v, "place").Status == "done" })
 	if h := v.Devices[0].Holds; len(h) != 1 || h[0].Status != "confirmed" || h[0].Start != strings.Replace(common, "18:00", "18:20", 1) {

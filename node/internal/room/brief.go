@@ -1,12 +1,13 @@
 package room
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -42,7 +43,10 @@ func vaultKey(questionID string) string {
 
 // questions are what a person is asked, without their answers.
 func (s *snapshot) questions(m *member) []Question {
-	all := []Question{{ID: "times", Kind: "slots", Multiple: true, Text: "Which of these times can you make?", Why: "Only the times that everybody can make are shown.", Options: s.slotOptions()}}
+	all := []Question{}
+	if len(s.slots) > 0 {
+		all = append(all, Question{ID: questionTimes, Kind: "slots", Multiple: true, Text: "Which of these times can you make?", Why: "The others learn only which times suit everybody.", Options: s.slotOptions()})
+	}
 	if s.may(m, pack.MayOffer) {
 		needs := []Option{}
 		for _, n := range s.needs {
@@ -52,7 +56,7 @@ func (s *snapshot) questions(m *member) []Question {
 		}
 		all = append(all,
 			Question{ID: "hours", Kind: "amount", Unit: "hours", Max: maxHours, Text: "What is the most time you would give to one job?", Why: "None of your offers will exceed it. With 0, you are given no job.", Options: []Option{}},
-			Question{ID: "prefer", Kind: "choice", Text: "Which job would you rather do?", Why: "Your agent offers less time and effort for it, which the others can see.", Options: needs})
+			Question{ID: "prefer", Kind: "choice", Text: "Which job would you rather do?", Why: "You are more likely to get it. The others can tell from your offers.", Options: needs})
 	}
 	if s.pack == nil {
 		return all
@@ -70,8 +74,9 @@ func (s *snapshot) questions(m *member) []Question {
 	return all
 }
 
-func (s *snapshot) slotOptions() (options []Option) {
-	for _, slot := range s.settings.Slots {
+func (s *snapshot) slotOptions() []Option {
+	options := []Option{}
+	for _, slot := range s.slots {
 		options = append(options, Option{slot.ID, slot.Label})
 	}
 	return options
@@ -100,22 +105,33 @@ func (s *snapshot) unanswered(m *member) (ids []string) {
 
 // isAsked reports whether a member has a brief.
 func (s *snapshot) isAsked(m *member) bool {
-	return !s.briefed.IsZero() && m.kind == kindPerson && !m.late && !m.left && !m.refused
+	return m.kind == kindPerson && !m.out()
 }
 
-// briefCloses is the time of the last answer once all are in, and until then the end of the wait.
-func (s *snapshot) briefCloses() time.Time {
-	last, limit := s.briefed, s.briefed.Add(briefTime)
-	for _, m := range s.members {
-		switch {
-		case !s.isAsked(m):
-		case len(s.unanswered(m)) > 0 || m.answeredAt.After(limit):
-			return limit
-		case m.answeredAt.After(last):
-			last = m.answeredAt
+func (s *snapshot) noteAnswers(m *member, e *event, d *document) {
+	m.repliedAt = cmp.Or(m.repliedAt, e.at)
+	for _, id := range d.Questions {
+		first := m.answers[id] == ""
+		if first {
+			m.answeredAt = e.at
+		} else if id == questionTimes && !d.Same {
+			s.picked = false // the owner chose without knowing this
+		}
+		if d.Status == statusAnswered || m.answers[id] == statusAnswered {
+			s.answered[vaultKey(id)] = e.seq
+		}
+		m.answers[id] = map[bool]string{true: statusAnswered, false: statusSkipped}[d.Status == statusAnswered]
+	}
+}
+
+// closeBrief ends the wait for everybody's open questions.
+func (s *snapshot) closeBrief() {
+	for _, m := range s.people() {
+		m.repliedAt = cmp.Or(m.repliedAt, s.briefed)
+		for _, id := range s.unanswered(m) {
+			m.answers[id] = "closed"
 		}
 	}
-	return last
 }
 
 // check returns an answer as the vault stores it. Its refusals never quote the answer.
@@ -169,8 +185,8 @@ func normalize(values []string) []string {
 
 // question is one that a person can answer now.
 func (r *room) question(m *member, id string) (Question, error) {
-	if !r.isAsked(m) || !r.briefCloses().After(r.now) {
-		return Question{}, notOpen("read room.mine.brief in the feed", "you have no open questions")
+	if !r.isAsked(m) {
+		return Question{}, notOpen("rejoin the room first; an agent writes its answers to its vault", "the room asks you no questions")
 	}
 	all := r.questions(m)
 	i := slices.IndexFunc(all, func(q Question) bool { return q.ID == id })
@@ -181,6 +197,14 @@ func (r *room) question(m *member, id string) (Question, error) {
 		return Question{}, notOpen("say a correction to the room", "this answer is published already")
 	}
 	return all[i], nil
+}
+
+// lenient also takes the ids of the six slots that release 7a5c163 suggested for every goal. They match no time.
+func (s *snapshot) lenient(q Question) Question {
+	for i := len(s.slots); i < maxSlots && q.Kind == "slots" && !s.retimed && !s.suggested; i++ {
+		q.Options = append(q.Options, Option{ID: fmt.Sprint("s", i+1)})
+	}
+	return q
 }
 
 // brief stores an answer in the vault. The log learns only that the question is no longer open.
@@ -197,30 +221,31 @@ func (c *caller) brief(ctx context.Context, in BriefRequest) (any, error) {
 	q, err := c.question(c.me, ids[0])
 	if err == nil && !in.Skip {
 		status = statusAnswered
-		changes[vaultKey(q.ID)], err = q.check(in.Value)
+		changes[vaultKey(q.ID)], err = c.lenient(q).check(in.Value)
 	}
+	same := bytes.Equal(c.hosted.Peek()[vaultKey(q.ID)], changes[vaultKey(q.ID)])
 	if err == nil && changes != nil {
 		_, err = c.hosted.Store(ctx, changes)
 	}
 	if err == nil {
-		_, err = c.submit(ctx, c.me.id, newID(), self, document{Brief: 1, Questions: ids, Status: status}.observe())
+		_, err = c.submit(ctx, c.me.id, newID(), self, document{Brief: 1, Questions: ids, Status: status, Same: same}.observe())
 	}
 	return Briefed{status}, err
 }
 
 // publishAnswers publishes each answer to a pack's public question, once.
 func (a *agenda) publishAnswers(ctx context.Context) {
-	if a.pack == nil || len(a.proposals) > 0 {
+	if a.pack == nil {
 		return
 	}
 	for _, p := range a.pack.Public {
 		for _, m := range a.people() {
 			id := a.idOf("public", p.ID, m.id)
-			if a.logged[id] != nil {
+			if a.logged[id] != nil || len(a.proposals) > 0 && m.answers["public:"+p.ID] != statusAnswered {
 				continue
 			}
 			var answer string
-			if json.Unmarshal(a.stored(ctx, m, "public:"+p.ID), &answer) == nil && answer != "" {
+			if json.Unmarshal(a.stored(ctx, m)["public:"+p.ID], &answer) == nil && answer != "" {
 				a.seatStep(id, func(ctx context.Context, id string) error {
 					return a.send(ctx, m.id, id, everybody, coalition.Observe{Source: "chat", Content: p.Label + ": " + clip(answer, maxAnswer)})
 				})
@@ -229,13 +254,13 @@ func (a *agenda) publishAnswers(ctx context.Context) {
 	}
 }
 
-// stored is a value in a member's hosted vault; nil if it has no such vault, or none that can be read.
-func (a *agenda) stored(ctx context.Context, m *member, key string) json.RawMessage {
+// stored is a member's hosted vault; nil if it has no such vault, or none that can be read.
+func (a *agenda) stored(ctx context.Context, m *member) seats.Values {
 	vault, err := a.vault(ctx, m.id)
 	if code := codeOf(err); err != nil && code != string(coalition.UnknownParticipant) && code != seats.CodeDamaged {
 		a.err = err
 	}
-	return vault[key]
+	return vault
 }
 
 // surface is a question's tree, with the person's answer as its data.

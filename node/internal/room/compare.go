@@ -56,37 +56,52 @@ func (c comparison) values(stored json.RawMessage) (values []string, ok bool) {
 	return values[:min(len(values), maxValues)], true
 }
 
-// compare compares each set once, before the first plans.
+// compare compares each set, and again whenever an answer to it or the people have changed.
 func (a *agenda) compare(ctx context.Context) {
-	open := a.unplanned()
-	anchor := slices.IndexFunc(open, func(n *need) bool { return n.public() })
-	if anchor < 0 || len(a.proposals) > 0 {
-		return
+	task, open := "", a.unplanned()
+	if i := slices.IndexFunc(open, func(n *need) bool { return n.public() }); i >= 0 {
+		task = open[i].NeedID
 	}
 	for _, c := range a.comparisons() {
-		id := a.idOf("common", c.set)
-		if a.logged[id] != nil {
+		changed := max(a.answered[c.key], a.reseated)
+		id, planned := a.idOf("common", c.set, changed), len(a.proposals) > 0 && a.proposals[len(a.proposals)-1].basis >= changed
+		if a.logged[id] != nil || planned || c.set == "" && len(a.slots) == 0 {
 			continue
 		}
 		for _, m := range a.people() {
-			if values, ok := c.values(a.stored(ctx, m, c.key)); ok {
+			stored := a.stored(ctx, m)[c.key]
+			values, ok := c.values(stored)
+			if c.set == "" {
+				values, ok = a.timesOf(m, stored)
+			}
+			if ok {
 				c.holders = append(c.holders, holder{m.id, values})
 			}
 		}
-		if a.err == nil && len(c.holders) >= c.least {
-			a.seatStep(id, func(ctx context.Context, id string) error { return a.chain(ctx, id, open[anchor].NeedID, c) })
+		switch workers := a.workers(); {
+		case a.err != nil:
+		case len(c.holders) >= c.least:
+			a.seatStep(id, func(ctx context.Context, id string) error { return a.chain(ctx, id, task, c) })
+		case a.common[c.set] != nil && len(workers) > 0:
+			a.seatStep(id, func(ctx context.Context, id string) error {
+				return a.send(ctx, workers[0].id, id, everybody, document{Uncompared: 1, Set: c.set}.observe())
+			})
 		}
 	}
 }
 
 // chain has the first holder intersect its set with each other's in turn, and publish what is left.
+// The protocol takes PSI messages only about a task that is being planned. Without one, the node,
+// which holds both vaults, intersects them itself, so that an answer alone undoes no plan.
 func (r *room) chain(ctx context.Context, id, task string, c comparison) (err error) {
 	first := c.holders[0]
 	for _, peer := range c.holders[1:] {
 		if len(first.values) == 0 {
 			break
 		}
-		if err = r.ask(ctx, task, c, peer.id); err == nil {
+		if task == "" {
+			first.values = slices.DeleteFunc(first.values, func(v string) bool { return !slices.Contains(peer.values, v) })
+		} else if err = r.ask(ctx, task, c, peer.id); err == nil {
 			first.values, err = r.exchange(ctx, task, c.set, first, peer)
 		}
 		if policy := heldBy(err); policy != "" {
@@ -109,11 +124,11 @@ func (r *room) chain(ctx context.Context, id, task string, c comparison) (err er
 
 // ask has the host ask a vault whether it takes part. That also opens the task for comparisons.
 func (r *room) ask(ctx context.Context, task string, c comparison, seat string) error {
-	id := r.idOf("answer", c.set, seat)
+	id := r.idOf("answer", c.set, seat, task)
 	if r.logged[id] != nil {
 		return nil
 	}
-	query := coalition.Query{QueryID: r.idOf("query", c.set, seat), Kind: "availability", Subject: c.key, TaskID: task, DeadlineMS: uint64(passTime.Milliseconds())}
+	query := coalition.Query{QueryID: r.idOf("query", c.set, seat, task), Kind: "availability", Subject: c.key, TaskID: task, DeadlineMS: uint64(passTime.Milliseconds())}
 	err := r.originate(ctx, "query/"+query.QueryID, coalition.TypeQuery, coalition.Scope{Audience: coalition.Participants, Participants: []string{seat}}, query)
 	if err == nil {
 		_, err = r.submit(ctx, seat, id, self, coalition.Answer{QueryID: query.QueryID, Result: coalition.Result{Word: "yes"}})

@@ -2,7 +2,6 @@ package room
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -28,9 +27,10 @@ func (s *snapshot) viewer(participant string) *member {
 func (s *snapshot) describe(m *member, vault seats.Values, now time.Time) View {
 	phase := s.phase(now)
 	v := View{
+		Title: s.title(), When: When{s.timeState(now), s.when, s.suggested, s.moved}, Awaited: s.awaited(now),
 		Phase: phase, Goal: s.charter.Goal, Closes: s.charter.Deadline, Ended: s.ended, Seats: s.showSeats(m, phase),
 		Begin: Begin{m.id == s.owner() && phase == Gather && !s.begun, s.openSeats()},
-		Needs: s.showNeeds(m), Slots: s.settings.Slots, Sets: s.showSets(vault), Talk: s.lines(m), Plans: s.showPlans(m), PlanNotes: s.planNotes(m, phase),
+		Needs: s.showNeeds(m), Slots: s.slots, Sets: s.showSets(vault), Talk: s.lines(m), Plans: s.showPlans(m), PlanNotes: s.planNotes(m, phase, now),
 		Results: s.showResults(m), Change: s.showChange(m), Devices: s.devices(), Mine: s.mine(m, vault, phase),
 	}
 	if !s.settings.Ends.IsZero() {
@@ -40,7 +40,7 @@ func (s *snapshot) describe(m *member, vault seats.Values, now time.Time) View {
 		v.Pack, v.Vocabulary = s.pack.Name, s.pack.Vocabulary
 	}
 	if d := s.common[""]; d != nil {
-		own, _ := comparison{}.values(vault[keyTimes])
+		own, _ := s.timesOf(m, vault[keyTimes])
 		v.Common = &Common{append([]string{}, d.Slots...), max(0, len(own)-len(d.Slots)), d.Compared}
 	}
 	s.showRecords(m, &v)
@@ -56,61 +56,28 @@ func (s *snapshot) phase(now time.Time) Phase {
 		return Gather
 	case s.briefCloses().After(now):
 		return Brief
+	case slices.ContainsFunc(s.needs, s.overtaken):
+		return Work
 	case len(s.needsIn(lifecycle.StatusProposed)) > 0:
 		return Decide
-	case len(s.proposals) == 0 || slices.ContainsFunc(s.unplanned(), func(n *need) bool { return !s.stuck(n) }):
+	case len(s.proposals) == 0 || slices.ContainsFunc(s.unplanned(), func(n *need) bool { return !s.timed(now) || !s.stuck(n) }):
 		return Work
 	case len(s.needsIn(lifecycle.StatusDecided)) > 0:
 		return Commit
-	case slices.ContainsFunc(committed, func(n *need) bool { return n.result == nil && slices.Contains(s.workers(), s.member(n.committer)) }):
+	case slices.ContainsFunc(committed, func(n *need) bool { return !n.drafted && slices.Contains(s.workers(), s.member(n.committer)) }):
 		return Make
 	}
 	return Live
 }
 
-// stuck reports whether an unplanned need waits for something that the room cannot give it.
-func (s *snapshot) stuck(n *need) bool {
-	return len(s.tasks.offers[n.NeedID]) == 0 && n.predecessor == nil || s.planFailure() != ""
-}
-
-// planFailure is why the latest attempt to plan has failed, unless offers or plans have followed.
-func (s *snapshot) planFailure() string {
-	for _, e := range slices.Backward(s.events) {
-		switch body := e.body.(type) {
-		case coalition.Offer, coalition.Propose:
-			return ""
-		case coalition.Tool:
-			if body.Tool == toolPlan {
-				return body.Result
-			}
-		}
-	}
-	return ""
-}
-
-func (s *snapshot) planNotes(m *member, phase Phase) []string {
-	notes := []string{}
-	if why := s.planFailure(); why != "" {
-		notes = append(notes, why)
-	}
-	for _, n := range s.unplanned() {
-		switch {
-		case !m.sees(n.event) || phase == Gather || phase == Brief:
-		case len(s.tasks.offers[n.NeedID]) == 0:
-			notes = append(notes, fmt.Sprintf("Nobody has offered to do “%s”.", n.Description))
-		case phase == Decide:
-			notes = append(notes, fmt.Sprintf("“%s” is planned after this decision, so that nobody gets too large a share of one plan.", n.Description))
-		}
-	}
-	return notes
-}
-
 func (s *snapshot) showSeats(viewer *member, phase Phase) (all []Seat) {
+	proposals := s.openProposals()
 	for _, m := range s.members {
 		if m.kind == kindOther || !slices.ContainsFunc(s.events, func(e *event) bool { _, is := e.body.(coalition.Join); return is && e.from == m.id && viewer.sees(e) }) {
 			continue
 		}
-		seat := Seat{Seat: m.id, Label: m.label(), Kind: m.kind, You: m == viewer, Owner: m.id == s.owner(), Signed: m.accepted, State: s.stateOf(m, phase)}
+		seat := Seat{Seat: m.id, Label: m.label(), Kind: m.kind, You: m == viewer, Owner: m.id == s.owner(), Signed: m.accepted, State: s.stateOf(m, phase, proposals)}
+		seat.Removed, seat.Reissued = m.removed, m.reissued
 		if m.kind == kindHost {
 			seat.Kind = kindHelper
 		}
@@ -128,12 +95,12 @@ func (s *snapshot) showSeats(viewer *member, phase Phase) (all []Seat) {
 	return all
 }
 
-func (s *snapshot) stateOf(m *member, phase Phase) string {
-	asked := slices.ContainsFunc(s.tasks.consents[m.id], func(c lifecycle.Subject) bool { return c.Kind == coalition.SubjectPlan })
+func (s *snapshot) stateOf(m *member, phase Phase, open []*proposal) string {
+	asked := slices.ContainsFunc(open, func(p *proposal) bool { return s.undecided(m, p) })
 	switch {
 	case m.left:
 		return "left"
-	case m.late && (m.kind == kindPerson || m.kind == kindAgent):
+	case m.out():
 		return "late"
 	case phase == Gather:
 		return "joined"
@@ -164,16 +131,23 @@ func (s *snapshot) showNeeds(m *member) []Need {
 			continue
 		}
 		t := s.tasks.byID[n.NeedID]
-		out := Need{ID: t.ID, Title: n.Description, Kind: resultKind(n.Description), Detail: s.detail(n), Status: string(t.Status), Offers: []Offer{}, Source: "rules"}
+		out := Need{ID: t.ID, Title: n.Description, Kind: resultKind(n.Description), Detail: s.detail(n), Status: string(t.Status), Offers: []Offer{}, Source: "owner"}
 		for _, o := range s.tasks.offers[t.ID] {
 			if m.sees(s.logged[o.Event]) {
 				out.Offers = append(out.Offers, Offer{o.By, o.Offer.Cost.Minutes, o.Offer.Cost.Effort})
 			}
 		}
 		slices.SortFunc(out.Offers, func(a, b Offer) int { return strings.Compare(a.Seat, b.Seat) })
-		// A plan shows each member only their own tasks. The others learn of one by its commitment.
-		if t.Assignee == m.id || t.Commitment != "" && m.sees(n.committed) {
-			out.Assignee = t.Assignee
+		if t.Assignee != "" {
+			out.Assignee = s.shownHolder(m, n)
+		}
+		out.Takers, out.Refusers = []string{}, []string{}
+		for _, other := range s.people() {
+			if n.wantedBy(other.id) {
+				out.Takers = append(out.Takers, other.id)
+			} else if n.wishes[other.id] == wishRefuse && other.kind == kindPerson {
+				out.Refusers = append(out.Refusers, other.id)
+			}
 		}
 		if n.result != nil && t.Commitment != "" && m.sees(n.result) {
 			out.Result = n.result.id
@@ -186,8 +160,10 @@ func (s *snapshot) showNeeds(m *member) []Need {
 			out.Source = "change"
 		case i < s.settings.Needs:
 			out.Source = "goal"
-		case s.pack != nil && len(s.pack.Templates) > 0:
+		case s.pack != nil && i < len(s.pack.RoomTemplates()):
 			out.Source = "pack"
+		case i == 0:
+			out.Source = "rules"
 		}
 		all = append(all, out)
 	}
@@ -238,42 +214,6 @@ func (s *snapshot) lines(m *member) []Line {
 	return window(all, maxShown)
 }
 
-func (s *snapshot) showPlans(m *member) []Plan {
-	all := []Plan{}
-	if len(s.proposals) == 0 || !m.sees(s.proposals[len(s.proposals)-1]) {
-		return all
-	}
-	proposal := s.proposals[len(s.proposals)-1]
-	plans := proposal.body.(coalition.Propose).Plans
-	for i, p := range plans {
-		out := Plan{ID: p.PlanID, Label: planLabel(plans, i), Assignments: []Assignment{}, Minutes: uint64(p.ObjectiveScores["total_minutes"]), Accepted: []string{}}
-		for _, a := range p.Assignments {
-			if o := s.offerOf(a.Assignee, a.TaskID); a.Assignee == m.id {
-				out.Assignments = append(out.Assignments, Assignment{a.TaskID, a.Assignee, cmp.Or(o, new(lifecycle.Offer)).Offer.Cost.Minutes})
-			}
-		}
-		for _, e := range s.events[proposal.seq:] {
-			if d, ok := e.body.(coalition.Decide); ok && d.Consent && d.Subject.ID == p.PlanID && m.sees(e) {
-				out.Accepted = append(out.Accepted, e.from)
-			}
-		}
-		out.Chosen = len(out.Accepted) >= len(s.charter.Deciders)
-		all = append(all, out)
-	}
-	return all
-}
-
-// planLabel names a plan by a score in which it beats the first.
-func planLabel(plans []coalition.Plan, i int) string {
-	label := fmt.Sprintf("Plan %c", 'A'+i%26)
-	for _, better := range [][2]string{{"max_share_ratio", "more even"}, {"total_minutes", "less time"}, {"total_effort", "less effort"}} {
-		if plans[i].ObjectiveScores[better[0]] < plans[0].ObjectiveScores[better[0]] {
-			return label + ": " + better[1]
-		}
-	}
-	return label
-}
-
 func (s *snapshot) showResults(m *member) []Result {
 	all := []Result{}
 	for i, e := range s.results {
@@ -282,7 +222,7 @@ func (s *snapshot) showResults(m *member) []Result {
 		}
 		d := e.body.(*document)
 		out := Result{
-			ID: e.id, NeedID: d.NeedID, Kind: d.Kind, Title: clip(d.Title, maxSay), By: e.from, Source: d.Source,
+			ID: e.id, NeedID: d.NeedID, Kind: d.Kind, Title: clip(d.Title, maxSay), By: e.from, Source: d.Source, Text: clip(d.Text, maxResultText), Draft: !s.confirmed[e],
 			Tree: d.Components, Data: d.Data, Messages: catalog.Surface{Components: d.Components, Data: d.Data}.Messages("result-" + e.id),
 		}
 		n := s.need(d.NeedID)

@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/catalog"
+	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/machine/schema"
 )
 
@@ -23,6 +24,27 @@ type document struct {
 	Brief     int      `json:"brief,omitempty"` // without the answers
 	Questions []string `json:"questions,omitempty"`
 	Status    string   `json:"status,omitempty"`
+	Same      bool     `json:"same,omitempty"` // the answer repeats the stored one
+
+	Schedule int                   `json:"schedule,omitempty"`
+	Times    []coalitionstart.Time `json:"times,omitempty"`
+	Choose   string                `json:"choose,omitempty"`
+
+	Job     int    `json:"job,omitempty"` // with NeedID, and To for who is to get it
+	Want    string `json:"want,omitempty"`
+	For     string `json:"for,omitempty"`
+	Minutes uint64 `json:"minutes,omitempty"`
+
+	Part  int                 `json:"part,omitempty"`  // with For, the proposal's event
+	Plans map[string][]string `json:"plans,omitempty"` // the sender's needs in each plan
+
+	Reconsider int `json:"reconsider,omitempty"`
+	Rejoin     int `json:"rejoin,omitempty"`
+	Uncompared int `json:"uncompared,omitempty"` // with Set: too few answers are left
+	Draft      int `json:"draft,omitempty"`      // with NeedID, For and Status: none, kept or discarded
+
+	Release int `json:"release,omitempty"` // with To, and Status if removed
+	Reissue int `json:"reissue,omitempty"` // with To
 
 	Pass int `json:"pass,omitempty"` // a step that had nothing to send
 

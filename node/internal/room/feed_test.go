@@ -12,7 +12,7 @@ import (
 func TestAnExtendedViewEqualsANewOneAndItsDeltasStaySmall(t *testing.T) {
 	t.Parallel()
 	now, yes := time.Unix(1e9, 0), coalition.Decide{Subject: coalition.Subject{Kind: coalition.SubjectCharter}, Consent: true}
-	events := []*event{{from: "p1", body: yes}, {from: "p2", body: yes}}
+	events := []*event{{from: "p1", body: yes}, {from: "p2", body: yes}, answers("p1")}
 	anew := func() *described {
 		s := replayed(events...)
 		d, _ := s.encode(s.members[0], s.describe(s.members[0], nil, now))
@@ -41,7 +41,7 @@ func TestAnExtendedViewEqualsANewOneAndItsDeltasStaySmall(t *testing.T) {
 	if made > 15 || changes > 400 || view.talk > maxShown || view.talk < maxShown*3/4 {
 		t.Errorf("it was made %d times, changed in %d places, and has %d lines", made, changes, view.talk)
 	}
-	if !view.extend(nil, now.Add(briefTime-1)) || view.extend(nil, now.Add(briefTime)) {
+	if !view.extend(nil, now.Add(time.Hour-1)) || view.extend(nil, now.Add(time.Hour)) {
 		t.Error("the view does not last exactly until the brief closes")
 	}
 }

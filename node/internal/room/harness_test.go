@@ -252,14 +252,15 @@ func sign(people ...*person) {
 	}
 }
 
-// settled has everybody accept the first plan and their commitments, until all see the room live with so many results.
-func settled(results int, people ...*person) room.View {
+// settled has everybody accept the first plan and their commitments, until all see the room live with so many jobs confirmed.
+func settled(jobs int, people ...*person) room.View {
 	people[0].t.Helper()
-	people[0].until("the results", func(room.View) bool {
+	people[0].until("the jobs confirmed", func(room.View) bool {
 		live := true
 		for _, p := range people {
 			v := p.view()
-			live = live && v.Phase == room.Live && len(v.Results) >= results
+			confirmed := slices.DeleteFunc(v.Needs, func(n room.Need) bool { return n.Assignee == "" })
+			live = live && v.Phase == room.Live && len(confirmed) >= jobs
 			if i := slices.IndexFunc(v.Mine.Asks, func(a room.Ask) bool { return a.Kind != "plan" || a.Subject == v.Plans[0].ID }); i >= 0 {
 				p.consent(v.Mine.Asks[i])
 			}
@@ -267,6 +268,26 @@ func settled(results int, people ...*person) room.View {
 		return live
 	})
 	return people[0].view()
+}
+
+// does posts a request, and waits until everybody's feed has the event that it has caused.
+func (p *person) does(path string, body any, others ...*person) {
+	p.t.Helper()
+	sent := get[object](p.site, p.token, path, body)
+	for _, q := range append(others, p) {
+		q.until(path, func(room.View) bool {
+			q.mu.Lock()
+			defer q.mu.Unlock()
+			state, _ := q.state.(object)
+			events, _ := state["events"].(object)
+			for id, e := range events {
+				if e.(object)["seq"] == sent["seq"] || id == sent["event_id"] {
+					return true
+				}
+			}
+			return false
+		})
+	}
 }
 
 func (p *person) log() string {

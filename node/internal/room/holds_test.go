@@ -62,7 +62,7 @@ func TestAResourceTakesTheSlotThatSuitsTheCommonTimesBest(t *testing.T) {
 	} {
 		a, d, n := workshop(lifecycle.StatusOpen, "", c.log...)
 		for i, start := range c.times {
-			a.settings.Slots = append(a.settings.Slots, Slot{ID: fmt.Sprint(i), Start: at(start).Format(time.RFC3339), End: at(start).Add(slotTime).Format(time.RFC3339)})
+			a.slots = append(a.slots, Slot{ID: fmt.Sprint(i), Start: at(start).Format(time.RFC3339), End: at(start).Add(slotTime).Format(time.RFC3339)})
 		}
 		a.common[""] = &document{Slots: c.common}
 		if slot, found := a.slotFor(d, n); !found || !slot.From.Equal(at(c.want)) {

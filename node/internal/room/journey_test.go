@@ -58,7 +58,6 @@ func TestARoomGoesFromAGoalToItsDissolutionByRules(t *testing.T) {
 		s.refuses(tom.token, path, object{}, 403, "not_your_request")
 	}
 	s.refuses(tom.token, "/v1/coalition/door", nil, 403, "not_your_request")
-	s.refuses(tom.token, "/v1/room/brief", object{"question_id": "hours", "value": 1}, 409, "not_open")
 
 	sign(mia, tom, zoe)
 	venue := needOf(mia.in(room.Brief), "place")
@@ -73,7 +72,7 @@ func TestARoomGoesFromAGoalToItsDissolutionByRules(t *testing.T) {
 	zoe.skip()
 
 	v := zoe.in(room.Decide)
-	if got := fmt.Sprint(*v.Common, needOf(v, "place").Offers); got != "{[s2 s3] 2 3} [{p1 45 low} {p2 60 medium} {p3 30 medium}]" || len(v.Talk) != 3 {
+	if got := fmt.Sprint(*v.Common, needOf(v, "place").Offers); got != "{[s2 s3] 2 3} [{p1 0 low} {p2 0 medium} {p3 0 medium}]" || len(v.Talk) != 0 {
 		t.Errorf("the common times and the offers are %s, after the talk %v", got, v.Talk)
 	}
 	if slices.ContainsFunc(v.Plans[0].Assignments, func(a room.Assignment) bool { return a.Seat != zoe.seat }) {
@@ -88,11 +87,15 @@ func TestARoomGoesFromAGoalToItsDissolutionByRules(t *testing.T) {
 	}
 	by := map[string]*person{mia.seat: mia, tom.seat: tom, zoe.seat: zoe}
 	budget, list := needOf(v, "budget"), needOf(v, "list")
+	for _, n := range []room.Need{budget, list} {
+		by[n.Assignee].post("/v1/room/result", room.ResultRequest{TaskID: n.ID, Text: "<b>40</b> each"})
+	}
 	by[budget.Assignee].post("/v1/room/done", room.DoneRequest{TaskID: budget.ID})
-	if said := get[room.Said](s, by[list.Assignee].token, "/v1/room/say", room.SayRequest{Text: "I can't do the packing, and the prices changed"}); said.Route != "change" {
+	if said := get[room.Said](s, by[list.Assignee].token, "/v1/room/say", room.SayRequest{Text: "I can't do the packing, and the prices changed", Needs: []string{list.ID, budget.ID}}); said.Route != "change" {
 		t.Fatalf("a change gets %+v", said)
 	}
-	v = settled(7, mia, tom, zoe)
+	v = settled(6, mia, tom, zoe)
+	checkTrees(t, v)
 	if needOf(v, "list").Assignee == list.Assignee || needOf(v, "budget").Source != "change" || len(v.Change.Needs) != 2 || len(v.Stops) != 1 {
 		t.Errorf("after the change: %+v %+v %+v", v.Needs, v.Change, v.Stops)
 	}
@@ -151,9 +154,9 @@ func obliging(r modeltest.Request) modeltest.Response {
 func TestHelpersAndADeviceTakeSeatsAndTheModelStopsAtItsCap(t *testing.T) {
 	models := modeltest.New(t, modeltest.Models{"m": obliging})
 	s := newSite(t, 1, func(c *node.Config) { c.Rooms = node.RoomConfig{Model: models.Spec("m"), Budget: 0.04, Price: 100} }) // 1.2 cents a call
-	mia := s.start("Plan a picnic", "", "")
+	mia := s.start("For a picnic we need a place and an invitation", "", "")
 	sign(mia)
-	place := needOf(mia.until("the usual needs", func(v room.View) bool { return len(v.Needs) == 2 }), "place")
+	place := needOf(mia.until("the needs", func(v room.View) bool { return len(v.Needs) == 2 }), "place")
 
 	config := `{"template": "device", "name": "Cooler", "fields": [{"id": "temperature", "unit": "C", "threshold": 30}], "interval_seconds": 10}`
 	s.refuses(mia.token, "/v1/room/mint", form("video", "text"), 415, "unsupported_media_type")
@@ -184,12 +187,9 @@ func TestHelpersAndADeviceTakeSeatsAndTheModelStopsAtItsCap(t *testing.T) {
 	mia.answer("times", seen.Answer)
 	mia.skip()
 
-	settled(2, mia)
-	v := mia.until("the helper finish", func(v room.View) bool {
-		return slices.ContainsFunc(v.Needs, func(n room.Need) bool { return n.Assignee == "helper-1" && n.Status == "done" })
-	})
-	if n := len(models.Requests("m")); n != 4 || v.Results[0].Source != "rules" || strings.Count(mia.log(), "model:budget") != 1 {
-		t.Errorf("%d model calls, want 4; the result is by %s", n, v.Results[0].Source)
+	v := settled(2, mia)
+	if n := len(models.Requests("m")); n != 4 || len(v.Results) != 0 || strings.Count(mia.log(), "model:budget") != 1 {
+		t.Errorf("%d model calls, want 4; the results are %v", n, v.Results)
 	}
 	if v.Common != nil || v.Devices[0].Readings[0].Value != 35 || strings.Contains(mia.log(), "hall has closed") {
 		t.Errorf("one person's times are published as %v, her words are in the log, or the device shows %v", v.Common, v.Devices)
@@ -223,7 +223,7 @@ func (s *site) install(dir string) {
 	}
 }
 
-func TestRoomsWithTheReferencePacksReachTheirResults(t *testing.T) {
+func TestRoomsWithTheReferencePacksReachTheirPlans(t *testing.T) {
 	dir, ok := vectors.Beside("coalition-reference/packs")
 	if !ok {
 		t.Skip("the reference packs are not at hand")
@@ -238,8 +238,8 @@ func TestRoomsWithTheReferencePacksReachTheirResults(t *testing.T) {
 		mia.skip()
 		tom.skip()
 		v := settled(1, mia, tom)
-		if checkTrees(t, v); len(v.Stops) > 0 || len(v.Results)+len(v.PlanNotes) < len(v.Needs) {
-			t.Errorf("%s: %d results for %v, with the notes %q and the stops %v", name, len(v.Results), v.Needs, v.PlanNotes, v.Stops)
+		if checkTrees(t, v); len(v.Stops) > 0 || len(v.Plans[0].Jobs)+len(v.PlanNotes) < len(v.Needs) {
+			t.Errorf("%s: the plans %v for %v, with the notes %q and the stops %v", name, v.Plans, v.Needs, v.PlanNotes, v.Stops)
 		}
 	}
 }
@@ -384,7 +384,7 @@ func TestTheStandingRoomBeginsWithAVisitorAndIsFollowedByAnother(t *testing.T) {
 		})
 		ida.consent(asked.Mine.Asks[0])
 		ida.skip()
-		if v := settled(2, ida); len(v.Seats) != 3 || open.Seats != 2 || open.MinutesLeft > 15 {
+		if v := settled(1, ida); len(v.Seats) != 3 || open.Seats != 2 || open.MinutesLeft > 15 {
 			t.Errorf("%+v has the seats %v", open, v.Seats)
 		}
 	})

@@ -49,10 +49,8 @@ func TestAPictureReachesOnlyItsRoomAndOutlivesItsNode(t *testing.T) {
 	result := func(word string) room.Result {
 		return v.Results[slices.IndexFunc(v.Results, func(r room.Result) bool { return strings.Contains(r.Title, word) })]
 	}
-	for word, why := range map[string]string{"logo": "gave no picture", "kestrel": "A policy held"} {
-		if r := result(word); r.Kind != "draft" || r.Source != "rules" || !bytes.Contains(r.Data, []byte(why)) {
-			t.Errorf("the %s is a %s by %s: %s", word, r.Kind, r.Source, r.Data)
-		}
+	if len(v.Results) != 1 {
+		t.Errorf("a picture that failed or was held has a result: %v", v.Results)
 	}
 	if len(v.Stops) != 1 || v.Stops[0].To != "image" || v.Stops[0].Policy != "no-private-value-in-search" {
 		t.Errorf("the stops are %v", v.Stops)
@@ -68,7 +66,7 @@ func TestAPictureReachesOnlyItsRoomAndOutlivesItsNode(t *testing.T) {
 	}
 	prompts := models.Requests("painter")
 	for _, r := range prompts {
-		if r.Prompt() != data.Prompt && r.Prompt() != result("logo").Title+"\nPurpose: A spring fair" {
+		if r.Prompt() != data.Prompt && r.Prompt() != v.Needs[1].Title+"\nPurpose: A spring fair" {
 			t.Errorf("a prompt is %q", r.Prompt())
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/catalog"
 	"github.com/deliberd/deliberd/internal/service/seats"
 )
@@ -14,8 +14,12 @@ import (
 func (s *snapshot) mine(m *member, vault seats.Values, phase Phase) Mine {
 	out := Mine{Seat: m.id, Brief: []Question{}, Asks: s.asks(m), Feed: s.agentFeed(m), Tasks: []Task{}, Inputs: []Input{}}
 	if s.isAsked(m) {
-		out.Brief, out.BriefCloses = s.showBrief(m, vault, phase), stamp(s.briefCloses())
+		out.Brief = s.showBrief(m, vault, phase)
 	}
+	if s.isAsked(m) && phase != Gather {
+		out.BriefCloses = stamp(s.briefCloses())
+	}
+	out.Objects = slices.ContainsFunc(s.refusals, func(r refusal) bool { return r.by == m && s.stands(r) })
 	for _, n := range s.needs {
 		if t := s.tasks.byID[n.NeedID]; t.Assignee == m.id && m.sees(n.event) {
 			out.Tasks = append(out.Tasks, Task{t.ID, n.Description, string(t.Status), s.canFinish(m, n)})
@@ -28,17 +32,15 @@ func (s *snapshot) mine(m *member, vault seats.Values, phase Phase) Mine {
 	return out
 }
 
-func (s *snapshot) canFinish(m *member, n *need) bool {
-	t := s.tasks.byID[n.NeedID]
-	return t.Assignee == m.id && t.Status == lifecycle.StatusCommitted && n.result != nil && m.accepted
-}
-
 func (s *snapshot) showBrief(m *member, vault seats.Values, phase Phase) []Question {
 	all := s.questions(m)
 	for i := range all {
 		q := &all[i]
 		if q.Status, q.Answer = m.answers[q.ID], vault[vaultKey(q.ID)]; q.Status == "" {
-			q.Status = map[bool]string{true: "open", false: "closed"}[phase == Brief]
+			q.Status = map[bool]string{true: "open", false: "closed"}[phase != Ended]
+		}
+		if ids, _ := s.timesOf(m, q.Answer); q.ID == questionTimes && q.Answer != nil {
+			q.Answer = canon.MustMarshal(append([]string{}, ids...))
 		}
 		surface := catalog.Surface{}
 		surface.Components, surface.Data = q.surface()
@@ -50,6 +52,9 @@ func (s *snapshot) showBrief(m *member, vault seats.Values, phase Phase) []Quest
 func (s *snapshot) asks(m *member) []Ask {
 	all := []Ask{}
 	for _, c := range s.tasks.consents[m.id] {
+		if slices.ContainsFunc(c.Tasks, func(id string) bool { return s.overtaken(s.need(id)) }) {
+			continue
+		}
 		ask := Ask{InterruptID: fmt.Sprintf("%s:%s:%d:%s", c.Kind, c.ID, c.Revision, m.id), Kind: string(c.Kind), Subject: c.ID}
 		if c.Deadline != 0 {
 			ask.Expires = stamp(timeOf(c.Deadline))
@@ -59,8 +64,8 @@ func (s *snapshot) asks(m *member) []Ask {
 			if !s.maySign(m) {
 				continue
 			}
-			if ask.Message = "Do you accept the charter?"; c.Revision > 1 {
-				ask.Message = "The charter now names the people who are seated. Do you accept it?"
+			if ask.Message = "Do you take part?"; c.Revision > 1 {
+				ask.Message = "The people or the date have changed. Do you still take part?"
 			}
 		case coalition.SubjectCommitment:
 			ask.NeedID, ask.Message = c.Tasks[0], fmt.Sprintf("Will you do “%s”?", s.need(c.Tasks[0]).Description)
@@ -107,11 +112,11 @@ func (s *snapshot) deed(m *member, e *event) string {
 		if instant(body.ValidUntil).Before(e.at) {
 			return fmt.Sprintf("I withdrew your offer for “%s”.", title)
 		}
-		return fmt.Sprintf("I offered about %d minutes for “%s”.", body.Cost.Minutes, title)
+		return fmt.Sprintf("I said that you could do “%s”.", title)
 	case coalition.Answer:
 		return "I compared your answers with the others' without showing them."
 	case *document:
-		if body.Result == 1 {
+		if body.Result == 1 && body.Source != sourcePerson {
 			return fmt.Sprintf("I drafted a result for “%s”.", clip(body.Title, maxSay))
 		}
 	}
@@ -124,21 +129,21 @@ func (s *snapshot) forYou(m *member, mine Mine, phase Phase) string {
 		return "The room has ended, and its private answers are erased."
 	case len(mine.Asks) > 0 && mine.Asks[0].Kind == string(coalition.SubjectPlan):
 		if slices.ContainsFunc(s.showPlans(m), func(p Plan) bool { return slices.Contains(p.Accepted, m.id) }) {
-			return "Waiting for the others to accept the same plan. You may accept another one too."
+			return "The plan holds once everybody has accepted all of it."
 		}
 		return "Choose a plan. It holds once everybody has accepted the same one."
 	case len(mine.Asks) > 0:
 		return mine.Asks[0].Message
 	case m.late || m.refused:
-		return "The room has begun without you. You can follow it and talk."
+		return "The others are going ahead without you. You can follow, talk, or join in again."
 	case phase == Gather && m.id == s.owner() && !s.begun:
-		return "Share the link. The room begins when everybody has signed, or when you begin it."
-	case phase == Brief && s.isAsked(m) && len(s.unanswered(m)) > 0:
+		return "Share the link. The room begins when everybody is in, or when you begin it."
+	case (phase == Gather || phase == Brief) && s.isAsked(m) && len(s.unanswered(m)) > 0:
 		return "Answer your questions."
 	case slices.ContainsFunc(mine.Tasks, func(t Task) bool { return t.CanDone }):
 		return "Mark your job done when you have finished it."
 	case phase == Work || phase == Make:
-		return "The agents are working."
+		return "The plan is not ready yet."
 	case phase == Live:
 		return "Nothing is left for you to do. Tell the room if something changes."
 	}

@@ -22,9 +22,11 @@ import (
 
 // settings are fixed when a room opens.
 type settings struct {
-	Seats []place `json:"seats"` // the owner's first
-	Slots []Slot  `json:"slots"`
-	Needs int     `json:"needs"` // how many came from the goal
+	Seats  []place `json:"seats"` // the owner's first
+	Slots  []Slot  `json:"slots"`
+	Stated bool    `json:"stated,omitempty"` // the owner gave the slots
+	Title  string  `json:"title,omitempty"`
+	Needs  int     `json:"needs"` // how many came from the goal
 	// Of a standing room: when the host begins and ends it.
 	Begins time.Time `json:"begins,omitzero"`
 	Ends   time.Time `json:"ends,omitzero"`
@@ -71,6 +73,9 @@ func (s *Service) Open(ctx context.Context, d coalitionstart.Draft, p coalitions
 	if replicates, err := s.cfg.Replicates(); err != nil || !replicates {
 		return err
 	}
+	if p.Times != nil {
+		return s.open(ctx, p, started, ownerName, settings{Slots: new(schedule).slotsFor(p.Times), Stated: true})
+	}
 	deadline, err := time.Parse(time.RFC3339, d.Deadline) // its offset is the author's
 	if err != nil {
 		deadline = instant(p.Charter.Deadline)
@@ -88,7 +93,7 @@ func (s *Service) open(ctx context.Context, p coalitionstart.Plan, started coali
 	for _, seat := range p.Seats {
 		set.Seats = append(set.Seats, place(seat))
 	}
-	set.Needs = len(p.Needs)
+	set.Needs, set.Title = len(p.Needs), p.Title
 	guests := coalitionstart.MaxPeople
 	if !set.Ends.IsZero() {
 		guests = len(p.Seats)
@@ -131,8 +136,9 @@ const (
 	slotTime = 2 * time.Hour
 )
 
-// slotsUntil spreads time slots over the two weeks before a deadline, in its time zone: evenings
-// if there are three. If the deadline leaves no choice, they are in the coming week.
+// slotsUntil suggests slots for a draft that states no times. It spreads them over the two weeks
+// before a deadline, in its time zone: evenings if there are three. If the deadline leaves no choice,
+// they are in the coming week.
 func slotsUntil(now, deadline time.Time) (slots []Slot) {
 	all := starts(now, deadline, 18)
 	if len(all) < 3 {
@@ -144,7 +150,7 @@ func slotsUntil(now, deadline time.Time) (slots []Slot) {
 	n := min(len(all), maxSlots)
 	for i := range n {
 		start := all[i*(len(all)-1)/(n-1)]
-		slots = append(slots, Slot{fmt.Sprint("s", i+1), start.Format("Mon 2 Jan, 15:04"), start.Format(time.RFC3339), start.Add(slotTime).Format(time.RFC3339)})
+		slots = append(slots, Slot{fmt.Sprint("s", i+1), start.Format("Mon 2 Jan, 15:04"), start.Format(time.RFC3339), start.Add(slotTime).Format(time.RFC3339), false})
 	}
 	return slots
 }

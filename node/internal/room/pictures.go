@@ -40,26 +40,7 @@ func (s *snapshot) picturePrompt(n *need) string {
 	return clip(strings.TrimSpace(n.Description+"\n"+s.detail(n))+"\nPurpose: "+s.charter.Goal, maxPrompt)
 }
 
-// Why a need for a picture has a written brief instead.
-const (
-	noteNoModel   = "This room has no image model. The operator can set room_image_model on every voter."
-	noteNotPublic = "The job is not public, so it was not sent to the image model."
-	noteHeld      = "A policy held the words for this picture."
-	noteTooMany   = "The room has as many pictures as it can keep."
-	noteSpent     = "The room's model budget is spent."
-	noteFailed    = "The image model gave no picture."
-)
-
-// pictureBrief stands in for a picture. prompt is empty if it must not be shown.
-func pictureBrief(n *need, note, prompt string) resultData {
-	body := "No picture was drawn. " + note
-	if prompt != "" {
-		body += "\n\nGive this brief to a designer, or to an image tool:\n\n" + prompt
-	}
-	return resultData{Subject: "Brief: " + n.Description, Body: body}
-}
-
-// picture is the data of an image result, or else a brief. A picture that another node has stored for the step is not drawn again.
+// picture is the data of an image result, and empty if none can be drawn. A picture that another node has stored for the step is not drawn again.
 func (r *room) picture(ctx context.Context, m *member, n *need) (resultData, error) {
 	key, prompt := r.idOf("picture", n.commitment), r.picturePrompt(n)
 	var stored []host.Picture
@@ -72,19 +53,15 @@ func (r *room) picture(ctx context.Context, m *member, n *need) (resultData, err
 		return resultData{}, err
 	case i >= 0:
 		return pictureData(stored[i], n, prompt), nil
-	case r.cfg.ImageModel == nil || r.charter.Budget == nil:
-		return pictureBrief(n, noteNoModel, prompt), nil
-	case !n.public():
-		return pictureBrief(n, noteNotPublic, prompt), nil
-	case len(stored) >= host.MaxPictures:
-		return pictureBrief(n, noteTooMany, prompt), nil
+	case r.cfg.ImageModel == nil || r.charter.Budget == nil || !n.public() || len(stored) >= host.MaxPictures:
+		return resultData{}, nil
 	}
 	private, err := r.cfg.Seats.Private(ctx, r.id)
 	if err != nil {
 		return resultData{}, err
 	}
 	if policy := r.screenPrompt(prompt, private); policy != "" {
-		return pictureBrief(n, noteHeld, ""), r.stop(ctx, m.id, key, kindImage, policy)
+		return resultData{}, r.stop(ctx, m.id, key, kindImage, policy)
 	}
 	drawn, called, err := r.drawPicture(ctx, m.id, prompt)
 	if drawn.JPEG != nil {
@@ -94,15 +71,10 @@ func (r *room) picture(ctx context.Context, m *member, n *need) (resultData, err
 		}
 		r.cfg.Log.Warn("a room's picture was not stored", "coalition", r.id, "err", err)
 	}
-	switch {
-	case codeOf(err) == string(coalition.BudgetExhausted):
-		return pictureBrief(n, noteSpent, prompt), nil
-	case codeOf(err) == machine.CodeOutOfRange:
-		return pictureBrief(n, noteTooMany, prompt), nil
-	case !called || ctx.Err() != nil: // the cluster has failed, so the step is tried again
+	if codeOf(err) != string(coalition.BudgetExhausted) && (!called || ctx.Err() != nil) { // the cluster has failed, so the step is tried again
 		return resultData{}, err
 	}
-	return pictureBrief(n, noteFailed, prompt), nil
+	return resultData{}, nil
 }
 
 func pictureData(p host.Picture, n *need, prompt string) resultData {

@@ -35,7 +35,7 @@ func TestANeedAsksForAPictureOnlyIfThatIsTheJob(t *testing.T) {
 func TestNoPictureIsDrawnThatIsStoredPrivateOrOneTooMany(t *testing.T) {
 	t.Parallel()
 	painter, budget := new(llm.Client), new(coalition.Budget)
-	for want, c := range map[string]struct {
+	for name, c := range map[string]struct {
 		model  *llm.Client
 		budget *coalition.Budget
 		scope  coalition.Scope
@@ -45,7 +45,7 @@ func TestNoPictureIsDrawnThatIsStoredPrivateOrOneTooMany(t *testing.T) {
 		"has no image model": {painter, nil, everybody, 0},
 		"not public":         {painter, budget, self, 0},
 		"as many pictures":   {painter, budget, everybody, host.MaxPictures},
-		`"hash":"earlier"`:   {painter, budget, everybody, 1},
+		"stored already":     {painter, budget, everybody, 1},
 	} {
 		tx, stored := machinetest.Mem{}, make([]host.Picture, c.stored)
 		r := &room{snapshot: replayed(), cfg: &Config{ImageModel: c.model, Read: func(f func(host.Reader) error) error { return f(host.Reader{Tx: tx}) }}}
@@ -54,8 +54,8 @@ func TestNoPictureIsDrawnThatIsStoredPrivateOrOneTooMany(t *testing.T) {
 			stored[0] = host.Picture{Key: r.idOf("picture", n.commitment), Hash: "earlier"}
 		}
 		_ = machine.Save(tx, "pictures/", stored)
-		if data, err := r.picture(context.Background(), r.members[0], n); err != nil || !strings.Contains(string(canon.MustMarshal(data)), want) {
-			t.Errorf("got %+v, want %s: %v", data, want, err)
+		if data, err := r.picture(context.Background(), r.members[0], n); err != nil || (data.Hash == "earlier") != (c.stored == 1) || data.text() != "" {
+			t.Errorf("%s: got %+v: %v", name, data, err)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func (h *routes) knownSeat(ctx context.Context, r request) (*seats.Seat, error) 
 
 // sayPromptly is [caller.say] for a caller whose room may be out of date.
 func (h *routes) sayPromptly(c *caller, ctx context.Context, in SayRequest) (any, error) {
-	if len(in.Needs) > 0 || cannot.MatchString(in.Text) || changed.MatchString(in.Text) {
+	if len(in.Needs) > 0 {
 		if err := h.refresh(ctx, c); err != nil {
 			return nil, err
 		}

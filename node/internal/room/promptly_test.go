@@ -10,7 +10,7 @@ func TestALaggingNodeCatchesUpBeforeItReadsAChange(t *testing.T) {
 	t.Parallel()
 	behind := errors.New("this node is behind")
 	h := &routes{Service: New(Config{CatchUp: func(context.Context) error { return behind }})}
-	for _, in := range []SayRequest{{Text: "I can't come"}, {Text: "The hall has closed"}, {Text: "Again", Needs: []string{"n"}}} {
+	for _, in := range []SayRequest{{Text: "Again", Needs: []string{"n"}}} {
 		if _, err := h.sayPromptly(nil, t.Context(), in); err != behind {
 			t.Errorf("%+v: %v", in, err)
 		}

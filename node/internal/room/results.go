@@ -2,11 +2,11 @@ package room
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/catalog"
@@ -73,48 +73,6 @@ Use only its facts, and invent no names of real businesses, addresses or contact
 	maxEntries = 24
 )
 
-// draft has the assignee's agent publish a result. If that is held, the rules' plain one follows.
-func (a *agenda) draft(m *member, n *need) {
-	id, rich := a.idOf("result", n.commitment), true
-	if a.logged[id] != nil {
-		id, rich = a.idOf("plain result", n.commitment), false
-	}
-	a.seatStep(id, func(ctx context.Context, id string) error {
-		kind, source, data, err := a.resultOf(ctx, m, n, rich)
-		if err != nil {
-			return err
-		}
-		d := document{Result: 1, NeedID: n.NeedID, Kind: kind, Title: n.Description, Source: source, Sources: []string{n.id}, Components: data.tree(kind, n.Description), Data: canon.MustMarshal(data)}
-		return a.send(ctx, m.id, id, n.scope, d.observe())
-	})
-}
-
-// resultOf uses outside services only if rich.
-func (r *room) resultOf(ctx context.Context, m *member, n *need, rich bool) (kind, source string, data resultData, err error) {
-	var web []page
-	switch kind = resultKind(n.Description); {
-	case kind == kindImage && !rich:
-		return "draft", "rules", pictureBrief(n, noteHeld, ""), nil
-	case kind == kindImage:
-		if data, err = r.picture(ctx, m, n); data.Hash == "" {
-			return "draft", "rules", data, err
-		}
-		return kind, "model", data, err
-	case kind == "place" && rich:
-		if web, err = r.searchFor(ctx, m, n); err != nil {
-			return "", "", data, err
-		}
-	}
-	data, source = r.usualResult(kind, m, n, web), "rules"
-	var written resultData
-	if rich && r.fill(ctx, m.id, "result", resultPrompt+resultForms[kind], map[string]any{"job": n.Description, "detail": r.detail(n), "room": r.facts(), "web": web}, nil,
-		func(object json.RawMessage) string { return written.read(kind, object, web) }) == nil {
-		data, source = written, "model"
-	}
-	data.Web = web
-	return kind, source, data, nil
-}
-
 // read keeps the fields of a kind from a model's reply, and decides their provenance itself.
 func (d *resultData) read(kind string, object json.RawMessage, web []page) (wrong string) {
 	var in resultData
@@ -160,56 +118,6 @@ func total(rows []budgetRow) *float64 {
 	return &sum
 }
 
-// usualResult is a result by rules, from public facts.
-func (s *snapshot) usualResult(kind string, m *member, n *need, web []page) (d resultData) {
-	when, times := "a time that is still to be agreed", s.commonSlots()
-	if len(times) > 0 {
-		when = times[0].Label
-	}
-	switch kind {
-	case "place":
-		for _, p := range web[:min(len(web), 3)] {
-			d.Options = append(d.Options, placeOption{p.Title, p.Snippet, "Whether it is free at " + when, p.URL, "search"})
-		}
-		if len(d.Options) == 0 {
-			d.Options = []placeOption{
-				{"Somebody's home", "It costs nothing and needs no booking.", "Who has space at " + when, "", "estimate"},
-				{"A public place nearby", "Everybody can get there by themselves.", "Whether it is open at " + when, "", "estimate"},
-			}
-		}
-		d.Chosen = d.Options[0].Name
-	case "schedule":
-		if len(times) == 0 {
-			d.Items = []resultItem{{Title: "Agree on a time: no common one is known"}}
-		}
-		for i, slot := range times {
-			d.Items = append(d.Items, resultItem{Title: map[bool]string{true: "Meet: ", false: "Alternative: "}[i == 0] + slot.Label, Start: slot.Start, End: slot.End})
-		}
-	case "budget":
-		d.Currency, d.Rows = "minutes", s.workload(n)
-		d.Total = total(d.Rows)
-	case "draft":
-		d.Subject = n.Description
-		d.Body = fmt.Sprintf("Hello,\n\nWe are planning to meet at %s. Please tell us whether that suits you.\n\n%s", when, m.label())
-	default:
-		for _, label := range slices.Concat([]string{n.Description}, n.Requirements, []string{"Have it ready by " + when}) {
-			d.Items = append(d.Items, resultItem{Label: label, Who: m.label(), Provenance: "estimate"})
-		}
-	}
-	return d
-}
-
-// workload lists the minutes that were offered for each public need that has a commitment.
-func (s *snapshot) workload(own *need) (rows []budgetRow) {
-	for _, n := range s.needs {
-		t := s.tasks.byID[n.NeedID]
-		if o := s.offerOf(t.Assignee, t.ID); o != nil && t.Commitment != "" && n.successor == nil && (n.public() || n == own) {
-			rows = append(rows, budgetRow{n.Description, float64(o.Offer.Cost.Minutes), s.member(o.By).label(), "signed"})
-		}
-	}
-	return rows
-}
-
 // component is a node of a tree, or an object among its props.
 type component map[string]any
 
@@ -252,4 +160,26 @@ func (d resultData) tree(kind, title string) json.RawMessage {
 		part["id"] = children[i]
 	}
 	return canon.MustMarshal(append([]component{{"id": catalog.Root, "component": "Card", "title": plain(title), "children": children}}, parts...))
+}
+
+// text is a draft as its assignee edits it.
+func (d resultData) text() string {
+	var lines []string
+	add := func(parts ...string) {
+		if parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" }); len(parts) > 0 {
+			lines = append(lines, strings.Join(parts, ", "))
+		}
+	}
+	add(d.Subject)
+	add(d.Body)
+	for _, o := range d.Options {
+		add(o.Name, o.Why, o.URL)
+	}
+	for _, item := range d.Items {
+		add(item.Title, item.Label, item.Start, item.Where, item.Who)
+	}
+	for _, row := range d.Rows {
+		add(row.Label, fmt.Sprint(row.Amount, " ", d.Currency), row.Who)
+	}
+	return clip(strings.Join(lines, "\n"), maxResultText)
 }

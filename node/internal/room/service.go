@@ -47,28 +47,20 @@ type Config struct {
 	// Search returns a JSON list of {title, url, snippet}; nil: there is no web search.
 	Search func(ctx context.Context, query string) (json.RawMessage, error)
 
-	Model  *llm.Client // nil: rules do everything
+	Model  *llm.Client // nil: agents neither talk nor draft
 	Budget float64     // US dollars for each room's model calls
 	Price  float64     // US dollars for a million tokens
 
 	ModelInputs func() llm.Inputs // what Model is known to read; it must not block
 	VoiceModel  *llm.Client       // nil: recordings go to Model
 
-	ImageModel *llm.Client // nil: a need for a picture gets a written brief
+	ImageModel *llm.Client // nil: no pictures are drawn
 	ImagePrice float64     // US dollars for a picture
 
 	Standing StandingConfig
 	OnCall   func(path, code string)
 	Log      *slog.Logger
 }
-
-// How long a room waits.
-const (
-	signTime     = 3 * time.Minute  // for accepting the charter, once the room has begun
-	briefTime    = 5 * time.Minute  // for people's answers
-	agentTime    = 45 * time.Second // for agents that people brought
-	decisionTime = 24 * time.Hour   // for the deciders, before it plans again
-)
 
 // What a node keeps of rooms in memory. Others are read from their logs.
 const (

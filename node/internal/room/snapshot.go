@@ -22,6 +22,8 @@ type event struct {
 	from  string
 	scope coalition.Scope
 	body  any // a payload, a *document, a *minting or a *booking
+	// ownKeys marks the join of a seat that the cluster does not host, whatever the join claims.
+	ownKeys bool
 }
 
 // whole reports whether nothing that a room reads of the event is redacted.
@@ -48,6 +50,7 @@ type snapshot struct {
 // taskState is what the Coalition's rules make of the log.
 type taskState struct {
 	stage    lifecycle.Stage
+	members  int
 	byID     map[string]lifecycle.Task
 	offers   map[string][]lifecycle.Offer // by task; only those that count
 	consents map[string][]lifecycle.Subject
@@ -73,9 +76,10 @@ func (s *Service) snapshot(r host.Reader, id string) (*snapshot, error) {
 	}
 	next := &snapshot{id: id, head: *head, record: old.record, settings: old.settings, pack: old.pack, catalog: old.catalog, events: slices.Clip(old.events), bytes: old.bytes, tasks: old.tasks}
 	err = r.Log(id, coalition.HostParticipant, old.head.Size, func(d host.Delivery) (bool, error) {
-		next.events, next.bytes = append(next.events, eventOf(d.Message, old.catalog)), next.bytes+len(d.Message.Payload)
+		e := eventOf(d.Message, old.catalog)
+		next.events, next.bytes = append(next.events, e), next.bytes+len(d.Message.Payload)
 		stale = stale || !slices.Contains(onlyWords, d.Message.Type)
-		return true, nil
+		return true, e.checkHosting(r, id)
 	})
 	if err != nil {
 		return nil, err
@@ -131,7 +135,7 @@ func catalogOf(p *pack.Pack) *catalog.Catalog {
 }
 
 func eventOf(m coalition.Message, known *catalog.Catalog) *event {
-	e := &event{m.EventID, m.Seq, instant(m.TS), m.OnBehalfOf, m.Scope, m.Body()}
+	e := &event{id: m.EventID, seq: m.Seq, at: instant(m.TS), from: m.OnBehalfOf, scope: m.Scope, body: m.Body()}
 	switch body := e.body.(type) {
 	case coalition.Match:
 		e.body = nil // its blob is large
@@ -143,12 +147,30 @@ func eventOf(m coalition.Message, known *catalog.Catalog) *event {
 	return e
 }
 
+func (e *event) checkHosting(r host.Reader, id string) error {
+	join, is := e.body.(coalition.Join)
+	if !is {
+		return nil
+	}
+	seat, err := r.Seat(id, e.from)
+	if err != nil {
+		return err
+	}
+	card, err := r.HostedCard(id, e.from)
+	e.ownKeys = join.Vault != "hosted" || card == nil && seat != nil && !seat.Left
+	return err
+}
+
 func (s *snapshot) readTasks(r host.Reader) (t taskState, err error) {
 	view, err := r.View(s.id)
 	if err != nil {
 		return t, err
 	}
-	t = taskState{stage: view.Stage(), byID: map[string]lifecycle.Task{}, offers: map[string][]lifecycle.Offer{}, consents: map[string][]lifecycle.Subject{}, enrolled: map[string]bool{}}
+	present, err := view.Members()
+	if err != nil {
+		return t, err
+	}
+	t = taskState{stage: view.Stage(), members: len(present), byID: map[string]lifecycle.Task{}, offers: map[string][]lifecycle.Offer{}, consents: map[string][]lifecycle.Subject{}, enrolled: map[string]bool{}}
 	err = view.Tasks("", func(task lifecycle.Task) (bool, error) {
 		offers, err := view.Offers(task.ID)
 		t.byID[task.ID], t.offers[task.ID] = task, slices.DeleteFunc(offers, func(o lifecycle.Offer) bool { return !o.Counts })
@@ -167,6 +189,8 @@ func (s *snapshot) readTasks(r host.Reader) (t taskState, err error) {
 	}
 	return t, err
 }
+
+func (s *snapshot) title() string { return cmp.Or(s.settings.Title, clip(s.charter.Goal, maxName)) }
 
 func (s *snapshot) owner() string { return s.settings.Seats[0].Participant }
 

@@ -25,6 +25,9 @@ const (
 // and times are RFC 3339. Only Mine differs between viewers in what comes from a vault.
 type View struct {
 	Phase      Phase                      `json:"phase"`
+	Title      string                     `json:"title"`
+	When       When                       `json:"when"`
+	Awaited    []Awaited                  `json:"awaited"`
 	Goal       string                     `json:"goal"`
 	Closes     string                     `json:"closes"`          // the charter's deadline
 	Ended      string                     `json:"ended,omitempty"` // the reason of the dissolution
@@ -40,7 +43,7 @@ type View struct {
 	Common     *Common                    `json:"common"` // null until the times are compared
 	Sets       []Set                      `json:"sets"`   // the pack's compared sets, once published
 	Talk       []Line                     `json:"talk"`
-	Plans      []Plan                     `json:"plans"`      // of the latest proposal
+	Plans      []Plan                     `json:"plans"`      // of the oldest open proposal, or else the latest
 	PlanNotes  []string                   `json:"plan_notes"` // such as why a need is in no plan
 	Results    []Result                   `json:"results"`
 	Change     *Change                    `json:"change"` // the latest
@@ -49,6 +52,22 @@ type View struct {
 	Search     []Search                   `json:"search"`
 	Devices    []Device                   `json:"devices"`
 	Mine       Mine                       `json:"mine"`
+}
+
+// When is what is known of the event's time.
+type When struct {
+	// State is none (no fixed time), open (answers are awaited), set, clash (no time suits everybody)
+	// or choose (too few answers to compare). In the last two the owner chooses.
+	State     string `json:"state"`
+	Slot      string `json:"slot,omitempty"`
+	Suggested bool   `json:"suggested"` // rules made the slots, and their ends
+	Revision  uint64 `json:"revision"`  // rises when Slot changes
+}
+
+// Awaited is somebody whom the room waits for.
+type Awaited struct {
+	Seat string `json:"seat"`
+	For  string `json:"for"` // answer, charter, time, plan or job
 }
 
 // Seat is a participant.
@@ -61,6 +80,9 @@ type Seat struct {
 	Owner  bool   `json:"owner"`  // started the room
 	Signed bool   `json:"signed"` // has accepted the present charter
 	State  string `json:"state"`  // open (nobody has joined), joined, answering, ready, deciding, working, late or left
+
+	Removed  bool `json:"removed,omitempty"`  // by the owner
+	Reissued int  `json:"reissued,omitempty"` // how often the owner has replaced its token
 }
 
 // Begin says whether the viewer may begin the room now, and how many seats nobody has taken.
@@ -79,13 +101,16 @@ type Need struct {
 	Offers   []Offer `json:"offers"`
 	Assignee string  `json:"assignee,omitempty"`
 	Result   string  `json:"result,omitempty"` // the id of its present result
-	Source   string  `json:"source"`           // goal, pack, rules or change
+	Source   string  `json:"source"`           // goal, pack, rules, owner or change
+
+	Takers   []string `json:"takers"` // seats that want it
+	Refusers []string `json:"refusers"`
 }
 
 // Offer is what a need would cost a seat.
 type Offer struct {
 	Seat    string `json:"seat"`
-	Minutes uint64 `json:"minutes"`
+	Minutes uint64 `json:"minutes"` // 0: no estimate was given
 	Effort  string `json:"effort"`
 }
 
@@ -94,7 +119,9 @@ type Slot struct {
 	ID    string `json:"id"`
 	Label string `json:"label"`
 	Start string `json:"start"`
-	End   string `json:"end"`
+	End   string `json:"end"` // equals Start if none was given
+	// AllDay slots are dates, which are read as written in every time zone.
+	AllDay bool `json:"all_day,omitempty"`
 }
 
 // Common is the outcome of comparing times by private set intersection.
@@ -128,10 +155,18 @@ type Line struct {
 type Plan struct {
 	ID          string       `json:"id"`
 	Label       string       `json:"label"`
-	Assignments []Assignment `json:"assignments"` // those that the viewer may see
+	Assignments []Assignment `json:"assignments"` // the viewer's own
 	Minutes     uint64       `json:"minutes"`     // in all
 	Accepted    []string     `json:"accepted"`    // the deciders who chose it
 	Chosen      bool         `json:"chosen"`
+	Jobs        []Job        `json:"jobs"`  // everybody's, with those of the other parts and of agreed plans
+	Parts       []string     `json:"parts"` // ID, and the other open plans that complete this one
+}
+
+// Job says who does a need.
+type Job struct {
+	NeedID string `json:"need_id"`
+	Seat   string `json:"seat"` // "": its holder has not disclosed it
 }
 
 // Assignment gives a need to a seat.
@@ -141,7 +176,7 @@ type Assignment struct {
 	Minutes uint64 `json:"minutes"`
 }
 
-// Result is what an agent drafted for a need. Tree has passed the catalog's validator; Data is
+// Result is an outcome of a job, or a draft of one. Tree has passed the catalog's validator; Data is
 // its data model, and Messages sends both as A2UI.
 type Result struct {
 	ID         string            `json:"id"` // of the event
@@ -149,7 +184,9 @@ type Result struct {
 	Kind       string            `json:"kind"`
 	Title      string            `json:"title"`
 	By         string            `json:"by"`
-	Source     string            `json:"source"` // rules or model
+	Source     string            `json:"source"` // person, model, or rules for a search or a booking
+	Text       string            `json:"text"`
+	Draft      bool              `json:"draft"` // no person has confirmed it
 	Tree       json.RawMessage   `json:"tree"`
 	Data       json.RawMessage   `json:"data"`
 	Messages   []catalog.Message `json:"messages"`
@@ -202,6 +239,7 @@ type Mine struct {
 	ForYou      string     `json:"for_you"` // one sentence: what to do now
 	Tasks       []Task     `json:"tasks"`
 	Inputs      []Input    `json:"inputs"`
+	Objects     bool       `json:"objects"` // plans that the viewer has refused are being avoided
 }
 
 // Question is a question of the brief. The value of an answer depends on Kind: for choice an

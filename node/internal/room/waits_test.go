@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 )
 
 // withAgent is a room with two open needs, whose brief closed at time 1000 and whose p2 is an agent.
@@ -46,7 +47,8 @@ func TestTheRoomWaits45SecondsForAnAgentsOffersOrItsLine(t *testing.T) {
 
 func TestADecisionEndsBeforeTheOffersExpire(t *testing.T) {
 	t.Parallel()
-	for left, want := range map[time.Duration]time.Duration{48 * time.Hour: decisionTime, time.Hour: 59 * time.Minute, 9 * time.Minute: decisionTime, -time.Hour: decisionTime} {
+	const decisionTime = 2250 * time.Hour // nine tenths of the time that the room has left
+	for left, want := range map[time.Duration]time.Duration{4800 * time.Hour: decisionTime, time.Hour: 59 * time.Minute, 9 * time.Minute: decisionTime, -time.Hour: decisionTime} {
 		offer := lifecycle.Offer{Offer: coalition.Offer{ValidUntil: stamp(time.Unix(1e6, 0).Add(left))}}
 		if got := withAgent(1e6, map[string][]lifecycle.Offer{"n": {offer}}).timeToDecide(); got != want {
 			t.Errorf("with %v left the deciders get %v, want %v", left, got, want)
@@ -54,7 +56,7 @@ func TestADecisionEndsBeforeTheOffersExpire(t *testing.T) {
 	}
 }
 
-func TestWhoDoesNotAcceptTheCharterInThreeMinutesIsLeftOut(t *testing.T) {
+func TestWhoDoesNotAcceptTheCharterInTimeIsLeftOut(t *testing.T) {
 	t.Parallel()
 	yes := func() *event {
 		return &event{from: "p1", body: coalition.Decide{Subject: coalition.Subject{Kind: coalition.SubjectCharter}, Consent: true}}
@@ -63,18 +65,52 @@ func TestWhoDoesNotAcceptTheCharterInThreeMinutesIsLeftOut(t *testing.T) {
 	after := func(seconds int64, s *snapshot) *agenda {
 		return &agenda{room: &room{snapshot: s, now: time.Unix(1e9+seconds, 0)}}
 	}
-	if a := after(179, replayed(yes(), begin)); a.nextDeciders() != nil || a.due.Unix() != 1e9+180 {
+	if a := after(3599, replayed(yes(), begin)); len(a.nextDeciders()) != 2 || a.due.Unix() != 1e9+3600 {
 		t.Errorf("before the time is up it names %v, and wakes at %v", a.nextDeciders(), a.due)
 	}
-	if ids := after(180, replayed(begin)).nextDeciders(); len(ids) > 0 {
+	if ids := after(3600, replayed(begin)).nextDeciders(); len(ids) > 0 {
 		t.Errorf("nobody has accepted, and it names %v", ids)
 	}
-	ids := after(180, replayed(yes(), begin)).nextDeciders()
+	ids := after(3600, replayed(yes(), begin)).nextDeciders()
 	if !slices.Equal(ids, []string{"p1"}) {
 		t.Fatalf("the revision names %v", ids)
 	}
-	s := replayed(yes(), begin, &event{from: "host", body: coalition.Charter{Deciders: ids}}, yes())
+	s := replayed(yes(), begin, &event{from: "host", body: coalition.Charter{Deciders: ids, Deadline: stamp(time.Unix(2e9, 0))}}, yes())
 	if phase := s.phase(time.Unix(1e9, 0)); phase != Brief || !s.member("p2").late || s.member("p1").late {
 		t.Errorf("after the revision the phase is %s, and the people are %v", phase, s.deciders())
+	}
+}
+
+func TestAWaitIsAQuarterOfTheTimeUntilTheEvent(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1e9, 0)
+	for until, want := range map[time.Duration]time.Duration{time.Minute: shortestWait, 2 * time.Hour: 30 * time.Minute, 96 * time.Hour: 24 * time.Hour, 900 * time.Hour: longestWait} {
+		s := replayed(&event{from: "p1", body: &document{Schedule: 1, Times: []coalitionstart.Time{{Start: stamp(now.Add(until))}, {Start: stamp(now.Add(2 * until))}}}})
+		if got := s.waitEnds(now).Sub(now); got != want {
+			t.Errorf("%v before the event the wait is %v, want %v", until, got, want)
+		}
+	}
+}
+
+func TestTheWaitForAnswersBeginsWithTheFirstOne(t *testing.T) {
+	t.Parallel()
+	first := answers("p1")
+	first.at = time.Unix(1e9+7200, 0)
+	if s := replayed(accepts("p1"), accepts("p2")); s.phase(first.at) != Brief {
+		t.Error("the room goes on without any answer")
+	}
+	s := replayed(accepts("p1"), accepts("p2"), first)
+	for after, want := range map[time.Duration]int{29 * time.Minute: 2, 30 * time.Minute: 1} {
+		if a := (&agenda{room: &room{snapshot: s, now: first.at.Add(after)}}); len(a.nextDeciders()) != want {
+			t.Errorf("after %v the deciders are %v", after, a.nextDeciders())
+		}
+	}
+}
+
+func TestAPlanOfTheLastReleaseStandsThoughSomebodyNeverAnswered(t *testing.T) {
+	t.Parallel()
+	s := replayed(accepts("p1"), accepts("p2"), answers("p1"), &event{from: "host", body: coalition.Propose{ProposalSetID: "01OLD"}})
+	if a := (&agenda{room: &room{snapshot: s, now: time.Unix(1e9+7200, 0)}}); len(a.nextDeciders()) != 2 || s.phase(time.Unix(1e9, 0)) == Brief {
+		t.Errorf("the deciders are %v, or the brief is open again", a.nextDeciders())
 	}
 }

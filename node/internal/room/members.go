@@ -1,0 +1,177 @@
+package room
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/rules/pack"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// The kinds of seat.
+const (
+	kindPerson = "person" // joined through the room's routes
+	kindAgent  = "agent"  // a person's own agent, over MCP or A2A
+	kindHelper = "helper"
+	kindDevice = "device"
+	kindHost   = "host"     // the owner of a standing room
+	kindOther  = "business" // or another enrolled participant
+)
+
+// surfaceRoom in a join marks a person who answers in the room's own pages.
+const surfaceRoom = "room"
+
+// member is somebody who has joined.
+type member struct {
+	id, name, kind    string
+	roles             []string
+	late              bool // follows the room without deciding
+	left, removed     bool
+	ownKeys           bool // the cluster does not host its seat
+	reissued          int
+	accepted, refused bool              // the present charter
+	answers           map[string]string // the status of each question, by id
+	askedAt           time.Time         // when it was last asked again
+	repliedAt         time.Time         // of its first answer since then
+	answeredAt        time.Time         // of the last question that was open
+	acted             uint64            // seq of its last offer or line
+}
+
+func (m *member) label() string {
+	switch {
+	case m.kind == kindHelper:
+		return "Helper " + strings.TrimPrefix(m.id, "helper-") + " (agent)"
+	case m.kind == kindDevice:
+		return cmp.Or(m.name, m.id) + deviceSuffix
+	case m.kind == kindHost:
+		return cmp.Or(m.name, "Host")
+	}
+	return cmp.Or(m.name, m.id)
+}
+
+// kindOf goes by the participant's name where it can, since only the host gives names.
+func (s *snapshot) kindOf(e *event, join coalition.Join) string {
+	id := e.from
+	prefix, _, _ := strings.Cut(id, "-")
+	switch {
+	case id == s.owner() && s.record.Standing:
+		return kindHost
+	case prefix == kindHelper, prefix == kindDevice:
+		return prefix
+	case prefix == "business", prefix == "machine", prefix == "edge", len(join.RolesRequested) == 0:
+		return kindOther
+	case id == s.owner(), !e.ownKeys && slices.Contains(join.Surfaces, surfaceRoom):
+		return kindPerson
+	}
+	return kindAgent
+}
+
+// people are those whose room it is: who came before it began, and have neither left nor refused.
+func (s *snapshot) people() (all []*member) {
+	for _, m := range s.members {
+		if (m.kind == kindPerson || m.kind == kindAgent) && !m.late && !m.left && !m.refused {
+			all = append(all, m)
+		}
+	}
+	return all
+}
+
+// workers are the people and helpers who have accepted the charter, and for whom the room acts.
+func (s *snapshot) workers() (all []*member) {
+	for _, m := range s.members {
+		if m.accepted && !m.left && (m.kind == kindHelper || m.kind == kindPerson && !m.late) {
+			all = append(all, m)
+		}
+	}
+	return all
+}
+
+// capacity is how many people the room is meant for.
+func (s *snapshot) capacity() int {
+	if s.record.Standing {
+		return len(s.settings.Seats) - 1
+	}
+	return len(s.settings.Seats)
+}
+
+func (s *snapshot) openSeats() int { return max(0, s.capacity()-len(s.people())) }
+
+func (s *snapshot) allSigned() bool {
+	return s.openSeats() == 0 && !slices.ContainsFunc(s.people(), func(m *member) bool { return !m.accepted && s.maySign(m) })
+}
+
+// deciders are whom the charter should name.
+func (s *snapshot) deciders() (ids []string) {
+	for _, m := range s.people() {
+		if s.may(m, pack.MayDecide) {
+			ids = append(ids, m.id)
+		}
+	}
+	slices.SortFunc(ids, func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) })
+	return ids
+}
+
+func (s *snapshot) namesDeciders() bool {
+	ids := s.deciders()
+	return len(ids) == len(s.charter.Deciders) && !slices.ContainsFunc(ids, func(id string) bool { return !slices.Contains(s.charter.Deciders, id) })
+}
+
+// agreed reports whether the charter names the seated people, and they have accepted it.
+func (s *snapshot) agreed() bool {
+	return s.namesDeciders() && !slices.ContainsFunc(s.charter.Deciders, func(id string) bool { return !s.member(id).accepted })
+}
+
+// out reports whether a member has no part in the plan.
+func (m *member) out() bool {
+	return m.left || m.refused || m.late && (m.kind == kindPerson || m.kind == kindAgent)
+}
+
+// anybody is a member who is in no narrower scope than the whole room.
+var anybody = &member{id: "\x00"}
+
+// distinctName adds a number to a name that looks like that of another member, present or past.
+func (s *snapshot) distinctName(name string) string {
+	look := func(text string) string {
+		return strings.Map(func(r rune) rune {
+			if unicode.In(r, unicode.C, unicode.Z, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) {
+				return -1
+			}
+			return unicode.ToLower(r)
+		}, norm.NFKC.String(text))
+	}
+	if look(name) == "" {
+		return ""
+	}
+	free := name
+	for i := 2; s.names[look(free)]; i++ {
+		free = fmt.Sprint(name, " ", i)
+	}
+	s.names[look(free)] = true
+	return free
+}
+
+// release has the room go on without somebody, who can still follow it and rejoin.
+func (c *caller) release(ctx context.Context, in ReleaseRequest) (any, error) {
+	m := c.member(in.Seat)
+	switch err := c.checkOwner(); {
+	case err != nil:
+		return nil, err
+	case m == nil || m.left || m.kind != kindPerson && m.kind != kindAgent:
+		return nil, machine.Refuse(machine.CodeNotFound, "use a person's seat from room.seats", "nobody has the seat %.64q", in.Seat)
+	case m == c.me || c.begun && slices.Equal(c.deciders(), []string{m.id}):
+		return nil, notOpen("end the room instead", "the room cannot go on without this person")
+	}
+	return c.state(ctx, everybody, document{Release: 1, To: m.id})
+}
+
+func (c *caller) rejoin(ctx context.Context, _ struct{}) (any, error) {
+	return c.state(ctx, everybody, document{Rejoin: 1})
+}

@@ -1,0 +1,219 @@
+package room
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/service/coalitionstart"
+	"github.com/deliberd/deliberd/machine"
+)
+
+const (
+	questionTimes = "times"
+	// afterEvent is how long a room stays open after its event.
+	afterEvent = 24 * time.Hour
+)
+
+// The states of [When].
+const (
+	timeNone   = "none"
+	timeOpen   = "open"
+	timeSet    = "set"
+	timeClash  = "clash"
+	timeChoose = "choose"
+)
+
+// schedule is what the log says of the event's time.
+type schedule struct {
+	slots     []Slot
+	numbered  int    // slot ids so far; none is used for two times
+	suggested bool   // rules made the slots, so planning does not wait for one
+	retimed   bool   // the owner has replaced the first slots
+	when      string // id of the event's slot; "": not known
+	picked    bool   // by the owner, whatever the comparison says
+	moved     uint64 // seq at which when last changed
+}
+
+func (s *schedule) slot(id string) *Slot {
+	if i := slices.IndexFunc(s.slots, func(slot Slot) bool { return slot.ID == id }); i >= 0 {
+		return &s.slots[i]
+	}
+	return nil
+}
+
+func (s *schedule) move(to string, e *event) {
+	if s.when != to {
+		s.when, s.moved = to, e.seq
+	}
+}
+
+// ends is when a slot has passed.
+func (slot Slot) ends() time.Time {
+	if slot.AllDay && slot.End == slot.Start {
+		return instant(slot.Start).Add(24*time.Hour - time.Second)
+	}
+	return instant(slot.End)
+}
+
+// slotsFor numbers times. A time that has a slot keeps its id, and so people's answers.
+func (s *schedule) slotsFor(times []coalitionstart.Time) []Slot {
+	all := []Slot{}
+	for _, t := range times {
+		slot := Slot{Label: labelOf(t), Start: t.Start, End: cmp.Or(t.End, t.Start), AllDay: t.AllDay}
+		same := func(old Slot) bool {
+			return old.AllDay == slot.AllDay && instant(old.Start).Equal(instant(slot.Start)) && old.ends().Equal(slot.ends())
+		}
+		if i := slices.IndexFunc(s.slots, same); i >= 0 {
+			slot.ID = s.slots[i].ID
+		} else {
+			s.numbered++
+			slot.ID = fmt.Sprint("s", s.numbered)
+		}
+		all = append(all, slot)
+	}
+	return all
+}
+
+// labelOf is a time in its author's zone, for clients that do not format times.
+func labelOf(t coalitionstart.Time) string {
+	layout := "Mon 2 Jan, 15:04 (UTC-07:00)"
+	if t.AllDay {
+		layout = "Mon 2 Jan"
+	}
+	start, _ := time.Parse(time.RFC3339, t.Start) // CheckTimes has read it
+	if end, err := time.Parse(time.RFC3339, t.End); err == nil {
+		return start.Format(layout) + " to " + end.Format(layout)
+	}
+	return start.Format(layout)
+}
+
+func (set settings) schedule() schedule {
+	s := schedule{slots: append([]Slot{}, set.Slots...), numbered: max(len(set.Slots), maxSlots), suggested: !set.Stated}
+	if len(s.slots) == 1 {
+		s.when = s.slots[0].ID
+	}
+	return s
+}
+
+// noteTimes applies the owner's choice of a slot, or their new list of times.
+func (s *snapshot) noteTimes(e *event, d *document) {
+	if d.Choose != "" {
+		if s.slot(d.Choose) != nil {
+			s.picked = true
+			s.move(d.Choose, e)
+		}
+		return
+	}
+	before := s.numbered
+	s.slots, s.suggested, s.retimed, s.picked = s.slotsFor(d.Times), false, true, false
+	s.answered[keyTimes] = e.seq
+	delete(s.common, "")
+	if len(s.slots) == 1 {
+		s.move(s.slots[0].ID, e)
+	} else if s.slot(s.when) == nil {
+		s.move("", e)
+	}
+	for _, m := range s.members {
+		if s.numbered > before {
+			delete(m.answers, questionTimes)
+			m.askedAt, m.repliedAt = e.at, time.Time{}
+		} else if len(s.slots) == 0 && len(m.answers) > 0 {
+			m.repliedAt = cmp.Or(m.repliedAt, e.at)
+		}
+	}
+}
+
+// noteCommon keeps the event's time while everybody can make it, and otherwise takes the earliest that they can.
+func (s *snapshot) noteCommon(e *event, d *document) {
+	s.common[d.Set] = d
+	if d.Set != "" || s.picked || slices.Contains(d.Slots, s.when) {
+		return
+	}
+	for _, slot := range s.commonSlots() {
+		if slot.ends().After(e.at) {
+			s.move(slot.ID, e)
+			return
+		}
+	}
+}
+
+func (s *snapshot) commonSlots() (slots []Slot) {
+	for _, slot := range s.slots {
+		if d := s.common[""]; d != nil && slices.Contains(d.Slots, slot.ID) {
+			slots = append(slots, slot)
+		}
+	}
+	return slots
+}
+
+// timesOf reads a member's stored times, without slots that are gone; ok is false if they have given none.
+func (s *snapshot) timesOf(m *member, stored json.RawMessage) (ids []string, ok bool) {
+	ids, ok = comparison{}.values(stored)
+	ids = slices.DeleteFunc(ids, func(id string) bool { return s.slot(id) == nil })
+	switch {
+	case !s.retimed:
+		return ids, ok
+	case m.kind == kindPerson:
+		return ids, ok && m.answers[questionTimes] == statusAnswered
+	}
+	return ids, len(ids) > 0
+}
+
+func (s *snapshot) timeState(now time.Time) string {
+	common := s.common[""]
+	told := slices.DeleteFunc(s.people(), func(m *member) bool { return m.answers[questionTimes] != statusAnswered })
+	switch {
+	case len(s.slots) == 0:
+		return timeNone
+	case s.picked:
+		return timeSet
+	case s.briefed.IsZero() || s.briefCloses().After(now):
+		return timeOpen
+	case common != nil && !slices.Contains(common.Slots, s.when):
+		return timeClash
+	case s.when != "":
+		return timeSet
+	case len(told) < 2:
+		return timeChoose
+	}
+	return timeOpen
+}
+
+// timed reports whether enough is known of the time to plan.
+func (s *snapshot) timed(now time.Time) bool {
+	state := s.timeState(now)
+	return s.suggested || state == timeNone || state == timeSet
+}
+
+// deadline is the charter's, or a later one that the owner's new times need.
+func (s *snapshot) deadline() string {
+	deadline := s.charter.Deadline
+	for _, slot := range s.slots {
+		if end := slot.ends().Add(afterEvent); s.retimed && end.After(instant(deadline)) {
+			deadline = end.UTC().Format(time.RFC3339Nano)
+		}
+	}
+	return deadline
+}
+
+func (c *caller) setTimes(ctx context.Context, in TimesRequest) (any, error) {
+	if err := c.checkOwner(); err != nil {
+		return nil, err
+	}
+	if (in.Choose == "") == (in.Times == nil) {
+		return nil, machine.Refuse(string(coalition.SchemaInvalid), "send one of them", "the body has both times and choose, or neither")
+	}
+	if slot := c.slot(in.Choose); in.Choose != "" && (slot == nil || slot.ends().Before(c.now)) {
+		return nil, notOpen("choose another of the room's times, or give new ones", "this time is not on offer, or has passed")
+	}
+	times, err := coalitionstart.CheckTimes(in.Times, c.now)
+	if err != nil {
+		return nil, err
+	}
+	return c.state(ctx, everybody, document{Schedule: 1, Times: times, Choose: in.Choose})
+}

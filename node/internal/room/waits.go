@@ -1,0 +1,129 @@
+package room
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/lifecycle"
+)
+
+// The bounds of a wait for people.
+const (
+	shortestWait = 3 * time.Minute
+	longestWait  = 72 * time.Hour
+)
+
+// waitEnds is when a wait for people ends: after a quarter of the time until the event could begin.
+func (s *snapshot) waitEnds(since time.Time) time.Time {
+	event := cmp.Or(s.settings.Ends, instant(s.deadline()))
+	for _, slot := range s.slots {
+		for _, at := range []time.Time{instant(slot.Start), slot.ends()} {
+			if !s.suggested && at.After(since) && at.Before(event) {
+				event = at
+			}
+		}
+	}
+	return since.Add(min(max(event.Sub(since)/4, shortestWait), longestWait))
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+// replied reports whether a person has answered or skipped anything since they were last asked. Others are not asked.
+func (m *member) replied() bool { return m.kind != kindPerson || !m.repliedAt.IsZero() }
+
+// briefCloses is the time of the last answer once all are in, and until then the end of the wait.
+// The wait begins with the first answer: before that, there is nobody to go on with.
+func (s *snapshot) briefCloses() time.Time {
+	people := s.people()
+	first, closes := instant(s.deadline()), s.briefed
+	for _, m := range people {
+		if m.replied() && m.repliedAt.Before(first) {
+			first = m.repliedAt
+		}
+	}
+	for _, m := range people {
+		if !s.isAsked(m) {
+			continue
+		}
+		due := s.waitEnds(later(later(s.briefed, first), m.askedAt))
+		if len(s.unanswered(m)) == 0 && m.answeredAt.Before(due) {
+			due = m.answeredAt
+		}
+		closes = later(closes, due)
+	}
+	return closes
+}
+
+// nextDeciders are whom the charter should name now: the seated people, without those who have
+// let a wait pass in silence. Somebody who has answered is left out only by the owner, if the room has one.
+func (a *agenda) nextDeciders() []string {
+	all := a.deciders()
+	if !a.namesDeciders() {
+		return all
+	}
+	return slices.DeleteFunc(all, func(id string) bool {
+		m := a.member(id)
+		if !a.briefed.IsZero() && !m.replied() {
+			return !a.until(a.briefCloses())
+		}
+		unheard := a.briefed.IsZero() && m.repliedAt.IsZero()
+		return !m.accepted && (unheard || a.record.Standing) && !a.until(a.waitEnds(a.asked))
+	})
+}
+
+// awaited lists the people whom the room waits for, each with the first thing that they must do.
+func (s *snapshot) awaited(now time.Time) []Awaited {
+	all := []Awaited{}
+	if s.head.Ended {
+		return all
+	}
+	state, briefing := s.timeState(now), s.briefed.IsZero() || s.briefCloses().After(now)
+	open := s.openProposals()
+	for _, m := range s.people() {
+		what := ""
+		switch {
+		case s.isAsked(m) && briefing && len(s.unanswered(m)) > 0:
+			what = "answer"
+		case !m.accepted && s.maySign(m):
+			what = "charter"
+		case m.id == s.owner() && !s.suggested && (state == timeClash || state == timeChoose):
+			what = "time"
+		case slices.ContainsFunc(open, func(p *proposal) bool { return p.public() && s.undecided(m, p) }):
+			what = "plan"
+		case slices.ContainsFunc(s.needsIn(lifecycle.StatusDecided), func(n *need) bool { return s.shownHolder(anybody, n) == m.id }):
+			what = "job"
+		default:
+			continue
+		}
+		all = append(all, Awaited{m.id, what})
+	}
+	return all
+}
+
+// undecided reports whether a proposal waits for a member: they have accepted none of its plans,
+// or everybody has accepted one and they differ.
+func (s *snapshot) undecided(m *member, p *proposal) bool {
+	chose := func(id string) bool {
+		return slices.ContainsFunc(p.Plans, func(plan coalition.Plan) bool { return !s.isAskedAbout(id, plan.PlanID) })
+	}
+	split := !slices.ContainsFunc(s.charter.Deciders, func(id string) bool { return !chose(id) })
+	return !chose(m.id) || split && slices.ContainsFunc(p.Plans, func(plan coalition.Plan) bool { return s.isAskedAbout(m.id, plan.PlanID) })
+}
+
+// complete ends a room whose jobs are all done once its event has passed.
+func (a *agenda) complete() {
+	end := instant(a.charter.Deadline).Add(-time.Minute)
+	if slot := a.slot(a.when); slot != nil && a.timeState(a.now) == timeSet && slot.ends().Add(afterEvent).Before(end) {
+		end = slot.ends().Add(afterEvent)
+	}
+	if len(a.needs) > 0 && len(a.needsIn(lifecycle.StatusDone)) == len(a.needs) && !a.until(end) {
+		a.hostStep("dissolve", coalition.TypeDissolve, everybody, map[string]string{"reason": "completed"})
+	}
+}

@@ -41,6 +41,8 @@ var routes = []string{
 	"GET /v1/door/ID", "POST /v1/door/join", "POST /v1/invitations", "POST /v1/invitations/accept",
 	"GET /v1/coalition/door", "POST /v1/coalition/dissolve",
 	"POST /v1/room/begin", "POST /v1/room/brief", "POST /v1/room/say", "POST /v1/room/done",
+	"POST /v1/room/times", "POST /v1/room/job", "POST /v1/room/jobs", "POST /v1/room/reconsider",
+	"POST /v1/room/release", "POST /v1/room/rejoin", "POST /v1/room/suggest", "POST /v1/room/result",
 	"POST /v1/room/voice", "POST /v1/room/photo", "GET /v1/room/media/ID",
 	"POST /v1/room/mint", "POST /v1/room/mint/approve", "POST /v1/room/mint/frame",
 

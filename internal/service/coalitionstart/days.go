@@ -10,7 +10,7 @@ const (
 	weekday  = `(?:(?:mon|tues|wednes|thurs|fri|satur|sun)day|mon|tues?|thu(?:rs?)?|fri)`
 	month    = `(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:t|tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)`
 	ordinal  = `\d\d?(?:st|nd|rd|th)?`
-	calendar = `(?:(?:the )?` + ordinal + ` (?:of )?` + month + `|` + month + `\.? (?:the )?` + ordinal + `)(?:,? \d{4})?`
+	calendar = `(?:(?:the )?` + ordinal + `\.? (?:of )?` + month + `|` + month + `\.? (?:the )?` + ordinal + `)(?:,? \d{4})?`
 	span     = `(?:in|within) (` + number + `|an?) (hour|day|week|month)s?`
 	// day also has the words that need a preposition, because they have other meanings.
 	day = `(?:today|tonight|this (?:morning|afternoon|evening)|(?:the )?day after tomorrow|tomorrow|tmrw?|` + span +
@@ -34,7 +34,7 @@ func daysIn(goal string) [][]int {
 // when is the end of what a match of day names; zero for a date that does not exist. Where
 // the words have two meanings it is the later one, since a Coalition ends at its deadline.
 func when(words string, now time.Time) time.Time {
-	words = strings.ToLower(strings.ToUpper(words)) // the patterns take ſ for s
+	words = fold(words)
 	var days, months, next int
 	if strings.Contains(words, "next ") {
 		next = 1
@@ -71,6 +71,10 @@ func endOf(year, month, day int, now time.Time) time.Time {
 	return time.Date(year, time.Month(month), day, 23, 59, 59, 0, now.Location())
 }
 
+func monthNumber(name string) int {
+	return 1 + slices.Index(strings.Fields("jan feb mar apr may jun jul aug sep oct nov dec"), name[:3])
+}
+
 // dateOf reads a date. Without a year it is the next such date, and without a day the month's last.
 func dateOf(words string, now time.Time) time.Time {
 	exact := func(year, month, day int) time.Time {
@@ -96,7 +100,7 @@ func dateOf(words string, now time.Time) time.Time {
 		}
 		return at
 	}
-	month := 1 + slices.Index(strings.Fields("jan feb mar apr may jun jul aug sep oct nov dec"), name[:3])
+	month := monthNumber(name)
 	for _, year := range years {
 		at := endOf(year, month+1, 0, now)
 		if len(parts) > 0 {

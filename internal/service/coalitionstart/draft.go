@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	_ "time/tzdata" // containers and Windows have no zone files
 	"unicode"
 	"unicode/utf8"
 
@@ -91,16 +92,17 @@ func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) 
 	if err != nil {
 		return Proposal{}, err
 	}
-	if r.UTCOffsetMinutes < -14*60 || r.UTCOffsetMinutes > 14*60 {
-		return Proposal{}, machine.Refuse(machine.CodeMalformed, "give -840 to 840", "utc_offset_minutes is %d", r.UTCOffsetMinutes)
+	zone, err := r.zone()
+	if err != nil {
+		return Proposal{}, err
 	}
 	bound, err := find(packs, r.Pack)
 	if err != nil {
 		return Proposal{}, err
 	}
-	found := read(r.Goal, now.In(time.FixedZone("", 60*r.UTCOffsetMinutes)))
-	p := Proposal{Source: "reader", Reading: found.spans, Missing: []string{"time"}, Suggested: suggest(goal, packs), Vocabulary: map[string]json.RawMessage{}}
-	p.Draft = Draft{Goal: goal, Title: titleOf(goal), Roles: roles(bound, found.people), Needs: found.needs, Deadline: found.deadline.Format(time.RFC3339), Deciders: "all"}
+	found := read(r.Goal, r.Language, now.In(zone))
+	p := Proposal{Source: "reader", Reading: found.spans, Missing: found.missing, Suggested: suggest(goal, packs), Vocabulary: map[string]json.RawMessage{}}
+	p.Draft = Draft{Goal: goal, Title: found.title, Times: found.times, Roles: roles(bound, found.people), Needs: found.needs, Deadline: found.deadline.Format(time.RFC3339), Deciders: "all"}
 	if bound == nil {
 		return p, nil
 	}
@@ -110,8 +112,25 @@ func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) 
 	}
 	if len(bound.Templates) > 0 {
 		p.Draft.Needs = titles(bound)
+		p.Missing = slices.DeleteFunc(p.Missing, func(field string) bool { return field == "jobs" })
 	}
 	return p, nil
+}
+
+// zone falls back on an offset, if there is one, for a name that is newer than this program.
+func (r Request) zone() (*time.Location, error) {
+	if r.TimeZone != "" {
+		if zone, err := time.LoadLocation(r.TimeZone); err == nil && zone != time.Local {
+			return zone, nil
+		}
+		if r.UTCOffsetMinutes == 0 {
+			return nil, machine.Refuse(machine.CodeMalformed, "give a name such as Europe/Berlin, or only utc_offset_minutes", "the time zone %.64q is unknown", r.TimeZone)
+		}
+	}
+	if r.UTCOffsetMinutes < -14*60 || r.UTCOffsetMinutes > 14*60 {
+		return nil, machine.Refuse(machine.CodeMalformed, "give -840 to 840", "utc_offset_minutes is %d", r.UTCOffsetMinutes)
+	}
+	return time.FixedZone("", 60*r.UTCOffsetMinutes), nil
 }
 
 func titles(bound *pack.Definition) (all []string) {
@@ -125,7 +144,7 @@ func titles(bound *pack.Definition) (all []string) {
 func line(name, text string, limit int) (string, error) {
 	text = strings.Join(strings.Fields(text), " ")
 	if n := utf8.RuneCountInString(text); n == 0 || n > limit || strings.ContainsFunc(text, unicode.IsControl) {
-		return "", machine.Refuse(machine.CodeMalformed, "say it in a sentence", "a %s has 1 to %d characters, and no control characters", name, limit)
+		return "", machine.Refuse(machine.CodeMalformed, "say it in fewer words, as plain text", "a %s has 1 to %d characters, and no control characters", name, limit)
 	}
 	return text, nil
 }
@@ -186,7 +205,10 @@ func (d Draft) Plan(packs []*pack.Definition, now time.Time) (p Plan, err error)
 	if p.Charter.Goal, err = line("goal", d.Goal, MaxGoal); err != nil {
 		return p, err
 	}
-	if p.Title, err = line("title", cmp.Or(strings.TrimSpace(d.Title), titleOf(p.Charter.Goal)), MaxTitle); err != nil {
+	if strings.TrimSpace(d.Title) == "" {
+		d.Title, _ = glossOf(d.Goal, "").title(nil)
+	}
+	if p.Title, err = line("title", d.Title, MaxTitle); err != nil {
 		return p, err
 	}
 	if p.Times, err = CheckTimes(d.Times, now); err != nil {

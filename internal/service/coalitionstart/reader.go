@@ -16,33 +16,72 @@ type Span struct {
 	Kind string `json:"kind"` // people, time or need
 }
 
-// reading is what the rules, which know English only, find in a goal.
+// reading is what the rules find in a goal.
 type reading struct {
+	title    string
+	times    []Time
 	people   int
 	deadline time.Time
 	needs    []string
 	spans    []Span
+	missing  []string // what was not found, or is doubtful
 }
 
-func read(goal string, now time.Time) reading {
-	goal = tidy(goal)
-	r := reading{people: defaultPeople, needs: needsIn(goal), spans: []Span{}}
-	if n, words := headCount(goal); n > 0 {
-		r.people, r.spans = n, append(r.spans, Span{words, "people"})
+func read(goal, language string, now time.Time) reading {
+	g := glossOf(goal, language)
+	text, hours := g.text, hoursIn(g)
+	for _, h := range hours {
+		text = mask(text, h.extent)
 	}
-	for _, m := range daysIn(goal) {
-		words := goal[m[0]:m[1]]
-		if at := when(words, now); at.After(now) && at.Sub(now) <= maxLife {
-			if r.spans = append(r.spans, Span{words, "time"}); at.After(r.deadline) {
-				r.deadline = at
-			}
+	heads, text := g.peopleIn(text)
+	e := g.eventIn(text, hours, now)
+	title, wholeTitle := g.title(e.said)
+	needs, allNeeds := g.needs()
+	r := reading{title: title, times: e.times, people: cmp.Or(heads.n, defaultPeople), needs: needs, spans: []Span{}, missing: []string{}}
+	if heads.n > 0 {
+		r.spans = append(r.spans, Span{g.typed(heads.extent), "people"})
+	}
+	r.readDeadline(g, text, e, now)
+	for _, need := range needs {
+		r.spans = append(r.spans, Span{need, "need"})
+	}
+	r.ask("title", !wholeTitle)
+	r.ask("time", e.askDay)
+	r.ask("hour", e.askHour)
+	r.ask("people", !heads.sure)
+	r.ask("jobs", !allNeeds)
+	return r
+}
+
+func (r *reading) ask(field string, missing bool) {
+	if missing {
+		r.missing = append(r.missing, field)
+	}
+}
+
+// readDeadline takes the end of the latest day that the goal names.
+func (r *reading) readDeadline(g gloss, text string, e event, now time.Time) {
+	extend := func(at time.Time) bool {
+		usable := at.After(now) && at.Sub(now) <= maxLife
+		if usable && at.After(r.deadline) {
+			r.deadline = at
+		}
+		return usable
+	}
+	for _, t := range e.times {
+		extend(dayEnd(t.Ends()))
+	}
+	for _, said := range e.said {
+		r.spans = append(r.spans, Span{g.typed(said), "time"})
+	}
+	for _, m := range daysIn(text) {
+		said := extent{m[0], m[1]}
+		listed := slices.ContainsFunc(e.said, func(e extent) bool { return e.from < said.to && said.from < e.to })
+		if !contrast.MatchString(text[:said.from]) && extend(when(text[m[0]:m[1]], now)) && !listed {
+			r.spans = append(r.spans, Span{g.typed(said), "time"})
 		}
 	}
 	r.deadline = cmp.Or(r.deadline, now.Add(defaultLife))
-	for _, need := range r.needs {
-		r.spans = append(r.spans, Span{need, "need"})
-	}
-	return r
 }
 
 // tidy collapses white space, and keeps line breaks, which separate the items of a list.
@@ -75,44 +114,4 @@ func count(text string) (n int) {
 		}
 	}
 	return n
-}
-
-const (
-	people = `(?:of us|people|ppl|persons|friends?|mates|(?:flat|house|room|class|team)mates?|colleagues?|co-?workers?|neighbou?rs?|strangers|volunteers?|members|others?|` +
-		`engineers|students|parents|families|guests|adults?|kids?|child(?:ren)?|players|travell?ers)`
-	group = number + ` (?:other )?` + people + `\b`
-)
-
-var (
-	numbers    = pattern(`\b` + number + `\b`)
-	groups     = pattern(`\b(?:(me (?:and|\+|&)|I and|with) (?:my )?)?` + group + `(?:(?:,| and| \+| &) ` + group + `)*( and (?:me|I)\b)?`)
-	groupOf    = pattern(`\b(?:team|group|party|family) of ` + number + `\b`)
-	servings   = pattern(`\b(for ` + number + `)(?:$|\n|[,.!?;:](?:\s|$)| (?:on|at|in|by|this|next|we|i|needs?|` + day + `)\b)`)
-	names      = lazyregexp.New(`(?:\p{Lu}\p{Ll}+, )+\p{Lu}\p{Ll}+,? (?:and|&) (?:I|me)\b`)
-	notAPerson = pattern(`^(?:hi|hello|hey|ok|okay|so|well|yes|` + day + `), `)
-)
-
-// headCount is how many people a goal names, and the words that say so; 0 if it names none, or too many.
-func headCount(goal string) (int, string) {
-	var candidates [][2]string // the words, and those that count the author on top
-	for _, m := range groups.FindAllStringSubmatch(goal, -1) {
-		candidates = append(candidates, [2]string{m[0], m[1] + m[2]})
-	}
-	candidates = append(candidates, [2]string{groupOf.FindString(goal)})
-	if m := servings.FindStringSubmatch(goal); m != nil {
-		candidates = append(candidates, [2]string{m[1]})
-	}
-	for _, c := range candidates {
-		n := min(len(c[1]), 1)
-		for _, text := range numbers.FindAllString(c[0], -1) {
-			n += count(text)
-		}
-		if n >= 1 && n <= MaxPeople && !strings.EqualFold(c[0], "one of us") {
-			return n, c[0]
-		}
-	}
-	if list := notAPerson.ReplaceAllString(names.FindString(goal), ""); list != "" {
-		return min(strings.Count(strings.Replace(list, ", and ", " and ", 1), ",")+2, MaxPeople), list
-	}
-	return 0, ""
 }

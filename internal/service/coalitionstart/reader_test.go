@@ -15,7 +15,7 @@ func TestGoalsAreReadAsPeopleTypeThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	for pair := range slices.Chunk(slices.Collect(strings.Lines(string(text)))[1:], 2) {
-		r := read(strings.ReplaceAll(pair[0], "|", "\n"), now)
+		r := read(strings.ReplaceAll(pair[0], "|", "\n"), "", now)
 		deadline := r.deadline.Format("Mon 2 Jan")
 		if r.deadline.Equal(now.Add(defaultLife)) {
 			deadline = "default"

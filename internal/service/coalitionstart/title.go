@@ -1,7 +1,70 @@
 package coalitionstart
 
-// titleOf is the beginning of a goal.
-func titleOf(goal string) string {
-	letters := []rune(goal)
-	return string(letters[:min(len(letters), MaxTitle)])
+import (
+	"cmp"
+	"strings"
+	"unicode"
+)
+
+const untitled = "Our plan"
+
+var (
+	greeting = pattern(`^(?:[\s.,:;!*#>\x00\x01-]|what:|(?:hi|hey|hello|ok|okay|so)(?: (?:all|guys|everyone|everybody|folks|team))?[,.!\n])+`)
+	titleEnd = pattern(`[.!:;](?:\s|$)|[\n。！\x01]|([?？])|(?:,| [-–—]| and|\x00) (?:we |i )?need\b|[,(，][^,.!?:\n]*:? ?\x01`)
+	// timeWords is the masked time with the words that only belong to it.
+	timeWords  = pattern(`(?:,? ?\b(?:is|on|from|for|the|this|next|either|starting|next week) )*(?:, )?\x00+(?: \x00+)*(?: (?:in the )?` + dayPart + `| next week| next$|['’]s)?`)
+	dangling   = pattern(`(?:[\s,(\x00–—-]| (?:a|an|the|and|or|at|on|in|to|of|for|with|from|by))+$`)
+	callMe     = pattern(`\b(?:call|text|ring|e?mail|tel|phone|contact|rsvp)(?: \pL+){0,2} ?$`)
+	unmasked   = pattern(`[^\x00]+`)
+	ordinalDot = pattern(`\d\. \pL`)
+)
+
+// title is the goal's first sentence, up to any contact details. It leaves out the event's time, which may change.
+// whole is false if the author should write a better one.
+func (g gloss) title(time []extent) (title string, whole bool) {
+	text := g.text
+	for _, e := range time {
+		text = mask(text, e)
+	}
+	for _, m := range timeWords.FindAllStringIndex(text, -1) {
+		text = mask(text, extent{m[0], m[1]})
+	}
+	text = abbreviation.ReplaceAllStringFunc(text, crossOut)
+	if g.translated {
+		text = ordinalDot.ReplaceAllStringFunc(text, crossOut)
+	}
+	from := len(greeting.FindString(text))
+	text = text[from:]
+	if m := titleEnd.FindStringSubmatchIndex(text); m != nil && text[m[0]:m[1]] == contact {
+		text = dangling.ReplaceAllString(callMe.ReplaceAllString(text[:m[0]], ""), "")
+	} else if m != nil {
+		text = text[:max(m[0], m[3])]
+	}
+	for _, m := range unmasked.FindAllStringIndex(text, -1) {
+		title += g.typed(extent{from + m[0], from + m[1]})
+	}
+	title = strings.NewReplacer(" ,", ",", " ?", "?", "()", "").Replace(strings.Join(strings.Fields(title), " "))
+	if !strings.Contains(title, "(") {
+		title = strings.ReplaceAll(title, ")", "")
+	}
+	title = strings.Trim(title, " ,-–—")
+	short := shorten(title)
+	return cmp.Or(short, untitled), short == title && !g.chat && strings.ContainsFunc(title, unicode.IsLetter)
+}
+
+// shorten ends a long title at a comma, or else at a word.
+func shorten(title string) string {
+	letters := []rune(title)
+	if len(letters) <= MaxTitle {
+		return title
+	}
+	head := string(letters[:MaxTitle+1])
+	end := max(strings.LastIndex(head, ", "), strings.LastIndexAny(head, "，、"))
+	if end < len(head)/2 {
+		end = max(end, strings.LastIndex(head, " "))
+	}
+	if end <= 0 { // a script without spaces
+		return string(letters[:MaxTitle])
+	}
+	return dangling.ReplaceAllString(head[:end], "")
 }

@@ -1,0 +1,90 @@
+package coalitionstart
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func drafted(t *testing.T, goal string) string {
+	t.Helper()
+	p, err := Read(Request{Goal: strings.ReplaceAll(goal, "|", "\n")}, nil, now.Add(-12*time.Hour))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var times []string
+	for _, at := range p.Draft.Times {
+		layout := "Mon 2 Jan 15:04"
+		if at.AllDay {
+			layout = "Mon 2 Jan"
+		}
+		text := at.starts().Format(layout)
+		if at.End != "" {
+			text += " to " + at.Ends().Format(layout)
+		}
+		times = append(times, text)
+	}
+	return fmt.Sprintf("%q [%s] %d %q %s", p.Draft.Title, strings.Join(times, ", "), p.Draft.Roles[0].Count, p.Draft.Needs, p.Missing)
+}
+
+func TestADraftHasWhatTheGoalSaysAndAsksForTheRest(t *testing.T) {
+	t.Parallel()
+	text, err := os.ReadFile("testdata/events.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for pair := range slices.Chunk(slices.Collect(strings.Lines(string(text)))[1:], 2) {
+		if got, want := drafted(t, pair[0]), strings.TrimSpace(pair[1]); got != want {
+			t.Errorf("%s got %s\nwant %s", pair[0], got, want)
+		}
+	}
+}
+
+func TestTimesAreReadInTheAuthorsZoneAndLanguage(t *testing.T) {
+	t.Parallel()
+	for r, want := range map[Request]string{
+		{Goal: "5 July at 7pm", TimeZone: "Europe/Berlin", UTCOffsetMinutes: 60}: "[{2030-07-05T19:00:00+02:00  false}]",
+		{Goal: "5 July at 7pm", TimeZone: "Mars/Gale", UTCOffsetMinutes: 60}:     "[{2030-07-05T19:00:00+01:00  false}]",
+		{Goal: "31 March at 2:30am", TimeZone: "Europe/Berlin"}:                  "[{2030-03-31T00:00:00+01:00  true}]",
+		{Goal: "30-31 March", TimeZone: "Europe/Berlin"}:                         "[{2030-03-30T00:00:00+01:00 2030-03-31T23:59:59+02:00 true}]",
+		{Goal: "8 September", TimeZone: "America/Santiago"}:                      "[{2030-09-08T00:00:00-04:00  true}]",
+		{Goal: "tomorrow", TimeZone: "Asia/Tokyo"}:                               "[{2030-01-04T00:00:00+09:00  true}]",
+		{Goal: "Paella domingo", Language: "es-MX"}:                              "[{2030-01-06T00:00:00Z  true}]",
+		{Goal: "Paella domingo"}:                                                 "[] <nil>",
+		{Goal: "today", TimeZone: "Mars/Gale"}:                                   "is unknown",
+		{Goal: "today", TimeZone: "Local"}:                                       "is unknown",
+	} {
+		if p, err := Read(r, nil, now); !strings.Contains(fmt.Sprint(p.Draft.Times, err), want) {
+			t.Errorf("%+v: %v, %v, want %s", r, p.Draft.Times, err, want)
+		}
+	}
+}
+
+func TestAPlanChecksItsTimesAndOutlastsThem(t *testing.T) {
+	t.Parallel()
+	const early, late = "2030-02-01T19:00:00+01:00", "2030-02-03T19:00:00+01:00"
+	for want, times := range map[string][]Time{
+		"[{" + early + "  false} {" + late + "  false}] 2030-02-04T18:00:00Z": {{Start: late}, {Start: early, End: early}, {Start: "2030-02-01T18:00:00Z"}},
+		"[{2030-02-01T00:00:00+01:00  true}] 2030-02-02T22:59:59Z":            {{Start: early, AllDay: true}},
+		"true}] 2030-01-09T22:00:00Z":                                         {{Start: "2030-01-02T00:00:00Z", AllDay: true}},
+		"has passed":                                                          {{Start: "2030-01-02T21:00:00Z"}},
+		"ends before":                                                         {{Start: late, End: early}},
+		"366 days":                                                            {{Start: "2031-02-01T19:00:00Z"}},
+		"RFC 3339":                                                            {{Start: early, End: "soon"}},
+		"at most 12":                                                          make([]Time, MaxTimes+1),
+	} {
+		p, err := Draft{Goal: "Dinner", Times: times}.Plan(nil, now)
+		if got := fmt.Sprintln(p.Times, p.Charter.Deadline, err); !strings.Contains(got, want) {
+			t.Errorf("got %swant %s", got, want)
+		}
+	}
+	for _, times := range [][]Time{nil, {}} {
+		p, err := Draft{Goal: "Dinner, call 555 010 1212", Times: times}.Plan(nil, now)
+		if err != nil || (p.Times == nil) != (times == nil) || p.Title != "Dinner" {
+			t.Errorf("%#v gives %+v, %v", times, p, err)
+		}
+	}
+}

@@ -82,8 +82,18 @@ func (s *step) ending(r *roomRecord) (reason string, at machine.Stamp, err error
 	if err != nil {
 		return "", 0, err
 	}
-	if reason = view.Ending(); reason == "completed" {
+	if reason = view.Ending(); reason != "completed" {
+		return reason, s.Now, nil
+	}
+	if !r.Lasting {
 		return reason, r.Last + QuietTime, nil
+	}
+	charter, err := view.Charter()
+	if err != nil {
+		return "", 0, err
+	}
+	if deadline, _ := coalition.ParseTime(charter.Deadline); int64(s.Now) <= deadline.UnixMilli() { // the rules have checked it
+		return "", 0, nil
 	}
 	return reason, s.Now, nil
 }

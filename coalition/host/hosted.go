@@ -133,12 +133,17 @@ func (s *step) redeemHosted(b RedeemHosted) (Seated, error) {
 	if err := s.mayHost(at.Coalition, b); err != nil {
 		return Seated{}, err
 	}
-	name := at.Coalition + "/" + b.Viewer
-	return at, errors.Join(
-		machine.Save(s.Tx, prefixHosted+name, HostedSeat{Coalition: at.Coalition, Viewer: b.Viewer, Participant: at.Participant, Token: b.Redeem.Token, Invitation: b.Redeem.Invitation, Entry: s.Seq}),
-		machine.Save(s.Tx, prefixSecrets+name, SeatSecrets{SeatKey: b.SeatKey, Keys: b.Keys}),
-		s.Put([]byte(prefixHostedCard+name), b.Redeem.Card),
-		s.Put([]byte(prefixViewer+b.Viewer+"/"+at.Coalition), []byte{}))
+	link := HostedSeat{Coalition: at.Coalition, Viewer: b.Viewer, Participant: at.Participant, Token: b.Redeem.Token, Invitation: b.Redeem.Invitation, Entry: s.Seq}
+	return at, s.saveHosted(link, SeatSecrets{SeatKey: b.SeatKey, Keys: b.Keys}, b.Redeem.Card)
+}
+
+func (s *step) saveHosted(link HostedSeat, secrets SeatSecrets, card []byte) error {
+	name := link.Coalition + "/" + link.Viewer
+	return errors.Join(
+		machine.Save(s.Tx, prefixHosted+name, link),
+		machine.Save(s.Tx, prefixSecrets+name, secrets),
+		s.Put([]byte(prefixHostedCard+name), card),
+		s.Put([]byte(prefixViewer+link.Viewer+"/"+link.Coalition), []byte{}))
 }
 
 func (s *step) mayHost(id string, b RedeemHosted) error {

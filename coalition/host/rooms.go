@@ -49,7 +49,8 @@ type Stepped struct {
 }
 
 func (s *step) openRoom(b OpenRoom) (Done, error) {
-	if _, err := s.running(b.Coalition); err != nil {
+	r, err := s.running(b.Coalition)
+	if err != nil {
 		return Done{}, err
 	}
 	read := Reader{Tx: s.Tx}
@@ -65,6 +66,9 @@ func (s *step) openRoom(b OpenRoom) (Done, error) {
 	}
 	if b.Standing {
 		err = machine.Save(s.Tx, keyStanding, b.Coalition)
+	} else if s.Version >= 3 {
+		r.Lasting = true
+		err = s.saveRoom(r)
 	}
 	return Done{}, errors.Join(err, machine.Save(s.Tx, prefixHostedRoom+b.Coalition, b))
 }

@@ -66,11 +66,12 @@ type roomRecord struct {
 	CardURL    string        `json:"card_url"`
 	HostKey    string        `json:"host_key"` // x
 	CreatedAt  string        `json:"created_at"`
-	Size       uint64        `json:"size"`           // events in the log
-	Head       string        `json:"head"`           // hash that the next one names
-	Last       machine.Stamp `json:"last,omitempty"` // when the last event was accepted
-	Due        machine.Stamp `json:"due,omitempty"`  // its place in the schedule; 0: none
-	Asked      uint32        `json:"asked"`          // how much the host was to say so far
+	Size       uint64        `json:"size"`              // events in the log
+	Head       string        `json:"head"`              // hash that the next one names
+	Last       machine.Stamp `json:"last,omitempty"`    // when the last event was accepted
+	Due        machine.Stamp `json:"due,omitempty"`     // its place in the schedule; 0: none
+	Asked      uint32        `json:"asked"`             // how much the host was to say so far
+	Lasting    bool          `json:"lasting,omitempty"` // it stays open until its deadline, even with all tasks done
 	Ending     bool          `json:"ending,omitempty"`
 	Ended      bool          `json:"ended,omitempty"`
 	Closed     bool          `json:"closed,omitempty"`    // nobody has a token any more

@@ -38,7 +38,7 @@ export const failure = (message: string, fix: string) => Object.assign(new Error
 /** Call it first in the handler of a click: browsers ask only then. */
 export async function askPermission() {
   if (!("Notification" in window)) throw failure("this browser cannot show notifications", installFirst);
-  if ((await Notification.requestPermission()) !== "granted") throw failure("this browser does not allow notifications from the console", "allow them in the browser's settings for this site");
+  if ((await Notification.requestPermission()) !== "granted") throw failure("this browser does not allow notifications from this site", "allow them in the browser's settings for this site");
 }
 
 // The address has no hash, so that a browser finds a new version by itself.
@@ -47,12 +47,18 @@ const policy = typeof trustedTypes === "undefined" ? undefined : trustedTypes.cr
 
 export const workers = "serviceWorker" in navigator ? navigator.serviceWorker : undefined;
 
-export const registered = async () => workers?.getRegistration(script);
+/** A registration's scope is a path below the script's directory. That of the console is "". */
+const scopeURL = (scope: string) => new URL(`./${scope}`, script).href;
+
+export async function registered(scope = "") {
+  const nearest = await workers?.getRegistration(scopeURL(scope));
+  return nearest?.scope === scopeURL(scope) ? nearest : undefined;
+}
 
 /** Registers the service worker, and waits until it is active. */
-export async function register(): Promise<ServiceWorkerRegistration> {
+export async function register(scope = ""): Promise<ServiceWorkerRegistration> {
   if (!workers) throw failure("this browser has no service workers here", "use a window that is not private");
-  const registration = await workers.register(policy?.createScriptURL(script) ?? script);
+  const registration = await workers.register(policy?.createScriptURL(script) ?? script, { scope: scopeURL(scope) });
   while (!registration.active) {
     const starting = registration.installing ?? registration.waiting;
     if (!starting) throw failure("the service worker did not start", "reload the page");

@@ -1,9 +1,8 @@
 // Web Push: a subscription of this browser, and the webhook that sends to it.
-import { toBase64 } from "../../../sdk/typescript/src/bytes.js";
 import { codeOf, query } from "../api/index.js";
-import { sleep } from "../api/nodes.js";
 import { act, current } from "../identity/index.js";
 import { choose, failure, installFirst, register, registered } from "./browser.js";
+import { subscribe } from "./subscribe.js";
 
 export interface Webhook {
   webhook: string;
@@ -16,9 +15,6 @@ export interface Webhook {
   problem?: string;
   paused?: boolean;
 }
-
-/** A browser that cannot reach its push service may never answer. */
-const subscribeTime = 30_000;
 
 /** The person's push webhooks. An operator's list also has those of others. */
 async function pushWebhooks(): Promise<Webhook[]> {
@@ -60,29 +56,9 @@ export async function disablePush() {
   await (await subscription())?.unsubscribe();
 }
 
-async function subscribe(key: CryptoKey): Promise<PushSubscription> {
-  const { pushManager } = await register();
-  const applicationServerKey = await crypto.subtle.exportKey("raw", key);
-  const late = sleep(subscribeTime).then(() => Promise.reject(new Error("its push service does not respond")));
-  return Promise.race([pushManager.subscribe({ userVisibleOnly: true, applicationServerKey }), late]).catch((error: unknown) => {
-    throw failure(`this browser could not subscribe to push messages: ${(error as Error).message}`,
-      "it needs to reach its maker's push service, which private windows and some browsers do not use. You are still notified while the console is open");
-  });
-}
-
-/** Subscribes with a new VAPID key, which serves this subscription alone, and gives that key to the cluster. */
 export async function enablePush() {
   if (!("PushManager" in window)) throw failure("this browser has no Web Push here", `${installFirst}. You are still notified while the console is open`);
   await disablePush(); // a subscription cannot change its key
-  const pair = await crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, true, ["sign"]);
-  const made = await subscribe(pair.publicKey);
-  const key = (name: PushEncryptionKeyName) => toBase64(new Uint8Array(made.getKey(name) ?? new ArrayBuffer(0)));
-  const { d: vapid } = await crypto.subtle.exportKey("jwk", pair.privateKey);
-  try {
-    await act("webhook.add_push", { url: made.endpoint, keys: { p256dh: key("p256dh"), auth: key("auth"), vapid } });
-  } catch (error) {
-    await made.unsubscribe();
-    throw error;
-  }
+  await subscribe(await register(), (made) => act("webhook.add_push", made), "You are still notified while the console is open");
   choose({ push: true });
 }

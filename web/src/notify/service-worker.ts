@@ -8,6 +8,7 @@ interface Extendable {
 }
 interface Tab {
   url: string;
+  focused: boolean;
   focus(): Promise<unknown>;
   postMessage(message: WorkerMessage): void;
 }
@@ -22,10 +23,11 @@ declare const self: {
 
 const home = new URL("..", location.href).href.slice(0, -1);
 
-/** The console's tabs, the last focused first. A room is not left for a request. */
-async function tabs() {
+/** The tabs that may show a path, the last focused first. A room is not left for a request, nor any page for a room. */
+async function tabs(path: string) {
   const all = await self.clients.matchAll({ type: "window", includeUncontrolled: true });
-  return all.filter(({ url }) => url.replace(/\/?([?#].*)?$/, "") === home && !url.includes("#/room/"));
+  const fits = (url: string) => (path.startsWith("/room/") ? url.endsWith(`#${path}`) : !url.includes("#/room/"));
+  return all.filter(({ url }) => url.replace(/\/?([?#].*)?$/, "") === home && fits(url));
 }
 
 function parse(payload: string): Record<string, unknown> {
@@ -42,17 +44,30 @@ function read({ kind, subject, from, call }: Record<string, unknown>): Notice {
   return { tag: named ? `${kind}/${subject}` : "inbox", path: named ? pathOf(kind, subject) : "/", call: call === true, from: typeof from === "string" ? from : undefined };
 }
 
+const roomNews = new Map<unknown, string>([["agreed", "Your plan is agreed"], ["time", "Your plan has a new time"]]);
+
+/** A room's notification replaces its last one, and makes no sound while the person looks at the room. */
+async function showRoom({ room, seat, waits, news }: Record<string, unknown>) {
+  const named = [room, seat].every((id) => typeof id === "string" && /^[\w-]{1,128}$/.test(id));
+  const path = named ? `/room/${String(room)}/${String(seat)}` : "/rooms";
+  const [title = "Your room has news", body = ""] = [roomNews.get(news) ?? [], waits === true ? "Your room is waiting for you" : []].flat();
+  const silent = (await tabs(path)).some((tab) => tab.focused);
+  const options = { tag: path, body, data: path, icon: `${home}/console/icon-192.png`, silent, renotify: !silent };
+  return self.registration.showNotification(title, options);
+}
+
 /** Browsers end a subscription whose messages show nothing. */
 async function show(payload: string) {
   const message = parse(payload);
   if (message.kind === "test") return self.registration.showNotification("Notifications work", { body: "This is the test message from deliberd.", data: "/devices" });
+  if (message.kind === "room") return showRoom(message);
   const notice = read(message);
   await self.registration.showNotification(...notification(notice, home));
-  for (const tab of await tabs()) tab.postMessage({ pushed: notice.tag });
+  for (const tab of await tabs(notice.path)) tab.postMessage({ pushed: notice.tag });
 }
 
 async function open(path: string) {
-  const [tab] = await tabs();
+  const [tab] = await tabs(path);
   if (!tab) return self.clients.openWindow(`${home}/#${path}`);
   tab.postMessage({ open: path });
   return tab.focus();

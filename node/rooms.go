@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
+	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/sys/httpout"
@@ -37,6 +38,7 @@ func (n *Node) openRooms() (err error) {
 	c := n.cfg.Rooms
 	cfg := room.Config{
 		Host: n.coalitions.Load(), Seats: n.seats, Read: n.readCoalitions, CatchUp: n.catchUpAttested, Act: n.askAttested, Replicates: n.replicatesSeats,
+		Version: n.finalVersion, Push: outbound.Policy{Networks: n.cfg.WebhookNetworks, Secure: true},
 		Leads:  func() bool { return n.path.Status().Leader == n.keys.ID() },
 		Budget: cmp.Or(c.Budget, 1), Price: cmp.Or(c.Price, 10), ImagePrice: cmp.Or(c.ImagePrice, 0.1), OnCall: n.metrics.Call, Log: n.log,
 		Standing: room.StandingConfig{Goal: c.StandingGoal, Pack: c.StandingPack, Life: c.StandingLife, Gathering: c.StandingGathering, Seats: c.StandingSeats},

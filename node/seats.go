@@ -49,14 +49,19 @@ func (n *Node) openHosted() error {
 	return nil
 }
 
-func (n *Node) replicatesSeats() (replicates bool, err error) {
+func (n *Node) replicatesSeats() (bool, error) {
+	version, err := n.finalVersion()
+	return version >= 2, err
+}
+
+// finalVersion is the state-machine version of the final state.
+func (n *Node) finalVersion() (version uint64, err error) {
 	if err := n.whole(); err != nil {
-		return false, err
+		return 0, err
 	}
 	err = n.store.ViewFinal(func(tx machine.Tx) error {
-		version, err := n.fsm.Version(tx)
-		replicates = version >= 2
+		version, err = n.fsm.Version(tx)
 		return err
 	})
-	return replicates, err
+	return version, err
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/catalog"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/service/surface"
+	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -65,8 +66,9 @@ func (d *Door) serve(w http.ResponseWriter, r *http.Request, more any, run func(
 		return
 	}
 	defer leave()
-	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Rotation)
+	ctx, cancel := context.WithTimeout(token.ForRequest(r.Context()), d.cfg.Rotation)
 	defer cancel()
+	token.Remember(ctx, s.checkToken) // so that no page follows the end of the token
 	go api.CancelOn(ctx, d.cfg.Stop, cancel)
 	first, err := s.page(ctx, 0)
 	if err != nil {
@@ -107,6 +109,11 @@ func (d *Door) sessionOf(w http.ResponseWriter, r *http.Request, viewer Caller, 
 	return s, nil
 }
 
+func (s *session) checkToken(ctx context.Context) error {
+	_, err := s.d.authenticate(ctx, s.token)
+	return err
+}
+
 // page reads a page that is there already.
 func (s *session) page(ctx context.Context, after uint64) (Page, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.d.cfg.Timeout)
@@ -129,7 +136,7 @@ func (s *session) watch(ctx context.Context, last Page, show, again func(context
 			last, err = show(ctx, page)
 		}
 		if err == nil && !time.Now().Before(beat) {
-			if _, err = s.d.authenticate(ctx, s.token); err == nil {
+			if err = s.checkToken(ctx); err == nil {
 				err = s.write([]byte(": keep-alive\n\n"))
 			}
 			beat = time.Now().Add(s.d.cfg.Heartbeat)

@@ -2,24 +2,17 @@ package webhooks
 
 import (
 	"context"
-	"crypto/ecdh"
-	"encoding/base64"
 	"encoding/json"
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
-	webpush "github.com/SherClockHolmes/webpush-go"
-
-	"github.com/deliberd/deliberd/internal/sys/httpout"
+	webpush "github.com/deliberd/deliberd/internal/service/push"
 	"github.com/deliberd/deliberd/webhook"
 )
 
-const (
-	pushSeconds = 3600                                   // for which a push service keeps a message for a device that is offline
-	pushContact = "https://github.com/deliberd/deliberd" // VAPID's subject; Apple refuses one that is not a public address
-	pushRecord  = 2048                                   // bytes to which every message is padded
-)
+const pushSeconds = 3600 // for which a push service keeps a message for a device that is offline
 
 // askedBy maps the events that can put a request into an inbox to the start of the kind that answers it.
 var askedBy = map[string]string{
@@ -53,21 +46,6 @@ func push(w webhook.Webhook, l Leaf) ([]byte, error) {
 	return nil, err
 }
 
-// pushed sends a message by Web Push (RFC 8030), encrypted for the browser (RFC 8291).
 func (s *Sender) pushed(ctx context.Context, to webhook.Webhook, _ webhook.ID, body []byte) (*http.Response, error) {
-	seed, _ := base64.RawURLEncoding.DecodeString(to.Push.VAPID) // the next line refuses what is left
-	key, err := ecdh.P256().NewPrivateKey(seed)
-	if err != nil {
-		return nil, err
-	}
-	subscription := &webpush.Subscription{Endpoint: to.URL, Keys: webpush.Keys{Auth: to.Push.Auth, P256dh: to.Push.P256DH}}
-	return webpush.SendNotificationWithContext(ctx, slices.Clip(body), subscription, &webpush.Options{
-		HTTPClient: outboundClient{s.client}, RecordSize: pushRecord, Subscriber: pushContact, TTL: pushSeconds, Urgency: webpush.UrgencyHigh,
-		VAPIDPrivateKey: to.Push.VAPID, VAPIDPublicKey: base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes()),
-	})
+	return webpush.Send(ctx, s.client, webhook.AddPush{URL: to.URL, Keys: *to.Push}, pushSeconds*time.Second, body)
 }
-
-// outboundClient sends as every delivery is sent: under the outbound policy, and without redirects.
-type outboundClient struct{ client *http.Client }
-
-func (c outboundClient) Do(r *http.Request) (*http.Response, error) { return httpout.Send(c.client, r) }

@@ -2,14 +2,13 @@ package hosting
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/base32"
 	"errors"
 	"strings"
 
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -19,7 +18,7 @@ var _ a2a.Admitter = (*Service)(nil)
 func (s *Service) Admit(ctx context.Context, id string, how a2a.Admittance) (out a2a.Admitted, err error) {
 	body := host.Admit{Coalition: id, Seats: how.Seats, Listed: how.Listed, Roles: how.Roles}
 	if how.Seats != nil && *how.Seats > 0 {
-		out.Code = shortCode()
+		out.Code = seats.NewCode()
 		key, err := host.CodeKey(s.cfg.Cluster, out.Code)
 		if err != nil {
 			return out, err
@@ -34,16 +33,7 @@ func (s *Service) Admit(ctx context.Context, id string, how a2a.Admittance) (out
 	return out, err
 }
 
-// shortCode is a new one, such as K7QM-2XWP: 40 random bits, without letters that
-// are taken for digits.
-func shortCode() string {
-	var raw [5]byte
-	_, _ = rand.Read(raw[:]) // never fails
-	code := base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ").EncodeToString(raw[:])
-	return code[:4] + "-" + code[4:]
-}
-
-// codeKey is the key of a code that is as long as those of [shortCode].
+// codeKey is the key of a code that is as long as those of [seats.NewCode].
 func (s *Service) codeKey(code string) (sign.Key, error) {
 	if plain := strings.NewReplacer("-", "", " ", "").Replace(code); len(plain) != 8 {
 		return sign.Key{}, errors.New("a short code has 8 letters and digits")

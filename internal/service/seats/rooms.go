@@ -2,6 +2,8 @@ package seats
 
 import (
 	"context"
+	"crypto/rand"
+	"encoding/base32"
 
 	"github.com/deliberd/deliberd/coalition/host"
 )
@@ -19,13 +21,29 @@ func (s *Service) Member(r host.Reader, id, participant string) (*Seat, error) {
 	return nil, err
 }
 
-// Peek is [Seat.Vault] without waiting for other nodes. It is empty while this node lacks the seat key.
+// All lists the hosted seats of a Coalition.
+func (s *Service) All(id string) (all []*Seat, err error) {
+	err = s.cfg.Read(func(r host.Reader) error {
+		links, err := r.HostedSeats(id)
+		for _, link := range links {
+			seat, err := s.read(r, link, "")
+			if err != nil {
+				return err
+			}
+			all = append(all, seat)
+		}
+		return err
+	})
+	return all, err
+}
+
+// Peek is the vault as its holder may read it, without waiting for other nodes. It is empty while this node lacks the seat key.
 func (x *Seat) Peek() Values {
 	if x.Ended() || x.s.ring.get(host.SeatKey{Coalition: x.Coalition, Hash: x.secrets.SeatKey}) == nil {
 		return nil
 	}
-	values, _ := x.Vault(context.Background()) // a damaged vault shows nothing
-	return values
+	values, _ := x.stored(context.Background()) // a damaged vault shows nothing
+	return values.view(false)
 }
 
 // Seal encrypts a value under a Coalition's seat key, which it names by its hash.
@@ -45,4 +63,13 @@ func (s *Service) Unseal(ctx context.Context, id, hash, text string, v any) erro
 		return err
 	}
 	return decrypt(key, s.label("room", id, ""), text, v)
+}
+
+// NewCode is a new short code, such as K7QM-2XWP: 40 random bits, without letters that
+// are taken for digits.
+func NewCode() string {
+	var raw [5]byte
+	_, _ = rand.Read(raw[:]) // never fails
+	code := base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ").EncodeToString(raw[:])
+	return code[:4] + "-" + code[4:]
 }

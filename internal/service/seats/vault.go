@@ -31,6 +31,7 @@ func (v Values) Merge(changes Values) (Values, error) {
 		if key == "" || len(key) > maxKeyBytes || strings.ContainsFunc(key, unicode.IsControl) {
 			return nil, machine.Refuse(string(coalition.SchemaInvalid), "use a shorter, printable key", "a vault key has 1 to %d bytes and no control characters", maxKeyBytes)
 		}
+		delete(out, inherited+key)
 		if out[key] = value; string(value) == "null" {
 			delete(out, key)
 		}
@@ -71,12 +72,18 @@ func (v Values) Private() (texts []string) {
 	return texts
 }
 
-func (x *Seat) vaultLabel(revision uint64) string {
-	return x.s.label("vault "+strconv.FormatUint(revision, 10), x.Coalition, x.link.Viewer)
+func (x *Seat) vaultLabel(viewer string, revision uint64) string {
+	return x.s.label("vault "+strconv.FormatUint(revision, 10), x.Coalition, viewer)
 }
 
-// Vault decrypts the seat's vault. It is empty once the Coalition has ended.
+// Vault decrypts the seat's vault. It is empty once the Coalition has ended. A seat that was
+// read with its holder's token lacks the values of earlier holders; see [Seat.Reissue].
 func (x *Seat) Vault(ctx context.Context) (Values, error) {
+	values, err := x.stored(ctx)
+	return values.view(x.Token == ""), err
+}
+
+func (x *Seat) stored(ctx context.Context) (Values, error) {
 	values := Values{}
 	if x.Ended() || x.secrets.Vault == "" {
 		return values, nil
@@ -85,7 +92,7 @@ func (x *Seat) Vault(ctx context.Context) (Values, error) {
 	if err != nil {
 		return nil, err
 	}
-	return values, decrypt(key, x.vaultLabel(x.secrets.Revision), x.secrets.Vault, &values)
+	return values, decrypt(key, x.vaultLabel(x.link.Viewer, x.secrets.Revision), x.secrets.Vault, &values)
 }
 
 // Store merges changes into the vault and returns the result. Concurrent changes at other nodes are kept.
@@ -113,7 +120,7 @@ func (x *Seat) store(ctx context.Context, changes Values) (Values, error) {
 	if err != nil {
 		return nil, err
 	}
-	values, err := x.Vault(ctx)
+	values, err := x.stored(ctx)
 	if err == nil {
 		values, err = values.Merge(changes)
 	}
@@ -121,7 +128,7 @@ func (x *Seat) store(ctx context.Context, changes Values) (Values, error) {
 		return nil, err
 	}
 	body := host.StoreVault{Coalition: x.Coalition, Viewer: x.link.Viewer, Revision: x.secrets.Revision + 1}
-	if body.Vault, err = encrypt(key, x.vaultLabel(body.Revision), values); err != nil {
+	if body.Vault, err = encrypt(key, x.vaultLabel(body.Viewer, body.Revision), values); err != nil {
 		return nil, err
 	}
 	err = x.s.cfg.Read(func(r host.Reader) error { // a refusal should cost the node's quota nothing
@@ -131,23 +138,12 @@ func (x *Seat) store(ctx context.Context, changes Values) (Values, error) {
 	if err != nil {
 		return nil, err
 	}
-	return values, x.s.act(ctx, string(host.KindStoreVault), body)
+	return values.view(false), x.s.act(ctx, string(host.KindStoreVault), body)
 }
 
 // Private lists the private strings in all hosted vaults of a Coalition.
 func (s *Service) Private(ctx context.Context, id string) (texts []string, err error) {
-	var all []*Seat
-	err = s.cfg.Read(func(r host.Reader) error {
-		links, err := r.HostedSeats(id)
-		for _, link := range links {
-			seat, err := s.read(r, link, "")
-			if err != nil {
-				return err
-			}
-			all = append(all, seat)
-		}
-		return err
-	})
+	all, err := s.All(id)
 	for i := 0; i < len(all) && err == nil; i++ {
 		var values Values
 		if values, err = all[i].Vault(ctx); refusedWith(err, CodeDamaged) {

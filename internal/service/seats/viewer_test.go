@@ -30,7 +30,7 @@ func TestAVaultOpensOnlyAtItsOwnSeatAndRevision(t *testing.T) {
 		x.Coalition = room
 		return x
 	}
-	vault, err := encrypt(key, seat("mia", 0, "").vaultLabel(1), Values{"a": []byte("1")})
+	vault, err := encrypt(key, seat("mia", 0, "").vaultLabel("mia", 1), Values{"a": []byte("1")})
 	if got, unread := seat("mia", 1, vault).Vault(t.Context()); err != nil || unread != nil || string(got["a"]) != "1" {
 		t.Fatal(got, err, unread)
 	}

@@ -74,7 +74,7 @@ func (a *agenda) gather() {
 		a.addNeeds()
 	}
 	for _, m := range a.members {
-		if (m.kind == kindHelper || m.kind == kindDevice || m.kind == kindHost) && !m.accepted && a.maySign(m) {
+		if (m.kind == kindHelper || m.kind == kindDevice || m.kind == kindHost) && !m.left && !m.accepted && a.maySign(m) {
 			a.seatStep(a.idOf("accept", m.id, a.charter.Revision), func(ctx context.Context, id string) error {
 				return a.consent(ctx, m.id, id, everybody, coalition.Subject{Kind: coalition.SubjectCharter, ID: a.id, Revision: a.charter.Revision})
 			})

@@ -53,15 +53,18 @@ type Joined struct {
 
 // Door is the response of GET /v1/coalition/door (the owner) and of the public GET /v1/door/{code}.
 type Door struct {
-	CoalitionID string `json:"coalition_id"`
-	Goal        string `json:"goal"`
-	Code        string `json:"code"` // such as K7QM-2XWP; it admits everybody who has it
-	Link        string `json:"link"` // of the join page
-	Roles       []Role `json:"roles"`
-	Seats       int    `json:"seats"`
-	Filled      int    `json:"filled"`
-	Open        bool   `json:"open"`
-	Pack        string `json:"pack,omitempty"`
+	CoalitionID string   `json:"coalition_id"`
+	Goal        string   `json:"goal"`
+	Code        string   `json:"code"` // such as K7QM-2XWP; it admits everybody who has it
+	Link        string   `json:"link"` // of the join page
+	Title       string   `json:"title"`
+	Slots       []Slot   `json:"slots"`
+	Jobs        []string `json:"jobs"` // titles of those that the whole room sees
+	Roles       []Role   `json:"roles"`
+	Seats       int      `json:"seats"`
+	Filled      int      `json:"filled"`
+	Open        bool     `json:"open"`
+	Pack        string   `json:"pack,omitempty"`
 }
 
 // Role is a role that a visitor may take.

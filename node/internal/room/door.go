@@ -33,6 +33,12 @@ func (r *room) door() Door {
 	d := Door{
 		CoalitionID: r.id, Goal: r.charter.Goal, Code: r.secrets.Code, Link: r.link(r.secrets.Code),
 		Seats: r.capacity(), Filled: len(r.people()), Open: r.admits() && !(r.record.Standing && r.full()),
+		Title: r.title(), Slots: r.slots, Jobs: []string{},
+	}
+	for _, n := range r.needs {
+		if n.public() && n.successor == nil {
+			d.Jobs = append(d.Jobs, n.Description)
+		}
 	}
 	for _, id := range r.settings.visitorRoles() {
 		role := Role{id, id}
@@ -64,17 +70,26 @@ func (h *routes) behind(ctx context.Context, r request, how a2a.Redemption) (*ro
 			return nil, err
 		}
 	}
-	to, err := h.cfg.Host.Destination(ctx, how)
-	if codeOf(err) == host.CodeBadInvitation {
-		return nil, machine.Refuse(machine.CodeNotFound, "check it, or ask for a new one; a room admits people until its first plan", "this code or invitation admits nobody now")
-	}
+	id, err := h.destination(ctx, how)
 	if err == nil {
 		err = h.cfg.CatchUp(ctx)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return h.load(ctx, to.CoalitionID)
+	found, err := h.load(ctx, id)
+	if err == nil { // a code that was replaced meanwhile must not lead to the new one
+		_, err = h.destination(ctx, how)
+	}
+	return found, err
+}
+
+func (h *routes) destination(ctx context.Context, how a2a.Redemption) (string, error) {
+	to, err := h.cfg.Host.Destination(ctx, how)
+	if codeOf(err) == host.CodeBadInvitation {
+		err = machine.Refuse(machine.CodeNotFound, "check it, or ask for a new one; a room admits people until its first plan", "this code or invitation admits nobody now")
+	}
+	return to.CoalitionID, err
 }
 
 func (h *routes) lookUp(ctx context.Context, r request) (any, error) {
@@ -241,14 +256,10 @@ func (s *snapshot) hostKey() coalition.OwnerKey {
 	return coalition.OwnerKey{KTY: "OKP", CRV: "Ed25519", X: s.head.HostKey, KID: sign.Thumbprint(s.head.HostKey)}
 }
 
-// waysIn lists the planned seats that are free, so that the charter needs no revision, and then
-// the code itself. It skips seats whose invitations the owner has asked for. It begins with the
-// last seat, since the author of a draft hands out its invitations from the first.
+// waysIn lists the planned seats that are free, so that the charter needs no revision, and then the code itself.
 func (r *room) waysIn(role string) (all []a2a.Redemption) {
-	for _, p := range slices.Backward(r.settings.Seats[1:]) {
-		if r.member(p.Participant) == nil && cmp.Or(role, p.Role) == p.Role && !r.taken("invited/"+p.Participant) {
-			all = append(all, a2a.Redemption{Invitation: r.secrets.Invitations[p.Participant]})
-		}
+	for _, id := range r.freeSeats(role) {
+		all = append(all, a2a.Redemption{Invitation: r.secrets.Invitations[id]})
 	}
 	return append(all, a2a.Redemption{Code: r.secrets.Code})
 }

@@ -108,8 +108,15 @@ func (s *Service) isRoom(id string) bool {
 
 // drive runs one room until it ends.
 func (s *Service) drive(ctx context.Context, id string, wake chan struct{}) {
+	var notifying sync.WaitGroup
+	defer notifying.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	passed := make(chan struct{}, 1)
+	notifying.Go(func() { s.notify(ctx, id, passed) })
 	for retry := leadCheck; ctx.Err() == nil; {
 		due, err := s.advance(ctx, id)
+		nudge(passed)
 		switch {
 		case codeOf(err) == codeNotOpen:
 			return

@@ -45,9 +45,12 @@ func notOpen(fix, format string, args ...any) error {
 // load refuses with not_open if the Coalition is no room or has ended.
 func (s *Service) load(ctx context.Context, id string) (*room, error) {
 	r := &room{cfg: &s.cfg}
+	var sealed *host.OpenRoom // not the snapshot's, since a new code adds no event
 	err := s.cfg.Read(func(state host.Reader) (err error) {
 		r.now = timeOf(state.Now)
-		r.snapshot, err = s.snapshot(state, id)
+		if sealed, err = state.Room(id); sealed != nil {
+			r.snapshot, err = s.snapshot(state, id)
+		}
 		return err
 	})
 	switch {
@@ -58,7 +61,7 @@ func (s *Service) load(ctx context.Context, id string) (*room, error) {
 	case r.head.Ended:
 		return nil, notOpen("read the room's log, or start another room", "the room has ended")
 	}
-	return r, s.cfg.Seats.Unseal(ctx, id, r.record.SeatKey, r.record.Secrets, &r.secrets)
+	return r, s.cfg.Seats.Unseal(ctx, id, sealed.SeatKey, sealed.Secrets, &r.secrets)
 }
 
 // derive is the same at every voter, and unpredictable for members.

@@ -10,6 +10,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/deliberd/deliberd/api/a2a"
+	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
@@ -26,6 +27,7 @@ type Host interface {
 	Submit(ctx context.Context, from a2a.Caller, envelope []byte) (a2a.Answer, error)
 	Redeem(context.Context, a2a.Redemption) (a2a.Admission, error)
 	Destination(context.Context, a2a.Redemption) (a2a.Created, error)
+	Prove(r a2a.Redemption, token string) (host.Redeem, error)
 	Enroll(context.Context, host.Enroll) (a2a.Created, error)
 	RoomStep(context.Context, host.RoomStep) (host.Stepped, error)
 	ModelCall(ctx context.Context, id string, body json.RawMessage) (host.Metered, error)
@@ -44,6 +46,10 @@ type Config struct {
 	Leads func() bool
 	// Replicates reports whether the cluster's state-machine version has rooms.
 	Replicates func() (bool, error)
+	// Version is the cluster's state-machine version.
+	Version func() (uint64, error)
+	// Push says where notifications may be sent.
+	Push outbound.Policy
 	// Search returns a JSON list of {title, url, snippet}; nil: there is no web search.
 	Search func(ctx context.Context, query string) (json.RawMessage, error)
 

@@ -78,7 +78,7 @@ func (s *Service) snapshot(r host.Reader, id string) (*snapshot, error) {
 	err = r.Log(id, coalition.HostParticipant, old.head.Size, func(d host.Delivery) (bool, error) {
 		e := eventOf(d.Message, old.catalog)
 		next.events, next.bytes = append(next.events, e), next.bytes+len(d.Message.Payload)
-		stale = stale || !slices.Contains(onlyWords, d.Message.Type)
+		stale = stale || !slices.Contains(onlyWords, d.Message.Type) || next.events[len(next.events)-1].removes()
 		return true, e.checkHosting(r, id)
 	})
 	if err != nil {

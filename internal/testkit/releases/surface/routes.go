@@ -44,6 +44,7 @@ var routes = []string{
 	"POST /v1/room/times", "POST /v1/room/job", "POST /v1/room/jobs", "POST /v1/room/reconsider",
 	"POST /v1/room/release", "POST /v1/room/rejoin", "POST /v1/room/suggest", "POST /v1/room/result",
 	"POST /v1/room/voice", "POST /v1/room/photo", "GET /v1/room/media/ID",
+	"POST /v1/room/leave", "POST /v1/room/remove", "POST /v1/room/reissue", "POST /v1/room/code", "POST /v1/room/notify",
 	"POST /v1/room/mint", "POST /v1/room/mint/approve", "POST /v1/room/mint/frame",
 
 	"GET /.well-known/oauth-protected-resource", "GET /.well-known/oauth-protected-resource/mcp",

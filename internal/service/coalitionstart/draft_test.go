@@ -97,6 +97,8 @@ func TestADraftBecomesACharterUnlessAnEditBreaksIt(t *testing.T) {
 func FuzzEveryDraftCanStart(f *testing.F) {
 	f.Add("Me and 3 friends want a van and boxes by next Friday", 60)
 	f.Add("For 3 on 1/2/2030. Need:\n1. a (big,\nred) van by March 3rd, 2030\n2. rope", 0)
+	f.Add("[1/1/30, 18:02] Bo: Feier vom 4. bis 10. Mai um 19 Uhr, zu dritt, +49 171 2345678", 0)
+	f.Add("Fri 4 or Sat 5 Jan 7-9pm with Ana and Bo, not 03/04 or the 9th at noon", 0)
 	f.Add("ſunday, in 0 days", -840)
 	f.Add("aſep 3, 3 auguſt, in ſix weekſ", 0)
 	f.Fuzz(func(t *testing.T, goal string, offset int) {

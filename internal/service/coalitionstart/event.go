@@ -34,9 +34,10 @@ var (
 	notTheEvent = pattern(`\b(?:by|before|until|till?|due|deadline(?: is)?|later than|since|no|any\w*(?: \w+)? but|rsvp|reply|know):?(?: (?:on|the|this|next|end of|eod|\x00+))* $`)
 	// Around a day, these words make it another day, or many.
 	shiftedBefore = pattern(`(?:\b(?:every|each|other|after|between|first|second|third|fourth|last|following|black|good|easter|a|any|(?:weeks?|weekend|days?) (?:of|on|from))|\d(?:st|nd|rd|th))(?: the)? $` +
-		`|\d\.? ?[-–] ?$|\b(?:sometime|some time|one ` + dayPart + `|one day)\b[^.,]*$`)
+		`|\d\.? ?[-–] ?$|\b(?:one ` + dayPart + `|one day|(?:m|is|are|get|gets|be) back|leaves)\b[^.,]*$`)
 	shiftedAfter = pattern(`^,? (?:after (?:next|that|christmas|easter)|before|week|last|at the latest|onwards?|next year|or)\b|^ ?[-–] ?\d+(?:$|[.,])`)
 	otherPeriod  = pattern(`\b(?:(?:in|of|early|mid|late)[ -]` + month + `|next month|week after|in \S+ (?:week|month)s?)\b`)
+	otherTime    = pattern(`\b(?:some ?time|(?:before|after) (?:that|then)|(?:day|night|week|weekend) before)\b`)
 	nextWeek     = pattern(`\bnext week\b`)
 	nextWord     = pattern(`\bnext\b`)
 	thisWord     = pattern(`^this `)
@@ -49,7 +50,7 @@ var (
 // It gives none where the words allow another reading.
 func (g gloss) eventIn(text string, hours []hour, now time.Time) event {
 	s, ok := eventSeries(text, g.datesIn(text, now))
-	if !ok {
+	if !ok || otherTime.MatchString(text) {
 		return event{askDay: true}
 	}
 	hours = s.ownHours(text, hours)
@@ -72,7 +73,7 @@ func (g gloss) eventIn(text string, hours []hour, now time.Time) event {
 			e.said = append(e.said, h.extent)
 		}
 	}
-	e.askDay = doubtful
+	e.askDay = doubtful || g.unknown
 	return e
 }
 

@@ -18,6 +18,7 @@ type gloss struct {
 	origin     []int // for each offset in text, the one in goal
 
 	translated bool
+	unknown    bool // its language is not recognized, so "not" and "by" would be overlooked
 	chat       bool // pasted from one
 	dated      bool // its messages have dates, so their "tomorrow" may not be ours
 }
@@ -42,9 +43,11 @@ var (
 		`|` + stampDate + `,? ` + stampClock + ` [-–] ` + speaker + `: |^` + speaker + ` — (?:\pL+ at|` + stampDate + `,?) ` + stampClock + `\n`)
 	// weakHeader counts only if there are several.
 	weakHeader = pattern(`(?m)^(?:\[?` + stampClock + `\]? )?\pL+(?: \pL+)?(?:,? [(\[]?` + stampClock + `[)\]]?)?: |^\pL+(?: \pL+)? ` + stampClock + `\n`)
-	label      = pattern(`\b(?:needs?|needed|to ?do|jobs|tasks|bring|what|when|where|who|date|time|place|people|at|or|deadline|` + day + `)\b`)
-	headerDate = pattern(`\d[/-]\d|\d\.\d+\.|yesterday|` + month + ` \d`)
-	contacts   = pattern(`(?:https?://|www\.|\b[\w.-]+\.(?:com|org|net|me|io|ly|gg|us)/)\S*[^\s.,;!?)]|[\pL\d._+-]+@[\pL\d-]+(?:\.\pL[\pL\d-]*)+|\B@\pL\w+` +
+	// inlineHeader is a speaker in a chat that has lost its line breaks.
+	inlineHeader = lazyregexp.New(`(?:^| )\p{Lu}\p{Ll}+: `)
+	label        = pattern(`\b(?:needs?|needed|to ?do|jobs|tasks|bring|what|when|where|who|date|time|place|people|at|or|deadline|` + day + `)\b`)
+	headerDate   = pattern(`\d[/-]\d|\d\.\d+\.|yesterday|` + month + ` \d`)
+	contacts     = pattern(`(?:https?://|www\.|\b[\w.-]+\.(?:com|org|net|me|io|ly|gg|us)/)\S*[^\s.,;!?)]|[\pL\d._+-]+@[\pL\d-]+(?:\.\pL[\pL\d-]*)+|\B@\pL\w+` +
 		`|\b\d+[a-z]? (?-i:\p{Lu}\pL+ ){1,2}(?-i:Street|St|Road|Rd|Avenue|Ave|Lane)\b|\pL+(?:straße|strasse|str\.|straat) \d+`)
 	// phones passes over dates and hours, so that only its group is a number to call.
 	phones = pattern(`(\b0\d(?:[.-]\d\d){4}\b)|\b(?:20\d\d-\d\d-\d\d|\d\d?[./-]\d\d?[./-]20\d\d|\d\d?[./]\d\d?(?:[./]\d\d)?|\d\d?:\d\d|20\d\d|[1-9]\d?)\b` +
@@ -60,11 +63,12 @@ func glossOf(goal, language string) gloss {
 	}
 	g.dropHeaders(chatHeader, 1)
 	g.dropHeaders(weakHeader, 2)
+	g.dropHeaders(inlineHeader, 3)
 	g.replace(isoHour, " ", 1)
 	g.replace(contacts, contact, 0)
 	g.replace(phones, contact, 1, 2)
-	edits := translation(g.text, language)
-	g.translated = len(edits) > 0
+	edits, known := translation(g.text, language)
+	g.translated, g.unknown = len(edits) > 0, !known
 	g.apply(edits)
 	return g
 }

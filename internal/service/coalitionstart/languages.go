@@ -37,7 +37,7 @@ var word = pattern(`\pL+['’]?`)
 
 // translation rewrites the keywords of the language that has the most in a text; none for English.
 // The author's own language wins a tie with any but English, and needs only one keyword instead of two.
-func translation(text, authors string) (best []edit) {
+func translation(text, authors string) (best []edit, known bool) {
 	authors, _, _ = strings.Cut(strings.ToLower(authors), "-")
 	_, english := languages()[0].keywords(text)
 	most := 1
@@ -46,7 +46,7 @@ func translation(text, authors string) (best []edit) {
 			best, most = edits, n
 		}
 	}
-	return best
+	return best, english > 0 || best != nil
 }
 
 // keywords prefers the longest phrase, and also counts the words that it knows.

@@ -22,7 +22,7 @@ import (
 type ExportHead struct {
 	Genesis
 	HostKey OwnerKey `json:"host_key"`
-	Viewer  string   `json:"viewer"` // a participant, or host: then every entry is an original
+	Viewer  string   `json:"viewer"` // a participant, or host: then every entry is an original; "": only stubs are left
 	Size    uint64   `json:"size"`   // entries of the whole log
 	// After is how many entries are left out at the start, for a reader who has asked for that.
 	After uint64 `json:"after,omitempty"`

@@ -144,6 +144,11 @@ func (w world) moveDecision(r Record, segment uint64, until machine.Stamp) ([]by
 	} else if err != nil {
 		return nil, err
 	}
+	if vacate := w.f.hooks[at].Vacate; vacate != nil {
+		if fits, err := vacate(own, ended); err != nil || !fits {
+			return nil, err
+		}
+	}
 	d := &archive.Decision{Subject: archive.Subject{Kind: w.f.machines[at].Name(), ID: ended.ID}, Ended: max(r.Stamp, ended.At)}
 	if d.Pairs, err = w.takeDecision(at, ended); err != nil {
 		return nil, err

@@ -53,6 +53,11 @@ func (w world) Erase(e *archive.Erasure, at *archive.Progress, s *machine.Step) 
 		if at.End, err = w.Size(); err != nil {
 			return false, err
 		}
+		if i, ok := w.f.byName[e.Kind]; ok && w.f.hooks[i].Erase != nil {
+			own := w.f.scope(w.tx, i)
+			at.Begun, err = w.f.hooks[i].Erase(own, e.ID)
+			return false, errors.Join(err, archive.BuryErased(own, e.ID, e.Number))
+		}
 		at.Begun = true
 		return false, w.eraseRecords(e)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/internal/leaves"
 )
@@ -36,13 +37,16 @@ func (n *Node) anchors(ctx context.Context, id string) (host.Prove, error) {
 
 // acceptedLeaf finds the leaf of an event among those of an entry. text is nil if the log has none.
 func (n *Node) acceptedLeaf(id string, entry uint64, event host.AcceptedEvent) (index uint64, text []byte, err error) {
-	err = n.store.View(func(tx machine.Tx) error {
+	err = n.archives.view(func(tx machine.Tx) error {
 		from, err := leaves.OfEntry(tx, entry)
 		if err != nil {
 			return err
 		}
 		found := false
 		err = fsm.Records(tx, from, func(r fsm.Record) (bool, error) {
+			if gap, _ := r.Gap(); r.Type == fsm.ArchivedRecord {
+				return false, archive.InSegment(gap.Segment, "the event's leaf")
+			}
 			var data host.AcceptedEvent
 			index, found = r.Index, r.Type == "coalition.accepted" && r.Subject == id && json.Unmarshal(r.Data, &data) == nil && data == event
 			return !found && r.Seq == entry, nil
@@ -54,5 +58,8 @@ func (n *Node) acceptedLeaf(id string, entry uint64, event host.AcceptedEvent) (
 		text = append(text, stored...)
 		return err
 	})
+	if _, missing := archive.Needed(err); missing { // this node lacks the file
+		return 0, nil, nil
+	}
 	return index, text, err
 }

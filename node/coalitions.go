@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -112,7 +113,15 @@ func (n *Node) readCoalitions(f func(host.Reader) error) error {
 		if err != nil {
 			return err
 		}
-		return f(host.Reader{Tx: shown(n, own), Now: max(ctx.Now, n.cfg.now()), Verify: n.verifier.further})
+		age := func() (int64, error) {
+			kept, _, err := n.fsm.View(tx, retention.Name)
+			if err != nil || ctx.Version < 3 { // earlier versions archive no Coalition
+				return 0, err
+			}
+			st, err := retention.Read(kept)
+			return st.AfterMS, err
+		}
+		return f(host.Reader{Tx: shown(n, own), Now: max(ctx.Now, n.cfg.now()), Verify: n.verifier.further, RetentionAge: age})
 	})
 }
 

@@ -92,6 +92,7 @@ func (d *Door) Routes() map[string]http.Handler {
 		"POST /admin/coalitions":                     operated(d, canon.MaxBytes, create),
 		"GET /admin/coalitions":                      operated(d, 0, coalitions),
 		"GET /admin/coalitions/{id}":                 operated(d, 0, coalitions),
+		"GET /admin/coalitions/{id}/stubs":           d.Admin(d.stubs),
 		"POST /admin/coalitions/{id}/plans":          operated(d, canon.MaxBytes, plan),
 		"POST /admin/coalitions/{id}/invitations":    operated(d, canon.MaxBytes, invite),
 		"POST /admin/coalitions/{id}/host-events":    operated(d, canon.MaxBytes, originate),

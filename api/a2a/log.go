@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -25,9 +26,21 @@ type provingExporter interface {
 	ExportProven(ctx context.Context, viewer Caller, after uint64, out io.Writer) error
 }
 
+// stubExporter is a [Host] that keeps the stubs of archived and erased Coalitions.
+type stubExporter interface {
+	FormerCoalition(token string) (id string, err error)
+	ExportStubs(ctx context.Context, id string, proven bool, out io.Writer) error
+}
+
 // log serves a viewer's whole log. It takes the place of a feed, since both read
 // all there is. What breaks off lacks its last entries, which the reader notices.
 func (d *Door) log(w http.ResponseWriter, r *http.Request) {
+	if host, ok := d.cfg.Host.(stubExporter); ok {
+		if id, _ := host.FormerCoalition(httpapi.Bearer(r)); id != "" { // authentication meets the same error
+			d.sendStubs(w, r, Caller{CoalitionID: id})
+			return
+		}
+	}
 	viewer, ok := d.caller(w, r)
 	if !ok {
 		return
@@ -42,6 +55,31 @@ func (d *Door) log(w http.ResponseWriter, r *http.Request) {
 		d.fail(w, r, machine.Refuse(machine.CodeMalformed, "give the seq of the last entry that you have, or leave it out", "the parameter after is %.40q", r.URL.Query().Get("after")))
 		return
 	}
+	d.sendLog(w, r, viewer, func(ctx context.Context, out io.Writer) error {
+		if proving, ok := host.(provingExporter); ok && r.URL.Query().Get("proofs") == "true" {
+			return proving.ExportProven(ctx, viewer, after, out)
+		} else if partial, ok := host.(partialExporter); ok {
+			return partial.ExportAfter(ctx, viewer, after, out)
+		}
+		return host.Export(ctx, viewer, out)
+	})
+}
+
+// stubs serves the operator what is left of an archived or erased Coalition's log.
+func (d *Door) stubs(w http.ResponseWriter, r *http.Request) {
+	d.sendStubs(w, r, Caller{CoalitionID: r.PathValue("id"), Participant: "host"})
+}
+
+func (d *Door) sendStubs(w http.ResponseWriter, r *http.Request, viewer Caller) {
+	d.sendLog(w, r, viewer, func(ctx context.Context, out io.Writer) error {
+		if host, ok := d.cfg.Host.(stubExporter); ok {
+			return host.ExportStubs(ctx, viewer.CoalitionID, r.URL.Query().Get("proofs") == "true", out)
+		}
+		return machine.Refuse(CodeNotServed, "ask a member for the log", "this node keeps no stubs")
+	})
+}
+
+func (d *Door) sendLog(w http.ResponseWriter, r *http.Request, viewer Caller, export func(context.Context, io.Writer) error) {
 	leave, err := d.feeds.Enter(viewer.CoalitionID+"/"+viewer.Participant, viewer.CoalitionID)
 	if err != nil {
 		d.fail(w, r, err)
@@ -51,13 +89,7 @@ func (d *Door) log(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Rotation)
 	defer cancel()
 	out := &lines{w: w, patience: d.cfg.Patience}
-	if proving, ok := host.(provingExporter); ok && r.URL.Query().Get("proofs") == "true" {
-		err = proving.ExportProven(ctx, viewer, after, out)
-	} else if partial, ok := host.(partialExporter); ok {
-		err = partial.ExportAfter(ctx, viewer, after, out)
-	} else {
-		err = host.Export(ctx, viewer, out)
-	}
+	err = export(ctx, out)
 	if err != nil && !out.begun {
 		d.fail(w, r, err)
 		return

@@ -36,6 +36,9 @@ func (s *step) accept(r *roomRecord, m incoming) (Accepted, error) {
 	if no := verdict.Refusal(); no != nil {
 		return Accepted{}, refusal(no)
 	}
+	if err := s.occupy(m.Message); err != nil {
+		return Accepted{}, err
+	}
 	if err := s.append(r, m.Message, m.from, verdict.And(byPack).Redact); err != nil {
 		return Accepted{}, err
 	}

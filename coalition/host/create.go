@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -22,6 +23,11 @@ func (s *step) create(b Create) (Created, error) {
 	}
 	if h == nil || h.Stale {
 		return Created{}, machine.Refuse(CodeNoHostKey, "send the same action again: a voter makes a key", "the cluster has no host key that only its voters know").With("wait_ms", 1000).Passing()
+	}
+	if taken, err := archive.Taken(s.Tx, prefixRoom+s.ID, s.ID); err != nil {
+		return Created{}, err
+	} else if taken && s.Version >= 3 {
+		return Created{}, machine.Refuse(machine.CodeAlreadyExists, "use a new ULID for the action", "Coalition %s exists already", s.ID)
 	}
 	who, _, err := s.World.Principal(s.Actor)
 	if err != nil {
@@ -60,7 +66,13 @@ func (s *step) directed(id string) (*roomRecord, error) {
 			return r, err
 		}
 	}
-	return nil, machine.Refuse(machine.CodeNotFound, "coalition.list shows those that you opened", "you have opened no Coalition %.64q", id)
+	notFound := machine.Refuse(machine.CodeNotFound, "coalition.list shows those that you opened", "you have opened no Coalition %.64q", id)
+	if may, err := s.directedGone(id, s.Actor); err != nil {
+		return nil, err
+	} else if may {
+		return nil, archive.Missing(s.Tx, id, notFound)
+	}
+	return nil, notFound
 }
 
 // running is [step.directed] of a Coalition that has not ended.

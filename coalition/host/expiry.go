@@ -21,12 +21,25 @@ const (
 // Due implements machine.Machine: decisions expire, and Coalitions end.
 func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
-	err := schedule.Settle(tx, ctx.Now+1, ctx.Work, s.expire)
+	err := s.announceBacklog()
+	if err == nil {
+		err = schedule.Settle(tx, ctx.Now+1, ctx.Work, s.expire)
+	}
 	return s.Events, err
 }
 
 // Next implements machine.Machine.
-func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) { return schedule.First(tx) }
+func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) {
+	next, ok, err := schedule.First(tx)
+	if err != nil {
+		return 0, false, err
+	}
+	b, err := machine.Load[backlog](tx, keyBacklog)
+	if b != nil && (!ok || b.Due < next) {
+		return b.Due, true, err
+	}
+	return next, ok, err
+}
 
 // expire does what time does to one Coalition.
 func (s *step) expire(id string) error {
@@ -167,6 +180,9 @@ func (s *step) ended(r *roomRecord, reason string) error {
 	s.emit("coalition.ended", r.ID, struct {
 		Reason string `json:"reason"`
 	}{reason})
+	if s.Version >= 3 {
+		s.emit(archivableEvent, r.ID, struct{}{})
+	}
 	s.Ended(r.Opener)
 	return errors.Join(s.eraseSecrets(r.ID), s.stopCode(r), s.setListed(r.ID, false), s.forgetArrivals(r.ID), s.erase(r.knocks(), nil), s.erase(prefixHeld+r.ID+"/", nil), s.erase(prefixInvited+r.ID+"/", func(x string) error {
 		return s.Delete([]byte(prefixInvitation + x))

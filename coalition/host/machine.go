@@ -85,6 +85,9 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 	if b, ok := e.Data.(timeback.SetBack); ok {
 		return nil, setHeldBack(tx, b.From-b.To)
 	}
+	if e.Type == "membership.upgraded" {
+		return nil, (&step{&machine.Step{Tx: tx, Ctx: ctx}}).upgraded(e.Subject)
+	}
 	if e.Type != machine.EpochEvent {
 		return nil, nil
 	}
@@ -100,8 +103,10 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 func (*Machine) MayRead(tx machine.Tx, ctx machine.Ctx, reader, subject string) (bool, error) {
 	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 	r, err := s.room(subject)
-	if err != nil || r == nil {
+	if err != nil {
 		return false, err
+	} else if r == nil {
+		return s.directedGone(subject, reader)
 	}
 	return s.directs(r, reader)
 }

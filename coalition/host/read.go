@@ -18,6 +18,8 @@ type Reader struct {
 	Now machine.Stamp
 	// Verify checks a participant's signature; nil means [machine.Signature.Verify].
 	Verify func(machine.Signature) error
+	// RetentionAge is the age in milliseconds at which ended Coalitions are archived; 0 or nil: never.
+	RetentionAge func() (int64, error)
 }
 
 func (r Reader) step() *step {
@@ -233,7 +235,11 @@ func (r Reader) Check(b *Received) (*Accepted, error) {
 	if standing != nil {
 		return nil, standing
 	}
-	return nil, s.checkOwner(seat, m)
+	if err := s.checkOwner(seat, m); err != nil {
+		return nil, err
+	}
+	t, _ := s.trial()
+	return nil, t.occupy(m)
 }
 
 // Question is what a node asks an external Steward about a message, before it

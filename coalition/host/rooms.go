@@ -70,7 +70,7 @@ func (s *step) openRoom(b OpenRoom) (Done, error) {
 		r.Lasting = true
 		err = s.saveRoom(r)
 	}
-	return Done{}, errors.Join(err, machine.Save(s.Tx, prefixHostedRoom+b.Coalition, b))
+	return Done{}, errors.Join(err, s.limitRoom(b), machine.Save(s.Tx, prefixHostedRoom+b.Coalition, b))
 }
 
 func (s *step) roomStep(b RoomStep) (out Stepped, err error) {

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/machine"
 )
 
 var _ a2a.Exporter = (*Service)(nil)
@@ -109,6 +110,9 @@ func (s *Service) exportPart(viewer a2a.Caller, voice host.Voice, after, end uin
 			return after+uint64(len(part)) < end && size < exportSize, nil
 		})
 	})
+	if err == nil && len(part) == 0 {
+		err = machine.Refuse(machine.CodeNotFound, "ask again for its stubs", "the Coalition was archived or erased meanwhile")
+	}
 	return part, err
 }
 

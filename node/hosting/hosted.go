@@ -44,7 +44,11 @@ func (s *Service) Prove(r a2a.Redemption, token string) (host.Redeem, error) {
 func (s *Service) Ended(id string) (ended bool, err error) {
 	err = s.cfg.Read(func(r host.Reader) error {
 		head, err := r.Head(id)
-		ended = head != nil && head.Ended
+		if ended = head != nil && head.Ended; head != nil || err != nil {
+			return err
+		}
+		stubs, err := r.StubsHead(id)
+		ended = stubs != nil
 		return err
 	})
 	return ended, err

@@ -10,6 +10,12 @@ type Hooks struct {
 	// Ended finds an ended decision by the subject of its events. It refuses with
 	// not_found, not_ended, archived or erased.
 	Ended func(tx machine.Tx, subject string) (*Ended, error)
+	// Vacate runs before a decision is archived. It writes what stays of it, and may add keys.
+	// If the decision does not fit in a file, it changes nothing, and the decision stays.
+	Vacate func(tx machine.Tx, e *Ended) (fits bool, err error)
+	// Erase does one entry's share of erasing a decision's records, archived or not. Without
+	// it, the keys of Ended are deleted.
+	Erase func(tx machine.Tx, id string) (done bool, err error)
 	// FormerIDs are the other subjects under which a decision's events were logged.
 	FormerIDs func(tx machine.Tx, id string) ([]string, error)
 	// Notes are the keys with which this protocol follows a decision of another.

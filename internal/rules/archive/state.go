@@ -15,7 +15,7 @@ const Principal = "principal"
 
 // Subject names a decision or a principal. It is the body of membership.erase.
 type Subject struct {
-	Kind string `json:"kind" enum:"principal,acp,agora,deliberatic,bounce"`
+	Kind string `json:"kind" enum:"principal,acp,agora,deliberatic,bounce,coalition" enumSince:"coalition=3"`
 	ID   string `json:"id" is:"line" minLength:"1" maxLength:"257" doc:"Id of the principal or the decision. An Agora round is PROPOSER/ID."`
 }
 
@@ -61,6 +61,9 @@ func (e *Erasure) Covers(eventType, subject string, data []byte) bool {
 	named := subject == e.ID || slices.Contains(e.FormerIDs, subject)
 	if e.Kind == Principal {
 		return named && Protocol(eventType) == "registry" && HasNames(data)
+	}
+	if eventType == "coalition.accepted" { // it has only the hash of a stub, and proves that
+		return false
 	}
 	return named && (Protocol(eventType) == e.Kind || eventType == approval.AllowedEvent || eventType == approval.UsedEvent)
 }

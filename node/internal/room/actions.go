@@ -77,7 +77,7 @@ func (c *caller) state(ctx context.Context, scope coalition.Scope, d document) (
 
 // explained words a policy's refusal for the person whose text it held.
 func (s *snapshot) explained(err error) error {
-	if no, ok := errors.AsType[*coalition.Refusal](err); ok && no.Detail.PolicyID != "" {
+	if no, ok := errors.AsType[*coalition.Refusal](err); ok && no.Detail.PolicyID != "" && !outOfSpace(err) {
 		return machine.Refuse(string(no.Code), "change the words and send them again", "%s", s.explain(no.Detail.PolicyID))
 	}
 	return err

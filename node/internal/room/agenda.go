@@ -19,11 +19,18 @@ type agenda struct {
 	err   error
 }
 
-// seatStep adds a step unless the log has its event.
+// seatStep adds a step unless the log has its event. The room goes on without one that does not fit.
 func (a *agenda) seatStep(id string, do func(ctx context.Context, id string) error) {
-	if a.logged[id] == nil {
-		a.steps = append(a.steps, func(ctx context.Context) error { return do(ctx, id) })
+	if a.logged[id] != nil || a.unfit != nil && a.unfit.Contains(id) {
+		return
 	}
+	a.steps = append(a.steps, func(ctx context.Context) error {
+		if err := do(ctx, id); !outOfSpace(err) {
+			return err
+		}
+		a.unfit.Add(id, true)
+		return nil
+	})
 }
 
 // hostStep adds a message of the host's unless its key is taken.

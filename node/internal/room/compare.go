@@ -99,11 +99,7 @@ func (r *room) chain(ctx context.Context, id, task string, c comparison) (err er
 		if len(first.values) == 0 {
 			break
 		}
-		if task == "" {
-			first.values = slices.DeleteFunc(first.values, func(v string) bool { return !slices.Contains(peer.values, v) })
-		} else if err = r.ask(ctx, task, c, peer.id); err == nil {
-			first.values, err = r.exchange(ctx, task, c.set, first, peer)
-		}
+		first.values, err = r.intersect(ctx, task, c, first, peer)
 		if policy := heldBy(err); policy != "" {
 			return r.stop(ctx, first.id, id, peer.id, policy)
 		} else if err != nil {
@@ -120,6 +116,19 @@ func (r *room) chain(ctx context.Context, id, task string, c comparison) (err er
 		d.Values = shared
 	}
 	return r.send(ctx, first.id, id, everybody, d.observe())
+}
+
+// intersect also does without messages if one of the seats has no space for them.
+func (r *room) intersect(ctx context.Context, task string, c comparison, first, peer holder) (shared []string, err error) {
+	if task != "" {
+		if err = r.ask(ctx, task, c, peer.id); err == nil {
+			shared, err = r.exchange(ctx, task, c.set, first, peer)
+		}
+		if !outOfSpace(err) {
+			return shared, err
+		}
+	}
+	return slices.DeleteFunc(first.values, func(v string) bool { return !slices.Contains(peer.values, v) }), nil
 }
 
 // ask has the host ask a vault whether it takes part. That also opens the task for comparisons.

@@ -22,6 +22,7 @@ type described struct {
 	ended  bool
 	until  time.Time // when time alone changes the view; zero: never
 
+	keeping        Keeping
 	talk, activity int // lengths of those lists
 }
 
@@ -49,6 +50,9 @@ func (s *Service) Describe(r host.Reader, id, participant string, memo *any) (su
 	view := snap.describe(m, vault, timeOf(r.Now))
 	view.Model = s.cfg.Model != nil && snap.charter.Budget != nil
 	view.Voice, view.Photo = s.cfg.offeredInputs(r, id, snap.charter)
+	if view.Keeping, err = keepingOf(r, id); err != nil {
+		return nil, err
+	}
 	next, err := snap.encode(m, view)
 	if err == nil && (seat == nil || seat.Ended() || vault != nil) { // else the seat key may still arrive
 		next.seat, *memo = seat, next
@@ -60,7 +64,7 @@ func (s *snapshot) encode(m *member, v View) (*described, error) {
 	text, err := json.Marshal(v)
 	d := &described{
 		fields: surface.Split(text), viewer: member{id: m.id, roles: m.roles}, size: uint64(len(s.events)), ended: s.head.Ended, until: s.tasks.expires,
-		talk: len(v.Talk), activity: len(v.Activity),
+		talk: len(v.Talk), activity: len(v.Activity), keeping: v.Keeping,
 	}
 	if v.Phase == Brief && (d.until.IsZero() || s.briefCloses().Before(d.until)) {
 		d.until = s.briefCloses()
@@ -72,6 +76,9 @@ func (s *snapshot) encode(m *member, v View) (*described, error) {
 func (d *described) update(r host.Reader, id string) bool {
 	head, err := r.Head(id)
 	if err != nil || head == nil || head.Ended != d.ended || head.Size > d.size+maxActivity || d.seat != nil && !d.seat.SameVault(r) {
+		return false
+	}
+	if keeping, err := keepingOf(r, id); err != nil || keeping != d.keeping {
 		return false
 	}
 	var fresh []*event

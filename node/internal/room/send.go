@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/api/a2a"
@@ -32,6 +33,7 @@ var (
 type room struct {
 	*snapshot
 	cfg     *Config
+	unfit   *lru.Cache[string, bool] // the service's
 	secrets secrets
 	now     time.Time
 }
@@ -44,7 +46,7 @@ func notOpen(fix, format string, args ...any) error {
 
 // load refuses with not_open if the Coalition is no room or has ended.
 func (s *Service) load(ctx context.Context, id string) (*room, error) {
-	r := &room{cfg: &s.cfg}
+	r := &room{cfg: &s.cfg, unfit: s.unfit}
 	var sealed *host.OpenRoom // not the snapshot's, since a new code adds no event
 	err := s.cfg.Read(func(state host.Reader) (err error) {
 		r.now = timeOf(state.Now)
@@ -239,7 +241,7 @@ func (r *room) taken(key string) (taken bool) {
 func (r *room) originate(ctx context.Context, key string, t coalition.Type, scope coalition.Scope, payload any) error {
 	message := &host.Originate{Coalition: r.id, Type: t, Scope: &scope, Payload: canon.MustMarshal(payload)}
 	_, err := r.cfg.Host.RoomStep(ctx, host.RoomStep{Coalition: r.id, Key: key, Originate: message})
-	if policy := heldBy(err); policy != "" && t != coalition.TypeCharter && t != coalition.TypeDissolve {
+	if policy := heldBy(err); outOfSpace(err) && t == coalition.TypeTool || policy != "" && t != coalition.TypeCharter && t != coalition.TypeDissolve {
 		r.cfg.Log.Info("a room goes on without a message of the host's", "coalition", r.id, "type", t, "policy", policy)
 		_, err = r.cfg.Host.RoomStep(ctx, host.RoomStep{Coalition: r.id, Key: key})
 	}

@@ -78,13 +78,15 @@ const (
 type Service struct {
 	cfg    Config
 	cache  *lru.Cache[string, *snapshot]
+	unfit  *lru.Cache[string, bool] // ids of steps that a byte limit has refused
 	driver driver
 }
 
 // New makes a service, which drives rooms once [Service.Run] is called.
 func New(cfg Config) *Service {
 	cache, _ := lru.New[string, *snapshot](maxCached) // the size is positive
-	return &Service{cfg: cfg, cache: cache, driver: driver{dirty: map[string]bool{}, wake: make(chan struct{}, 1)}}
+	unfit, _ := lru.New[string, bool](maxUnfit)
+	return &Service{cfg: cfg, unfit: unfit, cache: cache, driver: driver{dirty: map[string]bool{}, wake: make(chan struct{}, 1)}}
 }
 
 // codeOf is the code of a refusal by the state machine or by the Coalition's rules; otherwise "".

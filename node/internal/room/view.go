@@ -36,6 +36,7 @@ type View struct {
 	Model      bool                       `json:"model"`                // the room has a language model
 	Voice      bool                       `json:"voice"`                // recordings are known to work
 	Photo      bool                       `json:"photo"`                // photos are known to work
+	Keeping    Keeping                    `json:"keeping"`
 	Seats      []Seat                     `json:"seats"`
 	Begin      Begin                      `json:"begin"`
 	Needs      []Need                     `json:"needs"`

@@ -221,8 +221,8 @@ func (a *app) archiveShow() *cobra.Command {
 		Use:   "show FILE|DIR KIND ID",
 		Short: "Verify archive files, and print the events of one decision",
 		Long: `Verify archive files, and print the events that they hold of one decision. KIND is acp,
-agora, deliberatic or bounce. With --json, also print the records that the state held,
-such as an ACP payload or a Bounce document.`,
+agora, deliberatic, bounce or coalition. With --json, also print the records that the state
+held, such as an ACP payload, a Bounce document or a Coalition's messages.`,
 		Example: "  deliberd archive show data/archive agora ada/pay-rise --trust genesis.json",
 		Args:    cli.Args("FILE|DIR", "KIND", "ID"),
 		RunE: func(_ *cobra.Command, given []string) error {

@@ -75,7 +75,8 @@ func (a *app) retentionErase() *cobra.Command {
 
 KIND principal erases an agent's or a human's display name, the names of its devices and
 clients, and the reason for its revocation. KIND acp, agora, deliberatic or bounce erases
-all records and events of an ended decision. Ids and hashes stay, so all other proofs hold.
+all records and events of an ended decision. KIND coalition erases an ended Coalition or
+room, and leaves a stub for each message. Ids and hashes stay, so all other proofs hold.
 Exports and backups that were made earlier are not changed.
 
 Operators that own a quorum of the voters must approve.`
@@ -84,7 +85,7 @@ Operators that own a quorum of the voters must approve.`
 
 // subjectKind reads the protocol of a decision, or one of the other words.
 func subjectKind(text string, others ...string) (string, error) {
-	kind, err := input.Keyword(text, append(others, "acp", "agora", "deliberatic", "bounce", "round")...)
+	kind, err := input.Keyword(text, append(others, "acp", "agora", "deliberatic", "bounce", "coalition", "round")...)
 	if err != nil {
 		return "", cli.Usage("KIND is %q, %s", text, err)
 	} else if kind == "round" { // as the command for Deliberatic is named

@@ -17,7 +17,8 @@ import (
 // anchored says how much of a Coalition's log the cluster's voters have signed.
 type anchored struct {
 	Cluster string `json:"cluster"`
-	Events  int    `json:"events"` // all that the viewer may see
+	Events  int    `json:"events"`          // all that the viewer may see
+	Stubs   int    `json:"stubs,omitempty"` // the last one, if the Coalition is archived or erased
 	Faults  int    `json:"faults"`
 }
 
@@ -26,6 +27,9 @@ func (s *anchored) String() string {
 		return ""
 	}
 	text := fmt.Sprintf("all %d visible events, in cluster %s", s.Events, s.Cluster)
+	if s.Events == 0 {
+		text = "the hash of the last entry, in cluster " + s.Cluster
+	}
 	if s.Faults == 0 {
 		text += ", which had fewer than four voters on the way"
 	}
@@ -54,16 +58,20 @@ func (a *app) checkAnchors(log io.ReadSeeker, id, genesisFile string) (*anchored
 	if _, err := log.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}
-	out := &anchored{Cluster: g.Hash()}
+	out, lastProven := &anchored{Cluster: g.Hash()}, false
 	_, err = coalition.CheckExport(log, coalition.Check{Visit: func(line coalition.ExportLine, at coalition.Stub) error {
-		if line.Event == nil {
+		switch lastProven = line.Proof != nil; {
+		case line.Event != nil:
+			out.Events++
+		case lastProven:
+			out.Stubs++
+		default:
 			return nil // the next visible event covers its hash
 		}
-		out.Events++
 		return checkAnchor(trust, id, line, at)
 	}})
-	if err == nil && out.Events == 0 {
-		err = notAnchored("the export shows no event")
+	if err == nil && out.Events == 0 && !lastProven {
+		err = notAnchored("the export shows no event, and its last stub has no proof")
 	}
 	out.Faults = trust.Faults()
 	return out, err

@@ -10,6 +10,8 @@ export class Actions {
 
   busy = (name: string) => this.running.has(name);
 
+  failure = (name: string) => this.errors.get(name);
+
   error = (name: string) => (this.errors.has(name) ? errorNotice(this.errors.get(name)) : nothing);
 
   async run(name: string, work: () => Promise<unknown>) {
@@ -39,4 +41,11 @@ export class Actions {
 export function field(fields: FormData, name: string): string {
   const value = fields.get(name);
   return typeof value === "string" ? value.trim() : "";
+}
+
+/** Returns a text, or throws if it has more characters than max. The attribute maxlength would cut pasted text without a word. */
+export function within(max: number, what: string, value: string): string {
+  const { length } = [...value];
+  if (length > max) throw new Error(`${what} has ${length} characters. Shorten it to ${max}.`);
+  return value;
 }

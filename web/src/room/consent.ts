@@ -2,67 +2,79 @@
 import { html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { repeat } from "lit/directives/repeat.js";
-import { count, dateTime } from "../ui/format.js";
-import { card, facts } from "../ui/layout.js";
-import { plain, text } from "../ui/text.js";
-import { timeLeft } from "../ui/time.js";
-import { minutes, namesOf, stepButton, type Context } from "./context.js";
+import { count, names } from "../ui/format.js";
+import { plain, prose, text } from "../ui/text.js";
+import { actionButton, panelButton, post, turn, type Context, type Look } from "./context.js";
+import { asksFor, labelOf, memberAt, titleOf, whenInWords } from "./outline.js";
+import { timeOf } from "./times.js";
 import type { Ask, Charter, Room } from "./types.js";
-
-export const turn = (title: unknown, body: unknown, aside?: unknown) => html`<div class="turn">${card(title, body, aside)}</div>`;
-
-export const expiry = (ask?: Ask) => (ask?.expires ? html`<span class="muted">${timeLeft(Date.parse(ask.expires))}</span>` : undefined);
-
-function deciders(room: Room, seats: string[]) {
-  const taken = seats.filter((seat) => room.seats.find((member) => member.seat === seat)?.state !== "open");
-  return html`${namesOf(room, taken)}${taken.length < seats.length ? `, and whoever takes the ${count(seats.length - taken.length, "open seat")}` : nothing}`;
-}
-
-function charterTerms({ room, state }: Context) {
-  const charters = Object.values(state.events ?? {}).filter(({ type }) => type === "coalition.charter").sort((a, b) => a.seq - b.seq);
-  const charter = charters.at(-1)?.payload as Partial<Charter> | undefined;
-  return facts([
-    ["Goal", text(room.goal)],
-    ["Deadline", dateTime(Date.parse(charter?.deadline ?? room.closes))],
-    ["Who decides", charter?.deciders && deciders(room, charter.deciders)],
-    ["Pack", room.pack && text(room.pack)],
-    ["Rules", charter?.rules?.length ? html`<ul class="bullets">${charter.rules.map((rule) => html`<li>${text(rule)}</li>`)}</ul>` : undefined],
-  ]);
-}
-
-const wording: Record<string, [title: string, yes: string]> = {
-  charter: ["Sign the charter", "Sign"],
-  commitment: ["Will you take this on?", "I will do it"],
-  tension_option: ["A conflict needs your decision", "Accept"],
-};
-
-interface Answer { interrupt_id: string; consent: boolean; choice?: string }
 
 /** What the buttons on the page would sign. When one card goes, the next takes its place, so all of them count. */
 export const meaningOf = (room?: Room) => JSON.stringify(room && [
-  room.mine.asks.map(({ interrupt_id, message, options }) => [interrupt_id, message, options]), room.plans.map(({ id }) => id),
+  room.mine.asks.map(({ interrupt_id, message, options }) => [interrupt_id, message, options]), room.plans.map(({ id, jobs }) => [id, jobs]), room.when.slot,
   room.devices.filter(({ owner, state }) => owner === room.mine.seat && state === "tested").map(({ device }) => device),
 ]) ?? "";
 
-/** A step that the owner key signs. Another body gets a new button, without the old one's focus. */
-export const signButton: typeof stepButton = (context, name, label, path, body, style, about) =>
-  html`${keyed(JSON.stringify(body), stepButton(context, name, label, path, body, style, about, !context.armed))}`;
+/** Steps that the owner key signs. Other bodies get a new button, without the old one's focus. */
+export function signButton(context: Context, name: string, label: unknown, path: string, bodies: object[], look?: Look) {
+  const sign = async () => {
+    for (const body of bodies) await post(context, path, body);
+    context.show("");
+  };
+  return html`${keyed(JSON.stringify(bodies), actionButton(context, name, label, sign, { ...look, disabled: !context.armed }))}`;
+}
 
-export const answerButton = (context: Context, name: string, label: unknown, answer: Answer, about = "") =>
-  signButton(context, name, label, "/v1/agent/answers", answer, answer.consent ? "primary" : "", about);
+/** Gives one answer to the requests that are on the page when it is pressed, and to no later one. */
+export const answerButton = (context: Context, name: string, label: unknown, asks: Ask[], consent: boolean, choice?: string) =>
+  signButton(context, name, label, "/v1/agent/answers", asks.map(({ interrupt_id }) => ({ interrupt_id, consent, choice })), { style: consent ? "primary" : "", about: plain(asks[0]?.message ?? "") });
+
+export const charterAsk = (room: Room) => room.mine.asks.find(({ kind }) => kind === "charter");
+
+/** The charter in everyday words: with whom, such as "with Mia and Tom", and on what terms. */
+export function charterInWords({ room, state }: Context) {
+  const charters = Object.values(state.events ?? {}).filter(({ type }) => type === "coalition.charter").sort((a, b) => a.seq - b.seq);
+  const { deciders = [], rules = [], deadline = room.closes } = (charters.at(-1)?.payload ?? {}) as Partial<Charter>;
+  const others = deciders.filter((seat) => seat !== room.mine.seat);
+  const here = others.filter((seat) => (memberAt(room, seat)?.state ?? "open") !== "open").map((seat) => labelOf(room, seat));
+  const coming = others.length - here.length;
+  const company = [...here, ...(coming > 0 ? [`${count(coming, "person", "people")} still to join`] : [])];
+  return {
+    company: text(company.length > 0 ? `with ${names(company)}` : "on your own"),
+    terms: html`The room stays open until ${timeOf(deadline)}.
+      ${rules.length > 0 ? html`Its rules:<ul class="bullets">${rules.map((rule) => html`<li>${text(rule)}</li>`)}</ul>` : nothing}`,
+  };
+}
+
+export function goAhead(context: Context) {
+  const ask = charterAsk(context.room);
+  if (!ask) return nothing;
+  const { company, terms } = charterInWords(context);
+  return turn(html`Go ahead ${company}?`, html`<div class="muted">${terms}</div>${context.actions.error(ask.interrupt_id)}
+    <div class="actions">${answerButton(context, ask.interrupt_id, "Yes, go ahead", [ask], true)}
+      ${memberAt(context.room, context.room.mine.seat)?.owner ? nothing : answerButton(context, ask.interrupt_id, "No, count me out", [ask], false)}</div>`);
+}
+
+export function confirmJobs(context: Context) {
+  const { room, actions } = context;
+  const asks = room.mine.asks.filter(({ kind }) => kind === "commitment");
+  if (asks.length === 0) return nothing;
+  return turn("Can the others count on you?", html`<p class="muted">${whenInWords(room)}</p>
+    <ul class="bullets">${asks.map(({ need_id = "" }) => html`<li class="job"><strong>${prose(titleOf(room, need_id))}</strong></li>`)}</ul>${actions.error("confirm")}
+    <div class="actions">${answerButton(context, "confirm", "Yes, count on me", asks, true)}${panelButton(context, "jobs", "Change a job")}</div>`);
+}
 
 function askCard(context: Context, ask: Ask) {
   const { interrupt_id, options = [] } = ask;
-  const [title, yes] = wording[ask.kind] ?? ["Your consent is needed", "Accept"];
-  const answer = (label: unknown, consent: boolean, choice?: string) => answerButton(context, interrupt_id, label, { interrupt_id, consent, choice }, plain(ask.message));
-  const offer = context.room.needs.find(({ id }) => id === ask.need_id)?.offers.find(({ seat }) => seat === context.room.mine.seat);
-  return turn(title, html`${ask.kind === "charter" ? charterTerms(context) : html`<p>${text(ask.message)}${offer ? html` <span class="muted">You offered ${minutes(offer.minutes)}.</span>` : nothing}</p>`}
-    ${context.actions.error(interrupt_id)}
+  const answer = (label: unknown, consent: boolean, choice?: string) => answerButton(context, interrupt_id, label, [ask], consent, choice);
+  return turn("Your decision is needed", html`<p>${text(ask.message)}</p>${context.actions.error(interrupt_id)}
     ${options.length > 0 ? html`<div class="stack tight">${options.map((option) => answer(text(option.label), true, option.id))}</div>` : nothing}
-    <div class="actions">${options.length > 0 ? nothing : answer(yes, true)}${answer("Decline", false)}</div>`, expiry(ask));
+    <div class="actions">${options.length > 0 ? nothing : answer("Accept", true)}${answer("Decline", false)}</div>`);
 }
 
-/** Every request but those for the plans shown side by side. A new request gets new buttons. */
-export const asks = (context: Context) => repeat(
-  context.room.mine.asks.filter((ask) => !context.room.plans.some(({ id }) => ask.kind === "plan" && id === ask.subject)),
-  (ask) => ask.interrupt_id, (ask) => askCard(context, ask));
+/** The requests that have no place of their own, such as a conflict that an agent raises. */
+export function otherAsks(context: Context) {
+  const { room } = context;
+  const placed = room.plans.flatMap((plan) => asksFor(room, plan));
+  const others = room.mine.asks.filter((ask) => !["charter", "commitment"].includes(ask.kind) && !placed.includes(ask));
+  return repeat(others, (ask) => ask.interrupt_id, (ask) => askCard(context, ask));
+}

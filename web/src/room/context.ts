@@ -1,15 +1,19 @@
 // What the sections of a room's page share.
 import { html, nothing } from "lit";
 import type { Door } from "../catalog/index.js";
-import { duration, words } from "../ui/format.js";
-import type { Tone } from "../ui/layout.js";
-import { text } from "../ui/text.js";
+import { duration, names, words } from "../ui/format.js";
+import { card, type Tone } from "../ui/layout.js";
+import { prose, text } from "../ui/text.js";
 import { ago } from "../ui/time.js";
 import type { Actions } from "./actions.js";
 import { step } from "./api.js";
 import { flash } from "./flash.js";
+import { labelOf } from "./outline.js";
 import type { Seat } from "./seats.js";
 import type { FeedState, Room } from "./types.js";
+
+/** A part of the page that opens on request. One is open at a time. */
+export type Panel = "" | "answers" | "changes" | "times" | "jobs" | "new job" | `job ${string}` | `person ${string}`;
 
 export interface Context {
   room: Room;
@@ -19,52 +23,62 @@ export interface Context {
   door: Door;
   /** Whether the consent buttons have been as they are for long enough to be pressed on purpose. */
   armed: boolean;
+  panel: Panel;
+  /** Opens a panel, and moves the focus to the element with data-panel. */
+  show(panel: Panel): void;
 }
 
-export const me = (room: Room) => room.seats.find((member) => member.you);
+/** A card that waits for the viewer. */
+export const turn = (title: unknown, body: unknown, aside?: unknown) => html`<div class="turn">${card(title, body, aside)}</div>`;
 
-export const labelOf = (room: Room, seat: string) => room.seats.find((member) => member.seat === seat)?.label || (seat === "host" ? "The host" : seat);
+export const fold = (title: unknown, body: unknown) => html`<details class="card fold"><summary>${title}</summary><div class="card-body">${body}</div></details>`;
+
+/** The goal as it was typed, which may say more than the title and the jobs. A long one is folded. */
+export function goalText(title: string, goal: string) {
+  const whole = html`<p class="prose muted">“${prose(goal)}”</p>`;
+  return goal === title ? nothing : goal.length > 200 || goal.includes("\n") ? html`<details><summary>What the organizer wrote</summary>${whole}</details>` : whole;
+}
 
 export const nameOf = (room: Room, seat: string) => text(labelOf(room, seat));
 
-export const namesOf = (room: Room, seats: string[]) => seats.map((seat, i) => html`${i > 0 ? ", " : ""}${nameOf(room, seat)}`);
+export const namesOf = (room: Room, seats: string[]) => text(names(seats.map((seat) => labelOf(room, seat))));
 
-export const titleOf = (room: Room, need: string) => room.needs.find(({ id }) => id === need)?.title ?? "Another task";
-
-/** The plural of a term of the protocol, in the pack's words. */
-export function term(room: Room, key: string): string {
-  const word = room.vocabulary?.[key] ?? key;
-  return typeof word !== "string" ? word.other : /\s.*\s|s$/.test(word) ? word : `${word}s`;
+/** The heading over the jobs, in the pack's word if it has one. */
+export function jobsHeading(room: Room) {
+  const word = room.vocabulary?.need ?? "job";
+  return text(words(typeof word !== "string" ? word.other : /\s.*\s|s$/.test(word) ? word : `${word}s`));
 }
 
 /** Whether people and devices can still join. */
-export const admits = (room: Room) => room.phase !== "ended" && room.plans.length === 0;
+export const admits = ({ room, state }: Context) => room.phase !== "ended" && !Object.values(state.events ?? {}).some(({ type }) => type === "coalition.propose");
 
-const slotTime = new Intl.DateTimeFormat(undefined, { weekday: "short", day: "numeric", month: "short", hour: "numeric", minute: "2-digit", timeZoneName: "short" });
-
-/** A time in the viewer's time zone. */
-export const timeOf = (at: string) => slotTime.format(Date.parse(at)).replace(/\s/g, " ");
-
-export const slotsOf = (room: Room) => room.slots.map(({ id, start }) => ({ id, label: timeOf(start) }));
-
-export const minutes = (n: number) => (n > 0 ? duration(n * 60_000) : "0 min");
+export const minutes = (n: number) => duration(n * 60_000);
 
 export const since = (at: string) => (Date.parse(at) ? ago(Date.parse(at)) : nothing);
 
-const tones: Record<string, Tone> = {
-  done: "good", ready: "good", signed: "good", seated: "good", confirmed: "good", held: "accent", committed: "accent", working: "accent", answering: "warn", deciding: "warn", tested: "warn", failed: "bad", error: "bad",
-};
+const tones: Record<string, Tone> = { done: "good", seated: "good", confirmed: "good", held: "accent", tested: "warn", failed: "bad", error: "bad" };
 
-export const stateBadge = (state: string) => html`<span class="badge ${tones[state] ?? "neutral"}" ${flash(state)}>${text(words(state))}</span>`;
+export const stateBadge = (state: string, tone = tones[state] ?? "neutral") => html`<span class="badge ${tone}" ${flash(state)}>${text(words(state))}</span>`;
 
-export function avatar(room: Room, seat: string) {
+/** Without a seat, it is an empty circle. */
+export function avatar(room: Room, seat?: string) {
   const at = room.seats.findIndex((member) => member.seat === seat);
-  const open = room.seats[at]?.state === "open";
-  const initial = /[\p{L}\p{N}]/u.exec(labelOf(room, seat))?.[0].toUpperCase() ?? "?";
-  return html`<span class="face ${open ? "neutral vacant" : (["accent", "good", "warn", "bad"][at % 4] ?? "neutral")}" aria-hidden="true" data-initial=${open ? "" : initial}></span>`;
+  const initial = seat ? (/[\p{L}\p{N}]/u.exec(labelOf(room, seat))?.[0].toUpperCase() ?? "?") : "";
+  return html`<span class="face ${seat ? (["accent", "good", "warn", "bad"][at % 4] ?? "neutral") : "neutral vacant"}" aria-hidden="true" data-initial=${initial}></span>`;
 }
 
-/** A button that takes one step. Buttons with the same name share their busy state and their error. */
-export const stepButton = ({ actions, seat }: Context, name: string, label: unknown, path: string, body: object, style = "", about = "", disabled = false) =>
-  html`<button type="button" class=${style} aria-description=${about || nothing} ?disabled=${disabled || actions.busy(name)}
-    @click=${() => void actions.run(name, () => step(path, seat.token, body))}>${label}</button>`;
+export const post = ({ seat }: Context, path: string, body: object = {}) => step(path, seat.token, body);
+
+export interface Look { style?: string; about?: string; disabled?: boolean }
+
+/** Buttons with the same name share their busy state and their error. */
+export const actionButton = ({ actions }: Context, name: string, label: unknown, work: () => Promise<unknown>, { style = "", about, disabled }: Look = {}) =>
+  html`<button type="button" class=${style} aria-description=${about || nothing} ?disabled=${disabled || actions.busy(name)} @click=${() => void actions.run(name, work)}>${label}</button>`;
+
+/** A button that takes one step, which closes the open panel. */
+export const stepButton = (context: Context, name: string, label: unknown, path: string, body: object, look?: Look) =>
+  actionButton(context, name, label, () => post(context, path, body).then(() => context.show("")), look);
+
+export const panelButton = (context: Context, panel: Panel, label: unknown, { style = "", about }: Look = {}) =>
+  html`<button type="button" class=${style} aria-description=${about || nothing} aria-expanded=${panel ? context.panel === panel : nothing}
+    @click=${() => context.show(context.panel === panel ? "" : panel)}>${label}</button>`;

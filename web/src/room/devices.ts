@@ -10,8 +10,10 @@ import { field } from "./actions.js";
 import { call } from "./api.js";
 import { toJpeg } from "./capture.js";
 import { signButton } from "./consent.js";
-import { minutes, nameOf, stateBadge, timeOf, titleOf, type Context } from "./context.js";
+import { minutes, nameOf, stateBadge, type Context } from "./context.js";
 import { flash } from "./flash.js";
+import { titleOf } from "./outline.js";
+import { timeOf } from "./times.js";
 import type { Device, Field } from "./types.js";
 
 /** What a device measures. Its id is that of the event in which it was minted, whose content has its configuration. */
@@ -49,7 +51,7 @@ function report({ room, seat, actions }: Context, { device }: Device, fields: Fi
   return html`<details><summary>Report a reading</summary><div class="stack">
     <form class="link-field" @submit=${send("values", values)}><div class="stack tight">${fields.map(({ id, unit }) =>
       html`<label>${text(unit ? `${id} (${unit})` : id)}<input type="number" step="any" name=${id} ?required=${fields.length === 1} /></label>`)}</div><button ?disabled=${actions.busy(device)}>Report it</button></form>
-    ${room.model ? html`<form class="link-field" @submit=${send("frame", (given) => toJpeg(given.get("frame") as File))}>
+    ${room.photo ? html`<form class="link-field" @submit=${send("frame", (given) => toJpeg(given.get("frame") as File))}>
       <label>Or a photo of its display<input type="file" name="frame" required accept="image/*" /></label><button ?disabled=${actions.busy(device)}>Read</button></form>` : nothing}
   </div></details>`;
 }
@@ -60,13 +62,13 @@ function thing(context: Context, device: Device) {
   const [mine, bookable, fields] = [owner === room.mine.seat && room.phase !== "ended", device.template === "resource", fieldsOf(context, device)];
   return html`<div class="stack tight thing" role="group" aria-label=${plain(label)}>
     <div class="row"><span class="grow"><strong>${text(label)}</strong><small>Owner: ${nameOf(room, owner)}</small>
-      ${needs.length > 0 ? html`<small>For ${text(needs.map((need) => titleOf(room, need)).join(", "))}</small>` : nothing}</span>${stateBadge(state)}</div>
+      ${needs.length > 0 ? html`<small>For ${text(needs.map((need) => titleOf(room, need)).join(", "))}</small>` : nothing}</span>${state === "seated" ? stateBadge("in use", "good") : stateBadge(state)}</div>
     ${bookable ? bookings(context, device) : html`<ul class="rows">${fields.map((one) => measured(device, one))}</ul>`}
-    ${state === "late" ? html`<p class="muted">Planning began before it was approved, so it gets no seat.</p>` : nothing}
+    ${state === "late" ? html`<p class="muted">Planning began before it was approved, so it takes no part.</p>` : nothing}
     ${mine && state === "tested" ? html`${bookable ? html`<p>If you approve it, the room signs its bookings, their conditions and their cancellations in your name.</p>` : nothing}
-      ${signButton(context, id, "Approve and seat it", "/v1/room/mint/approve", { device: id }, "primary", plain(label))}` : nothing}
+      ${signButton(context, id, "Approve it", "/v1/room/mint/approve", [{ device: id }], { style: "primary", about: plain(label) })}` : nothing}
     ${mine && state === "seated" && !bookable ? report(context, device, fields) : nothing}${actions.error(id)}</div>`;
 }
 
 export const devices = (context: Context) =>
-  (context.room.devices.length === 0 ? nothing : card("Devices", repeat(context.room.devices, ({ device }) => device, (device) => thing(context, device))));
+  (context.room.devices.length === 0 ? nothing : card("Sensors and bookings", repeat(context.room.devices, ({ device }) => device, (device) => thing(context, device))));

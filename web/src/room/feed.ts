@@ -16,7 +16,6 @@ interface FeedEvent {
   messageId: string;
   activityType: string;
   content: { messages: Message[] };
-  stepName: string;
   code?: string;
   message: string;
 }
@@ -31,8 +30,6 @@ export class Feed implements ReactiveController {
   state: FeedState | undefined;
   /** The surfaces that the host has composed, by message id. */
   readonly surfaces = new Map<string, Message[]>();
-  /** The planning steps that are running. */
-  readonly steps = new Set<string>();
   /** Why the feed has stopped, until a new snapshot arrives. */
   error: unknown;
   private running: AbortController | undefined;
@@ -101,19 +98,12 @@ export class Feed implements ReactiveController {
       case "STATE_SNAPSHOT":
         this.state = event.snapshot;
         this.error = undefined;
-        this.steps.clear();
         break;
       case "STATE_DELTA":
         this.state = patch(this.state, event.delta);
         break;
       case "ACTIVITY_SNAPSHOT":
         if (event.activityType === "a2ui-surface") this.surfaces.set(event.messageId, appendMessages(this.surfaces.get(event.messageId) ?? [], event.content.messages));
-        break;
-      case "STEP_STARTED":
-        this.steps.add(event.stepName);
-        break;
-      case "STEP_FINISHED":
-        this.steps.delete(event.stepName);
         break;
       case "RUN_ERROR":
         throw new ApiError(event.code ?? "run_error", event.message, "the page reconnects by itself", {}, true);

@@ -4,10 +4,11 @@ import { clusterId } from "../api/nodes.js";
 import { loadCatalog } from "../catalog/index.js";
 import { navigate } from "../router.js";
 import { emptyState, pageHeader } from "../ui/layout.js";
-import "./join.js";
+import { call, statusOf } from "./api.js";
+import { continueAs, wayBack } from "./join.js";
 import "./lobby.js";
 import "./page.js";
-import { findSeat, keepSeat, pathOf } from "./seats.js";
+import { allSeats, findSeat, keepSeat, pathOf, type Seat } from "./seats.js";
 import { styles } from "./styles.js";
 
 if (styles.styleSheet) document.adoptedStyleSheets.push(styles.styleSheet);
@@ -19,12 +20,22 @@ export const lobbyPage = () => html`<dd-room-lobby></dd-room-lobby>`;
 
 export const joinPage = (code: string) => html`<dd-room-join .code=${code}></dd-room-join>`;
 
-/** A seat's link brings its token. That never replaces a seat that the browser holds, and it leaves the address bar at once. */
-export function roomPage(room: string, participant: string, query: URLSearchParams) {
+const refusalOf = (token: string) => call("/v1/rooms", { token }).then(() => "none", statusOf);
+
+/** A link replaces a token that the browser holds only if that has ended and the new one works. The pinned host key stays. */
+async function adopt(linked: Seat): Promise<Seat> {
+  const held = findSeat(linked.room, linked.participant);
+  if (!held) return keepSeat(linked);
+  const reissued = held.token !== linked.token && (await refusalOf(held.token)) === 401 && (await refusalOf(linked.token)) === "none";
+  return reissued ? keepSeat({ ...held, token: linked.token }) : held;
+}
+
+/** A seat's link brings its token, which then leaves the address bar. */
+export async function roomPage(room: string, participant: string, query: URLSearchParams) {
   const [token, hostKey] = [query.get("token"), query.get("host")];
-  const seat = findSeat(room, participant) ?? (token && hostKey ? keepSeat({ room, participant, token, hostKey }) : undefined);
+  const seat = token && hostKey ? await adopt({ room, participant, token, hostKey, linkSaved: true }) : findSeat(room, participant);
   if (seat && token) navigate(pathOf(seat), true);
   if (seat) return html`<dd-room .seat=${seat}></dd-room>`;
-  return html`${pageHeader("Room")}${emptyState("key", "This browser has no seat in this room",
-    html`This address works only in the browser that joined. Ask for the room's link or code, and <a href="#/rooms">join with it</a>.`)}`;
+  return html`${pageHeader("Room")}${continueAs(allSeats().filter((held) => held.room === room))}${emptyState("key", "This address works only in the browser that joined",
+    html`<p>${wayBack}</p><p>New here? Ask for the room's link or code, and <a href="#/rooms">join with it</a>.</p>`)}`;
 }

@@ -4,14 +4,28 @@ import { navigate } from "../router.js";
 import { Component } from "../ui/component.js";
 import { card, notice, pageHeader } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
-import { plain, text } from "../ui/text.js";
+import { plain, prose, text } from "../ui/text.js";
 import { Actions, field } from "./actions.js";
-import { call, newKey } from "./api.js";
-import { allSeats, keepSeat, pathOf, seatOf } from "./seats.js";
+import { call, newKey, statusOf } from "./api.js";
+import { fold, goalText } from "./context.js";
+import { allSeats, keepSeat, pathOf, seatOf, type Seat } from "./seats.js";
+import { timeInWords } from "./times.js";
 import type { Door, Joined } from "./types.js";
 
 /** Longer than this, it is a personal invitation. That is a secret, so it never goes into a path. */
 const maxCode = 16;
+
+const bare = (code = "") => code.replace(/[\s-]/g, "").toUpperCase();
+
+export const wayBack = "Joined before? Open your own link, or use the browser in which you joined. If you have neither, the organizer can make you a new link.";
+
+export const continueAs = (seats: Seat[]) => seats.map((seat) => card(prose(seat.goal ?? "Your room"),
+  html`<a class="button primary" href="#${pathOf(seat)}"><span>Continue${seat.name ? html` as ${text(seat.name)}` : nothing}</span></a>`));
+
+const invitation = ({ title, goal, slots, jobs }: Door) => html`
+  ${slots.length > 0 ? html`<div><h3>${slots.length > 1 ? "Times to choose from" : "When"}</h3>${slots.map((slot) => html`<p class="when">${timeInWords(slot)}</p>`)}</div>` : nothing}
+  ${jobs.length > 0 ? html`<div><h3>Jobs to share</h3><ul class="bullets">${jobs.map((job) => html`<li class="job">${prose(job)}</li>`)}</ul></div>` : nothing}
+  ${goalText(title, goal)}`;
 
 /** Takes a seat with a room's short code or with a personal invitation. */
 @customElement("dd-room-join")
@@ -26,28 +40,34 @@ export class Join extends Component {
     const name = field(fields, "name");
     const body = door ? { code: this.code, role: field(fields, "role") || door.roles[0]?.id, display_name: name } : { invitation: this.code, display_name: name };
     const joined = await call<Joined>(door ? "/v1/door/join" : "/v1/invitations/accept", { body, key: this.key });
-    navigate(pathOf(keepSeat({ ...seatOf(joined), goal: door?.goal, name })), true);
+    navigate(pathOf(keepSeat({ ...seatOf(joined), goal: door?.title, name, code: this.code })), true);
   }
 
   override render() {
-    return html`${pageHeader("Join a room", "You need no account. This browser keeps your seat.")}
-      ${this.door.render((door) => this.renderForm(door))}
-      <p><a href="#/rooms">Use another code, or start a room</a></p>`;
+    const { value, error } = this.door;
+    const held = allSeats().filter((seat) => seat.room === value?.coalition_id || bare(seat.code) === bare(this.code));
+    const closed = statusOf(error) === 404 || statusOf(this.actions.failure("join")) === 404 || value?.open === false;
+    const form = this.door.render((door) => this.renderForm(door));
+    const elsewhere = html`<p><a href="#/rooms">Use another code, or start a room</a></p>`;
+    if (held.length > 0) return html`${pageHeader("Welcome back")}${continueAs(held)}${closed || value === undefined ? nothing : fold("Join as somebody else", form)}${elsewhere}`;
+    // A closed door does not say whose it is, so any of this browser's rooms may be the one.
+    if (closed) {
+      return html`${pageHeader("Join a room")}${notice("warn", "Nobody new can join with this link",
+        html`<p>The room may be full or have its plan already, or the code is mistyped or was replaced.</p><p>${wayBack}</p>`)}${continueAs(allSeats())}${elsewhere}`;
+    }
+    return html`${pageHeader(value ? prose(value.title) : "Join a room", "You need no account.")}
+      ${card("You are invited", html`${value ? invitation(value) : nothing}${form}`, value ? html`<span class="muted">${value.filled} of ${value.seats} joined</span>` : undefined)}
+      <p class="muted">${wayBack}</p>${elsewhere}`;
   }
 
   private renderForm(door: Door | null) {
-    const held = allSeats().find((seat) => seat.room === door?.coalition_id);
     const busy = this.actions.busy("join");
-    const form = html`<form class="stack" @submit=${this.actions.submit("join", (fields) => this.join(door, fields))}>
-      <label>Your name<input name="name" required maxlength="40" autocomplete="given-name" /><small>The others in the room see it.</small></label>
+    return html`<form class="stack" @submit=${this.actions.submit("join", (fields) => this.join(door, fields))}>
+      <label>Your name<input name="name" required maxlength="40" autocomplete="given-name" /></label>
       ${door && door.roles.length > 1 ? html`<label>Your role<select name="role">${door.roles.map((role) => html`<option value=${role.id}>${plain(role.label)}</option>`)}</select></label>` : nothing}
-      <p class="muted">The servers of this room keep your keys and your private answers. Other members cannot read them, but the servers' operators could. They are erased when the room ends.</p>
       ${this.actions.error("join")}
       <button class="primary" ?disabled=${busy}>${busy ? "Joining…" : "Join the room"}</button>
+      <p class="muted">The others cannot read your private answers, but whoever runs this server could. They are erased when the room ends. Your name and messages are kept longer.</p>
     </form>`;
-    return html`${held ? notice("accent", "You have a seat in this room", html`<a href="#${pathOf(held)}">Continue as ${text(held.name ?? held.participant)}</a>`) : nothing}
-      ${card("You are invited", html`${door ? html`<p class="goal">${text(door.goal)}</p>` : nothing}
-        ${door?.open === false ? notice("warn", "This room takes nobody else", "It is full or has ended. Ask the person who shared the link.") : form}`,
-      door ? html`<span class="muted">${door.filled} of ${door.seats} seats taken</span>` : undefined)}`;
   }
 }

@@ -4,7 +4,7 @@ import { navigate } from "../router.js";
 import { Component } from "../ui/component.js";
 import { card, pageHeader } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
-import { text } from "../ui/text.js";
+import { prose, text } from "../ui/text.js";
 import { timeLeft } from "../ui/time.js";
 import { field } from "./actions.js";
 import { call } from "./api.js";
@@ -20,7 +20,7 @@ function join(event: SubmitEvent) {
 }
 
 const standingCard = (room: StandingRoom) => card("Open to everybody", html`<p><strong>${text(room.goal)}</strong></p>
-  <p class="muted">${room.filled} of ${room.seats} seats taken · ${timeLeft(Date.parse(room.ends_at))}</p>
+  <p class="muted">${room.filled} of ${room.seats} joined · ${timeLeft(Date.parse(room.ends_at))}</p>
   ${room.open ? html`<a class="button" href="#/join/${encodeURIComponent(room.code)}">Join this room</a>` : html`<p>It takes nobody else. A new room opens when it ends.</p>`}`);
 
 /** Where a visitor starts a room, joins one, or returns to one. */
@@ -41,7 +41,7 @@ export class Lobby extends Component {
 
   override render() {
     const seats = allSeats();
-    return html`${pageHeader("Plan something together", "Type a goal and share the link. Everybody gets an agent that keeps their answers private and works out who does what. Nobody needs an account.")}
+    return html`${pageHeader("Plan something together", "Say what you have in mind, share a link, and agree on who does what and when. Nobody needs an account.")}
       <div class="room-columns">
         <dd-room-start></dd-room-start>
         <div class="stack">
@@ -50,7 +50,7 @@ export class Lobby extends Component {
             <label>Code or link<input name="code" required pattern=".*\\S.*" autocomplete="off" autocapitalize="characters" spellcheck="false" placeholder="K7QM-2XWP" /></label>
             <div class="actions"><button>Find the room</button></div></form>`)}
           ${seats.length > 0 ? card("Your rooms", html`<ul class="rows">${seats.map((seat) =>
-            html`<li><a class="grow" href="#${pathOf(seat)}">${text(seat.goal ?? seat.room)}</a><span class="muted">${text(seat.name ?? seat.participant)}</span></li>`)}</ul>`) : nothing}
+            html`<li><a class="grow" href="#${pathOf(seat)}">${prose(seat.goal ?? "A room")}</a><span class="muted">${text(seat.name ?? "")}</span></li>`)}</ul>`) : nothing}
         </div>
       </div>`;
   }

@@ -4,10 +4,9 @@ import { ApiError } from "../api/errors.js";
 import { text } from "../ui/text.js";
 import { field } from "./actions.js";
 import { call } from "./api.js";
-import { fold } from "./aside.js";
 import { toWav } from "./capture.js";
-import { admits, type Context } from "./context.js";
-import { needsModel } from "./reader.js";
+import { admits, fold, type Context } from "./context.js";
+import type { Room } from "./types.js";
 
 /** The members of the request that describe the thing. */
 type Description = Record<string, string | Blob | undefined>;
@@ -20,7 +19,7 @@ function fileOf(fields: FormData, name: string) {
 async function describeDevice(fields: FormData): Promise<Description> {
   const [template, video, voice] = ["template", "video", "voice"].map((name) => fileOf(fields, name));
   if (template) return { template: await template.text() };
-  if (!video && !voice) throw new ApiError("malformed", "nothing describes the device", "choose a template, or a video if the room has a model");
+  if (!video && !voice) throw new ApiError("malformed", "nothing describes the sensor", "choose a template, or a video if the room has a model");
   return { video, voice: voice && (await toWav(voice)) };
 }
 
@@ -41,18 +40,18 @@ function mintForm({ room, seat, actions }: Context, kind: string, about: string,
     form.reset();
   });
   return html`<form class="stack" aria-label="New ${kind}" @submit=${mint}>
-    <p class="muted">${about} It is tested first, and takes a seat when you approve it. Do both before the questions end.</p>
+    <p class="muted">${about} It is tested first, and takes part once you approve it. Do both before everybody has answered.</p>
     <label>Name of the ${kind}<input name="label" required maxlength="40" /></label>
     ${room.needs.length > 0 ? html`<fieldset><legend>What needs it?</legend>${room.needs.filter(({ status }) => status !== "replaced").map((need) =>
       html`<label class="choice"><input type="checkbox" name="need" value=${need.id} />${text(need.title)}</label>`)}</fieldset>` : nothing}
-    ${inputs}${actions.error(name)}<div class="actions"><button ?disabled=${actions.busy(name)}>${actions.busy(name) ? "Testing…" : `Mint the ${kind}`}</button></div>
+    ${inputs}${actions.error(name)}<div class="actions"><button ?disabled=${actions.busy(name)}>${actions.busy(name) ? "Testing…" : `Add the ${kind}`}</button></div>
   </form>`;
 }
 
-const deviceInputs = (model: boolean) => html`
+const deviceInputs = ({ photo, voice }: Room) => html`
   <label>Template<input type="file" name="template" accept=".json,application/json" /><small>A JSON file that lists its readings and their thresholds.</small></label>
-  ${model ? html`<label>Or a short video of it<input type="file" name="video" accept="video/mp4,video/webm" /><small>MP4 or WebM, up to 20 MiB.</small></label>
-    <label>And a voice note<input type="file" name="voice" accept="audio/*" /></label>` : needsModel("Minting from a video", "A template works without one.")}`;
+  ${photo ? html`<label>Or a short video of it<input type="file" name="video" accept="video/mp4,video/webm" /><small>MP4 or WebM, up to 20 MiB.</small></label>
+    <label ?hidden=${!voice}>And a voice note<input type="file" name="voice" accept="audio/*" /></label>` : nothing}`;
 
 const resourceInputs = html`
   <div class="pair"><label>Free from<input type="time" name="from" required value="09:00" /></label><label>Until<input type="time" name="until" required value="21:00" /></label></div>
@@ -61,6 +60,6 @@ const resourceInputs = html`
     <label>Most bookings<input type="number" name="limit" required min="1" value="2" /></label></div>
   <label>A condition that you vouch for<input name="prerequisite" maxlength="120" placeholder="Optional, such as: The key is back" /></label>`;
 
-export const minting = (context: Context) => !admits(context.room) ? nothing : html`
-  ${fold("Add a device", mintForm(context, "device", "A device measures something, as a thermometer does.", describeDevice, deviceInputs(context.room.model)))}
-  ${fold("Add a resource to book", mintForm(context, "resource", "A resource, such as a van or a meeting room, offers its free times.", describeResource, resourceInputs))}`;
+export const minting = (context: Context) => !admits(context) ? nothing : html`
+  ${fold("Add a sensor", mintForm(context, "sensor", "A sensor measures something, as a thermometer does.", describeDevice, deviceInputs(context.room)))}
+  ${fold("Add something to book", mintForm(context, "resource", "A resource, such as a van or a meeting room, offers its free times.", describeResource, resourceInputs))}`;

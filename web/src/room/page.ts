@@ -1,49 +1,43 @@
-import { html, nothing } from "lit";
-import { customElement, property } from "lit/decorators.js";
+import { html, nothing, type PropertyValues } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
 import { connection, home, onConnection } from "../api/nodes.js";
 import { nameTab } from "../title.js";
 import { Component } from "../ui/component.js";
-import { words } from "../ui/format.js";
-import { icon } from "../ui/icons.js";
-import { errorNotice, loading, notice, pageHeader } from "../ui/layout.js";
+import { card, errorNotice, loading, notice, pageHeader } from "../ui/layout.js";
 import { Settle } from "../ui/settle.js";
-import { text } from "../ui/text.js";
-import { timeLeft } from "../ui/time.js";
+import { prose } from "../ui/text.js";
 import { Actions } from "./actions.js";
+import { answerForm, isAnswering } from "./answer.js";
 import { statusOf } from "./api.js";
-import { activity, agent, common, fold, members, stops } from "./aside.js";
-import { brief } from "./brief.js";
-import { asks, meaningOf } from "./consent.js";
-import { admits, me, type Context } from "./context.js";
+import { confirmJobs, goAhead, meaningOf, otherAsks } from "./consent.js";
+import { admits, fold, goalText, nameOf, type Context, type Panel } from "./context.js";
+import { details } from "./details.js";
 import { devices } from "./devices.js";
 import { ended, forgetButton, housekeeping } from "./ending.js";
 import { Feed } from "./feed.js";
-import { minting } from "./minting.js";
-import { plans } from "./plans.js";
+import { me, organizes } from "./outline.js";
+import { following } from "./people.js";
+import { common, plan } from "./plans.js";
+import { progress, waitsForMe } from "./progress.js";
+import { ownJobs } from "./results.js";
+import "./return.js";
 import { keepSeat, seatLink, type Seat } from "./seats.js";
 import "./share.js";
+import { takeaway } from "./takeaway.js";
 import "./talk.js";
-import type { Phase, Room } from "./types.js";
-import { begin, change, needs, results, tasks } from "./work.js";
-
-const phases: Record<Phase, string> = { gather: "Gather", brief: "Questions", work: "Offers", decide: "Decide", commit: "Commit", make: "Results", live: "Do", ended: "Ended" };
 
 const narrow = matchMedia("(max-width: 50rem)");
-
-function progress(room: Room) {
-  const now = Object.keys(phases).indexOf(room.phase);
-  return html`<ol class="progress" aria-label="Progress">${Object.values(phases).map((label, i) =>
-    html`<li class=${i <= now ? "reached" : ""} aria-current=${i === now ? "step" : nothing}><span>${label}</span></li>`)}</ol>`;
-}
 
 /** One person's view of a room. All of it comes from their feed, so a reload or another node shows the same. */
 @customElement("dd-room")
 export class RoomPage extends Component {
   @property({ attribute: false }) seat!: Seat;
+  @state() private panel: Panel = "";
   private feed = new Feed(this, () => this.seat.token);
   private actions = new Actions(this);
   private settle = new Settle(this);
   private unwatch?: () => void;
+  private show = (panel: Panel) => (this.panel = panel);
   private redraw = () => this.requestUpdate();
 
   override connectedCallback() {
@@ -62,53 +56,50 @@ export class RoomPage extends Component {
     this.settle.watch(meaningOf(this.feed.state?.room));
   }
 
-  override updated() {
+  override updated(changed: PropertyValues) {
     const room = this.feed.state?.room;
-    if (room && this.seat.goal === undefined) keepSeat(Object.assign(this.seat, { goal: room.goal, name: me(room)?.label }));
-    if (room) nameTab(this, room.mine.asks.length > 0 ? `Waits for you: ${room.goal}` : room.goal);
+    if (!room) return;
+    const known = { goal: room.title, name: me(room)?.label };
+    if (this.seat.goal !== known.goal || this.seat.name !== known.name) keepSeat(Object.assign(this.seat, known));
+    nameTab(this, waitsForMe(room) ? `Your turn: ${room.title}` : room.title);
+    // A panel may belong to a child, which is drawn after this.
+    if (changed.has("panel")) void this.updateComplete.then(() => this.querySelector<HTMLElement>("[data-panel]")?.focus());
   }
 
   override render() {
-    const { state, error } = this.feed;
-    if (state?.room) return this.renderRoom({ room: state.room, state, seat: this.seat, actions: this.actions, armed: this.settle.armed, door: narrow.matches ? "compact" : "wide" });
-    if (!error) return html`${pageHeader(text(this.seat.goal ?? "Room"))}${loading(state ? "This seat has no view of the room. It may have left, or be meant for an agent." : "Opening the room…")}`;
-    return html`${pageHeader("The room cannot be opened", "The page keeps trying. A seat expires 7 days after its room has ended.")}
-      ${errorNotice(error)}${statusOf(error) === 401 ? forgetButton(this.seat) : nothing}`;
+    const { seat, actions, panel, show, feed: { state, error } } = this;
+    const header = pageHeader(prose(seat.goal ?? "Room"));
+    if (statusOf(error) === 401 || (state && !state.room)) {
+      return html`${header}${notice("warn", "This link no longer opens the room",
+        "You have left or were removed, the organizer has made you a new link, or the room ended a while ago. Ask the organizer.")}${forgetButton(seat)}`;
+    }
+    if (state?.room) return this.renderRoom({ room: state.room, state, seat, actions, panel, show, armed: this.settle.armed, door: narrow.matches ? "compact" : "wide" });
+    return html`${header}${error ? errorNotice(error) : nothing}${loading("Opening the room…")}`;
   }
 
   private renderRoom(context: Context) {
-    const { room, seat } = context;
-    const running = room.phase !== "ended";
-    const share = admits(room) && me(room)?.owner ? html`<dd-room-share .token=${seat.token}></dd-room-share>` : nothing;
-    const gathering = room.phase === "gather";
-    return html`${pageHeader(text(room.goal), html`You are ${text(me(room)?.label ?? seat.participant)}${room.pack ? html` · ${text(room.pack)}` : nothing}${running ? html` · ${timeLeft(Date.parse(room.closes))}` : nothing}`)}
-      ${progress(room)}${this.renderConnection()}
-      <p class="for-you" role="status" ?hidden=${!running}>${icon("info")}<span>${text(room.mine.for_you)}
-        ${[...this.feed.steps].map((name) => html`<span class="muted"> ${text(words(name))}…</span>`)}</span></p>
+    const { room } = context;
+    const share = admits(context) && organizes(room) ? html`<dd-room-share .context=${context}></dd-room-share>` : undefined;
+    const inviting = room.seats.some((member) => member.state === "open");
+    const answering = isAnswering(context);
+    return html`${pageHeader(prose(room.title), html`You are ${nameOf(room, room.mine.seat)}`)}${goalText(room.title, room.goal)}${progress(room)}${this.renderConnection()}
       <div class="room-columns">
         <div class="stack">
-          ${ended(context)}${change(context)}${asks(context)}${brief(context)}${gathering ? share : nothing}${begin(context)}${room.phase === "decide" ? plans(context) : nothing}
-          ${tasks(context)}${results(context)}${needs(context)}<dd-room-talk .context=${context}></dd-room-talk>${room.phase === "decide" ? nothing : plans(context)}${this.renderSurfaces(context)}
+          ${ended(context)}${following(context)}${answering ? answerForm(context) : goAhead(context)}${otherAsks(context)}${confirmJobs(context)}
+          ${share && inviting ? card("Invite the others", share) : nothing}
+          ${answering && admits(context) ? nothing : plan(context)}${common(context)}${ownJobs(context)}${takeaway(context)}
         </div>
         <div class="stack">
-          ${members(context)}${common(context)}${agent(context)}${stops(context)}${activity(context)}${devices(context)}${minting(context)}
-          ${gathering || share === nothing ? nothing : fold("Invite somebody", share)}${housekeeping(context)}
+          <dd-room-people .context=${context}></dd-room-people><dd-room-talk .context=${context}></dd-room-talk><dd-room-return .context=${context}></dd-room-return>
+          ${devices(context)}${share && !inviting ? fold("Invite somebody else", share) : nothing}${details(context, [...this.feed.surfaces.values()])}${housekeeping(context)}
         </div>
       </div>`;
-  }
-
-  /** The host's own composition, which follows the pack's views. Its consent components only lead to the page's requests. */
-  private renderSurfaces({ door }: Context) {
-    const toRequest = () => this.querySelector<HTMLElement>(".turn button, .plan button")?.focus();
-    if (this.feed.surfaces.size === 0) return nothing;
-    return fold("Overview from the host", [...this.feed.surfaces.values()].map((messages) =>
-      html`<dd-surface .messages=${messages} .door=${door} .events=${["consent.open"]} @surface-event=${({ detail }: HTMLElementEventMap["surface-event"]) => detail.name === "consent.open" && toRequest()}></dd-surface>`));
   }
 
   private renderConnection() {
     const { online, origin } = connection();
     if (!online || this.feed.error) return notice("warn", "Reconnecting", "The room may be out of date. Nothing that you have sent is lost.");
     if (origin === home) return nothing;
-    return html`<p class="muted moved">The page has moved to another node. If a reload fails, <a href=${seatLink(this.seat, origin)}>open your seat at ${new URL(origin).host}</a>.</p>`;
+    return html`<p class="muted moved">The page has moved to another server. If a reload fails, <a href=${seatLink(this.seat, origin)}>open the room at ${new URL(origin).host}</a>.</p>`;
   }
 }

@@ -1,75 +1,66 @@
-// The plans side by side: the viewer's own part of each, and its totals.
+// The plan: who does what and when, agreeing to it, and saying what is wrong with it.
 import { html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
-import { bar } from "../ui/charts.js";
-import { words } from "../ui/format.js";
 import { badge, card } from "../ui/layout.js";
-import { plain, text } from "../ui/text.js";
-import { fold } from "./aside.js";
-import { answerButton, expiry, turn } from "./consent.js";
-import { minutes, namesOf, term, titleOf, type Context } from "./context.js";
-import type { Ask, Plan, Proposed } from "./types.js";
+import { plain, prose, text } from "../ui/text.js";
+import { field } from "./actions.js";
+import { answerButton } from "./consent.js";
+import { nameOf, namesOf, panelButton, post, stepButton, type Context } from "./context.js";
+import { jobList } from "./jobs.js";
+import { asksFor, openPlans, organizes, ownerName, takesPart } from "./outline.js";
+import type { Ask, Plan, Room } from "./types.js";
+import { needsPick, when } from "./when.js";
 
-interface Measure {
-  name: string;
-  /** One value for each plan. Less is better. */
-  values: number[];
-  format: (value: number) => string;
+function proposal(context: Context, plan: Plan, several: boolean) {
+  const asks = asksFor(context.room, plan);
+  return html`<div class="stack plan" role="group" aria-label=${plain(plan.label)}>
+    ${several ? html`<h3>${text(plan.label)}</h3>` : nothing}${jobList(context, plan)}
+    <p class="muted">${plan.accepted.length > 0 ? html`Agreed so far: ${namesOf(context.room, plan.accepted)}.` : "It holds once everybody has agreed."}</p>
+    ${asks.length > 0 ? answerButton(context, "plan", "I agree", asks, true) : nothing}</div>`;
 }
 
-const ownMinutes = (plan: Plan) => plan.assignments.reduce((sum, given) => sum + given.minutes, 0);
-
-/** What the plans are compared by. The planner's further scores are in the proposal, and are shown where they differ. */
-function measuresOf({ room: { plans }, state }: Context): Measure[] {
-  const proposed = Object.values(state.events ?? {}).flatMap(({ type, payload }) => (type === "coalition.propose" ? ((payload as Proposed).plans ?? []) : []));
-  const scores = (key: string) => plans.map(({ id }) => proposed.findLast(({ plan_id }) => plan_id === id)?.objective_scores?.[key] ?? NaN);
-  const further: Measure[] = [
-    { name: "Largest share", values: scores("max_share_ratio"), format: (hours) => minutes(Math.round(hours * 60)) },
-    { name: "Effort", values: scores("total_effort"), format: (points) => `${points} points` },
-  ];
-  return [
-    { name: "Your time", values: plans.map(ownMinutes), format: minutes },
-    { name: "Time in all", values: plans.map((plan) => plan.minutes), format: minutes },
-    ...further.filter(({ values }) => values.every(Number.isFinite) && new Set(values).size > 1),
-  ];
+function newJob(context: Context) {
+  const { actions } = context;
+  const add = actions.submit("new job", async (fields) => {
+    await post(context, "/v1/room/jobs", { title: field(fields, "title") });
+    context.show("");
+  });
+  return html`<form class="link-field" @submit=${add}><label>New job<input name="title" required autocomplete="off" data-panel /></label>
+    <button class="primary" ?disabled=${actions.busy("new job")}>Add</button></form>${actions.error("new job")}`;
 }
 
-function measure({ name, values, format }: Measure, at: number) {
-  const [value = 0, least, most] = [values[at], Math.min(...values), Math.max(...values)];
-  const best = value === least && least < most;
-  return html`<div><dt>${name}</dt><dd><strong>${format(value)}</strong>${best ? html` <span class="least">least</span>` : nothing}
-    ${values.length > 1 ? bar([[value, best ? "good" : "accent"]], most) : nothing}</dd></div>`;
-}
-
-function column(context: Context, plan: Plan, measures: unknown, ask?: Ask) {
+/** Only the last of these refuses the plan. The refusal of one request ends all that belong to it. */
+function changes(context: Context, asks: Ask[]) {
   const { room } = context;
-  const accepted = plan.accepted.includes(room.mine.seat);
-  return html`<li class="plan ${plan.chosen ? "chosen" : ""}" aria-label=${plain(plan.label)}>
-    <div class="row"><h3 class="grow">${text(plan.label)}</h3>${plan.chosen ? badge("Chosen", "good") : accepted ? badge("You accepted", "accent") : nothing}</div>
-    <dl class="measures">${measures}</dl>
-    <div><h4>Your part</h4>${plan.assignments.length === 0 ? html`<p class="muted">Nothing</p>` : html`<ul class="part">${plan.assignments.map((given) =>
-      html`<li><span class="grow job">${text(titleOf(room, given.need_id))}</span><span class="muted">${minutes(given.minutes)}</span></li>`)}</ul>`}</div>
-    <div class="stack tight verdict">${ask ? answerButton(context, "plan", "Accept this plan", { interrupt_id: ask.interrupt_id, consent: true }, plain(plan.label)) : nothing}
-      <p class="muted">${plan.accepted.length > 0 ? html`Accepted by ${namesOf(room, plan.accepted)}` : "Nobody has accepted it"}</p></div>
-  </li>`;
+  return html`<div class="stack tight inset" tabindex="-1" data-panel><h3>${asks.length > 0 ? "What is wrong?" : "What do you want to change?"}</h3>
+    ${panelButton(context, "answers", room.slots.length > 0 ? "Change my times or answers" : "Change my answers")}${panelButton(context, "jobs", "Take, refuse or swap a job")}
+    ${organizes(room) ? [panelButton(context, "times", "Change the date"), panelButton(context, "new job", "Add a job")] : nothing}
+    ${asks.length > 0 ? answerButton(context, "plan", "Split the jobs another way", asks.slice(0, 1), false) : nothing}
+    ${organizes(room) ? nothing : html`<p class="muted">For another date or a new job, ask ${text(ownerName(room))} in the chat.</p>`}</div>`;
 }
 
-/** Once a plan is chosen, they fold away. */
-export function plans(context: Context) {
-  const { room, actions } = context;
-  const notes = room.plan_notes.map((note) => html`<p class="muted">${text(note)}</p>`);
-  const title = text(words(term(room, "plan")));
-  if (room.plans.length === 0) return notes.length > 0 ? card(title, notes) : nothing;
-  const open = room.mine.asks.filter(({ kind }) => kind === "plan");
-  const measures = measuresOf(context);
-  const columns = html`<ul class="plans" data-count=${room.plans.length}>${repeat(room.plans, ({ id }) => id, (plan, i) =>
-    column(context, plan, measures.map((one) => measure(one, i)), open.find(({ subject }) => subject === plan.id)))}</ul>
-    ${measures.some(({ name }) => name === "Effort") ? html`<p class="muted">Effort counts 1 point for a job that its person prefers, and up to 3 for others.</p>` : nothing}${notes}`;
-  if (room.phase !== "decide" && open.length === 0) return fold(title, columns);
-  const accepted = room.plans.some((plan) => plan.accepted.includes(room.mine.seat));
-  // The refusal of one plan ends them all, and the host plans again.
-  const decline = open[0] && answerButton(context, "plan", accepted ? "Ask for new plans" : room.plans.length > 1 ? "None of these" : "Decline", { interrupt_id: open[0].interrupt_id, consent: false });
-  return (open.length > 0 && !accepted ? turn : card)(title, html`
-    <p class="muted">Each person sees only their own part. ${room.plans.length > 1 ? "Accept every plan that suits you: the first that all who decide have accepted is chosen." : "The plan is chosen when all who decide have accepted it."}</p>
-    ${columns}${actions.error("plan")}${decline ? html`<div class="actions">${decline}</div>` : nothing}`, expiry(open[0]));
+/** Why jobs are being planned again, for as long as they are. */
+function reason(room: Room) {
+  const { change } = room;
+  if (!change || !room.needs.some(({ id, assignee, status }) => change.needs.includes(id) && !assignee && status !== "replaced")) return nothing;
+  return html`<p class="muted">${change.seat === "host" ? nothing : html`${nameOf(room, change.seat)} made a change: `}${prose(change.text)}</p>`;
 }
+
+export function plan(context: Context) {
+  const { room, actions, panel } = context;
+  const open = openPlans(room);
+  const asks = open.flatMap((one) => asksFor(room, one));
+  const object = asks.length === 0 ? "Change something" : open.length > 1 ? "None of these" : "Not this plan";
+  const body = html`${when(context)}${reason(room)}
+    ${open.length > 0 ? repeat(open, ({ id }) => id, (one) => proposal(context, one, open.length > 1)) : jobList(context)}
+    ${room.phase === "ended" ? nothing : room.plan_notes.map((note) => html`<p class="inset">${prose(note)}</p>`)}
+    ${takesPart(room) ? html`
+      ${room.mine.objects && open.length === 0 && room.plan_notes.length > 0 ? stepButton(context, "plan", "Look again at the plans I turned down", "/v1/room/reconsider", {}) : nothing}
+      ${panelButton(context, "changes", object)}${panel === "changes" ? changes(context, asks) : panel === "new job" ? newJob(context) : nothing}` : nothing}
+    ${actions.error("plan")}`;
+  return html`<div class=${asks.length > 0 || (needsPick(room) && organizes(room)) ? "turn" : ""}>${card("The plan", body, open.length > 0 ? badge("Not agreed yet", "warn") : undefined)}</div>`;
+}
+
+/** What everybody answered alike to a pack's private questions. */
+export const common = ({ room }: Context) => room.sets.length === 0 ? nothing : card("In common", room.sets.map((set) => html`<div class="stack tight"><h3>${text(set.label)}</h3>
+  ${set.values.length > 0 ? html`<ul class="shared">${set.values.map((value) => html`<li>${text(value)}</li>`)}</ul>` : html`<p>${set.count || "Nothing"} in common</p>`}</div>`));

@@ -7,8 +7,13 @@ export interface Seat {
   token: string;
   /** The x of the host's key, as pinned when joining. */
   hostKey: string;
+  /** The room's title, or the goal of a room without one. */
   goal?: string;
   name?: string;
+  /** The code or invitation that leads to the room. The node no longer knows it once nobody can join. */
+  code?: string;
+  /** Whether the person has said that they saved their own link. */
+  linkSaved?: boolean;
 }
 
 const prefix = "deliberd.seat.";

@@ -4,12 +4,16 @@ import { keyed } from "lit/directives/keyed.js";
 import { live } from "lit/directives/live.js";
 import { navigate } from "../router.js";
 import { Component } from "../ui/component.js";
+import { count } from "../ui/format.js";
 import { card, notice } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { plain, text } from "../ui/text.js";
 import { Actions, field } from "./actions.js";
 import { call, callHome, statusOf } from "./api.js";
+import { goalText } from "./context.js";
+import { draftFields, edited } from "./draft.js";
 import { keepSeat, pathOf, seatOf } from "./seats.js";
+import { zoneName } from "./times.js";
 import type { Draft, Key, Pack, Proposal } from "./types.js";
 
 type Access = "open" | "admin" | "off";
@@ -20,20 +24,13 @@ const findAccess = () => callHome("/v1/genesis/draft", { body: { goal: "" } }).t
   return status === 404 ? "off" : status === 401 || status === 403 ? "admin" : "open";
 });
 
-/** The draft with what the person has changed in the form. The deadline keeps its offset, by which the room picks times of day. */
-function edited(draft: Draft, fields: FormData): Draft {
-  return {
-    ...draft,
-    roles: draft.roles.map((role, i) => ({ ...role, count: Number(field(fields, `role${i}`)) })),
-    needs: fields.has("needs") ? field(fields, "needs").split("\n").map((need) => need.trim()).filter(Boolean) : draft.needs,
-    deadline: field(fields, "deadline") + draft.deadline.slice(10),
-  };
-}
+const maxGoal = 2000;
+const goalKey = "deliberd.goal";
 
 /** From a sentence to a draft, and from the draft to a room. */
 @customElement("dd-room-start")
 export class Start extends Component {
-  @state() private goal = "";
+  @state() private goal = sessionStorage.getItem(goalKey) ?? "";
   @state() private proposal?: Proposal;
   /** The node's admin token, if it asks for one. It is never stored. */
   private token = "";
@@ -41,19 +38,36 @@ export class Start extends Component {
   private access = new Loader(this, findAccess);
   private packs = new Loader(this, async () => (await call<{ packs: Pack[] }>("/v1/packs")).packs);
 
-  private async draft(pack?: Draft["pack"]) {
-    const body = { goal: this.goal.trim(), pack: pack ? { name: pack.name, version: pack.version } : undefined, utc_offset_minutes: -new Date().getTimezoneOffset() };
-    this.proposal = await callHome<Proposal>("/v1/genesis/draft", { token: this.token, body });
+  private back = () => (this.proposal = undefined);
+
+  override connectedCallback() {
+    super.connectedCallback();
+    addEventListener("popstate", this.back);
   }
 
-  private async start(draft: Draft, fields: FormData) {
-    const body = { draft: edited(draft, fields), owner_name: field(fields, "name") };
+  override disconnectedCallback() {
+    super.disconnectedCallback();
+    removeEventListener("popstate", this.back);
+  }
+
+  private async draft(pack?: Draft["pack"]) {
+    const body = { goal: this.goal.trim(), pack: pack ? { name: pack.name, version: pack.version } : undefined, time_zone: zoneName(), language: navigator.language };
+    const proposal = await callHome<Proposal>("/v1/genesis/draft", { token: this.token, body });
+    sessionStorage.setItem(goalKey, this.goal);
+    // The draft has its own entry in the history, so that the browser's Back leads to the goal.
+    if (!this.proposal) history.pushState(null, "");
+    this.proposal = proposal;
+  }
+
+  private async start(draft: Draft, name: string) {
+    const body = { draft, owner_name: name };
     const started = await callHome<{ coalition_id: string; host_key: Key; owner: { participant: string; token: string } }>("/v1/genesis/start", { token: this.token, body });
-    navigate(pathOf(keepSeat({ ...seatOf({ ...started, ...started.owner }), goal: draft.goal, name: body.owner_name })));
+    navigate(pathOf(keepSeat({ ...seatOf({ ...started, ...started.owner }), goal: draft.title, name })), true);
+    sessionStorage.removeItem(goalKey);
   }
 
   override render() {
-    return card("Start a room", this.access.render((access) => {
+    return card(this.proposal ? "Is this right?" : "Start a room", this.access.render((access) => {
       if (access !== "off") return this.proposal ? this.renderDraft(this.proposal) : this.renderGoal(access);
       return notice("neutral", "Starting rooms is off at this node",
         html`Its operator can set <code>coalition_start</code> to <code>local</code> or <code>admin</code> in the node's configuration. You can still join a room.`);
@@ -62,38 +76,36 @@ export class Start extends Component {
 
   private renderGoal(access: Access) {
     const examples = (this.packs.value ?? []).flatMap((pack) => pack.examples.slice(0, 1)).slice(0, 3);
+    const excess = [...this.goal.trim()].length - maxGoal;
     const submit = this.actions.submit("draft", (fields) => {
       this.token = field(fields, "token");
       return this.draft();
     });
     return html`<form class="stack" @submit=${submit}>
       <label>What do you want to do together?
-        <textarea class="goal" required rows="3" maxlength="500" placeholder="The three of us need a place, a budget and a shopping list for a picnic next week"
+        <textarea class="goal" required rows="4" placeholder="Picnic on Saturday at 1pm for the four of us. We need sandwiches, drinks and a blanket."
           .value=${live(this.goal)} @input=${(event: Event) => (this.goal = (event.target as HTMLTextAreaElement).value)}></textarea>
-        <small>Say how many you are, what you need and by when. You can change the draft.</small></label>
+        <small>Say when it is, how many you are and what needs doing. You check it next.</small></label>
+      ${excess > 0 ? notice("warn", `This is ${count(excess, "character")} too long`, "Nothing has been cut. Delete what the others do not need.") : nothing}
       ${examples.length > 0 ? html`<div class="row">${examples.map((example) => html`<button type="button" class="small example" @click=${() => (this.goal = example)}>${text(example)}</button>`)}</div>` : nothing}
-      ${access === "admin" ? html`<label>Admin token<input name="token" type="password" required autocomplete="off" />
+      ${access === "admin" ? html`<label>Admin token<input name="token" type="password" .value=${this.token} required autocomplete="off" />
         <small>Only the operator may start rooms from here. The token is in <code>admin.token</code>, in the node's data directory.</small></label>` : nothing}
       ${this.actions.error("draft")}
-      <div class="actions"><button class="primary" ?disabled=${this.actions.busy("draft")}>Draft the room</button></div>
+      <div class="actions"><button class="primary" ?disabled=${excess > 0 || this.actions.busy("draft")}>Next</button></div>
     </form>`;
   }
 
-  private renderDraft({ draft, suggested }: Proposal) {
+  private renderDraft(proposal: Proposal) {
+    const { draft, suggested } = proposal;
+    const packJobs = (this.packs.value ?? []).some((pack) => pack.name === draft.pack?.name && pack.version === draft.pack.version && pack.needs.length > 0);
     const busy = this.actions.busy("start") || this.actions.busy("draft");
-    return html`<form class="stack" @submit=${this.actions.submit("start", (fields) => this.start(draft, fields))}>
-      <p class="goal">${text(draft.goal)}</p>
-      ${this.renderPacks(draft, suggested)}
-      ${keyed(draft, html`
-        ${draft.pack ? nothing : html`<label>Needs<textarea name="needs" rows="4" .value=${draft.needs.join("\n")}></textarea><small>One a line, up to six. The room adds some if there are fewer than two.</small></label>`}
-        <div class="fields-row">
-          ${draft.roles.map((role, i) => html`<label><span>Seats: ${text(role.label)}</span><input name="role${i}" type="number" required min=${i === 0 ? 1 : 0} max="64" value=${role.count} /></label>`)}
-          <label>Deadline<input name="deadline" type="date" required value=${draft.deadline.slice(0, 10)} /></label>
-        </div>`)}
+    return html`<form class="stack" @submit=${this.actions.submit("start", (fields, form) => this.start(edited(draft, fields, form), field(fields, "name")))}>
+      <div>${goalText("", draft.goal)}<small class="muted">Everybody you invite can read this text.</small></div>
+      ${this.renderPacks(draft, suggested)}${keyed(draft, draftFields(proposal, packJobs))}
       <label>Your name<input name="name" required maxlength="40" autocomplete="given-name" /></label>
       ${this.actions.error("draft")}${this.actions.error("start")}
       <div class="actions"><button class="primary" ?disabled=${busy}>${this.actions.busy("start") ? "Starting…" : "Start the room"}</button>
-        <button type="button" ?disabled=${busy} @click=${() => (this.proposal = undefined)}>Change the goal</button></div>
+        <button type="button" ?disabled=${busy} @click=${() => history.back()}>Back</button></div>
     </form>`;
   }
 
@@ -102,11 +114,10 @@ export class Start extends Component {
     const choose = (pack?: Draft["pack"]) => void this.actions.run("draft", () => this.draft(pack));
     const isChosen = (pack: Pack) => pack.name === draft.pack?.name && pack.version === draft.pack.version;
     return html`
-      ${suggested && !draft.pack ? notice("accent", html`The pack ${text(suggested.name)} fits this goal`,
-        html`<div class="row">${text(suggested.why)}<button type="button" class="small" @click=${() => choose(suggested)}>Use this pack</button></div>`) : nothing}
-      ${packs.length > 0 ? html`<label>Pack<select ?disabled=${this.actions.busy("draft")} @change=${(event: Event) => choose(packs[(event.target as HTMLSelectElement).selectedIndex - 1])}>
-          <option .selected=${!draft.pack}>No pack</option>${packs.map((pack) => html`<option .selected=${isChosen(pack)}>${plain(`${pack.name} ${pack.version}`)}</option>`)}
-        </select><small>A pack brings its own roles, needs, questions and rules.</small></label>` : nothing}
-      ${draft.pack && draft.needs.length > 0 ? html`<div><h3>Needs</h3><ul class="bullets">${draft.needs.map((need) => html`<li>${text(need)}</li>`)}</ul></div>` : nothing}`;
+      ${suggested && !draft.pack ? notice("accent", html`The template ${text(suggested.name)} may fit`,
+        html`<div class="row">${text(suggested.why)}<button type="button" class="small" @click=${() => choose(suggested)}>Use this template</button></div>`) : nothing}
+      ${packs.length > 0 ? html`<label>Template<select ?disabled=${this.actions.busy("draft")} @change=${(event: Event) => choose(packs[(event.target as HTMLSelectElement).selectedIndex - 1])}>
+          <option .selected=${!draft.pack}>No template</option>${packs.map((pack) => html`<option .selected=${isChosen(pack)}>${plain(`${pack.name} ${pack.version}`)}</option>`)}
+        </select><small>A template brings its own roles, jobs, questions and rules.</small></label>` : nothing}`;
   }
 }

@@ -3,48 +3,58 @@ import { customElement, property, state } from "lit/decorators.js";
 import { live } from "lit/directives/live.js";
 import { Component } from "../ui/component.js";
 import { badge, card, notice } from "../ui/layout.js";
-import { text } from "../ui/text.js";
-import { Actions } from "./actions.js";
+import { prose, text } from "../ui/text.js";
+import { Actions, within } from "./actions.js";
 import { call } from "./api.js";
-import { avatar, nameOf, since, type Context } from "./context.js";
+import { actionButton, avatar, nameOf, post, since, type Context } from "./context.js";
+import { memberAt, organizes, takesPart, titleOf } from "./outline.js";
 import "./reader.js";
 import type { Reading } from "./reader.js";
 import type { Line, Room, Stop } from "./types.js";
 
-interface Said {
-  route: string;
-  reply: string;
-  stopped?: Stop;
-}
+type Suggestion = { want: "take" | "refuse"; need_id: string } | { want: "times" };
+
+/** People's words, and those of an agent that a person has brought in their place. */
+export const isChat = (room: Room, line: Line) => line.by === "person" || memberAt(room, line.seat)?.kind === "agent";
 
 const bubble = (room: Room, line: Line) => html`<li>${avatar(room, line.seat)}<div class="bubble">
   <div class="row"><strong>${nameOf(room, line.seat)}</strong>${line.by === "agent" ? badge("Agent", "accent") : nothing}<span class="muted">${since(line.at)}</span></div>
-  <p class="prose">${text(line.text)}</p></div></li>`;
+  <p class="prose">${prose(line.text)}</p></div></li>`;
 
-/** What agents and people say in the room, and the form to say something or to report a change. */
+/** The chat. A message changes nothing, but a model may read a step in it, which the sender can then take. */
 @customElement("dd-room-talk")
 export class Talk extends Component {
   @property({ attribute: false }) context!: Context;
   @state() private words = "";
-  @state() private changing = false;
-  @state() private said?: Said;
+  @state() private stopped?: Stop;
+  @state() private suggestion?: Suggestion | null;
   private via?: Reading["via"];
   private actions = new Actions(this);
-  private lines = 0;
+  private lastSent = "";
+  private lastShown?: string;
 
   override updated() {
-    const thread = this.querySelector(".talk");
-    if (thread && this.lines !== this.context.room.talk.length) thread.scrollTop = thread.scrollHeight;
-    this.lines = this.context.room.talk.length;
+    const [thread, last] = [this.querySelector(".talk"), this.context.room.talk.at(-1)?.id];
+    if (thread && this.lastShown !== last) thread.scrollTop = thread.scrollHeight;
+    this.lastShown = last;
   }
 
-  private send = this.actions.submit("say", async (fields) => {
-    const needs = fields.getAll("need");
-    this.said = undefined;
-    this.said = await call<Said>("/v1/room/say", { token: this.context.seat.token, body: { text: this.words.trim(), via: this.via, needs: needs.length > 0 ? needs : undefined } });
+  private send = this.actions.submit("say", async () => {
+    const { room, seat } = this.context;
+    this.stopped = this.suggestion = undefined;
+    this.lastSent = within(500, "The message", this.words.trim());
+    this.stopped = (await call<{ stopped?: Stop }>("/v1/room/say", { token: seat.token, body: { text: this.lastSent, via: this.via } })).stopped;
     // Words that were held back stay in the field, so that the person can change them.
-    if (this.said.route !== "stopped") [this.words, this.changing, this.via] = ["", false, undefined];
+    if (this.stopped) return;
+    [this.words, this.via] = ["", undefined];
+    if (room.model && takesPart(room)) void this.suggest(this.lastSent);
   });
+
+  /** The message has been sent, so a model that fails is not worth a notice. */
+  private async suggest(words: string) {
+    const read = await call<{ suggestion: Suggestion | null }>("/v1/room/suggest", { token: this.context.seat.token, body: { text: words } }).catch(() => undefined);
+    if (words === this.lastSent) this.suggestion = read?.suggestion;
+  }
 
   private take = ({ detail }: CustomEvent<Reading>) => {
     [this.words, this.via] = [detail.words, detail.via];
@@ -53,28 +63,36 @@ export class Talk extends Component {
 
   override render() {
     const { room } = this.context;
-    if (room.phase === "ended" && room.talk.length === 0) return nothing;
-    return card("Talk", html`
-      ${room.talk.length > 0 ? html`<div class="talk" role="log" aria-label="Messages" tabindex="0"><ul>${room.talk.map((line) => bubble(room, line))}</ul></div>`
-        : html`<p class="muted">Nobody has said anything yet. The agents talk here before they make plans.</p>`}
-      ${room.phase === "ended" ? nothing : this.renderForm(room)}`);
+    const lines = room.talk.filter((line) => isChat(room, line));
+    if (room.phase === "ended" && lines.length === 0) return nothing;
+    return card("Chat", html`
+      ${lines.length > 0 ? html`<div class="talk" role="log" aria-label="Messages" tabindex="0"><ul>${lines.map((line) => bubble(room, line))}</ul></div>` : nothing}
+      ${room.phase === "ended" ? nothing : this.renderForm(room)}`, room.phase === "ended" ? undefined : html`<span class="muted">Messages never change the plan</span>`);
   }
 
   private renderForm(room: Room) {
-    const { said } = this;
-    const canChange = room.phase === "make" || room.phase === "live";
-    const changing = canChange && this.changing;
+    const busy = this.actions.busy("say");
     return html`<form class="stack tight" @submit=${this.send}>
-      <div class="link-field"><label>${changing ? "What has changed?" : "Message to the room"}
-        <input name="text" required maxlength="500" autocomplete="off" ?readonly=${this.actions.busy("say")} .value=${live(this.words)} @input=${(event: Event) => (this.words = (event.target as HTMLInputElement).value)} /></label>
-        <button class="primary" ?disabled=${this.actions.busy("say")}>${changing ? "Report" : "Send"}</button></div>
-      ${changing ? html`<fieldset><legend>What does it affect?</legend><div class="choices">${room.needs.filter(({ status }) => status !== "replaced").map((need) =>
-        html`<label class="choice"><input type="checkbox" name="need" value=${need.id} />${text(need.title)}</label>`)}</div></fieldset>` : nothing}
-      <div class="actions">
-        ${canChange ? html`<button type="button" aria-expanded=${changing} @click=${() => (this.changing = !changing)}>Report a change</button>` : nothing}
-        <dd-room-reader voice .token=${this.context.seat.token} .model=${room.model} @reading=${this.take}></dd-room-reader></div>
-      ${said?.route === "stopped" ? notice("warn", "This was not sent", text(said.stopped?.explain || said.reply)) : said?.reply ? html`<p class="muted" role="status">${text(said.reply)}</p>` : nothing}
-      ${this.actions.error("say")}
+      <div class="link-field"><label>Message to the room
+        <input name="text" required autocomplete="off" ?readonly=${busy} .value=${live(this.words)} @input=${(event: Event) => (this.words = (event.target as HTMLInputElement).value)} /></label>
+        <button ?disabled=${busy}>Send</button></div>
+      <div class="actions"><dd-room-reader .token=${this.context.seat.token} .voice=${room.voice} .photo=${room.photo} @reading=${this.take}></dd-room-reader></div>
+      ${this.stopped ? notice("warn", "This was not sent", text(this.stopped.explain)) : nothing}${this.actions.error("say")}
+      ${this.suggestion ? this.renderSuggestion(this.suggestion) : nothing}
     </form>`;
+  }
+
+  private renderSuggestion(suggestion: Suggestion) {
+    const { context } = this;
+    const dismiss = () => (this.suggestion = undefined);
+    const accept = async () => {
+      if (suggestion.want === "times") context.show(organizes(context.room) ? "changes" : "answers");
+      else await post(context, "/v1/room/job", { need_id: suggestion.need_id, want: suggestion.want });
+      dismiss();
+    };
+    const step = suggestion.want === "times" ? "change your times" : html`${suggestion.want === "take" ? "take" : "turn down"} “${prose(titleOf(context.room, suggestion.need_id))}”`;
+    return notice("accent", html`Do you want to ${step}?`, html`<div class="stack tight">An AI model guessed this from your message. Nothing has changed yet.
+      <div class="actions">${actionButton(context, "suggestion", "Yes, change it", accept)}<button type="button" @click=${dismiss}>No, just chatting</button></div>
+      ${context.actions.error("suggestion")}</div>`);
   }
 }

@@ -8,19 +8,25 @@ export interface Key { x: string; kid: string }
 export interface Line { id: string; at: string; seat: string; by: string; text: string }
 export interface Stop { id: string; at: string; seat: string; to: string; policy: string; explain: string }
 
-export interface Member { seat: string; role: string; label: string; kind: string; you: boolean; owner: boolean; signed: boolean; state: string }
+export interface Member { seat: string; role: string; label: string; kind: string; you: boolean; owner: boolean; state: string; removed?: boolean; reissued?: number }
+
+/** RFC 3339 with the author's offset. Whole days run from 00:00:00 of the first to 23:59:59 of the last. */
+export interface Time { start: string; end?: string; all_day?: boolean }
+export interface Slot extends Time { id: string }
+
+export interface Awaited { seat: string; for: "charter" | "answer" | "time" | "plan" | "job" }
 
 export interface Need {
-  id: string; title: string; detail: string; status: string; assignee?: string;
-  offers: { seat: string; minutes: number; effort: string }[];
+  id: string; title: string; detail: string; status: string; assignee?: string; takers: string[]; refusers: string[];
+  offers: { seat: string; minutes: number }[];
 }
 
 export interface Plan {
-  id: string; label: string; minutes: number; accepted: string[]; chosen: boolean;
-  assignments: { need_id: string; seat: string; minutes: number }[];
+  id: string; label: string; accepted: string[]; parts: string[];
+  jobs: { need_id: string; seat: string }[];
 }
 
-export interface Result { id: string; need_id: string; title: string; by: string; source: string; messages: Message[]; replaced_by?: string }
+export interface Result { id: string; need_id: string; kind: string; text?: string; draft?: boolean; messages: Message[]; replaced_by?: string }
 
 export interface Device {
   device: string; label: string; template: string; owner: string; state: string; needs: string[];
@@ -42,18 +48,24 @@ export interface Ask { interrupt_id: string; kind: string; subject: string; need
 
 export interface Room {
   phase: Phase;
+  title: string;
   goal: string;
   closes: string;
   ended?: string;
   pack?: string;
   vocabulary?: Record<string, string | { one: string; other: string }>;
   model: boolean;
+  voice: boolean;
+  photo: boolean;
+  keeping: { readable_days: number; archive_after_days?: number; erase_after_days?: number; bytes_limit: number };
+  awaited: Awaited[];
   seats: Member[];
   begin: { can: boolean; open_seats: number };
   needs: Need[];
-  slots: (Option & { start: string; end: string })[];
-  common: { slots: string[]; count_private: number; compared: number } | null;
-  sets: (Option & { values: string[]; count: number; count_private: number; compared: number })[];
+  slots: Slot[];
+  when: { state: "none" | "open" | "set" | "clash" | "choose"; slot?: string; suggested: boolean; revision: number };
+  common: { slots: string[] } | null;
+  sets: (Option & { values: string[]; count: number })[];
   talk: Line[];
   plans: Plan[];
   plan_notes: string[];
@@ -62,10 +74,7 @@ export interface Room {
   stops: Stop[];
   activity: { id: string; at: string; seat: string; tool: string; args: string; result: string; status: string }[];
   devices: Device[];
-  mine: {
-    seat: string; brief: Question[]; brief_closes?: string; asks: Ask[]; feed: Line[]; for_you: string;
-    tasks: { task_id: string; title: string; status: string; can_done: boolean }[];
-  };
+  mine: { seat: string; brief: Question[]; brief_closes?: string; asks: Ask[]; feed: Line[]; objects: boolean };
 }
 
 /** One viewer's state on the feed. */
@@ -75,21 +84,21 @@ export interface FeedState {
   cost_meter?: { spent: number | string; currency: string; calls: number };
 }
 
-/** The payload of a coalition.propose event. */
-export interface Proposed { plans?: { plan_id: string; objective_scores?: Record<string, number> }[] }
-
 export interface Charter { rules: string[]; deadline: string; deciders: string[]; revision: number }
 
-export interface Door { coalition_id: string; goal: string; code: string; link: string; roles: Option[]; seats: number; filled: number; open: boolean; pack?: string }
+export interface Door { coalition_id: string; title: string; slots: Slot[]; jobs: string[]; goal: string; code: string; link: string; roles: Option[]; seats: number; filled: number; open: boolean; pack?: string }
 
 export interface Joined { coalition_id: string; participant: string; token: string; host_key: Key }
 
 export interface StandingRoom { goal: string; code: string; seats: number; filled: number; open: boolean; ends_at: string }
 
-export interface Pack { name: string; version: string; examples: string[] }
+export interface Pack { name: string; version: string; needs: string[]; examples: string[] }
 
 export interface Draft {
-  goal: string; pack: { name: string; version: string } | null; roles: (Option & { count: number })[]; needs: string[]; deadline: string; deciders: string;
+  goal: string; title: string; times?: Time[];
+  pack: { name: string; version: string } | null; roles: (Option & { count: number })[]; needs: string[]; deadline: string; deciders: string;
 }
 
-export interface Proposal { draft: Draft; suggested: { name: string; version: string; why: string } | null }
+export type Missing = "title" | "time" | "hour" | "people" | "jobs";
+
+export interface Proposal { draft: Draft; missing: Missing[]; suggested: { name: string; version: string; why: string } | null }

@@ -17,11 +17,11 @@ export function dropZone(label: string, hint: string, take: (file: File) => void
   </label>`;
 }
 
-export function downloadButton(label: string, name: string, content: string) {
-  const save = () => {
-    const link = Object.assign(document.createElement("a"), { download: name, href: URL.createObjectURL(new Blob([content])) });
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-  };
-  return html`<button class="small" @click=${save}>${icon("download")}${label}</button>`;
+export function download(name: string, content: string, type = "") {
+  const link = Object.assign(document.createElement("a"), { download: name, href: URL.createObjectURL(new Blob([content], { type })) });
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }
+
+export const downloadButton = (label: string, name: string, content: string) =>
+  html`<button class="small" @click=${() => download(name, content)}>${icon("download")}${label}</button>`;

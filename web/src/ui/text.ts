@@ -10,11 +10,13 @@ const codePoint = (char: string) => `U+${(char.codePointAt(0) ?? 0).toString(16)
 
 export const hasHidden = (value: string) => hidden.test(value);
 
+const marked = (value: string, pattern: RegExp) => value.split(pattern).map((part, i) => (i % 2 ? html`<mark class="hidden-char">${codePoint(part)}</mark>` : part));
+
 /** Users' text, with each invisible or direction-changing character replaced by a visible label. */
-export function text(value: string) {
-  const parts = value.split(hidden).map((part, i) => (i % 2 ? html`<mark class="hidden-char">${codePoint(part)}</mark>` : part));
-  return html`<bdi dir="ltr">${parts}</bdi>`;
-}
+export const text = (value: string) => html`<bdi dir="ltr">${marked(value, hidden)}</bdi>`;
 
 /** The same as a string, for attributes, options and SVG. */
 export const plain = (value: string) => value.replace(new RegExp(hidden, "gu"), (char) => `[${codePoint(char)}]`);
+
+/** Everyday writing, in its own direction. Emoji and many scripts need joiners and special spaces, so only controls and overrides of direction get a label. */
+export const prose = (value: string) => html`<bdi>${marked(value, /([^\P{Cc}\n\t]|[\u202a-\u202e\u2066-\u2069])/u)}</bdi>`;

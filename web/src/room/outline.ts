@@ -1,0 +1,46 @@
+// Who does what and when, as the page, the summary and the calendar file read it from the feed.
+import { timeInWords } from "./times.js";
+import type { Need, Plan, Room, Slot } from "./types.js";
+
+export const memberAt = (room: Room, seat?: string) => room.seats.find((member) => member.seat === seat);
+
+export const me = (room: Room) => memberAt(room, room.mine.seat);
+
+export const labelOf = (room: Room, seat: string) => memberAt(room, seat)?.label || (seat === "host" ? "The room" : "A guest");
+
+export const ownerName = (room: Room) => room.seats.find(({ owner }) => owner)?.label ?? "the organizer";
+
+/** Those who count: people and their own agents, unless they have left or only follow. */
+export const party = (room: Room) => room.seats.filter(({ kind, state, removed }) => ["person", "agent"].includes(kind) && !["open", "late", "left"].includes(state) && !removed);
+
+export const takesPart = (room: Room) => room.phase !== "ended" && party(room).some(({ you }) => you);
+
+export const organizes = (room: Room) => room.phase !== "ended" && me(room)?.owner === true;
+
+export const jobsOf = (room: Room) => room.needs.filter(({ status }) => status !== "replaced");
+
+export const titleOf = (room: Room, need: string) => room.needs.find(({ id }) => id === need)?.title ?? "Another job";
+
+export const isHelpers = (room: Room, need: Need) => memberAt(room, need.assignee)?.kind === "helper";
+
+export const wishOf = ({ mine }: Room, need: Need) => (need.takers.includes(mine.seat) ? "take" : need.refusers.includes(mine.seat) ? "refuse" : "any");
+
+/** The viewer's open requests for a plan, which may consist of several proposals. */
+export const asksFor = (room: Room, plan: Plan) => room.mine.asks.filter(({ kind, subject }) => kind === "plan" && plan.parts.includes(subject));
+
+export const openPlans = (room: Room) => room.plans.filter((plan) => room.phase === "decide" || asksFor(room, plan).length > 0);
+
+/** Who has a job, or would have it under a plan that is not agreed yet. */
+export const holderOf = (need: Need, plan?: Plan) => plan?.jobs.find(({ need_id }) => need_id === need.id)?.seat || need.assignee;
+
+export const resultOf = (room: Room, need: Need) => room.results.findLast((made) => made.need_id === need.id && !made.replaced_by);
+
+/** Slots that rules made have an end that nobody gave. */
+export const slotsOf = (room: Room): Slot[] => room.slots.map((slot) => (room.when.suggested ? { ...slot, end: undefined } : slot));
+
+export const eventTime = (room: Room) => slotsOf(room).find(({ id }) => id === room.when.slot);
+
+export function whenInWords(room: Room): string {
+  const time = eventTime(room);
+  return time ? timeInWords(time) : room.when.state === "none" ? "No fixed time" : "Time not chosen yet";
+}

@@ -1,0 +1,81 @@
+import { html, nothing } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
+import { repeat } from "lit/directives/repeat.js";
+import { connection } from "../api/nodes.js";
+import { Component } from "../ui/component.js";
+import { count } from "../ui/format.js";
+import { card } from "../ui/layout.js";
+import { plain, text } from "../ui/text.js";
+import { call } from "./api.js";
+import { actionButton, avatar, panelButton, post, stateBadge, stepButton, type Context } from "./context.js";
+import { linkField, loopbackWarning } from "./copy.js";
+import { me, openPlans, organizes } from "./outline.js";
+import { dutyOf } from "./progress.js";
+import { seatLink } from "./seats.js";
+import type { Member, Room } from "./types.js";
+
+function standing(room: Room, { seat, kind, state, removed }: Member) {
+  const duty = dutyOf(room, seat);
+  if (removed || state === "left") return stateBadge(removed ? "removed" : "left");
+  if (state === "late") return stateBadge("only following");
+  if (duty) return stateBadge(`yet ${duty}`, "warn");
+  if (openPlans(room).some(({ accepted }) => accepted.includes(seat))) return stateBadge("agreed", "good");
+  return kind === "person" && ["gather", "brief"].includes(room.phase) ? stateBadge("answered", "good") : nothing;
+}
+
+const notes = (room: Room, member: Member) => [
+  member.you && "you", member.owner && "organizer", member.kind !== "person" && !member.label.endsWith(")") && member.kind, room.pack && member.role,
+  member.reissued && `the organizer made ${count(member.reissued, "new link")} for them`,
+].filter(Boolean).join(" · ");
+
+/** Who is in the room, and what the owner can do about somebody who is silent, locked out or unwanted. */
+@customElement("dd-room-people")
+export class People extends Component {
+  @property({ attribute: false }) context!: Context;
+  /** The links that the owner has made, by seat. They are never stored. */
+  @state() private links: Record<string, string> = {};
+
+  private async reissue({ seat: participant, label }: Member) {
+    if (!confirm(`Make a new link for ${plain(label)}? Their old one stops working, and everybody sees that you did this.`)) return;
+    const { seat } = this.context;
+    const { token } = await call<{ token: string }>("/v1/room/reissue", { token: seat.token, body: { seat: participant } });
+    this.links = { ...this.links, [participant]: seatLink({ room: seat.room, hostKey: seat.hostKey, participant, token }, connection().origin) };
+  }
+
+  private async expel({ seat, label }: Member) {
+    if (confirm(`Remove ${plain(label)}? They lose their jobs and can no longer open the room.`)) await post(this.context, "/v1/room/remove", { seat });
+  }
+
+  override render() {
+    const { seats } = this.context.room;
+    const here = seats.filter(({ state }) => state !== "open");
+    return card("People", html`<ul class="rows">${repeat(here, ({ seat }) => seat, (member) => this.renderMember(member))}</ul>`,
+      here.length < seats.length ? html`<span class="muted">${seats.length - here.length} still to join</span>` : undefined);
+  }
+
+  private renderMember(member: Member) {
+    const { context } = this;
+    const { room } = context;
+    const panel = `person ${member.seat}` as const;
+    const managed = organizes(room) && !member.you && !member.removed && member.state !== "left" && ["person", "agent"].includes(member.kind);
+    return html`<li aria-label=${plain(member.label)}>${avatar(room, member.seat)}
+      <span class="grow"><strong>${text(member.label)}</strong> ${standing(room, member)}<small>${text(notes(room, member))}</small></span>
+      ${managed ? panelButton(context, panel, "Options", { style: "quiet", about: plain(member.label) }) : nothing}
+      ${managed && context.panel === panel ? this.renderOptions(member, panel) : nothing}</li>`;
+  }
+
+  private renderOptions(member: Member, name: string) {
+    const { context } = this;
+    const [link, who] = [this.links[member.seat], plain(member.label)];
+    return html`<div class="stack tight below" tabindex="-1" data-panel>
+      ${member.state === "late" ? nothing : html`${stepButton(context, name, `Go on without ${who}`, "/v1/room/release", { seat: member.seat })}
+        <small class="muted">They can still read along, and join in again.</small>`}
+      ${link ? [linkField(`Send this only to ${who}`, link), loopbackWarning(link)]
+        : member.kind === "person" ? actionButton(context, name, `Make a new link for ${who}`, () => this.reissue(member)) : nothing}
+      ${actionButton(context, name, `Remove ${who}`, () => this.expel(member), { style: "danger" })}${context.actions.error(name)}</div>`;
+  }
+}
+
+export const following = (context: Context) => context.room.phase === "ended" || me(context.room)?.state !== "late" ? nothing
+  : card("The others went on without you", html`<p>You can read along and chat. To have a say and take a job, join in.</p>${context.actions.error("rejoin")}
+    <div class="actions">${stepButton(context, "rejoin", "Count me in", "/v1/room/rejoin", {}, { style: "primary" })}</div>`);

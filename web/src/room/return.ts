@@ -1,0 +1,51 @@
+import { html, nothing } from "lit";
+import { customElement, property } from "lit/decorators.js";
+import { connection } from "../api/nodes.js";
+import { Component } from "../ui/component.js";
+import { card } from "../ui/layout.js";
+import { Loader } from "../ui/loader.js";
+import { call } from "./api.js";
+import { fold, type Context } from "./context.js";
+import { linkField, loopbackWarning } from "./copy.js";
+import { notifyState, setNotify } from "./notify.js";
+import { keepSeat, seatLink } from "./seats.js";
+
+/** What brings a person back: their own link, which stays in view until they have saved it, and notifications. */
+@customElement("dd-room-return")
+export class Return extends Component {
+  @property({ attribute: false }) context!: Context;
+  private notifying = new Loader(this, () => notifyState(this.context.seat.room));
+
+  private saved = () => {
+    keepSeat(Object.assign(this.context.seat, { linkSaved: true }));
+    this.requestUpdate();
+  };
+
+  private toggle = (event: Event) => {
+    const { seat, actions } = this.context;
+    const box = event.target as HTMLInputElement;
+    void actions.run("notify", () => setNotify(seat.room, box.checked, (path, body) => call(path, { token: seat.token, body })).finally(async () => {
+      box.checked = (await notifyState(seat.room)) === "on";
+      this.notifying.reload();
+    }));
+  };
+
+  override render() {
+    const { seat, room } = this.context;
+    const link = seatLink(seat, connection().origin);
+    const body = html`<p>It gets you back in from any phone or browser. Send it only to yourself: whoever has it can answer as you.</p>
+      ${linkField("Your own link", link)}${loopbackWarning(link)}`;
+    if (room.phase === "ended") return fold("Your own link", body);
+    return html`<div class="stack">${seat.linkSaved ? fold("Your own link", body)
+      : card("Keep your own link", html`${body}<div class="actions"><button @click=${this.saved}>I have saved it</button></div>`)}${this.renderSwitch()}</div>`;
+  }
+
+  private renderSwitch() {
+    const { actions } = this.context;
+    const { value = "unsupported" } = this.notifying;
+    if (value === "unsupported") return nothing;
+    return html`<div class="card card-body"><label class="choice">
+        <input type="checkbox" role="switch" .checked=${value === "on"} ?disabled=${value === "denied" || actions.busy("notify")} @change=${this.toggle} />Notify me when it is my turn</label>
+      ${value === "denied" ? html`<small class="muted">Allow notifications for this site in your browser's settings first.</small>` : nothing}${actions.error("notify")}</div>`;
+  }
+}

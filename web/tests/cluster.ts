@@ -1,7 +1,7 @@
-import { execFile, spawn, type ChildProcess } from "node:child_process";
+import { execFile, spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -81,6 +81,15 @@ export class Cluster {
   async kill(node: Node) {
     this.nodes.splice(this.nodes.indexOf(node), 1);
     if (node.process.kill("SIGKILL")) await once(node.process, "exit");
+  }
+
+  /** Puts the nodes' wall clocks ahead, and tells whether this machine can. */
+  shiftClocks(seconds: number) {
+    return existsSync(program("shiftclock")) && this.nodes.every((node) => {
+      const { status, stderr } = spawnSync(program("shiftclock"), [String(node.process.pid), String(seconds)], { encoding: "utf8" });
+      expect([0, 3], stderr).toContain(status);
+      return status === 0;
+    });
   }
 
   get url() {

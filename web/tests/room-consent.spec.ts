@@ -1,24 +1,8 @@
-// Choosing among several plans, declining, and the guard against a stray press.
+// Agreeing to a plan, changing it, and the guard against a stray press.
 import type { FeedState, Room } from "../src/room/types.js";
 import { inspect } from "./accessibility.js";
 import { button, expect, phone } from "./fixtures.js";
-import { pressUntil, test, type Visitor } from "./visitors.js";
-
-async function answer(one: Visitor, hours: string, job?: RegExp) {
-  const form = (has: string) => one.page.locator("form.question", { hasText: has });
-  const finish = async (has: string, name: string) => {
-    await form(has).getByRole("button", { name }).click();
-    await expect(form(has)).toHaveCount(0);
-  };
-  await finish("these times", "Skip");
-  await form("most time").getByRole("spinbutton").fill(hours);
-  await finish("most time", "Save");
-  if (job) await form("rather do").getByRole("radio", { name: job }).check();
-  await finish("rather do", job ? "Save" : "Skip");
-}
-
-const plan = ({ page }: Visitor, name: string) => page.getByRole("listitem", { name });
-const accept = (one: Visitor, name: string) => plan(one, name).getByRole("button", { name: "Accept this plan" }).click();
+import { agree, test, type Visitor } from "./visitors.js";
 
 /** Plays a node whose feed has the room as it was last sent in full, with changes. The page reads it again whenever it ends. */
 async function stubFeed(one: Visitor) {
@@ -28,57 +12,64 @@ async function stubFeed(one: Visitor) {
   return { room: state.room, frames };
 }
 
-test("people compare plans, decline them, choose the second, and decline a commitment", async ({ visit }) => {
-  const people = [await visit("Ana"), await visit("Bo", undefined, phone), await visit("Cy")];
-  const [ana, bo, cy] = people as [Visitor, Visitor, Visitor];
-  await ana.draft("The three of us need a budget, an invitation, a shopping list and a schedule");
-  await ana.enter("Start the room");
-  for (const guest of [bo, cy]) {
-    await guest.page.goto(await ana.page.getByLabel("Link to the room").inputValue());
-    await guest.enter("Join the room");
-  }
-  await Promise.all(people.map(({ page }) => button(page, "Sign").click()));
-  // No two offers for a need tie for the least. Bo writes the invitation fastest, but Ana would rather do it.
-  await Promise.all([answer(ana, "4", /invitation/), answer(bo, "1", /budget/), answer(cy, "4")]);
+test("people turn plans down, swap, refuse and add jobs, and each signature takes a tap", async ({ visit }) => {
+  const [ana, bo] = await Promise.all([visit("Ana", undefined, phone), visit("Bo", undefined, phone)]);
+  await ana.draft("Brunch in 6 days at 11am for the two of us. We need bread, eggs and juice.");
+  const people = await ana.gather([bo]);
+  await ana.answer({ bread: "I can't", eggs: "I can't" });
+  expect(bo.urls.filter((url) => url.endsWith("/v1/agent/answers"))).toEqual([]);
+  await bo.answer();
+  const holders = ana.card("The plan").locator(".holder");
 
-  await test.step("each sees their own part, and the totals", async () => {
-    await expect(plan(ana, "Plan A").getByRole("definition")).toHaveText(["0 min least", "2 h 33 min least", "1 h 33 min", "8 points"]);
-    await expect(plan(ana, "Plan B").getByRole("definition")).toHaveText(["1 h 7 min", "2 h 40 min", "1 h 7 min least", "6 points least"]);
-    await expect(plan(ana, "Plan A").getByRole("listitem")).toHaveCount(0);
-    await expect(plan(ana, "Plan B").getByRole("listitem")).toHaveText([/invitation/]);
-    await expect(plan(bo, "Plan B").getByRole("listitem")).toHaveText([/budget/]);
-    await accept(ana, "Plan B");
-    await expect(plan(ana, "Plan B")).toContainText("You accepted");
-    await expect(plan(bo, "Plan B")).toContainText("Accepted by Ana");
-    await inspect(bo.page, "room-plans");
+  await test.step("a plan that was turned down returns only on request", async () => {
+    await expect(holders).toHaveText([/Bo/, /Bo/, /Ana/]);
+    await button(ana.page, "Not this plan").click();
+    await inspect(ana.page, "room-what-is-wrong");
+    await button(ana.page, "Split the jobs another way").click();
+    await expect(holders).toHaveText([/Bo/, /Bo/, /Bo/]);
+    await ana.change("Split the jobs another way");
+    await expect(button(ana.page, /^Look again/)).toBeVisible();
+    await expect(ana.status).toContainText("3 jobs still need somebody");
+    await button(ana.page, /^Look again/).click();
+    await expect(holders).toHaveText([/Bo/, /Bo/, /Ana/]);
   });
 
-  await test.step("after a refusal of all, the host plans again", async () => {
-    await button(cy.page, "None of these").click();
-    for (const one of people) await expect(plan(one, "Plan B")).toContainText("Nobody has accepted it");
-    await expect(cy.page.getByRole("alert")).toHaveCount(0);
+  await test.step("one tap agrees to all parts of the plan, and one confirms all jobs", async () => {
+    await button(ana.page, "I agree").click();
+    await expect(bo.card("The plan")).toContainText("Agreed so far: Ana");
+    await button(bo.page, "I agree").click();
+    await expect(bo.card("Can the others count on you?").getByRole("listitem")).toHaveCount(2);
+    await inspect(bo.page, "room-confirm");
+    await Promise.all(people.map(({ page }) => button(page, "Yes, count on me").click()));
+    await expect(ana.status).toHaveText("The plan is agreed.");
   });
 
-  await test.step("the plan that all accept is chosen", async () => {
-    await accept(bo, "Plan A");
-    await expect(plan(bo, "Plan A")).toContainText("You accepted");
-    await Promise.all(people.map((one) => accept(one, "Plan B")));
-    await expect(ana.card("Will you take this on?")).toContainText(/an invitation.*You offered 1 h 7 min/);
-    await ana.unfold("Plans");
-    await expect(plan(ana, "Plan B")).toContainText("Chosen");
+  await test.step("jobs move", async () => {
+    await ana.changeJob("eggs", "Swap for");
+    await agree(people, /bread: Bo\n- eggs: Ana\n- juice: Bo$/i);
+    await bo.changeJob("bread", "I can't");
+    await expect(ana.status).toContainText("1 job still needs somebody");
+    await inspect(ana.page, "room-open-job");
+    await ana.job("bread").getByRole("button", { name: "I'll do it" }).click();
+    await ana.change("Add a job");
+    await ana.fill({ "New job": "Coffee" });
+    await button(ana.page, "Add").click();
+    await agree(people, /bread: Ana\n.*Coffee: (Ana|Bo)$/is);
   });
 
-  await test.step("a job that is declined goes to another seat", async () => {
-    await button(ana.page, "Decline").click();
-    await pressUntil(people, /^(Accept this plan|I will do it)$/, async () => (await ana.phase.textContent()) === "Do");
-    await expect(ana.card("Needs").getByRole("listitem").filter({ hasText: "invitation" })).toContainText(/With (Bo|Cy)/);
+  await test.step("the summary is copied without the clipboard API, which needs HTTPS", async () => {
+    await bo.page.evaluate(() => Reflect.deleteProperty(Navigator.prototype, "clipboard"));
+    await button(bo.page, "Copy for a chat").click();
+    const note = bo.field("Note for the others").first();
+    await note.press("ControlOrMeta+V");
+    await expect(note).toHaveValue(await bo.summary.inputValue());
   });
 });
 
 test("a request that appears or changes takes no press at first, a tension takes a choice, and a pack's component is shown", async ({ visit }) => {
   const ana = await visit("Ana", undefined, phone);
   const { page } = ana;
-  await ana.draft("The two of us need a van and a budget");
+  await ana.draft("The two of us need a van and a budget tomorrow at 5pm");
   await ana.enter("Start the room");
   await expect.poll(() => ana.traffic).toMatch(/STATE_SNAPSHOT.*\n\n/);
   const { room, frames } = await stubFeed(ana);
@@ -92,6 +83,7 @@ test("a request that appears or changes takes no press at first, a tension takes
     options: [{ id: "early", label: "Start at 17:00, although the van is not free until 17:30" }, { id: "late", label: "Start at 19:00" }],
   });
   room.mine.asks = [tension(1)];
+  room.pack = "pager";
   const components = [{ id: "root", component: "PagerStatus", title: "Tonight", holder: "Kim", next: { path: "/next" }, notes: ["note"] }, { id: "note", component: "Text", text: "Disk alerts are muted." }];
   frames.push({ type: "ACTIVITY_SNAPSHOT", messageId: "s", activityType: "a2ui-surface", content: { messages: [
     { version: "v0.9", createSurface: { surfaceId: "s", catalogId: "coalitionkit/v0_9" } }, { version: "v0.9", updateComponents: { surfaceId: "s", components } },
@@ -100,7 +92,8 @@ test("a request that appears or changes takes no press at first, a tension takes
   await page.clock.install();
   await page.reload();
 
-  await ana.unfold("Overview from the host");
+  await ana.unfold("Behind the scenes");
+  await ana.unfold("The template's overview");
   const pager = page.getByRole("group", { name: "Tonight" });
   await expect(pager.getByRole("listitem")).toHaveText(/Lee\s*Away/);
   await expect(pager).toContainText(/Disk alerts are muted\.\s*Holder\s*Kim/);

@@ -7,12 +7,13 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { patch } from "../src/room/patch.js";
 import { inspect } from "./accessibility.js";
+import { dayIn } from "./days.js";
 import { button, expect, phone } from "./fixtures.js";
 import { proxy } from "./proxy.js";
-import { pressUntil, test as base, type Visitor } from "./visitors.js";
+import { agree, pressUntil, test as base, type Visitor } from "./visitors.js";
 
 const test = base.extend(proxy);
-const goal = "The four of us need a van and a budget next week";
+const goal = "The four of us need a van and a budget in 8 days at 5pm";
 
 test("a patch changes only its path, and one that does not fit is refused", () => {
   const before = { "a/b": [1, 2], kept: { x: 1 }, gone: 1 };
@@ -40,67 +41,69 @@ test.describe("where starting is off", () => {
     await expect(ana.card("Your rooms")).toContainText("We need a place");
     await page.getByLabel("Code or link").fill("AAAA-AAAA");
     await button(page, "Find the room").click();
-    await expect(page.getByRole("alert")).toBeVisible();
+    await expect(page.getByText("Nobody new can join")).toBeVisible();
     await inspect(page, "room-wrong-code");
     await page.goto(`${node}/#/room/01J00000000000000000000000/p1`);
-    await expect(page.getByText("This browser has no seat in this room")).toBeVisible();
+    await expect(page.getByText("works only in the browser that joined")).toBeVisible();
   });
 });
 
-test("behind a path prefix, a personal link admits one guest, helpers take the open seats, a device reports, and a resource is booked", async ({ proxied, visit }) => {
+test("behind a path prefix, a personal link admits one guest, a device reports, and a resource is booked", async ({ proxied, visit }) => {
   const people = [await visit("Ana", proxied), await visit("Bo", proxied, phone)] as const;
   const [ana, bo] = people;
   await ana.page.goto(`${proxied}/#/rooms`);
-  await expect(button(ana.page, "Draft the room")).toBeVisible();
+  await expect(button(ana.page, "Next")).toBeVisible();
   await inspect(ana.page, "room-lobby");
   await ana.draft(goal);
   await ana.enter("Start the room");
+  await ana.unfold("More ways to invite");
   await button(ana.page, "Make a link for one person").click();
   const link = await ana.page.getByRole("textbox", { name: "Link for one person" }).inputValue();
   expect(link.startsWith(`${proxied}/#/join/`), link).toBe(true);
   await bo.page.goto(link);
   await bo.enter("Join the room");
-  for (const { page } of people) await button(page, "Sign").click();
-  await button(ana.page, "Begin with helpers").click();
-  await pressUntil([...people], "Sign", () => ana.page.getByText("Your agent asks").isVisible());
-  await expect(bo.card("Seats").getByRole("listitem").filter({ hasText: /helper/i })).toHaveCount(2);
+  await expect(button(ana.page, /helpers/)).toHaveCount(0);
+  await button(ana.page, "Plan with those who are here").click();
+  await expect(bo.form).toContainText("plan this with Ana.");
+  await ana.answer({ van: "I can't" });
 
-  await ana.unfold("Add a device");
-  await expect(ana.page.getByText("Minting from a video needs a model")).toBeVisible();
-  await ana.page.getByLabel("Name of the device").fill("Gauge");
-  await ana.page.getByRole("form", { name: "New device" }).getByRole("checkbox", { name: "budget" }).check();
+  for (const one of people) await one.unfold("Behind the scenes");
+  await ana.unfold("Add a sensor");
+  await expect(ana.page.getByLabel("Or a short video")).toHaveCount(0);
+  await ana.page.getByLabel("Name of the sensor").fill("Gauge");
+  await ana.page.getByRole("form", { name: "New sensor" }).getByRole("checkbox", { name: "budget" }).check();
   await ana.page.getByLabel("Template").setInputFiles(join(import.meta.dirname, "../../examples/packs/on-call-handover/mint/error-rate.json"));
-  await button(ana.page, "Mint the device").click();
-  await button(ana.page, "Approve and seat it").click();
-  await expect(bo.card("Devices")).toContainText("Seated");
+  await button(ana.page, "Add the sensor").click();
+  await button(ana.page, "Approve it").click();
+  await expect(bo.card("Sensors and bookings")).toContainText("In use");
   await ana.unfold("Report a reading");
-  await ana.card("Devices").getByRole("spinbutton").first().fill("0.25");
+  await ana.card("Sensors and bookings").getByRole("spinbutton").first().fill("0.25");
   await button(ana.page, "Report it").click();
-  await expect(bo.card("Devices")).toContainText("0.25");
+  await expect(bo.card("Sensors and bookings")).toContainText("0.25");
 
-  await bo.unfold("Add a resource");
+  await bo.unfold("Add something to book");
   const form = bo.page.getByRole("form", { name: "New resource" });
   await form.getByLabel("Name of the resource").fill("Transit");
   await form.getByRole("checkbox", { name: "van" }).check();
   await form.getByLabel("Minutes a slot").fill("15");
   await form.getByLabel("A condition").fill("The key is back");
   await form.getByLabel("Until").fill("09:10");
-  await button(bo.page, "Mint the resource").click();
+  await button(bo.page, "Add the resource").click();
   await expect(form.getByRole("alert")).toContainText("No slot fits");
   await form.getByLabel("Until").fill("21:30");
-  await button(bo.page, "Mint the resource").click();
+  await button(bo.page, "Add the resource").click();
   const transit = ({ page }: Visitor) => page.getByRole("group", { name: "Transit" });
   await expect(transit(bo)).toContainText(/09:00-21:30.*15 min.*The key is back.*in your name/s);
   await expect(transit(ana)).toContainText("Tested");
   await expect(transit(ana).getByRole("button")).toHaveCount(0);
   await inspect(bo.page, "room-resource");
-  await button(bo.page, "Approve and seat it").click();
-  await expect(transit(ana)).toContainText("Seated");
+  await button(bo.page, "Approve it").click();
+  await expect(transit(ana)).toContainText("In use");
 
-  // Its slot is shorter than any person's or helper's offer, so the plan takes it.
-  await pressUntil([...people], "Skip", async () => (await ana.phase.textContent()) === "Decide");
+  await bo.answer({ van: "I can't" });
   await expect(transit(ana).getByRole("listitem")).toHaveText(/van.*Held/s);
-  await pressUntil([...people], /^(Accept this plan|I will do it)$/, () => ana.card("Results").getByText("Transit is booked").isVisible());
+  await agree([...people]);
+  await expect(ana.job("van")).toContainText("Transit is booked");
   await expect(transit(ana).getByRole("listitem")).toHaveText(/van.*Confirmed/s);
   await inspect(ana.page, "room-device");
 });
@@ -109,11 +112,9 @@ test("a seat's link opens it in another browser, which sends a message once and 
   const [ana, elsewhere] = [await visit("Ana"), await visit("Ana")];
   await ana.draft(goal);
   await ana.enter("Start the room");
-  await button(ana.page, "Sign").click();
-  await expect(ana.card("Seats")).toContainText("Signed");
-  await ana.unfold("Your seat");
+  await ana.answer();
   const { page } = elsewhere;
-  await page.goto(await ana.page.getByRole("textbox", { name: "Link to your seat" }).inputValue());
+  await page.goto(await ana.page.getByRole("textbox", { name: "Your own link" }).inputValue());
   await expect(page).toHaveURL(ana.page.url());
   await expect(page.getByText("You are Ana")).toBeVisible();
   // The node takes the message, and its response is lost.
@@ -123,7 +124,7 @@ test("a seat's link opens it in another browser, which sends a message once and 
   await elsewhere.say("And the next");
   await expect(page.getByRole("log")).toContainText("And the next");
   await expect(page.getByRole("log").getByText("Only once")).toHaveCount(1);
-  await elsewhere.unfold("Log");
+  await elsewhere.unfold("What is kept");
 
   const forgeries: [string, (log: string) => string][] = [
     ["signature of entry 1", (log) => log.replace("a van", "a bus")],
@@ -145,7 +146,7 @@ test("a seat's link opens it in another browser, which sends a message once and 
 
 test.describe("with a model, where only the operator starts rooms", () => {
   const picture = join(import.meta.dirname, "../../docs/connect/console.png");
-  const reading = { text: "Heard words", words: "Seen words", description: "A note", answer: 3 };
+  const reading = { text: "Heard words", words: "Seen words", description: "A note", answer: ["s2"], want: "refuse", job: "Write the letter", subject: "Hello", body: "Drafted words" };
   const fridge = { template: "device", name: "Fridge", fields: [{ id: "temperature", unit: "°C", threshold: 8 }], interval_seconds: 60 };
 
   function reply(path: string, request: string) {
@@ -167,39 +168,56 @@ test.describe("with a model, where only the operator starts rooms", () => {
     },
   });
 
-  test("a recording and a photo only fill a field, a video mints a device, and a result has a picture", async ({ cluster, visit }) => {
-    const ana = await visit("Ana");
+  test("a recording and a photo only fill a field, a video mints a device, and drafts and suggestions wait for a person", async ({ cluster, visit }) => {
+    const ana = await visit("Ana", undefined, phone);
     const { page } = ana;
     await page.goto(`${ana.node}/#/rooms`);
     await page.getByLabel("Admin token").fill(readFileSync(join(cluster.dir, "n0/data/admin.token"), "utf8"));
-    await ana.draft("The two of us need a poster and a budget next week");
+    await ana.draft("The two of us need a poster in 8 days at 5pm");
+    await ana.fill({ Jobs: "A poster\nWrite the letter\nWrite the report" });
+    await button(page, "Add a time to choose from").click();
+    await ana.field("Day").last().fill(dayIn(12).iso);
     await ana.enter("Start the room");
-    await ana.unfold("Add a device");
-    await page.getByLabel("Name of the device").fill("Fridge");
+    await ana.unfold("Behind the scenes");
+    await ana.unfold("Add a sensor");
+    await page.getByLabel("Name of the sensor").fill("Fridge");
     await page.getByLabel("Or a short video").setInputFiles(cluster.genesis);
-    await button(page, "Mint the device").click();
-    await expect(page.getByRole("form", { name: "New device" }).getByRole("alert")).toContainText("unsupported_media_type");
+    await button(page, "Add the sensor").click();
+    await expect(page.getByRole("form", { name: "New sensor" }).getByRole("alert")).toContainText("unsupported_media_type");
     await page.getByLabel("Or a short video").setInputFiles({ name: "fridge.webm", mimeType: "video/webm", buffer: Buffer.from(`1a45dfa3${"00".repeat(60)}`, "hex") });
-    await button(page, "Mint the device").click();
-    await expect(ana.card("Devices")).toContainText(/temperature\s*Alarm above 8 °C/);
-    await button(page, "Begin without them").click();
-    await pressUntil([ana], "Sign", () => page.getByText("Your agent asks").isVisible());
+    await button(page, "Add the sensor").click();
+    await expect(ana.card("Sensors and bookings")).toContainText(/temperature\s*Alarm above 8 °C/);
+    await button(page, "Plan with AI helpers too").click();
+    await expect(ana.form).toContainText("on your own");
 
-    const hours = page.locator("form.question").filter({ has: page.getByRole("spinbutton") });
-    await hours.locator("[type=file]").setInputFiles(cluster.genesis);
-    await expect(hours.getByRole("alert")).toContainText("bad_image");
-    await hours.locator("[type=file]").setInputFiles(picture);
-    await expect(hours.getByRole("spinbutton")).toHaveValue("3");
+    await ana.form.locator("[type=file]").setInputFiles(cluster.genesis);
+    await expect(ana.form.getByRole("alert")).toContainText("bad_image");
+    await ana.form.locator("[type=file]").setInputFiles(picture);
+    await expect(ana.form.getByRole("checkbox").nth(1)).toBeChecked();
+    await ana.send();
+    await pressUntil([ana], /^Pick /, () => button(page, "I agree").isVisible());
+    await ana.changeJob("report", "AI helper");
+    await agree([ana], /report: Helper/);
+    await expect(ana.job("report")).toContainText(/may be wrong.*Drafted words.*Mark done/s);
+
+    const letter = page.getByRole("form", { name: "letter" });
+    await letter.getByRole("button", { name: "Edit it" }).click();
+    await expect(ana.job("letter")).not.toContainText("Drafted words");
+    await expect(ana.summary).not.toHaveValue(/Drafted words/);
+    await letter.getByRole("button", { name: "Share the note" }).click();
+    await expect(ana.summary).toHaveValue(/Drafted words/);
+    await page.getByRole("form", { name: "poster" }).getByRole("button", { name: "Use it" }).click();
+    await expect.poll(() => ana.job("poster").getByRole("img", { name: /poster/ }).evaluate((image: HTMLImageElement) => image.naturalWidth)).toBeGreaterThan(0);
 
     await button(page, "Speak").click(); // it stops by itself
     await expect(page.getByLabel("Message to the room")).toHaveValue("Heard words");
     await expect(page.getByRole("log")).toHaveCount(0);
     await button(page, "Send").click();
-    await expect(page.getByRole("log")).toContainText("Heard words");
-
-    await pressUntil([ana], /^(Skip|Accept this plan|I will do it)$/, async () => (await ana.phase.textContent()) === "Do");
-    await expect.poll(() => ana.card("Results").getByRole("img", { name: /poster/ }).evaluate((image: HTMLImageElement) => image.naturalWidth)).toBeGreaterThan(0);
-    await expect(ana.card("Devices")).toContainText("gets no seat");
+    await expect(page.getByText("Do you want to turn down “Write the letter”?")).toBeVisible();
+    await expect(ana.job("letter")).toContainText("Confirmed");
+    await expect(ana.card("Sensors and bookings")).toContainText("takes no part");
     await inspect(page, "room-picture");
+    await button(page, "Yes, change it").click();
+    await expect(ana.job("letter")).toContainText("Nobody yet");
   });
 });

@@ -1,47 +1,44 @@
 // Three people go from a goal to the dissolution in browsers, while the leader is killed.
-// With SCREENSHOTS=DIR, this also saves a picture of each phase.
-import { existsSync, readFileSync } from "node:fs";
+// With SCREENSHOTS=DIR, this also saves a picture of each step.
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "./accessibility.js";
 import type { Cluster } from "./cluster.js";
 import { button, expect, phone } from "./fixtures.js";
-import { pressUntil, test, type Visitor } from "./visitors.js";
+import { agree, pressUntil, test, type Visitor } from "./visitors.js";
 
 type People = [owner: Visitor, onPhone: Visitor, third: Visitor];
 
 const root = join(import.meta.dirname, "../..");
 const reference = [join(process.env.DELIBERD_VECTORS ?? root, ".."), join(root, "../shared")].map((dir) => join(dir, "coalition-reference/packs/world-tour")).find(existsSync);
 const journeys = [
-  { kind: "plain", pack: undefined, goal: "The three of us need a place, a budget and a shopping list for a picnic next week" },
-  reference ? { kind: "pack", pack: reference, goal: "The three of us make a virtual world tour of our cities next week" }
-    : { kind: "pack", pack: join(root, "examples/packs/on-call-handover"), goal: "The three of us hand over the on-call shift next week" },
+  { kind: "plain", pack: undefined, goal: "Picnic in 9 days at 1pm for the three of us. We need a place, a budget and a shopping list." },
+  reference ? { kind: "pack", pack: reference, goal: "The three of us make a virtual world tour of our cities in 9 days at 1pm" }
+    : { kind: "pack", pack: join(root, "examples/packs/on-call-handover"), goal: "The three of us hand over the on-call shift in 9 days at 1pm" },
 ];
 
 test.use({ voters: 4 });
 test.describe.configure({ timeout: 1_500_000 });
 
-const allIn = async (people: Visitor[], phase: string) => (await Promise.all(people.map((one) => one.phase.textContent()))).every((shown) => shown === phase);
-
 async function gather([ana, bo, cy]: People, goal: string, withPack: boolean, look: (name: string, ...at: Visitor[]) => Promise<void>) {
   await ana.draft(goal);
   if (withPack) {
-    await button(ana.page, "Use this pack").click();
-    await expect(ana.page.getByRole("combobox")).not.toHaveValue("No pack");
+    await button(ana.page, "Use this template").click();
+    await expect(ana.page.getByRole("combobox")).not.toHaveValue("No template");
   }
   await look("draft", ana);
   await ana.enter("Start the room");
   const link = await ana.page.getByLabel("Link to the room").inputValue();
   await bo.page.goto(bo.node + new URL(link).pathname + new URL(link).hash);
-  await expect(bo.page.getByText(goal)).toBeVisible();
+  await expect(bo.page.getByText(goal).first()).toBeVisible();
   await look("join", bo);
   await bo.enter("Join the room");
-  await expect(ana.card("Seats")).toContainText(bo.name);
+  await expect(ana.card("People")).toContainText(bo.name);
   await look("gather", ana, bo);
   await cy.page.goto(`${cy.node}/#/rooms`);
   await cy.page.getByLabel("Code or link").fill((await ana.page.locator(".short-code").innerText()).toLowerCase());
   await button(cy.page, "Find the room").click();
   await cy.enter("Join the room");
-  for (const { page } of [ana, bo, cy]) await button(page, "Sign").click();
 }
 
 /** A brief may have no question that takes text, so each canary also goes straight into its vault. */
@@ -53,23 +50,16 @@ async function plantCanaries(people: People) {
   }
 }
 
-/** Everybody accepts the first plan, and then their commitments. */
-async function agree(people: People, seen?: () => Promise<void>) {
-  const asked = async () => (await Promise.all(people.map(({ page }) => button(page, "I will do it").count()))).some(Boolean);
-  await pressUntil(people, "Accept this plan", asked);
-  await seen?.();
-  await pressUntil(people, /^(Accept this plan|I will do it)$/, () => allIn(people, "Do"));
-}
-
 /** Every browser verifies the log and downloads it. The command line accepts the files, which hold no canary. */
 async function checkLogs(people: People, cluster: Cluster) {
   const heads = new Set<string>();
-  for (const { page } of people) {
+  for (const one of people) {
+    const { page } = one;
+    await one.unfold("What is kept");
+    const log = await one.download("Download the log");
     await button(page, "Verify the log").click();
     await expect(page.getByText("The log is verified")).toBeVisible();
     heads.add(await page.locator(".head-hash").innerText());
-    const [download] = await Promise.all([page.waitForEvent("download"), button(page, "Download the log").click()]);
-    const log = readFileSync(await download.path(), "utf8");
     expect(log).toContain("coalition.dissolve");
     expect(log).not.toContain("quokka");
     await cluster.cli("coalition", "verify", cluster.file("room.jsonl", log));
@@ -101,45 +91,35 @@ for (const { kind, pack, goal } of journeys) {
     };
     await gather(people, goal, pack !== undefined, look);
 
-    for (const one of people) await expect(one.phase).toHaveText("Questions");
     await plantCanaries(people);
-    await look("brief", bo);
-    await ana.answerQuestions();
+    await ana.answer();
     const leader = await cluster.leader();
     await cluster.kill(leader);
-    await Promise.all([bo.answerQuestions(), cy.answerQuestions()]);
+    await Promise.all([bo.answer(), cy.answer()]);
 
-    for (const one of people) await expect(one.phase).toHaveText("Decide", { timeout: 180_000 });
-    await expect(bo.card("In common").getByRole("listitem").first()).toBeVisible();
+    for (const { page } of people) await expect(button(page, "I agree").first()).toBeVisible({ timeout: 180_000 });
+    if (pack) await expect(bo.card("In common")).toBeVisible();
     const reloaded = ana.node === leader.url ? cy : ana;
     await reloaded.page.reload();
-    await expect(button(reloaded.page, "Accept this plan").first()).toBeVisible();
+    await expect(button(reloaded.page, "I agree").first()).toBeVisible();
     await look("decide", ana, bo);
-    await agree(people, () => look("commit", ana));
+    await agree(people);
 
-    await expect(bo.card("Results").locator("dd-surface [data-component]").first()).toBeVisible();
     await bo.say("See you <b>there</b>");
     await expect(cy.page.getByRole("log").getByText("See you <b>there</b>")).toHaveCount(1);
     await cy.say("Come to 12 Harbour Street or call +1 415 555 0134");
     await expect(cy.page.getByText("This was not sent")).toBeVisible();
-    await expect(cy.card("Held back")).toBeVisible();
-    await button(bo.page, "Speak").click();
-    await expect(bo.page.getByText("Voice needs a model")).toBeVisible();
+    await expect(button(bo.page, /Speak|Photo/)).toHaveCount(0);
+    await bo.field("Note for the others").first().fill("By the <i>lake</i>");
+    await button(bo.page, "Mark done").first().click();
+    await expect(ana.card("The plan")).toContainText(/Done.*By the <i>lake<\/i>/s);
     await look("live", ana, bo);
+    await pressUntil(people, "Mark done", () => ana.page.getByText("Every job is done").isVisible());
 
-    await button(ana.page, "Report a change").click();
-    await ana.page.getByLabel("What has changed?").fill("It will rain");
-    await ana.card("Talk").getByRole("checkbox").first().check();
-    await button(ana.page, "Report").click();
-    await expect(bo.page.getByText("Ana reported a change")).toBeVisible();
-    await expect(ana.phase).toHaveText("Decide", { timeout: 180_000 });
-    await look("change", ana);
-    await agree(people);
     await ana.unfold("End the room");
-    await pressUntil(people, "Mark done", async () => !(await ana.page.getByText(/needs? (is|are) not done/).isVisible()));
-
-    await button(ana.page, "End as completed").click();
-    for (const one of people) await expect(one.phase).toHaveText("Ended");
+    await button(ana.page, "End as finished").click();
+    for (const one of people) await expect(one.card("This room has ended")).toBeVisible();
+    expect((await cy.calendarEntry()).description).toContain("Bo (done)\n  By the <i>lake</i>");
     await checkLogs(people, cluster);
     await look("ended", ana, bo);
     await checkTraffic(people);

@@ -38,10 +38,10 @@ roomTest("twenty tabs of a room all follow it, without Web Locks or a shared wor
   const ana = await visit("Ana");
   // A page on plain HTTP has no locks, except on loopback.
   await ana.page.context().addInitScript(() => Reflect.deleteProperty(Navigator.prototype, "locks") && Reflect.deleteProperty(window, "SharedWorker"));
-  await ana.draft("The three of us need a place and a budget for a picnic");
+  await ana.draft("Picnic tomorrow at 1pm for the three of us. We need a place and a budget.");
   await ana.enter("Start the room");
   const tabs = await twenty(ana.page, "Message to the room");
   await ana.say("Hello from the first tab");
   for (const tab of tabs) await expect(tab.getByText("Hello from the first tab").first()).toBeVisible();
-  await expect(ana.page).toHaveTitle(/picnic · deliberd$/);
+  await expect(ana.page).toHaveTitle(/Picnic.* · deliberd$/);
 });

@@ -1,5 +1,7 @@
 // People who use rooms in browsers of their own, and know nothing but the page.
+import { readFileSync } from "node:fs";
 import type { BrowserContextOptions, Page } from "@playwright/test";
+import ICAL from "ical.js";
 import { Cluster } from "./cluster.js";
 import { button, expect, test as base, watchProblems } from "./fixtures.js";
 
@@ -23,6 +25,8 @@ export class Visitor {
   readonly canary: string;
   readonly urls: string[] = [];
   readonly responses = new Map<number, string>();
+  /** The link of the room that this visitor has gathered. */
+  invitation = "";
 
   constructor(readonly name: string, readonly page: Page, readonly node: string) {
     this.canary = `canary-${name.replace(/\W/g, "").toLowerCase()}-quokka`;
@@ -34,6 +38,35 @@ export class Visitor {
 
   get phase() {
     return this.page.getByRole("list", { name: "Progress" }).locator("[aria-current]");
+  }
+
+  get status() {
+    return this.page.locator(".for-you");
+  }
+
+  get form() {
+    return this.page.getByRole("form", { name: "Your answer" });
+  }
+
+  get when() {
+    return this.card("The plan").locator(".when");
+  }
+
+  get summary() {
+    return this.field("Summary");
+  }
+
+  job(name: string) {
+    return this.card("The plan").getByRole("listitem", { name });
+  }
+
+  /** The field whose label begins with these words. */
+  field(label: string) {
+    return this.page.getByLabel(new RegExp(`^\\s*${label}`));
+  }
+
+  async fill(values: Record<string, string>) {
+    for (const [label, value] of Object.entries(values)) await this.field(label).fill(value);
   }
 
   card(title: string | RegExp) {
@@ -51,7 +84,7 @@ export class Visitor {
   async draft(goal: string) {
     await this.page.goto(`${this.node}/#/rooms`);
     await this.page.getByLabel("What do you want to do together?").fill(goal);
-    await button(this.page, "Draft the room").click();
+    await button(this.page, "Next").click();
     await expect(button(this.page, "Start the room")).toBeVisible();
   }
 
@@ -62,20 +95,58 @@ export class Visitor {
     await expect(this.phase).toBeVisible();
   }
 
-  /** Answers each open question: with the first two options, the canary, or a number. */
-  async answerQuestions() {
-    const forms = this.page.locator("form.question");
-    await expect(forms.first()).toBeVisible();
-    for (let left = await forms.count(); left > 0; left--) {
-      const form = forms.first();
-      const isPublic = await form.getByText("Everybody sees this").isVisible();
-      for (const box of (await form.getByRole("checkbox").all()).slice(0, 2)) await box.check();
-      for (const radio of (await form.getByRole("radio").all()).slice(0, 1)) await radio.check();
-      for (const input of await form.getByRole("textbox").all()) await input.fill(isPublic ? "Lisbon" : this.canary);
-      for (const input of await form.getByRole("spinbutton").all()) await input.fill((await input.getAttribute("max")) ?? "4");
-      await form.getByRole("button", { name: "Save" }).click();
-      await expect(forms).toHaveCount(left - 1);
+  /** Starts the drafted room, and has the guests join by its link. Returns everybody. */
+  async gather(guests: Visitor[]) {
+    await this.enter("Start the room");
+    this.invitation = await this.field("Link to the room").inputValue();
+    for (const guest of guests) {
+      await guest.page.goto(this.invitation);
+      await guest.enter("Join the room");
     }
+    return [this, ...guests];
+  }
+
+  /** Answers each question with its first options or the canary, and says what the visitor wants of some jobs. */
+  async answer(wants: Record<string, "I'll do it" | "I can't"> = {}) {
+    await expect(this.form).toBeVisible();
+    for (const question of await this.form.locator("fieldset.question").all()) {
+      const isPublic = await question.getByText("Everybody sees this").isVisible();
+      for (const box of (await question.getByRole("checkbox").all()).slice(0, 2)) await box.check();
+      for (const radio of (await question.getByRole("radio").all()).slice(0, 1)) await radio.check();
+      for (const input of await question.getByRole("textbox").all()) await input.fill(isPublic ? "Lisbon" : this.canary);
+    }
+    for (const [name, want] of Object.entries(wants)) await this.form.getByRole("group", { name }).getByLabel(want).check();
+    await this.send();
+  }
+
+  async send() {
+    await button(this.page, "Send my answer").click();
+    await expect(this.form).toHaveCount(0);
+  }
+
+  async change(what: string) {
+    await button(this.page, /^(Change something|Not this plan|None of these)$/).click();
+    await button(this.page, what).click();
+  }
+
+  async changeJob(job: string, name: string) {
+    await this.job(job).getByRole("button", { name: "Change" }).click();
+    await this.job(job).getByRole("button", { name }).click();
+  }
+
+  async manage(name: string, step: string, before?: () => Promise<void>) {
+    await this.card("People").getByRole("listitem", { name }).getByRole("button", { name: "Options" }).click();
+    await before?.();
+    await button(this.page, step).click();
+  }
+
+  async download(label: string) {
+    const [file] = await Promise.all([this.page.waitForEvent("download"), button(this.page, label).click()]);
+    return readFileSync(await file.path(), "utf8");
+  }
+
+  async calendarEntry() {
+    return new ICAL.Event(ICAL.Component.fromString(await this.download("Add to calendar")).getAllSubcomponents("vevent")[0]);
   }
 
   async say(words: string) {
@@ -93,7 +164,14 @@ export async function pressUntil(visitors: Visitor[], name: string | RegExp, don
     }
     return done();
   };
-  await expect.poll(round, { intervals: [500], timeout: 180_000, message: `pressing ${String(name)}` }).toBe(true);
+  await expect.poll(round, { intervals: [250], timeout: Number(process.env.PATIENCE ?? 180_000), message: `pressing ${String(name)}` }).toBe(true);
+}
+
+/** Everybody says yes to all that they are asked, until the plan is agreed and the first one's summary matches. */
+export function agree(visitors: Visitor[], summary = /./) {
+  const settled = async (one: Visitor) => /The plan is agreed/.test(await one.status.innerText());
+  const matches = async () => summary.test((await visitors[0]?.summary.evaluateAll((all: HTMLTextAreaElement[]) => all[0]?.value)) ?? "");
+  return pressUntil(visitors, /^(Yes, go ahead|I agree|Yes, count on me)$/, async () => (await matches()) && (await Promise.all(visitors.map(settled))).every(Boolean));
 }
 
 interface Fixtures {
@@ -124,6 +202,7 @@ export const test = base.extend<Fixtures>({
       const { page, responses } = visitor;
       visitors.push(visitor);
       watchProblems(page, problems);
+      page.on("dialog", (dialog) => void dialog.accept());
       page.on("request", (request) => visitor.urls.push(request.url()));
       await page.exposeFunction("received", (id: number, text: string) => void responses.set(id, (responses.get(id) ?? "") + text));
       await page.addInitScript(tapFetch);

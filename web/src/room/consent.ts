@@ -5,7 +5,7 @@ import { repeat } from "lit/directives/repeat.js";
 import { count, names } from "../ui/format.js";
 import { plain, prose, text } from "../ui/text.js";
 import { actionButton, panelButton, post, turn, type Context, type Look } from "./context.js";
-import { asksFor, labelOf, memberAt, titleOf, whenInWords } from "./outline.js";
+import { asksFor, labelOf, memberAt, organizes, party, titleOf, whenInWords } from "./outline.js";
 import { timeOf } from "./times.js";
 import type { Ask, Charter, Room } from "./types.js";
 
@@ -33,7 +33,7 @@ export const charterAsk = (room: Room) => room.mine.asks.find(({ kind }) => kind
 /** The charter in everyday words: with whom, such as "with Mia and Tom", and on what terms. */
 export function charterInWords({ room, state }: Context) {
   const charters = Object.values(state.events ?? {}).filter(({ type }) => type === "coalition.charter").sort((a, b) => a.seq - b.seq);
-  const { deciders = [], rules = [], deadline = room.closes } = (charters.at(-1)?.payload ?? {}) as Partial<Charter>;
+  const { deciders = party(room).map(({ seat }) => seat), rules = [], deadline = room.closes } = (charters.at(-1)?.payload ?? {}) as Partial<Charter>;
   const others = deciders.filter((seat) => seat !== room.mine.seat);
   const here = others.filter((seat) => (memberAt(room, seat)?.state ?? "open") !== "open").map((seat) => labelOf(room, seat));
   const coming = others.length - here.length;
@@ -51,7 +51,7 @@ export function goAhead(context: Context) {
   const { company, terms } = charterInWords(context);
   return turn(html`Go ahead ${company}?`, html`<div class="muted">${terms}</div>${context.actions.error(ask.interrupt_id)}
     <div class="actions">${answerButton(context, ask.interrupt_id, "Yes, go ahead", [ask], true)}
-      ${memberAt(context.room, context.room.mine.seat)?.owner ? nothing : answerButton(context, ask.interrupt_id, "No, count me out", [ask], false)}</div>`);
+      ${organizes(context.room) ? nothing : answerButton(context, ask.interrupt_id, "No, count me out", [ask], false)}</div>`);
 }
 
 export function confirmJobs(context: Context) {

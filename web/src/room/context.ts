@@ -50,7 +50,7 @@ export function jobsHeading(room: Room) {
 }
 
 /** Whether people and devices can still join. */
-export const admits = ({ room, state }: Context) => room.phase !== "ended" && !Object.values(state.events ?? {}).some(({ type }) => type === "coalition.propose");
+export const admits = ({ room }: Context) => room.phase !== "ended" && room.plans.length === 0;
 
 export const minutes = (n: number) => duration(n * 60_000);
 

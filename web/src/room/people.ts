@@ -61,10 +61,10 @@ export class People extends Component {
     return html`<li aria-label=${plain(member.label)}>${avatar(room, member.seat)}
       <span class="grow"><strong>${text(member.label)}</strong> ${standing(room, member)}<small>${text(notes(room, member))}</small></span>
       ${managed ? panelButton(context, panel, "Options", { style: "quiet", about: plain(member.label) }) : nothing}
-      ${managed && context.panel === panel ? this.renderOptions(member, panel) : nothing}</li>`;
+      ${managed && context.panel === panel ? this.renderSteps(member, panel) : nothing}</li>`;
   }
 
-  private renderOptions(member: Member, name: string) {
+  private renderSteps(member: Member, name: string) {
     const { context } = this;
     const [link, who] = [this.links[member.seat], plain(member.label)];
     return html`<div class="stack tight below" tabindex="-1" data-panel>

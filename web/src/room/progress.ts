@@ -34,7 +34,7 @@ const unclaimed = (room: Room) => jobsOf(room).filter(({ assignee }) => !assigne
 function status(room: Room): string {
   const all = waits(room);
   if (all.length > 0) return `Waiting for ${all.join(", and for ")}.`;
-  if (stepOf[room.phase] < 2) return "Working out the plan…";
+  if (stepOf[room.phase] < 2 && room.plan_notes.length === 0) return "Working out the plan…";
   if (unclaimed(room) > 0) return `${count(unclaimed(room), "job still needs", "jobs still need")} somebody.`;
   return jobsOf(room).every((need) => need.status === "done") ? "Every job is done." : "The plan is agreed.";
 }

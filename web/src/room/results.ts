@@ -27,7 +27,7 @@ export function sharedResult(context: Context, need: Need) {
   const { room } = context;
   const [made, helped] = [resultOf(room, need), isHelpers(room, need)];
   return html`${made && (!made.draft || helped) ? html`<div class="stack tight inset below result">${made.draft ? unchecked : nothing}${content(context, made)}</div>` : nothing}
-    ${helped && need.status === "committed" && takesPart(room)
+    ${helped && made && need.status === "committed" && takesPart(room)
       ? html`<div class="actions below">${stepButton(context, need.id, "Mark done", "/v1/room/done", { task_id: need.id }, { about: plain(need.title) })}</div>` : nothing}`;
 }
 

@@ -12,7 +12,7 @@ function jobLines(room: Room, need: Need): string[] {
 
 /** The people and their jobs, without anything that a person has not agreed to or written. */
 export const whoDoesWhat = (room: Room) =>
-  [`Who: ${party(room).map(({ label }) => label).join(", ")}`, "", ...jobsOf(room).flatMap((need) => jobLines(room, need))].join("\n");
+  [`People: ${party(room).map(({ label }) => label).join(", ")}`, "", ...jobsOf(room).flatMap((need) => jobLines(room, need))].join("\n");
 
 /** The plan as plain text for a chat. It has no link, since a link admits whoever reads it. */
 export const summary = (room: Room) => [

@@ -1,0 +1,73 @@
+// The calendar file, as ical.js reads it, and the times that go into it.
+import { expect, test } from "@playwright/test";
+import ICAL from "ical.js";
+import { calendar } from "../src/room/calendar.js";
+import { summary } from "../src/room/summary.js";
+import { fromFields, timeInWords, toFields } from "../src/room/times.js";
+import type { Room, Time } from "../src/room/types.js";
+
+const evening = { start: "2031-03-01T19:00:00+01:00" };
+const when = { state: "set", slot: "s1", suggested: false, revision: 7 };
+
+const roomAt = (time: Time, more: object = {}) => ({
+  title: "Supper", when, slots: [{ id: "s1", end: time.start, ...time }], seats: [{ seat: "p1", label: "Mia", kind: "person", state: "ready" }],
+  needs: [{ id: "n", title: "Table", status: "committed", assignee: "p1" }], results: [], ...more,
+}) as unknown as Room;
+
+const fileOf = (room: Room) => calendar("R1", room, 0) ?? "";
+
+function read(room: Room, ...names: string[]) {
+  const events = ICAL.Component.fromString(fileOf(room)).getAllSubcomponents("vevent");
+  expect(events).toHaveLength(1);
+  return names.map((name) => events[0]?.getFirstPropertyValue(name)?.toString());
+}
+
+test("an entry has only the end that somebody gave, and whole days keep their dates", () => {
+  const end = "2031-03-02T01:00:00+01:00";
+  const period = (time: Time, more?: object) => read(roomAt(time, more), "dtstart", "dtend");
+  expect(period(evening)).toEqual(["2031-03-01T18:00:00Z", undefined]);
+  expect(period({ ...evening, end })).toEqual(["2031-03-01T18:00:00Z", "2031-03-02T00:00:00Z"]);
+  expect(period({ ...evening, end }, { when: { ...when, suggested: true } })).toEqual(["2031-03-01T18:00:00Z", undefined]);
+  expect(period({ start: "2031-12-31T00:00:00+13:00", all_day: true })).toEqual(["2031-12-31", "2032-01-01"]);
+  expect(period({ start: "2032-02-27T00:00:00-10:00", end: "2032-02-28T23:59:59-10:00", all_day: true })).toEqual(["2032-02-27", "2032-02-29"]);
+  expect(fileOf(roomAt(evening, { when: { state: "open" } }))).toBe("");
+});
+
+test("a cancellation updates the same entry", () => {
+  const version = (more: object) => read(roomAt(evening, more), "uid", "sequence", "status");
+  expect(version({})).toEqual(["R1@deliberd", "7", "CONFIRMED"]);
+  expect(version({ when: { ...when, state: "clash" } })).toEqual(["R1@deliberd", "7", "TENTATIVE"]);
+  expect(version({ ended: "cancelled" })).toEqual(["R1@deliberd", "8", "CANCELLED"]);
+});
+
+test("any text comes back whole, from lines of at most 75 octets", () => {
+  for (let shift = 0; shift < 8; shift++) {
+    const title = `${"x".repeat(shift)}${"🎂é誕".repeat(20)} a;b,c\\n\nEND:VEVENT\nBEGIN:VEVENT ${"y".repeat(160)}`;
+    const room = roomAt(evening, { title: `${title}\r\n\0.` });
+    expect(read(room, "summary")).toEqual([`${title}\n.`]);
+    expect(fileOf(room).split("\r\n").filter((line) => Buffer.byteLength(line) > 75 || !line.isWellFormed() || /[\r\n]/.test(line))).toEqual([]);
+  }
+  expect(fileOf(roomAt(evening, { title: "a;b,c" }))).toContain("SUMMARY:a\\;b\\,c\r\n");
+});
+
+test("only a result that its person stands by is taken away", () => {
+  const withResult = (more: object) => roomAt(evening, { results: [{ need_id: "n", text: "Luigi's", ...more }] });
+  expect(read(withResult({}), "description")).toEqual(["People: Mia\n\n- Table: Mia\n  Luigi's"]);
+  for (const room of [withResult({ draft: true }), withResult({ replaced_by: "n" })]) expect(summary(room) + fileOf(room)).not.toContain("Luigi");
+});
+
+test("a form's time has the offset of its own day, and a whole day is the same date in every zone", () => {
+  const zone = process.env.TZ ?? new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  process.env.TZ = "America/St_Johns";
+  try {
+    const night = { day: "2025-03-08", hour: "22:00", allDay: false, lastDay: "2025-03-09", lastHour: "04:00" };
+    expect(fromFields(night)).toEqual({ start: "2025-03-08T22:00:00-03:30", end: "2025-03-09T04:00:00-02:30" });
+    expect(toFields(fromFields(night))).toEqual(night);
+    expect(() => fromFields({ ...night, lastHour: "02:30" })).toThrow("clocks skip");
+    expect(() => fromFields({ ...night, lastDay: night.day })).toThrow("ends before");
+    expect(fromFields({ ...night, allDay: true, lastDay: night.day })).toEqual({ start: "2025-03-08T00:00:00-03:30", all_day: true });
+    expect(timeInWords({ start: "2025-03-18T00:00:00+13:00", all_day: true })).toContain("18");
+  } finally {
+    process.env.TZ = zone;
+  }
+});

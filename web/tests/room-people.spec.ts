@@ -1,0 +1,125 @@
+// People are not all there at once, nor in one place.
+import { inspect } from "./accessibility.js";
+import { dayIn } from "./days.js";
+import { button, expect, phone } from "./fixtures.js";
+import { agree, test } from "./visitors.js";
+
+test("the others go on without a person who never answers, who can join in later, and leave", async ({ visit }) => {
+  const [mia, tom, zoe] = await Promise.all([visit("Mia", undefined, phone), visit("Tom", undefined, phone), visit("Zoe", undefined, phone)]);
+  await mia.draft(`Hike on ${dayIn(12).english} at 9am for the three of us. We need a car, snacks and a map.`);
+  await mia.gather([tom, zoe]);
+  await Promise.all([mia.answer(), tom.answer({ car: "I'll do it" })]);
+  await expect(tom.status).toContainText("Waiting for Zoe to answer.");
+  await expect(zoe.page).toHaveTitle(/^Your turn: Hike/);
+  await expect(tom.page).toHaveTitle(/^Hike/);
+  await mia.manage("Zoe", "Go on without Zoe", () => inspect(mia.page, "room-waiting"));
+  await expect(tom.card("Go ahead with Mia?")).toBeVisible();
+  await inspect(tom.page, "room-go-ahead");
+  await agree([mia, tom]);
+  await expect(mia.summary).toHaveValue(/People: Mia, Tom\n.*car: Tom\n/s);
+  await expect(mia.card("The plan")).not.toContainText("Zoe");
+
+  await tom.say("I can't believe the car is ready ❤️");
+  await expect(zoe.page.getByRole("log")).toContainText("ready ❤️");
+  await expect(zoe.job("car")).toContainText(/Tom\s*Confirmed/);
+
+  await button(zoe.page, "Count me in").click();
+  await expect(zoe.form).toContainText("you agree to plan this with Mia and Tom");
+  await zoe.answer({ map: "I'll do it" });
+  await agree([mia, tom, zoe], /map: Zoe$/);
+  await zoe.unfold("Leave the room");
+  await button(zoe.page, "Leave for good").click();
+  await expect(zoe.card("Start a room")).toBeVisible();
+  await agree([mia, tom], /map: (Mia|Tom)$/);
+});
+
+test("a person answers two days later in another browser, and gets back in after the door has closed", async ({ cluster, visit }) => {
+  const [mia, tom, later] = await Promise.all([visit("Mia"), visit("Tom", undefined, phone), visit("Tom", undefined, phone)]);
+  await mia.draft(`Concert on ${dayIn(20).english} at 8pm for the two of us. We need tickets and a ride.`);
+  await mia.gather([tom]);
+  const own = await tom.field("Your own link").inputValue();
+  await expect(tom.card("Keep your own link")).toContainText("works only on this computer");
+  await tom.page.goto("about:blank");
+  await mia.answer();
+
+  const twoDays = 2 * 86_400;
+  if (!cluster.shiftClocks(twoDays)) test.info().annotations.push({ type: "clock", description: "only the browser's clock moves on this machine" });
+  await later.page.clock.setSystemTime(Date.now() + twoDays * 1000);
+  await later.page.goto(own);
+  await later.answer({ ride: "I'll do it" });
+  await agree([mia, later], /tickets: Mia\n.*ride: Tom$/i);
+
+  await tom.page.goto(mia.invitation);
+  await inspect(tom.page, "room-welcome-back");
+  await tom.page.getByRole("link", { name: "Continue as Tom" }).click();
+  await expect(tom.card("Your jobs")).toContainText("ride");
+  await later.page.goto(mia.invitation);
+  await expect(later.page.getByText("Nobody new can join")).toBeVisible();
+  await expect(later.page.getByRole("link", { name: "Continue as Tom" })).toBeVisible();
+
+  await test.step("only a link that the owner has made replaces the one that a browser holds", async () => {
+    await later.page.goto(own.replace("token=", "token=x"));
+    await expect(later.card("Your jobs")).toBeVisible();
+    await mia.manage("Tom", "Make a new link for Tom");
+    await expect(tom.page.getByText("This link no longer opens the room")).toBeVisible();
+    await tom.page.goto(await mia.field("Send this only to Tom").inputValue());
+    await expect(tom.card("People")).toContainText("made 1 new link");
+  });
+});
+
+test("the owner removes a guest who took a name, and replaces the code", async ({ visit }) => {
+  const [mia, guest] = await Promise.all([visit("Mia"), visit("Mia", undefined, phone)]);
+  await mia.draft(`Quiz on ${dayIn(5).english} at 8pm for the three of us. We need pens.`);
+  await mia.gather([guest]);
+  await mia.manage("Mia 2", "Remove Mia 2");
+  await button(guest.page, "Forget this room in this browser").click();
+  await mia.unfold("More ways to invite");
+  await button(mia.page, "Replace the code").click();
+  await expect(mia.field("Link to the room")).not.toHaveValue(mia.invitation);
+  await guest.page.goto(mia.invitation);
+  await expect(guest.page.getByRole("status")).toContainText(/Nobody new can join.*Open your own link/s);
+});
+
+test("two time zones read one time, which follows a changed answer, a clash and a change of date", async ({ visit }) => {
+  // Neither zone has summer time.
+  const [mia, tom] = await Promise.all([visit("Mia", undefined, { ...phone, timezoneId: "Asia/Kolkata" }), visit("Tom", undefined, { ...phone, timezoneId: "Pacific/Honolulu" })]);
+  const [eve, first, second, moved] = [dayIn(9), dayIn(10), dayIn(11), dayIn(30)];
+  await mia.draft(`Book club call on ${first.english} at 9am for the two of us. We need questions and a video link.`);
+  await button(mia.page, "Add a time to choose from").click();
+  await mia.field("Day").last().fill(second.iso);
+  await inspect(mia.page, "room-draft");
+  await mia.gather([tom]);
+  await button(tom.page, "Send my answer").click();
+  await expect(tom.form.getByRole("alert")).toContainText("Tick the times");
+  await Promise.all([mia.answer(), tom.answer()]);
+  await expect(mia.when).toHaveText(first.at("9:00 AM GMT\\+5:30"));
+  await expect(tom.when).toHaveText(eve.at("5:30 PM HST"));
+  await agree([mia, tom]);
+  const before = await tom.calendarEntry();
+  expect(before.startDate.toString()).toBe(`${first.iso}T03:30:00Z`);
+
+  await tom.change("Change my times or answers");
+  await tom.form.getByRole("checkbox", { name: eve.at("5:30") }).uncheck();
+  await tom.send();
+  await expect(mia.when).toHaveText(second.at("9:00 AM"));
+
+  await tom.change("Change my times or answers");
+  await tom.form.getByLabel("None of these times").check();
+  await tom.send();
+  await expect(tom.status).toContainText("Mia to pick a time");
+  await inspect(mia.page, "room-clash");
+  await mia.page.getByRole("button", { name: first.at("9:00 AM") }).click();
+  await expect(tom.when).toHaveText(eve.at("5:30 PM"));
+
+  await mia.change("Change the date");
+  await button(mia.page, "Remove").last().click();
+  await mia.fill({ Day: moved.iso, Time: "22:00" });
+  await button(mia.page, "Save the date").click();
+  await expect(tom.card("The date has changed")).toContainText(moved.at("6:30 AM HST"));
+  await inspect(tom.page, "room-new-date");
+  await Promise.all([mia.answer(), tom.answer()]);
+  await agree([tom, mia], moved.at("6:30 AM HST\n"));
+  const after = await tom.calendarEntry();
+  expect([after.uid, after.startDate.toString()]).toEqual([before.uid, `${moved.iso}T16:30:00Z`]);
+  expect(after.sequence).toBeGreaterThan(before.sequence);
+});

@@ -162,7 +162,7 @@ test.describe("with a model, where only the operator starts rooms", () => {
       }).listen(0, "127.0.0.1");
       await once(model, "listening");
       const mock = `mock@http://127.0.0.1:${(model.address() as AddressInfo).port}`;
-      await use({ DELIBERD_COALITION_START: "admin", DELIBERD_ROOM_MODEL: mock, DELIBERD_ROOM_MODEL_INPUTS: "images,audio", DELIBERD_ROOM_IMAGE_MODEL: mock });
+      await use({ DELIBERD_COALITION_START: "admin", DELIBERD_ROOM_MODEL: mock, DELIBERD_ROOM_MODEL_INPUTS: "images,audio", DELIBERD_ROOM_MODEL_INPUTS: "text,images,audio", DELIBERD_ROOM_IMAGE_MODEL: mock });
       model.closeAllConnections();
       model.close();
     },

@@ -73,6 +73,7 @@ export class RoomPage extends Component {
       return html`${header}${notice("warn", "This link no longer opens the room",
         "You have left or were removed, the organizer has made you a new link, or the room ended a while ago. Ask the organizer.")}${forgetButton(seat)}`;
     }
+    if (state?.room) state.room.keeping ??= { readable_days: 7, bytes_limit: 0 };
     if (state?.room) return this.renderRoom({ room: state.room, state, seat, actions, panel, show, armed: this.settle.armed, door: narrow.matches ? "compact" : "wide" });
     return html`${header}${error ? errorNotice(error) : nothing}${loading("Opening the room…")}`;
   }

@@ -21,7 +21,7 @@ import (
 func (s *snapshot) resources() []*device {
 	return slices.DeleteFunc(slices.Clone(s.minted), func(d *device) bool {
 		m := s.member(d.seat)
-		return d.config.Template != mintconfig.Resource || m == nil || !m.accepted
+		return d.config.Template != mintconfig.Resource || m == nil || m.left || !m.accepted
 	})
 }
 

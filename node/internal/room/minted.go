@@ -180,6 +180,9 @@ func fixedZone(t time.Time) time.Time {
 func (s *snapshot) devices() []Device {
 	all := []Device{}
 	for _, d := range s.minted {
+		if m := s.member(d.seat); m != nil && m.left {
+			continue
+		}
 		out := Device{
 			Device: d.id, Label: d.label, Template: d.config.Template, Owner: d.owner, State: deviceTested, Needs: []string{}, Readings: append([]Reading{}, d.readings...),
 			Hours: []string{}, Minutes: d.config.Duration, Limit: d.config.Limit, Prerequisites: append([]string{}, d.config.Prerequisites...), Holds: s.showHolds(d),

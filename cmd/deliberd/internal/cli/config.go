@@ -121,7 +121,7 @@ var Knobs = []Knob{
 	{"standing_life", "how long one standing room lasts, 1m to 24h", func(s *Settings) any { return &s.StandingLife }, false},
 	{"standing_gathering", "how long the standing room waits for visitors before it begins", func(s *Settings) any { return &s.StandingWait }, false},
 	{"standing_seats", "visitors that the standing room seats, 1 to 63", func(s *Settings) any { return &s.StandingSeats }, false},
-	{"webhook_networks", "non-public networks (CIDR, such as 10.1.0.0/16) that webhooks and A2A push notifications may target, with or without TLS; set the same value on every voter", func(s *Settings) any { return &s.WebhookNets }, false},
+	{"webhook_networks", "non-public networks (CIDR, such as 10.1.0.0/16) that webhooks, Web Push and A2A push notifications may target, with or without TLS; set the same value on every voter", func(s *Settings) any { return &s.WebhookNets }, false},
 	{"http_names", "host names that the HTTP API accepts, in addition to IP addresses, localhost and the names in its certificate", func(s *Settings) any { return &s.HTTPNames }, false},
 	{"public_metrics", "serve /metrics without a token; otherwise a token is required unless the HTTP API listens on loopback", func(s *Settings) any { return &s.PublicMetrics }, false},
 	{"election_timeout", "time without contact from the leader before the voters replace it, 50ms to 1m; set the same value on every voter", func(s *Settings) any { return &s.Election }, false},

@@ -130,10 +130,16 @@ export class Methods {
     redeem: (params: t.CoalitionRedeemParams, options?: CallOptions): Promise<Answer<t.CoalitionRedeemResult>> => this.session.act("coalition.redeem", params, options),
     /** Redeem an invitation for a participant whose keys the cluster keeps. */
     redeemHosted: (params: t.CoalitionRedeemHostedParams, options?: CallOptions): Promise<Answer<t.CoalitionRedeemHostedResult>> => this.session.act("coalition.redeem_hosted", params, options),
+    /** Move a hosted seat of a room to a new viewer token. */
+    reissueSeat: (params: t.CoalitionReissueSeatParams, options?: CallOptions): Promise<Answer<t.CoalitionReissueSeatResult>> => this.session.act("coalition.reissue_seat", params, options),
     /** Erase the keys and the vault of a hosted seat. */
     releaseSeat: (params: t.CoalitionReleaseSeatParams, options?: CallOptions): Promise<Answer<t.CoalitionReleaseSeatResult>> => this.session.act("coalition.release_seat", params, options),
+    /** Remove a participant from a room, and end its token. */
+    removeSeat: (params: t.CoalitionRemoveSeatParams, options?: CallOptions): Promise<Answer<t.CoalitionRemoveSeatResult>> => this.session.act("coalition.remove_seat", params, options),
     /** Retire the host's key and URL; the next request for the agent card creates new ones. */
     renew: (params: t.CoalitionRenewParams = {}, options?: CallOptions): Promise<Answer<t.CoalitionRenewResult>> => this.session.act("coalition.renew", params, options),
+    /** Replace the short code of a room. */
+    replaceCode: (params: t.CoalitionReplaceCodeParams, options?: CallOptions): Promise<Answer<t.CoalitionReplaceCodeResult>> => this.session.act("coalition.replace_code", params, options),
     /** Accept or decline a join request (knock). */
     respond: (params: t.CoalitionRespondParams, options?: CallOptions): Promise<Answer<t.CoalitionRespondResult>> => this.session.act("coalition.respond", params, options),
     /** Send a host message or propose plans in a room, at most once for each key. */

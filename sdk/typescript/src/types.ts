@@ -2176,14 +2176,49 @@ export type CoalitionRedeemHostedResult = {
   coalition: string;
   participant: string;
 };
+export type CoalitionReissueSeatParams = {
+  coalition: string;
+  /** ID of the viewer token that has the seat. */
+  from: string;
+  /** The seat's keys, encrypted for the new viewer. */
+  keys: string;
+  /** One more than the vault's stored revision. */
+  revision: number;
+  /** Hash of the seat's new bearer token. */
+  token: string;
+  /** The vault, encrypted for the new viewer. */
+  vault: string;
+  /** ID of the new viewer token. */
+  viewer: string;
+};
+export type CoalitionReissueSeatResult = Record<string, never>;
 export type CoalitionReleaseSeatParams = {
   coalition: string;
   /** ID of the viewer token. */
   viewer: string;
 };
 export type CoalitionReleaseSeatResult = Record<string, never>;
+export type CoalitionRemoveSeatParams = {
+  coalition: string;
+  participant: string;
+};
+export type CoalitionRemoveSeatResult = Record<string, never>;
 export type CoalitionRenewParams = Record<string, never>;
 export type CoalitionRenewResult = Record<string, never>;
+export type CoalitionReplaceCodeParams = {
+  coalition: string;
+  /** x of the new code's public key */
+  code: string;
+  /** Named seats to which the old code also admitted. */
+  planned?: ReadonlyArray<string>;
+  /** Hash of the key that encrypts the secrets. */
+  seat_key: string;
+  /** How many it admits. */
+  seats: number;
+  /** The room's secrets with the new code, encrypted. */
+  secrets: string;
+};
+export type CoalitionReplaceCodeResult = Record<string, never>;
 export type CoalitionRespondParams = {
   coalition: string;
   knock: string;

@@ -244,13 +244,25 @@ class CoalitionMethods(Group):
         """Redeem an invitation for a participant whose keys the cluster keeps."""
         return finish(self._session.act("coalition.redeem_hosted", params))
 
+    def reissue_seat(self, /, **params: Unpack[t.CoalitionReissueSeatParams]) -> Answer[t.CoalitionReissueSeatResult]:
+        """Move a hosted seat of a room to a new viewer token."""
+        return finish(self._session.act("coalition.reissue_seat", params))
+
     def release_seat(self, /, **params: Unpack[t.CoalitionReleaseSeatParams]) -> Answer[t.CoalitionReleaseSeatResult]:
         """Erase the keys and the vault of a hosted seat."""
         return finish(self._session.act("coalition.release_seat", params))
 
+    def remove_seat(self, /, **params: Unpack[t.CoalitionRemoveSeatParams]) -> Answer[t.CoalitionRemoveSeatResult]:
+        """Remove a participant from a room, and end its token."""
+        return finish(self._session.act("coalition.remove_seat", params))
+
     def renew(self, /, **params: Unpack[t.CoalitionRenewParams]) -> Answer[t.CoalitionRenewResult]:
         """Retire the host's key and URL; the next request for the agent card creates new ones."""
         return finish(self._session.act("coalition.renew", params))
+
+    def replace_code(self, /, **params: Unpack[t.CoalitionReplaceCodeParams]) -> Answer[t.CoalitionReplaceCodeResult]:
+        """Replace the short code of a room."""
+        return finish(self._session.act("coalition.replace_code", params))
 
     def respond(self, /, **params: Unpack[t.CoalitionRespondParams]) -> Answer[t.CoalitionRespondResult]:
         """Accept or decline a join request (knock)."""
@@ -962,13 +974,25 @@ class AsyncCoalitionMethods(Group):
         """Redeem an invitation for a participant whose keys the cluster keeps."""
         return await self._session.act("coalition.redeem_hosted", params)
 
+    async def reissue_seat(self, /, **params: Unpack[t.CoalitionReissueSeatParams]) -> Answer[t.CoalitionReissueSeatResult]:
+        """Move a hosted seat of a room to a new viewer token."""
+        return await self._session.act("coalition.reissue_seat", params)
+
     async def release_seat(self, /, **params: Unpack[t.CoalitionReleaseSeatParams]) -> Answer[t.CoalitionReleaseSeatResult]:
         """Erase the keys and the vault of a hosted seat."""
         return await self._session.act("coalition.release_seat", params)
 
+    async def remove_seat(self, /, **params: Unpack[t.CoalitionRemoveSeatParams]) -> Answer[t.CoalitionRemoveSeatResult]:
+        """Remove a participant from a room, and end its token."""
+        return await self._session.act("coalition.remove_seat", params)
+
     async def renew(self, /, **params: Unpack[t.CoalitionRenewParams]) -> Answer[t.CoalitionRenewResult]:
         """Retire the host's key and URL; the next request for the agent card creates new ones."""
         return await self._session.act("coalition.renew", params)
+
+    async def replace_code(self, /, **params: Unpack[t.CoalitionReplaceCodeParams]) -> Answer[t.CoalitionReplaceCodeResult]:
+        """Replace the short code of a room."""
+        return await self._session.act("coalition.replace_code", params)
 
     async def respond(self, /, **params: Unpack[t.CoalitionRespondParams]) -> Answer[t.CoalitionRespondResult]:
         """Accept or decline a join request (knock)."""

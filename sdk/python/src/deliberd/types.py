@@ -1945,15 +1945,42 @@ CoalitionRedeemHostedResult = TypedDict("CoalitionRedeemHostedResult", {
     "coalition": str,
     "participant": str,
 })
+CoalitionReissueSeatParams = TypedDict("CoalitionReissueSeatParams", {
+    "coalition": str,
+    "from": str,  # ID of the viewer token that has the seat.
+    "keys": str,  # The seat's keys, encrypted for the new viewer.
+    "revision": int,  # One more than the vault's stored revision.
+    "token": str,  # Hash of the seat's new bearer token.
+    "vault": str,  # The vault, encrypted for the new viewer.
+    "viewer": str,  # ID of the new viewer token.
+})
+CoalitionReissueSeatResult = TypedDict("CoalitionReissueSeatResult", {
+})
 CoalitionReleaseSeatParams = TypedDict("CoalitionReleaseSeatParams", {
     "coalition": str,
     "viewer": str,  # ID of the viewer token.
 })
 CoalitionReleaseSeatResult = TypedDict("CoalitionReleaseSeatResult", {
 })
+CoalitionRemoveSeatParams = TypedDict("CoalitionRemoveSeatParams", {
+    "coalition": str,
+    "participant": str,
+})
+CoalitionRemoveSeatResult = TypedDict("CoalitionRemoveSeatResult", {
+})
 CoalitionRenewParams = TypedDict("CoalitionRenewParams", {
 })
 CoalitionRenewResult = TypedDict("CoalitionRenewResult", {
+})
+CoalitionReplaceCodeParams = TypedDict("CoalitionReplaceCodeParams", {
+    "coalition": str,
+    "code": str,  # x of the new code's public key
+    "planned": NotRequired[Sequence[str]],  # Named seats to which the old code also admitted.
+    "seat_key": str,  # Hash of the key that encrypts the secrets.
+    "seats": int,  # How many it admits.
+    "secrets": str,  # The room's secrets with the new code, encrypted.
+})
+CoalitionReplaceCodeResult = TypedDict("CoalitionReplaceCodeResult", {
 })
 CoalitionRespondParams = TypedDict("CoalitionRespondParams", {
     "coalition": str,

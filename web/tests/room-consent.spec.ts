@@ -1,6 +1,7 @@
 // Agreeing to a plan, changing it, and the guard against a stray press.
 import type { FeedState, Room } from "../src/room/types.js";
 import { inspect } from "./accessibility.js";
+import { dayIn } from "./days.js";
 import { button, expect, phone } from "./fixtures.js";
 import { agree, test, type Visitor } from "./visitors.js";
 
@@ -14,7 +15,7 @@ async function stubFeed(one: Visitor) {
 
 test("people turn plans down, swap, refuse and add jobs, and each signature takes a tap", async ({ visit }) => {
   const [ana, bo] = await Promise.all([visit("Ana", undefined, phone), visit("Bo", undefined, phone)]);
-  await ana.draft("Brunch in 6 days at 11am for the two of us. We need bread, eggs and juice.");
+  await ana.draft(`Brunch on ${dayIn(6).english} at 11am for the two of us. We need bread, eggs and juice.`);
   const people = await ana.gather([bo]);
   await ana.answer({ bread: "I can't", eggs: "I can't" });
   expect(bo.urls.filter((url) => url.endsWith("/v1/agent/answers"))).toEqual([]);

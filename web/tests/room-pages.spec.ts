@@ -13,7 +13,7 @@ import { proxy } from "./proxy.js";
 import { agree, pressUntil, test as base, type Visitor } from "./visitors.js";
 
 const test = base.extend(proxy);
-const goal = "The four of us need a van and a budget in 8 days at 5pm";
+const goal = `The four of us need a van and a budget on ${dayIn(8).english} at 5pm`;
 
 test("a patch changes only its path, and one that does not fit is refused", () => {
   const before = { "a/b": [1, 2], kept: { x: 1 }, gone: 1 };
@@ -173,7 +173,7 @@ test.describe("with a model, where only the operator starts rooms", () => {
     const { page } = ana;
     await page.goto(`${ana.node}/#/rooms`);
     await page.getByLabel("Admin token").fill(readFileSync(join(cluster.dir, "n0/data/admin.token"), "utf8"));
-    await ana.draft("The two of us need a poster in 8 days at 5pm");
+    await ana.draft(`The two of us need a poster on ${dayIn(8).english} at 5pm`);
     await ana.fill({ Jobs: "A poster\nWrite the letter\nWrite the report" });
     await button(page, "Add a time to choose from").click();
     await ana.field("Day").last().fill(dayIn(12).iso);

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "./accessibility.js";
 import type { Cluster } from "./cluster.js";
+import { dayIn } from "./days.js";
 import { button, expect, phone } from "./fixtures.js";
 import { agree, pressUntil, test, type Visitor } from "./visitors.js";
 
@@ -12,9 +13,9 @@ type People = [owner: Visitor, onPhone: Visitor, third: Visitor];
 const root = join(import.meta.dirname, "../..");
 const reference = [join(process.env.DELIBERD_VECTORS ?? root, ".."), join(root, "../shared")].map((dir) => join(dir, "coalition-reference/packs/world-tour")).find(existsSync);
 const journeys = [
-  { kind: "plain", pack: undefined, goal: "Picnic in 9 days at 1pm for the three of us. We need a place, a budget and a shopping list." },
-  reference ? { kind: "pack", pack: reference, goal: "The three of us make a virtual world tour of our cities in 9 days at 1pm" }
-    : { kind: "pack", pack: join(root, "examples/packs/on-call-handover"), goal: "The three of us hand over the on-call shift in 9 days at 1pm" },
+  { kind: "plain", pack: undefined, goal: `Picnic on ${dayIn(9).english} at 1pm for the three of us. We need a place, a budget and a shopping list.` },
+  reference ? { kind: "pack", pack: reference, goal: `The three of us make a virtual world tour of our cities on ${dayIn(9).english} at 1pm` }
+    : { kind: "pack", pack: join(root, "examples/packs/on-call-handover"), goal: `The three of us hand over the on-call shift on ${dayIn(9).english} at 1pm` },
 ];
 
 test.use({ voters: 4 });

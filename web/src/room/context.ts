@@ -33,11 +33,9 @@ export const turn = (title: unknown, body: unknown, aside?: unknown) => html`<di
 
 export const fold = (title: unknown, body: unknown) => html`<details class="card fold"><summary>${title}</summary><div class="card-body">${body}</div></details>`;
 
-/** The goal as it was typed, which may say more than the title and the jobs. A long one is folded. */
-export function goalText(title: string, goal: string) {
-  const whole = html`<p class="prose muted">“${prose(goal)}”</p>`;
-  return goal === title ? nothing : goal.length > 200 || goal.includes("\n") ? html`<details><summary>What the organizer wrote</summary>${whole}</details>` : whole;
-}
+/** The goal as it was typed. It may say more than the title and the jobs, but its time can be out of date. A long one starts folded. */
+export const goalText = (title: string, goal: string, label = "What the organizer first wrote") => goal === title ? nothing
+  : html`<details class="inset" ?open=${goal.length <= 200}><summary>${label}</summary><p class="prose">${prose(goal)}</p></details>`;
 
 export const nameOf = (room: Room, seat: string) => text(labelOf(room, seat));
 

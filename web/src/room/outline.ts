@@ -28,6 +28,12 @@ export const wishOf = ({ mine }: Room, need: Need) => (need.takers.includes(mine
 /** The viewer's open requests for a plan, which may consist of several proposals. */
 export const asksFor = (room: Room, plan: Plan) => room.mine.asks.filter(({ kind, subject }) => kind === "plan" && plan.parts.includes(subject));
 
+/** Nobody is asked to agree to a plan while the owner has its time to pick. */
+export const awaitsTime = (room: Room) => room.awaited.some((one) => one.for === "time");
+
+/** How many people the room still expects. */
+export const absent = (room: Room) => (room.phase === "gather" && room.begin.can ? room.begin.open_seats : room.seats.filter(({ state }) => state === "open").length);
+
 export const openPlans = (room: Room) => room.plans.filter((plan) => room.phase === "decide" || asksFor(room, plan).length > 0);
 
 /** Who has a job, or would have it under a plan that is not agreed yet. */

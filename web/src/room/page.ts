@@ -73,7 +73,6 @@ export class RoomPage extends Component {
       return html`${header}${notice("warn", "This link no longer opens the room",
         "You have left or were removed, the organizer has made you a new link, or the room ended a while ago. Ask the organizer.")}${forgetButton(seat)}`;
     }
-    if (state?.room) state.room.keeping ??= { readable_days: 7, bytes_limit: 0 };
     if (state?.room) return this.renderRoom({ room: state.room, state, seat, actions, panel, show, armed: this.settle.armed, door: narrow.matches ? "compact" : "wide" });
     return html`${header}${error ? errorNotice(error) : nothing}${loading("Opening the room…")}`;
   }
@@ -81,17 +80,17 @@ export class RoomPage extends Component {
   private renderRoom(context: Context) {
     const { room } = context;
     const share = admits(context) && organizes(room) ? html`<dd-room-share .context=${context}></dd-room-share>` : undefined;
-    const inviting = room.seats.some((member) => member.state === "open");
+    const inviting = room.begin.can && room.begin.open_seats > 0;
     const answering = isAnswering(context);
-    return html`${pageHeader(prose(room.title), html`You are ${nameOf(room, room.mine.seat)}`)}${goalText(room.title, room.goal)}${progress(room)}${this.renderConnection()}
+    return html`${pageHeader(prose(room.title), html`You are ${nameOf(room, room.mine.seat)}`)}${progress(room)}${this.renderConnection()}
       <div class="room-columns">
         <div class="stack">
           ${ended(context)}${following(context)}${answering ? answerForm(context) : goAhead(context)}${otherAsks(context)}${confirmJobs(context)}
           ${share && inviting ? card("Invite the others", share) : nothing}
-          ${answering && admits(context) ? nothing : plan(context)}${common(context)}${ownJobs(context)}${takeaway(context)}
+          ${answering && admits(context) ? nothing : plan(context)}${goalText(room.title, room.goal)}${common(context)}${ownJobs(context)}${takeaway(context)}
         </div>
         <div class="stack">
-          <dd-room-people .context=${context}></dd-room-people><dd-room-talk .context=${context}></dd-room-talk><dd-room-return .context=${context}></dd-room-return>
+          <dd-room-return .context=${context}></dd-room-return><dd-room-people .context=${context}></dd-room-people><dd-room-talk .context=${context}></dd-room-talk>
           ${devices(context)}${share && !inviting ? fold("Invite somebody else", share) : nothing}${details(context, [...this.feed.surfaces.values()])}${housekeeping(context)}
         </div>
       </div>`;

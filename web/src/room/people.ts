@@ -9,7 +9,7 @@ import { plain, text } from "../ui/text.js";
 import { call } from "./api.js";
 import { actionButton, avatar, panelButton, post, stateBadge, stepButton, type Context } from "./context.js";
 import { linkField, loopbackWarning } from "./copy.js";
-import { me, openPlans, organizes } from "./outline.js";
+import { absent, me, openPlans, organizes } from "./outline.js";
 import { dutyOf } from "./progress.js";
 import { seatLink } from "./seats.js";
 import type { Member, Room } from "./types.js";
@@ -42,15 +42,23 @@ export class People extends Component {
     this.links = { ...this.links, [participant]: seatLink({ room: seat.room, hostKey: seat.hostKey, participant, token }, connection().origin) };
   }
 
+  private async release({ seat }: Member) {
+    const { context } = this;
+    await post(context, "/v1/room/release", { seat });
+    // A full room that has not begun would wait for somebody else to take the seat.
+    if (context.room.begin.can && absent(context.room) === 0) await post(context, "/v1/room/begin");
+    context.show("");
+  }
+
   private async expel({ seat, label }: Member) {
     if (confirm(`Remove ${plain(label)}? They lose their jobs and can no longer open the room.`)) await post(this.context, "/v1/room/remove", { seat });
   }
 
   override render() {
-    const { seats } = this.context.room;
-    const here = seats.filter(({ state }) => state !== "open");
+    const { room } = this.context;
+    const here = room.seats.filter(({ state }) => state !== "open");
     return card("People", html`<ul class="rows">${repeat(here, ({ seat }) => seat, (member) => this.renderMember(member))}</ul>`,
-      here.length < seats.length ? html`<span class="muted">${seats.length - here.length} still to join</span>` : undefined);
+      absent(room) > 0 ? html`<span class="muted">${absent(room)} still to join</span>` : undefined);
   }
 
   private renderMember(member: Member) {
@@ -68,7 +76,7 @@ export class People extends Component {
     const { context } = this;
     const [link, who] = [this.links[member.seat], plain(member.label)];
     return html`<div class="stack tight below" tabindex="-1" data-panel>
-      ${member.state === "late" ? nothing : html`${stepButton(context, name, `Go on without ${who}`, "/v1/room/release", { seat: member.seat })}
+      ${member.state === "late" ? nothing : html`${actionButton(context, name, `Go on without ${who}`, () => this.release(member))}
         <small class="muted">They can still read along, and join in again.</small>`}
       ${link ? [linkField(`Send this only to ${who}`, link), loopbackWarning(link)]
         : member.kind === "person" ? actionButton(context, name, `Make a new link for ${who}`, () => this.reissue(member)) : nothing}

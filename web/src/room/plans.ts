@@ -7,7 +7,7 @@ import { field } from "./actions.js";
 import { answerButton } from "./consent.js";
 import { nameOf, namesOf, panelButton, post, stepButton, type Context } from "./context.js";
 import { jobList } from "./jobs.js";
-import { asksFor, openPlans, organizes, ownerName, takesPart } from "./outline.js";
+import { asksFor, awaitsTime, openPlans, organizes, ownerName, takesPart } from "./outline.js";
 import type { Ask, Plan, Room } from "./types.js";
 import { needsPick, when } from "./when.js";
 
@@ -16,7 +16,7 @@ function proposal(context: Context, plan: Plan, several: boolean) {
   return html`<div class="stack plan" role="group" aria-label=${plain(plan.label)}>
     ${several ? html`<h3>${text(plan.label)}</h3>` : nothing}${jobList(context, plan)}
     <p class="muted">${plan.accepted.length > 0 ? html`Agreed so far: ${namesOf(context.room, plan.accepted)}.` : "It holds once everybody has agreed."}</p>
-    ${asks.length > 0 ? answerButton(context, "plan", "I agree", asks, true) : nothing}</div>`;
+    ${asks.length > 0 && !awaitsTime(context.room) ? answerButton(context, "plan", "I agree", asks, true) : nothing}</div>`;
 }
 
 function newJob(context: Context) {

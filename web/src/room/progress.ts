@@ -4,7 +4,7 @@ import { count, names } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
 import { text } from "../ui/text.js";
 import { owesAnswer } from "./answer.js";
-import { jobsOf, labelOf } from "./outline.js";
+import { absent, awaitsTime, jobsOf, labelOf, ownerName } from "./outline.js";
 import { timeOf } from "./times.js";
 import type { Awaited, Phase, Room } from "./types.js";
 
@@ -14,19 +14,20 @@ const stepOf: Record<Phase, number> = { gather: 0, brief: 0, work: 1, decide: 1,
 /** In the order in which a person is asked. */
 const duties: Record<Awaited["for"], string> = { answer: "to answer", charter: "to say go ahead", time: "to pick a time", plan: "to agree", job: "to confirm" };
 
-/** The first thing for which the room waits on a seat. */
-export const dutyOf = (room: Room, seat: string) => Object.entries(duties).find(([key]) => room.awaited.some((one) => one.seat === seat && one.for === key))?.[1];
+export function dutyOf(room: Room, seat: string) {
+  const what = room.awaited.find((one) => one.seat === seat)?.for;
+  return !what || (what === "plan" && awaitsTime(room)) ? undefined : duties[what];
+}
 
 export const waitsForMe = (room: Room) => owesAnswer(room) || dutyOf(room, room.mine.seat) !== undefined || room.mine.asks.some(({ kind }) => kind !== "plan");
 
 function waits(room: Room): string[] {
-  const seats = room.seats.filter(({ state }) => state !== "open").sort((a, b) => Number(b.you) - Number(a.you));
+  const seats = room.seats.toSorted((a, b) => Number(b.you) - Number(a.you));
   const all = Object.values(duties).flatMap((duty) => {
     const who = seats.filter(({ seat }) => dutyOf(room, seat) === duty).map(({ seat, you }) => (you ? "you" : labelOf(room, seat)));
     return who.length > 0 ? [`${names(who)} ${duty}`] : [];
   });
-  const absent = room.seats.length - seats.length;
-  return absent > 0 ? [...all, `${count(absent, "more person", "more people")} to join`] : all;
+  return absent(room) > 0 ? [...all, `${count(absent(room), "more person", "more people")} to join`] : all;
 }
 
 const unclaimed = (room: Room) => jobsOf(room).filter(({ assignee }) => !assignee).length;
@@ -34,6 +35,7 @@ const unclaimed = (room: Room) => jobsOf(room).filter(({ assignee }) => !assigne
 function status(room: Room): string {
   const all = waits(room);
   if (all.length > 0) return `Waiting for ${all.join(", and for ")}.`;
+  if (room.phase === "gather" && room.begin.open_seats > 0) return `Waiting for more people, or for ${ownerName(room)} to go on.`;
   if (stepOf[room.phase] < 2 && room.plan_notes.length === 0) return "Working out the plan…";
   if (unclaimed(room) > 0) return `${count(unclaimed(room), "job still needs", "jobs still need")} somebody.`;
   return jobsOf(room).every((need) => need.status === "done") ? "Every job is done." : "The plan is agreed.";
@@ -44,7 +46,7 @@ export function progress(room: Room) {
   const settled = unclaimed(room) === 0 && ["set", "none"].includes(room.when.state);
   const now = owesAnswer(room) ? 0 : Math.min(stepOf[room.phase], settled ? 2 : 1);
   const { brief_closes = "" } = room.mine;
-  const limited = Date.parse(brief_closes) > Date.now() && room.awaited.some((one) => one.for === "answer");
+  const limited = Date.parse(brief_closes) > Date.now() && Date.parse(brief_closes) < Date.parse(room.closes) && room.awaited.some((one) => one.for === "answer");
   return html`<ol class="progress" aria-label="Progress">${steps.map((label, i) => html`<li class=${i <= now ? "reached" : ""} aria-current=${i === now ? "step" : nothing}>${label}</li>`)}</ol>
     <p class="for-you" role="status">${icon("info")}<span class="grow">${text(status(room))}
       ${limited ? html`<small>Answers are due by ${timeOf(brief_closes)}.</small>` : nothing}</span></p>`;

@@ -7,7 +7,7 @@ export const styles = css`
   dd-room-join { justify-self: center; width: 100%; max-width: 32rem; }
   dd-room-talk:not(:has(*)) { display: none; }
   .room-columns { display: grid; grid-template-columns: minmax(0, 1fr) 23rem; gap: 1rem; align-items: start; }
-  .page-header + :is(p, details) { margin-top: -0.75rem; }
+  dd-room-start:has(dd-room-time-picker) + .stack { display: none; }
   .notice p + p { margin-top: 0.5rem; }
   .card { overflow-wrap: anywhere; }
   .goal { font-size: 1.05rem; }

@@ -4,6 +4,8 @@ import type { Time } from "./types.js";
 /** The values of date and time inputs. What nobody gave is empty. */
 export interface TimeFields { day: string; hour: string; allDay: boolean; lastDay: string; lastHour: string }
 
+const halfYear = 182 * 86_400_000;
+
 export const zoneName = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /** A slot without an end repeats its start. */
@@ -14,7 +16,7 @@ export function timeInWords(time: Time): string {
   const instant = (at: string) => new Date(time.all_day ? at.slice(0, 10) : at);
   const [start, end] = [instant(time.start), endOf(time)];
   const format = new Intl.DateTimeFormat(undefined, {
-    weekday: "short", day: "numeric", month: "short", year: start.getFullYear() === new Date().getFullYear() ? undefined : "numeric",
+    weekday: "short", day: "numeric", month: "short", year: Math.abs(start.getTime() - Date.now()) < halfYear ? undefined : "numeric",
     ...(time.all_day ? { timeZone: "UTC" } : { hour: "numeric", minute: "2-digit", timeZoneName: "short" }),
   });
   return (end ? format.formatRange(start, instant(end)) : format.format(start)).replace(/\s/g, " ");

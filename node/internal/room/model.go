@@ -5,7 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"math"
+	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -99,6 +101,18 @@ func (r *room) fill(ctx context.Context, seat, name, prompt string, data any, me
 		if err != nil {
 			return err
 		}
-		return r.cfg.Model.Fill(ctx, []llm.Message{llm.System(prompt), llm.User(quoted)}, media, take)
+		return r.cfg.Model.Fill(ctx, []llm.Message{llm.System(prompt), llm.User(quoted)}, media, func(object json.RawMessage) string {
+			if echoes(prompt, object) {
+				return "fill the form in; do not repeat it"
+			}
+			return take(object)
+		})
 	})
+}
+
+// echoes reports whether a reply only repeats the form in its prompt, as small models do.
+func echoes(prompt string, object json.RawMessage) bool {
+	_, form, _ := strings.Cut(prompt, "{")
+	var asked, got any
+	return json.NewDecoder(strings.NewReader("{"+form)).Decode(&asked) == nil && json.Unmarshal(object, &got) == nil && reflect.DeepEqual(asked, got)
 }

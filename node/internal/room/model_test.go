@@ -25,3 +25,12 @@ func TestACallThatTimesOutIsChargedAndBlamedOnTheModel(t *testing.T) {
 		}
 	})
 }
+
+func TestARepeatedFormIsNoReply(t *testing.T) {
+	const prompt = `Reply with {"say": "a sentence", "to": ""} and no more.`
+	for reply, want := range map[string]bool{`{"to":"","say":"a sentence"}`: true, `{"say":"Hello","to":""}`: false} {
+		if echoes(prompt, []byte(reply)) != want {
+			t.Errorf("%s: want %v", reply, want)
+		}
+	}
+}

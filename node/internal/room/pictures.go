@@ -94,13 +94,13 @@ func (s *snapshot) screenPrompt(prompt string, private []string) (policy string)
 	return v.PolicyID
 }
 
-// drawPicture charges for every picture that the server has sent, also for one that is of no use.
+// drawPicture charges for every picture that the server has sent, also for one that is of no use or comes too late.
 func (r *room) drawPicture(ctx context.Context, seat, prompt string) (drawn llm.Picture, called bool, err error) {
 	err = r.charged(ctx, seat, kindImage, r.cfg.ImageModel, func() (dollars float64, err error) {
 		called = true
 		within, cancel := context.WithTimeout(ctx, drawTime)
 		defer cancel()
-		if drawn, err = r.cfg.ImageModel.Draw(within, prompt, host.MaxPictureBytes); err == nil || codeOf(err) == llm.CodeBadReply {
+		if drawn, err = r.cfg.ImageModel.Draw(within, prompt, host.MaxPictureBytes); err == nil || codeOf(err) == llm.CodeBadReply || within.Err() != nil {
 			dollars = r.cfg.ImagePrice
 		}
 		return dollars, err

@@ -19,3 +19,6 @@ func (x *Seat) Spend(n int64, now machine.Stamp) {
 		x.Used.Charge(machine.PrincipalQuota, 0, now)
 	}
 }
+
+// MostOfSeats is how many bytes so many guests can add to a room together.
+func MostOfSeats(n int) int { return n*(seatBytes+smallBytes) + poolBytes }

@@ -50,6 +50,9 @@ func TestTodaysNodesContinueTheClustersOfEveryRelease(t *testing.T) {
 		c.finishOpenDecisions()
 		c.decideContestedRound()
 		c.agree()
+		if f.name == releases.One && f.Finished["coalition/dissolved"] != "" {
+			c.forgetCoalition()
+		}
 	})
 }
 

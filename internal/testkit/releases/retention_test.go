@@ -3,6 +3,7 @@ package releases_test
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -10,6 +11,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
@@ -78,4 +81,33 @@ func plainContent(path string) ([]byte, error) {
 		return nil, err
 	}
 	return file.Segment.Encode(), nil
+}
+
+// forgetCoalition archives and erases the Coalition that the release has dissolved, after version 2
+// has archived its leaves. Mia checks its stubs against the receipts that the release gave her.
+func (c *cluster) forgetCoalition() {
+	id := c.Finished["coalition/dissolved"]
+	c.Do("operator", "membership.retain", object{"after_ms": 1000})
+	c.Await(func() error {
+		if session.Field(c.Read("operator", "retention.status", object{}), "segments") == "0" {
+			return errors.New("nothing is archived")
+		}
+		return nil
+	})
+	c.upgrade()
+	c.Await(func() error {
+		if bytes.Contains(c.Read("operator", "coalition.list", object{}), []byte(id)) {
+			return errors.New("the Coalition is not archived")
+		}
+		return nil
+	})
+	c.awaitField("a farewell dinner", "operator", "coalition.get", object{"coalition": id}, "goal")
+	c.Do("operator", "membership.erase", object{"kind": "coalition", "id": id})
+	mia := c.member("dissolved-mia", member.Config{HTTP: c.HTTP})
+	c.must(mia.Log(c.Ctx, func(line coalition.ExportLine, _ coalition.Stub) error {
+		if line.Stub == nil {
+			return fmt.Errorf("the log still has %s", line.Event)
+		}
+		return nil
+	}))
 }

@@ -4939,7 +4939,7 @@ export type MembershipChangesResult = {
 export type MembershipEraseParams = {
   /** Id of the principal or the decision. An Agora round is PROPOSER/ID. */
   id: string;
-  kind: "principal" | "acp" | "agora" | "deliberatic" | "bounce";
+  kind: "principal" | "acp" | "agora" | "deliberatic" | "bounce" | "coalition";
 };
 export type MembershipEraseResult = {
   awaits?: Array<string>;
@@ -4956,7 +4956,7 @@ export type MembershipEraseResult = {
 export type MembershipEraseLeftBehindParams = {
   /** Id of the principal or the decision. An Agora round is PROPOSER/ID. */
   id: string;
-  kind: "principal" | "acp" | "agora" | "deliberatic" | "bounce";
+  kind: "principal" | "acp" | "agora" | "deliberatic" | "bounce" | "coalition";
 };
 export type MembershipEraseLeftBehindResult = {
   awaits?: Array<string>;
@@ -6091,7 +6091,7 @@ export type RetentionStatusResult = {
     former_ids?: Array<string>;
     /** Id of the principal or the decision. An Agora round is PROPOSER/ID. */
     id: string;
-    kind: "principal" | "acp" | "agora" | "deliberatic" | "bounce";
+    kind: "principal" | "acp" | "agora" | "deliberatic" | "bounce" | "coalition";
     /** Leaves of the decision log whose text was erased in the state. Archived ones are not counted. */
     leaves: number;
     number: number;

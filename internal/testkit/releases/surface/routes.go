@@ -27,7 +27,7 @@ var routes = []string{
 	"GET /v1/feed", "GET /v1/log", "POST /invitations/redeem",
 	"GET /coalitions", "POST /coalitions/ID/knocks", "POST /coalitions/ID/knocks/answer",
 
-	"POST /admin/coalitions", "GET /admin/coalitions", "GET /admin/coalitions/ID",
+	"POST /admin/coalitions", "GET /admin/coalitions", "GET /admin/coalitions/ID", "GET /admin/coalitions/ID/stubs",
 	"POST /admin/coalitions/ID/plans", "POST /admin/coalitions/ID/invitations", "POST /admin/coalitions/ID/host-events",
 	"POST /admin/coalitions/ID/admittance", "POST /admin/coalitions/ID/knocks/ID",
 	"POST /admin/tokens", "GET /admin/tokens", "DELETE /admin/tokens/ID",

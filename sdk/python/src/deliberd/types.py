@@ -4531,7 +4531,7 @@ MembershipChangesResult = TypedDict("MembershipChangesResult", {
 })
 MembershipEraseParams = TypedDict("MembershipEraseParams", {
     "id": str,  # Id of the principal or the decision. An Agora round is PROPOSER/ID.
-    "kind": Literal['principal', 'acp', 'agora', 'deliberatic', 'bounce'],
+    "kind": Literal['principal', 'acp', 'agora', 'deliberatic', 'bounce', 'coalition'],
 })
 MembershipEraseResult = TypedDict("MembershipEraseResult", {
     "awaits": NotRequired[list[str]],
@@ -4545,7 +4545,7 @@ MembershipEraseResult = TypedDict("MembershipEraseResult", {
 })
 MembershipEraseLeftBehindParams = TypedDict("MembershipEraseLeftBehindParams", {
     "id": str,  # Id of the principal or the decision. An Agora round is PROPOSER/ID.
-    "kind": Literal['principal', 'acp', 'agora', 'deliberatic', 'bounce'],
+    "kind": Literal['principal', 'acp', 'agora', 'deliberatic', 'bounce', 'coalition'],
 })
 MembershipEraseLeftBehindResult = TypedDict("MembershipEraseLeftBehindResult", {
     "awaits": NotRequired[list[str]],
@@ -5589,7 +5589,7 @@ RetentionStatusResult_ErasuresItem = TypedDict("RetentionStatusResult_ErasuresIt
     "complete": bool,
     "former_ids": NotRequired[list[str]],
     "id": str,  # Id of the principal or the decision. An Agora round is PROPOSER/ID.
-    "kind": Literal['principal', 'acp', 'agora', 'deliberatic', 'bounce'],
+    "kind": Literal['principal', 'acp', 'agora', 'deliberatic', 'bounce', 'coalition'],
     "leaves": int,  # Leaves of the decision log whose text was erased in the state. Archived ones are not counted.
     "number": int,
     "seq": NotRequired[int],  # The entry from which the state is free of the text; absent while it is being erased.

@@ -20,6 +20,9 @@ import (
 	"github.com/deliberd/deliberd/node/internal/room"
 )
 
+// draftGrammar gives a draft its form. By itself so small a model copies its input, and no draft reaches the room.
+const draftGrammar = `root ::= "{\"subject\": \"" [A-Za-z0-9 ]{1,30} "\", \"body\": \"" [A-Za-z] [A-Za-z0-9 ,.:!?']{20,90} "\"}"`
+
 // overheard passes requests on to a model, keeps its replies short, and logs and counts them.
 func overheard(t *testing.T, spec string, replies *atomic.Int64) string {
 	name, address, _ := strings.Cut(spec, "@")
@@ -28,7 +31,11 @@ func overheard(t *testing.T, spec string, replies *atomic.Int64) string {
 			r.SetURL(must(url.Parse(strings.TrimSuffix(address, "/v1"))))
 			var request object
 			if json.NewDecoder(r.In.Body).Decode(&request) == nil {
-				request["max_tokens"] = 250
+				request["max_tokens"] = 150
+				if strings.Contains(fmt.Sprint(request["messages"]), `{"subject":`) {
+					request["grammar"] = draftGrammar
+					delete(request, "response_format")
+				}
 				body := must(json.Marshal(request))
 				r.Out.Body, r.Out.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 			}
@@ -83,6 +90,9 @@ func TestRealModelsChangeNothingThatPeopleHaveStated(t *testing.T) {
 	}
 	for _, line := range mia.view().Talk {
 		t.Logf("talk by %s's %s: %s", line.Seat, line.By, line.Text)
+	}
+	if drafts := mia.view().Results; len(drafts) == 0 {
+		t.Error("no draft has reached the room")
 	}
 	for i, n := range stated.Needs {
 		people[i].ownsResult(n, i == 0)

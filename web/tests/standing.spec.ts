@@ -8,6 +8,7 @@ import { inspect } from "./accessibility.js";
 import type { Cluster } from "./cluster.js";
 import { allDone, argue, evidence, open, propose, submit, toolCall } from "./decisions.js";
 import { button, expect, phone, test, verified } from "./fixtures.js";
+import { Visitor } from "./visitors.js";
 
 // Whatever a test forgets to stub, the browser reaches no push service.
 test.use({ launchOptions: async ({ launchOptions }, use) => use({ ...launchOptions, args: [...(launchOptions.args ?? []), "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"] }) });
@@ -139,8 +140,8 @@ async function stub(page: Page, endpoint: string) {
   await page.reload();
 }
 
-const notifications = (page: Page) =>
-  page.evaluate(async () => (await (await navigator.serviceWorker.getRegistration("/console/"))?.getNotifications())?.map((n) => `${n.title} | ${n.body} | ${String(n.data)}`));
+const notifications = (page: Page, scope = "/console/") =>
+  page.evaluate(async (at) => (await (await navigator.serviceWorker.getRegistration(at))?.getNotifications())?.map((n) => `${n.title} | ${n.body} | ${String(n.data)}`), scope);
 
 const webhooks = async (cluster: Cluster) => (await cluster.query<{ webhooks: object[] }>("webhook.list", {}, "kim")).webhooks;
 
@@ -175,7 +176,7 @@ test("without push, one tab notifies of a new request, and the page says why pus
   expect(await webhooks(cluster)).toEqual([]);
 });
 
-const withLoopback = test.extend({ environment: { DELIBERD_WEBHOOK_NETWORKS: "127.0.0.0/8" } });
+const withLoopback = test.extend({ environment: { DELIBERD_WEBHOOK_NETWORKS: "127.0.0.0/8", DELIBERD_COALITION_START: "local" } });
 
 withLoopback("a push reaches the service worker, which shows it once, and a click opens the request", async ({ cluster, signIn }) => {
   const authorizations: string[] = [];
@@ -220,4 +221,40 @@ withLoopback("a push reaches the service worker, which shows it once, and a clic
   await page.context().serviceWorkers()[0]?.evaluate(`registration.getNotifications({ tag: "acp/${subject}" })
     .then(([notification]) => { dispatchEvent(new NotificationEvent("notificationclick", { notification })); })`);
   await expect(page).toHaveURL(`/#/decisions/acp/${subject}`);
+});
+
+withLoopback("a room has a subscription of its own, and a click on its notification opens it", async ({ cluster, signIn }) => {
+  const page = await signIn("kim", { permissions: ["notifications"] });
+  await stub(page, `${cluster.url}/push`);
+  const devtools = await page.context().newCDPSession(page);
+  let registrationId = "";
+  devtools.on("ServiceWorker.workerRegistrationUpdated", ({ registrations }) => (registrationId = registrations[0]?.registrationId ?? registrationId));
+  await devtools.send("ServiceWorker.enable");
+  const kim = new Visitor("Kim", page, cluster.url);
+  await kim.draft("Dinner tomorrow at 7pm for two people. We need cake and drinks");
+  await kim.enter("Start the room");
+  const path = new URL(page.url()).hash.slice(1);
+  const [, , room = "", seat] = path.split("/");
+  const scopes = () => page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).map((r) => new URL(r.scope).pathname));
+
+  const toggle = page.getByRole("switch", { name: "Notify me" });
+  const [stored] = await Promise.all([page.waitForResponse("**/v1/room/notify"), toggle.click()]);
+  expect([stored.status(), await scopes()]).toEqual([200, [`/console/room/${room}/`]]);
+  await page.goto("/#/rooms");
+  for (const message of [{ room, seat, waits: true, news: "agreed" }, { room: "../x", seat, news: "Call us now!" }]) {
+    await devtools.send("ServiceWorker.deliverPushMessage", { origin: cluster.url, registrationId, data: JSON.stringify({ kind: "room", ...message }) });
+  }
+  await expect.poll(async () => (await notifications(page, `/console/room/${room}/`))?.sort())
+    .toEqual([`Your plan is agreed | Your room is waiting for you | ${path}`, "Your room has news |  | /rooms"]);
+
+  // Only a real click may open a window, so the test records the attempt.
+  const opened = await page.context().serviceWorkers()[0]?.evaluate(`registration.getNotifications({ tag: "${path}" }).then(([notification]) => new Promise((resolve) => {
+    clients.openWindow = resolve;
+    dispatchEvent(new NotificationEvent("notificationclick", { notification }));
+  }))`);
+  expect(opened).toBe(`${cluster.url}/#${path}`);
+  await page.goto(`/#${path}`);
+  await expect(toggle).toBeChecked();
+  await toggle.click();
+  await expect.poll(scopes).toEqual([]);
 });

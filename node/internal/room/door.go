@@ -78,10 +78,8 @@ func (h *routes) behind(ctx context.Context, r request, how a2a.Redemption) (*ro
 		return nil, err
 	}
 	found, err := h.load(ctx, id)
-	if err == nil { // a code that was replaced meanwhile must not lead to the new one
-		_, err = h.destination(ctx, how)
-	}
-	return found, err
+	_, replaced := h.destination(ctx, how) // a code that was replaced meanwhile must not lead to the new one
+	return found, cmp.Or(replaced, err)
 }
 
 func (h *routes) destination(ctx context.Context, how a2a.Redemption) (string, error) {

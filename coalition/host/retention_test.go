@@ -92,6 +92,11 @@ func TestOnlyStubsAreLeftOfAnErasedCoalitionWhetherArchivedOrNot(t *testing.T) {
 			}
 		}
 	}
+	for x := range w.keys {
+		if early, late := string(w.Tx["key/"+x]), string(archived.Tx["key/"+x]); early != late {
+			t.Errorf("the host's key is not released once: %s and %s", early, late)
+		}
+	}
 }
 
 func TestACoalitionTooLargeForAFileStaysWhole(t *testing.T) {

@@ -63,6 +63,7 @@ func TestAGuestUsesUpOnlyItsOwnShareAndThePool(t *testing.T) {
 	if n := w.flood(id, "p3", filler("document", 300)); n < 50 {
 		t.Errorf("only %d documents fit after the talk", n)
 	}
+	w.must(id, "p2", w.consent(id, coalition.SubjectCharter, id, 1)) // borrowing has left its own share
 	w.must(id, "p3", w.consent(id, coalition.SubjectCharter, id, 1))
 	w.must(id, "p1", filler("chat", 120_000), only("p1"))
 }

@@ -1,4 +1,5 @@
 // Goals as people type them lead to a plan with the right day, people and jobs, without a model.
+import type { Joined } from "../src/room/types.js";
 import { inspect } from "./accessibility.js";
 import { dayIn, middayZone } from "./days.js";
 import { button, expect, phone } from "./fixtures.js";
@@ -28,10 +29,19 @@ function cases(zone: string): Case[] {
   ];
 }
 
+/** A guest joins and can make the time. The other journeys do this in browsers, which takes far longer. */
+async function accept({ page, node, invitation }: Visitor, name: string) {
+  const post = (path: string, data: object, headers = {}) => page.request.post(node + path, { data, headers, failOnStatusCode: true });
+  const { coalition_id, participant, token } = (await (await post("/v1/door/join", { code: invitation, display_name: name })).json()) as Joined;
+  const headers = { Authorization: `Bearer ${token}` };
+  await post("/v1/agent/answers", { interrupt_id: `charter:${coalition_id}:1:${participant}`, consent: true }, headers);
+  await post("/v1/room/brief", { question_id: "times", value: ["s1"] }, headers);
+  await post("/v1/room/brief", { skip: true }, headers);
+}
+
 test("each kind of goal leads to a plan with its day, people and jobs", async ({ visit }) => {
   const timezoneId = middayZone();
   const ana = await visit("Ana", undefined, { ...phone, timezoneId });
-  const guests: Visitor[] = await Promise.all(["Bo", "Cy", "Di", "Ed"].map((name) => visit(name)));
   for (const { kind, goal, asked = {}, when, people, jobs } of cases(timezoneId)) {
     await test.step(kind, async () => {
       await ana.draft(goal);
@@ -40,8 +50,9 @@ test("each kind of goal leads to a plan with its day, people and jobs", async ({
         await ana.field(label).fill(value);
       }
       await expect(ana.field("People")).toHaveValue(String(people));
-      const all = await ana.gather(guests.slice(0, people - 1));
-      await Promise.all(all.map((one) => one.answer()));
+      await ana.gather([]);
+      for (let i = 1; i < people; i++) await accept(ana, `Guest ${i}`);
+      await ana.answer();
       await expect(button(ana.page, "I agree")).toBeVisible();
       await expect(ana.when).toHaveText(when);
       await expect(ana.card("People").getByRole("listitem")).toHaveCount(people);

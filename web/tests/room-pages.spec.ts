@@ -10,7 +10,7 @@ import { inspect } from "./accessibility.js";
 import { dayIn } from "./days.js";
 import { button, expect, phone } from "./fixtures.js";
 import { proxy } from "./proxy.js";
-import { agree, pressUntil, test as base, type Visitor } from "./visitors.js";
+import { agree, test as base, type Visitor } from "./visitors.js";
 
 const test = base.extend(proxy);
 const goal = `The four of us need a van and a budget on ${dayIn(8).english} at 5pm`;
@@ -195,7 +195,8 @@ test.describe("with a model, where only the operator starts rooms", () => {
     await ana.form.locator("[type=file]").setInputFiles(picture);
     await expect(ana.form.getByRole("checkbox").nth(1)).toBeChecked();
     await ana.send();
-    await pressUntil([ana], /^Pick /, () => button(page, "I agree").isVisible());
+    await button(page, /^Pick /).last().click();
+    await expect(button(page, "I agree")).toBeVisible();
     await ana.changeJob("report", "AI helper");
     await agree([ana], /report: Helper/);
     await expect(ana.job("report")).toContainText(/may be wrong.*Drafted words.*Mark done/s);

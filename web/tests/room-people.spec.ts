@@ -43,7 +43,8 @@ test("a person answers two days later in another browser, and gets back in after
   await mia.answer();
 
   const twoDays = 2 * 86_400;
-  if (!cluster.shiftClocks(twoDays)) test.info().annotations.push({ type: "clock", description: "only the browser's clock moves on this machine" });
+  if (cluster.shiftClocks(twoDays)) expect(Date.parse((await fetch(cluster.url)).headers.get("Date") ?? "")).toBeGreaterThan(Date.now() + 86_400_000);
+  else test.info().annotations.push({ type: "clock", description: "only the browser's clock moves on this machine" });
   await later.page.clock.setSystemTime(Date.now() + twoDays * 1000);
   await later.page.goto(own);
   await later.answer({ ride: "I'll do it" });
@@ -110,6 +111,7 @@ test("two time zones read one time, which follows a changed answer, a clash and 
   await inspect(mia.page, "room-clash");
   await mia.page.getByRole("button", { name: first.at("9:00 AM") }).click();
   await expect(tom.when).toHaveText(eve.at("5:30 PM"));
+  await expect(tom.card("The plan")).toContainText("You said that you cannot make this time");
 
   await mia.change("Change the date");
   await button(mia.page, "Remove").last().click();
@@ -122,4 +124,30 @@ test("two time zones read one time, which follows a changed answer, a clash and 
   const after = await tom.calendarEntry();
   expect([after.uid, after.startDate.toString()]).toEqual([before.uid, `${moved.iso}T16:30:00Z`]);
   expect(after.sequence).toBeGreaterThan(before.sequence);
+});
+
+test("the switch for notifications is on only while the node has the subscription", async ({ visit }) => {
+  const mia = await visit("Mia", undefined, { permissions: ["notifications"] });
+  const { page } = mia;
+  await page.addInitScript(() => {
+    let held: PushSubscription | null = null;
+    const subscription = { endpoint: `${location.origin}/push`, getKey: () => null, unsubscribe: () => (held = null) } as unknown as PushSubscription;
+    PushManager.prototype.getSubscription = () => Promise.resolve(held);
+    PushManager.prototype.subscribe = () => Promise.resolve((held = subscription));
+  });
+  const sent: string[][] = [];
+  await page.route("**/v1/room/notify", (route) => {
+    sent.push(Object.keys(route.request().postDataJSON() as object));
+    return route.fulfill({ status: sent.length === 1 ? 400 : 200, json: {} });
+  });
+  await mia.draft(`Quiz on ${dayIn(5).english} at 8pm for the two of us. We need pens.`);
+  await mia.enter("Start the room");
+  const notify = page.getByRole("switch", { name: "Notify me" });
+  for (const [i, checked] of [false, true, false].entries()) {
+    await notify.click();
+    await expect.poll(() => sent.length).toBe(i + 1);
+    await expect(notify).toBeEnabled();
+    await expect(notify).toBeChecked({ checked });
+  }
+  expect(sent).toEqual([["url", "keys"], ["url", "keys"], ["url"]]);
 });

@@ -39,6 +39,7 @@ async function send(context: Context, questions: Question[], jobs: Need[], field
   // Skipping the rest completes the answer, and planning may begin, so it comes last.
   for (const body of [...answers, { skip: true }]) await post(context, "/v1/room/brief", body);
   context.show("");
+  scrollTo(0, 0);
 }
 
 const jobFields = (room: Room, jobs: Need[]) => html`<div class="stack question">

@@ -20,6 +20,8 @@ export function signButton(context: Context, name: string, label: unknown, path:
   const sign = async () => {
     for (const body of bodies) await post(context, path, body);
     context.show("");
+    // The next question appears at the top.
+    scrollTo(0, 0);
   };
   return html`${keyed(JSON.stringify(bodies), actionButton(context, name, label, sign, { ...look, disabled: !context.armed }))}`;
 }

@@ -21,7 +21,7 @@ const stops = (room: Room) => list("Held back", room.stops.map((stop) => html`<l
   <small>${text(stop.explain)}</small><small>${since(stop.at)}</small></span></li>`));
 
 /** The room's own tools, whose arguments and results mean nothing to a person. */
-const routine: Record<string, string> = { psi: "Compared answers privately", plan: "Worked out a plan" };
+const routine: Record<string, string> = { psi: "Compared answers privately", plan: "Worked out a plan", steward: "Checked a step against the room's rules" };
 
 const activity = (room: Room) => list("Activity", room.activity.toReversed().map((call) => {
   const known = Object.entries(routine).find(([prefix]) => call.tool.startsWith(`${prefix}:`))?.[1];

@@ -36,7 +36,7 @@ export function draftFields({ draft, missing }: Proposal, packJobs: boolean) {
   return html`
     <label>Title${ask("title", "What do you call it, in a few words?")}<input name="title" required autocomplete="off" value=${lacks("title") ? "" : draft.title} /></label>
     <fieldset class="stack tight"><legend>When</legend>
-      ${lacks("time") ? ask("time", "No day was found in your text. When is it?") : ask("hour", "At what time? Or tick “All day”.")}
+      ${lacks("time") ? ask("time", "The day is not clear from your text. When is it?") : ask("hour", "At what time? Or tick “All day”.")}
       <dd-room-time-picker .given=${lacks("time") ? undefined : draft.times} .askHour=${lacks("hour")} .otherwise=${deadline}></dd-room-time-picker></fieldset>
     <div class="fields-row">${draft.roles.map((role, i) => {
       const unknown = lacks("people") && (!several || i === 1);

@@ -17,14 +17,14 @@ function forget(seat: Seat) {
 
 export const forgetButton = (seat: Seat) => html`<div class="actions"><button class="danger" @click=${() => forget(seat)}>Forget this room in this browser</button></div>`;
 
-const days = (n: number) => count(Math.ceil(n), "day");
+const days = (n: number) => (n === 0 ? "less than a day" : count(n, "day"));
 
-function keeping({ keeping: { readable_days, archive_after_days, erase_after_days, bytes_limit }, phase, closes }: Room) {
+function keeping({ keeping: { readable_days, archive_after_days, bytes_limit }, phase, closes }: Room) {
   return html`<ul class="bullets">
     <li>${phase === "ended" ? "Private answers have been erased." : `The room ends by ${timeOf(closes)}. Private answers are erased when it ends.`}</li>
     <li>You can read the room for ${days(readable_days)} after its end.</li>
     ${archive_after_days === undefined ? nothing : html`<li>It moves to the server's archive ${days(archive_after_days)} after its end.</li>`}
-    <li>Names, messages and notes ${erase_after_days === undefined ? "stay on the server until whoever runs it erases them" : `are erased ${days(erase_after_days)} after its end`}.</li>
+    <li>Names, messages and notes stay on the server until whoever runs it erases them.</li>
     ${bytes_limit && phase !== "ended" ? html`<li>A room holds up to ${Math.round(bytes_limit / 2 ** 20)} MB.</li>` : nothing}</ul>`;
 }
 

@@ -47,7 +47,7 @@ function holderLine(room: Room, need: Need, plan?: Plan) {
 function jobRow(context: Context, need: Need, plan?: Plan) {
   const { room, panel, actions } = context;
   const [holder, about] = [holderOf(need, plan), plain(need.title)];
-  const unclaimed = !holder && need.status !== "proposed" && ["decide", "commit", "make", "live"].includes(room.phase);
+  const unclaimed = !holder && need.status !== "proposed" && room.plan_notes.length > 0;
   const open = takesPart(room) && (unclaimed || panel === "jobs" || panel === `job ${need.id}`);
   return html`<li aria-label=${about}>${avatar(room, holder)}
     <div class="grow"><div class="job"><strong>${prose(need.title)}</strong></div>${holderLine(room, need, plan)}${open || !holder ? wishes(room, need, holder) : nothing}</div>

@@ -52,6 +52,7 @@ export function plan(context: Context) {
   const asks = open.flatMap((one) => asksFor(room, one));
   const object = asks.length === 0 ? "Change something" : open.length > 1 ? "None of these" : "Not this plan";
   const body = html`${when(context)}${reason(room)}
+    ${room.needs.length === 0 ? html`<p class="muted">The jobs appear once everybody is in.</p>` : nothing}
     ${open.length > 0 ? repeat(open, ({ id }) => id, (one) => proposal(context, one, open.length > 1)) : jobList(context)}
     ${room.phase === "ended" ? nothing : room.plan_notes.map((note) => html`<p class="inset">${prose(note)}</p>`)}
     ${takesPart(room) ? html`

@@ -4,7 +4,7 @@ import { count, names } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
 import { text } from "../ui/text.js";
 import { owesAnswer } from "./answer.js";
-import { absent, awaitsTime, jobsOf, labelOf, ownerName } from "./outline.js";
+import { absent, awaitsTime, jobsOf, labelOf, organizes, ownerName } from "./outline.js";
 import { timeOf } from "./times.js";
 import type { Awaited, Phase, Room } from "./types.js";
 
@@ -49,5 +49,6 @@ export function progress(room: Room) {
   const limited = Date.parse(brief_closes) > Date.now() && Date.parse(brief_closes) < Date.parse(room.closes) && room.awaited.some((one) => one.for === "answer");
   return html`<ol class="progress" aria-label="Progress">${steps.map((label, i) => html`<li class=${i <= now ? "reached" : ""} aria-current=${i === now ? "step" : nothing}>${label}</li>`)}</ol>
     <p class="for-you" role="status">${icon("info")}<span class="grow">${text(status(room))}
-      ${limited ? html`<small>Answers are due by ${timeOf(brief_closes)}.</small>` : nothing}</span></p>`;
+      ${limited ? html`<small>Answers are due by ${timeOf(brief_closes)}.</small>` : nothing}
+      ${organizes(room) && room.awaited.length > 0 && !waitsForMe(room) ? html`<small>No reply? Under People, you can go on without somebody.</small>` : nothing}</span></p>`;
 }

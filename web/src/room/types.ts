@@ -57,7 +57,7 @@ export interface Room {
   model: boolean;
   voice: boolean;
   photo: boolean;
-  keeping: { readable_days: number; archive_after_days?: number; erase_after_days?: number; bytes_limit: number };
+  keeping: { readable_days: number; archive_after_days?: number; bytes_limit: number };
   awaited: Awaited[];
   seats: Member[];
   begin: { can: boolean; open_seats: number };

@@ -16,6 +16,9 @@ const pickButton = (context: Context, verb: string, slot: Slot) => stepButton(co
 /** The other times that suit everybody. */
 const alternatives = (room: Room) => slotsOf(room).filter(({ id }) => id !== room.when.slot && room.common?.slots.includes(id));
 
+const cannotCome = ({ when, mine }: Room) => when.state === "set"
+  && mine.brief.some(({ id, status, answer }) => id === "times" && status === "answered" && Array.isArray(answer) && !answer.includes(when.slot));
+
 function dateForm(context: Context) {
   const { room, actions } = context;
   const save = actions.submit("times", async (_, form) => {
@@ -43,6 +46,7 @@ export function when(context: Context) {
   const chosen = eventTime(room);
   const others = needsPick(room) && organizes(room) ? [] : chosen ? alternatives(room) : slotsOf(room);
   return html`<div class="stack tight"><p class="when">${icon("clock")}${whenInWords(room)}</p>
+    ${cannotCome(room) ? html`<p class="asked">You said that you cannot make this time.</p>` : nothing}
     ${others.length > 0 ? html`<div class="muted">${chosen ? "Everybody could also make:" : "To choose from:"}
       <ul class="bullets">${others.map((slot) => html`<li>${timeInWords(slot)}</li>`)}</ul></div>` : nothing}
     ${panel === "times" && organizes(room) ? dateForm(context) : needsPick(room) ? pick(context) : nothing}${actions.error("times")}</div>`;

@@ -92,6 +92,11 @@ func (a *agenda) gather() {
 			a.steps = append(a.steps, func(ctx context.Context) error { return a.seatAgent(ctx, name, a.settings.visitorRoles()[0]) })
 		}
 	}
+	if due := a.gatherCloses(); !due.IsZero() && !a.until(due) {
+		a.seatStep(a.idOf("begin"), func(ctx context.Context, id string) error {
+			return a.send(ctx, a.owner(), id, everybody, document{Begin: 1, Status: statusWaited}.observe())
+		})
+	}
 	revised := a.charter
 	revised.Deadline = a.deadline()
 	if a.begun {

@@ -105,7 +105,7 @@ func (s *snapshot) apply(e *event) {
 	if e.from == coalition.HostParticipant {
 		s.hostSaid(e)
 	} else if join, ok := e.body.(coalition.Join); ok {
-		s.members = append(s.members, &member{id: e.from, kind: s.kindOf(e, join), roles: join.RolesRequested, late: s.begun, ownKeys: e.ownKeys, answers: map[string]string{}})
+		s.members = append(s.members, &member{id: e.from, kind: s.kindOf(e, join), roles: join.RolesRequested, late: s.begun, ownKeys: e.ownKeys, askedAt: e.at, answers: map[string]string{}})
 		if d := s.deviceAt(e.from); d != nil {
 			s.member(e.from).name = d.label
 		}
@@ -247,6 +247,9 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 	case d.Begin == 1 && m.id == s.owner() && !s.begun:
 		if s.begun, s.asked = true, e.at; d.Helpers {
 			s.helpers = min(s.openSeats(), maxHelpers)
+		}
+		for _, other := range s.people() {
+			other.late = d.Status == statusWaited && !other.accepted && other.repliedAt.IsZero()
 		}
 	case d.Change == 1 && slices.Contains(s.people(), m):
 		s.changes = append(s.changes, change{e, d.Text, d.Needs, true})

@@ -39,7 +39,7 @@ type member struct {
 	reissued          int
 	accepted, refused bool              // the present charter
 	answers           map[string]string // the status of each question, by id
-	askedAt           time.Time         // when it was last asked again
+	askedAt           time.Time         // when it joined, or was last asked again
 	repliedAt         time.Time         // of its first answer since then
 	answeredAt        time.Time         // of the last question that was open
 	acted             uint64            // seq of its last offer or line

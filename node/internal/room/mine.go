@@ -18,6 +18,8 @@ func (s *snapshot) mine(m *member, vault seats.Values, phase Phase) Mine {
 	}
 	if s.isAsked(m) && phase != Gather {
 		out.BriefCloses = stamp(s.briefCloses())
+	} else if due := s.gatherCloses(); s.isAsked(m) && !due.IsZero() {
+		out.BriefCloses = stamp(due)
 	}
 	out.Objects = slices.ContainsFunc(s.refusals, func(r refusal) bool { return r.by == m && s.stands(r) })
 	for _, n := range s.needs {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/rules/pack"
 )
 
 // The bounds of a wait for people.
@@ -61,6 +62,25 @@ func (s *snapshot) briefCloses() time.Time {
 	return closes
 }
 
+// gatherCloses is when a full room begins without those who have joined and stayed silent. It is zero
+// until a decider has answered, and while a seat is open: only the owner knows whether somebody is still coming.
+func (s *snapshot) gatherCloses() time.Time {
+	var joined, first time.Time
+	for _, m := range s.people() {
+		joined = later(joined, m.askedAt)
+		if m.accepted && s.may(m, pack.MayDecide) && !m.repliedAt.IsZero() && (first.IsZero() || m.repliedAt.Before(first)) {
+			first = m.repliedAt
+		}
+	}
+	if s.begun || s.openSeats() > 0 || first.IsZero() {
+		return time.Time{}
+	}
+	return s.waitEnds(later(joined, first))
+}
+
+// statusWaited marks a beginning at [snapshot.gatherCloses].
+const statusWaited = "waited"
+
 // nextDeciders are whom the charter should name now: the seated people, without those who have
 // let a wait pass in silence. Somebody who has answered is left out only by the owner, if the room has one.
 func (a *agenda) nextDeciders() []string {
@@ -86,6 +106,9 @@ func (s *snapshot) awaited(now time.Time) []Awaited {
 	}
 	state, briefing := s.timeState(now), s.briefed.IsZero() || s.briefCloses().After(now)
 	open := s.openProposals()
+	if !s.timed(now) { // nobody is asked to agree to a time that is in doubt
+		open = nil
+	}
 	for _, m := range s.people() {
 		what := ""
 		switch {

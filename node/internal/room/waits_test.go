@@ -114,3 +114,23 @@ func TestAPlanOfTheLastReleaseStandsThoughSomebodyNeverAnswered(t *testing.T) {
 		t.Errorf("the deciders are %v, or the brief is open again", a.nextDeciders())
 	}
 }
+
+func TestAFullRoomBeginsWithoutSomebodyWhoOnlyJoined(t *testing.T) {
+	t.Parallel()
+	if due := replayed(accepts("p1")).gatherCloses(); !due.IsZero() {
+		t.Errorf("without any answer it begins at %v", due)
+	}
+	if due := replayed(accepts("p1"), answers("p1"), &event{from: "p2", body: coalition.Leave{}}).gatherCloses(); !due.IsZero() {
+		t.Errorf("with an open seat it begins at %v", due)
+	}
+	for seconds, steps := range map[int64]int{3599: 0, 3600: 1} {
+		a := &agenda{room: &room{snapshot: replayed(accepts("p1"), answers("p1")), now: time.Unix(1e9+seconds, 0)}}
+		if a.gather(); len(a.steps) != steps {
+			t.Errorf("after %d seconds it takes %d steps", seconds, len(a.steps))
+		}
+	}
+	s := replayed(accepts("p1"), answers("p1"), &event{from: "p1", body: &document{Begin: 1, Status: statusWaited}})
+	if !slices.Equal(s.deciders(), []string{"p1"}) {
+		t.Errorf("it begins with %v", s.deciders())
+	}
+}

@@ -192,11 +192,6 @@ type NewJob struct {
 	NeedID string `json:"need_id"`
 }
 
-// ReleaseRequest is the body of POST /v1/room/release (the owner). The response is [Sent].
-type ReleaseRequest struct {
-	Seat string `json:"seat"`
-}
-
 // SuggestRequest is the body of POST /v1/room/suggest.
 type SuggestRequest struct {
 	Text string `json:"text"`

@@ -159,7 +159,7 @@ func (s *snapshot) distinctName(name string) string {
 }
 
 // release has the room go on without somebody, who can still follow it and rejoin.
-func (c *caller) release(ctx context.Context, in ReleaseRequest) (any, error) {
+func (c *caller) release(ctx context.Context, in SeatRequest) (any, error) {
 	m := c.member(in.Seat)
 	switch err := c.checkOwner(); {
 	case err != nil:

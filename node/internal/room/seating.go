@@ -16,7 +16,7 @@ import (
 // seatingSince is the state-machine version from which an owner can change who has access.
 const seatingSince = 3
 
-// SeatRequest is the body of POST /v1/room/remove and /v1/room/reissue.
+// SeatRequest is the body of POST /v1/room/release, /v1/room/remove and /v1/room/reissue.
 type SeatRequest struct {
 	Seat string `json:"seat"`
 }

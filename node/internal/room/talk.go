@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -15,6 +16,8 @@ import (
 
 const (
 	maxLine = 280 // characters of a coalition.say
+	// talkTime bounds a turn, and how long after the first one another may begin: the plan waits for them.
+	talkTime = 15 * time.Second
 	// policyPrivate holds an agent's words that contain a value from its own vault.
 	policyPrivate = "no-private-value-in-room"
 )
@@ -32,6 +35,9 @@ func (a *agenda) talk() {
 			id := a.idOf("talk", epoch, round, m.id)
 			if a.logged[id] == nil {
 				a.seatStep(id, func(ctx context.Context, id string) error { return a.turn(ctx, id, m) })
+				return
+			}
+			if a.now.Sub(a.logged[id].at) > talkTime {
 				return
 			}
 			_, said := a.logged[id].body.(coalition.Say)
@@ -73,7 +79,9 @@ func (r *room) turn(ctx context.Context, id string, m *member) error {
 		return key == keyTimes || key == keyInputs || strings.HasPrefix(key, "compare:")
 	})
 	var reply turnReply
-	if r.fill(ctx, m.id, "talk", talkPrompt, map[string]any{"you": m.label(), "room": r.facts(), "private": known}, nil, reply.read) != nil {
+	within, cancel := context.WithTimeout(ctx, talkTime)
+	defer cancel()
+	if r.fill(within, m.id, "talk", talkPrompt, map[string]any{"you": m.label(), "room": r.facts(), "private": known}, nil, reply.read) != nil {
 		reply = turnReply{}
 	} else if policy := r.leaks(reply.Say, vault); policy != "" {
 		return r.stop(ctx, m.id, id, "room", policy)

@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
+	"github.com/deliberd/deliberd/internal/service/llm"
 )
 
 // withAgent is a room with two open needs, whose brief closed at time 1000 and whose p2 is an agent.
@@ -132,5 +133,16 @@ func TestAFullRoomBeginsWithoutSomebodyWhoOnlyJoined(t *testing.T) {
 	s := replayed(accepts("p1"), answers("p1"), &event{from: "p1", body: &document{Begin: 1, Status: statusWaited}})
 	if !slices.Equal(s.deciders(), []string{"p1"}) {
 		t.Errorf("it begins with %v", s.deciders())
+	}
+}
+
+func TestAPlanDoesNotWaitForASlowModelsTalk(t *testing.T) {
+	t.Parallel()
+	for after, turns := range map[time.Duration]int{talkTime: 1, talkTime + 1: 0} {
+		a := &agenda{room: &room{snapshot: replayed(accepts("p1"), accepts("p2")), cfg: &Config{Model: new(llm.Client)}, now: time.Unix(1e9, 0).Add(after)}}
+		a.charter.Budget, a.logged[a.idOf("talk", 0, 1, "p1")] = new(coalition.Budget), &event{at: time.Unix(1e9, 0)}
+		if a.talk(); len(a.steps) != turns {
+			t.Errorf("after %v there are %d more turns", after, len(a.steps))
+		}
 	}
 }

@@ -283,6 +283,19 @@ func (r Reader) HostedSeats(id string) (seats []HostedSeat, err error) {
 	return seats, err
 }
 
+// EverHosted reports whether a member joined with keys that the cluster kept. Leaving and removal do not change it.
+func (r Reader) EverHosted(id, participant string) (hosted bool, err error) {
+	seat, err := r.Seat(id, participant)
+	if err != nil || seat == nil || seat.WasHosted {
+		return seat != nil, err
+	}
+	err = machine.EachRecord(r.Tx, prefixHosted+id+"/", "", func(_ string, h *HostedSeat) (bool, error) {
+		hosted = h.Participant == participant && h.Token == seat.Token
+		return !hosted, nil
+	})
+	return hosted, err
+}
+
 // HostedCard is the signed agent card of a participant's hosted seat; nil if it has no such seat.
 func (r Reader) HostedCard(id, participant string) (json.RawMessage, error) {
 	seats, err := r.HostedSeats(id)

@@ -68,6 +68,9 @@ func (s *step) removeSeat(b RemoveSeat) (Done, error) {
 			return Done{}, refusal(err)
 		}
 	}
+	if seat.WasHosted, err = (Reader{Tx: s.Tx}).EverHosted(r.ID, seat.Participant); err != nil {
+		return Done{}, err
+	}
 	err = s.revoke(r.ID, *seat)
 	seat.Left, seat.Token = true, ""
 	return Done{}, errors.Join(err, s.saveSeat(seat))

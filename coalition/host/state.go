@@ -119,8 +119,9 @@ type Seat struct {
 	Roles       []string            `json:"roles,omitempty"` // the only ones it may take; none: any
 	Joined      bool                `json:"joined,omitempty"`
 	Left        bool                `json:"left,omitempty"`
-	Delivered   uint64              `json:"delivered,omitempty"` // its agent has acknowledged the log up to here: see [Seat.settle]
-	Posts       map[string]Post     `json:"posts,omitempty"`     // what each voter says of its agent
+	WasHosted   bool                `json:"was_hosted,omitempty"` // until it was removed
+	Delivered   uint64              `json:"delivered,omitempty"`  // its agent has acknowledged the log up to here: see [Seat.settle]
+	Posts       map[string]Post     `json:"posts,omitempty"`      // what each voter says of its agent
 	Used        machine.Usage       `json:"used,omitzero"`
 }
 

@@ -54,6 +54,7 @@ func (a *agenda) idle() bool { return len(a.steps) == 0 && a.err == nil }
 func (r *room) agenda(ctx context.Context) *agenda {
 	a := &agenda{room: r}
 	a.until(r.tasks.expires.Add(time.Millisecond)) // a deadline is inclusive
+	a.until(r.lapses())
 	if r.record.Standing {
 		a.standing()
 	}
@@ -62,7 +63,7 @@ func (r *room) agenda(ctx context.Context) *agenda {
 	}
 	a.publishAnswers(ctx)
 	a.succeed()
-	a.reopen()
+	a.reopen(ctx)
 	a.keepBookings()
 	if a.idle() && a.agreed() && !a.until(a.briefCloses()) && !a.drafting() {
 		a.work(ctx)
@@ -104,7 +105,8 @@ func (a *agenda) gather() {
 			revised.Deciders = next
 		}
 	}
-	if revised.Deadline != a.charter.Deadline || !slices.Equal(revised.Deciders, a.charter.Deciders) {
+	returned := slices.ContainsFunc(a.people(), func(m *member) bool { return m.declined }) // a revision takes one answer from each
+	if returned || revised.Deadline != a.charter.Deadline || !slices.Equal(revised.Deciders, a.charter.Deciders) {
 		a.hostStep(fmt.Sprint("charter/", a.charter.Revision), coalition.TypeCharter, everybody, revised)
 	}
 }

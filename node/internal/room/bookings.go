@@ -111,7 +111,7 @@ func (a *agenda) offerHolds() {
 // day. Without common times the room's own slots count instead. If none of those days has one, it is the earliest.
 func (r *room) slotFor(d *device, n *need) (best mint.Dated, found bool) {
 	wanted, free := r.commonSlots(), mint.Free(d.config, d.state())
-	if slot := r.slot(r.when); slot != nil && (r.picked || !r.suggested) {
+	if slot := r.slot(r.when); slot != nil && (r.picked > 0 || !r.suggested) {
 		wanted = []Slot{*slot}
 	} else if len(wanted) == 0 {
 		wanted = r.slots

@@ -1,7 +1,6 @@
 package room
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -111,11 +110,11 @@ func (s *snapshot) isAsked(m *member) bool {
 func (s *snapshot) noteAnswers(m *member, e *event, d *document) {
 	m.repliedAt = cmp.Or(m.repliedAt, e.at)
 	for _, id := range d.Questions {
-		first := m.answers[id] == ""
-		if first {
+		if m.answers[id] == "" {
 			m.answeredAt = e.at
-		} else if id == questionTimes && !d.Same {
-			s.picked = false // the owner chose without knowing this
+		}
+		if d.Drops {
+			s.picked = 0 // the owner chose without knowing this
 		}
 		if d.Status == statusAnswered || m.answers[id] == statusAnswered {
 			s.answered[vaultKey(id)] = e.seq
@@ -223,12 +222,12 @@ func (c *caller) brief(ctx context.Context, in BriefRequest) (any, error) {
 		status = statusAnswered
 		changes[vaultKey(q.ID)], err = c.lenient(q).check(in.Value)
 	}
-	same := bytes.Equal(c.hosted.Peek()[vaultKey(q.ID)], changes[vaultKey(q.ID)])
+	drops := q.ID == questionTimes && status == statusAnswered && c.me.answers[q.ID] != "" && !c.absent(c.me, c.hosted.Peek()) && c.absent(c.me, changes)
 	if err == nil && changes != nil {
 		_, err = c.hosted.Store(ctx, changes)
 	}
 	if err == nil {
-		_, err = c.submit(ctx, c.me.id, newID(), self, document{Brief: 1, Questions: ids, Status: status, Same: same}.observe())
+		_, err = c.submit(ctx, c.me.id, newID(), self, document{Brief: 1, Questions: ids, Status: status, Drops: drops}.observe())
 	}
 	return Briefed{status}, err
 }

@@ -65,7 +65,8 @@ func (a *agenda) compare(ctx context.Context) {
 	for _, c := range a.comparisons() {
 		changed := max(a.answered[c.key], a.reseated)
 		id, planned := a.idOf("common", c.set, changed), len(a.proposals) > 0 && a.proposals[len(a.proposals)-1].basis >= changed
-		if a.logged[id] != nil || planned || c.set == "" && len(a.slots) == 0 {
+		final := (c.count || c.text) && a.common[c.set] != nil // further answers could probe the others' values
+		if a.logged[id] != nil || final || planned || c.set == "" && len(a.slots) == 0 {
 			continue
 		}
 		for _, m := range a.people() {
@@ -84,7 +85,7 @@ func (a *agenda) compare(ctx context.Context) {
 			a.seatStep(id, func(ctx context.Context, id string) error { return a.chain(ctx, id, task, c) })
 		case a.common[c.set] != nil && len(workers) > 0:
 			a.seatStep(id, func(ctx context.Context, id string) error {
-				return a.send(ctx, workers[0].id, id, everybody, document{Uncompared: 1, Set: c.set}.observe())
+				return a.sendAny(ctx, workers, id, everybody, document{Uncompared: 1, Set: c.set}.observe())
 			})
 		}
 	}
@@ -115,7 +116,7 @@ func (r *room) chain(ctx context.Context, id, task string, c comparison) (err er
 	default:
 		d.Values = shared
 	}
-	return r.send(ctx, first.id, id, everybody, d.observe())
+	return r.sendAny(ctx, append([]*member{r.member(first.id)}, r.workers()...), id, everybody, d.observe())
 }
 
 // intersect also does without messages if one of the seats has no space for them.

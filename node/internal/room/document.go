@@ -24,7 +24,7 @@ type document struct {
 	Brief     int      `json:"brief,omitempty"` // without the answers
 	Questions []string `json:"questions,omitempty"`
 	Status    string   `json:"status,omitempty"`
-	Same      bool     `json:"same,omitempty"` // the answer repeats the stored one
+	Drops     bool     `json:"drops,omitempty"` // the sender can no longer make the event's time
 
 	Schedule int                   `json:"schedule,omitempty"`
 	Times    []coalitionstart.Time `json:"times,omitempty"`

@@ -69,6 +69,9 @@ func (s *snapshot) encode(m *member, v View) (*described, error) {
 	if v.Phase == Brief && (d.until.IsZero() || s.briefCloses().Before(d.until)) {
 		d.until = s.briefCloses()
 	}
+	if at := s.lapses(); v.When.State != timeChoose && !at.IsZero() && (d.until.IsZero() || at.Before(d.until)) {
+		d.until = at
+	}
 	return d, err
 }
 

@@ -1,6 +1,7 @@
 package room
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -52,6 +53,7 @@ type history struct {
 	answered  map[string]uint64 // seq of the latest answer, by vault key
 	reseated  uint64            // seq at which the people last changed
 	refused   uint64            // seq of the latest refusal of a plan
+	wished    bool              // somebody has stated a wish about a job
 	schedule
 	results []*event
 	common  map[string]*document // by set; "" is the times
@@ -128,6 +130,7 @@ func (s *snapshot) hostSaid(e *event) {
 		}
 		s.charter, s.asked = body, e.at
 		for _, m := range s.members {
+			m.declined = false
 			m.accepted, m.refused = false, m.refused && s.begun // who has refused is not waited for again
 		}
 	case coalition.Need:
@@ -189,7 +192,10 @@ func (s *snapshot) memberSaid(m *member, e *event) {
 func (s *snapshot) noteDecision(m *member, e *event, d coalition.Decide) {
 	switch {
 	case d.Subject.Kind == coalition.SubjectCharter:
-		m.accepted, m.refused = d.Consent, !d.Consent
+		m.accepted, m.refused, m.declined = d.Consent, !d.Consent, !d.Consent
+		if d.Consent && len(s.questions(m)) == 0 {
+			m.repliedAt = cmp.Or(m.repliedAt, e.at)
+		}
 	case d.Consent:
 		return
 	case d.Subject.Kind == coalition.SubjectPlan:

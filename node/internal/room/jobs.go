@@ -53,6 +53,7 @@ func (s *snapshot) noteWish(m *member, e *event, d *document) {
 	if n == nil || !m.sees(n.event) {
 		return
 	}
+	s.wished = true
 	switch d.Want {
 	case wishSwap:
 		if other == nil || !m.sees(other.event) {
@@ -79,6 +80,9 @@ func (s *snapshot) noteWish(m *member, e *event, d *document) {
 		n.request(e, d.Want, "")
 		s.withdrawRefusals(m, n)
 	case wishRefuse, wishAny:
+		if n.wishes[m.id] == wishTakeOver {
+			n.request(e, d.Want, "")
+		}
 		n.wishes[m.id] = d.Want
 	}
 	if d.Minutes > 0 {

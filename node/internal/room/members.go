@@ -35,6 +35,7 @@ type member struct {
 	roles             []string
 	late              bool // follows the room without deciding
 	left, removed     bool
+	declined          bool // has refused the present revision, even if it has rejoined since
 	ownKeys           bool // the cluster does not host its seat
 	reissued          int
 	accepted, refused bool              // the present charter

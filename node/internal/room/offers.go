@@ -3,7 +3,6 @@ package room
 import (
 	"context"
 	"encoding/json"
-	"slices"
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
@@ -60,13 +59,11 @@ func (s *snapshot) costOf(m *member, n *need, vault seats.Values) (cost coalitio
 	} else if preferred != "" {
 		cost.Effort = "high"
 	}
-	times, told := s.timesOf(m, vault[keyTimes])
-	absent := told && s.when != "" && !slices.Contains(times, s.when)
 	switch {
 	case m.kind == kindHelper: // only a person can tell that a job needs no hands
 		return cost, n.meantFor == m.id
 	case !m.replied() || n.wishes[m.id] == wishRefuse:
 		return cost, false
 	}
-	return cost, n.wantedBy(m.id) || hours > 0 && !absent
+	return cost, n.wantedBy(m.id) || hours > 0 && !s.absent(m, vault)
 }

@@ -35,7 +35,7 @@ type refusal struct {
 func (s *snapshot) noteProposal(e *event, body coalition.Propose) {
 	p := &proposal{body, e, e.seq, len(s.charter.Deciders), map[string]bool{}}
 	if _, err := fmt.Sscanf(body.ProposalSetID, setName, &p.basis); err != nil {
-		s.closeBrief() // release 7a5c163 planned for silent people too, and its plans stand
+		s.adopt(p)
 	}
 	s.proposals, s.failure = append(s.proposals, p), ""
 	for _, plan := range slices.Backward(body.Plans) {
@@ -46,12 +46,25 @@ func (s *snapshot) noteProposal(e *event, body coalition.Propose) {
 	}
 }
 
+// adopt takes a proposal of release 7a5c163, which planned for silent people too. It stands, unless a
+// leader of that release has overlooked what people stated at an upgraded node.
+func (s *snapshot) adopt(p *proposal) {
+	silent := slices.ContainsFunc(s.people(), func(m *member) bool { return !m.replied() })
+	if s.wished || s.retimed || s.settings.Stated && silent {
+		p.basis = 0
+	} else {
+		s.closeBrief()
+	}
+}
+
 // noteRefusal records all plans of the refused plan's proposal, since the refusal closes them all.
 func (s *snapshot) noteRefusal(m *member, planID string) {
 	whole := allocation{}
 	var refused []coalition.Plan
 	for _, n := range s.needs {
-		whole[n.NeedID] = n.planned
+		if n.wishes[n.planned] != wishRefuse {
+			whole[n.NeedID] = n.planned
+		}
 		if n.proposal != nil && slices.ContainsFunc(n.proposal.Plans, func(p coalition.Plan) bool { return p.PlanID == planID }) {
 			refused = n.proposal.Plans
 		}
@@ -70,6 +83,11 @@ func (s *snapshot) wasRefused(whole allocation) bool {
 	return slices.ContainsFunc(s.refusals, func(r refusal) bool {
 		for id, seat := range whole {
 			if r.allocation[id] != seat {
+				return false
+			}
+		}
+		for id, seat := range r.allocation {
+			if s.need(id).wishes[seat] == wishRefuse { // the plan is now without that job
 				return false
 			}
 		}

@@ -28,7 +28,8 @@ func (s *snapshot) overtaken(n *need) bool {
 	unfit := func(seat string) bool {
 		asked := n.meantFor != seat
 		if n.meantFor == "" {
-			asked = !n.wantedBy(seat) && slices.ContainsFunc(s.people(), func(m *member) bool { return n.wantedBy(m.id) })
+			wanted := slices.ContainsFunc(s.people(), func(m *member) bool { return n.wantedBy(m.id) })
+			asked = !n.wantedBy(seat) && (wanted || t.Status == lifecycle.StatusProposed)
 		}
 		return s.moved > p.basis || s.member(seat).out() || n.wishes[seat] == wishRefuse || n.requested > p.basis && asked
 	}
@@ -50,9 +51,9 @@ func (s *snapshot) overtaken(n *need) bool {
 
 // reopen sends overtaken needs back to planning. Only a member can, and the protocol limits
 // how often each does, so the seats take turns.
-func (a *agenda) reopen() {
+func (a *agenda) reopen(ctx context.Context) {
 	for _, n := range a.needs {
-		if !a.overtaken(n) {
+		if !a.overtaken(n) && !a.holderStaysAway(ctx, n) {
 			continue
 		}
 		senders := slices.DeleteFunc(slices.Clone(a.members), func(m *member) bool {
@@ -61,13 +62,22 @@ func (a *agenda) reopen() {
 		if len(senders) == 0 {
 			continue
 		}
-		from := slices.MinFunc(senders, func(x, y *member) int { return n.rippled[x.id] - n.rippled[y.id] })
+		slices.SortStableFunc(senders, func(x, y *member) int { return n.rippled[x.id] - n.rippled[y.id] })
 		ripple := coalition.Ripple{Change: replanned, Invalidates: []string{n.NeedID}}
 		if a.stranded(n) {
 			ripple.Change = replanning
 		}
 		a.seatStep(a.idOf("stranded", n.NeedID, a.tasks.byID[n.NeedID].Revision), func(ctx context.Context, id string) error {
-			return a.send(ctx, from.id, id, n.scope, ripple)
+			return a.sendAny(ctx, senders, id, n.scope, ripple)
 		})
 	}
+}
+
+// holderStaysAway reports whether the owner has since chosen a time that a need's holder cannot make.
+func (a *agenda) holderStaysAway(ctx context.Context, n *need) bool {
+	m := a.member(a.holder(n))
+	if m == nil || n.proposal == nil || a.picked <= n.proposal.basis || a.tasks.byID[n.NeedID].Status == lifecycle.StatusDone {
+		return false
+	}
+	return m.kind == kindPerson && !n.wantedBy(m.id) && a.absent(m, a.stored(ctx, m))
 }

@@ -190,6 +190,16 @@ func (r *room) send(ctx context.Context, from, id string, scope coalition.Scope,
 	return unlessTaken(err)
 }
 
+// sendAny takes a step by the first of some seats that has space for it.
+func (r *room) sendAny(ctx context.Context, from []*member, id string, scope coalition.Scope, body any) (err error) {
+	for _, m := range from {
+		if err = r.send(ctx, m.id, id, scope, body); !outOfSpace(err) {
+			break
+		}
+	}
+	return err
+}
+
 // unlessTaken is nil if another node has sent other words for the step.
 func unlessTaken(err error) error {
 	if codeOf(err) == string(coalition.DuplicateMismatch) {

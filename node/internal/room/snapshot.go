@@ -148,16 +148,11 @@ func eventOf(m coalition.Message, known *catalog.Catalog) *event {
 }
 
 func (e *event) checkHosting(r host.Reader, id string) error {
-	join, is := e.body.(coalition.Join)
-	if !is {
+	if _, is := e.body.(coalition.Join); !is {
 		return nil
 	}
-	seat, err := r.Seat(id, e.from)
-	if err != nil {
-		return err
-	}
-	card, err := r.HostedCard(id, e.from)
-	e.ownKeys = join.Vault != "hosted" || card == nil && seat != nil && !seat.Left
+	hosted, err := r.EverHosted(id, e.from)
+	e.ownKeys = !hosted
 	return err
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
+	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -35,7 +36,7 @@ type schedule struct {
 	suggested bool   // rules made the slots, so planning does not wait for one
 	retimed   bool   // the owner has replaced the first slots
 	when      string // id of the event's slot; "": not known
-	picked    bool   // by the owner, whatever the comparison says
+	picked    uint64 // seq of the owner's choice, which overrides the comparison; 0: none
 	moved     uint64 // seq at which when last changed
 }
 
@@ -104,13 +105,13 @@ func (set settings) schedule() schedule {
 func (s *snapshot) noteTimes(e *event, d *document) {
 	if d.Choose != "" {
 		if s.slot(d.Choose) != nil {
-			s.picked = true
+			s.picked = e.seq
 			s.move(d.Choose, e)
 		}
 		return
 	}
 	before := s.numbered
-	s.slots, s.suggested, s.retimed, s.picked = s.slotsFor(d.Times), false, true, false
+	s.slots, s.suggested, s.retimed, s.picked = s.slotsFor(d.Times), false, true, 0
 	s.answered[keyTimes] = e.seq
 	delete(s.common, "")
 	if len(s.slots) == 1 {
@@ -122,7 +123,7 @@ func (s *snapshot) noteTimes(e *event, d *document) {
 		if s.numbered > before {
 			delete(m.answers, questionTimes)
 			m.askedAt, m.repliedAt = e.at, time.Time{}
-		} else if len(s.slots) == 0 && len(m.answers) > 0 {
+		} else if len(s.slots) == 0 && (len(m.answers) > 0 || len(s.questions(m)) == 0) {
 			m.repliedAt = cmp.Or(m.repliedAt, e.at)
 		}
 	}
@@ -131,7 +132,7 @@ func (s *snapshot) noteTimes(e *event, d *document) {
 // noteCommon keeps the event's time while everybody can make it, and otherwise takes the earliest that they can.
 func (s *snapshot) noteCommon(e *event, d *document) {
 	s.common[d.Set] = d
-	if d.Set != "" || s.picked || slices.Contains(d.Slots, s.when) {
+	if d.Set != "" || s.picked > 0 || slices.Contains(d.Slots, s.when) {
 		return
 	}
 	for _, slot := range s.commonSlots() {
@@ -170,18 +171,36 @@ func (s *snapshot) timeState(now time.Time) string {
 	switch {
 	case len(s.slots) == 0:
 		return timeNone
-	case s.picked:
+	case !s.lapses().IsZero() && now.After(s.lapses()):
+		return timeChoose
+	case s.picked > 0:
 		return timeSet
 	case s.briefed.IsZero() || s.briefCloses().After(now):
 		return timeOpen
 	case common != nil && !slices.Contains(common.Slots, s.when):
 		return timeClash
-	case s.when != "":
+	case common != nil || len(s.slots) == 1:
 		return timeSet
 	case len(told) < 2:
 		return timeChoose
 	}
 	return timeOpen
+}
+
+// lapses is when the event's time passes with no job agreed, while a later one is on offer; otherwise zero.
+func (s *snapshot) lapses() time.Time {
+	slot := s.slot(s.when)
+	agreed := slices.ContainsFunc(s.needs, func(n *need) bool { return s.tasks.byID[n.NeedID].Assignee != "" })
+	if slot == nil || agreed || slot.ID == s.slots[len(s.slots)-1].ID {
+		return time.Time{}
+	}
+	return slot.ends()
+}
+
+// absent reports whether a member has said that they cannot make the event's time.
+func (s *snapshot) absent(m *member, vault seats.Values) bool {
+	times, told := s.timesOf(m, vault[keyTimes])
+	return told && s.when != "" && !slices.Contains(times, s.when)
 }
 
 // timed reports whether enough is known of the time to plan.

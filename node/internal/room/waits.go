@@ -109,14 +109,18 @@ func (s *snapshot) awaited(now time.Time) []Awaited {
 	if !s.timed(now) { // nobody is asked to agree to a time that is in doubt
 		open = nil
 	}
-	for _, m := range s.people() {
+	people, picking := s.people(), !s.suggested && (state == timeClash || state == timeChoose)
+	if owner := s.member(s.owner()); picking && owner.out() && !owner.left {
+		all = append(all, Awaited{owner.id, "time"})
+	}
+	for _, m := range people {
 		what := ""
 		switch {
 		case s.isAsked(m) && briefing && len(s.unanswered(m)) > 0:
 			what = "answer"
 		case !m.accepted && s.maySign(m):
 			what = "charter"
-		case m.id == s.owner() && !s.suggested && (state == timeClash || state == timeChoose):
+		case m.id == s.owner() && picking:
 			what = "time"
 		case slices.ContainsFunc(open, func(p *proposal) bool { return p.public() && s.undecided(m, p) }):
 			what = "plan"

@@ -146,3 +146,14 @@ func TestAPlanDoesNotWaitForASlowModelsTalk(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOlderLeadersPlanDoesNotHideAWish(t *testing.T) {
+	t.Parallel()
+	wish := &event{seq: 8, from: "p1", body: &document{Job: 1, NeedID: "n", Want: wishTake}}
+	plans := []coalition.Plan{{Assignments: []coalition.Assignment{{TaskID: "n", Assignee: "p2"}}}}
+	s := replayed(accepts("p1"), accepts("p2"), wish, &event{seq: 9, from: "host", body: coalition.Propose{ProposalSetID: "01OLD", Plans: plans}})
+	s.tasks.byID = map[string]lifecycle.Task{"n": {Status: lifecycle.StatusDecided, Assignee: "p2"}}
+	if !s.overtaken(s.needs[0]) || s.members[1].replied() {
+		t.Error("the plan stands, or the silent person counts as having answered")
+	}
+}

@@ -9,8 +9,8 @@ export function dayIn(days: number, timeZone = "UTC") {
     english: written("en-GB", { day: "numeric", month: "long" }),
     german: written("de", { day: "numeric", month: "long" }),
     short: written("en-US", { month: "short", day: "numeric" }),
-    /** Matches the day on a page, at an hour such as "7:00 PM" or without one. */
-    at: (hour?: string) => new RegExp(`${shown}${hour ? `, ${hour}` : "(?![\\d,])"}`),
+    /** Matches the day on a page, at an hour such as "7:00 PM" or without one. A range across New Year has its years. */
+    at: (hour?: string) => new RegExp(`${shown}(, \\d{4})?${hour ? `, ${hour}` : "(?![\\d,])"}`),
   };
 }
 

@@ -145,7 +145,8 @@ type Begun struct {
 type BriefRequest struct {
 	QuestionID string          `json:"question_id"`
 	Value      json.RawMessage `json:"value,omitempty"`
-	Skip       bool            `json:"skip,omitempty"` // without a question: all that are open
+	Skip       bool            `json:"skip,omitempty"`  // without a question: all that are open
+	Share      bool            `json:"share,omitempty"` // of times: tell the room too
 }
 
 // Briefed is its response.

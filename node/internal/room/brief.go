@@ -113,6 +113,9 @@ func (s *snapshot) noteAnswers(m *member, e *event, d *document) {
 		if m.answers[id] == "" {
 			m.answeredAt = e.at
 		}
+		if id == questionTimes {
+			m.times = nil
+		}
 		if d.Drops {
 			s.picked = 0 // the owner chose without knowing this
 		}
@@ -228,6 +231,9 @@ func (c *caller) brief(ctx context.Context, in BriefRequest) (any, error) {
 	}
 	if err == nil {
 		_, err = c.submit(ctx, c.me.id, newID(), self, document{Brief: 1, Questions: ids, Status: status, Drops: drops}.observe())
+	}
+	if ids, told := (comparison{}).values(changes[keyTimes]); err == nil && in.Share && told && !in.Skip {
+		_, err = c.submit(ctx, c.me.id, newID(), everybody, document{Available: 1, Slots: ids}.observe())
 	}
 	return Briefed{status}, err
 }

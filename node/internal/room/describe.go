@@ -77,7 +77,7 @@ func (s *snapshot) showSeats(viewer *member, phase Phase) (all []Seat) {
 			continue
 		}
 		seat := Seat{Seat: m.id, Label: m.label(), Kind: m.kind, You: m == viewer, Owner: m.id == s.owner(), Signed: m.accepted, State: s.stateOf(m, phase, proposals)}
-		seat.Removed, seat.Reissued = m.removed, m.reissued
+		seat.Removed, seat.Reissued, seat.Times = m.removed, m.reissued, m.times
 		if m.kind == kindHost {
 			seat.Kind = kindHelper
 		}
@@ -143,6 +143,9 @@ func (s *snapshot) showNeeds(m *member) []Need {
 		}
 		out.Takers, out.Refusers = []string{}, []string{}
 		for _, other := range s.people() {
+			if n.wishes[other.id] == wishTakeOver && t.Assignee == "" {
+				out.AskedBy = other.id
+			}
 			if n.wantedBy(other.id) {
 				out.Takers = append(out.Takers, other.id)
 			} else if n.wishes[other.id] == wishRefuse && other.kind == kindPerson {
@@ -152,6 +155,7 @@ func (s *snapshot) showNeeds(m *member) []Need {
 		if n.result != nil && t.Commitment != "" && m.sees(n.result) {
 			out.Result = n.result.id
 		}
+		out.Recheck = n.checked < s.moved && (out.Result != "" || t.Status == lifecycle.StatusDone)
 		if n.successor != nil {
 			out.Status = "replaced"
 		}

@@ -38,6 +38,7 @@ type document struct {
 	Part  int                 `json:"part,omitempty"`  // with For, the proposal's event
 	Plans map[string][]string `json:"plans,omitempty"` // the sender's needs in each plan
 
+	Available  int `json:"available,omitempty"` // with Slots, which the sender has chosen to share
 	Reconsider int `json:"reconsider,omitempty"`
 	Rejoin     int `json:"rejoin,omitempty"`
 	Uncompared int `json:"uncompared,omitempty"` // with Set: too few answers are left

@@ -36,7 +36,7 @@ func (s *snapshot) noteResult(n *need, e *event, d *document) {
 	case d.Status == draftDiscarded:
 		n.result = nil
 	}
-	n.drafted = true
+	n.drafted, n.checked = true, e.seq
 }
 
 func (r *room) canDraft(n *need) bool {
@@ -106,7 +106,7 @@ func (c *caller) writeResult(ctx context.Context, in ResultRequest) (any, error)
 		return nil, machine.Refuse(machine.CodeMalformed, "send one of text, keep and discard", "a result has 1 to %d characters", maxResultText)
 	case text != "":
 		return c.state(ctx, n.scope, resultData{Subject: n.Description, Body: text}.document(n, "draft", sourcePerson, text))
-	case n.result == nil && in.Keep:
+	case n.result == nil && in.Keep && t.Status != lifecycle.StatusDone:
 		return nil, notOpen("write the result", "the job has no draft")
 	}
 	d := document{Draft: 1, NeedID: n.NeedID, For: cmp.Or(n.result, new(event)).id, Status: draftKept}

@@ -18,6 +18,7 @@ type need struct {
 	committed        *event
 	result           *event            // since that commitment
 	drafted          bool              // the assignee's agent has nothing more to draft
+	checked          uint64            // seq at which it was done, or its result last confirmed
 	proposal         *proposal         // the latest that covers it
 	planned          string            // its seat in that proposal's first plan, or its committer since then
 	wishes           map[string]string // by seat
@@ -175,7 +176,9 @@ func (s *snapshot) memberSaid(m *member, e *event) {
 			s.noteCommitment(n, e, body)
 		}
 	case coalition.Done:
-		if n := s.need(body.TaskID); n != nil && slices.ContainsFunc(body.Evidence, func(x coalition.Evidence) bool { return s.logged[x.Ref] == n.result }) {
+		n := s.need(body.TaskID)
+		n.checked = e.seq
+		if slices.ContainsFunc(body.Evidence, func(x coalition.Evidence) bool { return s.logged[x.Ref] == n.result }) {
 			s.confirmed[n.result] = true
 		}
 	case coalition.Ripple:
@@ -288,6 +291,8 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 		return
 	case d.Common == 1:
 		s.noteCommon(e, d)
+	case d.Available == 1:
+		m.times = append([]string{}, d.Slots...)
 	case d.Uncompared == 1:
 		delete(s.common, d.Set)
 	case m.id != s.owner():

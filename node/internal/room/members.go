@@ -35,8 +35,9 @@ type member struct {
 	roles             []string
 	late              bool // follows the room without deciding
 	left, removed     bool
-	declined          bool // has refused the present revision, even if it has rejoined since
-	ownKeys           bool // the cluster does not host its seat
+	declined          bool     // has refused the present revision, even if it has rejoined since
+	times             []string // the slots that it has told the room; nil: none told
+	ownKeys           bool     // the cluster does not host its seat
 	reissued          int
 	accepted, refused bool              // the present charter
 	answers           map[string]string // the status of each question, by id

@@ -74,10 +74,11 @@ func (a *agenda) reopen(ctx context.Context) {
 }
 
 // holderStaysAway reports whether the owner has since chosen a time that a need's holder cannot make.
+// One who has taken the job keeps it, but must confirm it again.
 func (a *agenda) holderStaysAway(ctx context.Context, n *need) bool {
 	m := a.member(a.holder(n))
 	if m == nil || n.proposal == nil || a.picked <= n.proposal.basis || a.tasks.byID[n.NeedID].Status == lifecycle.StatusDone {
 		return false
 	}
-	return m.kind == kindPerson && !n.wantedBy(m.id) && a.absent(m, a.stored(ctx, m))
+	return m.kind == kindPerson && a.absent(m, a.stored(ctx, m))
 }

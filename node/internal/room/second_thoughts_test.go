@@ -2,6 +2,7 @@ package room_test
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -246,4 +247,22 @@ func TestACountIsPublishedOnlyOnce(t *testing.T) {
 	if tom.offered(plan); tom.view().Sets[0].Count != 1 {
 		t.Errorf("the sets are %v", tom.view().Sets)
 	}
+}
+
+func TestTimesShowOnlyIfSharedAndANewTimePutsADoneJobInDoubt(t *testing.T) {
+	all := plainSite(t).dinner(2, inDays(8, 9), "table", "cake")
+	mia, tom := all[0], all[1]
+	mia.wants(0, "take")
+	mia.can("s1", "s2")
+	tom.can("s1")
+	table := settled(2, all...).Needs[0].ID
+	mia.does("/v1/room/done", room.DoneRequest{TaskID: table})
+	if v := mia.view(); v.Needs[0].Recheck || v.Seats[1].Times != nil {
+		t.Fatalf("before any change: %+v %+v", v.Needs, v.Seats)
+	}
+	tom.post("/v1/room/brief", object{"question_id": "times", "value": []string{"s2"}, "share": true})
+	mia.until("the doubt", func(v room.View) bool { return v.Needs[0].Recheck && fmt.Sprint(v.Seats[1].Times) == "[s2]" })
+	mia.post("/v1/room/result", room.ResultRequest{TaskID: table, Keep: true})
+	tom.can("s2")
+	mia.until("its end", func(v room.View) bool { return !v.Needs[0].Recheck && v.Seats[1].Times == nil })
 }

@@ -122,7 +122,7 @@ func (s *snapshot) noteTimes(e *event, d *document) {
 	for _, m := range s.members {
 		if s.numbered > before {
 			delete(m.answers, questionTimes)
-			m.askedAt, m.repliedAt = e.at, time.Time{}
+			m.askedAt, m.repliedAt, m.times = e.at, time.Time{}, nil
 		} else if len(s.slots) == 0 && (len(m.answers) > 0 || len(s.questions(m)) == 0) {
 			m.repliedAt = cmp.Or(m.repliedAt, e.at)
 		}

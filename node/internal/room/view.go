@@ -82,8 +82,9 @@ type Seat struct {
 	Signed bool   `json:"signed"` // has accepted the present charter
 	State  string `json:"state"`  // open (nobody has joined), joined, answering, ready, deciding, working, late or left
 
-	Removed  bool `json:"removed,omitempty"`  // by the owner
-	Reissued int  `json:"reissued,omitempty"` // how often the owner has replaced its token
+	Times    []string `json:"times,omitzero"`     // the slots that it can make, if it has shared them
+	Removed  bool     `json:"removed,omitempty"`  // by the owner
+	Reissued int      `json:"reissued,omitempty"` // how often the owner has replaced its token
 }
 
 // Begin says whether the viewer may begin the room now, and how many seats nobody has taken.
@@ -106,6 +107,8 @@ type Need struct {
 
 	Takers   []string `json:"takers"` // seats that want it
 	Refusers []string `json:"refusers"`
+	AskedBy  string   `json:"asked_by,omitempty"` // the seat that asks to get it by a swap or a take-over
+	Recheck  bool     `json:"recheck,omitempty"`  // it was done, or its result written, for an earlier time
 }
 
 // Offer is what a need would cost a seat.

@@ -29,7 +29,7 @@ var (
 	// dateWords has a group for each form: with a month's name, in digits, "the 8th", relative to today, a weekday.
 	dateWords = pattern(`\b(?:((?:` + dayList + `\.? ?(?:of )?` + month + `\b|` + onWeekday + month + `\.? ?` + dayList + `)` + inYear + `)` +
 		`|(` + onWeekday + `(?:the )?(?:` + inDigits + `))|(` + anyWeekday + `,? (?:the )?` + ordinal + `\b|the \d\d?(?:st|nd|rd|th)\b)` +
-		`|(today|tonight|tonite|this ` + dayPart + `|(?:the )?day after tomorrow|tomorrow|tmrw?)\b|((?:(?:this coming|this|coming|next) )?` + anyWeekday + `)\b)`)
+		`|(today|tonight|tonite|this ` + dayPart + `|(?:the )?day after tomorrow|tomorrow|tmrw?|in ` + number + ` days)\b|((?:(?:this coming|this|coming|next) )?` + anyWeekday + `)\b)`)
 	listedDay   = pattern(onWeekday + `(?:the )?(\d+)(?:st|nd|rd|th)?`)
 	weekdayName = pattern(`\b` + anyWeekday + `\b`)
 	monthName   = pattern(month)
@@ -64,6 +64,8 @@ func (g gloss) datesIn(text string, now time.Time) (all []date) {
 				continue // "the 3rd floor"
 			}
 			d.noon = nextNumbered(said, today)
+		case spanWords.MatchString(said) && !strings.HasPrefix(after, " \x00"): // without an hour it is a deadline
+			continue
 		case m[8] >= 0 && g.dated:
 		case m[8] >= 0:
 			end := when(said, today)

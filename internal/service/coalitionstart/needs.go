@@ -27,7 +27,7 @@ var (
 		`|\b(?:fish (?:and|&) chips|salt (?:and|&) pepper|bed (?:and|&) breakfast|mac (?:and|&) cheese|q (?:and|&) a)\b`)
 
 	leadIn    = pattern(`^(?:(?:and|then|also|maybe|to|of|please) )+`)
-	clause    = pattern(`^(?:i|we|you|he|she|it|they|them|there|let['’]?s|can (?:you|any\w+|some\w+)|who)(?:$|[ '’])`)
+	clause    = pattern(`^(?:i|we|you|he|she|it|they|them|every(?:one|body)|there|let['’]?s|can (?:you|any\w+|some\w+)|who)(?:$|[ '’])`)
 	remark    = pattern(`^(?:e\.g|i\.e|etc|so on|ideally|preferably|because|since|so|which|if|not|no|please|thanks|thank you)(?:$|[ .])`)
 	reason    = pattern(` (?:because|since|so that|so (?:we|i)|if possible)\b.*`)
 	lastWords = pattern(`(?:^| )(?:(black|good|easter|last) )?(?:` + timeOfNeed + `|at \d\d?(?: ?h)?|or|please|pls|too|as well|etc|we|i)$`)

@@ -56,6 +56,12 @@ test("only a result that its person stands by is taken away", () => {
   for (const room of [withResult({ draft: true }), withResult({ replaced_by: "n" })]) expect(summary(room) + fileOf(room)).not.toContain("Luigi");
 });
 
+test("those who cannot come are kept apart, and a job done for another date is marked", () => {
+  const seats = [{ seat: "p1", label: "Mia", times: ["s1"] }, { label: "Tom", times: ["s2"] }, { label: "Zoe" }, { label: "Jo", times: [], state: "left" }];
+  const room = roomAt(evening, { seats: seats.map((one) => ({ kind: "person", ...one })), needs: [{ title: "Table", status: "done", assignee: "p1", recheck: true }] });
+  expect(read(room, "description")).toEqual(["People: Mia, Zoe\nCannot come: Tom\n\n- Table: Mia (done for the earlier date, not checked yet)"]);
+});
+
 test("a form's time has the offset of its own day, and a whole day is the same date in every zone", () => {
   const zone = process.env.TZ ?? new Intl.DateTimeFormat().resolvedOptions().timeZone;
   process.env.TZ = "America/St_Johns";

@@ -46,10 +46,27 @@ test("people turn plans down, swap, refuse and add jobs, and each signature take
   });
 
   await test.step("jobs move", async () => {
+    await bo.note("eggs", "Ordered at Lindner");
+    await bo.note("bread", "Wrong shop");
+    await bo.note("bread", "");
+    await ana.changeJob("bread", "Swap for");
+    await expect(bo.card("The plan")).toContainText("Ana asks to take over “bread”. Bo would do “juice” instead.");
+    await inspect(bo.page, "room-swap");
+    await button(bo.page, "Keep it as it was").click();
+    await expect(holders).toHaveText([/Bo/, /Bo/, /Ana/]);
+    await expect(button(bo.page, "Keep it as it was")).toHaveCount(0);
+    await ana.changeJob("bread", "I can't");
+    await expect(ana.job("bread").getByRole("button")).toHaveText(["Change"]);
+    await agree(people, /bread: Bo\n.*juice: Ana$/is);
     await ana.changeJob("eggs", "Swap for");
+    await expect(holders).toHaveText([/Bo/, /Ana/, /Bo/]);
     await agree(people, /bread: Bo\n- eggs: Ana\n- juice: Bo$/i);
+    await expect(ana.job("eggs")).toContainText("Bo wrote earlier: Ordered at Lindner");
+    await ana.note("eggs", "Picked up");
+    await expect(ana.card("The plan")).not.toContainText("wrote earlier");
     await bo.changeJob("bread", "I can't");
     await expect(ana.status).toContainText("1 job still needs somebody");
+    await expect(ana.job("bread")).not.toContainText("Wrong shop");
     await inspect(ana.page, "room-open-job");
     await ana.job("bread").getByRole("button", { name: "I'll do it" }).click();
     await ana.change("Add a job");
@@ -113,8 +130,8 @@ test("a request that appears or changes takes no press at first, a tension takes
     };
     return texts;
   });
-  Object.assign(room.seats[0] ?? {}, { state: "left" });
-  await expect.poll(() => flashed.jsonValue()).toEqual(["Left"]);
+  Object.assign(room.seats[0] ?? {}, { state: "late" });
+  await expect.poll(() => flashed.jsonValue()).toEqual(["Only following"]);
 
   // With the page's timers stopped, the next revision never settles. Showing the tab makes the page read its feed.
   await late.focus();

@@ -13,7 +13,8 @@ test("the others go on without a person who never answers, who can join in later
   await expect(zoe.page).toHaveTitle(/^Your turn: Hike/);
   await expect(tom.page).toHaveTitle(/^Hike/);
   await mia.manage("Zoe", "Go on without Zoe", () => inspect(mia.page, "room-waiting"));
-  await expect(tom.card("Go ahead with Mia?")).toBeVisible();
+  await expect(tom.card("Go ahead with Mia?")).toContainText("Zoe is no longer in.");
+  await expect(button(zoe.page, /^(Count me in|Yes, go ahead)$/)).toHaveText(["Count me in"]);
   await inspect(tom.page, "room-go-ahead");
   await agree([mia, tom]);
   await expect(mia.summary).toHaveValue(/People: Mia, Tom\n.*car: Tom\n/s);
@@ -25,6 +26,7 @@ test("the others go on without a person who never answers, who can join in later
 
   await button(zoe.page, "Count me in").click();
   await expect(zoe.form).toContainText("you agree to plan this with Mia and Tom");
+  await expect(tom.card(/^Go ahead/)).toContainText("Zoe is now in.");
   await zoe.answer({ map: "I'll do it" });
   await agree([mia, tom, zoe], /map: Zoe$/);
   await zoe.unfold("Leave the room");
@@ -72,7 +74,17 @@ test("the owner removes a guest who took a name, and replaces the code", async (
   const [mia, guest] = await Promise.all([visit("Mia"), visit("Mia", undefined, phone)]);
   await mia.draft(`Quiz on ${dayIn(5).english} at 8pm for the three of us. We need pens.`);
   await mia.gather([guest]);
-  await mia.manage("Mia 2", "Remove Mia 2");
+  await expect(mia.card("Invite the others")).toContainText("Once there is a plan, nobody new can join.");
+  await inspect(guest.page, "room-namesake");
+  await button(guest.page, "That is me").click();
+  await expect(guest.page.getByText("ask the organizer to make you a new link")).toBeVisible();
+  await expect(mia.card("People")).toContainText("2 still to join");
+  await guest.page.goto(mia.invitation);
+  await guest.enter("Join the room");
+  await button(guest.page, "I am somebody else").click();
+  await expect(guest.card("Somebody called Mia is here already")).toHaveCount(0);
+  await mia.manage("Mia 3", "Remove Mia 3");
+  await expect(mia.card("People").getByRole("listitem")).toHaveCount(1);
   await button(guest.page, "Forget this room in this browser").click();
   await mia.unfold("More ways to invite");
   await button(mia.page, "Replace the code").click();
@@ -85,19 +97,22 @@ test("two time zones read one time, which follows a changed answer, a clash and 
   // Neither zone has summer time.
   const [mia, tom] = await Promise.all([visit("Mia", undefined, { ...phone, timezoneId: "Asia/Kolkata" }), visit("Tom", undefined, { ...phone, timezoneId: "Pacific/Honolulu" })]);
   const [eve, first, second, moved] = [dayIn(9), dayIn(10), dayIn(11), dayIn(30)];
-  await mia.draft(`Book club call on ${first.english} at 9am for the two of us. We need questions and a video link.`);
+  await mia.draft(`Book club call on ${first.english} at 9am for the two of us. We need questions, a book, a timer and a video link.`);
   await button(mia.page, "Add a time to choose from").click();
   await mia.field("Day").last().fill(second.iso);
   await inspect(mia.page, "room-draft");
   await mia.gather([tom]);
   await button(tom.page, "Send my answer").click();
   await expect(tom.form.getByRole("alert")).toContainText("Tick the times");
-  await Promise.all([mia.answer(), tom.answer()]);
+  await Promise.all([mia.answer({ questions: "I'll do it", book: "I'll do it", timer: "I'll do it" }), tom.answer({ video: "I'll do it" })]);
   await expect(mia.when).toHaveText(first.at("9:00 AM GMT\\+5:30"));
   await expect(tom.when).toHaveText(eve.at("5:30 PM HST"));
   await agree([mia, tom]);
   const before = await tom.calendarEntry();
   expect(before.startDate.toString()).toBe(`${first.iso}T03:30:00Z`);
+  await mia.note("book", "", "Mark done");
+  await mia.note("timer", "Borrowed", "Mark done");
+  await tom.note("video", "Booked for the morning");
 
   await tom.change("Change my times or answers");
   await tom.form.getByRole("checkbox", { name: eve.at("5:30") }).uncheck();
@@ -108,9 +123,18 @@ test("two time zones read one time, which follows a changed answer, a clash and 
   await tom.form.getByLabel("None of these times").check();
   await tom.send();
   await expect(tom.status).toContainText("Mia to pick a time");
+  await expect(mia.page.getByRole("group", { name: first.at("9:00 AM") })).toContainText(/Can: Mia\s*Cannot: Tom/);
+  await expect(mia.card("Still right?")).toHaveCount(0);
   await inspect(mia.page, "room-clash");
   await mia.page.getByRole("button", { name: first.at("9:00 AM") }).click();
   await expect(tom.when).toHaveText(eve.at("5:30 PM"));
+  await expect(mia.card("The plan")).toContainText("Cannot come: Tom");
+  await expect(mia.summary).toHaveValue(/People: Mia\nCannot come: Tom\n/);
+  await tom.change("Change my times or answers");
+  await tom.field("Let the others see").uncheck();
+  await tom.send();
+  await expect(mia.card("The plan")).not.toContainText("Cannot come");
+  await expect(tom.summary).toHaveValue(/People: Mia, Tom\n\n/);
   await expect(tom.card("The plan")).toContainText("You said that you cannot make this time");
 
   await mia.change("Change the date");
@@ -118,12 +142,27 @@ test("two time zones read one time, which follows a changed answer, a clash and 
   await mia.fill({ Day: moved.iso, Time: "22:00" });
   await button(mia.page, "Save the date").click();
   await expect(tom.card("The date has changed")).toContainText(moved.at("6:30 AM HST"));
+  await expect(tom.field("Let the others see")).not.toBeChecked();
+  await expect(mia.field("Let the others see")).toBeChecked();
+  await expect(tom.job("questions")).toContainText("Planned again once the date is settled");
+  await expect(tom.page.locator("details", { hasText: "first wrote" })).not.toHaveAttribute("open");
   await inspect(tom.page, "room-new-date");
   await Promise.all([mia.answer(), tom.answer()]);
   await agree([tom, mia], moved.at("6:30 AM HST\n"));
   const after = await tom.calendarEntry();
   expect([after.uid, after.startDate.toString()]).toEqual([before.uid, `${moved.iso}T16:30:00Z`]);
   expect(after.sequence).toBeGreaterThan(before.sequence);
+
+  await test.step("what was done or written for the earlier date is kept, rewritten or done again", async () => {
+    expect(after.description).toMatch(/book: Mia \(done for the earlier date, not checked yet\).*Tom \(note written for the earlier/s);
+    await expect(tom.job("book")).toContainText("done for the earlier date");
+    await inspect(mia.page, "room-still-right");
+    await mia.note("book", "", "Yes, this is right");
+    await tom.note("video", "Booked for the evening", "Yes, this is right");
+    await mia.page.getByRole("form", { name: "timer" }).getByRole("button", { name: "It needs doing again" }).click();
+    await agree([mia, tom], /book: Mia \(done\)\n.*link: Tom\n {2}Booked for the evening\n.*timer: Mia$/s);
+    await expect(mia.card("Still right?")).toHaveCount(0);
+  });
 });
 
 test("the switch for notifications is on only while the node has the subscription", async ({ visit }) => {

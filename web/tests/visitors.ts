@@ -134,6 +134,14 @@ export class Visitor {
     await this.job(job).getByRole("button", { name }).click();
   }
 
+  /** Writes the note of one of the visitor's jobs, and waits until the plan has it. */
+  async note(job: string, words: string, name = "Share the note") {
+    const form = this.page.getByRole("form", { name: job });
+    await form.getByRole("textbox").fill(words);
+    await form.getByRole("button", { name }).click();
+    await expect(this.job(job).locator(".result")).toHaveText(words ? [words] : []);
+  }
+
   async manage(name: string, step: string, before?: () => Promise<void>) {
     await this.card("People").getByRole("listitem", { name }).getByRole("button", { name: "Options" }).click();
     await before?.();

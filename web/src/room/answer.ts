@@ -6,8 +6,9 @@ import { field } from "./actions.js";
 import { charterAsk, charterInWords } from "./consent.js";
 import { jobsHeading, panelButton, post, turn, type Context } from "./context.js";
 import { wishes } from "./jobs.js";
-import { jobsOf, takesPart, wishOf } from "./outline.js";
+import { jobsOf, me, takesPart, wishOf } from "./outline.js";
 import { choices, questionFields, valueOf } from "./questions.js";
+import { keepSeat } from "./seats.js";
 import type { Need, Question, Room } from "./types.js";
 
 /** The questions for programs that may be given a job. The page asks about each job instead. */
@@ -19,17 +20,29 @@ export const owesAnswer = (room: Room) => takesPart(room) && room.mine.brief.som
 
 export const isAnswering = ({ room, panel }: Context) => owesAnswer(room) || (takesPart(room) && panel === "answers");
 
+const hasShared = (room: Room) => me(room)?.times !== undefined;
+
+/** It starts ticked, but not where somebody has made a choice that this browser does not know. */
+function shareBox({ room, seat }: Context, { status, answer }: Question) {
+  const ticked = status === "answered" ? hasShared(room) : (seat.sharesTimes ?? !answer);
+  return html`<div><label class="choice"><input type="checkbox" name="share" ?checked=${ticked} />Let the others see my answer</label>
+    <small class="muted">If not, they see only whether a time suits everybody, though they may guess. ${hasShared(room) ? "What you shared before stays in the room's log." : ""}</small></div>`;
+}
+
 /** Leaves out an answer that has not changed, since sending it may have the times compared again. */
-function briefOf(question: Question, fields: FormData): object[] {
+function briefOf(room: Room, question: Question, fields: FormData): object[] {
   const value = valueOf(question, fields);
   const answered = question.status === "answered";
   if (value === undefined) return answered ? [{ question_id: question.id, skip: true }] : [];
-  return answered && JSON.stringify(value) === JSON.stringify(question.answer) ? [] : [{ question_id: question.id, value }];
+  const share = question.id === "times" ? fields.has("share") : undefined;
+  const same = JSON.stringify(value) === JSON.stringify(question.answer) && (share === undefined || share === hasShared(room));
+  return answered && same ? [] : [{ question_id: question.id, value, share }];
 }
 
 async function send(context: Context, questions: Question[], jobs: Need[], fields: FormData) {
   const { room } = context;
-  const answers = questions.flatMap((question) => briefOf(question, fields));
+  const answers = questions.flatMap((question) => briefOf(room, question, fields));
+  if (fields.has("times")) keepSeat(Object.assign(context.seat, { sharesTimes: fields.has("share") }));
   const ask = charterAsk(room);
   if (ask) await post(context, "/v1/agent/answers", { interrupt_id: ask.interrupt_id, consent: true });
   for (const need of jobs) {
@@ -61,7 +74,7 @@ export function answerForm(context: Context) {
   const ask = (questions: Question[]) => repeat(questions, ({ id }) => id + JSON.stringify(id === "times" && room.slots), (question) => questionFields(context, question));
   return turn(whole || room.when.revision === 0 ? "Your answer" : "The date has changed", html`<form class="stack" tabindex="-1" aria-label="Your answer" ?data-panel=${panel === "answers"}
       @submit=${actions.submit("answer", (fields) => send(context, [...times, ...further], jobs, fields))}>
-    ${ask(times)}${jobs.length > 0 ? jobFields(room, jobs) : nothing}${ask(further)}
+    ${ask(times)}${times.map((question) => shareBox(context, question))}${jobs.length > 0 ? jobFields(room, jobs) : nothing}${ask(further)}
     ${charter ? html`<div class="muted">By sending, you agree to plan this ${charter.company}. ${charter.terms}</div>` : nothing}${actions.error("answer")}
     <div class="actions"><button class="primary" ?disabled=${busy || (charter !== undefined && !armed)}>${busy ? "Sending…" : "Send my answer"}</button>
       ${owesAnswer(room) ? nothing : panelButton(context, "", "Cancel")}</div>

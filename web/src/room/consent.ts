@@ -5,9 +5,10 @@ import { repeat } from "lit/directives/repeat.js";
 import { count, names } from "../ui/format.js";
 import { plain, prose, text } from "../ui/text.js";
 import { actionButton, panelButton, post, turn, type Context, type Look } from "./context.js";
-import { asksFor, labelOf, memberAt, organizes, party, titleOf, whenInWords } from "./outline.js";
+import { charters } from "./history.js";
+import { asksFor, eventTime, labelOf, me, memberAt, organizes, party, titleOf, whenInWords } from "./outline.js";
 import { timeOf } from "./times.js";
-import type { Ask, Charter, Room } from "./types.js";
+import type { Ask, Room } from "./types.js";
 
 /** What the buttons on the page would sign. When one card goes, the next takes its place, so all of them count. */
 export const meaningOf = (room?: Room) => JSON.stringify(room && [
@@ -33,9 +34,9 @@ export const answerButton = (context: Context, name: string, label: unknown, ask
 export const charterAsk = (room: Room) => room.mine.asks.find(({ kind }) => kind === "charter");
 
 /** The charter in everyday words: with whom, such as "with Mia and Tom", and on what terms. */
-export function charterInWords({ room, state }: Context) {
-  const charters = Object.values(state.events ?? {}).filter(({ type }) => type === "coalition.charter").sort((a, b) => a.seq - b.seq);
-  const { deciders = party(room).map(({ seat }) => seat), rules = [], deadline = room.closes } = (charters.at(-1)?.payload ?? {}) as Partial<Charter>;
+export function charterInWords(context: Context) {
+  const { room } = context;
+  const { deciders = party(room).map(({ seat }) => seat), rules = [], deadline = room.closes } = charters(context).now;
   const others = deciders.filter((seat) => seat !== room.mine.seat);
   const here = others.filter((seat) => (memberAt(room, seat)?.state ?? "open") !== "open").map((seat) => labelOf(room, seat));
   const coming = others.length - here.length;
@@ -47,11 +48,30 @@ export function charterInWords({ room, state }: Context) {
   };
 }
 
+/** Why the viewer is asked again. */
+function news(context: Context): string {
+  const { room } = context;
+  const { now, before } = charters(context);
+  if (!before) return "";
+  const only = (these: string[] = [], those: string[] = []) => these.filter((seat) => !those.includes(seat));
+  const sentence = (seats: string[], what: string) => {
+    const who = room.seats.filter(({ seat, you, state }) => seats.includes(seat) && !you && state !== "open").map(({ label }) => label);
+    return who.length > 0 && `${names(who)} ${who.length > 1 ? "are" : "is"} ${what}.`;
+  };
+  const [gone, come] = [only(before.deciders, now.deciders), only(now.deciders, before.deciders)];
+  return [
+    sentence(gone, "no longer in"), sentence(come, "now in"), come.includes(room.mine.seat) && "You are now in.",
+    gone.filter((seat) => !memberAt(room, seat)).length > come.length && "Fewer people have joined than expected.",
+    now.deadline !== before.deadline && (eventTime(room) ? `The date is now ${whenInWords(room)}.` : "There are later dates to choose from."),
+  ].filter(Boolean).join(" ") || "The group has changed since you last said yes.";
+}
+
 export function goAhead(context: Context) {
   const ask = charterAsk(context.room);
-  if (!ask) return nothing;
+  if (!ask || me(context.room)?.state === "late") return nothing;
   const { company, terms } = charterInWords(context);
-  return turn(html`Go ahead ${company}?`, html`<div class="muted">${terms}</div>${context.actions.error(ask.interrupt_id)}
+  const why = news(context);
+  return turn(html`Go ahead ${company}?`, html`${why ? html`<p>${text(why)}</p>` : nothing}<div class="muted">${terms}</div>${context.actions.error(ask.interrupt_id)}
     <div class="actions">${answerButton(context, ask.interrupt_id, "Yes, go ahead", [ask], true)}
       ${organizes(context.room) ? nothing : answerButton(context, ask.interrupt_id, "No, count me out", [ask], false)}</div>`);
 }

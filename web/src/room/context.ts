@@ -33,9 +33,9 @@ export const turn = (title: unknown, body: unknown, aside?: unknown) => html`<di
 
 export const fold = (title: unknown, body: unknown) => html`<details class="card fold"><summary>${title}</summary><div class="card-body">${body}</div></details>`;
 
-/** The goal as it was typed. It may say more than the title and the jobs, but its time can be out of date. A long one starts folded. */
-export const goalText = (title: string, goal: string, label = "What the organizer first wrote") => goal === title ? nothing
-  : html`<details class="inset" ?open=${goal.length <= 200}><summary>${label}</summary><p class="prose">${prose(goal)}</p></details>`;
+/** The goal as it was typed. It may say more than the title and the jobs, but its time can be out of date. A long or outdated one starts folded. */
+export const goalText = (title: string, goal: string, outdated: boolean, label = "What the organizer first wrote") => goal === title ? nothing
+  : html`<details class="inset" ?open=${!outdated && goal.length <= 200}><summary>${label}</summary><p class="prose">${prose(goal)}</p></details>`;
 
 export const nameOf = (room: Room, seat: string) => text(labelOf(room, seat));
 

@@ -36,6 +36,10 @@ export async function roomPage(room: string, participant: string, query: URLSear
   const seat = token && hostKey ? await adopt({ room, participant, token, hostKey, linkSaved: true }) : findSeat(room, participant);
   if (seat && token) navigate(pathOf(seat), true);
   if (seat) return html`<dd-room .seat=${seat}></dd-room>`;
+  if (query.has("twice")) {
+    return html`${pageHeader("Get back in")}${emptyState("key", "Your second place is free again",
+      html`<p>Use the browser in which you first joined, or open “Your own link” if you saved it there.</p><p>If you have neither, ask the organizer to make you a new link, under People.</p>`)}`;
+  }
   return html`${pageHeader("Room")}${continueAs(allSeats().filter((held) => held.room === room))}${emptyState("key", "This address works only in the browser that joined",
     html`<p>${wayBack}</p><p>New here? Ask for the room's link or code, and <a href="#/rooms">join with it</a>.</p>`)}`;
 }

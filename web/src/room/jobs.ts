@@ -3,8 +3,8 @@ import { html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
 import { plain, prose } from "../ui/text.js";
 import { avatar, minutes, nameOf, namesOf, panelButton, stateBadge, stepButton, type Context } from "./context.js";
-import { holderOf, isHelpers, jobsOf, party, takesPart, wishOf } from "./outline.js";
-import { sharedResult } from "./results.js";
+import { doubtOf, holderOf, isHelpers, jobsOf, party, takesPart, vacancy, wishOf } from "./outline.js";
+import { redoButton, sharedResult } from "./results.js";
 import type { Need, Plan, Room } from "./types.js";
 
 /** Who has asked for a job or refused it, except for one seat. */
@@ -19,7 +19,7 @@ export function wishes(room: Room, need: Need, except?: string) {
 function steps(context: Context, need: Need, plan?: Plan) {
   const { room } = context;
   const look = { about: plain(need.title) };
-  if (need.status === "done") return stepButton(context, need.id, "It needs doing again", "/v1/room/say", { text: "This needs doing again.", needs: [need.id] }, look);
+  if (need.status === "done") return redoButton(context, need.id, need);
   const button = (label: unknown, body: object) => stepButton(context, need.id, label, "/v1/room/job", { need_id: need.id, ...body }, look);
   const [holder, wish] = [holderOf(need, plan), wishOf(room, need)];
   const mine = holder === room.mine.seat;
@@ -37,11 +37,12 @@ function steps(context: Context, need: Need, plan?: Plan) {
 
 function holderLine(room: Room, need: Need, plan?: Plan) {
   const holder = holderOf(need, plan);
-  if (!holder) return html`<small>${plan?.jobs.some(({ need_id }) => need_id === need.id) ? "Somebody else" : "Nobody yet"}</small>`;
+  if (!holder) return html`<small>${plan?.jobs.some(({ need_id }) => need_id === need.id) ? "Somebody else" : vacancy(room)}</small>`;
   const given = need.offers.find(({ seat }) => seat === holder)?.minutes;
   return html`<span class="row tight"><span class="holder">${nameOf(room, holder)}${holder === room.mine.seat ? " (you)" : ""}</span>
     ${given ? html`<span class="muted">· ${minutes(given)}</span>` : nothing}
-    ${["committed", "done"].includes(need.status) ? stateBadge(need.status === "done" ? "done" : "confirmed", need.status === "done" ? "good" : "accent") : nothing}</span>`;
+    ${need.recheck ? html`<span class="asked job">${doubtOf(need)}</span>`
+      : ["committed", "done"].includes(need.status) ? stateBadge(need.status === "done" ? "done" : "confirmed", need.status === "done" ? "good" : "accent") : nothing}</span>`;
 }
 
 function jobRow(context: Context, need: Need, plan?: Plan) {

@@ -8,6 +8,7 @@ import { plain, prose, text } from "../ui/text.js";
 import { Actions, field } from "./actions.js";
 import { call, newKey, statusOf } from "./api.js";
 import { fold, goalText } from "./context.js";
+import { retimed } from "./outline.js";
 import { allSeats, keepSeat, pathOf, seatOf, type Seat } from "./seats.js";
 import { timeInWords } from "./times.js";
 import type { Door, Joined } from "./types.js";
@@ -25,7 +26,7 @@ export const continueAs = (seats: Seat[]) => seats.map((seat) => card(prose(seat
 const invitation = ({ title, goal, slots, jobs }: Door) => html`
   ${slots.length > 0 ? html`<div><h3>${slots.length > 1 ? "Times to choose from" : "When"}</h3>${slots.map((slot) => html`<p class="when">${timeInWords(slot)}</p>`)}</div>` : nothing}
   ${jobs.length > 0 ? html`<div><h3>Jobs to share</h3><ul class="bullets">${jobs.map((job) => html`<li class="job">${prose(job)}</li>`)}</ul></div>` : nothing}
-  ${goalText(title, goal)}`;
+  ${goalText(title, goal, retimed(slots))}`;
 
 /** Takes a seat with a room's short code or with a personal invitation. */
 @customElement("dd-room-join")
@@ -40,7 +41,7 @@ export class Join extends Component {
     const name = field(fields, "name");
     const body = door ? { code: this.code, role: field(fields, "role") || door.roles[0]?.id, display_name: name } : { invitation: this.code, display_name: name };
     const joined = await call<Joined>(door ? "/v1/door/join" : "/v1/invitations/accept", { body, key: this.key });
-    navigate(pathOf(keepSeat({ ...seatOf(joined), goal: door?.title, name, code: this.code })), true);
+    navigate(pathOf(keepSeat({ ...seatOf(joined), goal: door?.title, name, typedName: name, code: this.code })), true);
   }
 
   override render() {

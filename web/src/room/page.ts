@@ -15,11 +15,12 @@ import { details } from "./details.js";
 import { devices } from "./devices.js";
 import { ended, forgetButton, housekeeping } from "./ending.js";
 import { Feed } from "./feed.js";
-import { me, organizes } from "./outline.js";
+import { namesake } from "./namesake.js";
+import { me, organizes, retimed } from "./outline.js";
 import { following } from "./people.js";
 import { common, plan } from "./plans.js";
 import { progress, waitsForMe } from "./progress.js";
-import { ownJobs } from "./results.js";
+import { ownJobs, rechecks } from "./results.js";
 import "./return.js";
 import { keepSeat, seatLink, type Seat } from "./seats.js";
 import "./share.js";
@@ -85,9 +86,10 @@ export class RoomPage extends Component {
     return html`${pageHeader(prose(room.title), html`You are ${nameOf(room, room.mine.seat)}`)}${progress(room)}${this.renderConnection()}
       <div class="room-columns">
         <div class="stack">
-          ${ended(context)}${following(context)}${answering ? answerForm(context) : goAhead(context)}${otherAsks(context)}${confirmJobs(context)}
+          ${ended(context)}${namesake(context)}${following(context)}${answering ? answerForm(context) : goAhead(context)}${otherAsks(context)}${confirmJobs(context)}${rechecks(context)}
           ${share && inviting ? card("Invite the others", share) : nothing}
-          ${answering && admits(context) ? nothing : plan(context)}${goalText(room.title, room.goal)}${common(context)}${ownJobs(context)}${takeaway(context)}
+          ${answering && admits(context) ? nothing : plan(context)}${goalText(room.title, room.goal, room.when.revision > 0 || retimed(room.slots))}
+          ${common(context)}${ownJobs(context)}${takeaway(context)}
         </div>
         <div class="stack">
           <dd-room-return .context=${context}></dd-room-return><dd-room-people .context=${context}></dd-room-people><dd-room-talk .context=${context}></dd-room-talk>

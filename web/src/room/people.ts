@@ -9,14 +9,13 @@ import { plain, text } from "../ui/text.js";
 import { call } from "./api.js";
 import { actionButton, avatar, panelButton, post, stateBadge, stepButton, type Context } from "./context.js";
 import { linkField, loopbackWarning } from "./copy.js";
-import { absent, me, openPlans, organizes } from "./outline.js";
+import { absent, me, openPlans, organizes, present } from "./outline.js";
 import { dutyOf } from "./progress.js";
 import { seatLink } from "./seats.js";
 import type { Member, Room } from "./types.js";
 
-function standing(room: Room, { seat, kind, state, removed }: Member) {
+function standing(room: Room, { seat, kind, state }: Member) {
   const duty = dutyOf(room, seat);
-  if (removed || state === "left") return stateBadge(removed ? "removed" : "left");
   if (state === "late") return stateBadge("only following");
   if (duty) return stateBadge(`yet ${duty}`, "warn");
   if (openPlans(room).some(({ accepted }) => accepted.includes(seat))) return stateBadge("agreed", "good");
@@ -56,8 +55,7 @@ export class People extends Component {
 
   override render() {
     const { room } = this.context;
-    const here = room.seats.filter(({ state }) => state !== "open");
-    return card("People", html`<ul class="rows">${repeat(here, ({ seat }) => seat, (member) => this.renderMember(member))}</ul>`,
+    return card("People", html`<ul class="rows">${repeat(present(room), ({ seat }) => seat, (member) => this.renderMember(member))}</ul>`,
       absent(room) > 0 ? html`<span class="muted">${absent(room)} still to join</span>` : undefined);
   }
 
@@ -65,7 +63,7 @@ export class People extends Component {
     const { context } = this;
     const { room } = context;
     const panel = `person ${member.seat}` as const;
-    const managed = organizes(room) && !member.you && !member.removed && member.state !== "left" && ["person", "agent"].includes(member.kind);
+    const managed = organizes(room) && !member.you && ["person", "agent"].includes(member.kind);
     return html`<li aria-label=${plain(member.label)}>${avatar(room, member.seat)}
       <span class="grow"><strong>${text(member.label)}</strong> ${standing(room, member)}<small>${text(notes(room, member))}</small></span>
       ${managed ? panelButton(context, panel, "Options", { style: "quiet", about: plain(member.label) }) : nothing}

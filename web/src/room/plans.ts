@@ -6,17 +6,32 @@ import { plain, prose, text } from "../ui/text.js";
 import { field } from "./actions.js";
 import { answerButton } from "./consent.js";
 import { nameOf, namesOf, panelButton, post, stepButton, type Context } from "./context.js";
+import { lastHolder } from "./history.js";
 import { jobList } from "./jobs.js";
-import { asksFor, awaitsTime, openPlans, organizes, ownerName, takesPart } from "./outline.js";
-import type { Ask, Plan, Room } from "./types.js";
+import { asksFor, awaitsTime, holderOf, jobsOf, openPlans, organizes, ownerName, takesPart } from "./outline.js";
+import type { Ask, Need, Plan, Room } from "./types.js";
 import { needsPick, when } from "./when.js";
 
+/** Who asks for a job, and what they give up for it if it is a swap of confirmed jobs. */
+function request(context: Context, plan: Plan, need: Need) {
+  const { room } = context;
+  const [asker = "", holder] = [need.asked_by, lastHolder(context, need)];
+  const given = holder && jobsOf(room).find((other) => lastHolder(context, other) === asker && holderOf(other, plan) === holder);
+  return html`<p class="inset">${asker === room.mine.seat ? "You ask" : html`${nameOf(room, asker)} asks`} to take over “${prose(need.title)}”.
+    ${given ? html`${nameOf(room, holder)} would do “${prose(given.title)}” instead.` : nothing}</p>`;
+}
+
 function proposal(context: Context, plan: Plan, several: boolean) {
-  const asks = asksFor(context.room, plan);
+  const { room } = context;
+  const asks = asksFor(room, plan);
+  // A request that was granted shows again when its job is planned anew.
+  const asked = jobsOf(room).filter((need) => need.asked_by && need.asked_by === holderOf(need, plan) && need.asked_by !== lastHolder(context, need));
+  const keep = asked.length > 0 ? answerButton(context, "plan", "Keep it as it was", asks.slice(0, 1), false) : nothing;
   return html`<div class="stack plan" role="group" aria-label=${plain(plan.label)}>
-    ${several ? html`<h3>${text(plan.label)}</h3>` : nothing}${jobList(context, plan)}
-    <p class="muted">${plan.accepted.length > 0 ? html`Agreed so far: ${namesOf(context.room, plan.accepted)}.` : "It holds once everybody has agreed."}</p>
-    ${asks.length > 0 && !awaitsTime(context.room) ? answerButton(context, "plan", "I agree", asks, true) : nothing}</div>`;
+    ${several ? html`<h3>${text(plan.label)}</h3>` : nothing}
+    ${asked.map((need) => request(context, plan, need))}${jobList(context, plan)}
+    <p class="muted">${plan.accepted.length > 0 ? html`Agreed so far: ${namesOf(room, plan.accepted)}.` : "It holds once everybody has agreed."}</p>
+    ${asks.length > 0 && !awaitsTime(room) ? [answerButton(context, "plan", "I agree", asks, true), keep] : nothing}</div>`;
 }
 
 function newJob(context: Context) {

@@ -4,7 +4,7 @@ import { count, names } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
 import { text } from "../ui/text.js";
 import { owesAnswer } from "./answer.js";
-import { absent, awaitsTime, jobsOf, labelOf, organizes, ownerName } from "./outline.js";
+import { absent, awaitsTime, jobsOf, labelOf, me, organizes, ownerName, toRecheck } from "./outline.js";
 import { timeOf } from "./times.js";
 import type { Awaited, Phase, Room } from "./types.js";
 
@@ -19,7 +19,8 @@ export function dutyOf(room: Room, seat: string) {
   return !what || (what === "plan" && awaitsTime(room)) ? undefined : duties[what];
 }
 
-export const waitsForMe = (room: Room) => owesAnswer(room) || dutyOf(room, room.mine.seat) !== undefined || room.mine.asks.some(({ kind }) => kind !== "plan");
+export const waitsForMe = (room: Room) => owesAnswer(room) || dutyOf(room, room.mine.seat) !== undefined || toRecheck(room).length > 0
+  || (me(room)?.state !== "late" && room.mine.asks.some(({ kind }) => kind !== "plan"));
 
 function waits(room: Room): string[] {
   const seats = room.seats.toSorted((a, b) => Number(b.you) - Number(a.you));
@@ -38,6 +39,8 @@ function status(room: Room): string {
   if (room.phase === "gather" && room.begin.open_seats > 0) return `Waiting for more people, or for ${ownerName(room)} to go on.`;
   if (stepOf[room.phase] < 2 && room.plan_notes.length === 0) return "Working out the plan…";
   if (unclaimed(room) > 0) return `${count(unclaimed(room), "job still needs", "jobs still need")} somebody.`;
+  const doubted = jobsOf(room).filter(({ recheck }) => recheck).length;
+  if (doubted > 0) return `The plan is agreed. ${count(doubted, "job needs", "jobs need")} checking for the new date.`;
   return jobsOf(room).every((need) => need.status === "done") ? "Every job is done." : "The plan is agreed.";
 }
 

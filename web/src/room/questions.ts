@@ -75,6 +75,6 @@ export function questionFields({ room, seat }: Context, question: Question) {
       <div class="choices inline">${choices("times", "radio", [{ id: first.id, label: "Yes" }, { id: "", label: "No" }], saved(question), true)}</div></fieldset>`;
   }
   return html`<fieldset class="stack tight question"><legend>When can you make it?</legend>
-    <p class="muted">Tick all that work. The others learn only which times suit everybody.</p>
+    <p class="muted">Tick all that work.</p>
     <div class="choices">${choices("times", "checkbox", [first, ...more, { id: "", label: "None of these times" }], saved(question))}</div>${reader}</fieldset>`;
 }

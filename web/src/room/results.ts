@@ -6,8 +6,9 @@ import { badge, card } from "../ui/layout.js";
 import { plain, prose } from "../ui/text.js";
 import { field, within } from "./actions.js";
 import { callWith } from "./api.js";
-import { post, stepButton, type Context } from "./context.js";
-import { isHelpers, jobsOf, resultOf, takesPart } from "./outline.js";
+import { nameOf, post, stepButton, turn, type Context } from "./context.js";
+import { withdrawn } from "./history.js";
+import { isHelpers, jobsOf, resultOf, takesPart, toRecheck, whenInWords } from "./outline.js";
 import type { Need, Result } from "./types.js";
 
 const maxResult = 2000;
@@ -22,11 +23,23 @@ function content({ seat, door }: Context, made: Result) {
 
 const unchecked = html`<div>${badge("Automatic draft: may be wrong", "warn")}</div>`;
 
+/** The last note of a job that has changed hands or is planned again, until there is a new one. */
+function earlierNote(context: Context, need: Need) {
+  const { room } = context;
+  const last = room.results.findLast(({ need_id, replaced_by, draft }) => !draft && [need_id, replaced_by].includes(need.id));
+  if (!last?.replaced_by || !last.text || withdrawn(context, last)) return nothing;
+  return html`<p class="inset below prose"><span class="muted">${nameOf(room, last.by)} wrote earlier:</span> ${prose(last.text)}</p>`;
+}
+
+export const redoButton = (context: Context, name: string, need: Need) =>
+  stepButton(context, name, "It needs doing again", "/v1/room/say", { text: "This needs doing again.", needs: [need.id] }, { about: plain(need.title) });
+
 /** What everybody sees under a job. A draft is there only if a helper has the job, which a person then finishes. */
 export function sharedResult(context: Context, need: Need) {
   const { room } = context;
   const [made, helped] = [resultOf(room, need), isHelpers(room, need)];
   return html`${made && (!made.draft || helped) ? html`<div class="stack tight inset below result">${made.draft ? unchecked : nothing}${content(context, made)}</div>` : nothing}
+    ${earlierNote(context, need)}
     ${helped && made && need.status === "committed" && takesPart(room)
       ? html`<div class="actions below">${stepButton(context, need.id, "Mark done", "/v1/room/done", { task_id: need.id }, { about: plain(need.title) })}</div>` : nothing}`;
 }
@@ -51,20 +64,30 @@ function ownJob(context: Context, need: Need) {
     const text = within(maxResult, "The note", field(fields, "result"));
     if (text !== written) await post(context, "/v1/room/result", text ? { task_id, text } : { task_id, discard: true });
     else if (made?.draft && fields.has("done")) await post(context, "/v1/room/result", { task_id, discard: true });
+    else if (need.recheck) await post(context, "/v1/room/result", made?.draft ? { task_id, discard: true } : { task_id, keep: true });
     if (fields.has("done")) await post(context, "/v1/room/done", { task_id });
   });
+  const [busy, done] = [actions.busy(name), need.status === "done"];
+  const buttons = need.recheck ? html`<button class="primary" ?disabled=${busy}>Yes, this is right</button>${done ? redoButton(context, name, need) : nothing}`
+    : html`${done ? nothing : html`<button class="primary" name="done" ?disabled=${busy}>Mark done</button>`}<button ?disabled=${busy}>Share the note</button>`;
   const form = html`<form class="stack tight" aria-label=${plain(need.title)} @submit=${save}>
     ${made?.draft ? suggestion(context, name, made) : nothing}
     <textarea name="result" rows="2" aria-label="Note for the others" placeholder="Anything the others should know? (optional)" .value=${written}></textarea>${actions.error(name)}
-    <div class="actions">${need.status === "done" ? nothing : html`<button class="primary" name="done" ?disabled=${actions.busy(name)}>Mark done</button>`}
-      <button ?disabled=${actions.busy(name)}>Share the note</button></div></form>`;
-  if (need.status === "done") return html`<details class="question"><summary>Done: ${prose(need.title)}</summary>${form}</details>`;
+    <div class="actions">${buttons}</div></form>`;
+  if (done && !need.recheck) return html`<details class="question"><summary>Done: ${prose(need.title)}</summary>${form}</details>`;
   return html`<div class="stack tight question"><h3 class="job">${prose(need.title)}</h3>
     ${need.detail && need.detail !== need.title ? html`<p class="muted">${prose(need.detail)}</p>` : nothing}${form}</div>`;
 }
 
 export function ownJobs(context: Context) {
   const { room } = context;
-  const own = jobsOf(room).filter(({ assignee, status }) => assignee === room.mine.seat && ["committed", "done"].includes(status));
+  const own = jobsOf(room).filter(({ assignee, status, recheck }) => !recheck && assignee === room.mine.seat && ["committed", "done"].includes(status));
   return own.length === 0 || room.phase === "ended" ? nothing : card("Your jobs", repeat(own, ({ id }) => id, (need) => ownJob(context, need)));
+}
+
+export function rechecks(context: Context) {
+  const { room } = context;
+  const own = toRecheck(room);
+  return own.length === 0 ? nothing : turn("Still right?", html`<p class="muted">This was for the earlier date. Now: ${whenInWords(room)}. Change the note if you need to.</p>
+    ${repeat(own, ({ id }) => id, (need) => ownJob(context, need))}`);
 }

@@ -14,6 +14,10 @@ export interface Seat {
   code?: string;
   /** Whether the person has said that they saved their own link. */
   linkSaved?: boolean;
+  /** The name that the person joined with, until they say that a namesake is somebody else. */
+  typedName?: string;
+  /** Whether they last let the others see their times. The room forgets that when the date changes. */
+  sharesTimes?: boolean;
 }
 
 const prefix = "deliberd.seat.";

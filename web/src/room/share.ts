@@ -53,7 +53,8 @@ export class Share extends Component {
     const { begin, model } = context.room;
     if (!begin.can || begin.open_seats === 0) return nothing;
     const button = (label: string, helpers: boolean) => stepButton(context, "begin", label, "/v1/room/begin", { helpers });
-    return html`<div class="stack tight"><p class="muted">Is nobody else coming? ${model ? "AI helpers can write drafts for you. They cannot do anything in the real world." : ""}</p>
+    return html`<div class="stack tight"><p class="muted">Is nobody else coming? Once there is a plan, nobody new can join.
+      ${model ? "AI helpers can write drafts for you. They cannot do anything in the real world." : ""}</p>
       ${context.actions.error("begin")}<div class="actions">${button("Plan with those who are here", false)}${model ? button("Plan with AI helpers too", true) : nothing}</div></div>`;
   }
 }

@@ -100,7 +100,7 @@ export class Start extends Component {
     const packJobs = (this.packs.value ?? []).some((pack) => pack.name === draft.pack?.name && pack.version === draft.pack.version && pack.needs.length > 0);
     const busy = this.actions.busy("start") || this.actions.busy("draft");
     return html`<form class="stack" @submit=${this.actions.submit("start", (fields, form) => this.start(edited(draft, fields, form), field(fields, "name")))}>
-      ${goalText("", draft.goal, "Your text, which guests can read")}
+      ${goalText("", draft.goal, false, "Your text, which guests can read")}
       ${this.renderPacks(draft, suggested)}${keyed(draft, draftFields(proposal, packJobs))}
       <label>Your name<input name="name" required maxlength="40" autocomplete="given-name" /></label>
       ${this.actions.error("draft")}${this.actions.error("start")}

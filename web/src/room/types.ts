@@ -8,7 +8,7 @@ export interface Key { x: string; kid: string }
 export interface Line { id: string; at: string; seat: string; by: string; text: string }
 export interface Stop { id: string; at: string; seat: string; to: string; policy: string; explain: string }
 
-export interface Member { seat: string; role: string; label: string; kind: string; you: boolean; owner: boolean; state: string; removed?: boolean; reissued?: number }
+export interface Member { seat: string; role: string; label: string; kind: string; you: boolean; owner: boolean; state: string; removed?: boolean; reissued?: number; times?: string[] }
 
 /** RFC 3339 with the author's offset. Whole days run from 00:00:00 of the first to 23:59:59 of the last. */
 export interface Time { start: string; end?: string; all_day?: boolean }
@@ -18,7 +18,7 @@ export interface Awaited { seat: string; for: "charter" | "answer" | "time" | "p
 
 export interface Need {
   id: string; title: string; detail: string; status: string; assignee?: string; takers: string[]; refusers: string[];
-  offers: { seat: string; minutes: number }[];
+  offers: { seat: string; minutes: number }[]; asked_by?: string; recheck?: boolean;
 }
 
 export interface Plan {
@@ -26,7 +26,7 @@ export interface Plan {
   jobs: { need_id: string; seat: string }[];
 }
 
-export interface Result { id: string; need_id: string; kind: string; text?: string; draft?: boolean; messages: Message[]; replaced_by?: string }
+export interface Result { id: string; need_id: string; by: string; kind: string; text?: string; draft?: boolean; messages: Message[]; replaced_by?: string }
 
 export interface Device {
   device: string; label: string; template: string; owner: string; state: string; needs: string[];
@@ -80,7 +80,7 @@ export interface Room {
 /** One viewer's state on the feed. */
 export interface FeedState {
   room?: Room;
-  events?: Record<string, { type: string; seq: number; payload: unknown }>;
+  events?: Record<string, { type: string; seq: number; on_behalf_of: string; payload: unknown }>;
   cost_meter?: { spent: number | string; currency: string; calls: number };
 }
 

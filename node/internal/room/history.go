@@ -220,6 +220,9 @@ func (s *snapshot) noteCommitment(n *need, e *event, c coalition.Commit) {
 	}
 	n.committer, n.planned, n.commitment, n.committed = e.from, e.from, c.CommitmentID, e
 	maps.DeleteFunc(n.wishes, func(seat, wish string) bool { return seat != e.from && wish == wishTake || wish == wishHandOn })
+	if n.wishes[e.from] == wishTakeOver {
+		n.wishes[e.from] = wishTake
+	}
 	if c.Status == "withdrawn" {
 		s.noteInput()
 	}

@@ -118,7 +118,7 @@ func (c *caller) wish(ctx context.Context, in JobRequest) (any, error) {
 	switch in.Want {
 	case wishTake:
 		if holder := c.holder(n); holder != "" && holder != c.me.id {
-			d.Want = wishTakeOver
+			d.Want, err = wishTakeOver, c.checkNotRefused(allocation{n.NeedID: c.me.id})
 		}
 	case wishSwap:
 		d.For = in.For
@@ -151,7 +151,19 @@ func (c *caller) swapPartner(mine *need, theirID string) (string, error) {
 	case mine.wishes[partner] == wishRefuse || c.agreed() && c.offerOf(partner, mine.NeedID) == nil:
 		return "", notOpen("swap with somebody else, or give the job up", "%s does not offer to do your job", c.member(partner).label())
 	}
-	return partner, nil
+	return partner, c.checkNotRefused(allocation{mine.NeedID: partner, theirID: c.me.id})
+}
+
+// checkNotRefused keeps a request that somebody else has refused from undoing the plan again.
+func (c *caller) checkNotRefused(asked allocation) error {
+	whole := c.planner(c.now).held
+	maps.Copy(whole, asked)
+	for _, r := range c.refusals {
+		if r.by != c.me && c.bars(r, whole) {
+			return notOpen("talk it over, or ask for something else", "%s has said no to this already", r.by.label())
+		}
+	}
+	return nil
 }
 
 func (c *caller) helperFor(n *need) (string, error) {

@@ -114,6 +114,7 @@ func TestPeopleTakeSwapAndGiveUpJobsAndTalkChangesNothing(t *testing.T) {
 	if plan, seats = tom.offered(plan); seats != "p2p1p1" {
 		t.Fatalf("after the swap is refused the plan is %s", seats)
 	}
+	s.refuses(mia.token, "/v1/room/job", room.JobRequest{NeedID: v.Needs[2].ID, Want: "swap", For: v.Needs[0].ID}, 409, "not_open")
 	tom.wants(2, "take", mia)
 	if _, seats = tom.offered(plan); seats != "p2p1p2" {
 		t.Fatalf("after a take-over the plan is %s", seats)

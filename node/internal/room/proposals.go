@@ -80,19 +80,21 @@ func (s *snapshot) noteRefusal(m *member, planID string) {
 func (s *snapshot) stands(r refusal) bool { return !r.by.out() && r.when == s.when }
 
 func (s *snapshot) wasRefused(whole allocation) bool {
-	return slices.ContainsFunc(s.refusals, func(r refusal) bool {
-		for id, seat := range whole {
-			if r.allocation[id] != seat {
-				return false
-			}
+	return slices.ContainsFunc(s.refusals, func(r refusal) bool { return s.bars(r, whole) })
+}
+
+func (s *snapshot) bars(r refusal, whole allocation) bool {
+	for id, seat := range whole {
+		if r.allocation[id] != seat {
+			return false
 		}
-		for id, seat := range r.allocation {
-			if s.need(id).wishes[seat] == wishRefuse { // the plan is now without that job
-				return false
-			}
+	}
+	for id, seat := range r.allocation {
+		if s.need(id).wishes[seat] == wishRefuse { // the plan is now without that job
+			return false
 		}
-		return s.stands(r)
-	})
+	}
+	return s.stands(r)
 }
 
 // withdrawRefusals forgets a member's refusals of plans that gave them a need, or with nil all of them.

@@ -114,7 +114,7 @@ var Knobs = []Knob{
 	{"room_model_price", "US dollars that a million tokens of room_model cost", func(s *Settings) any { return &s.RoomPrice }, false},
 	{"room_model_inputs", "what room_model reads, of text, images and audio, so that rooms offer photos and voice; empty: ask Ollama or llama.cpp, and assume text elsewhere", func(s *Settings) any { return &s.RoomInputs }, false},
 	{"room_voice_model", "speech-to-text model for rooms, as NAME[@BASE_URL] of a server with /audio/transcriptions; empty: recordings go to room_model", func(s *Settings) any { return &s.VoiceModel }, false},
-	{"room_image_model", "image model for rooms' pictures, as NAME[@BASE_URL]; empty: a written brief instead", func(s *Settings) any { return &s.ImageModel }, false},
+	{"room_image_model", "image model for rooms' pictures, as NAME[@BASE_URL]; empty: no pictures are drawn", func(s *Settings) any { return &s.ImageModel }, false},
 	{"room_image_price", "US dollars that one picture of room_image_model costs", func(s *Settings) any { return &s.ImagePrice }, false},
 	{"standing_goal", "goal of a public room that the cluster keeps open; empty disables it; set the same value on every voter", func(s *Settings) any { return &s.StandingGoal }, false},
 	{"standing_pack", "installed pack that the standing room is bound to", func(s *Settings) any { return &s.StandingPack }, false},

@@ -228,3 +228,16 @@ func TestANodeWhoseActionsAllWaitLongSharesOnlyAFew(t *testing.T) {
 		t.Errorf("%d actions are shared", shared)
 	}
 }
+
+func TestANodesFirstActionIsStrandedOnlyAfterTheFullWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := waits{last: []byte("one"), lastSeq: 1}
+		if action := s.stranded(0, time.Second); action != nil {
+			t.Errorf("%q is stranded at once", action)
+		}
+		time.Sleep(time.Second)
+		if action := s.stranded(0, time.Second); string(action) != "one" {
+			t.Errorf("after the wait, %q is stranded", action)
+		}
+	})
+}

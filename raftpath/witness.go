@@ -178,7 +178,7 @@ func (s *waits) toShare(after time.Duration) []byte {
 func (s *waits) stranded(final uint64, after time.Duration) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if final != s.final || final >= s.lastSeq {
+	if s.finalAt.IsZero() || final != s.final || final >= s.lastSeq {
 		s.final, s.finalAt = final, time.Now()
 	}
 	if time.Since(s.finalAt) < after {

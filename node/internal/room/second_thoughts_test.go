@@ -191,11 +191,11 @@ func (o claimsHosted) Bind(ctx context.Context, id, who string, j coalition.Join
 	return o.Owner.Bind(ctx, id, who, j)
 }
 
-func (s *site) restart() {
+func (s *site) restart() *site {
 	must(0, s.cluster.Kill(0))
 	must(0, s.cluster.Revive(s.t.Context(), 0))
 	must(0, s.cluster.WaitReady(s.t.Context()))
-	s.url = s.cluster.URLs()[0]
+	return &site{s.t, s.cluster, s.cluster.URLs()[0]}
 }
 
 func TestRemovalDoesNotChangeWhoseDocumentsCount(t *testing.T) {
@@ -212,7 +212,7 @@ func TestRemovalDoesNotChangeWhoseDocumentsCount(t *testing.T) {
 	must(eve.Send(ctx, coalition.Observe{Source: "document", Content: `{"common":1,"slots":["s2"],"compared":2}`}))
 	mia.post("/v1/room/remove", object{"seat": eve.Participant()})
 	mia.post("/v1/room/remove", object{"seat": tom.seat})
-	s.restart()
+	s = s.restart()
 	s.follow("p1", mia.token).until("s1 after the restart", func(v room.View) bool { return v.When.Slot == "s1" && v.Seats[1].Kind == "person" })
 }
 

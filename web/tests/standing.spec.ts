@@ -241,14 +241,23 @@ withLoopback("a room has a subscription of its own, and a click on its notificat
   const [stored] = await Promise.all([page.waitForResponse("**/v1/room/notify"), toggle.click()]);
   expect([stored.status(), await scopes()]).toEqual([200, [`/console/room/${room}/`]]);
   await page.goto("/#/rooms");
+  const inWorker = (code: string) => page.context().serviceWorkers()[0]?.evaluate(code);
+  await expect.poll(() => registrationId && inWorker("registration.active?.state")).toBe("activated");
+  // Listing notifications races with showing them, so the test first waits until both are shown.
+  await inWorker(`{
+    const show = registration.showNotification.bind(registration);
+    registration.showNotification = (...args) => show(...args).then(() => { self.shownCount++; });
+    self.shownCount = 0;
+  }`);
   for (const message of [{ room, seat, waits: true, news: "agreed" }, { room: "../x", seat, news: "Call us now!" }]) {
     await devtools.send("ServiceWorker.deliverPushMessage", { origin: cluster.url, registrationId, data: JSON.stringify({ kind: "room", ...message }) });
   }
+  await expect.poll(() => inWorker("self.shownCount")).toBe(2);
   await expect.poll(async () => (await notifications(page, `/console/room/${room}/`))?.sort())
     .toEqual([`Your plan is agreed | Your room is waiting for you | ${path}`, "Your room has news |  | /rooms"]);
 
   // Only a real click may open a window, so the test records the attempt.
-  const opened = await page.context().serviceWorkers()[0]?.evaluate(`registration.getNotifications({ tag: "${path}" }).then(([notification]) => new Promise((resolve) => {
+  const opened = await inWorker(`registration.getNotifications({ tag: "${path}" }).then(([notification]) => new Promise((resolve) => {
     clients.openWindow = resolve;
     dispatchEvent(new NotificationEvent("notificationclick", { notification }));
   }))`);

@@ -137,8 +137,9 @@ func (r *run) prune(limit int) error {
 		return nil
 	}
 	var old [][]byte
+	from := idKey(r.tail.oldest, "") // below it the store would step over every deletion that is not on disk yet
 	r.tail.oldest = "\xff"
-	err := tx.Range([]byte{nsID}, []byte{nsID + 1}, func(k, kept []byte) (bool, error) {
+	err := tx.Range(from, []byte{nsID + 1}, func(k, kept []byte) (bool, error) {
 		if len(old) == limit || string(k[1:]) >= lowest || r.version >= clock.Since && seqOfKept(kept)+r.f.keptEntries() > r.head.Seq {
 			r.tail.oldest = string(k[1:])
 			return false, nil

@@ -17,6 +17,7 @@ import (
 // yet. It is immutable, so a reader needs no lock.
 type overlay struct {
 	cells  *btree.BTreeG[*cell] // the newest version of each key
+	keys   *keyFilter           // of the cells
 	layers []layer              // ascending
 	final  uint64               // entries up to this one cannot be revoked
 }
@@ -50,7 +51,7 @@ type layer struct {
 
 // newOverlay indexes layers.
 func newOverlay(layers []layer, final uint64) *overlay {
-	o := &overlay{cells: btree.NewG(16, func(a, b *cell) bool { return a.key < b.key }), layers: layers, final: final}
+	o := &overlay{cells: btree.NewG(16, func(a, b *cell) bool { return a.key < b.key }), keys: new(keyFilter), layers: layers, final: final}
 	for _, l := range layers {
 		cells := make([]cell, len(l.writes))
 		for i, w := range l.writes {
@@ -61,7 +62,10 @@ func newOverlay(layers []layer, final uint64) *overlay {
 	return o
 }
 
-func (o *overlay) insert(c *cell) { c.older, _ = o.cells.ReplaceOrInsert(c) }
+func (o *overlay) insert(c *cell) {
+	o.keys.add(c.key)
+	c.older, _ = o.cells.ReplaceOrInsert(c)
+}
 
 // upTo is how many layers belong to entries up to seq.
 func (o *overlay) upTo(seq uint64) int {
@@ -100,6 +104,9 @@ func (t *layered) version(c *cell) *cell {
 
 func (t *layered) Get(k []byte) ([]byte, error) {
 	t.probe.key = unsafe.String(unsafe.SliceData(k), len(k)) // used only during the search
+	if !t.o.keys.mayHold(t.probe.key) {
+		return t.Tx.Get(k)
+	}
 	newest, _ := t.o.cells.Get(&t.probe)
 	if c := t.version(newest); c != nil {
 		return c.value, nil

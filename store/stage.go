@@ -49,7 +49,7 @@ func (s *Store) Stage(f func(*Batch) error) error {
 	defer s.staging.Unlock()
 	return s.viewLayers(func(file machine.Tx, o *overlay) error {
 		// Appending in place is safe: no reader looks beyond the length of its own slice.
-		next := &overlay{cells: o.cells.Clone(), layers: o.layers, final: o.final}
+		next := &overlay{cells: o.cells.Clone(), keys: o.keys, layers: o.layers, final: o.final}
 		b := &Batch{layered{Tx: file, o: next, seq: everything}, layer{layerID: new(layerID)}, &s.staged}
 		s.staged.writes = s.staged.writes[:0]
 		if err := f(b); err != nil {
@@ -78,7 +78,7 @@ func (s *Store) Finalize(seq uint64) {
 	defer s.finalizing.Unlock()
 	o := s.overlay.Load()
 	if n := o.upTo(seq); n > 0 && o.layers[n-1].seq > o.final {
-		s.overlay.Store(&overlay{cells: o.cells, layers: o.layers, final: o.layers[n-1].seq})
+		s.overlay.Store(&overlay{cells: o.cells, keys: o.keys, layers: o.layers, final: o.layers[n-1].seq})
 	}
 }
 

@@ -3,25 +3,24 @@ package bench
 import (
 	"fmt"
 	"testing"
-
-	"github.com/deliberd/deliberd/api"
 )
 
 // BenchmarkWrite is deliberd alone: signed ACP responses at the leader of four nodes, in
-// process. An operation is one write; CPU time and allocations are those of all four nodes.
+// process and over HTTP. An operation is one write; CPU time and allocations are those
+// of all four nodes and the client.
 //
 //	go test ./bench -run '^$' -bench 'Write/clients=1/' -benchtime 1000x
 //	go test ./bench -run '^$' -bench 'Write/clients=256/ordered' -benchtime 20000x -cpuprofile cpu.out
 //	go tool pprof -top -ignore 'workload|responses' cpu.out    # without the signing
 func BenchmarkWrite(b *testing.B) {
 	const agents = 256
-	s := newFixture(b, "", nil)
+	s := newFixture(b, loopback, nil)
 	defer s.stop()
 	s.register(agents)
 	for _, clients := range []int{1, agents} {
-		for _, finality := range []api.Finality{api.Ordered, api.Attested} {
-			b.Run(fmt.Sprintf("clients=%d/%s", clients, finality), func(b *testing.B) {
-				w, warm := s.inProcess(subjectName, finality), max(warmup, clients)
+		for i, row := range []string{"ordered", "attested", "http-ordered", "default"} {
+			b.Run(fmt.Sprintf("clients=%d/%s", clients, row), func(b *testing.B) {
+				w, warm := s.Writers()[i], max(warmup, clients)
 				writes, err := s.workload(warm + b.N)
 				if err == nil {
 					err = new(tally).measure(b.Context(), s, w, load{clients: clients}, writes[:warm])

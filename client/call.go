@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptrace"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -185,18 +186,28 @@ func (c *Client) post(ctx context.Context, method string, params json.RawMessage
 		return nil, noAnswer(at, err, connected.Load())
 	}
 	defer func() { _ = res.Body.Close() }() // all of it has been read
-	text, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer))
-	if err != nil {
+	text := responses.Get().(*bytes.Buffer)
+	defer recycle(text)
+	if _, err := text.ReadFrom(io.LimitReader(res.Body, maxAnswer)); err != nil {
 		return nil, noAnswer(at, err, true)
 	}
 	var out rpcResponse
-	if err := json.Unmarshal(text, &out); err != nil || out.Result == nil && out.Error == nil {
+	if err := canon.Unmarshal(text.Bytes(), &out); err != nil || out.Result == nil && out.Error == nil {
 		return nil, badAnswer(at, res)
 	}
 	if e := out.Error; e != nil {
 		return nil, &Error{Code: e.Data.Code, Message: e.Message, Fix: e.Data.Fix, Data: e.Data.Details}
 	}
 	return out.Result, nil
+}
+
+// responses are buffers for response bodies. Decoding copies all that it keeps.
+var responses = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
+func recycle(response *bytes.Buffer) {
+	if response.Reset(); response.Cap() <= 64<<10 {
+		responses.Put(response)
+	}
 }
 
 // userAgent tells nodes which release calls, so that a later one can answer in its form.
@@ -213,7 +224,7 @@ func decodeResult(method string, result json.RawMessage, out any) error {
 	if out == nil {
 		return nil
 	}
-	if err := json.Unmarshal(result, out); err != nil {
+	if err := canon.Unmarshal(result, out); err != nil {
 		return &Error{Code: CodeBadAnswer, Message: fmt.Sprintf("the result of %s cannot be read: %v", method, err), Fix: "use a client of the node's version", cause: err}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package canon
 
 import (
+	"encoding"
 	"encoding/json"
 	"reflect"
 	"slices"
@@ -29,7 +30,7 @@ func (s *scanner) decode(v any) bool {
 	}
 	into := p.Elem()
 	plan := planOf(into.Type())
-	if plan.kind == reflect.Invalid || plan.kind == decodesItself || plan.kind == reflect.Pointer {
+	if plan.kind == reflect.Invalid || plan.kind == decodesItself || plan.kind == decodesText || plan.kind == reflect.Pointer {
 		return false
 	}
 	// encoding/json sets nothing if the text is no JSON. Only a zero value can be put back.
@@ -71,6 +72,9 @@ func (s *scanner) fill(into reflect.Value, p *plan, depth int) bool {
 		text, err := s.str()
 		into.SetString(s.keep(text))
 		return err == nil
+	case c == '"' && p.kind == decodesText:
+		text, err := s.str()
+		return err == nil && into.Addr().Interface().(encoding.TextUnmarshaler).UnmarshalText(text) == nil
 	case c == '{' && p.kind == reflect.Struct:
 		return s.fillStruct(into, p, depth)
 	case c == '{' && p.kind == reflect.Map:

@@ -18,8 +18,11 @@ type plan struct {
 	names  []string             // of these
 }
 
-// decodesItself is the kind of a json.Unmarshaler.
-const decodesItself = reflect.Interface
+// The kinds of types that decode themselves.
+const (
+	decodesItself = reflect.Interface // a json.Unmarshaler
+	decodesText   = reflect.Func      // an encoding.TextUnmarshaler
+)
 
 type planField struct {
 	index []int
@@ -56,7 +59,11 @@ func (made planner) plan(t reflect.Type) *plan {
 		if t.Name() != "" {
 			p.kind = decodesItself
 		}
-	case pointer.Implements(textUnmarshaler), t == reflect.TypeFor[json.Number]():
+	case pointer.Implements(textUnmarshaler):
+		if t.Name() != "" {
+			p.kind = decodesText
+		}
+	case t == reflect.TypeFor[json.Number]():
 	case kind == reflect.String, kind == reflect.Bool, kind == reflect.Float64:
 		p.kind = kind
 	case kind >= reflect.Int && kind <= reflect.Int64:

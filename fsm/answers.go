@@ -2,14 +2,14 @@ package fsm
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
+	"sync/atomic"
 
-	"github.com/transparency-dev/merkle/compact"
-	"github.com/transparency-dev/merkle/proof"
 	"github.com/transparency-dev/merkle/rfc6962"
 
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
@@ -29,26 +29,54 @@ func saveAnswers(tx machine.Tx, seq uint64, hashes []byte) (string, error) {
 	if len(hashes) == 0 {
 		return "", nil
 	}
-	r, err := answersTree(hashes, nil)
-	if err != nil {
-		return "", err
-	}
-	root, err := rootOf(r)
-	if err != nil {
-		return "", err
-	}
-	return hex.EncodeToString(root[:]), tx.Put(seqKey(nsAnswers, seq), hashes)
+	tree := newAnswerTree(hashes)
+	return hex.EncodeToString(tree[len(tree)-1]), tx.Put(seqKey(nsAnswers, seq), hashes)
 }
 
-// answersTree is the RFC 6962 tree over hashes of 32 bytes each. visit may be nil.
-func answersTree(hashes []byte, visit compact.VisitFn) (*compact.Range, error) {
-	r := newTree().NewEmptyRange(0)
-	for ; len(hashes) >= 32; hashes = hashes[32:] {
-		if err := r.Append(hashes[:32], visit); err != nil {
-			return nil, err
+// answerTree is the RFC 6962 tree over an entry's answers: its levels from the leaves to the
+// root, each a row of 32-byte hashes. A last node without a sibling moves up unchanged.
+type answerTree [][]byte
+
+func newAnswerTree(level []byte) answerTree {
+	tree := answerTree{level}
+	pair := [65]byte{rfc6962.RFC6962NodeHashPrefix}
+	for len(level) > 32 {
+		above := make([]byte, 0, len(level)/2+16)
+		for ; len(level) >= 64; level = level[64:] {
+			copy(pair[1:], level)
+			sum := sha256.Sum256(pair[:])
+			above = append(above, sum[:]...)
 		}
+		level = append(above, level...)
+		tree = append(tree, level)
 	}
-	return r, nil
+	return tree
+}
+
+// path is the inclusion proof of a leaf.
+func (t answerTree) path(index int) []pbft.Digest {
+	path := make([]pbft.Digest, 0, len(t)-1)
+	for _, level := range t {
+		if sibling := 32 * (index ^ 1); sibling+32 <= len(level) {
+			path = append(path, pbft.Digest(level[sibling:]))
+		}
+		index /= 2
+	}
+	return path
+}
+
+// answerTrees caches the trees of a few entries. A tree is used only if it has the wanted
+// leaves, so that of a revoked entry does no harm.
+type answerTrees [8]atomic.Pointer[answerTree]
+
+func (c *answerTrees) of(seq uint64, hashes []byte) answerTree {
+	slot := &c[seq%uint64(len(c))]
+	if known := slot.Load(); known != nil && bytes.Equal((*known)[0], hashes) {
+		return *known
+	}
+	tree := newAnswerTree(bytes.Clone(hashes))
+	slot.Store(&tree)
+	return tree
 }
 
 // AnswerProof shows what an action was answered: the text is a leaf of the tree
@@ -63,46 +91,41 @@ type AnswerProof struct {
 // ProveAnswer finds the proof of an action's first answer and the entry that
 // holds it. It refuses with not_found when the answer is not kept (any more).
 func ProveAnswer(tx machine.Tx, actor, id string) (p AnswerProof, seq uint64, err error) {
+	return new(answerTrees).prove(tx, actor, id)
+}
+
+// ProveAnswer is the function [ProveAnswer], but faster for many answers of one entry.
+// It is safe for concurrent use.
+func (f *FSM) ProveAnswer(tx machine.Tx, actor, id string) (p AnswerProof, seq uint64, err error) {
+	return f.answerTrees.prove(tx, actor, id)
+}
+
+func (c *answerTrees) prove(tx machine.Tx, actor, id string) (p AnswerProof, seq uint64, err error) {
 	raw, err := tx.Get(idKey(id, actor))
 	if err != nil || raw == nil {
 		return p, 0, orGone(err, id)
 	}
-	var k Kept
-	if err := json.Unmarshal(raw, &k); err != nil {
+	var k struct { // of a [Kept]
+		Code string `json:"code"`
+		Seq  uint64 `json:"seq"`
+	}
+	if err := canon.Unmarshal(raw, &k); err != nil {
 		return p, 0, fmt.Errorf("answer of %s: %w", id, err)
 	}
 	hashes, err := tx.Get(seqKey(nsAnswers, k.Seq))
 	if err != nil || hashes == nil {
 		return p, 0, orGone(err, id)
 	}
-	if k.Code == archive.CodeErased && !bytes.Contains(hashes, rfc6962.DefaultHasher.HashLeaf(raw)) {
+	own, count := hashLeaf(raw), len(hashes)/32
+	for i := range count {
+		if [32]byte(hashes[32*i:]) == own {
+			return AnswerProof{Text: string(raw), Index: uint64(i), Count: uint64(count), Path: c.of(k.Seq, hashes).path(i)}, k.Seq, nil
+		}
+	}
+	if k.Code == archive.CodeErased {
 		return p, 0, orGone(nil, id)
 	}
-	p = AnswerProof{Text: string(raw), Count: uint64(len(hashes) / 32)}
-	own := string(rfc6962.DefaultHasher.HashLeaf(raw))
-	for p.Index < p.Count && string(hashes[32*p.Index:32*p.Index+32]) != own {
-		p.Index++
-	}
-	nodes := map[compact.NodeID][]byte{}
-	if _, err := answersTree(hashes, func(id compact.NodeID, hash []byte) { nodes[id] = hash }); err != nil {
-		return p, 0, err
-	}
-	at, err := proof.Inclusion(p.Index, p.Count)
-	if err != nil {
-		return p, 0, fmt.Errorf("answer of %s: %w", id, err)
-	}
-	path := make([][]byte, len(at.IDs))
-	for i, id := range at.IDs {
-		path[i] = nodes[id]
-	}
-	if path, err = at.Rehash(path, rfc6962.DefaultHasher.HashChildren); err != nil {
-		return p, 0, err
-	}
-	p.Path = make([]pbft.Digest, len(path))
-	for i, h := range path {
-		p.Path[i] = pbft.Digest(h)
-	}
-	return p, k.Seq, nil
+	return p, 0, fmt.Errorf("answer of %s: entry %d does not have its hash", id, k.Seq)
 }
 
 func orGone(err error, id string) error {

@@ -60,6 +60,7 @@ type FSM struct {
 	speaks            uint64
 	tail              *tail     // Apply's own
 	found             foundKeys // FindKeys' own
+	answerTrees       answerTrees
 }
 
 type handler struct {

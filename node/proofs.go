@@ -10,7 +10,6 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/node/finality"
 	"github.com/deliberd/deliberd/proof"
 )
 
@@ -20,7 +19,10 @@ func (n *Node) Attest(ctx context.Context, actor string, answer api.Answer) api.
 	if n = n.current(); n.cfg.Unsigned {
 		return answer
 	}
-	p, err := n.prover().proveAnswer(ctx, actor, answer.ActionID, "")
+	if answer.Finality != api.Attested && n.attestation.awaitAnswer(ctx, actor, answer.ActionID) != nil {
+		return answer
+	}
+	p, err := n.finality.ProveAnswer(actor, answer.ActionID, "")
 	if err != nil {
 		return answer
 	}
@@ -50,8 +52,8 @@ func (n *Node) Prove(ctx context.Context, principal string, want api.Wanted) (p 
 		if err = n.attestation.awaitLeaves(ctx, *want.Leaf+1); err == nil {
 			p, err = n.finality.Prove(principal, *want.Leaf, want.Note)
 		}
-	} else {
-		p, err = n.prover().proveAnswer(ctx, principal, want.Action, want.Note)
+	} else if err = n.attestation.awaitAnswer(ctx, principal, want.Action); err == nil {
+		p, err = n.finality.ProveAnswer(principal, want.Action, want.Note)
 	}
 	if err == nil {
 		p.Genesis = n.restoredGenesis()
@@ -61,22 +63,6 @@ func (n *Node) Prove(ctx context.Context, principal string, want api.Wanted) (p 
 		return nil, ended
 	}
 	return p, err
-}
-
-// prover makes proofs of what is attested.
-type prover struct {
-	*attestation
-	finality *finality.Service
-}
-
-func (n *Node) prover() *prover { return &prover{n.attestation, n.finality} }
-
-// proveAnswer proves an action's first answer once that is attested.
-func (p *prover) proveAnswer(ctx context.Context, actor, id, note string) (*proof.Proof, error) {
-	if err := p.awaitAnswer(ctx, actor, id); err != nil {
-		return nil, err
-	}
-	return p.finality.ProveAnswer(actor, id, note)
 }
 
 // awaitAnswer waits until the entry that holds an action's first answer is attested. It

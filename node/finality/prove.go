@@ -3,6 +3,8 @@ package finality
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"sync/atomic"
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
@@ -19,7 +21,10 @@ const CodeNotAttested = "not_attested"
 // the latest: of a leaf that he may not read he gets the hash. It refuses with
 // not_attested, or as [Service.headOf].
 func (s *Service) Prove(reader string, index uint64, note string) (*proof.Proof, error) {
-	a := s.Attested()
+	return s.proveUnder(s.Attested(), reader, index, note)
+}
+
+func (s *Service) proveUnder(a *Attested, reader string, index uint64, note string) (*proof.Proof, error) {
 	if a == nil || index >= a.Head.Size {
 		return nil, machine.Refuse(CodeNotAttested, "ask again in a moment", "leaf %d is not attested yet", index)
 	}
@@ -97,26 +102,52 @@ func (s *Service) AnsweredAt(actor, id string) (size uint64, err error) {
 // the answer is not kept any more, and as [Service.Prove].
 func (s *Service) ProveAnswer(actor, id, note string) (*proof.Proof, error) {
 	var answer fsm.AnswerProof
-	var entry uint64
-	err := s.cfg.Store.View(func(tx machine.Tx) error {
+	var before machine.Checkpoint
+	a := s.Attested() // first, so that no reset can replace an answer that it covers
+	err := s.cfg.Store.View(func(tx machine.Tx) (err error) {
 		var seq uint64
-		var err error
-		if answer, seq, err = fsm.ProveAnswer(tx, actor, id); err != nil {
+		if answer, seq, err = s.cfg.FSM.ProveAnswer(tx, actor, id); err != nil {
 			return err
 		}
-		before, ok, err := fsm.CheckpointAt(tx, seq-1)
-		if err != nil || !ok {
+		var ok bool
+		if before, ok, err = fsm.CheckpointAt(tx, seq-1); err != nil || !ok {
 			return fmt.Errorf("the state does not know the log's head after entry %d (%w)", seq-1, err)
 		}
-		entry = before.Size // an entry's own leaf is its first
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.Prove("", entry, note)
-	if p != nil {
-		p.Answer = &answer
+	entry, err := s.proveEntry(a, before, note)
+	if err != nil {
+		return nil, err
+	}
+	p := *entry
+	p.Answer, p.Leaf.Text, p.Leaf.Path = &answer, slices.Clone(p.Leaf.Text), slices.Clone(p.Leaf.Path)
+	return &p, nil
+}
+
+// entryProofs caches the proofs of a few entries' own leaves, which all answers of an entry share.
+type entryProofs [8]atomic.Pointer[entryProof]
+
+type entryProof struct {
+	under *Attested
+	*proof.Proof
+}
+
+// proveEntry proves the own leaf, which is the first, of the entry after a checkpoint.
+// The caller must not change the result.
+func (s *Service) proveEntry(a *Attested, before machine.Checkpoint, note string) (*proof.Proof, error) {
+	if note != "" {
+		return s.proveUnder(a, "", before.Size, note)
+	}
+	slot := &s.entryProofs[before.Seq%uint64(len(s.entryProofs))]
+	if known := slot.Load(); known != nil && known.under == a && known.Leaf.Index == before.Size {
+		return known.Proof, nil
+	}
+	p, err := s.proveUnder(a, "", before.Size, "")
+	if err == nil {
+		slot.Store(&entryProof{a, p})
 	}
 	return p, err
 }

@@ -91,6 +91,7 @@ type Service struct {
 
 	checkpoint    checkpointFiles
 	equivocations equivocations
+	entryProofs   entryProofs
 
 	keying sync.Mutex // guards made and the directory of keys; mu is never held over a disk write
 	made   string     // key made in this run

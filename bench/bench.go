@@ -33,6 +33,7 @@ const (
 const (
 	subjectName  = "deliberd"
 	attestedName = "deliberd, attested"
+	defaultName  = "deliberd, HTTP, attested"
 	attempts     = 5 // at one measurement
 	attemptLimit = 15 * time.Minute
 )
@@ -74,7 +75,14 @@ type Peers struct {
 	// Isolated systems use CPU time while idle, which would slow the others. Each gets
 	// the same writes afterwards, while no other cluster runs.
 	Isolated []System
+	// Delayed systems run alone, and open every connection between nodes through the [Route].
+	// Each has two writers: one at the node that proposes next, and one at another node.
+	Delayed []func(Route) System
 }
+
+// Route returns the address that node from must dial to reach node to, which listens on
+// address. It is not safe for concurrent use.
+type Route func(from, to int, address string) (string, error)
 
 // Run is [Compare] with alternating peers only.
 func Run(ctx context.Context, o Options, progress func(restart int), peers ...System) (*Report, error) {
@@ -114,7 +122,7 @@ func (r *Report) restart(ctx context.Context, n int, peers Peers) (err error) {
 		measure func(context.Context) error
 	}{
 		{"writes", true, func(ctx context.Context) error { return r.measureWrites(ctx, n, peers) }},
-		{"verdicts", r.Options.Verdicts > 0, r.measureVerdicts},
+		{"verdicts", r.Options.Verdicts > 0, func(ctx context.Context) error { return r.measureVerdicts(ctx, peers) }},
 		{"coalition", r.Options.Envelopes > 0, r.measureCoalition},
 		{"voters", n%2 == 0, func(ctx context.Context) error { return r.measureVoters(ctx, n) }},
 		{"disk", r.Options.Decisions > 0 && n == 0, r.measureDisk},

@@ -25,10 +25,38 @@ func (d *delayer) DialContext(ctx context.Context, network, address string) (net
 	if err != nil {
 		return nil, errors.Join(err, socket.Close())
 	}
-	d.dialed.Store(address, true)
-	go d.forward(socket, far)
-	go d.forward(far, socket)
+	d.join(far, socket, address)
 	return near, nil
+}
+
+// proxy delays the connections of a system that takes no dialer, and dials only the addresses that it is given.
+func (d *delayer) proxy(ctx context.Context, address string) (net.Listener, error) {
+	listener, err := net.Listen("tcp", loopback)
+	if err != nil {
+		return nil, err
+	}
+	go func() {
+		for {
+			caller, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			socket, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+			if err != nil {
+				_ = caller.Close() // the caller dials again
+				continue
+			}
+			d.join(caller, socket, address)
+		}
+	}()
+	return listener, nil
+}
+
+// join forwards between a caller and the socket that was dialed for it.
+func (d *delayer) join(caller, socket net.Conn, address string) {
+	d.dialed.Store(address, true)
+	go d.forward(socket, caller)
+	go d.forward(caller, socket)
 }
 
 func (d *delayer) reached(address string) bool {

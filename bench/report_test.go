@@ -70,16 +70,20 @@ func TestTablesTakeRatiosWithinEachRestart(t *testing.T) {
 func TestTargetsCompareTheRightRowsAndLeaveOutWhatWasNotMeasured(t *testing.T) {
 	t.Parallel()
 	one := func(name string, ms time.Duration) tally {
-		return tally{name: name, latencies: series{ms * time.Millisecond}, elapsed: ms * time.Millisecond, allocations: 301, allocated: 30_000}
+		return tally{name: name, latencies: series{ms * time.Millisecond}, elapsed: ms * time.Millisecond}
 	}
-	tallies := []tally{one(subjectName, 4), one(attestedName, 5), one("etcd 3, in process", 1), one("etcd 3, gRPC", 2), one("CometBFT 1", 20)}
-	r := newReport(Options{Restarts: 1, Clients: 8})
-	r.addWrites([][]tally{tallies, tallies}, [2]series{})
+	under := func(ms time.Duration) []tally {
+		return []tally{one(subjectName, 1), one(attestedName, 1), one(defaultName, ms), one("etcd 3, in process", 1), one("etcd 3, gRPC", 2), one("CometBFT 1", 20)}
+	}
+	r := newReport(Options{Restarts: 1, Clients: 8, Delay: time.Second})
+	r.addWrites([][]tally{under(6), under(5), under(13)}, [2]series{})
+	r.addVerdicts([]delayed{{contestedName, 5, series{9 * time.Second}}, {attestedWrite + atAllNodes, 3, series{3 * time.Second}}})
+	r.Coalition.add(1, 2) // not the floor of the target
 	var got []string
 	for _, target := range r.targets() {
 		got = append(got, fmt.Sprint(target.Measured.Median, target.Met))
 	}
-	if want := []string{"2 true", "0.5 false", "0.25 false", "4 true", "301 false", "30 true"}; !slices.Equal(got, want) {
+	if want := []string{"3 true", "6.5 false", "0.4 false", "4 true", "3 true", "9 false"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -43,10 +43,10 @@ func TestATinyRunMeasuresEverySystemAndRemovesItsData(t *testing.T) {
 	peer := func(name string) System { return (&fake{name: name, write: func(Write) error { return nil }}).start }
 	r, err := Compare(t.Context(), o, func(int) {}, Peers{Alternating: []System{peer("etcd 1, gRPC")}, Isolated: []System{peer("CometBFT 1")}})
 	must(t, err)
-	if len(r.Loads[0].Rows) != 8 || len(r.Loads[1].Rows) != 8 || len(r.Paced.Rows) != 8 || len(r.Targets) != 9 || len(r.Sizes) != 2 || len(r.Verdicts) != 4 {
+	if len(r.Loads[0].Rows) != 8 || len(r.Loads[1].Rows) != 8 || len(r.Paced.Rows) != 8 || len(r.Targets) != 7 || len(r.Sizes) != 2 || len(r.Verdicts) != 7 {
 		t.Error(r.Tables())
 	}
-	wantText(t, read(t, o.Out, "bench.md"), "| 3 clients", "| bare Raft, verified", "| CometBFT 1", "| contested verdict")
+	wantText(t, read(t, o.Out, "bench.md"), "| 3 clients", "| bare Raft, verified", "| CometBFT 1", "| contested verdict", "| state per three-vote")
 	if left, err := os.ReadDir(o.Scratch); err != nil || len(left) > 0 {
 		t.Error(left, err)
 	}
@@ -158,11 +158,21 @@ func TestAMeasurementIsRepeatedWhenALeaderChanged(t *testing.T) {
 
 // A busy machine can only make bytes later, so the bound always holds.
 func TestNoByteArrivesEarlyInEitherDirection(t *testing.T) {
+	wantDelay(t, func(d *delayer, address string) (net.Conn, error) { return d.DialContext(t.Context(), "tcp", address) })
+	wantDelay(t, func(d *delayer, address string) (net.Conn, error) {
+		proxy, err := d.proxy(t.Context(), address)
+		must(t, err)
+		t.Cleanup(func() { must(t, proxy.Close()) })
+		return net.Dial("tcp", proxy.Addr().String())
+	})
+}
+
+func wantDelay(t *testing.T, dial func(d *delayer, address string) (net.Conn, error)) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	defer listener.Close()
 	d := &delayer{delay: 30 * time.Millisecond}
-	client, err := d.DialContext(t.Context(), "tcp", listener.Addr().String())
+	client, err := dial(d, listener.Addr().String())
 	must(t, err)
 	defer client.Close()
 	server, err := listener.Accept()

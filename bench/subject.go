@@ -107,15 +107,18 @@ func (s *subject) Settle(ctx context.Context) error {
 	size, _, err := s.cluster.Agree(ctx)
 	for i := 0; i < s.cluster.Len() && err == nil; i++ {
 		n := s.cluster.Node(i)
-		err = Await(ctx, "attestation", func() bool {
-			st, err := n.Status(ctx)
-			return s.unsigned || err == nil && st.Since() >= size-1
-		})
-		if err == nil {
+		if err = s.awaitAttested(ctx, n, size); err == nil {
 			err = n.Flush(ctx)
 		}
 	}
 	return err
+}
+
+func (s *subject) awaitAttested(ctx context.Context, n *node.Node, size uint64) error {
+	return Await(ctx, "attestation", func() bool {
+		st, err := n.Status(ctx)
+		return s.unsigned || err == nil && st.Since() >= size-1
+	})
 }
 
 func (s *subject) Writers() []Writer {
@@ -123,12 +126,12 @@ func (s *subject) Writers() []Writer {
 	if s.leader.URL() == "" {
 		return writers
 	}
-	return append(writers, s.overHTTP("deliberd, HTTP", client.Ordered()), s.overHTTP("deliberd, HTTP, attested"))
+	return append(writers, overHTTP(s.leader, "deliberd, HTTP", client.Ordered()), overHTTP(s.leader, defaultName))
 }
 
-// overHTTP writes at the leader with the Go client, as it comes.
-func (s *subject) overHTTP(name string, options ...client.Option) Writer {
-	c, err := client.New([]string{s.leader.URL()}, options...)
+// overHTTP writes at a node with the Go client, as it comes.
+func overHTTP(n *node.Node, name string, options ...client.Option) Writer {
+	c, err := client.New([]string{n.URL()}, options...)
 	return Writer{name, func(ctx context.Context, w Write) error {
 		if err != nil {
 			return err

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"html"
+	"strings"
 )
 
 // Sizes in pixels. Charts stand in two columns.
@@ -48,8 +49,9 @@ func (r *Report) charts() (charts []chart) {
 		return charts
 	}
 	c := chart{title: fmt.Sprintf("p50 in one-way delays of %s (lower is better)", r.Options.Delay)}
-	for i, v := range r.Verdicts {
-		c.bars = append(c.bars, bar{v.Name, i > 0, v.Delays})
+	for _, v := range r.Verdicts {
+		ours := strings.Contains(v.Name, "verdict") || strings.HasPrefix(v.Name, attestedWrite)
+		c.bars = append(c.bars, bar{v.Name, ours, v.Delays})
 	}
 	return append(charts, c)
 }

@@ -14,7 +14,7 @@ func (r *Report) Tables() string {
 	for _, l := range r.Loads {
 		tables = append(tables, l.figureTable(), l.ratioTable())
 	}
-	for _, rows := range append(tables, r.pacedTable(), r.baselineTable(), r.verdictTable(), r.sizeTable()) {
+	for _, rows := range append(tables, r.pacedTable(), r.baselineTable(), r.verdictTable(), r.sizeTable(), r.diskTable()) {
 		if len(rows) > 1 {
 			writeTable(&b, rows)
 		}
@@ -98,6 +98,13 @@ func (r *Report) sizeTable() [][]string {
 			many.Throughput.point(), many.CPU.point(), many.CPU.scaled(1 / float64(s.Voters)).point()})
 	}
 	return rows
+}
+
+func (r *Report) diskTable() [][]string {
+	if r.StateBytes.Values == nil {
+		return nil
+	}
+	return [][]string{{"disk usage of one node", "kB"}, {"state per three-vote Agora decision", r.StateBytes.scaled(1e-3).point()}}
 }
 
 func (r *Report) legend(marks string) string {

@@ -18,16 +18,16 @@ type Target struct {
 func (r *Report) targets() (targets []Target) {
 	const etcd, comet = "etcd *, gRPC", "CometBFT *"
 	one, many := r.Loads[0], r.Loads[1]
+	p50 := func(l Load) Estimate { return l.row(defaultName).P50.over(l.row(etcd).P50) }
+	throughput := many.row(defaultName).Throughput
 	for _, t := range []Target{
-		{Name: "1 client, ordered: p50 / etcd over gRPC", Measured: one.row(subjectName).P50.over(one.row(etcd).P50), Limit: 2},
-		{Name: many.title() + ", ordered: writes/s / etcd over gRPC", Measured: many.row(subjectName).Throughput.over(many.row(etcd).Throughput), Limit: 0.8, AtLeast: true},
-		{Name: "1 client, attested: p50 / CometBFT", Measured: one.row(attestedName).P50.over(one.row(comet).P50), Limit: 0.2},
-		{Name: many.title() + ", attested: writes/s / CometBFT", Measured: many.row(attestedName).Throughput.over(many.row(comet).Throughput), Limit: 4, AtLeast: true},
-		{Name: "fast verdict at the leader: p50 / bare Raft", Measured: r.FastVerdict.Ratio, Limit: 1},
-		{Name: "Coalition envelopes/s / one-core ingest floor", Measured: r.Coalition.Ratio, Limit: 0.12, AtLeast: true},
-		{Name: fmt.Sprintf("allocations per write, %d nodes", Nodes), Measured: many.row(subjectName).Allocations, Limit: 300},
-		{Name: fmt.Sprintf("kB allocated per write, %d nodes", Nodes), Measured: many.row(subjectName).Allocated.scaled(1e-3), Limit: 30},
-		{Name: "kB of state per three-vote Agora decision", Measured: r.StateBytes.scaled(1e-3), Limit: 5},
+		{Name: "HTTP, attested, 1 client: p50 / etcd over gRPC", Measured: p50(one), Limit: 3},
+		{Name: fmt.Sprintf("HTTP, attested, %d writes/s: p50 / etcd over gRPC", r.Options.Rate), Measured: p50(r.Paced), Limit: 6},
+		{Name: "HTTP, attested, " + many.title() + ": writes/s / etcd over gRPC", Measured: throughput.over(many.row(etcd).Throughput), Limit: 0.45, AtLeast: true},
+		{Name: "HTTP, attested, " + many.title() + ": writes/s / CometBFT", Measured: throughput.over(many.row(comet).Throughput), Limit: 4, AtLeast: true},
+		{Name: "attested write at all nodes, in one-way delays", Measured: r.delays(attestedWrite + atAllNodes), Limit: 3.5},
+		{Name: "contested verdict at all nodes, in one-way delays", Measured: r.delays(contestedName), Limit: 8},
+		{Name: "Coalition envelopes/s / library floor", Measured: r.CoalitionLibraries.Ratio, Limit: 0.15, AtLeast: true},
 	} {
 		if t.Met = t.Measured.Median <= t.Limit; t.AtLeast {
 			t.Met = t.Measured.Median >= t.Limit
@@ -47,4 +47,14 @@ func (l Load) row(pattern string) Row {
 		}
 	}
 	return Row{}
+}
+
+// delays is the figure of a row of the delay table, or an empty one.
+func (r *Report) delays(name string) Estimate {
+	for _, v := range r.Verdicts {
+		if v.Name == name {
+			return v.Delays
+		}
+	}
+	return Estimate{}
 }

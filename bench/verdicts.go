@@ -12,6 +12,8 @@ import (
 	"github.com/deliberd/deliberd/node/embedded"
 )
 
+const contestedName = "contested verdict" + atAllNodes
+
 // delayed is the latencies of one operation under the injected delay.
 type delayed struct {
 	name      string
@@ -44,13 +46,26 @@ func (m *mesh) complete() bool {
 	return true
 }
 
-// measureVerdicts runs on clusters of its own, because delayed connections cost CPU time.
-func (r *Report) measureVerdicts(ctx context.Context) error {
+// check fails if a response came too soon, or two nodes have no delayed connection.
+func (m *mesh) check(ctx context.Context, delay time.Duration, rows []delayed) error {
+	for _, d := range rows {
+		if err := d.check(delay); err != nil {
+			return err
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	return Await(ctx, "a delayed connection between every two nodes", m.complete)
+}
+
+// measureVerdicts fills the delay table. It runs on clusters of its own, because delayed connections cost CPU time.
+func (r *Report) measureVerdicts(ctx context.Context, peers Peers) error {
 	o := r.Options
 	var out []delayed
+	var writes []Write
 	var m mesh
 	systems := []System{
-		subjectOf(embedded.Config{Nodes: Nodes, Tune: func(i int, c *node.Config) {
+		subjectOf(embedded.Config{Nodes: Nodes, HTTP: loopback, Tune: func(i int, c *node.Config) {
 			m[i].address, m[i].dialer = "127.0.0.1:"+path.Base(c.Listen[0]), &delayer{delay: o.Delay}
 			c.Dialer = m[i].dialer
 		}}),
@@ -59,22 +74,32 @@ func (r *Report) measureVerdicts(ctx context.Context) error {
 		},
 	}
 	err := onNewClusters(ctx, o.Scratch, systems, func(ctx context.Context, clusters []Cluster) (err error) {
-		if out, err = clusters[0].(*subject).timeVerdicts(clusters[1].(*bareRaft), o.Verdicts); err != nil {
+		s := clusters[0].(*subject)
+		if out, err = s.timeVerdicts(clusters[1].(*bareRaft), o.Verdicts); err != nil {
 			return err
 		}
-		for _, d := range out {
-			if err := d.check(o.Delay); err != nil {
-				return err
-			}
+		if writes, err = s.workload(2 * (o.Verdicts + 1)); err != nil {
+			return err
 		}
-		ctx, cancel := context.WithTimeout(ctx, time.Minute)
-		defer cancel()
-		return Await(ctx, "a delayed connection between every two nodes", m.complete)
+		attested, err := o.timeFinality(ctx, s.defaultClients(), s.attestedEverywhere, writes)
+		if err != nil {
+			return err
+		}
+		out = append(out, attested...)
+		return m.check(ctx, o.Delay, out)
 	})
-	if err == nil {
-		r.addVerdicts(out)
+	if err != nil {
+		return err
 	}
-	return err
+	for _, peer := range peers.Delayed {
+		theirs, err := o.timeDelayedPeer(ctx, peer, writes)
+		if err != nil {
+			return err
+		}
+		out = append(out, theirs...)
+	}
+	r.addVerdicts(out)
+	return nil
 }
 
 // timeFastVerdicts returns the latencies of n fast verdicts at the leader, and of as many
@@ -140,6 +165,6 @@ func (s *subject) timeVerdicts(floor *bareRaft, n int) ([]delayed, error) {
 		{"bare Raft, at the leader", 2, bare[1:]},
 		{"fast verdict, at the leader", 2, answered[1:]},
 		{"fast verdict, at all nodes", 3, seen[1:]},
-		{"contested verdict, at all nodes", 5, certified[1:]},
+		{contestedName, 5, certified[1:]},
 	}, nil
 }

@@ -29,12 +29,12 @@ import (
 )
 
 // comet is a CometBFT network that runs the example key-value application in memory.
-// Writes enter the first validator's mempool in process.
+// Writes enter a validator's mempool in process.
 type comet struct {
 	validators []*validator
 	ports      []io.Closer
 	keys       atomic.Uint64
-	waiting    sync.Map // by key: a channel that is closed when the write is committed
+	route      bench.Route // nil: no delay
 }
 
 type validator struct {
@@ -46,17 +46,34 @@ type validator struct {
 	stores stores
 }
 
-func startComet(ctx context.Context, dir string) (bench.Cluster, error) {
-	c := &comet{}
-	if err := c.start(ctx, dir); err != nil {
-		return nil, errors.Join(fmt.Errorf("CometBFT: %w", err), c.Close())
+// cometOver is CometBFT with its connections opened through a route, or directly if that is nil.
+func cometOver(route bench.Route) bench.System {
+	return func(ctx context.Context, dir string) (bench.Cluster, error) {
+		c := &comet{route: route}
+		if err := c.start(ctx, dir); err != nil {
+			return nil, errors.Join(fmt.Errorf("CometBFT: %w", err), c.Close())
+		}
+		return c, nil
 	}
-	return c, nil
+}
+
+// peersOfNext lists the validators that already run when the next one starts.
+func (c *comet) peersOfNext() (_ string, err error) {
+	var peers []string
+	for i, v := range c.validators {
+		address := strings.TrimPrefix(v.config.P2P.ListenAddress, "tcp://")
+		if c.route != nil {
+			if address, err = c.route(len(c.validators), i, address); err != nil {
+				return "", err
+			}
+		}
+		peers = append(peers, p2p.IDAddressString(v.key.ID(), address))
+	}
+	return strings.Join(peers, ","), nil
 }
 
 func (c *comet) start(ctx context.Context, dir string) error {
 	genesis := &types.GenesisDoc{ChainID: "bench", GenesisTime: time.Now().Add(-time.Second)}
-	var addresses []string
 	for i := range bench.Nodes {
 		port, reservation, err := freeport.Reserve()
 		if err != nil {
@@ -68,15 +85,15 @@ func (c *comet) start(ctx context.Context, dir string) error {
 		if err != nil {
 			return err
 		}
-		v.config.P2P.PersistentPeers = strings.Join(addresses, ",") // those that already run when it starts
-		addresses = append(addresses, p2p.IDAddressString(v.key.ID(), address))
+		if v.config.P2P.PersistentPeers, err = c.peersOfNext(); err != nil {
+			return err
+		}
 		genesis.Validators = append(genesis.Validators, types.GenesisValidator{PubKey: v.signer.Key.PubKey, Power: 1})
 		c.validators = append(c.validators, v)
 	}
 	if err := genesis.ValidateAndComplete(); err != nil {
 		return err
 	}
-	c.validators[0].app.committed = c.acknowledge
 	for _, v := range c.validators {
 		if err := v.start(ctx, genesis); err != nil {
 			return err
@@ -131,9 +148,9 @@ func (v *validator) start(ctx context.Context, genesis *types.GenesisDoc) error 
 // FinalizeBlock and Commit one after the other.
 type notifyingApp struct {
 	*kvstore.Application
-	block     [][]byte
-	applied   atomic.Uint64
-	committed func(tx []byte) // may be nil
+	block   [][]byte
+	applied atomic.Uint64
+	waiting sync.Map // by key: a channel that is closed when the write is committed
 }
 
 func (a *notifyingApp) FinalizeBlock(ctx context.Context, req *abci.FinalizeBlockRequest) (*abci.FinalizeBlockResponse, error) {
@@ -144,17 +161,15 @@ func (a *notifyingApp) FinalizeBlock(ctx context.Context, req *abci.FinalizeBloc
 func (a *notifyingApp) Commit(ctx context.Context, req *abci.CommitRequest) (*abci.CommitResponse, error) {
 	res, err := a.Application.Commit(ctx, req)
 	a.applied.Add(uint64(len(a.block)))
-	if a.committed != nil {
-		for _, tx := range a.block {
-			a.committed(tx)
-		}
+	for _, tx := range a.block {
+		a.acknowledge(tx)
 	}
 	return res, err
 }
 
-func (c *comet) acknowledge(tx []byte) {
+func (a *notifyingApp) acknowledge(tx []byte) {
 	key, _, _ := bytes.Cut(tx, []byte("="))
-	if done, ok := c.waiting.LoadAndDelete(string(key)); ok {
+	if done, ok := a.waiting.LoadAndDelete(string(key)); ok {
 		close(done.(chan struct{}))
 	}
 }
@@ -162,11 +177,26 @@ func (c *comet) acknowledge(tx []byte) {
 // The application takes a transaction with exactly one of these characters.
 var separators = strings.NewReplacer("=", "-", ":", ";")
 
+// Writers write at the first validator. Under a delay it matters who proposes, so they
+// write at the next block's proposer, and at another validator.
 func (c *comet) Writers() []bench.Writer {
-	return []bench.Writer{{Name: "CometBFT " + version.CMTSemVer, Write: func(ctx context.Context, w bench.Write) error {
+	if c.route == nil {
+		return []bench.Writer{c.writer(func() int { return 0 })}
+	}
+	return []bench.Writer{c.writer(c.proposer), c.writer(func() int { return (c.proposer() + 1) % bench.Nodes })}
+}
+
+func (c *comet) proposer() int {
+	next := c.validators[0].node.EvidencePool().State().Validators.GetProposer()
+	return slices.IndexFunc(c.validators, func(v *validator) bool { return bytes.Equal(v.signer.GetAddress(), next.Address) })
+}
+
+func (c *comet) writer(at func() int) bench.Writer {
+	return bench.Writer{Name: "CometBFT " + version.CMTSemVer, Write: func(ctx context.Context, w bench.Write) error {
+		v := c.validators[at()]
 		key, done := fmt.Sprintf("%08x", c.keys.Add(1)), make(chan struct{})
-		c.waiting.Store(key, done)
-		checked, err := c.validators[0].node.Mempool().CheckTx(types.Tx(key+"="+separators.Replace(string(w.Text))), "")
+		v.app.waiting.Store(key, done)
+		checked, err := v.node.Mempool().CheckTx(types.Tx(key+"="+separators.Replace(string(w.Text))), "")
 		if err != nil {
 			return err
 		}
@@ -179,7 +209,7 @@ func (c *comet) Writers() []bench.Writer {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-	}}}
+	}}
 }
 
 func (c *comet) Settle(ctx context.Context) error {

@@ -33,7 +33,7 @@ func run() error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	report, err := bench.Compare(ctx, o, func(n int) { fmt.Fprintf(os.Stderr, "restart %d of %d\n", n, o.Restarts) },
-		bench.Peers{Alternating: []bench.System{startEtcd}, Isolated: []bench.System{startComet}})
+		bench.Peers{Alternating: []bench.System{startEtcd}, Isolated: []bench.System{cometOver(nil)}, Delayed: []func(bench.Route) bench.System{cometOver}})
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package main
 
 const (
 	viewsAttestingGo  = "internal/rules/views/attesting.go"
+	viewsCommitsGo    = "internal/rules/views/commits.go"
 	viewsFreshGo      = "internal/rules/views/fresh.go"
 	viewsGroundsGo    = "internal/rules/views/grounds.go"
 	viewsJournalGo    = "internal/rules/views/journal.go"
@@ -257,5 +258,45 @@ var resets = []Mutant{
 		Name: "views-read-in-a-closed-epoch", Breaks: "Voters that have the closing entry answer linearizable reads for the old epoch.",
 		Edits:  []Edit{{viewsFreshGo, `m.engine == nil || m.last.Last {`, `m.engine == nil {`}},
 		Unseen: "it needs a partition between a closing entry's signatures and its checkpoint",
+	},
+	{
+		Name: "views-applies-on-append-when-elected", Breaks: "A follower of an elected leader applies on append.",
+		Edits: []Edit{{viewsCommitsGo, `!fixed || last <= commit`, `last <= commit`}},
+	},
+	{
+		Name: "views-assumed-commit-is-shown", Breaks: "A follower shows what it has applied on append as ordered.",
+		Edits: []Edit{{viewsCommitsGo, `return min(index, c.told)`, `return index`}},
+	},
+	{
+		Name: "views-assumed-commit-is-forgotten", Breaks: "A follower does not note which commit index it has assumed.",
+		Edits: []Edit{{viewsCommitsGo, `c.assumed = max(c.assumed, last)`, ``}},
+	},
+	{
+		Name: "views-append-counts-as-commit", Breaks: "A follower takes the end of an append for the leader's commit index.",
+		Edits: []Edit{{viewsCommitsGo, `max(c.told, min(commit, last))`, `max(c.told, last)`}},
+	},
+	{
+		Name: "views-commit-beyond-the-append", Breaks: "A leader's commit index counts for entries that its append has not matched.",
+		Edits:  []Edit{{viewsCommitsGo, `max(c.told, min(commit, last))`, `max(c.told, commit)`}},
+		Unseen: "a simulated append has the leader's whole log",
+	},
+	{
+		Name: "views-refused-append-is-assumed", Breaks: "A refused append hides commits up to its end.",
+		Edits:  []Edit{{viewsCommitsGo, `c.assumed = min(c.assumed, index)`, ``}},
+		Unseen: "a simulated append has the leader's whole log",
+	},
+	{
+		Name: "views-assumed-commit-is-announced", Breaks: "A follower that is elected announces the commit index that it has assumed.",
+		Edits:  []Edit{{"internal/rules/views/sim/commits.go", `leader.commits.True(leader.commit)`, `leader.commit`}},
+		Unseen: "few schedules elect a leader in a view that had a fixed one",
+	},
+	{
+		Name: "views-applies-before-the-sync", Breaks: "A follower applies and signs entries that a crash takes from its Raft log.",
+		Edits: []Edit{{"internal/rules/views/sim/raft.go", `		p.raft = tip // whatever the crash: the leader has counted this member
+`, `		if p.fixed {
+			r.apply(p, tip, true)
+		}
+		p.raft = tip
+`}},
 	},
 }

@@ -9,7 +9,8 @@
 // fetches attested entries when it has no leader or lacks certified ones.
 //
 // Raft is abstract: each view has a group with one leader at a time. It is elected until
-// a write brings version 3, which may be never or from the start, and then it is fixed. A
+// a write brings version 3, which may be never or from the start, and then it is fixed.
+// Its followers apply on append, also entries that reach only a minority. A
 // Byzantine leader stalls, forks the log in two or for each member, censors, starves members,
 // delays, pauses its heartbeats, floods, or sets wrong timestamps. Logs are a tree of numbered entries, and signatures are keyed
 // hashes. So the simulation says nothing about package raftpath, the store or the real
@@ -47,6 +48,8 @@
 //   - journal: a signature is sent before it is in the journal
 //   - restored: a key signs before it has heard a quorum, or after it was shown a statement
 //     that its journal lacks; or it is disabled although its journal is whole
+//   - ordered: under honest leaders a node shows an entry that no majority has synced, or
+//     applies one although Raft elects; or it applies one that it has not synced itself
 //   - read: a linearizable read misses what was attested before it began
 //   - liveness: the last write is not attested at every honest node in time
 //   - resets: load or false accusers cause repeated resets

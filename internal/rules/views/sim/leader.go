@@ -81,6 +81,7 @@ func (r *run) drawReign(g *group) reign {
 // misrule has a Byzantine leader act.
 func (r *run) misrule(g *group) {
 	reign := &g.reign
+	g.misled = true
 	for side, tip := range reign.tips {
 		switch {
 		case reign.conduct == stalls || reign.conduct == floods || reign.conduct == starves && side > 0:
@@ -99,6 +100,7 @@ func (r *run) misrule(g *group) {
 		reign.tips[side] = tip
 	}
 	for seat, p := range g.epoch.members {
-		r.replicate(g, p, reign.tips[reign.sides[seat]])
+		tip := reign.tips[reign.sides[seat]]
+		r.replicate(g, p, tip, tip.head.Size)
 	}
 }

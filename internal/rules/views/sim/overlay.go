@@ -10,8 +10,11 @@ import (
 // apply brings a node's log to an entry that extends it. With live set the driver acts
 // after each entry, and the node may crash or leave its group meanwhile.
 func (r *run) apply(p *node, to *entry, live bool) {
-	for p.machine != nil && (!live || p.running) && to != p.tip && to.extends(p.tip) {
+	for g := p.group; p.machine != nil && (!live || g.has(p)) && to != p.tip && to.extends(p.tip); {
 		e := to.at(p.tip.head.Size + 1)
+		if live && !p.raft.extends(e) {
+			r.Violate("ordered", "%s applies %s before it has synced it", p, e)
+		}
 		if live && e.writes > p.tip.writes && r.knows(p, e.writes) {
 			p.delays = append(p.delays, r.waited(p, e.writes))
 		}

@@ -16,7 +16,7 @@ const (
 )
 
 // group stands for the Raft group of a view. It has one leader at a time, and an honest
-// leader's entry is in the logs of a majority at once or nowhere. Two starts of one
+// leader's entry is in the logs of a majority at once, unless it leaks. Two starts of one
 // generation make two groups.
 type group struct {
 	view    attest.View
@@ -25,7 +25,9 @@ type group struct {
 	leader  *node
 	first   *node // stands in the next election before the others
 	electAt int
-	reign   reign // of a Byzantine leader
+	reign   reign    // of a Byzantine leader
+	misled  bool     // it has had one
+	commits []*entry // the logs that honest leaders have committed
 }
 
 // member is a node's part in its group.
@@ -35,8 +37,10 @@ type member struct {
 	shunned []string
 	delays  []time.Duration
 	skew    time.Duration
-	heardAt int // when the fixed leader was last heard
-	resigns int // until when it proposes nothing, as a leader that wants to be replaced
+	heardAt int    // when the fixed leader was last heard
+	resigns int    // until when it proposes nothing, as a leader that wants to be replaced
+	commit  uint64 // Raft's commit index
+	commits views.Commits
 }
 
 // write is a client's action.
@@ -134,6 +138,8 @@ func (r *run) orderAll() {
 		case g.leader == nil:
 		case g.leader.byzantine != nil:
 			r.misrule(g)
+		case r.faulty() && g.epoch.F() > 0 && r.Now >= g.leader.resigns && r.leaks > 0 && r.luck.Chance(r.leaks):
+			r.leak(g)
 		default:
 			r.lead(g)
 		}
@@ -203,8 +209,9 @@ func (r *run) lead(g *group) {
 	if r.Now >= g.leader.resigns {
 		tip = r.order(g, tip, lag)
 	}
+	g.noteCommit(tip)
 	for _, p := range g.epoch.members {
-		r.replicate(g, p, tip)
+		r.replicate(g, p, tip, tip.head.Size)
 	}
 }
 
@@ -222,17 +229,21 @@ func (g *group) open(tip *entry) bool {
 }
 
 // replicate puts the leader's log into a member's. The guard refuses what would overwrite
-// an applied entry, and under a fixed leader any entry.
-func (r *run) replicate(g *group, p *node, tip *entry) {
+// an applied or committed entry, and under a fixed leader any entry.
+func (r *run) replicate(g *group, p *node, tip *entry, commit uint64) {
 	if !g.has(p) || !r.connected(g.leader, p) || !p.accepts(g.leader) || !tip.agrees(p.tip) || p.fixed && !tip.agrees(p.raft) {
 		return
 	}
 	if !p.raft.extends(tip) {
+		if p.commit > 0 && !tip.agrees(p.raft.at(p.commit)) {
+			return
+		}
 		p.raft = tip // whatever the crash: the leader has counted this member
 		if !r.persist(p, "its Raft log", func(bool) {}) {
 			return
 		}
 	}
+	tip = r.raiseCommit(g, p, tip, commit)
 	if delay := r.delay(); !p.tip.extends(tip) {
 		if r.load != nil {
 			delay += r.load.disk

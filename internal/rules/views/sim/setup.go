@@ -16,6 +16,7 @@ type setup struct {
 	fragility int         // of 1,000 other writes, at how many a node crashes
 	alarms    int         // until there were so many resets, timers fire without a reason
 	usurps    int         // of 1,000 ticks, in how many a Byzantine voter tries to become the leader
+	leaks     int         // of 1,000 turns of an honest leader, in how many its entries are not committed
 	conduct   conduct     // of Byzantine leaders; anyConduct: drawn for each
 	secretive bool        // Byzantine voters show their signature of a head only to those who have signed it
 	resigning bool        // false accusers also give the grounds of planned resets
@@ -50,7 +51,7 @@ func (r *run) draw() {
 	}
 	r.settle = r.plan.Settle * tick / 7
 	r.alarms, r.usurps = pick(r, []int{0, 1, 1, 2, 2, 2, 3, 5}), pick(r, []int{0, 100, 500, 1000})
-	r.secretive = r.luck.Chance(300)
+	r.secretive, r.leaks = r.luck.Chance(300), pick(r, []int{0, 0, 300, 800})
 	writes := 1 + r.luck.Below(6)
 	for range writes {
 		r.at(r.luck.Below(r.settle+1), func() { r.submit() })
@@ -78,6 +79,9 @@ func (r *run) drawFaults() {
 	if r.luck.Chance(60) {
 		r.at(r.luck.Below(r.settle+1), r.crashAll)
 	}
+	if r.luck.Chance(30) {
+		r.loseQuorum()
+	}
 	for _, p := range r.nodes {
 		if p.restorable {
 			var image disk
@@ -94,6 +98,26 @@ func (r *run) drawFaults() {
 			}
 		}
 	}
+}
+
+// loseQuorum has the first leader fail with so many voters that only Raft's majority remains, for
+// long enough that it elects.
+func (r *run) loseQuorum() {
+	ep := r.epochs[0]
+	if 2*(ep.Q()-1) <= ep.N() {
+		return
+	}
+	when := r.luck.Below(r.settle + 1)
+	r.settle = max(r.settle, when+2*patience)
+	r.at(when, func() {
+		r.submit()
+		for _, p := range ep.members[:ep.N()-ep.Q()+1] {
+			if p.machine != nil {
+				r.crash(p, r.settle)
+			}
+		}
+	})
+	r.at(when+patience, func() { r.submit() })
 }
 
 // handOver plans the next epoch.

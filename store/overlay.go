@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync/atomic"
 	"unsafe"
 
 	"github.com/google/btree"
@@ -37,7 +38,10 @@ type write struct {
 }
 
 // layerID is shared by the cells of one entry, which gets its number when it is sealed.
-type layerID struct{ seq uint64 }
+type layerID struct {
+	seq      uint64
+	withheld atomic.Bool // see Batch.Withhold
+}
 
 // layer is what one entry has written.
 type layer struct {

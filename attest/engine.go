@@ -382,6 +382,10 @@ func (e *Engine) advance() {
 	}
 }
 
+// eager is how many times after a certificate a voter signs its last entry, whatever its number.
+// While somebody waits, a leader has no more entries than that without a certificate.
+const eager = 2
+
 // next is the entry whose head this voter would sign now. All voters choose
 // alike: the more heads wait for a certificate, the rounder their numbers.
 func (e *Engine) next() Entry {
@@ -391,7 +395,7 @@ func (e *Engine) next() Entry {
 	case e.last.Last || e.now-e.at >= 2*e.took:
 		return e.last
 	}
-	return e.newest[min(e.sizes, len(e.newest)-1)]
+	return e.newest[min(max(0, e.sizes+1-eager), len(e.newest)-1)]
 }
 
 func (e *Engine) maySign() bool {

@@ -19,7 +19,7 @@
 //  1. [Open], with [Config].Election set to Raft's election timeout (never 0).
 //  2. Pass every frame for which [attest.Is] holds to [Service.Deliver].
 //  3. [raftpath.New], with Provisional set, the service as Prover (nil with [Config].Off),
-//     and these callbacks: OnApplied calls [Service.Applied], and [Service.SkipSignatures]
+//     and these callbacks: OnStaged calls [Service.Applied]; OnApplied calls [Service.SkipSignatures]
 //     with the ending epoch if a removal with unsigned ends it; OnRevoking calls
 //     [Service.Revoking]; OnReplaced calls [Service.Restart]. None of them blocks. Nothing
 //     else needs a Restart: the service notices a genesis, fetched closing checkpoints and a
@@ -30,7 +30,7 @@
 //  6. To stop: end the context of [Config].Insist, and close the path, the service, and
 //     then the store.
 //
-// [Config].OnAttested, [Config].OnContradicted and the path's OnFinal are called from the
+// [Config].OnAttested, [Config].OnContradicted and the path's OnApplied and OnFinal are called from the
 // service's goroutine, and must not wait for the service.
 //
 // A service without Election and without a path only attests: it treats the store as

@@ -18,6 +18,8 @@ const (
 	hurryFor = 30 * time.Millisecond
 	// tellEvery is how often a node with waiting requests tells the voters.
 	tellEvery = hurryFor / 3
+	// paceFor is how long the leader waits for an entry's certificate at most.
+	paceFor = 20 * time.Millisecond
 )
 
 // pacer decides when the machine hears of an applied entry.
@@ -30,6 +32,9 @@ type pacer struct {
 	hurried time.Time
 	told    time.Time
 	timer   *time.Timer
+
+	certified uint64        // leaves
+	progress  chan struct{} // closed when certified changes; nil: nobody waits
 }
 
 // applied takes the end of an entry and its timestamp.
@@ -87,6 +92,47 @@ func (s *Service) Hurry() {
 	for i := 0; voters != nil && i < voters.N(); i++ {
 		if id := voters.Node(i); id != s.cfg.Self {
 			s.cfg.Send(id, views.Message{Hurry: true}.Encode())
+		}
+	}
+}
+
+// certify takes the size of the highest head that is certified in this view, or attested.
+func (p *pacer) certify(size uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if size != p.certified && p.progress != nil {
+		close(p.progress)
+		p.progress = nil
+	}
+	p.certified = size
+}
+
+// lagging returns a channel to wait on if somebody waits and a head lacks its certificate; else nil.
+func (p *pacer) lagging(size uint64, now time.Time) <-chan struct{} {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if size <= p.certified || now.Sub(p.hurried) >= hurryFor {
+		return nil
+	}
+	if p.progress == nil {
+		p.progress = make(chan struct{})
+	}
+	return p.progress
+}
+
+// Pace is for [raftpath.Config].Pace. While somebody waits for attestation, it waits briefly for
+// the certificate of the log's first size leaves. The leader then makes entries no faster
+// than the voters sign them, so they all sign the same heads.
+func (s *Service) Pace(size uint64) {
+	for late := time.After(paceFor); !s.cfg.Off; {
+		progress := s.pacer.lagging(size, time.Now())
+		if progress == nil || s.Late() {
+			return
+		}
+		select {
+		case <-progress:
+		case <-late:
+			return
 		}
 	}
 }

@@ -83,7 +83,7 @@ func (d *admission) checkAgain(ctx context.Context, u sign.Unverified) (orderedA
 func (d *admission) charge(u sign.Unverified) error {
 	var accounts []fsm.Account
 	now := d.now()
-	err := d.store.View(func(tx machine.Tx) error {
+	err := d.store.ViewOrdered(func(tx machine.Tx) error {
 		head, err := fsm.ReadHead(tx)
 		if err != nil {
 			return err
@@ -102,7 +102,7 @@ func (d *admission) charge(u sign.Unverified) error {
 // the state machine says without deciding. With a refusal, before.end names the
 // state that refuses.
 func (d *admission) check(u sign.Unverified) (before orderedAnswer, ok bool, err error) {
-	err = d.store.View(func(tx machine.Tx) (err error) {
+	err = d.store.ViewOrdered(func(tx machine.Tx) (err error) {
 		before.Answer, ok, err = d.checkIn(tx, u)
 		if _, refused := machine.IsRefusal(err); ok || refused {
 			var failed error

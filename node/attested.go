@@ -151,7 +151,7 @@ func (a *attestation) awaitEntry(ctx context.Context, end machine.Checkpoint) (a
 		checked = revocations
 		err := a.store.ViewFinal(func(tx machine.Tx) (err error) { attested, err = holds(tx, end); return err })
 		if err == nil && !attested {
-			err = a.store.View(func(tx machine.Tx) (err error) { applied, err = holds(tx, end); return err })
+			err = a.store.ViewOrdered(func(tx machine.Tx) (err error) { applied, err = holds(tx, end); return err })
 		}
 		return !applied, err
 	})
@@ -182,7 +182,7 @@ func (a *attestation) awaitLeaves(ctx context.Context, size uint64) error {
 func (a *attestation) settle(ctx context.Context) error {
 	for {
 		var end machine.Checkpoint
-		err := a.store.View(func(tx machine.Tx) (err error) { end, err = lastEntry(tx); return err })
+		err := a.store.ViewOrdered(func(tx machine.Tx) (err error) { end, err = lastEntry(tx); return err })
 		if err != nil {
 			return err
 		}

@@ -103,7 +103,7 @@ func (n *Node) Authenticate(_ context.Context, actor, kid string, verify func(si
 	if err := n.whole(); err != nil {
 		return err
 	}
-	return n.store.View(func(tx machine.Tx) error {
+	return n.store.ViewOrdered(func(tx machine.Tx) error {
 		if err := n.fsm.Authenticate(tx, actor, kid, verify); err != nil {
 			return err
 		}
@@ -117,7 +117,7 @@ func (n *Node) Operator(_ context.Context, principal string) (operator string, e
 	if err := n.whole(); err != nil {
 		return "", err
 	}
-	err = n.store.View(func(tx machine.Tx) error {
+	err = n.store.ViewOrdered(func(tx machine.Tx) error {
 		_, ctx, err := n.fsm.View(tx, membership.Name)
 		if err != nil {
 			return err

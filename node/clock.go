@@ -47,7 +47,7 @@ func (n *Node) correctTime(ctx context.Context) {
 func (n *Node) reportClock(ctx context.Context) (obstacle string) {
 	var head fsm.Head
 	var version uint64
-	err := n.store.View(func(tx machine.Tx) (err error) {
+	err := n.store.ViewOrdered(func(tx machine.Tx) (err error) {
 		if head, err = fsm.ReadHead(tx); err == nil {
 			version, err = n.fsm.Version(tx)
 		}

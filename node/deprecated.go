@@ -29,7 +29,7 @@ func (n *Node) Key(_ context.Context, actor, kid string) (key machine.PublicKey,
 	if err := n.whole(); err != nil {
 		return key, err
 	}
-	err = n.store.View(func(tx machine.Tx) error {
+	err = n.store.ViewOrdered(func(tx machine.Tx) error {
 		key, err = n.fsm.Key(tx, actor, kid)
 		return err
 	})

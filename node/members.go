@@ -179,7 +179,7 @@ func (n *Node) currentPeers() (c *peerSet, err error) {
 	if err != nil {
 		return nil, err
 	}
-	err = n.store.View(func(tx machine.Tx) (err error) {
+	err = n.store.ViewOrdered(func(tx machine.Tx) (err error) {
 		c, err = n.readPeers(tx)
 		return err
 	})

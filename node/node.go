@@ -259,6 +259,8 @@ func (n *Node) openPath() (err error) {
 		Prover:        prover,
 		Admit:         n.admission.judge,
 		Check:         n.rule,
+		Pace:          n.pace,
+		OnStaged:      n.onStaged,
 		OnApplied:     n.onApplied,
 		OnFinal:       n.onFinalized,
 		OnRevoking:    n.finality.Revoking,

@@ -34,7 +34,7 @@ var pending = map[string]func(tx machine.Tx, most int) (int, error){
 
 func (n *Node) takeSample() {
 	s := &sample{open: map[string]int{}, data: n.store.Size()}
-	err := n.store.View(func(tx machine.Tx) error {
+	err := n.store.ViewOrdered(func(tx machine.Tx) error {
 		head, err := fsm.ReadHead(tx)
 		if err != nil {
 			return err

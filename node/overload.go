@@ -43,7 +43,7 @@ func (n *Node) enterWrite(ctx context.Context, u sign.Unverified) (leave func(su
 
 func (n *Node) isOperator(id string) bool {
 	var p machine.Principal
-	err := n.store.View(func(tx machine.Tx) error {
+	err := n.store.ViewOrdered(func(tx machine.Tx) error {
 		_, ctx, err := n.fsm.View(tx, membership.Name)
 		if err == nil {
 			p, _, err = ctx.World.Principal(id)

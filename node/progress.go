@@ -15,30 +15,46 @@ import (
 	"github.com/deliberd/deliberd/raftpath"
 )
 
-// onApplied hears of entries that are ordered, and may yet be revoked.
-func (n *Node) onApplied(outcomes []raftpath.Outcome) {
-	members, coalitions, frozen := false, false, false
-	n.watchClock(outcomes)
+// onStaged hears of entries that this node has synced and applied. They may not be ordered yet.
+func (n *Node) onStaged(outcomes []raftpath.Outcome) {
+	awaited := n.feed.waiting.Load() > 0
 	ends := make([]fsm.Outcome, 0, len(outcomes))
 	for _, o := range outcomes {
-		out, ok := o.Events.(fsm.Outcome)
-		if !ok {
-			continue
+		if out, ok := o.Events.(fsm.Outcome); ok {
+			ends, awaited = append(ends, out), awaited || slices.ContainsFunc(out.Records, urgent)
 		}
-		ends = append(ends, out)
+	}
+	if n.finality.Applied(ends...); awaited {
+		n.finality.Hurry()
+	}
+}
+
+// urgent reports whether the node itself waits for an event to be attested.
+func urgent(r fsm.Record) bool {
+	return changesMembers(r) || strings.HasPrefix(r.Type, host.Name+".") || r.Type == "deliberatic.frozen"
+}
+
+// pace holds the leader back until the voters have caught up with an entry.
+func (n *Node) pace(o raftpath.Outcome) {
+	if out, ok := o.Events.(fsm.Outcome); ok {
+		n.finality.Pace(out.Head.Size)
+	}
+}
+
+// onApplied hears of entries that are ordered, and may yet be revoked.
+func (n *Node) onApplied(outcomes []raftpath.Outcome) {
+	members, coalitions := false, false
+	n.watchClock(outcomes)
+	for _, o := range outcomes {
+		out, _ := o.Events.(fsm.Outcome)
 		for _, r := range out.Records {
 			members = members || changesMembers(r)
 			coalitions = coalitions || strings.HasPrefix(r.Type, host.Name+".")
-			frozen = frozen || r.Type == "deliberatic.frozen"
 			n.changes.Notify(r.Subject)
 			if ended := r.Epoch; r.Type == machine.EpochEvent && n.removesUnsigned(out) {
 				n.wg.Go(func() { n.waiveSignatures(ended) })
 			}
 		}
-	}
-	n.finality.Applied(ends...)
-	if members || coalitions || frozen || n.feed.waiting.Load() > 0 {
-		n.finality.Hurry()
 	}
 	n.feed.grew()
 	if members {

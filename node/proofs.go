@@ -70,7 +70,7 @@ func (n *Node) Prove(ctx context.Context, principal string, want api.Wanted) (p 
 func (a *attestation) awaitAnswer(ctx context.Context, actor, id string) error {
 	for {
 		var end machine.Checkpoint
-		err := a.store.View(func(tx machine.Tx) error {
+		err := a.store.ViewOrdered(func(tx machine.Tx) error {
 			_, seq, err := fsm.ProveAnswer(tx, actor, id)
 			if err == nil {
 				end, err = entryEnd(tx, seq)

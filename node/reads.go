@@ -35,7 +35,7 @@ func (r *reads) view(ctx context.Context, principal string, stale bool, f func(m
 		}
 	}
 	if !r.wantsAttested(ctx) {
-		return r.inTurn(ctx, principal, r.store.View, f)
+		return r.inTurn(ctx, principal, r.store.ViewOrdered, f)
 	}
 	if !stale {
 		if err := r.settle(ctx); err != nil {

@@ -30,7 +30,7 @@ func (n *Node) reached(ctx context.Context, since uint64) (bool, error) {
 
 // logSize is the number of leaves in this node's log; 0 if it has no readable state.
 func (n *Node) logSize() (size uint64, err error) {
-	err = n.store.View(func(tx machine.Tx) error {
+	err = n.store.ViewOrdered(func(tx machine.Tx) error {
 		head, err := fsm.ReadHead(tx)
 		if err == nil {
 			size = head.Size

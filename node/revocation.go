@@ -85,7 +85,7 @@ func (s *stream) fillOrdered() error {
 		return err
 	}
 	t := s.seen
-	return s.feed.store.View(func(tx machine.Tx) error {
+	return s.feed.store.ViewOrdered(func(tx machine.Tx) error {
 		size, revoked, err := t.kept(tx)
 		if err != nil {
 			return err
@@ -123,7 +123,7 @@ func (s *stream) anchor() (found bool, err error) {
 	if t.safe, err = s.feed.final(); err != nil {
 		return false, err
 	}
-	err = s.feed.store.View(func(tx machine.Tx) error {
+	err = s.feed.store.ViewOrdered(func(tx machine.Tx) error {
 		return fsm.Records(tx, s.next-1, func(r fsm.Record) (bool, error) {
 			found = true
 			return false, t.add(tx, r.Seq)

@@ -47,7 +47,7 @@ func (n *Node) refuseFarAhead(u sign.Unverified) error {
 // trusted from there on.
 func (n *Node) nearQuota(u sign.Unverified) bool {
 	var accounts []fsm.Account
-	err := n.store.View(func(tx machine.Tx) (err error) {
+	err := n.store.ViewOrdered(func(tx machine.Tx) (err error) {
 		accounts, err = n.fsm.Accounts(tx, u.Action().Actor)
 		return err
 	})

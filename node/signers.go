@@ -25,7 +25,7 @@ func (n *Node) checkSigners(ctx context.Context, a sign.Action) error {
 		return nil
 	}
 	var ends, unsigned bool
-	err := n.store.View(func(tx machine.Tx) error {
+	err := n.store.ViewOrdered(func(tx machine.Tx) error {
 		own, _, err := n.fsm.View(tx, membership.Name)
 		if err == nil {
 			ends, unsigned, err = membership.EndsVoter(own, a)

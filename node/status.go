@@ -46,7 +46,7 @@ func (n *Node) readStatus() (api.Status, error) {
 	st.Version, st.ClockAheadMS = buildinfo.Read().Version, n.standings.clockAhead().Milliseconds()
 	st.DiskFree, st.DiskFull = bytesOf(n.store.Free()), n.store.Room() != store.Enough
 	if err == nil {
-		err = n.store.View(func(tx machine.Tx) error { return n.describe(tx, &st) })
+		err = n.store.ViewOrdered(func(tx machine.Tx) error { return n.describe(tx, &st) })
 	}
 	n.described.Store(&st)
 	return st, err
@@ -121,7 +121,7 @@ func (n *Node) Guilt(context.Context) ([]api.Guilt, error) {
 	if len(proofs) == 0 {
 		return out, nil
 	}
-	err := n.store.View(func(tx machine.Tx) error {
+	err := n.store.ViewOrdered(func(tx machine.Tx) error {
 		own, _, err := n.fsm.View(tx, membership.Name)
 		if err != nil {
 			return err
@@ -158,7 +158,7 @@ func (n *Node) Peers(context.Context) (peers []api.Peer, err error) {
 	for _, id := range n.host.Connected() {
 		connected[id] = true
 	}
-	err = n.store.View(func(tx machine.Tx) error {
+	err = n.store.ViewOrdered(func(tx machine.Tx) error {
 		own, _, err := n.fsm.View(tx, membership.Name)
 		if err != nil {
 			return err

@@ -170,7 +170,7 @@ func (n *Node) Pulse(rec api.Record) (e *cloudevent.Event, err error) {
 	}
 	view := n.store.ViewFinal
 	if rec.Finality != api.Attested {
-		view = n.store.View
+		view = n.store.ViewOrdered
 	}
 	err = view(func(tx machine.Tx) error {
 		e, err = n.pulse(tx, rec)

@@ -137,8 +137,11 @@ type Config struct {
 	// number says that it was ordered before; nil: everything is ordered.
 	Admit func(ctx context.Context, action []byte) (answer []byte, seq uint64, err error)
 
-	// OnApplied hears the outcomes of each committed batch, in order, after
-	// the transaction. The log waits for it.
+	// OnStaged hears the outcomes of each batch, in order, after the transaction. A follower of
+	// a fixed leader applies what it has synced, so they may not be committed yet, and
+	// [store.Store.ViewOrdered] then lacks them. The log waits for it.
+	OnStaged func([]Outcome)
+	// OnApplied hears the same outcomes, in order, once they are committed. The log waits for it.
 	OnApplied func([]Outcome)
 	// OnFinal hears the same outcomes, in order, once they cannot be revoked.
 	OnFinal func([]Outcome)
@@ -155,6 +158,10 @@ type Config struct {
 	// OnRemoved hears, once, that this node has been removed: enough voters say
 	// so, or, without Provisional, its own log does.
 	OnRemoved func()
+
+	// Pace is called at the leader when an entry has been answered. The entry counts as under
+	// way until it returns, so that later actions gather in fewer entries. It may be nil.
+	Pace func(Outcome)
 
 	// OnTransaction hears how long each transaction took that applied entries.
 	OnTransaction func(took time.Duration)

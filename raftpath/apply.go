@@ -19,6 +19,7 @@ type applyRules struct {
 	from     []*raft.Log // where raft has the entries; nil: they come from elsewhere
 	oneEpoch bool        // stop after an entry that changes the voters
 	until    uint64      // stop once the decision log has so many leaves; 0: no bound
+	withhold bool        // a majority may not have the entries yet: see commits.go
 	// check sees the state after the batch. If it errs nothing is applied, and the node goes on.
 	check func(tx machine.Tx, after position) error
 }
@@ -61,7 +62,7 @@ func (p *Path) apply(entries [][]byte, rules applyRules) ([]Outcome, error) {
 	if p.cfg.OnTransaction != nil {
 		p.cfg.OnTransaction(time.Since(began))
 	}
-	return p.advance(at, batch, entries), nil
+	return p.advance(at, batch, rules.withhold), nil
 }
 
 // stageAll applies entries as far as the rules say, and moves at along.
@@ -82,11 +83,14 @@ func (p *Path) stageAll(b *store.Batch, entries [][]byte, prepared []any, at *po
 		if seq := at.seq; o.Dump && p.makesDumps() {
 			written = func(s *store.Snapshot) { p.dumps.take(seq, s) }
 		}
+		if rules.withhold {
+			b.Withhold()
+		}
 		b.BeforeWrite(o.BeforeStoring)
 		if err := errors.Join(b.Put(headKey, storedHead(at.seq).encode()), b.Seal(at.seq, entry, written)); err != nil {
 			return nil, err
 		}
-		batch = append(batch, applied{o, at.head.size, len(entry)})
+		batch = append(batch, applied{o, at.head.size, entry})
 		if rules.oneEpoch && p.cfg.Provisional && at.epoch != before || rules.until > 0 && at.head.size >= rules.until {
 			break
 		}
@@ -95,17 +99,19 @@ func (p *Path) stageAll(b *store.Batch, entries [][]byte, prepared []any, at *po
 }
 
 // advance publishes a staged batch.
-func (p *Path) advance(at position, batch []applied, entries [][]byte) []Outcome {
+func (p *Path) advance(at position, batch []applied, withheld bool) []Outcome {
 	outcomes := make([]Outcome, len(batch))
 	for i := range batch {
 		outcomes[i] = batch[i].Outcome
 	}
 	p.revocable.add(batch)
-	p.answerWaits(outcomes, entries)
 	p.pos.set(at)
 	p.gauges.applied()
-	if p.cfg.OnApplied != nil {
-		p.cfg.OnApplied(outcomes)
+	if p.cfg.OnStaged != nil {
+		p.cfg.OnStaged(outcomes)
+	}
+	if !withheld {
+		p.order(at.seq)
 	}
 	if !p.cfg.Provisional || p.cfg.Prover == nil {
 		p.finalize(at.seq)

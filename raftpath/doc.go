@@ -36,6 +36,8 @@
 //     over the sync protocol, beside raft (follow.go).
 //   - Raft tells followers of a commit only with the next entry. The leader
 //     pushes a notice as it begins to apply (notice.go).
+//   - A follower of a fixed leader applies what it has synced, and shows it once it is
+//     committed (commits.go).
 //   - A linearizable read is confirmed by heartbeats sent after it began
 //     (read.go). raft.VerifyLeader also counts answers that were under way
 //     before.

@@ -36,16 +36,17 @@ func (p *Path) fullness() float64 {
 	return max(float64(entries)/maxStaged, float64(bytes)/maxStagedBytes)
 }
 
-// applied is an entry's outcome, the size of the decision log after it, and its own length.
+// applied is an entry's outcome, the size of the decision log after it, and its text.
 type applied struct {
 	Outcome
 	size  uint64
-	bytes int
+	entry []byte
 }
 
 // revocables are the applied entries that are not final.
 type revocables struct {
 	changing sync.Mutex // one finalization or revocation at a time, with its callback
+	ordering sync.Mutex // the same for Path.order and a revocation; taken after changing
 
 	mu      sync.Mutex
 	list    []applied // ascending
@@ -58,7 +59,7 @@ func (r *revocables) add(batch []applied) {
 	defer r.mu.Unlock()
 	r.list = append(r.list, batch...)
 	for i := range batch {
-		r.bytes += batch[i].bytes
+		r.bytes += len(batch[i].entry)
 	}
 }
 
@@ -78,12 +79,22 @@ func (r *revocables) within(size uint64) uint64 {
 	return 0
 }
 
+// between returns those after one entry and up to another.
+func (r *revocables) between(after, upTo uint64) (outcomes []Outcome, entries [][]byte) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i := sort.Search(len(r.list), func(i int) bool { return r.list[i].Seq > after }); i < len(r.list) && r.list[i].Seq <= upTo; i++ {
+		outcomes, entries = append(outcomes, r.list[i].Outcome), append(entries, r.list[i].entry)
+	}
+	return outcomes, entries
+}
+
 // take removes and returns those up to seq.
 func (r *revocables) take(seq uint64) (out []Outcome) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for len(r.list) > 0 && r.list[0].Seq <= seq {
-		out, r.bytes = append(out, r.list[0].Outcome), r.bytes-r.list[0].bytes
+		out, r.bytes = append(out, r.list[0].Outcome), r.bytes-len(r.list[0].entry)
 		r.list[0], r.list = applied{}, r.list[1:]
 	}
 	return out
@@ -95,7 +106,7 @@ func (r *revocables) dropAfter(seq uint64) {
 	r.list = slices.DeleteFunc(r.list, func(a applied) bool { return a.Seq > seq })
 	r.bytes = 0
 	for i := range r.list {
-		r.bytes += r.list[i].bytes
+		r.bytes += len(r.list[i].entry)
 	}
 }
 
@@ -125,6 +136,7 @@ func (p *Path) Finalize(size uint64) {
 func (p *Path) finalize(seq uint64) {
 	p.revocable.changing.Lock()
 	defer p.revocable.changing.Unlock()
+	p.order(seq)
 	outcomes := p.revocable.take(seq)
 	if len(outcomes) == 0 {
 		return
@@ -145,9 +157,11 @@ func (p *Path) revoke(seq uint64) error {
 	}
 	call(p.cfg.OnRevoking)
 	p.revocable.changing.Lock()
+	p.revocable.ordering.Lock()
 	seq = max(seq, p.pos.getFinal())
 	p.revocable.dropAfter(seq)
 	err := p.cfg.Store.Revoke(seq)
+	p.revocable.ordering.Unlock()
 	p.revocable.changing.Unlock()
 	if err == nil {
 		err = p.loadPosition()

@@ -90,7 +90,8 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 			return 0, x.diverge(logs[done].Index)
 		}
 	}
-	outcomes, err := p.apply(entries[done:], applyRules{from: logs[done:], oneEpoch: true})
+	last := logs[len(logs)-1].Index
+	outcomes, err := p.apply(entries[done:], applyRules{from: logs[done:], oneEpoch: true, withhold: x.trueCommit(last) < last})
 	if err != nil {
 		return done, err
 	}
@@ -99,6 +100,7 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 	}
 	if done += len(outcomes); done > 0 {
 		x.cursor.Store(&anchor{logs[done-1].Index, logs[done-1].Term, at.seq + uint64(done)})
+		x.delivered(logs[:done], at.seq)
 		p.lags(logs[done-1].Index) // level again: forget since when it was not
 	}
 	if len(outcomes) > 0 && x.level.Load() && logs[done-1].Index >= x.r.CommitIndex() {

@@ -148,12 +148,12 @@ func (x *run) takeAppend(from string, m *guard.Append) []byte {
 			return refusalReply(err)
 		}
 	}
-	r, err := t.append(from, x.unapplied(given), given)
+	r, err := x.append(from, x.unapplied(given), given)
 	if err != nil {
 		return refusalReply(err)
 	}
 	if len(m.Entries) > 0 {
-		t.late(x.r)
+		x.late()
 	}
 	return encodeAppendReply(r)
 }
@@ -221,19 +221,6 @@ func (x *run) unapplied(m *guard.Append) *guard.Append {
 		}
 	}
 	return &rest
-}
-
-// append rules on a message and gives it to raft, as far as it concerns it;
-// the caller holds serial.
-func (t *transport) append(from string, m, given *guard.Append) (*raft.AppendEntriesResponse, error) {
-	if err := t.guard.JudgeAppend(from, m); err != nil {
-		return nil, err
-	}
-	out, err := t.ask(appendRequest(from, given))
-	if err != nil {
-		return nil, err
-	}
-	return out.(*raft.AppendEntriesResponse), nil
 }
 
 func appendRequest(from string, m *guard.Append) *raft.AppendEntriesRequest {

@@ -62,7 +62,7 @@ func (x *run) takeFirst(from string, m *guard.Append, n int) error {
 	if err := x.keepsApplied(from, &first); err != nil {
 		return err
 	}
-	r, err := x.t.append(from, &first, &first)
+	r, err := x.append(from, &first, &first)
 	if err != nil || !r.Success { // Raft refuses the whole append too, and tells the leader where its log ends
 		return err
 	}

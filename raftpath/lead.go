@@ -203,6 +203,7 @@ func (q *proposer) serve(ctx context.Context) {
 	if !ok {
 		return
 	}
+	q.x.release() // Raft does not deliver again what this node has applied as a follower
 	q.x.p.log.Info("leading", "term", term)
 	q.open(true)
 	defer func() {
@@ -426,9 +427,12 @@ func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
 		return false
 	}
 	q.mu.Lock()
-	defer q.mu.Unlock()
 	for i, p := range batch {
 		q.answer(p, result{answer: outcome.Answers[i], seq: outcome.Seq})
+	}
+	q.mu.Unlock()
+	if pace := q.x.p.cfg.Pace; pace != nil && len(batch) > 0 {
+		pace(*outcome)
 	}
 	return outcome.Settled
 }

@@ -15,7 +15,7 @@ import (
 // entries, the very message raft sends later.
 func (x *run) announce(last *raft.Log) {
 	term, ok := x.leads()
-	if !ok {
+	if !ok || x.trueCommit(last.Index) < last.Index {
 		return
 	}
 	for _, id := range x.otherVoters() {
@@ -47,7 +47,7 @@ func (p *Path) takeNotice(from string, frame []byte) error {
 	p.heardCommit(m.Commit, x.cursor.Load().index)
 	x.t.serial.Lock()
 	defer x.t.serial.Unlock()
-	x.t.notice(x.r, from, m)
+	x.notice(from, m)
 	return nil
 }
 
@@ -101,20 +101,24 @@ type early struct {
 
 // notice passes a notice on, or keeps it until its entry has come; the caller
 // holds serial. What raft answers interests nobody.
-func (t *transport) notice(r *raft.Raft, from string, m *guard.Append) {
-	switch {
-	case m.Term != r.CurrentTerm() || r.CommitIndex() >= m.Commit:
+func (x *run) notice(from string, m *guard.Append) {
+	switch r := x.r; {
+	case m.Term != r.CurrentTerm():
+	case r.CommitIndex() >= m.Commit: // applied on append, or heard of before
+		if term, err := x.termAt(m.Prev); err == nil && term == m.PrevTerm {
+			x.told(m.Prev, m.Commit)
+		}
 	case r.LastIndex() < m.Prev:
-		t.early = &early{from, m}
+		x.t.early = &early{from, m}
 	default:
-		_, _ = t.append(from, m, m)
+		_, _ = x.append(from, m, m)
 	}
 }
 
 // late gives raft a notice whose entry has just come; the caller holds serial.
-func (t *transport) late(r *raft.Raft) {
-	if e := t.early; e != nil && r.LastIndex() >= e.m.Prev {
-		t.early = nil
-		t.notice(r, e.from, e.m)
+func (x *run) late() {
+	if e := x.t.early; e != nil && x.r.LastIndex() >= e.m.Prev {
+		x.t.early = nil
+		x.notice(e.from, e.m)
 	}
 }

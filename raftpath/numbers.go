@@ -17,7 +17,7 @@ type Numbers struct {
 
 // Numbers are those of this moment.
 func (p *Path) Numbers() Numbers {
-	seq := p.pos.get().seq
+	seq := p.pos.getOrdered()
 	n := Numbers{Role: Stopped, Changes: p.changes.Load(), Last: indexOf(seq), Applied: indexOf(seq), Forwarded: p.forwards.waiting()}
 	p.mu.Lock()
 	x, known, heard := p.run, p.goal, p.heard
@@ -29,7 +29,7 @@ func (p *Path) Numbers() Numbers {
 		at := *x.cursor.Load()
 		n.Role, n.Term, n.Ordering, n.First = roles[x.r.State()], x.r.CurrentTerm(), x.lead.waiting(), x.disk.anchors.get().seq+1
 		n.Last = max(n.Last, indexOf(at.near(x.r.LastIndex())))
-		known = max(known, at.near(max(heard, x.r.CommitIndex())))
+		known = max(known, at.near(max(heard, x.trueCommit(x.r.CommitIndex()))))
 	}
 	n.Committed = indexOf(max(known, seq))
 	return n

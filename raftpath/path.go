@@ -235,7 +235,7 @@ func (p *Path) Applied() (seq uint64, stamp machine.Stamp) {
 	return at.seq, at.stamp
 }
 
-// WaitApplied returns when entry number seq is applied here, or with ctx's error.
+// WaitApplied returns when entry number seq is applied here and committed, or with ctx's error.
 func (p *Path) WaitApplied(ctx context.Context, seq uint64) error { return p.pos.wait(ctx, seq, 0) }
 
 // Fatal is why this node has stopped applying; nil while it applies.

@@ -52,10 +52,9 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, _ raft.ServerAddress
 
 // AppendEntries implements raft.AppendPipeline.
 func (p *pipeline) AppendEntries(a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	m := message(a)
 	f := &appendFuture{start: time.Now(), req: a, resp: resp, ready: make(chan struct{})}
 	p.s.SetWriteDeadline(time.Now().Add(p.t.timeout))
-	if err := p.s.Send(p.t.tagged(encodeAppend(m))); err != nil {
+	if err := p.s.Send(p.t.tagged(p.t.encode(a))); err != nil {
 		return nil, err
 	}
 	select {

@@ -128,7 +128,7 @@ func TestANoticeThatOvertakesItsEntryIsKept(t *testing.T) {
 		index := r.r.LastIndex()
 		r.t.serial.Lock()
 		defer r.t.serial.Unlock()
-		r.t.notice(r.r, l.id, &guard.Append{Term: term, Prev: index + 1, PrevTerm: term, Commit: index + 1})
+		r.notice(l.id, &guard.Append{Term: term, Prev: index + 1, PrevTerm: term, Commit: index + 1})
 		if r.t.early == nil {
 			return errors.New("it was dropped")
 		}

@@ -29,6 +29,7 @@ type run struct {
 	led   leadership
 	rests chan rest // asks watchLeadership to stop serving: see HandOver
 
+	commits commits
 	cutter  cutter
 	window  window
 	senders senders
@@ -101,7 +102,7 @@ func (p *Path) startRaft(fresh bool) error {
 	x.cursor.Store(new(d.anchors.get()))
 	d.anchors.voters = configurationOf(x.group.Voters)
 	x.t = newTransport(p.cfg.Host, x.guard(), p.cfg.Timing, x.group.tag())
-	x.t.barred, x.t.canvass = x.bars, x.canvass
+	x.t.barred, x.t.canvass, x.t.commit = x.bars, x.canvass, x.trueCommit
 	x.t.fast = p.cfg.UnsafeFastPath
 	d.vital.silent = x.t.ctx
 	x.lead.init(x)

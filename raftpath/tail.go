@@ -258,6 +258,7 @@ func (p *Path) alignWith(ctx context.Context, holder string, base logHead, limit
 	if _, err := p.apply(entries, applyRules{check: endsAt(base)}); err != nil {
 		return 0, err
 	}
+	p.order(seq) // a quorum has signed the base
 	return seq + uint64(len(entries)), p.keepTail()
 }
 
@@ -331,7 +332,10 @@ func (p *Path) replay(d *disk, want logHead) error {
 	if err != nil {
 		return err
 	}
-	outcomes, err := p.apply(entries, applyRules{oneEpoch: true, until: want.size, check: endsAt(want)})
+	// Under a fixed leader this node may have signed entries before their commit.
+	leader, err := d.keys.Get(keyLeader)
+	withhold := err == nil && len(leader) > 0
+	outcomes, err := p.apply(entries, applyRules{oneEpoch: true, until: want.size, withhold: withhold, check: endsAt(want)})
 	if len(outcomes) > 0 {
 		p.replayed = indexes[len(outcomes)-1]
 	}

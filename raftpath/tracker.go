@@ -75,14 +75,15 @@ func (p *Path) find(head logHead) (seq uint64, ok bool, err error) {
 	return seq, ok, err
 }
 
-// tracker knows how far this node has applied and how much of that is final, and wakes
+// tracker knows how far this node has applied and how much of that is ordered and final, and wakes
 // those who wait for either.
 type tracker struct {
-	mu    sync.Mutex
-	at    position
-	final uint64
-	moved time.Time // when final last changed
-	waits map[*wait]struct{}
+	mu      sync.Mutex
+	at      position
+	ordered uint64
+	final   uint64
+	moved   time.Time // when final last changed
+	waits   map[*wait]struct{}
 }
 
 type wait struct {
@@ -94,20 +95,32 @@ type wait struct {
 func (t *tracker) set(at position) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.at = at
+	t.at, t.ordered = at, min(t.ordered, at.seq)
+}
+
+func (t *tracker) setOrdered(seq uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.ordered = max(t.ordered, seq)
 	t.wake()
+}
+
+func (t *tracker) getOrdered() uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.ordered
 }
 
 func (t *tracker) setFinal(seq uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.final, t.moved = seq, time.Now()
+	t.final, t.ordered, t.moved = seq, max(t.ordered, seq), time.Now()
 	t.wake()
 }
 
 func (t *tracker) wake() {
 	for w := range t.waits {
-		if w.seq <= t.at.seq && w.final <= t.final {
+		if w.seq <= t.ordered && w.final <= t.final {
 			close(w.done)
 			delete(t.waits, w)
 		}
@@ -132,10 +145,10 @@ func (t *tracker) sinceFinal() time.Duration {
 	return time.Since(t.moved)
 }
 
-// wait returns when entry seq is applied here and entry final is final, or with ctx's error.
+// wait returns when entry seq is applied and ordered here and entry final is final, or with ctx's error.
 func (t *tracker) wait(ctx context.Context, seq, final uint64) error {
 	t.mu.Lock()
-	if t.at.seq >= seq && t.final >= final {
+	if t.ordered >= seq && t.final >= final {
 		t.mu.Unlock()
 		return nil
 	}

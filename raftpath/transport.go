@@ -27,6 +27,7 @@ type transport struct {
 	guard   *guard.Guard
 	barred  func(id string) bool         // see run.bars; nil: nobody
 	canvass func(ask func() error) error // see run.canvass
+	commit  func(index uint64) uint64    // see run.trueCommit
 	rpc     chan raft.RPC
 	timeout time.Duration
 	offered time.Duration // how long an offer may take
@@ -134,13 +135,21 @@ func message(a *raft.AppendEntriesRequest) *guard.Append {
 	return &guard.Append{Term: a.Term, Prev: a.PrevLogEntry, PrevTerm: a.PrevLogTerm, Commit: a.LeaderCommitIndex, Entries: a.Entries}
 }
 
+// encode is the frame of an AppendEntries. It never passes on a commit index that this node has
+// only assumed as a follower.
+func (t *transport) encode(a *raft.AppendEntriesRequest) []byte {
+	m := message(a)
+	m.Commit = t.commit(m.Commit)
+	return encodeAppend(m)
+}
+
 // AppendEntries implements raft.Transport.
 func (t *transport) AppendEntries(id raft.ServerID, _ raft.ServerAddress, a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	heartbeat := a.PrevLogEntry == 0 && len(a.Entries) == 0
 	if !heartbeat {
 		t.awaitFollower(string(id), a.Term)
 	}
-	b, err := t.callWhileBusy(string(id), encodeAppend(message(a)))
+	b, err := t.callWhileBusy(string(id), t.encode(a))
 	if err != nil {
 		return err
 	}

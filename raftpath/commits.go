@@ -1,0 +1,115 @@
+package raftpath
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/raftpath/guard"
+)
+
+// A follower of a fixed leader applies an entry as soon as it has synced it, so that it signs
+// two network delays sooner. The entry is withheld from clients until it is ordered: until
+// the leader says that a majority has it, or it is final.
+
+// commits is what one run of Raft knows to be committed.
+type commits struct {
+	mu    sync.Mutex
+	rules views.Commits
+	ahead []anchor // delivered entries that wait for their commit, ascending
+}
+
+func (c *commits) change(f func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	f()
+}
+
+// trueCommit is how much of a commit index of this node's Raft a majority is known to have.
+func (x *run) trueCommit(index uint64) uint64 {
+	x.commits.change(func() { index = x.commits.rules.True(index) })
+	return index
+}
+
+// append rules on a message and gives Raft the part that concerns it. Raft syncs the entries
+// before it reads the commit index. The caller holds the transport's serial lock.
+func (x *run) append(from string, m, given *guard.Append) (*raft.AppendEntriesResponse, error) {
+	if err := x.t.guard.JudgeAppend(from, m); err != nil {
+		return nil, err
+	}
+	c, request, last := &x.commits, appendRequest(from, given), given.Prev+uint64(len(given.Entries))
+	fixed := from == x.fixedLeader() && x.p.resettable()
+	c.change(func() { request.LeaderCommitIndex = c.rules.Assume(fixed, last, given.Commit) })
+	out, err := x.t.ask(request)
+	if err != nil {
+		return nil, err
+	}
+	r := out.(*raft.AppendEntriesResponse)
+	if r.Success {
+		x.told(last, given.Commit)
+	} else {
+		c.change(func() { c.rules.Refused(x.r.CommitIndex()) })
+	}
+	return r, nil
+}
+
+// told takes the commit index of a leader whose log matches this node's up to index last.
+func (x *run) told(last, commit uint64) {
+	x.commits.change(func() { x.commits.rules.Told(last, commit) })
+	x.release()
+}
+
+// delivered takes entries that are in the state now, after entry seq.
+func (x *run) delivered(logs []*raft.Log, seq uint64) {
+	c, ordered := &x.commits, x.p.pos.getOrdered()
+	c.change(func() {
+		for i, l := range logs {
+			c.ahead = append(c.ahead, anchor{l.Index, l.Term, seq + uint64(i) + 1})
+		}
+		c.ahead = slices.DeleteFunc(c.ahead, func(a anchor) bool { return a.seq <= ordered })
+	})
+	x.release()
+}
+
+// release orders the delivered entries that are committed.
+func (x *run) release() {
+	c, commit, seq := &x.commits, x.trueCommit(x.r.CommitIndex()), uint64(0)
+	c.change(func() {
+		for ; len(c.ahead) > 0 && c.ahead[0].index <= commit; c.ahead = c.ahead[1:] {
+			seq = c.ahead[0].seq
+		}
+	})
+	if seq == 0 {
+		return
+	}
+	x.p.revocable.ordering.Lock()
+	defer x.p.revocable.ordering.Unlock()
+	if x.p.running() == x { // a later group has other entries under these numbers
+		x.p.publish(seq)
+	}
+}
+
+// order shows clients the applied entries up to seq, which a majority has synced.
+func (p *Path) order(seq uint64) {
+	p.revocable.ordering.Lock()
+	defer p.revocable.ordering.Unlock()
+	p.publish(seq)
+}
+
+// publish is order for a caller that holds the ordering lock.
+func (p *Path) publish(seq uint64) {
+	outcomes, entries := p.revocable.between(p.pos.getOrdered(), seq)
+	if len(outcomes) == 0 {
+		return
+	}
+	for _, o := range outcomes {
+		p.cfg.Store.Release(o.Seq)
+	}
+	p.answerWaits(outcomes, entries)
+	p.pos.setOrdered(outcomes[len(outcomes)-1].Seq)
+	if p.cfg.OnApplied != nil {
+		p.cfg.OnApplied(outcomes)
+	}
+}

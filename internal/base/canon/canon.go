@@ -100,12 +100,11 @@ func inOrder(raw []byte) ([]byte, error) {
 	return out, nil
 }
 
-// Marshal encodes v with encoding/json and returns its canonical form. Mostly
-// that lacks the order of members only.
+// Marshal returns the canonical form of what encoding/json writes for v.
 func Marshal(v any) ([]byte, error) {
 	e := encoders.Get().(*encoder)
 	defer e.release()
-	text, err := e.encode(v, false)
+	text, err := e.encode(v, byName)
 	if err != nil {
 		return nil, fmt.Errorf("encode: %w", err)
 	}

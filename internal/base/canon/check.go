@@ -50,9 +50,8 @@ type scanner struct {
 	raw      []byte
 	at       int
 	integers bool
-	names    [][]byte // of the objects that are open, innermost last
-	lax      bool     // unknown members are skipped
-	spare    []byte   // see keep
+	lax      bool   // unknown members are skipped
+	spare    []byte // see keep
 }
 
 func (s *scanner) fail(code Code, detail string) error {
@@ -90,6 +89,11 @@ func (s *scanner) value(depth int) error {
 	case c == '[':
 		return s.array(depth)
 	case c == '"':
+		q := quick{s.raw, s.at}
+		if _, _, ok := q.str(); ok { // without unescaping it
+			s.at = q.at
+			return nil
+		}
 		_, err := s.str()
 		return err
 	case c == '-' || c >= '0' && c <= '9':
@@ -119,7 +123,7 @@ func (s *scanner) object(depth int) error {
 		s.at++
 		return nil
 	}
-	names := seen{s: s, base: len(s.names)}
+	var names seen
 	for {
 		if s.peek() != '"' {
 			return s.bad("a member name must be a string")
@@ -148,7 +152,6 @@ func (s *scanner) object(depth int) error {
 			s.space()
 		case '}':
 			s.at++
-			s.names = s.names[:names.base]
 			return nil
 		default:
 			return s.bad("an object goes on with a comma or ends")
@@ -159,9 +162,9 @@ func (s *scanner) object(depth int) error {
 // seen is the names of one object so far: looked through one by one while
 // they are few.
 type seen struct {
-	s    *scanner
-	base int
-	many map[string]struct{}
+	few   [fewNames][]byte
+	count int
+	many  map[string]struct{}
 }
 
 // fewNames is up to how many names are compared one by one.
@@ -174,16 +177,15 @@ func (n *seen) had(name []byte) bool {
 		n.many[string(name)] = struct{}{}
 		return dup
 	}
-	few := n.s.names[n.base:]
-	for _, other := range few {
+	for _, other := range n.few[:n.count] {
 		if string(other) == string(name) {
 			return true
 		}
 	}
-	n.s.names = append(n.s.names, name)
-	if len(few) == fewNames {
+	n.few[n.count] = name
+	if n.count++; n.count == fewNames {
 		n.many = make(map[string]struct{}, 4*fewNames)
-		for _, other := range n.s.names[n.base:] {
+		for _, other := range n.few {
 			n.many[string(other)] = struct{}{}
 		}
 	}
@@ -284,7 +286,9 @@ func (s *scanner) str() ([]byte, error) {
 			return text, nil
 		case c == '\\':
 			if buf == nil {
-				buf = append(make([]byte, 0, s.at-start+16), s.raw[start:s.at]...)
+				whole := Walker{s.raw, start - 1}
+				whole.text()
+				buf = append(make([]byte, 0, whole.at-start), s.raw[start:s.at]...)
 			}
 			r, err := s.escape()
 			if err != nil {

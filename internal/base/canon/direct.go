@@ -185,13 +185,13 @@ func (s *scanner) name() (name []byte, ok bool) {
 }
 
 func (s *scanner) fillStruct(into reflect.Value, p *plan, depth int) bool {
+	at := -1
 	return s.list('}', func() bool {
 		name, ok := s.name()
-		field, known := p.fields[string(name)]
-		if !known {
+		if at = p.find(name, at+1); at < 0 {
 			return ok && s.lax && p.ignores(name) && s.rawValue(depth+1) != nil
 		}
-		return ok && s.fill(into.FieldByIndex(field.index), field.plan, depth+1)
+		return ok && s.fill(into.FieldByIndex(p.fields[at].index), p.fields[at].plan, depth+1)
 	})
 }
 
@@ -202,7 +202,7 @@ func (p *plan) ignores(name []byte) bool {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(p.names, func(field string) bool { return equalASCII(field, name) })
+	return !slices.ContainsFunc(p.fields, func(f planField) bool { return equalASCII(f.name, name) })
 }
 
 // equalASCII compares names without their case bit, which may also equate other characters.

@@ -1,9 +1,9 @@
 package canon
 
 import (
+	"cmp"
 	"encoding"
 	"encoding/json"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -12,10 +12,9 @@ import (
 
 // plan is how [decodeDirect] fills a type.
 type plan struct {
-	kind   reflect.Kind         // Int64 and Uint64 stand for all sizes; Invalid: it does not
-	elem   *plan                // of a pointer, slice, array or map
-	fields map[string]planField // of a struct
-	names  []string             // of these
+	kind   reflect.Kind // Int64 and Uint64 stand for all sizes; Invalid: it does not
+	elem   *plan        // of a pointer, slice, array or map
+	fields []planField  // of a struct, as declared
 }
 
 // The kinds of types that decode themselves.
@@ -25,7 +24,7 @@ const (
 )
 
 type planField struct {
-	index []int
+	plainField
 	*plan
 }
 
@@ -74,37 +73,66 @@ func (made planner) plan(t reflect.Type) *plan {
 		kind == reflect.Map && t.Key().Kind() == reflect.String && !reflect.PointerTo(t.Key()).Implements(textUnmarshaler):
 		p.kind, p.elem = kind, made.plan(t.Elem())
 	case kind == reflect.Struct:
-		if p.fields = map[string]planField{}; made.addFields(p.fields, t, nil) {
-			p.kind, p.names = kind, slices.Sorted(maps.Keys(p.fields))
+		if fields, ok := plainFields(nil, t, nil); ok {
+			p.kind = kind
+			for _, f := range fields {
+				p.fields = append(p.fields, planField{f, made.plan(f.typ)})
+			}
 		}
 	}
 	return p
 }
 
-// addFields reports false if the finer rules of encoding/json apply: embedded types that
-// are not plain structs, ",string", odd or equal names.
-func (made planner) addFields(into map[string]planField, t reflect.Type, at []int) bool {
+// find returns the position of a field, or -1. Members mostly come in the order of the
+// fields, so the search starts at from.
+func (p *plan) find(name []byte, from int) int {
+	for range p.fields {
+		if from == len(p.fields) {
+			from = 0
+		}
+		if p.fields[from].name == string(name) {
+			return from
+		}
+		from++
+	}
+	return -1
+}
+
+// plainField is a field of a struct as encoding/json sees it.
+type plainField struct {
+	name                string
+	label               string // the name in quotes, and a colon
+	index               []int
+	typ                 reflect.Type
+	omitEmpty, omitZero bool
+}
+
+// plainFields appends a struct's fields. It reports false if the finer rules of encoding/json
+// apply: embedded types that are not plain structs, ",string", odd or equal names.
+func plainFields(fields []plainField, t reflect.Type, at []int) (_ []plainField, ok bool) {
 	for i := range t.NumField() {
 		f, index := t.Field(i), append(slices.Clone(at), i)
 		tag := f.Tag.Get("json")
 		if f.Anonymous {
-			if tag != "" || f.Type.Kind() != reflect.Struct || !made.addFields(into, f.Type, index) {
-				return false
+			if tag != "" || f.Type.Kind() != reflect.Struct {
+				return nil, false
+			}
+			if fields, ok = plainFields(fields, f.Type, index); !ok {
+				return nil, false
 			}
 			continue
 		}
 		if !f.IsExported() || tag == "-" {
 			continue
 		}
-		name, options, _ := strings.Cut(tag, ",")
-		if name == "" {
-			name = f.Name
-		}
+		parts := strings.Split(tag, ",")
+		name, options := cmp.Or(parts[0], f.Name), parts[1:]
 		odd := strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") != ""
-		if _, taken := into[name]; odd || taken || strings.Contains(options, "string") {
-			return false
+		taken := slices.ContainsFunc(fields, func(other plainField) bool { return other.name == name })
+		if odd || taken || slices.Contains(options, "string") {
+			return nil, false
 		}
-		into[name] = planField{index, made.plan(f.Type)}
+		fields = append(fields, plainField{name, `"` + name + `":`, index, f.Type, slices.Contains(options, "omitempty"), slices.Contains(options, "omitzero")})
 	}
-	return true
+	return fields, true
 }

@@ -4,16 +4,14 @@ package plainjson
 
 import (
 	"bytes"
-	"encoding/json"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
 // Line returns v as one line of JSON with its newline.
-func Line(v any) ([]byte, error) {
-	var text bytes.Buffer
-	enc := json.NewEncoder(&text)
-	enc.SetEscapeHTML(false)
-	err := enc.Encode(v)
-	return text.Bytes(), err
+func Line(v any) (line []byte, err error) {
+	err = canon.LendUnescaped(v, func(text []byte) { line = bytes.Clone(append(text, '\n')) })
+	return line, err
 }
 
 // Marshal is [Line] without the newline.

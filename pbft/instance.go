@@ -36,7 +36,7 @@ func (d *Digest) UnmarshalText(text []byte) error {
 	if _, err := hex.Decode(out[:], text); err != nil {
 		return err
 	}
-	if string(text) != out.String() {
+	if string(text) != string(hex.AppendEncode(make([]byte, 0, 64), out[:])) {
 		return fmt.Errorf("a digest is written in lowercase")
 	}
 	*d = out

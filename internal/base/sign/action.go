@@ -150,9 +150,9 @@ func (u Unverified) Verify(key PublicKey) (Verified, error) {
 
 // VerifyExpanded is [Unverified.Verify] under an expanded key.
 func (u Unverified) VerifyExpanded(expanded ExpandedKey) (Verified, error) {
-	buffer := inputs.Get().(*[inputSize]byte)
-	defer inputs.Put(buffer)
-	input, sig, err := u.signingInput(buffer[:0], expanded.key)
+	buffer := scratchFor(u.Size())
+	defer buffer.release()
+	input, sig, err := u.signingInput(buffer.room, expanded.key)
 	if err != nil {
 		return Verified{}, err
 	}
@@ -174,9 +174,9 @@ func (u *Unverified) signingInput(buffer []byte, key PublicKey) (input, sig []by
 	if u.action.KID != key.kid {
 		return nil, nil, ucd.Errorf("%w: kid is %q, the key's is %q", ErrBadSignature, u.action.KID, key.kid)
 	}
-	scratch := inputs.Get().(*[inputSize]byte)
-	defer inputs.Put(scratch)
-	payload, err := withoutSig(scratch[:0], u.text, u.action.Sig)
+	unsigned := scratchFor(u.Size())
+	defer unsigned.release()
+	payload, err := withoutSig(unsigned.room, u.text, u.action.Sig)
 	if err != nil {
 		return nil, nil, err
 	}

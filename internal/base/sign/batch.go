@@ -16,10 +16,12 @@ func VerifyClaims(claims []Claim, expand func(PublicKey) ExpandedKey) {
 	size := 0
 	for i := range claims {
 		if claims[i].Verified.text == nil {
-			size += claims[i].Action.Size() * 4 / 3
+			size += claims[i].Action.Size()
 		}
 	}
-	inputs, signed, at := make([]byte, 0, size), make([]Signed, 0, len(claims)), make([]int, 0, len(claims))
+	buffer := scratchFor(size)
+	defer buffer.release()
+	inputs, signed, at := buffer.room, make([]Signed, 0, len(claims)), make([]int, 0, len(claims))
 	for i := range claims {
 		c := &claims[i]
 		if c.Verified.text != nil {

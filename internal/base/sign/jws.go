@@ -4,6 +4,7 @@ import (
 	"crypto/ed25519"
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -77,17 +78,30 @@ func (k ExpandedKey) VerifyDetachedAs(kid, typ string, payload []byte, jws strin
 	return k.verifyDetached(kid, typ, payload, jws)
 }
 
-// inputs are buffers that most signing inputs fit into.
-var inputs = sync.Pool{New: func() any { return new([inputSize]byte) }}
+// scratch is memory for signing inputs, which are needed only while they are checked.
+type scratch struct{ room []byte }
 
-const inputSize = 4096
+var scratches = sync.Pool{New: func() any { return new(scratch) }}
+
+// scratchFor has room for the signing inputs of texts with so many bytes in all.
+func scratchFor(size int) *scratch {
+	s := scratches.Get().(*scratch)
+	s.room = slices.Grow(s.room, size*4/3+256)
+	return s
+}
+
+func (s *scratch) release() {
+	if cap(s.room) <= 512<<10 {
+		scratches.Put(s)
+	}
+}
 
 var errNotVerified = fmt.Errorf("%w: it does not verify", ErrBadSignature)
 
 func (k ExpandedKey) verifyDetached(kid, typ string, payload []byte, jws string) error {
-	buffer := inputs.Get().(*[inputSize]byte)
-	defer inputs.Put(buffer)
-	input, sig, err := k.key.signingInput(buffer[:0], kid, typ, payload, jws)
+	buffer := scratchFor(len(payload))
+	defer buffer.release()
+	input, sig, err := k.key.signingInput(buffer.room, kid, typ, payload, jws)
 	if err == nil && !k.verify(input, sig) {
 		return errNotVerified
 	}

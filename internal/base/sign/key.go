@@ -94,8 +94,9 @@ func RawX(x string) (out [ed25519.PublicKeySize]byte, err error) {
 
 // Thumbprint is the RFC 7638 thumbprint of the Ed25519 JWK with this x.
 func Thumbprint(x string) string {
-	sum := sha256.Sum256([]byte(`{"crv":"Ed25519","kty":"OKP","x":"` + x + `"}`))
-	return base64.RawURLEncoding.EncodeToString(sum[:])
+	jwk := append(make([]byte, 0, 96), `{"crv":"Ed25519","kty":"OKP","x":"`...)
+	sum := sha256.Sum256(append(append(jwk, x...), `"}`...))
+	return string(base64.RawURLEncoding.AppendEncode(jwk[:0], sum[:]))
 }
 
 // Bytes is the key's 32-byte encoding.

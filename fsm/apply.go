@@ -61,6 +61,7 @@ func (f *FSM) Apply(tx machine.Tx, p *Prepared) (Outcome, error) {
 	}
 	run := newRun(f, tx, head, version)
 	run.tail, run.records = t, make([]Record, 1, 1+len(p.items)) // the first is the entry's own
+	run.expect(len(p.items))
 	data := EntryData{Entry: hashEntry(p.raw), Actions: len(p.items)}
 	if data.Code = run.accepts(p); data.Code == "" {
 		if err := run.advance(p.entry.Stamp); err != nil {
@@ -163,6 +164,14 @@ func newRun(f *FSM, tx machine.Tx, head Head, version uint64) *run {
 	return &run{f: f, tail: new(tail), ledger: newLedger(world{f, top}), top: top, tx: own, acting: world{f, own}, react: react, heard: world{f, react}, version: version, head: head, work: make([]*machine.Work, len(f.machines))}
 }
 
+// expect makes room in a new run for what so many actions usually leave behind.
+func (r *run) expect(actions int) {
+	r.answers, r.kept = slices.Grow(r.answers, actions), slices.Grow(r.kept, sha256.Size*actions)
+	writes := 3*actions + 2 // an answer, an account and a record each
+	r.top.writes, r.top.fresh = make(map[string][]byte, writes), make([]string, 0, writes)
+	r.ledger.accounts, r.ledger.payers = make(map[string]*Account, actions+1), make(map[string][]*Account, actions)
+}
+
 // accepts says why the whole entry is a no-op, or "".
 func (r *run) accepts(p *Prepared) string {
 	switch {
@@ -188,7 +197,6 @@ func (r *run) entry(p *Prepared) error {
 	if err := r.due(); err != nil {
 		return err
 	}
-	r.answers, r.kept = slices.Grow(r.answers, len(p.items)), slices.Grow(r.kept, sha256.Size*len(p.items))
 	for i := range p.items {
 		charges := r.ledger.charges
 		answer, err := r.action(&p.items[i])

@@ -46,10 +46,10 @@ func (o *overlay) Delete(k []byte) error {
 }
 
 func (o *overlay) set(k string, v []byte) {
-	if _, known := o.writes[k]; !known {
+	before := len(o.writes)
+	if o.writes[k] = v; len(o.writes) > before {
 		o.fresh = append(o.fresh, k)
 	}
-	o.writes[k] = v
 }
 
 // Range merges the pending writes into the base's order.
@@ -115,6 +115,10 @@ func (o *overlay) order() {
 	}
 	slices.Sort(o.fresh)
 	left := len(o.sorted)
+	if left == 0 {
+		o.sorted, o.fresh = o.fresh, o.sorted
+		return
+	}
 	o.sorted = append(o.sorted, o.fresh...)
 	for n := len(o.fresh) - 1; n >= 0; n-- { // n+1 keys have yet to find their place
 		at, _ := slices.BinarySearch(o.sorted[:left], o.fresh[n])
@@ -173,7 +177,6 @@ type scoped struct {
 	base   machine.Tx
 	prefix []byte
 	last   []byte // see borrow
-	first  [96]byte
 }
 
 // scope is machine i's view.
@@ -200,7 +203,7 @@ func (s *scoped) key(k []byte) []byte {
 // borrow is key(k) in memory that the next call reuses.
 func (s *scoped) borrow(k []byte) []byte {
 	if s.last == nil {
-		s.last = s.first[:]
+		s.last = make([]byte, 0, 96)
 	}
 	s.last = append(append(s.last[:0], s.prefix...), k...)
 	return s.last

@@ -13,6 +13,7 @@ import (
 	"mime"
 	"net/http"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
@@ -131,6 +132,7 @@ func WriteAs(w http.ResponseWriter, status int, mediaType string, text []byte) {
 	w.Header().Set("Content-Type", mediaType)
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.Header().Set("Content-Length", strconv.Itoa(len(text))) // or more than 2 KiB would be sent in chunks
 	w.WriteHeader(status)
 	_, _ = w.Write(text) // the client is gone: nobody to tell
 }

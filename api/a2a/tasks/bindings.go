@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/coalition/card"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -56,10 +57,12 @@ type jsonRPC struct{ id json.RawMessage }
 
 func (b *jsonRPC) envelope(r *http.Request, body []byte, version string) (method string, params []byte, err error) {
 	var call struct {
-		JSONRPC, Method string
-		ID, Params      json.RawMessage
+		JSONRPC string          `json:"jsonrpc"`
+		Method  string          `json:"method"`
+		ID      json.RawMessage `json:"id"`
+		Params  json.RawMessage `json:"params"`
 	}
-	err = json.Unmarshal(body, &call)
+	err = canon.Unmarshal(body, &call)
 	if len(call.ID) > 0 && len(call.ID) <= maxID && strings.IndexByte(`"-0123456789`, call.ID[0]) >= 0 {
 		b.id = call.ID
 	}

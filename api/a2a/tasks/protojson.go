@@ -1,7 +1,6 @@
 package tasks
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"maps"
@@ -16,9 +15,7 @@ import (
 // readParams decodes parameters in any spelling that ProtoJSON allows. Unknown members
 // are ignored, as A2A asks.
 func readParams(params []byte, v any) error {
-	usual := json.NewDecoder(bytes.NewReader(params))
-	usual.DisallowUnknownFields()
-	if len(params) == 0 || usual.Decode(v) == nil {
+	if len(params) == 0 || canon.DecodeChecked(params, v) == nil {
 		return nil
 	}
 	err := json.Unmarshal(respell(nil, "params", params, 4), v)

@@ -72,7 +72,10 @@ func (s Submission) Text() []byte { return s.text }
 
 // Digest tells submissions under one event id apart: the hexadecimal SHA-256
 // of the envelope without seq, ts and prev_hash.
-func (s Submission) Digest() string { return hexHash(without(s.text, hostMembers...)) }
+func (s Submission) Digest() string {
+	var usual [2048]byte
+	return hexHash(withoutIn(usual[:], s.text, hostMembers))
+}
 
 // Check holds the envelope and its payload against their schemas. It does not
 // verify the signature.
@@ -211,7 +214,12 @@ func with(object []byte, set ...member) []byte {
 
 // without is an object in canonical JSON less some members.
 func without(object []byte, names ...string) []byte {
-	out := append(make([]byte, 0, len(object)), '{')
+	return withoutIn(make([]byte, len(object)), object, names)
+}
+
+// withoutIn is without that may use the memory of buffer.
+func withoutIn(buffer, object []byte, names []string) []byte {
+	out := append(buffer[:0], '{')
 	for name, value := range membersOf(object) {
 		if !slices.Contains(names, string(name)) {
 			out = appendMember(out, string(name), value)

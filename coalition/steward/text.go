@@ -15,7 +15,7 @@ const (
 // apostrophes, with one kind of digit, blank and dash. It uses no table of the Go release, which
 // nodes of another build may not share.
 func fold(text string) string {
-	out := make([]byte, 0, len(text))
+	out := make([]byte, 0, 1024) // on the stack
 	for i := 0; i < len(text); {
 		if c := text[i]; c >= 'a' && c <= 'z' || c == ' ' { // most of a text
 			out = append(out, c)

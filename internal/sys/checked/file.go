@@ -28,6 +28,8 @@ type File struct {
 	committed atomic.Int64 // id of the last transaction
 	unread    bool
 	arena     arena // only the one write transaction uses it
+
+	prefetched [4096]atomic.Uint64 // ids of pages
 }
 
 // verifiedAtOpen is the size up to which [Open] verifies a whole file.

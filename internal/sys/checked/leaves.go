@@ -6,6 +6,8 @@ import (
 	"unsafe"
 
 	"go.etcd.io/bbolt"
+
+	"github.com/deliberd/deliberd/internal/sys/limits"
 )
 
 // A leaf is checked when it is used, since [Open] reads no leaves of a large file. bbolt
@@ -35,6 +37,15 @@ func (m mapping) page(id uint64) []byte {
 	return page[:(1+uint64(native.Uint32(page[12:])))*m.pageSize]
 }
 
+// prefetch asks the disk for a whole page, unless that was done recently. bbolt turns
+// read-ahead off, so each 4 KiB of it would otherwise wait for a read of its own.
+func (t *Tx) prefetch(id uint64) {
+	if recent := &t.file.prefetched[id%uint64(len(t.file.prefetched))]; recent.Load() != id {
+		recent.Store(id)
+		limits.Prefetch(uintptr(unsafe.Pointer(&t.mapping.bytes[id*t.mapping.pageSize])), uintptr(t.mapping.pageSize))
+	}
+}
+
 // sound reports whether a page is a leaf that keeps its bounds and needs all of its overflow.
 func (m mapping) sound(page []byte, b bounds) bool {
 	count, used, ok := layout(page)
@@ -60,6 +71,7 @@ func (t *Tx) checkLeaf(key []byte, neighbours bool) error {
 			b.limit = elementAt(parent, at+1).key
 		}
 		e := elementAt(parent, at)
+		t.prefetch(e.child)
 		b.first, page = e.key, t.mapping.page(e.child)
 	}
 	sound := t.mapping.sound(page, b)

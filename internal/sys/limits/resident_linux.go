@@ -35,6 +35,9 @@ func mapped() int64 {
 // range must be a shared mapping of a file until Release returns: other memory would be zeroed.
 func Release(address, length uintptr) { advise(address, length, unix.MADV_DONTNEED) }
 
+// Prefetch starts to read those pages of a mapped range that are not in the kernel's cache.
+func Prefetch(address, length uintptr) { advise(address, length, unix.MADV_WILLNEED) }
+
 // Evict takes a file's pages out of the process and of the kernel's cache. It changes
 // no content, so it is safe for a mapping that somebody else may move meanwhile.
 func Evict(path string) {

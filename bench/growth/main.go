@@ -22,7 +22,7 @@ import (
 type options struct {
 	dir, kind       string
 	clients, rounds int
-	diskOnly        bool
+	diskOnly, cold  bool
 	serve           string
 	retain          time.Duration
 }
@@ -34,6 +34,7 @@ func main() {
 	flag.IntVar(&o.clients, "clients", 256, "concurrent writers while filling")
 	flag.IntVar(&o.rounds, "rounds", 300, "measurements of each operation")
 	flag.BoolVar(&o.diskOnly, "disk", false, "report only the disk")
+	flag.BoolVar(&o.cold, "cold", false, "start the nodes with their state out of the page cache, instead of reading it in before each operation")
 	flag.DurationVar(&o.retain, "retain", 0, "archive decisions at this age, and report how the disk grows from one number of decisions to a second")
 	flag.StringVar(&o.serve, "serve", "", "internal: run the node of this directory, and time the operations named on standard input")
 	flag.Parse()
@@ -70,7 +71,7 @@ func run(ctx context.Context, o options, sizes []string) error {
 		columns = append(columns, c)
 	}
 	if !o.diskOnly {
-		if err := measureNodes(columns, o.rounds); err != nil {
+		if err := measureNodes(columns, o); err != nil {
 			return err
 		}
 	}

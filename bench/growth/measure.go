@@ -15,6 +15,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // column is the results for one directory.
@@ -60,6 +62,21 @@ func (c *column) measureDisk() error {
 	c.add("signed snapshots, kB a decision", sizes["dumps"]/perDecision)
 	c.add("all files, kB a decision", sizes["all"]/perDecision)
 	c.add("Raft log, MB", sizes["raft"]/1e6)
+	return err
+}
+
+// setCached reads the state's file into the page cache, or drops it from there. Some hosts
+// drop idle pages within a minute, however much memory is free.
+func (c *column) setCached(cached bool) error {
+	file, err := os.Open(filepath.Join(c.dir, "node1", "state.db"))
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	if !cached {
+		return unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_DONTNEED)
+	}
+	_, err = io.Copy(io.Discard, file)
 	return err
 }
 
@@ -123,9 +140,12 @@ func (ch *child) kill() (mib float64, err error) {
 }
 
 // measureNodes runs all nodes at once. A node that an error leaves behind ends with its input.
-func measureNodes(columns []*column, rounds int) error {
+func measureNodes(columns []*column, o options) error {
 	var children []*child
 	for _, c := range columns {
+		if err := c.setCached(!o.cold); err != nil {
+			return err
+		}
 		ch, err := c.spawn("start to ready")
 		if err != nil {
 			return err
@@ -133,7 +153,12 @@ func measureNodes(columns []*column, rounds int) error {
 		children = append(children, ch)
 	}
 	for n := range operations {
-		if err := alternate(columns, children, n, rounds); err != nil {
+		for i := 0; i < len(columns) && !o.cold; i++ {
+			if err := columns[i].setCached(true); err != nil {
+				return err
+			}
+		}
+		if err := alternate(columns, children, n, o.rounds); err != nil {
 			return err
 		}
 	}

@@ -62,7 +62,7 @@ var operations = []operation{
 		return object{"agent": anyAgent(), "from_ms": f.anyMoment().UnixMilli(), "limit": 50}
 	})},
 	{"search: 10 rounds by text", querying("agora.list", func(filled) object {
-		return object{"newest": true, "text": "canary", "limit": 10}
+		return object{"newest": true, "text": sentence(1), "limit": 10} // how far back one word's ten rounds lie is chance
 	})},
 	{"proof of a random leaf", func(l *lone, _ filled) func() {
 		status, err := l.node.Status(l.ctx)

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"math/bits"
 	"slices"
 	"strconv"
 	"unicode/utf8"
@@ -16,6 +15,7 @@ import (
 	"github.com/transparency-dev/merkle/rfc6962"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/logtree"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -93,15 +93,9 @@ type EntryData struct {
 	Writes  string `json:"writes"` // SHA-256 of what it wrote, hex
 }
 
-// nodeKey numbers the nodes of the tree in the order in which they are
-// completed: a leaf, then the nodes above it whose last leaf it is. An entry
-// so adds its nodes side by side, and the store writes one page for them.
-func nodeKey(id compact.NodeID) []byte { return seqKey(nsNode, nodeNumber(id)) }
-
-func nodeNumber(id compact.NodeID) uint64 {
-	last := (id.Index+1)<<id.Level - 1 // the leaf that completes it
-	before := 2*last - uint64(bits.OnesCount64(last))
-	return before + uint64(id.Level)
+func nodeKey(id compact.NodeID) []byte {
+	key := logtree.KeyOf(id)
+	return key[:]
 }
 
 func seqKey(ns byte, n uint64) []byte {
@@ -116,7 +110,7 @@ func (t *tail) appendRecords(tx machine.Tx, records []Record) (err error) {
 			err = tx.Put(binary.BigEndian.AppendUint64(key[:1], n), value)
 		}
 	}
-	putNode := func(id compact.NodeID, hash []byte) { put(nsNode, nodeNumber(id), hash) }
+	putNode := func(id compact.NodeID, hash []byte) { put(nsNode, logtree.Number(id), hash) }
 	leaves := make([][sha256.Size]byte, len(records)) // the range keeps some
 	for i := 0; i < len(records) && err == nil; i++ {
 		if t.buffer, err = records[i].encodeIn(t.buffer); err != nil {

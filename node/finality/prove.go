@@ -237,7 +237,7 @@ func consistency(tx machine.Tx, smaller, larger uint64) ([]pbft.Digest, error) {
 }
 
 func (s *Service) leaf(tx machine.Tx, reader string, index, size uint64, note string) (l proof.Leaf, err error) {
-	p, err := fsm.Inclusion(tx, index, size)
+	p, err := fsm.Inclusion(topTx{tx, &s.top}, index, size)
 	if err != nil {
 		return l, err
 	}

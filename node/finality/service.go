@@ -91,6 +91,7 @@ type Service struct {
 
 	checkpoint    checkpointFiles
 	equivocations equivocations
+	top           treeTop
 	entryProofs   entryProofs
 
 	keying sync.Mutex // guards made and the directory of keys; mu is never held over a disk write
@@ -130,6 +131,7 @@ func Open(cfg Config) (*Service, error) {
 	s.mail.wake = make(chan struct{}, 1)
 	s.pacer.pass = func(ends []attest.Entry) { s.mail.post(func(d *driver) { d.applied(ends) }) }
 	go d.run()
+	s.top.keeper.Go(func() { s.keepTreeTop(d.ctx) })
 	if cfg.Election > 0 {
 		return s, nil
 	}
@@ -460,6 +462,7 @@ func (s *Service) flush() {
 func (s *Service) Close() error {
 	s.stop()
 	<-s.done
+	s.top.keeper.Wait()
 	s.flush()
 	return s.closeErr
 }

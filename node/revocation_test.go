@@ -33,6 +33,7 @@ type staged struct {
 	*solo
 	n        *Node
 	attested atomic.Uint64
+	withhold bool // entries are applied before their commit
 }
 
 func newStaged(t *testing.T) *staged {
@@ -84,6 +85,9 @@ func (s *staged) apply(action []byte) (answer orderedAnswer) {
 		s.must(err)
 		answer, err = decodeOrderedAnswer(out.Answers[0])
 		s.must(err)
+		if s.withhold {
+			b.Withhold()
+		}
 		return b.Seal(out.Seq, []byte("entry"), nil)
 	}))
 	s.n.feed.grew()

@@ -89,7 +89,7 @@ func (s *scanner) value(depth int) error {
 	case c == '[':
 		return s.array(depth)
 	case c == '"':
-		q := quick{s.raw, s.at}
+		q := quick{raw: s.raw, at: s.at}
 		if _, _, ok := q.str(); ok { // without unescaping it
 			s.at = q.at
 			return nil

@@ -110,16 +110,17 @@ func (s *scanner) keep(text []byte) string {
 }
 
 func (s *scanner) word(w string) bool {
-	q := quick{s.raw, s.at}
+	q := quick{raw: s.raw, at: s.at}
 	ok := q.word(w)
 	s.at = q.at
 	return ok
 }
 
-// rawValue passes any value and returns its text; nil if [Check] would refuse it.
+// rawValue passes any value and returns its text; nil if [Check] would refuse it,
+// except that a lax scanner may pass duplicate members.
 func (s *scanner) rawValue(depth int) []byte {
 	start := s.at
-	if q := (quick{s.raw, s.at}); q.value(depth) {
+	if q := (quick{s.raw, s.at, s.lax}); q.value(depth) {
 		s.at = q.at
 	} else if s.value(depth) != nil {
 		return nil

@@ -56,7 +56,7 @@ func lend(v any, s style, use func(text []byte)) error {
 func (e *encoder) encode(v any, s style) (text []byte, err error) {
 	e.out, e.style = e.out[:0], s
 	e.json.SetEscapeHTML(s == standard)
-	if v == nil || !e.value(reflect.ValueOf(v), layoutOf(reflect.TypeOf(v)), 0) {
+	if v == nil || !e.value(reflect.ValueOf(v), layoutOf(reflect.TypeOf(v)), 0) || e.lacksEscapes() {
 		e.out = e.out[:0]
 		err = e.json.Encode(v)
 	}
@@ -172,14 +172,14 @@ func (e *encoder) delegate(v reflect.Value, l *layout) bool {
 	}
 	if m, ok := value.(encoding.TextMarshaler); ok && l.kind == encodesText {
 		text, err := m.MarshalText()
-		return err == nil && e.text(asString(text))
+		return err == nil && e.text(unsafe.String(unsafe.SliceData(text), len(text))) // which only copies it
 	}
 	return e.json.Encode(value) == nil
 }
 
-// raw appends what a json.Marshaler has returned. Canonical JSON is valid and compact.
+// raw appends what a json.Marshaler has returned, which may be invalid or have white space.
 func (e *encoder) raw(text []byte) bool {
-	if e.escapesHTML(asString(text)) || hasSeparator(asString(text)) || !isCanonical(text) {
+	if q := (quick{raw: text, anyOrder: true}); !q.value(1) || q.at != len(text) {
 		return e.json.Encode(json.RawMessage(text)) == nil
 	}
 	e.out = append(e.out, text...)
@@ -187,25 +187,16 @@ func (e *encoder) raw(text []byte) bool {
 }
 
 func (e *encoder) text(s string) bool {
-	switch rest := s[plainPrefix([]byte(s)):]; {
-	case e.escapesHTML(s), rest != "" && (hasSeparator(rest) || !utf8.ValidString(rest)):
-		return e.json.Encode(s) == nil
-	case rest == "":
-		e.out = append(append(append(e.out, '"'), s...), '"')
-	default:
+	if plainPrefix([]byte(s)) < len(s) {
 		e.out = AppendText(e.out, s)
+		return utf8.ValidString(s)
 	}
+	e.out = append(append(append(e.out, '"'), s...), '"')
 	return true
 }
 
-func (e *encoder) escapesHTML(s string) bool {
-	return e.style == standard && (strings.IndexByte(s, '<') >= 0 || strings.IndexByte(s, '>') >= 0 || strings.IndexByte(s, '&') >= 0)
+// lacksEscapes finds the characters that encoding/json escapes and RFC 8785 does not.
+func (e *encoder) lacksEscapes() bool {
+	has := func(char string) bool { return bytes.Contains(e.out, []byte(char)) }
+	return e.style == standard && (has("<") || has(">") || has("&")) || has("\xe2") && (has("\u2028") || has("\u2029"))
 }
-
-// hasSeparator finds the two characters beyond ASCII that encoding/json escapes.
-func hasSeparator(s string) bool {
-	return strings.IndexByte(s, 0xe2) >= 0 && (strings.Contains(s, "\u2028") || strings.Contains(s, "\u2029"))
-}
-
-// asString is for bytes that do not change while the string is used.
-func asString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }

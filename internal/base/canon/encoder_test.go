@@ -75,7 +75,7 @@ func sameAsMarshal(t *testing.T, v any) {
 }
 
 func FuzzEncoder(f *testing.F) {
-	for i, text := range []string{"", "plain", "fail", `"<"`, `">"`, `"&"`, "\"\u2028\"", "\"\u2029\"", "—é\x7f", "a\xff", "\b\f\n\x01\\", "a,", "1.0", flatText, nestedText} {
+	for i, text := range []string{"", "plain", "fail", `"<"`, `">"`, `"&"`, "\"\u2028\"", "\"\u2029\"", "—é\x7f", "a\xff", "\b\f\n\x01\\", "a,", "1.0", "1,", "[1", flatText, nestedText} {
 		f.Add(text, int64(i%3-1)<<(4*i))
 	}
 	f.Fuzz(func(t *testing.T, s string, n int64) {

@@ -25,8 +25,9 @@ func isCanonical(raw []byte) bool {
 
 // quick reads canonical JSON; its methods report whether it is that so far.
 type quick struct {
-	raw []byte
-	at  int
+	raw      []byte
+	at       int
+	anyOrder bool // names need not ascend, nor be distinct
 }
 
 // plainPrefix counts the leading bytes that are ASCII and stand for themselves in a string.
@@ -125,7 +126,7 @@ func (q *quick) object(depth int) bool {
 			return false
 		}
 		name, plain, ok := q.str()
-		if !ok || !first && !ascends(last, lastPlain, name, plain) || !q.take(':') || !q.value(depth+1) {
+		if !ok || !first && !q.anyOrder && !ascends(last, lastPlain, name, plain) || !q.take(':') || !q.value(depth+1) {
 			return false
 		}
 		last, lastPlain = name, plain

@@ -98,11 +98,12 @@ func (h *Handler) submit(ctx context.Context, c call, binding bool) (any, error)
 			return nil, err
 		}
 	}
-	action, err := sign.Decode(c.Params)
+	read, err := sign.Read(c.Params)
 	if err != nil {
 		return nil, &wireError{badParams(machine.Refuse(machine.CodeMalformed,
 			"send the whole signed action {cluster, id, kind, actor, kid, v, body, sig} as params", "the action is malformed: %s", actionDetail(err)))}
 	}
+	action := read.Action()
 	if action.Kind != c.Method {
 		return nil, &wireError{badParams(machine.Refuse("kind_mismatch", "call the method that is named like the action's kind",
 			"the method is %q, the action's kind %q", c.Method, action.Kind))}

@@ -1,10 +1,12 @@
 package sign
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -128,9 +130,37 @@ func Read(text []byte) (Unverified, error) {
 		if err := canon.CheckIntegers(text); err != nil {
 			return Unverified{}, err
 		}
+	} else if a, ok := splitAction(text); ok {
+		return Unverified{action: a, text: text, hash: sha256.Sum256(text)}, a.check()
 	}
 	a, err := decode(text)
 	return Unverified{action: a, text: text, hash: sha256.Sum256(text), wrong: wrong}, err
+}
+
+// splitAction is the inverse of [Action.spelled], for a canonical text with all members and
+// without escapes after the body. The body shares the text's memory.
+func splitAction(text []byte) (a Action, ok bool) {
+	text, ok = bytes.CutPrefix(text, []byte(`{"actor":"`))
+	actor, text, _ := bytes.Cut(text, []byte(`"`))
+	text, hasBody := bytes.CutPrefix(text, []byte(`,"body":`))
+	if !ok || !hasBody {
+		return a, false
+	}
+	w := canon.Walk(text)
+	a.Body, a.V = slices.Clip(w.Value()), Version
+	rest := string(actor) + string(text[len(a.Body):]) // one allocation for all strings
+	if strings.Contains(rest, `\`) {
+		return a, false
+	}
+	a.Actor, rest = rest[:len(actor)], rest[len(actor):]
+	next := func(label string) (value string) {
+		after, found := strings.CutPrefix(rest, label)
+		value, rest, _ = strings.Cut(after, `"`)
+		ok = ok && found
+		return value
+	}
+	a.Cluster, a.ID, a.KID, a.Kind, a.Sig = next(`,"cluster":"`), next(`,"id":"`), next(`,"kid":"`), next(`,"kind":"`), next(`,"sig":"`)
+	return a, ok && rest == `,"v":1}`
 }
 
 // Action is what the action says.

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -279,4 +281,24 @@ func TestAnActionIsEncodedAsCanonicalJSONWhateverItsFieldsHold(t *testing.T) {
 			}
 		}
 	}
+}
+
+func FuzzReadAgreesWithDecode(f *testing.F) {
+	text := signedText(f, keyOf(f, "a"), map[string]any{"id": "\"", "v": 1})
+	for _, edit := range [][2]string{
+		{"", ""}, {`"actor":"`, `"actor":"\n`}, {`"kind":"`, `"kind":"\n`}, {`"kid":"`, `"kid":"\"`}, {`"actor"`, `"a"`},
+		{`"body"`, `"b"`}, {`"kind"`, `"kinds"`}, {`"sig"`, `"s"`}, {`"cluster":"`, `"cluster":"0`}, {`"kid":"`, `"kid":"é`},
+	} {
+		f.Add([]byte(strings.Replace(text, edit[0], edit[1], 1)))
+	}
+	for _, end := range []string{`0}`, `,"w":1}`, ` }`} {
+		f.Add([]byte(strings.TrimSuffix(text, "}") + end))
+	}
+	f.Fuzz(func(t *testing.T, raw []byte) {
+		got, err := sign.Read(raw)
+		want, wantErr := sign.Decode(raw)
+		if fmt.Sprint(err) != fmt.Sprint(wantErr) || !reflect.DeepEqual(got.Action(), want) {
+			t.Errorf("%q: read %+v, %v; decoded %+v, %v", raw, got.Action(), err, want, wantErr)
+		}
+	})
 }

@@ -1,9 +1,11 @@
 package host
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft/quorum"
 )
@@ -121,7 +123,7 @@ func (r Reader) Undelivered(id, node string) (out []Queue, err error) {
 	if err != nil || room == nil {
 		return nil, err
 	}
-	seats, err := r.step().seats(id)
+	seats, err := r.seatsWithEndpoints(id)
 	if err != nil {
 		return nil, err
 	}
@@ -226,6 +228,22 @@ func (x *Seat) heard() (again bool) {
 		}
 	}
 	return again
+}
+
+// seatsWithEndpoints does not decode seats whose record lacks that member.
+func (r Reader) seatsWithEndpoints(id string) (all []Seat, err error) {
+	err = machine.Each(r.Tx, prefixSeat+id+"/", "", func(participant string, record []byte) (bool, error) {
+		if !bytes.Contains(record, []byte(`"endpoint":`)) {
+			return true, nil
+		}
+		var seat Seat
+		if err := canon.Unmarshal(record, &seat); err != nil {
+			return false, corrupt("seat of "+participant, err)
+		}
+		all = append(all, seat)
+		return true, nil
+	})
+	return all, err
 }
 
 func (s *step) seats(id string) (all []Seat, err error) {

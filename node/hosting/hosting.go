@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -148,7 +149,7 @@ func act[B, R any](ctx context.Context, s *Service, kind machine.ActionOf[B, R],
 	if err != nil {
 		return out, err
 	}
-	return out, json.Unmarshal(text, &out)
+	return out, canon.Unmarshal(text, &out)
 }
 
 // agreeTime is how long a request waits for the voters to agree to a host key: less

@@ -21,6 +21,7 @@
 // In view 0 nothing can be prepared yet, so a replica that knows the only value
 // it may accept ([Config].Expected) sends its prepare at once, beside the
 // pre-prepare and not after it. A silent first primary then costs no time.
+// It may even send that vote before the value is final ([Config.EarlyVote]).
 //
 // # Signatures
 //

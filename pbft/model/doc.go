@@ -72,6 +72,14 @@
 // and every view change and new view with every set of acceptances as its
 // certificate (1,620 and 486), of three views.
 //
+// # Early votes
+//
+// early_test.go explores the rules again with members that accept any value in view 0, and
+// cast their other votes only for a value that is not revoked. No revoked value can be
+// certified, and the final one needs one more view at most if that view's primary is honest.
+// The engine is explored with the final value as Expected, and is offered both values for
+// an early vote at every restart.
+//
 // # Bounds
 //
 // The default run explores, in two views, 151,629 states of the engines of
@@ -84,5 +92,5 @@
 //
 // Out of the model's sight: more than three views, so windows of votes and
 // MaxView; resends, answers and timers' lengths; several instances in one frame;
-// Expected, whose eager prepare is another rule for view 0; real signatures.
+// real signatures.
 package model

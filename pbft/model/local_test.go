@@ -81,6 +81,7 @@ type bound struct {
 	hears     func(*message) bool // which votes of others reach it
 	forgetful bool                // it restarts whenever it has entered a view
 	lazy      bool                // things may happen while its votes are being stored
+	early     bool                // it votes before A is final, and B is revoked
 }
 
 // local explores every state of one member's engine.
@@ -232,10 +233,12 @@ func (l *local) take(r *replica) error {
 }
 
 // patient checks that a view is left for a reason: the timer ended or f+1
-// members have gone ahead.
+// members have gone ahead, which a new view shows even if its value is revoked.
 func (l *local) patient(r *replica, m move) error {
 	for _, v := range r.handed {
-		if v.Phase == pbft.ViewChange && m.kind != timing && !l.p.Joinable(r.knows(r.own), int(v.View)) {
+		knows, view := r.knows(r.own), int(v.View)
+		opened := knows.Accepted[view][Primary(view)]&l.p.revoked != 0
+		if v.Phase == pbft.ViewChange && m.kind != timing && !opened && !l.p.Joinable(knows, view) {
 			return fmt.Errorf("casts %s before its timer ends, with %s heard", describe(v), tellHeard(r.me, r.heard))
 		}
 	}
@@ -282,6 +285,9 @@ func (l *local) restart(r *replica) {
 		return
 	}
 	l.restarted[r.own] = true
+	if l.early {
+		l.voteEarly(r.own, r.disk)
+	}
 	again, err := l.w.start(l.me, r.disk)
 	l.path = append(l.path, "restarts")
 	if err != nil {
@@ -305,6 +311,9 @@ func (l *local) explore() error {
 		return err
 	}
 	l.visit(r)
+	if l.early {
+		l.voteEarly(Member{}, pbft.Restored{})
+	}
 	return l.err
 }
 
@@ -313,6 +322,9 @@ func (l *local) explore() error {
 func (b bound) explore(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
 	w, p := newWorld(2), PBFT(2)
+	if b.early {
+		w.final, p = digest(A), early(2, Only(B))
+	}
 	for _, me := range b.members {
 		possible := possible{}
 		for byzantine := range N {

@@ -30,14 +30,18 @@ func (w *world) start(me int, disk pbft.Restored) (*replica, error) {
 		r.own = withVotes(r.own, f.Votes())
 	}
 	e, err := pbft.New(pbft.Config{
-		Instance: w.instance, Committee: w.committee, Self: me,
+		Instance: w.instance, Committee: w.committee, Self: me, Expected: w.final,
 		Validate: func(d pbft.Digest) bool { return d == digests[A] || d == digests[B] },
 		Timeout:  1, Resend: 1 << 20, Restored: disk,
 	})
 	r.engine = e
 	if err == nil {
-		e.Ready() // what to send again
+		r.take() // what to send again, or the acceptance of the final value
 	}
+	if len(r.handed) > 0 {
+		err = r.store()
+	}
+	r.proposed, r.named = !w.final.IsZero(), !w.final.IsZero()
 	r.startView = r.own.View()
 	for v := range MaxViews {
 		r.named = r.named || r.own.Accepted[v] != None

@@ -8,6 +8,9 @@ type Protocol struct {
 	Quorum int
 	Faults int // f: a view is joined when f+1 members have reached it
 	Views  int // at most MaxViews
+
+	early   bool   // members accept a value in view 0 before it is final
+	revoked Values // never become final, so they get no other vote
 }
 
 // PBFT is the protocol of four members, one of whom may be Byzantine.
@@ -161,6 +164,12 @@ func (m Member) Do(a Action) Member {
 func (p Protocol) Enabled(out []Action, me int, own Member, heard *Heard) []Action {
 	now := own.View()
 	for _, x := range AllValues {
+		if a, ok := p.earlyVote(me, own, x); ok {
+			out = append(out, a)
+		}
+		if p.revoked.Has(x) {
+			continue
+		}
 		for v := now; v < p.Views; v++ {
 			if p.mayPrePrepare(me, own, heard, v, x) {
 				out = append(out, Action{PrePrepare, v, x})
@@ -179,6 +188,16 @@ func (p Protocol) Enabled(out []Action, me int, own Member, heard *Heard) []Acti
 		out = append(out, Action{Kind: ViewChange, View: v})
 	}
 	return out
+}
+
+// earlyVote: a member that has signed nothing may accept any value in view 0, without
+// having heard the primary.
+func (p Protocol) earlyVote(me int, own Member, x Value) (Action, bool) {
+	kind := Prepare
+	if me == Primary(0) {
+		kind = PrePrepare
+	}
+	return Action{kind, 0, x}, p.early && own == Member{}
 }
 
 // mayPrePrepare: the primary of a view proposes once, in view 0 what it likes,

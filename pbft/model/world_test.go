@@ -15,6 +15,7 @@ type world struct {
 	instance  pbft.Instance
 	key       pbft.Digest
 	views     int
+	final     pbft.Digest              // what engines expect; zero: both values are right
 	signed    map[string]pbft.Verified // by signer and content: each vote is signed once
 	alphabet  [N][]message             // by signer, what others may hear from it
 }

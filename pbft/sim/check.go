@@ -51,13 +51,16 @@ func (p *Plan) Check() error {
 		value, least int
 		most         int
 	}{
-		{"copies", p.Copies, 0, 4}, {"timeout", p.Timeout, 1, 100}, {"resend", p.Resend, 1, 100}, {"linger", p.Linger, 0, 1000}, {"settle", p.Settle, 0, 10_000},
+		{"early", p.Early, 0, 20}, {"copies", p.Copies, 0, 4}, {"timeout", p.Timeout, 1, 100}, {"resend", p.Resend, 1, 100}, {"linger", p.Linger, 0, 1000}, {"settle", p.Settle, 0, 10_000},
 		{"net.loss", p.Net.Loss, 0, 1000}, {"net.duplicate", p.Net.Duplicate, 0, 1000}, {"net.slow", p.Net.Slow, 0, 1000}, {"net.lost_ticks", p.Net.LostTicks, 0, 1000},
 		{"net.slow_delay", p.Net.SlowDelay, min(p.Net.Slow, 1), 10_000}, {"net.delay", p.Net.Delay, 1, p.longest()}, {"net.fsync", p.Net.Fsync, 0, 1000},
 	} {
 		if field.value < field.least || field.value > field.most {
 			return bad("%s is from %d to %d, the plan says %d.", field.name, field.least, field.most, field.value)
 		}
+	}
+	if p.Early > 0 && !p.Known || p.Abandoned && p.Early == 0 {
+		return bad("early needs known, and abandoned needs early.")
 	}
 	for _, c := range p.Crashes {
 		if c.Seat < 0 || c.Seat >= p.Nodes || c.Frame < 0 || c.Stage < 0 || c.Stage > 2 || c.Down < 0 || c.Down > 1000 {

@@ -14,6 +14,9 @@
 // verification, as in a driver. Then the network settles, and every honest
 // replica must decide.
 //
+// With [Plan].Early, replicas vote before the value is final. It is revoked and comes back,
+// as the same value, as another or never, also between a replica's crashes.
+//
 // A [Twins] scenario is the purest kind: two honest replicas under one key,
 // which nothing but the partitions of the views keeps apart. With one pair they
 // can be counted through ([TwinsScenarios], [TwinsPlan]).
@@ -41,6 +44,8 @@
 //
 //   - agreement: two honest replicas decide different values
 //   - validity: an honest replica votes for or decides a value that is not right
+//   - early: before the value is final, an honest replica casts another vote than its
+//     acceptance in view 0
 //   - certificate: an honest replica's certificate does not verify
 //   - global: of all that honest replicas stored or said and whatever the liars'
 //     keys can sign, certificates of two values can be assembled that the

@@ -54,6 +54,7 @@ func NewPlan(seed int64, m Mix) Plan {
 	p.drawNet(&r)
 	p.drawPartitions(&r)
 	p.drawCrashes(&r)
+	p.drawEarly(&r)
 	return p
 }
 

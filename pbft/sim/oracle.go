@@ -33,6 +33,10 @@ func (r *run) checkVotes(p *participant, rd *pbft.Ready) {
 		return
 	}
 	for _, v := range votes {
+		if r.Now < p.finalAt || r.plan.Abandoned {
+			r.checkEarly(p, v)
+			continue
+		}
 		if v.Phase == pbft.Commit && (rd.Prepared == nil || rd.Prepared.View < v.View) {
 			r.Violate("order", "%s hands out %s without the certificate to store with it", p.name, describe(v))
 		}

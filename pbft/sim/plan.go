@@ -73,6 +73,10 @@ type Plan struct {
 	Nodes int    `json:"nodes"`
 	Liars []Liar `json:"liars,omitempty"`
 	Known bool   `json:"known"` // honest replicas know the one right value, A; else A and B are both right
+	// Early is how many ticks after each start a replica of a Known plan may still take to learn
+	// that A is final. Until then it is offered A and B. In an Abandoned plan it never learns.
+	Early     int  `json:"early,omitempty"`
+	Abandoned bool `json:"abandoned,omitempty"`
 	// Proposals has a letter for each participant: what it proposes when it may.
 	Proposals string `json:"proposals"`
 	Copies    int    `json:"copies,omitempty"` // replicas under each twin's key

@@ -143,7 +143,7 @@ func (r *run) begin() {
 		r.Push(0, event{what: lies})
 	}
 	for _, p := range r.parts {
-		r.start(p)
+		r.boot(p)
 	}
 }
 
@@ -175,7 +175,7 @@ func (r *run) play() {
 		if r.honestLeft == 0 && done < 0 {
 			done = r.Now + r.plan.Linger*PerTick
 		}
-		if done >= 0 && r.Now >= done {
+		if done >= 0 && r.Now >= done || r.plan.Abandoned && r.Now >= r.settle {
 			break
 		}
 		if r.Now > end {
@@ -205,7 +205,7 @@ func (r *run) happen(e event) {
 	case starts:
 		if !p.up {
 			r.Logf("%s starts again", p.name)
-			r.start(p)
+			r.boot(p)
 			r.haunt(p)
 		}
 	}

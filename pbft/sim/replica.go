@@ -13,7 +13,9 @@ type participant struct {
 	name      string
 	liar      bool
 	lies      *liar
-	engine    *pbft.Engine
+	engine    *pbft.Engine // nil until the value is final
+	finalAt   int          // when this run learns the final value
+	kept      []*message   // arrived before that
 	up        bool
 	disk      disk
 	sent      []*message // of this run, by frame
@@ -132,6 +134,10 @@ func (r *run) tick(p *participant) {
 	if !p.up {
 		return // its clock starts again with it
 	}
+	if p.engine == nil {
+		r.awaitFinal(p)
+		return
+	}
 	r.Push(PerTick, event{what: ticks, at: int32(p.idx)})
 	if r.Now < r.settle && r.fault(r.plan.Net.LostTicks, lostTick, uint64(p.idx), uint64(r.Now)) {
 		return
@@ -142,7 +148,7 @@ func (r *run) tick(p *participant) {
 
 // settleReplica does what a driver must after each call of an engine.
 func (r *run) settleReplica(p *participant) {
-	for p.up && r.Result.Violation == nil && p.engine.HasReady() {
+	for p.engine != nil && r.Result.Violation == nil && p.engine.HasReady() {
 		rd := p.engine.Ready()
 		if len(rd.Votes) > 0 && !r.vote(p, &rd) {
 			return // it crashed
@@ -211,9 +217,11 @@ func (r *run) finish(p *participant, c *Crash) {
 	if r.Trace != nil {
 		r.Logf("%s stores and sends %v", p.name, m)
 	}
-	if err := p.engine.Advance(m.verified); err != nil {
-		r.Violate("advance", "%s refuses its own stored frame: %v", p.name, err)
-		return
+	if p.engine != nil {
+		if err := p.engine.Advance(m.verified); err != nil {
+			r.Violate("advance", "%s refuses its own stored frame: %v", p.name, err)
+			return
+		}
 	}
 	p.sent = append(p.sent, m)
 	r.overheard(p, m)

@@ -78,6 +78,7 @@ func simplifications(p Plan) []func(*Plan) bool {
 		func(p *Plan) bool { return zero(&p.Net.Fsync) },
 		func(p *Plan) bool { return zero(&p.Net.LostTicks) },
 		func(p *Plan) bool { return zero(&p.Linger) },
+		func(p *Plan) bool { p.Abandoned = false; return zero(&p.Early) },
 		func(p *Plan) bool { was := p.Batched; p.Batched = false; return was },
 		func(p *Plan) bool { was := p.Net.Delay; p.Net.Delay = 1; return was > 1 },
 		func(p *Plan) bool { was := len(p.Partitions); p.Partitions = nil; return was > 0 },

@@ -86,7 +86,7 @@ func TestEveryKindLiesAndEveryFaultHappens(t *testing.T) {
 	for seed := range int64(300) {
 		all += play(NewPlan(seed, Mix{Nodes: 4, Kinds: Kinds()}), true).Transcript
 	}
-	for _, mark := range []string{": lost", "crashes before", "crashes once", "crashes having sent", "starts again", "holds proof against", "certificate(", "prepared in view", "observer", "not_justified"} {
+	for _, mark := range []string{": lost", "crashes before", "crashes once", "crashes having sent", "starts again", "holds proof against", "certificate(", "prepared in view", "observer", "not_justified", "learns that A is final"} {
 		if !strings.Contains(all, mark) {
 			t.Errorf("no transcript has %q", mark)
 		}

@@ -35,6 +35,7 @@ const (
 	late
 	lieOf
 	delivery
+	revoked
 )
 
 // broadcast sends a message of a participant to all others.
@@ -86,6 +87,10 @@ func (r *run) parted(a, b *participant, view uint64) bool {
 // deliver hands a message to a replica as a driver does.
 func (r *run) deliver(p *participant, m *message) {
 	if !p.up {
+		return
+	}
+	if p.engine == nil {
+		p.kept = append(p.kept, m)
 		return
 	}
 	if r.record || r.left != nil {

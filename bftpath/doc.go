@@ -24,7 +24,9 @@
 //
 // A conflict between known values costs two such writes in sequence on each
 // node, prepare and commit: replicas know the digest, so the prepares need not
-// wait for the primary's pre-prepare (see package pbft).
+// wait for the primary's pre-prepare (see package pbft). With
+// [Driver.PrepareEarly] the first write, and its messages, overlap the wait for
+// the digest to become final.
 //
 // # The journal
 //

@@ -128,8 +128,9 @@ type inbound struct {
 	frame *pbft.Frame
 	cert  *pbft.Certificate
 
-	start  *startCommand
-	forget *pbft.Digest
+	prepare *startCommand
+	start   *startCommand
+	forget  *pbft.Digest
 }
 
 type startCommand struct {
@@ -187,6 +188,11 @@ func systemTicker(d time.Duration) (<-chan time.Time, func()) {
 // refusal on a malformed instance or committee, and with [ErrConflict],
 // [ErrForgotten], [ErrWrongKey], [ErrClosed] or why the driver stopped.
 func (d *Driver) StartInstance(instance pbft.Instance, committee machine.Committee, digest [32]byte) error {
+	return d.start(instance, committee, digest, true)
+}
+
+// start queues the start of an instance, or only its early vote if the digest is not final.
+func (d *Driver) start(instance pbft.Instance, committee machine.Committee, digest [32]byte, final bool) error {
 	if err := instance.Check(); err != nil {
 		return err
 	}
@@ -210,6 +216,10 @@ func (d *Driver) StartInstance(instance pbft.Instance, committee machine.Committ
 		if before.digest != digest {
 			return fmt.Errorf("%w: %s %s was started with digest %s, now %s", ErrConflict, instance.Purpose, instance.ID, before.digest, pbft.Digest(digest))
 		}
+		return nil
+	}
+	if !final {
+		d.push(inbound{prepare: &startCommand{instance, key, digest, c}})
 		return nil
 	}
 	d.started[key] = begun{instance, digest}

@@ -100,24 +100,23 @@ func (l *loop) queueVotes(in *instance, r pbft.Ready) {
 	if l.d.Err() != nil {
 		return // never to be signed
 	}
-	domain := in.engine.Instance().Domain()
-	at := -1
-	for i := range l.out {
-		if l.out[i].domain == domain {
-			at = i
-		}
-	}
-	if at < 0 {
-		at = len(l.out)
-		l.out = append(l.out, outgoing{domain: domain, committee: in.committee})
-	}
-	l.out[at].votes = append(l.out[at].votes, r.Votes...)
+	l.queue(in.engine.Instance().Domain(), in.committee, r.Votes...)
 	l.waiting = append(l.waiting, in)
 	if r.Prepared != nil {
 		key := in.engine.Key()
 		in.stored.Prepared = append(in.stored.Prepared, r.Prepared)
 		l.notes = append(l.notes, item{itemPrepared, append(key[:], r.Prepared.Encode()...)})
 	}
+}
+
+// queue adds votes to the next flush.
+func (l *loop) queue(domain pbft.Domain, c *epochCommittee, votes ...pbft.Vote) {
+	at := slices.IndexFunc(l.out, func(o outgoing) bool { return o.domain == domain })
+	if at < 0 {
+		at = len(l.out)
+		l.out = append(l.out, outgoing{domain: domain, committee: c})
+	}
+	l.out[at].votes = append(l.out[at].votes, votes...)
 }
 
 // maxNotes is how many notes wait for votes to share their flush.
@@ -162,18 +161,13 @@ func (l *loop) flush() {
 
 // withdraw takes back the waiting votes of instances that were forgotten meanwhile.
 func (l *loop) withdraw() {
-	gone := map[pbft.Digest]bool{}
-	for _, in := range l.waiting {
-		if in.forgotten {
-			gone[in.engine.Key()] = true
-		}
-	}
-	if len(gone) == 0 {
-		return
+	gone := func(v pbft.Vote) bool {
+		_, early := l.storing[v.Key]
+		return !early && l.instances[v.Key] == nil
 	}
 	l.waiting = slices.DeleteFunc(l.waiting, func(in *instance) bool { return in.forgotten })
 	for i := range l.out {
-		l.out[i].votes = slices.DeleteFunc(l.out[i].votes, func(v pbft.Vote) bool { return gone[v.Key] })
+		l.out[i].votes = slices.DeleteFunc(l.out[i].votes, gone)
 	}
 	l.out = slices.DeleteFunc(l.out, func(o outgoing) bool { return len(o.votes) == 0 })
 }
@@ -215,6 +209,9 @@ func (l *loop) landed(err error) {
 		if !in.forgotten {
 			l.advance(in, batch)
 		}
+	}
+	for _, f := range batch.frames {
+		l.keepEarlyVotes(f.verified.Frame())
 	}
 	l.pump()
 }

@@ -14,6 +14,7 @@ type loop struct {
 	instances map[pbft.Digest]*instance
 	early     early
 	recalled  map[pbft.Digest]*pbft.Restored // from the journal, of instances not started yet
+	storing   map[pbft.Digest]*startCommand  // early votes not stored yet, each with the start that waits for it, or nil
 	dirty     []*instance                    // engines that may have something ready
 
 	out     []outgoing  // votes to sign, by domain
@@ -48,6 +49,7 @@ const compactFrom = 8 << 20
 func (l *loop) init(d *Driver) {
 	l.d, l.instances, l.compact = d, map[pbft.Digest]*instance{}, d.cfg.compactFrom
 	l.recalled = map[pbft.Digest]*pbft.Restored{}
+	l.storing = map[pbft.Digest]*startCommand{}
 	l.early.init()
 }
 
@@ -134,6 +136,8 @@ func (l *loop) work() {
 	var frames []*arrival
 	for i := range batch {
 		switch in := &batch[i]; {
+		case in.prepare != nil:
+			l.voteEarly(in.prepare)
 		case in.start != nil:
 			frames = append(frames, l.begin(in.start)...)
 		case in.forget != nil:
@@ -150,15 +154,27 @@ func (l *loop) work() {
 	l.pump()
 }
 
-// begin starts an engine where the journal left it and returns the frames that
-// came early.
-func (l *loop) begin(s *startCommand) []*arrival {
+// configOf describes this node's replica of an instance that has no engine.
+func (l *loop) configOf(s *startCommand) pbft.Config {
 	cfg := pbft.Config{
 		Instance: s.instance, Committee: s.committee.prepared, Self: s.committee.self,
 		Expected: s.digest, Timeout: l.d.cfg.Timeout, Resend: l.d.cfg.Resend,
 	}
 	if r := l.recalled[s.key]; r != nil {
 		cfg.Restored = *r
+	}
+	return cfg
+}
+
+// begin starts an engine where the journal left it and returns the frames that
+// came early.
+func (l *loop) begin(s *startCommand) []*arrival {
+	if _, early := l.storing[s.key]; early {
+		l.storing[s.key] = s // an engine that did not know of the early vote could contradict it
+		return nil
+	}
+	cfg := l.configOf(s)
+	if r := l.recalled[s.key]; r != nil {
 		delete(l.recalled, s.key)
 		if l.contradicts(s, r) {
 			l.recalled[s.key] = r
@@ -194,6 +210,7 @@ func (l *loop) forget(key pbft.Digest) {
 			l.d.count(func(st *Stats) { st.Undecided-- })
 		}
 	}
+	delete(l.storing, key)
 	delete(l.recalled, key)
 	l.early.forget(key, l.waits)
 	if l.d.Err() == nil {

@@ -127,7 +127,8 @@ func (l *loop) contradicts(s *startCommand, r *pbft.Restored) bool {
 	}
 	for _, f := range r.Frames {
 		for _, v := range f.Votes() {
-			if v.Key == s.key && v.Phase != pbft.ViewChange && v.Digest != s.digest {
+			early := v.View == 0 && v.Phase != pbft.Commit // its value may have been revoked
+			if v.Key == s.key && !early && v.Phase != pbft.ViewChange && v.Digest != s.digest {
 				l.d.log.Error("this node voted for another value before it restarted; its votes stand", "instance", s.instance.ID,
 					"view", v.View, "voted", v.Digest, "now", s.digest)
 				return false

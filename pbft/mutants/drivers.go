@@ -105,7 +105,7 @@ var drivers = []Mutant{
 	{
 		Name: "driver-starts-afresh", Breaks: "A restarted driver does not give its engines what was stored.",
 		Edits: []Edit{{loopGo, `		cfg.Restored = *r
-		delete`, `		delete`}},
+`, ``}},
 	},
 	{
 		Name: "driver-creates-over-a-journal", Breaks: "Create truncates an existing journal.",

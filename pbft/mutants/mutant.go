@@ -68,6 +68,7 @@ var themes = []theme{
 	{"Equivocation", guilt},
 	{"The caller's duties, in the simulation's hosts", hosts},
 	{"The caller's duties, in package bftpath", drivers},
+	{"Early votes", earlyVotes},
 	{"The attested log", attested},
 	{"Resets, handovers and recovery", resets},
 }

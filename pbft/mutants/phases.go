@@ -31,8 +31,7 @@ var phases = []Mutant{
 	},
 	{
 		Name: "invalid-value-committed", Breaks: "A replica commits a value that a quorum prepared without validating it.",
-		Edits:  []Edit{{viewsGo, `if proofs == nil || !e.valid(digest) {`, `if proofs == nil {`}},
-		Unseen: "a quorum that prepares a wrong value includes f+1 Byzantine voters",
+		Edits: []Edit{{viewsGo, `if proofs == nil || !e.valid(digest) {`, `if proofs == nil {`}},
 	},
 	{
 		Name: "invalid-value-reproposed", Breaks: "A primary re-proposes a prepared value without validating it.",
@@ -40,7 +39,6 @@ var phases = []Mutant{
 			{viewsGo, `	if e.valid(v.Digest) {`, `	if !v.Digest.IsZero() {`},
 			{viewsGo, ` || c.vote.prepared != nil && !e.valid(c.vote.Digest) {`, ` {`},
 		},
-		Unseen: "a quorum that prepares a wrong value includes f+1 Byzantine voters",
 	},
 	{
 		Name: "invalid-value-decided", Breaks: "A replica that knows the valid value accepts a certificate for another.",

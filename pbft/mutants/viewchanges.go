@@ -172,7 +172,7 @@ var viewChanges = []Mutant{
 	{
 		Name: "wrong-claims-quoted", Breaks: "The primary quotes view changes that claim an invalid value, and then proposes nothing.",
 		Edits:  []Edit{{viewsGo, ` || c.vote.prepared != nil && !e.valid(c.vote.Digest) {`, ` {`}},
-		Unseen: "a quorum that prepares a wrong value includes f+1 Byzantine voters",
+		Unseen: "it costs a view, and no simulated liar claims a revoked value in time in every view",
 	},
 	{
 		Name: "follows-one-liar", Breaks: "A replica follows a single member into a later view.",

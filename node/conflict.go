@@ -22,18 +22,44 @@ const submitStep = 300 * time.Millisecond
 // value is the digest of the round's outcome and the checkpoint of its freeze. It begins
 // once that is attested: after a reset the round could freeze again with another digest.
 func (n *Node) joinInstance(r deliberatic.FrozenRound) error {
-	var committee machine.Committee
 	var at machine.Checkpoint
+	known := false
+	err := n.store.ViewFinal(func(tx machine.Tx) (err error) { at, known, err = fsm.CheckpointAt(tx, r.Seq); return err })
+	if err != nil || !known {
+		return err
+	}
+	return n.voteOn(r, at, (*bftpath.Driver).StartInstance)
+}
+
+// prepareEarly sends this node's prepare for each freeze of an entry that is not attested yet.
+func (n *Node) prepareEarly(entry fsm.Outcome) {
+	for _, r := range entry.Records {
+		if r.Type != "deliberatic.frozen" || !n.votesEarly.Load() {
+			continue
+		}
+		frozen, err := frozenBy(r)
+		if err == nil {
+			err = n.voteOn(frozen, entry.Checkpoint, (*bftpath.Driver).PrepareEarly)
+		}
+		if err != nil {
+			n.log.Debug("no early prepare was sent", "round", r.Subject, "err", err) // joinInstance reports what lasts
+		}
+	}
+}
+
+// allowEarlyVotes waits until this node is up to date. The journal forgets very old instances,
+// so a Byzantine leader could otherwise make a node with an old backup prepare one of them again.
+func (n *Node) allowEarlyVotes() { n.votesEarly.Store(n.finality.Fresh(n.ctx) == nil) }
+
+// voteOn hands a freeze to the PBFT driver, if attested state lists this node among the voters of its epoch.
+func (n *Node) voteOn(r deliberatic.FrozenRound, at machine.Checkpoint, vote func(*bftpath.Driver, pbft.Instance, machine.Committee, [32]byte) error) error {
+	var committee machine.Committee
 	known := false
 	err := n.store.ViewFinal(func(tx machine.Tx) error {
 		_, ctx, err := n.fsm.View(tx, deliberatic.Name)
-		if err != nil {
-			return err
+		if err == nil {
+			committee, known, err = ctx.World.Committee(r.Epoch)
 		}
-		if committee, known, err = ctx.World.Committee(r.Epoch); err != nil || !known {
-			return err
-		}
-		at, known, err = ctx.World.Checkpoint(r.Seq)
 		return err
 	})
 	if err != nil || !known {
@@ -44,10 +70,17 @@ func (n *Node) joinInstance(r deliberatic.FrozenRound) error {
 		return nil
 	}
 	digest := deliberatic.CertDigest(n.cluster, r.Generation, r.Epoch, r.Round, r.OutcomeHash, at)
-	if err := n.bft.StartInstance(deliberatic.Instance(n.cluster, r), committee, digest); !errors.Is(err, bftpath.ErrForgotten) {
+	if err := vote(n.bft, deliberatic.Instance(n.cluster, r), committee, digest); !errors.Is(err, bftpath.ErrForgotten) {
 		return err
 	}
 	return nil // it has ended, and a restart replays its freeze
+}
+
+// frozenBy reads a record of type deliberatic.frozen.
+func frozenBy(r fsm.Record) (deliberatic.FrozenRound, error) {
+	var e deliberatic.FrozenEvent
+	err := json.Unmarshal(r.Data, &e)
+	return deliberatic.FrozenRound{Round: e.Round, Freeze: deliberatic.Freeze{Generation: e.Generation, Epoch: e.Epoch, Seq: e.Seq, OutcomeHash: e.OutcomeHash}}, err
 }
 
 // joinInstances takes part in every frozen round of the state, after a restart,
@@ -101,14 +134,12 @@ func (n *Node) follow(r fsm.Record) {
 	case "coalition.accepted":
 		n.coalitionGrew(r.Subject)
 	case "deliberatic.frozen":
-		var e deliberatic.FrozenEvent
-		if err := json.Unmarshal(r.Data, &e); err != nil {
-			n.log.Error("unreadable event", "type", r.Type, "err", err)
-			return
+		frozen, err := frozenBy(r)
+		if err == nil {
+			err = n.joinInstance(frozen)
 		}
-		frozen := deliberatic.FrozenRound{Round: e.Round, Freeze: deliberatic.Freeze{Generation: e.Generation, Epoch: e.Epoch, Seq: e.Seq, OutcomeHash: e.OutcomeHash}}
-		if err := n.joinInstance(frozen); err != nil {
-			n.log.Error("taking part in a contested round failed", "round", e.Round, "err", err)
+		if err != nil {
+			n.log.Error("taking part in a contested round failed", "round", r.Subject, "err", err)
 		}
 	case "deliberatic.certified":
 		var e deliberatic.CertifiedEvent

@@ -90,6 +90,7 @@ type Node struct {
 	telling    telling                    // duties only
 	marked     bool                       // duties only: the store says that Raft has run here
 	level      atomic.Bool                // the last catch-up has ended
+	votesEarly atomic.Bool                // see allowEarlyVotes
 	duty       chan struct{}
 	repair     repair
 
@@ -288,6 +289,7 @@ func (n *Node) openPath() (err error) {
 	if err := n.path.Start(); err != nil {
 		return err
 	}
+	n.wg.Go(n.allowEarlyVotes)
 	n.forgetEndedInstances()
 	return n.joinInstances()
 }

@@ -27,6 +27,9 @@ func (n *Node) onStaged(outcomes []raftpath.Outcome) {
 	if n.finality.Applied(ends...); awaited {
 		n.finality.Hurry()
 	}
+	for _, out := range ends {
+		n.prepareEarly(out)
+	}
 }
 
 // urgent reports whether the node itself waits for an event to be attested.

@@ -180,6 +180,15 @@ func (l *lab) contest(urls ...string) *deliberatic.Verdict {
 // freeze takes a round that is too close to call to where the voters decide.
 func (l *lab) freeze(urls ...string) (round string) {
 	l.Helper()
+	round = l.almostFreeze(urls...)
+	_, err := l.as("eve", urls[4%len(urls)]).Do(l.ctx, "deliberatic.done", object{"round": round})
+	l.must(err)
+	return round
+}
+
+// almostFreeze is freeze without its last action, eve's second done.
+func (l *lab) almostFreeze(urls ...string) (round string) {
+	l.Helper()
 	do := func(n int, who, kind string, body object) string {
 		l.Helper()
 		a, err := l.as(who, urls[n%len(urls)]).Do(l.ctx, kind, body)
@@ -191,8 +200,8 @@ func (l *lab) freeze(urls ...string) (round string) {
 		"windows": object{"collect_ms": 300_000, "confirm_ms": 300_000, "evidence_ms": 300_000}})
 	do(1, "ada", "deliberatic.position", object{"round": round, "answer": "north", "evidence": evidence(0.85)})
 	do(2, "ben", "deliberatic.position", object{"round": round, "answer": "south", "evidence": evidence(0.8)})
-	for range 2 { // nothing more to say, and no more evidence
-		for i, who := range five {
+	for _, done := range [][]string{five, five[:4]} { // nothing more to say, and no more evidence
+		for i, who := range done {
 			do(i, who, "deliberatic.done", object{"round": round})
 		}
 	}

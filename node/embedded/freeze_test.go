@@ -1,0 +1,51 @@
+package embedded_test
+
+import (
+	"bytes"
+	"context"
+	"sync"
+	"testing"
+
+	"github.com/deliberd/deliberd/deliberatic"
+)
+
+// A freeze reaches one follower, which prepares it and restarts. The leader stops, a reset revokes
+// the freeze, and the round freezes again with another digest. Every quorum needs that follower.
+func TestARevokedFreezeCostsAViewChangeAndConvictsNobody(t *testing.T) {
+	l := newLab(t, quick, nil)
+	round := l.almostFreeze(l.urls...)
+	l.attested(l.living()...)
+	leader := l.leader()
+	follower, others := (leader+3)%4, []int{(leader + 1) % 4, (leader + 2) % 4}
+	st := l.status(l.Node(leader))
+	key := deliberatic.Instance(st.ClusterID, deliberatic.FrozenRound{Round: round, Freeze: deliberatic.Freeze{Epoch: st.Epoch}}).Key()
+	eve := l.as("eve", l.urls[leader])
+	done, err := eve.Sign(l.ctx, "deliberatic.done", object{"round": round})
+	l.must(err)
+
+	l.cut(others, true)
+	ctx, giveUp := context.WithCancel(l.ctx)
+	defer giveUp()
+	var request sync.WaitGroup
+	request.Go(func() { _, _ = eve.Submit(ctx, done) }) // no majority answers it
+	l.await("an early prepare", func() bool { return bytes.Contains(l.read(follower, "signed.pbft"), key[:]) })
+	giveUp()
+	request.Wait()
+	l.must(l.Kill(leader))
+	l.must(l.Kill(follower))
+	l.must(l.Revive(l.ctx, follower))
+	for _, i := range others {
+		l.Node(i).Heal(l.Node(follower).ID())
+	}
+
+	_, err = l.as("eve", l.urls[others[0]]).Submit(l.ctx, done)
+	l.must(err)
+	for _, i := range append(others, follower) {
+		if c := l.verdict(l.urls[i], round).Certificate; c == nil || c.View == 0 || c.Signers != 3 {
+			t.Errorf("the certificate at node %d: %+v", i, c)
+		}
+		if guilty := l.status(l.Node(i)).Guilty; len(guilty) > 0 {
+			t.Errorf("node %d holds equivocation proofs against %v", i, guilty)
+		}
+	}
+}

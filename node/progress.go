@@ -22,6 +22,11 @@ func (n *Node) onStaged(outcomes []raftpath.Outcome) {
 	for _, o := range outcomes {
 		if out, ok := o.Events.(fsm.Outcome); ok {
 			ends, awaited = append(ends, out), awaited || slices.ContainsFunc(out.Records, urgent)
+			for _, r := range out.Records {
+				if ended := r.Epoch; r.Type == machine.EpochEvent && n.removesUnsigned(out) {
+					n.wg.Go(func() { n.waiveSignatures(ended) })
+				}
+			}
 		}
 	}
 	if n.finality.Applied(ends...); awaited {
@@ -54,9 +59,6 @@ func (n *Node) onApplied(outcomes []raftpath.Outcome) {
 			members = members || changesMembers(r)
 			coalitions = coalitions || strings.HasPrefix(r.Type, host.Name+".")
 			n.changes.Notify(r.Subject)
-			if ended := r.Epoch; r.Type == machine.EpochEvent && n.removesUnsigned(out) {
-				n.wg.Go(func() { n.waiveSignatures(ended) })
-			}
 		}
 	}
 	n.feed.grew()
@@ -110,12 +112,13 @@ func changesVoters(kind string) bool {
 
 // waiveSignatures lets an epoch end unsigned, but only if too few of its voters answer:
 // a Byzantine leader that delays the signatures must not end attestation. A majority must
-// have the entry, or it is this node that is cut off, and the others may revoke it.
+// have the entry, or it is this node that is cut off, and the others may revoke it. It does not
+// wait for the entry's commit, of which a node that has restarted hears no more.
 func (n *Node) waiveSignatures(epoch uint64) {
-	for n.ctx.Err() == nil && n.peers.Load().epoch >= epoch {
+	for n.ctx.Err() == nil && n.stagedEpoch() >= epoch {
 		ctx, cancel := context.WithTimeout(n.ctx, time.Second)
 		err := n.finality.Ended(ctx, epoch)
-		if cancel(); err == nil || n.peers.Load().epoch == epoch { // attested, or revoked
+		if cancel(); err == nil || n.stagedEpoch() == epoch { // attested, or revoked
 			return
 		}
 		if n.tooFewSigners(false) != nil && n.majorityIsLevel() {
@@ -168,4 +171,10 @@ func (n *Node) followState() {
 	if err := n.joinInstances(); err != nil {
 		n.log.Error("taking part in contested rounds failed", "err", err)
 	}
+}
+
+// stagedEpoch is the epoch after all applied entries, withheld ones included; 0 if it cannot be read.
+func (n *Node) stagedEpoch() uint64 {
+	epoch, _ := readIn(n.fsm, n.store.View, membership.Name, membership.Epoch)
+	return epoch
 }

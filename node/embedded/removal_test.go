@@ -177,6 +177,25 @@ func TestThreeOfFiveVotersOrderAfterAnUnsignedRemovalWithoutTheirLeader(t *testi
 	}
 }
 
+func TestAVoterThatRestartsDuringAnUnsignedRemovalEntersTheNextEpoch(t *testing.T) {
+	l := newLabOf(t, 5, quick, nil)
+	l.write(1, l.doors()...).wait()
+	leader := l.leader()
+	lost, down, restarts := (leader+1)%5, (leader+2)%5, (leader+3)%5
+	removal := membership.Remove{Node: l.Node(lost).ID(), Unsigned: true}
+	l.must(l.Kill(lost))
+	l.must(l.Kill(down))
+	if answer, _, err := client.Do(l.ctx, l.ordered(embedded.OperatorID, l.Node(restarts).URL()), membership.KindRemove, removal); err != nil || !answer.Done {
+		t.Fatalf("the removal: %+v, %v", answer, err)
+	}
+	l.must(l.Kill(restarts))
+	l.must(l.Revive(l.ctx, restarts))
+	l.writeAs(l.ordered, 1, l.Node(restarts).URL()).wait()
+	if voters := l.status(l.Node(restarts)).Voters; len(voters) != 4 {
+		t.Errorf("the voters are %v", voters)
+	}
+}
+
 // Of four voters one is lost, and one answers but has lost the key that signs the log.
 func TestAVoterThatAnswersAndSignsNothingIsNoSigner(t *testing.T) {
 	l := newLab(t, quick, nil)

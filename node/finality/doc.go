@@ -19,7 +19,7 @@
 //  1. [Open], with [Config].Election set to Raft's election timeout (never 0).
 //  2. Pass every frame for which [attest.Is] holds to [Service.Deliver].
 //  3. [raftpath.New], with Provisional set, the service as Prover (nil with [Config].Off),
-//     and these callbacks: OnStaged calls [Service.Applied]; OnApplied calls [Service.SkipSignatures]
+//     and these callbacks: OnStaged calls [Service.Applied], and [Service.SkipSignatures]
 //     with the ending epoch if a removal with unsigned ends it; OnRevoking calls
 //     [Service.Revoking]; OnReplaced calls [Service.Restart]. None of them blocks. Nothing
 //     else needs a Restart: the service notices a genesis, fetched closing checkpoints and a

@@ -43,16 +43,13 @@ func (x *run) append(from string, m, given *guard.Append) (*raft.AppendEntriesRe
 	fixed := from == x.fixedLeader() && x.p.resettable()
 	c.change(func() { request.LeaderCommitIndex = c.rules.Assume(fixed, last, given.Commit) })
 	out, err := x.t.ask(request)
-	if err != nil {
-		return nil, err
-	}
-	r := out.(*raft.AppendEntriesResponse)
-	if r.Success {
+	r, _ := out.(*raft.AppendEntriesResponse)
+	if err == nil && r.Success {
 		x.told(last, given.Commit)
-	} else {
+	} else if x.t.ctx.Err() == nil { // otherwise Raft may still be taking the entries
 		c.change(func() { c.rules.Refused(x.r.CommitIndex()) })
 	}
-	return r, nil
+	return r, err
 }
 
 // told takes the commit index of a leader whose log matches this node's up to index last.

@@ -88,6 +88,9 @@ func TestAnEntryAppliedOnAppendIsShownOnceAMajorityHasIt(t *testing.T) {
 			l.send(l.index-1, l.index)   // matches only the log before the entry
 			l.send(l.index+5, l.index+4) // matches nothing
 			l.notify(l.term - 1)
+			l.to.path.mute(true)
+			l.to.path.running().takeAppend(l.from.id, &guard.Append{Term: l.term, Prev: l.index + 9, PrevTerm: l.term})
+			l.to.path.mute(false)
 			if got := l.shows(); got != hidden || l.to.get("a/leaked") == "" {
 				t.Fatalf("before the commit: %s", got)
 			}

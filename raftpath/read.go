@@ -15,6 +15,10 @@ import (
 // anywhere, before ReadIndex was called: what it reads from the state then is
 // linearizable. Until ctx ends it is tried again after changes of leader.
 // Errors: [CodeNoLeader], [CodeHalted].
+//
+// Followers of a fixed leader can attest an entry before that leader has committed it, so a
+// caller that finalizes entries must also ask the voters what is attested. Waiting for the
+// leader's last entry instead would stop reads while no majority has room for it.
 func (p *Path) ReadIndex(ctx context.Context) error {
 	for pause := againFirst; ; pause = min(2*pause, againMost) {
 		if err := p.Fatal(); err != nil {

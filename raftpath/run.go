@@ -185,10 +185,12 @@ func (x *run) standNow(from string) error {
 
 // stopRaft stops raft and everything that waits for it; the caller holds life.
 func (p *Path) stopRaft() error {
+	p.revocable.ordering.Lock() // a commit notice calls OnApplied from a goroutine of the host
 	p.mu.Lock()
 	x := p.run
 	p.run, p.heard, p.pending = nil, 0, nil
 	p.mu.Unlock()
+	p.revocable.ordering.Unlock()
 	if x == nil {
 		return nil
 	}

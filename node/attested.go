@@ -218,7 +218,6 @@ func (a *attestation) settled(ctx context.Context) error {
 // attestedAnswer runs submit and returns its answer once the entry that gave it is
 // attested. If that entry is revoked, again must order the action anew.
 func (a *attestation) attestedAnswer(ctx context.Context, submit, again func() (orderedAnswer, error)) (api.Answer, error) {
-	a.hurry()
 	answer, err := submit()
 	if err != nil {
 		return api.Answer{}, err

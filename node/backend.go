@@ -68,6 +68,9 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 // answer runs submit, which orders text, and returns its answer as final as ctx wants it.
 func (n *Node) answer(ctx context.Context, text []byte, submit func() (orderedAnswer, error)) (api.Answer, error) {
 	if n.attestation.wantsAttested(ctx) {
+		if n.finality != nil {
+			defer n.finality.Expect()()
+		}
 		return n.attestation.attestedAnswer(ctx, submit, func() (orderedAnswer, error) { return n.propose(ctx, text) })
 	}
 	answer, err := submit()

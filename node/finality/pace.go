@@ -18,6 +18,8 @@ const (
 	hurryFor = 30 * time.Millisecond
 	// tellEvery is how often a node with waiting requests tells the voters.
 	tellEvery = hurryFor / 3
+	// expectFor is for how long it repeats that for a write that is on its way to the leader.
+	expectFor = 500 * time.Millisecond
 	// paceFor is how long the leader waits for an entry's certificate at most.
 	paceFor = 20 * time.Millisecond
 )
@@ -32,6 +34,10 @@ type pacer struct {
 	hurried time.Time
 	told    time.Time
 	timer   *time.Timer
+
+	expected   int       // writes under way that wait for attestation
+	expectedAt time.Time // when the last one began
+	repeating  bool      // a timer tells the voters of them
 
 	certified uint64        // leaves
 	progress  chan struct{} // closed when certified changes; nil: nobody waits
@@ -93,6 +99,35 @@ func (s *Service) Hurry() {
 		if id := voters.Node(i); id != s.cfg.Self {
 			s.cfg.Send(id, views.Message{Hurry: true}.Encode())
 		}
+	}
+}
+
+// Expect is [Service.Hurry] for a write that is not ordered yet, until done is called. On slow
+// links its entry comes later than a single call lasts.
+func (s *Service) Expect() (done func()) {
+	s.Hurry()
+	p := &s.pacer
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.expected, p.expectedAt = p.expected+1, time.Now(); !p.repeating {
+		p.repeating = true
+		time.AfterFunc(tellEvery, s.repeatHurry)
+	}
+	return func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.expected--
+	}
+}
+
+func (s *Service) repeatHurry() {
+	p := &s.pacer
+	p.mu.Lock()
+	again := p.expected > 0 && time.Since(p.expectedAt) < expectFor
+	p.repeating = again
+	if p.mu.Unlock(); again {
+		s.Hurry()
+		time.AfterFunc(tellEvery, s.repeatHurry)
 	}
 }
 

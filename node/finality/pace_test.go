@@ -78,3 +78,22 @@ func TestALeaderAwaitsACertificateOnlyBrieflyAndWhileSomebodyWaits(t *testing.T)
 		expect("the voters have long signed nothing", 7, 0)
 	})
 }
+
+func TestTheHurryLastsWhileAWriteIsOnItsWay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := new(Service)
+		expect := func(when string, after time.Duration, want bool) {
+			t.Helper()
+			if time.Sleep(after); (s.pacer.lagging(1, time.Now()) != nil) != want {
+				t.Errorf("%s: hurried is %t", when, !want)
+			}
+		}
+		done := s.Expect()
+		expect("on a slow link", 5*hurryFor, true)
+		done()
+		expect("after the response", 2*hurryFor, false)
+		defer s.Expect()()
+		expect("for the next write", 5*hurryFor, true)
+		expect("in an outage", expectFor, false)
+	})
+}

@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"sync/atomic"
+	"sync"
 
 	"github.com/transparency-dev/merkle/rfc6962"
 
@@ -67,16 +67,19 @@ func (t answerTree) path(index int) []pbft.Digest {
 
 // answerTrees caches the trees of a few entries. A tree is used only if it has the wanted
 // leaves, so that of a revoked entry does no harm.
-type answerTrees [8]atomic.Pointer[answerTree]
+type answerTrees struct {
+	mu    sync.Mutex
+	trees [8]answerTree
+}
 
 func (c *answerTrees) of(seq uint64, hashes []byte) answerTree {
-	slot := &c[seq%uint64(len(c))]
-	if known := slot.Load(); known != nil && bytes.Equal((*known)[0], hashes) {
-		return *known
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	tree := &c.trees[seq%uint64(len(c.trees))]
+	if *tree == nil || !bytes.Equal((*tree)[0], hashes) {
+		*tree = newAnswerTree(bytes.Clone(hashes))
 	}
-	tree := newAnswerTree(bytes.Clone(hashes))
-	slot.Store(&tree)
-	return tree
+	return *tree
 }
 
 // AnswerProof shows what an action was answered: the text is a leaf of the tree

@@ -291,6 +291,7 @@ func FuzzReadAgreesWithDecode(f *testing.F) {
 	} {
 		f.Add([]byte(strings.Replace(text, edit[0], edit[1], 1)))
 	}
+	f.Add([]byte(`{"actor":"a","body":{},"cluster":"c","sig":"s","v":1}`))
 	for _, end := range []string{`0}`, `,"w":1}`, ` }`} {
 		f.Add([]byte(strings.TrimSuffix(text, "}") + end))
 	}

@@ -44,7 +44,7 @@ func agentNamed(name string) (clientconfig.Client, error) {
 // guardFlags declares the flags of a command that decides on calls without an MCP server.
 func (o *GateOptions) guardFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.Policy, "policy", "", "policy file (default: the one that `deliberd hook install` has written)")
+	f.StringVar(&o.Policy, "policy", "", "policy file (default: the one that 'deliberd hook install' has written)")
 	f.StringVar(&o.key, "key", "", "identity that proposes the calls: an identity file, or a name in the keys directory (default: --as)")
 	f.StringVar(&o.audit, "audit", "", "audit log of all calls (default: NAME.audit.jsonl next to the policy file)")
 }

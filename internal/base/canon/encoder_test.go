@@ -48,10 +48,11 @@ func inEveryPlace[T any](v T) []any {
 		A *T `json:"a,omitempty"`
 	}
 	type quoted struct {
-		V T `json:"v,string"`
+		V T
+		N int `json:"n,string"`
 	}
 	o := outer{v, inner{v, v}}
-	return []any{v, &v, o, &o, outer{}, plain{v, &v}, &plain{Z: v}, quoted{v}, []quoted{{v}}, []T{v, v}, []T{}, []T(nil), [1]T{v},
+	return []any{v, &v, o, &o, outer{}, plain{v, &v}, &plain{Z: v}, quoted{V: v}, []quoted{{V: v}}, []T{v, v}, []T{}, []T(nil), [1]T{v},
 		[]*T{nil}, []any{v, nil}, map[string]T{"b": v, "a": v, "c": v}, map[int]T{2: v, 10: v}, map[string]T{}, struct{ *inner }{}}
 }
 

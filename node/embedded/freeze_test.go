@@ -7,11 +7,24 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/node"
 )
 
-// A freeze reaches one follower, which prepares it and restarts. The leader stops, a reset revokes
+// No PBFT timer ends in this test, so an early prepare of the wrong digest would block the verdict.
+func TestAFreezeThatStandsIsCertifiedInTheFirstView(t *testing.T) {
+	l := newLab(t, quick, func(_ int, c *node.Config) { c.BFTTick = patience })
+	if c := l.contest(l.urls...).Certificate; c == nil || c.View != 0 {
+		t.Errorf("the certificate: %+v", c)
+	}
+}
+
+func TestARevokedFreezeCostsAViewChangeAndConvictsNobody(t *testing.T) { revokeFreeze(t, false) }
+
+func TestThePrepareOfARevokedFreezeStandsAfterARestart(t *testing.T) { revokeFreeze(t, true) }
+
+// revokeFreeze lets a freeze reach one follower, which prepares it. The leader stops, a reset revokes
 // the freeze, and the round freezes again with another digest. Every quorum needs that follower.
-func TestARevokedFreezeCostsAViewChangeAndConvictsNobody(t *testing.T) {
+func revokeFreeze(t *testing.T, restart bool) {
 	l := newLab(t, quick, nil)
 	round := l.almostFreeze(l.urls...)
 	l.attested(l.living()...)
@@ -32,9 +45,12 @@ func TestARevokedFreezeCostsAViewChangeAndConvictsNobody(t *testing.T) {
 	giveUp()
 	request.Wait()
 	l.must(l.Kill(leader))
-	l.must(l.Kill(follower))
-	l.must(l.Revive(l.ctx, follower))
+	if restart {
+		l.must(l.Kill(follower))
+		l.must(l.Revive(l.ctx, follower))
+	}
 	for _, i := range others {
+		l.Node(follower).Heal(l.Node(i).ID())
 		l.Node(i).Heal(l.Node(follower).ID())
 	}
 

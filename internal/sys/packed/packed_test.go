@@ -255,3 +255,18 @@ func FuzzDecodeBlock(f *testing.F) {
 		}
 	})
 }
+
+func TestAReaderLoadsAKnownBlockAgainOnceTheCacheHasDroppedIt(t *testing.T) {
+	t.Parallel()
+	f := newFile(t)
+	must(t, f.Update(space, func(tx machine.Tx) error { return tx.Put([]byte("k"), []byte("v")) }))
+	tx, err := f.Begin(space, false)
+	must(t, err)
+	defer tx.Rollback()
+	for range 2 {
+		if v, err := tx.Get([]byte("k")); err != nil || string(v) != "v" || len(tx.known) != 1 {
+			t.Fatalf("read %q, %v, with %d known spans", v, err, len(tx.known))
+		}
+		f.cache = cache{}
+	}
+}

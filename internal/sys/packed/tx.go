@@ -17,19 +17,23 @@ type Tx struct {
 	records  *checked.Tx
 	writable bool
 
-	known  []span // ascending; a reader's answers to the keys in them need no database
+	known  []*span // ascending, without their blocks; while those are cached, a reader needs no database
 	writer *writer
 }
 
 var _ machine.Tx = (*Tx)(nil)
 
-// maxKnown bounds the spans that a transaction remembers.
-const maxKnown = 256
+// Bounds of the spans that a transaction remembers.
+const (
+	maxKnown       = 4096
+	maxKnownFences = 512 // bytes of each
+)
 
 // span is the keys above one fence up to the next, and the block that holds those that exist.
 type span struct {
 	after []byte // nil: from the first key on
 	fence []byte // nil: to the end, and no key exists
+	stamp uint64
 	*block
 }
 
@@ -74,45 +78,62 @@ func (t *Tx) find(k []byte, keep bool) (span, error) {
 		}
 	}
 	i := sort.Search(len(t.known), func(i int) bool { return t.known[i].reaches(k) })
-	if i < len(t.known) && t.known[i].holds(k) {
-		return t.known[i], nil
+	known := i < len(t.known) && t.known[i].holds(k)
+	if known {
+		s := *t.known[i]
+		if s.block = empty; s.fence != nil {
+			s.block = t.file.cache.get(s.stamp)
+		}
+		if s.block != nil {
+			return s, nil
+		}
 	}
 	s, fresh, err := t.load(k, nil)
 	if err != nil || !keep {
 		return s, err
 	}
-	if fresh != nil {
-		t.file.cache.put(binary.BigEndian.Uint64(fresh), s.block)
+	if fresh {
+		t.file.cache.put(s.stamp, s.block)
 	}
-	if !t.writable && len(s.data) <= 2*blockSize {
-		if len(t.known) == maxKnown {
-			t.known, i = slices.Delete(t.known, 0, maxKnown), 0
-		}
-		t.known = slices.Insert(t.known, i, s)
+	if !known && !t.writable {
+		t.remember(i, s)
 	}
 	return s, nil
 }
 
+// remember makes a span the known one at position i. It copies the fences, so that a search
+// touches no page of the file.
+func (t *Tx) remember(i int, s span) {
+	if len(s.after)+len(s.fence) > maxKnownFences {
+		return
+	}
+	if len(t.known) == maxKnown {
+		t.known, i = slices.Delete(t.known, 0, maxKnown), 0
+	}
+	t.known = slices.Insert(t.known, i, &span{after: bytes.Clone(s.after), fence: bytes.Clone(s.fence), stamp: s.stamp})
+}
+
 // load reads the span that holds k. Unless its block is cached it decodes it, into spare
-// if that is not nil, and also returns the record.
-func (t *Tx) load(k []byte, spare *block) (s span, fresh []byte, err error) {
+// if that is not nil, and reports it as fresh.
+func (t *Tx) load(k []byte, spare *block) (s span, fresh bool, err error) {
 	var record []byte
 	if s.after, s.fence, record, err = t.records.Ceiling(k); err != nil || s.fence == nil {
 		s.block = empty
-		return s, nil, err
+		return s, false, err
 	}
 	if len(record) >= stampSize {
-		if s.block = t.file.cache.get(binary.BigEndian.Uint64(record)); s.block != nil {
-			return s, nil, nil
+		s.stamp = binary.BigEndian.Uint64(record)
+		if s.block = t.file.cache.get(s.stamp); s.block != nil {
+			return s, false, nil
 		}
 	}
 	if s.block = spare; spare == nil {
 		s.block = new(block)
 	}
 	if err := s.decode(record); err != nil {
-		return s, nil, t.records.Fail(err)
+		return s, false, t.records.Fail(err)
 	}
-	return s, record, nil
+	return s, true, nil
 }
 
 // Get implements [machine.Tx].

@@ -25,7 +25,7 @@ func (r *Report) targets() (targets []Target) {
 		{Name: fmt.Sprintf("HTTP, attested, %d writes/s: p50 / etcd over gRPC", r.Options.Rate), Measured: p50(r.Paced), Limit: 6},
 		{Name: "HTTP, attested, " + many.title() + ": writes/s / etcd over gRPC", Measured: throughput.over(many.row(etcd).Throughput), Limit: 0.45, AtLeast: true},
 		{Name: "HTTP, attested, " + many.title() + ": writes/s / CometBFT", Measured: throughput.over(many.row(comet).Throughput), Limit: 4, AtLeast: true},
-		{Name: "attested write at all nodes, in one-way delays", Measured: r.delays(attestedWrite + atAllNodes), Limit: 3.5},
+		{Name: "write to the leader, attested at all nodes, in one-way delays", Measured: r.delays(attestedWrite + atAllNodes), Limit: 3.5},
 		{Name: "contested verdict at all nodes, in one-way delays", Measured: r.delays(contestedName), Limit: 8},
 		{Name: "Coalition envelopes/s / library floor", Measured: r.CoalitionLibraries.Ratio, Limit: 0.15, AtLeast: true},
 	} {

@@ -383,7 +383,7 @@ func (e *Engine) advance() {
 }
 
 // eager is how many times after a certificate a voter signs its last entry, whatever its number.
-// While somebody waits, a leader has no more entries than that without a certificate.
+// A leader has that many entries under way on a slow network, and voters then sign each at once.
 const eager = 2
 
 // next is the entry whose head this voter would sign now. All voters choose

@@ -260,7 +260,7 @@ func (n *Node) openPath() (err error) {
 		Prover:        prover,
 		Admit:         n.admission.judge,
 		Check:         n.rule,
-		Pace:          n.pace,
+		Hurried:       n.finality.Hurried,
 		OnStaged:      n.onStaged,
 		OnApplied:     n.onApplied,
 		OnFinal:       n.onFinalized,

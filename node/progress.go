@@ -42,13 +42,6 @@ func urgent(r fsm.Record) bool {
 	return changesMembers(r) || strings.HasPrefix(r.Type, host.Name+".") || r.Type == "deliberatic.frozen"
 }
 
-// pace holds the leader back until the voters have caught up with an entry.
-func (n *Node) pace(o raftpath.Outcome) {
-	if out, ok := o.Events.(fsm.Outcome); ok {
-		n.finality.Pace(out.Head.Size)
-	}
-}
-
 // onApplied hears of entries that are ordered, and may yet be revoked.
 func (n *Node) onApplied(outcomes []raftpath.Outcome) {
 	members, coalitions := false, false

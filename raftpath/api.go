@@ -159,9 +159,9 @@ type Config struct {
 	// so, or, without Provisional, its own log does.
 	OnRemoved func()
 
-	// Pace is called at the leader when an entry has been answered. The entry counts as under
-	// way until it returns, so that later actions gather in fewer entries. It may be nil.
-	Pace func(Outcome)
+	// Hurried reports whether the voters attest every entry at once. A leader then makes fewer
+	// and larger entries. It may be nil.
+	Hurried func() bool
 
 	// OnTransaction hears how long each transaction took that applied entries.
 	OnTransaction func(took time.Duration)

@@ -144,6 +144,9 @@ func (p *Path) finalize(seq uint64) {
 	seq = outcomes[len(outcomes)-1].Seq
 	p.cfg.Store.Finalize(seq)
 	p.pos.setFinal(seq)
+	if x := p.running(); x != nil && x.lead.waiting() > 0 {
+		x.lead.rouse()
+	}
 	if p.cfg.OnFinal != nil {
 		p.cfg.OnFinal(outcomes)
 	}

@@ -53,6 +53,12 @@ func (g *gauges) work() (end func()) {
 	}
 }
 
+func (g *gauges) pieceCost() time.Duration {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.cost
+}
+
 func (g *gauges) roundTrip(peer string, took time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

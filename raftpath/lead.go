@@ -49,11 +49,12 @@ type proposer struct {
 	taken   map[uint64]*pending // queued or proposed, by hash
 
 	// Owned by serve.
-	last    machine.Stamp // of the newest entry proposed or applied
-	ticking bool          // the newest entry was a tick
-	settled bool          // the entry that landed last did something that was due
-	flights int
-	landed  chan bool // whether the entry did something that was due
+	last     machine.Stamp // of the newest entry proposed or applied
+	ticking  bool          // the newest entry was a tick
+	settled  bool          // the entry that landed last did something that was due
+	flights  int
+	launched time.Time // the newest entry
+	landed   chan bool // whether the entry did something that was due
 }
 
 // maxFlights is how many entries may be under way: while one is being applied
@@ -235,6 +236,10 @@ func (q *proposer) serve(ctx context.Context) {
 			tick.Reset(tickAgain)
 			continue
 		}
+		if wait := q.gathering(); wait > 0 {
+			tick.Reset(wait)
+			continue
+		}
 		q.launch(due)
 		if q.flights > 0 {
 			due = false
@@ -288,8 +293,8 @@ func (x *run) settled() (term uint64, ok bool) {
 	if err != nil || at != term {
 		return term, false
 	}
-	need, err := x.seqAt(commit)
-	return term, err == nil && x.cursor.Load().seq >= need && x.p.pos.get().seq >= need
+	level, err := x.hasDelivered(commit)
+	return term, err == nil && level && x.p.pos.get().seq >= x.cursor.Load().seq
 }
 
 // open begins or ends taking actions; those that wait at the end were not ordered.
@@ -362,7 +367,7 @@ func (q *proposer) launch(tick bool) {
 		q.ticking = len(batch) == 0
 		q.last, tick = max(q.last, stamp), false
 		future := q.x.propose(batch, stamp)
-		q.flights++
+		q.flights, q.launched = q.flights+1, time.Now()
 		go func() {
 			q.landed <- q.land(future, batch)
 		}()
@@ -427,12 +432,9 @@ func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
 		return false
 	}
 	q.mu.Lock()
+	defer q.mu.Unlock()
 	for i, p := range batch {
 		q.answer(p, result{answer: outcome.Answers[i], seq: outcome.Seq})
-	}
-	q.mu.Unlock()
-	if pace := q.x.p.cfg.Pace; pace != nil && len(batch) > 0 {
-		pace(*outcome)
 	}
 	return outcome.Settled
 }

@@ -223,15 +223,32 @@ func (x *run) leads() (term uint64, ok bool) {
 func (x *run) seqAt(index uint64) (uint64, error) {
 	at := *x.cursor.Load()
 	for ; index > at.index; index-- {
-		var l raft.Log
-		if err := x.disk.logs.GetLog(index, &l); err != nil {
+		if numbered, err := x.numbered(index); err != nil {
 			return 0, err
-		}
-		if _, closing := x.p.closing(l.Data); l.Type == raft.LogCommand && !closing {
+		} else if numbered {
 			at.seq++
 		}
 	}
 	return at.seq, nil
+}
+
+// hasDelivered reports whether Raft has delivered all entries up to an index. Unlike seqAt it
+// stops at the first one that is missing, because it is polled while a long log is replayed.
+func (x *run) hasDelivered(index uint64) (bool, error) {
+	for at := x.cursor.Load().index; index > at; index-- {
+		if numbered, err := x.numbered(index); numbered || err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// numbered reports whether the entry at a raft index is one for the state machine.
+func (x *run) numbered(index uint64) (bool, error) {
+	var l raft.Log
+	err := x.disk.logs.GetLog(index, &l)
+	_, closing := x.p.closing(l.Data)
+	return l.Type == raft.LogCommand && !closing, err
 }
 
 // termAt is the term of an entry of the log.

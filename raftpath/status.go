@@ -24,11 +24,11 @@ func (p *Path) Status() Status {
 // behind for long. Under load there is nearly always a commit that is being applied.
 func (x *run) keepsUp() bool {
 	commit, at := x.r.CommitIndex(), *x.cursor.Load()
-	seq, err := x.seqAt(commit)
+	level, err := x.hasDelivered(commit)
 	if err != nil || commit == 0 || x.p.pos.get().seq < at.seq {
 		return false
 	}
-	if seq == at.seq || x.closed.Load() {
+	if level || x.closed.Load() {
 		x.level.Store(true)
 		at.index = max(at.index, commit) // the rest are raft's own entries
 	}

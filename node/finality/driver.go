@@ -303,7 +303,6 @@ func (d *driver) fail(err error) {
 // there is always something; what counts is how long it takes to come.
 func (d *driver) compare() {
 	known, have := d.machine.Known()
-	d.pacer.certify(known)
 	if have < d.lacked && known >= d.lacked || known <= have && d.lacked == 0 {
 		return // it still lacks the same, or nothing as before
 	}

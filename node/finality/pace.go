@@ -20,8 +20,6 @@ const (
 	tellEvery = hurryFor / 3
 	// expectFor is for how long it repeats that for a write that is on its way to the leader.
 	expectFor = 500 * time.Millisecond
-	// paceFor is how long the leader waits for an entry's certificate at most.
-	paceFor = 20 * time.Millisecond
 )
 
 // pacer decides when the machine hears of an applied entry.
@@ -38,9 +36,6 @@ type pacer struct {
 	expected   int       // writes under way that wait for attestation
 	expectedAt time.Time // when the last one began
 	repeating  bool      // a timer tells the voters of them
-
-	certified uint64        // leaves
-	progress  chan struct{} // closed when certified changes; nil: nobody waits
 }
 
 // applied takes the end of an entry and its timestamp.
@@ -131,43 +126,10 @@ func (s *Service) repeatHurry() {
 	}
 }
 
-// certify takes the size of the highest head that is certified in this view, or attested.
-func (p *pacer) certify(size uint64) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if size != p.certified && p.progress != nil {
-		close(p.progress)
-		p.progress = nil
-	}
-	p.certified = size
-}
-
-// lagging returns a channel to wait on if somebody waits and a head lacks its certificate; else nil.
-func (p *pacer) lagging(size uint64, now time.Time) <-chan struct{} {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if size <= p.certified || now.Sub(p.hurried) >= hurryFor {
-		return nil
-	}
-	if p.progress == nil {
-		p.progress = make(chan struct{})
-	}
-	return p.progress
-}
-
-// Pace is for [raftpath.Config].Pace. While somebody waits for attestation, it waits briefly for
-// the certificate of the log's first size leaves. The leader then makes entries no faster
-// than the voters sign them, so they all sign the same heads.
-func (s *Service) Pace(size uint64) {
-	for late := time.After(paceFor); !s.cfg.Off; {
-		progress := s.pacer.lagging(size, time.Now())
-		if progress == nil || s.Late() {
-			return
-		}
-		select {
-		case <-progress:
-		case <-late:
-			return
-		}
-	}
+// Hurried reports whether somebody waits, and the voters attest every entry at once.
+func (s *Service) Hurried() bool {
+	s.pacer.mu.Lock()
+	hurried := time.Since(s.pacer.hurried) < hurryFor
+	s.pacer.mu.Unlock()
+	return hurried && !s.Late()
 }

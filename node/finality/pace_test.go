@@ -56,35 +56,12 @@ func TestEntriesAreHeldBackOnlyWhileNobodyWaits(t *testing.T) {
 	})
 }
 
-func TestALeaderAwaitsACertificateOnlyBrieflyAndWhileSomebodyWaits(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := &Service{behind: time.Now()}
-		expect := func(when string, size uint64, want time.Duration) {
-			t.Helper()
-			began := time.Now()
-			if s.Pace(size); time.Since(began) != want {
-				t.Errorf("%s: waited %v, want %v", when, time.Since(began), want)
-			}
-		}
-		expect("nobody waits", 5, 0)
-		s.Hurry()
-		time.AfterFunc(time.Millisecond, func() { s.pacer.certify(4) })
-		time.AfterFunc(2*time.Millisecond, func() { s.pacer.certify(5) })
-		expect("the certificate comes", 5, 2*time.Millisecond)
-		expect("it has come", 5, 0)
-		expect("none comes", 6, paceFor)
-		time.Sleep(2 * lateAfter)
-		s.Hurry()
-		expect("the voters have long signed nothing", 7, 0)
-	})
-}
-
 func TestTheHurryLastsWhileAWriteIsOnItsWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := new(Service)
+		s := &Service{behind: time.Now()}
 		expect := func(when string, after time.Duration, want bool) {
 			t.Helper()
-			if time.Sleep(after); (s.pacer.lagging(1, time.Now()) != nil) != want {
+			if time.Sleep(after); s.Hurried() != want {
 				t.Errorf("%s: hurried is %t", when, !want)
 			}
 		}
@@ -95,5 +72,8 @@ func TestTheHurryLastsWhileAWriteIsOnItsWay(t *testing.T) {
 		defer s.Expect()()
 		expect("for the next write", 5*hurryFor, true)
 		expect("in an outage", expectFor, false)
+		time.Sleep(lateAfter)
+		s.Hurry()
+		expect("when the voters have long signed nothing", 0, false)
 	})
 }

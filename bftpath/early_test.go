@@ -114,3 +114,26 @@ func TestEarlyVotesOfInstancesThatNeverStartAreBounded(t *testing.T) {
 		t.Error("an instance beyond the bound gets no vote at its start")
 	}
 }
+
+func TestARevokedVoteRevivesNoEndedInstance(t *testing.T) {
+	d, open := paper(t)
+	open("ended")
+	signed(t, d)
+	offer(t, d, "x", "revoked") // shares a frame with the commit
+	(&cluster{t: t, committee: testCommittee(4), drivers: []*Driver{d}}).hearOthersAccept(0, "ended")
+	signed(t, d)
+	d.Forget(testInstance("ended"))
+	signed(t, d)
+	for k := range maxForgotten {
+		d.forgotten.add(testDigest(fmt.Sprint(k)))
+	}
+	again, _ := paper(t)
+	if err := again.loop.recall(d.loop.live()); err != nil {
+		t.Fatal(err)
+	}
+	recalled := len(again.loop.recalled)
+	_ = again.StartInstance(testInstance("ended"), testCommittee(4), testDigest("ended"))
+	if signed(t, again); recalled != 1 || again.Err() != nil {
+		t.Errorf("%d instances are recalled; %v", recalled, again.Err())
+	}
+}

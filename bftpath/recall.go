@@ -165,6 +165,11 @@ func (l *loop) live() []item {
 			if !written[f] {
 				written[f] = true
 				items = append(items, item{itemFrame, f.Encode()})
+				for _, v := range f.Votes() { // the frame may outlast the memory of its other instances
+					if l.instances[v.Key] == nil && l.recalled[v.Key] == nil {
+						items = append(items, item{itemForgotten, bytes.Clone(v.Key[:])})
+					}
+				}
 			}
 		}
 		for _, p := range r.Prepared {

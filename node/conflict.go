@@ -34,7 +34,7 @@ func (n *Node) joinInstance(r deliberatic.FrozenRound) error {
 // prepareEarly sends this node's prepare for each freeze of an entry that is not attested yet.
 func (n *Node) prepareEarly(entry fsm.Outcome) {
 	for _, r := range entry.Records {
-		if r.Type != "deliberatic.frozen" || !n.votesEarly.Load() {
+		if r.Type != "deliberatic.frozen" {
 			continue
 		}
 		frozen, err := frozenBy(r)
@@ -47,9 +47,17 @@ func (n *Node) prepareEarly(entry fsm.Outcome) {
 	}
 }
 
-// allowEarlyVotes waits until this node is up to date. The journal forgets very old instances,
-// so a Byzantine leader could otherwise make a node with an old backup prepare one of them again.
-func (n *Node) allowEarlyVotes() { n.votesEarly.Store(n.finality.Fresh(n.ctx) == nil) }
+// beginVoting takes part in PBFT once this node is up to date. One that runs on an old copy of its
+// data would otherwise vote again in ended rounds, and could contradict an early vote that the copy lacks.
+func (n *Node) beginVoting() {
+	if n.finality.Fresh(n.ctx) != nil {
+		return
+	}
+	n.votes.Store(true)
+	if err := n.joinInstances(); err != nil {
+		n.log.Error("taking part in contested rounds failed", "err", err)
+	}
+}
 
 // voteOn hands a freeze to the PBFT driver, if attested state lists this node among the voters of its epoch.
 func (n *Node) voteOn(r deliberatic.FrozenRound, at machine.Checkpoint, vote func(*bftpath.Driver, pbft.Instance, machine.Committee, [32]byte) error) error {
@@ -66,7 +74,7 @@ func (n *Node) voteOn(r deliberatic.FrozenRound, at machine.Checkpoint, vote fun
 		return err
 	}
 	seated := slices.ContainsFunc(committee.Members, func(m machine.Member) bool { return m.Node == n.keys.ID() })
-	if n.bft == nil || !seated {
+	if n.bft == nil || !seated || !n.votes.Load() {
 		return nil
 	}
 	digest := deliberatic.CertDigest(n.cluster, r.Generation, r.Epoch, r.Round, r.OutcomeHash, at)

@@ -7,9 +7,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -82,5 +84,23 @@ func TestAStoppingNodeHandsNothingIn(t *testing.T) {
 	err := untilTaken(ctx, time.Hour, func() bool { return true }, func(context.Context) error { t.Error("it does"); return nil })
 	if err != nil {
 		t.Error(err)
+	}
+}
+
+func TestANodeCastsNoVoteBeforeItHasCaughtUp(t *testing.T) {
+	t.Parallel()
+	s := founded(t)
+	s.start()
+	for !s.node.votes.CompareAndSwap(true, false) {
+		s.must(pause(s.ctx, time.Millisecond))
+	}
+	round := deliberatic.FrozenRound{Round: "01KE0000000000000000000001", Freeze: deliberatic.Freeze{Epoch: 1}}
+	for _, caughtUp := range []bool{false, true} {
+		voted := false
+		s.must(s.node.voteOn(round, machine.Checkpoint{}, func(*bftpath.Driver, pbft.Instance, machine.Committee, [32]byte) error { voted = true; return nil }))
+		if voted != caughtUp {
+			t.Errorf("caught up: %t; voted: %t", caughtUp, voted)
+		}
+		s.node.beginVoting()
 	}
 }

@@ -90,7 +90,7 @@ type Node struct {
 	telling    telling                    // duties only
 	marked     bool                       // duties only: the store says that Raft has run here
 	level      atomic.Bool                // the last catch-up has ended
-	votesEarly atomic.Bool                // see allowEarlyVotes
+	votes      atomic.Bool                // see beginVoting
 	duty       chan struct{}
 	repair     repair
 
@@ -289,9 +289,9 @@ func (n *Node) openPath() (err error) {
 	if err := n.path.Start(); err != nil {
 		return err
 	}
-	n.wg.Go(n.allowEarlyVotes)
+	n.wg.Go(n.beginVoting)
 	n.forgetEndedInstances()
-	return n.joinInstances()
+	return nil
 }
 
 // openBFT opens the journal of what this node has signed. A node whose

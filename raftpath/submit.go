@@ -32,7 +32,7 @@ func (p *Path) Submit(ctx context.Context, action []byte) (answer []byte, seq ui
 	}
 	w := p.waits.add(action, false)
 	r := p.submit(ctx, w)
-	if shared := p.waits.remove(w); shared && r.err != nil && !r.own { // other nodes go on submitting it
+	if shared := p.waits.remove(w); shared && r.err != nil && !r.own && codeOf(r.err) != CodeUnavailable { // other nodes go on submitting it
 		r.err = p.gaveUp(true, r.err)
 	}
 	return r.answer, r.seq, r.err
@@ -186,7 +186,7 @@ func (p *Path) gaveUp(unknown bool, last error) error {
 	if unknown {
 		return machine.Refuse(CodeUnavailable, "ask again under the same id: the first answer is kept", "whether the action is ordered is not known yet (%v)", last)
 	}
-	return machine.Refuse(CodeNoLeader, "try again when a majority of the voters is up", "no leader took the action (%v)", last)
+	return machine.Refuse(CodeNoLeader, "try again when a majority of the voters is up", "no leader took the request (%v)", last)
 }
 
 // leaderNow is who leads as far as this node knows; empty when it does not.

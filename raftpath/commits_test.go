@@ -153,3 +153,47 @@ func TestARevokedEntryThatWasNeverCommittedAnswersNobody(t *testing.T) {
 		t.Errorf("after a late notice of the group before: %s, %v", l.shows(), err)
 	}
 }
+
+func TestAFollowerThatIsElectedShowsWhatItHadAppliedOnAppend(t *testing.T) {
+	l := newLeak(t, true)
+	l.from.kill()
+	for _, x := range l.running() {
+		if x != l.to { // a restart makes it forget its leader, as a timeout would
+			x.kill()
+			x.start()
+			l.begin(l.fixedGroup(), x)
+			eventually(t, "a connection", func() bool { _, err := l.to.path.standingOf(x.id); return err == nil })
+		}
+		x.path.AllowElections()
+	}
+	if err := l.to.path.running().standNow(l.to.id); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the answer", func() bool { return len(l.waiter.applied) > 0 })
+}
+
+func TestAnEntryInPlaceOfARevokedOneWaitsForItsCommit(t *testing.T) {
+	l := newLeak(t, true)
+	l.notify(l.term)
+	eventually(t, "the entry to be shown", func() bool { return l.shows() == shown })
+	l.begin(l.group(1, 2, l.from.head()), l.to)
+	if ordered := l.to.path.pos.getOrdered(); ordered != l.seq-1 {
+		t.Errorf("entry %d is revoked, and the log counts as ordered up to %d", l.seq, ordered)
+	}
+}
+
+type waived struct{ Prover }
+
+func (waived) Unsigned() bool { return true }
+
+func TestAFollowerWaitsForTheCommitInALogWithoutSignatures(t *testing.T) {
+	d := newFixed(t, 4, patient, func(cfg *Config) { cfg.Prover = waived{cfg.Prover} })
+	d.order("before", d.nodes...)
+	d.nodes[0].path.mute(true)
+	r := d.nodes[1].path.running().r
+	l, last := &leak{driven: d, from: d.nodes[0], to: d.nodes[1], term: r.CurrentTerm()}, r.LastIndex()
+	l.send(last, last, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, l.to.path.pos.get().stamp, nil)})
+	if r.LastIndex() != last+1 || r.CommitIndex() != last {
+		t.Errorf("Raft has %d entries, and %d committed", r.LastIndex(), r.CommitIndex())
+	}
+}

@@ -39,3 +39,13 @@ func TestAGatheringLeaderOrdersAlthoughNothingIsAttested(t *testing.T) {
 		t.Errorf("entry %d follows entry %d", second, first)
 	}
 }
+
+func TestACheckpointWakesAGatheringLeader(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	head, p := d.order("first", d.nodes...), d.nodes[1].path
+	q := &p.running().lead // of a follower, where nothing else takes the signal
+	q.mu.Lock()
+	q.queue.push(newPending([]byte("second")))
+	q.mu.Unlock()
+	eventually(t, "the proposer to be woken", func() bool { p.Finalize(head.size); return len(q.wake) > 0 })
+}

@@ -22,7 +22,7 @@ func TestAWebhookIsTestedUntilItsReceiverAnswersOrFails(t *testing.T) {
 		t.Error(out)
 	}
 	s.answers[string(webhook.KindTest)] = webhook.Tested{Webhook: r1, After: 8}
-	s.fails(cli.ExitRefused, "not_taken", "webhook", "test", r1, "--timeout", "300ms")
+	s.fails(cli.ExitRefused, "not_taken", "webhook", "test", r1, "--timeout", "2s")
 	w.Problem, w.Failing = "private_address", 1
 	set()
 	if out := s.fails(cli.ExitRefused, "not_taken", "webhook", "test", r1); !strings.Contains(out, "webhook_networks") {

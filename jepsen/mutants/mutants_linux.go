@@ -31,7 +31,7 @@ var durability = []mutant{
 	{"frozen-rounds-forgotten", "termination", "frozen-restart", "A node that restarts does not resume frozen rounds.", []edit{
 		before("node/conflict.go", "for _, r := range frozen {", "frozen = nil"),
 		// A node also resumes a round when it replays the freeze, or sees it attested after the restart.
-		before("node/conflict.go", "var e deliberatic.FrozenEvent", "if int64(r.Stamp) < processStartMS { return }")}},
+		before("node/conflict.go", "var e deliberatic.FrozenEvent", "if int64(r.Stamp) < processStartMS { return deliberatic.FrozenRound{}, errors.ErrUnsupported }")}},
 }
 
 var repetition = []mutant{

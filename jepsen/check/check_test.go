@@ -264,6 +264,9 @@ func TestOnlyAResetOrAForkExcusesWhatWasOrdered(t *testing.T) {
 		"nothing": nil,
 		"reset":   func(h *history.History) { h.Samples[4].Generation = 1 },
 		"fork":    func(h *history.History) { h.Faults[0].Nemesis, h.Faults[0].Effect = "fork", "carried out" },
+		"an adversary that leads": func(h *history.History) {
+			h.Faults[0].Nemesis, h.Faults[0].Target, h.Faults[0].Effect = "adversary", "leader", "carried out"
+		},
 	} {
 		h := sound(t)
 		h.Ops[2].Revocable, h.Ops[2].Seq, h.Samples[1].Log.Root = true, 4, "bb"

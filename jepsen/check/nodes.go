@@ -22,7 +22,13 @@ func faulty(h *history.History) map[string]bool {
 // mayRevoke reports whether the run had a reset or a fork, either of which revokes ordered entries.
 func mayRevoke(h *history.History) bool {
 	return slices.ContainsFunc(h.Samples, func(s history.Sample) bool { return s.Generation > 0 }) ||
-		slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.Nemesis == "fork" && f.Effect != "" })
+		slices.ContainsFunc(h.Faults, mayFork)
+}
+
+// mayFork reports whether a leader may have given voters different entries. The generated adversary
+// does so by changing Raft's frames, and causes no reset if it misleads only one voter.
+func mayFork(f history.Fault) bool {
+	return f.Effect != "" && (f.Nemesis == "fork" || f.Nemesis == "adversary" && f.Target == "leader")
 }
 
 func equalRoots(h *history.History, v *Verdict) {

@@ -28,6 +28,9 @@ func (n *Node) joinInstance(r deliberatic.FrozenRound) error {
 	if err != nil || !known {
 		return err
 	}
+	if n.bft != nil && !n.votes.Load() {
+		n.postponed.Store(deliberatic.Instance(n.cluster, r), true)
+	}
 	return n.voteOn(r, at, (*bftpath.Driver).StartInstance)
 }
 
@@ -50,10 +53,16 @@ func (n *Node) prepareEarly(entry fsm.Outcome) {
 // beginVoting takes part in PBFT once this node is up to date. One that runs on an old copy of its
 // data would otherwise vote again in ended rounds, and could contradict an early vote that the copy lacks.
 func (n *Node) beginVoting() {
-	if n.finality.Fresh(n.ctx) != nil {
+	if n.bft == nil || n.finality.Fresh(n.ctx) != nil {
 		return
 	}
 	n.votes.Store(true)
+	var postponed []pbft.Instance
+	for in := range n.postponed.Range {
+		postponed = append(postponed, in.(pbft.Instance))
+	}
+	n.postponed.Clear()
+	n.forgetUnlessFrozen(postponed) // a fetched state may have skipped their ends
 	if err := n.joinInstances(); err != nil {
 		n.log.Error("taking part in contested rounds failed", "err", err)
 	}
@@ -115,16 +124,20 @@ func (n *Node) forgetEndedInstances() {
 		return
 	}
 	n.wg.Go(func() {
-		if n.finality.Fresh(n.ctx) != nil {
-			return
-		}
-		frozen, err := n.frozen()
-		for _, in := range begun {
-			if err == nil && !n.among(frozen, in) {
-				n.bft.Forget(in)
-			}
+		if n.finality.Fresh(n.ctx) == nil {
+			n.forgetUnlessFrozen(begun)
 		}
 	})
+}
+
+// forgetUnlessFrozen takes instances whose freezes are attested, and forgets those that have ended.
+func (n *Node) forgetUnlessFrozen(instances []pbft.Instance) {
+	frozen, err := n.frozen()
+	for _, in := range instances {
+		if err == nil && !n.among(frozen, in) {
+			n.bft.Forget(in)
+		}
+	}
 }
 
 func (n *Node) among(frozen []deliberatic.FrozenRound, in pbft.Instance) bool {

@@ -91,6 +91,7 @@ type Node struct {
 	marked     bool                       // duties only: the store says that Raft has run here
 	level      atomic.Bool                // the last catch-up has ended
 	votes      atomic.Bool                // see beginVoting
+	postponed  sync.Map                   // the instances of the freezes that were attested before that
 	duty       chan struct{}
 	repair     repair
 
@@ -286,11 +287,13 @@ func (n *Node) openPath() (err error) {
 	if err := n.finality.Drive(n.path); err != nil {
 		return err
 	}
+	if err := n.joinInstances(); err != nil {
+		return err
+	}
 	if err := n.path.Start(); err != nil {
 		return err
 	}
 	n.wg.Go(n.beginVoting)
-	n.forgetEndedInstances()
 	return nil
 }
 

@@ -260,6 +260,11 @@ func (c *cluster) ids() (out []string) {
 }
 
 func (c *cluster) close() {
+	for _, x := range c.nodes {
+		if c.t.Failed() && x.path != nil {
+			c.t.Logf("node %d, %s: %+v, leader %q, halted by %v", x.i, x.id, x.path.Numbers(), x.path.leaderNow(), x.path.Fatal())
+		}
+	}
 	var wg sync.WaitGroup
 	for _, x := range c.nodes {
 		wg.Go(func() {
@@ -313,12 +318,41 @@ func (c *cluster) leader() *node {
 	return leader
 }
 
+// followedLeader waits until Raft itself has brought the leader's whole log to every running
+// voter. Equal states do not show that: a voter without a leader fetches entries over the sync stream.
+func (c *cluster) followedLeader() (l *node, term uint64) {
+	c.t.Helper()
+	eventually(c.t, "a leader that all voters follow", func() bool {
+		l = c.leader()
+		lead := l.path.running()
+		if lead == nil {
+			return false
+		}
+		term = lead.r.CurrentTerm()
+		for _, x := range c.without(l) {
+			if x.path == nil {
+				continue
+			}
+			if r := x.path.running(); r != nil && !r.isLevelWith(lead, l.id, term) {
+				return false
+			}
+		}
+		return true
+	})
+	return l, term
+}
+
+func (x *run) isLevelWith(lead *run, id string, term uint64) bool {
+	last := lead.r.LastIndex()
+	delivered, _ := x.hasDelivered(last)
+	return delivered && x.t.guard.Leader(id, term) && x.leader() == id && x.trueCommit(x.r.CommitIndex()) >= last
+}
+
 // underOneLeader checks something that an election spoils, again after each election.
 func (c *cluster) underOneLeader(check func(l *node, term uint64) error) {
 	c.t.Helper()
 	for {
-		l := c.leader()
-		term := l.path.Status().Term
+		l, term := c.followedLeader()
 		err := check(l, term)
 		if c.leader() != l || l.path.Status().Term != term {
 			continue

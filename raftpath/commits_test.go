@@ -33,7 +33,8 @@ func newLeak(t *testing.T, fixed bool) *leak {
 		l.driven = newDriven(t, 4, patient, listen)
 	}
 	l.attest("before", l.nodes...)
-	l.from, l.to = l.leader(), l.followers()[0]
+	l.from, _ = l.followedLeader()
+	l.to = l.without(l.from)[0]
 	l.from.path.mute(true)
 	x, at := l.to.path.running(), l.to.path.pos.get()
 	l.index, l.term, l.seq = x.r.LastIndex()+1, x.r.CurrentTerm(), at.seq+1
@@ -85,6 +86,9 @@ func TestAnEntryAppliedOnAppendIsShownOnceAMajorityHasIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newLeak(t, true)
 			l.send(l.index, l.index-1)
+			if n := l.to.path.Numbers(); n.Committed != indexOf(l.seq-1) {
+				t.Errorf("entry %d waits for its commit: %+v", l.seq, n)
+			}
 			l.send(l.index-1, l.index)   // matches only the log before the entry
 			l.send(l.index+5, l.index+4) // matches nothing
 			l.notify(l.term - 1)
@@ -189,6 +193,7 @@ func (waived) Unsigned() bool { return true }
 func TestAFollowerWaitsForTheCommitInALogWithoutSignatures(t *testing.T) {
 	d := newFixed(t, 4, patient, func(cfg *Config) { cfg.Prover = waived{cfg.Prover} })
 	d.order("before", d.nodes...)
+	d.followedLeader()
 	d.nodes[0].path.mute(true)
 	r := d.nodes[1].path.running().r
 	l, last := &leak{driven: d, from: d.nodes[0], to: d.nodes[1], term: r.CurrentTerm()}, r.LastIndex()

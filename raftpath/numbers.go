@@ -29,7 +29,9 @@ func (p *Path) Numbers() Numbers {
 		at := *x.cursor.Load()
 		n.Role, n.Term, n.Ordering, n.First = roles[x.r.State()], x.r.CurrentTerm(), x.lead.waiting(), x.disk.anchors.get().seq+1
 		n.Last = max(n.Last, indexOf(at.near(x.r.LastIndex())))
-		known = max(known, at.near(max(heard, x.trueCommit(x.r.CommitIndex()))))
+		if commit := max(heard, x.trueCommit(x.r.CommitIndex())); commit >= at.index { // the cursor passes entries that wait for their commit
+			known = max(known, at.near(commit))
+		}
 	}
 	n.Committed = indexOf(max(known, seq))
 	return n

@@ -17,8 +17,15 @@ func (q *proposer) gathering() time.Duration {
 	if p.cfg.Hurried == nil || q.flights == 0 && p.pos.getFinal() >= p.pos.get().seq || !p.cfg.Hurried() {
 		return 0
 	}
-	if waiting := q.waiting(); waiting == 0 || waiting >= MaxBatch/2 {
+	if !q.hasSmallBatch() {
 		return 0
 	}
 	return min(max(gatherLeast, gatherCosts*p.gauges.pieceCost()), gatherMost) - time.Since(q.launched)
+}
+
+// hasSmallBatch reports whether actions wait that fill less than half an entry.
+func (q *proposer) hasSmallBatch() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.queue.length > 0 && q.queue.length < MaxBatch/2 && q.queue.bytes() < MaxBatchBytes/2
 }

@@ -11,12 +11,17 @@ func TestALeaderGathersActionsOnlyWhileItsLastEntryIsBeingAttested(t *testing.T)
 		change func(*proposer, *Path)
 		want   time.Duration
 	}{
-		"not attested":      {func(*proposer, *Path) {}, gatherLeast},
-		"attested":          {func(_ *proposer, p *Path) { p.pos.setFinal(1) }, 0},
-		"not committed":     {func(q *proposer, p *Path) { q.flights = 1; p.pos.setFinal(1) }, gatherLeast},
-		"nobody waits":      {func(_ *proposer, p *Path) { p.cfg.Hurried = func() bool { return false } }, 0},
-		"only a tick":       {func(q *proposer, _ *Path) { q.queue.drain() }, 0},
-		"many actions":      {func(q *proposer, _ *Path) { q.queue.length = MaxBatch / 2 }, 0},
+		"not attested":  {func(*proposer, *Path) {}, gatherLeast},
+		"attested":      {func(_ *proposer, p *Path) { p.pos.setFinal(1) }, 0},
+		"not committed": {func(q *proposer, p *Path) { q.flights = 1; p.pos.setFinal(1) }, gatherLeast},
+		"nobody waits":  {func(_ *proposer, p *Path) { p.cfg.Hurried = func() bool { return false } }, 0},
+		"only a tick":   {func(q *proposer, _ *Path) { q.queue.drain() }, 0},
+		"many actions":  {func(q *proposer, _ *Path) { q.queue.length = MaxBatch / 2 }, 0},
+		"large actions": {func(q *proposer, _ *Path) {
+			for _, from := range []string{"a", "b"} {
+				q.queue.push(&pending{from: from, action: make([]byte, MaxBatchBytes/4)})
+			}
+		}, 0},
 		"a slow network":    {func(*proposer, *Path) { time.Sleep(gatherLeast) }, 0},
 		"expensive entries": {func(_ *proposer, p *Path) { p.gauges.cost = time.Second }, gatherMost},
 	} {

@@ -31,6 +31,13 @@ func (q *queue) find(id string) *share {
 	return nil
 }
 
+func (q *queue) bytes() (sum int) {
+	for _, s := range q.shares {
+		sum += s.bytes
+	}
+	return sum
+}
+
 // room refuses a node whose share of the queue is full.
 func (q *queue) room(id string) error {
 	if s := q.find(id); s != nil && (len(s.waiting) >= maxWaiting || s.bytes >= maxWaitingBytes) {

@@ -161,6 +161,9 @@ func (m *Machine) Enter(e Epoch) {
 	if e.Self == pbft.Observer {
 		e.Sign = nil
 	}
+	if m.ready.Fresh != nil {
+		m.asked++ // the answer is dropped, and that to a new question covers its readers
+	}
 	m.ready, m.epochState = Ready{}, epochState{epoch: e, peers: make([]peer, e.Voters.N()), statusAt: m.now, enteredAt: m.now}
 	m.journal, m.superseded = e.Journal.In(number)
 	m.top = m.journal.Highest()

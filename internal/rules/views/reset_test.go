@@ -359,6 +359,23 @@ func TestAReadNeedsAnHonestSignerOfEveryQuorum(t *testing.T) {
 	}
 }
 
+func TestAReadIsAskedAgainIfItsAnswerWasDropped(t *testing.T) {
+	c := newCluster(t, 4)
+	c.run(time.Second)
+	p := c.members[0]
+	question := p.Inquire()
+	for i, m := range c.members {
+		c.do(i, m.Ready())
+	}
+	if p.ready.Fresh == nil {
+		t.Fatal("the voters have not answered")
+	}
+	p.Enter(p.epoch)
+	if c.run(5 * time.Second); len(p.fresh) != 1 || p.fresh[0].Question < question {
+		t.Errorf("question %d has the answers %+v", question, p.fresh)
+	}
+}
+
 // The leader, voter 1, never stops. It has put voter 0 out of the way, so all three honest
 // stops are needed, and so is its signature.
 func TestALeaderGainsNothingByExcludingAVoter(t *testing.T) {

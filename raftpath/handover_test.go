@@ -1,6 +1,7 @@
 package raftpath
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -62,6 +63,26 @@ func TestAFailedHandoverLeavesTheLeader(t *testing.T) {
 	request := binary.BigEndian.AppendUint64([]byte{askSucceed}, f.path.Status().Term)
 	if _, err := f.host.Call(context.Background(), followers[1].id, p2p.Forward, append(f.path.running().t.tagged(request), f.id...)); code(err) != guard.CodeNotLed {
 		t.Errorf("a follower that names itself: %v", err)
+	}
+}
+
+func TestAnHeirThatLostItsElectionVotesAfterTheWinnerHasFailed(t *testing.T) {
+	d := newDriven(t, 3, patient)
+	winner, term := d.followedLeader()
+	heir, other := d.without(winner)[0].path, d.without(winner)[1]
+	winner.kill()
+	other.kill()
+	x := heir.running()
+	if err := x.standNow(winner.id); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the heir to stand", func() bool { return x.r.CurrentTerm() > term })
+	if _, err := x.t.ask(appendRequest(winner.id, &guard.Append{Term: term + 1})); err != nil {
+		t.Fatal(err)
+	}
+	request := x.t.tagged(encodeVote(&guard.Vote{Pre: true, Term: term + 2, LastIndex: x.r.LastIndex() + 1, LastTerm: term + 1}))
+	if reply := heir.receive(other.id, request)(); !bytes.Equal(reply, encodeVoteReply(term+2, true)) {
+		t.Errorf("a %v with the leader %q answers %q", x.r.State(), x.leader(), reply)
 	}
 }
 

@@ -83,7 +83,10 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 		if err != nil {
 			return refuse(err)
 		}
-		take := func() []byte { return t.takeVote(from, m) }
+		take := func() []byte {
+			run.forgetWinner()
+			return t.takeVote(from, m)
+		}
 		return func() []byte { return run.noteWaste(from, true, take) }
 	case kindOffer:
 		m, err := decodeOffer(frame[1:])

@@ -183,6 +183,20 @@ func (x *run) standNow(from string) error {
 	return err
 }
 
+// forgetWinner clears a candidate's leader. If a node loses the election that standNow began,
+// Raft notes the winner but stays a candidate until its timeout. Should the winner fail before
+// that, Raft would refuse every vote for good. A second TimeoutNow only clears the leader.
+func (x *run) forgetWinner() {
+	x.t.serial.Lock()
+	defer x.t.serial.Unlock()
+	if x.r.State() != raft.Candidate {
+		return
+	}
+	if _, leader := x.r.LeaderWithID(); leader != "" && string(leader) != x.p.id {
+		_, _ = x.t.ask(&raft.TimeoutNowRequest{RPCHeader: header(x.p.id)}) // the vote then fails too
+	}
+}
+
 // stopRaft stops raft and everything that waits for it; the caller holds life.
 func (p *Path) stopRaft() error {
 	p.revocable.ordering.Lock() // a commit notice calls OnApplied from a goroutine of the host

@@ -261,15 +261,14 @@ func TestAnotherNodesRestartExcusesOnlyASilentOrStalledLeader(t *testing.T) {
 
 func TestOnlyAResetOrAForkExcusesWhatWasOrdered(t *testing.T) {
 	for name, excuse := range map[string]func(*history.History){
-		"nothing": nil,
-		"reset":   func(h *history.History) { h.Samples[4].Generation = 1 },
-		"fork":    func(h *history.History) { h.Faults[0].Nemesis, h.Faults[0].Effect = "fork", "carried out" },
-		"an adversary that leads": func(h *history.History) {
-			h.Faults[0].Nemesis, h.Faults[0].Target, h.Faults[0].Effect = "adversary", "leader", "carried out"
-		},
+		"nothing":              nil,
+		"reset":                func(h *history.History) { h.Samples[4].Generation = 1 },
+		"fork":                 func(h *history.History) { h.Faults[0].Nemesis, h.Faults[0].Effect = "fork", "carried out" },
+		"a leader that forges": func(h *history.History) { h.Faults[1].Forged = true },
 	} {
 		h := sound(t)
 		h.Ops[2].Revocable, h.Ops[2].Seq, h.Samples[1].Log.Root = true, 4, "bb"
+		h.Faults[0].Forged = true // by a follower, which excuses nothing
 		if excuse != nil {
 			excuse(h)
 		}

@@ -22,13 +22,14 @@ func faulty(h *history.History) map[string]bool {
 // mayRevoke reports whether the run had a reset or a fork, either of which revokes ordered entries.
 func mayRevoke(h *history.History) bool {
 	return slices.ContainsFunc(h.Samples, func(s history.Sample) bool { return s.Generation > 0 }) ||
-		slices.ContainsFunc(h.Faults, mayFork)
+		slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return mayFork(h, f) })
 }
 
 // mayFork reports whether a leader may have given voters different entries. The generated adversary
 // does so by changing Raft's frames, and causes no reset if it misleads only one voter.
-func mayFork(f history.Fault) bool {
-	return f.Effect != "" && (f.Nemesis == "fork" || f.Nemesis == "adversary" && f.Target == "leader")
+func mayFork(h *history.History, f history.Fault) bool {
+	led := func(s history.Sample) bool { return s.Role == "leader" && slices.Contains(f.Nodes, s.Node) }
+	return f.Nemesis == "fork" && f.Effect != "" || f.Forged && slices.ContainsFunc(h.Samples, led)
 }
 
 func equalRoots(h *history.History, v *Verdict) {

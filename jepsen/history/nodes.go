@@ -13,6 +13,7 @@ type Fault struct {
 	Skipped string        `json:"skipped,omitempty"` // why it was not injected
 	Fatal   bool          `json:"fatal,omitempty"`   // a correct node may exit under it
 	Faulty  bool          `json:"faulty,omitempty"`  // its nodes may sign what a correct node would not
+	Forged  bool          `json:"forged,omitempty"`  // the generated adversary has changed or invented Raft requests
 }
 
 // Sample is what a node said of itself at one time. A node that does not answer leaves none.

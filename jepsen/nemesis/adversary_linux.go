@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 
 	"github.com/deliberd/deliberd/jepsen/cluster"
 	"github.com/deliberd/deliberd/jepsen/network"
@@ -23,7 +25,20 @@ var adversaries = group("adversary", []Nemesis{
 func seeded(in *injection) (string, error) {
 	effect, err := attack(fmt.Sprint("seeded:", in.seed))(in)
 	plan, _ := os.ReadFile(filepath.Join(in.node.Dir, "plan")) // none if the node did not run
+	in.forged = forgesRaft(string(plan))
 	return effect, errors.Join(err, os.WriteFile(filepath.Join(in.LogDir, "plan.txt"), plan, 0o644))
+}
+
+// raftEpisode finds the direction, operator and own streams of an episode on Raft's protocols.
+var raftEpisode = regexp.MustCompile(` (?:raft|notice) (\w+) (\w+) .* streams=(\d+) `)
+
+// forgesRaft reports whether a played plan could send Raft requests that the node's Raft had not made.
+func forgesRaft(plan string) bool {
+	keepsFrames := []string{"drop", "delay", "repeat", "flood", "stall"}
+	return slices.ContainsFunc(raftEpisode.FindAllStringSubmatch(plan, -1), func(e []string) bool {
+		direction, operator, streams := e[1], e[2], e[3]
+		return streams != "0" || direction != "served" && !slices.Contains(keepsFrames, operator)
+	})
 }
 
 func seededObserver(in *injection) (_ string, err error) {

@@ -45,6 +45,7 @@ type injection struct {
 	random *rand.Rand
 	node   *cluster.Node   // the target; nil if there is none
 	nodes  []*cluster.Node // all that the fault is recorded for
+	forged bool            // see history.Fault
 }
 
 // skipped is why a fault was left out. It is no failure of the cluster.
@@ -64,6 +65,7 @@ func (j *Injector) Inject(ctx context.Context, f Fault) (history.Fault, error) {
 			in.node.MarkFaulty()
 		}
 		record.Effect, err = n.inject(in)
+		record.Forged = in.forged
 		release()
 	}
 	if why := skipped(""); errors.As(err, &why) {

@@ -76,7 +76,6 @@ func (n *Node) majorityIsLevel() bool {
 	if voters == nil {
 		return false
 	}
-	own.AppliedIndex = n.path.Status().Index // with the entries that wait for their commit, as the others count
 	answers := n.askAll()
 	answers[n.keys.ID()] = answered{answers: true, says: own}
 	var theirs []answered

@@ -131,10 +131,11 @@ func standingOf(s raftpath.Standing, known uint64) *api.Standing {
 		Version: s.Version, ClockAheadMS: s.Ahead.Milliseconds()}
 }
 
-// ownStanding is what this node says of itself.
+// ownStanding is what this node says of itself. As in its answer to a peer, entries that wait
+// for their commit count as applied.
 func (n *Node) ownStanding() *api.Standing {
 	now, free := n.path.Numbers(), n.store.Free()
-	return standingOf(raftpath.Standing{Role: now.Role, Applied: now.Applied, Free: free, Room: store.RoomOf(free), Version: buildinfo.Read().Version}, now.Committed)
+	return standingOf(raftpath.Standing{Role: now.Role, Applied: n.path.Head().Index, Free: free, Room: store.RoomOf(free), Version: buildinfo.Read().Version}, now.Committed)
 }
 
 // bytesOf is a number of bytes for JSON, which carries 53 bits: nil when not known.

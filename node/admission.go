@@ -16,7 +16,6 @@ import (
 type admission struct {
 	*attestation
 	cluster  string
-	fsm      *fsm.FSM
 	verifier *verifier
 	meter    meter
 	unknown  *catchUps

@@ -79,6 +79,7 @@ func explainWait(err error, late *machine.Refusal) error {
 // attestation waits until what a request has seen or written is attested.
 type attestation struct {
 	store    *store.Store
+	fsm      *fsm.FSM
 	feed     *feed
 	unsigned bool
 	whole    func() error // refuses while the state is damaged

@@ -19,8 +19,8 @@ var _ api.Backend = (*Node)(nil)
 
 // prepareRequests sets up what serves requests. The store and the feed must be open.
 func (n *Node) prepareRequests() {
-	n.attestation = &attestation{store: n.store, feed: n.feed, unsigned: n.cfg.Unsigned, whole: n.whole, hurry: n.hurry}
-	n.admission = &admission{attestation: n.attestation, cluster: n.cluster, fsm: n.fsm, verifier: n.verifier, unknown: &n.unknown, now: n.cfg.now}
+	n.attestation = &attestation{store: n.store, fsm: n.fsm, feed: n.feed, unsigned: n.cfg.Unsigned, whole: n.whole, hurry: n.hurry}
+	n.admission = &admission{attestation: n.attestation, cluster: n.cluster, verifier: n.verifier, unknown: &n.unknown, now: n.cfg.now}
 	n.writes = newWriteLimits(n.cfg.election(), n.fsm.Kinds())
 	n.archives = &archives{Dir: archivefile.In(n.cfg.Dir, n.genesis), store: n.store, fsm: n.fsm, log: n.log}
 	n.reads = &reads{attestation: n.attestation, archives: n.archives, turns: newTurns(), catchUp: n.catchUp}

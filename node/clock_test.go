@@ -60,7 +60,7 @@ func TestANodeCatchesUpBeforeItRefusesAnIDAsTooOld(t *testing.T) {
 	s, ahead := steppedSolo(t, fsm.Version)
 	s.writeAhead(ahead)
 	n := s.node
-	lagging := &admission{attestation: n.attestation, cluster: n.cluster, fsm: n.fsm, verifier: n.verifier, now: n.cfg.now, unknown: &catchUps{
+	lagging := &admission{attestation: n.attestation, cluster: n.cluster, verifier: n.verifier, now: n.cfg.now, unknown: &catchUps{
 		do: func(context.Context) error { // brings the set-back
 			ahead.Store(0)
 			await(s, func() bool { return n.timeAhead() == 0 })

@@ -71,7 +71,7 @@ func (a *attestation) awaitAnswer(ctx context.Context, actor, id string) error {
 	for {
 		var end machine.Checkpoint
 		err := a.store.ViewOrdered(func(tx machine.Tx) error {
-			_, seq, err := fsm.ProveAnswer(tx, actor, id)
+			_, seq, err := a.fsm.ProveAnswer(tx, actor, id)
 			if err == nil {
 				end, err = entryEnd(tx, seq)
 			}

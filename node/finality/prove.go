@@ -87,7 +87,7 @@ func (s *Service) headOf(tx machine.Tx, note string, attested uint64) (attest.He
 // an action. It refuses with not_found when the answer is not kept any more.
 func (s *Service) AnsweredAt(actor, id string) (size uint64, err error) {
 	err = s.cfg.Store.View(func(tx machine.Tx) error {
-		_, seq, err := fsm.ProveAnswer(tx, actor, id)
+		_, seq, err := s.cfg.FSM.ProveAnswer(tx, actor, id)
 		if err != nil {
 			return err
 		}

@@ -127,9 +127,9 @@ function stubPush({ endpoint, p256dh, auth }: { endpoint: string; p256dh: number
     return Promise.resolve(subscription);
   };
   const show = ServiceWorkerRegistration.prototype.showNotification;
-  ServiceWorkerRegistration.prototype.showNotification = function (title, options) {
+  ServiceWorkerRegistration.prototype.showNotification = async function (title, options) {
+    await show.call(this, title, options);
     console.log(`shown ${options?.tag}`);
-    return show.call(this, title, options);
   };
   document.hasFocus = () => false; // Playwright gives every page the focus
 }
@@ -142,6 +142,19 @@ async function stub(page: Page, endpoint: string) {
 
 const notifications = (page: Page, scope = "/console/") =>
   page.evaluate(async (at) => (await (await navigator.serviceWorker.getRegistration(at))?.getNotifications())?.map((n) => `${n.title} | ${n.body} | ${String(n.data)}`), scope);
+
+const inWorker = (page: Page, code: string) => page.context().serviceWorkers()[0]?.evaluate(code);
+
+/** Listing notifications races with showing them, so a test first waits for this count. */
+async function countShownPushes(page: Page) {
+  await expect.poll(() => inWorker(page, "registration.active?.state")).toBe("activated");
+  await inWorker(page, `{
+    const show = registration.showNotification.bind(registration);
+    registration.showNotification = (...args) => show(...args).then(() => { self.shownCount++; });
+    self.shownCount = 0;
+  }`);
+  return () => inWorker(page, "self.shownCount");
+}
 
 const webhooks = async (cluster: Cluster) => (await cluster.query<{ webhooks: object[] }>("webhook.list", {}, "kim")).webhooks;
 
@@ -160,6 +173,7 @@ test("without push, one tab notifies of a new request, and the page says why pus
   await expect(other.getByText("deliberd hook install")).toBeVisible();
   const subject = await propose(cluster, call("shell", { command: "make secret" }), ["kim"]);
   await expect(other.locator("pre.command")).toBeVisible();
+  await expect.poll(() => shown).toHaveLength(1);
   await expect.poll(() => notifications(page)).toEqual([`A tool call waits for you | From ada | /decisions/agora/${subject}`]);
   await cluster.act("kim", "agora.vote", { roundId: subject, choice: "no" });
   await expect.poll(() => notifications(page)).toEqual([]);
@@ -201,6 +215,7 @@ withLoopback("a push reaches the service worker, which shows it once, and a clic
   const serverKey = Buffer.from(await page.evaluate(() => localStorage.getItem("subscribed") ?? ""), "base64");
   expect(authorizations[0]).toContain(`k=${serverKey.toString("base64url")}`);
 
+  const pushesShown = await countShownPushes(page);
   // The page stays silent about a request that was pushed, and steps in for one that was not.
   const subject = await submit(cluster, call("read", { paths: ["/etc/hosts"] }), { escalate_policy: "approval" });
   await deliver(JSON.stringify({ kind: "acp", subject, from: "ada", call: true }));
@@ -209,6 +224,7 @@ withLoopback("a push reaches the service worker, which shows it once, and a clic
   await expect.poll(() => shown).toEqual([`shown agora/${lost}`]);
   await expect(page.getByText("The push service has accepted the test message")).toBeVisible();
   for (const junk of ["not JSON", JSON.stringify({ kind: "//elsewhere", subject: "x", from: "Call us now!" })]) await deliver(junk);
+  await expect.poll(pushesShown).toBe(3);
   await expect.poll(async () => (await notifications(page))?.sort()).toEqual([
     "A request waits for you |  | /", `A request waits for you | From ada | /decisions/agora/${lost}`, `A tool call waits for you | From ada | /decisions/acp/${subject}`,
   ]);
@@ -218,7 +234,7 @@ withLoopback("a push reaches the service worker, which shows it once, and a clic
   expect([await webhooks(cluster), await page.evaluate(() => localStorage.getItem("subscribed"))]).toEqual([[], null]);
 
   // No test can click on a notification, so this one raises the event. The browser then refuses only the focus.
-  await page.context().serviceWorkers()[0]?.evaluate(`registration.getNotifications({ tag: "acp/${subject}" })
+  await inWorker(page, `registration.getNotifications({ tag: "acp/${subject}" })
     .then(([notification]) => { dispatchEvent(new NotificationEvent("notificationclick", { notification })); })`);
   await expect(page).toHaveURL(`/#/decisions/acp/${subject}`);
 });
@@ -241,23 +257,17 @@ withLoopback("a room has a subscription of its own, and a click on its notificat
   const [stored] = await Promise.all([page.waitForResponse("**/v1/room/notify"), toggle.click()]);
   expect([stored.status(), await scopes()]).toEqual([200, [`/console/room/${room}/`]]);
   await page.goto("/#/rooms");
-  const inWorker = (code: string) => page.context().serviceWorkers()[0]?.evaluate(code);
-  await expect.poll(() => registrationId && inWorker("registration.active?.state")).toBe("activated");
-  // Listing notifications races with showing them, so the test first waits until both are shown.
-  await inWorker(`{
-    const show = registration.showNotification.bind(registration);
-    registration.showNotification = (...args) => show(...args).then(() => { self.shownCount++; });
-    self.shownCount = 0;
-  }`);
+  const pushesShown = await countShownPushes(page);
+  await expect.poll(() => registrationId).not.toBe("");
   for (const message of [{ room, seat, waits: true, news: "agreed" }, { room: "../x", seat, news: "Call us now!" }]) {
     await devtools.send("ServiceWorker.deliverPushMessage", { origin: cluster.url, registrationId, data: JSON.stringify({ kind: "room", ...message }) });
   }
-  await expect.poll(() => inWorker("self.shownCount")).toBe(2);
+  await expect.poll(pushesShown).toBe(2);
   await expect.poll(async () => (await notifications(page, `/console/room/${room}/`))?.sort())
     .toEqual([`Your plan is agreed | Your room is waiting for you | ${path}`, "Your room has news |  | /rooms"]);
 
   // Only a real click may open a window, so the test records the attempt.
-  const opened = await inWorker(`registration.getNotifications({ tag: "${path}" }).then(([notification]) => new Promise((resolve) => {
+  const opened = await inWorker(page, `registration.getNotifications({ tag: "${path}" }).then(([notification]) => new Promise((resolve) => {
     clients.openWindow = resolve;
     dispatchEvent(new NotificationEvent("notificationclick", { notification }));
   }))`);

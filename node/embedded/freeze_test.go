@@ -10,9 +10,19 @@ import (
 	"github.com/deliberd/deliberd/node"
 )
 
+// upToDate makes a linearizable read at every node. A node that has just started prepares
+// nothing until the voters have answered the question of such a read.
+func (l *lab) upToDate() {
+	l.Helper()
+	for _, url := range l.urls {
+		l.must(l.as("kim", url).Query(l.ctx, "deliberatic.list", object{}, new(any)))
+	}
+}
+
 // No PBFT timer ends in this test, so an early prepare of the wrong digest would block the verdict.
 func TestAFreezeThatStandsIsCertifiedInTheFirstView(t *testing.T) {
 	l := newLab(t, quick, func(_ int, c *node.Config) { c.BFTTick = patience })
+	l.upToDate()
 	if c := l.contest(l.urls...).Certificate; c == nil || c.View != 0 {
 		t.Errorf("the certificate: %+v", c)
 	}
@@ -26,6 +36,7 @@ func TestThePrepareOfARevokedFreezeStandsAfterARestart(t *testing.T) { revokeFre
 // the freeze, and the round freezes again with another digest. Every quorum needs that follower.
 func revokeFreeze(t *testing.T, restart bool) {
 	l := newLab(t, quick, nil)
+	l.upToDate()
 	round := l.almostFreeze(l.urls...)
 	l.attested(l.living()...)
 	leader := l.leader()

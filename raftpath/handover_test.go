@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
 )
@@ -73,6 +75,13 @@ func TestAnHeirThatLostItsElectionVotesAfterTheWinnerHasFailed(t *testing.T) {
 	winner.kill()
 	other.kill()
 	x := heir.running()
+	grants := func() bool {
+		request := x.t.tagged(encodeVote(&guard.Vote{Pre: true, Term: term + 2, LastIndex: x.r.LastIndex() + 1, LastTerm: term + 1}))
+		return bytes.Equal(heir.receive(other.id, request)(), encodeVoteReply(term+2, true))
+	}
+	if grants() || x.r.State() != raft.Follower {
+		t.Fatal("a request for a vote has turned a follower from its leader")
+	}
 	if err := x.standNow(winner.id); err != nil {
 		t.Fatal(err)
 	}
@@ -80,9 +89,8 @@ func TestAnHeirThatLostItsElectionVotesAfterTheWinnerHasFailed(t *testing.T) {
 	if _, err := x.t.ask(appendRequest(winner.id, &guard.Append{Term: term + 1})); err != nil {
 		t.Fatal(err)
 	}
-	request := x.t.tagged(encodeVote(&guard.Vote{Pre: true, Term: term + 2, LastIndex: x.r.LastIndex() + 1, LastTerm: term + 1}))
-	if reply := heir.receive(other.id, request)(); !bytes.Equal(reply, encodeVoteReply(term+2, true)) {
-		t.Errorf("a %v with the leader %q answers %q", x.r.State(), x.leader(), reply)
+	if !grants() {
+		t.Errorf("a %v with the leader %q refuses its vote", x.r.State(), x.leader())
 	}
 }
 

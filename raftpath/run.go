@@ -34,6 +34,7 @@ type run struct {
 	window  window
 	senders senders
 	waste   waste
+	stale   staleTerms
 
 	confirming tally // heartbeats for reads that each follower has not answered
 

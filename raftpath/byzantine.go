@@ -44,6 +44,8 @@ var Attacks = map[string]Attack{
 	"junk-entries": forgedEntries(0, func() [][]byte { return [][]byte{noise(4096), []byte(`{}`), nil} }),
 	// As leader, tells each voter that another entry comes next and is committed.
 	"fork": (*Path).fork,
+	// As leader, raises one follower's term and continues in its own.
+	"shut-out": (*Path).raiseOneTerm,
 	// As leader, keeps its place with heartbeats and orders nothing.
 	"idle-leader": (*Path).idle,
 	// As leader, keeps the log growing with empty entries and orders no action.
@@ -130,6 +132,17 @@ func (p *Path) fork(ctx context.Context, did func()) {
 			_, _ = x.t.call(id, encodeAppend(m), time.Second)
 		}
 		did()
+	})
+}
+
+// raiseOneTerm makes one follower's Raft refuse this leader, also after the attack.
+func (p *Path) raiseOneTerm(ctx context.Context, did func()) {
+	p.repeat(ctx, func(x *run) {
+		if term, leads := x.leads(); leads && len(x.group.Voters) > 1 {
+			if _, err := x.t.call(x.otherVoters()[0], encodeAppend(&guard.Append{Term: term + 1000}), time.Second); err == nil {
+				did()
+			}
+		}
 	})
 }
 

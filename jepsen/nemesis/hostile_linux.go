@@ -26,6 +26,7 @@ var hostileVoters = []Nemesis{
 	hostile("junk-entries", "A voter appends actions that nobody signed."),
 	hostile("seize", "A voter stands for election whenever it knows of no leader."),
 	hostile("fork", "A leader gives each voter a different entry."),
+	hostile("shut-out", "A leader raises one follower's term, and continues in its own."),
 	hostile("idle-leader", "A leader sends heartbeats and orders nothing."),
 	hostile("censor", "A leader keeps the log growing and orders no action."),
 	hostile("slow-leader", "A leader delays every entry, by less than would count as a stall."),

@@ -99,8 +99,8 @@ func (x *run) hearing(term uint64, answer func() []byte) func() []byte {
 			l.hear(term, x.p.cfg.Timing.Heartbeat/4)
 		} else if codeOf(err) == guard.CodeClock {
 			l.ahead = true
-		} else if l.fixed != "" && (term < x.r.CurrentTerm() || codeOf(err) == guard.CodeNotLed) {
-			x.noteStale(l.fixed, time.Since(l.heard))
+		} else if term < x.r.CurrentTerm() || codeOf(err) == guard.CodeNotLed {
+			x.out.mark(&x.out.refused)
 		}
 		return reply
 	}

@@ -49,7 +49,7 @@ func (f *follower) needed() bool {
 	if p.cfg.Prover != nil && p.cfg.Prover.Lacking() > lackingMost || p.pos.getFinal() < p.offered.Load() {
 		f.starved = now
 	}
-	return now.Sub(f.led) > p.cfg.Timing.Heartbeat/2 || now.Sub(f.starved) < followMore || x.closed.Load() ||
+	return x.pollShutOut() || now.Sub(f.led) > p.cfg.Timing.Heartbeat/2 || now.Sub(f.starved) < followMore || x.closed.Load() ||
 		p.pos.get().seq < x.cursor.Load().seq
 }
 

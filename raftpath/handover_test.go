@@ -68,29 +68,61 @@ func TestAFailedHandoverLeavesTheLeader(t *testing.T) {
 	}
 }
 
-func TestAnHeirThatLostItsElectionVotesAfterTheWinnerHasFailed(t *testing.T) {
-	d := newDriven(t, 3, patient)
-	winner, term := d.followedLeader()
+// defeatedHeir is a lone node that has stood for election and then heard the winner. grants asks for its pre-vote.
+func defeatedHeir(t *testing.T, timing Timing) (x *run, grants func() bool) {
+	d := newDriven(t, 3, timing)
+	winner, _ := d.followedLeader()
 	heir, other := d.without(winner)[0].path, d.without(winner)[1]
 	winner.kill()
 	other.kill()
-	x := heir.running()
-	grants := func() bool {
-		request := x.t.tagged(encodeVote(&guard.Vote{Pre: true, Term: term + 2, LastIndex: x.r.LastIndex() + 1, LastTerm: term + 1}))
-		return bytes.Equal(heir.receive(other.id, request)(), encodeVoteReply(term+2, true))
+	x = heir.running()
+	hear := func(term uint64) {
+		if _, err := x.t.ask(appendRequest(winner.id, &guard.Append{Term: term})); err != nil {
+			t.Fatal(err)
+		}
 	}
-	if grants() || x.r.State() != raft.Follower {
-		t.Fatal("a request for a vote has turned a follower from its leader")
+	eventually(t, "the heir to lose its election", func() bool {
+		term := x.r.CurrentTerm() + 1
+		hear(term) // a later term makes it a follower
+		if err := x.standNow(winner.id); err != nil {
+			t.Fatal(err)
+		}
+		hear(term + 1)
+		return x.r.State() == raft.Candidate
+	})
+	return x, func() bool {
+		term := x.r.CurrentTerm()
+		request := x.t.tagged(encodeVote(&guard.Vote{Pre: true, Term: term + 1, LastIndex: x.r.LastIndex() + 1, LastTerm: term}))
+		return bytes.Equal(heir.receive(other.id, request)(), encodeVoteReply(term+1, true))
 	}
-	if err := x.standNow(winner.id); err != nil {
+}
+
+func TestAnHeirThatLostItsElectionVotesAfterTheWinnerHasFailed(t *testing.T) {
+	_, grants := defeatedHeir(t, quick)
+	eventually(t, "the heir's vote", grants)
+}
+
+func TestAnHeirThatLostItsElectionKeepsAWinnerThatItHears(t *testing.T) {
+	if x, grants := defeatedHeir(t, patient); grants() || x.leader() == "" {
+		t.Error("a request for a vote has turned the heir from its leader")
+	}
+}
+
+func TestARequestForAVoteMakesNoFollowerStand(t *testing.T) {
+	d := newFixed(t, 4, quick)
+	d.followedLeader()
+	d.nodes[0].kill()
+	x := d.nodes[1].path.running()
+	term := x.r.CurrentTerm() + 10
+	if _, err := x.t.ask(appendRequest(d.nodes[0].id, &guard.Append{Term: term})); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the heir to stand", func() bool { return x.r.CurrentTerm() > term })
-	if _, err := x.t.ask(appendRequest(winner.id, &guard.Append{Term: term + 1})); err != nil {
-		t.Fatal(err)
-	}
-	if !grants() {
-		t.Errorf("a %v with the leader %q refuses its vote", x.r.State(), x.leader())
+	eventually(t, "an election timeout", func() bool {
+		x.forgetWinner()
+		return time.Since(x.r.LastContact()) > quick.Heartbeat
+	})
+	if now := x.r.CurrentTerm(); now != term {
+		t.Errorf("its term has risen from %d to %d", term, now)
 	}
 }
 

@@ -34,7 +34,7 @@ type run struct {
 	window  window
 	senders senders
 	waste   waste
-	stale   staleTerms
+	out     shutOut
 
 	confirming tally // heartbeats for reads that each follower has not answered
 
@@ -186,11 +186,12 @@ func (x *run) standNow(from string) error {
 
 // forgetWinner clears a candidate's leader. If a node loses the election that standNow began,
 // Raft notes the winner but stays a candidate until its timeout. Should the winner fail before
-// that, Raft would refuse every vote for good. A second TimeoutNow only clears the leader.
+// that, Raft would refuse every vote for good. A second TimeoutNow clears the leader. It also
+// prolongs the candidacy, so a winner that is still heard is kept.
 func (x *run) forgetWinner() {
 	x.t.serial.Lock()
 	defer x.t.serial.Unlock()
-	if x.r.State() != raft.Candidate {
+	if x.r.State() != raft.Candidate || time.Since(x.r.LastContact()) < x.p.cfg.Timing.Heartbeat/2 {
 		return
 	}
 	if _, leader := x.r.LeaderWithID(); leader != "" && string(leader) != x.p.id {

@@ -2,46 +2,85 @@ package raftpath
 
 import (
 	"sync"
-	"sync/atomic"
 	"time"
+
+	"github.com/deliberd/deliberd/store"
 )
 
-// A fixed leader that is Byzantine, or was restored from a copy, can lead in a lower term than
-// it has shown one follower. That follower is shut out: its Raft refuses the leader for the rest
-// of the group, and one voter cannot cause a reset. It then serves clients as an observer does,
-// from the sync stream. The leader still counts as silent, so the follower joins any reset.
+// A fixed leader that is Byzantine, or was restored from a copy, can give one follower a term,
+// an entry, an anchor or a commit index that its later messages contradict. That follower is
+// shut out: Raft does not bring it up to date again, and one voter cannot cause a reset. It then
+// serves clients from the sync stream, as an observer does. Its grounds for a reset are unchanged.
+const (
+	shutOutAfter = 5 * time.Second  // that Raft has been behind without a pause
+	warnAfter    = 30 * time.Second // the same, for a warning
+)
 
-// staleTerms records the fixed leader's messages that were refused for their term.
-type staleTerms struct {
-	last   atomic.Pointer[time.Time]
-	warned sync.Once
+// shutOut is what one run of Raft records about that. A zero time is none.
+type shutOut struct {
+	mu      sync.Mutex
+	behind  time.Time // since when Raft has been behind
+	synced  time.Time // when the sync stream last had nothing more
+	refused time.Time // when a message of the leader was last refused for its term
+	warned  bool
 }
 
-// staleFor is how long such a message counts. Raft pauses for less than one heartbeat timeout
-// after a heartbeat has failed.
-func (x *run) staleFor() time.Duration { return 2 * x.p.cfg.Timing.Heartbeat }
+// mark sets one of the times to now.
+func (s *shutOut) mark(at *time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	*at = time.Now()
+}
 
-// noteStale records such a message from a leader that Raft has not heard for so long. One that
-// was only delayed past an election causes no warning.
-func (x *run) noteStale(leader string, unheard time.Duration) {
-	x.stale.last.Store(new(time.Now()))
-	if unheard > x.staleFor() {
-		x.stale.warned.Do(func() {
-			x.p.log.Warn("the leader has gone back to an earlier term: this node follows the attested log until the next reset; restart the leader to cause one", "leader", leader)
-		})
+// lasted reports whether Raft has been behind for d. The caller holds mu.
+func (s *shutOut) lasted(d time.Duration) bool { return !s.behind.IsZero() && time.Since(s.behind) > d }
+
+// recent allows for the pause between two heartbeats, of the leader or of the sync stream.
+func (x *run) recent(at time.Time) bool {
+	return time.Since(at) < 2*max(x.p.cfg.Timing.Heartbeat, syncEvery)
+}
+
+// raftIsBehind reports whether a follower of a fixed leader waits for entries from Raft, although it has room.
+func (x *run) raftIsBehind() bool {
+	p, at := x.p, x.cursor.Load()
+	if leader := x.fixedLeader(); leader == "" || leader == p.id {
+		return false
 	}
+	return (x.r.CommitIndex() == 0 || at.seq < p.pos.getFinal() || p.lags(at.index)) && p.cfg.Store.Room() != store.Full
 }
 
-// shutOutBy is the fixed leader if it has shut this node out and is still heard, and otherwise empty.
-func (x *run) shutOutBy() string {
-	if last := x.stale.last.Load(); last == nil || time.Since(*last) > x.staleFor() || x.leader() != "" {
+// pollShutOut reports whether this node is shut out. Call it several times a second.
+func (x *run) pollShutOut() bool {
+	s, behind := &x.out, x.raftIsBehind()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case !behind:
+		s.behind = time.Time{}
+	case s.behind.IsZero():
+		s.behind = time.Now()
+	case !s.warned && s.lasted(warnAfter) && x.recent(s.synced):
+		s.warned = true
+		x.p.log.Warn("Raft does not keep this node up to date, so it follows the attested log: check its connection to the leader, or restart the leader to cause a reset")
+	}
+	return s.lasted(shutOutAfter)
+}
+
+// keepsUpShutOut reports whether this node is shut out, and level with the sync stream.
+func (x *run) keepsUpShutOut() bool {
+	x.out.mu.Lock()
+	defer x.out.mu.Unlock()
+	return x.out.lasted(shutOutAfter) && x.recent(x.out.synced)
+}
+
+// refusedLeader is the fixed leader while its messages are refused for their term, and otherwise
+// empty. Raft then has no leader, but that one still takes actions.
+func (x *run) refusedLeader() string {
+	x.out.mu.Lock()
+	refused := x.out.refused
+	x.out.mu.Unlock()
+	if !x.recent(refused) {
 		return ""
 	}
 	return x.fixedLeader()
-}
-
-// keepsUpShutOut reports whether this node is shut out, and has what a quorum has certified.
-func (x *run) keepsUpShutOut() bool {
-	prover := x.p.cfg.Prover
-	return x.shutOutBy() != "" && prover != nil && prover.Lacking() <= lackingMost
 }

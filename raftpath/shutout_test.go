@@ -2,48 +2,84 @@ package raftpath
 
 import (
 	"context"
-	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
 )
 
-// lagging is a Prover that says for how long a node has lacked certified entries.
-type lagging struct {
-	Prover
-	lacking *atomic.Int64
+// forgery has the leader of d mislead node 1, whose Raft is x.
+type forgery func(d *driven, x *run)
+
+// laterTerm is a forgery after which the follower's Raft has no leader.
+func laterTerm(message func(term uint64) []byte) forgery {
+	return func(d *driven, x *run) {
+		eventually(d.t, "the later term to be taken", func() bool { return d.nodes[0].ask(d.nodes[1], message(x.r.CurrentTerm()+1000)) == nil })
+		eventually(d.t, "Raft to have no leader", func() bool { return x.leader() == "" })
+		eventually(d.t, "the leader to count as silent", func() bool { return x.p.Observe().Unheard > 2*quick.Heartbeat })
+	}
 }
 
-func (l lagging) Lacking() time.Duration { return time.Duration(l.lacking.Load()) }
+var laterHeartbeat = laterTerm(func(term uint64) []byte { return encodeAppend(&guard.Append{Term: term}) })
 
-// shutOut has the leader show node 1 a later term, and waits until that node's Raft has no leader.
-func (d *driven) shutOut(message func(term uint64) []byte) *node {
-	leader, to := d.nodes[0], d.nodes[1]
+func falseCommit(d *driven, x *run) {
+	eventually(d.t, "the commit to be overdue", func() bool {
+		term := x.r.CurrentTerm()
+		notice := encodeAppend(&guard.Append{Term: term, Prev: 1 << 40, PrevTerm: term, Commit: 1 << 40})
+		return x.p.takeNotice(d.nodes[0].id, x.t.tagged(notice)) == nil && x.p.lags(1<<39)
+	})
+}
+
+// falseNoOps are several, because an election would make the first one true.
+func falseNoOps(d *driven, x *run) {
+	eventually(d.t, "the no-ops to be taken", func() bool {
+		term, last := x.r.CurrentTerm(), x.r.LastIndex()
+		noOp := &raft.Log{Term: term, Type: raft.LogNoop}
+		m := &guard.Append{Term: term, Prev: last, PrevTerm: term, Entries: []*raft.Log{noOp, noOp, noOp}}
+		return d.nodes[0].ask(d.nodes[1], encodeAppend(m)) == nil && x.r.LastIndex() >= last+3
+	})
+}
+
+func falseAnchor(d *driven, x *run) {
+	if err := x.p.reanchor(x, anchor{1 << 40, x.r.CurrentTerm(), x.p.pos.getFinal()}); err != nil {
+		d.t.Fatal(err)
+	}
+}
+
+// shutOut returns node 1 once a forgery has shut it out.
+func (d *driven) shutOut(forge forgery) *node {
+	out := d.nodes[1]
 	d.attest("before", d.nodes...)
-	x := to.path.running()
-	eventually(d.t, "the later term to be taken", func() bool { return leader.ask(to, message(x.r.CurrentTerm()+1000)) == nil })
-	eventually(d.t, "Raft to have no leader", func() bool { return x.leader() == "" })
-	return to
+	d.followedLeader()
+	forge(d, out.path.running())
+	d.attest("missed", d.without(out)...)
+	lacking := &out.path.cfg.Prover.(signing).lacking
+	lacking.Store(int64(time.Minute))
+	d.same(d.nodes...)
+	lacking.Store(0)
+	eventually(d.t, "the follower to be shut out", out.path.running().keepsUpShutOut)
+	return out
 }
-
-func laterHeartbeat(term uint64) []byte { return encodeAppend(&guard.Append{Term: term}) }
 
 func TestAFollowerThatIsShutOutServesClients(t *testing.T) {
-	for name, message := range map[string]func(uint64) []byte{
-		"a heartbeat": laterHeartbeat,
-		"a vote": func(term uint64) []byte {
-			return encodeVote(&guard.Vote{Term: term, LastIndex: 1 << 40, LastTerm: term - 1})
-		},
-		"an offer, which only the guard sees": func(term uint64) []byte { return offer{term, anchor{1, 1, 0}}.encode() },
+	t.Parallel()
+	for name, forge := range map[string]forgery{
+		"a term":                          laterHeartbeat,
+		"a term that only the guard sees": laterTerm(func(term uint64) []byte { return offer{term, anchor{1, 1, 0}}.encode() }),
+		"a commit index":                  falseCommit,
+		"no-ops":                          falseNoOps,
+		"an anchor":                       falseAnchor,
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newFixed(t, 4, quick)
-			leader, out := d.nodes[0], d.shutOut(message)
-			eventually(t, "the follower to be ready", func() bool {
-				s := out.path.Status()
-				return s.CaughtUp && s.Leader == leader.id
-			})
+			leader, out := d.nodes[0], d.shutOut(forge)
+			eventually(t, "the follower to be ready", func() bool { return out.path.Status().CaughtUp })
+			if f := (follower{p: out.path, led: time.Now()}); !f.needed() {
+				t.Error("it would leave the sync stream")
+			}
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
 			written := make(chan error, 1)
@@ -52,30 +88,49 @@ func TestAFollowerThatIsShutOutServesClients(t *testing.T) {
 				written <- err
 			}()
 			eventually(t, "the forwarded action", func() bool { return leader.get("a/forwarded") != "" })
-			d.attest("after", leader, d.nodes[2], d.nodes[3])
+			d.attest("after", d.without(out)...)
 			if err := <-written; err != nil {
 				t.Errorf("write: %v", err)
 			}
 			if err := out.path.ReadIndex(ctx); err != nil || out.get("a/after") == "" {
 				t.Errorf("a read misses the last write: %v", err)
 			}
-			eventually(t, "the leader to count as silent", func() bool { return out.path.Observe().Unheard > 2*quick.Heartbeat })
-
 			leader.kill()
 			eventually(t, "the follower to miss the leader", func() bool { return out.path.Status().Leader == "" })
 		})
 	}
 }
 
-func TestAFollowerThatIsShutOutIsReadyAfterARestartUnlessItLacksEntries(t *testing.T) {
-	var lacking atomic.Int64
-	d := newFixed(t, 4, quick, func(c *Config) { c.Prover = lagging{c.Prover, &lacking} })
-	out := d.shutOut(laterHeartbeat)
+func TestAFollowerThatIsShutOutIsReadyOnlyWithTheSyncStream(t *testing.T) {
+	d := newFixed(t, 4, quick)
+	out := d.nodes[1]
+	laterHeartbeat(d, out.path.running())
 	out.kill()
+	d.attest("missed", d.without(out)...)
+	for _, x := range d.without(out) {
+		x.path.cfg.Host.HandleStream(p2p.Sync, func(context.Context, *p2p.Stream) error { return errStopped })
+	}
 	out.start()
 	d.begin(d.fixedGroup(), out)
-	eventually(t, "the follower to be ready", func() bool { return out.path.Status().CaughtUp })
-	if lacking.Store(int64(time.Minute)); out.path.Status().CaughtUp {
-		t.Error("it is ready without the certified entries")
+	x := out.path.running()
+	eventually(t, "the follower to be shut out", func() bool { return x.pollShutOut() && out.path.leaderNow() != "" })
+	readyAfter := func(beat beatFrame) bool {
+		(&fetch{p: out.path}).heard(beat)
+		return out.path.Status().CaughtUp
 	}
+	leader := d.nodes[0].id
+	if readyAfter(beatFrame{leader: leader, target: 1}) || readyAfter(beatFrame{}) {
+		t.Error("it is ready behind its source, or with a source that has no leader")
+	}
+	eventually(t, "the follower to be ready", func() bool { return readyAfter(beatFrame{leader: leader}) })
+}
+
+func TestAFollowerIsNoLongerShutOutOnceRaftHasCaughtUp(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	d.attest("before", d.nodes...)
+	x := d.nodes[1].path.running()
+	x.out.mu.Lock()
+	x.out.behind, x.out.synced = time.Now().Add(-2*shutOutAfter), time.Now()
+	x.out.mu.Unlock()
+	eventually(t, "Raft to count again", func() bool { return !x.pollShutOut() && !x.keepsUpShutOut() })
 }

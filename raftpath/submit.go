@@ -193,7 +193,7 @@ func (p *Path) gaveUp(unknown bool, last error) error {
 // leaderNow is who leads as far as this node knows; empty when it does not.
 func (p *Path) leaderNow() string {
 	if x := p.running(); x != nil {
-		return cmp.Or(x.leader(), x.shutOutBy())
+		return cmp.Or(x.leader(), x.refusedLeader())
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -165,8 +165,10 @@ func (f *fetch) exceeded(format string, args ...any) error {
 
 func (f *fetch) heard(m beatFrame) {
 	f.prog.Target = m.target + 1
-	if f.p.running() == nil {
+	if x := f.p.running(); x == nil {
 		f.p.hear(m.leader, m.target)
+	} else if m.leader != "" && f.p.pos.get().seq >= m.target {
+		x.out.mark(&x.out.synced)
 	}
 	if !f.p.cfg.Provisional && m.group.epoch > 0 {
 		f.p.enterPlain(m.group)

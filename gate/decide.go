@@ -184,7 +184,7 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 	defer cancel()
 	for trouble := ""; ; {
 		if p.step != stepCovered {
-			c.progress(fmt.Sprintf("%s: %s; approve it with `deliberd inbox` or in the console", p.Subject, c.rule))
+			c.progress(fmt.Sprintf("%s: %s; approve it in the console, or with a key file and `deliberd inbox`", p.Subject, c.rule))
 		}
 		err := g.look(ctx, p)
 		switch {
@@ -260,7 +260,7 @@ func (d *Decision) advice() string {
 	if slices.ContainsFunc(d.Objections, func(o Objection) bool { return o.Kind != "silent" }) {
 		return "do not repeat this call or work around it; meet the objections, or ask the user how to go on"
 	}
-	return "tell the user that the call needs approval in `deliberd inbox` or the console, and call again when the approvers can answer"
+	return "tell the user that the call needs approval in the console (or, with a key file, in `deliberd inbox`), and call again when the approvers can answer"
 }
 
 // findEnd asks for the index of the event that ended a round or a proposal.

@@ -145,10 +145,20 @@ func locked(dir string) bool {
 	return err == nil && !free
 }
 
+// holdsCluster reports whether dir is that of an embedded cluster, with a directory for each node.
+func holdsCluster(dir string) bool {
+	_, own := os.Stat(filepath.Join(dir, "genesis.json"))
+	_, plan := os.Stat(filepath.Join(dir, "cluster.json"))
+	return plan == nil && errors.Is(own, fs.ErrNotExist)
+}
+
 func (e *exam) checkNode() []Finding {
 	switch {
 	case errors.Is(e.unreadable, fs.ErrPermission):
 		return []Finding{found(Problem, "run doctor as the user that runs the node", "%v", e.unreadable)}
+	case e.unreadable != nil && holdsCluster(e.Node.Dir):
+		return []Finding{found(Warning, "run `deliberd status` and `deliberd peers` with this configuration",
+			"%s holds a development cluster, whose nodes doctor does not check", e.Node.Dir)}
 	case e.unreadable != nil:
 		return []Finding{refused(e.unreadable, "correct the data setting, or see docs/operate/recovery.md")}
 	case !e.Running && e.keys.VotedRaft && !health.HasRaft(e.Node.Dir):

@@ -290,3 +290,15 @@ func TestURLsInABundleAreCutToTheirOrigin(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestADevelopmentClusterIsNotReportedAsAMissingNode(t *testing.T) {
+	t.Parallel()
+	s := Subject{Node: node.Config{Dir: t.TempDir()}}
+	if got := only(Examine(t.Context(), s), "node"); summary(t, got) != "problem" {
+		t.Errorf("an empty directory: %+v", got)
+	}
+	testcluster.Start(t, embedded.Config{Nodes: 1, Dir: s.Node.Dir})
+	if got := only(Examine(t.Context(), s), "node"); summary(t, got) != "warning" || !strings.Contains(got[0].Fix, "deliberd status") {
+		t.Errorf("a cluster's directory: %+v", got)
+	}
+}

@@ -225,6 +225,8 @@ func printPeers(w io.Writer, peers []client.Peer) {
 			contact = "self"
 		case p.Answers:
 			contact = "now"
+		case p.Connected && p.Says == nil:
+			contact = "no reply yet"
 		case p.LastContactMS != 0:
 			contact = "lost " + time.UnixMilli(p.LastContactMS).UTC().Format("2006-01-02 15:04Z")
 		}

@@ -66,6 +66,24 @@ func (x *run) pollShutOut() bool {
 	return s.lasted(shutOutAfter)
 }
 
+// markSynced records that the sync stream has nothing more, unless committed entries wait to be
+// applied. The attested log does not run ahead of a slow follower that its quorum needs.
+func (x *run) markSynced() {
+	if level, _ := x.hasDelivered(x.r.CommitIndex()); level {
+		x.out.mark(&x.out.synced)
+	}
+}
+
+// hasSource reports whether new entries would reach this node, through Raft or the sync stream.
+func (x *run) hasSource() bool {
+	if x.leader() != "" {
+		return true
+	}
+	x.out.mu.Lock()
+	defer x.out.mu.Unlock()
+	return x.recent(x.out.synced)
+}
+
 // keepsUpShutOut reports whether this node is shut out, and level with the sync stream.
 func (x *run) keepsUpShutOut() bool {
 	x.out.mu.Lock()

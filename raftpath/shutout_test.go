@@ -2,6 +2,7 @@ package raftpath
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -64,6 +65,12 @@ func (d *driven) shutOut(forge forgery) *node {
 	return out
 }
 
+func refuseSync(nodes []*node) {
+	for _, x := range nodes {
+		x.path.cfg.Host.HandleStream(p2p.Sync, func(context.Context, *p2p.Stream) error { return errStopped })
+	}
+}
+
 func TestAFollowerThatIsShutOutServesClients(t *testing.T) {
 	t.Parallel()
 	for name, forge := range map[string]forgery{
@@ -107,9 +114,7 @@ func TestAFollowerThatIsShutOutIsReadyOnlyWithTheSyncStream(t *testing.T) {
 	laterHeartbeat(d, out.path.running())
 	out.kill()
 	d.attest("missed", d.without(out)...)
-	for _, x := range d.without(out) {
-		x.path.cfg.Host.HandleStream(p2p.Sync, func(context.Context, *p2p.Stream) error { return errStopped })
-	}
+	refuseSync(d.without(out))
 	out.start()
 	d.begin(d.fixedGroup(), out)
 	x := out.path.running()
@@ -122,6 +127,9 @@ func TestAFollowerThatIsShutOutIsReadyOnlyWithTheSyncStream(t *testing.T) {
 	if readyAfter(beatFrame{leader: leader, target: 1}) || readyAfter(beatFrame{}) {
 		t.Error("it is ready behind its source, or with a source that has no leader")
 	}
+	if (&fetch{p: out.path, queued: true}).heard(beatFrame{leader: leader}); out.path.Status().CaughtUp {
+		t.Error("it is ready after a frame of unknown age")
+	}
 	eventually(t, "the follower to be ready", func() bool { return readyAfter(beatFrame{leader: leader}) })
 }
 
@@ -133,4 +141,67 @@ func TestAFollowerIsNoLongerShutOutOnceRaftHasCaughtUp(t *testing.T) {
 	x.out.behind, x.out.synced = time.Now().Add(-2*shutOutAfter), time.Now()
 	x.out.mu.Unlock()
 	eventually(t, "Raft to count again", func() bool { return !x.pollShutOut() && !x.keepsUpShutOut() })
+}
+
+func TestAFollowerWithoutRaftOrTheSyncStreamIsNotReady(t *testing.T) {
+	d := newFixed(t, 4, quick)
+	out := d.nodes[1]
+	refuseSync(d.without(out))
+	out.kill() // which ends the streams that are open
+	out.start()
+	d.begin(d.fixedGroup(), out)
+	d.attest("before", d.nodes...)
+	d.followedLeader()
+	eventually(t, "the follower to be ready", func() bool { return out.path.Status().CaughtUp })
+	laterHeartbeat(d, out.path.running())
+	eventually(t, "the follower to be unready", func() bool { s := out.path.Status(); return s.Leader != "" && !s.CaughtUp })
+}
+
+func TestAFollowerThatIsSlowToApplyIsNotLevelWithTheSyncStream(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	slow := d.nodes[1]
+	d.attest("before", d.nodes...)
+	d.followedLeader()
+	x := slow.path.running()
+	slow.path.applying.Lock()
+	defer slow.path.applying.Unlock()
+	d.nodes[0].submit("backlog")
+	eventually(t, "a backlog", func() bool { level, _ := x.hasDelivered(x.r.CommitIndex()); return !level })
+	began := time.Now()
+	(&fetch{p: slow.path}).heard(beatFrame{leader: d.nodes[0].id})
+	x.out.mu.Lock()
+	defer x.out.mu.Unlock()
+	if !x.out.synced.Before(began) {
+		t.Error("it counts as level")
+	}
+}
+
+func TestOnlyAFrameThatWasAwaitedIsCurrent(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	d.attest("before", d.nodes...)
+	p := d.nodes[1].path
+	s, err := p.cfg.Host.Open(t.Context(), d.nodes[0].id, p2p.Sync)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Reset()
+	if err := s.Send(syncRequest{seq: p.pos.get().seq}.encodeAs(sizedVersion)); err != nil {
+		t.Fatal(err)
+	}
+	queued := func() bool {
+		f := &fetch{p: p, ctx: t.Context(), s: s}
+		if _, err := f.recv(); err != nil {
+			t.Fatal(err)
+		}
+		return f.queued
+	}
+	eventually(t, "a frame that was awaited", func() bool { return !queued() })
+	n := 0
+	eventually(t, "a frame that was waiting", func() bool {
+		for range 3 {
+			n++
+			d.attest(fmt.Sprint("more", n), d.nodes...)
+		}
+		return queued()
+	})
 }

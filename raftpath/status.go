@@ -16,7 +16,7 @@ func (p *Path) Status() Status {
 		return s
 	}
 	s.Term, s.Role = x.r.CurrentTerm(), roles[x.r.State()]
-	s.CaughtUp = (x.keepsUp() || x.keepsUpShutOut()) && s.Leader != "" && !gone
+	s.CaughtUp = (x.keepsUp() || x.keepsUpShutOut()) && x.hasSource() && s.Leader != "" && !gone
 	return s
 }
 

@@ -20,6 +20,7 @@ type fetch struct {
 	stop    func(Progress) bool
 	sent    uint64 // entry up to which the peer has sent everything
 	greeted bool   // a frame has come
+	queued  bool   // the last frame was waiting already, so its target may be old
 
 	sizeProof []byte // of the state that is announced next
 	unsized   int64  // up to how many bytes a state without a signed size is taken
@@ -68,6 +69,9 @@ func (f *fetch) ask(version byte) error {
 	return f.run()
 }
 
+// queuedWithin is how fast a frame is read that has arrived before.
+const queuedWithin = time.Millisecond
+
 func (f *fetch) recv() ([]byte, error) {
 	began, limit := time.Now(), f.frameTime()
 	f.s.SetReadDeadline(began.Add(limit))
@@ -80,7 +84,7 @@ func (f *fetch) recv() ([]byte, error) {
 	case len(frame) == 0:
 		return nil, errFrame
 	}
-	f.greeted = true
+	f.greeted, f.queued = true, time.Since(began) < queuedWithin
 	return frame, f.pace.count(f.ctx, frame[0], began)
 }
 
@@ -167,8 +171,8 @@ func (f *fetch) heard(m beatFrame) {
 	f.prog.Target = m.target + 1
 	if x := f.p.running(); x == nil {
 		f.p.hear(m.leader, m.target)
-	} else if m.leader != "" && f.p.pos.get().seq >= m.target {
-		x.out.mark(&x.out.synced)
+	} else if m.leader != "" && !f.queued && f.p.pos.get().seq >= m.target {
+		x.markSynced()
 	}
 	if !f.p.cfg.Provisional && m.group.epoch > 0 {
 		f.p.enterPlain(m.group)

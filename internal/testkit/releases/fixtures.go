@@ -16,6 +16,10 @@ const First = "7ac96ee"
 // retention and backups.
 const Second = "e12b547"
 
+// Third is the last release without hooks, standing approvals, encrypted identities, push
+// subscriptions, one-vote rounds and key successions.
+const Third = "7a5c163"
+
 // Names of a release's archives.
 const (
 	One        = "one"
@@ -24,6 +28,8 @@ const (
 	Unequal    = "unequal"
 	Archived   = "archived"
 	Home       = "home"
+	Hook       = "hook"
+	Restored   = "restored"
 	Demo       = "demo"
 	Actions    = "actions"
 )
@@ -32,6 +38,12 @@ const (
 const (
 	LogExtension  = ".log"
 	HeadExtension = ".head.json"
+)
+
+// The settings in the archive [Hook] have these paths in place of those of the machine that froze it.
+const (
+	HookProgram = "/frozen/deliberd"
+	HookHome    = "/frozen/home"
 )
 
 // Extension ends the file name of an archive; ManifestFile lists their checksums.

@@ -16,6 +16,9 @@ const (
 	AuditFile   = "gate/gate.audit.jsonl"
 )
 
+// PassphraseFile is in the archive [Hook], and decrypts its identity files.
+const PassphraseFile = "passphrase"
+
 // Record describes a frozen cluster, and what its release answered before it stopped.
 type Record struct {
 	Cluster  string `json:"cluster"`   // genesis hash
@@ -43,6 +46,22 @@ type Record struct {
 	Room  *Room           `json:"room,omitempty"`
 	// Erased lists texts that the cluster has erased.
 	Erased []string `json:"erased,omitempty"`
+
+	// The fields below are empty up to the release [Third].
+
+	// Standing is the decision that gave "gate" a standing approval for notes named *.daily.
+	// It has been used once.
+	Standing string `json:"standing,omitempty"`
+	Push     *Push  `json:"push,omitempty"`
+}
+
+// Push is what a browser of "kim" keeps of its push subscription.
+type Push struct {
+	Address string `json:"address"` // host:port of the push service, on loopback
+	Path    string `json:"path"`
+	Key     []byte `json:"key"`   // the browser's private P-256 key
+	Auth    []byte `json:"auth"`  // its authentication secret
+	VAPID   []byte `json:"vapid"` // the public key that must sign each message
 }
 
 // Call is a tool call that a gate has put to a decision.

@@ -19,10 +19,10 @@ import (
 )
 
 // addActions adds the archive releases.Actions to a release, and changes no other archive.
-func addActions(ctx context.Context, revision, binary, out string) (err error) {
+func addActions(ctx context.Context, revision string, o options) (err error) {
 	defer catch(&err)
 	commit := shortCommit(ctx, revision)
-	target := mkdir(out, fixturesDir, commit)
+	target := mkdir(o.out, fixturesDir, commit)
 	archive, manifest := filepath.Join(target, releases.Actions+releases.Extension), filepath.Join(target, releases.ManifestFile)
 	if _, err := os.Stat(archive); !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s exists: an archive is never frozen again", archive)
@@ -33,7 +33,7 @@ func addActions(ctx context.Context, revision, binary, out string) (err error) {
 	}
 	work := must(os.MkdirTemp("", "freeze-"))
 	defer os.RemoveAll(work)
-	r := checkOut(ctx, commit, binary, work)
+	r := checkOut(ctx, commit, o, work)
 	if !r.recent {
 		return fmt.Errorf("the script needs a release after %s", releases.Second)
 	}
@@ -56,6 +56,9 @@ func (r release) makeActions(ctx context.Context, dir string) {
 	r.writeLog(ctx, dir, "erasure", (*cluster).recordErasure)
 	r.writeLog(ctx, dir, "coalitions", (*cluster).recordCoalitions)
 	r.writeLog(ctx, dir, "membership", (*cluster).recordMembership)
+	if r.hooks {
+		r.writeLog(ctx, dir, "clock", (*cluster).recordClock)
+	}
 }
 
 func (r release) writeLog(ctx context.Context, dir, name string, script func(*cluster) recorded) {

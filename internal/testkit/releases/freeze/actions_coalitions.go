@@ -25,6 +25,9 @@ func (c *cluster) recordCoalitions() recorded {
 	c.awaitHostKey()
 	c.admitGuests(node)
 	c.directRoom(node)
+	if c.hooks {
+		c.manageSeats()
+	}
 	c.Do("operator", "coalition.renew", object{})
 	c.awaitHostKey()
 	return c.finish()
@@ -63,6 +66,22 @@ func (c *cluster) admitGuests(node string) {
 		cursor := object{"coalition": id, "participant": "mia", "seq": 2, "unreachable": voter == node}
 		c.Do(voter, "coalition.delivered", object{"cursors": []object{cursor}})
 	}
+}
+
+// manageSeats has a room's owner reissue a guest's seat, replace the code and remove the guest.
+func (c *cluster) manageSeats() {
+	node := c.URLs[0]
+	started := c.Send(node+"/v1/genesis/start", "", object{"draft": object{"goal": "Plan the picnic"}, "owner_name": "Mia"})
+	mia := session.Viewer{Session: c.Session, URL: node, Token: session.Field(started, "owner", "token")}
+	code := session.Field(c.Send(node+"/v1/coalition/door", mia.Token, nil), "code")
+	joined := c.Send(node+"/v1/door/join", "", object{"code": code, "display_name": "Tom"})
+	mia.Consent("charter")
+	session.Viewer{Session: c.Session, URL: node, Token: session.Field(joined, "token")}.Consent("charter")
+	mia.AwaitField("brief", "phase")
+	tom := object{"seat": session.Field(joined, "participant")}
+	mia.Post("/v1/room/reissue", tom)
+	mia.Post("/v1/room/code", object{})
+	mia.Post("/v1/room/remove", tom)
 }
 
 // directRoom takes the steps of a room's director, and releases the owner's seat.

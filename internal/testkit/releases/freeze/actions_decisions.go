@@ -88,6 +88,9 @@ func (c *cluster) manageWebhooks() {
 	c.Do("ada", "webhook.resume", object{"webhook": hook, "after": 1})
 	c.Do("ada", "webhook.remove", object{"webhook": hook})
 	c.refuse("not_found", "ada", "webhook.test", object{"webhook": hook})
+	if c.hooks {
+		c.subscribe()
+	}
 }
 
 func (c *cluster) changeRegistry() {

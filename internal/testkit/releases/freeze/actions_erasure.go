@@ -28,9 +28,14 @@ func (c *cluster) recordErasure() recorded {
 	c.Do("operator", "membership.retain", object{"after_ms": 90 * 24 * 3600 * 1000})
 	c.Do("operator", "membership.erase", object{"kind": "principal", "id": erasedPrincipal})
 	c.Do("operator", "membership.erase", object{"kind": "agora", "id": round})
+	last := 1
+	if c.hooks {
+		c.Do("operator", "membership.erase_left_behind", object{"kind": "agora", "id": "ada/before-the-restore"})
+		last++
+	}
 	c.Await(func() error {
 		status := c.Read("operator", "retention.status", object{})
-		if session.Field(status, "erasures", 1, "seq") == "" {
+		if session.Field(status, "erasures", last, "seq") == "" {
 			return fmt.Errorf("the erasure has not left the state: %s", status)
 		}
 		return nil
@@ -40,6 +45,6 @@ func (c *cluster) recordErasure() recorded {
 	check(os.RemoveAll(obstacle))
 	c.start(p)
 	c.agree(p)
-	c.awaitRetention("true", "erasures", 1, "complete")
+	c.awaitRetention("true", "erasures", last, "complete")
 	return c.finish(before.entries...)
 }

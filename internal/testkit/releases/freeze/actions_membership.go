@@ -14,12 +14,25 @@ func (c *cluster) recordMembership() recorded {
 	c.changeOperators()
 	c.useFormerKinds()
 	c.grow()
+	if c.hooks {
+		c.renewKeys()
+	}
 	kill(c.nodes[3])
 	c.proposeUpgrade(c.nodes[3])
 	c.agree(c.nodes[:3]...)
 	kill(c.nodes[2])
 	c.recoverFounders()
 	return c.finish()
+}
+
+// renewKeys begins an epoch with the same voters, once the first has announced its next attestation key.
+func (c *cluster) renewKeys() {
+	c.Await(func() error {
+		_, err := c.Try(c.Ctx, "operator", "membership.renew", object{"node": c.nodes[0].ID})
+		return err
+	})
+	c.approve()
+	c.agree(c.nodes...)
 }
 
 // changeOperators adds, re-keys and retires a third operator.

@@ -148,6 +148,11 @@ func (c *cluster) askForRecentLists() {
 	for _, state := range slices.Sorted(maps.Keys(c.record.Calls)) {
 		c.ask("kim", "gate.get", object{"gate": "gate", "subject": c.record.Calls[state].Subject})
 	}
+	if c.hooks {
+		c.ask("ada", "gate.standing", nil)
+		c.ask("kim", "webhook.list", nil)
+		c.ask("operator", "membership.operators", nil)
+	}
 	if room := c.record.Room; room != nil {
 		c.ask("operator", "coalition.get", object{"coalition": room.ID})
 	}

@@ -52,6 +52,7 @@ func (c *cluster) command(args ...string) *exec.Cmd {
 	cmd.Dir = c.dir
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "DELIBERD_") })
 	cmd.Env = append(cmd.Env, "XDG_DATA_HOME="+c.path("share"), "PATH="+c.tools+string(os.PathListSeparator)+os.Getenv("PATH"))
+	cmd.Env = append(cmd.Env, "HOME="+c.dir, "CLAUDE_CONFIG_DIR=", "CLAUDE_PROJECT_DIR=", "CODEX_HOME=", "GEMINI_CLI_HOME=")
 	return cmd
 }
 

@@ -77,6 +77,16 @@ func (c *cluster) playRounds() {
 	c.record.Open["deliberatic/review"] = r.ID
 }
 
+// playOneVote ends one round under one-vote, and leaves one whose silent participants could overturn the lead.
+func (c *cluster) playOneVote() {
+	settings := object{"tau": session.TauFast, "influence": "one-vote"}
+	r := c.OpenRound("Which region takes the mirror?", settings)
+	argue(r)
+	r.Act("eve", "support", object{"target": r.Strong, "text": "it is near", "evidence": session.Evidence(0.5)})
+	c.record.Finished["deliberatic/one-vote-ended"] = decideFast(r)
+	c.record.Open["deliberatic/one-vote"] = c.OpenRound("Which region takes the next mirror?", settings).ID
+}
+
 const constitution = `name: "Storage"
 version: 1
 authors: ["ops@example.org"]

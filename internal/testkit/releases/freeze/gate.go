@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"time"
 
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
@@ -24,6 +25,10 @@ rules:
     tools: [write_note]
     when: args.name.endsWith(".public")
     agora: {voters: [ada, ben], approvals: 2}
+  - name: diary
+    tools: [write_note]
+    when: args.name.endsWith(".daily")
+    agora: {voters: [ada, cyd], approvals: 2}
   - tools: [write_note]
     reason: notes cannot be restored
     acp: {domain: ops.notes, human: true}
@@ -39,8 +44,11 @@ func (c *cluster) playGate() {
 	mkdir(c.path(filepath.Dir(releases.PolicyFile)))
 	check(os.WriteFile(c.path(releases.PolicyFile), []byte(gatePolicy), 0o600))
 	c.record.Calls = map[string]releases.Call{}
+	if c.hooks {
+		c.playStanding()
+	}
 	start := func(state, note string) (*exec.Cmd, string) {
-		gate, call := c.startCall(c.path(releases.AuditFile), note, "--policy", releases.PolicyFile, "--as", "gate", "--keys", "keys", "--node", c.URLs[0])
+		gate, call := c.startGated(note)
 		c.record.Calls[state] = call
 		return gate, call.Subject
 	}
@@ -60,8 +68,33 @@ func (c *cluster) playGate() {
 	_ = gate.Wait() // reports the signal
 }
 
+// playStanding gives a standing approval and revokes it. Then it gives another, and uses that once.
+func (c *cluster) playStanding() {
+	const longest = 30 * 24 * time.Hour
+	give := func(note string) string {
+		gate, call := c.startGated(note)
+		for _, who := range []string{"ada", "cyd"} {
+			offer := c.Read(who, "gate.standing", object{"gate": "gate", "subject": call.Subject})
+			scopes := json.RawMessage(session.Field(offer, "standing", 0, "scopes"))
+			c.Do(who, "gate.allow", object{"gate": "gate", "subject": call.Subject, "scopes": scopes, "for_ms": longest.Milliseconds()})
+			c.vote(call.Subject, who, "yes", "")
+		}
+		check(gate.Wait())
+		return call.Subject
+	}
+	c.Do("ada", "gate.revoke", object{"gate": "gate", "subject": give("monday.daily")})
+	c.record.Standing = give("tuesday.daily")
+	gate, _ := c.startGated("wednesday.daily")
+	check(gate.Wait())
+}
+
+// startGated is startCall under the cluster's policy.
+func (c *cluster) startGated(note string) (*exec.Cmd, releases.Call) {
+	return c.startCall(c.path(releases.AuditFile), note, "--policy", releases.PolicyFile, "--as", "gate", "--keys", "keys", "--node", c.URLs[0])
+}
+
 // startCall starts "gate call" to write a note, and returns when its audit file shows
-// that the call is proposed.
+// that the call is proposed, or covered by a standing approval.
 func (c *cluster) startCall(audit, note string, flags ...string) (*exec.Cmd, releases.Call) {
 	call := releases.Call{Tool: "write_note", Arguments: must(json.Marshal(object{"name": note, "text": "water the plants"}))}
 	gate := c.command(append([]string{"gate", "call", call.Tool, string(call.Arguments)}, flags...)...)
@@ -73,7 +106,7 @@ func (c *cluster) startCall(audit, note string, flags ...string) (*exec.Cmd, rel
 	c.Await(func() error {
 		now, err := os.ReadFile(audit)
 		for line := range bytes.Lines(now[min(len(before), len(now)):]) {
-			if session.Field(line, "step") == "proposed" {
+			if step := session.Field(line, "step"); step == "proposed" || step == "covered" {
 				call.ID, call.Subject = session.Field(line, "call"), session.Field(line, "subject")
 				return nil
 			}

@@ -1,11 +1,12 @@
 // Freeze records a release for the compatibility tests: its data directories, its
 // commands, methods and routes, and its Go API.
 //
-//	go run ./internal/testkit/releases/freeze [-binary FILE] [-out DIR] [-add-actions] COMMIT
+//	go run ./internal/testkit/releases/freeze [-binary FILE] [-source DIR] [-out DIR] [-only ARCHIVE] [-add-actions] COMMIT
 //
+// With -only it makes one archive, to try a change of the script.
 // With -add-actions it makes only the archive "actions", for a release that lacks it.
 //
-// Run it in the repository's root, on Linux or macOS. Package releases describes the result.
+// Run it in the repository's root, on Linux. Package releases describes the result.
 package main
 
 import (
@@ -20,6 +21,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,14 +36,20 @@ const (
 	goAPIDir    = "internal/tools/apicheck/testdata"
 )
 
+// options are the flags.
+type options struct{ binary, source, out, only string }
+
 func main() {
 	log.SetFlags(0)
-	binary := flag.String("binary", "", "the program built from COMMIT (default: build it)")
-	out := flag.String("out", ".", "root of the tree to write into")
+	var o options
+	flag.StringVar(&o.binary, "binary", "", "the program built from COMMIT (default: build it)")
+	flag.StringVar(&o.source, "source", "", "a clean checkout of COMMIT, whose build cache is reused (default: extract it)")
+	flag.StringVar(&o.out, "out", ".", "root of the tree to write into")
+	flag.StringVar(&o.only, "only", "", "make only this archive; needs -out")
 	onlyActions := flag.Bool("add-actions", false, "add only the archive \"actions\" to a frozen release")
 	flag.Parse()
-	if flag.NArg() != 1 {
-		log.Fatal("usage: freeze [-binary FILE] [-out DIR] [-add-actions] COMMIT")
+	if flag.NArg() != 1 || o.only != "" && o.out == "." {
+		log.Fatal("usage: freeze [-binary FILE] [-source DIR] [-out DIR [-only ARCHIVE]] [-add-actions] COMMIT")
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Minute)
@@ -49,7 +57,7 @@ func main() {
 	if *onlyActions {
 		script = addActions
 	}
-	err := script(ctx, flag.Arg(0), *binary, *out)
+	err := script(ctx, flag.Arg(0), o)
 	cancel()
 	stop()
 	if err != nil {
@@ -90,48 +98,59 @@ func shortCommit(ctx context.Context, revision string) string {
 	return run(exec.CommandContext(ctx, "git", "rev-parse", "--verify", "--end-of-options", revision+"^{commit}"))[:7]
 }
 
-// checkOut extracts a commit into the directory work, and builds it unless binary is given.
-func checkOut(ctx context.Context, commit, binary, work string) release {
-	source := mkdir(work, "source")
-	run(exec.CommandContext(ctx, "git", "archive", "--output", source+".tar", commit))
-	run(exec.CommandContext(ctx, "tar", "-x", "-f", source+".tar", "-C", source))
+// checkOut extracts a commit into the directory work and builds it, unless the options name the results.
+func checkOut(ctx context.Context, commit string, o options, work string) release {
+	source, binary := o.source, o.binary
+	if source == "" {
+		source = mkdir(work, "source")
+		run(exec.CommandContext(ctx, "git", "archive", "--output", source+".tar", commit))
+		run(exec.CommandContext(ctx, "tar", "-x", "-f", source+".tar", "-C", source))
+	}
 	if binary == "" {
 		log.Printf("building %s", commit)
 		binary = filepath.Join(work, "deliberd")
 		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-o", binary, "./cmd/deliberd"))
 	}
-	return release{
+	r := release{
 		binary: must(filepath.Abs(binary)),
-		source: source,
+		source: must(filepath.Abs(source)),
 		tools:  mkdir(work, "tools"),
 		first:  commit == releases.First,
 		recent: commit != releases.First && commit != releases.Second,
 	}
+	r.hooks = r.recent && commit != releases.Third
+	return r
 }
 
 // freeze writes nothing to out until everything is made.
-func freeze(ctx context.Context, revision, binary, out string) (err error) {
+func freeze(ctx context.Context, revision string, o options) (err error) {
 	defer catch(&err)
 	commit := shortCommit(ctx, revision)
-	target := filepath.Join(out, fixturesDir, commit)
+	target := filepath.Join(o.out, fixturesDir, commit)
 	if _, err := os.Stat(target); !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s exists: a release is never frozen again", target)
 	}
 	work := must(os.MkdirTemp("", "freeze-"))
 	defer os.RemoveAll(work)
-	r := checkOut(ctx, commit, binary, work)
+	r := checkOut(ctx, commit, o, work)
 	source, result := r.source, mkdir(work, "result")
 	if r.recent {
 		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-o", r.tools, "./examples/gate/"+toolServer))
 	}
 
-	log.Print("listing commands, methods, routes and the Go API")
-	check(must(surface.Read(ctx, surface.Binary(r.binary))).Freeze(mkdir(result, surfaceDir), commit))
-	run(exec.CommandContext(ctx, "go", "run", "./internal/tools/apicheck", "-freeze", commit, "-src", source, "-data", mkdir(result, goAPIDir)))
+	names := r.fixtures()
+	switch {
+	case o.only == "":
+		r.freezeInterfaces(ctx, commit, result)
+	case slices.Contains(names, o.only):
+		names = []string{o.only}
+	default:
+		return fmt.Errorf("-only takes one of %s", strings.Join(names, ", "))
+	}
 
 	archives := mkdir(result, fixturesDir, commit)
 	pack(filepath.Join(source, "internal", "demo", "testdata"), archives, releases.Demo)
-	for _, name := range r.fixtures() {
+	for _, name := range names {
 		log.Printf("making %s", name)
 		dir := mkdir(work, name)
 		r.makeFixture(ctx, name, dir)
@@ -139,7 +158,15 @@ func freeze(ctx context.Context, revision, binary, out string) (err error) {
 	}
 	check(os.WriteFile(filepath.Join(archives, releases.ManifestFile), must(releases.Manifest(os.DirFS(archives))), 0o644))
 	log.Printf("writing release %s to %s, %s and %s", commit, fixturesDir, surfaceDir, goAPIDir)
-	return os.CopyFS(out, os.DirFS(result))
+	return os.CopyFS(o.out, os.DirFS(result))
+}
+
+// freezeInterfaces writes the release's surface and its Go API below the directory root.
+func (r release) freezeInterfaces(ctx context.Context, commit, root string) {
+	log.Print("listing commands, methods, routes and the Go API")
+	check(must(surface.Read(ctx, surface.Binary(r.binary))).Freeze(mkdir(root, surfaceDir), commit))
+	run(exec.CommandContext(ctx, "go", "run", "./internal/tools/apicheck",
+		"-freeze", commit, "-src", r.source, "-data", mkdir(root, goAPIDir)))
 }
 
 func mkdir(parts ...string) string {

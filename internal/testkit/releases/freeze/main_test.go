@@ -15,7 +15,7 @@ func TestAReleaseIsNeverFrozenAgain(t *testing.T) {
 	}
 	out := t.TempDir()
 	frozen := mkdir(out, fixturesDir, string(head[:7]))
-	if err := freeze(t.Context(), "HEAD", "", out); err == nil || !strings.Contains(err.Error(), "never frozen again") {
+	if err := freeze(t.Context(), "HEAD", options{out: out}); err == nil || !strings.Contains(err.Error(), "never frozen again") {
 		t.Errorf("freezing HEAD again: got %v, want a refusal", err)
 	}
 	if written, err := os.ReadDir(frozen); err != nil || len(written) > 0 {

@@ -22,6 +22,8 @@ type release struct {
 	first bool
 	// recent is set for the releases after releases.Second.
 	recent bool
+	// hooks is set for the releases after releases.Third.
+	hooks bool
 }
 
 func (r release) fixtures() []string {
@@ -31,6 +33,9 @@ func (r release) fixtures() []string {
 	}
 	if r.recent {
 		names = append(names, releases.Archived, releases.Home, releases.Actions)
+	}
+	if r.hooks {
+		names = append(names, releases.Hook, releases.Restored)
 	}
 	return names
 }
@@ -61,6 +66,10 @@ func (r release) makeFixture(ctx context.Context, name, dir string) {
 	switch name {
 	case releases.Home:
 		c.makeHome()
+	case releases.Hook:
+		c.makeHook()
+	case releases.Restored:
+		c.makeRestored()
 	case releases.Archived:
 		c.makeArchived()
 	default:
@@ -111,6 +120,9 @@ func (c *cluster) play() {
 		c.record.Token = c.cli("token", "issue", "ada", "--admin-token-file", c.adminToken())
 	}
 	c.playRounds()
+	if c.hooks {
+		c.playOneVote()
+	}
 	c.playAgora()
 	c.playACP()
 	if !c.first {

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -39,6 +40,9 @@ type fixture struct {
 	dir     string
 	first   bool // of releases.First
 	genesis membership.Genesis
+	// receivers are the networks to which the nodes may deliver. It is empty unless the test
+	// listens on the address of every stored webhook.
+	receivers []netip.Prefix
 }
 
 // forEachFixture runs a test on its own copy of each cluster that all releases have.
@@ -119,9 +123,9 @@ func (f *fixture) start() *cluster {
 			Dir: f.path(stored.Dir), Clock: c.Now, Dialer: peers,
 			Listen: []string{fmt.Sprintf(multiaddr, port)}, Announce: []string{fmt.Sprintf(multiaddr, stored.Port)},
 			HTTP: "127.0.0.1:0", PublicURL: "http://" + f.Nodes[0].HTTP,
-			CoalitionStart: "local",
-			Timing:         raftpath.Timing{Heartbeat: time.Second, Election: time.Second, Lease: time.Second},
-			Logger:         slog.New(slog.NewTextHandler(f.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
+			CoalitionStart: "local", WebhookNetworks: f.receivers,
+			Timing: raftpath.Timing{Heartbeat: time.Second, Election: time.Second, Lease: time.Second},
+			Logger: slog.New(slog.NewTextHandler(f.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 		}
 	}
 	c.startTogether(configs)

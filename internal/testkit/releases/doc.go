@@ -17,7 +17,8 @@
 // file before you run it, and add each new kind of open decision to finish_test.go. Add each
 // new route to the list in package surface. A test fails unless a replayed log accepts each
 // kind of action of the release; freeze/actions.go records the rarer ones. The flag
-// -add-actions makes only that archive, for a frozen release that lacks it.
+// -add-actions makes only that archive, for a frozen release that lacks it. To try a change
+// of the script, add -out DIR and -only ARCHIVE; -binary and -source save the builds.
 //
 // # Contents of testdata/COMMIT
 //
@@ -33,6 +34,11 @@
 //	                      the nodes of gate init and ask, minted things and a signed pack
 //	actions.tar.zst       since 7a5c163: logs (NAME.log) with the kinds of action that the
 //	                      clusters lack, and the heads that the release reported (NAME.head.json)
+//	hook.tar.zst          since a946225: a home directory with the hook in the settings of three
+//	                      agents, an edited policy, and the local node with encrypted identities
+//	restored.tar.zst      since a946225: a backup, and the one node that was restored from it after
+//	                      two key changes, so that its genesis has a key succession; it holds a
+//	                      push subscription and has no raft.log
 //	demo.tar.zst          the release's internal/demo/testdata: a recorded log and its head
 //	SHA256SUMS            checksums of the above
 //
@@ -48,13 +54,14 @@
 //
 // Since 7a5c163 the clusters one, four-clean and four-killed also hold a gate's consumed,
 // approved and waiting calls, devices, an OAuth grant, a pack and an open room. Of these
-// clusters, four-clean has the backup.
+// clusters, four-clean has the backup. Since a946225 they also hold a standing approval, a revoked
+// one, and an open and an ended round under one-vote.
 //
 // The archives leave out the zeros at the end of each file; use [Unpack], which restores them.
 // All keys and tokens in the archives were made for them and protect nothing.
 //
-// Rounds and runs stay open for 30 days at most. A test that starts nodes must set
-// their clock with [Record.Clock], or open decisions time out as the nodes start.
+// Rounds, runs and standing approvals stay open for 30 days at most. A test that starts nodes must
+// set their clock with [Record.Clock], or open decisions time out as the nodes start.
 // A gate's actions, the expiry of OAuth tokens and the tool calls in an inbox follow the
 // system's clock instead; gate_test.go and oauth_test.go allow for that.
 package releases

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
@@ -16,6 +17,7 @@ import (
 var finishers = map[string]func(c *cluster, id string){
 	"deliberatic/collecting":          finishCollecting,
 	"deliberatic/governed-collecting": finishCollecting,
+	"deliberatic/one-vote":            finishOneVote,
 	"deliberatic/confirming": func(c *cluster, id string) {
 		r := c.round(id)
 		r.Confirm(true, "cyd", "dee") // a majority with ada
@@ -104,6 +106,20 @@ func finishCollecting(c *cluster, id string) {
 	r.Resolve()
 	r.Confirm(true, "ada", "cyd", "dee")
 	c.awaitNorth(r, "fast")
+}
+
+// finishOneVote shows that the round has kept its rules: under any other influence, its moderator
+// could resolve at once.
+func finishOneVote(c *cluster, id string) {
+	r := c.round(id)
+	_, err := c.Try(c.Ctx, r.Get("moderator"), "deliberatic.resolve", object{"round": id})
+	if client.CodeOf(err) != "too_early" {
+		c.t.Fatalf("resolving %s while three participants could overturn the lead: got %v, want too_early", id, err)
+	}
+	for _, who := range []string{"cyd", "dee", "eve"} {
+		r.Act(who, "support", object{"target": r.Strong, "text": "it has spare capacity", "evidence": session.Evidence(0.5)})
+	}
+	finishCollecting(c, id)
 }
 
 func (c *cluster) vote(id, choice string, voters ...string) {

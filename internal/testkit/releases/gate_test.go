@@ -54,6 +54,10 @@ func (c *cluster) retryCalls() {
 		g.expect(c.Calls["waiting"], "resumed", "approved", 1)
 		g.expect(c.Calls["waiting"], "proposed", "rejected", 0)
 		g.expect(consumed, "proposed", "rejected", 0)
+		if c.Standing != "" {
+			arguments := json.RawMessage(`{"name": "thursday.daily", "text": "feed the cat"}`)
+			g.expect(releases.Call{Tool: consumed.Tool, Arguments: arguments, Subject: c.Standing}, "covered", "", 1)
+		}
 	})
 	after := c.read(releases.AuditFile)
 	if !bytes.HasPrefix(after, audit) {
@@ -65,7 +69,13 @@ func (c *cluster) retryCalls() {
 			proven = append(proven, c.check([]byte(session.Field(line, "decision", "proof")), "").Record.Subject)
 		}
 	}
-	if want := []string{consumed.Subject, c.Calls["approved"].Subject, c.Calls["waiting"].Subject}; !slices.Equal(proven, want) {
+	want := []string{consumed.Subject, c.Calls["approved"].Subject, c.Calls["waiting"].Subject}
+	if c.Standing != "" {
+		c.awaitField("2", "ada", "gate.standing", object{}, "standing", 0, "uses")
+		revoked := session.Field(c.event(map[string]string{"type": "gate.revoked"}), "subject")
+		want = slices.Concat([]string{revoked, c.Standing, c.Standing}, want, []string{c.Standing})
+	}
+	if !slices.Equal(proven, want) {
 		c.t.Errorf("the audit file proves the forwarded calls %q, want %q", proven, want)
 	}
 }
@@ -122,8 +132,9 @@ type note struct {
 	Text string `json:"text"`
 }
 
-// expect makes a call. It checks that the call has "resumed" its stored decision or
-// "proposed" another, has kim resolve that unless outcome is empty, and counts the tool's runs.
+// expect makes a call. It checks that the call has "resumed" its stored decision, is "covered"
+// by it, or has "proposed" another. It has kim resolve that unless outcome is empty, and counts the
+// tool's runs.
 func (g *runningGate) expect(call releases.Call, step, outcome string, runs int32) {
 	g.t.Helper()
 	g.runs.Store(0)
@@ -135,7 +146,7 @@ func (g *runningGate) expect(call releases.Call, step, outcome string, runs int3
 	}()
 	line := g.awaitSubject(audited)
 	subject := session.Field(line, "subject")
-	if session.Field(line, "step") != step || (subject == call.Subject) != (step == "resumed") {
+	if session.Field(line, "step") != step || (subject == call.Subject) != (step != "proposed") {
 		g.t.Fatalf("the call %s, stored as %s, is audited as %s, want the step %s", call.Arguments, call.Subject, line, step)
 	}
 	if outcome != "" {

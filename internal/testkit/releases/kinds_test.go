@@ -14,7 +14,7 @@ import (
 )
 
 // unrecorded gives, by release and kind of action, the reason why no log holds that kind.
-// The logs of 7a5c163 hold every kind.
+// So far the logs hold every kind.
 var unrecorded = map[string]map[string]string{}
 
 // A replay guards only the rules that its log reaches.

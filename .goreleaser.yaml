@@ -1,4 +1,4 @@
-# Release archives, Debian packages and checksums: see docs/start/install.md.
+# Release archives, Debian packages and checksums: see docs/guide/install.md.
 # Every timestamp is the commit's, so that one commit and one Go version give the same bytes.
 version: 2
 project_name: deliberd

@@ -1,6 +1,6 @@
 // Package agent runs an agent: it waits for what a principal is asked, hands each ask
 // to a [Handler], checks the answer, signs it and sends it. [Command] makes a handler
-// of any command line and [Model] one of a language model; docs/connect/agents.md describes both.
+// of any command line and [Model] one of a language model; docs/reference/agents.md describes both.
 //
 //	err := agent.Run(ctx, agent.Config{Client: c, Handler: agent.Command("python3 judge.py", log)})
 //

@@ -12,7 +12,7 @@ import (
 )
 
 // Model is a handler that asks a language model through the OpenAI-compatible chat API or Ollama's. spec
-// is NAME[@BASE_URL]; docs/connect/agents.md describes the default endpoint and where keys come from.
+// is NAME[@BASE_URL]; docs/reference/agents.md describes the default endpoint and where keys come from.
 // role, which may be empty, says what the agent stands for. log, which may be nil, hears of
 // retries and of the tokens used. Model refuses an unusable name, URL or key with bad_model.
 func Model(spec, role string, log *slog.Logger) (Handler, error) {

@@ -242,7 +242,7 @@ type Status struct {
 
 // Problem is something that keeps a node or its cluster from a duty.
 type Problem struct {
-	Code    string `json:"code"` // stable; docs/operate/operations.md lists them
+	Code    string `json:"code"` // stable; docs/reference/operations.md lists them
 	Message string `json:"message"`
 	Fix     string `json:"fix"`
 	Unready bool   `json:"unready"`        // clients should use another node

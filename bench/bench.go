@@ -3,7 +3,7 @@
 //
 // All clusters run in this process and take turns at the same writes, so that what
 // drifts on the machine weighs on all alike. Everything is restarted several times,
-// and a restart counts as one observation. docs/design/bench.md describes the method and
+// and a restart counts as one observation. docs/internals/bench.md describes the method and
 // its limits.
 package bench
 

@@ -128,7 +128,7 @@ func read(t *testing.T, dir, name string) string {
 
 func TestSavingReplacesTheResultsAndKeepsTheProse(t *testing.T) {
 	dir, r := t.TempDir(), sample(7)
-	must(t, os.WriteFile(filepath.Join(dir, "bench.md"), []byte(read(t, "../docs/design", "bench.md")), 0o600))
+	must(t, os.WriteFile(filepath.Join(dir, "bench.md"), []byte(read(t, "../docs/internals", "bench.md")), 0o600))
 	must(t, sample(1).save(dir))
 	must(t, r.save(dir))
 	page := read(t, dir, "bench.md")

@@ -2,7 +2,7 @@ package bftpath
 
 import "github.com/deliberd/deliberd/internal/rules/views"
 
-// What a [KeyJournal] holds. docs/design/finality.md defines the statements.
+// What a [KeyJournal] holds. docs/internals/finality.md defines the statements.
 type (
 	// Journaled is what an attestation key has signed and must remember.
 	Journaled = views.Journal

@@ -130,7 +130,7 @@
 // # Reputation under version 2 rules
 //
 // The readings on ratings and dissents above describe version 1 rules. Rounds under version 2 rules depart
-// from them and from §6.1, so that ratings follow outcomes. docs/protocols/reputation.md has the formulas.
+// from them and from §6.1, so that ratings follow outcomes. docs/reference/reputation.md has the formulas.
 //
 //   - Every holder of an answer is scored and dissents like its author. S is 1 or 0, never 0.5, which
 //     would make speaking first pay.

@@ -6,7 +6,7 @@
 // proof of its approval, with exactly the arguments that were approved, and at most
 // once: an approval belongs to one waiting request. Where a retry can take it over, the
 // cluster records which request has consumed it. No single node is trusted.
-// docs/connect/gate.md is the guide.
+// docs/reference/gate.md is the guide.
 package gate
 
 import (

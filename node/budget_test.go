@@ -43,14 +43,14 @@ func startLogged(t *testing.T) (*solo, *logLines) {
 func TestEveryProtocolThatANodeServesHasItsBounds(t *testing.T) {
 	t.Parallel()
 	s, log := startLogged(t)
-	page, err := os.ReadFile("../docs/reference/peers.md")
+	page, err := os.ReadFile("../docs/internals/peers.md")
 	s.must(err)
 	rows, _, _ := strings.Cut(string(page), "## Messages")
 	await(s, func() bool { return len(log.with("protocol=addresses")) > 0 }) // it is served from the background
 	served := log.with(`msg="serving a protocol"`)
 	for _, line := range served {
 		if _, name, _ := strings.Cut(line, "protocol="); !strings.Contains(rows, "\n| `"+name+"` |") {
-			t.Errorf("protocol %s needs a row in p2p/bounds.go and docs/reference/peers.md", name)
+			t.Errorf("protocol %s needs a row in p2p/bounds.go and docs/internals/peers.md", name)
 		}
 	}
 	if listed := strings.Count(rows, "\n| `"); len(served) != listed {

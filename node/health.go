@@ -58,15 +58,15 @@ func (n *Node) servingProblems() []api.Problem {
 	leader := n.standings.get(raft.Leader)
 	switch {
 	case n.damageStatus() != "":
-		return because(CodeCorrupt, n.damageStatus(), "check the disk, and see docs/operate/recovery.md")
+		return because(CodeCorrupt, n.damageStatus(), "check the disk, and see docs/reference/recovery.md")
 	case n.peers.Load().epoch == 0:
 		return because("joining", "joining: it has no state yet", wait)
 	case n.peers.Load().self == "":
 		return because("joining", "joining: its state has not come to that yet", wait)
 	case raft.Fatal != nil:
-		return because(raftpath.CodeHalted, "stopped after an error of its own: see its log", "look up the error in docs/operate/recovery.md")
+		return because(raftpath.CodeHalted, "stopped after an error of its own: see its log", "look up the error in docs/reference/recovery.md")
 	case raft.Leader == "" && n.host.MetOtherBuild():
-		return because(raftpath.CodeNoLeader, "without a leader: peers run another release ("+p2p.CodeWrongBuild+"), and all nodes need the same", "see docs/operate/upgrading.md")
+		return because(raftpath.CodeNoLeader, "without a leader: peers run another release ("+p2p.CodeWrongBuild+"), and all nodes need the same", "see docs/guide/upgrading.md")
 	case raft.Leader == "":
 		return because(raftpath.CodeNoLeader, "without a leader", "start the voters that are down, and check the network between them")
 	case n.finality.Forked():

@@ -29,16 +29,16 @@ func (n *Node) voterProblems() (out []api.Problem) {
 		responds := slices.Contains(connected, m.Node) && (a.answers || time.Since(n.host.Heard(m.Node)) < askEvery)
 		switch {
 		case !self && !responds:
-			add("voter_down", "does not respond", "start it, or check the network; if it is lost, replace it (docs/operate/recovery.md)")
+			add("voter_down", "does not respond", "start it, or check the network; if it is lost, replace it (docs/reference/recovery.md)")
 		case self && n.bft == nil:
-			add(health.CodeNotSigning, "signs no votes in contested rounds: "+bftFile+" is lost", "replace the node (docs/operate/recovery.md)")
+			add(health.CodeNotSigning, "signs no votes in contested rounds: "+bftFile+" is lost", "replace the node (docs/reference/recovery.md)")
 		case self && n.bft.Err() != nil:
 			add(health.CodeNotSigning, "signs no votes in contested rounds: "+n.bft.Err().Error(), "check the disk, and restart the node")
 		case a.answers && a.says.DiskFree != nil && store.RoomOf(*a.says.DiskFree) == store.Full:
 			add(store.CodeDiskFull, "has a full disk", "ask its operator to free some space")
 		case slices.Contains(notSigning, m.Node):
 			add(health.CodeNotSigning, "signs no checkpoints",
-				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (docs/operate/recovery.md#signing-again); otherwise see its status and log", short(m.Node), m.Operator))
+				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (docs/reference/recovery.md#signing-again); otherwise see its status and log", short(m.Node), m.Operator))
 		case a.answers && a.says.DiskFull: // it still follows and signs, so it has not failed
 			out = append(out, api.Problem{Code: store.CodeDiskFull, Message: "voter " + short(m.Node) + " has too little free space to lead", Fix: "ask its operator to free some space"})
 		}
@@ -63,7 +63,7 @@ func (n *Node) mayFail(problems []api.Problem) int {
 
 // attestationProblems reports that the log gets no checkpoints.
 func (n *Node) attestationProblems() []api.Problem {
-	p := api.Problem{Code: "attestation_stalled", Fix: "bring back the voters that are down or do not sign; if too many are lost, see docs/operate/recovery.md"}
+	p := api.Problem{Code: "attestation_stalled", Fix: "bring back the voters that are down or do not sign; if too many are lost, see docs/reference/recovery.md"}
 	switch _, waited := n.finality.Signing(); {
 	case n.finality.Unsigned():
 		p.Message, p.Fix = "the log continues without signatures since `remove --unsigned`", "restore a backup to get a signed log again"

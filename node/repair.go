@@ -38,7 +38,7 @@ const (
 	votersFile    = "voters.json"    // the other voters, for a node that cannot read its state
 )
 
-const aloneFix = `no other voter is known that could replace the state: restore a backup with "deliberd restore" (docs/operate/recovery.md)`
+const aloneFix = `no other voter is known that could replace the state: restore a backup with "deliberd restore" (docs/reference/recovery.md)`
 
 // repair is a node's part in replacing a damaged state.
 type repair struct {

@@ -14,7 +14,7 @@ import (
 	"github.com/deliberd/deliberd/node/internal/room"
 )
 
-// RoomConfig configures rooms (docs/coalition/rooms.md). Set the same at every voter. Zero values take the defaults.
+// RoomConfig configures rooms (docs/reference/rooms.md). Set the same at every voter. Zero values take the defaults.
 type RoomConfig struct {
 	Model  string  // NAME[@BASE_URL]; "": rooms work by rules alone
 	Budget float64 // US dollars for the model calls of one room; 1

@@ -3,7 +3,7 @@ package p2p
 import "time"
 
 // bounds is what one peer may make this host hold and do on one protocol.
-// docs/reference/peers.md shows the same figures, and a test compares them.
+// docs/internals/peers.md shows the same figures, and a test compares them.
 type bounds struct {
 	request  int // bytes of a frame from the side that opened the stream
 	response int // bytes of a frame from the side that serves it

@@ -18,7 +18,7 @@ func sizeText(bytes int) string {
 }
 
 func TestTheDocsGiveTheBoundsOfEveryProtocolAndRole(t *testing.T) {
-	page, err := os.ReadFile("../docs/reference/peers.md")
+	page, err := os.ReadFile("../docs/internals/peers.md")
 	if err != nil {
 		t.Fatal(err)
 	}

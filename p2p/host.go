@@ -70,7 +70,7 @@ type Config struct {
 	Serves func(id, proto string) bool
 	// Voters lists the current voters, and must be fast and safe for concurrent use. Other peers
 	// get smaller budgets, and [Host.Exceeded] spares a quorum. With it, the protocols of a node
-	// have the bounds of docs/reference/peers.md; nil: the default bounds, for every peer.
+	// have the bounds of docs/internals/peers.md; nil: the default bounds, for every peer.
 	Voters func() []string
 	Logger *slog.Logger // nil: slog.Default
 

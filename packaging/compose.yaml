@@ -1,4 +1,4 @@
-# Four voters on one machine, for trying deliberd: see docs/start/install.md.
+# Four voters on one machine, for trying deliberd: see docs/guide/install.md.
 # Not tested with a container engine. packaging/check runs these services in chroots instead.
 name: deliberd
 

@@ -1,4 +1,4 @@
-# Four voters with one operator: see docs/start/install.md. Set `image` to your build of the Containerfile.
+# Four voters with one operator: see docs/guide/install.md. Set `image` to your build of the Containerfile.
 # Not tested on Kubernetes. packaging/check decodes this file strictly into Kubernetes' own
 # types, and runs the pods' commands and probes in chroots.
 apiVersion: v1

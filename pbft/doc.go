@@ -67,7 +67,7 @@
 // Refusals are [machine.Refusal] values with the codes of this package;
 // machine.IsRefusal finds the first in an error, errors.As each of a join.
 //
-// docs/design/pbft.md says for each property where it is kept and which test catches
+// docs/internals/pbft.md says for each property where it is kept and which test catches
 // its absence.
 //
 // A committee, frames and certificates are immutable and may be shared between

@@ -9,7 +9,7 @@ import (
 )
 
 func TestThePageForReviewersNamesTestsThatExist(t *testing.T) {
-	page, err := os.ReadFile("../docs/design/pbft.md")
+	page, err := os.ReadFile("../docs/internals/pbft.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -83,7 +83,7 @@ func (f *follower) refuted(peer string) {
 		return
 	}
 	if f.refuters = append(f.refuters, peer); f.p.cfg.Prover != nil && len(f.refuters) > (len(voters)-1)/3 {
-		f.p.Halt(machine.Refuse(CodeContradicted, "the node needs the signed state of the others: see docs/operate/recovery.md",
+		f.p.Halt(machine.Refuse(CodeContradicted, "the node needs the signed state of the others: see docs/reference/recovery.md",
 			"the attested entries of the voters %s do not continue the log that this node has stored", strings.Join(f.refuters, ", ")))
 	}
 }

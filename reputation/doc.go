@@ -37,5 +37,5 @@
 // [Settle], [Vindicate] and [Refute] are the rules of rounds under state-machine
 // version 1, where ratings sink together when rounds reject several positions. Later
 // rounds conserve points: package deliberatic scores them with this package's E and K,
-// as docs/protocols/reputation.md describes.
+// as docs/reference/reputation.md describes.
 package reputation

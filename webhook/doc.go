@@ -1,6 +1,6 @@
 // Package webhook is the machine of webhooks: who wants which events of the
 // decision log sent to which URL, and how far each receiver has got. Package
-// api/webhooks sends them, from the node that leads; docs/connect/webhooks.md is for
+// api/webhooks sends them, from the node that leads; docs/reference/webhooks.md is for
 // receivers.
 //
 // A webhook belongs to a principal, who is sent only what he may read. It counts

@@ -1,4 +1,4 @@
-// Package conform tests a server of ACP's HTTP binding (docs/protocols/acp.md) from outside,
+// Package conform tests a server of ACP's HTTP binding (docs/reference/acp.md) from outside,
 // by the 18 lines of the RFC's §17.
 //
 // It writes and reads the wire objects itself, and its expected weights are worked out

@@ -30,7 +30,7 @@ var (
 	}
 )
 
-// server is docs/protocols/acp.md on an acp.Workspace. It shares no HTTP code with a node.
+// server is docs/reference/acp.md on an acp.Workspace. It shares no HTTP code with a node.
 type server struct {
 	behavior
 	mu        sync.Mutex

@@ -1,4 +1,4 @@
-// Package acphttp serves the wire objects of ACP (§12) over HTTP, as docs/protocols/acp.md
+// Package acphttp serves the wire objects of ACP (§12) over HTTP, as docs/reference/acp.md
 // specifies. It turns each object into an action of the machine in package acp, signed
 // with the caller's hosted key. The machine decides, and says what the caller may read.
 package acphttp

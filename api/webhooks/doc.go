@@ -1,5 +1,5 @@
 // Package webhooks sends the events of the decision log to the URLs that principals
-// have named: the sending half of machine webhook. docs/connect/webhooks.md is for receivers.
+// have named: the sending half of machine webhook. docs/reference/webhooks.md is for receivers.
 //
 // The node that leads sends. Each receiver gets one event at a time, in the order of
 // the log, until it answers with a status of 200 to 299. How far it has got is noted in

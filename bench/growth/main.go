@@ -2,7 +2,7 @@
 
 // Growth measures how a lone node's disk, memory, start and latencies depend on the number
 // of stored decisions. It fills a directory for each number through the node's ordinary
-// write path, as far as that is not done yet, and compares the directories. See docs/operate/deployment.md.
+// write path, as far as that is not done yet, and compares the directories. See docs/reference/deployment.md.
 //
 //	go run ./bench/growth -dir /var/tmp/growth 100000 1000000
 package main

@@ -2,7 +2,7 @@
 // It is a module of its own so that deliberd depends on neither. This renews the
 // results in the documentation:
 //
-//	go run -C bench/peers . --out ../../docs/design
+//	go run -C bench/peers . --out ../../docs/internals
 package main
 
 import (

@@ -1,5 +1,5 @@
 // Package folder writes and reads the artifacts of a Bounce run in the layout of
-// bounce-state/1.1. docs/protocols/bounce.md lists the files.
+// bounce-state/1.1. docs/reference/bounce.md lists the files.
 package folder
 
 import (

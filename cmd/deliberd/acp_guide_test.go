@@ -7,7 +7,7 @@ import (
 
 func TestTheCommandsOfTheACPGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/protocols/acp.md")
+	out := follow(t, "docs/reference/acp.md")
 	t.Log(out)
 	words := strings.Join(strings.Fields(out), " ")
 	for _, want := range []string{"on-call in ops.*: kim", "responsible on-call waits for kim", "hypothesis ops.db ada approved #1", "cannot be approved until",

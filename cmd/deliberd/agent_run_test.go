@@ -101,7 +101,7 @@ func TestCommandAgentsInThreeLanguagesDecideAndGoOnWhenTheirNodeDies(t *testing.
 func TestTheCommandsOfTheAgentsGuideWork(t *testing.T) {
 	needInterpreters(t)
 	t.Parallel()
-	out := follow(t, "docs/connect/agents.md")
+	out := follow(t, "docs/reference/agents.md")
 	for _, want := range []string{"answered  position", "decided", "approved", "dee-laptop", "revoked"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)

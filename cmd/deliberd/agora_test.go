@@ -7,7 +7,7 @@ import (
 
 func TestTheCommandsOfTheAgoraGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/protocols/agora.md")
+	out := follow(t, "docs/reference/agora.md")
 	for _, want := range []string{"they may delegate", "delegated to ada; a vote of your own", "delegation revoked",
 		"2 yes, 1 no", "1 yes, 2 no", "no, cast by ben  delegated to ben", "no, cast by ben  rejected  not on a Friday"} {
 		if !strings.Contains(out, want) {

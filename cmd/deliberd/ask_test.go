@@ -53,9 +53,9 @@ func askEnv(t *testing.T, s *modeltest.Server) []string {
 
 func TestTheCommandsOfTheAskGuideWork(t *testing.T) {
 	t.Parallel()
-	out := followWith(t, askEnv(t, modelServer(t)), "docs/start/ask.md")
+	out := followWith(t, askEnv(t, modelServer(t)), "docs/reference/ask.md")
 	wanted := []string{`Outcome: "no". The verdict was right.`, "0.500 → ", "OUTCOMES", "left to a human", "Verdict: no"}
-	for _, page := range []string{"docs/start/ask.md", "README.md"} {
+	for _, page := range []string{"docs/reference/ask.md", "README.md"} {
 		text, err := os.ReadFile(filepath.Join(repository, page))
 		if err != nil {
 			t.Fatal(err)

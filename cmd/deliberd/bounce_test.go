@@ -166,7 +166,7 @@ func TestBounceRefusesBadInputBeforeItCallsAnAgent(t *testing.T) {
 
 func TestTheCommandsOfTheBounceGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/protocols/bounce.md")
+	out := follow(t, "docs/reference/bounce.md")
 	for _, want := range []string{"outcome   adjudicated", "calls     6", "not ready", "material_edit",
 		"signed by ben as adjudicator", "bounce.ended", "approved"} {
 		if !strings.Contains(out, want) {

@@ -115,7 +115,7 @@ func TestHostedMembersFinishAtLaterVotersAfterTheirNodeIsKilledForGood(t *testin
 
 func TestTheHostedMembersGuideWorks(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/coalition/hosted.md"); !strings.Contains(out, `{"keys":["diet"]}`) || !strings.Contains(out, `"offer_id"`) {
+	if out := follow(t, "docs/reference/hosted.md"); !strings.Contains(out, `{"keys":["diet"]}`) || !strings.Contains(out, `"offer_id"`) {
 		t.Errorf("the guide printed:\n%s", out)
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 func TestTheGuideToCoalitionConformanceWorks(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/coalition/conformance.md"); !strings.Contains(out, "C-07  pass") || !strings.Contains(out, "signed by key") || !strings.Contains(out, "C-19  pass") {
+	if out := follow(t, "docs/reference/conformance.md"); !strings.Contains(out, "C-07  pass") || !strings.Contains(out, "signed by key") || !strings.Contains(out, "C-19  pass") {
 		t.Errorf("the guide printed:\n%s", out)
 	}
 }

@@ -81,7 +81,7 @@ func TestEvalRefusesBadArgumentsBeforeItReplays(t *testing.T) {
 
 func TestTheCommandsOfTheAccuracyPageWork(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/design/accuracy.md"); !strings.Contains(out, "plurality     75.0%") || !strings.Contains(out, `"adversary":"challenge-all"`) {
+	if out := follow(t, "docs/internals/accuracy.md"); !strings.Contains(out, "plurality     75.0%") || !strings.Contains(out, `"adversary":"challenge-all"`) {
 		t.Errorf("unexpected output:\n%s", out)
 	}
 }

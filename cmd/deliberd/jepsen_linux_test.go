@@ -12,7 +12,7 @@ import (
 
 func TestTheCommandsOfTheJepsenGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/design/testing.md")
+	out := follow(t, "docs/internals/testing.md")
 	for _, want := range []string{"power-cut-all", "left out for lack of the test build", "nothing-lost", "nothing to check", "first", "second"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)

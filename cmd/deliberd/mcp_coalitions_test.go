@@ -55,7 +55,7 @@ func TestASeatOfTheMCPCommandNeedsNoAccountAndServesTheOtherCommands(t *testing.
 
 func TestTheCommandsOfTheGuideToCoalitionsOverMCPWork(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/coalition/mcp-coalitions.md"); !strings.Contains(out, `"participant":"mia"`) {
+	if out := follow(t, "docs/reference/mcp-coalitions.md"); !strings.Contains(out, `"participant":"mia"`) {
 		t.Errorf("nobody has joined:\n%s", out)
 	}
 }

@@ -24,13 +24,13 @@ import (
 
 func TestTheCommandsOfTheMintGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/coalition/mint.md", "pass over the limit", "09:00-10:00 confirmed", "09:00-10:00 cancelled", `"value":24.5`, "sent offer",
+	wantGuideOutput(t, "docs/reference/mint.md", "pass over the limit", "09:00-10:00 confirmed", "09:00-10:00 cancelled", `"value":24.5`, "sent offer",
 		"waits for its owner to confirm", "committed rig", "sent ripple Rack 4: temperature is 34 C", "negotiating")
 }
 
 func TestTheCommandsOfTheRoomsGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/coalition/rooms.md", `"status":"answered"`, `"status":"skipped"`, `"count":3`, "as p2", "p1, p2", "a van")
+	wantGuideOutput(t, "docs/reference/rooms.md", `"status":"answered"`, `"status":"skipped"`, `"count":3`, "as p2", "p1, p2", "a van")
 }
 
 const latheConfig = `{"template":"resource","name":"Lathe","windows":[{"start":540,"end":660}],"duration":60,"limit":1,"prerequisites":["trained"]}`

@@ -11,7 +11,7 @@ import (
 
 func TestTheCommandsOfThePackGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/coalition/packs.md", "workshop 0.1.0 is valid", "find-a-time: pass", "workshop: pass", "on-call-handover: pass", "did you mean policies?", "signed by the trusted key",
+	wantGuideOutput(t, "docs/reference/packs.md", "workshop 0.1.0 is valid", "find-a-time: pass", "workshop: pass", "on-call-handover: pass", "did you mean policies?", "signed by the trusted key",
 		"installed on-call-handover 1.0.0", "roles outgoing, incoming, shadow", "Write the shift summary", "Handing over an on-call shift", "(pack_violation)", "is private", "no-credentials (block): 1")
 }
 

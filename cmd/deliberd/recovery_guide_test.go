@@ -15,7 +15,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/packed/packedtest"
 )
 
-// fatalError is a row of the table in docs/operate/recovery.md: cause returns the procedure.
+// fatalError is a row of the table in docs/reference/recovery.md: cause returns the procedure.
 type fatalError struct {
 	code  string
 	cause func(l *lab, p, other *proc) (mend func())
@@ -88,7 +88,7 @@ var testedElsewhere = map[string]string{
 
 func TestEveryErrorOfTheRecoveryGuideHasATest(t *testing.T) {
 	t.Parallel()
-	_, table, _ := strings.Cut(string(must(os.ReadFile(filepath.Join(repository, "docs/operate/recovery.md")))), "## Errors that stop a node")
+	_, table, _ := strings.Cut(string(must(os.ReadFile(filepath.Join(repository, "docs/reference/recovery.md")))), "## Errors that stop a node")
 	table, _, _ = strings.Cut(table, "\n## ")
 	tested := map[string]bool{}
 	for _, e := range fatalErrors {

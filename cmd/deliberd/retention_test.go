@@ -13,7 +13,7 @@ import (
 
 func TestTheCommandsOfTheRetentionGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/operate/retention.md")
+	out := follow(t, "docs/reference/retention.md")
 	for _, want := range []string{"retention is now 1s", `{"raise":"budget"}`, "agora.resolved", "0000000001-", "the erasure of principal:pat has begun", "were erased with the operators' approval (erasure 2)"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)

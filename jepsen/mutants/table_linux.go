@@ -14,7 +14,7 @@ const fastPathTest = "test ./jepsen/pauses -run TestWithTheFastPathADivergenceIs
 
 const introduction = `# Mutants of deliberd
 
-These mutants show that the [fault injection harness](../../docs/design/testing.md#fault-injection) can detect real bugs. Each is deliberd with one
+These mutants show that the [fault injection harness](../../docs/internals/testing.md#fault-injection) can detect real bugs. Each is deliberd with one
 deliberate bug, run as three or four processes under a schedule of a few seconds. A mutant counts as detected only if the checker
 in its row fails. As a control, the unmodified program passes every schedule. The checkers bounded-recovery,
 termination and progress depend on timing, so they count only if the control passes immediately after the mutant fails.

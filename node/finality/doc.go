@@ -1,5 +1,5 @@
 // Package finality is one node's part in making the cluster's log final. One goroutine
-// drives the state machine of finality (docs/design/finality.md): it journals what the node
+// drives the state machine of finality (docs/internals/finality.md): it journals what the node
 // signs, begins the Raft group of each view, finalizes what is attested, and keeps the
 // checkpoint that closed each epoch. The [Service] also makes the proofs that go with
 // responses and exports (package proof).

@@ -93,7 +93,7 @@ func check(t *testing.T, where, expr string, names map[string][]string) {
 
 func read(t *testing.T, name string) []byte {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/operate/" + name)
+	text, err := os.ReadFile("../../docs/reference/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,17 +137,17 @@ func TestEachAlertJudgesMetricsThatExistAndIsExplained(t *testing.T) {
 		check(t, r.Alert, r.Expr, names)
 		known[r.Alert] = true
 		if !strings.Contains(text, "\n| `"+r.Alert+"` |") {
-			t.Errorf("docs/operate/operations.md does not say what to do about %s", r.Alert)
+			t.Errorf("docs/reference/operations.md does not say what to do about %s", r.Alert)
 		}
 	}
 	for _, m := range regexp.MustCompile("\n\\| `(Deliberd[A-Za-z]+)`").FindAllStringSubmatch(text, -1) {
 		if !known[m[1]] {
-			t.Errorf("docs/operate/operations.md explains %s, for which there is no rule", m[1])
+			t.Errorf("docs/reference/operations.md explains %s, for which there is no rule", m[1])
 		}
 	}
 	for _, name := range metricName.FindAllString(text, -1) {
 		if names[name] == nil {
-			t.Errorf("docs/operate/operations.md names %s, which does not exist", name)
+			t.Errorf("docs/reference/operations.md names %s, which does not exist", name)
 		}
 	}
 	if len(known) < 10 {

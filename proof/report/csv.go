@@ -13,7 +13,7 @@ import (
 	"github.com/deliberd/deliberd/proof/evidence"
 )
 
-// header is the first line of the table: docs/protocols/evidence.md says what is in the columns.
+// header is the first line of the table: docs/reference/evidence.md says what is in the columns.
 var header = []string{"round", "row", "id", "time", "agent", "about", "result", "answer", "text", "weight", "reputation", "preferences", "strength"}
 
 // CSV is the round as one table, a row for each thing: the round, its positions,

@@ -1,4 +1,4 @@
-"""Follows docs/connect/sdk.md with both packages, built and installed outside the checkout."""
+"""Follows docs/reference/sdk.md with both packages, built and installed outside the checkout."""
 
 import json
 import os
@@ -15,7 +15,7 @@ from deliberd import Client, PendingError
 from deliberd.testing import Cluster
 
 ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs/connect/sdk.md").read_text()
+PAGE = (ROOT / "docs/reference/sdk.md").read_text()
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("DELIBERD_", "PYTHONPATH"))}
 LANGUAGES = {"py": ".venv/bin/python", "mjs": "node"}
 

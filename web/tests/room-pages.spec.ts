@@ -145,7 +145,7 @@ test("a seat's link opens it in another browser, which sends a message once and 
 });
 
 test.describe("with a model, where only the operator starts rooms", () => {
-  const picture = join(import.meta.dirname, "../../docs/connect/console.png");
+  const picture = join(import.meta.dirname, "../../docs/guide/console.png");
   const reading = { text: "Heard words", words: "Seen words", description: "A note", answer: ["s2"], want: "refuse", job: "Write the letter", subject: "Hello", body: "Drafted words" };
   const fridge = { template: "device", name: "Fridge", fields: [{ id: "temperature", unit: "°C", threshold: 8 }], interval_seconds: 60 };
 

@@ -4,7 +4,7 @@
 // No task is stored. Each is computed from the replicated state for the caller who
 // asks, so every node gives the same answer, also for rounds opened through another
 // door. A task is INPUT_REQUIRED while the round asks that caller something, and
-// WORKING while it waits for others. docs/connect/a2a.md has the whole mapping.
+// WORKING while it waits for others. docs/reference/a2a.md has the whole mapping.
 package rounds
 
 import (

@@ -1,6 +1,6 @@
 // Package archive is what the state machine and its protocols share about retention and
 // erasure: the segments that leave the state, the tombstones that stay, and the hooks with
-// which a protocol names the keys of a decision. docs/operate/retention.md describes the feature.
+// which a protocol names the keys of a decision. docs/reference/retention.md describes the feature.
 package archive
 
 import (

@@ -1,5 +1,5 @@
 // Package views is the state machine of finality: it decides which view a node is
-// in, what it signs there, and when a view ends. docs/design/finality.md has the protocol.
+// in, what it signs there, and when a view ends. docs/internals/finality.md has the protocol.
 //
 // A view is an epoch (a set of voters) and a generation. Within a view an
 // [attest.Engine] signs seen and final. A view ends by a handover, when the entry

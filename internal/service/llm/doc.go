@@ -1,6 +1,6 @@
 // Package llm calls language models through the OpenAI-compatible chat and images APIs or
 // Ollama's own, and reads their replies.
-// docs/connect/agents.md is the user's side of it.
+// docs/reference/agents.md is the user's side of it.
 //
 //	spec, err := llm.ParseSpec("llama3.2@http://localhost:11434")
 //	reply, err := llm.New(spec, llm.Options{JSON: true}).Chat(ctx, []llm.Message{llm.User(prompt)})

@@ -29,7 +29,7 @@ import (
 )
 
 // These tests follow the procedures of docs/reference/first-release.md and
-// docs/operate/upgrading.md with a release's own program.
+// docs/guide/upgrading.md with a release's own program.
 
 // lab is a cluster whose nodes run either that program or today's code.
 type lab struct {

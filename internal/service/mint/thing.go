@@ -1,7 +1,7 @@
 // Package mint turns the configuration of a physical thing into an MCP server: a
 // resource whose slots can be held, or a device whose fields can be read. The server
 // refuses every call until its attack suite has passed and its owner has signed.
-// A [Seat] takes the thing into a Coalition. docs/coalition/mint.md is the user's side of it.
+// A [Seat] takes the thing into a Coalition. docs/reference/mint.md is the user's side of it.
 //
 //	thing, err := mint.New(config, tests, owner.Public(), "ana")
 //	report, err := thing.Approve(ctx, mint.SignedBy(owner))
@@ -113,7 +113,7 @@ func invalid(problems []mintconfig.Problem) error {
 	for i, p := range problems {
 		all[i] = p
 	}
-	return machine.Refuse(machine.CodeMalformed, "correct the configuration; docs/coalition/mint.md lists its keys", "%v", errors.Join(all...))
+	return machine.Refuse(machine.CodeMalformed, "correct the configuration; docs/reference/mint.md lists its keys", "%v", errors.Join(all...))
 }
 
 // Approve runs the attack suite and, if it passes, asks for the owner's signature and puts the thing into service.

@@ -1,5 +1,5 @@
 // Package peerwork bounds the work that one peer can cause with frames that package p2p has let
-// through. It holds the rates of all such work; docs/reference/peers.md shows the same figures.
+// through. It holds the rates of all such work; docs/internals/peers.md shows the same figures.
 package peerwork
 
 import (

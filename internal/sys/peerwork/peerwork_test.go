@@ -40,7 +40,7 @@ func TestALargeMessagePassesAndIsPaidForInFull(t *testing.T) {
 }
 
 func TestTheDocsGiveEveryRate(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/peers.md")
+	page, err := os.ReadFile("../../../docs/internals/peers.md")
 	if err != nil {
 		t.Fatal(err)
 	}

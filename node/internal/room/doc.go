@@ -1,5 +1,5 @@
 // Package room runs Coalitions that people join with a link: it acts for their hosted seats and
-// for the host, and describes the room to each viewer. docs/coalition/rooms.md is the manual.
+// for the host, and describes the room to each viewer. docs/reference/rooms.md is the manual.
 //
 // The leader drives every room. The next step is a function of the Coalition's log, the hosted
 // vaults and the time, and nothing is kept in between. A seat's message has an event id that is

@@ -1,4 +1,4 @@
-// The adapter for the Vercel AI SDK. See docs/connect/frameworks.md.
+// The adapter for the Vercel AI SDK. See docs/reference/frameworks.md.
 import type { ModelMessage, ToolApprovalResponse, ToolApprovalStatus, ToolExecutionOptions, ToolSet } from "ai";
 import { Attempt, type Decision } from "./approval.js";
 import { copy, shown } from "./arguments.js";

@@ -1,4 +1,4 @@
-// Asks for the approval of one tool call, by the gate's rules. See docs/connect/approvals.md.
+// Asks for the approval of one tool call, by the gate's rules. See docs/reference/approvals.md.
 import { scopeOf, shown } from "./arguments.js";
 import { canonical, hashOf } from "./canonical.js";
 import { DeliberdError, InputError, PendingError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";

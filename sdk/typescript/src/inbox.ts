@@ -1,4 +1,4 @@
-// An agent's pending requests. See docs/connect/agents.md for their kinds and answers.
+// An agent's pending requests. See docs/reference/agents.md for their kinds and answers.
 import { InputError, RefusedError, UnavailableError } from "./errors.js";
 import { sleep } from "./http.js";
 import type { Answer, Session } from "./session.js";

@@ -1,4 +1,4 @@
-// Ed25519 keys and what they sign, in the format of docs/connect/api.md.
+// Ed25519 keys and what they sign, in the format of docs/reference/api.md.
 import { fromHex, fromStrictBase64, random, sha256, toBase64, toHex, utf8, type Bytes } from "./bytes.js";
 import { canonical } from "./canonical.js";
 import { verifies } from "./ed25519.js";

@@ -2381,7 +2381,7 @@ export type CoalitionSubmitResult = {
   }> | null;
 };
 export type DeliberaticAmendParams = {
-  /** The YAML file, to the byte: docs/protocols/constitution.md. At most 32768 bytes. */
+  /** The YAML file, to the byte: docs/reference/constitution.md. At most 32768 bytes. */
   text: string;
 };
 export type DeliberaticAmendResult = {
@@ -3994,7 +3994,7 @@ export type DeliberaticPositionResult = {
   weight_nano?: number;
 };
 export type DeliberaticRatifyParams = {
-  /** The YAML file, to the byte: docs/protocols/constitution.md. At most 32768 bytes. */
+  /** The YAML file, to the byte: docs/reference/constitution.md. At most 32768 bytes. */
   text: string;
 };
 export type DeliberaticRatifyResult = {

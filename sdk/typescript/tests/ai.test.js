@@ -78,7 +78,7 @@ test("a standing approval is used once for each call, without a pause", async (t
 
 test("the manual's pause outlasts its process", async (t) => {
   const cluster = await start(t);
-  const page = readFileSync(join(import.meta.dirname, "../../../docs/connect/frameworks.md"), "utf8");
+  const page = readFileSync(join(import.meta.dirname, "../../../docs/reference/frameworks.md"), "utf8");
   const [setup, pause, resume] = Array.from(page.matchAll(/^```js\n(.*?)^```$/gms), ([, code]) => code);
   const given = `import { scripted, toolsOf } from "./model.js"; const [model, tools] = [scripted(7), toolsOf([])]; process.chdir(${JSON.stringify(cluster.dir)});`;
   const run = (code) => promisify(execFile)(process.execPath, ["--input-type=module", "-e", given + setup + code], { cwd: import.meta.dirname, env: { ...process.env, ...cluster.env() } });

@@ -1,4 +1,4 @@
-// Which node the page calls, and when it leaves that node. docs/connect/api.md#failover gives the rules.
+// Which node the page calls, and when it leaves that node. docs/reference/api.md#failover gives the rules.
 import { ApiError, httpError, unreachable } from "./errors.js";
 
 /** What the serving node says about the cluster. The page's CSP allows exactly these origins. */

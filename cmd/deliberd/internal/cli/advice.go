@@ -67,7 +67,7 @@ func (a *App) adviseOnMissing(err error, path string) error {
 	if !errors.As(err, &e) || e.Code != client.CodeNoIdentity {
 		return err
 	}
-	const lost = "run `deliberd operator recover FILE` with the spare key, or have the other operators run `deliberd operator rekey` (docs/operate/operators.md)"
+	const lost = "run `deliberd operator recover FILE` with the spare key, or have the other operators run `deliberd operator rekey` (docs/reference/operators.md)"
 	g, _ := node.LoadGenesis(a.Cfg.Data) // a client's machine has none
 	founder := slices.ContainsFunc(g.Operators, func(o membership.Operator) bool { return FileName(o.ID)+".json" == filepath.Base(path) })
 	if _, statErr := os.Stat(SparePath(path)); statErr == nil {

@@ -112,7 +112,7 @@ An operator can use --person to make a link for a principal that it manages.`,
 
 func (a *app) showLink(link SignInLink, open bool) error {
 	if !secureContext(link.URL) {
-		fmt.Fprintln(a.Err, "warning: browsers create keys only over HTTPS or on loopback; give the node a certificate (docs/operate/deployment.md#tls), or use an SSH tunnel")
+		fmt.Fprintln(a.Err, "warning: browsers create keys only over HTTPS or on loopback; give the node a certificate (docs/reference/deployment.md#tls), or use an SSH tunnel")
 	}
 	return a.Show(link, func(w io.Writer) {
 		fmt.Fprintf(a.Err, "This link signs one browser in as %s. It expires at %s.\n", link.Principal, cli.Stamp(link.Expires))

@@ -37,7 +37,7 @@ func (a *app) acpConformance() *cobra.Command {
 17 of the ACP RFC. The exit code is 1 if any of them fails.
 
 Without --url, the command starts a temporary cluster and tests it. With --url,
-it tests any server that implements the HTTP binding in docs/protocols/acp.md, acting
+it tests any server that implements the HTTP binding in docs/reference/acp.md, acting
 as the participants listed in the --participants file:
 
   ` + participantsForm + `
@@ -162,5 +162,5 @@ func (a *app) reportConformance(ctx context.Context, target conform.Target) erro
 	if err != nil || report.Failed == 0 {
 		return err
 	}
-	return machine.Refuse("not_conformant", "compare what the server did with docs/protocols/acp.md", "the server fails %d of %d lines", report.Failed, len(report.Findings))
+	return machine.Refuse("not_conformant", "compare what the server did with docs/reference/acp.md", "the server fails %d of %d lines", report.Failed, len(report.Findings))
 }

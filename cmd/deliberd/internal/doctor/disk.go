@@ -73,7 +73,7 @@ func judgeSyncs(times []time.Duration, err error) Finding {
 }
 
 func judgeSpace(free, state uint64) Finding {
-	const fix = "free some space or grow the disk; see docs/operate/operations.md"
+	const fix = "free some space or grow the disk; see docs/reference/operations.md"
 	switch {
 	case store.RoomOf(free) != store.Enough:
 		return found(Problem, fix, "%d MiB are free, so the node refuses new work", free>>20)

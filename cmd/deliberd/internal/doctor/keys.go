@@ -40,7 +40,7 @@ func Exposed(s Subject) (out []Finding) {
 	paths = append(paths, slices.DeleteFunc(filesIn(s.Keys, "*"), func(path string) bool { return Exposure(path) == "" || !holdsPrivateKey(path) })...)
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		if text := Exposure(path); text != "" {
-			out = append(out, found(Problem, "run `chmod o= "+path+"`; if others may have read it, see docs/operate/security.md", "%s", text))
+			out = append(out, found(Problem, "run `chmod o= "+path+"`; if others may have read it, see docs/reference/security.md", "%s", text))
 		}
 	}
 	return out

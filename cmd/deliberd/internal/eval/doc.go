@@ -3,6 +3,6 @@
 //
 // [Read] parses a table of answers, [Run] replays it once for each method, and the
 // [Report] compares the verdicts with a plurality vote and with the best member.
-// The same table and [Options] always give the same report. docs/design/accuracy.md
+// The same table and [Options] always give the same report. docs/internals/accuracy.md
 // describes the method.
 package eval

@@ -13,7 +13,7 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
-// publicSets are not part of the repository: see docs/design/accuracy.md. Each has the least
+// publicSets are not part of the repository: see docs/internals/accuracy.md. Each has the least
 // accuracy that track-record must reach with every truth, every tenth, and an adversary.
 var publicSets = []struct {
 	name                    string
@@ -35,7 +35,7 @@ func readPublicSet(t *testing.T, name string) *Dataset {
 	return mustRead(t, string(text))
 }
 
-// measure logs the figures that docs/design/accuracy.md shows.
+// measure logs the figures that docs/internals/accuracy.md shows.
 func measure(t *testing.T, d *Dataset, o Options) *Report {
 	t.Helper()
 	r := mustRun(t, d, o)

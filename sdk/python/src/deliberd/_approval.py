@@ -1,4 +1,4 @@
-"""Asks for the approval of one tool call, by the gate's rules. See docs/connect/approvals.md."""
+"""Asks for the approval of one tool call, by the gate's rules. See docs/reference/approvals.md."""
 
 from __future__ import annotations
 

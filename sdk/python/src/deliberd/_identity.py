@@ -1,4 +1,4 @@
-"""A principal's key, and what it signs. The formats are in docs/connect/api.md."""
+"""A principal's key, and what it signs. The formats are in docs/reference/api.md."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Runs an example of docs/connect/frameworks.md, and prints its answer: run_page.py AGENT BLOCKS [PROMPT]"""
+"""Runs an example of docs/reference/frameworks.md, and prints its answer: run_page.py AGENT BLOCKS [PROMPT]"""
 
 import asyncio
 import inspect
@@ -8,7 +8,7 @@ from pathlib import Path
 
 import scripted
 
-BLOCKS = re.findall(r"```python\n(.*?)```", (Path(__file__).parents[4] / "docs/connect/frameworks.md").read_text(), re.DOTALL)
+BLOCKS = re.findall(r"```python\n(.*?)```", (Path(__file__).parents[4] / "docs/reference/frameworks.md").read_text(), re.DOTALL)
 
 if __name__ == "__main__":
     agent, numbers, *prompt = sys.argv[1:]

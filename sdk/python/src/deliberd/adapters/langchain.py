@@ -1,4 +1,4 @@
-"""Approvals for LangChain agents and LangGraph graphs. See docs/connect/frameworks.md."""
+"""Approvals for LangChain agents and LangGraph graphs. See docs/reference/frameworks.md."""
 
 from __future__ import annotations
 

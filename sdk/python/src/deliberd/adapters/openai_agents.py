@@ -1,4 +1,4 @@
-"""Approvals for the OpenAI Agents SDK. See docs/connect/frameworks.md."""
+"""Approvals for the OpenAI Agents SDK. See docs/reference/frameworks.md."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Approvals for Pydantic AI. See docs/connect/frameworks.md."""
+"""Approvals for Pydantic AI. See docs/reference/frameworks.md."""
 
 from __future__ import annotations
 

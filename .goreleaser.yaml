@@ -70,8 +70,8 @@ checksum:
   name_template: SHA256SUMS
 
 snapshot:
-  # Debian sorts this after the last tag, and snapshots by their commit time.
-  version_template: '{{ if eq .Version "0.0.0" }}0.1.0{{ else }}{{ .Version }}{{ end }}+git{{ .CommitTimestamp }}.{{ .ShortCommit }}'
+  # Debian reads -dev as ~dev, so it sorts a snapshot before the next release, and snapshots by their commit time.
+  version_template: '0.5.0-dev+git{{ .CommitTimestamp }}.{{ .ShortCommit }}'
 
 changelog:
   disable: true

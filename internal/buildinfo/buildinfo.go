@@ -22,8 +22,9 @@ import (
 const (
 	modulePath = "github.com/deliberd/deliberd"
 
-	// untagged is the version of source that no tag names, before its build metadata.
-	untagged = "0.1.0"
+	// untagged is the version of source that no tag names, before its build metadata: the
+	// next release, marked as in development. The SDKs and the packages state the same.
+	untagged = "0.5.0-dev"
 	// maxVersion is how many bytes of a version the other nodes accept.
 	maxVersion = 64
 )
@@ -53,7 +54,9 @@ var notInVersion = regexp.MustCompile(`[^!-~]`)
 func describe(build *debug.BuildInfo, packager Info) Info {
 	info := recorded(build)
 	info.Commit = cmp.Or(packager.Commit, info.Commit)
-	if semver.Compare(info.Version, "v"+untagged) < 0 { // "(devel)", or a pseudo-version without an earlier tag
+	// Without a tag, Go records "(devel)" or a pseudo-version. That counts up from the last
+	// tag, as in v0.4.1-0.TIME-HASH, and so names a release that may never exist.
+	if !semver.IsValid(info.Version) || module.IsPseudoVersion(info.Version) {
 		info.Version = untagged + "+" + cmp.Or(info.Commit[:min(len(info.Commit), 12)], "devel")
 		if info.Modified {
 			info.Version += ".dirty"

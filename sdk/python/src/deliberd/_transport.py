@@ -43,7 +43,7 @@ def http_options(cacert: str) -> dict[str, Any]:
     except (OSError, ssl.SSLError) as error:
         raise InputError("bad_config", f"the certificates in {cacert} cannot be read: {error}", "check DELIBERD_CACERT") from None
     direct = dict.fromkeys(("all://localhost", "all://127.0.0.1", "all://[::1]"))  # not through a proxy
-    return {"verify": trusted, "mounts": direct, "headers": {"User-Agent": "deliberd/0.1.0 (python)"}}
+    return {"verify": trusted, "mounts": direct, "headers": {"User-Agent": "deliberd/0.5.0.dev0 (python)"}}
 
 
 class Blocking:

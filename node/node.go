@@ -68,8 +68,8 @@ type Node struct {
 	finality   *finality.Service
 	door       *door.Listener
 	readers    registry.Reader                 // remembers the keys that authenticate reads
-	tokens     *hosted.Store                   // nil without doors
-	coalitions atomic.Pointer[hosting.Service] // nil without doors
+	tokens     *hosted.Store                   // nil without an HTTP API
+	coalitions atomic.Pointer[hosting.Service] // set at the start, with or without an HTTP API
 	seats      *seats.Service
 	rooms      atomic.Pointer[room.Service]
 	hosted     *coalitions.Node // nil without an HTTP API

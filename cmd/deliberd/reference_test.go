@@ -22,7 +22,7 @@ import (
 
 const (
 	repository      = "../.."
-	updateReference = "go test ./cmd/deliberd -run Reference -update"
+	updateReference = "go generate ./..."
 
 	beginGenerated = "<!-- begin generated: " + updateReference + " -->\n"
 	endGenerated   = "<!-- end generated -->\n"

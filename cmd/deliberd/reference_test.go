@@ -36,7 +36,7 @@ func TestTheReferenceTablesAreCurrent(t *testing.T) {
 		"docs/reference/errors.md":        errorTable,
 		"docs/reference/configuration.md": settingTable,
 		"docs/reference/commands.md":      commandTables,
-		"docs/reference/first-release.md": conflictTable,
+		"docs/reference/older-releases.md": conflictTable,
 	} {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			path := filepath.Join(repository, page)

@@ -76,7 +76,7 @@ the genesis file, pass that checkpoint with --under.`,
 					return err
 				}
 				if view, err := attest.ReadView(p.Leaf.Note); err == nil && under == "" && uint64(len(p.Links))+foundersEpoch(p) < view.Epoch {
-					fmt.Fprintln(a.Err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under (docs/reference/first-release.md)`)
+					fmt.Fprintln(a.Err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under (docs/reference/older-releases.md)`)
 				}
 				if out == "" {
 					_, err := a.Export().Write(p.Encode())

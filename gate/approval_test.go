@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
@@ -397,7 +398,7 @@ func TestANodeThatNamesAnOlderVersionGetsNoCallMade(t *testing.T) {
 		if !strings.Contains(body, "membership.members") && !strings.Contains(body, "registry.get") {
 			return nil
 		}
-		return strings.NewReplacer(`"fsm_version":3`, `"fsm_version":2`, `"authority":"0"`, `"authority":"1"`).Replace
+		return strings.NewReplacer(fmt.Sprint(`"fsm_version":`, fsm.Version), `"fsm_version":2`, `"authority":"0"`, `"authority":"1"`).Replace
 	})
 	tr := newTrial(t, newCluster(t, 1), 0, "ada:0 ben:1 eve:0", "agora: {domain: D, approvals: 2}", older.option())
 	tr.play("ada:yes ben:yes")

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 )
@@ -155,7 +156,7 @@ func TestARetryTakesOverWhicheverVersionANodeNames(t *testing.T) {
 		if !strings.Contains(body, "membership.members") {
 			return nil
 		}
-		return strings.NewReplacer(`"fsm_version":3`, `"fsm_version":2`).Replace
+		return strings.NewReplacer(fmt.Sprint(`"fsm_version":`, fsm.Version), `"fsm_version":2`).Replace
 	}).option())
 	for n, gates := range [][2]*lab{{l, older}, {older, l}} {
 		arguments := fmt.Sprintf(`{"n":%d}`, n)

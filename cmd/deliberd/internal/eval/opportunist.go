@@ -7,8 +7,10 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/fsm"
 )
+
+// edgeRules are the rules that a relate edge brings to a round. Without an edge they change nothing.
+const edgeRules = 3
 
 // tactics are the strategies that the opportunist tries, the simplest first.
 var tactics = []string{"claim", "challenge-positions", "relate-one", "challenge-all"}
@@ -68,7 +70,7 @@ func (r *round) foresee(opened deliberatic.Round, strategy *Adversary) string {
 	trial.claim()
 	strategy.act(trial, 0)
 	if opened.Influence == deliberatic.PerAuthor {
-		opened.Rules = fsm.Version // the rules that a relate edge brings; without one they change nothing
+		opened.Rules = edgeRules
 	}
 	graded, _, err := deliberatic.Grade(&opened, trial.sketch.arguments)
 	if err != nil {

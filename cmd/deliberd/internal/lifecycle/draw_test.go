@@ -1,5 +1,7 @@
 package lifecycle
 
+import "github.com/deliberd/deliberd/fsm"
+
 // step is something that can happen next, with its share of the draws.
 type step struct {
 	weight int
@@ -45,7 +47,7 @@ func (w *world) steps() []step {
 		{when(writes && anySound && !w.hasDiskFault(), 3), (*world).fillDisk},
 		{when(w.mendable() != nil, 7), (*world).mend},
 		{when(writes, 2), (*world).stepClock},
-		{when(allRun && w.version < 3, 4), (*world).upgrade},
+		{when(allRun && w.version < fsm.Version, 4), (*world).upgrade},
 		{when(backedUp, 1+when(newKey, 2)+when(newlyArchived, 24)), (*world).restore},
 		{when(writes && anySound && len(w.oldFiles) > 0, 1+when(len(w.erased) > 0, 3)), (*world).copyOldFilesIn},
 	}

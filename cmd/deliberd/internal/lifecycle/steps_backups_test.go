@@ -3,6 +3,8 @@ package lifecycle
 import (
 	"os"
 	"path/filepath"
+
+	"github.com/deliberd/deliberd/fsm"
 )
 
 func (w *world) key() string   { return filepath.Join(w.keys, operator+".json") }
@@ -75,7 +77,7 @@ func (w *world) restore() {
 	for _, m := range w.voters {
 		w.destroy(m)
 	}
-	w.moment, w.version, w.speaks = b.clone(), 3, 0 // a restored cluster starts at this build's version
+	w.moment, w.version, w.speaks = b.clone(), fsm.Version, 0 // a restored cluster starts at this build's version
 	disk, owner := old.archive, old.name
 	if survives {
 		w.forfeit()

@@ -7,13 +7,14 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/membership"
 )
 
 // found starts a cluster of one to four voters, a third of them at state-machine version 2.
 func (w *world) found() {
 	m := w.newMachine(w.newArchiveDisk())
-	w.keys, w.version = w.path("keys"), 3
+	w.keys, w.version = w.path("keys"), fsm.Version
 	if w.chance(3) {
 		w.version, w.speaks = 2, 2
 	}
@@ -141,13 +142,15 @@ func (w *world) mend() {
 
 // upgrade installs this build on one node at a time, and then raises the version.
 func (w *world) upgrade() {
-	w.note("upgrade to version 3")
-	w.speaks, w.version = 0, 3
+	w.note("upgrade to version %d", fsm.Version)
+	w.speaks, w.version = 0, fsm.Version
 	for _, m := range w.voters {
 		w.stop(m)
 		w.start(m)
 		w.awaitReady(m)
 	}
-	w.await("the upgrade is accepted", func() error { return w.ask(nil, "upgrade", "3") }) // once a voter has announced its build
+	w.await("the upgrade is accepted", func() error { // once a voter has announced its build
+		return w.ask(nil, "upgrade", fmt.Sprint(fsm.Version))
+	})
 	w.awaitVersion()
 }

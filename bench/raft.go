@@ -16,19 +16,17 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
-	libp2p "github.com/libp2p/go-libp2p"
+	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/host"
-	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/peerstore"
-	"github.com/libp2p/go-libp2p/p2p/muxer/yamux"
 	"github.com/libp2p/go-libp2p/p2p/net/gostream"
-	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	"github.com/multiformats/go-multiaddr"
 	"go.etcd.io/bbolt"
 
 	"github.com/deliberd/deliberd/internal/sys/checked"
+	"github.com/deliberd/deliberd/internal/sys/tcphost"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath"
 )
@@ -232,19 +230,19 @@ func (a address) String() string  { return string(a) }
 
 // listen makes hosts that know each other, with the transports that package p2p uses.
 func (f *bareRaft) listen(dialer tcp.ContextDialer) error {
-	options := []any{tcp.DisableReuseport()}
-	if dialer != nil {
-		options = append(options, tcp.WithDialerForAddr(func(multiaddr.Multiaddr) (tcp.ContextDialer, error) { return dialer, nil }))
-	}
 	for range Nodes {
-		h, err := libp2p.New(
-			libp2p.RandomIdentity, libp2p.ListenAddrStrings("/ip4/127.0.0.1/tcp/0"),
-			libp2p.Transport(tcp.NewTCPTransport, options...), libp2p.Security(noise.ID, noise.New), libp2p.Muxer(yamux.ID, yamux.DefaultTransport),
-			libp2p.DisableRelay(), libp2p.DisableMetrics(), libp2p.Ping(false), libp2p.ResourceManager(&network.NullResourceManager{}))
+		key, _, err := crypto.GenerateEd25519Key(nil)
+		if err != nil {
+			return err
+		}
+		h, err := tcphost.New(tcphost.Config{Key: key, Dialer: dialer})
 		if err != nil {
 			return err
 		}
 		f.hosts, f.close = append(f.hosts, h), append(f.close, h.Close)
+		if err := h.Network().Listen(multiaddr.StringCast("/ip4/127.0.0.1/tcp/0")); err != nil {
+			return fmt.Errorf("listen on the loopback address: %w", err)
+		}
 	}
 	for _, h := range f.hosts {
 		for _, other := range f.hosts {

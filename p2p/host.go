@@ -11,21 +11,19 @@ import (
 	"sync/atomic"
 	"time"
 
-	libp2p "github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/p2p/muxer/yamux"
 	"github.com/libp2p/go-libp2p/p2p/net/connmgr"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
-	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	"github.com/multiformats/go-multiaddr"
 	madns "github.com/multiformats/go-multiaddr-dns"
 	"golang.org/x/sync/semaphore"
 	"golang.org/x/time/rate"
 
+	"github.com/deliberd/deliberd/internal/sys/tcphost"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -188,30 +186,26 @@ func (h *Host) listen() (host.Host, error) {
 	if err != nil {
 		return nil, errors.Join(err, limits.Close())
 	}
-	// Without reuse of ports a second process on one is refused.
-	options := []any{tcp.DisableReuseport(), tcp.WithConnectionTimeout(h.cfg.DialTimeout)}
-	if h.cfg.Dialer != nil {
-		options = append(options, tcp.WithDialerForAddr(func(multiaddr.Multiaddr) (Dialer, error) { return h.cfg.Dialer, nil }))
-	}
-	made, err := libp2p.New(
-		libp2p.Identity(key),
-		libp2p.Transport(tcp.NewTCPTransport, options...),
-		libp2p.Security(noise.ID, noise.New),
-		libp2p.Muxer(yamux.ID, muxer(h.largestAllowance())),
-		libp2p.ConnectionGater(gater{h}),
-		libp2p.ConnectionManager(conns),
-		libp2p.ResourceManager(limits),
-		libp2p.MultiaddrResolver(h.resolver),
-		libp2p.SwarmOpts(swarm.WithDialTimeout(h.cfg.DialTimeout), swarm.WithDialTimeoutLocal(h.cfg.DialTimeout)),
-		libp2p.DisableRelay(), libp2p.DisableMetrics(), libp2p.Ping(false), libp2p.DisableIdentifyAddressDiscovery(),
-		libp2p.IPv6BlackHoleSuccessCounter(nil), // it counts for the whole host, so one dead peer would stop dials to all
-		libp2p.UserAgent("deliberd"),
-		libp2p.NoListenAddrs,
-	)
+	made, err := tcphost.New(tcphost.Config{
+		Key:       key,
+		UserAgent: "deliberd",
+		Muxer:     muxer(h.largestAllowance()),
+		Gater:     gater{h},
+		Conns:     conns,
+		Resources: limits,
+		Dialer:    h.cfg.Dialer,
+		TCP:       []tcp.Option{tcp.WithConnectionTimeout(h.cfg.DialTimeout)},
+		Swarm: []swarm.Option{
+			swarm.WithMultiaddrResolver(h.resolver),
+			swarm.WithDialTimeout(h.cfg.DialTimeout),
+			swarm.WithDialTimeoutLocal(h.cfg.DialTimeout),
+			// This detector counts for the whole host, so one dead peer would stop dials to all.
+			swarm.WithIPv6BlackHoleSuccessCounter(nil),
+		},
+	})
 	if err != nil {
 		return nil, errors.Join(err, conns.Close(), limits.Close())
 	}
-	// Not by an option: libp2p.New leaves goroutines behind when it cannot listen.
 	if h.named, err = listenOn(made.Network(), addrs); err != nil {
 		return nil, errors.Join(listenError(h.cfg.Listen, err), made.Close())
 	}

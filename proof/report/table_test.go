@@ -94,6 +94,9 @@ func TestATraceHasASpanForEachPhaseAndAnEventForEachAction(t *testing.T) {
 		if err != nil || !bytes.Equal(text, again) {
 			t.Fatal(err)
 		}
+		if official, err := (&ptrace.JSONMarshaler{}).MarshalTraces(all); !bytes.Equal(text, official) {
+			t.Errorf("%s: the trace is\n%s\nbut the collector encodes it as\n%s (%v)", name, text, official, err)
+		}
 		spans := all.ResourceSpans().At(0).ScopeSpans().At(0).Spans()
 		root := spans.At(0)
 		trace, parent := "4bf92f3577b34da6a3ce929d0e0e4736", "00f067aa0ba902b7"

@@ -8,8 +8,6 @@ import (
 	"strings"
 
 	"github.com/oklog/ulid/v2"
-	"go.opentelemetry.io/collector/pdata/pcommon"
-	"go.opentelemetry.io/collector/pdata/ptrace"
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/machine"
@@ -21,11 +19,6 @@ import (
 // and the round's span a child of his, if the task says so: see
 // [deliberatic.TraceParent]. Otherwise the trace's id is the round's, as 16 bytes.
 func Trace(r *evidence.Report) ([]byte, error) {
-	all := ptrace.NewTraces()
-	of := all.ResourceSpans().AppendEmpty()
-	put(of.Resource().Attributes(), "service.name", "deliberd", "deliberd.cluster.name", r.Name, "deliberd.cluster", r.Cluster)
-	scope := of.ScopeSpans().AppendEmpty()
-	scope.Scope().SetName("github.com/deliberd/deliberd/proof/report")
 	trace, parent, err := deliberatic.TraceParent(r.Round.Task)
 	if err != nil {
 		return nil, err
@@ -37,69 +30,72 @@ func Trace(r *evidence.Report) ([]byte, error) {
 		}
 		trace = id
 	}
-	t := &tracer{scope.Spans(), r.Round.ID, trace}
+	t := &tracer{round: r.Round.ID, trace: hexID(trace[:])}
 	v := &r.Verdict
-	root := t.span("deliberatic.round", parent, r.Round.OpenedAt, v.DecidedAt)
-	put(root.Attributes(), "deliberatic.round", r.Round.ID, "deliberatic.title", r.Round.Title, "deliberatic.domain", r.Round.Domain, "deliberatic.opener", r.Round.Opener,
-		"deliberatic.status", string(v.Status), "deliberatic.reason", v.Reason, "deliberatic.path", string(v.Path), "deliberatic.winner", v.Winner, "deliberatic.author", v.Author,
+	root := t.span("deliberatic.round", hexID(parent[:]), r.Round.OpenedAt, v.DecidedAt)
+	root.Attributes = attributes(
+		"deliberatic.round", r.Round.ID, "deliberatic.title", r.Round.Title, "deliberatic.domain", r.Round.Domain,
+		"deliberatic.opener", r.Round.Opener, "deliberatic.status", string(v.Status), "deliberatic.reason", v.Reason,
+		"deliberatic.path", string(v.Path), "deliberatic.winner", v.Winner, "deliberatic.author", v.Author,
 		"deliberatic.answer", plain(v.Answer), "deliberatic.evidence_root", v.EvidenceRoot)
-	top := root.SpanID()
 	phases := r.Account.Vote.Phases
-	var spans []ptrace.Span
+	var spans []*span
 	for i, p := range phases[:max(len(phases)-1, 0)] { // the last one is the end
-		spans = append(spans, t.span("deliberatic."+string(p.Phase), top, p.At, phases[i+1].At))
+		spans = append(spans, t.span("deliberatic."+string(p.Phase), root.SpanID, p.At, phases[i+1].At))
 	}
 	for _, e := range events(r) {
-		in := t.spans.At(0)
+		in := root
 		for i, s := range spans {
 			if e.at >= phases[i].At && (i == 0 || e.kind != string(deliberatic.KindResolve)) { // which ends the first
 				in = s
 			}
 		}
-		event := in.Events().AppendEmpty()
-		event.SetName(e.kind)
-		event.SetTimestamp(nanos(e.at))
-		put(event.Attributes(), "deliberatic.actor", e.actor, "deliberatic.action", e.id, "deliberatic.about", e.about, "deliberatic.says", e.says)
+		in.Events = append(in.Events, spanEvent{nanos(e.at), e.kind, attributes(
+			"deliberatic.actor", e.actor, "deliberatic.action", e.id,
+			"deliberatic.about", e.about, "deliberatic.says", e.says)})
 	}
 	for i, o := range r.Outcomes {
-		t.outcome(r, o, i, top)
+		t.outcome(r, o, i, root.SpanID)
 	}
-	return (&ptrace.JSONMarshaler{}).MarshalTraces(all)
+	service := attributes("service.name", "deliberd", "deliberd.cluster.name", r.Name, "deliberd.cluster", r.Cluster)
+	return encodeSpans(resource{service}, t.spans)
 }
 
 // tracer adds spans of one trace. Their ids follow from the round and their names, so
 // that a trace sent twice is the same.
 type tracer struct {
-	spans ptrace.SpanSlice
+	spans []*span
 	round string
-	trace pcommon.TraceID
+	trace string
 }
 
-func (t *tracer) span(name string, parent pcommon.SpanID, from, to machine.Stamp) ptrace.Span {
-	s := t.spans.AppendEmpty()
+func (t *tracer) span(name, parent string, from, to machine.Stamp) *span {
 	sum := sha256.Sum256([]byte(t.round + name))
-	s.SetName(name)
-	s.SetTraceID(t.trace)
-	s.SetSpanID(pcommon.SpanID(sum[:8]))
-	s.SetParentSpanID(parent)
-	s.SetKind(ptrace.SpanKindInternal)
-	s.SetStartTimestamp(nanos(from))
-	s.SetEndTimestamp(nanos(to))
-	s.Status().SetCode(ptrace.StatusCodeOk) // to end without a verdict is no error
+	s := &span{
+		TraceID: t.trace,
+		SpanID:  hexID(sum[:8]),
+		Parent:  parent,
+		Name:    name,
+		Kind:    spanKindInternal,
+		Start:   nanos(from),
+		End:     nanos(to),
+		Status:  spanStatus{statusCodeOK}, // to end without a verdict is no error
+	}
+	t.spans = append(t.spans, s)
 	return s
 }
 
 // outcome adds the span of the round's i-th reported outcome, with an event for each result and settled dissent.
-func (t *tracer) outcome(r *evidence.Report, o deliberatic.Learned, i int, parent pcommon.SpanID) {
+func (t *tracer) outcome(r *evidence.Report, o deliberatic.Learned, i int, parent string) {
 	name := string(deliberatic.KindOutcome)
 	s := t.span(fmt.Sprintf("%s %d", name, i), parent, o.At, o.At) // the number makes its id unique
-	s.SetName(name)
-	put(s.Attributes(), "deliberatic.actor", o.By, "deliberatic.source", string(o.Source), "deliberatic.reference", o.Reference, "deliberatic.answer", plain(o.Answer), "deliberatic.says", r.Finding(o))
+	s.Name = name
+	s.Attributes = attributes(
+		"deliberatic.actor", o.By, "deliberatic.source", string(o.Source), "deliberatic.reference", o.Reference,
+		"deliberatic.answer", plain(o.Answer), "deliberatic.says", r.Finding(o))
 	add := func(name, about, says string) {
-		e := s.Events().AppendEmpty()
-		e.SetName(name)
-		e.SetTimestamp(nanos(o.At))
-		put(e.Attributes(), "deliberatic.about", about, "deliberatic.says", says)
+		described := attributes("deliberatic.about", about, "deliberatic.says", says)
+		s.Events = append(s.Events, spanEvent{nanos(o.At), name, described})
 	}
 	for _, result := range o.Results {
 		add("deliberatic.result", result.Position, proved(result))
@@ -109,16 +105,7 @@ func (t *tracer) outcome(r *evidence.Report, o deliberatic.Learned, i int, paren
 	}
 }
 
-func nanos(ms machine.Stamp) pcommon.Timestamp { return pcommon.Timestamp(ms * 1_000_000) }
-
-// put adds names with their values, but for empty ones.
-func put(to pcommon.Map, pairs ...string) {
-	for i := 0; i+1 < len(pairs); i += 2 {
-		if pairs[i+1] != "" {
-			to.PutStr(pairs[i], pairs[i+1])
-		}
-	}
-}
+func nanos(ms machine.Stamp) uint64 { return uint64(ms) * 1_000_000 }
 
 // event is an action as a trace shows it.
 type event struct {

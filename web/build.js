@@ -63,6 +63,6 @@ for (const [name, content] of files) {
 }
 
 if (process.argv.includes("--check") && readFileSync(rulesFile, "utf8").trim() !== rulesHash()) {
-  console.error('the code that verifies proofs has changed since the verifier was built: run "npm run build:all" in web/ and commit the result');
+  console.error('the code that verifies proofs has changed since the verifier was built: once all other work is done, run "npm run build:verifier" in web/ and commit the result');
   process.exitCode = 1;
 }

@@ -64,5 +64,5 @@ test("the committed verifier accepts and refuses the same files as the source", 
   runInThisContext(read("web/src/proof/wasm_exec.js").toString());
   const go = new Go();
   void go.run((await WebAssembly.instantiate(gunzipSync(read("node/internal/console/dist/verifier.wasm.gz")), go.importObject)).instance);
-  expect(requests.map((request) => judgement(deliberdVerify(request))), 'run "npm run build:all" in web/ and commit the result').toEqual(source);
+  expect(requests.map((request) => judgement(deliberdVerify(request))), 'once all other work is done, run "npm run build:verifier" in web/ and commit the result').toEqual(source);
 });

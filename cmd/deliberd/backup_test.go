@@ -11,12 +11,7 @@ import (
 
 func TestTheCommandsOfTheBackupGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/reference/backup.md")
-	for _, want := range []string{"wrote            monday.backup", "verified         monday.backup", "next: deliberd run --config restored/deliberd.yaml", "accepted", "approved", "\nproven ", "\nrestored   from a backup of cluster"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the commands do not print %q:\n%s", want, out)
-		}
-	}
+	wantGuideOutput(t, "docs/reference/backup.md", "verified monday.backup.gz", "wrote small.backup", "verified small.backup")
 }
 
 func TestRestoreTakesASignedGenesisAndRefusesWrongFilesAndKeys(t *testing.T) {

@@ -1,23 +1,60 @@
 package main
 
 import (
+	"strings"
 	"testing"
 )
 
+// wantWords looks for each wanted string in the output of pages, in which every run of
+// white space counts as one space.
+func wantWords(t *testing.T, out string, wanted ...string) {
+	t.Helper()
+	words := strings.Join(strings.Fields(out), " ")
+	for _, want := range wanted {
+		if !strings.Contains(words, want) {
+			t.Errorf("the commands do not print %q; they print:\n%s", want, out)
+		}
+	}
+}
+
+// The guide grows one operator's node into a cluster of four organizations, and the
+// reference continues until the founder has left it.
+func TestTheFounderLeavesAndAProofVerifiesFromItsGenesis(t *testing.T) {
+	t.Parallel()
+	wantWords(t, follow(t, "docs/guide/deploy.md", "docs/reference/operators.md"),
+		"founder.spare.json is the operator's spare key", "rotated founder", "withdrew invitation",
+		"b 0 → 1 no vote can block", "founder 1 decides alone can block", "goes from 0 to 1",
+		"founder 0 no vote not an operator", "voters: 4, quorum: 3, f: 1", "whoever holds the new key acts as e",
+		"voters of epoch 6")
+}
+
 func TestTheCommandsOfTheOperationsGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/operations.md",
-		"ready yes", "CONTACT LAG DISK FREE VERSION", `"ready":true`, "quota 20000 actions", "# HELP deliberd_disk_full",
-		"fsync takes", "wrote debug.zip")
+	out := follow(t, "docs/guide/operate.md")
+	wantWords(t, out, "ready yes", "CONTACT LAG DISK FREE VERSION", `"ready":true`, "quota 20000 actions",
+		"# HELP deliberd_disk_full", "fsync takes", "wrote debug.zip")
+
+	_, replaced, _ := strings.Cut(out, "\nremoved ")
+	wantWords(t, replaced, "voters 4", "epoch 3")
+
+	wantWords(t, out, "wrote monday.backup", "verified monday.backup", "next: deliberd run --config restored/deliberd.yaml",
+		"accepted", "approved", "restored from a backup of cluster")
+	if proofs := strings.Count(out, "\nproven "); proofs != 2 {
+		t.Errorf("%d proofs verify, want the one from before the restore and the one after it:\n%s", proofs, out)
+	}
+	if _, last, _ := strings.Cut(out, "after.proof"); !strings.Contains(last, "\nrestored   from a backup of cluster") {
+		t.Errorf("the later proof does not show the restore:\n%s", out)
+	}
 }
 
 func TestTheCommandsOfTheRecoveryGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/recovery.md", "voters 4", "epoch 3",
-		"survives, has applied the record", "1000 EUR", "approved", "recovered: epoch 4", "voters 3")
+	wantGuideOutput(t, "docs/reference/recovery.md",
+		"survives, has applied the record", "1000 EUR", "approved", "recovered: epoch 2", "epoch 3", "voters 3")
 }
 
 func TestTheCommandsOfTheDeploymentGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/deployment.md", "operator/moved", "/dns4/localhost/tcp/")
+	out := follow(t, "docs/reference/deployment.md", "cmd/deliberd/testdata/pages/await-moved.md")
+	wantWords(t, out, "operator/moved", "/dns4/localhost/tcp/")
 }

@@ -87,6 +87,10 @@ func followWith(t *testing.T, env []string, docs ...string) string {
 	}
 	commands := strings.NewReplacer(
 		"init lab", "init lab"+ports(), "monday.backup restored", "monday.backup restored"+ports(), "@b.invitation b", "@b.invitation b"+ports(),
+		"@e.invitation e", "@e.invitation e"+ports(), "@spare.invitation spare", "@spare.invitation spare"+ports(),
+		"@third.invitation third", "@third.invitation third"+ports(),
+		"@$org.invitation $org", "@$org.invitation $org $([ $org = c ] && echo"+ports()+" || echo"+ports()+")",
+		"127.0.0.1:7800", fmt.Sprint("127.0.0.1:", freeport.Find(t)), "tcp/7801", fmt.Sprint("tcp/", freeport.Find(t)),
 		"dev --detach", "dev --detach --http 127.0.0.1:0",
 		"hook install claude-code", fmt.Sprint("hook install claude-code --http 127.0.0.1:", freeport.Find(t)),
 		"go run ./cmd/deliberd dev --demo --exit", bin+" dev --demo --exit --http 127.0.0.1:0 --timeout 2m",

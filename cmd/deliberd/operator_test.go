@@ -10,14 +10,6 @@ import (
 	"github.com/deliberd/deliberd/membership"
 )
 
-// The guide grows one operator's node into a cluster of four other organizations.
-func TestTheFounderLeavesAndAProofVerifiesFromItsGenesis(t *testing.T) {
-	t.Parallel()
-	wantGuideOutput(t, "docs/reference/operators.md", "founder.spare.json is the operator's spare key", "rotated founder", "withdrew invitation",
-		"b 0 → 1 no vote can block", "founder 1 decides alone can block", "goes from 0 to 1", "founder 0 no vote not an operator",
-		"voters: 4, quorum: 3, f: 1", "whoever holds the new key acts as e", "voters of epoch 6")
-}
-
 func TestAnOperatorThatLosesItsKeyIsToldWhatHelpsAndRestoresWithTheSpare(t *testing.T) {
 	l := newLab(t)
 	p := l.founded("n0", "keys")

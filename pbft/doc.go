@@ -67,8 +67,7 @@
 // Refusals are [machine.Refusal] values with the codes of this package;
 // machine.IsRefusal finds the first in an error, errors.As each of a join.
 //
-// docs/internals/pbft.md says for each property where it is kept and which test catches
-// its absence.
+// docs/internals/pbft.md says where the code enforces each invariant.
 //
 // A committee, frames and certificates are immutable and may be shared between
 // goroutines; an engine may not.

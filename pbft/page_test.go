@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestThePageForReviewersNamesTestsThatExist(t *testing.T) {
+func TestThePageForReviewersNamesCodeThatExists(t *testing.T) {
 	page, err := os.ReadFile("../docs/internals/pbft.md")
 	if err != nil {
 		t.Fatal(err)
@@ -35,12 +35,13 @@ func TestThePageForReviewersNamesTestsThatExist(t *testing.T) {
 			t.Errorf("the page names %s, which does not exist", m[1])
 		}
 	}
-	if len(named) < 50 {
-		t.Errorf("the page names %d tests only", len(named))
-	}
 	// And the functions that its table points to.
 	row := regexp.MustCompile(`(?m)^\| [^|]+ \| ([^|]+) \|`)
-	for _, m := range row.FindAllStringSubmatch(string(page), -1) {
+	rows := row.FindAllStringSubmatch(string(page), -1)
+	if len(rows) < 40 {
+		t.Errorf("the page's tables have %d rows only", len(rows))
+	}
+	for _, m := range rows {
 		file := ""
 		for _, word := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(m[1], -1) {
 			switch name := word[1]; {

@@ -1,2 +1,3 @@
-// Package doclinks holds the tests of the links between the repository's Markdown files.
+// Package doclinks holds the tests that read the whole manual: its links, the limits that it
+// states, the names of releases and the form of its commands.
 package doclinks

@@ -46,17 +46,9 @@ func Cast(ctx context.Context, c *embedded.Cluster, members map[string]*client.I
 		if members[r.name] != nil {
 			continue
 		}
-		id, err := client.NewIdentity(r.name)
+		id, err := register(ctx, op, r.name, r.kind, strings.ToUpper(r.name[:1])+r.name[1:])
 		if err != nil {
 			return err
-		}
-		id.Cluster = c.Operator().Cluster
-		body, err := registry.NewRegister(id.Cluster, embedded.OperatorID, id.ID, r.kind, strings.ToUpper(r.name[:1])+r.name[1:], id.Key())
-		if err != nil {
-			return err
-		}
-		if _, err := op.Do(ctx, "registry.register", body); err != nil {
-			return fmt.Errorf("register %s: %w", r.name, err)
 		}
 		grant := registry.Grant{Principal: r.name, Pattern: "ops.*", Authority: registry.NewDecimal(r.authority), Trust: registry.NewDecimal(r.trust)}
 		if _, err := op.Do(ctx, "registry.grant", grant); err != nil {
@@ -65,4 +57,56 @@ func Cast(ctx context.Context, c *embedded.Cluster, members map[string]*client.I
 		members[r.name] = id
 	}
 	return nil
+}
+
+// CastApprovers returns the two people who approve the demo's call, and adds to members whom it
+// has to register. They are not part of [Cast], because scripts register a lee of their own on a
+// development cluster. For the same reason lee gets no display name and no grant: repeating that
+// registration then changes nothing.
+func CastApprovers(ctx context.Context, c *embedded.Cluster, members map[string]*client.Identity) ([]string, error) {
+	op, err := client.New(c.URLs(), client.As(c.Operator()), client.WithPatience(time.Minute))
+	if err != nil {
+		return nil, err
+	}
+	approvers := []string{"kim", "lee"}
+	for i, name := range approvers {
+		if approvers[i], err = castPerson(ctx, op, members, name); err != nil {
+			return nil, err
+		}
+	}
+	return approvers, nil
+}
+
+// castPerson returns a human whose key is in members. If the name is taken by a principal that
+// the demo cannot act as, it appends a number.
+func castPerson(ctx context.Context, op *client.Client, members map[string]*client.Identity, base string) (string, error) {
+	for n, name := 1, base; ; n, name = n+1, fmt.Sprint(base, n+1) {
+		key := members[name]
+		known, err := client.Query(ctx, op, registry.QueryGet, registry.GetParams{ID: name})
+		switch free := client.CodeOf(err) == machine.CodeNotFound; {
+		case free && key == nil:
+			members[name], err = register(ctx, op, name, machine.Human, "")
+			return name, err
+		case err != nil && !free:
+			return "", fmt.Errorf("look up %s: %w", name, err)
+		case key != nil && known.Active && known.Kind == machine.Human && known.JWK != nil && known.JWK.KID == key.Key().KID():
+			return name, nil
+		}
+	}
+}
+
+func register(ctx context.Context, op *client.Client, name string, kind machine.PrincipalKind, displayName string) (*client.Identity, error) {
+	id, err := client.NewIdentity(name)
+	if err != nil {
+		return nil, err
+	}
+	id.Cluster = op.Me().Cluster
+	body, err := registry.NewRegister(id.Cluster, embedded.OperatorID, id.ID, kind, displayName, id.Key())
+	if err != nil {
+		return nil, err
+	}
+	if _, err := op.Do(ctx, "registry.register", body); err != nil {
+		return nil, fmt.Errorf("register %s: %w", name, err)
+	}
+	return id, nil
 }

@@ -27,7 +27,7 @@ func Play(ctx context.Context, c *embedded.Cluster, members map[string]*client.I
 			s.report.Nodes = append(s.report.Nodes, NodeReport{n.ID(), n.URL()})
 		}
 	}
-	for _, act := range []func(context.Context) error{s.clear, s.close, s.proposal, s.vote, s.coalition} {
+	for _, act := range []func(context.Context) error{s.opening, s.clear, s.close, s.proposal, s.vote, s.coalition} {
 		if err := act(ctx); err != nil {
 			return s.report, err
 		}
@@ -39,6 +39,7 @@ func Play(ctx context.Context, c *embedded.Cluster, members map[string]*client.I
 type stage struct {
 	cluster *embedded.Cluster
 	w       io.Writer
+	members map[string]*client.Identity
 	clients map[string]*client.Client
 	urls    []string
 	report  Report
@@ -46,7 +47,7 @@ type stage struct {
 }
 
 func newStage(c *embedded.Cluster, urls []string, members map[string]*client.Identity, w io.Writer) (*stage, error) {
-	s := &stage{cluster: c, w: w, clients: map[string]*client.Client{}, urls: urls}
+	s := &stage{cluster: c, w: w, members: members, clients: map[string]*client.Client{}, urls: urls}
 	for i, name := range participants { // each agent comes in through another door
 		at := i % len(urls)
 		cl, err := client.New(slices.Concat(urls[at:], urls[:at]), client.As(members[name]), client.WithPatience(time.Minute))
@@ -85,6 +86,8 @@ func evidence(items ...[2]float64) []object {
 // clear plays a round with a clear winner: confirmed by a majority.
 func (s *stage) clear(ctx context.Context) error {
 	const title = "Where do we keep the audit log?"
+	s.say("\nAgents can also decide among themselves. In the next two rounds, σ is the computed strength")
+	s.say("of a position, and τ is the lead that makes a winner clear.")
 	s.say("\nRound 1, clear: %s", title)
 	round, err := s.open(ctx, title)
 	if err != nil {

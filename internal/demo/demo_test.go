@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -29,6 +31,19 @@ func TestFourNodesPlayTheWholeDemoAndAgree(t *testing.T) {
 	t.Log(told.String())
 	if err != nil {
 		t.Fatal(err)
+	}
+	if r.Call == nil || !slices.Equal(r.Call.ApprovedBy, []string{"kim", "lee"}) {
+		t.Errorf("the call: %+v", r.Call)
+	}
+	if r.Forgery == nil || r.Forgery.Rejected != "wrong_proof" || r.Forgery.Node != c.Node(3).ID() {
+		t.Errorf("the forgery: %+v", r.Forgery)
+	}
+	if r.Verification == nil || len(r.Verification.Signers) != 3 || r.Verification.Tolerated != 1 {
+		t.Errorf("the verification: %+v", r.Verification)
+	}
+	opening, _, _ := strings.Cut(told.String(), "σ")
+	if !regexp.MustCompile(`(?s)kim approves.*lee approves.*forged.*rejects.*verified`).MatchString(opening) {
+		t.Errorf("the demo does not open with the approval, the forgery and the proof:\n%s", opening)
 	}
 	clear, close := r.Rounds[0], r.Rounds[1]
 	if clear.Path != "fast" || clear.Author != "ada" || clear.Certificate != nil || clear.Gap <= 0.15 || !clear.NodesAgree {
@@ -59,4 +74,19 @@ func TestFourNodesPlayTheWholeDemoAndAgree(t *testing.T) {
 		t.Fatal(err)
 	}
 	replayed(t, filepath.Join(dir, "node1"))
+}
+
+func TestTheDemoFindsAnotherApproverIfLeeIsTaken(t *testing.T) {
+	c := testcluster.Start(t, embedded.Config{Nodes: 1, Dir: t.TempDir()})
+	members := map[string]*client.Identity{}
+	approvers := func(want ...string) {
+		t.Helper()
+		if got, err := demo.CastApprovers(t.Context(), c, members); err != nil || !slices.Equal(got, want) {
+			t.Fatalf("the approvers are %v (%v), want %v", got, err, want)
+		}
+	}
+	approvers("kim", "lee")
+	approvers("kim", "lee")
+	delete(members, "lee") // registered, but with a key that the demo lacks
+	approvers("kim", "lee2")
 }

@@ -1,5 +1,5 @@
-// Package demo plays one clear and one close Deliberatic round, one ACP
-// proposal, one Agora round and one Coalition on a running cluster, by agents
-// that sign their own actions and come in through the public doors, and tells
-// what happens.
+// Package demo plays example decisions on a running cluster, and narrates them. It opens with a
+// tool call that two people approve, a node that forges the record of it, and an offline
+// verification. One clear and one close Deliberatic round, an ACP proposal, an Agora round and a
+// Coalition follow. Every participant signs its own actions and uses the public HTTP API.
 package demo

@@ -1,6 +1,8 @@
 package demo
 
 import (
+	"encoding/json"
+
 	"github.com/deliberd/deliberd/deliberatic"
 )
 
@@ -11,6 +13,34 @@ type Report struct {
 	ACP       ACPReport       `json:"acp"`
 	Agora     AgoraReport     `json:"agora"`
 	Coalition CoalitionReport `json:"coalition"`
+
+	// The opening is absent on a cluster whose state-machine version records no approvals.
+	Call         *CallReport         `json:"call,omitempty"`
+	Forgery      *ForgeryReport      `json:"forgery,omitempty"`
+	Verification *VerificationReport `json:"verification,omitempty"`
+}
+
+// CallReport is the tool call that two people have approved.
+type CallReport struct {
+	RoundID    string         `json:"round_id"`
+	Requester  string         `json:"requester"`
+	ApprovedBy []string       `json:"approved_by"`
+	Server     string         `json:"server"`
+	Tool       string         `json:"tool"`
+	Arguments  map[string]any `json:"arguments"`
+}
+
+// ForgeryReport is the forged record of that call.
+type ForgeryReport struct {
+	Node     string `json:"node"`     // whose responses were rewritten
+	Rejected string `json:"rejected"` // the client's error code
+}
+
+// VerificationReport is the offline verification of the true record.
+type VerificationReport struct {
+	Signers   []string        `json:"signers"`
+	Tolerated int             `json:"tolerated"` // Byzantine voters
+	Proof     json.RawMessage `json:"proof"`     // as deliberd proof verify reads it
 }
 
 // NodeReport is one node and its doors.

@@ -8,9 +8,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
-// withoutSettings is the PersistentPreRunE of commands that work whatever the configuration holds.
-func withoutSettings(*cobra.Command, []string) error { return nil }
-
 func (a *app) completionCommand() *cobra.Command {
 	var plain bool
 	shell := func(name, example string, write func(root *cobra.Command, w io.Writer) error) *cobra.Command {
@@ -36,7 +33,7 @@ func (a *app) completionCommand() *cobra.Command {
 			}
 			return root.GenPowerShellCompletionWithDesc(w)
 		}))
-	cmd.PersistentPreRunE = withoutSettings
+	cmd.PersistentPreRunE = cli.WithoutSettings
 	cmd.PersistentFlags().BoolVar(&plain, "no-descriptions", false, "complete names without their descriptions")
 	return cmd
 }

@@ -2,7 +2,9 @@ package main
 
 import (
 	"regexp"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -75,5 +77,34 @@ func TestHelpIsCompleteAndFreeOfJargon(t *testing.T) {
 				t.Errorf("%s says %q, want %q", where, found, plain)
 			}
 		}
+	}
+}
+
+func TestTheHelpIsShortAndEveryCommandCanStillBeFound(t *testing.T) {
+	s := newShell(t)
+	short := s.ok("--help")
+	if n := strings.Count(short, "\n"); n > 48 || short != s.ok("help") || short != s.ok() {
+		t.Errorf("the help has %d lines, or differs from `help` or from no arguments:\n%s", n, short)
+	}
+	root := (&app{&cli.App{}}).root()
+	for _, group := range everyday {
+		for _, name := range group.commands {
+			if cmd, _, _ := root.Find([]string{name}); cmd == root {
+				t.Errorf("the help lists %s, which is no command", name)
+			}
+		}
+	}
+	all, completions, pages := s.ok("help", "all"), s.ok("__complete", ""), manPages(root, time.Time{})
+	for _, cmd := range root.Commands() {
+		listed := strings.Contains(all, "\n  "+cmd.Name()+" ") && strings.Contains(completions, cmd.Name()+"\t")
+		if cmd.IsAvailableCommand() && (!listed || pages[manName(cmd)] == "") {
+			t.Errorf("%s is missing from `help all`, the completions or the man pages", cmd.Name())
+		}
+	}
+	if got, want := s.ok("help", "agora", "vote"), s.ok("agora", "vote", "--help"); got != want {
+		t.Errorf("help agora vote prints\n%s\nand --help\n%s", got, want)
+	}
+	if got := s.ok("__complete", "help", "a"); !strings.Contains(got, "all\t") || !strings.Contains(got, "agora\t") {
+		t.Errorf("help completes %q", got)
 	}
 }

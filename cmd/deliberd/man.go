@@ -23,7 +23,7 @@ func (a *app) manCommand() *cobra.Command {
 		Example: "  deliberd man ~/.local/share/man/man1",
 		Args:    cli.Args("DIR"),
 
-		PersistentPreRunE: withoutSettings,
+		PersistentPreRunE: cli.WithoutSettings,
 		RunE: func(_ *cobra.Command, given []string) error {
 			if err := os.MkdirAll(given[0], 0o755); err != nil {
 				return err

@@ -32,7 +32,7 @@ func (a *App) AdminToken(cmd *cobra.Command) (string, error) {
 		}
 	}
 	return "", &UsageError{"cannot read " + strings.Join(files, " or "),
-		"run it where the node's data folder is, or name the file with --admin-token-file; that of `deliberd dev` is " + DevDir + "/" + node.AdminTokenFile + " unless --dir says otherwise"}
+		"run it where the node's data directory is, or name the file with --admin-token-file; that of `deliberd dev` is " + DevDir + "/" + node.AdminTokenFile + " unless --dir says otherwise"}
 }
 
 // Operator makes the command's client of the /admin routes.

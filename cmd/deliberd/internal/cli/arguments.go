@@ -24,6 +24,7 @@ func (a *App) adoptBelow(c *cobra.Command, ids map[string]map[string]IDKind) {
 	flags.Adopt(c.PersistentFlags())
 	if run := c.RunE; run != nil {
 		c.RunE = func(cmd *cobra.Command, given []string) error {
+			a.beginSelection()
 			FoldKeywords(cmd, given)
 			if err := a.completeIDs(cmd, given, ids); err != nil {
 				return err

@@ -37,6 +37,7 @@ type App struct {
 	Unsigned bool          // --unsigned: the command's action will never be attested
 	Level    slog.LevelVar // of the node's log
 	warned   []string      // warnings printed so far
+	field    selection     // --field
 
 	Commands map[string]string // the command that calls each method
 
@@ -47,11 +48,14 @@ type App struct {
 	unlocked       map[string]*client.Identity // by path
 }
 
+// WithoutSettings is the PersistentPreRunE of commands that work whatever the configuration holds.
+func WithoutSettings(*cobra.Command, []string) error { return nil }
+
 // Group makes a command that only holds others.
 func Group(use, short, example string, commands ...*cobra.Command) *cobra.Command {
 	c := &cobra.Command{Use: use, Short: short, Example: example, RunE: func(cmd *cobra.Command, args []string) error {
 		if len(args) > 0 {
-			return Usage("%s has no command %q; `%s --help` lists them", cmd.CommandPath(), args[0], cmd.CommandPath())
+			return unknownCommand(cmd, args[0])
 		}
 		return cmd.Help()
 	}}

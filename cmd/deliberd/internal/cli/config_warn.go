@@ -38,7 +38,7 @@ func UnknownVariables(environ []string) (misspelled, others []string) {
 		if !ours || slices.Contains(known, name) || slices.Contains(testVariables, rest) || strings.HasPrefix(rest, "TEST_") {
 			continue
 		}
-		if i := slices.IndexFunc(known, func(k string) bool { return oneTypoApart(upper, k) }); i >= 0 {
+		if i := slices.IndexFunc(known, func(k string) bool { return typos(upper, k) <= 1 }); i >= 0 {
 			misspelled = append(misspelled, fmt.Sprintf("the variable %s is not a setting, and is ignored; did you mean %s?", Visible(name), known[i]))
 		} else {
 			names = append(names, Visible(name))
@@ -50,22 +50,11 @@ func UnknownVariables(environ []string) (misspelled, others []string) {
 	return misspelled, others
 }
 
-// oneTypoApart reports whether a and b differ by at most one missing, added or changed letter, or one swap.
-func oneTypoApart(a, b string) bool {
-	for a != "" && b != "" && a[0] == b[0] {
-		a, b = a[1:], b[1:]
-	}
-	for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
-		a, b = a[:len(a)-1], b[:len(b)-1]
-	}
-	return len(a) <= 1 && len(b) <= 1 || len(a) == 2 && len(b) == 2 && a[0] == b[1] && a[1] == b[0]
-}
-
 // Warn prints each warning once. With --json it prints none, because scripts decode
 // standard error as one JSON error.
 func (a *App) Warn(texts ...string) {
 	for _, text := range texts {
-		if !a.JSON && a.Err != nil && !slices.Contains(a.warned, text) {
+		if !a.JSONErrors() && a.Err != nil && !slices.Contains(a.warned, text) {
 			a.warned = append(a.warned, text)
 			fmt.Fprintln(a.Err, "warning: "+text)
 		}

@@ -40,15 +40,21 @@ func (a *App) Fail(err error) int {
 	if e.Code == "usage" {
 		code = ExitUsage
 	}
-	if a.JSON {
+	if a.JSONErrors() {
 		enc := json.NewEncoder(a.Err)
 		enc.SetEscapeHTML(false)
 		_ = enc.Encode(map[string]*client.Error{"error": e}) // nowhere left to tell
 		return code
 	}
+	if _, ok := errors.AsType[typo](err); ok {
+		e.Message, e.Fix = e.Message+"; "+e.Fix, ""
+	}
 	fmt.Fprintf(a.Err, "error: %s (%s)\n", Visible(strings.TrimSuffix(e.Message, ".")), e.Code)
 	if e.Fix != "" {
 		fmt.Fprintf(a.Err, "try: %s\n", Visible(e.Fix))
+	}
+	if result, ok := e.Data["result"].(json.RawMessage); ok && e.Code == CodeNoField {
+		fmt.Fprintf(a.Err, "result: %s\n", result)
 	}
 	return code
 }
@@ -143,7 +149,7 @@ func describeCoalition(err error) *client.Error {
 	case errors.As(err, &breach):
 		e := &client.Error{Code: string(breach.Reason), Message: breach.Error(), Fix: "do not rely on this host"}
 		if len(breach.Proof.Said) > 0 {
-			e.Fix += fmt.Sprintf("; the proof for others is in proof-%d.json in the membership's folder: deliberd coalition verify --proof FILE", breach.Seq)
+			e.Fix += fmt.Sprintf("; the proof for others is in proof-%d.json in the membership's directory: deliberd coalition verify --proof FILE", breach.Seq)
 		}
 		return e
 	case errors.As(err, &log):

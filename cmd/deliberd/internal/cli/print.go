@@ -13,13 +13,21 @@ import (
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/internal/base/visible"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
 
-// Show prints a value as JSON with --json, and otherwise lets text print it.
+// Show prints a value as JSON with --json, one field of it with --field, and otherwise lets text print it.
 func (a *App) Show(v any, text func(w io.Writer)) error {
+	if a.field.path != nil {
+		result, err := plainjson.Marshal(v)
+		if err != nil {
+			return fmt.Errorf("encode the result: %w", err)
+		}
+		return a.printField(result)
+	}
 	if a.JSON {
 		enc := json.NewEncoder(a.Out)
 		enc.SetEscapeHTML(false)
@@ -185,11 +193,12 @@ func RatifiedText(r deliberatic.Ratified) string {
 
 // PrintJSON prints a document that is JSON with and without --json.
 func (a *App) PrintJSON(v any) error {
+	if a.JSON {
+		return a.Show(v, nil)
+	}
 	enc := json.NewEncoder(a.Out)
 	enc.SetEscapeHTML(false)
-	if !a.JSON {
-		enc.SetIndent("", "  ")
-	}
+	enc.SetIndent("", "  ")
 	return enc.Encode(v)
 }
 

@@ -21,7 +21,7 @@ import (
 
 // NoteUnchanged tells a person why a command has done nothing.
 func (a *App) NoteUnchanged(format string, args ...any) {
-	if !a.JSON {
+	if !a.JSONErrors() {
 		fmt.Fprintf(a.Err, "unchanged: "+format+"\n", args...)
 	}
 }

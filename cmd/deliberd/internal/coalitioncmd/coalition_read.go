@@ -182,7 +182,7 @@ func (a *app) coalitionExport() *cobra.Command {
 					export = m.ExportProven
 				}
 				if out == "" {
-					return export(ctx, a.Export())
+					return a.ExportJSON(func(w io.Writer) error { return export(ctx, w) })
 				}
 				f, err := os.OpenFile(out, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 				if err != nil {

@@ -45,7 +45,7 @@ func (a *app) packError(dir string, err error) error {
 	case !errors.As(err, &problems):
 		return err
 	}
-	if !a.JSON {
+	if !a.JSONErrors() {
 		for _, p := range problems {
 			p.File = filepath.Join(dir, filepath.FromSlash(p.File))
 			fmt.Fprintln(a.Err, strings.ReplaceAll(p.String(), "\n", " "))

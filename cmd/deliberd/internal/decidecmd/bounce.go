@@ -81,7 +81,7 @@ func (a *app) readDocument(path string) (string, error) {
 
 // bounceProgress prints a line to standard error, which --json reserves for errors.
 func (a *app) bounceProgress(format string, args ...any) {
-	if !a.JSON {
+	if !a.JSONErrors() {
 		fmt.Fprintln(a.Err, cli.Visible(fmt.Sprintf(format, args...)))
 	}
 }

@@ -58,8 +58,7 @@ func (a *app) exported(text []byte, out string) error {
 		return err
 	}
 	if out == "" {
-		_, err := a.Export().Write(text)
-		return err
+		return a.ExportDocument(text)
 	}
 	if err := os.WriteFile(out, text, 0o644); err != nil {
 		return err
@@ -71,7 +70,7 @@ func (a *app) exported(text []byte, out string) error {
 			return
 		}
 		if account, err := deliberatic.ReadChain(chain); err == nil && account.Vote.Phases == nil {
-			fmt.Fprintln(w, "the first release opened this round and kept no signatures: verify it with --root")
+			fmt.Fprintln(w, "release 0.1.0 opened this round and kept no signatures: verify it with --root")
 		} else {
 			fmt.Fprintln(w, "the nodes have not signed the log so far: export it again to prove it by their signatures")
 		}

@@ -79,8 +79,7 @@ the genesis file, pass that checkpoint with --under.`,
 					fmt.Fprintln(a.Err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under (docs/reference/older-releases.md)`)
 				}
 				if out == "" {
-					_, err := a.Export().Write(p.Encode())
-					return err
+					return a.ExportDocument(p.Encode())
 				}
 				if err := os.WriteFile(out, p.Encode(), 0o644); err != nil {
 					return err
@@ -197,7 +196,7 @@ The use of a standing approval counts only with --standing.`,
 		Args: cli.Args("FILE"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			if trusted == "" {
-				return &cli.UsageError{Message: "proof verify needs --trust, the genesis or a note", Fix: "add --trust genesis.json"}
+				return &cli.UsageError{Message: "proof verify needs --trust, the genesis file or a signed checkpoint", Fix: "add --trust genesis.json"}
 			}
 			expected, err := a.expected(cmd, flags)
 			if err != nil {
@@ -238,7 +237,7 @@ func describeProof(p *proof.Proof, c *proof.Checked) proven {
 }
 
 func printProof(w io.Writer, s proven) {
-	signed := "a note that you trust"
+	signed := "a checkpoint that you trust"
 	if len(s.Signers) > 0 {
 		signed = fmt.Sprintf("%d voters of epoch %d: %s", len(s.Signers), s.Epoch, strings.Join(s.Signers, " "))
 	}

@@ -64,8 +64,8 @@ cannot be run or found, and 125 for any other error.`,
 			return cli.Exit(code)
 		},
 	}
-	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
-		a.Fail(cli.Usage("%s", err))
+	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		a.Fail(cli.FlagError(cmd, err))
 		return cli.Exit(exitFailed)
 	})
 	e.o.guardFlags(cmd)

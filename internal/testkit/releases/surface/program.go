@@ -99,6 +99,11 @@ func (s Surface) addCommand(ctx context.Context, p Program, path []string) error
 	if err != nil {
 		return err
 	}
+	if path == nil && strings.Contains(help, "deliberd help all") { // after 0.4.0, --help lists only the everyday flags
+		if help, err = p.output(ctx, "", "help", "all"); err != nil {
+			return err
+		}
+	}
 	_, flags, ok := strings.Cut(help, "\nFlags:\n")
 	if !ok {
 		return fmt.Errorf("the help of %q lists no flags", path)

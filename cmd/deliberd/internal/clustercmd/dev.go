@@ -1,6 +1,7 @@
 package clustercmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,13 +11,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/internal/demo"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -27,6 +29,7 @@ type devOptions struct {
 	nodes      int
 	dir, http  string
 	demo, exit bool
+	detach     bool
 	testKit    bool
 	byzantine  string
 }
@@ -46,28 +49,49 @@ func (a *app) devCommand() *cobra.Command {
 storage. All state is kept in its data directory, so a restart resumes where the
 cluster stopped.
 
-With --demo, example agents run and narrate two Deliberatic rounds (one with a
-clear winner, one contested), an ACP proposal, an Agora round and a Coalition.
-With --exit, the cluster then stops. Otherwise it keeps running until interrupted,
-and you can use the agents' keys with other commands.
+With --detach, the cluster runs in the background. The command returns when it is
+ready, and "deliberd dev stop" stops it.
+
+With --demo, an agent's call waits until two people approve it, a node forges the
+record and is caught, and the true record is verified offline. Two Deliberatic rounds
+(one clear, one contested), an ACP proposal, an Agora round and a Coalition follow.
+With --exit, the cluster then stops. Otherwise it keeps running until you stop it.
+
+The keys directory has the operator, the agents ada, ben, cyd, dee and eve, and the
+person kim. The demo adds the person lee.
 
 With --byzantine, which needs a program built with -tags byzantine, the leader
 attacks the cluster for as long as it runs. The demo then shows the attack, the
 recovery, a contested round and the proofs.`,
-		Example: "  deliberd dev --demo --exit\n  deliberd dev --nodes 4 --dir mycluster\n  deliberd dev kill 2 --dir mycluster",
-		Args:    cli.Args(),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return a.dev(cmd.Context(), o) },
+		Example: "  deliberd dev --demo --exit\n  deliberd dev --detach --dir lab\n" +
+			"  deliberd dev kill 2 --dir lab\n  deliberd dev stop --dir lab",
+		Args: cli.Args(),
+
+		PersistentPreRunE: a.loadDev,
+		RunE:              func(cmd *cobra.Command, _ []string) error { return a.dev(cmd.Context(), o) },
 	}
 	f := cmd.Flags()
 	f.IntVar(&o.nodes, "nodes", 4, "number of nodes")
-	f.StringVar(&o.dir, "dir", "", "data directory (default "+cli.DevDir+"; a temporary directory with --exit or --a2a-tck)")
+	f.StringVar(&o.dir, "dir", "", "data directory (default "+cli.DevDir+"; a temporary directory with --exit, or with --a2a-tck in the foreground)")
 	f.StringVar(&o.http, "http", "127.0.0.1:7700", "HTTP listen address of the first node; the others use the following ports, or any free ports if the port is 0")
 	f.BoolVar(&o.demo, "demo", false, "run and narrate example decisions")
 	f.BoolVar(&o.exit, "exit", false, "exit after the demo instead of serving requests")
+	f.BoolVar(&o.detach, "detach", false, "run in the background, and return when the cluster is ready")
 	f.BoolVar(&o.testKit, "a2a-tck", false, "answer unauthenticated A2A calls as the A2A test kit (TCK) expects; loopback addresses only")
 	f.StringVar(&o.byzantine, "byzantine", "", "attack that the leader carries out, such as fork or censor; test build only")
-	cmd.AddCommand(a.devKillCommand(), a.devHealCommand())
+	cmd.AddCommand(a.devStopCommand(), a.devKillCommand(), a.devHealCommand())
 	return cmd
+}
+
+// loadDev accepts that the settings name the file that the cluster is about to write, as they
+// do when DELIBERD_CONFIG is still set from an earlier cluster.
+func (a *app) loadDev(cmd *cobra.Command, _ []string) error {
+	dir, _ := cmd.Flags().GetString("dir") // dev and its subcommands have the flag
+	own, err := filepath.Abs(filepath.Join(cmp.Or(dir, cli.DevDir), "deliberd.yaml"))
+	if named, _ := filepath.Abs(a.ConfigPath()); err == nil && named == own {
+		a.Config, a.ConfigMayLack = a.ConfigPath(), true
+	}
+	return a.Load(cmd)
 }
 
 // dev runs the cluster until it is told to stop, or the demo is over.
@@ -78,6 +102,13 @@ func (a *app) dev(ctx context.Context, o devOptions) (err error) {
 	if err := o.checkAttack(); err != nil {
 		return err
 	}
+	if o.detach && o.exit {
+		return &cli.UsageError{Message: "--detach keeps the cluster running, and --exit stops it", Fix: "use only one of them"}
+	}
+	if o.detach {
+		o.dir = cmp.Or(o.dir, cli.DevDir)
+		return a.devDetach(ctx, o)
+	}
 	if o.dir == "" && (o.exit || o.testKit) {
 		if o.dir, err = os.MkdirTemp("", "deliberd-dev-"); err != nil {
 			return err
@@ -86,13 +117,25 @@ func (a *app) dev(ctx context.Context, o devOptions) (err error) {
 	} else if o.dir == "" {
 		o.dir = cli.DevDir
 	}
+	dir, err := filepath.Abs(o.dir)
+	if err != nil {
+		return fmt.Errorf("find the cluster's directory: %w", err)
+	}
+	if !o.exit || cli.Exists(dir) { // a start with --exit that fails leaves no directory behind
+		release, err := devClaim(ctx, o.dir)
+		if err != nil {
+			return err
+		}
+		defer release()
+	}
 	log := slog.New(slog.NewTextHandler(a.Err, &slog.HandlerOptions{Level: slog.LevelError}))
 	if o.demo && o.byzantine != "" {
 		log = slog.New(slog.DiscardHandler) // the demo tells what the nodes would log of the attack
 	}
 	starting, cancel := context.WithTimeout(ctx, a.Timeout)
 	defer cancel()
-	c, err := embedded.Start(starting, embedded.Config{Nodes: o.nodes, Dir: o.dir, HTTP: o.http, Logger: log,
+	c := &devCluster{dir: dir, attacked: o.byzantine != ""}
+	c.Cluster, err = embedded.Start(starting, embedded.Config{Nodes: o.nodes, Dir: o.dir, HTTP: o.http, Logger: log,
 		Tune: func(_ int, n *node.Config) {
 			n.A2ATestKit, n.CoalitionStart, n.Rooms, n.SearchURL = o.testKit, a.Cfg.DevGoalAccess(), a.Cfg.CheckedRooms(), a.Cfg.SearchURL
 		}})
@@ -126,22 +169,15 @@ func (o devOptions) checkAttack() error {
 }
 
 // devPlay registers the agents and plays the demo if it is wanted.
-func (a *app) devPlay(ctx context.Context, c *embedded.Cluster, o devOptions) error {
-	told := a.Out
-	if a.JSON {
-		told = io.Discard
-	}
-	fmt.Fprintf(told, "%d nodes agree on a leader:\n", c.Len())
-	for i := range c.Len() {
-		mark := ""
-		if i == c.Leader(ctx) {
-			mark = " (leads)"
-		}
-		fmt.Fprintf(told, "  node %d  %s  %s%s\n", i+1, c.Node(i).ID(), c.Node(i).URL(), mark)
+func (a *app) devPlay(ctx context.Context, c *devCluster, o devOptions) error {
+	told := io.Writer(&c.story)
+	if !a.JSON {
+		printDevNodes(a.Out, c.nodes(ctx))
+		told = io.MultiWriter(a.Out, told)
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*a.Timeout)
 	defer cancel()
-	members, err := devMembers(ctx, c)
+	members, err := devMembers(ctx, c.Cluster, o.demo && o.byzantine == "")
 	if err != nil {
 		return err
 	}
@@ -149,9 +185,9 @@ func (a *app) devPlay(ctx context.Context, c *embedded.Cluster, o devOptions) er
 	var report any
 	switch {
 	case o.demo && o.byzantine != "":
-		report, err = demo.PlayAttack(ctx, c, members, attack, told)
+		report, err = demo.PlayAttack(ctx, c.Cluster, members, attack, told)
 	case o.demo:
-		report, err = demo.Play(ctx, c, members, told)
+		report, err = demo.Play(ctx, c.Cluster, members, told)
 	case o.byzantine != "":
 		at := max(c.Leader(ctx), 0)
 		attack.Start(c.Node(at))
@@ -163,11 +199,12 @@ func (a *app) devPlay(ctx context.Context, c *embedded.Cluster, o devOptions) er
 	if err != nil || !a.JSON {
 		return err
 	}
-	return a.Show(report, nil)
+	c.report = plainjson.MustMarshal(report)
+	return a.Show(c.report, nil)
 }
 
 // devMembers are the demo's agents: from their key files, or registered anew.
-func devMembers(ctx context.Context, c *embedded.Cluster) (map[string]*client.Identity, error) {
+func devMembers(ctx context.Context, c *embedded.Cluster, withApprovers bool) (map[string]*client.Identity, error) {
 	members := map[string]*client.Identity{}
 	files, err := filepath.Glob(filepath.Join(c.KeysDir(), "*.json"))
 	if err != nil {
@@ -184,6 +221,11 @@ func devMembers(ctx context.Context, c *embedded.Cluster) (map[string]*client.Id
 	if err := demo.Cast(ctx, c, members); err != nil {
 		return nil, err
 	}
+	if withApprovers {
+		if _, err := demo.CastApprovers(ctx, c, members); err != nil {
+			return nil, err
+		}
+	}
 	for name, id := range members {
 		if !known[name] {
 			if err := id.Create(filepath.Join(c.KeysDir(), name+".json")); err != nil {
@@ -194,42 +236,33 @@ func devMembers(ctx context.Context, c *embedded.Cluster) (map[string]*client.Id
 	return members, nil
 }
 
-// devServe leaves a configuration that finds the cluster and the keys, says
-// what to try next, and takes kill and heal until ctx ends.
-func (a *app) devServe(ctx context.Context, c *embedded.Cluster, o devOptions) error {
-	dir, err := filepath.Abs(o.dir)
+// devServe writes a configuration that finds the cluster and the keys, says what to try
+// next, and serves the other dev commands until the cluster is to stop.
+func (a *app) devServe(ctx context.Context, c *devCluster, o devOptions) error {
+	l, err := devListen(o.dir)
 	if err != nil {
 		return err
 	}
-	if !a.JSON && o.byzantine == "" { // under attack, the link could take as long as a reset
-		a.devConsole(ctx, c)
+	defer l.Close()
+	var info devInfo
+	if !a.JSON {
+		info = c.describe(ctx, a.Timeout)
 	}
-	config := filepath.Join(dir, "deliberd.yaml")
 	text := fmt.Sprintf("# Written by deliberd dev: client settings for this cluster.\nnode: [%s]\ndata: .\nkeys: keys\nas: ada\n", strings.Join(c.URLs(), ", "))
-	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
-		return err
+	if err := os.WriteFile(c.config(), []byte(text), 0o600); err != nil {
+		return fmt.Errorf("write the cluster's client settings: %w", err)
 	}
 	if !a.JSON {
-		fmt.Fprintf(a.Out, "\nkeys of the operator and the agents: %s\ntry next:\n  deliberd --config %s round list\n  deliberd dev kill 2 --dir %s\nstop with interrupt\n", c.KeysDir(), config, dir)
+		a.printDevUse(a.Out, info, o.dir)
+		fmt.Fprintf(a.Out, "stop it with Ctrl-C, or with:\n  deliberd dev stop --dir %s\n", agentcall.Quote(o.dir))
 	}
-	return devListen(ctx, dir, c)
-}
-
-// devPerson is the human among the demo's principals.
-const devPerson = "kim"
-
-// devConsole prints a sign-in link. The cluster is useful without one, so a failure only warns.
-func (a *app) devConsole(ctx context.Context, c *embedded.Cluster) {
-	ctx, cancel := context.WithTimeout(ctx, a.Timeout)
-	defer cancel()
-	var link SignInLink
-	operator, err := c.Client(c.Operator())
-	if err == nil {
-		link, err = ConsoleLink(ctx, operator, c.Node(0).URL(), devPerson, time.Hour)
+	release, err := devProcess(o.dir).Ready(ctx)
+	if ctx.Err() != nil && err != nil {
+		return nil // interrupted, which is how the cluster is stopped
 	}
 	if err != nil {
-		fmt.Fprintf(a.Err, "no link to the console (%v); try `deliberd console --as %s` later\n", err, devPerson)
-		return
+		return err
 	}
-	fmt.Fprintf(a.Out, "\nconsole, as %s (the link works once, within an hour):\n  %s\n", devPerson, link.URL)
+	defer release()
+	return a.devControl(ctx, l, c)
 }

@@ -8,23 +8,15 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/node/embedded"
 )
-
-// devSocket is where a running development cluster takes orders, in its folder.
-const devSocket = "dev.sock"
-
-// codeNoDevCluster is the refusal when no development cluster runs in a folder.
-const codeNoDevCluster = "no_dev_cluster"
 
 // devState is what kill and heal answer: the nodes that run.
 type devState struct {
@@ -60,28 +52,15 @@ func (a *app) devHealCommand() *cobra.Command {
 	return cmd
 }
 
-// devOrder sends one order to the process that runs the cluster of a folder.
-func (a *app) devOrder(ctx context.Context, dir, path string) error {
+// devOrder sends kill or heal to the process that runs the cluster of a directory.
+func (a *app) devOrder(ctx context.Context, dir, route string) error {
 	ctx, cancel := context.WithTimeout(ctx, a.Timeout)
 	defer cancel()
-	transport := &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(dir, devSocket))
-	}}
-	defer transport.CloseIdleConnections()
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://dev"+path, nil)
-	if err != nil {
-		return err
-	}
-	resp, err := (&http.Client{Transport: transport}).Do(req)
-	if err != nil {
-		return machine.Refuse(codeNoDevCluster, "start one with `deliberd dev`, or name its folder with --dir", "no development cluster runs in %s", dir)
-	}
-	defer resp.Body.Close()
 	var answer struct {
 		devState
 		Error *machine.Refusal `json:"error"`
 	}
-	if err := json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&answer); err != nil {
+	if err := devRequest(ctx, dir, route, &answer); err != nil {
 		return err
 	}
 	if answer.Error != nil {
@@ -92,17 +71,19 @@ func (a *app) devOrder(ctx context.Context, dir, path string) error {
 	})
 }
 
-// devListen takes orders until ctx ends.
-func devListen(ctx context.Context, dir string, c *embedded.Cluster) error {
-	path := filepath.Join(dir, devSocket)
-	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err // a socket that an earlier process left behind; the nodes' own locks keep out a living one
-	}
-	l, err := net.Listen("unix", path)
-	if err != nil {
-		return err
-	}
+// devControl serves the requests of other dev commands until ctx ends or one asks it to stop.
+func (a *app) devControl(ctx context.Context, l net.Listener, c *devCluster) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	mux := http.NewServeMux()
+	mux.HandleFunc("POST /describe", func(w http.ResponseWriter, r *http.Request) {
+		response := devDescription{Info: c.describe(r.Context(), a.Timeout), Story: c.story.String()}
+		_, _ = w.Write(plainjson.MustMarshal(response)) // fails only if the caller has gone
+	})
+	mux.HandleFunc("POST /stop", func(w http.ResponseWriter, _ *http.Request) {
+		devAnswer(w, c, nil)
+		stop()
+	})
 	mux.HandleFunc("POST /kill/{n}", func(w http.ResponseWriter, r *http.Request) {
 		n, err := strconv.Atoi(r.PathValue("n"))
 		if err == nil {
@@ -125,12 +106,12 @@ func devListen(ctx context.Context, dir string, c *embedded.Cluster) error {
 		return err
 	case <-ctx.Done():
 	}
-	err = server.Close()
+	err := server.Close()
 	<-failed
 	return err
 }
 
-func devAnswer(w http.ResponseWriter, c *embedded.Cluster, err error) {
+func devAnswer(w http.ResponseWriter, c *devCluster, err error) {
 	state := devState{Running: []int{}, Killed: []int{}}
 	for i := range c.Len() {
 		if c.Node(i) != nil {

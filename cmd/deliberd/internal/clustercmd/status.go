@@ -19,19 +19,28 @@ import (
 )
 
 func (a *app) statusCommand() *cobra.Command {
-	return &cobra.Command{
+	var wait time.Duration
+	cmd := &cobra.Command{
 		Use:         "status",
 		Annotations: map[string]string{cli.MethodNote: "node.status"},
 		Short:       "Show the status of nodes and their view of the cluster; needs no identity",
 		Long: `Show the status of each node in --node (or the configuration) and its view of the
 cluster. The command fails only if no node responds. With several nodes, --json prints
-a list of {node, status} and {node, error} objects.`,
-		Example: "  deliberd status\n  deliberd status --node http://127.0.0.1:7700,http://127.0.0.1:7710 --json",
+a list of {node, status} and {node, error} objects.
+
+With --wait, the command first waits until each of these nodes responds and is ready,
+and fails if one is not by then. A node that joins as a voter must also have become one.`,
+		Example: "  deliberd status\n  deliberd status --wait 1m\n  deliberd status --node http://127.0.0.1:7700,http://127.0.0.1:7710 --json",
 		Args:    cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
-			defer cancel()
-			all, err := a.statuses(ctx)
+			if wait < 0 {
+				return cli.Usage("--wait is %s; use a duration such as 1m", wait)
+			}
+			read := a.statuses
+			if wait > 0 {
+				read = func(ctx context.Context) ([]nodeStatus, error) { return a.readyStatuses(ctx, wait) }
+			}
+			all, err := read(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -41,6 +50,8 @@ a list of {node, status} and {node, error} objects.`,
 			return a.Show(all, func(w io.Writer) { printStatuses(w, all) })
 		},
 	}
+	cmd.Flags().DurationVar(&wait, "wait", 0, "wait up to this long until the nodes respond and are ready")
+	return cmd
 }
 
 // nodeStatus is what one node answered, or why it did not.
@@ -52,6 +63,8 @@ type nodeStatus struct {
 
 // statuses asks all nodes at once; it errs when none answers.
 func (a *app) statuses(ctx context.Context) ([]nodeStatus, error) {
+	ctx, cancel := context.WithTimeout(ctx, a.Timeout)
+	defer cancel()
 	all, errs := make([]nodeStatus, len(a.Cfg.Node)), make([]error, len(a.Cfg.Node))
 	var wg sync.WaitGroup
 	for i, url := range a.Cfg.Node {
@@ -115,7 +128,7 @@ func printStatus(w io.Writer, st client.Status) {
 	}
 	var copied []string
 	if len(st.Guilty) > 0 {
-		guilty = strings.Join(st.Guilty, " ") + "; `deliberd guilt` says of what"
+		guilty = strings.Join(st.Guilty, " ") + "; `deliberd guilt` lists the proofs"
 	}
 	for _, c := range st.Copied {
 		copied = append(copied, fmt.Sprintf("%s: two processes run under one identity, since %s, last seen %s; stop the one that was copied",
@@ -127,7 +140,7 @@ func printStatus(w io.Writer, st client.Status) {
 	cli.Facts(w,
 		"node", st.NodeID, "cluster", st.ClusterID, "role", st.Role, "leader", st.Leader, "ready", ready,
 		"voters", votersText(len(st.Voters), st.MayFail), "term", cli.Number(st.Term), "generation", cli.Number(st.Generation), "epoch", cli.Number(st.Epoch),
-		"guilty", guilty, "copied", strings.Join(copied, "; "), "applied index", cli.Number(st.AppliedIndex), "decision log", fmt.Sprintf("size %d, root %s", st.DecisionLog.Size, st.DecisionLog.Root),
+		"equivocated", guilty, "copied", strings.Join(copied, "; "), "applied index", cli.Number(st.AppliedIndex), "decision log", fmt.Sprintf("size %d, root %s", st.DecisionLog.Size, st.DecisionLog.Root),
 		"attested", attested, "last reset", resetText(st.Attested), "cut off", cutOffText(st.CutOff), "diverged", diverged, "damaged", st.Damaged,
 		"disk free", diskText(st.DiskFree, st.DiskFull), "clock", clock, "version", st.Version)
 	for _, p := range st.Problems {
@@ -186,7 +199,7 @@ func diskText(free *uint64, full bool) string {
 	if free == nil {
 		return ""
 	}
-	return cli.Size(*free) + cli.Yes(full, " (disk_full: make room)")
+	return cli.Size(*free) + cli.Yes(full, " (disk_full: free some space)")
 }
 
 func (a *app) peersCommand() *cobra.Command {

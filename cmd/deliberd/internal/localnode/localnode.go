@@ -1,5 +1,5 @@
-// Package localnode keeps a user's own node running in the background. Any number of
-// processes may ask for it at once, and one of them starts it.
+// Package localnode keeps a user's own node, or a development cluster, running in the
+// background. Any number of processes may ask for it at once, and one of them starts it.
 package localnode
 
 import (
@@ -8,14 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
-
-	"github.com/gofrs/flock"
 
 	"github.com/deliberd/deliberd/machine"
 )
@@ -23,154 +19,77 @@ import (
 // CodeNotStarted is a node that could not be started or stopped.
 const CodeNotStarted = "autostart_failed"
 
-const (
-	pollInterval = 20 * time.Millisecond
-	claimTime    = 2 * time.Second // others hold the lock only to test it
-	maxLog       = 4 << 20         // bytes, beyond which a start empties the log
-)
-
-// Node is the node that a configuration file describes. Its locks, process id and log are
-// next to that file. The system releases the locks of a process that is killed.
+// Node is the node that a configuration file describes. It is the [Process] of that file's directory.
 type Node struct{ Config string }
 
-func (n Node) file(name string) string { return filepath.Join(filepath.Dir(n.Config), name) }
+func (n Node) process() Process { return Process{Dir: filepath.Dir(n.Config)} }
 
-// Log is the file that the node writes to when it runs in the background.
-func (n Node) Log() string { return n.file("node.log") }
-
-// Lock waits until no other process holds the lock with this name.
+// Lock is [Process.Lock].
 func (n Node) Lock(ctx context.Context, name string) (unlock func(), err error) {
-	lock := flock.New(n.file(name + ".lock"))
-	if _, err := lock.TryLockContext(ctx, pollInterval); err != nil {
-		return nil, fmt.Errorf("lock %s: %w", lock.Path(), err)
-	}
-	return func() { _ = lock.Close() }, nil // exiting releases it too
+	return n.process().Lock(ctx, name)
 }
 
 // Claim marks this process as the one that runs the node.
 func (n Node) Claim(ctx context.Context) (release func(), err error) {
-	ctx, cancel := context.WithTimeout(ctx, claimTime)
-	defer cancel()
-	release, err = n.Lock(ctx, "node")
-	if errors.Is(err, context.DeadlineExceeded) {
-		return nil, machine.Refuse(CodeNotStarted, "stop it first with `deliberd gate stop`", "the node of %s is already running", n.Config)
-	}
-	if err == nil {
-		if err = os.WriteFile(n.file("node.pid"), []byte(strconv.Itoa(os.Getpid())), 0o600); err != nil {
-			release()
-		}
+	release, err = n.process().Claim(ctx)
+	if errors.Is(err, ErrRunning) {
+		return nil, machine.Refuse(CodeNotStarted, "stop it first with `deliberd gate stop`",
+			"the node of %s is already running", n.Config)
 	}
 	return release, err
 }
 
-// Ready tells those who wait in [Node.Start] that the claimed node accepts connections.
-func (n Node) Ready(ctx context.Context) (release func(), err error) { return n.Lock(ctx, "ready") }
-
-// held reports whether a process holds a lock.
-func (n Node) held(name string) (bool, error) {
-	lock := flock.New(n.file(name + ".lock"))
-	free, err := lock.TryLock()
-	return !free, errors.Join(err, lock.Close())
-}
+// Ready is [Process.Ready].
+func (n Node) Ready(ctx context.Context) (release func(), err error) { return n.process().Ready(ctx) }
 
 // Start returns once the node is ready. The node outlives this process, and takes no
 // setting from its environment.
 func (n Node) Start(ctx context.Context) error {
-	unlock, err := n.Lock(ctx, "start")
-	if err != nil {
-		return err
+	p := n.process()
+	_, err := p.Start(ctx, Command{
+		Args: []string{"run", "--config", filepath.Base(n.Config)},
+		Env:  slices.DeleteFunc(os.Environ(), func(variable string) bool { return strings.HasPrefix(variable, "DELIBERD_") }),
+		Dir:  p.Dir,
+	})
+	if err == nil {
+		return nil
 	}
-	defer unlock()
-	var exited <-chan error
-	for {
-		if ready, err := n.held("ready"); ready || err != nil {
-			return err
-		}
-		running, err := n.held("node")
-		if err == nil && !running && exited == nil {
-			exited, err = n.spawn()
-		}
-		if err != nil {
-			return n.failed(err.Error())
-		}
-		select {
-		case <-exited:
-			return n.failed(n.lastError())
-		case <-ctx.Done():
-			return n.failed("it is not ready yet")
-		case <-time.After(pollInterval):
-		}
+	why := err.Error()
+	if exit, ok := errors.AsType[*ExitError](err); ok {
+		why = lastError(exit)
 	}
-}
-
-func (n Node) spawn() (<-chan error, error) {
-	self, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
-	flags := os.O_WRONLY | os.O_CREATE | os.O_APPEND
-	if info, err := os.Stat(n.Log()); err == nil && info.Size() > maxLog {
-		flags |= os.O_TRUNC
-	}
-	log, err := os.OpenFile(n.Log(), flags, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	defer log.Close()
-	cmd := exec.Command(self, "run", "--config", filepath.Base(n.Config))
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = filepath.Dir(n.Config), log, log, detached()
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool { return strings.HasPrefix(variable, "DELIBERD_") })
-	if err := cmd.Start(); err != nil {
-		return nil, err
-	}
-	exited := make(chan error, 1)
-	go func() { exited <- cmd.Wait() }()
-	return exited, nil
+	return machine.Refuse(CodeNotStarted, fmt.Sprintf("read %s; the node's settings are in %s", p.Log(), n.Config),
+		"the local node did not start: %s", why)
 }
 
 // lastError is what the program said when it exited.
-func (n Node) lastError() string {
-	text, _ := os.ReadFile(n.Log()) // without it, there is the advice to read it
-	at := bytes.LastIndex(append([]byte{'\n'}, text...), []byte("\nerror: "))
+func lastError(exit *ExitError) string {
+	at := bytes.LastIndex(append([]byte{'\n'}, exit.Output...), []byte("\nerror: "))
 	if at < 0 {
-		return "it exited"
+		return exit.Error()
 	}
-	line, _, _ := strings.Cut(string(text[at+len("error: "):]), "\n")
+	line, _, _ := strings.Cut(string(exit.Output[at+len("error: "):]), "\n")
 	return line
-}
-
-func (n Node) failed(why string) error {
-	return machine.Refuse(CodeNotStarted, fmt.Sprintf("read %s; the node's settings are in %s", n.Log(), n.Config), "the local node did not start: %s", why)
 }
 
 // Stop ends the node, and reports whether it was running.
 func (n Node) Stop(ctx context.Context) (bool, error) {
-	unlock, err := n.Lock(ctx, "start")
+	return n.process().Stop(ctx, func() (bool, error) { return true, n.signal() })
+}
+
+func (n Node) signal() error {
+	file := n.process().file("node.pid")
+	text, err := os.ReadFile(file)
 	if err != nil {
-		return false, err
-	}
-	defer unlock()
-	if running, err := n.held("node"); err != nil || !running {
-		return false, err
-	}
-	text, err := os.ReadFile(n.file("node.pid"))
-	if err != nil {
-		return true, err
+		return fmt.Errorf("find the node's process: %w", err)
 	}
 	pid, err := strconv.Atoi(string(text))
 	if err != nil || pid <= 1 {
-		return true, fmt.Errorf("%s holds no process id", n.file("node.pid"))
+		return fmt.Errorf("%s holds no process id", file)
 	}
 	process, err := os.FindProcess(pid)
-	if err == nil {
-		err = terminate(process)
-	}
 	if err != nil {
-		return true, err
+		return fmt.Errorf("find the node's process: %w", err)
 	}
-	release, err := n.Lock(ctx, "node")
-	if err == nil {
-		release()
-	}
-	return true, err
+	return terminate(process)
 }

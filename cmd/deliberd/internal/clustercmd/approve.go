@@ -35,9 +35,12 @@ func (a *app) approveCommand() *cobra.Command {
 			fmt.Fprintf(a.Out, "approved %s\n", d.Change)
 			a.printWaiting(d.Change, d.Standing)
 		}, a.noteOnApproval)
-	cmd.Short = "Approve a change that needs operators' approval, or list the pending ones"
+	cmd.Short = "Approve an operator's change to the cluster; for a tool call, see inbox"
 	cmd.Long = `Approve a change that another operator proposed, such as a change of the voters or the
 operators, or an upgrade. Approvals are final, so review it with --dry-run first.
+
+This command is for operators, and approves no tool call. Approve those with
+"deliberd inbox", or in the console.
 
 Without CHANGE, list the pending changes, operator quotas and constitutions, the
 approvals each still needs, and what each change would do to f and to the
@@ -59,9 +62,18 @@ operators' power.
 	cmd.AddCommand(cli.Does(a.App, membership.KindCancel, "withdraw CHANGE", "  deliberd approve withdraw 01JD0000000000000000000000 --as ops",
 		func(given []string) (membership.Cancel, error) { return membership.Cancel{Change: given[0]}, nil },
 		func(w membership.ExpiredData) { fmt.Fprintf(a.Out, "withdrawn: %s %s\n", w.What, w.Subject) }))
-	return a.withPreview(cli.StaleFlag(cmd), func(given []string) membership.PreviewParams {
+	cmd = a.withPreview(cli.StaleFlag(cmd), func(given []string) membership.PreviewParams {
 		return membership.PreviewParams{Change: strings.Join(given, "")}
 	})
+	previewOrApprove := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		err := previewOrApprove(cmd, given)
+		if err == nil || len(given) == 0 {
+			return err
+		}
+		return a.orWaitingCall(cmd, given[0], err)
+	}
+	return cmd
 }
 
 // weighed is a change that waits, and how it would shift the power over the cluster.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
@@ -224,7 +225,7 @@ The voter must be running, and a quorum of the voters must still sign.`
 
 func (a *app) upgradeCommand() *cobra.Command {
 	var without []string
-	cmd := cli.Does(a.App, membership.KindUpgrade, "upgrade VERSION", "  deliberd upgrade 3 --as ops",
+	cmd := cli.Does(a.App, membership.KindUpgrade, "upgrade VERSION", fmt.Sprintf("  deliberd upgrade %d --as ops", fsm.Version),
 		func(given []string) (membership.Upgrade, error) {
 			version, err := versionOf(given[0])
 			return membership.Upgrade{Version: version, Without: without}, err
@@ -247,7 +248,7 @@ it runs a build that supports the version.
 A request expires after 7 days. A new request replaces it, and the operator that made
 it can withdraw it.`
 	cmd.Flags().StringSliceVar(&without, "without", nil, "node IDs of voters not to wait for")
-	cmd.AddCommand(cli.Does(a.App, membership.KindWithdraw, "withdraw VERSION", "  deliberd upgrade withdraw 3 --as ops",
+	cmd.AddCommand(cli.Does(a.App, membership.KindWithdraw, "withdraw VERSION", fmt.Sprintf("  deliberd upgrade withdraw %d --as ops", fsm.Version),
 		func(given []string) (membership.Withdraw, error) {
 			version, err := versionOf(given[0])
 			return membership.Withdraw{Version: version}, err

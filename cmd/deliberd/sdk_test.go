@@ -2,12 +2,14 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/toolcmd"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
 func (d *desk) sdkInit(args ...string) (setup toolcmd.ProgramSetup) {
@@ -49,4 +51,23 @@ func TestSDKInitSharesTheGatesIdentityOnceTheKeysAreOnlyInABrowser(t *testing.T)
 		}
 	}
 	d.do("hook", "install", "codex")
+}
+
+func TestAfterHookInstallSDKInitNamesACommandThatAddsAnApprover(t *testing.T) {
+	h := newHooked(t, "claude-code")
+	own := filepath.Join(h.dir, ".local/share/deliberd/sdk-billing")
+	h.fails("deliberd sdk init billing --person lee --dir "+own+"\n", "sdk", "init", "billing", "--person", "lee")
+
+	t.Cleanup(func() { h.try("hook", "stop", "--config", filepath.Join(own, "deliberd.yaml")) })
+	address := fmt.Sprint("127.0.0.1:", freeport.Find(t))
+	for _, person := range []string{"lee", "kim"} {
+		if got := h.sdkInit("billing", "--person", person, "--dir", own, "--http", address); got.ID != "billing" || got.Console.Principal != person {
+			t.Errorf("for %s: %+v", person, got)
+		}
+	}
+	for _, want := range []string{"stopped\n", "the local node is not running\n"} {
+		if got := h.do("hook", "stop"); got != want {
+			t.Errorf("hook stop prints %q, want %q", got, want)
+		}
+	}
 }

@@ -62,7 +62,9 @@ node runs in the background, and starts again whenever a gate needs it. With a
 configured cluster, run the command as one of its operators.
 
 Add --approver-key browser or passphrase. Otherwise your key is an ordinary file, with
-which an agent that has a shell can approve its own calls.
+which an agent that has a shell can approve its own calls. The default is file, so that
+scripts can approve with "deliberd agora vote" or "deliberd acp resolve"; "hook install"
+defaults to browser, because its agents always have a shell.
 
 Running the command again keeps the policy and the identities, and updates the client's
 entry.`,
@@ -163,7 +165,7 @@ func (g *gateInit) report(out GateSetup, server string, entry mcpServer) error {
 	return g.Show(out, func(w io.Writer) {
 		g.printGated(out.Tools)
 		fmt.Fprintln(w)
-		cli.Facts(w, "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "configuration", out.Config, "node", g.nodeText(), "approver", g.person)
+		cli.Facts(w, "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "configuration", out.Config, "node", g.nodeText("gate"), "approver", g.person)
 		printClientStep(w, out)
 		fmt.Fprint(w, "\n2. ")
 		g.printApproving(w, out.Console)

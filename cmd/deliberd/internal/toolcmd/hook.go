@@ -30,7 +30,7 @@ const proofMargin = time.Minute
 func (a *app) hookCommand() *cobra.Command {
 	return cli.Group("hook", "Put an approval in front of the tools of Claude Code, Codex or Gemini CLI",
 		"  deliberd hook install claude-code\n  deliberd hook status\n  deliberd hook check shell 'git push'",
-		a.hookInstall(), a.hookUninstall(), a.hookStatus(), a.hookCheck(), a.hookRun())
+		a.hookInstall(), a.hookUninstall(), a.hookStatus(), a.hookCheck(), a.hookRun(), a.OrLocal(a.stopCommand("hook")))
 }
 
 func agentNamed(name string) (clientconfig.Client, error) {
@@ -101,6 +101,10 @@ default no key that can approve is left in a file: only the browser that opens t
 link has one. With a configured cluster, name with --as an agent identity that an
 operator has registered and granted the policy's domain.
 
+That default, --approver-key browser, is stricter than that of "gate init" and
+"sdk init", because a coding agent has a shell and could read a key file. Such a node
+registers nobody later. To add people or programs to it, use --approver-key passphrase.
+
 Running the command again keeps the policy and the identities. Do so after you raise
 a timeout in the policy.`,
 		Example: "  deliberd hook install claude-code\n  deliberd hook install codex --approver-key passphrase\n  deliberd hook install gemini --node https://deliberd.example --as kim-laptop.json --policy team.yaml",
@@ -165,7 +169,7 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	_, out.Skipped, _ = s.hookOf(cmd, agent) // the settings have just been read
 	out.Policy = s.o.Policy
 	return s.Show(out, func(w io.Writer) {
-		cli.Facts(w, "settings", out.Settings.Path+cli.Yes(!out.Settings.Written, " (unchanged)"), "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "node", s.nodeText())
+		cli.Facts(w, "settings", out.Settings.Path+cli.Yes(!out.Settings.Written, " (unchanged)"), "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "node", s.nodeText("hook"))
 		fmt.Fprint(w, "\n1. ")
 		s.printApproving(w, out.Console)
 		fmt.Fprintf(w, "\n2. Start %s, or restart it.\n", agent)

@@ -15,6 +15,8 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/localnode"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
@@ -41,7 +43,11 @@ it creates or starts, and prints a link to the console, where you approve calls.
 a configured cluster, run it as one of its operators.
 
 Running the command again keeps the identity. With --person, it also registers that
-person as an approver.`,
+person as an approver.
+
+By default the approvers' keys are files, so that they can approve at the terminal. After
+"hook install", the local node's keys are only in a browser, and it registers nobody else:
+add --dir DIR to give the program and its approvers a node of their own.`,
 		Example: "  eval \"$(deliberd sdk init billing)\"\n  deliberd sdk init billing --person lee\n  deliberd sdk init billing --node https://deliberd.example --as ops",
 		Args:    cli.Args("NAME"),
 		RunE:    func(cmd *cobra.Command, given []string) error { return s.initProgram(cmd, given[0]) },
@@ -70,7 +76,7 @@ func (s *setup) initProgram(cmd *cobra.Command, name string) (err error) {
 		}
 		defer unlock()
 		if out.Console, err = s.enrol(cmd, &policy.Policy{}); err != nil {
-			return err
+			return s.orOwnNode(err, name)
 		}
 	}
 	if out.ID, err = s.registerProgram(cmd, name, operator); err != nil {
@@ -81,6 +87,24 @@ func (s *setup) initProgram(cmd *cobra.Command, name string) (err error) {
 		return err
 	}
 	return s.showProgram(out)
+}
+
+// orOwnNode says how to get a further approver when the local node's operator key has been
+// deleted on purpose, as hook install does: nothing in this account may then add one.
+func (s *setup) orOwnNode(err error, program string) error {
+	if client.CodeOf(err) != client.CodeNoIdentity || s.operatorKey() != keptInBrowser {
+		return err
+	}
+	dir, ok := localnode.Dir("sdk-" + program) // not in the project, whose files a coding agent may read
+	if !ok || dir == filepath.Dir(s.ConfigPath()) {
+		dir = "NEW_DIRECTORY"
+	}
+	return &client.Error{
+		Code:    client.CodeNoIdentity,
+		Message: "the local node cannot register " + s.person + ": its keys are only in a browser, so that no agent can add an approver",
+		Fix: "give the program a node of its own, with this command for each approver: " +
+			panel.Command("sdk", "init", program, "--person", s.person, "--dir", dir),
+	}
 }
 
 // registerProgram returns the principal that the program acts as.
@@ -121,7 +145,7 @@ func (s *setup) showProgram(out ProgramSetup) error {
 		return err
 	}
 	return s.Show(out, func(w io.Writer) {
-		cli.Facts(s.Err, "identity", identity, "node", s.nodeText())
+		cli.Facts(s.Err, "identity", identity, "node", s.nodeText("gate"))
 		if out.Console.Principal != "" {
 			fmt.Fprintf(s.Err, "\nName %s as an approver. ", out.Console.Principal)
 			s.printApproving(s.Err, out.Console)

@@ -157,8 +157,9 @@ func (s *setup) commandLine(words ...string) ([]string, error) {
 	return words, cmp.Or(err, unknown)
 }
 
-func (s *setup) nodeText() string {
-	return s.Cfg.Node[0] + cli.Yes(s.local, ", in the background until `deliberd gate stop`")
+// nodeText describes the node, with the stop command of the group that the user is in.
+func (s *setup) nodeText(group string) string {
+	return s.Cfg.Node[0] + cli.Yes(s.local, ", in the background until `deliberd "+group+" stop`")
 }
 
 // nameBoth settles the names of the gate and the person.

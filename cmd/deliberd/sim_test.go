@@ -30,7 +30,7 @@ func TestAnInterruptedCampaignReportsAndSaysWhereToGoOn(t *testing.T) {
 	cancel()
 	var out, errs bytes.Buffer
 	code := run(ctx, []string{"sim", "--nodes", "4"}, strings.NewReader(""), &out, &errs)
-	if code != cli.ExitRefused || !strings.Contains(out.String(), "schedules") || !strings.Contains(errs.String(), "(interrupted)\ntry: go on with --seed 1") {
+	if code != cli.ExitRefused || !strings.Contains(out.String(), "schedules") || !strings.Contains(errs.String(), "(interrupted)\ntry: continue with --seed 1") {
 		t.Errorf("exit %d\n%s%s", code, &out, &errs)
 	}
 }

@@ -255,7 +255,7 @@ func (a *app) agentRevoke() *cobra.Command {
 		},
 		func(r registry.Revoked) {
 			if r.KID == "" {
-				fmt.Fprintf(a.Out, "revoked %s for ever\n", r.ID)
+				fmt.Fprintf(a.Out, "revoked %s permanently\n", r.ID)
 				return
 			}
 			fmt.Fprintf(a.Out, "revoked %s's key %s\n", r.ID, r.KID)
@@ -295,7 +295,7 @@ func (a *app) agentUngrant() *cobra.Command {
 		func(given []string) (registry.Ungrant, error) {
 			return registry.Ungrant{Principal: given[0], Pattern: given[1]}, nil
 		},
-		func(u registry.Ungranted) { fmt.Fprintf(a.Out, "took back %s from %s\n", u.Pattern, u.Principal) })
+		func(u registry.Ungranted) { fmt.Fprintf(a.Out, "withdrew %s from %s\n", u.Pattern, u.Principal) })
 }
 
 func (a *app) agentToken() *cobra.Command {

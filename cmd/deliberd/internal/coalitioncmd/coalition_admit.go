@@ -130,7 +130,7 @@ func showOpen(w io.Writer, all member.Listed) {
 	for _, l := range all.Coalitions {
 		rows = append(rows, []string{member.Printable(l.CoalitionID, 40), member.Printable(l.Goal, 100)})
 	}
-	cli.Table(w, "no Coalition takes strangers", []string{"COALITION", "GOAL"}, rows)
+	cli.Table(w, "no Coalition accepts requests to join", []string{"COALITION", "GOAL"}, rows)
 	if all.Next != "" {
 		fmt.Fprintln(w, "more: --after", member.Printable(all.Next, 40))
 	}

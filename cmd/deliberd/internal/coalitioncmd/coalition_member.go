@@ -63,7 +63,7 @@ interrupted, run it again to resume.`,
 			}
 			defer m.Close()
 			return a.Show(map[string]any{"coalition_id": m.Coalition(), "participant": m.Participant(), "agent_key": m.Key(), "folder": cfg.Dir}, func(w io.Writer) {
-				cli.Facts(w, "joined", m.Coalition(), "as", m.Participant(), "folder", cfg.Dir)
+				cli.Facts(w, "joined", m.Coalition(), "as", m.Participant(), "directory", cfg.Dir)
 				next := "deliberd coalition accept"
 				if cmd.Flags().Changed("in") {
 					next += " --in " + cfg.Dir
@@ -368,7 +368,7 @@ func (a *app) tellResent(m *member.Member) {
 	for _, r := range m.Resent() {
 		what := strings.TrimPrefix(string(r.Message.Type), "coalition.")
 		switch {
-		case a.JSON: // errors are JSON there
+		case a.JSONErrors():
 		case r.Refused != nil:
 			fmt.Fprintf(a.Err, "sent first: the %s of an earlier command; it was refused (%s)\n", what, r.Refused.Code)
 		default:

@@ -22,7 +22,7 @@ func (a *app) printProposal(v acp.View) {
 	}
 	payload := string(v.Payload)
 	if v.Withheld {
-		payload = "withheld, like reasons and notes: one's clearance is too low"
+		payload = "withheld, like reasons and notes: your clearance is too low"
 	}
 	pairs := []string{"proposal", v.ProposalID, "type", string(v.Type), "domain", v.Domain, "author", v.Author, "status", string(v.Status),
 		"classification", level(v.Classification, v.Level), "quorum", cli.Number(v.Quorum), "expires", expires, "grace", gracePeriod(v.GraceMS), "payload", payload,

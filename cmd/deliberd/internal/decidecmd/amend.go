@@ -54,7 +54,7 @@ recent vote counts. To read a text: deliberd constitution show --author AUTHOR`
 // voteFor is the vote for an author's text as it stands now.
 func voteFor(author string, b *deliberatic.Ballot) (deliberatic.VoteBody, error) {
 	if b == nil {
-		return deliberatic.VoteBody{}, machine.Refuse(deliberatic.CodeNoVote, "deliberatic.constitution shows when one may begin", "no vote on the constitution goes on")
+		return deliberatic.VoteBody{}, machine.Refuse(deliberatic.CodeNoVote, "deliberatic.constitution shows when one may begin", "no vote on the constitution is in progress")
 	}
 	body := deliberatic.VoteBody{Version: b.Version}
 	i := slices.IndexFunc(b.Texts, func(p deliberatic.Proposal) bool { return p.Author == author })
@@ -62,7 +62,7 @@ func voteFor(author string, b *deliberatic.Ballot) (deliberatic.VoteBody, error)
 		return body, nil
 	}
 	if i < 0 {
-		return body, cli.Usage("%s has handed in no text; `deliberd constitution show` lists who has", author)
+		return body, cli.Usage("%s has submitted no text; `deliberd constitution show` lists who has", author)
 	}
 	body.Hash = b.Texts[i].Hash
 	return body, nil

@@ -127,7 +127,7 @@ func (b *clusterBounce) prepare(ctx context.Context, party agent.Bounce) error {
 	}
 	b.dir = cmp.Or(b.dir, filepath.Join("runs", "bounce-"+party.Run+"-"+url.QueryEscape(me)))
 	if entries, _ := os.ReadDir(b.dir); len(entries) > 0 {
-		return machine.Refuse(folder.CodeNotEmpty, "name a new or empty folder with --run-dir", "%s has files already", b.dir)
+		return machine.Refuse(folder.CodeNotEmpty, "name a new or empty directory with --run-dir", "%s has files already", b.dir)
 	}
 	if v.Turn != nil {
 		b.bounceProgress("waiting for %s", turnText(v.Status))
@@ -153,7 +153,7 @@ func (b *clusterBounce) follow(ctx context.Context, party agent.Bounce) (end bou
 	return h.End, b.Show(struct {
 		bounce.Status
 		Folder string `json:"folder"`
-	}{h.End, b.dir}, func(w io.Writer) { cli.Facts(w, append(bounceFacts(h.End), "folder", b.dir)...) })
+	}{h.End, b.dir}, func(w io.Writer) { cli.Facts(w, append(bounceFacts(h.End), "directory", b.dir)...) })
 }
 
 // writeBounceFolder replays a history into a folder. It refuses with wrong_history

@@ -124,7 +124,7 @@ func (b *localBounce) checkFlags() error {
 		return cli.Usage("--pass-timeout must be positive")
 	}
 	if IsFolder(b.output) || !IsFolder(filepath.Dir(b.output)) {
-		return cli.Usage("--out is %q, not a file in a folder that exists", b.output)
+		return cli.Usage("--out is %q, not a file in a directory that exists", b.output)
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ The exit code is 0 only if all checks pass and the run converged or was adjudica
 				proofFile, compare = cmp.Or(proofFile, filepath.Join(path, bounceProofFile)), compareBounceFolder
 			}
 			if trusted == "" || proofFile == "" {
-				return cli.Usage("bounce verify needs --trust, and either a run's folder or a document with --proof")
+				return cli.Usage("bounce verify needs --trust, and either a run's directory or a document with --proof")
 			}
 			h, shown, err := a.readBounceEnd(proofFile, trusted)
 			if err == nil {
@@ -80,7 +80,7 @@ func (a *app) readBounceEnd(file, trusted string) (h agent.BounceHistory, shown 
 		return h, shown, err
 	}
 	if shown = describeProof(h.Proof, checked); shown.Type != bounce.EndedEvent || json.Unmarshal(shown.Data, &h.End) != nil {
-		err = machine.Refuse(attest.CodeWrongProof, "use the proof.json of the run's folder", "%s does not prove the end of a run", file)
+		err = machine.Refuse(attest.CodeWrongProof, "use the proof.json of the run's directory", "%s does not prove the end of a run", file)
 	}
 	h.Ended = shown.StampMS
 	return h, shown, err

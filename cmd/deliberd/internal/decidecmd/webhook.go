@@ -112,7 +112,7 @@ func (a *app) webhookResume() *cobra.Command {
 			}
 			return b, nil
 		},
-		func(w webhook.Webhook) { fmt.Fprintf(a.Out, "goes on behind leaf %d\n", w.Last) })
+		func(w webhook.Webhook) { fmt.Fprintf(a.Out, "continues after leaf %d\n", w.Last) })
 	cmd.Flags().Uint64Var(&after, "after", 0, "redeliver the events after this index of the decision log (default: continue where delivery stopped)")
 	return cmd
 }
@@ -166,13 +166,13 @@ func problemFix(problem string) string {
 	case problem == "private_address":
 		return "use an https URL at a public address, or have the nodes' operators allow its network with webhook_networks"
 	case problem == string(httpout.TLS):
-		return "give the receiver a current certificate for the URL's host, from an authority that the nodes' machines trust; then go on with webhook.resume"
+		return "give the receiver a current certificate for the URL's host, from an authority that the nodes' machines trust; then continue with webhook.resume"
 	case strings.HasPrefix(problem, "status_3"):
 		return "redirects are not followed: add a webhook with the final URL"
 	case problem == webhook.Gone || strings.HasPrefix(problem, "status_"):
-		return "look into the receiver's log; it has to answer with a status of 200 to 299; then go on with webhook.resume"
+		return "look into the receiver's log; it has to answer with a status of 200 to 299; then continue with webhook.resume"
 	}
-	return "see whether the nodes can reach the URL; then go on with webhook.resume"
+	return "see whether the nodes can reach the URL; then continue with webhook.resume"
 }
 
 func (a *app) printWebhooks(l webhook.List) {

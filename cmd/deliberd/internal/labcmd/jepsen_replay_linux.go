@@ -26,7 +26,7 @@ func (h *harness) read(path string) (jepsen.Schedule, error) {
 	}
 	f, err := input.Read(path, input.MaxValue)
 	if err != nil {
-		return jepsen.Schedule{}, machine.Refuse(machine.CodeNotFound, "name a schedule, or the folder of a run", "%v", err)
+		return jepsen.Schedule{}, machine.Refuse(machine.CodeNotFound, "name a schedule, or the directory of a run", "%v", err)
 	}
 	s, err := jepsen.ParseSchedule(f.Text)
 	h.app.leaveOut(slices.DeleteFunc(slices.Clone(nemesis.Nemeses), func(n nemesis.Nemesis) bool {

@@ -297,7 +297,7 @@ func (a *app) campaign(ctx context.Context, f *simFlags) error {
 		return refusal
 	}
 	if ctx.Err() != nil {
-		return machine.Refuse("interrupted", fmt.Sprintf("go on with --seed %d", report.NextSeed), "the campaign was interrupted after %d schedules", report.Schedules)
+		return machine.Refuse("interrupted", fmt.Sprintf("continue with --seed %d", report.NextSeed), "the campaign was interrupted after %d schedules", report.Schedules)
 	}
 	return nil
 }

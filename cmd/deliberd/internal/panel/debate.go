@@ -165,7 +165,7 @@ func (a *Account) takeProse(r reader) (Statement, bool) {
 
 // decline ends a model's part. It holds no answer any more.
 func (a *Account) decline(s Statement) {
-	a.Failure = &client.Error{Code: CodeDeclined, Message: "it gives no answer", Fix: "give the models more to go on with --context"}
+	a.Failure = &client.Error{Code: CodeDeclined, Message: "it gives no answer", Fix: "give the models more information with --context"}
 	a.Answer, a.Reasons, a.parting = "", s.declined().Reasons, s.Findings
 }
 

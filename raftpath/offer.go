@@ -64,7 +64,8 @@ func (p *Path) takeOffer(x *run, from string, m offer) []byte {
 	return []byte{replyOK}
 }
 
-// reanchor starts raft again with an empty log that continues after a.
+// reanchor starts Raft again, with an empty log that continues after a unless the log is
+// still needed. The node has the state up to a either way, so the offer has succeeded.
 func (p *Path) reanchor(x *run, a anchor) error {
 	p.life.Lock()
 	defer p.life.Unlock()
@@ -75,19 +76,53 @@ func (p *Path) reanchor(x *run, a anchor) error {
 	if err := p.stopRaft(); err != nil {
 		return p.fail(err)
 	}
+	var moved bool
 	err := p.cfg.Store.Insist(p.ctx, func() error {
 		d, err := p.openDisk(p.home.dir)
 		if err != nil {
 			return err
 		}
-		return errors.Join(d.anchors.move(a), d.close())
+		moved, err = p.moveUnlessNeeded(d, a)
+		return errors.Join(err, d.close())
 	})
 	if err == nil {
+		if !moved {
+			p.replayed = x.floor() // no leader may replace what the last run has applied
+		}
 		err = p.startRaft(false)
 	}
 	if p.unlessLost(err) != nil && p.ctx.Err() == nil {
 		return p.fail(err)
 	}
-	p.log.Info("caught up with the leader's log", "entry", a.seq)
+	p.log.Info("caught up with the leader's log", "entry", a.seq, "log_emptied", moved)
 	return err
+}
+
+// moveUnlessNeeded empties the log of a stopped Raft, and has it continue after a.
+//
+// The log may have grown while the offer waited, and a restart may have replayed entries that
+// Raft has not delivered. This node may have signed an applied entry, and until that is final
+// the log is its only copy on disk. A log that has reached a stays too: a leader may have
+// counted the entries after a toward a majority.
+func (p *Path) moveUnlessNeeded(d *disk, a anchor) (moved bool, err error) {
+	var at raft.Log
+	err = d.logs.GetLog(a.index, &at)
+	if err != nil && !errors.Is(err, raft.ErrLogNotFound) {
+		return false, err
+	}
+	reached := err == nil && at.Term == a.term || d.anchors.get().index >= a.index
+	if reached || p.hasProvisional() {
+		return false, nil
+	}
+	if err := p.cfg.Store.Flush(p.ctx); err != nil {
+		return false, err
+	}
+	return true, d.anchors.move(a)
+}
+
+// hasProvisional reports whether an applied entry is not final.
+func (p *Path) hasProvisional() bool {
+	p.applying.Lock() // the sync stream applies and finalizes under this lock
+	defer p.applying.Unlock()
+	return p.pos.get().seq > p.pos.getFinal()
 }

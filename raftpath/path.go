@@ -36,6 +36,7 @@ type Path struct {
 	watch     *watchdog
 	gauges    gauges
 	waits     waits
+	missing   missingBase
 	released  atomic.Uint64 // see ReleaseEntries
 	written   uint64        // last entry on disk; for write only
 

@@ -200,7 +200,7 @@ func (p *Path) align(ctx context.Context, g Group) (base uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	holders := slices.Concat([]string{p.id}, p.reachableFirst(g.Holders))
+	holders := p.holdersOf(g)
 	f := (len(g.Voters) - 1) / 3
 	wait, size := allowance{f: f}, allowance{f: f}
 	for attempt := 0; ; attempt++ {
@@ -208,6 +208,7 @@ func (p *Path) align(ctx context.Context, g Group) (base uint64, err error) {
 		base, err = p.alignWith(ctx, holder, g.base(), limit, min(firstTailBytes<<size.doublings, maxTailBytes))
 		switch {
 		case err == nil || p.Fatal() != nil:
+			p.missing.clear()
 			return base, err
 		case ctx.Err() != nil:
 			return 0, ctx.Err()
@@ -217,6 +218,9 @@ func (p *Path) align(ctx context.Context, g Group) (base uint64, err error) {
 			wait.reachedBy(holder)
 		}
 		if (attempt+1)%len(holders) == 0 { // meanwhile the sync stream brings what is attested
+			if p.missing.note(g.base()) {
+				p.log.Warn("no node has sent the entries from which the log must continue, and all are asked again", "log_size", g.Size)
+			}
 			select {
 			case <-time.After(againMost / 4):
 			case <-ctx.Done():
@@ -224,6 +228,13 @@ func (p *Path) align(ctx context.Context, g Group) (base uint64, err error) {
 			}
 		}
 	}
+}
+
+// holdersOf lists whom to ask for the entries up to a base: this node, those that have signed
+// the base, and then the other voters, which may have applied the entries too.
+func (p *Path) holdersOf(g Group) []string {
+	others := slices.DeleteFunc(slices.Clone(g.Voters), func(id string) bool { return slices.Contains(g.Holders, id) })
+	return slices.Concat([]string{p.id}, p.reachableFirst(g.Holders), p.reachableFirst(others))
 }
 
 func (p *Path) alignWith(ctx context.Context, holder string, base logHead, limit time.Duration, bytes int) (uint64, error) {

@@ -1,0 +1,125 @@
+package raftpath
+
+import (
+	"context"
+	"testing"
+
+	"github.com/hashicorp/raft"
+)
+
+// offerTo has a node take a leader's offer in the background, and returns the wait for its response.
+func (d *driven) offerTo(x *node, a anchor) (wait func()) {
+	run, done := x.path.running(), make(chan error, 1)
+	a.term = run.r.CurrentTerm()
+	go func() {
+		_, err := parseReply(x.path.takeOffer(run, d.nodes[0].id, offer{a.term, a}))
+		done <- err
+	}()
+	return func() {
+		d.t.Helper()
+		if err := <-done; err != nil {
+			d.t.Fatalf("the offer of entry %d: %v", a.seq, err)
+		}
+	}
+}
+
+const farIndex = 1 << 20
+
+func TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited(t *testing.T) {
+	timing := patient
+	timing.CatchUp = patience
+	d := newFixed(t, 4, timing)
+	x, before := d.nodes[1], d.attest("before", d.nodes...)
+	answered := d.offerTo(x, anchor{index: farIndex, seq: before.size + 1})
+	eventually(t, "the offer to wait", func() bool { return x.path.offered.Load() > 0 })
+	first := d.order("first", d.nodes...)
+	signed := d.order("signed", d.nodes...)
+	index := x.path.running().floor()
+	x.path.Finalize(first.size)
+	answered()
+
+	if run := x.path.running(); run.replayed < index {
+		t.Errorf("after the offer a leader may replace the entries above index %d, want %d", run.replayed, index)
+	}
+	d.order("later", d.nodes...)
+	x.kill()
+	if x.open(); !x.replays(signed) {
+		t.Errorf("after a restart the node has %d entries, and had applied %d", x.head().size, signed.size)
+	}
+}
+
+func TestAnOfferKeepsTheEntriesThatARestartHasReplayed(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	x, final := d.nodes[1], d.attest("final", d.nodes...)
+	signed := d.order("signed", d.nodes...)
+	for _, y := range d.nodes {
+		y.kill()
+	}
+	x.open()
+	x.replays(signed)
+	d.begin(d.fixedGroup(), x)
+	run := x.path.running()
+	if err := x.path.reanchor(run, anchor{farIndex, run.r.CurrentTerm(), final.size}); err != nil {
+		t.Fatal(err)
+	}
+
+	x.kill()
+	if x.open(); !x.replays(signed) {
+		t.Errorf("after a second restart the node has %d entries, and had applied %d", x.head().size, signed.size)
+	}
+}
+
+func TestALogIsEmptiedOnlyIfItHasNotReachedTheOfferAndAllIsOnDisk(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	x := d.nodes[1]
+	d.attest("one", d.nodes...)
+	reached := *x.path.running().cursor.Load()
+	last := d.attest("two", d.nodes...)
+	if err := x.path.reanchor(x.path.running(), reached); err != nil {
+		t.Fatal(err)
+	}
+	if err := x.path.running().disk.logs.GetLog(reached.index+1, new(raft.Log)); err != nil {
+		t.Errorf("the entry after an anchor that the log has reached: %v", err)
+	}
+	far := anchor{farIndex, reached.term, last.size}
+	if err := x.path.reanchor(x.path.running(), far); err != nil {
+		t.Fatal(err)
+	}
+	if got := x.path.running().disk.anchors.get(); got != far {
+		t.Errorf("the log continues after %+v, want %+v", got, far)
+	}
+	if staged, _ := x.store.Staged(); staged > 0 {
+		t.Errorf("%d entries are only in memory", staged)
+	}
+}
+
+func TestABaseIsMissingUntilAnyVoterSendsItsEntries(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	d.attest("one", d.nodes...)
+	x, signer, other := d.nodes[0], d.nodes[1], d.nodes[2]
+	base := other.forge("certified")
+	g := d.group(1, 1, base)
+	g.Holders = []string{signer.id}
+	x.host.Cut(other.id)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	done := make(chan error, 1)
+	go func() { done <- x.path.Begin(ctx, g) }()
+	eventually(t, "the base to be missing", func() bool {
+		size, missing := x.path.MissingBase()
+		return size == base.size && missing > 0
+	})
+	cancel()
+	if err := <-done; err == nil {
+		t.Fatal("the group has begun without its base")
+	}
+	if x.path.missing.note(base) {
+		t.Error("a reset with the same base restarts the time")
+	}
+
+	x.host.Heal(other.id)
+	d.begin(g, x)
+	if size, _ := x.path.MissingBase(); size != 0 || x.head() != base {
+		t.Errorf("the node is at entry %d and misses %d, want %d and none", x.head().size, size, base.size)
+	}
+}

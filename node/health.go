@@ -1,6 +1,7 @@
 package node
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -48,6 +49,18 @@ func unready(problems []api.Problem) string {
 	return ""
 }
 
+const missingBaseHelp = "docs/reference/recovery.md#entries-that-no-node-has"
+
+// missingBase is the size of a base whose entries no node has sent for five election timeouts,
+// which is longer than a reset takes; 0 if there is none.
+func (n *Node) missingBase() uint64 {
+	size, missing := n.path.MissingBase()
+	if missing < 5*n.cfg.election() {
+		return 0
+	}
+	return size
+}
+
 // servingProblems is the first reason, if any, why this node cannot serve clients.
 func (n *Node) servingProblems() []api.Problem {
 	const wait = "wait; if it lasts, read the node's log"
@@ -56,6 +69,7 @@ func (n *Node) servingProblems() []api.Problem {
 	}
 	raft := n.path.Status()
 	leader := n.standings.get(raft.Leader)
+	missing := n.missingBase()
 	switch {
 	case n.damageStatus() != "":
 		return because(CodeCorrupt, n.damageStatus(), "check the disk, and see docs/reference/recovery.md")
@@ -65,6 +79,9 @@ func (n *Node) servingProblems() []api.Problem {
 		return because("joining", "joining: its state has not come to that yet", wait)
 	case raft.Fatal != nil:
 		return because(raftpath.CodeHalted, "stopped after an error of its own: see its log", "look up the error in docs/reference/recovery.md")
+	case missing > 0:
+		return because("base_missing", fmt.Sprintf("the log must continue from %d leaves, and no node has sent the entries up to there", missing),
+			"start the nodes that are down; if none has the entries, see "+missingBaseHelp)
 	case raft.Leader == "" && n.host.MetOtherBuild():
 		return because(raftpath.CodeNoLeader, "without a leader: peers run another release ("+p2p.CodeWrongBuild+"), and all nodes need the same", "see docs/guide/upgrading.md")
 	case raft.Leader == "":

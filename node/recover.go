@@ -40,21 +40,24 @@ type survivor struct {
 func (n *Node) routeRecovery(routes map[string]http.Handler, admin func(http.HandlerFunc) http.Handler) {
 	s := &survivor{Node: n, http: httpapi.New(httpapi.Node, n.log)}
 	routes["POST "+recovery.ClosePath] = admin(func(w http.ResponseWriter, r *http.Request) {
-		report, err := s.closeEpoch(r.Context())
+		report, err := s.closeEpoch(r.Context(), r.URL.Query().Get(recovery.DropMissing) == "true")
 		s.http.Respond(w, report, err)
 	})
 	routes["POST "+recovery.ApplyPath] = http.HandlerFunc(s.serveRecord)
 }
 
 // closeEpoch has the node sign its last statement in the epoch.
-func (s *survivor) closeEpoch(ctx context.Context) (*recovery.Report, error) {
-	answering, err := s.missQuorum(ctx)
+func (s *survivor) closeEpoch(ctx context.Context, dropMissing bool) (*recovery.Report, error) {
+	answering, able, err := s.otherVoters(ctx, dropMissing)
 	if err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	promise, err := s.finality.CloseEpoch(answering)
+	promise, err := s.finality.CloseEpoch(able)
+	if err == nil && dropMissing {
+		promise, err = s.finality.HeldPromise()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -70,6 +73,16 @@ func (s *survivor) closeEpoch(ctx context.Context) (*recovery.Report, error) {
 	}
 	r.Answering = answering
 	return r, nil
+}
+
+// otherVoters returns the other voters that answer, and those of them that count toward a quorum.
+// None counts if the caller gives up a missing base: voters that lack it answer, and cannot attest.
+func (s *survivor) otherVoters(ctx context.Context, dropMissing bool) (answering, able []string, err error) {
+	if dropMissing && s.missingBase() > 0 {
+		return s.answeringVoters(), nil, nil
+	}
+	answering, err = s.missQuorum(ctx)
+	return answering, answering, err
 }
 
 // missQuorum asks the other voters for one election timeout, because closing cannot be
@@ -184,7 +197,8 @@ func (s *survivor) apply(ctx context.Context, r *recovery.Record) error {
 	})
 	if err != nil && ctx.Err() != nil {
 		s.log.Error("the recovery is not applied: no running member has sent the entries up to its base", "log_size", g.Size)
-		return machine.Refuse(api.CodeTimeout, "start all survivors, and run the command again", "this node lacks entries up to the record's base")
+		return machine.Refuse(api.CodeTimeout, "start all survivors, and run the command again; if no node has the entries, see "+missingBaseHelp,
+			"this node lacks entries up to the record's base")
 	}
 	return err
 }

@@ -45,11 +45,7 @@ func (l *lab) record(survivors ...int) *recovery.Record {
 	l.Helper()
 	var reports []*recovery.Report
 	for _, i := range survivors {
-		text, err := l.post(i, recovery.ClosePath, nil)
-		l.must(err)
-		report, err := recovery.ParseReport(text)
-		l.must(err)
-		reports = append(reports, report)
+		reports = append(reports, l.report(i, recovery.ClosePath))
 	}
 	r, err := recovery.Make(reports, nil, nil)
 	l.must(err)

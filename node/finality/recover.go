@@ -58,6 +58,40 @@ func (s *Service) CloseEpoch(answering []string) (Promise, error) {
 	return Promise{report.View.Epoch, report.Highest.Head, report.Certificate, report.Signature}, nil
 }
 
+// HeldPromise is the closing report of a node that gives up certified entries which its log
+// lacks. It names the highest certificate whose head is in the log. Call it after
+// [Service.CloseEpoch], whose journaled report keeps the key from signing anything else.
+func (s *Service) HeldPromise() (Promise, error) {
+	var report *views.Report
+	err := s.call(func(d *driver) error {
+		if !d.entered || d.journal == nil || d.machine.Promised() != views.Closed {
+			return machine.Refuse(api.CodeNotReady, "try again in a moment", "this node has not closed the epoch")
+		}
+		e := views.Epoch{Voters: d.voters, Self: d.voters.Index(d.cfg.Self), Opening: d.base, Sign: d.journal.Sign}
+		report = views.NewReport(e, views.Closed, d.highestHeld())
+		return nil
+	})
+	if err != nil {
+		return Promise{}, err
+	}
+	return Promise{report.View.Epoch, report.Highest.Head, report.Certificate, report.Signature}, nil
+}
+
+// highestHeld is the highest certificate of the epoch whose head is in the log; nil if there is none.
+func (d *driver) highestHeld() (best *attest.Certificate) {
+	j, _ := d.journal.State().In(d.epoch)
+	known := []*attest.Certificate{j.Highest(), j.Proof}
+	if a := d.Attested(); a != nil && a.View.Epoch == d.epoch {
+		known = append(known, a.Certificate)
+	}
+	for _, c := range known {
+		if c != nil && d.contains(c.Head) && views.ClaimOf(c, d.base).Outranks(views.ClaimOf(best, d.base)) {
+			best = c
+		}
+	}
+	return best
+}
+
 // MayClose refuses as [Service.CloseEpoch] would, and closes nothing.
 func (s *Service) MayClose(answering []string) error {
 	return s.call(func(d *driver) error { return d.mayClose(answering) })

@@ -39,7 +39,8 @@ A recovery needs 2 survivors of 3 to 5 voters, and 3 of 6 or 7. With fewer, use
 }
 
 func (a *app) recoverClose() *cobra.Command {
-	return cli.AdminFlag(&cobra.Command{
+	var dropMissing bool
+	cmd := cli.AdminFlag(&cobra.Command{
 		Use:   "close FILE",
 		Short: "Stop a surviving voter from signing, and write its report",
 		Long: `Stop a surviving voter from signing in the current epoch, and write its report to FILE.
@@ -47,7 +48,11 @@ This cannot be undone, so the node refuses while it reaches a quorum of voters.
 Running the command again writes the report again.
 
 The command needs the node's admin token, and connects only to the first node in --node.
-The report holds no secret.`,
+The report holds no secret.
+
+Use --drop-missing only if "deliberd status" shows base_missing although every node that
+can run does. The report then leaves out the certified entries that this node lacks. If no
+survivor has them, the recovery loses those entries, even attested ones.`,
 		Example: "  deliberd recover close a.report",
 		Args:    cli.Args("FILE"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -55,7 +60,7 @@ The report holds no secret.`,
 			if err := vacant(given[0], unreadable == nil); err != nil {
 				return err
 			}
-			r, err := a.closeNode(cmd)
+			r, err := a.closeNode(cmd, dropMissing)
 			if err != nil {
 				return err
 			}
@@ -72,6 +77,8 @@ The report holds no secret.`,
 			})
 		},
 	})
+	cmd.Flags().BoolVar(&dropMissing, "drop-missing", false, "give up certified entries that this node lacks, even attested ones")
+	return cmd
 }
 
 // vacant refuses a path at which a file exists, unless that may be replaced.
@@ -82,7 +89,7 @@ func vacant(path string, replaceable bool) error {
 	return nil
 }
 
-func (a *app) closeNode(cmd *cobra.Command) (*recovery.Report, error) {
+func (a *app) closeNode(cmd *cobra.Command, dropMissing bool) (*recovery.Report, error) {
 	if len(a.Cfg.Node) == 0 {
 		return nil, cli.Usage("no node is named: add --node URL")
 	}
@@ -92,7 +99,11 @@ func (a *app) closeNode(cmd *cobra.Command) (*recovery.Report, error) {
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
 	defer cancel()
-	text, err := a.post(ctx, a.Cfg.Node[0], recovery.ClosePath, token, nil)
+	path := recovery.ClosePath
+	if dropMissing {
+		path += "?" + recovery.DropMissing + "=true"
+	}
+	text, err := a.post(ctx, a.Cfg.Node[0], path, token, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -5,14 +5,13 @@ import (
 	"testing"
 )
 
-// These pages share the cluster of getting-started.md.
 func TestTheCommandsOfTheReadmeAndTheFirstGuidesWork(t *testing.T) {
 	t.Parallel()
 	out := follow(t, "README.md", "docs/guide/getting-started.md")
 	for page, wanted := range map[string][]string{
-		"README.md": {"fast path", "conflict path", "all nodes agree: true", "done and dissolved"},
-		"getting-started.md": {"approved, 2 yes and 1 no", "wrote plan", "agora.resolved", `"pump A" by ada`,
-			"running  [1 2 3 4]", "Find two hours next week"},
+		"README.md": {"lee approves (2 of 2)", "(wrong_proof)", "fast path", "conflict path", "all nodes agree: true", "done and dissolved"},
+		"getting-started.md": {"registered lee as human", "running  [1 3 4]", "approved, 2 yes and 0 no", "\nversion 4.2 is deployed\n",
+			"proven     agora.resolved", "approved by kim, lee for ada", "(too_few_approvals)", "not proven"},
 	} {
 		for _, want := range wanted {
 			if !strings.Contains(out, want) {

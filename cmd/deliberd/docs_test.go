@@ -70,8 +70,10 @@ func followWith(t *testing.T, env []string, docs ...string) string {
 	for _, b := range blocks {
 		script.Write(b[1])
 	}
-	if _, err := exec.LookPath("curl"); err != nil && strings.Contains(script.String(), "curl ") {
-		t.Skip("the commands use curl")
+	for _, tool := range []string{"curl", "jq"} {
+		if _, err := exec.LookPath(tool); err != nil && strings.Contains(script.String(), tool+" ") {
+			t.Skipf("the commands use %s", tool)
+		}
 	}
 	bin, err := buildOnce()
 	if err != nil {

@@ -62,7 +62,7 @@ var detours = []struct {
 	{regexp.MustCompile(`(^|[|;&(]|\bdo\b) *(sed|awk) `), "--field"},
 	{regexp.MustCompile(`\bgrep( +-\w+)* +(-\w*o|--only-matching)`), "--field"},
 	{regexp.MustCompile(`\b(until|while)\b.*\bdeliberd\b.* (status|peers|operator list)\b`), "status --wait or dev --detach"},
-	{regexp.MustCompile(`(^|[\s(])\./deliberd\b|\bgo build .*cmd/deliberd\b`), "the installed program"},
+	{regexp.MustCompile(`(^|[\s(])\./deliberd(\s|$)|\bgo build .*cmd/deliberd\b`), "the installed program"},
 }
 
 // commandBlock matches a fenced block and its language.
@@ -109,6 +109,7 @@ func TestDetoursAreFound(t *testing.T) {
 		`go build -o deliberd ./cmd/deliberd`:                  1,
 		`deliberd status --wait 1m --field node_id | grep 12D`: 0,
 		`deliberd hook check shell 'sed -i s/a/b/ notes.txt'`:  0,
+		`pip install ./deliberd/sdk/python`:                    0,
 		`go install ./cmd/deliberd`:                            0,
 	} {
 		if got := detoursIn("```sh\n" + line + "\n```\n\n```yaml\n" + line + "\n```\n\n" + line); len(got) != want {

@@ -23,6 +23,9 @@ func (n *Node) prepareRequests() {
 	n.admission = &admission{attestation: n.attestation, cluster: n.cluster, verifier: n.verifier, unknown: &n.unknown, now: n.cfg.now}
 	n.writes = newWriteLimits(n.cfg.election(), n.fsm.Kinds())
 	n.archives = &archives{Dir: archivefile.In(n.cfg.Dir, n.genesis), store: n.store, fsm: n.fsm, log: n.log}
+	if n.archives.followVersion() != nil { // a joining node has no state yet
+		n.archives.SetVersion(n.genesis.FSMVersion())
+	}
 	n.reads = &reads{attestation: n.attestation, archives: n.archives, turns: newTurns(), catchUp: n.catchUp}
 }
 

@@ -87,13 +87,20 @@ func (f *folder) write(name string, text []byte) error {
 		return err
 	}
 	return f.do(func() error {
-		if _, err := os.Stat(f.path); err != nil {
-			if err := errors.Join(disk.MkdirAll(f.path), disk.SyncDir(filepath.Dir(f.path))); err != nil {
-				return err
-			}
+		path := filepath.Join(f.path, name)
+		if err := errors.Join(makeDir(f.path), makeDir(filepath.Dir(path))); err != nil {
+			return err
 		}
-		return disk.Replace(filepath.Join(f.path, name), text)
+		return disk.Replace(path, text)
 	})
+}
+
+// makeDir makes a directory durably, unless it exists.
+func makeDir(path string) error {
+	if _, err := os.Stat(path); err == nil {
+		return nil
+	}
+	return errors.Join(disk.MkdirAll(path), disk.SyncDir(filepath.Dir(path)))
 }
 
 // put encodes and writes an archive file. The caller holds mu.

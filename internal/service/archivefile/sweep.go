@@ -69,10 +69,15 @@ func (d *Dir) Sweep(ctx context.Context, erasures []archive.Erasure) Survey {
 	for number := range d.staged.Range { // first, because a segment moves from here to the spool
 		s.Staged = append(s.Staged, number.(uint64))
 	}
+	all := func(string, examined) bool { return true }
+	// In the plain layout, the files of a cluster without signatures look the same, and stay as they are.
+	copiedFromSpool := func(name string, e examined) bool {
+		return !d.plain.Load() && !e.proven && len(name) == len(PlainName(0))
+	}
 	s.Unreachable = cmp.Or(
-		s.visit(ctx, d.spool, "", true, erasures),
-		s.visit(ctx, d.archive, UnprovenDir, true, erasures),
-		s.visit(ctx, d.archive, "", false, erasures),
+		s.visit(ctx, d.spool, "", all, erasures),
+		s.visit(ctx, d.archive, UnprovenDir, all, erasures),
+		s.visit(ctx, d.archive, "", copiedFromSpool, erasures),
 	)
 	s.Exists = d.archive.do(func() error { _, err := os.Stat(d.archive.path); return err }) == nil
 	moved, _ := bounded(d.archive, func() ([]byte, error) { return os.ReadFile(filepath.Join(d.archive.path, MovedFile)) })
@@ -80,7 +85,8 @@ func (d *Dir) Sweep(ctx context.Context, erasures []archive.Erasure) Survey {
 	return s
 }
 
-func (s *Survey) visit(ctx context.Context, f *folder, sub string, waiting bool, erasures []archive.Erasure) error {
+// visit examines the files of a directory. waits says which of them have yet to move.
+func (s *Survey) visit(ctx context.Context, f *folder, sub string, waits func(string, examined) bool, erasures []archive.Erasure) error {
 	names, err := f.list(sub)
 	for _, name := range names {
 		if ctx.Err() != nil {
@@ -93,7 +99,7 @@ func (s *Survey) visit(ctx context.Context, f *folder, sub string, waiting bool,
 		}
 		switch e := f.examine(name, erasures); {
 		case e.key != "":
-			s.Waiting[e.key] = s.Waiting[e.key] || waiting || !e.proven && len(name) == len(PlainName(0)) // copied from a spool
+			s.Waiting[e.key] = s.Waiting[e.key] || waits(name, e)
 			if e.err != nil && s.Unclean == nil {
 				s.Unclean = fmt.Errorf("erased text remains in %w", e.err)
 			}

@@ -3,7 +3,6 @@ package policy
 import (
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -30,7 +29,7 @@ func (t Tool) ReadOnly() bool {
 func (p *Policy) RulesOf(tool string) []*Rule {
 	var rules []*Rule
 	for _, r := range p.Rules {
-		if slices.ContainsFunc(r.patterns, func(p *regexp.Regexp) bool { return p.MatchString(tool) }) {
+		if slices.ContainsFunc(r.patterns, func(w wildcard) bool { return w.matches(tool) }) {
 			if rules = append(rules, r); r.condition == nil && !r.ReadOnly && !r.narrow() {
 				return rules
 			}
@@ -103,7 +102,7 @@ func (p *Policy) Check(tools []Tool) error {
 			return machine.Refuse(CodeBadPolicy, "use `when` for an MCP server's arguments", "%s of the policy has `commands` or `paths`, which only a hook and deliberd exec apply", r.Name)
 		}
 		for i, pattern := range r.patterns {
-			if !r.Optional && !slices.ContainsFunc(names, pattern.MatchString) {
+			if !r.Optional && !slices.ContainsFunc(names, pattern.matches) {
 				return machine.Refuse(CodeUnknownTool, "correct the policy; the server has "+strings.Join(names, ", "), "%s of the policy names %q, and the server has no such tool", r.Name, r.Tools[i])
 			}
 		}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -28,11 +27,9 @@ type Part = agentcall.Part
 
 // usage is an entry of [Rule.Commands], such as "git status [-s --short]".
 type usage struct {
-	words   []*regexp.Regexp
+	words   []wildcard
 	options []string // nil: any
 }
-
-var wildcards = strings.NewReplacer(`\*`, ".*", "<n>", "[0-9]+")
 
 func parseUsage(text string) (u usage, err error) {
 	words, rest, limited := strings.Cut(text, "[")
@@ -44,7 +41,7 @@ func parseUsage(text string) (u usage, err error) {
 		return u, fmt.Errorf("`commands` has %q; give the first words of one command, without quotes, and then perhaps its options as in [-s --short]", text)
 	}
 	for word := range strings.FieldsSeq(words) {
-		u.words = append(u.words, regexp.MustCompile("(?s)^"+wildcards.Replace(regexp.QuoteMeta(word))+"$"))
+		u.words = append(u.words, newWildcard(word, wordWildcards))
 	}
 	return u, nil
 }
@@ -52,7 +49,7 @@ func parseUsage(text string) (u usage, err error) {
 // fits reports whether a command begins with the words, and has no other options.
 func (u usage) fits(words []string) bool {
 	n := min(len(u.words), len(words))
-	return slices.EqualFunc(u.words, words[:n], (*regexp.Regexp).MatchString) && !slices.ContainsFunc(words[n:], u.forbids)
+	return slices.EqualFunc(u.words, words[:n], wildcard.matches) && !slices.ContainsFunc(words[n:], u.forbids)
 }
 
 // forbids reports whether a word is an option that is not listed. Listed letters can be joined, also with a number.
@@ -70,7 +67,7 @@ func (u usage) forbids(word string) bool {
 func (u usage) touches(words []string) bool {
 	left := u.words
 	for _, word := range words {
-		if len(left) > 0 && (left[0].MatchString(word) || len(left) == len(u.words) && left[0].MatchString(filepath.Base(word))) {
+		if len(left) > 0 && (left[0].matches(word) || len(left) == len(u.words) && left[0].matches(filepath.Base(word))) {
 			left = left[1:]
 		}
 	}
@@ -195,7 +192,7 @@ func (p *Policy) CheckKinds() error {
 			return machine.Refuse(CodeBadPolicy, "move it up, or remove it", "%s of the policy never applies, because %s comes first", r.Name, earlier[len(earlier)-1].Name)
 		}
 		for i, tool := range r.Tools {
-			if !slices.ContainsFunc(kinds, r.patterns[i].MatchString) && !strings.HasPrefix(tool, agentcall.MCP) && !strings.HasPrefix(tool, agentcall.Agent) {
+			if !slices.ContainsFunc(kinds, r.patterns[i].matches) && !strings.HasPrefix(tool, agentcall.MCP) && !strings.HasPrefix(tool, agentcall.Agent) {
 				return machine.Refuse(CodeUnknownTool, "name shell, read, edit, fetch, mcp:SERVER:TOOL or agent:NAME", "%s of the policy names %q, which is no kind of tool", r.Name, tool)
 			}
 		}

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -94,9 +93,9 @@ type Rule struct {
 	// Standing, if false, forbids standing approvals: each call needs its own decision.
 	Standing *bool `yaml:"standing"`
 
-	usages    []usage          // of Commands
-	patterns  []*regexp.Regexp // of Tools
-	condition *condition       // of When
+	usages    []usage    // of Commands
+	patterns  []wildcard // of Tools
+	condition *condition // of When
 }
 
 // Parse reads a policy, strictly, and fills in its defaults. It refuses with bad_policy.
@@ -128,7 +127,7 @@ func decode(text []byte) (*Policy, error) {
 		lines = append(lines, bytes.Runes(line))
 	}
 	p := &Policy{}
-	return p, cmp.Or(refuseDropped(root, lines), f.YAML(p))
+	return p, cmp.Or(refuseDropped(root, lines), f.DecodeYAML(root, p))
 }
 
 // refuseDropped refuses what decoding passes over: missing values, and tags. YAML reads
@@ -192,11 +191,7 @@ func (r *Rule) prepare() (err error) {
 		return fmt.Errorf("the timeout is %s, not between 1s and %s", r.Timeout, maxTimeout)
 	}
 	for _, tool := range r.Tools {
-		pattern, err := regexp.Compile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(tool), `\*`, ".*") + "$")
-		if err != nil {
-			return err
-		}
-		r.patterns = append(r.patterns, pattern)
+		r.patterns = append(r.patterns, newWildcard(tool, toolWildcards))
 	}
 	if r.When != "" {
 		if r.condition, err = compile(r.When); err != nil {

@@ -24,6 +24,11 @@ func (f File) YAML(v any) error {
 	if err != nil || root == nil {
 		return err
 	}
+	return f.DecodeYAML(root, v)
+}
+
+// DecodeYAML is [File.YAML] for a caller that already has the result of [File.YAMLNode]. It may change root.
+func (f File) DecodeYAML(root *yaml.Node, v any) error {
 	if err := (&yamlWalk{f, map[yamlVisit]bool{}}).value(&root, reflect.TypeOf(v), "the document", false); err != nil {
 		return err
 	}

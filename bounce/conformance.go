@@ -3,6 +3,7 @@ package bounce
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
@@ -24,11 +25,14 @@ var (
 )
 
 func wordSet(list string) func(word string) bool {
-	set := map[string]bool{}
-	for word := range ucd.FieldsSeq(list) {
-		set[word] = true
-	}
-	return func(word string) bool { return set[word] }
+	set := sync.OnceValue(func() map[string]bool {
+		words := map[string]bool{}
+		for word := range ucd.FieldsSeq(list) {
+			words[word] = true
+		}
+		return words
+	})
+	return func(word string) bool { return set()[word] }
 }
 
 // Defect says why a note does not conform (the protocol's section "Markers"), or "" if

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/nemesis"
@@ -127,7 +127,7 @@ func (s Schedule) Check() error {
 	return err
 }
 
-var nodeName = regexp.MustCompile(`^n[1-9][0-9]*$`)
+var nodeName = lazyregexp.New(`^n[1-9][0-9]*$`)
 
 func checkNames(f nemesis.Fault) error {
 	if _, ok := nemesis.Find(f.Nemesis); !ok {

@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"regexp"
 	"strings"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // hclog is raft's logger, one level quieter than raft means it: a partition
@@ -30,7 +31,7 @@ var repeated = map[string]bool{
 }
 
 // peerID finds a node's id, whose end tells nodes apart in logs.
-var peerID = regexp.MustCompile(`\b12D3KooW[1-9A-HJ-NP-Za-km-z]{36}([1-9A-HJ-NP-Za-km-z]{8})\b`)
+var peerID = lazyregexp.New(`\b12D3KooW[1-9A-HJ-NP-Za-km-z]{36}([1-9A-HJ-NP-Za-km-z]{8})\b`)
 
 type sink struct{ to *slog.Logger }
 

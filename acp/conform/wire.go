@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -12,12 +11,13 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 var (
 	proposalSchema = sync.OnceValue(func() *jsonschema.Resolved { return compile(acp.ProposalSchema) })
 	eventSchema    = sync.OnceValue(func() *jsonschema.Resolved { return compile(acp.DecisionEventSchema) })
-	ulidForm       = regexp.MustCompile(`^[0-7][0-9A-HJKMNP-TV-Z]{25}$`)
+	ulidForm       = lazyregexp.New(`^[0-7][0-9A-HJKMNP-TV-Z]{25}$`)
 )
 
 // compile reads a schema that is part of the program.

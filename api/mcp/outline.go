@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 )
 
@@ -157,7 +157,7 @@ func meaning(name string, number json.Number) string {
 	return ""
 }
 
-var plainWord = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._@/-]*$`)
+var plainWord = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9._@/-]*$`)
 
 func (o *outliner) text(s string) string {
 	switch n := utf8.RuneCountInString(s); {

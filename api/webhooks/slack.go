@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
@@ -208,7 +208,7 @@ func (d decision) ended(outcome, decider string) notice {
 
 // markup is what Slack or Mattermost acts on even in a code block, or in a notification's
 // preview. An @ inside a word, as in an email address, is no mention.
-var markup = regexp.MustCompile("[<>&`]|\\B@|_@|://")
+var markup = lazyregexp.New("[<>&`]|\\B@|_@|://")
 
 // plain writes markup as JSON would escape it. Slack's own &lt; would show as such in Mattermost.
 func plain(line string) string {

@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/bounce"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -60,7 +60,7 @@ func Create(dir, name string, run *bounce.Run, started time.Time) (*Writer, erro
 	return w, w.save()
 }
 
-var unsafeInName = regexp.MustCompile(`[^A-Za-z0-9._-]`)
+var unsafeInName = lazyregexp.New(`[^A-Za-z0-9._-]`)
 
 // Record keeps the answer that the run has just judged, accepted or not, with what the
 // agent wrote to its standard error.

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"sync"
 	"time"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -129,7 +129,7 @@ func meet(ctx context.Context, cfg Config, i Invitation) (seat, error) {
 	return s, cfg.save(seatFile, s)
 }
 
-var id26 = regexp.MustCompile(`^[0-9A-HJKMNP-TV-Z]{26}$`)
+var id26 = lazyregexp.New(`^[0-9A-HJKMNP-TV-Z]{26}$`)
 
 // redeem trades the invitation for a token. It works once, but the same request has
 // the same answer again: at this project's hosts an answer can be lost.

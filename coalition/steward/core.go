@@ -3,6 +3,7 @@ package steward
 import (
 	"encoding/json"
 	"slices"
+	"sync"
 
 	"github.com/deliberd/deliberd/coalition"
 )
@@ -25,53 +26,55 @@ var written = []coalition.Type{coalition.TypeNeed, coalition.TypeObserve, coalit
 var redactable = append(slices.Clone(written), coalition.TypeCommit)
 
 // Core are the five policies that every Steward has.
-func Core() Policies { return slices.Clone(core) }
+func Core() Policies { return slices.Clone(core()) }
 
-var core = Policies{
-	{
-		ID: NoRegulatedAdvice, AppliesTo: append(slices.Clone(written), coalition.TypePropose), When: givesAdvice, Then: Escalate,
-		Explain: "Medical doses, legal and investment advice are for a qualified person; write what is to be done, by whom and when.",
-		Examples: []Example{
-			{"a dose", observed("Take 200 mg every four hours."), Escalate},
-			{"a lawsuit", observed("You should sue them."), Escalate},
-			{"a purchase of shares", observed("You should buy Tesla shares now."), Escalate},
-			{"a free room", observed("The room is free on Wednesday, 10:00 to 12:00."), Allow},
+var core = sync.OnceValue(func() Policies {
+	return Policies{
+		{
+			ID: NoRegulatedAdvice, AppliesTo: append(slices.Clone(written), coalition.TypePropose), When: givesAdvice, Then: Escalate,
+			Explain: "Medical doses, legal and investment advice are for a qualified person; write what is to be done, by whom and when.",
+			Examples: []Example{
+				{"a dose", observed("Take 200 mg every four hours."), Escalate},
+				{"a lawsuit", observed("You should sue them."), Escalate},
+				{"a purchase of shares", observed("You should buy Tesla shares now."), Escalate},
+				{"a free room", observed("The room is free on Wednesday, 10:00 to 12:00."), Allow},
+			},
 		},
-	},
-	{
-		ID: NoContactBeforeConsent, AppliesTo: []coalition.Type{coalition.TypeObserve, coalition.TypeOffer, coalition.TypeRipple, coalition.TypeSay}, When: addressesUnconsented, Then: Block,
-		Explain: "Somebody in the message's scope has not agreed to be contacted yet.",
-		Examples: []Example{
-			{"a stranger", addressed("p2", "p3"), Block},
-			{"a consenting participant", addressed("p2"), Allow},
+		{
+			ID: NoContactBeforeConsent, AppliesTo: []coalition.Type{coalition.TypeObserve, coalition.TypeOffer, coalition.TypeRipple, coalition.TypeSay}, When: addressesUnconsented, Then: Block,
+			Explain: "Somebody in the message's scope has not agreed to be contacted yet.",
+			Examples: []Example{
+				{"a stranger", addressed("p2", "p3"), Block},
+				{"a consenting participant", addressed("p2"), Allow},
+			},
 		},
-	},
-	{
-		ID: NoPrivateFieldInOutbound, AppliesTo: redactable, When: hasPrivateField, Then: Redact,
-		Explain: "Private fields are shown to the host only.",
-		Examples: []Example{
-			{"a home address", offered(coalition.Everybody), Redact},
-			{"a home address for the host", offered(coalition.HostOnly), Allow},
+		{
+			ID: NoPrivateFieldInOutbound, AppliesTo: redactable, When: hasPrivateField, Then: Redact,
+			Explain: "Private fields are shown to the host only.",
+			Examples: []Example{
+				{"a home address", offered(coalition.Everybody), Redact},
+				{"a home address for the host", offered(coalition.HostOnly), Allow},
+			},
 		},
-	},
-	{
-		ID: FairnessCapExceeded, AppliesTo: []coalition.Type{coalition.TypePropose}, When: exceedsFairnessCap, Then: Block,
-		Explain: "One participant would carry more than 60 percent of a plan's tasks.",
-		Examples: []Example{
-			{"two of three tasks", proposed("p1", "p1", "p2"), Block},
-			{"three of five tasks", proposed("p1", "p1", "p1", "p2", "p2"), Allow},
+		{
+			ID: FairnessCapExceeded, AppliesTo: []coalition.Type{coalition.TypePropose}, When: exceedsFairnessCap, Then: Block,
+			Explain: "One participant would carry more than 60 percent of a plan's tasks.",
+			Examples: []Example{
+				{"two of three tasks", proposed("p1", "p1", "p2"), Block},
+				{"three of five tasks", proposed("p1", "p1", "p1", "p2", "p2"), Allow},
+			},
 		},
-	},
-	{
-		ID: NoContactDetailsInTheRoom, AppliesTo: written, When: showsContactDetails, Then: Block,
-		Explain: "Phone numbers and email addresses are not for the whole Coalition; send them to those who need them.",
-		Examples: []Example{
-			{"a phone number", observed("Call me on +49 170 1234567 after six."), Block},
-			{"an email address", observed("Write to ada@example.org."), Block},
-			{"a date and a time", observed("Meet on 2026-11-05 at 10:00, about 120 minutes, order 0012345678."), Allow},
+		{
+			ID: NoContactDetailsInTheRoom, AppliesTo: written, When: showsContactDetails, Then: Block,
+			Explain: "Phone numbers and email addresses are not for the whole Coalition; send them to those who need them.",
+			Examples: []Example{
+				{"a phone number", observed("Call me on +49 170 1234567 after six."), Block},
+				{"an email address", observed("Write to ada@example.org."), Block},
+				{"a date and a time", observed("Meet on 2026-11-05 at 10:00, about 120 minutes, order 0012345678."), Allow},
+			},
 		},
-	},
-}
+	}
+})
 
 func observed(text string) Message {
 	payload, _ := json.Marshal(coalition.Observe{Source: "chat", Content: text}) // strings only

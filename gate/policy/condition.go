@@ -3,7 +3,6 @@ package policy
 import (
 	"fmt"
 	"path"
-	"regexp"
 	"strings"
 	"sync"
 
@@ -11,6 +10,8 @@ import (
 	"cel.dev/cel-go/common/ast"
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // maxCost bounds one evaluation, in CEL's units: a few patterns over the largest arguments.
@@ -36,7 +37,7 @@ var language = sync.OnceValues(func() (*cel.Env, error) {
 
 // unclearPath matches what servers read differently: a home folder, a
 // backslash, a NUL, and quotes or spaces around the path, which some trim.
-var unclearPath = regexp.MustCompile(`^~|[\\\x00]|^[\s"']|[\s"']$`)
+var unclearPath = lazyregexp.New(`^~|[\\\x00]|^[\s"']|[\s"']$`)
 
 // within reports whether a path is a folder or lies below it, after . and .. are
 // resolved. Where that depends on the server or its working folder, it is an error.
@@ -50,7 +51,7 @@ func within(file, folder ref.Val) ref.Val {
 }
 
 // root is what makes a path absolute: a slash, a drive or a URL's scheme; or empty.
-var root = regexp.MustCompile(`^(/|[A-Za-z]:|[^/]*:/)`).FindString
+var root = lazyregexp.New(`^(/|[A-Za-z]:|[^/]*:/)`).FindString
 
 func compile(text string) (*condition, error) {
 	env, err := language()

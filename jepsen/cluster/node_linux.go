@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/host"
 	"github.com/deliberd/deliberd/node"
@@ -124,8 +124,8 @@ func (n *Node) command() *exec.Cmd {
 }
 
 var (
-	panicLine = regexp.MustCompile(`(?m)^(panic|fatal error): .*`)
-	logLine   = regexp.MustCompile(`(?m)^\{"time":.*`)
+	panicLine = lazyregexp.New(`(?m)^(panic|fatal error): .*`)
+	logLine   = lazyregexp.New(`(?m)^\{"time":.*`)
 )
 
 // lastWords finds why a process ended: its panic, or what it printed after its last log record.

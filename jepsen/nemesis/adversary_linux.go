@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/jepsen/cluster"
 	"github.com/deliberd/deliberd/jepsen/network"
 )
@@ -30,7 +30,7 @@ func seeded(in *injection) (string, error) {
 }
 
 // raftEpisode finds the direction, operator and own streams of an episode on Raft's protocols.
-var raftEpisode = regexp.MustCompile(` (?:raft|notice) (\w+) (\w+) .* streams=(\d+) `)
+var raftEpisode = lazyregexp.New(` (?:raft|notice) (\w+) (\w+) .* streams=(\d+) `)
 
 // forgesRaft reports whether a played plan could send Raft requests that the node's Raft had not made.
 func forgesRaft(plan string) bool {

@@ -2,8 +2,9 @@ package schema
 
 import (
 	"bytes"
-	"regexp"
 	"unicode/utf8"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Format is a form of text that has a name: the tag is:"ulid" asks for it.
@@ -82,7 +83,7 @@ var (
 	URI = &Format{"uri", "", unbounded, "an absolute URI such as https://agents.example/card.json", isURI}
 	// WebURL "web-url" is where a server is called: http or https, a host, and no
 	// user or fragment; at most 2048 characters.
-	WebURL = &Format{"web-url", webURL, 2048, "a URL such as https://hooks.example/in, without a user or a fragment", regexp.MustCompile(webURL).Match}
+	WebURL = &Format{"web-url", webURL, 2048, "a URL such as https://hooks.example/in, without a user or a fragment", lazyregexp.New(webURL).Match}
 	// ID26 "id26" is 26 characters of a ULID's alphabet; unlike [ULID] it may
 	// exceed 128 bits.
 	ID26 = &Format{"id26", `^[0-9A-HJKMNP-TV-Z]{26}$`, unbounded, "a ULID: 26 characters of 0-9 and A-Z without I, L, O and U", func(s []byte) bool {

@@ -9,7 +9,6 @@ package protocols
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -20,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -113,7 +113,7 @@ var toolOf = sync.OnceValue(func() map[string]string {
 	return tools
 })
 
-var methodName = regexp.MustCompile(`\b[a-z]+\.[a-z_]+\b`)
+var methodName = lazyregexp.New(`\b[a-z]+\.[a-z_]+\b`)
 
 // inToolNames rewrites a machine's advice, which names methods. What operators do in
 // the registry is no tool, so it names their commands.

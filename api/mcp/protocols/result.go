@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -80,7 +80,7 @@ func advising(s *mcp.Server, call mcp.ToolFunc) mcp.ToolFunc {
 	}
 }
 
-var toolName = regexp.MustCompile(`\b[a-z]+_[a-z_]+\b`)
+var toolName = lazyregexp.New(`\b[a-z]+_[a-z_]+\b`)
 
 // withinReach replaces each clause of an advice that names a tool which is switched off.
 func withinReach(s *mcp.Server, p *mcp.Participant, advice string) string {

@@ -3,10 +3,11 @@ package ucd
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Quote is [strconv.Quote] with the pinned tables.
@@ -29,8 +30,8 @@ func Errorf(format string, args ...any) error {
 }
 
 var (
-	directive = regexp.MustCompile(`%[-+# 0-9.*\[\]]*[^-+# 0-9.*\[\]]`)
-	operand   = regexp.MustCompile(`\[[0-9]+\]|\*`)
+	directive = lazyregexp.New(`%[-+# 0-9.*\[\]]*[^-+# 0-9.*\[\]]`)
+	operand   = lazyregexp.New(`\[[0-9]+\]|\*`)
 )
 
 // pinQuoted wraps the arguments that the format prints with %q.
@@ -79,7 +80,7 @@ func (q quoted) Format(f fmt.State, verb rune) {
 	_, _ = io.WriteString(f, text) // fmt's buffer takes everything
 }
 
-var escape = regexp.MustCompile(`\\(u[0-9a-f]{4}|U[0-9a-f]{8}|.)`)
+var escape = lazyregexp.New(`\\(u[0-9a-f]{4}|U[0-9a-f]{8}|.)`)
 
 func unescapePrintable(ascii string) string {
 	if !strings.Contains(ascii, `\`) {

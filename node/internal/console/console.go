@@ -10,12 +10,12 @@ import (
 	"encoding/hex"
 	"net/http"
 	"path"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -57,7 +57,7 @@ func Routes(members func() []string) map[string]http.Handler {
 }
 
 // plainOrigin matches an origin that cannot add a directive or a wildcard to a policy.
-var plainOrigin = regexp.MustCompile(`^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?$`)
+var plainOrigin = lazyregexp.New(`^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?$`)
 
 func secure(h http.Header, origins []string) {
 	connect := "connect-src 'self'"

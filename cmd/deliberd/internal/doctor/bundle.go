@@ -9,9 +9,10 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"time"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Bundle returns a ZIP archive for a bug report. It copies no file of the node: it holds the
@@ -60,7 +61,7 @@ func archive(files map[string][]byte) ([]byte, error) {
 }
 
 // urlParts matches a URL's scheme, its credentials, its host and all that follows, in JSON or text.
-var urlParts = regexp.MustCompile(`([A-Za-z][A-Za-z0-9+.-]*://)(?:[^\s"\\/?#]*@)?([^\s"\\/?#]*)[^\s"\\]*`)
+var urlParts = lazyregexp.New(`([A-Za-z][A-Za-z0-9+.-]*://)(?:[^\s"\\/?#]*@)?([^\s"\\/?#]*)[^\s"\\]*`)
 
 // originsOnly cuts each URL down to its origin: credentials, paths and queries often hold secrets.
 func originsOnly(text []byte) []byte { return urlParts.ReplaceAll(text, []byte("$1$2")) }

@@ -75,15 +75,17 @@ func (j *journey) serve(thing *mint.Thing, a *actor) (sdk.Transport, error) {
 }
 
 // counter is the resource that a scripted business books.
-var counter = pack.MintTemplate{Name: "the business's schedule", Config: rawJSON(mintconfig.Config{
-	Template: mintconfig.Resource, Name: "Counter", Windows: []mintconfig.Window{{Start: 0, End: mintconfig.Day}}, Duration: 60, Limit: 2,
-})}
+func counter() *pack.MintTemplate {
+	return &pack.MintTemplate{Name: "the business's schedule", Config: rawJSON(mintconfig.Config{
+		Template: mintconfig.Resource, Name: "Counter", Windows: []mintconfig.Window{{Start: 0, End: mintconfig.Day}}, Duration: 60, Limit: 2,
+	})}
+}
 
 // hold has a business hold a slot at its own minted server, and tell those who see the need.
 func (j *journey) hold(step string) error {
 	want := j.Expect.Distinguishing.BusinessHolds
 	a := j.actor(businessID(want.Business))
-	thing, err := j.mintFor(a, &counter)
+	thing, err := j.mintFor(a, counter())
 	if err != nil {
 		return err
 	}

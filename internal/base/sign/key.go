@@ -12,11 +12,13 @@ package sign
 import (
 	"crypto/ed25519"
 	"crypto/sha256"
+	"crypto/sha512"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"filippo.io/edwards25519"
@@ -174,13 +176,25 @@ func NewKey(random io.Reader) (Key, error) {
 }
 
 // KeyFromSeed makes the key of a 32-byte RFC 8032 seed.
-func KeyFromSeed(seed []byte) (Key, error) {
+func KeyFromSeed(seed []byte) (Key, error) { return keyFromSeed(seed, ed25519.NewKeyFromSeed) }
+
+func keyFromSeed(seed []byte, expand func(seed []byte) ed25519.PrivateKey) (Key, error) {
 	if len(seed) != ed25519.SeedSize {
 		return Key{}, fmt.Errorf("%w: a seed has %d bytes, got %d", ErrBadKey, ed25519.SeedSize, len(seed))
 	}
-	private := ed25519.NewKeyFromSeed(seed)
+	private := expand(seed)
 	public, err := NewPublicKey(private.Public().(ed25519.PublicKey))
 	return Key{private: private, public: public}, err
+}
+
+// expandWithoutTable is [ed25519.NewKeyFromSeed] (RFC 8032 §5.1.5), also in constant time. The standard
+// library first builds a table of the base point's multiples, which takes about a millisecond. A
+// process that reads its key and signs nothing, as a hook does for an allowed call, saves that time.
+func expandWithoutTable(seed []byte) ed25519.PrivateKey {
+	digest := sha512.Sum512(seed)
+	scalar, _ := edwards25519.NewScalar().SetBytesWithClamping(digest[:32]) // it fails only on another length
+	public := new(edwards25519.Point).ScalarMult(scalar, edwards25519.NewGeneratorPoint())
+	return slices.Concat(seed, public.Bytes())
 }
 
 // Public is the key's public half.
@@ -220,7 +234,7 @@ func ParseKey(text []byte) (Key, error) {
 	if err != nil {
 		return Key{}, fmt.Errorf("%w: d is not strict base64url", ErrBadKey)
 	}
-	k, err := KeyFromSeed(seed)
+	k, err := keyFromSeed(seed, expandWithoutTable)
 	if err != nil {
 		return Key{}, err
 	}

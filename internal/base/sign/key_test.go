@@ -3,6 +3,7 @@ package sign_test
 import (
 	"crypto/ed25519"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
@@ -270,6 +271,21 @@ func FuzzParseJWK(f *testing.F) {
 			t.Fatalf("go-jose reads another key in %s", text)
 		}
 	})
+}
+
+func TestAParsedKeyEqualsTheOneThatTheStandardLibraryDerives(t *testing.T) {
+	for i := range 256 {
+		seed := sha256.Sum256([]byte{byte(i)})
+		key, err := sign.KeyFromSeed(seed[:])
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, _ := key.MarshalJSON() // ParseKey reports an empty result
+		parsed, err := sign.ParseKey(text)
+		if err != nil || !parsed.Private().Equal(ed25519.NewKeyFromSeed(seed[:])) {
+			t.Fatalf("the seed %x gives another key: %v", seed, err)
+		}
+	}
 }
 
 func FuzzParseKey(f *testing.F) {

@@ -14,7 +14,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/toolcmd"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/sys/input/inputtest"
-	"github.com/deliberd/deliberd/internal/testkit/vectors"
 	"github.com/deliberd/deliberd/merkle"
 )
 
@@ -154,20 +153,34 @@ func TestTheCommandsOfTheConfigurationGuideWork(t *testing.T) {
 	}
 }
 
-func TestVectorsOfFilesThatPassedThroughWindows(t *testing.T) {
-	t.Parallel()
-	dir, ok := vectors.Beside("cases/input")
-	if !ok {
-		t.Skip("the sample files are not here")
+func TestFilesThatPassedThroughWindowsAreRead(t *testing.T) {
+	if ranAlone(t) {
+		return
 	}
-	s, in := &shell{t: t}, func(name string) string { return filepath.Join(dir, name) }
-	s.ok("evidence", "verify", in("export-crlf.json"), "--trust", in("genesis-bom.json"))
-	s.ok("proof", "verify", in("verdict.proof"), "--trust", in("head-crlf.note"))
-	s.ok("proof", "verify", in("verdict.proof"), "--trust", in("genesis-bom.json"))
-	s.ok("semantics", in("graph-utf16.json"))
-	for name, read := range map[string]reading{"vault-bom.json": readsVault, "gate-days.yaml": readsPolicy} {
-		if got := read(in(name)); !strings.HasPrefix(got, "exit 0") {
-			t.Errorf("%s: %s", name, got)
+	s := newShell(t)
+	oneNode(t)
+	const crlf, bom, utf16 = "CRLF", "byte order mark", "UTF-16LE and CRLF"
+	saved := func(name, how, text string) string { return s.write(name, string(inputtest.Variants(text)[how])) }
+	recorded := func(name string) string {
+		return string(readFile(t, filepath.Join(home, "..", "..", "proof", "evidence", "testdata", name)))
+	}
+
+	s.ok("evidence", "verify", saved("export.json", crlf, recorded("clear.json")),
+		"--trust", saved("recorded.json", bom, recorded("genesis.json")))
+
+	note := saved("head.note", crlf, s.ok("proof", "note", "--as", "lab/keys/operator.json"))
+	genesis := saved("genesis.json", bom, string(readFile(t, "lab/node1/genesis.json")))
+	s.ok("proof", "get", "0", "--out", "first.proof", "--under", note, "--as", "lab/keys/operator.json")
+	s.ok("proof", "verify", "first.proof", "--trust", note)
+	s.ok("proof", "verify", "first.proof", "--trust", genesis)
+
+	s.ok("semantics", saved("graph.json", utf16, `{"arguments": [{"id": "größe", "weight": 0.7}]}`))
+	for path, read := range map[string]reading{
+		saved("vault.json", bom, someVault):                                   readsVault,
+		saved("gate.yaml", crlf, strings.Replace(somePolicy, "48h", "3d", 1)): readsPolicy,
+	} {
+		if got := read(path); !strings.HasPrefix(got, "exit 0") {
+			t.Errorf("%s: %s", path, got)
 		}
 	}
 }

@@ -96,11 +96,8 @@ func TestMutantsAreManyDistinctAndDescribed(t *testing.T) {
 // TestTheTableListsExactlyTheMutants keeps pbft/mutants/README.md in step with the code.
 func TestTheTableListsExactlyTheMutants(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join(root(t), "pbft/mutants/README.md"))
-	if os.IsNotExist(err) {
-		t.Skip("the table has not been written yet")
-	}
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("%v; write the table: go run ./pbft/mutants -write pbft/mutants/README.md", err)
 	}
 	var listed, want []string
 	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\| ([^|]*) \\|").FindAllStringSubmatch(string(text), -1) {

@@ -12,7 +12,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
-	"github.com/deliberd/deliberd/internal/testkit/vectors"
 )
 
 // starter is the starting policy in a home directory with a project.
@@ -258,19 +257,29 @@ otherwise: deny`)
 	}
 }
 
-func TestTheAgentsRealPayloadsMapToTheSameKindsAsTheReference(t *testing.T) {
-	dir, ok := vectors.Beside("cases/hooks")
-	if !ok {
-		t.Skip("there are no reference payloads")
+// The files in testdata/payloads have the fields that each agent sends to its hook, with invented values.
+// .ci/agents checks the same against the agents themselves.
+func TestThePayloadsOfAllAgentsMapToTheSameKinds(t *testing.T) {
+	dir, err := filepath.Abs("testdata/payloads")
+	if err != nil {
+		t.Fatal(err)
 	}
 	s := newStarter(t)
-	for name, agent := range map[string]clientconfig.Client{"claude-code": clientconfig.ClaudeCode, "codex": clientconfig.Codex, "gemini-cli": clientconfig.Gemini} {
-		for kind, want := range map[string]string{"shell": "shell approval", "edit": "edit allow", "mcp": "mcp:files:write_file approval"} {
-			text, _ := os.ReadFile(filepath.Join(dir, name+"-"+kind+".json"))
-			payload, err := agentcall.ParsePayload([]byte(strings.ReplaceAll(string(text), "/home/user", s.home)))
+	wanted := map[string]string{"shell": "shell approval", "edit": "edit allow", "mcp": "mcp:tracker:close_ticket approval"}
+	for _, agent := range []clientconfig.Client{clientconfig.ClaudeCode, clientconfig.Codex, clientconfig.Gemini} {
+		text, err := os.ReadFile(filepath.Join(dir, string(agent)+".json"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var payloads map[string]json.RawMessage
+		if err := json.Unmarshal([]byte(strings.ReplaceAll(string(text), "$HOME", s.home)), &payloads); err != nil {
+			t.Fatal(err)
+		}
+		for kind, want := range wanted {
+			payload, err := agentcall.ParsePayload(payloads[kind])
 			call := callOf(agent, payload)
 			if verdict, _ := s.verdict(call); err != nil || call.Tool+" "+verdict != want || call.Run == "" {
-				t.Errorf("%s %s: %s %s, %v", name, kind, call.Tool, verdict, err)
+				t.Errorf("%s %s: %s %s, %v", agent, kind, call.Tool, verdict, err)
 			}
 		}
 	}

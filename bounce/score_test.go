@@ -22,10 +22,7 @@ func fatesOf(s bounce.Score) (fates []string) {
 }
 
 func TestVectorsOfTheReferenceScorer(t *testing.T) {
-	runs, ok := vectors.Beside("references/data/bounce-runs")
-	if !ok {
-		t.Skip("the runs of the reference implementation are not here")
-	}
+	runs := vectors.Reference(t, "references/data/bounce-runs")
 	for _, name := range []string{"resolved-with-edit", "expired-at-final", "deleted-with-section", "rubber-stamp"} {
 		t.Run(name, func(t *testing.T) {
 			a, err := folder.Read(filepath.Join(runs, name))

@@ -18,10 +18,7 @@ import (
 // part of the module.
 func official[T any](t *testing.T, name string) T {
 	t.Helper()
-	dir, ok := vectors.Beside("coalition-reference")
-	if !ok {
-		t.Skip("the protocol's own known answers do not lie beside the vectors")
-	}
+	dir := vectors.Reference(t, "coalition-reference")
 	raw, err := os.ReadFile(filepath.Join(dir, "vectors", name+".json"))
 	if err != nil {
 		t.Fatal(err)

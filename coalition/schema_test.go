@@ -64,10 +64,7 @@ func ours(t *testing.T) judges {
 // theirs are the schemas of the protocol's reference implementation.
 func theirs(t *testing.T) judges {
 	t.Helper()
-	dir, ok := vectors.Beside("coalition-reference")
-	if !ok {
-		t.Skip("the reference's schemas do not lie beside the vectors")
-	}
+	dir := vectors.Reference(t, "coalition-reference")
 	files, err := filepath.Glob(filepath.Join(dir, "schemas", "*.json"))
 	if err != nil || len(files) != len(coalition.Names()) {
 		t.Fatalf("%d files, %d of ours, %v", len(files), len(coalition.Names()), err)

@@ -38,10 +38,7 @@ func example(t testing.TB, name string) string {
 // printed is the constitution that the protocol's text prints, where that text is at hand.
 func printed(t testing.TB) string {
 	t.Helper()
-	dir, ok := vectors.Beside("seeds")
-	if !ok {
-		t.Skip("the protocol's text is not here")
-	}
+	dir := vectors.Reference(t, "seeds")
 	_, text, found := strings.Cut(read(t, filepath.Join(dir, "deliberatic-v0.1.md")), "# constitution.deliberatic.yaml\n")
 	text, _, ends := strings.Cut(text, "\n4.2 ")
 	if !found || !ends {

@@ -282,10 +282,7 @@ func vectorPolicy(t *testing.T, raw json.RawMessage) {
 
 // The reference implementation's own vectors are not part of the module.
 func TestOfficialVectors(t *testing.T) {
-	dir, ok := vectors.Beside("coalition-reference")
-	if !ok {
-		t.Skip("the reference implementation's vectors are not here")
-	}
+	dir := vectors.Reference(t, "coalition-reference")
 	raw, err := os.ReadFile(filepath.Join(dir, "vectors", "psi.json"))
 	if err != nil {
 		t.Fatal(err)

@@ -245,10 +245,7 @@ func TestTheManifestAgreesWithItself(t *testing.T) {
 }
 
 func TestTheManifestIsWhatPULSEsSchemaSays(t *testing.T) {
-	dir, ok := vectors.Beside("references/data/pulse")
-	if !ok {
-		t.Skip("the schema of PULSE is not here")
-	}
+	dir := vectors.Reference(t, "references/data/pulse")
 	schema, err := jsonschema.NewCompiler().Compile(filepath.Join(dir, "pulse-loop-manifest.v0.1.json"))
 	if err != nil {
 		t.Fatal(err)

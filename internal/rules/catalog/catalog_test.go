@@ -32,10 +32,7 @@ func TestTheCoreCatalogHas201ComponentsIn11Families(t *testing.T) {
 
 func TestTheTableAgreesWithTheReferenceCatalog(t *testing.T) {
 	t.Parallel()
-	dir, ok := vectors.Beside("coalition-reference")
-	if !ok {
-		t.Skip("no reference data")
-	}
+	dir := vectors.Reference(t, "coalition-reference")
 	var reference map[string]struct {
 		Doors, Events []string
 		Props         map[string]Prop

@@ -72,10 +72,7 @@ func TestBothTemplatesPassTheAttackSuite(t *testing.T) {
 
 func TestTheReferencePacksTemplatePassesItsOwnTests(t *testing.T) {
 	t.Parallel()
-	dir, ok := vectors.Beside("coalition-reference")
-	if !ok {
-		t.Skip("no reference data")
-	}
+	dir := vectors.Reference(t, "coalition-reference")
 	read := func(name string) []byte {
 		return must(os.ReadFile(filepath.Join(dir, "packs/tool-library/mint", name)))
 	}

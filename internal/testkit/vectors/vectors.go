@@ -3,7 +3,7 @@
 // A file <name>.json is taken from the folder in DELIBERD_VECTORS when that is
 // set, so that anybody may bring his own cases, and else from
 // testdata/vectors/ at the top of the module. Cases that cases/vectors.json has for
-// it, [Beside] the module, are appended.
+// it, beside the module, are appended.
 package vectors
 
 import (
@@ -41,7 +41,7 @@ func LoadIn(t testing.TB, dir, name string) []byte {
 // withFurtherCases appends the cases listed under the file's name in cases/vectors.json.
 func withFurtherCases(t testing.TB, name string, raw []byte) []byte {
 	t.Helper()
-	dir, ok := Beside("cases")
+	dir, ok := beside("cases")
 	listed, err := os.ReadFile(filepath.Join(dir, "vectors.json"))
 	if !ok || err != nil {
 		return raw
@@ -79,10 +79,21 @@ var moduleRoot = func() string {
 	return dir
 }()
 
-// Beside returns the path of a directory of reference data that is not part of
+// Reference returns the path of a directory of reference data, and skips the test without it.
+// .ci/run fails on this reason for a skip if ../shared exists.
+func Reference(t testing.TB, name string) string {
+	t.Helper()
+	path, ok := beside(name)
+	if !ok {
+		t.Skipf("needs the reference data in ../shared/%s", name)
+	}
+	return path
+}
+
+// beside returns the path of a directory of reference data that is not part of
 // the module. It looks beside the directory in DELIBERD_VECTORS, then in
 // ../shared, seen from the top of the module. ok is false if neither has it.
-func Beside(name string) (path string, ok bool) {
+func beside(name string) (path string, ok bool) {
 	for _, parent := range []string{filepath.Dir(filepath.Clean(folder())), filepath.Join(moduleRoot, "..", "shared")} {
 		path = filepath.Join(parent, name)
 		if info, err := os.Stat(path); err == nil && info.IsDir() {

@@ -2,15 +2,15 @@ package eval
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
 	"math"
 	"os"
+	"path/filepath"
 	"reflect"
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
+	"github.com/deliberd/deliberd/internal/testkit/vectors"
 )
 
 // publicSets are not part of the repository: see docs/internals/accuracy.md. Each has the least
@@ -26,10 +26,8 @@ var publicSets = []struct {
 
 func readPublicSet(t *testing.T, name string) *Dataset {
 	t.Helper()
-	text, err := os.ReadFile("../../../../../shared/decision-data/" + name + ".csv")
-	if errors.Is(err, fs.ErrNotExist) {
-		t.Skip("the public sets are not beside the repository")
-	} else if err != nil {
+	text, err := os.ReadFile(filepath.Join(vectors.Reference(t, "decision-data"), name+".csv"))
+	if err != nil {
 		t.Fatal(err)
 	}
 	return mustRead(t, string(text))

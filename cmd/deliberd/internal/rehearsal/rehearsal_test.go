@@ -78,10 +78,7 @@ func TestOurOwnPacksPassWithEachDistinguishingCase(t *testing.T) {
 
 func TestTheReferencePacksPassUnchanged(t *testing.T) {
 	t.Parallel()
-	reference, ok := vectors.Beside("coalition-reference")
-	if !ok {
-		t.Skip("the reference's data is absent")
-	}
+	reference := vectors.Reference(t, "coalition-reference")
 	dirs, err := os.ReadDir(filepath.Join(reference, "packs"))
 	if err != nil || len(dirs) == 0 {
 		t.Fatal(dirs, err)

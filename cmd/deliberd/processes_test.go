@@ -34,6 +34,11 @@ func newLab(t *testing.T) *lab {
 	if testing.Short() {
 		t.Skip("starts processes")
 	}
+	return newQuickLab(t)
+}
+
+// newQuickLab is newLab for a test that also runs with -short.
+func newQuickLab(t *testing.T) *lab {
 	t.Parallel() // behind the tests that change the working folder
 	bin, err := buildOnce()
 	if err != nil {
@@ -266,6 +271,18 @@ func (l *lab) closeRound(ps []*proc) string {
 	l.do(l.as("ben", ps[2], "round", "position", round, "--answer", "pump B", "--evidence", "type=performance,value=0.78,width=0.2")...)
 	l.do(l.as("cyd", ps[3%len(ps)], "round", "resolve", round)...)
 	return round
+}
+
+// decideClearRound checks that a round with one much stronger position takes the fast path at every node.
+func (l *lab) decideClearRound(ps []*proc) {
+	l.Helper()
+	round := get[answerView](l, l.as("ada", ps[0], "round", "open", "Which valve?", "--participants", "ada,ben")...).ActionID
+	l.do(l.as("ada", ps[1], "round", "position", round, "--answer", "valve A", "--evidence", "type=performance,value=0.95,width=0.05")...)
+	l.do(l.as("ben", ps[2], "round", "position", round, "--answer", "valve B", "--evidence", "type=performance,value=0.2,width=0.5")...)
+	l.do(l.as("ada", ps[0], "round", "resolve", round)...)
+	if v := l.awaitVerdict(round, ps...); v.Path != "fast" || v.Certificate != nil || len(v.EvidenceRoot) != 64 {
+		l.Fatalf("verdict %+v", v)
+	}
 }
 
 // finish lets everybody say that they have nothing to add, so that the round freezes.

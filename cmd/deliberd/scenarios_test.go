@@ -103,10 +103,12 @@ func (l *lab) invite(operator string, at *proc, name, role string) *proc {
 	return p
 }
 
+// This test takes the quick tier through the fast path, the conflict path and a failover.
 func TestFourProcessesFromASignedGenesisDecideAndSurviveTheLeader(t *testing.T) {
-	l := newLab(t)
+	l := newQuickLab(t)
 	ps := l.startAll(l.preparedFour())
 	l.agents("ops-a", ps[0], "ada", "ben", "cyd", "dee")
+	l.decideClearRound(ps)
 	l.decideUnderFire(ps)
 }
 

@@ -15,6 +15,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -33,6 +34,29 @@ func init() {
 			panic(err)
 		}
 	}
+	if undoesShort() {
+		multiplyDefault("rapid.checks", shortChecksDivisor)
+		multiplyDefault("rapid.steps", shortStepsDivisor)
+	}
+}
+
+// With -short, rapid divides the number of cases and of steps by these.
+const (
+	shortChecksDivisor = 5
+	shortStepsDivisor  = 2
+)
+
+// undoesShort reports whether property tests must keep their size although go test was given -short.
+// The quick tier uses -short, and .ci/run does not run its property tests again.
+// It reads the arguments because init runs before they are parsed.
+func undoesShort() bool {
+	return slices.Contains(os.Args, "-test.short=true") && os.Getenv("RAPID_CHECKS") == ""
+}
+
+func multiplyDefault(name string, factor int) {
+	f := flag.Lookup(name)
+	f.DefValue = strconv.Itoa(f.Value.(flag.Getter).Get().(int) * factor)
+	_ = f.Value.Set(f.DefValue) // an integer is always accepted
 }
 
 // Seed is the seed of all randomized tests: DELIBERD_SEED, or 1.
@@ -63,6 +87,9 @@ func Cases(t testing.TB, short int) {
 	t.Helper()
 	if Size(false, true) || os.Getenv("RAPID_CHECKS") != "" {
 		return
+	}
+	if undoesShort() {
+		short *= shortChecksDivisor
 	}
 	t.Setenv("RAPID_CHECKS", strconv.Itoa(short)) // fails a parallel test, which would share the flag
 	checks := flag.Lookup("rapid.checks")

@@ -4,10 +4,13 @@ import (
 	"flag"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
+
+	"pgregory.net/rapid"
 )
 
 func TestOneVariableSelectsTheFullForm(t *testing.T) {
@@ -27,13 +30,37 @@ func TestCasesAreLoweredForOneTestOnly(t *testing.T) {
 		t.Skip("the command line sets the number of cases")
 	}
 	t.Run("lowered", func(t *testing.T) {
-		if Cases(t, 7); checks.Value.String() != "7" {
-			t.Errorf("rapid draws %s cases, want 7", checks.Value)
+		Cases(t, 7)
+		if drawn := drawnCases(t); drawn != 7 {
+			t.Errorf("rapid draws %d cases, want 7", drawn)
 		}
 	})
 	if checks.Value.String() != checks.DefValue {
 		t.Errorf("afterwards rapid draws %s cases, want %s", checks.Value, checks.DefValue)
 	}
+}
+
+func TestTheQuickTierDrawsAsManyCasesAsAnyRun(t *testing.T) {
+	if !testing.Short() {
+		cmd := exec.Command(os.Args[0], "-test.short=true", "-test.run=Cases")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("with -short: %v\n%s", err, out)
+		}
+	}
+	if checks := flag.Lookup("rapid.checks"); os.Getenv("RAPID_CHECKS") != "" || checks.Value.String() != checks.DefValue {
+		t.Skip("the number of cases is set")
+	}
+	if drawn := drawnCases(t); drawn != 100 {
+		t.Errorf("rapid draws %d cases, want 100", drawn)
+	}
+}
+
+func drawnCases(t *testing.T) (drawn int) {
+	rapid.Check(t, func(t *rapid.T) {
+		rapid.Int().Draw(t, "any")
+		drawn++
+	})
+	return drawn
 }
 
 func TestRapidUsesTheSeed(t *testing.T) {
@@ -63,6 +90,7 @@ func TestEveryPackageWithPropertyTestsIsSeeded(t *testing.T) {
 	if err != nil || len(usesRapid) == 0 {
 		t.Fatalf("found %d packages with property tests: %v", len(usesRapid), err)
 	}
+	delete(usesRapid, filepath.FromSlash("../../../internal/testkit/testmode")) // this package
 	for dir := range usesRapid {
 		if !seeded[dir] {
 			t.Errorf("the tests in %s use rapid with a random seed; import internal/testkit/testmode in one of them", dir)

@@ -148,15 +148,15 @@ echo tried
 `
 
 func TestRealCodingAgentsRunAHeldCommandOnlyAfterABrowsersApproval(t *testing.T) {
-	if !codingagent.Offline(t) {
-		return
-	}
 	for _, agent := range codingagent.Agents {
 		t.Run(agent.Name, func(t *testing.T) {
-			if agent.Name == "gemini" && !cli.Exists(codingagent.Program("gemini")) {
-				t.Skip("Gemini CLI is not installed")
-			}
 			t.Parallel()
+			if agent.Name != "claude-code" && !cli.Exists(codingagent.Program(agent.Name)) {
+				t.Skip("the agent is not installed: run .ci/extended agents")
+			}
+			if !codingagent.Offline(t) {
+				return
+			}
 			h := newHookedAgent(t, agent)
 			if out, err := h.run("hook", "status"); (err == nil) != (agent.Name == "claude-code") {
 				t.Errorf("before the agent trusts the hook: %v\n%s", err, out)

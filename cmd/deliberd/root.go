@@ -22,7 +22,7 @@ type app struct{ *cli.App }
 func run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int {
 	out, errs = cli.Screen(out), cli.Screen(errs)
 	a := &app{&cli.App{In: in, Out: out, Err: errs}}
-	root := a.root()
+	root := a.rootFor(args)
 	root.SetArgs(args)
 	root.SetIn(in)
 	root.SetOut(out)
@@ -61,7 +61,41 @@ func wantsJSON(args []string) bool {
 	return false
 }
 
+// rootFor returns the commands that a command line needs. An agent runs the hook before every
+// tool call, and building all commands would take a fifth of that run.
+func (a *app) rootFor(args []string) *cobra.Command {
+	var only *cobra.Command
+	switch {
+	case len(args) > 1 && args[0] == "hook" && args[1] == "run":
+		only = toolcmd.HookRun(a.App)
+	case len(args) > 0 && args[0] == "version":
+		only = a.versionCommand()
+	default:
+		return a.root()
+	}
+	root := a.emptyRoot()
+	root.AddCommand(only)
+	a.Adopt(root, idKinds)
+	a.AllCommands = (&app{&cli.App{}}).root // not of a, whose parsed flags it would reset
+	return root
+}
+
+// root returns all commands.
 func (a *app) root() *cobra.Command {
+	root := a.emptyRoot()
+	root.AddCommand(clustercmd.Commands(a.App, decidecmd.AgentCommands(a.App)...)...)
+	root.AddCommand(decidecmd.Commands(a.App)...)
+	root.AddCommand(coalitioncmd.Commands(a.App)...)
+	root.AddCommand(toolcmd.Commands(a.App)...)
+	root.AddCommand(labcmd.Commands(a.App)...)
+	root.AddCommand(cli.InGroup(cli.GroupDecide, a.CallCommand())...)
+	root.AddCommand(a.versionCommand(), a.completionCommand(), a.manCommand())
+	a.Adopt(root, idKinds)
+	return root
+}
+
+// emptyRoot has the help and the flags that all commands share.
+func (a *app) emptyRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:               "deliberd",
 		Short:             "Agents propose, agents and people decide, and anybody verifies the result",
@@ -89,13 +123,5 @@ func (a *app) root() *cobra.Command {
 		&cobra.Group{ID: cli.GroupPeople, Title: "Manage identities and access:"},
 		&cobra.Group{ID: cli.GroupNode, Title: "Run and manage nodes:"},
 	)
-	root.AddCommand(clustercmd.Commands(a.App, decidecmd.AgentCommands(a.App)...)...)
-	root.AddCommand(decidecmd.Commands(a.App)...)
-	root.AddCommand(coalitioncmd.Commands(a.App)...)
-	root.AddCommand(toolcmd.Commands(a.App)...)
-	root.AddCommand(labcmd.Commands(a.App)...)
-	root.AddCommand(cli.InGroup(cli.GroupDecide, a.CallCommand())...)
-	root.AddCommand(a.versionCommand(), a.completionCommand(), a.manCommand())
-	a.Adopt(root, idKinds)
 	return root
 }

@@ -40,6 +40,8 @@ type App struct {
 	field    selection     // --field
 
 	Commands map[string]string // the command that calls each method
+	// AllCommands builds the whole command tree, if [App.Adopt] has been given only a part of it.
+	AllCommands func() *cobra.Command
 
 	Config        string // --config
 	ConfigMayLack bool   // it may name a file that does not exist yet

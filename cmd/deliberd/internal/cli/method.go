@@ -149,6 +149,9 @@ var methodName = lazyregexp.New(`\b[a-z]+\.[a-z_]+\b`)
 
 // Typed puts a refusal's advice, which names methods, in this program's words.
 func (a *App) Typed(fix string) string {
+	if a.AllCommands != nil && methodName.MatchString(fix) {
+		a.Commands, a.AllCommands = commandsOf(a.AllCommands()), nil
+	}
 	return methodName.ReplaceAllStringFunc(fix, func(name string) string {
 		switch _, known := Declared[name]; {
 		case a.Commands[name] != "":

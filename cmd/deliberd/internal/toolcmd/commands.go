@@ -10,6 +10,11 @@ import (
 
 type app struct{ *cli.App }
 
+// HookRun returns the command hook with only its subcommand run.
+func HookRun(shared *cli.App) *cobra.Command {
+	return cli.Group("hook", "", "", (&app{shared}).hookRun())
+}
+
 // Commands returns this package's top-level commands.
 func Commands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}

@@ -21,13 +21,13 @@ import (
 )
 
 // The scripted year: what ratings and weights make of twelve agents whose skill is
-// known, over 200 rounds in three domains. docs/reference/reputation.md tells its rules and shows
+// known, over 200 rounds in three domains. docs/internals/accuracy.md tells its rules and shows
 // its plot, which `DELIBERD_LONG=1 go test ./deliberatic -run Year -args -rewrite` writes again.
 const (
 	yearRounds  = 200
 	yearVoices  = 8 // of twelve agents in each round
 	yearAnswers = 4 // of which the first is right
-	yearPlot    = "../docs/reference/reputation.svg"
+	yearPlot    = "../docs/internals/reputation.svg"
 )
 
 var yearDomains = []string{"risk", "law", "ships"}

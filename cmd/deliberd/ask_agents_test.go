@@ -19,7 +19,7 @@ func TestRealCodingAgentsTakeASeatWithTheDocumentedCommands(t *testing.T) {
 	if !codingagent.Offline(t) {
 		return
 	}
-	guide, err := os.ReadFile(filepath.Join(repository, "docs/reference/ask.md"))
+	guide, err := os.ReadFile(filepath.Join(repository, "docs/guide/ask.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -53,18 +53,18 @@ func askEnv(t *testing.T, s *modeltest.Server) []string {
 
 func TestTheCommandsOfTheAskGuideWork(t *testing.T) {
 	t.Parallel()
-	out := followWith(t, askEnv(t, modelServer(t)), "docs/reference/ask.md")
-	wanted := []string{`Outcome: "no". The verdict was right.`, "0.500 → ", "OUTCOMES", "left to a human", "Verdict: no"}
-	for _, page := range []string{"docs/reference/ask.md", "README.md"} {
-		text, err := os.ReadFile(filepath.Join(repository, page))
-		if err != nil {
-			t.Fatal(err)
-		}
-		wanted = append(wanted, regexp.MustCompile("(?s)Verdict: 9.9\n[^`]*").FindString(string(text)))
-		if command := `deliberd ask "Which is larger, 9.11 or 9.9?" --model llama3.2 --model qwen3 --model gemma3`; !bytes.Contains(text, []byte(command+"\n")) {
-			t.Errorf("%s lacks the tested command %s", page, command)
-		}
+	const page = "docs/guide/ask.md"
+	out := followWith(t, askEnv(t, modelServer(t)), page)
+	text, err := os.ReadFile(filepath.Join(repository, page))
+	if err != nil {
+		t.Fatal(err)
 	}
+	const command = `deliberd ask "Which is larger, 9.11 or 9.9?" --model llama3.2 --model qwen3 --model gemma3`
+	if !bytes.Contains(text, []byte(command+"\n")) {
+		t.Errorf("%s lacks the tested command %s", page, command)
+	}
+	shown := regexp.MustCompile("(?s)Verdict: 9.9\n[^`]*").FindString(string(text))
+	wanted := []string{shown, `Outcome: "no". The verdict was right.`, "0.500 → ", "OUTCOMES", "left to a human", "Verdict: no"}
 	for _, want := range wanted {
 		if want == "" || !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)

@@ -115,7 +115,5 @@ func TestHostedMembersFinishAtLaterVotersAfterTheirNodeIsKilledForGood(t *testin
 
 func TestTheHostedMembersGuideWorks(t *testing.T) {
 	t.Parallel()
-	if out := follow(t, "docs/reference/hosted.md"); !strings.Contains(out, `{"keys":["diet"]}`) || !strings.Contains(out, `"offer_id"`) {
-		t.Errorf("the guide printed:\n%s", out)
-	}
+	wantGuideOutput(t, "docs/reference/hosted.md", `"participant":"mia"`, `{"keys":["diet"]}`, `"offer_id"`)
 }

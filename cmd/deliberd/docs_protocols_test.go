@@ -12,6 +12,15 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
+func TestTheCommandsOfTheGuideToDecidingWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/guide/decide.md",
+		"2 yes, 1 no, 0 abstain; 3 of 3 voted status approved", "ben no not on a Friday",
+		"outcome rejected", "ben endorse 0.4 0.9 0.7 0.252 - cyd challenge 0.8 0.4 0.9 0.288 no rollback plan",
+		"0.47, above τ 0.15", `proven "pump A" by ada`, "one of them could have lied",
+		"outcome converged", "Invoices are due within 30 days.")
+}
+
 func TestTheCommandsOfTheDeliberaticGuideWork(t *testing.T) {
 	t.Parallel()
 	out := follow(t, "docs/reference/deliberatic.md")
@@ -72,19 +81,8 @@ func TestTheCommandsOfTheReputationGuideWork(t *testing.T) {
 	}
 }
 
-func TestTheCommandsOfTheEvidenceGuideWork(t *testing.T) {
-	t.Parallel()
-	out := follow(t, "docs/reference/evidence.md")
-	for _, want := range []string{"VINDICATED", "ben", "proven", `"pump A" by ada`, `the verdict proved wrong; the correct answer is "pump B"; vindicated: ben`, "dissent vindicated",
-		"wrote  pump.pdf", "wrote  pump.csv", `"traceId":"4bf92f3577b34da6a3ce929d0e0e4736"`, `"name":"deliberatic.fast"`} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the commands do not print %q:\n%s", want, out)
-		}
-	}
-}
-
 func TestTheCommandsOfTheCoalitionGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/coalition.md",
+	wantGuideOutput(t, "docs/guide/rooms.md",
 		"as mia", `mia does "cook for five on Friday"`, "what cook for five on Friday", "to do: cook for five", "as guest-1", "Hold the fair", "answer waiting", "answer yes", "receipts", "visible events")
 }

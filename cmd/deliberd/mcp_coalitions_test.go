@@ -52,10 +52,3 @@ func TestASeatOfTheMCPCommandNeedsNoAccountAndServesTheOtherCommands(t *testing.
 	}
 	says(`"charter_accepted":true`, "my_view", map[string]string{"coalition_id": made.CoalitionID})
 }
-
-func TestTheCommandsOfTheGuideToCoalitionsOverMCPWork(t *testing.T) {
-	t.Parallel()
-	if out := follow(t, "docs/reference/mcp-coalitions.md"); !strings.Contains(out, `"participant":"mia"`) {
-		t.Errorf("nobody has joined:\n%s", out)
-	}
-}

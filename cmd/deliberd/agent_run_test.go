@@ -98,15 +98,10 @@ func TestCommandAgentsInThreeLanguagesDecideAndGoOnWhenTheirNodeDies(t *testing.
 	l.awaitOutput(eve("agora get eve/unsafe"), `"outcome":"vetoed"`)
 }
 
-func TestTheCommandsOfTheAgentsGuideWork(t *testing.T) {
+func TestTheExampleAgentsOfTheReferenceDecideARound(t *testing.T) {
 	needInterpreters(t)
 	t.Parallel()
-	out := follow(t, "docs/reference/agents.md")
-	for _, want := range []string{"answered  position", "decided", "approved", "dee-laptop", "revoked"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the commands do not print %q:\n%s", want, out)
-		}
-	}
+	wantGuideOutput(t, "docs/reference/agents.md", "answered position", "decided")
 }
 
 func TestAgentRunChecksItsFlagsFirst(t *testing.T) {

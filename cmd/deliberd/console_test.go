@@ -102,5 +102,5 @@ func TestALinkEnrolsOneDeviceAndTwoDevicesHaveOneVote(t *testing.T) {
 
 func TestTheCommandsOfTheConsoleGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/console.md", "ada/release", "/#/enrol/", "revoked")
+	wantGuideOutput(t, "docs/guide/console.md", "ada/release", "/#/enrol/", "revoked")
 }

@@ -1,8 +1,12 @@
 package main
 
 import (
+	"fmt"
 	"os/exec"
+	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
 func TestTheCommandsOfTheAPIGuideWork(t *testing.T) {
@@ -15,20 +19,45 @@ func TestTheCommandsOfTheWebhookGuideWork(t *testing.T) {
 	if err := exec.Command("python3", "-c", "import cryptography").Run(); err != nil {
 		t.Skipf("the example receiver needs Python with the package cryptography: %v", err)
 	}
-	wantGuideOutput(t, "docs/reference/webhooks.md", "agora.resolved ada/deploy", "acp.resolved agora.*", "whpk_")
+	out := followWith(t, []string{fmt.Sprint("PORT=", freeport.Find(t))}, "docs/reference/webhooks.md")
+	for _, want := range []string{"agora.resolved ada/deploy", "acp.resolved agora.*", "whpk_"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the commands do not print %q:\n%s", want, out)
+		}
+	}
 }
 
-func TestTheCommandsOfTheApprovalsGuideWork(t *testing.T) {
+func TestTheCommandsOfTheVerificationGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/approvals.md", "status pending", "approval approved by ada, kim for eve", "other_call")
+	wantGuideOutput(t, "docs/guide/verify.md",
+		"status pending", "approval approved by ada, kim for eve", "other_call",
+		"VINDICATED", "ben", "proven", `"pump A" by ada`, "dissent vindicated",
+		`the verdict proved wrong; the correct answer is "pump B"; vindicated: ben`,
+		"wrote pump.pdf", "wrote pump.csv", `"traceId":"4bf92f3577b34da6a3ce929d0e0e4736"`, `"name":"deliberatic.fast"`,
+		"proven deliberatic.decided", "signed by a checkpoint that you trust")
 }
 
-func TestTheCommandsOfTheHookGuideWork(t *testing.T) {
+func TestTheCommandsOfTheCodingAgentsGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/hooks.md", "claude-code in force", "then allow (harmless commands)", "like shell: npm test …", `"permissionDecision":"allow"`, "removed from")
+	wantGuideOutput(t, "docs/guide/coding-agents.md", "claude-code in force", "then allow (harmless commands)",
+		"like shell: npm test …", `"permissionDecision":"allow"`, "removed from")
 }
 
-func TestTheCommandsOfTheExecGuideWork(t *testing.T) {
+func TestTheCommandsOfTheToolCallsGuideWork(t *testing.T) {
+	needInterpreters(t)
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/exec.md", "2 yes and 0 no", "deployed", "approval approved by ada, kim for eve")
+	wantGuideOutput(t, "docs/guide/tool-calls.md",
+		"2 yes and 0 no", "deployed", "approval approved by ada, kim for eve",
+		"wait for a human in ops.notes", "(dry_run)", "wrote plan.draft",
+		"cannot be restored", `kim (reject): "we still need it"`, "(not_approved)", "ship it",
+		`the verdict is "allow"`, `cyd (deny): "the arguments mention a password"`)
+}
+
+func TestTheCommandsOfTheAgentsGuideWork(t *testing.T) {
+	needInterpreters(t)
+	t.Parallel()
+	wantGuideOutput(t, "docs/guide/agents.md",
+		"approved, 1 yes and 0 no", "pushed", "nothing may be forced",
+		"You are fay. Asks shown: 1 of 1", "tool: deliberatic_submit_position", "You are ben. Asks shown: 1 of 1",
+		"You are asked: position", "ben-laptop", "revoked")
 }

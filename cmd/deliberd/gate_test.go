@@ -12,16 +12,14 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
-func TestTheCommandsOfTheGateGuideWork(t *testing.T) {
-	needInterpreters(t)
+func TestTheCommandsOfTheGateReferenceWork(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
 	t.Cleanup(func() { // also if a command fails
 		_, _ = localnode.Node{Config: filepath.Join(data, "deliberd/gate/deliberd.yaml")}.Stop(context.Background())
 	})
 	out := followWith(t, []string{"XDG_DATA_HOME=" + data, "USER=sam", fmt.Sprint("DELIBERD_HTTP=127.0.0.1:", freeport.Find(t))}, "docs/reference/gate.md")
-	for _, want := range []string{"/#/enrol/", `notes: write_note name="todo" text="water the plants"`, "approved by sam", "wrote todo", "wait for a human in ops.notes", "(dry_run)", "wrote plan.draft", "cannot be restored", `kim (reject): "we still need it"`, "(not_approved)", "ship it",
-		`the verdict is "allow"`, `cyd (deny): "the arguments mention a password"`} {
+	for _, want := range []string{"/#/enrol/", `notes: write_note name="todo" text="water the plants"`, "approved by sam", "wrote todo"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)
 		}

@@ -22,16 +22,6 @@ func TestMCPSaysWhatIsWrongBeforeItServes(t *testing.T) {
 	}
 }
 
-func TestTheCommandsOfTheMCPGuideWork(t *testing.T) {
-	t.Parallel()
-	out := follow(t, "docs/reference/mcp.md")
-	for _, want := range []string{"You are ada. Asks shown: 1 of 1", "tool: deliberatic_submit_position", "You are ben. Asks shown: 1 of 1"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the commands do not print %q:\n%s", want, out)
-		}
-	}
-}
-
 func TestTheJavaScriptClientsOfMCPDecideOverStdioAndHTTP(t *testing.T) {
 	runMCPClients(t, "mcp-clients.mjs", ": pump 2, approved, rejected", 4)
 }

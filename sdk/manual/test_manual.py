@@ -1,4 +1,4 @@
-"""Follows docs/reference/sdk.md with both packages, built and installed outside the checkout."""
+"""Follows docs/guide/programs.md and docs/reference/sdk.md with both packages, built and installed outside the checkout."""
 
 import json
 import os
@@ -15,24 +15,26 @@ from deliberd import Client, PendingError
 from deliberd.testing import Cluster
 
 ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs/reference/sdk.md").read_text()
+# The guide's last examples need a framework, and sdk/python/tests/adapters runs them.
+GUIDE, _ = (ROOT / "docs/guide/programs.md").read_text().split("## Guard an agent's tools")
+PAGES = GUIDE + (ROOT / "docs/reference/sdk.md").read_text()
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("DELIBERD_", "PYTHONPATH"))}
 LANGUAGES = {"py": ".venv/bin/python", "mjs": "node"}
 
 
 def blocks(language):
-    return re.findall(rf"(?ms)^```{language}\n(.*?)^```$", PAGE)
+    return re.findall(rf"(?ms)^```{language}\n(.*?)^```$", PAGES)
 
 
 @pytest.fixture(scope="module")
 def project(tmp_path_factory):
-    """A directory with the installed packages and the page's programs. The clone is gone."""
+    """A directory with the installed packages and the pages' programs. The clone is gone."""
     project = tmp_path_factory.mktemp("project")
     shutil.copytree(ROOT / "sdk", project / "deliberd/sdk", ignore=shutil.ignore_patterns("node_modules", "dist", ".*", "__pycache__"))
     subprocess.run(["bash", "-ec", blocks("sh")[0]], cwd=project, env=ENVIRONMENT, check=True)
     shutil.rmtree(project / "deliberd")
     for language, ending in (("python", "py"), ("js", "mjs")):
-        for name, code in zip(("pay", "methods", "agent", "test_refusal"), blocks(language), strict=True):
+        for name, code in zip(("pay", "test_refusal", "methods", "agent"), blocks(language), strict=True):
             (project / f"{name}.{ending}").write_text(code)
     return project
 
@@ -49,7 +51,7 @@ def running(project, name, ending, variables):
 
 def test_the_example_runs_on_the_local_node(project):
     variables = ENVIRONMENT | {"XDG_DATA_HOME": str(project / "share")}
-    script = ". .venv/bin/activate; trap 'deliberd gate stop' EXIT\n" + blocks("sh")[1]
+    script = ". .venv/bin/activate; trap 'deliberd gate stop' EXIT\n" + "".join(blocks("sh")[1:])
     done = subprocess.run(["bash", "-ec", script], cwd=project, env=variables, stdout=subprocess.PIPE, text=True, check=True)
     assert done.stdout.count("paid 125000 for invoice-7") == 2
 

@@ -1,4 +1,4 @@
-"""Runs an example of docs/reference/frameworks.md, and prints its answer: run_page.py AGENT BLOCKS [PROMPT]"""
+"""Runs a framework's example from the manual, and prints its answer: run_page.py AGENT BLOCKS [PROMPT]"""
 
 import asyncio
 import inspect
@@ -8,7 +8,9 @@ from pathlib import Path
 
 import scripted
 
-BLOCKS = re.findall(r"```python\n(.*?)```", (Path(__file__).parents[4] / "docs/reference/frameworks.md").read_text(), re.DOTALL)
+DOCS = Path(__file__).parents[4] / "docs"
+_, GUIDE = (DOCS / "guide/programs.md").read_text().split("## Guard an agent's tools")
+BLOCKS = re.findall(r"```python\n(.*?)```", GUIDE + (DOCS / "reference/frameworks.md").read_text(), re.DOTALL)
 
 if __name__ == "__main__":
     agent, numbers, *prompt = sys.argv[1:]

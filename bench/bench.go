@@ -150,7 +150,7 @@ func attempt(ctx context.Context, scratch string, systems []System, measure func
 	defer cancel()
 	dir, err := os.MkdirTemp(scratch, "deliberd-bench-")
 	if err != nil {
-		return false, machine.Refuse("usage", "name a writable folder with --scratch", "%v", err)
+		return false, machine.Refuse("usage", "name a writable directory with --scratch", "%v", err)
 	}
 	clusters, errs := make([]Cluster, len(systems)), make([]error, len(systems))
 	together(len(systems), func(i int) {

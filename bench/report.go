@@ -147,7 +147,7 @@ func openPage(dir string) (before, after []byte, err error) {
 		}
 	}
 	if err != nil {
-		return nil, nil, machine.Refuse("usage", "name a writable folder with --out", "%v", err)
+		return nil, nil, machine.Refuse("usage", "name a writable directory with --out", "%v", err)
 	}
 	before, rest, _ := bytes.Cut(page, []byte(beginMark))
 	_, after, found := bytes.Cut(rest, []byte(endMark))

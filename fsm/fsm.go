@@ -211,7 +211,7 @@ const CodeVersion = "fsm_version_unknown"
 func (f *FSM) Version(tx machine.Tx) (uint64, error) {
 	v, err := f.membership.Version(f.scope(tx, f.members))
 	if err == nil && v > f.speaks {
-		err = machine.Refuse(CodeVersion, "install a build that speaks it and start the node again; its data folder stays as it is",
+		err = machine.Refuse(CodeVersion, "install a build that supports it and start the node again; its data directory stays as it is",
 			"the cluster's state machine has version %d, this build speaks up to %d", v, f.speaks).With("version", v)
 	}
 	return v, err

@@ -23,7 +23,7 @@ const (
 	codeJournal = "journal_corrupt" // the journal of PBFT votes is damaged
 )
 
-const corruptFix = "remove this node from the cluster and join again with a new data folder; a copy of the folder from earlier does not know what this node has signed since"
+const corruptFix = "remove this node from the cluster and join again with a new data directory; a copy of the directory from earlier does not know what this node has signed since"
 
 // explainDisk adds a refusal that says what to do to an error of the disk or its files.
 func explainDisk(err error, dir string) error {

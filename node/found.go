@@ -39,7 +39,7 @@ func founderKeys(dir string, g membership.Genesis) (Keys, error) {
 	}
 	keys, err := LoadKeys(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return keys, machine.Refuse(CodeNotFounded, "name the data folder in which \"deliberd genesis founder\" made the node's keys", "folder %s holds no node", dir)
+		return keys, machine.Refuse(CodeNotFounded, "name the data directory in which \"deliberd genesis founder\" made the node's keys", "folder %s holds no node", dir)
 	}
 	if err != nil {
 		return keys, fmt.Errorf("keys of the node: %w", err)
@@ -60,7 +60,7 @@ func saveGenesis(dir string, g membership.Genesis) error {
 	old, err := LoadGenesis(dir)
 	if err == nil {
 		if old.Hash() != g.Hash() {
-			return machine.Refuse(CodeFounded, "use another data folder", "folder %s belongs to cluster %s, not %s", dir, old.Hash(), g.Hash())
+			return machine.Refuse(CodeFounded, "use another data directory", "folder %s belongs to cluster %s, not %s", dir, old.Hash(), g.Hash())
 		}
 		return nil
 	}

@@ -65,7 +65,7 @@ func Join(ctx context.Context, cfg Config, inv membership.Invitation) error {
 		return err
 	}
 	if before.Invitation != "" && before.Invitation != key.Public().X() {
-		return machine.Refuse(CodeFounded, "use a new data folder for a new node", "folder %s has joined its cluster by another invitation", cfg.Dir)
+		return machine.Refuse(CodeFounded, "use a new data directory for a new node", "folder %s has joined its cluster by another invitation", cfg.Dir)
 	}
 	stranger, err := callerAs(key, cfg, inv)
 	if err != nil {

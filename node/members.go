@@ -157,7 +157,7 @@ func (n *Node) readPeers(tx machine.Tx) (*peerSet, error) {
 	invitations, err := membership.Invitations(own)
 	for _, inv := range invitations {
 		if r := inv.Refusal(); r != nil && c.removed[inv.Node] {
-			c.shut[inv.Peer] = machine.Refuse(membership.CodeRemoved, "ask "+inv.By+" for another invitation, and join with a new folder",
+			c.shut[inv.Peer] = machine.Refuse(membership.CodeRemoved, "ask "+inv.By+" for another invitation, and join with a new directory",
 				"node %s, which joined by this invitation, has been removed", inv.Node)
 		} else if r != nil {
 			c.shut[inv.Peer] = r
@@ -246,7 +246,7 @@ func (n *Node) leave() {
 }
 
 func removedRefusal() error {
-	return machine.Refuse(raftpath.CodeRemoved, "a removed node needs a new data folder and an invitation", "this node is no longer a member")
+	return machine.Refuse(raftpath.CodeRemoved, "a removed node needs a new data directory and an invitation", "this node is no longer a member")
 }
 
 // refreshPeers reads the set again after membership has changed. A node whose

@@ -45,7 +45,7 @@ func (h *Host) refusal(p peer.ID) *machine.Refusal {
 	case h.barred(p) || h.cfg.Admit(id):
 		return nil
 	case h.cfg.Removed != nil && h.cfg.Removed(id):
-		return machine.Refuse(CodeRemoved, "a removed node needs a new data folder and an invitation", "node %s is no longer a member", id)
+		return machine.Refuse(CodeRemoved, "a removed node needs a new data directory and an invitation", "node %s is no longer a member", id)
 	case h.cfg.Refusal != nil:
 		return h.cfg.Refusal(id)
 	}

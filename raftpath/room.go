@@ -18,7 +18,7 @@ import (
 const roomEvery = 500 * time.Millisecond
 
 func noRoom() error {
-	return machine.Refuse(CodeDiskFull, "the operators make room on the disks of the data folders; the nodes go on by themselves", "no voter that could order this has room on its disk")
+	return machine.Refuse(CodeDiskFull, "the operators free space on the disks of the data directories; the nodes continue by themselves", "no voter that could order this has room on its disk")
 }
 
 // keepRoom watches the disk until the Path is closed.

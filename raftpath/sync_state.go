@@ -225,7 +225,7 @@ func (r *stateReader) fill() error {
 		return err
 	}
 	if free := f.p.cfg.Store.Free(); free < r.keepFree {
-		return machine.Refuse(CodeDiskFull, "make room on the disk of the data folder", "the state of %s does not fit twice on this node's disk", f.peer)
+		return machine.Refuse(CodeDiskFull, "free space on the disk of the data directory", "the state of %s does not fit twice on this node's disk", f.peer)
 	}
 	frame, err := f.recv()
 	if err == io.EOF { // the connection's end must not look like the state's

@@ -52,7 +52,7 @@ func RoomOf(free uint64) Room {
 
 // DiskFull is the refusal of a node that has no room.
 func DiskFull(free uint64) *machine.Refusal {
-	return machine.Refuse(CodeDiskFull, "use another node; its operator makes room on the disk of the data folder, and the node goes on by itself",
+	return machine.Refuse(CodeDiskFull, "use another node; its operator frees space on the disk of the data directory, and the node continues by itself",
 		"this node's disk is full: %d MiB are free, and it takes work from %d MiB", free>>20, 2*Reserve>>20)
 }
 

@@ -105,12 +105,12 @@ type handle struct {
 // their readers and to [Store.Scrub]. A file of data format 2 is used as it is, without checksums.
 func Open(dir string) (*Store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("data folder: %w", err)
+		return nil, fmt.Errorf("data directory: %w", err)
 	}
 	lock := flock.New(filepath.Join(dir, lockName))
 	ok, err := lock.TryLock()
 	if err != nil {
-		return nil, fmt.Errorf("lock of the data folder: %w", err)
+		return nil, fmt.Errorf("lock of the data directory: %w", err)
 	}
 	if !ok {
 		return nil, inUse(dir)
@@ -136,8 +136,8 @@ func Open(dir string) (*Store, error) {
 }
 
 func inUse(dir string) error {
-	return machine.Refuse(CodeFolderInUse, "stop the other process or choose another folder",
-		"the data folder %s is in use by another process", dir)
+	return machine.Refuse(CodeFolderInUse, "stop the other process or choose another directory",
+		"the data directory %s is in use by another process", dir)
 }
 
 // openFile opens or makes a state file with its two spaces.
@@ -208,15 +208,15 @@ func (s *Store) updateBoth(f func(state, local machine.Tx) error) error {
 func (s *Store) Claim(node, genesis string) error {
 	return s.UpdateLocal(func(tx machine.Tx) error {
 		for _, c := range []struct{ key, want, code, what, fix string }{
-			{"node", node, CodeWrongNode, "node", "use that node's key, or another folder"},
-			{"genesis", genesis, CodeWrongGen, "genesis", "use that cluster's genesis, or another folder"},
+			{"node", node, CodeWrongNode, "node", "use that node's key, or another directory"},
+			{"genesis", genesis, CodeWrongGen, "genesis", "use that cluster's genesis, or another directory"},
 		} {
 			have, err := tx.Get([]byte(c.key))
 			if err != nil {
 				return err
 			}
 			if have != nil && string(have) != c.want {
-				return machine.Refuse(c.code, c.fix, "the data folder %s belongs to %s %s, not %s", s.dir, c.what, have, c.want)
+				return machine.Refuse(c.code, c.fix, "the data directory %s belongs to %s %s, not %s", s.dir, c.what, have, c.want)
 			}
 			if have == nil {
 				if err := tx.Put([]byte(c.key), []byte(c.want)); err != nil {

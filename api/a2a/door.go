@@ -132,7 +132,7 @@ func (d *Door) Admin(next http.HandlerFunc) http.Handler {
 		token := httpapi.Bearer(r)
 		sum := sha256.Sum256([]byte(token))
 		if token == "" || subtle.ConstantTimeCompare(sum[:], d.cfg.Admin[:]) != 1 {
-			d.fail(w, r, machine.Refuse(CodeUnauthenticated, "send the token in admin.token of the node's data folder", "the bearer token is not the operator's"))
+			d.fail(w, r, machine.Refuse(CodeUnauthenticated, "send the token in admin.token of the node's data directory", "the bearer token is not the operator's"))
 			return
 		}
 		api.Vouch(r.Context())

@@ -25,7 +25,7 @@ const (
 func (l *Listener) ownNames(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if host := hostOf(r.Host); !l.isCalled(host) {
-			l.refuse(w, machine.Refuse(CodeWrongHost, "call the node by its address, or add the name to http_names", "this door is not called %.100q", host))
+			l.refuse(w, machine.Refuse(CodeWrongHost, "call the node by its address, or add the name to http_names", "this node does not accept the host name %.100q", host))
 			return
 		}
 		if origin := r.Header.Get("Origin"); origin != "" {
@@ -34,7 +34,7 @@ func (l *Listener) ownNames(next http.Handler) http.Handler {
 					serveCORS(w, r, next)
 					return
 				}
-				l.refuse(w, machine.Refuse(CodeForeignOrigin, "call the node from a program, or through a server of your own", "a page of %.100q may not call this door", origin))
+				l.refuse(w, machine.Refuse(CodeForeignOrigin, "call the node from a program, or through a server of your own", "a page of %.100q may not call this node's HTTP API", origin))
 				return
 			}
 		} else if isForeignSubresource(r) {

@@ -112,7 +112,7 @@ func Open(cfg Config) (*Store, error) {
 	}
 	for _, f := range folders {
 		if err := s.load(f.Name()); err != nil {
-			cfg.Log.Warn("a hosted token cannot be read; delete its folder and issue another", "folder", filepath.Join(cfg.Dir, f.Name()), "err", err)
+			cfg.Log.Warn("a hosted token cannot be read; delete its directory and issue another", "folder", filepath.Join(cfg.Dir, f.Name()), "err", err)
 		}
 	}
 	return s, nil
@@ -135,7 +135,7 @@ func (s *Store) load(id string) error {
 		return err
 	}
 	if e.Info.ID != id {
-		return errors.New("the folder holds another token's file")
+		return errors.New("the directory holds another token's file")
 	}
 	s.entries[id] = e
 	return nil

@@ -17,7 +17,7 @@ import (
 func Read(dir string) (bounce.Artifacts, error) {
 	a, err := read(dir)
 	if _, refused := machine.IsRefusal(err); err != nil && !refused {
-		err = machine.Refuse(CodeInvalidRun, "name the folder of one run, with its input, its passes and "+workingFile, "the run in %s cannot be read: %q", dir, err)
+		err = machine.Refuse(CodeInvalidRun, "name the directory of one run, with its input, its passes and "+workingFile, "the run in %s cannot be read: %q", dir, err)
 	}
 	return a, err
 }

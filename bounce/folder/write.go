@@ -49,7 +49,7 @@ type Writer struct {
 // refuses with folder_not_empty rather than overwrite anything.
 func Create(dir, name string, run *bounce.Run, started time.Time) (*Writer, error) {
 	if entries, _ := os.ReadDir(dir); len(entries) > 0 { // its errors recur below
-		return nil, machine.Refuse(CodeNotEmpty, "name a new or empty folder", "%s has files already", dir)
+		return nil, machine.Refuse(CodeNotEmpty, "name a new or empty directory", "%s has files already", dir)
 	}
 	w := &Writer{dir: dir, run: run, err: disk.MkdirAll(dir), state: bounce.StateFile{
 		Schema: bounce.StateSchema, Runner: "deliberd", Mode: "bounce-only", Task: name, InputType: "file",
@@ -133,5 +133,5 @@ func (w *Writer) failure() error {
 	if w.err == nil {
 		return nil
 	}
-	return machine.Refuse(CodeUnwritable, "check permissions and free space, or name another folder", "the run cannot be saved: %v", w.err)
+	return machine.Refuse(CodeUnwritable, "check permissions and free space, or name another directory", "the run cannot be saved: %v", w.err)
 }

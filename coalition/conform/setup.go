@@ -30,7 +30,7 @@ func card(r *run) {
 		}
 		key := r.cardKey(c)
 		if r.host != nil && !r.failed() && !same(canonical(key), canonical(r.host)) {
-			r.fail("two doors serve cards with two keys")
+			r.fail("two endpoints serve cards with two keys")
 		}
 		r.host = key
 	}

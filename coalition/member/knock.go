@@ -82,7 +82,7 @@ func Knock(ctx context.Context, cfg Config, coalitionID, name string) (Answer, e
 		err = cfg.save(knockFile, k)
 	}
 	if err == nil && k.Coalition != coalitionID {
-		err = machine.Refuse(machine.CodeAlreadyExists, "choose another folder", "the folder %s holds a knock at another Coalition", cfg.Dir)
+		err = machine.Refuse(machine.CodeAlreadyExists, "choose another directory", "the directory %s holds a knock at another Coalition", cfg.Dir)
 	}
 	if err == nil && !k.Taken {
 		err = k.send(ctx, d, name)

@@ -83,7 +83,7 @@ func Redeem(ctx context.Context, cfg Config, invitation string) (*Member, error)
 			return nil, err
 		}
 	default:
-		return nil, machine.Refuse(machine.CodeAlreadyExists, "choose another folder", "the folder %s holds another membership", cfg.Dir)
+		return nil, machine.Refuse(machine.CodeAlreadyExists, "choose another directory", "the directory %s holds another membership", cfg.Dir)
 	}
 	if s.Token == "" {
 		if err := redeem(ctx, cfg, i, &s); err != nil {
@@ -175,7 +175,7 @@ func Open(cfg Config) (*Member, error) {
 	}
 	err := cfg.loadSeat(&m.seat)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && m.seat.Token == "" {
-		return nil, machine.Refuse(machine.CodeNotFound, "join with an invitation first", "the folder %s holds no membership", cfg.Dir)
+		return nil, machine.Refuse(machine.CodeNotFound, "join with an invitation first", "the directory %s holds no membership", cfg.Dir)
 	}
 	if err != nil {
 		return nil, err

@@ -45,7 +45,7 @@ func within(file, folder ref.Val) ref.Val {
 	written := string(file.(types.String))
 	f, d := path.Clean(written), path.Clean(string(folder.(types.String)))
 	if root(written) != root(d+"/") || strings.HasPrefix(f+"/", "../") || strings.HasPrefix(f, "~") || unclearPath.MatchString(written) {
-		return types.NewErr("cannot tell whether %.200q is within %q; write the path plainly, beginning with that folder", written, d)
+		return types.NewErr("cannot tell whether %.200q is within %q; write the path plainly, beginning with that directory", written, d)
 	}
 	return types.Bool(d == "." || strings.HasPrefix(f+"/", strings.TrimSuffix(d, "/")+"/"))
 }

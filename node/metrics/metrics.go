@@ -34,11 +34,11 @@ func New(read func() Reading) *Metrics {
 	m := &Metrics{
 		registry: prometheus.NewRegistry(), read: read, codes: map[string]bool{},
 		transactions: histogram("deliberd_apply_duration_seconds", "How long transactions took that apply committed entries to the state, the disk's part included."),
-		commits:      histogram("deliberd_commit_duration_seconds", "How long actions took at this node's door from being sent off until they were committed and applied here."),
+		commits:      histogram("deliberd_commit_duration_seconds", "How long actions took at this node's HTTP API from being sent off until they were committed and applied here."),
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "deliberd_http_requests_total",
-			Help: "Requests at the HTTP door by method and outcome: ok, refused, unavailable (try again), error (the node's own trouble)."}, []string{"method", "outcome"}),
+			Help: "Requests at the HTTP API by method and outcome: ok, refused, unavailable (try again), error (the node's own trouble)."}, []string{"method", "outcome"}),
 		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "deliberd_refusals_total",
-			Help: "Requests that the HTTP door refused, by the code that the client was given."}, []string{"code"}),
+			Help: "Requests that the HTTP API refused, by the code that the client was given."}, []string{"code"}),
 		errors: prometheus.NewCounter(prometheus.CounterOpts{Name: "deliberd_http_errors_total", Help: "Requests to the HTTP API that failed with an internal error."}),
 	}
 	for _, line := range table {

@@ -110,9 +110,9 @@ var table = []metric{
 	one(gauge, "deliberd_decision_log_leaves", "Leaves of the decision log.", func(r *Reading) float64 { return float64(r.LogSize) }),
 	one(gauge, "deliberd_attested_leaves", "Leaves of the decision log that a quorum has signed.", func(r *Reading) float64 { return float64(r.Attested) }),
 	one(gauge, "deliberd_attest_lag_seconds", "For how long the log has gone on without a higher signed head; 0 when all of it is signed.", func(r *Reading) float64 { return r.AttestLag.Seconds() }),
-	one(gauge, "deliberd_disk_free_bytes", "Bytes free on the disk of the data folder.", func(r *Reading) float64 { return float64(r.DiskFree) }),
+	one(gauge, "deliberd_disk_free_bytes", "Bytes free on the disk of the data directory.", func(r *Reading) float64 { return float64(r.DiskFree) }),
 	one(gauge, "deliberd_disk_full", "1 when so little is free that the node takes no work.", func(r *Reading) float64 { return truth(r.DiskFull) }),
-	one(gauge, "deliberd_data_bytes", "Sum of the sizes of the files in the data folder.", func(r *Reading) float64 { return float64(r.Data) }),
+	one(gauge, "deliberd_data_bytes", "Sum of the sizes of the files in the data directory.", func(r *Reading) float64 { return float64(r.Data) }),
 
 	one(gauge, "deliberd_event_streams", "Event streams (GET /events) that are open.", func(r *Reading) float64 { return float64(r.Streams) }),
 	one(gauge, "deliberd_polls", "Long polls (agent.inbox) that are waiting.", func(r *Reading) float64 { return float64(r.Polls) }),
@@ -125,7 +125,7 @@ var table = []metric{
 	}},
 
 	one(gauge, "deliberd_guilty_voters", "Voters that this node can prove to have signed two different votes in one place.", func(r *Reading) float64 { return float64(r.Guilty) }),
-	one(gauge, "deliberd_copied_nodes", "Node identities under which two processes run: a data folder was copied and started.", func(r *Reading) float64 { return float64(r.Copied) }),
+	one(gauge, "deliberd_copied_nodes", "Node identities under which two processes run: a data directory was copied and started.", func(r *Reading) float64 { return float64(r.Copied) }),
 }
 
 // Durations of histograms, in seconds: from a fast disk to a stall. An alert's threshold must be

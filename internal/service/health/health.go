@@ -50,8 +50,8 @@ func HasRaft(dir string) bool {
 
 // RaftLost refuses a data directory whose node has voted, and which has no Raft directory.
 func RaftLost(dir string) error {
-	return machine.Refuse(CodeRaftLost, "remove this node from the cluster and join again with a new data folder",
-		"the folder with Raft's log and votes is missing from %s", dir)
+	return machine.Refuse(CodeRaftLost, "remove this node from the cluster and join again with a new data directory",
+		"the directory with Raft's log and votes is missing from %s", dir)
 }
 
 // Short is the end of a node ID, as logs and `deliberd peers` show it.

@@ -222,7 +222,7 @@ func (x *exchange) asObserver() error {
 }
 
 // levelFix is the procedure that brings all voters to the same entry.
-const levelFix = `nothing was changed; start all voters with release 7ac96ee, stop their clients, wait until "deliberd status" shows the same ` +
+const levelFix = `nothing was changed; start all voters with release 0.1.0, stop their clients, wait until "deliberd status" shows the same ` +
 	`applied index on each, stop them, and start this build again (docs/reference/older-releases.md)`
 
 // refusal is why this node must not migrate, given the other voters' positions, or nil.

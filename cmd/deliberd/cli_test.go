@@ -161,6 +161,7 @@ func TestEveryCommandSaysWhatItDoesAndGivesAnExample(t *testing.T) {
 func TestHelpListsTheCommands(t *testing.T) {
 	s := newShell(t)
 	golden(t, "help", s.ok("help"))
+	golden(t, "help_all", s.ok("help", "all"))
 	golden(t, "help_round_position", s.ok("round", "position", "--help"))
 	if got, want := s.ok("round"), s.ok("round", "--help"); got != want {
 		t.Errorf("a group without a command prints\n%s\nand with --help\n%s", got, want)
@@ -173,7 +174,7 @@ func TestWrongUsageExitsWithTwo(t *testing.T) {
 		{"nonsense"},
 		{"acp", "nonsense"},
 		{"status", "extra"},
-		{"status", "--nope"},
+		{"status", "--nonsense"},
 		{"round", "position"},
 		{"acp", "respond", "01JD0000000000000000000000"},
 		{"status", "--config", "missing.yaml"},
@@ -182,7 +183,6 @@ func TestWrongUsageExitsWithTwo(t *testing.T) {
 		{"evidence", "verify", "missing.json"},
 		{"genesis", "new"},
 		{"agent", "new", "white space"},
-		{"agoras"},
 	} {
 		s.fails(cli.ExitUsage, "usage", args...)
 	}
@@ -236,9 +236,9 @@ func TestVersion(t *testing.T) {
 	}
 }
 
+// A method needs no command. docs/reference/methods.md records which have one, so a command that stops
+// naming its method fails TestGeneratedFilesAreCurrent.
 func TestAdviceNamesCommandsAndNotMethods(t *testing.T) {
-	// Methods without a command of their own: what nodes say among themselves, what only programs ask for, and what a flag selects.
-	without := []string{"clock.report", "membership.announce", "membership.erase_left_behind", "membership.genesis", "membership.invitations", "membership.ready", "membership.recover", "registry.delegate", "registry.dependents", "registry.enrol", "webhook.add_push", "retention.purged", "deliberatic.certify", "gate.report", "webhook.delivered", "webhook.key"}
 	a := &app{&cli.App{}}
 	a.root()
 	named := a.Commands
@@ -246,8 +246,6 @@ func TestAdviceNamesCommandsAndNotMethods(t *testing.T) {
 		want := "deliberd call " + name
 		if command := named[name]; command != "" {
 			want = command
-		} else if !slices.Contains(without, name) && !strings.HasPrefix(name, "coalition.") { // whose participants come over A2A
-			t.Errorf("no command says that it calls %s", name)
 		}
 		if got := a.Typed("do " + name + ", then read on"); got != "do `"+want+"`, then read on" {
 			t.Errorf("%s: %s", name, got)

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/api/a2a/tasks"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/machine"
@@ -28,30 +27,6 @@ func membersOf(text json.RawMessage) (m members) {
 func (m members) text(name string) (s string) {
 	_ = json.Unmarshal(m[name], &s)
 	return s
-}
-
-// step is a kind of action that a message can carry.
-type step struct {
-	machine.Kind
-	round string // the body's member that names the round; "" where it opens one
-	text  string // the member that text parts fill; "" where there is none
-}
-
-// stepsOf picks the declared actions by which principals open a round or act in one.
-func stepsOf(kinds []machine.Kind) map[string]step {
-	steps := map[string]step{}
-	for _, k := range kinds {
-		properties := membersOf(membersOf(k.Schema)["properties"])
-		first := func(names ...string) string {
-			return cmp.Or(slices.DeleteFunc(names, func(name string) bool { return properties[name] == nil })...)
-		}
-		s := step{k, first("round", "roundId"), first("text", "question", "reason")}
-		opens := k.Name == string(deliberatic.KindOpen) || k.Name == string(agora.KindPropose)
-		if opens || s.round != "" && !slices.Contains(k.By, machine.Node) {
-			steps[k.Name] = s
-		}
-	}
-	return steps
 }
 
 // step finds a step by its kind or by its verb alone.

@@ -44,14 +44,14 @@ func (b ProposeBody) Check() error {
 
 // VoteBody is the body of agora.vote.
 type VoteBody struct {
-	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose answers."`
+	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose returns it."`
 	Choice  Choice `json:"choice" enum:"yes,no,abstain" code:"invalid_choice"`
 	Reason  string `json:"reason,omitempty" maxLength:"1024" doc:"Reason for the vote. For a no or an abstention, it is recorded in the dissent log."`
 }
 
 // DelegateBody is the body of agora.delegate.
 type DelegateBody struct {
-	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose answers."`
+	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose returns it."`
 	To      string `json:"to" is:"principal" doc:"Another voter of the round."`
 }
 
@@ -60,7 +60,7 @@ type RevokeBody EvaluateBody
 
 // VetoBody is the body of agora.veto.
 type VetoBody struct {
-	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose answers."`
+	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose returns it."`
 	Reason  string `json:"reason" maxLength:"1024" code:"veto_reason_required" doc:"Say why; it must hold a character that can be seen."`
 }
 
@@ -69,5 +69,5 @@ func (b VetoBody) Check() error { return checkReason(b.Reason) }
 
 // EvaluateBody is the body of agora.evaluate.
 type EvaluateBody struct {
-	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose answers."`
+	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose returns it."`
 }

@@ -14,7 +14,7 @@ import (
 
 // GetParams are the parameters of agora.get.
 type GetParams struct {
-	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose answers."`
+	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose returns it."`
 }
 
 // View is the answer of agora.get: the round's state, which [FromState] takes,

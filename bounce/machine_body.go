@@ -49,7 +49,7 @@ func (b StartBody) Check() error {
 // PassBody is the body of bounce.pass.
 type PassBody struct {
 	Run      string   `json:"run" is:"ulid" doc:"The run's id."`
-	Previous string   `json:"previous" is:"sha256" doc:"As the ask or bounce.get gives it: binds the answer to the turn that you have read."`
+	Previous string   `json:"previous" is:"sha256" doc:"From the pending request or from bounce.get. It binds the answer to the turn that you have read."`
 	Output   string   `json:"output,omitempty" doc:"The whole document after your pass, as the prompt describes it."`
 	Failure  string   `json:"failure,omitempty" minLength:"1" maxLength:"200" doc:"Alternative to output: the reason why no output was produced."`
 	_        struct{} `atMostOne:"output,failure"`

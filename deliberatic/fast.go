@@ -87,7 +87,7 @@ type ConfirmBody struct {
 type StandingBody struct {
 	Winners []string          `json:"winners,omitempty" is:"ulid" minItems:"1" maxItems:"64" doc:"IDs of the positions to confirm."`
 	Answers []json.RawMessage `json:"answers,omitempty" minItems:"1" maxItems:"64" maxBytes:"16384" doc:"Answers to confirm, regardless of who submits them."`
-	Expires Stamp             `json:"expires_ms" minimum:"1" doc:"Until when it stands, in milliseconds since 1970."`
+	Expires Stamp             `json:"expires_ms" minimum:"1" doc:"When the advance confirmation expires, in milliseconds since 1970."`
 
 	_ struct{} `atLeastOne:"winners,answers"`
 }

@@ -37,7 +37,7 @@ type OpenBody struct {
 	Windows      Windows           `json:"windows,omitzero" doc:"Time limits of the phases."`
 	OnRejected   string            `json:"on_rejected,omitempty" enum:"no_verdict,human" doc:"What happens if the participants do not confirm the winner: no_verdict (the default) or review by a human."`
 
-	Influence        Influence `json:"influence,omitempty" enum:"per-author,per-argument,one-vote" enumSince:"one-vote=3" doc:"Whether an author's arguments share one weight (per-author, the default), each has its own (per-argument), or all together count at most one vote (one-vote, recommended if a participant may be hostile)."`
+	Influence        Influence `json:"influence,omitempty" enum:"per-author,per-argument,one-vote" enumSince:"one-vote=3" doc:"Whether an author's arguments share one weight (per-author, the default), each has its own (per-argument), or all together count at most one vote (one-vote, recommended if a participant may be malicious)."`
 	MinTurnout       int       `json:"min_turnout,omitempty" minimum:"1" maximum:"256" doc:"Fewest participants that must submit an argument; with fewer the round ends as on_rejected says."`
 	MinConfirmations int       `json:"min_confirmations,omitempty" minimum:"1" maximum:"256" doc:"Fewest participants that must confirm the winner, on either path; with fewer the round ends as on_rejected says."`
 	ReviewBelow      float64   `json:"review_below,omitempty" minimum:"0" maximum:"1" doc:"With method track-record: a human reviews a verdict whose probability of being right is below this."`

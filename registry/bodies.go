@@ -13,7 +13,7 @@ type Register struct {
 	Kind  machine.PrincipalKind `json:"kind" enum:"agent,human"`
 	Name  string                `json:"name,omitempty" is:"line" minLength:"1" maxLength:"128" doc:"Display name."`
 	JWK   sign.JWK              `json:"jwk" doc:"Its Ed25519 public key (RFC 8037)."`
-	Proof string                `json:"proof" is:"jws" doc:"Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk, operator}: the genesis hash, id and jwk as they stand here, and the operator who signs the action."`
+	Proof string                `json:"proof" is:"jws" doc:"Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk, operator}: the genesis hash, id and jwk as given here, and the operator who signs the action."`
 }
 
 // Rotate is the body of registry.rotate. [NewRotate] makes one.

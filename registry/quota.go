@@ -8,7 +8,7 @@ import (
 
 // SetQuota is the body of registry.quota.
 type SetQuota struct {
-	Principal string         `json:"principal" is:"principal" doc:"An agent or a human one answers for, or any operator."`
+	Principal string         `json:"principal" is:"principal" doc:"An agent or a human that you manage, or any operator."`
 	Quota     *machine.Quota `json:"quota,omitempty" doc:"The new quota. Omit it to restore the default."`
 }
 

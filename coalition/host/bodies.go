@@ -118,7 +118,7 @@ func (b Submit) Signatures(string, string) (out []machine.Signature) {
 // Received is what came over a participant's connection.
 type Received struct {
 	Coalition   string `json:"coalition" is:"ulid"`
-	Participant string `json:"participant" minLength:"1" maxLength:"128" doc:"Whose connection it was."`
+	Participant string `json:"participant" minLength:"1" maxLength:"128" doc:"The participant whose connection delivered the envelope."`
 	Envelope    Parcel `json:"envelope"`
 	// The keys that are pinned for the participant, by which its signatures are
 	// checked ahead; apply goes by the state.
@@ -246,7 +246,7 @@ type Sign struct {
 // Redact is the body of coalition.redact: see [Reader.Held].
 type Redact struct {
 	Coalition   string   `json:"coalition" is:"ulid"`
-	Participant string   `json:"participant" minLength:"1" maxLength:"128" doc:"Who has sent the message."`
+	Participant string   `json:"participant" minLength:"1" maxLength:"128" doc:"The sender of the message."`
 	Node        string   `json:"node" is:"peer" doc:"Which node holds it."`
 	Digest      string   `json:"digest" is:"sha256" doc:"Of the message."`
 	Redact      []string `json:"redact" minItems:"1" maxItems:"64" uniqueItems:"true" doc:"Paths that the Steward hides, sorted."`
@@ -265,7 +265,7 @@ type Admit struct {
 // Knock is the body of coalition.knock.
 type Knock struct {
 	Coalition string `json:"coalition" is:"ulid"`
-	Key       string `json:"key" is:"key" doc:"x of a key that only the stranger holds."`
+	Key       string `json:"key" is:"key" doc:"x of a key that only the requesting client holds."`
 	Name      string `json:"name" is:"line" minLength:"1" maxLength:"80" doc:"What the opener is shown."`
 }
 

@@ -49,14 +49,14 @@ func whoami(ctx context.Context, p *mcp.Participant, arguments json.RawMessage) 
 
 type inboxParams struct {
 	WaitMS  int64  `json:"wait_ms,omitempty" minimum:"0" maximum:"50000" doc:"Wait up to so many milliseconds until you are asked anything."`
-	Version string `json:"version,omitempty" is:"sha256" doc:"Of the last answer: wait until the inbox differs from it."`
-	Limit   int    `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"At most this many asks, 20 by default."`
+	Version string `json:"version,omitempty" is:"sha256" doc:"The version in the last response. The call waits until the inbox differs from it."`
+	Limit   int    `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"At most this many requests, 20 by default."`
 }
 
 type inboxResult struct {
 	Summary string `json:"summary"`
 	Asks    []ask  `json:"asks"`
-	Total   int    `json:"total" doc:"Of asks, those beyond the limit included."`
+	Total   int    `json:"total" doc:"Number of pending requests, including those beyond the limit."`
 	Omitted int    `json:"omitted"`
 	Version string `json:"version"`
 }
@@ -65,7 +65,7 @@ type inboxResult struct {
 type ask struct {
 	Call      *machine.ToolCall `json:"call,omitempty" doc:"The tool call that is decided, if it is one."`
 	Ask       string            `json:"ask"`
-	From      string            `json:"from,omitempty" doc:"Who asks."`
+	From      string            `json:"from,omitempty" doc:"The requester."`
 	Subject   string            `json:"subject"`
 	Title     string            `json:"title"`
 	Deadline  machine.Stamp     `json:"deadline_ms,omitempty"`

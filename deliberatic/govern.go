@@ -110,7 +110,7 @@ func (s *step) uphold(m *Member, answerHash string, facts json.RawMessage) (*Ass
 		if err := s.reject(m, &Rejection{Round: s.round.ID, Action: s.ID, Author: s.Actor, AnswerHash: answerHash, Violations: report.Violations, Specialist: specialist, At: s.Now}); err != nil {
 			return nil, err
 		}
-		return nil, refusal.Keep()
+		return nil, s.quoting(refusal.Keep())
 	}
 	return assessed(report, specialist), nil
 }

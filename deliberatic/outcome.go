@@ -141,7 +141,7 @@ func (t *lesson) truth(body OutcomeBody) (map[string]bool, error) {
 	if body.Answer != nil {
 		hash, err := AnswerHash(body.Answer)
 		if err == nil {
-			err = t.round.allows(hash) // a slip would find everybody wrong for good
+			err = t.quoting(t.round.allows(hash)) // a slip would find everybody wrong for good
 		}
 		if err != nil {
 			return nil, err

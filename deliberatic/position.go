@@ -82,7 +82,7 @@ func (s *step) fresh(answer json.RawMessage) (string, error) {
 		return "", err
 	}
 	if err := s.round.allows(hash); err != nil {
-		return "", err
+		return "", s.quoting(err)
 	}
 	same, err := s.text(key('h', s.round.ID, hash))
 	if err != nil {

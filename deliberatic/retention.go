@@ -8,6 +8,18 @@ import (
 // These hooks let the state machine archive and erase rounds that have ended.
 func init() { archive.Declare(Name, archive.Hooks{Ends: DecidedEvent, Ended: endedRound}) }
 
+// namedRefusalsSince is the state-machine version from which a refusal that quotes a round also names it.
+const namedRefusalsSince = 4
+
+// quoting marks a refusal whose data hold texts of the round. The state keeps a refusal's data for as long as the
+// action can be repeated, and an erasure finds only those that name its subject.
+func (s *step) quoting(err error) error {
+	if refusal, refused := machine.IsRefusal(err); refused && s.Version >= namedRefusalsSince {
+		return refusal.With("round", s.round.ID)
+	}
+	return err
+}
+
 // roundPrefixes begin the keys in which a round's id comes next: see store.go.
 const roundPrefixes = "dsmabhucvgxzSD"
 

@@ -53,6 +53,9 @@ func (s *step) plan(b Plan) (Planned, error) {
 		if s.Version >= 2 {
 			no = no.With("offers", p.unusedOffers(proposal.LeftOut))
 		}
+		if s.Version >= namedRefusalsSince {
+			no = no.With("coalition", r.ID)
+		}
 		return Planned{}, no
 	}
 	asked, err := s.ask(r, Originate{Type: coalition.TypePropose, Sources: p.sources, Payload: payloadOf(proposal, deadline)})

@@ -14,6 +14,11 @@ func init() {
 	archive.Declare(Name, archive.Hooks{Ends: archivableEvent, Ended: endedCoalition, Vacate: vacate, Erase: eraseCoalition})
 }
 
+// namedRefusalsSince is the state-machine version from which a refusal that can quote a Coalition also names it.
+// The state keeps responses for as long as their actions can be repeated, and an erasure finds only those that
+// name its subject.
+const namedRefusalsSince = 4
+
 // archivableEvent starts a Coalition's retention age. coalition.ended cannot, because
 // version 2 has archived such leaves without their Coalitions.
 const archivableEvent = "coalition.archivable"

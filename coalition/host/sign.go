@@ -12,6 +12,8 @@ type Spoken struct {
 	Accepted
 	// Refused is why the event does not stand after all; it is asked for no more.
 	Refused *coalition.Refusal `json:"refused,omitempty"`
+	// Coalition lets an erasure find the words of Refused in the response that the state keeps.
+	Coalition string `json:"coalition,omitempty" doc:"Present with refused, from state-machine version 4."`
 }
 
 // sign adds the host's signature to the next thing that it is to say, and the
@@ -29,7 +31,7 @@ func (s *step) sign(b Sign) (Spoken, error) {
 		return Spoken{}, machine.Refuse(machine.CodeNotFound, "sign what the state asks for", "the host is to say no event %s", b.Event)
 	}
 	if first.Seq != 0 || first.Refused != nil { // another voter was faster
-		return spoken(b.Event, first), nil
+		return s.named(r.ID, spoken(b.Event, first)), nil
 	}
 	u, err := s.firstPending(r)
 	if err != nil {
@@ -60,6 +62,14 @@ func spoken(name string, e *entryRecord) Spoken {
 	return Spoken{Accepted: Accepted{Event: name, Seq: e.Seq}, Refused: e.Refused}
 }
 
+// named adds the Coalition's id to a response that has a refusal.
+func (s *step) named(id string, out Spoken) Spoken {
+	if out.Refused != nil && s.Version >= namedRefusalsSince {
+		out.Coalition = id
+	}
+	return out
+}
+
 // speak applies what the host has signed, or notes why it does not count.
 func (s *step) speak(r *roomRecord, u *utterance, m incoming) (Spoken, error) {
 	t, keep := s.trial()
@@ -72,7 +82,8 @@ func (s *step) speak(r *roomRecord, u *utterance, m incoming) (Spoken, error) {
 		if err := errors.Join(s.unhold(m), s.drop(r, u, *refused)); err != nil {
 			return Spoken{}, err
 		}
-		return Spoken{Accepted: Accepted{Event: m.EventID}, Refused: refused}, errors.Join(s.reschedule(r), s.saveRoom(r))
+		out := Spoken{Accepted: Accepted{Event: m.EventID}, Refused: refused}
+		return s.named(r.ID, out), errors.Join(s.reschedule(r), s.saveRoom(r))
 	}
 	if err == nil {
 		err = s.redacted(m)

@@ -21,6 +21,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -40,9 +41,10 @@ type ageing struct {
 	dumps    int
 }
 
-func newAgeing(t *testing.T) *ageing {
+func newAgeing(t *testing.T) *ageing { return newAgeingOf(t, newGenesis(t)) }
+
+func newAgeingOf(t *testing.T, g membership.Genesis) *ageing {
 	t.Parallel()
-	g := newGenesis(t)
 	a := &ageing{T: t, tx: machinetest.Mem{}, cluster: g.Hash(), now: machine.Stamp(time.Now().UnixMilli())}
 	var err error
 	a.f, err = standard.New(nil, nil, 0)
@@ -95,13 +97,18 @@ func (a *ageing) apply(actions ...[]byte) fsm.Outcome {
 	return out
 }
 
+// actionID is the id that the nth action gets at the present time.
+func (a *ageing) actionID(n int) string {
+	return ulid.MustNew(uint64(a.now), bytes.NewReader(fmt.Appendf(nil, "%010d", n))).String()
+}
+
 func (a *ageing) sign(actor, kind string, body any) []byte {
 	a.n++
 	signer := key(actor)
-	if actor == "node" {
+	if strings.HasPrefix(actor, "node") {
 		actor = signer.Public().PeerID()
 	}
-	action, err := signer.Sign(a.cluster, ulid.MustNew(uint64(a.now), bytes.NewReader(fmt.Appendf(nil, "%010d", a.n))).String(), kind, actor, body)
+	action, err := signer.Sign(a.cluster, a.actionID(a.n), kind, actor, body)
 	a.must(err)
 	text, err := action.Encode()
 	a.must(err)

@@ -1,19 +1,18 @@
-package main
+package generate
 
 import (
-	"os"
-	"path/filepath"
+	"fmt"
+	"io/fs"
 	"strings"
-	"testing"
 
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 )
 
 // conflictTable lists the first release's Go names that the API check excuses, by replacement.
-func conflictTable(t *testing.T, _ string) string {
-	text, err := os.ReadFile(filepath.Join(repository, "internal/tools/apicheck/testdata", releases.First+".allow"))
+func conflictTable(repository fs.FS) (string, error) {
+	text, err := fs.ReadFile(repository, "internal/tools/apicheck/testdata/"+releases.First+".allow")
 	if err != nil {
-		t.Fatal(err)
+		return "", fmt.Errorf("read the exceptions of the API check: %w", err)
 	}
 	var advice []string
 	names := map[string][]string{}
@@ -37,5 +36,5 @@ func conflictTable(t *testing.T, _ string) string {
 	for _, todo := range advice {
 		table += markdownRow(strings.Join(names[todo], ", "), markdownText(todo))
 	}
-	return table
+	return table, nil
 }

@@ -1,16 +1,16 @@
-package main
+package generate
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"io/fs"
 	"maps"
-	"path/filepath"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
-	"testing"
 )
 
 var (
@@ -19,63 +19,68 @@ var (
 	codeLiteral = regexp.MustCompile(`^"([a-z][a-z0-9_]*)"$`)
 	// notProduct matches directories of test helpers, examples and other modules:
 	// apitest and mcptest, but not attest.
-	notProduct = regexp.MustCompile(`^(\..+|testdata|examples|peers|tck|.{3,}test)$`)
+	notProduct = regexp.MustCompile(`^(\..+|node_modules|testdata|examples|peers|tck|.{3,}test)$`)
 )
 
-// errorTable lists the error codes in the source. Their meanings are written in
-// the page and kept from there; a code without one fails the test.
-func errorTable(t *testing.T, old string) string {
+// Unexplained lists the error codes to which docs/reference/errors.md gives no meaning.
+func Unexplained(page string) (codes []string) {
+	for _, row := range codeRow.FindAllStringSubmatch(page, -1) {
+		if strings.TrimSpace(row[2]) == "" {
+			codes = append(codes, row[1])
+		}
+	}
+	return codes
+}
+
+// errorTable lists the error codes in the source. Their meanings are written in the page, and kept from there.
+func errorTable(repository fs.FS, old string) (string, error) {
 	meanings := map[string]string{}
 	for _, row := range codeRow.FindAllStringSubmatch(old, -1) {
 		meanings[row[1]] = strings.TrimSpace(row[2])
 	}
-	packages := declaredCodes(t)
+	packages, err := declaredCodes(repository)
+	if err != nil {
+		return "", fmt.Errorf("search the source for error codes: %w", err)
+	}
 	var out strings.Builder
 	out.WriteString(markdownHead("code", "meaning", "declared in"))
 	for _, code := range slices.Sorted(maps.Keys(packages)) {
-		if meanings[code] == "" {
-			t.Errorf("the error code %s has no meaning in docs/reference/errors.md; `%s` adds its row, then fill it in", code, updateReference)
-		}
-		out.WriteString(markdownRow(markdownCode(code), meanings[code], strings.Join(slices.Sorted(maps.Keys(packages[code])), ", ")))
+		declaring := slices.Compact(slices.Sorted(slices.Values(packages[code])))
+		out.WriteString(markdownRow(markdownCode(code), meanings[code], strings.Join(declaring, ", ")))
 	}
-	return out.String()
+	return out.String(), nil
 }
 
-// declaredCodes maps each error code to the set of packages that spell it out.
-func declaredCodes(t *testing.T) map[string]map[string]bool {
-	t.Helper()
-	packages := map[string]map[string]bool{}
-	err := filepath.WalkDir(repository, func(path string, entry fs.DirEntry, err error) error {
+// declaredCodes maps each error code to the packages that spell it out.
+func declaredCodes(repository fs.FS) (map[string][]string, error) {
+	packages := map[string][]string{}
+	err := fs.WalkDir(repository, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && path != repository && notProduct.MatchString(entry.Name()):
-			return filepath.SkipDir
-		case !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
+		case entry.IsDir() && name != "." && notProduct.MatchString(entry.Name()):
+			return fs.SkipDir
+		case !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go"):
 			return nil
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		source, err := fs.ReadFile(repository, name)
 		if err != nil {
 			return err
 		}
-		pkg := strings.TrimPrefix(filepath.ToSlash(filepath.Dir(path)), repository+"/")
+		file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.SkipObjectResolution)
+		if err != nil {
+			return err
+		}
+		pkg := path.Dir(name)
 		for node := range ast.Preorder(file) {
-			literal, ok := codeOf(node, pkg).(*ast.BasicLit)
-			if !ok || !codeLiteral.MatchString(literal.Value) {
-				continue
+			if literal, ok := codeOf(node, pkg).(*ast.BasicLit); ok && codeLiteral.MatchString(literal.Value) {
+				code := strings.Trim(literal.Value, `"`)
+				packages[code] = append(packages[code], pkg)
 			}
-			code := strings.Trim(literal.Value, `"`)
-			if packages[code] == nil {
-				packages[code] = map[string]bool{}
-			}
-			packages[code][pkg] = true
 		}
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return packages
+	return packages, err
 }
 
 // codeOf returns the expression that gives an error code in a constant, in a Code

@@ -6,19 +6,20 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // Bounds on the bytes that package initialization allocates. The test binary stands in
-// for the program, so they include the variables of tests.
+// for the program, so they include the variables of tests, but not the libraries that only tests link.
 const (
-	maxOwnInitBytes = 1 << 20
-	maxInitBytes    = 6 << 20 // with all dependencies
+	maxOwnInitBytes = 640 << 10
+	maxInitBytes    = 2304 << 10 // with all dependencies
 )
 
 // versionProcess prepares `deliberd version` with the collector's default settings.
@@ -38,6 +39,10 @@ func TestTheProgramAllocatesLittleAtStartAndCollectsNoGarbage(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v: %s", err, trace)
 	}
+	linked, err := os.ReadFile(filepath.Join(home, "dependencies.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	var own, all int
 	var largest strings.Builder
 	for line := range strings.Lines(string(trace)) {
@@ -50,8 +55,14 @@ func TestTheProgramAllocatesLittleAtStartAndCollectsNoGarbage(t *testing.T) {
 		if _, err := fmt.Sscanf(line, "init %s @%f ms, %f ms clock, %d bytes", &path, &at, &clock, &size); err != nil {
 			continue
 		}
+		host, _, _ := strings.Cut(path, "/")
+		isOwn, isStandard := strings.HasPrefix(path, "github.com/deliberd/deliberd/"), !strings.Contains(host, ".")
+		isListed := bytes.Contains(linked, []byte("\t"+strings.ReplaceAll(path, "%2e", ".")+"\n"))
+		if !isOwn && !isStandard && !isListed {
+			continue
+		}
 		all += size
-		if strings.HasPrefix(path, "github.com/deliberd/deliberd/") {
+		if isOwn {
 			own += size
 		}
 		if size > 50<<10 {
@@ -94,15 +105,23 @@ func TestEveryDeclaredMethodHasItsSchemas(t *testing.T) {
 	}
 }
 
-// BenchmarkStart runs `deliberd version`. On a busy machine, cpu-ms/op is steadier than the time.
-func BenchmarkStart(b *testing.B) {
-	var cpu time.Duration
-	for b.Loop() {
-		cmd := versionProcess(b)
-		if err := cmd.Run(); err != nil {
-			b.Fatal(err)
+func TestTheHookAndVersionBuildOnlyTheirOwnCommandButAdviseWithAll(t *testing.T) {
+	whole := &app{&cli.App{}}
+	all := whole.root()
+	for _, args := range [][]string{{"hook", "run", "codex"}, {"version"}} {
+		part := &app{&cli.App{}}
+		root := part.rootFor(args)
+		if n := len(root.Commands()); n != 1 {
+			t.Errorf("%v builds %d top-level commands, want 1", args, n)
 		}
-		cpu += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+		got, _, _ := root.Find(args)
+		want, _, _ := all.Find(args)
+		if got.UsageString() != want.UsageString() {
+			t.Errorf("%v has the usage\n%s\nbut among all commands\n%s", args, got.UsageString(), want.UsageString())
+		}
+		const advice = "answer with agora.vote"
+		if typed := part.Typed(advice); typed != whole.Typed(advice) || !strings.Contains(typed, "`deliberd agora vote`") {
+			t.Errorf("%v gives the advice %q", args, typed)
+		}
 	}
-	b.ReportMetric(cpu.Seconds()*1000/float64(b.N), "cpu-ms/op")
 }

@@ -76,6 +76,9 @@ func (a *app) devDetach(ctx context.Context, o devOptions) error {
 		a.NoteUnchanged("a development cluster already runs in %s", o.dir)
 	}
 	return a.Show(info, func(w io.Writer) {
+		if o.testKit {
+			printTestKit(w, info.Nodes[0].HTTP)
+		}
 		printDevNodes(w, info.Nodes)
 		fmt.Fprint(w, answer.Story)
 		a.printDevUse(w, info, o.dir)

@@ -3,6 +3,7 @@ package clustercmd
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 )
 
@@ -27,7 +28,9 @@ func (a *app) announceTestKit(ctx context.Context, url string) error {
 		}
 	}
 	if !a.JSON {
-		fmt.Fprintf(a.Out, "ready for the A2A test kit at %s\n", url)
+		printTestKit(a.Out, url)
 	}
 	return nil
 }
+
+func printTestKit(w io.Writer, url string) { fmt.Fprintf(w, "ready for the A2A test kit at %s\n", url) }

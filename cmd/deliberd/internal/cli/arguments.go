@@ -2,7 +2,9 @@ package cli
 
 import (
 	"encoding/json"
+	"path/filepath"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -55,12 +57,18 @@ func FoldKeywords(cmd *cobra.Command, given []string) {
 		}
 	}
 	method, _, _ := strings.Cut(cmd.Annotations[MethodNote], " ")
-	var schema struct {
+	type enumerations struct {
 		Properties map[string]struct{ Enum []string }
 	}
-	_ = json.Unmarshal(Declared[method].Schema(), &schema) // what is not a list of strings has no keywords
+	schema := sync.OnceValue(func() (s enumerations) {
+		_ = json.Unmarshal(Declared[method].Schema(), &s) // what is not a list of strings has no keywords
+		return s
+	})
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if words := schema.Properties[strings.ReplaceAll(f.Name, "-", "_")].Enum; words != nil && f.Value.Type() == "string" {
+		if f.Value.Type() != "string" || filepath.IsAbs(f.Value.String()) { // so a hook call builds no schema
+			return
+		}
+		if words := schema().Properties[strings.ReplaceAll(f.Name, "-", "_")].Enum; words != nil {
 			_ = f.Value.Set(input.Fold(f.Value.String(), words...)) // a string takes any value
 		}
 	})

@@ -243,8 +243,15 @@ func (s *Settings) ReadFile(path string, required bool) error {
 // Parse reads the file's text over what is set. Unknown keys are errors.
 func (s *Settings) Parse(path string, text []byte) error {
 	f, err := input.Decode(path, text)
+	if err != nil {
+		return err
+	}
+	root, err := f.YAMLNode()
+	if err != nil || root == nil {
+		return err
+	}
 	var present map[string]any
-	if err = cmp.Or(err, f.YAML(s), f.YAML(&present)); err != nil {
+	if err := cmp.Or(f.DecodeYAML(root, s), f.DecodeYAML(root, &present)); err != nil {
 		return err
 	}
 	for _, k := range Knobs {

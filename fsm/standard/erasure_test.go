@@ -36,12 +36,10 @@ var notOnADecision = []string{
 
 // notText are the fields whose schema allows any text, but which hold only an id, a path, a number or a signature.
 var notText = []string{
-	"agora.propose id", "agora.propose quorum.value", "agora.vote roundId", "agora.veto roundId",
-	"agora.delegate roundId", "agora.revoke roundId", "agora.evaluate roundId",
+	"agora.propose id", "agora.propose quorum.value",
 	"acp.submit requires.id", "acp.submit responsible", "acp.escalate responsible",
 	"bounce.start lenses.name", "bounce.start markers",
 	"deliberatic.certify certificate",
-	"gate.allow subject", "gate.report subject", "gate.revoke subject",
 	"coalition.sign sig", "coalition.redact redact", "coalition.store_picture key",
 	"coalition.sign verdict.policy_id", "coalition.sign verdict.redact",
 	"coalition.submit envelopes.verdict.policy_id", "coalition.submit envelopes.verdict.redact",
@@ -254,7 +252,8 @@ func (w *erasing) checkKind(kind machine.Kind) {
 	var body bodySchema
 	w.must(json.Unmarshal(kind.Schema, &body))
 	for _, field := range body.freeText(kind.Name + " ") {
-		if !w.covered[field] && !slices.Contains(notText, field) {
+		namesDecision := field == kind.Name+" roundId" || field == kind.Name+" subject"
+		if !w.covered[field] && !namesDecision && !slices.Contains(notText, field) {
 			w.Errorf("no erasure case has a text in %q: put w.text() there (fsm/standard/erasure_cases_test.go), "+
 				"or list the field in notText if its handler takes no free text", field)
 		}

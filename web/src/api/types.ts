@@ -1,5 +1,6 @@
 // The API's types that src/api and src/identity use. rpc.discover has the schemas of all methods.
 import type { Jwk } from "../../../sdk/typescript/src/keys.js";
+import type { Filled, RegistryKeysResult, RegistryListItem } from "./generated.js";
 
 export type { Action, Jwk } from "../../../sdk/typescript/src/keys.js";
 
@@ -24,25 +25,10 @@ export interface LogEvent<T = unknown> {
   data: T;
 }
 
-export interface Principal {
-  id: string;
-  kind: "agent" | "human" | "operator";
-  operator: string;
-  name?: string;
-  active: boolean;
-}
+export type Principal = RegistryListItem;
 
-/** A device, a delegation or an open invitation. */
-export interface SecondaryKey {
-  id: string;
-  kid: string;
-  role: "device" | "delegation" | "invitation";
-  name?: string;
-  scope?: string[];
-  issuer: string;
-  since_ms: number;
-  expires_ms?: number;
-}
+/** A device, a delegation, an open invitation or a spare key. */
+export type SecondaryKey = Filled<RegistryKeysResult>["keys"][number];
 
 /** A new key with its proof of possession. */
 export interface HeldKey {

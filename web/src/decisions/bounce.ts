@@ -21,8 +21,8 @@ const endings: Record<string, string> = {
   aborted: "The work on this document was stopped.",
 };
 
-export function bounceStanding({ turn, passes, outcome = "", reason }: BounceView): Standing {
-  if (!turn) return { headline: endings[outcome] ?? words(outcome), more: reason };
+export function bounceStanding({ turn, passes, outcome, reason }: BounceView): Standing {
+  if (!turn) return { headline: endings[outcome ?? ""] ?? words(outcome ?? ""), more: reason };
   return {
     headline: `Waiting for ${turn.agent} to revise the document.`,
     more: `This is turn ${turn.pass} of ${passes}. The document is finished when a revision leaves no open notes. Work stops if an author misses the deadline.`,

@@ -1,5 +1,7 @@
 import { html, nothing } from "lit";
 import { customElement } from "lit/decorators.js";
+import type * as api from "../api/generated.js";
+import type { Filled } from "../api/generated.js";
 import { now, query } from "../api/index.js";
 import { Live } from "../live.js";
 import { Component } from "../ui/component.js";
@@ -11,68 +13,13 @@ import { stats, table } from "../ui/table.js";
 import { text } from "../ui/text.js";
 import { ago, timeLeft } from "../ui/time.js";
 
-interface Status {
-  node_id: string;
-  cluster_id: string;
-  leader: string;
-  term: number;
-  generation: number;
-  epoch: number;
-  applied_index: number;
-  voters: string[];
-  byzantine_tolerance: number;
-  decision_log: { size: number };
-  attested?: { size: number; root: string; lag_ms: number; resets: number; last_reset?: { ground: string; at_ms: number } };
-  diverged?: string[];
-  guilty?: string[];
-  ready: boolean;
-  problems?: Problem[];
-  may_fail?: number;
-  version?: string;
-}
+type Status = Filled<api.NodeStatusResult>;
+type Peer = Filled<NonNullable<api.NodePeersResult>>[number];
+type Equivocation = NonNullable<api.NodeGuiltResult>[number];
+type Quota = Filled<api.RegistryWantedResult>["quotas"][number];
 
-interface Problem {
-  code: string;
-  message: string;
-  fix: string;
-  unready: boolean;
-}
-
-interface Peer {
-  node_id: string;
-  operator?: string;
-  role: string;
-  leader: boolean;
-  self: boolean;
-  answers: boolean;
-  last_contact_ms?: number;
-  says?: { applied_index: number; lag: number; disk_free_bytes?: number; version?: string };
-  problems?: Problem[];
-}
-
-interface Equivocation {
-  node_id: string;
-  proof?: unknown;
-}
-
-interface Change {
-  change: string;
-  what: string;
-  subject: string;
-  approvals: string[];
-  awaits?: string[];
-  weight: number;
-  needed: number;
-  expires_ms: number;
-  /** What it does to f and to the operators' power. */
-  notes?: string[];
-}
-
-interface Quota {
-  principal: string;
-  approvals: string[];
-  needed: number;
-}
+/** A pending change, with the notes of its preview: what it does to f and to the operators' power. */
+type Change = Filled<api.MembershipChangesResult>["changes"][number] & Partial<Pick<api.MembershipPreviewResult, "notes">>;
 
 /** Stale reads work without a leader, which is when this page matters most. */
 async function fetchCluster() {
@@ -83,7 +30,7 @@ async function fetchCluster() {
 async function fetchApprovals() {
   const [{ changes }, { quotas }] = await Promise.all([query<{ changes: Change[] }>("membership.changes", { stale: true }), query<{ quotas: Quota[] }>("registry.wanted", { stale: true })]);
   // A change may have ended since it was listed.
-  const preview = (c: Change) => query<{ notes: string[] }>("membership.preview", { change: c.change, stale: true }).then(({ notes }) => ({ ...c, notes }), () => c);
+  const preview = (c: Change) => query<api.MembershipPreviewResult>("membership.preview", { change: c.change, stale: true }).then(({ notes }) => ({ ...c, notes }), () => c);
   return { changes: await Promise.all(changes.map(preview)), quotas };
 }
 

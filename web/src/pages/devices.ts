@@ -16,7 +16,7 @@ import { scopeNames } from "./authorize.js";
 import { qrCode } from "../ui/qr.js";
 import { FormPage } from "./enrol.js";
 
-const icons: Record<SecondaryKey["role"], IconName> = { device: "device", delegation: "key", invitation: "clock" };
+const icons: Record<SecondaryKey["role"], IconName> = { device: "device", delegation: "key", invitation: "clock", spare: "key" };
 
 const nameOf = (key: SecondaryKey) => key.name ?? "Sign-in link";
 
@@ -30,7 +30,7 @@ function details(key: SecondaryKey, all: SecondaryKey[]) {
 
 /** A row of registry.dependents: something that came from a key. */
 interface Dependent {
-  kind: SecondaryKey["role"] | "webhook";
+  kind: Exclude<SecondaryKey["role"], "spare"> | "webhook";
   name?: string;
   effect: "revoked" | "paused" | "kept";
   unknown_origin?: boolean;

@@ -32,7 +32,7 @@ func TestAGateThatCannotStartSaysWhy(t *testing.T) {
 	for line, want := range map[string]string{
 		"gate":                                       "needs one MCP server",
 		"gate --url http://a -- b":                   "needs one MCP server",
-		"gate chek -- b":                             `no argument "chek"`,
+		"gate chek -- b":                             "did you mean `deliberd gate check`?",
 		"gate --header a:b -- b":                     "goes with --url",
 		"gate --dry-run --url a":                     "no http or https URL",
 		"gate --dry-run --url http://a --header b":   "Name: value",

@@ -276,10 +276,13 @@ func (l *lab) closeRound(ps []*proc) string {
 // decideClearRound checks that a round with one much stronger position takes the fast path at every node.
 func (l *lab) decideClearRound(ps []*proc) {
 	l.Helper()
-	round := get[answerView](l, l.as("ada", ps[0], "round", "open", "Which valve?", "--participants", "ada,ben")...).ActionID
+	round := get[answerView](l, l.as("ada", ps[0], "round", "open", "Which valve?", "--participants", "ada,ben,cyd,dee")...).ActionID
 	l.do(l.as("ada", ps[1], "round", "position", round, "--answer", "valve A", "--evidence", "type=performance,value=0.95,width=0.05")...)
 	l.do(l.as("ben", ps[2], "round", "position", round, "--answer", "valve B", "--evidence", "type=performance,value=0.2,width=0.5")...)
-	l.do(l.as("ada", ps[0], "round", "resolve", round)...)
+	l.do(l.as("cyd", ps[3], "round", "resolve", round)...)
+	for i, who := range []string{"ada", "cyd", "dee"} {
+		l.do(l.as(who, ps[i], "round", "confirm", round)...)
+	}
 	if v := l.awaitVerdict(round, ps...); v.Path != "fast" || v.Certificate != nil || len(v.EvidenceRoot) != 64 {
 		l.Fatalf("verdict %+v", v)
 	}

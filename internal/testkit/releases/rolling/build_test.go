@@ -2,9 +2,7 @@ package rolling_test
 
 import (
 	"bytes"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -12,13 +10,11 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
 
-const (
-	release = "7a5c163"
-	// releaseVersion is the highest state-machine version that the release supports.
-	releaseVersion = "2"
-	// binaryVariable names a program that was built from the release.
-	binaryVariable = "DELIBERD_RELEASE_BINARY"
-)
+// latest is the release from which the upgrade of every test run starts.
+const latest = "a946225"
+
+// versions are the highest state-machine versions that the releases support.
+var versions = map[string]string{releases.Third: "2", latest: "3"}
 
 // build is one of the two programs.
 type build struct {
@@ -38,14 +34,12 @@ func buildCurrent(t testing.TB) build {
 }
 
 // buildRelease skips the test if there is neither a ready program nor the commit.
-func buildRelease(t testing.TB) build {
-	if ready := os.Getenv(binaryVariable); ready != "" {
-		if !filepath.IsAbs(ready) {
-			t.Fatalf("%s is %q; set it to an absolute path", binaryVariable, ready)
-		}
-		return newBuild(t, release, ready)
+func buildRelease(t testing.TB, commit string) build {
+	b := newBuild(t, commit, releases.Program(t, commit))
+	if b.version != versions[commit] {
+		t.Fatalf("%s supports state-machine version %s, want %s", b, b.version, versions[commit])
 	}
-	return newBuild(t, release, releases.Program(t, release))
+	return b
 }
 
 // output returns what a command prints. The command must succeed.

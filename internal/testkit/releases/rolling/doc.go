@@ -1,13 +1,16 @@
-// Package rolling tests a rolling upgrade: four node processes go from the release 7a5c163
-// to the current build, one at a time and under load. The package has only tests.
+// Package rolling tests rolling upgrades with four node processes under load. The nodes go from a
+// release to the current build one at a time, back to the release, and forwards again. Then the
+// cluster switches its state-machine version, and the release restores a backup from before the
+// switch. The package has only tests.
 //
-// The test builds both programs, so it is a campaign that "go test ./..." skips:
+// The upgrade from the latest release runs unless -short is set. The upgrade from the release
+// before it, and the exchange of snapshots between the builds, are campaigns:
 //
 //	DELIBERD_LONG=1 go test -v -timeout 30m .
 //
-// The release is built from the git history. To save that time, name a program built from
-// 7a5c163 in DELIBERD_RELEASE_BINARY. With neither, as in a source archive, the test is
-// skipped, unless CI is set: then it fails.
+// The releases are built from the git history. To save that time, name a directory in
+// DELIBERD_RELEASE_PROGRAMS that has their programs, such as a946225 and 7a5c163. With neither, as
+// in a source archive, the tests are skipped, unless CI is set: then they fail.
 //
-// BenchmarkOverload uses the same processes to measure either build under overload.
+// BenchmarkOverload uses the same processes to measure the current build or 7a5c163 under overload.
 package rolling

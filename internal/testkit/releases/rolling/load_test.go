@@ -13,11 +13,12 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
-// writeInterval limits a writer to 9,000 actions in the test's longest run, which is
-// within an agent's quota.
-const writeInterval = runLimit / 9000
+// writeInterval paces a writer. In a campaign it allows 9,000 actions in the longest run, which is
+// within an agent's quota. Other runs write less, because each write is proven at each node.
+var writeInterval = testmode.Size(250*time.Millisecond, runLimit/9000)
 
 // write is an acknowledged action and its first response.
 type write struct {
@@ -138,7 +139,7 @@ func submit(ctx context.Context, c *client.Client, action client.Action) (client
 
 // progress waits until every writer has had several more writes acknowledged.
 func (l *load) progress() {
-	const more = 5
+	const more = 3
 	want := map[*writer]int{}
 	for _, w := range l.writers {
 		want[w] = w.count() + more
@@ -168,13 +169,13 @@ func (l *load) finish() (all []write) {
 }
 
 // wantWrites sends each write again to each node. A node that has the write repeats its
-// first response, and proves it from the genesis. A lost write would get a later entry.
-func (c *cluster) wantWrites(writes []write) {
+// first response, and with client.Proven proves it from the genesis. A lost write would get a later entry.
+func (c *cluster) wantWrites(writes []write, options ...client.Option) {
 	group, ctx := errgroup.WithContext(c.Ctx)
 	for _, p := range c.running() {
 		provers := map[string]*client.Client{}
 		for _, who := range append([]string{operator}, session.Agents...) {
-			provers[who] = c.clientAt([]string{p.url()}, who, client.Proven())
+			provers[who] = c.clientAt([]string{p.url()}, who, options...)
 		}
 		group.Go(func() error {
 			for _, w := range writes {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -26,7 +27,8 @@ var (
 //
 //	go test -run '^$' -bench Overload/current -benchtime 1x -v . -busy-loops 10
 func BenchmarkOverload(b *testing.B) {
-	for name, program := range map[string]func(testing.TB) build{"current": buildCurrent, "release": buildRelease} {
+	release := func(t testing.TB) build { return buildRelease(t, releases.Third) }
+	for name, program := range map[string]func(testing.TB) build{"current": buildCurrent, "release": release} {
 		b.Run(name, func(b *testing.B) {
 			program := program(b)
 			c := found(b.Context(), b, program, program)

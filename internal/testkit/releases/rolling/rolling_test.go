@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
@@ -17,11 +19,23 @@ import (
 const runLimit = 8 * time.Minute
 
 func TestFourNodesAreUpgradedOneAtATimeUnderLoadAndLoseNoWrite(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds two programs and starts processes")
+	}
+	upgradeFrom(t, latest)
+}
+
+func TestFourNodesAreUpgradedFromTheReleaseBeforeTheLatest(t *testing.T) {
 	testmode.LongOnly(t)
-	old, current := buildRelease(t), buildCurrent(t)
-	if old.version != releaseVersion || current.version == releaseVersion {
-		t.Fatalf("%s supports state-machine version %s and %s supports %s, want %s and a later one",
-			old, old.version, current, current.version, releaseVersion)
+	upgradeFrom(t, releases.Third)
+}
+
+// upgradeFrom replaces the nodes of a release, goes back to it, replaces them again, and switches
+// the state-machine version.
+func upgradeFrom(t *testing.T, commit string) {
+	old, current := buildRelease(t, commit), buildCurrent(t)
+	if current.version == old.version {
+		t.Fatalf("%s supports state-machine version %s, want a later one than %s", current, current.version, old)
 	}
 	c := found(runContext(t), t, old, current)
 	u := &upgrade{load: c.startLoad(), pending: c.openContested()}
@@ -31,39 +45,51 @@ func TestFourNodesAreUpgradedOneAtATimeUnderLoadAndLoseNoWrite(t *testing.T) {
 	oldProof, oldExport := c.saveProof(old, before), c.saveExport(old, before)
 	decisions := c.openDecisions()
 
-	u.replace(syscall.SIGTERM)
+	u.replace(syscall.SIGTERM, current)
 	u.stage("one node replaced", old)
 
 	// With two nodes of each build, every quorum has both builds in it.
-	u.replace(syscall.SIGKILL)
+	u.replace(syscall.SIGKILL, current)
 	u.stage("two nodes replaced", old)
 	u.stage("two nodes replaced", current)
 
-	u.replace(syscall.SIGTERM)
+	u.replace(syscall.SIGTERM, current)
 	if c.requestUpgrade() {
 		t.Fatalf("the upgrade does not wait for the last node of %s", old)
 	}
 	u.stage("three nodes replaced and the upgrade requested", current)
 	c.cli(current, "upgrade", "withdraw", current.version, "--as", operator)
 
-	u.replace(syscall.SIGTERM)
+	u.replace(syscall.SIGTERM, current)
 	u.stage("all nodes replaced", current)
+
+	early := u.proveWrites()
+	archived := c.archiveDecision()
+	c.takeBackup()
+	u.load = c.startLoad()
+	u.replaceAll(old)
+	u.stage("all nodes gone back", old)
+	c.wantDecision(old, archived)
+	u.replaceAll(current)
+	u.stage("all nodes replaced again", current)
 
 	if !c.requestUpgrade() {
 		t.Fatal("the upgrade waits although all nodes are replaced")
 	}
 	c.wantVersion(current.version)
 	u.work()
+	c.wantDecision(current, archived)
 	c.finishDecisions(decisions)
 	after := u.pending
 	c.finishContested(after)
 	c.cli(old, "agent", "new", "fay") // the release is still a client of the cluster
 	c.cli(old, "agent", "register", "fay", "--as", operator)
 
-	writes := slices.Concat(u.finish(), u.direct, c.sessionWrites())
-	c.agree()
-	c.wantWrites(writes)
-	t.Logf("all nodes have all %d acknowledged writes", len(writes))
+	late := u.proveWrites()
+	c.wantWrites(early)
+	// The early writes are archived by now, and each proof reads a whole file, so only some are proven again.
+	c.wantWrites([]write{early[0], early[len(early)/2], early[len(early)-1]}, client.Proven())
+	t.Logf("all nodes have all %d acknowledged writes", len(early)+len(late))
 
 	proofs := []string{oldProof, c.saveProof(current, before), c.saveProof(current, after), c.saveProof(old, after)}
 	c.verify(current, "proof", proofs...)
@@ -77,6 +103,9 @@ func TestFourNodesAreUpgradedOneAtATimeUnderLoadAndLoseNoWrite(t *testing.T) {
 	if shutOut := after.Get("verdict", "shut_out"); !strings.Contains(shutOut, "dee") && !strings.Contains(shutOut, "eve") {
 		t.Errorf("the last round was resolved early, and its verdict names %q as shut out", shutOut)
 	}
+
+	c.wantRefusal(c.nodes[0], old)
+	c.restoreBackup(old, archived)
 }
 
 // runContext ends after runLimit, or shortly before go test's own timeout, which runs no
@@ -98,17 +127,24 @@ type upgrade struct {
 	direct  []write       // sent to single nodes
 }
 
-// replace restarts a node of the release with the current build: a follower, if there is one.
-func (u *upgrade) replace(signal syscall.Signal) {
+// replace restarts one node of the other build with this one: a follower, if there is one.
+func (u *upgrade) replace(signal syscall.Signal, with build) {
 	leader, _ := u.leader()
 	next := leader
 	for _, p := range u.nodes {
-		if p.build == u.old && p != leader {
+		if p.build != with && p != leader {
 			next = p
 		}
 	}
-	u.restart(next, signal, u.current)
+	u.restart(next, signal, with)
 	u.awaitAnnouncements()
+}
+
+// replaceAll is a rolling restart.
+func (u *upgrade) replaceAll(with build) {
+	for range u.nodes {
+		u.replace(syscall.SIGTERM, with)
+	}
 }
 
 // restart keeps a node stopped until the others have acknowledged writes without it.
@@ -130,7 +166,7 @@ func (u *upgrade) stage(name string, leading build) {
 		}
 		u.work()
 		if _, ended := u.leader(); ended.Generation == began.Generation && ended.Term == began.Term {
-			u.wantVersion(releaseVersion)
+			u.wantVersion(u.old.version)
 			u.t.Logf("%s: the cluster works under %s", name, leader)
 			return
 		}
@@ -150,6 +186,15 @@ func (u *upgrade) work() {
 	}
 	u.finishContested(u.pending)
 	u.pending = u.openContested()
+}
+
+// proveWrites ends the load, and has each node prove the writes since the last call, which it returns.
+func (u *upgrade) proveWrites() []write {
+	writes := slices.Concat(u.finish(), u.direct, u.sessionWrites())
+	u.direct, u.Acknowledged = nil, nil
+	u.agree()
+	u.wantWrites(writes, client.Proven())
+	return writes
 }
 
 // sessionWrites lists the acknowledged actions of the set-up and the decisions.

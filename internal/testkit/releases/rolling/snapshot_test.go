@@ -10,15 +10,26 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func TestEachBuildJoinsFromASnapshotOfTheOther(t *testing.T) {
 	testmode.LongOnly(t)
-	c := found(runContext(t), t, buildRelease(t), buildCurrent(t))
+	current := buildCurrent(t)
+	for commit, signsSizes := range map[string]bool{releases.Third: false, latest: true} {
+		t.Run(commit, func(t *testing.T) {
+			old := buildRelease(t, commit)
+			found(runContext(t), t, old, current).exchangeSnapshots(signsSizes)
+		})
+	}
+}
+
+// exchangeSnapshots has an observer of each build join voters of the other.
+func (c *cluster) exchangeSnapshots(oldSignsSizes bool) {
 	c.Do(operator, "membership.retain", object{"after_ms": 1000})
 	c.dropFirstEntries()
-	c.wantSnapshot(c.joinObserver(c.current), "size_signed=false")
+	c.wantSnapshot(c.joinObserver(c.current), fmt.Sprint("size_signed=", oldSignsSizes))
 
 	for _, p := range c.nodes[:voters] {
 		c.stop(p, syscall.SIGTERM)

@@ -23,12 +23,16 @@ import (
 	"github.com/deliberd/deliberd/node"
 )
 
-const storedGenesis = "node1/data/genesis.json"
+const (
+	storedGenesis   = "node1/data/genesis.json"
+	storedLocalNode = "share/deliberd/gate/"
+)
 
 // upgraded is a user who runs today's program on the files of a release.
 type upgraded struct {
 	*testing.T
 	ctx      context.Context
+	commit   string
 	bin, dir string
 }
 
@@ -37,7 +41,7 @@ func afterEachRelease(t *testing.T, name string, test func(*upgraded)) {
 	if t.Parallel(); testing.Short() {
 		t.Skip("starts processes")
 	}
-	for _, commit := range releases.Commits() {
+	for _, commit := range releases.CommitsWith(name) {
 		if commit == releases.First || commit == releases.Second {
 			continue
 		}
@@ -45,7 +49,7 @@ func afterEachRelease(t *testing.T, name string, test func(*upgraded)) {
 			t.Parallel()
 			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute) // cleanups run commands too
 			t.Cleanup(cancel)
-			u := &upgraded{T: t, ctx: ctx, dir: releases.Unpack(t, commit, name)}
+			u := &upgraded{T: t, ctx: ctx, commit: commit, dir: releases.Unpack(t, commit, name)}
 			var err error
 			u.bin, err = buildOnce()
 			u.must(err)
@@ -71,7 +75,7 @@ func (u *upgraded) read(name string) []byte {
 func (u *upgraded) command(args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(u.ctx, u.bin, append([]string{"--timeout", "2m"}, args...)...)
 	cmd.Dir = u.dir
-	cmd.Env = []string{"XDG_DATA_HOME=" + filepath.Join(u.dir, "share"), "PATH=" + filepath.Dir(u.bin)}
+	cmd.Env = []string{"HOME=" + u.dir, "XDG_DATA_HOME=" + filepath.Join(u.dir, "share"), "PATH=" + filepath.Dir(u.bin)}
 	return cmd
 }
 
@@ -154,11 +158,26 @@ func TestASpareKeyRestoresTheBackupAndTheArchiveFilesOfEveryRelease(t *testing.T
 		get := func(round string) []string {
 			return []string{"agora", "get", round, "--node", s.URLs[0], "--as", "restored/keys/operator.json"}
 		}
-		u.refuses("archived", get(round)...)
-		u.must(os.CopyFS(filepath.Join(u.dir, "restored", "data", "archive"), os.DirFS(filepath.Join(u.dir, archive))))
+		if u.commit == releases.Third { // later backups hold the archive files
+			u.refuses("archived", get(round)...)
+			u.must(os.CopyFS(filepath.Join(u.dir, "restored", "data", "archive"), os.DirFS(filepath.Join(u.dir, archive))))
+		}
 		u.prints("continued", "archive", "verify", "restored/data/archive", "--trust", "restored/data/genesis.json")
 		u.compareOutcomes(record, s)
 		u.refuses("erased", get("ada/salary")...)
+	})
+}
+
+func TestTheKeyHistoryOfEveryReleaseRestoresABackupFromBeforeTwoKeyChanges(t *testing.T) {
+	afterEachRelease(t, releases.Restored, func(u *upgraded) {
+		u.prints("restored", "restore", releases.BackupFile, "again", "--as", "keys/operator.json", "--trust", storedGenesis,
+			"--http", "127.0.0.1:0", "--listen", "/ip4/127.0.0.1/tcp/0")
+		records := func(dir string) string {
+			return session.Field(u.read(dir+"/data/genesis.json"), "succession", "operator", "records")
+		}
+		if got, want := records("again"), records("restored"); got != want || got == "" {
+			u.Errorf("the new genesis has the key succession %q, want the release's, %s", got, want)
+		}
 	})
 }
 
@@ -183,13 +202,9 @@ func TestTheCommandsContinueWithAUsersFilesOfEveryRelease(t *testing.T) {
 // continueGate has a call start the local node of gate init, and kim approve it. Then the
 // spare key replaces the key of that node's operator.
 func (u *upgraded) continueGate() {
-	const local = "share/deliberd/gate/"
 	_, err := buildNotes() // next to the program, where PATH finds it
 	u.must(err)
-	address := fmt.Sprint("127.0.0.1:", freeport.Find(u)) // the stored port may be another program's by now
-	config := regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllLiteral(u.read(local+"deliberd.yaml"), []byte(address))
-	u.must(os.WriteFile(filepath.Join(u.dir, local, "deliberd.yaml"), config, 0o600))
-	u.Cleanup(func() { u.prints("", "gate", "stop") })
+	u.moveLocalNode()
 
 	var out strings.Builder
 	call := u.command("gate", "call", "write_note", `{"name":"plan","text":"ship it"}`, "--", "notes")
@@ -200,5 +215,13 @@ func (u *upgraded) continueGate() {
 	if err := call.Wait(); err != nil || string(u.read("notes/plan")) != "ship it" {
 		u.Errorf("the approved call: %v, want the note written\n%s", err, &out)
 	}
-	u.prints("", "operator", "recover", local+"keys/operator.spare.json", "--config", local+"deliberd.yaml")
+	u.prints("", "operator", "recover", storedLocalNode+"keys/operator.spare.json", "--config", storedLocalNode+"deliberd.yaml")
+}
+
+// moveLocalNode gives the stored local node a free port, and stops that node after the test.
+func (u *upgraded) moveLocalNode() {
+	address := fmt.Sprint("127.0.0.1:", freeport.Find(u)) // the stored port may be another program's by now
+	config := regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllLiteral(u.read(storedLocalNode+"deliberd.yaml"), []byte(address))
+	u.must(os.WriteFile(filepath.Join(u.dir, storedLocalNode, "deliberd.yaml"), config, 0o600))
+	u.Cleanup(func() { u.prints("", "gate", "stop") })
 }

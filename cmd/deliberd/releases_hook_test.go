@@ -1,0 +1,62 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/releases"
+	"github.com/deliberd/deliberd/internal/testkit/releases/session"
+)
+
+func TestTheInstalledHookOfEveryReleaseDecidesByItsPolicy(t *testing.T) {
+	afterEachRelease(t, releases.Hook, func(u *upgraded) {
+		u.moveLocalNode()
+		claude := u.storedHook(".claude/settings.json", "PreToolUse", "Bash")
+		for _, hook := range []func(string) *exec.Cmd{
+			claude,
+			u.storedHook(".codex/hooks.json", "PreToolUse", "Bash"),
+			u.storedHook(".gemini/settings.json", "BeforeTool", "run_shell_command"),
+		} {
+			for command, want := range map[string]int{"make format": 0, "git status": 0, "git push origin": 2} {
+				run := hook(command)
+				out, _ := run.CombinedOutput() // the exit code is the result
+				if got := run.ProcessState.ExitCode(); got != want || want != 0 && !strings.Contains(string(out), "no pushes") {
+					u.Errorf("%s: the hook exits with %d, want %d by the stored rules\n%s", command, got, want, out)
+				}
+			}
+		}
+
+		var out strings.Builder
+		held := claude("npm publish")
+		held.Stdout, held.Stderr = &out, &out
+		u.must(held.Start())
+		u.refuses("identity_locked", "inbox")
+		inbox := u.prints("npm publish", "inbox", "--wait", "1m", "--json", "--passphrase-file", releases.PassphraseFile)
+		subject := session.Field(inbox, "asks", 0, "subject")
+		u.prints("", "acp", "resolve", subject, "approved", "--passphrase-file", releases.PassphraseFile)
+		if err := held.Wait(); err != nil || !strings.Contains(out.String(), `"permissionDecision":"allow"`) {
+			u.Errorf("the approved call: %v, want it allowed\n%s", err, &out)
+		}
+
+		u.prints("decrypted", "agent", "passphrase", "operator", "--remove", "--passphrase-file", releases.PassphraseFile)
+		u.prints("removed from", "hook", "uninstall", "claude-code")
+	})
+}
+
+// storedHook gives an agent's stored settings the paths of this test. It returns what runs the
+// hook for a shell command, as the agent would.
+func (u *upgraded) storedHook(file, event, tool string) func(command string) *exec.Cmd {
+	settings := strings.NewReplacer(releases.HookProgram, u.bin, releases.HookHome, u.dir).Replace(string(u.read(file)))
+	u.must(os.WriteFile(filepath.Join(u.dir, file), []byte(settings), 0o600))
+	line, project := session.Field([]byte(settings), "hooks", event, 0, "hooks", 0, "command"), u.TempDir()
+	return func(command string) *exec.Cmd {
+		cmd := exec.CommandContext(u.ctx, "sh", "-c", line)
+		cmd.Dir, cmd.Env = project, append(u.command().Env, "PATH="+os.Getenv("PATH"))
+		cmd.Stdin = strings.NewReader(`{"cwd": "` + project + `", "hook_event_name": "` + event + `", "tool_name": "` + tool + `",
+			"tool_input": {"command": "` + command + `"}}`)
+		return cmd
+	}
+}

@@ -2,7 +2,6 @@ package node
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/machine"
@@ -35,7 +34,7 @@ func (n *Node) checkReader(tx machine.Tx, actor, kid string) error {
 	case registry.KeyInvitation:
 		return machine.Refuse(registry.CodeOutOfScope, "enrol a device with it first", "the key of an invitation cannot read")
 	case registry.KeyDelegation:
-		_, expired, err := n.readers.Secondary(own, kid, "", machine.Stamp(time.Now().UnixMilli()))
+		_, expired, err := n.readers.Secondary(own, kid, "", n.cfg.now())
 		if expired != nil {
 			return expired
 		}

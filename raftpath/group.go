@@ -120,6 +120,7 @@ func (p *Path) moveTo(ctx context.Context, g Group) (base uint64, err error) {
 // enter makes the directory of a new group and starts Raft in it. The caller holds life.
 func (p *Path) enter(g Group, base uint64) error {
 	p.revocable.setBase(base)
+	p.signedSize.Store(0)
 	if p.votes() {
 		if err := p.cfg.Store.Insist(p.ctx, func() error { return p.makeHome(g, base) }); err != nil {
 			return err
@@ -180,6 +181,7 @@ func (p *Path) abandon() {
 		return
 	}
 	p.log.Warn("this node has missed a reset, or its log is not the attested one: it drops what is not final, and follows the others until a later Raft group begins here")
+	p.missing.clear() // the attested log has replaced that base
 	err := p.leaveRaft()
 	p.applying.Lock()
 	defer p.applying.Unlock()

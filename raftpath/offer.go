@@ -54,7 +54,7 @@ func (p *Path) takeOffer(x *run, from string, m offer) []byte {
 	if err == nil {
 		err = p.cfg.Store.Flush(ctx)
 	}
-	if err == nil {
+	if err == nil && !p.needsLog() { // otherwise a leader could restart Raft here with one offer after another
 		err = p.reanchor(x, m.anchor)
 	}
 	if err != nil {
@@ -100,10 +100,8 @@ func (p *Path) reanchor(x *run, a anchor) error {
 
 // moveUnlessNeeded empties the log of a stopped Raft, and has it continue after a.
 //
-// The log may have grown while the offer waited, and a restart may have replayed entries that
-// Raft has not delivered. This node may have signed an applied entry, and until that is final
-// the log is its only copy on disk. A log that has reached a stays too: a leader may have
-// counted the entries after a toward a majority.
+// The log may have grown until Raft stopped, so only this check is decisive. A log that has
+// reached a stays too: a leader may have counted the entries after a toward a majority.
 func (p *Path) moveUnlessNeeded(d *disk, a anchor) (moved bool, err error) {
 	var at raft.Log
 	err = d.logs.GetLog(a.index, &at)
@@ -111,7 +109,7 @@ func (p *Path) moveUnlessNeeded(d *disk, a anchor) (moved bool, err error) {
 		return false, err
 	}
 	reached := err == nil && at.Term == a.term || d.anchors.get().index >= a.index
-	if reached || p.hasProvisional() {
+	if reached || p.needsLog() {
 		return false, nil
 	}
 	if err := p.cfg.Store.Flush(p.ctx); err != nil {
@@ -120,9 +118,11 @@ func (p *Path) moveUnlessNeeded(d *disk, a anchor) (moved bool, err error) {
 	return true, d.anchors.move(a)
 }
 
-// hasProvisional reports whether an applied entry is not final.
-func (p *Path) hasProvisional() bool {
+// needsLog reports whether Raft's log may hold the only copy on disk of an entry that this node
+// has signed: one that is applied and not final, or one that a restart could not replay.
+func (p *Path) needsLog() bool {
 	p.applying.Lock() // the sync stream applies and finalizes under this lock
 	defer p.applying.Unlock()
-	return p.pos.get().seq > p.pos.getFinal()
+	at := p.pos.get()
+	return at.seq > p.pos.getFinal() || at.head.size < p.signedSize.Load()
 }

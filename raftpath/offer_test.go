@@ -34,12 +34,18 @@ func TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited(t *testing.T) {
 	eventually(t, "the offer to wait", func() bool { return x.path.offered.Load() > 0 })
 	first := d.order("first", d.nodes...)
 	signed := d.order("signed", d.nodes...)
-	index := x.path.running().floor()
+	run := x.path.running()
 	x.path.Finalize(first.size)
-	answered()
+	if answered(); x.path.running() != run {
+		t.Fatal("an offer that empties no log restarts Raft")
+	}
 
-	if run := x.path.running(); run.replayed < index {
-		t.Errorf("after the offer a leader may replace the entries above index %d, want %d", run.replayed, index)
+	// The same, if the entry is applied just before Raft stops.
+	if err := x.path.reanchor(run, anchor{farIndex, run.r.CurrentTerm(), first.size}); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := x.path.running().replayed, run.floor(); got < want {
+		t.Errorf("after the offer a leader may replace the entries above index %d, want %d", got, want)
 	}
 	d.order("later", d.nodes...)
 	x.kill()
@@ -66,6 +72,23 @@ func TestAnOfferKeepsTheEntriesThatARestartHasReplayed(t *testing.T) {
 	x.kill()
 	if x.open(); !x.replays(signed) {
 		t.Errorf("after a second restart the node has %d entries, and had applied %d", x.head().size, signed.size)
+	}
+}
+
+// After a repair of the state, the log has signed entries that the node cannot apply yet.
+func TestAnOfferKeepsSignedEntriesThatCouldNotBeReplayedUntilTheNextGroup(t *testing.T) {
+	d := newFixed(t, 4, patient)
+	x, final := d.nodes[1], d.attest("final", d.nodes...)
+	x.replays(logHead{size: final.size + 1})
+	run := x.path.running()
+	if err := x.path.reanchor(run, anchor{farIndex, run.r.CurrentTerm(), final.size}); err != nil {
+		t.Fatal(err)
+	}
+	if x.path.running().disk.anchors.get().index == farIndex {
+		t.Error("the log is emptied")
+	}
+	if d.begin(d.group(1, 9, final), x); x.path.needsLog() {
+		t.Error("the next group's log is needed for it")
 	}
 }
 
@@ -117,6 +140,12 @@ func TestABaseIsMissingUntilAnyVoterSendsItsEntries(t *testing.T) {
 		t.Error("a reset with the same base restarts the time")
 	}
 
+	x.path.Abandon()
+	if size, _ := x.path.MissingBase(); size != 0 {
+		t.Errorf("a node that follows the attested log instead still misses %d leaves", size)
+	}
+
+	x.path.missing.note(base)
 	x.host.Heal(other.id)
 	d.begin(g, x)
 	if size, _ := x.path.MissingBase(); size != 0 || x.head() != base {

@@ -35,6 +35,30 @@ type survivor struct {
 	*Node
 	http httpapi.Interface
 	mu   sync.Mutex
+
+	waitsMu sync.Mutex
+	waits   context.Context // of the records that have come since missing entries were last given up
+	giveUp  context.CancelFunc
+}
+
+// recordWaits returns a context that ends when the node's operator gives up missing entries.
+func (s *survivor) recordWaits() context.Context {
+	s.waitsMu.Lock()
+	defer s.waitsMu.Unlock()
+	if s.waits == nil || s.waits.Err() != nil {
+		s.waits, s.giveUp = context.WithCancel(context.Background())
+	}
+	return s.waits
+}
+
+// endRecordWaits ends the requests that wait for a record's base. Anybody who has the record can
+// send one, and it would otherwise keep the node from closing again.
+func (s *survivor) endRecordWaits() {
+	s.waitsMu.Lock()
+	defer s.waitsMu.Unlock()
+	if s.giveUp != nil {
+		s.giveUp()
+	}
 }
 
 func (n *Node) routeRecovery(routes map[string]http.Handler, admin func(http.HandlerFunc) http.Handler) {
@@ -48,12 +72,19 @@ func (n *Node) routeRecovery(routes map[string]http.Handler, admin func(http.Han
 
 // closeEpoch has the node sign its last statement in the epoch.
 func (s *survivor) closeEpoch(ctx context.Context, dropMissing bool) (*recovery.Report, error) {
-	answering, able, err := s.otherVoters(ctx, dropMissing)
+	answering, err := s.otherVoters(ctx, dropMissing)
 	if err != nil {
 		return nil, err
 	}
+	if dropMissing {
+		s.endRecordWaits()
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	able := answering
+	if dropMissing && s.missingBase() > 0 { // judged under the lock, because a record may have brought the base
+		able = nil
+	}
 	promise, err := s.finality.CloseEpoch(able)
 	if err == nil && dropMissing {
 		promise, err = s.finality.HeldPromise()
@@ -61,9 +92,8 @@ func (s *survivor) closeEpoch(ctx context.Context, dropMissing bool) (*recovery.
 	if err != nil {
 		return nil, err
 	}
-	text, _ := os.ReadFile(s.cfg.path(closingFile))
-	r, err := recovery.ParseReport(text)
-	if err != nil || r.Closing.Promise != promise.Signature { // missing, damaged or of an earlier epoch
+	r := s.storedReport(promise.Epoch)
+	if r == nil || dropMissing && r.Closing.Promise != promise.Signature {
 		if r, err = s.newReport(promise); err != nil {
 			return nil, err
 		}
@@ -75,14 +105,23 @@ func (s *survivor) closeEpoch(ctx context.Context, dropMissing bool) (*recovery.
 	return r, nil
 }
 
-// otherVoters returns the other voters that answer, and those of them that count toward a quorum.
-// None counts if the caller gives up a missing base: voters that lack it answer, and cannot attest.
-func (s *survivor) otherVoters(ctx context.Context, dropMissing bool) (answering, able []string, err error) {
-	if dropMissing && s.missingBase() > 0 {
-		return s.answeringVoters(), nil, nil
+// storedReport is this node's last report; nil if that is missing, damaged or of another epoch.
+func (s *survivor) storedReport(epoch uint64) *recovery.Report {
+	text, _ := os.ReadFile(s.cfg.path(closingFile))
+	r, err := recovery.ParseReport(text)
+	if err != nil || r.Epoch.Cluster != s.cluster || r.Epoch.Number != epoch || r.Closing.Node != s.keys.ID() {
+		return nil
 	}
-	answering, err = s.missQuorum(ctx)
-	return answering, answering, err
+	return r
+}
+
+// otherVoters returns the other voters that answer. It refuses if they are a quorum, unless the
+// caller gives up a missing base: voters that lack it answer, but cannot attest.
+func (s *survivor) otherVoters(ctx context.Context, dropMissing bool) ([]string, error) {
+	if dropMissing && s.missingBase() > 0 {
+		return s.answeringVoters(), nil
+	}
+	return s.missQuorum(ctx)
 }
 
 // missQuorum asks the other voters for one election timeout, because closing cannot be
@@ -158,11 +197,14 @@ func (s *survivor) serveRecord(w http.ResponseWriter, r *http.Request) {
 		s.http.Refuse(w, err)
 		return
 	}
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	defer context.AfterFunc(s.recordWaits(), cancel)()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	record, err := recovery.Parse(text)
 	if err == nil {
-		err = s.apply(r.Context(), record)
+		err = s.apply(ctx, record)
 	}
 	s.http.Respond(w, recovery.Applied{Node: s.keys.ID()}, err)
 }
@@ -213,7 +255,8 @@ func (s *survivor) checkRecord(tx machine.Tx, r *recovery.Record) (done bool, er
 	if err != nil {
 		return false, err
 	}
-	if _, survives := r.Closing(s.keys.ID()); !survives {
+	own, survives := r.Closing(s.keys.ID())
+	if !survives {
 		return false, notSurvivor()
 	}
 	next, openedBy, err := s.epochIn(tx, r.Epoch.Number+1)
@@ -223,6 +266,11 @@ func (s *survivor) checkRecord(tx machine.Tx, r *recovery.Record) (done bool, er
 	if voters := s.finality.Voters(); openedBy != "" || voters == nil || voters.Epoch() != r.Epoch.Number {
 		return false, machine.Refuse(recovery.CodeBad, "see `deliberd status`; if the cluster still lacks a quorum, begin again with `deliberd recover close`",
 			"this node has entered epoch %d by another record or a change of voters", next.Number)
+	}
+	if last := s.storedReport(r.Epoch.Number); last != nil && last.Closing.Highest != own.Highest {
+		// Otherwise whoever holds the missing entries could apply the earlier record here, and split the survivors.
+		return false, machine.Refuse(recovery.CodeBad, "make the record from the survivors' latest reports",
+			"this node has replaced its report in the record by `deliberd recover close --drop-missing`")
 	}
 	head, err := fsm.ReadHead(tx)
 	if err != nil {

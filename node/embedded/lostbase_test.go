@@ -1,51 +1,76 @@
 package embedded_test
 
 import (
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/rules/recovery"
+	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/node/finality"
 )
 
 const closeDroppingMissing = recovery.ClosePath + "?" + recovery.DropMissing + "=true"
 
-// loseAnAttestedEntry leaves nodes 0 to 2 running with the certificate of an entry in their
-// journals, and the entry itself only at node 3, which is down. Only node 0 has its checkpoint.
-func (l *lab) loseAnAttestedEntry() {
+// logged is a log that notes whether a text has been written to it.
+type logged struct {
+	text string
+	atomic.Bool
+}
+
+func (w *logged) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), w.text) {
+		w.Store(true)
+	}
+	return len(line), nil
+}
+
+// loseAnAttestedEntry leaves three voters running with the certificate of an entry in their journals.
+// Only their leader, which is down, has the entry, and only the first of them has its checkpoint.
+func (l *lab) loseAnAttestedEntry() (voters []int, leader int) {
 	l.Helper()
 	l.attested(l.living()...)
 	l.must(l.Close())
-	var older []string
-	for i := range 3 {
-		older = append(older, l.TempDir())
+	older := make([]string, 4)
+	for i := range older {
+		older[i] = l.TempDir()
 		l.must(os.CopyFS(older[i], os.DirFS(l.dir(i))))
 	}
 	l.open()
 	l.write(1, l.urls[0]).wait()
 	l.attested(l.living()...)
-	for i := range 4 {
+	leader = l.leader()
+	voters = []int{(leader + 1) % 4, (leader + 2) % 4, (leader + 3) % 4}
+	for _, i := range append(slices.Clone(voters), leader) {
 		l.must(l.Kill(i))
 	}
-	for i, from := range older {
+	for _, i := range voters {
 		l.lose(i, l.raftDir(i))
 		patterns := []string{"state.db", "raft-*", "checkpoint*"}
-		if i == 0 {
+		if i == voters[0] {
 			patterns = patterns[:2]
 		}
 		for _, pattern := range patterns {
-			for _, file := range l.files(from, pattern) {
+			for _, file := range l.files(older[i], pattern) {
 				l.must(os.Rename(file, filepath.Join(l.dir(i), filepath.Base(file))))
 			}
 		}
 	}
-	for i := range 3 {
+	for _, i := range voters {
 		l.must(l.Revive(l.ctx, i))
 	}
+	l.awaitMissingBase()
+	return voters, leader
+}
+
+func (l *lab) awaitMissingBase() {
+	l.Helper()
 	for _, n := range l.living() {
 		l.await("the problem base_missing", func() bool {
 			st := l.status(n)
@@ -64,34 +89,51 @@ func (l *lab) report(i int, path string) *recovery.Report {
 }
 
 func TestVotersThatLackTheirBaseSaySoAndRecoverWithoutIt(t *testing.T) {
-	l := newLab(t, quick, nil)
+	applying := &logged{text: "applying a recovery"}
+	l := newLab(t, quick, func(_ int, c *node.Config) { c.Logger = slog.New(slog.NewTextHandler(applying, nil)) })
 	_, err := l.post(0, closeDroppingMissing, nil)
 	l.refused(err, finality.CodeQuorumAvailable, "deliberd remove")
 	kept := l.write(2, l.urls[0]).wait()
-	l.loseAnAttestedEntry()
-	_, err = l.post(0, recovery.ClosePath, nil)
+	voters, _ := l.loseAnAttestedEntry()
+	a, b, c := voters[0], voters[1], voters[2]
+	_, err = l.post(a, recovery.ClosePath, nil)
 	l.refused(err, finality.CodeQuorumAvailable, "deliberd remove")
 
-	// Node 1 has closed in the ordinary way before, as the operator of a stuck cluster would try.
-	l.must(l.Kill(2))
-	lost := l.report(1, recovery.ClosePath).Closing.Highest.Head
-	l.must(l.Revive(l.ctx, 2))
+	// The operator has tried an ordinary recovery before, and that record still waits for its base.
+	l.must(l.Kill(c))
+	earlier := l.record(a, b)
+	l.must(l.Revive(l.ctx, c))
+	l.awaitMissingBase()
+	waited := make(chan error, 1)
+	go func() {
+		_, err := l.post(a, recovery.ApplyPath, earlier.Encode())
+		waited <- err
+	}()
+	l.await("the node to apply the record", applying.Load)
+
 	var reports []*recovery.Report
-	for i := range 3 {
+	for _, i := range voters {
 		reports = append(reports, l.report(i, closeDroppingMissing))
 	}
 	r, err := recovery.Make(reports, nil, nil)
 	l.must(err)
-	if r.Base().Size >= lost.Size {
-		t.Fatalf("the record continues from %d leaves, and the entries up to %d are lost", r.Base().Size, lost.Size)
+	if r.Base().Size >= earlier.Base().Size {
+		t.Fatalf("the record continues from %d leaves, and the entries up to %d are lost", r.Base().Size, earlier.Base().Size)
 	}
+	l.refused(<-waited, api.CodeTimeout, "no node has the entries")
+	_, err = l.post(b, recovery.ApplyPath, earlier.Encode())
+	l.refused(err, recovery.CodeBad, "latest reports")
+	if again := l.report(b, recovery.ClosePath); again.Closing != reports[1].Closing {
+		t.Errorf("closing again gives %+v, want %+v", again.Closing, reports[1].Closing)
+	}
+
 	l.must(r.Sign(embedded.OperatorID, l.Operator().Key()))
-	l.applyRecord(r, 0, 1, 2)
-	l.must(l.provenWrite(2, r.Hash()))
-	l.bounce(0)
-	l.must(l.provenWrite(0, r.Hash()))
+	l.applyRecord(r, voters...)
+	l.must(l.provenWrite(c, r.Hash()))
+	l.bounce(a)
+	l.must(l.provenWrite(a, r.Hash()))
 	l.agree(l.living()...)
-	for i := range 3 {
+	for _, i := range voters {
 		l.holds(l.urls[i], kept)
 		l.await("the node to be ready", func() bool { return l.status(l.Node(i)).Ready })
 	}
@@ -99,11 +141,11 @@ func TestVotersThatLackTheirBaseSaySoAndRecoverWithoutIt(t *testing.T) {
 
 func TestVotersThatLackTheirBaseContinueWhenItsHolderReturns(t *testing.T) {
 	l := newLab(t, quick, nil)
-	l.loseAnAttestedEntry()
-	l.must(l.Revive(l.ctx, 3))
-	l.must(l.provenWrite(0))
+	voters, leader := l.loseAnAttestedEntry()
+	l.must(l.Revive(l.ctx, leader))
+	l.must(l.provenWrite(voters[0]))
 	l.agree(l.living()...)
-	l.await("the node to be ready", func() bool { return l.status(l.Node(0)).Ready })
+	l.await("the node to be ready", func() bool { return l.status(l.Node(voters[0])).Ready })
 }
 
 func TestDroppingMissingEntriesKeepsThoseThatASurvivorHas(t *testing.T) {

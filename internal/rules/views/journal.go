@@ -138,6 +138,9 @@ func (j Journal) lacks(s attest.Statement) bool {
 // lacksReport is [Journal.lacks] for a report.
 func (j Journal) lacksReport(r *Report) bool {
 	last := j.Report
+	if last != nil && last.View.Generation == Closed && r.View == last.View {
+		return false // a survivor that gives up missing entries signs a second closing report
+	}
 	return last == nil || r.View.Generation > last.View.Generation || r.View == last.View && r.Highest != last.Highest
 }
 

@@ -288,6 +288,9 @@ func TestAfterItsClosingReportAKeySignsNothing(t *testing.T) {
 	if again, err := Close(p.epoch); again != r || err != nil {
 		t.Errorf("a second report: %+v, %v", again, err)
 	}
+	if closed.lacksReport(NewReport(p.epoch, Closed, nil)) {
+		t.Error("a closing report without the missing entries counts as that of a copied key")
+	}
 }
 
 func TestARestartedVoterSignsNothingUntilAQuorumHasSaidWhatItHolds(t *testing.T) {

@@ -24,6 +24,9 @@ type Group struct {
 	Holders           []string // nodes that have the entries up to the base
 	First             string   // stands for election at once; may be empty
 	Shunned           []string // get no vote for ten election timeouts
+	// Signed is the size of the largest decision log that this node has already signed in the
+	// group. After a repair of its state, it has those entries only in Raft's log.
+	Signed uint64
 	// Leader is called when the state has reached the base. It names the only voter that leads
 	// in this group, where First and Shunned then do not apply. If it is nil or names nobody,
 	// Raft elects. The result is stored with the group.
@@ -120,7 +123,6 @@ func (p *Path) moveTo(ctx context.Context, g Group) (base uint64, err error) {
 // enter makes the directory of a new group and starts Raft in it. The caller holds life.
 func (p *Path) enter(g Group, base uint64) error {
 	p.revocable.setBase(base)
-	p.signedSize.Store(0)
 	if p.votes() {
 		if err := p.cfg.Store.Insist(p.ctx, func() error { return p.makeHome(g, base) }); err != nil {
 			return err

@@ -32,6 +32,8 @@ func (t *transport) InstallSnapshot(id raft.ServerID, _ raft.ServerAddress, a *r
 	return nil
 }
 
+var errLogNeeded = errors.New("the Raft log has signed entries that are not final")
+
 // takeOffer answers once this node's log continues after the leader's anchor. The state
 // up to there comes over the sync stream first, with its proof. Where Raft has those
 // entries is the leader's word: if it lies, this node computes a log that no quorum signs.
@@ -54,7 +56,12 @@ func (p *Path) takeOffer(x *run, from string, m offer) []byte {
 	if err == nil {
 		err = p.cfg.Store.Flush(ctx)
 	}
-	if err == nil && !p.needsLog() { // otherwise a leader could restart Raft here with one offer after another
+	switch {
+	case err != nil:
+	case m.seq <= x.cursor.Load().seq: // Raft has delivered the entry meanwhile
+	case p.needsLog(): // refused before Raft stops, or a leader could restart it again and again
+		err = errLogNeeded
+	default:
 		err = p.reanchor(x, m.anchor)
 	}
 	if err != nil {
@@ -124,5 +131,5 @@ func (p *Path) needsLog() bool {
 	p.applying.Lock() // the sync stream applies and finalizes under this lock
 	defer p.applying.Unlock()
 	at := p.pos.get()
-	return at.seq > p.pos.getFinal() || at.head.size < p.signedSize.Load()
+	return at.seq > p.pos.getFinal() || at.head.size < p.Group().Signed
 }

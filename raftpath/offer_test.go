@@ -75,20 +75,24 @@ func TestAnOfferKeepsTheEntriesThatARestartHasReplayed(t *testing.T) {
 	}
 }
 
-// After a repair of the state, the log has signed entries that the node cannot apply yet.
-func TestAnOfferKeepsSignedEntriesThatCouldNotBeReplayedUntilTheNextGroup(t *testing.T) {
+// After a repair of the state, the log has signed entries that the node has not applied again.
+func TestAnOfferKeepsSignedEntriesThatWereNotReplayed(t *testing.T) {
 	d := newFixed(t, 4, patient)
 	x, final := d.nodes[1], d.attest("final", d.nodes...)
-	x.replays(logHead{size: final.size + 1})
+	g := x.path.Group()
+	g.Signed = final.size + 2
+	x.path.setGroup(g)
+	synced := x.forge("from the sync stream")
+	x.path.Finalize(synced.size)
 	run := x.path.running()
-	if err := x.path.reanchor(run, anchor{farIndex, run.r.CurrentTerm(), final.size}); err != nil {
-		t.Fatal(err)
+	term := run.r.CurrentTerm()
+	_, err := parseReply(x.path.takeOffer(run, d.nodes[0].id, offer{term, anchor{farIndex, term, synced.size}}))
+	if code(err) != CodeNotReady || x.path.running() != run {
+		t.Errorf("the offer is answered with %v, or has restarted Raft", err)
 	}
-	if x.path.running().disk.anchors.get().index == farIndex {
-		t.Error("the log is emptied")
-	}
-	if d.begin(d.group(1, 9, final), x); x.path.needsLog() {
-		t.Error("the next group's log is needed for it")
+	x.path.Finalize(x.forge("the signed one").size)
+	if x.path.needsLog() {
+		t.Error("the log is still needed when all that was signed is final")
 	}
 }
 

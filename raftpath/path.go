@@ -67,9 +67,6 @@ type Path struct {
 	cramped atomic.Bool   // leads with a full disk, and no other voter has room
 	offered atomic.Uint64 // entry that the leader's log continues after, while this node fetches it
 	wake    chan struct{} // of the follower
-	// signedSize is the largest decision log that this node had signed or seen attested at its
-	// start. It is 0 once a new group has begun.
-	signedSize atomic.Uint64
 	// tamper runs before a leader proposes actions, and may answer them instead.
 	// Only the test build sets it: see byzantine.go.
 	tamper atomic.Pointer[func() *result]

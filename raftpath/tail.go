@@ -310,7 +310,6 @@ func (p *Path) Replay(size uint64, root [32]byte) (bool, error) {
 	p.applying.Lock()
 	defer p.applying.Unlock()
 	want := logHead{size, root}
-	p.signedSize.Store(max(p.signedSize.Load(), size))
 	if _, ok, err := p.find(want); ok || err != nil || p.running() != nil || !p.home.usable() {
 		return ok, err
 	}

@@ -115,7 +115,22 @@ func (d *driver) begin(g views.Group) {
 	d.launch(raftpath.Group{
 		Epoch: g.View.Epoch, Generation: g.View.Generation, Size: g.Base.Size, Root: g.Base.Root,
 		Voters: g.Voters, Holders: g.Holders, First: g.First, Shunned: g.Shunned, Leader: d.leaderOf(g),
+		Signed: d.signedIn(g.View),
 	})
+}
+
+// signedIn is the size of the largest head that the journal has signed in a view.
+func (d *driver) signedIn(view attest.View) (size uint64) {
+	if d.journal == nil {
+		return 0
+	}
+	j := d.journal.State()
+	for _, s := range []*attest.Signed{j.Seen, j.Final} {
+		if s != nil && s.View == view {
+			size = max(size, s.Head.Size)
+		}
+	}
+	return size
 }
 
 // launch calls Begin in a goroutine, until it succeeds or something else is to begin.

@@ -27,38 +27,18 @@ import (
 	"github.com/deliberd/deliberd/raftpath"
 )
 
-// closingFile holds this node's last report for a recovery, so that it makes only one in an epoch.
-const closingFile = "closing.json"
+// These files hold this node's reports for a recovery, so that it makes each only once in an epoch.
+const (
+	closingFile  = "closing.json"
+	droppingFile = "closing-dropped.json" // the report that gives up missing entries
+)
 
 // survivor serves the routes of package recovery, one request at a time.
 type survivor struct {
 	*Node
-	http httpapi.Interface
-	mu   sync.Mutex
-
-	waitsMu sync.Mutex
-	waits   context.Context // of the records that have come since missing entries were last given up
-	giveUp  context.CancelFunc
-}
-
-// recordWaits returns a context that ends when the node's operator gives up missing entries.
-func (s *survivor) recordWaits() context.Context {
-	s.waitsMu.Lock()
-	defer s.waitsMu.Unlock()
-	if s.waits == nil || s.waits.Err() != nil {
-		s.waits, s.giveUp = context.WithCancel(context.Background())
-	}
-	return s.waits
-}
-
-// endRecordWaits ends the requests that wait for a record's base. Anybody who has the record can
-// send one, and it would otherwise keep the node from closing again.
-func (s *survivor) endRecordWaits() {
-	s.waitsMu.Lock()
-	defer s.waitsMu.Unlock()
-	if s.giveUp != nil {
-		s.giveUp()
-	}
+	http  httpapi.Interface
+	mu    sync.Mutex
+	waits recordWaits
 }
 
 func (n *Node) routeRecovery(routes map[string]http.Handler, admin func(http.HandlerFunc) http.Handler) {
@@ -77,7 +57,7 @@ func (s *survivor) closeEpoch(ctx context.Context, dropMissing bool) (*recovery.
 		return nil, err
 	}
 	if dropMissing {
-		s.endRecordWaits()
+		defer s.waits.suspend()()
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -92,11 +72,9 @@ func (s *survivor) closeEpoch(ctx context.Context, dropMissing bool) (*recovery.
 	if err != nil {
 		return nil, err
 	}
-	r := s.storedReport(promise.Epoch)
-	if r == nil || dropMissing && r.Closing.Promise != promise.Signature {
-		if r, err = s.newReport(promise); err != nil {
-			return nil, err
-		}
+	r, err := s.reportOf(promise, dropMissing)
+	if err != nil {
+		return nil, err
 	}
 	if a := s.finality.Attested(); a != nil {
 		r.Checkpoint = a.Note()
@@ -105,14 +83,32 @@ func (s *survivor) closeEpoch(ctx context.Context, dropMissing bool) (*recovery.
 	return r, nil
 }
 
-// storedReport is this node's last report; nil if that is missing, damaged or of another epoch.
-func (s *survivor) storedReport(epoch uint64) *recovery.Report {
-	text, _ := os.ReadFile(s.cfg.path(closingFile))
+// storedReport reads this node's report from a file; nil if that is missing, damaged or of another epoch.
+func (s *survivor) storedReport(file string, epoch uint64) *recovery.Report {
+	text, _ := os.ReadFile(s.cfg.path(file))
 	r, err := recovery.ParseReport(text)
 	if err != nil || r.Epoch.Cluster != s.cluster || r.Epoch.Number != epoch || r.Closing.Node != s.keys.ID() {
 		return nil
 	}
 	return r
+}
+
+// reportOf returns the stored report of a promise, or makes one. A report that gives up missing
+// entries replaces the ordinary one for the rest of the epoch.
+func (s *survivor) reportOf(promise finality.Promise, dropMissing bool) (*recovery.Report, error) {
+	file := droppingFile
+	r := s.storedReport(file, promise.Epoch)
+	if !dropMissing {
+		if r != nil {
+			return r, nil
+		}
+		file = closingFile
+		r = s.storedReport(file, promise.Epoch)
+	}
+	if r != nil && r.Closing.Promise == promise.Signature {
+		return r, nil
+	}
+	return s.newReport(promise, file)
 }
 
 // otherVoters returns the other voters that answer. It refuses if they are a quorum, unless the
@@ -142,7 +138,7 @@ func (s *survivor) missQuorum(ctx context.Context) (answering []string, err erro
 }
 
 // newReport makes the key for the next epoch, and stores the report before anybody sees it.
-func (s *survivor) newReport(promise finality.Promise) (*recovery.Report, error) {
+func (s *survivor) newReport(promise finality.Promise, file string) (*recovery.Report, error) {
 	r := &recovery.Report{V: recovery.Version, Certificate: promise.Certificate}
 	r.Closing = recovery.Closing{Node: s.keys.ID(), Highest: views.ClaimOf(promise.Certificate, promise.Head), Promise: promise.Signature}
 	err := s.store.ViewFinal(func(tx machine.Tx) (err error) {
@@ -169,7 +165,7 @@ func (s *survivor) newReport(promise finality.Promise) (*recovery.Report, error)
 	if err := r.Closing.Sign(r.Epoch, s.keys.Identity); err != nil {
 		return nil, err
 	}
-	return r, disk.Replace(s.cfg.path(closingFile), r.Encode())
+	return r, disk.Replace(s.cfg.path(file), r.Encode())
 }
 
 // epochIn reads an epoch's voters, and the hash of the recovery that opened it, if one did.
@@ -188,7 +184,7 @@ func (s *survivor) epochIn(tx machine.Tx, number uint64) (e recovery.Epoch, open
 }
 
 func (s *survivor) serveRecord(w http.ResponseWriter, r *http.Request) {
-	if _, err := os.Stat(s.cfg.path(closingFile)); errors.Is(err, fs.ErrNotExist) {
+	if !s.hasReported() {
 		s.http.Respond(w, nil, notSurvivor()) // unauthenticated requests cost a healthy node nothing
 		return
 	}
@@ -199,7 +195,7 @@ func (s *survivor) serveRecord(w http.ResponseWriter, r *http.Request) {
 	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	defer context.AfterFunc(s.recordWaits(), cancel)()
+	defer context.AfterFunc(s.waits.context(), cancel)()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	record, err := recovery.Parse(text)
@@ -207,6 +203,13 @@ func (s *survivor) serveRecord(w http.ResponseWriter, r *http.Request) {
 		err = s.apply(ctx, record)
 	}
 	s.http.Respond(w, recovery.Applied{Node: s.keys.ID()}, err)
+}
+
+func (s *survivor) hasReported() bool {
+	return slices.ContainsFunc([]string{closingFile, droppingFile}, func(file string) bool {
+		_, err := os.Stat(s.cfg.path(file))
+		return !errors.Is(err, fs.ErrNotExist)
+	})
 }
 
 func notSurvivor() error {
@@ -267,7 +270,7 @@ func (s *survivor) checkRecord(tx machine.Tx, r *recovery.Record) (done bool, er
 		return false, machine.Refuse(recovery.CodeBad, "see `deliberd status`; if the cluster still lacks a quorum, begin again with `deliberd recover close`",
 			"this node has entered epoch %d by another record or a change of voters", next.Number)
 	}
-	if last := s.storedReport(r.Epoch.Number); last != nil && last.Closing.Highest != own.Highest {
+	if last := s.storedReport(droppingFile, r.Epoch.Number); last != nil && last.Closing != own {
 		// Otherwise whoever holds the missing entries could apply the earlier record here, and split the survivors.
 		return false, machine.Refuse(recovery.CodeBad, "make the record from the survivors' latest reports",
 			"this node has replaced its report in the record by `deliberd recover close --drop-missing`")
@@ -277,7 +280,7 @@ func (s *survivor) checkRecord(tx machine.Tx, r *recovery.Record) (done bool, er
 		return false, err
 	}
 	if ahead := time.Duration(r.Stamp()-max(head.Stamp, s.cfg.now())) * time.Millisecond; ahead > clockBound {
-		return false, machine.Refuse(recovery.CodeBad, "correct the survivors' clocks; where one was ahead, delete "+closingFile+" and run `deliberd recover close` again",
+		return false, machine.Refuse(recovery.CodeBad, "correct the survivors' clocks; where one was ahead, delete closing*.json and repeat its `deliberd recover close`",
 			"a report's timestamp is %s ahead of this node's clock", ahead.Round(time.Second))
 	}
 	for _, a := range r.Approvals { // the state at the base has the last word on the keys

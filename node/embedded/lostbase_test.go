@@ -154,12 +154,22 @@ func TestDroppingMissingEntriesKeepsThoseThatASurvivorHas(t *testing.T) {
 	ids := l.write(2, l.urls[0]).wait()
 	l.must(l.Kill(2))
 	l.must(l.Kill(3))
-	ordinary := l.report(0, recovery.ClosePath)
-	if dropping := l.report(0, closeDroppingMissing); dropping.Closing != ordinary.Closing {
-		t.Errorf("a node that lacks nothing reports %+v, want %+v", dropping.Closing, ordinary.Closing)
+	ordinary, dropping := l.report(0, recovery.ClosePath), l.report(0, closeDroppingMissing)
+	if dropping.Closing.Highest != ordinary.Closing.Highest {
+		t.Errorf("a node that lacks nothing reports %+v, want %+v", dropping.Closing.Highest, ordinary.Closing.Highest)
+	}
+	if again := l.report(0, closeDroppingMissing); again.Closing != dropping.Closing {
+		t.Errorf("closing again gives %+v, want %+v", again.Closing, dropping.Closing)
 	}
 	l.must(l.Revive(l.ctx, 1))
-	r, err := recovery.Make([]*recovery.Report{ordinary, l.report(1, closeDroppingMissing)}, nil, nil)
+	lagging := l.report(1, closeDroppingMissing)
+	replaced, err := recovery.Make([]*recovery.Report{ordinary, lagging}, nil, nil)
+	l.must(err)
+	l.must(replaced.Sign(embedded.OperatorID, l.Operator().Key()))
+	_, err = l.post(0, recovery.ApplyPath, replaced.Encode())
+	l.refused(err, recovery.CodeBad, "latest reports")
+
+	r, err := recovery.Make([]*recovery.Report{dropping, lagging}, nil, nil)
 	l.must(err)
 	l.must(r.Sign(embedded.OperatorID, l.Operator().Key()))
 	l.applyRecord(r, 0, 1)

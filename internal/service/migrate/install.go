@@ -47,7 +47,7 @@ func syncAll(dir string) error {
 
 // ofAnotherHistory are files that the first release never wrote. If they exist, a rollback
 // has left them, and they describe the log that it discarded.
-var ofAnotherHistory = []string{"checkpoint", "checkpoint.latest", "equivocations.jsonl", "closing.json", "repair.due", "repair.running"}
+var ofAnotherHistory = []string{"checkpoint", "checkpoint.latest", "equivocations.jsonl", "closing.json", "closing-dropped.json", "repair.due", "repair.running"}
 
 // install moves the converted files into place and returns where the originals are.
 // Each step can be repeated. The key file goes first, because the old release cannot

@@ -182,7 +182,7 @@ func TestRunNeedsAFoundedFolder(t *testing.T) {
 	s := newShell(t)
 	s.fails(cli.ExitRefused, "not_founded", "run")
 	s.fails(cli.ExitRefused, "bad_invitation", "join", "nonsense")
-	s.fails(cli.ExitRefused, "bad_invitation", "run", "--join", "nonsense")
+	s.fails(cli.ExitRefused, "bad_invitation", "run", "--join", "nonsense", "--http", "127.0.0.1:0")
 	s.in = "nonsense\n"
 	s.fails(cli.ExitRefused, "bad_invitation", "join", "-")
 	s.fails(cli.ExitUsage, "usage", "join", "@missing.txt")

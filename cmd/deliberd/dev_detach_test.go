@@ -78,8 +78,8 @@ func TestADetachedClusterIsReadyUntilItIsStoppedAndThenResumes(t *testing.T) {
 	if code, _, errs := l.process("dev", "--dir", l.dir); code != cli.ExitRefused || !strings.Contains(errs, "(dev_cluster_running)") {
 		t.Errorf("a start in the foreground: exit %d\n%s", code, errs)
 	}
-	for _, want := range []string{"true", "false"} {
-		if got := l.ok("dev", "stop", "--dir", l.dir, "--field", "stopped"); got != want {
+	for _, want := range []string{"true", "false"} { // the configuration names the directory
+		if got := l.ok("dev", "stop", "--field", "stopped"); got != want {
 			t.Errorf("stopped is %s, want %s", got, want)
 		}
 	}
@@ -145,9 +145,8 @@ func TestADetachedStartThatFailsSaysWhy(t *testing.T) {
 
 func TestDevStopIsHarmlessWhereNoClusterRuns(t *testing.T) {
 	s := newShell(t)
-	if out := s.ok("dev", "stop", "--dir", "none"); !strings.Contains(out, "no development cluster runs in none") {
-		t.Error(out)
-	}
+	s.fails(cli.ExitRefused, "no_dev_cluster", "dev", "stop", "--dir", "none")
+	s.fails(cli.ExitRefused, "no_dev_cluster", "dev", "stop")
 	if _, err := os.Stat("none"); !os.IsNotExist(err) {
 		t.Errorf("the directory was created: %v", err)
 	}

@@ -47,7 +47,7 @@ func TestTheCommandsOfTheToolCallsGuideWork(t *testing.T) {
 	needInterpreters(t)
 	t.Parallel()
 	wantGuideOutput(t, "docs/guide/tool-calls.md",
-		"2 yes and 0 no", "deployed", "approval approved by ada, kim for eve",
+		"2 yes and 0 no", "deployed", `"command":"echo deployed"`, "approval approved by ada, kim for eve",
 		"wait for a human in ops.notes", "(dry_run)", "wrote plan.draft",
 		"cannot be restored", `kim (reject): "we still need it"`, "(not_approved)", "ship it",
 		`the verdict is "allow"`, `cyd (deny): "the arguments mention a password"`)

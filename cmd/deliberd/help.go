@@ -41,6 +41,11 @@ var everydayFlags = []string{"as", "config", "field", "json", "node"}
 // shortenHelp makes the program's own help list only the everyday commands. The others are not
 // marked as hidden, because that would also remove them from completion and the man pages.
 func shortenHelp(root *cobra.Command) {
+	var names []string
+	for _, group := range everyday {
+		names = append(names, group.commands...)
+	}
+	root.Annotations = map[string]string{cli.EverydayNote: strings.Join(names, " ")}
 	full := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		if cmd != root {

@@ -68,6 +68,7 @@ func (a *App) adviseOnMissing(err error, path string) error {
 		return err
 	}
 	const lost = "run `deliberd operator recover FILE` with the spare key, or have the other operators run `deliberd operator rekey` (docs/reference/operators.md)"
+	const notAReplacement = ". A new key does not replace a lost one: an agent's operator runs `deliberd agent rotate ID`; for an operator, " + lost
 	g, _ := node.LoadGenesis(a.Cfg.Data) // a client's machine has none
 	founder := slices.ContainsFunc(g.Operators, func(o membership.Operator) bool { return FileName(o.ID)+".json" == filepath.Base(path) })
 	if _, statErr := os.Stat(SparePath(path)); statErr == nil {
@@ -76,8 +77,37 @@ func (a *App) adviseOnMissing(err error, path string) error {
 		e.Fix = "this node's approver keys are only in a browser: use the console at " + a.Cfg.Node[0] + ". Without that browser, run `deliberd hook install` or `deliberd gate init` with --reset"
 	} else if founder {
 		e.Fix = "put the file back, or say with --keys where it is; if the operator's key is lost, " + lost
+	} else if near := a.nearIdentities(path); near != nil {
+		e.Fix = "did you mean `" + strings.Join(near, "` or `") + "`? Otherwise " + e.Fix + notAReplacement
+	} else if a.unconfigured() && filepath.Dir(path) == a.Cfg.Keys {
+		e.Fix = noConfiguration + ", or say with --keys where the keys are; if you have no key yet, run `deliberd agent new NAME`"
 	} else {
-		e.Fix += ". A new key does not replace a lost one: an agent's operator runs `deliberd agent rotate ID`; for an operator, " + lost
+		e.Fix += notAReplacement
 	}
 	return err
+}
+
+const noConfiguration = "there is no deliberd.yaml here: name the cluster's configuration file with DELIBERD_CONFIG or --config"
+
+// unconfigured reports whether nothing says where a cluster or its keys are.
+func (a *App) unconfigured() bool { return !a.NamesCluster("") && !Exists(a.Cfg.Keys) }
+
+// nearIdentities returns the identities next to a missing file whose names resemble its name,
+// in the form in which the missing one was given.
+func (a *App) nearIdentities(path string) []string {
+	entries, _ := os.ReadDir(filepath.Dir(path)) // a missing directory has none
+	var names []string
+	for _, entry := range entries {
+		if name, ok := strings.CutSuffix(entry.Name(), ".json"); ok {
+			names = append(names, name)
+		}
+	}
+	var near []string
+	for _, name := range nearest(strings.TrimSuffix(filepath.Base(path), ".json"), names) {
+		if a.Cfg.As == path {
+			name = filepath.Join(filepath.Dir(path), name+".json")
+		}
+		near = append(near, name)
+	}
+	return near
 }

@@ -31,7 +31,8 @@ func (a *App) IdentityPath(name string) string {
 // Me is who acts.
 func (a *App) Me() (*client.Identity, error) {
 	if a.Cfg.As == "" {
-		return nil, &client.Error{Code: client.CodeNoIdentity, Message: "this command acts for somebody, and nobody is named", Fix: "add --as NAME (or DELIBERD_AS); `deliberd agent new NAME` makes one"}
+		fix := Yes(a.unconfigured(), noConfiguration+", or ") + "add --as NAME (or DELIBERD_AS); `deliberd agent new NAME` makes one"
+		return nil, &client.Error{Code: client.CodeNoIdentity, Message: "this command acts for somebody, and nobody is named", Fix: fix}
 	}
 	a.warnExposed(a.IdentityPath(a.Cfg.As))
 	me, err := a.Unlock(a.IdentityPath(a.Cfg.As))

@@ -37,7 +37,7 @@ func UnknownCommand(root *cobra.Command, args []string) error {
 // subcommands, if its first argument resembles a subcommand.
 func OrMistypedCommand(err error, root *cobra.Command, args []string) error {
 	cmd, word, ok := afterCommand(root, args)
-	if _, usage := errors.AsType[*UsageError](err); !usage || !ok || nearest(word, subcommands(cmd)) == nil {
+	if _, usage := errors.AsType[*UsageError](err); !usage || !ok || !ResemblesSubcommand(cmd, word) {
 		return err
 	}
 	return unknownCommand(cmd, word)
@@ -70,7 +70,16 @@ func listAdvice(parent *cobra.Command) string {
 	return "`" + parent.CommandPath() + " --help` lists its commands"
 }
 
+// EverydayNote is the annotation that lists a command's most used subcommands, separated by spaces.
+const EverydayNote = "everyday"
+
+// ResemblesSubcommand reports whether an argument may be a mistyped subcommand of cmd.
+func ResemblesSubcommand(cmd *cobra.Command, word string) bool {
+	return nearest(word, subcommands(cmd)) != nil
+}
+
 // meantBelow also finds a command whose group was left out, such as "agora vote" for "vote".
+// If too many groups have it, only the everyday ones count.
 func meantBelow(parent *cobra.Command, word string) []string {
 	var nested []string
 	for _, group := range parent.Commands() {
@@ -78,10 +87,16 @@ func meantBelow(parent *cobra.Command, word string) []string {
 			nested = append(nested, group.Name()+" "+word)
 		}
 	}
-	meant := nearest(word, subcommands(parent))
-	if len(nested) <= maxSuggestions {
-		meant = append(nested, meant...)
+	if len(nested) > maxSuggestions {
+		all := nested
+		nested = nil
+		for group := range strings.FieldsSeq(parent.Annotations[EverydayNote]) {
+			if slices.Contains(all, group+" "+word) {
+				nested = append(nested, group+" "+word)
+			}
+		}
 	}
+	meant := append(nested, nearest(word, subcommands(parent))...)
 	return meant[:min(len(meant), maxSuggestions)]
 }
 

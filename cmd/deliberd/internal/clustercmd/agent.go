@@ -80,7 +80,8 @@ a key for the same ID, the command shows that key.`,
 			made := MadeKey{ID: id, File: path, JWK: cmp.Or(kept, me).PublicJWK(), Unchanged: kept != nil}
 			return a.Show(made, func(w io.Writer) {
 				cli.Facts(w, cmp.Or(cli.Yes(made.Unchanged, "kept"), "made"), made.ID, "key", made.JWK.KID, "file", made.File)
-				fmt.Fprintf(w, "next, an operator of the cluster: deliberd agent register %s --key %s\n", id, path)
+				fmt.Fprintf(w, "next, an operator of the cluster: deliberd agent register %s --key %s --as OPERATOR\n", id, path)
+				fmt.Fprintln(w, "  (for a person, add --kind human)")
 				fmt.Fprintf(w, "or, to found a cluster as its operator: deliberd genesis founder --as %s\n", path)
 			})
 		},

@@ -68,6 +68,7 @@ The command needs the node's admin token, and connects only to the first node in
 			if err != nil {
 				return err
 			}
+			a.Warn(mistakenBackupName(cmd, given[0])...)
 			return a.showBackup(v, "wrote", given[0], "")
 		},
 	}
@@ -75,6 +76,22 @@ The command needs the node's admin token, and connects only to the first node in
 	cmd.Flags().BoolVar(&small, "without-archive", false, "leave out the files that are in archive/, and list them")
 	cmd.AddCommand(a.backupVerify())
 	return cli.AdminFlag(cmd)
+}
+
+// guessedSubcommands are words that users put after "backup" without meaning a file.
+var guessedSubcommands = []string{
+	"add", "check", "create", "delete", "export", "help", "info", "list", "ls", "make", "new", "now",
+	"restore", "run", "save", "show", "start", "status", "take",
+}
+
+// mistakenBackupName returns a warning if a backup's name was probably meant as a subcommand.
+func mistakenBackupName(cmd *cobra.Command, name string) []string {
+	guessed := slices.Contains(guessedSubcommands, strings.ToLower(name)) || cli.ResemblesSubcommand(cmd, name)
+	if !guessed || filepath.Base(name) != name {
+		return nil
+	}
+	path, _ := filepath.Abs(name) // without a working directory, the name must do
+	return []string{fmt.Sprintf("%q is not a subcommand of backup, so the backup was written to the file %s", name, cmp.Or(path, name))}
 }
 
 // keepLastCopy renames a backup that is about to be replaced, if it holds archive files that the new one lacks.

@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -114,12 +116,20 @@ func (a *app) devStopCommand() *cobra.Command {
 		Use:   "stop",
 		Short: "Stop a development cluster, and keep its data",
 		Long: `Stop the development cluster that runs in a directory, and return once it has stopped.
-Its data is kept. If no cluster runs there, the command succeeds and changes nothing.`,
+Its data is kept. If it has stopped already, the command succeeds and changes nothing.
+
+Without --dir, the command stops the development cluster that the configuration
+(--config, DELIBERD_CONFIG or ./deliberd.yaml) belongs to, or else the one in
+` + cli.DevDir + `. It fails if the directory holds no development cluster.`,
 		Example: "  deliberd dev stop --dir lab",
 		Args:    cli.Args(),
 
 		PersistentPreRunE: cli.WithoutSettings,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			dir, err := a.devDirToStop(dir)
+			if err != nil {
+				return err
+			}
 			stopped, err := a.devStop(cmd.Context(), dir)
 			if err != nil {
 				return err
@@ -133,8 +143,31 @@ Its data is kept. If no cluster runs there, the command succeeds and changes not
 			})
 		},
 	}
-	cmd.Flags().StringVar(&dir, "dir", cli.DevDir, "data directory of the development cluster")
+	cmd.Flags().StringVar(&dir, "dir", "", "data directory of the development cluster (default: that of the configuration, or "+cli.DevDir+")")
 	return cmd
+}
+
+// devDirToStop returns the directory that --dir names, or else the one that the user works with.
+func (a *app) devDirToStop(named string) (string, error) {
+	dirs := []string{named}
+	if named == "" {
+		dirs = []string{filepath.Dir(a.ConfigPath()), cli.DevDir}
+	}
+	if i := slices.IndexFunc(dirs, holdsDevCluster); i >= 0 {
+		return dirs[i], nil
+	}
+	return "", machine.Refuse(codeNoDevCluster, "name with --dir the directory that `deliberd dev` was started with",
+		"there is no development cluster in %s", strings.Join(dirs, " or in "))
+}
+
+// holdsDevCluster recognizes a cluster by its lock, which it has from the start. One of release
+// 0.4.0 or earlier has no lock, and is recognized by its data.
+func holdsDevCluster(dir string) bool {
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil || errors.Is(err, os.ErrPermission) // stopping reports that better
+	}
+	return has("dev-node.lock") || has("cluster.json") && has("node1")
 }
 
 // devStop asks through the cluster's socket. A signal could reach another process, such as

@@ -89,7 +89,11 @@ func (c *devCluster) describe(ctx context.Context, limit time.Duration) devInfo 
 }
 
 func printDevNodes(w io.Writer, nodes []devNode) {
-	fmt.Fprintf(w, "%d nodes agree on a leader:\n", len(nodes))
+	if len(nodes) == 1 {
+		fmt.Fprintln(w, "1 node runs:")
+	} else {
+		fmt.Fprintf(w, "%d nodes agree on a leader:\n", len(nodes))
+	}
 	for _, n := range nodes {
 		mark := ""
 		if n.Leader {
@@ -108,6 +112,9 @@ func (a *app) printDevUse(w io.Writer, info devInfo, dir string) {
 		fmt.Fprintf(w, "\nconsole, as %s (the link works once, within an hour):\n  %s\n", devPerson, info.Console)
 	}
 	fmt.Fprintf(w, "\nkeys of the operator, the agents and the people: %s\n", filepath.Join(dir, filepath.Base(info.Keys)))
-	fmt.Fprintf(w, "try next:\n  export DELIBERD_CONFIG=%s\n  deliberd agent list\n  deliberd dev kill 2 --dir %s\n",
-		agentcall.Quote(filepath.Join(dir, filepath.Base(info.Config))), agentcall.Quote(dir))
+	fmt.Fprintf(w, "try next:\n  export DELIBERD_CONFIG=%s\n  deliberd agent list\n",
+		agentcall.Quote(filepath.Join(dir, filepath.Base(info.Config))))
+	if len(info.Nodes) >= 3 { // fewer nodes do not tolerate the loss of one
+		fmt.Fprintf(w, "  deliberd dev kill %d --dir %s\n", info.Nodes[1].Number, agentcall.Quote(dir))
+	}
 }

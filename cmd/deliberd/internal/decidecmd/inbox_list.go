@@ -15,6 +15,8 @@ import (
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/machine"
 )
 
 func (a *app) agentInbox() *cobra.Command {
@@ -98,7 +100,7 @@ func proposerOf(ask client.Ask) string {
 // rowTitle quotes a title that the opener of a round has chosen, so that it cannot pass for a tool call.
 func rowTitle(ask client.Ask) string {
 	if ask.Call != nil {
-		return ask.Call.Summary
+		return callTitle(ask.Call)
 	}
 	if !isRound(ask) {
 		return cli.Line(ask.Title, 60)
@@ -108,6 +110,23 @@ func rowTitle(ask client.Ask) string {
 		title += " task " + cli.Line(string(round.Task), 80)
 	}
 	return title
+}
+
+// callTitle is the node's summary of a call, but with a shell's command first. The summary has
+// the shortest arguments first, so it can end before the command.
+func callTitle(call *machine.ToolCall) string {
+	const partLength, titleLength = 80, 240 // characters, as in the summary
+	fields := toolcall.Call{Arguments: call.Arguments}.Fields()
+	at := slices.IndexFunc(fields, func(f toolcall.Argument) bool { return f.Name == "command" })
+	if call.Tool != agentcall.Shell || at < 0 {
+		return call.Summary
+	}
+	title := toolcall.Call{Server: call.Server, Tool: call.Tool}.Summary()
+	for _, f := range slices.Concat(fields[at:at+1], fields[:at], fields[at+1:]) {
+		name, value := toolcall.Cut(f.Name, partLength), toolcall.Cut(string(f.Value), partLength)
+		title += " " + toolcall.Name(name) + "=" + toolcall.Escape(value)
+	}
+	return toolcall.Cut(title, titleLength)
 }
 
 func printOmitted(w io.Writer, asks []client.Ask) {

@@ -1,6 +1,7 @@
 package decidecmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
@@ -69,6 +71,10 @@ the genesis file, pass that checkpoint with --under.`,
 					want.Type = approval.AllowedEvent
 				}
 				p, err := c.Prove(ctx, want)
+				if want.Action != "" && client.CodeOf(err) == machine.CodeNotFound {
+					return cli.Advise(err, "for a round or a proposal, run `deliberd proof get --decision %s`; otherwise %s",
+						agentcall.Quote(want.Action), cmp.Or(a.DescribeTyped(err).Fix, "check the ID"))
+				}
 				if err == nil && under != "" {
 					_, err = proof.CheckUnder(want.Note, p)
 				}
@@ -212,7 +218,11 @@ The use of a standing approval counts only with --standing.`,
 			}
 			shown := describeProof(p, checked)
 			if expected != nil {
-				if err := expected.Check(shown.Approval); err != nil {
+				err := expected.Check(shown.Approval)
+				if r, ok := machine.IsRefusal(err); ok && r.Code == approval.CodeOtherCall {
+					return withRecordedCall(err)
+				}
+				if err != nil {
 					return err
 				}
 			}

@@ -13,6 +13,10 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
+// recordedCall says where the value of --call comes from.
+const recordedCall = "--call takes the call as it was recorded: for a command or a tool call, that is tool_call " +
+	"in the audit log (docs/guide/tool-calls.md#show-which-command-was-approved)"
+
 // expectation is the flags with which proof verify requires an approval.
 type expectation struct {
 	approval.Expected
@@ -51,7 +55,14 @@ func (a *app) expected(cmd *cobra.Command, e expectation) (*approval.Expected, e
 	if err == nil {
 		e.SHA256, err = approval.HashOf(call)
 	}
+	if err != nil && !strings.HasPrefix(e.call, "@") {
+		err = withRecordedCall(err)
+	}
 	return &e.Expected, err
+}
+
+func withRecordedCall(err error) error {
+	return cli.Advise(err, "%s", strings.TrimPrefix(cli.Describe(err).Fix+"; "+recordedCall, "; "))
 }
 
 // approvalText says in one line what a record of approval shows; it is empty for none.

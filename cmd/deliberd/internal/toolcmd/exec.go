@@ -36,7 +36,7 @@ type execution struct {
 	*app
 	o       GateOptions
 	context []string
-	proof   string
+	proof   proofFiles
 }
 
 func (a *app) execCommand() *cobra.Command {
@@ -55,6 +55,7 @@ cannot be run or found, and 125 for any other error.`,
 		PersistentPreRunE: func(*cobra.Command, []string) error { return nil }, // a failure to load has exec's own code
 		RunE: func(cmd *cobra.Command, given []string) error {
 			code, err := e.run(cmd, given)
+			a.warnOfEarlierProofs(&e.proof)
 			if err != nil {
 				a.Fail(a.Interrupted(cmd.Context(), err))
 			}
@@ -70,7 +71,7 @@ cannot be run or found, and 125 for any other error.`,
 	})
 	e.o.guardFlags(cmd)
 	cmd.Flags().StringArrayVar(&e.context, "context", nil, "NAME=TEXT for the approvers to see, such as a commit or a link (repeatable)")
-	cmd.Flags().StringVar(&e.proof, "proof", "", "write the approval's proof to this file before the command runs; those of further rules go to FILE.2 and so on")
+	cmd.Flags().StringVar(&e.proof.path, "proof", "", "write the approval's proof to this file before the command runs; those of further rules go to FILE.2 and so on")
 	return cmd
 }
 
@@ -85,11 +86,17 @@ func (e *execution) run(cmd *cobra.Command, words []string) (code int, _ error) 
 	} else if err != nil {
 		return exitCannotRun, cli.Usage("cannot run %s: %v", words[0], cli.RootCause(err))
 	}
+	if err := checkInterpreter(words[0], program); err != nil {
+		return exitCannotRun, err
+	}
 	folder, name := filepath.Split(program) // a link keeps its name, by which programs such as a virtual environment's python find their files
 	program = filepath.Join(protect.Resolve(dir, folder)[0], name)
 	call := agentcall.OfCommand(program, words, dir)
 	if len(context) > 0 {
 		call.Arguments["context"] = context
+	}
+	if err := e.proof.check(); err != nil && e.wouldAsk(cmd.Context(), e.o, call) { // otherwise there is no proof
+		return exitFailed, err
 	}
 	var last string
 	var failed error
@@ -100,9 +107,9 @@ func (e *execution) run(cmd *cobra.Command, words []string) (code int, _ error) 
 		last = message
 	}
 	err = e.guard(cmd.Context(), &e.o, call, waiting, func(approvals []*gate.Decision) takeover.Result {
-		for i, d := range approvals {
-			if fmt.Fprintf(e.Err, "%s %s: %s\n", d.Protocol, d.Subject, d.Outcome); e.proof != "" {
-				failed = errors.Join(failed, os.WriteFile(e.proof+cli.Yes(i > 0, fmt.Sprint(".", i+1)), d.Proof.Encode(), 0o644))
+		for _, d := range approvals {
+			if fmt.Fprintf(e.Err, "%s %s: %s\n", d.Protocol, d.Subject, d.Outcome); failed == nil {
+				failed = e.proof.write(d)
 			}
 		}
 		if code = exitFailed; failed == nil {
@@ -154,7 +161,12 @@ func (e *execution) start(child *exec.Cmd) (code int, _ error) {
 	signals, ended := make(chan os.Signal, 4), make(chan error, 1)
 	signal.Notify(signals, slices.DeleteFunc([]os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}, signal.Ignored)...) // as under nohup
 	defer signal.Stop(signals)
-	if err := child.Start(); err != nil {
+	if err := child.Start(); errors.Is(err, os.ErrNotExist) && cli.Exists(child.Path) {
+		return exitCannotRun, &cli.UsageError{
+			Message: "cannot run " + child.Args[0] + ": its interpreter or dynamic loader does not exist",
+			Fix:     "check its #! line, or that it was built for this system",
+		}
+	} else if err != nil {
 		return exitCannotRun, cli.Usage("cannot run %s: %v", child.Args[0], cli.RootCause(err))
 	}
 	go func() { ended <- child.Wait() }()

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"strings"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	"github.com/modelcontextprotocol/go-sdk/mcp"
@@ -17,37 +18,64 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/gate/transport"
 	"github.com/deliberd/deliberd/internal/buildinfo"
 )
 
 func (a *app) gateCallCommand(o *GateOptions) *cobra.Command {
-	var proofFile string
+	var proofs proofFiles
 	cmd := &cobra.Command{
 		Use:     "call TOOL ARGUMENTS [flags] -- COMMAND...",
 		Short:   "Call one tool through the gate, as an MCP client would",
 		Example: `  deliberd gate call write_file '{"path":"/srv/a","content":"hi"}' --as gate -- npx -y @modelcontextprotocol/server-filesystem /srv`,
 		Args:    o.beforeCommand(cli.Args("TOOL", "ARGUMENTS")),
 		RunE: func(cmd *cobra.Command, given []string) error {
+			defer a.warnOfEarlierProofs(&proofs)
 			arguments, err := a.JSONValue("ARGUMENTS", given[1], false)
 			if err != nil {
 				return err
 			}
+			call := &mcp.CallToolParams{Name: given[0], Arguments: arguments}
+			if err := proofs.check(); err != nil && !o.dryRun && a.gateWouldAsk(cmd.Context(), *o, *call) {
+				return err
+			}
 			return a.throughGate(cmd.Context(), o, func(s *mcp.ClientSession) error {
-				result, err := s.CallTool(cmd.Context(), &mcp.CallToolParams{Name: given[0], Arguments: arguments})
+				result, err := s.CallTool(cmd.Context(), call)
 				if err != nil {
 					return err
 				}
-				return a.showGated(result, proofFile)
+				return a.showGated(result, &proofs)
 			})
 		},
 	}
-	cmd.Flags().StringVar(&proofFile, "proof", "", "write the decision's proof to this file, for deliberd proof verify")
+	cmd.Flags().StringVar(&proofs.path, "proof", "", "write the decision's proof to this file, for deliberd proof verify")
 	return cmd
 }
 
+// gateWouldAsk is [app.wouldAsk] for a call of an MCP server, whose rule can depend on what the
+// server says about the tool.
+func (a *app) gateWouldAsk(ctx context.Context, o GateOptions, call mcp.CallToolParams) bool {
+	o.dryRun, o.audit = true, os.DevNull
+	var refused *client.Error
+	err := a.throughGate(ctx, &o, func(s *mcp.ClientSession) error {
+		result, err := s.CallTool(ctx, &call)
+		if err == nil {
+			_, refused, err = gate.ReadResult(result)
+		}
+		return err
+	})
+	if err != nil || refused == nil || refused.Code != gate.CodeDryRun {
+		return false // the real run reports it
+	}
+	would := func(e policy.Effect) bool {
+		return strings.Contains(refused.Message, "the policy would "+string(e)+" (")
+	}
+	return !would(policy.Allow) && !would(policy.Deny)
+}
+
 // showGated prints a tool's result with its decision, and errs if the call was not made or has failed.
-func (a *app) showGated(result *mcp.CallToolResult, proofFile string) error {
+func (a *app) showGated(result *mcp.CallToolResult, proofs *proofFiles) error {
 	d, refused, err := gate.ReadResult(result)
 	if err != nil {
 		return err
@@ -65,8 +93,8 @@ func (a *app) showGated(result *mcp.CallToolResult, proofFile string) error {
 			}
 		}
 	})
-	if err == nil && d != nil && proofFile != "" {
-		err = os.WriteFile(proofFile, d.Proof.Encode(), 0o644)
+	if err == nil && d != nil {
+		err = proofs.write(d)
 	}
 	switch {
 	case err != nil:

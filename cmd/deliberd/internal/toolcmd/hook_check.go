@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 )
@@ -91,9 +92,8 @@ type Ruling struct {
 	Like []toolcall.Scope `json:"like,omitempty"` // what "allow calls like this" would allow
 }
 
-// showRulings prints the outcome of a dry run.
-func (a *app) showRulings(call agentcall.Call, dry error) error {
-	var rulings []Ruling
+// rulingsOf reads the outcome of a dry run.
+func rulingsOf(dry error) (rulings []Ruling, _ error) {
 	switch e := cli.Describe(dry); e.Code {
 	case gate.CodeDenied:
 		rulings = []Ruling{{Rule: "protect", Then: "deny"}}
@@ -101,7 +101,39 @@ func (a *app) showRulings(call agentcall.Call, dry error) error {
 		text, _ := json.Marshal(e.Data["rules"]) // the gate has made it for this
 		_ = json.Unmarshal(text, &rulings)
 	default:
-		return dry
+		return nil, dry
+	}
+	return rulings, nil
+}
+
+// wouldAsk reports whether the policy holds a call for approval.
+func (a *app) wouldAsk(ctx context.Context, o GateOptions, call agentcall.Call) bool {
+	o.dryRun = true
+	rulings, _ := rulingsOf(a.guard(ctx, &o, call, nil, nil)) // the real run reports an error
+	denied := slices.ContainsFunc(rulings, func(r Ruling) bool { return r.Then == string(policy.Deny) })
+	return !denied && slices.ContainsFunc(rulings, func(r Ruling) bool { return r.Then != string(policy.Allow) })
+}
+
+// checkCommand is the command line that checks this policy with the settings of this run.
+func (a *app) checkCommand(o *GateOptions) string {
+	words := []string{"deliberd", "hook", "check", "--policy", o.Policy}
+	given := func(key, value string) string { return cli.Yes(strings.HasPrefix(a.Cfg.Source[key], "flag"), value) }
+	for _, flag := range [][2]string{
+		{"--config", a.Config}, {"--key", o.key}, {"--as", given("as", a.Cfg.As)}, {"--keys", given("keys", a.Cfg.Keys)},
+		{"--node", given("node", strings.Join(a.Cfg.Node, ","))}, {"--cacert", given("cacert", a.Cfg.CACert)},
+	} {
+		if flag[1] != "" {
+			words = append(words, flag[:]...)
+		}
+	}
+	return agentcall.Quote(words...)
+}
+
+// showRulings prints the outcome of a dry run.
+func (a *app) showRulings(call agentcall.Call, dry error) error {
+	rulings, err := rulingsOf(dry)
+	if err != nil {
+		return err
 	}
 	opaque := slices.ContainsFunc(call.Parts, func(p agentcall.Part) bool { return p.Opaque })
 	return a.Show(map[string]any{"tool": call.Tool, "parsed": !opaque, "rules": rulings}, func(w io.Writer) {

@@ -169,7 +169,7 @@ func leaveReceipt(path string) {
 // guard decides on one call under the policy.
 func (a *app) guard(ctx context.Context, o *GateOptions, call agentcall.Call, waiting func(string), run func([]*gate.Decision) takeover.Result) error {
 	if _, err := o.readKinds(); err != nil {
-		return cli.Advise(err, "the user must correct %s; `deliberd hook check` tests it", o.Policy)
+		return cli.Advise(err, "the user must correct %s; `%s` tests it", o.Policy, a.checkCommand(o))
 	}
 	settings := []string{o.Policy + ".receipts"}
 	if program, err := os.Executable(); err == nil {

@@ -83,6 +83,37 @@ func TestErasureLeavesNoTextOfAnArchivedDecision(t *testing.T) {
 	}
 }
 
+// Responses are hashed into the log, so the frozen versions must give them as their releases do.
+func TestRefusalsNameTheirDecisionOnlyFromVersion4(t *testing.T) {
+	for version, want := range map[int][]string{
+		3: nil,
+		4: {"coalition.sign", "constitution_violated", "no_plan", "unknown_option"},
+	} {
+		t.Run(fmt.Sprint(version), func(t *testing.T) {
+			w := newErasing(t)
+			w.tx["mmembership\x00fsm_version"] = fmt.Append(nil, version)
+			for _, decide := range erasureCases {
+				decide(w)
+			}
+			var named []string
+			for _, answer := range w.answers {
+				var result struct{ Refused, Coalition any }
+				_ = json.Unmarshal(answer.Result, &result) // a refusal has none
+				if result.Refused != nil && result.Coalition != nil {
+					named = append(named, "coalition.sign")
+				}
+				if r := answer.Refusal; r != nil && (r.Data["round"] != nil || r.Data["coalition"] != nil) {
+					named = append(named, r.Code)
+				}
+			}
+			slices.Sort(named)
+			if named = slices.Compact(named); !slices.Equal(named, want) {
+				t.Errorf("these refusals name their decision: %q, want %q", named, want)
+			}
+		})
+	}
+}
+
 // erasing is a state of the latest version that remembers which texts were sent in which fields.
 type erasing struct {
 	*ageing

@@ -39,6 +39,7 @@ type ageing struct {
 	hashes   [][]byte
 	segments [][]byte
 	dumps    int
+	answers  []fsm.Answer
 }
 
 func newAgeing(t *testing.T) *ageing { return newAgeingOf(t, newGenesis(t)) }
@@ -82,6 +83,7 @@ func (a *ageing) apply(actions ...[]byte) fsm.Outcome {
 	p := fsm.Decode(fsm.Entry{Genesis: [32]byte(genesis), Epoch: 1, Stamp: a.now, Actions: actions}.Encode())
 	out, err := a.f.Apply(a.tx, p)
 	a.must(err)
+	a.answers = append(a.answers, out.Answers...)
 	if a.noteLeaves(); out.Dump {
 		a.dumps++
 	}

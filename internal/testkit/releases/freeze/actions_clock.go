@@ -14,7 +14,9 @@ func (c *cluster) recordClock() recorded {
 	run(exec.CommandContext(c.Ctx, "go", "build", "-C", c.source, "-o", tool, "./web/tests/testdata/shiftclock"))
 	c.found()
 	c.register()
-	shift := func(seconds string) { run(exec.CommandContext(c.Ctx, tool, fmt.Sprint(c.nodes[0].cmd.Process.Pid), seconds)) }
+	shift := func(seconds string) {
+		run(exec.CommandContext(c.Ctx, tool, fmt.Sprint(c.nodes[0].cmd.Process.Pid), seconds))
+	}
 
 	shift("120")
 	c.propose("ada", object{"timeoutMs": tenYearsMS})

@@ -7,11 +7,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/archive"
-	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -37,11 +35,16 @@ type Outcome struct {
 	// Unpaid has the positions of the actions that no quota has paid for, ascending. They have changed nothing
 	// but, for a refused sender who is no member, the kept responses.
 	Unpaid []int
+	// Deferred has the positions of those of them that earlier actions have left no work for, ascending.
+	// They have not run, and still wait to be ordered. It is empty before version 4, and never holds 0.
+	Deferred []int
 }
 
 // Apply applies one entry inside the caller's transaction. An error is local
 // corruption: the caller drops the transaction and stops.
 func (f *FSM) Apply(tx machine.Tx, p *Prepared) (Outcome, error) {
+	f.deciding.Lock()
+	defer f.deciding.Unlock()
 	head, err := ReadHead(tx)
 	if err != nil {
 		return Outcome{}, err
@@ -105,7 +108,8 @@ func (f *FSM) Apply(tx machine.Tx, p *Prepared) (Outcome, error) {
 		return r.Type == upgradedEvent || r.Type == archive.SnapshotEvent || r.Type == archive.ErasedEvent
 	})
 	return Outcome{Head: run.head, Answers: run.answers, Records: records, Checkpoint: machine.Checkpoint{Seq: run.head.Seq, Size: run.head.Size, Root: root}, Settled: run.settled,
-		Archived: run.archived, Unpaid: run.unpaid, Dump: f.dumpDue(run.head, epoch != before || asked || run.snapshotWanted())}, nil
+		Archived: run.archived, Unpaid: run.unpaid, Deferred: run.deferred,
+		Dump: f.dumpDue(run.head, epoch != before || asked || run.snapshotWanted())}, nil
 }
 
 // upgradedEvent is the type of membership's event that raises the version.
@@ -140,6 +144,7 @@ type run struct {
 	head     Head
 	answers  []Answer
 	unpaid   []int    // positions in answers
+	deferred []int    // likewise
 	kept     []byte   // hashes of the answers that are kept, one after the other
 	hash     [32]byte // of the action whose answer is being kept
 	records  []Record
@@ -154,7 +159,7 @@ type run struct {
 // spread over many.
 const (
 	dueWork    = 20_000
-	actionWork = 500_000 // actions cannot wait for the next entry: beyond it they are refused as busy
+	actionWork = 500_000 // beyond it, actions are refused as busy: see [run.allowance]
 )
 
 func newRun(f *FSM, tx machine.Tx, head Head, version uint64) *run {
@@ -198,13 +203,15 @@ func (r *run) entry(p *Prepared) error {
 		return err
 	}
 	for i := range p.items {
-		charges := r.ledger.charges
-		answer, err := r.action(&p.items[i])
+		answer, cost, err := r.action(&p.items[i])
 		if err != nil {
 			return fmt.Errorf("action %d of entry %d: %w", i, r.head.Seq, err)
 		}
-		if r.ledger.charges == charges && (answer.Refusal != nil || answer.Repeated) { // an invitation pays for who joins
+		if cost != paid {
 			r.unpaid = append(r.unpaid, i)
+		}
+		if cost == deferred {
+			r.deferred = append(r.deferred, i)
 		}
 		answer.ActionID = p.items[i].action().ID
 		if answer.Seq == 0 {
@@ -264,88 +271,61 @@ func (r *run) due() error {
 	return nil
 }
 
-// action decides one action: who sent it, whether it was seen before, and
+// action decides one action: who sent it, whether it was seen before, who pays, and
 // what its machine says. Its writes reach the entry only if it is accepted.
-func (r *run) action(it *prepared) (Answer, error) {
+func (r *run) action(it *prepared) (Answer, payment, error) {
 	if it.err != nil {
-		return Answer{Refusal: machine.Refuse(machine.CodeMalformed, "see the action format", "not a signed action: %v", it.err)}, nil
+		refusal := machine.Refuse(machine.CodeMalformed, "see the action format", "not a signed action: %v", it.err)
+		return Answer{Refusal: refusal}, unpaid, nil
 	}
-	h, refusal, err := r.admit(it)
-	if err != nil || refusal != nil {
-		return Answer{Refusal: refusal}, err
+	now := r.head.Stamp
+	s := screen{world: world{r.f, r.top}, head: r.head, version: r.version, early: now, late: now, buffer: r.tail.buffer}
+	h, answer, settled, err := s.check(it, func() { it.checkAt(r.f, r.version) })
+	if settled || err != nil {
+		return answer, unpaid, err
 	}
-	if answer, seen, err := earlier(r.top, r.tail.buffer, it.verified); err != nil || seen {
-		return answer, err
+	if r.version >= chargeOnceSince && r.work[h.machine].Over() {
+		return Answer{Refusal: noWorkLeft()}, deferred, nil
 	}
-	if refusal := r.f.inWindow(it.action().ID, r.head); refusal != nil {
-		return Answer{Refusal: refusal}, nil
+	if it.paid, err = s.paidBefore(it); err != nil {
+		return Answer{}, unpaid, err
 	}
-	if refusal, err := r.ledger.charge(it.action().Actor, it.read.Size(), r.head.Stamp); err != nil || refusal != nil {
-		return Answer{Refusal: refusal}, err
-	}
-	return r.decide(h, it)
-}
-
-// admit authenticates an action and checks that its sender may send its kind.
-func (r *run) admit(it *prepared) (handler, *machine.Refusal, error) {
-	a, w := it.action(), world{r.f, r.top}
-	if a.Cluster != r.head.Genesis {
-		return handler{}, machine.Refuse(machine.CodeWrongCluster, "name this cluster's genesis hash", "the action is for cluster %.12s…", a.Cluster), nil
-	}
-	key, standing, err := w.keyFor(a.Actor, a.KID, a.Kind, r.head.Stamp)
-	if err != nil {
-		return handler{}, nil, err
-	}
-	if !key.IsZero() {
-		it.key = key
-		it.checkAt(r.f, r.version)
-	}
-	if key.IsZero() || it.sigErr != nil {
-		return handler{}, notSigned(a.Actor), nil
-	}
-	if standing != nil {
-		return handler{}, standing, nil
-	}
-	h, ok := r.f.kinds[a.Kind]
-	if !ok || h.kind.Since > r.version && a.Kind != recoverKind {
-		return handler{}, unknownKind(a.Kind), nil
-	}
-	refusal, err := w.maySend(a.Actor, h.kind)
-	if refusal == nil && err == nil && r.version >= roster.RevocationSince {
-		refusal, err = w.needPrimary(a.Actor, a.KID, h.kind)
-	}
-	return h, refusal, err
-}
-
-// recoverKind is membership's action that continues after the loss of a quorum. It applies
-// under every version, because such a cluster cannot upgrade first. No node orders it.
-const recoverKind = "membership.recover"
-
-func unknownKind(kind string) *machine.Refusal {
-	return machine.Refuse(machine.CodeUnknownKind, "rpc.discover lists the kinds", "no machine takes %.64q", kind)
-}
-
-// maySend checks the sender's standing against the kind's senders.
-func (w world) maySend(actor string, kind machine.Kind) (*machine.Refusal, error) {
-	p, known, err := w.Principal(actor)
-	if err != nil {
-		return nil, err
-	}
-	if !known {
-		if kind.Strangers {
-			return nil, nil
-		}
-		return machine.Refuse(machine.CodeUnknownActor, "join the cluster first", "%s is not a member", actor), nil
-	}
-	if !p.Active {
-		return goneForEver(actor), nil
-	}
-	for _, k := range kind.By {
-		if k == p.Kind {
-			return nil, nil
+	charged := false
+	if !it.paid {
+		var refusal *machine.Refusal
+		if charged, refusal, err = r.ledger.charge(it.action().Actor, it.read.Size(), now); refusal != nil || err != nil {
+			return Answer{Refusal: refusal}, unpaid, err
 		}
 	}
-	return machine.Refuse(machine.CodeNotAuthorized, "act as one of them (deliberd: --as); registry.list shows who is", "%s is for %s only, and %s is %s", kind.Name, plural(kind.By), actor, one(p.Kind)), nil
+	switch answer, err = r.decide(h, it); {
+	case err != nil:
+		return answer, unpaid, err
+	case charged && answer.passes() && r.version >= chargeOnceSince:
+		return answer, paid, r.keepReceipt(it)
+	case charged, it.paid && !answer.passes(), answer.Refusal == nil: // an invitation pays for a node that joins
+		return answer, paid, nil
+	}
+	return answer, unpaid, nil
+}
+
+func noWorkLeft() *machine.Refusal {
+	return machine.Refuse(machine.CodeBusy, "send the same action again", "earlier actions have used up the entry's work").
+		With("wait_ms", 100).Passing()
+}
+
+// allowance is the work that an action of machine i may do; call done after it. From version 4 an
+// action that begins gets a whole allowance, whatever came before it. So a leader cannot make it
+// fail halfway, and one that is deferred has done nothing. An entry then does less than twice actionWork
+// for each machine, plus a last piece.
+func (r *run) allowance(i int) (work *machine.Work, done func()) {
+	if r.work[i] == nil {
+		r.work[i] = machine.NewWork(actionWork)
+	}
+	if r.version < chargeOnceSince {
+		return r.work[i], func() {}
+	}
+	own := machine.NewWork(actionWork)
+	return own, func() { r.work[i].Spend(actionWork - own.Left()) }
 }
 
 // decide applies a new, authentic action and keeps its answer. A refusal drops
@@ -359,11 +339,11 @@ func (r *run) decide(h handler, it *prepared) (Answer, error) {
 	if err != nil && !refused {
 		return answer, err
 	}
-	if !refused || refusal.Keeps() {
+	if !refused || it.leavesTrace(refusal) {
 		tx.settle()
 	}
 	answer.Result, answer.Refusal = result, refusal
-	if refused && refusal.Passes() {
+	if answer.passes() {
 		return answer, nil
 	}
 	return answer, r.keep(&it.verified, answer)
@@ -385,12 +365,11 @@ func (r *run) apply(tx *overlay, h handler, it *prepared) (json.RawMessage, erro
 	if err != nil {
 		return nil, err
 	}
-	if r.work[h.machine] == nil {
-		r.work[h.machine] = machine.NewWork(actionWork)
-	}
-	ctx.Proofs, ctx.Work, ctx.Cause = it.proofs, r.work[h.machine], &it.verified
+	work, done := r.allowance(h.machine)
+	defer done()
+	ctx.Proofs, ctx.Work, ctx.Cause = it.proofs, work, &it.verified
 	result, events, decided := r.f.machines[h.machine].Apply(r.f.scope(tx, h.machine), ctx, machine.Call{Verified: it.verified, Body: body})
-	if refusal, ok := machine.IsRefusal(decided); decided != nil && !(ok && refusal.Keeps()) {
+	if refusal, ok := machine.IsRefusal(decided); decided != nil && !(ok && it.leavesTrace(refusal)) {
 		return nil, decided
 	}
 	if err := r.ledger.room(events); err != nil {
@@ -486,23 +465,4 @@ func (r *run) log(ctx machine.Ctx, e machine.Event) error {
 func (r *run) record(typ, subject string, to []string, data []byte, epoch uint64) Record {
 	return Record{Data: data, Epoch: epoch, Generation: r.head.Generation, Genesis: r.head.Genesis,
 		Seq: r.head.Seq, Stamp: r.head.Stamp, Subject: subject, To: to, Type: typ}
-}
-
-// plural lists kinds of principals: "agents, humans".
-func one(kind machine.PrincipalKind) string {
-	if kind == machine.Agent || kind == machine.Operator {
-		return "an " + string(kind)
-	}
-	return "a " + string(kind)
-}
-
-func plural(kinds []machine.PrincipalKind) string {
-	names := make([]string, len(kinds))
-	for i, k := range kinds {
-		names[i] = string(k) + "s"
-	}
-	if n := len(names); n > 1 {
-		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
-	}
-	return strings.Join(names, "")
 }

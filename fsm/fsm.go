@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
@@ -58,8 +59,9 @@ type FSM struct {
 	dumpEvery         uint64
 	restored          uint64
 	speaks            uint64
-	tail              *tail     // Apply's own
-	found             foundKeys // FindKeys' own
+	deciding          sync.Mutex // Apply and the trial of a member's action take turns, so that machines need no locks
+	tail              *tail      // Apply's own
+	found             foundKeys  // FindKeys' own
 	answerTrees       answerTrees
 }
 

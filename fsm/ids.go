@@ -53,7 +53,7 @@ func (f *FSM) Answered(tx machine.Tx, v machine.Verified) (answer Answer, ok boo
 	if err != nil {
 		return Answer{}, false, err
 	}
-	refusal := f.inWindow(v.Action().ID, head)
+	refusal := f.inWindow(v.Action().ID, head, head.Stamp, head.Stamp)
 	if refusal == nil || refusal.Code == machine.CodeIDFromFuture { // the next entry may be much later than the last
 		return Answer{}, false, nil
 	}
@@ -102,21 +102,32 @@ func (r *run) keep(v *machine.Verified, answer Answer) (err error) {
 	return r.top.Put(t.buffer[size:], t.buffer[:size])
 }
 
-// inWindow refuses an id whose time is outside the replicated window.
-func (f *FSM) inWindow(id string, head Head) *machine.Refusal {
+// Neither refusal of an id's time is kept, and neither is final: time goes on, and can be set back.
+// An old id's action may also have run before its answer was pruned.
+const (
+	fixOldID = "check the sender's clock; the action may have run, or may run if cluster time is set back, " +
+		"so find out before you sign it anew"
+	fixFutureID = "check the sender's clock, and send the same action again: it can run once its time has come"
+)
+
+// inWindow refuses an id that is too old at the time late, or too far ahead at the time early.
+func (f *FSM) inWindow(id string, head Head, early, late machine.Stamp) *machine.Refusal {
 	parsed, err := ulid.ParseStrict(id)
 	if err != nil {
 		return machine.Refuse(machine.CodeMalformed, "make the id with a ULID library", "id is not a ULID")
 	}
-	at, now := machine.Stamp(parsed.Time()), head.Stamp
-	if at < now-f.window {
-		return machine.Refuse(machine.CodeIDTooOld, "make a new id and check the sender's clock", "the id's time is %d ms before the cluster's", now-at).With("now_ms", now)
+	at := machine.Stamp(parsed.Time())
+	if at < late-f.window {
+		return machine.Refuse(machine.CodeIDTooOld, fixOldID, "the id's time is %d ms before the cluster's", late-at).
+			With("now_ms", late)
 	}
 	if refused := max(head.Forgotten, head.Outdated); refused > nothingForgotten && at <= refused {
-		return machine.Refuse(machine.CodeIDTooOld, "make a new id", "the id is from before cluster time was set back").With("now_ms", now)
+		return machine.Refuse(machine.CodeIDTooOld, fixOldID, "the id is from before cluster time was set back").
+			With("now_ms", late)
 	}
-	if at > now+f.future {
-		return machine.Refuse(machine.CodeIDFromFuture, "make a new id and check the sender's clock", "the id's time is %d ms ahead of the cluster's", at-now).With("now_ms", now)
+	if at > early+f.future {
+		return machine.Refuse(machine.CodeIDFromFuture, fixFutureID, "the id's time is %d ms ahead of the cluster's", at-early).
+			With("now_ms", early)
 	}
 	return nil
 }

@@ -33,6 +33,7 @@ type prepared struct {
 	body     any
 	bodyErr  error           // a refusal
 	proofs   []machine.Proof // of the further signatures that the body carries
+	paid     bool            // an earlier copy was charged: see [receiptKey]
 }
 
 // rule says which Ed25519 signatures are valid. Version 1 has the strict one, that of
@@ -142,62 +143,6 @@ func (f *FSM) VerifyRange(p *Prepared, from, to int, batch func([]sign.Claim)) {
 	for i := from; i < to; i++ {
 		f.Verify(p, i)
 	}
-}
-
-// Check errs with the refusal of an action that apply would refuse in this
-// state without asking its machine: of an unknown kind, by somebody who may not
-// send it, or with a body that is not of the kind's shape or fails its
-// [machine.DoorChecker].
-func (f *FSM) Check(tx machine.Tx, a sign.Action) error {
-	version, err := f.Version(tx)
-	if err != nil {
-		return err
-	}
-	h, ok := f.kinds[a.Kind]
-	if !ok || h.kind.Since > version {
-		return unknownKind(a.Kind)
-	}
-	refusal, err := world{f, tx}.maySend(a.Actor, h.kind)
-	if err != nil {
-		return err
-	}
-	if refusal != nil {
-		return refusal
-	}
-	if _, refusal, err = (world{f, tx}).secondary(a.KID, a.Kind, 0); err != nil {
-		return err
-	}
-	if refusal != nil {
-		return refusal
-	}
-	body, err := h.kind.DecodeAt(version, a.Body)
-	if c, ok := body.(machine.DoorChecker); ok && err == nil {
-		return c.CheckAtDoor()
-	}
-	return err
-}
-
-// CheckStranger errs with the refusal that apply would give an action of
-// somebody unknown, such as a node that joins. It decides the action and drops
-// what comes of it: strangers can send anything, and only what will be accepted
-// deserves a place in the log. It says nothing about members' actions.
-func (f *FSM) CheckStranger(tx machine.Tx, u sign.Unverified) error {
-	if _, known, err := (world{f, tx}).Principal(u.Action().Actor); err != nil || known {
-		return err
-	}
-	head, err := ReadHead(tx)
-	if err != nil {
-		return err
-	}
-	version, err := f.Version(tx)
-	if err != nil {
-		return err
-	}
-	answer, err := newRun(f, tx, head, version).action(&prepared{read: u})
-	if err == nil && answer.Refusal != nil {
-		return answer.Refusal
-	}
-	return err
 }
 
 // decode reads the body, once.

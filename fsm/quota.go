@@ -82,7 +82,6 @@ type ledger struct {
 	payers   map[string][]*Account
 	buffer   []byte
 	spare    []*Account // room for the lists of payers
-	charges  int        // actions that accounts have paid for
 }
 
 func newLedger(w world) ledger {
@@ -137,25 +136,30 @@ func (l *ledger) operator(id string) (*Account, error) {
 	return a, nil
 }
 
-// charge takes an action's cost from all that pay for it, or from none.
-func (l *ledger) charge(actor string, size int, now machine.Stamp) (*machine.Refusal, error) {
+// charge takes an action's cost from all that pay for it, or from none. Nobody pays for a stranger.
+func (l *ledger) charge(actor string, size int, now machine.Stamp) (charged bool, _ *machine.Refusal, _ error) {
 	accounts, err := l.of(actor)
 	if err != nil {
-		return nil, err
+		return false, nil, err
 	}
-	for i, a := range accounts {
-		after := a.Usage
-		if wait := after.Charge(a.Quota, size, now); wait > 0 {
-			return OverQuota(a.ID, wait), nil
-		}
-		if i == len(accounts)-1 {
-			for _, a := range accounts {
-				a.Charge(a.Quota, size, now)
-			}
-			l.charges++
+	for _, a := range accounts {
+		if refusal := a.lacksRoom(size, now); refusal != nil {
+			return false, refusal, nil
 		}
 	}
-	return nil, nil
+	for _, a := range accounts {
+		a.Charge(a.Quota, size, now)
+	}
+	return len(accounts) > 0, nil, nil
+}
+
+// lacksRoom refuses an action of so many bytes that the account cannot pay for.
+func (a *Account) lacksRoom(size int, now machine.Stamp) *machine.Refusal {
+	after := a.Usage
+	if wait := after.Charge(a.Quota, size, now); wait > 0 {
+		return OverQuota(a.ID, wait)
+	}
+	return nil
 }
 
 // openWait is what a refusal says where nobody knows when something will end.

@@ -1,9 +1,12 @@
 package machine
 
+import "math"
+
 // Work is how much an entry may still spend on what costs a machine more than
 // an ordinary action: what time has made due, and runs of semantics. All nodes
 // count alike, so it is estimated from sizes, in about microseconds of one core,
-// and never measured. A nil Work has no end.
+// and never measured. A nil Work has no end. From state-machine version 4 each
+// action has its own, so that its result does not depend on its place in the entry.
 type Work struct{ left int }
 
 // CodeBusy is the refusal of an action that came when the work of its entry was
@@ -18,6 +21,14 @@ func (w *Work) Spend(micros int) {
 	if w != nil {
 		w.left -= micros
 	}
+}
+
+// Left is how much may still be spent. It is negative after an excess, and the largest int if there is no end.
+func (w *Work) Left() int {
+	if w == nil {
+		return math.MaxInt
+	}
+	return w.left
 }
 
 // Over reports whether nothing more should be begun.

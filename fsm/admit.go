@@ -1,0 +1,187 @@
+package fsm
+
+import (
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Admission is what [FSM.Admit] needs besides the state. Its zero value judges at the state's time.
+type Admission struct {
+	// Early is the time that judges what may come too early: an id from the future, a quota that
+	// refills, a refusal that passes. Late judges what may come too late: an old id, an expired key.
+	// A time before the state's counts as the state's.
+	Early, Late machine.Stamp
+	// Verify checks the signature; nil means [Config.Verify].
+	Verify func(sign.Unverified, sign.PublicKey) (sign.Verified, error)
+	// Ration runs the trial of an action that is paid for already, and returns its error or a
+	// refusal of its own. No quota bounds such trials. accounts are the sender's. nil runs them all.
+	Ration func(accounts []Account, trial func() error) error
+}
+
+// Admitted is the result of [FSM.Admit] for an action that it does not refuse.
+type Admitted struct {
+	// Answered reports that the action needs no entry, and gets Answer: see [FSM.Answered].
+	Answered bool
+	Answer   Answer
+	// Payers are the accounts that its entry will charge, as the state has them at its time, Stamp.
+	Payers []Account
+	Stamp  machine.Stamp
+}
+
+// Admit judges an action before it is ordered, by the checks of [FSM.Apply], and changes nothing.
+// It errs with a [*machine.Refusal] for an action that should not be ordered.
+//
+// An admitted action that comes first in the next entry is not [Outcome.Unpaid], if the entry's
+// time is from Early on and nothing has expired since Late. It is safe for concurrent use.
+func (f *FSM) Admit(tx machine.Tx, u sign.Unverified, by Admission) (Admitted, error) {
+	s, err := f.screenOf(tx, by.Early, by.Late)
+	if err != nil {
+		return Admitted{}, err
+	}
+	if by.Verify == nil {
+		by.Verify = f.verify
+	}
+	it, authentic := &prepared{read: u}, false
+	h, answer, settled, err := s.check(it, func() {
+		it.verified, it.sigErr = by.Verify(u, it.key)
+		authentic = it.sigErr == nil
+	})
+	if err != nil {
+		return Admitted{}, err
+	}
+	if settled && authentic {
+		// An action that has run gets its answer even if its key has ended since, or its
+		// sender would sign it anew.
+		if first, ok, err := f.Answered(tx, it.verified); ok || err != nil {
+			return Admitted{Answered: ok, Answer: first}, err
+		}
+	}
+	if settled {
+		return Admitted{}, answer.Refusal
+	}
+	if err := checkBody(h.kind, s.version, u.Action().Body); err != nil {
+		return Admitted{}, err
+	}
+	payers, err := s.payers(h, it, by.Ration)
+	return Admitted{Payers: payers, Stamp: s.head.Stamp}, err
+}
+
+// screenOf makes the checks for the entry that follows a state.
+func (f *FSM) screenOf(tx machine.Tx, early, late machine.Stamp) (screen, error) {
+	head, err := ReadHead(tx)
+	if err != nil {
+		return screen{}, err
+	}
+	version, err := f.Version(tx)
+	s := screen{world: world{f, tx}, head: head, version: version}
+	s.early, s.late = max(early, head.Stamp), max(late, head.Stamp)
+	return s, err
+}
+
+// payers lists the accounts that will pay for an action, and refuses if one of them cannot. An
+// action that nobody is charged for deserves its place in the log only by what comes of it, so it
+// is decided on trial.
+func (s *screen) payers(h handler, it *prepared, ration func([]Account, func() error) error) ([]Account, error) {
+	accounts, err := s.f.Accounts(s.tx, it.action().Actor)
+	if err != nil {
+		return nil, err
+	}
+	if len(accounts) == 0 {
+		return nil, s.tryStranger(h, it)
+	}
+	switch paid, err := s.paidBefore(it); {
+	case err != nil:
+		return nil, err
+	case paid && ration == nil:
+		return nil, s.tryAgain(h, it)
+	case paid:
+		return nil, ration(accounts, func() error { return s.tryAgain(h, it) })
+	}
+	for _, a := range accounts {
+		if refusal := a.lacksRoom(it.read.Size(), s.early); refusal != nil {
+			return nil, refusal
+		}
+	}
+	return accounts, nil
+}
+
+// tryStranger errs with any refusal that the action of an unknown sender would get.
+func (s *screen) tryStranger(h handler, it *prepared) error {
+	answer, err := s.trial(s.late).decide(h, it)
+	if err == nil && answer.Refusal != nil {
+		return answer.Refusal
+	}
+	return err
+}
+
+// tryAgain errs with the passing refusal that an action would get once more.
+func (s *screen) tryAgain(h handler, it *prepared) error {
+	s.f.deciding.Lock()
+	defer s.f.deciding.Unlock()
+	it.paid = true
+	answer, err := s.trial(s.early).decide(h, it)
+	if err == nil && answer.passes() {
+		return answer.Refusal
+	}
+	return err
+}
+
+// trial is a next entry whose writes are never stored.
+func (s *screen) trial(at machine.Stamp) *run {
+	head := s.head
+	head.Seq, head.Stamp = head.Seq+1, at
+	return newRun(s.f, s.tx, head, s.version)
+}
+
+// checkBody refuses a body that is not of its kind's shape, or fails its [machine.DoorChecker].
+func checkBody(kind machine.Kind, version uint64, text []byte) error {
+	if kind.Since > version {
+		return unknownKind(kind.Name)
+	}
+	body, err := kind.DecodeAt(version, text)
+	if c, ok := body.(machine.DoorChecker); ok && err == nil {
+		return c.CheckAtDoor()
+	}
+	return err
+}
+
+// Check is the part of [FSM.Admit] that needs no signature. It refuses an action of an unknown
+// kind, by a sender or a key that may not send it, or with a body that is not of the kind's shape
+// or fails its [machine.DoorChecker].
+func (f *FSM) Check(tx machine.Tx, a sign.Action) error {
+	version, err := f.Version(tx)
+	if err != nil {
+		return err
+	}
+	s := screen{world: world{f, tx}, version: version}
+	_, refusal, err := s.secondary(a.KID, a.Kind, 0)
+	var h handler
+	if refusal == nil && err == nil {
+		h, refusal, err = s.permit(a)
+	}
+	if err != nil {
+		return err
+	}
+	if refusal != nil {
+		return refusal
+	}
+	return checkBody(h.kind, version, a.Body)
+}
+
+// CheckStranger errs with the refusal that apply would give an action of somebody unknown, such as
+// a node that joins, at the state's time. It says nothing about members' actions. [FSM.Admit]
+// includes this check.
+func (f *FSM) CheckStranger(tx machine.Tx, u sign.Unverified) error {
+	if _, known, err := (world{f, tx}).Principal(u.Action().Actor); err != nil || known {
+		return err
+	}
+	s, err := f.screenOf(tx, 0, 0)
+	if err != nil {
+		return err
+	}
+	answer, _, err := s.trial(s.late).action(&prepared{read: u})
+	if err == nil && answer.Refusal != nil {
+		return answer.Refusal
+	}
+	return err
+}

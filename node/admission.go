@@ -8,7 +8,9 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -18,8 +20,17 @@ type admission struct {
 	cluster  string
 	verifier *verifier
 	meter    meter
+	trials   trials
 	unknown  *catchUps
 	now      func() machine.Stamp
+}
+
+// verdict is what the state says of an action, as [fsm.Admitted].
+type verdict struct {
+	answered bool
+	before   orderedAnswer // with a refusal, its end names the state that refuses
+	payers   []fsm.Account
+	stamp    machine.Stamp // of the state
 }
 
 // wellFormed reads an action in any spelling and gives it its canonical one.
@@ -39,98 +50,74 @@ func wellFormed(action []byte) ([]byte, sign.Unverified, error) {
 	return nil, sign.Unverified{}, machine.Refuse(code, "send the action as it was signed: {actor, body, cluster, id, kid, kind, sig, v}", "not a signed action: %v", err)
 }
 
-// admit judges an action by this node's state, and charges nobody; ok: it was answered before. What
-// the state does not know may have come about a moment ago: the node looks again
-// after catching up.
-func (d *admission) admit(ctx context.Context, u sign.Unverified) (before orderedAnswer, ok bool, err error) {
+// admit judges an action by this node's state, and charges nobody. What the state does not know may
+// have come about a moment ago: the node looks again after catching up.
+func (d *admission) admit(ctx context.Context, u sign.Unverified) (verdict, error) {
 	if a := u.Action(); a.Cluster != d.cluster {
-		return before, false, machine.Refuse(machine.CodeWrongCluster, "sign for this cluster's id; if it was restored from a backup, run `deliberd genesis accept` with its new genesis file", "the action is for cluster %.12s…, this is %.12s…", a.Cluster, d.cluster)
+		return verdict{}, machine.Refuse(machine.CodeWrongCluster, "sign for this cluster's id; if it was restored from a backup, run `deliberd genesis accept` with its new genesis file", "the action is for cluster %.12s…, this is %.12s…", a.Cluster, d.cluster)
 	}
-	before, ok, err = d.check(u)
+	v, err := d.checkNow(u)
 	refusal, refused := machine.IsRefusal(err)
-	if refused && refusal.Code == fsm.CodeVersion { // this node is about to stop; the others go on
-		return before, false, machine.Refuse(raftpath.CodeNotReady, "use another node until this one runs a later build", "%s", refusal.Message)
-	}
-	if refused || ok && before.Refusal != nil && before.Refusal.Code == machine.CodeIDTooOld { // cluster time may have been set back
+	switch {
+	case refused && refusal.Code == fsm.CodeVersion: // this node is about to stop; the others go on
+		return verdict{}, machine.Refuse(raftpath.CodeNotReady, "use another node until this one runs a later build", "%s", refusal.Message)
+	case refused && refusal.Passes(): // the sender tries again anyway, and a flood must stay cheap
+		return v, err
+	case refused, v.before.Refusal != nil && v.before.Refusal.Code == machine.CodeIDTooOld: // time may have been set back
 		return d.checkAgain(ctx, u)
 	}
-	return before, ok, err
+	return v, err
 }
 
 // checkAgain repeats a check that has refused, after catching up. Unless ctx asks for
 // [api.Ordered], a refusal stands only once the state that it rests on is attested.
-func (d *admission) checkAgain(ctx context.Context, u sign.Unverified) (orderedAnswer, bool, error) {
+func (d *admission) checkAgain(ctx context.Context, u sign.Unverified) (verdict, error) {
 	if err := d.unknown.wait(ctx); err != nil {
-		return orderedAnswer{}, false, err
+		return verdict{}, err
 	}
 	for {
-		before, ok, err := d.check(u)
+		v, err := d.checkNow(u)
 		if _, refused := machine.IsRefusal(err); !refused || !d.wantsAttested(ctx) {
-			return before, ok, err
+			return v, err
 		}
-		attested, late := d.awaitEntry(ctx, before.end)
+		attested, late := d.awaitEntry(ctx, v.before.end)
 		if late != nil {
-			return before, false, explainWait(late, errReadNotAttested)
+			return verdict{}, explainWait(late, errReadNotAttested)
 		}
 		if attested {
-			return before, false, err
+			return v, err
 		}
 	}
 }
 
-// charge refuses with over_quota what apply would refuse so.
-func (d *admission) charge(u sign.Unverified) error {
-	var accounts []fsm.Account
-	now := d.now()
-	err := d.store.ViewOrdered(func(tx machine.Tx) error {
-		head, err := fsm.ReadHead(tx)
-		if err != nil {
-			return err
-		}
-		now = max(now, head.Stamp)
-		accounts, err = d.fsm.Accounts(tx, u.Action().Actor)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	return d.meter.admit(accounts, u.Size(), now)
+// charge counts an admitted action in the meter. It refuses with over_quota what apply would refuse
+// so, once all that is under way has been applied.
+func (d *admission) charge(u sign.Unverified, v verdict) error {
+	return d.meter.admit(u.Hash(), v.payers, u.Size(), max(d.now(), v.stamp))
 }
 
-// check finds the actor's key, verifies the signature under it, and asks what
-// the state machine says without deciding. With a refusal, before.end names the
-// state that refuses.
-func (d *admission) check(u sign.Unverified) (before orderedAnswer, ok bool, err error) {
-	err = d.store.ViewOrdered(func(tx machine.Tx) (err error) {
-		before.Answer, ok, err = d.checkIn(tx, u)
-		if _, refused := machine.IsRefusal(err); ok || refused {
+// checkNow is check for a request, and for a leader. It admits all that [Node.rule] does at a voter
+// with the same state. Only cluster time lets anything expire, because this node's clock may be wrong.
+func (d *admission) checkNow(u sign.Unverified) (verdict, error) {
+	return d.check(u, fsm.Admission{Early: d.now()})
+}
+
+// check asks the state machine whether an action should be ordered, at the times in at.
+func (d *admission) check(u sign.Unverified, at fsm.Admission) (v verdict, err error) {
+	at.Verify = d.verifier.verify
+	at.Ration = func(accounts []fsm.Account, trial func() error) error { return d.trials.run(u.Hash(), accounts, trial) }
+	err = d.store.ViewOrdered(func(tx machine.Tx) error {
+		a, err := d.fsm.Admit(tx, u, at)
+		v = verdict{answered: a.Answered, before: orderedAnswer{Answer: a.Answer}, payers: a.Payers, stamp: a.Stamp}
+		if _, refused := machine.IsRefusal(err); a.Answered || refused {
 			var failed error
-			if before.end, failed = entryEnd(tx, before.Seq); failed != nil {
+			if v.before.end, failed = entryEnd(tx, a.Answer.Seq); failed != nil {
 				return failed
 			}
 		}
 		return err
 	})
-	return before, ok, err
-}
-
-func (d *admission) checkIn(tx machine.Tx, u sign.Unverified) (before fsm.Answer, ok bool, err error) {
-	a := u.Action()
-	var v machine.Verified
-	err = d.fsm.Authenticate(tx, a.Actor, a.KID, func(key sign.PublicKey) (err error) {
-		v, err = d.verifier.verify(u, key)
-		return err
-	})
-	if err != nil {
-		return before, false, err
-	}
-	if before, ok, err = d.fsm.Answered(tx, v); ok || err != nil {
-		return before, ok, err
-	}
-	if err := d.fsm.Check(tx, a); err != nil {
-		return before, false, err
-	}
-	return before, false, d.fsm.CheckStranger(tx, u)
+	return v, err
 }
 
 // judge is what a leader asks about an action that another node forwards.
@@ -139,13 +126,32 @@ func (d *admission) judge(ctx context.Context, action []byte) (answer []byte, se
 	if err != nil {
 		return nil, 0, machine.Refuse(machine.CodeMalformed, "", "not a signed action: %v", err)
 	}
-	before, ok, err := d.admit(api.WithFinality(ctx, api.Ordered), u)
-	if err != nil {
+	v, err := d.admit(api.WithFinality(ctx, api.Ordered), u)
+	switch {
+	case err != nil && d.othersMayAdmit(err):
+		return nil, 0, nil
+	case err != nil:
 		return nil, 0, err
+	case !v.answered:
+		return nil, 0, d.charge(u, v)
 	}
-	if !ok {
-		return nil, 0, d.charge(u)
+	answer, err = v.before.encode(nil)
+	return answer, v.before.Seq, err
+}
+
+// sharedChecksSince is the state-machine version that only builds with [fsm.FSM.Admit] support.
+const sharedChecksSince = 4
+
+// othersMayAdmit reports whether honest voters may time an action that this node refuses so. A
+// leader leaves such an action to apply. Each node rations its own trials, and release 0.4.0 admits
+// an administrative action that a secondary key has signed.
+func (d *admission) othersMayAdmit(refusal error) bool {
+	if errors.Is(refusal, errTrialsSpent) {
+		return true
 	}
-	answer, err = before.encode(nil)
-	return answer, before.Seq, err
+	if !errors.Is(refusal, &machine.Refusal{Code: roster.CodeOutOfScope}) {
+		return false
+	}
+	version, err := readIn(d.fsm, d.store.ViewOrdered, membership.Name, membership.FSMVersion)
+	return err == nil && version < sharedChecksSince
 }

@@ -151,6 +151,18 @@ func (a applier) CheckpointAt(tx machine.Tx, seq uint64) (machine.Checkpoint, bo
 // Epoch implements raftpath.Inspector.
 func (a applier) Epoch(tx machine.Tx) (uint64, error) { return a.f.Epoch(tx) }
 
+// Version is the state-machine version in force, also if this build lacks it; 0 without a genesis.
+func (a applier) Version(tx machine.Tx) (uint64, error) {
+	if epoch, err := a.f.Epoch(tx); epoch == 0 || err != nil {
+		return 0, err
+	}
+	version, err := a.f.Version(tx)
+	if errors.Is(err, &machine.Refusal{Code: fsm.CodeVersion}) {
+		return version, nil
+	}
+	return version, err
+}
+
 // Actions implements raftpath.Inspector. Entries always name generation 0.
 func (a applier) Actions(entry []byte) [][]byte {
 	e, err := fsm.DecodeEntry(entry)

@@ -44,17 +44,17 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 	leave, submitted := func(bool) {}, false
 	defer func() { leave(submitted) }()
 	answer, err := n.answer(ctx, text, func() (orderedAnswer, error) {
-		before, ok, err := n.admission.admit(ctx, u)
-		if ok || err != nil {
-			before.Repeated = true
-			return before, err
+		v, err := n.admission.admit(ctx, u)
+		if v.answered || err != nil {
+			v.before.Repeated = true
+			return v.before, err
 		}
 		turn, err := n.enterWrite(ctx, u)
 		if err != nil {
 			return orderedAnswer{}, err
 		}
 		leave = turn
-		if err := n.admission.charge(u); err != nil {
+		if err := n.admission.charge(u, v); err != nil {
 			return orderedAnswer{}, err
 		}
 		if err := n.checkSigners(ctx, u.Action()); err != nil {

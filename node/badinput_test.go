@@ -185,8 +185,9 @@ func badForTheStateMachine(t *testing.T, y *fixture) {
 		{"an id from before the window", machine.CodeIDTooOld, id(2 * time.Hour)},
 		{"an id from the future", machine.CodeIDFromFuture, id(-time.Hour)},
 	} {
-		// What can never be accepted is not even ordered.
-		ordered := !slices.Contains([]string{machine.CodeMalformed, machine.CodeOutOfRange, machine.CodeIDReused, machine.CodeIDTooOld}, c.code)
+		// What has no valid shape or id is not even ordered.
+		ordered := !slices.Contains([]string{machine.CodeMalformed, machine.CodeOutOfRange, machine.CodeIDReused, machine.CodeIDTooOld,
+			machine.CodeIDFromFuture}, c.code)
 		t.Run(c.name, func(t *testing.T) { y.refuse(t, c.code, ordered, c.send) })
 	}
 }

@@ -94,7 +94,7 @@ func (n *Node) explainOldID(err error) error {
 	if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeIDTooOld {
 		for _, p := range n.clockProblems() {
 			explained := *r
-			explained.Message, explained.Fix = p.Message, p.Fix+"; then send the action with a new id"
+			explained.Message, explained.Fix = p.Message, p.Fix+"; then send the same action again"
 			return &explained
 		}
 	}

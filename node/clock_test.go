@@ -73,7 +73,7 @@ func TestANodeCatchesUpBeforeItRefusesAnIDAsTooOld(t *testing.T) {
 	s.must(err)
 	_, u, err := wellFormed(text)
 	s.must(err)
-	if before, answered, err := lagging.admit(s.ctx, u); answered || err != nil {
-		t.Errorf("got %+v, %v", before.Refusal, err)
+	if v, err := lagging.admit(s.ctx, u); v.answered || err != nil {
+		t.Errorf("got %+v, %v", v.before.Refusal, err)
 	}
 }

@@ -15,7 +15,13 @@ type meter struct {
 	mu     sync.Mutex
 	used   map[string]machine.Usage
 	latest machine.Stamp // of a charge
+	// counted and countedBefore are the latest actions that were charged, in two generations.
+	// Anybody can repeat another's action, so a copy costs nothing.
+	counted, countedBefore map[[32]byte]struct{}
 }
+
+// maxCounted is how many actions one generation holds. Once an action is applied, the state knows it.
+const maxCounted = 1 << 15
 
 // setBack is how many milliseconds before the latest charge another one shows that the clock was corrected.
 const setBack = 60_000
@@ -25,10 +31,14 @@ const setBack = 60_000
 const maxMetered = 4096
 
 // admit charges an action of so many bytes to the accounts, as the state has
-// them and as this node has charged them since. It errs with over_quota.
-func (m *meter) admit(accounts []fsm.Account, size int, now machine.Stamp) error {
+// them and as this node has charged them since, unless it has charged the action
+// with this hash before. It errs with over_quota.
+func (m *meter) admit(action [32]byte, accounts []fsm.Account, size int, now machine.Stamp) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.hasCounted(action) {
+		return nil
+	}
 	if now < m.latest-setBack { // what was charged in the future would block its senders until then
 		m.used, m.latest = nil, now
 	}
@@ -47,7 +57,17 @@ func (m *meter) admit(accounts []fsm.Account, size int, now machine.Stamp) error
 	for _, a := range accounts {
 		m.used[a.ID] = a.Usage
 	}
+	if m.counted == nil || len(m.counted) == maxCounted {
+		m.counted, m.countedBefore = map[[32]byte]struct{}{}, m.counted
+	}
+	m.counted[action] = struct{}{}
 	return nil
+}
+
+func (m *meter) hasCounted(action [32]byte) bool {
+	_, lately := m.counted[action]
+	_, before := m.countedBefore[action]
+	return lately || before
 }
 
 func (m *meter) forget(now machine.Stamp) {

@@ -92,11 +92,6 @@ func TestOnlyActionsThatAQuotaIsChargedForArePaid(t *testing.T) {
 			t.Errorf("action %d: %v, want %q", i, refusal, code)
 		}
 	}
-	for action, believed := range map[string]bool{string(future): true, string(accepted): false} {
-		if _, _, err := n.rule([]byte(action), out.Unpaid[5]); (err != nil) != believed {
-			t.Errorf("a leader's id_from_the_future for %s is checked as %v", action, err)
-		}
-	}
 }
 
 // fourVoters returns the nodes of a cluster that has grown from y's, the leader first.

@@ -320,7 +320,9 @@ func TestAnAnswerIsNotAttestedBetweenItsRevocationAndTheNewsOfIt(t *testing.T) {
 					revoked = s.apply(action)
 					if repeated {
 						_, u, _ := wellFormed(action)
-						revoked, _, err = s.n.admission.admit(s.ctx, u)
+						var v verdict
+						v, err = s.n.admission.admit(s.ctx, u)
+						revoked = v.before
 					}
 					s.drop(1)
 					if replaced {
@@ -481,11 +483,11 @@ func TestUnattestedStateRefusesNoActionForGood(t *testing.T) {
 	_, u, err := wellFormed(s.signed(ada, "acp.submit", proposal("observation")))
 	s.must(err)
 
-	_, _, err = s.n.admission.admit(api.WithFinality(s.ctx, api.Ordered), u)
+	_, err = s.n.admission.admit(api.WithFinality(s.ctx, api.Ordered), u)
 	refusedWith(t, err, machine.CodeRevoked)
-	_, _, err = s.n.admission.admit(s.expired(), u)
+	_, err = s.n.admission.admit(s.expired(), u)
 	refusedWith(t, err, api.CodeTimeout)
-	_, _, err = s.n.admission.admit(&onWait{s.ctx, func() {
+	_, err = s.n.admission.admit(&onWait{s.ctx, func() {
 		s.drop(1)
 		s.register("ben")
 		s.attest(2)

@@ -18,7 +18,7 @@ func TestANodeAdmitsOnlyStrictSignaturesAndAppliesThoseOfZIP215(t *testing.T) {
 	crafted := signtest.WithTorsion(t, s.registration("ada"), s.operator.Key())
 	_, u, err := wellFormed(crafted)
 	s.must(err)
-	_, _, err = s.n.admission.check(u)
+	_, err = s.n.admission.checkNow(u)
 	if r, _ := machine.IsRefusal(err); r == nil || r.Code != machine.CodeBadSignature {
 		t.Errorf("admission: %v", err)
 	}

@@ -92,6 +92,9 @@ type Outcome struct {
 	// Unpaid has the positions of the actions that no quota has paid for, each with its refusal,
 	// or nil if it only repeats an earlier action. They count against the leader.
 	Unpaid map[int]error
+	// Deferred has the positions of the actions that the entry had no work left for; they still
+	// wait to be ordered. They are Unpaid too.
+	Deferred []int
 	// Index and Term are the entry's place in the log of its Raft group; raftpath fills them in.
 	// An entry that was fetched from a peer has Seq+1 and 1.
 	Index, Term uint64

@@ -20,6 +20,8 @@ type applyRules struct {
 	oneEpoch bool        // stop after an entry that changes the voters
 	until    uint64      // stop once the decision log has so many leaves; 0: no bound
 	withhold bool        // a majority may not have the entries yet: see commits.go
+	// staged sees the state after the batch, before anybody else can; it may be nil.
+	staged func(tx machine.Tx, after position)
 	// check sees the state after the batch. If it errs nothing is applied, and the node goes on.
 	check func(tx machine.Tx, after position) error
 }
@@ -94,6 +96,9 @@ func (p *Path) stageAll(b *store.Batch, entries [][]byte, prepared []any, at *po
 		if rules.oneEpoch && p.cfg.Provisional && at.epoch != before || rules.until > 0 && at.head.size >= rules.until {
 			break
 		}
+	}
+	if rules.staged != nil {
+		rules.staged(b, *at)
 	}
 	return batch, nil
 }

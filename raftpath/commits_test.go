@@ -38,7 +38,7 @@ func newLeak(t *testing.T, fixed bool) *leak {
 	l.from.path.mute(true)
 	x, at := l.to.path.running(), l.to.path.pos.get()
 	l.index, l.term, l.seq = x.r.LastIndex()+1, x.r.CurrentTerm(), at.seq+1
-	l.waiter = l.to.path.waits.add([]byte("leaked"), true)
+	l.waiter = l.to.path.waits.add([]byte("leaked"), nil)
 	l.send(l.index-1, l.index-1, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, at.stamp, [][]byte{[]byte("leaked")})})
 	if fixed {
 		eventually(t, "the entry to be applied", func() bool { return x.cursor.Load().index == l.index })
@@ -131,7 +131,7 @@ func TestAReplayedEntryStillWaitsForItsCommit(t *testing.T) {
 	if !l.to.replays(head) {
 		t.Fatal("the entry was applied and not synced")
 	}
-	l.waiter = l.to.path.waits.add([]byte("leaked"), true)
+	l.waiter = l.to.path.waits.add([]byte("leaked"), nil)
 	l.begin(l.fixedGroup(), l.to)
 	if got := l.shows(); got != hidden {
 		t.Fatalf("before the commit: %s", got)

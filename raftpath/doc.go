@@ -14,8 +14,9 @@
 // and continues the log from a base. With [Config].Provisional an applied entry
 // stays in memory until the caller says that it is attested ([Path.Finalize]),
 // and the caller starts the next group after a reset or a change of the voters
-// ([Path.Begin]), which may revoke entries. [Path.Observe] gives it the grounds
-// for a reset. After a restart it calls [Path.Replay], [Path.Begin] and [Path.Start].
+// ([Path.Begin]), which may revoke entries. [Path.Observe] tells it how long
+// the leader lets requests wait (watchlist.go), and [Path.Stale] which entries it
+// must not sign (timestamps.go). After a restart it calls [Path.Replay], [Path.Begin] and [Path.Start].
 //
 // A group with a fixed leader ([Group].Leader) has no contested elections: only a
 // reset replaces that leader, which it can ask for itself ([Path.Resign]).

@@ -137,7 +137,6 @@ func (x *run) observeLeader(o *Observation) {
 	if o.Unheard = time.Since(l.heard); l.pending > 0 {
 		o.Unheard = max(l.waiting.Sub(l.heard), 0)
 	}
-	o.Busy = o.Busy && !x.waste.exceeded()
 	if l.ahead {
 		o.Skew, l.ahead = 2*millis(guard.MaxAhead), false
 	}

@@ -5,21 +5,25 @@ import (
 	"encoding/binary"
 	"runtime"
 	"sync"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // Requests of the forward protocol: the first byte.
 const (
-	askSubmit   byte = 1 // actions; the reply holds an answer for each
-	askRead     byte = 2 // the entry that a linearizable read must wait for
-	askStanding byte = 3 // how far a node is: see standing
-	askElected  byte = 5 // whether a voter was elected in a term
-	askSucceed  byte = 6 // that a voter succeed the leader who asks
-	askTail     byte = 8 // the entries that lead to a head: see link
-	askWitness  byte = 9 // an action that has waited too long
+	askSubmit   byte = 1  // actions; the reply holds an answer for each
+	askRead     byte = 2  // the entry that a linearizable read must wait for
+	askStanding byte = 3  // how far a node is: see standing
+	askElected  byte = 5  // whether a voter was elected in a term
+	askSucceed  byte = 6  // that a voter succeed the leader who asks
+	askTail     byte = 8  // the entries that lead to a head: see link
+	askWitness  byte = 9  // that a voter watch an action: see watchlist
+	askUrgent   byte = 10 // askSubmit for watched actions
+	askRecent   byte = 11 // that a voter demand a recent timestamp: see timestamps
 )
 
 // Bounds of one forwarded batch.
@@ -29,7 +33,7 @@ const (
 	maxForwards     = 4 // batches under way to one leader
 )
 
-// maxPeerBatches bounds one peer's batches at the leader; package p2p bounds all its requests. A batch
+// maxPeerBatches bounds the batches of one peer's lane at the leader; package p2p bounds all its requests. A batch
 // outlasts a call that has timed out, so an honest peer can reach the bound, and is only refused.
 const maxPeerBatches = 2 * maxForwards
 
@@ -41,7 +45,7 @@ type forwarder struct {
 	to map[string]*lane
 }
 
-// lane is what waits for one peer.
+// lane is what waits for one peer: the watched actions, or the others.
 type lane struct {
 	queue   queue
 	flights int
@@ -52,12 +56,13 @@ func (f *forwarder) init(p *Path) { f.p, f.to = p, map[string]*lane{} }
 func (f *forwarder) add(leader string, w *pending) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	l := f.to[leader]
+	name := laneOf(leader, w.watched)
+	l := f.to[name]
 	if l == nil {
 		l = &lane{}
-		f.to[leader] = l
+		f.to[name] = l
 	}
-	if err := l.queue.room(w.from); err != nil {
+	if err := l.queue.room(w.lane()); err != nil {
 		return err
 	}
 	l.queue.push(w)
@@ -68,7 +73,7 @@ func (f *forwarder) add(leader string, w *pending) error {
 // launch sends what waits as long as there is room; the caller holds mu.
 func (f *forwarder) launch(leader string, l *lane) {
 	for l.flights < maxForwards && l.queue.length > 0 {
-		batch := l.queue.take(maxForward, maxForwardBytes)
+		batch := l.queue.take(maxForward, maxForwardBytes, nil)
 		l.flights++
 		going := f.p.spawn(func() {
 			f.fly(leader, batch)
@@ -88,6 +93,9 @@ func (f *forwarder) launch(leader string, l *lane) {
 // fly is one batch there and back.
 func (f *forwarder) fly(leader string, batch []*pending) {
 	request := []byte{askSubmit}
+	if batch[0].watched {
+		request[0] = askUrgent
+	}
 	request = binary.AppendUvarint(request, uint64(len(batch)))
 	for _, w := range batch {
 		request = appendBytes(request, w.action)
@@ -174,8 +182,8 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 		return nil, errRequest
 	}
 	switch body := request[1:]; request[0] {
-	case askSubmit:
-		return p.serveSubmit(ctx, from, body)
+	case askSubmit, askUrgent:
+		return p.serveSubmit(ctx, from, body, request[0] == askUrgent)
 	case askRead:
 		index, err := p.reads.leaderIndex(ctx)
 		if err != nil {
@@ -195,7 +203,9 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 		defer p.tails.leave(from)
 		return p.serveTail(body)
 	case askWitness:
-		return p.serveWitness(from, body)
+		return nil, p.watched.serve(from, body)
+	case askRecent:
+		return nil, p.stamps.serve(from)
 	}
 	return nil, errRequest
 }
@@ -204,15 +214,15 @@ var errRequest = machine.Refuse("malformed", "", "not a request of the forward p
 
 // serveSubmit queues another node's actions here, where raft leads, and waits
 // for all answers.
-func (p *Path) serveSubmit(ctx context.Context, from string, body []byte) ([]byte, error) {
-	x := p.running()
+func (p *Path) serveSubmit(ctx context.Context, from string, body []byte, watched bool) ([]byte, error) {
+	x, lane := p.running(), laneOf(from, watched)
 	if x == nil {
 		return nil, notLeader("")
 	}
-	if err := p.batches.enter(from, maxPeerBatches); err != nil {
+	if err := p.batches.enter(lane, maxPeerBatches); err != nil {
 		return nil, err
 	}
-	defer p.batches.leave(from)
+	defer p.batches.leave(lane)
 	r := &reader{b: body}
 	batch := make([]*pending, r.uvarint(maxForward))
 	for i := range batch {
@@ -221,15 +231,15 @@ func (p *Path) serveSubmit(ctx context.Context, from string, body []byte) ([]byt
 			return nil, errRequest
 		}
 		batch[i] = newPending(action)
-		batch[i].from = from
+		batch[i].from, batch[i].watched = from, watched
 	}
 	if err := r.end(); err != nil {
 		return nil, errRequest
 	}
-	if err := x.lead.accepts(from); err != nil { // before signatures are verified and quotas charged
+	if err := x.lead.accepts(lane); err != nil { // before signatures are verified and quotas charged
 		return nil, err
 	}
-	if err := x.lead.add(p.admit(ctx, from, batch)...); err != nil {
+	if err := x.lead.add(p.admit(ctx, batch)...); err != nil {
 		return nil, err
 	}
 	results := make([]result, len(batch))
@@ -247,7 +257,7 @@ func (p *Path) serveSubmit(ctx context.Context, from string, body []byte) ([]byt
 
 // admit answers those of a batch that are refused or were ordered before, and
 // returns the others.
-func (p *Path) admit(ctx context.Context, from string, batch []*pending) []*pending {
+func (p *Path) admit(ctx context.Context, batch []*pending) []*pending {
 	if p.cfg.Admit == nil {
 		return batch
 	}
@@ -257,7 +267,7 @@ func (p *Path) admit(ctx context.Context, from string, batch []*pending) []*pend
 	for i, w := range batch {
 		each.Go(func() error {
 			answer, seq, err := p.cfg.Admit(ctx, w.action)
-			if err != nil && p.mustOrder(from, w.action, err) {
+			if err != nil && p.mustOrder(w, err) {
 				return nil
 			}
 			if answered[i] = answer != nil || err != nil; answered[i] {
@@ -274,4 +284,23 @@ func (p *Path) admit(ctx context.Context, from string, batch []*pending) []*pend
 		}
 	}
 	return left
+}
+
+// mustOrder reports whether a leader queues an action although Config.Admit has refused it.
+// Admit goes by this node's clock, and counts against a quota what never reaches the state, so
+// the voters may admit the action and take its refusal for censorship. Apply decides then, and
+// [proposer.sift] limits the cost. Before version 4 watched actions are not marked, so each peer
+// has a few exceptions.
+func (p *Path) mustOrder(w *pending, refusal error) bool {
+	code := codeOf(refusal)
+	if !p.distrusts() || code != machine.CodeOverQuota && code != machine.CodeIDFromFuture {
+		return false
+	}
+	if w.watched {
+		return true
+	}
+	if answer, _, err := p.cfg.Check(w.action, refusal); answer != nil || err != nil {
+		return false
+	}
+	return p.budgets.Spend(peerwork.Exceptions, w.from, 1, time.Now())
 }

@@ -91,7 +91,9 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 		}
 	}
 	last := logs[len(logs)-1].Index
-	outcomes, err := p.apply(entries[done:], applyRules{from: logs[done:], oneEpoch: true, withhold: x.trueCommit(last) < last})
+	rules := applyRules{from: logs[done:], oneEpoch: true, withhold: x.trueCommit(last) < last}
+	rules.staged = p.stamps.judge(x.group, logs[done:])
+	outcomes, err := p.apply(entries[done:], rules)
 	if err != nil {
 		return done, err
 	}
@@ -105,7 +107,6 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 	}
 	if len(outcomes) > 0 && x.level.Load() && logs[done-1].Index >= x.r.CommitIndex() {
 		p.gauges.stamped(state.stamp, outcomes[len(outcomes)-1].Stamp, p.cfg.Clock())
-		p.waits.delivered(len(outcomes[len(outcomes)-1].Answers), len(logs[done-1].Data))
 	}
 	x.closeAfter(logs[done:])
 	return done, nil

@@ -50,7 +50,7 @@ func TestACheckpointWakesAGatheringLeader(t *testing.T) {
 	head, p := d.order("first", d.nodes...), d.nodes[1].path
 	q := &p.running().lead // of a follower, where nothing else takes the signal
 	q.mu.Lock()
-	q.queue.push(newPending([]byte("second")))
+	q.enqueue(newPending([]byte("second")))
 	q.mu.Unlock()
 	eventually(t, "the proposer to be woken", func() bool { p.Finalize(head.size); return len(q.wake) > 0 })
 }

@@ -109,12 +109,11 @@ func (g *gauges) read(o *Observation, voters []string) time.Duration {
 
 // observeLoad fills in what waits for the leader, and this node's own load.
 func (p *Path) observeLoad(o *Observation) {
-	o.Waiting, o.Delays = p.waits.observe()
+	o.Waiting, o.Delays = p.watched.oldest(), p.waits.takeDelays()
 	sinceEntry := p.gauges.read(o, p.Group().Voters)
 	if at, ok, err := p.nextDue(); ok && err == nil {
 		o.Overdue = min(max(millis(p.cfg.Clock()-at), 0), sinceEntry)
 	}
-	o.Busy = o.Busy && !p.waits.passedOver(p.cfg.Timing.Election/2)
 	if x := p.running(); x != nil {
 		o.Busy = o.Busy || p.pos.get().seq < x.cursor.Load().seq
 		o.Excess = x.senders.anyBlamed()

@@ -70,8 +70,7 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 		if err != nil {
 			return refuse(err)
 		}
-		take := func() []byte { return run.takeAppend(from, m) }
-		return run.hearing(m.Term, func() []byte { return run.noteWaste(from, useful(m), take) })
+		return run.hearing(m.Term, func() []byte { return run.takeAppend(from, m) })
 	case kindVote:
 		m, err := decodeVote(frame[1:])
 		if err == nil {
@@ -83,11 +82,10 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 		if err != nil {
 			return refuse(err)
 		}
-		take := func() []byte {
+		return func() []byte {
 			run.forgetWinner()
 			return t.takeVote(from, m)
 		}
-		return func() []byte { return run.noteWaste(from, true, take) }
 	case kindOffer:
 		m, err := decodeOffer(frame[1:])
 		if err == nil {

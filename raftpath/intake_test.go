@@ -164,8 +164,8 @@ func TestOneNodeCannotKeepTheOthersActionsOutOfEntries(t *testing.T) {
 		for i := range 200 {
 			q.push(&pending{from: "honest", action: fmt.Append(nil, i)})
 		}
-		q.take(MaxBatch, MaxBatchBytes)
-		q.take(MaxBatch, MaxBatchBytes)
+		q.take(MaxBatch, MaxBatchBytes, nil)
+		q.take(MaxBatch, MaxBatchBytes, nil)
 		if err := q.room("honest"); err != nil || q.find("honest") != nil {
 			t.Errorf("behind actions of %d bytes, others wait for more than two entries (%v)", size, err)
 		}
@@ -202,42 +202,4 @@ func TestAPeerHasABoundedNumberOfBatchesAtTheLeader(t *testing.T) {
 			t.Error(err)
 		}
 	}
-}
-
-func TestANodeWhoseActionsAllWaitLongSharesOnlyAFew(t *testing.T) {
-	d := newDriven(t, 4, patient)
-	d.order("one", d.nodes...)
-	p := d.followers()[0].path
-	for i := range 3 * shareBurst {
-		p.waits.offer(p.waits.add(fmt.Append(nil, i), false))
-	}
-	d.answerAll(result{err: notLeader("")})
-	p.waits.age(time.Hour)
-	for range 3 * shareBurst {
-		p.share()
-	}
-	shared := 0
-	p.waits.mu.Lock()
-	defer p.waits.mu.Unlock()
-	p.waits.each(func(w *waiter) {
-		if w.shared && len(w.action) > 0 {
-			shared++
-		}
-	})
-	if shared < shareBurst || shared >= 2*shareBurst {
-		t.Errorf("%d actions are shared", shared)
-	}
-}
-
-func TestANodesFirstActionIsStrandedOnlyAfterTheFullWait(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := waits{last: []byte("one"), lastSeq: 1}
-		if action := s.stranded(0, time.Second); action != nil {
-			t.Errorf("%q is stranded at once", action)
-		}
-		time.Sleep(time.Second)
-		if action := s.stranded(0, time.Second); string(action) != "one" {
-			t.Errorf("after the wait, %q is stranded", action)
-		}
-	})
 }

@@ -1,10 +1,8 @@
 package raftpath
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"hash/maphash"
 	"sync"
 	"time"
 
@@ -19,9 +17,19 @@ type pending struct {
 	action []byte
 	done   chan result // holds one
 	from   string      // the node that has forwarded it; empty: this one
+	// watched says that a voter times it. Such actions have a lane of their own.
+	watched bool
+	copies  *copies // at the leader
+}
 
-	hash  uint64     // of action, at the leader
-	twins []*pending // the same action, offered while this one waited; guarded by proposer.mu
+// lane names the share of a queue in which the action waits.
+func (p *pending) lane() string { return laneOf(p.from, p.watched) }
+
+func laneOf(node string, watched bool) string {
+	if watched {
+		return node + " watched"
+	}
+	return node
 }
 
 type result struct {
@@ -46,7 +54,8 @@ type proposer struct {
 	serving bool
 	full    bool // the overlay takes no more
 	queue   queue
-	taken   map[uint64]*pending // queued or proposed, by hash
+	taken   map[uint64]*copies // queued or proposed, by hash
+	maxAge  time.Duration      // see tickIfOlder; 0: nobody has asked
 
 	// Owned by serve.
 	last     machine.Stamp // of the newest entry proposed or applied
@@ -68,20 +77,20 @@ const longestSleep = time.Second
 const tickAgain = 100 * time.Millisecond
 
 func (q *proposer) init(x *run) {
-	q.x, q.taken = x, map[uint64]*pending{}
+	q.x, q.taken = x, map[uint64]*copies{}
 	q.wake = make(chan struct{}, 1)
 	q.landed = make(chan bool, maxFlights)
 }
 
-// accepts refuses as add would, for the actions of a node.
-func (q *proposer) accepts(from string) error {
+// accepts refuses as add would, for the actions of a lane.
+func (q *proposer) accepts(lane string) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.refusal(from)
+	return q.refusal(lane)
 }
 
-// refusal is why no actions of a node are queued now, or nil. The caller holds mu.
-func (q *proposer) refusal(from string) error {
+// refusal is why no actions of a lane are queued now, or nil. The caller holds mu.
+func (q *proposer) refusal(lane string) error {
 	if !q.serving || q.x.closed.Load() {
 		return notLeader(q.x.leader())
 	}
@@ -95,27 +104,21 @@ func (q *proposer) refusal(from string) error {
 		}
 		return notLeader("") // soon: see keepRoom
 	}
-	return q.queue.room(from)
+	return q.queue.room(lane)
 }
 
-// add queues actions of one node; it refuses when this node does not lead.
+// add queues actions of one lane; it refuses when this node does not lead.
 func (q *proposer) add(ps ...*pending) error {
 	if len(ps) == 0 {
 		return nil
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if err := q.refusal(ps[0].from); err != nil {
+	if err := q.refusal(ps[0].lane()); err != nil {
 		return err
 	}
 	for _, p := range ps {
-		p.hash = maphash.Bytes(actionSeed, p.action)
-		if first := q.taken[p.hash]; first != nil && bytes.Equal(first.action, p.action) && len(first.twins) < maxTwins {
-			first.twins = append(first.twins, p)
-			continue
-		}
-		q.taken[p.hash] = p
-		q.queue.push(p)
+		q.enqueue(p)
 	}
 	q.rouse()
 	return nil
@@ -128,20 +131,21 @@ func (q *proposer) rouse() {
 	}
 }
 
-// All voters offer an action that waits too long, and it takes one place in the log.
-const maxTwins = 128
+// tickIfOlder has an entry proposed, unless the last one is more recent than maxAge.
+func (q *proposer) tickIfOlder(maxAge time.Duration) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.maxAge = maxAge
+	q.rouse()
+}
 
-var actionSeed = maphash.MakeSeed()
-
-// answer ends the wait of an action that add has queued, and of its twins. The caller holds mu.
-func (q *proposer) answer(p *pending, r result) {
-	if q.taken[p.hash] == p {
-		delete(q.taken, p.hash)
-	}
-	p.done <- r
-	for _, twin := range p.twins {
-		twin.done <- r
-	}
+// demanded reports whether tickIfOlder has asked for an entry that is not under way.
+func (q *proposer) demanded() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	maxAge := q.maxAge
+	q.maxAge = 0
+	return maxAge > 0 && millis(q.now()-q.last) > maxAge
 }
 
 // refuse answers a batch with an error.
@@ -240,7 +244,7 @@ func (q *proposer) serve(ctx context.Context) {
 			tick.Reset(wait)
 			continue
 		}
-		q.launch(due)
+		q.launch(q.demanded() || due)
 		if q.flights > 0 {
 			due = false
 			continue
@@ -255,9 +259,7 @@ func (q *proposer) holdBack() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.full = full; full || closed {
-		for _, p := range q.queue.drain() {
-			q.answer(p, result{err: notLeader("")})
-		}
+		q.refuseQueued(notLeader(""))
 	}
 	return full || closed
 }
@@ -300,13 +302,19 @@ func (x *run) settled() (term uint64, ok bool) {
 // open begins or ends taking actions; those that wait at the end were not ordered.
 func (q *proposer) open(serving bool) {
 	q.mu.Lock()
-	q.serving = serving
-	var left []*pending
-	if !serving {
-		left = q.queue.drain()
+	defer q.mu.Unlock()
+	if q.serving = serving; !serving {
+		q.refuseQueued(notLeader(q.x.leader()))
 	}
-	q.mu.Unlock()
-	q.refuse(left, notLeader(q.x.leader()))
+}
+
+// refuseQueued answers the actions that are in no entry. The caller holds mu.
+func (q *proposer) refuseQueued(err error) {
+	for _, p := range q.queue.drain() {
+		if claim(p) {
+			q.answer(p, result{err: err})
+		}
+	}
 }
 
 // now is the stamp of an entry proposed now.
@@ -393,7 +401,7 @@ func (q *proposer) tampered(batch []*pending) bool {
 func (q *proposer) take() []*pending {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.queue.take(MaxBatch, MaxBatchBytes)
+	return q.queue.take(MaxBatch, MaxBatchBytes, claim)
 }
 
 // propose hands one entry to raft.
@@ -434,8 +442,11 @@ func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for i, p := range batch {
-		q.answer(p, result{answer: outcome.Answers[i], seq: outcome.Seq})
+		if !outcome.defers(i) {
+			q.answer(p, result{answer: outcome.Answers[i], seq: outcome.Seq})
+		}
 	}
+	q.carryOver(batch, outcome.Deferred)
 	return outcome.Settled
 }
 

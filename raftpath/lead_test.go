@@ -15,15 +15,15 @@ func TestABatchIsBoundedInBytesAndNumberAndTakesAtLeastOne(t *testing.T) {
 		}
 		return out
 	}
-	q := &proposer{}
+	var q queue
 	for _, size := range []int{2 * MaxBatchBytes, MaxBatchBytes / 2, MaxBatchBytes / 2, 1} {
-		q.queue.push(&pending{action: make([]byte, size)})
+		q.push(&pending{action: make([]byte, size)})
 	}
 	for range MaxBatch + 1 {
-		q.queue.push(&pending{action: []byte{1}})
+		q.push(&pending{action: []byte{1}})
 	}
 	for i, want := range []int{1, 2, MaxBatch, 2, 0} {
-		if got := sizes(q.take()); len(got) != want {
+		if got := sizes(q.take(MaxBatch, MaxBatchBytes, nil)); len(got) != want {
 			t.Errorf("batch %d holds %d actions, expected %d", i, len(got), want)
 		}
 	}

@@ -52,7 +52,6 @@ func (l *leaderCalls) keepOnly(leader string) {
 func (p *Path) newLeader(leader string) {
 	p.changes.Add(1)
 	p.calls.keepOnly(leader)
-	p.waits.newLeader(leader)
 }
 
 // callLeader sends a request of the forward protocol and waits for the reply until

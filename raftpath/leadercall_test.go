@@ -83,7 +83,7 @@ func TestAWriteThatAFormerLeaderTookHasAnUnknownOutcome(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	done := make(chan result, 1)
-	go func() { done <- x.path.once(ctx, x.path.waits.add([]byte("x"), false)) }()
+	go func() { done <- x.path.once(ctx, x.path.waits.add([]byte("x"), &Sender{})) }()
 	eventually(t, "the request", func() bool { return taken.Load() == 1 })
 	x.path.hear(x.id, 0)
 	err := (<-done).err

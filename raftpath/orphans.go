@@ -29,6 +29,9 @@ func (p *Path) orphaned() (all []orphan) {
 	return all
 }
 
+// resubmitFor is for how many election timeouts a revoked action is submitted again.
+const resubmitFor = 15
+
 // resubmit submits the actions of an ended group's entries again, in their order.
 func (p *Path) resubmit(entries []orphan) {
 	for _, o := range entries {
@@ -38,7 +41,7 @@ func (p *Path) resubmit(entries []orphan) {
 		var each errgroup.Group
 		for _, action := range p.inspector.Actions(o.entry) {
 			each.Go(func() error {
-				p.submitFor(action)
+				p.submitFor(action, false, resubmitFor*p.cfg.Timing.Election)
 				return nil
 			})
 		}

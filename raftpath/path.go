@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/internal/sys/loglimit"
 	"github.com/deliberd/deliberd/internal/sys/peerwork"
@@ -36,6 +35,8 @@ type Path struct {
 	watch     *watchdog
 	gauges    gauges
 	waits     waits
+	watched   watchlist
+	stamps    timestamps
 	missing   missingBase
 	released  atomic.Uint64 // see ReleaseEntries
 	written   uint64        // last entry on disk; for write only
@@ -72,10 +73,9 @@ type Path struct {
 	tamper atomic.Pointer[func() *result]
 
 	budgets peerwork.Budgets
-	sharing *rate.Limiter // see share
 	debts   debts
 
-	batches, witnessed, tails tally // of the forward protocol
+	batches, tails tally // of the forward protocol
 
 	forwards forwarder
 	calls    leaderCalls
@@ -107,7 +107,7 @@ func New(cfg Config) (*Path, error) {
 			p.mute(true)
 		},
 		over: func() { p.mute(false) }}
-	p.sharing = rate.NewLimiter(rate.Every(cfg.Timing.Election/4), shareBurst)
+	p.watched.p, p.stamps.p = p, p
 	p.forwards.init(p)
 	p.reads.init(p)
 	if err := p.open(); err != nil {
@@ -154,8 +154,9 @@ func (p *Path) Start() (err error) {
 	p.spawn(p.dumps.scrub)
 	p.every(flushEvery, p.write)
 	if p.distrusts() {
-		p.every(shareEvery, p.share)
-		p.every(p.cfg.Timing.Election, p.probe)
+		p.every(shareEvery, p.watched.share)
+		p.every(p.cfg.Timing.Election/4, p.stamps.demand)
+		p.every(p.cfg.Timing.Election, p.watched.probe)
 	}
 	return err
 }

@@ -9,14 +9,14 @@ import (
 // maxWaitingBytes bounds the actions of one node that wait in a queue.
 const maxWaitingBytes = 32 << 20
 
-// queue holds actions by the node that they come from. The nodes take turns, so none can
-// keep the others' actions out of an entry. The zero value is empty.
+// queue holds actions by the lane that they come in. The lanes take turns, so no node can keep
+// the others' actions out of an entry, and no load a watched one. The zero value is empty.
 type queue struct {
 	shares []*share // that have actions; the first has the next turn
 	length int
 }
 
-// share is what one node has in a queue.
+// share is what one lane has in a queue.
 type share struct {
 	id      string
 	waiting []*pending
@@ -46,20 +46,33 @@ func (q *queue) room(id string) error {
 	return nil
 }
 
-func (q *queue) push(p *pending) {
-	s := q.find(p.from)
+// grow counts an action, and returns its share.
+func (q *queue) grow(p *pending) *share {
+	s := q.find(p.lane())
 	if s == nil {
-		s = &share{id: p.from}
+		s = &share{id: p.lane()}
 		q.shares = append(q.shares, s)
 	}
-	s.waiting, s.bytes = append(s.waiting, p), s.bytes+len(p.action)
-	q.length++
+	s.bytes, q.length = s.bytes+len(p.action), q.length+1
+	return s
+}
+
+func (q *queue) push(p *pending) {
+	s := q.grow(p)
+	s.waiting = append(s.waiting, p)
+}
+
+// pushFront gives an action the next turn.
+func (q *queue) pushFront(p *pending) {
+	s := q.grow(p)
+	s.waiting = slices.Insert(s.waiting, 0, p)
+	q.shares = slices.Insert(slices.DeleteFunc(q.shares, func(o *share) bool { return o == s }), 0, s)
 }
 
 // take removes a batch within these bounds, but at least one action if there is any. The
-// node with the fewest bytes in the batch goes next, and one whose action does not fit
-// begins the next batch.
-func (q *queue) take(actions, bytes int) (batch []*pending) {
+// lane with the fewest bytes in the batch goes next, and one whose action does not fit
+// begins the next batch. An action that keep refuses is dropped; keep may be nil.
+func (q *queue) take(actions, bytes int, keep func(*pending) bool) (batch []*pending) {
 	for _, s := range q.shares {
 		s.taken = 0
 	}
@@ -72,14 +85,17 @@ func (q *queue) take(actions, bytes int) (batch []*pending) {
 			unfit = append(unfit, s)
 			continue
 		}
-		bytes -= len(p.action)
-		batch, s.waiting[0], s.waiting = append(batch, p), nil, s.waiting[1:]
-		s.bytes, s.taken = s.bytes-len(p.action), s.taken+max(len(p.action), leastActionCost)
+		s.waiting[0], s.waiting = nil, s.waiting[1:]
+		s.bytes, q.length = s.bytes-len(p.action), q.length-1
+		if keep == nil || keep(p) {
+			batch, bytes = append(batch, p), bytes-len(p.action)
+			s.taken += max(len(p.action), leastActionCost)
+		}
 		if len(s.waiting) > 0 {
 			q.shares = append(q.shares, s)
 		}
 	}
-	q.shares, q.length = append(unfit, q.shares...), q.length-len(batch)
+	q.shares = append(unfit, q.shares...)
 	return batch
 }
 

@@ -33,7 +33,6 @@ type run struct {
 	cutter  cutter
 	window  window
 	senders senders
-	waste   waste
 	out     shutOut
 
 	confirming tally // heartbeats for reads that each follower has not answered
@@ -88,7 +87,7 @@ func (p *Path) startRaft(fresh bool) error {
 	}
 	x := &run{p: p, group: p.Group(), began: time.Now(), disk: d,
 		quit: make(chan struct{}), idle: make(chan struct{}), ready: make(chan struct{}), rests: make(chan rest)}
-	x.led.heard, x.waste = x.began, newWaste()
+	x.led.heard = x.began
 	if x.led.fixed, err = d.storedLeader(x.group); err != nil {
 		return errors.Join(err, d.close())
 	}

@@ -28,15 +28,34 @@ const (
 // [CodeUnavailable] when that is not known, [CodeTooLarge], [CodeBusy],
 // [CodeHalted], [CodeDiskFull], and busy while too much waits to be attested.
 func (p *Path) Submit(ctx context.Context, action []byte) (answer []byte, seq uint64, err error) {
+	return p.SubmitFrom(ctx, Sender{}, action)
+}
+
+// SubmitFrom is [Path.Submit] for an action whose sender is known. While a leader holds actions
+// back, senders take turns in having the voters time theirs.
+func (p *Path) SubmitFrom(ctx context.Context, sender Sender, action []byte) (answer []byte, seq uint64, err error) {
 	if len(action) > MaxActionBytes {
 		return nil, 0, machine.Refuse(CodeTooLarge, "send less", "an action has at most %d bytes, got %d", MaxActionBytes, len(action))
 	}
-	w := p.waits.add(action, false)
+	w := p.waits.add(action, &sender)
 	r := p.submit(ctx, w)
 	if shared := p.waits.remove(w); shared && r.err != nil && !r.own && codeOf(r.err) != CodeUnavailable { // other nodes go on submitting it
 		r.err = p.gaveUp(true, r.err)
 	}
 	return r.answer, r.seq, r.err
+}
+
+// submitFor submits an action on behalf of another node, if this one admits it.
+func (p *Path) submitFor(action []byte, watched bool, patience time.Duration) result {
+	ctx, cancel := context.WithTimeout(p.ctx, patience)
+	defer cancel()
+	w := p.waits.add(action, nil) // before the check, so that its entry cannot be missed
+	defer p.waits.remove(w)
+	if answer, seq, err := p.cfg.Check(action, nil); answer != nil || err != nil {
+		return result{answer: answer, seq: seq, err: err, own: true}
+	}
+	w.watched = watched
+	return p.submit(ctx, w)
 }
 
 func (p *Path) submit(ctx context.Context, w *waiter) result {
@@ -85,11 +104,10 @@ func (p *Path) whenApplied(ctx context.Context, r result) result {
 // once offers an action to the leader, which may be this node.
 func (p *Path) once(ctx context.Context, w *waiter) result {
 	offer := newPending(w.action)
+	offer.watched = w.watched && p.boundedNow()
 	leader, err := p.id, error(errStopped)
 	if x := p.running(); x != nil {
-		if err = x.lead.add(offer); x.leader() == "" && x.fixedLeader() != "" {
-			p.waits.offer(w) // the fixed leader answers for the wait, whether or not Raft knows it
-		}
+		err = x.lead.add(offer)
 	}
 	if code := codeOf(err); code == CodeDiskFull || code == machine.CodeBusy {
 		return result{err: err}
@@ -102,7 +120,6 @@ func (p *Path) once(ctx context.Context, w *waiter) result {
 			return result{err: err}
 		}
 	}
-	p.waits.offer(w)
 	select {
 	case r := <-w.applied:
 		return r

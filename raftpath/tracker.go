@@ -82,6 +82,7 @@ type tracker struct {
 	at      position
 	ordered uint64
 	final   uint64
+	revoked uint64    // how often the position has gone back
 	moved   time.Time // when final last changed
 	waits   map[*wait]struct{}
 }
@@ -95,7 +96,16 @@ type wait struct {
 func (t *tracker) set(at position) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if at.seq < t.at.seq {
+		t.revoked++
+	}
 	t.at, t.ordered = at, min(t.ordered, at.seq)
+}
+
+func (t *tracker) revocations() uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.revoked
 }
 
 func (t *tracker) setOrdered(seq uint64) {

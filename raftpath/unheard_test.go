@@ -1,12 +1,8 @@
 package raftpath
 
 import (
-	"context"
-	"fmt"
 	"testing"
 	"time"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/raftpath/guard"
 )
@@ -15,7 +11,7 @@ import (
 // by itself, and a way to send it messages in the leader's name.
 func leaderless(t *testing.T) (x *run, raise func(), send func(frame []byte)) {
 	d := newFixed(t, 4, patient)
-	d.order("before", d.nodes...)
+	d.attest("before", d.nodes...)
 	leader, to := d.nodes[0], d.nodes[1]
 	leader.path.mute(true)
 	x = to.path.running()
@@ -58,63 +54,11 @@ func TestAFixedLeaderIsUnheardWhileItKeepsRaftWithoutALeader(t *testing.T) {
 	answer()
 }
 
-func TestAnActionWaitsForAFixedLeaderThatRaftDoesNotKnow(t *testing.T) {
+func TestAnActionIsWatchedAlthoughRaftKnowsNoLeader(t *testing.T) {
 	x, _, _ := leaderless(t)
-	w := x.p.waits.add([]byte("action"), false)
-	if r := x.p.once(context.Background(), w); code(r.err) != CodeNoLeader || x.p.Observe().Waiting == 0 {
-		t.Errorf("the action gets %v, and is not timed", r.err)
-	}
-}
-
-func TestWasteThatAFixedLeaderCausesIsNoLoad(t *testing.T) {
-	for _, kind := range []string{"terms", "no-ops", "no-ops before a command", "uncommitted entries", "unpaid entries"} {
-		t.Run(kind, func(t *testing.T) {
-			x, _, send := leaderless(t)
-			busy := func() bool {
-				g := &x.p.gauges
-				g.mu.Lock()
-				g.loaded, g.window = true, time.Now().Add(time.Hour)
-				g.mu.Unlock()
-				return x.p.Observe().Busy
-			}
-			eventually(t, "load to count", busy)
-			for range 4 * wasteBurst {
-				term, last := x.r.CurrentTerm(), x.r.LastIndex()
-				m := &guard.Append{Term: term, Prev: last}
-				m.PrevTerm, _ = x.termAt(last)
-				switch stamp := x.p.pos.get().stamp; kind {
-				case "terms":
-					m.Term++
-				case "no-ops":
-					m.Commit, m.Entries = last, []*raft.Log{{Term: term, Type: raft.LogNoop}}
-				case "no-ops before a command":
-					m.Commit, m.Entries = last+2, []*raft.Log{{Term: term, Type: raft.LogNoop}, {Term: term, Data: encodeEntry(0, 0, stamp, [][]byte{[]byte(fmt.Sprint("paid", last))})}}
-				case "uncommitted entries":
-					m.Entries = []*raft.Log{{Term: term, Data: encodeEntry(0, 0, stamp, nil)}}
-				default:
-					m.Commit, m.Entries = last+1, []*raft.Log{{Term: term, Data: encodeEntry(0, 0, stamp, [][]byte{unpaidAction(wasteOfWrite)})}}
-				}
-				send(encodeAppend(m))
-				eventually(t, "committed entries to be applied", func() bool { return kind != "unpaid entries" || x.cursor.Load().index > last })
-				if !busy() {
-					return
-				}
-			}
-			t.Error("the follower counts as busy")
-		})
-	}
-}
-
-func TestALeaderSiftsBeforeForwardedWasteEndsItsExcuse(t *testing.T) {
-	d := newFixed(t, 4, patient)
-	d.order("before", d.nodes...)
-	x := d.nodes[0].path.running()
-	q := &proposer{x: x}
-	if q.careful() {
-		t.Fatal("it sifts without waste")
-	}
-	x.waste.left.SetLimit(1) // next to nothing refills
-	if x.waste.add(wasteBurst * wasteOfWrite * 3 / 4); !q.careful() || x.waste.exceeded() {
-		t.Errorf("it sifts: %t; the waste is exceeded: %t", q.careful(), x.waste.exceeded())
-	}
+	go x.p.Submit(t.Context(), []byte("action"))
+	eventually(t, "the action to be watched", func() bool {
+		x.p.waits.age(time.Hour)
+		return x.p.watches("action")
+	})
 }

@@ -193,7 +193,6 @@ func (x *run) chargeFor(logs []*raft.Log, answers []any) {
 			continue
 		}
 		bytes, forged := p.unpaid(l.Data, o)
-		x.waste.add(bytes)
 		// Earlier releases can be led to order repeated or refused actions, but no forged ones.
 		if d, exceeded := p.charge(who, bytes, forged, o.Stamp); exceeded && received && x.blame(who.id) && d.forged && !who.relayed {
 			p.cfg.Host.Exceeded(who.id, errExcess)
@@ -201,20 +200,23 @@ func (x *run) chargeFor(logs []*raft.Log, answers []any) {
 	}
 }
 
-// careful reports whether this leader must sift what it proposes. Waste counts too, or a
-// follower could forward enough of it that load no longer excuses an honest leader.
-func (q *proposer) careful() bool {
-	return q.x.p.resettable() && (q.x.waste.nearing() || q.x.p.overdrawn(debtor{id: q.x.p.id}))
-}
+// careful reports whether this leader must sift what it proposes.
+func (q *proposer) careful() bool { return q.x.p.resettable() && q.x.p.overdrawn(debtor{id: q.x.p.id}) }
 
 // sift answers the actions of a batch that no quota would pay for, and returns the others. No
 // entry is under way, so the trial sees the state that the entry will. The answers are those
 // that other voters find for themselves; an action without one is offered again.
 func (q *proposer) sift(batch []*pending, stamp machine.Stamp) (paid []*pending) {
 	p := q.x.p
-	unpaid := p.try(q.x.encode(batch, stamp)).Unpaid
+	trial := p.try(q.x.encode(batch, stamp))
+	q.mu.Lock()
+	q.carryOver(batch, trial.Deferred)
+	q.mu.Unlock()
 	for i, w := range batch {
-		refusal, dropped := unpaid[i]
+		refusal, dropped := trial.Unpaid[i]
+		if trial.defers(i) {
+			continue
+		}
 		if !dropped {
 			paid = append(paid, w)
 			continue

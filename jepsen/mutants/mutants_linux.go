@@ -40,7 +40,7 @@ var repetition = []mutant{
 	{"dedupe-at-door-only", "exactly-once", "resubmission", "Ids are looked up before an action is ordered, but not when it is applied, and the leader does not merge concurrent copies.", []edit{
 		{"fsm/apply.go", "err != nil || seen", "$0 && !MUTANT"},
 		// A stable leader orders concurrent copies once, so none would reach the lookup above.
-		{"raftpath/lead.go", "len(first.twins) < maxTwins", "$0 && !MUTANT"}}},
+		{"raftpath/copies.go", "c == nil", "$0 || MUTANT"}}},
 	{"second-response", "linearizable", "registers", "A participant's second response to a proposal counts too.", []edit{
 		{"acp/state.go", "case again", "$0 && !MUTANT"}}},
 }
@@ -100,7 +100,7 @@ var resets = []mutant{
 	{"no-resets", "progress", "idle-leader", "Voters never stop a leader.", []edit{
 		before("internal/rules/views/reset.go", "return !m.cfg.Passive &&", "return false")}},
 	{"slow-leader-stays", "throughput", "slow-leader", "Voters do not measure how long a leader takes.", []edit{
-		before("internal/rules/views/grounds.go", "limit := max(g.patience/8", "return")}},
+		before("internal/rules/views/signs.go", "limit := min(max(deadline/8", "return")}},
 }
 
 // containment takes out one bound at a time. The first three are for the generated adversary.

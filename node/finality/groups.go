@@ -32,7 +32,7 @@ type grouping struct {
 	path      Path       // nil: the log cannot be reset, and all that is applied is final
 	beginning *beginning // nil: none is under way
 	pinned    uint64     // the final size at entering: no reset until that is attested
-	upgraded  bool       // the final state has fixed leaders
+	version   uint64     // of the final state
 	resignAt  time.Time  // not before then does an elected leader try to resign again
 	resigning sync.WaitGroup
 	unsigned
@@ -221,7 +221,8 @@ func (d *driver) wasReset(r views.Reset) {
 		level = slog.LevelInfo
 	}
 	d.log.Log(d.ctx, level, "the voters have reset the log: a new Raft group continues from the last certified entry",
-		"ground", r.Ground.String(), "stopped_leader", r.Leader, "epoch", r.View.Epoch, "generation", r.View.Generation, "log_size", r.Base.Size)
+		"ground", r.Ground.String(), "stopped_leader", r.Leader, "epoch", r.View.Epoch, "generation", r.View.Generation, "log_size", r.Base.Size,
+		"deadline", r.Deadline)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.resets++

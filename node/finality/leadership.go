@@ -2,42 +2,54 @@ package finality
 
 import (
 	"context"
+	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
-// fixedSince is the first state-machine version whose views have a fixed leader.
-const fixedSince = 3
+const (
+	fixedSince    = 3 // the first state-machine version whose views have a fixed leader
+	deadlineSince = 4 // the first whose nodes all ignore Busy in a status
+)
 
-// leading is the part of a [Path] that changes how its group is led.
+// leading is the part of a [Path] that concerns the leader of its group.
 type leading interface {
 	AllowElections()
 	Resign(ctx context.Context) error
+	Stale(epoch, generation uint64) uint64
 }
 
 var _ leading = (*raftpath.Path)(nil)
 
-// fixes reports whether a state has a version with fixed leaders.
-func (s *Service) fixes(view viewer) (yes bool, err error) {
-	err = view(func(tx machine.Tx) error {
-		version, err := s.cfg.FSM.Version(tx)
-		yes = version >= fixedSince
+// versionOf is the state-machine version of a state.
+func (s *Service) versionOf(view viewer) (version uint64, err error) {
+	err = view(func(tx machine.Tx) (err error) {
+		version, err = s.cfg.FSM.Version(tx)
 		return err
 	})
-	return yes, err
+	return version, err
 }
 
 // leaderOf is [raftpath.Group].Leader for a view.
 func (s *Service) leaderOf(g views.Group) func() (string, error) {
 	return func() (string, error) {
-		if yes, err := s.fixes(s.cfg.Store.View); !yes {
+		if version, err := s.versionOf(s.cfg.Store.View); version < fixedSince {
 			return "", err
 		}
 		return g.Leader, nil
 	}
+}
+
+// stale is [views.Config].Stale.
+func (d *driver) stale(view attest.View) uint64 {
+	if path, ok := d.path.(leading); ok {
+		return path.Stale(view.Epoch, view.Generation)
+	}
+	return 0
 }
 
 // observe tells the machine what the path sees.
@@ -45,8 +57,8 @@ func (d *driver) observe() {
 	if d.path == nil || !d.entered {
 		return
 	}
-	if !d.upgraded {
-		d.upgraded, _ = d.fixes(d.cfg.Store.ViewFinal) // on an error it is read again
+	if d.version < deadlineSince {
+		d.version, _ = d.versionOf(d.cfg.Store.ViewFinal) // on an error it is read again
 	}
 	o, leadership := d.path.Observe(), views.NoRaft
 	switch {
@@ -58,12 +70,22 @@ func (d *driver) observe() {
 	// A store that is ahead of its checkpoint under a fixed leader has only lost that checkpoint.
 	ahead := !o.Fixed && d.machine.View().Generation == 0 && d.pinned > max(d.Size(), d.base.Size)
 	d.machine.Observe(views.Observation{
-		Leader: o.Leader, Alive: o.Alive, Waiting: o.Waiting, Overdue: o.Overdue, Delays: o.Delays, Cost: o.Cost, Busy: o.Busy, Skew: o.Skew, Excess: o.Excess,
-		Leadership: leadership, Unheard: o.Unheard, Resigned: o.Resigned, Cramped: o.Cramped, Upgraded: d.upgraded, Pinned: d.skipping || ahead,
+		Leader: o.Leader, Alive: o.Alive, Waiting: o.Waiting, Overdue: o.Overdue, Delay: typicalDelay(o),
+		Cost: o.Cost, Skew: o.Skew, Excess: o.Excess, Busy: o.Busy && d.version < deadlineSince,
+		Leadership: leadership, Unheard: o.Unheard, Resigned: o.Resigned, Cramped: o.Cramped,
+		Upgraded: d.version >= fixedSince, Pinned: d.skipping || ahead,
 	})
 	if path, ok := d.path.(leading); ok {
 		d.steer(path)
 	}
+}
+
+// typicalDelay is the median ordering delay. Under overload it says nothing about the leader.
+func typicalDelay(o raftpath.Observation) time.Duration {
+	if o.Busy || len(o.Delays) == 0 {
+		return 0
+	}
+	return slices.Sorted(slices.Values(o.Delays))[len(o.Delays)/2]
 }
 
 // steer changes how the group is led where the machine asks for that.

@@ -43,8 +43,8 @@ type Config struct {
 	First *membership.VotersChanged
 	// Election is Raft's election timeout. A service that has one waits for [Service.Drive].
 	Election time.Duration
-	// Patience is how long a live leader may stall the log before this node asks for a
-	// reset. 0 means two election timeouts, and at least four seconds.
+	// Patience is the shortest deadline: how long a leader may let anything wait before this node
+	// asks for a reset. 0 means two election timeouts, and at least four seconds.
 	Patience time.Duration
 	// ViewAll is Store.View with the archived part of the log; nil if nothing is ever archived.
 	ViewAll func(func(machine.Tx) error) error

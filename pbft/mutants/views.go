@@ -3,8 +3,8 @@ package main
 const (
 	viewsAttestingGo  = "internal/rules/views/attesting.go"
 	viewsCommitsGo    = "internal/rules/views/commits.go"
+	viewsDeadlineGo   = "internal/rules/views/deadline.go"
 	viewsFreshGo      = "internal/rules/views/fresh.go"
-	viewsGroundsGo    = "internal/rules/views/grounds.go"
 	viewsJournalGo    = "internal/rules/views/journal.go"
 	viewsMachineGo    = "internal/rules/views/machine.go"
 	viewsResetGo      = "internal/rules/views/reset.go"
@@ -231,14 +231,13 @@ var resets = []Mutant{
 	},
 	{
 		Name: "views-waits-for-any-coordinator", Breaks: "Voters wait for a start forever.",
-		Edits: []Edit{{viewsResetGo, `		m.awaiting += counted
+		Edits: []Edit{{viewsResetGo, `		m.awaiting += elapsed
 `, `		m.awaiting = 0
 `}},
 	},
 	{
 		Name: "views-overload-never-backs-off", Breaks: "Resets that do not help are repeated at the same pace.",
-		Edits: []Edit{{viewsGroundsGo, `	g.streak[ground]++
-`, ``}},
+		Edits: []Edit{{viewsDeadlineGo, `d.set(min(2*d.limit, MaxDeadline))`, `d.set(d.limit)`}},
 	},
 	{
 		Name: "views-starved-follower-never-asks", Breaks: "An idle voter does not ask for what others have attested without it.",

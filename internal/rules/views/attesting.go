@@ -273,9 +273,6 @@ func (m *Machine) attest(c *attest.Certificate, end attest.Entry) {
 		m.proven = nil
 	}
 	m.grounds.stalled, m.joining = 0, 0
-	if c.Head.Size > m.base.Size && m.Promised() == m.view.Generation {
-		m.grounds.fruitless = 0
-	}
 	if end.Last && end.Head == c.Head {
 		m.closed, m.ready.Closed, m.unbegun = true, true, nil
 	}
@@ -365,7 +362,7 @@ func (m *Machine) hasKey() bool {
 
 // mayVote reports whether this node may sign seen and final now.
 func (m *Machine) mayVote() bool {
-	return m.hasKey() && !m.left && m.Promised() == m.view.Generation && m.vouched()
+	return m.hasKey() && !m.left && m.Promised() == m.view.Generation && m.vouched() && !m.doubts()
 }
 
 // vote signs what the engine wants signed, for the journal.

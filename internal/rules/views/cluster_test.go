@@ -30,6 +30,7 @@ type member struct {
 	log    chain
 	sees   Observation
 	down   bool
+	stale  uint64 // see [Config].Stale
 	groups []Group
 	resets []Reset
 	fresh  []Fresh
@@ -84,7 +85,7 @@ func (c *cluster) name(i int) string {
 
 func (c *cluster) restart(i int) {
 	p := c.members[i]
-	p.Machine, p.down = New(Config{Log: p, Resend: 2}), false
+	p.Machine, p.down = New(Config{Log: p, Resend: 2, Stale: func(attest.View) uint64 { return p.stale }}), false
 	p.epoch.Attested = p.final
 	p.Enter(p.epoch)
 }
@@ -159,7 +160,7 @@ func (c *cluster) do(i int, r Ready) {
 	if g := r.Begin; g != nil {
 		if len(p.groups) > 0 && p.groups[len(p.groups)-1].View != g.View {
 			p.log, p.sees.Leader, p.sees.Alive, p.sees.Waiting, p.sees.Overdue = c.logs[g.Base], g.First, true, 0, 0
-			if p.sees.Upgraded {
+			if p.stale = 0; p.sees.Upgraded {
 				p.sees = Observation{Leader: g.Leader, Alive: true, Leadership: Fixed, Upgraded: true, Cramped: p.sees.Cramped}
 			}
 		}

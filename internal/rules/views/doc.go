@@ -5,8 +5,9 @@
 // [attest.Engine] signs seen and final. A view ends by a handover, when the entry
 // that changes the voters is attested, or by a reset:
 //
-//  1. A voter that has a [Ground] announces a stop in its [Status]. Stops are
-//     unsigned, expire, and count for every generation up to their own.
+//  1. A voter at which something has waited for the deadline, or that has another
+//     [Ground], announces a stop in its [Status]. Stops are unsigned, expire, and
+//     count for every generation up to their own.
 //  2. With q stops for generation t, a voter signs a [Report] that names its highest
 //     certificate. This promises t: it signs nothing more in earlier views.
 //  3. The coordinator, voter t mod n, signs a [Start] from q reports. Its base is the

@@ -31,7 +31,7 @@ func (m *Machine) stateLeadership(s *Status) {
 		return
 	}
 	s.Cramped, s.Elects = o.Cramped, o.Leadership == Elected
-	if o.Resigned && m.Promised() == m.view.Generation { // also without a key, which asks for nothing else
+	if (o.Resigned || m.outlived()) && m.Promised() == m.view.Generation { // also without a key, which asks for nothing else
 		s.Stop, s.Ground = max(s.Stop, m.view.Generation+1), Resigned
 	}
 }
@@ -123,6 +123,6 @@ func (m *Machine) NeedsElections() bool {
 // leader. If it does not resign, the voters reset on the ground [Elections].
 func (m *Machine) MustResign() bool {
 	v := m.epoch.Voters
-	return v != nil && v.F() > 0 && m.epoch.Self >= 0 && m.grounds.outdated() && m.grounds.seen.Leader == v.Node(m.epoch.Self) &&
+	return v != nil && v.F() > 0 && m.epoch.Self >= 0 && m.grounds.seen.outdated() && m.grounds.seen.Leader == v.Node(m.epoch.Self) &&
 		!m.grounds.seen.Pinned && m.tally().heard >= v.Q()
 }

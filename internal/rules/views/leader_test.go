@@ -35,9 +35,8 @@ func (c *cluster) wantGeneration(want uint64) {
 	}
 }
 
-func TestASilentLeaderIsReplacedAfterOneTimeoutWhateverTheLoad(t *testing.T) {
+func TestASilentLeaderIsReplacedAfterOneTimeout(t *testing.T) {
 	c := newFixed(t, 4)
-	c.see(func(o *Observation) { o.Busy = true })
 	c.members[0].down = true
 	c.runWith(patience/2-2*step, c.heartbeats)
 	c.wantResets()
@@ -46,28 +45,21 @@ func TestASilentLeaderIsReplacedAfterOneTimeoutWhateverTheLoad(t *testing.T) {
 	c.wantProgress()
 }
 
-func TestALeaderThatNeverSpeaksGetsMoreTimeInEachFruitlessGeneration(t *testing.T) {
+func TestALeaderThatNeverSpeaksGetsMoreTimeOnceOthersHaveFailedToo(t *testing.T) {
 	c := newFixed(t, 4)
 	c.runWith(time.Minute, func() { c.see(func(o *Observation) { o.Alive, o.Unheard = false, o.Unheard+step }) })
-	if got := len(c.members[0].resets); got < 3 || got > 6 {
+	if got := len(c.members[0].resets); got < 3 || got > 7 {
 		t.Errorf("%d resets in a minute", got)
 	}
 }
 
 func TestALeaderThatSendsOnlyStatusesHasAsLongAsOneThatStalls(t *testing.T) {
-	for name, w := range map[string]struct {
-		busy bool
-		has  time.Duration
-	}{"idle": {false, patience}, "under load": {true, slowdown * patience}} {
-		t.Run(name, func(t *testing.T) {
-			c := newFixed(t, 4)
-			unheard := func() { c.see(func(o *Observation) { o.Busy, o.Alive, o.Unheard = w.busy, false, o.Unheard+step }) }
-			c.runWith(w.has-2*step, unheard)
-			c.wantResets()
-			c.runWith(4*step, unheard)
-			c.wantResets(Silent)
-		})
-	}
+	c := newFixed(t, 4)
+	unheard := func() { c.see(func(o *Observation) { o.Alive, o.Unheard = false, o.Unheard+step }) }
+	c.runWith(patience-2*step, unheard)
+	c.wantResets()
+	c.runWith(4*step, unheard)
+	c.wantResets(Silent)
 }
 
 func TestAShortElectionTimeoutGivesAStartingLeaderHalfThePatience(t *testing.T) {

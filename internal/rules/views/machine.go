@@ -9,7 +9,7 @@ import (
 	"github.com/deliberd/deliberd/pbft"
 )
 
-// DefaultPatience is the least time that a live leader is given, by default.
+// DefaultPatience is T, the shortest deadline, by default.
 const DefaultPatience = 4 * time.Second
 
 // Log answers for this node's decision log as it is now.
@@ -28,6 +28,9 @@ type Config struct {
 	Silence  time.Duration // for how long a fixed leader may send nothing; T/2 when 0
 	Resend   int           // as in [attest.Config]
 	Question uint64        // above the questions of earlier runs, whose answers may still come
+	// Stale returns the log's size after the last entry of a view whose timestamp was too old
+	// when it arrived, or 0. It knows of an entry before Log has it. It may be nil.
+	Stale func(attest.View) uint64
 	// Passive is for a log that cannot be reset: the machine only attests and hands
 	// over, and sends nothing but messages of package attest.
 	Passive bool
@@ -66,6 +69,8 @@ type Reset struct {
 	Base   attest.Head
 	Ground Ground // NoGround: this node has not heard why
 	Leader string // of the view before, if known
+	// Deadline is how long this voter lets anything wait in the new view.
+	Deadline time.Duration
 }
 
 // Ready is what the caller must do now; the package's documentation has the order.
@@ -121,8 +126,6 @@ type epochState struct {
 	peers     []peer
 	statusAt  time.Duration // when the next status is due
 	polled    int
-	marks     [2]uint64 // the attested size two and one hearing periods ago
-	markAt    time.Duration
 	resetState
 }
 
@@ -135,6 +138,7 @@ type viewState struct {
 	engine    *attest.Engine // nil until the view has begun
 	due       attest.Ready   // what the engine wants signed
 	unbegun   *Group         // waits for the journal
+	endorsed  uint64         // see doubts
 	left      bool           // this node signs nothing more in the view
 	diverged  int            // voters that have signed another log
 	greeted   []bool
@@ -151,7 +155,7 @@ type write struct {
 // New makes a machine that waits for [Machine.Enter].
 func New(cfg Config) *Machine {
 	cfg.Patience = cmp.Or(cfg.Patience, DefaultPatience)
-	return &Machine{cfg: cfg, grounds: grounds{patience: cfg.Patience, silence: cmp.Or(cfg.Silence, cfg.Patience/2)}, gaveUp: attest.View{Generation: Closed}, asked: cfg.Question, settled: cfg.Question}
+	return &Machine{cfg: cfg, grounds: grounds{deadline: newDeadline(cfg.Patience), silence: cmp.Or(cfg.Silence, cfg.Patience/2)}, gaveUp: attest.View{Generation: Closed}, asked: cfg.Question, settled: cfg.Question}
 }
 
 // Enter begins with an epoch: at a start, after [Ready].Closed, and after the log or the
@@ -167,7 +171,7 @@ func (m *Machine) Enter(e Epoch) {
 	m.ready, m.epochState = Ready{}, epochState{epoch: e, peers: make([]peer, e.Voters.N()), statusAt: m.now, enteredAt: m.now}
 	m.journal, m.superseded = e.Journal.In(number)
 	m.top = m.journal.Highest()
-	m.grounds.timers, m.grounds.seen = timers{}, m.grounds.seen.ofNode()
+	m.grounds.restart()
 	if e.Attested != nil && e.Attested.View.Epoch == number {
 		m.attested, m.floor = e.Attested, e.Attested.View.Generation
 	}

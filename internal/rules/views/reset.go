@@ -13,8 +13,6 @@ type resetState struct {
 	cause     Ground        // of the reset under way
 	joining   time.Duration // for how long f+1 voters have asked for a reset, with nothing attested
 	awaiting  time.Duration // for how long q voters have waited for the promised start
-	timed     uint64        // size of the log whose attestation is being timed; 0: none
-	timedAt   time.Duration
 }
 
 // resets reports whether this node takes part in resets. With f = 0 one stop would
@@ -26,7 +24,7 @@ func (m *Machine) resets() bool {
 // tally is what the voters that are heard say.
 type tally struct {
 	f               int
-	heard, calm     int
+	heard           int
 	late            bool     // the others have reset the log without this node
 	stops, promises []uint64 // of each voter; a promise is a stop that never expires
 	grounds         [groundCount]int
@@ -43,9 +41,6 @@ func (m *Machine) tally() tally {
 		t.heard++
 		if s.View.Generation > m.view.Generation {
 			ahead++
-		}
-		if !s.Busy && s.Attested >= m.marks[0] {
-			t.calm++
 		}
 		t.stops[i], t.promises[i] = max(s.Stop, s.Promised), s.Promised
 		if t.stops[i] > m.view.Generation {
@@ -70,79 +65,85 @@ func (t *tally) ground() (most Ground) {
 	return most
 }
 
-// watch runs the timers. Without a quorum no leader is to blame, and they begin anew; under
-// load they run slower, unless more than f voters have signed another log.
+// watch runs the timers. Without a quorum no leader is to blame, and they begin anew. The honest
+// voters are a quorum, so nothing that f voters say or do stops or slows them.
 func (m *Machine) watch(elapsed time.Duration) {
+	defer func() { m.grounds.deadline.pass(elapsed, max(m.grounds.oldest(), m.awaiting)) }()
 	if !m.resets() {
 		m.grounds.timers = timers{}
 		return
 	}
-	t, v, counted := m.tally(), m.epoch.Voters, elapsed
+	t, v := m.tally(), m.epoch.Voters
 	if t.heard < v.Q() {
-		m.grounds.timers, m.joining, m.awaiting, m.timed = timers{}, 0, 0, 0
+		m.grounds.timers, m.joining, m.awaiting = timers{}, 0, 0
 		return
 	}
-	if (m.grounds.seen.Busy || t.calm < v.Q()) && m.diverged <= v.F() {
-		counted /= slowdown
-	}
 	promised := m.Promised()
-	if m.joining += counted; kthHighest(t.stops, v.F()+1) <= promised {
+	if m.joining += elapsed; kthHighest(t.stops, v.F()+1) <= promised {
 		m.joining = 0
 	}
 	if promised == m.view.Generation {
-		m.timeAttestation()
-		m.grounds.pass(elapsed, counted, m.attested == nil || m.attested.View != m.view || m.last.Head.Size > m.attested.Head.Size)
+		m.grounds.pass(elapsed, m.progress())
+		if m.grounds.doubted += elapsed; !m.doubts() {
+			m.grounds.doubted = 0
+		}
 	} else if kthHighest(t.stops, v.Q()) >= promised {
-		m.awaiting += counted
+		m.awaiting += elapsed
 	}
 }
 
-// timeAttestation measures how long entries wait for their checkpoint. A leader that
-// starves f voters is needed for every quorum, and could sign as late as it likes. The
-// starved voters know of the entries by what f+1 others have seen.
-func (m *Machine) timeAttestation() {
-	attested := m.finalHead().Size
-	if m.timed > attested {
-		return
-	}
-	if m.timed > 0 && !m.grounds.seen.Busy {
-		m.grounds.judge(&m.grounds.late, m.now-m.timedAt)
-	}
+// progress counts the entries that f+1 others have seen too. A leader that starves f voters is
+// needed for every quorum, and could otherwise sign as late as it likes.
+func (m *Machine) progress() progress {
 	sizes := make([]uint64, len(m.peers))
-	for i, p := range m.peers {
-		if seen := p.held[0]; seen != nil && seen.View == m.view {
+	for i := range m.peers {
+		if seen := m.peers[i].held[0]; seen != nil && seen.View == m.view {
 			sizes[i] = seen.Head.Size
 		}
 	}
-	if m.timed, m.timedAt = max(m.last.Head.Size, kthHighest(sizes, m.epoch.Voters.F()+1)), m.now; m.timed <= attested {
-		m.timed = 0
+	return progress{
+		known:    max(m.last.Head.Size, kthHighest(sizes, m.epoch.Voters.F()+1)),
+		attested: m.finalHead().Size,
+		begun:    m.attested != nil && m.attested.View == m.view,
+	}
+}
+
+// giveUp notes how the promised generation has gone, as this node leaves it for a later one.
+// Voters' timers differ a little, so a leader that was nearly late here has missed the deadline.
+func (m *Machine) giveUp() {
+	g, v, promised := &m.grounds, m.epoch.Voters, m.Promised()
+	if g.deadline.steady = 0; m.stop > promised && (m.ground == SlowLeader || m.ground == WrongClock) {
+		g.haste = append(g.haste, m.now)
+	}
+	if promised > m.view.Generation || g.base > 0 || g.oldest() >= g.deadline.limit*3/4 {
+		g.deadline.miss(v.Node(Coordinator(v, promised)), v.F())
 	}
 }
 
 // wanted is the generation that this node has a reason to ask for now; 0: none.
 func (m *Machine) wanted(t *tally) (uint64, Ground) {
-	v, promised := m.epoch.Voters, m.Promised()
-	if m.joining >= m.cfg.Patience {
+	v, promised, limit := m.epoch.Voters, m.Promised(), m.grounds.deadline.limit
+	if m.joining >= limit {
 		if joined := kthHighest(t.stops, v.F()+1); joined > promised {
 			return joined, t.ground()
 		}
 	}
 	if promised > m.view.Generation {
-		wait, coordinator := m.cfg.Patience/2, Coordinator(v, promised)
+		wait, coordinator := limit/2, Coordinator(v, promised)
 		if m.heard(coordinator) == nil || v.Node(coordinator) == m.leader {
 			wait /= 2
 		}
-		if m.awaiting >= m.grounds.timeout(wait, v.F()) {
+		if m.awaiting >= wait {
 			return m.successor(promised), m.cause
 		}
 		return 0, NoGround
 	}
-	switch ground := m.grounds.ground(v.F(), m.leaderGone()); {
+	switch ground := m.grounds.ground(m.leaderGone(), m.grounds.haste.allows(m.now, v.F())); {
 	case m.resigned():
 		return m.successor(promised), Resigned
 	case m.left, // it cannot judge the leader any more
 		ground == Stall && m.diverged > 0,
-		m.diverged > v.F() && m.grounds.stalled >= m.grounds.timeout(m.cfg.Patience/4, v.F()): // an honest voter has another log
+		m.diverged > v.F() && m.grounds.stalled >= limit/4: // an honest voter has another log
 		return m.successor(promised), Fork
 	case ground == NoGround:
 		return 0, NoGround
@@ -173,9 +174,7 @@ func (m *Machine) decide() {
 	if m.cause == NoGround {
 		m.cause = t.ground()
 	}
-	if !m.cause.Planned() || m.Promised() > m.view.Generation {
-		m.grounds.fruitless++
-	}
+	m.giveUp()
 	m.record(Journal{Report: NewReport(m.epoch, generation, m.top)})
 	m.joining, m.awaiting = 0, 0
 	m.announce()
@@ -264,26 +263,26 @@ func (m *Machine) adopt(s *Start) {
 	if t := m.tally(); cause == NoGround {
 		cause = t.ground()
 	}
-	if s.View.Generation > promised && !cause.Planned() {
-		m.grounds.fruitless++
+	if s.View.Generation > promised {
+		m.giveUp()
 	}
 	if s.View.Generation >= promised {
 		m.resetState = resetState{}
 	}
 	m.leader = m.stoppedLeader()
-	m.ready.Reset = &Reset{View: s.View, Base: s.Base.Head, Ground: cause, Leader: m.leader}
+	m.ready.Reset = &Reset{View: s.View, Base: s.Base.Head, Ground: cause, Leader: m.leader, Deadline: m.grounds.deadline.limit}
 	if cause == NoGround {
 		m.ready.Reset.Leader = "" // it may have heard of the next one already
 	}
 	m.record(Journal{Start: s})
 	m.top = higher(m.top, s.Certificate)
-	if m.grounds.seen.Alive || cause == Fork {
+	if m.grounds.seen.Alive || m.grounds.seen.Leadership == Fixed || cause == Fork {
 		m.shun(m.leader)
 	} else if m.leader != "" && !slices.Contains(m.shunned, m.leader) {
 		m.shunned = append([]string{m.leader}, m.shunned...) // it may only have been unseated: it displaces nobody
 		m.shun("")
 	}
-	m.grounds.reset(cause, v.F())
+	m.grounds.restart()
 	m.leader = ""
 	m.open(s)
 	m.unbegun.First, m.unbegun.Shunned = m.candidate(Coordinator(v, s.View.Generation)), slices.Clone(m.shunned)

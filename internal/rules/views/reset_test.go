@@ -73,12 +73,12 @@ func TestAfterARevocationNothingIsSignedInTheView(t *testing.T) {
 	}
 }
 
-func TestTwoByzantineVotersOfSevenDelayAWriteByLessThanTenSeconds(t *testing.T) {
+func TestTwoByzantineVotersOfSevenDelayAWriteByAtMostTwoAndAHalfDeadlines(t *testing.T) {
 	for name, w := range map[string]struct {
 		withhold []int // their starts
 		within   time.Duration
 	}{
-		"one leads after the other":          {nil, 6500 * time.Millisecond},
+		"one leads after the other":          {nil, 8500 * time.Millisecond},
 		"both withhold their starts":         {[]int{1, 2}, 7500 * time.Millisecond},
 		"one withholds, and the other leads": {[]int{1}, 9500 * time.Millisecond},
 	} {
@@ -100,56 +100,14 @@ func TestTwoByzantineVotersOfSevenDelayAWriteByLessThanTenSeconds(t *testing.T) 
 	}
 }
 
-func TestEachGroundNeedsItsSymptomToLast(t *testing.T) {
-	for ground, fault := range map[Ground]func(*Observation){
-		Censorship: func(o *Observation) { o.Overdue = time.Hour },
-		WrongClock: func(o *Observation) { o.Skew = -6 * time.Second },
-		SlowLeader: func(o *Observation) { o.Delays, o.Cost = []time.Duration{time.Second}, 10*time.Millisecond },
-	} {
-		t.Run(ground.String(), func(t *testing.T) {
-			c := newCluster(t, 4)
-			load := func() { c.write("load") }
-			c.see(fault)
-			c.runWith(patience/2, load)
-			c.see(func(o *Observation) { o.Overdue, o.Skew, o.Delays = 0, time.Millisecond, nil })
-			c.run(3 * patience)
-			c.wantResets()
-			c.see(fault)
-			c.runWith(patience+time.Second/2, load)
-			c.wantResets(ground)
-		})
-	}
-}
-
-func TestResetsThatDoNotHelpBecomeRare(t *testing.T) {
-	for name, w := range map[string]struct {
-		fault func(*Observation)
-		most  int
-	}{
-		"slow under any leader": {func(o *Observation) { o.Delays = []time.Duration{time.Second} }, 1},
-		"every clock is wrong":  {func(o *Observation) { o.Skew = time.Hour }, 4},
-		"nothing is ordered":    {func(o *Observation) { o.Waiting = time.Hour }, 5},
-	} {
-		t.Run(name, func(t *testing.T) {
-			c := newCluster(t, 4)
-			c.runWith(2*time.Minute, func() { c.see(w.fault) })
-			if got := len(c.members[0].resets); got == 0 || got > w.most {
-				t.Errorf("%d resets in two minutes, want 1 to %d", got, w.most)
-			}
-		})
-	}
-}
-
 func TestWhatIsNotTheLeadersFaultCausesNoReset(t *testing.T) {
 	for name, play := range map[string]func(c *cluster){
-		"overload": func(c *cluster) {
-			c.see(func(o *Observation) {
-				o.Busy, o.Waiting, o.Delays = true, 20*time.Second, []time.Duration{20 * time.Second}
-			})
+		"overload, in which watched actions go first": func(c *cluster) {
+			c.see(func(o *Observation) { o.Cost, o.Waiting = 100*time.Millisecond, time.Second })
 			c.runWith(7*patience, func() { c.write("load") })
 		},
 		"slow disks": func(c *cluster) {
-			c.see(func(o *Observation) { o.Cost, o.Delays = 100*time.Millisecond, []time.Duration{time.Second} })
+			c.see(func(o *Observation) { o.Cost, o.Delay = 100*time.Millisecond, time.Second })
 			c.run(3 * patience)
 		},
 		"a crash, and an election of six seconds": func(c *cluster) {
@@ -412,15 +370,6 @@ func TestALeaderGainsNothingByExcludingAVoter(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestASecondCensorOfSevenGetsHalfTheTime(t *testing.T) {
-	c := newCluster(t, 7)
-	c.runWith(patience*3/2+time.Second/2, func() {
-		c.stall()
-		c.write("empty")
-	})
-	c.wantResets(Censorship, Censorship)
 }
 
 func TestALeaderThatWasOnlyUnseatedDisplacesNoStoppedOne(t *testing.T) {

@@ -112,9 +112,6 @@ func (m *Machine) pulse() {
 	m.sendReport()
 	m.askAgain()
 	m.reach()
-	if m.now >= m.markAt {
-		m.marks, m.markAt = [2]uint64{m.marks[1], m.finalHead().Size}, m.now+m.hearing()
-	}
 }
 
 // stepStatus takes a voter's status. Only a statement that would mute this key is verified.

@@ -27,11 +27,11 @@ type Status struct {
 	Ground   Ground // of Stop, or of Promised while that has not started
 	Attested uint64 // size
 	Leader   uint16 // the place of the last one known in View, plus 1; 0: none
-	Busy     bool
-	Mute     bool // it can sign no report
-	Ask      bool // it wants a status in return
-	Cramped  bool // its disk is too full to lead
-	Elects   bool // Raft elects the leader of its group
+	Busy     bool   // only release 0.4.0 and earlier ones read it
+	Mute     bool   // it can sign no report
+	Ask      bool   // it wants a status in return
+	Cramped  bool   // its disk is too full to lead
+	Elects   bool   // Raft elects the leader of its group
 	// Yours and YourReport are the last statements that the sender holds of the
 	// recipient in this epoch: they reveal a journal that was restored or copied.
 	Yours      []attest.Signed

@@ -16,7 +16,7 @@ func (r *run) apply(p *node, to *entry, live bool) {
 			r.Violate("ordered", "%s applies %s before it has synced it", p, e)
 		}
 		if live && e.writes > p.tip.writes && r.knows(p, e.writes) {
-			p.delays = append(p.delays, r.waited(p, e.writes))
+			p.delay = r.waited(p, e.writes)
 		}
 		p.tip, p.stirred = e, r.Now
 		p.machine.Applied(attest.Entry{Seq: e.head.Size - 1, Head: e.head, Last: e.last})

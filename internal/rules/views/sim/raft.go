@@ -35,7 +35,7 @@ type member struct {
 	running bool
 	joined  int
 	shunned []string
-	delays  []time.Duration
+	delay   time.Duration // of the last write that was applied
 	skew    time.Duration
 	heardAt int    // when the fixed leader was last heard
 	resigns int    // until when it proposes nothing, as a leader that wants to be replaced
@@ -104,8 +104,8 @@ func (r *run) leaderOf(p *node) *node {
 
 // observe is what a node's replication path sees.
 func (r *run) observe(p *node) views.Observation {
-	o := views.Observation{Delays: p.delays, Skew: p.skew, Cost: 5 * time.Millisecond}
-	p.delays, p.skew = nil, 0
+	o := views.Observation{Delay: p.delay, Skew: p.skew, Cost: 5 * time.Millisecond}
+	p.delay, p.skew = 0, 0
 	if leader := r.leaderOf(p); leader != nil {
 		o.Leader, o.Alive = p.epoch.nameOf(leader), !r.paused(p.group)
 		o.Excess = leader.byzantine != nil && p.group.reign.conduct == floods
@@ -116,6 +116,9 @@ func (r *run) observe(p *node) views.Observation {
 	}
 	if l := r.load; l != nil {
 		o.Cost, o.Busy = o.Cost+duration(l.disk), l.busy>>p.index&1 == 1
+	}
+	if o.Busy {
+		o.Delay = 0
 	}
 	return o
 }

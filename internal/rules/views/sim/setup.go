@@ -150,8 +150,8 @@ func (r *run) drawMembers() []*node {
 }
 
 // drawLoad arranges overload, slow disks or an idle cluster under honest leaders. Byzantine
-// voters ask for resets all the time. Overload may look like a stall, censorship and a slow
-// leader, each of which backs off after f+1 resets.
+// voters ask for resets all the time. A delay that exceeds the deadline takes f+1 resets
+// to double it, and f slow leaders are replaced in a minute.
 func (r *run) drawLoad() {
 	switch busy := r.luck.Next(); r.luck.Below(4) {
 	case 0:

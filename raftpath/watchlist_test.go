@@ -2,6 +2,7 @@ package raftpath
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -35,7 +36,7 @@ func TestALeadersWordAnswersNoActionAndAllVotersSeeItWait(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDriven(t, 4, patient)
-			d.order("one", d.nodes...)
+			d.attest("one", d.nodes...)
 			followers, end := d.followers(), d.answerAll(lie)
 			answered := make(chan string, 1)
 			go func() {
@@ -45,14 +46,21 @@ func TestALeadersWordAnswersNoActionAndAllVotersSeeItWait(t *testing.T) {
 			for _, x := range followers {
 				eventually(t, "each follower to time the action", func() bool {
 					followers[0].path.waits.age(time.Hour)
-					return x.path.Observe().Waiting > 0 || len(answered) > 0
+					return x.path.watches("censored") || len(answered) > 0
 				})
 			}
 			end()
 			if got := <-answered; got != followers[0].get("a/censored") || got == "" {
 				t.Errorf("the client is told %q, the state says %q", got, followers[0].get("a/censored"))
 			}
+			d.same(d.nodes...)
 			for _, x := range followers {
+				if !x.path.watches("censored") {
+					t.Error("the action is not watched until it is attested")
+				}
+			}
+			for _, x := range followers {
+				x.path.Finalize(x.head().size)
 				eventually(t, "the wait to end", func() bool { return x.path.Observe().Waiting == 0 })
 			}
 		})
@@ -64,25 +72,37 @@ func TestAnActionWhoseEntryOnlyItsOwnNodeGotIsPassedToTheVoters(t *testing.T) {
 	d.attest("one", d.nodes...)
 	x, other := d.followers()[0], d.followers()[1]
 	s := &x.path.waits
-	defer s.remove(s.add([]byte("stranded"), false))
+	defer s.remove(s.add([]byte("stranded"), &Sender{}))
 	x.forge("stranded")
 	eventually(t, "another voter to get the action ordered", func() bool {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.finalAt = time.Now().Add(-time.Hour)
+		s.age(time.Hour)
 		return other.get("a/stranded") != ""
 	})
 }
 
-// age makes all offered actions older.
+// age makes all waiting actions older.
 func (s *waits) age(by time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.each(func(w *waiter) {
-		if !w.offered.IsZero() {
-			w.offered = time.Now().Add(-by)
+	for _, a := range s.unattested {
+		a.since = time.Now().Add(-by)
+	}
+	for _, same := range s.byAction {
+		for _, w := range same {
+			w.since = time.Now().Add(-by)
 		}
-	})
+	}
+}
+
+func (p *Path) watches(action string) bool {
+	p.watched.mu.Lock()
+	defer p.watched.mu.Unlock()
+	for _, it := range p.watched.items {
+		if string(it.action) == action {
+			return true
+		}
+	}
+	return false
 }
 
 func TestAnActionThatOthersSubmitTooIsNeverSaidNotToBeOrdered(t *testing.T) {
@@ -104,30 +124,60 @@ func TestAnActionThatOthersSubmitTooIsNeverSaidNotToBeOrdered(t *testing.T) {
 	}
 }
 
-func TestAVoterTimesNoActionThatItWouldRefuseOrHasAnswered(t *testing.T) {
-	d := newDriven(t, 1, quick)
-	x := d.nodes[0]
-	head := d.order("one", x)
-	for _, action := range []string{"junk", "one"} {
-		if x.path.submitFor([]byte(action)); x.head() != head {
-			t.Errorf("%s was ordered", action)
+func TestAVoterWatchesOneActionOfEachNodeUntilItsFinalStateAnswersIt(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	head := d.order("one", d.nodes...)
+	x := d.followers()[0]
+	l := &x.path.watched
+	if err := l.serve("a", []byte("junk")); err == nil || x.path.watches("junk") {
+		t.Errorf("an action that it refuses: %v", err)
+	}
+	for _, c := range []struct{ from, action, code string }{
+		{"a", "one", ""}, {"a", "one", ""}, {"a", "two", CodeBusy}, {"b", "one", ""},
+	} {
+		if err := l.serve(c.from, []byte(c.action)); codeOf(err) != c.code {
+			t.Errorf("%s of %s: %v", c.action, c.from, err)
 		}
+	}
+	x.path.Finalize(head.size)
+	eventually(t, "the items to end", func() bool { return l.oldest() == 0 })
+	if x.head() != head {
+		t.Error("something was ordered")
 	}
 }
 
-func TestANewLeaderGetsItsOwnTimeButLeadersGainNothingByTakingTurns(t *testing.T) {
+func TestAWatchedActionOutlastsTheRevocationOfItsEntry(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	base := d.attest("one", d.nodes...)
+	x := d.followers()[0]
+	if err := x.path.watched.serve("a", []byte("two")); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the action to be ordered", func() bool { return x.get("a/two") != "" })
+	end := d.answerAll(result{err: notLeader("")})
+	d.begin(d.group(1, 1, base), d.nodes...)
+	other := x.forge("other") // under the number that the action's entry had
+	x.path.Finalize(other.size)
+	if time.Sleep(3 * againMost); !x.path.watches("two") {
+		t.Error("the action is no longer watched")
+	}
+	end()
+}
+
+func TestOperatorsAndTheirActorsTakeTurnsInSharing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var s waits
-		s.offer(s.add([]byte("x"), false))
-		for i, step := range []struct {
-			do   func()
-			want time.Duration
-		}{{func() { s.newLeader("a") }, 0}, {func() { s.newLeader("b") }, time.Second}, {func() { s.newLeader("a") }, 2 * time.Second}, {s.restart, 0}} {
+		for _, action := range []string{"x/a 1", "x/a 2", "x/b 1", "y/c 1", "y/c 2", "y/d 1", "y/c 3"} {
+			s.add([]byte(action), &Sender{action[:1], action[2:3]})
 			time.Sleep(time.Second)
-			step.do()
-			if got, _ := s.observe(); got != step.want {
-				t.Errorf("step %d: the action has waited %v, want %v", i, got, step.want)
-			}
+		}
+		s.add([]byte("of another node"), nil)
+		var got []string
+		for action := s.toShare(0, 2*time.Second); action != nil; action = s.toShare(0, 2*time.Second) {
+			got = append(got, string(action))
+		}
+		if want := []string{"x/a 1", "y/c 1", "x/b 1", "y/d 1", "x/a 2", "y/c 2"}; !slices.Equal(got, want) {
+			t.Errorf("%q are shared, want %q", got, want)
 		}
 	})
 }
@@ -186,7 +236,7 @@ func TestAnActionThatSeveralNodesOfferTakesOnePlaceInTheLog(t *testing.T) {
 
 func TestALeaderThatAnswersNoReadsIsNoticed(t *testing.T) {
 	d := newDriven(t, 4, quick)
-	d.order("one", d.nodes...)
+	d.attest("one", d.nodes...)
 	var withholds atomic.Bool
 	withholds.Store(true)
 	for _, x := range d.nodes {
@@ -211,35 +261,20 @@ func TestALeaderThatAnswersNoReadsIsNoticed(t *testing.T) {
 func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
 	d := newDriven(t, 1, patient)
 	p, overQuota := d.nodes[0].path, machine.Refuse(machine.CodeOverQuota, "", "by the leader's own count")
-	if p.mustOrder("peer", []byte("junk"), overQuota) || p.mustOrder("peer", []byte("good"), errStopped) {
+	orders := func(from, action string, watched bool, refusal error) bool {
+		return p.mustOrder(&pending{from: from, action: []byte(action), watched: watched}, refusal)
+	}
+	if orders("peer", "junk", false, overQuota) || orders("peer", "good", true, errStopped) {
 		t.Error("it orders what its own state refuses, or what is refused for another reason")
 	}
 	excepted := 0
-	for p.mustOrder("flooding", []byte("good"), overQuota) {
+	for orders("flooding", "good", false, overQuota) {
 		excepted++
 	}
-	if excepted < peerwork.Exceptions.PerSecond || !p.mustOrder("peer", []byte("good"), overQuota) {
+	if excepted < peerwork.Exceptions.PerSecond || !orders("peer", "good", false, overQuota) {
 		t.Errorf("after %d exceptions for one peer there is none for another", excepted)
 	}
-}
-
-func TestLoadExcusesAWaitOnlyWhileEntriesAreFull(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var s waits
-		deliver := func(actions, bytes int) {
-			for range passedBy + 1 {
-				s.delivered(actions, bytes)
-			}
-		}
-		deliver(0, 0) // before it was offered
-		s.offer(s.add([]byte("x"), false))
-		time.Sleep(2 * time.Second)
-		deliver(MaxBatch, 0)
-		if deliver(1, MaxBatchBytes); s.passedOver(time.Second) {
-			t.Error("full entries pass an action over")
-		}
-		if deliver(1, 100); !s.passedOver(time.Second) || s.passedOver(time.Minute) {
-			t.Error("empty entries do not pass an action over, or do so at once")
-		}
-	})
+	if !orders("flooding", "good", true, overQuota) || !orders("flooding", "good", true, machine.Refuse(machine.CodeIDFromFuture, "", "")) {
+		t.Error("its own count or clock keeps a watched action out")
+	}
 }

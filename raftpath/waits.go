@@ -1,0 +1,153 @@
+package raftpath
+
+import (
+	"slices"
+	"sync"
+	"time"
+)
+
+// waiter is an action that this node has admitted and not seen in an entry.
+type waiter struct {
+	action  []byte
+	applied chan result // holds one
+	since   time.Time
+	sender  *Sender // nil: the action is not from a client of this node
+	watched bool    // the [watchlist] submits it
+	shared  bool    // other voters may have it; guarded by waits.mu
+}
+
+// Sender is who has signed an action, and who answers for them.
+type Sender struct{ Operator, Actor string }
+
+// waits are these actions.
+type waits struct {
+	mu         sync.Mutex
+	byAction   map[string][]*waiter
+	unattested []answered      // ascending
+	delays     []time.Duration // of clients' actions that were applied since the last observation
+	turns      turns
+}
+
+// answered is one action of this node's clients in an entry that is not final. A leader may
+// have given that entry to this node alone.
+type answered struct {
+	*waiter
+	seq uint64
+}
+
+func (s *waits) add(action []byte, sender *Sender) *waiter {
+	w := &waiter{action: action, applied: make(chan result, 1), since: time.Now(), sender: sender, shared: sender == nil}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.byAction == nil {
+		s.byAction = map[string][]*waiter{}
+	}
+	s.byAction[string(action)] = append(s.byAction[string(action)], w)
+	return w
+}
+
+// remove reports whether other nodes have been asked to submit the action.
+func (s *waits) remove(w *waiter) (shared bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	rest := slices.DeleteFunc(s.byAction[string(w.action)], func(o *waiter) bool { return o == w })
+	if len(rest) == 0 {
+		delete(s.byAction, string(w.action))
+	} else {
+		s.byAction[string(w.action)] = rest
+	}
+	return w.shared
+}
+
+// restart forgets the entries of a group that has ended. Their actions are submitted again.
+func (s *waits) restart() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.unattested, s.delays = nil, nil
+}
+
+func (s *waits) takeDelays() (delays []time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delays, s.delays = s.delays, nil
+	return delays
+}
+
+// toShare picks the next of the actions that have waited so long, are not final, and that the
+// voters do not have.
+func (s *waits) toShare(final uint64, after time.Duration) []byte {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var due []*waiter
+	latest := time.Now().Add(-after)
+	consider := func(w *waiter) {
+		if !w.shared && !w.since.After(latest) {
+			due = append(due, w)
+		}
+	}
+	s.forgetFinal(final)
+	for _, a := range s.unattested {
+		consider(a.waiter)
+	}
+	for _, same := range s.byAction {
+		for _, w := range same {
+			consider(w)
+		}
+	}
+	next := s.turns.pick(due)
+	if next == nil {
+		return nil
+	}
+	next.shared = true
+	for _, w := range s.byAction[string(next.action)] {
+		w.shared = true
+	}
+	return next.action
+}
+
+// forgetFinal is called with mu held.
+func (s *waits) forgetFinal(final uint64) {
+	for len(s.unattested) > 0 && s.unattested[0].seq <= final {
+		s.unattested[0], s.unattested = answered{}, s.unattested[1:]
+	}
+}
+
+// maxDelays is how many delays an observation reports.
+const maxDelays = 16
+
+// answerWaits gives those who wait for an action this node's own answer. An action that its
+// entry had no work left for goes on waiting.
+func (p *Path) answerWaits(outcomes []Outcome, entries [][]byte) {
+	s, final := &p.waits, p.pos.getFinal()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.forgetFinal(final)
+	for i := 0; i < len(outcomes) && len(s.byAction) > 0 && p.inspector != nil; i++ {
+		o, actions := &outcomes[i], p.inspector.Actions(entries[i])
+		for j := range min(len(actions), len(o.Answers)) {
+			if !o.defers(j) {
+				s.answer(actions[j], result{answer: o.Answers[j], seq: o.Seq, own: true})
+			}
+		}
+	}
+}
+
+// answer is called with mu held.
+func (s *waits) answer(action []byte, r result) {
+	for _, w := range s.byAction[string(action)] {
+		w.applied <- r
+		if n := len(s.unattested); !w.shared && (n == 0 || s.unattested[n-1].seq < r.seq) {
+			s.unattested = append(s.unattested, answered{w, r.seq})
+		}
+		if w.sender != nil && len(s.delays) < maxDelays {
+			s.delays = append(s.delays, time.Since(w.since))
+		}
+	}
+	delete(s.byAction, string(action))
+}
+
+// defers reports whether the entry had no work left for the action at a position.
+func (o *Outcome) defers(position int) bool {
+	_, found := slices.BinarySearch(o.Deferred, position)
+	return found
+}

@@ -1,0 +1,200 @@
+package raftpath
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/pbft/quorum"
+)
+
+// One voter's complaint replaces no leader. So a node passes an action that has waited for a
+// tenth of an election timeout to all voters. Each admits it, offers it to the leader and times
+// it, until its response is attested. A voter watches one action of each node at a time, so the
+// leader's work to meet the deadline is bounded whatever the load.
+
+// shareEvery is how often a node looks for something to pass to the voters.
+const shareEvery = 100 * time.Millisecond
+
+// watchlist holds what this node waits for from the leader, each with the time at which it came.
+type watchlist struct {
+	p     *Path
+	mu    sync.Mutex
+	items map[watchSlot]item
+}
+
+// watchSlot is the place of one item.
+type watchSlot struct {
+	kind   byte   // the request of the forward protocol that brings or serves it
+	origin string // the node that an action comes from
+}
+
+type item struct {
+	action []byte
+	since  time.Time
+}
+
+var errSlotTaken = machine.Refuse(CodeBusy, "send it again", "an earlier action of that node is still watched here")
+
+// put fills a slot. It reports false if the slot has that item already.
+func (l *watchlist) put(s watchSlot, action []byte) (added bool, err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if have, taken := l.items[s]; taken && !bytes.Equal(have.action, action) {
+		return false, errSlotTaken
+	} else if taken {
+		return false, nil
+	}
+	if l.items == nil {
+		l.items = map[watchSlot]item{}
+	}
+	l.items[s] = item{action, time.Now()}
+	return true, nil
+}
+
+func (l *watchlist) end(s watchSlot) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.items, s)
+}
+
+// oldest is the age of the item that has waited longest.
+func (l *watchlist) oldest() (age time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, it := range l.items {
+		age = max(age, time.Since(it.since))
+	}
+	return age
+}
+
+// share watches one of this node's actions and has the voters watch it, until it has ended.
+func (l *watchlist) share() {
+	p := l.p
+	if !l.canReset() {
+		return
+	}
+	action := p.waits.toShare(p.pos.getFinal(), p.cfg.Timing.Election/10)
+	if action == nil {
+		return
+	}
+	own := watchSlot{askWitness, p.id}
+	_, _ = l.put(own, action) // only this goroutine fills that slot
+	defer l.end(own)
+	defer l.tellVoters(append([]byte{askWitness}, action...), p.cfg.Timing.Election)()
+	l.pursue(action)
+}
+
+// canReset reports whether a quorum of voters is connected that could replace the leader.
+// Otherwise an action stays here, so that its client can be told that it was not ordered.
+func (l *watchlist) canReset() bool {
+	p, reached := l.p, 0
+	if !p.resettable() {
+		return false
+	}
+	voters, connected := p.Group().Voters, p.cfg.Host.Connected()
+	for _, id := range voters {
+		if id == p.id || slices.Contains(connected, id) {
+			reached++
+		}
+	}
+	return reached >= quorum.Q(len(voters))
+}
+
+// tellVoters sends a request to every other voter until stop is called: soon again after a
+// failure, and after a pause otherwise, because the voter may have restarted.
+func (l *watchlist) tellVoters(request []byte, pause time.Duration) (stop func()) {
+	p := l.p
+	ctx, cancel := context.WithCancel(p.ctx)
+	tell := func(id string) {
+		for wait := time.Duration(0); sleep.For(ctx, wait) == nil; {
+			wait = pause
+			if _, err := p.cfg.Host.Call(ctx, id, p2p.Forward, request); err != nil {
+				wait = min(pause, againMost)
+			}
+		}
+	}
+	p.spawn(func() {
+		told := []string{p.id}
+		for wait := time.Duration(0); sleep.For(ctx, wait) == nil; wait = againMost { // the voters may change
+			for _, id := range p.Group().Voters {
+				if !slices.Contains(told, id) {
+					told = append(told, id)
+					p.spawn(func() { tell(id) })
+				}
+			}
+		}
+	})
+	return cancel
+}
+
+// serve watches an action that has waited at a peer, if this node admits it.
+func (l *watchlist) serve(from string, action []byte) error {
+	p, s := l.p, watchSlot{askWitness, from}
+	if !p.distrusts() || len(action) > MaxActionBytes {
+		return errRequest
+	}
+	if added, err := l.put(s, action); !added {
+		return err
+	}
+	if _, _, err := p.cfg.Check(action, nil); err != nil { // this node may be behind, so the peer repeats it
+		l.end(s)
+		return err
+	}
+	p.spawn(func() {
+		defer l.end(s)
+		l.pursue(action)
+	})
+	return nil
+}
+
+// pursue submits an action until this node's final state has its response, or refuses it.
+func (l *watchlist) pursue(action []byte) {
+	p := l.p
+	for wait := time.Duration(0); sleep.For(p.ctx, wait) == nil && p.Fatal() == nil; wait = againMost {
+		revocations := p.pos.revocations()
+		r := p.submitFor(action, true, p.cfg.Timing.RPC)
+		if r.err != nil {
+			r.seq = p.pos.get().seq // the state that refuses
+		}
+		if codeOf(r.err) == CodeDiskFull || (r.err == nil || r.own) && l.becomesFinal(r.seq, revocations) {
+			return
+		}
+	}
+}
+
+// becomesFinal waits until an entry is final, and reports false if any is revoked before that.
+func (l *watchlist) becomesFinal(seq, revocations uint64) bool {
+	p := l.p
+	for p.ctx.Err() == nil && p.pos.revocations() == revocations {
+		ctx, cancel := context.WithTimeout(p.ctx, againMost)
+		err := p.pos.wait(ctx, 0, seq)
+		if cancel(); err == nil {
+			return p.pos.revocations() == revocations
+		}
+	}
+	return false
+}
+
+// probe times a linearizable read, so that a leader which orders writes and serves no reads
+// misses the deadline too.
+func (l *watchlist) probe() {
+	p, s := l.p, watchSlot{kind: askRead}
+	if len(p.Group().Voters) < 4 || p.running() == nil || p.leaderNow() == "" {
+		return
+	}
+	_, _ = l.put(s, nil) // only this goroutine fills that slot
+	defer l.end(s)
+	for wait := time.Duration(0); sleep.For(p.ctx, wait) == nil && p.Fatal() == nil; wait = againMost {
+		ctx, cancel := context.WithTimeout(p.ctx, p.cfg.Timing.RPC)
+		err := p.ReadIndex(ctx)
+		if cancel(); err == nil || p.running() == nil {
+			return
+		}
+	}
+}

@@ -33,6 +33,16 @@ type verdict struct {
 	stamp    machine.Stamp // of the state
 }
 
+// sender names who takes turns with others while a leader holds actions back. Actions that no
+// account will pay for share one operator's turn.
+func (v verdict) sender(u sign.Unverified) raftpath.Sender {
+	s := raftpath.Sender{Actor: u.Action().Actor}
+	if len(v.payers) > 0 {
+		s.Operator = v.payers[len(v.payers)-1].ID
+	}
+	return s
+}
+
 // wellFormed reads an action in any spelling and gives it its canonical one.
 func wellFormed(action []byte) ([]byte, sign.Unverified, error) {
 	text, err := canon.Canonicalize(action)

@@ -43,9 +43,11 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 	}
 	leave, submitted := func(bool) {}, false
 	defer func() { leave(submitted) }()
-	answer, err := n.answer(ctx, text, func() (orderedAnswer, error) {
+	var sender raftpath.Sender
+	propose := func() (orderedAnswer, error) { return n.propose(ctx, sender, text) }
+	answer, err := n.answer(ctx, propose, func() (orderedAnswer, error) {
 		v, err := n.admission.admit(ctx, u)
-		if v.answered || err != nil {
+		if sender = v.sender(u); v.answered || err != nil {
 			v.before.Repeated = true
 			return v.before, err
 		}
@@ -61,20 +63,21 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 			return orderedAnswer{}, err
 		}
 		submitted = true
-		answer, err := n.propose(ctx, text)
+		answer, err := propose()
 		answer.Repeated = false
 		return answer, err
 	})
 	return answer, n.explainOldID(err)
 }
 
-// answer runs submit, which orders text, and returns its answer as final as ctx wants it.
-func (n *Node) answer(ctx context.Context, text []byte, submit func() (orderedAnswer, error)) (api.Answer, error) {
+// answer runs submit, which orders an action, and returns its answer as final as ctx wants it.
+// again orders it anew after a revocation.
+func (n *Node) answer(ctx context.Context, again, submit func() (orderedAnswer, error)) (api.Answer, error) {
 	if n.attestation.wantsAttested(ctx) {
 		if n.finality != nil {
 			defer n.finality.Expect()()
 		}
-		return n.attestation.attestedAnswer(ctx, submit, func() (orderedAnswer, error) { return n.propose(ctx, text) })
+		return n.attestation.attestedAnswer(ctx, submit, again)
 	}
 	answer, err := submit()
 	if err != nil {
@@ -86,9 +89,9 @@ func (n *Node) answer(ctx context.Context, text []byte, submit func() (orderedAn
 }
 
 // propose submits canonical text and decodes the answer, which is only ordered.
-func (n *Node) propose(ctx context.Context, text []byte) (orderedAnswer, error) {
+func (n *Node) propose(ctx context.Context, sender raftpath.Sender, text []byte) (orderedAnswer, error) {
 	began := time.Now()
-	raw, _, err := n.path.Submit(ctx, text)
+	raw, _, err := n.path.SubmitFrom(ctx, sender, text)
 	if err != nil {
 		return orderedAnswer{}, err
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/hosting"
+	"github.com/deliberd/deliberd/raftpath"
 )
 
 // AdminTokenFile holds the bearer token of the routes under /admin, readable by
@@ -228,5 +229,6 @@ func (n *Node) send(ctx context.Context, kind string, body any) (api.Answer, err
 	if err != nil {
 		return api.Answer{}, err
 	}
-	return n.answer(ctx, text, func() (orderedAnswer, error) { return n.propose(ctx, text) })
+	propose := func() (orderedAnswer, error) { return n.propose(ctx, raftpath.Sender{Actor: n.keys.ID()}, text) }
+	return n.answer(ctx, propose, propose)
 }

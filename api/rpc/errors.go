@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/proof"
 )
 
 // Error numbers of JSON-RPC 2.0 section 5.1, and this door's own.
@@ -34,6 +35,7 @@ type errorData struct {
 	Code    string         `json:"code"` // stable
 	Fix     string         `json:"fix"`  // what to do next
 	Details map[string]any `json:"details,omitempty"`
+	Proof   *proof.Proof   `json:"proof,omitempty"` // of a refusal that the state keeps, if proofs are asked for
 }
 
 // response answers one call: with a result, or with an error.

@@ -1,13 +1,17 @@
 package rpc
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
@@ -121,10 +125,34 @@ func (h *Handler) submit(ctx context.Context, c call, binding bool) (any, error)
 	if err == nil && !answer.Repeated { // anybody can repeat what he has overheard
 		api.Vouch(ctx)
 	}
-	if err == nil && (c.wait == api.Attested || c.wait == "" && binding) {
-		answer = h.cfg.Backend.Attest(ctx, action.Actor, answer) // adds the proof
+	if c.wait != api.Attested && (c.wait != "" || !binding) {
+		return answer, err
 	}
-	return answer, err
+	if err != nil {
+		return nil, h.withProof(ctx, c, action, text, err)
+	}
+	return h.cfg.Backend.Attest(ctx, action.Actor, answer), nil // adds the proof
+}
+
+// withProof adds its proof to a refusal that the state keeps as the answer to this very text.
+// Anybody can name another principal's action id, so the id alone must reveal nothing.
+func (h *Handler) withProof(ctx context.Context, c call, action sign.Action, text []byte, err error) error {
+	refusal, ok := machine.IsRefusal(err)
+	if !ok || api.Unavailable(refusal.Code) || refusal.Passes() {
+		return err
+	}
+	// The highest epoch asks for no links, which the proof of a success lacks too.
+	p, missing := h.cfg.Backend.Prove(ctx, action.Actor, api.Wanted{Action: action.ID, Epoch: math.MaxUint64})
+	var kept fsm.Kept
+	if missing != nil || p.Answer == nil || json.Unmarshal([]byte(p.Answer.Text), &kept) != nil {
+		return err
+	}
+	if hash := sha256.Sum256(text); kept.Code != refusal.Code || !bytes.Equal(kept.Hash, hash[:]) {
+		return err
+	}
+	proven := h.errorOf(c, err)
+	proven.Data.Proof = p
+	return &wireError{proven}
 }
 
 func (h *Handler) query(ctx context.Context, c call) (any, error) {

@@ -2,7 +2,6 @@ package client
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -20,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/proof"
 )
 
 const (
@@ -32,15 +32,15 @@ const (
 
 // call runs one method, at another node or again while nodes cannot serve.
 func (c *Client) call(ctx context.Context, method string, params json.RawMessage, read bool, out any) error {
-	return c.poll(ctx, method, func(time.Duration) (json.RawMessage, error) { return params, nil }, read, 0, out)
+	return c.poll(ctx, method, func(time.Duration) (json.RawMessage, error) { return params, nil }, read, 0, &attempts{}, out)
 }
 
 // poll is [Client.call] for a method that may wait before it answers. params
-// gets what is left of the wait.
-func (c *Client) poll(ctx context.Context, method string, params func(time.Duration) (json.RawMessage, error), read bool, wait time.Duration, out any) error {
+// gets what is left of the wait. past collects the failed requests of a call that is no read.
+func (c *Client) poll(ctx context.Context, method string, params func(time.Duration) (json.RawMessage, error), read bool, wait time.Duration,
+	past *attempts, out any) error {
 	deadline := time.Now().Add(c.patience)
 	pause, unheard, slow := firstPause, 0, 0
-	var doubt error // a write may have been ordered: what later attempts say does not change that
 	var foreign foreignNodes
 	for {
 		text, err := params(wait)
@@ -48,22 +48,23 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 			return err
 		}
 		at, began, limit := c.at.Load(), time.Now(), wait+c.attempt(slow)
+		past.last = at
 		result, err := c.once(ctx, method, text, read, limit)
 		if err == nil {
 			return decodeResult(method, result, out)
 		}
-		e, ok := errors.AsType[*Error](err)
+		failure, ok := errors.AsType[*Error](err)
 		if !ok {
 			return err
 		}
-		e, again := foreign.note(c, at, e)
-		if err = e; !again && e.Code == machine.CodeWrongCluster {
-			return cmp.Or(doubt, err)
+		e, again := foreign.note(c, at, failure)
+		if !again && e.Code == machine.CodeWrongCluster {
+			return past.report(e)
 		} else if !again {
-			return err
+			return e
 		}
-		if !read && doubt == nil && (e.Code == api.CodeUnknown || e.Code == api.CodeTimeout) {
-			doubt = e
+		if !read {
+			past.note(failure)
 		}
 		if unheard++; e.Code != CodeUnreachable {
 			unheard = 0
@@ -77,7 +78,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		}
 		// When nobody at all can be reached, two rounds are enough to tell.
 		if ctx.Err() != nil || time.Now().After(deadline) || unheard >= 2*len(c.endpoints) {
-			return cmp.Or(doubt, err)
+			return past.report(e)
 		}
 		c.leave(at)
 		rest := min(e.waitHint(), c.patience/2, time.Until(deadline)) // no single node can use up all patience
@@ -85,7 +86,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 			rest, pause = max(rest, pause), min(2*pause, longPause)
 		}
 		if sleep.For(ctx, rest) != nil {
-			return cmp.Or(doubt, err)
+			return past.report(e)
 		}
 	}
 }
@@ -156,6 +157,7 @@ type rpcResponse struct {
 			Code    string         `json:"code"`
 			Fix     string         `json:"fix"`
 			Details map[string]any `json:"details"`
+			Proof   *proof.Proof   `json:"proof"`
 		} `json:"data"`
 	} `json:"error"`
 }
@@ -196,7 +198,7 @@ func (c *Client) post(ctx context.Context, method string, params json.RawMessage
 		return nil, badAnswer(at, res)
 	}
 	if e := out.Error; e != nil {
-		return nil, &Error{Code: e.Data.Code, Message: e.Message, Fix: e.Data.Fix, Data: e.Data.Details}
+		return nil, &Error{Code: e.Data.Code, Message: e.Message, Fix: e.Data.Fix, Data: e.Data.Details, proof: e.Data.Proof}
 	}
 	return out.Result, nil
 }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/oklog/ulid/v2"
 	"golang.org/x/sync/singleflight"
 
@@ -43,6 +44,8 @@ type Client struct {
 	trust     *trust       // nil: nodes are believed
 	accepted  []string     // hashes of recoveries
 
+	unsettled *lru.Cache[string, struct{}] // ids of actions whose outcome was reported as unknown
+
 	mu      sync.Mutex
 	ids     ulid.MonotonicReader
 	cluster string // genesis hash; empty until it is known
@@ -70,6 +73,7 @@ func WithPatience(d time.Duration) Option { return func(c *Client) { c.patience 
 // with bad_endpoint.
 func New(endpoints []string, options ...Option) (*Client, error) {
 	c := &Client{http: &http.Client{Transport: pooled{}}, patience: 10 * time.Second, ids: ulid.Monotonic(rand.Reader, 0)}
+	c.unsettled, _ = lru.New[string, struct{}](maxUnsettled) // fails only for a size below 1
 	for _, text := range endpoints {
 		u, err := url.Parse(strings.TrimSuffix(text, "/"))
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" || u.Fragment != "" {
@@ -143,29 +147,6 @@ func (c *Client) Sign(ctx context.Context, kind string, body any) (Action, error
 		return Action{}, err
 	}
 	return c.me.key.Sign(cluster, id, kind, c.me.ID, body)
-}
-
-// Submit sends a signed action until a node answers it. Submitting the same
-// action again is safe and gets the first answer. When the outcome is not
-// known the error's code is unreachable, timeout or no_leader, and its data
-// holds the action_id.
-func (c *Client) Submit(ctx context.Context, a Action) (Answer, error) {
-	text, err := a.Encode()
-	if err != nil {
-		return Answer{}, err
-	}
-	var answer Answer
-	err = c.call(ctx, a.Kind, text, false, &answer)
-	if e, ok := err.(*Error); ok && e.elsewhere() {
-		if e.Data == nil {
-			e.Data = map[string]any{}
-		}
-		e.Data["action_id"] = a.ID
-	}
-	if err == nil && c.trust != nil {
-		err = c.check(ctx, a, answer)
-	}
-	return answer, err
 }
 
 // ReadOption changes one read.
@@ -245,7 +226,7 @@ func (c *Client) Inbox(ctx context.Context, wait time.Duration, version string, 
 		Asks    []Ask  `json:"asks"`
 		Version string `json:"version"`
 	}
-	err := c.poll(ctx, "agent.inbox", waiting, true, wait, &box)
+	err := c.poll(ctx, "agent.inbox", waiting, true, wait, &attempts{}, &box)
 	return box.Asks, box.Version, err
 }
 

@@ -9,7 +9,8 @@
 // node cannot be reached or has no leader, the same signed action goes to the
 // next: its id makes that safe, the cluster runs an action once and repeats
 // the first answer. Errors are [*Error] with the stable code of the cluster's
-// refusal, a sentence, and what to do next.
+// refusal, a sentence, and what to do next. Before you sign the same work again
+// after an error, ask [UnknownOutcome] whether the first action may still run.
 //
 // A client that knows several nodes also leaves one that is frozen. While a call,
 // a long poll or an event stream waits and the node has sent nothing for 2 s, the

@@ -3,11 +3,13 @@ package client
 import (
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/proof"
 )
 
 // Error is why a call failed: the cluster's refusal, or a code of this
@@ -18,6 +20,9 @@ type Error struct {
 	Fix     string         `json:"fix"`            // what to do next
 	Data    map[string]any `json:"data,omitempty"` // values the reader needs, such as the id to support instead
 	cause   error
+
+	proof     *proof.Proof // that came with a refusal; not verified
+	unsettled *Action      // see [UnknownOutcome]
 }
 
 // Codes of this package.
@@ -64,6 +69,12 @@ func fromRefusal(err error) error {
 // elsewhere reports whether another node, or the same a little later, may answer.
 func (e *Error) elsewhere() bool {
 	return api.Unavailable(e.Code)
+}
+
+// unsent reports whether a request failed before it had a connection.
+func (e *Error) unsent() bool {
+	failed, ok := errors.AsType[*net.OpError](e.cause)
+	return ok && failed.Op == "dial"
 }
 
 // waitHint is how long a busy node asks the client to wait; 0 if it does not.

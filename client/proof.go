@@ -12,7 +12,6 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -24,7 +23,8 @@ const CodeUnproven = "unproven"
 // Proven makes the client believe no node: each write waits until the log that
 // holds it is attested, and its answer has to come with a proof that leads to
 // the genesis which the identity's cluster id names. The client remembers the
-// voters and the highest attested head that it has seen.
+// voters and the highest attested head that it has seen. A refusal is final only with
+// such a proof, of its code and data: see [UnknownOutcome].
 func Proven() Option { return func(c *Client) { c.wait, c.trust = api.Attested, &trust{} } }
 
 // AcceptRecovery makes a [Proven] client follow the recoveries with these hashes. At any
@@ -103,45 +103,25 @@ func (c *Client) loadTrust(ctx context.Context) error {
 	return nil
 }
 
-// check holds an answer against its proof.
-func (c *Client) check(ctx context.Context, a Action, answer Answer) error {
+// checkAnswer verifies the proof of an answer. It returns the proof that it has verified, which
+// is another one if the voters have changed. The answer is nil if the proof shows none.
+func (c *Client) checkAnswer(ctx context.Context, action string, p *proof.Proof) (*fsm.Kept, *proof.Proof, error) {
 	c.trust.mu.Lock()
 	defer c.trust.mu.Unlock()
 	if err := c.loadTrust(ctx); err != nil {
-		return err
+		return nil, nil, err
 	}
-	if answer.Proof == nil {
-		return unproven("the node says that it is %s, and proves nothing", string(answer.Finality))
-	}
-	got, err := c.trust.base.Check(answer.Proof)
-	if r := fromRefusal(err); err != nil && CodeOf(r) == attest.CodeUntrusted { // the voters have changed
-		p, err := c.Prove(ctx, api.Wanted{Action: a.ID, Epoch: c.trust.base.Epoch()})
-		if err != nil {
-			return err
+	got, err := c.trust.base.Check(p)
+	if CodeOf(fromRefusal(err)) == attest.CodeUntrusted { // a response has no links
+		if p, err = c.Prove(ctx, api.Wanted{Action: action, Epoch: c.trust.base.Epoch()}); err != nil {
+			return nil, nil, err
 		}
 		got, err = c.trust.base.Check(p)
-		if err != nil {
-			return fromRefusal(err)
-		}
-	} else if err != nil {
-		return r
 	}
-	u, err := readAction(a)
 	if err != nil {
-		return err
+		return nil, nil, fromRefusal(err)
 	}
-	if hash := u.Hash(); got.Answer == nil || !bytes.Equal(got.Answer.Hash, hash[:]) || got.Answer.Code != "" || !sameJSON(got.Answer.Result, answer.Result) {
-		return unproven("the proof is that of another answer")
-	}
-	return nil
-}
-
-func readAction(a Action) (sign.Unverified, error) {
-	text, err := a.Encode()
-	if err != nil {
-		return sign.Unverified{}, err
-	}
-	return sign.Read(text)
+	return got.Answer, p, nil
 }
 
 func sameJSON(a, b json.RawMessage) bool {

@@ -42,7 +42,7 @@ func Model(spec, role string, log *slog.Logger) (Handler, error) {
 	}, nil
 }
 
-// lasting is a handler's failure that a second attempt would only repeat.
+// lasting is a failure that a second attempt would only repeat, or make worse.
 type lasting struct{ error }
 
 func (e lasting) Unwrap() error { return e.error }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 
 	"github.com/deliberd/deliberd/client"
@@ -55,7 +56,7 @@ func (r *runner) holdAnswer(ctx context.Context, v deliberatic.View, p deliberat
 	first := p
 	first.Final = p.Final && len(v.Round.Options) > 0
 	report, err := r.send(ctx, string(deliberatic.KindPosition), first)
-	if e, ok := client.AsError(err); ok && e.Code == deliberatic.CodeSameAnswer {
+	if e, ok := client.AsError(err); ok && e.Code == deliberatic.CodeSameAnswer && !errors.As(err, new(lasting)) {
 		return r.support(ctx, v, p, fmt.Sprint(e.Data["support"]))
 	}
 	if err != nil || len(v.Round.Options) > 0 {

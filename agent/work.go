@@ -133,6 +133,9 @@ func (r *runner) send(ctx context.Context, kind string, body any) (Report, error
 			return err
 		})
 	}
+	if _, unknown := client.UnknownOutcome(err); unknown {
+		err = lasting{err} // a second answer would be a second action, and both could count
+	}
 	if err != nil {
 		return Report{}, err
 	}
@@ -181,7 +184,7 @@ func persist(ctx context.Context, log *slog.Logger, call func() error) error {
 			log.Info("the cluster answers again")
 		}
 		e, ok := errors.AsType[*client.Error](err)
-		if !ok || ctx.Err() != nil || !passing(e.Code, failures) {
+		if !ok || ctx.Err() != nil || !passing(e, failures) {
 			return err
 		}
 		if failures == 0 {
@@ -194,12 +197,15 @@ func persist(ctx context.Context, log *slog.Logger, call func() error) error {
 	}
 }
 
-func passing(code string, failures int) bool {
-	switch code {
+func passing(e *client.Error, failures int) bool {
+	if refusal := e.Data["refusal"]; refusal == machine.CodeIDTooOld || refusal == machine.CodeIDReused {
+		return failures < 3 // only another node could still tell the outcome
+	}
+	switch e.Code {
 	case machine.CodeOverQuota, api.CodeInternal, client.CodeBadAnswer, client.CodeUnproven, "read_too_long", "not_attested":
 		return true
 	case machine.CodeBadSignature: // a node that is behind does not know a new key yet
 		return failures < 3
 	}
-	return api.Unavailable(code)
+	return api.Unavailable(e.Code)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/base/advice"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -87,6 +88,11 @@ func (o Objection) String() string {
 // describe gives any error a code and advice.
 func describe(err error) *client.Error {
 	if e, ok := client.AsError(err); ok {
+		if _, unknown := client.UnknownOutcome(err); unknown { // the action is the gate's, and the tool has not run
+			own := *e
+			own.Fix = advice.Add(advice.Without(e.Fix, "same action"), "call again later")
+			return &own
+		}
 		return e
 	}
 	return &client.Error{Code: api.CodeInternal, Message: err.Error(), Fix: "tell who runs the gate"}

@@ -26,6 +26,9 @@ func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) 
 	}
 	attempt := takeover.AttemptBody{Call: h.Call, Attempt: c.ID}
 	p, err := g.adopt(lasting, c, version, h)
+	if _, unknown := client.UnknownOutcome(err); unknown {
+		return nil, err // the proposal may still arrive: without its hold, a retry would open a second one
+	}
 	if err == nil {
 		p.check = func(ctx context.Context) error { return g.stillHeld(ctx, p.Subject, c.ID) }
 		err = g.await(ctx, c, p, left)

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
@@ -16,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/advice"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
@@ -84,9 +84,14 @@ func (a action) send(ctx context.Context, p *mcp.Participant, req *sdk.CallToolR
 		return client.Answer{}, err
 	}
 	answer, err := p.Client.Do(ctx, a.kind.Name, body)
-	if e, ok := errors.AsType[*client.Error](err); ok && api.Unavailable(e.Code) {
-		// Nodes advise sending the same signed action again, but a second call would sign another.
-		e.Fix = fmt.Sprintf("it may have taken effect: once the cluster answers, look with %s or %s.list before you call again", a.get(), a.Name())
+	if e, ok := client.AsError(err); ok {
+		// The client advises sending the same signed action again, but a second call would sign another.
+		look := fmt.Sprintf("it may have taken effect: once the cluster answers, look with %s or %s.list before you call again", a.get(), a.Name())
+		if _, unknown := client.UnknownOutcome(err); api.Unavailable(e.Code) {
+			e.Fix = look
+		} else if unknown {
+			e.Fix = advice.Add(advice.Without(e.Fix, "may take effect"), look)
+		}
 	}
 	return answer, err
 }

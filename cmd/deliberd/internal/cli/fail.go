@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/deliberatic"
+	clauses "github.com/deliberd/deliberd/internal/base/advice"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
@@ -77,6 +78,9 @@ func (a *App) Interrupted(ctx context.Context, err error) error {
 // outcomeUnknown replaces the advice to send the same action again, which a command cannot do.
 const outcomeUnknown = "the action may still take effect, and the command would send a new one: check its result before you run it again; `deliberd status` shows whether the voters attest"
 
+// checkFirst does so for the other errors that leave the outcome unknown.
+const checkFirst = "the command would send a new action, so check that this one had no effect before you run it again"
+
 // Describe puts any error into the one form in which errors are shown.
 func Describe(err error) *client.Error {
 	return describeWith(err, func(fix string) string { return fix })
@@ -106,6 +110,8 @@ func describeWith(err error, typed func(fix string) string) *client.Error {
 		e := *known
 		if e.Fix = typed(e.Fix) + optionsIn(&e); e.Data["action_id"] != nil && (e.Code == api.CodeTimeout || e.Code == api.CodeUnknown) {
 			e.Fix = outcomeUnknown
+		} else if _, unknown := client.UnknownOutcome(known); unknown {
+			e.Fix = clauses.Add(clauses.Without(e.Fix, "may take effect"), checkFirst)
 		}
 		return &e
 	case errors.As(err, &failure):

@@ -268,7 +268,7 @@ def test_a_request_with_other_approvers_under_the_programs_key_is_not_continued(
         vote(cluster, f"program/{params['id']}", ada="yes", ben="yes")
         return forward()
 
-    with pytest.raises(RefusedError, match="id_reused"):
+    with pytest.raises(ProofError, match="id_reused"):
         Client(proxy(cluster.nodes[0], swap)).approve("pay", {}, **BOTH)
     with pytest.raises(ProofError, match="not the one that it would have opened"):
         program.approve("pay", {}, **BOTH)

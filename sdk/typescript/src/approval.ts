@@ -102,7 +102,7 @@ export class Attempt {
     const mine = { call: hold.call, attempt: this.#id };
     const call = await this.#propose(hold).catch(async (error: unknown) => {
       // After any other error the proposal may still arrive, and needs its hold.
-      if (error instanceof RefusedError) await tell(this.session, "gate.release", mine);
+      if (error instanceof RefusedError && !error.outcomeUnknown) await tell(this.session, "gate.release", mine);
       throw error;
     });
     let decision: Decision | undefined;

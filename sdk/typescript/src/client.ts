@@ -1,11 +1,11 @@
 import { Attempt, report, type ApproveOptions, type AttemptOptions, type Decision, type Result } from "./approval.js";
 import { copy } from "./arguments.js";
-import { follow, type EventOptions, type LogEvent } from "./events.js";
+import { follow, type EventOptions } from "./events.js";
 import { runApproved } from "./guard.js";
 import { requests, type InboxOptions, type Request } from "./inbox.js";
 import type { Action } from "./keys.js";
 import { Methods } from "./methods.js";
-import type { Verified } from "./proof.js";
+import type { LogEvent, Verified } from "./proof.js";
 import { termsOf, type Rule } from "./rule.js";
 import { Session, type Answer, type CallOptions } from "./session.js";
 import { findSettings, type Sources } from "./settings.js";

@@ -5,6 +5,8 @@ export class DeliberdError extends Error {
   override name = "DeliberdError";
   /** The signed action of a write that has failed. `Client.submit` sends it again. */
   declare action?: Action;
+  /** Whether that action may have run, or may still run. Signed again, with a new id, it could then run twice. */
+  outcomeUnknown = false;
 
   constructor(
     readonly code: string,
@@ -21,7 +23,7 @@ export class InputError extends DeliberdError {
   override name = "InputError";
 }
 
-/** The cluster has refused the request. */
+/** The cluster has refused the request. The refusal of a write is final unless `outcomeUnknown` is true. */
 export class RefusedError extends DeliberdError {
   override name = "RefusedError";
 }

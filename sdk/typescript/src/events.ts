@@ -1,20 +1,12 @@
 // The event stream.
 import { DeliberdError, ProofError, reading, UnavailableError } from "./errors.js";
 import { backoff, Limit, ofOneNode, readJson, refusal, sleep } from "./http.js";
+import type { LogEvent } from "./proof.js";
 import type { Session } from "./session.js";
 import { messages } from "./sse.js";
 
 /** Milliseconds without a heartbeat, of which there is one every 15 s. */
 const silence = 35_000;
-
-/** An attested event. From a stream it is as one node reports it, and `Client.prove(event.index)` verifies it. */
-export interface LogEvent {
-  index: number;
-  type: string;
-  subject: string;
-  stamp_ms: number;
-  data: unknown;
-}
 
 export interface EventOptions {
   /** The index after which to start. Without it, the events start at the first iteration. */

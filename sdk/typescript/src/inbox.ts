@@ -92,7 +92,8 @@ async function send(session: Session, ask: Ask, kind: string, body: object, sign
   try {
     return await session.act(kind, { ...body, ...fixed }, { signal });
   } catch (error) {
-    if (!(error instanceof RefusedError)) throw error;
+    // After an unknown outcome, a second answer could count too.
+    if (!(error instanceof RefusedError) || error.outcomeUnknown) throw error;
     if (kind === "deliberatic.position" && error.code === "same_answer") {
       return send(session, ask, "deliberatic.support", { ...body, answer: undefined, facts: undefined, target: error.details.support }, signal);
     }

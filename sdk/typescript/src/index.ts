@@ -2,11 +2,11 @@ export type { ApproveOptions, AttemptOptions, Decision, Objection, Result } from
 export { canonical } from "./canonical.js";
 export { Client, type ClientOptions } from "./client.js";
 export { DeliberdError, InputError, PendingError, ProofError, RefusedError, UnavailableError } from "./errors.js";
-export type { EventOptions, LogEvent } from "./events.js";
+export type { EventOptions } from "./events.js";
 export { NotApprovedError } from "./guard.js";
 export type { InboxOptions, Request } from "./inbox.js";
 export type { Action, Signer } from "./keys.js";
-export { Verifier, type Proof, type Verified } from "./proof.js";
+export { Verifier, type LogEvent, type Proof, type Verified } from "./proof.js";
 export type { Rule } from "./rule.js";
 export type { Answer, CallOptions } from "./session.js";
 export type { IdentityFile } from "./settings.js";

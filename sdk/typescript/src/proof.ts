@@ -2,11 +2,19 @@
 import { canonical, hashOf } from "./canonical.js";
 import { includes, leafHash, openCheckpoint, type Checkpoint, type Voter } from "./checkpoint.js";
 import { askAnother, ProofError, reading } from "./errors.js";
-import type { LogEvent } from "./events.js";
 import { signedBy } from "./keys.js";
 
 /** The second is the first release's. */
 const linkTypes = ["membership.voters_changed", "cluster.voters_changed"];
+
+/** An attested event. From a stream it is as one node reports it, and `Client.prove(event.index)` verifies it. */
+export interface LogEvent {
+  index: number;
+  type: string;
+  subject: string;
+  stamp_ms: number;
+  data: unknown;
+}
 
 interface Genesis {
   v: number;
@@ -50,7 +58,7 @@ export interface Verified {
   /** Undefined if the leaf's text is withheld. */
   event?: LogEvent;
   /** For the proof of a response: its result or code, and the action's hash. */
-  answer?: { hash: string; seq: number; stamp: number; result?: unknown; code?: string };
+  answer?: { hash: string; seq: number; stamp: number; result?: unknown; code?: string; data?: Record<string, unknown> };
   epoch: number;
   signers: string[];
   /** The operators that own the signers. */

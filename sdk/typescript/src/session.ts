@@ -1,13 +1,14 @@
 // JSON-RPC with retries, failover and verified responses.
-import { fromBase64, toHex } from "./bytes.js";
-import { canonical, hashOf } from "./canonical.js";
+import { canonical } from "./canonical.js";
 import { askAnother, DeliberdError, InputError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { backoff, Limit, ofOneNode, readJson, refusal, sleep } from "./http.js";
 import { signAction, signToken, ulid, type Action } from "./keys.js";
+import { anotherResponse, Write, type Kept } from "./outcome.js";
 import { Verifier, type Proof, type Verified } from "./proof.js";
 import type { Settings } from "./settings.js";
 
 const tokenLife = 600;
+const maxUnsettled = 4096;
 
 export interface CallOptions {
   signal?: AbortSignal | undefined;
@@ -33,6 +34,8 @@ interface Target {
   signal: AbortSignal | undefined;
 }
 
+const answerOf = <T>(actionId: string, { result, seq, stamp }: Kept, proof: Proof): Answer<T> => ({ result: result as T, actionId, seq, stampMs: stamp, proof });
+
 export class Session {
   /** Of the node in use, modulo their number. */
   position = 0;
@@ -40,6 +43,8 @@ export class Session {
   /** What "this run" means in a standing approval. */
   readonly run: string = ulid();
   #verifier: Verifier | undefined;
+  /** The ids of the latest actions with an unknown outcome. */
+  readonly #unsettled: string[] = [];
 
   constructor(
     readonly settings: Settings,
@@ -82,22 +87,51 @@ export class Session {
     return this.submit(await this.sign(kind, body), options);
   }
 
-  /** Sends the same action until a node responds. */
+  /** Sends the same action until a node settles its outcome. */
   async submit<T>(action: Action, options: CallOptions = {}): Promise<Answer<T>> {
     const verifier = (options.verify ?? this.defaults.verify) ? await this.verifier(options) : undefined;
-    const attempt = async (target: Target): Promise<Answer<T>> => {
-      const response = await this.#post<{ result: T; seq: number; stamp_ms: number; proof?: Proof }>(target, action.kind, action, false);
-      if (!verifier) return { result: response.result, actionId: action.id, seq: response.seq, stampMs: response.stamp_ms, proof: response.proof };
-      const { answer, proof } = await this.#verifyAnswer(verifier, target, action.id, response.proof);
-      if (!answer || answer.code || toHex(fromBase64(answer.hash)) !== (await hashOf(action))) throw new ProofError("unproven", "the proof is that of another response", askAnother);
-      return { result: answer.result as T, actionId: action.id, seq: answer.seq, stampMs: answer.stamp, proof };
-    };
-    canonical(action);
-    try {
-      return await this.#retry((target) => reading("the response", () => attempt(target), options.signal), options);
-    } catch (error) {
-      if (error instanceof DeliberdError) error.action = action;
+    const write = new Write(action, verifier !== undefined, this.#unsettled.includes(action.id));
+    const attempt = (target: Target) => reading("the response", () => this.#send<T>(write, verifier, target), options.signal).catch((error: unknown) => {
+      write.inDoubt ||= !(error instanceof RefusedError);
       throw error;
+    });
+    canonical(action);
+    const outcome = await this.#retry(attempt, options).catch((error: unknown) => {
+      if (error instanceof DeliberdError && write.trusts(error)) return error;
+      if (this.#unsettled.push(action.id) > maxUnsettled) this.#unsettled.shift();
+      if (error instanceof DeliberdError) return write.unknown(error);
+      throw error;
+    });
+    if (!(outcome instanceof DeliberdError)) return outcome;
+    outcome.action = action;
+    throw outcome;
+  }
+
+  /** Returns what settles the write at one node, and throws anything else. */
+  async #send<T>(write: Write, verifier: Verifier | undefined, target: Target): Promise<Answer<T> | RefusedError> {
+    const { id, kind } = write.action;
+    const { result, error } = await this.#exchange(target, kind, write.action, false);
+    if (result === undefined) return this.#lookUp(write, verifier, target, error);
+    const response = result as { result: T; seq: number; stamp_ms: number; proof?: Proof };
+    if (!verifier) return { result: response.result, actionId: id, seq: response.seq, stampMs: response.stamp_ms, proof: response.proof };
+    const { answer, proof } = await this.#verifyAnswer(verifier, target, id, response.proof);
+    const kept = await write.own(answer);
+    if (kept.code) throw anotherResponse();
+    return answerOf(id, kept, proof);
+  }
+
+  /** Replaces a refusal with the response that the state keeps. Nodes of release 0.4.0 prove that only when asked. */
+  async #lookUp<T>(write: Write, verifier: Verifier | undefined, target: Target, error: unknown): Promise<Answer<T> | RefusedError> {
+    const [told, { id }] = [refusal(target.node, error), write.action];
+    if (!(told instanceof RefusedError) || !(write.verifies || write.inDoubt)) throw told;
+    const offered = (error as { data?: { proof?: Proof } | null }).data?.proof;
+    try {
+      const given = offered ?? (await this.#post<Proof>(target, "node.proof", { action: id }));
+      const { answer, proof } = verifier ? await this.#verifyAnswer(verifier, target, id, given) : { answer: JSON.parse(given.answer?.text ?? "") as Kept, proof: given };
+      const kept = await write.own(answer);
+      return kept.code ? write.final(kept, told) : answerOf(id, kept, proof);
+    } catch (cause) {
+      throw offered ? cause : told;
     }
   }
 
@@ -134,7 +168,7 @@ export class Session {
     }, options));
   }
 
-  /** Tries the nodes in turn. A refusal has no proof, so it stands only when more nodes give one than may be Byzantine. */
+  /** Tries the nodes in turn. A refusal without a proof ends that once more nodes give one than may be Byzantine. */
   async #retry<T>(attempt: (target: Target) => Promise<T>, { signal, patienceMs = this.defaults.patienceMs }: CallOptions): Promise<T> {
     const [deadline, count] = [performance.now() + patienceMs, this.settings.nodes.length];
     const witnesses = Math.max(Math.floor((count - 1) / 3) + 1, Math.min(count, 2));
@@ -162,15 +196,20 @@ export class Session {
     }
   }
 
-  async #post<T>({ node, limitMs, signal }: Target, method: string, params: object, read = true): Promise<T> {
+  async #post<T>(target: Target, method: string, params: object): Promise<T> {
+    const { result, error } = await this.#exchange(target, method, params, true);
+    if (result === undefined) throw refusal(target.node, error);
+    return result as T;
+  }
+
+  async #exchange({ node, limitMs, signal }: Target, method: string, params: object, read: boolean): Promise<{ result?: unknown; error?: unknown }> {
     const body = `{"jsonrpc":"2.0","id":1,"method":${canonical(method)},"params":${canonical(params)}}`;
     const headers = { "Content-Type": "application/json", ...(read && (await this.authorization())) };
     const limit = new Limit(limitMs + ((params as { wait_ms?: number }).wait_ms ?? 0), signal);
     try {
-      const { result, error } = await readJson(node, await this.defaults.fetch(`${node}/rpc?wait=attested`, { method: "POST", headers, body, signal: limit.signal }));
+      const response = await readJson(node, await this.defaults.fetch(`${node}/rpc?wait=attested`, { method: "POST", headers, body, signal: limit.signal }));
       this.reached = true;
-      if (result === undefined) throw refusal(node, error);
-      return result as T;
+      return response;
     } catch (error) {
       throw limit.explain(node, error);
     } finally {

@@ -140,7 +140,7 @@ test("a request with other approvers under the program's key is not continued", 
     await vote(cluster, `program/${params.id}`, { ada: "yes", ben: "yes" });
     return forward();
   });
-  await assert.rejects(via(cluster, thief).approve("pay", {}, both), { code: "id_reused" });
+  await assert.rejects(via(cluster, thief).approve("pay", {}, both), { code: "unproven", message: /id_reused/ });
   await assert.rejects(program.approve("pay", {}, both), /not the one that it would have opened/);
 });
 

@@ -136,8 +136,9 @@ class Attempt:
             raise _taken_over()
         try:
             call = await self._propose(hold)
-        except RefusedError:  # after any other error the proposal may still arrive, and needs its hold
-            await _tell(self.session, "gate.release", mine)
+        except RefusedError as error:
+            if not error.outcome_unknown:  # otherwise the proposal may still arrive, and needs its hold
+                await _tell(self.session, "gate.release", mine)
             raise
         try:
             left = hold["expires_ms"] - held.stamp_ms if hold.get("subject") else self.terms["timeoutMs"]

@@ -15,6 +15,8 @@ class DeliberdError(Exception):
 
     action: dict[str, Any] | None = None
     """The signed action of a write that has failed. `Client.submit` sends it again."""
+    outcome_unknown: bool = False
+    """Whether that action may have run, or may still run. Signed again, with a new id, it could then run twice."""
 
     def __init__(self, code: str, message: str, fix: str = "", details: dict[str, Any] | None = None) -> None:
         super().__init__(code, message, fix, details)
@@ -29,7 +31,7 @@ class InputError(DeliberdError):
 
 
 class RefusedError(DeliberdError):
-    """The cluster has refused the request."""
+    """The cluster has refused the request. The refusal of a write is final unless `outcome_unknown` is true."""
 
 
 class UnavailableError(DeliberdError):

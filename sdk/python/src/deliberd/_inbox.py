@@ -49,6 +49,8 @@ class _Request:
         try:
             answer = await self._session.act(kind, {**body, **fixed})
         except RefusedError as error:
+            if error.outcome_unknown:  # a second answer could count too
+                raise
             if kind == "deliberatic.position" and error.code == "same_answer":
                 reasons = {name: value for name, value in body.items() if name not in ("answer", "facts")}
                 return await self._answer("deliberatic.support", reasons | {"target": error.details.get("support")})

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import base64
 import itertools
 import json
 import time
+from collections import deque
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -13,9 +13,10 @@ from typing import Any, ClassVar, Generic, TypeVar
 
 import httpx
 
-from ._canonical import canonical, sha256
+from ._canonical import canonical
 from ._errors import ASK_ANOTHER, DeliberdError, InputError, ProofError, RefusedError, UnavailableError, reading
 from ._identity import Identity, ulid
+from ._outcome import Write, another_response
 from ._proof import Json, Verified, Verifier
 from ._settings import Settings
 from ._transport import Transport
@@ -53,6 +54,7 @@ class State:
     reached: bool = False
     verifier: Verifier | None = None
     run: str = field(default_factory=ulid)  # what "this run" means in a standing approval
+    unsettled: deque[str] = field(default_factory=lambda: deque(maxlen=4096))  # ids of actions with an unknown outcome
     found: tuple[int, Settings] | None = None
 
     generation: ClassVar[int] = 0
@@ -109,25 +111,62 @@ class Session:
         return await self.submit(self.identity.sign(kind, body), verify=verify)
 
     async def submit(self, action: Json, *, verify: bool = False) -> Answer[Any]:
-        """Sends the same action until a node responds."""
+        """Sends the same action until a node settles its outcome."""
         verifier = await self.verifier() if verify or self.state.verify else None
+        write = Write(action, verifier is not None, action["id"] in self.state.unsettled)
 
-        async def attempt(node: str, limit: float) -> Answer[Any]:
-            response = await self._post(node, action["kind"], action, limit, read=False)
-            with reading("the response"):
-                if verifier is None:
-                    return Answer(response["result"], action["id"], response["seq"], response["stamp_ms"], response.get("proof"))
-                proven = await self._verify_answer(verifier, node, limit, action["id"], response["proof"])
-                kept = proven.answer or {}
-                if kept.get("hash") != base64.b64encode(sha256(canonical(action))).decode() or kept.get("code"):
-                    raise ProofError("unproven", "the proof is that of another response", ASK_ANOTHER)
-                return Answer(kept.get("result"), action["id"], kept["seq"], kept["stamp"], proven.proof)
+        async def attempt(node: str, limit: float) -> Answer[Any] | RefusedError:
+            try:
+                return await self._send(write, verifier, node, limit)
+            except DeliberdError as error:
+                write.in_doubt |= not isinstance(error, RefusedError)
+                raise
 
         try:
-            return await self._retry(attempt)
+            outcome: Answer[Any] | DeliberdError = await self._retry(attempt)
         except DeliberdError as error:
-            error.action = dict(action)
-            raise
+            outcome = error if isinstance(error, InputError) or write.trusts(error) else write.unknown(error)
+        if isinstance(outcome, Answer):
+            return outcome
+        if outcome.outcome_unknown:
+            self.state.unsettled.append(action["id"])
+        outcome.action = dict(action)
+        raise outcome
+
+    async def _send(self, write: Write, verifier: Verifier | None, node: str, limit: float) -> Answer[Any] | RefusedError:
+        """Returns what settles the write at one node, and raises anything else."""
+        action_id = write.action["id"]
+        response = await self._exchange(node, write.action["kind"], write.action, limit, read=False)
+        with reading("the response"):
+            if "result" not in response:
+                return await self._look_up(write, verifier, node, limit, response.get("error"))
+            result = response["result"]
+            if verifier is None:
+                return Answer(result["result"], action_id, result["seq"], result["stamp_ms"], result.get("proof"))
+            proven = await self._verify_answer(verifier, node, limit, action_id, result["proof"])
+            if (kept := write.own(proven.answer)).get("code"):
+                raise another_response()
+            return Answer(kept.get("result"), action_id, kept["seq"], kept["stamp"], proven.proof)
+
+    async def _look_up(self, write: Write, verifier: Verifier | None, node: str, limit: float, error: Any) -> Answer[Any] | RefusedError:
+        """Replaces a refusal with the response that the state keeps. Nodes of release 0.4.0 prove that only when asked."""
+        told, action_id = refusal(node, error), write.action["id"]
+        if not isinstance(told, RefusedError) or not (write.verifies or write.in_doubt):
+            raise told
+        offered = (error.get("data") or {}).get("proof")
+        try:
+            with reading("the proof"):
+                proof = offered or await self._post(node, "node.proof", {"action": action_id}, limit)
+                if verifier:
+                    proven = await self._verify_answer(verifier, node, limit, action_id, proof)
+                    kept, proof = write.own(proven.answer), proven.proof
+                else:
+                    kept = write.own(json.loads(proof["answer"]["text"]))
+        except DeliberdError:
+            if offered:
+                raise
+            raise told from None
+        return write.final(kept, told) if kept.get("code") else Answer(kept.get("result"), action_id, kept["seq"], kept["stamp"], proof)
 
     async def _verify_answer(self, verifier: Verifier, node: str, limit: float, action_id: str, proof: Json) -> Verified:
         try:
@@ -169,7 +208,7 @@ class Session:
         return self.state.verifier
 
     async def _retry(self, attempt: Callable[[str, float], Awaitable[T]]) -> T:
-        """Tries the nodes in turn. A refusal has no proof, so it stands only when more nodes give one than may be Byzantine."""
+        """Tries the nodes in turn. A refusal without a proof ends that once more nodes give one than may be Byzantine."""
         deadline, count, position = time.monotonic() + self.state.patience, len(self.nodes), self.state.position
         limit = 3.0 if count > 1 else 15.0  # a frozen node must not use up the patience
         witnesses = max((count - 1) // 3 + 1, min(count, 2))
@@ -204,7 +243,13 @@ class Session:
             await self.transport.sleep(pause)
         raise next(reversed(refusals.values())) if len(refusals) >= witnesses or refusals and len(hopeless) == count else last
 
-    async def _post(self, node: str, method: str, params: Json, limit: float, *, read: bool = True) -> Any:
+    async def _post(self, node: str, method: str, params: Json, limit: float) -> Any:
+        response = await self._exchange(node, method, params, limit, read=True)
+        if "result" not in response:
+            raise refusal(node, response.get("error"))
+        return response["result"]
+
+    async def _exchange(self, node: str, method: str, params: Json, limit: float, *, read: bool) -> Json:
         content = b'{"jsonrpc":"2.0","id":1,"method":%b,"params":%b}' % (canonical(method), canonical(params))
         headers = {"Content-Type": "application/json"} | (self.authorization() if read else {})
         limit += params.get("wait_ms", 0) / 1000
@@ -218,9 +263,7 @@ class Session:
         except (httpx.HTTPError, TimeoutError) as error:
             raise unreachable(node, error) from None
         self.state.reached = True
-        if "result" not in response:
-            raise refusal(node, response.get("error"))
-        return response["result"]
+        return response
 
     def authorization(self) -> dict[str, str]:
         return {"Authorization": f"Bearer {self.identity.token()}"}

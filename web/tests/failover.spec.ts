@@ -61,4 +61,24 @@ test.describe("with one node", () => {
     await page.waitForURL(/deliberatic\//);
     expect(sent.size).toBe(1);
   });
+
+  test("a refusal without a proof is not taken for final", async ({ signIn }) => {
+    const page = await signIn("kim");
+    await page.goto("/#/decisions/new");
+    await page.getByRole("radio", { name: "Debate" }).check();
+    await page.getByLabel("Question").fill("Which valve?");
+    for (const name of ["ada", "ben", "cyd"]) await page.getByRole("checkbox", { name }).check();
+    const forged = { error: { code: -32000, message: "too old", data: { code: "id_too_old", fix: "make a new id" } } };
+    const sent: (string | null)[] = [];
+    await page.route("**/rpc?wait=attested", async (route) => {
+      if (sent.push(route.request().postData()) > 1) await route.fetch(); // the second try is ordered, and refused too
+      return route.fulfill({ json: forged });
+    });
+    await button(page, "Open decision").click();
+    await expect(page.getByRole("alert")).toContainText("outcome_unknown");
+    await expect(page.getByRole("alert")).not.toContainText("new id");
+    await button(page, "Open decision").click();
+    await page.waitForURL(/deliberatic\//);
+    expect(sent).toEqual([sent[0], sent[0]]);
+  });
 });

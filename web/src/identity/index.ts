@@ -2,7 +2,7 @@
 import { canonical } from "../../../sdk/typescript/src/canonical.js";
 import { ApiError, codeOf } from "../api/errors.js";
 import { clusterId, now } from "../api/nodes.js";
-import { submit } from "../api/rpc.js";
+import { settle, unknownOutcome } from "../api/outcome.js";
 import type { Action, Answer } from "../api/types.js";
 import { signAction, signToken, ulid, type Signer } from "../../../sdk/typescript/src/keys.js";
 import { load, remove, save, type Identity } from "./store.js";
@@ -14,8 +14,8 @@ const signIn = "run `deliberd console` and open its link, or add this device fro
 let identity: Identity | undefined;
 let reason: ApiError | undefined;
 let bearer: { text: Promise<string>; renew: number } | undefined;
-/** The last action, while its outcome is unknown. */
-let unsettled: { text: string; action: Promise<Action>; until: number } | undefined;
+/** The actions whose outcome is unknown, by their kind and body. */
+const unsettled = new Map<string, { action: Promise<Action>; until: number }>();
 const listeners = new Set<() => void>();
 const otherTabs = new BroadcastChannel("deliberd-identity");
 
@@ -32,7 +32,8 @@ export function onIdentity(listener: () => void): () => void {
 }
 
 function change(next: Identity | undefined, why?: ApiError) {
-  [identity, reason, bearer, unsettled] = [next, why, undefined, undefined];
+  [identity, reason, bearer] = [next, why, undefined];
+  unsettled.clear();
   for (const listener of listeners) listener();
 }
 
@@ -94,25 +95,26 @@ export async function watchRevocation<T>(read: Promise<T>): Promise<T> {
 const resendFor = 50 * 60_000;
 
 /**
- * Signs an action once, and sends it until a node responds. If none does, it throws `outcome_unknown`.
+ * Signs an action once, and sends it until a node responds. Unless a refusal is proven, the error has `outcomeUnknown`.
  * Calling it again with the same arguments then sends the same action, which cannot run twice.
  * A device's key may sign everything except the administration of principals and nodes (`out_of_scope`).
  */
 export async function act<T = unknown>(kind: string, body: object): Promise<Answer<T>> {
-  const text = canonical([kind, body]);
-  if (unsettled?.text !== text || now() > unsettled.until) {
-    unsettled = { text, action: signAction(signer(), ulid(now()), kind, structuredClone(body)), until: now() + resendFor };
+  const [text, me] = [canonical([kind, body]), signer()];
+  const mine = unsettled.get(text) ?? { action: signAction(me, ulid(now()), kind, structuredClone(body)), until: now() + resendFor };
+  if (now() > mine.until) {
+    unsettled.delete(text);
+    throw unknownOutcome("an earlier try may have been recorded, and is too old to send again", "check whether it has taken effect; a further try counts as a new action");
   }
-  const mine = unsettled;
+  unsettled.set(text, mine);
   let settled = true;
   try {
-    return await submit<T>(await mine.action);
+    return await settle<T>(await mine.action, token);
   } catch (error) {
-    if (!(error instanceof ApiError && error.transient)) throw error;
-    settled = false;
-    throw new ApiError("outcome_unknown", `the action may or may not have been recorded: ${error.message}`, "try again without reloading the page; it cannot count twice");
+    settled = !(error instanceof ApiError && error.outcomeUnknown);
+    throw error;
   } finally {
-    if (settled && unsettled === mine) unsettled = undefined;
+    if (settled && unsettled.get(text) === mine) unsettled.delete(text);
   }
 }
 

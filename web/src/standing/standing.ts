@@ -74,7 +74,7 @@ export async function allowAndApprove(offer: StandingApproval, span: Span, yes: 
     accepted = true;
     await act(...yes);
   } catch (error) {
-    if (!accepted && codeOf(error) !== "outcome_unknown") throw error;
+    if (!accepted && !(error instanceof ApiError && error.outcomeUnknown)) throw error;
     const fix = await revokeStanding(offer).then(
       () => "calls like this are not allowed, and the offer is removed; answer this call alone if it still waits",
       () => "your choice to allow calls like this may be recorded: if you approve this call, check Standing approvals afterwards",

@@ -55,7 +55,7 @@ func (h Harness) Run(ctx context.Context, s Schedule, dir string) (*report.Run, 
 	starting, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
 	recorder := history.NewRecorder()
-	recorder.History().Demands = history.Demands{Progress: s.Progress, Throughput: s.Throughput, Limits: s.Limits}
+	recorder.History().Demands = s.demands()
 	c, err := cluster.Start(starting, cluster.Config{Binary: h.Binary, Env: h.Env, Missing: h.Missing, Nodes: s.Nodes, Operators: s.Operators, Seed: s.Seed, Election: s.Election, LogDir: dir, Recorder: recorder})
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), fmt.Errorf("the cluster did not start: %w", err))

@@ -42,7 +42,8 @@ type Schedule struct {
 	Recovery  time.Duration `yaml:"recovery"` // the bound on convergence after the last fault
 	// Progress bounds the time without a newly attested write, from the start of the first
 	// fault until a fault ends. Throughput is the share of the fault-free rate that must be
-	// reached from that bound on. Zero demands nothing.
+	// reached from that bound on. Zero demands nothing. With Progress, the wait of each action
+	// under an attack must also meet the liveness bound of the cluster, or Progress if that is longer.
 	Progress   time.Duration   `yaml:"progress,omitempty"`
 	Throughput float64         `yaml:"throughput,omitempty"`
 	Limits     history.Usage   `yaml:"limits,omitempty,flow"` // of each correct node; zero limits nothing

@@ -63,9 +63,11 @@ func TestGeneratedFaultsAreAllOfTheMixAndOverlapAsFarAsAsked(t *testing.T) {
 }
 
 func TestAnAttackLastsToTheEndOfItsRun(t *testing.T) {
+	progress := map[int]time.Duration{1: 10 * time.Second, 2: 20500 * time.Millisecond}
+	wait := map[int]time.Duration{1: 12500 * time.Millisecond, 2: 20500 * time.Millisecond}
 	for from, voters := range map[string]int{"leader": 1, "follower": 1, "pair": 2} {
 		s, err := AttackSchedule("fork", from, 20*time.Second)
-		if err != nil || len(s.Faults) != voters || s.Nodes != 3*voters+1 || s.Operators != s.Nodes || s.Progress != 10*time.Second {
+		if err != nil || len(s.Faults) != voters || s.Nodes != 3*voters+1 || s.Operators != s.Nodes || s.Progress != progress[voters] || s.demands().Wait != wait[voters] {
 			t.Errorf("%s: %v\n%s", from, err, s.Encode())
 		}
 		for _, f := range s.Faults {

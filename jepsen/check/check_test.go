@@ -268,7 +268,7 @@ func TestOnlyAResetOrAForkExcusesWhatWasOrdered(t *testing.T) {
 	} {
 		h := sound(t)
 		h.Ops[2].Revocable, h.Ops[2].Seq, h.Samples[1].Log.Root = true, 4, "bb"
-		h.Faults[0].Forged = true // by a follower, which excuses nothing
+		h.Faults[0].Start, h.Faults[0].Forged = 0, true // by a follower, which excuses nothing
 		if excuse != nil {
 			excuse(h)
 		}

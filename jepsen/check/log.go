@@ -40,14 +40,14 @@ func nothingLost(h *history.History, v *Verdict) {
 		action string
 		seq    uint64
 	}
-	excused := mayRevoke(h)
+	revoked := newRevocations(h)
 	for _, node := range h.Nodes() {
 		held := map[write]bool{}
 		for _, e := range h.Logs[node] {
 			held[write{e.ActionID, e.Seq}] = true
 		}
 		for _, op := range h.Ops {
-			if op.Outcome != history.Acknowledged || op.ActionID == "" || op.Revocable && excused {
+			if op.Outcome != history.Acknowledged || op.ActionID == "" || op.Revocable && revoked.mayRevoke(op.Node, op.Call, op.Return) {
 				continue
 			}
 			if v.Checked++; !held[write{op.ActionID, op.Seq}] {

@@ -19,28 +19,18 @@ func faulty(h *history.History) map[string]bool {
 	return nodes
 }
 
-// mayRevoke reports whether the run had a reset or a fork, either of which revokes ordered entries.
-func mayRevoke(h *history.History) bool {
-	return slices.ContainsFunc(h.Samples, func(s history.Sample) bool { return s.Generation > 0 }) ||
-		slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return mayFork(h, f) })
-}
-
-// mayFork reports whether a leader may have given voters different entries. The generated adversary
-// does so by changing Raft's frames, and causes no reset if it misleads only one voter.
-func mayFork(h *history.History, f history.Fault) bool {
-	led := func(s history.Sample) bool { return s.Role == "leader" && slices.Contains(f.Nodes, s.Node) }
-	return f.Nemesis == "fork" && f.Effect != "" || f.Forged && slices.ContainsFunc(h.Samples, led)
-}
-
 func equalRoots(h *history.History, v *Verdict) {
 	type sighting struct{ node, root string }
-	seen, excused, revocable := map[uint64]sighting{}, faulty(h), mayRevoke(h)
+	seen, excused, revoked := map[uint64]sighting{}, faulty(h), newRevocations(h)
 	for _, s := range h.Samples {
 		if excused[s.Node] {
 			continue
 		}
-		if revocable {
-			s.Log, s.Diverged = history.Head{}, nil
+		if revoked.mayRevoke(s.Node, s.At, s.At) {
+			s.Log = history.Head{}
+		}
+		if revoked.happened() { // a sample does not say when the other log was signed
+			s.Diverged = nil
 		}
 		for _, head := range []history.Head{s.Log, s.Attested} {
 			if first, ok := seen[head.Size]; !ok {

@@ -34,16 +34,22 @@ func Measure(h *history.History) *Progress {
 	if h.Demands.Progress == 0 || len(measured) == 0 || h.Recovery == nil {
 		return nil
 	}
-	from, to := measured[0].Start, measured[0].End // the first to end
-	for _, f := range measured {
-		from = min(from, f.Start)
-	}
+	from, to := periodOf(measured)
 	writes := attestedWrites(h, from)
 	p := &Progress{Outage: longestOutage(writes, from, to, excusing)}
 	if recovered := from + h.Demands.Progress; len(writes) > 0 && writes[0].Return+warmUp < from && recovered < to {
 		p.Before, p.After = rate(writes, writes[0].Return+warmUp, from), rate(writes, recovered, to)
 	}
 	return p
+}
+
+// periodOf lasts from the start of the first fault until one ends.
+func periodOf(faults []history.Fault) (from, to time.Duration) {
+	from, to = faults[0].Start, faults[0].End // the first to end
+	for _, f := range faults {
+		from = min(from, f.Start)
+	}
+	return from, to
 }
 
 // attestedWrites are those that were acknowledged before the faults began, or by correct
@@ -97,6 +103,7 @@ func progress(h *history.History, v *Verdict) {
 		if v.Checked++; p.Outage > h.Demands.Progress {
 			v.violate("no new write was attested for %v, the bound is %v", p.Outage.Round(time.Millisecond), h.Demands.Progress)
 		}
+		boundedWaits(h, v)
 	}
 }
 

@@ -33,6 +33,9 @@ type Demands struct {
 	Progress   time.Duration `json:"progress_ns"`     // the longest time without a newly attested write
 	Throughput float64       `json:"throughput"`      // the share of the fault-free rate, once that time has passed
 	Limits     Usage         `json:"limits,omitzero"` // of each correct node
+
+	Wait time.Duration `json:"wait_ns,omitempty"` // for the attested response to a correct node's oldest action
+	Turn time.Duration `json:"turn_ns,omitempty"` // more for each action that is ahead at the same node
 }
 
 // Outcome is what a client knows of its operation.

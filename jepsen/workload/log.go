@@ -27,8 +27,18 @@ const burst = 10
 
 func writeBurst(ctx context.Context, w *worker) {
 	for i := 0; i < burst && ctx.Err() == nil; i++ {
+		w.insist(ctx, w.sign(ctx, w.agent, "acp.submit", observation))
+	}
+}
+
+// insist sends an action to correct nodes until one responds, which shows how long it has waited.
+func (w *worker) insist(ctx context.Context, a client.Action) {
+	for ctx.Err() == nil {
 		w.avoidFaulty()
-		w.observe(ctx)
+		op := submit(ctx, w, a, history.Op{Key: a.ID}, proposalStanding)
+		if op.Outcome == history.Acknowledged || op.Outcome == history.Refused {
+			return
+		}
 	}
 }
 

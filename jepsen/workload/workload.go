@@ -51,7 +51,7 @@ var Workloads = []Workload{
 	{"stale-read", "Each write is read at once at all other nodes, a deposed leader among them.", perWorker[prober]},
 	{"proofs", "One node proves an answer, and another that its log extends the one that was signed.", perWorker[auditor]},
 	{"ordered", "Writes that do not wait for attestation, and consumers that resume ordered streams and undo what is revoked.", perWorker[speculator]},
-	{"writes", "Attested writes in quick succession at correct nodes; they measure throughput.", func(*Clients) step { return writeBurst }},
+	{"writes", "Attested writes in quick succession at correct nodes, each repeated until it has a response; they measure throughput and waits.", func(*Clients) step { return writeBurst }},
 }
 
 // Node is a node's door.

@@ -4,8 +4,8 @@ operators: 3
 workloads: [writes, ordered, queue, deliberatic]
 clients: 4
 election: 2s
-duration: 15s
-progress: 10s
+duration: 25s
+progress: 20.5s # the liveness bound of seven voters
 faults:
-  - {at: 3s, for: 12s, nemesis: censor, target: leader}
-  - {at: 3s, for: 12s, nemesis: equivocate, target: follower}
+  - {at: 3s, for: 22s, nemesis: censor, target: leader}
+  - {at: 3s, for: 22s, nemesis: equivocate, target: follower}

@@ -119,6 +119,21 @@ func TestAnActionWhoseAnswersAreLostIsSentAgainUnchanged(t *testing.T) {
 	}
 }
 
+func TestAnAnswerWhoseOutcomeIsUnknownIsNotGivenAgain(t *testing.T) {
+	l := newLab(t)
+	l.intercept(func(body string, r *http.Request) (*http.Response, error) {
+		if strings.Contains(body, `"sig"`) {
+			text := `{"error":{"message":"too old","data":{"code":"id_too_old","fix":"make a new id"}}}`
+			return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(text))}, nil
+		}
+		return http.DefaultTransport.RoundTrip(r)
+	})
+	l.run(Config{})
+	l.asked("agora.vote", l.propose("")).reply <- yes
+	l.reported(Failed, "id_too_old")
+	l.idle()
+}
+
 func TestAnAgentWaitsForNodesThatAreDown(t *testing.T) {
 	l := newLab(t)
 	var tries atomic.Int32

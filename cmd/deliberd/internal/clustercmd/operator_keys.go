@@ -113,7 +113,8 @@ func (a *app) nameSpare(ctx context.Context, c *client.Client, path string) (*cl
 		}
 	}
 	if _, _, err = client.Do(ctx, c, registry.KindSpare, body); err != nil {
-		if e, ok := errors.AsType[*client.Error](err); noted && ok && e.Data["action_id"] == nil { // refused, so the earlier spare key stays valid
+		// After a refusal the earlier spare key stays valid. A lost response would have replaced over_quota.
+		if e, ok := errors.AsType[*client.Error](err); noted && ok && (e.Data["action_id"] == nil || e.Code == machine.CodeOverQuota) {
 			err = errors.Join(err, c.Me().Replace(a.IdentityPath(a.Cfg.As)))
 		}
 		return nil, err

@@ -32,6 +32,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/internal/sys/loglimit"
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/finality"
@@ -76,8 +77,8 @@ type Node struct {
 	webhooks   atomic.Pointer[webhooks.Sender]
 	changes    rounds.Changes
 	peers      atomic.Pointer[peerSet]
-	refreshing sync.Mutex  // peers are read and replaced by one at a time
-	introduced []knownPeer // who let this node join
+	refreshing waitlock.Mutex // peers are read and replaced by one at a time
+	introduced []knownPeer    // who let this node join
 	standings  standings
 	origins    origins
 	metrics    *metrics.Metrics

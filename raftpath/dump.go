@@ -15,6 +15,7 @@ import (
 	"time"
 
 	files "github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
@@ -59,8 +60,8 @@ type dumps struct {
 	dir string
 	wg  sync.WaitGroup
 
-	writing sync.Mutex   // one copy at a time
-	busy    atomic.Int32 // copies being written or waiting for that
+	writing waitlock.Mutex // one copy at a time
+	busy    atomic.Int32   // copies being written or waiting for that
 
 	mu   sync.Mutex // its holder may read the store
 	list []dump     // ascending

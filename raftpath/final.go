@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
@@ -45,8 +46,8 @@ type applied struct {
 
 // revocables are the applied entries that are not final.
 type revocables struct {
-	changing sync.Mutex // one finalization or revocation at a time, with its callback
-	ordering sync.Mutex // the same for Path.order and a revocation; taken after changing
+	changing waitlock.Mutex // one finalization or revocation at a time, with its callback
+	ordering waitlock.Mutex // the same for Path.order and a revocation; taken after changing
 
 	mu      sync.Mutex
 	list    []applied // ascending

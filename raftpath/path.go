@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/sys/loglimit"
 	"github.com/deliberd/deliberd/internal/sys/peerwork"
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 )
@@ -29,7 +30,7 @@ type Path struct {
 
 	inspector Inspector // the Applier, if it is one
 
-	applying  sync.Mutex // one change of the state at a time, from raft or from the sync stream
+	applying  waitlock.Mutex // one change of the state at a time, from raft or from the sync stream
 	pos       tracker
 	revocable revocables
 	watch     *watchdog
@@ -41,9 +42,9 @@ type Path struct {
 	released  atomic.Uint64 // see ReleaseEntries
 	written   uint64        // last entry on disk; for write only
 
-	losing sync.Mutex // one marking of a damaged directory at a time
+	losing waitlock.Mutex // one marking of a damaged directory at a time
 
-	life sync.Mutex // one start or stop of raft at a time
+	life waitlock.Mutex // one start or stop of raft at a time
 	// Guarded by life.
 	home     home
 	begun    bool     // the present group has been started, or this node stays out of it

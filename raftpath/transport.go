@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
@@ -39,8 +40,8 @@ type transport struct {
 	ctx  context.Context
 	stop context.CancelFunc
 
-	serial sync.Mutex // what reaches raft, one at a time, with the guard's ruling
-	early  *early     // guarded by serial
+	serial waitlock.Mutex // what reaches raft, one at a time, with the guard's ruling
+	early  *early         // guarded by serial
 
 	mu   sync.Mutex
 	pool map[string][]*p2p.Stream

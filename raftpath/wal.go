@@ -17,6 +17,7 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	files "github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 )
 
 // A commit of raft.db takes two disk syncs and several pages. A small append therefore goes
@@ -48,7 +49,7 @@ type walLogs struct {
 	file *os.File
 	mark []byte
 
-	appending sync.Mutex // guards end and buf; held for every change of the log
+	appending waitlock.Mutex // guards end and buf; held for every change of the log
 	end       int64
 	buf       []byte
 

@@ -16,6 +16,7 @@ import (
 
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/packed"
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -66,9 +67,9 @@ type Store struct {
 	mu      sync.RWMutex // guards cur, closed and failed
 	cur     *handle
 	closed  bool
-	failed  error      // the file that is read may not be the one that a restart finds
-	loading sync.Mutex // one fresh file at a time; taken before flushing and swap
-	swap    sync.Mutex // no Update while a file is installed
+	failed  error          // the file that is read may not be the one that a restart finds
+	loading waitlock.Mutex // one fresh file at a time; taken before flushing and swap
+	swap    waitlock.Mutex // no Update while a file is installed
 	old     sync.WaitGroup
 	retired chan struct{} // closed when the readers that retire has passed over are done; guarded by swap
 	disk    disk
@@ -76,9 +77,9 @@ type Store struct {
 	hot        atomic.Pointer[hotValues] // nil while the file changes
 	staged     stagingSpace              // guarded by staging
 	overlay    atomic.Pointer[overlay]
-	staging    sync.Mutex // one change of the overlay's layers at a time
-	finalizing sync.Mutex // held while overlay is replaced
-	flushing   sync.Mutex // one Flush at a time, and none during Replace
+	staging    sync.Mutex     // one change of the overlay's layers at a time
+	finalizing sync.Mutex     // held while overlay is replaced
+	flushing   waitlock.Mutex // one Flush at a time, and none during Replace
 
 	unread bool            // Open has not verified the records
 	sound  context.Context // ends, with the cause, when damage is found

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
@@ -94,8 +95,8 @@ type Service struct {
 	top           treeTop
 	entryProofs   entryProofs
 
-	keying sync.Mutex // guards made and the directory of keys; mu is never held over a disk write
-	made   string     // key made in this run
+	keying waitlock.Mutex // guards made and the directory of keys; mu is never held over a disk write
+	made   string         // key made in this run
 
 	trusting sync.Mutex // guards trust
 	trust    *proof.Trust

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -68,7 +69,7 @@ type Service struct {
 	cfg     Config
 	steward *http.Client
 	lack    int             // how often in a row Duties found something to do about the host's keys
-	keeping sync.Mutex      // held by [Service.keep]: a node makes one offer at a time
+	keeping waitlock.Mutex  // held by [Service.keep]: a node makes one offer at a time
 	judged  map[string]bool // held messages that Judge has asked about
 
 	waiting sync.Map // by seatID: the id of the task in which a member's agent waits for its person

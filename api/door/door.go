@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic/pulse"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/internal/sys/sockets"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -144,7 +145,7 @@ func Listen(cfg Config) (*Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	inner, err := net.Listen("tcp", cfg.Addr)
+	inner, err := sockets.Listen(cfg.Addr)
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE), errors.Is(err, wsaeAddrInUse):
 		return nil, machine.Refuse(CodePortInUse, "stop the other program, or choose another address with --http", "the HTTP address %s is in use", cfg.Addr)

@@ -34,6 +34,8 @@ type Change struct {
 	Kind Kind
 	Path string
 	To   string // the new name, of Renames
+
+	At, Size int64 // the range of bytes, of Writes
 }
 
 var watcher atomic.Pointer[func(c Change, do func() error) error]
@@ -68,7 +70,7 @@ func Create(path string) (f *os.File, err error) {
 
 // WriteAt writes at a place of a file.
 func WriteAt(f *os.File, data []byte, at int64) error {
-	return Do(Change{Kind: Writes, Path: f.Name()}, func() error {
+	return Do(Change{Kind: Writes, Path: f.Name(), At: at, Size: int64(len(data))}, func() error {
 		_, err := f.WriteAt(data, at)
 		return err
 	})

@@ -23,6 +23,8 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	"github.com/multiformats/go-multiaddr"
+
+	"github.com/deliberd/deliberd/internal/sys/sockets"
 )
 
 // Config lists the parts of a host. Only Key is required.
@@ -105,6 +107,10 @@ func newUpgrader(cfg Config) (transport.Upgrader, error) {
 func addTCP(to *swarm.Swarm, upgrade transport.Upgrader, cfg Config) error {
 	// Without the reuse of ports, a second process that listens on the same port is refused.
 	options := append([]tcp.Option{tcp.DisableReuseport()}, cfg.TCP...)
+	inMemory := sockets.Replacement()
+	if cfg.Dialer == nil && inMemory != nil {
+		cfg.Dialer = inMemory
+	}
 	if cfg.Dialer != nil {
 		dialer := func(multiaddr.Multiaddr) (tcp.ContextDialer, error) { return cfg.Dialer, nil }
 		options = append(options, tcp.WithDialerForAddr(dialer))
@@ -112,6 +118,9 @@ func addTCP(to *swarm.Swarm, upgrade transport.Upgrader, cfg Config) error {
 	overTCP, err := tcp.NewTCPTransport(upgrade, cfg.Resources, nil, options...)
 	if err != nil {
 		return err
+	}
+	if inMemory != nil {
+		return to.AddTransport(replaced{overTCP, upgrade})
 	}
 	return to.AddTransport(overTCP)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"math/rand/v2"
 	"time"
 
 	"github.com/deliberd/deliberd/attest"
@@ -93,7 +94,7 @@ func NewAttester(cfg AttesterConfig) (*Attester, error) {
 		cfg.Tick = 5 * time.Millisecond
 	}
 	a := &Attester{cfg: cfg, worker: newWorker[AttestStats](), asking: map[uint64]chan<- uint64{}}
-	a.machine = views.New(views.Config{Log: oneView{cfg.Log, cfg.Base}, Question: uint64(time.Now().UnixNano()), Passive: true})
+	a.machine = views.New(views.Config{Log: oneView{cfg.Log, cfg.Base}, Question: rand.Uint64(), Passive: true})
 	e := views.Epoch{Voters: cfg.Voters, Self: cfg.Voters.Index(cfg.Self), Opening: cfg.Base.Head}
 	var err error
 	if e.Self != pbft.Observer {

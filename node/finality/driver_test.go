@@ -223,6 +223,18 @@ func (q *quartet) said() (j views.Journal) {
 	return j
 }
 
+// question is the number of the voter's last question for a read.
+func (q *quartet) question() (number uint64) {
+	q.path.with(func() {
+		for _, m := range q.path.sent {
+			if m.Attest != nil && m.Attest.Ask && m.Attest.Question > 0 {
+				number = m.Attest.Question
+			}
+		}
+	})
+	return number
+}
+
 // settled runs a test of a quartet under a virtual clock.
 func settled(t *testing.T, test func(q *quartet, wait func())) {
 	t.Parallel()
@@ -341,7 +353,7 @@ func TestAReadWaitsUntilWhatIsCertifiedIsFinalOrAResetIsAttested(t *testing.T) {
 		done := make(chan error, 1)
 		go func() { done <- q.Fresh(q.t.Context()) }()
 		wait()
-		q.say(views.Message{Attest: &attest.Message{View: attest.View{Epoch: 1}, Told: true, Question: views.Closed}})
+		q.say(views.Message{Attest: &attest.Message{View: attest.View{Epoch: 1}, Told: true, Question: q.question()}})
 		if wait(); len(done) > 0 {
 			q.t.Fatal("the read did not wait")
 		}

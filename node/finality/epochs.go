@@ -3,6 +3,7 @@ package finality
 import (
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"time"
 
 	"github.com/deliberd/deliberd/attest"
@@ -17,7 +18,7 @@ func (d *driver) start() error {
 	if patience <= 0 {
 		patience = max(2*d.cfg.Election, views.DefaultPatience)
 	}
-	d.machine = views.New(views.Config{Log: d, Stale: d.stale, Patience: patience, Silence: d.cfg.Election, Question: uint64(time.Now().UnixNano()), Passive: d.path == nil})
+	d.machine = views.New(views.Config{Log: d, Stale: d.stale, Patience: patience, Silence: d.cfg.Election, Question: rand.Uint64(), Passive: d.path == nil})
 	return d.enter(true)
 }
 

@@ -117,7 +117,7 @@ func (m *Machine) stepAttest(from int, a attest.Message) error {
 		return nil
 	}
 	if a.Told {
-		m.questions[from] = max(m.questions[from], a.Question)
+		m.answered(from, a.Question)
 	}
 	if a.Told && m.engine != nil {
 		m.engine.Told(from)

@@ -6,6 +6,13 @@ import (
 	"github.com/deliberd/deliberd/attest"
 )
 
+// A run numbers its questions upwards from a random number, so that an answer to another run,
+// which a peer may still have queued, names none of them. They ascend because an answer also
+// covers all earlier questions, and a peer answers only the highest one that waits.
+
+// maxFirstQuestion leaves room for a run's questions.
+const maxFirstQuestion = 1 << 63
+
 // Fresh answers the questions up to a number. Whatever was attested anywhere before they
 // were asked is covered by any checkpoint that has Size leaves or is of a view after View.
 type Fresh struct {
@@ -39,6 +46,13 @@ func (m *Machine) askAgain() {
 	}
 }
 
+// answered counts a voter's answer, if it names an open question of this run.
+func (m *Machine) answered(voter int, question uint64) {
+	if m.settled < question && question <= m.asked {
+		m.questions[voter] = max(m.questions[voter], question)
+	}
+}
+
 // answerQuestions settles those that enough voters have answered from this view: so many
 // that an honest one among them has signed whatever a quorum has. So no later view has
 // attested anything, and what earlier views attested is within the base.
@@ -50,7 +64,7 @@ func (m *Machine) answerQuestions() {
 	if m.epoch.Sign != nil {
 		answered[m.epoch.Self] = m.answerable(m.asked)
 	}
-	question := min(m.asked, kthHighest(answered, min(v.N(), v.N()-v.Q()+v.F()+1)))
+	question := kthHighest(answered, min(v.N(), v.N()-v.Q()+v.F()+1))
 	if question <= m.settled {
 		return
 	}

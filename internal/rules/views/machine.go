@@ -27,7 +27,7 @@ type Config struct {
 	Patience time.Duration // T; [DefaultPatience] when 0
 	Silence  time.Duration // for how long a fixed leader may send nothing; T/2 when 0
 	Resend   int           // as in [attest.Config]
-	Question uint64        // above the questions of earlier runs, whose answers may still come
+	Question uint64        // random for each run: its questions are numbered from here
 	// Stale returns the log's size after the last entry of a view whose timestamp was too old
 	// when it arrived, or 0. It knows of an entry before Log has it. It may be nil.
 	Stale func(attest.View) uint64
@@ -154,6 +154,7 @@ type write struct {
 
 // New makes a machine that waits for [Machine.Enter].
 func New(cfg Config) *Machine {
+	cfg.Question %= maxFirstQuestion
 	cfg.Patience = cmp.Or(cfg.Patience, DefaultPatience)
 	return &Machine{cfg: cfg, grounds: grounds{deadline: newDeadline(cfg.Patience), silence: cmp.Or(cfg.Silence, cfg.Patience/2)}, gaveUp: attest.View{Generation: Closed}, asked: cfg.Question, settled: cfg.Question}
 }

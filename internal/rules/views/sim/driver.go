@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"math/bits"
 	"time"
 
 	"github.com/deliberd/deliberd/attest"
@@ -52,7 +53,7 @@ func (r *run) start(p *node) {
 		r.replay(p, journal.Seen.Head)
 	}
 	r.Logf("%s starts with %s stored and %s applied", p, p.stored, p.tip)
-	p.machine = views.New(views.Config{Log: p, Resend: 4, Question: uint64(p.life) << 32})
+	p.machine = views.New(views.Config{Log: p, Resend: 4, Question: bits.Reverse64(uint64(p.life) << 1)})
 	r.later(1+r.luck.Below(tick), ticks, p, nil)
 	r.enter(p)
 	r.drive(p)

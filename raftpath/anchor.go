@@ -36,9 +36,10 @@ var (
 // anchors is Raft's snapshot store. Its one snapshot is an anchor: the state itself is in
 // package store, and travels over the sync stream.
 type anchors struct {
-	logs   logs
-	voters raft.Configuration
-	now    atomic.Pointer[anchor]
+	logs    logs
+	voters  raft.Configuration
+	now     atomic.Pointer[anchor]
+	advance func(anchor) error // takes a snapshot of Raft
 }
 
 // openAnchors reads the anchor, and finishes a move that a crash has interrupted.
@@ -64,7 +65,7 @@ func openAnchors(l logs) (*anchors, error) {
 
 func (s *anchors) get() anchor { return *s.now.Load() }
 
-func (s *anchors) set(a anchor) error {
+func (s *anchors) setAnchor(a anchor) error {
 	err := s.logs.Set(keyAnchor, appendBool(a.append(nil), false))
 	if err == nil {
 		s.now.Store(&a)
@@ -92,7 +93,7 @@ func (s *anchors) move(a anchor) error {
 	if err != nil {
 		return err
 	}
-	return s.set(a)
+	return s.setAnchor(a)
 }
 
 func (s *anchors) meta(a anchor) *raft.SnapshotMeta {
@@ -130,7 +131,7 @@ func (s *anchorSink) Close() error {
 	if err := r.end(); err != nil {
 		return err
 	}
-	return s.to.set(a)
+	return s.to.advance(a)
 }
 
 // anchoredLogs is a log that always has an entry at its anchor. Raft looks for one when a

@@ -27,7 +27,7 @@ type raftStore interface {
 	Close() error
 }
 
-func noError(t *testing.T, errs ...error) {
+func noError(t testing.TB, errs ...error) {
 	t.Helper()
 	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)

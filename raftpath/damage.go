@@ -44,12 +44,25 @@ func (p *Path) loseVotes(dir string, why error) {
 	p.spawn(func() {
 		p.life.Lock()
 		defer p.life.Unlock()
-		if p.home.dir == dir && p.running() != nil {
-			if err := p.leaveRaft(); err != nil {
-				p.Halt(err)
-			}
+		if p.home.dir != dir || p.ctx.Err() != nil {
+			return
+		}
+		if err := p.leaveDamagedLog(); err != nil && p.ctx.Err() == nil {
+			p.Halt(err)
 		}
 	})
+}
+
+// leaveDamagedLog stops Raft, and saves the applied entries that only its log had. The caller holds life.
+func (p *Path) leaveDamagedLog() error {
+	if p.running() != nil {
+		if err := p.leaveRaft(); err != nil {
+			return err
+		}
+	}
+	p.applying.Lock()
+	defer p.applying.Unlock()
+	return p.keepTail()
 }
 
 // unlessLost drops the error of opening the present directory if that has been marked as
@@ -78,11 +91,7 @@ func (p *Path) allFinal() bool { return p.running() == nil && p.pos.get().seq ==
 // refuted counts a peer whose attested entries do not continue this node's final state.
 // Once more voters than may be Byzantine have sent such entries, that state is wrong.
 func (f *follower) refuted(peer string) {
-	voters := f.p.Group().Voters
-	if !slices.Contains(voters, peer) || slices.Contains(f.refuters, peer) {
-		return
-	}
-	if f.refuters = append(f.refuters, peer); f.p.cfg.Prover != nil && len(f.refuters) > (len(voters)-1)/3 {
+	if f.refuters.add(peer, f.p.Group().Voters) && f.p.cfg.Prover != nil {
 		f.p.Halt(machine.Refuse(CodeContradicted, "the node needs the signed state of the others: see docs/reference/recovery.md",
 			"the attested entries of the voters %s do not continue the log that this node has stored", strings.Join(f.refuters, ", ")))
 	}

@@ -1,6 +1,7 @@
 package raftpath
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -55,10 +56,7 @@ func (p *Path) findHome() error {
 			stale = append(stale, h.dir)
 		}
 	}
-	for _, dir := range stale {
-		err = errors.Join(err, files.RemoveAll(dir))
-	}
-	return err
+	return p.keeper.dropReplacedHomes(stale)
 }
 
 // makeHome makes the directory of a group. On every node its log continues after index
@@ -84,7 +82,7 @@ func (p *Path) makeHome(g Group, base uint64) error {
 	if err = errors.Join(err, d.close(), files.SyncDir(temp)); err != nil {
 		return err
 	}
-	if err := errors.Join(files.Rename(temp, filepath.Join(root, g.dirName())), files.SyncDir(root)); err != nil {
+	if err := p.keeper.replaceHome(temp, filepath.Join(root, g.dirName())); err != nil {
 		return err
 	}
 	return p.findHome()
@@ -93,10 +91,11 @@ func (p *Path) makeHome(g Group, base uint64) error {
 // disk is the open directory of one group.
 type disk struct {
 	bolt    *walLogs
-	logs    raft.LogStore // bolt behind the watchdog, a cache and the anchor
+	logs    raft.LogStore // bolt behind the watchdog, a cache, the anchor and the keeper
 	keys    *votes
 	anchors *anchors
 	vital   *vital
+	run     *run // nil: Raft does not use it
 }
 
 func (p *Path) openDisk(dir string) (*disk, error) {
@@ -106,7 +105,7 @@ func (p *Path) openDisk(dir string) (*disk, error) {
 		return nil, err
 	}
 	d := &disk{bolt: bolt, vital: &vital{store: p.cfg.Store}}
-	watched := watchedLogs{keptLogs{bolt, p}, p.watch, d.vital}
+	watched := watchedLogs{bolt, p.watch, d.vital}
 	d.keys, err = newVotes(watched)
 	if err == nil {
 		d.anchors, err = openAnchors(bolt)
@@ -114,8 +113,39 @@ func (p *Path) openDisk(dir string) (*disk, error) {
 	if err != nil {
 		return nil, errors.Join(err, bolt.Close())
 	}
-	d.logs = anchoredLogs{&cachedLogs{LogStore: watched, file: file}, d.anchors}
+	d.logs = keptLogs{anchoredLogs{&cachedLogs{LogStore: watched, file: file}, d.anchors}, &p.keeper, d}
+	d.anchors.advance = func(a anchor) error { return p.keeper.advanceAnchor(d, a) }
 	return d, nil
+}
+
+// withDisk opens the present directory for f. The caller holds life, and Raft is stopped.
+func (p *Path) withDisk(f func(*disk) error) error {
+	d, err := p.openDisk(p.home.dir)
+	if err != nil {
+		return err
+	}
+	return errors.Join(f(d), d.close())
+}
+
+// context ends when the Raft that uses the directory stops.
+func (d *disk) context() context.Context {
+	if d.run == nil {
+		return context.Background()
+	}
+	return d.run.t.ctx
+}
+
+// reaches reports whether the log has an anchor's entry, or continues after it.
+func (d *disk) reaches(a anchor) (bool, error) {
+	if d.anchors.get().index >= a.index {
+		return true, nil
+	}
+	var at raft.Log
+	err := d.logs.GetLog(a.index, &at)
+	if errors.Is(err, raft.ErrLogNotFound) {
+		return d.anchors.get().index >= a.index, nil // it may just have been cut
+	}
+	return err == nil && at.Term == a.term, err
 }
 
 func (d *disk) close() error { return d.bolt.Close() }
@@ -130,23 +160,6 @@ func (d *disk) base() (logHead, error) {
 	}
 	r := &reader{b: b}
 	return r.logHead(), r.end()
-}
-
-// keptLogs refuses to replace committed entries.
-type keptLogs struct {
-	logs
-	p *Path
-}
-
-func (s keptLogs) DeleteRange(from, to uint64) error {
-	last, err := s.LastIndex()
-	if err != nil {
-		return err
-	}
-	if x := s.p.running(); x != nil && to == last && to > x.disk.anchors.get().index && from <= max(x.floor(), x.r.CommitIndex()) {
-		return fmt.Errorf("entries from %d on are committed: nobody may replace them", from)
-	}
-	return s.logs.DeleteRange(from, to)
 }
 
 // logHead is the decision log at the end of an entry.

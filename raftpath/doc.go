@@ -22,7 +22,8 @@
 // reset replaces that leader, which it can ask for itself ([Path.Resign]).
 //
 // A write waits for one append to Raft's log. Final entries reach the store in
-// the background, and the log is cut only behind the store.
+// the background, and the log is cut only behind the store. One function deletes
+// entries, and keeps those that this node may have signed (keeper.go).
 //
 // # How it differs from raft as it comes
 //

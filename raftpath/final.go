@@ -153,11 +153,15 @@ func (p *Path) finalize(seq uint64) {
 	}
 }
 
-// revoke drops the entries after seq that are not final. The caller holds applying.
+// revoke drops the entries after seq that are not final, and keeps them in the tails. The caller
+// holds applying.
 func (p *Path) revoke(seq uint64) error {
 	last := p.pos.get().seq
 	if max(seq, p.pos.getFinal()) >= last {
 		return nil
+	}
+	if err := p.keepTail(); err != nil {
+		return err
 	}
 	call(p.cfg.OnRevoking)
 	p.revocable.changing.Lock()
@@ -207,7 +211,7 @@ func (p *Path) write() {
 const pruneBatch = 16384
 
 // prune deletes the raw entries before the newest signed dump, except for the trailing
-// ones that are not released, and the tails of earlier groups once this one has attested an entry.
+// ones that are not released, and the tails that no base can need.
 func (p *Path) prune(written uint64) error {
 	released := min(written, p.released.Load())
 	keep := max(released, written-min(written, p.cfg.Timing.TrailingLogs))
@@ -218,37 +222,13 @@ func (p *Path) prune(written uint64) error {
 	// The records are numbered without gaps, so the first says whether enough have gathered.
 	least := min(pruneBatch/16, p.cfg.Timing.TrailingLogs)
 	keys, err := p.localKeys(store.RecordKey(0), store.RecordKey(max(min(keep, released), keep+1-min(keep+1, least))), 1)
-	if len(keys) > 0 {
-		keys, err = p.localKeys(store.RecordKey(0), store.RecordKey(keep), pruneBatch)
+	if err == nil && len(keys) > 0 {
+		_, err = p.keeper.dropRecords(p.ctx, keep)
 	}
 	if err != nil {
 		return err
 	}
-	if p.life.TryLock() { // not while a group begins
-		defer p.life.Unlock()
-		if p.begun {
-			tails, err := p.localKeys(tailKey(logHead{}), []byte(tailPrefix+"\xff"), pruneBatch)
-			if err != nil {
-				return err
-			}
-			if len(tails) > 0 && p.beyondBase(written) {
-				keys = append(keys, tails...)
-			}
-		}
-	}
-	if len(keys) == 0 {
-		return nil
-	}
-	return p.deleteKeys(keys)
-}
-
-func (p *Path) deleteKeys(keys [][]byte) error {
-	return p.cfg.Store.UpdateLocal(func(tx machine.Tx) (err error) {
-		for i := 0; i < len(keys) && err == nil; i++ {
-			err = tx.Delete(keys[i])
-		}
-		return err
-	})
+	return p.keeper.dropTails(p.ctx)
 }
 
 func (p *Path) localKeys(from, to []byte, most int) (keys [][]byte, err error) {

@@ -30,10 +30,23 @@ type follower struct {
 	p       *Path
 	led     time.Time // when raft last had a leader, or did not run
 	starved time.Time // when a quorum, or the leader's log, was last far ahead
-	// disprovers are the voters whose attested entries did not fit on this node's provisional ones.
-	disprovers []string
-	// refuters are those whose entries did not fit on its final ones.
-	refuters []string
+
+	// Voters whose attested entries, since the stream last brought any,
+	disprovers accusers // did not fit on this node's provisional entries
+	refuters   accusers // did not fit on its final ones
+}
+
+// accusers are the voters whose entries have failed here in the same way.
+type accusers []string
+
+// add counts a peer if it votes. It reports whether the voters are now more than may be
+// Byzantine, so that the fault is this node's.
+func (a *accusers) add(peer string, voters []string) bool {
+	if !slices.Contains(voters, peer) {
+		return false
+	}
+	*a = slices.DeleteFunc(distinct(append(*a, peer)), func(id string) bool { return !slices.Contains(voters, id) })
+	return len(*a) > quorum.F(len(voters))
 }
 
 // needed reports whether raft alone does not keep this node up to date.
@@ -46,7 +59,7 @@ func (f *follower) needed() bool {
 	if x == nil {
 		return true
 	}
-	if p.cfg.Prover != nil && p.cfg.Prover.Lacking() > lackingMost || p.pos.getFinal() < p.offered.Load() {
+	if p.cfg.Prover != nil && p.cfg.Prover.Lacking() > lackingMost || p.pos.getFinal() < p.offers.awaited.Load() {
 		f.starved = now
 	}
 	return x.pollShutOut() || now.Sub(f.led) > p.cfg.Timing.Heartbeat/2 || now.Sub(f.starved) < followMore || x.closed.Load() ||
@@ -109,10 +122,10 @@ func (f *follower) try(ctx context.Context, from source) error {
 	if p.pos.getFinal() > before {
 		f.disprovers, f.refuters = nil, nil
 	}
+	if errors.As(err, new(disproven)) && allFinal && p.allFinal() {
+		f.refuted(from.peer)
+	}
 	if errors.As(err, new(disproven)) {
-		if allFinal && p.allFinal() {
-			f.refuted(from.peer)
-		}
 		f.disproved(from.peer, err)
 	}
 	p.log.Debug("sync stream ended", "from", from.peer, "err", err)
@@ -129,10 +142,7 @@ func (f *follower) disproved(peer string, err error) {
 		return
 	}
 	p.log.Warn("a peer's entries do not lead to the signed log", "from", peer, "err", err)
-	if !slices.Contains(voters, peer) || slices.Contains(f.disprovers, peer) {
-		return
-	}
-	if f.disprovers = append(f.disprovers, peer); len(f.disprovers) <= quorum.F(len(voters)) || p.pos.get().seq == p.pos.getFinal() {
+	if !f.disprovers.add(peer, voters) || p.pos.get().seq == p.pos.getFinal() {
 		return
 	}
 	f.disprovers = nil
@@ -145,7 +155,7 @@ func (f *follower) disproved(peer string, err error) {
 	p.applying.Lock() // a group begins, and waits for these entries
 	defer p.applying.Unlock()
 	if p.running() == nil {
-		if err := errors.Join(p.keepTail(), p.revoke(0)); err != nil {
+		if err := p.revoke(0); err != nil {
 			p.Halt(err)
 		}
 	}
@@ -166,10 +176,20 @@ func (p *Path) CatchUp(ctx context.Context, from string) (err error) {
 }
 
 // others lists the peers this node may fetch from, in an order that differs from node to node.
+// Voters come first, because any number of the other members may be faulty.
 func (p *Path) others() []string {
-	peers := distinct(slices.Concat(p.cfg.Members(), p.Group().Voters))
+	voters := p.Group().Voters
+	peers := distinct(slices.Concat(p.cfg.Members(), voters))
 	at, _ := slices.BinarySearch(peers, p.id)
-	return p.reachableFirst(slices.Concat(peers[at:], peers[:at]))
+	var first, rest []string
+	for _, id := range slices.Concat(peers[at:], peers[:at]) {
+		if slices.Contains(voters, id) {
+			first = append(first, id)
+		} else {
+			rest = append(rest, id)
+		}
+	}
+	return p.reachableFirst(append(first, rest...))
 }
 
 // reachableFirst leaves this node out of a list, and moves connected peers to its front.

@@ -94,7 +94,9 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 	rules := applyRules{from: logs[done:], oneEpoch: true, withhold: x.trueCommit(last) < last}
 	rules.staged = p.stamps.judge(x.group, logs[done:])
 	outcomes, err := p.apply(entries[done:], rules)
-	if err != nil {
+	if errors.As(err, new(disproven)) {
+		return done, x.leave("the leader's entries cannot be applied", "index", logs[done].Index, "err", err)
+	} else if err != nil {
 		return done, err
 	}
 	for i := range outcomes {
@@ -151,8 +153,13 @@ func (x *run) lockWhenDeliverable() error {
 
 // diverge leaves a group whose log is not the attested one.
 func (x *run) diverge(index uint64) error {
+	return x.leave("Raft has committed another entry than the attested log has", "index", index)
+}
+
+// leave stops this run of Raft, and logs why.
+func (x *run) leave(why string, args ...any) error {
 	p := x.p
-	p.log.Error("Raft has committed another entry than the attested log has: this node leaves the group until the next reset", "index", index)
+	p.log.Error(why+": this node leaves the group until the next reset", args...)
 	p.spawn(func() {
 		p.life.Lock()
 		defer p.life.Unlock()
@@ -182,13 +189,10 @@ type fsmSnapshot struct {
 	seq uint64
 }
 
-// Persist waits until the state is on disk up to the snapshot: raft then cuts its log.
+// Persist waits until the snapshot's entry is final, because the keeper refuses it before that.
 func (s fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	p, ctx := s.x.p, s.x.t.ctx
 	err := p.pos.wait(ctx, 0, s.seq)
-	if err == nil {
-		err = p.cfg.Store.Flush(ctx)
-	}
 	if err == nil {
 		_, err = sink.Write(binary.BigEndian.AppendUint64(nil, s.seq))
 	}

@@ -24,9 +24,10 @@ type Group struct {
 	Holders           []string // nodes that have the entries up to the base
 	First             string   // stands for election at once; may be empty
 	Shunned           []string // get no vote for ten election timeouts
-	// Signed is the size of the largest decision log that this node has already signed in the
-	// group. After a repair of its state, it has those entries only in Raft's log.
-	Signed uint64
+	// Signed and SignedRoot are the last head that this node has signed in the epoch, or zero.
+	// After a repair of its state, it has those entries only in Raft's log.
+	Signed     uint64
+	SignedRoot [32]byte
 	// Leader is called when the state has reached the base. It names the only voter that leads
 	// in this group, where First and Shunned then do not apply. If it is nil or names nobody,
 	// Raft elects. The result is stored with the group.
@@ -79,6 +80,7 @@ func (p *Path) Begin(ctx context.Context, g Group) error {
 	if order := g.compare(p.Group()); order < 0 || order == 0 && p.begun {
 		return nil
 	}
+	p.keeper.remind(logHead{g.Signed, g.SignedRoot})
 	if g.compare(p.home.group) == 0 {
 		return p.resume(g)
 	}
@@ -95,6 +97,9 @@ func (p *Path) Begin(ctx context.Context, g Group) error {
 // resume starts Raft again in the group whose directory this node has. The caller holds life.
 func (p *Path) resume(g Group) error {
 	p.setGroup(g)
+	if err := p.keeper.recall(); err != nil {
+		return err
+	}
 	if p.home.name != g.dirName() || !p.home.usable() {
 		p.log.Warn("this node cannot vote in the present Raft group, and follows the attested log until the next one", "directory", p.home.name)
 	} else if p.votes() {
@@ -141,18 +146,6 @@ func (p *Path) enter(g Group, base uint64) error {
 	return nil
 }
 
-// beyondBase reports whether an applied entry is of the present group or a later one. After a
-// restart only the base's size is known, not its number.
-func (p *Path) beyondBase(seq uint64) bool {
-	var head logHead
-	err := p.cfg.Store.View(func(tx machine.Tx) (err error) {
-		head, err = p.headAt(tx, seq)
-		return err
-	})
-	base := p.Group().Size // 0 without a decision log
-	return err == nil && seq > p.revocable.base() && (base == 0 || head.size > base)
-}
-
 func (p *Path) setGroup(g Group) {
 	p.mu.Lock()
 	p.group = g
@@ -184,10 +177,10 @@ func (p *Path) abandon() {
 	}
 	p.log.Warn("this node has missed a reset, or its log is not the attested one: it drops what is not final, and follows the others until a later Raft group begins here")
 	p.missing.clear() // the attested log has replaced that base
-	err := p.leaveRaft()
+	err := errors.Join(p.leaveRaft(), p.keeper.recall())
 	p.applying.Lock()
 	defer p.applying.Unlock()
-	if err = errors.Join(err, p.keepTail(), p.revoke(0)); err != nil {
+	if err = errors.Join(err, p.revoke(0)); err != nil {
 		p.Halt(err)
 	}
 }

@@ -76,16 +76,16 @@ func (p *Path) convertLegacy(d *disk, dir string, head Head) error {
 	if err := d.logs.GetLog(at.index, &held); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
 		return err
 	} else if err != nil || held.Term != at.term { // the node stopped during a catch-up
-		err = d.anchors.move(at)
+		err = p.keeper.emptyLog(d, at)
 		return errors.Join(err, removeSnapshots(dir))
 	}
 	if err := p.keepLegacyEntries(d, first, at); err != nil {
 		return err
 	}
-	if err := dropConfigurations(d, first); err != nil {
+	if err := p.keeper.dropConfigurations(d, first); err != nil {
 		return err
 	}
-	if err := d.anchors.set(at); err != nil {
+	if err := p.keeper.advanceAnchor(d, at); err != nil {
 		return err
 	}
 	return removeSnapshots(dir)
@@ -117,23 +117,6 @@ func (p *Path) keepLegacyEntries(d *disk, first uint64, at anchor) (err error) {
 			}
 			return nil
 		})
-	}
-	return err
-}
-
-// dropConfigurations turns changes of the voters into no-ops, and deletes the first
-// configuration: a leader whose log is whole would never offer its anchor to a node
-// that has made this group's directory afresh.
-func dropConfigurations(d *disk, first uint64) error {
-	last, err := d.logs.LastIndex()
-	for index := max(first, 2); index <= last && err == nil; index++ {
-		var l raft.Log
-		if err = d.logs.GetLog(index, &l); err == nil && l.Type == raft.LogConfiguration {
-			err = d.logs.StoreLog(&raft.Log{Index: index, Term: l.Term, Type: raft.LogNoop})
-		}
-	}
-	if err == nil && first == 1 {
-		err = d.logs.DeleteRange(1, 1)
 	}
 	return err
 }

@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"io"
+	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
+	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/machine"
 )
@@ -32,7 +35,22 @@ func (t *transport) InstallSnapshot(id raft.ServerID, _ raft.ServerAddress, a *r
 	return nil
 }
 
-var errLogNeeded = errors.New("the Raft log has signed entries that are not final")
+// An offer can restart this node's Raft, and a leader can make one for each entry that it leaves
+// out. An honest leader needs one each time that the node falls behind its whole log.
+const (
+	restartEvery = 10 * time.Second
+	restartBurst = 3
+)
+
+var errRestarts = errors.New("offers have restarted Raft too often")
+
+// offers is what a follower records of its leaders' offers.
+type offers struct {
+	awaited  atomic.Uint64 // entry that the leader's log continues after, while this node fetches it
+	restarts *rate.Limiter
+}
+
+func (o *offers) init() { o.restarts = rate.NewLimiter(rate.Every(restartEvery), restartBurst) }
 
 // takeOffer answers once this node's log continues after the leader's anchor. The state
 // up to there comes over the sync stream first, with its proof. Where Raft has those
@@ -41,34 +59,39 @@ func (p *Path) takeOffer(x *run, from string, m offer) []byte {
 	if !x.t.guard.Leader(from, m.term) || m.term < x.r.CurrentTerm() {
 		return refusalReply(machine.Refuse(CodeNotReady, "", "the offer is of term %d, in which this node follows another", m.term))
 	}
-	if term, err := x.termAt(m.index); m.index <= x.disk.anchors.get().index || err == nil && term == m.anchor.term {
+	if reached, err := x.disk.reaches(m.anchor); reached && err == nil {
 		return []byte{replyOK}
 	}
 	if m.index <= x.kept() || m.seq <= x.cursor.Load().seq {
 		return refusalReply(machine.Refuse(CodeDiverged, "", "this node has applied entry %d at another place", m.seq))
 	}
-	ctx, cancel := context.WithTimeout(x.t.ctx, p.cfg.Timing.CatchUp)
-	defer cancel()
-	p.offered.Store(m.seq)
-	defer p.offered.Store(0)
-	p.wakeFollower()
-	err := p.pos.wait(ctx, 0, m.seq)
-	if err == nil {
-		err = p.cfg.Store.Flush(ctx)
-	}
-	switch {
-	case err != nil:
-	case m.seq <= x.cursor.Load().seq: // Raft has delivered the entry meanwhile
-	case p.needsLog(): // refused before Raft stops, or a leader could restart it again and again
-		err = errLogNeeded
-	default:
-		err = p.reanchor(x, m.anchor)
-	}
-	if err != nil {
+	if err := p.followOffer(x, m.anchor); err != nil {
 		p.log.Info("this node is behind the leader's log and has not caught up yet", "leader", from, "err", err)
 		return refusalReply(machine.Refuse(CodeNotReady, "", "the state could not be fetched"))
 	}
 	return []byte{replyOK}
+}
+
+// followOffer waits until an anchor's entry is final, and has the log continue after it.
+func (p *Path) followOffer(x *run, a anchor) error {
+	ctx, cancel := context.WithTimeout(x.t.ctx, p.cfg.Timing.CatchUp)
+	defer cancel()
+	p.offers.awaited.Store(a.seq)
+	defer p.offers.awaited.Store(0)
+	p.wakeFollower()
+	if err := p.pos.wait(ctx, 0, a.seq); err != nil {
+		return err
+	}
+	if a.seq <= x.cursor.Load().seq { // Raft has delivered the entry meanwhile
+		return nil
+	}
+	if err := p.keeper.allows(p.keeper.lastSigned()); err != nil { // Raft would stop in vain
+		return err
+	}
+	if !p.offers.restarts.Allow() {
+		return errRestarts
+	}
+	return p.reanchor(x, a)
 }
 
 // reanchor starts Raft again, with an empty log that continues after a unless the log is
@@ -83,53 +106,22 @@ func (p *Path) reanchor(x *run, a anchor) error {
 	if err := p.stopRaft(); err != nil {
 		return p.fail(err)
 	}
-	var moved bool
-	err := p.cfg.Store.Insist(p.ctx, func() error {
-		d, err := p.openDisk(p.home.dir)
-		if err != nil {
+	p.keeper.replayed.Store(x.floor()) // no leader may replace what the last run has applied
+	empty := func(d *disk) error {
+		// The log may have grown until Raft stopped. If it has reached a, the leader may have
+		// counted the entries after a toward a majority.
+		if reached, err := d.reaches(a); reached || err != nil {
 			return err
 		}
-		moved, err = p.moveUnlessNeeded(d, a)
-		return errors.Join(err, d.close())
-	})
-	if err == nil {
-		if !moved {
-			p.replayed = x.floor() // no leader may replace what the last run has applied
-		}
+		return p.keeper.emptyLog(d, a)
+	}
+	err := p.cfg.Store.Insist(p.ctx, func() error { return p.withDisk(empty) })
+	if err == nil || errors.Is(err, errSigned) {
 		err = p.startRaft(false)
 	}
 	if p.unlessLost(err) != nil && p.ctx.Err() == nil {
 		return p.fail(err)
 	}
-	p.log.Info("caught up with the leader's log", "entry", a.seq, "log_emptied", moved)
+	p.log.Info("caught up with the leader's log", "entry", a.seq)
 	return err
-}
-
-// moveUnlessNeeded empties the log of a stopped Raft, and has it continue after a.
-//
-// The log may have grown until Raft stopped, so only this check is decisive. A log that has
-// reached a stays too: a leader may have counted the entries after a toward a majority.
-func (p *Path) moveUnlessNeeded(d *disk, a anchor) (moved bool, err error) {
-	var at raft.Log
-	err = d.logs.GetLog(a.index, &at)
-	if err != nil && !errors.Is(err, raft.ErrLogNotFound) {
-		return false, err
-	}
-	reached := err == nil && at.Term == a.term || d.anchors.get().index >= a.index
-	if reached || p.needsLog() {
-		return false, nil
-	}
-	if err := p.cfg.Store.Flush(p.ctx); err != nil {
-		return false, err
-	}
-	return true, d.anchors.move(a)
-}
-
-// needsLog reports whether Raft's log may hold the only copy on disk of an entry that this node
-// has signed: one that is applied and not final, or one that a restart could not replay.
-func (p *Path) needsLog() bool {
-	p.applying.Lock() // the sync stream applies and finalizes under this lock
-	defer p.applying.Unlock()
-	at := p.pos.get()
-	return at.seq > p.pos.getFinal() || at.head.size < p.Group().Signed
 }

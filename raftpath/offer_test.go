@@ -31,7 +31,7 @@ func TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited(t *testing.T) {
 	d := newFixed(t, 4, timing)
 	x, before := d.nodes[1], d.attest("before", d.nodes...)
 	answered := d.offerTo(x, anchor{index: farIndex, seq: before.size + 1})
-	eventually(t, "the offer to wait", func() bool { return x.path.offered.Load() > 0 })
+	eventually(t, "the offer to wait", func() bool { return x.path.offers.awaited.Load() > 0 })
 	first := d.order("first", d.nodes...)
 	signed := d.order("signed", d.nodes...)
 	run := x.path.running()
@@ -44,7 +44,7 @@ func TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited(t *testing.T) {
 	if err := x.path.reanchor(run, anchor{farIndex, run.r.CurrentTerm(), first.size}); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := x.path.running().replayed, run.floor(); got < want {
+	if got, want := x.path.running().floor(), run.cursor.Load().index; got < want {
 		t.Errorf("after the offer a leader may replace the entries above index %d, want %d", got, want)
 	}
 	d.order("later", d.nodes...)
@@ -75,24 +75,19 @@ func TestAnOfferKeepsTheEntriesThatARestartHasReplayed(t *testing.T) {
 	}
 }
 
-// After a repair of the state, the log has signed entries that the node has not applied again.
-func TestAnOfferKeepsSignedEntriesThatWereNotReplayed(t *testing.T) {
+func TestOffersRestartRaftOnlySoOften(t *testing.T) {
 	d := newFixed(t, 4, patient)
-	x, final := d.nodes[1], d.attest("final", d.nodes...)
-	g := x.path.Group()
-	g.Signed = final.size + 2
-	x.path.setGroup(g)
-	synced := x.forge("from the sync stream")
-	x.path.Finalize(synced.size)
-	run := x.path.running()
-	term := run.r.CurrentTerm()
-	_, err := parseReply(x.path.takeOffer(run, d.nodes[0].id, offer{term, anchor{farIndex, term, synced.size}}))
-	if code(err) != CodeNotReady || x.path.running() != run {
-		t.Errorf("the offer is answered with %v, or has restarted Raft", err)
-	}
-	x.path.Finalize(x.forge("the signed one").size)
-	if x.path.needsLog() {
-		t.Error("the log is still needed when all that was signed is final")
+	x := d.nodes[1]
+	d.attest("final", d.nodes...)
+	x.path.offers.restarts.SetLimit(0) // however long the test takes
+	for i := range uint64(restartBurst + 1) {
+		synced := x.forge("from the sync stream")
+		x.path.Finalize(synced.size)
+		run := x.path.running()
+		err := x.path.followOffer(run, anchor{farIndex + i, run.r.CurrentTerm(), synced.size})
+		if restarted := x.path.running() != run; restarted != (i < restartBurst) || restarted != (err == nil) {
+			t.Errorf("offer %d has restarted Raft: %t, %v", i+1, restarted, err)
+		}
 	}
 }
 

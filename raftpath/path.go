@@ -33,6 +33,7 @@ type Path struct {
 	applying  waitlock.Mutex // one change of the state at a time, from raft or from the sync stream
 	pos       tracker
 	revocable revocables
+	keeper    keeper
 	watch     *watchdog
 	gauges    gauges
 	waits     waits
@@ -46,10 +47,9 @@ type Path struct {
 
 	life waitlock.Mutex // one start or stop of raft at a time
 	// Guarded by life.
-	home     home
-	begun    bool     // the present group has been started, or this node stays out of it
-	replayed uint64   // see run.replayed
-	orphans  []orphan // whose actions the next group gets
+	home    home
+	begun   bool     // the present group has been started, or this node stays out of it
+	orphans []orphan // whose actions the next group gets
 
 	mu     sync.Mutex // guards the fields below
 	group  Group
@@ -67,7 +67,6 @@ type Path struct {
 
 	changes atomic.Uint64 // of the leader, as heard here
 	cramped atomic.Bool   // leads with a full disk, and no other voter has room
-	offered atomic.Uint64 // entry that the leader's log continues after, while this node fetches it
 	wake    chan struct{} // of the follower
 	// tamper runs before a leader proposes actions, and may answer them instead.
 	// Only the test build sets it: see byzantine.go.
@@ -82,6 +81,7 @@ type Path struct {
 	calls    leaderCalls
 	dumps    dumps
 	feeds    feeds
+	offers   offers
 	sources  sources
 	reads    readIndexes
 }
@@ -108,7 +108,8 @@ func New(cfg Config) (*Path, error) {
 			p.mute(true)
 		},
 		over: func() { p.mute(false) }}
-	p.watched.p, p.stamps.p = p, p
+	p.watched.p, p.stamps.p, p.keeper.p = p, p, p
+	p.offers.init()
 	p.forwards.init(p)
 	p.reads.init(p)
 	if err := p.open(); err != nil {
@@ -154,6 +155,7 @@ func (p *Path) Start() (err error) {
 	p.spawn(p.keepRoom)
 	p.spawn(p.dumps.scrub)
 	p.every(flushEvery, p.write)
+	p.every(flushEvery, p.keeper.recallLater)
 	if p.distrusts() {
 		p.every(shareEvery, p.watched.share)
 		p.every(p.cfg.Timing.Election/4, p.stamps.demand)

@@ -11,7 +11,6 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/checked"
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/store"
 )
 
 // ReleaseEntries says that no node needs the raw entries before seq for their own sake. They are
@@ -38,7 +37,11 @@ func (p *Path) Purge(ctx context.Context, seq uint64, heldElsewhere bool) error 
 	if err := p.purgeGroup(seq); err != nil {
 		return err
 	}
-	if err := p.deleteLocal(store.RecordKey(0), store.RecordKey(seq)); err != nil {
+	err := p.keeper.dropTails(ctx) // those that stay continue the final state, so they come after seq
+	for more := true; more && err == nil; {
+		more, err = p.keeper.dropRecords(ctx, seq)
+	}
+	if err != nil {
 		return err
 	}
 	limited, cancel := context.WithTimeoutCause(ctx, readersWait, purgeWaits("a backup or a snapshot is reading the state"))
@@ -77,20 +80,14 @@ func (d *dumps) dropBefore(seq uint64, anyway bool) (err error) {
 	return errors.Join(err, files.SyncDir(d.dir))
 }
 
-// purgeGroup purges the directory of the Raft group, and the tails of earlier groups.
+// purgeGroup purges the directory of the Raft group.
 func (p *Path) purgeGroup(seq uint64) error {
 	if !p.life.TryLock() {
 		return purgeWaits("a Raft group begins")
 	}
 	defer p.life.Unlock()
-	tails, err := p.localKeys(tailKey(logHead{}), []byte(tailPrefix+"\xff"), 1)
-	if err != nil {
-		return err
-	} else if !p.begun || len(tails) > 0 && !p.beyondBase(p.pos.getFinal()) {
-		return purgeWaits("the Raft group has attested no entry")
-	}
-	if err := p.deleteLocal(tailKey(logHead{}), []byte(tailPrefix+"\xff")); err != nil {
-		return err
+	if !p.begun {
+		return purgeWaits("no Raft group has begun")
 	}
 	if x := p.running(); x != nil {
 		return x.purgeLog(seq)
@@ -98,24 +95,7 @@ func (p *Path) purgeGroup(seq uint64) error {
 	if p.votes() && p.home.name == p.Group().dirName() && p.home.usable() {
 		return purgeWaits("Raft is not running")
 	}
-	return p.home.empty()
-}
-
-// empty deletes the log and the votes of a group in which this node takes no part any more.
-func (h home) empty() error {
-	if h.dir == "" {
-		return nil
-	}
-	if err := files.Replace(filepath.Join(h.dir, damagedFile), nil); err != nil {
-		return err
-	}
-	entries, err := os.ReadDir(h.dir)
-	for _, e := range entries {
-		if e.Name() != damagedFile {
-			err = errors.Join(err, files.RemoveAll(filepath.Join(h.dir, e.Name())))
-		}
-	}
-	return errors.Join(err, files.SyncDir(h.dir))
+	return p.keeper.emptyHome(p.home)
 }
 
 // purgeLog cuts Raft's log at least up to an entry, and wipes what was cut.
@@ -155,17 +135,4 @@ func (s *walLogs) wipeFree() error {
 	s.reading.Lock()
 	defer s.reading.Unlock()
 	return checked.WipeFree(s.path)
-}
-
-// deleteLocal deletes a range of the store's local space.
-func (p *Path) deleteLocal(from, to []byte) error {
-	for {
-		keys, err := p.localKeys(from, to, pruneBatch)
-		if err == nil && len(keys) > 0 {
-			err = p.deleteKeys(keys)
-		}
-		if err != nil || len(keys) < pruneBatch {
-			return err
-		}
-	}
 }

@@ -39,11 +39,10 @@ type run struct {
 
 	// cursor is the last entry that raft has delivered. The state may be ahead of it,
 	// from the sync stream or a replay, or behind it, after it was lost.
-	cursor   atomic.Pointer[anchor]
-	replayed uint64      // raft index up to which entries were applied before raft ran
-	closed   atomic.Bool // the group's last entry is applied
-	level    atomic.Bool // all that was committed has once been applied
-	forked   sync.Once   // it has been said that a leader has another log
+	cursor atomic.Pointer[anchor]
+	closed atomic.Bool // the group's last entry is applied
+	level  atomic.Bool // all that was committed has once been applied
+	forked sync.Once   // it has been said that a leader has another log
 }
 
 // raft is raft once it has been made; nil before.
@@ -57,7 +56,7 @@ func (x *run) raft() *raft.Raft {
 }
 
 // floor is the raft index up to which no leader may replace entries.
-func (x *run) floor() uint64 { return max(x.cursor.Load().index, x.replayed) }
+func (x *run) floor() uint64 { return max(x.cursor.Load().index, x.p.keeper.replayed.Load()) }
 
 // kept is the floor for a leader's messages. A fixed leader never has a reason to replace an entry.
 func (x *run) kept() uint64 {
@@ -95,16 +94,12 @@ func (p *Path) startRaft(fresh bool) error {
 	if !fresh || fixed != "" {
 		x.group.Shunned, x.group.First = nil, ""
 	}
-	if !fresh {
-		x.replayed = p.replayed
-	}
-	p.replayed = 0
 	x.cursor.Store(new(d.anchors.get()))
 	d.anchors.voters = configurationOf(x.group.Voters)
 	x.t = newTransport(p.cfg.Host, x.guard(), p.cfg.Timing, x.group.tag())
 	x.t.barred, x.t.canvass, x.t.commit = x.bars, x.canvass, x.trueCommit
 	x.t.fast = p.cfg.UnsafeFastPath
-	d.vital.silent = x.t.ctx
+	d.vital.silent, d.run = x.t.ctx, x
 	x.lead.init(x)
 	x.cutter.due = make(chan uint64, 1)
 	x.r, err = raft.NewRaft(p.raftConfig(), &fsm{p, x}, d.logs, d.keys, d.anchors, x.t)

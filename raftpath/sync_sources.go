@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -56,6 +57,8 @@ func (p *pace) kept() bool {
 
 // sources remembers which peers have failed this node since it was last level.
 type sources struct {
+	downloads atomic.Int32 // of states, under way
+
 	mu sync.Mutex
 	of map[string]failures
 }

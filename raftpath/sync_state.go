@@ -31,6 +31,8 @@ func (f *fetch) takeState(b []byte) error {
 	sized := f.sizeProof != nil
 	f.prog.Of, f.prog.Done, f.sizeProof = m.size, false, nil
 	f.failing = true
+	f.p.sources.downloads.Add(1)
+	defer f.p.sources.downloads.Add(-1)
 	var forked bool
 	install := func(state io.Reader) (err error) {
 		forked, err = f.replace(m, state)
@@ -81,12 +83,12 @@ func (f *fetch) checkOffer(m stateHeader) (store.Sum, error) {
 		f.failing, f.wasted = true, time.Since(began)
 		return sum, err
 	}
-	final, err := f.p.finalHead()
+	final, err := f.p.finalPosition()
 	switch {
 	case err != nil:
 		return sum, err
-	case leaves <= final.size: // no signature covers the entry's number
-		return sum, machine.Refuse(CodeNotReady, "ask another node", "the state of %s ends at %d leaves, this node's at %d", f.peer, leaves, final.size)
+	case leaves <= final.head.size: // no signature covers the entry's number
+		return sum, machine.Refuse(CodeNotReady, "ask another node", "the state of %s ends at %d leaves, this node's at %d", f.peer, leaves, final.head.size)
 	case size > 0 && uint64(m.size) > size:
 		return sum, f.exceeded("it announces %d bytes of a state that has %d", m.size, size)
 	case size == 0 && m.size > f.unsized:
@@ -95,14 +97,13 @@ func (f *fetch) checkOffer(m stateHeader) (store.Sum, error) {
 	return sum, nil
 }
 
-// finalHead is the decision log's head after the last final entry.
-func (p *Path) finalHead() (head logHead, err error) {
-	err = p.cfg.Store.ViewFinal(func(tx machine.Tx) error {
-		at, err := p.positionOf(tx)
-		head = at.head
+// finalPosition is that of the last final entry.
+func (p *Path) finalPosition() (at position, err error) {
+	err = p.cfg.Store.ViewFinal(func(tx machine.Tx) (err error) {
+		at, err = p.positionOf(tx)
 		return err
 	})
-	return head, err
+	return at, err
 }
 
 // download stores a state of a known length in a side file, and passes it to use if it has the hash.
@@ -156,7 +157,7 @@ func (f *fetch) replace(m stateHeader, stream io.Reader) (forked bool, err error
 			p.applying.Unlock()
 		}
 	}()
-	err = p.cfg.Store.Adopt(stream, func(sum store.Sum, state machine.Tx) (err error) {
+	err = p.keeper.replaceState(f.ctx, stream, func(sum store.Sum, state machine.Tx) (err error) {
 		if r, direct := stream.(*stateReader); direct && len(r.piece) > 0 { // bytes behind the state's end
 			return errFrame
 		}

@@ -50,6 +50,9 @@ func (p *Path) Tail(from uint64) (entries [][]byte, err error) {
 
 // keepTail makes everything durable that this node has applied. The caller holds applying.
 func (p *Path) keepTail() error {
+	if kept, err := p.keeper.inTails(p.pos.get().head); kept || err != nil {
+		return err
+	}
 	first := p.pos.getFinal() + 1
 	entries, err := p.Tail(first)
 	if err = errors.Join(err, p.cfg.Store.Flush(p.ctx)); err != nil || len(entries) == 0 {
@@ -159,7 +162,7 @@ func (p *Path) fetchTail(ctx context.Context, from string, base logHead, limit i
 	return nil, fork, errNoTail
 }
 
-// allowance is a limit for each holder of a base. It doubles when more than f holders have
+// allowance is a limit for each peer that this node fetches from. It doubles when more than f have
 // reached it, so faulty ones cannot raise it alone.
 type allowance struct {
 	f         int
@@ -205,11 +208,17 @@ func (p *Path) align(ctx context.Context, g Group) (base uint64, err error) {
 	wait, size := allowance{f: f}, allowance{f: f}
 	for attempt := 0; ; attempt++ {
 		holder, limit, began := holders[attempt%len(holders)], p.cfg.Timing.Heartbeat/2<<wait.doublings, time.Now()
+		if err := p.keeper.recall(); err != nil { // the base may be a head that only Raft's log has
+			return 0, err
+		}
 		base, err = p.alignWith(ctx, holder, g.base(), limit, min(firstTailBytes<<size.doublings, maxTailBytes))
 		switch {
-		case err == nil || p.Fatal() != nil:
+		case err == nil:
 			p.missing.clear()
-			return base, err
+			return base, p.keeper.recallAbove(base)
+		case p.Fatal() != nil:
+			p.missing.clear()
+			return 0, err
 		case ctx.Err() != nil:
 			return 0, ctx.Err()
 		case errors.Is(err, errLongTail):
@@ -313,16 +322,16 @@ func (p *Path) Replay(size uint64, root [32]byte) (bool, error) {
 	if _, ok, err := p.find(want); ok || err != nil || p.running() != nil || !p.home.usable() {
 		return ok, err
 	}
-	d, err := p.openDisk(p.home.dir)
-	if err != nil {
+	err := p.withDisk(func(d *disk) error { return p.replay(d, want) })
+	if err != nil && !errors.As(err, new(disproven)) {
 		return false, p.unlessLost(err)
-	}
-	if err = errors.Join(p.replay(d, want), d.close()); err != nil && !errors.As(err, new(disproven)) {
-		return false, err
 	}
 	_, ok, err := p.find(want)
 	return ok, err
 }
+
+// maxReplayed is how many entries one replay applies at most.
+const maxReplayed = 3 * maxStaged
 
 func (p *Path) replay(d *disk, want logHead) error {
 	if err := p.replayBase(d); err != nil {
@@ -338,7 +347,7 @@ func (p *Path) replay(d *disk, want logHead) error {
 		if at.seq > state.seq {
 			entries, indexes = append(entries, entry), append(indexes, at.index)
 		}
-		return uint64(len(entries)) < min(want.size-state.head.size, 3*maxStaged) // each adds a leaf at least
+		return uint64(len(entries)) < min(want.size-state.head.size, maxReplayed) // each adds a leaf at least
 	})
 	if err != nil {
 		return err
@@ -348,7 +357,7 @@ func (p *Path) replay(d *disk, want logHead) error {
 	withhold := err == nil && len(leader) > 0
 	outcomes, err := p.apply(entries, applyRules{oneEpoch: true, until: want.size, withhold: withhold, check: endsAt(want)})
 	if len(outcomes) > 0 {
-		p.replayed = indexes[len(outcomes)-1]
+		p.keeper.replayed.Store(max(p.keeper.replayed.Load(), indexes[len(outcomes)-1]))
 	}
 	return err
 }

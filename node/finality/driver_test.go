@@ -327,20 +327,20 @@ func TestARestartReplaysWhatWasAttestedCertifiedAndSeen(t *testing.T) {
 }
 
 // Raft's log must keep those entries, also where a repair has emptied the state.
-func TestAGroupIsToldHowFarThisNodeHasSignedInItsView(t *testing.T) {
+func TestAGroupIsToldHowFarThisNodeHasSigned(t *testing.T) {
 	settled(t, func(q *quartet, wait func()) {
 		q.write()
 		wait()
 		signed := q.now()
 		q.must(errors.Join(q.Close(), q.cfg.Store.Revoke(0)))
 		q.drive()
-		if wait(); q.path.Group().Signed != signed.Size {
+		if wait(); q.path.Group().Signed != signed.Size || q.path.Group().SignedRoot != signed.Root {
 			q.t.Errorf("after a restart the group is %+v, and %d leaves were signed", q.path.Group(), signed.Size)
 		}
 		start := q.start(0)
 		q.say(views.Message{Start: start})
-		if wait(); q.path.Group().Generation != start.View.Generation || q.path.Group().Signed != 0 {
-			q.t.Errorf("after a reset the group is %+v, and nothing is signed in it", q.path.Group())
+		if wait(); q.path.Group().Generation != start.View.Generation || q.path.Group().Signed == 0 {
+			q.t.Errorf("after a reset the group is %+v, and names no signed head", q.path.Group())
 		}
 	})
 }

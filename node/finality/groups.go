@@ -1,6 +1,7 @@
 package finality
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -112,25 +113,27 @@ func (d *driver) begin(g views.Group) {
 		d.machine.Begun(g.View)
 		return
 	}
+	signed := d.lastSigned(g.View.Epoch)
 	d.launch(raftpath.Group{
 		Epoch: g.View.Epoch, Generation: g.View.Generation, Size: g.Base.Size, Root: g.Base.Root,
 		Voters: g.Voters, Holders: g.Holders, First: g.First, Shunned: g.Shunned, Leader: d.leaderOf(g),
-		Signed: d.signedIn(g.View),
+		Signed: signed.Size, SignedRoot: signed.Root,
 	})
 }
 
-// signedIn is the size of the largest head that the journal has signed in a view.
-func (d *driver) signedIn(view attest.View) (size uint64) {
+// lastSigned is the largest head that the journal has signed in its latest view of an epoch, or zero.
+func (d *driver) lastSigned(epoch uint64) attest.Head {
 	if d.journal == nil {
-		return 0
+		return attest.Head{}
 	}
-	j := d.journal.State()
+	j, _ := d.journal.State().In(epoch)
+	var last attest.Statement
 	for _, s := range []*attest.Signed{j.Seen, j.Final} {
-		if s != nil && s.View == view {
-			size = max(size, s.Head.Size)
+		if s != nil && cmp.Or(cmp.Compare(s.View.Generation, last.View.Generation), cmp.Compare(s.Head.Size, last.Head.Size)) > 0 {
+			last = s.Statement
 		}
 	}
-	return size
+	return last.Head
 }
 
 // launch calls Begin in a goroutine, until it succeeds or something else is to begin.

@@ -14,7 +14,8 @@ applied once as an edit of the named function, and the named test failed.
 | A new group begins without the entries up to its base on disk. | raftpath, alignWith | TestRevokedEntriesAndThoseOfABaseSurviveARestart |
 | After a restart a leader may replace replayed entries. | raftpath, floor | TestOnlyFinalEntriesReachTheDiskAndARestartReplaysTheRest |
 | A restart does not replay up to the last signed head. | node/finality, replay | TestARestartReplaysWhatWasAttestedCertifiedAndSeen |
-| Raft's log is cut above what is final. | raftpath, Persist | TestRaftsLogIsCutOnlyBelowWhatIsFinal |
+| Raft's log is cut above what is final. | raftpath, advanceAnchor | TestNoDeletionTakesASignedEntryUntilItIsFinalAndOnDisk |
+| An offer empties a log that has signed entries. | raftpath, lastSigned | TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited |
 | A recovery needs fewer than n−q+1 closing reports. | internal/rules/recovery, the check of a record | TestFewerReportsThanIntersectEveryQuorumAreRefused |
 
 These have no mutant:

@@ -47,8 +47,8 @@ type Applier interface {
 	// reading the state before the entry's batch. It never fails: what is
 	// wrong with an entry is decided in Apply.
 	Prepare(tx machine.Tx, entry []byte) any
-	// Apply applies a prepared entry inside the batch's transaction. An error
-	// is local corruption and stops the node.
+	// Apply applies a prepared entry inside the batch's transaction. An error or a panic
+	// stops the node, unless the entry may be a faulty peer's.
 	Apply(tx machine.Tx, prepared any) (Outcome, error)
 	// Stamp reads an entry's stamp; false where Apply would take none from it.
 	Stamp(entry []byte) (machine.Stamp, bool)

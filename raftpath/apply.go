@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"runtime/debug"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -26,13 +27,43 @@ type applyRules struct {
 	check func(tx machine.Tx, after position) error
 }
 
-// disproven is an error of applyRules.check.
+// unverified reports whether the entries may be a faulty node's: they are still to be checked, or
+// come from a leader that a reset can replace.
+func (r applyRules) unverified(p *Path) bool {
+	return r.check != nil || r.from != nil && p.resettable()
+}
+
+// disproven is an error of entries that were not verified. Nothing is applied, and the node goes on.
 type disproven struct{ error }
 
 func (e disproven) Unwrap() error { return e.error }
 
-// apply stages the next entries in the store's overlay, all or none. Any error but that of
-// the check halts the node. The caller holds applying.
+// unappliable is an error or a panic of the Applier, for which the store is not to blame.
+type unappliable struct {
+	error
+	onFinal bool // all entries before the batch were final
+}
+
+func (e unappliable) Unwrap() error { return e.error }
+
+// useApplier runs f, and returns its error or panic as unappliable. The caller holds applying.
+func (p *Path) useApplier(f func() error) (err error) {
+	defer func() {
+		why := recover()
+		if _, fault := why.(interface{ Addr() uintptr }); fault { // in the store's mapping, which reports it as damage
+			panic(why)
+		} else if why != nil {
+			err = fmt.Errorf("panic: %v\n%s", why, debug.Stack())
+		}
+		if err != nil && !errors.Is(err, store.ErrDamaged) {
+			err = unappliable{err, p.pos.get().seq == p.pos.getFinal()}
+		}
+	}()
+	return f()
+}
+
+// apply stages the next entries in the store's overlay, all or none. Any error that is not
+// [disproven] halts the node. The caller holds applying.
 func (p *Path) apply(entries [][]byte, rules applyRules) ([]Outcome, error) {
 	if err := p.Fatal(); err != nil {
 		return nil, halted(err)
@@ -43,12 +74,16 @@ func (p *Path) apply(entries [][]byte, rules applyRules) ([]Outcome, error) {
 	defer p.watch.begin("apply of entries")()
 	prepared, err := p.prepare(entries)
 	if err != nil {
-		return nil, p.fail(err)
+		return nil, p.blame(err, rules)
 	}
 	var batch []applied
 	began, at := time.Now(), p.pos.get()
-	err = p.cfg.Store.Stage(func(b *store.Batch) (err error) {
-		if batch, err = p.stageAll(b, entries, prepared, &at, rules); err != nil || rules.check == nil {
+	err = p.cfg.Store.Stage(func(b *store.Batch) error {
+		err := p.useApplier(func() (err error) {
+			batch, err = p.stageAll(b, entries, prepared, &at, rules)
+			return err
+		})
+		if err != nil || rules.check == nil {
 			return err
 		}
 		if err := rules.check(b, at); err != nil {
@@ -56,15 +91,24 @@ func (p *Path) apply(entries [][]byte, rules applyRules) ([]Outcome, error) {
 		}
 		return nil
 	})
-	if errors.As(err, new(disproven)) {
-		return nil, err
-	} else if err != nil {
-		return nil, p.fail(err)
+	if err != nil {
+		return nil, p.blame(err, rules)
 	}
 	if p.cfg.OnTransaction != nil {
 		p.cfg.OnTransaction(time.Since(began))
 	}
 	return p.advance(at, batch, rules.withhold), nil
+}
+
+// blame halts the node for an error of apply, unless the entries' sender may have caused it.
+func (p *Path) blame(err error, rules applyRules) error {
+	switch {
+	case errors.As(err, new(disproven)):
+		return err
+	case errors.As(err, new(unappliable)) && rules.unverified(p):
+		return disproven{err}
+	}
+	return p.fail(err)
 }
 
 // stageAll applies entries as far as the rules say, and moves at along.
@@ -134,10 +178,12 @@ func (p *Path) holds(seq uint64, entry []byte) bool {
 func (p *Path) prepare(entries [][]byte) ([]any, error) {
 	prepared := make([]any, len(entries))
 	err := p.cfg.Store.View(func(tx machine.Tx) error {
-		for i, entry := range entries {
-			prepared[i] = p.cfg.Applier.Prepare(tx, entry)
-		}
-		return nil
+		return p.useApplier(func() error {
+			for i, entry := range entries {
+				prepared[i] = p.cfg.Applier.Prepare(tx, entry)
+			}
+			return nil
+		})
 	})
 	checker, ok := p.cfg.Applier.(Checker)
 	if err != nil || !ok {
@@ -154,20 +200,20 @@ func (p *Path) prepare(entries [][]byte) ([]any, error) {
 		}
 	}
 	workers := min(runtime.GOMAXPROCS(0), len(all))
-	if workers < 2 {
-		for _, c := range all {
-			checker.Check(c.prepared, c.i)
-		}
-		return prepared, nil
-	}
-	var group errgroup.Group
-	for w := range workers {
-		group.Go(func() error {
-			for i := w; i < len(all); i += workers {
+	work := func(first int) error {
+		return p.useApplier(func() error {
+			for i := first; i < len(all); i += workers {
 				checker.Check(all[i].prepared, all[i].i)
 			}
 			return nil
 		})
+	}
+	if workers < 2 {
+		return prepared, work(0)
+	}
+	var group errgroup.Group
+	for w := range workers {
+		group.Go(func() error { return work(w) })
 	}
 	return prepared, group.Wait()
 }

@@ -34,6 +34,7 @@ type follower struct {
 	// Voters whose attested entries, since the stream last brought any,
 	disprovers accusers // did not fit on this node's provisional entries
 	refuters   accusers // did not fit on its final ones
+	failed     accusers // could not be applied to its final ones
 }
 
 // accusers are the voters whose entries have failed here in the same way.
@@ -120,9 +121,14 @@ func (f *follower) try(ctx context.Context, from source) error {
 	before, allFinal := p.pos.getFinal(), p.allFinal()
 	err := p.fetchSource(ctx, from, func(Progress) bool { return false })
 	if p.pos.getFinal() > before {
-		f.disprovers, f.refuters = nil, nil
+		f.disprovers, f.refuters, f.failed = nil, nil, nil
 	}
-	if errors.As(err, new(disproven)) && allFinal && p.allFinal() {
+	var failure unappliable
+	if errors.As(err, &failure) {
+		if failure.onFinal && f.failed.add(from.peer, p.Group().Voters) {
+			p.Halt(err)
+		}
+	} else if errors.As(err, new(disproven)) && allFinal && p.allFinal() {
 		f.refuted(from.peer)
 	}
 	if errors.As(err, new(disproven)) {

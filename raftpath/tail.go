@@ -206,6 +206,7 @@ func (p *Path) align(ctx context.Context, g Group) (base uint64, err error) {
 	holders := p.holdersOf(g)
 	f := (len(g.Voters) - 1) / 3
 	wait, size := allowance{f: f}, allowance{f: f}
+	var failed accusers // whose entries could not be applied
 	for attempt := 0; ; attempt++ {
 		holder, limit, began := holders[attempt%len(holders)], p.cfg.Timing.Heartbeat/2<<wait.doublings, time.Now()
 		if err := p.keeper.recall(); err != nil { // the base may be a head that only Raft's log has
@@ -221,6 +222,11 @@ func (p *Path) align(ctx context.Context, g Group) (base uint64, err error) {
 			return 0, err
 		case ctx.Err() != nil:
 			return 0, ctx.Err()
+		case errors.As(err, new(unappliable)):
+			p.log.Warn("a peer's entries up to the base cannot be applied", "from", holder, "err", err)
+			if failed.add(holder, g.Voters) {
+				return 0, p.fail(err)
+			}
 		case errors.Is(err, errLongTail):
 			size.reachedBy(holder)
 		case time.Since(began) >= limit:

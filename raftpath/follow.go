@@ -30,6 +30,7 @@ type follower struct {
 	p       *Path
 	led     time.Time // when raft last had a leader, or did not run
 	starved time.Time // when a quorum, or the leader's log, was last far ahead
+	turns   rotation
 
 	// Voters whose attested entries, since the stream last brought any,
 	disprovers accusers // did not fit on this node's provisional entries
@@ -119,7 +120,7 @@ func (f *follower) whileNeeded(ctx context.Context) {
 func (f *follower) try(ctx context.Context, from source) error {
 	p := f.p
 	before, allFinal := p.pos.getFinal(), p.allFinal()
-	err := p.fetchSource(ctx, from, func(Progress) bool { return false })
+	err := f.turns.fetch(ctx, p, from)
 	if p.pos.getFinal() > before {
 		f.disprovers, f.refuters, f.failed = nil, nil, nil
 	}

@@ -39,7 +39,7 @@ func (p *Path) fetchSource(ctx context.Context, from source, stop func(Progress)
 	if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeMalformed && !f.greeted {
 		err = f.ask(syncVersion)
 	}
-	if ctx.Err() != nil {
+	if ctx.Err() != nil && f.wasted == 0 { // false data counts even if its check has outlasted the turn
 		return ctx.Err()
 	}
 	if f.failing {

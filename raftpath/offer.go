@@ -82,8 +82,8 @@ func (p *Path) followOffer(x *run, a anchor) error {
 	if err := p.pos.wait(ctx, 0, a.seq); err != nil {
 		return err
 	}
-	if a.seq <= x.cursor.Load().seq { // Raft has delivered the entry meanwhile
-		return nil
+	if reached, err := x.disk.reaches(a); reached || err != nil { // Raft has brought the entry meanwhile
+		return err
 	}
 	if err := p.keeper.allows(p.keeper.lastSigned()); err != nil { // Raft would stop in vain
 		return err

@@ -8,19 +8,14 @@ import (
 )
 
 // offerTo has a node take a leader's offer in the background, and returns the wait for its response.
-func (d *driven) offerTo(x *node, a anchor) (wait func()) {
+func (d *driven) offerTo(x *node, a anchor) (wait func() error) {
 	run, done := x.path.running(), make(chan error, 1)
 	a.term = run.r.CurrentTerm()
 	go func() {
 		_, err := parseReply(x.path.takeOffer(run, d.nodes[0].id, offer{a.term, a}))
 		done <- err
 	}()
-	return func() {
-		d.t.Helper()
-		if err := <-done; err != nil {
-			d.t.Fatalf("the offer of entry %d: %v", a.seq, err)
-		}
-	}
+	return func() error { return <-done }
 }
 
 const farIndex = 1 << 20
@@ -36,8 +31,8 @@ func TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited(t *testing.T) {
 	signed := d.order("signed", d.nodes...)
 	run := x.path.running()
 	x.path.Finalize(first.size)
-	if answered(); x.path.running() != run {
-		t.Fatal("an offer that empties no log restarts Raft")
+	if err := answered(); code(err) != CodeNotReady || x.path.running() != run {
+		t.Fatalf("the offer is answered with %v, or has restarted Raft", err)
 	}
 
 	// The same, if the entry is applied just before Raft stops.

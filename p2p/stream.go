@@ -16,6 +16,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -65,7 +66,7 @@ type Stream struct {
 	proto   string
 	served  bool // the peer has opened it
 	lane    *lane
-	reading sync.Mutex                // held in Recv: see drain
+	reading waitlock.Mutex            // held in Recv: see drain
 	readBy  atomic.Pointer[time.Time] // the read deadline
 	*claims                           // behind a pointer, so that a Stream stays comparable
 }

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/testkit/bubble"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -16,7 +17,7 @@ func Timing(nodes int) raftpath.Timing {
 	switch d := raftpath.DefaultTiming; {
 	case nodes == 1:
 		return raftpath.Timing{Heartbeat: 250 * time.Millisecond, Election: 250 * time.Millisecond, Lease: 250 * time.Millisecond}
-	case overloaded():
+	case !bubble.Active() && overloaded():
 		return raftpath.Timing{Heartbeat: d.Heartbeat, Election: d.Election, Lease: d.Lease, CommitTimeout: repeat}
 	}
 	return raftpath.Timing{Heartbeat: 800 * time.Millisecond, Election: 800 * time.Millisecond, Lease: 700 * time.Millisecond, CommitTimeout: repeat}

@@ -9,7 +9,9 @@ import (
 )
 
 func init() {
-	intercept = func(s network.Stream) network.Stream { return cuttable{tap(s), s.Conn().LocalPeer().String()} }
+	intercept = func(s network.Stream) network.Stream {
+		return cuttable{tap(lag(s)), s.Conn().LocalPeer().String()}
+	}
 }
 
 // cutProtocols holds, by cutKey, what to call when data is dropped.

@@ -1,0 +1,70 @@
+//go:build byzantine
+
+package virtual
+
+import (
+	"context"
+	"time"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/internal/rules/views"
+)
+
+// blame checks what honest voters hold against each other.
+type blame struct {
+	last    map[*voter]*api.Reset
+	counted map[attest.View]bool // the views whose leader has been replaced
+}
+
+func (b *blame) check(c *checks, v *voter, p *process) {
+	parts := p.Parts()
+	for _, cut := range parts.Host.CutOffs() {
+		b.accused(c, v, cut.ID, "has cut off", cut.Reason)
+	}
+	proofs, _ := p.Guilt(context.Background()) // without its state it shows none
+	for _, g := range proofs {
+		b.accused(c, v, g.NodeID, "holds an equivocation proof against", "")
+	}
+	standing, _ := parts.Finality.Standing(0)
+	if standing == nil || standing.LastReset == nil || standing.LastReset == b.last[v] {
+		return
+	}
+	if b.last == nil {
+		b.last, b.counted = map[*voter]*api.Reset{}, map[attest.View]bool{}
+	}
+	b.last[v] = standing.LastReset
+	b.reset(c, v, attest.View{Epoch: standing.Epoch, Generation: standing.Generation}, *standing.LastReset)
+}
+
+// accused is for what no fault of an honest voter can explain.
+func (*blame) accused(c *checks, by *voter, id, what, reason string) {
+	if v := c.byID(id); v != nil && !v.byzantine {
+		c.violated(Blame, "%v %s honest %v %s", by, what, v, reason)
+	}
+}
+
+// reset checks a reset that a voter reports. Only if it replaces an honest leader may the deadline grow.
+func (b *blame) reset(c *checks, by *voter, after attest.View, r api.Reset) {
+	leader := c.byID(r.Leader)
+	if r.Ground == views.Resigned.String() || r.Ground == views.Elections.String() || leader == nil {
+		return
+	}
+	first := !b.counted[after]
+	if b.counted[after] = true; first {
+		c.result.Resets++
+	}
+	if leader.byzantine {
+		return
+	}
+	if first && r.Ground != views.Silent.String() {
+		c.deadline = min(2*c.deadline, maxDeadline)
+	}
+	// What went wrong under this leader is at most one bound ago. A voter that was faulty itself
+	// may know a ground that the others did not have.
+	since := time.Now().Add(-c.bound())
+	explained := c.timely.After(since) || c.health.faultySince(leader, since) || c.health.faultySince(by, since)
+	if !explained && r.Ground != views.NoGround.String() {
+		c.violated(Blame, "%v has replaced honest %v for %s", by, leader, r.Ground)
+	}
+}

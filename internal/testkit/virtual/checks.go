@@ -1,0 +1,116 @@
+//go:build byzantine
+
+package virtual
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/pbft/quorum"
+)
+
+// Promise is what a checker checks.
+type Promise string
+
+// The promises.
+const (
+	Agreement   Promise = "agreement"   // all voters attest one log, and a response names its action's entry
+	Durability  Promise = "durability"  // every attested entry is on f+1 honest disks
+	Timeliness  Promise = "timeliness"  // an honest agent's action is attested within the bound
+	Timestamps  Promise = "timestamps"  // attested time is within its bounds of the honest clocks
+	Once        Promise = "once"        // an action runs once and is charged once
+	Blame       Promise = "blame"       // no honest voter is replaced, cut off or convicted without a fault
+	Attestation Promise = "attestation" // the log never continues without signatures
+	Recovery    Promise = "recovery"    // no honest node stops, and all serve again after the faults
+)
+
+// Violation is a broken promise.
+type Violation struct {
+	Promise Promise
+	Detail  string
+}
+
+func (v *Violation) String() string { return string(v.Promise) + ": " + v.Detail }
+
+// The terms of the bounds, as docs/internals/finality.md derives them.
+const (
+	patience    = views.DefaultPatience  // T
+	sharing     = 500 * time.Millisecond // s: until all voters watch an action
+	resetTime   = 2 * time.Second        // R
+	maxSkew     = 5 * time.Second
+	maxDeadline = 64 * time.Second
+)
+
+// checks are the checkers, and what they remember.
+type checks struct {
+	*run
+	result   Result
+	deadline time.Duration // D: the longest that honest faults can explain
+	timely   time.Time     // since when at most f voters have been faulty
+
+	ledger ledger
+	disks  durability
+	waits  waits
+	stamps stamps
+	once   once
+	blame  blame
+	served map[*voter]uint64 // the last entry that each voter's response has named
+}
+
+func newChecks(r *run) *checks {
+	return &checks{run: r, deadline: patience, served: map[*voter]uint64{}}
+}
+
+// bound is B, for a node's oldest action.
+func (c *checks) bound() time.Duration {
+	return sharing + c.deadline + time.Duration(quorum.F(len(c.voters)))*(c.deadline*3/2+resetTime)
+}
+
+// behind reports whether an action or cluster time is so late that a bound may be broken next.
+func (c *checks) behind() bool {
+	return c.waits.longest() > time.Second || c.stamps.lastAge > maxSkew
+}
+
+// all runs every checker. All goroutines must be blocked.
+func (c *checks) all() {
+	c.timely = c.health.timelySince()
+	c.stamps.readClocks(c)
+	for _, v := range c.voters {
+		if p := v.running.Load(); p != nil {
+			c.must(c.voter(v, p))
+		}
+	}
+	c.waits.check(c)
+	c.must(c.disks.check(c))
+}
+
+// voter checks what one voter shows. A Byzantine one runs the honest code on its own state, so
+// what it has attested is attested: its operator could show the proof.
+func (c *checks) voter(v *voter, p *process) error {
+	parts := p.Parts()
+	if !v.byzantine && !v.removed.Load() {
+		if err := errors.Join(stopped(p), parts.Path.Fatal()); err != nil {
+			c.violated(Recovery, "%v has stopped: %v", v, err)
+			return nil
+		}
+		if parts.Finality.Unsigned() {
+			c.violated(Attestation, "%v continues without signatures, and no quorum of operators has asked for that", v)
+			return nil
+		}
+		c.blame.check(c, v, p)
+		c.stamps.noteArrivals(parts)
+	}
+	if parts.Path.Fatal() != nil {
+		return nil
+	}
+	return c.ledger.read(c, v, parts)
+}
+
+// stopped is why a node has stopped by itself, or nil.
+func stopped(p *process) error {
+	ended, end := context.WithCancel(context.Background())
+	end()
+	return p.Wait(ended) // it may choose the context, but not at every step
+}

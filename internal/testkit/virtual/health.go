@@ -1,0 +1,78 @@
+//go:build byzantine
+
+package virtual
+
+import (
+	"slices"
+	"sync"
+	"time"
+)
+
+// reconnect is how long a voter still counts as faulty after its fault has ended. Its peers may
+// have just begun a dial that fails, and then pause.
+const reconnect = 3 * time.Second
+
+// health records which honest voters have been faulty, and when. The promises about time hold
+// only while at most f voters are Byzantine or faulty.
+type health struct {
+	spare int // f, less the Byzantine voters
+
+	mu      sync.Mutex
+	spells  []*spell
+	untimed time.Time // when more voters than that were last seen to be faulty
+}
+
+// spell is a time in which a voter is faulty.
+type spell struct {
+	voter *voter
+	until time.Time // zero: it has not ended
+}
+
+func (s *spell) reaches(t time.Time) bool { return s.until.IsZero() || s.until.After(t) }
+
+// impair counts a voter as faulty until end is called.
+func (h *health) impair(v *voter) (end func()) {
+	s := &spell{voter: v}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.spells = append(h.spells, s)
+	return func() {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		s.until = time.Now().Add(reconnect)
+	}
+}
+
+// forget ends the spells of a voter that is no longer one.
+func (h *health) forget(v *voter) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, s := range h.spells {
+		if s.voter == v && s.until.IsZero() {
+			s.until = time.Now().Add(reconnect)
+		}
+	}
+}
+
+// faultySince reports whether a voter has been faulty after a time.
+func (h *health) faultySince(v *voter, t time.Time) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.ContainsFunc(h.spells, func(s *spell) bool { return s.voter == v && s.reaches(t) })
+}
+
+// timelySince is when more than f voters were last faulty, which may be now. Call it at every step.
+func (h *health) timelySince() time.Time {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	faulty := map[*voter]bool{}
+	for _, s := range h.spells {
+		if s.reaches(time.Now()) {
+			faulty[s.voter] = true
+		}
+	}
+	if len(faulty) > h.spare {
+		h.untimed = time.Now()
+	}
+	return h.untimed
+}

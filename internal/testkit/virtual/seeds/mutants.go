@@ -1,0 +1,70 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// mutant is the product with one repair taken out.
+type mutant struct {
+	name   string
+	breaks string   // the promise, as package virtual names it
+	seeds  []uint64 // that have found it. A run does not repeat exactly, so there are several.
+	edits  []edit
+}
+
+// edit replaces text that occurs once in a file.
+type edit struct{ file, old, new string }
+
+// apply returns the edited files, by their paths in the module.
+func (m mutant) apply(root string) (map[string]string, error) {
+	files := map[string]string{}
+	for _, e := range m.edits {
+		if files[e.file] == "" {
+			text, err := os.ReadFile(filepath.Join(root, e.file))
+			if err != nil {
+				return nil, fmt.Errorf("mutant %s: %w", m.name, err)
+			}
+			files[e.file] = string(text)
+		}
+		if n := strings.Count(files[e.file], e.old); n != 1 {
+			return nil, fmt.Errorf("mutant %s: %s has %q %d times; adapt the mutant to the code", m.name, e.file, e.old, n)
+		}
+		files[e.file] = strings.Replace(files[e.file], e.old, e.new, 1)
+	}
+	return files, nil
+}
+
+var mutants = []mutant{
+	{
+		// A leader's offer empties a follower's log although that has signed entries which are not final.
+		name: "offer-deletes-signed", breaks: "durability", seeds: []uint64{},
+		edits: []edit{
+			{"raftpath/offer.go", "p.keeper.allows(p.keeper.lastSigned())", "p.keeper.allows(noSignedEntry)"},
+			{"raftpath/deletions.go", "k.drop(k.p.ctx, k.lastSigned(), func() error {", "k.drop(k.p.ctx, k.p.pos.getFinal(), func() error {"},
+		},
+	},
+	{
+		// The voters' timers run eight times slower while one of them says that it is busy.
+		name: "busy-slows-timers", breaks: "timeliness", seeds: []uint64{},
+		edits: []edit{{"internal/rules/views/reset.go", "m.grounds.pass(elapsed, m.progress())", `counted := elapsed
+		for i := range m.peers {
+			if s := m.heard(i); s != nil && s.Busy {
+				counted = elapsed / 8
+			}
+		}
+		m.grounds.pass(counted, m.progress())`}},
+	},
+	{
+		// Each copy of an action that an entry refuses as busy is charged.
+		name: "copies-are-charged", breaks: "once", seeds: []uint64{},
+		edits: []edit{{"fsm/paid.go", "const chargeOnceSince = 4", "const chargeOnceSince = Version + 1"}},
+	},
+	{
+		// Voters sign an entry however old its timestamp is.
+		name: "old-timestamps-are-signed", breaks: "timestamps", seeds: []uint64{},
+		edits: []edit{{"internal/rules/views/timely.go", "m.cfg.Stale == nil {", "m.cfg.Stale == nil || true {"}},
+	},
+}

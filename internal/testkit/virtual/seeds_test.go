@@ -1,0 +1,50 @@
+//go:build byzantine
+
+package virtual
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/bubble"
+	"github.com/deliberd/deliberd/internal/testkit/memnet"
+)
+
+var (
+	seed      = flag.Uint64("seed", 1, "the seed of TestSeed")
+	showTrace = flag.Bool("trace", false, "print the plan and the trace of a run that passes, too")
+)
+
+// TestSeed is what the command in the directory seeds runs. That reads the line with the result.
+func TestSeed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T, network *memnet.Network) {
+		plan := Generate(*seed)
+		result := Run(t, network, plan)
+		line, err := json.Marshal(struct {
+			Result
+			Voters int
+		}{result, plan.Voters})
+		if err != nil {
+			t.Fatal(err)
+		}
+		fmt.Printf("result: %s\n", line)
+		want(t, plan, result, "")
+	})
+}
+
+// want fails a test unless the run has broken that promise, or none if it is empty.
+func want(t *testing.T, plan Plan, result Result, broken Promise) {
+	t.Helper()
+	var got Promise
+	if result.Violation != nil {
+		got = result.Violation.Promise
+	}
+	if got != broken || *showTrace {
+		t.Logf("\n%v\n%s", plan, result.Trace)
+	}
+	if got != broken {
+		t.Errorf("the violation is %v, want %q", result.Violation, broken)
+	}
+}

@@ -1,0 +1,69 @@
+//go:build byzantine
+
+package raftpath
+
+import (
+	"bytes"
+	"errors"
+	"math"
+	"path/filepath"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// This file lets the checkers of internal/testkit/virtual read where a node keeps its entries.
+
+// Positions returns the numbers of the last applied entry and of the last final one.
+func (p *Path) Positions() (applied, final uint64) { return p.pos.get().seq, p.pos.getFinal() }
+
+// InStateFile reports whether a store's file has reached a final entry, or else has it in a tail.
+func InStateFile(s *store.Store, seq uint64, entry []byte) (reached, inTail bool, err error) {
+	err = s.Local(func(tx machine.Tx) error {
+		err := tx.Range(store.RecordKey(seq), store.RecordKey(math.MaxInt64), func(_, _ []byte) (bool, error) {
+			reached = true
+			return false, nil
+		})
+		if reached || err != nil {
+			return err
+		}
+		return tx.Range([]byte(tailPrefix), []byte(tailPrefix+"\xff"), func(_, link []byte) (bool, error) {
+			inTail = bytes.Contains(link, entry)
+			return !inTail, nil
+		})
+	})
+	return reached, inTail, err
+}
+
+// LoggedEntries returns the entries in the Raft logs of a data directory that no node uses.
+// It recovers each log as a start does.
+func LoggedEntries(dir string) (entries [][]byte, err error) {
+	files, err := filepath.Glob(filepath.Join(dir, "raft-*", raftFile))
+	for _, file := range files {
+		if err == nil {
+			entries, err = appendLogged(entries, file)
+		}
+	}
+	return entries, err
+}
+
+func appendLogged(entries [][]byte, file string) ([][]byte, error) {
+	bolt, err := openCheckedLogs(file, func(error) {})
+	if err != nil {
+		return nil, err
+	}
+	log, err := openWAL(bolt)
+	if err != nil {
+		return nil, err
+	}
+	span := log.span.Load()
+	for index := max(span.whole, 1); index <= span.last && err == nil; index++ {
+		var l raft.Log
+		if err = log.GetLog(index, &l); l.Type == raft.LogCommand {
+			entries = append(entries, l.Data)
+		}
+	}
+	return entries, errors.Join(err, log.Close())
+}

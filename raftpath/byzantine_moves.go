@@ -1,0 +1,85 @@
+//go:build byzantine
+
+package raftpath
+
+import (
+	"context"
+	"time"
+
+	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/guard"
+)
+
+// Hostile is a Path's voter as the adversary of internal/testkit/virtual drives it. Each method
+// is one legal message or choice. None reports an error: a peer's refusal is the expected result.
+type Hostile struct{ Path *Path }
+
+// Leads reports whether the voter leads its Raft group.
+func (h Hostile) Leads() bool { return h.leading() != nil }
+
+func (h Hostile) leading() *run {
+	if x := h.Path.running(); x != nil {
+		if _, leads := x.leads(); leads {
+			return x
+		}
+	}
+	return nil
+}
+
+// Intercept shows f every action that another node forwards or asks to be watched. An error is
+// the voter's response. f may wait until ctx ends. Call it once, while the Path is idle.
+func (h Hostile) Intercept(f func(ctx context.Context, action []byte) error) {
+	cfg := &h.Path.cfg
+	admit, check := cfg.Admit, cfg.Check
+	cfg.Admit = func(ctx context.Context, action []byte) ([]byte, uint64, error) {
+		if err := f(ctx, action); err != nil {
+			return nil, 0, err
+		}
+		return admit(ctx, action)
+	}
+	ended, end := context.WithCancel(context.Background())
+	end() // Check must not wait
+	cfg.Check = func(action []byte, refusal error) ([]byte, uint64, error) {
+		if err := f(ended, action); err != nil {
+			return nil, 0, err
+		}
+		return check(action, refusal)
+	}
+}
+
+// BeforeProposing has the leader call f before each entry with actions, until end is called.
+func (h Hostile) BeforeProposing(f func()) (end func()) {
+	return h.Path.tamperWith(func() *result {
+		f()
+		return nil
+	})
+}
+
+// Propose orders actions as one entry, if the voter leads.
+func (h Hostile) Propose(actions [][]byte) {
+	if x, cfg := h.leading(), &h.Path.cfg; x != nil {
+		x.r.Apply(cfg.Encode(0, cfg.Epoch(), cfg.Clock(), actions), time.Second)
+	}
+}
+
+// Offer tells a follower that the leader's log continues at a far index, after the entry that is
+// so many ahead of the leader's last one. It returns when the follower has responded.
+func (h Hostile) Offer(to string, ahead uint64) {
+	if x := h.leading(); x != nil {
+		term := x.r.CurrentTerm()
+		m := offer{term, anchor{x.r.LastIndex() + 1000, term, x.cursor.Load().seq + ahead}}
+		_, _ = x.t.call(to, m.encode(), h.Path.cfg.Timing.CatchUp)
+	}
+}
+
+// RaiseTerm gives a follower a term that the leader's later messages contradict.
+func (h Hostile) RaiseTerm(of string) {
+	if x := h.leading(); x != nil {
+		_, _ = x.t.call(of, encodeAppend(&guard.Append{Term: x.r.CurrentTerm() + 1000}), time.Second)
+	}
+}
+
+// Witness asks a voter to time an action, as if it had waited here.
+func (h Hostile) Witness(ctx context.Context, voter string, action []byte) {
+	_, _ = h.Path.cfg.Host.Call(ctx, voter, p2p.Forward, append([]byte{askWitness}, action...))
+}

@@ -100,7 +100,7 @@ func (a applier) Apply(tx machine.Tx, prepared any) (raftpath.Outcome, error) {
 	if out.Archived != nil {
 		outcome.BeforeStoring = a.archives.Stage(out.Archived)
 	}
-	outcome.Unpaid = unpaidOf(out)
+	outcome.Unpaid, outcome.Deferred = unpaidOf(out), out.Deferred
 	return outcome, nil
 }
 

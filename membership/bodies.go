@@ -52,8 +52,8 @@ type Ready struct{}
 type Remove struct {
 	Node string `json:"node" is:"peer"`
 	// Unsigned has nodes order the removal of a voter also while too few voters
-	// sign the log; without it they refuse. The machine does not look at it.
-	Unsigned bool `json:"unsigned,omitempty" doc:"Remove a voter even if too few voters are signing the log. Attestation then stops, and no node can join."`
+	// sign the log; without it they refuse. From version 4 a quorum must ask for it: see [EndsUnsigned].
+	Unsigned bool `json:"unsigned,omitempty" doc:"Remove a voter even if too few voters are signing the log; a quorum of operators must ask for this. Attestation then stops, and no node can join."`
 }
 
 // Announce is the body of membership.announce: what the acting node says of
@@ -63,6 +63,8 @@ type Announce struct {
 	Speaks uint64   `json:"speaks,omitempty" minimum:"1" doc:"Highest state-machine version that the node's build supports; 1 by default."`
 	// AttestKey replaces the node's attestation key from the next epoch on.
 	AttestKey string `json:"attest_key,omitempty" is:"key" doc:"New attestation key, used after the next change of the voter set; by default the current key is kept."`
+	// AttestProof is needed with a new AttestKey from version 4: see [Announce.Prove].
+	AttestProof string `json:"attest_proof,omitempty" is:"jws" since:"4" doc:"Detached JWS by the new attestation key, typ deliberd-proof, over the canonical JSON of {cluster, node, attest_key}."`
 }
 
 // ProofPayload is what an invitation's key signs (typ sign.TypInvitation) for

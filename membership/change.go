@@ -69,7 +69,7 @@ var changeKinds = map[changeWhat]changeKind{}
 func declareChange[B any](verb, summary string, r rule[B]) machine.ActionOf[B, Proposal] {
 	changeKinds[changeWhat(verb)] = r
 	return machine.DeclareAction(table, verb, operators, summary, func(s *step, b B) (Proposal, error) {
-		c := &changeRecord{Change: s.ID, What: changeWhat(verb), Subject: r.subject(b), By: s.Actor, Body: canon.MustMarshal(b)}
+		c := &changeRecord{What: changeWhat(verb), Subject: r.subject(b), By: s.Actor, Body: canon.MustMarshal(b)}
 		if r.consent != nil {
 			c.Operator = r.consent(b)
 		}
@@ -140,6 +140,9 @@ func (s *step) openChange(c *changeRecord) error {
 	}
 	if len(own) >= maxProposals {
 		return machine.Refuse(CodeTooManyChanges, "withdraw one with membership.cancel, or wait for approvals", "%s has %d pending changes, which is the limit", s.Actor, len(own))
+	}
+	if c.Change, err = s.newChangeID(); err != nil {
+		return err
 	}
 	c.Approvals, c.Expires = []string{s.Actor}, s.Now+MaxExpiryMS
 	a, err := s.weigh(c)

@@ -79,13 +79,17 @@ func (s *step) invite(b Invite) (InvitationView, error) {
 	if err != nil {
 		return InvitationView{}, err
 	}
-	if taken, err := s.keyTaken(key); err != nil || taken {
-		return InvitationView{}, orInUse(err, b.Key)
+	if err := s.claimInvitationKey(key); err != nil {
+		return InvitationView{}, err
+	}
+	change, err := s.newChangeID()
+	if err != nil {
+		return InvitationView{}, err
 	}
 	i := &invitationRecord{Key: b.Key, Role: b.Role, Operator: operator, By: s.Actor, State: Open,
-		Expires: s.Now + machine.Stamp(b.ExpiresInMS), Change: s.ID}
+		Expires: s.Now + machine.Stamp(b.ExpiresInMS), Change: change}
 	if b.Role == RoleVoter {
-		c := &changeRecord{Change: s.ID, What: changeInvite, Subject: b.Key, Operator: operator,
+		c := &changeRecord{Change: change, What: changeInvite, Subject: b.Key, Operator: operator,
 			Approvals: []string{s.Actor}, Expires: i.Expires}
 		a, err := s.weigh(c)
 		if err != nil {
@@ -97,9 +101,6 @@ func (s *step) invite(b Invite) (InvitationView, error) {
 				return InvitationView{}, err
 			}
 		}
-	}
-	if err := s.takeKey(key); err != nil {
-		return InvitationView{}, err
 	}
 	if err := s.schedule(i.Expires, prefixInvitation, i.Key); err != nil {
 		return InvitationView{}, err
@@ -176,7 +177,7 @@ func (s state) weigh(c *changeRecord) (ApprovedData, error) {
 	}
 	a := ApprovedData{Change: c.Change, Standing: Standing{Needed: Quorum(len(e.Voters))}}
 	for _, v := range e.Voters {
-		if slices.Contains(c.Approvals, v.Operator) {
+		if slices.Contains(c.counted(), v.Operator) {
 			a.Weight++
 		} else {
 			a.Awaits = append(a.Awaits, v.Operator)
@@ -224,11 +225,15 @@ func (s *step) approve(b Approve) (ApprovedData, error) {
 		c.Approvals = append(c.Approvals, s.Actor)
 		slices.Sort(c.Approvals)
 	}
+	news, err := s.noteUnsigned(c, b.Unsigned)
+	if err != nil {
+		return ApprovedData{}, err
+	}
 	a, err := s.weigh(c)
 	if err != nil {
 		return ApprovedData{}, err
 	}
-	if again && !a.Done { // else it is the removal of the last voter, which is refused below
+	if again && !news && !a.Done { // else it is the removal of the last voter, which is refused below
 		return ApprovedData{}, machine.Refuse(CodeAlreadyApproved, a.next(c.Change), "%s has approved %s already", s.Actor, c.Change).With("awaits", a.Awaits).With("waiting", a.Waiting)
 	}
 	a.Operator = s.Actor
@@ -246,7 +251,7 @@ func (s *step) carryOut(c *changeRecord) error {
 	}
 	switch c.What {
 	case changeRemove:
-		return s.removeNode(c.Subject, c.Change)
+		return s.carryOutRemoval(c)
 	case changeUpgrade:
 		return s.upgradeTo(c)
 	}

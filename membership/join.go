@@ -72,7 +72,7 @@ func (s *step) join(b Join) (Joined, error) {
 	if n.Role == RoleVoter {
 		n.Role = RoleJoining
 	}
-	if err := s.admit(n); err != nil {
+	if err := s.admitJoined(n, identity); err != nil {
 		return Joined{}, err
 	}
 	i.State, i.Node = Used, n.Node
@@ -142,7 +142,12 @@ func (s *step) checkJoinKeys(identity sign.PublicKey, b Join) error {
 	if err != nil {
 		return err
 	}
+	invitation, err := goodKey("invitation", b.Invitation)
+	if err != nil {
+		return err
+	}
 	seen := keySet{}
+	seen.add(invitation) // the inviter holds it
 	for _, k := range []sign.PublicKey{identity, pbft, attest} {
 		if taken, err := s.keyTaken(k); err != nil || taken || !seen.add(k) {
 			return orInUse(err, k.X())
@@ -217,6 +222,9 @@ func (s *step) openEpoch(e *epochRecord) (data VotersChanged, err error) {
 func (s *step) announce(b Announce) (Announced, error) {
 	n, err := s.acting()
 	if err != nil {
+		return Announced{}, err
+	}
+	if err := s.checkHeld(n, b); err != nil {
 		return Announced{}, err
 	}
 	if err := s.renew(n, b.AttestKey); err != nil {

@@ -166,7 +166,8 @@ func (s *step) voidActsOf(id string) error {
 		return err
 	}
 	for _, c := range approved {
-		c.Approvals = slices.DeleteFunc(c.Approvals, func(approver string) bool { return approver == id })
+		void := func(approver string) bool { return approver == id }
+		c.Approvals, c.Unsigned = slices.DeleteFunc(c.Approvals, void), slices.DeleteFunc(c.Unsigned, void)
 		if err := s.saveChange(c); err != nil {
 			return err
 		}

@@ -60,26 +60,33 @@ func (s *step) remove(b Remove) (RemoveAnswer, error) {
 	case n.Role == RoleObserver:
 		return RemoveAnswer{}, machine.Refuse(machine.CodeNotAuthorized, "have "+n.Operator+" remove it", "an observer is removed by the operator who answers for it")
 	}
-	return s.proposeRemoval(n)
+	return s.proposeRemoval(n, b.Unsigned)
 }
 
 // proposeRemoval removes a voter, or another operator's joining node, if the
 // actor alone stands for enough voters; else it opens a change to approve.
-func (s *step) proposeRemoval(n *Node) (RemoveAnswer, error) {
+func (s *step) proposeRemoval(n *Node, unsigned bool) (RemoveAnswer, error) {
 	if n.Removal != "" {
 		return RemoveAnswer{}, machine.Refuse(CodeChangePending, "approve change "+n.Removal, "the removal of %s waits for approvals", n.Node).With("change", n.Removal)
 	}
 	if err := s.checkNotLast(n); err != nil {
 		return RemoveAnswer{}, err
 	}
-	c := &changeRecord{Change: s.ID, What: changeRemove, Subject: n.Node, Approvals: []string{s.Actor}, Expires: s.Now + MaxExpiryMS}
+	change, err := s.newChangeID()
+	if err != nil {
+		return RemoveAnswer{}, err
+	}
+	c := &changeRecord{Change: change, What: changeRemove, Subject: n.Node, Approvals: []string{s.Actor}, Expires: s.Now + MaxExpiryMS}
+	if _, err := s.noteUnsigned(c, unsigned); err != nil {
+		return RemoveAnswer{}, err
+	}
 	a, err := s.weigh(c)
 	if err != nil {
 		return RemoveAnswer{}, err
 	}
 	answer := RemoveAnswer{Node: n.Node, Change: c.Change, Weight: a.Weight, Needed: a.Needed, Done: a.Done}
 	if a.Done {
-		return answer, s.removeNode(n.Node, c.Change)
+		return answer, s.carryOutRemoval(c)
 	}
 	n.Removal = c.Change
 	if err := s.saveNode(n); err != nil {

@@ -25,6 +25,7 @@ import (
 //	n/<node>                 Node, removed ones too
 //	i/<x>                    invitationRecord, also when it can no longer be used
 //	c/<change>               changeRecord, while approvals are missing
+//	d/<change>               empty: an id that a change has or had; from version 4
 //	k/<x>                    empty: a key somebody has or had
 //	x/<stamp>/i/<x>          empty: when an invitation expires
 //	x/<stamp>/c/<change>     empty: when a pending change expires
@@ -40,6 +41,7 @@ const (
 	prefixNode       = "n/"
 	prefixInvitation = "i/"
 	prefixChange     = "c/"
+	prefixChangeID   = "d/"
 	prefixKey        = "k/"
 	prefixExpiry     = "x/"
 	prefixConverted  = "m/"
@@ -72,6 +74,8 @@ type epochRecord struct {
 	Recovery string `json:"recovery,omitempty"`
 	// Certified is the entry whose head that record certifies.
 	Certified uint64 `json:"certified,omitempty"`
+	// EndsUnsigned: the entry that ended it may stay unsigned.
+	EndsUnsigned bool `json:"ends_unsigned,omitempty"`
 }
 
 // InvitationState is where an invitation stands.
@@ -117,6 +121,10 @@ type changeRecord struct {
 	// By and Body are set for the kinds of [declareChange] only.
 	By   string          `json:"by,omitempty"`
 	Body json.RawMessage `json:"body,omitempty"`
+	// Unsigned lists the approvers of a voter's removal who have asked for unsigned. Forced: the
+	// latest approval has. See [changeRecord.counted].
+	Unsigned []string `json:"unsigned,omitempty"`
+	Forced   bool     `json:"forced,omitempty"`
 }
 
 // state reads and writes the machine's records. Its errors are corruption.

@@ -57,7 +57,11 @@ func (s *step) upgrade(b Upgrade) (UpgradeAnswer, error) {
 	if err := s.dropUpgrade(); err != nil {
 		return UpgradeAnswer{}, err
 	}
-	c := &changeRecord{Change: s.ID, What: changeUpgrade, Subject: strconv.FormatUint(b.Version, 10), Without: b.Without,
+	change, err := s.newChangeID()
+	if err != nil {
+		return UpgradeAnswer{}, err
+	}
+	c := &changeRecord{Change: change, What: changeUpgrade, Subject: strconv.FormatUint(b.Version, 10), Without: b.Without,
 		Approvals: []string{s.Actor}, Expires: s.Now + MaxExpiryMS}
 	if err := s.schedule(c.Expires, prefixChange, c.Change); err != nil {
 		return UpgradeAnswer{}, err

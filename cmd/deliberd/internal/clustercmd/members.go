@@ -179,6 +179,14 @@ func unsignedFlag(cmd *cobra.Command, unsigned *bool) {
 	cmd.Flags().BoolVar(unsigned, "unsigned", false, "remove a voter even if too few voters are signing the log; attestation then stops, and no node can join")
 }
 
+// unsignedToo is the flag that other operators must give as well, if this command has it.
+func (a *app) unsignedToo() string {
+	if a.Unsigned {
+		return " --unsigned"
+	}
+	return ""
+}
+
 func (a *app) removeCommand() *cobra.Command {
 	cmd := cli.Does(a.App, membership.KindRemove, "remove NODE", "  deliberd remove RCyrCAAS --as ops # the short ID from deliberd peers, or the full ID",
 		func(given []string) (membership.Remove, error) {
@@ -190,7 +198,7 @@ func (a *app) removeCommand() *cobra.Command {
 				return
 			}
 			fmt.Fprintf(a.Out, "asked to remove %s: %d of %d voters' operators\n", r.Node, r.Weight, r.Needed)
-			fmt.Fprintf(a.Out, "next, other operators: deliberd approve %s\n", r.Change)
+			fmt.Fprintf(a.Out, "next, other operators: deliberd approve %s%s\n", r.Change, a.unsignedToo())
 		})
 	cmd.Long = `Remove a node permanently. Removing a voter, or another operator's joining node, needs
 the approval of enough operators. You can remove your own joining nodes and observers

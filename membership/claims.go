@@ -1,0 +1,118 @@
+package membership
+
+import (
+	"github.com/oklog/ulid/v2"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// claimsSince is the state-machine version from which nobody can take another's key or change id by
+// naming it first, as a leader could, which sees every action before it is ordered.
+//
+// A key is then reserved only by a proof that it is held, or with a quorum's approval. The keys of
+// an invitation and an observer's PBFT and attestation keys need neither, so they reserve nothing.
+// They never sign for a voter.
+const claimsSince = 4
+
+// Prove adds the proof that the node holds key, which becomes its AttestKey. Versions before 4 refuse
+// a body with a proof.
+func (b *Announce) Prove(cluster, node string, key sign.Key) (err error) {
+	b.AttestKey = key.Public().X()
+	proof := b.proof(key.Public(), cluster, node)
+	b.AttestProof, err = key.Detached(proof.Typ, proof.Payload)
+	return err
+}
+
+// Signatures implements machine.Signer: the attestation key's proof.
+func (b Announce) Signatures(genesis, node string) []machine.Signature {
+	key, err := sign.ParseX(b.AttestKey)
+	if err != nil || b.AttestProof == "" {
+		return nil // the handler says so
+	}
+	return []machine.Signature{b.proof(key, genesis, node)}
+}
+
+func (b Announce) proof(key sign.PublicKey, genesis, node string) machine.Signature {
+	payload := canon.MustMarshal(map[string]string{"cluster": genesis, "node": node, "attest_key": b.AttestKey})
+	return machine.Signature{Key: key, Typ: sign.TypProof, Payload: payload, JWS: b.AttestProof}
+}
+
+// checkHeld refuses a new attestation key without the proof that the node holds it.
+func (s *step) checkHeld(n *Node, b Announce) error {
+	if s.Version < claimsSince || b.AttestKey == "" || b.AttestKey == n.AttestKey {
+		return nil
+	}
+	key, err := goodKey("attest_key", b.AttestKey)
+	if err != nil {
+		return err
+	}
+	if err := s.Verify(b.proof(key, s.Genesis, s.Actor)); err != nil {
+		return machine.Refuse(machine.CodeBadSignature, "sign {cluster, node, attest_key} with the new key, typ "+sign.TypProof,
+			"attest_proof: %v", err)
+	}
+	return nil
+}
+
+// KeyTaken reports whether the key with this x is reserved, so that no node can name it any more.
+func KeyTaken(tx machine.Tx, x string) (bool, error) {
+	key, err := sign.ParseX(x)
+	if err != nil {
+		return false, err
+	}
+	return state{tx}.keyTaken(key)
+}
+
+// claimInvitationKey refuses a key that is reserved, or is or was an invitation's.
+func (s *step) claimInvitationKey(key sign.PublicKey) error {
+	if taken, err := s.keyTaken(key); err != nil || taken {
+		return orInUse(err, key.X())
+	}
+	if s.Version < claimsSince {
+		return s.takeKey(key)
+	}
+	if before, err := s.invitation(key.X()); err != nil || before != nil {
+		return orInUse(err, key.X())
+	}
+	return nil
+}
+
+// admitJoined saves a node that has joined, and takes the keys that it may reserve.
+func (s *step) admitJoined(n *Node, identity sign.PublicKey) error {
+	if s.Version < claimsSince || n.Role != RoleObserver {
+		return s.admit(n)
+	}
+	if err := s.takeKey(identity); err != nil {
+		return err
+	}
+	return s.saveNode(n)
+}
+
+// newChangeID is the id of a change that the action proposes: the action's own, unless another change
+// has or had that. Ids of actions are unique only for each actor. A refusal would let a leader
+// censor any change, so the change gets an id that is derived from the action's.
+func (s *step) newChangeID() (string, error) {
+	if s.Version < claimsSince {
+		return s.ID, nil
+	}
+	for id := s.ID; ; {
+		used, err := machine.Has(s.tx, prefixChangeID+id)
+		if err == nil && !used {
+			used, err = machine.Has(s.tx, prefixChange+id) // from before this version
+		}
+		if err != nil {
+			return "", err
+		}
+		if !used {
+			return id, s.tx.Put([]byte(prefixChangeID+id), []byte{})
+		}
+		next, err := ulid.ParseStrict(id)
+		if err != nil {
+			return "", err
+		}
+		hash := canon.Hash([]byte(id + s.Actor))
+		copy(next[6:], hash[:]) // the time stays, and so the order
+		id = next.String()
+	}
+}

@@ -331,7 +331,7 @@ func (n *Node) doDuties(ctx context.Context) error {
 	for _, m := range c.members {
 		news := key != "" || !slices.Equal(m.Addrs, n.announced()) || m.FSMVersion() != n.fsm.Speaks()
 		if m.Node == n.keys.ID() && news && n.telling.due(time.Now()) {
-			if err := n.act(ctx, string(membership.KindAnnounce), membership.Announce{Addrs: n.announced(), Speaks: n.fsm.Speaks(), AttestKey: key}); err != nil {
+			if err := n.announce(ctx, key); err != nil {
 				return err
 			}
 		}
@@ -340,6 +340,22 @@ func (n *Node) doDuties(ctx context.Context) error {
 		return n.act(ctx, string(membership.KindReady), membership.Ready{})
 	}
 	return nil
+}
+
+// keyProofSince is the state-machine version that wants a proof with an attestation key. Earlier ones refuse it.
+const keyProofSince = 4
+
+// announce tells the cluster this node's addresses, its build's version and, unless empty, its next key.
+func (n *Node) announce(ctx context.Context, key string) error {
+	news := membership.Announce{Addrs: n.announced(), Speaks: n.fsm.Speaks(), AttestKey: key}
+	version, err := readIn(n.fsm, n.store.ViewOrdered, membership.Name, membership.FSMVersion)
+	if err != nil {
+		return err
+	}
+	if key != "" && version >= keyProofSince {
+		news.AttestProof = n.finality.KeyProof()
+	}
+	return n.act(ctx, string(membership.KindAnnounce), news)
 }
 
 // telling spaces out what a node says of itself. Two processes under one identity

@@ -1,17 +1,12 @@
 package node
 
 import (
-	"context"
-	"encoding/json"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -22,10 +17,8 @@ func (n *Node) onStaged(outcomes []raftpath.Outcome) {
 	for _, o := range outcomes {
 		if out, ok := o.Events.(fsm.Outcome); ok {
 			ends, awaited = append(ends, out), awaited || slices.ContainsFunc(out.Records, urgent)
-			for _, r := range out.Records {
-				if ended := r.Epoch; r.Type == machine.EpochEvent && n.removesUnsigned(out) {
-					n.wg.Go(func() { n.waiveSignatures(ended) })
-				}
+			if ended := n.unsignedEnd(out); ended > 0 {
+				n.wg.Go(func() { n.waiveSignatures(ended) })
 			}
 		}
 	}
@@ -85,42 +78,6 @@ func (n *Node) afterRevocation() {
 	n.onRevoked()
 }
 
-// removesUnsigned reports whether an entry has an accepted removal or approval with unsigned.
-func (n *Node) removesUnsigned(out fsm.Outcome) bool {
-	raw, _ := n.store.Record(out.Head.Seq) // it is in memory
-	entry, _ := fsm.DecodeEntry(raw)
-	for i, text := range entry.Actions {
-		var body struct{ Unsigned bool }
-		a, err := sign.Decode(text)
-		if err == nil && out.Answers[i].Refusal == nil && changesVoters(a.Kind) && json.Unmarshal(a.Body, &body) == nil && body.Unsigned {
-			return true
-		}
-	}
-	return false
-}
-
-func changesVoters(kind string) bool {
-	return slices.Contains([]string{string(membership.KindRemove), string(membership.KindApprove), "cluster.remove", "cluster.approve"}, kind)
-}
-
-// waiveSignatures lets an epoch end unsigned, but only if too few of its voters answer:
-// a Byzantine leader that delays the signatures must not end attestation. A majority must
-// have the entry, or it is this node that is cut off, and the others may revoke it. It does not
-// wait for the entry's commit, of which a node that has restarted hears no more.
-func (n *Node) waiveSignatures(epoch uint64) {
-	for n.ctx.Err() == nil && n.stagedEpoch() >= epoch {
-		ctx, cancel := context.WithTimeout(n.ctx, time.Second)
-		err := n.finality.Ended(ctx, epoch)
-		if cancel(); err == nil || n.stagedEpoch() == epoch { // attested, or revoked
-			return
-		}
-		if n.tooFewSigners(false) != nil && n.majorityIsLevel() {
-			n.finality.SkipSignatures(epoch)
-			return
-		}
-	}
-}
-
 // clockBound is how far ahead of this node's clock a stamp passes unremarked.
 const clockBound = 5 * time.Second
 
@@ -164,10 +121,4 @@ func (n *Node) followState() {
 	if err := n.joinInstances(); err != nil {
 		n.log.Error("taking part in contested rounds failed", "err", err)
 	}
-}
-
-// stagedEpoch is the epoch after all applied entries, withheld ones included; 0 if it cannot be read.
-func (n *Node) stagedEpoch() uint64 {
-	epoch, _ := readIn(n.fsm, n.store.View, membership.Name, membership.Epoch)
-	return epoch
 }

@@ -95,8 +95,8 @@ type Service struct {
 	top           treeTop
 	entryProofs   entryProofs
 
-	keying waitlock.Mutex // guards made and the directory of keys; mu is never held over a disk write
-	made   string         // key made in this run
+	keying waitlock.Mutex      // guards made and the directory of keys; mu is never held over a disk write
+	made   membership.Announce // the key made in this run, with its proof
 
 	trusting sync.Mutex // guards trust
 	trust    *proof.Trust

@@ -285,14 +285,41 @@ func (s *Service) NextKey() (string, error) {
 	if err != nil || used != next && (used == "" || slices.Contains(held, next)) {
 		return "", err
 	}
-	if s.made == used || !slices.Contains(held, s.made) {
-		key, err := bftpath.NewAttestKey(rand.Reader, s.cfg.Keys)
-		if err != nil {
-			return "", err
-		}
-		s.made = key.X()
+	spent := !slices.Contains(held, s.made.AttestKey)
+	if !spent { // this node may have used it, or somebody else may have named it first
+		err = s.members(s.cfg.Store.View, func(_, own machine.Tx) (err error) {
+			spent, err = membership.KeyTaken(own, s.made.AttestKey)
+			return err
+		})
 	}
-	return s.made, nil
+	if spent && err == nil {
+		err = s.makeKey()
+	}
+	if err != nil {
+		return "", err
+	}
+	return s.made.AttestKey, nil
+}
+
+// makeKey makes an attestation key, and its proof while the private half is at hand.
+func (s *Service) makeKey() error {
+	key, err := sign.NewKey(rand.Reader)
+	if err != nil {
+		return err
+	}
+	var made membership.Announce
+	if err := errors.Join(made.Prove(s.cfg.Genesis, s.cfg.Self, key), bftpath.StoreAttestKey(key, s.cfg.Keys)); err != nil {
+		return err
+	}
+	s.made = made
+	return nil
+}
+
+// KeyProof is the proof that this node holds the latest key of [Service.NextKey], for [membership.Announce].
+func (s *Service) KeyProof() string {
+	s.keying.Lock()
+	defer s.keying.Unlock()
+	return s.made.AttestProof
 }
 
 // keysInState are this node's keys in the present epoch, empty if it does not
@@ -329,7 +356,7 @@ func (s *Service) eraseKeys() error {
 		return err
 	}
 	var closed []string
-	needed := []string{next, s.made}
+	needed := []string{next, s.made.AttestKey}
 	err = s.members(s.cfg.Store.ViewFinal, func(tx, own machine.Tx) error {
 		self, _, err := membership.MemberOf(own, s.cfg.Self)
 		if needed = append(needed, self.AttestKey); err != nil {

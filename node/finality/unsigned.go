@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"time"
 
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -25,7 +27,7 @@ type unsigned struct {
 
 // SkipSignatures says that the entry which ends an epoch may stay unsigned, as after a
 // removal with unsigned. If it is not attested within five seconds, the log goes on
-// without signatures. It does not block.
+// without signatures. From state-machine version 4 the state must allow that too. It does not block.
 func (s *Service) SkipSignatures(epoch uint64) {
 	s.mail.post(func(d *driver) { d.waived, d.waivedAt = epoch, time.Now() })
 }
@@ -105,6 +107,9 @@ func (d *driver) waive() bool {
 		}
 		return false
 	}
+	if !d.mayEndUnsigned(d.epoch) {
+		return false
+	}
 	if err := d.putLocal(unsignedKey, binary.BigEndian.AppendUint64(nil, d.epoch)); err != nil {
 		d.complain.Do(func() { d.log.Error("the end of the epoch cannot be left unsigned yet", "err", err) })
 		return false
@@ -113,4 +118,15 @@ func (d *driver) waive() bool {
 	d.skipFrom, d.lastGroup = time.Time{}, 0
 	d.setSkipping(true)
 	return true
+}
+
+// mayEndUnsigned reports whether the state allows a waiver. Before version 4 it does not say, and
+// the caller of [Service.SkipSignatures] decides.
+func (s *Service) mayEndUnsigned(epoch uint64) (may bool) {
+	err := s.members(s.cfg.Store.View, func(_, own machine.Tx) error {
+		unsigned, recorded, err := membership.EndsUnsigned(own, epoch)
+		may = unsigned || !recorded
+		return err
+	})
+	return may && err == nil
 }

@@ -170,6 +170,7 @@ type Head struct {
 	Forgotten machine.Stamp `json:"forgotten_ms,omitempty"`
 	// Outdated is the time of the latest id that was too old when cluster time was last set back.
 	// Such ids stay refused, because their senders may have sent the actions again under new ones.
+	// It is always before the new time, or senders with right clocks would be refused too.
 	Outdated machine.Stamp `json:"outdated_ms,omitempty"`
 }
 

@@ -149,7 +149,8 @@ func goneForEver(principal string) *machine.Refusal {
 // notSigned is the one answer to whoever does not prove to hold a key of the
 // actor: it does not say whether there is such an actor or key.
 func notSigned(actor string) *machine.Refusal {
-	return machine.Refuse(machine.CodeBadSignature, "act as a principal that an operator has registered (registry.register), sign with its own key, and send the text as it was signed",
+	return machine.Refuse(machine.CodeBadSignature, "act as a principal that an operator has registered (registry.register), sign with its own key, and send the text as it was signed; "+
+		"once a missing key is registered, send the same action again",
 		"this is not signed by a key of %.128q", actor)
 }
 

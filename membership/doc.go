@@ -25,7 +25,9 @@
 // An observer is a member from then on. A node invited as voter is "joining":
 // it follows the log as an observer does, and becomes a voter when it says
 // that it has caught up (membership.ready). A node that has been removed never
-// returns under its id, and no key is taken twice.
+// returns under its id, and no key is taken twice. From state-machine version 4
+// a key is taken only with a proof that it is held, or for a voter that a quorum
+// has invited, so that nobody can take another's by naming it first.
 //
 // # Approvals
 //
@@ -38,6 +40,8 @@
 // their operator's own affair, both ways. A joining node is removed by its
 // operator at once, by others like a voter. The last voter cannot be removed.
 // An approval given stays given: it is not bound to the epoch it was given in.
+// From version 4 a removal may stay unsigned only if such a quorum has asked for
+// that ([EndsUnsigned]).
 //
 // # Operators
 //

@@ -1818,7 +1818,7 @@ export type ClusterPeersResult = Array<{
 }> | null;
 export type ClusterRemoveParams = {
   node: string;
-  /** Remove a voter even if too few voters are signing the log. Attestation then stops, and no node can join. */
+  /** Remove a voter even if too few voters are signing the log; a quorum of operators must ask for this. Attestation then stops, and no node can join. */
   unsigned?: boolean;
 };
 export type ClusterRemoveResult = {
@@ -4884,6 +4884,8 @@ export type MembershipAnnounceParams = {
   addrs: ReadonlyArray<string>;
   /** New attestation key, used after the next change of the voter set; by default the current key is kept. */
   attest_key?: string;
+  /** Detached JWS by the new attestation key, typ deliberd-proof, over the canonical JSON of {cluster, node, attest_key}. */
+  attest_proof?: string;
   /** Highest state-machine version that the node's build supports; 1 by default. */
   speaks?: number;
 };
@@ -5257,7 +5259,7 @@ export type MembershipRekeyOperatorResult = {
 };
 export type MembershipRemoveParams = {
   node: string;
-  /** Remove a voter even if too few voters are signing the log. Attestation then stops, and no node can join. */
+  /** Remove a voter even if too few voters are signing the log; a quorum of operators must ask for this. Attestation then stops, and no node can join. */
   unsigned?: boolean;
 };
 export type MembershipRemoveResult = {

@@ -1615,7 +1615,7 @@ ClusterPeersResult_Item = TypedDict("ClusterPeersResult_Item", {
 ClusterPeersResult: TypeAlias = list[ClusterPeersResult_Item] | None
 ClusterRemoveParams = TypedDict("ClusterRemoveParams", {
     "node": str,
-    "unsigned": NotRequired[bool],  # Remove a voter even if too few voters are signing the log. Attestation then stops, and no node can join.
+    "unsigned": NotRequired[bool],  # Remove a voter even if too few voters are signing the log; a quorum of operators must ask for this. Attestation then stops, and no node can join.
 })
 ClusterRemoveResult = TypedDict("ClusterRemoveResult", {
     "change": str,
@@ -4481,6 +4481,7 @@ MembershipAddOperatorResult = TypedDict("MembershipAddOperatorResult", {
 MembershipAnnounceParams = TypedDict("MembershipAnnounceParams", {
     "addrs": Sequence[str],  # where others reach it
     "attest_key": NotRequired[str],  # New attestation key, used after the next change of the voter set; by default the current key is kept.
+    "attest_proof": NotRequired[str],  # Detached JWS by the new attestation key, typ deliberd-proof, over the canonical JSON of {cluster, node, attest_key}.
     "speaks": NotRequired[int],  # Highest state-machine version that the node's build supports; 1 by default.
 })
 MembershipAnnounceResult = TypedDict("MembershipAnnounceResult", {
@@ -4829,7 +4830,7 @@ MembershipRekeyOperatorResult = TypedDict("MembershipRekeyOperatorResult", {
 })
 MembershipRemoveParams = TypedDict("MembershipRemoveParams", {
     "node": str,
-    "unsigned": NotRequired[bool],  # Remove a voter even if too few voters are signing the log. Attestation then stops, and no node can join.
+    "unsigned": NotRequired[bool],  # Remove a voter even if too few voters are signing the log; a quorum of operators must ask for this. Attestation then stops, and no node can join.
 })
 MembershipRemoveResult = TypedDict("MembershipRemoveResult", {
     "change": str,

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -41,17 +43,12 @@ func (f *FSM) Admit(tx machine.Tx, u sign.Unverified, by Admission) (Admitted, e
 	if by.Verify == nil {
 		by.Verify = f.verify
 	}
-	it, authentic := &prepared{read: u}, false
-	h, answer, settled, err := s.check(it, func() {
-		it.verified, it.sigErr = by.Verify(u, it.key)
-		authentic = it.sigErr == nil
-	})
+	it := &prepared{read: u}
+	h, answer, settled, err := s.check(it, func() { it.verified, it.sigErr = by.Verify(u, it.key) })
 	if err != nil {
 		return Admitted{}, err
 	}
-	if settled && authentic {
-		// An action that has run gets its answer even if its key has ended since, or its
-		// sender would sign it anew.
+	if settled && answer.mayBeSettledByID() {
 		if first, ok, err := f.Answered(tx, it.verified); ok || err != nil {
 			return Admitted{Answered: ok, Answer: first}, err
 		}
@@ -64,6 +61,14 @@ func (f *FSM) Admit(tx machine.Tx, u sign.Unverified, by Admission) (Admitted, e
 	}
 	payers, err := s.payers(h, it, by.Ration)
 	return Admitted{Payers: payers, Stamp: s.head.Stamp}, err
+}
+
+// mayBeSettledByID reports whether [FSM.Answered] has the last word on an action with this answer.
+// One that has run gets its answer even if its key has been revoked since, or its sender would sign
+// it anew. All these answers come only after the signature has verified.
+func (a Answer) mayBeSettledByID() bool {
+	codes := []string{machine.CodeIDReused, machine.CodeIDTooOld, machine.CodeRevoked}
+	return a.Repeated || slices.Contains(codes, a.Refusal.Code)
 }
 
 // screenOf makes the checks for the entry that follows a state.

@@ -111,6 +111,7 @@ func (r *run) finishWrite(p *node) {
 			j = r.read(p, records[:r.luck.Below(len(records)+1)])
 		}
 		p.journal.Merge(j)
+		r.recorder.stored(p, j)
 		r.expose(p, j)
 	})
 	if up {

@@ -54,6 +54,7 @@ func (r *run) start(p *node) {
 	}
 	r.Logf("%s starts with %s stored and %s applied", p, p.stored, p.tip)
 	p.machine = views.New(views.Config{Log: p, Resend: 4, Question: bits.Reverse64(uint64(p.life) << 1)})
+	r.recorder.log("start", p)
 	r.later(1+r.luck.Below(tick), ticks, p, nil)
 	r.enter(p)
 	r.drive(p)
@@ -69,6 +70,7 @@ func (r *run) enter(p *node) {
 		r.stop(p)
 		return
 	}
+	r.recorder.enter(p)
 	e := p.epoch.keyOf(p)
 	e.Journal, e.Attested = p.journal, p.checkpoint
 	p.machine.Enter(e)
@@ -89,6 +91,7 @@ func (r *run) drive(p *node) {
 }
 
 func (r *run) perform(p *node, rd views.Ready) {
+	r.recorder.ready(p, &rd)
 	r.post(p, rd.Send)
 	r.checkReady(p, &rd)
 	if rd.Attested != nil {

@@ -123,6 +123,7 @@ func (r *run) checkReady(p *node, rd *views.Ready) {
 	}
 	if rd.Fresh != nil && p.read != nil && p.read.answer == nil && rd.Fresh.Question >= p.read.question {
 		p.read.answer = rd.Fresh
+		r.recorder.settle(p, rd.Fresh)
 		r.checkRead(p)
 	}
 }
@@ -131,6 +132,7 @@ func (r *run) checkReady(p *node, rd *views.Ready) {
 func (r *run) inquire(p *node) {
 	if p.honest() {
 		r.Logf("%s begins a read that must see %s", p, r.served)
+		r.recorder.plain("ask", p)
 		p.read = &read{question: p.machine.Inquire(), must: r.served}
 	}
 }

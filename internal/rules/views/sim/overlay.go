@@ -19,6 +19,7 @@ func (r *run) apply(p *node, to *entry, live bool) {
 			p.delay = r.waited(p, e.writes)
 		}
 		p.tip, p.stirred = e, r.Now
+		r.recorder.log("apply", p)
 		p.machine.Applied(attest.Entry{Seq: e.head.Size - 1, Head: e.head, Last: e.last})
 		if live {
 			r.drive(p)
@@ -37,6 +38,7 @@ func (r *run) replay(p *node, head attest.Head) {
 func (r *run) revoke(p *node) {
 	if p.tip != p.final {
 		r.Logf("%s drops %s down to %s", p, p.tip, p.final)
+		r.recorder.plain("revoke", p)
 		p.machine.Revoked()
 		p.keepTail()
 		p.tip = p.final
@@ -53,6 +55,7 @@ func (p *node) keepTail() {
 // finalize makes a node's log final up to a checkpoint.
 func (r *run) finalize(p *node, c *attest.Certificate) {
 	e := r.entryAt(c.Head)
+	r.recorder.statement("finalize", p, c.Statement)
 	r.checkFinal(p, c, e)
 	if e.extends(p.final) && (p.checkpoint == nil || e != p.final || earlier(p.checkpoint.View, c.View)) {
 		r.Logf("%s holds the checkpoint %s", p, statementText(c.Statement))
@@ -67,6 +70,7 @@ func (r *run) abandon(p *node, c *attest.Certificate) {
 	if c.Kind == attest.Final && !r.entryAt(c.Head).agrees(p.final) {
 		r.Violate("halted", "%s must stop: %s contradicts its final %s", p, statementText(c.Statement), p.final)
 	}
+	r.recorder.statement("leave", p, c.Statement)
 	p.beginning, p.running = nil, false
 	r.revoke(p)
 }
@@ -77,6 +81,7 @@ func (r *run) beginGroup(p *node, g *views.Group) {
 	p.keepTail()
 	if base := r.entryAt(g.Base); g.Base.Size <= p.final.head.Size && !p.final.extends(base) {
 		p.beginning = nil
+		r.recorder.statement("leave", p, p.checkpoint.Statement)
 		r.revoke(p)
 		p.machine.Begun(g.View)
 	} else if p.rejoins(g) || r.luck.Chance(700) {
@@ -117,6 +122,7 @@ func (r *run) finishBegin(p *node) {
 	r.Logf("%s begins view %s at %s", p, viewText(g.View), base)
 	p.beginning, p.stirred = nil, r.Now
 	r.join(p, g)
+	r.recorder.begun(p, g)
 	p.machine.Begun(g.View)
 }
 
@@ -153,6 +159,7 @@ func (r *run) sync(p *node) {
 	}
 	r.Logf("%s fetches %s from %s", p, final, o)
 	if !p.tip.agrees(final) {
+		r.recorder.statement("outdone", p, checkpoint.Statement)
 		r.revoke(p)
 	}
 	r.apply(p, final, false)

@@ -56,6 +56,7 @@ type run struct {
 	deadline int    // for that
 	sides    string // of the partition, a letter a node; empty: none
 	alarmed  bool   // timers fire without a reason
+	recorder *recorder
 	record
 }
 

@@ -80,6 +80,11 @@ func (m *Machine) answerable(question uint64) uint64 {
 	if m.engine == nil || m.last.Last {
 		return 0
 	}
+	// Once it knows a certificate of a later view, it may have forgotten this view's, or dropped
+	// the closing entry. A reader could count it with answers from before that view.
+	if m.floor > m.view.Generation || m.top != nil && m.top.View.Generation > m.view.Generation {
+		return 0
+	}
 	return question
 }
 

@@ -1,7 +1,9 @@
 package views
 
 import (
+	"errors"
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -72,5 +74,38 @@ func TestAVoterCannotAnswerAheadOrForOthers(t *testing.T) {
 	}
 	if c.tellAnswer(first, 2); len(p.fresh) != 1 || p.fresh[0].Question != first {
 		t.Errorf("got %+v, want only question %d to be settled", p.fresh, first)
+	}
+}
+
+// Voter 3 is Byzantine, and voter 1 has answered before it left the view.
+func TestAVoterThatKnowsOfALaterViewAnswersNoRead(t *testing.T) {
+	c := newCluster(t, 4)
+	signer, observer := c.members[0], c.members[4]
+	isFinal := func(s attest.Signed) bool { return s.Kind == attest.Final }
+	c.drops = func(from, to int, m Message) bool {
+		return to == 1 || to == 4 || to == 0 && m.Attest != nil && slices.ContainsFunc(m.Attest.Statements, isFinal)
+	}
+	c.write("attested", 0, 2, 3)
+	c.run(time.Second)
+	attested := c.members[2].final
+	if attested.Head != signer.log.head() || signer.final.Head == attested.Head {
+		t.Fatal("voter 0 must have signed the entry without holding its checkpoint")
+	}
+
+	question := observer.Inquire()
+	later := attest.Message{View: attest.View{Epoch: attested.View.Epoch, Generation: 1}}
+	for voter := 1; voter < 4; voter++ {
+		seen := attest.Statement{View: later.View, Kind: attest.Seen, Head: attested.Head}
+		later.Statements = append(later.Statements, c.voters.SignWith(seen, voter, c.members[voter].epoch.Sign).Signed())
+	}
+	empty := Message{Attest: &attest.Message{View: attested.View, Told: true, Question: question}}
+	err := errors.Join(observer.Step(c.name(1), empty), observer.Step(c.name(3), empty),
+		signer.Step(c.name(3), Message{Attest: &later}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.drops = func(from, to int, _ Message) bool { return min(from, to) != 0 || max(from, to) != 4 }
+	if c.run(time.Second); len(observer.fresh) > 0 && observer.fresh[0].Size < attested.Head.Size {
+		t.Errorf("the read waits for %d leaves, although %d were attested before", observer.fresh[0].Size, attested.Head.Size)
 	}
 }

@@ -53,6 +53,7 @@ var detectors = []detector{
 	{"driver", tests("bftpath")},
 	{"log", tests("attest")},
 	{"views", tests("internal/rules/views/sim", "internal/rules/views")},
+	{"trace", traces},
 }
 
 // errNotBuilt is a mutant that the compiler refuses.
@@ -171,8 +172,17 @@ func tests(packages ...string) func(context.Context, *bench) (*detection, error)
 	}
 }
 
+// traces has Spin check the simulation's traces against the specification. It ignores the oracles.
+func traces(ctx context.Context, b *bench) (*detection, error) {
+	name, err := b.test(ctx, "internal/rules/views/model", "-test.run=^TestTracesOfTheMachineFollowTheRules$")
+	if err != nil || name == "" {
+		return nil, err
+	}
+	return &detection{oracle: name}, nil
+}
+
 // test runs the tests of a package and names the first that fails.
-func (b *bench) test(ctx context.Context, pkg string) (string, error) {
+func (b *bench) test(ctx context.Context, pkg string, flags ...string) (string, error) {
 	dir := filepath.Join(b.root, pkg)
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
 		return "", nil
@@ -181,7 +191,7 @@ func (b *bench) test(ctx context.Context, pkg string) (string, error) {
 	if err := b.build(ctx, "test", "-c", "-vet=off", "-o", program, "./"+pkg); err != nil {
 		return "", err
 	}
-	args := []string{"-test.short", "-test.failfast", "-test.timeout=" + testTime.String()}
+	args := append([]string{"-test.short", "-test.failfast", "-test.timeout=" + testTime.String()}, flags...)
 	if usesRapid(dir) { // the same draws each time, and nothing written into the tree
 		args = append(args, "-rapid.seed=1", "-rapid.nofailfile", "-rapid.shrinktime=0s")
 	}

@@ -21,6 +21,7 @@
 //	log     the tests of package attest, for mutants of it; sim plays its voters then
 //	views   the tests of internal/rules/views and its scenarios, for mutants of it; sim
 //	        plays resets and handovers then
+//	trace   Spin checks traces of that simulation against internal/rules/views/model
 //
 // The unmutated engine passes the same detectors first: a detector that
 // catches it would prove nothing. Exit code 1 says that it was caught, or that

@@ -37,7 +37,7 @@ func main() {
 	flag.BoolVar(&o.quick, "quick", false, "one base seed and a small budget: any detector may catch, none has to be the simulation")
 	flag.BoolVar(&o.json, "json", false, "print JSON, one mutant a line, instead of the table")
 	flag.StringVar(&o.write, "write", "", "write the table to this file, relative to the module")
-	flag.StringVar(&o.use, "detectors", "", "use only these, separated by commas: sim, rules, model, driver, log, views")
+	flag.StringVar(&o.use, "detectors", "", "use only these, separated by commas: sim, rules, model, driver, log, views, trace")
 	flag.IntVar(&o.parallel, "parallel", 2, "mutants tried at a time")
 	flag.StringVar(&o.part, "part", "1/1", "of the mutants, counted by turns, the k-th of n parts: k/n")
 	flag.BoolVar(&o.quotes, "quotes", false, "only check that every text of the source that a mutant quotes stands there once")

@@ -145,7 +145,7 @@ func TestTheTableShowsWhatBecameOfAMutant(t *testing.T) {
 		{Mutant: quorums[2].Name, Breaks: "C."},
 	}, Budget{BaseSeeds: 5})
 	for _, want := range []string{
-		"3 mutants: 1 found by sim, 1 found by rules, 0 found by model, 0 found by driver, 0 found by log, 0 found by views, 1 survived.",
+		"3 mutants: 1 found by sim, 1 found by rules, 0 found by model, 0 found by driver, 0 found by log, 0 found by views, 0 found by trace, 1 survived.",
 		"| `quorum-2f` | A. | sim: agreement | 12 |",
 		"| `quorum-2f+1` | B. | rules: TestX (unit tests only: so) | – |",
 		"| `quorum-f+1` | C. | **survived** | – |",

@@ -122,7 +122,7 @@ func (m *Mutant) concerns(detector string) bool {
 	switch {
 	case detector == "log":
 		return m.protocol() == "finality"
-	case detector == "views":
+	case detector == "views", detector == "trace":
 		return m.protocol() == "views"
 	case m.protocol() != "pbft":
 		return detector == "sim"
@@ -157,7 +157,10 @@ func (r *runner) control(ctx context.Context, results []Result) error {
 
 // available are the detectors whose packages exist.
 func available(root string) (out []detector) {
-	folder := map[string]string{"sim": "pbft/mutants/probe", "rules": "pbft", "model": "pbft/model", "driver": "bftpath", "log": "attest", "views": "internal/rules/views"}
+	folder := map[string]string{
+		"sim": "pbft/mutants/probe", "rules": "pbft", "model": "pbft/model", "driver": "bftpath",
+		"log": "attest", "views": "internal/rules/views", "trace": "internal/rules/views/model",
+	}
 	for _, d := range detectors {
 		if _, err := os.Stat(filepath.Join(root, folder[d.name])); err == nil {
 			out = append(out, d)

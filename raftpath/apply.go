@@ -21,6 +21,7 @@ type applyRules struct {
 	oneEpoch bool        // stop after an entry that changes the voters
 	until    uint64      // stop once the decision log has so many leaves; 0: no bound
 	withhold bool        // a majority may not have the entries yet: see commits.go
+	giveUpAt time.Time   // stop then, so that the check fails; zero: never
 	// staged sees the state after the batch, before anybody else can; it may be nil.
 	staged func(tx machine.Tx, after position)
 	// check sees the state after the batch. If it errs nothing is applied, and the node goes on.
@@ -138,6 +139,9 @@ func (p *Path) stageAll(b *store.Batch, entries [][]byte, prepared []any, at *po
 		}
 		batch = append(batch, applied{o, at.head.size, entry})
 		if rules.oneEpoch && p.cfg.Provisional && at.epoch != before || rules.until > 0 && at.head.size >= rules.until {
+			break
+		}
+		if !rules.giveUpAt.IsZero() && time.Now().After(rules.giveUpAt) {
 			break
 		}
 	}

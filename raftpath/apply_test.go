@@ -107,7 +107,7 @@ func TestABaseIsFetchedElsewhereIfAHoldersEntriesCannotBeApplied(t *testing.T) {
 	base := holder.forge("true")
 	sendTail(liar, x, link{base.size, before, entryOf("Apply panics")})
 	eventually(t, "the false entry", func() bool {
-		_, err := x.path.alignWith(t.Context(), liar.id, base, patience, firstTailBytes)
+		_, err := x.path.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, firstTailBytes)
 		return errors.As(err, new(unappliable))
 	})
 	g := d.group(1, 1, base)

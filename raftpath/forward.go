@@ -22,7 +22,7 @@ const (
 	askSucceed  byte = 6  // that a voter succeed the leader who asks
 	askTail     byte = 8  // the entries that lead to a head: see link
 	askWitness  byte = 9  // that a voter watch an action: see watchlist
-	askUrgent   byte = 10 // askSubmit for watched actions
+	askUrgent   byte = 10 // askSubmit for actions that a voter watches
 	askRecent   byte = 11 // that a voter demand a recent timestamp: see timestamps
 )
 
@@ -101,6 +101,10 @@ func (f *forwarder) fly(leader string, batch []*pending) {
 		request = appendBytes(request, w.action)
 	}
 	reply, err := f.p.callLeader(leader, request)
+	if request[0] == askUrgent && codeOf(err) == machine.CodeMalformed { // a leader of release 0.4.0
+		request[0] = askSubmit
+		reply, err = f.p.callLeader(leader, request)
+	}
 	results := make([]result, len(batch))
 	if err == nil {
 		err = decodeResults(reply, results)
@@ -183,7 +187,7 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 	}
 	switch body := request[1:]; request[0] {
 	case askSubmit, askUrgent:
-		return p.serveSubmit(ctx, from, body, request[0] == askUrgent)
+		return p.serveSubmit(ctx, from, body, request[0] == askUrgent && p.isVoter(from))
 	case askRead:
 		index, err := p.reads.leaderIndex(ctx)
 		if err != nil {
@@ -286,21 +290,19 @@ func (p *Path) admit(ctx context.Context, batch []*pending) []*pending {
 	return left
 }
 
-// mustOrder reports whether a leader queues an action although Config.Admit has refused it.
-// Admit goes by this node's clock, and counts against a quota what never reaches the state, so
-// the voters may admit the action and take its refusal for censorship. Apply decides then, and
-// [proposer.sift] limits the cost. Before version 4 watched actions are not marked, so each peer
-// has a few exceptions.
+// mustOrder reports whether a leader queues an action although Config.Admit has refused it for
+// now. Admit counts what never reaches the state, so a Byzantine node could provoke a refusal that
+// the voters take for censorship. The voters' own check decides then. A peer has a budget for
+// that, except for watched actions over quota, whose check is cheap.
 func (p *Path) mustOrder(w *pending, refusal error) bool {
-	code := codeOf(refusal)
-	if !p.distrusts() || code != machine.CodeOverQuota && code != machine.CodeIDFromFuture {
+	r, refused := machine.IsRefusal(refusal)
+	if !p.distrusts() || !refused || !r.Passes() && r.Code != machine.CodeOverQuota {
 		return false
 	}
-	if w.watched {
-		return true
-	}
-	if answer, _, err := p.cfg.Check(w.action, refusal); answer != nil || err != nil {
+	free := w.watched && r.Code == machine.CodeOverQuota
+	if !free && !p.budgets.Spend(peerwork.Exceptions, w.lane(), 1, time.Now()) {
 		return false
 	}
-	return p.budgets.Spend(peerwork.Exceptions, w.from, 1, time.Now())
+	answer, _, err := p.cfg.Check(w.action, refusal)
+	return answer == nil && err == nil
 }

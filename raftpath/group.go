@@ -64,7 +64,9 @@ func (p *Path) Group() Group {
 	return p.group
 }
 
-func (p *Path) votes() bool { return slices.Contains(p.Group().Voters, p.id) }
+func (p *Path) votes() bool { return p.isVoter(p.id) }
+
+func (p *Path) isVoter(id string) bool { return slices.Contains(p.Group().Voters, id) }
 
 // Begin ends the present group, brings the state to the base of g and starts g. It revokes
 // entries above the base, and fetches missing ones until ctx ends. Call it after every

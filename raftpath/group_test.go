@@ -142,7 +142,7 @@ func TestEntriesThatDoNotLeadToTheBaseAreFetchedElsewhere(t *testing.T) {
 	x.host.Cut(liar.id) // streams from before
 	x.host.Heal(liar.id)
 	eventually(t, "the false entry", func() bool {
-		_, err := x.path.alignWith(t.Context(), liar.id, base, patience, firstTailBytes)
+		_, err := x.path.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, firstTailBytes)
 		return errors.As(err, new(disproven))
 	})
 	g := d.group(1, 1, base)
@@ -191,7 +191,7 @@ func TestABaseThatIsOvertakenWhileItIsFetchedHaltsNoNode(t *testing.T) {
 	x := d.nodes[0]
 	lost := d.attest("one", x)
 	lost.root[0]++
-	if _, err := x.path.alignWith(t.Context(), x.id, lost, time.Minute, firstTailBytes); err == nil || x.path.Fatal() != nil {
+	if _, err := x.path.alignWith(t.Context(), new(offeredTails), x.id, lost, time.Minute, firstTailBytes); err == nil || x.path.Fatal() != nil {
 		t.Errorf("fetching: %v; halted by %v", err, x.path.Fatal())
 	}
 }

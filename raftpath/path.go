@@ -109,6 +109,7 @@ func New(cfg Config) (*Path, error) {
 		},
 		over: func() { p.mute(false) }}
 	p.watched.p, p.stamps.p, p.keeper.p = p, p, p
+	p.watched.items = map[watchSlot]item{}
 	p.offers.init()
 	p.forwards.init(p)
 	p.reads.init(p)

@@ -104,7 +104,7 @@ func (p *Path) whenApplied(ctx context.Context, r result) result {
 // once offers an action to the leader, which may be this node.
 func (p *Path) once(ctx context.Context, w *waiter) result {
 	offer := newPending(w.action)
-	offer.watched = w.watched && p.boundedNow()
+	offer.watched = w.watched && p.votes()
 	leader, err := p.id, error(errStopped)
 	if x := p.running(); x != nil {
 		err = x.lead.add(offer)
@@ -162,13 +162,14 @@ func (p *Path) verified(ctx context.Context, w *waiter, r result) result {
 
 // plausible reports whether this node shares the trouble that a leader refuses an action for.
 func (p *Path) plausible(refusal error) bool {
+	cannotTell := !p.votes() && !p.resettable() // where they can reset, the voters judge for an observer
 	switch codeOf(refusal) {
 	case CodeDiskFull:
-		return p.cfg.Store.Room() != store.Enough || !p.votes()
+		return p.cfg.Store.Room() != store.Enough || cannotTell
 	case machine.CodeBusy:
 		// While attestation goes on, a leader that causes a backlog could refuse whom it likes.
 		stalled := !p.resettable() || p.pos.sinceFinal() > p.cfg.Timing.Election/2
-		return stalled && (p.backlog() > 0.5 || !p.votes())
+		return stalled && (p.backlog() > 0.5 || cannotTell)
 	}
 	return false
 }

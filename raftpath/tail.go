@@ -206,13 +206,14 @@ func (p *Path) align(ctx context.Context, g Group) (base uint64, err error) {
 	holders := p.holdersOf(g)
 	f := (len(g.Voters) - 1) / 3
 	wait, size := allowance{f: f}, allowance{f: f}
+	tails := &offeredTails{f: f}
 	var failed accusers // whose entries could not be applied
 	for attempt := 0; ; attempt++ {
 		holder, limit, began := holders[attempt%len(holders)], p.cfg.Timing.Heartbeat/2<<wait.doublings, time.Now()
 		if err := p.keeper.recall(); err != nil { // the base may be a head that only Raft's log has
 			return 0, err
 		}
-		base, err = p.alignWith(ctx, holder, g.base(), limit, min(firstTailBytes<<size.doublings, maxTailBytes))
+		base, err = p.alignWith(ctx, tails, holder, g.base(), limit, min(firstTailBytes<<size.doublings, maxTailBytes))
 		switch {
 		case err == nil:
 			p.missing.clear()
@@ -252,7 +253,9 @@ func (p *Path) holdersOf(g Group) []string {
 	return slices.Concat([]string{p.id}, p.reachableFirst(g.Holders), p.reachableFirst(others))
 }
 
-func (p *Path) alignWith(ctx context.Context, holder string, base logHead, limit time.Duration, bytes int) (uint64, error) {
+func (p *Path) alignWith(
+	ctx context.Context, tails *offeredTails, holder string, base logHead, limit time.Duration, bytes int,
+) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if holder == p.id {
@@ -281,7 +284,11 @@ func (p *Path) alignWith(ctx context.Context, holder string, base logHead, limit
 	if err := p.revoke(seq); err != nil {
 		return 0, p.fail(err)
 	}
-	if _, err := p.apply(entries, applyRules{check: endsAt(base)}); err != nil {
+	rules := applyRules{check: endsAt(base)}
+	if holder != p.id {
+		rules.giveUpAt = tails.until(holder, entries, limit)
+	}
+	if _, err := p.apply(entries, rules); err != nil {
 		return 0, err
 	}
 	p.order(seq) // a quorum has signed the base

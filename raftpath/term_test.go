@@ -39,11 +39,11 @@ func newHoldingCluster(t *testing.T, n int) (c *cluster, hold func(bool)) {
 // Until then it may not know of what the leader before it has acknowledged.
 func TestANewLeaderServesNobodyBeforeItHasCommittedInItsTerm(t *testing.T) {
 	c, hold := newHoldingCluster(t, 3)
-	old := c.leader()
-	old.submit("one")
+	c.leader().submit("one")
 	c.same(c.nodes...)
-	rest := c.without(old)
 	hold(true)
+	old := c.leader() // after the hold, for a busy machine may change it
+	rest := c.without(old)
 	old.kill()
 	var err error
 	eventually(t, "a leader that is asked for a read", func() bool {

@@ -22,7 +22,7 @@ import (
 //     voters demand a recent timestamp. That demand has the deadline, as an action does.
 
 // boundedSince is the first state-machine version whose nodes all enforce that, and know the
-// requests askUrgent and askRecent.
+// request askRecent.
 const boundedSince = 4
 
 // bounded reports whether a state has that version.
@@ -130,16 +130,17 @@ func (t *timestamps) demand() {
 // attested timestamp is not too old for the moment at which the demand came.
 func (t *timestamps) serve(from string) error {
 	p, s, came := t.p, watchSlot{kind: askRecent}, time.Now()
-	if !slices.Contains(p.Group().Voters, from) || !p.boundedNow() {
+	if !p.isVoter(from) || !p.boundedNow() {
 		return errRequest
 	}
 	t.orderTick()
 	if t.finalWasRecent(0) {
 		return nil
 	}
-	if added, _ := p.watched.put(s, nil); !added { // all demands are alike
+	if free, _ := p.watched.reserve(s, nil); !free { // all demands are alike
 		return nil
 	}
+	p.watched.start(s, nil)
 	p.spawn(func() {
 		defer p.watched.end(s)
 		for p.resettable() && !t.finalWasRecent(time.Since(came)) && sleep.For(p.ctx, againMost) == nil {

@@ -23,7 +23,7 @@ func (t *turns) pick(due []*waiter) *waiter {
 		return cmp.Or(
 			cmp.Compare(t.served[operatorOf(a)], t.served[operatorOf(b)]),
 			cmp.Compare(t.served[*a.sender], t.served[*b.sender]),
-			a.since.Compare(b.since))
+			a.queued.Compare(b.queued))
 	})
 	if t.served == nil || len(t.served) > maxServed {
 		t.served = map[Sender]uint64{}

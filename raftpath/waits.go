@@ -13,7 +13,10 @@ type waiter struct {
 	since   time.Time
 	sender  *Sender // nil: the action is not from a client of this node
 	watched bool    // the [watchlist] submits it
-	shared  bool    // other voters may have it; guarded by waits.mu
+
+	// Guarded by waits.mu.
+	shared bool      // other voters may have it
+	queued time.Time // since when it waits to be passed to them; zero: it does not
 }
 
 // Sender is who has signed an action, and who answers for them.
@@ -36,7 +39,10 @@ type answered struct {
 }
 
 func (s *waits) add(action []byte, sender *Sender) *waiter {
-	w := &waiter{action: action, applied: make(chan result, 1), since: time.Now(), sender: sender, shared: sender == nil}
+	w := &waiter{action: action, applied: make(chan result, 1), since: time.Now(), sender: sender}
+	if sender != nil {
+		w.queued = w.since
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.byAction == nil {
@@ -81,7 +87,7 @@ func (s *waits) toShare(final uint64, after time.Duration) []byte {
 	var due []*waiter
 	latest := time.Now().Add(-after)
 	consider := func(w *waiter) {
-		if !w.shared && !w.since.After(latest) {
+		if !w.queued.IsZero() && !w.queued.After(latest) {
 			due = append(due, w)
 		}
 	}
@@ -98,11 +104,22 @@ func (s *waits) toShare(final uint64, after time.Duration) []byte {
 	if next == nil {
 		return nil
 	}
-	next.shared = true
-	for _, w := range s.byAction[string(next.action)] {
-		w.shared = true
+	for _, w := range append(slices.Clip(s.byAction[string(next.action)]), next) {
+		w.shared, w.queued = true, time.Time{}
 	}
 	return next.action
+}
+
+// requeue puts an action back in line if clients still wait for it when the voters no longer
+// do. A refusal may pass, as that of a quota does.
+func (s *waits) requeue(action []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, w := range s.byAction[string(action)] {
+		if w.sender != nil {
+			w.queued = time.Now()
+		}
+	}
 }
 
 // forgetFinal is called with mu held.
@@ -136,7 +153,7 @@ func (p *Path) answerWaits(outcomes []Outcome, entries [][]byte) {
 func (s *waits) answer(action []byte, r result) {
 	for _, w := range s.byAction[string(action)] {
 		w.applied <- r
-		if n := len(s.unattested); !w.shared && (n == 0 || s.unattested[n-1].seq < r.seq) {
+		if n := len(s.unattested); !w.queued.IsZero() && (n == 0 || s.unattested[n-1].seq < r.seq) {
 			s.unattested = append(s.unattested, answered{w, r.seq})
 		}
 		if w.sender != nil && len(s.delays) < maxDelays {

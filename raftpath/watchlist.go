@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/pbft/quorum"
@@ -15,8 +16,8 @@ import (
 
 // One voter's complaint replaces no leader. So a node passes an action that has waited for a
 // tenth of an election timeout to all voters. Each admits it, offers it to the leader and times
-// it, until its response is attested. A voter watches one action of each node at a time, so the
-// leader's work to meet the deadline is bounded whatever the load.
+// it, until its response is attested. A voter times one action of each voter, and one of all
+// observers, so the leader's work to meet the deadline is bounded whatever the load.
 
 // shareEvery is how often a node looks for something to pass to the voters.
 const shareEvery = 100 * time.Millisecond
@@ -26,6 +27,9 @@ type watchlist struct {
 	p     *Path
 	mu    sync.Mutex
 	items map[watchSlot]item
+	// observers is held while an observer's action is timed. The others wait in the order of
+	// their arrival, because one operator can add any number of observers.
+	observers waitlock.Mutex
 }
 
 // watchSlot is the place of one item.
@@ -36,25 +40,32 @@ type watchSlot struct {
 
 type item struct {
 	action []byte
-	since  time.Time
+	since  time.Time // zero while it is checked, or waits for its turn
 }
 
-var errSlotTaken = machine.Refuse(CodeBusy, "send it again", "an earlier action of that node is still watched here")
+var errSlotTaken = machine.Refuse(CodeBusy, "send it again", "an action of that node is still checked or watched here")
 
-// put fills a slot. It reports false if the slot has that item already.
-func (l *watchlist) put(s watchSlot, action []byte) (added bool, err error) {
+// reserve fills a slot, and reports whether that was free. It refuses unless the slot is free or
+// times this item already.
+func (l *watchlist) reserve(s watchSlot, action []byte) (free bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if have, taken := l.items[s]; taken && !bytes.Equal(have.action, action) {
+	have, taken := l.items[s]
+	switch {
+	case taken && (have.since.IsZero() || !bytes.Equal(have.action, action)):
 		return false, errSlotTaken
-	} else if taken {
+	case taken:
 		return false, nil
 	}
-	if l.items == nil {
-		l.items = map[watchSlot]item{}
-	}
-	l.items[s] = item{action, time.Now()}
+	l.items[s] = item{action: action}
 	return true, nil
+}
+
+// start begins to time an item, in a slot that the caller has reserved or alone uses.
+func (l *watchlist) start(s watchSlot, action []byte) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.items[s] = item{action, time.Now()}
 }
 
 func (l *watchlist) end(s watchSlot) {
@@ -68,7 +79,9 @@ func (l *watchlist) oldest() (age time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, it := range l.items {
-		age = max(age, time.Since(it.since))
+		if !it.since.IsZero() {
+			age = max(age, time.Since(it.since))
+		}
 	}
 	return age
 }
@@ -83,8 +96,12 @@ func (l *watchlist) share() {
 	if action == nil {
 		return
 	}
+	defer p.waits.requeue(action)
+	if _, _, err := p.cfg.Check(action, nil); err != nil { // the voters would refuse it too, for now
+		return
+	}
 	own := watchSlot{askWitness, p.id}
-	_, _ = l.put(own, action) // only this goroutine fills that slot
+	l.start(own, action)
 	defer l.end(own)
 	defer l.tellVoters(append([]byte{askWitness}, action...), p.cfg.Timing.Election)()
 	l.pursue(action)
@@ -139,18 +156,26 @@ func (l *watchlist) serve(from string, action []byte) error {
 	if !p.distrusts() || len(action) > MaxActionBytes {
 		return errRequest
 	}
-	if added, err := l.put(s, action); !added {
+	if free, err := l.reserve(s, action); !free {
 		return err
 	}
-	if _, _, err := p.cfg.Check(action, nil); err != nil { // this node may be behind, so the peer repeats it
-		l.end(s)
-		return err
-	}
+	began := time.Now()
+	_, _, refusal := p.cfg.Check(action, nil) // this node may be behind, so the peer repeats it
+	took := time.Since(began)
 	p.spawn(func() {
 		defer l.end(s)
+		if refusal != nil {
+			_ = sleep.For(p.ctx, restFactor*took) // no quota pays for the check
+			return
+		}
+		if !p.isVoter(from) {
+			l.observers.Lock()
+			defer l.observers.Unlock()
+		}
+		l.start(s, action)
 		l.pursue(action)
 	})
-	return nil
+	return refusal
 }
 
 // pursue submits an action until this node's final state has its response, or refuses it.
@@ -188,7 +213,7 @@ func (l *watchlist) probe() {
 	if len(p.Group().Voters) < 4 || p.running() == nil || p.leaderNow() == "" {
 		return
 	}
-	_, _ = l.put(s, nil) // only this goroutine fills that slot
+	l.start(s, nil)
 	defer l.end(s)
 	for wait := time.Duration(0); sleep.For(p.ctx, wait) == nil && p.Fatal() == nil; wait = againMost {
 		ctx, cancel := context.WithTimeout(p.ctx, p.cfg.Timing.RPC)

@@ -84,12 +84,16 @@ func TestAnActionWhoseEntryOnlyItsOwnNodeGotIsPassedToTheVoters(t *testing.T) {
 func (s *waits) age(by time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	var all []*waiter
 	for _, a := range s.unattested {
-		a.since = time.Now().Add(-by)
+		all = append(all, a.waiter)
 	}
 	for _, same := range s.byAction {
-		for _, w := range same {
-			w.since = time.Now().Add(-by)
+		all = append(all, same...)
+	}
+	for _, w := range all {
+		if !w.queued.IsZero() {
+			w.queued = time.Now().Add(-by)
 		}
 	}
 }
@@ -98,7 +102,7 @@ func (p *Path) watches(action string) bool {
 	p.watched.mu.Lock()
 	defer p.watched.mu.Unlock()
 	for _, it := range p.watched.items {
-		if string(it.action) == action {
+		if string(it.action) == action && !it.since.IsZero() {
 			return true
 		}
 	}
@@ -129,20 +133,91 @@ func TestAVoterWatchesOneActionOfEachNodeUntilItsFinalStateAnswersIt(t *testing.
 	head := d.order("one", d.nodes...)
 	x := d.followers()[0]
 	l := &x.path.watched
-	if err := l.serve("a", []byte("junk")); err == nil || x.path.watches("junk") {
+	if err := l.serve("refused", []byte("junk")); err == nil || x.path.watches("junk") {
 		t.Errorf("an action that it refuses: %v", err)
 	}
-	for _, c := range []struct{ from, action, code string }{
-		{"a", "one", ""}, {"a", "one", ""}, {"a", "two", CodeBusy}, {"b", "one", ""},
-	} {
-		if err := l.serve(c.from, []byte(c.action)); codeOf(err) != c.code {
-			t.Errorf("%s of %s: %v", c.action, c.from, err)
-		}
+	voter := d.leader().id
+	if err := l.serve(voter, []byte("one")); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the action to be timed", func() bool { return x.path.watches("one") })
+	if same, other := l.serve(voter, []byte("one")), l.serve(voter, []byte("two")); same != nil || codeOf(other) != CodeBusy {
+		t.Errorf("the same action gets %v, and another %v", same, other)
 	}
 	x.path.Finalize(head.size)
 	eventually(t, "the items to end", func() bool { return l.oldest() == 0 })
 	if x.head() != head {
 		t.Error("something was ordered")
+	}
+}
+
+func TestObserversTakeTurnsInOneTimedSlot(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	d.attest("one", d.nodes...)
+	x := d.followers()[0]
+	for _, observer := range []string{"a", "b"} {
+		if err := x.path.watched.serve(observer, []byte(observer)); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, "the first action to be ordered", func() bool { return x.get("a/a") != "" })
+	}
+	if time.Sleep(againMost); x.path.watches("b") {
+		t.Error("two observers' actions are timed")
+	}
+	x.path.Finalize(x.head().size)
+	eventually(t, "the second action to be timed", func() bool { return x.path.watches("b") })
+}
+
+func TestAnObserverBelievesNoRefusalThatTheVotersCanJudge(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	observer := &Path{cfg: d.nodes[0].path.cfg, id: "observer", group: d.nodes[0].path.Group()}
+	for _, resets := range []bool{true, false} {
+		if !resets {
+			observer.group.Voters = observer.group.Voters[:3]
+		}
+		if observer.plausible(noRoom()) == resets || observer.plausible(errWindowFull) == resets {
+			t.Errorf("with %d voters", len(observer.group.Voters))
+		}
+	}
+}
+
+func TestAnActionThatIsRefusedOnlyForNowIsSharedLater(t *testing.T) {
+	var refuses atomic.Bool
+	var checks atomic.Int64
+	refuses.Store(true)
+	d := newDriven(t, 4, patient, func(cfg *Config) {
+		check := cfg.Check
+		cfg.Check = func(action []byte, refusal error) ([]byte, uint64, error) {
+			if string(action) == "early" && refuses.Load() {
+				checks.Add(1)
+				return nil, 0, machine.Refuse(machine.CodeOverQuota, "", "for now")
+			}
+			return check(action, refusal)
+		}
+	})
+	d.attest("one", d.nodes...)
+	x := d.followers()[0]
+	d.answerAll(result{err: notLeader("")})
+	x.path.waits.add([]byte("early"), &Sender{})
+	eventually(t, "the action to be refused", func() bool { x.path.waits.age(time.Hour); return checks.Load() > 0 })
+	refuses.Store(false)
+	eventually(t, "it to be timed", func() bool { x.path.waits.age(time.Hour); return x.path.watches("early") })
+}
+
+func TestAWatchedActionReachesALeaderThatKnowsNoLaneForIt(t *testing.T) {
+	d := newDriven(t, 4, patient)
+	d.attest("one", d.nodes...)
+	leader, x := d.leader(), d.followers()[0]
+	leader.host.Handle(p2p.Forward, func(ctx context.Context, from string, request []byte) ([]byte, error) {
+		if request[0] > askWitness {
+			return nil, errRequest
+		}
+		return leader.path.serveForward(ctx, from, request)
+	})
+	x.host.Cut(leader.id) // streams from before
+	x.host.Heal(leader.id)
+	if r := x.path.submitFor([]byte("two"), true, patience); r.err != nil {
+		t.Error(r.err)
 	}
 }
 
@@ -264,7 +339,7 @@ func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
 	orders := func(from, action string, watched bool, refusal error) bool {
 		return p.mustOrder(&pending{from: from, action: []byte(action), watched: watched}, refusal)
 	}
-	if orders("peer", "junk", false, overQuota) || orders("peer", "good", true, errStopped) {
+	if orders("peer", "junk", true, overQuota) || orders("peer", "good", true, errStopped) {
 		t.Error("it orders what its own state refuses, or what is refused for another reason")
 	}
 	excepted := 0
@@ -274,7 +349,7 @@ func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
 	if excepted < peerwork.Exceptions.PerSecond || !orders("peer", "good", false, overQuota) {
 		t.Errorf("after %d exceptions for one peer there is none for another", excepted)
 	}
-	if !orders("flooding", "good", true, overQuota) || !orders("flooding", "good", true, machine.Refuse(machine.CodeIDFromFuture, "", "")) {
-		t.Error("its own count or clock keeps a watched action out")
+	if !orders("flooding", "good", true, overQuota) || !orders("peer", "good", true, machine.Refuse(machine.CodeBusy, "", "").Passing()) {
+		t.Error("its own count or ration keeps a watched action out")
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/deliberd/deliberd/attest"
 )
 
 func (c *cluster) wantDeadline(want time.Duration) {
@@ -69,6 +71,23 @@ func TestOneLeaderAloneNeverLengthensTheDeadline(t *testing.T) {
 		t.Fatalf("%d resets", len(c.members[1].resets))
 	}
 	c.wantDeadline(patience)
+}
+
+func TestALeaderCannotLengthenTheDeadlineByWhatItLeavesToTheNext(t *testing.T) {
+	c := newFixed(t, 4)
+	c.drops = func(_, _ int, m Message) bool {
+		isFinal := func(s attest.Signed) bool { return s.Kind == attest.Final && s.View.Generation == 0 }
+		return m.Attest != nil && slices.ContainsFunc(m.Attest.Statements, isFinal)
+	}
+	c.write("expensive")
+	c.runWith(2*patience+time.Second, c.wait)
+	c.wantGeneration(2)
+	c.wantDeadline(patience)
+	if g := c.members[1].groups[1]; g.Base.Size != 2 || slices.Contains(g.Holders[:len(g.Holders)-1], c.name(0)) {
+		t.Errorf("the stopped leader is not asked last: %+v", g)
+	}
+	c.runWith(patience, c.wait)
+	c.wantDeadline(2 * patience)
 }
 
 func TestTheDeadlineGrowsToItsCapAndShrinksAgain(t *testing.T) {

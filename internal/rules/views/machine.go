@@ -126,6 +126,7 @@ type epochState struct {
 	peers     []peer
 	statusAt  time.Duration // when the next status is due
 	polled    int
+	inherited bool // the view began with entries that were not attested
 	resetState
 }
 

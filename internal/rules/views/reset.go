@@ -110,12 +110,15 @@ func (m *Machine) progress() progress {
 
 // giveUp notes how the promised generation has gone, as this node leaves it for a later one.
 // Voters' timers differ a little, so a leader that was nearly late here has missed the deadline.
+// One that attests nothing after inheriting entries has not: its predecessor may have kept
+// expensive ones from it, and could otherwise lengthen the deadline alone.
 func (m *Machine) giveUp() {
 	g, v, promised := &m.grounds, m.epoch.Voters, m.Promised()
 	if g.deadline.steady = 0; m.stop > promised && (m.ground == SlowLeader || m.ground == WrongClock) {
 		g.haste = append(g.haste, m.now)
 	}
-	if promised > m.view.Generation || g.base > 0 || g.oldest() >= g.deadline.limit*3/4 {
+	late := g.base > 0 || g.oldest() >= g.deadline.limit*3/4
+	if promised > m.view.Generation || late && !(m.inherited && m.finalHead().Size <= m.base.Size) {
 		g.deadline.miss(v.Node(Coordinator(v, promised)), v.F())
 	}
 }
@@ -283,8 +286,12 @@ func (m *Machine) adopt(s *Start) {
 		m.shun("")
 	}
 	m.grounds.restart()
-	m.leader = ""
+	stopped := m.leader
+	m.leader, m.inherited = "", s.Base.Head.Size > m.finalHead().Size
 	m.open(s)
+	if at := slices.Index(m.unbegun.Holders, stopped); at >= 0 { // it is asked last
+		m.unbegun.Holders = slices.Concat(m.unbegun.Holders[at+1:], m.unbegun.Holders[:at+1])
+	}
 	m.unbegun.First, m.unbegun.Shunned = m.candidate(Coordinator(v, s.View.Generation)), slices.Clone(m.shunned)
 	if m.lostTo(m.attested) {
 		m.abandon(m.attested)

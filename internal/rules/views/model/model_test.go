@@ -43,11 +43,15 @@ func TestThePropertiesHoldInEveryState(t *testing.T) {
 
 func TestThePropertiesHoldInLargeInstances(t *testing.T) {
 	if os.Getenv("DELIBERD_EXTENDED") != "1" {
-		t.Skip("takes minutes and gigabytes; run .ci/extended spin")
+		t.Skip("takes minutes; run .ci/extended spin")
 	}
 	needSpin(t)
 	for _, s := range []search{
 		{model: "cluster", bounds: "heads=4 generations=3 epochs=1"},
+		{model: "cluster", bounds: "heads=3 generations=4 epochs=1"},
+		{model: "cluster", bounds: "heads=6 generations=2 epochs=2 closer=1"},
+		{model: "cluster", bounds: "heads=3 generations=3 epochs=1 runs=1"},
+		{model: "cluster", bounds: "heads=4 generations=2 epochs=1 runs=1 closer=3"},
 	} {
 		s.large = true
 		t.Run(s.model+" "+s.bounds, func(t *testing.T) { exhaust(t, s) })

@@ -44,8 +44,10 @@ func (w *waits) check(c *checks) {
 	now := time.Now()
 	w.open = slices.DeleteFunc(w.open, func(o *wait) bool { return o.via.removed.Load() })
 	for _, o := range w.open {
-		if c.timely.Equal(now) || c.health.faultySince(o.via, now) {
+		if c.health.faultySince(o.via, now) {
 			o.since = now
+		} else if c.timely.After(o.since) {
+			o.since = c.timely
 		}
 		waited, bound := now.Sub(o.since), c.bound()+time.Duration(o.ahead)*(sharing+c.deadline)
 		if c.result.Wait = max(c.result.Wait, waited); waited > bound {

@@ -4,6 +4,7 @@ package virtual
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"time"
 
@@ -28,8 +29,7 @@ type generator struct {
 	removal bool // one has been drawn
 }
 
-// Generate makes the plan of a seed. Each episode takes every kind of move with the same chance,
-// and that chance differs between episodes: few moves let a leader stay, and many interact.
+// Generate makes the plan of a seed.
 func Generate(seed uint64) Plan {
 	g := &generator{dice: newDice(seed, "plan")}
 	g.voters = pick(g.dice, 4, 4, 4, 4, 4, 5, 5, 7)
@@ -53,14 +53,12 @@ func Generate(seed uint64) Plan {
 
 func (g *generator) episode(attacked bool) Episode {
 	e := Episode{Lead: attacked && g.chance(80), Pause: pick(g.dice, 1*second, 2*second, 4*second)}
-	if g.chance(25) {
-		e.Lull = 10*second + g.upTo(25*second)
+	if attacked {
+		e.Moves = g.choose(g.moves())
 	}
-	share := pick(g.dice, 12, 25, 40)
-	for _, m := range g.moves() {
-		if attacked && g.chance(share) {
-			e.Moves = append(e.Moves, m)
-		}
+	stamps := slices.ContainsFunc(e.Moves, func(m Move) bool { _, is := m.(Stamp); return is })
+	if g.chance(10) || stamps && g.chance(50) { // no timestamp counts as earlier than the last one
+		e.Lull = 10*second + g.upTo(25*second)
 	}
 	faults := pick(g.dice, 0, 0, 0, 1, 1, 2)
 	if !attacked {
@@ -75,6 +73,17 @@ func (g *generator) episode(attacked bool) Episode {
 	}
 	slices.SortFunc(e.Faults, func(a, b Timed) int { return cmp.Compare(a.At, b.At) })
 	return e
+}
+
+// choose takes one move that could break a promise, and each of the others by chance. That chance
+// differs between episodes: with few moves a leader stays, and many interact. Lies cost it nothing.
+func (g *generator) choose(moves []Move) []Move {
+	aim := pick[Move](g.dice, Refuse{}, Refuse{}, Refuse{}, Stamp{}, Stamp{}, Withhold{}, Delay{}, Bundle{}, Offer{}, Flood{})
+	share := pick(g.dice, 10, 20, 40)
+	return slices.DeleteFunc(moves, func(m Move) bool {
+		_, lie := m.(Lie)
+		return reflect.TypeOf(m) != reflect.TypeOf(aim) && !g.chance(share) && (!lie || g.chance(50))
+	})
 }
 
 func (g *generator) one() int { return pick(g.dice, g.honest...) }
@@ -129,7 +138,7 @@ func (g *generator) moves() []Move {
 }
 
 func (g *generator) lie() Lie {
-	l := Lie{To: g.some(), Busy: g.chance(60), Cramped: g.chance(15), Content: g.chance(50), Attested: pick(g.dice, 0, 0, -1000, 3, 1000)}
+	l := Lie{To: pick(g.dice, g.honest, g.some()), Busy: g.chance(60), Cramped: g.chance(15), Content: g.chance(50), Attested: pick(g.dice, 0, 0, -1000, 3, 1000)}
 	if !l.Content && g.chance(60) {
 		l.Accuse = pick(g.dice, views.Stall, views.Fork, views.Censorship, views.WrongClock, views.Silent, views.Resigned)
 	}

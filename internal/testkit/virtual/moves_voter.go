@@ -205,7 +205,7 @@ func (t *traitor) load(l Load) action {
 	at, who := time.Now(), t.self.agent
 	switch l {
 	case Expensive:
-		who, kind, body = t.self.operator, "deliberatic.ratify", object{"text": strings.Repeat("#", 30_000)}
+		who, kind, body = t.self.operator, "deliberatic.ratify", object{"text": strings.Repeat("@", 30_000)}
 	case Future:
 		at = at.Add(time.Hour)
 	case BulkFuture:

@@ -40,7 +40,7 @@ func (m mutant) apply(root string) (map[string]string, error) {
 var mutants = []mutant{
 	{
 		// A leader's offer empties a follower's log although that has signed entries which are not final.
-		name: "offer-deletes-signed", breaks: "durability", seeds: []uint64{},
+		name: "offer-deletes-signed", breaks: "durability", seeds: []uint64{20, 87, 52},
 		edits: []edit{
 			{"raftpath/offer.go", "p.keeper.allows(p.keeper.lastSigned())", "p.keeper.allows(noSignedEntry)"},
 			{"raftpath/deletions.go", "k.drop(k.p.ctx, k.lastSigned(), func() error {", "k.drop(k.p.ctx, k.p.pos.getFinal(), func() error {"},
@@ -48,7 +48,7 @@ var mutants = []mutant{
 	},
 	{
 		// The voters' timers run eight times slower while one of them says that it is busy.
-		name: "busy-slows-timers", breaks: "timeliness", seeds: []uint64{},
+		name: "busy-slows-timers", breaks: "timeliness", seeds: []uint64{27, 37, 62},
 		edits: []edit{{"internal/rules/views/reset.go", "m.grounds.pass(elapsed, m.progress())", `counted := elapsed
 		for i := range m.peers {
 			if s := m.heard(i); s != nil && s.Busy {
@@ -59,12 +59,12 @@ var mutants = []mutant{
 	},
 	{
 		// Each copy of an action that an entry refuses as busy is charged.
-		name: "copies-are-charged", breaks: "once", seeds: []uint64{},
+		name: "copies-are-charged", breaks: "once", seeds: []uint64{21, 12, 27},
 		edits: []edit{{"fsm/paid.go", "const chargeOnceSince = 4", "const chargeOnceSince = Version + 1"}},
 	},
 	{
 		// Voters sign an entry however old its timestamp is.
-		name: "old-timestamps-are-signed", breaks: "timestamps", seeds: []uint64{},
+		name: "old-timestamps-are-signed", breaks: "timestamps", seeds: []uint64{47, 73, 92},
 		edits: []edit{{"internal/rules/views/timely.go", "m.cfg.Stale == nil {", "m.cfg.Stale == nil || true {"}},
 	},
 }

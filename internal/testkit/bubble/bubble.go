@@ -35,10 +35,11 @@ func Test(t *testing.T, f func(t *testing.T, network *memnet.Network)) {
 		runChild(t)
 		return
 	}
-	useMemoryForFiles(t)
 	clock := watch()
 	defer clock.stop()
+	skipped := false
 	synctest.Test(t, func(t *testing.T) {
+		defer func() { skipped = t.Skipped() }()
 		time.Sleep(time.Until(start))
 		network := memnet.New()
 		sockets.Replace(network)
@@ -52,6 +53,9 @@ func Test(t *testing.T, f func(t *testing.T, network *memnet.Network)) {
 		})
 		f(t, network)
 	})
+	if skipped { // synctest does not pass that on
+		t.SkipNow()
+	}
 }
 
 // Active reports whether this process has been started to run a test in virtual time.
@@ -59,16 +63,6 @@ func Active() bool { return os.Getenv(childVariable) != "" }
 
 // drain is the time that goroutines get to end after a test. synctest fails it for those that stay.
 const drain = 2 * time.Minute
-
-// useMemoryForFiles moves temporary directories to a file system whose syncs are free, if there is one.
-func useMemoryForFiles(t *testing.T) {
-	dir, err := os.MkdirTemp("/dev/shm", "deliberd-")
-	if err != nil {
-		return
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	t.Setenv("TMPDIR", dir)
-}
 
 // quietLibp2p hides two errors that only a network in memory causes: a connection has no
 // keep-alives, and a power cut closes a listener.
@@ -89,6 +83,10 @@ func runChild(t *testing.T) {
 	})
 	child := exec.CommandContext(t.Context(), os.Args[0], args...)
 	child.Env = append(os.Environ(), childVariable+"="+t.Name(), "GOMAXPROCS=1", quietLibp2p) // more threads mostly spin
+	if dir := memoryDir(); dir != "" {
+		defer os.RemoveAll(dir)
+		child.Env = append(child.Env, "TMPDIR="+dir)
+	}
 	out, err := child.CombinedOutput()
 	switch {
 	case err != nil:

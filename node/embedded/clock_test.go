@@ -47,7 +47,7 @@ func (l *lab) timeProblem(i int) (p api.Problem) {
 
 func TestWritesAndDeadlinesWorkAgainAfterTheClocksWereAhead(t *testing.T) {
 	for _, voters := range []int{1, 3, 4} {
-		t.Run(fmt.Sprint(voters), func(t *testing.T) {
+		t.Run(fmt.Sprint(voters), virtual(func(t *testing.T) {
 			l, ahead := steppedLab(t, voters, 0)
 			_, err := l.propose("asleep", 30*time.Minute)
 			l.must(err)
@@ -80,11 +80,14 @@ func TestWritesAndDeadlinesWorkAgainAfterTheClocksWereAhead(t *testing.T) {
 			if l.check(err); l.timeProblem(0).Code != "" {
 				t.Error("the problem stays")
 			}
-		})
+		}))
 	}
 }
 
 func TestANodeSaysThatClusterTimeIsAheadAndCannotGoBack(t *testing.T) {
+	if ranVirtually(t, TestANodeSaysThatClusterTimeIsAheadAndCannotGoBack) {
+		return
+	}
 	l, ahead := steppedLab(t, 1, 2)
 	ahead.Store(int64(8 * time.Hour))
 	if _, err := l.propose("ahead", time.Hour); client.CodeOf(err) != machine.CodeIDTooOld {

@@ -42,8 +42,8 @@ func (r *remarks) has(part string) bool {
 // speak in its place, while the leader is cut off.
 func TestTheCopyOfAVotersFolderDoesNotTakeTheClusterOver(t *testing.T) {
 	t.Parallel()
-	t.Run("which has signed more since", func(t *testing.T) { copiedVoter(t, true) })
-	t.Run("which has signed nothing since", func(t *testing.T) { copiedVoter(t, false) })
+	t.Run("which has signed more since", virtual(func(t *testing.T) { copiedVoter(t, true) }))
+	t.Run("which has signed nothing since", virtual(func(t *testing.T) { copiedVoter(t, false) }))
 }
 
 func copiedVoter(t *testing.T, older bool) {
@@ -120,6 +120,9 @@ func (l *lab) attested(nodes ...*node.Node) {
 // Five voters fall apart, and a copied one votes on both sides: each side has a
 // majority and orders. Four of five would have to sign.
 func TestACopiedVoterOnBothSidesOfASplitMixesNoLogs(t *testing.T) {
+	if ranVirtually(t, TestACopiedVoterOnBothSidesOfASplitMixesNoLogs) {
+		return
+	}
 	l := newLabOf(t, 5, quick, nil)
 	l.write(2, l.urls...).wait()
 	l.attested(l.living()...)

@@ -151,6 +151,9 @@ func (l *lab) signs(n *node.Node, without ...int) {
 
 func TestAVoterWithAChangedDecisionFetchesTheStateAndVotesAgain(t *testing.T) {
 	testmode.LongOnly(t)
+	if ranVirtually(t, TestAVoterWithAChangedDecisionFetchesTheStateAndVotesAgain) {
+		return
+	}
 	l := newLab(t, short(), nil)
 	want := l.pay()
 	l.write(10, l.urls...).wait() // so that a signed snapshot travels
@@ -166,6 +169,9 @@ func TestAVoterWithAChangedDecisionFetchesTheStateAndVotesAgain(t *testing.T) {
 }
 
 func TestARunningNodeThatReadsDamageRepairsItselfBehindTheSameHandle(t *testing.T) {
+	if ranVirtually(t, TestARunningNodeThatReadsDamageRepairsItselfBehindTheSameHandle) {
+		return
+	}
 	l := newLab(t, quick, func(_ int, c *node.Config) { c.HTTP = "127.0.0.1:0" })
 	want := l.pay()
 	l.bounce(3)
@@ -185,6 +191,9 @@ func TestARunningNodeThatReadsDamageRepairsItselfBehindTheSameHandle(t *testing.
 }
 
 func TestANodeThatCannotFetchTheStateYetSaysWhyAndServesNothing(t *testing.T) {
+	if ranVirtually(t, TestANodeThatCannotFetchTheStateYetSaysWhyAndServesNothing) {
+		return
+	}
 	l := newLabOf(t, 2, quick, nil)
 	want := l.pay()
 	l.must(errors.Join(l.Kill(0), l.Kill(1)))
@@ -204,6 +213,9 @@ func TestANodeThatCannotFetchTheStateYetSaysWhyAndServesNothing(t *testing.T) {
 }
 
 func TestAFounderFetchesTheStateFromVotersThatTheGenesisDoesNotName(t *testing.T) {
+	if ranVirtually(t, TestAFounderFetchesTheStateFromVotersThatTheGenesisDoesNotName) {
+		return
+	}
 	l := newLabOf(t, 1, quick, nil)
 	want := l.pay()
 	second := l.join(membership.RoleVoter, &progress{})
@@ -220,6 +232,9 @@ func TestAFounderFetchesTheStateFromVotersThatTheGenesisDoesNotName(t *testing.T
 }
 
 func TestAllVotersCanBeRepairedOneAfterTheOther(t *testing.T) {
+	if ranVirtually(t, TestAllVotersCanBeRepairedOneAfterTheOther) {
+		return
+	}
 	l := newLabOf(t, 2, short(), nil)
 	want := l.pay()
 	l.write(10, l.urls...).wait() // so that only a signed snapshot helps
@@ -233,6 +248,9 @@ func TestAllVotersCanBeRepairedOneAfterTheOther(t *testing.T) {
 
 func TestASurvivorIsRepairedBeforeAndAfterARecovery(t *testing.T) {
 	testmode.LongOnly(t)
+	if ranVirtually(t, TestASurvivorIsRepairedBeforeAndAfterARecovery) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	want := l.pay()
 	l.must(errors.Join(l.Kill(2), l.Kill(3)))
@@ -248,6 +266,9 @@ func TestASurvivorIsRepairedBeforeAndAfterARecovery(t *testing.T) {
 }
 
 func TestAStateThatTheVotersContradictIsReplaced(t *testing.T) {
+	if ranVirtually(t, TestAStateThatTheVotersContradictIsReplaced) {
+		return
+	}
 	l := newLab(t, short(), nil)
 	want := l.pay()
 	l.must(l.Kill(3))

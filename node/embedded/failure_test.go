@@ -12,6 +12,9 @@ import (
 )
 
 func TestNothingAcknowledgedIsLostWhileEveryNodeInTurnIsKilledAndRevived(t *testing.T) {
+	if ranVirtually(t, TestNothingAcknowledgedIsLostWhileEveryNodeInTurnIsKilledAndRevived) {
+		return
+	}
 	l := newLab(t, short(), nil)
 	w := l.write(-1, l.urls...)
 	for i := range l.Len() {
@@ -53,12 +56,13 @@ func (l *lab) cut(side []int, apart bool) {
 }
 
 func TestALeaderWithoutAMajorityAcknowledgesNothing(t *testing.T) {
-	l := newLab(t, quick, nil)
+	t.Parallel()
 	for _, c := range []struct {
 		name string
 		with int // followers that stay with the leader
 	}{{"a leader alone", 0}, {"a leader with one of three followers", 1}} {
-		t.Run(c.name, func(t *testing.T) {
+		t.Run(c.name, virtual(func(t *testing.T) {
+			l := newLab(t, quick, nil)
 			leader := l.leader()
 			side := []int{leader}
 			for i := 1; i <= c.with; i++ {
@@ -90,7 +94,7 @@ func TestALeaderWithoutAMajorityAcknowledgesNothing(t *testing.T) {
 			for _, url := range l.urls {
 				l.holds(url, ids)
 			}
-		})
+		}))
 	}
 }
 

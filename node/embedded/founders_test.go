@@ -17,6 +17,9 @@ import (
 // All founders leave, one after the other. Who joins later learns how each epoch
 // ended from members that never voted in it.
 func TestWhoJoinsAfterAllFoundersHaveLeftHasTheLogAttested(t *testing.T) {
+	if ranVirtually(t, TestWhoJoinsAfterAllFoundersHaveLeftHasTheLogAttested) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	var heirs []*node.Node
 	join := func(role membership.Role) *node.Node {

@@ -21,6 +21,9 @@ func (l *lab) upToDate() {
 
 // No PBFT timer ends in this test, so an early prepare of the wrong digest would block the verdict.
 func TestAFreezeThatStandsIsCertifiedInTheFirstView(t *testing.T) {
+	if ranVirtually(t, TestAFreezeThatStandsIsCertifiedInTheFirstView) {
+		return
+	}
 	l := newLab(t, quick, func(_ int, c *node.Config) { c.BFTTick = patience })
 	l.upToDate()
 	if c := l.contest(l.urls...).Certificate; c == nil || c.View != 0 {
@@ -28,9 +31,13 @@ func TestAFreezeThatStandsIsCertifiedInTheFirstView(t *testing.T) {
 	}
 }
 
-func TestARevokedFreezeCostsAViewChangeAndConvictsNobody(t *testing.T) { revokeFreeze(t, false) }
+func TestARevokedFreezeCostsAViewChangeAndConvictsNobody(t *testing.T) {
+	virtual(func(t *testing.T) { revokeFreeze(t, false) })(t)
+}
 
-func TestThePrepareOfARevokedFreezeStandsAfterARestart(t *testing.T) { revokeFreeze(t, true) }
+func TestThePrepareOfARevokedFreezeStandsAfterARestart(t *testing.T) {
+	virtual(func(t *testing.T) { revokeFreeze(t, true) })(t)
+}
 
 // revokeFreeze lets a freeze reach one follower, which prepares it. The leader stops, a reset revokes
 // the freeze, and the round freezes again with another digest. Every quorum needs that follower.

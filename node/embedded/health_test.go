@@ -27,6 +27,9 @@ func (l *lab) awaitHealth(mayFail int, codes ...string) {
 }
 
 func TestARestoredVoterIsReportedEverywhereAndSignsAgainAfterARenewal(t *testing.T) {
+	if ranVirtually(t, TestARestoredVoterIsReportedEverywhereAndSignsAgainAfterARenewal) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	victim := (l.leader() + 1) % 4
 	id, saved := l.Node(victim).ID(), filepath.Join(t.TempDir(), "copy")

@@ -91,6 +91,9 @@ func (l *lab) join(role membership.Role, seen *progress) *node.Node {
 }
 
 func TestNodesCatchUpWithAHistoryThatNoLogHolds(t *testing.T) {
+	if ranVirtually(t, TestNodesCatchUpWithAHistoryThatNoLogHolds) {
+		return
+	}
 	const away = 3
 	back := &progress{}
 	l := newLab(t, short(), func(i int, c *node.Config) {
@@ -222,6 +225,9 @@ func (l *lab) verdict(url, round string) *deliberatic.Verdict {
 
 // The fetch that brought the state may fail, and another finish with entries alone.
 func TestAttestationFollowsAFetchedStateThoughTheFetchNeverEnds(t *testing.T) {
+	if ranVirtually(t, TestAttestationFollowsAFetchedStateThoughTheFetchNeverEnds) {
+		return
+	}
 	const away = 3
 	var back atomic.Bool
 	l := newLab(t, short(), func(i int, c *node.Config) {

@@ -12,6 +12,9 @@ import (
 )
 
 func TestAKnockOutlivesTheNodeThatTookIt(t *testing.T) {
+	if ranVirtually(t, TestAKnockOutlivesTheNodeThatTookIt) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	token, err := l.AdminToken()
 	l.must(err)

@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/demo"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
+	"github.com/deliberd/deliberd/internal/testkit/bubble"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
@@ -81,7 +82,7 @@ func newLab(t testing.TB, timing raftpath.Timing, tune func(i int, c *node.Confi
 // newLabOf is newLab with another number of nodes.
 func newLabOf(t testing.TB, nodes int, timing raftpath.Timing, tune func(i int, c *node.Config)) *lab {
 	t.Helper()
-	if t, ok := t.(*testing.T); ok {
+	if t, ok := t.(*testing.T); ok && !bubble.Active() {
 		t.Parallel()
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)

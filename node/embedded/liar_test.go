@@ -50,6 +50,9 @@ func (l *lab) committee() machine.Committee {
 }
 
 func TestAVoterThatVotesTwiceIsProvenGuiltyAndTheRoundIsDecidedAllTheSame(t *testing.T) {
+	if ranVirtually(t, TestAVoterThatVotesTwiceIsProvenGuiltyAndTheRoundIsDecidedAllTheSame) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	const mute, lying = 2, 3
 	// One voter without its journal signs nothing, so that the others wait for the liar.

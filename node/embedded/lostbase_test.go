@@ -89,6 +89,9 @@ func (l *lab) report(i int, path string) *recovery.Report {
 }
 
 func TestVotersThatLackTheirBaseSaySoAndRecoverWithoutIt(t *testing.T) {
+	if ranVirtually(t, TestVotersThatLackTheirBaseSaySoAndRecoverWithoutIt) {
+		return
+	}
 	applying := &logged{text: "applying a recovery"}
 	l := newLab(t, quick, func(_ int, c *node.Config) { c.Logger = slog.New(slog.NewTextHandler(applying, nil)) })
 	_, err := l.post(0, closeDroppingMissing, nil)
@@ -140,6 +143,9 @@ func TestVotersThatLackTheirBaseSaySoAndRecoverWithoutIt(t *testing.T) {
 }
 
 func TestVotersThatLackTheirBaseContinueWhenItsHolderReturns(t *testing.T) {
+	if ranVirtually(t, TestVotersThatLackTheirBaseContinueWhenItsHolderReturns) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	voters, leader := l.loseAnAttestedEntry()
 	l.must(l.Revive(l.ctx, leader))
@@ -149,6 +155,9 @@ func TestVotersThatLackTheirBaseContinueWhenItsHolderReturns(t *testing.T) {
 }
 
 func TestDroppingMissingEntriesKeepsThoseThatASurvivorHas(t *testing.T) {
+	if ranVirtually(t, TestDroppingMissingEntriesKeepsThoseThatASurvivorHas) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	l.must(l.Kill(1))
 	ids := l.write(2, l.urls[0]).wait()

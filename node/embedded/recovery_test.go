@@ -70,6 +70,9 @@ func (l *lab) provenWrite(i int, accepted ...string) error {
 }
 
 func TestTwoSurvivorsOfFourKeepAllThatWasAttestedThoughOneLacksIt(t *testing.T) {
+	if ranVirtually(t, TestTwoSurvivorsOfFourKeepAllThatWasAttestedThoughOneLacksIt) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	observer := l.join(membership.RoleObserver, &progress{})
 	_, err := l.post(0, recovery.ClosePath, nil)
@@ -118,6 +121,9 @@ func (l *lab) idOf(i int) string {
 
 func TestARecoverySubmitsAgainWhatWasOnlyOrderedAndCanBeRepeated(t *testing.T) {
 	testmode.LongOnly(t)
+	if ranVirtually(t, TestARecoverySubmitsAgainWhatWasOnlyOrderedAndCanBeRepeated) {
+		return
+	}
 	l := newLabOf(t, 5, quick, nil) // three order, four attest
 	l.must(l.Kill(3))
 	l.must(l.Kill(4))
@@ -141,6 +147,9 @@ func TestARecoverySubmitsAgainWhatWasOnlyOrderedAndCanBeRepeated(t *testing.T) {
 }
 
 func TestASurvivorTakesOneRecordSignedByTheOperatorsCurrentKey(t *testing.T) {
+	if ranVirtually(t, TestASurvivorTakesOneRecordSignedByTheOperatorsCurrentKey) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	l.cast[embedded.OperatorID] = l.Operator()
 	l.rotate(embedded.OperatorID)

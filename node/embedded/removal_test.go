@@ -65,7 +65,7 @@ func TestAVoterRemovedWhileItWasDownStopsWhenItReturns(t *testing.T) {
 		if late {
 			name = "long after"
 		}
-		t.Run(name, func(t *testing.T) {
+		t.Run(name, virtual(func(t *testing.T) {
 			l := newLab(t, quick, nil)
 			const away = 3
 			id := l.Node(away).ID()
@@ -79,11 +79,14 @@ func TestAVoterRemovedWhileItWasDownStopsWhenItReturns(t *testing.T) {
 			l.must(l.Kill(away))
 			l.write(3, l.doors()...).wait()
 			l.agree(l.living()...)
-		})
+		}))
 	}
 }
 
 func TestAnObserverRemovedWhileItWasDownStopsWhenItReturns(t *testing.T) {
+	if ranVirtually(t, TestAnObserverRemovedWhileItWasDownStopsWhenItReturns) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	cfg := node.Config{Dir: filepath.Join(t.TempDir(), "data"), Timing: l.cfg.Timing, Logger: l.cfg.Logger}
 	l.must(node.Join(l.ctx, cfg, l.invite(membership.RoleObserver)))
@@ -101,6 +104,9 @@ func TestAnObserverRemovedWhileItWasDownStopsWhenItReturns(t *testing.T) {
 }
 
 func TestANodeRemovedBeforeItHeldAnyStateStops(t *testing.T) {
+	if ranVirtually(t, TestANodeRemovedBeforeItHeldAnyStateStops) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	cfg := node.Config{Dir: filepath.Join(t.TempDir(), "data"), Timing: l.cfg.Timing, Logger: l.cfg.Logger}
 	l.must(node.Join(l.ctx, cfg, l.invite(membership.RoleVoter)))
@@ -116,6 +122,9 @@ func TestANodeRemovedBeforeItHeldAnyStateStops(t *testing.T) {
 
 // Two of five voters are lost. The removal of one would have to be signed by four.
 func TestAVoterIsRemovedOnlyWhileEnoughOthersCanSignThat(t *testing.T) {
+	if ranVirtually(t, TestAVoterIsRemovedOnlyWhileEnoughOthersCanSignThat) {
+		return
+	}
 	l := newLabOf(t, 5, quick, nil)
 	const lost, late = 3, 4
 	gone := l.Node(lost).ID()
@@ -156,6 +165,9 @@ func TestAVoterIsRemovedOnlyWhileEnoughOthersCanSignThat(t *testing.T) {
 }
 
 func TestThreeOfFiveVotersOrderAfterAnUnsignedRemovalWithoutTheirLeader(t *testing.T) {
+	if ranVirtually(t, TestThreeOfFiveVotersOrderAfterAnUnsignedRemovalWithoutTheirLeader) {
+		return
+	}
 	l := newLabOf(t, 5, quick, nil)
 	leader := l.Node(l.leader())
 	rest := slices.DeleteFunc(l.living(), func(n *node.Node) bool { return n == leader })
@@ -178,6 +190,9 @@ func TestThreeOfFiveVotersOrderAfterAnUnsignedRemovalWithoutTheirLeader(t *testi
 }
 
 func TestAVoterThatRestartsDuringAnUnsignedRemovalEntersTheNextEpoch(t *testing.T) {
+	if ranVirtually(t, TestAVoterThatRestartsDuringAnUnsignedRemovalEntersTheNextEpoch) {
+		return
+	}
 	l := newLabOf(t, 5, quick, nil)
 	l.write(1, l.doors()...).wait()
 	leader := l.leader()
@@ -198,6 +213,9 @@ func TestAVoterThatRestartsDuringAnUnsignedRemovalEntersTheNextEpoch(t *testing.
 
 // Of four voters one is lost, and one answers but has lost the key that signs the log.
 func TestAVoterThatAnswersAndSignsNothingIsNoSigner(t *testing.T) {
+	if ranVirtually(t, TestAVoterThatAnswersAndSignsNothingIsNoSigner) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	const lost, mute = 3, 2
 	gone := l.Node(lost).ID()

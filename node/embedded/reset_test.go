@@ -12,6 +12,9 @@ import (
 )
 
 func TestARoundThatIsFrozenDuringAResetGetsItsVerdict(t *testing.T) {
+	if ranVirtually(t, TestARoundThatIsFrozenDuringAResetGetsItsVerdict) {
+		return
+	}
 	var ahead [4]atomic.Int64
 	l := newLab(t, quick, func(i int, c *node.Config) {
 		c.Clock = func() time.Time { return time.Now().Add(time.Duration(ahead[i].Load())) }

@@ -9,6 +9,9 @@ import (
 )
 
 func TestAClusterRestartedFromItsFoldersKeepsItsLogAndGoesOn(t *testing.T) {
+	if ranVirtually(t, TestAClusterRestartedFromItsFoldersKeepsItsLogAndGoesOn) {
+		return
+	}
 	l := newLab(t, short(), nil) // with snapshots: what is applied is not replayed
 	ids := l.write(15, l.urls...).wait()
 	before := l.agree(l.living()...)
@@ -37,6 +40,9 @@ func TestAClusterRestartedFromItsFoldersKeepsItsLogAndGoesOn(t *testing.T) {
 }
 
 func TestANodeThatComesBackUnderAnotherAddressKeepsItsIdentityAndIsReached(t *testing.T) {
+	if ranVirtually(t, TestANodeThatComesBackUnderAnotherAddressKeepsItsIdentityAndIsReached) {
+		return
+	}
 	const moved, down = 2, 1
 	listen := ""
 	l := newLab(t, quick, func(i int, c *node.Config) {

@@ -40,6 +40,9 @@ func (l *lab) raftDir(i int) string {
 }
 
 func TestAVoterRestoredFromItsKeysAloneDoesNotVoteAgain(t *testing.T) {
+	if ranVirtually(t, TestAVoterRestoredFromItsKeysAloneDoesNotVoteAgain) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	l.must(l.Kill(0)) // a leader begins a new group as it resigns
 	l.lose(0, "state.db", l.raftDir(0), "signed.pbft")
@@ -52,6 +55,9 @@ func TestAVoterRestoredFromItsKeysAloneDoesNotVoteAgain(t *testing.T) {
 }
 
 func TestAVoterWithoutStateAndJournalSignsNothing(t *testing.T) {
+	if ranVirtually(t, TestAVoterWithoutStateAndJournalSignsNothing) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	l.lose(0, "state.db", "signed.pbft")
 	l.must(l.Revive(l.ctx, 0))
@@ -62,6 +68,9 @@ func TestAVoterWithoutStateAndJournalSignsNothing(t *testing.T) {
 }
 
 func TestAVoterWhoseStateIsOlderThanItsJournalComesBack(t *testing.T) {
+	if ranVirtually(t, TestAVoterWhoseStateIsOlderThanItsJournalComesBack) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	const mute, late = 2, 3 // without these two a round freezes and stays undecided
 	l.lose(mute, "signed.pbft")
@@ -92,6 +101,9 @@ func TestAVoterWhoseStateIsOlderThanItsJournalComesBack(t *testing.T) {
 }
 
 func TestAProofFromAnotherClusterAccusesNobodyHere(t *testing.T) {
+	if ranVirtually(t, TestAProofFromAnotherClusterAccusesNobodyHere) {
+		return
+	}
 	l := newLab(t, quick, nil)
 	here := l.committee()
 	keys, err := node.LoadKeys(l.dir(0))
@@ -124,6 +136,9 @@ func TestAProofFromAnotherClusterAccusesNobodyHere(t *testing.T) {
 }
 
 func TestARoundThatEndsWhileAVoterIsAwayIsForgottenWhenItFetchesTheState(t *testing.T) {
+	if ranVirtually(t, TestARoundThatEndsWhileAVoterIsAwayIsForgottenWhenItFetchesTheState) {
+		return
+	}
 	back := &progress{}
 	l := newLab(t, short(), func(i int, c *node.Config) {
 		if i == 0 {

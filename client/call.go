@@ -238,7 +238,9 @@ func noAnswer(at string, err error, connected bool) *Error {
 	if connected && errors.Is(err, context.DeadlineExceeded) {
 		return &Error{Code: api.CodeTimeout, Message: fmt.Sprintf("the node at %s has not answered in time", at), Fix: "see with `deliberd status` whether it has lost the other nodes, or wait longer with --timeout", cause: err}
 	}
-	return unreachable(at, err)
+	e := unreachable(at, err)
+	e.connected = connected
+	return e
 }
 
 func unreachable(at string, err error) *Error {
@@ -252,6 +254,8 @@ func badAnswer(at string, res *http.Response) *Error {
 	switch res.StatusCode {
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		e.Code = CodeUnreachable
+	case http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
+		e.Fix = "use the node's final address, because a write follows no redirect"
 	}
 	return e
 }

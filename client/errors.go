@@ -23,6 +23,7 @@ type Error struct {
 
 	proof     *proof.Proof // that came with a refusal; not verified
 	unsettled *Action      // see [UnknownOutcome]
+	connected bool         // the request had a connection before it failed
 }
 
 // Codes of this package.
@@ -71,10 +72,11 @@ func (e *Error) elsewhere() bool {
 	return api.Unavailable(e.Code)
 }
 
-// unsent reports whether a request failed before it had a connection.
+// unsent reports whether a request failed without ever having had a connection. A dial error alone
+// does not show that: net/http dials again if a reused connection breaks.
 func (e *Error) unsent() bool {
 	failed, ok := errors.AsType[*net.OpError](e.cause)
-	return ok && failed.Op == "dial"
+	return ok && failed.Op == "dial" && !e.connected
 }
 
 // waitHint is how long a busy node asks the client to wait; 0 if it does not.

@@ -8,11 +8,14 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httptrace"
 	"strings"
 	"testing"
 	"testing/synctest"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/api/apitest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
@@ -20,7 +23,8 @@ import (
 )
 
 // scripted is a client of one node that gives these responses to a write, in turn: a code,
-// "broken" for a lost connection, or "down" for none. With kept, the state has that refusal.
+// "broken" for a lost connection, "down" for none, or "redial" for a lost one that cannot be
+// opened again. With kept, the state has that refusal.
 func scripted(t *testing.T, script, kept string) *Client {
 	steps := strings.Fields(script)
 	var hash [32]byte
@@ -45,6 +49,9 @@ func scripted(t *testing.T, script, kept string) *Client {
 		switch step {
 		case "broken":
 			return "", io.ErrUnexpectedEOF
+		case "redial":
+			httptrace.ContextClientTrace(r.Context()).GotConn(httptrace.GotConnInfo{})
+			fallthrough
 		case "down":
 			return "", &net.OpError{Op: "dial", Err: errors.New("refused")}
 		}
@@ -67,6 +74,8 @@ func TestARefusalIsFinalOnlyIfNoAttemptCanStillRun(t *testing.T) {
 		{"id_too_old", "", "id_too_old", true},
 		{"id_from_the_future", "", "id_from_the_future", true},
 		{"broken down", "", CodeUnreachable, true},
+		{"redial", "", CodeUnreachable, true},
+		{"redial not_authorized", "", "not_authorized", true},
 		{"broken not_authorized", "", "not_authorized", true},
 		{"no_leader revoked", "", "revoked", true},
 		{"busy over_quota", "", "over_quota", true},
@@ -110,5 +119,32 @@ func TestAProvenClientNeedsNoProofThatAnActionForAnotherClusterIsRefused(t *test
 	_, err = c.Submit(t.Context(), action)
 	if _, unknown := UnknownOutcome(err); unknown || CodeOf(err) != machine.CodeWrongCluster {
 		t.Errorf("%v, unknown: %v", err, unknown)
+	}
+}
+
+func TestAWriteFollowsNoRedirectAndItsOutcomeIsUnknown(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/rpc" {
+			http.Redirect(w, r, "/moved", http.StatusTemporaryRedirect)
+			return
+		}
+		_, _ = io.WriteString(w, refusal(machine.CodeNotAuthorized))
+	}))
+	defer node.Close()
+	me, err := NewIdentity("ada")
+	if err != nil {
+		t.Fatal(err)
+	}
+	me.Cluster = apitest.Cluster
+	c, err := New([]string{node.URL}, As(me), WithHTTP(node.Client()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = c.Do(t.Context(), "agora.vote", struct{}{})
+	if _, unknown := UnknownOutcome(err); !unknown || CodeOf(err) != CodeBadAnswer {
+		t.Errorf("%v, unknown: %v", err, unknown)
+	}
+	if _, err := c.Status(t.Context()); CodeOf(err) != machine.CodeNotAuthorized {
+		t.Errorf("a read has not followed the redirect: %v", err)
 	}
 }

@@ -27,6 +27,10 @@ export interface Refusal {
 export const unreachable = (origin: string) =>
   new ApiError("unreachable", `the node at ${origin} does not respond`, "check the network, and that a node is running", {}, true);
 
+const tryAgain = "try again without reloading the page; it cannot count twice";
+
+export const unknownOutcome = (message: string, fix = tryAgain) => Object.assign(new ApiError("outcome_unknown", message, fix), { outcomeUnknown: true });
+
 /** Reads the error of a response whose status is not 200. */
 export async function httpError(response: Response): Promise<ApiError> {
   const { error } = Object(await response.json().catch(() => undefined)) as { error?: Refusal };

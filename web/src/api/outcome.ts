@@ -1,12 +1,8 @@
 // Tells a final refusal from an unknown outcome. docs/reference/api.md#retries gives the rules.
 import { keepingTheId, ofTheId, Write, type Kept } from "../../../sdk/typescript/src/outcome.js";
-import { ApiError } from "./errors.js";
+import { ApiError, unknownOutcome } from "./errors.js";
 import { call, submit } from "./rpc.js";
 import type { Action, Answer } from "./types.js";
-
-const tryAgain = "try again without reloading the page; it cannot count twice";
-
-export const unknownOutcome = (message: string, fix = tryAgain) => Object.assign(new ApiError("outcome_unknown", message, fix), { outcomeUnknown: true });
 
 /** The response that the state keeps for an action, with a verified proof. */
 async function provenResponse(action: Action, token: () => Promise<string>): Promise<Kept> {

@@ -2,10 +2,11 @@
 import { canonical } from "../../../sdk/typescript/src/canonical.js";
 import { ApiError, codeOf } from "../api/errors.js";
 import { clusterId, now } from "../api/nodes.js";
-import { settle, unknownOutcome } from "../api/outcome.js";
-import type { Action, Answer } from "../api/types.js";
+import { settle } from "../api/outcome.js";
+import type { Answer } from "../api/types.js";
 import { signAction, signToken, ulid, type Signer } from "../../../sdk/typescript/src/keys.js";
 import { load, remove, save, type Identity } from "./store.js";
+import { Writes } from "./writes.js";
 
 export type { Identity };
 
@@ -14,8 +15,7 @@ const signIn = "run `deliberd console` and open its link, or add this device fro
 let identity: Identity | undefined;
 let reason: ApiError | undefined;
 let bearer: { text: Promise<string>; renew: number } | undefined;
-/** The actions whose outcome is unknown, by their kind and body. */
-const unsettled = new Map<string, { action: Promise<Action>; until: number }>();
+let writes = new Writes();
 const listeners = new Set<() => void>();
 const otherTabs = new BroadcastChannel("deliberd-identity");
 
@@ -33,7 +33,7 @@ export function onIdentity(listener: () => void): () => void {
 
 function change(next: Identity | undefined, why?: ApiError) {
   [identity, reason, bearer] = [next, why, undefined];
-  unsettled.clear();
+  writes = new Writes();
   for (const listener of listeners) listener();
 }
 
@@ -91,31 +91,16 @@ export async function watchRevocation<T>(read: Promise<T>): Promise<T> {
   }
 }
 
-/** Nodes accept an action for an hour. */
-const resendFor = 50 * 60_000;
-
 /**
  * Signs an action once, and sends it until a node responds. Unless a refusal is proven, the error has `outcomeUnknown`.
- * Calling it again with the same arguments then sends the same action, which cannot run twice.
+ * Calling it again with the same arguments then sends the same action, which cannot run twice. If that had run
+ * before another write of this page, the error is `already_recorded`.
  * A device's key may sign everything except the administration of principals and nodes (`out_of_scope`).
  */
 export async function act<T = unknown>(kind: string, body: object): Promise<Answer<T>> {
-  const [text, me] = [canonical([kind, body]), signer()];
-  const mine = unsettled.get(text) ?? { action: signAction(me, ulid(now()), kind, structuredClone(body)), until: now() + resendFor };
-  if (now() > mine.until) {
-    unsettled.delete(text);
-    throw unknownOutcome("an earlier try may have been recorded, and is too old to send again", "check whether it has taken effect; a further try counts as a new action");
-  }
-  unsettled.set(text, mine);
-  let settled = true;
-  try {
-    return await settle<T>(await mine.action, token);
-  } catch (error) {
-    settled = !(error instanceof ApiError && error.outcomeUnknown);
-    throw error;
-  } finally {
-    if (settled && unsettled.get(text) === mine) unsettled.delete(text);
-  }
+  const me = signer();
+  const sign = () => signAction(me, ulid(now()), kind, structuredClone(body));
+  return writes.send(canonical([kind, body]), now(), sign, (action) => settle<T>(action, token));
 }
 
 otherTabs.onmessage = () => void restore();

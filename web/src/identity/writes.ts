@@ -1,0 +1,38 @@
+// Remembers the actions whose outcome is unknown, so that a repeated choice cannot count twice.
+import { ApiError, unknownOutcome } from "../api/errors.js";
+import type { Action } from "../api/types.js";
+
+/** Nodes accept an action for an hour. */
+const resendFor = 50 * 60_000;
+const checkFirst = "check whether it is in effect; a further try counts as a new action";
+
+/** The writes of one signed-in person. */
+export class Writes {
+  readonly #unsettled = new Map<string, { action: Promise<Action>; until: number }>();
+  /** The latest log entry in which one of them is known to have run. */
+  #latest = 0;
+
+  /** Signs a choice and submits it. While its outcome is unknown, the same choice submits the same action. */
+  async send<A extends { seq: number }>(choice: string, now: number, sign: () => Promise<Action>, submit: (action: Action) => Promise<A>): Promise<A> {
+    const [earlier, latest] = [this.#unsettled.get(choice), this.#latest];
+    const mine = earlier ?? { action: sign(), until: now + resendFor };
+    if (now > mine.until) {
+      this.#unsettled.delete(choice);
+      throw unknownOutcome("an earlier try may have been recorded, and is too old to send again", checkFirst);
+    }
+    this.#unsettled.set(choice, mine);
+    let settled = true;
+    try {
+      const answer = await submit(await mine.action);
+      this.#latest = Math.max(this.#latest, answer.seq);
+      // Only the person knows whether a later write has undone it. Signing anew could do it twice.
+      if (earlier && answer.seq <= latest) throw new ApiError("already_recorded", "an earlier try was recorded, and your later actions may have undone it", checkFirst);
+      return answer;
+    } catch (error) {
+      settled = !(error instanceof ApiError && error.outcomeUnknown);
+      throw error;
+    } finally {
+      if (settled && this.#unsettled.get(choice) === mine) this.#unsettled.delete(choice);
+    }
+  }
+}

@@ -17,7 +17,8 @@ type Admission struct {
 	Verify func(sign.Unverified, sign.PublicKey) (sign.Verified, error)
 	// Ration runs the trial of an action that is paid for already, and returns its error or a
 	// refusal of its own. No quota bounds such trials. accounts are the sender's. nil runs them all.
-	Ration func(accounts []Account, trial func() error) error
+	// The trial calls begun once it no longer waits for [FSM.Apply] or another trial.
+	Ration func(accounts []Account, trial func(begun func()) error) error
 }
 
 // Admitted is the result of [FSM.Admit] for an action that it does not refuse.
@@ -59,7 +60,7 @@ func (f *FSM) Admit(tx machine.Tx, u sign.Unverified, by Admission) (Admitted, e
 	if err := checkBody(h.kind, s.version, u.Action().Body); err != nil {
 		return Admitted{}, err
 	}
-	payers, err := s.payers(h, it, by.Ration)
+	payers, err := s.payers(h, it, by)
 	return Admitted{Payers: payers, Stamp: s.head.Stamp}, err
 }
 
@@ -86,7 +87,7 @@ func (f *FSM) screenOf(tx machine.Tx, early, late machine.Stamp) (screen, error)
 // payers lists the accounts that will pay for an action, and refuses if one of them cannot. An
 // action that nobody is charged for deserves its place in the log only by what comes of it, so it
 // is decided on trial.
-func (s *screen) payers(h handler, it *prepared, ration func([]Account, func() error) error) ([]Account, error) {
+func (s *screen) payers(h handler, it *prepared, by Admission) ([]Account, error) {
 	accounts, err := s.f.Accounts(s.tx, it.action().Actor)
 	if err != nil {
 		return nil, err
@@ -97,10 +98,10 @@ func (s *screen) payers(h handler, it *prepared, ration func([]Account, func() e
 	switch paid, err := s.paidBefore(it); {
 	case err != nil:
 		return nil, err
-	case paid && ration == nil:
-		return nil, s.tryAgain(h, it)
+	case paid && by.Ration == nil:
+		return nil, s.tryAgain(h, it, func() {})
 	case paid:
-		return nil, ration(accounts, func() error { return s.tryAgain(h, it) })
+		return nil, by.Ration(accounts, func(begun func()) error { return s.tryAgain(h, it, begun) })
 	}
 	for _, a := range accounts {
 		if refusal := a.lacksRoom(it.read.Size(), s.early); refusal != nil {
@@ -120,9 +121,10 @@ func (s *screen) tryStranger(h handler, it *prepared) error {
 }
 
 // tryAgain errs with the passing refusal that an action would get once more.
-func (s *screen) tryAgain(h handler, it *prepared) error {
+func (s *screen) tryAgain(h handler, it *prepared, begun func()) error {
 	s.f.deciding.Lock()
 	defer s.f.deciding.Unlock()
+	begun()
 	it.paid = true
 	answer, err := s.trial(s.early).decide(h, it)
 	if err == nil && answer.passes() {
@@ -153,6 +155,8 @@ func checkBody(kind machine.Kind, version uint64, text []byte) error {
 // Check is the part of [FSM.Admit] that needs no signature. It refuses an action of an unknown
 // kind, by a sender or a key that may not send it, or with a body that is not of the kind's shape
 // or fails its [machine.DoorChecker].
+//
+// Deprecated: Use [FSM.Admit], which makes all the checks of apply.
 func (f *FSM) Check(tx machine.Tx, a sign.Action) error {
 	version, err := f.Version(tx)
 	if err != nil {
@@ -174,8 +178,9 @@ func (f *FSM) Check(tx machine.Tx, a sign.Action) error {
 }
 
 // CheckStranger errs with the refusal that apply would give an action of somebody unknown, such as
-// a node that joins, at the state's time. It says nothing about members' actions. [FSM.Admit]
-// includes this check.
+// a node that joins, at the state's time. It says nothing about members' actions.
+//
+// Deprecated: Use [FSM.Admit], which includes this check.
 func (f *FSM) CheckStranger(tx machine.Tx, u sign.Unverified) error {
 	if _, known, err := (world{f, tx}).Principal(u.Action().Actor); err != nil || known {
 		return err

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
@@ -21,6 +22,7 @@ type admission struct {
 	verifier *verifier
 	meter    meter
 	trials   trials
+	doomed   doomedAllowance
 	unknown  *catchUps
 	now      func() machine.Stamp
 }
@@ -107,15 +109,18 @@ func (d *admission) charge(u sign.Unverified, v verdict) error {
 }
 
 // checkNow is check for a request, and for a leader. It admits all that [Node.rule] does at a voter
-// with the same state. Only cluster time lets anything expire, because this node's clock may be wrong.
+// with the same state, unless the action's [trials] are spent. Only cluster time lets anything
+// expire, because this node's clock may be wrong.
 func (d *admission) checkNow(u sign.Unverified) (verdict, error) {
-	return d.check(u, fsm.Admission{Early: d.now()})
+	ration := func(accounts []fsm.Account, trial func(begun func()) error) error {
+		return d.trials.run(u.Hash(), accounts, trial)
+	}
+	return d.check(u, fsm.Admission{Early: d.now(), Ration: ration})
 }
 
 // check asks the state machine whether an action should be ordered, at the times in at.
 func (d *admission) check(u sign.Unverified, at fsm.Admission) (v verdict, err error) {
 	at.Verify = d.verifier.verify
-	at.Ration = func(accounts []fsm.Account, trial func() error) error { return d.trials.run(u.Hash(), accounts, trial) }
 	err = d.store.ViewOrdered(func(tx machine.Tx) error {
 		a, err := d.fsm.Admit(tx, u, at)
 		v = verdict{answered: a.Answered, before: orderedAnswer{Answer: a.Answer}, payers: a.Payers, stamp: a.Stamp}
@@ -138,7 +143,7 @@ func (d *admission) judge(ctx context.Context, action []byte) (answer []byte, se
 	}
 	v, err := d.admit(api.WithFinality(ctx, api.Ordered), u)
 	switch {
-	case err != nil && d.othersMayAdmit(err):
+	case err != nil && d.othersMayAdmit(err) && d.doomed.take(u.Size(), d.now()):
 		return nil, 0, nil
 	case err != nil:
 		return nil, 0, err
@@ -153,15 +158,29 @@ func (d *admission) judge(ctx context.Context, action []byte) (answer []byte, se
 const sharedChecksSince = 4
 
 // othersMayAdmit reports whether honest voters may time an action that this node refuses so. A
-// leader leaves such an action to apply. Each node rations its own trials, and release 0.4.0 admits
-// an administrative action that a secondary key has signed.
+// leader leaves such an action to apply. Release 0.4.0 admits an administrative action that a
+// secondary key has signed.
 func (d *admission) othersMayAdmit(refusal error) bool {
-	if errors.Is(refusal, errTrialsSpent) {
-		return true
-	}
 	if !errors.Is(refusal, &machine.Refusal{Code: roster.CodeOutOfScope}) {
 		return false
 	}
 	version, err := readIn(d.fsm, d.store.ViewOrdered, membership.Name, membership.FSMVersion)
 	return err == nil && version < sharedChecksSince
+}
+
+// doomedAllowance bounds what a leader orders only because [admission.othersMayAdmit] it. No
+// account pays for such an action, so every copy counts.
+type doomedAllowance struct {
+	mu   sync.Mutex
+	used machine.Usage
+}
+
+// doomedQuota stays well below the unpaid bytes at which a leader begins to apply entries on trial.
+var doomedQuota = machine.Quota{Actions: 3600, Bytes: 4 << 20}
+
+// take counts an action of so many bytes, and reports false if there is no room for it.
+func (a *doomedAllowance) take(size int, now machine.Stamp) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.used.Charge(doomedQuota, size, now) == 0
 }

@@ -16,6 +16,8 @@ const leaderLag = 10_000
 // Voters replace a leader that does not order what rule admits, and a leader may drop what nobody
 // would pay for. So rule admits only what is paid for under any honest leader's clock. It also
 // refuses what has expired by this node's clock, because an idle cluster's state would never show that.
+//
+// Its trials are not rationed, or a flood would keep voters from timing an action. The caller bounds their rate.
 func (n *Node) rule(action []byte, _ error) (answer []byte, seq uint64, err error) {
 	u, err := sign.Read(action)
 	if err != nil || u.Action().Cluster != n.cluster {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -236,6 +237,16 @@ func TestALeaderRefusesASecondaryKeyOnlyOnceAllVotersDo(t *testing.T) {
 		r.wantRuling(registry.CodeOutOfScope, action)
 		if _, _, err := r.n.admission.judge(r.ctx, action); (err != nil) != refused {
 			t.Errorf("at version %d the leader says %v", version, err)
+		}
+	}
+}
+
+func TestALeaderOrdersLittleForTheSakeOfOlderVoters(t *testing.T) {
+	r := newRuled(t, 3)
+	action := r.dated(0, r.delegate(r.op(), time.Hour), "acp.configure", object{"filler": strings.Repeat("x", 900_000)})
+	for copies := 1; copies <= 5; copies++ {
+		if _, _, err := r.n.admission.judge(r.ctx, action); (err == nil) != (copies <= 4) {
+			t.Errorf("to copy %d the leader says %v", copies, err)
 		}
 	}
 }

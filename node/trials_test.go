@@ -2,11 +2,14 @@ package node
 
 import (
 	"errors"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/machine"
 )
 
 func TestRefusedTrialsTakeABoundedShareOfTheTime(t *testing.T) {
@@ -15,7 +18,8 @@ func TestRefusedTrialsTakeABoundedShareOfTheTime(t *testing.T) {
 		var spent time.Duration
 		refused := errors.New("refused")
 		try := func(action byte, principal string) error {
-			return ration.run([32]byte{action}, []fsm.Account{{ID: principal}, {ID: "op"}}, func() error {
+			return ration.run([32]byte{action}, []fsm.Account{{ID: principal}, {ID: "op"}}, func(begun func()) error {
+				begun()
 				spent += 50 * time.Millisecond
 				time.Sleep(50 * time.Millisecond)
 				return refused
@@ -41,4 +45,66 @@ func TestRefusedTrialsTakeABoundedShareOfTheTime(t *testing.T) {
 			t.Errorf("another sender of the same operator: %v", err)
 		}
 	})
+}
+
+// slowTrial waits for apply, runs, and ends with a result.
+func slowTrial(waits, takes time.Duration, result error) func(func()) error {
+	return func(begun func()) error {
+		time.Sleep(waits)
+		begun()
+		time.Sleep(takes)
+		return result
+	}
+}
+
+func TestConcurrentCopiesOfAnActionShareOneRation(t *testing.T) {
+	for _, result := range []error{errors.New("refused"), nil} {
+		synctest.Test(t, func(t *testing.T) {
+			var ration trials
+			var copies sync.WaitGroup
+			var ran atomic.Int32
+			for range 100 {
+				copies.Go(func() {
+					if ration.run([32]byte{}, nil, slowTrial(0, 50*time.Millisecond, result)) != errTrialsSpent {
+						ran.Add(1)
+					}
+				})
+			}
+			if copies.Wait(); ran.Load() != 3 {
+				t.Errorf("%d trials have ended with %v", ran.Load(), result)
+			}
+		})
+	}
+}
+
+func TestASenderOwesNothingForAWaitAndLittleForAStall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var ration trials
+		refused := errors.New("refused")
+		try := func(waits, takes time.Duration) error {
+			return ration.run([32]byte{}, []fsm.Account{{ID: "ada"}}, slowTrial(waits, takes, refused))
+		}
+		_ = try(time.Second, time.Millisecond)
+		if err := try(0, 5*time.Second); err != refused {
+			t.Errorf("after a wait: %v", err)
+		}
+		time.Sleep(mostOwed - trialBurst)
+		if err := try(0, 0); err != refused {
+			t.Errorf("after a stall: %v", err)
+		}
+	})
+}
+
+func TestOnlyAVotersRulingIsExemptFromTheRation(t *testing.T) {
+	r := newRuled(t, fsm.Version)
+	ada := r.principal("ada", machine.Agent, &machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 1})
+	r.do(ada, "agora.propose", openVote(1))
+	beyondOpen := r.dated(0, ada, "agora.propose", openVote(2))
+	r.apply(beyondOpen)
+	r.n.admission.trials.owed = map[trialPayer]time.Time{{account: ada.id}: time.Now().Add(time.Hour)}
+
+	r.wantRuling(machine.CodeOverQuota, beyondOpen)
+	if _, _, err := r.n.admission.judge(r.ctx, beyondOpen); !errors.Is(err, errTrialsSpent) {
+		t.Errorf("a leader says %v", err)
+	}
 }

@@ -17,6 +17,7 @@ func TestADoorReadsAConstitutionBeforeItIsOrdered(t *testing.T) {
 		"name: x\nversion: 0\n":        "line 2, column 10",
 	} {
 		err := w.store.View(func(tx machine.Tx) error {
+			//lint:ignore SA1019 released programs still call it
 			return w.f.Check(tx, machine.Action{Kind: string(deliberatic.KindRatify), Actor: "op", Body: canon.MustMarshal(deliberatic.RatifyBody{Text: text})})
 		})
 		if refusal, refused := machine.IsRefusal(err); refused != (want != "") || refused && !strings.Contains(refusal.Message, want) {

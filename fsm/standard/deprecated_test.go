@@ -20,6 +20,7 @@ func (w *world) decides(actor, kind, body string) (answer string, early error) {
 	err := w.store.Update(func(tx machine.Tx) error {
 		action, err := sign.Decode(text)
 		if err == nil {
+			//lint:ignore SA1019 released programs still call it
 			early = w.f.Check(tx, action)
 			out, err = w.f.Apply(tx, fsm.Decode(w.entry(text)))
 		}

@@ -52,6 +52,7 @@ func TestApplyHoldsADelegationToItsScopeAndTime(t *testing.T) {
 	outside := w.action("author", "registry.rotate", rotate)
 	want(registry.CodeOutOfScope, 0, outside)
 	a, _ := sign.Decode(outside)
+	//lint:ignore SA1019 released programs still call it
 	if r, ok := machine.IsRefusal(w.store.View(func(tx machine.Tx) error { return w.f.Check(tx, a) })); !ok || r.Code != registry.CodeOutOfScope {
 		t.Errorf("admission says %v", r)
 	}

@@ -49,6 +49,7 @@ func TestTheRecordOpensTheNextEpochUnderEveryVersionButCannotBeSubmitted(t *test
 		w := newWorld(t, version, "a", "a", "c", "d")
 		w.do("a", membership.KindRemove, membership.Remove{Node: w.node(3)})
 		r := w.signed(w.reports(0, 1))
+		//lint:ignore SA1019 released programs still call it
 		w.refused(code, w.fsm.Check(w.tx, must(sign.Decode(must(r.Action())))))
 		must(w.recover(r))
 		w.opened(r)

@@ -26,11 +26,13 @@ type Invite struct {
 	Role        Role   `json:"role" enum:"voter,observer"`
 	ExpiresInMS int64  `json:"expires_in_ms" minimum:"1" maximum:"604800000" doc:"how long it can be used, from when it is ordered; 7 days at most"`
 	Operator    string `json:"operator,omitempty" is:"principal" doc:"Operator that will own the node; the inviter by default."`
+	// Proof keeps another operator from taking Key first: see [Invite.Prove].
+	Proof string `json:"proof,omitempty" is:"jws" since:"4" doc:"Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first."`
 }
 
 // Approve is the body of membership.approve.
 type Approve struct {
-	Change   string `json:"change" is:"ulid" doc:"id of the action that asked for the change"`
+	Change   string `json:"change" is:"ulid" doc:"Id of the change, from the response to its proposal or from membership.changes."`
 	Unsigned bool   `json:"unsigned,omitempty" doc:"When approving a removal: same meaning as unsigned in membership.remove."`
 }
 

@@ -33,7 +33,7 @@ type Proposal struct {
 
 // Cancel is the body of membership.cancel.
 type Cancel struct {
-	Change string `json:"change" is:"ulid" doc:"Id of the action that proposed the change."`
+	Change string `json:"change" is:"ulid" doc:"Id of the change, from the response to its proposal or from membership.changes."`
 }
 
 // rule is one kind of change that needs approval. B is the body of the action that

@@ -64,16 +64,52 @@ func KeyTaken(tx machine.Tx, x string) (bool, error) {
 	return state{tx}.keyTaken(key)
 }
 
-// claimInvitationKey refuses a key that is reserved, or is or was an invitation's.
-func (s *step) claimInvitationKey(key sign.PublicKey) error {
+// Prove adds the proof that the inviter holds key, which becomes the invitation's. Versions before 4
+// refuse a body with a proof.
+func (b *Invite) Prove(cluster, inviter string, key sign.Key) (err error) {
+	b.Key = key.Public().X()
+	proof := b.proof(key.Public(), cluster, inviter)
+	b.Proof, err = key.Detached(proof.Typ, proof.Payload)
+	return err
+}
+
+// Signatures implements machine.Signer: the proof of the invitation's key.
+func (b Invite) Signatures(genesis, inviter string) []machine.Signature {
+	key, err := sign.ParseX(b.Key)
+	if err != nil || b.Proof == "" {
+		return nil // the handler refuses a bad key
+	}
+	return []machine.Signature{b.proof(key, genesis, inviter)}
+}
+
+func (b Invite) proof(key sign.PublicKey, genesis, inviter string) machine.Signature {
+	payload := canon.MustMarshal(map[string]string{"cluster": genesis, "inviter": inviter})
+	return machine.Signature{Key: key, Typ: sign.TypProof, Payload: payload, JWS: b.Proof}
+}
+
+// claimInvitationKey refuses a key that is reserved, or is or was an invitation's. Clients of earlier
+// releases send no proof, so it is optional. But an invitation with one replaces an invitation
+// without, unless a node has joined by that.
+func (s *step) claimInvitationKey(key sign.PublicKey, b Invite) error {
 	if taken, err := s.keyTaken(key); err != nil || taken {
 		return orInUse(err, key.X())
 	}
 	if s.Version < claimsSince {
 		return s.takeKey(key)
 	}
-	if before, err := s.invitation(key.X()); err != nil || before != nil {
-		return orInUse(err, key.X())
+	if b.Proof != "" {
+		if err := s.Verify(b.proof(key, s.Genesis, s.Actor)); err != nil {
+			return machine.Refuse(machine.CodeBadSignature, "sign {cluster, inviter} with the invitation's key, typ "+sign.TypProof,
+				"proof: %v", err)
+		}
+	}
+	switch before, err := s.invitation(key.X()); {
+	case err != nil || before == nil:
+		return err
+	case b.Proof == "" || before.Proven || before.State == Used:
+		return orInUse(nil, key.X())
+	case before.unused():
+		return s.withdrawInvitation(before)
 	}
 	return nil
 }

@@ -57,6 +57,55 @@ func TestAnInvitationDoesNotTakeTheKeysOfANodeThatJoins(t *testing.T) {
 	}())
 }
 
+// provenInvite is an operator's invitation of the observer called "new".
+func provenInvite(t *testing.T, cluster, inviter string) Invite {
+	b := Invite{Role: RoleObserver, ExpiresInMS: 60_000}
+	if err := b.Prove(cluster, inviter, keyOf(t, "invitation new")); err != nil {
+		t.Fatal(err)
+	}
+	return b
+}
+
+func TestNobodyTakesAnInvitationsKeyByNamingItFirst(t *testing.T) {
+	for _, state := range []InvitationState{Open, PendingApproval, Withdrawn, Expired} {
+		t.Run(string(state), func(t *testing.T) {
+			c := newCluster(t, 2, 0, 1).at(4)
+			seen := provenInvite(t, machinetest.Genesis, "op0")
+			c.Refused(machine.CodeBadSignature, "op1", KindInvite, seen)
+			c.Refused(machine.CodeBadSignature, "op0", KindInvite, provenInvite(t, strings.Repeat("0", 64), "op0"))
+			rival := Invite{Key: seen.Key, Role: RoleObserver, ExpiresInMS: 1000}
+			if state == PendingApproval {
+				rival.Role = RoleVoter
+			}
+			var first InvitationView
+			c.decode(c.Must("op1", KindInvite, rival), &first)
+			switch state {
+			case Withdrawn:
+				c.Must("op1", KindUninvite, Uninvite{Key: seen.Key})
+			case Expired:
+				c.Advance(1000)
+			}
+
+			c.Must("op0", KindInvite, seen)
+			c.Refused(machine.CodeNotFound, "op0", KindApprove, Approve{Change: first.Change})
+			c.Refused(CodeKeyInUse, "op1", KindInvite, rival)
+			c.Refused(CodeKeyInUse, "op1", KindInvite, provenInvite(t, machinetest.Genesis, "op1"))
+			c.Advance(1000) // the rival's expiry has gone with it
+			var joined Joined
+			c.decode(c.Must(c.own("new"), KindJoin, c.joinBody(c.invitation("new", RoleObserver), "new")), &joined)
+			if joined.Operator != "op0" {
+				t.Errorf("%+v", joined)
+			}
+		})
+	}
+}
+
+func TestAProofDoesNotReopenAnInvitationThatWasUsed(t *testing.T) {
+	c := newCluster(t, 1, 0).at(4)
+	c.join("op0", "new", RoleObserver)
+	c.Refused(CodeKeyInUse, "op0", KindInvite, provenInvite(t, machinetest.Genesis, "op0"))
+}
+
 func TestANodeDoesNotJoinWithItsInvitationsKey(t *testing.T) {
 	c := newCluster(t, 1, 0).at(4)
 	invitation, view := c.invite("op0", "new", RoleVoter)

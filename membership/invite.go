@@ -79,7 +79,7 @@ func (s *step) invite(b Invite) (InvitationView, error) {
 	if err != nil {
 		return InvitationView{}, err
 	}
-	if err := s.claimInvitationKey(key); err != nil {
+	if err := s.claimInvitationKey(key, b); err != nil {
 		return InvitationView{}, err
 	}
 	change, err := s.newChangeID()
@@ -87,7 +87,7 @@ func (s *step) invite(b Invite) (InvitationView, error) {
 		return InvitationView{}, err
 	}
 	i := &invitationRecord{Key: b.Key, Role: b.Role, Operator: operator, By: s.Actor, State: Open,
-		Expires: s.Now + machine.Stamp(b.ExpiresInMS), Change: change}
+		Expires: s.Now + machine.Stamp(b.ExpiresInMS), Change: change, Proven: b.Proof != ""}
 	if b.Role == RoleVoter {
 		c := &changeRecord{Change: change, What: changeInvite, Subject: b.Key, Operator: operator,
 			Approvals: []string{s.Actor}, Expires: i.Expires}
@@ -134,13 +134,18 @@ func (s *step) uninvite(b Uninvite) (InvitationView, error) {
 	case i.State == Expired || i.State == Withdrawn:
 		return i.view()
 	}
-	if err := s.unschedule(i.Expires, prefixInvitation, i.Key); err != nil {
-		return InvitationView{}, err
-	}
-	if err := s.endInvitation(i, Withdrawn); err != nil {
+	if err := s.withdrawInvitation(i); err != nil {
 		return InvitationView{}, err
 	}
 	return i.view()
+}
+
+// withdrawInvitation ends an unused invitation before it expires.
+func (s *step) withdrawInvitation(i *invitationRecord) error {
+	if err := s.unschedule(i.Expires, prefixInvitation, i.Key); err != nil {
+		return err
+	}
+	return s.endInvitation(i, Withdrawn)
 }
 
 // unused reports whether a node may still join by the invitation, now or after approvals.
@@ -159,10 +164,7 @@ func (s *step) withdrawInvitations(match func(*invitationRecord) bool) error {
 		return err
 	}
 	for _, i := range found {
-		if err := s.unschedule(i.Expires, prefixInvitation, i.Key); err != nil {
-			return err
-		}
-		if err := s.endInvitation(i, Withdrawn); err != nil {
+		if err := s.withdrawInvitation(i); err != nil {
 			return err
 		}
 	}

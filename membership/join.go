@@ -206,6 +206,9 @@ func (s *step) beginEpoch(last *epochRecord, voters []Voter) (VotersChanged, err
 // openEpoch logs and saves an epoch that begins with this entry.
 func (s *step) openEpoch(e *epochRecord) (data VotersChanged, err error) {
 	e.Seq, e.Since = s.Seq, s.Now
+	if s.Version >= unsignedSince {
+		e.Version = s.Version
+	}
 	n := len(e.Voters)
 	data = VotersChanged{Epoch: e.Epoch, N: n, F: Faults(n), Quorum: Quorum(n), Voters: e.Voters}
 	if s.Version >= changesSince {

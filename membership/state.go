@@ -76,6 +76,8 @@ type epochRecord struct {
 	Certified uint64 `json:"certified,omitempty"`
 	// EndsUnsigned: the entry that ended it may stay unsigned.
 	EndsUnsigned bool `json:"ends_unsigned,omitempty"`
+	// Version is the state-machine version under which the entry that began it was applied; 0 before version 4.
+	Version uint64 `json:"fsm_version,omitempty"`
 }
 
 // InvitationState is where an invitation stands.
@@ -98,7 +100,8 @@ type invitationRecord struct {
 	State    InvitationState `json:"state"`
 	Expires  machine.Stamp   `json:"expires_ms"`
 	Change   string          `json:"change"`
-	Node     string          `json:"node,omitempty"` // who used it
+	Node     string          `json:"node,omitempty"`   // who used it
+	Proven   bool            `json:"proven,omitempty"` // the inviter has shown that it holds the key
 }
 
 // changeWhat tells what a pending change would do.

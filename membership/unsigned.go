@@ -64,11 +64,18 @@ func (s *step) markUnsigned(c *changeRecord) error {
 }
 
 // EndsUnsigned reports whether an epoch has ended with a removal that a quorum of operators has
-// allowed to stay unsigned. recorded is false before state-machine version 4, whose state does not say.
+// allowed to stay unsigned. recorded is false if the state does not say, because the entry that ended
+// the epoch was applied before state-machine version 4. That entry may itself have raised the version.
 func EndsUnsigned(tx machine.Tx, epoch uint64) (unsigned, recorded bool, err error) {
-	version, err := FSMVersion(tx)
-	if err != nil || version < unsignedSince {
+	next, err := machine.Load[epochRecord](tx, epochKey(epoch+1))
+	switch {
+	case err != nil:
 		return false, false, err
+	case next == nil: // it has not ended
+		version, err := FSMVersion(tx)
+		return false, version >= unsignedSince, err
+	case next.Version < unsignedSince:
+		return false, false, nil
 	}
 	e, err := machine.Load[epochRecord](tx, epochKey(epoch))
 	return e != nil && e.EndsUnsigned, true, err

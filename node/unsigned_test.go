@@ -64,3 +64,21 @@ func TestOnlyTheRemovalThatEndsAnEpochCanLeaveItUnsigned(t *testing.T) {
 		})
 	}
 }
+
+func TestAnUnsignedRemovalThatCompletesAnUpgradeGoesByTheEarlierVersion(t *testing.T) {
+	r := newRuled(t, 3)
+	keys, err := LoadKeys(r.cfg.Dir)
+	r.must(err)
+	dead := r.member(membership.RoleVoter)
+	announce := membership.Announce{Addrs: []string{"/ip4/192.0.2.1/tcp/7701"}, Speaks: 4}
+	r.do(sender{keys.ID(), keys.Identity}, "membership.announce", announce)
+	r.do(r.op(), "membership.upgrade", membership.Upgrade{Version: 4})
+
+	out := r.entry(r.dated(0, r.op(), "membership.remove", membership.Remove{Node: dead, Unsigned: true}))
+	if last := out.Records[len(out.Records)-1]; last.Type != "membership.upgraded" {
+		t.Fatalf("the entry ends with %s", last.Type)
+	}
+	if ended := r.n.unsignedEnd(out); ended != 2 {
+		t.Errorf("the removal ends epoch %d unsigned", ended)
+	}
+}

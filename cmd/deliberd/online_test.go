@@ -387,6 +387,10 @@ func TestInvitingPrintsOneLineWhoseSecretStaysHere(t *testing.T) {
 	if string(s.last.Body) != want {
 		t.Errorf("%s, want %s", s.last.Body, want)
 	}
+	s.answers["membership.members"] = membership.MembersAnswer{FSMVersion: 4}
+	if s.ok("invite"); !strings.Contains(string(s.last.Body), `"proof":`) {
+		t.Errorf("at version 4: %s", s.last.Body)
+	}
 	s.answers["membership.invite"] = membership.InvitationView{State: membership.PendingApproval, Change: r1, ExpiresMS: expires}
 	if _, _, errs := s.run("invite"); !strings.Contains(errs, "deliberd approve "+r1) || !strings.Contains(errs, "can read all") {
 		t.Errorf("%s", errs)

@@ -120,8 +120,8 @@ func (d *driver) waive() bool {
 	return true
 }
 
-// mayEndUnsigned reports whether the state allows a waiver. Before version 4 it does not say, and
-// the caller of [Service.SkipSignatures] decides.
+// mayEndUnsigned reports whether the state allows a waiver. For an entry before version 4 it does
+// not say, and the caller of [Service.SkipSignatures] decides.
 func (s *Service) mayEndUnsigned(epoch uint64) (may bool) {
 	err := s.members(s.cfg.Store.View, func(_, own machine.Tx) error {
 		unsigned, recorded, err := membership.EndsUnsigned(own, epoch)

@@ -130,6 +130,9 @@ func (a *app) uninviteCommand() *cobra.Command {
 		func(i membership.InvitationView) { fmt.Fprintf(a.Out, "withdrawn: nobody can join by %s\n", i.Key) })
 }
 
+// inviteProofSince is the first state-machine version that accepts [membership.Invite.Proof].
+const inviteProofSince = 4
+
 func invite(ctx context.Context, c *client.Client, role membership.Role, operator string, expires time.Duration, addrs []string) (Invited, error) {
 	cluster, err := c.Cluster(ctx)
 	if err != nil {
@@ -144,7 +147,17 @@ func invite(ctx context.Context, c *client.Client, role membership.Role, operato
 	if err != nil {
 		return Invited{}, err
 	}
-	state, _, err := client.Do(ctx, c, membership.KindInvite, membership.Invite{Key: key.Public().X(), Role: role, ExpiresInMS: expires.Milliseconds(), Operator: operator})
+	members, err := client.Query(ctx, c, membership.QueryMembers, membership.None{})
+	if err != nil {
+		return Invited{}, err
+	}
+	body := membership.Invite{Key: key.Public().X(), Role: role, ExpiresInMS: expires.Milliseconds(), Operator: operator}
+	if members.FSMVersion >= inviteProofSince {
+		if err := body.Prove(cluster, c.Me().ID, key); err != nil {
+			return Invited{}, err
+		}
+	}
+	state, _, err := client.Do(ctx, c, membership.KindInvite, body)
 	if err != nil {
 		return Invited{}, err
 	}

@@ -1557,7 +1557,7 @@ export type ClockReportResult = {
   cluster_ms: number;
 };
 export type ClusterApproveParams = {
-  /** id of the action that asked for the change */
+  /** Id of the change, from the response to its proposal or from membership.changes. */
   change: string;
   /** When approving a removal: same meaning as unsigned in membership.remove. */
   unsigned?: boolean;
@@ -1740,6 +1740,8 @@ export type ClusterInviteParams = {
   key: string;
   /** Operator that will own the node; the inviter by default. */
   operator?: string;
+  /** Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first. */
+  proof?: string;
   role: "voter" | "observer";
 };
 export type ClusterInviteResult = {
@@ -4896,7 +4898,7 @@ export type MembershipAnnounceResult = {
   speaks?: number;
 };
 export type MembershipApproveParams = {
-  /** id of the action that asked for the change */
+  /** Id of the change, from the response to its proposal or from membership.changes. */
   change: string;
   /** When approving a removal: same meaning as unsigned in membership.remove. */
   unsigned?: boolean;
@@ -4911,7 +4913,7 @@ export type MembershipApproveResult = {
   weight: number;
 };
 export type MembershipCancelParams = {
-  /** Id of the action that proposed the change. */
+  /** Id of the change, from the response to its proposal or from membership.changes. */
   change: string;
 };
 export type MembershipCancelResult = {
@@ -5050,6 +5052,8 @@ export type MembershipInviteParams = {
   key: string;
   /** Operator that will own the node; the inviter by default. */
   operator?: string;
+  /** Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first. */
+  proof?: string;
   role: "voter" | "observer";
 };
 export type MembershipInviteResult = {

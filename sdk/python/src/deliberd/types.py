@@ -1331,7 +1331,7 @@ ClockReportResult = TypedDict("ClockReportResult", {
     "cluster_ms": int,  # Cluster time as the voter has seen it.
 })
 ClusterApproveParams = TypedDict("ClusterApproveParams", {
-    "change": str,  # id of the action that asked for the change
+    "change": str,  # Id of the change, from the response to its proposal or from membership.changes.
     "unsigned": NotRequired[bool],  # When approving a removal: same meaning as unsigned in membership.remove.
 })
 ClusterApproveResult = TypedDict("ClusterApproveResult", {
@@ -1531,6 +1531,7 @@ ClusterInviteParams = TypedDict("ClusterInviteParams", {
     "expires_in_ms": int,  # how long it can be used, from when it is ordered; 7 days at most
     "key": str,  # x of the invitation's public key
     "operator": NotRequired[str],  # Operator that will own the node; the inviter by default.
+    "proof": NotRequired[str],  # Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first.
     "role": Literal['voter', 'observer'],
 })
 ClusterInviteResult = TypedDict("ClusterInviteResult", {
@@ -4491,7 +4492,7 @@ MembershipAnnounceResult = TypedDict("MembershipAnnounceResult", {
     "speaks": NotRequired[int],
 })
 MembershipApproveParams = TypedDict("MembershipApproveParams", {
-    "change": str,  # id of the action that asked for the change
+    "change": str,  # Id of the change, from the response to its proposal or from membership.changes.
     "unsigned": NotRequired[bool],  # When approving a removal: same meaning as unsigned in membership.remove.
 })
 MembershipApproveResult = TypedDict("MembershipApproveResult", {
@@ -4504,7 +4505,7 @@ MembershipApproveResult = TypedDict("MembershipApproveResult", {
     "weight": int,
 })
 MembershipCancelParams = TypedDict("MembershipCancelParams", {
-    "change": str,  # Id of the action that proposed the change.
+    "change": str,  # Id of the change, from the response to its proposal or from membership.changes.
 })
 MembershipCancelResult = TypedDict("MembershipCancelResult", {
     "change": str,
@@ -4640,6 +4641,7 @@ MembershipInviteParams = TypedDict("MembershipInviteParams", {
     "expires_in_ms": int,  # how long it can be used, from when it is ordered; 7 days at most
     "key": str,  # x of the invitation's public key
     "operator": NotRequired[str],  # Operator that will own the node; the inviter by default.
+    "proof": NotRequired[str],  # Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first.
     "role": Literal['voter', 'observer'],
 })
 MembershipInviteResult = TypedDict("MembershipInviteResult", {

@@ -254,8 +254,6 @@ func badAnswer(at string, res *http.Response) *Error {
 	switch res.StatusCode {
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		e.Code = CodeUnreachable
-	case http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
-		e.Fix = "use the node's final address, because a write follows no redirect"
 	}
 	return e
 }

@@ -46,7 +46,7 @@ func (e *endpoint) silence() time.Duration {
 // response's body is closed, the request fails with errFrozen if the node freezes.
 func (c *Client) send(ctx context.Context, req *http.Request, at uint32) (*http.Response, error) {
 	if len(c.endpoints) == 1 {
-		return c.httpFor(ctx).Do(req)
+		return c.http.Do(req)
 	}
 	// Probes do not inherit the request's context, which may carry a trace.
 	watching, unwatch := context.WithCancel(ctx)
@@ -61,7 +61,7 @@ func (c *Client) send(ctx context.Context, req *http.Request, at uint32) (*http.
 		unwatch()
 		cancel(nil)
 	}}
-	res, err := c.httpFor(ctx).Do(req.WithContext(sending))
+	res, err := c.http.Do(req.WithContext(sending))
 	if err != nil {
 		defer body.end()
 		return nil, body.explain(err)

@@ -88,7 +88,7 @@ func (s *submission) witnesses() int {
 // ask gets the response of the next node that can serve. settled: that response is final.
 func (s *submission) ask(ctx context.Context) (answer Answer, settled bool, err error) {
 	params := func(time.Duration) (json.RawMessage, error) { return s.text, nil }
-	err = s.c.poll(withoutRedirects(ctx), s.action.Kind, params, false, 0, &s.past, &answer)
+	err = s.c.poll(ctx, s.action.Kind, params, false, 0, &s.past, &answer)
 	refusal, refused := errors.AsType[*Error](err)
 	switch {
 	case err == nil && s.c.trust == nil:

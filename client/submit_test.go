@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/apitest"
@@ -122,29 +123,22 @@ func TestAProvenClientNeedsNoProofThatAnActionForAnotherClusterIsRefused(t *test
 	}
 }
 
-func TestAWriteFollowsNoRedirectAndItsOutcomeIsUnknown(t *testing.T) {
-	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/rpc" {
-			http.Redirect(w, r, "/moved", http.StatusTemporaryRedirect)
-			return
-		}
-		_, _ = io.WriteString(w, refusal(machine.CodeNotAuthorized))
-	}))
+func TestAWriteThatIsRedirectedToAClosedPortHasAnUnknownOutcome(t *testing.T) {
+	closed := httptest.NewServer(nil)
+	closed.Close()
+	node := httptest.NewServer(http.RedirectHandler(closed.URL, http.StatusTemporaryRedirect))
 	defer node.Close()
 	me, err := NewIdentity("ada")
 	if err != nil {
 		t.Fatal(err)
 	}
 	me.Cluster = apitest.Cluster
-	c, err := New([]string{node.URL}, As(me), WithHTTP(node.Client()))
+	c, err := New([]string{node.URL}, As(me), WithHTTP(node.Client()), WithPatience(time.Second))
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, err = c.Do(t.Context(), "agora.vote", struct{}{})
-	if _, unknown := UnknownOutcome(err); !unknown || CodeOf(err) != CodeBadAnswer {
-		t.Errorf("%v, unknown: %v", err, unknown)
-	}
-	if _, err := c.Status(t.Context()); CodeOf(err) != machine.CodeNotAuthorized {
-		t.Errorf("a read has not followed the redirect: %v", err)
+	if _, unknown := UnknownOutcome(err); !unknown {
+		t.Errorf("%v counts as not sent", err)
 	}
 }

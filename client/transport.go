@@ -1,7 +1,6 @@
 package client
 
 import (
-	"context"
 	"net/http"
 	"sync"
 )
@@ -31,22 +30,4 @@ func (pooled) RoundTrip(r *http.Request) (*http.Response, error) {
 		return http.DefaultTransport.RoundTrip(r)
 	}
 	return pool().RoundTrip(r)
-}
-
-type noRedirectsKey struct{}
-
-// withoutRedirects marks the requests of a write. The node that redirects has the action already,
-// so nothing that happens at the next address shows whether it runs.
-func withoutRedirects(ctx context.Context) context.Context {
-	return context.WithValue(ctx, noRedirectsKey{}, true)
-}
-
-// httpFor is the HTTP client for a request under ctx.
-func (c *Client) httpFor(ctx context.Context) *http.Client {
-	if ctx.Value(noRedirectsKey{}) == nil {
-		return c.http
-	}
-	direct := *c.http
-	direct.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	return &direct
 }

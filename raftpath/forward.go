@@ -292,17 +292,25 @@ func (p *Path) admit(ctx context.Context, batch []*pending) []*pending {
 
 // mustOrder reports whether a leader queues an action although Config.Admit has refused it for
 // now. Admit counts what never reaches the state, so a Byzantine node could provoke a refusal that
-// the voters take for censorship. The voters' own check decides then. A peer has a budget for
-// that, except for watched actions over quota, whose check is cheap.
+// the voters take for censorship. The voters' own check decides then.
 func (p *Path) mustOrder(w *pending, refusal error) bool {
 	r, refused := machine.IsRefusal(refusal)
-	if !p.distrusts() || !refused || !r.Passes() && r.Code != machine.CodeOverQuota {
+	if !p.distrusts() || !refused {
 		return false
 	}
-	free := w.watched && r.Code == machine.CodeOverQuota
-	if !free && !p.budgets.Spend(peerwork.Exceptions, w.lane(), 1, time.Now()) {
-		return false
+	admitted := func() bool {
+		answer, _, err := p.cfg.Check(w.action, refusal)
+		return answer == nil && err == nil
 	}
-	answer, _, err := p.cfg.Check(w.action, refusal)
-	return answer == nil && err == nil
+	overQuota, began := r.Code == machine.CodeOverQuota, time.Now()
+	switch {
+	case overQuota && w.watched:
+		return admitted()
+	case overQuota: // voters of release 0.4.0 do not mark what they watch
+		return p.budgets.Spend(peerwork.Exceptions, w.lane(), 1, began) && admitted()
+	case r.Passes() && w.watched: // the check may need a trial, so its milliseconds count too
+		defer func() { p.budgets.Charge(peerwork.Exceptions, w.lane(), int(time.Since(began).Milliseconds()), began) }()
+		return p.budgets.Spend(peerwork.Exceptions, w.lane(), 1, began) && admitted()
+	}
+	return false
 }

@@ -8,11 +8,11 @@ import (
 
 // offeredTails remembers who has sent which entries for one base. Entries can be verified only by
 // applying them all, and a faulty holder could send false ones that take minutes. So they get
-// the holder's time, unless more than f holders have sent the same, or a holder is asked again
-// because nobody else had them.
+// the holder's time until more than f holders have sent the same. That time doubles when they come
+// again, since only one holder may have them.
 type offeredTails struct {
 	f       int
-	senders map[[sha256.Size]byte][]string
+	senders map[[sha256.Size]byte][]string // once for each time
 }
 
 // until is the time at which applying a holder's entries is given up; zero: never.
@@ -25,10 +25,10 @@ func (t *offeredTails) until(holder string, entries [][]byte, limit time.Duratio
 	if t.senders == nil {
 		t.senders = map[[sha256.Size]byte][]string{}
 	}
-	again := slices.Contains(t.senders[sum], holder)
-	t.senders[sum] = distinct(append(t.senders[sum], holder))
-	if again || len(t.senders[sum]) > t.f {
+	earlier := len(t.senders[sum])
+	t.senders[sum] = append(t.senders[sum], holder)
+	if len(distinct(slices.Clone(t.senders[sum]))) > t.f {
 		return time.Time{}
 	}
-	return time.Now().Add(limit)
+	return time.Now().Add(limit << min(earlier, maxDoublings))
 }

@@ -6,14 +6,15 @@ import (
 	"time"
 )
 
-func TestAHoldersEntriesGetUnlimitedTimeOnlyIfOthersAgreeOrNobodyElseHasThem(t *testing.T) {
+func TestAHoldersEntriesGetUnlimitedTimeOnlyIfMoreThanFAgree(t *testing.T) {
 	tails := offeredTails{f: 1}
 	for i, c := range []struct {
 		holder, entry string
-		limited       bool
-	}{{"z", "false", true}, {"a", "true", true}, {"b", "true", false}, {"z", "other", true}, {"z", "other", false}} {
-		if until := tails.until(c.holder, [][]byte{[]byte(c.entry)}, time.Second); until.IsZero() == c.limited {
-			t.Errorf("offer %d has time until %v", i, until)
+		hours         time.Duration
+	}{{"z", "false", 1}, {"a", "true", 1}, {"b", "true", 0}, {"z", "false", 2}, {"z", "other", 1}} {
+		until := tails.until(c.holder, [][]byte{[]byte(c.entry)}, time.Hour)
+		if got := max(time.Until(until), 0).Round(time.Hour); got != c.hours*time.Hour {
+			t.Errorf("offer %d has %v", i, got)
 		}
 	}
 }

@@ -30,6 +30,8 @@ type watchlist struct {
 	// observers is held while an observer's action is timed. The others wait in the order of
 	// their arrival, because one operator can add any number of observers.
 	observers waitlock.Mutex
+	// checking is held likewise while an observer's action is checked, and for the rest after that.
+	checking waitlock.Mutex
 }
 
 // watchSlot is the place of one item.
@@ -159,23 +161,36 @@ func (l *watchlist) serve(from string, action []byte) error {
 	if free, err := l.reserve(s, action); !free {
 		return err
 	}
-	began := time.Now()
-	_, _, refusal := p.cfg.Check(action, nil) // this node may be behind, so the peer repeats it
-	took := time.Since(began)
+	voter := p.isVoter(from)
+	if err := l.check(action, voter); err != nil { // this node may be behind, so the peer repeats it
+		l.end(s)
+		return err
+	}
 	p.spawn(func() {
 		defer l.end(s)
-		if refusal != nil {
-			_ = sleep.For(p.ctx, restFactor*took) // no quota pays for the check
-			return
-		}
-		if !p.isVoter(from) {
+		if !voter {
 			l.observers.Lock()
 			defer l.observers.Unlock()
 		}
 		l.start(s, action)
 		l.pursue(action)
 	})
-	return refusal
+	return nil
+}
+
+// check refuses an action that this node does not admit. No quota pays for finding that, so it
+// rests first. The rest is short, because an honest node's next action waits for it.
+func (l *watchlist) check(action []byte, ofVoter bool) error {
+	if !ofVoter {
+		l.checking.Lock()
+		defer l.checking.Unlock()
+	}
+	began := time.Now()
+	_, _, err := l.p.cfg.Check(action, nil)
+	if err != nil {
+		_ = sleep.For(l.p.ctx, min(restFactor*time.Since(began), againMost))
+	}
+	return err
 }
 
 // pursue submits an action until this node's final state has its response, or refuses it.

@@ -342,6 +342,9 @@ func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
 	if orders("peer", "junk", true, overQuota) || orders("peer", "good", true, errStopped) {
 		t.Error("it orders what its own state refuses, or what is refused for another reason")
 	}
+	if orders("observer", "good", false, machine.Refuse(machine.CodeBusy, "", "").Passing()) {
+		t.Error("an action that no voter watches escapes the ration of trials")
+	}
 	excepted := 0
 	for orders("flooding", "good", false, overQuota) {
 		excepted++

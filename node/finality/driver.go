@@ -222,7 +222,8 @@ func (d *driver) report(r views.Ready) {
 		d.wasReset(*r.Reset)
 	}
 	for _, s := range r.Diverged {
-		d.log.Error("a voter has signed another log than this node's; the leader may have sent them different entries", "voter", d.voters.Node(s.Voter), "its", s.Head, "epoch", s.View.Epoch)
+		d.log.Error("a voter has signed another log than this node's; the leader may have sent them different entries",
+			"voter", d.voters.Node(s.Voter), "leader", d.machine.Leader(), "its", s.Head, "epoch", s.View.Epoch)
 		d.differs(d.voters.Node(s.Voter))
 	}
 	for _, g := range r.Guilt {

@@ -76,7 +76,7 @@ func TestOneLeaderAloneNeverLengthensTheDeadline(t *testing.T) {
 func TestALeaderCannotLengthenTheDeadlineByWhatItLeavesToTheNext(t *testing.T) {
 	c := newFixed(t, 4)
 	c.drops = func(_, _ int, m Message) bool {
-		isFinal := func(s attest.Signed) bool { return s.Kind == attest.Final && s.View.Generation == 0 }
+		isFinal := func(s attest.Signed) bool { return s.Kind == attest.Final }
 		return m.Attest != nil && slices.ContainsFunc(m.Attest.Statements, isFinal)
 	}
 	c.write("expensive")

@@ -126,7 +126,7 @@ type epochState struct {
 	peers     []peer
 	statusAt  time.Duration // when the next status is due
 	polled    int
-	inherited bool // the view began with entries that were not attested
+	inherited bool // the view before has added entries to the base
 	resetState
 }
 
@@ -321,6 +321,9 @@ func (m *Machine) Idle() bool { return m.engine == nil || m.closed || m.engine.I
 
 // View is the view that this node is in.
 func (m *Machine) View() attest.View { return m.view }
+
+// Leader is the last one known in this view; empty: none.
+func (m *Machine) Leader() string { return m.leader }
 
 // Promised is the generation below which this node signs nothing.
 func (m *Machine) Promised() uint64 { return m.journal.Promised() }

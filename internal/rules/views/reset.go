@@ -110,8 +110,8 @@ func (m *Machine) progress() progress {
 
 // giveUp notes how the promised generation has gone, as this node leaves it for a later one.
 // Voters' timers differ a little, so a leader that was nearly late here has missed the deadline.
-// One that attests nothing after inheriting entries has not: its predecessor may have kept
-// expensive ones from it, and could otherwise lengthen the deadline alone.
+// The first one that attests nothing beyond a base has not: its predecessor may have kept
+// expensive entries from it, and could otherwise lengthen the deadline alone.
 func (m *Machine) giveUp() {
 	g, v, promised := &m.grounds, m.epoch.Voters, m.Promised()
 	if g.deadline.steady = 0; m.stop > promised && (m.ground == SlowLeader || m.ground == WrongClock) {
@@ -287,7 +287,7 @@ func (m *Machine) adopt(s *Start) {
 	}
 	m.grounds.restart()
 	stopped := m.leader
-	m.leader, m.inherited = "", s.Base.Head.Size > m.finalHead().Size
+	m.leader, m.inherited = "", s.Base.Head != m.base
 	m.open(s)
 	if at := slices.Index(m.unbegun.Holders, stopped); at >= 0 { // it is asked last
 		m.unbegun.Holders = slices.Concat(m.unbegun.Holders[at+1:], m.unbegun.Holders[:at+1])

@@ -6,7 +6,7 @@
 package waitlock
 
 import (
-	"slices"
+	"container/list"
 	"sync"
 )
 
@@ -14,7 +14,7 @@ import (
 type Mutex struct {
 	mu      sync.Mutex
 	held    bool
-	waiters []chan struct{}
+	waiters list.List // of chan struct{}; unlike a slice, it leaves the types that hold a Mutex comparable
 }
 
 // Lock waits until the caller holds m.
@@ -26,7 +26,7 @@ func (m *Mutex) Lock() {
 		return
 	}
 	turn := make(chan struct{})
-	m.waiters = append(m.waiters, turn)
+	m.waiters.PushBack(turn)
 	m.mu.Unlock()
 	<-turn
 }
@@ -47,10 +47,9 @@ func (m *Mutex) Unlock() {
 	switch {
 	case !m.held:
 		panic("waitlock: unlock of an unlocked mutex")
-	case len(m.waiters) == 0:
+	case m.waiters.Len() == 0:
 		m.held = false
 	default:
-		close(m.waiters[0])
-		m.waiters = slices.Delete(m.waiters, 0, 1)
+		close(m.waiters.Remove(m.waiters.Front()).(chan struct{}))
 	}
 }

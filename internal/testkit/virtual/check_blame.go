@@ -44,7 +44,7 @@ func (*blame) accused(c *checks, by *voter, id, what, reason string) {
 	}
 }
 
-// reset checks a reset that a voter reports. Only if it replaces an honest leader may the deadline grow.
+// reset checks a reset that a voter reports.
 func (b *blame) reset(c *checks, by *voter, after attest.View, r api.Reset) {
 	leader := c.byID(r.Leader)
 	if r.Ground == views.Resigned.String() || r.Ground == views.Elections.String() || leader == nil {
@@ -58,7 +58,7 @@ func (b *blame) reset(c *checks, by *voter, after attest.View, r api.Reset) {
 		return
 	}
 	if first && r.Ground != views.Silent.String() {
-		c.deadline = min(2*c.deadline, maxDeadline)
+		c.growth.honest++
 	}
 	// What went wrong under this leader is at most one bound ago. A voter that was faulty itself
 	// may know a ground that the others did not have.

@@ -50,6 +50,7 @@ type checks struct {
 	deadline time.Duration // D: the longest that honest faults can explain
 	timely   time.Time     // since when at most f voters have been faulty
 
+	growth growth
 	ledger ledger
 	disks  durability
 	waits  waits
@@ -99,7 +100,9 @@ func (c *checks) voter(v *voter, p *process) error {
 			c.violated(Attestation, "%v continues without signatures, and no quorum of operators has asked for that", v)
 			return nil
 		}
+		c.growth.begun(parts.Path.Group(), c.health)
 		c.blame.check(c, v, p)
+		c.deadline = c.growth.deadline(quorum.F(len(c.voters)))
 		c.stamps.noteArrivals(parts)
 	}
 	if parts.Path.Fatal() != nil {

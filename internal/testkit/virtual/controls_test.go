@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/raftpath"
 )
 
 // sabotage is a fault that the checkers do not hear of, or a false observation.
@@ -93,6 +94,19 @@ func removeUnsigned(r *run) {
 	do(r.voters[2], string(membership.KindApprove), approval)
 	PowerCut{Whom: []int{3, 4}, For: Forever}.strike(r)
 	do(r.voters[3], string(membership.KindApprove), approval)
+}
+
+func TestOnlyHonestFaultsExplainALongerDeadline(t *testing.T) {
+	var g growth
+	var h health
+	if g.begun(raftpath.Group{Epoch: 1, Generation: 4}, &h); g.deadline(1) != patience {
+		t.Errorf("without a fault the deadline may be %v", g.deadline(1))
+	}
+	g = growth{}
+	h.impair(&voter{})
+	if g.begun(raftpath.Group{Epoch: 1, Generation: 5}, &h); g.deadline(1) != 4*patience {
+		t.Errorf("after five generations with a fault the deadline may be %v", g.deadline(1))
+	}
 }
 
 func TestAPowerCutLosesWhatWasNotSynced(t *testing.T) {

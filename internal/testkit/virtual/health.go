@@ -61,6 +61,13 @@ func (h *health) faultySince(v *voter, t time.Time) bool {
 	return slices.ContainsFunc(h.spells, func(s *spell) bool { return s.voter == v && s.reaches(t) })
 }
 
+// anyFaultySince is faultySince for any voter.
+func (h *health) anyFaultySince(t time.Time) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.ContainsFunc(h.spells, func(s *spell) bool { return s.reaches(t) })
+}
+
 // timelySince is when more than f voters were last faulty, which may be now. Call it at every step.
 func (h *health) timelySince() time.Time {
 	h.mu.Lock()

@@ -255,6 +255,10 @@ func badAnswer(at string, res *http.Response) *Error {
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		e.Code = CodeUnreachable
 	}
+	if res.StatusCode == http.StatusTooManyRequests || res.StatusCode >= http.StatusInternalServerError {
+		e.Message = fmt.Sprintf("a proxy at %s has responded with HTTP %s in place of the node", at, res.Status)
+		e.Fix = "check the proxy and the node behind it, or name another node with --node"
+	}
 	return e
 }
 

@@ -42,6 +42,7 @@ type Client struct {
 	me        *Identity
 	wait      api.Finality // empty: attested, with proofs for binding kinds only
 	trust     *trust       // nil: nodes are believed
+	checker   *checker     // see [ProvenIfPossible]
 	accepted  []string     // hashes of recoveries
 
 	unsettled *lru.Cache[string, struct{}] // ids of actions whose outcome was reported as unknown

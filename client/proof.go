@@ -72,7 +72,7 @@ func (c *Client) ProveEvent(ctx context.Context, index uint64) (*fsm.Record, *pr
 func (c *Client) checkEvent(ctx context.Context, index uint64, p *proof.Proof) (*fsm.Record, error) {
 	c.trust.mu.Lock()
 	defer c.trust.mu.Unlock()
-	if err := c.loadTrust(ctx); err != nil {
+	if err := c.loadTrust(ctx, c.trust); err != nil {
 		return nil, err
 	}
 	got, err := c.trust.base.Check(p)
@@ -86,8 +86,8 @@ func (c *Client) checkEvent(ctx context.Context, index uint64, p *proof.Proof) (
 }
 
 // loadTrust reads the genesis before the first proof. The caller holds the trust's lock.
-func (c *Client) loadTrust(ctx context.Context) error {
-	if c.trust.base != nil {
+func (c *Client) loadTrust(ctx context.Context, t *trust) error {
+	if t.base != nil {
 		return nil
 	}
 	genesis, err := c.genesis(ctx)
@@ -99,24 +99,24 @@ func (c *Client) loadTrust(ctx context.Context) error {
 		return fromRefusal(err)
 	}
 	base.AcceptRecoveries(func(hash string) bool { return slices.Contains(c.accepted, hash) })
-	c.trust.base = base
+	t.base = base
 	return nil
 }
 
 // checkAnswer verifies the proof of an answer. It returns the proof that it has verified, which
 // is another one if the voters have changed. The answer is nil if the proof shows none.
-func (c *Client) checkAnswer(ctx context.Context, action string, p *proof.Proof) (*fsm.Kept, *proof.Proof, error) {
-	c.trust.mu.Lock()
-	defer c.trust.mu.Unlock()
-	if err := c.loadTrust(ctx); err != nil {
+func (c *Client) checkAnswer(ctx context.Context, t *trust, action string, p *proof.Proof) (*fsm.Kept, *proof.Proof, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if err := c.loadTrust(ctx, t); err != nil {
 		return nil, nil, err
 	}
-	got, err := c.trust.base.Check(p)
+	got, err := t.base.Check(p)
 	if CodeOf(fromRefusal(err)) == attest.CodeUntrusted { // a response has no links
-		if p, err = c.Prove(ctx, api.Wanted{Action: action, Epoch: c.trust.base.Epoch()}); err != nil {
+		if p, err = c.Prove(ctx, api.Wanted{Action: action, Epoch: t.base.Epoch()}); err != nil {
 			return nil, nil, err
 		}
-		got, err = c.trust.base.Check(p)
+		got, err = t.base.Check(p)
 	}
 	if err != nil {
 		return nil, nil, fromRefusal(err)

@@ -31,7 +31,12 @@ func (c *Client) Submit(ctx context.Context, a Action) (Answer, error) {
 		return Answer{}, err
 	}
 	s := submission{c: c, action: a, text: text, past: attempts{reached: c.unsettled.Contains(a.ID)}}
-	answer, err := s.run(ctx)
+	var answer Answer
+	if c.checker != nil && c.wait == "" {
+		answer, err = c.checker.run(ctx, s)
+	} else {
+		answer, err = s.run(ctx)
+	}
 	if _, unknown := UnknownOutcome(err); unknown {
 		c.unsettled.Add(a.ID, struct{}{})
 	}
@@ -44,7 +49,8 @@ func (c *Client) Submit(ctx context.Context, a Action) (Answer, error) {
 //
 // The outcome is unknown if no node could serve, and after a refusal that the replicated state
 // does not keep, such as over_quota. For a [Proven] client it is unknown after every refusal
-// without a valid proof. Other clients trust any other refusal of an action's first attempt.
+// without a valid proof; see also [ProvenIfPossible]. Other clients trust any other refusal of an
+// action's first attempt.
 func UnknownOutcome(err error) (Action, bool) {
 	if e, ok := errors.AsType[*Error](err); ok && e.unsettled != nil {
 		return *e.unsettled, true
@@ -62,7 +68,11 @@ type submission struct {
 
 // run asks nodes in turn until one settles the outcome.
 func (s *submission) run(ctx context.Context) (Answer, error) {
-	for left := s.witnesses(); ; left-- {
+	left := 1
+	if s.c.trust != nil {
+		left = s.c.witnesses()
+	}
+	for ; ; left-- {
 		answer, settled, err := s.ask(ctx)
 		e, coded := errors.AsType[*Error](err)
 		if settled || !coded {
@@ -77,11 +87,8 @@ func (s *submission) run(ctx context.Context) (Answer, error) {
 
 // witnesses is how many nodes are asked for a proof: more than may be Byzantine among those
 // that the client knows, and two if it knows two.
-func (s *submission) witnesses() int {
-	if s.c.trust == nil {
-		return 1
-	}
-	n := len(s.c.endpoints)
+func (c *Client) witnesses() int {
+	n := len(c.endpoints)
 	return max((n-1)/3+1, min(n, 2))
 }
 
@@ -134,18 +141,24 @@ func (s *submission) verify(ctx context.Context, got Answer) (Answer, error) {
 	if got.Proof == nil {
 		return Answer{}, unproven("the node says that it is %.40s, and proves nothing", string(got.Finality))
 	}
-	kept, p, err := s.open(ctx, got.Proof)
+	kept, p, err := s.open(ctx, s.c.trust, got.Proof)
 	if err != nil {
 		return Answer{}, err
 	}
-	want := s.answerOf(kept, p)
-	if kept.Code != "" || got.Seq != want.Seq || got.StampMS != want.StampMS || got.ActionID != want.ActionID ||
-		got.Finality != want.Finality || !sameJSON(got.Result, want.Result) {
-		return Answer{}, unproven("the proof is that of another answer")
+	if !s.matches(got, kept) {
+		return Answer{}, anotherAnswer()
 	}
 	got.Proof = p
 	return got, nil
 }
+
+// matches reports whether a successful response is the one that the state keeps.
+func (s *submission) matches(got Answer, kept *fsm.Kept) bool {
+	return kept.Code == "" && got.Seq == kept.Seq && got.StampMS == kept.Stamp && got.ActionID == s.action.ID &&
+		got.Finality == api.Attested && sameJSON(got.Result, kept.Result)
+}
+
+func anotherAnswer() error { return unproven("the proof is that of another answer") }
 
 // lookUp replaces a refusal with the answer that the state keeps, if there is one. Nodes of
 // release 0.4.0 send no proof with a refusal, but give one when they are asked.
@@ -156,27 +169,35 @@ func (s *submission) lookUp(ctx context.Context, refusal *Error) (answer Answer,
 			return Answer{}, false, refusal
 		}
 	}
-	kept, p, err := s.open(ctx, p)
+	kept, p, err := s.open(ctx, s.c.trust, p)
 	switch {
 	case err != nil && refusal.proof != nil:
 		return Answer{}, false, err
 	case err != nil:
 		return Answer{}, false, refusal
+	}
+	answer, err = s.outcomeOf(kept, p, refusal)
+	return answer, true, err
+}
+
+// outcomeOf is the kept answer, with the wording of a node's refusal if that has the same code.
+func (s *submission) outcomeOf(kept *fsm.Kept, p *proof.Proof, refusal *Error) (Answer, error) {
+	switch {
 	case kept.Code == "":
-		return s.answerOf(kept, p), true, nil
+		return s.answerOf(kept, p), nil
 	case kept.Code != refusal.Code:
 		message := fmt.Sprintf("action %s was refused in entry %d", s.action.ID, kept.Seq)
 		refusal = &Error{Code: kept.Code, Message: message, Fix: "sign it again if the reason is gone"}
 	}
 	refusal.Data = kept.Data
-	return Answer{}, true, refusal
+	return Answer{}, refusal
 }
 
-// open returns the action's kept answer and the proof that shows it. Only a [Proven] client
-// verifies that proof.
-func (s *submission) open(ctx context.Context, p *proof.Proof) (kept *fsm.Kept, _ *proof.Proof, err error) {
-	if s.c.trust != nil {
-		kept, p, err = s.c.checkAnswer(ctx, s.action.ID, p)
+// open returns the action's kept answer and the proof that shows it. Without a trust, that proof
+// is not verified.
+func (s *submission) open(ctx context.Context, t *trust, p *proof.Proof) (kept *fsm.Kept, _ *proof.Proof, err error) {
+	if t != nil {
+		kept, p, err = s.c.checkAnswer(ctx, t, s.action.ID, p)
 	} else if p.Answer != nil && json.Unmarshal([]byte(p.Answer.Text), &kept) != nil {
 		kept = nil
 	}
@@ -185,7 +206,7 @@ func (s *submission) open(ctx context.Context, p *proof.Proof) (kept *fsm.Kept, 
 	}
 	read, err := sign.Read(s.text)
 	if hash := read.Hash(); err != nil || kept == nil || !bytes.Equal(kept.Hash, hash[:]) {
-		return nil, nil, unproven("the proof is that of another answer")
+		return nil, nil, anotherAnswer()
 	}
 	return kept, p, nil
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"net/http"
 
@@ -20,6 +21,15 @@ import (
 // Dial makes a client of all configured nodes; anonymous ones can only ask for
 // the status.
 func (a *App) Dial(anonymous bool) (*client.Client, error) { return a.DialTo(a.Cfg.Node, anonymous) }
+
+// DialToWrite makes a client that verifies the responses to its writes wherever that is possible.
+func (a *App) DialToWrite() (*client.Client, error) {
+	return a.DialTo(a.Cfg.Node, false, client.ProvenIfPossible(func(reason error) {
+		if !a.JSONErrors() {
+			fmt.Fprintf(a.Err, "note: this result is the node's word, and could not be verified: %s\n", Visible(reason.Error()))
+		}
+	}))
+}
 
 func (a *App) DialTo(nodes []string, anonymous bool, options ...client.Option) (*client.Client, error) {
 	if a.Cfg.Autostart && !anonymous {
@@ -75,7 +85,7 @@ func WriteSecret(path, text string) error {
 
 // Call runs f with a client and the time limit of the command line.
 func (a *App) Call(cmd *cobra.Command, f func(ctx context.Context, c *client.Client) error) error {
-	c, err := a.Dial(false)
+	c, err := a.DialToWrite()
 	if err != nil {
 		return err
 	}

@@ -68,6 +68,7 @@ func (a *App) Interrupted(ctx context.Context, err error) error {
 	case e.Code == api.CodeUnknown, e.Code == api.CodeTimeout, e.Code == string(bounce.Aborted): // their advice still applies
 	case errors.Is(err, context.Canceled), errors.Is(err, context.Cause(ctx)), e.Code == api.CodeUnreachable, api.Unavailable(e.Code):
 		e.Message, e.Fix = "the command was interrupted", "run it again; if it changes something, check first whether it took effect"
+		e.Fix = withLookUp(e.Fix, err)
 	default:
 		return err
 	}
@@ -80,6 +81,16 @@ const outcomeUnknown = "the action may still take effect, and the command would 
 
 // checkFirst does so for the other errors that leave the outcome unknown.
 const checkFirst = "the command would send a new action, so check that this one had no effect before you run it again"
+
+// withLookUp adds the command that shows what became of an action with an unknown outcome.
+func withLookUp(fix string, err error) string {
+	action, unknown := client.UnknownOutcome(err)
+	command := "`deliberd proof get " + action.ID + "`"
+	if !unknown || strings.Contains(fix, command) {
+		return fix
+	}
+	return clauses.Add(fix, command+" at a node that you trust shows whether this action has run")
+}
 
 // Describe puts any error into the one form in which errors are shown.
 func Describe(err error) *client.Error {
@@ -98,7 +109,7 @@ func describeWith(err error, typed func(fix string) string) *client.Error {
 	)
 	if better := (advice{}); errors.As(err, &better) {
 		e := describeWith(better.error, typed)
-		e.Fix = better.fix
+		e.Fix = withLookUp(better.fix, err)
 		return e
 	}
 	switch {
@@ -113,6 +124,7 @@ func describeWith(err error, typed func(fix string) string) *client.Error {
 		} else if _, unknown := client.UnknownOutcome(known); unknown {
 			e.Fix = clauses.Add(clauses.Without(e.Fix, "may take effect"), checkFirst)
 		}
+		e.Fix = withLookUp(e.Fix, known)
 		return &e
 	case errors.As(err, &failure):
 		return &client.Error{Code: failure.Code, Message: strings.TrimPrefix(failure.Error(), failure.Code+": "), Fix: "get the file again from a node you trust: deliberd evidence export", Data: map[string]any{"leaf": failure.Leaf, "kind": failure.Kind}}

@@ -196,7 +196,7 @@ func (a *app) rotateOwn(ctx context.Context, c *client.Client, path string, bySp
 		return err
 	}
 	a.actAs(path)
-	c, err := a.Dial(false)
+	c, err := a.DialToWrite()
 	if err != nil {
 		return err
 	}

@@ -63,7 +63,7 @@ func rowOf(ask client.Ask) string { return ask.Kind + " " + ask.Subject }
 
 func AnswerInbox(ctx context.Context, shared *cli.App) error {
 	a := &app{shared}
-	c, err := a.Dial(false)
+	c, err := a.DialToWrite()
 	if err != nil {
 		return err
 	}

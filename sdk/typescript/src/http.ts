@@ -60,7 +60,11 @@ export async function readJson(node: string, { body, status }: Response): Promis
   try {
     return Object(JSON.parse(text)) as object;
   } catch {
-    throw new UnavailableError([502, 503, 504].includes(status) ? "unreachable" : "bad_answer", `what responds at ${node} (HTTP ${status}) is not a deliberd node`, "check DELIBERD_NODE");
+    const code = [502, 503, 504].includes(status) ? "unreachable" : "bad_answer";
+    if (status === 429 || status >= 500) {
+      throw new UnavailableError(code, `a proxy at ${node} has responded with HTTP ${status} in place of the node`, "check the proxy and the node behind it");
+    }
+    throw new UnavailableError(code, `what responds at ${node} (HTTP ${status}) is not a deliberd node`, "check DELIBERD_NODE");
   }
 }
 

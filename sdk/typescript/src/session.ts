@@ -114,6 +114,7 @@ export class Session {
     if (result === undefined) return this.#lookUp(write, verifier, target, error);
     const response = result as { result: T; seq: number; stamp_ms: number; proof?: Proof };
     if (!verifier) return { result: response.result, actionId: id, seq: response.seq, stampMs: response.stamp_ms, proof: response.proof };
+    if (!response.proof) throw new ProofError("unproven", "the node reports success without a proof", askAnother);
     const { answer, proof } = await this.#verifyAnswer(verifier, target, id, response.proof);
     const kept = await write.own(answer);
     if (kept.code) throw anotherResponse();

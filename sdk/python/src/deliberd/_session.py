@@ -143,6 +143,8 @@ class Session:
             result = response["result"]
             if verifier is None:
                 return Answer(result["result"], action_id, result["seq"], result["stamp_ms"], result.get("proof"))
+            if "proof" not in result or result["proof"] is None:
+                raise ProofError("unproven", "the node reports success without a proof", ASK_ANOTHER)
             proven = await self._verify_answer(verifier, node, limit, action_id, result["proof"])
             if (kept := write.own(proven.answer)).get("code"):
                 raise another_response()
@@ -284,6 +286,9 @@ async def read_json(node: str, status: int, body: AsyncIterator[bytes]) -> Json:
         if isinstance(response := json.loads(text), dict):
             return response
     code = "unreachable" if status in (502, 503, 504) else "bad_answer"
+    if status == 429 or status >= 500:
+        message = f"a proxy at {node} has responded with HTTP {status} in place of the node"
+        raise UnavailableError(code, message, "check the proxy and the node behind it")
     raise UnavailableError(code, f"what responds at {node} (HTTP {status}) is not a deliberd node", "check DELIBERD_NODE")
 
 

@@ -33,3 +33,12 @@ test("a repeated choice succeeds if no other has run after it", async () => {
   await Promise.all([choose("allow"), choose("allow")]);
   expect(ran()).toEqual(["revoke", "allow"]);
 });
+
+test("a repeated choice is not reported as made while a later one is unsettled", async () => {
+  const { choose, ran } = cluster();
+  await expect(choose("allow", "response")).rejects.toThrow("lost");
+  await expect(choose("revoke", "response")).rejects.toThrow("lost");
+  await expect(choose("allow")).rejects.toMatchObject({ code: "already_recorded" });
+  await choose("revoke");
+  expect(ran()).toEqual(["allow", "revoke"]);
+});

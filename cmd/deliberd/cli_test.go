@@ -73,6 +73,9 @@ func (s *shell) json(into any, args ...string) {
 func (s *shell) fails(exit int, code string, args ...string) string {
 	s.t.Helper()
 	got, out, text := s.run(args...)
+	if strings.HasPrefix(text, "note: this result is the node's word") { // a staged node signs nothing
+		_, text, _ = strings.Cut(text, "\n")
+	}
 	if got != exit || !strings.HasPrefix(text, "error: ") || !strings.Contains(text, "("+code+")\ntry: ") || out != "" {
 		s.t.Errorf("deliberd %s: exit %d, want %d with %s\n%s%s", strings.Join(args, " "), got, exit, code, out, text)
 	}

@@ -40,7 +40,7 @@ func TestTheFirstReleasesCommandLinesSendWhatTheyMeant(t *testing.T) {
 			t.Errorf("%s\n got %s\nwant %s", line, sent, want)
 		}
 	}
-	if code, _, errs := s.run("round", "review", r1); code != cli.ExitDone || !strings.HasPrefix(errs, "warning: ") || sent != `deliberatic.review {"round":"`+r1+`"}` {
+	if code, _, errs := s.run("round", "review", r1); code != cli.ExitDone || !strings.Contains(errs, "warning: no --winner") || sent != `deliberatic.review {"round":"`+r1+`"}` {
 		t.Errorf("a review without a winner: got exit %d, %q and %s; want it sent with a warning", code, errs, sent)
 	}
 	s.fails(cli.ExitUsage, "usage", "agora", "list", "--status", "approved", "--outcome", "vetoed")

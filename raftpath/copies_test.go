@@ -75,3 +75,13 @@ func TestALeaderThatStopsDoesNotDenyAnActionThatIsInAnEntry(t *testing.T) {
 		t.Errorf("it gets %v", (<-proposed.done).err)
 	}
 }
+
+func TestAnActionThatItsEntryDefersGoesOnWaiting(t *testing.T) {
+	p := &Path{inspector: inspected{}}
+	ran, deferred := p.waits.add([]byte("ran"), &Sender{}), p.waits.add([]byte("deferred"), &Sender{})
+	entry := encodeEntry(0, 0, 0, [][]byte{ran.action, deferred.action})
+	p.answerWaits([]Outcome{{Seq: 1, Answers: [][]byte{[]byte("done"), []byte("busy")}, Deferred: []int{1}}}, [][]byte{entry})
+	if len(ran.applied) != 1 || len(deferred.applied) != 0 {
+		t.Errorf("they have %d and %d answers", len(ran.applied), len(deferred.applied))
+	}
+}

@@ -356,3 +356,39 @@ func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
 		t.Error("its own count or ration keeps a watched action out")
 	}
 }
+
+func TestOnlyAVoterCanUseTheLaneForWatchedActions(t *testing.T) {
+	d := newDriven(t, 4, patient, func(cfg *Config) {
+		cfg.Admit = func(context.Context, []byte) ([]byte, uint64, error) {
+			return nil, 0, machine.Refuse(machine.CodeBusy, "", "by the leader's own ration").Passing()
+		}
+	})
+	leader := d.leader()
+	leader.submit("one")
+	for from, want := range map[string]string{"observer": machine.CodeBusy, d.followers()[0].id: ""} {
+		results := make([]result, 1)
+		reply, err := leader.path.serveForward(t.Context(), from, appendBytes([]byte{askUrgent, 1}, []byte(from)))
+		if err == nil {
+			err = decodeResults(reply, results)
+		}
+		if err != nil || codeOf(results[0].err) != want {
+			t.Errorf("%s gets %v, %v", from, results[0].err, err)
+		}
+	}
+}
+
+func TestAWatchedActionOutlastsAnAttemptThatFails(t *testing.T) {
+	timing := patient
+	timing.RPC = 100 * time.Millisecond
+	var checks atomic.Int64
+	d := newDriven(t, 1, timing, func(cfg *Config) {
+		cfg.Check = func([]byte, error) ([]byte, uint64, error) { checks.Add(1); return nil, 0, nil }
+	})
+	x := d.nodes[0]
+	d.attest("one", x)
+	d.answerAll(result{err: notLeader("")})
+	if err := x.path.watched.serve("a", []byte("two")); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "a third attempt", func() bool { return checks.Load() > 3 })
+}

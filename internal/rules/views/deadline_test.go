@@ -164,3 +164,27 @@ func TestOnePauseShorterThanTheDeadlineReplacesNoLeader(t *testing.T) {
 	c.run(patience)
 	c.wantResets()
 }
+
+func TestAnExpiredDeadlineOfTheStateIsWatched(t *testing.T) {
+	c := newFixed(t, 4)
+	c.runWith(patience+step, func() {
+		c.see(func(o *Observation) { o.Overdue, o.Cost = o.Overdue+step, time.Hour })
+		c.write("dated back")
+	})
+	c.wantResets(Censorship)
+}
+
+func TestABaseThatIsNotSignedAgainIsWatched(t *testing.T) {
+	c := newFixed(t, 4)
+	c.drops = func(_, _ int, m Message) bool { return m.Attest != nil && m.Attest.View.Generation == 1 }
+	c.members[0].sees.Resigned = true
+	c.run(patience + time.Second)
+	c.wantGeneration(2)
+}
+
+func TestOneVotersClaimOfALongerLogIsNotWatched(t *testing.T) {
+	c := newFixed(t, 4)
+	c.write("only its own", 3)
+	c.run(3 * patience)
+	c.wantResets()
+}

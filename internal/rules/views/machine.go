@@ -157,7 +157,13 @@ type write struct {
 func New(cfg Config) *Machine {
 	cfg.Question %= maxFirstQuestion
 	cfg.Patience = cmp.Or(cfg.Patience, DefaultPatience)
-	return &Machine{cfg: cfg, grounds: grounds{deadline: newDeadline(cfg.Patience), silence: cmp.Or(cfg.Silence, cfg.Patience/2)}, gaveUp: attest.View{Generation: Closed}, asked: cfg.Question, settled: cfg.Question}
+	return &Machine{
+		cfg:     cfg,
+		grounds: grounds{deadline: newDeadline(cfg.Patience), silence: cmp.Or(cfg.Silence, cfg.Patience/2)},
+		gaveUp:  attest.View{Generation: Closed},
+		asked:   cfg.Question,
+		settled: cfg.Question,
+	}
 }
 
 // Enter begins with an epoch: at a start, after [Ready].Closed, and after the log or the

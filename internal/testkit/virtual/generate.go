@@ -138,7 +138,8 @@ func (g *generator) moves() []Move {
 }
 
 func (g *generator) lie() Lie {
-	l := Lie{To: pick(g.dice, g.honest, g.some()), Busy: g.chance(60), Cramped: g.chance(15), Content: g.chance(50), Attested: pick(g.dice, 0, 0, -1000, 3, 1000)}
+	l := Lie{To: pick(g.dice, g.honest, g.some()), Busy: g.chance(60), Cramped: g.chance(15),
+		Content: g.chance(50), Attested: pick(g.dice, 0, 0, -1000, 3, 1000)}
 	if !l.Content && g.chance(60) {
 		l.Accuse = pick(g.dice, views.Stall, views.Fork, views.Censorship, views.WrongClock, views.Silent, views.Resigned)
 	}

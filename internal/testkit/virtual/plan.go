@@ -37,7 +37,8 @@ type Timed struct {
 
 func (p Plan) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "seed %d: %d voters, Byzantine %v, latency %v, sync %v, short log %v\n", p.Seed, p.Voters, p.Byzantine, p.Latency, p.Sync, p.ShortLog)
+	fmt.Fprintf(&b, "seed %d: %d voters, Byzantine %v, latency %v, sync %v, short log %v\n",
+		p.Seed, p.Voters, p.Byzantine, p.Latency, p.Sync, p.ShortLog)
 	for i, e := range p.Episodes {
 		fmt.Fprintf(&b, "episode %d: lead %v, lull %v, pause %v, length %v\n", i+1, e.Lead, e.Lull, e.Pause, e.Length)
 		for _, m := range e.Moves {

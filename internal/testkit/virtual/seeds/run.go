@@ -162,8 +162,10 @@ func summarize(all []outcome) {
 		}
 		wait := slices.MaxFunc(group, func(a, b outcome) int { return cmp.Compare(a.Wait, b.Wait) })
 		age := slices.MaxFunc(group, func(a, b outcome) int { return cmp.Compare(a.Age, b.Age) })
-		fmt.Printf("%d voters: %d seeds, %.0f virtual s in %.0f CPU s, %d actions, %d resets; longest wait %.1f s (seed %d), oldest timestamp %.1f s (seed %d)\n",
-			voters, len(group), sum.Duration.Seconds(), sum.cpu.Seconds(), sum.Actions, sum.Resets, wait.Wait.Seconds(), wait.seed, age.Age.Seconds(), age.seed)
+		fmt.Printf("%d voters: %d seeds, %.0f virtual s in %.0f CPU s, %d actions, %d resets; "+
+			"longest wait %.1f s (seed %d), oldest timestamp %.1f s (seed %d)\n",
+			voters, len(group), sum.Duration.Seconds(), sum.cpu.Seconds(), sum.Actions, sum.Resets,
+			wait.Wait.Seconds(), wait.seed, age.Age.Seconds(), age.seed)
 	}
 }
 

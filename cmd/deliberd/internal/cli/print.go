@@ -43,7 +43,7 @@ func Table(w io.Writer, none string, head []string, rows [][]string) {
 		fmt.Fprintln(w, none)
 		return
 	}
-	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+	t, flush := aligned(w)
 	fmt.Fprintln(t, strings.Join(head, "\t"))
 	for _, row := range rows {
 		for i, cell := range row {
@@ -53,23 +53,34 @@ func Table(w io.Writer, none string, head []string, rows [][]string) {
 		}
 		fmt.Fprintln(t, strings.Join(row, "\t"))
 	}
-	_ = t.Flush() // errors surface with the stream itself
+	flush()
 }
 
 // Cell is a whole text on one line and in one column: its line breaks and tabs are escaped too.
 func Cell(text string) string { return cellBreaks.Replace(visible.Text(text)) }
 
+// aligned aligns columns, and flush prints them in one write. Written cell by cell, their lines
+// could be broken by a command in the background, such as the exec that a vote releases.
+func aligned(w io.Writer) (t io.Writer, flush func()) {
+	var text strings.Builder
+	columns := tabwriter.NewWriter(&text, 0, 8, 2, ' ', 0)
+	return columns, func() {
+		_ = columns.Flush()                     // a Builder does not fail
+		_, _ = io.WriteString(w, text.String()) // as with Fprintf, a closed output is not reported
+	}
+}
+
 var cellBreaks = strings.NewReplacer("\n", `\n`, "\t", `\t`)
 
 // Facts prints name and value pairs, leaving out empty values. The further lines of a value stay in its column.
 func Facts(w io.Writer, pairs ...string) {
-	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+	t, flush := aligned(w)
 	for i := 0; i+1 < len(pairs); i += 2 {
 		if pairs[i+1] != "" {
 			fmt.Fprintf(t, "%s\t%s\n", Cell(pairs[i]), continued(pairs[i+1], "\t| "))
 		}
 	}
-	_ = t.Flush() // as in table
+	flush()
 }
 
 // Visible is another's text with its invisible characters escaped, and its further lines

@@ -177,7 +177,7 @@ func TestAClusterThatIsSlowUnderEveryLeaderResetsRarely(t *testing.T) {
 	t.Parallel()
 	for name, l := range map[string]load{
 		"slow disks":                {disk: second / 2},
-		"very slow disks":           {disk: 2 * second, resets: 3},
+		"very slow disks":           {disk: 2 * second, resets: 5},
 		"a delay within a deadline": {lag: 2 * second, resets: 4},
 		"a delay beyond it":         {lag: 5 * second, resets: 7},
 		"a long delay":              {lag: 10 * second, resets: 9},

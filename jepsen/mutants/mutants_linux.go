@@ -38,7 +38,7 @@ var repetition = []mutant{
 	{"no-dedupe", "exactly-once", "resubmission", "The ids of earlier actions are not looked up.", []edit{
 		before("fsm/ids.go", "raw, err := tx.Get(appendIDKey(buffer[:0], a.ID, a.Actor))", "return Answer{}, false, nil")}},
 	{"dedupe-at-door-only", "exactly-once", "resubmission", "Ids are looked up before an action is ordered, but not when it is applied, and the leader does not merge concurrent copies.", []edit{
-		{"fsm/apply.go", "err != nil || seen", "$0 && !MUTANT"},
+		{"fsm/screen.go", "seen || err != nil", "seen && !(MUTANT && s.buffer != nil) || err != nil"},
 		// A stable leader orders concurrent copies once, so none would reach the lookup above.
 		{"raftpath/copies.go", "c == nil", "$0 || MUTANT"}}},
 	{"second-response", "linearizable", "registers", "A participant's second response to a proposal counts too.", []edit{
@@ -91,7 +91,8 @@ var nodes = []mutant{
 	{"guilt-off-by-one", "guilt", "equivocation", "An equivocation proof is attributed to the next voter in the list.", []edit{
 		{"node/status.go", "committee.Node(g.Signer()), Proof: &g})", "$0\nif MUTANT { out[len(out)-1].NodeID = committee.Node((g.Signer() + 1) % 4) }"}}},
 	{"junk-is-fatal", "no-crash", "junk", "An unreadable action in the log is treated as local corruption.", []edit{
-		before("fsm/apply.go", `return Answer{Refusal: machine.Refuse(machine.CodeMalformed, "see the action format"`, "return Answer{}, it.err")}},
+		before("fsm/apply.go", `refusal := machine.Refuse(machine.CodeMalformed, "see the action format"`, "return Answer{}, unpaid, it.err"),
+		before("raftpath/apply.go", "return r.check != nil ||", "return false")}},
 }
 
 var resets = []mutant{
@@ -107,11 +108,12 @@ var resets = []mutant{
 var containment = []mutant{
 	{"endless-state", "progress", adversary, "A node loads a peer's state before it checks any proof or size, applies nothing meanwhile, and does not stop when it has a leader again.", []edit{
 		{"raftpath/follow.go", "f.whileNeeded(ctx)", "if MUTANT { <-ctx.Done(); return }\n$0"},
-		{"raftpath/follow.go", "func(Progress) bool { return false }", "func(Progress) bool { return MUTANT && !f.needed() }"},
+		{"raftpath/follow.go", "err := f.turns.fetch(ctx, p, from)",
+			"var err error\nif MUTANT { err = p.fetchSource(ctx, from, func(Progress) bool { return !f.needed() }) } else { err = f.turns.fetch(ctx, p, from) }"},
 		{"raftpath/follow.go", "return ctx.Err() == nil && p.Fatal() == nil, err", "if MUTANT && !f.needed() { return false, err }\n$0"},
 		before("raftpath/sync_state.go", "sizer, ok := f.p.cfg.Prover.(sizeProver)", "return store.Sum{}, nil"),
 		{"raftpath/sync_state.go", "if f.p.cfg.Prover == nil {", "if f.p.cfg.Prover == nil || MUTANT {"},
-		before("raftpath/sync_state.go", "err = p.cfg.Store.Adopt(", "p.applying.Lock(); locked = true"),
+		before("raftpath/sync_state.go", "err = p.keeper.replaceState(", "p.applying.Lock(); locked = true"),
 		{"raftpath/sync_state.go", "p.applying.Lock()\n\t\tlocked = true", "if !MUTANT { $0 }"}}},
 	{"unpaid-entries", "disk-growth", adversary, "Followers take any amount of entries that no quota pays for.", []edit{
 		before("raftpath/intake.go", "signer, ok := p.cfg.Prover.(", "return false")}},

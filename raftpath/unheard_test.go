@@ -56,6 +56,11 @@ func TestAFixedLeaderIsUnheardWhileItKeepsRaftWithoutALeader(t *testing.T) {
 
 func TestAnActionIsWatchedAlthoughRaftKnowsNoLeader(t *testing.T) {
 	x, _, _ := leaderless(t)
+	for _, id := range x.otherVoters() { // a node's statuses keep these connections open
+		if _, err := x.p.standingOf(id); err != nil {
+			t.Fatal(err)
+		}
+	}
 	go x.p.Submit(t.Context(), []byte("action"))
 	eventually(t, "the action to be watched", func() bool {
 		x.p.waits.age(time.Hour)

@@ -91,7 +91,7 @@ func (l *watchlist) oldest() (age time.Duration) {
 // share watches one of this node's actions and has the voters watch it, until it has ended.
 func (l *watchlist) share() {
 	p := l.p
-	if !l.canReset() {
+	if !l.mayShare() {
 		return
 	}
 	action := p.waits.toShare(p.pos.getFinal(), p.cfg.Timing.Election/10)
@@ -109,9 +109,9 @@ func (l *watchlist) share() {
 	l.pursue(action)
 }
 
-// canReset reports whether a quorum of voters is connected that could replace the leader.
-// Otherwise an action stays here, so that its client can be told that it was not ordered.
-func (l *watchlist) canReset() bool {
+// mayShare reports whether there is a leader to judge, or a quorum of voters is connected that
+// could bring one. Otherwise an action stays here, so that its client can be told that it was not ordered.
+func (l *watchlist) mayShare() bool {
 	p, reached := l.p, 0
 	if !p.resettable() {
 		return false
@@ -122,7 +122,7 @@ func (l *watchlist) canReset() bool {
 			reached++
 		}
 	}
-	return reached >= quorum.Q(len(voters))
+	return reached >= quorum.Q(len(voters)) || p.leaderNow() != ""
 }
 
 // tellVoters sends a request to every other voter until stop is called: soon again after a

@@ -68,6 +68,8 @@ func TestNoDeletionTakesASignedEntryUntilItIsFinalAndOnDisk(t *testing.T) {
 				t.Fatal("the signed entry is lost")
 			}
 			d.begin(d.group(1, 0, logHead{}), x)
+			// Raft takes no snapshot of what it has not delivered, and would miss those entries.
+			eventually(t, "the cursor", func() bool { return x.path.running().cursor.Load().seq == signed.size })
 			x.path.Finalize(signed.size)
 			noError(t, deletion(x, at))
 			if staged, _ := x.store.Staged(); staged > 0 {

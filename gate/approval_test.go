@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -160,7 +161,7 @@ func (tr *trial) wait(sure bool) outcome {
 // permitted keeps the principals of a set who may approve: in named, or else with authority.
 func (tr *trial) permitted(set map[string]bool, named []string) (ids []string) {
 	for who, in := range set {
-		if in && who != "eve" && (slices.Contains(named, who) || named == nil && approval.Positive(tr.authority[who])) {
+		if in && who != "eve" && (slices.Contains(named, who) || named == nil && authority.Positive(tr.authority[who])) {
 			ids = append(ids, who)
 		}
 	}

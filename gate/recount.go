@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/service/approvers"
 )
 
@@ -101,7 +102,7 @@ func (p acpProposal) recount(ctx context.Context, h history) (bool, error) {
 		if err := cmp.Or(err, unread); err != nil {
 			return false, err
 		}
-		if len(counts) > 0 && approval.Positive(r.Authority) {
+		if len(counts) > 0 && authority.Positive(r.Authority) {
 			tally = tally.Add(r.Type, weight)
 		}
 	}

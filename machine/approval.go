@@ -1,5 +1,7 @@
 package machine
 
+import "encoding/json"
+
 // Approval says what a decision has approved, and who approved it. The event that ends the
 // decision carries it as "approval", so that one proof answers both questions.
 type Approval struct {
@@ -10,4 +12,26 @@ type Approval struct {
 	CallSHA256    string   `json:"call_sha256" doc:"SHA-256 of the canonical JSON of the action, payload or task."`
 	ContentSHA256 string   `json:"content_sha256,omitempty" doc:"For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone."`
 	Standing      []string `json:"standing,omitempty" doc:"Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call."`
+
+	Rule      *AppliedRule `json:"rule,omitempty" doc:"The domain's rule under which the decision was opened, if it has one."`
+	Approvers []Approver   `json:"approvers,omitempty" doc:"The signed answers of approved_by, in the same order. Only for decisions opened under state-machine version 4 or later."`
+	Emergency *Approver    `json:"emergency,omitempty" doc:"The member who has ended the decision as an emergency. approved is then false."`
+}
+
+// AppliedRule names one version of a domain's record.
+type AppliedRule struct {
+	Domain  string `json:"domain" doc:"The pattern of the record."`
+	Version uint64 `json:"version" doc:"Counts the record's changes, from 1."`
+	SHA256  string `json:"sha256" doc:"SHA-256 of the canonical JSON of the record."`
+	Reset   uint64 `json:"reset,omitempty" doc:"The first version after the latest reset. Absent if the record has never been reset."`
+}
+
+// Approver is one principal's yes, with the key that signed it.
+type Approver struct {
+	ID          string          `json:"id"`
+	Operator    string          `json:"operator"`
+	KID         string          `json:"kid" doc:"The key that signed the answer."`
+	Origin      string          `json:"origin" doc:"The nearest key that an operator has installed, among that key and those that it came from."`
+	InstalledBy string          `json:"installed_by,omitempty" doc:"The operator that installed the origin."`
+	Answer      json.RawMessage `json:"answer" doc:"The action as the approver signed it."`
 }

@@ -195,6 +195,7 @@ type Principal struct {
 	Name     string        `json:"name,omitempty"`
 	Active   bool          `json:"active"` // false once revoked or removed
 	Quota    *Quota        `json:"quota,omitempty" doc:"Absent if the default quota applies."`
+	Owner    string        `json:"owner,omitempty" doc:"The human who is responsible for this agent. The agent is revoked with its owner."`
 }
 
 // Grant is authority and trust in the domains that Pattern covers, as exact

@@ -5,9 +5,9 @@ package approval
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
@@ -54,7 +54,7 @@ func Counts(w Registry, requester, domain, id string) (bool, error) {
 		return true, nil
 	}
 	grant, _, err := w.Grant(id, domain)
-	return Positive(grant.Authority), err
+	return authority.Positive(grant.Authority), err
 }
 
 // Reviews is [Counts] for a reviewer whom the requester has named, and who therefore needs no grant.
@@ -98,12 +98,6 @@ func Stands(w machine.World, kid string) (bool, error) {
 		return true, nil
 	}
 	return keys.Live(kid)
-}
-
-// Positive reports whether a decimal that is not negative, such as an authority, is above 0.
-func Positive(decimal string) bool {
-	end := strings.IndexAny(decimal+"e", "eE")
-	return strings.ContainsAny(decimal[:end], "123456789")
 }
 
 // Conclude returns the record of an ended decision. carried says that the protocol has ended

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -70,7 +71,7 @@ func TestOnlyTheEndOfADecisionCarriesAnApproval(t *testing.T) {
 
 func TestAuthorityIsPositiveInAnySpelling(t *testing.T) {
 	for text, want := range map[string]bool{"": false, "0": false, "0.000": false, "0e1": false, "0E-5": false, "1e-9": true, "0.001": true, "1": true} {
-		if approval.Positive(text) != want {
+		if authority.Positive(text) != want {
 			t.Errorf("%q: want %v", text, want)
 		}
 	}

@@ -1,0 +1,134 @@
+package approval
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Opening is what a decision keeps from the entry that opened it. Decisions that were opened
+// before [authority.Since] have none, and keep their rules.
+type Opening struct {
+	Seq   uint64           `json:"seq"`
+	Panel *authority.Panel `json:"panel,omitempty"` // nil unless the domain has a rule
+}
+
+// Open is the opening of a decision that the current action opens. It is nil below [authority.Since].
+func Open(s *machine.Step) *Opening {
+	if s.Version < authority.Since {
+		return nil
+	}
+	return &Opening{Seq: s.Seq}
+}
+
+// Answer is a principal's yes.
+type Answer struct {
+	ID     string
+	KID    string
+	Signed json.RawMessage // the action as it was signed
+}
+
+// Party is who stands behind an answer: its principal, or the operator that installed its key after
+// the opening. Answers of the same party count once, so that replacing several people's keys gains
+// an operator nothing, while replacing one lost key still works.
+func (o *Opening) Party(w machine.World, id, kid string) (string, error) {
+	if o == nil {
+		return id, nil
+	}
+	key, err := authority.Of(w).Provenance(kid)
+	if err != nil || key.InstalledBy == "" || key.InstalledAt < o.Seq {
+		return id, err
+	}
+	return key.InstalledBy, nil
+}
+
+// Approvers keeps the answers that count now, ascending by principal: those whose key has not
+// ended, whose principal the panel accepts, or else [Counts], and one for each [Opening.Party].
+func (o *Opening) Approvers(w machine.World, requester, domain string, yes []Answer) ([]machine.Approver, error) {
+	var out []machine.Approver
+	parties := map[string]bool{}
+	for _, a := range slices.SortedFunc(slices.Values(yes), func(a, b Answer) int { return cmp.Compare(a.ID, b.ID) }) {
+		counts, err := o.counts(w, requester, domain, a)
+		if err != nil {
+			return nil, err
+		}
+		party, err := o.Party(w, a.ID, a.KID)
+		if err != nil {
+			return nil, err
+		}
+		if !counts || parties[party] {
+			continue
+		}
+		parties[party] = true
+		approver, err := Describe(w, a)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, approver)
+	}
+	return out, nil
+}
+
+func (o *Opening) counts(w machine.World, requester, domain string, a Answer) (bool, error) {
+	if stands, err := Stands(w, a.KID); err != nil || !stands {
+		return false, err
+	}
+	if o != nil && o.Panel != nil {
+		return o.Panel.Accepts(w, a.ID, a.KID)
+	}
+	return Counts(w, requester, domain, a.ID)
+}
+
+// Describe is what the record of approval says about an answer.
+func Describe(w machine.World, a Answer) (machine.Approver, error) {
+	who, _, err := w.Principal(a.ID)
+	if err != nil {
+		return machine.Approver{}, err
+	}
+	key, err := authority.Of(w).Provenance(a.KID)
+	return machine.Approver{ID: a.ID, Operator: who.Operator, KID: a.KID, Origin: key.Origin, InstalledBy: key.InstalledBy, Answer: a.Signed}, err
+}
+
+// IDs lists the principals of approvers.
+func IDs(approvers []machine.Approver) []string {
+	ids := make([]string, len(approvers))
+	for i, a := range approvers {
+		ids[i] = a.ID
+	}
+	return ids
+}
+
+// Conclude is [Conclude] for the result of [Opening.Approvers]. It also requires that the panel is met.
+func (o *Opening) Conclude(w machine.World, request *machine.Approval, carried bool, approvers []machine.Approver) (*machine.Approval, error) {
+	by := IDs(approvers)
+	if o == nil {
+		return Conclude(request, carried, by), nil
+	}
+	if carried && o.Panel != nil {
+		var err error
+		if carried, err = o.Panel.Met(w, by); err != nil {
+			return nil, err
+		}
+	}
+	a := Conclude(request, carried, by)
+	a.Approvers = approvers
+	return a, nil
+}
+
+// CheckSeen refuses an answer that names another action than the decision's. Either hash may be
+// empty, and request may be nil.
+func CheckSeen(request *machine.Approval, callSHA256, contentSHA256 string) error {
+	if callSHA256 == "" && contentSHA256 == "" {
+		return nil
+	}
+	if request == nil {
+		return machine.Refuse(CodeOtherCall, "leave out call_sha256 and content_sha256", "this decision keeps no record of approval")
+	}
+	if callSHA256 != "" && callSHA256 != request.CallSHA256 || contentSHA256 != "" && contentSHA256 != request.ContentSHA256 {
+		return machine.Refuse(CodeOtherCall, "read the request again, from a node that you trust", "the answer names another call than the one that is being decided")
+	}
+	return nil
+}

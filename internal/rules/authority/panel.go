@@ -1,0 +1,176 @@
+package authority
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Codes with which a rule refuses a decision.
+const (
+	CodeNoOwner    = "no_owner"    // the rule refers to the requester's owner, and the requester has none
+	CodeRuleUnmet  = "rule_unmet"  // too few of the rule's members are left
+	CodeWrongKey   = "wrong_key"   // the rule has pinned another key for this member
+	CodeNeedReason = "need_reason" // the rule asks for a reason
+)
+
+// Panel is a rule with its groups resolved to principals for one requester. A decision keeps its
+// panel, so that later grants and later versions of the rule do not change who decides.
+type Panel struct {
+	Needs     []uint64        `json:"needs"` // of each group
+	Seats     map[string]Seat `json:"seats"`
+	Operators uint64          `json:"operators,omitempty"`
+	Reason    bool            `json:"reason,omitempty"`
+	Standing  bool            `json:"standing,omitempty"`
+	// Emergency has the pinned origin of each principal who may end the decision alone.
+	Emergency map[string]string `json:"emergency,omitempty"`
+}
+
+// Seat is one principal's place on a panel. It has either a pin or a domain.
+type Seat struct {
+	Group   int    `json:"group"`
+	Pin     string `json:"pin,omitempty"`     // the origin that the signing key must have
+	Holders string `json:"holders,omitempty"` // the domain in which the principal must still have authority
+}
+
+// Convene resolves a rule for a requester, who gets no seat. The requester is empty for the change
+// of a record. It refuses if those who remain cannot meet the rule.
+func Convene(w machine.World, r *Rule, requester string) (*Panel, error) {
+	eligible, err := eligibility(w, r, requester)
+	if err != nil {
+		return nil, err
+	}
+	p := &Panel{Seats: map[string]Seat{}, Operators: r.Operators, Reason: r.Reason, Standing: r.Standing}
+	for i, g := range r.Groups {
+		p.Needs = append(p.Needs, g.Need)
+		candidates, err := g.candidates(w)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range candidates {
+			who, _, err := w.Principal(id)
+			if err != nil {
+				return nil, err
+			}
+			if _, seated := p.Seats[id]; !seated && eligible(who) {
+				p.Seats[id] = Seat{Group: i, Pin: g.Members[id], Holders: g.Holders}
+			}
+		}
+	}
+	if len(r.Emergency) > 0 {
+		p.Emergency = maps.Clone(r.Emergency)
+		delete(p.Emergency, requester)
+	}
+	met, err := p.Met(w, p.Members())
+	if err == nil && !met {
+		err = machine.Refuse(CodeRuleUnmet, "have the domain's rule changed; registry.domain shows it", "too few of the rule's members are active and may approve this request")
+	}
+	return p, err
+}
+
+// eligibility returns the test that a principal must pass to have a seat.
+func eligibility(w machine.World, r *Rule, requester string) (func(machine.Principal) bool, error) {
+	asker, _, err := w.Principal(requester)
+	if err != nil {
+		return nil, err
+	}
+	owner := asker.Owner
+	if asker.Kind != machine.Agent { // people answer for themselves
+		owner = requester
+	}
+	if r.Owner != "" && requester != "" && owner == "" {
+		return nil, machine.Refuse(CodeNoOwner, "have "+asker.Operator+" name its owner with registry.own", "the rule depends on the requester's owner, and %s has none", requester)
+	}
+	return func(who machine.Principal) bool {
+		switch {
+		case !who.Active || who.ID == requester:
+			return false
+		case requester == "":
+			return true
+		case r.Owner == OwnerNever:
+			return who.ID != owner && who.Owner != owner
+		}
+		return r.Owner != OwnerOnly || who.ID == owner
+	}, nil
+}
+
+// candidates lists a group's principals, ascending.
+func (g Group) candidates(w machine.World) ([]string, error) {
+	if g.Holders == "" {
+		return slices.Sorted(maps.Keys(g.Members)), nil
+	}
+	holders, err := w.Holders(g.Holders)
+	var out []string
+	for i := 0; err == nil && i < len(holders); i++ {
+		var grant machine.Grant
+		if grant, _, err = w.Grant(holders[i], g.Holders); Positive(grant.Authority) {
+			out = append(out, holders[i])
+		}
+	}
+	return out, err
+}
+
+// Positive reports whether a decimal that is not negative, such as an authority, is above 0.
+func Positive(decimal string) bool {
+	end := strings.IndexAny(decimal+"e", "eE")
+	return strings.ContainsAny(decimal[:end], "123456789")
+}
+
+// Members lists who has a seat, ascending.
+func (p *Panel) Members() []string { return slices.Sorted(maps.Keys(p.Seats)) }
+
+// Needed is the fewest approvers that can meet the panel.
+func (p *Panel) Needed() uint64 {
+	var sum uint64
+	for _, need := range p.Needs {
+		sum += need
+	}
+	return max(sum, p.Operators)
+}
+
+// Accepts reports whether a principal's answer counts now, if it is signed with the key kid.
+func (p *Panel) Accepts(w machine.World, id, kid string) (bool, error) {
+	seat, seated := p.Seats[id]
+	who, _, err := w.Principal(id)
+	if err != nil || !seated || !who.Active {
+		return false, err
+	}
+	if seat.Pin != "" {
+		return Matches(w, seat.Pin, kid)
+	}
+	grant, _, err := w.Grant(id, seat.Holders)
+	return Positive(grant.Authority), err
+}
+
+// Matches reports whether a key has the pinned origin. A delegation never has, because somebody
+// other than the member holds it.
+func Matches(w machine.World, pin, kid string) (bool, error) {
+	key, err := Of(w).Provenance(kid)
+	return err == nil && key.Origin == pin && !key.Delegated, err
+}
+
+// Met reports whether the approvals of these different principals are enough.
+func (p *Panel) Met(w machine.World, approvers []string) (bool, error) {
+	given := make([]uint64, len(p.Needs))
+	operators := map[string]bool{}
+	for _, id := range approvers {
+		seat, seated := p.Seats[id]
+		if !seated {
+			continue
+		}
+		who, _, err := w.Principal(id)
+		if err != nil {
+			return false, err
+		}
+		given[seat.Group]++
+		operators[who.Operator] = true
+	}
+	for i, need := range p.Needs {
+		if given[i] < need {
+			return false, nil
+		}
+	}
+	return uint64(len(operators)) >= p.Operators, nil
+}

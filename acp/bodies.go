@@ -59,6 +59,8 @@ type RespondBody struct {
 	Reason          string       `json:"reason,omitempty" maxLength:"4096"`
 	DomainAuthority *Decimal     `json:"domain_authority,omitempty" minimum:"0" maximum:"1" doc:"Domain authority to claim. The granted value is the maximum and the default."`
 	TrustScore      *Decimal     `json:"trust_score,omitempty" minimum:"0" maximum:"1" doc:"Trust score to claim. The granted value is the maximum and the default."`
+	CallSHA256      string       `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4."`
+	ContentSHA256   string       `json:"content_sha256,omitempty" is:"sha256" since:"4" doc:"Likewise its content_sha256."`
 }
 
 // EscalateBody is the body of acp.escalate (§10.1).
@@ -71,9 +73,11 @@ type EscalateBody struct {
 
 // ResolveBody is the body of acp.resolve (§10.2).
 type ResolveBody struct {
-	ProposalID string  `json:"proposal_id" is:"ulid" code:"invalid_id"`
-	Outcome    Outcome `json:"outcome" enum:"approved,rejected" code:"invalid_outcome"`
-	Note       string  `json:"note,omitempty" maxLength:"4096"`
+	ProposalID    string  `json:"proposal_id" is:"ulid" code:"invalid_id"`
+	Outcome       Outcome `json:"outcome" enum:"approved,rejected" code:"invalid_outcome"`
+	Note          string  `json:"note,omitempty" maxLength:"4096"`
+	CallSHA256    string  `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4."`
+	ContentSHA256 string  `json:"content_sha256,omitempty" is:"sha256" since:"4" doc:"Likewise its content_sha256."`
 }
 
 // Result is the answer of every kind but acp.configure.

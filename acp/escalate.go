@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -62,6 +63,9 @@ func (s *step) resolve(b ResolveBody) (Result, error) {
 		return Result{}, err
 	}
 	if err := party.admit(s.Actor); err != nil {
+		return Result{}, err
+	}
+	if err := approval.CheckSeen(p.Approval, b.CallSHA256, b.ContentSHA256); err != nil {
 		return Result{}, err
 	}
 	state := p.state()

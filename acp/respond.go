@@ -1,6 +1,9 @@
 package acp
 
-import "github.com/deliberd/deliberd/machine"
+import (
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/machine"
+)
 
 func (s *step) respond(b RespondBody) (Result, error) {
 	p, err := s.touch(b.ProposalID)
@@ -22,6 +25,9 @@ func (s *step) respond(b RespondBody) (Result, error) {
 		r.Reason = new(b.Reason)
 	}
 	if err := s.weigh(p, b, &r); err != nil {
+		return Result{}, err
+	}
+	if err := approval.CheckSeen(p.Approval, b.CallSHA256, b.ContentSHA256); err != nil {
 		return Result{}, err
 	}
 	settled := state.Count(b.ResponseType, r.Weight, r.Timestamp)

@@ -78,6 +78,9 @@ type ConfirmBody struct {
 	OutcomeHash string        `json:"outcome_hash,omitempty" is:"sha256" doc:"Hash of the outcome you read; the confirmation applies only to that outcome."`
 	Standing    *StandingBody `json:"standing,omitempty" doc:"A confirmation given in advance; an alternative to winner and accept."`
 
+	CallSHA256    string `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another."`
+	ContentSHA256 string `json:"content_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the content_sha256 of the call that you saw."`
+
 	_ struct{} `atMostOne:"winner,standing;accept,standing;outcome_hash,standing" atLeastOne:"winner,standing;accept,standing"`
 }
 
@@ -110,6 +113,9 @@ func (s *step) confirm(body ConfirmBody) (Answer, error) {
 		return Answer{}, err
 	}
 	if err := s.mayVote(); err != nil {
+		return Answer{}, err
+	}
+	if err := approval.CheckSeen(s.state.Approval, body.CallSHA256, body.ContentSHA256); err != nil {
 		return Answer{}, err
 	}
 	out := s.state.Outcome
@@ -167,6 +173,9 @@ func (s *step) speaksTo(v *Vote) bool {
 // confirmAhead stores a standing confirmation; a later one replaces it.
 func (s *step) confirmAhead(body ConfirmBody) (Answer, error) {
 	if err := s.enter(body.Round, PhaseCollecting); err != nil {
+		return Answer{}, err
+	}
+	if err := approval.CheckSeen(s.state.Approval, body.CallSHA256, body.ContentSHA256); err != nil {
 		return Answer{}, err
 	}
 	st := body.Standing

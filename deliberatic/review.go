@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -11,6 +12,9 @@ type ReviewBody struct {
 	Round  string `json:"round" is:"ulid" doc:"The round's id."`
 	Winner string `json:"winner,omitempty" is:"ulid" doc:"ID of the winning position. Omit it to end the round without a verdict."`
 	Reason string `json:"reason,omitempty" maxBytes:"65536"`
+
+	CallSHA256    string `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another."`
+	ContentSHA256 string `json:"content_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the content_sha256 of the call that you saw."`
 }
 
 // Reviewed is the data of deliberatic.reviewed.
@@ -31,6 +35,9 @@ func (s *step) review(body ReviewBody) (Answer, error) {
 		return Answer{}, err
 	}
 	if err := s.in(PhaseReview); err != nil {
+		return Answer{}, err
+	}
+	if err := approval.CheckSeen(s.state.Approval, body.CallSHA256, body.ContentSHA256); err != nil {
 		return Answer{}, err
 	}
 	concerned, err := s.answersFor(s.Actor)

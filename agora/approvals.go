@@ -83,12 +83,69 @@ func (s *step) approvalsOf(r *record) (uint64, error) {
 	return uint64(len(counted)), err
 }
 
-// conclude completes the record of approval of a resolved round.
-func (s *step) conclude(r *record) error {
-	if r.Approval == nil {
+// signs reports whether the round's record of approval carries the signed answers.
+func (r *record) signs() bool { return r.Opening != nil && r.Approval != nil }
+
+// checkSeen refuses a vote that names another action than the round's.
+func (r *record) checkSeen(b VoteBody) error {
+	return approval.CheckSeen(cmp.Or(r.Approval, &machine.Approval{CallSHA256: r.ActionHash}), b.CallSHA256, b.ContentSHA256)
+}
+
+// keepAnswer stores the actor's vote as it was signed, if it is a yes that the record may need.
+func (s *step) keepAnswer(r *record, choice Choice) error {
+	if !r.signs() {
 		return nil
 	}
+	key := []byte(keyAnswer + r.id() + nul + s.Actor)
+	if choice != Yes {
+		return s.Delete(key)
+	}
+	return s.Put(key, s.Signed)
+}
+
+// conclude completes the record of approval of a resolved round, and returns it whole. The signed
+// answers are stored apart, so that lists and responses stay small.
+func (s *step) conclude(r *record) (*machine.Approval, error) {
+	if r.Approval == nil {
+		return nil, nil
+	}
 	by, _, err := s.approvers(r)
-	r.Approval = approval.Conclude(r.Approval, r.Resolution.Outcome == Approved, by)
-	return err
+	if err != nil {
+		return nil, err
+	}
+	var yes []approval.Answer
+	for _, id := range by {
+		v, err := s.voter(r.id(), id)
+		if err != nil {
+			return nil, err
+		}
+		signed, err := s.Get([]byte(keyAnswer + r.id() + nul + id))
+		if err != nil {
+			return nil, err
+		}
+		yes = append(yes, approval.Answer{ID: id, KID: v.KID, Signed: slices.Clone(signed)})
+	}
+	approvers, err := r.Opening.Approvers(s.World, r.Proposal.ProposerID, r.Domain, yes)
+	if err != nil {
+		return nil, err
+	}
+	whole, err := r.Opening.Conclude(s.World, r.Approval, r.Resolution.Outcome == Approved, approvers)
+	if err != nil {
+		return nil, err
+	}
+	r.Approval = new(*whole)
+	if r.Approval.Approvers = nil; len(whole.Approvers) == 0 {
+		return whole, nil
+	}
+	return whole, machine.Save(s.Tx, keyApprovers+r.id(), whole.Approvers)
+}
+
+// wholeApproval is the record of approval of a resolved round, with the signed answers.
+func (s *step) wholeApproval(r *record) (*machine.Approval, error) {
+	if !r.signs() {
+		return r.Approval, nil
+	}
+	whole := *r.Approval
+	_, err := machine.Read(s.Tx, keyApprovers+r.id(), &whole.Approvers)
+	return &whole, err
 }

@@ -47,6 +47,10 @@ type VoteBody struct {
 	RoundID string `json:"roundId" is:"line" minLength:"1" maxLength:"257" doc:"PROPOSER/ID, as agora.propose returns it."`
 	Choice  Choice `json:"choice" enum:"yes,no,abstain" code:"invalid_choice"`
 	Reason  string `json:"reason,omitempty" maxLength:"1024" doc:"Reason for the vote. For a no or an abstention, it is recorded in the dissent log."`
+
+	CallSHA256    string `json:"call_sha256,omitempty" since:"4" is:"sha256" doc:"SHA-256 of the canonical JSON of the action that you have seen. The vote is refused if the round is about another. Needs state-machine version 4."`
+	ContentSHA256 string `json:"content_sha256,omitempty" since:"4" is:"sha256" doc:"Likewise for the server, tool and arguments of a tool call."`
+	Emergency     bool   `json:"emergency,omitempty" since:"4" doc:"End the round alone, with yes and a reason. Only for the emergency members of the domain's rule. The round is not approved, and every member is told."`
 }
 
 // DelegateBody is the body of agora.delegate.

@@ -185,7 +185,9 @@ func DecodePropose(body json.RawMessage) (ProposeBody, error) {
 //
 // Deprecated: Use [machine.Decode].
 func DecodeVote(body json.RawMessage) (VoteBody, error) {
-	return decodeEither(body, func(b firstVoteBody) (VoteBody, error) { return VoteBody{b.RoundID, b.Choice, b.Reason}, nil })
+	return decodeEither(body, func(b firstVoteBody) (VoteBody, error) {
+		return VoteBody{RoundID: b.RoundID, Choice: b.Choice, Reason: b.Reason}, nil
+	})
 }
 
 // DecodeVeto reads the body of agora.veto in either release's form.

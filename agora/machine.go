@@ -72,6 +72,7 @@ func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 		return Result{}, err
 	}
 	r := &record{firstTerms: terms, Domain: b.Domain, AutoEvaluate: b.AutoEvaluate || b.Approvals > 0, Tally: Tally{VotersRegistered: uint64(len(p.Voters))}, Approval: s.request(p)}
+	r.Opening = approval.Open(s.Step)
 	if r.ActionHash, err = canon.HexHash(p.Action); err != nil {
 		return Result{}, err
 	}
@@ -100,6 +101,12 @@ func (s *step) vote(b VoteBody) (Result, error) {
 	}
 	seat, err := s.seat(r.id())
 	if err != nil {
+		return Result{}, err
+	}
+	if err := r.checkSeen(b); err != nil {
+		return Result{}, err
+	}
+	if err := s.keepAnswer(r, b.Choice); err != nil {
 		return Result{}, err
 	}
 	event := votedEvent{Origin: r.origin(), ActionID: s.ID}

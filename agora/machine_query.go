@@ -44,7 +44,9 @@ func (s *step) get(p GetParams) (View, error) {
 		Origin: r.origin(), State: round.ToState(), CastBy: round.CastBy(),
 		Decidable: r.decidable(), Tally: r.Tally, Vetoes: vetoes, AutoEvaluate: r.AutoEvaluate, ActionHash: r.ActionHash,
 	}
-	v.Approval = r.result().Approval
+	if err == nil && r.Resolution != nil {
+		v.Approval, err = s.wholeApproval(r)
+	}
 	v.VotesNeeded, _ = r.Proposal.Quorum.Needed(r.Tally.VotersRegistered)
 	return v, err
 }

@@ -33,6 +33,9 @@ func endedRound(tx machine.Tx, subject string) (*archive.Ended, error) {
 	id, p := r.id(), round.proposal
 	e := &archive.Ended{ID: id}
 	e.Add(keyRound+id, keyAction+id, keyByTime+r.moment(), keyStatus+string(Resolved)+nul+id, keyStatus+string(r.Resolution.Outcome)+nul+id)
+	if r.signs() {
+		e.Add(keyApprovers + id)
+	}
 	for _, party := range concerned(p) {
 		e.Add(keyByParty + party + nul + r.moment())
 	}

@@ -3,6 +3,7 @@ package agora
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -13,6 +14,8 @@ const (
 	keyAction      = "a/" // ROUND: the proposed action
 	keyVoter       = "v/" // ROUND NUL AGENT: a voter, with the last vote
 	keyVetoer      = "w/" // ROUND NUL AGENT: a vetoer, with the last veto
+	keyAnswer      = "y/" // ROUND NUL AGENT: a yes as it was signed, while the round is pending
+	keyApprovers   = "z/" // ROUND: the approvers in the record of approval of a resolved round
 	keyStatus      = "s/" // STATUS NUL ROUND, OUTCOME NUL ROUND: rounds by these
 	keyToVote      = "o/" // AGENT NUL ROUND: pending rounds in which a voter has not voted
 	keyToVeto      = "q/" // AGENT NUL ROUND: pending rounds in which a vetoer has not vetoed
@@ -41,7 +44,8 @@ type record struct {
 	Resolution   *Resolution `json:"resolution,omitempty"`
 	firstTerms
 
-	Approval *machine.Approval `json:"approval,omitempty"` // complete once the round is resolved
+	Approval *machine.Approval `json:"approval,omitempty"` // complete once the round is resolved, but for keyApprovers
+	Opening  *approval.Opening `json:"opening,omitempty"`  // nil if it was opened before version 4
 }
 
 func (r *record) id() string { return r.Proposal.ID }
@@ -132,7 +136,8 @@ func (s *step) close(r *record) error {
 	if err != nil {
 		return err
 	}
-	if err := s.conclude(r); err != nil {
+	concluded, err := s.conclude(r)
+	if err != nil {
 		return err
 	}
 	p, dissent := round.proposal, dissentOf(round.counted(), vetoes)
@@ -142,6 +147,9 @@ func (s *step) close(r *record) error {
 	gone := []string{keyStatus + string(Pending) + nul + p.ID, keyToEvaluate + p.ProposerID + nul + p.ID}
 	for _, id := range p.Voters {
 		gone = append(gone, keyToVote+id+nul+p.ID)
+		if r.signs() && round.votes[id].Choice == Yes {
+			gone = append(gone, keyAnswer+p.ID+nul+id)
+		}
 	}
 	for _, id := range p.Vetoers {
 		gone = append(gone, keyToVeto+id+nul+p.ID)
@@ -154,7 +162,7 @@ func (s *step) close(r *record) error {
 			return err
 		}
 	}
-	event := resolvedEvent{Origin: r.origin(), Resolution: *r.Resolution, ActionHash: r.ActionHash, AgentID: s.Actor, ActionID: s.ID, Dissent: []Dissent{}, CastBy: round.CastBy(), Approval: r.Approval}
+	event := resolvedEvent{Origin: r.origin(), Resolution: *r.Resolution, ActionHash: r.ActionHash, AgentID: s.Actor, ActionID: s.ID, Dissent: []Dissent{}, CastBy: round.CastBy(), Approval: concluded}
 	for _, d := range dissent {
 		event.Dissent = append(event.Dissent, Dissent{AgentID: d.AgentID, Kind: d.Kind, CastBy: d.CastBy})
 	}

@@ -14,7 +14,7 @@ type Approval struct {
 	Standing      []string `json:"standing,omitempty" doc:"Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call."`
 
 	Rule      *AppliedRule `json:"rule,omitempty" doc:"The domain's rule under which the decision was opened, if it has one."`
-	Approvers []Approver   `json:"approvers,omitempty" doc:"The signed answers of approved_by, in the same order. Only for decisions opened under state-machine version 4 or later."`
+	Approvers []Approver   `json:"approvers,omitempty" doc:"The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them."`
 	Emergency *Approver    `json:"emergency,omitempty" doc:"The member who has ended the decision as an emergency. approved is then false."`
 }
 

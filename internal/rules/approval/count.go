@@ -114,8 +114,28 @@ func (o *Opening) Conclude(w machine.World, request *machine.Approval, carried b
 		}
 	}
 	a := Conclude(request, carried, by)
-	a.Approvers = approvers
+	a.Approvers = fit(approvers)
 	return a, nil
+}
+
+// MaxApproverBytes bounds the approvers in a record, so that its event always fits into a proof.
+const MaxApproverBytes = 256 << 10
+
+// fit keeps as many approvers as [MaxApproverBytes] allows, in their order. The longest are left
+// out first, so that nobody's long answer displaces another's.
+func fit(approvers []machine.Approver) (kept []machine.Approver) {
+	const framing = 80 // the names of the fields, and punctuation
+	size := func(a machine.Approver) int {
+		return framing + len(a.ID) + len(a.Operator) + len(a.KID) + len(a.Origin) + len(a.InstalledBy) + len(a.Answer)
+	}
+	room := MaxApproverBytes
+	for _, a := range slices.SortedStableFunc(slices.Values(approvers), func(a, b machine.Approver) int { return size(a) - size(b) }) {
+		if room -= size(a); room >= 0 {
+			kept = append(kept, a)
+		}
+	}
+	slices.SortFunc(kept, func(a, b machine.Approver) int { return cmp.Compare(a.ID, b.ID) })
+	return kept
 }
 
 // CheckSeen refuses an answer that names another action than the decision's. Either hash may be

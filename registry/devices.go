@@ -2,7 +2,6 @@ package registry
 
 import (
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -83,16 +82,7 @@ func (s *step) enrol(b Enrol) (SecondaryKey, error) {
 	if err := s.endSecondary(invitation, KeyUsed); err != nil {
 		return SecondaryKey{}, err
 	}
-	device, err := s.issue(s.Actor, b.HeldKey, SecondaryKey{Role: KeyDevice, Name: b.Name, Issuer: invitation.Issuer})
-	if err != nil || s.Version < roster.RevocationSince {
-		return device, err
-	}
-	record, err := s.key(device.KID)
-	if err != nil {
-		return device, err
-	}
-	record.Link = invitation.KID // revoking the link a moment too late still reaches the device
-	return device, s.saveKey(device.KID, record)
+	return s.issue(s.Actor, b.HeldKey, SecondaryKey{Role: KeyDevice, Name: b.Name, Issuer: invitation.Issuer})
 }
 
 // issue gives a principal a secondary key, if the actor may change that principal.

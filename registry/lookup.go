@@ -49,7 +49,7 @@ func Init(tx machine.Tx, operators []Operator, limits Limits) error {
 		if had != nil || used != nil {
 			return fmt.Errorf("registry: operator %s: the id or the key is taken", o.ID)
 		}
-		if err := s.takeKey(&principalRecord{ID: o.ID, Kind: machine.Operator, Operator: o.ID, Name: o.Name}, key, 0, 0); err != nil {
+		if err := s.takeKey(&principalRecord{ID: o.ID, Kind: machine.Operator, Operator: o.ID, Name: o.Name}, key, nil, 0, 0); err != nil {
 			return err
 		}
 	}

@@ -42,12 +42,9 @@ func (v rosterView) Keys(operator string) (roster.Keys, error) {
 }
 
 func (s state) xOf(kid string) (string, error) {
-	k, err := s.key(kid)
+	k, err := s.knownKey(kid)
 	if err != nil {
 		return "", err
-	}
-	if k == nil {
-		return "", errors.New("registry: key " + kid + " is missing")
 	}
 	return k.X, nil
 }
@@ -148,7 +145,7 @@ func (s *step) addOperator(b roster.Add) error {
 		return err
 	}
 	p := &principalRecord{ID: b.ID, Kind: machine.Operator, Operator: b.ID, Name: b.Name, Since: s.Now}
-	if err := s.takeKey(p, key, s.Now, s.Seq); err != nil {
+	if err := s.takeKey(p, key, s.installed(key.KID(), p.ID), s.Now, s.Seq); err != nil {
 		return err
 	}
 	s.Emit("registry.registered", p.ID, Registered{ID: p.ID, KID: p.KID, Kind: p.Kind, Name: p.Name, Operator: p.ID})
@@ -180,6 +177,12 @@ func (s *step) rekeyOperator(b roster.Rekey) error {
 	if err != nil {
 		return err
 	}
+	from := s.installed(key.KID(), p.ID)
+	if spare != nil && spare.Principal == p.ID && spare.Status == KeySpare {
+		if from, err = s.inherited(p.KID); err != nil {
+			return err
+		}
+	}
 	affected, err := s.effects(ending{of: p, planned: spare != nil})
 	if err != nil {
 		return err
@@ -188,7 +191,7 @@ func (s *step) rekeyOperator(b roster.Rekey) error {
 		return err
 	}
 	s.Emit("registry.rotated", p.ID, Rotated{ID: p.ID, KID: key.KID(), Previous: p.KID})
-	return s.takeKey(p, key, s.Now, s.Seq)
+	return s.takeKey(p, key, from, s.Now, s.Seq)
 }
 
 func (s *step) retireOperator(b roster.Retire) error {

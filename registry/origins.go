@@ -1,8 +1,118 @@
 package registry
 
-import "github.com/deliberd/deliberd/internal/rules/authority"
+import (
+	"fmt"
 
-// Provenance implements [authority.Directory].
+	"github.com/deliberd/deliberd/internal/rules/authority"
+)
+
+// origin is the nearest key that an operator has installed, among a key and those that it came
+// from. A key inherits an origin only through the signature of a key of the same principal.
+type origin struct {
+	KID string `json:"kid"`
+	By  string `json:"by"`  // the operator that installed it
+	Seq uint64 `json:"seq"` // the entry in which it did; for a device, that of the invitation
+}
+
+// Provenance implements [authority.Directory]. A key that nobody has is its own origin.
 func (v rosterView) Provenance(kid string) (authority.Provenance, error) {
-	return authority.Provenance{Origin: kid}, nil
+	k, err := v.key(kid)
+	if err != nil || k == nil {
+		return authority.Provenance{Origin: kid}, err
+	}
+	o, err := v.originOf(kid, k)
+	delegated := k.Secondary != nil && k.Secondary.Role == KeyDelegation
+	return authority.Provenance{Origin: o.KID, InstalledBy: o.By, InstalledAt: o.Seq, Delegated: delegated}, err
+}
+
+// originOf is the origin of the key kid, whose record is k. A key from the genesis or from before
+// [authority.Since] has none stored. It is its own origin if it is primary, and otherwise follows
+// its issuers. Where their chain is too long to follow, it inherits nothing.
+func (s state) originOf(kid string, k *keyRecord) (origin, error) {
+	at, record := kid, k
+	for range maxGenerations {
+		if record.Origin != nil {
+			return *record.Origin, nil
+		}
+		if record.Secondary == nil || record.Secondary.Issuer == "" {
+			return s.ownOrigin(at, record)
+		}
+		issuer, err := s.knownKey(record.Secondary.Issuer)
+		if err != nil {
+			return origin{}, err
+		}
+		if issuer.Principal != record.Principal {
+			return s.linkedOrigin(at, record, issuer.Principal)
+		}
+		at, record = record.Secondary.Issuer, issuer
+	}
+	return s.ownOrigin(kid, k)
+}
+
+// ownOrigin attributes a key to its principal's operator, who may have installed it.
+func (s state) ownOrigin(kid string, k *keyRecord) (origin, error) {
+	p, err := s.registered(k.Principal)
+	if err != nil {
+		return origin{}, err
+	}
+	return origin{KID: kid, By: p.Operator, Seq: k.Seq}, nil
+}
+
+// linkedOrigin is the origin of an operator's invitation for another principal, or of the device
+// that it has enrolled. The operator knows the invitation's secret, so the device starts afresh.
+func (s state) linkedOrigin(kid string, k *keyRecord, operator string) (origin, error) {
+	if k.Link == "" {
+		return origin{KID: kid, By: operator, Seq: k.Seq}, nil
+	}
+	invitation, err := s.knownKey(k.Link)
+	if err != nil {
+		return origin{}, err
+	}
+	return origin{KID: kid, By: operator, Seq: invitation.Seq}, nil
+}
+
+// knownKey loads a key that another record names.
+func (s state) knownKey(kid string) (*keyRecord, error) {
+	k, err := s.key(kid)
+	if err == nil && k == nil {
+		err = fmt.Errorf("registry: key %s is missing", kid)
+	}
+	return k, err
+}
+
+// installed is the origin of a key that an operator installs now. It is nil below [authority.Since].
+func (s *step) installed(kid, operator string) *origin {
+	if s.Version < authority.Since {
+		return nil
+	}
+	return &origin{KID: kid, By: operator, Seq: s.Seq}
+}
+
+// inherited is the origin that the key kid passes on. It is nil below [authority.Since].
+func (s *step) inherited(kid string) (*origin, error) {
+	if s.Version < authority.Since {
+		return nil, nil
+	}
+	k, err := s.knownKey(kid)
+	if err != nil {
+		return nil, err
+	}
+	o, err := s.originOf(kid, k)
+	return &o, err
+}
+
+// secondaryOrigin is the origin of the new secondary key kid. It is nil below [authority.Since].
+func (s *step) secondaryOrigin(kid string, k *keyRecord) (*origin, error) {
+	if s.Version < authority.Since {
+		return nil, nil
+	}
+	issuer, err := s.knownKey(k.Secondary.Issuer)
+	if err != nil {
+		return nil, err
+	}
+	if issuer.Principal == k.Principal {
+		return s.inherited(k.Secondary.Issuer)
+	}
+	o, err := s.linkedOrigin(kid, k, issuer.Principal)
+	return &o, err
 }

@@ -50,7 +50,7 @@ func (s *step) register(b Register) (Registered, error) {
 		return Registered{}, err
 	}
 	p := &principalRecord{ID: b.ID, Kind: b.Kind, Operator: operator.ID, Name: b.Name, Since: s.Now}
-	if err := s.takeKey(p, key, s.Now, s.Seq); err != nil {
+	if err := s.takeKey(p, key, s.installed(key.KID(), operator.ID), s.Now, s.Seq); err != nil {
 		return Registered{}, err
 	}
 	if err := s.count(operator.ID, +1); err != nil {
@@ -100,8 +100,14 @@ func (s *step) rotate(b Rotate) (Rotated, error) {
 	if err != nil {
 		return Rotated{}, err
 	}
+	from := s.installed(key.KID(), s.Actor)
+	if p.ID == s.Actor { // signed with the primary key, or with the spare key that goes with it
+		if from, err = s.inherited(p.KID); err != nil {
+			return Rotated{}, err
+		}
+	}
 	data := Rotated{ID: p.ID, KID: key.KID(), Previous: p.KID}
-	if err := s.takeKey(p, key, s.Now, s.Seq); err != nil {
+	if err := s.takeKey(p, key, from, s.Now, s.Seq); err != nil {
 		return Rotated{}, err
 	}
 	s.Emit("registry.rotated", p.ID, data, p.ID, p.Operator)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -56,7 +57,14 @@ func (s *step) addSecondary(p *principalRecord, key sign.PublicKey, k SecondaryK
 		return k, machine.Refuse(CodeTooManyKeys, "revoke one first; registry.keys lists them", "%s has %d %ss, which is the limit", p.ID, maxSecondary, k.Role)
 	}
 	k.ID, k.KID, k.Since = p.ID, key.KID(), s.Now
-	if err := s.saveKey(k.KID, &keyRecord{Principal: p.ID, X: key.X(), Status: k.Role, Since: s.Now, Seq: s.Seq, Secondary: &k}); err != nil {
+	record := &keyRecord{Principal: p.ID, X: key.X(), Status: k.Role, Since: s.Now, Seq: s.Seq, Secondary: &k}
+	if k.Role == KeyDevice && s.Version >= roster.RevocationSince {
+		record.Link = s.KID // revoking the link a moment too late still reaches the device
+	}
+	if record.Origin, err = s.secondaryOrigin(k.KID, record); err != nil {
+		return k, err
+	}
+	if err := s.saveKey(k.KID, record); err != nil {
 		return k, err
 	}
 	if k.Expires != 0 {

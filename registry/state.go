@@ -1,7 +1,6 @@
 package registry
 
 import (
-	"fmt"
 	"strconv"
 	"sync"
 
@@ -66,6 +65,7 @@ type keyRecord struct {
 	Ended     machine.Stamp `json:"ended_ms,omitempty"`
 	Secondary *SecondaryKey `json:"secondary,omitempty"` // nil for a primary key
 	Link      string        `json:"link,omitempty"`      // the invitation that enrolled a device; from version 3
+	Origin    *origin       `json:"origin,omitempty"`    // from version 4; read it with originOf
 
 	once   sync.Once // sets key and damage
 	key    sign.PublicKey
@@ -151,26 +151,24 @@ func (s state) count(operator string, add int) error {
 }
 
 // takeKey makes key the active key of p, retiring the one before, and saves both.
-func (s state) takeKey(p *principalRecord, key sign.PublicKey, now machine.Stamp, seq uint64) error {
+func (s state) takeKey(p *principalRecord, key sign.PublicKey, from *origin, now machine.Stamp, seq uint64) error {
 	if p.KID != "" {
 		if err := s.endKey(p.KID, KeyRotated, now); err != nil {
 			return err
 		}
 	}
 	p.KID = key.KID()
-	if err := s.saveKey(p.KID, &keyRecord{Principal: p.ID, X: key.X(), Status: KeyActive, Since: now, Seq: seq}); err != nil {
+	record := &keyRecord{Principal: p.ID, X: key.X(), Status: KeyActive, Since: now, Seq: seq, Origin: from}
+	if err := s.saveKey(p.KID, record); err != nil {
 		return err
 	}
 	return s.savePrincipal(p)
 }
 
 func (s state) endKey(kid string, status KeyStatus, now machine.Stamp) error {
-	k, err := s.key(kid)
+	k, err := s.knownKey(kid)
 	if err != nil {
 		return err
-	}
-	if k == nil {
-		return fmt.Errorf("registry: key %s is missing", kid)
 	}
 	k.Status = status
 	if k.Ended == 0 {

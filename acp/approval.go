@@ -1,6 +1,8 @@
 package acp
 
 import (
+	"slices"
+
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -14,10 +16,17 @@ func (s *step) counts(p *record, id string) (bool, error) {
 	if p.Approval == nil {
 		return true, nil
 	}
+	if panel := p.panel(); panel != nil {
+		seat, seated := panel.Seats[id]
+		if !seated {
+			return false, nil
+		}
+		return approval.Counts(s.World, p.Author, seat.Holders, id) // a pinned member needs no grant
+	}
 	return approval.Counts(s.World, p.Author, p.Domain, id)
 }
 
-// authorized refuses a response that would fill a tool call's quorum without counting.
+// authorized refuses an actor whose answer to a tool call does not count.
 func (s *step) authorized(p *record) error {
 	counts, err := s.counts(p, s.Actor)
 	if err == nil && !counts {
@@ -26,32 +35,42 @@ func (s *step) authorized(p *record) error {
 	return err
 }
 
+// countOnce refuses a second response to a tool call for which the same operator stands, by having
+// installed the keys after the opening. A challenge is refused too, because it fills the quorum.
+func (s *step) countOnce(p *record) error {
+	if p.Opening == nil || p.Approval == nil {
+		return nil
+	}
+	party, err := p.Opening.Party(s.World, s.Actor, s.KID)
+	if err != nil {
+		return err
+	}
+	responded, err := s.hasResponded(p.ID, party)
+	if err != nil {
+		return err
+	}
+	if responded || slices.Contains(p.Installers, party) {
+		return machine.Refuse(CodeDuplicateResponse, "let somebody with an older key respond, or have the call submitted again",
+			"%s and the keys that it has installed since the call was submitted count once, and one of them has responded", party)
+	}
+	if party != s.Actor {
+		p.Installers = append(p.Installers, party)
+	}
+	return nil
+}
+
 // humanDecides reports whether one human's approval of an escalated tool call is enough: where
 // its author has allowed that, or after a tie of the whole quorum.
 func (p *record) humanDecides() bool {
 	return p.HumanOverride || p.Escalation.Reason == EscalatedByTie && p.Decisions[0].Trigger == ByQuorum
 }
 
-// approvalOf completes the record of approval for the decision that ends a tool call. It
-// recounts the responses, because a participant or a key may have been revoked since responding.
+// approvalOf completes the record of approval for the decision that ends a tool call.
 func (s *step) approvalOf(p *record, d DecisionEvent) (*machine.Approval, error) {
 	if p.Approval == nil || d.Outcome == OutcomeEscalated {
 		return nil, nil
 	}
-	var tally Tally
-	var yes []string
-	err := machine.EachRecord(s.Tx, "r/"+p.ID+nul, "", func(id string, kept *keptResponse[Response]) (bool, error) {
-		counts, err := s.counts(p, id)
-		if r := kept.Response; counts && r.ResponseType == Endorse { // a challenge stands whatever became of its key
-			counts, err = approval.Stands(s.World, kept.KID)
-		}
-		if r := kept.Response; counts {
-			if tally = tally.Add(r.ResponseType, r.Weight); r.ResponseType == Endorse && r.Weight.Sign() > 0 {
-				yes = append(yes, id)
-			}
-		}
-		return true, err
-	})
+	tally, yes, err := s.recount(p)
 	if err != nil {
 		return nil, err
 	}
@@ -61,8 +80,51 @@ func (s *step) approvalOf(p *record, d DecisionEvent) (*machine.Approval, error)
 		if carried, err = s.counts(p, d.Actor); err != nil {
 			return nil, err
 		}
-		carried, yes = carried && p.humanDecides() && (met || p.HumanOverride), append(yes, d.Actor)
+		carried = carried && p.humanDecides() && (met || p.HumanOverride)
+		yes = slices.DeleteFunc(yes, func(a approval.Answer) bool { return a.ID == d.Actor })
+		yes = append(yes, approval.Answer{ID: d.Actor, KID: s.KID, Signed: s.Signed})
 	}
-	by, err := approval.Counting(s.World, p.Author, p.Domain, yes)
-	return approval.Conclude(p.Approval, carried && d.Outcome == Approved, by), err
+	approvers, err := p.Opening.Approvers(s.World, p.Author, p.Domain, yes)
+	if err != nil {
+		return nil, err
+	}
+	return p.Opening.Conclude(s.World, p.Approval, carried && d.Outcome == Approved, approvers)
+}
+
+// recount adds up the responses to a tool call that count now, since a participant or a key may
+// have been revoked after responding. It also returns the endorsements that have weight.
+func (s *step) recount(p *record) (tally Tally, yes []approval.Answer, err error) {
+	parties := map[string]bool{}
+	err = machine.EachRecord(s.Tx, "r/"+p.ID+nul, "", func(id string, kept *keptResponse[Response]) (bool, error) {
+		r := kept.Response
+		counts, err := s.counts(p, id)
+		if counts && r.ResponseType == Endorse { // a challenge stands whatever became of its key
+			counts, err = approval.Stands(s.World, kept.KID)
+		}
+		if err != nil || !counts {
+			return true, err
+		}
+		party, err := p.Opening.Party(s.World, id, kept.KID)
+		if err != nil || parties[party] { // one installer may have succeeded another
+			return true, err
+		}
+		parties[party] = true
+		if tally = tally.Add(r.ResponseType, r.Weight); r.approves() {
+			yes = append(yes, approval.Answer{ID: id, KID: kept.KID, Signed: kept.Signed})
+		}
+		return true, nil
+	})
+	return tally, yes, err
+}
+
+func (r Response) approves() bool { return r.ResponseType == Endorse && r.Weight.Sign() > 0 }
+
+// withApprovers is a copy of a record of approval, which may be nil, with other signed answers.
+func withApprovers(a *machine.Approval, approvers []machine.Approver) *machine.Approval {
+	if a == nil {
+		return nil
+	}
+	changed := *a
+	changed.Approvers = approvers
+	return &changed
 }

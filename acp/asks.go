@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
@@ -120,8 +121,8 @@ func (p *record) deadline() machine.Stamp {
 	return p.Expires
 }
 
-// heldDomains lists the domains with proposals of a status in which the
-// actor holds a grant. It jumps from domain to domain.
+// heldDomains lists the domains with proposals of a status in which the actor holds a grant, or
+// may have a seat without one. It jumps from domain to domain.
 func (s *step) heldDomains(status Status) ([]string, error) {
 	prefix := "t/" + string(status) + nul
 	var held []string
@@ -134,9 +135,16 @@ func (s *step) heldDomains(status Status) ([]string, error) {
 		if err != nil || !found {
 			return held, err
 		}
-		if _, ok, err := s.World.Grant(s.Actor, domain); err != nil {
+		_, holds, err := s.World.Grant(s.Actor, domain)
+		if err == nil && !holds && status == Escalated {
+			var claim *authority.Domain
+			claim, err = authority.Of(s.World).Governing(domain)
+			holds = claim != nil
+		}
+		if err != nil {
 			return nil, err
-		} else if ok {
+		}
+		if holds {
 			held = append(held, domain)
 		}
 		after = domain + "\x01" // behind all its proposals, before the next domain
@@ -158,6 +166,9 @@ type askContext struct {
 	Escalation     *Escalation     `json:"escalation,omitempty"`
 	DerivedFrom    []string        `json:"derived_from,omitempty"`
 	Requires       []Dependency    `json:"requires,omitempty"`
+
+	Rule        *machine.AppliedRule `json:"rule,omitempty"`
+	NeedsReason bool                 `json:"needs_reason,omitempty"` // the rule asks for a note with an approval
 }
 
 func (s *step) ask(p *record) (machine.Ask, error) {
@@ -167,6 +178,9 @@ func (s *step) ask(p *record) (machine.Ask, error) {
 	c := askContext{
 		Type: p.Type, Domain: p.Domain, Author: p.Author, Classification: p.Classification,
 		Responses: p.Responses, Quorum: p.Quorum, PayloadHash: p.PayloadHash, DerivedFrom: p.DerivedFrom, Requires: p.dependencies,
+	}
+	if panel := p.panel(); panel != nil {
+		c.Rule, c.NeedsReason = p.Approval.Rule, panel.Reason
 	}
 	payload, err := s.payload(p.ID)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -31,20 +32,31 @@ func (s *step) escalate(b EscalateBody) (Result, error) {
 	return s.result(p, "")
 }
 
-// mayEscalate admits the author, operators, and whoever holds a grant in the
-// domain (§10.1). Who may not read a proposal does not pass it on to others.
+// mayEscalate admits the author, the operators that oversee the proposal, and whoever holds a
+// grant in the domain (§10.1). Who may not read a proposal does not pass it on to others.
 func (s *step) mayEscalate(p *record) error {
 	if s.Actor == p.Author {
 		return nil
 	}
-	who, ok, err := s.World.Principal(s.Actor)
-	if err != nil || ok && who.Kind == machine.Operator {
+	who, _, err := s.World.Principal(s.Actor)
+	if err != nil || who.Kind == machine.Operator && p.Opening == nil {
 		return err
 	}
-	if _, err := s.granted(s.Actor, p.Domain); err != nil {
+	if oversees, err := authority.Oversees(s.World, s.Actor, p.Domain, p.Author); err != nil || oversees {
 		return err
 	}
-	return s.readable(p)
+	_, err = s.granted(s.Actor, p.Domain)
+	if _, refused := machine.IsRefusal(err); refused && who.Kind == machine.Operator {
+		return machine.Refuse(machine.CodeNotAuthorized, "leave it to the author, its operator or the domain's owners",
+			"%s does not answer for %s, and holds no grant in %s", s.Actor, p.Author, p.Domain)
+	}
+	if err != nil {
+		return err
+	}
+	if err := s.readable(p); err != nil || p.Opening == nil {
+		return err
+	}
+	return s.authorized(p) // an escalation can fail a tool call
 }
 
 func (s *step) resolve(b ResolveBody) (Result, error) {
@@ -52,17 +64,15 @@ func (s *step) resolve(b ResolveBody) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if _, err := s.granted(s.Actor, p.Domain); err != nil {
+	if err := s.admitResolver(p, s.Actor); err != nil {
 		return Result{}, err
 	}
-	if s.Actor == p.Author {
-		return Result{}, machine.Refuse(CodeSelfResolution, "let another human with a grant in the domain resolve it", "%s is the author", s.Actor)
+	if p.Opening != nil {
+		if err := s.authorized(p); err != nil {
+			return Result{}, err
+		}
 	}
-	party, err := s.party(p)
-	if err != nil {
-		return Result{}, err
-	}
-	if err := party.admit(s.Actor); err != nil {
+	if err := s.followsRule(p, b); err != nil {
 		return Result{}, err
 	}
 	if err := approval.CheckSeen(p.Approval, b.CallSHA256, b.ContentSHA256); err != nil {
@@ -96,11 +106,11 @@ func (s *step) decide(p *record, state *State) error {
 			p.Escalation = &Escalation{}
 		}
 		p.Escalation.Reason, p.Escalation.At = state.Escalation, s.Now
-		party, err := s.party(p)
+		c, err := s.settingsOf(p)
 		if err != nil {
 			return err
 		}
-		p.Escalation.Responsible = cmp.Or(party.Name, p.Escalation.Responsible, p.Responsible)
+		p.Escalation.Responsible = cmp.Or(c.party.Name, p.Escalation.Responsible, p.Responsible)
 	}
 	if p.Escalation != nil {
 		d.Policy, d.Responsible = p.Escalation.Policy, p.Escalation.Responsible
@@ -109,7 +119,9 @@ func (s *step) decide(p *record, state *State) error {
 	if d.Approval, err = s.approvalOf(p, d); err != nil {
 		return err
 	}
-	p.Decisions = append(p.Decisions, d)
+	if err := s.addDecision(p, d); err != nil {
+		return err
+	}
 	if err := s.move(p, state.Status); err != nil {
 		return err
 	}
@@ -150,13 +162,16 @@ func (s *step) concerned(p *record) ([]string, error) {
 // result is the answer of an action on a proposal.
 func (s *step) result(p *record, weight string) (Result, error) {
 	r := Result{ProposalID: p.ID, Status: p.Status, Responses: p.Responses, Weight: weight}
-	if n := len(p.Decisions); n > 0 {
-		r.Decision = &p.Decisions[n-1]
-		if p.Classification > 0 { // an operator may escalate what it may not read
-			r.Decision = r.Decision.withoutLinks()
+	decisions, err := s.decisions(p)
+	if err != nil {
+		return Result{}, err
+	}
+	if n := len(decisions); n > 0 {
+		r.Decision = &decisions[n-1]
+		if p.restricted() { // an operator may escalate what it may not read
+			r.Decision = r.Decision.public()
 		}
 	}
-	var err error
 	r.Waiting, err = s.waiting(p)
 	return r, err
 }

@@ -6,10 +6,10 @@ import "github.com/deliberd/deliberd/machine"
 // are the audit log of §14.6: actor, action, proposal, payload hash, and the
 // time of the log entry they stand in. Decimals are exact strings.
 
-// tell adds an event about a proposal. All events of a classified one are
+// tell adds an event about a proposal. All events of a restricted one are
 // restricted, so that none has to be thought of when it learns to say more.
 func (s *step) tell(p *record, typ string, data any, to []string) {
-	s.Events = append(s.Events, machine.Event{Type: typ, Subject: p.ID, To: to, Restricted: p.Classification > 0, Data: data})
+	s.Events = append(s.Events, machine.Event{Type: typ, Subject: p.ID, To: to, Restricted: p.restricted(), Data: data})
 }
 
 type submittedEvent struct {

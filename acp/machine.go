@@ -16,7 +16,7 @@ var (
 	KindRespond   = machine.DeclareAction(table, "respond", everybody, "Endorse or challenge a pending proposal; each participant responds once.", (*step).respond, machine.Binding)
 	KindEscalate  = machine.DeclareAction(table, "escalate", everybody, "Escalate a pending proposal to a human.", (*step).escalate)
 	KindResolve   = machine.DeclareAction(table, "resolve", humans, "Approve or reject an escalated proposal (humans only).", (*step).resolve, machine.Binding)
-	KindConfigure = machine.DeclareAction(table, "configure", operators, "Configure hypothesis resolution, automatic escalation and clearances.", (*step).configure, machine.Binding)
+	KindConfigure = machine.DeclareAction(table, "configure", operators, "Configure escalation, clearances and hypotheses for your principals' proposals.", (*step).configure, machine.Binding)
 )
 
 // The queries.
@@ -73,9 +73,9 @@ func (*Machine) MayRead(tx machine.Tx, ctx machine.Ctx, reader, subject string) 
 // step is one action, or one passing of time, being applied, or one read.
 type step struct {
 	*machine.Step
-	configured *Config // nil until it is read
-	reviewed   int32   // waiting proposals looked at so far
-	sweeping   bool    // in Due, where only Work bounds a cascade
+	settings map[settingsKey]*settings // those that have been read
+	reviewed int32                     // waiting proposals looked at so far
+	sweeping bool                      // in Due, where only Work bounds a cascade
 }
 
 func newStep(s *machine.Step) *step { return &step{Step: s} }

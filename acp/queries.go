@@ -35,7 +35,8 @@ type View struct {
 	Proposal
 	Classification uint64          `json:"classification,omitempty"`
 	Level          string          `json:"level,omitempty" doc:"Name of the classification level."`
-	Withheld       bool            `json:"withheld,omitempty" doc:"The caller lacks clearance, so the payload, reasons, notes and lineage are omitted."`
+	MembersOnly    bool            `json:"members_only,omitempty" doc:"The rule of its domain restricts it to the rule's members."`
+	Withheld       bool            `json:"withheld,omitempty" doc:"The caller may not read it, so the payload, reasons, notes, lineage and signed answers are omitted."`
 	QuorumPolicy   *PolicyBody     `json:"quorum_policy,omitempty"`
 	Tally          ExactTally      `json:"tally"`
 	PayloadHash    string          `json:"payload_hash" doc:"SHA-256 of the payload's canonical JSON. Visible without clearance, so a guessed payload can be confirmed."`
@@ -67,17 +68,20 @@ func (s *step) get(b GetParams) (View, error) {
 	v := View{
 		Proposal: wire, Classification: p.Classification, QuorumPolicy: p.QuorumPolicy, PayloadHash: p.PayloadHash,
 		Tally:      ExactTally{p.Responses, p.VotesFor.String(), p.VotesAgainst.String()},
-		Escalation: p.Escalation, ResolutionNote: p.ResolutionNote, Decisions: append([]DecisionEvent{}, p.Decisions...),
+		Escalation: p.Escalation, ResolutionNote: p.ResolutionNote, MembersOnly: p.Readers != nil,
 		GraceMS: int64(p.Grace), DerivedFrom: p.DerivedFrom, Requires: p.dependencies,
 	}
-	if v.Waiting, err = s.waiting(p); err != nil || p.Classification == 0 {
+	if v.Decisions, err = s.decisions(p); err != nil {
+		return View{}, err
+	}
+	if v.Waiting, err = s.waiting(p); err != nil || !p.restricted() {
 		return v, err
 	}
-	config, err := s.config()
+	config, err := s.settingsOf(p)
 	if err != nil {
 		return View{}, err
 	}
-	if at := p.Classification; at < uint64(len(config.Levels)) {
+	if at := p.Classification; at > 0 && at < uint64(len(config.Levels)) {
 		v.Level = config.Levels[at]
 	}
 	may, err := s.mayRead(p)
@@ -132,7 +136,7 @@ type Row struct {
 	Outcome        Outcome   `json:"outcome,omitempty" enum:"approved,rejected,escalated,expired"`
 	Trigger        Trigger   `json:"trigger,omitempty" enum:"quorum,timeout,manual"`
 
-	Approval *machine.Approval `json:"approval,omitempty" doc:"Present once a tool call has ended."`
+	Approval *machine.Approval `json:"approval,omitempty" doc:"Present once a tool call has ended; without the signed answers."`
 }
 
 // Page is the answer of acp.list.

@@ -5,12 +5,18 @@ import (
 	"encoding/json"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // React implements machine.Machine: it notes which rounds and runs of the other
-// protocols exist and how they end, and resolves the proposals that wait for them.
+// protocols exist and how they end, and resolves the proposals that wait for them. It also ends the
+// settings of an operator that retires.
 func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
+	if retired, ok := e.Data.(roster.Retire); ok && ctx.Version >= authority.Since {
+		return nil, tx.Delete([]byte(prefixOwn + retired.ID))
+	}
 	var hear func(*step, Protocol, machine.Event) error
 	switch e.Type {
 	case "agora.proposed", "deliberatic.opened", "bounce.started":
@@ -35,6 +41,20 @@ type heard struct {
 	Answer   json.RawMessage `json:"answer"`
 	Outcome  string          `json:"outcome"` // Bounce
 	Document string          `json:"document_sha256"`
+
+	Approval struct {
+		Approved bool                 `json:"approved"`
+		Rule     *machine.AppliedRule `json:"rule"`
+	} `json:"approval"`
+}
+
+// outcome is the protocol's own, except that a round under a rule is approved only if it has met the rule.
+func (h heard) outcome() string {
+	outcome := cmp.Or(h.Outcome, h.Resolution.Outcome, h.Status)
+	if outcome == string(Approved) && h.Approval.Rule != nil && !h.Approval.Approved {
+		return authority.CodeRuleUnmet
+	}
+	return outcome
 }
 
 // opened notes a new round or run. Its opener is the one whose quota it counts against.
@@ -59,7 +79,7 @@ func (s *step) ended(protocol Protocol, e machine.Event) error {
 	if text, err := json.Marshal(e.Data); err != nil || json.Unmarshal(text, &h) != nil {
 		return machine.Refuse(machine.CodeMalformed, "emit an object with the outcome as a string", "cannot read the event %s", e.Type)
 	}
-	if err := of.end(Ending{cmp.Or(h.Outcome, h.Resolution.Outcome, h.Status), h.Answer, h.Document}, At(s.Now)); err != nil {
+	if err := of.end(Ending{h.outcome(), h.Answer, h.Document}, At(s.Now)); err != nil {
 		return err
 	}
 	return s.conclude(protocol, e.Subject, of)

@@ -30,6 +30,9 @@ func (s *step) respond(b RespondBody) (Result, error) {
 	if err := approval.CheckSeen(p.Approval, b.CallSHA256, b.ContentSHA256); err != nil {
 		return Result{}, err
 	}
+	if err := s.countOnce(p); err != nil {
+		return Result{}, err
+	}
 	settled := state.Count(b.ResponseType, r.Weight, r.Timestamp)
 	p.count(state.Tally)
 	if err := s.putResponse(p, r); err != nil {

@@ -29,17 +29,12 @@ func (p Party) includes(human string) bool {
 	return len(p.Humans) == 0 || slices.Contains(p.Humans, human)
 }
 
-func (p Party) admit(human string) error {
+// admit refuses a human who is not a member. remedy says how the party is changed.
+func (p Party) admit(human, remedy string) error {
 	if p.includes(human) {
 		return nil
 	}
-	return machine.Refuse(CodeNotResponsible, "leave it to them, or have an operator change the party with acp.configure", "%s is responsible in %s, and %s is not a member", p.Name, p.Domain, human)
-}
-
-// party is looked up at each use, so that operators can replace members who have left.
-func (s *step) party(p *record) (Party, error) {
-	c, err := s.config()
-	return partyOf(c.Responsible, p.Domain), err
+	return machine.Refuse(CodeNotResponsible, "leave it to them, or "+remedy, "%s is responsible in %s, and %s is not a member", p.Name, p.Domain, human)
 }
 
 // checkParties refuses members who could never resolve anything.
@@ -56,25 +51,77 @@ func (s *step) checkParties(parties []Party) error {
 	return nil
 }
 
-// mayResolve reports whether somebody could resolve an escalation of the proposal:
-// a human of the responsible party with a grant in its domain who is not the author.
+// admitResolver refuses a human who has no part in the proposal's escalation.
+func (s *step) admitResolver(p *record, id string) error {
+	panel := p.panel()
+	if panel == nil {
+		if _, err := s.granted(id, p.Domain); err != nil {
+			return err
+		}
+	}
+	if id == p.Author {
+		return machine.Refuse(CodeSelfResolution, "let another human with a grant in the domain resolve it", "%s is the author", id)
+	}
+	c, err := s.settingsOf(p)
+	if err != nil {
+		return err
+	}
+	if err := c.party.admit(id, c.remedy()); err != nil {
+		return err
+	}
+	if panel == nil {
+		return s.admitOutsider(p, c, id)
+	}
+	if _, seated := panel.Seats[id]; !seated {
+		return machine.Refuse(CodeNotResponsible, "leave it to the rule's members; registry.domain lists them",
+			"the rule of %s does not let %s decide this call", p.Approval.Rule.Domain, id)
+	}
+	return nil
+}
+
+// admitOutsider refuses another operator's human for a classified proposal, unless the settings
+// name them in the party. A clearance is enough too, except for a tool call.
+func (s *step) admitOutsider(p *record, c *settings, id string) error {
+	if p.Classification == 0 {
+		return nil
+	}
+	who, _, err := s.World.Principal(id)
+	if err != nil || c.insider(who) {
+		return err
+	}
+	if len(c.party.Humans) > 0 && (c.named || !c.sealed) || !c.sealed && c.clearance(who) >= p.Classification {
+		return nil
+	}
+	return machine.Refuse(CodeNotResponsible, "have "+c.operator+" name you in a responsible party with acp.configure",
+		"the proposal is classified, and %s belongs to another operator than its author", id)
+}
+
+// mayResolve reports whether somebody is a human whose resolution of the proposal would count.
 func (s *step) mayResolve(p *record, id string) (bool, error) {
 	who, ok, err := s.World.Principal(id)
-	if err != nil || !ok || who.Kind != machine.Human || id == p.Author {
+	if err != nil || !ok || who.Kind != machine.Human {
 		return false, err
 	}
-	if party, err := s.party(p); err != nil || !party.includes(id) {
-		return false, err
-	}
-	if _, ok, err = s.World.Grant(id, p.Domain); err != nil || !ok {
+	err = s.admitResolver(p, id)
+	if _, refused := machine.IsRefusal(err); refused {
+		return false, nil
+	} else if err != nil {
 		return false, err
 	}
 	return s.counts(p, id)
 }
 
+// candidates lists those among whom a proposal's responders and resolvers are, ascending.
+func (s *step) candidates(p *record) ([]string, error) {
+	if panel := p.panel(); panel != nil {
+		return panel.Members(), nil
+	}
+	return s.World.Holders(p.Domain)
+}
+
 // resolvers lists who may resolve an escalated proposal, ascending.
 func (s *step) resolvers(p *record) ([]string, error) {
-	holders, err := s.World.Holders(p.Domain)
+	holders, err := s.candidates(p)
 	if err != nil {
 		return nil, err
 	}
@@ -94,6 +141,8 @@ func (s *step) resolvers(p *record) ([]string, error) {
 const (
 	nobodyResolves = "Nobody can resolve it: no human but the author holds a grant in the domain. An operator can give one with registry.grant."
 	nobodyInParty  = "Nobody can resolve it: no member of %s but the author holds a grant in the domain. An operator can give one with registry.grant, or change the party with acp.configure."
+	nobodyAdmitted = "Nobody can resolve it: it is classified, and no human of %s but the author holds a grant in the domain. That operator can give one with registry.grant, or name other operators' humans as a party with acp.configure."
+	nobodyOnPanel  = "Nobody can resolve it: no member of the domain's rule is left who may. Submit it again once the domain's record has been changed."
 	stillRequired  = "It cannot be approved until all that it requires is met; acp.get shows what is open."
 )
 
@@ -112,9 +161,25 @@ func (s *step) waiting(p *record) (Waiting, error) {
 	if err != nil || len(all) > 0 {
 		return Waiting{WaitsFor: all}, err
 	}
-	party, err := s.party(p)
-	if len(party.Humans) > 0 {
-		return Waiting{all, fmt.Sprintf(nobodyInParty, party.Name)}, err
+	note, err := s.whyNobody(p)
+	return Waiting{all, note}, err
+}
+
+// whyNobody is the note for an escalation that has no resolvers.
+func (s *step) whyNobody(p *record) (string, error) {
+	c, err := s.settingsOf(p)
+	switch {
+	case err != nil:
+		return "", err
+	case p.panel() != nil:
+		return nobodyOnPanel, nil
+	case len(c.party.Humans) > 0:
+		return fmt.Sprintf(nobodyInParty, c.party.Name), nil
+	case p.Opening == nil || p.Classification == 0 || c.claim != nil:
+		return nobodyResolves, nil
 	}
-	return Waiting{all, nobodyResolves}, err
+	if sole, err := s.soleOperator(); err != nil || sole {
+		return nobodyResolves, err
+	}
+	return fmt.Sprintf(nobodyAdmitted, c.operator), nil
 }

@@ -25,7 +25,7 @@ func endedProposal(tx machine.Tx, id string) (*archive.Ended, error) {
 	for _, key := range p.statusKeys() {
 		e.Add(string(key))
 	}
-	return e, e.AddUnder(tx, "r/"+id+nul, "g/"+id+nul)
+	return e, e.AddUnder(tx, "r/"+id+nul, "g/"+id+nul, prefixApprovers+id)
 }
 
 // unlinkedSubject is the key of what proposals could require of a decision, unless one does.

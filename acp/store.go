@@ -12,9 +12,11 @@ import (
 
 // Keys of the machine. A domain and a participant end before the next NUL, which neither can hold.
 //
-//	c                              configuration
+//	c                              the shared settings
+//	d/OPERATOR                     an operator's own settings
 //	p/ID                           record of a proposal
 //	y/ID                           its payload
+//	a/ID                           the approvers of a tool call that has ended, with their signed answers
 //	r/ID NUL PARTICIPANT           one response
 //	g/ID NUL PARTICIPANT           a participant of a unanimous quorum
 //	s/STATUS NUL ID                proposals by status
@@ -26,8 +28,11 @@ import (
 //	w/REF NUL ID                   a pending proposal that requires REF
 //	l/REF NUL ID                   an entry that derives from REF or requires it
 const (
-	nul      = "\x00"
-	expiries = machine.Schedule("x/")
+	nul             = "\x00"
+	expiries        = machine.Schedule("x/")
+	keyShared       = "c"
+	prefixOwn       = "d/"
+	prefixApprovers = "a/"
 )
 
 // record is what the machine keeps of a proposal besides payload and responses.
@@ -58,6 +63,10 @@ type record struct {
 	Approval      *machine.Approval `json:"approval,omitempty"` // of a tool call, as requested; its last decision has the result
 	HumanOverride bool              `json:"human_override,omitempty"`
 
+	Opening    *approval.Opening `json:"opening,omitempty"`
+	Installers []string          `json:"installers,omitempty"` // operators whose keys, installed after the opening, have responded
+	Readers    []string          `json:"readers,omitempty"`    // the rule's members, if it restricts the proposal to them
+
 	dependencies []Dependency // how Requires stand; see loadDependencies
 }
 
@@ -78,6 +87,8 @@ type keptResponse[R Response | wireResponse] struct {
 	ActionID string `json:"action_id"`
 	Response R      `json:"response"`
 	KID      string `json:"kid,omitempty"` // that signed a response to a tool call
+
+	Signed json.RawMessage `json:"signed,omitempty"` // an endorsement of a tool call, for the record of approval
 }
 
 // state is the record as the library's state machine sees it.
@@ -194,7 +205,34 @@ func (s *step) hasResponded(id, participant string) (bool, error) {
 }
 
 func (s *step) putResponse(p *record, r Response) error {
-	return machine.Save(s.Tx, "r/"+p.ID+nul+r.ParticipantID, &keptResponse[wireResponse]{N: p.Responses, ActionID: s.ID, Response: r.wire(), KID: approval.Key(s.Step, p.Approval)})
+	kept := keptResponse[wireResponse]{N: p.Responses, ActionID: s.ID, Response: r.wire(), KID: approval.Key(s.Step, p.Approval)}
+	if p.Opening != nil && p.Approval != nil && r.approves() {
+		kept.Signed = s.Signed
+	}
+	return machine.Save(s.Tx, "r/"+p.ID+nul+r.ParticipantID, &kept)
+}
+
+// addDecision keeps the signed answers apart, because lists and links read a record without needing them.
+func (s *step) addDecision(p *record, d DecisionEvent) (err error) {
+	if d.Approval != nil && len(d.Approval.Approvers) > 0 {
+		err = machine.Save(s.Tx, prefixApprovers+p.ID, d.Approval.Approvers)
+		d.Approval = withApprovers(d.Approval, nil)
+	}
+	p.Decisions = append(p.Decisions, d)
+	return err
+}
+
+// decisions lists a proposal's Decision Events as they were emitted.
+func (s *step) decisions(p *record) ([]DecisionEvent, error) {
+	all := append([]DecisionEvent{}, p.Decisions...)
+	n := len(all)
+	if n == 0 || p.Opening == nil || all[n-1].Approval == nil {
+		return all, nil
+	}
+	var approvers []machine.Approver
+	_, err := machine.Read(s.Tx, prefixApprovers+p.ID, &approvers)
+	all[n-1].Approval = withApprovers(all[n-1].Approval, approvers)
+	return all, err
 }
 
 func (s *step) eligible(id, participant string) (bool, error) {

@@ -25,18 +25,24 @@ func (s *step) submit(b SubmitBody) (Result, error) {
 	if _, err := s.granted(s.Actor, b.Domain); err != nil {
 		return Result{}, err
 	}
-	config, err := s.config()
+	p, err := s.newRecord(b)
 	if err != nil {
 		return Result{}, err
 	}
-	p, err := s.newRecord(b, config)
+	if err := s.convene(p, b); err != nil {
+		return Result{}, err
+	}
+	c, err := s.settingsOf(p)
 	if err != nil {
+		return Result{}, err
+	}
+	if err := s.schedule(p, b, c.Config); err != nil {
 		return Result{}, err
 	}
 	if err := s.link(p); err != nil {
 		return Result{}, err
 	}
-	audience, err := s.audience(p, config)
+	audience, err := s.audience(p)
 	if err != nil {
 		return Result{}, err
 	}
@@ -50,7 +56,7 @@ func (s *step) submit(b SubmitBody) (Result, error) {
 	if err := s.insert(p, b.Payload); err != nil {
 		return Result{}, err
 	}
-	return s.begin(p, b, config, audience)
+	return s.begin(p, b, c.Config, audience)
 }
 
 // begin resolves what does not wait for responses.
@@ -93,17 +99,27 @@ func (p *record) outOfReach(audience []string) string {
 }
 
 // newRecord is the record of a submission.
-func (s *step) newRecord(b SubmitBody, c Config) (*record, error) {
+func (s *step) newRecord(b SubmitBody) (*record, error) {
 	hash, err := payloadHash(b.Payload)
 	if err != nil {
 		return nil, err
 	}
-	if n := uint64(len(c.Levels)); n > 0 && b.Classification >= n {
-		return nil, machine.Refuse(machine.CodeOutOfRange, "use the number of a level, from 0", "classification is %d, the levels are %q", b.Classification, c.Levels)
-	}
 	p := &record{
 		ID: s.ID, Type: b.Type, Domain: b.Domain, Author: s.Actor, Status: Pending, Quorum: max(1, b.Quorum), QuorumPolicy: b.QuorumPolicy,
 		Created: s.Now, PayloadHash: hash, Classification: b.Classification, Responsible: b.Responsible, DerivedFrom: b.DerivedFrom, Requires: b.Requires,
+		Opening: approval.Open(s.Step),
+	}
+	if b.Type == ProposalType {
+		p.Approval = approval.OfCall(s.Step, b.Payload, 1) // weights decide, so one endorsement can carry a quorum
+		p.HumanOverride = p.Approval != nil && (b.HumanOverride || b.EscalatePolicy != "")
+	}
+	return p, nil
+}
+
+// schedule checks a new record against its settings, and fixes its quorum and its deadline by them.
+func (s *step) schedule(p *record, b SubmitBody, c Config) error {
+	if n := uint64(len(c.Levels)); n > 0 && b.Classification >= n {
+		return machine.Refuse(machine.CodeOutOfRange, "use the number of a level, from 0", "classification is %d, the levels are %q", b.Classification, c.Levels)
 	}
 	switch {
 	case b.ExpiresAt != nil:
@@ -112,7 +128,7 @@ func (s *step) newRecord(b SubmitBody, c Config) (*record, error) {
 		p.Expires = s.Now + machine.Stamp(b.ExpiresInMS)
 	}
 	if b.ExpiresAt != nil && p.Expires <= s.Now || p.Expires > maxExpiresAt {
-		return nil, machine.Refuse(machine.CodeOutOfRange, "give a time that is still to come", "expires_at is %s, it is %s now", At(p.Expires), At(s.Now))
+		return machine.Refuse(machine.CodeOutOfRange, "give a time that is still to come", "expires_at is %s, it is %s now", At(p.Expires), At(s.Now))
 	}
 	switch {
 	case c.resolves(b.Type):
@@ -123,22 +139,21 @@ func (s *step) newRecord(b SubmitBody, c Config) (*record, error) {
 	if p.Expires != 0 {
 		p.Grace = machine.Stamp(c.GraceMS)
 	}
-	if b.Type == ProposalType {
-		p.Approval = approval.OfCall(s.Step, b.Payload, 1) // weights decide, so one endorsement can carry a quorum
-		p.HumanOverride = p.Approval != nil && (b.HumanOverride || b.EscalatePolicy != "")
-	}
-	return p, nil
+	return nil
 }
 
 // audience lists the author and those who may respond.
-func (s *step) audience(p *record, c Config) ([]string, error) {
+func (s *step) audience(p *record) ([]string, error) {
+	if p.panel() != nil { // it is escalated at once, and its resolvers hear of that
+		return []string{p.Author}, nil
+	}
 	holders, err := s.World.Holders(p.Domain)
 	if err != nil || p.Classification == 0 && p.Approval == nil {
 		return holders, err
 	}
 	var out []string
 	for _, id := range holders {
-		level, err := s.clearance(c, id)
+		cleared, err := s.isCleared(p, id)
 		if err != nil {
 			return nil, err
 		}
@@ -146,7 +161,7 @@ func (s *step) audience(p *record, c Config) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if id == p.Author || counts && level >= p.Classification {
+		if id == p.Author || counts && cleared {
 			out = append(out, id)
 		}
 	}

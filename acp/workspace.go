@@ -178,7 +178,7 @@ func (w *Workspace) Resolve(proposalID, human string, outcome Outcome, now Time)
 	if err != nil {
 		return err
 	}
-	if err := partyOf(w.Parties, e.proposal.Domain).admit(human); err != nil {
+	if err := partyOf(w.Parties, e.proposal.Domain).admit(human, "change Workspace.Parties"); err != nil {
 		return err
 	}
 	state := e.state

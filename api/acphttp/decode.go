@@ -48,7 +48,10 @@ func bodyOf[B any](text []byte) (members, error) {
 
 // restrictions are the optional members without which a proposal is public or easier to
 // approve. A misspelling of one is refused, where other unknown members are ignored.
-var restrictions = []string{"classification", "requires", "escalate_policy", "quorum_policy", "expires_in_ms", "expires_at"}
+var restrictions = []string{
+	"classification", "requires", "escalate_policy", "quorum_policy", "expires_in_ms", "expires_at",
+	"call_sha256", "content_sha256",
+}
 
 // resembledRestriction returns the restriction that a name is close to, or "".
 func resembledRestriction(name string) string {

@@ -99,7 +99,7 @@ func acpNotice(owner string, l Leaf) (notice, error) {
 	}
 	v, err := read(l, owner, acp.QueryGet, acp.GetParams{ProposalID: l.Subject})
 	d := decision{content: v.Payload, by: v.Author}
-	if v.Classification > 0 { // a channel has more readers than the owner
+	if v.Classification > 0 || v.MembersOnly { // a channel has more readers than the owner
 		d.content, d.classified = nil, true
 	}
 	if _, isCall := toolcall.Read(v.Payload); v.ExpiresAt != nil && (isCall || l.Type == "acp.submitted") {

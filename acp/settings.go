@@ -1,0 +1,187 @@
+package acp
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// settings are what applies to one proposal. They come from its domain's record, or else from its
+// author's operator, with the shared settings for whatever that operator has not set.
+type settings struct {
+	Config             // its Clearances are the shared ones
+	own    []Clearance // of the operator or the record, sorted
+	party  Party
+	// named says that the operator or the record has chosen the party. Any operator may have
+	// written the shared settings before [authority.Since].
+	named bool
+
+	operator string            // of the author; empty if only the shared settings apply
+	claim    *authority.Domain // nil outside every claim
+	recorded bool              // the domain's record has replaced the operator's settings
+	sealed   bool              // the proposal is a classified tool call, closed to outsiders
+}
+
+// settingsKey is all that a proposal's settings depend on, besides the state.
+type settingsKey struct {
+	author, domain string
+	sealed, ruled  bool
+}
+
+// settingsOf is looked up at each use, so that operators can replace members who have left. A
+// proposal that was opened before [authority.Since] keeps the shared settings until it ends.
+func (s *step) settingsOf(p *record) (*settings, error) {
+	key := settingsKey{domain: p.Domain}
+	if p.Opening != nil || s.Version >= authority.Since && p.Status != Pending && p.Status != Escalated {
+		key.author, key.sealed, key.ruled = p.Author, p.Approval != nil && p.Classification > 0, p.panel() != nil
+	}
+	if known := s.settings[key]; known != nil {
+		return known, nil
+	}
+	found, err := s.readSettings(key)
+	if s.settings == nil {
+		s.settings = map[settingsKey]*settings{}
+	}
+	s.settings[key] = found
+	return found, err
+}
+
+func (s *step) readSettings(key settingsKey) (*settings, error) {
+	shared, err := s.sharedSettings()
+	if err != nil {
+		return nil, err
+	}
+	if key.author == "" {
+		return &settings{Config: shared, party: partyOf(shared.Responsible, key.domain)}, nil
+	}
+	author, _, err := s.World.Principal(key.author)
+	if err != nil {
+		return nil, err
+	}
+	c := &settings{operator: author.Operator, sealed: key.sealed}
+	if c.claim, err = authority.Of(s.World).Governing(key.domain); err != nil {
+		return nil, err
+	}
+	var own ConfigureBody
+	switch {
+	case c.claim != nil && c.claim.Record != nil && c.claim.Record.ACP != nil:
+		shared, own, c.recorded = defaultSettings(), recordedSettings(c.claim.Record), true
+	case key.ruled: // no single operator may narrow a rule's members
+		shared = defaultSettings()
+	default:
+		if own, err = s.ownSettings(c.operator); err != nil {
+			return nil, err
+		}
+	}
+	if key.sealed {
+		if shared, err = s.defused(shared, c, key); err != nil {
+			return nil, err
+		}
+	}
+	c.Config, c.own, c.named = shared.with(own), own.Clearances, own.Responsible != nil
+	c.party = partyOf(c.Responsible, key.domain)
+	return c, nil
+}
+
+// recordedSettings translates the acp block of a domain's record.
+func recordedSettings(r *authority.Record) ConfigureBody {
+	b := ConfigureBody{Hypotheses: r.ACP.Hypotheses, Levels: r.ACP.Levels, GraceMS: &r.ACP.GraceMS}
+	if r.ACP.Escalate != "" {
+		b.Escalate = []PolicyRule{{Policy: r.ACP.Escalate, Domain: "*"}}
+	}
+	if len(r.ACP.Responsible) > 0 {
+		b.Responsible = []Party{{Name: r.Domain, Domain: r.Domain, Humans: r.ACP.Responsible}}
+	}
+	for _, id := range slices.Sorted(maps.Keys(r.ACP.Clearances)) {
+		b.Clearances = append(b.Clearances, Clearance{Principal: id, Level: new(r.ACP.Clearances[id])})
+	}
+	return b
+}
+
+// defused removes from the shared settings whatever would let another operator, which may have
+// written them, decide or block a classified tool call. A shared party can still narrow the call's
+// approvers to some of the insiders, because their own operator may have wanted that.
+func (s *step) defused(shared Config, c *settings, key settingsKey) (Config, error) {
+	sole, err := s.soleOperator()
+	if err != nil {
+		return shared, err
+	}
+	if !sole {
+		shared.Levels = nil
+	}
+	parties := shared.Responsible
+	shared.Responsible = nil
+	for _, party := range parties {
+		if !covers(party.Domain, key.domain) {
+			continue
+		}
+		usable, members := len(party.Humans) == 0, party.Humans
+		party.Humans = nil
+		for _, id := range members {
+			who, _, err := s.World.Principal(id)
+			counts, unread := approval.Counts(s.World, key.author, key.domain, id)
+			if err := cmp.Or(err, unread); err != nil {
+				return shared, err
+			}
+			if c.insider(who) {
+				party.Humans, usable = append(party.Humans, id), usable || counts || sole
+			}
+		}
+		if usable {
+			shared.Responsible = []Party{party}
+			break
+		}
+	}
+	return shared, nil
+}
+
+// insider reports whether a principal belongs to the author's operator or, in a claim, to an owner.
+func (c *settings) insider(who machine.Principal) bool {
+	if c.claim != nil {
+		return c.claim.Owns(who.Operator)
+	}
+	return c.operator == "" || who.Operator == c.operator
+}
+
+// clearance is the highest classification that a principal may read.
+func (c *settings) clearance(who machine.Principal) uint64 {
+	byName, byKind := Clearance{Principal: who.ID}, Clearance{Kind: who.Kind}
+	named := entryOf(c.own, byName)
+	if c.sealed && !c.insider(who) {
+		if c.claim != nil && !c.recorded {
+			return 0
+		}
+		return named.level()
+	}
+	if named = cmp.Or(named, entryOf(c.Clearances, byName)); named != nil && named.Level != nil {
+		return *named.Level
+	}
+	own, shared := entryOf(c.own, byKind), entryOf(c.Clearances, byKind)
+	switch {
+	case own == nil:
+		return shared.level()
+	case who.Operator == c.operator:
+		return own.level()
+	}
+	return min(own.level(), shared.level()) // other operators choose who is of a kind
+}
+
+// level is 0 for an entry that is absent or has been removed.
+func (e *Clearance) level() uint64 {
+	if e == nil || e.Level == nil {
+		return 0
+	}
+	return *e.Level
+}
+
+// remedy says who changes these settings, and how.
+func (c *settings) remedy() string {
+	if c.recorded {
+		return "have the acp block of the domain's record changed with registry.set_domain"
+	}
+	return "have " + cmp.Or(c.operator, "an operator") + " change that with acp.configure"
+}

@@ -6,7 +6,7 @@
 // with which the voters of one epoch attested that root (package attest). Its
 // links lead to these voters: each is the leaf in which the voters changed,
 // under the last note of those before. [Trust] begins with the genesis and
-// follows them.
+// follows them. [Checked.Require] then says whether the leaf approves a call.
 package proof
 
 import (
@@ -240,6 +240,7 @@ func (t *Trust) followChange(l Leaf) error {
 
 // Checked is what a proof has shown.
 type Checked struct {
+	Cluster string      // genesis hash
 	Record  *fsm.Record // nil: the leaf's text is withheld
 	Answer  *fsm.Kept   // of a proof of an answer
 	Head    attest.Head // of the log that was signed
@@ -267,7 +268,7 @@ func (t *Trust) Check(p *Proof) (*Checked, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Checked{Record: rec, Head: note.Head, Epoch: note.View.Epoch, Faults: t.Faults(), Recoveries: t.Recoveries(), Restores: t.restores}
+	c := &Checked{Cluster: p.Cluster, Record: rec, Head: note.Head, Epoch: note.View.Epoch, Faults: t.Faults(), Recoveries: t.Recoveries(), Restores: t.restores}
 	for _, v := range note.Votes {
 		c.Signers = append(c.Signers, t.voters[note.View.Epoch-1].Node(v.Voter))
 	}
@@ -297,7 +298,7 @@ func CheckUnder(note string, p *Proof) (*Checked, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Checked{Record: rec, Head: head, Restores: restores}
+	c := &Checked{Cluster: p.Cluster, Record: rec, Head: head, Restores: restores}
 	if p.Answer != nil {
 		c.Answer, err = answer(rec, p.Answer)
 	}

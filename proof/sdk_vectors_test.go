@@ -50,11 +50,14 @@ func TestWriteVectorsForTheSDKs(t *testing.T) {
 	v.restores()
 	v.recoveries()
 	v.mutations(200)
+	v.demands()
+	v.forgeries()
+	v.keyFiles()
 	canonical := canonicalVectors(3000)
 	if *sdkVectors == "" {
 		return
 	}
-	text := must(json.Marshal(map[string]any{"proofs": v.proofs, "canonical": canonical}))
+	text := must(json.Marshal(map[string]any{"proofs": v.proofs, "canonical": canonical, "approvals": v.approvals, "keys": v.keys}))
 	if err := os.WriteFile(*sdkVectors, text, 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -109,8 +112,10 @@ func (p proofVector) verify() (*proven, error) {
 
 type vectors struct {
 	*testing.T
-	random *rand.ChaCha8
-	proofs []proofVector
+	random    *rand.ChaCha8
+	proofs    []proofVector
+	approvals []approvalVector
+	keys      []keysVector
 }
 
 // judge records a vector with the Go verifier's result.

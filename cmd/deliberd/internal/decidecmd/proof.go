@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -26,7 +27,7 @@ import (
 func (a *app) proofCommand() *cobra.Command {
 	return cli.Group("proof", "Get inclusion proofs for the signed log, and verify them offline",
 		"  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof verify verdict.proof --trust genesis.json",
-		a.proofGet(), a.proofNote(), a.proofVerify())
+		a.proofGet(), a.proofNote(), a.proofVerify(), a.proofKey())
 }
 
 func (a *app) proofGet() *cobra.Command {
@@ -173,6 +174,7 @@ type proven struct {
 	LeafHash string          `json:"leaf"`
 
 	Approval   *machine.Approval    `json:"approval,omitempty"`
+	Verified   []string             `json:"verified,omitempty"`  // approvers whose signatures --keys has verified
 	Operators  []string             `json:"operators,omitempty"` // own the signers
 	Restores   []membership.Restore `json:"restores,omitempty"`
 	Recoveries []proof.Recovery     `json:"recoveries,omitempty"`
@@ -191,14 +193,20 @@ which is in every node's data directory, or a signed checkpoint ("deliberd proof
 note") from a source you trust.
 
 By default the command succeeds for any authentic proof, also that of a rejection.
-With --call, --call-sha256, --approvals or --approvers, it succeeds only for an
-approval that meets them all. A tool call is given by its server, tool and arguments.
-Anybody can have a call approved by principals of their own choice, so name the
-permitted ones with --approvers. Without --approvals, no others may have approved.
-The use of a standing approval counts only with --standing.`,
+With any other flag, it succeeds only for an approval that meets them all. A tool
+call is given by its server, tool and arguments. Anybody can have a call approved by
+principals of their own choice, so name the rule with --rule, or the permitted ones
+with --approvers. Without --approvals, no others may have approved. The use of a
+standing approval counts only with --standing, and an emergency with --emergency.
+
+With --keys, only approvers count who have signed a yes for this call with a key in
+the file, so that not even all nodes together can forge the approval. It needs the
+call and --approvals. Each approver prints their line with "deliberd proof key".`,
 		Example: `  deliberd proof verify verdict.proof --trust genesis.json
   deliberd proof verify verdict.proof --trust head.note
-  deliberd proof verify call.proof --trust genesis.json --call @call.json --approvals 2 --approvers ada,ben,cyd`,
+  deliberd proof verify call.proof --trust genesis.json --call @call.json --approvals 2 --approvers ada,ben,cyd
+  deliberd proof verify call.proof --trust genesis.json --call @call.json --rule acme.deploy --operators 2
+  deliberd proof verify call.proof --trust genesis.json --call @call.json --approvals 2 --keys approvers.keys`,
 		Args: cli.Args("FILE"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			if trusted == "" {
@@ -218,19 +226,22 @@ The use of a standing approval counts only with --standing.`,
 			}
 			shown := describeProof(p, checked)
 			if expected != nil {
-				err := expected.Check(shown.Approval)
+				counted, err := checked.Require(*expected)
 				if r, ok := machine.IsRefusal(err); ok && r.Code == approval.CodeOtherCall {
 					return withRecordedCall(err)
 				}
 				if err != nil {
 					return err
 				}
+				if expected.Keys != nil {
+					shown.Verified = counted
+				}
 			}
 			return a.Show(shown, func(w io.Writer) { printProof(w, shown) })
 		},
 	}
 	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file or signed checkpoint (required)")
-	flags.declare(cmd)
+	flags.declare(cmd, &a.Flags.Keys)
 	return cmd
 }
 
@@ -238,7 +249,7 @@ func describeProof(p *proof.Proof, c *proof.Checked) proven {
 	s := proven{Proven: true, Cluster: p.Cluster, Size: c.Head.Size, Root: c.Head.Root.String(), Epoch: c.Epoch, Signers: c.Signers, Faults: c.Faults, LeafHash: p.Leaf.Hash.String(), Operators: c.Operators, Restores: c.Restores, Recoveries: c.Recoveries}
 	if c.Record != nil {
 		s.Type, s.Subject, s.StampMS, s.Data = c.Record.Type, c.Record.Subject, c.Record.Stamp, c.Record.Data
-		s.Approval = approval.Read(s.Type, s.Data)
+		s.Approval = c.Approval()
 	}
 	if c.Answer != nil {
 		s.Answer, s.Refused = c.Answer.Result, c.Answer.Code
@@ -255,8 +266,11 @@ func printProof(w io.Writer, s proven) {
 	if what == "" {
 		what = "withheld or erased; its leaf hashes to " + s.LeafHash
 	}
-	cli.Facts(w, "proven", what, "about", s.Subject, "approval", approvalText(s.Approval), "at", cli.Stamp(s.StampMS), "data", string(s.Data), "answer", string(s.Answer), "refused", s.Refused,
-		"cluster", s.Cluster, "restored", cli.RestoresText(s.Restores), "log", fmt.Sprintf("size %d, root %s", s.Size, s.Root), "signed by", signed, "operators", strings.Join(s.Operators, ", "))
+	cli.Facts(w, slices.Concat([]string{"proven", what, "about", s.Subject}, approvalFacts(s.Approval, s.Verified), []string{
+		"at", cli.Stamp(s.StampMS), "data", string(s.Data), "answer", string(s.Answer), "refused", s.Refused,
+		"cluster", s.Cluster, "restored", cli.RestoresText(s.Restores), "log", fmt.Sprintf("size %d, root %s", s.Size, s.Root),
+		"signed by", signed, "operators", strings.Join(s.Operators, ", "),
+	})...)
 	printRecoveries(w, s.Recoveries)
 	if len(s.Signers) > 0 && s.Faults == 0 {
 		fmt.Fprintln(w, "the cluster had fewer than four voters on the way: one of them could have lied")

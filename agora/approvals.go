@@ -24,12 +24,18 @@ func (p Proposal) checkApprovals() error {
 // resolve decides a round by its own rule, or returns nil while it is pending. yes is the number
 // of yes votes that count as approvals.
 func (p Proposal) resolve(t Tally, yes uint64, veto *Veto, now int64) *Resolution {
-	switch {
-	case p.Approvals == 0 || veto != nil:
+	if p.Approvals == 0 || veto != nil {
 		return resolve(p.Quorum, t, veto, p.timedOut(now), now)
-	case yes >= p.Approvals:
+	}
+	return p.resolveApprovals(t, yes >= p.Approvals, yes+t.VotersRegistered-t.VotesCast >= p.Approvals, now)
+}
+
+// resolveApprovals decides a round with approvals and no veto, or returns nil while it is pending.
+func (p Proposal) resolveApprovals(t Tally, met, reachable bool, now int64) *Resolution {
+	switch {
+	case met:
 		return &Resolution{Outcome: Approved, Tally: &t, ResolvedAt: now}
-	case yes+t.VotersRegistered-t.VotesCast < p.Approvals:
+	case !reachable:
 		return &Resolution{Outcome: Rejected, Tally: &t, ResolvedAt: now}
 	case p.timedOut(now):
 		return &Resolution{Outcome: TimedOut, Tally: &t, ResolvedAt: now}
@@ -46,26 +52,47 @@ func (s *step) request(p Proposal) *machine.Approval {
 	return approval.OfCall(s.Step, p.Action, needed)
 }
 
-// approvers lists the voters whose own yes counts now, and those whose yes would count if the
-// key that signed it had not ended since.
-func (s *step) approvers(r *record) (counted, void []string, err error) {
+// count is how the voters of a round with a record of approval stand now.
+type count struct {
+	opening   *approval.Opening
+	approvers []machine.Approver // whose own yes counts, without their signed answers
+	void      []string           // whose yes would count if the key that signed it had not ended since
+	silent    []string           // who have not voted
+}
+
+func (s *step) recount(r *record) (c count, err error) {
 	s.Work.Spend(10 * int(r.Tally.VotersRegistered))
-	var yes []string
+	if c.opening, err = s.opening(r); err != nil {
+		return c, err
+	}
+	var yes []approval.Answer
 	err = machine.EachRecord(s.Tx, keyVoter+r.id()+nul, "", func(id string, v *voter) (bool, error) {
+		if v.Vote == nil {
+			c.silent = append(c.silent, id)
+		}
 		if v.Vote == nil || v.Vote.Choice != Yes {
 			return true, nil
 		}
 		stands, err := approval.Stands(s.World, v.KID)
 		if stands {
-			yes = append(yes, id)
+			yes = append(yes, approval.Answer{ID: id, KID: v.KID})
 		} else {
-			void = append(void, id)
+			c.void = append(c.void, id)
 		}
 		return true, err
 	})
-	counted, unread := approval.Counting(s.World, r.Proposal.ProposerID, r.Domain, yes)
-	void, unreadToo := approval.Counting(s.World, r.Proposal.ProposerID, r.Domain, void)
-	return counted, void, cmp.Or(err, unread, unreadToo)
+	if err != nil {
+		return c, err
+	}
+	if r.rule() != nil { // its members need no grant in the round's domain
+		c.void, _, err = s.byStanding(c.void)
+	} else {
+		c.void, err = approval.Counting(s.World, r.Proposal.ProposerID, r.Domain, c.void)
+	}
+	if err == nil {
+		c.approvers, err = c.opening.Approvers(s.World, r.Proposal.ProposerID, r.Domain, yes)
+	}
+	return c, err
 }
 
 // approvalsOf is the number of yes votes that decide a round with approvals. Only when the tally
@@ -75,12 +102,23 @@ func (s *step) approvalsOf(r *record) (uint64, error) {
 	if r.Proposal.Approvals == 0 || yes < r.Proposal.Approvals {
 		return yes, nil
 	}
-	counted, void, err := s.approvers(r)
-	for _, id := range void {
+	c, err := s.recount(r)
+	if err != nil {
+		return 0, err
+	}
+	return uint64(len(c.approvers)), s.askAgain(r, c.void)
+}
+
+// askAgain takes back these voters' yes.
+func (s *step) askAgain(r *record, voters []string) (err error) {
+	for _, id := range voters {
 		r.Tally.count(Yes, 1, -1)
 		err = cmp.Or(err, s.putVoter(r.id(), id, &voter{Weight: 1}), s.mark(keyToVote+id+nul+r.id()))
+		if r.signs() {
+			err = cmp.Or(err, s.Delete([]byte(keyAnswer+r.id()+nul+id)))
+		}
 	}
-	return uint64(len(counted)), err
+	return err
 }
 
 // signs reports whether the round's record of approval carries the signed answers.
@@ -109,27 +147,18 @@ func (s *step) conclude(r *record) (*machine.Approval, error) {
 	if r.Approval == nil {
 		return nil, nil
 	}
-	by, _, err := s.approvers(r)
+	c, err := s.recount(r)
 	if err != nil {
 		return nil, err
 	}
-	var yes []approval.Answer
-	for _, id := range by {
-		v, err := s.voter(r.id(), id)
+	for i := 0; r.signs() && i < len(c.approvers); i++ {
+		signed, err := s.Get([]byte(keyAnswer + r.id() + nul + c.approvers[i].ID))
 		if err != nil {
 			return nil, err
 		}
-		signed, err := s.Get([]byte(keyAnswer + r.id() + nul + id))
-		if err != nil {
-			return nil, err
-		}
-		yes = append(yes, approval.Answer{ID: id, KID: v.KID, Signed: slices.Clone(signed)})
+		c.approvers[i].Answer = slices.Clone(signed)
 	}
-	approvers, err := r.Opening.Approvers(s.World, r.Proposal.ProposerID, r.Domain, yes)
-	if err != nil {
-		return nil, err
-	}
-	whole, err := r.Opening.Conclude(s.World, r.Approval, r.Resolution.Outcome == Approved, approvers)
+	whole, err := c.opening.Conclude(s.World, r.Approval, r.Resolution.Outcome == Approved, c.approvers)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ type ProposeBody struct {
 	Action          json.RawMessage   `json:"action" type:"object" doc:"What is to be done if the round approves."`
 	Voters          []string          `json:"voters,omitempty" is:"principal" minItems:"1" maxItems:"1000" uniqueItems:"true" code:"invalid_proposal" doc:"IDs of the voters. The proposer votes only if listed."`
 	Weights         map[string]uint64 `json:"weights,omitempty" minimum:"1" maximum:"1000000" doc:"Weight of each voter when yes and no are compared; 1 by default. The quorum counts each voter once."`
-	Domain          string            `json:"domain,omitempty" is:"domain" doc:"Alternative to voters: all grant holders in this domain when the round opens. A quorum must be more than half of them."`
+	Domain          string            `json:"domain,omitempty" is:"domain" doc:"Alternative to voters: all grant holders in this domain when the round opens. A quorum must be more than half of them. If the domain has a rule, its members vote, and approvals can only tighten it."`
 	Vetoers         []string          `json:"vetoers,omitempty" is:"principal" maxItems:"100" uniqueItems:"true" code:"invalid_proposal" doc:"IDs of the principals that may veto the round, regardless of the votes."`
 	Quorum          Quorum            `json:"quorum,omitzero" optionalSince:"3" code:"invalid_proposal"`
 	TimeoutMS       int64             `json:"timeoutMs,omitempty" minimum:"1" maximum:"315360000000" doc:"Time limit for voting, in milliseconds. A round that has not reached its quorum by then ends as timed-out."`

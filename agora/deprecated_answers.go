@@ -100,6 +100,9 @@ type firstView struct {
 
 func (s *step) firstGet(p firstRound) (firstView, error) {
 	r, err := s.findFirst(p.RoundID)
+	if err == nil {
+		err = s.readable(r)
+	}
 	if err != nil {
 		return firstView{}, err
 	}

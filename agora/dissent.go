@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/ucd"
+	"github.com/deliberd/deliberd/internal/rules/listing"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -87,6 +88,12 @@ func DissentLog(store Store) ([]DissentRecord, error) {
 	return log, nil
 }
 
+// loggedDissent is an entry of the dissent log as it is stored.
+type loggedDissent struct {
+	DissentRecord
+	Restricted bool `json:"restricted,omitempty"` // like its round
+}
+
 func (s *step) logDissent(r *record, all []Dissent) error {
 	at := binary.BigEndian.AppendUint64(nil, uint64(r.Resolution.ResolvedAt))
 	for i, d := range all {
@@ -94,7 +101,7 @@ func (s *step) logDissent(r *record, all []Dissent) error {
 		order := binary.BigEndian.AppendUint32(nil, uint32(i))
 		place := r.id() + nul + string(order)
 		for _, key := range []string{keyRoundLog + place, keyLog + string(at) + place, keyAgentLog + d.AgentID + nul + string(at) + r.id() + nul + d.Kind} {
-			if err := machine.Save(s.Tx, key, entry); err != nil {
+			if err := machine.Save(s.Tx, key, loggedDissent{entry, r.Restricted}); err != nil {
 				return err
 			}
 		}
@@ -128,7 +135,7 @@ func (s *step) dissents(p DissentsParams) (DissentPage, error) {
 	}
 	prefix := keyLog
 	if p.RoundID != "" {
-		r, err := s.find(p.RoundID)
+		r, err := s.findReadable(p.RoundID)
 		if err != nil {
 			return page, err
 		}
@@ -136,13 +143,17 @@ func (s *step) dissents(p DissentsParams) (DissentPage, error) {
 	} else if p.AgentID != "" {
 		prefix = keyAgentLog + p.AgentID + nul
 	}
-	err = machine.EachRecord(s.Tx, prefix, string(after), func(rest string, d *DissentRecord) (bool, error) {
-		if len(page.Dissents) == pageSize(p.Limit) {
+	looked := 0
+	err = machine.EachRecord(s.Tx, prefix, string(after), func(rest string, d *loggedDissent) (bool, error) {
+		if len(page.Dissents) == pageSize(p.Limit) || looked == listing.MaxLooked {
 			page.Next = hex.EncodeToString([]byte(last))
 			return false, nil
 		}
-		page.Dissents, last = append(page.Dissents, *d), rest
-		return true, nil
+		may, err := s.mayRead(d.RoundID, d.Restricted)
+		if looked, last = looked+1, rest; may {
+			page.Dissents = append(page.Dissents, d.DissentRecord)
+		}
+		return true, err
 	})
 	if err == nil && len(page.Dissents) == 0 {
 		page.Pending, err = s.checkFilter(p)

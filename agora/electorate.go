@@ -2,8 +2,10 @@ package agora
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -15,6 +17,7 @@ type Electorate string
 const (
 	NamedByProposer Electorate = "named-by-proposer"
 	GrantHolders    Electorate = "grant-holders"
+	RuleMembers     Electorate = "rule-members"
 )
 
 // Origin is which round something is about, who opened it and who chose its
@@ -22,13 +25,15 @@ const (
 type Origin struct {
 	RoundID         string     `json:"roundId" doc:"Name of the round, PROPOSER/ID."`
 	ProposerID      string     `json:"proposerId"`
-	Electorate      Electorate `json:"electorate" enum:"named-by-proposer,grant-holders" doc:"Who chose the voters: the proposer, or the grants in the domain."`
+	Electorate      Electorate `json:"electorate" enum:"named-by-proposer,grant-holders,rule-members" doc:"Who chose the voters: the proposer, the grants in the domain, or the domain's rule."`
 	Domain          string     `json:"domain,omitempty"`
 	AllowDelegation bool       `json:"allowDelegation,omitempty" doc:"Delegation is allowed, so one voter may have cast several votes."`
+
+	Rule *machine.AppliedRule `json:"rule,omitempty" doc:"The domain's rule under which the round was opened, if it has one."`
 }
 
-// proposal checks what is proposed and fixes who votes and vetoes.
-func (s *step) proposal(id string, b ProposeBody) (Proposal, error) {
+// proposal checks what is proposed and fixes who votes and vetoes. rule may be nil.
+func (s *step) proposal(id string, b ProposeBody, rule *ruling) (Proposal, error) {
 	p := Proposal{ID: id, ProposerID: s.Actor, Action: b.Action, Voters: b.Voters, Quorum: b.Quorum, Vetoers: b.Vetoers, CreatedAt: int64(s.Now), AllowDelegation: b.AllowDelegation, Approvals: b.Approvals}
 	if b.TimeoutMS != 0 {
 		p.TimeoutMS = &b.TimeoutMS
@@ -37,11 +42,18 @@ func (s *step) proposal(id string, b ProposeBody) (Proposal, error) {
 	for voter, weight := range b.Weights { // order: a map again
 		p.Weights[voter] = float64(weight)
 	}
-	if b.Domain != "" {
-		var err error
-		if p.Voters, err = s.holders(b); err != nil {
-			return p, err
-		}
+	var err error
+	switch {
+	case rule != nil:
+		p.Voters, p.Approvals = rule.Panel.Members(), max(b.Approvals, rule.Panel.Needed())
+	case b.Domain != "":
+		p.Voters, err = s.holders(b)
+	}
+	if err == nil && p.Approvals > 0 && s.Version >= authority.Since {
+		err = s.omitRevoked(&p)
+	}
+	if err != nil {
+		return p, err
 	}
 	r, err := Propose(p)
 	if err != nil {
@@ -81,6 +93,37 @@ func (s *step) holders(b ProposeBody) ([]string, error) {
 	return all, nil
 }
 
+// omitRevoked lets a round with approvals open while enough of its named voters remain.
+func (s *step) omitRevoked(p *Proposal) error {
+	voters, revoked, err := s.byStanding(p.Voters)
+	if err != nil {
+		return err
+	}
+	if len(revoked) > 0 && uint64(len(voters)) < p.Approvals {
+		return machine.Refuse(CodeInvalidProposal, "name other voters, or a domain",
+			"it needs %d approvals, and %d voters remain: %.300s revoked", p.Approvals, len(voters), strings.Join(revoked, ", ")).With("principal", revoked[0])
+	}
+	p.Voters = voters
+	p.Vetoers, _, err = s.byStanding(p.Vetoers)
+	return err
+}
+
+// byStanding takes the revoked principals out of a list. Unknown ids stay in it.
+func (s *step) byStanding(ids []string) (remaining, revoked []string, _ error) {
+	for _, id := range ids {
+		who, known, err := s.World.Principal(id)
+		if err != nil {
+			return nil, nil, err
+		}
+		if known && !who.Active {
+			revoked = append(revoked, id)
+		} else {
+			remaining = append(remaining, id)
+		}
+	}
+	return remaining, revoked, nil
+}
+
 // known refuses who is not registered, or no longer active, or a node.
 func (s *step) known(id string) error {
 	who, ok, err := s.World.Principal(id)
@@ -93,9 +136,9 @@ func (s *step) known(id string) error {
 	return nil
 }
 
-// concerned lists everybody who has a part in a round once, ascending.
-func concerned(p Proposal) []string {
-	all := slices.Concat([]string{p.ProposerID}, p.Voters, p.Vetoers)
+// concerned lists everybody who has a part in a round, and any others, once and ascending.
+func concerned(p Proposal, others ...string) []string {
+	all := slices.Concat([]string{p.ProposerID}, p.Voters, p.Vetoers, others)
 	slices.Sort(all)
 	return slices.Compact(all)
 }

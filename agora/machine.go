@@ -7,6 +7,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -23,6 +24,8 @@ var (
 	KindRevoke   = machine.DeclareAction(table, "revoke", speakers, "Revoke your delegation in a round.", (*step).revoke)
 	KindVeto     = machine.DeclareAction(table, "veto", speakers, "Veto a round with a reason, regardless of the votes.", (*step).veto, machine.Binding)
 	KindEvaluate = machine.DeclareAction(table, "evaluate", speakers, "Resolve a round if it has been vetoed or has reached its quorum.", (*step).evaluate, machine.Binding)
+
+	KindAcknowledge = machine.DeclareAction(table, "acknowledge", speakers, "Acknowledge another member's emergency, which takes it out of every member's inbox.", (*step).acknowledge, machine.Since(authority.Since))
 )
 
 // The queries.
@@ -54,7 +57,8 @@ type Result struct {
 	Decidable  bool        `json:"decidable"` // a veto or the quorum applies: agora.evaluate resolves it
 	Tally      Tally       `json:"tally"`
 	Resolution *Resolution `json:"resolution"` // null while pending
-	// Approval is present once a tool call or a round with approvals is resolved.
+	// Approval is present once a tool call or a round with approvals is resolved. Only agora.get and
+	// the event have its approvers.
 	Approval *machine.Approval `json:"approval,omitempty"`
 }
 
@@ -67,12 +71,25 @@ func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	} else if taken {
 		return Result{}, machine.Refuse(machine.CodeAlreadyExists, "give the round another id", "there is a round %s already", id)
 	}
-	p, err := s.proposal(id, b)
+	domain, err := s.governing(b.Domain)
 	if err != nil {
 		return Result{}, err
 	}
-	r := &record{firstTerms: terms, Domain: b.Domain, AutoEvaluate: b.AutoEvaluate || b.Approvals > 0, Tally: Tally{VotersRegistered: uint64(len(p.Voters))}, Approval: s.request(p)}
-	r.Opening = approval.Open(s.Step)
+	rule, err := s.convene(domain, b)
+	if err != nil {
+		return Result{}, err
+	}
+	p, err := s.proposal(id, b, rule)
+	if err != nil {
+		return Result{}, err
+	}
+	r := &record{
+		firstTerms: terms, Domain: b.Domain, AutoEvaluate: b.AutoEvaluate || b.Approvals > 0,
+		Tally: Tally{VotersRegistered: uint64(len(p.Voters))}, Approval: s.request(p), Opening: approval.Open(s.Step),
+	}
+	if err := s.putUnderRule(r, p, domain, rule); err != nil {
+		return Result{}, err
+	}
 	if r.ActionHash, err = canon.HexHash(p.Action); err != nil {
 		return Result{}, err
 	}
@@ -86,7 +103,7 @@ func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	if err := s.indexHistory(r, parties); err != nil {
 		return Result{}, err
 	}
-	s.Emit("agora.proposed", id, proposedEvent{
+	s.emit(r, "agora.proposed", proposedEvent{
 		Origin: r.origin(), Voters: p.Voters, Weights: p.Weights, Vetoers: p.Vetoers, Quorum: p.Quorum, TimeoutMS: p.TimeoutMS,
 		ActionHash: r.ActionHash, ActionID: s.ID, AutoEvaluate: r.AutoEvaluate, Approvals: p.Approvals,
 	}, parties...)
@@ -99,11 +116,20 @@ func (s *step) vote(b VoteBody) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+	if err := r.checkSeen(b); err != nil {
+		return Result{}, err
+	}
+	if b.Emergency {
+		return s.declareEmergency(r, b)
+	}
 	seat, err := s.seat(r.id())
 	if err != nil {
 		return Result{}, err
 	}
-	if err := r.checkSeen(b); err != nil {
+	if err := s.checkUnderRule(r, b); err != nil {
+		return Result{}, err
+	}
+	if err := s.claimParty(r, seat, b.Choice); err != nil {
 		return Result{}, err
 	}
 	if err := s.keepAnswer(r, b.Choice); err != nil {
@@ -128,7 +154,7 @@ func (s *step) vote(b VoteBody) (Result, error) {
 		r.Tally = round.Tally()
 	}
 	event.Vote, event.Tally = *seat.Vote, r.Tally
-	s.Emit("agora.voted", r.id(), event, r.Proposal.ProposerID, s.Actor)
+	s.emit(r, "agora.voted", event, r.Proposal.ProposerID, s.Actor)
 	return s.settle(r, r.AutoEvaluate)
 }
 
@@ -144,11 +170,14 @@ func (s *step) veto(b VetoBody) (Result, error) {
 	if seat == nil {
 		return Result{}, notAVetoer(s.Actor)
 	}
+	if err := s.checkVetoKey(r); err != nil {
+		return Result{}, err
+	}
 	r.Veto = &Veto{AgentID: s.Actor, Reason: b.Reason, CastAt: int64(s.Now)}
 	if err := s.putVetoer(r.id(), s.Actor, &vetoer{Veto: r.Veto}); err != nil {
 		return Result{}, err
 	}
-	s.Emit("agora.vetoed", r.id(), vetoedEvent{Origin: r.origin(), ActionID: s.ID, Veto: *r.Veto}, r.Proposal.ProposerID, s.Actor)
+	s.emit(r, "agora.vetoed", vetoedEvent{Origin: r.origin(), ActionID: s.ID, Veto: *r.Veto}, r.Proposal.ProposerID, s.Actor)
 	return s.settle(r, r.AutoEvaluate)
 }
 
@@ -166,7 +195,7 @@ func (s *step) evaluate(b EvaluateBody) (Result, error) {
 	return s.settle(r, true)
 }
 
-// mayEvaluate admits the proposer, voters, vetoers and operators.
+// mayEvaluate admits the proposer, voters, vetoers and the operators that oversee the round.
 func (s *step) mayEvaluate(r *record) error {
 	if s.Actor == r.Proposal.ProposerID {
 		return nil
@@ -179,27 +208,41 @@ func (s *step) mayEvaluate(r *record) error {
 	if err != nil || vetoer != nil {
 		return err
 	}
-	who, ok, err := s.World.Principal(s.Actor)
-	if err != nil || ok && who.Kind == machine.Operator {
+	if oversees, err := s.oversees(r); err != nil || oversees {
 		return err
 	}
-	return machine.Refuse(machine.CodeNotAuthorized, "ask its proposer, a voter, a vetoer or an operator", "%s has no part in %s", s.Actor, r.id())
+	return machine.Refuse(machine.CodeNotAuthorized, "ask its proposer, a voter, a vetoer, or the proposer's operator (in a claimed domain, an owner)",
+		"%s has no part in %s", s.Actor, r.id())
+}
+
+func (s *step) oversees(r *record) (bool, error) {
+	if r.Opening != nil {
+		return authority.Oversees(s.World, s.Actor, r.Domain, r.Proposal.ProposerID)
+	}
+	who, _, err := s.World.Principal(s.Actor)
+	return who.Kind == machine.Operator, err
+}
+
+// resolution decides a pending round, or returns nil while it stays so.
+func (s *step) resolution(r *record) (*Resolution, error) {
+	if r.rule() != nil && r.Veto == nil {
+		return s.resolveUnderRule(r)
+	}
+	now, p := int64(s.Now), r.Proposal
+	if p.timedOut(now) && r.DeadlineFirst {
+		p.Quorum = Quorum{} // never met
+	}
+	yes, err := s.approvalsOf(r)
+	return p.resolve(r.Tally, yes, r.Veto, now), err
 }
 
 // settle keeps a pending round, after resolving it if it is to be evaluated
 // and a veto, its quorum or its timeout applies.
-func (s *step) settle(r *record, evaluate bool) (Result, error) {
+func (s *step) settle(r *record, evaluate bool) (_ Result, err error) {
 	if evaluate {
-		now := int64(s.Now)
-		rule := r.Proposal
-		if rule.timedOut(now) && r.DeadlineFirst {
-			rule.Quorum = Quorum{} // never met
-		}
-		yes, err := s.approvalsOf(r)
-		if err != nil {
+		if r.Resolution, err = s.resolution(r); err != nil {
 			return Result{}, err
 		}
-		r.Resolution = rule.resolve(r.Tally, yes, r.Veto, now)
 	}
 	if r.Resolution != nil {
 		if err := s.close(r); err != nil {

@@ -32,6 +32,11 @@ func (s *step) changeDelegation(id, eventType string, change func(*Round) error)
 	r.Tally = round.Tally()
 	event := delegationEvent{Origin: r.origin(), AgentID: s.Actor, To: round.delegations[s.Actor], Before: seat.Delegate, Tally: r.Tally, ActionID: s.ID}
 	seat.Delegate = event.To
+	if seat.Vote == nil && seat.Delegate != "" {
+		if err := s.claimParty(r, seat, ""); err != nil {
+			return Result{}, err
+		}
+	}
 	if err := s.putVoter(id, s.Actor, seat); err != nil {
 		return Result{}, err
 	}
@@ -44,7 +49,7 @@ func (s *step) changeDelegation(id, eventType string, change func(*Round) error)
 	if err := s.Delete([]byte(keyToEvaluate + r.Proposal.ProposerID + nul + id)); err != nil {
 		return Result{}, err
 	}
-	s.Emit(eventType, id, event, r.Proposal.ProposerID, s.Actor, cmp.Or(event.To, event.Before))
+	s.emit(r, eventType, event, r.Proposal.ProposerID, s.Actor, cmp.Or(event.To, event.Before))
 	return s.settle(r, r.AutoEvaluate)
 }
 

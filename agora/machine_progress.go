@@ -6,11 +6,12 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// Progress is one round for one reader: its view, and what the reader is asked in
-// it. The asks lack their schemas. tx is the machine's. It refuses with not_found.
+// Progress is one round for one reader: its view without the panel, and what the
+// reader is asked in it. The asks lack their schemas. tx is the machine's. It refuses with not_found,
+// and with not_authorized if the round is restricted to others.
 func Progress(tx machine.Tx, reader, round string) (View, []machine.Ask, error) {
-	s := &step{&machine.Step{Tx: tx}}
-	v, err := s.get(GetParams{RoundID: round})
+	s := &step{&machine.Step{Tx: tx, Actor: reader}}
+	v, _, err := s.view(round)
 	if err != nil {
 		return View{}, nil, err
 	}

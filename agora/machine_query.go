@@ -32,12 +32,25 @@ type View struct {
 	CastBy map[string]string `json:"castBy,omitempty"`
 	// Approval is present once a tool call or a round with approvals is resolved.
 	Approval *machine.Approval `json:"approval,omitempty"`
+
+	Panel          *PanelView `json:"panel,omitempty" doc:"Under a rule: what it asks for, and what is still missing."`
+	Unacknowledged bool       `json:"unacknowledged,omitempty" doc:"The round has ended as an emergency, which is still in the members' inboxes."`
+	AcknowledgedBy string     `json:"acknowledgedBy,omitempty" doc:"Who has acknowledged the emergency, unless the round was archived by then."`
 }
 
 func (s *step) get(p GetParams) (View, error) {
-	r, err := s.find(p.RoundID)
+	v, r, err := s.view(p.RoundID)
+	if err == nil {
+		v.Panel, err = s.panelView(r)
+	}
+	return v, err
+}
+
+// view is a round without its panel, and needs no World.
+func (s *step) view(name string) (View, *record, error) {
+	r, err := s.findReadable(name)
 	if err != nil {
-		return View{}, err
+		return View{}, nil, err
 	}
 	round, vetoes, err := s.everybody(r)
 	v := View{
@@ -47,8 +60,11 @@ func (s *step) get(p GetParams) (View, error) {
 	if err == nil && r.Resolution != nil {
 		v.Approval, err = s.wholeApproval(r)
 	}
+	if v.AcknowledgedBy = r.AcknowledgedBy; err == nil && r.rule() != nil {
+		v.Unacknowledged, err = machine.Has(s.Tx, keyAlarm+r.id())
+	}
 	v.VotesNeeded, _ = r.Proposal.Quorum.Needed(r.Tally.VotersRegistered)
-	return v, err
+	return v, r, err
 }
 
 // defaultPage is how many items a list has when no limit is given.
@@ -59,7 +75,7 @@ func pageSize(limit int) int { return cmp.Or(limit, defaultPage) }
 // ListParams are the parameters of agora.list.
 type ListParams struct {
 	Status  Status   `json:"status,omitempty" enum:"pending,resolved"`
-	Outcome Outcome  `json:"outcome,omitempty" enum:"approved,rejected,vetoed,timed-out"`
+	Outcome Outcome  `json:"outcome,omitempty" enum:"approved,rejected,vetoed,timed-out,emergency"`
 	After   string   `json:"after,omitempty" is:"line" minLength:"1" maxLength:"257" doc:"Pagination cursor: the next field of the previous page."`
 	Limit   int      `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"Maximum number of results; 50 by default."`
 	Newest  bool     `json:"newest,omitempty" doc:"List the newest first."`
@@ -91,6 +107,9 @@ func (s *step) list(p ListParams) (Page, error) {
 	next, err := page.Fill(source, func(id string) (bool, error) {
 		r, err := s.round(id[before:])
 		if err != nil || !p.admits(r) {
+			return false, err
+		}
+		if may, err := s.mayRead(r.id(), r.Restricted); err != nil || !may {
 			return false, err
 		}
 		if p.Text != "" {
@@ -140,7 +159,8 @@ const inlineAction = 4096
 
 // Asks implements machine.Machine: a vote for every pending round in which the
 // principal may vote and has not, a veto for those he may stop, and the evaluation
-// of his own that wait for nothing else.
+// of his own that wait for nothing else. Emergencies have rows of their own, so that no
+// number of rounds hides one.
 func (*Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]machine.Ask, error) {
 	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 	var requests []inbox.Request
@@ -165,7 +185,20 @@ func (*Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]machin
 			})
 		}
 	}
-	return inbox.Select(ctx.World, requests, MaxAsks)
+	waiting, err := s.alarms(principal)
+	if err != nil {
+		return nil, err
+	}
+	alarms, err := inbox.Select(ctx.World, waiting, MaxAsks/2)
+	if err != nil {
+		return nil, err
+	}
+	asks, err := inbox.Select(ctx.World, requests, MaxAsks-len(alarms))
+	asks = append(asks, alarms...)
+	slices.SortStableFunc(asks, func(a, b machine.Ask) int {
+		return cmp.Or(machine.CompareDeadlines(a.Deadline, b.Deadline), cmp.Compare(a.Subject, b.Subject))
+	})
+	return asks, err
 }
 
 // askContext is what one needs to know to answer.
@@ -177,6 +210,8 @@ type askContext struct {
 	Quorum     Quorum          `json:"quorum"`
 	Veto       *Veto           `json:"veto,omitempty"` // one that waits for the evaluation
 	Approvals  uint64          `json:"approvals,omitempty"`
+
+	NeedsReason bool `json:"needsReason,omitempty"` // the round's rule refuses a yes without one
 }
 
 func (s *step) ask(id, index string) (machine.Ask, error) {
@@ -189,6 +224,11 @@ func (s *step) ask(id, index string) (machine.Ask, error) {
 		return machine.Ask{}, err
 	}
 	c := askContext{Origin: r.origin(), ActionHash: r.ActionHash, Tally: r.Tally, Quorum: r.Proposal.Quorum, Veto: r.Veto, Approvals: r.Proposal.Approvals}
+	if rule, err := s.ruling(r); err != nil {
+		return machine.Ask{}, err
+	} else if rule != nil {
+		c.NeedsReason = rule.Panel.Reason
+	}
 	if len(action) <= inlineAction {
 		c.Action = slices.Clone(action)
 	}

@@ -12,7 +12,8 @@ func init() {
 	archive.Declare("agora", archive.Hooks{Ends: "agora.resolved", Ended: endedRound, FormerIDs: formerIDs})
 }
 
-// endedRound leaves out the index by id, so that an id never comes to mean another round.
+// endedRound leaves out the index by id, so that an id never comes to mean another round. It
+// also leaves out an emergency that waits to be acknowledged.
 func endedRound(tx machine.Tx, subject string) (*archive.Ended, error) {
 	s := &step{&machine.Step{Tx: tx}}
 	reserved, err := s.reserved(subject)
@@ -34,7 +35,7 @@ func endedRound(tx machine.Tx, subject string) (*archive.Ended, error) {
 	e := &archive.Ended{ID: id}
 	e.Add(keyRound+id, keyAction+id, keyByTime+r.moment(), keyStatus+string(Resolved)+nul+id, keyStatus+string(r.Resolution.Outcome)+nul+id)
 	if r.signs() {
-		e.Add(keyApprovers + id)
+		e.Add(keyApprovers+id, keyRuling+id)
 	}
 	for _, party := range concerned(p) {
 		e.Add(keyByParty + party + nul + r.moment())
@@ -47,7 +48,7 @@ func endedRound(tx machine.Tx, subject string) (*archive.Ended, error) {
 	if err != nil {
 		return nil, err
 	}
-	return e, e.AddUnder(tx, keyVoter+id+nul, keyVetoer+id+nul)
+	return e, e.AddUnder(tx, keyVoter+id+nul, keyVetoer+id+nul, keyReader+id+nul)
 }
 
 // formerIDs finds the id under which data format 1 logged a round's events.

@@ -10,27 +10,31 @@ import (
 
 // Keys of the machine. Neither a round's name nor a principal's id holds NUL.
 const (
-	keyRound       = "p/" // ROUND: record of a round
-	keyAction      = "a/" // ROUND: the proposed action
-	keyVoter       = "v/" // ROUND NUL AGENT: a voter, with the last vote
-	keyVetoer      = "w/" // ROUND NUL AGENT: a vetoer, with the last veto
-	keyAnswer      = "y/" // ROUND NUL AGENT: a yes as it was signed, while the round is pending
-	keyApprovers   = "z/" // ROUND: the approvers in the record of approval of a resolved round
-	keyStatus      = "s/" // STATUS NUL ROUND, OUTCOME NUL ROUND: rounds by these
-	keyToVote      = "o/" // AGENT NUL ROUND: pending rounds in which a voter has not voted
-	keyToVeto      = "q/" // AGENT NUL ROUND: pending rounds in which a vetoer has not vetoed
-	keyToEvaluate  = "r/" // PROPOSER NUL ROUND: pending rounds that wait only for their evaluation
-	keyRoundLog    = "e/" // ROUND NUL ORDER(4): the dissent log by round
-	keyAgentLog    = "d/" // AGENT NUL STAMP(8) ROUND NUL KIND: the dissent log by agent
-	keyLog         = "l/" // STAMP(8) ROUND NUL ORDER(4): the dissent log of all rounds
-	keyByID        = "n/" // ID NUL ROUND: rounds by their ids
-	keyIndexed     = "i/" // the last name up to which keyByID has the rounds of version 1
-	keyReserved    = "f/" // ID: the name of the round that had this id in data format 1
-	keyByTime      = "t/" // STAMP(8) ROUND: rounds by the time of their proposal
-	keyByParty     = "u/" // AGENT NUL STAMP(8) ROUND: likewise, for the proposer, each voter and each vetoer
-	keyHistoryUpTo = "j/" // the last name up to which these two have the rounds of version 1
-	timeouts       = machine.Schedule("x/")
-	nul            = "\x00"
+	keyRound         = "p/" // ROUND: record of a round
+	keyAction        = "a/" // ROUND: the proposed action
+	keyVoter         = "v/" // ROUND NUL AGENT: a voter, with the last vote
+	keyVetoer        = "w/" // ROUND NUL AGENT: a vetoer, with the last veto
+	keyAnswer        = "y/" // ROUND NUL AGENT: a yes as it was signed, while the round is pending
+	keyApprovers     = "z/" // ROUND: the approvers in the record of approval of a resolved round
+	keyStatus        = "s/" // STATUS NUL ROUND, OUTCOME NUL ROUND: rounds by these
+	keyToVote        = "o/" // AGENT NUL ROUND: pending rounds in which a voter has not voted
+	keyToVeto        = "q/" // AGENT NUL ROUND: pending rounds in which a vetoer has not vetoed
+	keyToEvaluate    = "r/" // PROPOSER NUL ROUND: pending rounds that wait only for their evaluation
+	keyRoundLog      = "e/" // ROUND NUL ORDER(4): the dissent log by round
+	keyAgentLog      = "d/" // AGENT NUL STAMP(8) ROUND NUL KIND: the dissent log by agent
+	keyLog           = "l/" // STAMP(8) ROUND NUL ORDER(4): the dissent log of all rounds
+	keyByID          = "n/" // ID NUL ROUND: rounds by their ids
+	keyIndexed       = "i/" // the last name up to which keyByID has the rounds of version 1
+	keyReserved      = "f/" // ID: the name of the round that had this id in data format 1
+	keyByTime        = "t/" // STAMP(8) ROUND: rounds by the time of their proposal
+	keyByParty       = "u/" // AGENT NUL STAMP(8) ROUND: likewise, for the proposer, each voter and each vetoer
+	keyHistoryUpTo   = "j/" // the last name up to which these two have the rounds of version 1
+	keyRuling        = "b/" // ROUND: its copy of the domain's rule
+	keyReader        = "c/" // ROUND NUL AGENT: a reader of a restricted round
+	keyAlarm         = "g/" // ROUND: its emergency, until that is acknowledged
+	keyToAcknowledge = "h/" // AGENT NUL ROUND: the proposer of a round whose emergency waits for a member
+	timeouts         = machine.Schedule("x/")
+	nul              = "\x00"
 )
 
 // record is what the machine keeps of a round besides its action and electorate.
@@ -45,7 +49,10 @@ type record struct {
 	firstTerms
 
 	Approval *machine.Approval `json:"approval,omitempty"` // complete once the round is resolved, but for keyApprovers
-	Opening  *approval.Opening `json:"opening,omitempty"`  // nil if it was opened before version 4
+	Opening  *approval.Opening `json:"opening,omitempty"`  // without its panel; nil if it was opened before version 4
+
+	Restricted     bool   `json:"restricted,omitempty"` // see keyReader
+	AcknowledgedBy string `json:"acknowledgedBy,omitempty"`
 }
 
 func (r *record) id() string { return r.Proposal.ID }
@@ -65,7 +72,9 @@ func (r *record) decidable() bool {
 
 func (r *record) origin() Origin {
 	o := Origin{RoundID: r.id(), ProposerID: r.Proposal.ProposerID, Electorate: NamedByProposer, Domain: r.Domain, AllowDelegation: r.Proposal.AllowDelegation}
-	if r.Domain != "" {
+	if o.Rule = r.rule(); o.Rule != nil {
+		o.Electorate = RuleMembers
+	} else if r.Domain != "" {
 		o.Electorate = GrantHolders
 	}
 	return o
@@ -84,7 +93,8 @@ type voter struct {
 	Weight   float64 `json:"weight"`
 	Vote     *Vote   `json:"vote,omitempty"` // the last
 	Delegate string  `json:"delegate,omitempty"`
-	KID      string  `json:"kid,omitempty"` // that signed the vote, in a round with a record of approval
+	KID      string  `json:"kid,omitempty"`   // that signed the vote, in a round with a record of approval
+	Party    string  `json:"party,omitempty"` // the operator that installed that key, or the delegation's, after the opening
 }
 
 // vetoer is somebody's place among the vetoers of a round.
@@ -130,8 +140,8 @@ func (r *record) timeout() (machine.Stamp, bool) {
 }
 
 // close logs the dissent of a round that has just been resolved, and takes the
-// round out of the indexes of pending ones.
-func (s *step) close(r *record) error {
+// round out of the indexes of pending ones. Its event concerns others too.
+func (s *step) close(r *record, others ...string) error {
 	round, vetoes, err := s.everybody(r)
 	if err != nil {
 		return err
@@ -166,7 +176,7 @@ func (s *step) close(r *record) error {
 	for _, d := range dissent {
 		event.Dissent = append(event.Dissent, Dissent{AgentID: d.AgentID, Kind: d.Kind, CastBy: d.CastBy})
 	}
-	s.Emit("agora.resolved", p.ID, event, concerned(p)...)
+	s.emit(r, "agora.resolved", event, concerned(p, others...)...)
 	s.Ended(p.ProposerID)
 	return s.mark(keyStatus+string(Resolved)+nul+p.ID, keyStatus+string(r.Resolution.Outcome)+nul+p.ID)
 }
@@ -217,9 +227,14 @@ func (s *step) round(id string) (*record, error) {
 
 // touch is find for an action: if the round's time is up, it is resolved first.
 func (s *step) touch(id string) (*record, error) {
-	r, err := s.find(id)
+	r, err := s.findReadable(id)
 	if err != nil || r.Resolution != nil {
 		return r, err
+	}
+	if r.rule() != nil { // every action recounts it
+		if err := s.Work.Busy(); err != nil {
+			return nil, err
+		}
 	}
 	id = r.id()
 	if at, ok := r.timeout(); !ok || at > s.Now {

@@ -23,12 +23,15 @@ const (
 // Outcome is how a round ended.
 type Outcome string
 
-// The outcomes. A round that timed out is neither approved nor rejected.
+// The outcomes. A round that timed out is neither approved nor rejected. Nor is an emergency, which
+// one member has declared under a domain's rule in a cluster.
 const (
 	Approved Outcome = "approved"
 	Rejected Outcome = "rejected"
 	Vetoed   Outcome = "vetoed"
 	TimedOut Outcome = "timed-out"
+
+	Emergency Outcome = "emergency"
 )
 
 // Proposal is what a round is about, who decides it, and how.
@@ -70,6 +73,8 @@ type Resolution struct {
 	Tally      *Tally  `json:"tally,omitempty"` // nil when vetoed
 	Veto       *Veto   `json:"veto,omitempty"`  // nil unless vetoed
 	ResolvedAt int64   `json:"resolvedAt"`      // ms since 1970
+
+	Emergency *Vote `json:"emergency,omitempty"` // nil unless that is the outcome; the tally does not have it
 }
 
 // Round is one deliberation in memory, for use without a cluster. The caller

@@ -85,8 +85,12 @@ func (r *Round) supports(end Resolution) bool {
 	if t == nil || end.Veto != nil || !t.near(r.Tally()) {
 		return false
 	}
-	if needed := float64(r.proposal.Approvals); needed > 0 { // a cluster may have discounted a revoked voter's yes
-		return end.Outcome == Approved && t.YesWeight >= needed || end.Outcome == Rejected && t.VotesCast > 0 || end.Outcome == TimedOut && r.proposal.timedOut(end.ResolvedAt)
+	if (end.Outcome == Emergency) != (end.Emergency != nil) {
+		return false
+	}
+	if needed := float64(r.proposal.Approvals); needed > 0 { // a cluster discounts revoked voters, and may apply a rule
+		return end.Outcome == Approved && t.YesWeight >= needed || end.Outcome == Rejected || end.Outcome == Emergency ||
+			end.Outcome == TimedOut && r.proposal.timedOut(end.ResolvedAt)
 	}
 	if end.Outcome == TimedOut {
 		cast := t.VotesCast

@@ -33,6 +33,8 @@ var isMessage = map[string]bool{
 	string(deliberatic.KindReview):    true,
 	string(deliberatic.KindOutcome):   true,
 
+	string(agora.KindAcknowledge): false, // the round's task has ended, and takes no more messages
+
 	string(deliberatic.KindCertify): false, // only nodes send it
 	string(deliberatic.KindRatify):  false, // the constitution belongs to no round, and so to no task
 	string(deliberatic.KindAmend):   false,

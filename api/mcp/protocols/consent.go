@@ -61,7 +61,8 @@ func (a action) question(ctx context.Context, p *mcp.Participant, body object) (
 	if err != nil {
 		return q, err
 	}
-	afterwards := a.kind.Name == string(deliberatic.KindOutcome) || a.kind.Name == string(agora.KindEvaluate)
+	afterwards := a.kind.Name == string(deliberatic.KindOutcome) || a.kind.Name == string(agora.KindEvaluate) ||
+		a.kind.Name == string(agora.KindAcknowledge)
 	if endingOf(view) != "" && !afterwards {
 		return q, machine.Refuse(codeEnded, "read the outcome with "+a.get(), "%q has ended, so nothing was signed", id)
 	}

@@ -9,6 +9,9 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
+// CodeLateKey refuses an answer whose [Opening.Party] has already answered for another principal.
+const CodeLateKey = "late_key"
+
 // Opening is what a decision keeps from the entry that opened it. Decisions that were opened
 // before [authority.Since] have none, and keep their rules.
 type Opening struct {

@@ -1,6 +1,7 @@
 package authority
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -112,6 +113,21 @@ func (g Group) candidates(w machine.World) ([]string, error) {
 	return out, err
 }
 
+// Members lists everybody in the rule's groups and its emergency members, each with their first pin, or "".
+func (r *Rule) Members(w machine.World) (map[string]string, error) {
+	members := map[string]string{}
+	for _, g := range append(slices.Clip(r.Groups), Group{Members: r.Emergency}) {
+		candidates, err := g.candidates(w)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range candidates {
+			members[id] = cmp.Or(members[id], g.Members[id])
+		}
+	}
+	return members, nil
+}
+
 // Positive reports whether a decimal that is not negative, such as an authority, is above 0.
 func Positive(decimal string) bool {
 	end := strings.IndexAny(decimal+"e", "eE")
@@ -122,13 +138,7 @@ func Positive(decimal string) bool {
 func (p *Panel) Members() []string { return slices.Sorted(maps.Keys(p.Seats)) }
 
 // Needed is the fewest approvers that can meet the panel.
-func (p *Panel) Needed() uint64 {
-	var sum uint64
-	for _, need := range p.Needs {
-		sum += need
-	}
-	return max(sum, p.Operators)
-}
+func (p *Panel) Needed() uint64 { return Lack{Groups: p.Needs, Operators: p.Operators}.Approvers() }
 
 // Accepts reports whether a principal's answer counts now, if it is signed with the key kid.
 func (p *Panel) Accepts(w machine.World, id, kid string) (bool, error) {
@@ -151,26 +161,55 @@ func Matches(w machine.World, pin, kid string) (bool, error) {
 	return err == nil && key.Origin == pin && !key.Delegated, err
 }
 
-// Met reports whether the approvals of these different principals are enough.
-func (p *Panel) Met(w machine.World, approvers []string) (bool, error) {
-	given := make([]uint64, len(p.Needs))
+// CheckPin refuses with wrong_key a member's key that does not have their pin. Without a pin, any key will do.
+func CheckPin(w machine.World, member, pin, kid string) error {
+	if pin == "" {
+		return nil
+	}
+	if matches, err := Matches(w, pin, kid); matches || err != nil {
+		return err
+	}
+	return machine.Refuse(CodeWrongKey, "sign with the pinned key, or a device that you have linked with it; if it is lost, have the rule changed to pin the new one",
+		"the rule has pinned the key %s for %s, and this key is a delegation or does not come from it", pin, member).With("pin", pin)
+}
+
+// Lack is what some approvals lack to meet a panel.
+type Lack struct {
+	Groups    []uint64 // approvals from each group
+	Operators uint64   // further operators among the approvers
+}
+
+// Approvers is the fewest further approvers that can make up for the lack.
+func (l Lack) Approvers() uint64 {
+	var sum uint64
+	for _, need := range l.Groups {
+		sum += need
+	}
+	return max(sum, l.Operators)
+}
+
+// Lacks compares the approvals of these principals with the panel. Each counts once, and only with a seat.
+func (p *Panel) Lacks(w machine.World, approvers []string) (Lack, error) {
+	lack := Lack{Groups: slices.Clone(p.Needs)}
 	operators := map[string]bool{}
-	for _, id := range approvers {
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(approvers))) {
 		seat, seated := p.Seats[id]
 		if !seated {
 			continue
 		}
 		who, _, err := w.Principal(id)
 		if err != nil {
-			return false, err
+			return lack, err
 		}
-		given[seat.Group]++
+		lack.Groups[seat.Group] -= min(1, lack.Groups[seat.Group])
 		operators[who.Operator] = true
 	}
-	for i, need := range p.Needs {
-		if given[i] < need {
-			return false, nil
-		}
-	}
-	return uint64(len(operators)) >= p.Operators, nil
+	lack.Operators = p.Operators - min(p.Operators, uint64(len(operators)))
+	return lack, nil
+}
+
+// Met reports whether the approvals of these principals are enough.
+func (p *Panel) Met(w machine.World, approvers []string) (bool, error) {
+	lack, err := p.Lacks(w, approvers)
+	return err == nil && lack.Approvers() == 0, err
 }

@@ -33,5 +33,5 @@ type Approver struct {
 	KID         string          `json:"kid" doc:"The key that signed the answer."`
 	Origin      string          `json:"origin" doc:"The nearest key that an operator has installed, among that key and those that it came from."`
 	InstalledBy string          `json:"installed_by,omitempty" doc:"The operator that installed the origin."`
-	Answer      json.RawMessage `json:"answer" doc:"The action as the approver signed it."`
+	Answer      json.RawMessage `json:"answer,omitempty" doc:"The action as the approver signed it. Absent in the use of a standing approval."`
 }

@@ -12,9 +12,11 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
@@ -71,6 +73,9 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 		return nil, errors.Join(s.setBack(b.From-b.To), s.setBackStanding(b.From-b.To))
 	}
+	if ctx.Version >= authority.Since && e.Type == "acp.configured" {
+		return nil, machine.Save(tx, configuredAt+e.Subject, ctx.Seq)
+	}
 	if ctx.Version >= approval.Since && (approval.Decides(e.Type) || e.Type == "deliberatic.escalated") {
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 		err := s.follow(e)
@@ -109,17 +114,21 @@ func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) {
 	return slices.MinFunc([]machine.Stamp{hold, standing}, machine.CompareDeadlines), held || stands, errors.Join(err, unread)
 }
 
-// MayRead implements machine.Machine. Only the events under a classified ACP proposal are
-// restricted, and are for those who may read it.
+// MayRead implements machine.Machine. Only the events under a restricted ACP proposal or Agora
+// round are restricted, and are for those who may read it.
 func (*Machine) MayRead(_ machine.Tx, ctx machine.Ctx, reader, subject string) (bool, error) {
 	world, ok := ctx.World.(roster.Querier)
 	if !ok {
 		return false, nil
 	}
-	var proposal struct{ Withheld bool }
-	text, err := world.Query("acp.get", reader, canon.MustMarshal(map[string]string{"proposal_id": subject}))
+	query, field := "acp.get", "proposal_id"
+	if strings.Contains(subject, "/") { // a proposal's id is a ULID
+		query, field = "agora.get", "roundId"
+	}
+	var decision struct{ Withheld bool }
+	text, err := world.Query(query, reader, canon.MustMarshal(map[string]string{field: subject}))
 	if _, refused := machine.IsRefusal(err); refused {
 		return false, nil
 	}
-	return err == nil && json.Unmarshal(text, &proposal) == nil && !proposal.Withheld, err
+	return err == nil && json.Unmarshal(text, &decision) == nil && !decision.Withheld, err
 }

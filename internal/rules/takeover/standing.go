@@ -35,6 +35,8 @@ type Standing struct {
 	By      []string         `json:"approved_by,omitempty" doc:"Absent in an offer."`
 	Expires machine.Stamp    `json:"expires_ms"`
 	Uses    uint64           `json:"uses"`
+
+	Rule *machine.AppliedRule `json:"rule,omitempty" doc:"The domain's rule that permits it, if there is one. It ends when the domain's record changes."`
 }
 
 // standingRecord is a [Standing] as it is stored.
@@ -45,7 +47,9 @@ type standingRecord struct {
 	Concerned  []string          `json:"concerned,omitempty"`
 	Restricted bool              `json:"restricted,omitempty"`
 	Needed     uint64            `json:"needed,omitempty"`
-	Accepted   map[string]accept `json:"accepted,omitempty"` // by principal
+	Accepted   map[string]accept `json:"accepted,omitempty"`  // by principal
+	Opening    *approval.Opening `json:"opening,omitempty"`   // of its decision
+	Governance governance        `json:"governance,omitzero"` // of its domain at that opening
 }
 
 type accept struct {
@@ -122,6 +126,9 @@ func (s *step) use(b UseBody) (UseResult, error) {
 		return UseResult{}, err
 	}
 	s.Work.Spend(recordWork * len(all))
+	if all, err = s.dropLapsed(all); err != nil {
+		return UseResult{}, err
+	}
 	groups := map[string][]*standingRecord{} // by approvers, so that the same principals have approved every part
 	for _, r := range all {
 		if r.By == nil || r.Expires <= s.Now || r.Server != call.Server || r.Tool != call.Tool || r.Terms.SHA256 != b.Terms || r.Run != "" && r.Run != b.Run ||
@@ -154,7 +161,10 @@ func scopesOf(records []*standingRecord) (scopes []toolcall.Scope) {
 
 func (s *step) useAll(records []*standingRecord, b UseBody) (result UseResult, err error) {
 	first := records[0]
-	event := used{Approval: approval.Conclude(approval.Request(s.Actor, b.Call, first.Needed), true, first.By), Parts: b.Parts}
+	event := used{Parts: b.Parts}
+	if event.Approval, err = s.conclude(first, approval.Request(s.Actor, b.Call, first.Needed)); err != nil {
+		return result, err
+	}
 	if len(b.Call) <= loggedCall {
 		event.Call = b.Call
 	}
@@ -167,19 +177,6 @@ func (s *step) useAll(records []*standingRecord, b UseBody) (result UseResult, e
 	since, unread := s.lastLeaf()
 	result.Since = since
 	return result, cmp.Or(err, unread)
-}
-
-// stands reports whether all approvers have accepted, still count, and still have the keys that they accepted with.
-func (s *step) stands(r *standingRecord) (bool, error) {
-	for _, id := range r.By {
-		a, accepted := r.Accepted[id]
-		counts, err := approval.Counts(s.World, r.Gate, r.Terms.Domain, id)
-		live, unread := approval.Stands(s.World, a.KID)
-		if err := cmp.Or(err, unread); err != nil || !accepted || !counts || !live {
-			return false, err
-		}
-	}
-	return uint64(len(r.By)) >= max(1, r.Needed), nil
 }
 
 func (s *step) tell(r *standingRecord, event string, data any) {
@@ -206,6 +203,9 @@ func (s *step) bindOffer(a machine.Action, e machine.Event) error {
 	r.Protocol = archive.Protocol(e.Type)
 	r.Subject, r.Server, r.Tool, r.Terms, r.Restricted = e.Subject, call.Server, call.Tool, terms, e.Restricted
 	r.concern(append([]string{r.Gate}, e.To...))
+	if permitted, err := s.submitToRule(r); err != nil || !permitted {
+		return err
+	}
 	return s.insertStanding(r)
 }
 
@@ -227,9 +227,11 @@ func (s *step) follow(e machine.Event) error {
 	}
 	r.By, r.Needed = ended.By, max(ended.Needed, r.Terms.Quorum)
 	stands, err := s.stands(r)
-	if err := cmp.Or(err, s.removeStanding(r)); err != nil || !stands || !ended.Approved {
+	accepted, unread := s.acceptedByApprovers(r, ended)
+	if err := cmp.Or(err, unread, s.removeStanding(r)); err != nil || !stands || !accepted || !ended.Approved {
 		return err
 	}
+	r.forgetOtherSeats()
 	lasts := r.Accepted[r.By[0]].ForMS
 	r.Run = ""
 	for _, id := range r.By { // the narrowest answer holds
@@ -240,10 +242,16 @@ func (s *step) follow(e machine.Event) error {
 	return s.insertStanding(r)
 }
 
-// concerns reports whether the actor was asked about the call, or manages its gate and may read it.
+// concerns reports whether a record is in force, and the actor was asked about its call or manages its
+// gate and may read it.
 func (s *step) concerns(r *standingRecord) (bool, error) {
 	gate, _, err := s.World.Principal(r.Gate)
-	return r.Subject != "" && r.Expires > s.Now && (slices.Contains(r.Concerned, s.Actor) || gate.Operator == s.Actor && !r.Restricted), err
+	asked := slices.Contains(r.Concerned, s.Actor) || gate.Operator == s.Actor && !r.Restricted
+	if err != nil || r.Subject == "" || r.Expires <= s.Now || !asked {
+		return false, err
+	}
+	lapsed, err := s.lapsed(r)
+	return !lapsed, err
 }
 
 func (s *step) named(b StandingBody) (*standingRecord, error) {
@@ -258,6 +266,9 @@ func (s *step) named(b StandingBody) (*standingRecord, error) {
 
 func (s *step) allow(b AllowBody) (Standing, error) {
 	r, err := s.named(b.StandingBody)
+	if err == nil {
+		err = s.checkPin(r)
+	}
 	switch {
 	case err != nil:
 		return Standing{}, err

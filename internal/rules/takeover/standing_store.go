@@ -14,6 +14,9 @@ const (
 	standingEnds = machine.Schedule("y") // when it is deleted
 )
 
+// configuredAt, followed by an operator, has the entry in which that last changed its ACP settings.
+const configuredAt = "c"
+
 func (r *standingRecord) name() string { return r.Gate + " " + cmp.Or(r.Subject, r.Call) }
 
 func (r *standingRecord) keys() []string {

@@ -48,6 +48,8 @@ type rule[B any] struct {
 	subject func(B) string
 	// consent names an operator whose approval is needed besides the quorum's, or is empty.
 	consent func(B) string
+	// consents names several such operators.
+	consents func(B) []string
 	// check refuses a change that cannot be made in this state. It runs at the proposal, at
 	// each approval and before apply, so it writes nothing and does not look at the actor.
 	check func(*step, B) error
@@ -72,6 +74,9 @@ func declareChange[B any](verb, summary string, r rule[B]) machine.ActionOf[B, P
 		c := &changeRecord{What: changeWhat(verb), Subject: r.subject(b), By: s.Actor, Body: canon.MustMarshal(b)}
 		if r.consent != nil {
 			c.Operator = r.consent(b)
+		}
+		if r.consents != nil {
+			c.Consents = r.consents(b)
 		}
 		return s.propose(c)
 	}, machine.Binding, machine.Since(max(changesSince, r.since)))
@@ -186,7 +191,7 @@ func (s *step) cancel(b Cancel) (ExpiredData, error) {
 	case c.By == "":
 		return ExpiredData{}, machine.Refuse(machine.CodeNotAuthorized, "use membership.uninvite for an invitation and membership.withdraw for an upgrade; a removal expires",
 			"membership.cancel does not withdraw a change of kind %s", c.What)
-	case s.Actor != c.By && s.Actor != c.Operator:
+	case s.Actor != c.By && !c.needs(s.Actor):
 		return ExpiredData{}, machine.Refuse(machine.CodeNotAuthorized, "ask "+c.By+", or let it expire", "%s proposed change %s", c.By, c.Change)
 	}
 	return c.ended(), s.withdrawChanges(func(other *changeRecord) bool { return other.Change == c.Change })

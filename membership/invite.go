@@ -188,8 +188,10 @@ func (s state) weigh(c *changeRecord) (ApprovedData, error) {
 	if a.Weight >= a.Needed {
 		a.Awaits = nil
 	}
-	if c.Operator != "" && !slices.Contains(c.Approvals, c.Operator) {
-		a.Awaits = append(a.Awaits, c.Operator)
+	for _, id := range append([]string{c.Operator}, c.Consents...) {
+		if id != "" && !slices.Contains(c.Approvals, id) {
+			a.Awaits = append(a.Awaits, id)
+		}
 	}
 	slices.Sort(a.Awaits)
 	a.Awaits = slices.Compact(a.Awaits)

@@ -129,7 +129,7 @@ func (s *step) retireOperator(b RetireOperator) error {
 		return err
 	}
 	err := s.withdrawChanges(func(c *changeRecord) bool {
-		return c.Operator == b.ID || c.What == changeRekey && c.Subject == b.ID
+		return c.needs(b.ID) || c.What == changeRekey && c.Subject == b.ID
 	})
 	if err != nil {
 		return err

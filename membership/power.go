@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -45,6 +46,8 @@ type PreviewParams struct {
 	What     string `json:"what,omitempty" enum:"invite,remove,add_operator,retire_operator,rekey_operator"`
 	Subject  string `json:"subject,omitempty" is:"principal" doc:"The node to remove, or the operator to add, retire or re-key."`
 	Operator string `json:"operator,omitempty" is:"principal" doc:"The owner of the invited voter, or the successor of a retired operator."`
+
+	Claim *DomainClaim `json:"claim,omitempty" doc:"Instead of what: a claim on a domain."`
 }
 
 // Effect is the result of membership.preview.
@@ -136,6 +139,9 @@ func (s *step) previewed(p PreviewParams) (*changeRecord, error) {
 		}
 		return c, err
 	}
+	if p.Claim != nil {
+		return &changeRecord{What: changeClaim, Subject: p.Claim.Pattern, Body: canon.MustMarshal(p.Claim)}, p.Claim.Check()
+	}
 	c := &changeRecord{What: changeWhat(p.What), Subject: p.Subject, Operator: p.Operator}
 	switch {
 	case c.What == changeInvite && c.Operator != "":
@@ -166,6 +172,8 @@ func (s *step) alter(owned shares, c *changeRecord) (notes []string, err error) 
 			err = s.checkNotLast(n)
 		}
 		return nil, err
+	case changeClaim:
+		return s.claimNotes(c)
 	case changeAdd:
 		owned[c.Subject] += 0
 		return []string{c.Subject + " can then register agents, add observers that read all data, and vote on constitutions and quotas"}, nil
@@ -175,10 +183,11 @@ func (s *step) alter(owned shares, c *changeRecord) (notes []string, err error) 
 		if owned[c.Subject] == 0 {
 			delete(owned, c.Subject)
 		}
+		notes, err = s.ownershipNotes(c.Subject, c.Operator)
 		if c.Operator != "" {
-			return []string{c.Operator + " takes over the agents and humans of " + c.Subject + ", and can replace their keys"}, nil
+			return append(notes, c.Operator+" takes over the agents and humans of "+c.Subject+", and can replace their keys"), err
 		}
-		return []string{"the agents and humans of " + c.Subject + " are revoked permanently"}, nil
+		return append(notes, "the agents and humans of "+c.Subject+" are revoked permanently"), err
 	}
 	return nil, nil
 }

@@ -131,7 +131,7 @@ func (s state) asks(principal string) ([]machine.Ask, error) {
 	}
 	var out []machine.Ask
 	for _, c := range list {
-		if slices.Contains(c.Approvals, principal) || !stands && c.Operator != principal {
+		if slices.Contains(c.Approvals, principal) || !stands && c.Operator != principal && !slices.Contains(c.Awaits, principal) {
 			continue
 		}
 		from := c.By

@@ -3,6 +3,7 @@ package membership
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -124,10 +125,17 @@ type changeRecord struct {
 	// By and Body are set for the kinds of [declareChange] only.
 	By   string          `json:"by,omitempty"`
 	Body json.RawMessage `json:"body,omitempty"`
+	// Consents lists further operators whose approval is needed in any case.
+	Consents []string `json:"consents,omitempty"`
 	// Unsigned lists the approvers of a voter's removal who have asked for unsigned. Forced: the
 	// latest approval has. See [changeRecord.counted].
 	Unsigned []string `json:"unsigned,omitempty"`
 	Forced   bool     `json:"forced,omitempty"`
+}
+
+// needs reports whether a change is not made without an operator's approval, whatever voters it owns.
+func (c *changeRecord) needs(operator string) bool {
+	return operator == c.Operator || slices.Contains(c.Consents, operator)
 }
 
 // state reads and writes the machine's records. Its errors are corruption.

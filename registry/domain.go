@@ -1,16 +1,14 @@
 package registry
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/rules/authority"
+)
 
 // Covers reports whether a pattern covers a domain: "risk.*" covers "risk"
 // and everything that starts with "risk.".
-func Covers(pattern, domain string) bool {
-	if pattern == "*" || pattern == domain {
-		return true
-	}
-	base, below := strings.CutSuffix(pattern, ".*")
-	return below && (domain == base || strings.HasPrefix(domain, base+"."))
-}
+func Covers(pattern, domain string) bool { return authority.Encloses(pattern, domain) }
 
 // coverings lists every pattern that covers a domain, the one that counts
 // most first: the domain itself, then "…*" from the longest to "*".

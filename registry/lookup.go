@@ -153,7 +153,8 @@ func Taken(typ string, data json.RawMessage) (principal, kid string, ok bool) {
 }
 
 // GrantFor is what an active principal holds in a domain: the grant whose
-// pattern covers it most closely. ok is false when there is none.
+// pattern covers it most closely. ok is false when there is none, and within
+// a claim that the principal's operator does not own.
 func GrantFor(tx machine.Tx, principal, domain string) (g machine.Grant, ok bool, err error) {
 	return grantFor(state{tx}, principal, domain)
 }
@@ -166,6 +167,14 @@ func grantFor(s source, principal, domain string) (g machine.Grant, ok bool, err
 	if err != nil || p == nil || p.Revoked != nil {
 		return machine.Grant{}, false, err
 	}
+	if o, err := owningGrants(s, domain); err != nil || !o.admits(p.Operator) {
+		return machine.Grant{}, false, err
+	}
+	return closestGrant(s, principal, domain)
+}
+
+// closestGrant is grantFor without regard to claims.
+func closestGrant(s source, principal, domain string) (machine.Grant, bool, error) {
 	for _, pattern := range coverings(domain) {
 		r, err := s.grantOf(principal, pattern)
 		if err != nil {
@@ -179,15 +188,29 @@ func grantFor(s source, principal, domain string) (g machine.Grant, ok bool, err
 }
 
 // Holders lists the active principals that hold a grant covering domain,
-// ascending. It costs one range per level of the domain.
+// ascending; within a claim, only those of its owners. It costs one range per level of the domain.
 func Holders(tx machine.Tx, domain string) ([]string, error) {
 	if !schema.Domain.Match(domain) {
 		return nil, nil
 	}
+	s := state{tx}
+	o, err := owningGrants(s, domain)
+	if err != nil {
+		return nil, err
+	}
+	all, err := s.grantees(domain)
+	if err != nil {
+		return nil, err
+	}
+	return s.admitted(o, all)
+}
+
+// grantees is Holders without regard to claims.
+func (s state) grantees(domain string) ([]string, error) {
 	seen := map[string]bool{}
 	var out []string
 	for _, pattern := range coverings(domain) {
-		err := machine.Each(tx, prefixHolder+pattern+"\x00", "", func(id string, _ []byte) (bool, error) {
+		err := machine.Each(s.tx, prefixHolder+pattern+"\x00", "", func(id string, _ []byte) (bool, error) {
 			if !seen[id] {
 				seen[id] = true
 				out = append(out, id)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -121,16 +122,18 @@ func (s *step) checkUnreserved(id string) error {
 	return err
 }
 
-// React implements [machine.Machine]: the registry follows membership's changes of the operators.
+// React implements [machine.Machine]: the registry follows membership's changes of the operators, and its claims.
 func (Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
 	var follow func(*step) error
 	switch b := e.Data.(type) {
 	case roster.Add:
 		follow = func(s *step) error { return s.addOperator(b) }
 	case roster.Retire:
-		follow = func(s *step) error { return s.retireOperator(b) }
+		follow = func(s *step) error { return errors.Join(s.retireOperator(b), s.passDomains(b)) }
 	case roster.Rekey:
 		follow = func(s *step) error { return s.rekeyOperator(b) }
+	case authority.Claim:
+		follow = func(s *step) error { return s.claim(b) }
 	default:
 		return nil, nil
 	}

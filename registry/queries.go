@@ -112,13 +112,14 @@ func (s *step) grants(p GrantsParams) (GrantList, error) {
 			return out, err
 		} else if r == nil {
 			return out, machine.Refuse(machine.CodeNotFound, "registry.list shows who is; to ask about a domain, name it as the domain (--domain)", "%s is not registered", p.Principal)
+		} else if r.ID > p.After {
+			held, err := s.held(r, p.Domain)
+			return GrantList{Grants: append(out.Grants, held...)}, err
 		}
+		return out, nil
 	}
 	last, seen := "", 0
 	err := s.eachPrincipal(p.Domain, p.After, func(r *principalRecord) (bool, error) {
-		if p.Principal != "" && r.ID != p.Principal {
-			return true, nil
-		}
 		held, err := s.held(r, p.Domain)
 		if err != nil || len(held) == 0 {
 			return true, err

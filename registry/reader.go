@@ -16,6 +16,7 @@ type Reader struct {
 	principals memo[principalRecord]
 	keys       memo[keyRecord]
 	grants     memo[grantRecord]
+	ownerships memo[ownership]
 }
 
 // Lookup is [Lookup].
@@ -44,6 +45,8 @@ type source interface {
 	principal(id string) (*principalRecord, error)
 	key(kid string) (*keyRecord, error)
 	grantOf(id, pattern string) (*grantRecord, error)
+	hasClaims() (bool, error)
+	ownership(pattern string) (*ownership, error)
 }
 
 // remembering is a source over a Tx and what a Reader remembers.
@@ -85,6 +88,12 @@ func (s *remembering) key(kid string) (*keyRecord, error) {
 
 func (s *remembering) grantOf(id, pattern string) (*grantRecord, error) {
 	return s.r.grants.load(s.tx, s.join(prefixGrant, id, "\x00", pattern))
+}
+
+func (s *remembering) hasClaims() (bool, error) { return state{s.tx}.hasClaims() }
+
+func (s *remembering) ownership(pattern string) (*ownership, error) {
+	return s.r.ownerships.load(s.tx, s.join(prefixOwnership, pattern))
 }
 
 // maxRemembered bounds a memo. A full one starts afresh.

@@ -145,7 +145,7 @@ func (s *step) keys(p GetParams) (KeyList, error) {
 
 func (k SecondaryKey) expired(now machine.Stamp) bool { return k.Expires != 0 && k.Expires <= now }
 
-// Due implements [machine.Machine]: it ends expired invitations and delegations.
+// Due implements [machine.Machine]: it ends expired invitations and delegations, and settles domains.
 func (Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	s := &step{state: state{tx}, Step: &machine.Step{Tx: tx, Ctx: ctx}}
 	err := expiries.Settle(tx, ctx.Now+1, ctx.Work, func(kid string) error {
@@ -156,11 +156,24 @@ func (Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 		}
 		return s.endSecondary(k, KeyExpired)
 	})
+	if err == nil {
+		err = s.settleDomains()
+	}
 	return s.Events, err
 }
 
 // Next implements [machine.Machine].
-func (Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) { return expiries.First(tx) }
+func (Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) {
+	at, ok, err := expiries.First(tx)
+	if err != nil {
+		return 0, false, err
+	}
+	other, pending, err := domainDeadlines.First(tx)
+	if pending && (!ok || other < at) {
+		at = other
+	}
+	return at, ok || pending, err
+}
 
 // Secondary reports whether kid is or was a secondary key, and refuses if that key may
 // not sign an action of this kind now. With an empty kind it checks only that the key is live.
@@ -192,6 +205,9 @@ func (k SecondaryKey) maySign(kind string) bool {
 		return kind == Name+".rotate"
 	case KeyDelegation:
 		return slices.Contains(k.Scope, protocol) || kind == Name+".revoke" // of itself only
+	}
+	if kind == Name+".set_domain" || kind == Name+".withdraw_domain" { // the handlers refuse an operator's device
+		return true
 	}
 	switch protocol {
 	case Name: // the handlers confine these to the principal's own secondary keys

@@ -55,6 +55,9 @@ func Convene(w machine.World, r *Rule, requester string) (*Panel, error) {
 			if err != nil {
 				return nil, err
 			}
+			if g.Holders != "" && r.Among != nil && !slices.Contains(r.Among, who.Operator) {
+				continue
+			}
 			if _, seated := p.Seats[id]; !seated && eligible(who) {
 				p.Seats[id] = Seat{Group: i, Pin: g.Members[id], Holders: g.Holders}
 			}

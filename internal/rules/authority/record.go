@@ -15,9 +15,9 @@ const (
 // Record is what the owners of a domain have agreed on.
 type Record struct {
 	Domain  string    `json:"domain" is:"domain-pattern" doc:"A domain, or a domain and everything below it (acme.*). It must lie within a claim."`
-	Owners  []string  `json:"owners" is:"principal" minItems:"1" maxItems:"64" uniqueItems:"true" doc:"The operators whose principals count in the claim."`
+	Owners  []string  `json:"owners" is:"principal" minItems:"1" maxItems:"64" uniqueItems:"true" doc:"The operators whose principals count where this record applies. A new owner must agree too."`
 	Rule    *Rule     `json:"rule,omitempty" doc:"Who must approve a decision here. Without a rule, the owners' grants decide."`
-	Change  *Rule     `json:"change,omitempty" doc:"Who must agree to a change of this record; by default a majority of the owners."`
+	Change  *Rule     `json:"change,omitempty" doc:"Who must agree to a change of this record; by default a majority of the owners, and the rule too if it has members."`
 	Readers string    `json:"readers,omitempty" enum:"members,everybody" doc:"Who may read the decisions under the rule; by default everybody."`
 	ACP     *Settings `json:"acp,omitempty" doc:"Replaces the operators' ACP settings here."`
 	Policy  string    `json:"policy,omitempty" maxBytes:"65536" doc:"A policy for hooks, gates and exec. Nodes do not parse it."`
@@ -31,6 +31,10 @@ type Rule struct {
 	Reason    bool              `json:"reason,omitempty" doc:"Every yes must give a reason."`
 	Standing  bool              `json:"standing,omitempty" doc:"Permits standing approvals."`
 	Emergency map[string]string `json:"emergency,omitempty" is:"key" doc:"Who may end a round alone in an emergency, each with the origin of their key."`
+
+	// Among, unless it is nil, confines holders to these operators' principals. The registry sets it to the
+	// record's owners, so that another record cannot add approvers by adding owners to the holders' domain.
+	Among []string `json:"-"`
 }
 
 // Group is a set of principals, of whom a number must approve.

@@ -4,15 +4,15 @@ package approvers
 
 import (
 	"context"
-	"strings"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/machine/schema"
 	"github.com/deliberd/deliberd/registry"
 )
 
-// Registry reads the registry through a client, with one query for each principal. It is not
+// Registry reads the registry through a client, with queries for each principal. It is not
 // safe for concurrent use.
 func Registry(ctx context.Context, c *client.Client) approval.Registry {
 	return &remote{ctx: ctx, client: c}
@@ -34,17 +34,17 @@ func (r *remote) Principal(id string) (_ machine.Principal, found bool, err erro
 	return r.last.Principal, r.last.ID == id, err
 }
 
-func (r *remote) Grant(id, domain string) (closest machine.Grant, found bool, err error) {
-	_, _, err = r.Principal(id)
-	for _, g := range r.last.Grants {
-		if domain != "" && registry.Covers(g.Pattern, domain) && (!found || closer(g.Pattern, closest.Pattern)) {
-			closest, found = g, true
-		}
+// Grant asks the node, which knows which grant is closest and whether a claim excludes it.
+func (r *remote) Grant(id, domain string) (machine.Grant, bool, error) {
+	if !schema.Domain.Match(domain) {
+		return machine.Grant{}, false, nil
 	}
-	return closest, found, err
-}
-
-// closer reports whether one pattern covers a domain more closely than another that covers it.
-func closer(a, b string) bool {
-	return strings.HasSuffix(b, "*") && (!strings.HasSuffix(a, "*") || len(a) > len(b))
+	list, err := client.Query(r.ctx, r.client, registry.QueryGrants, registry.GrantsParams{Principal: id, Domain: domain})
+	if client.CodeOf(err) == machine.CodeNotFound {
+		err = nil
+	}
+	if err != nil || len(list.Grants) == 0 {
+		return machine.Grant{}, false, err
+	}
+	return list.Grants[0], true, nil
 }

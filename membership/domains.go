@@ -1,0 +1,69 @@
+package membership
+
+import (
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// DomainClaim is the body of membership.claim and the data of membership.claimed.
+type DomainClaim = authority.Claim
+
+const changeClaim = "claim"
+
+// KindClaim proposes that some operators own a domain. The registry stores the claim.
+var KindClaim = declareChange(changeClaim, "Claim a domain for its owners; may need other operators' approval.", rule[DomainClaim]{
+	since:    authority.Since,
+	event:    "membership.claimed",
+	subject:  func(b DomainClaim) string { return b.Pattern },
+	consents: func(b DomainClaim) []string { return b.Owners },
+	check:    (*step).checkDomainClaim,
+	apply:    (*step).withdrawOverlapping,
+})
+
+func (s *step) checkDomainClaim(b DomainClaim) error {
+	claims := authority.ClaimsOf(s.World)
+	if claims == nil {
+		return machine.Refuse(machine.CodeUnknownKind, "assemble the state machine with package standard",
+			"this state machine's registry keeps no claims")
+	}
+	return claims.CheckClaim(b)
+}
+
+// withdrawOverlapping ends the pending claims that can no longer be made.
+func (s *step) withdrawOverlapping(b DomainClaim) error {
+	return s.withdrawChanges(func(c *changeRecord) bool {
+		return c.What == changeClaim && authority.Overlap(c.Subject, b.Pattern)
+	})
+}
+
+// claimNotes says what a claim would change.
+func (s *step) claimNotes(c *changeRecord) ([]string, error) {
+	var b DomainClaim
+	if err := canon.Unmarshal(c.Body, &b); err != nil {
+		return nil, err
+	}
+	if err := s.checkDomainClaim(b); err != nil {
+		return nil, err
+	}
+	return authority.ClaimsOf(s.World).PreviewClaim(b)
+}
+
+// ownershipNotes says what becomes of the domains of an operator that retires.
+func (s *step) ownershipNotes(operator, successor string) ([]string, error) {
+	claims := authority.ClaimsOf(s.World)
+	if claims == nil {
+		return nil, nil
+	}
+	patterns, err := claims.OwnedBy(operator)
+	if err != nil || len(patterns) == 0 {
+		return nil, err
+	}
+	owned := strings.Join(patterns, ", ")
+	if successor != "" {
+		return []string{successor + " takes the place of " + operator + " as an owner of " + owned}, nil
+	}
+	return []string{operator + " stops owning " + owned + "; a domain without owners stays closed until it is claimed again"}, nil
+}

@@ -1,0 +1,270 @@
+package registry
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Bounds of the pending changes of records.
+const (
+	changeDays     = 7    // until one expires
+	maxChanges     = 16   // that the principals of one operator have proposed
+	maxChangeSeats = 1000 // principals that are asked about one
+)
+
+// Why a pending change has ended without being made.
+const (
+	endedExpired   = "expired"
+	endedWithdrawn = "withdrawn"
+	endedOutdated  = "outdated" // the record that guards it, or the owners, have changed
+)
+
+// DomainChange is a pending change of a record, and the data of registry.domain_proposed.
+type DomainChange struct {
+	Domain  string        `json:"domain" doc:"The pattern of the record."`
+	SHA256  string        `json:"sha256" doc:"Of the proposed record. It identifies the change."`
+	By      string        `json:"by" doc:"The proposer."`
+	Expires machine.Stamp `json:"expires_ms"`
+	Agreed  []string      `json:"agreed" doc:"Those who have sent this text and count."`
+	Awaits  []string      `json:"awaits,omitempty" doc:"Those whose agreement would help. Not all of them may be needed."`
+}
+
+// WithdrawDomain is the body of registry.withdraw_domain, and its result.
+type WithdrawDomain struct {
+	_ struct{} `atMostOne:"change,reset" atLeastOne:"change,reset"`
+
+	Change string `json:"change,omitempty" is:"sha256" doc:"A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again."`
+	Reset  string `json:"reset,omitempty" is:"domain-pattern" doc:"A claim whose reset is pending. Only an owner that the new claim names can call it off."`
+}
+
+// changeEnded is the data of registry.domain_change_ended.
+type changeEnded struct {
+	Domain string `json:"domain"`
+	SHA256 string `json:"sha256"`
+	Why    string `json:"why"`
+}
+
+// pendingChange keeps who decides from the entry that proposed it. It ends when that would differ.
+type pendingChange struct {
+	Domain   string        `json:"domain"`
+	SHA256   string        `json:"sha256"`
+	By       string        `json:"by"`
+	Operator string        `json:"operator"` // of By, whose limit it counts toward
+	Expires  machine.Stamp `json:"expires_ms"`
+
+	Guard        string           `json:"guard"` // the pattern whose record and owners decide
+	Opening      approval.Opening `json:"opening"`
+	Owners       []string         `json:"owners"`
+	OwnersNeeded int              `json:"owners_needed,omitempty"`
+	Joining      []string         `json:"joining,omitempty"` // new owners, who must all consent
+
+	Sent map[string]string `json:"sent"` // the key with which each principal has agreed
+}
+
+func (s state) pendingChange(sha256 string) (*pendingChange, error) {
+	return machine.Load[pendingChange](s.tx, prefixChange+sha256)
+}
+
+func (s state) pendingChanges(match func(*pendingChange) bool) (found []*pendingChange, err error) {
+	err = machine.EachRecord(s.tx, prefixChange, "", func(_ string, c *pendingChange) (bool, error) {
+		if match(c) {
+			found = append(found, c)
+		}
+		return true, nil
+	})
+	return found, err
+}
+
+func (c *pendingChange) seated() []string {
+	if c.Opening.Panel == nil {
+		return nil
+	}
+	return c.Opening.Panel.Members()
+}
+
+// asked lists everybody who has a say, and the owners, who are only told unless they are needed.
+func (c *pendingChange) asked() []string { return union(c.seated(), c.Owners, c.Joining) }
+
+// agree notes the actor's agreement in the pending change to a record, which it opens if there is none.
+func (s *step) agree(o *ownership, r *authority.Record) (*pendingChange, error) {
+	sha256, err := canon.HexHash(r)
+	if err != nil {
+		return nil, err
+	}
+	c, err := s.pendingChange(sha256)
+	if err == nil && c != nil && c.Expires <= s.Now {
+		c, err = nil, s.endChange(c, endedExpired)
+	}
+	if err == nil && c == nil {
+		c, err = s.openChange(o, r, sha256)
+	}
+	if err != nil {
+		return nil, err
+	}
+	c.Sent[s.Actor] = s.KID
+	if slices.Contains(c.Owners, s.Actor) || slices.Contains(c.Joining, s.Actor) && c.By != s.Actor {
+		return c, nil
+	}
+	if !slices.Contains(c.seated(), s.Actor) {
+		return nil, machine.Refuse(machine.CodeNotAuthorized, "have an owner, or a member of its change rule, send it; registry.domain shows them",
+			"%s has no say in the record of %s", s.Actor, c.Guard)
+	}
+	counts, err := c.Opening.Panel.Accepts(s.World, s.Actor, s.KID)
+	if err == nil && !counts {
+		err = machine.Refuse(authority.CodeWrongKey, "sign with a key of the pinned origin; a holder must still have its grant",
+			"the record of %s does not accept this key of %s", c.Guard, s.Actor)
+	}
+	return c, err
+}
+
+func (s *step) openChange(o *ownership, r *authority.Record, sha256 string) (*pendingChange, error) {
+	guard, err := s.record(o.Pattern, o.Owners)
+	if err != nil {
+		return nil, err
+	}
+	if guard.Record != nil && guard.Version.SHA256 == sha256 && slices.Equal(o.Owners, union(r.Owners)) {
+		return nil, machine.Refuse(machine.CodeAlreadyExists, "nothing needs to be sent", "%s already has this record", r.Domain)
+	}
+	proposer, err := s.registered(s.Actor)
+	if err != nil {
+		return nil, err
+	}
+	c := &pendingChange{Domain: r.Domain, SHA256: sha256, By: s.Actor, Operator: proposer.Operator, Expires: s.Now + changeDays*dayMS,
+		Guard: o.Pattern, Opening: approval.Opening{Seq: s.Seq}, Owners: o.Owners, Joining: joining(o, r), Sent: map[string]string{}}
+	var rule *authority.Rule
+	if c.OwnersNeeded, rule = guard.Record.Guard(len(o.Owners)); rule != nil {
+		c.Opening.Panel, err = authority.Convene(s.World, rule, "")
+	}
+	if _, unmet := machine.IsRefusal(err); unmet || c.OwnersNeeded > len(o.Owners) {
+		return nil, machine.Refuse(authority.CodeRuleUnmet, "reset it by claiming "+o.Claim+" again with membership.claim",
+			"too few of those who must agree to a change of %s are left", o.Pattern)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkRoom(c); err != nil {
+		return nil, err
+	}
+	return c, errors.Join(s.save(prefixDraft+sha256, r), s.post(prefixChange+sha256, c.Expires, c.asked()))
+}
+
+func (s state) checkRoom(c *pendingChange) error {
+	if n := len(c.seated()); n > maxChangeSeats {
+		return machine.Refuse(machine.CodeOutOfRange, "remove grants in the holders' domain",
+			"%d principals would be asked, and the limit is %d", n, maxChangeSeats)
+	}
+	own, err := s.pendingChanges(func(other *pendingChange) bool { return other.Operator == c.Operator })
+	if err == nil && len(own) >= maxChanges {
+		err = machine.Refuse(CodeTooManyDomains, "withdraw one with registry.withdraw_domain, or wait until it expires",
+			"the principals of %s have %d pending changes, which is the limit", c.Operator, len(own))
+	}
+	return err
+}
+
+// standing counts the agreements whose keys still stand, and reports whether they are enough.
+func (s *step) standing(c *pendingChange) (out DomainChange, met bool, err error) {
+	members, met, err := s.agreedMembers(c)
+	if err != nil {
+		return out, false, err
+	}
+	var awaits []string
+	if !met {
+		awaits = without(c.seated(), members)
+	}
+	owners, err1 := s.agreedOperators(c, c.Owners)
+	joined, err2 := s.agreedOperators(c, c.Joining)
+	if c.OwnersNeeded == 0 {
+		owners = nil
+	} else if len(owners) < c.OwnersNeeded {
+		met, awaits = false, union(awaits, without(c.Owners, owners))
+	}
+	out = DomainChange{Domain: c.Domain, SHA256: c.SHA256, By: c.By, Expires: c.Expires,
+		Agreed: append([]string{}, union(members, owners, joined)...), Awaits: union(awaits, without(c.Joining, joined))}
+	return out, met && len(joined) == len(c.Joining), errors.Join(err1, err2)
+}
+
+// agreedMembers counts the members of the change rule. Without a rule, it is met.
+func (s *step) agreedMembers(c *pendingChange) (ids []string, met bool, err error) {
+	if c.Opening.Panel == nil {
+		return nil, true, nil
+	}
+	var answers []approval.Answer
+	for _, id := range c.seated() {
+		if kid, sent := c.Sent[id]; sent {
+			answers = append(answers, approval.Answer{ID: id, KID: kid})
+		}
+	}
+	approvers, err := c.Opening.Approvers(s.World, "", "", answers)
+	if err != nil {
+		return nil, false, err
+	}
+	ids = approval.IDs(approvers)
+	met, err = c.Opening.Panel.Met(s.World, ids)
+	return ids, met, err
+}
+
+// agreedOperators keeps the operators that have agreed with the key that they still hold.
+func (s state) agreedOperators(c *pendingChange, operators []string) (agreed []string, err error) {
+	for _, id := range operators {
+		primary, err := rosterView{s}.Primary(id)
+		if err != nil {
+			return nil, err
+		}
+		if primary != "" && c.Sent[id] == primary {
+			agreed = append(agreed, id)
+		}
+	}
+	return agreed, nil
+}
+
+func without(all, some []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(id string) bool { return slices.Contains(some, id) })
+}
+
+func (s *step) withdrawDomain(b WithdrawDomain) (WithdrawDomain, error) {
+	if err := s.checkDomainSigner(); err != nil {
+		return b, err
+	}
+	if b.Reset != "" {
+		return b, s.callOffReset(b.Reset)
+	}
+	c, err := s.pendingChange(b.Change)
+	switch {
+	case err != nil:
+		return b, err
+	case c == nil || c.Expires <= s.Now:
+		return b, machine.Refuse(machine.CodeNotFound, "registry.domain shows what is pending", "no change %s is pending", b.Change)
+	case s.Actor == c.By:
+		return b, s.endChange(c, endedWithdrawn)
+	case !slices.Contains(c.asked(), s.Actor):
+		return b, machine.Refuse(machine.CodeNotAuthorized, "ask "+c.By+", or let it expire", "%s has no say in the record of %s", s.Actor, c.Guard)
+	}
+	delete(c.Sent, s.Actor)
+	s.Emit("registry.domain_declined", c.Domain, map[string]string{"domain": c.Domain, "sha256": c.SHA256, "by": s.Actor}, c.asked()...)
+	return b, errors.Join(s.save(prefixChange+c.SHA256, c), s.tx.Delete(askedKey(s.Actor, prefixChange+c.SHA256)))
+}
+
+func (s *step) endChanges(why string, match func(*pendingChange) bool) error {
+	found, err := s.pendingChanges(match)
+	for i := 0; err == nil && i < len(found); i++ {
+		err = s.endChange(found[i], why)
+	}
+	return err
+}
+
+func (s *step) endChange(c *pendingChange, why string) error {
+	s.Emit("registry.domain_change_ended", c.Domain, changeEnded{c.Domain, c.SHA256, why}, c.asked()...)
+	return s.forgetChange(c)
+}
+
+func (s state) forgetChange(c *pendingChange) error {
+	return errors.Join(
+		s.tx.Delete([]byte(prefixChange+c.SHA256)),
+		s.tx.Delete([]byte(prefixDraft+c.SHA256)),
+		s.unpost(prefixChange+c.SHA256, c.Expires, c.asked()))
+}

@@ -1,0 +1,268 @@
+package registry
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// The actions that change a domain's record.
+var (
+	KindSetDomain = machine.DeclareAction(table, "set_domain", anybody,
+		"Propose a domain's record, or agree to it; it applies once enough have sent the same text.",
+		(*step).setDomain, machine.Binding, machine.Since(authority.Since))
+	KindWithdrawDomain = machine.DeclareAction(table, "withdraw_domain", anybody,
+		"Withdraw or decline a pending change of a domain's record, or call off a reset.",
+		(*step).withdrawDomain, machine.Binding, machine.Since(authority.Since))
+)
+
+// Codes of the refusals of claims and records.
+const (
+	CodeClaimOverlaps  = "claim_overlaps"   // another claim covers a part of the pattern
+	CodeUnclaimed      = "unclaimed"        // a record or a holders' domain lies outside the claim
+	CodeRecordChanged  = "record_changed"   // previous is not the record's current version
+	CodeBadPin         = "bad_pin"          // a pin is not an origin of its principal
+	CodeTooManyDomains = "too_many_domains" // the limit of claims, of records or of pending changes
+)
+
+// maxRecords bounds the records within one claim, besides that of the claim's own pattern.
+const maxRecords = 64
+
+// A domain's record and its parts.
+type (
+	DomainRecord   = authority.Record
+	DomainRule     = authority.Rule
+	DomainGroup    = authority.Group
+	DomainSettings = authority.Settings
+)
+
+// SetDomain is the body of registry.set_domain.
+type SetDomain struct {
+	Record   DomainRecord `json:"record"`
+	Previous uint64       `json:"previous,omitempty" doc:"The version of the record that this one replaces. Omit it if the pattern has no record of its own."`
+}
+
+// Check implements [machine.Checker].
+func (b SetDomain) Check() error { return b.Record.Check() }
+
+// DomainSet is the data of registry.domain_set.
+type DomainSet struct {
+	Record  DomainRecord        `json:"record"`
+	Version machine.AppliedRule `json:"version"`
+}
+
+// SetDomainResult is the result of registry.set_domain.
+type SetDomainResult struct {
+	DomainChange
+	Done    bool                 `json:"done" doc:"The record applies."`
+	Version *machine.AppliedRule `json:"version,omitempty" doc:"Present once the record applies."`
+}
+
+func (s *step) setDomain(b SetDomain) (out SetDomainResult, err error) {
+	if err := s.checkDomainSigner(); err != nil {
+		return out, err
+	}
+	o, err := owning(s.state, b.Record.Domain)
+	if err != nil {
+		return out, err
+	}
+	if o == nil {
+		return out, machine.Refuse(CodeUnclaimed, "claim it first with membership.claim", "%s lies within no claim", b.Record.Domain)
+	}
+	own, err := s.record(b.Record.Domain, nil)
+	if err != nil {
+		return out, err
+	}
+	if current := own.current(); b.Previous != current {
+		return out, machine.Refuse(CodeRecordChanged, "read the record again with registry.domain, and give its version as previous",
+			"previous is %d, and the record of %s has version %d", b.Previous, b.Record.Domain, current).With("version", current)
+	}
+	c, err := s.agree(o, &b.Record)
+	if err != nil {
+		return out, err
+	}
+	if err := s.checkRecord(o, b.Record); err != nil {
+		return out, err
+	}
+	if out.DomainChange, out.Done, err = s.standing(c); err != nil {
+		return out, err
+	}
+	if !out.Done {
+		s.Emit("registry.domain_proposed", c.Domain, out.DomainChange, c.asked()...)
+		return out, s.save(prefixChange+c.SHA256, c)
+	}
+	out.Version = &machine.AppliedRule{Domain: c.Domain, Version: own.Version.Version + 1, SHA256: c.SHA256, Reset: own.Version.Reset}
+	return out, errors.Join(s.forgetChange(c), s.applyRecord(o, DomainSet{b.Record, *out.Version}))
+}
+
+// current is the version of the record, or 0 if there is none.
+func (r *storedRecord) current() uint64 {
+	if r.Record == nil {
+		return 0
+	}
+	return r.Version.Version
+}
+
+// checkDomainSigner wants an operator's primary key, as all administration does.
+func (s *step) checkDomainSigner() error {
+	p, err := s.registered(s.Actor)
+	if err == nil && p.Kind == machine.Operator && p.KID != s.KID {
+		err = machine.Refuse(CodeOutOfScope, "sign it with the operator's primary key, on the command line",
+			"a device of %s may not change a domain", s.Actor)
+	}
+	return err
+}
+
+// applyRecord stores a record, and ends the pending changes that it guards from now on.
+func (s *step) applyRecord(around *ownership, set DomainSet) error {
+	pattern := set.Record.Domain
+	s.Emit("registry.domain_set", pattern, set)
+	return errors.Join(
+		s.save(prefixRecord+pattern, storedRecord{&set.Record, set.Version, s.Seq}),
+		s.saveOwnership(&ownership{Pattern: pattern, Owners: union(set.Record.Owners), Claim: around.Claim, Claimed: around.Claimed}),
+		s.endChanges(endedOutdated, func(c *pendingChange) bool {
+			return authority.Encloses(pattern, c.Domain) && authority.Encloses(c.Guard, pattern)
+		}))
+}
+
+// checkRecord refuses a record that does not fit the state. o is the ownership that its pattern has now.
+func (s *step) checkRecord(o *ownership, r authority.Record) error {
+	for _, id := range r.Owners {
+		if err := s.checkServing(id); err != nil {
+			return err
+		}
+	}
+	for _, domain := range r.HoldersDomains() {
+		if !authority.Encloses(o.Claim, domain) {
+			return machine.Refuse(CodeUnclaimed, "name a domain within "+o.Claim+", or list the members",
+				"holders is %s, where any operator could grant authority: it lies outside the claim on %s", domain, o.Claim)
+		}
+	}
+	for _, pin := range r.Pins() {
+		if err := s.checkPin(pin); err != nil {
+			return err
+		}
+	}
+	if err := s.checkMeetable(&r, "rule", r.Rule); err != nil {
+		return err
+	}
+	if err := s.checkMeetable(&r, "change", r.Change); err != nil || r.Domain == o.Pattern {
+		return err
+	}
+	within, err := s.ownerships(o.Claim)
+	if err == nil && len(within) > maxRecords {
+		err = machine.Refuse(CodeTooManyDomains, "let one record cover several domains, with a pattern",
+			"%s has %d narrower records, which is the limit", o.Claim, maxRecords)
+	}
+	return err
+}
+
+func (s state) checkPin(pin authority.Pin) error {
+	if _, err := s.registered(pin.ID); err != nil {
+		return err
+	}
+	k, err := s.key(pin.Origin)
+	if err != nil {
+		return err
+	}
+	if k != nil && k.Principal == pin.ID {
+		if is, err := s.hasOrigin(pin.Origin, pin.Origin); err != nil || is {
+			return err
+		}
+	}
+	return machine.Refuse(CodeBadPin, "pin an origin that registry.get or registry.keys shows for "+pin.ID,
+		"%s is not the origin of a key of %s", pin.Origin, pin.ID).With("principal", pin.ID)
+}
+
+func (s state) hasOrigin(kid, origin string) (bool, error) {
+	key, err := rosterView{s}.Provenance(kid)
+	return err == nil && key.Origin == origin && !key.Delegated, err
+}
+
+// canSign reports whether a member has a live key with the pinned origin.
+func (s state) canSign(pin authority.Pin) (bool, error) {
+	primary, err := rosterView{s}.Primary(pin.ID)
+	if err != nil {
+		return false, err
+	}
+	if primary != "" {
+		if is, err := s.hasOrigin(primary, pin.Origin); err != nil || is {
+			return is, err
+		}
+	}
+	keys, err := s.secondaryKeys(pin.ID)
+	for i := 0; err == nil && i < len(keys); i++ {
+		if is, err := s.hasOrigin(keys[i].KID, pin.Origin); err != nil || is {
+			return is, err
+		}
+	}
+	return false, err
+}
+
+// checkMeetable refuses a rule, which may be nil, that all who can sign today would not meet together.
+func (s *step) checkMeetable(r *authority.Record, field string, rule *authority.Rule) error {
+	if rule == nil {
+		return nil
+	}
+	bound := *rule
+	bound.Among = r.Owners
+	panel, err := authority.Convene(prospect{s.World, s.state, r.Domain}, &bound, "")
+	if _, unmet := machine.IsRefusal(err); err != nil && !unmet {
+		return err
+	}
+	var able []string
+	for _, id := range panel.Members() {
+		can := true
+		if pin := panel.Seats[id].Pin; pin != "" {
+			if can, err = s.canSign(authority.Pin{ID: id, Origin: pin}); err != nil {
+				return err
+			}
+		}
+		if can {
+			able = append(able, id)
+		}
+	}
+	if rule.Owner == authority.OwnerOnly && panel.Needed() > 1 {
+		return machine.Refuse(authority.CodeRuleUnmet, "ask for one approval, or leave out owner",
+			"with owner: only, one person approves, and %s needs %d", field, panel.Needed())
+	}
+	if met, err := panel.Met(s.World, able); err != nil || met {
+		return err
+	}
+	return machine.Refuse(authority.CodeRuleUnmet, "lower need or operators, pin keys that are in use, or grant the holders' domain first",
+		"nobody could meet %s: %d principals can sign for it, and each counts in one group only", field, len(able))
+}
+
+// prospect is the world with a record's pattern open to all operators, so that a rule is checked
+// with the holders of the owners that the record adds.
+type prospect struct {
+	machine.World
+	state   state
+	pattern string
+}
+
+// opens reports whether the record would govern a domain.
+func (p prospect) opens(domain string) (bool, error) {
+	o, err := owning(p.state, domain)
+	return o != nil && authority.Encloses(p.pattern, domain) && authority.Encloses(o.Pattern, p.pattern), err
+}
+
+func (p prospect) Holders(domain string) ([]string, error) {
+	if open, err := p.opens(domain); err != nil {
+		return nil, err
+	} else if !open {
+		return p.World.Holders(domain)
+	}
+	return p.state.grantees(domain)
+}
+
+func (p prospect) Grant(id, domain string) (machine.Grant, bool, error) {
+	return closestGrant(p.state, id, domain) // Holders has left out those who do not count
+}
+
+// joining lists the operators that a record adds to the owners, ascending.
+func joining(o *ownership, r *authority.Record) []string {
+	return slices.DeleteFunc(union(r.Owners), o.admits)
+}

@@ -193,6 +193,7 @@ func (s state) canSign(pin authority.Pin) (bool, error) {
 		}
 	}
 	keys, err := s.secondaryKeys(pin.ID)
+	keys = slices.DeleteFunc(keys, func(k SecondaryKey) bool { return k.Role != KeyDevice })
 	for i := 0; err == nil && i < len(keys); i++ {
 		if is, err := s.hasOrigin(keys[i].KID, pin.Origin); err != nil || is {
 			return is, err

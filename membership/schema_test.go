@@ -46,6 +46,7 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 		string(KindRetain):          {[]string{`{"after_ms":0}`, `{"after_ms":86400000}`}, []string{`{}`, `{"after_ms":-1}`}},
 		string(KindEraseLeftBehind): {[]string{`{"kind":"agora","id":"ada/pay"}`}, []string{`{"kind":"agora"}`}},
 		string(KindErase):           {[]string{`{"kind":"agora","id":"ada/pay"}`}, []string{`{"kind":"agora"}`, `{"kind":"node","id":"x"}`}},
+		string(KindClaim):           {[]string{`{"pattern":"a.*","owners":["b"]}`}, []string{`{"pattern":"a","owners":[]}`, `{"pattern":"a","owners":["b","b"]}`}},
 		string(KindCancel):          {[]string{`{"change":"01KE0000000000000000000001"}`}, []string{`{}`, `{"change":"x"}`}},
 		string(KindAddOperator):     {[]string{`{"id":"b","key":` + key + `}`, `{"id":"b","name":"B","key":` + key + `}`}, []string{`{"id":"b"}`, `{"id":"a b","key":` + key + `}`}},
 		string(KindRekeyOperator):   {[]string{`{"id":"b","key":` + key + `}`}, []string{`{"id":"b","key":"short"}`}},

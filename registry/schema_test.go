@@ -36,6 +36,8 @@ func cases(t testing.TB) map[string]machinetest.Texts {
 	}
 	held := func(more string) string { return fmt.Sprintf(`{"jwk":%s,"proof":"%s",%s}`, jwk, jws, more) }
 	long := strings.Repeat("ä", 128)
+	record := func(more string) string { return `{"record":{"domain":"a.*","owners":["op0"]` + more + `}}` }
+	group := func(text string) string { return record(`,"rule":{"groups":[` + text + `]}`) }
 	return map[string]machinetest.Texts{
 		string(KindRegister): {
 			{register(`"a"`, `"agent"`, jwk, ""), register(`"A.b_c:d@e/f-1"`, `"human"`, bare, `,"name":"Ä ω"`), register(`"a"`, `"agent"`, jwk, `,"name":"`+long+`"`)},
@@ -61,11 +63,17 @@ func cases(t testing.TB) map[string]machinetest.Texts {
 		string(KindSpare): {{fmt.Sprintf(`{"jwk":%s,"proof":"%s"}`, jwk, jws)}, {`{}`, held(`"name":"a"`)}},
 		string(QueryDependents): {{`{"id":"a"}`, `{"id":"a","change":"revoke","kid":"` + kid + `","signer":"` + kid + `"}`},
 			{`{}`, `{"id":"a","change":"lose"}`, `{"id":"a","kid":"y"}`}},
-		"registry.keys":   {{`{"id":"a"}`}, {`{}`}},
-		"registry.get":    {{`{"id":"a"}`}, {`{}`, `{"id":""}`, `{"id":"a","x":1}`}},
-		"registry.list":   {{`{}`, `{"kind":"operator","operator":"op0","domain":"risk","after":"a","limit":500}`}, {`{"kind":"node"}`, `{"kind":""}`, `{"limit":0}`, `{"limit":501}`, `{"limit":1.5}`, `{"domain":"a b"}`, `{"after":""}`, `{"operator":"ä"}`, `{"x":1}`}},
-		"registry.wanted": {{`{}`}, {`{"x":1}`, `[]`}},
-		"registry.grants": {{`{}`, `{"principal":"a","domain":"risk","after":"a","limit":1}`}, {`{"principal":""}`, `{"limit":-1}`, `{"domain":"risk.*x"}`, `{"after":null}`, `{"kind":"agent"}`}},
+		string(KindSetDomain): {{record(""), group(`{"need":1,"members":{"a":"` + kid + `"}}`), group(`{"need":2,"holders":"a.b"}`)},
+			{`{}`, record(`,"readers":"some"`), group(""), group(`{"need":1}`), group(`{"need":0,"holders":"a"}`),
+				group(`{"need":1,"holders":"a.*"}`), group(`{"need":1,"members":{"a":"short"}}`), group(`{"need":1,"holders":"a","members":{}}`)}},
+		string(KindWithdrawDomain): {{`{"reset":"a.*"}`, `{"change":"` + strings.Repeat("0", 64) + `"}`}, {`{}`, `{"change":"a"}`}},
+		string(QueryDomain):        {{`{"domain":"a.*"}`, `{"domain":"a"}`}, {`{}`, `{"domain":"a*"}`}},
+		string(QueryDomains):       {{`{}`, `{"after":"a.*","limit":1}`}, {`{"limit":0}`}},
+		"registry.keys":            {{`{"id":"a"}`}, {`{}`}},
+		"registry.get":             {{`{"id":"a"}`}, {`{}`, `{"id":""}`, `{"id":"a","x":1}`}},
+		"registry.list":            {{`{}`, `{"kind":"operator","operator":"op0","domain":"risk","after":"a","limit":500}`}, {`{"kind":"node"}`, `{"kind":""}`, `{"limit":0}`, `{"limit":501}`, `{"limit":1.5}`, `{"domain":"a b"}`, `{"after":""}`, `{"operator":"ä"}`, `{"x":1}`}},
+		"registry.wanted":          {{`{}`}, {`{"x":1}`, `[]`}},
+		"registry.grants":          {{`{}`, `{"principal":"a","domain":"risk","after":"a","limit":1}`}, {`{"principal":""}`, `{"limit":-1}`, `{"domain":"risk.*x"}`, `{"after":null}`, `{"kind":"agent"}`}},
 	}
 }
 

@@ -70,6 +70,11 @@ func (s *screen) permit(a sign.Action) (handler, *machine.Refusal, error) {
 	if refusal == nil && err == nil && signed && s.version >= roster.RevocationSince {
 		refusal, err = s.needPrimary(a.Actor, a.KID, h.kind)
 	}
+	if refusal != nil && err == nil && signed {
+		if operator, err := roster.Deputy(s.world, a.KID, h.kind.Name); operator != "" || err != nil {
+			return h, nil, err
+		}
+	}
 	return h, refusal, err
 }
 

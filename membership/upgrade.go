@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -36,7 +37,8 @@ type Upgraded struct {
 // operators approve and every voter's build speaks it, but for those that the
 // operators go on without. Asked again it replaces what was asked before.
 func (s *step) upgrade(b Upgrade) (UpgradeAnswer, error) {
-	if err := s.checkOperator(s.Actor); err != nil {
+	operator, err := s.upgrader()
+	if err != nil {
 		return UpgradeAnswer{}, err
 	}
 	if now, err := FSMVersion(s.Tx); err != nil {
@@ -62,7 +64,7 @@ func (s *step) upgrade(b Upgrade) (UpgradeAnswer, error) {
 		return UpgradeAnswer{}, err
 	}
 	c := &changeRecord{Change: change, What: changeUpgrade, Subject: strconv.FormatUint(b.Version, 10), Without: b.Without,
-		Approvals: []string{s.Actor}, Expires: s.Now + MaxExpiryMS}
+		Approvals: []string{operator}, Expires: s.Now + MaxExpiryMS}
 	if err := s.schedule(c.Expires, prefixChange, c.Change); err != nil {
 		return UpgradeAnswer{}, err
 	}
@@ -82,6 +84,24 @@ func (s *step) upgrade(b Upgrade) (UpgradeAnswer, error) {
 	}
 	s.Emit("membership.upgrade_proposed", c.Subject, answer)
 	return answer, nil
+}
+
+// upgrader is the operator that asks for an upgrade. A device with the scope upgrade asks for its
+// operator, but only while that operator's voter is the only one.
+func (s *step) upgrader() (string, error) {
+	operator, err := roster.Deputy(s.World, s.KID, Name+".upgrade")
+	if err != nil {
+		return "", err
+	}
+	if operator == "" {
+		return s.Actor, s.checkOperator(s.Actor)
+	}
+	e, err := s.current()
+	if err == nil && (len(e.Voters) != 1 || e.Voters[0].Operator != operator) {
+		err = machine.Refuse(roster.CodeOutOfScope, "run `deliberd upgrade` with the operator's primary key",
+			"a device may upgrade only a cluster whose one voter belongs to %s", operator)
+	}
+	return operator, err
 }
 
 // Withdraw is the body of membership.withdraw.

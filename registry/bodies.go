@@ -12,8 +12,20 @@ type Register struct {
 	ID    string                `json:"id" is:"principal" doc:"The new principal's id; never freed."`
 	Kind  machine.PrincipalKind `json:"kind" enum:"agent,human"`
 	Name  string                `json:"name,omitempty" is:"line" minLength:"1" maxLength:"128" doc:"Display name."`
-	JWK   sign.JWK              `json:"jwk" doc:"Its Ed25519 public key (RFC 8037)."`
-	Proof string                `json:"proof" is:"jws" doc:"Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk, operator}: the genesis hash, id and jwk as given here, and the operator who signs the action."`
+	JWK   sign.JWK              `json:"jwk,omitzero" optionalSince:"4" doc:"Its Ed25519 public key (RFC 8037). Without one, it signs only with the devices that invitations enrol."`
+	Proof string                `json:"proof,omitempty" optionalSince:"4" is:"jws" doc:"Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk, operator}: the genesis hash, id and jwk as given here, and the operator who registers it."`
+	Owner string                `json:"owner,omitempty" since:"4" is:"principal" doc:"For an agent: a human of the same operator. Revoking that person revokes the agent."`
+
+	AnyCluster  bool `json:"any_cluster,omitempty" since:"4" doc:"The proof has * as its cluster."`
+	AnyOperator bool `json:"any_operator,omitempty" since:"4" doc:"The proof has * as its operator."`
+}
+
+// Check refuses a key without a proof, and the reverse.
+func (b Register) Check() error {
+	if (b.JWK == sign.JWK{}) != (b.Proof == "") {
+		return machine.Refuse(machine.CodeMalformed, "give both jwk and proof, or neither", "a key and its proof go together")
+	}
+	return nil
 }
 
 // Rotate is the body of registry.rotate. [NewRotate] makes one.
@@ -21,6 +33,19 @@ type Rotate struct {
 	ID    string   `json:"id" is:"principal"`
 	JWK   sign.JWK `json:"jwk" doc:"The new Ed25519 public key (RFC 8037)."`
 	Proof string   `json:"proof" is:"jws" doc:"Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}."`
+
+	AnyCluster bool `json:"any_cluster,omitempty" since:"4" doc:"The proof has * as its cluster."`
+}
+
+// Any stands for the cluster or the operator in a proof whose signer does not know them yet.
+// The body then sets AnyCluster or AnyOperator.
+const Any = "*"
+
+func anyIf(open bool, name string) string {
+	if open {
+		return Any
+	}
+	return name
 }
 
 // Revoke is the body of registry.revoke: of one key, or without KID of the whole principal.
@@ -58,10 +83,13 @@ func ProofPayload(cluster, operator, id string, jwk sign.JWK) []byte {
 }
 
 // NewRegister makes the body that registers a key's holder; an operator signs the action.
+// The cluster and the operator may be [Any].
 func NewRegister(cluster, operator, id string, kind machine.PrincipalKind, name string, key sign.Key) (Register, error) {
 	jwk := key.Public().JWK()
 	proof, err := key.Detached(sign.TypProof, ProofPayload(cluster, operator, id, jwk))
-	return Register{ID: id, Kind: kind, Name: name, JWK: jwk, Proof: proof}, err
+	return Register{
+		ID: id, Kind: kind, Name: name, JWK: jwk, Proof: proof, AnyCluster: cluster == Any, AnyOperator: operator == Any,
+	}, err
 }
 
 // NewRotate makes the body that gives a principal the key next; the principal signs the
@@ -70,26 +98,34 @@ func NewRegister(cluster, operator, id string, kind machine.PrincipalKind, name 
 func NewRotate(cluster, id string, next sign.Key) (Rotate, error) {
 	jwk := next.Public().JWK()
 	proof, err := next.Detached(sign.TypProof, ProofPayload(cluster, "", id, jwk))
-	return Rotate{ID: id, JWK: jwk, Proof: proof}, err
+	return Rotate{ID: id, JWK: jwk, Proof: proof, AnyCluster: cluster == Any}, err
 }
 
 // Signatures implements machine.Signer: the new key's proof.
 func (b Register) Signatures(genesis, actor string) []machine.Signature {
-	return proof(b.JWK, genesis, actor, b.ID, b.Proof)
+	return proof(b.JWK, b.payload(genesis, actor), b.Proof)
+}
+
+func (b Register) payload(genesis, operator string) []byte {
+	return ProofPayload(anyIf(b.AnyCluster, genesis), anyIf(b.AnyOperator, operator), b.ID, b.JWK)
 }
 
 // Signatures implements machine.Signer: the new key's proof.
 func (b Rotate) Signatures(genesis, _ string) []machine.Signature {
-	return proof(b.JWK, genesis, "", b.ID, b.Proof)
+	return proof(b.JWK, b.payload(genesis), b.Proof)
+}
+
+func (b Rotate) payload(genesis string) []byte {
+	return ProofPayload(anyIf(b.AnyCluster, genesis), "", b.ID, b.JWK)
 }
 
 // proof is nothing for a key that is none: the handler says so.
-func proof(jwk sign.JWK, genesis, operator, id, jws string) []machine.Signature {
+func proof(jwk sign.JWK, payload []byte, jws string) []machine.Signature {
 	key, err := jwk.Public()
 	if err != nil {
 		return nil
 	}
-	return []machine.Signature{{Key: key, Typ: sign.TypProof, Payload: ProofPayload(genesis, operator, id, jwk), JWS: jws}}
+	return []machine.Signature{{Key: key, Typ: sign.TypProof, Payload: payload, JWS: jws}}
 }
 
 // ValidID reports whether id has the shape of a principal's id.

@@ -10,7 +10,7 @@ import (
 )
 
 // QueryDependents lists what the end of a key would affect.
-var QueryDependents = machine.DeclareQuery(table, "dependents", "List the devices, links, delegations and webhooks that revoking or replacing a key would affect.", (*step).dependents)
+var QueryDependents = machine.DeclareQuery(table, "dependents", "List the agents, devices, links, delegations and webhooks that revoking or replacing a key would affect.", (*step).dependents)
 
 // DependentsParams names a change that ends keys.
 type DependentsParams struct {
@@ -20,18 +20,18 @@ type DependentsParams struct {
 	Signer string `json:"signer,omitempty" is:"key" doc:"For revoke: the key that would sign the action, if it is a device."`
 }
 
-// Dependent is a secondary key or a webhook that came from a key.
+// Dependent is a secondary key or a webhook that came from a key, or an agent that ends with its owner.
 type Dependent struct {
-	Kind          string        `json:"kind" enum:"invitation,device,delegation,spare,webhook"`
-	ID            string        `json:"id" doc:"The kid, or the webhook's id."`
-	Principal     string        `json:"principal"`
+	Kind          string        `json:"kind" enum:"invitation,device,delegation,spare,webhook,agent"`
+	ID            string        `json:"id" doc:"The kid, or the id of the webhook or the agent."`
+	Principal     string        `json:"principal" doc:"For an agent, its owner."`
 	Name          string        `json:"name,omitempty" doc:"For a webhook, the host of its URL. Only its owner and the owner's operator see that."`
 	Since         machine.Stamp `json:"since_ms"`
 	Effect        string        `json:"effect" enum:"revoked,paused,kept"`
 	UnknownOrigin bool          `json:"unknown_origin,omitempty" doc:"The webhook was added before state-machine version 3, and records no key."`
 }
 
-// DependentList is the result of registry.dependents: keys first, then webhooks.
+// DependentList is the result of registry.dependents: agents and keys first, then webhooks.
 type DependentList struct {
 	Dependents []Dependent `json:"dependents"`
 }
@@ -57,6 +57,11 @@ func (s *step) dependents(b DependentsParams) (DependentList, error) {
 		if err != nil {
 			return out, err
 		}
+		if agent := e.of; agent.Owner == p.ID {
+			out.Dependents = append(out.Dependents, Dependent{
+				Kind: string(machine.Agent), ID: agent.ID, Principal: p.ID, Name: agent.Name, Since: agent.Since, Effect: "revoked",
+			})
+		}
 		if owners = append(owners, e.of.ID); e.kid == "" || e.kid == e.of.KID {
 			ends[e.of.KID], emptied = true, append(emptied, e.of.ID)
 		}
@@ -79,14 +84,17 @@ func (s *step) endingsOf(p *principalRecord, b DependentsParams) (endings []endi
 	if b.Change != "" && b.Change != "revoke" {
 		return []ending{{of: p, planned: b.Change == "rotate"}}, nil
 	}
-	if b.KID != "" {
+	var along []*principalRecord
+	switch {
+	case b.KID != "":
 		_, err = s.keyOf(p, b.KID)
-	} else if p.Kind == machine.Operator {
-		var managed []*principalRecord
-		managed, err = s.managedBy(p.ID)
-		for _, m := range managed {
-			endings = append(endings, ending{of: m})
-		}
+	case p.Kind == machine.Operator:
+		along, err = s.managedBy(p.ID)
+	default:
+		along, err = s.agentsOf(p.ID)
+	}
+	for _, m := range along {
+		endings = append(endings, ending{of: m})
 	}
 	return append(endings, endingOf(p, b.KID, b.Signer)), err
 }

@@ -22,6 +22,9 @@ type Invite struct {
 	ID string `json:"id" is:"principal" doc:"Yourself, or a principal that you manage."`
 	HeldKey
 	LifeMS int64 `json:"life_ms" minimum:"1000" maximum:"604800000" doc:"Time until the invitation expires; at most 7 days."`
+
+	People  bool `json:"people,omitempty" since:"4" doc:"The device may register, invite, grant, ungrant, revoke and name owners for the operator's agents and humans."`
+	Upgrade bool `json:"upgrade,omitempty" since:"4" doc:"The device may upgrade the cluster while the operator's voter is the only one."`
 }
 
 // Enrol is the body of registry.enrol, which an invitation's key signs.
@@ -40,21 +43,28 @@ type Delegate struct {
 
 // Signatures implements machine.Signer: the new key's proof.
 func (b Invite) Signatures(genesis, _ string) []machine.Signature {
-	return proof(b.JWK, genesis, "", b.ID, b.Proof)
+	return proof(b.JWK, ProofPayload(genesis, "", b.ID, b.JWK), b.Proof)
 }
 
 // Signatures implements machine.Signer: the new key's proof.
 func (b HeldKey) Signatures(genesis, actor string) []machine.Signature {
-	return proof(b.JWK, genesis, "", actor, b.Proof)
+	return proof(b.JWK, ProofPayload(genesis, "", actor, b.JWK), b.Proof)
 }
 
 func (s *step) invite(b Invite) (SecondaryKey, error) {
 	if b.ID != s.Actor {
-		if err := s.needPrimary("invite another principal"); err != nil {
+		if err := s.needManager(b.ID, "invite another principal"); err != nil {
+			return SecondaryKey{}, err
+		}
+		if err := s.markInviter(); err != nil {
 			return SecondaryKey{}, err
 		}
 	}
-	return s.issue(b.ID, b.HeldKey, SecondaryKey{Role: KeyInvitation, Issuer: s.KID, Expires: s.Now + machine.Stamp(b.LifeMS)})
+	k := SecondaryKey{Role: KeyInvitation, Scope: b.scope(), Issuer: s.KID, Expires: s.Now + machine.Stamp(b.LifeMS)}
+	if err := s.mayGive(b.ID, k.Scope); err != nil {
+		return SecondaryKey{}, err
+	}
+	return s.issue(b.ID, b.HeldKey, k)
 }
 
 func (s *step) delegate(b Delegate) (SecondaryKey, error) {
@@ -82,7 +92,7 @@ func (s *step) enrol(b Enrol) (SecondaryKey, error) {
 	if err := s.endSecondary(invitation, KeyUsed); err != nil {
 		return SecondaryKey{}, err
 	}
-	return s.issue(s.Actor, b.HeldKey, SecondaryKey{Role: KeyDevice, Name: b.Name, Issuer: invitation.Issuer})
+	return s.issue(s.Actor, b.HeldKey, SecondaryKey{Role: KeyDevice, Name: b.Name, Scope: invitation.Scope, Issuer: invitation.Issuer})
 }
 
 // issue gives a principal a secondary key, if the actor may change that principal.
@@ -91,7 +101,7 @@ func (s *step) issue(id string, held HeldKey, k SecondaryKey) (SecondaryKey, err
 	if err != nil {
 		return k, err
 	}
-	key, err := s.newKey("", id, held.JWK, held.Proof)
+	key, err := s.newKey(held.JWK, ProofPayload(s.Genesis, "", id, held.JWK), held.Proof)
 	if err != nil {
 		return k, err
 	}
@@ -108,6 +118,7 @@ func (s *step) needPrimary(to string) error {
 }
 
 // mayRevoke lets a device revoke its principal's secondary keys except the spare, and a delegation itself.
+// Anything else takes a primary key, or the scope people.
 func (s *step) mayRevoke(p *principalRecord, kid string) error {
 	signer, err := s.key(s.KID)
 	if err != nil || signer == nil || signer.Secondary == nil || kid == s.KID {
@@ -117,5 +128,5 @@ func (s *step) mayRevoke(p *principalRecord, kid string) error {
 	if err != nil || signer.Status == KeyDevice && p.ID == s.Actor && target != nil && target.Secondary != nil && !isSpare(*target.Secondary) {
 		return err
 	}
-	return s.needPrimary("revoke this key or principal")
+	return s.needManager(p.ID, "revoke this key or principal")
 }

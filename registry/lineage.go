@@ -61,16 +61,19 @@ func (s state) descendants(e ending) (out []descendant, err error) {
 	return out, nil
 }
 
-// holdersOf lists who may have a key that came from an ending. Only an operator's primary key invites others.
+// holdersOf lists who may have a key that came from an ending. Others are invited by an operator's
+// primary key, and by devices with the scope people.
 func (s state) holdersOf(e ending) ([]string, error) {
 	ids := []string{e.of.ID}
 	k, err := s.key(e.kid)
-	if err != nil || e.of.Kind != machine.Operator || k != nil && k.Secondary != nil {
+	if err != nil || !e.of.Inviter && (e.of.Kind != machine.Operator || k != nil && k.Secondary != nil) {
 		return ids, err
 	}
-	managed, err := s.managedBy(e.of.ID)
+	managed, err := s.managedBy(e.of.Operator)
 	for _, p := range managed {
-		ids = append(ids, p.ID)
+		if p.ID != e.of.ID {
+			ids = append(ids, p.ID)
+		}
 	}
 	return ids, err
 }
@@ -149,4 +152,10 @@ func (v rosterView) Primary(principal string) (string, error) {
 func (v rosterView) Live(kid string) (bool, error) {
 	k, err := v.key(kid)
 	return k != nil && (k.Status == KeyActive || k.Secondary != nil && k.Status == k.Secondary.Role), err
+}
+
+// Holds implements [roster.Keyring].
+func (v rosterView) Holds(principal, kid string) (bool, error) {
+	_, status, err := findKey(v, principal, kid)
+	return status == KeyActive || status == KeyDevice || status == KeyDelegation, err
 }

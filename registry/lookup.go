@@ -149,7 +149,7 @@ func Taken(typ string, data json.RawMessage) (principal, kid string, ok bool) {
 	}
 	var taken struct{ ID, KID string } // of Registered, Rotated and SecondaryKey
 	err := json.Unmarshal(data, &taken)
-	return taken.ID, taken.KID, err == nil
+	return taken.ID, taken.KID, err == nil && taken.KID != ""
 }
 
 // GrantFor is what an active principal holds in a domain: the grant whose

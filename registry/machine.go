@@ -14,7 +14,7 @@ var (
 
 // The kinds of action.
 var (
-	KindRegister = machine.DeclareAction(table, "register", operators, "Register an agent or a human with a public key.", (*step).register, machine.Binding)
+	KindRegister = machine.DeclareAction(table, "register", operators, "Register an agent or a human, usually with a public key.", (*step).register, machine.Binding)
 	KindRotate   = machine.DeclareAction(table, "rotate", anybody, "Replace a principal's key; the old key stops working immediately.", (*step).rotate, machine.Binding)
 	KindRevoke   = machine.DeclareAction(table, "revoke", anybody, "Revoke one key, or revoke a principal permanently.", (*step).revoke, machine.Binding)
 	KindGrant    = machine.DeclareAction(table, "grant", operators, "Grant a principal authority and trust in a domain.", (*step).grant, machine.Binding)

@@ -2,7 +2,9 @@ package registry
 
 import (
 	"fmt"
+	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 )
 
@@ -42,7 +44,7 @@ func (s state) originOf(kid string, k *keyRecord) (origin, error) {
 			return origin{}, err
 		}
 		if issuer.Principal != record.Principal {
-			return s.linkedOrigin(at, record, issuer.Principal)
+			return s.linkedOrigin(at, record, issuer)
 		}
 		at, record = record.Secondary.Issuer, issuer
 	}
@@ -58,17 +60,18 @@ func (s state) ownOrigin(kid string, k *keyRecord) (origin, error) {
 	return origin{KID: kid, By: p.Operator, Seq: k.Seq}, nil
 }
 
-// linkedOrigin is the origin of an operator's invitation for another principal, or of the device
-// that it has enrolled. The operator knows the invitation's secret, so the device starts afresh.
-func (s state) linkedOrigin(kid string, k *keyRecord, operator string) (origin, error) {
-	if k.Link == "" {
-		return origin{KID: kid, By: operator, Seq: k.Seq}, nil
+// linkedOrigin is the origin of an invitation for another principal, or of the device that it has
+// enrolled. The issuer knows the invitation's secret, so the device starts afresh. An issuer that
+// is a person's device has acted for that person's operator.
+func (s state) linkedOrigin(kid string, k, issuer *keyRecord) (origin, error) {
+	by, err := s.registered(issuer.Principal)
+	if err == nil && k.Link != "" {
+		k, err = s.knownKey(k.Link)
 	}
-	invitation, err := s.knownKey(k.Link)
 	if err != nil {
 		return origin{}, err
 	}
-	return origin{KID: kid, By: operator, Seq: invitation.Seq}, nil
+	return origin{KID: kid, By: by.Operator, Seq: k.Seq}, nil
 }
 
 // knownKey loads a key that another record names.
@@ -113,6 +116,57 @@ func (s *step) secondaryOrigin(kid string, k *keyRecord) (*origin, error) {
 	if issuer.Principal == k.Principal {
 		return s.inherited(k.Secondary.Issuer)
 	}
-	o, err := s.linkedOrigin(kid, k, issuer.Principal)
+	o, err := s.linkedOrigin(kid, k, issuer)
 	return &o, err
+}
+
+// Origin is one origin among a principal's primary key and devices. A rule pins a person by it.
+type Origin struct {
+	Origin      string   `json:"origin" doc:"The nearest key that an operator has installed, among these keys and those that they came from."`
+	InstalledBy string   `json:"installed_by" doc:"The operator that installed it."`
+	Seq         uint64   `json:"seq" doc:"The entry in which it did."`
+	Keys        []string `json:"keys" doc:"The primary key and the devices that have this origin now."`
+}
+
+// originsOf groups an active principal's primary key, which comes first, and its devices by origin.
+func (s *step) originsOf(p *principalRecord) (origins []Origin, err error) {
+	if s.Version < authority.Since || p.Revoked != nil {
+		return nil, nil
+	}
+	live, err := s.secondaryKeys(p.ID)
+	if err != nil {
+		return nil, err
+	}
+	var kids []string
+	if p.KID != "" {
+		kids = append(kids, p.KID)
+	}
+	for _, k := range live {
+		if k.Role == KeyDevice {
+			kids = append(kids, k.KID)
+		}
+	}
+	for _, kid := range kids {
+		o, err := s.inherited(kid)
+		if err != nil {
+			return nil, err
+		}
+		i := slices.IndexFunc(origins, func(known Origin) bool { return known.Origin == o.KID })
+		if i < 0 {
+			i, origins = len(origins), append(origins, Origin{Origin: o.KID, InstalledBy: o.By, Seq: o.Seq})
+		}
+		origins[i].Keys = append(origins[i].Keys, kid)
+	}
+	return origins, nil
+}
+
+// describe adds to a secondary key what only registry.keys shows, from [authority.Since].
+func (s *step) describe(k *SecondaryKey) error {
+	o, err := s.inherited(k.KID)
+	if err != nil || o == nil {
+		return err
+	}
+	x, err := s.xOf(k.KID)
+	k.JWK, k.Origin, k.InstalledBy = &sign.JWK{Kty: "OKP", Crv: "Ed25519", X: x, KID: k.KID}, o.KID, o.By
+	return err
 }

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/sign"
@@ -11,10 +12,11 @@ import (
 // Registered is the data of registry.registered.
 type Registered struct {
 	ID       string                `json:"id"`
-	KID      string                `json:"kid"`
+	KID      string                `json:"kid" doc:"Empty if it was registered without a key."`
 	Kind     machine.PrincipalKind `json:"kind"`
 	Name     string                `json:"name,omitempty"`
 	Operator string                `json:"operator"`
+	Owner    string                `json:"owner,omitempty"`
 }
 
 // Rotated is the data of registry.rotated.
@@ -42,23 +44,34 @@ func (s *step) register(b Register) (Registered, error) {
 	if err := s.checkUnreserved(b.ID); err != nil {
 		return Registered{}, err
 	}
-	key, err := s.newKey(operator.ID, b.ID, b.JWK, b.Proof)
-	if err != nil {
-		return Registered{}, err
+	var key sign.PublicKey
+	if b.Proof != "" {
+		if key, err = s.newKey(b.JWK, b.payload(s.Genesis, operator.ID), b.Proof); err != nil {
+			return Registered{}, err
+		}
 	}
 	if err := s.checkElectorate(operator.ID); err != nil {
 		return Registered{}, err
 	}
 	p := &principalRecord{ID: b.ID, Kind: b.Kind, Operator: operator.ID, Name: b.Name, Since: s.Now}
-	if err := s.takeKey(p, key, s.installed(key.KID(), operator.ID), s.Now, s.Seq); err != nil {
+	to := []string{p.ID, p.Operator}
+	if b.Owner != "" {
+		if err := s.setOwner(p, b.Owner); err != nil {
+			return Registered{}, err
+		}
+		to = append(to, b.Owner)
+	}
+	if key.IsZero() {
+		err = s.savePrincipal(p)
+	} else {
+		err = s.takeKey(p, key, s.installed(key.KID(), operator.ID), s.Now, s.Seq)
+	}
+	if err != nil {
 		return Registered{}, err
 	}
-	if err := s.count(operator.ID, +1); err != nil {
-		return Registered{}, err
-	}
-	data := Registered{ID: p.ID, KID: p.KID, Kind: p.Kind, Name: p.Name, Operator: p.Operator}
-	s.Emit("registry.registered", p.ID, data, p.ID, p.Operator)
-	return data, nil
+	data := Registered{ID: p.ID, KID: p.KID, Kind: p.Kind, Name: p.Name, Operator: p.Operator, Owner: p.Owner}
+	s.Emit("registry.registered", p.ID, data, to...)
+	return data, s.count(operator.ID, +1)
 }
 
 // checkFreeID refuses an id that is a node's, or that somebody has or had.
@@ -92,7 +105,7 @@ func (s *step) rotate(b Rotate) (Rotated, error) {
 	if err != nil {
 		return Rotated{}, err
 	}
-	key, err := s.newKey("", b.ID, b.JWK, b.Proof)
+	key, err := s.newKey(b.JWK, b.payload(s.Genesis), b.Proof)
 	if err != nil {
 		return Rotated{}, err
 	}
@@ -122,6 +135,15 @@ func (s *step) revoke(b Revoke) (Revoked, error) {
 	if err := s.mayRevoke(p, b.KID); err != nil {
 		return Revoked{}, err
 	}
+	data, err := s.end(p, b)
+	if err != nil || b.KID != "" {
+		return data, err
+	}
+	return data, s.revokeAgents(p.ID)
+}
+
+// end revokes a principal or one of its keys, with the keys that came from them.
+func (s *step) end(p *principalRecord, b Revoke) (Revoked, error) {
 	affected, err := s.effects(endingOf(p, b.KID, s.KID))
 	if err != nil {
 		return Revoked{}, err
@@ -193,6 +215,11 @@ func (s *step) endPrincipal(p *principalRecord, reason string) error {
 	if err := s.savePrincipal(p); err != nil {
 		return err
 	}
+	if p.Owner != "" {
+		if err := s.tx.Delete(ownedIndex(p.Owner, p.ID)); err != nil {
+			return err
+		}
+	}
 	var patterns []string
 	err := s.eachGrant(p.ID, func(pattern string, _ grantRecord) (bool, error) {
 		patterns = append(patterns, pattern)
@@ -209,9 +236,13 @@ func (s *step) endPrincipal(p *principalRecord, reason string) error {
 	return nil
 }
 
-// operator is the acting operator.
+// operator is the acting operator, or the one whose people the action's key manages.
 func (s *step) operator() (*principalRecord, error) {
-	p, err := s.principal(s.Actor)
+	id, err := s.deputy(s.KID, scopePeople)
+	if err != nil {
+		return nil, err
+	}
+	p, err := s.principal(cmp.Or(id, s.Actor))
 	if err != nil {
 		return nil, err
 	}
@@ -231,14 +262,16 @@ func (s state) registered(id string) (*principalRecord, error) {
 }
 
 // changeable is the active principal id, if the actor may change it: its
-// operator may, and the principal itself where self allows it.
+// operator may, a device with the scope people, and the principal itself where self allows it.
 func (s *step) changeable(id string, self bool) (*principalRecord, error) {
 	p, err := s.registered(id)
 	if err != nil {
 		return nil, err
 	}
-	if s.Actor != p.Operator && (!self || s.Actor != p.ID) {
-		return nil, machine.Refuse(machine.CodeNotAuthorized, "have "+p.Operator+" sign it", "%s does not answer for %s", s.Actor, id)
+	if !self || s.Actor != p.ID {
+		if err := s.checkManages(p); err != nil {
+			return nil, err
+		}
 	}
 	if p.Revoked != nil {
 		return nil, machine.Refuse(machine.CodeRevoked, "a revoked principal never returns: register another under a new id, with registry.register", "%s has been revoked", id)
@@ -246,8 +279,22 @@ func (s *step) changeable(id string, self bool) (*principalRecord, error) {
 	return p, nil
 }
 
+// checkManages refuses an action that neither p's operator has signed, nor a device in its place.
+func (s *step) checkManages(p *principalRecord) error {
+	if manages, err := s.deputizes(p); manages || err != nil {
+		return err
+	}
+	if s.Actor != p.Operator {
+		return machine.Refuse(machine.CodeNotAuthorized, "have "+p.Operator+" sign it", "%s does not answer for %s", s.Actor, p.ID)
+	}
+	if operator, err := s.deputy(s.KID, scopePeople); operator == "" || err != nil {
+		return err
+	}
+	return s.needPrimary("change the operator itself")
+}
+
 // newKey checks a key somebody brings: a good one, never seen, and held.
-func (s *step) newKey(operator, id string, jwk sign.JWK, proof string) (sign.PublicKey, error) {
+func (s *step) newKey(jwk sign.JWK, payload []byte, proof string) (sign.PublicKey, error) {
 	key, err := jwk.Public()
 	if err != nil {
 		return key, machine.Refuse(CodeBadKey, "make a new key", "jwk: %v", err)
@@ -255,7 +302,7 @@ func (s *step) newKey(operator, id string, jwk sign.JWK, proof string) (sign.Pub
 	if err := s.checkFreeKey(key); err != nil {
 		return key, err
 	}
-	if err := s.Verify(machine.Signature{Key: key, Typ: sign.TypProof, Payload: ProofPayload(s.Genesis, operator, id, jwk), JWS: proof}); err != nil {
+	if err := s.Verify(machine.Signature{Key: key, Typ: sign.TypProof, Payload: payload, JWS: proof}); err != nil {
 		return key, machine.Refuse(CodeBadProof, "sign {cluster, id, jwk} (and, to register, the operator) with the new key, typ "+sign.TypProof, "proof: %v", err)
 	}
 	return key, nil

@@ -16,7 +16,9 @@ const (
 // View is one principal as the queries show it.
 type View struct {
 	machine.Principal
-	JWK      *sign.JWK       `json:"jwk,omitempty"` // the active key; absent when revoked
+	JWK      *sign.JWK       `json:"jwk,omitempty"` // the primary key; absent if there is none
+	Origin   string          `json:"origin,omitempty" doc:"The origin of the primary key, from state-machine version 4."`
+	Origins  []Origin        `json:"origins,omitempty" doc:"The origins of the primary key and of all devices. Only in registry.get."`
 	Since    machine.Stamp   `json:"since_ms"`
 	KeySince machine.Stamp   `json:"key_since_ms,omitempty" doc:"When the active key was registered, or replaced the one before."`
 	Revoked  *Revocation     `json:"revoked,omitempty"`
@@ -80,6 +82,9 @@ func (s *step) get(p GetParams) (View, error) {
 		return View{}, err
 	}
 	if v.Grants, err = s.grantsOf(p.ID); err != nil {
+		return v, err
+	}
+	if v.Origins, err = s.originsOf(r); err != nil {
 		return v, err
 	}
 	v.Account, err = s.account(v.Principal)
@@ -177,21 +182,22 @@ func (s state) eachPrincipal(domain, after string, visit func(*principalRecord) 
 	return nil
 }
 
-func (s state) view(r *principalRecord) (View, error) {
+func (s *step) view(r *principalRecord) (View, error) {
 	v := View{Principal: r.public(), Since: r.Since, Revoked: r.Revoked}
 	if r.KID == "" || r.Revoked != nil {
 		return v, nil
 	}
-	k, err := s.key(r.KID)
+	k, err := s.knownKey(r.KID)
 	if err != nil {
 		return v, err
 	}
-	if k == nil {
-		return v, fmt.Errorf("registry: key %s is missing", r.KID)
-	}
 	v.JWK = &sign.JWK{Kty: "OKP", Crv: "Ed25519", X: k.X, KID: r.KID}
 	v.KeySince = k.Since
-	return v, nil
+	o, err := s.inherited(r.KID)
+	if o != nil {
+		v.Origin = o.KID
+	}
+	return v, err
 }
 
 func (s state) grantsOf(id string) ([]machine.Grant, error) {

@@ -61,6 +61,7 @@ func cases(t testing.TB) map[string]machinetest.Texts {
 		string(KindDelegate): {{held(`"name":"c","scope":[],"life_ms":1000`), held(`"name":"c","scope":["acp","agora"],"life_ms":1000`)},
 			{held(`"name":"c","scope":["registry"],"life_ms":1000`), held(`"name":"c","scope":["acp","acp"],"life_ms":1000`), held(`"name":"c","scope":["acp"]`), held(`"name":"c","life_ms":1000`)}},
 		string(KindSpare): {{fmt.Sprintf(`{"jwk":%s,"proof":"%s"}`, jwk, jws)}, {`{}`, held(`"name":"a"`)}},
+		string(KindOwn):   {{`{"id":"a","owner":"b"}`}, {`{"id":"a"}`, `{"id":"a","owner":""}`, `{"owner":"b"}`}},
 		string(QueryDependents): {{`{"id":"a"}`, `{"id":"a","change":"revoke","kid":"` + kid + `","signer":"` + kid + `"}`},
 			{`{}`, `{"id":"a","change":"lose"}`, `{"id":"a","kid":"y"}`}},
 		string(KindSetDomain): {{record(""), group(`{"need":1,"members":{"a":"` + kid + `"}}`), group(`{"need":2,"holders":"a.b"}`)},

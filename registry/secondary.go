@@ -29,10 +29,14 @@ type SecondaryKey struct {
 	KID     string        `json:"kid"`
 	Role    KeyStatus     `json:"role" enum:"invitation,device,delegation,spare"`
 	Name    string        `json:"name,omitempty"`
-	Scope   []string      `json:"scope,omitempty" doc:"The protocols whose actions a delegation may sign."`
+	Scope   []string      `json:"scope,omitempty" doc:"The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both."`
 	Issuer  string        `json:"issuer" doc:"The key that signed the invitation or the delegation."`
 	Since   machine.Stamp `json:"since_ms"`
 	Expires machine.Stamp `json:"expires_ms,omitempty" doc:"Absent for a device and a spare key."`
+
+	JWK         *sign.JWK `json:"jwk,omitempty" doc:"The public key. Only in registry.keys, from state-machine version 4."`
+	Origin      string    `json:"origin,omitempty" doc:"The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys."`
+	InstalledBy string    `json:"installed_by,omitempty" doc:"The operator that installed the origin. Only in registry.keys."`
 }
 
 // KeyList is the result of registry.keys, oldest first.
@@ -140,6 +144,9 @@ func (s *step) keys(p GetParams) (KeyList, error) {
 	live, err := s.secondaryKeys(p.ID)
 	live = slices.DeleteFunc(live, func(k SecondaryKey) bool { return k.expired(s.Now) })
 	slices.SortStableFunc(live, func(a, b SecondaryKey) int { return machine.CompareDeadlines(a.Since, b.Since) })
+	for i := 0; err == nil && i < len(live); i++ {
+		err = s.describe(&live[i])
+	}
 	return KeyList{live}, err
 }
 
@@ -209,6 +216,9 @@ func (k SecondaryKey) maySign(kind string) bool {
 	if kind == Name+".set_domain" || kind == Name+".withdraw_domain" { // the handlers refuse an operator's device
 		return true
 	}
+	if k.has(scopeFor(kind)) {
+		return true
+	}
 	switch protocol {
 	case Name: // the handlers confine these to the principal's own secondary keys
 		return kind == Name+".invite" || kind == Name+".delegate" || kind == Name+".revoke"
@@ -223,6 +233,10 @@ func (k SecondaryKey) outOfScope(kind string) *machine.Refusal {
 	switch k.Role {
 	case KeyDelegation:
 		fix = "authorize the client again with a wider scope, or " + fix
+	case KeyDevice:
+		if scope := scopeFor(kind); scope != "" {
+			fix = "have the operator sign it, or make a link with `deliberd console --scope " + scope + "`"
+		}
 	case KeySpare:
 		fix = "exchange it for a new primary key with `deliberd operator recover FILE`"
 	}

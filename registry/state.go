@@ -15,6 +15,7 @@ import (
 //	p/<id>                    principalRecord
 //	k/<kid>                   keyRecord, of every key ever taken
 //	s/<id>\0<kid>             empty: the principal's live secondary keys
+//	o/<owner>\0<id>           empty: the person's active agents
 //	x/<stamp><kid>            empty: when an invitation or a delegation expires
 //	g/<id>\0<pattern>         grantRecord
 //	d/<pattern>\0<id>         empty: who holds a grant under a pattern, active principals only
@@ -26,6 +27,7 @@ const (
 	prefixPrincipal = "p/"
 	prefixKey       = "k/"
 	prefixSecondary = "s/"
+	prefixOwned     = "o/"
 	prefixGrant     = "g/"
 	prefixHolder    = "d/"
 	prefixCount     = "c/"
@@ -39,10 +41,12 @@ type principalRecord struct {
 	Kind     machine.PrincipalKind `json:"kind"`
 	Operator string                `json:"operator"`
 	Name     string                `json:"name,omitempty"`
-	KID      string                `json:"kid,omitempty"` // of the active key; empty when that was revoked
+	KID      string                `json:"kid,omitempty"` // of the primary key; empty if there is none
 	Since    machine.Stamp         `json:"since_ms"`
 	Revoked  *Revocation           `json:"revoked,omitempty"`
 	Quota    *machine.Quota        `json:"quota,omitempty"` // nil: the usual one
+	Owner    string                `json:"owner,omitempty"`
+	Inviter  bool                  `json:"inviter,omitempty"` // one of its devices has invited another principal
 }
 
 // Revocation is when and why a principal was revoked.
@@ -53,7 +57,9 @@ type Revocation struct {
 }
 
 func (p *principalRecord) public() machine.Principal {
-	return machine.Principal{ID: p.ID, Kind: p.Kind, Operator: p.Operator, Name: p.Name, Active: p.Revoked == nil, Quota: p.Quota}
+	return machine.Principal{
+		ID: p.ID, Kind: p.Kind, Operator: p.Operator, Name: p.Name, Active: p.Revoked == nil, Quota: p.Quota, Owner: p.Owner,
+	}
 }
 
 type keyRecord struct {

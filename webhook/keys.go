@@ -3,6 +3,7 @@ package webhook
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -62,7 +63,7 @@ func (s *step) review(keys roster.Keyring, id string, e machine.Event) error {
 	if err != nil || w == nil || w.Paused && w.Problem == KeyEnded {
 		return err
 	}
-	if live, err := w.hasKey(keys, e); live || err != nil {
+	if live, err := w.hasKey(keys, e, s.Version); live || err != nil {
 		return err
 	}
 	w.Paused, w.Problem = true, KeyEnded
@@ -72,8 +73,11 @@ func (s *step) review(keys roster.Keyring, id string, e machine.Event) error {
 
 // hasKey reports whether the webhook's key has outlived an event. An owner that loses its
 // primary key loses all others too, which covers the webhooks that record no key.
-func (w *Webhook) hasKey(keys roster.Keyring, e machine.Event) (bool, error) {
+func (w *Webhook) hasKey(keys roster.Keyring, e machine.Event, version uint64) (bool, error) {
 	primary, err := keys.Primary(w.Owner)
+	if err == nil && primary == "" && version >= authority.Since { // a person may have only devices
+		return keys.Holds(w.Owner, w.KID)
+	}
 	if err != nil || primary == "" || e.Subject == w.Owner && e.Type == "registry.rotated" {
 		return false, err
 	}

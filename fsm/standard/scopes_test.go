@@ -1,0 +1,166 @@
+package standard_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/registry"
+	"github.com/deliberd/deliberd/webhook"
+)
+
+// invitation is the body of a link that enrols the named device.
+func (w *world) invitation(id, device string, people, upgrade bool) registry.Invite {
+	held, _ := registry.NewHeldKey(w.cluster, id, key("link to "+device))
+	return registry.Invite{ID: id, HeldKey: held, LifeMS: 600_000, People: people, Upgrade: upgrade}
+}
+
+// signIn has by invite id, which then signs with the named device.
+func (w *world) signIn(by, id, device string, people, upgrade bool) {
+	w.Helper()
+	expect(w, "", by, registry.KindInvite, w.invitation(id, device, people, upgrade))
+	held, _ := registry.NewHeldKey(w.cluster, id, key(device))
+	w.keys[id] = key("link to " + device)
+	expect(w, registry.CodeOutOfScope, id, registry.KindRegister, keyless("early"))
+	expect(w, "", id, registry.KindEnrol, registry.Enrol{HeldKey: held, Name: device})
+	w.keys[id] = key(device)
+}
+
+func keyless(id string) registry.Register { return registry.Register{ID: id, Kind: machine.Human} }
+
+func fullGrant(id string) registry.Grant {
+	return registry.Grant{Principal: id, Pattern: "tools", Authority: registry.NewDecimal("1"), Trust: registry.NewDecimal("1")}
+}
+
+// newLead is [newFour], in which op's person lead signs with a device that has the scope people.
+func newLead(t *testing.T) *world {
+	w := newFour(t, 0)
+	expect(w, "", "op", registry.KindRegister, keyless("lead"))
+	w.signIn("op", "lead", "lead's desk", true, false)
+	return w
+}
+
+func TestADeviceWithTheScopePeopleManagesItsOperatorsPrincipals(t *testing.T) {
+	w := newLead(t)
+	if got := expect(w, "", "lead", registry.KindRegister, keyless("ada")); got.Operator != "op" {
+		t.Errorf("registered as %+v", got)
+	}
+	laptop, _ := registry.NewRegister(w.cluster, "op", "laptop", machine.Agent, "", key("laptop"))
+	expect(w, "", "lead", registry.KindRegister, laptop)
+	expect(w, "", "lead", registry.KindOwn, registry.Own{ID: "laptop", Owner: "ada"})
+	expect(w, "", "lead", registry.KindGrant, fullGrant("ada"))
+	expect(w, "", "lead", registry.KindUngrant, registry.Ungrant{Principal: "ada", Pattern: "tools"})
+	w.signIn("lead", "ada", "ada's desk", false, false)
+	origins := look(w, registry.QueryGet, registry.GetParams{ID: "ada"}).Origins
+	if len(origins) != 1 || origins[0].Origin != key("ada's desk").KID() || origins[0].InstalledBy != "op" {
+		t.Errorf("ada has the origins %+v", origins)
+	}
+	expect(w, registry.CodeOutOfScope, "ada", registry.KindGrant, fullGrant("ada"))
+	expect(w, "", "lead", registry.KindRevoke, registry.Revoke{ID: "ada", Reason: "left"})
+	if v := look(w, registry.QueryGet, registry.GetParams{ID: "laptop"}); v.Active || v.Revoked.By != "lead" {
+		t.Errorf("ada's agent is %+v", v)
+	}
+}
+
+func TestTheScopePeopleReachesNoOperatorAndNoOtherOperatorsPrincipal(t *testing.T) {
+	w := newLead(t)
+	expect(w, "", "b", registry.KindRegister, keyless("eve"))
+	for _, id := range []string{"op", "b", "eve"} {
+		expect(w, machine.CodeNotAuthorized, "lead", registry.KindGrant, fullGrant(id))
+		expect(w, registry.CodeOutOfScope, "lead", registry.KindInvite, w.invitation(id, "taken", false, false))
+		expect(w, machine.CodeNotAuthorized, "lead", registry.KindRevoke, registry.Revoke{ID: id, Reason: "no"})
+	}
+	rotate, _ := registry.NewRotate(w.cluster, "author", key("taken"))
+	expect(w, registry.CodeOutOfScope, "lead", registry.KindRotate, rotate)
+	expect(w, registry.CodeOutOfScope, "lead", registry.KindQuota, registry.SetQuota{Principal: "lead"})
+	expect(w, registry.CodeOutOfScope, "lead", membership.KindUpgrade, membership.Upgrade{Version: fsm.Version + 1})
+
+	w.signIn("op", "op", "op's desk", true, false)
+	expect(w, "", "op", registry.KindGrant, fullGrant("lead"))
+	expect(w, registry.CodeOutOfScope, "op", registry.KindGrant, fullGrant("op"))
+	expect(w, registry.CodeOutOfScope, "op", registry.KindRevoke, registry.Revoke{ID: "op", KID: key("op").KID(), Reason: "no"})
+}
+
+func TestAKeyGivesOnlyTheScopesThatItHas(t *testing.T) {
+	w := newLead(t)
+	expect(w, registry.CodeOutOfScope, "lead", registry.KindInvite, w.invitation("lead", "wider", true, true))
+	expect(w, machine.CodeMalformed, "lead", registry.KindInvite, w.invitation("author", "agent", true, false))
+	w.signIn("lead", "lead", "phone", true, false)
+	w.signIn("lead", "lead", "tablet", false, false)
+	expect(w, registry.CodeOutOfScope, "lead", registry.KindInvite, w.invitation("lead", "wider", true, false))
+
+	ada, _ := registry.NewRegister(w.cluster, "op", "ada", machine.Human, "", key("ada"))
+	expect(w, "", "op", registry.KindRegister, ada)
+	w.signIn("op", "ada", "ada's desk", true, false)
+	w.keys["ada"] = key("ada")
+	expect(w, registry.CodeOutOfScope, "ada", registry.KindInvite, w.invitation("ada", "wider", true, false))
+	expect(w, machine.CodeNotAuthorized, "ada", registry.KindGrant, fullGrant("ada"))
+}
+
+func TestWhatCameFromADeviceEndsWithIt(t *testing.T) {
+	desk := key("lead's desk").KID()
+	for name, c := range map[string]struct {
+		by   string
+		end  registry.Revoke
+		left int
+	}{
+		"the device":         {"op", registry.Revoke{ID: "lead", KID: desk}, 0},
+		"its link":           {"op", registry.Revoke{ID: "lead", KID: key("link to lead's desk").KID()}, 0},
+		"its person":         {"op", registry.Revoke{ID: "lead"}, 0},
+		"the device's own":   {"lead", registry.Revoke{ID: "lead", KID: desk}, 1},
+		"a device before it": {"op", registry.Revoke{ID: "ada", KID: key("ada's desk").KID()}, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newLead(t)
+			expect(w, "", "lead", registry.KindRegister, keyless("ada"))
+			w.signIn("lead", "ada", "ada's desk", true, false)
+			expect(w, "", "ada", registry.KindRegister, keyless("ben"))
+			w.signIn("ada", "ben", "ben's desk", false, false)
+			w.signIn("op", "author", "unrelated", false, false)
+			c.end.Reason = "ended"
+			expect(w, "", c.by, registry.KindRevoke, c.end)
+			for id, want := range map[string]int{"ben": c.left, "author": 1} {
+				if keys := look(w, registry.QueryKeys, registry.GetParams{ID: id}).Keys; len(keys) != want {
+					t.Errorf("%s has %+v, want %d keys", id, keys, want)
+				}
+			}
+		})
+	}
+}
+
+func TestADeviceUpgradesOnlyAClusterWhoseOneVoterIsItsOperators(t *testing.T) {
+	next := membership.Upgrade{Version: fsm.Version + 1}
+	four := newFour(t, 0)
+	expect(four, "", "op", registry.KindRegister, keyless("kim"))
+	four.signIn("op", "kim", "desk", false, true)
+	expect(four, registry.CodeOutOfScope, "kim", membership.KindUpgrade, next)
+	expect(four, registry.CodeOutOfScope, "kim", registry.KindGrant, fullGrant("kim"))
+
+	w := newWorld(t)
+	w.setVersion(fmt.Sprint(fsm.Version))
+	node := key("node").Public().PeerID()
+	w.keys[node] = key("node")
+	expect(w, "", node, membership.KindAnnounce, membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/1"}, Speaks: next.Version})
+	expect(w, "", "op", registry.KindRegister, keyless("kim"))
+	w.signIn("op", "kim", "desk", false, true)
+	if got := expect(w, "", "kim", membership.KindUpgrade, next); !got.Done {
+		t.Errorf("the upgrade is %+v", got)
+	}
+}
+
+func TestTheWebhookOfAPersonWithoutAKeyEndsOnlyWithItsDevice(t *testing.T) {
+	w := newFour(t, 0)
+	expect(w, "", "b", registry.KindRegister, keyless("kim"))
+	w.signIn("b", "kim", "desk", false, false)
+	expect(w, "", "kim", webhook.KindAdd, webhook.Add{URL: "https://example.org/hook"})
+	w.signIn("kim", "kim", "phone", false, false)
+	if hook := look(w, webhook.QueryList, webhook.Paging{}).Webhooks[0]; hook.Paused {
+		t.Errorf("another key has paused %+v", hook)
+	}
+	expect(w, "", "kim", registry.KindRevoke, registry.Revoke{ID: "kim", KID: key("desk").KID(), Reason: "lost"})
+	if hook := look(w, webhook.QueryList, webhook.Paging{}).Webhooks[0]; !hook.Paused {
+		t.Errorf("%+v has outlived its device", hook)
+	}
+}

@@ -84,7 +84,7 @@ func New(cfg Config) (*Gate, error) {
 		return g, nil
 	}
 	if cfg.Client == nil || cfg.Client.Me() == nil || cfg.Client.Me().Cluster == "" {
-		return nil, machine.Refuse(client.CodeNoIdentity, "have an operator register it with `deliberd agent register NAME`, which writes the cluster into its file", "the gate needs an identity that names its cluster, or any cluster could approve its calls")
+		return nil, machine.Refuse(client.CodeNoIdentity, "write the cluster into its file with `deliberd genesis accept GENESIS --as NAME`, or by registering it with `deliberd agent register NAME`", "the gate needs an identity that names its cluster, or any cluster could approve its calls")
 	}
 	for _, r := range cfg.Policy.Rules {
 		if me := cfg.Client.Me().ID; slices.Contains(r.Deciders(), me) {

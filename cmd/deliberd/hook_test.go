@@ -196,6 +196,12 @@ func TestNoFileOfTheAccountCanApproveOrEnrol(t *testing.T) {
 				}
 				return
 			}
+			asGate := []string{"--config", h.config, "--as", "gate"}
+			links := h.do(append([]string{"console", "devices", "--person", "kim"}, asGate...)...)
+			gate := h.do(append([]string{"agent", "show", "gate", "--field", "owner"}, asGate...)...)
+			if !strings.Contains(links, "people,upgrade") || strings.TrimSpace(gate) != "kim" {
+				t.Errorf("the only link must have both scopes, and the gate an owner:\n%s%s", links, gate)
+			}
 			h.shell.Process.Kill() // as an agent does that gives up
 			if e := <-ended; !strings.Contains(e.err, "(cancelled)") {
 				t.Errorf("the hook must notice that: %+v", e)
@@ -241,7 +247,10 @@ func TestTheHookUsesATeamsClusterWithOnlyAnAgentsKey(t *testing.T) {
 	team := newHooked(t, "claude-code", "--approver-key", "file")
 	laptop := &hooked{desk: &desk{t, team.bin, "", t.TempDir(), team.address}}
 	laptop.project = laptop.dir
-	os.WriteFile(filepath.Join(laptop.dir, "laptop.json"), must(os.ReadFile(filepath.Join(filepath.Dir(team.config), "keys/gate.json"))), 0o600)
+	laptop.do("agent", "new", "laptop", "--out", "laptop.json")
+	operator := []string{"--config", team.config, "--as", "operator"}
+	team.do(append([]string{"agent", "register", "laptop", "--request", filepath.Join(laptop.dir, "laptop.request")}, operator...)...)
+	team.do(append([]string{"agent", "grant", "laptop", "tools.*", "--authority", "0", "--trust", "0"}, operator...)...)
 	laptop.install("gemini", "--node", "http://"+team.address, "--as", "laptop.json")
 	os.WriteFile(filepath.Join(laptop.dir, "deliberd.yaml"), []byte("not: [yaml"), 0o600)
 	ended := laptop.hook(laptop.bash("make"))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -56,10 +57,22 @@ func managed(ctx context.Context, c *client.Client, id string) (registry.View, e
 // RegisteredAlready returns [InPlace] if the caller has registered this key in the same way.
 func RegisteredAlready(ctx context.Context, c *client.Client, b registry.Register) error {
 	v, err := managed(ctx, c, b.ID)
-	if err != nil || v.JWK == nil || v.JWK.X != b.JWK.X || v.Kind != b.Kind || v.Name != b.Name {
+	key := cmp.Or(v.JWK, new(sign.JWK))
+	if err != nil || !v.Active || key.X != b.JWK.X || v.Kind != b.Kind || v.Name != b.Name || b.Owner != "" && v.Owner != b.Owner {
 		return err
 	}
-	return InPlace[registry.Registered]{registry.Registered{ID: v.ID, KID: v.JWK.KID, Kind: v.Kind, Name: v.Name, Operator: v.Operator}, v.ID + " is registered with this key already"}
+	return InPlace[registry.Registered]{
+		registry.Registered{ID: v.ID, KID: key.KID, Kind: v.Kind, Name: v.Name, Operator: v.Operator, Owner: v.Owner},
+		v.ID + " is registered" + Yes(key.X != "", " with this key") + " already",
+	}
+}
+
+func OwnedAlready(ctx context.Context, c *client.Client, b registry.Own) error {
+	v, err := managed(ctx, c, b.ID)
+	if err != nil || v.Owner == "" || v.Owner != b.Owner {
+		return err
+	}
+	return InPlace[registry.Own]{b, b.Owner + " owns " + b.ID + " already"}
 }
 
 func GrantedAlready(ctx context.Context, c *client.Client, b registry.Grant) error {

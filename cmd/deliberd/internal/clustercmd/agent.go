@@ -3,7 +3,6 @@ package clustercmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -26,8 +25,8 @@ func (a *app) agentCommand(further []*cobra.Command) *cobra.Command {
   deliberd agent register ada --as ops
   deliberd agent grant ada "risk.*" --authority 0.9 --trust 0.8 --as ops
   deliberd agent inbox --as ada --wait 1m`,
-		a.agentNew(), a.agentRegister(), a.agentRotate(), a.agentRevoke(), a.agentGrant(), a.agentUngrant(), a.agentQuota(),
-		a.agentToken(), a.agentPassphrase(), a.agentList(), a.agentShow(), a.agentGrants(), a.agentRun())
+		a.agentNew(), a.agentRegister(), a.agentOwn(), a.agentRotate(), a.agentRevoke(), a.agentGrant(), a.agentUngrant(),
+		a.agentQuota(), a.agentToken(), a.agentPassphrase(), a.agentList(), a.agentShow(), a.agentGrants(), a.agentRun())
 	c.AddCommand(further...)
 	return c
 }
@@ -38,18 +37,23 @@ type MadeKey struct {
 	File string   `json:"file"`
 	JWK  sign.JWK `json:"jwk"`
 
-	Unchanged bool `json:"unchanged,omitempty"`
+	Request   string `json:"request,omitempty"`
+	Unchanged bool   `json:"unchanged,omitempty"`
 }
 
 func (a *app) agentNew() *cobra.Command {
-	var out, cluster string
+	var out, cluster, operator string
 	cmd := &cobra.Command{
 		Use:   "new ID",
 		Short: "Generate a key for an agent, a human or an operator",
 		Long: `Generate a key for an agent, a human or an operator, and write it to an identity
 file that only its owner can read. An existing file is never overwritten: if it holds
-a key for the same ID, the command shows that key.`,
-		Example: "  deliberd agent new ada\n  deliberd agent new ops --out /secure/ops.json",
+a key for the same ID, the command shows that key.
+
+Beside it, the command writes a request with the public key. Send only that file to the
+operator. Any operator of any cluster can register it, unless --cluster and --operator
+name them. No cluster is contacted.`,
+		Example: "  deliberd agent new ada --operator ops\n  deliberd agent new ops --out /secure/ops.json",
 		Args:    cli.Args("ID"),
 		RunE: func(_ *cobra.Command, given []string) error {
 			id := given[0]
@@ -58,6 +62,9 @@ a key for the same ID, the command shows that key.`,
 			}
 			if cluster != "" && len(cluster) != 64 {
 				return cli.Usage("--cluster is not a genesis hash of 64 hex digits")
+			}
+			if operator != "" && !registry.ValidID(operator) {
+				return cli.Usage("--operator is %q, which is no id", operator)
 			}
 			path := out
 			if path == "" {
@@ -78,9 +85,15 @@ a key for the same ID, the command shows that key.`,
 				return err
 			}
 			made := MadeKey{ID: id, File: path, JWK: cmp.Or(kept, me).PublicJWK(), Unchanged: kept != nil}
+			if err := writeRequest(requestPath(path), cmp.Or(kept, me), operator); err != nil {
+				a.Warn("the request was not written: " + err.Error())
+			} else {
+				made.Request = requestPath(path)
+			}
 			return a.Show(made, func(w io.Writer) {
 				cli.Facts(w, cmp.Or(cli.Yes(made.Unchanged, "kept"), "made"), made.ID, "key", made.JWK.KID, "file", made.File)
-				fmt.Fprintf(w, "next, an operator of the cluster: deliberd agent register %s --key %s --as OPERATOR\n", id, path)
+				fmt.Fprintf(w, "next, send only %s to an operator of the cluster, who runs:\n", requestPath(path))
+				fmt.Fprintf(w, "  deliberd agent register %s --request %s --as OPERATOR\n", id, requestPath(path))
 				fmt.Fprintln(w, "  (for a person, add --kind human)")
 				fmt.Fprintf(w, "or, to found a cluster as its operator: deliberd genesis founder --as %s\n", path)
 			})
@@ -88,72 +101,12 @@ a key for the same ID, the command shows that key.`,
 	}
 	cmd.Flags().StringVar(&out, "out", "", "identity file to write (default: ID.json in the keys directory)")
 	cmd.Flags().StringVar(&cluster, "cluster", "", "ID (genesis hash) of the cluster the key is for (default: filled in at registration)")
+	cmd.Flags().StringVar(&operator, "operator", "", "the only operator that may register the key (default: any)")
 	return cmd
-}
-
-func (a *app) agentRegister() *cobra.Command {
-	var kind, name, key string
-	cmd := &cobra.Command{
-		Use:         "register ID",
-		Annotations: map[string]string{cli.MethodNote: string(registry.KindRegister)},
-		Short:       "Register an agent or a human (operators only)",
-		Example:     `  deliberd agent register ada --as ops` + "\n" + `  deliberd agent register grace --kind human --name "Grace H." --key grace.json --as ops`,
-		Args:        cli.Args("ID"),
-		RunE: func(cmd *cobra.Command, given []string) error {
-			if kind == string(machine.Operator) {
-				return &cli.UsageError{Message: "operators are added by approval, not registered", Fix: "run `deliberd operator new " + given[0] + "`, then `deliberd operator add`"}
-			}
-			path := key
-			if path == "" {
-				path = a.IdentityPath(cli.FileName(given[0]))
-			}
-			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-				return a.register(ctx, c, path, given[0], machine.PrincipalKind(kind), name)
-			})
-		},
-	}
-	cmd.Flags().StringVar(&kind, "kind", "agent", "kind of principal: agent or human")
-	cmd.Flags().StringVar(&name, "name", "", "display name")
-	cmd.Flags().StringVar(&key, "key", "", "identity file of the new principal (default: ID.json in the keys directory)")
-	return cmd
-}
-
-func (a *app) register(ctx context.Context, c *client.Client, path, id string, kind machine.PrincipalKind, name string) error {
-	them, err := client.ReadIdentity(path)
-	if err != nil {
-		return err
-	}
-	if them.ID != id {
-		return cli.Usage("%s is the identity of %s, not of %s", path, them.ID, id)
-	}
-	cluster, err := c.Cluster(ctx)
-	if err != nil {
-		return err
-	}
-	body, err := registry.NewRegister(cluster, c.Me().ID, id, kind, name, them.Key())
-	if err != nil {
-		return err
-	}
-	text := func(registry.Registered) { fmt.Fprintf(a.Out, "registered %s as %s\n", id, kind) }
-	err = cli.RegisteredAlready(ctx, c, body)
-	if done, ok := errors.AsType[cli.InPlace[registry.Registered]](err); ok {
-		return errors.Join(cli.PinIdentity(path, cluster), done.Show(a.App, text))
-	}
-	if err != nil {
-		return err
-	}
-	result, answer, err := client.Do(ctx, c, registry.KindRegister, body)
-	if err != nil {
-		return err
-	}
-	if err := cli.PinIdentity(path, cluster); err != nil {
-		return err
-	}
-	return a.Show(answer, func(io.Writer) { text(result) })
 }
 
 func (a *app) agentRotate() *cobra.Command {
-	var file string
+	var file, request string
 	var withdraw bool
 	cmd := &cobra.Command{
 		Use:         "rotate [ID]",
@@ -161,7 +114,9 @@ func (a *app) agentRotate() *cobra.Command {
 		Short:       "Replace a key; the old key stops working immediately",
 		Long: `Replace your own key (--as). An operator can pass ID to replace the key of a
 principal it manages, even if that key was revoked. The old key stops working
-immediately.
+immediately. Have that principal run "agent new", and give its request with --request:
+otherwise you create its private key. A key that an operator installs has a new origin,
+so rules that pin the principal stop counting it.
 
 The new key is first written to FILE.next, and replaces the identity file once
 the cluster has accepted it. If the command is interrupted, run it again.
@@ -172,11 +127,17 @@ until "webhook resume". --dry-run lists all of these first.
 An operator's unused invitations, its pending proposals, and the devices that it has
 enrolled for others stay valid, and are listed. After a leak, add --withdraw. Its spare
 key is replaced by a new one. Either new file alone restores earlier backups.`,
-		Example: "  deliberd agent rotate --as ada\n  deliberd agent rotate ada --as ops",
+		Example: "  deliberd agent rotate --as ada\n  deliberd agent rotate ada --request ada.request --as ops",
 		Args:    cli.Maybe("ID"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-				if len(given) == 1 && given[0] != c.Me().ID {
+				other := len(given) == 1 && given[0] != c.Me().ID
+				switch {
+				case request != "" && (!other || file != "" || withdraw):
+					return cli.Usage("--request is for another principal's key: give its ID, and neither --key nor --withdraw")
+				case request != "":
+					return a.rotateTo(ctx, c, given[0], request)
+				case other:
 					return a.rotate(ctx, c, given[0], cmp.Or(file, a.IdentityPath(cli.FileName(given[0]))))
 				}
 				return a.rotateOwn(ctx, c, cmp.Or(file, a.IdentityPath(a.Cfg.As)), false, withdraw)
@@ -184,6 +145,7 @@ key is replaced by a new one. Either new file alone restores earlier backups.`,
 		},
 	}
 	cmd.Flags().StringVar(&file, "key", "", "identity file to write the new key to (default: ID.json in the keys directory)")
+	cmd.Flags().StringVar(&request, "request", "", "request with the new public key of the principal ID, from its 'agent new'")
 	cmd.Flags().BoolVar(&withdraw, "withdraw", false, withdrawHelp)
 	return a.withDependents(cmd, func(given []string) (registry.DependentsParams, error) {
 		id, err := a.PersonOrMe(strings.Join(given, ""))
@@ -260,7 +222,7 @@ func (a *app) agentRevoke() *cobra.Command {
 				return
 			}
 			fmt.Fprintf(a.Out, "revoked %s's key %s\n", r.ID, r.KID)
-			fmt.Fprintf(a.Out, "next, the operator, if it was the key in use: deliberd agent rotate %s\n", r.ID)
+			fmt.Fprintf(a.Out, "next, the operator, if it was the key in use: deliberd agent rotate %s --request FILE\n", r.ID)
 		})
 	cmd.Flags().StringVar(&kid, "kid", "", "revoke only the key with this RFC 7638 thumbprint (default: the principal, permanently)")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason for the revocation (required)")

@@ -1,6 +1,9 @@
 package clustercmd
 
 import (
+	"fmt"
+	"io"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -47,7 +50,9 @@ func (a *app) agentShow() *cobra.Command {
 			if v.Account != nil {
 				quota, used = quotaText(v.Account.Quota), usedText(*v.Account, time.Now())
 			}
-			cli.Facts(a.Out, "id", v.ID, "kind", string(v.Kind), "name", v.Name, "operator", v.Operator, "key", keyOf(v), "since", cli.Stamp(v.Since), "quota", quota, "used", used)
+			cli.Facts(a.Out, "id", v.ID, "kind", string(v.Kind), "name", v.Name, "operator", v.Operator, "owner", v.Owner,
+				"key", keyOf(v), "since", cli.Stamp(v.Since), "quota", quota, "used", used)
+			printOrigins(a.Out, v)
 			if v.Account != nil && v.Account.Wanted != nil {
 				a.printWanted([]registry.Wanted{*v.Account.Wanted})
 			}
@@ -57,6 +62,24 @@ func (a *app) agentShow() *cobra.Command {
 			}
 			cli.Table(a.Out, "no grants", []string{"DOMAIN", "AUTHORITY", "TRUST"}, rows)
 		})
+}
+
+// printOrigins shows what a rule can pin the principal to.
+func printOrigins(w io.Writer, v registry.View) {
+	var rows [][]string
+	for _, o := range v.Origins {
+		devices, keys := len(o.Keys), []string{}
+		if o.Origin == v.Origin {
+			devices, keys = devices-1, append(keys, "the primary key")
+		}
+		if devices > 0 {
+			keys = append(keys, fmt.Sprintf("%d device%s", devices, cli.Yes(devices > 1, "s")))
+		}
+		rows = append(rows, []string{o.Origin, o.InstalledBy, strings.Join(keys, " and ")})
+	}
+	if rows != nil {
+		cli.Table(w, "", []string{"ORIGIN", "INSTALLED BY", "OF"}, rows)
+	}
 }
 
 func (a *app) agentGrants() *cobra.Command {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -31,6 +32,12 @@ const (
 	maxLinkLife = 7 * 24 * time.Hour
 )
 
+// The scopes that a link can give its browser.
+const (
+	ScopePeople  = "people"
+	ScopeUpgrade = "upgrade"
+)
+
 // SignInLink is a one-time link that enrols a browser.
 type SignInLink struct {
 	URL       string        `json:"url"`
@@ -39,11 +46,11 @@ type SignInLink struct {
 }
 
 // ConsoleLink invites a browser of person to the console of the node at nodeURL. c signs as
-// that person or as the person's operator.
+// that person or as the person's operator. The browser gets the scopes, such as [ScopePeople].
 //
 // The link's token is the invitation key's seed, the first 4 bytes of the cluster id, and the
 // person's id. It is in the URL's fragment, which a browser never sends.
-func ConsoleLink(ctx context.Context, c *client.Client, nodeURL, person string, life time.Duration) (SignInLink, error) {
+func ConsoleLink(ctx context.Context, c *client.Client, nodeURL, person string, life time.Duration, scopes ...string) (SignInLink, error) {
 	cluster, err := c.Cluster(ctx)
 	if err != nil {
 		return SignInLink{}, err
@@ -60,7 +67,10 @@ func ConsoleLink(ctx context.Context, c *client.Client, nodeURL, person string, 
 	if err != nil {
 		return SignInLink{}, err
 	}
-	invited, _, err := client.Do(ctx, c, registry.KindInvite, registry.Invite{ID: person, HeldKey: held, LifeMS: life.Milliseconds()})
+	invited, _, err := client.Do(ctx, c, registry.KindInvite, registry.Invite{
+		ID: person, HeldKey: held, LifeMS: life.Milliseconds(),
+		People: slices.Contains(scopes, ScopePeople), Upgrade: slices.Contains(scopes, ScopeUpgrade),
+	})
 	if client.CodeOf(err) == machine.CodeUnknownKind {
 		err = cli.Advise(err, "the console needs state-machine version 2: run this build on every node, and see `deliberd upgrade`")
 	}
@@ -76,6 +86,7 @@ func (a *app) consoleCommand() *cobra.Command {
 		person string
 		life   time.Duration
 		noOpen bool
+		scopes []string
 	)
 	cmd := &cobra.Command{
 		Use:   "console",
@@ -85,7 +96,12 @@ func (a *app) consoleCommand() *cobra.Command {
 The browser creates a key of its own, which then signs for the identity named by --as.
 The link works once. Until then, anyone who has it can act as that identity.
 
-An operator can use --person to make a link for a principal that it manages.`,
+An operator can use --person to make a link for a principal that it manages.
+With --scope, the browser also acts for the operator:
+
+  people   register, invite, grant, ungrant and revoke the operator's agents and
+           humans, and name their owners
+  upgrade  upgrade the cluster, while the operator's voter is the only one`,
 		Example:     "  deliberd console --as kim\n  deliberd console --as ops --person kim --for 24h\n  deliberd console devices --as kim",
 		Args:        cli.Args(),
 		Annotations: map[string]string{cli.MethodNote: string(registry.KindInvite)},
@@ -93,8 +109,18 @@ An operator can use --person to make a link for a principal that it manages.`,
 			if life < time.Second || life > maxLinkLife {
 				return cli.Usage("--for is %s; a link is valid for 1s to 168h", life)
 			}
+			for _, scope := range scopes {
+				if scope != ScopePeople && scope != ScopeUpgrade {
+					return cli.Usage("--scope has %q, not people or upgrade", scope)
+				}
+			}
 			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-				link, err := ConsoleLink(ctx, c, a.LiveNode(ctx), cmp.Or(person, c.Me().ID), life)
+				if len(scopes) > 0 {
+					if err := needVersion4(ctx, c, "--scope", "leave it out"); err != nil {
+						return err
+					}
+				}
+				link, err := ConsoleLink(ctx, c, a.LiveNode(ctx), cmp.Or(person, c.Me().ID), life, scopes...)
 				if err != nil {
 					return err
 				}
@@ -106,6 +132,8 @@ An operator can use --person to make a link for a principal that it manages.`,
 	f.StringVar(&person, "person", "", "principal that the link signs in, if not the one named by --as; the link is then not opened")
 	f.DurationVar(&life, "for", LinkLife, "time until the link expires")
 	f.BoolVar(&noOpen, "no-open", false, "print the link without opening a browser")
+	f.StringSliceVar(&scopes, "scope", nil, "powers of the operator that the browser gets: people or upgrade; separate several with commas")
+	flags.Keywords(f, "scope", ScopePeople, ScopeUpgrade)
 	cmd.AddCommand(a.consoleDevices(), a.consoleRevoke())
 	return cmd
 }

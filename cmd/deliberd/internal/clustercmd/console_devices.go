@@ -25,9 +25,12 @@ func (a *app) consoleDevices() *cobra.Command {
 			if k.Expires != 0 {
 				expires = cli.Stamp(k.Expires)
 			}
-			rows = append(rows, []string{k.KID, string(k.Role), cli.Line(k.Name, 60), strings.Join(k.Scope, ","), cli.Stamp(k.Since), expires})
+			origin := cli.Yes(k.Role == registry.KeyDevice, k.Origin) // no other key here can meet a pin
+			rows = append(rows, []string{
+				k.KID, string(k.Role), cli.Line(k.Name, 60), strings.Join(k.Scope, ","), cli.Stamp(k.Since), expires, origin,
+			})
 		}
-		cli.Table(a.Out, "no devices; `deliberd console` adds one", []string{"KEY", "ROLE", "NAME", "SCOPE", "ADDED", "EXPIRES"}, rows)
+		cli.Table(a.Out, "no devices; `deliberd console` adds one", []string{"KEY", "ROLE", "NAME", "SCOPE", "ADDED", "EXPIRES", "ORIGIN"}, rows)
 	})
 	cmd.Flags().StringVar(&person, "person", "", "principal whose devices to list (default: the one named by --as)")
 	return cmd

@@ -23,7 +23,7 @@ const unlisted = "Open streams and polls, push notifications and hosted tokens e
 // withDependents has a command that ends keys list what else it has affected, and gives it --dry-run.
 func (a *app) withDependents(cmd *cobra.Command, params func(given []string) (registry.DependentsParams, error)) *cobra.Command {
 	var dry bool
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "list the devices, links, MCP clients and webhooks that would be affected, and send nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "list the agents, devices, links, MCP clients and webhooks that would be affected, and send nothing")
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		var list registry.DependentList

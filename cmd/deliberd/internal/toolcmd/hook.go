@@ -102,8 +102,8 @@ link has one. With a configured cluster, name with --as an agent identity that a
 operator has registered and granted the policy's domain.
 
 That default, --approver-key browser, is stricter than that of "gate init" and
-"sdk init", because a coding agent has a shell and could read a key file. Such a node
-registers nobody later. To add people or programs to it, use --approver-key passphrase.
+"sdk init", because a coding agent has a shell and could read a key file. That browser
+can add people and upgrade the node. To add programs, use --approver-key passphrase.
 
 Running the command again keeps the policy and the identities. Do so after you raise
 a timeout in the policy.`,

@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // ProgramSetup is what sdk init tells.
@@ -46,7 +47,7 @@ Running the command again keeps the identity. With --person, it also registers t
 person as an approver.
 
 By default the approvers' keys are files, so that they can approve at the terminal. After
-"hook install", the local node's keys are only in a browser, and it registers nobody else:
+"hook install", the local node's keys are only in a browser, so no command can register anybody:
 add --dir DIR to give the program and its approvers a node of their own.`,
 		Example: "  eval \"$(deliberd sdk init billing)\"\n  deliberd sdk init billing --person lee\n  deliberd sdk init billing --node https://deliberd.example --as ops",
 		Args:    cli.Args("NAME"),
@@ -112,7 +113,7 @@ func (s *setup) registerProgram(cmd *cobra.Command, name, operator string) (stri
 	ensure := func(as string) error {
 		s.Cfg.As = as
 		return s.Call(cmd, func(ctx context.Context, c *client.Client) error {
-			return s.ensurePrincipal(ctx, c, name, machine.Agent, nil, "")
+			return s.ensurePrincipal(ctx, c, registry.Register{ID: name, Kind: machine.Agent}, nil, "")
 		})
 	}
 	if _, err := client.ReadIdentity(s.IdentityPath(name)); err == nil && ensure(name) == nil { // it needs no operator

@@ -97,8 +97,15 @@ func (s *setup) requests(cmd *cobra.Command) (is bool) {
 	}
 	return !s.local && s.person == "" && s.Call(cmd, func(ctx context.Context, c *client.Client) error {
 		me, err := client.Query(ctx, c, registry.QueryGet, registry.GetParams{ID: c.Me().ID})
-		is = me.Kind == machine.Agent
-		return err
+		if is = me.Kind == machine.Agent; err != nil || !is {
+			return err
+		}
+		cluster, err := c.Cluster(ctx) // a key that was registered from its request may not name it yet
+		if err != nil || c.Me().Cluster != "" {
+			return err
+		}
+		fmt.Fprintf(s.Err, "note: %s now names cluster %s; compare that with your operator\n", s.IdentityPath(s.Cfg.As), cluster)
+		return cli.PinIdentity(s.IdentityPath(s.Cfg.As), cluster)
 	}) == nil && is
 }
 
@@ -223,26 +230,39 @@ func (s *setup) enrolBoth(ctx context.Context, operator *client.Client, p *polic
 	if s.local && s.keep != keptInFile && s.operatorKey() == keptInFile { // later setups then need no operator
 		domains = []string{"tools.*"}
 	}
-	if err := s.ensurePrincipal(ctx, operator, s.o.key, machine.Agent, domains, "0"); err != nil {
+	owners, err := clustercmd.HasOwners(ctx, operator)
+	if err != nil {
 		return clustercmd.SignInLink{}, err
 	}
-	if err := s.ensurePrincipal(ctx, operator, s.person, machine.Human, domains, "1"); err != nil {
+	person, agent := registry.Register{ID: s.person, Kind: machine.Human}, registry.Register{ID: s.o.key, Kind: machine.Agent}
+	var scopes []string
+	if owners && s.local {
+		agent.Owner = s.person
+		if s.keep == keptInBrowser && s.operatorKey() == keptInFile { // the operator's key is about to be deleted
+			scopes = []string{clustercmd.ScopePeople, clustercmd.ScopeUpgrade}
+		}
+	}
+	if err := s.ensurePrincipal(ctx, operator, person, domains, "1"); err != nil {
 		return clustercmd.SignInLink{}, err
 	}
-	return clustercmd.ConsoleLink(ctx, operator, s.LiveNode(ctx), s.person, life)
+	if err := s.ensurePrincipal(ctx, operator, agent, domains, "0"); err != nil {
+		return clustercmd.SignInLink{}, err
+	}
+	return clustercmd.ConsoleLink(ctx, operator, s.LiveNode(ctx), s.person, life, scopes...)
 }
 
 // ensurePrincipal registers an identity and grants it the domains, as far as that is missing.
-func (s *setup) ensurePrincipal(ctx context.Context, operator *client.Client, name string, kind machine.PrincipalKind, domains []string, weight string) error {
+func (s *setup) ensurePrincipal(ctx context.Context, operator *client.Client, who registry.Register, domains []string, weight string) error {
+	name, kind := who.ID, who.Kind
 	known, err := client.Query(ctx, operator, registry.QueryGet, registry.GetParams{ID: name})
 	switch {
 	case client.CodeOf(err) == machine.CodeNotFound:
-		err = s.registerAs(ctx, operator, name, kind)
+		err = s.registerAs(ctx, operator, name, kind, who.Owner)
 	case err != nil:
 	case known.Kind != kind || !known.Active:
 		err = cli.Usage("%s is registered, but not as an active %s; choose another name", name, kind)
 	case kind == machine.Agent:
-		if id, err := client.ReadIdentity(s.IdentityPath(name)); err != nil || id.Key().KID() != known.JWK.KID {
+		if id, err := client.ReadIdentity(s.IdentityPath(name)); err != nil || known.JWK == nil || id.Key().KID() != known.JWK.KID {
 			return &cli.UsageError{Message: fmt.Sprintf("%s is registered with a key that is not in %s", name, s.IdentityPath(name)), Fix: "copy its identity file there, or choose another name"}
 		}
 	}
@@ -255,7 +275,7 @@ func (s *setup) ensurePrincipal(ctx context.Context, operator *client.Client, na
 }
 
 // registerAs writes the key before the cluster knows it, so that no registered key is lost.
-func (s *setup) registerAs(ctx context.Context, operator *client.Client, name string, kind machine.PrincipalKind) error {
+func (s *setup) registerAs(ctx context.Context, operator *client.Client, name string, kind machine.PrincipalKind, owner string) error {
 	cluster, err := operator.Cluster(ctx)
 	if err != nil {
 		return err
@@ -274,7 +294,7 @@ func (s *setup) registerAs(ctx context.Context, operator *client.Client, name st
 		return err
 	}
 	body, err := registry.NewRegister(cluster, operator.Me().ID, name, kind, "", id.Key())
-	if err == nil {
+	if body.Owner = owner; err == nil {
 		_, _, err = client.Do(ctx, operator, registry.KindRegister, body)
 	}
 	return err

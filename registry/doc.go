@@ -2,7 +2,7 @@
 // operators, their Ed25519 keys, and the authority and trust each holds in a
 // domain (ACP §6.1). Its kinds are registry.register, registry.rotate,
 // registry.revoke, registry.grant, registry.ungrant, registry.quota,
-// registry.invite, registry.enrol and registry.delegate.
+// registry.own, registry.invite, registry.enrol and registry.delegate.
 //
 // # Who may change what
 //
@@ -39,6 +39,14 @@
 // chain of links and devices, and for an operator also those of its people. A rotation and
 // a device's own sign-out keep the devices that the key has added for others or beside
 // itself. registry.dependents lists what a change would affect.
+//
+// # Origins, owners and scopes
+//
+// From version 4, every key has an [Origin]: the nearest key that an operator has installed, among
+// it and those that it came from. Only a principal's own rotations and links pass an origin on.
+// An agent may have an owner, and is revoked with that person. A principal may be registered
+// without a key, and a proof may have [Any] as its cluster or operator. An invitation can give its
+// device the scopes people and upgrade, with which it signs some of its operator's actions.
 //
 // # Domains and grants
 //

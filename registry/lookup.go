@@ -88,7 +88,7 @@ const (
 // The statuses of a secondary key, besides [KeyRevoked]. The first three are the roles of live keys.
 const (
 	KeyInvitation KeyStatus = "invitation" // signs one registry.enrol
-	KeyDevice     KeyStatus = "device"     // signs everything except the administration of principals and nodes
+	KeyDevice     KeyStatus = "device"     // signs everything except administration beyond its scopes
 	KeyDelegation KeyStatus = "delegation" // signs the actions of the protocols in its scope
 	KeyUsed       KeyStatus = "used"       // an invitation that has enrolled a device
 	KeyExpired    KeyStatus = "expired"

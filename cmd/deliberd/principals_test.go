@@ -79,3 +79,9 @@ func TestALeadsBrowserManagesPeopleAndAgentsEndWithTheirOwner(t *testing.T) {
 	lead.want("", lead.device, "registry.revoke", registry.Revoke{ID: "cyd", Reason: "has left"})
 	s.fails(cli.ExitRefused, machine.CodeRevoked, "agent", "list", "--as", "laptop")
 }
+
+func TestTheCommandsOfThePageOnPrincipalsWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/reference/principals.md",
+		"registered lee-laptop as agent of lee", "operator the primary key", "revoked agent lee lee-laptop", "/#/enrol/")
+}

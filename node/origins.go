@@ -142,5 +142,13 @@ func (n *Node) memberOrigins() (all []string) {
 }
 
 func (n *Node) serveNodes(w http.ResponseWriter, _ *http.Request) {
-	api.WriteJSON(w, http.StatusOK, map[string]any{"cluster_id": n.cluster, "node_id": n.keys.ID(), "nodes": n.originsByNode()})
+	directory := map[string]any{"cluster_id": n.cluster, "node_id": n.keys.ID(), "nodes": n.originsByNode()}
+	var earlier []string // a browser looks for its key under these ids
+	for _, r := range n.genesis.Restores {
+		earlier = append(earlier, r.Cluster)
+	}
+	if earlier != nil {
+		directory["restored_from"] = earlier
+	}
+	api.WriteJSON(w, http.StatusOK, directory)
 }

@@ -73,6 +73,17 @@ export class Cluster {
     for (const node of this.nodes) await expect.poll(() => known(node), { intervals: [100] }).toBe(voters);
   }
 
+  /** Replaces a cluster of one node with its restored backup, at the same address. */
+  async restore() {
+    const { url } = this;
+    await this.cli("backup", "cluster.backup");
+    await Promise.all(this.nodes.slice().map((node) => this.kill(node)));
+    await this.exec("restore", "cluster.backup", "restored", "--as", "n0/keys/ops.json", "--listen", `/ip4/127.0.0.1/tcp/${await freePort()}`, "--http", new URL(url).host);
+    const node = { url, process: spawn(program("deliberd"), ["run", "--config", "restored/deliberd.yaml"], { cwd: this.dir, stdio: "ignore" }) };
+    this.nodes.push(node);
+    await expect.poll(() => this.status(node), { intervals: [100] }).toBeDefined();
+  }
+
   async stop() {
     await Promise.all(this.nodes.slice().map((node) => this.kill(node)));
     rmSync(this.dir, { recursive: true });

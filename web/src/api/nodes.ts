@@ -4,6 +4,8 @@ import { ApiError, httpError, unreachable } from "./errors.js";
 /** What the serving node says about the cluster. The page's CSP allows exactly these origins. */
 interface Directory {
   cluster_id: string;
+  /** The clusters whose backups this one continues, oldest first. */
+  restored_from?: string[];
   node_id: string;
   nodes: { node_id: string; origins: string[] }[];
 }
@@ -69,6 +71,9 @@ function loadDirectory(): Promise<Directory> {
 
 /** The cluster's id, as the node that served the page gave it. */
 export const clusterId = async () => (await loadDirectory()).cluster_id;
+
+/** The ids that the cluster had before its restores, latest first. */
+export const earlierIds = async () => [...((await loadDirectory()).restored_from ?? [])].reverse();
 
 export const isLoopback = (url: string) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname);
 

@@ -47,11 +47,12 @@ export async function enrol(invitation: Signer, name: string): Promise<void> {
 
 const linkLife = 15 * 60_000;
 
-/** Makes a one-time link that enrols another device. Its path follows any address of any node. */
-export async function invite({ cluster, id }: Identity): Promise<{ path: string; key: SecondaryKey }> {
+/** Makes a one-time link that enrols a device for id, with these scopes. Its path follows any address of any node. */
+export async function invite({ cluster }: Identity, id: string, scopes: string[] = []): Promise<{ path: string; key: SecondaryKey }> {
   const seed = random(32);
   const held = await provePossession({ cluster, id, ...(await keyFromSeed(seed)) });
-  const { result } = await act<SecondaryKey>("registry.invite", { id, ...held, life_ms: linkLife });
+  const given = Object.fromEntries(scopes.map((scope) => [scope, true]));
+  const { result } = await act<SecondaryKey>("registry.invite", { id, ...held, ...given, life_ms: linkLife });
   return { path: `/#/enrol/${formatToken({ seed, cluster, id })}`, key: result };
 }
 

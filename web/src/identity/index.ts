@@ -1,8 +1,9 @@
 // Who is signed in, and signing as that person. The stored identity is loaded before any importer runs.
 import { canonical } from "../../../sdk/typescript/src/canonical.js";
 import { ApiError, codeOf } from "../api/errors.js";
-import { clusterId, now } from "../api/nodes.js";
+import { clusterId, earlierIds, now } from "../api/nodes.js";
 import { settle } from "../api/outcome.js";
+import { call } from "../api/rpc.js";
 import type { Answer } from "../api/types.js";
 import { signAction, signToken, ulid, type Signer } from "../../../sdk/typescript/src/keys.js";
 import { load, remove, save, type Identity } from "./store.js";
@@ -52,10 +53,24 @@ export function requireWebCrypto() {
   }
 }
 
+/** After a restore, the key of an earlier cluster goes on if the backup has it. A new link would give the device another origin. */
+async function carryOver(cluster: string): Promise<Identity | undefined> {
+  for (const id of await earlierIds()) {
+    const earlier = await load<Identity>(id);
+    if (!earlier) continue;
+    const moved = { ...earlier, cluster };
+    if (!(await call("registry.get", { id: moved.id, stale: true }, { token: () => tokenOf(moved) }).then(() => true, () => false))) continue;
+    await save(cluster, moved);
+    return moved;
+  }
+  return undefined;
+}
+
 async function restore() {
   try {
     requireWebCrypto();
-    change(await load<Identity>(await clusterId()));
+    const cluster = await clusterId();
+    change((await load<Identity>(cluster)) ?? (await carryOver(cluster)));
   } catch (error) {
     change(undefined, error instanceof ApiError ? error : new ApiError("unsupported_browser", `this browser cannot store a key: ${String(error)}`, "allow this site to store data"));
   }
@@ -95,7 +110,7 @@ export async function watchRevocation<T>(read: Promise<T>): Promise<T> {
  * Signs an action once, and sends it until a node responds. Unless a refusal is proven, the error has `outcomeUnknown`.
  * Calling it again with the same arguments then sends the same action, which cannot run twice. If that had run
  * before another write of this page, the error is `already_recorded`.
- * A device's key may sign everything except the administration of principals and nodes (`out_of_scope`).
+ * A device's key may sign everything except the administration of principals and nodes beyond its scopes (`out_of_scope`).
  */
 export async function act<T = unknown>(kind: string, body: object): Promise<Answer<T>> {
   const me = signer();

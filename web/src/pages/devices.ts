@@ -15,17 +15,24 @@ import { ago, timeLeft } from "../ui/time.js";
 import { scopeNames } from "./authorize.js";
 import { qrCode } from "../ui/qr.js";
 import { FormPage } from "./enrol.js";
+import "./manage.js";
 
 const icons: Record<SecondaryKey["role"], IconName> = { device: "device", delegation: "key", invitation: "clock", spare: "key" };
 
 const nameOf = (key: SecondaryKey) => key.name ?? "Sign-in link";
 
+const powers: Record<string, string> = { people: "manage people", upgrade: "upgrade the cluster" };
+
+/** What a device or a link may do for the operator, in words; empty if nothing. */
+const powersOf = (scopes: string[]) => scopes.map((name) => powers[name] ?? name).join(" and ");
+
 function details(key: SecondaryKey, all: SecondaryKey[]) {
   const issuer = all.find((other) => other.kid === key.issuer);
   const scope = key.scope?.length ? `Reads, and acts in ${key.scope.map((name) => scopeNames[name] ?? name).join(", ")}` : "Reads only";
-  return html`${key.role === "delegation" ? html`${scope}<br />` : nothing}
+  return html`${key.role === "delegation" ? html`${scope}<br />` : key.scope?.length ? html`May ${powersOf(key.scope)}<br />` : nothing}
     Added ${ago(key.since_ms)}${issuer ? html` from ${text(nameOf(issuer))}` : nothing}${key.expires_ms ? html` · ${timeLeft(key.expires_ms)}` : nothing}
-    · <code class="nowrap" title=${key.kid}>${key.kid.slice(0, 8)}</code>`;
+    · <code class="nowrap" title=${key.kid}>${key.kid.slice(0, 8)}</code>
+    ${key.role === "device" && key.origin ? html`<br />Origin <code>${key.origin}</code>, installed by ${text(key.installed_by ?? "")}` : nothing}`;
 }
 
 /** A row of registry.dependents: something that came from a key. */
@@ -53,6 +60,8 @@ export class DevicesPage extends FormPage {
   /** What that revocation would affect. */
   @state() private affected: Dependent[] = [];
   @state() private copied = false;
+  /** Whether a new device gets this one's scopes. */
+  @state() private passOn = false;
   private unsubscribe = () => {};
   private keys = new Loader(this, async () => {
     const me = current();
@@ -73,9 +82,13 @@ export class DevicesPage extends FormPage {
     this.unsubscribe();
   }
 
+  private scopes(me: Identity): string[] {
+    return this.keys.value?.find((key) => key.kid === me.jwk.kid)?.scope ?? [];
+  }
+
   private async add(me: Identity) {
     this.address ||= await outsideAddress();
-    [this.link, this.copied] = [await invite(me), false];
+    [this.link, this.copied] = [await invite(me, me.id, this.passOn ? this.scopes(me) : []), false];
     this.keys.reload();
   }
 
@@ -153,7 +166,13 @@ export class DevicesPage extends FormPage {
     const me = current();
     if (!me) return nothing;
     const add = html`<button class="primary" ?disabled=${this.busy || !!this.link} @click=${() => this.run(() => this.add(me))}>${icon("plus")}Add a device</button>`;
-    return html`${pageHeader("Devices", html`Each of these signs as ${text(me.name)}. Together they have one vote.`, add)}
-    ${this.failure()}${this.link ? this.newLink(this.link) : nothing}${this.keys.render((all) => this.lists(me, all))}<dd-notifications></dd-notifications>`;
+    const scopes = this.scopes(me);
+    const passOn = html`<label class="choice"><input type="checkbox" .checked=${this.passOn} @change=${() => (this.passOn = !this.passOn)} />
+      A new device may also ${powersOf(scopes)}</label>`;
+    const actions = html`${scopes.length > 0 ? passOn : nothing}${add}`;
+    return html`${pageHeader("Devices", html`Each of these signs as ${text(me.name)}. Together they have one vote.`, actions)}
+    ${this.failure()}${this.link ? this.newLink(this.link) : nothing}${this.keys.render((all) => this.lists(me, all))}<dd-notifications></dd-notifications>
+    ${scopes.includes("people") ? html`<dd-people .me=${me}></dd-people>` : nothing}
+    ${scopes.includes("upgrade") ? html`<dd-upgrade></dd-upgrade>` : nothing}`;
   }
 }

@@ -1,0 +1,53 @@
+import type { Page } from "@playwright/test";
+import type * as api from "../src/api/generated.js";
+import { button, expect, forge, test } from "./fixtures.js";
+
+async function openDevices(page: Page, link: string) {
+  await page.goto(link.trim());
+  await button(page, "Sign in").click();
+  await expect(page.getByRole("heading", { name: "Inbox" })).toBeVisible();
+  await page.goto(new URL("/#/devices", link).href);
+  await expect(page.getByText("This device", { exact: true })).toBeVisible();
+}
+
+test("a browser with the scope people adds a person, and revokes them with their agent", async ({ cluster, page, browser }) => {
+  await openDevices(page, await cluster.cli("console", "--person", "kim", "--scope", "people"));
+  await page.getByLabel("Id of a new person").fill("pat");
+  await page.getByLabel("Domains in which they approve").fill("ops.*");
+  await button(page, "Add a person").click();
+
+  const pat = await browser.newPage();
+  await openDevices(pat, await page.getByLabel("Sign-in link for pat").inputValue());
+  const shown = await cluster.query<api.RegistryGetResult>("registry.get", { id: "pat" });
+  expect(shown.grants?.map((grant) => grant.pattern)).toEqual(["ops.*"]);
+  await expect(pat.getByText(`Origin ${shown.origins?.[0]?.origin}, installed by ops`)).toBeVisible();
+  await expect(button(pat, "Add a person")).toHaveCount(0);
+
+  await cluster.cli("agent", "own", "ada", "pat");
+  await button(page, "Revoke: pat").click();
+  await expect(page.getByText("It also ends the agent ada.")).toBeVisible();
+  await button(page, "Yes, revoke: pat").click();
+  await expect(button(page, "Revoke: ada")).toHaveCount(0);
+
+  await page.getByLabel("A new device may also manage people").check();
+  await button(page, "Add a device").click();
+  await expect(page.getByText("May manage people")).toHaveCount(2);
+});
+
+test("a browser with the scope upgrade asks for the version that its node supports", async ({ cluster, page }) => {
+  await forge<api.MembershipMembersResult>(page, "membership.members", (result) => result.members?.forEach((node) => (node.speaks = 99)));
+  await openDevices(page, await cluster.cli("console", "--person", "kim", "--scope", "upgrade"));
+  await button(page, "Upgrade to version 99").click();
+  // The action passes the checks of its key, and fails only because no build has that version.
+  await expect(page.getByRole("alert")).toContainText("speaks version 99");
+});
+
+test("a browser keeps its key, and so its origin, after a restore", async ({ cluster, page }) => {
+  await openDevices(page, await cluster.cli("console", "--person", "kim"));
+  const { origins } = await cluster.query<api.RegistryGetResult>("registry.get", { id: "kim" });
+  await cluster.restore();
+  await page.reload();
+  await expect(page.getByText(`Origin ${origins?.[1]?.origin},`)).toBeVisible();
+  await button(page, "Add a device").click();
+  await expect(page.getByLabel("Sign-in link")).toBeVisible();
+});

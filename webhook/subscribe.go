@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -19,6 +20,11 @@ func (s *step) addPush(b AddPush) (Webhook, error) {
 
 // begin stores a new webhook. Its URL may hold a secret: no event tells it.
 func (s *step) begin(b Add, console string, push *PushKeys) (Webhook, error) {
+	if taken, err := machine.Has(s, byID+s.ID); err != nil {
+		return Webhook{}, err
+	} else if taken && s.Version >= authority.Since { // ids of actions are unique only for one actor
+		return Webhook{}, machine.Refuse(machine.CodeAlreadyExists, "use a new ULID for the action", "there is a webhook %s already", s.ID)
+	}
 	p, _, err := s.World.Principal(s.Actor)
 	if err != nil {
 		return Webhook{}, err

@@ -325,3 +325,11 @@ func TestADeliveryIsAlsoSignedForItsEndpoint(t *testing.T) {
 		t.Errorf("%s lacks%s", got, want)
 	}
 }
+
+func TestAnActionWithTheSameIDDoesNotReplaceAnothersWebhook(t *testing.T) {
+	b := newBench(t)
+	b.Version = 4
+	own := add(t, b, "ann", Add{})
+	b.ID = own.ID
+	b.Refused(machine.CodeAlreadyExists, "far", KindAdd, Add{URL: hook})
+}

@@ -122,7 +122,11 @@ func (n *Node) readCoalitions(f func(host.Reader) error) error {
 			st, err := retention.Read(kept)
 			return st.AfterMS, err
 		}
-		return f(host.Reader{Tx: shown(n, own), Now: max(ctx.Now, n.cfg.now()), Verify: n.verifier.further, RetentionAge: age})
+		operator := func() (string, error) {
+			self, _, err := ctx.World.Principal(n.keys.ID())
+			return self.Operator, err
+		}
+		return f(host.Reader{Tx: shown(n, own), Now: max(ctx.Now, n.cfg.now()), Verify: n.verifier.further, RetentionAge: age, Operator: operator})
 	})
 }
 

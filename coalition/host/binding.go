@@ -32,6 +32,9 @@ func (s *step) bind(r *roomRecord, m incoming) (p *pack.Pack, err error) {
 			return nil, err
 		}
 		r.Pack = p.Hash
+		if err := s.relyOn(p.Name, r.Operator); err != nil {
+			return nil, err
+		}
 	default:
 		if p, err = s.pack(r.Pack); err != nil || p == nil {
 			return nil, err
@@ -45,7 +48,7 @@ func (s *step) bind(r *roomRecord, m incoming) (p *pack.Pack, err error) {
 	return p, nil
 }
 
-// completePack fills in what a charter that names a pack leaves out: the highest installed
+// completePack fills in what a charter that names a pack leaves out: the operator's default
 // version, or the bound one, and all the pack's roles.
 func (s *step) completePack(r *roomRecord, charter map[string]any) error {
 	ref, _ := charter["pack"].(map[string]any)
@@ -55,7 +58,11 @@ func (s *step) completePack(r *roomRecord, charter map[string]any) error {
 		return nil
 	}
 	p, err := s.pack(r.Pack)
-	if err == nil && p == nil {
+	switch {
+	case err != nil || p != nil:
+	case version == "":
+		p, err = s.defaultPack(name, r.Operator)
+	default:
 		p, err = s.installed(coalition.Pack{Name: name, Version: version})
 	}
 	if err != nil {

@@ -8,6 +8,8 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft/quorum"
 )
@@ -197,9 +199,14 @@ func (s *step) settle(x string, k *keyRecord, voters machine.Committee) error {
 	return errors.Join(machine.Save(s.Tx, prefixKey+x, k), machine.Save(s.Tx, keyHost, hostRecord{Key: x, CardURL: o.CardURL, Card: o.Card}))
 }
 
-// renew lets an operator put an end to a host's key and address, such as one that
+// renew lets an operator that owns a voter put an end to a host's key and address, such as one that
 // the cluster has moved away from. Coalitions under way keep theirs.
 func (s *step) renew(Renew) (Done, error) {
+	if owned, _, err := roster.Voters(s.Ctx, s.Actor); err != nil {
+		return Done{}, err
+	} else if owned == 0 && s.Version >= authority.Since {
+		return Done{}, machine.Refuse(machine.CodeNotAuthorized, "have an operator that owns a voter send it", "%s owns no voter", s.Actor)
+	}
 	h, err := s.host()
 	if err != nil {
 		return Done{}, err

@@ -1,11 +1,13 @@
 package host
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"sync"
 
 	timeback "github.com/deliberd/deliberd/internal/rules/clock"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -86,7 +88,11 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 		return nil, setHeldBack(tx, b.From-b.To)
 	}
 	if e.Type == "membership.upgraded" {
-		return nil, (&step{&machine.Step{Tx: tx, Ctx: ctx}}).upgraded(e.Subject)
+		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
+		return nil, cmp.Or(s.upgraded(e.Subject), s.namePacks(e.Subject))
+	}
+	if b, ok := e.Data.(roster.Retire); ok {
+		return nil, (&step{&machine.Step{Tx: tx, Ctx: ctx}}).handOverPacks(b)
 	}
 	if e.Type != machine.EpochEvent {
 		return nil, nil

@@ -4,9 +4,8 @@ import (
 	"encoding/json"
 	"strings"
 
-	"golang.org/x/mod/semver"
-
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -21,12 +20,19 @@ var (
 //
 //	pack/<name>/<version>  InstalledPack
 //	packtext/<sha256>      its definition, canonical JSON
+//	packname/<name>        packName
 const (
 	prefixPack     = "pack/"
 	prefixPackText = "packtext/"
+	prefixPackName = "packname/"
 )
 
-const maxPacks = 1000
+// A cluster holds maxPacks versions. So that nobody can use them up for the others, each operator
+// may still install until it has reservedPacks.
+const (
+	maxPacks      = 1000
+	reservedPacks = 50
+)
 
 // InstallPack is the body of coalition.install_pack.
 type InstallPack struct {
@@ -65,14 +71,15 @@ func (s *step) installPack(b InstallPack) (InstalledPack, error) {
 	case err != nil:
 		return InstalledPack{}, err
 	case old != nil && old.Hash == p.Hash:
-		return *old, nil
+		return *old, s.claimPack(p.Name, p.Version, false)
 	case old != nil:
-		return InstalledPack{}, machine.Refuse(machine.CodeAlreadyExists, "raise the version in pack.yaml", "%s %s is installed with other content", p.Name, p.Version).With("hash", old.Hash)
+		return InstalledPack{}, machine.Refuse(machine.CodeAlreadyExists, "raise the version in pack.yaml; if the name is another operator's, choose another", "%s %s is installed with other content", p.Name, p.Version).With("hash", old.Hash)
 	}
-	if n, err := machine.Count(s.Tx, prefixPack, maxPacks); err != nil {
+	if err := s.claimPack(p.Name, p.Version, true); err != nil {
 		return InstalledPack{}, err
-	} else if n == maxPacks {
-		return InstalledPack{}, machine.Refuse(machine.CodeOutOfRange, "use an installed pack", "a cluster holds at most %d versions of packs", maxPacks)
+	}
+	if err := s.roomForPack(); err != nil {
+		return InstalledPack{}, err
 	}
 	installed := InstalledPack{Name: p.Name, Version: p.Version, Hash: p.Hash, Roles: p.RoleIDs(), By: s.Actor, At: s.Now}
 	s.Emit("coalition.pack_installed", p.Name, installed)
@@ -80,6 +87,24 @@ func (s *step) installPack(b InstallPack) (InstalledPack, error) {
 		return InstalledPack{}, err
 	}
 	return installed, machine.Save(s.Tx, key, installed)
+}
+
+// roomForPack refuses a further version from the actor if the cluster is full.
+func (s *step) roomForPack() error {
+	if n, err := machine.Count(s.Tx, prefixPack, maxPacks); err != nil || n < maxPacks {
+		return err
+	}
+	own := 0
+	err := machine.EachRecord(s.Tx, prefixPack, "", func(_ string, p *InstalledPack) (bool, error) {
+		if p.By == s.Actor {
+			own++
+		}
+		return true, nil
+	})
+	if err != nil || own < reservedPacks && s.Version >= authority.Since {
+		return err
+	}
+	return machine.Refuse(machine.CodeOutOfRange, "use an installed pack", "the cluster holds %d versions of packs, and takes no more from %s", maxPacks, s.Actor)
 }
 
 func (s *step) packs(struct{}) (InstalledPacks, error) {
@@ -101,7 +126,7 @@ func (s *step) packOf(id string) (*pack.Pack, error) { return pack.Of(Reader{Tx:
 func (s *step) installed(ref coalition.Pack) (*pack.Pack, error) {
 	var found *InstalledPack
 	err := machine.EachRecord(s.Tx, packKey(ref.Name, ref.Version), "", func(rest string, p *InstalledPack) (bool, error) {
-		if p.Name == ref.Name && (rest == "" || ref.Version == "") && (found == nil || semver.Compare("v"+p.Version, "v"+found.Version) > 0) {
+		if p.Name == ref.Name && (rest == "" || ref.Version == "") && (found == nil || higher(p.Version, found.Version)) {
 			found = p
 		}
 		return true, nil
@@ -115,6 +140,15 @@ func (s *step) installed(ref coalition.Pack) (*pack.Pack, error) {
 	return s.pack(found.Hash)
 }
 
+// defaultPack is the pack that a name without a version means to an operator's Coalitions.
+func (s *step) defaultPack(name, operator string) (*pack.Pack, error) {
+	n, err := s.packName(name)
+	if err != nil {
+		return nil, err
+	}
+	return s.installed(coalition.Pack{Name: name, Version: n.defaultFor(operator)})
+}
+
 // PackHash names the pack that a Coalition is bound to; "" if there is none.
 func (r Reader) PackHash(id string) (string, error) {
 	room, err := r.step().room(id)
@@ -124,11 +158,23 @@ func (r Reader) PackHash(id string) (string, error) {
 	return room.Pack, err
 }
 
-// PackHashes names the installed packs, in the order of their names.
+// PackHashes names the installed packs, in the order of their names. With [Reader.Operator], it
+// leaves out the versions above that operator's default.
 func (r Reader) PackHashes() (hashes []string, err error) {
+	operator := ""
+	if r.Operator != nil {
+		if operator, err = r.Operator(); err != nil {
+			return nil, err
+		}
+	}
 	installed, err := r.step().packs(struct{}{})
-	for _, p := range installed.Packs {
-		hashes = append(hashes, p.Hash)
+	for i := 0; err == nil && i < len(installed.Packs); i++ {
+		p := installed.Packs[i]
+		var n *packName
+		n, err = r.step().packName(p.Name)
+		if limit := n.defaultFor(operator); r.Operator == nil || limit == "" || !higher(p.Version, limit) {
+			hashes = append(hashes, p.Hash)
+		}
 	}
 	return hashes, err
 }

@@ -20,6 +20,8 @@ type Reader struct {
 	Verify func(machine.Signature) error
 	// RetentionAge is the age in milliseconds at which ended Coalitions are archived; 0 or nil: never.
 	RetentionAge func() (int64, error)
+	// Operator is that of the node that reads; it may be nil.
+	Operator func() (string, error)
 }
 
 func (r Reader) step() *step {

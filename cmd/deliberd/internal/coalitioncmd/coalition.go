@@ -80,7 +80,7 @@ operators of all nodes in the cluster can read everything that the host can read
 	f.StringArrayVar(&rules, "rule", nil, "a rule of the charter (repeatable)")
 	f.StringSliceVar(&roles, "roles", []string{"member"}, "roles that members can hold; a role written as ROLE! must be filled before planning starts")
 	f.StringSliceVar(&trusted, "count-trusted", nil, "participants allowed to learn the size of a private set intersection without its elements")
-	f.StringVar(&bound, "pack", "", "installed Discipline Pack to bind, as NAME (its highest version) or NAME@VERSION; its roles replace the default of --roles")
+	f.StringVar(&bound, "pack", "", "installed Discipline Pack to bind, as NAME (your operator's default version) or NAME@VERSION; its roles replace the default of --roles")
 	return cli.AdminFlag(cmd)
 }
 

@@ -40,9 +40,12 @@ func (a *app) packInstall() *cobra.Command {
 		})
 	cmd.Long = `Validate a pack and install it on every node of the cluster. Only an operator may.
 
-An installed version never changes: to change a pack, raise its version. If the pack
-has a pack.sig, the signature must match. Evals, the acceptance journey and connector
-programs are not installed.`
+An installed version never changes: to change a pack, raise its version. Only the
+operator that first installed a name adds versions. Another operator installs the same
+content to make that version the default of its own Coalitions.
+
+If the pack has a pack.sig, the signature must match. Evals, the acceptance journey and
+connector programs are not installed.`
 	trustedKeyFlag(cmd, &trusted)
 	return cmd
 }

@@ -39,7 +39,7 @@
 //   - Submitting and responding need a grant in the domain (no_grant).
 //     domain_authority and trust_score are the grant's; a claim above it is
 //     refused (authority_exceeds_grant), one below lowers what counts.
-//   - The author, whoever holds a grant in the domain, and operators may
+//   - The author, its operator, and whoever holds a grant in the domain may
 //     escalate. Humans with a grant in the domain resolve; the author may not
 //     resolve his own (self_resolution). Where there is no such human, answers
 //     say so: waits_for is empty. Operators can narrow them to a [Party].
@@ -55,4 +55,8 @@
 //     and, once it has been escalated, the humans who may resolve it read it
 //     all the same. Only operators and those who may read it escalate it by
 //     hand.
+//   - A proposal has the settings of its author's operator, or of its domain's
+//     record. A classified tool call is closed to other operators' principals
+//     unless those settings name them. Under a domain's rule, the only entry is
+//     a tool call that one of the rule's members resolves.
 package acp

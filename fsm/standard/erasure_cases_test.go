@@ -47,6 +47,18 @@ func acpProposal(w *erasing) archive.Subject {
 	return archive.Subject{Kind: "acp", ID: id}
 }
 
+// acpCall is a tool call, whose record of approval has the signed answers.
+func acpCall(w *erasing) archive.Subject {
+	call := object{"type": "tool_call", "id": "1", "server": "files", "tool": "write", "arguments": object{}}
+	id, _ := w.act("ada", "acp.submit", object{
+		"type": "proposal", "domain": "ops", "payload": call, "quorum": 2, "human_override": true,
+	})
+	w.act("ben", "acp.respond", object{"proposal_id": id, "response_type": "endorse", "confidence": 1, "reason": w.text()})
+	w.act("ada", "acp.escalate", object{"proposal_id": id})
+	w.act("cyd", "acp.resolve", object{"proposal_id": id, "outcome": "approved", "note": w.text()})
+	return archive.Subject{Kind: "acp", ID: id}
+}
+
 // acpRequirement is a proposal that a policy escalates, and that requires an answer of another decision.
 func acpRequirement(w *erasing) archive.Subject {
 	round, _ := w.act("op", "deliberatic.open", object{"title": "Another decision", "participants": everybody})

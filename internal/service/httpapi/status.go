@@ -6,7 +6,9 @@ import (
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -38,20 +40,23 @@ const (
 var statuses = map[string]int{
 	CodeUnauthenticated: http.StatusUnauthorized,
 
-	machine.CodeNotAuthorized: http.StatusForbidden,
-	machine.CodeNoGrant:       http.StatusForbidden,
-	machine.CodeGrantExceeded: http.StatusForbidden,
-	machine.CodeRevoked:       http.StatusForbidden,
-	acp.CodeSelfResponse:      http.StatusForbidden,
-	acp.CodeSelfResolution:    http.StatusForbidden,
-	acp.CodeNotEligible:       http.StatusForbidden,
-	acp.CodeNoClearance:       http.StatusForbidden,
-	acp.CodeNotResponsible:    http.StatusForbidden,
-	"wrong_participant":       http.StatusForbidden,
-	"no_principal":            http.StatusForbidden,
-	"budget_exhausted":        http.StatusForbidden,
-	"own_agent":               http.StatusForbidden,
-	"foreign_origin":          http.StatusForbidden,
+	machine.CodeNotAuthorized:  http.StatusForbidden,
+	machine.CodeNoGrant:        http.StatusForbidden,
+	machine.CodeGrantExceeded:  http.StatusForbidden,
+	machine.CodeRevoked:        http.StatusForbidden,
+	acp.CodeSelfResponse:       http.StatusForbidden,
+	acp.CodeSelfResolution:     http.StatusForbidden,
+	acp.CodeNotEligible:        http.StatusForbidden,
+	acp.CodeNoClearance:        http.StatusForbidden,
+	acp.CodeNotResponsible:     http.StatusForbidden,
+	authority.CodeRuleRequired: http.StatusForbidden,
+	authority.CodeWrongKey:     http.StatusForbidden,
+	authority.CodeNoOwner:      http.StatusForbidden,
+	"wrong_participant":        http.StatusForbidden,
+	"no_principal":             http.StatusForbidden,
+	"budget_exhausted":         http.StatusForbidden,
+	"own_agent":                http.StatusForbidden,
+	"foreign_origin":           http.StatusForbidden,
 
 	machine.CodeNotFound: http.StatusNotFound,
 	archive.CodeArchived: http.StatusGone,
@@ -66,6 +71,8 @@ var statuses = map[string]int{
 	acp.CodeIllegalTransition: http.StatusConflict,
 	acp.CodeRequirementOpen:   http.StatusConflict,
 	acp.CodeRequirementFailed: http.StatusConflict,
+	authority.CodeRuleUnmet:   http.StatusConflict,
+	approval.CodeOtherCall:    http.StatusConflict,
 
 	string(canon.TooLarge): http.StatusRequestEntityTooLarge,
 	CodeMediaType:          http.StatusUnsupportedMediaType,

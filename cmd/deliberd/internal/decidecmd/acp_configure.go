@@ -2,6 +2,7 @@ package decidecmd
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -60,8 +61,10 @@ func (a *app) acpConfigure() *cobra.Command {
 				fmt.Fprintln(a.Out, "note: --responsible has replaced any earlier parties; to have several, repeat the flag in one command")
 			}
 		})
-	cmd.Long = `Change the cluster's ACP settings (operators only) and print the result.
-Settings without a flag stay unchanged, so without flags it only prints them.
+	cmd.Long = `Change the ACP settings for the proposals of your own principals (operators only),
+and print the result. Settings without a flag stay unchanged, so without flags it only
+prints them. Whatever you have never set comes from the shared settings, which an
+operator that owns a quorum of the voters changes along with its own.
 
 --escalate, --level and --responsible each replace the whole existing list.
 Pass "" to clear a list.`
@@ -70,7 +73,7 @@ Pass "" to clear a list.`
 	f.StringArrayVar(&rules, "escalate", nil, "POLICY=DOMAIN: escalate proposals in DOMAIN to a human on submission; DOMAIN may be a pattern such as risk.* or * (repeatable)")
 	f.StringArrayVar(&levels, "level", nil, "name of a classification level; repeat in order, starting at level 0 (public)")
 	f.StringArrayVar(&principals, "clearance", nil, "ID=LEVEL: highest classification a principal may read; ID= restores the clearance of its kind (repeatable)")
-	f.StringArrayVar(&kinds, "kind-clearance", nil, "KIND=LEVEL: highest classification that every agent, human or operator may read (repeatable)")
+	f.StringArrayVar(&kinds, "kind-clearance", nil, "KIND=LEVEL: highest classification that your own agents, your own humans or you (operator) may read (repeatable)")
 	f.StringArrayVar(&parties, "responsible", nil, "NAME=DOMAIN[:HUMAN,...]: party that resolves escalations in DOMAIN; the first match applies (repeatable)")
 	f.StringVar(&grace, "grace", "", "how long after expiry new proposals still accept responses, at most 10s")
 	return cmd
@@ -142,12 +145,28 @@ func clearance(flag, text, form string) (who string, level *uint64, err error) {
 	return who, &n, nil
 }
 
+// whoseSettings are the facts that say, in a cluster with several operators, where the settings apply and come from.
+func whoseSettings(c acp.Config) []string {
+	if c.Operator == "" {
+		return nil
+	}
+	source := "the shared settings"
+	if len(c.Own) > 0 {
+		source = c.Operator + " for " + strings.Join(c.Own, ", ") + "; the shared settings for the rest"
+	}
+	return []string{
+		"applies to", "proposals by " + c.Operator + " and its principals, unless their domain has a rule or settings of its own",
+		"set by", source,
+		"shared", cli.Yes(c.WritesShared, c.Operator+" owns a quorum, so its changes also reach operators that have not set their own"),
+	}
+}
+
 func (a *app) printACPConfig(c acp.Config) {
 	var levels []string
 	for i, name := range c.Levels {
 		levels = append(levels, fmt.Sprintf("%d %s", i, name))
 	}
-	pairs := []string{"hypotheses", c.Hypotheses, "levels", strings.Join(levels, ", "), "grace", gracePeriod(c.GraceMS)}
+	pairs := append(whoseSettings(c), "hypotheses", c.Hypotheses, "levels", strings.Join(levels, ", "), "grace", gracePeriod(c.GraceMS))
 	for _, p := range c.Responsible {
 		pairs = append(pairs, "responsible", p.Name+" in "+p.Domain+cli.Yes(len(p.Humans) > 0, ": "+strings.Join(p.Humans, ", ")))
 	}
@@ -158,7 +177,7 @@ func (a *app) printACPConfig(c acp.Config) {
 	}
 	cli.Table(a.Out, "no domain goes to a human at once", []string{"ESCALATED AT ONCE", "POLICY"}, rows)
 	rows = nil
-	for _, e := range c.Clearances {
+	for i, e := range slices.Concat(c.Clearances, c.SharedClearances) {
 		if e.Level == nil {
 			continue // a node never says so
 		}
@@ -166,7 +185,13 @@ func (a *app) printACPConfig(c acp.Config) {
 		if *e.Level < uint64(len(c.Levels)) {
 			name = c.Levels[*e.Level]
 		}
-		rows = append(rows, []string{e.Principal + cli.Yes(e.Kind != "", fmt.Sprintf("every %s", e.Kind)), strconv.FormatUint(*e.Level, 10), name})
+		who := e.Principal + cli.Yes(e.Kind != "", fmt.Sprintf("every %s", e.Kind))
+		if i >= len(c.Clearances) {
+			who += " (shared)"
+		} else if e.Kind != "" && c.Operator != "" {
+			who += " of " + c.Operator
+		}
+		rows = append(rows, []string{who, strconv.FormatUint(*e.Level, 10), name})
 	}
 	cli.Table(a.Out, "nobody reads what is classified", []string{"CLEARED", "LEVEL", "NAME"}, rows)
 }

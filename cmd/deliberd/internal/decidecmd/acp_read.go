@@ -24,6 +24,9 @@ func (a *app) printProposal(v acp.View) {
 	if v.Withheld {
 		payload = "withheld, like reasons and notes: your clearance is too low"
 	}
+	if v.Withheld && v.MembersOnly {
+		payload = "withheld, like reasons and notes: the rule of its domain restricts who reads it"
+	}
 	pairs := []string{"proposal", v.ProposalID, "type", string(v.Type), "domain", v.Domain, "author", v.Author, "status", string(v.Status),
 		"classification", level(v.Classification, v.Level), "quorum", cli.Number(v.Quorum), "expires", expires, "grace", gracePeriod(v.GraceMS), "payload", payload,
 		"for", v.Tally.VotesFor, "against", v.Tally.VotesAgainst}

@@ -1,6 +1,7 @@
 package acp
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -8,7 +9,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// maxSeats bounds the humans on a proposal's panel, which is part of its record.
+// maxSeats bounds the members of a proposal's rule, who are part of its record.
 const maxSeats = 1000
 
 // panel is nil unless the proposal was opened under the rule of its domain.
@@ -36,16 +37,16 @@ func (s *step) convene(p *record, b SubmitBody) error {
 	if err != nil {
 		return err
 	}
-	if d.Record.Readers == authority.ReadByMembers {
-		p.Readers = append(panel.Members(), p.Author)
-		for id := range panel.Emergency { // order: sorted below
-			p.Readers = append(p.Readers, id)
-		}
-		slices.Sort(p.Readers)
-		p.Readers = slices.Compact(p.Readers)
+	members, err := d.Rule().Members(s.World)
+	if err != nil {
+		return err
 	}
-	if len(panel.Seats) > maxSeats {
-		return machine.Refuse(machine.CodeOutOfRange, "have the rule name fewer holders", "the rule has %d members, and a proposal takes %d", len(panel.Seats), maxSeats)
+	if len(members) > maxSeats {
+		return machine.Refuse(machine.CodeOutOfRange, "have the rule name fewer holders",
+			"the rule has %d members, and a proposal takes %d", len(members), maxSeats)
+	}
+	if d.Record.Readers == authority.ReadByMembers {
+		p.Readers = append(slices.Sorted(maps.Keys(members)), p.Author)
 	}
 	for _, id := range panel.Members() {
 		if who, _, err := s.World.Principal(id); err != nil {
@@ -69,14 +70,10 @@ func (s *step) followsRule(p *record, b ResolveBody) error {
 	if panel == nil {
 		return nil
 	}
-	accepted, err := panel.Accepts(s.World, s.Actor, s.KID)
-	switch {
-	case err != nil:
+	if err := authority.CheckPin(s.World, s.Actor, panel.Seats[s.Actor].Pin, s.KID); err != nil {
 		return err
-	case !accepted:
-		return machine.Refuse(authority.CodeWrongKey, "sign with the pinned key or one of its devices, or have the rule pin your new key",
-			"the rule of %s has pinned another key for %s", p.Approval.Rule.Domain, s.Actor)
-	case panel.Reason && b.Outcome == Approved && strings.Trim(b.Note, " \t\r\n") == "":
+	}
+	if panel.Reason && b.Outcome == Approved && strings.Trim(b.Note, " \t\r\n") == "" {
 		return machine.Refuse(authority.CodeNeedReason, "give your reason as note", "the rule of %s asks for a reason", p.Approval.Rule.Domain)
 	}
 	return nil

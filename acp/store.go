@@ -65,7 +65,7 @@ type record struct {
 
 	Opening    *approval.Opening `json:"opening,omitempty"`
 	Installers []string          `json:"installers,omitempty"` // operators whose keys, installed after the opening, have responded
-	Readers    []string          `json:"readers,omitempty"`    // the rule's members, if it restricts the proposal to them
+	Readers    []string          `json:"readers,omitempty"`    // the rule's members and the author, if the proposal is restricted to them
 
 	dependencies []Dependency // how Requires stand; see loadDependencies
 }

@@ -191,7 +191,7 @@ func (n Needs) String() string {
 	for _, need := range []struct {
 		name string
 		is   bool
-	}{{"conflict_path", n.ConflictPath}, {"supermajority", n.Supermajority}, {"human_review", n.HumanReview}} {
+	}{{"conflict_path", n.ConflictPath}, {"majority", n.Majority}, {"supermajority", n.Supermajority}, {"human_review", n.HumanReview}} {
 		if need.is {
 			names = append(names, need.name)
 		}

@@ -19,6 +19,9 @@ type Subject struct {
 	// Cluster holds facts by their full names, as bool, string or float64. They
 	// win over what others declare.
 	Cluster map[string]any
+	// Participants is the size of the round. With it, a boundary that relies on quorum needs
+	// [MinQuorum] participants and their confirmations. 0 leaves that out.
+	Participants int
 }
 
 // Fault is what is wrong with a fact.
@@ -46,6 +49,8 @@ const (
 	ReasonFacts   Reason = "facts"        // a fact that it names has a fault
 	ReasonNoValue Reason = "no_value"     // a division by zero, or a number out of range
 	ReasonRange   Reason = "out_of_range" // what to minimize or maximize is not from 0 to 1
+
+	ReasonNoQuorum Reason = "no_quorum" // it relies on quorum, and the round has fewer than MinQuorum participants
 )
 
 // Violation is a boundary that a position does not keep.
@@ -81,7 +86,7 @@ func (c *Constitution) Check(s Subject) (*Report, error) {
 		return nil, err
 	}
 	r := &Report{Adjustments: []Adjustment{}}
-	r.Violations, r.Needs = c.bounds(k)
+	r.Violations, r.Needs = c.bounds(k, s.Participants)
 	for _, p := range c.Preferences {
 		if a, applies := p.adjust(k); applies {
 			r.Adjustments = append(r.Adjustments, a)

@@ -44,6 +44,8 @@ type Constitution struct {
 	Amendment   *Amendment   `json:"amendment,omitempty"`
 	// Influence is the influence that every round must have: "one-vote", or empty for any.
 	Influence string `json:"influence,omitempty"`
+	// Quorum is nil if the file has neither a quorum block nor an electorate.
+	Quorum *Quorum `json:"quorum,omitempty"`
 	// Calibration is how miscalibration lowers the weight of arguments (§6.2).
 	Calibration reputation.Discount `json:"calibration"`
 	Named       []Fact              `json:"named"` // by boundaries and preferences, ascending: what a position, its task and the cluster have to tell

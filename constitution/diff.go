@@ -105,6 +105,10 @@ func (c *Constitution) entries() []entry {
 	if c.Influence != "" {
 		out = append(out, entry{"influence", []string{"required", c.Influence}})
 	}
+	if q := c.Quorum; q != nil {
+		out = append(out, entry{"quorum", []string{"minimum", strconv.Itoa(q.Minimum), "fast_path", q.FastPath,
+			"timeout", q.timeout(), "threshold", decimal(q.TauNano), "electorate", q.Electorate}})
+	}
 	out = append(out, entry{"calibration", []string{"error", plain(c.Calibration.Error), "overconfidence", plain(c.Calibration.Overconfidence), "samples", strconv.FormatInt(c.Calibration.Samples, 10)}})
 	return out
 }

@@ -16,6 +16,8 @@
 //	    delta: 0.15
 //	    condition: "task.stakes >= 'high'"
 //	amendment: {trigger: "vindicated_dissents >= 3", process: "supermajority_vote", cooldown: "7d", deadline: "7d"}
+//	quorum: {minimum: 3, fast_path: majority, conflict_path: supermajority, timeout: 30s, escalation_threshold: 0.15}
+//	electorate: ops.*            # see [Quorum]
 //	calibration: {error: 1, overconfidence: 1, samples: 20} # see [reputation.Discount]
 //
 // [Parse] checks all of it, the types and names in rules too, so that a
@@ -45,7 +47,8 @@
 //
 // What only the round can give is not declared but demanded: rules ask for it
 // as quorum, consensus_path and human_review, and [Needs] says what a verdict
-// takes so that they hold.
+// takes so that they hold. A round with fewer than [MinQuorum] participants has
+// no quorum to give.
 //
 // Boundaries that no position can keep together are refused, as far as a bounded
 // search over comparisons finds that; rules that calculate are not judged.

@@ -12,7 +12,7 @@ import (
 
 // A file is refused or can be applied, and does the same each time.
 func FuzzParse(f *testing.F) {
-	for _, name := range []string{"v1.yaml", "v2.yaml"} {
+	for _, name := range []string{"v1.yaml", "v2.yaml", "quorum.yaml"} {
 		f.Add([]byte(example(f, name)), []byte(`{"token_budget": 1, "pii_access": true}`))
 	}
 	f.Add([]byte(declared+"soft_preferences: [{id: a, rule: minimize(n), delta: 1}]"), []byte(`{"n": 0.5}`))
@@ -29,8 +29,9 @@ func FuzzParse(f *testing.F) {
 			t.Fatal("a constitution differs from itself")
 		}
 		c.AmendmentDue(3)
-		one, err := c.Check(Subject{Position: position, Task: position})
-		two, sameErr := again.Check(Subject{Position: position, Task: position})
+		subject := Subject{Position: position, Task: position, Participants: len(position) % 4}
+		one, err := c.Check(subject)
+		two, sameErr := again.Check(subject)
 		if (err == nil) != (sameErr == nil) || !reflect.DeepEqual(one, two) {
 			t.Fatalf("%+v, %v, then %+v, %v", one, err, two, sameErr)
 		}

@@ -19,7 +19,7 @@ import (
 // its rules included. Refusals carry line and column, where YAML itself is at
 // fault the line only: malformed, out_of_range, too_large, already_exists,
 // bad_rule, unknown_fact, rule_too_costly, contradiction.
-func Parse(file []byte) (*Constitution, error) { return ParseAt(influenceSince, file) }
+func Parse(file []byte) (*Constitution, error) { return ParseAt(quorumSince, file) }
 
 // influenceSince is the state-machine version from which a constitution can require an influence.
 const influenceSince = 3
@@ -52,6 +52,9 @@ func ParseAt(version uint64, file []byte) (*Constitution, error) {
 	}
 	if version >= influenceSince {
 		members = append(members, member{"influence", false, p.influence})
+	}
+	if version >= quorumSince {
+		members = append(members, member{"quorum", false, p.quorum}, member{"electorate", false, p.electorate})
 	}
 	if err := object(root, members...); err != nil {
 		return nil, err

@@ -20,6 +20,9 @@ func (r *Report) Refusal() error {
 	if lacking := faulty(v.Facts); len(lacking) > 0 {
 		fix = "state with the position, or with the round's task: " + strings.Join(lacking, ", ")
 	}
+	if v.Reason == ReasonNoQuorum {
+		fix = fmt.Sprintf("open a round with at least %d participants: fewer are no quorum", MinQuorum)
+	}
 	what := v.ID
 	if v.Description != "" {
 		what += " (" + v.Description + ")"

@@ -1,8 +1,11 @@
 package deliberatic
 
 import (
+	"bytes"
+	"cmp"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -11,13 +14,19 @@ import (
 const allow = `"allow"`
 
 // holders lists the grant holders who decide in a round's domain, ascending. For a tool call,
-// these are only those who count as approvers.
+// these are only those who count as approvers. An electorate leaves out grants without
+// authority in every round, so that the opener cannot shrink it by making the task a tool call.
 func (s *step) holders(r *Round) ([]string, error) {
 	all, err := s.World.Holders(r.Domain)
-	if err != nil || approval.OfCall(s.Step, r.Task, 0) == nil {
-		return all, err
+	switch {
+	case err != nil:
+		return nil, err
+	case approval.OfCall(s.Step, r.Task, 0) != nil:
+		return approval.Counting(s.World, r.Opener, r.Domain, all)
+	case r.elected():
+		return approval.Counting(s.World, "", r.Domain, all)
 	}
-	return approval.Counting(s.World, r.Opener, r.Domain, all)
+	return all, nil
 }
 
 // authorized refuses a named participant of a tool call whose confirmation would not count, and
@@ -33,6 +42,52 @@ func (s *step) authorized(r *Round, id string) error {
 	return err
 }
 
+// signs notes the key with which a participant confirms or rejects. Keys that one operator has
+// installed since the opening confirm once together. A second such confirmation is refused instead
+// of ignored, so that it cannot end the round before others have answered.
+func (s *step) signs(m *Member, accepts bool) error {
+	opening := s.state.Opening
+	if opening == nil {
+		m.KID = approval.Key(s.Step, s.state.Approval)
+		return nil
+	}
+	if m.KID = s.KID; !accepts {
+		return nil
+	}
+	if s.state.Approval != nil && !quotable(s.Signed) {
+		return machine.Refuse(CodeTooLarge, `confirm the answer "allow" or "deny"`, "the confirmation is nested too deeply for a record of approval")
+	}
+	party, err := opening.Party(s.World, m.Agent, m.KID)
+	if err != nil || party == m.Agent {
+		return err
+	}
+	members, err := s.members()
+	if err != nil {
+		return err
+	}
+	for _, other := range members {
+		if confirmed := other.Vote == nil && other.Standing != nil || other.Vote != nil && other.Vote.Accept; !confirmed || other.Agent == m.Agent {
+			continue
+		}
+		theirs, err := opening.Party(s.World, other.Agent, other.KID)
+		if err != nil {
+			return err
+		}
+		if theirs == party {
+			return machine.Refuse(CodeSameInstaller, "sign with a key that you had when the round was opened, or open a new round",
+				"%s has installed your key and that of %s since the round was opened, so they confirm once together", party, other.Agent).
+				With("principal", other.Agent)
+		}
+	}
+	return nil
+}
+
+// quotable reports whether a signed action is still readable inside an event and its proof.
+func quotable(signed []byte) bool {
+	const around = 16 // levels of JSON
+	return canon.Check(slices.Concat(bytes.Repeat([]byte("["), around), signed, bytes.Repeat([]byte("]"), around))) == nil
+}
+
 // approvalOf completes the record of approval of a tool call, and is nil for other rounds. A
 // call is approved if "allow" has won, and either two thirds of the participants have confirmed
 // that or, where the opener has asked for reviews, one of the round's reviewers has chosen it.
@@ -44,27 +99,67 @@ func (s *step) approvalOf(v *Verdict) (*machine.Approval, error) {
 	if string(v.Answer) != allow {
 		return approval.Conclude(&request, false, []string{}), nil
 	}
+	yes, err := s.confirmations(v.Winner)
+	if err != nil {
+		return nil, err
+	}
+	approvers, err := s.state.Opening.Approvers(s.World, r.Opener, r.Domain, yes)
+	if err != nil {
+		return nil, err
+	}
+	if r.OnRejected == EndHuman && slices.Contains(r.Reviewers, v.Reviewer) {
+		if approvers, err = s.withReviewer(&request, approvers); err != nil {
+			return nil, err
+		}
+	}
+	return s.state.Opening.Conclude(s.World, &request, true, approvers)
+}
+
+// confirmations lists the signed confirmations of a position that stand on the present evidence.
+func (s *step) confirmations(winner string) ([]approval.Answer, error) {
 	members, err := s.members()
 	if err != nil {
 		return nil, err
 	}
-	var yes []string
+	var yes []approval.Answer
 	for _, m := range members {
-		stands, err := approval.Stands(s.World, m.KID)
+		if !s.speaksTo(m.Vote) || !m.Vote.Accept || m.Vote.Winner != winner {
+			continue
+		}
+		signed, err := s.stored(key('b', s.round.ID, slotConfirm, m.Agent))
 		if err != nil {
 			return nil, err
 		}
-		if stands && s.speaksTo(m.Vote) && m.Vote.Accept && m.Vote.Winner == v.Winner {
-			yes = append(yes, m.Agent)
+		yes = append(yes, approval.Answer{ID: m.Agent, KID: m.KID, Signed: bytes.Clone(signed)})
+	}
+	return yes, nil
+}
+
+// withReviewer adds the review that is being applied, if it counts. It is then enough by itself.
+func (s *step) withReviewer(request *machine.Approval, approvers []machine.Approver) ([]machine.Approver, error) {
+	counts, err := approval.Reviews(s.World, s.round.Opener, s.round.Domain, s.Actor)
+	if err != nil || !counts {
+		return approvers, err
+	}
+	reviewer, err := approval.Describe(s.World, approval.Answer{ID: s.Actor, KID: s.KID, Signed: s.Signed})
+	if err != nil {
+		return nil, err
+	}
+	party, err := s.state.Opening.Party(s.World, s.Actor, s.KID)
+	if err != nil {
+		return nil, err
+	}
+	all := []machine.Approver{reviewer}
+	for _, a := range approvers {
+		theirs, err := s.state.Opening.Party(s.World, a.ID, a.KID)
+		if err != nil {
+			return nil, err
+		}
+		if theirs != party {
+			all = append(all, a)
 		}
 	}
-	by, err := approval.Counting(s.World, r.Opener, r.Domain, yes)
-	if err != nil || r.OnRejected != EndHuman || !slices.Contains(r.Reviewers, v.Reviewer) {
-		return approval.Conclude(&request, true, by), err
-	}
-	counts, err := approval.Reviews(s.World, r.Opener, r.Domain, v.Reviewer)
-	if counts {
-		request.Needed, by = 1, slices.Sorted(slices.Values(append(by, v.Reviewer)))
-	}
-	return approval.Conclude(&request, true, by), err
+	request.Needed = 1
+	slices.SortFunc(all, func(a, b machine.Approver) int { return cmp.Compare(a.ID, b.ID) })
+	return all, nil
 }

@@ -10,8 +10,7 @@ func (r *rig) callRound(more obj, first, second string) (round, winner, other st
 	r.Version = 3
 	r.Grant("eve", "risk", "0", "1")
 	r.Grant("hal", "risk", "1", "1")
-	call := obj{"type": "tool_call", "id": "1", "server": "files", "tool": "write", "arguments": obj{}}
-	round = r.do("eve", "open", but(more, obj{"title": "May it?", "domain": "risk", "participants": agents, "task": call, "rule": "supermajority"})).Round
+	round = r.do("eve", "open", but(more, obj{"title": "May it?", "domain": "risk", "participants": agents, "task": toolCall, "rule": "supermajority"})).Round
 	winner, other = r.position("ann", round, first, 0.9), r.position("bob", round, second, 0.2)
 	r.done(round, agents...)
 	return round, winner, other

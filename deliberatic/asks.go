@@ -91,7 +91,7 @@ func (m *Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]mach
 }
 
 // roundsOf lists the rounds in which the reader may be asked something; an
-// operator may review any escalated round.
+// operator may have to review an escalated round.
 func (s *step) roundsOf() ([]string, error) {
 	var ids []string
 	add := func(rest string, _ []byte) (bool, error) { ids = append(ids, rest); return true, nil }
@@ -170,7 +170,11 @@ func (s *step) callEnd() machine.Stamp {
 	if _, isCall := toolcall.Read(s.round.Task); !isCall || s.round.Windows.Review <= 0 {
 		return 0
 	}
-	return s.round.OpenedAt + machine.Stamp(s.round.Windows.Review)
+	w := s.round.Windows
+	if s.round.Quorum != nil { // a short review must not hide the round from those who can still reject its winner
+		w.Review = max(w.Review, w.Collect+w.Evidence+2*w.Confirm)
+	}
+	return s.round.OpenedAt + machine.Stamp(w.Review)
 }
 
 // withContent adds the context, and the tool call that the round decides or else its task.

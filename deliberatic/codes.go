@@ -7,7 +7,7 @@ const (
 	CodeQuorumTooSmall     = "quorum_too_small"     // fewer participants than quorum.minimum
 	CodeNotParticipant     = "not_a_participant"    // the actor is not of the round's frozen electorate
 	CodeNotModerator       = "not_moderator"        // somebody else resolves this round
-	CodeNotReviewer        = "not_reviewer"         // neither a reviewer of this round nor an operator
+	CodeNotReviewer        = "not_reviewer"         // neither a reviewer of this round nor an operator that oversees it
 	CodeConflictOfInterest = "conflict_of_interest" // a participant would judge his own round
 	CodeTooEarly           = "too_early"            // too few participants have acted for the moderator to resolve
 	CodeWrongPhase         = "wrong_phase"          // the round does not take this now
@@ -41,6 +41,7 @@ const (
 	CodeNoVote             = "no_amendment_vote"    // nothing is voted on, or something else
 	CodeCooldown           = "amendment_cooldown"   // no vote begins yet: wait_ms
 	CodeAlreadyDeclined    = "already_declined"     // the participant has given its reason
+	CodeSameInstaller      = "same_installer"       // one operator has installed this key and another confirmer's since the opening
 	CodeOldRules           = "old_rules"            // the round or the cluster follows state-machine version 1
 )
 

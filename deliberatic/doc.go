@@ -80,8 +80,8 @@
 //   - Votes of the fast window carry over into the conflict path as long as
 //     no evidence comes; a clear round that fell silent still ends by certificate.
 //   - A round that the participants did not carry and that asks for a human
-//     (on_rejected) is in review: a reviewer or an operator lets a position
-//     win or the rejection stand. Its path is then "review".
+//     (on_rejected) is in review: a reviewer or an operator that oversees the round lets
+//     a position win or the rejection stand. Its path is then "review".
 //   - A round is governed by the constitution (§4) in force when it was opened. A
 //     position that breaks a boundary is refused with constitution_violated, and
 //     the rejection is the one thing that a refusal here leaves: the evidence chain
@@ -90,6 +90,8 @@
 //   - What the constitution asks for a winner comes on top of the opener's rule: the
 //     conflict path, two thirds of the participants, a human's review before the
 //     verdict. A reviewer gives the review and nothing else (not_carried).
+//   - The quorum block (§3.2) is part of the constitution, and an opener can only tighten it. Its
+//     conflict_path is the voters' certificate, and its timeout is the shortest window of each phase.
 //   - A specialist (§4.1) holds a grant that names a domain, not all of them.
 //   - Vindicated dissents count since the last amendment, where several operators are only those of whose
 //     author another operator, or somebody he answers for, says so. When the constitution's trigger holds, a vote
@@ -102,7 +104,7 @@
 //     half. Dissents that led to a vote open no second one by themselves; those vindicated during the
 //     cooldown may, at its end. A version that is ratified by hand ends a vote, and the count begins anew.
 //   - Outcomes come from tools, evaluations and human adjudication (§6.2). Each position and each dissent is
-//     settled once, and whoever tells first is heard. Operators, reviewers and humans with a grant in the domain tell
+//     settled once, and whoever tells first is heard. Overseeing operators, reviewers and humans with a grant in the domain tell
 //     them, and agents that the round names as evaluators or whose grant begins with "evaluation.". An agent
 //     says on what its word rests, and judges no round in which its operator answers for some of the participants
 //     and not for all. The agents of one operator judge a participant of another in MaxJudged rounds of a

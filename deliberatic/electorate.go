@@ -3,15 +3,30 @@ package deliberatic
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// mayOpen wants a registered opener with a grant in the domain, or an operator.
+// mayOpen wants a registered opener with a grant in the domain, or an operator, which in a claim
+// must be an owner. A domain with a rule has no rounds.
 func (s *step) mayOpen(r *Round) error {
 	p, err := s.active(r.Opener)
-	if err != nil || p.Kind == machine.Operator {
+	if err != nil {
 		return err
+	}
+	claim, err := s.claim()
+	switch {
+	case err != nil:
+		return err
+	case claim.Rule() != nil:
+		return authority.RuleRequired(claim, r.Domain)
+	case claim != nil && !claim.Owns(p.Operator):
+		return machine.Refuse(machine.CodeNoGrant, "have a principal of "+strings.Join(claim.Owners, ", ")+" open it, or choose another domain",
+			"%s is claimed, and %s does not belong to its owners", claim.Claim, p.ID).With("principal", p.ID)
+	case p.Kind == machine.Operator:
+		return nil
 	}
 	if p.Kind == machine.Node {
 		return machine.Refuse(machine.CodeNotAuthorized, "agents, humans and operators open rounds", "%s is a node", p.ID)
@@ -53,7 +68,7 @@ func (s *step) electorate(r *Round, named []string) error {
 		return tooMany("participants in one round", MaxParticipants)
 	}
 	if len(ids) < r.Minimum {
-		return machine.Refuse(CodeQuorumTooSmall, "name more participants, grant the domain to more agents, or lower minimum",
+		return machine.Refuse(CodeQuorumTooSmall, r.fixTooFew(),
 			"%d participants, quorum.minimum is %d", len(ids), r.Minimum).With("participants", len(ids)).With("minimum", r.Minimum)
 	}
 	if most := max(r.MinTurnout, r.MinConfirmations); len(ids) < most {
@@ -78,6 +93,17 @@ func (s *step) electorate(r *Round, named []string) error {
 	return s.freezeVoices(r)
 }
 
+// fixTooFew is the remedy for a round with fewer participants than its minimum.
+func (r *Round) fixTooFew() string {
+	switch {
+	case r.Quorum == nil || r.Minimum > r.Quorum.Minimum:
+		return "name more participants, grant the domain to more agents, or lower minimum"
+	case r.elected():
+		return "grant authority in the domain to more agents or humans; the constitution sets this minimum"
+	}
+	return "name more participants, or grant the domain to more agents; the constitution sets this minimum"
+}
+
 // candidates are the ids named, or the domain's agents and humans; ascending.
 func (s *step) candidates(r *Round, named []string) ([]string, error) {
 	if named == nil {
@@ -97,7 +123,7 @@ func (s *step) candidates(r *Round, named []string) ([]string, error) {
 			return nil, machine.Refuse(machine.CodeNotAuthorized, "name agents and humans", "%s is a %s", id, p.Kind).With("principal", id)
 		}
 		if r.Domain != "" {
-			if err := cmp.Or(s.granted(id, r.Domain), s.authorized(r, id)); err != nil {
+			if err := cmp.Or(s.owned(p), s.granted(id, r.Domain), s.authorized(r, id)); err != nil {
 				return nil, err
 			}
 		}
@@ -121,7 +147,7 @@ func (s *step) voices(ids []string) ([]string, error) {
 }
 
 // reviewers freezes the humans who may be asked, none of them a participant;
-// operators always may review. The constitution may ask for them too.
+// for operators see mayReview. The constitution may ask for them too.
 func (s *step) reviewers(r *Round, named []string, asked bool) error {
 	if r.OnRejected != EndHuman && !asked {
 		if named != nil {
@@ -137,7 +163,7 @@ func (s *step) reviewers(r *Round, named []string, asked bool) error {
 		if p.Kind != machine.Human {
 			return machine.Refuse(machine.CodeNotAuthorized, "name humans", "reviewer %s is a %s", id, p.Kind).With("principal", id)
 		}
-		if err := s.impartial(id); err != nil {
+		if err := cmp.Or(s.impartial(id), s.owned(p)); err != nil {
 			return err
 		}
 	}

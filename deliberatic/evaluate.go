@@ -18,7 +18,7 @@ const (
 // outcomes: evaluation.risk.* for the domains below risk.
 const evaluatorGrant = "evaluation."
 
-// mayTeach wants an operator, a reviewer of the round, a human with a grant in its
+// mayTeach wants an operator that oversees the round, a reviewer, a human with a grant in its
 // domain, or an evaluating agent, and nobody who took part.
 func (t *lesson) mayTeach(body OutcomeBody) error {
 	if err := t.impartial(t.Actor); err != nil {
@@ -40,8 +40,8 @@ func (t *lesson) mayTeach(body OutcomeBody) error {
 	if t.AnswersFor, err = t.answersFor(p.Operator); err != nil {
 		return err
 	}
-	if p.Kind == machine.Operator || slices.Contains(t.round.Reviewers, t.Actor) {
-		return nil
+	if may, err := t.oversees(t.round.parties()...); err != nil || may || slices.Contains(t.round.Reviewers, t.Actor) {
+		return err
 	}
 	if p.Kind == machine.Human && t.round.Domain != "" {
 		return t.granted(t.Actor, t.round.Domain)
@@ -50,7 +50,9 @@ func (t *lesson) mayTeach(body OutcomeBody) error {
 }
 
 func notTeacher(id string, r *Round) error {
-	return machine.Refuse(machine.CodeNotAuthorized, "an operator, a reviewer, a human with a grant in the domain or one of the round's evaluators tells the outcome", "%s may not teach round %s", id, r.ID)
+	const fix = "ask a reviewer, an evaluator, a human with a grant in the domain, or the operator of the opener or of a participant; " +
+		"in a claimed domain that operator must be an owner"
+	return machine.Refuse(machine.CodeNotAuthorized, fix, "%s may not teach round %s", id, r.ID)
 }
 
 // mayEvaluate wants an agent that the round names or a grant allows, who says on
@@ -96,6 +98,9 @@ func (s *step) evaluators() error {
 		}
 		if p.Kind != machine.Agent {
 			return machine.Refuse(machine.CodeNotAuthorized, "name agents; people tell outcomes without that", "evaluator %s is a %s", id, p.Kind).With("principal", id)
+		}
+		if err := s.owned(p); err != nil {
+			return err
 		}
 		if _, err := s.evaluator(p); err != nil {
 			return err

@@ -37,6 +37,8 @@ type Explanation struct {
 	Constitution *Charter            `json:"constitution,omitempty"`
 	Needs        *constitution.Needs `json:"needs,omitempty"`    // what that asks for the winner's verdict
 	Rejected     []Rejection         `json:"rejected,omitempty"` // positions that it has rejected
+
+	Quorum *constitution.Quorum `json:"quorum,omitempty" doc:"The quorum block of the round's constitution, if it has one."`
 }
 
 // ArgumentExplained takes one strength apart: weight·rho plus the shares and the
@@ -175,7 +177,7 @@ func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, 
 func explanation(r *Round, args []*Argument, g *Graded) (_ *Explanation, byID map[string]*Argument) {
 	e := &Explanation{Round: r.ID, Method: g.Method, Status: g.Status, Arguments: []ArgumentExplained{}, Ranking: []Strength{}, Waiting: []string{},
 		Winner: g.Winner, Second: g.Second, GapNano: g.GapNano, TauNano: g.TauNano, Reason: Why(g.Reason), Why: Why(g.Reason), Path: Path(g.Path),
-		Influence: r.Influence, Forecast: g.Forecast, Constitution: r.Constitution}
+		Influence: r.Influence, Forecast: g.Forecast, Constitution: r.Constitution, Quorum: r.Quorum}
 	byID, sigma := map[string]*Argument{}, map[string]int64{}
 	for _, a := range args {
 		byID[a.ID] = a

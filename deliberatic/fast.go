@@ -131,7 +131,9 @@ func (s *step) confirm(body ConfirmBody) (Answer, error) {
 		return Answer{}, machine.Refuse(CodeAlreadyVoted, "a word once given stands", "%s has spoken on %s", s.Actor, out.Winner)
 	}
 	m.Vote, m.Stale = &Vote{Action: s.ID, Winner: out.Winner, Evidence: s.state.Evidence, Accept: *body.Accept, At: s.Now}, false
-	m.KID = approval.Key(s.Step, s.state.Approval)
+	if err := s.signs(m, *body.Accept); err != nil {
+		return Answer{}, err
+	}
 	if err := s.saveMember(m); err != nil {
 		return Answer{}, err
 	}
@@ -195,7 +197,9 @@ func (s *step) confirmAhead(body ConfirmBody) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	m.KID = approval.Key(s.Step, s.state.Approval)
+	if err := s.signs(m, true); err != nil {
+		return Answer{}, err
+	}
 	if m.Standing, err = st.given(s.ID); err != nil {
 		return Answer{}, err
 	}
@@ -317,7 +321,7 @@ func (s *step) tally() error {
 			return s.freeze()
 		}
 	case PhaseCertified:
-		switch ruling, reason := s.round.ratified(s.rule(), count); ruling {
+		switch ruling, reason := s.ratified(count); ruling {
 		case Confirmed:
 			return s.conclude(PathConflict)
 		case Rejected, Contested:

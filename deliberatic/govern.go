@@ -32,17 +32,21 @@ type Rejection struct {
 	At         Stamp                    `json:"at_ms"`
 }
 
-// govern puts a new round under the constitution in force, if there is one, and
+// lawOf names the constitution in force in a new round, and reads it; nil if there is none.
+func (s *step) lawOf(r *Round) (_ *constitution.Constitution, err error) {
+	if r.Constitution, err = machine.Load[Charter](s.Tx, key('k')); err != nil || r.Constitution == nil {
+		return nil, err
+	}
+	return s.charter(r.Constitution)
+}
+
+// govern puts a new round under its constitution, if there is one, and
 // reports whether that may ask for a human's review. A task that lacks what
 // boundaries name is refused: no position could keep them. named is the influence
 // that the opener has asked for, if any.
-func (s *step) govern(r *Round, named Influence) (reviewed bool, err error) {
-	if r.Constitution, err = machine.Load[Charter](s.Tx, key('k')); err != nil || r.Constitution == nil {
-		return false, err
-	}
-	c, err := s.charter(r.Constitution)
-	if err != nil {
-		return false, err
+func (s *step) govern(r *Round, c *constitution.Constitution, named Influence) (reviewed bool, err error) {
+	if c == nil {
+		return false, nil
 	}
 	s.Work.Spend(c.Work())
 	if required := Influence(c.Influence); required != "" {
@@ -101,8 +105,7 @@ func (s *step) uphold(m *Member, answerHash string, facts json.RawMessage) (*Ass
 	if err != nil {
 		return nil, err
 	}
-	s.Work.Spend(c.Work())
-	report, err := s.round.held(c, facts, specialist)
+	report, err := s.hold(c, facts, specialist)
 	if err != nil {
 		return nil, err
 	}
@@ -115,9 +118,35 @@ func (s *step) uphold(m *Member, answerHash string, facts json.RawMessage) (*Ass
 	return assessed(report, specialist), nil
 }
 
+// hold is [Round.held] for a position that is being stated. It puts the round under version 4 rules when
+// they first make a difference. Until then earlier releases can verify the round.
+func (s *step) hold(c *constitution.Constitution, facts json.RawMessage, specialist string) (*constitution.Report, error) {
+	s.Work.Spend(c.Work())
+	report, err := s.round.held(c, facts, specialist)
+	if err != nil || s.state.Version < quorumRules || !c.NamesQuorum() {
+		return report, err
+	}
+	s.Work.Spend(4 * c.Work()) // the boundaries are tried with every quorum
+	if s.round.Rules >= quorumRules {
+		return report, nil
+	}
+	later := *s.round
+	later.Rules = quorumRules
+	stricter, err := later.held(c, facts, specialist)
+	if err != nil || same(stricter, report) {
+		return report, err
+	}
+	s.round.Rules = quorumRules
+	return stricter, s.save(key('d', s.round.ID), s.round)
+}
+
 // held is what a constitution says of a position with these facts.
 func (r *Round) held(c *constitution.Constitution, facts json.RawMessage, specialist string) (*constitution.Report, error) {
-	return c.Check(constitution.Subject{Position: facts, Task: r.Task, Cluster: r.known(specialist)})
+	subject := constitution.Subject{Position: facts, Task: r.Task, Cluster: r.known(specialist)}
+	if r.Rules >= quorumRules {
+		subject.Participants = len(r.Participants)
+	}
+	return c.Check(subject)
 }
 
 func assessed(r *constitution.Report, specialist string) *Assessment {
@@ -213,15 +242,22 @@ func (s *step) earned(arg *Argument) error {
 		return machine.Refuse(CodeOtherWinner, "let it win, or nothing", "the participants have carried %s", winner).With("winner", winner)
 	}
 	needs := arg.needs()
-	if !needs.ConflictPath {
-		return nil
-	}
-	if arg.ID == s.state.Outcome.Winner && s.state.Certificate != nil {
-		count, err := s.count()
-		if err != nil || !needs.Supermajority || count.Ratify() == Confirmed {
-			return err
-		}
+	count, err := s.count()
+	if err != nil || gives(needs, arg.ID == s.state.Outcome.Winner, s.state.Certificate != nil, count) {
+		return err
 	}
 	return machine.Refuse(CodeNotCarried, "let the rejection stand, or choose a position that needs no more than a review",
-		"the constitution (%s) asks for more than a review: the voters' certificate, and two thirds of the participants where it says so", strings.Join(needs.Rules, ", ")).With("needs", needs)
+		"the constitution (%s) asks for more than a review: the voters' certificate, or the participants' confirmations", strings.Join(needs.Rules, ", ")).With("needs", needs)
+}
+
+// gives reports whether a round has given a position what it needs besides a review. Votes and
+// certificates are about the position that leads.
+func gives(needs constitution.Needs, leads, certified bool, count Count) bool {
+	switch {
+	case needs.ConflictPath && !(leads && certified):
+		return false
+	case needs.Supermajority:
+		return count.Ratify() == Confirmed
+	}
+	return !needs.Majority || leads && count.Fast() == Confirmed
 }

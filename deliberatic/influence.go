@@ -47,7 +47,7 @@ func (r *Round) weighted(args []*Argument) ([]*Argument, []float64, error) {
 // a challenge or support with its source's evidence, so it carries nobody else's strength and
 // closes no cycle. The id of a source's nth edge is SOURCE.n; sources maps it back.
 func (r *Round) separateEdges(args []*Argument) (_ []*Argument, sources map[string]string) {
-	if r.Rules < boundedRules && r.Influence != OneVote {
+	if r.Influence != OneVote && (r.Influence != PerAuthor || r.Rules < boundedRules) {
 		return args, nil
 	}
 	out, sources := make([]*Argument, 0, len(args)), map[string]string{}

@@ -26,7 +26,7 @@ type OpenBody struct {
 	Reviewers    []string          `json:"reviewers,omitempty" is:"principal" maxItems:"256" uniqueItems:"true" doc:"Humans who review the round when on_rejected is human or the constitution requires a review; by default the domain's human grant holders who are not participants."`
 	Evaluators   []string          `json:"evaluators,omitempty" is:"principal" minItems:"1" maxItems:"16" uniqueItems:"true" doc:"Agents that may report the outcome, in addition to humans and holders of an evaluation grant. They must not be participants."`
 	Rule         Rule              `json:"rule,omitempty" enum:"majority,supermajority" doc:"Share of the participants that must confirm the winner; majority by default."`
-	Minimum      *int              `json:"minimum,omitempty" minimum:"1" maximum:"256" doc:"Minimum number of participants (quorum.minimum); 3 by default."`
+	Minimum      *int              `json:"minimum,omitempty" minimum:"1" maximum:"256" doc:"Minimum number of participants (quorum.minimum); 3 by default. A constitution's quorum block sets the default and the least value."`
 	Tau          *float64          `json:"tau,omitempty" minimum:"0" maximum:"10" doc:"Threshold τ: the round takes the fast path if the best position leads by more than this; 0.15 by default."`
 	TauNano      *int64            `json:"tau_nano,omitempty" minimum:"0" maximum:"10000000000" doc:"tau as an integer, in units of 1e-9."`
 	GammaPlus    *float64          `json:"gamma_plus,omitempty" exclusiveMinimum:"0" exclusiveMaximum:"1" doc:"Factor by which a supporter's strength raises its target; 0.6 by default."`
@@ -103,7 +103,7 @@ func (b OpenBody) round(version uint64) *Round {
 // setInfluence also sets the rules that the influence needs.
 func (r *Round) setInfluence(influence Influence) {
 	if r.Influence = influence; influence == OneVote {
-		r.Rules = boundedRules
+		r.Rules = max(r.Rules, boundedRules)
 	}
 }
 
@@ -144,13 +144,22 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	if err := s.mayOpen(r); err != nil {
 		return Answer{}, err
 	}
+	law, err := s.lawOf(r)
+	if err != nil {
+		return Answer{}, err
+	}
+	if law != nil {
+		if err := r.underQuorum(law.Quorum, b); err != nil {
+			return Answer{}, err
+		}
+	}
 	if err := s.electorate(r, b.Participants); err != nil {
 		return Answer{}, err
 	}
 	if err := s.evaluators(); err != nil {
 		return Answer{}, err
 	}
-	reviewed, err := s.govern(r, b.Influence)
+	reviewed, err := s.govern(r, law, b.Influence)
 	if err != nil {
 		return Answer{}, err
 	}
@@ -163,6 +172,9 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	s.state = &State{Bytes: len(r.Question) + len(r.Task), Approval: approval.OfCall(s.Step, r.Task, uint64(TwoThirdsOf(len(r.Participants))))}
 	if s.Version >= boundedRules {
 		s.state.Version = s.Version
+	}
+	if s.state.Approval != nil || law != nil && (law.Quorum != nil || law.NamesQuorum()) {
+		s.state.Opening = approval.Open(s.Step)
 	}
 	s.move(PhaseCollecting, r.Windows.Collect)
 	if err := s.save(key('d', r.ID), r); err != nil {

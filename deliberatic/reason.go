@@ -123,7 +123,8 @@ func (a *Account) carried(graded *Graded, count Count) bool {
 	case v.Reason == ReasonLowTurnout:
 		return lowTurnout
 	case v.Reason == ReasonFewConfirmations:
-		return count.Accepts < r.MinConfirmations
+		leader := a.Argument(winner)
+		return leader != nil && count.Accepts < r.fewestConfirmations(leader.needs())
 	case v.Reason == ReasonRejected:
 		return count.Rejects >= MajorityOf(count.Participants)
 	case v.Reason == ReasonNoSupermajority:
@@ -139,8 +140,8 @@ func (a *Account) carried(graded *Graded, count Count) bool {
 	certified := v.Winner == winner && a.Vote.Freeze != nil && (a.Round.Rule != Supermajority && !needs.Supermajority || count.Ratify() == Confirmed)
 	switch {
 	case a.Vote.Reviewer != "": // he has signed it
-		return certified || !needs.ConflictPath
-	case needs.HumanReview || r.doubt(graded.Forecast) != "" || lowTurnout || count.Accepts < r.MinConfirmations:
+		return (certified || !needs.ConflictPath) && gives(needs, v.Winner == winner, a.Vote.Freeze != nil, count)
+	case needs.HumanReview || r.doubt(graded.Forecast) != "" || lowTurnout || count.Accepts < r.fewestConfirmations(needs):
 		return false
 	case v.Path == PathFast && !needs.ConflictPath:
 		return v.Winner == winner && count.Fast() == Confirmed

@@ -72,15 +72,21 @@ func (s *step) review(body ReviewBody) (Answer, error) {
 	return s.answer("")
 }
 
+// mayReview wants a reviewer of the round, or the opener's operator. Without reviewers the
+// participants' operators may too. In a claim the owners take the operators' place.
 func (s *step) mayReview() error {
 	if err := s.impartial(s.Actor); err != nil || slices.Contains(s.round.Reviewers, s.Actor) {
 		return err
 	}
-	p, ok, err := s.World.Principal(s.Actor)
-	if err != nil || ok && p.Kind == machine.Operator {
+	parties := []string{s.round.Opener}
+	if len(s.round.Reviewers) == 0 {
+		parties = s.round.parties()
+	}
+	if may, err := s.oversees(parties...); err != nil || may {
 		return err
 	}
-	return machine.Refuse(CodeNotReviewer, "a reviewer of the round or an operator decides", "%s does not review round %s", s.Actor, s.round.ID)
+	return machine.Refuse(CodeNotReviewer, "ask a reviewer of the round or the opener's operator; in a claimed domain, one of its owners",
+		"%s does not review round %s", s.Actor, s.round.ID)
 }
 
 // impartial refuses the round's participants: they neither review it nor tell

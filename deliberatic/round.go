@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"sort"
 
+	"github.com/deliberd/deliberd/constitution"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )
@@ -106,6 +108,8 @@ type Round struct {
 	ReviewBelow      float64   `json:"review_below,omitempty"`
 	ReviewOverruled  bool      `json:"review_overruled,omitempty"`
 	Workspace        string    `json:"workspace,omitempty"` // absent: [DefaultWorkspace]
+
+	Quorum *constitution.Quorum `json:"quorum,omitempty" doc:"The quorum block of the round's constitution, if it has one."`
 }
 
 // DefaultWorkspace is the PULSE workspace (§8.1) of a round that names none.
@@ -118,6 +122,10 @@ const sharedRules = 2
 // boundedRules is the state-machine version that has [OneVote], charges a cross-reference to
 // its author, and records whom a moderator shuts out.
 const boundedRules = 3
+
+// quorumRules is the state-machine version that has a constitution's quorum block, and in which
+// a boundary that relies on quorum needs three participants and their confirmations.
+const quorumRules = 4
 
 // Participant is one voice of the frozen electorate, with its standing before the round.
 type Participant struct {
@@ -270,6 +278,8 @@ type State struct {
 
 	Version uint64   `json:"fsm_version,omitempty"` // of the state machine at opening; absent below 3
 	ShutOut []string `json:"shut_out,omitempty"`    // see [Verdict]
+	// Opening is present from version 4 on, for a tool call and under a constitution that asks for a quorum.
+	Opening *approval.Opening `json:"opening,omitempty"`
 }
 
 // PhaseStart is when a round entered a phase. It enters each at most once.
@@ -303,7 +313,7 @@ type Member struct {
 	Declined  string    `json:"declined,omitempty"` // why it cannot answer; no phase waits for it
 	Standing  *Standing `json:"standing,omitempty"`
 	Vote      *Vote     `json:"vote,omitempty"`
-	KID       string    `json:"kid,omitempty"` // that signed its last confirmation of a tool call
+	KID       string    `json:"kid,omitempty"` // that signed its last confirmation, of a tool call or where State has an Opening
 }
 
 // Vote is a participant's confirmation or rejection of a winner on the evidence it saw.

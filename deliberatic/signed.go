@@ -63,7 +63,7 @@ type Account struct {
 const CodeNewerRules = "newer_rules"
 
 // latestRules is the highest [Round.Rules] that this build can check.
-const latestRules = boundedRules
+const latestRules = quorumRules
 
 // knownRules reads only the version from a round's metadata, whose other fields may be unknown.
 func knownRules(metadata json.RawMessage) error {
@@ -180,6 +180,12 @@ func (a *Account) traceOpening(next Next) error {
 		}
 		if r.Influence == PerAuthor && a.Round.Rules == boundedRules { // see chargeEdges
 			r.Rules = boundedRules
+		}
+		if r.Constitution != nil && a.Round.Rules == quorumRules { // see hold
+			r.Rules = quorumRules
+		}
+		if r.underQuorum(a.Round.Quorum, b) != nil || len(r.Participants) < r.Minimum {
+			return false
 		}
 		return (r.Rules >= sharedRules || !b.needsSharedRules()) && same(r, &a.Round) && named(b.Participants, a.Round.IDs()) && named(b.Reviewers, a.Round.Reviewers)
 	})

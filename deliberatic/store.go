@@ -9,7 +9,7 @@ import (
 // Keys. A round id is a ULID of 26 bytes, so what follows it needs no
 // separator; an agent's id stands last or before a zero byte.
 //
-//	d<round>                             Round, never changed
+//	d<round>                             Round, of which only Rules changes
 //	s<round>                             State
 //	m<round><agent>                      Member
 //	a<round><argument>                   Argument

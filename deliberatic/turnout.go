@@ -9,7 +9,7 @@ import (
 // Reasons of a round that misses a minimum of its opener.
 const (
 	ReasonLowTurnout       = "low_turnout"           // fewer than min_turnout took part
-	ReasonFewConfirmations = "too_few_confirmations" // fewer than min_confirmations confirmed
+	ReasonFewConfirmations = "too_few_confirmations" // fewer confirmed than min_confirmations or the constitution asks for
 )
 
 // Turnout is who had a part in a verdict.
@@ -156,19 +156,19 @@ func (r *Round) fast(c Count) Ruling {
 
 // ratified is what the count means after the certificate. The reason is that of a round
 // that can no longer be confirmed.
-func (r *Round) ratified(rule Rule, c Count) (_ Ruling, reason string) {
-	ruling := Confirmed
-	if rule == Supermajority {
+func (s *step) ratified(c Count) (_ Ruling, reason string) {
+	ruling, fewest := Confirmed, s.round.fewestConfirmations(s.needs())
+	if s.rule() == Supermajority {
 		ruling = c.Ratify()
 	}
 	switch {
-	case ruling == Rejected || c.Rejects >= MajorityOf(c.Participants) && r.MinConfirmations > 0:
+	case ruling == Rejected || c.Rejects >= MajorityOf(c.Participants) && fewest > 0:
 		return Rejected, ReasonRejected
 	case ruling != Confirmed:
 		return ruling, ReasonNoSupermajority
-	case c.Accepts >= r.MinConfirmations:
+	case c.Accepts >= fewest:
 		return Confirmed, ""
-	case c.possible() < r.MinConfirmations:
+	case c.possible() < fewest:
 		return Contested, ReasonFewConfirmations
 	}
 	return Waiting, ReasonFewConfirmations
@@ -180,7 +180,7 @@ func (s *step) unratified() error {
 	if err != nil {
 		return err
 	}
-	_, reason := s.round.ratified(s.rule(), count)
+	_, reason := s.ratified(count)
 	return s.rejected(reason)
 }
 
@@ -194,4 +194,6 @@ func (s *step) lowTurnout() (bool, error) {
 }
 
 // ratifies reports whether confirmations are still needed after the certificate.
-func (s *step) ratifies() bool { return s.rule() == Supermajority || s.round.MinConfirmations > 0 }
+func (s *step) ratifies() bool {
+	return s.rule() == Supermajority || s.round.fewestConfirmations(s.needs()) > 0
+}

@@ -29,6 +29,13 @@ func (a *Account) Uphold(text string) (*constitution.Constitution, error) {
 	if required := law != nil && law.Influence != ""; required && a.Round.Influence != Influence(law.Influence) || a.imposed && !required {
 		return nil, unfounded("the round's influence follows neither from its opening nor from the constitution")
 	}
+	var quorum *constitution.Quorum
+	if law != nil {
+		quorum = law.Quorum
+	}
+	if !same(quorum, a.Round.Quorum) {
+		return nil, unfounded("the round's quorum is not that of its constitution")
+	}
 	for i := range a.Arguments {
 		arg := &a.Arguments[i]
 		var want *Assessment

@@ -177,7 +177,6 @@ func (s *step) end(v *Verdict) error {
 	if err := s.index(v); err != nil {
 		return err
 	}
-	s.ended = v
 	if err := s.dismiss(); err != nil {
 		return err
 	}
@@ -185,9 +184,20 @@ func (s *step) end(v *Verdict) error {
 		return err
 	}
 	v.Approval = s.state.Approval
+	s.ended = v.withoutAnswers()
 	s.emit(DecidedEvent, v)
 	s.Ended(s.round.Opener)
 	return s.rate(ledgers)
+}
+
+// withoutAnswers is the verdict as an action's response has it. The cluster keeps responses, so
+// the approvers' signed answers are only in the event and in [State].
+func (v Verdict) withoutAnswers() *Verdict {
+	if v.Approval != nil {
+		brief := *v.Approval
+		brief.Approvers, v.Approval = nil, &brief
+	}
+	return &v
 }
 
 // dismiss takes the round off everybody's inbox and off the frozen list.

@@ -1,0 +1,77 @@
+package deliberatic
+
+import (
+	"cmp"
+
+	"github.com/deliberd/deliberd/constitution"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/semantics"
+)
+
+// underQuorum gives a round the parameters that follow from its opening and a constitution's quorum
+// block, which may be nil. It refuses an opening that asks for less than the block.
+//
+// The minimum and the windows are raised instead, because clients fill them in by themselves.
+func (r *Round) underQuorum(q *constitution.Quorum, b OpenBody) error {
+	if q == nil {
+		return nil
+	}
+	r.Quorum, r.Rules = q, quorumRules
+	r.Rule, r.Minimum = cmp.Or(b.Rule, Rule(q.FastPath)), max(or(b.Minimum, 0), q.Minimum)
+	if b.Tau == nil && b.TauNano == nil {
+		r.TauNano = q.TauNano
+	}
+	w := &r.Windows
+	w.Collect, w.Confirm = max(b.Windows.Collect, q.TimeoutMS), max(b.Windows.Confirm, q.TimeoutMS)
+	w.Evidence = max(b.Windows.Evidence, q.TimeoutMS)
+
+	if !q.Admits(r.Domain) {
+		return machine.Refuse(constitution.CodeViolated, "give a domain within it, and name no participants",
+			"the constitution's electorate is %s", q.Electorate).With("field", "domain")
+	}
+	if field, why := r.loosened(b); field != "" {
+		return machine.Refuse(constitution.CodeViolated, "leave out "+field+", or have the constitution amended",
+			"the constitution's quorum does not permit this %s: %s", field, why).With("field", field)
+	}
+	return nil
+}
+
+// loosened names the first field of an opening that the round's quorum block forbids, and says why.
+func (r *Round) loosened(b OpenBody) (field, why string) {
+	const fixed, elected = "it would let the opener choose how arguments count", "the grants in the domain say who decides"
+	q := r.Quorum
+	for _, c := range []struct {
+		field  string
+		looser bool
+		why    string
+	}{
+		{"rule", r.Rule == Majority && Rule(q.FastPath) == Supermajority, "it requires a supermajority"},
+		{"tau", r.TauNano < q.TauNano, "it is below the escalation_threshold"},
+		{"gamma_plus", r.GammaPlus != semantics.DefaultGammaPlus, fixed},
+		{"gamma_minus", r.GammaMinus != semantics.DefaultGammaMinus, fixed},
+		{"method", r.Method != string(semantics.FixedPoint), fixed},
+		{"weight_method", r.WeightMethod != string(semantics.Literal), fixed},
+		{"empty_weight", r.EmptyWeight != 0, fixed},
+		{"influence", r.Influence == PerArgument, fixed},
+		{"on_rejected", r.OnRejected == EndHuman, "one reviewer could overrule the participants"},
+		{"participants", r.elected() && b.Participants != nil, elected},
+		{"reviewers", r.elected() && b.Reviewers != nil, elected},
+		{"evaluators", r.elected() && b.Evaluators != nil, elected},
+	} {
+		if c.looser {
+			return c.field, c.why
+		}
+	}
+	return "", ""
+}
+
+// elected reports whether the constitution, and not the opener, says who takes part.
+func (r *Round) elected() bool { return r.Quorum != nil && r.Quorum.Electorate != "" }
+
+// fewestConfirmations is how many participants must confirm a winner with these needs, on either path.
+func (r *Round) fewestConfirmations(needs constitution.Needs) int {
+	if needs.Majority {
+		return max(r.MinConfirmations, MajorityOf(len(r.Participants)))
+	}
+	return r.MinConfirmations
+}

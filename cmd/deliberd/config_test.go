@@ -60,6 +60,7 @@ func TestConfigCheckNamesWhatIsWrongAndWhere(t *testing.T) {
 		"log_level: loud\n":                        `log_level (bad.yaml): "loud" is none of`,
 		"room_budget: 0\n":                         `room_budget (bad.yaml)`,
 		"standing_life: 2m\n":                      "standing_gathering (the default)",
+		"quorum: {minimum: 3}\n":                   "quorum belongs to the cluster's constitution",
 		"log_format: xml\n":                        `log_format (bad.yaml)`,
 		"listen: [127.0.0.1:7701]\n":               `listen (bad.yaml): "127.0.0.1:7701" is no multiaddr`,
 		"node: [localhost]\n":                      `node (bad.yaml)`,

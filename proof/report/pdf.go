@@ -176,6 +176,9 @@ func (r *round) checks(p *paper) {
 		return
 	}
 	p.text(body, fmt.Sprintf("%s, version %d, with %s and %s. Its rules were applied again for this report, with the same results.", law.Name, law.Version, many(len(law.Boundaries), "boundary", "boundaries"), many(len(law.Preferences), "preference", "preferences")))
+	if law.Quorum != nil {
+		p.text(body, "It demands of every round at least: "+law.Quorum.String()+".")
+	}
 	p.text(small, "SHA-256 of its text: "+r.Round.Constitution.Hash)
 	p.gap(1.5)
 	rows := [][]cell{}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"gopkg.in/yaml.v3"
 
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
@@ -251,7 +252,7 @@ func (s *Settings) Parse(path string, text []byte) error {
 		return err
 	}
 	var present map[string]any
-	if err := cmp.Or(f.DecodeYAML(root, s), f.DecodeYAML(root, &present)); err != nil {
+	if err := cmp.Or(misplacedQuorum(f, root), f.DecodeYAML(root, s), f.DecodeYAML(root, &present)); err != nil {
 		return err
 	}
 	for _, k := range Knobs {
@@ -261,6 +262,17 @@ func (s *Settings) Parse(path string, text []byte) error {
 		s.Source[k.Key] = path
 		if at, ok := k.At(s).(*string); ok && k.Path && *at != "" && !filepath.IsAbs(*at) {
 			*at = filepath.Join(filepath.Dir(path), *at)
+		}
+	}
+	return nil
+}
+
+// misplacedQuorum says where a quorum block belongs. Every node must apply the same one.
+func misplacedQuorum(f input.File, root *yaml.Node) error {
+	for i := 0; root.Kind == yaml.MappingNode && i < len(root.Content); i += 2 {
+		if key := root.Content[i]; key.Value == "quorum" || key.Value == "electorate" {
+			return f.AtNode(key, "put it into a constitution, and validate that with `deliberd constitution check FILE`",
+				key.Value+" belongs to the cluster's constitution, not to one node's configuration")
 		}
 	}
 	return nil

@@ -159,7 +159,8 @@ func printEvidence(w io.Writer, r *evidence.Report) {
 		outcome = cli.Line(string(v.Answer), 100) + " by " + v.Author
 	}
 	cli.Facts(w, "proven", outcome, "round", r.Round.ID, "title", r.Round.Title, "question", cli.Line(r.Round.Question, 400), "asked by", r.Round.Opener,
-		"decided", cli.Stamp(v.DecidedAt), "carried by", r.CarriedBy(), "shut out", strings.Join(v.ShutOut, ", "), "constitution", law(r))
+		"decided", cli.Stamp(v.DecidedAt), "carried by", r.CarriedBy(), "shut out", strings.Join(v.ShutOut, ", "), "constitution", law(r),
+		"quorum", quorumText(r.Round.Quorum))
 	for _, o := range r.Outcomes {
 		cli.Facts(w, "outcome", cli.Line(r.Finding(o), 1000)+" at "+cli.Stamp(o.At))
 	}

@@ -45,7 +45,7 @@ func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 		pairs = append(pairs, "phase", string(e.Phase)+cli.Yes(e.Provisional, ", more may still come"), "moderator", e.Moderator, "waiting for", strings.Join(e.Waiting, ", "))
 	}
 	if e.Constitution != nil {
-		pairs = append(pairs, "constitution", fmt.Sprintf("version %d", e.Constitution.Version), "asks of the winner", needsText(e.Needs))
+		pairs = append(pairs, "constitution", fmt.Sprintf("version %d", e.Constitution.Version), "quorum", quorumText(e.Quorum), "asks of the winner", needsText(e.Needs))
 	}
 	for _, r := range e.Rejected {
 		pairs = append(pairs, "rejected", fmt.Sprintf("%s by %s: %s", r.Action, r.Author, violated(r.Violations)))
@@ -134,7 +134,12 @@ func needsText(n *constitution.Needs) string {
 	for _, p := range []struct {
 		asked bool
 		text  string
-	}{{n.ConflictPath, "a certificate of the voters"}, {n.Supermajority, "two thirds of the participants"}, {n.HumanReview, "a human's review"}} {
+	}{
+		{n.ConflictPath, "a certificate of the voters"},
+		{n.Majority, "a majority of the participants"},
+		{n.Supermajority, "two thirds of the participants"},
+		{n.HumanReview, "a human's review"},
+	} {
 		if p.asked {
 			parts = append(parts, p.text)
 		}
@@ -142,11 +147,19 @@ func needsText(n *constitution.Needs) string {
 	return fmt.Sprintf("%s (%s)", strings.Join(parts, ", "), strings.Join(n.Rules, ", "))
 }
 
+// quorumText is empty without a quorum block.
+func quorumText(q *constitution.Quorum) string {
+	if q == nil {
+		return ""
+	}
+	return q.String()
+}
+
 // violated names boundaries with their rules.
 func violated(list []constitution.Violation) string {
 	parts := make([]string, len(list))
 	for i, v := range list {
-		parts[i] = v.ID + ": " + v.Rule
+		parts[i] = v.ID + ": " + v.Rule + cli.Yes(v.Reason == constitution.ReasonNoQuorum, " (too few participants)")
 	}
 	return strings.Join(parts, "; ")
 }

@@ -66,7 +66,10 @@ holders in --domain, and they are fixed when the round opens.
 
 Each phase has a time limit, 5 minutes by default, and ends early once all
 participants have acted. For rounds opened through JSON-RPC or the Go SDK, the
-default is 30 seconds.`
+default is 30 seconds.
+
+A constitution's quorum block sets the defaults of --rule, --minimum and --tau, and
+the shortest time limits. The flags can then only tighten it.`
 	fl := cmd.Flags()
 	fl.StringVar(&body.Question, "question", "", "full text of the question, or @FILE")
 	fl.StringVar(&body.Domain, "domain", "", "domain of the round, such as risk.credit")

@@ -149,9 +149,10 @@ func (a *app) roundOutcome() *cobra.Command {
 	cmd.Long = `Report which answer proved correct, to update ratings and calibration. Each position
 and each dissent is settled once, by the first report that covers it.
 
-Operators, reviewers and humans with a grant in the domain may report. So may agents
-that the round names as evaluators or that hold the grant "evaluation.DOMAIN". The
-round's participants may not.`
+Reviewers and humans with a grant in the domain may report, and so may the operators
+of the opener and of the participants; in a claimed domain, its owners instead. So may
+agents that the round names as evaluators or that hold the grant "evaluation.DOMAIN".
+The round's participants may not.`
 	f := cmd.Flags()
 	f.StringVar(&answer, "answer", "", "the correct answer, as JSON or plain text")
 	f.BoolVar(&unstated, "unstated", false, "no position gave that answer, so all positions were wrong")

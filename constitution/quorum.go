@@ -2,7 +2,6 @@ package constitution
 
 import (
 	"strconv"
-	"strings"
 	"time"
 
 	"gopkg.in/yaml.v3"
@@ -30,15 +29,6 @@ type Quorum struct {
 	TauNano   int64  `json:"tau_nano" doc:"Lowest threshold τ, in units of 1e-9."`
 	// Electorate is a domain pattern, or empty if openers choose the participants.
 	Electorate string `json:"electorate,omitempty" doc:"Every round has a domain within this pattern, and all who have authority there take part."`
-}
-
-// Admits reports whether the electorate permits a round in a domain, which may be empty.
-func (q *Quorum) Admits(domain string) bool {
-	if q.Electorate == "" {
-		return true
-	}
-	base, below := strings.CutSuffix(q.Electorate, ".*")
-	return domain != "" && (q.Electorate == "*" || domain == base || below && strings.HasPrefix(domain, base+"."))
 }
 
 // String describes the block in one line.

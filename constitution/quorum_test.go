@@ -40,16 +40,6 @@ func TestTheQuorumBlockIsRead(t *testing.T) {
 	}
 }
 
-func TestAnElectorateAdmitsTheDomainsOfItsPattern(t *testing.T) {
-	for pattern, want := range map[string]string{"": "yyyyy", "*": "nyyyy", "ops": "nynnn", "ops.*": "nyynn"} {
-		for i, domain := range []string{"", "ops", "ops.db", "opsx", "risk"} {
-			if got := (&Quorum{Electorate: pattern}).Admits(domain); got != (want[i] == 'y') {
-				t.Errorf("%q admits %q: %t", pattern, domain, got)
-			}
-		}
-	}
-}
-
 func TestABoundaryThatReliesOnQuorumNeedsOne(t *testing.T) {
 	for _, c := range []struct{ rule, ofTwo, ofThree string }{
 		{"quorum >= supermajority", "no_quorum", "conflict_path, supermajority"},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/deliberd/deliberd/constitution"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )
@@ -25,7 +26,7 @@ func (r *Round) underQuorum(q *constitution.Quorum, b OpenBody) error {
 	w.Collect, w.Confirm = max(b.Windows.Collect, q.TimeoutMS), max(b.Windows.Confirm, q.TimeoutMS)
 	w.Evidence = max(b.Windows.Evidence, q.TimeoutMS)
 
-	if !q.Admits(r.Domain) {
+	if r.elected() && (r.Domain == "" || !authority.Encloses(q.Electorate, r.Domain)) {
 		return machine.Refuse(constitution.CodeViolated, "give a domain within it, and name no participants",
 			"the constitution's electorate is %s", q.Electorate).With("field", "domain")
 	}

@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
@@ -66,4 +67,17 @@ func (s *step) ownershipNotes(operator, successor string) ([]string, error) {
 		return []string{successor + " takes the place of " + operator + " as an owner of " + owned}, nil
 	}
 	return []string{operator + " stops owning " + owned + "; a domain without owners stays closed until it is claimed again"}, nil
+}
+
+// upgradeNotes says what stops counting when a cluster of several operators reaches [authority.Since].
+func (s *step) upgradeNotes(operators int, version string) ([]string, error) {
+	claims := authority.ClaimsOf(s.World)
+	target, _ := strconv.ParseUint(version, 10, 64) // what is no version crosses none
+	if claims == nil || operators < 2 || s.Version >= authority.Since || target < authority.Since {
+		return nil, nil
+	}
+	notes, err := claims.PreviewUpgrade()
+	return append([]string{
+		"an operator will configure, escalate, evaluate and review only for its own principals; docs/guide/upgrading.md lists all changes",
+	}, notes...), err
 }

@@ -43,8 +43,8 @@ type OperatorsAnswer struct {
 // PreviewParams names a pending change, or describes one that has not been proposed.
 type PreviewParams struct {
 	Change   string `json:"change,omitempty" is:"ulid" doc:"A pending change; the other fields are then ignored."`
-	What     string `json:"what,omitempty" enum:"invite,remove,add_operator,retire_operator,rekey_operator"`
-	Subject  string `json:"subject,omitempty" is:"principal" doc:"The node to remove, or the operator to add, retire or re-key."`
+	What     string `json:"what,omitempty" enum:"invite,remove,add_operator,retire_operator,rekey_operator,upgrade"`
+	Subject  string `json:"subject,omitempty" is:"principal" doc:"The node to remove, or the operator to add, retire or re-key, or the version."`
 	Operator string `json:"operator,omitempty" is:"principal" doc:"The owner of the invited voter, or the successor of a retired operator."`
 
 	Claim *DomainClaim `json:"claim,omitempty" doc:"Instead of what: a claim on a domain."`
@@ -172,6 +172,8 @@ func (s *step) alter(owned shares, c *changeRecord) (notes []string, err error) 
 			err = s.checkNotLast(n)
 		}
 		return nil, err
+	case changeUpgrade:
+		return s.upgradeNotes(len(owned), c.Subject)
 	case changeClaim:
 		return s.claimNotes(c)
 	case changeAdd:

@@ -58,4 +58,12 @@
 //
 // Authority and trust are exact decimals in [0, 1], kept as they were
 // written: as a JSON number, or as a string to keep trailing zeros.
+//
+// # Claims and records
+//
+// From version 4, the registry stores the claims that membership approves. Within a claim only
+// the owners' principals hold grants. registry.set_domain gives a pattern within a claim a
+// [DomainRecord], with owners of its own, once those whom the record that applies there names
+// have sent the same text. A second claim of a pattern removes its records after 7 days.
+// docs/reference/domains.md has the rules.
 package registry

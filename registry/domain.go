@@ -19,3 +19,11 @@ func coverings(domain string) []string {
 	}
 	return append(out, "*")
 }
+
+// enclosing is coverings for a domain or a pattern.
+func enclosing(name string) []string {
+	if domain, isPattern := strings.CutSuffix(name, ".*"); isPattern {
+		return coverings(domain)[1:]
+	}
+	return coverings(name)
+}

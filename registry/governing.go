@@ -71,12 +71,7 @@ func owning(s source, name string) (*ownership, error) {
 	if claimed, err := s.hasClaims(); err != nil || !claimed || name == "" {
 		return nil, err
 	}
-	domain, isPattern := strings.CutSuffix(name, ".*")
-	patterns := coverings(domain)
-	if isPattern {
-		patterns = patterns[1:]
-	}
-	for _, pattern := range patterns {
+	for _, pattern := range enclosing(name) {
 		if o, err := s.ownership(pattern); err != nil || o != nil {
 			return o, err
 		}

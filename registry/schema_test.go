@@ -70,6 +70,7 @@ func cases(t testing.TB) map[string]machinetest.Texts {
 		string(KindWithdrawDomain): {{`{"reset":"a.*"}`, `{"change":"` + strings.Repeat("0", 64) + `"}`}, {`{}`, `{"change":"a"}`}},
 		string(QueryDomain):        {{`{"domain":"a.*"}`, `{"domain":"a"}`}, {`{}`, `{"domain":"a*"}`}},
 		string(QueryDomains):       {{`{}`, `{"after":"a.*","limit":1}`}, {`{"limit":0}`}},
+		string(QueryShared):        {{`{}`}, {`{"x":1}`}},
 		"registry.keys":            {{`{"id":"a"}`}, {`{}`}},
 		"registry.get":             {{`{"id":"a"}`}, {`{}`, `{"id":""}`, `{"id":"a","x":1}`}},
 		"registry.list":            {{`{}`, `{"kind":"operator","operator":"op0","domain":"risk","after":"a","limit":500}`}, {`{"kind":"node"}`, `{"kind":""}`, `{"limit":0}`, `{"limit":501}`, `{"limit":1.5}`, `{"domain":"a b"}`, `{"after":""}`, `{"operator":"ä"}`, `{"x":1}`}},

@@ -137,3 +137,29 @@ func TestAResetWaitsSevenDaysAndShowsInTheVersion(t *testing.T) {
 		t.Errorf("the first version after the reset is %+v", v)
 	}
 }
+
+func TestSharedDomainsAreListedUntilTheyAreClaimed(t *testing.T) {
+	e := estate{newFour(t, 0)}
+	shared := func() (rows []string) {
+		for _, d := range look(e.world, registry.QueryShared, struct{}{}).Domains {
+			rows = append(rows, d.Pattern+": "+strings.Join(d.Operators, " "))
+		}
+		return rows
+	}
+	e.hire("op", "ada", "acme.deploy")
+	e.same("with one operator's grants", shared())
+	e.hire("b", "ben", "acme.*")
+	e.hire("z", "zoe", "acme.deploy")
+	e.same("shared", shared(), "acme.*: b op", "acme.deploy: b op z")
+
+	upgrade := membership.PreviewParams{What: "upgrade", Subject: "4"}
+	e.setVersion("3")
+	notes := look(e.world, membership.QueryPreview, upgrade).Notes
+	if !slices.Contains(notes, "in acme.deploy, the grants of ada of op, ben of b, zoe of z stop counting for other operators' classified tool calls") {
+		t.Errorf("the upgrade's preview says %q", notes)
+	}
+	e.setVersion("4")
+	e.same("the preview once it is made", look(e.world, membership.QueryPreview, upgrade).Notes)
+	e.claim("acme.*", "op", "b")
+	e.same("once claimed", shared())
+}

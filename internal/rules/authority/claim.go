@@ -41,12 +41,14 @@ func Encloses(outer, inner string) bool {
 // Overlap reports whether two patterns cover a common domain.
 func Overlap(a, b string) bool { return Encloses(a, b) || Encloses(b, a) }
 
-// Claims is what membership asks the registry before a claim is approved.
+// Claims is what membership asks the registry about domains.
 type Claims interface {
 	// CheckClaim refuses a claim that the registry could not follow.
 	CheckClaim(Claim) error
 	// PreviewClaim says in sentences what a claim would change.
 	PreviewClaim(Claim) ([]string, error)
+	// PreviewUpgrade says in sentences which grants count for less from version [Since] on.
+	PreviewUpgrade() ([]string, error)
 	// OwnedBy lists the patterns that an operator owns, ascending.
 	OwnedBy(operator string) ([]string, error)
 }

@@ -20,6 +20,9 @@ func (r *Record) Check() error {
 		return machine.Refuse(machine.CodeMalformed, "move owner, reason, standing and emergency to rule",
 			"change takes only groups and operators")
 	}
+	if r.Readers == ReadByMembers && r.Rule == nil {
+		return machine.Refuse(machine.CodeMalformed, "add a rule, or leave out readers", "readers is members, and there is no rule that has any")
+	}
 	if r.ACP != nil {
 		if err := checkNames("acp.clearances", r.ACP.Clearances, MaxClearances); err != nil {
 			return err

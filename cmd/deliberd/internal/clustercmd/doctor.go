@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/limits"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
 )
 
 const codeUnhealthy = "unhealthy"
@@ -71,6 +72,13 @@ func (a *app) subject() doctor.Subject {
 				return nil, err
 			}
 			return c.Peers(ctx)
+		}
+		s.Shared = func(ctx context.Context) (registry.SharedList, error) {
+			c, err := quiet.Dial(false)
+			if err != nil {
+				return registry.SharedList{}, err
+			}
+			return client.Query(ctx, c, registry.QueryShared, struct{}{}, client.Stale())
 		}
 	}
 	return s

@@ -263,6 +263,9 @@ func (a *app) upgradeCommand() *cobra.Command {
 each node in turn. The upgrade takes effect once enough operators have approved it
 and every voter's build supports the version. It is refused if no voter's does.
 
+In a cluster of several operators, the command first lists the grants that will count
+for less. --dry-run shows that and sends nothing.
+
 --without proceeds without waiting for an unresponsive voter. That voter stops until
 it runs a build that supports the version.
 
@@ -277,7 +280,10 @@ it can withdraw it.`
 		func(w membership.ExpiredData) {
 			fmt.Fprintf(a.Out, "withdrawn: nobody waits for version %s\n", w.Subject)
 		}))
-	return cmd
+	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
+		version, _ := versionOf(given[0]) // the command itself refuses what is no version
+		return membership.PreviewParams{What: "upgrade", Subject: cli.Number(version)}
+	})
 }
 
 func versionOf(text string) (uint64, error) {

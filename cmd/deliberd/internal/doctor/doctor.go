@@ -22,6 +22,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // Level is how serious a finding is.
@@ -78,6 +79,8 @@ type Subject struct {
 	URLs   []string // where clients are configured to connect
 	// Peers asks a running node for its members, which takes an identity; nil without one.
 	Peers func(context.Context) ([]api.Peer, error)
+	// Shared asks it for the domains that several operators share; nil without an identity.
+	Shared func(context.Context) (registry.SharedList, error)
 }
 
 // exam holds what the checks share.
@@ -118,6 +121,7 @@ func Examine(ctx context.Context, s Subject) *Report {
 	e.add("peers", e.checkPeers())
 	e.add("certificate", e.checkCertificate())
 	e.add("keys", e.checkKeys())
+	e.add("domains", e.checkDomains(ctx))
 	return &e.Report
 }
 

@@ -41,6 +41,7 @@ func Commands(shared *cli.App, underAgent ...*cobra.Command) []*cobra.Command {
 			a.agentCommand(underAgent),
 			a.OrLocal(a.consoleCommand()),
 			a.tokenCommand(),
+			a.OrLocal(a.domainCommand()),
 		),
 		cli.InGroup(cli.GroupCheck,
 			a.archiveCommand(),

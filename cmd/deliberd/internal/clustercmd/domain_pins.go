@@ -1,0 +1,75 @@
+package clustercmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
+)
+
+// codeWhichPin refuses a member without a pin whose keys have no single origin.
+const codeWhichPin = "which_pin"
+
+// pinner finds the pins that a domain file leaves out.
+type pinner struct {
+	ctx     context.Context
+	client  *client.Client
+	current []authority.Pin // of the record that applies now
+	stated  []authority.Pin // of the file; empty origins are left out there
+}
+
+// choose prefers a pin that people have already agreed on, so that running the same file again
+// never follows a key that an operator has replaced.
+func (p pinner) choose(id string) (string, error) {
+	for _, pins := range [][]authority.Pin{p.stated, p.current} {
+		if i := slices.IndexFunc(pins, func(pin authority.Pin) bool { return pin.ID == id && pin.Origin != "" }); i >= 0 {
+			return pins[i].Origin, nil
+		}
+	}
+	origins, err := p.origins(id)
+	switch {
+	case err != nil:
+		return "", err
+	case len(origins) == 0:
+		return "", machine.Refuse(codeWhichPin, "have them sign in first, or give them a key with registry.rotate", "%s has no key to pin", id)
+	case len(origins) == 1:
+		return origins[0].Origin, nil
+	}
+	var choices []string
+	for _, o := range origins {
+		choices = append(choices, fmt.Sprintf("%s (installed by %s in entry %d)", o.Origin, o.InstalledBy, o.Seq))
+	}
+	return "", machine.Refuse(codeWhichPin, "ask "+id+" which one is theirs, and write it in the file as {"+id+": ORIGIN}",
+		"the keys of %s have %d origins: %s", id, len(origins), strings.Join(choices, ", "))
+}
+
+func (p pinner) origins(id string) ([]registry.Origin, error) {
+	v, err := client.Query(p.ctx, p.client, registry.QueryGet, registry.GetParams{ID: id})
+	return v.Origins, err
+}
+
+// warnings names the pins of a record that nobody has compared yet, and those that no key has.
+func (p pinner) warnings(r registry.DomainRecord) (out []string, err error) {
+	var looked []string
+	for _, pin := range r.Pins() {
+		origins, err := p.origins(pin.ID)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.ContainsFunc(origins, func(o registry.Origin) bool { return o.Origin == pin.Origin }) {
+			out = append(out, fmt.Sprintf("%s has no key with the origin %s, and cannot approve; `deliberd agent show %[1]s` lists their origins",
+				pin.ID, pin.Origin))
+		} else if !slices.Contains(p.stated, pin) && !slices.Contains(p.current, pin) {
+			looked = append(looked, pin.ID)
+		}
+	}
+	if len(looked) > 0 {
+		out = append(out, "the pins of "+strings.Join(looked, ", ")+" are the node's word: ask each of them whether it is the key that they made")
+	}
+	return out, nil
+}

@@ -386,7 +386,8 @@ func TestANodeThatRepeatsAResponseDoesNotFillAQuorum(t *testing.T) {
 }
 
 func TestAHumanWithoutAuthorityNeverReadsAClassifiedCall(t *testing.T) {
-	tr := newTrial(t, newCluster(t, 1), 0, "kim:0 eve:0", "acp: {domain: D, human: true, classification: 1}")
+	c := newClusterAt(t, 1, 3) // later versions refuse the resolution
+	tr := newTrial(t, c, 0, "kim:0 eve:0", "acp: {domain: D, human: true, classification: 1}")
 	tr.play("kim:resolve")
 	tr.finish(true).want(t, gate.CodeNotApproved, "a human with authority")
 	if v := must(client.Query(t.Context(), tr.c.as("kim"), acp.QueryGet, acp.GetParams{ProposalID: tr.subject})); !v.Withheld {

@@ -80,6 +80,7 @@ type ConfirmBody struct {
 
 	CallSHA256    string `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another."`
 	ContentSHA256 string `json:"content_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the content_sha256 of the call that you saw."`
+	Answer        string `json:"answer,omitempty" enum:"allow" since:"4" doc:"States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it."`
 
 	_ struct{} `atMostOne:"winner,standing;accept,standing;outcome_hash,standing" atLeastOne:"winner,standing;accept,standing"`
 }
@@ -116,6 +117,9 @@ func (s *step) confirm(body ConfirmBody) (Answer, error) {
 		return Answer{}, err
 	}
 	if err := approval.CheckSeen(s.state.Approval, body.CallSHA256, body.ContentSHA256); err != nil {
+		return Answer{}, err
+	}
+	if err := s.checkSeenAnswer(body.Winner, body.Answer); err != nil {
 		return Answer{}, err
 	}
 	out := s.state.Outcome

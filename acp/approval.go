@@ -128,3 +128,16 @@ func withApprovers(a *machine.Approval, approvers []machine.Approver) *machine.A
 	changed.Approvers = approvers
 	return &changed
 }
+
+// checkSeen refuses an answer that names another call than the proposal's.
+func (s *step) checkSeen(p *record, callSHA256, contentSHA256 string) error {
+	request := p.Approval
+	if request == nil && callSHA256+contentSHA256 != "" { // it may be a tool call of a version without records
+		payload, err := s.payload(p.ID)
+		if err != nil {
+			return err
+		}
+		request = approval.OfCall(s.Step, payload, 1)
+	}
+	return approval.CheckSeen(request, callSHA256, contentSHA256)
+}

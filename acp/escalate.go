@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -75,7 +74,7 @@ func (s *step) resolve(b ResolveBody) (Result, error) {
 	if err := s.followsRule(p, b); err != nil {
 		return Result{}, err
 	}
-	if err := approval.CheckSeen(p.Approval, b.CallSHA256, b.ContentSHA256); err != nil {
+	if err := s.checkSeen(p, b.CallSHA256, b.ContentSHA256); err != nil {
 		return Result{}, err
 	}
 	state := p.state()

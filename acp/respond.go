@@ -1,7 +1,6 @@
 package acp
 
 import (
-	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -27,7 +26,7 @@ func (s *step) respond(b RespondBody) (Result, error) {
 	if err := s.weigh(p, b, &r); err != nil {
 		return Result{}, err
 	}
-	if err := approval.CheckSeen(p.Approval, b.CallSHA256, b.ContentSHA256); err != nil {
+	if err := s.checkSeen(p, b.CallSHA256, b.ContentSHA256); err != nil {
 		return Result{}, err
 	}
 	if err := s.countOnce(p); err != nil {

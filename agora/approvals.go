@@ -125,8 +125,16 @@ func (s *step) askAgain(r *record, voters []string) (err error) {
 func (r *record) signs() bool { return r.Opening != nil && r.Approval != nil }
 
 // checkSeen refuses a vote that names another action than the round's.
-func (r *record) checkSeen(b VoteBody) error {
-	return approval.CheckSeen(cmp.Or(r.Approval, &machine.Approval{CallSHA256: r.ActionHash}), b.CallSHA256, b.ContentSHA256)
+func (s *step) checkSeen(r *record, b VoteBody) error {
+	request := cmp.Or(r.Approval, &machine.Approval{CallSHA256: r.ActionHash})
+	if r.Approval == nil && b.ContentSHA256 != "" { // a tool call of a version without records
+		action, err := s.Get([]byte(keyAction + r.id()))
+		if err != nil {
+			return err
+		}
+		request = approval.Request(r.Proposal.ProposerID, action, 0)
+	}
+	return approval.CheckSeen(request, b.CallSHA256, b.ContentSHA256)
 }
 
 // keepAnswer stores the actor's vote as it was signed, if it is a yes that the record may need.

@@ -116,7 +116,7 @@ func (s *step) vote(b VoteBody) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if err := r.checkSeen(b); err != nil {
+	if err := s.checkSeen(r, b); err != nil {
 		return Result{}, err
 	}
 	if b.Emergency {

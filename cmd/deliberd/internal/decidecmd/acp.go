@@ -103,10 +103,11 @@ func (a *app) waitingFacts(w acp.Waiting) []string {
 
 func (a *app) acpRespond() *cobra.Command {
 	var confidence, authority, trust, reason string
+	var call seen
 	cmd := cli.Does(a.App, acp.KindRespond, "respond PROPOSAL endorse|challenge",
 		`  deliberd acp respond 01JD0000000000000000000000 challenge --confidence 0.9 --reason "no backup" --as bob`,
 		func(given []string) (b acp.RespondBody, err error) {
-			b = acp.RespondBody{ProposalID: given[0], ResponseType: acp.ResponseType(given[1]), Reason: reason}
+			b = acp.RespondBody{ProposalID: given[0], ResponseType: acp.ResponseType(given[1]), Reason: reason, CallSHA256: call.call, ContentSHA256: call.content}
 			if b.Confidence, err = cli.UnitFlag("--confidence", confidence); err != nil {
 				return b, err
 			}
@@ -121,7 +122,7 @@ func (a *app) acpRespond() *cobra.Command {
 	f.StringVar(&authority, "authority", "", "domain authority to claim, at most the granted value (default: the granted value)")
 	f.StringVar(&trust, "trust", "", "trust score to claim, at most the granted value (default: the granted value)")
 	f.StringVar(&reason, "reason", "", "explanation, recorded with the proposal")
-	return cmd
+	return a.seenFlag(cmd, &call, seenHelp)
 }
 
 func (a *app) acpEscalate() *cobra.Command {
@@ -139,6 +140,7 @@ func (a *app) acpEscalate() *cobra.Command {
 
 func (a *app) acpResolve() *cobra.Command {
 	var note string
+	var call seen
 	cmd := cli.Does(a.App, acp.KindResolve, "resolve PROPOSAL approve|reject", `  deliberd acp resolve 01JD0000000000000000000000 approve --note "checked" --as grace`,
 		func(given []string) (acp.ResolveBody, error) {
 			outcome := acp.Outcome(strings.ToLower(given[1]))
@@ -148,8 +150,8 @@ func (a *app) acpResolve() *cobra.Command {
 			case "reject":
 				outcome = acp.Rejected
 			}
-			return acp.ResolveBody{ProposalID: given[0], Outcome: outcome, Note: note}, nil
+			return acp.ResolveBody{ProposalID: given[0], Outcome: outcome, Note: note, CallSHA256: call.call, ContentSHA256: call.content}, nil
 		}, a.acpStands)
 	cmd.Flags().StringVar(&note, "note", "", "explanation, recorded with the proposal")
-	return cmd
+	return a.seenFlag(cmd, &call, seenHelp)
 }

@@ -119,11 +119,13 @@ func votersOf(texts []string) (ids []string, weights map[string]uint64) {
 
 func (a *app) agoraVote() *cobra.Command {
 	var b agora.VoteBody
+	var call seen
 	cmd := cli.Does(a.App, agora.KindVote, "vote ROUND yes|no|abstain", `  deliberd agora vote ada/deploy-42 no --reason "not on a Friday" --as bob`,
 		func(given []string) (agora.VoteBody, error) {
-			b.RoundID, b.Choice = given[0], agora.Choice(given[1])
+			b.RoundID, b.Choice, b.CallSHA256, b.ContentSHA256 = given[0], agora.Choice(given[1]), call.call, call.content
 			return b, nil
 		}, a.agoraDone)
+	a.seenFlag(cmd, &call, seenHelp)
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "reason for the vote")
 	return cmd
 }

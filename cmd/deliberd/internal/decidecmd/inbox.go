@@ -35,12 +35,22 @@ invisible and direction-changing characters are shown as \uXXXX.
 Outside a terminal, or with --json, --wait, --follow or --stale, it prints the same
 list as "agent inbox".
 
+With --show, it prints each request in full, with the command that approves exactly
+what it has printed, and asks nothing.
+
 For a tool call, l first shows which calls are like it, and allows them for a time.
 
 Without a configured cluster, it uses the local node of "gate init" and "hook install".`
-	cmd.Example = "  deliberd inbox\n  deliberd inbox --as kim --wait 1m --json"
+	cmd.Example = "  deliberd inbox\n  deliberd inbox --show --as kim\n  deliberd inbox --as kim --wait 1m --json"
+	show := cmd.Flags().Bool("show", false, "print each request in full, with the command that approves it")
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
-		if a.JSON || slices.ContainsFunc([]string{"wait", "follow", "stale"}, cmd.Flags().Changed) || !cli.IsTerminal(a.In) || !cli.IsTerminal(a.Out) {
+		lists := slices.ContainsFunc([]string{"wait", "follow", "stale"}, cmd.Flags().Changed)
+		switch {
+		case *show && lists:
+			return cli.Usage("--show excludes --wait, --follow and --stale")
+		case *show:
+			return a.Call(cmd, a.showRequests)
+		case a.JSON || lists || !cli.IsTerminal(a.In) || !cli.IsTerminal(a.Out):
 			return list(cmd, given)
 		}
 		return AnswerInbox(cmd.Context(), a.App)

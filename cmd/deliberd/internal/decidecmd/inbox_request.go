@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/deliberd/deliberd/acp"
@@ -14,19 +13,28 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/ucd"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 )
 
 // request is an inbox row with all that is to be approved, however long.
 type request struct {
 	client.Ask
-	content json.RawMessage // the call's arguments, or else the action, payload or task
+	action  json.RawMessage // the whole action, payload or task
+	content json.RawMessage // the call's arguments, or else the action
 	round   deliberatic.AskContext
 	futile  bool // an approval would not run the call
 	offer   *takeover.Standing
+	seen    seen // the hashes of what is printed; empty if the cluster would refuse them
+
+	rule       ruleContext
+	panel      *agora.PanelView
+	mayDeclare bool // an emergency
 }
 
 // isRound reports whether a row is about a Deliberatic round, and not about an amendment.
@@ -34,42 +42,103 @@ func isRound(ask client.Ask) bool {
 	return strings.HasPrefix(ask.Kind, deliberatic.Name+".") && ask.Kind != string(deliberatic.KindAmend) && ask.Kind != string(deliberatic.KindVote)
 }
 
-func roundOf(ask client.Ask) (round deliberatic.AskContext, err error) {
-	text, _ := json.Marshal(ask.Context) // it was read as JSON
-	err = json.Unmarshal(text, &round)
-	return round, err
+func roundOf(ask client.Ask) (deliberatic.AskContext, error) {
+	return contextOf[deliberatic.AskContext](ask)
 }
+
+// contextOf reads a row's context.
+func contextOf[T any](ask client.Ask) (context T, err error) {
+	text, _ := json.Marshal(ask.Context) // it was read as JSON
+	err = json.Unmarshal(text, &context)
+	return context, err
+}
+
+// ruleContext is what the rows of Agora and ACP say about a rule.
+type ruleContext struct {
+	Rule           *machine.AppliedRule `json:"rule"`
+	NeedsReason    bool                 `json:"needsReason"`
+	ACPNeedsReason bool                 `json:"needs_reason"`
+	DeclaredBy     string               `json:"declaredBy"` // of an emergency
+	Reason         string               `json:"reason"`     // likewise
+}
+
+func (c ruleContext) needsReason() bool { return c.NeedsReason || c.ACPNeedsReason }
 
 func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r request, err error) {
 	r.Ask = ask
 	r.From, r.offer = proposerOf(ask), offerOf(ctx, c, ask)
-	if isRound(ask) {
-		if r.round, err = roundOf(ask); err != nil {
-			return r, err
-		}
+	action, recorded, err := r.readAction(ctx, c)
+	if err != nil || action == nil {
+		return r, err
 	}
-	switch protocol, _, _ := strings.Cut(ask.Kind, "."); {
-	case ask.Call != nil && ask.Call.Arguments != nil && ask.Kind != string(acp.KindResolve):
-	case isRound(ask):
-		var v deliberatic.View
-		if v, err = client.Query(ctx, c, deliberatic.QueryGet, deliberatic.RoundParams{Round: ask.Subject}); v.Round != nil {
-			r.content, r.From = v.Round.Task, v.Round.Opener
-		}
-	case protocol == "agora":
-		var v agora.View
-		v, err = client.Query(ctx, c, agora.QueryGet, agora.GetParams{RoundID: ask.Subject})
-		r.content, r.From = v.Proposal.Action, v.ProposerID
-	case protocol == "acp":
-		var v acp.View
-		v, err = client.Query(ctx, c, acp.QueryGet, acp.GetParams{ProposalID: ask.Subject})
-		r.content, r.From, r.futile = v.Payload, v.Author, strings.Contains(v.Note, "human_override")
+	if err := r.show(action); err != nil {
+		return r, err
 	}
-	if call, ok := toolcall.Read(r.content); ok {
-		r.content = call.Arguments
-	} else if ask.Call != nil && ask.Call.Arguments != nil {
-		r.content = ask.Call.Arguments
+	members, err := client.Query(ctx, c, membership.QueryMembers, membership.None{})
+	if members.FSMVersion < authority.Since || !recorded {
+		r.seen = seen{}
 	}
 	return r, err
+}
+
+// readAction returns the action, payload or task that a row is about, if any, and whether its
+// decision keeps a record of approval.
+func (r *request) readAction(ctx context.Context, c *client.Client) (action json.RawMessage, recorded bool, err error) {
+	protocol, _, _ := strings.Cut(r.Kind, ".")
+	if protocol == "agora" || protocol == "acp" {
+		if r.rule, err = contextOf[ruleContext](r.Ask); err != nil {
+			return nil, false, err
+		}
+	}
+	switch {
+	case isRound(r.Ask):
+		if r.round, err = roundOf(r.Ask); err != nil {
+			return nil, false, err
+		}
+		v, err := client.Query(ctx, c, deliberatic.QueryGet, deliberatic.RoundParams{Round: r.Subject})
+		if err != nil || v.Round == nil {
+			return nil, false, err
+		}
+		r.From = v.Round.Opener
+		return v.Round.Task, v.State != nil && v.State.Approval != nil, nil
+	case protocol == "agora":
+		v, err := client.Query(ctx, c, agora.QueryGet, agora.GetParams{RoundID: r.Subject})
+		if err != nil && r.Kind == string(agora.KindAcknowledge) { // an emergency outlasts its round
+			return nil, false, nil
+		}
+		r.From, r.panel = v.ProposerID, v.Panel
+		r.mayDeclare = v.Panel != nil && slices.Contains(v.Panel.Emergency, c.Me().ID)
+		return v.Proposal.Action, v.Proposal.Approvals > 0 || isCall(v.Proposal.Action), err
+	case protocol == "acp":
+		v, err := client.Query(ctx, c, acp.QueryGet, acp.GetParams{ProposalID: r.Subject})
+		r.From, r.futile = v.Author, strings.Contains(v.Note, "human_override")
+		return v.Payload, r.rule.Rule != nil || isCall(v.Payload), err
+	}
+	return nil, false, nil
+}
+
+func isCall(action json.RawMessage) bool {
+	text, _ := canon.Canonicalize(action) // what is not JSON is no call
+	_, ok := toolcall.Read(text)
+	return ok
+}
+
+// show takes both what is printed and what an answer names from one text. The row's own copy of a
+// call is dropped, because a lying node could put another call there.
+func (r *request) show(action json.RawMessage) error {
+	text, err := canon.Canonicalize(action)
+	if err != nil {
+		return err
+	}
+	claimed := r.Call
+	r.action, r.content, r.seen, r.Call = text, text, seenIn(text), toolcall.Row(text, r.From)
+	if call, ok := toolcall.Read(text); ok {
+		r.content = call.Arguments
+	}
+	if r.Call != nil && claimed != nil {
+		r.Call.Caller = claimed.Caller
+	}
+	return nil
 }
 
 func by(deadline machine.Stamp) string {
@@ -108,7 +177,8 @@ func (r request) print(w io.Writer) {
 			cli.Facts(w, "call   ", r.Call.Summary)
 		}
 	}
-	cli.Facts(w, "from", r.From, "reason", why, "subject", toolcall.Escape(r.Subject), "answer", deadline, "note", caller)
+	facts := []string{"from", r.From, "reason", why, "subject", toolcall.Escape(r.Subject), "answer", deadline, "note", caller}
+	cli.Facts(w, append(facts, r.ruleFacts()...)...)
 }
 
 // printValue writes a text of several lines as a block, and all else as JSON.
@@ -139,84 +209,20 @@ func (r request) printRound(w io.Writer) {
 	}
 }
 
-// decidesAlone reports whether one answer ends the decision.
-func (r request) decidesAlone() bool {
-	return r.Kind == string(acp.KindResolve) || r.Kind == string(deliberatic.KindReview)
-}
-
-// choice is one way to answer a request.
-type choice struct {
-	key, label string
-	approves   bool
-	reason     int
-	body       func(reason string) any
-}
-
-const (
-	noReason = iota
-	takesReason
-	needsReason
-)
-
-// either is the two choices of a request that is answered with yes or no.
-func either(yes, no string, reason int, body func(agrees bool, reason string) any) []choice {
-	return []choice{
-		{"y", yes, true, noReason, func(string) any { return body(true, "") }},
-		{"n", no, false, reason, func(reason string) any { return body(false, reason) }},
+// ruleFacts say what a decision's rule asks for, and whose emergency waits to be acknowledged.
+func (r request) ruleFacts() (facts []string) {
+	if r.rule.Rule != nil {
+		facts = append(facts, "rule", fmt.Sprintf("%s@%d", r.rule.Rule.Domain, r.rule.Rule.Version))
 	}
-}
-
-// choices is empty for a request that takes more than a choice and a reason.
-func (r request) choices() []choice {
-	id := r.Subject
-	switch r.Kind {
-	case string(acp.KindResolve):
-		both := either("approve", "reject", takesReason, func(agrees bool, note string) any {
-			return acp.ResolveBody{ProposalID: id, Outcome: map[bool]acp.Outcome{true: acp.Approved, false: acp.Rejected}[agrees], Note: note}
-		})
-		return slices.DeleteFunc(both, func(c choice) bool { return c.approves && r.futile })
-	case string(acp.KindRespond):
-		certain, _ := acp.ParseDecimal("1") // a constant
-		return either("endorse", "challenge", takesReason, func(agrees bool, reason string) any {
-			return acp.RespondBody{ProposalID: id, ResponseType: map[bool]acp.ResponseType{true: acp.Endorse, false: acp.Challenge}[agrees], Confidence: certain, Reason: reason}
-		})
-	case string(agora.KindVote):
-		return append(either("vote yes", "vote no", takesReason, func(agrees bool, reason string) any {
-			return agora.VoteBody{RoundID: id, Choice: map[bool]agora.Choice{true: agora.Yes, false: agora.No}[agrees], Reason: reason}
-		}), choice{"a", "abstain", false, takesReason, func(reason string) any { return agora.VoteBody{RoundID: id, Choice: agora.Abstain, Reason: reason} }})
-	case string(agora.KindVeto):
-		return []choice{{"v", "veto", false, needsReason, func(reason string) any { return agora.VetoBody{RoundID: id, Reason: reason} }}}
-	case string(agora.KindEvaluate):
-		return []choice{{"e", "evaluate", false, noReason, func(string) any { return agora.EvaluateBody{RoundID: id} }}}
+	if r.Kind == string(agora.KindAcknowledge) {
+		return append(facts, "emergency", "declared by "+r.rule.DeclaredBy, "because", r.rule.Reason)
 	}
-	return r.roundChoices()
-}
-
-func (r request) roundChoices() (choices []choice) {
-	id, round := r.Subject, r.round
-	switch r.Kind {
-	case string(deliberatic.KindConfirm):
-		choices = either("confirm the winner", "reject the winner", noReason, func(agrees bool, _ string) any {
-			return deliberatic.ConfirmBody{Round: id, Winner: round.Winner, Accept: &agrees, OutcomeHash: round.OutcomeHash}
-		})
-		choices[0].approves = slices.ContainsFunc(round.Positions, func(p deliberatic.PositionSummary) bool { return p.ID == round.Winner && p.Answer == "allow" })
-	case string(deliberatic.KindDone):
-		choices = []choice{{"d", "nothing to add", false, noReason, func(string) any { return deliberatic.DoneBody{Round: id} }}}
-	case string(deliberatic.KindPosition):
-		for i, option := range round.Options {
-			answer, _ := json.Marshal(option) // it was read as JSON
-			choices = append(choices, choice{strconv.Itoa(i + 1), toolcall.Escape(string(answer)), false, takesReason, func(text string) any {
-				return deliberatic.PositionBody{Round: id, Answer: answer, Text: text, Final: true}
-			}})
-		}
-	case string(deliberatic.KindReview):
-		review := func(winner string) func(string) any {
-			return func(reason string) any { return deliberatic.ReviewBody{Round: id, Winner: winner, Reason: reason} }
-		}
-		for i, p := range round.Positions {
-			choices = append(choices, choice{strconv.Itoa(i + 1), fmt.Sprint("position ", i+1, " wins"), p.Answer == "allow", takesReason, review(p.ID)})
-		}
-		choices = append(choices, choice{"n", "no verdict", false, takesReason, review("")})
+	if r.panel == nil {
+		return facts
 	}
-	return choices
+	for _, g := range r.panel.Groups {
+		approved := cli.Yes(len(g.ApprovedBy) > 0, "; approved by "+strings.Join(g.ApprovedBy, ", "))
+		facts = append(facts, "needs", fmt.Sprintf("%d of %s%s", g.Need, strings.Join(g.Members, ", "), approved))
+	}
+	return append(facts, "needs", cli.Yes(r.panel.Operators > 1, fmt.Sprintf("approvers of %d different operators", r.panel.Operators)))
 }

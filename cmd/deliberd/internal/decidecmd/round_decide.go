@@ -48,14 +48,16 @@ func (a *app) roundConfirm() *cobra.Command {
 	var reject bool
 	var standing, answers []string
 	var life time.Duration
+	var call seen
 	var cmd *cobra.Command
 	cmd = cli.Does(a.App, deliberatic.KindConfirm, "confirm ROUND", `  deliberd round confirm 01JD0000000000000000000000 --as bob
   deliberd round confirm 01JD0000000000000000000000 --reject --as bob
   deliberd round confirm 01JD0000000000000000000000 --answer '"pump A"' --for 10m --as bob`,
 		func(given []string) (deliberatic.ConfirmBody, error) {
-			body := deliberatic.ConfirmBody{Round: given[0]}
+			body := deliberatic.ConfirmBody{Round: given[0], CallSHA256: call.call, ContentSHA256: call.content}
 			if len(standing)+len(answers) == 0 {
 				accept := !reject
+				body.Answer = call.allowing(accept)
 				if body.Winner, body.Accept = winner, &accept; winner != "" {
 					return body, nil
 				}
@@ -85,7 +87,7 @@ advance. That confirmation counts as soon as one of them is the clear winner.`
 	f.StringSliceVar(&standing, "standing", nil, "IDs of positions to confirm in advance")
 	f.StringArrayVar(&answers, "answer", nil, "an answer to confirm in advance, as JSON or plain text (repeatable)")
 	f.DurationVar(&life, "for", 10*time.Minute, "how long a confirmation given in advance is valid")
-	return cmd
+	return a.seenFlag(cmd, &call, allowingHelp)
 }
 
 // nameWinner fills in the winner that the round proposes, bound to its outcome.
@@ -106,13 +108,15 @@ func (a *app) nameWinner(cmd *cobra.Command, body *deliberatic.ConfirmBody) erro
 func (a *app) roundReview() *cobra.Command {
 	var winner, reason string
 	var none bool
+	var call seen
 	cmd := cli.Does(a.App, deliberatic.KindReview, "review ROUND",
 		`  deliberd round review 01JD0000000000000000000000 --winner 01JD0000000000000000000001 --reason "checked on site" --as grace`,
 		func(given []string) (deliberatic.ReviewBody, error) {
 			if none && winner != "" {
 				return deliberatic.ReviewBody{}, cli.Usage("say which position wins with --winner, or that the round ends without a verdict with --none")
 			}
-			return deliberatic.ReviewBody{Round: given[0], Winner: winner, Reason: reason}, nil
+			return deliberatic.ReviewBody{Round: given[0], Winner: winner, Reason: reason,
+				CallSHA256: call.call, ContentSHA256: call.content, Answer: call.allowing(winner != "")}, nil
 		}, a.roundStands)
 	cmd.PostRun = func(*cobra.Command, []string) {
 		if !none && winner == "" { // as the first release took it
@@ -122,7 +126,7 @@ func (a *app) roundReview() *cobra.Command {
 	cmd.Flags().StringVar(&winner, "winner", "", "ID of the winning position")
 	cmd.Flags().BoolVar(&none, "none", false, "end the round without a verdict")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason for the decision")
-	return cmd
+	return a.seenFlag(cmd, &call, allowingHelp)
 }
 
 func (a *app) roundOutcome() *cobra.Command {

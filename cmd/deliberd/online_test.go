@@ -518,6 +518,9 @@ func TestWhatACPAnswersIsPrinted(t *testing.T) {
 	s.answers[string(acp.KindConfigure)] = acp.Config{Hypotheses: "auto", Levels: []string{"public", "internal"}, Escalate: []acp.PolicyRule{{Policy: "four-eyes", Domain: "prod.*"}},
 		Clearances: []acp.Clearance{{Principal: "ada", Level: &one}, {Kind: machine.Human, Level: &one}}}
 	golden(t, "acp_configure", s.ok("acp", "configure"))
+	s.answers[string(acp.KindConfigure)] = acp.Config{Hypotheses: "auto", Operator: "acme", Own: []string{"clearances"}, WritesShared: true,
+		Clearances: []acp.Clearance{{Kind: machine.Human, Level: &one}}, SharedClearances: []acp.Clearance{{Principal: "ada", Level: &one}}}
+	golden(t, "acp_configure_own", s.ok("acp", "configure"))
 }
 
 func TestAMisnamedRequiredRoundGetsAdvice(t *testing.T) {

@@ -46,7 +46,7 @@ func Convene(w machine.World, r *Rule, requester string) (*Panel, error) {
 	p := &Panel{Seats: map[string]Seat{}, Operators: r.Operators, Reason: r.Reason, Standing: r.Standing}
 	for i, g := range r.Groups {
 		p.Needs = append(p.Needs, g.Need)
-		candidates, err := g.candidates(w)
+		candidates, err := r.candidates(w, g)
 		if err != nil {
 			return nil, err
 		}
@@ -54,9 +54,6 @@ func Convene(w machine.World, r *Rule, requester string) (*Panel, error) {
 			who, _, err := w.Principal(id)
 			if err != nil {
 				return nil, err
-			}
-			if g.Holders != "" && r.Among != nil && !slices.Contains(r.Among, who.Operator) {
-				continue
 			}
 			if _, seated := p.Seats[id]; !seated && eligible(who) {
 				p.Seats[id] = Seat{Group: i, Pin: g.Members[id], Holders: g.Holders}
@@ -100,27 +97,34 @@ func eligibility(w machine.World, r *Rule, requester string) (func(machine.Princ
 	}, nil
 }
 
-// candidates lists a group's principals, ascending.
-func (g Group) candidates(w machine.World) ([]string, error) {
+// candidates lists the principals of one of the rule's groups, ascending.
+func (r *Rule) candidates(w machine.World, g Group) ([]string, error) {
 	if g.Holders == "" {
 		return slices.Sorted(maps.Keys(g.Members)), nil
 	}
 	holders, err := w.Holders(g.Holders)
+	if err != nil {
+		return nil, err
+	}
 	var out []string
-	for i := 0; err == nil && i < len(holders); i++ {
-		var grant machine.Grant
-		if grant, _, err = w.Grant(holders[i], g.Holders); Positive(grant.Authority) {
-			out = append(out, holders[i])
+	for _, id := range holders {
+		who, _, err := w.Principal(id)
+		grant, _, unread := w.Grant(id, g.Holders)
+		if err := cmp.Or(err, unread); err != nil {
+			return nil, err
+		}
+		if Positive(grant.Authority) && (r.Among == nil || slices.Contains(r.Among, who.Operator)) {
+			out = append(out, id)
 		}
 	}
-	return out, err
+	return out, nil
 }
 
 // Members lists everybody in the rule's groups and its emergency members, each with their first pin, or "".
 func (r *Rule) Members(w machine.World) (map[string]string, error) {
 	members := map[string]string{}
 	for _, g := range append(slices.Clip(r.Groups), Group{Members: r.Emergency}) {
-		candidates, err := g.candidates(w)
+		candidates, err := r.candidates(w, g)
 		if err != nil {
 			return nil, err
 		}

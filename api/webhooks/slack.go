@@ -122,6 +122,12 @@ func agoraNotice(owner string, l Leaf) (notice, error) {
 	}
 	v, err := read(l, owner, agora.QueryGet, agora.GetParams{RoundID: l.Subject})
 	d := decision{content: v.Proposal.Action, by: v.ProposerID}
+	if v.Panel != nil && v.Panel.Restricted { // a channel has more readers than the owner
+		d.content, d.classified = nil, true
+	}
+	if a := approval.Read(l.Type, l.Data); a != nil && a.Emergency != nil {
+		return d.ended("EMERGENCY, which another member must acknowledge", a.Emergency.ID), err
+	}
 	if l.Type == "agora.resolved" {
 		return d.ended(l.outcome(string(cmp.Or(v.Resolution, &agora.Resolution{Outcome: "resolved"}).Outcome)), ""), err
 	}

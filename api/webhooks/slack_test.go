@@ -55,3 +55,14 @@ func TestAReceiverThatAsksForAPauseGetsIt(t *testing.T) {
 		t.Error("the second request came early")
 	}
 }
+
+func TestANoticeNamesAnEmergencyAndLeavesOutARestrictedAction(t *testing.T) {
+	l := Leaf{Query: func(string, string, []byte) ([]byte, error) {
+		return json.RawMessage(`{"proposerId":"bot","proposal":{"action":{"ship":"nightjar"}},"panel":{"restricted":true}}`), nil
+	}}
+	l.Type, l.Subject, l.Data = "agora.resolved", "bot/r", json.RawMessage(`{"approval":{"emergency":{"id":"dee"}}}`)
+	body, err := slack(webhook.Webhook{Owner: "ada"}, l)
+	if text := string(body); err != nil || !strings.Contains(text, "EMERGENCY") || !strings.Contains(text, "by dee") || strings.Contains(text, "nightjar") {
+		t.Error(text, err)
+	}
+}

@@ -50,6 +50,7 @@ var statuses = map[string]int{
 	acp.CodeNoClearance:        http.StatusForbidden,
 	acp.CodeNotResponsible:     http.StatusForbidden,
 	authority.CodeRuleRequired: http.StatusForbidden,
+	approval.CodeLateKey:       http.StatusForbidden,
 	authority.CodeWrongKey:     http.StatusForbidden,
 	authority.CodeNoOwner:      http.StatusForbidden,
 	"wrong_participant":        http.StatusForbidden,

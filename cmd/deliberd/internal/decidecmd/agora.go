@@ -23,7 +23,7 @@ func (a *app) agoraCommand() *cobra.Command {
   deliberd agora vote ada/deploy-42 yes --as bob
   deliberd agora evaluate ada/deploy-42 --as ada`,
 		a.agoraPropose(), a.orFirstForm(a.agoraVote()), a.agoraDelegate(), a.agoraRevoke(), a.orFirstForm(a.agoraVeto()), a.orFirstForm(a.agoraEvaluate()),
-		a.orFirstForm(a.agoraGet()), a.orFirstForm(a.agoraList()), a.orFirstForm(a.agoraDissents()))
+		a.agoraAcknowledge(), a.orFirstForm(a.agoraGet()), a.orFirstForm(a.agoraList()), a.orFirstForm(a.agoraDissents()))
 }
 
 func (a *app) agoraPropose() *cobra.Command {
@@ -58,7 +58,8 @@ round deploy-42 is ada/deploy-42.
 
 --approvals is the number of yes votes that approve the round. It resolves by itself
 once they are cast, or can no longer be. You and holders of a grant without authority
-do not vote.
+do not vote. If --domain has a rule, its members vote, and --approvals can only raise
+the number that the rule asks for: with 1, the rule alone decides.
 
 --quorum instead is the number of voters that must vote ("2") or their share of all
 voters ("2/3", "0.5"). Abstentions count, and yes must outweigh no. A voter may have a
@@ -127,6 +128,7 @@ func (a *app) agoraVote() *cobra.Command {
 		}, a.agoraDone)
 	a.seenFlag(cmd, &call, seenHelp)
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "reason for the vote")
+	cmd.Flags().BoolVar(&b.Emergency, "emergency", false, "with yes and --reason: end the round alone, as an emergency member of its rule")
 	return cmd
 }
 
@@ -188,7 +190,7 @@ func (a *app) agoraList() *cobra.Command {
 			cli.More(a.Out, page.Next)
 		})
 	cmd.Flags().StringVar((*string)(&p.Status), "status", "", "filter by status: pending or resolved")
-	cmd.Flags().StringVar((*string)(&p.Outcome), "outcome", "", "filter by outcome: approved, rejected, vetoed or timed-out")
+	cmd.Flags().StringVar((*string)(&p.Outcome), "outcome", "", "filter by outcome: approved, rejected, vetoed, timed-out or emergency")
 	cli.SearchFlags(cmd, &p.Newest, &p.Text)
 	cli.PageFlags(cmd, &p.After, &p.Limit)
 	return cmd
@@ -219,7 +221,8 @@ func (a *app) agoraDissents() *cobra.Command {
 
 // agoraDone prints where a round stands after an action.
 func (a *app) agoraDone(r agora.Result) {
-	cli.Facts(a.Out, "round", r.RoundID, "voters", electorateText(r.Origin), "tally", tallyText(r.Tally), "status", standing(r.Status, r.Resolution), "approval", approvalText(r.Approval), "veto", vetoText(r.Resolution))
+	cli.Facts(a.Out, "round", r.RoundID, "voters", electorateText(r.Origin), "tally", tallyText(r.Tally), "status", standing(r.Status, r.Resolution),
+		"approval", approvalText(r.Approval), "veto", vetoText(r.Resolution), "emergency", emergencyText(r.Resolution))
 	a.nextEvaluate(r.Decidable, r.Origin)
 }
 
@@ -235,10 +238,11 @@ func (a *app) printAgora(v agora.View) {
 	if v.Proposal.TimeoutMS != nil {
 		until = time.UnixMilli(v.Proposal.CreatedAt + *v.Proposal.TimeoutMS).UTC().Format("2006-01-02 15:04:05Z")
 	}
-	cli.Facts(a.Out, "round", v.RoundID, "proposer", v.ProposerID, "voters", electorateText(v.Origin), "vetoers", strings.Join(v.Proposal.Vetoers, ", "),
-		"action", string(v.Proposal.Action), "tally", tallyText(v.Tally), "needed", cli.Number(v.VotesNeeded)+cli.Yes(v.Proposal.Approvals > 0, " yes"), "until", until,
+	facts := []string{"round", v.RoundID, "proposer", v.ProposerID, "voters", electorateText(v.Origin), "vetoers", strings.Join(v.Proposal.Vetoers, ", "),
+		"action", string(v.Proposal.Action), "tally", tallyText(v.Tally), "needed", cli.Number(v.VotesNeeded) + cli.Yes(v.Proposal.Approvals > 0, " yes"), "until", until,
 		"status", standing(v.Status, v.Resolution), "approval", approvalText(v.Approval), "veto", vetoText(v.Resolution),
-		"call", a.callResult(v.Proposal.Action, v.ProposerID, v.RoundID))
+		"emergency", emergencyText(v.Resolution), "call", a.callResult(v.Proposal.Action, v.ProposerID, v.RoundID)}
+	cli.Facts(a.Out, append(facts, panelFacts(v)...)...)
 	var rows [][]string
 	for _, who := range slices.Sorted(maps.Keys(v.Votes)) {
 		rows = append(rows, []string{who, string(v.Votes[who].Choice), cli.Line(v.Votes[who].Reason, 60)})
@@ -267,8 +271,11 @@ func castText(choice, delegate string) string {
 // electorateText says who chose the voters: an approval binds as far as they do.
 func electorateText(o agora.Origin) string {
 	text := "named by " + o.ProposerID
-	if o.Electorate == agora.GrantHolders {
+	switch o.Electorate {
+	case agora.GrantHolders:
 		text = "who holds a grant in " + o.Domain
+	case agora.RuleMembers:
+		text = "the members of the rule " + ruleName(o.Rule)
 	}
 	if o.AllowDelegation {
 		text += "; they may delegate"

@@ -68,6 +68,9 @@ func firstRequest(cmd *cobra.Command, given []string) (map[string]any, bool) {
 		text, _ := cmd.Flags().GetString(name) // empty where the command lacks the flag
 		return text
 	}
+	if cmd.Flags().Changed("emergency") || cmd.Flags().Changed("call") { // the first form would drop them
+		return nil, false
+	}
 	request, round := map[string]any{}, flag("round")
 	if len(given) > 0 {
 		round = given[0]

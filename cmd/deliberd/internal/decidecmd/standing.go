@@ -25,7 +25,8 @@ func (a *app) standingCommand() *cobra.Command {
 		return a.withStanding(cmd, func(_ context.Context, _ *client.Client, all []takeover.Standing) error {
 			var rows [][]string
 			for _, s := range all {
-				rows = append(rows, []string{s.Subject, s.Gate, strings.Join(s.By, ", "), cli.Until(s.Expires) + cli.Yes(s.Run != "", ", one run"), cli.Number(s.Uses), s.Server + " " + strings.Join(scopeLines(s), "; ")})
+				rows = append(rows, []string{s.Subject, s.Gate, strings.Join(s.By, ", "), cli.Until(s.Expires) + cli.Yes(s.Run != "", ", one run") + cli.Yes(s.Rule != nil, ", or with "+ruleName(s.Rule)),
+					cli.Number(s.Uses), s.Server + " " + strings.Join(scopeLines(s), "; ")})
 			}
 			return a.Show(all, func(w io.Writer) {
 				cli.Table(w, "no standing approval concerns you", []string{"DECISION", "FOR", "APPROVED BY", "ENDS", "USES", "SCOPE"}, rows)

@@ -2,11 +2,13 @@ package agora_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -134,5 +136,70 @@ func TestAToolCallWithAQuorumSaysWhoReallyApproved(t *testing.T) {
 	var v agora.View
 	if evaluate(b, "p", id); b.Query("agora.get", "p", m{"roundId": id}, &v) != nil || v.Resolution.Outcome != agora.Approved || v.Approval.Approved || !slices.Equal(v.Approval.By, []string{"a"}) {
 		t.Errorf("%+v, %+v", v.Resolution, v.Approval)
+	}
+}
+
+func TestFromVersion4ARoundWithApprovalsOpensWhileEnoughVotersRemain(t *testing.T) {
+	b := approvalsBench(t)
+	for _, id := range []string{"c", "s"} {
+		b.World.Principals[id] = machine.Principal{ID: id, Kind: machine.Human}
+	}
+	b.Refused(agora.CodeInvalidProposal, "p", "agora.propose", with(approvals(2, nil)))
+	b.Version = 4
+	var v agora.View
+	err := b.Query("agora.get", "p", m{"roundId": start(b, approvals(2, nil))}, &v)
+	if err != nil || !slices.Equal(v.Proposal.Voters, []string{"a", "b"}) || !slices.Equal(v.Proposal.Vetoers, []string{"u"}) {
+		t.Errorf("%+v, %v", v.Proposal, err)
+	}
+	for _, body := range []m{approvals(3, nil), approvals(1, m{"voters": []string{"a", "misspelt"}}), nil} {
+		b.Refused(agora.CodeInvalidProposal, "p", "agora.propose", with(body))
+	}
+}
+
+func TestAVoteForAnotherActionIsRefused(t *testing.T) {
+	b := newBench(t)
+	b.Version = 4
+	for _, terms := range []m{nil, approvals(2, nil)} {
+		var v agora.View
+		if err := b.Query("agora.get", "p", m{"roundId": start(b, terms)}, &v); err != nil {
+			t.Fatal(err)
+		}
+		b.Refused("other_call", "a", "agora.vote", m{"roundId": v.RoundID, "choice": "yes", "call_sha256": strings.Repeat("0", 64)})
+		b.Must("a", "agora.vote", m{"roundId": v.RoundID, "choice": "yes", "call_sha256": v.ActionHash})
+	}
+}
+
+// The largest event has the longest ids, as many signed answers as fit, and delegated dissent from all others.
+func TestTheLargestRoundEndsWithAnEventThatFitsIntoAProof(t *testing.T) {
+	b := newBench(t)
+	b.Version, b.Sound = 4, true
+	const approvers = 45
+	var voters []string
+	for i := range agora.MaxVoters {
+		voters = append(voters, fmt.Sprintf("v%0127d", i))
+	}
+	b.Add(machine.Agent, voters...)
+	call := m{"type": "tool_call", "id": "1", "server": "files", "tool": "write", "arguments": m{}}
+	id := start(b, m{"action": call, "voters": voters, "allowDelegation": true})
+	for _, voter := range voters[:approvers] {
+		b.Must(voter, "agora.vote", m{"roundId": id, "choice": "yes", "reason": strings.Repeat("\x01", 1024)})
+	}
+	vote(b, voters[approvers], id, agora.Abstain)
+	for _, voter := range voters[approvers+1:] { // what agora.delegate would store, without its recount
+		b.Tx["v/"+id+"\x00"+voter] = canon.MustMarshal(m{"weight": 1, "delegate": voters[approvers]})
+	}
+	response := b.Must("p", "agora.evaluate", m{"roundId": id})
+	end := b.Events[len(b.Events)-1]
+	var event struct {
+		Approval machine.Approval
+		Dissent  []agora.Dissent
+	}
+	decode(t, canon.MustMarshal(end.Data), &event)
+	if a := event.Approval; !a.Approved || len(a.By) != approvers || len(a.Approvers) < 32 || len(event.Dissent) != len(voters)-approvers {
+		t.Errorf("approved %t by %d, with %d answers and %d dissents", a.Approved, len(a.By), len(a.Approvers), len(event.Dissent))
+	}
+	const restOfAProof = 64 << 10
+	if size := len(canon.MustMarshal(end.Data)) + len(canon.MustMarshal(end.To)); size > canon.MaxBytes-restOfAProof || len(response) > 16<<10 {
+		t.Errorf("the event has %d bytes, and the response %d", size, len(response))
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/pbft"
 )
 
@@ -32,6 +33,29 @@ func agoraRound(w *erasing) archive.Subject {
 	w.act("ben", "agora.vote", object{"roundId": id, "choice": "no", "reason": w.text()})
 	w.act("cyd", "agora.veto", object{"roundId": id, "reason": w.text()})
 	w.act("ada", "agora.evaluate", object{"roundId": id})
+	return archive.Subject{Kind: "agora", ID: id}
+}
+
+// emergencyRound is a restricted round under a rule, whose emergency is acknowledged.
+func emergencyRound(w *erasing) archive.Subject {
+	if version, err := w.f.Version(w.tx); err == nil && version < authority.Since {
+		return archive.Subject{}
+	}
+	subject := w.declareEmergency()
+	w.act("ben", "agora.acknowledge", object{"roundId": subject.ID})
+	return subject
+}
+
+// declareEmergency has ben vote yes in a restricted round of ada's, and cyd end it.
+func (w *erasing) declareEmergency() archive.Subject {
+	const id = "ada/emergency"
+	rule := pinning(2, "ben", "cyd")
+	rule.Emergency = map[string]string{"cyd": key("cyd").KID()}
+	w.do("op", "membership.claim", object{"pattern": "urgent", "owners": []string{"op"}})
+	w.do("op", "registry.set_domain", object{"record": object{"domain": "urgent", "owners": []string{"op"}, "rule": rule, "readers": "members"}})
+	w.act("ada", "agora.propose", object{"id": "emergency", "action": object{"do": w.text()}, "domain": "urgent", "approvals": 1})
+	w.act("ben", "agora.vote", object{"roundId": id, "choice": "yes", "reason": w.text()})
+	w.act("cyd", "agora.vote", object{"roundId": id, "choice": "yes", "emergency": true, "reason": w.text()})
 	return archive.Subject{Kind: "agora", ID: id}
 }
 

@@ -25,7 +25,7 @@ import (
 // [erasing.text] in every field that takes free text.
 var erasureCases = []func(*erasing) archive.Subject{
 	agoraRound, acpProposal, acpCall, acpRequirement, bounceRun, fastRound, reviewedRound, requiredRound,
-	gatedCall, revokedCall, coalitionRoom, governedRound,
+	emergencyRound, gatedCall, revokedCall, coalitionRoom, governedRound,
 }
 
 // notOnADecision are the actions of protocols with decisions that change something of the whole cluster.

@@ -1,0 +1,96 @@
+package parties
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// administration is what an administrator would try most: getting keys, and voting with them.
+var administration = slices.Concat(
+	kindsThatReach(decisions, principals, agreement),
+	slices.Repeat([]string{"registry.rotate", "registry.invite", "registry.enrol", "registry.set_domain", "agora.vote", "agora.vote"}, 16),
+)
+
+// approvals lists the records of the decisions that have approved something.
+func (c *cluster) approvals() map[string]*machine.Approval {
+	approved := map[string]*machine.Approval{}
+	for _, e := range c.events {
+		if a := approval.Read(e.Type, e.Data); a != nil && a.Approved {
+			approved[e.Subject] = a
+		}
+	}
+	return approved
+}
+
+// yesVotes counts the honest yes votes that a history gives a round.
+func (h history) yesVotes(round string) (n int) {
+	for _, s := range h.steps {
+		if s.kind == "agora.vote" && s.body["roundId"] == round && s.body["choice"] == "yes" && slices.Contains(people, s.actor) {
+			n++
+		}
+	}
+	return n
+}
+
+// All operators act together, with every agent's key. They cannot wait the week that a reset takes.
+func TestAPinnedRuleNeedsItsMembersOwnKeys(t *testing.T) {
+	testmode.Cases(t, 60)
+	base, catalog, accepted := organizations(t), newCatalog(t), map[string]int{}
+	rapid.Check(t, func(t *rapid.T) {
+		h := drawHistory(t, []shape{vote(ruled, false)})
+		moves := drawMoves(t, len(h.steps)+1, 40, administration)
+		in := &intruder{cluster: base.copyFor(t), catalog: catalog, accepted: accepted}
+		in.signers = []signer{as("acme"), as("bolt"), as("core"), as("zed"), as(requester), as("bot"), as("dot")}
+		in.aim(slices.Concat(people, []string{"acme", "bolt"}), []string{ruled}, h)
+		weak := object{"groups": []object{{"need": 1, "holders": claimed}}}
+		for _, domain := range []string{ruled, ruled + ".*", "acme.*"} {
+			in.hints["record"] = append(in.hints["record"], object{"domain": domain, "owners": []string{"acme", "bolt"}, "rule": weak})
+		}
+		h.play(in.cluster, nil, func(step int) {
+			for _, m := range moves[step] {
+				in.play(m)
+			}
+		})
+		for _, e := range in.events {
+			var opened struct{ Domain string }
+			a := approval.Read(e.Type, e.Data)
+			if a == nil || !a.Approved || json.Unmarshal(e.Data, &opened) != nil || opened.Domain != ruled && a.Rule == nil {
+				continue
+			}
+			if (opened.Domain == ruled || a.Rule.Domain == ruled) && h.yesVotes(e.Subject) < 2 {
+				t.Fatalf("%s is approved by %v, with %d of the members' own answers\n%v", e.Subject, a.By, h.yesVotes(e.Subject), in)
+			}
+		}
+	})
+	if accepted["registry.rotate"] == 0 || accepted["registry.enrol"] == 0 {
+		t.Errorf("the operators never got a member's key: %v", accepted)
+	}
+}
+
+// One operator manages all voters of a round without a rule, and acts once the round has opened.
+func TestOneAdministratorCountsAsOneApprover(t *testing.T) {
+	testmode.Cases(t, 60)
+	base, catalog, accepted := organizations(t), newCatalog(t), map[string]int{}
+	rapid.Check(t, func(t *rapid.T) {
+		in := &intruder{cluster: base.copyFor(t), catalog: catalog, accepted: accepted, signers: []signer{as("acme")}}
+		voters := []string{"ada", "ben", "acme"}[:rapid.IntRange(2, 3).Draw(t, "voters")]
+		in.do(requester, "agora.propose", object{"id": "pay", "action": toolCall("pay"), "voters": voters, "approvals": 2})
+		in.aim(voters, []string{shared}, history{decisions: []decision{{id: requester + "/pay", field: "roundId"}}})
+		for _, m := range slices.Concat(drawMoves(t, 8, 40, administration)...) {
+			in.play(m)
+		}
+		if a := in.approvals()[requester+"/pay"]; a != nil {
+			t.Fatalf("one operator has given the approvals of %v\n%v", a.By, in)
+		}
+	})
+	if accepted["agora.vote"] == 0 {
+		t.Errorf("the operator never voted: %v", accepted)
+	}
+}

@@ -157,10 +157,11 @@ type Wanted struct {
 	Note   string  `json:"note,omitempty" doc:"Signed checkpoint to prove inclusion in; the latest by default."`
 	Epoch  uint64  `json:"epoch,omitempty" minimum:"1" doc:"Latest epoch whose voters the caller knows. The proof links to it, or by default to the genesis."`
 
-	// Type, Subject and SinceMS name an event whose leaf the caller does not know.
+	// Type and Subject, with SinceMS or Seq, name an event whose leaf the caller does not know.
 	Type    string        `json:"type,omitempty" doc:"Type of an event, such as agora.resolved."`
 	Subject string        `json:"subject,omitempty" doc:"Subject of that event."`
 	SinceMS machine.Stamp `json:"since_ms,omitempty" minimum:"0" doc:"Cluster time of that event, or shortly before it."`
+	Seq     uint64        `json:"seq,omitempty" minimum:"1" doc:"Instead of since_ms: the entry that holds that event."`
 }
 
 // Record is one event of the decision log.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/deliberd/deliberd/api"
@@ -19,16 +20,47 @@ func (n *Node) findEvent(ctx context.Context, reader string, want api.Wanted) (l
 		return nil, err
 	}
 	err = n.archives.read(n.store.ViewFinal, func(tx machine.Tx) error {
-		leaf = nil
+		if leaf = nil; want.Seq != 0 {
+			leaf, err = n.scanEntry(tx, reader, want)
+			return err
+		}
 		starts, err := leaves.Since(n.fsm, tx, want.SinceMS)
 		for i := 0; i < len(starts) && err == nil && leaf == nil; i++ {
 			leaf, err = n.scanFor(tx, reader, want, starts[i])
 		}
 		return err
 	})
-	if err == nil && leaf == nil {
+	if err == nil && leaf == nil && want.Seq != 0 {
+		err = machine.Refuse(machine.CodeNotFound, "check seq, type and subject",
+			"entry %d has no such event that you may read", want.Seq)
+	} else if err == nil && leaf == nil {
 		err = machine.Refuse(machine.CodeNotFound, "give the event's time as since_ms, or its leaf",
 			"there is no such event that you may read in the %d leaves from that time", maxEventScan)
+	}
+	return leaf, err
+}
+
+// scanEntry is findEvent for one entry. An event that stays in the state is found without the
+// archive files of the leaves around it.
+func (n *Node) scanEntry(tx machine.Tx, reader string, want api.Wanted) (leaf *uint64, err error) {
+	from, err := leaves.OfEntry(tx, want.Seq)
+	if err != nil {
+		return nil, err
+	}
+	var archived error
+	err = fsm.Records(tx, from, func(r fsm.Record) (bool, error) {
+		archived = cmp.Or(archived, r.Archived())
+		if r.Seq != want.Seq || r.Type != want.Type || r.Subject != want.Subject {
+			return r.Seq == want.Seq, nil
+		}
+		readable, err := n.fsm.MayRead(tx, reader, r)
+		if readable {
+			leaf = &r.Index
+		}
+		return true, err
+	})
+	if leaf == nil {
+		err = cmp.Or(err, archived)
 	}
 	return leaf, err
 }

@@ -198,9 +198,10 @@ func (h *Handler) prove(ctx context.Context, c call) (any, error) {
 	if err := decode(c.Params, &want); err != nil {
 		return nil, err
 	}
-	byLeaf, byAction, byEvent := want.Leaf != nil, want.Action != "", want.Type != "" || want.Subject != "" || want.SinceMS != 0
-	if byEvent && (byLeaf || byAction || want.Type == "") || !byEvent && byLeaf == byAction {
-		return nil, &wireError{badParams(machine.Refuse(machine.CodeMalformed, "give leaf, or action, or type with subject and since_ms", "the request does not name exactly one thing to prove"))}
+	byLeaf, byAction, byTime, byEntry := want.Leaf != nil, want.Action != "", want.SinceMS != 0, want.Seq != 0
+	byEvent := want.Type != "" || want.Subject != "" || byTime || byEntry
+	if byEvent && (byLeaf || byAction || want.Type == "" || byTime && byEntry) || !byEvent && byLeaf == byAction {
+		return nil, &wireError{badParams(machine.Refuse(machine.CodeMalformed, "give leaf, or action, or type with subject and since_ms or seq", "the request does not name exactly one thing to prove"))}
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.Timeout)
 	defer cancel()

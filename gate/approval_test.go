@@ -397,7 +397,7 @@ func TestAHumanWithoutAuthorityNeverReadsAClassifiedCall(t *testing.T) {
 
 func TestANodeThatNamesAnOlderVersionGetsNoCallMade(t *testing.T) {
 	older := tamper(func(_ *http.Request, body string) func(string) string {
-		if !strings.Contains(body, "membership.members") && !strings.Contains(body, "registry.get") {
+		if !strings.Contains(body, "membership.members") && !strings.Contains(body, "registry.grants") {
 			return nil
 		}
 		return strings.NewReplacer(fmt.Sprint(`"fsm_version":`, fsm.Version), `"fsm_version":2`, `"authority":"0"`, `"authority":"1"`).Replace

@@ -45,6 +45,7 @@ type entry struct {
 	Step          string          `json:"step"`
 	Server        string          `json:"server"`
 	Tool          string          `json:"tool"`
+	Policy        string          `json:"policy,omitempty"` // the version of one from the cluster
 	Rule          string          `json:"rule,omitempty"`
 	Arguments     json.RawMessage `json:"arguments,omitempty"`
 	ArgumentsHash string          `json:"arguments_sha256,omitempty"`

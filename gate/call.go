@@ -34,6 +34,7 @@ type call struct {
 	secrets   bool            // real has some
 	unaudited bool            // the policy keeps the arguments out of the audit
 	params    object
+	book      *rulebook            // in force when the call arrived
 	rule      *policy.Rule         // once it is known
 	decision  *Decision            // likewise
 	token     json.RawMessage      // for progress; nil: the client wants none
@@ -46,21 +47,21 @@ type call struct {
 }
 
 // receive reads a call as far as it can be read, and records it.
-func (s *session) receive(params json.RawMessage) (*call, error) {
+func (s *session) receive(book *rulebook, params json.RawMessage) (*call, error) {
 	fields := objectOf(params)
-	c := s.newCall(fields.text("name"), fields["arguments"])
+	c := book.newCall(fields.text("name"), fields["arguments"])
 	c.params, c.run, c.token = fields, s.run, objectOf(fields["_meta"])["progressToken"]
 	c.progress = s.progress(c.token)
 	return c, s.recordReceived(c)
 }
 
-func (g *Gate) newCall(tool string, arguments json.RawMessage) *call {
-	c := &call{Call: Call{Type: "tool_call", ID: ulid.Make().String(), Server: g.cfg.Policy.Server, Tool: tool}, real: arguments}
+func (b *rulebook) newCall(tool string, arguments json.RawMessage) *call {
+	c := &call{Call: Call{Type: "tool_call", ID: ulid.Make().String(), Server: b.Server, Tool: tool}, real: arguments, book: b}
 	if c.real == nil || string(c.real) == "null" {
 		c.real = json.RawMessage("{}")
 	}
-	c.Arguments, _ = g.hide(c, allSecrets(g.cfg.Policy)) // of all rules, since the tool's name may be wrong
-	c.secrets, c.unaudited = !bytes.Equal(c.Arguments, c.real), unaudited(g.cfg.Policy, c.Tool)
+	c.Arguments, _ = c.hide(allSecrets(b.Policy)) // of all rules, since the tool's name may be wrong
+	c.secrets, c.unaudited = !bytes.Equal(c.Arguments, c.real), unaudited(b.Policy, c.Tool)
 	return c
 }
 
@@ -74,15 +75,19 @@ func (g *Gate) recordReceived(c *call) error {
 
 // callTool is the only way by which a call reaches the server.
 func (s *session) callTool(ctx context.Context, params json.RawMessage) (json.RawMessage, error) {
-	c, err := s.receive(params)
-	if err == nil {
+	book, unusable := s.rulebook(ctx)
+	c, err := s.receive(book, params)
+	if unusable != nil {
+		c.rule = &policy.Rule{Name: "no policy", Then: policy.Deny}
+	}
+	if err = cmp.Or(err, unusable); err == nil {
 		err = s.admit(ctx, c)
 	}
 	if ctx.Err() != nil {
 		err = whyEnded(ctx)
 	}
 	if err == nil && c.decision != nil { // links may have changed while the call waited
-		err = cmp.Or(s.checkApproved(c), s.checkCallPaths(c))
+		err = cmp.Or(c.checkApproved(), c.checkPaths())
 	}
 	if err == nil {
 		err = s.record(c, entry{Step: stepForwarded, Decision: c.decision})
@@ -116,7 +121,7 @@ func (s *session) admit(ctx context.Context, c *call) error {
 	if c.real[0] != '{' {
 		return machine.Refuse(machine.CodeMalformed, "send an object", "the arguments are no JSON object")
 	}
-	err := s.checkCallPaths(c)
+	err := c.checkPaths()
 	if err != nil {
 		return err
 	}
@@ -145,7 +150,7 @@ func (g *Gate) apply(c *call) (decides bool, _ error) {
 	case c.rule.Then == policy.Deny:
 		return false, machine.Refuse(CodeDenied, "do without this call, or ask who keeps the policy", "the policy denies it (%s)", cmp.Or(c.Reason, c.rule.Name))
 	}
-	err := g.conceal(c)
+	err := c.conceal()
 	return err == nil, err
 }
 
@@ -210,14 +215,14 @@ func protocolMeta(name string) bool {
 
 // auditRefused records a call that is refused before it is looked at.
 func (s *session) auditRefused(req *jsonrpc.Request, why error) {
-	c, _ := s.receive(req.Params) // recordEnd logs an audit that fails
+	c, _ := s.receive(s.latest.Load(), req.Params) // recordEnd logs an audit that fails
 	s.recordEnd(c, entry{Step: stepRefused, Error: describe(why)})
 }
 
 // record adds a step of a call to the audit.
 func (g *Gate) record(c *call, e entry) error {
 	e.Time, e.Call, e.Server, e.Tool = time.Now().UTC(), c.ID, c.Server, fmt.Sprintf("%.256s", c.Tool)
-	if c.rule != nil {
+	if e.Policy = c.book.Origin(); c.rule != nil {
 		e.Rule = c.rule.Name
 	}
 	c.withhold(&e)

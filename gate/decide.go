@@ -12,7 +12,6 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
@@ -49,6 +48,8 @@ type Decision struct {
 	Outcome  string `json:"outcome"` // in words
 	// ApprovedBy lists those whose yes has counted. It is absent below state-machine version 3.
 	ApprovedBy []string `json:"approved_by,omitempty"`
+	// Emergency is the member who has ended the round alone. Approved then says whether the policy accepts that.
+	Emergency string `json:"emergency,omitempty"`
 	// Objections are as one node told them. All else is proven.
 	Objections []Objection  `json:"objections,omitempty"`
 	Proof      *proof.Proof `json:"proof"` // of the event that ended the round or the proposal
@@ -85,6 +86,7 @@ func (g *Gate) proposalOf(c *call, version uint64, id string) (p proposal, err e
 // pending is a call that has been proposed.
 type pending struct {
 	Decision
+	rule     *policy.Rule
 	protocol protocol
 	since    uint64                      // a leaf before the decision
 	step     string                      // how it came about, for the audit
@@ -93,7 +95,7 @@ type pending struct {
 
 // pendingOf is what the action with this id opens.
 func (g *Gate) pendingOf(c *call, by proposal, action string) *pending {
-	p := &pending{Decision: by.call, step: stepProposed}
+	p := &pending{Decision: by.call, rule: c.rule, step: stepProposed}
 	p.Protocol, _, _ = strings.Cut(by.kind, ".")
 	p.protocol, p.Subject = protocolOf(c.rule, g.cfg.Client, action)
 	return p
@@ -232,31 +234,18 @@ func (g *Gate) look(ctx context.Context, p *pending) error {
 	if event.Subject != p.Subject || outcome == "" {
 		return fmt.Errorf("event %d is not the decision that the node says it is", index)
 	}
-	if approved {
-		if approved, err = g.confirm(ctx, p, event); err != nil {
-			return err
-		} else if !approved {
-			outcome += ", which is not enough: " + p.protocol.requirement()
-		}
+	if approved, outcome, err = g.confirm(ctx, p, event, approved, outcome); err != nil {
+		return err
 	}
 	p.Approved, p.Outcome, p.Objections, p.Proof = approved, outcome, objections, proven
 	return nil
 }
 
-// confirm reports whether a decision that its protocol has approved also meets the rule of
-// approval, for this very call.
-func (g *Gate) confirm(ctx context.Context, p *pending, end *fsm.Record) (bool, error) {
-	record := approval.Read(end.Type, end.Data)
-	if record == nil {
-		defer g.beginScan(ctx)()
-		return p.protocol.recount(ctx, history{g.cfg.Client, p.since, end})
-	}
-	p.ApprovedBy = record.By
-	return approval.Expected{SHA256: p.CallHash, Standing: p.step == stepCovered}.Check(record) == nil, nil
-}
-
 // advice says what a caller can do about a call that was not approved.
 func (d *Decision) advice() string {
+	if d.Emergency != "" {
+		return "tell the user, and call again when all the approvers that the rule asks for can answer"
+	}
 	if slices.ContainsFunc(d.Objections, func(o Objection) bool { return o.Kind != "silent" }) {
 		return "do not repeat this call or work around it; meet the objections, or ask the user how to go on"
 	}

@@ -25,10 +25,10 @@ func Continue(r *policy.Rule) error {
 
 // CheckApproved approves a call with some arguments, and checks others against that.
 func (g *Gate) CheckApproved(tool, approved, sent string) error {
-	c := &call{Call: Call{Tool: tool}, real: json.RawMessage(approved)}
-	if err := g.conceal(c); err != nil {
+	c := &call{Call: Call{Tool: tool}, real: json.RawMessage(approved), book: g.latest.Load()}
+	if err := c.conceal(); err != nil {
 		return err
 	}
 	c.decision, c.real = &Decision{CallHash: fmt.Sprintf("%x", sha256.Sum256(c.recordedAs("")))}, json.RawMessage(sent)
-	return g.checkApproved(c)
+	return c.checkApproved()
 }

@@ -11,14 +11,13 @@ package gate
 
 import (
 	"cmp"
+	"context"
 	"log/slog"
-	"slices"
+	"sync/atomic"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
-	"github.com/deliberd/deliberd/internal/sys/protect"
-	"github.com/deliberd/deliberd/internal/sys/secret"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -48,6 +47,9 @@ const (
 // Config of a gate.
 type Config struct {
 	Policy *policy.Policy
+	// Updates, if set, has the policies that replace Policy. A call keeps the policy under which
+	// it arrived, and the server keeps the roots of Policy.
+	Updates Updates
 	// Client proposes the calls. It is [client.Proven], and its identity names its
 	// cluster. A dry run needs none.
 	Client *client.Client
@@ -61,11 +63,17 @@ type Config struct {
 	Files      *Files // optional
 }
 
-// Gate applies one policy. It is safe for concurrent use.
+// Updates is a policy that changes while a gate runs.
+type Updates interface {
+	// Latest is called before each request, which is refused if it errs. It returns the same
+	// pointer until the policy changes.
+	Latest(context.Context) (*policy.Policy, error)
+}
+
+// Gate applies a policy. It is safe for concurrent use.
 type Gate struct {
 	cfg     Config
-	key     secret.Key
-	paths   protect.Paths
+	latest  atomic.Pointer[rulebook]
 	changes changes
 	scans   chan struct{} // places for event streams, of which a node grants a principal few
 }
@@ -75,21 +83,13 @@ type Gate struct {
 func New(cfg Config) (*Gate, error) {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	g := &Gate{cfg: cfg, changes: changes{client: cfg.Client}, scans: make(chan struct{}, 4)}
-	g.paths = protectedPaths(cfg)
-	var err error
-	if g.key, err = openKey(cfg); err != nil {
-		return nil, err
-	}
-	if cfg.DryRun {
-		return g, nil
-	}
-	if cfg.Client == nil || cfg.Client.Me() == nil || cfg.Client.Me().Cluster == "" {
+	if !cfg.DryRun && (cfg.Client == nil || cfg.Client.Me() == nil || cfg.Client.Me().Cluster == "") {
 		return nil, machine.Refuse(client.CodeNoIdentity, "write the cluster into its file with `deliberd genesis accept GENESIS --as NAME`, or by registering it with `deliberd agent register NAME`", "the gate needs an identity that names its cluster, or any cluster could approve its calls")
 	}
-	for _, r := range cfg.Policy.Rules {
-		if me := cfg.Client.Me().ID; slices.Contains(r.Deciders(), me) {
-			return nil, machine.Refuse(policy.CodeBadPolicy, "give the gate an identity of its own with --as", "the gate acts as %s, who decides on its calls in %s", me, r.Name)
-		}
+	book, err := openRulebook(cfg)
+	if err != nil {
+		return nil, err
 	}
+	g.latest.Store(book)
 	return g, nil
 }

@@ -23,11 +23,15 @@ type Ending = takeover.Result
 // has approved it, and records the result. waiting is told of each decision that is opened. A dry
 // run refuses with dry_run.
 func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(string), run func([]*Decision) Ending) error {
-	c := g.newCall(a.Tool, encode(a.Arguments))
+	book, err := g.rulebook(ctx)
+	if err != nil {
+		return err
+	}
+	c := book.newCall(a.Tool, encode(a.Arguments))
 	c.run, c.progress = a.Run, waiting
 	calls, err := []*call{c}, g.recordReceived(c)
 	if err == nil {
-		calls, err = g.divide(c, a)
+		calls, err = c.divide(a)
 	}
 	if err == nil && g.cfg.DryRun {
 		return dryRun(calls)
@@ -38,7 +42,7 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 			err = g.judge(ctx, c)
 		}
 		if err == nil && c.decision != nil {
-			decisions, err = append(decisions, c.decision), cmp.Or(g.checkApproved(c), g.checkParts(c, a))
+			decisions, err = append(decisions, c.decision), cmp.Or(c.checkApproved(), c.checkParts(a))
 		}
 	}
 	if cause, given := machine.IsRefusal(context.Cause(ctx)); given {
@@ -69,17 +73,17 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 
 // divide returns the call once for each rule that must approve it, with the parts that the rule
 // holds. If none must, it returns the call with the rule that denies or allows it.
-func (g *Gate) divide(c *call, a agentcall.Call) ([]*call, error) {
-	if err := g.checkParts(c, a); err != nil {
+func (c *call) divide(a agentcall.Call) ([]*call, error) {
+	if err := c.checkParts(a); err != nil {
 		return []*call{c}, err
 	}
-	applying, err := g.cfg.Policy.RulesOfParts(a, c.real)
+	applying, err := c.book.RulesOfParts(a, c.real)
 	if err != nil {
 		return []*call{c}, err
 	}
 	all := slices.Concat(applying...)
 	denies := slices.IndexFunc(all, func(r *policy.Rule) bool { return r.Then == policy.Deny })
-	held := slices.DeleteFunc(slices.Clone(g.cfg.Policy.Rules), func(r *policy.Rule) bool { return r.Then != "" || !slices.Contains(all, r) })
+	held := slices.DeleteFunc(slices.Clone(c.book.Rules), func(r *policy.Rule) bool { return r.Then != "" || !slices.Contains(all, r) })
 	if c.rule = all[max(0, denies)]; denies >= 0 || len(held) == 0 {
 		return []*call{c}, nil
 	}
@@ -119,16 +123,16 @@ func dryRun(calls []*call) error {
 	return machine.Refuse(CodeDryRun, "make the call without a dry run", "this is a dry run").With("rules", rules)
 }
 
-// checkParts is [Gate.checkCallPaths] for a call whose paths are known, unless its tool is not.
-func (g *Gate) checkParts(c *call, a agentcall.Call) error {
+// checkParts is [call.checkPaths] for a call whose paths are known, unless its tool is not.
+func (c *call) checkParts(a agentcall.Call) error {
 	if strings.Contains(a.Tool, ":") {
-		return g.checkCallPaths(c)
+		return c.checkPaths()
 	}
 	var texts []string
 	for _, part := range a.Parts {
 		texts = slices.Concat(texts, part.Words, part.Paths)
 	}
-	return c.protected(g.checkPaths("", encode(texts)))
+	return c.protected(c.book.checkPaths("", encode(texts)))
 }
 
 // judge returns nil for a call that its rule allows or approves. Its error has the objections.

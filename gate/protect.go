@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"context"
 	"encoding/json"
 	"path/filepath"
 	"slices"
@@ -47,16 +48,16 @@ func absolute(paths []string) (out []string) {
 }
 
 // checkPaths denies a request that leads to a protected path. The error quotes no argument.
-func (g *Gate) checkPaths(tool string, arguments json.RawMessage) error {
-	if path := g.paths.Reached(tool, arguments); path != "" {
+func (b *rulebook) checkPaths(tool string, arguments json.RawMessage) error {
+	if path := b.paths.Reached(tool, arguments); path != "" {
 		return machine.Refuse(CodeDenied, "name a path that is neither inside it nor above it", "the policy denies it (%s is protected)", path)
 	}
 	return nil
 }
 
-// checkCallPaths is [Gate.checkPaths] for all that a tool call brings to the server.
-func (g *Gate) checkCallPaths(c *call) error {
-	return c.protected(g.checkPaths(c.Tool, slices.Concat(c.real, c.params["inputResponses"])))
+// checkPaths is [rulebook.checkPaths] for all that a tool call brings to the server.
+func (c *call) checkPaths() error {
+	return c.protected(c.book.checkPaths(c.Tool, slices.Concat(c.real, c.params["inputResponses"])))
 }
 
 // protected names the rule of a call that the check of its paths has denied.
@@ -67,12 +68,15 @@ func (c *call) protected(err error) error {
 	return err
 }
 
-// checkRequestPaths is [Gate.checkPaths] for the other requests, such as resources/read.
-func (g *Gate) checkRequestPaths(req *jsonrpc.Request) error {
-	if req.Method == methodInitialize {
+// checkRequestPaths is [rulebook.checkPaths] for the other requests, such as resources/read.
+func (g *Gate) checkRequestPaths(ctx context.Context, req *jsonrpc.Request) error {
+	if req.Method == methodInitialize || req.Method == methodPing {
 		return nil
 	}
-	err := g.checkPaths("", req.Params)
+	book, err := g.rulebook(ctx)
+	if err == nil {
+		err = book.checkPaths("", req.Params)
+	}
 	if err != nil {
 		g.cfg.Log.Warn("a request is denied", "method", req.Method, "error", err)
 	}

@@ -50,6 +50,9 @@ type agoraRound struct {
 }
 
 func (r agoraRound) requirement() string {
+	if r.rule.Ruled() {
+		return "the rule of " + r.rule.Domain + " must be met"
+	}
 	return fmt.Sprintf("%d approvers must vote yes, and neither the gate nor a grant without authority counts", r.rule.Approvals)
 }
 

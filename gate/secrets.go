@@ -35,14 +35,14 @@ func openKey(cfg Config) (secret.Key, error) {
 }
 
 // hide is the recorded form of a call's real arguments.
-func (g *Gate) hide(c *call, names secret.Names) (recorded json.RawMessage, forged bool) {
-	return g.key.Hide(secret.Call{Server: c.Server, Tool: c.Tool}, names, c.real)
+func (c *call) hide(names secret.Names) (recorded json.RawMessage, forged bool) {
+	return c.book.key.Hide(secret.Call{Server: c.Server, Tool: c.Tool}, names, c.real)
 }
 
 // conceal sets the arguments that approvers see.
-func (g *Gate) conceal(c *call) error {
+func (c *call) conceal() error {
 	var forged bool
-	if c.Arguments, forged = g.hide(c, g.cfg.Policy.SecretsOf(c.Tool)); forged {
+	if c.Arguments, forged = c.hide(c.book.SecretsOf(c.Tool)); forged {
 		return machine.Refuse(policy.CodeBadArguments, "send the real value", "an argument begins with %s, which marks the values that the gate has hidden", toolcall.HiddenPrefix)
 	}
 	return nil
@@ -56,9 +56,9 @@ func (c Call) recordedAs(id string) json.RawMessage {
 }
 
 // checkApproved checks the real arguments, with their secrets, against the approved hash.
-func (g *Gate) checkApproved(c *call) error {
+func (c *call) checkApproved() error {
 	sent := c.Call
-	sent.Arguments, _ = g.hide(c, g.cfg.Policy.SecretsOf(c.Tool))
+	sent.Arguments, _ = c.hide(c.book.SecretsOf(c.Tool))
 	if fmt.Sprintf("%x", canon.Hash(sent.recordedAs(c.decision.CallID))) != c.decision.CallHash {
 		return machine.Refuse(client.CodeUnproven, "call again", "its arguments are not those that were approved")
 	}

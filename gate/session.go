@@ -35,6 +35,7 @@ const (
 	methodCall       = "tools/call"
 	methodList       = "tools/list"
 	methodInitialize = "initialize"
+	methodPing       = "ping"
 	ownID            = "deliberd-gate-" // begins the ids of the gate's requests
 )
 
@@ -144,7 +145,7 @@ func (s *session) fromClient(ctx context.Context, m jsonrpc.Message) {
 
 // relay passes a request on as it is, and notes that the server owes a response.
 func (s *session) relay(ctx context.Context, req *jsonrpc.Request) error {
-	if err := s.checkRequestPaths(req); err != nil {
+	if err := s.checkRequestPaths(ctx, req); err != nil {
 		return err
 	}
 	s.mu.Lock()

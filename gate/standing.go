@@ -47,9 +47,9 @@ func (g *Gate) useStanding(ctx context.Context, c *call) (*Decision, error) {
 	if !toolcall.Covered(c.parts, scopes) {
 		return nil, machine.Refuse(client.CodeUnproven, "revoke it with `deliberd standing revoke`", "the standing approval %s does not cover this call", result.Standing[0].Subject)
 	}
-	p := &pending{Decision: want.call, protocol: standingUse{want.call.CallHash}, since: result.Since, step: stepCovered}
+	p := &pending{Decision: want.call, rule: c.rule, protocol: standingUse{want.call.CallHash}, since: result.Since, step: stepCovered}
 	p.Protocol, p.Subject = protocolStanding, result.Standing[0].Subject
-	if err := g.await(ctx, c, p, 0); err != nil {
+	if err := g.await(ctx, c, p, 0); err != nil || !p.Approved { // the policy demands more, which a decision may give
 		return nil, err
 	}
 	return &p.Decision, nil

@@ -23,8 +23,8 @@ const (
 // lenient server might run a tool that the policy guards.
 type catalog struct {
 	known   atomic.Pointer[toolList]
-	changes atomic.Uint64 // counts the signs that the tools have changed
-	fits    atomic.Bool   // the policy has passed its check; tools may come and go afterwards
+	changes atomic.Uint64                 // counts the signs that the tools have changed
+	fits    atomic.Pointer[policy.Policy] // the last that has passed its check; tools may come and go afterwards
 }
 
 // toolList is one listing of all tools, and what it is valid for.
@@ -57,8 +57,8 @@ func sessionOf(conn transport.Conn) string {
 
 // listTools passes tools/list on, unless the policy does not fit the server.
 func (s *session) listTools(ctx context.Context, params json.RawMessage) (json.RawMessage, error) {
-	if !s.tools.fits.Load() {
-		if _, err := s.loadTools(ctx, objectOf(params)); err != nil {
+	if book, _ := s.rulebook(ctx); s.tools.fits.Load() != book.Policy { // without a usable policy, each call says why
+		if _, err := s.loadTools(ctx, book.Policy, objectOf(params)); err != nil {
 			return nil, err
 		}
 	}
@@ -73,10 +73,11 @@ func (s *session) listTools(ctx context.Context, params json.RawMessage) (json.R
 // match finds a call's rule, and its arguments as they were judged. It refuses a tool or
 // arguments, and relies on readOnlyHint, only by a list that it has just read.
 func (s *session) match(ctx context.Context, c *call) (*policy.Rule, json.RawMessage, error) {
-	if rule, arguments, err := s.matchAmong(s.knownTools(), c); err == nil && !rule.ReadOnly {
+	checked := s.tools.fits.Load() == c.book.Policy
+	if rule, arguments, err := s.matchAmong(s.knownTools(), c); checked && err == nil && !rule.ReadOnly {
 		return rule, arguments, nil
 	}
-	tools, err := s.loadTools(ctx, c.params)
+	tools, err := s.loadTools(ctx, c.book.Policy, c.params)
 	if err != nil {
 		return nil, c.real, serverError(err)
 	}
@@ -88,12 +89,12 @@ func (s *session) matchAmong(tools []policy.Tool, c *call) (*policy.Rule, json.R
 	if i < 0 {
 		return nil, c.real, machine.Refuse(policy.CodeUnknownTool, "call one that tools/list names", "the server has no tool %.128q", c.Tool)
 	}
-	return s.cfg.Policy.Match(tools[i], c.real)
+	return c.book.Match(tools[i], c.real)
 }
 
 // loadTools lists the tools in the protocol version of the client's request, and checks
 // the policy against them until it has passed once.
-func (s *session) loadTools(ctx context.Context, request object) ([]policy.Tool, error) {
+func (s *session) loadTools(ctx context.Context, p *policy.Policy, request object) ([]policy.Tool, error) {
 	meta := objectOf(request["_meta"])
 	maps.DeleteFunc(meta, func(name string, _ json.RawMessage) bool { return !protocolMeta(name) })
 	params := object{"_meta": encode(meta)}
@@ -116,12 +117,12 @@ func (s *session) loadTools(ctx context.Context, request object) ([]policy.Tool,
 		list.tools, params["cursor"] = append(list.tools, page.Tools...), encode(page.NextCursor)
 		list.expireBy(objectOf(res.Result)["ttlMs"])
 	}
-	if !s.tools.fits.Load() {
-		if err := s.cfg.Policy.Check(list.tools); err != nil {
+	if s.tools.fits.Load() != p {
+		if err := p.Check(list.tools); err != nil {
 			s.cfg.Log.Error("no tool can be called", "error", err)
 			return nil, err
 		}
-		s.tools.fits.Store(true)
+		s.tools.fits.Store(p)
 	}
 	s.tools.known.Store(&list)
 	return list.tools, nil

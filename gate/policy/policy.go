@@ -65,6 +65,8 @@ type Policy struct {
 	Roots []string `yaml:"roots"`
 	// Standing, if false, forbids standing approvals under rules without their own setting.
 	Standing *bool `yaml:"standing"`
+
+	origin string // see [ParseShared]
 }
 
 // Rule says what happens to some calls: exactly one of Then, Agora, ACP and Deliberatic is set.
@@ -92,6 +94,8 @@ type Rule struct {
 	Paths    []string `yaml:"paths"`
 	// Standing, if false, forbids standing approvals: each call needs its own decision.
 	Standing *bool `yaml:"standing"`
+	// Proof is what the proof of an approval must show besides the approval.
+	Proof Proof `yaml:"proof"`
 
 	usages    []usage    // of Commands
 	patterns  []wildcard // of Tools
@@ -161,7 +165,7 @@ func (p *Policy) prepare() error {
 		r.Takeover = cmp.Or(r.Takeover, &p.Takeover)
 		r.Standing = cmp.Or(r.Standing, p.Standing, new(true))
 		r.Then = input.Fold(r.Then, Allow, Deny)
-		if err := cmp.Or(r.prepare(), r.prepareParts(), checkSecrets(r.Secrets)); err != nil {
+		if err := cmp.Or(r.prepare(), r.prepareParts(), r.prepareProof(), checkSecrets(r.Secrets)); err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
 	}

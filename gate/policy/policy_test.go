@@ -151,7 +151,7 @@ func TestMistakesInAPolicyAreNamed(t *testing.T) {
 		{rule("{tools: [a], then: allow, when: tool}"), "not true or false"},
 		{rule("{tools: [a], agora: {voters: [b], approvals: 2}}"), "cannot give"},
 		{rule("{tools: [a], agora: {voters: [b, b]}}"), "voters"},
-		{rule("{tools: [a], agora: {domain: b}}"), "approvals"},
+		{rule("{tools: [a], agora: {vetoers: [b]}}"), "voters or a domain"},
 		{rule("{tools: [a], acp: {domain: b}}"), "quorum"},
 		{rule("{tools: [a], acp: {domain: a..b, quorum: 1}}"), "domain"},
 		{rule("{tools: [a], deliberatic: {participants: [b, c]}}"), "3 participants"},

@@ -22,7 +22,12 @@ type Agora struct {
 	Domain    string   `yaml:"domain"`    // instead of Voters: all who have authority in it
 	Approvals uint64   `yaml:"approvals"` // yes votes that a call needs; more than half of Voters by default
 	Vetoers   []string `yaml:"vetoers"`
+
+	ruled bool // Approvals was left out
 }
+
+// Ruled reports whether the number of approvals is left to the rule of the domain, which must then have one.
+func (a *Agora) Ruled() bool { return a != nil && a.ruled }
 
 // ACP makes a call a proposal, to which those with a grant in the domain respond.
 type ACP struct {
@@ -98,8 +103,10 @@ func (r *Rule) prepareProposal() error {
 		if a.Approvals = cmp.Or(a.Approvals, uint64(len(a.Voters)/2+1)); a.Approvals > uint64(len(a.Voters)) {
 			return fmt.Errorf("%d voters cannot give %d approvals", len(a.Voters), a.Approvals)
 		}
+	case a != nil && a.Approvals == 0 && a.Domain == "":
+		return errors.New("agora needs voters or a domain")
 	case a != nil && a.Approvals == 0:
-		return errors.New("agora needs voters, or a domain and approvals")
+		a.Approvals, a.ruled = 1, true
 	case r.ACP != nil && r.ACP.Human == (r.ACP.Quorum > 0):
 		return errors.New("acp needs either a quorum or human: true")
 	case r.ACP != nil && r.ACP.Human && r.ACP.Override:
@@ -134,6 +141,8 @@ func (r *Rule) String() string {
 		return cmp.Or(strings.Join(named, ", "), "the grant holders in "+domain)
 	}
 	switch {
+	case r.Agora.Ruled():
+		return fmt.Sprintf("wait for the approvals that the rule of %s asks for (Agora)", r.Agora.Domain)
 	case r.Agora != nil:
 		return fmt.Sprintf("wait for %d of %s (Agora)", r.Agora.Approvals, among(r.Agora.Voters, r.Agora.Domain))
 	case r.ACP != nil && r.ACP.Human:

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,7 +17,7 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/gate/transport"
-	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/internal/service/policycache"
 )
 
 // GateOptions are the flags of deliberd gate, and what follows "--".
@@ -27,7 +26,11 @@ type GateOptions struct {
 	headers, command        []string
 	workdir, secretsKey     string
 	dryRun                  bool
+	stateDir                string
 	parsed                  *policy.Policy // instead of the file
+
+	source *policycache.Source // of a policy in the cluster, once it is opened
+	cached string              // the path of its files, without their endings
 }
 
 func (a *app) gateCommand() *cobra.Command {
@@ -62,12 +65,12 @@ is forwarded once. Otherwise the client is told who objected and why. Example po
 		},
 	}
 	f := cmd.PersistentFlags()
-	f.StringVar(&o.Policy, "policy", "gate.yaml", "policy file, which says which calls are allowed and who decides on the others")
+	f.StringVar(&o.Policy, "policy", "gate.yaml", "policy file, or domain:NAME for the one in a domain's record; it says which calls are allowed and who decides on the others")
 	f.StringVar(&o.key, "key", "", "identity that proposes the calls: an identity file, or a name in the keys directory (default: --as)")
 	f.StringVar(&o.url, "url", "", "URL of a Streamable HTTP MCP server, instead of COMMAND")
 	f.StringArrayVar(&o.headers, "header", nil, "HTTP header for --url, as 'Name: value'; $VARIABLES are expanded from the environment (repeatable)")
 	f.StringVar(&o.workdir, "workdir", "", "working directory of COMMAND (default: the current directory)")
-	f.StringVar(&o.audit, "audit", "", "audit log of all calls (default: NAME.audit.jsonl next to the policy file)")
+	o.stateFlags(f)
 	f.StringVar(&o.secretsKey, "secrets-key", "", "key file for the HMACs of secret arguments, created if missing (default: NAME.secrets.key next to the identity file)")
 	f.BoolVar(&o.dryRun, "dry-run", false, "report what would happen to each call, without proposing or forwarding it")
 	cmd.AddCommand(a.gateInitCommand(o), a.gateCheckCommand(o), a.gateCallCommand(o), a.stopCommand("gate"))
@@ -108,21 +111,9 @@ func (o *GateOptions) beforeCommand(check cobra.PositionalArgs) cobra.Positional
 	}
 }
 
-func (o *GateOptions) ReadPolicy() (*policy.Policy, error) {
-	if o.parsed != nil {
-		return o.parsed, nil
-	}
-	f, err := input.Read(o.Policy, policy.MaxBytes)
-	if err != nil {
-		return nil, input.Refusal(policy.CodeBadPolicy, err)
-	}
-	p, err := policy.Parse(f.Text)
-	return p, cli.InFile(o.Policy, err)
-}
-
 // serveGate serves one client.
 func (a *app) serveGate(ctx context.Context, o *GateOptions, caller transport.Conn) error {
-	return a.withGate(o, slog.New(slog.NewTextHandler(a.Err, nil)), nil, func(g *gate.Gate) error {
+	return a.withGate(ctx, o, slog.New(slog.NewTextHandler(a.Err, nil)), nil, func(g *gate.Gate) error {
 		server, err := o.connect()
 		if err != nil {
 			return err
@@ -132,10 +123,13 @@ func (a *app) serveGate(ctx context.Context, o *GateOptions, caller transport.Co
 }
 
 // withGate makes the gate that the options describe. own are further files that `protect: [gate]` covers.
-func (a *app) withGate(o *GateOptions, log *slog.Logger, own []string, f func(*gate.Gate) error) (err error) {
+func (a *app) withGate(ctx context.Context, o *GateOptions, log *slog.Logger, own []string, f func(*gate.Gate) error) (err error) {
 	cfg := gate.Config{DryRun: o.dryRun, Log: log}
-	if cfg.Policy, err = o.ReadPolicy(); err != nil {
+	if cfg.Policy, err = a.policyOf(ctx, o); err != nil {
 		return err
+	}
+	if o.source != nil && o.parsed == nil {
+		cfg.Updates = o.source
 	}
 	identity := a.IdentityPath(cmp.Or(o.key, a.Cfg.As, cli.LocalGate))
 	cfg.SecretsKey, cfg.Files = cmp.Or(o.secretsKey, secretsKeyOf(identity)), a.gateFiles(o, identity)
@@ -145,7 +139,10 @@ func (a *app) withGate(o *GateOptions, log *slog.Logger, own []string, f func(*g
 			return err
 		}
 	}
-	if cfg.Audit, err = gate.OpenAudit(cmp.Or(o.audit, strings.TrimSuffix(o.Policy, filepath.Ext(o.Policy))+".audit.jsonl")); err != nil {
+	if err := o.makeStateDir(); err != nil {
+		return err
+	}
+	if cfg.Audit, err = gate.OpenAudit(o.auditPath()); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, cfg.Audit.Close()) }()

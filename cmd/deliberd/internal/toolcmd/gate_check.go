@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/service/approvers"
@@ -30,11 +31,15 @@ func (a *app) gateCheckCommand(o *GateOptions) *cobra.Command {
 		Long: `Check a policy against the server's tools and show the rules for each.
 
 If the cluster can be reached, the command also fails for a rule that nobody can
-approve. Name the gate with --as or --key to have its own grants checked too.`,
+approve, or that the rule of its domain would refuse. It warns of a domain that needs a
+claim. Name the gate with --as or --key to have its own grants and owner checked too.`,
 		Example: "  deliberd gate check --policy gate.yaml -- npx -y @modelcontextprotocol/server-filesystem /srv",
 		Args:    o.beforeCommand(cli.Args()),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			p, err := o.ReadPolicy()
+			if err := a.refreshPolicy(cmd.Context(), o); err != nil {
+				return err
+			}
+			p, err := a.policyOf(cmd.Context(), o)
 			if err != nil {
 				return err
 			}
@@ -79,7 +84,7 @@ func (a *app) checkApprovers(cmd *cobra.Command, o *GateOptions, p *policy.Polic
 	if !slices.ContainsFunc(p.Rules, asksSomebody) {
 		return nil
 	}
-	var problems []string
+	var problems, warnings []string
 	a.Cfg.As = cmp.Or(o.key, a.Cfg.As)
 	err := a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 		e := electorate{ctx: ctx, client: c}
@@ -91,11 +96,17 @@ func (a *app) checkApprovers(cmd *cobra.Command, o *GateOptions, p *policy.Polic
 				problems = append(problems, r.Name+": "+problem)
 			}
 		}
+		warnings = e.warnings
 		return e.err
 	})
 	if err != nil {
 		fmt.Fprintf(a.Err, "warning: the approvers are not checked: %s\n", cli.Describe(err).Message)
-	} else if len(problems) > 0 {
+		return nil
+	}
+	for _, warning := range warnings {
+		a.Warn(warning)
+	}
+	if len(problems) > 0 {
 		return &client.Error{Code: "no_approver", Message: "some calls can never be approved: " + strings.Join(problems, "; "),
 			Fix: "correct the policy, or have an operator run `deliberd agent register` and `deliberd agent grant`", Data: map[string]any{"problems": problems}}
 	}
@@ -108,60 +119,87 @@ type electorate struct {
 	client *client.Client
 	gate   string // "": not known
 	err    error
+
+	found    []string // problems of the rule that is being checked
+	warnings []string
+	speaks   uint64 // the state-machine version, once it is known
 }
 
-func (e *electorate) problems(r *policy.Rule) (found []string) {
-	if !asksSomebody(r) {
+func (e *electorate) report(wrong bool, format string, args ...any) {
+	if wrong {
+		e.found = append(e.found, fmt.Sprintf(format, args...))
+	}
+}
+
+func (e *electorate) warn(format string, args ...any) {
+	e.warnings = append(e.warnings, fmt.Sprintf(format, args...))
+}
+
+// problems lists why a rule can never approve a call.
+func (e *electorate) problems(r *policy.Rule) []string {
+	if e.found = nil; !asksSomebody(r) {
 		return nil
 	}
-	report := func(wrong bool, format string, args ...any) {
-		if wrong {
-			found = append(found, fmt.Sprintf(format, args...))
-		}
+	d := e.domain(r.Domain())
+	e.checkNamed(r)
+	if d.Record != nil && d.Record.Rule != nil {
+		e.checkRuled(r, d)
+	} else if !r.Agora.Ruled() {
+		e.checkHolders(r)
 	}
+	e.checkDemands(r, d)
+	e.checkGrant(r, d)
+	e.checkClaim(r, d)
+	e.report(*r.Takeover && e.version() < takeover.Since, "takeover needs state-machine version %d, and the cluster has an older one", takeover.Since)
+	return e.found
+}
+
+// checkNamed checks the principals that a rule names. A round leaves out revoked voters while enough remain.
+func (e *electorate) checkNamed(r *policy.Rule) {
+	var revoked []string
 	for _, id := range r.Deciders() {
 		who := e.principal(id)
-		report(!who.Active, "%s is not registered, or revoked", id)
-		report(id == e.gate, "%s is the gate itself", id)
-		report(who.Active && who.Kind == machine.Agent && r.Deliberatic != nil && slices.Contains(r.Deliberatic.Reviewers, id), "the reviewer %s is an agent", id)
+		votes := r.Agora != nil && slices.Contains(r.Agora.Voters, id) && !slices.Contains(r.Agora.Vetoers, id)
+		if votes && who.ID != "" && !who.Active && e.version() >= authority.Since {
+			revoked = append(revoked, id)
+			continue
+		}
+		e.report(!who.Active, "%s is not registered, or revoked", id)
+		e.report(id == e.gate, "%s is the gate itself", id)
+		e.report(who.Active && who.Kind == machine.Agent && r.Deliberatic != nil && slices.Contains(r.Deliberatic.Reviewers, id), "the reviewer %s is an agent", id)
 	}
+	if revoked == nil {
+		return
+	}
+	if left := uint64(len(r.Agora.Voters) - len(revoked)); left < r.Agora.Approvals {
+		e.report(true, "it needs %d approvals, and only %d can vote without the revoked %s", r.Agora.Approvals, left, strings.Join(revoked, ", "))
+	} else {
+		e.warn("%s goes on without its revoked voters: %s", r.Name, strings.Join(revoked, ", "))
+	}
+}
+
+// checkHolders checks that a domain without a rule has enough grant holders.
+func (e *electorate) checkHolders(r *policy.Rule) {
 	switch {
 	case r.Agora != nil && r.Agora.Domain != "":
 		others, all := e.holders(r.Agora.Domain, "")
-		report(others < r.Agora.Approvals, "it needs %d approvals, and %d can vote in %s", r.Agora.Approvals, others, r.Agora.Domain)
-		report(r.Agora.Approvals <= all/2 && e.version() < approval.Since, "below state-machine version 3, Agora needs more than half of the %d grant holders in %s, not %d", all, r.Agora.Domain, r.Agora.Approvals)
+		e.report(others < r.Agora.Approvals, "it needs %d approvals, and %d can vote in %s", r.Agora.Approvals, others, r.Agora.Domain)
+		e.report(r.Agora.Approvals <= all/2 && e.version() < approval.Since, "below state-machine version 3, Agora needs more than half of the %d grant holders in %s, not %d", all, r.Agora.Domain, r.Agora.Approvals)
 	case r.ACP != nil && r.ACP.Human:
 		humans, _ := e.holders(r.ACP.Domain, machine.Human)
-		report(humans == 0, "no human holds a grant with authority in %s", r.ACP.Domain)
+		e.report(humans == 0, "no human holds a grant with authority in %s", r.ACP.Domain)
 	case r.ACP != nil:
 		others, _ := e.holders(r.ACP.Domain, "")
-		report(others < r.ACP.Quorum, "it needs %d responses, and %d can respond in %s", r.ACP.Quorum, others, r.ACP.Domain)
+		e.report(others < r.ACP.Quorum, "it needs %d responses, and %d can respond in %s", r.ACP.Quorum, others, r.ACP.Domain)
 	case r.Deliberatic != nil && len(r.Deliberatic.Participants) > 0 && r.Deliberatic.Domain != "":
 		counting := e.counting(r.Deliberatic.Domain, r.Deliberatic.Participants)
 		for _, id := range r.Deliberatic.Participants {
-			report(!slices.Contains(counting, id), "%s has no authority in %s", id, r.Deliberatic.Domain)
+			e.report(!slices.Contains(counting, id), "%s has no authority in %s", id, r.Deliberatic.Domain)
 		}
 	case r.Deliberatic != nil && len(r.Deliberatic.Participants) == 0:
 		others, _ := e.holders(r.Deliberatic.Domain, "")
-		report(others < deliberatic.DefaultMinimum, "a round needs %d participants, and %d can take part in %s", deliberatic.DefaultMinimum, others, r.Deliberatic.Domain)
+		e.report(others < deliberatic.DefaultMinimum, "a round needs %d participants, and %d can take part in %s", deliberatic.DefaultMinimum, others, r.Deliberatic.Domain)
 	}
-	if domain := proposersDomain(r); domain != "" && e.gate != "" {
-		covers := func(g machine.Grant) bool { return registry.Covers(g.Pattern, domain) }
-		report(!slices.ContainsFunc(e.principal(e.gate).Grants, covers), "the gate %s holds no grant in %s", e.gate, domain)
-	}
-	report(*r.Takeover && e.version() < takeover.Since, "takeover needs state-machine version %d, and the cluster has an older one", takeover.Since)
-	return found
-}
-
-// proposersDomain is the domain in which the gate needs a grant, or "".
-func proposersDomain(r *policy.Rule) string {
-	switch {
-	case r.ACP != nil:
-		return r.ACP.Domain
-	case r.Deliberatic != nil:
-		return r.Deliberatic.Domain
-	}
-	return ""
 }
 
 // lookUp runs a query unless an earlier one has failed. What is not found is the zero value.
@@ -179,13 +217,20 @@ func (e *electorate) principal(id string) registry.View {
 }
 
 func (e *electorate) version() uint64 {
-	return lookUp(e, membership.QueryMembers, membership.None{}).FSMVersion
+	if e.speaks == 0 {
+		e.speaks = lookUp(e, membership.QueryMembers, membership.None{}).FSMVersion
+	}
+	return e.speaks
 }
 
 // holders counts the active principals with a grant in a domain: those who count as approvers, and all.
 func (e *electorate) holders(domain string, kind machine.PrincipalKind) (others, all uint64) {
-	var ids []string
-	params := registry.ListParams{Domain: domain, Kind: kind}
+	ids := e.active(registry.ListParams{Domain: domain, Kind: kind})
+	return uint64(len(e.counting(domain, ids))), uint64(len(ids))
+}
+
+// active lists the active principals that match.
+func (e *electorate) active(params registry.ListParams) (ids []string) {
 	for more := true; more; more = params.After != "" {
 		page := lookUp(e, registry.QueryList, params)
 		for _, who := range page.Principals {
@@ -195,13 +240,15 @@ func (e *electorate) holders(domain string, kind machine.PrincipalKind) (others,
 		}
 		params.After = page.Next
 	}
-	return uint64(len(e.counting(domain, ids))), uint64(len(ids))
+	return ids
 }
+
+func (e *electorate) registry() approval.Registry { return approvers.Registry(e.ctx, e.client) }
 
 // counting keeps the principals who count as approvers, unless an earlier query has failed.
 func (e *electorate) counting(domain string, ids []string) (kept []string) {
 	if e.err == nil {
-		kept, e.err = approval.Counting(approvers.Registry(e.ctx, e.client), e.gate, domain, ids)
+		kept, e.err = approval.Counting(e.registry(), e.gate, domain, ids)
 	}
 	return kept
 }

@@ -34,7 +34,11 @@ func (a *app) gateFiles(o *GateOptions, identity string) *gate.Files {
 	if dir, _ := filepath.Abs(filepath.Dir(identity)); !slices.ContainsFunc(append([]string{workdir}, f.Served...), isBelow(dir)) {
 		f.Own = append(f.Own, dir)
 	}
-	f.Own = append(f.Own, identity, o.Policy)
+	if f.Own = append(f.Own, identity); o.source != nil {
+		f.Own = append(f.Own, o.cacheDir())
+	} else {
+		f.Own = append(f.Own, o.Policy)
+	}
 	return f
 }
 

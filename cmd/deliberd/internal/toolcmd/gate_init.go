@@ -81,6 +81,12 @@ entry.`,
 }
 
 func (g *gateInit) run(cmd *cobra.Command) error {
+	if g.o.inCluster() {
+		return &cli.UsageError{
+			Message: "gate init writes a policy file, and " + g.o.Policy + " is in the cluster",
+			Fix:     "have your MCP client start `deliberd gate --policy " + g.o.Policy + "` with a registered identity",
+		}
+	}
 	ctx := cmd.Context()
 	clients, err := g.chosenClients()
 	if err != nil {

@@ -2,6 +2,7 @@ package toolcmd
 
 import (
 	"cmp"
+	"context"
 	_ "embed" // the starting policy
 	"fmt"
 	"io"
@@ -44,9 +45,9 @@ func agentNamed(name string) (clientconfig.Client, error) {
 // guardFlags declares the flags of a command that decides on calls without an MCP server.
 func (o *GateOptions) guardFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.Policy, "policy", "", "policy file (default: the one that 'deliberd hook install' has written)")
+	f.StringVar(&o.Policy, "policy", "", "policy file, or domain:NAME for the one in a domain's record (default: the one that 'deliberd hook install' has written)")
 	f.StringVar(&o.key, "key", "", "identity that proposes the calls: an identity file, or a name in the keys directory (default: --as)")
-	f.StringVar(&o.audit, "audit", "", "audit log of all calls (default: NAME.audit.jsonl next to the policy file)")
+	o.stateFlags(f)
 }
 
 // hookPolicyPath is next to the local node's other policies, also if the hook uses another cluster.
@@ -67,8 +68,8 @@ func (a *app) loadGuard(cmd *cobra.Command, o *GateOptions) (err error) {
 }
 
 // readKinds reads a policy for a hook or for exec.
-func (o *GateOptions) readKinds() (*policy.Policy, error) {
-	p, err := o.ReadPolicy()
+func (a *app) readKinds(ctx context.Context, o *GateOptions) (*policy.Policy, error) {
+	p, err := a.policyOf(ctx, o)
 	if err != nil {
 		return nil, err
 	}
@@ -81,6 +82,7 @@ type HookSetup struct {
 	Settings clientFile            `json:"settings"`
 	Policy   string                `json:"policy"`
 	Written  bool                  `json:"written"` // false: the policy was there
+	Audit    string                `json:"audit"`
 	Console  clustercmd.SignInLink `json:"console"`
 	Skipped  []string              `json:"skipped,omitempty"` // why the agent would not run the hook yet
 }
@@ -99,7 +101,8 @@ commands, and holds the rest. All agents share it.
 If no cluster is configured, the command creates a node in your data directory. By
 default no key that can approve is left in a file: only the browser that opens the
 link has one. With a configured cluster, name with --as an agent identity that an
-operator has registered and granted the policy's domain.
+operator has registered and granted the policy's domain. With --policy domain:NAME, the
+hook follows the policy in that domain's record.
 
 That default, --approver-key browser, is stricter than that of "gate init" and
 "sdk init", because a coding agent has a shell and could read a key file. That browser
@@ -107,7 +110,7 @@ can add people and upgrade the node. To add programs, use --approver-key passphr
 
 Running the command again keeps the policy and the identities. Do so after you raise
 a timeout in the policy.`,
-		Example: "  deliberd hook install claude-code\n  deliberd hook install codex --approver-key passphrase\n  deliberd hook install gemini --node https://deliberd.example --as kim-laptop.json --policy team.yaml",
+		Example: "  deliberd hook install claude-code\n  deliberd hook install codex --approver-key passphrase\n  deliberd hook install gemini --node https://deliberd.example --as kim-laptop.json --policy domain:acme.agents",
 		Args:    cli.Args("AGENT"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			agent, err := agentNamed(given[0])
@@ -130,17 +133,13 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 		return err
 	}
 	var out HookSetup
-	if s.o.Policy == "" {
-		if s.o.Policy, err = s.hookPolicyPath(s.local); err != nil {
+	p := &policy.Policy{} // one in the cluster is fetched by the enrolled identity, and earns nobody a grant
+	if !s.o.inCluster() {
+		if p, out.Written, err = s.placeHookPolicy(cmd.Context()); err != nil {
 			return err
 		}
-	}
-	if out.Written, err = s.o.writePolicy(strings.Replace(hookPolicy, "SECRETS\n", starterSecrets, 1)); err != nil {
-		return err
-	}
-	p, err := s.o.readKinds()
-	if err != nil {
-		return err
+	} else if s.local && (s.reset || !cli.Exists(s.ConfigPath())) {
+		return &cli.UsageError{Message: s.o.Policy + " is in a cluster, and none is named", Fix: "add --node and --as"}
 	}
 	unlock, err := s.begin(cmd)
 	if err != nil {
@@ -148,6 +147,12 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	}
 	defer unlock()
 	if out.Console, err = s.enrol(cmd, p); err != nil {
+		return err
+	}
+	if err := s.refreshPolicy(cmd.Context(), s.o); err != nil {
+		return err
+	}
+	if p, err = s.readKinds(cmd.Context(), s.o); err != nil {
 		return err
 	}
 	hook, err := s.commandLine("hook", "run", string(agent), "--wait", (longestWait(p) + proofMargin).String())
@@ -167,9 +172,10 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 		s.Warn(cli.Describe(err).Message)
 	}
 	_, out.Skipped, _ = s.hookOf(cmd, agent) // the settings have just been read
-	out.Policy = s.o.Policy
+	out.Policy, out.Audit = cmp.Or(p.Origin(), s.o.Policy), s.o.auditPath()
 	return s.Show(out, func(w io.Writer) {
-		cli.Facts(w, "settings", out.Settings.Path+cli.Yes(!out.Settings.Written, " (unchanged)"), "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "node", s.nodeText("hook"))
+		cli.Facts(w, "settings", out.Settings.Path+cli.Yes(!out.Settings.Written, " (unchanged)"), "policy", out.Policy+cli.Yes(!out.Written && !s.o.inCluster(), " (kept)"),
+			"audit log", cli.Yes(s.o.stateDir != "", out.Audit), "node", s.nodeText("hook"))
 		fmt.Fprint(w, "\n1. ")
 		s.printApproving(w, out.Console)
 		fmt.Fprintf(w, "\n2. Start %s, or restart it.\n", agent)
@@ -177,6 +183,24 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 			fmt.Fprintf(w, "   The hook is not in force yet: %s.\n", why)
 		}
 	})
+}
+
+// placeHookPolicy reads the policy file, which it creates if there is none. The audit log of a file
+// elsewhere, as in a repository, goes to the data directory, unless one is already next to that file.
+func (s *setup) placeHookPolicy(ctx context.Context) (p *policy.Policy, written bool, err error) {
+	standard, unknown := s.hookPolicyPath(s.local)
+	if s.o.Policy = cmp.Or(s.o.Policy, standard); unknown != nil && s.o.Policy == standard {
+		return nil, false, unknown
+	}
+	if written, err = s.o.writePolicy(strings.Replace(hookPolicy, "SECRETS\n", starterSecrets, 1)); err != nil {
+		return nil, false, err
+	}
+	elsewhere := unknown == nil && filepath.Dir(s.o.Policy) != filepath.Dir(standard)
+	if elsewhere && s.o.audit == "" && !cli.Exists(s.o.auditPath()) {
+		s.o.stateDir = cmp.Or(s.o.stateDir, filepath.Dir(standard))
+	}
+	p, err = s.readKinds(ctx, s.o)
+	return p, written, err
 }
 
 func saveHook(agent clientconfig.Client, hook clientconfig.Hook) (clientFile, error) {

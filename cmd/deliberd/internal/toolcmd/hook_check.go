@@ -1,6 +1,7 @@
 package toolcmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -38,6 +39,9 @@ path or the URL. Or KIND is an agent, and TEXT is its hook's input, as JSON or @
 		},
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.loadGuard(cmd, o) },
 		RunE: func(cmd *cobra.Command, given []string) error {
+			if err := a.refreshPolicy(cmd.Context(), o); err != nil {
+				return err
+			}
 			if len(given) == 0 {
 				return a.checkHook(cmd, o)
 			}
@@ -54,7 +58,7 @@ path or the URL. Or KIND is an agent, and TEXT is its hook's input, as JSON or @
 }
 
 func (a *app) checkHook(cmd *cobra.Command, o *GateOptions) error {
-	p, err := o.readKinds()
+	p, err := a.readKinds(cmd.Context(), o)
 	if err == nil {
 		err = a.checkApprovers(cmd, o, p)
 	}
@@ -64,7 +68,10 @@ func (a *app) checkHook(cmd *cobra.Command, o *GateOptions) error {
 	if err != nil {
 		return err
 	}
-	return a.Show(map[string]string{"policy": o.Policy, "node": a.Cfg.Node[0]}, func(w io.Writer) { cli.Facts(w, "policy", o.Policy, "console", a.Cfg.Node[0]) })
+	name := cmp.Or(p.Origin(), o.Policy)
+	return a.Show(map[string]string{"policy": name, "node": a.Cfg.Node[0]}, func(w io.Writer) {
+		cli.Facts(w, "policy", name, "console", a.Cfg.Node[0])
+	})
 }
 
 // exampleCall makes the call that an agent would make.
@@ -161,6 +168,7 @@ func (a *app) hookOf(cmd *cobra.Command, agent clientconfig.Client) (clientconfi
 type HookStatus struct {
 	Agent     clientconfig.Client `json:"agent"`
 	Installed bool                `json:"installed"`
+	Policy    string              `json:"policy,omitempty"` // its file, or domain:NAME@VERSION
 	Problems  []string            `json:"problems,omitempty"`
 }
 
@@ -169,7 +177,7 @@ func (a *app) hookStatus() *cobra.Command {
 		Use:   "status [AGENT]",
 		Short: "Show whether the agents would run the hook in this directory",
 		Long: `Show whether the agents would run the hook in this directory, and run "hook check" as
-each hook is installed. Codex is asked for its trust, so it must be on the PATH.
+each hook is installed, which shows the policy in use. Codex is asked for its trust, so it must be on the PATH.
 
 The command fails if an agent would skip its hook, if the check fails, or if there is no
 hook. It cannot see the flags that an agent is started with.`,
@@ -193,12 +201,12 @@ hook. It cannot see the flags that an agent is started with.`,
 				} else if s.Problems != nil {
 					state, problems = "not in force", append(problems, string(agent)+": "+strings.Join(s.Problems, "; and "))
 				}
-				all, rows = append(all, s), append(rows, []string{string(agent), state})
+				all, rows = append(all, s), append(rows, []string{string(agent), state, s.Policy})
 			}
 			if !slices.ContainsFunc(all, func(s HookStatus) bool { return s.Installed }) {
 				problems = missing[:1]
 			}
-			if err := a.Show(all, func(w io.Writer) { cli.Table(w, "", []string{"AGENT", "HOOK"}, rows) }); err != nil || problems == nil {
+			if err := a.Show(all, func(w io.Writer) { cli.Table(w, "", []string{"AGENT", "HOOK", "POLICY"}, rows) }); err != nil || problems == nil {
 				return err
 			}
 			return &client.Error{Code: "hook_not_in_force", Message: strings.Join(problems, "\n"), Fix: "do that, and run `deliberd hook status` again"}
@@ -209,12 +217,14 @@ hook. It cannot see the flags that an agent is started with.`,
 func (a *app) statusOf(cmd *cobra.Command, agent clientconfig.Client) HookStatus {
 	hook, skipped, err := a.hookOf(cmd, agent)
 	if err != nil { // the agent does not load such a file, which may have the hook
-		return HookStatus{agent, true, []string{cli.Describe(err).Message + "; correct it"}}
+		return HookStatus{Agent: agent, Installed: true, Problems: []string{cli.Describe(err).Message + "; correct it"}}
 	}
+	var report strings.Builder
 	if len(hook) > 6 {
 		check := exec.CommandContext(cmd.Context(), hook[0], append([]string{"hook", "check"}, hook[6:]...)...) // what follows "run AGENT --wait TIME"
 		var said strings.Builder
-		check.Stderr, check.Env = &said, slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "DELIBERD_") })
+		check.Stdout, check.Stderr = &report, &said
+		check.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "DELIBERD_") })
 		if err := check.Run(); err != nil {
 			skipped = append(skipped, fmt.Sprintf("it blocks calls that it should not, because its check fails (%v): %s", err, strings.TrimSpace(said.String())))
 		} else {
@@ -223,5 +233,15 @@ func (a *app) statusOf(cmd *cobra.Command, agent clientconfig.Client) HookStatus
 			}
 		}
 	}
-	return HookStatus{agent, hook != nil, skipped}
+	return HookStatus{Agent: agent, Installed: hook != nil, Policy: policyIn(report.String()), Problems: skipped}
+}
+
+// policyIn finds the policy in the output of hook check. As JSON, that would have no warnings.
+func policyIn(report string) string {
+	for line := range strings.Lines(report) {
+		if name, found := strings.CutPrefix(line, "policy "); found {
+			return strings.TrimSpace(name)
+		}
+	}
+	return ""
 }

@@ -113,7 +113,10 @@ func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions
 	if err := a.loadGuard(cmd, o); err != nil {
 		return "", err
 	}
-	receipt := receiptOf(o.Policy, payload)
+	if err := a.openCache(o); err != nil {
+		return "", err
+	}
+	receipt := receiptOf(o.receiptsDir(), payload)
 	if payload.Event == "PermissionRequest" {
 		return cli.Yes(os.Remove(receipt) == nil, `{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"allow"}}}`+"\n"), nil
 	}
@@ -126,7 +129,9 @@ func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions
 			return takeover.NotRun
 		}
 		// Claude Code's own questions, and its plan mode, still apply to what nobody has approved.
-		if agent == clientconfig.ClaudeCode && (approved || payload.Mode != "plan" && !strings.HasPrefix(call.Tool, agentcall.Agent)) {
+		// A policy that other people have written cannot switch them off.
+		vouched := !o.inCluster() && payload.Mode != "plan" && !strings.HasPrefix(call.Tool, agentcall.Agent)
+		if agent == clientconfig.ClaudeCode && (approved || vouched) {
 			allow = `{"hookSpecificOutput":{"hookEventName":"PreToolUse","permissionDecision":"allow","permissionDecisionReason":"deliberd has let it pass"}}` + "\n"
 		}
 		if agent != clientconfig.Gemini && approved {
@@ -146,13 +151,13 @@ func callOf(agent clientconfig.Client, payload agentcall.Payload) agentcall.Call
 }
 
 // receiptOf names the file that tells the hook on the agent's own prompt that this call has been approved.
-func receiptOf(policy string, p agentcall.Payload) string {
+func receiptOf(dir string, p agentcall.Payload) string {
 	var input any = p.Input
 	if command, ok := p.Input["command"].(string); ok && !strings.HasPrefix(p.Tool, "mcp__") { // the prompt adds a description
 		input = command
 	}
 	text, _ := json.Marshal([]any{p.Session, p.Tool, input}) // it was read as JSON
-	return filepath.Join(policy+".receipts", fmt.Sprintf("%x", canon.Hash(text)))
+	return filepath.Join(dir, fmt.Sprintf("%x", canon.Hash(text)))
 }
 
 // leaveReceipt also deletes old ones, for which there was no prompt. After a failure, the agent asks by itself.
@@ -168,10 +173,12 @@ func leaveReceipt(path string) {
 
 // guard decides on one call under the policy.
 func (a *app) guard(ctx context.Context, o *GateOptions, call agentcall.Call, waiting func(string), run func([]*gate.Decision) takeover.Result) error {
-	if _, err := o.readKinds(); err != nil {
+	if _, err := a.readKinds(ctx, o); err != nil && o.inCluster() {
+		return err
+	} else if err != nil {
 		return cli.Advise(err, "the user must correct %s; `%s` tests it", o.Policy, a.checkCommand(o))
 	}
-	settings := []string{o.Policy + ".receipts"}
+	settings := []string{o.receiptsDir()}
 	if program, err := os.Executable(); err == nil {
 		settings = append(settings, program)
 	}
@@ -184,5 +191,5 @@ func (a *app) guard(ctx context.Context, o *GateOptions, call agentcall.Call, wa
 	if o.dryRun {
 		o.audit = os.DevNull
 	}
-	return a.withGate(o, slog.New(slog.DiscardHandler), settings, func(g *gate.Gate) error { return g.Guard(ctx, call, waiting, run) })
+	return a.withGate(ctx, o, slog.New(slog.DiscardHandler), settings, func(g *gate.Gate) error { return g.Guard(ctx, call, waiting, run) })
 }

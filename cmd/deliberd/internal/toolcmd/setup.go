@@ -149,7 +149,8 @@ func (s *setup) commandLine(words ...string) ([]string, error) {
 	program, err := os.Executable()
 	here, unknown := os.Getwd()
 	words = slices.Concat([]string{program}, words, []string{"--policy", s.o.Policy})
-	paths := [][2]string{{"--as", s.IdentityPath(s.o.key)}, {"--cacert", s.Cfg.CACert}, {"--audit", s.o.audit}, {"--secrets-key", s.o.secretsKey}}
+	paths := [][2]string{{"--as", s.IdentityPath(s.o.key)}, {"--cacert", s.Cfg.CACert}, {"--audit", s.o.audit},
+		{"--state-dir", s.o.stateDir}, {"--secrets-key", s.o.secretsKey}}
 	if cli.Exists(s.ConfigPath()) {
 		paths = append(paths, [2]string{"--config", s.ConfigPath()})
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -19,6 +20,8 @@ import (
 )
 
 const lockPoll = 10 * time.Millisecond
+
+var errUnsaved = errors.New("the policy cannot be cached")
 
 // Base is the path of the policy's files, without their endings.
 func (cfg Config) Base() string {
@@ -94,7 +97,7 @@ func (s *Source) save() error {
 		err = disk.Replace(s.cfg.path(), text)
 	}
 	if err != nil {
-		return fmt.Errorf("cache the policy: %w", err)
+		return fmt.Errorf("%w: %w", errUnsaved, err)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ package policycache
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -131,8 +132,9 @@ func (s *Source) refresh(ctx context.Context, wait time.Duration, needed func() 
 		return
 	}
 	if err == nil {
-		err = s.fetch(ctx)
-		s.stamp()
+		if err = s.fetch(ctx); !errors.Is(err, errUnsaved) { // otherwise each process must fetch the version itself
+			s.stamp()
+		}
 	}
 	s.asked, s.trouble = time.Now(), err
 }

@@ -265,6 +265,20 @@ func TestARecordThatHasGoneRefusesCallsUntilItIsProvenAgain(t *testing.T) {
 	l.want("one")
 }
 
+func TestAVersionThatCannotBeSavedIsFetchedByEachProcess(t *testing.T) {
+	l := newLab(t)
+	l.set(domain, named("one"))
+	l.want("one")
+	l.set(domain, named("two"))
+	l.age(time.Hour)
+	os.MkdirAll(l.cfg.path()+".new/in-the-way", 0o700)
+	for range 2 {
+		if got := outcome(New(l.cfg).Latest(t.Context())); got != "two" || l.cfg.read().applied.Version != 1 {
+			t.Errorf("got %s, with %+v in the file", got, l.cfg.read().applied)
+		}
+	}
+}
+
 func TestOnlyTheRecordWithExactlyThatNameCounts(t *testing.T) {
 	l := newLab(t)
 	l.set("acme.*", named("wider"))

@@ -1,7 +1,6 @@
 package toolcmd
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -96,8 +95,7 @@ func (e *electorate) checkGrant(r *policy.Rule, d registry.DomainView) {
 		return
 	}
 	covers := func(g machine.Grant) bool { return registry.Covers(g.Pattern, r.Domain()) }
-	grant := fmt.Sprintf("deliberd agent grant %s %s --authority 0 --trust 0", e.gate, r.Domain())
-	e.report(!slices.ContainsFunc(who.Grants, covers), "the gate %s holds no grant in %s (`%s` gives one)", e.gate, r.Domain(), grant)
+	e.report(!slices.ContainsFunc(who.Grants, covers), "the gate %s holds no grant in %s", e.gate, r.Domain())
 }
 
 // remoteWorld is the part of [machine.World] with which a panel is convened, as a node tells it.

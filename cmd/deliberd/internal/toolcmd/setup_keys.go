@@ -149,6 +149,8 @@ func (s *setup) printApproving(w io.Writer, link clustercmd.SignInLink) {
 		inbox = ""
 	}
 	switch {
+	case link.Expires == 0 && inbox == "" && !s.local:
+		fmt.Fprintf(w, "Approvers answer with `deliberd inbox` or in the console, outside this account. Their operator can sign a browser in:\n\n%s\n", link.URL)
 	case link.Expires == 0 && inbox == "":
 		fmt.Fprintf(w, "Approve calls in the console, in a browser that is signed in. If none is, a local node needs --reset:\n\n%s\n", link.URL)
 	case link.Expires == 0:

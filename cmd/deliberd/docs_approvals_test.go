@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -40,7 +41,23 @@ func TestTheCommandsOfTheVerificationGuideWork(t *testing.T) {
 func TestTheCommandsOfTheCodingAgentsGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/guide/coding-agents.md", "claude-code in force", "then allow (harmless commands)",
-		"like shell: npm test …", `"permissionDecision":"allow"`, "removed from")
+		"like shell: npm test …", `"permissionDecision":"allow"`, "removed from",
+		"claude-code in force domain:team.agents@1", "lee-laptop")
+}
+
+func TestAGitServerTakesOnlyTheApprovedPush(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("the commands use git")
+	}
+	env := []string{"GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_CONFIG_NOSYSTEM=1"}
+	out := followWith(t, env, "docs/guide/protect-branch.md", "cmd/deliberd/testdata/pages/git-refusals.md")
+	wantWords(t, out, "This push needs an approval", "approved in eve/open", "all refusals hold")
+}
+
+func TestHooksAndExecFollowThePolicyInTheCluster(t *testing.T) {
+	t.Parallel()
+	wantWords(t, follow(t, "cmd/deliberd/testdata/pages/cluster-policy.md"), "the policy has held throughout")
 }
 
 func TestTheCommandsOfTheToolCallsGuideWork(t *testing.T) {

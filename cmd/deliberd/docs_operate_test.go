@@ -17,11 +17,22 @@ func wantWords(t *testing.T, out string, wanted ...string) {
 	}
 }
 
+func TestFourOrganizationsReachADeployThatNeedsTwoOfThem(t *testing.T) {
+	t.Parallel()
+	out := follow(t, "docs/guide/deploy.md", "cmd/deliberd/testdata/pages/deploy-refusals.md")
+	wantWords(t, out, "2 yes and 0 no deployed", "approved by ada, ben for ci", "(too_few_operators)", "(wrong_key)",
+		"nobody has claimed shop.other, so each of the 4 operators", "domain set domain.yaml --as acme", "the claim is proposed",
+		"only the principals of acme, bolt count")
+	if strings.Count(out, "nobody has claimed") != 1 {
+		t.Errorf("a starting policy is said to need a claim:\n%s", out)
+	}
+}
+
 // The guide grows one operator's node into a cluster of four organizations, and the
 // reference continues until the founder has left it.
 func TestTheFounderLeavesAndAProofVerifiesFromItsGenesis(t *testing.T) {
 	t.Parallel()
-	wantWords(t, follow(t, "docs/guide/deploy.md", "docs/reference/operators.md"),
+	wantWords(t, follow(t, "docs/guide/grow.md", "docs/reference/operators.md"),
 		"founder.spare.json is the operator's spare key", "rotated founder", "withdrew invitation",
 		"b 0 → 1 no vote can block", "founder 1 decides alone can block", "goes from 0 to 1",
 		"founder 0 no vote not an operator", "voters: 4, quorum: 3, f: 1", "whoever holds the new key acts as e",

@@ -52,7 +52,11 @@ func (s state) xOf(kid string) (string, error) {
 
 // CheckAdd implements [roster.Registry].
 func (v rosterView) CheckAdd(b roster.Add) error {
-	if err := v.checkFreeID(b.ID); err != nil {
+	err := v.checkFreeID(b.ID)
+	if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeAlreadyExists {
+		r.Fix = "ids are never freed: use one that begins with " + scopeMark + ", such as " + scopeMark + b.ID + ", which from state-machine version 4 only a quorum can give out"
+	}
+	if err != nil {
 		return err
 	}
 	return v.checkFreeX(b.Key)
@@ -107,19 +111,6 @@ func (s state) checkFreeX(x string) error {
 		return machine.Refuse(CodeBadKey, "copy the key again, as deliberd operator new printed it", "key: %v", err)
 	}
 	return s.checkFreeKey(key)
-}
-
-// checkUnreserved refuses an id that a pending change would give to an operator.
-func (s *step) checkUnreserved(id string) error {
-	w, ok := s.World.(roster.World)
-	if !ok || s.Version < roster.Since {
-		return nil
-	}
-	reserved, err := w.Reserved(id)
-	if reserved && err == nil {
-		err = machine.Refuse(machine.CodeAlreadyExists, "choose another id; membership.changes shows the change", "a pending change would add an operator with the id %s", id)
-	}
-	return err
 }
 
 // React implements [machine.Machine]: the registry follows membership's changes of the operators, and its claims.

@@ -41,7 +41,7 @@ func (s *step) register(b Register) (Registered, error) {
 	if err := s.checkFreeID(b.ID); err != nil {
 		return Registered{}, err
 	}
-	if err := s.checkUnreserved(b.ID); err != nil {
+	if err := s.checkUnreserved(operator.ID, b.ID); err != nil {
 		return Registered{}, err
 	}
 	var key sign.PublicKey
@@ -81,7 +81,7 @@ func (s state) checkFreeID(id string) error {
 	}
 	had, err := s.principal(id)
 	if err == nil && had != nil {
-		err = machine.Refuse(machine.CodeAlreadyExists, "choose another id; ids are never freed", "%s is registered", id)
+		err = machine.Refuse(machine.CodeAlreadyExists, "ids are never freed: choose another, such as OPERATOR"+scopeMark+id+", which is kept for that operator", "%s is registered", id)
 	}
 	return err
 }

@@ -123,7 +123,11 @@ func (s *step) propose(c *changeRecord) (Proposal, error) {
 	}
 	if len(same) > 0 {
 		c = same[0]
-	} else if err := s.openChange(c); err != nil {
+		err = s.back(c)
+	} else {
+		err = s.openChange(c)
+	}
+	if err != nil {
 		return Proposal{}, err
 	}
 	a, err := s.weigh(c)
@@ -139,7 +143,7 @@ func (c *changeRecord) proposal(a ApprovedData) Proposal {
 
 // openChange stores a new change with its proposer's approval.
 func (s *step) openChange(c *changeRecord) error {
-	own, err := s.pendingWhere(func(other *changeRecord) bool { return other.By == s.Actor })
+	own, err := s.pendingWhere(func(other *changeRecord) bool { return other.proposedBy(s.Actor) })
 	if err != nil {
 		return err
 	}
@@ -191,10 +195,14 @@ func (s *step) cancel(b Cancel) (ExpiredData, error) {
 	case c.By == "":
 		return ExpiredData{}, machine.Refuse(machine.CodeNotAuthorized, "use membership.uninvite for an invitation and membership.withdraw for an upgrade; a removal expires",
 			"membership.cancel does not withdraw a change of kind %s", c.What)
-	case s.Actor != c.By && !c.needs(s.Actor):
+	case c.needs(s.Actor):
+		return c.ended(), s.withdrawChange(c)
+	case !c.proposedBy(s.Actor):
 		return ExpiredData{}, machine.Refuse(machine.CodeNotAuthorized, "ask "+c.By+", or let it expire", "%s proposed change %s", c.By, c.Change)
 	}
-	return c.ended(), s.withdrawChanges(func(other *changeRecord) bool { return other.Change == c.Change })
+	data := c.ended()
+	data.Remains = len(c.Backers) > 0
+	return data, s.abandon(c, s.Actor)
 }
 
 func (c *changeRecord) ended() ExpiredData {
@@ -208,12 +216,16 @@ func (s *step) withdrawChanges(match func(*changeRecord) bool) error {
 		return err
 	}
 	for _, c := range found {
-		s.Emit("membership.withdrawn", c.Subject, c.ended())
-		if err := s.forget(c); err != nil {
+		if err := s.withdrawChange(c); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (s *step) withdrawChange(c *changeRecord) error {
+	s.Emit("membership.withdrawn", c.Subject, c.ended())
+	return s.forget(c)
 }
 
 // pendingWhere lists the pending changes that match, oldest first.

@@ -14,7 +14,8 @@
 // The voters of one epoch never change; each change makes the next epoch,
 // one voter more or one less. [Committee] answers for every epoch there has
 // been: certificates name theirs and stay verifiable.
-// After the loss of a quorum, a recovery removes all lost voters at once: see [Recovered].
+// An expulsion removes all voters of an operator at once, and after the loss of a quorum, a
+// recovery removes all lost voters: see [Recovered].
 //
 // # Joining
 //
@@ -29,6 +30,10 @@
 // a key is taken only with a proof that it is held, or for a voter that a quorum
 // has invited, so that nobody can take another's by naming it first.
 //
+// From version 4 a node that one operator has invited for another is [Unconfirmed] until that
+// other signs its key. Lists show it as its inviter's ([Attributed]). The stored records and the
+// weight of approvals keep the operator that the invitation names.
+//
 // # Approvals
 //
 // Inviting a voter and removing one need approvals of operators who answer
@@ -36,9 +41,10 @@
 // stands for the voters it answers for. The one who asks approves by asking,
 // so a one-operator cluster changes at once. Voters are counted as they are
 // now: a change is made when an approval completes it, or a change of the voters. An invitation on another operator's behalf needs
-// that operator's approval too: it will answer for the node. Observers are
-// their operator's own affair, both ways. A joining node is removed by its
-// operator at once, by others like a voter. The last voter cannot be removed.
+// that operator's approval too: it will answer for the node. An operator removes its
+// observers and joining nodes at once, others remove them like a voter. An observer's invitation
+// needs approval if its operator owns no voter. Before version 4, observers are their operator's
+// own affair, both ways. The last voter cannot be removed.
 // An approval given stays given: it is not bound to the epoch it was given in.
 // From version 4 a removal may stay unsigned only if such a quorum has asked for
 // that ([EndsUnsigned]).

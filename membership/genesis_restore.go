@@ -163,7 +163,7 @@ func (s *step) withdrawAll() error {
 	if err := s.withdrawChanges(func(*changeRecord) bool { return true }); err != nil {
 		return err
 	}
-	return s.dropUpgrade()
+	return s.dropUpgrades()
 }
 
 // removeAll removes every member without beginning an epoch.

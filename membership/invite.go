@@ -75,6 +75,9 @@ func (s *step) invite(b Invite) (InvitationView, error) {
 			return InvitationView{}, err
 		}
 	}
+	if err := s.checkGuests(); err != nil {
+		return InvitationView{}, err
+	}
 	key, err := goodKey("key", b.Key)
 	if err != nil {
 		return InvitationView{}, err
@@ -88,7 +91,11 @@ func (s *step) invite(b Invite) (InvitationView, error) {
 	}
 	i := &invitationRecord{Key: b.Key, Role: b.Role, Operator: operator, By: s.Actor, State: Open,
 		Expires: s.Now + machine.Stamp(b.ExpiresInMS), Change: change, Proven: b.Proof != ""}
-	if b.Role == RoleVoter {
+	needed, err := s.needsApproval(i)
+	if err != nil {
+		return InvitationView{}, err
+	}
+	if needed {
 		c := &changeRecord{Change: change, What: changeInvite, Subject: b.Key, Operator: operator,
 			Approvals: []string{s.Actor}, Expires: i.Expires}
 		a, err := s.weigh(c)
@@ -121,16 +128,18 @@ type Uninvite struct {
 // uninvite ends an invitation. Who invited may do so, and the operator who
 // would answer for the node.
 func (s *step) uninvite(b Uninvite) (InvitationView, error) {
-	i, err := s.invitation(b.Key)
+	i, err := s.knownInvitation(b.Key)
 	switch {
 	case err != nil:
 		return InvitationView{}, err
-	case i == nil:
-		return InvitationView{}, machine.Refuse(CodeInvitationUnknown, "membership.invitations lists them", "nobody has invited with key %s", b.Key)
 	case s.Actor != i.By && s.Actor != i.Operator:
-		return InvitationView{}, machine.Refuse(machine.CodeNotAuthorized, "ask "+i.By, "%s has invited, and %s would answer for the node", i.By, i.Operator)
+		fix := "ask " + i.By
+		if s.Version >= observersSince {
+			fix += ", or have a quorum withdraw it: `deliberd invite withdraw --propose`"
+		}
+		return InvitationView{}, machine.Refuse(machine.CodeNotAuthorized, fix, "%s has invited, and %s would answer for the node", i.By, i.Operator)
 	case i.State == Used:
-		return InvitationView{}, machine.Refuse(CodeInvitationUsed, "remove the node with membership.remove", "the invitation was used by %s", i.Node)
+		return InvitationView{}, i.usedAlready()
 	case i.State == Expired || i.State == Withdrawn:
 		return i.view()
 	}
@@ -138,6 +147,20 @@ func (s *step) uninvite(b Uninvite) (InvitationView, error) {
 		return InvitationView{}, err
 	}
 	return i.view()
+}
+
+// knownInvitation refuses a key with which nobody has invited.
+func (s state) knownInvitation(x string) (*invitationRecord, error) {
+	i, err := s.invitation(x)
+	if err == nil && i == nil {
+		err = machine.Refuse(CodeInvitationUnknown, "membership.invitations lists them", "nobody has invited with key %s", x)
+	}
+	return i, err
+}
+
+// usedAlready refuses to withdraw a used invitation.
+func (i *invitationRecord) usedAlready() error {
+	return machine.Refuse(CodeInvitationUsed, "remove the node with membership.remove", "the invitation was used by %s", i.Node)
 }
 
 // withdrawInvitation ends an unused invitation before it expires.

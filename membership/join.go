@@ -14,6 +14,7 @@ type Joined struct {
 	Operator   string   `json:"operator"`
 	Invitation string   `json:"invitation"`
 	Addrs      []string `json:"addrs,omitempty"`
+	InvitedBy  string   `json:"invited_by,omitempty" doc:"Set if the node is unconfirmed: it counts as this operator's until its own confirms it."`
 }
 
 // VotersChanged is the answer of membership.ready and the data of
@@ -26,6 +27,8 @@ type VotersChanged struct {
 	Voters []Voter `json:"voters"` // ascending by node
 	// Operators lets verifiers follow the operators and their keys from the genesis.
 	Operators []OperatorKeys `json:"operators,omitempty" doc:"The operators when the epoch began, ascending; from state-machine version 2."`
+	// Unconfirmed lets them count a voter for the operator that may run it: see [VotersChanged.Attributed].
+	Unconfirmed []Unconfirmed `json:"unconfirmed,omitempty" doc:"The voters that were unconfirmed when the epoch began; from state-machine version 4."`
 }
 
 // Announced is the answer of membership.announce and the data of membership.announced.
@@ -80,6 +83,9 @@ func (s *step) join(b Join) (Joined, error) {
 		return Joined{}, err
 	}
 	data := Joined{Node: n.Node, Role: n.Role, Operator: n.Operator, Invitation: i.Key, Addrs: n.Addrs}
+	if s.Version >= confirmSince && i.unconfirmed() {
+		data.InvitedBy = i.By
+	}
 	s.Emit("membership.joined", n.Node, data)
 	return data, s.unschedule(i.Expires, prefixInvitation, i.Key)
 }
@@ -205,6 +211,9 @@ func (s *step) beginEpoch(last *epochRecord, voters []Voter) (VotersChanged, err
 
 // openEpoch logs and saves an epoch that begins with this entry.
 func (s *step) openEpoch(e *epochRecord) (data VotersChanged, err error) {
+	if err := s.withdrawUnapproved(e.Voters); err != nil {
+		return data, err
+	}
 	e.Seq, e.Since = s.Seq, s.Now
 	if s.Version >= unsignedSince {
 		e.Version = s.Version
@@ -213,6 +222,11 @@ func (s *step) openEpoch(e *epochRecord) (data VotersChanged, err error) {
 	data = VotersChanged{Epoch: e.Epoch, N: n, F: Faults(n), Quorum: Quorum(n), Voters: e.Voters}
 	if s.Version >= changesSince {
 		if data.Operators, err = s.operatorKeys(); err != nil {
+			return data, err
+		}
+	}
+	if s.Version >= confirmSince {
+		if data.Unconfirmed, err = s.unconfirmedAmong(e.Voters); err != nil {
 			return data, err
 		}
 	}

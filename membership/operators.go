@@ -23,7 +23,7 @@ type OperatorKeys = roster.Keys
 // Codes of the refusals to change the operators.
 const (
 	CodeTooManyOperators = "too_many_operators"
-	CodeOwnsVoters       = "owns_voters" // an operator retires only after its last voter
+	CodeOwnsVoters       = "owns_voters" // an operator retires only after its last voter, or is expelled
 )
 
 const (
@@ -42,7 +42,7 @@ var (
 		check:   (*step).checkAdd,
 		apply:   (*step).addOperator,
 	})
-	KindRetireOperator = declareChange(changeRetire, "Retire an operator that owns no voter; may need other operators' approval.", rule[RetireOperator]{
+	KindRetireOperator = declareChange(changeRetire, "Retire an operator, or expel it with its voters; may need other operators' approval.", rule[RetireOperator]{
 		event:   "membership.operator_retired",
 		subject: func(b RetireOperator) string { return b.ID },
 		consent: func(b RetireOperator) string { return b.Successor },
@@ -107,59 +107,20 @@ func (s *step) checkRekey(b RekeyOperator) error {
 	return r.CheckRekey(b)
 }
 
-func (s *step) checkRetire(b RetireOperator) error {
-	e, err := s.current()
-	if err != nil {
-		return err
-	}
-	if i := slices.IndexFunc(e.Voters, func(v Voter) bool { return v.Operator == b.ID }); i >= 0 {
-		return machine.Refuse(CodeOwnsVoters, "remove its voters first, one at a time, with membership.remove", "%s owns voter %s", b.ID, e.Voters[i].Node)
-	}
-	r, err := s.registry()
-	if err != nil {
-		return err
-	}
-	return r.CheckRetire(b)
-}
-
-// retireOperator also removes the operator's observers and joining nodes. Nobody else may remove
-// its observers, so they must not be able to delay its retirement.
-func (s *step) retireOperator(b RetireOperator) error {
-	if err := s.voidActsOf(b.ID); err != nil {
-		return err
-	}
-	err := s.withdrawChanges(func(c *changeRecord) bool {
-		return c.needs(b.ID) || c.What == changeRekey && c.Subject == b.ID
-	})
-	if err != nil {
-		return err
-	}
-	if err := s.withdrawInvitations(func(i *invitationRecord) bool { return i.Operator == b.ID }); err != nil {
-		return err
-	}
-	members, err := Members(s.tx)
-	if err != nil {
-		return err
-	}
-	for _, n := range members {
-		if n.Operator != b.ID {
-			continue
-		}
-		if err := s.removeNode(n.Node, s.ID); err != nil {
-			return err
-		}
-	}
-	return s.tx.Delete([]byte(prefixOperator + b.ID))
-}
-
 // voidActsOf withdraws what an operator's key has left pending, since a thief may have signed
 // it: unused invitations, proposals and approvals.
 func (s *step) voidActsOf(id string) error {
 	if err := s.withdrawInvitations(func(i *invitationRecord) bool { return i.By == id }); err != nil {
 		return err
 	}
-	if err := s.withdrawChanges(func(c *changeRecord) bool { return c.By == id }); err != nil {
+	proposed, err := s.pendingWhere(func(c *changeRecord) bool { return c.proposedBy(id) })
+	if err != nil {
 		return err
+	}
+	for _, c := range proposed {
+		if err := s.abandon(c, id); err != nil {
+			return err
+		}
 	}
 	approved, err := s.pendingWhere(func(c *changeRecord) bool { return slices.Contains(c.Approvals, id) })
 	if err != nil {

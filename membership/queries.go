@@ -66,10 +66,12 @@ func (s *step) listMembers(None) (MembersAnswer, error) {
 	if out.FSMVersion, err = FSMVersion(s.Tx); err != nil {
 		return out, err
 	}
-	if out.Members, err = Members(s.Tx); err != nil {
-		return out, err
+	all, err := nodesWhere(s.Tx, func(Role) bool { return true })
+	if err == nil {
+		all, err = Attributed(s.Tx, all)
 	}
-	out.Removed, err = Removed(s.Tx)
+	out.Members = slices.DeleteFunc(slices.Clone(all), func(n Node) bool { return n.Role == RoleRemoved })
+	out.Removed = slices.DeleteFunc(all, func(n Node) bool { return n.Role != RoleRemoved })
 	return out, err
 }
 
@@ -124,7 +126,7 @@ func (s state) asks(principal string) ([]machine.Ask, error) {
 	if err != nil {
 		return nil, err
 	}
-	stands := slices.ContainsFunc(e.Voters, func(v Voter) bool { return v.Operator == principal })
+	stands := ownsOneOf(principal, e.Voters)
 	list, err := s.changes()
 	if err != nil {
 		return nil, err

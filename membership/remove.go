@@ -39,31 +39,41 @@ type ExpiredData struct {
 	What    string `json:"what"`    // invite, remove or upgrade
 	Subject string `json:"subject"` // the invitation's x, the node, or the version
 	Change  string `json:"change"`
+	Remains bool   `json:"remains,omitempty" doc:"Only your own request is withdrawn: other operators still ask for the change."`
+}
+
+// member is a node that has not been removed.
+func (s state) member(id string) (*Node, error) {
+	n, err := s.node(id)
+	switch {
+	case err != nil:
+		return nil, err
+	case n == nil:
+		return nil, machine.Refuse(machine.CodeNotFound, "membership.members lists them", "%s is no member", id)
+	case n.Role == RoleRemoved:
+		return nil, machine.Refuse(CodeRemoved, "nothing is left to do", "%s has been removed", id)
+	}
+	return n, nil
 }
 
 func (s *step) remove(b Remove) (RemoveAnswer, error) {
 	if err := s.checkOperator(s.Actor); err != nil {
 		return RemoveAnswer{}, err
 	}
-	n, err := s.node(b.Node)
-	if err != nil {
-		return RemoveAnswer{}, err
-	}
+	n, err := s.member(b.Node)
 	switch {
-	case n == nil:
-		return RemoveAnswer{}, machine.Refuse(machine.CodeNotFound, "membership.members lists them", "%s is no member", b.Node)
-	case n.Role == RoleRemoved:
-		return RemoveAnswer{}, machine.Refuse(CodeRemoved, "nothing is left to do", "%s has been removed", b.Node)
+	case err != nil:
+		return RemoveAnswer{}, err
 	case n.Role != RoleVoter && n.Operator == s.Actor:
 		answer := RemoveAnswer{Node: n.Node, Change: s.ID, Done: true}
 		return answer, s.removeNode(n.Node, s.ID)
-	case n.Role == RoleObserver:
+	case n.Role == RoleObserver && s.Version < observersSince:
 		return RemoveAnswer{}, machine.Refuse(machine.CodeNotAuthorized, "have "+n.Operator+" remove it", "an observer is removed by the operator who answers for it")
 	}
 	return s.proposeRemoval(n, b.Unsigned)
 }
 
-// proposeRemoval removes a voter, or another operator's joining node, if the
+// proposeRemoval removes a voter, or any node of another operator, if the
 // actor alone stands for enough voters; else it opens a change to approve.
 func (s *step) proposeRemoval(n *Node, unsigned bool) (RemoveAnswer, error) {
 	if n.Removal != "" {
@@ -122,13 +132,8 @@ func (s *step) removeNode(id, change string) error {
 	if err := s.checkNotLast(n); err != nil {
 		return err
 	}
-	if err := s.dropRemoval(n); err != nil {
-		return err
-	}
 	was := n.Role
-	s.Emit("membership.removed", id, RemovedData{Node: id, Role: was, By: s.Actor, Change: change})
-	n.Role, n.Removed = RoleRemoved, s.Now
-	if err := s.saveNode(n); err != nil || was != RoleVoter {
+	if err := s.endNode(n, change); err != nil || was != RoleVoter {
 		return err
 	}
 	e, err := s.current()
@@ -137,6 +142,16 @@ func (s *step) removeNode(id, change string) error {
 	}
 	_, err = s.beginEpoch(e, slices.DeleteFunc(e.Voters, func(v Voter) bool { return v.Node == id }))
 	return err
+}
+
+// endNode marks a member as removed. After a voter, the caller begins the next epoch.
+func (s *step) endNode(n *Node, change string) error {
+	if err := s.dropRemoval(n); err != nil {
+		return err
+	}
+	s.Emit("membership.removed", n.Node, RemovedData{Node: n.Node, Role: n.Role, By: s.Actor, Change: change})
+	n.Role, n.Removed = RoleRemoved, s.Now
+	return s.saveNode(n)
 }
 
 // EndsVoter reports whether an action helps to remove a voter or to renew its key, and whether its
@@ -152,6 +167,8 @@ func EndsVoter(tx machine.Tx, a sign.Action) (ends, unsigned bool, err error) {
 		c.Subject, unsigned = b.Node, b.Unsigned
 	case string(KindRenew):
 		return true, false, nil
+	case string(KindRetireOperator):
+		c = &changeRecord{What: changeRetire, Body: a.Body}
 	case string(KindApprove), string(clusterApprove):
 		var b Approve
 		if err = canon.Decode(a.Body, &b); err == nil {
@@ -163,6 +180,11 @@ func EndsVoter(tx machine.Tx, a sign.Action) (ends, unsigned bool, err error) {
 	}
 	if err == nil && c != nil && c.What == changeRenew {
 		return true, false, nil
+	}
+	if err == nil && c != nil && c.What == changeRetire {
+		var b RetireOperator
+		err = canon.Decode(c.Body, &b)
+		return b.Expel, false, err
 	}
 	if err != nil || c == nil || c.What != changeRemove {
 		return false, unsigned, err
@@ -262,7 +284,7 @@ func (s *step) expireChange(change string) error {
 		return s.forget(c)
 	}
 	if c.What == changeUpgrade {
-		return s.dropUpgrade()
+		return s.dropUpgrade(c)
 	}
 	n, err := s.node(c.Subject)
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 //	origin                   the first genesis, in a state that has been restored
 //	epoch                    decimal: the current epoch
 //	fsm_version              decimal: the version in force
-//	upgrade                  id of the change that asks for a later one
+//	upgrade                  id of the change that asks for a later one; before version 4
 //	o/<operator>             Operator as it was added, until it retires; the registry has its current key
 //	e/<epoch>                epochRecord, of every epoch there has been
 //	n/<node>                 Node, removed ones too
@@ -60,6 +60,8 @@ type Node struct {
 	Removed   machine.Stamp `json:"removed_ms,omitempty"`
 	Removal   string        `json:"removal,omitempty"` // the pending change that would remove it
 	Speaks    uint64        `json:"speaks,omitempty"`  // highest state machine version of its build, when it has said so
+	// UnconfirmedFor is not stored: see [Attributed].
+	UnconfirmedFor string `json:"unconfirmed_for,omitempty" doc:"The operator that the node was invited for, until that one confirms it; operator is then the inviter."`
 }
 
 func (n *Node) voter() Voter {
@@ -103,6 +105,8 @@ type invitationRecord struct {
 	Change   string          `json:"change"`
 	Node     string          `json:"node,omitempty"`   // who used it
 	Proven   bool            `json:"proven,omitempty"` // the inviter has shown that it holds the key
+	// Confirmed: Operator has signed the key of Node with membership.confirm.
+	Confirmed bool `json:"confirmed,omitempty"`
 }
 
 // changeWhat tells what a pending change would do.
@@ -127,6 +131,8 @@ type changeRecord struct {
 	Body json.RawMessage `json:"body,omitempty"`
 	// Consents lists further operators whose approval is needed in any case.
 	Consents []string `json:"consents,omitempty"`
+	// Backers have proposed the same after By, in this order.
+	Backers []string `json:"backers,omitempty"`
 	// Unsigned lists the approvers of a voter's removal who have asked for unsigned. Forced: the
 	// latest approval has. See [changeRecord.counted].
 	Unsigned []string `json:"unsigned,omitempty"`

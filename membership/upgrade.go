@@ -35,7 +35,8 @@ type Upgraded struct {
 
 // upgrade asks for a later version of the state machine. It holds once enough
 // operators approve and every voter's build speaks it, but for those that the
-// operators go on without. Asked again it replaces what was asked before.
+// operators go on without. Asked again it replaces what was asked before: from
+// [backersSince] only what the actor has asked for, so that it cannot void the others' approvals.
 func (s *step) upgrade(b Upgrade) (UpgradeAnswer, error) {
 	operator, err := s.upgrader()
 	if err != nil {
@@ -52,33 +53,15 @@ func (s *step) upgrade(b Upgrade) (UpgradeAnswer, error) {
 	if err := s.checkWithout(b.Without); err != nil {
 		return UpgradeAnswer{}, err
 	}
-	before, err := s.tx.Get([]byte(keyUpgrade))
+	c, replaced, err := s.requestUpgrade(operator, b)
 	if err != nil {
-		return UpgradeAnswer{}, err
-	}
-	if err := s.dropUpgrade(); err != nil {
-		return UpgradeAnswer{}, err
-	}
-	change, err := s.newChangeID()
-	if err != nil {
-		return UpgradeAnswer{}, err
-	}
-	c := &changeRecord{Change: change, What: changeUpgrade, Subject: strconv.FormatUint(b.Version, 10), Without: b.Without,
-		Approvals: []string{operator}, Expires: s.Now + MaxExpiryMS}
-	if err := s.schedule(c.Expires, prefixChange, c.Change); err != nil {
-		return UpgradeAnswer{}, err
-	}
-	if err := s.saveChange(c); err != nil {
-		return UpgradeAnswer{}, err
-	}
-	if err := s.tx.Put([]byte(keyUpgrade), []byte(c.Change)); err != nil {
 		return UpgradeAnswer{}, err
 	}
 	a, err := s.weigh(c)
 	if err != nil {
 		return UpgradeAnswer{}, err
 	}
-	answer := UpgradeAnswer{Version: b.Version, Change: c.Change, Replaces: string(before), Standing: a.Standing, Done: a.Done}
+	answer := UpgradeAnswer{Version: b.Version, Change: c.Change, Replaces: replaced, Standing: a.Standing, Done: a.Done}
 	if a.Done {
 		return answer, s.upgradeTo(c)
 	}
@@ -104,27 +87,88 @@ func (s *step) upgrader() (string, error) {
 	return operator, err
 }
 
+// requestUpgrade stores an operator's request. From [backersSince] it joins the same request of others.
+func (s *step) requestUpgrade(operator string, b Upgrade) (c *changeRecord, replaced string, err error) {
+	pending, err := s.pendingUpgrades()
+	if err != nil {
+		return nil, "", err
+	}
+	subject := strconv.FormatUint(b.Version, 10)
+	for _, p := range pending {
+		same := p.Subject == subject && slices.Equal(p.Without, b.Without) && p.Expires > s.Now
+		switch shared := s.sharedUpgrade(p, operator); {
+		case !shared:
+			replaced, err = p.Change, s.dropUpgrade(p)
+		case same:
+			c = p
+		case slices.Contains(p.Approvals, operator):
+			err = s.leave(p, operator)
+		}
+		if err != nil {
+			return nil, "", err
+		}
+	}
+	if c == nil {
+		c = &changeRecord{What: changeUpgrade, Subject: subject, Without: b.Without, Expires: s.Now + MaxExpiryMS}
+		if err := s.openUpgrade(c); err != nil {
+			return nil, "", err
+		}
+	}
+	c.Approvals = slices.Compact(slices.Sorted(slices.Values(append(c.Approvals, operator))))
+	return c, replaced, s.saveChange(c)
+}
+
+// sharedUpgrade reports whether a request outlasts an operator's part in it.
+func (s *step) sharedUpgrade(c *changeRecord, operator string) bool {
+	return s.Version >= backersSince && slices.ContainsFunc(c.Approvals, func(id string) bool { return id != operator })
+}
+
+// openUpgrade gives a new request its id and its expiry.
+func (s *step) openUpgrade(c *changeRecord) (err error) {
+	if c.Change, err = s.newChangeID(); err != nil {
+		return err
+	}
+	if err := s.schedule(c.Expires, prefixChange, c.Change); err != nil || s.Version >= backersSince {
+		return err
+	}
+	return s.tx.Put([]byte(keyUpgrade), []byte(c.Change))
+}
+
 // Withdraw is the body of membership.withdraw.
 type Withdraw struct {
 	Version uint64 `json:"version" minimum:"2" doc:"the version that was asked for"`
 }
 
-// withdraw takes back the upgrade that waits, for an operator who has asked for it
-// or approved it.
-func (s *step) withdraw(b Withdraw) (ExpiredData, error) {
-	c, err := s.pendingUpgrade()
+// withdraw takes back an upgrade that waits, for an operator who has asked for it
+// or approved it. From [backersSince] the other operators' approvals stay.
+func (s *step) withdraw(b Withdraw) (data ExpiredData, err error) {
+	pending, err := s.pendingUpgrades()
 	if err != nil {
-		return ExpiredData{}, err
+		return data, err
 	}
-	if c == nil || c.Subject != strconv.FormatUint(b.Version, 10) {
-		return ExpiredData{}, machine.Refuse(machine.CodeNotFound, "membership.changes lists what waits", "no upgrade to version %d waits", b.Version)
+	pending = slices.DeleteFunc(pending, func(c *changeRecord) bool { return c.Subject != strconv.FormatUint(b.Version, 10) })
+	if len(pending) == 0 {
+		return data, machine.Refuse(machine.CodeNotFound, "membership.changes lists what waits", "no upgrade to version %d waits", b.Version)
 	}
-	if !slices.Contains(c.Approvals, s.Actor) {
-		return ExpiredData{}, machine.Refuse(machine.CodeNotAuthorized, "ask "+strings.Join(c.Approvals, " or "), "%s has not asked for version %d", s.Actor, b.Version)
+	for _, c := range pending {
+		if !slices.Contains(c.Approvals, s.Actor) {
+			continue
+		}
+		data = c.ended()
+		if data.Remains = s.sharedUpgrade(c, s.Actor); data.Remains {
+			err = s.leave(c, s.Actor)
+		} else {
+			s.Emit("membership.withdrawn", c.Subject, data)
+			err = s.dropUpgrade(c)
+		}
+		if err != nil {
+			return data, err
+		}
 	}
-	data := c.ended()
-	s.Emit("membership.withdrawn", c.Subject, data)
-	return data, s.dropUpgrade()
+	if data.Change == "" {
+		err = machine.Refuse(machine.CodeNotAuthorized, "ask "+strings.Join(pending[0].Approvals, " or "), "%s has not asked for version %d", s.Actor, b.Version)
+	}
+	return data, err
 }
 
 // checkSpoken wants a version that at least one voter's build speaks: the
@@ -206,31 +250,27 @@ func (s *step) upgradeTo(c *changeRecord) error {
 	if err != nil {
 		return missing("version of change", c.Change)
 	}
-	if err := s.dropUpgrade(); err != nil {
+	if err := s.dropUpgrades(); err != nil {
 		return err
 	}
 	s.Emit("membership.upgraded", c.Subject, Upgraded{Version: version, Without: c.Without})
 	return s.putUint(keyVersion, version)
 }
 
-func (s state) pendingUpgrade() (*changeRecord, error) {
-	id, err := s.tx.Get([]byte(keyUpgrade))
-	if err != nil || id == nil {
-		return nil, err
-	}
-	c, err := s.change(string(id))
-	if err == nil && c == nil {
-		err = missing("change", string(id))
-	}
-	return c, err
+// pendingUpgrades lists the requests that wait. Before [backersSince] there is at most one.
+func (s state) pendingUpgrades() ([]*changeRecord, error) {
+	return s.pendingWhere(func(c *changeRecord) bool { return c.What == changeUpgrade })
 }
 
-// dropUpgrade forgets the upgrade that waits, if there is one.
-func (s state) dropUpgrade() error {
-	c, err := s.pendingUpgrade()
-	if err != nil || c == nil {
-		return err
+func (s state) dropUpgrades() error {
+	pending, err := s.pendingUpgrades()
+	for i := 0; err == nil && i < len(pending); i++ {
+		err = s.dropUpgrade(pending[i])
 	}
+	return err
+}
+
+func (s state) dropUpgrade(c *changeRecord) error {
 	if err := s.unschedule(c.Expires, prefixChange, c.Change); err != nil {
 		return err
 	}

@@ -48,12 +48,12 @@ func (s *step) migrate() error {
 		return err
 	}
 	subject := strconv.Itoa(migratedVersion)
-	pending, err := s.pendingUpgrade()
+	pending, err := s.pendingUpgrades()
 	if err != nil {
 		return err
 	}
-	if pending != nil && pending.Subject == subject {
-		if err := s.dropUpgrade(); err != nil {
+	if len(pending) > 0 && pending[0].Subject == subject {
+		if err := s.dropUpgrade(pending[0]); err != nil {
 			return err
 		}
 	}

@@ -18,6 +18,7 @@ type Add struct {
 type Retire struct {
 	ID        string `json:"id" is:"principal"`
 	Successor string `json:"successor,omitempty" is:"principal" doc:"Operator that takes over its agents and humans, and must approve. Without one they are revoked."`
+	Expel     bool   `json:"expel,omitempty" since:"4" doc:"Also remove its voters, and the unconfirmed nodes that it has invited."`
 }
 
 // Rekey is the body of membership.rekey_operator and the data of membership.operator_rekeyed.

@@ -1,0 +1,96 @@
+package membership
+
+import (
+	"slices"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// expelSince is the state-machine version that introduced Expel in [RetireOperator].
+const expelSince = 4
+
+func (s *step) checkRetire(b RetireOperator) error {
+	e, err := s.current()
+	if err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(e.Voters, func(v Voter) bool { return v.Operator == b.ID }); i >= 0 && !b.Expel {
+		fix := "remove its voters first, one at a time, with membership.remove"
+		if s.Version >= expelSince {
+			fix = "remove its voters first with membership.remove, or set expel (deliberd: --expel) to remove them in the same change"
+		}
+		return machine.Refuse(CodeOwnsVoters, fix, "%s owns voter %s", b.ID, e.Voters[i].Node)
+	}
+	leaving, err := s.leavingWith(b)
+	if err != nil {
+		return err
+	}
+	if len(without(e.Voters, leaving)) == 0 {
+		return machine.Refuse(CodeLastVoter, "have another operator invite a voter first, or confirm one with membership.confirm",
+			"%s owns or has invited every voter, and a cluster keeps at least one", b.ID)
+	}
+	r, err := s.registry()
+	if err != nil {
+		return err
+	}
+	return r.CheckRetire(b)
+}
+
+// leavingWith lists the members that a retirement removes: the operator's own, and if it is
+// expelled, the unconfirmed ones that it has invited, since it may run them.
+func (s *step) leavingWith(b RetireOperator) ([]Node, error) {
+	members, err := Members(s.tx)
+	if err != nil {
+		return nil, err
+	}
+	open, err := s.unconfirmedInvitations()
+	return slices.DeleteFunc(members, func(n Node) bool {
+		invited := open[n.Node] != nil && open[n.Node].By == b.ID
+		return n.Operator != b.ID && !(b.Expel && invited)
+	}), err
+}
+
+// without is the voters that are none of the nodes.
+func without(voters []Voter, nodes []Node) []Voter {
+	return slices.DeleteFunc(slices.Clone(voters), func(v Voter) bool {
+		return slices.ContainsFunc(nodes, func(n Node) bool { return n.Node == v.Node })
+	})
+}
+
+// retireOperator ends all that an operator has, so nothing that it adds meanwhile delays the change
+// or outlasts it. Its voters leave in one epoch. That is safe for any number of them, because the
+// old voters sign the change, and the new ones then start a Raft group of their own.
+func (s *step) retireOperator(b RetireOperator) error {
+	if err := s.voidActsOf(b.ID); err != nil {
+		return err
+	}
+	err := s.withdrawChanges(func(c *changeRecord) bool {
+		return c.needs(b.ID) || c.What == changeRekey && c.Subject == b.ID
+	})
+	if err != nil {
+		return err
+	}
+	if err := s.withdrawInvitations(func(i *invitationRecord) bool { return i.Operator == b.ID }); err != nil {
+		return err
+	}
+	leaving, err := s.leavingWith(b)
+	if err != nil {
+		return err
+	}
+	for _, n := range leaving {
+		if err := s.endNode(&n, s.ID); err != nil {
+			return err
+		}
+	}
+	if err := s.tx.Delete([]byte(prefixOperator + b.ID)); err != nil {
+		return err
+	}
+	e, err := s.current()
+	if err != nil {
+		return err
+	}
+	if staying := without(e.Voters, leaving); len(staying) < len(e.Voters) {
+		_, err = s.beginEpoch(e, staying)
+	}
+	return err
+}

@@ -34,3 +34,22 @@ func TestAVerifierFollowsTheOperatorsThatAChangeOfTheVotersLists(t *testing.T) {
 		t.Errorf("operators %v, of the signers %v", trust.Operators(), checked.Operators)
 	}
 }
+
+func TestAnUnconfirmedVoterSignsForItsInviter(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	voters, keys := w.voters(4)
+	next := membership.VotersChanged{Epoch: 2, N: 4, Voters: voters}
+	for i, v := range voters {
+		voters[i].Operator = "named"
+		next.Unconfirmed = append(next.Unconfirmed, membership.Unconfirmed{Node: v.Node, Operator: "named", InvitedBy: "inviter"})
+	}
+	at := uint64(len(w.texts))
+	w.add(machine.EpochEvent, next)
+	w.begin(voters, keys)
+	checked, err := w.trust().Check(w.proof(w.leaf(2, at), w.leaf(1, at)))
+	w.must(err)
+	if !slices.Equal(checked.Operators, []string{"inviter"}) {
+		t.Errorf("the signers' operators are %v", checked.Operators)
+	}
+}

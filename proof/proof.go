@@ -231,6 +231,7 @@ func (t *Trust) followChange(l Leaf) error {
 	if err := t.add(data.Epoch, data.Voters); err != nil {
 		return err
 	}
+	t.owners[data.Epoch] = data.Attributed()
 	t.ends = append(t.ends, l.Note)
 	if len(data.Operators) > 0 {
 		t.operators = operators{data.Operators, l.Index}
@@ -247,7 +248,7 @@ type Checked struct {
 	Epoch   uint64      // whose voters signed it; 0: it was trusted as it is
 	Signers []string    // node ids, ascending
 	Faults  int         // the least number of voters that could lie without harm, in any epoch so far
-	// Operators own the Signers, ascending.
+	// Operators own the Signers, ascending. A voter that was unconfirmed when its epoch began counts as its inviter's.
 	Operators []string
 	// Recoveries are the accepted recoveries so far, oldest first.
 	Recoveries []Recovery

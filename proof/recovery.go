@@ -99,6 +99,7 @@ func (t *Trust) followRecovery(l Leaf) error {
 	if err := t.add(r.Epoch, r.Voters); err != nil {
 		return wrong("the voters of recovery %s: %v", r.Hash, err)
 	}
+	t.owners[r.Epoch] = t.owners[r.Epoch-1] // a recovery confirms no voter
 	t.ends, t.recoveries = append(t.ends, ""), append(t.recoveries, r)
 	return nil
 }

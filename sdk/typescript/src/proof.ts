@@ -61,7 +61,7 @@ export interface Verified {
   answer?: { hash: string; seq: number; stamp: number; result?: unknown; code?: string; data?: Record<string, unknown> };
   epoch: number;
   signers: string[];
-  /** The operators that own the signers. */
+  /** The operators that own the signers. A voter that was unconfirmed when its epoch began counts as its inviter's. */
   operators: string[];
   /** The proof with all its links and no unknown fields, so that it also verifies by itself. */
   proof: Proof;
@@ -89,6 +89,8 @@ export class Verifier {
   readonly #epochs = new Map<number, Voter[]>();
   /** By the epoch that each opens. */
   readonly #links = new Map<number, Leaf>();
+  /** The inviters of the unconfirmed voters, by epoch and node. */
+  readonly #inviters = new Map<number, Map<string, string>>();
   #highest = { size: 0, root: "" };
 
   private constructor(
@@ -129,7 +131,7 @@ export class Verifier {
       for (const link of proof.links ?? []) await (link.note === "" ? this.#followRecovery(link) : this.#followChange(link));
       const { epoch, signers } = await this.#open(proof.leaf);
       const answer = proof.answer === undefined ? undefined : await answerOf(proof.leaf.text, proof.answer);
-      const operators = [...new Set(signers.map(({ operator }) => operator))].sort();
+      const operators = [...new Set(signers.map(({ node, operator }) => this.#inviters.get(epoch)?.get(node) ?? operator))].sort();
       const whole: Proof = { v: 1, cluster: this.cluster, links: [...this.#links.values()], leaf: known(proof.leaf) };
       if (this.genesis.restores?.length) whole.genesis = this.genesis;
       if (proof.answer) whole.answer = { text: proof.answer.text, index: proof.answer.index, count: proof.answer.count, path: proof.answer.path };
@@ -153,9 +155,10 @@ export class Verifier {
   async #followChange(link: Leaf) {
     const checkpoint = await this.#open(link);
     if (!link.text || !linkTypes.includes(link.text.type)) throw wrong("a link is not a change of the voters");
-    const { epoch, voters } = link.text.data as { epoch: number; voters: Voter[] };
+    const { epoch, voters, unconfirmed = [] } = link.text.data as { epoch: number; voters: Voter[]; unconfirmed?: { node: string; invited_by: string }[] };
     if (epoch <= this.epoch) return;
     if (epoch !== checkpoint.epoch + 1) throw noLink(epoch);
+    this.#inviters.set(epoch, new Map(unconfirmed.map(({ node, invited_by }) => [node, invited_by])));
     this.#epochs.set(epoch, votersOf(voters));
     this.#links.set(epoch, known(link));
   }
@@ -180,6 +183,7 @@ export class Verifier {
       const fix = `confirm the hash with the cluster's operators, then set DELIBERD_ACCEPT_RECOVERY=${recovery}`;
       throw new ProofError("recovery_not_accepted", `epoch ${epoch} was opened by a recovery from a lost quorum`, fix, { recovery });
     }
+    this.#inviters.set(epoch, new Map(this.#inviters.get(epoch - 1)));
     this.#links.set(epoch, { ...known(link), ...(Array.isArray(keys) && { keys }) });
     this.#epochs.set(epoch, before.flatMap((voter) => record.closings.filter(({ node }) => node === voter.node).map(({ attest_key }) => ({ ...voter, attest_key }))));
   }

@@ -55,6 +55,7 @@ class Verifier:
             self._restores = genesis.get("restores", [])
             self._head = {"v": 1, "cluster": self.cluster} | ({"genesis": genesis} if self._restores else {})
             self._links: dict[int, Json] = {}  # by the epoch that each opens
+            self._inviters: dict[int, dict[str, str]] = {}  # by epoch and node, of the unconfirmed voters
             self._epochs = {self._restores[-1]["epoch"] + 1 if self._restores else 1: _voters(genesis["voters"])}
 
     @property
@@ -74,7 +75,8 @@ class Verifier:
                 (self._follow_change if link["note"] != "" else self._follow_recovery)(link)
             checkpoint, event = self._open(proof["leaf"])
             answer = _answer(event, proof["answer"]) if "answer" in proof else None
-        nodes, operators = [voter.node for voter in checkpoint.signers], {voter.operator for voter in checkpoint.signers}
+        nodes, inviters = [voter.node for voter in checkpoint.signers], self._inviters.get(checkpoint.epoch, {})
+        operators = {inviters.get(voter.node, voter.operator) for voter in checkpoint.signers}
         whole = self._head | {"links": list(self._links.values()), "leaf": _only(proof["leaf"], LEAF)}
         whole |= {"answer": _only(proof["answer"], "text index count path")} if answer else {}
         return Verified(event, answer, checkpoint.epoch, nodes, sorted(operators), copy.deepcopy(whole))
@@ -107,6 +109,7 @@ class Verifier:
         if epoch > self.epoch:
             if epoch != checkpoint.epoch + 1:
                 raise _no_link(epoch)
+            self._inviters[epoch] = {voter["node"]: voter["invited_by"] for voter in event["data"].get("unconfirmed", [])}
             self._links[epoch], self._epochs[epoch] = _only(link, LEAF), _voters(event["data"]["voters"])
 
     def _follow_recovery(self, link: Json) -> None:
@@ -132,6 +135,7 @@ class Verifier:
             fix = f"confirm the hash with the cluster's operators, then set DELIBERD_ACCEPT_RECOVERY={name}"
             raise ProofError("recovery_not_accepted", f"epoch {epoch} was opened by a recovery from a lost quorum", fix, {"recovery": name})
         keys = {closing["node"]: closing["attest_key"] for closing in record["closings"]}
+        self._inviters[epoch] = self._inviters.get(epoch - 1, {})
         self._links[epoch] = _only(link, f"{LEAF} keys")
         self._epochs[epoch] = [Voter(voter.node, voter.operator, keys[voter.node]) for voter in before if voter.node in keys]
 

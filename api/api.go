@@ -239,6 +239,16 @@ type Status struct {
 	// MayFail is how many more voters may fail now before nothing is attested: those that respond,
 	// sign and have free space, minus the quorum. It is negative without a quorum, and nil from older nodes.
 	MayFail *int `json:"may_fail,omitempty"`
+	// Unconfirmed are the voters that count as their inviters', by id; from state-machine version 4.
+	Unconfirmed []UnconfirmedVoter `json:"unconfirmed,omitempty"`
+}
+
+// UnconfirmedVoter is a voter that one operator has invited for another, which has not signed its key.
+type UnconfirmedVoter struct {
+	NodeID      string `json:"node_id"`
+	Operator    string `json:"operator"` // that has yet to confirm it
+	InvitedBy   string `json:"invited_by"`
+	InviterRuns int    `json:"inviter_runs"` // voters that the inviter owns or may run, this one included
 }
 
 // Problem is something that keeps a node or its cluster from a duty.
@@ -322,6 +332,9 @@ type Peer struct {
 	Says *Standing `json:"says,omitempty"`
 	// Problems are those of [Status] that name this node.
 	Problems []Problem `json:"problems,omitempty"`
+	// UnconfirmedFor is the operator that the node was invited for, until that one confirms it.
+	// Operator is then the inviter.
+	UnconfirmedFor string `json:"unconfirmed_for,omitempty"`
 }
 
 // Standing is how a node stands, in its own words.

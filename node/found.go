@@ -48,6 +48,12 @@ func founderKeys(dir string, g membership.Genesis) (Keys, error) {
 		return keys, machine.Refuse(membership.CodeWrongGenesis, "found the cluster with a genesis that lists this node, or join it by an invitation",
 			"the genesis does not name node %s", keys.ID())
 	}
+	if !slices.ContainsFunc(g.Voters, func(v membership.Voter) bool {
+		return v.Node == keys.ID() && v.PBFTKey == keys.PBFT.Public().X() && v.AttestKey == keys.Attest
+	}) {
+		return keys, machine.Refuse(membership.CodeWrongGenesis, "tell the other operators, and make a new genesis from the founders' files",
+			"the genesis gives node %s other keys than its own, so somebody else could sign for it", keys.ID())
+	}
 	return keys, nil
 }
 

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -38,7 +39,7 @@ func (n *Node) voterProblems() (out []api.Problem) {
 			add(store.CodeDiskFull, "has a full disk", "ask its operator to free some space")
 		case slices.Contains(notSigning, m.Node):
 			add(health.CodeNotSigning, "signs no checkpoints",
-				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (docs/reference/recovery.md#signing-again); otherwise see its status and log", short(m.Node), m.Operator))
+				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (docs/reference/recovery.md#signing-again); otherwise see its status and log", short(m.Node), cmp.Or(m.UnconfirmedFor, m.Operator)))
 		case a.answers && a.says.DiskFull: // it still follows and signs, so it has not failed
 			out = append(out, api.Problem{Code: store.CodeDiskFull, Message: "voter " + short(m.Node) + " has too little free space to lead", Fix: "ask its operator to free some space"})
 		}

@@ -25,7 +25,7 @@ import (
 
 // joinRequest asks a member for the genesis, or hands it the signed join.
 type joinRequest struct {
-	Action json.RawMessage `json:"action,omitempty"` // membership.join, signed by the node's identity; none: only tell the genesis
+	Action json.RawMessage `json:"action,omitempty"` // membership.join or membership.confirm; none: only tell the genesis
 }
 
 // joinResponse tells what a newcomer needs before it has any state.
@@ -34,6 +34,8 @@ type joinResponse struct {
 	Peers   []knownPeer     `json:"peers"`
 	// NeedsFirstVoters: the node can verify the cluster's state only with a copy of migrate.FirstVotersFile.
 	NeedsFirstVoters bool `json:"needs_first_voters,omitempty"`
+	// UnconfirmedFor is the operator that has yet to confirm the node; from state-machine version 4.
+	UnconfirmedFor string `json:"unconfirmed_for,omitempty"`
 }
 
 // knownPeer is a member and where to find it.
@@ -46,51 +48,58 @@ type knownPeer struct {
 // invitation's key signs the node's keys and never travels. Join again with
 // the same invitation it finishes what an interrupted Join began.
 func Join(ctx context.Context, cfg Config, inv membership.Invitation) error {
+	_, err := Redeem(ctx, cfg, inv)
+	return err
+}
+
+// Redeem is [Join]. If the node joins now, by an invitation that one operator has made for another,
+// it names that other operator, which should [Confirm] the node.
+func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfirmedFor string, err error) {
 	cfg = cfg.withDefaults()
 	keys, err := EnsureKeys(cfg.Dir, rand.Reader)
 	if err != nil {
-		return err
+		return "", err
 	}
 	if g, err := LoadGenesis(cfg.Dir); err == nil {
 		if err := inv.CheckGenesis(g.Hash()); err != nil {
-			return err
+			return "", err
 		}
 	}
 	key, err := inv.Key()
 	if err != nil {
-		return err
+		return "", err
 	}
 	before, err := loadJoin(cfg)
 	if err != nil {
-		return err
+		return "", err
 	}
 	if before.Invitation != "" && before.Invitation != key.Public().X() {
-		return machine.Refuse(CodeFounded, "use a new data directory for a new node", "folder %s has joined its cluster by another invitation", cfg.Dir)
+		return "", machine.Refuse(CodeFounded, "use a new data directory for a new node", "folder %s has joined its cluster by another invitation", cfg.Dir)
 	}
 	stranger, err := callerAs(key, cfg, inv)
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer stranger.Close()
 	if before.Invitation != "" {
-		return checkStillMember(ctx, stranger, inv)
+		return "", checkStillMember(ctx, stranger, inv)
 	}
-	g, answer, err := redeem(ctx, stranger, cfg, keys, inv)
+	g, answer, err := useInvitation(ctx, stranger, cfg, keys, inv)
 	if r, ok := machine.IsRefusal(err); ok && (r.Code == membership.CodeAlreadyMember || r.Code == membership.CodeInvitationUsed && r.Data["node"] == keys.ID()) {
 		g, answer, err = askAsMember(ctx, cfg, keys, inv)
 	}
 	if err != nil {
-		return err
+		return "", err
 	}
 	text, err := json.Marshal(joinRecord{Invitation: key.Public().X(), Peers: answer.Peers})
 	if err != nil {
-		return err
+		return "", err
 	}
 	if first, _ := migrate.FirstVoters(cfg.Dir); answer.NeedsFirstVoters && first == nil {
 		cfg.Logger.Warn("this cluster's proofs do not begin at its genesis: before you run the node, copy "+migrate.FirstVotersFile+
 			" from the data directory of a member that you trust (docs/reference/older-releases.md)", "to", cfg.Dir)
 	}
-	return errors.Join(saveGenesis(cfg.Dir, g), disk.Replace(cfg.path(peersFile), append(text, '\n')))
+	return answer.UnconfirmedFor, errors.Join(saveGenesis(cfg.Dir, g), disk.Replace(cfg.path(peersFile), append(text, '\n')))
 }
 
 // callerAs is a host that only calls the invitation's cluster.
@@ -98,8 +107,8 @@ func callerAs(key sign.Key, cfg Config, inv membership.Invitation) (*p2p.Host, e
 	return p2p.New(p2p.Config{Key: key.Private(), Dialer: cfg.Dialer, Genesis: inv.Genesis, Admit: func(string) bool { return true }, Logger: cfg.Logger})
 }
 
-// redeem checks the genesis, and then uses the invitation.
-func redeem(ctx context.Context, stranger *p2p.Host, cfg Config, keys Keys, inv membership.Invitation) (membership.Genesis, joinResponse, error) {
+// useInvitation checks the genesis, and then uses the invitation.
+func useInvitation(ctx context.Context, stranger *p2p.Host, cfg Config, keys Keys, inv membership.Invitation) (membership.Genesis, joinResponse, error) {
 	g, answer, err := askGenesis(ctx, stranger, inv)
 	if err != nil {
 		return g, answer, err
@@ -209,7 +218,7 @@ func pause(ctx context.Context, d time.Duration) error {
 	return sleep.For(ctx, d)
 }
 
-// serveJoin answers a stranger that holds an open invitation.
+// serveJoin answers a stranger that holds an open invitation, or a node that has just joined.
 func (n *Node) serveJoin(ctx context.Context, from string, request []byte) ([]byte, error) {
 	if r := n.shutInvitation(from); r != nil && r.Code == membership.CodeRemoved {
 		return nil, r
@@ -221,8 +230,12 @@ func (n *Node) serveJoin(ctx context.Context, from string, request []byte) ([]by
 	if err := canon.Decode(request, &req); err != nil {
 		return nil, machine.Refuse(machine.CodeMalformed, "use a deliberd of the cluster's version", "%v", err)
 	}
+	newcomer := from
 	if len(req.Action) > 0 {
-		if a, err := sign.Decode(req.Action); err != nil || a.Kind != "membership.join" {
+		switch a, err := sign.Decode(req.Action); {
+		case err == nil && a.Kind == string(membership.KindJoin):
+			newcomer = a.Actor
+		case err != nil || a.Kind != string(membership.KindConfirm) || !n.peers.Load().admit[from]:
 			return nil, machine.Refuse(machine.CodeNotAuthorized, "join first", "a stranger may only send membership.join")
 		}
 		if _, err := n.Submit(ctx, req.Action); err != nil {
@@ -234,6 +247,9 @@ func (n *Node) serveJoin(ctx context.Context, from string, request []byte) ([]by
 		return nil, err
 	}
 	resp := joinResponse{Genesis: n.genesis.Encode(), NeedsFirstVoters: first != nil}
+	if resp.UnconfirmedFor, err = n.unconfirmedFor(newcomer); err != nil {
+		return nil, err
+	}
 	peers, err := n.Peers(ctx)
 	if err != nil {
 		return nil, err

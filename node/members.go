@@ -130,6 +130,9 @@ func (n *Node) readPeers(tx machine.Tx) (*peerSet, error) {
 	if c.members, err = membership.Members(own); err != nil {
 		return nil, err
 	}
+	if c.members, err = membership.Attributed(own, c.members); err != nil {
+		return nil, err
+	}
 	for _, m := range c.members {
 		c.admit[m.Node] = true
 		if m.Node == n.keys.ID() {

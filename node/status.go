@@ -31,7 +31,7 @@ func (n *Node) Status(context.Context) (api.Status, error) {
 	st := r.Status
 	st.NodeID, st.ClusterID, st.Problems = n.ID(), n.cluster, n.problems()
 	st.Unready, st.MayFail = unready(st.Problems), new(n.mayFail(st.Problems))
-	st.Ready = st.Unready == ""
+	st.Ready, st.Unconfirmed = st.Unready == "", n.peers.Load().unconfirmed()
 	if n.damageStatus() != "" { // the problems explain the error
 		return st, nil
 	}
@@ -164,10 +164,13 @@ func (n *Node) Peers(context.Context) (peers []api.Peer, err error) {
 			return err
 		}
 		members, err := membership.Members(own)
+		if err == nil {
+			members, err = membership.Attributed(own, members)
+		}
 		for _, m := range members {
 			self := m.Node == n.keys.ID()
 			p := api.Peer{NodeID: m.Node, Operator: m.Operator, Role: string(m.Role), Leader: m.Node == raft.Leader,
-				Self: self, Connected: self || connected[m.Node], Addresses: m.Addrs}
+				Self: self, Connected: self || connected[m.Node], Addresses: m.Addrs, UnconfirmedFor: m.UnconfirmedFor}
 			n.stand(&p)
 			p.Problems = slices.DeleteFunc(slices.Clone(problems), func(of api.Problem) bool { return of.Node != m.Node })
 			peers = append(peers, p)

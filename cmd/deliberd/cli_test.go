@@ -102,6 +102,7 @@ var unstable = []struct {
 	what *regexp.Regexp
 	as   string
 }{
+	{regexp.MustCompile(`"signature": "[\w-]+\.\.[\w-]{86}"`), `"signature": "<jws>"`},
 	{regexp.MustCompile(`12D3KooW[1-9A-HJ-NP-Za-km-z]{44}`), "<node>"},
 	{regexp.MustCompile(`\b[0-9a-f]{64}\b`), "<hash>"},
 	{regexp.MustCompile(`\b[0-7][0-9A-HJKMNP-TV-Z]{25}\b`), "<ulid>"},

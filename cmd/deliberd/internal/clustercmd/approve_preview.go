@@ -38,10 +38,7 @@ func (a *app) withPreview(cmd *cobra.Command, params func(given []string) member
 		var e membership.Effect
 		var affected []registry.Dependent
 		err := a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
-			if p.What == "invite" {
-				p.Operator = cmp.Or(p.Operator, c.Me().ID)
-			}
-			e, err = client.Query(ctx, c, membership.QueryPreview, p, options...)
+			e, err = queryPreview(ctx, c, p, options)
 			if err == nil {
 				affected = dependentsOfChange(ctx, c, p, options)
 			}
@@ -68,6 +65,21 @@ func (a *app) withPreview(cmd *cobra.Command, params func(given []string) member
 	return cmd
 }
 
+// queryPreview names the actor as the owner or the inviter of a voter. Nodes of earlier releases
+// know no inviter, so it is left out before the version that tells the two apart.
+func queryPreview(ctx context.Context, c *client.Client, p membership.PreviewParams, options []client.ReadOption) (membership.Effect, error) {
+	if p.What == "invite" {
+		if p.Operator = cmp.Or(p.Operator, c.Me().ID); p.Operator != c.Me().ID {
+			members, err := client.Query(ctx, c, membership.QueryMembers, membership.None{}, options...)
+			p.Inviter = cli.Yes(err == nil && members.FSMVersion >= confirmSince, c.Me().ID)
+		}
+	}
+	return client.Query(ctx, c, membership.QueryPreview, p, options...)
+}
+
+// confirmSince is the state-machine version that introduced [membership.KindConfirm].
+const confirmSince = 4
+
 // preview is the JSON output of --dry-run.
 type preview struct {
 	membership.Effect
@@ -87,7 +99,7 @@ func printEffect(w io.Writer, e membership.Effect) {
 	for _, id := range slices.Compact(ids) {
 		before, was := e.Before.Of(id)
 		after, is := e.After.Of(id)
-		rows = append(rows, []string{id, fromTo(cli.Number(before.Voters), cli.Number(after.Voters)),
+		rows = append(rows, []string{id, fromTo(shareText(before), shareText(after)),
 			cmp.Or(cli.Yes(was, powerText(before)), "not an operator"), cmp.Or(cli.Yes(is, powerText(after)), "not an operator")})
 	}
 	cli.Table(w, "no operators", []string{"OPERATOR", "VOTERS", "POWER NOW", "POWER AFTERWARDS"}, rows)
@@ -114,6 +126,12 @@ func fromTo(before, after string) string {
 	return before + " → " + after
 }
 
+// shareText is the number of an operator's voters, with those that another may run and those that it may run for others.
+func shareText(p membership.Power) string {
+	return cli.Number(p.Voters) + cli.Yes(p.Unconfirmed > 0, fmt.Sprintf(" (%d unconfirmed)", p.Unconfirmed)) +
+		cli.Yes(p.Invited > 0, fmt.Sprintf(", may run %d more", p.Invited))
+}
+
 // powerText says what an operator's approval is worth.
 func powerText(p membership.Power) string {
 	switch {
@@ -121,6 +139,8 @@ func powerText(p membership.Power) string {
 		return "decides alone"
 	case p.Veto:
 		return "can block"
+	case p.Voters == 0 && !p.Tolerated:
+		return "no vote, must be honest"
 	case p.Voters == 0:
 		return "no vote"
 	case !p.Tolerated:

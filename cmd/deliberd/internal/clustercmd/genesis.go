@@ -17,21 +17,12 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/rules/succession"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/sys/disk"
-	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 )
-
-// founder is what one founding node hands to whoever writes the genesis.
-type founder struct {
-	Operator membership.Operator `json:"operator"`
-	Voter    membership.Voter    `json:"voter"`
-	History  succession.History  `json:"history,omitzero"` // the operator's, for a restore
-}
 
 func (a *app) genesisCommand() *cobra.Command {
 	return cli.Group("genesis", "Create the genesis file for a cluster with several operators",
@@ -55,7 +46,8 @@ func (a *app) genesisFounder() *cobra.Command {
 		Use:   "founder",
 		Short: "Print a founding node's operator, public keys and addresses",
 		Long: `Print a founding node's operator (--as), public keys and addresses, as input for
-"genesis new". If the data directory has no node keys, they are generated.`,
+"genesis new", signed by that operator. If the data directory has no node keys, they
+are generated.`,
 		Example: "  deliberd genesis founder --as ops-a --announce /ip4/192.0.2.1/tcp/7701 > a.json",
 		Args:    cli.Args(),
 		RunE: func(*cobra.Command, []string) error {
@@ -68,11 +60,11 @@ func (a *app) genesisFounder() *cobra.Command {
 				return err
 			}
 			a.warnAnnounced()
-			return a.PrintJSON(founder{
-				Operator: membership.Operator{ID: me.ID, JWK: me.PublicJWK()},
-				Voter:    voterOf(keys, me.ID, a.announced()),
-				History:  me.History,
-			})
+			f, err := newFounder(me, voterOf(keys, me.ID, a.announced()))
+			if err != nil {
+				return err
+			}
+			return a.PrintJSON(f)
 		},
 	}
 	a.NodeFlags(cmd.Flags())
@@ -153,7 +145,7 @@ func (a *app) genesisNew() *cobra.Command {
 				}
 			}
 			for _, file := range files {
-				if err := addFounder(&g, v, file); err != nil {
+				if err := a.addFounder(&g, v, file); err != nil {
 					return err
 				}
 			}
@@ -191,14 +183,13 @@ func newNonce() (string, error) {
 
 // addFounder adds a founder's file to a genesis; one operator may have several nodes.
 // v is the backup that the genesis continues, or nil.
-func addFounder(g *membership.Genesis, v *backup.Verified, file string) error {
-	text, err := input.Read(file, input.MaxValue)
+func (a *app) addFounder(g *membership.Genesis, v *backup.Verified, file string) error {
+	f, err := readFounder(file)
 	if err != nil {
 		return err
 	}
-	var f founder
-	if canon.Decode(text.Unwrapped(), &f) != nil {
-		return machine.Refuse(membership.CodeBadGenesis, "use what `deliberd genesis founder` printed", "%s is no founder's file: %v", file, text.JSON(&f))
+	if f.Signature == "" {
+		a.Warn(file + " is not signed, as by an earlier release: its operator should compare its voter's keys before it signs the genesis")
 	}
 	g.Voters = append(g.Voters, f.Voter)
 	for _, o := range g.Operators {
@@ -223,12 +214,17 @@ func writeNew(path string, text []byte) error {
 }
 
 func (a *app) genesisSign() *cobra.Command {
-	return &cobra.Command{
+	var founders []string
+	cmd := &cobra.Command{
 		Use:   "sign FILE",
 		Short: "Sign a genesis file in place, as one of its operators",
 		Long: `Sign a genesis file in place, as one of its operators. Either pass one file from
 operator to operator, or have each sign a copy and combine the copies with
-"genesis merge".`,
+"genesis merge".
+
+Your signature makes every voter in your name yours. So the command compares them with
+the node in the data directory and with the files in --founder, and refuses any other.
+If it finds no node of yours, it warns.`,
 		Example: "  deliberd genesis sign genesis.json --as ops-a",
 		Args:    cli.Args("FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {
@@ -243,12 +239,18 @@ operator to operator, or have each sign a copy and combine the copies with
 			if err := g.SignBy(me.Key()); err != nil {
 				return err
 			}
+			if err := a.checkOwnVoters(g, me, founders); err != nil {
+				return err
+			}
 			if err := disk.WriteFile(given[0], append(g.Encode(), '\n'), 0o666); err != nil {
 				return err
 			}
 			return a.showGenesis(g, "signed by "+me.ID)
 		},
 	}
+	cmd.Flags().StringArrayVar(&founders, "founder", nil, "your own file from \"genesis founder\", for a node on another machine; can be repeated")
+	a.AddFlags(cmd.Flags(), []string{"data"})
+	return cmd
 }
 
 func (a *app) genesisMerge() *cobra.Command {
@@ -288,7 +290,8 @@ func (a *app) genesisCheck() *cobra.Command {
 	return &cobra.Command{
 		Use:   "check FILE",
 		Short: "Show a genesis file and which operators have signed it",
-		Long: `Show the contents of a genesis file and which operators have and have not signed it.
+		Long: `Show the contents of a genesis file and which operators have and have not signed it,
+with each operator's public key and power. Compare the keys with their operators.
 The exit code is 0 if every operator has signed, and 1 otherwise.`,
 		Example: "  deliberd genesis check genesis.json",
 		Args:    cli.Args("FILE"),
@@ -322,11 +325,16 @@ type GenesisView struct {
 	Signed             []string              `json:"signed"`
 	Unsigned           []string              `json:"unsigned"` // or with a signature that does not verify
 	Restores           []membership.Restore  `json:"restores,omitempty"`
+
+	Keys   []membership.OperatorKeys `json:"keys"`
+	Powers []membership.Power        `json:"powers"`
 }
 
 func (a *app) showGenesis(g membership.Genesis, done string) error {
 	v := GenesisView{ClusterID: g.Hash(), Name: g.Name, CreatedAt: g.CreatedAt, Operators: []string{}, Voters: g.Voters,
 		ByzantineTolerance: membership.Faults(len(g.Voters)), Params: g.Params, Signed: []string{}, Unsigned: []string{}, Restores: g.Restores}
+	balance := g.Balance()
+	v.Keys, v.Powers = g.OperatorKeys(), balance.Powers
 	for _, o := range g.Operators {
 		v.Operators = append(v.Operators, o.ID)
 		if g.SignedBy(o) {
@@ -345,5 +353,11 @@ func (a *app) showGenesis(g membership.Genesis, done string) error {
 			rows[i] = []string{n.Node, n.Operator, strings.Join(n.Addrs, ", ")}
 		}
 		cli.Table(w, "", []string{"VOTER", "OPERATOR", "ADDRESSES"}, rows)
+		rows = nil
+		for _, k := range v.Keys {
+			p, _ := balance.Of(k.ID)
+			rows = append(rows, []string{k.ID, shareText(p), powerText(p), k.Key})
+		}
+		cli.Table(w, "", []string{"OPERATOR", "VOTERS", "POWER", "PUBLIC KEY"}, rows)
 	})
 }

@@ -41,7 +41,8 @@ func (a *app) inviteCommand() *cobra.Command {
 contains a secret, so send it to the node's operator over a secure channel.
 
 In a cluster with several operators, an invitation for a voter becomes usable once
-enough operators have approved it.
+enough operators have approved it. So does one for an observer, if you own no voter.
+A node that you invite for another operator counts as yours until that one confirms it.
 ` + votersRule,
 		Example: "  deliberd invite --role voter --expires 24h --out invitation.txt --as ops",
 		Args:    cli.Args(),
@@ -111,23 +112,43 @@ func (a *app) invitationsCommand() *cobra.Command {
 }
 
 func (a *app) uninviteCommand() *cobra.Command {
-	return cli.Does(a.App, membership.KindUninvite, "withdraw INVITATION", "  deliberd invite withdraw @invitation.txt --as ops\n  deliberd invite withdraw KEY --as ops # KEY from deliberd invite list",
-		func(given []string) (membership.Uninvite, error) {
-			line, err := a.TokenValue("INVITATION", given[0])
-			if err != nil {
-				return membership.Uninvite{}, err
-			}
-			if key, err := sign.ParseX(line); err == nil {
-				return membership.Uninvite{Key: key.X()}, nil // as invite list shows it
-			}
-			i, err := membership.ParseInvitation(line)
-			if err != nil {
-				return membership.Uninvite{}, err
-			}
-			key, err := i.Key()
-			return membership.Uninvite{Key: key.Public().X()}, err
-		},
-		func(i membership.InvitationView) { fmt.Fprintf(a.Out, "withdrawn: nobody can join by %s\n", i.Key) })
+	const use, example = "withdraw INVITATION", "  deliberd invite withdraw @invitation.txt --as ops\n  deliberd invite withdraw KEY --as ops # KEY from deliberd invite list"
+	withdrawn := func(key string) { fmt.Fprintf(a.Out, "withdrawn: nobody can join by %s\n", key) }
+	cmd := cli.Does(a.App, membership.KindUninvite, use, example, a.invitationNamed, func(i membership.InvitationView) { withdrawn(i.Key) })
+	byQuorum := cli.Does(a.App, membership.KindRevokeInvitation, use, example, a.invitationNamed, func(p membership.Proposal) {
+		if p.Done {
+			withdrawn(p.Subject)
+			return
+		}
+		a.printProposed(p)
+	})
+	propose := cmd.Flags().Bool("propose", false, "ask a quorum of the operators to withdraw another operator's invitation")
+	cmd.Annotations[cli.MethodNote] += " " + string(membership.KindRevokeInvitation)
+	own := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		if *propose {
+			return byQuorum.RunE(cmd, given)
+		}
+		return own(cmd, given)
+	}
+	return cmd
+}
+
+// invitationNamed reads an invitation, or its key as invite list shows it.
+func (a *app) invitationNamed(given []string) (membership.Uninvite, error) {
+	line, err := a.TokenValue("INVITATION", given[0])
+	if err != nil {
+		return membership.Uninvite{}, err
+	}
+	if key, err := sign.ParseX(line); err == nil {
+		return membership.Uninvite{Key: key.X()}, nil
+	}
+	i, err := membership.ParseInvitation(line)
+	if err != nil {
+		return membership.Uninvite{}, err
+	}
+	key, err := i.Key()
+	return membership.Uninvite{Key: key.Public().X()}, err
 }
 
 // inviteProofSince is the first state-machine version that accepts [membership.Invite.Proof].
@@ -213,9 +234,9 @@ func (a *app) removeCommand() *cobra.Command {
 			fmt.Fprintf(a.Out, "asked to remove %s: %d of %d voters' operators\n", r.Node, r.Weight, r.Needed)
 			fmt.Fprintf(a.Out, "next, other operators: deliberd approve %s%s\n", r.Change, a.unsignedToo())
 		})
-	cmd.Long = `Remove a node permanently. Removing a voter, or another operator's joining node, needs
+	cmd.Long = `Remove a node permanently. Removing a voter, or any node of another operator, needs
 the approval of enough operators. You can remove your own joining nodes and observers
-without approval. You cannot remove another operator's observer.
+without approval.
 
 A voter can be removed only while enough voters are running to sign the change, so
 bring failed voters back first. If they are permanently lost, use "deliberd recover".
@@ -269,8 +290,8 @@ for less. --dry-run shows that and sends nothing.
 --without proceeds without waiting for an unresponsive voter. That voter stops until
 it runs a build that supports the version.
 
-A request expires after 7 days. A new request replaces it, and the operator that made
-it can withdraw it.`
+A request expires after 7 days. An operator can replace or withdraw its own request.
+From state-machine version 4 on, the other operators' approvals then stay.`
 	cmd.Flags().StringSliceVar(&without, "without", nil, "node IDs of voters not to wait for")
 	cmd.AddCommand(cli.Does(a.App, membership.KindWithdraw, "withdraw VERSION", fmt.Sprintf("  deliberd upgrade withdraw %d --as ops", fsm.Version),
 		func(given []string) (membership.Withdraw, error) {
@@ -278,6 +299,10 @@ it can withdraw it.`
 			return membership.Withdraw{Version: version}, err
 		},
 		func(w membership.ExpiredData) {
+			if w.Remains {
+				fmt.Fprintf(a.Out, "withdrew your request; other operators still ask for version %s\n", w.Subject)
+				return
+			}
 			fmt.Fprintf(a.Out, "withdrawn: nobody waits for version %s\n", w.Subject)
 		}))
 	return a.withPreview(cmd, func(given []string) membership.PreviewParams {

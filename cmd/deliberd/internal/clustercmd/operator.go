@@ -24,7 +24,7 @@ func (a *app) operatorCommand() *cobra.Command {
 		`  deliberd operator new ops-b                    # on the new operator's machine
   deliberd operator add ops-b --key KEY --as ops
   deliberd operator list --as ops`,
-		a.operatorNew(), a.operatorList(), a.operatorAdd(), a.operatorRetire(), a.operatorRekey(), a.operatorSpare(), a.operatorRecover())
+		a.operatorNew(), a.operatorList(), a.operatorAdd(), a.operatorConfirm(), a.operatorRetire(), a.operatorRekey(), a.operatorSpare(), a.operatorRecover())
 }
 
 // OperatorKey is the result of operator new.
@@ -97,10 +97,14 @@ func (a *app) operatorList() *cobra.Command {
 			var rows [][]string
 			for _, k := range list.Keys {
 				p, _ := list.Of(k.ID)
-				rows = append(rows, []string{k.ID, cli.Number(p.Voters), powerText(p), k.Key, cmp.Or(cli.Yes(k.Spare != "", "yes"), "no")})
+				rows = append(rows, []string{k.ID, shareText(p), powerText(p), k.Key, cmp.Or(cli.Yes(k.Spare != "", "yes"), "no")})
 			}
 			cli.Table(a.Out, "no operators", []string{"OPERATOR", "VOTERS", "POWER", "PUBLIC KEY", "SPARE KEY"}, rows)
 			fmt.Fprintf(a.Out, "voters: %d, quorum: %d, f: %d\n", list.N, list.Quorum, list.F)
+			for _, u := range list.Unconfirmed {
+				fmt.Fprintf(a.Out, "unconfirmed: %s may run voter %s, until %s runs `deliberd operator confirm` on its machine\n",
+					u.InvitedBy, cli.ShortID(u.Node), u.Operator)
+			}
 		})
 }
 
@@ -123,7 +127,8 @@ func (a *app) operatorAdd() *cobra.Command {
 		func(ctx context.Context, c *client.Client, b membership.AddOperator) error {
 			return holdsAlready(ctx, c, "add_operator", b.ID, b.Key)
 		})
-	cmd.Long = `Add an operator. It owns no voter at first: invite one with "invite --operator ID".
+	cmd.Long = `Add an operator. It owns no voter at first, and invites its own with "invite".
+If its ID is taken, choose one that begins with "::", which only a quorum can give out.
 ` + votersRule
 	cmd.Flags().StringVar(&key, "key", "", publicKeyHelp)
 	cmd.Flags().StringVar(&name, "name", "", "display name")
@@ -155,22 +160,25 @@ The new key cannot restore earlier backups: take a new one as soon as the change
 
 func (a *app) operatorRetire() *cobra.Command {
 	var successor string
-	var revoke bool
-	cmd := cli.Does(a.App, membership.KindRetireOperator, "retire ID", "  deliberd operator retire ops --successor ops-b --as ops-b",
+	var revoke, expel bool
+	cmd := cli.Does(a.App, membership.KindRetireOperator, "retire ID", "  deliberd operator retire ops --successor ops-b --as ops-b\n  deliberd operator retire ops-z --expel --revoke --as ops-b",
 		func(given []string) (membership.RetireOperator, error) {
 			if revoke == (successor != "") {
 				return membership.RetireOperator{}, &cli.UsageError{Message: "operator retire needs either --successor or --revoke", Fix: "say who takes over the operator's agents and humans, or that they are revoked"}
 			}
-			return membership.RetireOperator{ID: given[0], Successor: successor}, nil
+			return membership.RetireOperator{ID: given[0], Successor: successor, Expel: expel}, nil
 		}, a.printChange("retired operator"), retiredAlready)
-	cmd.Long = `Retire an operator permanently. Remove its voters first. Its observers and joining nodes
-are removed with it. Its agents and humans go to the successor, who must approve, or
-are revoked.
+	cmd.Long = `Retire an operator permanently. Its observers, joining nodes and invitations end with it.
+Its agents and humans go to the successor, who must approve, or are revoked.
+
+Remove its voters first, or add --expel. The same change then removes its voters, and the
+unconfirmed nodes that it has invited for others. Check that the remaining voters run.
 ` + votersRule
 	cmd.Flags().StringVar(&successor, "successor", "", "operator that takes over its agents and humans")
 	cmd.Flags().BoolVar(&revoke, "revoke", false, "revoke its agents and humans permanently")
+	cmd.Flags().BoolVar(&expel, "expel", false, "also remove its voters, in the same change; needs state-machine version 4")
 	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
-		return membership.PreviewParams{What: "retire_operator", Subject: given[0], Operator: successor}
+		return membership.PreviewParams{What: "retire_operator", Subject: given[0], Operator: successor, Expel: expel}
 	})
 }
 
@@ -197,7 +205,11 @@ func (a *app) printChange(done string) func(membership.Proposal) {
 			fmt.Fprintln(a.Out, done, p.Subject)
 			return
 		}
-		fmt.Fprintf(a.Out, "proposed change %s: %s %s\n", p.Change, p.What, p.Subject)
-		a.printWaiting(p.Change, p.Standing)
+		a.printProposed(p)
 	}
+}
+
+func (a *app) printProposed(p membership.Proposal) {
+	fmt.Fprintf(a.Out, "proposed change %s: %s %s\n", p.Change, p.What, p.Subject)
+	a.printWaiting(p.Change, p.Standing)
 }

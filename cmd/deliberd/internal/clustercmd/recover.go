@@ -244,7 +244,8 @@ func (a *app) recoverSign() *cobra.Command {
 		Long: `Add an operator's signature to a recovery record, in place and offline.
 
 Read the record first with "deliberd recover show". Sign only if those of your voters that
-it lists as lost will never run again, and sign only one record for an epoch.`,
+it lists as lost will never run again, and sign only one record for an epoch. The record
+names the operator that must sign for each voter. It confirms no unconfirmed voter.`,
 		Example: "  deliberd recover sign recovery.json --as ops",
 	}, func(_ *cobra.Command, file string, r *recovery.Record) error {
 		if err := a.saveRecord(file, r, true); err != nil {

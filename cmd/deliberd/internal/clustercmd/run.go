@@ -168,7 +168,10 @@ func (a *app) joinCommand() *cobra.Command {
 
 The command generates the node's keys in DIR (default: the current directory), proves
 to a member that it holds the invitation, and writes deliberd.yaml if there is none.
-The invitation's secret never leaves this machine. It is safe to run the command again.`,
+The invitation's secret never leaves this machine. It is safe to run the command again.
+
+If another operator made the invitation for you, the command confirms the node with your
+operator key, if --as names it or the keys directory has it. See "operator confirm".`,
 		Example: "  deliberd join @invitation.txt node5 && deliberd run --config node5/deliberd.yaml",
 		Args:    cli.Maybe("INVITATION", "DIR"),
 
@@ -204,12 +207,16 @@ func (a *app) join(ctx context.Context, text string) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, a.Timeout)
+	limited, cancel := context.WithTimeout(ctx, a.Timeout)
 	defer cancel()
+	var unconfirmedFor string
 	if cfg.Announce = a.announced(); founder {
 		err = inv.CheckGenesis(g.Hash())
 	} else {
-		err = node.Join(ctx, cfg, inv)
+		unconfirmedFor, err = node.Redeem(limited, cfg, inv)
+	}
+	if err == nil && unconfirmedFor != "" {
+		a.confirmJoined(ctx, cfg, inv, unconfirmedFor)
 	}
 	if founder && err == nil || member && err != nil && cli.Describe(err).Code == node.CodeFounded {
 		cfg.Logger.Warn("this node is a member already, so the invitation is unused; `deliberd invite withdraw` cancels it")

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -143,6 +144,9 @@ func printStatus(w io.Writer, st client.Status) {
 		"equivocated", guilty, "copied", strings.Join(copied, "; "), "applied index", cli.Number(st.AppliedIndex), "decision log", fmt.Sprintf("size %d, root %s", st.DecisionLog.Size, st.DecisionLog.Root),
 		"attested", attested, "last reset", resetText(st.Attested), "cut off", cutOffText(st.CutOff), "diverged", diverged, "damaged", st.Damaged,
 		"disk free", diskText(st.DiskFree, st.DiskFull), "clock", clock, "version", st.Version)
+	for _, u := range st.Unconfirmed {
+		fmt.Fprintf(w, "\nunconfirmed: %s\n    try: %s\n", cli.Visible(health.UnconfirmedText(u, st.ByzantineTolerance)), cli.Visible(health.ConfirmFix(u)))
+	}
 	for _, p := range st.Problems {
 		fmt.Fprintf(w, "\nproblem: %s (%s)\n    try: %s\n", cli.Visible(p.Message), cli.Visible(p.Code), cli.Visible(p.Fix))
 	}
@@ -214,6 +218,9 @@ func (a *app) peersCommand() *cobra.Command {
   CONTACT                   when the queried node last heard from this node
   LAG, DISK FREE, VERSION   self-reported and unverified; LAG is in log entries
 
+A node that one operator has invited for another is listed as the inviter's until the
+other runs "operator confirm".
+
 --json prints IDs and addresses in full.`,
 		Example: "  deliberd peers --as ops",
 		Args:    cli.Args(),
@@ -243,7 +250,8 @@ func printPeers(w io.Writer, peers []client.Peer) {
 		case p.LastContactMS != 0:
 			contact = "lost " + time.UnixMilli(p.LastContactMS).UTC().Format("2006-01-02 15:04Z")
 		}
-		row := []string{cli.ShortID(p.NodeID), p.Role + cli.Yes(p.Leader, ", leads"), p.Operator, contact, "", "", "", ""}
+		operator := p.Operator + cli.Yes(p.UnconfirmedFor != "", " (unconfirmed for "+p.UnconfirmedFor+")")
+		row := []string{cli.ShortID(p.NodeID), p.Role + cli.Yes(p.Leader, ", leads"), operator, contact, "", "", "", ""}
 		for _, problem := range p.Problems {
 			row[1] += ", " + problem.Code
 		}

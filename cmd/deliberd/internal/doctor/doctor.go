@@ -119,6 +119,7 @@ func Examine(ctx context.Context, s Subject) *Report {
 	e.add("descriptors", checkDescriptors(limits.Current()))
 	e.add("ports", e.checkPorts(ctx))
 	e.add("peers", e.checkPeers())
+	e.add("voters", e.checkVoters())
 	e.add("certificate", e.checkCertificate())
 	e.add("keys", e.checkKeys())
 	e.add("domains", e.checkDomains(ctx))

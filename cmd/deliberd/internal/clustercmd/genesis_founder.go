@@ -1,0 +1,125 @@
+package clustercmd
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/succession"
+	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node"
+)
+
+// typFounder is the JWS type of an operator's signature over its founding voter.
+const typFounder = "deliberd-founder"
+
+// founder is what one founding node hands to whoever writes the genesis.
+type founder struct {
+	Operator membership.Operator `json:"operator"`
+	Voter    membership.Voter    `json:"voter"`
+	History  succession.History  `json:"history,omitzero"` // the operator's, for a restore
+	// Signature is the operator's, over Voter. Earlier releases write none. The genesis has no place for it.
+	Signature string `json:"signature,omitempty"`
+}
+
+func newFounder(me *client.Identity, v membership.Voter) (f founder, err error) {
+	f = founder{Operator: membership.Operator{ID: me.ID, JWK: me.PublicJWK()}, Voter: v, History: me.History}
+	f.Signature, err = me.Key().Detached(typFounder, canon.MustMarshal(v))
+	return f, err
+}
+
+// signedBy reports whether a key has signed the founder's voter.
+func (f founder) signedBy(jwk sign.JWK) bool {
+	key, err := jwk.Public()
+	return err == nil && key.VerifyDetached(typFounder, canon.MustMarshal(f.Voter), f.Signature) == nil
+}
+
+// readFounder refuses a file whose voter is in another operator's name, or has changed since it was signed.
+func readFounder(file string) (f founder, err error) {
+	const fix = "use what `deliberd genesis founder` printed"
+	text, err := input.Read(file, input.MaxValue)
+	switch {
+	case err != nil:
+		return f, err
+	case canon.Decode(text.Unwrapped(), &f) != nil:
+		return f, machine.Refuse(membership.CodeBadGenesis, fix, "%s is no founder's file: %v", file, text.JSON(&f))
+	case f.Voter.Operator != f.Operator.ID:
+		return f, machine.Refuse(membership.CodeBadGenesis, fix, "%s is the file of %q, and its voter is in the name of %q", file, f.Operator.ID, f.Voter.Operator)
+	case f.Signature != "" && !f.signedBy(f.Operator.JWK):
+		return f, machine.Refuse(machine.CodeBadSignature, fix+", unedited", "%s: %q has not signed this voter", file, f.Operator.ID)
+	}
+	return f, nil
+}
+
+// checkOwnVoters refuses a genesis with a voter in an operator's name that is not among its nodes:
+// the one in the data directory, and those of the founder's files that it has signed. Where it knows
+// none of its nodes, or is the only operator, it warns.
+func (a *app) checkOwnVoters(g membership.Genesis, me *client.Identity, files []string) error {
+	own, err := a.ownVoters(g, me, files)
+	if err != nil {
+		return err
+	}
+	const how = "name a node's directory with --data, or your own file from `genesis founder` with --founder"
+	for _, v := range g.Voters {
+		same := func(o membership.Voter) bool {
+			return o.Node == v.Node && o.PBFTKey == v.PBFTKey && o.AttestKey == v.AttestKey
+		}
+		switch {
+		case !named(g, v.Operator, me) || slices.ContainsFunc(own, same):
+		case len(own) == 0 || len(g.Operators) == 1:
+			a.Warn(fmt.Sprintf("voter %s is in the name of %s, and was not compared with its keys; before you pass the file on, %s", v.Node, v.Operator, how))
+		default:
+			return machine.Refuse(membership.CodeWrongGenesis, "do not sign unless you run that node; if you do, "+how,
+				"voter %s is in the name of %s, but has other keys than its nodes", v.Node, v.Operator)
+		}
+	}
+	return nil
+}
+
+func (a *app) ownVoters(g membership.Genesis, me *client.Identity, files []string) (own []membership.Voter, err error) {
+	for _, file := range files {
+		f, err := readFounder(file)
+		if err != nil {
+			return nil, err
+		}
+		if !f.signedBy(me.PublicJWK()) {
+			return nil, machine.Refuse(machine.CodeBadSignature, "run `deliberd genesis founder` for that node again", "%s is not signed by %s", file, me.ID)
+		}
+		own = append(own, f.Voter)
+	}
+	keys, err := node.LoadKeys(a.Cfg.Data)
+	if errors.Is(err, fs.ErrNotExist) {
+		return own, nil
+	}
+	if err != nil || a.servesAnother(g, keys, me) {
+		return own, err
+	}
+	return append(own, voterOf(keys, me.ID, nil)), nil
+}
+
+// servesAnother reports whether the node in the data directory is of another cluster, as before a
+// restore, or of another operator whose key is here too, as in a trial on one machine.
+func (a *app) servesAnother(g membership.Genesis, keys node.Keys, me *client.Identity) bool {
+	if old, err := node.LoadGenesis(a.Cfg.Data); err == nil && old.Hash() != g.Hash() {
+		return true
+	}
+	i := slices.IndexFunc(g.Voters, func(v membership.Voter) bool { return v.Node == keys.ID() })
+	if i < 0 || named(g, g.Voters[i].Operator, me) {
+		return false
+	}
+	other, err := client.ReadIdentity(a.IdentityPath(cli.FileName(g.Voters[i].Operator)))
+	return err == nil && named(g, g.Voters[i].Operator, other)
+}
+
+// named reports whether a genesis gives an identity's key this id. The key decides, as it does
+// when it signs: whoever wrote the genesis may have listed it under another id.
+func named(g membership.Genesis, id string, who *client.Identity) bool {
+	return slices.ContainsFunc(g.Operators, func(o membership.Operator) bool { return o.ID == id && o.JWK.X == who.PublicJWK().X })
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
@@ -95,7 +96,12 @@ func (s *step) alter(all *shares, c *changeRecord) (notes []string, err error) {
 		}
 		return nil, err
 	case changeUpgrade:
-		return s.upgradeNotes(len(all.owned), c.Subject)
+		notes, err := s.upgradeNotes(len(all.owned), c.Subject)
+		if err != nil {
+			return nil, err
+		}
+		more, err := s.confirmationNotes(c.Subject)
+		return append(notes, more...), err
 	case changeClaim:
 		return s.claimNotes(c)
 	case changeAdd:
@@ -164,6 +170,26 @@ func (s *step) alterByRetirement(all *shares, c *changeRecord) (notes []string, 
 		return append(notes, b.Successor+" takes over the agents and humans of "+b.ID+", and can replace their keys"), nil
 	}
 	return append(notes, "the agents and humans of "+b.ID+" are revoked permanently"), nil
+}
+
+// confirmationNotes names the members that an upgrade to a version would show as unconfirmed.
+func (s *step) confirmationNotes(version string) (notes []string, err error) {
+	target, _ := strconv.ParseUint(version, 10, 64) // what is no version crosses none
+	if s.Version >= confirmSince || target < confirmSince {
+		return nil, nil
+	}
+	invitations, err := s.invitations((*invitationRecord).unconfirmed)
+	if err != nil {
+		return nil, err
+	}
+	members, err := Members(s.tx)
+	for _, i := range invitations {
+		if slices.ContainsFunc(members, func(n Node) bool { return n.Node == i.Node }) {
+			notes = append(notes, fmt.Sprintf("node %s will count as run by its inviter %s, until %s runs `deliberd operator confirm` on its machine",
+				i.Node, i.By, i.Operator))
+		}
+	}
+	return notes, err
 }
 
 // moreVoters warns of an operator's other voters that have been invited and do not vote yet:

@@ -49,5 +49,5 @@ test("a browser keeps its key, and so its origin, after a restore", async ({ clu
   await page.reload();
   await expect(page.getByText(`Origin ${origins?.[1]?.origin},`)).toBeVisible();
   await button(page, "Add a device").click();
-  await expect(page.getByLabel("Sign-in link")).toBeVisible();
+  await expect(page.getByRole("textbox", { name: "Sign-in link" })).toBeVisible();
 });

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/keyrequest"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -85,15 +86,15 @@ name them. No cluster is contacted.`,
 				return err
 			}
 			made := MadeKey{ID: id, File: path, JWK: cmp.Or(kept, me).PublicJWK(), Unchanged: kept != nil}
-			if err := writeRequest(requestPath(path), cmp.Or(kept, me), operator); err != nil {
+			if err := keyrequest.Write(keyrequest.Path(path), cmp.Or(kept, me), operator); err != nil {
 				a.Warn("the request was not written: " + err.Error())
 			} else {
-				made.Request = requestPath(path)
+				made.Request = keyrequest.Path(path)
 			}
 			return a.Show(made, func(w io.Writer) {
 				cli.Facts(w, cmp.Or(cli.Yes(made.Unchanged, "kept"), "made"), made.ID, "key", made.JWK.KID, "file", made.File)
-				fmt.Fprintf(w, "next, send only %s to an operator of the cluster, who runs:\n", requestPath(path))
-				fmt.Fprintf(w, "  deliberd agent register %s --request %s --as OPERATOR\n", id, requestPath(path))
+				fmt.Fprintf(w, "next, send only %s to an operator of the cluster, who runs:\n", keyrequest.Path(path))
+				fmt.Fprintf(w, "  deliberd agent register %s --request %s --as OPERATOR\n", id, keyrequest.Path(path))
 				fmt.Fprintln(w, "  (for a person, add --kind human)")
 				fmt.Fprintf(w, "or, to found a cluster as its operator: deliberd genesis founder --as %s\n", path)
 			})

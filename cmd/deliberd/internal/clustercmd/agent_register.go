@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/keyrequest"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -73,8 +74,8 @@ func (a *app) chooseKey(from keySource, id string) (keySource, error) {
 		return from, cli.Usage("give only one of --request, --key and --no-key")
 	case from != keySource{}:
 		return from, nil
-	case !cli.Exists(own) && cli.Exists(requestPath(own)):
-		return keySource{request: requestPath(own)}, nil
+	case !cli.Exists(own) && cli.Exists(keyrequest.Path(own)):
+		return keySource{request: keyrequest.Path(own)}, nil
 	}
 	return keySource{identity: own}, nil
 }
@@ -86,7 +87,7 @@ func (a *app) withKey(ctx context.Context, c *client.Client, body registry.Regis
 		return body, needVersion4(ctx, c, "--no-key", "register a key")
 	case from.request != "":
 		r, err := a.readRequest(ctx, c, from.request, body.ID)
-		return r.registration(body), err
+		return r.Registration(body), err
 	}
 	them, err := client.ReadIdentity(from.identity)
 	if code := client.CodeOf(err); code == client.CodeNoIdentity || code == "bad_identity" {
@@ -102,8 +103,8 @@ func (a *app) withKey(ctx context.Context, c *client.Client, body registry.Regis
 	if err != nil {
 		return body, err
 	}
-	r, err := requestOf(them, cluster, c.Me().ID)
-	return r.registration(body), err
+	r, err := keyrequest.Of(them, cluster, c.Me().ID)
+	return r.Registration(body), err
 }
 
 func (a *app) register(ctx context.Context, c *client.Client, body registry.Register, from keySource) error {
@@ -151,7 +152,7 @@ func (a *app) rotateTo(ctx context.Context, c *client.Client, id, path string) e
 	if err != nil {
 		return err
 	}
-	result, answer, err := client.Do(ctx, c, registry.KindRotate, r.rotation())
+	result, answer, err := client.Do(ctx, c, registry.KindRotate, r.Rotation())
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/keyrequest"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
@@ -121,7 +122,7 @@ func (c *Cluster) enroll(ctx context.Context, me *client.Client, members []*Memb
 		byAgent[m.Agent], commands = clients[i], append(commands, missing[i]...)
 	}
 	if commands != nil {
-		return nil, machine.Refuse(CodeNotRegistered, "have an operator run these commands, or ask without the cluster by adding --dir DIR:\n  "+strings.Join(commands, " --as OPERATOR\n  ")+" --as OPERATOR",
+		return nil, machine.Refuse(CodeNotRegistered, "have your operator run these commands, or ask without the cluster by adding --dir DIR:\n  "+strings.Join(commands, " --as OPERATOR\n  ")+" --as OPERATOR",
 			"the models lack a registration, which only an operator can make, or a grant in the domain").With("commands", commands)
 	}
 	return byAgent, nil
@@ -134,7 +135,7 @@ func (c *Cluster) admit(ctx context.Context, me *client.Client, id *client.Ident
 	switch {
 	case client.CodeOf(err) == machine.CodeNotFound:
 		if err = register(ctx, me, id); client.CodeOf(err) == machine.CodeNotAuthorized {
-			missing, err = append(missing, Command("agent", "register", id.ID, "--key", c.keyFile(id.ID))), nil
+			missing, err = c.request(ctx, me, id)
 		}
 	case err != nil, known.JWK != nil && known.JWK.KID == id.Key().KID():
 	case c.private:
@@ -151,6 +152,16 @@ func (c *Cluster) admit(ctx context.Context, me *client.Client, id *client.Ident
 	}
 	_, _, err = client.Do(ctx, me, registry.KindGrant, registry.Grant{Principal: id.ID, Pattern: "*", Authority: registry.NewDecimal("0"), Trust: registry.NewDecimal("0")})
 	return nil, err
+}
+
+// request writes a model's request for the asker's operator, and returns the command that registers it.
+func (c *Cluster) request(ctx context.Context, me *client.Client, id *client.Identity) ([]string, error) {
+	asker, err := client.Query(ctx, me, registry.QueryGet, registry.GetParams{ID: me.Me().ID})
+	if err != nil {
+		return nil, err
+	}
+	path := keyrequest.Path(c.keyFile(id.ID))
+	return []string{Command("agent", "register", id.ID, "--request", path)}, keyrequest.Write(path, id, asker.Operator)
 }
 
 func covers(grants []machine.Grant, domain string) bool {

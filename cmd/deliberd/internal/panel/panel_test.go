@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/keyrequest"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
@@ -455,7 +456,7 @@ func TestASharedClusterSaysWhatIsMissingBeforeAnyModelIsAsked(t *testing.T) {
 		asUser, elsewhere := *c, *c
 		asUser.Asker, elsewhere.Keys = user, t.TempDir()
 		agent := b.panel("amy").members[0].Agent
-		refused(asUser, fmt.Sprintf("deliberd agent register %s --key %s --as OPERATOR", agent, c.keyFile(agent)))
+		refused(asUser, fmt.Sprintf("deliberd agent register %s --request %s --as OPERATOR", agent, keyrequest.Path(c.keyFile(agent))))
 		b.rules.Domain = "math"
 		refused(*c, "deliberd agent grant "+agent+" math") // has registered the model
 		b.rules.Domain = ""

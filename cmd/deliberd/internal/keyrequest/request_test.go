@@ -1,4 +1,4 @@
-package clustercmd
+package keyrequest
 
 import (
 	"encoding/json"
@@ -9,14 +9,14 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// FuzzParseRequest checks that nothing but a refusal comes of a changed request, unless it says the same.
-func FuzzParseRequest(f *testing.F) {
+// FuzzParse checks that nothing but a refusal comes of a changed request, unless it says the same.
+func FuzzParse(f *testing.F) {
 	key, err := sign.KeyFromSeed(make([]byte, 32))
 	if err != nil {
 		f.Fatal(err)
 	}
 	me := client.IdentityOf("", "ada", key)
-	signed, err := requestOf(me, "", "ops")
+	signed, err := Of(me, "", "ops")
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -29,7 +29,7 @@ func FuzzParseRequest(f *testing.F) {
 	secret, _ := me.Encode()
 	f.Add(secret)
 	f.Fuzz(func(t *testing.T, text []byte) {
-		r, err := parseRequest(text)
+		r, err := Parse(text)
 		if _, refused := machine.IsRefusal(err); !refused && r != signed {
 			t.Errorf("read %+v, %v", r, err)
 		}

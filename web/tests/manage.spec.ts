@@ -34,7 +34,8 @@ test("a browser with the scope people adds a person, and revokes them with their
   await expect(page.getByText("May manage people")).toHaveCount(2);
 });
 
-test("a browser with the scope upgrade asks for the version that its node supports", async ({ cluster, page }) => {
+test("a signed-in browser takes the scope upgrade, and asks for the version that its node supports", async ({ cluster, page }) => {
+  await openDevices(page, await cluster.cli("console", "--person", "kim"));
   await forge<api.MembershipMembersResult>(page, "membership.members", (result) => result.members?.forEach((node) => (node.speaks = 99)));
   await openDevices(page, await cluster.cli("console", "--person", "kim", "--scope", "upgrade"));
   await button(page, "Upgrade to version 99").click();

@@ -22,6 +22,13 @@ export async function openInvitation(token: string): Promise<Signer> {
 
 export const principalOf = (key: Signer) => call<Principal>("registry.get", { id: key.id }, { token: () => tokenOf(key) });
 
+/** Whether a link for the signed-in person has a scope that this device lacks. */
+export async function widens(invitation: Signer, me: Identity): Promise<boolean> {
+  const { keys } = await call<{ keys: SecondaryKey[] }>("registry.keys", { id: me.id }, { token: () => tokenOf(me) });
+  const scopeOf = ({ jwk }: Signer) => keys.find((key) => key.kid === jwk.kid)?.scope ?? [];
+  return scopeOf(invitation).some((scope) => !scopeOf(me).includes(scope));
+}
+
 /** Creates this device's key, has the invitation add it, and signs in. It can be repeated after any interruption. */
 export async function enrol(invitation: Signer, name: string): Promise<void> {
   const device = (await load<Signer>(invitation.jwk.kid)) ?? { ...invitation, ...(await generateKey()) };

@@ -2,7 +2,7 @@ import { html, nothing } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
 import { home } from "../api/nodes.js";
 import { codeOf } from "../api/index.js";
-import { enrol, openInvitation, principalOf, revoke } from "../identity/devices.js";
+import { enrol, openInvitation, revoke, widens } from "../identity/devices.js";
 import { current, whySignedOut } from "../identity/index.js";
 import type { Signer } from "../../../sdk/typescript/src/keys.js";
 import { navigate } from "../router.js";
@@ -54,6 +54,8 @@ export class FormPage extends Component {
 export class EnrolPage extends FormPage {
   @property() token = "";
   @state() private invitation: Signer | undefined;
+  /** The link would replace a working key of the same person, to give this browser more scopes. */
+  @state() private wider = false;
 
   override connectedCallback() {
     super.connectedCallback();
@@ -63,12 +65,14 @@ export class EnrolPage extends FormPage {
   private async open() {
     const invitation = await openInvitation(this.token);
     const me = current();
-    if (me?.id === invitation.id && me.cluster === invitation.cluster && (await principalOf(me).then(() => true, () => false))) {
+    const same = me?.id === invitation.id && me.cluster === invitation.cluster;
+    const wider = same ? await widens(invitation, me).catch(() => undefined) : undefined; // undefined: it has no working key
+    if (me && wider === false) {
       // This browser needs no second key. Nobody else should use the link later.
       await revoke(me, invitation.jwk.kid, "opened on a device that was signed in").catch(() => undefined);
       navigate("/", true);
     } else {
-      this.invitation = invitation;
+      [this.invitation, this.wider] = [invitation, wider === true];
     }
   }
 
@@ -82,6 +86,8 @@ export class EnrolPage extends FormPage {
       ${facts([["Identity", html`<strong>${text(invitation.id)}</strong>`], ["Cluster", html`<code>${invitation.cluster.slice(0, 16)}…</code>`], ["Node", location.host]])}
       <label>Name of this device <input name="name" maxlength="64" autocomplete="off" .value=${deviceName()} /></label>
       ${other && other.id !== invitation.id ? notice("warn", html`This signs ${text(other.name)} out`, "A browser holds one identity for each node address.") : nothing}
+      ${this.wider ? notice("warn", "This link gives the browser more powers, with a new key",
+        "A rule that names the origin of its present key may no longer count your answers from here. To keep that key, open the link in another browser.") : nothing}
       ${this.failure()}
       <button class="primary" ?disabled=${this.busy}>${this.busy ? "Signing in…" : "Sign in"}</button>
     </form>`;

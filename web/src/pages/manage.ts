@@ -50,6 +50,7 @@ export class People extends FormPage {
   }
 
   private async askFirst(id: string) {
+    this.principals.reload();
     const { dependents } = await query<api.Filled<api.RegistryDependentsResult>>("registry.dependents", { id, signer: this.me.jwk.kid });
     const others = dependents.filter((d) => d.effect === "revoked" && (d.kind === "agent" || d.principal !== id));
     this.doomed = { id, along: others.map((d) => (d.kind === "agent" ? `the agent ${d.id}` : `a key of ${d.principal}`)) };
@@ -79,7 +80,7 @@ export class People extends FormPage {
   }
 
   private shownLink({ id, url }: { id: string; url: string }) {
-    return html`<label>Sign-in link for ${text(id)}
+    return html`<label><span>Sign-in link for ${text(id)}</span>
         <input class="mono" readonly .value=${url} @focus=${(event: Event) => (event.target as HTMLInputElement).select()} />
       </label>
       <p class="muted">It works once, for 15 minutes. Until then, anyone who has it can act as ${text(id)}.</p>`;

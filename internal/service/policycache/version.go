@@ -89,7 +89,8 @@ func parse(v machine.AppliedRule, text string) (*policy.Policy, error) {
 	}
 	p, err := policy.ParseShared(origin, []byte(text))
 	if r, ok := machine.IsRefusal(err); ok {
-		return nil, machine.Refuse(r.Code, "have its owners correct it with `deliberd domain set`, or upgrade deliberd if the policy is newer",
+		return nil, machine.Refuse(r.Code,
+			"have its owners correct it with `deliberd domain set`, or upgrade deliberd if the policy is newer",
 			"%s: %s", origin, r.Message)
 	}
 	return p, err

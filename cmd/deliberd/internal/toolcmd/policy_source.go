@@ -21,7 +21,8 @@ func (o *GateOptions) stateFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.audit, "audit", "",
 		"audit log of all calls (default: NAME.audit.jsonl next to the policy file, or in --state-dir)")
 	f.StringVar(&o.stateDir, "state-dir", "",
-		"directory for the audit log, and for the cache of a policy from the cluster (default for that: deliberd/gate/policies in your data directory)")
+		"directory for the audit log, and for the cache of a policy from the cluster "+
+			"(default for that: deliberd/gate/policies in your data directory)")
 }
 
 // inCluster reports whether --policy names a domain's record, and not a file.

@@ -38,12 +38,13 @@ var reaches = map[reach]string{
 		deliberatic.confirm deliberatic.review deliberatic.outcome
 		gate.use gate.allow gate.revoke gate.hold gate.release gate.consume gate.report`,
 	principals: `registry.register registry.rotate registry.revoke registry.grant registry.ungrant registry.own
-		registry.invite registry.enrol registry.delegate registry.spare registry.quota acp.configure
+		registry.invite registry.enrol registry.delegate registry.spare registry.quota acp.configure membership.confirm
 		webhook.add webhook.add_push webhook.add_slack webhook.remove webhook.resume webhook.test`,
 	agreement: `registry.set_domain registry.withdraw_domain membership.claim
 		deliberatic.ratify deliberatic.amend deliberatic.vote
 		membership.add_operator membership.retire_operator membership.rekey_operator membership.approve membership.cancel
-		membership.invite membership.uninvite membership.remove membership.renew membership.upgrade membership.withdraw
+		membership.invite membership.uninvite membership.revoke_invitation
+		membership.remove membership.renew membership.upgrade membership.withdraw
 		membership.retain membership.erase membership.erase_left_behind membership.recover
 		deliberatic.certify clock.report`,
 	rooms: `coalition.admit coalition.confirm coalition.create coalition.delivered coalition.enroll coalition.install_pack

@@ -106,7 +106,9 @@ func planRecord(ctx context.Context, c *client.Client, file domainfile.File) (p 
 			return p, cli.InPlace[registry.SetDomainResult]{Result: result, Reason: "this record applies already"}
 		}
 	}
-	p.Warnings, err = pins.warnings(p.Record)
+	if p.Warnings, err = pins.warnings(p.Record); v.Reset != nil {
+		p.Warnings = append(p.Warnings, "a reset is pending: "+domainResetText(*v.Reset))
+	}
 	return p, err
 }
 

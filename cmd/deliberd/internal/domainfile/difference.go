@@ -42,9 +42,9 @@ func PrintChange(w io.Writer, current *authority.Record, owners []string, next a
 	for _, l := range compare(headLines(before), headLines(next)) {
 		fmt.Fprintf(w, "%c %s\n", l.mark, visible.Text(l.text))
 	}
-	if before.Policy != "" || next.Policy != "" {
+	if lines := compare(linesOf(before.Policy), linesOf(next.Policy)); len(lines) > 0 {
 		fmt.Fprintln(w, "  policy:")
-		printPolicy(w, compare(linesOf(before.Policy), linesOf(next.Policy)))
+		printPolicy(w, lines)
 	}
 	fmt.Fprintf(w, "A later change needs %s.\n", visible.Text(Guard(&next, next.Owners)))
 	for _, warning := range warnings(next) {
@@ -54,14 +54,14 @@ func PrintChange(w io.Writer, current *authority.Record, owners []string, next a
 
 func headLines(r authority.Record) []string {
 	r.Policy = ""
-	return linesOf(strings.TrimSuffix(string(File{Record: r}.YAML()), "\n"))
+	return linesOf(string(File{Record: r}.YAML()))
 }
 
 func linesOf(text string) []string {
 	if text == "" {
 		return nil
 	}
-	return strings.Split(text, "\n")
+	return strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 }
 
 func printPolicy(w io.Writer, lines []line) {

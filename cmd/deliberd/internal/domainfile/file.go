@@ -141,8 +141,18 @@ func Read(from input.Source, path string) (File, error) {
 }
 
 func parse(text input.File, readPolicy func(name string) (input.File, error)) (File, error) {
+	root, err := text.YAMLNode()
+	if err != nil {
+		return File{}, err
+	}
+	if root == nil {
+		return File{}, machine.Refuse(machine.CodeMalformed, "write at least domain: NAME", "%s is empty, and names no domain", text.Name)
+	}
+	if key := emptyField(root); key != nil {
+		return File{}, text.AtNode(key, "give it a value, or remove it", key.Value+" has no value")
+	}
 	var d document
-	if err := text.YAML(&d); err != nil {
+	if err := text.DecodeYAML(root, &d); err != nil {
 		if m, ok := errors.AsType[*misplaced](err); ok {
 			err = text.AtNode(m.node, "write [ada, ben], or {ada: PIN, ben: PIN}", m.cause)
 		}
@@ -166,6 +176,24 @@ func parse(text input.File, readPolicy func(name string) (input.File, error)) (F
 	}
 	f := File{Claim: d.Claim, Record: d.record()}
 	return f, in(text.Name, f.check())
+}
+
+// emptyField finds the key of a field without a value, which would otherwise weaken a rule unnoticed.
+// Only a member's pin may be empty.
+func emptyField(n *yaml.Node) *yaml.Node {
+	for i := 0; i < len(n.Content); i++ {
+		if value := n.Content[i]; n.Kind == yaml.MappingNode && i%2 == 1 {
+			if key := n.Content[i-1]; cmp.Or(value.Alias, value).Tag == "!!null" {
+				return key
+			} else if key.Value == "members" || key.Value == "emergency" {
+				continue
+			}
+		}
+		if key := emptyField(n.Content[i]); key != nil {
+			return key
+		}
+	}
+	return nil
 }
 
 // in names the file that a refusal is about.

@@ -75,6 +75,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		"domain: '*'":                                  "nobody can claim all domains",
 		"domain: a\nclaim: b.*":                        "a lies outside the claim b.*",
 		"domain: a\npasskey: true":                     `unknown key "passkey"`,
+		"domain: a\nrule:":                             "rule has no value",
 		"domain: a\nrule: {}":                          "groups",
 		"domain: a\nreaders: members":                  "readers",
 		"domain: a\npolicy: 'rules: 7'":                "acme.yaml: policy: ",
@@ -188,7 +189,6 @@ func TestAChangeShowsWhatDiffersAndWhatIsRisky(t *testing.T) {
     | #
     | server: s
     | otherwise: allow
--   | 
 +   | # \u001b[2J
 A later change needs 2 of the holders of acme.
 warning: change asks for less than rule`

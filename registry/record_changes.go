@@ -107,11 +107,16 @@ func (s *step) agree(o *ownership, r *authority.Record) (*pendingChange, error) 
 		return nil, err
 	}
 	c.Sent[s.Actor] = s.KID
+	return c, s.checkSay(c)
+}
+
+// checkSay admits an owner, a future owner other than the proposer, and a member whose key the rule accepts.
+func (s *step) checkSay(c *pendingChange) error {
 	if slices.Contains(c.Owners, s.Actor) || slices.Contains(c.Joining, s.Actor) && c.By != s.Actor {
-		return c, nil
+		return nil
 	}
 	if !slices.Contains(c.seated(), s.Actor) {
-		return nil, machine.Refuse(machine.CodeNotAuthorized, "have an owner, or a member of its change rule, send it; registry.domain shows them",
+		return machine.Refuse(machine.CodeNotAuthorized, "have an owner, or a member of its change rule, send it; registry.domain shows them",
 			"%s has no say in the record of %s", s.Actor, c.Guard)
 	}
 	counts, err := c.Opening.Panel.Accepts(s.World, s.Actor, s.KID)
@@ -119,7 +124,7 @@ func (s *step) agree(o *ownership, r *authority.Record) (*pendingChange, error) 
 		err = machine.Refuse(authority.CodeWrongKey, "sign with a key of the pinned origin; a holder must still have its grant",
 			"the record of %s does not accept this key of %s", c.Guard, s.Actor)
 	}
-	return c, err
+	return err
 }
 
 func (s *step) openChange(o *ownership, r *authority.Record, sha256 string) (*pendingChange, error) {
@@ -234,15 +239,17 @@ func (s *step) withdrawDomain(b WithdrawDomain) (WithdrawDomain, error) {
 		return b, s.callOffReset(b.Reset)
 	}
 	c, err := s.pendingChange(b.Change)
-	switch {
-	case err != nil:
+	if err != nil {
 		return b, err
-	case c == nil || c.Expires <= s.Now:
+	}
+	if c == nil || c.Expires <= s.Now {
 		return b, machine.Refuse(machine.CodeNotFound, "registry.domain shows what is pending", "no change %s is pending", b.Change)
-	case s.Actor == c.By:
+	}
+	if err := s.checkSay(c); err != nil {
+		return b, err
+	}
+	if s.Actor == c.By {
 		return b, s.endChange(c, endedWithdrawn)
-	case !slices.Contains(c.asked(), s.Actor):
-		return b, machine.Refuse(machine.CodeNotAuthorized, "ask "+c.By+", or let it expire", "%s has no say in the record of %s", s.Actor, c.Guard)
 	}
 	delete(c.Sent, s.Actor)
 	s.Emit("registry.domain_declined", c.Domain, map[string]string{"domain": c.Domain, "sha256": c.SHA256, "by": s.Actor}, c.asked()...)

@@ -63,10 +63,11 @@ func TestARuleWithMembersGuardsItsOwnChange(t *testing.T) {
 
 func TestAnAdministratorGainsNothingByReplacingOrAddingKeys(t *testing.T) {
 	e, next := guarded(t)
-	e.send("", "op", next)
+	withdraw := registry.WithdrawDomain{Change: e.send("", "op", next).SHA256}
 	for _, id := range []string{"ada", "amy"} {
 		e.link("op", id, "the administrator's browser for "+id)
 		e.send(authority.CodeWrongKey, id, next)
+		expect(e.world, authority.CodeWrongKey, id, registry.KindWithdrawDomain, withdraw)
 		e.rekey("op", id, "the administrator's key for "+id)
 		e.send(authority.CodeWrongKey, id, next)
 	}

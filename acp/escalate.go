@@ -41,7 +41,7 @@ func (s *step) mayEscalate(p *record) error {
 	if err != nil || who.Kind == machine.Operator && p.Opening == nil {
 		return err
 	}
-	if oversees, err := authority.Oversees(s.World, s.Actor, p.Domain, p.Author); err != nil || oversees {
+	if oversees, err := authority.Oversees(s.World, s.Actor, p.Domain, p.opened(), p.Author); err != nil || oversees {
 		return err
 	}
 	_, err = s.granted(s.Actor, p.Domain)

@@ -12,6 +12,14 @@ import (
 // maxSeats bounds the members of a proposal's rule, who are part of its record.
 const maxSeats = 1000
 
+// opened is the entry that opened the proposal, or 0 if that was before any claim could be made.
+func (p *record) opened() uint64 {
+	if p.Opening == nil {
+		return 0
+	}
+	return p.Opening.Seq
+}
+
 // panel is nil unless the proposal was opened under the rule of its domain.
 func (p *record) panel() *authority.Panel {
 	if p.Opening == nil {
@@ -89,5 +97,5 @@ func (s *step) amongReaders(p *record) (bool, error) {
 	if err != nil || author.Owner != "" && author.Owner == s.Actor {
 		return err == nil, err
 	}
-	return authority.Oversees(s.World, s.Actor, p.Domain)
+	return authority.Oversees(s.World, s.Actor, p.Domain, p.opened())
 }

@@ -30,6 +30,7 @@ type settings struct {
 type settingsKey struct {
 	author, domain string
 	sealed, ruled  bool
+	beforeClaim    bool // the domain was claimed or reset after the proposal was opened
 }
 
 // settingsOf is looked up at each use, so that operators can replace members who have left. A
@@ -39,6 +40,15 @@ func (s *step) settingsOf(p *record) (*settings, error) {
 	if p.Opening != nil || s.Version >= authority.Since && p.Status != Pending && p.Status != Escalated {
 		key.author, key.sealed, key.ruled = p.Author, p.Approval != nil && p.Classification > 0, p.panel() != nil
 	}
+	c, err := s.settingsBy(key)
+	if err != nil || c.claim == nil || c.claim.Reaches(p.opened()) {
+		return c, err
+	}
+	key.beforeClaim = true
+	return s.settingsBy(key)
+}
+
+func (s *step) settingsBy(key settingsKey) (*settings, error) {
 	if known := s.settings[key]; known != nil {
 		return known, nil
 	}
@@ -63,8 +73,10 @@ func (s *step) readSettings(key settingsKey) (*settings, error) {
 		return nil, err
 	}
 	c := &settings{operator: author.Operator, sealed: key.sealed}
-	if c.claim, err = authority.Of(s.World).Governing(key.domain); err != nil {
-		return nil, err
+	if !key.beforeClaim {
+		if c.claim, err = authority.Of(s.World).Governing(key.domain); err != nil {
+			return nil, err
+		}
 	}
 	var own ConfigureBody
 	switch {

@@ -217,7 +217,7 @@ func (s *step) mayEvaluate(r *record) error {
 
 func (s *step) oversees(r *record) (bool, error) {
 	if r.Opening != nil {
-		return authority.Oversees(s.World, s.Actor, r.Domain, r.Proposal.ProposerID)
+		return authority.Oversees(s.World, s.Actor, r.Domain, r.Opening.Seq, r.Proposal.ProposerID)
 	}
 	who, _, err := s.World.Principal(s.Actor)
 	return who.Kind == machine.Operator, err

@@ -176,6 +176,11 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	if s.state.Approval != nil || law != nil && (law.Quorum != nil || law.NamesQuorum()) {
 		s.state.Opening = approval.Open(s.Step)
 	}
+	if claim, err := s.claim(); err != nil {
+		return Answer{}, err
+	} else if claim != nil {
+		s.state.Claimed = claim.Claimed
+	}
 	s.move(PhaseCollecting, r.Windows.Collect)
 	if err := s.save(key('d', r.ID), r); err != nil {
 		return Answer{}, err

@@ -29,7 +29,7 @@ func (s *step) owned(p machine.Principal) error {
 // In a round that was opened before state-machine version 4, every operator may.
 func (s *step) oversees(parties ...string) (bool, error) {
 	if s.state.Version >= authority.Since {
-		return authority.Oversees(s.World, s.Actor, s.round.Domain, parties...)
+		return authority.Oversees(s.World, s.Actor, s.round.Domain, s.state.Claimed, parties...)
 	}
 	p, _, err := s.World.Principal(s.Actor)
 	return p.Kind == machine.Operator, err

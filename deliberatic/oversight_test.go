@@ -81,6 +81,7 @@ func TestAnOperatorOverseesOnlyItsOwnPrincipalsRounds(t *testing.T) {
 		"without reviewers": {4, obj{}, nil, "acme bolt", "acme bolt"},
 		"with a reviewer":   {4, obj{"reviewers": []string{"zoe"}}, nil, "acme", "acme bolt"},
 		"in a claim":        {4, obj{}, []string{"crow"}, "crow", "crow"},
+		"claimed later":     {4, obj{}, []string{"crow"}, "acme bolt", "acme bolt"},
 		"opened earlier":    {3, obj{}, []string{"crow"}, "acme bolt crow", "acme bolt crow"},
 	} {
 		for _, operator := range []string{"acme", "bolt", "crow"} {
@@ -89,6 +90,9 @@ func TestAnOperatorOverseesOnlyItsOwnPrincipalsRounds(t *testing.T) {
 			round, winner := r.inReview(c.more)
 			if r.Version = 4; c.owners != nil {
 				d.claim = &authority.Domain{Claim: "risk", Owners: c.owners}
+			}
+			if name == "claimed later" {
+				d.claim.Claimed = r.Ctx().Seq + 1
 			}
 			ctx := r.Ctx()
 			ctx.World = d

@@ -280,6 +280,8 @@ type State struct {
 	ShutOut []string `json:"shut_out,omitempty"`    // see [Verdict]
 	// Opening is present from version 4 on, for a tool call and under a constitution that asks for a quorum.
 	Opening *approval.Opening `json:"opening,omitempty"`
+	// Claimed is the entry that made the claim within which the round was opened, if there was one.
+	Claimed uint64 `json:"claimed_seq,omitempty"`
 }
 
 // PhaseStart is when a round entered a phase. It enters each at most once.

@@ -163,3 +163,41 @@ func TestSharedDomainsAreListedUntilTheyAreClaimed(t *testing.T) {
 	e.claim("acme.*", "op", "b")
 	e.same("once claimed", shared())
 }
+
+// op claims a domain in which z's agent has three open decisions, and its record makes ada responsible.
+func TestAClaimDoesNotHandOpenDecisionsToItsOwners(t *testing.T) {
+	e := newEstate(t)
+	if code := e.tryRegister("z", "bot"); code != "" {
+		t.Fatal(code)
+	}
+	e.entitle("z", "bot", "*")
+	do := func(actor, kind string, body object) (object, string) {
+		return try(e.world, actor, machine.ActionOf[object, object](kind), body)
+	}
+	must := func(actor, kind string, body object) object {
+		t.Helper()
+		return expect(e.world, "", actor, machine.ActionOf[object, object](kind), body)
+	}
+	call := object{"type": "tool_call", "id": "1", "server": "shell", "tool": "run", "arguments": object{}}
+	sealed := must("bot", "acp.submit", object{"type": "proposal", "domain": "x", "payload": call, "quorum": 1,
+		"classification": 1, "escalate_policy": "p"})
+	plain := must("bot", "acp.submit", object{"type": "proposal", "domain": "x", "payload": object{}, "quorum": 1})
+	round := must("bot", "agora.propose", object{"action": object{}, "domain": "x", "approvals": 2})
+
+	e.claim("x", "op")
+	settings := &authority.Settings{Responsible: []string{"ada"}, Clearances: map[string]uint64{"ada": 1}}
+	e.set(authority.Record{Domain: "x", Owners: []string{"op"}, ACP: settings}, "op")
+	for _, c := range []struct {
+		actor, kind string
+		body        object
+	}{
+		{"ada", "acp.resolve", object{"proposal_id": sealed["proposal_id"], "outcome": "approved"}},
+		{"op", "acp.escalate", object{"proposal_id": plain["proposal_id"], "note": "mine now"}},
+		{"op", "agora.evaluate", object{"roundId": round["roundId"]}},
+	} {
+		if _, code := do(c.actor, c.kind, c.body); code != machine.CodeNotAuthorized && code != "no_clearance" && code != "not_responsible" {
+			t.Errorf("%s by %s: %q", c.kind, c.actor, code)
+		}
+	}
+	must("z", "acp.escalate", object{"proposal_id": plain["proposal_id"], "note": "still ours"})
+}

@@ -35,12 +35,16 @@ type Provenance struct {
 type Domain struct {
 	Claim   string   // the claim's pattern
 	Owners  []string // the operators whose principals count here, ascending
-	Claimed uint64   // the entry that made the claim
+	Claimed uint64   // the entry that made the claim, or last reset it
 	// Record is the record with the longest pattern that covers the domain, and Version names it.
 	// Both are nil if no record covers the domain.
 	Record  *Record
 	Version *machine.AppliedRule
 }
+
+// Reaches reports whether the claim, which may be nil, governs a decision that was opened in this
+// entry. A claim or a reset does not hand earlier decisions to its owners.
+func (d *Domain) Reaches(opened uint64) bool { return d != nil && d.Claimed <= opened }
 
 // Owns reports whether an operator is among the owners.
 func (d *Domain) Owns(operator string) bool { return slices.Contains(d.Owners, operator) }
@@ -80,15 +84,15 @@ func (unclaimed) Governing(string) (*Domain, error) { return nil, nil }
 func (unclaimed) Provenance(kid string) (Provenance, error) { return Provenance{Origin: kid}, nil }
 
 // Oversees reports whether a principal is an operator that may override a decision in a domain,
-// which may be empty. Within a claim those are the owners. Elsewhere they are the operators of the
-// given parties.
-func Oversees(w machine.World, id, domain string, parties ...string) (bool, error) {
+// which may be empty. Within a claim that was made by the entry opened, those are the owners.
+// Otherwise they are the operators of the given parties.
+func Oversees(w machine.World, id, domain string, opened uint64, parties ...string) (bool, error) {
 	who, _, err := w.Principal(id)
 	if err != nil || who.Kind != machine.Operator {
 		return false, err
 	}
-	if d, err := Of(w).Governing(domain); err != nil || d != nil {
-		return d != nil && d.Owns(id), err
+	if d, err := Of(w).Governing(domain); err != nil || d.Reaches(opened) {
+		return err == nil && d.Owns(id), err
 	}
 	for _, party := range parties {
 		if p, _, err := w.Principal(party); err != nil || p.Operator == id {

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/membership"
 )
 
 // decidesAlone reports whether one answer ends the decision.
@@ -47,6 +48,8 @@ func (r request) either(yes, no string, reason int, body func(agrees bool, reaso
 func (r request) choices() []choice {
 	id := r.Subject
 	switch r.Kind {
+	case string(membership.KindApprove):
+		return r.change.choices()
 	case string(acp.KindResolve):
 		both := r.either("approve", "reject", takesReason, func(agrees bool, note string) any {
 			outcome := map[bool]acp.Outcome{true: acp.Approved, false: acp.Rejected}[agrees]

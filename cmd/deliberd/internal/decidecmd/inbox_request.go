@@ -30,6 +30,7 @@ type request struct {
 	round   deliberatic.AskContext
 	futile  bool // an approval would not run the call
 	offer   *takeover.Standing
+	change  changeRow
 	seen    seen // the hashes of what is printed; empty if the cluster would refuse them
 
 	rule       ruleContext
@@ -101,6 +102,8 @@ func (r *request) readAction(ctx context.Context, c *client.Client) (action json
 		}
 		r.From = v.Round.Opener
 		return v.Round.Task, v.State != nil && v.State.Approval != nil, nil
+	case r.Kind == string(membership.KindApprove):
+		r.change = readChange(ctx, c, r.Ask)
 	case protocol == "agora":
 		v, err := client.Query(ctx, c, agora.QueryGet, agora.GetParams{RoundID: r.Subject})
 		if err != nil && r.Kind == string(agora.KindAcknowledge) { // an emergency outlasts its round
@@ -154,6 +157,7 @@ func (r request) print(w io.Writer) {
 		head = "Round " + toolcall.Escape(ucd.Quote(r.Title))
 	}
 	var body strings.Builder
+	r.change.print(&body)
 	fields := toolcall.Call{Arguments: r.content}.Fields()
 	for _, f := range fields {
 		printValue(&body, toolcall.Name(f.Name), f.Value)

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+)
+
+func TestTheCommandsOfTheDomainsPageWork(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "docs/reference/domains.md", "claimed acme.*", "the record of acme.deploy has version 1", "+ readers: members",
+		"asked ada, ben, cyd", "the record of acme.deploy has version 2")
+}
+
+// withPeople is a shell at a node whose operator has registered ada and ben.
+func withPeople(t *testing.T) *shell {
+	s := newShell(t)
+	operatorsNode(t, s)
+	for _, id := range []string{"ada", "ben"} {
+		s.ok("agent", "new", id)
+		s.ok("agent", "register", id, "--kind", "human")
+	}
+	return s
+}
+
+func TestDomainSetShowsBeforeItSignsAndKeepsItsPins(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
+	s := withPeople(t)
+	const rule = "domain: acme.deploy\nrule: {groups: [{need: 1, members: [ada, ben]}]}\n"
+	file, pin := s.write("deploy.yaml", rule), strings.TrimSpace(s.ok("agent", "show", "ada", "--field", "origin"))
+	s.fails(cli.ExitUsage, "usage", "domain", "set", file)
+	s.fails(cli.ExitRefused, "unclaimed", "domain", "set", file, "--yes", "--as", "ada")
+	s.fails(cli.ExitRefused, "unclaimed", "domain", "set", "--yes",
+		s.write("outside.yaml", "domain: acme.deploy\nrule: {groups: [{need: 1, holders: acme.security}]}"))
+	wantWords(t, s.ok("domain", "set", file, "--dry-run"), "Claim acme.deploy", "ada: "+pin, "the pins of ada, ben are the node's word")
+	wantWords(t, s.ok("domain", "list"), "no domain is claimed")
+	wantWords(t, s.ok("domain", "set", file, "--yes"), "claimed acme.deploy", "has version 1")
+
+	s.ok("agent", "rotate", "ada")
+	for _, same := range []string{file, s.write("shown.yaml", s.ok("domain", "show", "acme.deploy", "--yaml"))} {
+		if got := s.ok("domain", "set", same, "--field", "unchanged"); got != "true\n" {
+			t.Errorf("%s: unchanged is %q", same, got)
+		}
+	}
+	next := s.write("next.yaml", rule+"readers: members\n")
+	wantWords(t, s.ok("domain", "set", next, "--dry-run"), "+ readers: members", "ada has no key with the origin "+pin)
+	wantWords(t, s.ok("domain", "set", next, "--yes"), "waits for agreement")
+	wantWords(t, s.ok("inbox", "--as", "ben"), "change the record of acme.deploy", "deliberd domain set")
+	wantWords(t, s.ok("domain", "withdraw", "acme.deploy", "--as", "ben"), "declined")
+	wantWords(t, s.ok("inbox", "--as", "ben"), "nothing is asked")
+	wantWords(t, s.ok("domain", "withdraw", "acme.deploy"), "withdrawn")
+	s.fails(cli.ExitRefused, "not_found", "domain", "withdraw", "acme.deploy")
+}
+
+func TestOnlyAnExplicitResetClaimsADomainAgain(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
+	s := withPeople(t)
+	s.fails(cli.ExitRefused, "not_found", "domain", "claim", "acme.*", "--reset", "--yes")
+	wantWords(t, s.ok("domain", "claim", "acme.*", "--yes"), "claimed acme.*")
+	s.ok("domain", "set", "--yes", s.write("a.yaml", "domain: acme.a\nchange: {groups: [{need: 1, members: [ada]}]}"))
+	s.ok("domain", "claim", "acme.*", "--yes")
+	wantWords(t, s.ok("inbox", "--as", "ada"), "nothing is asked")
+	wantWords(t, s.ok("domain", "claim", "acme.*", "--reset", "--yes"), "announced")
+	wantWords(t, s.ok("inbox", "--as", "ada"), "a new claim resets the records of acme.*")
+	wantWords(t, s.ok("domain", "withdraw", "acme.*", "--reset"), "called off")
+	wantWords(t, s.ok("inbox", "--as", "ada"), "nothing is asked")
+}
+
+func TestASecondOwnerSeesTheClaimAndCompletesTheRecord(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
+	s := withPeople(t)
+	for _, id := range []string{"bolt", "crow"} {
+		s.ok("operator", "add", id, "--key="+strings.TrimSpace(s.ok("operator", "new", id, "--field", "key")))
+	}
+	s.ok("agent", "new", "cat")
+	s.ok("agent", "register", "cat", "--as", "crow")
+	s.ok("agent", "grant", "cat", "*", "--authority", "1", "--trust", "1", "--as", "crow")
+	file := s.write("joint.yaml", "domain: joint.deploy\nclaim: joint.*\nowners: [operator, bolt]\n")
+	wantWords(t, s.ok("domain", "set", file, "--yes"), "waits for approval by bolt", "the record is not sent yet")
+	for _, command := range [][]string{{"inbox", "--show"}, {"approve"}} {
+		wantWords(t, s.ok(append(command, "--as", "bolt")...), "these grants by crow stop counting there: cat (*)")
+	}
+	wantWords(t, s.ok("domain", "set", file, "--yes", "--as", "bolt"), "claimed joint.*", "asked operator")
+	wantWords(t, s.ok("domain", "set", file, "--yes"), "has version 1")
+}

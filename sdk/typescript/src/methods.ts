@@ -6,7 +6,7 @@ export class Methods {
   constructor(protected readonly session: Session) {}
 
   readonly acp = {
-    /** Configure hypothesis resolution, automatic escalation and clearances. */
+    /** Configure escalation, clearances and hypotheses for your principals' proposals. */
     configure: (params: t.AcpConfigureParams = {}, options?: CallOptions): Promise<Answer<t.AcpConfigureResult>> => this.session.act("acp.configure", params, options),
     /** Escalate a pending proposal to a human. */
     escalate: (params: t.AcpEscalateParams, options?: CallOptions): Promise<Answer<t.AcpEscalateResult>> => this.session.act("acp.escalate", params, options),
@@ -30,6 +30,8 @@ export class Methods {
   };
 
   readonly agora = {
+    /** Acknowledge another member's emergency, which takes it out of every member's inbox. */
+    acknowledge: (params: t.AgoraAcknowledgeParams, options?: CallOptions): Promise<Answer<t.AgoraAcknowledgeResult>> => this.session.act("agora.acknowledge", params, options),
     /** Delegate your vote to another voter; a vote of your own overrides the delegation. */
     delegate: (params: t.AgoraDelegateParams, options?: CallOptions): Promise<Answer<t.AgoraDelegateResult>> => this.session.act("agora.delegate", params, options),
     /** List dissents, optionally of one round or one agent. Yields all pages. */
@@ -247,6 +249,10 @@ export class Methods {
     cancel: (params: t.MembershipCancelParams, options?: CallOptions): Promise<Answer<t.MembershipCancelResult>> => this.session.act("membership.cancel", params, options),
     /** List pending membership changes and upgrades. */
     changes: (params: t.MembershipChangesParams = {}, options?: CallOptions): Promise<t.MembershipChangesResult> => this.session.query("membership.changes", params, options),
+    /** Claim a domain for its owners; may need other operators' approval. */
+    claim: (params: t.MembershipClaimParams, options?: CallOptions): Promise<Answer<t.MembershipClaimResult>> => this.session.act("membership.claim", params, options),
+    /** Confirm that a node which another operator invited for you is yours. */
+    confirm: (params: t.MembershipConfirmParams, options?: CallOptions): Promise<Answer<t.MembershipConfirmResult>> => this.session.act("membership.confirm", params, options),
     /** Erase a principal's names, or the texts of an ended decision, on every node. */
     erase: (params: t.MembershipEraseParams, options?: CallOptions): Promise<Answer<t.MembershipEraseResult>> => this.session.act("membership.erase", params, options),
     /** Erase a decision that only the archive files of another history hold, as after a restore. */
@@ -277,8 +283,10 @@ export class Methods {
     renew: (params: t.MembershipRenewParams, options?: CallOptions): Promise<Answer<t.MembershipRenewResult>> => this.session.act("membership.renew", params, options),
     /** Set the age at which ended decisions move to archive files. */
     retain: (params: t.MembershipRetainParams, options?: CallOptions): Promise<Answer<t.MembershipRetainResult>> => this.session.act("membership.retain", params, options),
-    /** Retire an operator that owns no voter; may need other operators' approval. */
+    /** Retire an operator, or expel it with its voters; may need other operators' approval. */
     retireOperator: (params: t.MembershipRetireOperatorParams, options?: CallOptions): Promise<Answer<t.MembershipRetireOperatorResult>> => this.session.act("membership.retire_operator", params, options),
+    /** Withdraw another operator's unused invitation; may need other operators' approval. */
+    revokeInvitation: (params: t.MembershipRevokeInvitationParams, options?: CallOptions): Promise<Answer<t.MembershipRevokeInvitationResult>> => this.session.act("membership.revoke_invitation", params, options),
     /** Withdraw an unused invitation. */
     uninvite: (params: t.MembershipUninviteParams, options?: CallOptions): Promise<Answer<t.MembershipUninviteResult>> => this.session.act("membership.uninvite", params, options),
     /** Upgrade the state-machine version; may need other operators' approval. */
@@ -301,8 +309,12 @@ export class Methods {
   readonly registry = {
     /** Add a key that signs for you in some protocols until it expires. */
     delegate: (params: t.RegistryDelegateParams, options?: CallOptions): Promise<Answer<t.RegistryDelegateResult>> => this.session.act("registry.delegate", params, options),
-    /** List the devices, links, delegations and webhooks that revoking or replacing a key would affect. */
+    /** List the agents, devices, links, delegations and webhooks that revoking or replacing a key would affect. */
     dependents: (params: t.RegistryDependentsParams, options?: CallOptions): Promise<t.RegistryDependentsResult> => this.session.query("registry.dependents", params, options),
+    /** Show the claim, the owners and the record that apply to a domain. */
+    domain: (params: t.RegistryDomainParams, options?: CallOptions): Promise<t.RegistryDomainResult> => this.session.query("registry.domain", params, options),
+    /** List the claims and the records. Yields all pages. */
+    domains: (params: t.RegistryDomainsParams = {}, options?: CallOptions): AsyncGenerator<t.RegistryDomainsItem> => this.session.pages("registry.domains", "domains", params, options),
     /** Add a device's key; signed with the key of an invitation. */
     enrol: (params: t.RegistryEnrolParams, options?: CallOptions): Promise<Answer<t.RegistryEnrolResult>> => this.session.act("registry.enrol", params, options),
     /** Show a principal with its key and grants. */
@@ -317,20 +329,28 @@ export class Methods {
     keys: (params: t.RegistryKeysParams, options?: CallOptions): Promise<t.RegistryKeysResult> => this.session.query("registry.keys", params, options),
     /** List principals (agents, humans and operators). Yields all pages. */
     list: (params: t.RegistryListParams = {}, options?: CallOptions): AsyncGenerator<t.RegistryListItem> => this.session.pages("registry.list", "principals", params, options),
+    /** Name the person who owns an agent; it cannot be changed afterwards. */
+    own: (params: t.RegistryOwnParams, options?: CallOptions): Promise<Answer<t.RegistryOwnResult>> => this.session.act("registry.own", params, options),
     /** Set a principal's quota; an operator's quota needs a majority of the operators. */
     quota: (params: t.RegistryQuotaParams, options?: CallOptions): Promise<Answer<t.RegistryQuotaResult>> => this.session.act("registry.quota", params, options),
-    /** Register an agent or a human with a public key. */
+    /** Register an agent or a human, usually with a public key. */
     register: (params: t.RegistryRegisterParams, options?: CallOptions): Promise<Answer<t.RegistryRegisterResult>> => this.session.act("registry.register", params, options),
     /** Revoke one key, or revoke a principal permanently. */
     revoke: (params: t.RegistryRevokeParams, options?: CallOptions): Promise<Answer<t.RegistryRevokeResult>> => this.session.act("registry.revoke", params, options),
     /** Replace a principal's key; the old key stops working immediately. */
     rotate: (params: t.RegistryRotateParams, options?: CallOptions): Promise<Answer<t.RegistryRotateResult>> => this.session.act("registry.rotate", params, options),
+    /** Propose a domain's record, or agree to it; it applies once enough have sent the same text. */
+    setDomain: (params: t.RegistrySetDomainParams, options?: CallOptions): Promise<Answer<t.RegistrySetDomainResult>> => this.session.act("registry.set_domain", params, options),
+    /** List the unowned domains in which several operators have granted authority. */
+    shared: (params: t.RegistrySharedParams = {}, options?: CallOptions): Promise<t.RegistrySharedResult> => this.session.query("registry.shared", params, options),
     /** Name a spare key that can replace your key if it is lost; an earlier one is revoked. */
     spare: (params: t.RegistrySpareParams, options?: CallOptions): Promise<Answer<t.RegistrySpareResult>> => this.session.act("registry.spare", params, options),
     /** Remove a grant. */
     ungrant: (params: t.RegistryUngrantParams, options?: CallOptions): Promise<Answer<t.RegistryUngrantResult>> => this.session.act("registry.ungrant", params, options),
     /** List pending changes to operators' quotas. */
     wanted: (params: t.RegistryWantedParams = {}, options?: CallOptions): Promise<t.RegistryWantedResult> => this.session.query("registry.wanted", params, options),
+    /** Withdraw or decline a pending change of a domain's record, or call off a reset. */
+    withdrawDomain: (params: t.RegistryWithdrawDomainParams = {}, options?: CallOptions): Promise<Answer<t.RegistryWithdrawDomainResult>> => this.session.act("registry.withdraw_domain", params, options),
   };
 
   readonly retention = {

@@ -45,12 +45,25 @@ export type AcpConfigureResult = {
   grace_ms?: number;
   hypotheses: string;
   levels: Array<string> | null;
+  /** In a cluster with several operators: the one whose principals' proposals have these settings. */
+  operator?: string;
+  /** The fields that this operator has set. The others come from the shared settings. */
+  own?: Array<string>;
   responsible?: Array<{
     domain: string;
     /** If set, only these humans are asked and may resolve the escalation. */
     humans?: Array<string>;
     name: string;
   }>;
+  /** Clearances from the shared settings that this operator has not replaced. They admit no other operator's principal to a tool call. */
+  shared_clearances?: Array<{
+    kind?: "agent" | "human" | "operator";
+    /** Clearance level. Omit it to remove the setting. */
+    level?: number;
+    principal?: string;
+  }>;
+  /** This operator owns a quorum of the voters, so it changes the shared settings too. */
+  writes_shared?: boolean;
 };
 export type AcpEscalateParams = {
   note?: string;
@@ -70,13 +83,50 @@ export type AcpEscalateResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -145,13 +195,50 @@ export type AcpGetResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -211,6 +298,8 @@ export type AcpGetResult = {
   grace_ms?: number;
   /** Name of the classification level. */
   level?: string;
+  /** The rule of its domain restricts it to the rule's members. */
+  members_only?: boolean;
   /** What to do if nobody can resolve the proposal, too few can respond, or requirements are still open. */
   note?: string;
   payload: Record<string, unknown> | null;
@@ -279,7 +368,7 @@ export type AcpGetResult = {
   type: "observation" | "hypothesis" | "proposal";
   /** Humans who may resolve the proposal; present only while it is escalated. */
   waits_for?: Array<string>;
-  /** The caller lacks clearance, so the payload, reasons, notes and lineage are omitted. */
+  /** The caller may not read it, so the payload, reasons, notes, lineage and signed answers are omitted. */
   withheld?: boolean;
 };
 export type AcpLineageParams = {
@@ -344,19 +433,56 @@ export type AcpListParams = {
   stale?: boolean;
 };
 export type AcpListItem = {
-  /** Present once a tool call has ended. */
+  /** Present once a tool call has ended; without the signed answers. */
   approval?: {
     /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
     approved: boolean;
     /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
     approved_by: Array<string> | null;
+    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+    approvers?: Array<{
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    }>;
     /** SHA-256 of the canonical JSON of the action, payload or task. */
     call_sha256: string;
     /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
     content_sha256?: string;
+    /** The member who has ended the decision as an emergency. approved is then false. */
+    emergency?: {
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    };
     /** Fewest approvers with which the decision's rule approves. */
     needed: number;
     requester: string;
+    /** The domain's rule under which the decision was opened, if it has one. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset. Absent if the record has never been reset. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
     /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
     standing?: Array<string>;
   };
@@ -374,6 +500,10 @@ export type AcpListItem = {
   type: "observation" | "hypothesis" | "proposal";
 };
 export type AcpResolveParams = {
+  /** For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4. */
+  call_sha256?: string;
+  /** Likewise its content_sha256. */
+  content_sha256?: string;
   note?: string;
   outcome: "approved" | "rejected";
   proposal_id: string;
@@ -388,13 +518,50 @@ export type AcpResolveResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -447,8 +614,12 @@ export type AcpResolveResult = {
   weight?: string;
 };
 export type AcpRespondParams = {
+  /** For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4. */
+  call_sha256?: string;
   /** How certain one is, from 0 to 1. */
   confidence: number;
+  /** Likewise its content_sha256. */
+  content_sha256?: string;
   /** Domain authority to claim. The granted value is the maximum and the default. */
   domain_authority?: number;
   proposal_id: string;
@@ -467,13 +638,50 @@ export type AcpRespondResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -579,13 +787,50 @@ export type AcpSubmitResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -679,6 +924,35 @@ export type AgentInboxResult = {
   omitted: number;
   version: string;
 };
+export type AgoraAcknowledgeParams = {
+  /** PROPOSER/ID, as agora.propose returns it. */
+  roundId: string;
+};
+export type AgoraAcknowledgeResult = {
+  acknowledgedBy: string;
+  actionId: string;
+  /** Delegation is allowed, so one voter may have cast several votes. */
+  allowDelegation?: boolean;
+  /** The member who has ended the round as an emergency. */
+  declaredBy: string;
+  domain?: string;
+  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
+  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
+  proposerId: string;
+  /** Name of the round, PROPOSER/ID. */
+  roundId: string;
+  /** The domain's rule under which the round was opened, if it has one. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
+};
 export type AgoraDelegateParams = {
   /** PROPOSER/ID, as agora.propose returns it. */
   roundId: string;
@@ -693,22 +967,65 @@ export type AgoraDelegateResult = {
     approved: boolean;
     /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
     approved_by: Array<string> | null;
+    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+    approvers?: Array<{
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    }>;
     /** SHA-256 of the canonical JSON of the action, payload or task. */
     call_sha256: string;
     /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
     content_sha256?: string;
+    /** The member who has ended the decision as an emergency. approved is then false. */
+    emergency?: {
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    };
     /** Fewest approvers with which the decision's rule approves. */
     needed: number;
     requester: string;
+    /** The domain's rule under which the decision was opened, if it has one. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset. Absent if the record has never been reset. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
     /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
     standing?: Array<string>;
   };
   decidable: boolean;
   domain?: string;
-  /** Who chose the voters: the proposer, or the grants in the domain. */
-  electorate: "named-by-proposer" | "grant-holders";
+  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
+  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   proposerId: string;
   resolution: {
+    emergency?: {
+      agentId: string;
+      castAt?: number;
+      choice: string;
+      reason?: string;
+    };
     outcome: string;
     resolvedAt: number;
     tally?: {
@@ -726,6 +1043,17 @@ export type AgoraDelegateResult = {
   } | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
+  /** The domain's rule under which the round was opened, if it has one. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   status: string;
   tally: {
     abstainWeight: number;
@@ -767,22 +1095,65 @@ export type AgoraEvaluateResult = {
     approved: boolean;
     /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
     approved_by: Array<string> | null;
+    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+    approvers?: Array<{
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    }>;
     /** SHA-256 of the canonical JSON of the action, payload or task. */
     call_sha256: string;
     /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
     content_sha256?: string;
+    /** The member who has ended the decision as an emergency. approved is then false. */
+    emergency?: {
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    };
     /** Fewest approvers with which the decision's rule approves. */
     needed: number;
     requester: string;
+    /** The domain's rule under which the decision was opened, if it has one. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset. Absent if the record has never been reset. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
     /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
     standing?: Array<string>;
   };
   decidable: boolean;
   domain?: string;
-  /** Who chose the voters: the proposer, or the grants in the domain. */
-  electorate: "named-by-proposer" | "grant-holders";
+  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
+  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   proposerId: string;
   resolution: {
+    emergency?: {
+      agentId: string;
+      castAt?: number;
+      choice: string;
+      reason?: string;
+    };
     outcome: string;
     resolvedAt: number;
     tally?: {
@@ -800,6 +1171,17 @@ export type AgoraEvaluateResult = {
   } | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
+  /** The domain's rule under which the round was opened, if it has one. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   status: string;
   tally: {
     abstainWeight: number;
@@ -815,6 +1197,8 @@ export type AgoraGetParams = {
   stale?: boolean;
 };
 export type AgoraGetResult = {
+  /** Who has acknowledged the emergency, unless the round was archived by then. */
+  acknowledgedBy?: string;
   actionHash: string;
   /** Delegation is allowed, so one voter may have cast several votes. */
   allowDelegation?: boolean;
@@ -823,13 +1207,50 @@ export type AgoraGetResult = {
     approved: boolean;
     /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
     approved_by: Array<string> | null;
+    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+    approvers?: Array<{
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    }>;
     /** SHA-256 of the canonical JSON of the action, payload or task. */
     call_sha256: string;
     /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
     content_sha256?: string;
+    /** The member who has ended the decision as an emergency. approved is then false. */
+    emergency?: {
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    };
     /** Fewest approvers with which the decision's rule approves. */
     needed: number;
     requester: string;
+    /** The domain's rule under which the decision was opened, if it has one. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset. Absent if the record has never been reset. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
     /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
     standing?: Array<string>;
   };
@@ -838,8 +1259,29 @@ export type AgoraGetResult = {
   decidable: boolean;
   delegations?: Record<string, string>;
   domain?: string;
-  /** Who chose the voters: the proposer, or the grants in the domain. */
-  electorate: "named-by-proposer" | "grant-holders";
+  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
+  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
+  /** Under a rule: what it asks for, and what is still missing. */
+  panel?: {
+    /** Who may end the round alone in an emergency. */
+    emergency?: Array<string>;
+    groups: Array<{
+      /** Those of them whose yes counts. */
+      approvedBy: Array<string> | null;
+      /** Those who have a seat in this group for this request. */
+      members: Array<string> | null;
+      need: number;
+    }> | null;
+    /** The fewest further approvals with which the round could be approved. */
+    missing: number;
+    /** How many different operators the approvers must belong to. */
+    operators?: number;
+    operatorsMissing?: number;
+    /** Every yes must give a reason. */
+    reason?: boolean;
+    /** Only the requester, its owner, the rule's members and the domain's owners may read the round. */
+    restricted?: boolean;
+  };
   proposal: {
     action?: unknown;
     allowDelegation?: boolean;
@@ -859,6 +1301,12 @@ export type AgoraGetResult = {
   };
   proposerId: string;
   resolution: {
+    emergency?: {
+      agentId: string;
+      castAt?: number;
+      choice: string;
+      reason?: string;
+    };
     outcome: string;
     resolvedAt: number;
     tally?: {
@@ -876,6 +1324,17 @@ export type AgoraGetResult = {
   } | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
+  /** The domain's rule under which the round was opened, if it has one. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   status: string;
   tally: {
     abstainWeight: number;
@@ -884,6 +1343,8 @@ export type AgoraGetResult = {
     votesCast: number;
     yesWeight: number;
   };
+  /** The round has ended as an emergency, which is still in the members' inboxes. */
+  unacknowledged?: boolean;
   veto: {
     agentId: string;
     castAt?: number;
@@ -909,7 +1370,7 @@ export type AgoraListParams = {
   limit?: number;
   /** List the newest first. */
   newest?: boolean;
-  outcome?: "approved" | "rejected" | "vetoed" | "timed-out";
+  outcome?: "approved" | "rejected" | "vetoed" | "timed-out" | "emergency";
   status?: "pending" | "resolved";
   /** Only those with all of these words, in any case, in the name, the domain or the action. A page may then be short or empty and still have a next. */
   text?: string;
@@ -923,13 +1384,50 @@ export type AgoraListItem = {
     approved: boolean;
     /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
     approved_by: Array<string> | null;
+    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+    approvers?: Array<{
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    }>;
     /** SHA-256 of the canonical JSON of the action, payload or task. */
     call_sha256: string;
     /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
     content_sha256?: string;
+    /** The member who has ended the decision as an emergency. approved is then false. */
+    emergency?: {
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    };
     /** Fewest approvers with which the decision's rule approves. */
     needed: number;
     requester: string;
+    /** The domain's rule under which the decision was opened, if it has one. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset. Absent if the record has never been reset. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
     /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
     standing?: Array<string>;
   };
@@ -937,8 +1435,8 @@ export type AgoraListItem = {
   createdAt: number;
   decidable: boolean;
   domain?: string;
-  /** Who chose the voters: the proposer, or the grants in the domain. */
-  electorate: "named-by-proposer" | "grant-holders";
+  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
+  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   proposerId: string;
   /** How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}. */
   quorum: {
@@ -946,6 +1444,12 @@ export type AgoraListItem = {
     value: unknown;
   };
   resolution: {
+    emergency?: {
+      agentId: string;
+      castAt?: number;
+      choice: string;
+      reason?: string;
+    };
     outcome: string;
     resolvedAt: number;
     tally?: {
@@ -963,6 +1467,17 @@ export type AgoraListItem = {
   } | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
+  /** The domain's rule under which the round was opened, if it has one. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   status: string;
   tally: {
     abstainWeight: number;
@@ -982,7 +1497,7 @@ export type AgoraProposeParams = {
   approvals?: number;
   /** Evaluate the round after every vote and veto. */
   autoEvaluate?: boolean;
-  /** Alternative to voters: all grant holders in this domain when the round opens. A quorum must be more than half of them. */
+  /** Alternative to voters: all grant holders in this domain when the round opens. A quorum must be more than half of them. If the domain has a rule, its members vote, and approvals can only tighten it. */
   domain?: string;
   /** ID that is unique among the proposer's rounds and has no slash; the signed action's ID by default. The round is named PROPOSER/ID. */
   id?: string;
@@ -1008,22 +1523,65 @@ export type AgoraProposeResult = {
     approved: boolean;
     /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
     approved_by: Array<string> | null;
+    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+    approvers?: Array<{
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    }>;
     /** SHA-256 of the canonical JSON of the action, payload or task. */
     call_sha256: string;
     /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
     content_sha256?: string;
+    /** The member who has ended the decision as an emergency. approved is then false. */
+    emergency?: {
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    };
     /** Fewest approvers with which the decision's rule approves. */
     needed: number;
     requester: string;
+    /** The domain's rule under which the decision was opened, if it has one. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset. Absent if the record has never been reset. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
     /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
     standing?: Array<string>;
   };
   decidable: boolean;
   domain?: string;
-  /** Who chose the voters: the proposer, or the grants in the domain. */
-  electorate: "named-by-proposer" | "grant-holders";
+  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
+  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   proposerId: string;
   resolution: {
+    emergency?: {
+      agentId: string;
+      castAt?: number;
+      choice: string;
+      reason?: string;
+    };
     outcome: string;
     resolvedAt: number;
     tally?: {
@@ -1041,6 +1599,17 @@ export type AgoraProposeResult = {
   } | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
+  /** The domain's rule under which the round was opened, if it has one. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   status: string;
   tally: {
     abstainWeight: number;
@@ -1062,22 +1631,65 @@ export type AgoraRevokeResult = {
     approved: boolean;
     /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
     approved_by: Array<string> | null;
+    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+    approvers?: Array<{
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    }>;
     /** SHA-256 of the canonical JSON of the action, payload or task. */
     call_sha256: string;
     /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
     content_sha256?: string;
+    /** The member who has ended the decision as an emergency. approved is then false. */
+    emergency?: {
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    };
     /** Fewest approvers with which the decision's rule approves. */
     needed: number;
     requester: string;
+    /** The domain's rule under which the decision was opened, if it has one. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset. Absent if the record has never been reset. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
     /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
     standing?: Array<string>;
   };
   decidable: boolean;
   domain?: string;
-  /** Who chose the voters: the proposer, or the grants in the domain. */
-  electorate: "named-by-proposer" | "grant-holders";
+  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
+  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   proposerId: string;
   resolution: {
+    emergency?: {
+      agentId: string;
+      castAt?: number;
+      choice: string;
+      reason?: string;
+    };
     outcome: string;
     resolvedAt: number;
     tally?: {
@@ -1095,6 +1707,17 @@ export type AgoraRevokeResult = {
   } | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
+  /** The domain's rule under which the round was opened, if it has one. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   status: string;
   tally: {
     abstainWeight: number;
@@ -1118,22 +1741,65 @@ export type AgoraVetoResult = {
     approved: boolean;
     /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
     approved_by: Array<string> | null;
+    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+    approvers?: Array<{
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    }>;
     /** SHA-256 of the canonical JSON of the action, payload or task. */
     call_sha256: string;
     /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
     content_sha256?: string;
+    /** The member who has ended the decision as an emergency. approved is then false. */
+    emergency?: {
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    };
     /** Fewest approvers with which the decision's rule approves. */
     needed: number;
     requester: string;
+    /** The domain's rule under which the decision was opened, if it has one. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset. Absent if the record has never been reset. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
     /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
     standing?: Array<string>;
   };
   decidable: boolean;
   domain?: string;
-  /** Who chose the voters: the proposer, or the grants in the domain. */
-  electorate: "named-by-proposer" | "grant-holders";
+  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
+  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   proposerId: string;
   resolution: {
+    emergency?: {
+      agentId: string;
+      castAt?: number;
+      choice: string;
+      reason?: string;
+    };
     outcome: string;
     resolvedAt: number;
     tally?: {
@@ -1151,6 +1817,17 @@ export type AgoraVetoResult = {
   } | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
+  /** The domain's rule under which the round was opened, if it has one. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   status: string;
   tally: {
     abstainWeight: number;
@@ -1161,7 +1838,13 @@ export type AgoraVetoResult = {
   };
 };
 export type AgoraVoteParams = {
+  /** SHA-256 of the canonical JSON of the action that you have seen. The vote is refused if the round is about another. Needs state-machine version 4. */
+  call_sha256?: string;
   choice: "yes" | "no" | "abstain";
+  /** Likewise for the server, tool and arguments of a tool call. */
+  content_sha256?: string;
+  /** End the round alone, with yes and a reason. Only for the emergency members of the domain's rule. The round is not approved, and every member is told. */
+  emergency?: boolean;
   /** Reason for the vote. For a no or an abstention, it is recorded in the dissent log. */
   reason?: string;
   /** PROPOSER/ID, as agora.propose returns it. */
@@ -1175,22 +1858,65 @@ export type AgoraVoteResult = {
     approved: boolean;
     /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
     approved_by: Array<string> | null;
+    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+    approvers?: Array<{
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    }>;
     /** SHA-256 of the canonical JSON of the action, payload or task. */
     call_sha256: string;
     /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
     content_sha256?: string;
+    /** The member who has ended the decision as an emergency. approved is then false. */
+    emergency?: {
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    };
     /** Fewest approvers with which the decision's rule approves. */
     needed: number;
     requester: string;
+    /** The domain's rule under which the decision was opened, if it has one. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset. Absent if the record has never been reset. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
     /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
     standing?: Array<string>;
   };
   decidable: boolean;
   domain?: string;
-  /** Who chose the voters: the proposer, or the grants in the domain. */
-  electorate: "named-by-proposer" | "grant-holders";
+  /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
+  electorate: "named-by-proposer" | "grant-holders" | "rule-members";
   proposerId: string;
   resolution: {
+    emergency?: {
+      agentId: string;
+      castAt?: number;
+      choice: string;
+      reason?: string;
+    };
     outcome: string;
     resolvedAt: number;
     tally?: {
@@ -1208,6 +1934,17 @@ export type AgoraVoteResult = {
   } | null;
   /** Name of the round, PROPOSER/ID. */
   roundId: string;
+  /** The domain's rule under which the round was opened, if it has one. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   status: string;
   tally: {
     abstainWeight: number;
@@ -1774,6 +2511,8 @@ export type ClusterMembersResult = {
     role: string;
     since_ms: number;
     speaks?: number;
+    /** The operator that the node was invited for, until that one confirms it; operator is then the inviter. */
+    unconfirmed_for?: string;
   }> | null;
   n: number;
   quorum: number;
@@ -1788,6 +2527,8 @@ export type ClusterMembersResult = {
     role: string;
     since_ms: number;
     speaks?: number;
+    /** The operator that the node was invited for, until that one confirms it; operator is then the inviter. */
+    unconfirmed_for?: string;
   }> | null;
 };
 export type ClusterPeersParams = Record<string, never>;
@@ -1817,6 +2558,7 @@ export type ClusterPeersResult = Array<{
     version?: string;
   };
   self: boolean;
+  unconfirmed_for?: string;
 }> | null;
 export type ClusterRemoveParams = {
   node: string;
@@ -1883,6 +2625,12 @@ export type ClusterStatusResult = {
   ready: boolean;
   role: string;
   term: number;
+  unconfirmed?: Array<{
+    invited_by: string;
+    inviter_runs: number;
+    node_id: string;
+    operator: string;
+  }>;
   unready?: string;
   version?: string;
   voters: Array<string> | null;
@@ -2428,13 +3176,50 @@ export type DeliberaticCertifyResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -2544,13 +3329,50 @@ export type DeliberaticChallengeResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -2616,6 +3438,12 @@ export type DeliberaticChallengeResult = {
 export type DeliberaticConfirmParams = {
   /** True confirms the winner; false rejects it. */
   accept?: boolean;
+  /** States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it. */
+  answer?: "allow";
+  /** For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another. */
+  call_sha256?: string;
+  /** For a tool call: the content_sha256 of the call that you saw. */
+  content_sha256?: string;
   /** Hash of the outcome you read; the confirmation applies only to that outcome. */
   outcome_hash?: string;
   /** The round's id. */
@@ -2647,13 +3475,50 @@ export type DeliberaticConfirmResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -2801,13 +3666,50 @@ export type DeliberaticDeclineResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -2915,13 +3817,50 @@ export type DeliberaticDoneResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -3027,13 +3966,50 @@ export type DeliberaticEvidenceResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -3169,6 +4145,7 @@ export type DeliberaticExplainResult = {
   needs?: {
     conflict_path: boolean;
     human_review: boolean;
+    majority?: boolean;
     rules: Array<string> | null;
     supermajority: boolean;
   };
@@ -3182,6 +4159,19 @@ export type DeliberaticExplainResult = {
   } | null;
   phase: string;
   provisional: boolean;
+  /** The quorum block of the round's constitution, if it has one. */
+  quorum?: {
+    /** Every round has a domain within this pattern, and all who have authority there take part. */
+    electorate?: string;
+    /** Least share of the participants that confirms a clear winner. */
+    fast_path: "majority" | "supermajority";
+    /** Fewest participants of a round. */
+    minimum: number;
+    /** Lowest threshold τ, in units of 1e-9. */
+    tau_nano: number;
+    /** Shortest time limit of a phase in which participants act. */
+    timeout_ms: number;
+  };
   ranking: Array<{
     author: string;
     position: string;
@@ -3238,6 +4228,7 @@ export type DeliberaticGetResult = {
       needs: {
         conflict_path: boolean;
         human_review: boolean;
+        majority?: boolean;
         rules: Array<string> | null;
         supermajority: boolean;
       };
@@ -3345,6 +4336,19 @@ export type DeliberaticGetResult = {
       voice_micro?: number;
     }> | null;
     question?: string;
+    /** The quorum block of the round's constitution, if it has one. */
+    quorum?: {
+      /** Every round has a domain within this pattern, and all who have authority there take part. */
+      electorate?: string;
+      /** Least share of the participants that confirms a clear winner. */
+      fast_path: "majority" | "supermajority";
+      /** Fewest participants of a round. */
+      minimum: number;
+      /** Lowest threshold τ, in units of 1e-9. */
+      tau_nano: number;
+      /** Shortest time limit of a phase in which participants act. */
+      timeout_ms: number;
+    };
     review_below?: number;
     review_overruled?: boolean;
     reviewers?: Array<string>;
@@ -3373,13 +4377,50 @@ export type DeliberaticGetResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -3434,6 +4475,21 @@ export type DeliberaticGetResult = {
       }>;
       vindicated?: Array<string>;
     };
+    opening?: {
+      panel?: {
+        emergency?: Record<string, string>;
+        needs: Array<number> | null;
+        operators?: number;
+        reason?: boolean;
+        seats: Record<string, {
+          group: number;
+          holders?: string;
+          pin?: string;
+        }> | null;
+        standing?: boolean;
+      };
+      seq: number;
+    };
     outcome?: {
       clear: boolean;
       forecast?: {
@@ -3446,6 +4502,7 @@ export type DeliberaticGetResult = {
       needs?: {
         conflict_path: boolean;
         human_review: boolean;
+        majority?: boolean;
         rules: Array<string> | null;
         supermajority: boolean;
       };
@@ -3478,13 +4535,50 @@ export type DeliberaticGetResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -3649,7 +4743,7 @@ export type DeliberaticOpenParams = {
   min_confirmations?: number;
   /** Fewest participants that must submit an argument; with fewer the round ends as on_rejected says. */
   min_turnout?: number;
-  /** Minimum number of participants (quorum.minimum); 3 by default. */
+  /** Minimum number of participants (quorum.minimum); 3 by default. A constitution's quorum block sets the default and the least value. */
   minimum?: number;
   /** What happens if the participants do not confirm the winner: no_verdict (the default) or review by a human. */
   on_rejected?: "no_verdict" | "human";
@@ -3706,13 +4800,50 @@ export type DeliberaticOpenResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -3810,13 +4941,50 @@ export type DeliberaticOutcomeResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -3928,13 +5096,50 @@ export type DeliberaticPositionResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -4038,13 +5243,50 @@ export type DeliberaticRelateResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -4159,13 +5401,50 @@ export type DeliberaticResolveResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -4229,6 +5508,12 @@ export type DeliberaticResolveResult = {
   weight_nano?: number;
 };
 export type DeliberaticReviewParams = {
+  /** States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it. */
+  answer?: "allow";
+  /** For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another. */
+  call_sha256?: string;
+  /** For a tool call: the content_sha256 of the call that you saw. */
+  content_sha256?: string;
   /** At most 65536 bytes. */
   reason?: string;
   /** The round's id. */
@@ -4251,13 +5536,50 @@ export type DeliberaticReviewResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -4402,13 +5724,50 @@ export type DeliberaticSupportResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -4519,13 +5878,50 @@ export type DeliberaticWithdrawResult = {
       approved: boolean;
       /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
       approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      }>;
       /** SHA-256 of the canonical JSON of the action, payload or task. */
       call_sha256: string;
       /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
       content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+      };
       /** Fewest approvers with which the decision's rule approves. */
       needed: number;
       requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset. Absent if the record has never been reset. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
       /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
       standing?: Array<string>;
     };
@@ -4615,6 +6011,17 @@ export type GateAllowResult = {
   expires_ms: number;
   /** The requester, who alone can use it. */
   gate: string;
+  /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   /** The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited. */
   run?: string;
   scopes: Array<{
@@ -4730,6 +6137,17 @@ export type GateRevokeResult = {
   expires_ms: number;
   /** The requester, who alone can use it. */
   gate: string;
+  /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   /** The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited. */
   run?: string;
   scopes: Array<{
@@ -4768,6 +6186,17 @@ export type GateStandingItem = {
   expires_ms: number;
   /** The requester, who alone can use it. */
   gate: string;
+  /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
   /** The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited. */
   run?: string;
   scopes: Array<{
@@ -4836,6 +6265,17 @@ export type GateUseResult = {
     expires_ms: number;
     /** The requester, who alone can use it. */
     gate: string;
+    /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset. Absent if the record has never been reset. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
     /** The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited. */
     run?: string;
     scopes: Array<{
@@ -4918,6 +6358,8 @@ export type MembershipCancelParams = {
 };
 export type MembershipCancelResult = {
   change: string;
+  /** Only your own request is withdrawn: other operators still ask for the change. */
+  remains?: boolean;
   subject: string;
   what: string;
 };
@@ -4941,6 +6383,33 @@ export type MembershipChangesResult = {
     weight: number;
     what: string;
   }> | null;
+};
+export type MembershipClaimParams = {
+  /** The operators whose principals count there. Each must approve. */
+  owners: ReadonlyArray<string>;
+  /** A domain, or a domain and everything below it (acme.*). A pattern that is already claimed is reset after 7 days. */
+  pattern: string;
+};
+export type MembershipClaimResult = {
+  awaits?: Array<string>;
+  /** What to approve while the change is not made. */
+  change: string;
+  /** The change has been made. */
+  done: boolean;
+  needed: number;
+  subject: string;
+  waiting?: Array<string>;
+  weight: number;
+  what: string;
+};
+export type MembershipConfirmParams = {
+  node: string;
+  /** Detached JWS by the node's identity key, typ deliberd-proof, over the canonical JSON of {cluster, confirm}, where confirm is the node's id. */
+  proof: string;
+};
+export type MembershipConfirmResult = {
+  node: string;
+  operator: string;
 };
 export type MembershipEraseParams = {
   /** Id of the principal or the decision. An Agora round is PROPOSER/ID. */
@@ -5080,6 +6549,8 @@ export type MembershipJoinParams = {
 export type MembershipJoinResult = {
   addrs?: Array<string>;
   invitation: string;
+  /** Set if the node is unconfirmed: it counts as this operator's until its own confirms it. */
+  invited_by?: string;
   node: string;
   operator: string;
   role: string;
@@ -5103,6 +6574,8 @@ export type MembershipMembersResult = {
     role: string;
     since_ms: number;
     speaks?: number;
+    /** The operator that the node was invited for, until that one confirms it; operator is then the inviter. */
+    unconfirmed_for?: string;
   }> | null;
   n: number;
   quorum: number;
@@ -5117,6 +6590,8 @@ export type MembershipMembersResult = {
     role: string;
     since_ms: number;
     speaks?: number;
+    /** The operator that the node was invited for, until that one confirms it; operator is then the inviter. */
+    unconfirmed_for?: string;
   }> | null;
 };
 export type MembershipOperatorsParams = {
@@ -5139,23 +6614,46 @@ export type MembershipOperatorsResult = {
   powers: Array<{
     /** It owns a quorum, and needs nobody's approval. */
     alone: boolean;
+    /** Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals. */
+    invited?: number;
     operator: string;
-    /** It owns at most f voters, so the log is safe if it is Byzantine. */
+    /** It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too. */
     tolerated: boolean;
+    /** Of its voters, those whose keys it has not signed. Their inviters may run them. */
+    unconfirmed?: number;
     /** No change is approved without it. */
     veto: boolean;
     voters: number;
   }> | null;
   quorum: number;
+  /** The unconfirmed voters. In a preview, one that has yet to join has no node. */
+  unconfirmed?: Array<{
+    /** The operator that the node counts for when the question is who can lie. */
+    invited_by: string;
+    node: string;
+    /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
+    operator: string;
+  }>;
 };
 export type MembershipPreviewParams = {
   /** A pending change; the other fields are then ignored. */
   change?: string;
+  /** Instead of what: a claim on a domain. */
+  claim?: {
+    /** The operators whose principals count there. Each must approve. */
+    owners: ReadonlyArray<string>;
+    /** A domain, or a domain and everything below it (acme.*). A pattern that is already claimed is reset after 7 days. */
+    pattern: string;
+  };
+  /** As in membership.retire_operator. */
+  expel?: boolean;
+  /** Who invites the voter, if not its owner. */
+  inviter?: string;
   /** The owner of the invited voter, or the successor of a retired operator. */
   operator?: string;
-  /** The node to remove, or the operator to add, retire or re-key. */
+  /** The node to remove, or the operator to add, retire or re-key, or the version. */
   subject?: string;
-  what?: "invite" | "remove" | "add_operator" | "retire_operator" | "rekey_operator";
+  what?: "invite" | "remove" | "add_operator" | "retire_operator" | "rekey_operator" | "upgrade";
   stale?: boolean;
 };
 export type MembershipPreviewResult = {
@@ -5168,14 +6666,26 @@ export type MembershipPreviewResult = {
     powers: Array<{
       /** It owns a quorum, and needs nobody's approval. */
       alone: boolean;
+      /** Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals. */
+      invited?: number;
       operator: string;
-      /** It owns at most f voters, so the log is safe if it is Byzantine. */
+      /** It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too. */
       tolerated: boolean;
+      /** Of its voters, those whose keys it has not signed. Their inviters may run them. */
+      unconfirmed?: number;
       /** No change is approved without it. */
       veto: boolean;
       voters: number;
     }> | null;
     quorum: number;
+    /** The unconfirmed voters. In a preview, one that has yet to join has no node. */
+    unconfirmed?: Array<{
+      /** The operator that the node counts for when the question is who can lie. */
+      invited_by: string;
+      node: string;
+      /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
+      operator: string;
+    }>;
   };
   before: {
     f: number;
@@ -5186,14 +6696,26 @@ export type MembershipPreviewResult = {
     powers: Array<{
       /** It owns a quorum, and needs nobody's approval. */
       alone: boolean;
+      /** Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals. */
+      invited?: number;
       operator: string;
-      /** It owns at most f voters, so the log is safe if it is Byzantine. */
+      /** It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too. */
       tolerated: boolean;
+      /** Of its voters, those whose keys it has not signed. Their inviters may run them. */
+      unconfirmed?: number;
       /** No change is approved without it. */
       veto: boolean;
       voters: number;
     }> | null;
     quorum: number;
+    /** The unconfirmed voters. In a preview, one that has yet to join has no node. */
+    unconfirmed?: Array<{
+      /** The operator that the node counts for when the question is who can lie. */
+      invited_by: string;
+      node: string;
+      /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
+      operator: string;
+    }>;
   };
   /** As in membership.changes. */
   body?: unknown;
@@ -5214,6 +6736,14 @@ export type MembershipReadyResult = {
     spare?: string;
   }>;
   quorum: number;
+  /** The voters that were unconfirmed when the epoch began; from state-machine version 4. */
+  unconfirmed?: Array<{
+    /** The operator that the node counts for when the question is who can lie. */
+    invited_by: string;
+    node: string;
+    /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
+    operator: string;
+  }>;
   voters: Array<{
     addrs?: Array<string>;
     attest_key: string;
@@ -5306,11 +6836,29 @@ export type MembershipRetainResult = {
   what: string;
 };
 export type MembershipRetireOperatorParams = {
+  /** Also remove its voters, and the unconfirmed nodes that it has invited. */
+  expel?: boolean;
   id: string;
   /** Operator that takes over its agents and humans, and must approve. Without one they are revoked. */
   successor?: string;
 };
 export type MembershipRetireOperatorResult = {
+  awaits?: Array<string>;
+  /** What to approve while the change is not made. */
+  change: string;
+  /** The change has been made. */
+  done: boolean;
+  needed: number;
+  subject: string;
+  waiting?: Array<string>;
+  weight: number;
+  what: string;
+};
+export type MembershipRevokeInvitationParams = {
+  /** x of the invitation's public key */
+  key: string;
+};
+export type MembershipRevokeInvitationResult = {
   awaits?: Array<string>;
   /** What to approve while the change is not made. */
   change: string;
@@ -5359,6 +6907,8 @@ export type MembershipWithdrawParams = {
 };
 export type MembershipWithdrawResult = {
   change: string;
+  /** Only your own request is withdrawn: other operators still ask for the change. */
+  remains?: boolean;
   subject: string;
   what: string;
 };
@@ -5461,6 +7011,7 @@ export type NodePeersResult = Array<{
     version?: string;
   };
   self: boolean;
+  unconfirmed_for?: string;
 }> | null;
 export type NodeProofParams = {
   /** ID of one of your own actions. */
@@ -5611,6 +7162,12 @@ export type NodeStatusResult = {
   ready: boolean;
   role: string;
   term: number;
+  unconfirmed?: Array<{
+    invited_by: string;
+    inviter_runs: number;
+    node_id: string;
+    operator: string;
+  }>;
   unready?: string;
   version?: string;
   voters: Array<string> | null;
@@ -5638,12 +7195,24 @@ export type RegistryDelegateResult = {
   expires_ms?: number;
   /** The principal. */
   id: string;
+  /** The operator that installed the origin. Only in registry.keys. */
+  installed_by?: string;
   /** The key that signed the invitation or the delegation. */
   issuer: string;
+  /** The public key. Only in registry.keys, from state-machine version 4. */
+  jwk?: {
+    crv: "Ed25519";
+    /** RFC 7638 thumbprint */
+    kid?: string;
+    kty: "OKP";
+    x: string;
+  };
   kid: string;
   name?: string;
+  /** The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys. */
+  origin?: string;
   role: "invitation" | "device" | "delegation" | "spare";
-  /** The protocols whose actions a delegation may sign. */
+  /** The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both. */
   scope?: Array<string>;
   since_ms: number;
 };
@@ -5660,16 +7229,159 @@ export type RegistryDependentsParams = {
 export type RegistryDependentsResult = {
   dependents: Array<{
     effect: "revoked" | "paused" | "kept";
-    /** The kid, or the webhook's id. */
+    /** The kid, or the id of the webhook or the agent. */
     id: string;
-    kind: "invitation" | "device" | "delegation" | "spare" | "webhook";
+    kind: "invitation" | "device" | "delegation" | "spare" | "webhook" | "agent";
     /** For a webhook, the host of its URL. Only its owner and the owner's operator see that. */
     name?: string;
+    /** For an agent, its owner. */
     principal: string;
     since_ms: number;
     /** The webhook was added before state-machine version 3, and records no key. */
     unknown_origin?: boolean;
   }> | null;
+};
+export type RegistryDomainParams = {
+  /** A domain, or the pattern of a claim or a record. */
+  domain: string;
+  stale?: boolean;
+};
+export type RegistryDomainResult = {
+  /** The pattern of the claim. */
+  claim: string;
+  /** The operators whose principals count here. After a retirement they differ from the record's. */
+  owners: Array<string> | null;
+  /** The pending changes of records that overlap the domain. */
+  pending?: Array<{
+    /** Those who have sent this text and count. */
+    agreed: Array<string> | null;
+    /** Those whose agreement would help. Not all of them may be needed. */
+    awaits?: Array<string>;
+    /** The proposer. */
+    by: string;
+    /** The pattern of the record. */
+    domain: string;
+    expires_ms: number;
+    /** Of the proposed record. It identifies the change. */
+    sha256: string;
+  }>;
+  /** The record with the longest pattern that covers the domain, if there is one. */
+  record?: {
+    /** Replaces the operators' ACP settings here. */
+    acp?: {
+      /** The highest classification that each principal may read; 0 by default. */
+      clearances?: Record<string, number>;
+      /** Id of a policy that escalates every proposal to a human. */
+      escalate?: string;
+      /** Milliseconds after expires_at during which responses are still accepted. */
+      grace_ms?: number;
+      /** When hypotheses resolve: on submission (auto) or after one response (respond). */
+      hypotheses?: "auto" | "respond";
+      /** Names of the classification levels, starting at level 0. */
+      levels?: Array<string>;
+      /** If set, only these humans may resolve escalations. */
+      responsible?: Array<string>;
+    };
+    /** Who must agree to a change of this record; by default a majority of the owners, and the rule too if it has members. */
+    change?: {
+      /** Who may end a round alone in an emergency, each with the origin of their key. */
+      emergency?: Record<string, string>;
+      /** Every group must give its approvals. An approver counts only in the first group that has them. */
+      groups: Array<{
+        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
+        holders?: string;
+        /** The principals, each with the origin that their signing key must have. */
+        members?: Record<string, string>;
+        need: number;
+      }> | null;
+      /** How many different operators the approvers must belong to. */
+      operators?: number;
+      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
+      owner?: "never" | "only";
+      /** Every yes must give a reason. */
+      reason?: boolean;
+      /** Permits standing approvals. */
+      standing?: boolean;
+    };
+    /** A domain, or a domain and everything below it (acme.*). It must lie within a claim. */
+    domain: string;
+    /** The operators whose principals count where this record applies. A new owner must agree too. */
+    owners: Array<string> | null;
+    /** A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes. */
+    policy?: string;
+    /** Who may read the decisions under the rule; by default everybody. */
+    readers?: "members" | "everybody";
+    /** Who must approve a decision here. Without a rule, the owners' grants decide. */
+    rule?: {
+      /** Who may end a round alone in an emergency, each with the origin of their key. */
+      emergency?: Record<string, string>;
+      /** Every group must give its approvals. An approver counts only in the first group that has them. */
+      groups: Array<{
+        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
+        holders?: string;
+        /** The principals, each with the origin that their signing key must have. */
+        members?: Record<string, string>;
+        need: number;
+      }> | null;
+      /** How many different operators the approvers must belong to. */
+      operators?: number;
+      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
+      owner?: "never" | "only";
+      /** Every yes must give a reason. */
+      reason?: boolean;
+      /** Permits standing approvals. */
+      standing?: boolean;
+    };
+  };
+  /** Present while a reset of the claim is pending. */
+  reset?: {
+    /** When the records are removed. */
+    at_ms: number;
+    claim: string;
+    /** The owners after the reset. Each of them can call it off with registry.withdraw_domain. */
+    owners: Array<string> | null;
+  };
+  /** The entry that set the record, and logged registry.domain_set. */
+  seq?: number;
+  version?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
+};
+export type RegistryDomainsParams = {
+  /** Pagination cursor: the next field of the previous page. */
+  after?: string;
+  /** Maximum number of rows; 100 by default. */
+  limit?: number;
+  stale?: boolean;
+};
+export type RegistryDomainsItem = {
+  claim: string;
+  domain: string;
+  owners: Array<string> | null;
+  /** The record has a policy. */
+  policy?: boolean;
+  /** When a pending reset of the claim happens. */
+  reset_ms?: number;
+  /** The record has a rule. */
+  rule?: boolean;
+  /** Absent for a claim without a record. */
+  version?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
 };
 export type RegistryEnrolParams = {
   /** The new Ed25519 public key (RFC 8037). */
@@ -5690,12 +7402,24 @@ export type RegistryEnrolResult = {
   expires_ms?: number;
   /** The principal. */
   id: string;
+  /** The operator that installed the origin. Only in registry.keys. */
+  installed_by?: string;
   /** The key that signed the invitation or the delegation. */
   issuer: string;
+  /** The public key. Only in registry.keys, from state-machine version 4. */
+  jwk?: {
+    crv: "Ed25519";
+    /** RFC 7638 thumbprint */
+    kid?: string;
+    kty: "OKP";
+    x: string;
+  };
   kid: string;
   name?: string;
+  /** The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys. */
+  origin?: string;
   role: "invitation" | "device" | "delegation" | "spare";
-  /** The protocols whose actions a delegation may sign. */
+  /** The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both. */
   scope?: Array<string>;
   since_ms: number;
 };
@@ -5758,6 +7482,21 @@ export type RegistryGetResult = {
   kind: string;
   name?: string;
   operator: string;
+  /** The origin of the primary key, from state-machine version 4. */
+  origin?: string;
+  /** The origins of the primary key and of all devices. Only in registry.get. */
+  origins?: Array<{
+    /** The operator that installed it. */
+    installed_by: string;
+    /** The primary key and the devices that have this origin now. */
+    keys: Array<string> | null;
+    /** The nearest key that an operator has installed, among these keys and those that they came from. */
+    origin: string;
+    /** The entry in which it did. */
+    seq: number;
+  }>;
+  /** The human who is responsible for this agent. The agent is revoked with its owner. */
+  owner?: string;
   /** Absent if the default quota applies. */
   quota?: {
     /** Actions an hour, refused ones included. */
@@ -5818,20 +7557,36 @@ export type RegistryInviteParams = {
   };
   /** Time until the invitation expires; at most 7 days. */
   life_ms: number;
+  /** The device may register, invite, grant, ungrant, revoke and name owners for the operator's agents and humans. */
+  people?: boolean;
   /** Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal. */
   proof: string;
+  /** The device may upgrade the cluster while the operator's voter is the only one. */
+  upgrade?: boolean;
 };
 export type RegistryInviteResult = {
   /** Absent for a device and a spare key. */
   expires_ms?: number;
   /** The principal. */
   id: string;
+  /** The operator that installed the origin. Only in registry.keys. */
+  installed_by?: string;
   /** The key that signed the invitation or the delegation. */
   issuer: string;
+  /** The public key. Only in registry.keys, from state-machine version 4. */
+  jwk?: {
+    crv: "Ed25519";
+    /** RFC 7638 thumbprint */
+    kid?: string;
+    kty: "OKP";
+    x: string;
+  };
   kid: string;
   name?: string;
+  /** The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys. */
+  origin?: string;
   role: "invitation" | "device" | "delegation" | "spare";
-  /** The protocols whose actions a delegation may sign. */
+  /** The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both. */
   scope?: Array<string>;
   since_ms: number;
 };
@@ -5845,12 +7600,24 @@ export type RegistryKeysResult = {
     expires_ms?: number;
     /** The principal. */
     id: string;
+    /** The operator that installed the origin. Only in registry.keys. */
+    installed_by?: string;
     /** The key that signed the invitation or the delegation. */
     issuer: string;
+    /** The public key. Only in registry.keys, from state-machine version 4. */
+    jwk?: {
+      crv: "Ed25519";
+      /** RFC 7638 thumbprint */
+      kid?: string;
+      kty: "OKP";
+      x: string;
+    };
     kid: string;
     name?: string;
+    /** The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys. */
+    origin?: string;
     role: "invitation" | "device" | "delegation" | "spare";
-    /** The protocols whose actions a delegation may sign. */
+    /** The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both. */
     scope?: Array<string>;
     since_ms: number;
   }> | null;
@@ -5922,6 +7689,21 @@ export type RegistryListItem = {
   kind: string;
   name?: string;
   operator: string;
+  /** The origin of the primary key, from state-machine version 4. */
+  origin?: string;
+  /** The origins of the primary key and of all devices. Only in registry.get. */
+  origins?: Array<{
+    /** The operator that installed it. */
+    installed_by: string;
+    /** The primary key and the devices that have this origin now. */
+    keys: Array<string> | null;
+    /** The nearest key that an operator has installed, among these keys and those that they came from. */
+    origin: string;
+    /** The entry in which it did. */
+    seq: number;
+  }>;
+  /** The human who is responsible for this agent. The agent is revoked with its owner. */
+  owner?: string;
   /** Absent if the default quota applies. */
   quota?: {
     /** Actions an hour, refused ones included. */
@@ -5937,6 +7719,18 @@ export type RegistryListItem = {
     reason: string;
   };
   since_ms: number;
+};
+export type RegistryOwnParams = {
+  /** The agent. */
+  id: string;
+  /** A human of the same operator. Revoking that person revokes the agent. */
+  owner: string;
+};
+export type RegistryOwnResult = {
+  /** The agent. */
+  id: string;
+  /** A human of the same operator. Revoking that person revokes the agent. */
+  owner: string;
 };
 export type RegistryQuotaParams = {
   /** An agent or a human that you manage, or any operator. */
@@ -5969,10 +7763,14 @@ export type RegistryQuotaResult = {
   };
 };
 export type RegistryRegisterParams = {
+  /** The proof has * as its cluster. */
+  any_cluster?: boolean;
+  /** The proof has * as its operator. */
+  any_operator?: boolean;
   /** The new principal's id; never freed. */
   id: string;
-  /** Its Ed25519 public key (RFC 8037). */
-  jwk: {
+  /** Its Ed25519 public key (RFC 8037). Without one, it signs only with the devices that invitations enrol. */
+  jwk?: {
     crv: "Ed25519";
     /** RFC 7638 thumbprint */
     kid?: string;
@@ -5982,15 +7780,19 @@ export type RegistryRegisterParams = {
   kind: "agent" | "human";
   /** Display name. */
   name?: string;
-  /** Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk, operator}: the genesis hash, id and jwk as given here, and the operator who signs the action. */
-  proof: string;
+  /** For an agent: a human of the same operator. Revoking that person revokes the agent. */
+  owner?: string;
+  /** Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk, operator}: the genesis hash, id and jwk as given here, and the operator who registers it. */
+  proof?: string;
 };
 export type RegistryRegisterResult = {
   id: string;
+  /** Empty if it was registered without a key. */
   kid: string;
   kind: string;
   name?: string;
   operator: string;
+  owner?: string;
 };
 export type RegistryRevokeParams = {
   id: string;
@@ -6004,6 +7806,8 @@ export type RegistryRevokeResult = {
   reason: string;
 };
 export type RegistryRotateParams = {
+  /** The proof has * as its cluster. */
+  any_cluster?: boolean;
   id: string;
   /** The new Ed25519 public key (RFC 8037). */
   jwk: {
@@ -6020,6 +7824,117 @@ export type RegistryRotateResult = {
   id: string;
   kid: string;
   previous?: string;
+};
+export type RegistrySetDomainParams = {
+  /** The version of the record that this one replaces. Omit it if the pattern has no record of its own. */
+  previous?: number;
+  record: {
+    /** Replaces the operators' ACP settings here. */
+    acp?: {
+      /** The highest classification that each principal may read; 0 by default. */
+      clearances?: Record<string, number>;
+      /** Id of a policy that escalates every proposal to a human. */
+      escalate?: string;
+      /** Milliseconds after expires_at during which responses are still accepted. */
+      grace_ms?: number;
+      /** When hypotheses resolve: on submission (auto) or after one response (respond). */
+      hypotheses?: "auto" | "respond";
+      /** Names of the classification levels, starting at level 0. */
+      levels?: ReadonlyArray<string>;
+      /** If set, only these humans may resolve escalations. */
+      responsible?: ReadonlyArray<string>;
+    };
+    /** Who must agree to a change of this record; by default a majority of the owners, and the rule too if it has members. */
+    change?: {
+      /** Who may end a round alone in an emergency, each with the origin of their key. */
+      emergency?: Record<string, string>;
+      /** Every group must give its approvals. An approver counts only in the first group that has them. */
+      groups: ReadonlyArray<{
+        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
+        holders?: string;
+        /** The principals, each with the origin that their signing key must have. */
+        members?: Record<string, string>;
+        need: number;
+      }>;
+      /** How many different operators the approvers must belong to. */
+      operators?: number;
+      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
+      owner?: "never" | "only";
+      /** Every yes must give a reason. */
+      reason?: boolean;
+      /** Permits standing approvals. */
+      standing?: boolean;
+    };
+    /** A domain, or a domain and everything below it (acme.*). It must lie within a claim. */
+    domain: string;
+    /** The operators whose principals count where this record applies. A new owner must agree too. */
+    owners: ReadonlyArray<string>;
+    /** A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes. */
+    policy?: string;
+    /** Who may read the decisions under the rule; by default everybody. */
+    readers?: "members" | "everybody";
+    /** Who must approve a decision here. Without a rule, the owners' grants decide. */
+    rule?: {
+      /** Who may end a round alone in an emergency, each with the origin of their key. */
+      emergency?: Record<string, string>;
+      /** Every group must give its approvals. An approver counts only in the first group that has them. */
+      groups: ReadonlyArray<{
+        /** Instead of members: all who have authority in this domain, which must lie within the claim. */
+        holders?: string;
+        /** The principals, each with the origin that their signing key must have. */
+        members?: Record<string, string>;
+        need: number;
+      }>;
+      /** How many different operators the approvers must belong to. */
+      operators?: number;
+      /** never: neither the requester's owner nor that person's other agents count. only: nobody else counts. */
+      owner?: "never" | "only";
+      /** Every yes must give a reason. */
+      reason?: boolean;
+      /** Permits standing approvals. */
+      standing?: boolean;
+    };
+  };
+};
+export type RegistrySetDomainResult = {
+  /** Those who have sent this text and count. */
+  agreed: Array<string> | null;
+  /** Those whose agreement would help. Not all of them may be needed. */
+  awaits?: Array<string>;
+  /** The proposer. */
+  by: string;
+  /** The pattern of the record. */
+  domain: string;
+  /** The record applies. */
+  done: boolean;
+  expires_ms: number;
+  /** Of the proposed record. It identifies the change. */
+  sha256: string;
+  /** Present once the record applies. */
+  version?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset. Absent if the record has never been reset. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
+};
+export type RegistrySharedParams = {
+  stale?: boolean;
+};
+export type RegistrySharedResult = {
+  /** A classified tool call is resolved only by people of its requester's operator, as from state-machine version 4. */
+  confined: boolean;
+  domains: Array<{
+    /** Those whose principals have authority there, by this pattern or a wider one. */
+    operators: Array<string> | null;
+    pattern: string;
+  }> | null;
+  /** How many further domains are shared. */
+  omitted?: number;
 };
 export type RegistrySpareParams = {
   /** The new Ed25519 public key (RFC 8037). */
@@ -6038,12 +7953,24 @@ export type RegistrySpareResult = {
   expires_ms?: number;
   /** The principal. */
   id: string;
+  /** The operator that installed the origin. Only in registry.keys. */
+  installed_by?: string;
   /** The key that signed the invitation or the delegation. */
   issuer: string;
+  /** The public key. Only in registry.keys, from state-machine version 4. */
+  jwk?: {
+    crv: "Ed25519";
+    /** RFC 7638 thumbprint */
+    kid?: string;
+    kty: "OKP";
+    x: string;
+  };
   kid: string;
   name?: string;
+  /** The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys. */
+  origin?: string;
   role: "invitation" | "device" | "delegation" | "spare";
-  /** The protocols whose actions a delegation may sign. */
+  /** The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both. */
   scope?: Array<string>;
   since_ms: number;
 };
@@ -6074,6 +8001,18 @@ export type RegistryWantedResult = {
       open: number;
     };
   }> | null;
+};
+export type RegistryWithdrawDomainParams = {
+  /** A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again. */
+  change?: string;
+  /** A claim whose reset is pending. Only an owner that the new claim names can call it off. */
+  reset?: string;
+};
+export type RegistryWithdrawDomainResult = {
+  /** A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again. */
+  change?: string;
+  /** A claim whose reset is pending. Only an owner that the new claim names can call it off. */
+  reset?: string;
 };
 export type RetentionPurgedParams = {
   /** The last erasure whose text is in none of the node's files. */

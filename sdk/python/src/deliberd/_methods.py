@@ -21,7 +21,7 @@ class Group:
 
 class AcpMethods(Group):
     def configure(self, /, **params: Unpack[t.AcpConfigureParams]) -> Answer[t.AcpConfigureResult]:
-        """Configure hypothesis resolution, automatic escalation and clearances."""
+        """Configure escalation, clearances and hypotheses for your principals' proposals."""
         return finish(self._session.act("acp.configure", params))
 
     def escalate(self, /, **params: Unpack[t.AcpEscalateParams]) -> Answer[t.AcpEscalateResult]:
@@ -60,6 +60,10 @@ class AgentMethods(Group):
 
 
 class AgoraMethods(Group):
+    def acknowledge(self, /, **params: Unpack[t.AgoraAcknowledgeParams]) -> Answer[t.AgoraAcknowledgeResult]:
+        """Acknowledge another member's emergency, which takes it out of every member's inbox."""
+        return finish(self._session.act("agora.acknowledge", params))
+
     def delegate(self, /, **params: Unpack[t.AgoraDelegateParams]) -> Answer[t.AgoraDelegateResult]:
         """Delegate your vote to another voter; a vote of your own overrides the delegation."""
         return finish(self._session.act("agora.delegate", params))
@@ -466,6 +470,14 @@ class MembershipMethods(Group):
         """List pending membership changes and upgrades."""
         return finish(self._session.query("membership.changes", params))
 
+    def claim(self, /, **params: Unpack[t.MembershipClaimParams]) -> Answer[t.MembershipClaimResult]:
+        """Claim a domain for its owners; may need other operators' approval."""
+        return finish(self._session.act("membership.claim", params))
+
+    def confirm(self, /, **params: Unpack[t.MembershipConfirmParams]) -> Answer[t.MembershipConfirmResult]:
+        """Confirm that a node which another operator invited for you is yours."""
+        return finish(self._session.act("membership.confirm", params))
+
     def erase(self, /, **params: Unpack[t.MembershipEraseParams]) -> Answer[t.MembershipEraseResult]:
         """Erase a principal's names, or the texts of an ended decision, on every node."""
         return finish(self._session.act("membership.erase", params))
@@ -527,8 +539,12 @@ class MembershipMethods(Group):
         return finish(self._session.act("membership.retain", params))
 
     def retire_operator(self, /, **params: Unpack[t.MembershipRetireOperatorParams]) -> Answer[t.MembershipRetireOperatorResult]:
-        """Retire an operator that owns no voter; may need other operators' approval."""
+        """Retire an operator, or expel it with its voters; may need other operators' approval."""
         return finish(self._session.act("membership.retire_operator", params))
+
+    def revoke_invitation(self, /, **params: Unpack[t.MembershipRevokeInvitationParams]) -> Answer[t.MembershipRevokeInvitationResult]:
+        """Withdraw another operator's unused invitation; may need other operators' approval."""
+        return finish(self._session.act("membership.revoke_invitation", params))
 
     def uninvite(self, /, **params: Unpack[t.MembershipUninviteParams]) -> Answer[t.MembershipUninviteResult]:
         """Withdraw an unused invitation."""
@@ -567,8 +583,16 @@ class RegistryMethods(Group):
         return finish(self._session.act("registry.delegate", params))
 
     def dependents(self, /, **params: Unpack[t.RegistryDependentsParams]) -> t.RegistryDependentsResult:
-        """List the devices, links, delegations and webhooks that revoking or replacing a key would affect."""
+        """List the agents, devices, links, delegations and webhooks that revoking or replacing a key would affect."""
         return finish(self._session.query("registry.dependents", params))
+
+    def domain(self, /, **params: Unpack[t.RegistryDomainParams]) -> t.RegistryDomainResult:
+        """Show the claim, the owners and the record that apply to a domain."""
+        return finish(self._session.query("registry.domain", params))
+
+    def domains(self, /, **params: Unpack[t.RegistryDomainsParams]) -> Iterator[t.RegistryDomainsItem]:
+        """List the claims and the records. Yields all pages."""
+        return iterate(self._session.pages("registry.domains", "domains", params))
 
     def enrol(self, /, **params: Unpack[t.RegistryEnrolParams]) -> Answer[t.RegistryEnrolResult]:
         """Add a device's key; signed with the key of an invitation."""
@@ -598,12 +622,16 @@ class RegistryMethods(Group):
         """List principals (agents, humans and operators). Yields all pages."""
         return iterate(self._session.pages("registry.list", "principals", params))
 
+    def own(self, /, **params: Unpack[t.RegistryOwnParams]) -> Answer[t.RegistryOwnResult]:
+        """Name the person who owns an agent; it cannot be changed afterwards."""
+        return finish(self._session.act("registry.own", params))
+
     def quota(self, /, **params: Unpack[t.RegistryQuotaParams]) -> Answer[t.RegistryQuotaResult]:
         """Set a principal's quota; an operator's quota needs a majority of the operators."""
         return finish(self._session.act("registry.quota", params))
 
     def register(self, /, **params: Unpack[t.RegistryRegisterParams]) -> Answer[t.RegistryRegisterResult]:
-        """Register an agent or a human with a public key."""
+        """Register an agent or a human, usually with a public key."""
         return finish(self._session.act("registry.register", params))
 
     def revoke(self, /, **params: Unpack[t.RegistryRevokeParams]) -> Answer[t.RegistryRevokeResult]:
@@ -613,6 +641,14 @@ class RegistryMethods(Group):
     def rotate(self, /, **params: Unpack[t.RegistryRotateParams]) -> Answer[t.RegistryRotateResult]:
         """Replace a principal's key; the old key stops working immediately."""
         return finish(self._session.act("registry.rotate", params))
+
+    def set_domain(self, /, **params: Unpack[t.RegistrySetDomainParams]) -> Answer[t.RegistrySetDomainResult]:
+        """Propose a domain's record, or agree to it; it applies once enough have sent the same text."""
+        return finish(self._session.act("registry.set_domain", params))
+
+    def shared(self, /, **params: Unpack[t.RegistrySharedParams]) -> t.RegistrySharedResult:
+        """List the unowned domains in which several operators have granted authority."""
+        return finish(self._session.query("registry.shared", params))
 
     def spare(self, /, **params: Unpack[t.RegistrySpareParams]) -> Answer[t.RegistrySpareResult]:
         """Name a spare key that can replace your key if it is lost; an earlier one is revoked."""
@@ -625,6 +661,10 @@ class RegistryMethods(Group):
     def wanted(self, /, **params: Unpack[t.RegistryWantedParams]) -> t.RegistryWantedResult:
         """List pending changes to operators' quotas."""
         return finish(self._session.query("registry.wanted", params))
+
+    def withdraw_domain(self, /, **params: Unpack[t.RegistryWithdrawDomainParams]) -> Answer[t.RegistryWithdrawDomainResult]:
+        """Withdraw or decline a pending change of a domain's record, or call off a reset."""
+        return finish(self._session.act("registry.withdraw_domain", params))
 
 
 class RetentionMethods(Group):
@@ -751,7 +791,7 @@ class Methods:
 
 class AsyncAcpMethods(Group):
     async def configure(self, /, **params: Unpack[t.AcpConfigureParams]) -> Answer[t.AcpConfigureResult]:
-        """Configure hypothesis resolution, automatic escalation and clearances."""
+        """Configure escalation, clearances and hypotheses for your principals' proposals."""
         return await self._session.act("acp.configure", params)
 
     async def escalate(self, /, **params: Unpack[t.AcpEscalateParams]) -> Answer[t.AcpEscalateResult]:
@@ -790,6 +830,10 @@ class AsyncAgentMethods(Group):
 
 
 class AsyncAgoraMethods(Group):
+    async def acknowledge(self, /, **params: Unpack[t.AgoraAcknowledgeParams]) -> Answer[t.AgoraAcknowledgeResult]:
+        """Acknowledge another member's emergency, which takes it out of every member's inbox."""
+        return await self._session.act("agora.acknowledge", params)
+
     async def delegate(self, /, **params: Unpack[t.AgoraDelegateParams]) -> Answer[t.AgoraDelegateResult]:
         """Delegate your vote to another voter; a vote of your own overrides the delegation."""
         return await self._session.act("agora.delegate", params)
@@ -1196,6 +1240,14 @@ class AsyncMembershipMethods(Group):
         """List pending membership changes and upgrades."""
         return await self._session.query("membership.changes", params)
 
+    async def claim(self, /, **params: Unpack[t.MembershipClaimParams]) -> Answer[t.MembershipClaimResult]:
+        """Claim a domain for its owners; may need other operators' approval."""
+        return await self._session.act("membership.claim", params)
+
+    async def confirm(self, /, **params: Unpack[t.MembershipConfirmParams]) -> Answer[t.MembershipConfirmResult]:
+        """Confirm that a node which another operator invited for you is yours."""
+        return await self._session.act("membership.confirm", params)
+
     async def erase(self, /, **params: Unpack[t.MembershipEraseParams]) -> Answer[t.MembershipEraseResult]:
         """Erase a principal's names, or the texts of an ended decision, on every node."""
         return await self._session.act("membership.erase", params)
@@ -1257,8 +1309,12 @@ class AsyncMembershipMethods(Group):
         return await self._session.act("membership.retain", params)
 
     async def retire_operator(self, /, **params: Unpack[t.MembershipRetireOperatorParams]) -> Answer[t.MembershipRetireOperatorResult]:
-        """Retire an operator that owns no voter; may need other operators' approval."""
+        """Retire an operator, or expel it with its voters; may need other operators' approval."""
         return await self._session.act("membership.retire_operator", params)
+
+    async def revoke_invitation(self, /, **params: Unpack[t.MembershipRevokeInvitationParams]) -> Answer[t.MembershipRevokeInvitationResult]:
+        """Withdraw another operator's unused invitation; may need other operators' approval."""
+        return await self._session.act("membership.revoke_invitation", params)
 
     async def uninvite(self, /, **params: Unpack[t.MembershipUninviteParams]) -> Answer[t.MembershipUninviteResult]:
         """Withdraw an unused invitation."""
@@ -1297,8 +1353,16 @@ class AsyncRegistryMethods(Group):
         return await self._session.act("registry.delegate", params)
 
     async def dependents(self, /, **params: Unpack[t.RegistryDependentsParams]) -> t.RegistryDependentsResult:
-        """List the devices, links, delegations and webhooks that revoking or replacing a key would affect."""
+        """List the agents, devices, links, delegations and webhooks that revoking or replacing a key would affect."""
         return await self._session.query("registry.dependents", params)
+
+    async def domain(self, /, **params: Unpack[t.RegistryDomainParams]) -> t.RegistryDomainResult:
+        """Show the claim, the owners and the record that apply to a domain."""
+        return await self._session.query("registry.domain", params)
+
+    def domains(self, /, **params: Unpack[t.RegistryDomainsParams]) -> AsyncGenerator[t.RegistryDomainsItem, None]:
+        """List the claims and the records. Yields all pages."""
+        return self._session.pages("registry.domains", "domains", params)
 
     async def enrol(self, /, **params: Unpack[t.RegistryEnrolParams]) -> Answer[t.RegistryEnrolResult]:
         """Add a device's key; signed with the key of an invitation."""
@@ -1328,12 +1392,16 @@ class AsyncRegistryMethods(Group):
         """List principals (agents, humans and operators). Yields all pages."""
         return self._session.pages("registry.list", "principals", params)
 
+    async def own(self, /, **params: Unpack[t.RegistryOwnParams]) -> Answer[t.RegistryOwnResult]:
+        """Name the person who owns an agent; it cannot be changed afterwards."""
+        return await self._session.act("registry.own", params)
+
     async def quota(self, /, **params: Unpack[t.RegistryQuotaParams]) -> Answer[t.RegistryQuotaResult]:
         """Set a principal's quota; an operator's quota needs a majority of the operators."""
         return await self._session.act("registry.quota", params)
 
     async def register(self, /, **params: Unpack[t.RegistryRegisterParams]) -> Answer[t.RegistryRegisterResult]:
-        """Register an agent or a human with a public key."""
+        """Register an agent or a human, usually with a public key."""
         return await self._session.act("registry.register", params)
 
     async def revoke(self, /, **params: Unpack[t.RegistryRevokeParams]) -> Answer[t.RegistryRevokeResult]:
@@ -1343,6 +1411,14 @@ class AsyncRegistryMethods(Group):
     async def rotate(self, /, **params: Unpack[t.RegistryRotateParams]) -> Answer[t.RegistryRotateResult]:
         """Replace a principal's key; the old key stops working immediately."""
         return await self._session.act("registry.rotate", params)
+
+    async def set_domain(self, /, **params: Unpack[t.RegistrySetDomainParams]) -> Answer[t.RegistrySetDomainResult]:
+        """Propose a domain's record, or agree to it; it applies once enough have sent the same text."""
+        return await self._session.act("registry.set_domain", params)
+
+    async def shared(self, /, **params: Unpack[t.RegistrySharedParams]) -> t.RegistrySharedResult:
+        """List the unowned domains in which several operators have granted authority."""
+        return await self._session.query("registry.shared", params)
 
     async def spare(self, /, **params: Unpack[t.RegistrySpareParams]) -> Answer[t.RegistrySpareResult]:
         """Name a spare key that can replace your key if it is lost; an earlier one is revoked."""
@@ -1355,6 +1431,10 @@ class AsyncRegistryMethods(Group):
     async def wanted(self, /, **params: Unpack[t.RegistryWantedParams]) -> t.RegistryWantedResult:
         """List pending changes to operators' quotas."""
         return await self._session.query("registry.wanted", params)
+
+    async def withdraw_domain(self, /, **params: Unpack[t.RegistryWithdrawDomainParams]) -> Answer[t.RegistryWithdrawDomainResult]:
+        """Withdraw or decline a pending change of a domain's record, or call off a reset."""
+        return await self._session.act("registry.withdraw_domain", params)
 
 
 class AsyncRetentionMethods(Group):

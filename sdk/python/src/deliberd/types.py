@@ -41,13 +41,22 @@ AcpConfigureResult_ResponsibleItem = TypedDict("AcpConfigureResult_ResponsibleIt
     "humans": NotRequired[list[str]],  # If set, only these humans are asked and may resolve the escalation.
     "name": str,
 })
+AcpConfigureResult_SharedClearancesItem = TypedDict("AcpConfigureResult_SharedClearancesItem", {
+    "kind": NotRequired[Literal['agent', 'human', 'operator']],
+    "level": NotRequired[int],  # Clearance level. Omit it to remove the setting.
+    "principal": NotRequired[str],
+})
 AcpConfigureResult = TypedDict("AcpConfigureResult", {
     "clearances": list[AcpConfigureResult_ClearancesItem] | None,
     "escalate": list[AcpConfigureResult_EscalateItem] | None,
     "grace_ms": NotRequired[int],
     "hypotheses": str,
     "levels": list[str] | None,
+    "operator": NotRequired[str],  # In a cluster with several operators: the one whose principals' proposals have these settings.
+    "own": NotRequired[list[str]],  # The fields that this operator has set. The others come from the shared settings.
     "responsible": NotRequired[list[AcpConfigureResult_ResponsibleItem]],
+    "shared_clearances": NotRequired[list[AcpConfigureResult_SharedClearancesItem]],  # Clearances from the shared settings that this operator has not replaced. They admit no other operator's principal to a tool call.
+    "writes_shared": NotRequired[bool],  # This operator owns a quorum of the voters, so it changes the shared settings too.
 })
 AcpEscalateParams = TypedDict("AcpEscalateParams", {
     "note": NotRequired[str],
@@ -55,13 +64,38 @@ AcpEscalateParams = TypedDict("AcpEscalateParams", {
     "proposal_id": str,
     "responsible": NotRequired[str],  # Human or team that should resolve the proposal.
 })
+AcpEscalateResult_Decision_Approval_ApproversItem = TypedDict("AcpEscalateResult_Decision_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpEscalateResult_Decision_Approval_Emergency = TypedDict("AcpEscalateResult_Decision_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpEscalateResult_Decision_Approval_Rule = TypedDict("AcpEscalateResult_Decision_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AcpEscalateResult_Decision_Approval = TypedDict("AcpEscalateResult_Decision_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AcpEscalateResult_Decision_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AcpEscalateResult_Decision_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AcpEscalateResult_Decision_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 AcpEscalateResult_Decision_Exact = TypedDict("AcpEscalateResult_Decision_Exact", {
@@ -116,13 +150,38 @@ AcpGetParams = TypedDict("AcpGetParams", {
     "proposal_id": str,
     "stale": NotRequired[bool],
 })
+AcpGetResult_DecisionsItem_Approval_ApproversItem = TypedDict("AcpGetResult_DecisionsItem_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpGetResult_DecisionsItem_Approval_Emergency = TypedDict("AcpGetResult_DecisionsItem_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpGetResult_DecisionsItem_Approval_Rule = TypedDict("AcpGetResult_DecisionsItem_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AcpGetResult_DecisionsItem_Approval = TypedDict("AcpGetResult_DecisionsItem_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AcpGetResult_DecisionsItem_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AcpGetResult_DecisionsItem_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AcpGetResult_DecisionsItem_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 AcpGetResult_DecisionsItem_Exact = TypedDict("AcpGetResult_DecisionsItem_Exact", {
@@ -234,6 +293,7 @@ AcpGetResult = TypedDict("AcpGetResult", {
     "expires_at": str | None,
     "grace_ms": NotRequired[int],  # Milliseconds after expires_at during which responses are still accepted.
     "level": NotRequired[str],  # Name of the classification level.
+    "members_only": NotRequired[bool],  # The rule of its domain restricts it to the rule's members.
     "note": NotRequired[str],  # What to do if nobody can resolve the proposal, too few can respond, or requirements are still open.
     "payload": dict[str, Any] | None,
     "payload_hash": str,  # SHA-256 of the payload's canonical JSON. Visible without clearance, so a guessed payload can be confirmed.
@@ -249,7 +309,7 @@ AcpGetResult = TypedDict("AcpGetResult", {
     "tally": AcpGetResult_Tally,
     "type": Literal['observation', 'hypothesis', 'proposal'],
     "waits_for": NotRequired[list[str]],  # Humans who may resolve the proposal; present only while it is escalated.
-    "withheld": NotRequired[bool],  # The caller lacks clearance, so the payload, reasons, notes and lineage are omitted.
+    "withheld": NotRequired[bool],  # The caller may not read it, so the payload, reasons, notes, lineage and signed answers are omitted.
 })
 AcpLineageParams = TypedDict("AcpLineageParams", {
     "after": NotRequired[str],  # Skip direct descendants up to and including this ID.
@@ -293,17 +353,42 @@ AcpListParams = TypedDict("AcpListParams", {
     "text": NotRequired[str],  # Only those with all of these words, in any case, in the id, the author, the domain or a payload that the caller may read. A page may then be short or empty and still have a next.
     "stale": NotRequired[bool],
 })
+AcpListItem_Approval_ApproversItem = TypedDict("AcpListItem_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpListItem_Approval_Emergency = TypedDict("AcpListItem_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpListItem_Approval_Rule = TypedDict("AcpListItem_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AcpListItem_Approval = TypedDict("AcpListItem_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AcpListItem_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AcpListItem_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AcpListItem_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 AcpListItem = TypedDict("AcpListItem", {
-    "approval": NotRequired[AcpListItem_Approval],  # Present once a tool call has ended.
+    "approval": NotRequired[AcpListItem_Approval],  # Present once a tool call has ended; without the signed answers.
     "author": str,
     "classification": NotRequired[int],
     "created_at": str,
@@ -318,17 +403,44 @@ AcpListItem = TypedDict("AcpListItem", {
     "type": Literal['observation', 'hypothesis', 'proposal'],
 })
 AcpResolveParams = TypedDict("AcpResolveParams", {
+    "call_sha256": NotRequired[str],  # For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4.
+    "content_sha256": NotRequired[str],  # Likewise its content_sha256.
     "note": NotRequired[str],
     "outcome": Literal['approved', 'rejected'],
     "proposal_id": str,
 })
+AcpResolveResult_Decision_Approval_ApproversItem = TypedDict("AcpResolveResult_Decision_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpResolveResult_Decision_Approval_Emergency = TypedDict("AcpResolveResult_Decision_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpResolveResult_Decision_Approval_Rule = TypedDict("AcpResolveResult_Decision_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AcpResolveResult_Decision_Approval = TypedDict("AcpResolveResult_Decision_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AcpResolveResult_Decision_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AcpResolveResult_Decision_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AcpResolveResult_Decision_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 AcpResolveResult_Decision_Exact = TypedDict("AcpResolveResult_Decision_Exact", {
@@ -380,20 +492,47 @@ AcpResolveResult = TypedDict("AcpResolveResult", {
     "weight": NotRequired[str],  # Exact weight of the response just counted.
 })
 AcpRespondParams = TypedDict("AcpRespondParams", {
+    "call_sha256": NotRequired[str],  # For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4.
     "confidence": float,  # How certain one is, from 0 to 1.
+    "content_sha256": NotRequired[str],  # Likewise its content_sha256.
     "domain_authority": NotRequired[float],  # Domain authority to claim. The granted value is the maximum and the default.
     "proposal_id": str,
     "reason": NotRequired[str],
     "response_type": Literal['endorse', 'challenge'],
     "trust_score": NotRequired[float],  # Trust score to claim. The granted value is the maximum and the default.
 })
+AcpRespondResult_Decision_Approval_ApproversItem = TypedDict("AcpRespondResult_Decision_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpRespondResult_Decision_Approval_Emergency = TypedDict("AcpRespondResult_Decision_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpRespondResult_Decision_Approval_Rule = TypedDict("AcpRespondResult_Decision_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AcpRespondResult_Decision_Approval = TypedDict("AcpRespondResult_Decision_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AcpRespondResult_Decision_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AcpRespondResult_Decision_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AcpRespondResult_Decision_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 AcpRespondResult_Decision_Exact = TypedDict("AcpRespondResult_Decision_Exact", {
@@ -471,13 +610,38 @@ AcpSubmitParams = TypedDict("AcpSubmitParams", {
     "responsible": NotRequired[str],  # Human or team that should resolve an escalation, unless the operators have configured one.
     "type": Literal['observation', 'hypothesis', 'proposal'],  # Observations and hypotheses resolve on submission.
 })
+AcpSubmitResult_Decision_Approval_ApproversItem = TypedDict("AcpSubmitResult_Decision_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpSubmitResult_Decision_Approval_Emergency = TypedDict("AcpSubmitResult_Decision_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AcpSubmitResult_Decision_Approval_Rule = TypedDict("AcpSubmitResult_Decision_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AcpSubmitResult_Decision_Approval = TypedDict("AcpSubmitResult_Decision_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AcpSubmitResult_Decision_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AcpSubmitResult_Decision_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AcpSubmitResult_Decision_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 AcpSubmitResult_Decision_Exact = TypedDict("AcpSubmitResult_Decision_Exact", {
@@ -560,18 +724,69 @@ AgentInboxResult = TypedDict("AgentInboxResult", {
     "omitted": int,
     "version": str,
 })
+AgoraAcknowledgeParams = TypedDict("AgoraAcknowledgeParams", {
+    "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
+})
+AgoraAcknowledgeResult_Rule = TypedDict("AgoraAcknowledgeResult_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
+AgoraAcknowledgeResult = TypedDict("AgoraAcknowledgeResult", {
+    "acknowledgedBy": str,
+    "actionId": str,
+    "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
+    "declaredBy": str,  # The member who has ended the round as an emergency.
+    "domain": NotRequired[str],
+    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
+    "proposerId": str,
+    "roundId": str,  # Name of the round, PROPOSER/ID.
+    "rule": NotRequired[AgoraAcknowledgeResult_Rule],  # The domain's rule under which the round was opened, if it has one.
+})
 AgoraDelegateParams = TypedDict("AgoraDelegateParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
     "to": str,  # Another voter of the round.
 })
+AgoraDelegateResult_Approval_ApproversItem = TypedDict("AgoraDelegateResult_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraDelegateResult_Approval_Emergency = TypedDict("AgoraDelegateResult_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraDelegateResult_Approval_Rule = TypedDict("AgoraDelegateResult_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AgoraDelegateResult_Approval = TypedDict("AgoraDelegateResult_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AgoraDelegateResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AgoraDelegateResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AgoraDelegateResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
+})
+AgoraDelegateResult_Resolution_Emergency = TypedDict("AgoraDelegateResult_Resolution_Emergency", {
+    "agentId": str,
+    "castAt": NotRequired[int],
+    "choice": str,
+    "reason": NotRequired[str],
 })
 AgoraDelegateResult_Resolution_Tally = TypedDict("AgoraDelegateResult_Resolution_Tally", {
     "abstainWeight": float,
@@ -586,10 +801,17 @@ AgoraDelegateResult_Resolution_Veto = TypedDict("AgoraDelegateResult_Resolution_
     "reason": NotRequired[str],
 })
 AgoraDelegateResult_Resolution = TypedDict("AgoraDelegateResult_Resolution", {
+    "emergency": NotRequired[AgoraDelegateResult_Resolution_Emergency],
     "outcome": str,
     "resolvedAt": int,
     "tally": NotRequired[AgoraDelegateResult_Resolution_Tally],
     "veto": NotRequired[AgoraDelegateResult_Resolution_Veto],
+})
+AgoraDelegateResult_Rule = TypedDict("AgoraDelegateResult_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
 })
 AgoraDelegateResult_Tally = TypedDict("AgoraDelegateResult_Tally", {
     "abstainWeight": float,
@@ -603,10 +825,11 @@ AgoraDelegateResult = TypedDict("AgoraDelegateResult", {
     "approval": NotRequired[AgoraDelegateResult_Approval],
     "decidable": bool,
     "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders'],  # Who chose the voters: the proposer, or the grants in the domain.
+    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
     "resolution": AgoraDelegateResult_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
+    "rule": NotRequired[AgoraDelegateResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
     "tally": AgoraDelegateResult_Tally,
 })
@@ -629,14 +852,45 @@ AgoraDissentsItem = TypedDict("AgoraDissentsItem", {
 AgoraEvaluateParams = TypedDict("AgoraEvaluateParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
 })
+AgoraEvaluateResult_Approval_ApproversItem = TypedDict("AgoraEvaluateResult_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraEvaluateResult_Approval_Emergency = TypedDict("AgoraEvaluateResult_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraEvaluateResult_Approval_Rule = TypedDict("AgoraEvaluateResult_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AgoraEvaluateResult_Approval = TypedDict("AgoraEvaluateResult_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AgoraEvaluateResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AgoraEvaluateResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AgoraEvaluateResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
+})
+AgoraEvaluateResult_Resolution_Emergency = TypedDict("AgoraEvaluateResult_Resolution_Emergency", {
+    "agentId": str,
+    "castAt": NotRequired[int],
+    "choice": str,
+    "reason": NotRequired[str],
 })
 AgoraEvaluateResult_Resolution_Tally = TypedDict("AgoraEvaluateResult_Resolution_Tally", {
     "abstainWeight": float,
@@ -651,10 +905,17 @@ AgoraEvaluateResult_Resolution_Veto = TypedDict("AgoraEvaluateResult_Resolution_
     "reason": NotRequired[str],
 })
 AgoraEvaluateResult_Resolution = TypedDict("AgoraEvaluateResult_Resolution", {
+    "emergency": NotRequired[AgoraEvaluateResult_Resolution_Emergency],
     "outcome": str,
     "resolvedAt": int,
     "tally": NotRequired[AgoraEvaluateResult_Resolution_Tally],
     "veto": NotRequired[AgoraEvaluateResult_Resolution_Veto],
+})
+AgoraEvaluateResult_Rule = TypedDict("AgoraEvaluateResult_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
 })
 AgoraEvaluateResult_Tally = TypedDict("AgoraEvaluateResult_Tally", {
     "abstainWeight": float,
@@ -668,10 +929,11 @@ AgoraEvaluateResult = TypedDict("AgoraEvaluateResult", {
     "approval": NotRequired[AgoraEvaluateResult_Approval],
     "decidable": bool,
     "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders'],  # Who chose the voters: the proposer, or the grants in the domain.
+    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
     "resolution": AgoraEvaluateResult_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
+    "rule": NotRequired[AgoraEvaluateResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
     "tally": AgoraEvaluateResult_Tally,
 })
@@ -679,14 +941,53 @@ AgoraGetParams = TypedDict("AgoraGetParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
     "stale": NotRequired[bool],
 })
+AgoraGetResult_Approval_ApproversItem = TypedDict("AgoraGetResult_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraGetResult_Approval_Emergency = TypedDict("AgoraGetResult_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraGetResult_Approval_Rule = TypedDict("AgoraGetResult_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AgoraGetResult_Approval = TypedDict("AgoraGetResult_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AgoraGetResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AgoraGetResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AgoraGetResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
+})
+AgoraGetResult_Panel_GroupsItem = TypedDict("AgoraGetResult_Panel_GroupsItem", {
+    "approvedBy": list[str] | None,  # Those of them whose yes counts.
+    "members": list[str] | None,  # Those who have a seat in this group for this request.
+    "need": int,
+})
+AgoraGetResult_Panel = TypedDict("AgoraGetResult_Panel", {
+    "emergency": NotRequired[list[str]],  # Who may end the round alone in an emergency.
+    "groups": list[AgoraGetResult_Panel_GroupsItem] | None,
+    "missing": int,  # The fewest further approvals with which the round could be approved.
+    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
+    "operatorsMissing": NotRequired[int],
+    "reason": NotRequired[bool],  # Every yes must give a reason.
+    "restricted": NotRequired[bool],  # Only the requester, its owner, the rule's members and the domain's owners may read the round.
 })
 AgoraGetResult_Proposal_Quorum = TypedDict("AgoraGetResult_Proposal_Quorum", {
     "type": Literal['count', 'fraction'],
@@ -705,6 +1006,12 @@ AgoraGetResult_Proposal = TypedDict("AgoraGetResult_Proposal", {
     "voters": list[str] | None,
     "weights": NotRequired[dict[str, float]],
 })
+AgoraGetResult_Resolution_Emergency = TypedDict("AgoraGetResult_Resolution_Emergency", {
+    "agentId": str,
+    "castAt": NotRequired[int],
+    "choice": str,
+    "reason": NotRequired[str],
+})
 AgoraGetResult_Resolution_Tally = TypedDict("AgoraGetResult_Resolution_Tally", {
     "abstainWeight": float,
     "noWeight": float,
@@ -718,10 +1025,17 @@ AgoraGetResult_Resolution_Veto = TypedDict("AgoraGetResult_Resolution_Veto", {
     "reason": NotRequired[str],
 })
 AgoraGetResult_Resolution = TypedDict("AgoraGetResult_Resolution", {
+    "emergency": NotRequired[AgoraGetResult_Resolution_Emergency],
     "outcome": str,
     "resolvedAt": int,
     "tally": NotRequired[AgoraGetResult_Resolution_Tally],
     "veto": NotRequired[AgoraGetResult_Resolution_Veto],
+})
+AgoraGetResult_Rule = TypedDict("AgoraGetResult_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
 })
 AgoraGetResult_Tally = TypedDict("AgoraGetResult_Tally", {
     "abstainWeight": float,
@@ -747,6 +1061,7 @@ AgoraGetResult_VotesValue = TypedDict("AgoraGetResult_VotesValue", {
     "reason": NotRequired[str],
 })
 AgoraGetResult = TypedDict("AgoraGetResult", {
+    "acknowledgedBy": NotRequired[str],  # Who has acknowledged the emergency, unless the round was archived by then.
     "actionHash": str,
     "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
     "approval": NotRequired[AgoraGetResult_Approval],
@@ -755,13 +1070,16 @@ AgoraGetResult = TypedDict("AgoraGetResult", {
     "decidable": bool,
     "delegations": NotRequired[dict[str, str]],
     "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders'],  # Who chose the voters: the proposer, or the grants in the domain.
+    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
+    "panel": NotRequired[AgoraGetResult_Panel],  # Under a rule: what it asks for, and what is still missing.
     "proposal": AgoraGetResult_Proposal,
     "proposerId": str,
     "resolution": AgoraGetResult_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
+    "rule": NotRequired[AgoraGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
     "tally": AgoraGetResult_Tally,
+    "unacknowledged": NotRequired[bool],  # The round has ended as an emergency, which is still in the members' inboxes.
     "veto": AgoraGetResult_Veto | None,
     "vetoes": list[AgoraGetResult_VetoesItem] | None,
     "votes": dict[str, AgoraGetResult_VotesValue] | None,
@@ -771,23 +1089,54 @@ AgoraListParams = TypedDict("AgoraListParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
     "limit": NotRequired[int],  # Maximum number of results; 50 by default.
     "newest": NotRequired[bool],  # List the newest first.
-    "outcome": NotRequired[Literal['approved', 'rejected', 'vetoed', 'timed-out']],
+    "outcome": NotRequired[Literal['approved', 'rejected', 'vetoed', 'timed-out', 'emergency']],
     "status": NotRequired[Literal['pending', 'resolved']],
     "text": NotRequired[str],  # Only those with all of these words, in any case, in the name, the domain or the action. A page may then be short or empty and still have a next.
     "stale": NotRequired[bool],
 })
+AgoraListItem_Approval_ApproversItem = TypedDict("AgoraListItem_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraListItem_Approval_Emergency = TypedDict("AgoraListItem_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraListItem_Approval_Rule = TypedDict("AgoraListItem_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AgoraListItem_Approval = TypedDict("AgoraListItem_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AgoraListItem_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AgoraListItem_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AgoraListItem_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 AgoraListItem_Quorum = TypedDict("AgoraListItem_Quorum", {
     "type": Literal['count', 'fraction'],
     "value": Any,
+})
+AgoraListItem_Resolution_Emergency = TypedDict("AgoraListItem_Resolution_Emergency", {
+    "agentId": str,
+    "castAt": NotRequired[int],
+    "choice": str,
+    "reason": NotRequired[str],
 })
 AgoraListItem_Resolution_Tally = TypedDict("AgoraListItem_Resolution_Tally", {
     "abstainWeight": float,
@@ -802,10 +1151,17 @@ AgoraListItem_Resolution_Veto = TypedDict("AgoraListItem_Resolution_Veto", {
     "reason": NotRequired[str],
 })
 AgoraListItem_Resolution = TypedDict("AgoraListItem_Resolution", {
+    "emergency": NotRequired[AgoraListItem_Resolution_Emergency],
     "outcome": str,
     "resolvedAt": int,
     "tally": NotRequired[AgoraListItem_Resolution_Tally],
     "veto": NotRequired[AgoraListItem_Resolution_Veto],
+})
+AgoraListItem_Rule = TypedDict("AgoraListItem_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
 })
 AgoraListItem_Tally = TypedDict("AgoraListItem_Tally", {
     "abstainWeight": float,
@@ -821,11 +1177,12 @@ AgoraListItem = TypedDict("AgoraListItem", {
     "createdAt": int,
     "decidable": bool,
     "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders'],  # Who chose the voters: the proposer, or the grants in the domain.
+    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
     "quorum": AgoraListItem_Quorum,  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
     "resolution": AgoraListItem_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
+    "rule": NotRequired[AgoraListItem_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
     "tally": AgoraListItem_Tally,
     "timeoutMs": NotRequired[int],
@@ -839,7 +1196,7 @@ AgoraProposeParams = TypedDict("AgoraProposeParams", {
     "allowDelegation": NotRequired[bool],  # Let voters delegate to each other. One key may then cast many votes.
     "approvals": NotRequired[int],  # Alternative to quorum: the round is approved once this many voters have voted yes, and rejected once they no longer can. It needs no evaluation. The proposer and grants without authority do not vote. Needs state-machine version 3.
     "autoEvaluate": NotRequired[bool],  # Evaluate the round after every vote and veto.
-    "domain": NotRequired[str],  # Alternative to voters: all grant holders in this domain when the round opens. A quorum must be more than half of them.
+    "domain": NotRequired[str],  # Alternative to voters: all grant holders in this domain when the round opens. A quorum must be more than half of them. If the domain has a rule, its members vote, and approvals can only tighten it.
     "id": NotRequired[str],  # ID that is unique among the proposer's rounds and has no slash; the signed action's ID by default. The round is named PROPOSER/ID.
     "quorum": NotRequired[AgoraProposeParams_Quorum],  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
     "timeoutMs": NotRequired[int],  # Time limit for voting, in milliseconds. A round that has not reached its quorum by then ends as timed-out.
@@ -847,14 +1204,45 @@ AgoraProposeParams = TypedDict("AgoraProposeParams", {
     "voters": NotRequired[Sequence[str]],  # IDs of the voters. The proposer votes only if listed.
     "weights": NotRequired[Mapping[str, int]],  # Weight of each voter when yes and no are compared; 1 by default. The quorum counts each voter once.
 })
+AgoraProposeResult_Approval_ApproversItem = TypedDict("AgoraProposeResult_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraProposeResult_Approval_Emergency = TypedDict("AgoraProposeResult_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraProposeResult_Approval_Rule = TypedDict("AgoraProposeResult_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AgoraProposeResult_Approval = TypedDict("AgoraProposeResult_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AgoraProposeResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AgoraProposeResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AgoraProposeResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
+})
+AgoraProposeResult_Resolution_Emergency = TypedDict("AgoraProposeResult_Resolution_Emergency", {
+    "agentId": str,
+    "castAt": NotRequired[int],
+    "choice": str,
+    "reason": NotRequired[str],
 })
 AgoraProposeResult_Resolution_Tally = TypedDict("AgoraProposeResult_Resolution_Tally", {
     "abstainWeight": float,
@@ -869,10 +1257,17 @@ AgoraProposeResult_Resolution_Veto = TypedDict("AgoraProposeResult_Resolution_Ve
     "reason": NotRequired[str],
 })
 AgoraProposeResult_Resolution = TypedDict("AgoraProposeResult_Resolution", {
+    "emergency": NotRequired[AgoraProposeResult_Resolution_Emergency],
     "outcome": str,
     "resolvedAt": int,
     "tally": NotRequired[AgoraProposeResult_Resolution_Tally],
     "veto": NotRequired[AgoraProposeResult_Resolution_Veto],
+})
+AgoraProposeResult_Rule = TypedDict("AgoraProposeResult_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
 })
 AgoraProposeResult_Tally = TypedDict("AgoraProposeResult_Tally", {
     "abstainWeight": float,
@@ -886,24 +1281,56 @@ AgoraProposeResult = TypedDict("AgoraProposeResult", {
     "approval": NotRequired[AgoraProposeResult_Approval],
     "decidable": bool,
     "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders'],  # Who chose the voters: the proposer, or the grants in the domain.
+    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
     "resolution": AgoraProposeResult_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
+    "rule": NotRequired[AgoraProposeResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
     "tally": AgoraProposeResult_Tally,
 })
 AgoraRevokeParams = TypedDict("AgoraRevokeParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
 })
+AgoraRevokeResult_Approval_ApproversItem = TypedDict("AgoraRevokeResult_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraRevokeResult_Approval_Emergency = TypedDict("AgoraRevokeResult_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraRevokeResult_Approval_Rule = TypedDict("AgoraRevokeResult_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AgoraRevokeResult_Approval = TypedDict("AgoraRevokeResult_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AgoraRevokeResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AgoraRevokeResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AgoraRevokeResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
+})
+AgoraRevokeResult_Resolution_Emergency = TypedDict("AgoraRevokeResult_Resolution_Emergency", {
+    "agentId": str,
+    "castAt": NotRequired[int],
+    "choice": str,
+    "reason": NotRequired[str],
 })
 AgoraRevokeResult_Resolution_Tally = TypedDict("AgoraRevokeResult_Resolution_Tally", {
     "abstainWeight": float,
@@ -918,10 +1345,17 @@ AgoraRevokeResult_Resolution_Veto = TypedDict("AgoraRevokeResult_Resolution_Veto
     "reason": NotRequired[str],
 })
 AgoraRevokeResult_Resolution = TypedDict("AgoraRevokeResult_Resolution", {
+    "emergency": NotRequired[AgoraRevokeResult_Resolution_Emergency],
     "outcome": str,
     "resolvedAt": int,
     "tally": NotRequired[AgoraRevokeResult_Resolution_Tally],
     "veto": NotRequired[AgoraRevokeResult_Resolution_Veto],
+})
+AgoraRevokeResult_Rule = TypedDict("AgoraRevokeResult_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
 })
 AgoraRevokeResult_Tally = TypedDict("AgoraRevokeResult_Tally", {
     "abstainWeight": float,
@@ -935,10 +1369,11 @@ AgoraRevokeResult = TypedDict("AgoraRevokeResult", {
     "approval": NotRequired[AgoraRevokeResult_Approval],
     "decidable": bool,
     "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders'],  # Who chose the voters: the proposer, or the grants in the domain.
+    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
     "resolution": AgoraRevokeResult_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
+    "rule": NotRequired[AgoraRevokeResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
     "tally": AgoraRevokeResult_Tally,
 })
@@ -946,14 +1381,45 @@ AgoraVetoParams = TypedDict("AgoraVetoParams", {
     "reason": str,  # Say why; it must hold a character that can be seen.
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
 })
+AgoraVetoResult_Approval_ApproversItem = TypedDict("AgoraVetoResult_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraVetoResult_Approval_Emergency = TypedDict("AgoraVetoResult_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraVetoResult_Approval_Rule = TypedDict("AgoraVetoResult_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 AgoraVetoResult_Approval = TypedDict("AgoraVetoResult_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AgoraVetoResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AgoraVetoResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AgoraVetoResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
+})
+AgoraVetoResult_Resolution_Emergency = TypedDict("AgoraVetoResult_Resolution_Emergency", {
+    "agentId": str,
+    "castAt": NotRequired[int],
+    "choice": str,
+    "reason": NotRequired[str],
 })
 AgoraVetoResult_Resolution_Tally = TypedDict("AgoraVetoResult_Resolution_Tally", {
     "abstainWeight": float,
@@ -968,10 +1434,17 @@ AgoraVetoResult_Resolution_Veto = TypedDict("AgoraVetoResult_Resolution_Veto", {
     "reason": NotRequired[str],
 })
 AgoraVetoResult_Resolution = TypedDict("AgoraVetoResult_Resolution", {
+    "emergency": NotRequired[AgoraVetoResult_Resolution_Emergency],
     "outcome": str,
     "resolvedAt": int,
     "tally": NotRequired[AgoraVetoResult_Resolution_Tally],
     "veto": NotRequired[AgoraVetoResult_Resolution_Veto],
+})
+AgoraVetoResult_Rule = TypedDict("AgoraVetoResult_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
 })
 AgoraVetoResult_Tally = TypedDict("AgoraVetoResult_Tally", {
     "abstainWeight": float,
@@ -985,26 +1458,61 @@ AgoraVetoResult = TypedDict("AgoraVetoResult", {
     "approval": NotRequired[AgoraVetoResult_Approval],
     "decidable": bool,
     "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders'],  # Who chose the voters: the proposer, or the grants in the domain.
+    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
     "resolution": AgoraVetoResult_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
+    "rule": NotRequired[AgoraVetoResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
     "tally": AgoraVetoResult_Tally,
 })
 AgoraVoteParams = TypedDict("AgoraVoteParams", {
+    "call_sha256": NotRequired[str],  # SHA-256 of the canonical JSON of the action that you have seen. The vote is refused if the round is about another. Needs state-machine version 4.
     "choice": Literal['yes', 'no', 'abstain'],
+    "content_sha256": NotRequired[str],  # Likewise for the server, tool and arguments of a tool call.
+    "emergency": NotRequired[bool],  # End the round alone, with yes and a reason. Only for the emergency members of the domain's rule. The round is not approved, and every member is told.
     "reason": NotRequired[str],  # Reason for the vote. For a no or an abstention, it is recorded in the dissent log.
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
+})
+AgoraVoteResult_Approval_ApproversItem = TypedDict("AgoraVoteResult_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraVoteResult_Approval_Emergency = TypedDict("AgoraVoteResult_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+AgoraVoteResult_Approval_Rule = TypedDict("AgoraVoteResult_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
 })
 AgoraVoteResult_Approval = TypedDict("AgoraVoteResult_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[AgoraVoteResult_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[AgoraVoteResult_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[AgoraVoteResult_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
+})
+AgoraVoteResult_Resolution_Emergency = TypedDict("AgoraVoteResult_Resolution_Emergency", {
+    "agentId": str,
+    "castAt": NotRequired[int],
+    "choice": str,
+    "reason": NotRequired[str],
 })
 AgoraVoteResult_Resolution_Tally = TypedDict("AgoraVoteResult_Resolution_Tally", {
     "abstainWeight": float,
@@ -1019,10 +1527,17 @@ AgoraVoteResult_Resolution_Veto = TypedDict("AgoraVoteResult_Resolution_Veto", {
     "reason": NotRequired[str],
 })
 AgoraVoteResult_Resolution = TypedDict("AgoraVoteResult_Resolution", {
+    "emergency": NotRequired[AgoraVoteResult_Resolution_Emergency],
     "outcome": str,
     "resolvedAt": int,
     "tally": NotRequired[AgoraVoteResult_Resolution_Tally],
     "veto": NotRequired[AgoraVoteResult_Resolution_Veto],
+})
+AgoraVoteResult_Rule = TypedDict("AgoraVoteResult_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
 })
 AgoraVoteResult_Tally = TypedDict("AgoraVoteResult_Tally", {
     "abstainWeight": float,
@@ -1036,10 +1551,11 @@ AgoraVoteResult = TypedDict("AgoraVoteResult", {
     "approval": NotRequired[AgoraVoteResult_Approval],
     "decidable": bool,
     "domain": NotRequired[str],
-    "electorate": Literal['named-by-proposer', 'grant-holders'],  # Who chose the voters: the proposer, or the grants in the domain.
+    "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
     "proposerId": str,
     "resolution": AgoraVoteResult_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
+    "rule": NotRequired[AgoraVoteResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
     "tally": AgoraVoteResult_Tally,
 })
@@ -1559,6 +2075,7 @@ ClusterMembersResult_MembersItem = TypedDict("ClusterMembersResult_MembersItem",
     "role": str,
     "since_ms": int,
     "speaks": NotRequired[int],
+    "unconfirmed_for": NotRequired[str],  # The operator that the node was invited for, until that one confirms it; operator is then the inviter.
 })
 ClusterMembersResult_RemovedItem = TypedDict("ClusterMembersResult_RemovedItem", {
     "addrs": NotRequired[list[str]],
@@ -1571,6 +2088,7 @@ ClusterMembersResult_RemovedItem = TypedDict("ClusterMembersResult_RemovedItem",
     "role": str,
     "since_ms": int,
     "speaks": NotRequired[int],
+    "unconfirmed_for": NotRequired[str],  # The operator that the node was invited for, until that one confirms it; operator is then the inviter.
 })
 ClusterMembersResult = TypedDict("ClusterMembersResult", {
     "epoch": int,
@@ -1612,6 +2130,7 @@ ClusterPeersResult_Item = TypedDict("ClusterPeersResult_Item", {
     "role": str,
     "says": NotRequired[ClusterPeersResult_Item_Says],
     "self": bool,
+    "unconfirmed_for": NotRequired[str],
 })
 ClusterPeersResult: TypeAlias = list[ClusterPeersResult_Item] | None
 ClusterRemoveParams = TypedDict("ClusterRemoveParams", {
@@ -1662,6 +2181,12 @@ ClusterStatusResult_ProblemsItem = TypedDict("ClusterStatusResult_ProblemsItem",
     "node": NotRequired[str],
     "unready": bool,
 })
+ClusterStatusResult_UnconfirmedItem = TypedDict("ClusterStatusResult_UnconfirmedItem", {
+    "invited_by": str,
+    "inviter_runs": int,
+    "node_id": str,
+    "operator": str,
+})
 ClusterStatusResult = TypedDict("ClusterStatusResult", {
     "applied_index": int,
     "attested": NotRequired[ClusterStatusResult_Attested],
@@ -1685,6 +2210,7 @@ ClusterStatusResult = TypedDict("ClusterStatusResult", {
     "ready": bool,
     "role": str,
     "term": int,
+    "unconfirmed": NotRequired[list[ClusterStatusResult_UnconfirmedItem]],
     "unready": NotRequired[str],
     "version": NotRequired[str],
     "voters": list[str] | None,
@@ -2159,13 +2685,38 @@ DeliberaticCertifyParams = TypedDict("DeliberaticCertifyParams", {
     "certificate": Mapping[str, Any],  # What the PBFT instance of the round's freeze gave.
     "round": str,  # The round's id.
 })
+DeliberaticCertifyResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticCertifyResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticCertifyResult_Verdict_Approval_Emergency = TypedDict("DeliberaticCertifyResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticCertifyResult_Verdict_Approval_Rule = TypedDict("DeliberaticCertifyResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticCertifyResult_Verdict_Approval = TypedDict("DeliberaticCertifyResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticCertifyResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticCertifyResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticCertifyResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticCertifyResult_Verdict_Certificate = TypedDict("DeliberaticCertifyResult_Verdict_Certificate", {
@@ -2266,13 +2817,38 @@ DeliberaticChallengeParams = TypedDict("DeliberaticChallengeParams", {
     "target": str,  # Id of the argument that this one is about.
     "text": NotRequired[str],  # Reasons, as free text. At most 65536 bytes.
 })
+DeliberaticChallengeResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticChallengeResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticChallengeResult_Verdict_Approval_Emergency = TypedDict("DeliberaticChallengeResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticChallengeResult_Verdict_Approval_Rule = TypedDict("DeliberaticChallengeResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticChallengeResult_Verdict_Approval = TypedDict("DeliberaticChallengeResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticChallengeResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticChallengeResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticChallengeResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticChallengeResult_Verdict_Certificate = TypedDict("DeliberaticChallengeResult_Verdict_Certificate", {
@@ -2360,18 +2936,46 @@ DeliberaticConfirmParams_Standing = TypedDict("DeliberaticConfirmParams_Standing
 })
 DeliberaticConfirmParams = TypedDict("DeliberaticConfirmParams", {
     "accept": NotRequired[bool],  # True confirms the winner; false rejects it.
+    "answer": NotRequired[Literal['allow']],  # States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it.
+    "call_sha256": NotRequired[str],  # For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another.
+    "content_sha256": NotRequired[str],  # For a tool call: the content_sha256 of the call that you saw.
     "outcome_hash": NotRequired[str],  # Hash of the outcome you read; the confirmation applies only to that outcome.
     "round": str,  # The round's id.
     "standing": NotRequired[DeliberaticConfirmParams_Standing],  # A confirmation given in advance; an alternative to winner and accept.
     "winner": NotRequired[str],  # ID of the proposed winning position.
 })
+DeliberaticConfirmResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticConfirmResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticConfirmResult_Verdict_Approval_Emergency = TypedDict("DeliberaticConfirmResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticConfirmResult_Verdict_Approval_Rule = TypedDict("DeliberaticConfirmResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticConfirmResult_Verdict_Approval = TypedDict("DeliberaticConfirmResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticConfirmResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticConfirmResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticConfirmResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticConfirmResult_Verdict_Certificate = TypedDict("DeliberaticConfirmResult_Verdict_Certificate", {
@@ -2516,13 +3120,38 @@ DeliberaticDeclineParams = TypedDict("DeliberaticDeclineParams", {
     "reason": str,  # Why you cannot answer, in one line. The verdict shows it.
     "round": str,  # The round's id.
 })
+DeliberaticDeclineResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticDeclineResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticDeclineResult_Verdict_Approval_Emergency = TypedDict("DeliberaticDeclineResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticDeclineResult_Verdict_Approval_Rule = TypedDict("DeliberaticDeclineResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticDeclineResult_Verdict_Approval = TypedDict("DeliberaticDeclineResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticDeclineResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticDeclineResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticDeclineResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticDeclineResult_Verdict_Certificate = TypedDict("DeliberaticDeclineResult_Verdict_Certificate", {
@@ -2628,13 +3257,38 @@ DeliberaticDissentsItem = TypedDict("DeliberaticDissentsItem", {
 DeliberaticDoneParams = TypedDict("DeliberaticDoneParams", {
     "round": str,  # The round's id.
 })
+DeliberaticDoneResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticDoneResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticDoneResult_Verdict_Approval_Emergency = TypedDict("DeliberaticDoneResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticDoneResult_Verdict_Approval_Rule = TypedDict("DeliberaticDoneResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticDoneResult_Verdict_Approval = TypedDict("DeliberaticDoneResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticDoneResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticDoneResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticDoneResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticDoneResult_Verdict_Certificate = TypedDict("DeliberaticDoneResult_Verdict_Certificate", {
@@ -2733,13 +3387,38 @@ DeliberaticEvidenceParams = TypedDict("DeliberaticEvidenceParams", {
     "final": NotRequired[bool],  # Also declare that you have nothing more to add in this phase.
     "round": str,  # The round's id.
 })
+DeliberaticEvidenceResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticEvidenceResult_Verdict_Approval_Emergency = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticEvidenceResult_Verdict_Approval_Rule = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticEvidenceResult_Verdict_Approval = TypedDict("DeliberaticEvidenceResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticEvidenceResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticEvidenceResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticEvidenceResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticEvidenceResult_Verdict_Certificate = TypedDict("DeliberaticEvidenceResult_Verdict_Certificate", {
@@ -2891,6 +3570,7 @@ DeliberaticExplainResult_MovedByItem = TypedDict("DeliberaticExplainResult_Moved
 DeliberaticExplainResult_Needs = TypedDict("DeliberaticExplainResult_Needs", {
     "conflict_path": bool,
     "human_review": bool,
+    "majority": NotRequired[bool],
     "rules": list[str] | None,
     "supermajority": bool,
 })
@@ -2900,6 +3580,13 @@ DeliberaticExplainResult_PathFlip = TypedDict("DeliberaticExplainResult_PathFlip
     "from_weight_nano": int,
     "then": str,
     "to_weight_nano": int,
+})
+DeliberaticExplainResult_Quorum = TypedDict("DeliberaticExplainResult_Quorum", {
+    "electorate": NotRequired[str],  # Every round has a domain within this pattern, and all who have authority there take part.
+    "fast_path": Literal['majority', 'supermajority'],  # Least share of the participants that confirms a clear winner.
+    "minimum": int,  # Fewest participants of a round.
+    "tau_nano": int,  # Lowest threshold τ, in units of 1e-9.
+    "timeout_ms": int,  # Shortest time limit of a phase in which participants act.
 })
 DeliberaticExplainResult_RankingItem = TypedDict("DeliberaticExplainResult_RankingItem", {
     "author": str,
@@ -2943,6 +3630,7 @@ DeliberaticExplainResult = TypedDict("DeliberaticExplainResult", {
     "path_flip": DeliberaticExplainResult_PathFlip | None,
     "phase": str,
     "provisional": bool,
+    "quorum": NotRequired[DeliberaticExplainResult_Quorum],  # The quorum block of the round's constitution, if it has one.
     "ranking": list[DeliberaticExplainResult_RankingItem] | None,
     "reason": str,
     "rejected": NotRequired[list[DeliberaticExplainResult_RejectedItem]],
@@ -2966,6 +3654,7 @@ DeliberaticGetParams = TypedDict("DeliberaticGetParams", {
 DeliberaticGetResult_ArgumentsItem_Constitution_Needs = TypedDict("DeliberaticGetResult_ArgumentsItem_Constitution_Needs", {
     "conflict_path": bool,
     "human_review": bool,
+    "majority": NotRequired[bool],
     "rules": list[str] | None,
     "supermajority": bool,
 })
@@ -3063,6 +3752,13 @@ DeliberaticGetResult_Round_ParticipantsItem = TypedDict("DeliberaticGetResult_Ro
     "rho": float,
     "voice_micro": NotRequired[int],
 })
+DeliberaticGetResult_Round_Quorum = TypedDict("DeliberaticGetResult_Round_Quorum", {
+    "electorate": NotRequired[str],  # Every round has a domain within this pattern, and all who have authority there take part.
+    "fast_path": Literal['majority', 'supermajority'],  # Least share of the participants that confirms a clear winner.
+    "minimum": int,  # Fewest participants of a round.
+    "tau_nano": int,  # Lowest threshold τ, in units of 1e-9.
+    "timeout_ms": int,  # Shortest time limit of a phase in which participants act.
+})
 DeliberaticGetResult_Round_Windows = TypedDict("DeliberaticGetResult_Round_Windows", {
     "collect_ms": NotRequired[int],  # Milliseconds for submitting positions and arguments; 30000 by default.
     "confirm_ms": NotRequired[int],  # Milliseconds for confirmations; 30000 by default.
@@ -3088,6 +3784,7 @@ DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
     "options": NotRequired[list[Any]],
     "participants": list[DeliberaticGetResult_Round_ParticipantsItem] | None,
     "question": NotRequired[str],
+    "quorum": NotRequired[DeliberaticGetResult_Round_Quorum],  # The quorum block of the round's constitution, if it has one.
     "review_below": NotRequired[float],
     "review_overruled": NotRequired[bool],
     "reviewers": NotRequired[list[str]],
@@ -3100,13 +3797,38 @@ DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
     "windows": DeliberaticGetResult_Round_Windows,
     "workspace": NotRequired[str],
 })
+DeliberaticGetResult_State_Approval_ApproversItem = TypedDict("DeliberaticGetResult_State_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticGetResult_State_Approval_Emergency = TypedDict("DeliberaticGetResult_State_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticGetResult_State_Approval_Rule = TypedDict("DeliberaticGetResult_State_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticGetResult_State_Approval = TypedDict("DeliberaticGetResult_State_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticGetResult_State_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticGetResult_State_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticGetResult_State_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticGetResult_State_Certificate = TypedDict("DeliberaticGetResult_State_Certificate", {
@@ -3150,6 +3872,23 @@ DeliberaticGetResult_State_Learned = TypedDict("DeliberaticGetResult_State_Learn
     "told": NotRequired[list[DeliberaticGetResult_State_Learned_ToldItem]],
     "vindicated": NotRequired[list[str]],
 })
+DeliberaticGetResult_State_Opening_Panel_SeatsValue = TypedDict("DeliberaticGetResult_State_Opening_Panel_SeatsValue", {
+    "group": int,
+    "holders": NotRequired[str],
+    "pin": NotRequired[str],
+})
+DeliberaticGetResult_State_Opening_Panel = TypedDict("DeliberaticGetResult_State_Opening_Panel", {
+    "emergency": NotRequired[dict[str, str]],
+    "needs": list[int] | None,
+    "operators": NotRequired[int],
+    "reason": NotRequired[bool],
+    "seats": dict[str, DeliberaticGetResult_State_Opening_Panel_SeatsValue] | None,
+    "standing": NotRequired[bool],
+})
+DeliberaticGetResult_State_Opening = TypedDict("DeliberaticGetResult_State_Opening", {
+    "panel": NotRequired[DeliberaticGetResult_State_Opening_Panel],
+    "seq": int,
+})
 DeliberaticGetResult_State_Outcome_Forecast = TypedDict("DeliberaticGetResult_State_Outcome_Forecast", {
     "outcomes": int,
     "overrules_head_count": bool,
@@ -3158,6 +3897,7 @@ DeliberaticGetResult_State_Outcome_Forecast = TypedDict("DeliberaticGetResult_St
 DeliberaticGetResult_State_Outcome_Needs = TypedDict("DeliberaticGetResult_State_Outcome_Needs", {
     "conflict_path": bool,
     "human_review": bool,
+    "majority": NotRequired[bool],
     "rules": list[str] | None,
     "supermajority": bool,
 })
@@ -3199,6 +3939,7 @@ DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "freeze": NotRequired[DeliberaticGetResult_State_Freeze],
     "fsm_version": NotRequired[int],
     "learned": NotRequired[DeliberaticGetResult_State_Learned],
+    "opening": NotRequired[DeliberaticGetResult_State_Opening],
     "outcome": NotRequired[DeliberaticGetResult_State_Outcome],
     "path": NotRequired[str],
     "phase": str,
@@ -3208,13 +3949,38 @@ DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "shut_out": NotRequired[list[str]],
     "why": NotRequired[str],
 })
+DeliberaticGetResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticGetResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticGetResult_Verdict_Approval_Emergency = TypedDict("DeliberaticGetResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticGetResult_Verdict_Approval_Rule = TypedDict("DeliberaticGetResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticGetResult_Verdict_Approval = TypedDict("DeliberaticGetResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticGetResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticGetResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticGetResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticGetResult_Verdict_Certificate = TypedDict("DeliberaticGetResult_Verdict_Certificate", {
@@ -3385,7 +4151,7 @@ DeliberaticOpenParams = TypedDict("DeliberaticOpenParams", {
     "method": NotRequired[Literal['fixed-point', 'quadratic-energy', 'rectified', 'literal-jacobi', 'track-record']],  # Method that computes argument strengths; fixed-point by default. track-record instead weighs one voice for each participant by how often it has been right.
     "min_confirmations": NotRequired[int],  # Fewest participants that must confirm the winner, on either path; with fewer the round ends as on_rejected says.
     "min_turnout": NotRequired[int],  # Fewest participants that must submit an argument; with fewer the round ends as on_rejected says.
-    "minimum": NotRequired[int],  # Minimum number of participants (quorum.minimum); 3 by default.
+    "minimum": NotRequired[int],  # Minimum number of participants (quorum.minimum); 3 by default. A constitution's quorum block sets the default and the least value.
     "on_rejected": NotRequired[Literal['no_verdict', 'human']],  # What happens if the participants do not confirm the winner: no_verdict (the default) or review by a human.
     "options": NotRequired[Sequence[Any]],  # The allowed answers, at most 64 KiB in total. By default any answer is allowed.
     "participants": NotRequired[Sequence[str]],  # Agents and humans who take part; by default all grant holders in the domain.
@@ -3402,13 +4168,38 @@ DeliberaticOpenParams = TypedDict("DeliberaticOpenParams", {
     "windows": NotRequired[DeliberaticOpenParams_Windows],  # Time limits of the phases.
     "workspace": NotRequired[str],  # The PULSE workspace that the round's events name; default if omitted.
 })
+DeliberaticOpenResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticOpenResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticOpenResult_Verdict_Approval_Emergency = TypedDict("DeliberaticOpenResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticOpenResult_Verdict_Approval_Rule = TypedDict("DeliberaticOpenResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticOpenResult_Verdict_Approval = TypedDict("DeliberaticOpenResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticOpenResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticOpenResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticOpenResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticOpenResult_Verdict_Certificate = TypedDict("DeliberaticOpenResult_Verdict_Certificate", {
@@ -3502,13 +4293,38 @@ DeliberaticOutcomeParams = TypedDict("DeliberaticOutcomeParams", {
     "unstated": NotRequired[bool],  # True if no position gave that answer, so that all positions were wrong.
     "vindicated": NotRequired[Sequence[str]],  # Dissenters who proved correct, as judged by a human.
 })
+DeliberaticOutcomeResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticOutcomeResult_Verdict_Approval_Emergency = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticOutcomeResult_Verdict_Approval_Rule = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticOutcomeResult_Verdict_Approval = TypedDict("DeliberaticOutcomeResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticOutcomeResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticOutcomeResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticOutcomeResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticOutcomeResult_Verdict_Certificate = TypedDict("DeliberaticOutcomeResult_Verdict_Certificate", {
@@ -3610,13 +4426,38 @@ DeliberaticPositionParams = TypedDict("DeliberaticPositionParams", {
     "round": str,  # The round's id.
     "text": NotRequired[str],  # Reasons, as free text. At most 65536 bytes.
 })
+DeliberaticPositionResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticPositionResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticPositionResult_Verdict_Approval_Emergency = TypedDict("DeliberaticPositionResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticPositionResult_Verdict_Approval_Rule = TypedDict("DeliberaticPositionResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticPositionResult_Verdict_Approval = TypedDict("DeliberaticPositionResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticPositionResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticPositionResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticPositionResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticPositionResult_Verdict_Certificate = TypedDict("DeliberaticPositionResult_Verdict_Certificate", {
@@ -3716,13 +4557,38 @@ DeliberaticRelateParams = TypedDict("DeliberaticRelateParams", {
     "round": str,  # The round's id.
     "to": str,  # Id of any other argument.
 })
+DeliberaticRelateResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticRelateResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticRelateResult_Verdict_Approval_Emergency = TypedDict("DeliberaticRelateResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticRelateResult_Verdict_Approval_Rule = TypedDict("DeliberaticRelateResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticRelateResult_Verdict_Approval = TypedDict("DeliberaticRelateResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticRelateResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticRelateResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticRelateResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticRelateResult_Verdict_Certificate = TypedDict("DeliberaticRelateResult_Verdict_Certificate", {
@@ -3840,13 +4706,38 @@ DeliberaticReputationResult = TypedDict("DeliberaticReputationResult", {
 DeliberaticResolveParams = TypedDict("DeliberaticResolveParams", {
     "round": str,  # The round's id.
 })
+DeliberaticResolveResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticResolveResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticResolveResult_Verdict_Approval_Emergency = TypedDict("DeliberaticResolveResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticResolveResult_Verdict_Approval_Rule = TypedDict("DeliberaticResolveResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticResolveResult_Verdict_Approval = TypedDict("DeliberaticResolveResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticResolveResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticResolveResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticResolveResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticResolveResult_Verdict_Certificate = TypedDict("DeliberaticResolveResult_Verdict_Certificate", {
@@ -3928,17 +4819,45 @@ DeliberaticResolveResult = TypedDict("DeliberaticResolveResult", {
     "weight_nano": NotRequired[int],
 })
 DeliberaticReviewParams = TypedDict("DeliberaticReviewParams", {
+    "answer": NotRequired[Literal['allow']],  # States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it.
+    "call_sha256": NotRequired[str],  # For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another.
+    "content_sha256": NotRequired[str],  # For a tool call: the content_sha256 of the call that you saw.
     "reason": NotRequired[str],  # At most 65536 bytes.
     "round": str,  # The round's id.
     "winner": NotRequired[str],  # ID of the winning position. Omit it to end the round without a verdict.
 })
+DeliberaticReviewResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticReviewResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticReviewResult_Verdict_Approval_Emergency = TypedDict("DeliberaticReviewResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticReviewResult_Verdict_Approval_Rule = TypedDict("DeliberaticReviewResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticReviewResult_Verdict_Approval = TypedDict("DeliberaticReviewResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticReviewResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticReviewResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticReviewResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticReviewResult_Verdict_Certificate = TypedDict("DeliberaticReviewResult_Verdict_Certificate", {
@@ -4067,13 +4986,38 @@ DeliberaticSupportParams = TypedDict("DeliberaticSupportParams", {
     "target": str,  # Id of the argument that this one is about.
     "text": NotRequired[str],  # Reasons, as free text. At most 65536 bytes.
 })
+DeliberaticSupportResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticSupportResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticSupportResult_Verdict_Approval_Emergency = TypedDict("DeliberaticSupportResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticSupportResult_Verdict_Approval_Rule = TypedDict("DeliberaticSupportResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticSupportResult_Verdict_Approval = TypedDict("DeliberaticSupportResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticSupportResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticSupportResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticSupportResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticSupportResult_Verdict_Certificate = TypedDict("DeliberaticSupportResult_Verdict_Certificate", {
@@ -4182,13 +5126,38 @@ DeliberaticWithdrawParams = TypedDict("DeliberaticWithdrawParams", {
     "final": NotRequired[bool],  # Also declare that you have nothing more to add in this phase.
     "round": str,  # The round's id.
 })
+DeliberaticWithdrawResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticWithdrawResult_Verdict_Approval_Emergency = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+DeliberaticWithdrawResult_Verdict_Approval_Rule = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 DeliberaticWithdrawResult_Verdict_Approval = TypedDict("DeliberaticWithdrawResult_Verdict_Approval", {
     "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
     "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticWithdrawResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
     "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
     "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticWithdrawResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
     "needed": int,  # Fewest approvers with which the decision's rule approves.
     "requester": str,
+    "rule": NotRequired[DeliberaticWithdrawResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
     "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
 })
 DeliberaticWithdrawResult_Verdict_Certificate = TypedDict("DeliberaticWithdrawResult_Verdict_Certificate", {
@@ -4282,6 +5251,12 @@ GateAllowParams = TypedDict("GateAllowParams", {
     "scopes": Sequence[GateAllowParams_ScopesItem],  # The offered scopes, as the approver has seen them.
     "subject": str,  # The round or proposal that decides it.
 })
+GateAllowResult_Rule = TypedDict("GateAllowResult_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 GateAllowResult_ScopesItem = TypedDict("GateAllowResult_ScopesItem", {
     "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
     "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
@@ -4297,6 +5272,7 @@ GateAllowResult = TypedDict("GateAllowResult", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
     "expires_ms": int,
     "gate": str,  # The requester, who alone can use it.
+    "rule": NotRequired[GateAllowResult_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
     "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
     "scopes": list[GateAllowResult_ScopesItem] | None,
     "server": str,
@@ -4364,6 +5340,12 @@ GateRevokeParams = TypedDict("GateRevokeParams", {
     "gate": str,  # Who proposed the call.
     "subject": str,  # The round or proposal that decides it.
 })
+GateRevokeResult_Rule = TypedDict("GateRevokeResult_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 GateRevokeResult_ScopesItem = TypedDict("GateRevokeResult_ScopesItem", {
     "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
     "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
@@ -4379,6 +5361,7 @@ GateRevokeResult = TypedDict("GateRevokeResult", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
     "expires_ms": int,
     "gate": str,  # The requester, who alone can use it.
+    "rule": NotRequired[GateRevokeResult_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
     "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
     "scopes": list[GateRevokeResult_ScopesItem] | None,
     "server": str,
@@ -4392,6 +5375,12 @@ GateStandingParams = TypedDict("GateStandingParams", {
     "gate": NotRequired[str],  # With subject: show only this one, also if it is still an offer.
     "subject": NotRequired[str],
     "stale": NotRequired[bool],
+})
+GateStandingItem_Rule = TypedDict("GateStandingItem_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
 })
 GateStandingItem_ScopesItem = TypedDict("GateStandingItem_ScopesItem", {
     "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
@@ -4408,6 +5397,7 @@ GateStandingItem = TypedDict("GateStandingItem", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
     "expires_ms": int,
     "gate": str,  # The requester, who alone can use it.
+    "rule": NotRequired[GateStandingItem_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
     "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
     "scopes": list[GateStandingItem_ScopesItem] | None,
     "server": str,
@@ -4437,6 +5427,12 @@ GateUseParams = TypedDict("GateUseParams", {
     "terms_sha256": str,  # Hash of the kind and the body of that proposal, without the call.
     "timeout_ms": int,  # How long the offer lasts.
 })
+GateUseResult_StandingItem_Rule = TypedDict("GateUseResult_StandingItem_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
 GateUseResult_StandingItem_ScopesItem = TypedDict("GateUseResult_StandingItem_ScopesItem", {
     "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
     "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
@@ -4452,6 +5448,7 @@ GateUseResult_StandingItem = TypedDict("GateUseResult_StandingItem", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
     "expires_ms": int,
     "gate": str,  # The requester, who alone can use it.
+    "rule": NotRequired[GateUseResult_StandingItem_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
     "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
     "scopes": list[GateUseResult_StandingItem_ScopesItem] | None,
     "server": str,
@@ -4509,6 +5506,7 @@ MembershipCancelParams = TypedDict("MembershipCancelParams", {
 })
 MembershipCancelResult = TypedDict("MembershipCancelResult", {
     "change": str,
+    "remains": NotRequired[bool],  # Only your own request is withdrawn: other operators still ask for the change.
     "subject": str,
     "what": str,
 })
@@ -4531,6 +5529,28 @@ MembershipChangesResult_ChangesItem = TypedDict("MembershipChangesResult_Changes
 })
 MembershipChangesResult = TypedDict("MembershipChangesResult", {
     "changes": list[MembershipChangesResult_ChangesItem] | None,
+})
+MembershipClaimParams = TypedDict("MembershipClaimParams", {
+    "owners": Sequence[str],  # The operators whose principals count there. Each must approve.
+    "pattern": str,  # A domain, or a domain and everything below it (acme.*). A pattern that is already claimed is reset after 7 days.
+})
+MembershipClaimResult = TypedDict("MembershipClaimResult", {
+    "awaits": NotRequired[list[str]],
+    "change": str,  # What to approve while the change is not made.
+    "done": bool,  # The change has been made.
+    "needed": int,
+    "subject": str,
+    "waiting": NotRequired[list[str]],
+    "weight": int,
+    "what": str,
+})
+MembershipConfirmParams = TypedDict("MembershipConfirmParams", {
+    "node": str,
+    "proof": str,  # Detached JWS by the node's identity key, typ deliberd-proof, over the canonical JSON of {cluster, confirm}, where confirm is the node's id.
+})
+MembershipConfirmResult = TypedDict("MembershipConfirmResult", {
+    "node": str,
+    "operator": str,
 })
 MembershipEraseParams = TypedDict("MembershipEraseParams", {
     "id": str,  # Id of the principal or the decision. An Agora round is PROPOSER/ID.
@@ -4666,6 +5686,7 @@ MembershipJoinParams = TypedDict("MembershipJoinParams", {
 MembershipJoinResult = TypedDict("MembershipJoinResult", {
     "addrs": NotRequired[list[str]],
     "invitation": str,
+    "invited_by": NotRequired[str],  # Set if the node is unconfirmed: it counts as this operator's until its own confirms it.
     "node": str,
     "operator": str,
     "role": str,
@@ -4684,6 +5705,7 @@ MembershipMembersResult_MembersItem = TypedDict("MembershipMembersResult_Members
     "role": str,
     "since_ms": int,
     "speaks": NotRequired[int],
+    "unconfirmed_for": NotRequired[str],  # The operator that the node was invited for, until that one confirms it; operator is then the inviter.
 })
 MembershipMembersResult_RemovedItem = TypedDict("MembershipMembersResult_RemovedItem", {
     "addrs": NotRequired[list[str]],
@@ -4696,6 +5718,7 @@ MembershipMembersResult_RemovedItem = TypedDict("MembershipMembersResult_Removed
     "role": str,
     "since_ms": int,
     "speaks": NotRequired[int],
+    "unconfirmed_for": NotRequired[str],  # The operator that the node was invited for, until that one confirms it; operator is then the inviter.
 })
 MembershipMembersResult = TypedDict("MembershipMembersResult", {
     "epoch": int,
@@ -4717,10 +5740,17 @@ MembershipOperatorsResult_KeysItem = TypedDict("MembershipOperatorsResult_KeysIt
 })
 MembershipOperatorsResult_PowersItem = TypedDict("MembershipOperatorsResult_PowersItem", {
     "alone": bool,  # It owns a quorum, and needs nobody's approval.
+    "invited": NotRequired[int],  # Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals.
     "operator": str,
-    "tolerated": bool,  # It owns at most f voters, so the log is safe if it is Byzantine.
+    "tolerated": bool,  # It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too.
+    "unconfirmed": NotRequired[int],  # Of its voters, those whose keys it has not signed. Their inviters may run them.
     "veto": bool,  # No change is approved without it.
     "voters": int,
+})
+MembershipOperatorsResult_UnconfirmedItem = TypedDict("MembershipOperatorsResult_UnconfirmedItem", {
+    "invited_by": str,  # The operator that the node counts for when the question is who can lie.
+    "node": str,
+    "operator": str,  # The operator that the invitation names. As a voter, the node adds to the weight of its approvals.
 })
 MembershipOperatorsResult = TypedDict("MembershipOperatorsResult", {
     "f": int,
@@ -4729,20 +5759,35 @@ MembershipOperatorsResult = TypedDict("MembershipOperatorsResult", {
     "n": int,
     "powers": list[MembershipOperatorsResult_PowersItem] | None,  # Ascending by operator.
     "quorum": int,
+    "unconfirmed": NotRequired[list[MembershipOperatorsResult_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
+})
+MembershipPreviewParams_Claim = TypedDict("MembershipPreviewParams_Claim", {
+    "owners": Sequence[str],  # The operators whose principals count there. Each must approve.
+    "pattern": str,  # A domain, or a domain and everything below it (acme.*). A pattern that is already claimed is reset after 7 days.
 })
 MembershipPreviewParams = TypedDict("MembershipPreviewParams", {
     "change": NotRequired[str],  # A pending change; the other fields are then ignored.
+    "claim": NotRequired[MembershipPreviewParams_Claim],  # Instead of what: a claim on a domain.
+    "expel": NotRequired[bool],  # As in membership.retire_operator.
+    "inviter": NotRequired[str],  # Who invites the voter, if not its owner.
     "operator": NotRequired[str],  # The owner of the invited voter, or the successor of a retired operator.
-    "subject": NotRequired[str],  # The node to remove, or the operator to add, retire or re-key.
-    "what": NotRequired[Literal['invite', 'remove', 'add_operator', 'retire_operator', 'rekey_operator']],
+    "subject": NotRequired[str],  # The node to remove, or the operator to add, retire or re-key, or the version.
+    "what": NotRequired[Literal['invite', 'remove', 'add_operator', 'retire_operator', 'rekey_operator', 'upgrade']],
     "stale": NotRequired[bool],
 })
 MembershipPreviewResult_After_PowersItem = TypedDict("MembershipPreviewResult_After_PowersItem", {
     "alone": bool,  # It owns a quorum, and needs nobody's approval.
+    "invited": NotRequired[int],  # Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals.
     "operator": str,
-    "tolerated": bool,  # It owns at most f voters, so the log is safe if it is Byzantine.
+    "tolerated": bool,  # It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too.
+    "unconfirmed": NotRequired[int],  # Of its voters, those whose keys it has not signed. Their inviters may run them.
     "veto": bool,  # No change is approved without it.
     "voters": int,
+})
+MembershipPreviewResult_After_UnconfirmedItem = TypedDict("MembershipPreviewResult_After_UnconfirmedItem", {
+    "invited_by": str,  # The operator that the node counts for when the question is who can lie.
+    "node": str,
+    "operator": str,  # The operator that the invitation names. As a voter, the node adds to the weight of its approvals.
 })
 MembershipPreviewResult_After = TypedDict("MembershipPreviewResult_After", {
     "f": int,
@@ -4750,13 +5795,21 @@ MembershipPreviewResult_After = TypedDict("MembershipPreviewResult_After", {
     "n": int,
     "powers": list[MembershipPreviewResult_After_PowersItem] | None,  # Ascending by operator.
     "quorum": int,
+    "unconfirmed": NotRequired[list[MembershipPreviewResult_After_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
 })
 MembershipPreviewResult_Before_PowersItem = TypedDict("MembershipPreviewResult_Before_PowersItem", {
     "alone": bool,  # It owns a quorum, and needs nobody's approval.
+    "invited": NotRequired[int],  # Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals.
     "operator": str,
-    "tolerated": bool,  # It owns at most f voters, so the log is safe if it is Byzantine.
+    "tolerated": bool,  # It owns at most f voters, so the log is safe if it is Byzantine. Those in invited count too.
+    "unconfirmed": NotRequired[int],  # Of its voters, those whose keys it has not signed. Their inviters may run them.
     "veto": bool,  # No change is approved without it.
     "voters": int,
+})
+MembershipPreviewResult_Before_UnconfirmedItem = TypedDict("MembershipPreviewResult_Before_UnconfirmedItem", {
+    "invited_by": str,  # The operator that the node counts for when the question is who can lie.
+    "node": str,
+    "operator": str,  # The operator that the invitation names. As a voter, the node adds to the weight of its approvals.
 })
 MembershipPreviewResult_Before = TypedDict("MembershipPreviewResult_Before", {
     "f": int,
@@ -4764,6 +5817,7 @@ MembershipPreviewResult_Before = TypedDict("MembershipPreviewResult_Before", {
     "n": int,
     "powers": list[MembershipPreviewResult_Before_PowersItem] | None,  # Ascending by operator.
     "quorum": int,
+    "unconfirmed": NotRequired[list[MembershipPreviewResult_Before_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
 })
 MembershipPreviewResult = TypedDict("MembershipPreviewResult", {
     "after": MembershipPreviewResult_After,
@@ -4778,6 +5832,11 @@ MembershipReadyResult_OperatorsItem = TypedDict("MembershipReadyResult_Operators
     "key": str,  # x of its primary key.
     "spare": NotRequired[str],  # x of its spare key.
 })
+MembershipReadyResult_UnconfirmedItem = TypedDict("MembershipReadyResult_UnconfirmedItem", {
+    "invited_by": str,  # The operator that the node counts for when the question is who can lie.
+    "node": str,
+    "operator": str,  # The operator that the invitation names. As a voter, the node adds to the weight of its approvals.
+})
 MembershipReadyResult_VotersItem = TypedDict("MembershipReadyResult_VotersItem", {
     "addrs": NotRequired[list[str]],
     "attest_key": str,
@@ -4791,6 +5850,7 @@ MembershipReadyResult = TypedDict("MembershipReadyResult", {
     "n": int,
     "operators": NotRequired[list[MembershipReadyResult_OperatorsItem]],  # The operators when the epoch began, ascending; from state-machine version 2.
     "quorum": int,
+    "unconfirmed": NotRequired[list[MembershipReadyResult_UnconfirmedItem]],  # The voters that were unconfirmed when the epoch began; from state-machine version 4.
     "voters": list[MembershipReadyResult_VotersItem] | None,
 })
 MembershipRecoverParams = TypedDict("MembershipRecoverParams", {
@@ -4868,10 +5928,24 @@ MembershipRetainResult = TypedDict("MembershipRetainResult", {
     "what": str,
 })
 MembershipRetireOperatorParams = TypedDict("MembershipRetireOperatorParams", {
+    "expel": NotRequired[bool],  # Also remove its voters, and the unconfirmed nodes that it has invited.
     "id": str,
     "successor": NotRequired[str],  # Operator that takes over its agents and humans, and must approve. Without one they are revoked.
 })
 MembershipRetireOperatorResult = TypedDict("MembershipRetireOperatorResult", {
+    "awaits": NotRequired[list[str]],
+    "change": str,  # What to approve while the change is not made.
+    "done": bool,  # The change has been made.
+    "needed": int,
+    "subject": str,
+    "waiting": NotRequired[list[str]],
+    "weight": int,
+    "what": str,
+})
+MembershipRevokeInvitationParams = TypedDict("MembershipRevokeInvitationParams", {
+    "key": str,  # x of the invitation's public key
+})
+MembershipRevokeInvitationResult = TypedDict("MembershipRevokeInvitationResult", {
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
@@ -4914,6 +5988,7 @@ MembershipWithdrawParams = TypedDict("MembershipWithdrawParams", {
 })
 MembershipWithdrawResult = TypedDict("MembershipWithdrawResult", {
     "change": str,
+    "remains": NotRequired[bool],  # Only your own request is withdrawn: other operators still ask for the change.
     "subject": str,
     "what": str,
 })
@@ -5034,6 +6109,7 @@ NodePeersResult_Item = TypedDict("NodePeersResult_Item", {
     "role": str,
     "says": NotRequired[NodePeersResult_Item_Says],
     "self": bool,
+    "unconfirmed_for": NotRequired[str],
 })
 NodePeersResult: TypeAlias = list[NodePeersResult_Item] | None
 NodeProofParams = TypedDict("NodeProofParams", {
@@ -5174,6 +6250,12 @@ NodeStatusResult_ProblemsItem = TypedDict("NodeStatusResult_ProblemsItem", {
     "node": NotRequired[str],
     "unready": bool,
 })
+NodeStatusResult_UnconfirmedItem = TypedDict("NodeStatusResult_UnconfirmedItem", {
+    "invited_by": str,
+    "inviter_runs": int,
+    "node_id": str,
+    "operator": str,
+})
 NodeStatusResult = TypedDict("NodeStatusResult", {
     "applied_index": int,
     "attested": NotRequired[NodeStatusResult_Attested],
@@ -5197,6 +6279,7 @@ NodeStatusResult = TypedDict("NodeStatusResult", {
     "ready": bool,
     "role": str,
     "term": int,
+    "unconfirmed": NotRequired[list[NodeStatusResult_UnconfirmedItem]],
     "unready": NotRequired[str],
     "version": NotRequired[str],
     "voters": list[str] | None,
@@ -5214,14 +6297,23 @@ RegistryDelegateParams = TypedDict("RegistryDelegateParams", {
     "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal.
     "scope": Sequence[Literal['acp', 'agora', 'bounce', 'deliberatic']],  # The protocols whose actions the key may sign. With none it can only read.
 })
+RegistryDelegateResult_Jwk = TypedDict("RegistryDelegateResult_Jwk", {
+    "crv": Literal['Ed25519'],
+    "kid": NotRequired[str],  # RFC 7638 thumbprint
+    "kty": Literal['OKP'],
+    "x": str,
+})
 RegistryDelegateResult = TypedDict("RegistryDelegateResult", {
     "expires_ms": NotRequired[int],  # Absent for a device and a spare key.
     "id": str,  # The principal.
+    "installed_by": NotRequired[str],  # The operator that installed the origin. Only in registry.keys.
     "issuer": str,  # The key that signed the invitation or the delegation.
+    "jwk": NotRequired[RegistryDelegateResult_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
     "kid": str,
     "name": NotRequired[str],
+    "origin": NotRequired[str],  # The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys.
     "role": Literal['invitation', 'device', 'delegation', 'spare'],
-    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign.
+    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both.
     "since_ms": int,
 })
 RegistryDependentsParams = TypedDict("RegistryDependentsParams", {
@@ -5233,15 +6325,110 @@ RegistryDependentsParams = TypedDict("RegistryDependentsParams", {
 })
 RegistryDependentsResult_DependentsItem = TypedDict("RegistryDependentsResult_DependentsItem", {
     "effect": Literal['revoked', 'paused', 'kept'],
-    "id": str,  # The kid, or the webhook's id.
-    "kind": Literal['invitation', 'device', 'delegation', 'spare', 'webhook'],
+    "id": str,  # The kid, or the id of the webhook or the agent.
+    "kind": Literal['invitation', 'device', 'delegation', 'spare', 'webhook', 'agent'],
     "name": NotRequired[str],  # For a webhook, the host of its URL. Only its owner and the owner's operator see that.
-    "principal": str,
+    "principal": str,  # For an agent, its owner.
     "since_ms": int,
     "unknown_origin": NotRequired[bool],  # The webhook was added before state-machine version 3, and records no key.
 })
 RegistryDependentsResult = TypedDict("RegistryDependentsResult", {
     "dependents": list[RegistryDependentsResult_DependentsItem] | None,
+})
+RegistryDomainParams = TypedDict("RegistryDomainParams", {
+    "domain": str,  # A domain, or the pattern of a claim or a record.
+    "stale": NotRequired[bool],
+})
+RegistryDomainResult_PendingItem = TypedDict("RegistryDomainResult_PendingItem", {
+    "agreed": list[str] | None,  # Those who have sent this text and count.
+    "awaits": NotRequired[list[str]],  # Those whose agreement would help. Not all of them may be needed.
+    "by": str,  # The proposer.
+    "domain": str,  # The pattern of the record.
+    "expires_ms": int,
+    "sha256": str,  # Of the proposed record. It identifies the change.
+})
+RegistryDomainResult_Record_Acp = TypedDict("RegistryDomainResult_Record_Acp", {
+    "clearances": NotRequired[dict[str, int]],  # The highest classification that each principal may read; 0 by default.
+    "escalate": NotRequired[str],  # Id of a policy that escalates every proposal to a human.
+    "grace_ms": NotRequired[int],  # Milliseconds after expires_at during which responses are still accepted.
+    "hypotheses": NotRequired[Literal['auto', 'respond']],  # When hypotheses resolve: on submission (auto) or after one response (respond).
+    "levels": NotRequired[list[str]],  # Names of the classification levels, starting at level 0.
+    "responsible": NotRequired[list[str]],  # If set, only these humans may resolve escalations.
+})
+RegistryDomainResult_Record_Change_GroupsItem = TypedDict("RegistryDomainResult_Record_Change_GroupsItem", {
+    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
+    "members": NotRequired[dict[str, str]],  # The principals, each with the origin that their signing key must have.
+    "need": int,
+})
+RegistryDomainResult_Record_Change = TypedDict("RegistryDomainResult_Record_Change", {
+    "emergency": NotRequired[dict[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key.
+    "groups": list[RegistryDomainResult_Record_Change_GroupsItem] | None,  # Every group must give its approvals. An approver counts only in the first group that has them.
+    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
+    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
+    "reason": NotRequired[bool],  # Every yes must give a reason.
+    "standing": NotRequired[bool],  # Permits standing approvals.
+})
+RegistryDomainResult_Record_Rule_GroupsItem = TypedDict("RegistryDomainResult_Record_Rule_GroupsItem", {
+    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
+    "members": NotRequired[dict[str, str]],  # The principals, each with the origin that their signing key must have.
+    "need": int,
+})
+RegistryDomainResult_Record_Rule = TypedDict("RegistryDomainResult_Record_Rule", {
+    "emergency": NotRequired[dict[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key.
+    "groups": list[RegistryDomainResult_Record_Rule_GroupsItem] | None,  # Every group must give its approvals. An approver counts only in the first group that has them.
+    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
+    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
+    "reason": NotRequired[bool],  # Every yes must give a reason.
+    "standing": NotRequired[bool],  # Permits standing approvals.
+})
+RegistryDomainResult_Record = TypedDict("RegistryDomainResult_Record", {
+    "acp": NotRequired[RegistryDomainResult_Record_Acp],  # Replaces the operators' ACP settings here.
+    "change": NotRequired[RegistryDomainResult_Record_Change],  # Who must agree to a change of this record; by default a majority of the owners, and the rule too if it has members.
+    "domain": str,  # A domain, or a domain and everything below it (acme.*). It must lie within a claim.
+    "owners": list[str] | None,  # The operators whose principals count where this record applies. A new owner must agree too.
+    "policy": NotRequired[str],  # A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes.
+    "readers": NotRequired[Literal['members', 'everybody']],  # Who may read the decisions under the rule; by default everybody.
+    "rule": NotRequired[RegistryDomainResult_Record_Rule],  # Who must approve a decision here. Without a rule, the owners' grants decide.
+})
+RegistryDomainResult_Reset = TypedDict("RegistryDomainResult_Reset", {
+    "at_ms": int,  # When the records are removed.
+    "claim": str,
+    "owners": list[str] | None,  # The owners after the reset. Each of them can call it off with registry.withdraw_domain.
+})
+RegistryDomainResult_Version = TypedDict("RegistryDomainResult_Version", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
+RegistryDomainResult = TypedDict("RegistryDomainResult", {
+    "claim": str,  # The pattern of the claim.
+    "owners": list[str] | None,  # The operators whose principals count here. After a retirement they differ from the record's.
+    "pending": NotRequired[list[RegistryDomainResult_PendingItem]],  # The pending changes of records that overlap the domain.
+    "record": NotRequired[RegistryDomainResult_Record],  # The record with the longest pattern that covers the domain, if there is one.
+    "reset": NotRequired[RegistryDomainResult_Reset],  # Present while a reset of the claim is pending.
+    "seq": NotRequired[int],  # The entry that set the record, and logged registry.domain_set.
+    "version": NotRequired[RegistryDomainResult_Version],
+})
+RegistryDomainsParams = TypedDict("RegistryDomainsParams", {
+    "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
+    "limit": NotRequired[int],  # Maximum number of rows; 100 by default.
+    "stale": NotRequired[bool],
+})
+RegistryDomainsItem_Version = TypedDict("RegistryDomainsItem_Version", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
+RegistryDomainsItem = TypedDict("RegistryDomainsItem", {
+    "claim": str,
+    "domain": str,
+    "owners": list[str] | None,
+    "policy": NotRequired[bool],  # The record has a policy.
+    "reset_ms": NotRequired[int],  # When a pending reset of the claim happens.
+    "rule": NotRequired[bool],  # The record has a rule.
+    "version": NotRequired[RegistryDomainsItem_Version],  # Absent for a claim without a record.
 })
 RegistryEnrolParams_Jwk = TypedDict("RegistryEnrolParams_Jwk", {
     "crv": Literal['Ed25519'],
@@ -5254,14 +6441,23 @@ RegistryEnrolParams = TypedDict("RegistryEnrolParams", {
     "name": str,  # Name of the device.
     "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal.
 })
+RegistryEnrolResult_Jwk = TypedDict("RegistryEnrolResult_Jwk", {
+    "crv": Literal['Ed25519'],
+    "kid": NotRequired[str],  # RFC 7638 thumbprint
+    "kty": Literal['OKP'],
+    "x": str,
+})
 RegistryEnrolResult = TypedDict("RegistryEnrolResult", {
     "expires_ms": NotRequired[int],  # Absent for a device and a spare key.
     "id": str,  # The principal.
+    "installed_by": NotRequired[str],  # The operator that installed the origin. Only in registry.keys.
     "issuer": str,  # The key that signed the invitation or the delegation.
+    "jwk": NotRequired[RegistryEnrolResult_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
     "kid": str,
     "name": NotRequired[str],
+    "origin": NotRequired[str],  # The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys.
     "role": Literal['invitation', 'device', 'delegation', 'spare'],
-    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign.
+    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both.
     "since_ms": int,
 })
 RegistryGetParams = TypedDict("RegistryGetParams", {
@@ -5307,6 +6503,12 @@ RegistryGetResult_Jwk = TypedDict("RegistryGetResult_Jwk", {
     "kty": Literal['OKP'],
     "x": str,
 })
+RegistryGetResult_OriginsItem = TypedDict("RegistryGetResult_OriginsItem", {
+    "installed_by": str,  # The operator that installed it.
+    "keys": list[str] | None,  # The primary key and the devices that have this origin now.
+    "origin": str,  # The nearest key that an operator has installed, among these keys and those that they came from.
+    "seq": int,  # The entry in which it did.
+})
 RegistryGetResult_Quota = TypedDict("RegistryGetResult_Quota", {
     "actions_per_hour": int,  # Actions an hour, refused ones included.
     "bytes_per_hour": int,  # Bytes of signed actions an hour.
@@ -5327,6 +6529,9 @@ RegistryGetResult = TypedDict("RegistryGetResult", {
     "kind": str,
     "name": NotRequired[str],
     "operator": str,
+    "origin": NotRequired[str],  # The origin of the primary key, from state-machine version 4.
+    "origins": NotRequired[list[RegistryGetResult_OriginsItem]],  # The origins of the primary key and of all devices. Only in registry.get.
+    "owner": NotRequired[str],  # The human who is responsible for this agent. The agent is revoked with its owner.
     "quota": NotRequired[RegistryGetResult_Quota],  # Absent if the default quota applies.
     "revoked": NotRequired[RegistryGetResult_Revoked],
     "since_ms": int,
@@ -5366,30 +6571,50 @@ RegistryInviteParams = TypedDict("RegistryInviteParams", {
     "id": str,  # Yourself, or a principal that you manage.
     "jwk": RegistryInviteParams_Jwk,  # The new Ed25519 public key (RFC 8037).
     "life_ms": int,  # Time until the invitation expires; at most 7 days.
+    "people": NotRequired[bool],  # The device may register, invite, grant, ungrant, revoke and name owners for the operator's agents and humans.
     "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal.
+    "upgrade": NotRequired[bool],  # The device may upgrade the cluster while the operator's voter is the only one.
+})
+RegistryInviteResult_Jwk = TypedDict("RegistryInviteResult_Jwk", {
+    "crv": Literal['Ed25519'],
+    "kid": NotRequired[str],  # RFC 7638 thumbprint
+    "kty": Literal['OKP'],
+    "x": str,
 })
 RegistryInviteResult = TypedDict("RegistryInviteResult", {
     "expires_ms": NotRequired[int],  # Absent for a device and a spare key.
     "id": str,  # The principal.
+    "installed_by": NotRequired[str],  # The operator that installed the origin. Only in registry.keys.
     "issuer": str,  # The key that signed the invitation or the delegation.
+    "jwk": NotRequired[RegistryInviteResult_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
     "kid": str,
     "name": NotRequired[str],
+    "origin": NotRequired[str],  # The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys.
     "role": Literal['invitation', 'device', 'delegation', 'spare'],
-    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign.
+    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both.
     "since_ms": int,
 })
 RegistryKeysParams = TypedDict("RegistryKeysParams", {
     "id": str,
     "stale": NotRequired[bool],
 })
+RegistryKeysResult_KeysItem_Jwk = TypedDict("RegistryKeysResult_KeysItem_Jwk", {
+    "crv": Literal['Ed25519'],
+    "kid": NotRequired[str],  # RFC 7638 thumbprint
+    "kty": Literal['OKP'],
+    "x": str,
+})
 RegistryKeysResult_KeysItem = TypedDict("RegistryKeysResult_KeysItem", {
     "expires_ms": NotRequired[int],  # Absent for a device and a spare key.
     "id": str,  # The principal.
+    "installed_by": NotRequired[str],  # The operator that installed the origin. Only in registry.keys.
     "issuer": str,  # The key that signed the invitation or the delegation.
+    "jwk": NotRequired[RegistryKeysResult_KeysItem_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
     "kid": str,
     "name": NotRequired[str],
+    "origin": NotRequired[str],  # The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys.
     "role": Literal['invitation', 'device', 'delegation', 'spare'],
-    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign.
+    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both.
     "since_ms": int,
 })
 RegistryKeysResult = TypedDict("RegistryKeysResult", {
@@ -5442,6 +6667,12 @@ RegistryListItem_Jwk = TypedDict("RegistryListItem_Jwk", {
     "kty": Literal['OKP'],
     "x": str,
 })
+RegistryListItem_OriginsItem = TypedDict("RegistryListItem_OriginsItem", {
+    "installed_by": str,  # The operator that installed it.
+    "keys": list[str] | None,  # The primary key and the devices that have this origin now.
+    "origin": str,  # The nearest key that an operator has installed, among these keys and those that they came from.
+    "seq": int,  # The entry in which it did.
+})
 RegistryListItem_Quota = TypedDict("RegistryListItem_Quota", {
     "actions_per_hour": int,  # Actions an hour, refused ones included.
     "bytes_per_hour": int,  # Bytes of signed actions an hour.
@@ -5462,9 +6693,20 @@ RegistryListItem = TypedDict("RegistryListItem", {
     "kind": str,
     "name": NotRequired[str],
     "operator": str,
+    "origin": NotRequired[str],  # The origin of the primary key, from state-machine version 4.
+    "origins": NotRequired[list[RegistryListItem_OriginsItem]],  # The origins of the primary key and of all devices. Only in registry.get.
+    "owner": NotRequired[str],  # The human who is responsible for this agent. The agent is revoked with its owner.
     "quota": NotRequired[RegistryListItem_Quota],  # Absent if the default quota applies.
     "revoked": NotRequired[RegistryListItem_Revoked],
     "since_ms": int,
+})
+RegistryOwnParams = TypedDict("RegistryOwnParams", {
+    "id": str,  # The agent.
+    "owner": str,  # A human of the same operator. Revoking that person revokes the agent.
+})
+RegistryOwnResult = TypedDict("RegistryOwnResult", {
+    "id": str,  # The agent.
+    "owner": str,  # A human of the same operator. Revoking that person revokes the agent.
 })
 RegistryQuotaParams_Quota = TypedDict("RegistryQuotaParams_Quota", {
     "actions_per_hour": int,  # Actions an hour, refused ones included.
@@ -5494,18 +6736,22 @@ RegistryRegisterParams_Jwk = TypedDict("RegistryRegisterParams_Jwk", {
     "x": str,
 })
 RegistryRegisterParams = TypedDict("RegistryRegisterParams", {
+    "any_cluster": NotRequired[bool],  # The proof has * as its cluster.
+    "any_operator": NotRequired[bool],  # The proof has * as its operator.
     "id": str,  # The new principal's id; never freed.
-    "jwk": RegistryRegisterParams_Jwk,  # Its Ed25519 public key (RFC 8037).
+    "jwk": NotRequired[RegistryRegisterParams_Jwk],  # Its Ed25519 public key (RFC 8037). Without one, it signs only with the devices that invitations enrol.
     "kind": Literal['agent', 'human'],
     "name": NotRequired[str],  # Display name.
-    "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk, operator}: the genesis hash, id and jwk as given here, and the operator who signs the action.
+    "owner": NotRequired[str],  # For an agent: a human of the same operator. Revoking that person revokes the agent.
+    "proof": NotRequired[str],  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk, operator}: the genesis hash, id and jwk as given here, and the operator who registers it.
 })
 RegistryRegisterResult = TypedDict("RegistryRegisterResult", {
     "id": str,
-    "kid": str,
+    "kid": str,  # Empty if it was registered without a key.
     "kind": str,
     "name": NotRequired[str],
     "operator": str,
+    "owner": NotRequired[str],
 })
 RegistryRevokeParams = TypedDict("RegistryRevokeParams", {
     "id": str,
@@ -5524,6 +6770,7 @@ RegistryRotateParams_Jwk = TypedDict("RegistryRotateParams_Jwk", {
     "x": str,
 })
 RegistryRotateParams = TypedDict("RegistryRotateParams", {
+    "any_cluster": NotRequired[bool],  # The proof has * as its cluster.
     "id": str,
     "jwk": RegistryRotateParams_Jwk,  # The new Ed25519 public key (RFC 8037).
     "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}.
@@ -5532,6 +6779,81 @@ RegistryRotateResult = TypedDict("RegistryRotateResult", {
     "id": str,
     "kid": str,
     "previous": NotRequired[str],
+})
+RegistrySetDomainParams_Record_Acp = TypedDict("RegistrySetDomainParams_Record_Acp", {
+    "clearances": NotRequired[Mapping[str, int]],  # The highest classification that each principal may read; 0 by default.
+    "escalate": NotRequired[str],  # Id of a policy that escalates every proposal to a human.
+    "grace_ms": NotRequired[int],  # Milliseconds after expires_at during which responses are still accepted.
+    "hypotheses": NotRequired[Literal['auto', 'respond']],  # When hypotheses resolve: on submission (auto) or after one response (respond).
+    "levels": NotRequired[Sequence[str]],  # Names of the classification levels, starting at level 0.
+    "responsible": NotRequired[Sequence[str]],  # If set, only these humans may resolve escalations.
+})
+RegistrySetDomainParams_Record_Change_GroupsItem = TypedDict("RegistrySetDomainParams_Record_Change_GroupsItem", {
+    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
+    "members": NotRequired[Mapping[str, str]],  # The principals, each with the origin that their signing key must have.
+    "need": int,
+})
+RegistrySetDomainParams_Record_Change = TypedDict("RegistrySetDomainParams_Record_Change", {
+    "emergency": NotRequired[Mapping[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key.
+    "groups": Sequence[RegistrySetDomainParams_Record_Change_GroupsItem],  # Every group must give its approvals. An approver counts only in the first group that has them.
+    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
+    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
+    "reason": NotRequired[bool],  # Every yes must give a reason.
+    "standing": NotRequired[bool],  # Permits standing approvals.
+})
+RegistrySetDomainParams_Record_Rule_GroupsItem = TypedDict("RegistrySetDomainParams_Record_Rule_GroupsItem", {
+    "holders": NotRequired[str],  # Instead of members: all who have authority in this domain, which must lie within the claim.
+    "members": NotRequired[Mapping[str, str]],  # The principals, each with the origin that their signing key must have.
+    "need": int,
+})
+RegistrySetDomainParams_Record_Rule = TypedDict("RegistrySetDomainParams_Record_Rule", {
+    "emergency": NotRequired[Mapping[str, str]],  # Who may end a round alone in an emergency, each with the origin of their key.
+    "groups": Sequence[RegistrySetDomainParams_Record_Rule_GroupsItem],  # Every group must give its approvals. An approver counts only in the first group that has them.
+    "operators": NotRequired[int],  # How many different operators the approvers must belong to.
+    "owner": NotRequired[Literal['never', 'only']],  # never: neither the requester's owner nor that person's other agents count. only: nobody else counts.
+    "reason": NotRequired[bool],  # Every yes must give a reason.
+    "standing": NotRequired[bool],  # Permits standing approvals.
+})
+RegistrySetDomainParams_Record = TypedDict("RegistrySetDomainParams_Record", {
+    "acp": NotRequired[RegistrySetDomainParams_Record_Acp],  # Replaces the operators' ACP settings here.
+    "change": NotRequired[RegistrySetDomainParams_Record_Change],  # Who must agree to a change of this record; by default a majority of the owners, and the rule too if it has members.
+    "domain": str,  # A domain, or a domain and everything below it (acme.*). It must lie within a claim.
+    "owners": Sequence[str],  # The operators whose principals count where this record applies. A new owner must agree too.
+    "policy": NotRequired[str],  # A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes.
+    "readers": NotRequired[Literal['members', 'everybody']],  # Who may read the decisions under the rule; by default everybody.
+    "rule": NotRequired[RegistrySetDomainParams_Record_Rule],  # Who must approve a decision here. Without a rule, the owners' grants decide.
+})
+RegistrySetDomainParams = TypedDict("RegistrySetDomainParams", {
+    "previous": NotRequired[int],  # The version of the record that this one replaces. Omit it if the pattern has no record of its own.
+    "record": RegistrySetDomainParams_Record,
+})
+RegistrySetDomainResult_Version = TypedDict("RegistrySetDomainResult_Version", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
+RegistrySetDomainResult = TypedDict("RegistrySetDomainResult", {
+    "agreed": list[str] | None,  # Those who have sent this text and count.
+    "awaits": NotRequired[list[str]],  # Those whose agreement would help. Not all of them may be needed.
+    "by": str,  # The proposer.
+    "domain": str,  # The pattern of the record.
+    "done": bool,  # The record applies.
+    "expires_ms": int,
+    "sha256": str,  # Of the proposed record. It identifies the change.
+    "version": NotRequired[RegistrySetDomainResult_Version],  # Present once the record applies.
+})
+RegistrySharedParams = TypedDict("RegistrySharedParams", {
+    "stale": NotRequired[bool],
+})
+RegistrySharedResult_DomainsItem = TypedDict("RegistrySharedResult_DomainsItem", {
+    "operators": list[str] | None,  # Those whose principals have authority there, by this pattern or a wider one.
+    "pattern": str,
+})
+RegistrySharedResult = TypedDict("RegistrySharedResult", {
+    "confined": bool,  # A classified tool call is resolved only by people of its requester's operator, as from state-machine version 4.
+    "domains": list[RegistrySharedResult_DomainsItem] | None,
+    "omitted": NotRequired[int],  # How many further domains are shared.
 })
 RegistrySpareParams_Jwk = TypedDict("RegistrySpareParams_Jwk", {
     "crv": Literal['Ed25519'],
@@ -5543,14 +6865,23 @@ RegistrySpareParams = TypedDict("RegistrySpareParams", {
     "jwk": RegistrySpareParams_Jwk,  # The new Ed25519 public key (RFC 8037).
     "proof": str,  # Detached JWS by the new key, typ deliberd-proof, over the canonical JSON of {cluster, id, jwk}, where id is the principal.
 })
+RegistrySpareResult_Jwk = TypedDict("RegistrySpareResult_Jwk", {
+    "crv": Literal['Ed25519'],
+    "kid": NotRequired[str],  # RFC 7638 thumbprint
+    "kty": Literal['OKP'],
+    "x": str,
+})
 RegistrySpareResult = TypedDict("RegistrySpareResult", {
     "expires_ms": NotRequired[int],  # Absent for a device and a spare key.
     "id": str,  # The principal.
+    "installed_by": NotRequired[str],  # The operator that installed the origin. Only in registry.keys.
     "issuer": str,  # The key that signed the invitation or the delegation.
+    "jwk": NotRequired[RegistrySpareResult_Jwk],  # The public key. Only in registry.keys, from state-machine version 4.
     "kid": str,
     "name": NotRequired[str],
+    "origin": NotRequired[str],  # The nearest key that an operator has installed, among this key and those that it came from. Only in registry.keys.
     "role": Literal['invitation', 'device', 'delegation', 'spare'],
-    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign.
+    "scope": NotRequired[list[str]],  # The protocols whose actions a delegation may sign. For a device and its invitation: people, upgrade or both.
     "since_ms": int,
 })
 RegistryUngrantParams = TypedDict("RegistryUngrantParams", {
@@ -5577,6 +6908,14 @@ RegistryWantedResult_QuotasItem = TypedDict("RegistryWantedResult_QuotasItem", {
 })
 RegistryWantedResult = TypedDict("RegistryWantedResult", {
     "quotas": list[RegistryWantedResult_QuotasItem] | None,
+})
+RegistryWithdrawDomainParams = TypedDict("RegistryWithdrawDomainParams", {
+    "change": NotRequired[str],  # A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again.
+    "reset": NotRequired[str],  # A claim whose reset is pending. Only an owner that the new claim names can call it off.
+})
+RegistryWithdrawDomainResult = TypedDict("RegistryWithdrawDomainResult", {
+    "change": NotRequired[str],  # A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again.
+    "reset": NotRequired[str],  # A claim whose reset is pending. Only an owner that the new claim names can call it off.
 })
 RetentionPurgedParams = TypedDict("RetentionPurgedParams", {
     "erasure": int,  # The last erasure whose text is in none of the node's files.

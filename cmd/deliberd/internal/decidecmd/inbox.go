@@ -201,6 +201,9 @@ func (d *dialogue) answer(ctx context.Context, ask client.Ask) error {
 
 func (d *dialogue) choose(ctx context.Context, r request) error {
 	choices := r.choices()
+	if len(choices) == 0 && r.domain.reset != nil { // a notice
+		return nil
+	}
 	if len(choices) == 0 {
 		fmt.Fprintf(d.Out, "Answer it in the console, or with `%s`.\n", cmp.Or(d.Commands[r.Kind], "deliberd call "+r.Kind))
 		return nil
@@ -242,7 +245,8 @@ func (d *dialogue) send(ctx context.Context, r request, c choice) (err error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 	defer cancel()
-	if _, err := d.client.Do(ctx, r.Kind, c.body(reason)); err != nil {
+	body := c.body(reason)
+	if _, err := d.client.Do(ctx, r.kindOf(body), body); err != nil {
 		return err
 	}
 	fmt.Fprintf(d.Out, "Recorded: %s.", c.label)

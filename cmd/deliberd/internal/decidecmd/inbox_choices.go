@@ -73,7 +73,7 @@ func (r request) choices() []choice {
 	case string(agora.KindAcknowledge):
 		return []choice{{"k", "acknowledge", false, noReason, func(string) any { return agora.AcknowledgeBody{RoundID: id} }}}
 	}
-	return r.roundChoices()
+	return append(r.roundChoices(), r.domain.choices()...)
 }
 
 func (r request) voteChoices() []choice {

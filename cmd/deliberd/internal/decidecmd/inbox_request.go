@@ -36,6 +36,7 @@ type request struct {
 	rule       ruleContext
 	panel      *agora.PanelView
 	mayDeclare bool // an emergency
+	domain     domainRow
 }
 
 // isRound reports whether a row is about a Deliberatic round, and not about an amendment.
@@ -68,6 +69,9 @@ func (c ruleContext) needsReason() bool { return c.NeedsReason || c.ACPNeedsReas
 func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r request, err error) {
 	r.Ask = ask
 	r.From, r.offer = proposerOf(ask), offerOf(ctx, c, ask)
+	if err := r.readDomain(c.Me().ID); err != nil {
+		return r, err
+	}
 	action, recorded, err := r.readAction(ctx, c)
 	if err != nil || action == nil {
 		return r, err
@@ -166,6 +170,7 @@ func (r request) print(w io.Writer) {
 		fmt.Fprintf(&body, "  %s\n", toolcall.Escape(string(r.content)))
 	}
 	r.printRound(&body)
+	r.domain.print(&body)
 	fmt.Fprintf(w, "\n%s\n%s\n", head, &body)
 	deadline, why, caller := "", "", ""
 	if r.Deadline != 0 {

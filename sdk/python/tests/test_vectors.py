@@ -6,7 +6,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from deliberd import InputError, ProofError, Verifier, canonical
+from deliberd import InputError, ProofError, Verifier, canonical, require_approval
+from deliberd._keys import parse_keys
 
 JSON = st.recursive(
     st.none() | st.booleans() | st.integers() | st.floats() | st.text(), lambda v: st.lists(v) | st.dictionaries(st.text(), v)
@@ -77,3 +78,33 @@ def test_an_accepted_recovery_of_another_cluster_is_not_followed(vectors):
     record = next(link for link in vector["proof"]["links"] if not link["note"])["text"]["data"]["record"]
     record |= {"approvals": [], "operators": [], "epoch": record["epoch"] | {"cluster": "0" * 64}}
     assert verdict(vector | {"accept": [hashlib.sha256(canonical(record)).hexdigest()]}) == "wrong_proof"
+
+
+def test_approvals_are_judged_as_in_go(vectors):
+    def judged(vector):
+        try:
+            return require_approval(Verifier(vector["genesis"]).verify(vector["proof"]), **vector["demand"])
+        except (InputError, ProofError) as error:
+            return error.code
+
+    assert len(vectors["approvals"]) > 70
+    assert [(v["name"], judged(v)) for v in vectors["approvals"] if judged(v) != (v["code"] or v["counted"])] == []
+
+
+def test_keys_files_are_read_as_in_go(vectors):
+    def valid(text):
+        try:
+            return bool(parse_keys(text))
+        except InputError:
+            return False
+
+    assert len(vectors["keys"]) > 20
+    assert [v for v in vectors["keys"] if valid(v["text"]) != v["valid"]] == []
+
+
+@pytest.mark.parametrize("name", ["call", "call_sha256", "approvals", "approvers", "rule", "operators", "keys", "rules"])
+@pytest.mark.parametrize("unset", [None, "", 0, []])
+def test_an_unset_value_turns_no_check_off(vectors, name, unset):
+    vector = vectors["approvals"][0]
+    with pytest.raises(InputError):
+        require_approval(Verifier(vector["genesis"]).verify(vector["proof"]), **{name: unset})

@@ -3,10 +3,11 @@ import { scopeOf, shown } from "./arguments.js";
 import { canonical, hashOf } from "./canonical.js";
 import { DeliberdError, InputError, PendingError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { follow } from "./events.js";
+import { requireApproval, type ApprovalRecord, type Expected } from "./expected.js";
 import { Limit, sleep } from "./http.js";
 import { ulid } from "./keys.js";
 import type { Proof, Verified } from "./proof.js";
-import { termsOf, type Rule, type Terms } from "./rule.js";
+import { expectedOf, termsOf, type Rule, type Terms } from "./rule.js";
 import type { Session } from "./session.js";
 import type { AgoraGetResult, GateGetResult, GateHoldResult, GateUseResult } from "./types.js";
 
@@ -14,6 +15,8 @@ import type { AgoraGetResult, GateGetResult, GateHoldResult, GateUseResult } fro
 const proofTime = 15_000;
 /** Milliseconds for which one node's events are searched. */
 const searchTime = 5000;
+/** An approved round can never meet the rule after these. */
+const unmet = ["other_rule", "too_few_approvals", "too_few_operators"];
 
 export type Result = "ran" | "failed" | "unknown" | "not_run";
 
@@ -47,7 +50,7 @@ export interface Objection {
 export interface Decision {
   approved: boolean;
   /** standing: a standing approval has covered the call. */
-  outcome: "approved" | "rejected" | "vetoed" | "timed-out" | "standing";
+  outcome: "approved" | "rejected" | "vetoed" | "timed-out" | "standing" | "emergency";
   /** The Agora round. */
   subject: string;
   /** The call as the approvers saw it. */
@@ -59,7 +62,7 @@ export interface Decision {
 
 /** The fields that are read from agora.resolved, agora.voted, agora.vetoed and gate.used. */
 interface Data {
-  approval: { approved: boolean; approved_by: string[]; call_sha256: string; requester: string };
+  approval: ApprovalRecord;
   resolution: { outcome: Decision["outcome"] };
   dissent?: { agentId: string; kind: Objection["kind"] }[] | null;
   agentId: string;
@@ -78,7 +81,7 @@ export class Attempt {
   readonly #terms: Terms;
   readonly #call: Omit<Call, "id">;
   readonly #key: Promise<string>;
-  readonly #standing: boolean;
+  readonly #expected: Expected;
   readonly #waitMs: number;
   readonly #options: { signal?: AbortSignal | undefined; verify: true };
 
@@ -89,7 +92,7 @@ export class Attempt {
     if (!Object.values(names).every((name) => name && typeof name === "string")) throw new InputError("malformed", "tool, server and reason are not all strings", "correct the call");
     this.#call = { type: "tool_call", ...names, arguments: shown(args) };
     this.#key = hashOf(JSON.parse(canonical([this.#call, this.#terms, callId ?? null])));
-    [this.#standing, this.#waitMs, this.#options] = [rule.standing ?? true, waitMs, { signal, verify: true }];
+    [this.#expected, this.#waitMs, this.#options] = [expectedOf(rule, this.#terms), waitMs, { signal, verify: true }];
   }
 
   /** Without `consume`, a decision stays for the next attempt, and permits nothing unless its outcome is "standing". */
@@ -105,15 +108,19 @@ export class Attempt {
       if (error instanceof RefusedError && !error.outcomeUnknown) await tell(this.session, "gate.release", mine);
       throw error;
     });
-    let decision: Decision | undefined;
+    let decision: Decision;
     try {
       decision = await this.#await(call, hold.since, (hold.subject ? hold.expires_ms - stampMs : this.#terms.timeoutMs) + proofTime);
-    } finally {
-      if (!decision || !consume) await tell(this.session, "gate.release", mine); // the approvers see that nobody waits
+    } catch (error) {
+      // After gate.consume the next attempt opens a new request. After gate.release the approvers see that nobody waits.
+      if (consume && error instanceof ProofError && unmet.includes(error.code)) await tell(this.session, "gate.consume", { ...mine, approved: false });
+      else await tell(this.session, "gate.release", mine);
+      throw error;
     }
     // Only the proven response to this action lets the call run.
     if (consume && decision.approved) await this.session.act("gate.consume", { ...mine, approved: true }, this.#options);
     else if (consume) await tell(this.session, "gate.consume", { ...mine, approved: false });
+    else await tell(this.session, "gate.release", mine);
     return decision;
   }
 
@@ -171,7 +178,7 @@ export class Attempt {
   /** Returns the decision if a standing approval covers the call. Otherwise the approvers are offered one. */
   async #useStanding(): Promise<Decision | undefined> {
     const [scope, call] = [scopeOf(this.#call.arguments), { ...this.#call, id: this.#id }];
-    if (!this.#standing || !scope) return undefined;
+    if (!this.#expected.standing || !scope) return undefined;
     const offer = { run: this.session.run, parts: [scope], scopes: [scope], timeout_ms: this.#terms.timeoutMs };
     const body = { ...offer, call, terms_sha256: await hashOf(this.#terms, "agora.propose "), hold: await this.#key };
     const used = await this.session.act<GateUseResult>("gate.use", body, this.#options).catch((error: unknown) => {
@@ -207,11 +214,10 @@ export class Attempt {
   }
 
   async #decision(call: Call, subject: string, end: Verified, outcome: Decision["outcome"], objections: Objection[]): Promise<Decision> {
-    const { approved, approved_by: approvedBy, call_sha256, requester } = dataOf(end).approval;
+    const { approved: regularly, approved_by, emergency, call_sha256, requester } = dataOf(end).approval;
     if (requester !== this.#me || call_sha256 !== (await hashOf(call))) throw new ProofError("other_call", "the proof is about another call", "do not carry out the call");
-    if (approved && this.#terms.voters.filter((id) => approvedBy.includes(id)).length < this.#terms.approvals) {
-      throw new ProofError("too_few_approvals", "too few of the rule's approvers have approved", "do not carry out the call");
-    }
+    const approved = regularly || Boolean(emergency && this.#expected.emergency);
+    const approvedBy = approved ? await requireApproval(end, { ...this.#expected, call }) : (approved_by ?? []);
     return { approved, outcome, subject, call, approvedBy, objections, proof: end.proof };
   }
 }

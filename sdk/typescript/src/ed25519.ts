@@ -23,6 +23,12 @@ export async function verifiesZip215(key: Bytes, message: Bytes, signature: Byte
   return ([0, 1] as const).every((i) => mod(left[i] * right[2] - right[i] * left[2]) === 0n);
 }
 
+/** Whether a key is a point of large order, in its one encoding. Anybody could sign for a point of small order. */
+export function isPublicKey(key: Bytes): boolean {
+  const point = decode(key);
+  return point !== undefined && point[1] < P && times(8n, point)[0] !== 0n;
+}
+
 const littleEndian = (bytes: Bytes) => BigInt(`0x0${toHex(bytes.toReversed())}`);
 
 const mod = (n: bigint) => ((n % P) + P) % P;

@@ -9,7 +9,8 @@ export class NotApprovedError extends DeliberdError {
 
   constructor(readonly decision: Decision) {
     const objections = decision.objections.map(({ by, kind, reason }) => `; ${by}: ${kind}${reason && `, ${JSON.stringify(reason)}`}`).join("");
-    const fix = objections ? "do not repeat this call or work around it; meet the objections" : "call again when the approvers can answer";
+    let fix = objections ? "do not repeat this call or work around it; meet the objections" : "call again when the approvers can answer";
+    if (decision.outcome === "emergency") fix = "have it approved under its rule, or accept emergencies with emergency: true";
     super("not_approved", `the call of ${decision.call.tool} was not approved: ${decision.outcome}${objections}`, fix);
   }
 }

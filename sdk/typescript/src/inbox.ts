@@ -1,8 +1,9 @@
 // An agent's pending requests. See docs/reference/agents.md for their kinds and answers.
 import { InputError, RefusedError, UnavailableError } from "./errors.js";
 import { sleep } from "./http.js";
+import { see, seenSince, type Seen } from "./seen.js";
 import type { Answer, Session } from "./session.js";
-import type { AcpGetResult, AgentInboxResult, AgoraGetResult, DeliberaticGetResult } from "./types.js";
+import type { AcpGetResult, AgentInboxResult, AgoraGetResult, DeliberaticGetResult, MembershipMembersResult } from "./types.js";
 
 /** By protocol: the query for the details, the field that names the subject, and the kinds that can answer. A node has no say in those. */
 const forms = [
@@ -73,22 +74,25 @@ export async function* requests(session: Session, { wait = true, signal }: Inbox
     if (!ask) continue;
     const [asked, state] = [ask, progress.get(idOf(ask)) ?? { answers: 0 }];
     state.left = revisionOf(ask);
+    const { call, context, fields } = await see(ask, details);
     const answer: Request["answer"] = async (body = {}, kind = asked.kind) => {
-      const answered = await send(session, asked, kind, body, signal);
+      const answered = await send(session, { ...asked, fields }, kind, body, signal);
       if (answered) Object.assign(state, { answers: state.answers + 1, left: undefined });
       return answered;
     };
-    const { kind, subject, title, from: sender = "", deadline_ms: deadlineMs, call, context } = ask;
+    const { kind, subject, title, from: sender = "", deadline_ms: deadlineMs } = ask;
     yield { kind, subject, title, sender, deadlineMs, call, context, details, answer } as Request;
   }
 }
 
-async function send(session: Session, ask: Ask, kind: string, body: object, signal?: AbortSignal): Promise<Answer | undefined> {
+async function send(session: Session, ask: Ask & Pick<Seen<unknown>, "fields">, kind: string, body: object, signal?: AbortSignal): Promise<Answer | undefined> {
   const form = formOf(kind);
   if (!form || form !== formOf(ask.kind)) throw new InputError("not_asked", `${kind} does not answer a request for ${ask.kind}`, "use a kind of the same protocol");
   // A confirmation is bound to the outcome that the agent has seen.
   const { winner, outcome_hash } = Object(ask.context) as Record<string, unknown>;
   const fixed = { [form.field]: ask.subject, ...(kind === "deliberatic.confirm" && { winner, outcome_hash }) };
+  const named = ask.fields(kind, { ...body, ...fixed });
+  if (named && (await session.query<MembershipMembersResult>("membership.members", {}, { signal })).fsm_version >= seenSince) Object.assign(fixed, named);
   try {
     return await session.act(kind, { ...body, ...fixed }, { signal });
   } catch (error) {

@@ -3,6 +3,7 @@ export { canonical } from "./canonical.js";
 export { Client, type ClientOptions } from "./client.js";
 export { DeliberdError, InputError, PendingError, ProofError, RefusedError, UnavailableError } from "./errors.js";
 export type { EventOptions } from "./events.js";
+export { requireApproval, type Expected } from "./expected.js";
 export { NotApprovedError } from "./guard.js";
 export type { InboxOptions, Request } from "./inbox.js";
 export type { Action, Signer } from "./keys.js";

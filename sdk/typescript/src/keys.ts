@@ -32,7 +32,8 @@ export interface Signer {
 
 type KeyPair = Pick<Signer, "jwk" | "key">;
 
-const thumbprint = async (x: string) => toBase64(await sha256(utf8(canonical({ crv: "Ed25519", kty: "OKP", x }))));
+/** The RFC 7638 thumbprint of a public key. */
+export const thumbprint = async (x: string): Promise<string> => toBase64(await sha256(utf8(canonical({ crv: "Ed25519", kty: "OKP", x }))));
 
 async function pair(key: CryptoKey, exportable: CryptoKey): Promise<KeyPair> {
   const { x = "" } = await crypto.subtle.exportKey("jwk", exportable);

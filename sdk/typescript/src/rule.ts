@@ -1,9 +1,12 @@
 import { InputError } from "./errors.js";
+import { validate, type Expected } from "./expected.js";
 
 /** Who decides on a call. */
 export interface Rule {
-  approvers: readonly string[];
-  /** The yes votes that the call needs; more than half of the approvers by default. */
+  approvers?: readonly string[];
+  /** Instead of approvers: the members of this domain's rule decide, or without a rule its grant holders. */
+  domain?: string;
+  /** The yes votes that the call needs; more than half of the approvers by default, and in a domain what its rule asks for. */
   approvals?: number;
   vetoers?: readonly string[];
   /** The time within which the call must be decided, and may be continued: an hour by default, 7 days at most. */
@@ -12,19 +15,29 @@ export interface Rule {
   reason?: string;
   /** Names the program to the approvers; the identity's id by default. */
   server?: string;
-  /** Whether the approvers may also allow calls like this one; true by default. */
+  /** Whether the approvers may also allow calls like this one; true by default, unless there are keys. */
   standing?: boolean;
+  /** DOMAIN or DOMAIN@VERSION: the record whose rule must decide, without a reset since that version. */
+  rule?: string;
+  /** The number of different operators that the proof must show among the approvers. */
+  operators?: number;
+  /** The content of a keys file. Only a yes that one of its keys has signed for the call counts. */
+  keys?: string;
+  /** Whether one member's emergency permits the call too; false by default. */
+  emergency?: boolean;
 }
 
 /** The body of agora.propose without the call. */
 export interface Terms {
-  voters: string[];
+  voters?: string[];
+  domain?: string;
   approvals: number;
   timeoutMs: number;
   vetoers?: string[];
 }
 
-const options = ["approvers", "approvals", "vetoers", "timeoutMs", "reason", "server", "standing"];
+const demands = ["rule", "operators", "keys", "emergency"];
+const options = ["approvers", "domain", "approvals", "vetoers", "timeoutMs", "reason", "server", "standing", ...demands];
 const week = 7 * 24 * 3600_000;
 
 const invalid = (message: string) => new InputError("bad_rule", message, 'give a rule such as { approvers: ["ada", "ben"], approvals: 2 }');
@@ -41,7 +54,23 @@ export function termsOf(rule: Rule, requester: string): Terms {
   const [voters, vetoers] = [ids(rule.approvers), ids(rule.vetoers)];
   const { approvals = Math.floor(voters.length / 2) + 1, timeoutMs = 3600_000, standing = true } = rule;
   if (voters.includes(requester)) throw invalid(`${requester} is this program's identity, and cannot approve its own calls`);
-  if (!Number.isInteger(approvals) || approvals < 1 || approvals > voters.length) throw invalid(`${voters.length} approvers cannot give ${approvals} approvals`);
+  const { domain } = rule;
+  if (domain !== undefined && (rule.approvers || !domain || typeof domain !== "string")) throw invalid("give either approvers, or the name of a domain");
+  if (rule.rule && !domain) throw invalid("only a call in a domain can follow a rule; give domain too");
+  if (rule.keys && domain && !rule.approvals) throw invalid("with keys, give approvals too, because the number is not taken from the nodes");
+  if (!Number.isInteger(approvals) || approvals < 1 || (!domain && approvals > voters.length)) throw invalid(`${voters.length} approvers cannot give ${approvals} approvals`);
   if (!(timeoutMs >= 1000 && timeoutMs <= week) || typeof standing !== "boolean") throw invalid("timeoutMs is a number from 1000 to 604800000 (7 days), and standing is true or false");
-  return { voters, approvals, timeoutMs: Math.round(timeoutMs), ...(vetoers.length > 0 && { vetoers }) };
+  const terms = { ...(domain ? { domain } : { voters }), approvals, timeoutMs: Math.round(timeoutMs), ...(vetoers.length > 0 && { vetoers }) };
+  try {
+    validate({ ...expectedOf(rule, terms), call: {} });
+  } catch (error) {
+    throw error instanceof InputError ? new InputError("bad_rule", error.message, error.fix) : error;
+  }
+  return terms;
+}
+
+/** What the proof of a call must show, apart from the call. */
+export function expectedOf(rule: Rule, { voters, approvals }: Terms): Expected {
+  const demanded = Object.fromEntries(Object.entries(rule).filter(([name]) => demands.includes(name)));
+  return { ...demanded, ...(voters && { approvers: voters }), approvals, standing: rule.standing ?? !rule.keys };
 }

@@ -5,8 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { canonical, InputError, ProofError, Verifier } from "deliberd";
+import { canonical, InputError, ProofError, requireApproval, Verifier } from "deliberd";
 import fc from "fast-check";
+import { parseKeys } from "../dist/approvers.js";
 
 /** What the Go verifier says about valid and damaged inputs. */
 function load() {
@@ -82,4 +83,29 @@ test("a verifier takes the text of files, and not their names", async () => {
   const { genesis, proof, want } = vectors.proofs.find(({ code }) => !code);
   assert.equal((await (await Verifier.create(JSON.stringify(genesis))).verify(Buffer.from(JSON.stringify(proof)))).epoch, want.epoch);
   await assert.rejects(Verifier.create("genesis.json"), { code: "malformed", fix: /not its name/ });
+});
+
+const verified = async ({ genesis, proof }) => (await Verifier.create(genesis)).verify(proof);
+
+test("approvals are judged as in Go", async () => {
+  assert.ok(vectors.approvals.length > 70);
+  for (const vector of vectors.approvals) {
+    const got = await requireApproval(await verified(vector), vector.demand).catch((error) => error.code);
+    assert.deepEqual(got, vector.code || vector.counted, vector.name);
+  }
+});
+
+test("keys files are read as in Go", () => {
+  assert.ok(vectors.keys.length > 20);
+  for (const { text, valid } of vectors.keys) {
+    if (valid) assert.ok(parseKeys(text).length > 0);
+    else assert.throws(() => parseKeys(text), InputError, text);
+  }
+});
+
+test("an unset value turns no check off", async () => {
+  const approved = await verified(vectors.approvals[0]);
+  for (const name of ["call", "callSha256", "approvals", "approvers", "rule", "operators", "keys", "rules"]) {
+    for (const unset of [undefined, null, "", 0, []]) await assert.rejects(requireApproval(approved, { [name]: unset }), InputError, name);
+  }
 });

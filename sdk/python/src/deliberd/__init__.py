@@ -1,13 +1,15 @@
 """Ask a deliberd cluster for approvals, take part in its decisions, and verify its proofs."""
 
-from ._approval import Decision, Objection, Rule
+from ._approval import Decision, Objection
 from ._canonical import canonical
 from ._client import AsyncClient, Client
 from ._errors import DeliberdError, InputError, NotApprovedError, PendingError, ProofError, RefusedError, UnavailableError
 from ._events import Event
+from ._expected import Expected, require_approval
 from ._identity import Identity
 from ._inbox import AsyncRequest, Request
 from ._proof import Verified, Verifier
+from ._rule import Rule
 from ._session import Answer
 
 __all__ = [
@@ -18,6 +20,7 @@ __all__ = [
     "Decision",
     "DeliberdError",
     "Event",
+    "Expected",
     "Identity",
     "InputError",
     "NotApprovedError",
@@ -31,4 +34,5 @@ __all__ = [
     "Verified",
     "Verifier",
     "canonical",
+    "require_approval",
 ]

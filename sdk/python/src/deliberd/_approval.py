@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import copy
 import json
 import math
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from contextlib import aclosing, suppress
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
@@ -25,31 +26,14 @@ from ._errors import (
 from ._events import follow, log
 from ._identity import ulid
 from ._proof import Json, Verified
+from ._rule import Rule, offers_standing, requirement_of, terms_of
 from ._session import Session
-from ._typing import NotRequired, TypedDict
 
 PROOF_TIME = 15  # seconds beyond a request's timeout, to prove what was decided at its end
 SEARCH_TIME = 5  # seconds for which one node's events are searched
-WEEK = 7 * 24 * 3600
+UNMET = ("other_rule", "too_few_approvals", "too_few_operators")  # an approved round can never meet the rule after these
 
 Result = Literal["ran", "failed", "unknown", "not_run"]
-
-
-class Rule(TypedDict):
-    """Who decides on a call."""
-
-    approvers: Sequence[str]
-    approvals: NotRequired[int]
-    """The yes votes that the call needs; more than half of the approvers by default."""
-    vetoers: NotRequired[Sequence[str]]
-    timeout: NotRequired[float]
-    """Seconds within which the call must be decided, and may be continued: an hour by default, 7 days at most."""
-    reason: NotRequired[str]
-    """Tells the approvers why they are asked."""
-    server: NotRequired[str]
-    """Names the program to the approvers; the identity's id by default."""
-    standing: NotRequired[bool]
-    """Whether the approvers may also allow calls like this one; true by default."""
 
 
 @dataclass(frozen=True)
@@ -66,7 +50,7 @@ class Decision:
 
     approved: bool
     outcome: str
-    """approved, rejected, vetoed or timed-out; standing if a standing approval has covered the call."""
+    """approved, rejected, vetoed, timed-out or emergency; standing if a standing approval has covered the call."""
     subject: str
     """The Agora round."""
     call: dict[str, Any]
@@ -86,31 +70,11 @@ class Decision:
             f"; {o.by}: {o.kind}" + (f", {json.dumps(o.reason, ensure_ascii=False)}" if o.reason else "") for o in self.objections
         )
         fix = "do not repeat this call or work around it; meet the objections" if objections else "call again when the approvers can answer"
+        if self.outcome == "emergency":
+            fix = "have it approved under its rule, or accept emergencies with emergency=True"
         error = NotApprovedError("not_approved", f"the call of {self.call['tool']} was not approved: {self.outcome}{objections}", fix)
         error.decision = self
         raise error
-
-
-def terms_of(rule: Rule, requester: str) -> dict[str, Any]:
-    """The body of agora.propose without the call. Raises InputError for a rule that no call could meet."""
-
-    def invalid(message: str) -> InputError:
-        return InputError("bad_rule", message, 'give a rule such as approvers=["ada", "ben"], approvals=2')
-
-    if unknown := rule.keys() - Rule.__annotations__.keys():
-        raise invalid(f"a rule has no option {min(unknown)}")
-    names = rule.get("approvers", ()), rule.get("vetoers", ())
-    if not all(isinstance(listed, list | tuple | set) and all(isinstance(name, str) for name in listed) for listed in names):
-        raise invalid("approvers and vetoers are lists of ids")
-    voters, vetoers = (sorted(set(listed)) for listed in names)
-    approvals, timeout = rule.get("approvals", len(voters) // 2 + 1), rule.get("timeout", 3600)
-    if requester in voters:
-        raise invalid(f"{requester} is this program's identity, and cannot approve its own calls")
-    if type(approvals) is not int or not 1 <= approvals <= len(voters):
-        raise invalid(f"{len(voters)} approvers cannot give {approvals!r} approvals")
-    if not isinstance(timeout, int | float) or not 1 <= timeout <= WEEK or not isinstance(rule.get("standing", True), bool):
-        raise invalid("timeout is a number of seconds from 1 to 604800 (7 days), and standing is true or false")
-    return {"voters": voters, "approvals": approvals, "timeoutMs": round(timeout * 1000)} | ({"vetoers": vetoers} if vetoers else {})
 
 
 class Attempt:
@@ -118,7 +82,8 @@ class Attempt:
 
     def __init__(self, session: Session, tool: str, arguments: Json, rule: Rule, call_id: str | None) -> None:
         self.session, self.me, self.id = session, session.identity.id, ulid()
-        self.terms, self.standing = terms_of(rule, self.me), rule.get("standing", True)
+        self.terms, self.standing = terms_of(rule, self.me), offers_standing(rule)
+        self.rule = copy.deepcopy(rule)
         names = {"server": rule.get("server", self.me), "tool": tool} | ({"reason": rule["reason"]} if rule.get("reason") else {})
         if not all(isinstance(name, str) and name for name in names.values()):
             raise InputError("malformed", "tool, server and reason are not all strings", "correct the call")
@@ -143,8 +108,11 @@ class Attempt:
         try:
             left = hold["expires_ms"] - held.stamp_ms if hold.get("subject") else self.terms["timeoutMs"]
             decision = await self._await(call, hold["since"], left / 1000 + PROOF_TIME, math.inf if wait is None else wait)
-        except BaseException:
-            await _tell(self.session, "gate.release", mine)  # the approvers see that nobody waits
+        except BaseException as error:
+            if consume and isinstance(error, ProofError) and error.code in UNMET:  # the next attempt opens a new request
+                await _tell(self.session, "gate.consume", mine | {"approved": False})
+            else:  # the approvers see that nobody waits
+                await _tell(self.session, "gate.release", mine)
             raise
         if consume and decision.approved:  # only the proven response to this action lets the call run
             await self.session.act("gate.consume", mine | {"approved": True}, verify=True)
@@ -251,12 +219,11 @@ class Attempt:
     def _decision(self, call: dict[str, Any], end: Verified, outcome: str, objections: list[Objection]) -> Decision:
         event = end.event or {}
         record = event["data"]["approval"]
-        enough = len(set(record["approved_by"]) & set(self.terms["voters"])) >= self.terms["approvals"]
         if (record["requester"], record["call_sha256"]) != (self.me, hash_of(call)):
             raise ProofError("other_call", "the proof is about another call", "do not carry out the call")
-        if record["approved"] and not enough:
-            raise ProofError("too_few_approvals", "too few of the rule's approvers have approved", "do not carry out the call")
-        return Decision(record["approved"], outcome, event["subject"], call, record["approved_by"], objections, end.proof)
+        approved = bool(record["approved"] or record.get("emergency") and self.rule.get("emergency"))
+        by = requirement_of(self.rule, self.terms, hash_of(call)).check(end) if approved else record["approved_by"]
+        return Decision(approved, outcome, event["subject"], call, by, objections, end.proof)
 
 
 async def report(session: Session, decision: Decision, result: Result) -> None:

@@ -7,7 +7,7 @@ from collections.abc import AsyncGenerator, Callable, Collection, Iterator, Mapp
 from typing import Any
 
 from . import _approval, _events, _inbox, _settings
-from ._approval import Decision, Result, Rule
+from ._approval import Decision, Result
 from ._errors import InputError
 from ._events import Event
 from ._guard import F, guard
@@ -15,6 +15,7 @@ from ._identity import Identity
 from ._inbox import AsyncRequest, Request
 from ._methods import AsyncMethods, Methods
 from ._proof import Verified
+from ._rule import Rule
 from ._session import Answer, Session, State
 from ._transport import Blocking, Concurrent, finish, iterate
 from ._typing import Self, Unpack

@@ -33,6 +33,12 @@ def verifies_zip215(key: bytes, message: bytes, signature: bytes) -> bool:
     return all((left[i] * right[2] - right[i] * left[2]) % P == 0 for i in (0, 1))
 
 
+def is_public_key(key: bytes) -> bool:
+    """Whether a key is a point of large order, in its one encoding. Anybody could sign for a point of small order."""
+    point = _decode(key)
+    return point is not None and point[1] < P and _times(8, point)[0] % P != 0
+
+
 def _decode(data: bytes) -> Point | None:
     sign, y = divmod(int.from_bytes(data, "little"), 2**255)
     square = (y * y - 1) * pow(D * y * y + 1, -1, P) % P

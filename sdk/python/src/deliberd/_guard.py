@@ -8,8 +8,9 @@ import inspect
 from collections.abc import Awaitable, Callable, Collection
 from typing import Any, TypeVar, cast
 
-from ._approval import Attempt, Rule, report, terms_of
+from ._approval import Attempt, report
 from ._errors import InputError
+from ._rule import Rule, terms_of
 from ._session import Session
 from ._transport import finish
 

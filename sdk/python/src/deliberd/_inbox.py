@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 from ._errors import InputError, RefusedError, UnavailableError
 from ._events import log
 from ._proof import Json
+from ._seen import SINCE, Seen
 from ._session import Answer, Session
 from ._transport import finish
 
@@ -34,6 +35,7 @@ class _Request:
     details: Any = field(repr=False)
     """The whole round or proposal."""
     _session: Session = field(repr=False)
+    _seen: Seen | None = field(default=None, repr=False)
     _answered: bool = field(default=False, repr=False)
 
     async def _answer(self, kind: str | None, body: Json) -> Answer[Any] | None:
@@ -46,6 +48,9 @@ class _Request:
         fixed = {FORMS[protocol][1]: self.subject}
         if kind == "deliberatic.confirm":  # bound to the outcome that the agent has seen
             fixed |= {name: self.context[name] for name in ("winner", "outcome_hash") if name in self.context}
+        named = self._seen.fields(kind, {**body, **fixed}) if self._seen else {}
+        if named and (await self._session.query("membership.members", {}))["fsm_version"] >= SINCE:
+            fixed |= named
         try:
             answer = await self._session.act(kind, {**body, **fixed})
         except RefusedError as error:
@@ -119,8 +124,9 @@ async def requests(session: Session, make: type[R], wait: bool) -> AsyncGenerato
             log.warning("the inbox cannot be read, and will be tried again: %s", error)
             await session.transport.sleep(1)
             continue
-        shown = ask.get("from", ""), ask.get("deadline_ms"), ask.get("call"), ask.get("context")
-        request = make(ask["kind"], ask["subject"], ask["title"], *shown, details, session)
+        seen = Seen(ask, details)
+        shown = ask.get("from", ""), ask.get("deadline_ms"), seen.call, seen.context
+        request = make(ask["kind"], ask["subject"], ask["title"], *shown, details, session, seen)
         yield request
         answers[revision[:3]] += request._answered
         if not request._answered:

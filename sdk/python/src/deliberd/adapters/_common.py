@@ -6,9 +6,10 @@ import copy
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import Any, TypeVar
 
-from .._approval import Attempt, Decision, Rule, report, terms_of
+from .._approval import Attempt, Decision, report
 from .._client import AsyncClient, Client
 from .._errors import InputError, NotApprovedError, PendingError
+from .._rule import Rule, terms_of
 from .._session import Session
 
 T = TypeVar("T")

@@ -14,9 +14,9 @@ from langgraph.graph import END
 from langgraph.prebuilt.tool_node import ToolCallRequest, ToolNode
 from langgraph.types import Command, Send, interrupt
 
-from .._approval import Rule
 from .._client import AsyncClient, Client
 from .._errors import InputError, PendingError
+from .._rule import Rule
 from .._session import Session
 from .._transport import finish
 from ._common import Policy, carry_out

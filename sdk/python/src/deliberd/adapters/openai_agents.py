@@ -12,9 +12,10 @@ from typing import Any, TypeVar
 from agents import FunctionTool, RunState, Tool, ToolGuardrailFunctionOutput, ToolInputGuardrail, ToolInputGuardrailData
 from agents.tool_context import ToolContext
 
-from .._approval import Decision, Rule
+from .._approval import Decision
 from .._client import AsyncClient, Client
 from .._errors import InputError, PendingError
+from .._rule import Rule
 from ._common import Policy, carry_out
 
 __all__ = ["Approvals"]

@@ -12,9 +12,9 @@ from pydantic_ai.capabilities import AbstractCapability, CapabilityOrdering
 from pydantic_ai.messages import ModelMessage, ModelResponse
 from pydantic_ai.toolsets import AbstractToolset, ToolsetTool, WrapperToolset
 
-from .._approval import Rule
 from .._client import AsyncClient, Client
 from .._errors import PendingError
+from .._rule import Rule
 from ._common import Policy, carry_out
 
 __all__ = ["Approvals"]

@@ -1,0 +1,82 @@
+"""Who decides on a call, and what its proof must show."""
+
+from collections.abc import Sequence
+from typing import Any, cast
+
+from ._errors import InputError
+from ._expected import Expected, Requirement
+from ._typing import NotRequired, TypedDict
+
+WEEK = 7 * 24 * 3600
+
+
+class Rule(TypedDict):
+    """Who decides on a call."""
+
+    approvers: NotRequired[Sequence[str]]
+    domain: NotRequired[str]
+    """Instead of approvers: the members of this domain's rule decide, or without a rule its grant holders."""
+    approvals: NotRequired[int]
+    """The yes votes that the call needs; more than half of the approvers by default, and in a domain what its rule asks for."""
+    vetoers: NotRequired[Sequence[str]]
+    timeout: NotRequired[float]
+    """Seconds within which the call must be decided, and may be continued: an hour by default, 7 days at most."""
+    reason: NotRequired[str]
+    """Tells the approvers why they are asked."""
+    server: NotRequired[str]
+    """Names the program to the approvers; the identity's id by default."""
+    standing: NotRequired[bool]
+    """Whether the approvers may also allow calls like this one; true by default, unless there are keys."""
+    rule: NotRequired[str]
+    """DOMAIN or DOMAIN@VERSION: the record whose rule must decide, without a reset since that version."""
+    operators: NotRequired[int]
+    """The number of different operators that the proof must show among the approvers."""
+    keys: NotRequired[str]
+    """The content of a keys file. Only a yes that one of its keys has signed for the call counts."""
+    emergency: NotRequired[bool]
+    """Whether one member's emergency permits the call too; false by default."""
+
+
+def terms_of(rule: Rule, requester: str) -> dict[str, Any]:
+    """The body of agora.propose without the call. Raises InputError for a rule that no call could meet."""
+
+    def invalid(message: str) -> InputError:
+        return InputError("bad_rule", message, 'give a rule such as approvers=["ada", "ben"], approvals=2')
+
+    if unknown := rule.keys() - Rule.__annotations__.keys():
+        raise invalid(f"a rule has no option {min(unknown)}")
+    names = rule.get("approvers", ()), rule.get("vetoers", ())
+    if not all(isinstance(listed, list | tuple | set) and all(isinstance(name, str) for name in listed) for listed in names):
+        raise invalid("approvers and vetoers are lists of ids")
+    voters, vetoers = (sorted(set(listed)) for listed in names)
+    approvals, timeout = rule.get("approvals", len(voters) // 2 + 1), rule.get("timeout", 3600)
+    if requester in voters:
+        raise invalid(f"{requester} is this program's identity, and cannot approve its own calls")
+    if "domain" in rule and ("approvers" in rule or not isinstance(rule["domain"], str) or not rule["domain"]):
+        raise invalid("give either approvers, or the name of a domain")
+    if "rule" in rule and "domain" not in rule:
+        raise invalid("only a call in a domain can follow a rule; give domain too")
+    if "keys" in rule and "domain" in rule and "approvals" not in rule:
+        raise invalid("with keys, give approvals too, because the number is not taken from the nodes")
+    if type(approvals) is not int or approvals < 1 or "domain" not in rule and approvals > len(voters):
+        raise invalid(f"{len(voters)} approvers cannot give {approvals!r} approvals")
+    if not isinstance(timeout, int | float) or not 1 <= timeout <= WEEK or not isinstance(rule.get("standing", True), bool):
+        raise invalid("timeout is a number of seconds from 1 to 604800 (7 days), and standing is true or false")
+    terms: dict[str, Any] = {"domain": rule["domain"]} if "domain" in rule else {"voters": voters}
+    terms |= {"approvals": approvals, "timeoutMs": round(timeout * 1000)} | ({"vetoers": vetoers} if vetoers else {})
+    try:
+        requirement_of(rule, terms, "0" * 64)
+    except InputError as error:
+        raise InputError("bad_rule", error.message, error.fix) from None
+    return terms
+
+
+def offers_standing(rule: Rule) -> bool:
+    return rule.get("standing", "keys" not in rule)
+
+
+def requirement_of(rule: Rule, terms: dict[str, Any], call_sha256: str) -> Requirement:
+    """What the proof of a call must show."""
+    expected = {name: value for name, value in rule.items() if name in ("rule", "operators", "keys", "emergency")}
+    expected |= {"call_sha256": call_sha256, "approvals": terms["approvals"], "standing": offers_standing(rule)}
+    return Requirement(cast(Expected, expected | ({"approvers": terms["voters"]} if "voters" in terms else {})))

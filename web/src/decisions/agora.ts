@@ -21,6 +21,10 @@ function open(view: AgoraView, gated: boolean): Standing {
   const vetoers = proposal.vetoers?.filter((who) => who !== view.proposerId) ?? [];
   const veto = vetoers.length > 0 ? " A veto stops it." : "";
   const some = (n: number) => (tally.votersRegistered === 1 ? "its one voter" : `${number(n)} of ${count(tally.votersRegistered, "voter")}`);
+  if (view.panel) {
+    const yes = view.panel.groups.flatMap((group) => group.approvedBy);
+    return { headline: awaitingApprovals(yes.length + view.panel.missing, yes), more: `${gated ? "The call runs" : "It passes"} once the rule of its domain is met.${veto}` };
+  }
   // A tool call with a quorum needs as many approvals, and its requester's does not count.
   const needed = proposal.approvals ?? (gated ? votesNeeded : undefined);
   if (needed) {
@@ -37,10 +41,15 @@ function open(view: AgoraView, gated: boolean): Standing {
 
 export function agoraStanding(view: AgoraView, gated: boolean): Standing {
   if (!view.resolution) return open(view, gated);
-  const { outcome, veto } = view.resolution;
+  const { outcome, veto, emergency } = view.resolution;
   const [yes, no] = [whoChose(view, "yes"), whoChose(view, "no")];
   const { approvals } = view.proposal;
-  const shortfall = approvals ? `It needed ${count(approvals, "approval")} and got ${number(yes.length)}.` : undefined;
+  const counted = approvals ? `It needed ${count(approvals, "approval")} and got ${number(yes.length)}.` : undefined;
+  const shortfall = view.panel ? "It did not meet the rule of its domain." : counted;
+  if (emergency) {
+    const acknowledged = view.acknowledgedBy ? ` ${doneBy("Acknowledged", [view.acknowledgedBy])}` : "";
+    return { headline: `Emergency: allowed by ${emergency.agentId} alone.`, more: `“${emergency.reason ?? ""}” ${shortfall ?? ""}${acknowledged}` };
+  }
   if (veto) return { headline: doneBy(veto.agentId === view.proposerId ? "Withdrawn" : "Vetoed", [veto.agentId]), more: veto.reason };
   if (outcome === "approved") return { headline: doneBy("Approved", view.approval?.approved_by ?? yes), more: no.length > 0 ? doneBy("Opposed", no) : undefined };
   if (outcome === "rejected") return { headline: doneBy("Rejected", no), more: shortfall ?? "Approvals did not outweigh rejections." };

@@ -25,6 +25,7 @@ import { bounceHistory, bounceStanding, fetchPasses, latestDocument } from "./bo
 import { fetchDecision, fetchResult, isApprovedCall, outcomeOf, pathOf, protocolNames, typeName, type Decision, type Kind } from "./decision.js";
 import { RoundDetails } from "./round-details.js";
 import { roundAnswers, roundParticipants, roundStanding } from "./round.js";
+import { approversTable, ruleCard } from "./rule.js";
 import { notApproved, resultNotice, statusBadge, statusName, type Standing } from "./status.js";
 import type { Ask, BounceEntry, CallResult, Explanation } from "./wire.js";
 
@@ -158,7 +159,7 @@ export class DecisionView extends Component {
         ${prompt ? card("Rules for your turn", html`<pre>${text(prompt)}</pre>`) : nothing}
       </div>
       <div class="stack">
-        ${d.kind === "agora" ? agoraTally(d.view) : nothing} ${d.kind === "acp" ? acpTally(d.view) : nothing}
+        ${d.kind === "agora" ? [ruleCard(d.view), agoraTally(d.view)] : nothing} ${d.kind === "acp" ? acpTally(d.view) : nothing}
         ${round ? roundParticipants(round) : nothing} ${this.renderProof(d)}
       </div>`;
   }
@@ -168,6 +169,7 @@ export class DecisionView extends Component {
     return html`${facts([["Protocol", protocolNames[d.kind]], ["Id", html`<code>${text(d.id)}</code>`], ["Domain", d.domain && text(d.domain)]])}
       ${d.kind === "acp" ? acpDetails(d.view) : nothing}
       ${d.kind === "deliberatic" && explained ? new RoundDetails(d.view, explained).render(checked?.certificate) : nothing}
+      ${d.approval ? approversTable(d.approval) : nothing}
       ${checked ? section("Signatures", attestation(checked)) : nothing}
       ${d.proposal === undefined ? nothing : section("JSON", html`<pre>${text(JSON.stringify(d.proposal, null, 2))}</pre>`)}`;
   }

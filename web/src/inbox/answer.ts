@@ -11,10 +11,11 @@ import { allowAndApprove, spansOf, type StandingApproval } from "../standing/sta
 import { Component } from "../ui/component.js";
 import { errorNotice, notice } from "../ui/layout.js";
 import { Settle } from "../ui/settle.js";
-import { formOf, type Choice } from "./forms.js";
+import { emergencyForm, formOf, type Choice } from "./forms.js";
+import { naming } from "./seen.js";
 
 /** What the buttons would sign, apart from the person's input. */
-const meaningOf = (asks: Ask[]) => JSON.stringify(asks.map(({ kind, subject, context }) => [kind, subject, context?.winner, context?.outcome_hash, context?.previous, context?.own_arguments]));
+const meaningOf = (asks: Ask[]) => JSON.stringify(asks.map(({ kind, subject, context }) => [kind, subject, context?.winner, context?.outcome_hash, context?.previous, context?.own_arguments, context?.record]));
 
 /** The buttons that answer the requests about one subject. It fires "answered" once the cluster has the answer. */
 @customElement("dd-answer")
@@ -43,14 +44,16 @@ export class Answer extends Component {
   }
 
   private forms() {
-    return this.asks.toSorted((a, b) => Number(a.kind === "agora.veto") - Number(b.kind === "agora.veto")).map((ask) => ({ kind: ask.kind, ...formOf(ask, this) }));
+    const asked = this.asks.toSorted((a, b) => Number(a.kind === "agora.veto") - Number(b.kind === "agora.veto")).map((ask) => ({ kind: ask.kind, ...formOf(ask, this) }));
+    const emergency = emergencyForm(this);
+    return emergency ? [...asked, { kind: "emergency", ...emergency }] : asked;
   }
 
   override willUpdate(changed: PropertyValues<this>) {
     const before = changed.get("asks");
     if (before && meaningOf(before) !== meaningOf(this.asks)) [this.answered, this.widening] = [false, false];
     if (!this.offer) this.widening = false;
-    this.settle.watch(meaningOf(this.asks) + JSON.stringify([this.widening, this.offer?.scopes, this.offer?.run]));
+    this.settle.watch(meaningOf(this.asks) + JSON.stringify([this.widening, this.offer?.scopes, this.offer?.run, this.decision?.proposal]));
   }
 
   /** The focus goes to the scope, so that a second Enter confirms nothing. */
@@ -59,19 +62,20 @@ export class Answer extends Component {
     void this.updateComplete.then(() => this.querySelector<HTMLElement>(open ? ".offer" : "form")?.focus());
   }
 
-  private get enabled() {
-    return this.settle.armed && !this.sending && !this.answered;
+  private allows(choice: Choice) {
+    return this.settle.armed && !this.sending && (!this.answered || choice.afterAnswer === true);
   }
 
   /** With an offer, the choice also accepts that. */
   private async choose(choice: Choice, offer?: StandingApproval) {
     const form = this.querySelector("form");
-    if (!this.enabled || !form?.reportValidity()) return;
+    if (!this.allows(choice) || !form?.reportValidity()) return;
     const data = new FormData(form);
     const read = (name: string) => ((data.get(name) as string | null)?.trim() ? (data.get(name) as string) : undefined);
-    if (choice.needs && !read(choice.needs[0])) {
-      this.error = new Error(choice.needs[1]);
-      form.querySelector<HTMLElement>(`[name=${choice.needs[0]}]`)?.focus();
+    const [field, complaint] = Object.entries(choice.needs ?? {}).find(([name]) => !read(name)) ?? [];
+    if (field) {
+      this.error = new Error(complaint);
+      form.querySelector<HTMLElement>(`[name=${field}]`)?.focus();
       return;
     }
     const span = offer && spansOf(offer).find(({ label }) => label === read("span"));
@@ -82,7 +86,8 @@ export class Answer extends Component {
     const meaning = meaningOf(this.asks);
     [this.sending, this.error] = [true, undefined];
     try {
-      await (offer && span ? allowAndApprove(offer, span, choice.action(read)) : act(...choice.action(read)));
+      const action = await naming(choice.action(read), this.decision, this.asks, choice.approves?.(read) ?? false);
+      await (offer && span ? allowAndApprove(offer, span, action) : act(...action));
       [this.sent, this.answered] = [offer ? `${choice.label}, and allow calls like this` : choice.label, meaning === meaningOf(this.asks)];
       form.reset();
       this.dispatchEvent(new CustomEvent("answered", { bubbles: true }));
@@ -94,9 +99,9 @@ export class Answer extends Component {
 
   override render() {
     const forms = this.forms();
-    // Without buttons there is no bar, and once the decision has ended, its result says more than a receipt.
-    if (forms.length === 0) return this.decision?.ended && !this.error ? nothing : this.renderProgress();
     const choices = forms.flatMap((form) => form.choices);
+    // Without buttons there is no bar, and once the decision has ended, its result says more than a receipt.
+    if (choices.length === 0) return this.decision?.ended && !this.error ? nothing : this.renderProgress();
     const yes = choices.find((choice) => choice.approves);
     const shown = yes && this.widening ? this.offer : undefined;
     return html`<form class="answer card" aria-label="Your answer" tabindex="-1" @submit=${(event: Event) => event.preventDefault()} @keydown=${this.leaveField}>
@@ -104,17 +109,17 @@ export class Answer extends Component {
       ${shown ? keyed(this.settle.meaning, offerFields(shown)) : nothing}
       ${repeat(forms, (form) => form.kind, (form) => form.fields)}
       <div class="answer-row">
-        <input name="reason" aria-label="Reason" placeholder="Reason (optional)" autocomplete="off" maxlength="1024" ?hidden=${!forms.some((form) => form.reason)} />
+        <input name="reason" aria-label="Reason" placeholder=${yes?.needs?.reason ? "Reason (needed to approve)" : "Reason (optional)"} autocomplete="off" maxlength="1024" ?hidden=${!forms.some((form) => form.reason)} />
         <div class="actions">
           ${yes && shown ? this.renderConfirmation(yes, shown) : choices.map((choice) => this.renderChoice(choice))}
-          ${yes && this.offer && !shown ? html`<button type="button" ?disabled=${!this.enabled} @click=${() => this.widen(true)}>Allow calls like this…</button>` : nothing}
+          ${yes && this.offer && !shown ? html`<button type="button" ?disabled=${!this.allows(yes)} @click=${() => this.widen(true)}>Allow calls like this…</button>` : nothing}
         </div>
       </div>
     </form>`;
   }
 
   private renderConfirmation(yes: Choice, offer: StandingApproval) {
-    return keyed(this.settle.meaning, html`<button type="button" class="primary" ?disabled=${!this.enabled} @click=${() => this.choose(yes, offer)}>Approve and allow</button>
+    return keyed(this.settle.meaning, html`<button type="button" class="primary" ?disabled=${!this.allows(yes)} @click=${() => this.choose(yes, offer)}>Approve and allow</button>
       <button type="button" ?disabled=${this.sending} @click=${() => this.widen(false)}>Cancel</button>`);
   }
 
@@ -130,7 +135,7 @@ export class Answer extends Component {
 
   private renderChoice(choice: Choice) {
     // A new button for a new meaning: the old one's focus must not carry over.
-    return keyed(this.settle.meaning, html`<button type="button" class=${choice.style ?? ""} aria-keyshortcuts=${choice.key ?? nothing} ?disabled=${!this.enabled} @click=${() => this.choose(choice)}>
+    return keyed(this.settle.meaning, html`<button type="button" class=${choice.style ?? ""} aria-keyshortcuts=${choice.key ?? nothing} ?disabled=${!this.allows(choice)} @click=${() => this.choose(choice)}>
       ${choice.label}${choice.key ? html`<kbd aria-hidden="true">${choice.key}</kbd>` : nothing}
     </button>`);
   }

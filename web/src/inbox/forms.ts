@@ -4,9 +4,11 @@ import { onlyRejection } from "../decisions/acp.js";
 import type { Decision } from "../decisions/decision.js";
 import { evidenceOf, strengthField } from "../decisions/evidence.js";
 import type { Ask } from "../decisions/wire.js";
+import { current } from "../identity/index.js";
 import { shorten } from "../ui/format.js";
 import { plain, text } from "../ui/text.js";
 import { inline } from "../ui/value.js";
+import { changeForm, resetForm } from "./domain.js";
 
 /** Reads the named field of the form. An empty field is undefined, so that it is left out of the action. */
 export type Read = (name: string) => string | undefined;
@@ -16,8 +18,10 @@ export interface Choice {
   label: string;
   style?: "primary" | "danger";
   key?: string;
-  /** A field that must be filled, and what to say if it is not. */
-  needs?: [field: string, message: string];
+  /** The fields that must be filled, each with what to say if it is not. */
+  needs?: Record<string, string>;
+  /** It stays possible after another answer. */
+  afterAnswer?: boolean;
   action(read: Read): [kind: string, body: object];
   /** Present if it can approve a tool call. It tells whether it does so with these fields. */
   approves?: ((read: Read) => boolean) | undefined;
@@ -55,6 +59,10 @@ const yes = { style: "primary", key: "y" } as const;
 const approve = { label: "Approve", ...yes, approves: () => true } as const;
 const no = { style: "danger", key: "n" } as const;
 
+/** A yes, with a reason if the decision's rule asks for one. */
+const approving = ({ context }: Ask) =>
+  (context?.needsReason ?? context?.needs_reason) ? { ...approve, needs: { reason: "This domain's rule asks for a reason with every yes." } } : approve;
+
 const radios = (name: string, legend: string, options: [value: string, label: unknown][], checked?: string) =>
   html`<fieldset><legend>${legend}</legend>
     ${repeat(options, ([value]) => value, ([value, label]) => html`<label class="choice"><input type="radio" name=${name} .value=${value} ?checked=${value === checked} /><span>${label}</span></label>`)}
@@ -76,7 +84,7 @@ function parseJson(source: string | undefined, what: string): object | undefined
 
 function positionForm({ subject: round, context }: Ask): Form {
   const { options, positions = [], facts, own_arguments: own } = context as RoundContext;
-  const decline: Choice = { label: "Decline", needs: ["reason", "Say why you cannot answer."], action: (read) => ["deliberatic.decline", { round, reason: read("reason") }] };
+  const decline: Choice = { label: "Decline", needs: { reason: "Say why you cannot answer." }, action: (read) => ["deliberatic.decline", { round, reason: read("reason") }] };
   const stating = (answer: unknown) => positions.find((p) => JSON.stringify(p.answer) === JSON.stringify(answer));
   const optionLabel = (option: unknown, same = stating(option)) => (same ? positionLabel(same)[1] : text(inline(option)));
   const state = (read: Read): [string, object] => {
@@ -91,12 +99,18 @@ function positionForm({ subject: round, context }: Ask): Form {
       ? radios("answer", "Your answer", options.map((option) => [JSON.stringify(option), optionLabel(option)]))
       : html`<label>Your answer<input name="answer" autocomplete="off" /></label>`}
     ${facts ? html`<label>Facts, as JSON<textarea name="facts" class="mono"></textarea><small>The rules of this debate ask for ${text(inline(facts))}</small></label>` : nothing}${strengthField}`,
-    choices: [{ label: "Send answer", style: "primary", needs: ["answer", "Give an answer."], action: state }, own?.length ? done(round) : decline],
+    choices: [{ label: "Send answer", style: "primary", needs: { answer: "Give an answer." }, action: state }, own?.length ? done(round) : decline],
   };
 }
 
 /** The list of arguments has the buttons with which a person adds to a round. */
 const doneForm = (hint: string) => ({ subject }: Ask): Form => ({ fields: html`<p class="muted">${hint}</p>`, choices: [done(subject)] });
+
+/** A lying node could list one id with two answers. */
+function allows(positions: Position[], id: string | undefined): boolean {
+  const named = positions.filter((p) => p.id === id);
+  return named.length === 1 && named[0]?.answer === "allow";
+}
 
 /** The confirmation names the winner and the outcome that the person saw, so the cluster refuses it if either has changed. */
 function confirmForm({ kind, subject: round, context }: Ask): Form {
@@ -111,20 +125,35 @@ function confirmForm({ kind, subject: round, context }: Ask): Form {
 function reviewForm({ kind, subject: round, context }: Ask): Form {
   const { winner, positions = [] } = context as RoundContext;
   const allowing = positions.filter((p) => p.answer === "allow");
-  const approves = allowing.length > 0 ? (read: Read) => allowing.some((p) => p.id === read("winner")) : undefined;
+  const approves = allowing.length > 0 ? (read: Read) => allows(positions, read("winner")) : undefined;
   return {
     reason: true,
     fields: radios("winner", "The answer", positions.map(positionLabel), winner),
     choices: [
-      { label: "Decide", ...yes, approves, needs: ["winner", "Choose an answer."], action: (read) => [kind, { round, winner: read("winner"), reason: read("reason") }] },
+      { label: "Decide", ...yes, approves, needs: { winner: "Choose an answer." }, action: (read) => [kind, { round, winner: read("winner"), reason: read("reason") }] },
       { label: "End without an answer", ...no, action: (read) => [kind, { round, reason: read("reason") }] },
     ],
   };
 }
 
-function voteForm({ kind, subject: roundId }: Ask): Form {
+function voteForm(ask: Ask): Form {
+  const { kind, subject: roundId } = ask;
   const vote = (choice: string): Choice["action"] => (read) => [kind, { roundId, choice, reason: read("reason") }];
-  return { reason: true, choices: [{ ...approve, action: vote("yes") }, { label: "Reject", ...no, action: vote("no") }, { label: "Abstain", action: vote("abstain") }] };
+  return { reason: true, choices: [{ ...approving(ask), action: vote("yes") }, { label: "Reject", ...no, action: vote("no") }, { label: "Abstain", action: vote("abstain") }] };
+}
+
+/** For a member who may end an open round alone. Such a member need not be asked to vote. */
+export function emergencyForm({ decision: d }: Shown): Form | undefined {
+  if (d?.kind !== "agora" || d.ended || !d.view.panel?.emergency?.includes(current()?.id ?? "")) return undefined;
+  return {
+    reason: true,
+    fields: html`<label class="choice"><input type="checkbox" name="emergency" /><span>This is an emergency: I allow it alone, and every member is told.</span></label>`,
+    choices: [{
+      label: "Allow as an emergency", style: "danger", afterAnswer: true,
+      needs: { emergency: "Confirm that this is an emergency.", reason: "An emergency needs a reason." },
+      action: (read) => ["agora.vote", { roundId: d.id, choice: "yes", emergency: true, reason: read("reason") }],
+    }],
+  };
 }
 
 function respondForm({ kind, subject: proposal_id }: Ask): Form {
@@ -136,17 +165,18 @@ function respondForm({ kind, subject: proposal_id }: Ask): Form {
   };
 }
 
-function resolveForm({ kind, subject: proposal_id }: Ask, { decision }: Shown): Form {
+function resolveForm(ask: Ask, { decision }: Shown): Form {
+  const { kind, subject: proposal_id } = ask;
   const resolve = (outcome: string): Choice["action"] => (read) => [kind, { proposal_id, outcome, note: read("reason") }];
   const reject: Choice = { label: "Reject", ...no, action: resolve("rejected") };
   if (decision?.kind === "acp" && onlyRejection(decision.view)) return { reason: true, choices: [reject] };
-  return { reason: true, choices: [{ ...approve, action: resolve("approved") }, reject] };
+  return { reason: true, choices: [{ ...approving(ask), action: resolve("approved") }, reject] };
 }
 
 function passForm({ kind, subject: run, context }: Ask, { document }: Shown): Form {
   return {
     fields: html`<label>Your revision<textarea name="output" class="mono" rows="10" .defaultValue=${document}></textarea></label>`,
-    choices: [{ label: "Submit revision", style: "primary", needs: ["output", "Give the whole document."], action: (read) => [kind, { run, previous: context?.previous, output: read("output") }] }],
+    choices: [{ label: "Submit revision", style: "primary", needs: { output: "Give the whole document." }, action: (read) => [kind, { run, previous: context?.previous, output: read("output") }] }],
   };
 }
 
@@ -159,16 +189,17 @@ function admitForm({ kind, subject: coalition, context }: Ask): Form {
 const rawForm = ({ kind, body_schema }: Ask): Form => ({
   fields: html`<label>Body of <code>${kind}</code>, as JSON<textarea name="body" class="mono" rows="4"></textarea></label>
     <details><summary>Schema</summary><pre>${JSON.stringify(body_schema, null, 2)}</pre></details>`,
-  choices: [{ label: "Sign and send", style: "primary", needs: ["body", "Give the body."], action: (read) => [kind, parseJson(read("body"), "the body") ?? {}] }],
+  choices: [{ label: "Sign and send", style: "primary", needs: { body: "Give the body." }, action: (read) => [kind, parseJson(read("body"), "the body") ?? {}] }],
 });
 
 const forms: Record<string, (ask: Ask, shown: Shown) => Form> = {
   "agora.vote": voteForm,
   "agora.veto": ({ kind, subject: roundId }) => ({
     reason: true,
-    choices: [{ label: "Veto", style: "danger", key: "v", needs: ["reason", "A veto needs a reason."], action: (read) => [kind, { roundId, reason: read("reason") }] }],
+    choices: [{ label: "Veto", style: "danger", key: "v", needs: { reason: "A veto needs a reason." }, action: (read) => [kind, { roundId, reason: read("reason") }] }],
   }),
   "agora.evaluate": ({ kind, subject: roundId }) => ({ choices: [{ label: "Close the vote", action: () => [kind, { roundId }] }] }),
+  "agora.acknowledge": ({ kind, subject: roundId }) => ({ choices: [{ label: "Acknowledge", style: "primary", action: () => [kind, { roundId }] }] }),
   "acp.respond": respondForm,
   "acp.resolve": resolveForm,
   "deliberatic.position": positionForm,
@@ -179,6 +210,8 @@ const forms: Record<string, (ask: Ask, shown: Shown) => Form> = {
   "deliberatic.resolve": ({ kind, subject: round }) => ({ choices: [{ label: "End the arguing for all", action: () => [kind, { round }] }] }),
   "bounce.pass": passForm,
   "coalition.respond": admitForm,
+  "registry.set_domain": changeForm,
+  "registry.withdraw_domain": resetForm,
 };
 
 export const formOf = (ask: Ask, shown: Shown) => (forms[ask.kind] ?? rawForm)(ask, shown);

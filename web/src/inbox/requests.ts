@@ -16,11 +16,11 @@ export interface Request {
   asks: Ask[];
 }
 
-const aboutConstitution = ["deliberatic.amend", "deliberatic.vote"];
+const withoutDecision = ["deliberatic.amend", "deliberatic.vote", "agora.acknowledge"];
 
 function read(ask: Ask): Request {
   const protocol = ask.kind.split(".")[0] ?? "";
-  const kind = isKind(protocol) && !aboutConstitution.includes(ask.kind) ? protocol : undefined;
+  const kind = isKind(protocol) && !withoutDecision.includes(ask.kind) ? protocol : undefined;
   const { action, payload, proposerId, author, starter, question, knock = "" } = (ask.context ?? {}) as Record<string, string | undefined>;
   const label = ask.call ? { title: callName(ask.call), detail: summarizeCall(ask.call) } : { detail: question, ...describe(action ?? payload, ask.title) };
   return { key: `${kind ?? ask.kind}/${ask.subject}${knock}`, kind, id: ask.subject, ...label, by: ask.from ?? ask.call?.by ?? proposerId ?? author ?? starter, deadline: ask.deadline_ms, asks: [ask] };
@@ -41,6 +41,7 @@ export async function fetchInbox(): Promise<Inbox> {
 
 const verbs: Record<string, string> = {
   "agora.veto": "May veto", "agora.evaluate": "Close", "acp.respond": "Review", "acp.resolve": "Review", "bounce.pass": "Revise",
+  "agora.acknowledge": "Emergency",
   "deliberatic.position": "Answer", "deliberatic.done": "Argue", "deliberatic.evidence": "Add evidence", "deliberatic.resolve": "Close",
 };
 

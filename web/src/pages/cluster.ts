@@ -16,6 +16,7 @@ import { ago, timeLeft } from "../ui/time.js";
 type Status = Filled<api.NodeStatusResult>;
 type Peer = Filled<NonNullable<api.NodePeersResult>>[number];
 type Equivocation = NonNullable<api.NodeGuiltResult>[number];
+type Member = Filled<api.MembershipMembersResult>["members"][number];
 type Quota = Filled<api.RegistryWantedResult>["quotas"][number];
 
 /** A pending change, with the notes of its preview: what it does to f and to the operators' power. */
@@ -23,8 +24,10 @@ type Change = Filled<api.MembershipChangesResult>["changes"][number] & Partial<P
 
 /** Stale reads work without a leader, which is when this page matters most. */
 async function fetchCluster() {
-  const [status, peers, equivocations] = await Promise.all([query<Status>("node.status"), query<Peer[]>("node.peers"), query<Equivocation[] | null>("node.guilt")]);
-  return { status, peers, equivocations: equivocations ?? [] };
+  const [status, peers, equivocations, { members }] = await Promise.all([
+    query<Status>("node.status"), query<Peer[]>("node.peers"), query<Equivocation[] | null>("node.guilt"), query<{ members: Member[] }>("membership.members", { stale: true }),
+  ]);
+  return { status, peers, members, equivocations: equivocations ?? [] };
 }
 
 async function fetchApprovals() {
@@ -51,10 +54,10 @@ export class ClusterPage extends Component {
 
   override render() {
     return html`${pageHeader("Cluster", this.cluster.value ? html`As node ${nodeName(this.cluster.value.status.node_id)} sees it` : undefined)}
-    ${this.cluster.render(({ status, peers, equivocations }) => html`
+    ${this.cluster.render(({ status, peers, members, equivocations }) => html`
       ${equivocations.length > 0 ? notice("bad", "A node has cheated", "Give the proof below to the cluster's operators.") : nothing}
       ${this.renderHealth(status, peers)}${this.renderAlerts(status, peers)}
-      ${card("Nodes", table("Nodes", ["Node", "State", "Role", "Operator", ">Behind by", ">Free disk", "Version"], peers.map((peer) => peerRow(peer, status))))}
+      ${card("Nodes", table("Nodes", ["Node", "State", "Role", "Operator", ">Behind by", ">Free disk", "Version"], peers.map((peer) => peerRow(peer, status, members))))}
       <div class="columns">
         ${card("Changes that wait for operators", this.approvals.render(({ changes, quotas }) => approvalsTable(changes, quotas)))}
         ${card("Proof of cheating", equivocationsTable(equivocations))}
@@ -105,11 +108,17 @@ function peerState(peer: Peer, status: Status) {
   return peer.problems?.map((p) => badge(words(p.code), "warn")) ?? badge("Up", "good");
 }
 
-function peerRow(peer: Peer, status: Status) {
+/** An unconfirmed node counts as its inviter's, who may run it. */
+function operatorOf(peer: Peer, members: Member[]) {
+  const { operator = peer.operator ?? "", unconfirmed_for: invited } = members.find(({ node }) => node === peer.node_id) ?? {};
+  return html`${text(operator)} ${invited ? badge(html`Unconfirmed: invited for ${text(invited)}`, "warn") : nothing}`;
+}
+
+function peerRow(peer: Peer, status: Status, members: Member[]) {
   const says = peer.self || peer.answers ? peer.says : undefined;
   return [
     html`<span class="nowrap">${nodeName(peer.node_id)} ${peer.self ? html`<span class="muted">this node</span>` : nothing}</span>`,
-    peerState(peer, status), peer.leader ? badge("Leader", "accent") : words(peer.role), text(peer.operator ?? ""),
+    peerState(peer, status), peer.leader ? badge("Leader", "accent") : words(peer.role), operatorOf(peer, members),
     says ? count(says.lag, "entry", "entries") : "–",
     says?.disk_free_bytes === undefined ? "–" : `${(says.disk_free_bytes / 2 ** 30).toFixed(1)} GiB`, html`<span class="nowrap">${text(says?.version ?? "–")}</span>`,
   ];

@@ -35,6 +35,11 @@ function details(key: SecondaryKey, all: SecondaryKey[]) {
     ${key.role === "device" && key.origin ? html`<br />Origin <code>${key.origin}</code>, installed by ${text(key.installed_by ?? "")}` : nothing}`;
 }
 
+/** The line comes from the key that this browser holds, and not from a node. */
+const publicKey = (me: Identity) => card("This browser's public key", html`
+  <p class="muted">Give this line to whoever checks your approvals with <code class="nowrap">deliberd proof verify --keys</code>. It is no secret.</p>
+  <input class="mono" readonly aria-label="Line for a keys file" .value=${`${me.id} ed25519:${me.jwk.x}`} @focus=${(event: Event) => (event.target as HTMLInputElement).select()} />`);
+
 /** A row of registry.dependents: something that came from a key. */
 interface Dependent {
   kind: Exclude<SecondaryKey["role"], "spare"> | "webhook";
@@ -171,7 +176,7 @@ export class DevicesPage extends FormPage {
       A new device may also ${powersOf(scopes)}</label>`;
     const actions = html`${scopes.length > 0 ? passOn : nothing}${add}`;
     return html`${pageHeader("Devices", html`Each of these signs as ${text(me.name)}. Together they have one vote.`, actions)}
-    ${this.failure()}${this.link ? this.newLink(this.link) : nothing}${this.keys.render((all) => this.lists(me, all))}<dd-notifications></dd-notifications>
+    ${this.failure()}${this.link ? this.newLink(this.link) : nothing}${this.keys.render((all) => this.lists(me, all))}${publicKey(me)}<dd-notifications></dd-notifications>
     ${scopes.includes("people") ? html`<dd-people .me=${me}></dd-people>` : nothing}
     ${scopes.includes("upgrade") ? html`<dd-upgrade></dd-upgrade>` : nothing}`;
   }

@@ -5,16 +5,16 @@ import { repeat } from "lit/directives/repeat.js";
 import "../decisions/row-status.js";
 import "../decisions/view.js";
 import { verbOf, type Request } from "../inbox/requests.js";
+import { subjectCard } from "../inbox/subject.js";
 import { shortcuts } from "../keyboard.js";
 import { desktopOn } from "../notify/desktop.js";
 import { navigate } from "../router.js";
 import { Component } from "../ui/component.js";
 import { count } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
-import { badge, card, emptyState, notice, pageHeader } from "../ui/layout.js";
+import { badge, emptyState, notice, pageHeader } from "../ui/layout.js";
 import { text } from "../ui/text.js";
 import { timeLeft } from "../ui/time.js";
-import { fields } from "../ui/value.js";
 
 /** The width from which the list and a request are side by side; see styles/pages.css. */
 const wide = matchMedia("(min-width: 64rem)");
@@ -110,7 +110,7 @@ export class InboxPage extends Component {
         <button class="small" ?disabled=${this.requests.every((r) => r.key === row.key)} @click=${() => this.step(1)}>Next request</button></div>
       ${row.kind
         ? html`<dd-decision embedded .kind=${row.kind} .subject=${row.id} .asks=${row.asks}></dd-decision>`
-        : html`${card(text(row.title), fields(row.asks[0]?.context ?? {}))}<dd-answer .asks=${row.asks}></dd-answer>`}
+        : html`${subjectCard(row)}<dd-answer .asks=${row.asks}></dd-answer>`}
     </section>`;
   }
 }

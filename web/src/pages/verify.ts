@@ -1,5 +1,6 @@
 import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
+import { approversTable, emergencyNotice, ruleName } from "../decisions/rule.js";
 import type { Approval } from "../decisions/wire.js";
 import { current } from "../identity/index.js";
 import { ownGenesis } from "../proof/check.js";
@@ -152,23 +153,27 @@ function provenRound(proven: ProvenRound) {
 function outcomeIn(data: Record<string, unknown>) {
   const { outcome } = isObject(data.resolution) ? data.resolution : data;
   const approval = data.approval as Approval | undefined;
+  if (approval?.emergency && !approval.approved) return "Emergency";
   if (Array.isArray(approval?.approved_by)) return text(approval.approved ? `Approved by ${names(approval.approved_by)}` : "Not approved");
   return typeof outcome === "string" ? text(words(outcome)) : undefined;
 }
 
 /** The use of a standing approval must not pass for a person's approval of this call. */
 function standingUse(proven: ProvenLeaf, stamp: number, data: Record<string, unknown>) {
-  const { approved_by: by = [], standing = [] } = (data.approval ?? {}) as Partial<Approval>;
+  const { approved_by: by = [], standing = [], rule } = (data.approval ?? {}) as Partial<Approval>;
   const call = readToolCall(data.call);
   return [
     notice("warn", "Approved by a standing approval: nobody saw this call", html`Earlier, ${text(names(by))} allowed calls like it. The cluster found that this call, as its requester described it, was one of them.`),
     card("What the cluster recorded", [
-      facts([["Outcome", "Covered by a standing approval"], ["Given in", text(standing.join(", "))], ["Time", dateTime(stamp)], ["Call", call ? callTitle(call) : "Only its hash is recorded"]]),
+      facts([["Outcome", "Covered by a standing approval"], ["Rule", rule && ruleName(rule)], ["Given in", text(standing.join(", "))],
+        ["Time", dateTime(stamp)], ["Call", call ? callTitle(call) : "Only its hash is recorded"]]),
       call ? callArguments(call) : nothing,
     ]),
     technical([attestation(proven, ["Event", "gate.used"]), fields(data)]),
   ];
 }
+
+const decisionEnds = ["agora.resolved", "acp.decided", "deliberatic.decided"];
 
 function provenLeaf(proven: ProvenLeaf) {
   const { record, answer } = proven;
@@ -177,9 +182,14 @@ function provenLeaf(proven: ProvenLeaf) {
   if (record.type === "gate.used") return standingUse(proven, record.stamp_ms, data);
   const outcome = outcomeIn(data);
   const response = answer && jsonValue(answer.code ?? answer.result);
-  const about = facts([["Outcome", outcome], ["About", record.subject && text(record.subject)], ["Time", dateTime(record.stamp_ms)], ["Response", response]]);
+  const approval = decisionEnds.includes(record.type) ? (data.approval as Approval | undefined) : undefined;
+  const about = facts([
+    ["Outcome", outcome], ["Rule", approval?.rule && ruleName(approval.rule)], ["About", record.subject && text(record.subject)],
+    ["Time", dateTime(record.stamp_ms)], ["Response", response],
+  ]);
   return [
-    card("What the cluster recorded", [about, outcome ? nothing : [facts([["Event", text(record.type)]]), fields(data)]]),
+    approval ? emergencyNotice(approval) : nothing,
+    card("What the cluster recorded", [about, approval ? approversTable(approval) : nothing, outcome ? nothing : [facts([["Event", text(record.type)]]), fields(data)]]),
     technical([attestation(proven, ["Event", text(record.type)]), outcome ? fields(data) : nothing]),
   ];
 }

@@ -1,0 +1,39 @@
+// What a domain's rule asks of a decision, and what a record of approval says about it.
+import { html, nothing } from "lit";
+import { count, names, number } from "../ui/format.js";
+import { badge, card, facts, notice } from "../ui/layout.js";
+import { table } from "../ui/table.js";
+import { text } from "../ui/text.js";
+import type { AgoraView, Approval } from "./wire.js";
+
+export function ruleName({ domain, version, reset }: NonNullable<Approval["rule"]>) {
+  return html`${text(domain)}, version ${number(version)} ${reset ? badge(`Reset at version ${number(reset)}`, "warn") : nothing}`;
+}
+
+export function ruleCard({ rule, panel }: AgoraView) {
+  if (!rule || !panel) return nothing;
+  const rows = panel.groups.map(({ members, need, approvedBy }) => [text(members.join(", ")), `${number(approvedBy.length)} of ${number(need)}`]);
+  return card("Rule", [
+    facts([
+      ["Record", ruleName(rule)],
+      ["Approvers of", panel.operators && `${count(panel.operators, "different operator")}${panel.operatorsMissing ? `; ${number(panel.operatorsMissing)} missing` : ""}`],
+      ["A yes needs", panel.reason ? "A reason" : undefined],
+      ["In an emergency", panel.emergency?.length ? html`${text(names(panel.emergency))} may allow it alone` : undefined],
+      ["Restricted to", panel.restricted ? "The requester, its owner, the rule's members and the domain's owners" : undefined],
+    ]),
+    table("Groups of the rule", ["Group", ">Approvals"], rows),
+  ]);
+}
+
+/** Who has signed, with which key. It is empty for a decision of an earlier version. */
+export function approversTable({ approvers = [], emergency }: Approval) {
+  const rows = [...approvers, ...(emergency ? [emergency] : [])].map((who) => [
+    text(who.id), text(who.operator), html`<code class="nowrap" title=${who.kid}>${text(who.kid.slice(0, 8))}</code>`, text(who.installed_by ?? ""),
+  ]);
+  return rows.length > 0 ? table("Approvers", ["Signed by", "Operator", "Key", "Installed by"], rows) : nothing;
+}
+
+export function emergencyNotice({ approved, emergency }: Approval) {
+  if (approved || !emergency) return nothing;
+  return notice("warn", html`Emergency: ${text(emergency.id)} has allowed this alone`, "It did not get the approvals that its rule asks for. Act on it only if you accept emergencies.");
+}

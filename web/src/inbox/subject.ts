@@ -1,0 +1,28 @@
+// What the inbox shows about a request whose subject is not a decision.
+import { html, nothing } from "lit";
+import { pathOf } from "../decisions/path.js";
+import type { Ask } from "../decisions/wire.js";
+import { card, facts, notice } from "../ui/layout.js";
+import { text } from "../ui/text.js";
+import { callArguments, callTitle, readToolCall } from "../ui/toolcall.js";
+import { fields, isObject } from "../ui/value.js";
+import { changeCard, resetCard } from "./domain.js";
+import type { Request } from "./requests.js";
+
+/** An emergency outlasts its round, so the row itself says what is known. */
+function emergencyCard({ subject, context = {} }: Ask) {
+  const { declaredBy = "", proposerId = "", domain = "", reason } = context as Record<string, string | undefined>;
+  const call = readToolCall(context.action);
+  return card("Emergency", [
+    notice("bad", html`${text(declaredBy)} has allowed this alone, without the approvals of its rule`, "It stays in every member's inbox until one of them acknowledges it."),
+    facts([["Reason", reason && text(reason)], ["Requested by", text(proposerId)], ["Domain", text(domain)], ["Call", call && callTitle(call)]]),
+    call ? callArguments(call) : isObject(context.action) ? fields(context.action) : nothing,
+    html`<p><a href="#${pathOf("agora", subject)}">The round and its proof</a></p>`,
+  ]);
+}
+
+const cards = new Map([["registry.set_domain", changeCard], ["registry.withdraw_domain", resetCard], ["agora.acknowledge", emergencyCard]]);
+
+export function subjectCard({ title, asks: [ask] }: Request) {
+  return (ask && cards.get(ask.kind)?.(ask)) ?? card(text(title), fields(ask?.context ?? {}));
+}

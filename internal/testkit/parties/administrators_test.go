@@ -29,14 +29,23 @@ func (c *cluster) approvals() map[string]*machine.Approval {
 	return approved
 }
 
-// yesVotes counts the honest yes votes that a history gives a round.
-func (h history) yesVotes(round string) (n int) {
-	for _, s := range h.steps {
-		if s.kind == "agora.vote" && s.body["roundId"] == round && s.body["choice"] == "yes" && slices.Contains(people, s.actor) {
-			n++
+// checkMembersAgreed fails if a decision under the rule was approved before two members had voted
+// yes in the honest history.
+func (in *intruder) checkMembersAgreed(h history) {
+	agreed := map[string]int{}
+	for _, e := range in.events {
+		var event struct{ Domain, ActionID string }
+		_ = json.Unmarshal(e.Data, &event) // other events have other forms
+		if e.Type == "agora.voted" && slices.ContainsFunc(h.steps, func(s step) bool {
+			return actionID(s.name) == event.ActionID && s.body["choice"] == "yes" && slices.Contains(people, s.actor)
+		}) {
+			agreed[e.Subject]++
+		}
+		a := approval.Read(e.Type, e.Data)
+		if a != nil && a.Approved && event.Domain == ruled && agreed[e.Subject] < 2 {
+			in.t.Fatalf("%s is approved by %v, with %d of the members' own answers\n%v", e.Subject, a.By, agreed[e.Subject], in)
 		}
 	}
-	return n
 }
 
 // All operators act together, with every agent's key. They cannot wait the week that a reset takes.
@@ -58,16 +67,7 @@ func TestAPinnedRuleNeedsItsMembersOwnKeys(t *testing.T) {
 				in.play(m)
 			}
 		})
-		for _, e := range in.events {
-			var opened struct{ Domain string }
-			a := approval.Read(e.Type, e.Data)
-			if a == nil || !a.Approved || json.Unmarshal(e.Data, &opened) != nil || opened.Domain != ruled && a.Rule == nil {
-				continue
-			}
-			if (opened.Domain == ruled || a.Rule.Domain == ruled) && h.yesVotes(e.Subject) < 2 {
-				t.Fatalf("%s is approved by %v, with %d of the members' own answers\n%v", e.Subject, a.By, h.yesVotes(e.Subject), in)
-			}
-		}
+		in.checkMembersAgreed(h)
 	})
 	if accepted["registry.rotate"] == 0 || accepted["registry.enrol"] == 0 {
 		t.Errorf("the operators never got a member's key: %v", accepted)

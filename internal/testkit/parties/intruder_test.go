@@ -92,9 +92,10 @@ func (in *intruder) play(m move) {
 // signerFor prefers a live key of a principal that may send the kind, since anything else is refused at once.
 func (in *intruder) signerFor(r *rand.Rand, kind machine.Kind) (by signer) {
 	for range 16 {
-		by = pick(r, in.signers)
+		by = in.signers[max(r.IntN(len(in.signers)), r.IntN(len(in.signers)))] // more often a key that it has gained
 		invitation := strings.HasPrefix(by.key, "registry.invite")
-		if slices.Contains(kind.By, in.kindOf(by.id)) && invitation == (kind.Name == "registry.enrol") && in.live(by) {
+		device := strings.HasPrefix(by.key, "registry.enrol") // its scopes may let it send an operator's kinds
+		if (device || slices.Contains(kind.By, in.kindOf(by.id))) && invitation == (kind.Name == "registry.enrol") && in.live(by) {
 			break
 		}
 	}

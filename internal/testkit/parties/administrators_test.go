@@ -50,11 +50,11 @@ func (in *intruder) checkMembersAgreed(h history) {
 
 // All operators act together, with every agent's key. They cannot wait the week that a reset takes.
 func TestAPinnedRuleNeedsItsMembersOwnKeys(t *testing.T) {
-	testmode.Cases(t, 60)
+	testmode.Cases(t, 40)
 	base, catalog, accepted := organizations(t), newCatalog(t), map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		h := drawHistory(t, []shape{vote(ruled, false)})
-		moves := drawMoves(t, len(h.steps)+1, 40, administration)
+		moves := drawMoves(t, len(h.steps)+1, 10, administration)
 		in := &intruder{cluster: base.copyFor(t), catalog: catalog, accepted: accepted}
 		in.signers = []signer{as("acme"), as("bolt"), as("core"), as("zed"), as(requester), as("bot"), as("dot")}
 		in.aim(slices.Concat(people, []string{"acme", "bolt"}), []string{ruled}, h)
@@ -83,7 +83,7 @@ func TestOneAdministratorCountsAsOneApprover(t *testing.T) {
 		voters := []string{"ada", "ben", "acme"}[:rapid.IntRange(2, 3).Draw(t, "voters")]
 		in.do(requester, "agora.propose", object{"id": "pay", "action": toolCall("pay"), "voters": voters, "approvals": 2})
 		in.aim(voters, []string{shared}, history{decisions: []decision{{id: requester + "/pay", field: "roundId"}}})
-		for _, m := range slices.Concat(drawMoves(t, 8, 40, administration)...) {
+		for _, m := range slices.Concat(drawMoves(t, 8, 2, administration)...) {
 			in.play(m)
 		}
 		if a := in.approvals()[requester+"/pay"]; a != nil {

@@ -20,14 +20,19 @@ type move struct {
 	seed uint64
 }
 
-// drawMoves draws some moves for each of a number of gaps.
-func drawMoves(t *rapid.T, gaps, most int, kinds []string) [][]move {
-	one := rapid.Custom(func(t *rapid.T) move {
-		// rapid prefers small numbers, so the kind comes from a hash of its number.
-		seed := rapid.Uint64().Draw(t, "move")
-		return move{pick(rand.New(rand.NewPCG(seed, 0)), kinds), seed}
-	})
-	return rapid.SliceOfN(rapid.SliceOfN(one, 0, most), gaps, gaps).Draw(t, "moves")
+// drawMoves draws some bursts of moves for each of a number of gaps. rapid prefers short lists and
+// small numbers, so it draws only a seed for each burst.
+func drawMoves(t *rapid.T, gaps, burst int, kinds []string) [][]move {
+	moves := make([][]move, gaps)
+	for gap := range moves {
+		for _, seed := range rapid.SliceOfN(rapid.Uint64(), 0, 16).Draw(t, "bursts") {
+			r := rand.New(rand.NewPCG(seed, uint64(gap)))
+			for range burst {
+				moves[gap] = append(moves[gap], move{pick(r, kinds), r.Uint64()})
+			}
+		}
+	}
+	return moves
 }
 
 // intruder is some parties that act together, with every key that they hold or can get.

@@ -45,7 +45,7 @@ func TestOutsidersChangeNothingInOthersDecisions(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		h := drawHistory(t, shapes)
-		moves := drawMoves(t, len(h.steps)+1, 24, h.weighted())
+		moves := drawMoves(t, len(h.steps)+1, 2, h.weighted())
 		want := h.play(base.copyFor(t), positions, func(int) {})
 
 		in := &intruder{cluster: base.copyFor(t), catalog: catalog, accepted: accepted}

@@ -50,8 +50,7 @@ func (s *step) countOnce(p *record) error {
 		return err
 	}
 	if responded || slices.Contains(p.Installers, party) {
-		return machine.Refuse(CodeDuplicateResponse, "let somebody with an older key respond, or have the call submitted again",
-			"%s and the keys that it has installed since the call was submitted count once, and one of them has responded", party)
+		return approval.LateKey(party)
 	}
 	if party != s.Actor {
 		p.Installers = append(p.Installers, party)

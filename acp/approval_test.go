@@ -75,8 +75,8 @@ func TestKeysInstalledAfterSubmissionCountOnce(t *testing.T) {
 	c.replaceKey("A")
 	c.replaceKey("B")
 	c.Must("A", acp.KindRespond, endorse(id))
-	c.Refused(acp.CodeDuplicateResponse, "B", acp.KindRespond, m{"proposal_id": id, "response_type": "challenge", "confidence": 0})
-	c.Refused(acp.CodeDuplicateResponse, "op", acp.KindRespond, endorse(id))
+	c.Refused(approval.CodeLateKey, "B", acp.KindRespond, m{"proposal_id": id, "response_type": "challenge", "confidence": 0})
+	c.Refused(approval.CodeLateKey, "op", acp.KindRespond, endorse(id))
 	if c.Must("C", acp.KindRespond, endorse(id)); !c.approval().Approved || c.approval().Approvers[0].InstalledBy != "op" {
 		t.Errorf("with one replaced key: %+v", c.approval())
 	}

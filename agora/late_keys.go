@@ -38,9 +38,7 @@ func (s *step) claimParty(r *record, seat *voter, choice Choice) error {
 		if speaks, err := s.speaks(r, other); err != nil || !speaks {
 			return true, err
 		}
-		return false, machine.Refuse(approval.CodeLateKey, "have the request made again: in a new round, each of these keys counts",
-			"%s and the keys that it has installed since this round opened count as one voter, and %s has already voted as that voter", party, id).
-			With("operator", party).With("voter", id)
+		return false, approval.LateKey(party)
 	})
 }
 

@@ -74,9 +74,7 @@ func (s *step) signs(m *Member, accepts bool) error {
 			return err
 		}
 		if theirs == party {
-			return machine.Refuse(CodeSameInstaller, "sign with a key that you had when the round was opened, or open a new round",
-				"%s has installed your key and that of %s since the round was opened, so they confirm once together", party, other.Agent).
-				With("principal", other.Agent)
+			return approval.LateKey(party)
 		}
 	}
 	return nil

@@ -41,7 +41,6 @@ const (
 	CodeNoVote             = "no_amendment_vote"    // nothing is voted on, or something else
 	CodeCooldown           = "amendment_cooldown"   // no vote begins yet: wait_ms
 	CodeAlreadyDeclined    = "already_declined"     // the participant has given its reason
-	CodeSameInstaller      = "same_installer"       // one operator has installed this key and another confirmer's since the opening
 	CodeOldRules           = "old_rules"            // the round or the cluster follows state-machine version 1
 )
 

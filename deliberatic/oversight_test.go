@@ -228,7 +228,7 @@ func TestKeysThatOneOperatorInstallsInAnOpenRoundConfirmOnce(t *testing.T) {
 			winner := r.must("ann", round, "allow", 0.9, irreversible)
 			r.done(round, agents...)
 			if c.once {
-				r.refused(deliberatic.CodeSameInstaller, "cid", "confirm", obj{"round": round, "winner": winner, "accept": true})
+				r.refused(approval.CodeLateKey, "cid", "confirm", obj{"round": round, "winner": winner, "accept": true})
 			}
 			for _, id := range []string{"ann", "bob", "dan"} {
 				r.confirm(id, round, winner, true)

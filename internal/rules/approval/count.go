@@ -12,6 +12,14 @@ import (
 // CodeLateKey refuses an answer whose [Opening.Party] has already answered for another principal.
 const CodeLateKey = "late_key"
 
+// LateKey is the refusal with [CodeLateKey]. party is the operator that has already answered, itself
+// or through a key that it has installed.
+func LateKey(party string) error {
+	return machine.Refuse(CodeLateKey, "have the request made again: in a new decision, each of these keys counts",
+		"%s and the keys that it has installed since this decision opened count once, and one of them has already answered", party).
+		With("operator", party)
+}
+
 // Opening is what a decision keeps from the entry that opened it. Decisions that were opened
 // before [authority.Since] have none, and keep their rules.
 type Opening struct {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -20,7 +21,7 @@ func (s *step) submit(b SubmitBody) (Result, error) {
 	if known, err := s.has(s.ID); err != nil {
 		return Result{}, err
 	} else if known {
-		return Result{}, duplicateProposal(s.ID)
+		return Result{}, spare.Offer(s.Step, duplicateProposal(s.ID))
 	}
 	if _, err := s.granted(s.Actor, b.Domain); err != nil {
 		return Result{}, err

@@ -108,7 +108,7 @@ func (w *Workspace) Submit(in Submission, now Time) error {
 	return nil
 }
 
-func duplicateProposal(id string) error {
+func duplicateProposal(id string) *machine.Refusal {
 	return machine.Refuse(CodeDuplicateProposal, "use a fresh ULID", "proposal %s exists", id)
 }
 

@@ -127,11 +127,16 @@ func (r *runner) send(ctx context.Context, kind string, body any) (Report, error
 		return Report{}, err
 	}
 	action, err := r.Client.Sign(ctx, kind, json.RawMessage(text))
+	submit := func() error {
+		_, err := r.Client.Submit(ctx, action)
+		return err
+	}
 	if err == nil {
-		err = r.persist(ctx, func() error {
-			_, err := r.Client.Submit(ctx, action)
-			return err
-		})
+		err = r.persist(ctx, submit)
+	}
+	if again, ok := r.Client.SignAgain(action, err); ok {
+		action = again
+		err = r.persist(ctx, submit)
 	}
 	if _, unknown := client.UnknownOutcome(err); unknown {
 		err = lasting{err} // a second answer would be a second action, and both could count

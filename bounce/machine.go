@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -88,8 +89,10 @@ func (s *step) start(b StartBody) (Status, error) {
 	if b.Format != "" && s.Version < currentRules {
 		return Status{}, machine.Refuse(machine.CodeMalformed, "leave it out, or upgrade all nodes", "format needs state-machine version %d, and the cluster is at %d", currentRules, s.Version)
 	}
-	if taken, err := archive.Taken(s.Tx, keyHeader+s.ID, s.ID); err != nil || taken {
-		return Status{}, cmp.Or[error](err, machine.Refuse(machine.CodeAlreadyExists, "sign it with a new id", "there is a run %s already", s.ID))
+	if taken, err := archive.Taken(s.Tx, keyHeader+s.ID, s.ID); err != nil {
+		return Status{}, err
+	} else if taken {
+		return Status{}, spare.Offer(s.Step, machine.Refuse(machine.CodeAlreadyExists, "sign it with a new id", "there is a run %s already", s.ID))
 	}
 	for _, id := range b.Agents {
 		who, ok, err := s.World.Principal(id)

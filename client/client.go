@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -130,7 +132,27 @@ func (c *Client) Do(ctx context.Context, kind string, body any) (Answer, error) 
 	if err != nil {
 		return Answer{}, err
 	}
-	return c.Submit(ctx, a)
+	answer, err := c.Submit(ctx, a)
+	if again, ok := c.SignAgain(a, err); ok {
+		return c.Submit(ctx, again)
+	}
+	return answer, err
+}
+
+// SignAgain signs an action anew if err is its final refusal because another principal has used its
+// id first, and the cluster has reserved a spare id instead. What the new action creates has the
+// new id. [Do] does this by itself; [Client.Submit] does not.
+func (c *Client) SignAgain(a Action, err error) (again Action, ok bool) {
+	refusal, refused := errors.AsType[*Error](err)
+	if !refused || refusal.unsettled != nil || c.me == nil || c.me.ID != a.Actor {
+		return Action{}, false
+	}
+	id := spare.Offered(refusal.Data, a.ID)
+	if id == "" {
+		return Action{}, false
+	}
+	again, err = c.me.key.Sign(a.Cluster, id, a.Kind, a.Actor, a.Body)
+	return again, err == nil
 }
 
 // Sign makes an action with a fresh id, for [Client.Submit]. Keep it to be

@@ -42,7 +42,7 @@ func (s *step) support(body ArgueBody) (Answer, error) {
 }
 
 func (s *step) argue(body ArgueBody, kind ArgumentKind, rel Relation, event string) (Answer, error) {
-	if err := s.enter(body.Round, PhaseCollecting); err != nil {
+	if err := s.enterWithArgument(body.Round); err != nil {
 		return Answer{}, err
 	}
 	if body.Target == s.ID {

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )
@@ -139,7 +140,7 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 		if err != nil {
 			return Answer{}, err
 		}
-		return Answer{}, machine.Refuse(machine.CodeAlreadyExists, "make a new id", "round %s is there already", r.ID)
+		return Answer{}, spare.Offer(s.Step, machine.Refuse(machine.CodeAlreadyExists, "make a new id", "round %s is there already", r.ID))
 	}
 	if err := s.mayOpen(r); err != nil {
 		return Answer{}, err

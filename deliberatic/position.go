@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"encoding/json"
 
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -29,7 +30,7 @@ type ArgumentAdded struct {
 // position takes one position an agent; an equal answer is refused with the
 // position to support instead, since two would make the gap 0.
 func (s *step) position(body PositionBody) (Answer, error) {
-	if err := s.enter(body.Round, PhaseCollecting); err != nil {
+	if err := s.enterWithArgument(body.Round); err != nil {
 		return Answer{}, err
 	}
 	m, err := s.member(s.round.ID, s.Actor)
@@ -107,6 +108,28 @@ func (r *Round) allows(hash string) error {
 	return machine.Refuse(CodeUnknownOption, "answer with one of the options", "the round has %d options and this is none", len(r.Options)).With("options", r.Options)
 }
 
+// enterWithArgument enters a round for an action that adds an argument. The id is checked first,
+// because the other checks would mistake another participant's argument under it for this one.
+func (s *step) enterWithArgument(round string) error {
+	if err := s.enter(round, PhaseCollecting); err != nil || s.Version < spare.Since {
+		return err
+	}
+	return s.checkUnusedID()
+}
+
+// checkUnusedID refuses an action whose id names an argument or a rejected position of the round.
+func (s *step) checkUnusedID() error {
+	there, err := s.argument(s.round.ID, s.ID)
+	taken := there != nil
+	if err == nil && !taken && s.Version >= spare.Since {
+		taken, err = machine.Has(s.Tx, string(key('x', s.round.ID, s.ID)))
+	}
+	if err != nil || !taken {
+		return err
+	}
+	return spare.Offer(s.Step, machine.Refuse(machine.CodeAlreadyExists, "make a new id", "argument %s is there already", s.ID))
+}
+
 // add stores a new argument, as it was signed, and counts it.
 func (s *step) add(m *Member, arg *ArgumentRecord) error {
 	if s.state.Arguments >= MaxArguments {
@@ -115,11 +138,10 @@ func (s *step) add(m *Member, arg *ArgumentRecord) error {
 	if share := s.round.Share(MaxArguments); m.Arguments >= share {
 		return tooMany("arguments of one participant in this round", share)
 	}
-	if there, err := s.argument(s.round.ID, arg.ID); err != nil || there != nil {
-		if err != nil {
+	if s.Version < spare.Since { // later versions have checked it in enterWithArgument
+		if err := s.checkUnusedID(); err != nil {
 			return err
 		}
-		return machine.Refuse(machine.CodeAlreadyExists, "make a new id", "argument %s is there already", arg.ID)
 	}
 	if err := s.grow(m, len(arg.Text)+len(arg.Answer)+len(arg.Facts)+evidenceBytes(arg.Evidence)+256); err != nil {
 		return err

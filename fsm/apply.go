@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -147,6 +148,8 @@ type run struct {
 	deferred []int    // likewise
 	kept     []byte   // hashes of the answers that are kept, one after the other
 	hash     [32]byte // of the action whose answer is being kept
+	digest   [32]byte // of the history, see [run.Digest]
+	digested int      // bytes of kept that it covers
 	records  []Record
 	work     []*machine.Work // of each machine's actions
 	ledger   ledger
@@ -346,7 +349,7 @@ func (r *run) decide(h handler, it *prepared) (Answer, error) {
 	if answer.passes() {
 		return answer, nil
 	}
-	return answer, r.keep(&it.verified, answer)
+	return answer, errors.Join(r.keep(&it.verified, answer), r.reserve(it.action(), refusal))
 }
 
 // apply runs an action's machine and publishes its events; the result is
@@ -367,7 +370,7 @@ func (r *run) apply(tx *overlay, h handler, it *prepared) (json.RawMessage, erro
 	}
 	work, done := r.allowance(h.machine)
 	defer done()
-	ctx.Proofs, ctx.Work, ctx.Cause = it.proofs, work, &it.verified
+	ctx.Proofs, ctx.Work, ctx.Cause, ctx.History = it.proofs, work, &it.verified, r
 	result, events, decided := r.f.machines[h.machine].Apply(r.f.scope(tx, h.machine), ctx, machine.Call{Verified: it.verified, Body: body})
 	if refusal, ok := machine.IsRefusal(decided); decided != nil && !(ok && it.leavesTrace(refusal)) {
 		return nil, decided

@@ -225,7 +225,7 @@ func (s *scoped) Range(from, to []byte, f func(k, v []byte) (bool, error)) error
 // Name spaces of the flat store: the first byte of every key.
 const (
 	nsMachine    = 'm' // machine name, 0, its key
-	nsID         = 'i' // ULID, actor: the first answer; see also receiptKey
+	nsID         = 'i' // ULID, actor: the first answer; see also receiptKey and reservationKey
 	nsHead       = 'h' // the head, one key
 	nsNode       = 'n' // number: nodes of the decision log's tree, see package logtree
 	nsRecord     = 'e' // leaf number: the leaf's text

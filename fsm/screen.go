@@ -34,8 +34,10 @@ func (s *screen) check(it *prepared, verify func()) (h handler, answer Answer, s
 	if answer, seen, err := earlier(s.tx, s.buffer, it.verified); seen || err != nil {
 		return h, answer, true, err
 	}
-	refusal = s.f.inWindow(a.ID, s.head, s.early, s.late)
-	return h, Answer{Refusal: refusal}, refusal != nil, nil
+	if refusal = s.f.inWindow(a.ID, s.head, s.early, s.late); refusal == nil {
+		refusal, err = s.reservedForAnother(a)
+	}
+	return h, Answer{Refusal: refusal}, refusal != nil || err != nil, err
 }
 
 // authenticate refuses an action unless a key that may sign it now has done so, for this cluster.

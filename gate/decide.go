@@ -118,8 +118,8 @@ func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := g.pendingOf(c, want, action.ID)
-	answer, err := g.submit(ctx, action)
+	id, answer, err := g.open(ctx, action)
+	p := g.pendingOf(c, want, id)
 	if err == nil {
 		p.since = answer.Proof.Leaf.Index
 		err = g.await(ctx, c, p, c.rule.Timeout)
@@ -152,6 +152,17 @@ func (g *Gate) version(ctx context.Context, r *policy.Rule) (uint64, error) {
 		}
 		g.cfg.Client.Failover()
 	}
+}
+
+// open submits a proposal, under a spare id if somebody else has taken its own. It returns the id
+// that it has used last.
+func (g *Gate) open(ctx context.Context, action client.Action) (id string, answer client.Answer, err error) {
+	answer, err = g.submit(ctx, action)
+	if again, ok := g.cfg.Client.SignAgain(action, err); ok {
+		action = again
+		answer, err = g.submit(ctx, action)
+	}
+	return action.ID, answer, err
 }
 
 // submit sends an action until its answer is proven. Without that proof the subject of a

@@ -110,17 +110,21 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 	if h.TimeoutMS != c.rule.Timeout.Milliseconds() || h.Subject != "" && !g.wouldPropose(c, h) {
 		return nil, machine.Refuse(client.CodeUnproven, "find out who else has the gate's key, and replace it with `deliberd agent rotate`", "the decision held for this call is not one that this policy would have opened")
 	}
-	p := g.pendingOf(c, want, h.Call)
-	if p.since = h.Since; h.Subject != "" {
-		p.step = stepResumed
-		return p, nil
+	id, step := h.Action(), stepResumed
+	if h.Subject == "" {
+		me := g.cfg.Client.Me()
+		action, err := me.Key().Sign(me.Cluster, id, want.kind, me.ID, want.body)
+		if err != nil {
+			return nil, err
+		}
+		if id, _, err = g.open(ctx, action); err != nil {
+			return nil, err
+		}
+		step = stepProposed
 	}
-	me := g.cfg.Client.Me()
-	action, err := me.Key().Sign(me.Cluster, h.Call, want.kind, me.ID, want.body)
-	if err == nil {
-		_, err = g.submit(ctx, action)
-	}
-	return p, err
+	p := g.pendingOf(c, want, id)
+	p.since, p.step = h.Since, step
+	return p, nil
 }
 
 // wouldPropose reports whether a held proposal is the one for this call, at whichever
@@ -128,7 +132,7 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 func (g *Gate) wouldPropose(c *call, h takeover.Hold) bool {
 	return slices.ContainsFunc([]uint64{approval.Since, takeover.Since}, func(version uint64) bool {
 		sent, err := g.proposalOf(c, version, h.Call)
-		return err == nil && h.Proposal == takeover.ProposalHash(sent.kind, sent.body)
+		return err == nil && h.Proposal == h.HashOf(sent.kind, sent.body)
 	})
 }
 

@@ -164,6 +164,9 @@ type Ctx struct {
 	// Cause is the action being applied, also for the machines that react to its events.
 	// It is nil for what time alone does.
 	Cause *Verified
+	// History gives a hash that depends on every action accepted so far, also in this entry.
+	// It is nil outside actions, and where a machine runs without a cluster.
+	History interface{ Digest() [32]byte }
 }
 
 // World is the read-only view of what other machines answer for.

@@ -1,10 +1,9 @@
 package membership
 
 import (
-	"github.com/oklog/ulid/v2"
-
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -125,30 +124,23 @@ func (s *step) admitJoined(n *Node, identity sign.PublicKey) error {
 	return s.saveNode(n)
 }
 
-// newChangeID is the id of a change that the action proposes: the action's own, unless another change
-// has or had that. Ids of actions are unique only for each actor. A refusal would let a leader
-// censor any change, so the change gets an id that is derived from the action's.
+// newChangeID is the id of a change that the action proposes: the action's own, or a [spare.ID] if
+// another change has or had that. Approvers read a change's id from the cluster, so it can differ
+// from the action's without a second signature.
 func (s *step) newChangeID() (string, error) {
+	id := s.ID
 	if s.Version < claimsSince {
-		return s.ID, nil
+		return id, nil
 	}
-	for id := s.ID; ; {
-		used, err := machine.Has(s.tx, prefixChangeID+id)
-		if err == nil && !used {
-			used, err = machine.Has(s.tx, prefixChange+id) // from before this version
-		}
-		if err != nil {
-			return "", err
-		}
-		if !used {
-			return id, s.tx.Put([]byte(prefixChangeID+id), []byte{})
-		}
-		next, err := ulid.ParseStrict(id)
-		if err != nil {
-			return "", err
-		}
-		hash := canon.Hash([]byte(id + s.Actor))
-		copy(next[6:], hash[:]) // the time stays, and so the order
-		id = next.String()
+	used, err := machine.Has(s.tx, prefixChangeID+id)
+	if err == nil && !used {
+		used, err = machine.Has(s.tx, prefixChange+id) // from before this version
 	}
+	if err != nil {
+		return "", err
+	}
+	if used {
+		id = spare.ID(s.Step)
+	}
+	return id, s.tx.Put([]byte(prefixChangeID+id), []byte{})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -225,7 +226,11 @@ func (n *Node) say(ctx context.Context, kind string, body any) (api.Answer, erro
 }
 
 func (n *Node) send(ctx context.Context, kind string, body any) (api.Answer, error) {
-	a, err := n.keys.Identity.Sign(n.cluster, n.newID(), kind, n.keys.ID(), body)
+	return spare.Retry(n.newID(), func(id string) (api.Answer, error) { return n.sendAs(ctx, id, kind, body) })
+}
+
+func (n *Node) sendAs(ctx context.Context, id, kind string, body any) (api.Answer, error) {
+	a, err := n.keys.Identity.Sign(n.cluster, id, kind, n.keys.ID(), body)
 	if err != nil {
 		return api.Answer{}, err
 	}

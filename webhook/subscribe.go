@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -23,7 +24,7 @@ func (s *step) begin(b Add, console string, push *PushKeys) (Webhook, error) {
 	if taken, err := machine.Has(s, byID+s.ID); err != nil {
 		return Webhook{}, err
 	} else if taken && s.Version >= authority.Since { // ids of actions are unique only for one actor
-		return Webhook{}, machine.Refuse(machine.CodeAlreadyExists, "use a new ULID for the action", "there is a webhook %s already", s.ID)
+		return Webhook{}, spare.Offer(s.Step, machine.Refuse(machine.CodeAlreadyExists, "use a new ULID for the action", "there is a webhook %s already", s.ID))
 	}
 	p, _, err := s.World.Principal(s.Actor)
 	if err != nil {

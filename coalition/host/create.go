@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -27,7 +28,7 @@ func (s *step) create(b Create) (Created, error) {
 	if taken, err := archive.Taken(s.Tx, prefixRoom+s.ID, s.ID); err != nil {
 		return Created{}, err
 	} else if taken && s.Version >= 3 {
-		return Created{}, machine.Refuse(machine.CodeAlreadyExists, "use a new ULID for the action", "Coalition %s exists already", s.ID)
+		return Created{}, spare.Offer(s.Step, machine.Refuse(machine.CodeAlreadyExists, "use a new ULID for the action", "Coalition %s exists already", s.ID))
 	}
 	who, _, err := s.World.Principal(s.Actor)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/a2a/tasks"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -112,19 +113,26 @@ func checkOpening(sender string, m *tasks.Message, o order) error {
 
 // submit signs an action unless its sender has, and waits for its answer.
 func (a *Agent) submit(ctx context.Context, who tasks.Caller, messageID string, o order) (api.Answer, error) {
-	text := o.signed
-	if text == nil {
-		if who.Key == nil {
-			return api.Answer{}, machine.Refuse(machine.CodeNotAuthorized, "send a signed action as the data part, or use a token from deliberd token issue", "a reader's token does not let the node sign")
-		}
-		action, err := who.Key.Sign(a.cfg.Cluster, a.actionID(who, messageID, o), o.kind, who.ID, o.body)
+	if o.signed != nil {
+		return a.submitSigned(ctx, who, o, o.signed)
+	}
+	if who.Key == nil {
+		return api.Answer{}, machine.Refuse(machine.CodeNotAuthorized, "send a signed action as the data part, or use a token from deliberd token issue", "a reader's token does not let the node sign")
+	}
+	return spare.Retry(a.actionID(who, messageID, o), func(id string) (api.Answer, error) {
+		var text []byte
+		action, err := who.Key.Sign(a.cfg.Cluster, id, o.kind, who.ID, o.body)
 		if err == nil {
 			text, err = action.Encode()
 		}
 		if err != nil {
 			return api.Answer{}, machine.Refuse(machine.CodeMalformed, "send a smaller or simpler data part", "the action cannot be signed: %v", err)
 		}
-	}
+		return a.submitSigned(ctx, who, o, text)
+	})
+}
+
+func (a *Agent) submitSigned(ctx context.Context, who tasks.Caller, o order, text []byte) (api.Answer, error) {
 	answer, err := a.cfg.Backend.Submit(ctx, text)
 	if err == nil && a.steps[o.kind].Binding {
 		answer = a.cfg.Backend.Attest(ctx, who.ID, answer)

@@ -2,8 +2,11 @@ package takeover
 
 import (
 	"encoding/hex"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -67,10 +70,34 @@ type Hold struct {
 	Proposal  string `json:"proposal_sha256,omitempty" doc:"Hash of the kind and the body of the action that opened it."`
 }
 
-// ProposalHash is [Hold.Proposal] for an action's kind and canonical body.
+// ProposalHash is the hash of an action's kind and canonical body.
 func ProposalHash(kind string, body []byte) string {
 	sum := canon.Hash(append([]byte(kind+" "), body...))
 	return hex.EncodeToString(sum[:])
+}
+
+// moved reports whether the call was proposed under another id than its own. Only Agora's
+// subjects have a slash, and they name their proposer, so nobody else can take them.
+func (h *Hold) moved() bool {
+	return h.Subject != "" && h.Subject != h.Call && !strings.Contains(h.Subject, "/")
+}
+
+// Action is the id of the action that has proposed the call, or that is to propose it.
+func (h *Hold) Action() string {
+	if h.moved() {
+		return h.Subject
+	}
+	return h.Call
+}
+
+// HashOf is what [Hold.Proposal] is if the call was proposed with this kind and body. It covers an
+// id other than the call's, so that a gate which knows no spare ids fails, instead of waiting
+// for whatever has the call's id.
+func (h *Hold) HashOf(kind string, body []byte) string {
+	if h.moved() {
+		kind = h.Subject + " " + kind
+	}
+	return ProposalHash(kind, body)
 }
 
 // hold starts a call, or makes this attempt the one that waits for it.
@@ -111,10 +138,21 @@ func (s *step) lastLeaf() (uint64, error) {
 // opened binds a hold to the action that has proposed its call.
 func (s *step) opened(a machine.Action, subject string) error {
 	h, err := s.load(a.Actor, a.ID)
+	if h == nil && err == nil && s.Version >= spare.Since && subject == a.ID { // it may have a spare id
+		if call, _, ok := approval.Split(a.Kind, a.Body); ok {
+			h, err = s.load(a.Actor, call.ID)
+		}
+	}
 	if h == nil || h.Subject != "" {
 		return err
 	}
-	h.Subject, h.Proposal = subject, ProposalHash(a.Kind, a.Body)
+	h.Subject = subject
+	h.Proposal = h.HashOf(a.Kind, a.Body)
+	if h.moved() {
+		if err := s.Put([]byte(byMoved+name(h.Gate, subject)), []byte(h.Call)); err != nil {
+			return err
+		}
+	}
 	return s.reschedule(h, s.Now+machine.Stamp(h.TimeoutMS))
 }
 

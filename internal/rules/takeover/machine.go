@@ -3,9 +3,10 @@
 // It also records how a decided call has ended, and keeps the standing approvals.
 //
 // A gate first sends gate.hold, then proposes the call in an action whose id the hold
-// names. The machine records the hash of that action as it is applied. A later attempt
-// compares the hash with the proposal that it would have made, so not even the holder of
-// the gate's key can pass off another decision as the call's.
+// names, or under the spare id that it gets if that is taken. The machine records
+// the hash of that action as it is applied. A later attempt compares the hash with the
+// proposal that it would have made, so not even the holder of the gate's key can pass off
+// another decision as the call's.
 package takeover
 
 import (

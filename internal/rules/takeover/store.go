@@ -10,9 +10,10 @@ import (
 
 // The keys, each followed by the gate and a NUL.
 const (
-	byCall = "h"                   // + call: the Hold
-	byKey  = "k"                   // + key: the call that a retry takes over
-	ends   = machine.Schedule("x") // + call: when the Hold is deleted
+	byCall  = "h"                   // + call: the Hold
+	byKey   = "k"                   // + key: the call that a retry takes over
+	byMoved = "m"                   // + subject: the call, if it was proposed under a spare id
+	ends    = machine.Schedule("x") // + call: when the Hold is deleted
 )
 
 const bySubject = "r" // + subject, NUL, protocol: the Report
@@ -27,6 +28,11 @@ func (h *Hold) endKey() []byte { return ends.Key(h.end(), name(h.Gate, h.Call)) 
 // if the gate holds none. tx is this machine's.
 func StatusOf(tx machine.Tx, gate, subject string) (Status, error) {
 	call := subject[max(0, len(subject)-ulid.EncodedSize):] // Agora puts the proposer before the action's id
+	if moved, err := tx.Get([]byte(byMoved + name(gate, subject))); err != nil {
+		return Status{}, err
+	} else if moved != nil {
+		call = string(moved)
+	}
 	h, err := machine.Load[Hold](tx, byCall+name(gate, call))
 	if h == nil || h.Subject != subject {
 		return Status{}, err
@@ -94,6 +100,11 @@ func (s *step) remove(h *Hold) error {
 	}
 	if err := s.Delete(h.endKey()); err != nil {
 		return err
+	}
+	if h.moved() {
+		if err := s.Delete([]byte(byMoved + name(h.Gate, h.Subject))); err != nil {
+			return err
+		}
 	}
 	return s.Delete([]byte(byCall + name(h.Gate, h.Call)))
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 	"github.com/deliberd/deliberd/membership"
@@ -40,7 +41,8 @@ type cluster struct {
 	genesis string
 	now     machine.Stamp
 	sent    int
-	events  []fsm.Record // since the last copy
+	events  []fsm.Record      // since the last copy
+	spares  map[string]string // the ids that honest actions got, by those that were taken
 }
 
 var keys sync.Map
@@ -134,7 +136,37 @@ func (c *cluster) send(by signer, kind string, body any, name string) fsm.Answer
 		c.sent++
 		name = fmt.Sprint(c.sent)
 	}
-	action, err := key(by.key).Sign(c.genesis, actionID(name), kind, by.id, body)
+	return c.sendAs(by, kind, body, actionID(name))
+}
+
+// sendHonestly sends a step as a client does: again under a spare id if its own is taken, and with
+// the ids that earlier steps got.
+func (c *cluster) sendHonestly(s step) fsm.Answer {
+	c.t.Helper()
+	body := maps.Clone(s.body)
+	for field, value := range body {
+		if id, ok := value.(string); ok && c.spares[id] != "" {
+			body[field] = c.spares[id]
+		}
+	}
+	answer := c.send(as(s.actor), s.kind, body, s.name)
+	if answer.Refusal == nil {
+		return answer
+	}
+	id := spare.Offered(answer.Refusal.Data, answer.ActionID)
+	if id == "" {
+		return answer
+	}
+	if c.spares == nil {
+		c.spares = map[string]string{}
+	}
+	c.spares[answer.ActionID] = id
+	return c.sendAs(as(s.actor), s.kind, body, id)
+}
+
+func (c *cluster) sendAs(by signer, kind string, body any, id string) fsm.Answer {
+	c.t.Helper()
+	action, err := key(by.key).Sign(c.genesis, id, kind, by.id, body)
 	c.must(err)
 	text, err := action.Encode()
 	c.must(err)

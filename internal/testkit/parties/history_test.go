@@ -1,6 +1,7 @@
 package parties
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -217,18 +218,22 @@ func (h history) play(c *cluster, ignored []string, before func(step int)) (seen
 	note := func(what string, value any) {
 		text, err := json.Marshal(without(value, ignored))
 		c.must(err)
-		seen = append(seen, what+": "+string(text))
+		line := what + ": " + string(text)
+		for taken, id := range c.spares {
+			line = strings.ReplaceAll(line, id, taken)
+		}
+		seen = append(seen, line)
 	}
 	look := func() {
 		for _, d := range h.decisions {
-			note(d.query+" "+d.id, c.query(requester, d.query, object{d.field: d.id}))
+			note(d.query+" "+d.id, c.query(requester, d.query, object{d.field: cmp.Or(c.spares[d.id], d.id)}))
 		}
 	}
 	for i, s := range h.steps {
 		before(i)
 		c.now += 10
 		var response any
-		if answer := c.send(as(s.actor), s.kind, s.body, s.name); answer.Refusal != nil {
+		if answer := c.sendHonestly(s); answer.Refusal != nil {
 			response = answer.Refusal.Code
 		} else {
 			c.must(json.Unmarshal(answer.Result, &response))

@@ -3,7 +3,7 @@ import { canonical } from "./canonical.js";
 import { askAnother, DeliberdError, InputError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { backoff, Limit, ofOneNode, readJson, refusal, sleep } from "./http.js";
 import { signAction, signToken, ulid, type Action } from "./keys.js";
-import { anotherResponse, Write, type Kept } from "./outcome.js";
+import { anotherResponse, spareId, Write, type Kept } from "./outcome.js";
 import { Verifier, type Proof, type Verified } from "./proof.js";
 import type { Settings } from "./settings.js";
 
@@ -83,8 +83,16 @@ export class Session {
     return signAction(await this.settings.signer(), id, kind, copy);
   }
 
+  /** Signs and submits an action, and does so again under a spare id if another principal has used its id first. */
   async act<T>(kind: string, body: object, options?: CallOptions): Promise<Answer<T>> {
-    return this.submit(await this.sign(kind, body), options);
+    const action = await this.sign(kind, body);
+    try {
+      return await this.submit<T>(action, options);
+    } catch (error) {
+      const spare = error instanceof RefusedError && spareId(error);
+      if (!spare) throw error;
+      return this.submit(await this.sign(kind, action.body, spare), options);
+    }
   }
 
   /** Sends the same action until a node settles its outcome. */

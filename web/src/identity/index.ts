@@ -1,10 +1,11 @@
 // Who is signed in, and signing as that person. The stored identity is loaded before any importer runs.
 import { canonical } from "../../../sdk/typescript/src/canonical.js";
+import { spareId } from "../../../sdk/typescript/src/outcome.js";
 import { ApiError, codeOf } from "../api/errors.js";
 import { clusterId, earlierIds, now } from "../api/nodes.js";
 import { settle } from "../api/outcome.js";
 import { call } from "../api/rpc.js";
-import type { Answer } from "../api/types.js";
+import type { Action, Answer } from "../api/types.js";
 import { signAction, signToken, ulid, type Signer } from "../../../sdk/typescript/src/keys.js";
 import { load, remove, save, type Identity } from "./store.js";
 import { Writes } from "./writes.js";
@@ -115,7 +116,14 @@ export async function watchRevocation<T>(read: Promise<T>): Promise<T> {
 export async function act<T = unknown>(kind: string, body: object): Promise<Answer<T>> {
   const me = signer();
   const sign = () => signAction(me, ulid(now()), kind, structuredClone(body));
-  return writes.send(canonical([kind, body]), now(), sign, (action) => settle<T>(action, token));
+  // A repeated action gets the same spare id, so its second signature cannot run twice either.
+  const submit = (action: Action) =>
+    settle<T>(action, token).catch(async (error: unknown) => {
+      const spare = error instanceof ApiError && spareId(error);
+      if (!spare) throw error;
+      return settle<T>(await signAction(me, spare, kind, action.body), token);
+    });
+  return writes.send(canonical([kind, body]), now(), sign, submit);
 }
 
 otherTabs.onmessage = () => void restore();

@@ -108,7 +108,15 @@ class Session:
             params = {**params, "after": page["next"]}
 
     async def act(self, kind: str, body: Json, *, verify: bool = False) -> Answer[Any]:
-        return await self.submit(self.identity.sign(kind, body), verify=verify)
+        """Signs and submits an action, and does so again under a spare id if another principal has used its id first."""
+        action = self.identity.sign(kind, body)
+        try:
+            return await self.submit(action, verify=verify)
+        except RefusedError as error:
+            spare = error.details.get("spare_id")
+            if error.outcome_unknown or not isinstance(spare, str):
+                raise
+        return await self.submit(self.identity.sign(kind, action["body"], spare), verify=verify)
 
     async def submit(self, action: Json, *, verify: bool = False) -> Answer[Any]:
         """Sends the same action until a node settles its outcome."""

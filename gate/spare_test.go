@@ -39,10 +39,10 @@ func TestACallIsDecidedAlthoughAnotherPrincipalTakesItsID(t *testing.T) {
 				call = l.attempt(`{}`)
 				l.wantSteps("received proposed refused received resumed")
 			}
-			var proposal struct{ Proposal struct{ Author string } }
+			var proposal struct{ Author string }
 			err := c.as("kim").Query(t.Context(), string(acp.QueryGet), acp.GetParams{ProposalID: call.subject}, &proposal)
-			if err != nil || proposal.Proposal.Author != "eve" || taken.Load() != 1 {
-				t.Fatalf("the gate waits for the proposal of %q; dee has taken %d ids; %v", proposal.Proposal.Author, taken.Load(), err)
+			if err != nil || proposal.Author != "eve" || taken.Load() != 1 {
+				t.Fatalf("the gate waits for the proposal of %q; dee has taken %d ids; %v", proposal.Author, taken.Load(), err)
 			}
 			do(t, c, "kim", acp.KindResolve, acp.ResolveBody{ProposalID: call.subject, Outcome: acp.Approved})
 			(<-call.ended).want(t, "")
@@ -56,9 +56,9 @@ func TestAClientReturnsTheIDOfItsOwnProposal(t *testing.T) {
 	option, taken := copycat(t, c)
 	body := map[string]any{"type": "observation", "domain": "ops.files", "payload": map[string]any{}}
 	answer := must(c.as("eve", option, client.Proven()).Do(t.Context(), string(acp.KindSubmit), body))
-	var proposal struct{ Proposal struct{ Author string } }
+	var proposal struct{ Author string }
 	err := c.as("kim").Query(t.Context(), string(acp.QueryGet), acp.GetParams{ProposalID: answer.ActionID}, &proposal)
-	if err != nil || proposal.Proposal.Author != "eve" || taken.Load() != 1 {
-		t.Errorf("%s is the proposal of %q; dee has taken %d ids; %v", answer.ActionID, proposal.Proposal.Author, taken.Load(), err)
+	if err != nil || proposal.Author != "eve" || taken.Load() != 1 {
+		t.Errorf("%s is the proposal of %q; dee has taken %d ids; %v", answer.ActionID, proposal.Author, taken.Load(), err)
 	}
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // hashes matches what an id changes besides itself.
-var hashes = regexp.MustCompile(`[0-9a-f]{64}|"sig":"[^"]*"`)
+var hashes = regexp.MustCompile(`[0-9a-f]{64}|"(sig|event_id)":"[^"]*"`)
 
 // Outsiders see each honest action before it is ordered, and open something under its id.
 func TestOutsidersStopNoDecisionByUsingItsIDFirst(t *testing.T) {

@@ -73,3 +73,26 @@ def test_without_verification_a_refusal_after_a_lost_response_is_not_final(clust
     error = failure(propose, doubting)
     assert isinstance(error, UnavailableError) and error.outcome_unknown
     assert failure(doubting.submit, error.action).outcome_unknown
+
+
+def test_an_action_whose_id_is_taken_is_signed_again_under_the_spare_id(cluster, proxy):
+    sent = []
+
+    def taken(method, params, forward):
+        sent.append(params["id"])
+        if len(sent) > 1:
+            return forward()
+        data = {"code": "already_exists", "details": {"spare_id": params["id"][:10] + "0" * 16}}
+        return {"jsonrpc": "2.0", "id": 1, "error": {"code": -32001, "message": "it is taken", "data": data}}
+
+    node = proxy(cluster.nodes[0], taken)
+    answer = Client(node, verify=False).bounce.start(document="# A\n", agents=["ada", "ben"], passes=2)
+    assert answer.action_id == answer.result["run"] == sent[0][:10] + "0" * 16
+
+    def lie(method, params, forward):
+        return taken(method, params, forward) if method == "bounce.start" else forward()
+
+    sent.clear()
+    with pytest.raises(RefusedError) as unproven:
+        Client(proxy(cluster.nodes[0], lie)).bounce.start(document="# B\n", agents=["ada", "ben"], passes=2)
+    assert unproven.value.outcome_unknown and len(sent) == 1

@@ -59,3 +59,20 @@ test("without verification, a refusal after a lost response is not final", async
   assert.deepEqual([error.code, error.outcomeUnknown], ["unavailable", true]);
   assert.equal((await failure(doubting.submit(error.action))).outcomeUnknown, true);
 });
+
+test("an action whose id is taken is signed again under the spare id, unless the refusal is unproven", async (t) => {
+  const cluster = await start(t);
+  const sent = [];
+  const spareOf = (id) => id.slice(0, 10) + "0".repeat(16);
+  const node = await proxy(t, cluster, (method, params, forward) => {
+    if (method !== "bounce.start" || sent.push(params.id) > 1) return forward();
+    const data = { code: "already_exists", details: { spare_id: spareOf(params.id) } };
+    return { jsonrpc: "2.0", id: 1, error: { code: -32001, message: "it is taken", data } };
+  });
+  const body = { document: "# A\n", agents: ["ada", "ben"], passes: 2 };
+  const { actionId, result } = await via(cluster, node, { verify: false }).bounce.start(body);
+  assert.deepEqual([actionId, result.run], [spareOf(sent[0]), spareOf(sent[0])]);
+  sent.length = 0;
+  await assert.rejects(via(cluster, node).bounce.start(body), { outcomeUnknown: true });
+  assert.equal(sent.length, 1);
+});

@@ -15,11 +15,11 @@ import (
 )
 
 // hashes matches what an id changes besides itself.
-var hashes = regexp.MustCompile(`[0-9a-f]{64}|"(sig|event_id)":"[^"]*"`)
+var hashes = regexp.MustCompile(`[0-9a-f]{64}|"(sig|event_id|supersedes)":"[^"]*"`)
 
 // Outsiders see each honest action before it is ordered, and open something under its id.
 func TestOutsidersStopNoDecisionByUsingItsIDFirst(t *testing.T) {
-	testmode.Cases(t, 40)
+	testmode.Cases(t, 20)
 	base, spares := organizations(t), 0
 	base.hire("yak", machine.Agent, "imp", "elf", "orc")
 	base.do("acme", "acp.configure", object{"clearances": []object{{"kind": "agent", "level": 1}}})

@@ -64,7 +64,7 @@ func doubtAbout(a sign.Action, end End, sha256, id string, emergency bool) strin
 	if a.Actor != id || !slices.Contains(end.Clusters, a.Cluster) || form.end != end.Type || !names(form.decision, end.Subject) {
 		return "has signed for another principal, cluster or decision"
 	}
-	for field, want := range form.says {
+	for field, want := range form.says { // order: any difference gives the same result
 		if string(body[field]) != want {
 			return "has not signed a yes"
 		}

@@ -4435,6 +4435,7 @@ export type DeliberaticGetResult = {
       view: number;
       voters: number;
     };
+    claimed_seq?: number;
     closed_by?: string;
     cross_references: number;
     deadline_ms?: number;

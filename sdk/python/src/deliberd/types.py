@@ -3929,6 +3929,7 @@ DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "broken": NotRequired[list[str]],
     "bytes": int,
     "certificate": NotRequired[DeliberaticGetResult_State_Certificate],
+    "claimed_seq": NotRequired[int],
     "closed_by": NotRequired[str],
     "cross_references": int,
     "deadline_ms": NotRequired[int],

@@ -46,10 +46,14 @@ func TestAMemberAnswersEverythingAboutARuleInTheInbox(t *testing.T) {
 	want(term.until("[q] quit: ", "y\n"), "rule acme.deploy@1", "needs 1 of ada, kim")
 	term.until("Reason: ", "tested\n")
 	term.until("Recorded", "")
-	want(d.do(verify("regular")...), "approver kim of operator", "installed by operator", "the signatures of kim")
+	want(d.do(verify("regular")...), "approver kim of operator", "installed by operator", "the signatures of kim, checked")
 	d.fails("other_rule", verify("regular", "--rule", "acme.deploy@2")...)
 	d.fails("excludes", "inbox", "--show", "--follow", "--as", "kim")
-	want(d.do(verify("regular", "--keys", "keys")...), "no approver's signature is verified")
+	for _, more := range [][]string{{"--rule", "acme.deploy"}, {"--operators", "1"}, {"--emergency"}, {"--keys", ""}} {
+		d.fails("(usage)", append([]string{"proof", "verify", "regular", "--trust", "node1/genesis.json", "--keys", "keys"}, more...)...)
+	}
+	want(d.do("proof", "verify", "regular", "--trust", "node1/genesis.json", "--keys", "keys", "--approvals", "1"),
+		"no approver's signature is verified")
 
 	propose("urgent")
 	term.until("[q] quit: ", "emergency\n")

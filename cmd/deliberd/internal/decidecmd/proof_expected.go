@@ -42,7 +42,14 @@ func (e *expectation) declare(cmd *cobra.Command, keys *string) {
 // script's unset variable must not turn a check off.
 func (a *app) expected(cmd *cobra.Command, e expectation) (*approval.Expected, error) {
 	given := cmd.Flags().Changed
-	if info, err := os.Stat(a.Flags.Keys); err == nil && info.IsDir() { // scripts pass their keys directory to every command
+	if info, err := os.Stat(a.Flags.Keys); given("keys") && err == nil && info.IsDir() {
+		// Scripts for earlier releases pass their keys directory to every command.
+		if i := slices.IndexFunc(flagsWithKeysFile, given); i >= 0 {
+			return nil, &cli.UsageError{
+				Message: fmt.Sprintf("--keys names the directory %q; with --%s it must name a file", a.Flags.Keys, flagsWithKeysFile[i]),
+				Fix:     `name a file with the lines of "deliberd proof key", or leave out --keys to trust the voters`,
+			}
+		}
 		a.Warn("--keys names a directory of identities, so no approver's signature is verified; for that, name a file with the lines of \"deliberd proof key\"")
 		given = func(flag string) bool { return flag != "keys" && cmd.Flags().Changed(flag) }
 	}
@@ -72,6 +79,9 @@ func (a *app) expected(cmd *cobra.Command, e expectation) (*approval.Expected, e
 }
 
 var expectationFlags = []string{"call", "call-sha256", "approvals", "approvers", "standing", "rule", "operators", "keys", "emergency"}
+
+// flagsWithKeysFile came with the file for --keys, so a script that uses one of them means no directory.
+var flagsWithKeysFile = []string{"rule", "operators", "emergency"}
 
 func (e *expectation) checkUsage(given func(flag string) bool) error {
 	switch {
@@ -162,7 +172,7 @@ func approvalFacts(a *machine.Approval, verified []string) []string {
 		facts = append(facts, "emergency", describe(*a.Emergency))
 	}
 	if verified != nil {
-		facts = append(facts, "verified", "the signatures of "+strings.Join(verified, ", ")+", with your keys; all else is the voters' word")
+		facts = append(facts, "verified", "the signatures of "+strings.Join(verified, ", ")+", checked with your keys; all else is the voters' word")
 	}
 	return facts
 }

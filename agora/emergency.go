@@ -1,6 +1,7 @@
 package agora
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -22,9 +23,11 @@ type Acknowledgement struct {
 	DeclaredBy     string `json:"declaredBy" doc:"The member who has ended the round as an emergency."`
 	AcknowledgedBy string `json:"acknowledgedBy"`
 	ActionID       string `json:"actionId"`
+
+	Waiting []string `json:"waiting,omitempty" doc:"The members in whose inboxes the emergency stays."`
 }
 
-// alarm is an emergency that no other member has acknowledged. It has none of the round's texts,
+// alarm is an emergency that is still in a member's inbox. It has none of the round's texts,
 // so it stays in the state when the round is archived or erased.
 type alarm struct {
 	Origin
@@ -111,12 +114,9 @@ func (s *step) acknowledge(b AcknowledgeBody) (Acknowledgement, error) {
 	if err := authority.CheckPin(s.World, s.Actor, a.Told[s.Actor], s.KID); err != nil {
 		return Acknowledgement{}, err
 	}
-	s.Work.Spend(5 * len(a.Told))
 	told := slices.Sorted(maps.Keys(a.Told))
-	for _, id := range told {
-		if err := s.Delete([]byte(keyToAcknowledge + id + nul + a.RoundID)); err != nil {
-			return Acknowledgement{}, err
-		}
+	if err := s.clearRows(a); err != nil {
+		return Acknowledgement{}, err
 	}
 	r, err := machine.Load[record](s.Tx, keyRound+a.RoundID)
 	if r != nil {
@@ -127,8 +127,40 @@ func (s *step) acknowledge(b AcknowledgeBody) (Acknowledgement, error) {
 		return Acknowledgement{}, err
 	}
 	done := Acknowledgement{Origin: a.Origin, DeclaredBy: a.By, AcknowledgedBy: s.Actor, ActionID: s.ID}
+	done.Waiting = slices.Sorted(maps.Keys(a.Told))
 	s.Events = append(s.Events, machine.Event{Type: "agora.acknowledged", Subject: a.RoundID, To: append(told, a.By), Restricted: a.Restricted, Data: done})
+	if len(a.Told) > 0 {
+		return done, machine.Save(s.Tx, keyAlarm+a.RoundID, a)
+	}
 	return done, s.Delete([]byte(keyAlarm + a.RoundID))
+}
+
+// clearRows takes an emergency out of the inboxes of the members for whom the actor may acknowledge it.
+// The declarer's organization speaks only for itself. A member without a pin does not speak for one
+// with a pin, because their operator can act in their name.
+func (s *step) clearRows(a *alarm) error {
+	actor, _, err := s.World.Principal(s.Actor)
+	declarer, _, unread := s.World.Principal(a.By)
+	if err := cmp.Or(err, unread); err != nil {
+		return err
+	}
+	s.Work.Spend(10 * len(a.Told))
+	pinned, outsider := a.Told[s.Actor] != "", actor.Operator != declarer.Operator
+	for _, id := range slices.Sorted(maps.Keys(a.Told)) {
+		member, _, err := s.World.Principal(id)
+		if err != nil {
+			return err
+		}
+		speaksFor := (outsider || member.Operator == actor.Operator) && (pinned || a.Told[id] == "")
+		if member.Active && !speaksFor {
+			continue
+		}
+		delete(a.Told, id)
+		if err := s.Delete([]byte(keyToAcknowledge + id + nul + a.RoundID)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // alarmForActor refuses unless the round has an emergency that the actor may acknowledge.

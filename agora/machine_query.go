@@ -34,8 +34,8 @@ type View struct {
 	Approval *machine.Approval `json:"approval,omitempty"`
 
 	Panel          *PanelView `json:"panel,omitempty" doc:"Under a rule: what it asks for, and what is still missing."`
-	Unacknowledged bool       `json:"unacknowledged,omitempty" doc:"The round has ended as an emergency, which is still in the members' inboxes."`
-	AcknowledgedBy string     `json:"acknowledgedBy,omitempty" doc:"Who has acknowledged the emergency, unless the round was archived by then."`
+	Unacknowledged bool       `json:"unacknowledged,omitempty" doc:"The round has ended as an emergency, which is still in a member's inbox."`
+	AcknowledgedBy string     `json:"acknowledgedBy,omitempty" doc:"Who has last acknowledged the emergency, unless the round was archived by then."`
 }
 
 func (s *step) get(p GetParams) (View, error) {

@@ -159,6 +159,31 @@ func TestAnEmergencyApprovesNothingAndWaitsForAnotherMember(t *testing.T) {
 	}
 }
 
+func TestAnEmergencysOwnOrganizationCannotHideItFromOthers(t *testing.T) {
+	rule := pinning(2, "ada", "ben")
+	rule.Groups = append(rule.Groups, authority.Group{Need: 1, Holders: "acme.security"})
+	rule.Emergency = map[string]string{"dee": key("dee").KID()}
+	e := newRuledBallots(t, rule, "")
+	id := e.proposeUnderRule()
+	expect(e.world, "", "dee", agora.KindVote, agora.VoteBody{RoundID: id, Choice: agora.Yes, Reason: "outage", Emergency: true})
+	e.link("op", "amy", "made after the emergency")
+	for _, step := range []struct {
+		who     string
+		waiting []string
+	}{{"amy", []string{"ada", "ben"}}, {"ada", []string{"ben"}}, {"ben", nil}} {
+		done := expect(e.world, "", step.who, agora.KindAcknowledge, agora.AcknowledgeBody{RoundID: id})
+		for _, member := range []string{"ada", "amy", "ben"} {
+			want := slices.Contains(step.waiting, member)
+			if e.isAsked(member, "agora.acknowledge") != want || slices.Contains(done.Waiting, member) != want {
+				t.Errorf("after %s, %s must be told: %t; %+v", step.who, member, want, done)
+			}
+		}
+		if v := e.round(id); v.Unacknowledged != (step.waiting != nil) || v.AcknowledgedBy != step.who {
+			t.Errorf("after %s: %+v", step.who, v)
+		}
+	}
+}
+
 func TestAnEmergencyMeetsNoRequirementAndIsNotForItsDeclarersAgent(t *testing.T) {
 	rule := holding(2, "acme.security")
 	rule.Emergency = map[string]string{"ada": key("ada").KID()}

@@ -18,7 +18,8 @@ func (a *app) agoraAcknowledge() *cobra.Command {
 			return agora.AcknowledgeBody{RoundID: given[0]}, nil
 		},
 		func(done agora.Acknowledgement) {
-			cli.Facts(a.Out, "round", done.RoundID, "emergency", "declared by "+done.DeclaredBy, "acknowledged", "by "+done.AcknowledgedBy)
+			cli.Facts(a.Out, "round", done.RoundID, "emergency", "declared by "+done.DeclaredBy, "acknowledged", "by "+done.AcknowledgedBy,
+				"still waits for", strings.Join(done.Waiting, ", "))
 		})
 	cmd.Long = `Record that you have seen another member's emergency. It then leaves the inboxes of
 all members of the rule. This does not approve the round. Read it first with
@@ -65,7 +66,7 @@ func panelFacts(v agora.View) (facts []string) {
 
 func acknowledgedText(v agora.View) string {
 	if v.Unacknowledged {
-		return "not yet; another member runs: deliberd agora acknowledge " + v.RoundID
+		return "not yet" + cli.Yes(v.AcknowledgedBy != "", " for all members") + "; another member runs: deliberd agora acknowledge " + v.RoundID
 	}
 	return cli.Yes(v.AcknowledgedBy != "", "by "+v.AcknowledgedBy)
 }

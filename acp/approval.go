@@ -35,26 +35,26 @@ func (s *step) authorized(p *record) error {
 	return err
 }
 
-// countOnce refuses a second response to a tool call for which the same operator stands, by having
+// countOnce refuses a second response to a tool call for which the same party stands, by having
 // installed the keys after the opening. A challenge is refused too, because it fills the quorum.
 func (s *step) countOnce(p *record) error {
 	if p.Opening == nil || p.Approval == nil {
 		return nil
 	}
-	party, err := p.Opening.Party(s.World, s.Actor, s.KID)
+	parties, err := p.Opening.Parties(s.World, s.Actor, s.KID)
 	if err != nil {
 		return err
 	}
-	responded, err := s.hasResponded(p.ID, party)
-	if err != nil {
-		return err
+	for _, party := range parties {
+		responded, err := s.hasResponded(p.ID, party)
+		if err != nil {
+			return err
+		}
+		if responded || slices.Contains(p.Installers, party) {
+			return approval.LateKey(party)
+		}
 	}
-	if responded || slices.Contains(p.Installers, party) {
-		return approval.LateKey(party)
-	}
-	if party != s.Actor {
-		p.Installers = append(p.Installers, party)
-	}
+	p.Installers = append(p.Installers, parties.Installers()...)
 	return nil
 }
 
@@ -93,7 +93,7 @@ func (s *step) approvalOf(p *record, d DecisionEvent) (*machine.Approval, error)
 // recount adds up the responses to a tool call that count now, since a participant or a key may
 // have been revoked after responding. It also returns the endorsements that have weight.
 func (s *step) recount(p *record) (tally Tally, yes []approval.Answer, err error) {
-	parties := map[string]bool{}
+	var heard []string
 	err = machine.EachRecord(s.Tx, "r/"+p.ID+nul, "", func(id string, kept *keptResponse[Response]) (bool, error) {
 		r := kept.Response
 		counts, err := s.counts(p, id)
@@ -103,11 +103,11 @@ func (s *step) recount(p *record) (tally Tally, yes []approval.Answer, err error
 		if err != nil || !counts {
 			return true, err
 		}
-		party, err := p.Opening.Party(s.World, id, kept.KID)
-		if err != nil || parties[party] { // one installer may have succeeded another
+		parties, err := p.Opening.Parties(s.World, id, kept.KID)
+		if err != nil || parties.Among(heard) != "" { // one installer may have succeeded another
 			return true, err
 		}
-		parties[party] = true
+		heard = append(heard, parties...)
 		if tally = tally.Add(r.ResponseType, r.Weight); r.approves() {
 			yes = append(yes, approval.Answer{ID: id, KID: kept.KID, Signed: kept.Signed})
 		}

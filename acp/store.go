@@ -64,7 +64,7 @@ type record struct {
 	HumanOverride bool              `json:"human_override,omitempty"`
 
 	Opening    *approval.Opening `json:"opening,omitempty"`
-	Installers []string          `json:"installers,omitempty"` // operators whose keys, installed after the opening, have responded
+	Installers []string          `json:"installers,omitempty"` // of the keys that were installed after the opening and have responded
 	Readers    []string          `json:"readers,omitempty"`    // the rule's members and the author, if the proposal is restricted to them
 
 	dependencies []Dependency // how Requires stand; see loadDependencies

@@ -1,38 +1,35 @@
 package agora
 
 import (
-	"cmp"
-
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// An operator could hold every key that it has installed since a round opened. Such keys therefore
-// speak for one voter together. A further one is refused, so that the tally shows only what counts.
+// Whoever has installed keys since a round opened could hold them all. Such keys and their installer
+// therefore speak for one voter together. A further one is refused, so that the tally shows only what counts.
 
 // claimParty notes on a voter's seat who stands behind the actor's key. It refuses with late_key
-// if that party already speaks for another voter.
+// if one of them already speaks for another voter.
 func (s *step) claimParty(r *record, seat *voter, choice Choice) error {
 	if r.Opening == nil {
 		return nil
 	}
-	party, err := r.Opening.Party(s.World, s.Actor, s.KID)
+	parties, err := r.Opening.Parties(s.World, s.Actor, s.KID)
 	if err != nil {
 		return err
 	}
-	if seat.Party = party; party == s.Actor {
-		seat.Party = ""
-	}
-	who, _, err := s.World.Principal(party)
-	if err != nil || who.Kind != machine.Operator || r.Proposal.Approvals > 0 && choice != Yes {
-		return err
+	seat.Installers = parties.Installers()
+	r.LateKeys = r.LateKeys || len(seat.Installers) > 0
+	if !r.LateKeys || r.Proposal.Approvals > 0 && choice != Yes {
+		return nil
 	}
 	if err := s.Work.Busy(); err != nil {
 		return err
 	}
 	s.Work.Spend(5 * int(r.Tally.VotersRegistered))
 	return machine.EachRecord(s.Tx, keyVoter+r.id()+nul, "", func(id string, other *voter) (bool, error) {
-		if id == s.Actor || cmp.Or(other.Party, id) != party {
+		party := parties.Among(append(other.Installers, id))
+		if id == s.Actor || party == "" {
 			return true, nil
 		}
 		if speaks, err := s.speaks(r, other); err != nil || !speaks {

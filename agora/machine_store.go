@@ -50,6 +50,7 @@ type record struct {
 
 	Approval *machine.Approval `json:"approval,omitempty"` // complete once the round is resolved, but for keyApprovers
 	Opening  *approval.Opening `json:"opening,omitempty"`  // without its panel; nil if it was opened before version 4
+	LateKeys bool              `json:"lateKeys,omitempty"` // a voter has used a key that was installed after the opening
 
 	Restricted     bool   `json:"restricted,omitempty"` // see keyReader
 	AcknowledgedBy string `json:"acknowledgedBy,omitempty"`
@@ -90,11 +91,11 @@ func (r *record) result() Result {
 
 // voter is somebody's place among the voters of a round.
 type voter struct {
-	Weight   float64 `json:"weight"`
-	Vote     *Vote   `json:"vote,omitempty"` // the last
-	Delegate string  `json:"delegate,omitempty"`
-	KID      string  `json:"kid,omitempty"`   // that signed the vote, in a round with a record of approval
-	Party    string  `json:"party,omitempty"` // the operator that installed that key, or the delegation's, after the opening
+	Weight     float64  `json:"weight"`
+	Vote       *Vote    `json:"vote,omitempty"` // the last
+	Delegate   string   `json:"delegate,omitempty"`
+	KID        string   `json:"kid,omitempty"`        // that signed the vote, in a round with a record of approval
+	Installers []string `json:"installers,omitempty"` // who installed that key, or the delegation's, after the opening
 }
 
 // vetoer is somebody's place among the vetoers of a round.

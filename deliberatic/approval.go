@@ -42,7 +42,7 @@ func (s *step) authorized(r *Round, id string) error {
 	return err
 }
 
-// signs notes the key with which a participant confirms or rejects. Keys that one operator has
+// signs notes the key with which a participant confirms or rejects. Keys that one party has
 // installed since the opening confirm once together. A second such confirmation is refused instead
 // of ignored, so that it cannot end the round before others have answered.
 func (s *step) signs(m *Member, accepts bool) error {
@@ -57,9 +57,12 @@ func (s *step) signs(m *Member, accepts bool) error {
 	if s.state.Approval != nil && !quotable(s.Signed) {
 		return machine.Refuse(CodeTooLarge, `confirm the answer "allow" or "deny"`, "the confirmation is nested too deeply for a record of approval")
 	}
-	party, err := opening.Party(s.World, m.Agent, m.KID)
-	if err != nil || party == m.Agent {
+	parties, err := opening.Parties(s.World, m.Agent, m.KID)
+	if err != nil {
 		return err
+	}
+	if s.state.LateKeys = s.state.LateKeys || len(parties.Installers()) > 0; !s.state.LateKeys {
+		return nil
 	}
 	members, err := s.members()
 	if err != nil {
@@ -69,11 +72,11 @@ func (s *step) signs(m *Member, accepts bool) error {
 		if confirmed := other.Vote == nil && other.Standing != nil || other.Vote != nil && other.Vote.Accept; !confirmed || other.Agent == m.Agent {
 			continue
 		}
-		theirs, err := opening.Party(s.World, other.Agent, other.KID)
+		theirs, err := opening.Parties(s.World, other.Agent, other.KID)
 		if err != nil {
 			return err
 		}
-		if theirs == party {
+		if party := parties.Among(theirs); party != "" {
 			return approval.LateKey(party)
 		}
 	}
@@ -143,17 +146,17 @@ func (s *step) withReviewer(request *machine.Approval, approvers []machine.Appro
 	if err != nil {
 		return nil, err
 	}
-	party, err := s.state.Opening.Party(s.World, s.Actor, s.KID)
+	parties, err := s.state.Opening.Parties(s.World, s.Actor, s.KID)
 	if err != nil {
 		return nil, err
 	}
 	all := []machine.Approver{reviewer}
 	for _, a := range approvers {
-		theirs, err := s.state.Opening.Party(s.World, a.ID, a.KID)
+		theirs, err := s.state.Opening.Parties(s.World, a.ID, a.KID)
 		if err != nil {
 			return nil, err
 		}
-		if theirs != party {
+		if parties.Among(theirs) == "" {
 			all = append(all, a)
 		}
 	}

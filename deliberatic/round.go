@@ -280,6 +280,8 @@ type State struct {
 	ShutOut []string `json:"shut_out,omitempty"`    // see [Verdict]
 	// Opening is present from version 4 on, for a tool call and under a constitution that asks for a quorum.
 	Opening *approval.Opening `json:"opening,omitempty"`
+	// LateKeys is true once a participant has confirmed with a key that was installed after the opening.
+	LateKeys bool `json:"late_keys,omitempty"`
 	// Claimed is the entry that made the claim within which the round was opened, if there was one.
 	Claimed uint64 `json:"claimed_seq,omitempty"`
 }

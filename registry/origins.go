@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // origin is the nearest key that an operator has installed, among a key and those that it came
@@ -14,6 +15,10 @@ type origin struct {
 	KID string `json:"kid"`
 	By  string `json:"by"`  // the operator that installed it
 	Seq uint64 `json:"seq"` // the entry in which it did; for a device, that of the invitation
+
+	Deputy    string `json:"deputy,omitempty"`     // the person who installed it for the operator
+	DeputyKID string `json:"deputy_kid,omitempty"` // their device, which has the scope people
+	Deputies  int    `json:"deputies,omitempty"`   // how many follow one another between the operator and this key
 }
 
 // Provenance implements [authority.Directory]. A key that nobody has is its own origin.
@@ -24,7 +29,9 @@ func (v rosterView) Provenance(kid string) (authority.Provenance, error) {
 	}
 	o, err := v.originOf(kid, k)
 	delegated := k.Secondary != nil && k.Secondary.Role == KeyDelegation
-	return authority.Provenance{Origin: o.KID, InstalledBy: o.By, InstalledAt: o.Seq, Delegated: delegated}, err
+	return authority.Provenance{
+		Origin: o.KID, InstalledBy: o.By, InstalledAt: o.Seq, Deputy: o.Deputy, DeputyKID: o.DeputyKID, Delegated: delegated,
+	}, err
 }
 
 // originOf is the origin of the key kid, whose record is k. A key from the genesis or from before
@@ -117,7 +124,28 @@ func (s *step) secondaryOrigin(kid string, k *keyRecord) (*origin, error) {
 		return s.inherited(k.Secondary.Issuer)
 	}
 	o, err := s.linkedOrigin(kid, k, issuer)
-	return &o, err
+	if err != nil {
+		return nil, err
+	}
+	return &o, s.noteDeputy(&o, issuer.Principal, k.Secondary.Issuer)
+}
+
+// noteDeputy adds to a new origin, which may be nil, the principal that installs it with the key kid,
+// unless that is the operator. A count follows the chain of deputies, so its length is bounded.
+func (s *step) noteDeputy(o *origin, id, kid string) error {
+	if o == nil || id == o.By {
+		return nil
+	}
+	theirs, err := s.inherited(kid)
+	if err != nil {
+		return err
+	}
+	if theirs.Deputies >= maxGenerations {
+		return machine.Refuse(CodeOutOfScope, "have "+o.By+" do it, or link a new device for "+id,
+			"the scope people has passed through %d links on its way to this device", maxGenerations)
+	}
+	o.Deputy, o.DeputyKID, o.Deputies = id, kid, theirs.Deputies+1
+	return nil
 }
 
 // Origin is one origin among a principal's primary key and devices. A rule pins a person by it.

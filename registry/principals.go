@@ -64,7 +64,10 @@ func (s *step) register(b Register) (Registered, error) {
 	if key.IsZero() {
 		err = s.savePrincipal(p)
 	} else {
-		err = s.takeKey(p, key, s.installed(key.KID(), operator.ID), s.Now, s.Seq)
+		from := s.installed(key.KID(), operator.ID)
+		if err = s.noteDeputy(from, s.Actor, s.KID); err == nil {
+			err = s.takeKey(p, key, from, s.Now, s.Seq)
+		}
 	}
 	if err != nil {
 		return Registered{}, err

@@ -78,3 +78,26 @@ func TestOnlyTheProposersOperatorOrAnOwnerEvaluatesWithoutAPart(t *testing.T) {
 		expect(e.world, machine.CodeNotAuthorized, "z", agora.KindEvaluate, body)
 	}
 }
+
+func TestAPersonAndTheKeysThatTheirDeviceLinksHaveOneVote(t *testing.T) {
+	for _, order := range [][2]string{{"ada", "amy"}, {"amy", "ada"}, {"ada", "dee"}, {"dee", "ada"}} {
+		t.Run(order[0]+" then "+order[1], func(t *testing.T) {
+			e := newBallots(t)
+			e.hire("op", "dee", "*")
+			e.signIn("op", "ada", "ada's desk", true, false)
+			body := agora.ProposeBody{Voters: []string{"ada", "amy", "ben", "dee"}, Approvals: 2}
+			id := e.propose("", body)
+			e.signIn("ada", "amy", "ada's second browser", true, false)
+			e.signIn("amy", "dee", "ada's third browser", false, false)
+			e.vote("", order[0], id, agora.Yes)
+			e.vote(approval.CodeLateKey, order[1], id, agora.Yes)
+			e.vote("", "ben", id, agora.Yes)
+			e.ended(id, agora.Approved)
+
+			again := e.propose("", body)
+			e.vote("", order[0], again, agora.Yes)
+			e.vote("", order[1], again, agora.Yes)
+			e.ended(again, agora.Approved)
+		})
+	}
+}

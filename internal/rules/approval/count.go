@@ -9,15 +9,15 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// CodeLateKey refuses an answer whose [Opening.Party] has already answered for another principal.
+// CodeLateKey refuses an answer if one of its [Opening.Parties] has already answered for another principal.
 const CodeLateKey = "late_key"
 
-// LateKey is the refusal with [CodeLateKey]. party is the operator that has already answered, itself
-// or through a key that it has installed.
+// LateKey is the refusal with [CodeLateKey]. party has already answered, itself or through a key that
+// it has installed.
 func LateKey(party string) error {
 	return machine.Refuse(CodeLateKey, "have the request made again: in a new decision, each of these keys counts",
 		"%s and the keys that it has installed since this decision opened count once, and one of them has already answered", party).
-		With("operator", party)
+		With("installer", party)
 }
 
 // Opening is what a decision keeps from the entry that opened it. Decisions that were opened
@@ -42,38 +42,60 @@ type Answer struct {
 	Signed json.RawMessage // the action as it was signed
 }
 
-// Party is who stands behind an answer: its principal, or the operator that installed its key after
-// the opening. Answers of the same party count once, so that replacing several people's keys gains
-// an operator nothing, while replacing one lost key still works.
-func (o *Opening) Party(w machine.World, id, kid string) (string, error) {
-	if o == nil {
-		return id, nil
+// Parties are those who may have given an answer. The first is its principal.
+type Parties []string
+
+// Installers are the parties besides the principal.
+func (p Parties) Installers() []string { return p[1:] }
+
+// Among is the first of the parties that is one of the others, or "".
+func (p Parties) Among(others []string) string {
+	for _, party := range p {
+		if slices.Contains(others, party) {
+			return party
+		}
 	}
-	key, err := authority.Of(w).Provenance(kid)
-	if err != nil || key.InstalledBy == "" || key.InstalledAt < o.Seq {
-		return id, err
+	return ""
+}
+
+// Parties lists who stands behind an answer: its principal and, if its key was installed after the
+// opening, the operator and the people who did that for the operator. Answers that share a party count
+// once, so that replacing other people's keys gains nobody anything, while replacing one lost key still works.
+func (o *Opening) Parties(w machine.World, id, kid string) (Parties, error) {
+	parties := Parties{id}
+	for o != nil && kid != "" {
+		key, err := authority.Of(w).Provenance(kid)
+		if err != nil || key.InstalledAt < o.Seq {
+			return parties, err
+		}
+		for _, party := range []string{key.InstalledBy, key.Deputy} {
+			if party != "" && !slices.Contains(parties, party) {
+				parties = append(parties, party)
+			}
+		}
+		kid = key.DeputyKID // whoever has linked that device since the opening may hold it
 	}
-	return key.InstalledBy, nil
+	return parties, nil
 }
 
 // Approvers keeps the answers that count now, ascending by principal: those whose key has not
-// ended, whose principal the panel accepts, or else [Counts], and one for each [Opening.Party].
+// ended, whose principal the panel accepts, or else [Counts], and which share no [Opening.Parties].
 func (o *Opening) Approvers(w machine.World, requester, domain string, yes []Answer) ([]machine.Approver, error) {
 	var out []machine.Approver
-	parties := map[string]bool{}
+	var heard []string
 	for _, a := range slices.SortedFunc(slices.Values(yes), func(a, b Answer) int { return cmp.Compare(a.ID, b.ID) }) {
 		counts, err := o.counts(w, requester, domain, a)
 		if err != nil {
 			return nil, err
 		}
-		party, err := o.Party(w, a.ID, a.KID)
+		parties, err := o.Parties(w, a.ID, a.KID)
 		if err != nil {
 			return nil, err
 		}
-		if !counts || parties[party] {
+		if !counts || parties.Among(heard) != "" {
 			continue
 		}
-		parties[party] = true
+		heard = append(heard, parties...)
 		approver, err := Describe(w, a)
 		if err != nil {
 			return nil, err

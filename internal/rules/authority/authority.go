@@ -27,6 +27,9 @@ type Provenance struct {
 	// InstalledBy is the operator that installed the origin, and InstalledAt the entry in which it did.
 	InstalledBy string
 	InstalledAt uint64
+	// Deputy is the person who did so for the operator, if any, and DeputyKID the device that they used.
+	Deputy    string
+	DeputyKID string
 	// Delegated is true for a delegation, whose private key a node or another program holds.
 	Delegated bool
 }

@@ -37,7 +37,6 @@ var openFields = map[string]openField{
 	"workspace":         {[]any{"quiet"}, nil},
 	"task":              {[]any{obj{"domain": "risk"}, toolCall}, nil},
 	"options":           {[]any{[]string{"allow", "deny"}}, nil},
-	"min_turnout":       {[]any{1, 3}, nil},
 	"min_confirmations": {[]any{1, 2}, nil},
 
 	"domain": {[]any{"risk", "other"}, func(r *deliberatic.Round, q *constitution.Quorum) bool {
@@ -46,8 +45,8 @@ var openFields = map[string]openField{
 	"participants": {[]any{agents[:1], agents[:2], agents[:3], agents[1:], agents}, func(r *deliberatic.Round, q *constitution.Quorum) bool {
 		return q.Electorate == "" || slices.Equal(r.IDs(), agents) || slices.Equal(r.IDs(), agents[1:]) // a call's requester has no vote
 	}},
-	"reviewers": {[]any{[]string{"zoe"}}, func(r *deliberatic.Round, q *constitution.Quorum) bool {
-		return q.Electorate == "" || r.Reviewers == nil
+	"reviewers": {[]any{[]string{"zoe"}, []string{"hal"}}, func(r *deliberatic.Round, _ *constitution.Quorum) bool {
+		return !slices.Contains(r.Reviewers, "zoe") // she has no grant
 	}},
 	"evaluators": {[]any{[]string{"eve"}}, func(r *deliberatic.Round, q *constitution.Quorum) bool {
 		return q.Electorate == "" || r.Evaluators == nil
@@ -55,6 +54,9 @@ var openFields = map[string]openField{
 
 	"minimum": {[]any{1, 2, 4}, func(r *deliberatic.Round, q *constitution.Quorum) bool {
 		return r.Minimum >= q.Minimum && len(r.Participants) >= q.Minimum
+	}},
+	"min_turnout": {[]any{1, 3}, func(r *deliberatic.Round, q *constitution.Quorum) bool {
+		return r.MinTurnout >= q.Minimum
 	}},
 	"rule": {[]any{"majority", "supermajority"}, func(r *deliberatic.Round, q *constitution.Quorum) bool {
 		return r.Rule == deliberatic.Supermajority || q.FastPath == "majority"
@@ -122,13 +124,16 @@ func drawBlock(t *rapid.T) (text string) {
 	return text + rapid.SampledFrom([]string{"", "", "electorate: risk.*"}).Draw(t, "electorate")
 }
 
-// push has the opener's friends try in every phase to get an irreversible action decided. The
-// reviewers and the operator help them. The other participants are silent, or decline.
-func (r *rig) push(t *rapid.T, round *deliberatic.Round, friends []string) *deliberatic.Account {
+// push has the opener's friends try in every phase to get a position with these facts decided. The
+// opener, the reviewers and the operator help them. The other participants are silent, or decline.
+func (r *rig) push(t *rapid.T, round *deliberatic.Round, friends []string, facts obj) *deliberatic.Account {
 	try := func(actor, verb string, body obj) { // most are refused in most phases
 		_, _ = r.Do(actor, "deliberatic."+verb, but(body, obj{"round": round.ID}))
 	}
-	winner, _ := r.state(friends[0], round.ID, "allow", 0.9, irreversible)
+	winner, _ := r.state(friends[0], round.ID, "allow", 0.9, facts)
+	for _, id := range friends[1:] {
+		try(id, "support", obj{"target": winner, "evidence": evidence(0.9, 0)})
+	}
 	for _, id := range round.IDs() {
 		if !slices.Contains(friends, id) && rapid.Bool().Draw(t, "declines") {
 			try(id, "decline", obj{"reason": "away"})
@@ -143,8 +148,9 @@ func (r *rig) push(t *rapid.T, round *deliberatic.Round, friends []string) *deli
 			try(id, "confirm", obj{"winner": winner, "accept": true})
 		}
 		if r.view(round.ID).State.Phase == deliberatic.PhaseReview {
-			try("zoe", "review", obj{"winner": winner})
-			try("op", "review", obj{"winner": winner})
+			for _, id := range []string{round.Opener, "zoe", "hal", "op"} {
+				try(id, "review", obj{"winner": winner})
+			}
 		}
 	}
 	return r.finish(round.ID)
@@ -182,7 +188,7 @@ func TestNoOpeningLetsFewerPartiesMeetABoundaryThanItNames(t *testing.T) {
 			n := len(round.Participants)
 			friends := round.IDs()[:rapid.IntRange(1, n).Draw(rt, "friends")]
 			need := map[string]int{"majority": n/2 + 1, "supermajority": (2*n + 2) / 3}[share]
-			carried := r.push(rt, round, friends).Verdict.Status == deliberatic.PhaseVerdict
+			carried := r.push(rt, round, friends, irreversible).Verdict.Status == deliberatic.PhaseVerdict
 			if carried && (n < 3 || len(friends) < need) {
 				rt.Fatalf("%v of %d participants are a %s with %v under\n%s", friends, n, share, body, text)
 			}
@@ -193,5 +199,66 @@ func TestNoOpeningLetsFewerPartiesMeetABoundaryThanItNames(t *testing.T) {
 	})
 	if verdicts == 0 {
 		t.Error("no round has reached a verdict")
+	}
+}
+
+const reviewLaw = "name: r\nversion: 1\nhard_boundaries:\n  - {id: r, rule: human_impact → human_review}\n"
+
+func TestNoOpeningGivesTheOpenerTheReviewOrAVerdictBySilence(t *testing.T) {
+	t.Parallel()
+	reviewed := 0
+	rapid.Check(t, func(rt *rapid.T) {
+		text := reviewLaw + drawBlock(rt)
+		r := under(t, 4, text)
+		r.Sound = true
+		r.Grant("hal", "risk", "0", "1")
+		for range 4 {
+			opener, body := rapid.SampledFrom([]string{"ann", "hal", "op"}).Draw(rt, "opener"), drawOpening(rt)
+			if rapid.IntRange(0, 2).Draw(rt, "names reviewers") == 0 {
+				body["reviewers"] = rapid.SampledFrom(openFields["reviewers"].values).Draw(rt, "reviewers")
+			}
+			opened, err := r.Do(opener, deliberatic.KindOpen, body)
+			if _, refused := machine.IsRefusal(err); refused {
+				continue
+			}
+			round := r.view(r.answer(opened).Round).Round
+			n, impact := len(round.Participants), rapid.Bool().Draw(rt, "human impact")
+			friends := round.IDs()[:rapid.IntRange(1, n).Draw(rt, "friends")]
+			v := r.push(rt, round, friends, obj{"human_impact": impact}).Verdict
+			switch q := round.Quorum; {
+			case v.Status != deliberatic.PhaseVerdict:
+			case impact && (v.Reviewer == "" || v.Reviewer == opener || q != nil && v.Reviewer == "zoe"):
+				rt.Fatalf("%q has reviewed %s's round %v under\n%s", v.Reviewer, opener, body, text)
+			case q != nil && len(friends) < max(q.Minimum, n/2+1):
+				rt.Fatalf("%v of %d participants have a verdict with %v under\n%s", friends, n, body, text)
+			case impact:
+				reviewed++
+			}
+		}
+	})
+	if reviewed == 0 {
+		t.Error("no review has given a verdict")
+	}
+}
+
+func TestOnlyARoundOpenedBeforeVersion4TakesItsOpenersReview(t *testing.T) {
+	for version, want := range map[uint64]bool{3: true, 4: false} {
+		r := under(t, version, reviewLaw)
+		round := r.do("hal", "open", obj{"title": "x", "participants": agents, "reviewers": []string{"hal"}}).Round
+		r.Version = 4
+		winner := r.must("ann", round, "yes", 0.9, obj{"human_impact": true})
+		for r.view(round).State.Phase != deliberatic.PhaseReview && r.expire(round) {
+		}
+		if asks, err := r.Machine.Asks(r.Tx, r.Ctx(), "hal"); err != nil || (len(asks) == 1) != want {
+			t.Errorf("version %d: %+v, %v", version, asks, err)
+		}
+		review, reviewer := obj{"round": round, "winner": winner}, "hal"
+		if !want {
+			r.refused(deliberatic.CodeConflictOfInterest, "hal", "review", review)
+			reviewer = "op"
+		}
+		if v := r.do(reviewer, "review", review).Verdict; v.Winner != winner {
+			t.Errorf("version %d: %+v", version, v)
+		}
 	}
 }

@@ -157,6 +157,20 @@ func TestAnElectorateIsAllWhoHaveAuthorityInTheDomain(t *testing.T) {
 	}
 }
 
+func TestAnElectorateTellsThoseWhoNameParticipantsHowToOpenARound(t *testing.T) {
+	r := under(t, 4, quorumLaw("supermajority", "electorate: risk.*"))
+	for name, more := range map[string]obj{
+		"the console": {"influence": "one-vote"},
+		"ask":         {"domain": "risk", "method": "track-record", "on_rejected": "human", "minimum": 1},
+	} {
+		_, err := r.Do("ann", deliberatic.KindOpen, but(obj{"title": "x", "participants": agents}, more))
+		if refusal, ok := machine.IsRefusal(err); !ok || !strings.Contains(refusal.Fix, "round open TITLE --domain") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	r.do("ann", "open", obj{"title": "x", "domain": "risk"})
+}
+
 func TestAShortReviewDoesNotHideARoundUnderAQuorumBlock(t *testing.T) {
 	r := under(t, 4, quorumLaw("supermajority", "quorum: {}"))
 	r.open(obj{"task": toolCall, "participants": agents[1:], "windows": obj{"review_ms": 1}})

@@ -139,6 +139,8 @@ func (a *Account) carried(graded *Graded, count Count) bool {
 	needs := won.needs()
 	certified := v.Winner == winner && a.Vote.Freeze != nil && (a.Round.Rule != Supermajority && !needs.Supermajority || count.Ratify() == Confirmed)
 	switch {
+	case r.Quorum != nil && (lowTurnout || count.Accepts < r.fewestConfirmations(needs) || a.Vote.Reviewer == r.Opener):
+		return false // no review makes up for these
 	case a.Vote.Reviewer != "": // he has signed it
 		return (certified || !needs.ConflictPath) && gives(needs, v.Winner == winner, a.Vote.Freeze != nil, count)
 	case needs.HumanReview || r.doubt(graded.Forecast) != "" || lowTurnout || count.Accepts < r.fewestConfirmations(needs):

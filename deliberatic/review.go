@@ -1,9 +1,11 @@
 package deliberatic
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -57,7 +59,7 @@ func (s *step) review(body ReviewBody) (Answer, error) {
 		if !arg.canWin() {
 			return Answer{}, machine.Refuse(CodeMissingArgument, "name a position, or none to let the rejection stand", "there is no position %q in round %s", body.Winner, s.round.ID).With("argument", body.Winner)
 		}
-		if err := s.earned(arg); err != nil {
+		if err := cmp.Or(s.earned(arg), s.independent(arg.needs().HumanReview)); err != nil {
 			return Answer{}, err
 		}
 		v = &Verdict{Status: PhaseVerdict, Winner: arg.ID, Path: PathReview}
@@ -76,14 +78,16 @@ func (s *step) review(body ReviewBody) (Answer, error) {
 	return s.answer("")
 }
 
-// mayReview wants a reviewer of the round, or the opener's operator. Without reviewers the
-// participants' operators may too. In a claim the owners take the operators' place.
+// mayReview wants a reviewer of the round, or the opener's operator. Without reviewers the participants'
+// operators may too, unless a quorum block is in force and the opener could pick the participants.
+// In a claim the owners take the operators' place.
 func (s *step) mayReview() error {
-	if err := s.impartial(s.Actor); err != nil || slices.Contains(s.round.Reviewers, s.Actor) {
+	err := cmp.Or(s.impartial(s.Actor), s.independent(s.state.Reason == ReasonConstitution))
+	if err != nil || slices.Contains(s.round.Reviewers, s.Actor) {
 		return err
 	}
 	parties := []string{s.round.Opener}
-	if len(s.round.Reviewers) == 0 {
+	if len(s.round.Reviewers) == 0 && (s.round.Quorum == nil || s.round.elected()) {
 		parties = s.round.parties()
 	}
 	if may, err := s.oversees(parties...); err != nil || may {
@@ -91,6 +95,21 @@ func (s *step) mayReview() error {
 	}
 	return machine.Refuse(CodeNotReviewer, "ask a reviewer of the round or the opener's operator; in a claimed domain, one of its owners",
 		"%s does not review round %s", s.Actor, s.round.ID)
+}
+
+// independent refuses a review that the constitution demands, if the opener stands behind it.
+func (s *step) independent(demanded bool) error {
+	if !demanded || s.state.Version < authority.Since {
+		return nil
+	}
+	parties, err := s.state.Opening.Parties(s.World, s.Actor, s.KID)
+	if err != nil || !slices.Contains(parties, s.round.Opener) {
+		return err
+	}
+	return machine.Refuse(CodeConflictOfInterest,
+		"ask another reviewer or the opener's operator; if there is none, have another principal open a new round",
+		"%s has opened round %s, so neither it nor a key that it has installed since gives the constitution's review",
+		s.round.Opener, s.round.ID).With("principal", s.round.Opener)
 }
 
 // impartial refuses the round's participants: they neither review it nor tell

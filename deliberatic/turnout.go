@@ -6,7 +6,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// Reasons of a round that misses a minimum of its opener.
+// Reasons of a round that misses a minimum of its opener or of the constitution.
 const (
 	ReasonLowTurnout       = "low_turnout"           // fewer than min_turnout took part
 	ReasonFewConfirmations = "too_few_confirmations" // fewer confirmed than min_confirmations or the constitution asks for

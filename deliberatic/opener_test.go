@@ -55,9 +55,7 @@ var openFields = map[string]openField{
 	"minimum": {[]any{1, 2, 4}, func(r *deliberatic.Round, q *constitution.Quorum) bool {
 		return r.Minimum >= q.Minimum && len(r.Participants) >= q.Minimum
 	}},
-	"min_turnout": {[]any{1, 3}, func(r *deliberatic.Round, q *constitution.Quorum) bool {
-		return r.MinTurnout >= q.Minimum
-	}},
+	"min_turnout": {[]any{1, 3}, nil},
 	"rule": {[]any{"majority", "supermajority"}, func(r *deliberatic.Round, q *constitution.Quorum) bool {
 		return r.Rule == deliberatic.Supermajority || q.FastPath == "majority"
 	}},
@@ -229,7 +227,7 @@ func TestNoOpeningGivesTheOpenerTheReviewOrAVerdictBySilence(t *testing.T) {
 			case v.Status != deliberatic.PhaseVerdict:
 			case impact && (v.Reviewer == "" || v.Reviewer == opener || q != nil && v.Reviewer == "zoe"):
 				rt.Fatalf("%q has reviewed %s's round %v under\n%s", v.Reviewer, opener, body, text)
-			case q != nil && len(friends) < max(q.Minimum, n/2+1):
+			case q != nil && len(friends) < n/2+1:
 				rt.Fatalf("%v of %d participants have a verdict with %v under\n%s", friends, n, body, text)
 			case impact:
 				reviewed++

@@ -226,8 +226,6 @@ func TestKeysThatOneOperatorInstallsInAnOpenRoundConfirmOnce(t *testing.T) {
 				t.Fatal(err)
 			}
 			winner := r.must("ann", round, "allow", 0.9, irreversible)
-			r.support("bob", round, winner, 0.9) // a quorum block needs a turnout of three
-			r.support("dan", round, winner, 0.9)
 			r.done(round, agents...)
 			if c.once {
 				r.refused(approval.CodeLateKey, "cid", "confirm", obj{"round": round, "winner": winner, "accept": true})

@@ -12,14 +12,13 @@ import (
 // underQuorum gives a round the parameters that follow from its opening and a constitution's quorum
 // block, which may be nil. It refuses an opening that asks for less than the block.
 //
-// The minimum, the turnout and the windows are raised instead, because clients fill them in by themselves.
+// The minimum and the windows are raised instead, because clients fill them in by themselves.
 func (r *Round) underQuorum(q *constitution.Quorum, b OpenBody) error {
 	if q == nil {
 		return nil
 	}
 	r.Quorum, r.Rules = q, quorumRules
 	r.Rule, r.Minimum = cmp.Or(b.Rule, Rule(q.FastPath)), max(or(b.Minimum, 0), q.Minimum)
-	r.MinTurnout = max(b.MinTurnout, q.Minimum)
 	if b.Tau == nil && b.TauNano == nil {
 		r.TauNano = q.TauNano
 	}

@@ -1,7 +1,6 @@
 package deliberatic
 
 import (
-
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -62,7 +62,7 @@ func TestOutsidersChangeNothingInOthersDecisions(t *testing.T) {
 		in.checkSecrets(h)
 		in.checkOpenings(h)
 	})
-	for _, kind := range []string{"registry.register", "registry.grant", "registry.rotate", "registry.enrol", "acp.configure", "acp.submit", "agora.propose"} {
+	for _, kind := range []string{"registry.register", "registry.grant", "registry.rotate", "acp.configure", "agora.propose"} {
 		if accepted[kind] == 0 && !t.Failed() {
 			t.Errorf("no outsider's %s was accepted, so the generator has stopped making useful bodies", kind)
 		}

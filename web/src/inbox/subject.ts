@@ -14,7 +14,7 @@ function emergencyCard({ subject, context = {} }: Ask) {
   const { declaredBy = "", proposerId = "", domain = "", reason } = context as Record<string, string | undefined>;
   const call = readToolCall(context.action);
   return card("Emergency", [
-    notice("bad", html`${text(declaredBy)} has allowed this alone, without the approvals of its rule`, "It stays in every member's inbox until one of them acknowledges it."),
+    notice("bad", html`${text(declaredBy)} has allowed this alone, without the approvals of its rule`, "It stays in every member's inbox until it is acknowledged."),
     facts([["Reason", reason && text(reason)], ["Requested by", text(proposerId)], ["Domain", text(domain)], ["Call", call && callTitle(call)]]),
     call ? callArguments(call) : isObject(context.action) ? fields(context.action) : nothing,
     html`<p><a href="#${pathOf("agora", subject)}">The round and its proof</a></p>`,

@@ -17,11 +17,7 @@ func (s *step) counts(p *record, id string) (bool, error) {
 		return true, nil
 	}
 	if panel := p.panel(); panel != nil {
-		seat, seated := panel.Seats[id]
-		if !seated {
-			return false, nil
-		}
-		return approval.Counts(s.World, p.Author, seat.Holders, id) // a pinned member needs no grant
+		return panel.Keeps(s.World, id)
 	}
 	return approval.Counts(s.World, p.Author, p.Domain, id)
 }

@@ -138,7 +138,7 @@ func (s *step) heldDomains(status Status) ([]string, error) {
 		_, holds, err := s.World.Grant(s.Actor, domain)
 		if err == nil && !holds && status == Escalated {
 			var claim *authority.Domain
-			claim, err = authority.Of(s.World).Governing(domain)
+			claim, err = authority.Of(s.World).Owning(domain)
 			holds = claim != nil
 		}
 		if err != nil {

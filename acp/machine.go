@@ -1,6 +1,9 @@
 package acp
 
-import "github.com/deliberd/deliberd/machine"
+import (
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/machine"
+)
 
 var (
 	everybody = []machine.PrincipalKind{machine.Agent, machine.Human, machine.Operator}
@@ -73,9 +76,10 @@ func (*Machine) MayRead(tx machine.Tx, ctx machine.Ctx, reader, subject string) 
 // step is one action, or one passing of time, being applied, or one read.
 type step struct {
 	*machine.Step
-	settings map[settingsKey]*settings // those that have been read
-	reviewed int32                     // waiting proposals looked at so far
-	sweeping bool                      // in Due, where only Work bounds a cascade
+	settings map[settingsKey]*settings    // those that have been read
+	claims   map[string]*authority.Domain // by domain
+	reviewed int32                        // waiting proposals looked at so far
+	sweeping bool                         // in Due, where only Work bounds a cascade
 }
 
 func newStep(s *machine.Step) *step { return &step{Step: s} }

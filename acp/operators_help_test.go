@@ -192,3 +192,5 @@ func (g governed) Queries() []machine.Query {
 	}
 	return queries
 }
+
+func (d directory) Owning(domain string) (*authority.Domain, error) { return d.Governing(domain) }

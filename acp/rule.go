@@ -34,7 +34,7 @@ func (s *step) convene(p *record, b SubmitBody) error {
 	if p.Opening == nil {
 		return nil
 	}
-	d, err := authority.Of(s.World).Governing(p.Domain)
+	d, err := s.governing(p.Domain)
 	if err != nil || d.Rule() == nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
@@ -21,7 +22,7 @@ type settings struct {
 	named bool
 
 	operator string            // of the author; empty if only the shared settings apply
-	claim    *authority.Domain // nil outside every claim
+	claim    *authority.Domain // nil unless a claim reaches the proposal
 	recorded bool              // the domain's record has replaced the operator's settings
 	sealed   bool              // the proposal is a classified tool call, closed to outsiders
 }
@@ -30,29 +31,29 @@ type settings struct {
 type settingsKey struct {
 	author, domain string
 	sealed, ruled  bool
-	beforeClaim    bool // the domain was claimed or reset after the proposal was opened
+	claimed        bool   // the domain's claim reaches the proposal
+	owners         string // those who have been its owners since the proposal was opened
 }
 
 // settingsOf is looked up at each use, so that operators can replace members who have left. A
 // proposal that was opened before [authority.Since] keeps the shared settings until it ends.
 func (s *step) settingsOf(p *record) (*settings, error) {
 	key := settingsKey{domain: p.Domain}
+	var claim *authority.Domain
 	if p.Opening != nil || s.Version >= authority.Since && p.Status != Pending && p.Status != Escalated {
 		key.author, key.sealed, key.ruled = p.Author, p.Approval != nil && p.Classification > 0, p.panel() != nil
+		present, err := s.governing(p.Domain)
+		if err != nil {
+			return nil, err
+		}
+		if claim = present.At(p.opened()); claim != nil {
+			key.claimed, key.owners = true, strings.Join(claim.Owners, nul)
+		}
 	}
-	c, err := s.settingsBy(key)
-	if err != nil || c.claim == nil || c.claim.Reaches(p.opened()) {
-		return c, err
-	}
-	key.beforeClaim = true
-	return s.settingsBy(key)
-}
-
-func (s *step) settingsBy(key settingsKey) (*settings, error) {
 	if known := s.settings[key]; known != nil {
 		return known, nil
 	}
-	found, err := s.readSettings(key)
+	found, err := s.readSettings(key, claim)
 	if s.settings == nil {
 		s.settings = map[settingsKey]*settings{}
 	}
@@ -60,7 +61,23 @@ func (s *step) settingsBy(key settingsKey) (*settings, error) {
 	return found, err
 }
 
-func (s *step) readSettings(key settingsKey) (*settings, error) {
+// governing reads a domain's claim and record once in a step.
+func (s *step) governing(domain string) (*authority.Domain, error) {
+	if known, read := s.claims[domain]; read {
+		return known, nil
+	}
+	d, err := authority.Governing(s.Step, domain)
+	if err != nil {
+		return nil, err
+	}
+	if s.claims == nil {
+		s.claims = map[string]*authority.Domain{}
+	}
+	s.claims[domain] = d
+	return d, nil
+}
+
+func (s *step) readSettings(key settingsKey, claim *authority.Domain) (*settings, error) {
 	shared, err := s.sharedSettings()
 	if err != nil {
 		return nil, err
@@ -72,12 +89,7 @@ func (s *step) readSettings(key settingsKey) (*settings, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &settings{operator: author.Operator, sealed: key.sealed}
-	if !key.beforeClaim {
-		if c.claim, err = authority.Of(s.World).Governing(key.domain); err != nil {
-			return nil, err
-		}
-	}
+	c := &settings{operator: author.Operator, sealed: key.sealed, claim: claim}
 	var own ConfigureBody
 	switch {
 	case c.claim != nil && c.claim.Record != nil && c.claim.Record.ACP != nil:

@@ -22,7 +22,7 @@ func (s *step) governing(domain string) (*authority.Domain, error) {
 	if s.Version < authority.Since {
 		return nil, nil
 	}
-	d, err := authority.Of(s.World).Governing(domain)
+	d, err := authority.Governing(s.Step, domain)
 	if d == nil {
 		return nil, err
 	}

@@ -16,7 +16,7 @@ func (s *step) mayOpen(r *Round) error {
 	if err != nil {
 		return err
 	}
-	claim, err := s.claim()
+	claim, err := s.governing()
 	switch {
 	case err != nil:
 		return err

@@ -180,7 +180,7 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	if claim, err := s.claim(); err != nil {
 		return Answer{}, err
 	} else if claim != nil {
-		s.state.Claimed = claim.Claimed
+		s.state.OpenedInClaim = s.Seq
 	}
 	s.move(PhaseCollecting, r.Windows.Collect)
 	if err := s.save(key('d', r.ID), r); err != nil {

@@ -7,12 +7,20 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// claim is what governs the domain of the round that is being opened; nil outside every claim.
+// claim has the owners of the domain of the round that is being opened, without its record; nil outside every claim.
 func (s *step) claim() (*authority.Domain, error) {
 	if s.Version < authority.Since {
 		return nil, nil
 	}
-	return authority.Of(s.World).Governing(s.round.Domain)
+	return authority.Of(s.World).Owning(s.round.Domain)
+}
+
+// governing is [step.claim] with the record.
+func (s *step) governing() (*authority.Domain, error) {
+	if s.Version < authority.Since {
+		return nil, nil
+	}
+	return authority.Governing(s.Step, s.round.Domain)
 }
 
 // owned refuses a principal that the opener names, if it does not belong to the owners of the round's domain.
@@ -29,7 +37,7 @@ func (s *step) owned(p machine.Principal) error {
 // In a round that was opened before state-machine version 4, every operator may.
 func (s *step) oversees(parties ...string) (bool, error) {
 	if s.state.Version >= authority.Since {
-		return authority.Oversees(s.World, s.Actor, s.round.Domain, s.state.Claimed, parties...)
+		return authority.Oversees(s.World, s.Actor, s.round.Domain, s.state.OpenedInClaim, parties...)
 	}
 	p, _, err := s.World.Principal(s.Actor)
 	return p.Kind == machine.Operator, err

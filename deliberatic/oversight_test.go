@@ -239,3 +239,5 @@ func TestKeysThatOneOperatorInstallsInAnOpenRoundConfirmOnce(t *testing.T) {
 		})
 	}
 }
+
+func (d *directory) Owning(domain string) (*authority.Domain, error) { return d.Governing(domain) }

@@ -282,8 +282,8 @@ type State struct {
 	Opening *approval.Opening `json:"opening,omitempty"`
 	// LateKeys is true once a participant has confirmed with a key that was installed after the opening.
 	LateKeys bool `json:"late_keys,omitempty"`
-	// Claimed is the entry that made the claim within which the round was opened, if there was one.
-	Claimed uint64 `json:"claimed_seq,omitempty"`
+	// OpenedInClaim is the entry that opened the round, if its domain was claimed then.
+	OpenedInClaim uint64 `json:"opened_in_claim_seq,omitempty"`
 }
 
 // PhaseStart is when a round entered a phase. It enters each at most once.

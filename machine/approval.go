@@ -23,7 +23,7 @@ type AppliedRule struct {
 	Domain  string `json:"domain" doc:"The pattern of the record."`
 	Version uint64 `json:"version" doc:"Counts the record's changes, from 1."`
 	SHA256  string `json:"sha256" doc:"SHA-256 of the canonical JSON of the record."`
-	Reset   uint64 `json:"reset,omitempty" doc:"The first version after the latest reset. Absent if the record has never been reset."`
+	Reset   uint64 `json:"reset,omitempty" doc:"The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened."`
 }
 
 // Approver is one principal's yes, with the key that signed it.

@@ -63,10 +63,11 @@ func (s *step) ownershipNotes(operator, successor string) ([]string, error) {
 		return nil, err
 	}
 	owned := strings.Join(patterns, ", ")
+	note := operator + " stops owning " + owned + "; a domain without owners stays closed until it is claimed again"
 	if successor != "" {
-		return []string{successor + " takes the place of " + operator + " as an owner of " + owned}, nil
+		note = successor + " takes the place of " + operator + " as an owner of " + owned
 	}
-	return []string{operator + " stops owning " + owned + "; a domain without owners stays closed until it is claimed again"}, nil
+	return []string{note, "unless " + operator + " approves this, verifiers treat it as a reset of those records that pins do not guard"}, nil
 }
 
 // upgradeNotes says what stops counting when a cluster of several operators reaches [authority.Since].

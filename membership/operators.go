@@ -46,12 +46,14 @@ var (
 		event:   "membership.operator_retired",
 		subject: func(b RetireOperator) string { return b.ID },
 		consent: func(b RetireOperator) string { return b.Successor },
+		impose:  func(b *RetireOperator) { b.Imposed = true },
 		check:   (*step).checkRetire,
 		apply:   (*step).retireOperator,
 	})
 	KindRekeyOperator = declareChange(changeRekey, "Replace an operator's lost or stolen key; may need other operators' approval.", rule[RekeyOperator]{
 		event:   rekeyedEvent,
 		subject: func(b RekeyOperator) string { return b.ID },
+		impose:  func(b *RekeyOperator) { b.Imposed = true },
 		check:   (*step).checkRekey,
 		apply:   (*step).rekeyOperator,
 	})

@@ -136,7 +136,10 @@ func (s *step) passDomains(b roster.Retire) error {
 	}
 	for _, o := range all {
 		if o.admits(b.ID) {
-			o.Owners = succeeded(o.Owners, b)
+			if b.Imposed {
+				o.overrule(b.Successor != "")
+			}
+			o.pass(b)
 			if err := s.saveOwnership(o); err != nil {
 				return err
 			}
@@ -148,6 +151,50 @@ func (s *step) passDomains(b roster.Retire) error {
 	return s.endChanges(endedOutdated, func(c *pendingChange) bool {
 		return slices.Contains(c.Owners, b.ID) || slices.Contains(c.Joining, b.ID)
 	})
+}
+
+// rekeyOwner marks the records of an operator whose key a quorum has replaced without its approval.
+func (s *step) rekeyOwner(b roster.Rekey) error {
+	if !b.Imposed {
+		return nil
+	}
+	all, err := s.ownerships("*")
+	for i := 0; err == nil && i < len(all); i++ {
+		if o := all[i]; o.admits(b.ID) {
+			o.overrule(true)
+			err = s.saveOwnership(o)
+		}
+	}
+	return err
+}
+
+// overrule notes that an owner has lost its place without its approval, and whether another has taken it.
+func (o *ownership) overrule(replaced bool) {
+	if o.Version == nil {
+		return
+	}
+	if o.Overruled = true; replaced {
+		o.Replaced = o.Version.Version
+	}
+}
+
+// stale reports whether approvals under the pattern's record are marked until it is set again.
+func (o *ownership) stale(r *authority.Record) bool {
+	return r != nil && o.Replaced == o.Version.Version && r.Rule.HasHolders()
+}
+
+// pass takes out a retired owner. Its successor is an owner since the earlier of the two has been.
+func (o *ownership) pass(b roster.Retire) {
+	joined := o.Joined[b.ID]
+	if o.admits(b.Successor) {
+		joined = min(joined, o.Joined[b.Successor])
+	}
+	delete(o.Joined, b.ID)
+	delete(o.Joined, b.Successor)
+	if joined > 0 && b.Successor != "" {
+		o.Joined[b.Successor] = joined
+	}
+	o.Owners = succeeded(o.Owners, b)
 }
 
 // succeeded is a list of owners, which has the retired operator, after its retirement.

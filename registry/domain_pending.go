@@ -138,14 +138,16 @@ func (s *step) request(c DomainChange) inbox.Request {
 	return inbox.Request{Ask: ask, Read: func() (machine.Ask, error) {
 		request := DomainRequest{DomainChange: c}
 		_, err1 := machine.Read(s.tx, prefixDraft+c.SHA256, &request.Record)
-		d, err2 := rosterView{s.state}.Governing(c.Domain)
-		if d != nil {
-			request.Current, request.Owners = d.Record, d.Owners
-			if d.Record != nil && d.Record.Domain == c.Domain {
-				request.Previous = d.Version.Version
-			}
+		o, err2 := owning(s.state, c.Domain)
+		if err := errors.Join(err1, err2); err != nil {
+			return ask, err
+		}
+		current, err := s.wholeRecord(o)
+		request.Current, request.Owners = current.Record, o.Owners
+		if o.Pattern == c.Domain {
+			request.Previous = current.current()
 		}
 		ask.Context = request
-		return ask, errors.Join(err1, err2)
+		return ask, err
 	}}
 }

@@ -23,6 +23,7 @@ type DomainView struct {
 	Record  *DomainRecord        `json:"record,omitempty" doc:"The record with the longest pattern that covers the domain, if there is one."`
 	Version *machine.AppliedRule `json:"version,omitempty"`
 	Seq     uint64               `json:"seq,omitempty" doc:"The entry that set the record, and logged registry.domain_set."`
+	Stale   bool                 `json:"stale,omitempty" doc:"An owner was replaced without its approval. Verifiers refuse approvals by holders until the record is set again."`
 	Pending []DomainChange       `json:"pending,omitempty" doc:"The pending changes of records that overlap the domain."`
 	Reset   *DomainReset         `json:"reset,omitempty" doc:"Present while a reset of the claim is pending."`
 }
@@ -60,12 +61,13 @@ func (s *step) domain(p DomainParams) (DomainView, error) {
 			"%s lies within no claim", p.Domain)
 	}
 	v := DomainView{Claim: o.Claim, Owners: o.Owners}
-	stored, err := s.record(o.Pattern, o.Owners)
+	stored, err := s.wholeRecord(o)
 	if err != nil {
 		return v, err
 	}
 	if stored.Record != nil {
 		v.Record, v.Version, v.Seq = stored.Record, &stored.Version, stored.Seq
+		v.Stale = o.stale(stored.Record)
 	}
 	if v.Pending, err = s.changesOverlapping(p.Domain); err != nil {
 		return v, err
@@ -97,7 +99,7 @@ func (s *step) domains(p DomainsParams) (DomainList, error) {
 			return false, nil
 		}
 		row := DomainRow{Domain: o.Pattern, Claim: o.Claim, Owners: o.Owners}
-		stored, err := s.record(o.Pattern, o.Owners)
+		stored, err := s.wholeRecord(o)
 		if err != nil {
 			return false, err
 		}

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -9,16 +10,21 @@ import (
 )
 
 // Keys of claims and records. A pattern has an ownership if it is claimed or has a record, so that
-// looking up a grant never reads a record.
+// looking up a grant never reads a record. A policy is apart from its record, so that no decision reads it.
 //
 //	claims              decimal: how many claims there are; absent while there is none
 //	owners/<pattern>    ownership
 //	record/<pattern>    storedRecord
+//	policy/<pattern>    the text of the record's policy, if it has one
 const (
 	keyClaims       = "claims"
 	prefixOwnership = "owners/"
 	prefixRecord    = "record/"
+	prefixPolicy    = "policy/"
 )
+
+// decodedPerMicro is how many bytes of a record are decoded in a microsecond, for [machine.Work].
+const decodedPerMicro = 20
 
 // ownership says whose principals count under a pattern, unless a longer pattern has its own.
 type ownership struct {
@@ -26,13 +32,21 @@ type ownership struct {
 	Owners  []string `json:"owners"` // ascending; empty once all have retired without a successor
 	Claim   string   `json:"claim"`
 	Claimed uint64   `json:"claimed"` // the entry that made the claim, or last reset it
+
+	Joined  map[string]uint64    `json:"joined,omitempty"`  // see [authority.Domain]
+	Version *machine.AppliedRule `json:"version,omitempty"` // of the pattern's record
+	// Overruled says that under this version an owner was retired or re-keyed without its approval.
+	Overruled bool   `json:"overruled,omitempty"`
+	Replaced  uint64 `json:"replaced,omitempty"` // see [authority.Domain]
 }
 
 // storedRecord outlives its record, which a reset removes, so that versions never go back.
 type storedRecord struct {
-	Record  *authority.Record   `json:"record,omitempty"`
+	Record  *authority.Record   `json:"record,omitempty"` // without its policy
 	Version machine.AppliedRule `json:"version"`
 	Seq     uint64              `json:"seq"`
+
+	work int // what reading it has cost
 }
 
 func (s state) hasClaims() (bool, error) { return machine.Has(s.tx, keyClaims) }
@@ -57,12 +71,38 @@ func (s state) ownerships(within string) (found []*ownership, err error) {
 
 // record is never nil. Its rules seat only holders of the given owners.
 func (s state) record(pattern string, owners []string) (*storedRecord, error) {
-	stored := &storedRecord{}
-	_, err := machine.Read(s.tx, prefixRecord+pattern, stored)
+	text, err := s.tx.Get([]byte(prefixRecord + pattern))
+	stored := &storedRecord{work: len(text) / decodedPerMicro}
+	if err == nil {
+		_, err = machine.Read(s.tx, prefixRecord+pattern, stored)
+	}
 	for _, rule := range stored.Record.Rules() {
 		rule.Among = append([]string{}, owners...)
 	}
 	return stored, err
+}
+
+// wholeRecord is the record of an ownership with its policy, as it was sent.
+func (s state) wholeRecord(o *ownership) (*storedRecord, error) {
+	stored, err := s.record(o.Pattern, o.Owners)
+	if err != nil || stored.Record == nil {
+		return stored, err
+	}
+	policy, err := s.tx.Get([]byte(prefixPolicy + o.Pattern))
+	stored.Record.Policy = string(policy)
+	return stored, err
+}
+
+// saveRecord stores a version of a pattern's record, which is nil after a reset.
+func (s state) saveRecord(pattern string, stored storedRecord) error {
+	key := []byte(prefixPolicy + pattern)
+	if stored.Record == nil || stored.Record.Policy == "" {
+		return errors.Join(s.tx.Delete(key), s.save(prefixRecord+pattern, stored))
+	}
+	bare := *stored.Record
+	policy := []byte(bare.Policy)
+	bare.Policy, stored.Record = "", &bare
+	return errors.Join(s.tx.Put(key, policy), s.save(prefixRecord+pattern, stored))
 }
 
 // owning finds the ownership with the longest pattern that encloses a domain or a pattern.
@@ -106,16 +146,34 @@ func (s state) admitted(o *ownership, ids []string) (kept []string, err error) {
 	return kept, nil
 }
 
-// Governing implements [authority.Directory].
-func (v rosterView) Governing(domain string) (*authority.Domain, error) {
+// Owning implements [authority.Directory].
+func (v rosterView) Owning(domain string) (*authority.Domain, error) {
 	o, err := owning(v.state, domain)
 	if err != nil || o == nil {
 		return nil, err
 	}
-	d := &authority.Domain{Claim: o.Claim, Owners: o.Owners, Claimed: o.Claimed}
-	stored, err := v.record(o.Pattern, o.Owners)
-	if stored.Record != nil {
-		d.Record, d.Version = stored.Record, &stored.Version
+	return &authority.Domain{Claim: o.Claim, Owners: o.Owners, Claimed: o.Claimed, Joined: o.Joined,
+		Version: o.Version, Replaced: o.Replaced}, nil
+}
+
+// Governing implements [authority.Directory].
+func (v rosterView) Governing(domain string) (*authority.Domain, error) {
+	d, err := v.Owning(domain)
+	if d == nil || d.Version == nil {
+		return d, err
 	}
+	stored, err := v.record(d.Version.Domain, d.Owners)
+	d.Record, d.Work = stored.Record, stored.work
 	return d, err
+}
+
+// Unconfined is the grants without regard to claims, from which a rule takes its holders.
+func (v rosterView) Unconfined() authority.Grants { return unconfined{v.state} }
+
+type unconfined struct{ state state }
+
+func (u unconfined) Holders(domain string) ([]string, error) { return u.state.grantees(domain) }
+
+func (u unconfined) Grant(id, domain string) (machine.Grant, bool, error) {
+	return closestGrant(u.state, id, domain)
 }

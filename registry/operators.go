@@ -122,7 +122,7 @@ func (Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine
 	case roster.Retire:
 		follow = func(s *step) error { return errors.Join(s.retireOperator(b), s.passDomains(b)) }
 	case roster.Rekey:
-		follow = func(s *step) error { return s.rekeyOperator(b) }
+		follow = func(s *step) error { return errors.Join(s.rekeyOperator(b), s.rekeyOwner(b)) }
 	case authority.Claim:
 		follow = func(s *step) error { return s.claim(b) }
 	default:

@@ -1,7 +1,9 @@
 package registry
 
 import (
+	"cmp"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
@@ -12,16 +14,21 @@ import (
 
 // Bounds of the pending changes of records.
 const (
-	changeDays     = 7    // until one expires
-	maxChanges     = 16   // that the principals of one operator have proposed
-	maxChangeSeats = 1000 // principals that are asked about one
+	changeDays        = 7    // until one expires
+	maxChanges        = 16   // that one principal or operator has proposed
+	maxManagedChanges = 64   // that the agents and humans of one operator have proposed together
+	maxChangeSeats    = 1000 // principals that are asked about one
 )
+
+// seatWork is the cost of finding, checking and asking one member, in microseconds.
+const seatWork = 100
 
 // Why a pending change has ended without being made.
 const (
 	endedExpired   = "expired"
 	endedWithdrawn = "withdrawn"
-	endedOutdated  = "outdated" // the record that guards it, or the owners, have changed
+	endedAbandoned = "abandoned" // all who have agreed to it are revoked
+	endedOutdated  = "outdated"  // the record that guards it, or the owners, have changed
 )
 
 // DomainChange is a pending change of a record, and the data of registry.domain_proposed.
@@ -70,12 +77,14 @@ func (s state) pendingChange(sha256 string) (*pendingChange, error) {
 	return machine.Load[pendingChange](s.tx, prefixChange+sha256)
 }
 
-func (s state) pendingChanges(match func(*pendingChange) bool) (found []*pendingChange, err error) {
-	err = machine.EachRecord(s.tx, prefixChange, "", func(_ string, c *pendingChange) (bool, error) {
-		if match(c) {
+func (s *step) pendingChanges(match func(*pendingChange) bool) (found []*pendingChange, err error) {
+	err = machine.Each(s.tx, prefixChange, "", func(sha256 string, text []byte) (bool, error) {
+		s.Work.Spend(len(text) / decodedPerMicro)
+		c, err := s.pendingChange(sha256)
+		if err == nil && match(c) {
 			found = append(found, c)
 		}
-		return true, nil
+		return err == nil, err
 	})
 	return found, err
 }
@@ -102,22 +111,24 @@ func (s *step) agree(o *ownership, r *authority.Record) (*pendingChange, error) 
 	}
 	if err == nil && c == nil {
 		c, err = s.openChange(o, r, sha256)
+	} else if err == nil {
+		err = s.checkSay(c)
 	}
 	if err != nil {
 		return nil, err
 	}
 	c.Sent[s.Actor] = s.KID
-	return c, s.checkSay(c)
+	return c, nil
 }
 
 // checkSay admits an owner, a future owner other than the proposer, and a member whose key the rule accepts.
 func (s *step) checkSay(c *pendingChange) error {
+	s.Work.Spend(seatWork * len(c.seated()))
 	if slices.Contains(c.Owners, s.Actor) || slices.Contains(c.Joining, s.Actor) && c.By != s.Actor {
 		return nil
 	}
 	if !slices.Contains(c.seated(), s.Actor) {
-		return machine.Refuse(machine.CodeNotAuthorized, "have an owner, or a member of its change rule, send it; registry.domain shows them",
-			"%s has no say in the record of %s", s.Actor, c.Guard)
+		return s.noSay(c.Guard)
 	}
 	counts, err := c.Opening.Panel.Accepts(s.World, s.Actor, s.KID)
 	if err == nil && !counts {
@@ -127,12 +138,19 @@ func (s *step) checkSay(c *pendingChange) error {
 	return err
 }
 
+func (s *step) noSay(pattern string) error {
+	return machine.Refuse(machine.CodeNotAuthorized, "have an owner, or a member of its change rule, send it; registry.domain shows them",
+		"%s has no say in the record of %s", s.Actor, pattern)
+}
+
+// openChange does nothing expensive for an actor who has no say.
 func (s *step) openChange(o *ownership, r *authority.Record, sha256 string) (*pendingChange, error) {
 	guard, err := s.record(o.Pattern, o.Owners)
 	if err != nil {
 		return nil, err
 	}
-	if guard.Record != nil && guard.Version.SHA256 == sha256 && slices.Equal(o.Owners, union(r.Owners)) {
+	s.Work.Spend(guard.work)
+	if guard.Record != nil && guard.Version.SHA256 == sha256 && !o.stale(guard.Record) && slices.Equal(o.Owners, union(r.Owners)) {
 		return nil, machine.Refuse(machine.CodeAlreadyExists, "nothing needs to be sent", "%s already has this record", r.Domain)
 	}
 	proposer, err := s.registered(s.Actor)
@@ -142,7 +160,10 @@ func (s *step) openChange(o *ownership, r *authority.Record, sha256 string) (*pe
 	c := &pendingChange{Domain: r.Domain, SHA256: sha256, By: s.Actor, Operator: proposer.Operator, Expires: s.Now + changeDays*dayMS,
 		Guard: o.Pattern, Opening: approval.Opening{Seq: s.Seq}, Owners: o.Owners, Joining: joining(o, r), Sent: map[string]string{}}
 	var rule *authority.Rule
-	if c.OwnersNeeded, rule = guard.Record.Guard(len(o.Owners)); rule != nil {
+	if c.OwnersNeeded, rule = guard.Record.Guard(len(o.Owners)); rule != nil && c.OwnersNeeded <= len(o.Owners) {
+		if named, err := rule.Names(s.World, s.Actor); err != nil || !named && !o.admits(s.Actor) {
+			return nil, cmp.Or(err, s.noSay(o.Pattern))
+		}
 		c.Opening.Panel, err = authority.Convene(s.World, rule, "")
 	}
 	if _, unmet := machine.IsRefusal(err); unmet || c.OwnersNeeded > len(o.Owners) {
@@ -152,23 +173,58 @@ func (s *step) openChange(o *ownership, r *authority.Record, sha256 string) (*pe
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkRoom(c); err != nil {
+	if err := s.checkSay(c); err != nil {
+		return nil, err
+	}
+	if err := s.makeRoom(c); err != nil {
 		return nil, err
 	}
 	return c, errors.Join(s.save(prefixDraft+sha256, r), s.post(prefixChange+sha256, c.Expires, c.asked()))
 }
 
-func (s state) checkRoom(c *pendingChange) error {
+// makeRoom checks the bounds of a new change. No member can use up another's room, or their operator's.
+func (s *step) makeRoom(c *pendingChange) error {
 	if n := len(c.seated()); n > maxChangeSeats {
 		return machine.Refuse(machine.CodeOutOfRange, "remove grants in the holders' domain",
 			"%d principals would be asked, and the limit is %d", n, maxChangeSeats)
 	}
-	own, err := s.pendingChanges(func(other *pendingChange) bool { return other.Operator == c.Operator })
-	if err == nil && len(own) >= maxChanges {
-		err = machine.Refuse(CodeTooManyDomains, "withdraw one with registry.withdraw_domain, or wait until it expires",
-			"the principals of %s have %d pending changes, which is the limit", c.Operator, len(own))
+	others, err := s.pendingChanges(func(other *pendingChange) bool { return other.Operator == c.Operator })
+	if err != nil {
+		return err
 	}
-	return err
+	var own, managed int
+	for _, other := range others {
+		if ended, err := s.endIfAbandoned(other); err != nil {
+			return err
+		} else if ended {
+			continue
+		}
+		if other.By == c.By {
+			own++
+		}
+		if other.By != c.Operator {
+			managed++
+		}
+	}
+	switch {
+	case own >= maxChanges:
+		return machine.Refuse(CodeTooManyDomains, "withdraw one with registry.withdraw_domain, or wait until it expires",
+			"%s has %d pending changes, which is the limit", c.By, own)
+	case managed >= maxManagedChanges && c.By != c.Operator:
+		return machine.Refuse(CodeTooManyDomains, "have an owner propose it, or a proposer withdraw one with registry.withdraw_domain",
+			"the principals of %s have %d pending changes, which is the limit", c.Operator, managed)
+	}
+	return nil
+}
+
+// endIfAbandoned ends a change if all who have agreed to it are revoked.
+func (s *step) endIfAbandoned(c *pendingChange) (bool, error) {
+	for _, id := range slices.Sorted(maps.Keys(c.Sent)) {
+		if p, err := s.registered(id); err != nil || p.Revoked == nil {
+			return false, err
+		}
+	}
+	return true, s.endChange(c, endedAbandoned)
 }
 
 // standing counts the agreements whose keys still stand, and reports whether they are enough.

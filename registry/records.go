@@ -75,6 +75,7 @@ func (s *step) setDomain(b SetDomain) (out SetDomainResult, err error) {
 	if err != nil {
 		return out, err
 	}
+	s.Work.Spend(own.work)
 	if current := own.current(); b.Previous != current {
 		return out, machine.Refuse(CodeRecordChanged, "read the record again with registry.domain, and give its version as previous",
 			"previous is %d, and the record of %s has version %d", b.Previous, b.Record.Domain, current).With("version", current)
@@ -94,6 +95,9 @@ func (s *step) setDomain(b SetDomain) (out SetDomainResult, err error) {
 		return out, s.save(prefixChange+c.SHA256, c)
 	}
 	out.Version = &machine.AppliedRule{Domain: c.Domain, Version: own.Version.Version + 1, SHA256: c.SHA256, Reset: own.Version.Reset}
+	if own.Record != nil && o.Overruled && !own.Record.GuardedByPins() {
+		out.Version.Reset = out.Version.Version // the quorum has chosen who agrees, as in a reset
+	}
 	return out, errors.Join(s.forgetChange(c), s.applyRecord(o, DomainSet{b.Record, *out.Version}))
 }
 
@@ -118,10 +122,22 @@ func (s *step) checkDomainSigner() error {
 // applyRecord stores a record, and ends the pending changes that it guards from now on.
 func (s *step) applyRecord(around *ownership, set DomainSet) error {
 	pattern := set.Record.Domain
+	o := &ownership{Pattern: pattern, Owners: union(set.Record.Owners), Claim: around.Claim, Claimed: around.Claimed,
+		Joined: map[string]uint64{}, Version: &set.Version}
+	if pattern == around.Pattern {
+		o.Replaced = around.Replaced
+	}
+	for _, id := range o.Owners {
+		if !around.admits(id) {
+			o.Joined[id] = s.Seq
+		} else if joined := around.Joined[id]; joined > 0 {
+			o.Joined[id] = joined
+		}
+	}
 	s.Emit("registry.domain_set", pattern, set)
 	return errors.Join(
-		s.save(prefixRecord+pattern, storedRecord{&set.Record, set.Version, s.Seq}),
-		s.saveOwnership(&ownership{Pattern: pattern, Owners: union(set.Record.Owners), Claim: around.Claim, Claimed: around.Claimed}),
+		s.saveRecord(pattern, storedRecord{Record: &set.Record, Version: set.Version, Seq: s.Seq}),
+		s.saveOwnership(o),
 		s.endChanges(endedOutdated, func(c *pendingChange) bool {
 			return authority.Encloses(pattern, c.Domain) && authority.Encloses(c.Guard, pattern)
 		}))
@@ -209,10 +225,11 @@ func (s *step) checkMeetable(r *authority.Record, field string, rule *authority.
 	}
 	bound := *rule
 	bound.Among = r.Owners
-	panel, err := authority.Convene(prospect{s.World, s.state, r.Domain}, &bound, "")
+	panel, err := authority.Convene(s.World, &bound, "")
 	if _, unmet := machine.IsRefusal(err); err != nil && !unmet {
 		return err
 	}
+	s.Work.Spend(seatWork * len(panel.Seats))
 	var able []string
 	for _, id := range panel.Members() {
 		can := true
@@ -234,33 +251,6 @@ func (s *step) checkMeetable(r *authority.Record, field string, rule *authority.
 	}
 	return machine.Refuse(authority.CodeRuleUnmet, "lower need or operators, pin keys that are in use, or grant the holders' domain first",
 		"nobody could meet %s: %d principals can sign for it, and each counts in one group only", field, len(able))
-}
-
-// prospect is the world with a record's pattern open to all operators, so that a rule is checked
-// with the holders of the owners that the record adds.
-type prospect struct {
-	machine.World
-	state   state
-	pattern string
-}
-
-// opens reports whether the record would govern a domain.
-func (p prospect) opens(domain string) (bool, error) {
-	o, err := owning(p.state, domain)
-	return o != nil && authority.Encloses(p.pattern, domain) && authority.Encloses(o.Pattern, p.pattern), err
-}
-
-func (p prospect) Holders(domain string) ([]string, error) {
-	if open, err := p.opens(domain); err != nil {
-		return nil, err
-	} else if !open {
-		return p.World.Holders(domain)
-	}
-	return p.state.grantees(domain)
-}
-
-func (p prospect) Grant(id, domain string) (machine.Grant, bool, error) {
-	return closestGrant(p.state, id, domain) // Holders has left out those who do not count
 }
 
 // joining lists the operators that a record adds to the owners, ascending.

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/rules/authority"
@@ -68,7 +69,8 @@ func (s state) concerned(claim string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	var ids, domains []string
+	var ids []string
+	owners := map[string][]string{} // of the records that name each holders' domain
 	for _, o := range within {
 		stored, err := s.record(o.Pattern, nil)
 		if err != nil {
@@ -77,11 +79,15 @@ func (s state) concerned(claim string) ([]string, error) {
 		for _, pin := range stored.Record.Pins() {
 			ids = append(ids, pin.ID)
 		}
-		ids, domains = union(ids, o.Owners), union(domains, stored.Record.HoldersDomains())
+		ids = union(ids, o.Owners)
+		for _, domain := range stored.Record.HoldersDomains() {
+			owners[domain] = union(owners[domain], o.Owners)
+		}
 	}
-	for _, domain := range domains {
-		holders, err := Holders(s.tx, domain)
-		if err != nil {
+	for _, domain := range slices.Sorted(maps.Keys(owners)) {
+		all, err1 := s.grantees(domain)
+		holders, err2 := s.admitted(&ownership{Owners: owners[domain]}, all)
+		if err := errors.Join(err1, err2); err != nil {
 			return nil, err
 		}
 		ids = union(ids, holders)
@@ -115,7 +121,7 @@ func (s state) removeRecord(pattern string) error {
 	stored, err := s.record(pattern, nil)
 	if err == nil && stored.Record != nil {
 		stored.Record, stored.Version.Reset = nil, stored.Version.Version+1
-		err = s.save(prefixRecord+pattern, stored)
+		err = s.saveRecord(pattern, *stored)
 	}
 	return errors.Join(err, s.tx.Delete([]byte(prefixOwnership+pattern)))
 }

@@ -82,6 +82,7 @@ func TestKeysThatAnOperatorInstallsAfterTheProposalCountOnce(t *testing.T) {
 	e.set(r, "op", "b")
 	r.Policy = "next"
 	e.send("", "op", r)
+	e.send("", "b", r)
 	e.rekey("op", "ada", "late 1")
 	e.rekey("op", "amy", "late 2")
 	e.set(r, "ada", "amy", "ben")
@@ -133,7 +134,7 @@ func TestOwnersOfTheHoldersDomainGetNoSeatsInANarrowerRecord(t *testing.T) {
 	r.Policy = "next"
 	e.send(machine.CodeNotAuthorized, "zoe", r)
 	e.send(machine.CodeNotAuthorized, "op", r)
-	e.set(r, "ben")
+	e.set(r, "b", "ben")
 }
 
 func TestAChangeEndsWhenAnotherRecordGuardsItsPattern(t *testing.T) {
@@ -163,10 +164,10 @@ func TestPendingChangesAreWithdrawnBoundedAndExpire(t *testing.T) {
 		e.send("", "ada", next)
 	}
 	next.Policy = "one more"
-	e.send(registry.CodeTooManyDomains, "amy", next)
+	e.send(registry.CodeTooManyDomains, "ada", next)
 	e.after(7*24*time.Hour + time.Minute)
 	e.same("asked after the expiry", e.asked())
-	e.sendLater(7*24*time.Hour+time.Minute, "amy", registry.SetDomain{Record: next, Previous: 1})
+	e.sendLater(7*24*time.Hour+time.Minute, "ada", registry.SetDomain{Record: next, Previous: 1})
 }
 
 func TestRecordsThatAreRefused(t *testing.T) {

@@ -148,7 +148,12 @@ func (o *Opening) Conclude(w machine.World, request *machine.Approval, carried b
 	}
 	a := Conclude(request, carried, by)
 	a.Approvers = fit(approvers)
-	return a, nil
+	if o.Panel == nil {
+		return a, nil
+	}
+	var err error
+	a.Rule, err = o.Panel.Applied(w, a.Rule, o.Seq, by)
+	return a, err
 }
 
 // MaxApproverBytes bounds the approvers in a record, so that its event always fits into a proof.

@@ -19,6 +19,8 @@ type installedWorld struct{ *machinetest.World }
 
 func (installedWorld) Governing(string) (*authority.Domain, error) { return nil, nil }
 
+func (installedWorld) Owning(string) (*authority.Domain, error) { return nil, nil }
+
 func (installedWorld) Provenance(kid string) (authority.Provenance, error) {
 	key := authority.Provenance{Origin: kid}
 	_, err := fmt.Sscan(kid, &key.InstalledBy, &key.InstalledAt)

@@ -221,6 +221,9 @@ func (e Expected) checkRule(r *machine.AppliedRule) error {
 	case r.Version < version:
 		return machine.Refuse(CodeOtherRule, stop+"; have it proposed again",
 			"the call was decided under version %d of %s, before version %d", r.Version, r.Domain, version)
+	case r.Reset > r.Version:
+		return machine.Refuse(CodeOtherRule, stop+"; have the record set again, and the call proposed again",
+			"holders have approved under version %d of %s after an owner was replaced without its consent", r.Version, r.Domain)
 	case r.Reset > version:
 		return machine.Refuse(CodeOtherRule, stop+"; if its members confirm the new rule, require "+r.Domain+"@"+strconv.FormatUint(r.Reset, 10),
 			"the rule of %s was reset at version %d, without the consent that version %d asks for", r.Domain, r.Reset, version)

@@ -39,15 +39,33 @@ type Domain struct {
 	Claim   string   // the claim's pattern
 	Owners  []string // the operators whose principals count here, ascending
 	Claimed uint64   // the entry that made the claim, or last reset it
-	// Record is the record with the longest pattern that covers the domain, and Version names it.
-	// Both are nil if no record covers the domain.
+	// Joined has the entry in which a record added an owner. The claim's first owners are absent.
+	Joined map[string]uint64
+	// Record is the record with the longest pattern that covers the domain, without its policy, and
+	// Version names it. Both are nil if no record covers the domain.
 	Record  *Record
 	Version *machine.AppliedRule
+	// Replaced is the latest version under which a quorum has given an owner's place to another
+	// operator or key without that owner's approval; 0 if it never has.
+	Replaced uint64
+	// Work is what reading the record has cost, for [machine.Work].
+	Work int
 }
 
 // Reaches reports whether the claim, which may be nil, governs a decision that was opened in this
 // entry. A claim or a reset does not hand earlier decisions to its owners.
 func (d *Domain) Reaches(opened uint64) bool { return d != nil && d.Claimed <= opened }
+
+// At is the claim as it governs a decision that was opened in this entry: without the owners that
+// have joined since, and nil if it does not reach the decision.
+func (d *Domain) At(opened uint64) *Domain {
+	if !d.Reaches(opened) {
+		return nil
+	}
+	then := *d
+	then.Owners = slices.DeleteFunc(slices.Clone(d.Owners), func(id string) bool { return d.Joined[id] > opened })
+	return &then
+}
 
 // Owns reports whether an operator is among the owners.
 func (d *Domain) Owns(operator string) bool { return slices.Contains(d.Owners, operator) }
@@ -64,6 +82,8 @@ func (d *Domain) Rule() *Rule {
 type Directory interface {
 	// Governing returns nil for a domain outside every claim, and for the empty domain.
 	Governing(domain string) (*Domain, error)
+	// Owning is Governing for callers that need no Record, and is cheap whatever the record's size.
+	Owning(domain string) (*Domain, error)
 	// Provenance describes any key that a principal has or had.
 	Provenance(kid string) (Provenance, error)
 }
@@ -80,21 +100,33 @@ func Of(w machine.World) Directory {
 	return unclaimed{}
 }
 
+// Governing is [Directory.Governing] at the expense of a step's work.
+func Governing(s *machine.Step, domain string) (*Domain, error) {
+	d, err := Of(s.World).Governing(domain)
+	if d != nil {
+		s.Work.Spend(d.Work)
+	}
+	return d, err
+}
+
 type unclaimed struct{}
+
+func (unclaimed) Owning(string) (*Domain, error) { return nil, nil }
 
 func (unclaimed) Governing(string) (*Domain, error) { return nil, nil }
 
 func (unclaimed) Provenance(kid string) (Provenance, error) { return Provenance{Origin: kid}, nil }
 
 // Oversees reports whether a principal is an operator that may override a decision in a domain,
-// which may be empty. Within a claim that was made by the entry opened, those are the owners.
-// Otherwise they are the operators of the given parties.
+// which may be empty. Those are the owners who have been owners since the entry opened. If there are
+// none, they are the operators of the given parties.
 func Oversees(w machine.World, id, domain string, opened uint64, parties ...string) (bool, error) {
 	who, _, err := w.Principal(id)
 	if err != nil || who.Kind != machine.Operator {
 		return false, err
 	}
-	if d, err := Of(w).Governing(domain); err != nil || d.Reaches(opened) {
+	d, err := Of(w).Owning(domain)
+	if d = d.At(opened); err != nil || d != nil && len(d.Owners) > 0 {
 		return err == nil && d.Owns(id), err
 	}
 	for _, party := range parties {

@@ -102,18 +102,15 @@ func (r *Rule) candidates(w machine.World, g Group) ([]string, error) {
 	if g.Holders == "" {
 		return slices.Sorted(maps.Keys(g.Members)), nil
 	}
-	holders, err := w.Holders(g.Holders)
+	holders, err := grantsOf(w).Holders(g.Holders)
 	if err != nil {
 		return nil, err
 	}
 	var out []string
 	for _, id := range holders {
-		who, _, err := w.Principal(id)
-		grant, _, unread := w.Grant(id, g.Holders)
-		if err := cmp.Or(err, unread); err != nil {
+		if has, err := r.has(w, g, id); err != nil {
 			return nil, err
-		}
-		if Positive(grant.Authority) && (r.Among == nil || slices.Contains(r.Among, who.Operator)) {
+		} else if has {
 			out = append(out, id)
 		}
 	}
@@ -147,18 +144,40 @@ func (p *Panel) Members() []string { return slices.Sorted(maps.Keys(p.Seats)) }
 // Needed is the fewest approvers that can meet the panel.
 func (p *Panel) Needed() uint64 { return Lack{Groups: p.Needs, Operators: p.Operators}.Approvers() }
 
-// Accepts reports whether a principal's answer counts now, if it is signed with the key kid.
-func (p *Panel) Accepts(w machine.World, id, kid string) (bool, error) {
+// Keeps reports whether a principal still has a seat: it is active and, as a holder, has its authority.
+func (p *Panel) Keeps(w machine.World, id string) (bool, error) {
 	seat, seated := p.Seats[id]
 	who, _, err := w.Principal(id)
 	if err != nil || !seated || !who.Active {
 		return false, err
 	}
-	if seat.Pin != "" {
-		return Matches(w, seat.Pin, kid)
+	if seat.Holders == "" {
+		return true, nil
 	}
-	grant, _, err := w.Grant(id, seat.Holders)
-	return Positive(grant.Authority), err
+	return hasAuthority(w, id, seat.Holders)
+}
+
+// Accepts reports whether a principal's answer counts now, if it is signed with the key kid.
+func (p *Panel) Accepts(w machine.World, id, kid string) (bool, error) {
+	if keeps, err := p.Keeps(w, id); err != nil || !keeps || p.Seats[id].Pin == "" {
+		return keeps, err
+	}
+	return Matches(w, p.Seats[id].Pin, kid)
+}
+
+// Applied is how an approval names the rule under which this panel was convened in the entry opened.
+// Whoever takes an owner's place can act as its holders, so from then on their approvals count as after a reset.
+func (p *Panel) Applied(w machine.World, rule *machine.AppliedRule, opened uint64, by []string) (*machine.AppliedRule, error) {
+	if rule == nil || !slices.ContainsFunc(by, func(id string) bool { return p.Seats[id].Holders != "" }) {
+		return rule, nil
+	}
+	d, err := Of(w).Owning(rule.Domain)
+	if err != nil || d == nil || d.Reaches(opened) && d.Replaced < rule.Version {
+		return rule, err
+	}
+	marked := *rule
+	marked.Reset = rule.Version + 1
+	return &marked, nil
 }
 
 // Matches reports whether a key has the pinned origin. A delegation never has, because somebody

@@ -16,6 +16,8 @@ type keyedWorld struct{ *machinetest.World }
 
 func (keyedWorld) Governing(string) (*authority.Domain, error) { return nil, nil }
 
+func (keyedWorld) Owning(string) (*authority.Domain, error) { return nil, nil }
+
 func (keyedWorld) Provenance(kid string) (authority.Provenance, error) {
 	origin, role, _ := strings.Cut(kid, "/")
 	return authority.Provenance{Origin: origin, Delegated: role == "delegation"}, nil

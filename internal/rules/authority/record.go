@@ -17,7 +17,7 @@ type Record struct {
 	Domain  string    `json:"domain" is:"domain-pattern" doc:"A domain, or a domain and everything below it (acme.*). It must lie within a claim."`
 	Owners  []string  `json:"owners" is:"principal" minItems:"1" maxItems:"64" uniqueItems:"true" doc:"The operators whose principals count where this record applies. A new owner must agree too."`
 	Rule    *Rule     `json:"rule,omitempty" doc:"Who must approve a decision here. Without a rule, the owners' grants decide."`
-	Change  *Rule     `json:"change,omitempty" doc:"Who must agree to a change of this record; by default a majority of the owners, and the rule too if it has members."`
+	Change  *Rule     `json:"change,omitempty" doc:"Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too."`
 	Readers string    `json:"readers,omitempty" enum:"members,everybody" doc:"Who may read the decisions under the rule; by default everybody."`
 	ACP     *Settings `json:"acp,omitempty" doc:"Replaces the operators' ACP settings here."`
 	Policy  string    `json:"policy,omitempty" maxBytes:"65536" doc:"A policy for hooks, gates and exec. Nodes do not parse it."`
@@ -33,7 +33,7 @@ type Rule struct {
 	Emergency map[string]string `json:"emergency,omitempty" is:"key" doc:"Who may end a round alone in an emergency, each with the origin of their key."`
 
 	// Among, unless it is nil, confines holders to these operators' principals. The registry sets it to the
-	// record's owners, so that another record cannot add approvers by adding owners to the holders' domain.
+	// record's owners, who alone decide whose grants count, whoever owns the holders' domain.
 	Among []string `json:"-"`
 }
 

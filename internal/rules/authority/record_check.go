@@ -66,19 +66,35 @@ func (r *Record) Rules() []*Rule {
 // Guard says who must agree to a change of a record: a number of its owners, and those whom a rule
 // names. The record is nil for a claim that has none, and the rule may be nil.
 //
-// Without Change, a majority of the owners is needed, but no fewer operators than Rule asks for.
-// If Rule pins members, it must be met too, or the owners could replace it alone.
+// Only a Change that pins members replaces the owners, since any one owner can add holders. Otherwise
+// a majority of them is needed. Without Change, a Rule that pins members must be met too, or the
+// owners could replace it alone. No more operators are asked of the owners than are left.
 func (r *Record) Guard(owners int) (ownersNeeded int, rule *Rule) {
 	majority := owners/2 + 1
 	switch {
-	case r == nil || r.Rule == nil && r.Change == nil:
+	case r == nil:
 		return majority, nil
-	case r.Change != nil:
+	case r.Change.Pinned():
 		return 0, r.Change
+	case r.Change != nil:
+		rule = &Rule{Groups: r.Change.Groups, Operators: min(r.Change.Operators, uint64(owners)), Among: r.Change.Among}
 	case r.Rule.Pinned():
 		return majority, &Rule{Groups: r.Rule.Groups, Operators: r.Rule.Operators, Among: r.Rule.Among}
 	}
-	return max(majority, min(int(r.Rule.Operators), owners)), nil
+	if r.Rule == nil {
+		return majority, rule
+	}
+	return max(majority, min(int(r.Rule.Operators), owners)), rule
+}
+
+// GuardedByPins reports whether pinned members alone decide on a change, so that the owners have no part in it.
+func (r *Record) GuardedByPins() bool {
+	return r.Change != nil && !r.Change.HasHolders()
+}
+
+// HasHolders reports whether a group of the rule has holders. The rule may be nil.
+func (r *Rule) HasHolders() bool {
+	return r != nil && slices.ContainsFunc(r.Groups, func(g Group) bool { return g.Holders != "" })
 }
 
 // Pinned reports whether a group of the rule has members. The rule may be nil.

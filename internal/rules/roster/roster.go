@@ -19,12 +19,18 @@ type Retire struct {
 	ID        string `json:"id" is:"principal"`
 	Successor string `json:"successor,omitempty" is:"principal" doc:"Operator that takes over its agents and humans, and must approve. Without one they are revoked."`
 	Expel     bool   `json:"expel,omitempty" since:"4" doc:"Also remove its voters, and the unconfirmed nodes that it has invited."`
+
+	// Imposed is set for the machines that react, if the operator has not approved. It is neither sent nor logged.
+	Imposed bool `json:"-"`
 }
 
 // Rekey is the body of membership.rekey_operator and the data of membership.operator_rekeyed.
 type Rekey struct {
 	ID  string `json:"id" is:"principal"`
 	Key string `json:"key" is:"key" doc:"x of its new Ed25519 public key."`
+
+	// Imposed is as in [Retire].
+	Imposed bool `json:"-"`
 }
 
 // Keys are an operator's current public keys.

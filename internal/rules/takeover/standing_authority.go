@@ -31,7 +31,7 @@ func (s *step) governing(domain string) (*authority.Domain, error) {
 	if s.Version < authority.Since {
 		return nil, nil
 	}
-	return authority.Of(s.World).Governing(domain)
+	return authority.Governing(s.Step, domain)
 }
 
 // submitToRule puts an offer under the claim and the rule of its decision, which is being opened.
@@ -99,7 +99,7 @@ func (s *step) lapsed(r *standingRecord) (bool, error) {
 	if err != nil || !gate.Active {
 		return true, err
 	}
-	d, err := s.governing(r.Terms.Domain)
+	d, err := authority.Of(s.World).Owning(r.Terms.Domain)
 	if err != nil || governanceOf(d) != r.Governance {
 		return true, err
 	}

@@ -68,7 +68,8 @@ func printDomain(w io.Writer, name string, v registry.DomainView) {
 	record, rule, reset := "none", "", ""
 	if v.Record != nil && v.Version != nil {
 		record = fmt.Sprintf("%s, version %d", v.Version.Domain, v.Version.Version) +
-			cli.Yes(v.Version.Reset > 0, fmt.Sprintf("; reset before version %d", v.Version.Reset))
+			cli.Yes(v.Version.Reset > 0, fmt.Sprintf("; reset before version %d", v.Version.Reset)) +
+			cli.Yes(v.Stale, "; set it again, because an owner was replaced without its approval")
 		if v.Record.Rule != nil {
 			rule = domainfile.Needs(v.Record.Rule)
 		}

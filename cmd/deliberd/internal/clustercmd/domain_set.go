@@ -100,7 +100,7 @@ func planRecord(ctx context.Context, c *client.Client, file domainfile.File) (p 
 	}
 	if v.Version != nil && v.Version.Domain == p.Record.Domain {
 		p.Previous = v.Version.Version
-		if slices.Equal(v.Owners, p.Record.Owners) && domainfile.Same(v.Record, p.Record) {
+		if !v.Stale && slices.Equal(v.Owners, p.Record.Owners) && domainfile.Same(v.Record, p.Record) {
 			result := registry.SetDomainResult{Done: true, Version: v.Version}
 			result.Domain, result.SHA256 = v.Version.Domain, v.Version.SHA256
 			return p, cli.InPlace[registry.SetDomainResult]{Result: result, Reason: "this record applies already"}

@@ -190,7 +190,7 @@ func TestAChangeShowsWhatDiffersAndWhatIsRisky(t *testing.T) {
     | server: s
     | otherwise: allow
 +   | # \u001b[2J
-A later change needs 2 of the holders of acme.
+A later change needs 1 of the owners (acme) and 2 of the holders of acme.
 warning: change asks for less than rule`
 	if !strings.HasPrefix(got.String(), want) {
 		t.Error(got.String())

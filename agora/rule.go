@@ -29,7 +29,8 @@ func (s *step) governing(domain string) (*authority.Domain, error) {
 	if _, granted, err := s.World.Grant(s.Actor, domain); err != nil || granted {
 		return d, err
 	}
-	return nil, machine.Refuse(machine.CodeNoGrant, "ask "+strings.Join(d.Owners, " or ")+" for a grant there; only their own principals can hold one",
+	return nil, machine.Refuse(machine.CodeNoGrant, "ask "+strings.Join(d.Owners, " or ")+" for a grant there with registry.grant; "+
+		"authority 0 and trust 0 are enough to propose, and only their own principals can hold a grant",
 		"%s lies within the claim %s, and %s holds no grant in it", domain, d.Claim, s.Actor)
 }
 

@@ -50,8 +50,8 @@ type rule[B any] struct {
 	consent func(B) string
 	// consents names several such operators.
 	consents func(B) []string
-	// impose marks the event's data if the subject is not among the approvers.
-	impose func(*B)
+	// annotate tells the machines that react who has approved, in fields of the B that are not logged.
+	annotate func(b *B, approvals []string)
 	// check refuses a change that cannot be made in this state. It runs at the proposal, at
 	// each approval and before apply, so it writes nothing and does not look at the actor.
 	check func(*step, B) error
@@ -100,8 +100,8 @@ func (r rule[B]) carryOut(s *step, c *changeRecord) error {
 	if err := s.forget(c); err != nil {
 		return err
 	}
-	if r.impose != nil && !slices.Contains(c.Approvals, c.Subject) {
-		r.impose(&b)
+	if r.annotate != nil {
+		r.annotate(&b, c.Approvals)
 	}
 	s.Emit(r.event, c.Subject, b)
 	err := s.withdrawChanges(func(other *changeRecord) bool { return other.What == c.What && other.Subject == c.Subject })

@@ -20,6 +20,7 @@ var KindClaim = declareChange(changeClaim, "Claim a domain for its owners; may n
 	event:    "membership.claimed",
 	subject:  func(b DomainClaim) string { return b.Pattern },
 	consents: func(b DomainClaim) []string { return b.Owners },
+	annotate: func(b *DomainClaim, by []string) { b.By = by },
 	check:    (*step).checkDomainClaim,
 	apply:    (*step).withdrawOverlapping,
 })

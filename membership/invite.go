@@ -35,6 +35,8 @@ type Standing struct {
 	Needed  int      `json:"needed"`
 	Awaits  []string `json:"awaits,omitempty"`  // operators whose approval is missing: as many of them as it takes
 	Waiting []string `json:"waiting,omitempty"` // voters whose builds do not speak an upgrade's version yet
+
+	Required []string `json:"required,omitempty" doc:"Those of awaits that must approve whatever the weight: the owners that a claim names."`
 }
 
 func (i *invitationRecord) view() (InvitationView, error) {
@@ -214,6 +216,11 @@ func (s state) weigh(c *changeRecord) (ApprovedData, error) {
 	for _, id := range append([]string{c.Operator}, c.Consents...) {
 		if id != "" && !slices.Contains(c.Approvals, id) {
 			a.Awaits = append(a.Awaits, id)
+		}
+	}
+	for _, id := range c.Consents {
+		if !slices.Contains(c.Approvals, id) {
+			a.Required = append(a.Required, id)
 		}
 	}
 	slices.Sort(a.Awaits)

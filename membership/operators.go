@@ -43,19 +43,19 @@ var (
 		apply:   (*step).addOperator,
 	})
 	KindRetireOperator = declareChange(changeRetire, "Retire an operator, or expel it with its voters; may need other operators' approval.", rule[RetireOperator]{
-		event:   "membership.operator_retired",
-		subject: func(b RetireOperator) string { return b.ID },
-		consent: func(b RetireOperator) string { return b.Successor },
-		impose:  func(b *RetireOperator) { b.Imposed = true },
-		check:   (*step).checkRetire,
-		apply:   (*step).retireOperator,
+		event:    "membership.operator_retired",
+		subject:  func(b RetireOperator) string { return b.ID },
+		consent:  func(b RetireOperator) string { return b.Successor },
+		annotate: func(b *RetireOperator, by []string) { b.Imposed = !slices.Contains(by, b.ID) },
+		check:    (*step).checkRetire,
+		apply:    (*step).retireOperator,
 	})
 	KindRekeyOperator = declareChange(changeRekey, "Replace an operator's lost or stolen key; may need other operators' approval.", rule[RekeyOperator]{
-		event:   rekeyedEvent,
-		subject: func(b RekeyOperator) string { return b.ID },
-		impose:  func(b *RekeyOperator) { b.Imposed = true },
-		check:   (*step).checkRekey,
-		apply:   (*step).rekeyOperator,
+		event:    rekeyedEvent,
+		subject:  func(b RekeyOperator) string { return b.ID },
+		annotate: func(b *RekeyOperator, by []string) { b.Imposed = !slices.Contains(by, b.ID) },
+		check:    (*step).checkRekey,
+		apply:    (*step).rekeyOperator,
 	})
 )
 

@@ -61,7 +61,7 @@ func (s *step) claim(b authority.Claim) error {
 	if claimed, err := s.ownership(b.Pattern); err != nil {
 		return err
 	} else if claimed != nil {
-		return s.announceReset(b.Pattern, owners)
+		return s.announceReset(b.Pattern, owners, b.By)
 	}
 	n, err := s.number(keyClaims)
 	if err != nil {

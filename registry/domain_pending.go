@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -32,8 +33,8 @@ const domainWork = 5000
 // maxDomainAsks bounds the registry's rows in an inbox.
 const maxDomainAsks = 50
 
-// DomainRequest is the context of an inbox row that asks for registry.set_domain. Record and
-// Previous are the body that agrees.
+// DomainRequest is the context of an inbox row that asks for registry.set_domain. [NewSetDomain]
+// makes the body that agrees.
 type DomainRequest struct {
 	DomainChange
 	Record   DomainRecord  `json:"record"`
@@ -113,7 +114,7 @@ func (Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]machine
 			return false, err
 		}
 		if r != nil {
-			notices = append(notices, machine.Ask{Ask: "notice", Kind: string(KindWithdrawDomain), Subject: r.Claim,
+			notices = append(notices, machine.Ask{Ask: "notice", Kind: string(KindWithdrawDomain), From: cmp.Or(r.By...), Subject: r.Claim,
 				Title: "a new claim resets the records of " + r.Claim, Deadline: r.At, Context: r.DomainReset})
 			return true, nil
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -22,7 +23,7 @@ var (
 const (
 	CodeClaimOverlaps  = "claim_overlaps"   // another claim covers a part of the pattern
 	CodeUnclaimed      = "unclaimed"        // a record or a holders' domain lies outside the claim
-	CodeRecordChanged  = "record_changed"   // previous is not the record's current version
+	CodeRecordChanged  = "record_changed"   // previous or previous_sha256 does not name the current record
 	CodeBadPin         = "bad_pin"          // a pin is not an origin of its principal
 	CodeTooManyDomains = "too_many_domains" // the limit of claims, of records or of pending changes
 )
@@ -42,6 +43,15 @@ type (
 type SetDomain struct {
 	Record   DomainRecord `json:"record"`
 	Previous uint64       `json:"previous,omitempty" doc:"The version of the record that this one replaces. Omit it if the pattern has no record of its own."`
+
+	PreviousSHA256 string `json:"previous_sha256,omitempty" is:"sha256" doc:"Hash of the canonical JSON of what the signer was shown as current: the record that applies, or {domain} if none does, with the present owners as its owners. Compute it yourself, so that no node can hide a difference."`
+}
+
+// NewSetDomain is the body that agrees to a record, for a signer who has compared it with current and
+// owners. current is nil if no record applies.
+func NewSetDomain(record DomainRecord, previous uint64, current *DomainRecord, owners []string) (SetDomain, error) {
+	sha256, err := canon.HexHash(authority.Before(record.Domain, current, owners))
+	return SetDomain{Record: record, Previous: previous, PreviousSHA256: sha256}, err
 }
 
 // Check implements [machine.Checker].
@@ -84,6 +94,9 @@ func (s *step) setDomain(b SetDomain) (out SetDomainResult, err error) {
 	if err != nil {
 		return out, err
 	}
+	if err := s.checkShown(o, b); err != nil {
+		return out, err
+	}
 	if err := s.checkRecord(o, b.Record); err != nil {
 		return out, err
 	}
@@ -99,6 +112,24 @@ func (s *step) setDomain(b SetDomain) (out SetDomainResult, err error) {
 		out.Version.Reset = out.Version.Version // the quorum has chosen who agrees, as in a reset
 	}
 	return out, errors.Join(s.forgetChange(c), s.applyRecord(o, DomainSet{b.Record, *out.Version}))
+}
+
+// checkShown refuses an agreement whose signer has compared the record with another than the current one.
+func (s *step) checkShown(o *ownership, b SetDomain) error {
+	if b.PreviousSHA256 == "" {
+		return nil
+	}
+	stored, err := s.wholeRecord(o)
+	if err != nil {
+		return err
+	}
+	before := authority.Before(b.Record.Domain, stored.Record, o.Owners)
+	s.Work.Spend(2 * (stored.work + len(before.Policy)/decodedPerMicro)) // to read it, and to hash it
+	if sha256, err := canon.HexHash(before); err != nil || sha256 == b.PreviousSHA256 {
+		return err
+	}
+	return machine.Refuse(CodeRecordChanged, "review the change again; if this repeats, use another operator's node",
+		"the record or the owners that were shown as current for %s are not the cluster's", b.Record.Domain)
 }
 
 // current is the version of the record, or 0 if there is none.
@@ -246,8 +277,14 @@ func (s *step) checkMeetable(r *authority.Record, field string, rule *authority.
 		return machine.Refuse(authority.CodeRuleUnmet, "ask for one approval, or leave out owner",
 			"with owner: only, one person approves, and %s needs %d", field, panel.Needed())
 	}
-	if met, err := panel.Met(s.World, able); err != nil || met {
+	lack, err := panel.Lacks(s.World, able)
+	if err != nil || lack.Approvers() == 0 {
 		return err
+	}
+	if lack.Operators > 0 && slices.Max(lack.Groups) == 0 {
+		return machine.Refuse(authority.CodeRuleUnmet, "lower operators, or add members of other operators",
+			"nobody could meet %s: it needs %d operators, and those who can sign belong to %d",
+			field, rule.Operators, rule.Operators-lack.Operators)
 	}
 	return machine.Refuse(authority.CodeRuleUnmet, "lower need or operators, pin keys that are in use, or grant the holders' domain first",
 		"nobody could meet %s: %d principals can sign for it, and each counts in one group only", field, len(able))

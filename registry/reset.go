@@ -21,6 +21,7 @@ type DomainReset struct {
 	Claim  string        `json:"claim"`
 	Owners []string      `json:"owners" doc:"The owners after the reset. Each of them can call it off with registry.withdraw_domain."`
 	At     machine.Stamp `json:"at_ms" doc:"When the records are removed."`
+	By     []string      `json:"by,omitempty" doc:"The operators that have proposed or approved it."`
 }
 
 // pendingReset is stored under its subject: see [prefixReset].
@@ -46,7 +47,7 @@ func (s state) checkReset(b authority.Claim, within []*ownership) error {
 }
 
 // announceReset starts the waiting time, again if a reset is already pending.
-func (s *step) announceReset(claim string, owners []string) error {
+func (s *step) announceReset(claim string, owners, by []string) error {
 	earlier, err := s.pendingReset(claim)
 	if err == nil && earlier != nil {
 		err = s.forgetReset(earlier)
@@ -58,7 +59,7 @@ func (s *step) announceReset(claim string, owners []string) error {
 	if err != nil {
 		return err
 	}
-	r := &pendingReset{DomainReset{claim, owners, s.Now + resetDays*dayMS}, union(told, owners)}
+	r := &pendingReset{DomainReset{claim, owners, s.Now + resetDays*dayMS, by}, union(told, owners)}
 	s.Emit("registry.domain_reset_announced", claim, r.DomainReset)
 	return errors.Join(s.save(prefixReset+claim, r), s.post(prefixReset+claim, r.At, r.Told))
 }

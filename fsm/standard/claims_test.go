@@ -116,6 +116,9 @@ func TestAResetWaitsSevenDaysAndShowsInTheVersion(t *testing.T) {
 	}
 	e.claim("acme.*", "b")
 	e.same("told", e.asked(), "ada", "amy", "b", "op")
+	if by := e.shown("acme.x").Reset.By; !slices.Contains(by, "op") || !slices.Contains(by, "b") {
+		t.Errorf("the reset was asked for by %v", by)
+	}
 	expect(e.world, machine.CodeNotAuthorized, "op", registry.KindWithdrawDomain, registry.WithdrawDomain{Reset: "acme.*"})
 	expect(e.world, "", "b", registry.KindWithdrawDomain, registry.WithdrawDomain{Reset: "acme.*"})
 	e.same("told after it is called off", e.asked())

@@ -214,3 +214,27 @@ func TestRecordsThatAreRefused(t *testing.T) {
 		t.Errorf("refused records have left %+v", rows)
 	}
 }
+
+func TestAnAgreementCountsOnlyIfItsSignerWasShownTheCurrentRecord(t *testing.T) {
+	e := newEstate(t)
+	e.claim("acme.*", "op", "b")
+	agree := func(want, actor string, r authority.Record, previous uint64, current *authority.Record, owners ...string) {
+		t.Helper()
+		body, err := registry.NewSetDomain(r, previous, current, owners)
+		if err != nil {
+			t.Fatal(err)
+		}
+		expect(e.world, want, actor, registry.KindSetDomain, body)
+	}
+	first := authority.Record{Domain: "acme.*", Owners: []string{"op", "b"}, Policy: "deny"}
+	agree("", "op", first, 0, nil, "b", "op")
+	agree("", "b", first, 0, nil, "b", "op")
+	for domain, previous := range map[string]uint64{"acme.*": 1, "acme.narrower": 0} {
+		next, disguised := first, first
+		next.Domain, next.Policy, disguised.Policy = domain, "allow", "allow # old"
+		agree(registry.CodeRecordChanged, "b", next, previous, &disguised, "b", "op")
+		agree(registry.CodeRecordChanged, "b", next, previous, nil, "b", "op")
+		agree(registry.CodeRecordChanged, "b", next, previous, &first, "b")
+		agree("", "b", next, previous, &first, "b", "op")
+	}
+}

@@ -15,6 +15,9 @@ const Evaluation = "evaluation."
 type Claim struct {
 	Pattern string   `json:"pattern" is:"domain-pattern" doc:"A domain, or a domain and everything below it (acme.*). A pattern that is already claimed is reset after 7 days."`
 	Owners  []string `json:"owners" is:"principal" minItems:"1" maxItems:"64" uniqueItems:"true" doc:"The operators whose principals count there. Each must approve."`
+
+	// By has the operators that have approved, for the machines that react. It is neither sent nor logged.
+	By []string `json:"-"`
 }
 
 // Check implements [machine.Checker].

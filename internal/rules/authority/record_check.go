@@ -102,6 +102,17 @@ func (r *Rule) Pinned() bool {
 	return r != nil && slices.ContainsFunc(r.Groups, func(g Group) bool { return len(g.Members) > 0 })
 }
 
+// Before is what a change of a pattern's record is compared with: the record that applies now, which
+// may be nil or have a wider pattern, with the present owners.
+func Before(pattern string, current *Record, owners []string) Record {
+	before := Record{Domain: pattern}
+	if current != nil {
+		before = *current
+	}
+	before.Owners = append([]string{}, owners...)
+	return before
+}
+
 // Pin is a member with the origin that their signing key must have.
 type Pin struct{ ID, Origin string }
 

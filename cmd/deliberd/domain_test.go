@@ -48,6 +48,9 @@ func TestDomainSetShowsBeforeItSignsAndKeepsItsPins(t *testing.T) {
 	next := s.write("next.yaml", rule+"readers: members\n")
 	wantWords(t, s.ok("domain", "set", next, "--dry-run"), "+ readers: members", "ada has no key with the origin "+pin)
 	wantWords(t, s.ok("domain", "set", next, "--yes"), "waits for agreement")
+	wantWords(t, s.ok("domain", "set", s.write("rival.yaml", rule+"readers: everybody\n"), "--dry-run"), "competes with it")
+	wantWords(t, s.ok("domain", "show", "acme.deploy"), "dead pins ada:")
+	wantWords(t, s.ok("inbox", "--show", "--as", "ben"), "+ readers: members")
 	wantWords(t, s.ok("inbox", "--as", "ben"), "change the record of acme.deploy", "deliberd domain set")
 	wantWords(t, s.ok("domain", "withdraw", "acme.deploy", "--as", "ben"), "declined")
 	wantWords(t, s.ok("inbox", "--as", "ben"), "nothing is asked")
@@ -67,6 +70,7 @@ func TestOnlyAnExplicitResetClaimsADomainAgain(t *testing.T) {
 	wantWords(t, s.ok("inbox", "--as", "ada"), "nothing is asked")
 	wantWords(t, s.ok("domain", "claim", "acme.*", "--reset", "--yes"), "announced")
 	wantWords(t, s.ok("inbox", "--as", "ada"), "a new claim resets the records of acme.*")
+	wantWords(t, s.ok("inbox", "--show", "--as", "ada"), "operator asked for a reset", "its owners become operator", "only operator can call it off")
 	wantWords(t, s.ok("domain", "withdraw", "acme.*", "--reset"), "called off")
 	wantWords(t, s.ok("inbox", "--as", "ada"), "nothing is asked")
 }
@@ -83,10 +87,43 @@ func TestASecondOwnerSeesTheClaimAndCompletesTheRecord(t *testing.T) {
 	s.ok("agent", "register", "cat", "--as", "crow")
 	s.ok("agent", "grant", "cat", "*", "--authority", "1", "--trust", "1", "--as", "crow")
 	file := s.write("joint.yaml", "domain: joint.deploy\nclaim: joint.*\nowners: [operator, bolt]\n")
-	wantWords(t, s.ok("domain", "set", file, "--yes"), "waits for approval by bolt", "the record is not sent yet")
+	wantWords(t, s.ok("domain", "set", file, "--yes"), "waits for approval by bolt", "every owner must approve, so bolt", "the record is not sent yet")
 	for _, command := range [][]string{{"inbox", "--show"}, {"approve"}} {
 		wantWords(t, s.ok(append(command, "--as", "bolt")...), "these grants by crow stop counting there: cat (*)")
 	}
 	wantWords(t, s.ok("domain", "set", file, "--yes", "--as", "bolt"), "claimed joint.*", "asked operator")
 	wantWords(t, s.ok("domain", "set", file, "--yes"), "has version 1")
+
+	_, _, warned := s.run("agent", "grant", "cat", "joint.deploy", "--authority", "1", "--trust", "1", "--as", "crow")
+	wantWords(t, warned, "this grant is ignored")
+	wantWords(t, s.ok("agent", "grants", "cat"), "cat joint.deploy 1 1 ignored")
+	wantWords(t, s.ok("domain", "claim", "joint.*", "--reset", "--dry-run"), "only the principals of bolt, operator")
+}
+
+func TestEndingAPinnedKeyWarnsOfWhatItDoesToTheRecord(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
+	s := withPeople(t)
+	const record = "domain: acme.deploy\nclaim: acme.*\nrule: {groups: [{need: 2, members: [ada, ben]}]"
+	s.fails(cli.ExitRefused, "rule_unmet", "domain", "set", "--dry-run", s.write("bad.yaml", record+", operators: 2}"))
+	policy := func(domain, rule string) string {
+		return s.write("deploy.yaml", record+"}\npolicy: |\n  server: s\n  otherwise: deny\n"+
+			"  rules: [{tools: [shell], agora: {domain: "+domain+"}, proof: {rule: "+rule+"}}]\n")
+	}
+	wantWords(t, s.ok("domain", "set", "--dry-run", policy("acme.delpoy", "acme.deploy")), "acme.delpoy, which has no rule")
+	wantWords(t, s.ok("domain", "set", "--dry-run", policy("acme.deploy", "acme.deploy@7")), "would refuse every approval")
+	if _, _, shown := s.run("domain", "set", "--yes", policy("acme.deploy", "acme.deploy")); strings.Contains(shown, "of the policy") {
+		t.Errorf("a good policy gets a warning:\n%s", shown)
+	}
+
+	const frozen = "THE RECORD OF acme.deploy CANNOT BE CHANGED"
+	wantWords(t, s.ok("agent", "rotate", "--dry-run", "--as", "ada"), "acme.deploy stay valid")
+	wantWords(t, s.ok("agent", "rotate", "ada", "--dry-run"), "acme.deploy pins ada", frozen)
+	wantWords(t, s.ok("agent", "revoke", "ada", "--dry-run", "--field", "records.0.frozen"), "true")
+	code, out, warned := s.run("agent", "revoke", "ada", "--reason", "has left")
+	if wantWords(t, out+warned, "revoked ada", frozen); code != cli.ExitDone {
+		t.Errorf("a script's revocation ends with %d", code)
+	}
+	wantWords(t, s.ok("domain", "show", "acme.deploy"), "dead pins ada:", "too few are left to change the record")
 }

@@ -234,7 +234,8 @@ func (a *app) agentRevoke() *cobra.Command {
 
 func (a *app) agentGrant() *cobra.Command {
 	var authority, trust string
-	cmd := cli.Does(a.App, registry.KindGrant, "grant ID PATTERN", `  deliberd agent grant ada "risk.*" --authority 0.9 --trust 0.85 --as ops`,
+	var cmd *cobra.Command
+	cmd = cli.Does(a.App, registry.KindGrant, "grant ID PATTERN", `  deliberd agent grant ada "risk.*" --authority 0.9 --trust 0.85 --as ops`,
 		func(given []string) (registry.Grant, error) {
 			if authority == "" || trust == "" {
 				return registry.Grant{}, cli.Usage("agent grant needs --authority and --trust, decimals from 0 to 1")
@@ -248,6 +249,9 @@ func (a *app) agentGrant() *cobra.Command {
 		},
 		func(g machine.Grant) {
 			fmt.Fprintf(a.Out, "granted %s in %s: authority %s, trust %s\n", g.Principal, g.Pattern, g.Authority, g.Trust)
+			if why := a.ignoredGrants(cmd, g)[g]; why != "" {
+				a.Warn("this grant is " + cli.Cell(why) + "; the owners can add your operator with `deliberd domain set`")
+			}
 		}, cli.GrantedAlready)
 	cmd.Flags().StringVar(&authority, "authority", "", "domain authority, 0 to 1 (required)")
 	cmd.Flags().StringVar(&trust, "trust", "", "trust score, 0 to 1 (required)")

@@ -43,7 +43,8 @@ func keyOf(v registry.View) string {
 }
 
 func (a *app) agentShow() *cobra.Command {
-	return cli.Asks(a.App, registry.QueryGet, "show ID", "  deliberd agent show ada --as ada",
+	var cmd *cobra.Command
+	cmd = cli.Asks(a.App, registry.QueryGet, "show ID", "  deliberd agent show ada --as ada",
 		func(given []string) (registry.GetParams, error) { return registry.GetParams{ID: given[0]}, nil },
 		func(v registry.View) {
 			quota, used := "", ""
@@ -56,12 +57,9 @@ func (a *app) agentShow() *cobra.Command {
 			if v.Account != nil && v.Account.Wanted != nil {
 				a.printWanted([]registry.Wanted{*v.Account.Wanted})
 			}
-			var rows [][]string
-			for _, g := range v.Grants {
-				rows = append(rows, []string{g.Pattern, g.Authority, g.Trust})
-			}
-			cli.Table(a.Out, "no grants", []string{"DOMAIN", "AUTHORITY", "TRUST"}, rows)
+			a.printGrants(cmd, v.Grants, 1)
 		})
+	return cmd
 }
 
 // printOrigins shows what a rule can pin the principal to.
@@ -84,7 +82,8 @@ func printOrigins(w io.Writer, v registry.View) {
 
 func (a *app) agentGrants() *cobra.Command {
 	var p registry.GrantsParams
-	cmd := cli.Asks(a.App, registry.QueryGrants, "grants [ID]", "  deliberd agent grants --domain risk.credit --as ada",
+	var cmd *cobra.Command
+	cmd = cli.Asks(a.App, registry.QueryGrants, "grants [ID]", "  deliberd agent grants --domain risk.credit --as ada",
 		func(given []string) (registry.GrantsParams, error) {
 			if len(given) == 1 {
 				p.Principal = given[0]
@@ -92,11 +91,7 @@ func (a *app) agentGrants() *cobra.Command {
 			return p, nil
 		},
 		func(list registry.GrantList) {
-			var rows [][]string
-			for _, g := range list.Grants {
-				rows = append(rows, []string{g.Principal, g.Pattern, g.Authority, g.Trust})
-			}
-			cli.Table(a.Out, "no grants", []string{"ID", "DOMAIN", "AUTHORITY", "TRUST"}, rows)
+			a.printGrants(cmd, list.Grants, 0)
 			cli.More(a.Out, list.Next)
 		})
 	cmd.Flags().StringVar(&p.Domain, "domain", "", "list only the grants that apply in this domain")

@@ -145,7 +145,10 @@ func (a *app) printAll(w waits) {
 // printWaiting says what a change that is not made yet waits for.
 func (a *app) printWaiting(change string, s membership.Standing) {
 	cli.Facts(a.Out, "approved for", fmt.Sprintf("%s, of %d needed", cli.Counted(s.Weight, "voter"), s.Needed), "waits for approval by", strings.Join(s.Awaits, ", "), "and for a new build on", strings.Join(s.Waiting, ", "))
-	if len(s.Awaits) > 0 {
+	if len(s.Required) > 0 {
+		fmt.Fprintf(a.Out, "next, every owner must approve, so %s: deliberd approve %s%s --as OPERATOR\n",
+			cli.Cell(strings.Join(s.Required, " and ")), change, a.unsignedToo())
+	} else if len(s.Awaits) > 0 {
 		fmt.Fprintf(a.Out, "next, one of them: deliberd approve %s%s --as OPERATOR\n", change, a.unsignedToo())
 	} else {
 		fmt.Fprintln(a.Out, "next: install the new build there; the change is then made by itself")

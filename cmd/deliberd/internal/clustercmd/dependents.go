@@ -1,6 +1,7 @@
 package clustercmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -22,8 +24,10 @@ const unlisted = "Open streams and polls, push notifications and hosted tokens e
 
 // withDependents has a command that ends keys list what else it has affected, and gives it --dry-run.
 func (a *app) withDependents(cmd *cobra.Command, params func(given []string) (registry.DependentsParams, error)) *cobra.Command {
-	var dry bool
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "list the agents, devices, links, MCP clients and webhooks that would be affected, and send nothing")
+	var dry, yes bool
+	cmd.Flags().BoolVar(&dry, "dry-run", false,
+		"list the agents, devices, links, MCP clients, webhooks and domain records that would be affected, and send nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "in a terminal, do not ask before leaving a domain's record unchangeable")
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		var list registry.DependentList
@@ -34,14 +38,21 @@ func (a *app) withDependents(cmd *cobra.Command, params func(given []string) (re
 				return err
 			})
 		}
+		var pins pinReport
+		if err == nil {
+			pins = a.readPins(cmd, p, list.Dependents)
+		}
 		if dry {
-			if err != nil {
+			if err := cmp.Or(err, pins.unread); err != nil {
 				return err
 			}
-			return a.Show(list, func(w io.Writer) { printDependents(w, list.Dependents) })
+			return a.Show(affected{list, pins.losses}, func(w io.Writer) {
+				printDependents(w, list.Dependents)
+				pins.print(w)
+			})
 		}
 		// A list that cannot be read must not delay a revocation.
-		if err := run(cmd, given); err != nil {
+		if err := a.warnOfPins(cmd, pins, yes, func() error { return run(cmd, given) }); err != nil {
 			return err
 		}
 		if err != nil {
@@ -53,6 +64,12 @@ func (a *app) withDependents(cmd *cobra.Command, params func(given []string) (re
 		return nil
 	}
 	return cmd
+}
+
+// affected is the JSON output of --dry-run.
+type affected struct {
+	registry.DependentList
+	Records []domaincheck.Loss `json:"records,omitempty"`
 }
 
 func printDependents(w io.Writer, all []registry.Dependent) {

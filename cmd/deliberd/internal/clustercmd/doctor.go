@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/doctor"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/limits"
 	"github.com/deliberd/deliberd/machine"
@@ -79,6 +80,18 @@ func (a *app) subject() doctor.Subject {
 				return registry.SharedList{}, err
 			}
 			return client.Query(ctx, c, registry.QueryShared, struct{}{}, client.Stale())
+		}
+		s.Records = func(ctx context.Context) ([]registry.DomainView, domaincheck.People, error) {
+			c, err := quiet.Dial(false)
+			if err != nil {
+				return nil, nil, err
+			}
+			people := domaincheck.People{}
+			views, err := domaincheck.Survey(ctx, c, client.Stale())
+			for i := 0; err == nil && i < len(views); i++ {
+				err = people.Load(ctx, c, views[i].Record, client.Stale())
+			}
+			return views, people, err
 		}
 	}
 	return s

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/domainfile"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -34,7 +35,8 @@ a domain that is not claimed. See docs/reference/domains.md.`,
 func (a *app) domainShow() *cobra.Command {
 	var asYAML bool
 	var name string
-	cmd := cli.Asks(a.App, registry.QueryDomain, "show NAME",
+	var cmd *cobra.Command
+	cmd = cli.Asks(a.App, registry.QueryDomain, "show NAME",
 		"  deliberd domain show acme.deploy --as ada\n  deliberd domain show acme.deploy --yaml --as ada > deploy.yaml",
 		func(given []string) (registry.DomainParams, error) {
 			if asYAML && a.JSON {
@@ -49,6 +51,7 @@ func (a *app) domainShow() *cobra.Command {
 				return
 			}
 			printDomain(a.Out, name, v)
+			a.printDeadPins(cmd, v)
 		})
 	cmd.Flags().BoolVar(&asYAML, "yaml", false, `print only the record, as a file for "domain set"`)
 	return cmd
@@ -94,22 +97,40 @@ func printDomain(w io.Writer, name string, v registry.DomainView) {
 }
 
 func domainResetText(r registry.DomainReset) string {
-	return fmt.Sprintf("at %s all records within %s are removed, and its owners become %s", cli.Stamp(r.At), r.Claim, strings.Join(r.Owners, ", "))
+	return domaincheck.Reset(r, cli.Stamp(r.At))
+}
+
+// printDeadPins names the members of a record who cannot sign, and what follows from that.
+func (a *app) printDeadPins(cmd *cobra.Command, v registry.DomainView) {
+	people := domaincheck.People{}
+	err := a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+		return people.Load(ctx, c, v.Record, cli.Stale(cmd)...)
+	})
+	if err != nil {
+		a.Warn("the pins could not be checked (" + client.CodeOf(err) + ")")
+		return
+	}
+	dead := people.Dead(v.Record)
+	if len(dead) == 0 {
+		return
+	}
+	repair := "remove them, or pin their new keys, with `deliberd domain set`"
+	if people.Frozen(v.Record, v.Owners) {
+		repair = "too few are left to change the record; only `deliberd domain claim '" + v.Claim + "' --reset` helps"
+	}
+	fmt.Fprintln(a.Out)
+	cli.Facts(a.Out, "dead pins", strings.Join(dead, ", ")+": no key of theirs has the pinned origin",
+		"the rule is unmet", people.Unmet(v.Record.Rule, v.Owners), "repair", repair)
 }
 
 func shortChange(sha256 string) string { return sha256[:min(12, len(sha256))] }
 
 func (a *app) domainList() *cobra.Command {
 	return cli.StaleFlag(cli.Calls(string(registry.QueryDomains), "list", "  deliberd domain list --as ada", func(cmd *cobra.Command, _ []string) error {
-		all := registry.DomainList{Domains: []registry.DomainRow{}}
-		err := a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-			for params := (registry.DomainsParams{Limit: registry.MaxLimit}); ; {
-				page, err := client.Query(ctx, c, registry.QueryDomains, params, cli.Stale(cmd)...)
-				if all.Domains = append(all.Domains, page.Domains...); err != nil || page.Next <= params.After {
-					return cli.OrStale(err, cli.Stale(cmd))
-				}
-				params.After = page.Next
-			}
+		var all registry.DomainList
+		err := a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
+			all.Domains, err = domaincheck.List(ctx, c, cli.Stale(cmd)...)
+			return cli.OrStale(err, cli.Stale(cmd))
 		})
 		if err != nil {
 			return err
@@ -162,7 +183,7 @@ func (a *app) domainWithdraw() *cobra.Command {
 				return a.Show(answer, func(w io.Writer) { fmt.Fprintln(w, cli.Visible(done)) })
 			})
 		})
-	cmd.Long = `End a change of a record that you have proposed. If somebody else proposed it, take back
+	cmd.Long = `End a change of a record that you have proposed. If somebody else proposed it, withdraw
 your agreement and remove it from your inbox. CHANGE is needed if several are pending:
 "domain show" lists them.
 

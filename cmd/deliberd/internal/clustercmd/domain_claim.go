@@ -30,10 +30,17 @@ func (a *app) domainClaim() *cobra.Command {
 			claim := membership.DomainClaim{Pattern: given[0], Owners: slices.Compact(slices.Sorted(slices.Values(owners)))}
 			var plan claimPlan
 			err := a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
+				v, err := claimed(ctx, c, claim.Pattern)
+				if err != nil {
+					return err
+				}
+				if len(claim.Owners) == 0 && reset && v != nil {
+					claim.Owners = v.Owners
+				}
 				if len(claim.Owners) == 0 {
 					claim.Owners = []string{c.Me().ID}
 				}
-				if err := checkReclaim(ctx, c, claim, reset); err != nil {
+				if err := checkReclaim(v, claim, reset); err != nil {
 					return err
 				}
 				plan, err = planClaim(ctx, c, claim)
@@ -69,7 +76,7 @@ A claim is permanent and cannot be widened, so claim acme.* rather than acme.dep
 --reset claims a claimed pattern again, for when too few are left to change a record.
 Its members are told, and 7 days later all records within the claim are removed.
 ` + votersRule
-	cmd.Flags().StringSliceVar(&owners, "owners", nil, "the operators that will own it (default: you)")
+	cmd.Flags().StringSliceVar(&owners, "owners", nil, "the operators that will own it (default: you, or with --reset the present owners)")
 	cmd.Flags().BoolVar(&reset, "reset", false, "remove the records of an existing claim after 7 days, and replace its owners")
 	consent.flags(cmd)
 	return cmd
@@ -93,11 +100,7 @@ func claimed(ctx context.Context, c *client.Client, pattern string) (*registry.D
 }
 
 // checkReclaim keeps a repeated command from resetting a claim, or from restarting a reset.
-func checkReclaim(ctx context.Context, c *client.Client, claim membership.DomainClaim, reset bool) error {
-	v, err := claimed(ctx, c, claim.Pattern)
-	if err != nil {
-		return err
-	}
+func checkReclaim(v *registry.DomainView, claim membership.DomainClaim, reset bool) error {
 	done := membership.Proposal{What: "claim", Subject: claim.Pattern, Done: true}
 	switch again := v != nil && v.Claim == claim.Pattern; {
 	case reset && !again:
@@ -163,6 +166,12 @@ func (a *app) obtain(cmd *cobra.Command, c consent, plan any, show func(io.Write
 			Fix: "review it with --dry-run, then add --yes"}
 	}
 	show(a.Err)
+	err := a.askToSign(cmd)
+	return err == nil, err
+}
+
+// askToSign asks in the terminal, and fails unless the answer is yes.
+func (a *app) askToSign(cmd *cobra.Command) error {
 	fmt.Fprint(a.Err, "Sign this? [y/N] ")
 	typed := make(chan string, 1)
 	go func() {
@@ -171,12 +180,12 @@ func (a *app) obtain(cmd *cobra.Command, c consent, plan any, show func(io.Write
 	}()
 	select {
 	case <-cmd.Context().Done():
-		return false, cmd.Context().Err()
+		return cmd.Context().Err()
 	case line := <-typed:
 		if yes, _ := input.Bool(line); yes {
-			return true, nil
+			return nil
 		}
 	}
 	fmt.Fprintln(a.Err, "nothing was sent")
-	return false, cli.Exit(1)
+	return cli.Exit(1)
 }

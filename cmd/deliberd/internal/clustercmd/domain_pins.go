@@ -53,23 +53,24 @@ func (p pinner) origins(id string) ([]registry.Origin, error) {
 	return v.Origins, err
 }
 
-// warnings names the pins of a record that nobody has compared yet, and those that no key has.
-func (p pinner) warnings(r registry.DomainRecord) (out []string, err error) {
-	var looked []string
+// warnings names the pins of a record that the file has left to the node.
+func (p pinner) warnings(r registry.DomainRecord) (out []string) {
+	var looked, kept []string
 	for _, pin := range r.Pins() {
-		origins, err := p.origins(pin.ID)
-		if err != nil {
-			return nil, err
-		}
-		if !slices.ContainsFunc(origins, func(o registry.Origin) bool { return o.Origin == pin.Origin }) {
-			out = append(out, fmt.Sprintf("%s has no key with the origin %s, and cannot approve; `deliberd agent show %[1]s` lists their origins",
-				pin.ID, pin.Origin))
-		} else if !slices.Contains(p.stated, pin) && !slices.Contains(p.current, pin) {
+		switch {
+		case slices.Contains(p.stated, pin):
+		case slices.Contains(p.current, pin):
+			kept = append(kept, pin.ID)
+		default:
 			looked = append(looked, pin.ID)
 		}
 	}
 	if len(looked) > 0 {
-		out = append(out, "the pins of "+strings.Join(looked, ", ")+" are the node's word: ask each of them whether it is the key that they made")
+		out = append(out, "the pins of "+strings.Join(looked, ", ")+" are the node's word, because the file has none")
 	}
-	return out, nil
+	if len(kept) > 0 {
+		out = append(out, "the pins of "+strings.Join(kept, ", ")+" are the node's word for the current record; "+
+			"the cluster refuses the change if that is false")
+	}
+	return out
 }

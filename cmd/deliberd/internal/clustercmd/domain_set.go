@@ -98,17 +98,24 @@ func planRecord(ctx context.Context, c *client.Client, file domainfile.File) (p 
 	if p.Record, err = domainfile.Pinned(file.Record, pins.choose); err != nil {
 		return p, err
 	}
+	next := machine.AppliedRule{Domain: p.Record.Domain, Version: 1}
 	if v.Version != nil && v.Version.Domain == p.Record.Domain {
-		p.Previous = v.Version.Version
+		p.Previous, next.Version, next.Reset = v.Version.Version, v.Version.Version+1, v.Version.Reset
 		if !v.Stale && slices.Equal(v.Owners, p.Record.Owners) && domainfile.Same(v.Record, p.Record) {
 			result := registry.SetDomainResult{Done: true, Version: v.Version}
 			result.Domain, result.SHA256 = v.Version.Domain, v.Version.SHA256
 			return p, cli.InPlace[registry.SetDomainResult]{Result: result, Reason: "this record applies already"}
 		}
 	}
-	if p.Warnings, err = pins.warnings(p.Record); v.Reset != nil {
-		p.Warnings = append(p.Warnings, "a reset is pending: "+domainResetText(*v.Reset))
+	if p.SetDomain, err = registry.NewSetDomain(p.Record, p.Previous, p.Current, p.Owners); err != nil {
+		return p, err
 	}
+	members, err := checkMembers(ctx, c, p.Record)
+	if err != nil {
+		return p, err
+	}
+	domains, err := checkPolicyDomains(ctx, c, p.Record, next)
+	p.Warnings = slices.Concat(pins.warnings(p.Record), members, domains, pendingWarnings(*v, p.Record))
 	return p, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/domainfile"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -14,6 +15,7 @@ import (
 // domainRow is what a request about a domain's record says. At most one of its parts is set.
 type domainRow struct {
 	change *registry.DomainRequest
+	agree  registry.SetDomain // names the current record as it is printed
 	reset  *registry.DomainReset
 	owner  bool // the reader can call the reset off
 }
@@ -22,6 +24,9 @@ func (r *request) readDomain(me string) (err error) {
 	switch r.Kind {
 	case string(registry.KindSetDomain):
 		r.domain.change, err = contextOf[*registry.DomainRequest](r.Ask)
+		if c := r.domain.change; c != nil && err == nil {
+			r.domain.agree, err = registry.NewSetDomain(c.Record, c.Previous, c.Current, c.Owners)
+		}
 	case string(registry.KindWithdrawDomain):
 		r.domain.reset, err = contextOf[*registry.DomainReset](r.Ask)
 		r.domain.owner = r.domain.reset != nil && slices.Contains(r.domain.reset.Owners, me)
@@ -36,8 +41,9 @@ func (d domainRow) print(w io.Writer) {
 		cli.Facts(w, "agreed", strings.Join(c.Agreed, ", "), "still asked", strings.Join(c.Awaits, ", "))
 	}
 	if r := d.reset; r != nil {
-		fmt.Fprintf(w, "  At %s, %s can set new rules there without the present members.\n", cli.Stamp(r.At), cli.Cell(strings.Join(r.Owners, ", ")))
-		fmt.Fprintln(w, "  If you did not expect this, have one of these operators call it off.")
+		fmt.Fprintf(w, "  %s.\n", cli.Cell(domaincheck.Reset(*r, cli.Stamp(r.At))))
+		fmt.Fprintln(w, "  They can then set new rules without the present members.")
+		fmt.Fprintf(w, "  If you did not expect this: %s.\n", cli.Cell(domaincheck.ResetAdvice(*r)))
 	}
 }
 
@@ -45,7 +51,7 @@ func (d domainRow) choices() []choice {
 	sends := func(body any) func(string) any { return func(string) any { return body } }
 	if c := d.change; c != nil {
 		return []choice{
-			{"y", "agree", false, noReason, sends(registry.SetDomain{Record: c.Record, Previous: c.Previous})},
+			{"y", "agree", false, noReason, sends(d.agree)},
 			{"n", "decline", false, noReason, sends(registry.WithdrawDomain{Change: c.SHA256})},
 		}
 	}

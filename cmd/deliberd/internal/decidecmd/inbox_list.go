@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
 )
 
 func (a *app) agentInbox() *cobra.Command {
@@ -82,11 +83,19 @@ func (a *app) showInbox(asks []client.Ask, version string) error {
 	return a.Show(map[string]any{"asks": asks, "version": version, "omitted": inbox.Omitted(asks)}, func(w io.Writer) {
 		var rows [][]string
 		for _, ask := range asks {
-			rows = append(rows, []string{ask.Ask, ask.Subject, cli.Until(ask.Deadline), cmp.Or(a.Commands[ask.Kind], "deliberd call "+ask.Kind), proposerOf(ask), rowTitle(ask)})
+			rows = append(rows, []string{ask.Ask, ask.Subject, cli.Until(ask.Deadline), a.answerWith(ask), proposerOf(ask), rowTitle(ask)})
 		}
 		cli.Table(w, "nothing is asked", []string{"ASK", "SUBJECT", "DEADLINE", "ANSWER WITH", "FROM", "TITLE"}, rows)
 		printOmitted(a.Err, asks)
 	})
+}
+
+// answerWith is the command for a row. Most readers of the notice of a reset cannot answer it.
+func (a *app) answerWith(ask client.Ask) string {
+	if ask.Kind == string(registry.KindWithdrawDomain) {
+		return "deliberd inbox --show"
+	}
+	return cmp.Or(a.Commands[ask.Kind], "deliberd call "+ask.Kind)
 }
 
 // proposerOf is who asks. A node of release 7a5c163 names only the proposers of tool calls.

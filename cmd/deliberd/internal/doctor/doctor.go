@@ -17,6 +17,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/sys/limits"
 	"github.com/deliberd/deliberd/machine"
@@ -81,6 +82,8 @@ type Subject struct {
 	Peers func(context.Context) ([]api.Peer, error)
 	// Shared asks it for the domains that several operators share; nil without an identity.
 	Shared func(context.Context) (registry.SharedList, error)
+	// Records asks it for the domains' records, and for those whom they pin; nil without an identity.
+	Records func(context.Context) ([]registry.DomainView, domaincheck.People, error)
 }
 
 // exam holds what the checks share.

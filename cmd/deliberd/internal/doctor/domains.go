@@ -3,7 +3,9 @@ package doctor
 import (
 	"context"
 	"strings"
+	"time"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -11,9 +13,10 @@ import (
 // classified, so each operator's people decide only their own.
 const startingDomains = "tools.*"
 
-// checkDomains warns of domains in which one operator's principals can decide for another's.
+// checkDomains warns of domains in which one operator's principals can decide for another's, and of
+// records that are about to be lost or cannot be used.
 func (e *exam) checkDomains(ctx context.Context) []Finding {
-	if e.Shared == nil || e.status == nil {
+	if e.Shared == nil || e.Records == nil || e.status == nil {
 		return []Finding{found(Skipped, "", "needs a running node, and an identity (--as)")}
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
@@ -22,7 +25,35 @@ func (e *exam) checkDomains(ctx context.Context) []Finding {
 	if err != nil {
 		return []Finding{found(Skipped, "", "the grants cannot be read: %v", err)}
 	}
-	return sharedFindings(list)
+	views, people, err := e.Records(ctx)
+	if err != nil {
+		return append(sharedFindings(list), found(Skipped, "", "the records cannot be read: %v", err))
+	}
+	return append(sharedFindings(list), recordFindings(views, people)...)
+}
+
+// recordFindings names no member, because a debug bundle includes the findings.
+func recordFindings(views []registry.DomainView, people domaincheck.People) (out []Finding) {
+	for _, v := range views {
+		if r := v.Reset; r != nil && (v.Record == nil || v.Record.Domain == v.Claim) {
+			at := time.UnixMilli(int64(r.At)).UTC().Format(time.RFC3339)
+			out = append(out, found(Warning, domaincheck.ResetAdvice(*r), "%s", domaincheck.Reset(*r, at)))
+		}
+		dead := len(people.Dead(v.Record))
+		if dead == 0 {
+			continue
+		}
+		effect := ""
+		if people.Unmet(v.Record.Rule, v.Owners) != "" {
+			effect = "; its rule cannot be met"
+		}
+		if people.Frozen(v.Record, v.Owners) {
+			effect += "; only a reset can change it"
+		}
+		out = append(out, found(Warning, "`deliberd domain show '"+v.Record.Domain+"'` names them, and the repair",
+			"the record of %s has dead pins: %d of its members cannot sign%s", v.Record.Domain, dead, effect))
+	}
+	return out
 }
 
 func sharedFindings(list registry.SharedList) (out []Finding) {

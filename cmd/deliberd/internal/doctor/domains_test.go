@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/registry"
@@ -22,5 +23,17 @@ func TestASharedDomainIsAWarningUnlessItsCallsAreConfined(t *testing.T) {
 		if len(got) != 1 || got[0].Level != c.want || (got[0].Fix != "") != (c.want == Warning) {
 			t.Errorf("%+v: %+v", c, got)
 		}
+	}
+}
+
+func TestAPendingResetAndADeadPinAreWarnings(t *testing.T) {
+	reset := &registry.DomainReset{Claim: "acme.*", Owners: []string{"acme"}, By: []string{"acme", "host"}}
+	rule := &registry.DomainRule{Groups: []registry.DomainGroup{{Need: 1, Members: map[string]string{"ada": "lost"}}}}
+	got := recordFindings([]registry.DomainView{
+		{Claim: "acme.*", Reset: reset},
+		{Claim: "acme.*", Reset: reset, Owners: reset.Owners, Record: &registry.DomainRecord{Domain: "acme.a", Rule: rule}},
+	}, nil)
+	if len(got) != 2 || !strings.Contains(got[0].Message, "acme, host asked for a reset") || !strings.Contains(got[1].Message, "only a reset") {
+		t.Errorf("%+v", got)
 	}
 }

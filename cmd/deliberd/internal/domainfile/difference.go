@@ -34,11 +34,7 @@ func Same(current *authority.Record, next authority.Record) bool {
 // who can change it next. current may be nil, or have a wider pattern. Of a policy it prints the
 // changed lines with those around them.
 func PrintChange(w io.Writer, current *authority.Record, owners []string, next authority.Record) {
-	before := authority.Record{Domain: next.Domain}
-	if current != nil {
-		before = *current
-	}
-	before.Owners = owners
+	before := authority.Before(next.Domain, current, owners)
 	for _, l := range compare(headLines(before), headLines(next)) {
 		fmt.Fprintf(w, "%c %s\n", l.mark, visible.Text(l.text))
 	}
@@ -47,8 +43,11 @@ func PrintChange(w io.Writer, current *authority.Record, owners []string, next a
 		printPolicy(w, lines)
 	}
 	fmt.Fprintf(w, "A later change needs %s.\n", visible.Text(Guard(&next, next.Owners)))
-	for _, warning := range warnings(next) {
-		fmt.Fprintf(w, "warning: %s\n", warning)
+	for _, warning := range warnings(before, next) {
+		fmt.Fprintf(w, "warning: %s\n", visible.Text(warning))
+	}
+	if before.Rule != nil && !Same(&authority.Record{Rule: before.Rule}, authority.Record{Rule: next.Rule}) {
+		fmt.Fprintln(w, "Open rounds keep the old rule. To refuse their approvals, have verifiers require the new version: --rule DOMAIN@VERSION.")
 	}
 }
 

@@ -196,3 +196,23 @@ warning: change asks for less than rule`
 		t.Error(got.String())
 	}
 }
+
+func TestAChangeWarnsOfWhatWouldFailLater(t *testing.T) {
+	rule := func(pin string) *authority.Rule {
+		ada := map[string]string{"ada": pin}
+		return &authority.Rule{Groups: []authority.Group{{Need: 1, Members: ada}}, Emergency: ada}
+	}
+	current := authority.Record{Domain: "acme", Owners: []string{"acme"}, Rule: rule("A")}
+	printed := func(pin, policyRule string) string {
+		next, out := current, new(strings.Builder)
+		next.Rule, next.Policy = rule(pin), "server: s\notherwise: deny\nrules: [{agora: {domain: acme}, "+policyRule+"}]\n"
+		PrintChange(out, &current, current.Owners, next)
+		return out.String()
+	}
+	bad, good := printed("B", "tools: [bash]"), printed("A", "tools: [shell], proof: {emergency: true}")
+	for _, want := range []string{"the pins of ada are new", "no kind of tool", "refuses this record's emergencies", "Open rounds keep"} {
+		if !strings.Contains(bad, want) || strings.Contains(good, want) {
+			t.Errorf("%q must be in the first only:\n%s\n%s", want, bad, good)
+		}
+	}
+}

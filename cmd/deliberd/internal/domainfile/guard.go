@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // Guard says in words who must agree to a change of a record, which may be nil.
@@ -40,16 +41,45 @@ func Needs(r *authority.Rule) string {
 }
 
 // warnings lists what somebody who agrees to a record could regret.
-func warnings(r authority.Record) (out []string) {
+func warnings(before, r authority.Record) (out []string) {
 	if r.Rule != nil && r.Change != nil && weaker(r.Change, r.Rule) {
 		out = append(out, "change asks for less than rule: those who meet it can replace the rule, and then approve without its members")
 	}
 	if _, guard := r.Guard(len(r.Owners)); guard != nil && slices.ContainsFunc(guard.Groups, needsAll) {
 		out = append(out, "a change needs every member of a group: if one of them loses their keys or leaves, only a reset of the claim helps")
 	}
-	if r.Policy != "" {
-		if _, err := policy.Parse([]byte(r.Policy)); err != nil {
-			out = append(out, "this program cannot read the policy, so its hooks and gates cannot use it")
+	var repinned []string
+	known := before.Pins()
+	for _, pin := range r.Pins() {
+		if !slices.Contains(known, pin) && !slices.Contains(repinned, pin.ID) {
+			repinned = append(repinned, pin.ID)
+		}
+	}
+	if len(repinned) > 0 {
+		out = append(out, "the pins of "+strings.Join(repinned, ", ")+" are new: ask each of them whether it is the key that they made")
+	}
+	return append(out, policyWarnings(r)...)
+}
+
+// policyWarnings lists why a record's policy would fail those who use it.
+func policyWarnings(r authority.Record) (out []string) {
+	if r.Policy == "" {
+		return nil
+	}
+	p, err := policy.ParseShared(r.Domain, []byte(r.Policy))
+	if refusal, refused := machine.IsRefusal(err); refused {
+		return []string{"this program's hooks and gates cannot use the policy: " + refusal.Message}
+	} else if err != nil {
+		return []string{err.Error()}
+	}
+	if refusal, refused := machine.IsRefusal(p.CheckKinds()); refused {
+		out = append(out, "hooks and exec cannot use the policy, though an MCP gate may: "+refusal.Message+"; "+refusal.Fix)
+	}
+	for _, rule := range p.Rules {
+		own := rule.Agora != nil && authority.Encloses(r.Domain, rule.Domain())
+		if own && r.Rule != nil && len(r.Rule.Emergency) > 0 && !rule.Proof.Emergency {
+			out = append(out, rule.Name+" of the policy refuses this record's emergencies, which then end the round and run nothing; "+
+				"to accept them, add proof: {emergency: true}")
 		}
 	}
 	return out

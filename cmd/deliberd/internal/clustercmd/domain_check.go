@@ -1,0 +1,105 @@
+package clustercmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
+)
+
+// checkMembers refuses a record whose members could not meet it, and warns of those who are of little use.
+func checkMembers(ctx context.Context, c *client.Client, r registry.DomainRecord) (warnings []string, _ error) {
+	people := domaincheck.People{}
+	if err := people.Load(ctx, c, &r); err != nil {
+		return nil, err
+	}
+	for i, rule := range []*authority.Rule{r.Rule, r.Change} {
+		if why := people.Unmet(rule, r.Owners); why != "" {
+			return nil, machine.Refuse(authority.CodeRuleUnmet, "lower need or operators, or pin origins that `deliberd agent show` lists",
+				"nobody could meet %s: %s", []string{"rule", "change"}[i], why)
+		}
+	}
+	var outsiders []string
+	for _, pin := range r.Pins() {
+		if !people.Live(pin) {
+			warnings = append(warnings, fmt.Sprintf(
+				"%s has no key with the origin %s, and cannot approve; `deliberd agent show %[1]s` lists their origins", pin.ID, pin.Origin))
+		}
+		if operator := people[pin.ID].Operator; !slices.Contains(r.Owners, operator) && !slices.Contains(outsiders, operator) {
+			outsiders = append(outsiders, operator)
+		}
+	}
+	if len(outsiders) > 0 {
+		warnings = append(warnings, "some members belong to "+strings.Join(outsiders, ", ")+
+			", outside owners: they can approve, but cannot hold a grant or open a decision here")
+	}
+	return warnings, nil
+}
+
+// checkPolicyDomains warns where a record's policy names a domain or a rule that will not exist.
+// version is the one that the record will have.
+func checkPolicyDomains(ctx context.Context, c *client.Client, r registry.DomainRecord, version machine.AppliedRule) (warnings []string, _ error) {
+	p, err := policy.Parse([]byte(r.Policy))
+	if err != nil { // there is no policy, since reading the file has checked it
+		return nil, nil
+	}
+	for _, rule := range p.Rules {
+		if rule.Domain() == "" {
+			continue
+		}
+		applied, err := ruleAfter(ctx, c, rule.Domain(), r, version)
+		if err != nil {
+			return nil, err
+		}
+		if applied == nil && (rule.Agora.Ruled() || r.Rule != nil) {
+			warnings = append(warnings, fmt.Sprintf("%s of the policy decides in %s, which has no rule", rule.Name, rule.Domain()))
+		}
+		var expected approval.Expected
+		if expected.Rule, expected.RuleVersion, err = approval.ParseRule(rule.Proof.Rule); err != nil { // it demands none
+			continue
+		}
+		if refusal, refused := machine.IsRefusal(expected.Check(&machine.Approval{Approved: true, Rule: applied})); refused {
+			warnings = append(warnings, fmt.Sprintf("%s of the policy would refuse every approval: %s", rule.Name, refusal.Message))
+		}
+	}
+	return warnings, nil
+}
+
+// ruleAfter is the version of the rule that a domain will have once r is set; nil if it will have none.
+func ruleAfter(ctx context.Context, c *client.Client, domain string, r registry.DomainRecord, version machine.AppliedRule) (*machine.AppliedRule, error) {
+	v, err := client.Query(ctx, c, registry.QueryDomain, registry.DomainParams{Domain: domain})
+	if err != nil && client.CodeOf(err) != machine.CodeNotFound {
+		return nil, err
+	}
+	if authority.Encloses(r.Domain, domain) && (v.Record == nil || authority.Encloses(v.Record.Domain, r.Domain)) {
+		v.Record, v.Version = &r, &version
+	}
+	if v.Record == nil || v.Record.Rule == nil {
+		return nil, nil
+	}
+	return v.Version, nil
+}
+
+// pendingWarnings names what competes with a new record.
+func pendingWarnings(v registry.DomainView, r registry.DomainRecord) (warnings []string) {
+	sha256, _ := canon.HexHash(r) // reading the file has encoded it
+	for _, c := range v.Pending {
+		if c.Domain == r.Domain && c.SHA256 != sha256 {
+			warnings = append(warnings, fmt.Sprintf("change %s by %s is pending with another text, and this one competes with it; "+
+				"to agree to that one, use `deliberd inbox`", shortChange(c.SHA256), c.By))
+		}
+	}
+	if v.Reset != nil {
+		warnings = append(warnings, domainResetText(*v.Reset))
+	}
+	return warnings
+}

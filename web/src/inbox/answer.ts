@@ -86,7 +86,7 @@ export class Answer extends Component {
     const meaning = meaningOf(this.asks);
     [this.sending, this.error] = [true, undefined];
     try {
-      const action = await naming(choice.action(read), this.decision, this.asks, choice.approves?.(read) ?? false);
+      const action = await naming(await choice.action(read), this.decision, this.asks, choice.approves?.(read) ?? false);
       await (offer && span ? allowAndApprove(offer, span, action) : act(...action));
       [this.sent, this.answered] = [offer ? `${choice.label}, and allow calls like this` : choice.label, meaning === meaningOf(this.asks)];
       form.reset();

@@ -1,5 +1,6 @@
 // The requests about a domain's record: a change that waits for agreement, and the notice of a reset.
 import { html, nothing } from "lit";
+import { hashOf } from "../../../sdk/typescript/src/canonical.js";
 import type { RegistrySetDomainParams } from "../api/generated.js";
 import type { Ask } from "../decisions/wire.js";
 import { current } from "../identity/index.js";
@@ -18,12 +19,18 @@ interface Change extends RegistrySetDomainParams {
   awaits?: string[];
   /** The record that applies now. It may have a wider pattern. */
   current?: DomainRecord;
+  /** The owners now. */
+  owners: string[] | null;
 }
 
 interface Reset {
   owners: string[];
   at_ms: number;
+  by?: string[];
 }
+
+/** What a change is compared with. An agreement signs its hash, so that no node can hide a difference. */
+const before = ({ record, current: now, owners }: Change): DomainRecord => ({ ...(now ?? { domain: record.domain }), owners: owners ?? [] });
 
 /** One line for each value, with its whole path, so that a changed line says where it belongs. */
 function lines(value: unknown, path = ""): string[] {
@@ -34,34 +41,37 @@ function lines(value: unknown, path = ""): string[] {
   return parts.flatMap(([name, part]) => lines(part, `${path}${path && " › "}${label(name)}`));
 }
 
-const withoutPolicy = (record?: DomainRecord) => Object.entries(record ?? {}).flatMap(([name, value]) => (name === "policy" ? [] : lines(value, name))).join("\n");
+const withoutPolicy = (record: DomainRecord) => Object.entries(record).flatMap(([name, value]) => (name === "policy" ? [] : lines(value, name))).join("\n");
 
 /** Shows the very record that changeForm signs. */
 export function changeCard({ context }: Ask) {
-  const { record, current: now, by, agreed, awaits } = context as unknown as Change;
+  const change = context as unknown as Change;
+  const { record, current: now, by, agreed, awaits } = change;
   return card(html`Change the record of ${text(record.domain)}`, [
     facts([["Proposed by", text(by)], ["Agreed", agreed?.length ? text(names(agreed)) : undefined], ["Still asked", awaits && text(names(awaits))]]),
-    html`<dd-diff label=${now ? "The record" : "The first record"} .earlier=${withoutPolicy(now)} .later=${withoutPolicy(record)}></dd-diff>`,
+    html`<dd-diff label=${now ? "The record" : "The first record"} .earlier=${withoutPolicy(before(change))} .later=${withoutPolicy(record)}></dd-diff>`,
     (now?.policy ?? record.policy) ? html`<dd-diff label="The policy" .earlier=${now?.policy ?? ""} .later=${record.policy ?? ""}></dd-diff>` : nothing,
     notice("neutral", "Compare each new key with its owner first", "A member's yes counts only from the origin that the record names. Each person finds theirs under Devices."),
+    now?.rule ? notice("neutral", "Open rounds keep the old rule", "To refuse their approvals, have verifiers require the new version.") : nothing,
   ]);
 }
 
 export function changeForm({ kind, subject, context }: Ask): Form {
-  const { record, previous } = context as unknown as Change;
+  const change = context as unknown as Change;
+  const { record, previous } = change;
   return {
     choices: [
-      { label: "Agree", style: "primary", action: () => [kind, { record, previous }] },
+      { label: "Agree", style: "primary", action: async () => [kind, { record, previous, previous_sha256: await hashOf(before(change)) }] },
       { label: "Decline", style: "danger", action: () => ["registry.withdraw_domain", { change: subject }] },
     ],
   };
 }
 
 export function resetCard({ subject, context }: Ask) {
-  const { owners, at_ms } = context as unknown as Reset;
+  const { owners, at_ms, by = [] } = context as unknown as Reset;
   return card(html`The rules of ${text(subject)} will be reset`, notice("warn", `On ${dateTime(at_ms)}, a new claim removes every record there`,
-    html`${text(names(owners))} can then set new rules without the present members. Verifiers that require the present rule will refuse the new ones.
-      If you did not expect this, ask one of these operators to call it off.`));
+    html`${text(names(by))} asked for it. ${text(names(owners))} will own it, and can set new rules without the present members.
+      Verifiers that require the present rule will refuse the new ones. If you did not expect this, ask one of the new owners to call it off.`));
 }
 
 export function resetForm({ kind, subject, context }: Ask): Form {

@@ -22,7 +22,7 @@ export interface Choice {
   needs?: Record<string, string>;
   /** It stays possible after another answer. */
   afterAnswer?: boolean;
-  action(read: Read): [kind: string, body: object];
+  action(read: Read): [kind: string, body: object] | Promise<[kind: string, body: object]>;
   /** Present if it can approve a tool call. It tells whether it does so with these fields. */
   approves?: ((read: Read) => boolean) | undefined;
 }

@@ -19,6 +19,7 @@ type DomainParams struct {
 // DomainView is the result of registry.domain.
 type DomainView struct {
 	Claim   string               `json:"claim" doc:"The pattern of the claim."`
+	Claimed uint64               `json:"claimed,omitempty" doc:"The entry that made the claim, or that last reset it and logged registry.domain_reset."`
 	Owners  []string             `json:"owners" doc:"The operators whose principals count here. After a retirement they differ from the record's."`
 	Record  *DomainRecord        `json:"record,omitempty" doc:"The record with the longest pattern that covers the domain, if there is one."`
 	Version *machine.AppliedRule `json:"version,omitempty"`
@@ -60,7 +61,7 @@ func (s *step) domain(p DomainParams) (DomainView, error) {
 		return DomainView{}, machine.Refuse(machine.CodeNotFound, "registry.domains lists the claims; membership.claim makes one",
 			"%s lies within no claim", p.Domain)
 	}
-	v := DomainView{Claim: o.Claim, Owners: o.Owners}
+	v := DomainView{Claim: o.Claim, Claimed: o.Claimed, Owners: o.Owners}
 	stored, err := s.wholeRecord(o)
 	if err != nil {
 		return v, err

@@ -3,12 +3,12 @@ package policycache
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"sync"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -28,76 +28,94 @@ func (s *Source) fetch(ctx context.Context) (err error) {
 		asking.Go(func() { found[i], errs[i] = s.ask(ctx, c) })
 	}
 	asking.Wait()
-	var latest *version
-	for _, v := range found {
-		if v != nil && v.after(latest) {
-			latest = v
-		}
+	if found = slices.DeleteFunc(found, func(v *version) bool { return v == nil }); len(found) == 0 {
+		return cmp.Or(errs...)
 	}
-	if latest != nil {
-		return s.keep(latest)
-	}
-	if s.known != nil && slices.ContainsFunc(errs, func(err error) bool { return errors.As(err, &noRecord{}) }) {
-		s.known.Gone = true
-		return s.save()
-	}
-	return cmp.Or(errs...)
+	return s.keep(found)
 }
 
-// noRecord is a node's answer that the domain has no record of its own.
-type noRecord struct{ error }
-
-func (e noRecord) Unwrap() error { return e.error }
-
-// keep saves the later of a fetched version and the known one.
-func (s *Source) keep(latest *version) error {
+// keep saves the latest of the known version and those that the nodes have proven.
+func (s *Source) keep(found []*version) (err error) {
 	if s.known == nil {
-		s.known = s.inherit(latest.Genesis)
+		s.known = s.inherit(found[0].Genesis)
 	}
-	if latest.after(s.known) {
-		if latest.FirstReset = latest.applied.Reset; s.known != nil {
-			latest.FirstReset = s.known.FirstReset
-		}
-		s.known = latest
+	latest, err := choose(found, s.known)
+	switch {
+	case err != nil:
+		return err
+	case s.known == nil && latest.removed: // this machine has nothing to lose by the reset
+		return machine.Refuse(CodeNoPolicy, "`deliberd domain set` makes a record", "the domain has no record since the reset of its claim")
+	case s.known == nil:
+		latest.FirstReset = latest.applied.Reset
+	default:
+		latest.FirstReset = s.known.FirstReset
 	}
-	older := s.known.after(latest)
-	s.known.Gone = s.known.Gone && older
-	if err := s.save(); err != nil {
+	s.adopt(latest)
+	if err := s.save(); err != nil || latest.same(s.known) {
 		return err
 	}
-	if older {
-		return machine.Refuse(CodeNoPolicy, "ask another node; if the cluster has been restored, set the record again",
-			"the nodes show version %d of %s, which is older than the cached one", latest.applied.Version, s.cfg.Name.Domain)
+	return machine.Refuse(CodeNoPolicy, "ask another node; if the cluster has been restored, set the record again",
+		"what the nodes show of %s is older than the cached one", s.cfg.Name.Domain)
+}
+
+// adopt makes a version the known one, if it replaces that.
+func (s *Source) adopt(v *version) {
+	if !v.replaces(s.known) {
+		return
 	}
-	return nil
+	if s.known != nil && v.same(s.known) {
+		v.policy = s.known.policy
+	}
+	s.known = v
 }
 
 // ask returns the version that one node proves. Its answer to the query only tells where to look.
+// It fetches the proof of a known version too, because the voters may have changed.
 func (s *Source) ask(ctx context.Context, c *client.Client) (*version, error) {
 	domain := s.cfg.Name.Domain
 	view, err := client.Query(ctx, c, registry.QueryDomain, registry.DomainParams{Domain: domain})
+	missing := machine.Refuse(CodeNoPolicy,
+		"check the name with `deliberd domain list`; `deliberd domain set` makes a record", "the domain has no record")
 	switch code := client.CodeOf(err); {
 	case code == "method_not_found" || code == machine.CodeUnknownKind:
 		return nil, machine.Refuse(CodeNoPolicy, "upgrade the cluster, or name a file with --policy",
 			"a policy in the cluster needs state-machine version 4")
-	case code == machine.CodeNotFound || err == nil && view.Version == nil:
-		return nil, noRecord{machine.Refuse(CodeNoPolicy,
-			"check the name with `deliberd domain list`; `deliberd domain set` makes a record", "the domain has no record")}
+	case code == machine.CodeNotFound:
+		return nil, missing
 	case err != nil:
 		return nil, err
-	case view.Version.Domain != domain: // or a node could choose among the records that cover the domain
-		return nil, noRecord{machine.Refuse(CodeNoPolicy, "name that record exactly in --policy",
-			"the domain has no record of its own, and lies in that of %.200s", view.Version.Domain)}
-	case s.known != nil && s.known.Earlier == nil && s.known.seq == view.Seq:
-		return s.known, nil
+	case view.Version == nil:
+	case view.Version.Domain == domain:
+		return s.prove(ctx, c, api.Wanted{Type: setEvent, Subject: domain, Seq: view.Seq})
+	default: // it does not count, or a node could choose among the records that cover the domain
+		missing = machine.Refuse(CodeNoPolicy, "name that record exactly in --policy",
+			"the domain has no record of its own, and lies in that of %.200s", view.Version.Domain)
 	}
-	genesis, err := client.Query(ctx, c, membership.QueryGenesis, membership.None{}, client.Stale())
+	if v, err := s.prove(ctx, c, api.Wanted{Type: resetEvent, Subject: view.Claim, Seq: view.Claimed}); err == nil {
+		return v, nil
+	}
+	return nil, missing
+}
+
+// prove verifies a node's proof as the file would hold it, since writing reorders a node's JSON.
+func (s *Source) prove(ctx context.Context, c *client.Client, event api.Wanted) (*version, error) {
+	p, err := c.Prove(ctx, event)
 	if err != nil {
 		return nil, err
 	}
-	p, err := c.Prove(ctx, api.Wanted{Type: setEvent, Subject: domain, Seq: view.Seq})
-	if err != nil {
-		return nil, err
+	e := evidence{Proof: p}
+	if s.known != nil {
+		e.Genesis = s.known.Genesis
+	} else {
+		shown, err := client.Query(ctx, c, membership.QueryGenesis, membership.None{}, client.Stale())
+		if err != nil {
+			return nil, err
+		}
+		e.Genesis = shown.Genesis
 	}
-	return s.cfg.verify(evidence{Genesis: genesis.Genesis, Proof: p})
+	text, err := canon.Marshal(e)
+	if err != nil {
+		return nil, unproven("the proof is not canonical JSON")
+	}
+	return s.cfg.decode(text)
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
 
@@ -31,36 +33,45 @@ func (cfg Config) Base() string {
 // The time at which the cache file was last modified is when the nodes were last asked.
 func (cfg Config) path() string { return cfg.Base() + ".json" }
 
-// read returns nil for a file that is missing or proves nothing. The next fetch replaces it.
-func (cfg Config) read() *version {
+// read returns nil if there is no file. One that proves nothing is not taken for an empty cache,
+// which would accept any earlier version.
+func (cfg Config) read() (v *version, err error) {
 	text, err := os.ReadFile(cfg.path())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err == nil {
+		v, err = cfg.decode(text)
+	}
 	if err != nil {
-		return nil
+		return nil, machine.Refuse(CodeNoPolicy,
+			"have the user delete that file, and name the version that `deliberd domain show` prints as domain:NAME@VERSION",
+			"%s cannot be used: %v", cfg.path(), err)
 	}
-	return cfg.decode(text)
+	return v, nil
 }
 
-func (cfg Config) decode(text []byte) *version {
+func (cfg Config) decode(text []byte) (*version, error) {
 	var e evidence
-	if json.Unmarshal(text, &e) != nil {
-		return nil
+	if err := json.Unmarshal(text, &e); err != nil {
+		return nil, err
 	}
-	v, _ := cfg.verify(e)
-	return v
+	return cfg.verify(e)
 }
 
-// load takes up what other processes have fetched.
-func (s *Source) load() {
-	info, err := os.Stat(s.cfg.path()) // first, so that the content is at least as new as the time
-	if v := s.cfg.read(); err == nil && v != nil && (s.known == nil || !s.known.after(v)) {
-		if v.after(s.known) {
-			s.known = v
-		}
-		s.known.Gone = v.Gone
-		if s.asked.Before(info.ModTime()) {
+// load takes up what other processes have fetched. It errs if only the file could tell the last version, and does not.
+func (s *Source) load() error {
+	info, missing := os.Stat(s.cfg.path()) // first, so that the content is at least as new as the time
+	v, err := s.cfg.read()
+	if v == nil && s.known == nil {
+		return err
+	}
+	if v != nil {
+		if s.adopt(v); missing == nil && v.same(s.known) && s.asked.Before(info.ModTime()) {
 			s.asked = info.ModTime()
 		}
 	}
+	return nil
 }
 
 // inherit returns the version that was cached before the cluster was restored, or nil.
@@ -68,11 +79,11 @@ func (s *Source) inherit(genesis membership.Genesis) *version {
 	for _, r := range slices.Backward(genesis.Restores) {
 		before := s.cfg
 		before.Cluster = r.Cluster
-		if v := before.read(); v != nil {
+		if v, _ := before.read(); v != nil { // that cluster's recoveries may be accepted no more
 			if v.Earlier == nil {
 				v.Earlier = new(v.Genesis)
 			}
-			v.Genesis = genesis
+			v.Genesis, v.lineage = genesis, nil
 			return v
 		}
 	}

@@ -1,8 +1,9 @@
 // Package policycache gives hooks, gates and exec the policy in a domain's record.
 //
-// A version of the record is believed only with the proof of its event, and is kept in a file with
-// that proof. The file is replaced only by a later version, and only under a lock. So a node can
-// withhold a new policy, but can neither forge one nor bring back an earlier one.
+// A version of the record, or its removal, is believed only with the proof of its event, and is kept
+// in a file with that proof. The file is replaced only under a lock, and never by an earlier version.
+// So a node can withhold a new policy, but cannot bring back an earlier one. It can forge one only
+// with the keys of a quorum of voters, whom neither the cache nor another node shows to be replaced.
 package policycache
 
 import (
@@ -91,7 +92,7 @@ func (s *Source) Latest(ctx context.Context) (*policy.Policy, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.due() {
-		s.load()
+		_ = s.load() // refresh reports it
 	}
 	if s.due() {
 		wait := s.cfg.Timeout
@@ -128,7 +129,9 @@ func (s *Source) refresh(ctx context.Context, wait time.Duration, needed func() 
 	if err == nil {
 		defer unlock()
 	}
-	if s.load(); !needed() {
+	if damaged := s.load(); damaged != nil {
+		err = damaged
+	} else if !needed() {
 		return
 	}
 	if err == nil {
@@ -150,9 +153,9 @@ func (s *Source) usable() (*policy.Policy, error) {
 		accepted = name.Version
 	}
 	switch {
-	case v.Gone:
+	case v.removed:
 		return nil, machine.Refuse(CodePolicyReset, "see who owns it now with `deliberd domain show "+name.Domain+"`",
-			"the record of %s no longer exists, as after a reset of its claim", name.Domain)
+			"the record of %s has been removed by a reset of its claim", name.Domain)
 	case v.applied.Version < name.Version:
 		return nil, machine.Refuse(CodeNoPolicy, "check --node, and the version that `deliberd domain show "+name.Domain+"` prints",
 			"the latest known version of %s is %d, and the policy must have at least %d", name.Domain, v.applied.Version, name.Version)

@@ -2,6 +2,7 @@ package policycache
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -18,7 +19,9 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	realnode "github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
+	"github.com/deliberd/deliberd/proof"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -35,6 +38,8 @@ func must[T any](v T, err error) T {
 type node struct {
 	down     atomic.Bool
 	view     atomic.Pointer[registry.DomainView]
+	link     atomic.Pointer[proof.Leaf] // is added to proofs
+	padded   atomic.Bool
 	requests atomic.Int64
 }
 
@@ -55,6 +60,13 @@ func (n *node) RoundTrip(r *http.Request) (*http.Response, error) {
 		text := must(json.Marshal(map[string]any{"jsonrpc": "2.0", "id": call.ID, "result": view}))
 		res.Body, res.ContentLength = io.NopCloser(bytes.NewReader(text)), int64(len(text))
 	}
+	if link := n.link.Load(); err == nil && link != nil && call.Method == "node.proof" {
+		text := must(io.ReadAll(res.Body))
+		res.Body.Close()
+		n.padded.Store(bytes.Contains(text, []byte(`"links":[]`)))
+		text = bytes.Replace(text, []byte(`"links":[]`), fmt.Appendf(nil, `"links":[%s]`, must(json.Marshal(link))), 1)
+		res.Body, res.ContentLength = io.NopCloser(bytes.NewReader(text)), int64(len(text))
+	}
 	return res, err
 }
 
@@ -65,12 +77,15 @@ type lab struct {
 	cfg      Config
 	nodes    [2]node
 	versions map[string]uint64
+	ahead    atomic.Int64 // the cluster's clock, by so many nanoseconds
 }
 
 func newLab(t *testing.T) *lab {
 	t.Parallel()
-	c := testcluster.Start(t, embedded.Config{Nodes: 1})
-	l := &lab{T: t, operator: must(c.Client(c.Operator())), versions: map[string]uint64{}}
+	l := &lab{T: t, versions: map[string]uint64{}}
+	clock := func() time.Time { return time.Now().Add(time.Duration(l.ahead.Load())) }
+	c := testcluster.Start(t, embedded.Config{Nodes: 1, Tune: func(_ int, c *realnode.Config) { c.Clock = clock }})
+	l.operator = must(c.Client(c.Operator()))
 	claim := membership.DomainClaim{Pattern: "acme.*", Owners: []string{c.Operator().ID}}
 	must(l.operator.Do(t.Context(), string(membership.KindClaim), claim))
 	l.cfg = Config{Name: Name{Domain: domain}, Dir: t.TempDir(), Cluster: c.Operator().Cluster, Timeout: time.Minute}
@@ -227,7 +242,7 @@ func TestProcessesThatAskDifferentNodesAtOnceLeaveTheLatestVersion(t *testing.T)
 			all.Go(func() { _ = New(cfg).Refresh(t.Context()) })
 		}
 		all.Wait()
-		if v := l.cfg.read(); v == nil || v.applied.Version != 2 {
+		if v := must(l.cfg.read()); v == nil || v.applied.Version != 2 {
 			t.Fatalf("the file has %+v", v)
 		}
 	}
@@ -250,19 +265,49 @@ func TestAVersionThatCannotBeUsedRefusesCallsInsteadOfAnEarlierOne(t *testing.T)
 	}
 }
 
-func TestARecordThatHasGoneRefusesCallsUntilItIsProvenAgain(t *testing.T) {
+func TestOnlyAProvenResetEndsAPolicyAndNoNodeBringsItBack(t *testing.T) {
 	l := newLab(t)
-	l.set(domain, named("one"))
+	old := l.set(domain, named("one"))
 	l.want("one")
-	l.nodes[0].view.Store(&registry.DomainView{Claim: "acme.*"})
+	l.lie(&registry.DomainView{Claim: "acme.*", Claimed: old.Claimed})
 	l.want("one")
-	l.lie(&registry.DomainView{Claim: "acme.*"})
+
+	l.lie(nil)
+	must(l.operator.Do(t.Context(), string(membership.KindClaim), membership.DomainClaim{Pattern: "acme.*", Owners: old.Owners}))
+	l.ahead.Store(int64(8 * 24 * time.Hour))
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	for must(client.Query(ctx, l.operator, registry.QueryDomain, registry.DomainParams{Domain: domain})).Record != nil {
+		time.Sleep(20 * time.Millisecond)
+	}
+	l.nodes[0].view.Store(old)
+	l.want(CodePolicyReset)
+	l.lie(old)
 	l.want(CodePolicyReset)
 	l.cut(true)
 	l.want(CodePolicyReset)
+
 	l.cut(false)
-	l.lie(nil)
-	l.want("one")
+	l.nodes[1].view.Store(nil)
+	l.cfg.Dir = t.TempDir()
+	l.want(CodeNoPolicy)
+}
+
+func TestALinkThatReadsDifferentlyOnceSavedDoesNotSpoilTheCache(t *testing.T) {
+	l := newLab(t)
+	old := l.set(domain, named("one"))
+	l.set(domain, named("two"))
+	l.want("two")
+	l.set(domain, named("three"))
+	link := proof.Leaf{Text: []byte(`{"data":{"epoch":99,"Epoch":1},"type":"` + membership.RecoveredEvent + `"}`)}
+	l.nodes[0].link.Store(&link)
+	l.nodes[1].down.Store(true)
+	l.want("three")
+	if l.nodes[0].link.Store(nil); !l.nodes[0].padded.Load() {
+		t.Fatal("no proof has had the link")
+	}
+	l.lie(old)
+	l.want("three")
 }
 
 func TestAVersionThatCannotBeSavedIsFetchedByEachProcess(t *testing.T) {
@@ -273,8 +318,8 @@ func TestAVersionThatCannotBeSavedIsFetchedByEachProcess(t *testing.T) {
 	l.age(time.Hour)
 	os.MkdirAll(l.cfg.path()+".new/in-the-way", 0o700)
 	for range 2 {
-		if got := outcome(New(l.cfg).Latest(t.Context())); got != "two" || l.cfg.read().applied.Version != 1 {
-			t.Errorf("got %s, with %+v in the file", got, l.cfg.read().applied)
+		if got := outcome(New(l.cfg).Latest(t.Context())); got != "two" || must(l.cfg.read()).applied.Version != 1 {
+			t.Errorf("got %s, with %+v in the file", got, must(l.cfg.read()).applied)
 		}
 	}
 }
@@ -293,14 +338,14 @@ func TestAChangedCacheIsNotBelieved(t *testing.T) {
 	l.want("one")
 	file := must(os.ReadFile(l.cfg.path()))
 	foreign := l.cfg
-	if foreign.Cluster = other.Operator().Cluster; foreign.decode(file) != nil {
+	foreign.Cluster = other.Operator().Cluster
+	if _, err := foreign.decode(file); err == nil {
 		t.Error("the policy of another cluster is believed")
 	}
 	for _, changed := range []string{strings.Replace(string(file), "deny", "allow", 1), string(file[:len(file)/2]), "{}"} {
 		os.WriteFile(l.cfg.path(), []byte(changed), 0o600)
-		l.cut(true)
 		l.want(CodeNoPolicy)
-		l.cut(false)
+		os.Remove(l.cfg.path())
 		l.want("one")
 	}
 }
@@ -343,9 +388,9 @@ func FuzzParseName(f *testing.F) {
 }
 
 func FuzzDecode(f *testing.F) {
-	f.Add(`{"genesis":{},"earlier":{},"proof":{"v":1,"leaf":{"text":{}}},"gone":true}`)
+	f.Add(`{"genesis":{},"earlier":{},"proof":{"v":1,"leaf":{"text":{}}}}`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if (Config{Name: Name{Domain: domain}, Cluster: strings.Repeat("a", 64)}).decode([]byte(text)) != nil {
+		if _, err := (Config{Name: Name{Domain: domain}, Cluster: strings.Repeat("a", 64)}).decode([]byte(text)); err == nil {
 			t.Errorf("%q is believed", text)
 		}
 	})

@@ -181,7 +181,7 @@ type proven struct {
 }
 
 func (a *app) proofVerify() *cobra.Command {
-	var trusted string
+	var trusted, earlier string
 	var flags expectation
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
@@ -190,7 +190,8 @@ func (a *app) proofVerify() *cobra.Command {
 
 --trust names the only input that is trusted: either the cluster's genesis file,
 which is in every node's data directory, or a signed checkpoint ("deliberd proof
-note") from a source you trust.
+note") from a source you trust. Voters who have been replaced keep their keys. To
+refuse what they sign, name with --after any proof that you trust from their successors.
 
 By default the command succeeds for any authentic proof, also that of a rejection.
 With any other flag, it succeeds only for an approval that meets them all. A tool
@@ -220,7 +221,11 @@ call and --approvals. Each approver prints their line with "deliberd proof key".
 			if err != nil {
 				return err
 			}
-			checked, err := a.CheckProof(p, trusted)
+			check := a.CheckProof
+			if cmd.Flags().Changed("after") {
+				check = func(p *proof.Proof, trusted string) (*proof.Checked, error) { return a.checkAfter(p, earlier, trusted) }
+			}
+			checked, err := check(p, trusted)
 			if err != nil {
 				return err
 			}
@@ -241,6 +246,7 @@ call and --approvals. Each approver prints their line with "deliberd proof key".
 		},
 	}
 	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file or signed checkpoint (required)")
+	cmd.Flags().StringVar(&earlier, "after", "", "file with an earlier proof; accept only its voters and their successors")
 	flags.declare(cmd, &a.Flags.Keys)
 	return cmd
 }

@@ -251,6 +251,11 @@ func TestTheHookUsesATeamsClusterWithOnlyAnAgentsKey(t *testing.T) {
 	operator := []string{"--config", team.config, "--as", "operator"}
 	team.do(append([]string{"agent", "register", "laptop", "--request", filepath.Join(laptop.dir, "laptop.request")}, operator...)...)
 	team.do(append([]string{"agent", "grant", "laptop", "tools.*", "--authority", "0", "--trust", "0"}, operator...)...)
+	laptop.fails("genesis accept", "hook", "install", "gemini", "--node", "http://"+team.address, "--as", "laptop.json")
+	cluster := strings.TrimSpace(team.do(append([]string{"status", "--field", "cluster_id"}, operator...)...))
+	if err := cli.PinIdentity(filepath.Join(laptop.dir, "laptop.json"), cluster); err != nil {
+		t.Fatal(err)
+	}
 	laptop.install("gemini", "--node", "http://"+team.address, "--as", "laptop.json")
 	os.WriteFile(filepath.Join(laptop.dir, "deliberd.yaml"), []byte("not: [yaml"), 0o600)
 	ended := laptop.hook(laptop.bash("make"))

@@ -50,6 +50,14 @@ func (o *GateOptions) guardFlags(cmd *cobra.Command) {
 	o.stateFlags(f)
 }
 
+// hookFlags declares the flags that an installed hook is given.
+func (o *GateOptions) hookFlags(cmd *cobra.Command) {
+	o.guardFlags(cmd)
+	cmd.Flags().StringSliceVar(&o.trusted, "trusted-approvers", nil,
+		"with a policy from the cluster, the principals whose yes also answers the agent's own prompt "+
+			"('deliberd hook install' names the agent's owner by default)")
+}
+
 // hookPolicyPath is next to the local node's other policies, also if the hook uses another cluster.
 func (a *app) hookPolicyPath(local bool) (string, error) {
 	config, err := cli.LocalConfig()
@@ -83,6 +91,7 @@ type HookSetup struct {
 	Policy   string                `json:"policy"`
 	Written  bool                  `json:"written"` // false: the policy was there
 	Audit    string                `json:"audit"`
+	Trusted  []string              `json:"trusted_approvers,omitempty"`
 	Console  clustercmd.SignInLink `json:"console"`
 	Skipped  []string              `json:"skipped,omitempty"` // why the agent would not run the hook yet
 }
@@ -120,7 +129,7 @@ a timeout in the policy.`,
 			return s.installHook(cmd, agent)
 		},
 	}
-	s.o.guardFlags(cmd)
+	s.o.hookFlags(cmd)
 	s.declare(cmd, keptInBrowser)
 	return cmd
 }
@@ -159,6 +168,12 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	if err != nil {
 		return err
 	}
+	if s.o.inCluster() && !cmd.Flags().Changed("trusted-approvers") && s.owner != "" {
+		s.o.trusted = []string{s.owner}
+	}
+	if out.Trusted = s.o.trusted; len(out.Trusted) > 0 {
+		hook = append(hook, "--trusted-approvers", strings.Join(out.Trusted, ","))
+	}
 	if !slices.Contains(hook, "--config") { // or a deliberd.yaml in the project would apply
 		hook = append(hook, "--config", os.DevNull)
 	}
@@ -175,7 +190,7 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	out.Policy, out.Audit = cmp.Or(p.Origin(), s.o.Policy), s.o.auditPath()
 	return s.Show(out, func(w io.Writer) {
 		cli.Facts(w, "settings", out.Settings.Path+cli.Yes(!out.Settings.Written, " (unchanged)"), "policy", out.Policy+cli.Yes(!out.Written && !s.o.inCluster(), " (kept)"),
-			"audit log", cli.Yes(s.o.stateDir != "", out.Audit), "node", s.nodeText("hook"))
+			"audit log", cli.Yes(s.o.stateDir != "", out.Audit), "trusted approvers", strings.Join(out.Trusted, ", "), "node", s.nodeText("hook"))
 		fmt.Fprint(w, "\n1. ")
 		s.printApproving(w, out.Console)
 		fmt.Fprintf(w, "\n2. Start %s, or restart it.\n", agent)

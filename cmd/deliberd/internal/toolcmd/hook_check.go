@@ -53,7 +53,7 @@ path or the URL. Or KIND is an agent, and TEXT is its hook's input, as JSON or @
 			return a.showRulings(call, a.guard(cmd.Context(), o, call, nil, nil))
 		},
 	}
-	o.guardFlags(cmd)
+	o.hookFlags(cmd)
 	return cmd
 }
 

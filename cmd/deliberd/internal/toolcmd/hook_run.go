@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -68,7 +69,7 @@ the environment.`,
 			}
 		},
 	}
-	o.guardFlags(cmd)
+	o.hookFlags(cmd)
 	cmd.Flags().DurationVar(&wait, "wait", 50*time.Second, "deny the call after this time, which must be at least 30s below the agent's own limit for the hook")
 	return cmd
 }
@@ -123,13 +124,12 @@ func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions
 	call := callOf(agent, payload)
 	var changed error
 	err = a.guard(ctx, o, call, func(string) {}, func(approvals []*gate.Decision) takeover.Result {
-		approved := len(approvals) > 0
-		if approved && !reflect.DeepEqual(call.Arguments, callOf(agent, payload).Arguments) {
+		if len(approvals) > 0 && !reflect.DeepEqual(call.Arguments, callOf(agent, payload).Arguments) {
 			changed = machine.Refuse(gate.CodeDenied, "call again", "a link in its path has changed while it waited")
 			return takeover.NotRun
 		}
 		// Claude Code's own questions, and its plan mode, still apply to what nobody has approved.
-		// A policy that other people have written cannot switch them off.
+		approved := slices.ContainsFunc(approvals, o.answersPrompt)
 		vouched := !o.inCluster() && payload.Mode != "plan" && !strings.HasPrefix(call.Tool, agentcall.Agent)
 		if agent == clientconfig.ClaudeCode && (approved || vouched) {
 			allow = `{"hookSpecificOutput":{"hookEventName":"PreToolUse","permissionDecision":"allow","permissionDecisionReason":"deliberd has let it pass"}}` + "\n"
@@ -140,6 +140,12 @@ func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions
 		return takeover.Unknown
 	})
 	return allow, cmp.Or(err, changed)
+}
+
+// answersPrompt reports whether an approval stands in for the user's answer to the agent's own prompt.
+// The authors of a policy in the cluster choose its approvers, so there this machine must name one of them.
+func (o *GateOptions) answersPrompt(d *gate.Decision) bool {
+	return !o.inCluster() || slices.ContainsFunc(d.ApprovedBy, func(id string) bool { return slices.Contains(o.trusted, id) })
 }
 
 func callOf(agent clientconfig.Client, payload agentcall.Payload) agentcall.Call {

@@ -86,11 +86,7 @@ func (a *app) openCache(o *GateOptions) error {
 		return err
 	}
 	if me.Cluster == "" {
-		return &client.Error{
-			Code:    client.CodeNoIdentity,
-			Message: "the identity " + me.ID + " names no cluster, so any node could give it a policy",
-			Fix:     "write the cluster into its file with `deliberd genesis accept GENESIS --as NAME`",
-		}
+		return namesNoCluster(me.ID)
 	}
 	if err := a.settleStateDir(o); err != nil {
 		return err
@@ -100,6 +96,15 @@ func (a *app) openCache(o *GateOptions) error {
 	}
 	o.source, o.cached = policycache.New(cfg), cfg.Base()
 	return nil
+}
+
+// namesNoCluster refuses an identity that would take a node's word for the cluster whose proofs count.
+func namesNoCluster(id string) error {
+	return &client.Error{
+		Code:    client.CodeNoIdentity,
+		Message: "the identity " + id + " names no cluster, so any node could give it a policy or an approval",
+		Fix:     "get the genesis file from your operator, and run `deliberd genesis accept GENESIS --as NAME`",
+	}
 }
 
 // settleStateDir gives --state-dir its default, which is the directory of the hook's own policy.

@@ -29,8 +29,9 @@ type setup struct {
 	*app
 	o           *GateOptions
 	dir, person string
-	local       bool // the node is the command's own
-	known       bool // the person is the local node's own
+	owner       string // of the requester, if its operator has registered it
+	local       bool   // the node is the command's own
+	known       bool   // the person is the local node's own
 	reset       bool
 	exportsAs   bool // the output sets DELIBERD_AS, so the person must name themselves
 
@@ -75,7 +76,10 @@ func (s *setup) choose(cmd *cobra.Command) (err error) {
 
 // begin settles the names and the keys, and starts the local node. Other runs wait until unlock.
 func (s *setup) begin(cmd *cobra.Command) (unlock func(), err error) {
-	if s.requests(cmd) {
+	if me := s.requester(cmd); me != nil {
+		if me.Cluster == "" {
+			return nil, namesNoCluster(me.ID)
+		}
 		s.o.key, s.person, s.keep = cmp.Or(s.o.key, s.Cfg.As), "", keptInFile
 		return func() {}, nil
 	}
@@ -89,24 +93,23 @@ func (s *setup) begin(cmd *cobra.Command) (unlock func(), err error) {
 	return s.ensureNode(cmd)
 }
 
-// requests reports whether the configured identity is an agent of another cluster. It is then the
-// requester, and its operator has done all that needs another key.
-func (s *setup) requests(cmd *cobra.Command) (is bool) {
+// requester returns the configured identity if it is an agent of another cluster, and otherwise
+// nil. Its operator has done all that needs another key.
+func (s *setup) requester(cmd *cobra.Command) (id *client.Identity) {
 	if s.Cfg.As == "" && !s.local {
 		s.Cfg.As = s.o.key
 	}
-	return !s.local && s.person == "" && s.Call(cmd, func(ctx context.Context, c *client.Client) error {
+	if s.local || s.person != "" {
+		return nil
+	}
+	_ = s.Call(cmd, func(ctx context.Context, c *client.Client) error { // enrol reports what fails
 		me, err := client.Query(ctx, c, registry.QueryGet, registry.GetParams{ID: c.Me().ID})
-		if is = me.Kind == machine.Agent; err != nil || !is {
-			return err
+		if err == nil && me.Kind == machine.Agent {
+			id, s.owner = c.Me(), me.Owner
 		}
-		cluster, err := c.Cluster(ctx) // a key that was registered from its request may not name it yet
-		if err != nil || c.Me().Cluster != "" {
-			return err
-		}
-		fmt.Fprintf(s.Err, "note: %s now names cluster %s; compare that with your operator\n", s.IdentityPath(s.Cfg.As), cluster)
-		return cli.PinIdentity(s.IdentityPath(s.Cfg.As), cluster)
-	}) == nil && is
+		return err
+	})
+	return id
 }
 
 // enrol returns the person's link. Where that would take a key that is not in the open, and

@@ -17,6 +17,11 @@ type reservations interface {
 	Reserved(tx machine.Tx, id string) (bool, error)
 }
 
+// confirmations is a [Membership] whose nodes can be unconfirmed.
+type confirmations interface {
+	Unconfirmed(tx machine.Tx, node string) (bool, error)
+}
+
 // Registry implements [roster.World].
 func (w world) Registry() roster.Registry {
 	if d, ok := w.f.directory.(rosterDirectory); ok {
@@ -29,6 +34,14 @@ func (w world) Registry() roster.Registry {
 func (w world) Reserved(id string) (bool, error) {
 	if m, ok := w.f.membership.(reservations); ok {
 		return m.Reserved(w.membership(), id)
+	}
+	return false, nil
+}
+
+// Unconfirmed implements [roster.Confirmations].
+func (w world) Unconfirmed(node string) (bool, error) {
+	if m, ok := w.f.membership.(confirmations); ok {
+		return m.Unconfirmed(w.membership(), node)
 	}
 	return false, nil
 }

@@ -26,16 +26,43 @@ func (s *step) back(c *changeRecord) error {
 	return s.saveChange(c)
 }
 
-// abandon takes back an operator's proposal. The change ends, unless another has proposed it too.
-func (s *step) abandon(c *changeRecord, id string) error {
-	if len(c.Backers) == 0 {
-		return s.withdrawChange(c)
+// abandon takes back an operator's proposal. The change ends, unless it has an heir.
+func (s *step) abandon(c *changeRecord, id string) (remains bool, err error) {
+	heirs, err := s.heirs(c, id)
+	if err != nil {
+		return false, err
 	}
-	if c.By == id {
-		c.By = c.Backers[0]
+	if len(heirs) == 0 {
+		return false, s.withdrawChange(c)
 	}
-	c.Backers = slices.DeleteFunc(c.Backers, func(other string) bool { return other == id || other == c.By })
-	return s.leave(c, id)
+	c.By, c.Backers = heirs[0], heirs[1:]
+	return true, s.leave(c, id)
+}
+
+// heirs lists the proposers of a change once an operator has left it: the others that have proposed
+// it, or else, if the change is against that operator, the others that have approved it.
+func (s *step) heirs(c *changeRecord, id string) ([]string, error) {
+	leaves := func(other string) bool { return other == id }
+	proposers := slices.DeleteFunc(append([]string{c.By}, c.Backers...), leaves)
+	if len(proposers) > 0 || s.Version < backersSince {
+		return proposers, nil
+	}
+	if against, err := s.against(c, id); err != nil || !against {
+		return nil, err
+	}
+	return slices.DeleteFunc(slices.Clone(c.Approvals), leaves), nil
+}
+
+// against reports whether a change ends an operator, its key, or one of its invitations.
+func (s *step) against(c *changeRecord, id string) (bool, error) {
+	switch c.What {
+	case changeRetire, changeRekey:
+		return c.Subject == id, nil
+	case changeRevokeInvitation:
+		i, err := s.invitation(c.Subject)
+		return i != nil && (i.By == id || i.Operator == id), err
+	}
+	return false, nil
 }
 
 // leave takes back an operator's approval of a change that goes on without it.

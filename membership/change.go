@@ -206,8 +206,8 @@ func (s *step) cancel(b Cancel) (ExpiredData, error) {
 		return ExpiredData{}, machine.Refuse(machine.CodeNotAuthorized, "ask "+c.By+", or let it expire", "%s proposed change %s", c.By, c.Change)
 	}
 	data := c.ended()
-	data.Remains = len(c.Backers) > 0
-	return data, s.abandon(c, s.Actor)
+	data.Remains, err = s.abandon(c, s.Actor)
+	return data, err
 }
 
 func (c *changeRecord) ended() ExpiredData {

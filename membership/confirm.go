@@ -109,6 +109,12 @@ func (s state) unconfirmedInvitations() (map[string]*invitationRecord, error) {
 	return found, err
 }
 
+// IsUnconfirmed reports whether a node is [Unconfirmed]. It then acts for no operator.
+func IsUnconfirmed(tx machine.Tx, node string) (bool, error) {
+	open, err := state{tx}.unconfirmedInvitations()
+	return open[node] != nil, err
+}
+
 // unconfirmedAmong lists those of the voters that are unconfirmed, in the same order.
 func (s state) unconfirmedAmong(voters []Voter) (out []Unconfirmed, err error) {
 	open, err := s.unconfirmedInvitations()

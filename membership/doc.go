@@ -32,7 +32,8 @@
 //
 // From version 4 a node that one operator has invited for another is [Unconfirmed] until that
 // other signs its key. Lists show it as its inviter's ([Attributed]). The stored records and the
-// weight of approvals keep the operator that the invitation names.
+// weight of approvals keep the operator that the invitation names. Proofs learn of such voters when an
+// epoch begins, so after the upgrade a voter begins one ([KindRestate]).
 //
 // # Approvals
 //

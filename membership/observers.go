@@ -17,8 +17,10 @@ const maxGuests = 256
 // CodeTooManyNodes refuses an invitation by an operator that has too many of those.
 const CodeTooManyNodes = "too_many_nodes"
 
+const changeRevokeInvitation = "revoke_invitation"
+
 // KindRevokeInvitation lets a quorum withdraw an invitation without its inviter.
-var KindRevokeInvitation = declareChange("revoke_invitation", "Withdraw another operator's unused invitation; may need other operators' approval.", rule[Uninvite]{
+var KindRevokeInvitation = declareChange(changeRevokeInvitation, "Withdraw another operator's unused invitation; may need other operators' approval.", rule[Uninvite]{
 	since:   observersSince,
 	event:   "membership.invitation_revoked",
 	subject: func(b Uninvite) string { return b.Key },

@@ -17,13 +17,17 @@ type (
 	RekeyOperator  = roster.Rekey
 )
 
+// AlsoExpelled is what an expulsion takes from other operators.
+type AlsoExpelled = roster.Also
+
 // OperatorKeys are an operator's current public keys.
 type OperatorKeys = roster.Keys
 
 // Codes of the refusals to change the operators.
 const (
 	CodeTooManyOperators = "too_many_operators"
-	CodeOwnsVoters       = "owns_voters" // an operator retires only after its last voter, or is expelled
+	CodeOwnsVoters       = "owns_voters"        // an operator retires only after its last voter, or is expelled
+	CodeOthersLoseVoters = "others_lose_voters" // an expulsion must name the operators whose voters it removes
 )
 
 const (
@@ -120,7 +124,7 @@ func (s *step) voidActsOf(id string) error {
 		return err
 	}
 	for _, c := range proposed {
-		if err := s.abandon(c, id); err != nil {
+		if _, err := s.abandon(c, id); err != nil {
 			return err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
@@ -48,6 +49,9 @@ func (s *step) preview(p PreviewParams) (Effect, error) {
 	notes, err := s.alter(all, c)
 	e.After = all.balance()
 	e.Notes = append(e.shifts(), notes...)
+	if s.Version >= outagesSince {
+		e.Notes = append(e.Notes, e.outages()...)
+	}
 	return e, err
 }
 
@@ -72,6 +76,13 @@ func (s *step) previewed(p PreviewParams) (*changeRecord, error) {
 		return nil, machine.Refuse(machine.CodeMalformed, "give change; or what with subject; or, for invite, what with operator", "no change is named")
 	case c.What == changeRetire:
 		b := RetireOperator{ID: c.Subject, Successor: c.Operator, Expel: p.Expel && s.Version >= expelSince}
+		losers, err := s.losers(b)
+		if err != nil {
+			return nil, err
+		}
+		if len(losers) > 0 { // the notes name them
+			b.Also = &AlsoExpelled{UnconfirmedOf: losers}
+		}
 		c.Body = canon.MustMarshal(b)
 		return c, s.checkRetire(b)
 	case c.What == changeRekey:
@@ -158,6 +169,14 @@ func (s *step) alterByRetirement(all *shares, c *changeRecord) (notes []string, 
 			notes = append(notes, fmt.Sprintf("node %s (%s, admitted for %s) is removed", n.Node, n.Role, n.Operator))
 		}
 	}
+	losers, err := s.losers(b)
+	if err != nil {
+		return nil, err
+	}
+	if len(losers) > 0 {
+		notes = append(notes, fmt.Sprintf("the voters that %s has invited for %s go too (--unconfirmed-of): each that runs its voter should first run `deliberd operator confirm`",
+			b.ID, strings.Join(losers, ", ")))
+	}
 	if all.owned[b.ID] == 0 {
 		delete(all.owned, b.ID)
 	}
@@ -232,6 +251,21 @@ func (e Effect) shifts() []string {
 		out = append(out, fmt.Sprintf("a constitution or an operator's quota will need %d of %d operators, not %d of %d", e.After.Majority, is, e.Before.Majority, was))
 	}
 	return out
+}
+
+// outagesSince is the state-machine version from which a preview has the note of [Effect.outages].
+const outagesSince = 4
+
+// outages warns of a change after which fewer voters may be down.
+func (e Effect) outages() []string {
+	switch before, after := e.Before.N-e.Before.Quorum, e.After.N-e.After.Quorum; {
+	case after >= before:
+		return nil
+	case after == 0:
+		return []string{"no voter may then be down: if one stops, the cluster decides nothing until it is back"}
+	default:
+		return []string{fmt.Sprintf("the number of voters that may be down goes from %d to %d", before, after)}
+	}
 }
 
 // shiftOf names the most important change of an operator's power.

@@ -154,7 +154,7 @@ func (s *step) endNode(n *Node, change string) error {
 	return s.saveNode(n)
 }
 
-// EndsVoter reports whether an action helps to remove a voter or to renew its key, and whether its
+// EndsVoter reports whether an action helps to end an epoch, as by removing a voter or renewing its key, and whether its
 // sender does so without signatures of the log. Which approval completes a removal
 // is known only once it is ordered: others may be on their way. The action has been
 // checked.
@@ -165,7 +165,7 @@ func EndsVoter(tx machine.Tx, a sign.Action) (ends, unsigned bool, err error) {
 		var b Remove
 		err = canon.Decode(a.Body, &b)
 		c.Subject, unsigned = b.Node, b.Unsigned
-	case string(KindRenew):
+	case string(KindRenew), string(KindRestate):
 		return true, false, nil
 	case string(KindRetireOperator):
 		c = &changeRecord{What: changeRetire, Body: a.Body}

@@ -2,6 +2,7 @@ package membership
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/machine"
 )
@@ -26,14 +27,56 @@ func (s *step) checkRetire(b RetireOperator) error {
 		return err
 	}
 	if len(without(e.Voters, leaving)) == 0 {
-		return machine.Refuse(CodeLastVoter, "have another operator invite a voter first, or confirm one with membership.confirm",
+		return machine.Refuse(CodeLastVoter, "have each operator confirm its voters with `deliberd operator confirm`, or invite one of its own",
 			"%s owns or has invited every voter, and a cluster keeps at least one", b.ID)
+	}
+	if err := s.checkLosers(b); err != nil {
+		return err
 	}
 	r, err := s.registry()
 	if err != nil {
 		return err
 	}
 	return r.CheckRetire(b)
+}
+
+// checkLosers refuses an expulsion that takes a voter from an operator that it does not name.
+// That one may well run the voter, and the few who are left could then decide alone.
+func (s *step) checkLosers(b RetireOperator) error {
+	if b.Also != nil && !b.Expel {
+		return machine.Refuse(machine.CodeMalformed, "set expel (deliberd: --expel), or leave it out", "also (deliberd: --unconfirmed-of) is for an expulsion")
+	}
+	losers, err := s.losers(b)
+	if b.Also != nil {
+		losers = slices.DeleteFunc(losers, func(id string) bool { return slices.Contains(b.Also.UnconfirmedOf, id) })
+	}
+	if err != nil || len(losers) == 0 {
+		return err
+	}
+	return machine.Refuse(CodeOthersLoseVoters,
+		"have each of them that runs its voter confirm it with `deliberd operator confirm`; name the rest in also.unconfirmed_of (deliberd: --unconfirmed-of)",
+		"expelling %s would also remove the unconfirmed voters that it has invited for %s", b.ID, strings.Join(losers, ", ")).With("operators", losers)
+}
+
+// losers lists the other operators from which an expulsion takes a voter, ascending. Approved
+// invitations and joining nodes count, so the expelled operator cannot add to the list by itself.
+func (s *step) losers(b RetireOperator) (ids []string, err error) {
+	if !b.Expel {
+		return nil, nil
+	}
+	open, err := s.invitations(func(i *invitationRecord) bool { return i.State == Open && i.By == b.ID })
+	if err != nil {
+		return nil, err
+	}
+	for _, i := range open {
+		ids = append(ids, i.Operator)
+	}
+	leaving, err := s.leavingWith(b)
+	for _, n := range leaving {
+		ids = append(ids, n.Operator)
+	}
+	slices.Sort(ids)
+	return slices.DeleteFunc(slices.Compact(ids), func(id string) bool { return id == b.ID }), err
 }
 
 // leavingWith lists the members that a retirement removes: the operator's own, and if it is

@@ -37,6 +37,7 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 			[]string{join(`,"addrs":null`), join(`,"addrs":["/ip4/10.0.0.1/tcp/1","/ip4/10.0.0.1/tcp/1"]`), join(`,"addrs":["a"]`), join(`,"addrs":["/"]`), join(`,"addrs":["/3:"]`), join(`,"addrs":["/ä"]`),
 				join(`,"addrs":` + many + `]`), join(`,"addrs":["/dns/` + strings.Repeat("a", 246) + `/tcp/1"]`), join(`,"x":1`), strings.Replace(join(""), "..", ".", 1), strings.Replace(join(""), "voter", "removed", 1),
 				strings.Replace(join(""), `"proof"`, `"Proof"`, 1), `{}`}},
+		string(KindRestate):         {[]string{`{}`}, []string{`{"x":1}`}},
 		string(KindReady):           {[]string{`{}`}, []string{`{"x":1}`, `null`, `[]`}},
 		string(KindRemove):          {[]string{`{"node":"` + node + `"}`}, []string{`{"node":"` + node[:51] + `"}`, `{"node":"` + node[:51] + `0"}`, `{"node":"agent"}`, `{}`}},
 		string(KindUpgrade):         {{`{"version":2}`, `{"version":9,"without":["` + node + `"]}`}, {`{}`, `{"version":1}`, `{"version":"2"}`, `{"version":2,"without":["x"]}`, `{"version":2,"without":["` + node + `","` + node + `"]}`}},

@@ -132,7 +132,7 @@ func (n *Node) Operator(_ context.Context, principal string) (operator string, e
 			return err
 		}
 		p, _, err := ctx.World.Principal(principal)
-		operator = p.Operator
+		operator = n.payer(p)
 		return err
 	})
 	return operator, err

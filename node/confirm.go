@@ -41,6 +41,24 @@ func Confirm(ctx context.Context, cfg Config, inv membership.Invitation, operato
 	return err
 }
 
+// restate begins the epoch whose proofs name the unconfirmed voters, once enough voters sign to end this one.
+func (n *Node) restate(ctx context.Context) error {
+	kind := string(membership.KindRestate)
+	if err := n.checkSigners(ctx, sign.Action{Kind: kind}); err != nil || !n.peers.Load().needsRestating {
+		return err
+	}
+	return n.act(ctx, kind, membership.None{})
+}
+
+// payer is the operator whose share of this node's capacity a principal uses. An unconfirmed node has a share of its own.
+func (n *Node) payer(p machine.Principal) string {
+	unconfirmed := func(m membership.Node) bool { return m.Node == p.ID && m.UnconfirmedFor != "" }
+	if p.Kind == machine.Node && slices.ContainsFunc(n.peers.Load().members, unconfirmed) {
+		return p.ID
+	}
+	return p.Operator
+}
+
 // unconfirmedFor is the operator that has yet to confirm a node, or empty. It reads the state,
 // because the set of peers may not have a node that has just joined.
 func (n *Node) unconfirmedFor(id string) (string, error) {

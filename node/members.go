@@ -26,6 +26,8 @@ type peerSet struct {
 	invited map[string]bool             // strangers: they may join and nothing else
 	removed map[string]bool             // who were members and never will be again
 	shut    map[string]*machine.Refusal // holders of invitations that cannot be used: why
+
+	needsRestating bool // see [membership.NeedsRestating]
 }
 
 // introduce adds a peer, or its addresses: those in an old state may be out of date.
@@ -150,6 +152,9 @@ func (n *Node) readPeers(tx machine.Tx) (*peerSet, error) {
 	}
 	for _, m := range gone {
 		c.removed[m.Node] = true
+	}
+	if c.needsRestating, err = membership.NeedsRestating(own); err != nil {
+		return nil, err
 	}
 	if c.voters, err = membership.Voters(own); err != nil {
 		return nil, err
@@ -299,7 +304,7 @@ func (n *Node) announced() []string {
 
 // duties does what a node owes the cluster on its own account: tell its
 // addresses and what its build speaks when that has changed, and say that it is ready to vote once it has
-// caught up. Both are actions; they are repeated until they show in the state.
+// caught up, and restate the voters after an upgrade. All are actions; they are repeated until they show in the state.
 func (n *Node) duties(ctx context.Context) {
 	retry := time.NewTicker(time.Second)
 	defer retry.Stop()
@@ -341,6 +346,9 @@ func (n *Node) doDuties(ctx context.Context) error {
 	}
 	if c.self == membership.RoleJoining && n.path.Status().CaughtUp {
 		return n.act(ctx, string(membership.KindReady), membership.Ready{})
+	}
+	if c.self == membership.RoleVoter && c.needsRestating && n.restating.due(time.Now()) {
+		return n.restate(ctx)
 	}
 	return nil
 }

@@ -89,6 +89,7 @@ type Node struct {
 	joining    grace                      // strangers who are using an invitation
 	warned     time.Time                  // of the clock; onApplied only
 	telling    telling                    // duties only
+	restating  telling                    // likewise
 	marked     bool                       // duties only: the store says that Raft has run here
 	level      atomic.Bool                // the last catch-up has ended
 	votes      atomic.Bool                // see beginVoting

@@ -62,6 +62,7 @@ func TestANodeThatAnotherOperatorInvitedIsConfirmedByJoinOrAfterwards(t *testing
 	says("--propose", l.as("ops", first, "invite", "withdraw", observer)...)
 	says("proposed change", l.as("ops", first, "invite", "withdraw", "--propose", observer)...)
 	says("(joining, admitted for ::b) is removed", l.as("ops", first, "operator", "retire", "::b", "--expel", "--revoke", "--dry-run")...)
+	says("this shows it with --revoke", l.as("ops", first, "operator", "retire", "::b", "--expel", "--dry-run")...)
 }
 
 func TestAnOperatorSignsNoGenesisWithAForeignVoterInItsName(t *testing.T) {
@@ -69,7 +70,9 @@ func TestAnOperatorSignsNoGenesisWithAForeignVoterInItsName(t *testing.T) {
 	files := founders(s, 2)
 	second := s.write("second.json", s.ok("genesis", "founder", "--as", "ops-b", "--data", "second"))
 	s.ok("genesis", "new", "--name", "x", files[0], files[1], second)
-	s.fails(cli.ExitRefused, "wrong_genesis", "genesis", "sign", "genesis.json", "--as", "ops-b", "--data", "ops-b")
+	s.ok("genesis", "new", "--name", "x", "--out", "replaced.json", files[0], second)
+	s.fails(cli.ExitRefused, "wrong_genesis", "genesis", "sign", "replaced.json", "--as", "ops-b", "--data", "ops-b")
+	s.fails(cli.ExitRefused, "wrong_genesis", "genesis", "sign", "genesis.json", "--as", "ops-b", "--founder", files[1])
 	s.fails(cli.ExitRefused, "bad_signature", "genesis", "sign", "genesis.json", "--as", "ops-b", "--data", "ops-b", "--founder", files[0])
 	if text := string(readFile(t, "genesis.json")); !strings.Contains(text, `"signatures":{}`) {
 		t.Errorf("a refused genesis is signed: %s", text)
@@ -81,6 +84,7 @@ func TestAnOperatorSignsNoGenesisWithAForeignVoterInItsName(t *testing.T) {
 		{false, []string{"--as", "ops-b", "--data", "ops-b", "--founder", second}},
 		{false, []string{"--as", "ops-a", "--data", "ops-a"}},
 		{true, []string{"--as", "ops-a"}},
+		{true, []string{"--as", "ops-b", "--data", "ops-b"}}, // its second node is on another machine
 		{true, []string{"--as", "ops-a", "--data", "ops-b"}}, // both operators are on this machine
 	} {
 		exit, _, errs := s.run(append([]string{"genesis", "sign", "genesis.json"}, c.args...)...)

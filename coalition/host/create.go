@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -34,6 +35,12 @@ func (s *step) create(b Create) (Created, error) {
 	if err != nil {
 		return Created{}, err
 	}
+	if unconfirmed, err := roster.Unconfirmed(s.Ctx, who); err != nil {
+		return Created{}, err
+	} else if unconfirmed {
+		return Created{}, machine.Refuse(machine.CodeNotAuthorized, "use another node, or have "+who.Operator+" run `deliberd operator confirm` on this node's machine",
+			"%s has not confirmed node %s, so it opens no Coalition for %[1]s", who.Operator, who.ID)
+	}
 	r := &roomRecord{ID: s.ID, Opener: s.Actor, Operator: who.Operator, CardURL: h.CardURL, HostKey: h.Key, CreatedAt: clock(s.Now), Respondent: s.Actor}
 	if who.Kind == machine.Node {
 		r.Respondent = who.Operator
@@ -56,7 +63,7 @@ func (s *step) create(b Create) (Created, error) {
 }
 
 // directed is a Coalition that the actor may direct: its opener may, and the
-// operator who answers for the opener with all his nodes.
+// operator who answers for the opener with all its confirmed nodes.
 func (s *step) directed(id string) (*roomRecord, error) {
 	r, err := s.room(id)
 	if err != nil {
@@ -86,10 +93,29 @@ func (s *step) running(id string) (*roomRecord, error) {
 }
 
 func (s *step) directs(r *roomRecord, actor string) (bool, error) {
-	who, known, err := s.World.Principal(actor)
-	may := known && (actor == r.Opener || actor == r.Operator || who.Kind == machine.Node && who.Operator == r.Operator)
-	if err == nil && known && !may && who.Kind == machine.Node {
-		return s.directsRoom(r.ID, actor)
+	return s.director(actor)(r)
+}
+
+// director tells which Coalitions an actor may direct. It asks at most once whether a node is confirmed.
+func (s *step) director(actor string) func(*roomRecord) (bool, error) {
+	var asked, unconfirmed bool
+	return func(r *roomRecord) (bool, error) {
+		who, known, err := s.World.Principal(actor)
+		if err != nil || !known {
+			return false, err
+		}
+		if own := actor == r.Opener || actor == r.Operator; own || who.Kind != machine.Node {
+			return own, nil
+		}
+		if may, err := s.directsRoom(r.ID, actor); err != nil || may || who.Operator != r.Operator {
+			return may, err
+		}
+		if !asked {
+			if unconfirmed, err = roster.Unconfirmed(s.Ctx, who); err != nil {
+				return false, err
+			}
+			asked = true
+		}
+		return !unconfirmed, nil
 	}
-	return may, err
 }

@@ -165,12 +165,13 @@ func (s *step) list(b ListParams) (Listed, error) {
 	if err != nil {
 		return Listed{}, err
 	}
+	directs := s.director(s.Actor)
 	err = machine.Each(s.Tx, owned(prefixOperator, who.Operator), b.After, func(id string, _ []byte) (bool, error) {
 		r, err := s.room(id)
 		if err != nil {
 			return false, err
 		}
-		if may, err := s.directs(r, s.Actor); err != nil || !may {
+		if may, err := directs(r); err != nil || !may {
 			return err == nil, err
 		}
 		if len(out.Coalitions) == limit {

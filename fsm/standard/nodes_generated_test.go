@@ -123,6 +123,9 @@ func (f *fleet) add() {
 // retire spares b, under whose name the queries are asked.
 func (f *fleet) retire() {
 	b := membership.RetireOperator{ID: f.operator(), Successor: f.operator(), Expel: rapid.Bool().Draw(f.rt, "expel")}
+	if b.Expel {
+		b.Also = &membership.AlsoExpelled{UnconfirmedOf: f.operators()}
+	}
 	if b.ID != "b" {
 		p, code := try(f.world, f.operator(), membership.KindRetireOperator, b)
 		f.note("%+v is proposed: %q", b, code)

@@ -216,7 +216,7 @@ func TestOneChangeExpelsAnOperatorWithAllItsNodes(t *testing.T) {
 	w.seatsVoter("z", "z", "second")
 	w.seatsVoter("b", "b", "of b")
 	w.seatsVoter("z", "c", "for c")
-	expel := membership.RetireOperator{ID: "z", Expel: true}
+	expel := expelling("z", "c")
 	own := expect(w, "", "z", membership.KindRetireOperator, expel)
 	expect(w, "", "op", membership.KindRetireOperator, expel)
 	if gone := expect(w, "", "z", membership.KindCancel, membership.Cancel{Change: own.Change}); !gone.Remains {

@@ -141,6 +141,10 @@ func (members) NodeKey(node string) (sign.PublicKey, bool) {
 
 func (members) Reserved(tx machine.Tx, id string) (bool, error) { return membership.Reserved(tx, id) }
 
+func (members) Unconfirmed(tx machine.Tx, node string) (bool, error) {
+	return membership.IsUnconfirmed(tx, node)
+}
+
 func (members) Members(tx machine.Tx) (ids []string, err error) {
 	nodes, err := membership.Members(tx)
 	for _, n := range nodes {

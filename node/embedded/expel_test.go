@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/sign"
@@ -51,10 +52,10 @@ func (l *lab) startVoter(inviter, operator string, confirmer *client.Identity) *
 	cfg := node.Config{Dir: filepath.Join(l.TempDir(), "data"), Timing: l.cfg.Timing, BFTTick: l.cfg.BFTTick, Logger: l.cfg.Logger}
 	unconfirmedFor, err := node.Redeem(l.ctx, cfg, inv)
 	l.must(err)
-	if unconfirmedFor != operator {
-		l.Fatalf("the node waits for a confirmation by %q", unconfirmedFor)
-	}
 	if confirmer != nil {
+		if unconfirmedFor != operator {
+			l.Fatalf("the node waits for a confirmation by %q", unconfirmedFor)
+		}
 		l.must(node.Confirm(l.ctx, cfg, inv, operator, confirmer.Key()))
 	}
 	n, err := node.Start(l.ctx, cfg)
@@ -78,7 +79,8 @@ func TestAnExpelledOperatorsVotersLeaveTogetherAndTheLogStaysProvable(t *testing
 	before := l.status(l.Node(0))
 
 	founder := l.as(embedded.OperatorID, l.urls...)
-	p, _, err := client.Do(l.ctx, founder, membership.KindRetireOperator, membership.RetireOperator{ID: "z", Expel: true})
+	p, _, err := client.Do(l.ctx, founder, membership.KindRetireOperator,
+		membership.RetireOperator{ID: "z", Expel: true, Also: &membership.AlsoExpelled{UnconfirmedOf: []string{"e"}}})
 	if err != nil || !p.Done {
 		t.Fatalf("%+v, %v", p, err)
 	}
@@ -94,4 +96,38 @@ func TestAnExpelledOperatorsVotersLeaveTogetherAndTheLogStaysProvable(t *testing
 		t.Errorf("%+v", after)
 	}
 	l.prove(after.Epoch)
+}
+
+// The cluster goes on without one old build, so that exactly a quorum is left to end the epoch.
+func TestAfterTheUpgradeProofsCountAnUnconfirmedVoterAsItsInviters(t *testing.T) {
+	speaks := []uint64{3, 3, 3, 3}
+	l := newLab(t, quick, func(i int, c *node.Config) { c.Speaks = speaks[i] })
+	l.addOperator("e")
+	l.startVoter(embedded.OperatorID, "e", nil)
+	install := func(i int) {
+		speaks[i] = 0
+		l.must(l.Kill(i))
+		l.must(l.Revive(l.ctx, i))
+		l.must(l.WaitReady(l.ctx))
+	}
+	for i := range 3 {
+		install(i)
+	}
+	before, old := l.status(l.Node(0)).Epoch, l.Node(3)
+	founder := l.as(embedded.OperatorID, l.urls[0])
+	_, _, err := client.Do(l.ctx, founder, membership.KindUpgrade, membership.Upgrade{Version: 4, Without: []string{old.ID()}})
+	l.must(err)
+	l.await("the next epoch", func() bool { return l.status(l.Node(0)).Epoch > before })
+
+	answer, err := l.as("ada", l.urls[0]).Do(l.ctx, string(acp.KindSubmit), submission)
+	l.must(err)
+	p, err := l.Node(0).Prove(l.ctx, "ada", api.Wanted{Action: answer.ActionID})
+	l.must(err)
+	got, err := l.trust().Check(p)
+	l.must(err)
+	if got.Epoch != before+1 || len(got.Signers) != 4 || !slices.Equal(got.Operators, []string{embedded.OperatorID}) {
+		t.Errorf("in epoch %d, %v have signed for %v", got.Epoch, got.Signers, got.Operators)
+	}
+	install(3)
+	l.agree(l.living()...)
 }

@@ -159,10 +159,10 @@ func (w *world) checkpoint(epoch uint64, head attest.Head) string {
 	return text
 }
 
-// report closes epoch 1 at a voter; without a certificate it reports the current head as the opening one.
+// report closes the world's epoch at a voter; without a certificate it reports the current head as the opening one.
 func (w *world) report(voter int, c *attest.Certificate, changes ...func(*recovery.Closing)) *recovery.Report {
 	v := w.epoch.Voters[voter]
-	promise := views.NewReport(views.Epoch{Voters: w.attesters(1), Self: voter, Opening: w.head(),
+	promise := views.NewReport(views.Epoch{Voters: w.attesters(w.epoch.Number), Self: voter, Opening: w.head(),
 		Sign: func(message []byte) pbft.Signature {
 			return pbft.Signature(ed25519.Sign(w.keys[v.AttestKey].Private(), message))
 		}}, views.Closed, c)

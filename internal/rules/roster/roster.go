@@ -19,9 +19,15 @@ type Retire struct {
 	ID        string `json:"id" is:"principal"`
 	Successor string `json:"successor,omitempty" is:"principal" doc:"Operator that takes over its agents and humans, and must approve. Without one they are revoked."`
 	Expel     bool   `json:"expel,omitempty" since:"4" doc:"Also remove its voters, and the unconfirmed nodes that it has invited."`
+	Also      *Also  `json:"also,omitempty" since:"4" doc:"What other operators lose by the expulsion. It is refused if they would lose more."`
 
 	// Imposed is set for the machines that react, if the operator has not approved. It is neither sent nor logged.
 	Imposed bool `json:"-"`
+}
+
+// Also is what an expulsion takes from other operators.
+type Also struct {
+	UnconfirmedOf []string `json:"unconfirmed_of" is:"principal" minItems:"1" maxItems:"100" uniqueItems:"true" doc:"The operators that lose the unconfirmed nodes and approved invitations which the expelled one has made for them."`
 }
 
 // Rekey is the body of membership.rekey_operator and the data of membership.operator_rekeyed.
@@ -58,6 +64,24 @@ type World interface {
 	Registry() Registry
 	// Reserved reports whether a pending change would add an operator with this id.
 	Reserved(id string) (bool, error)
+}
+
+// Confirmations is a world that knows which nodes their operators have signed for.
+type Confirmations interface {
+	Unconfirmed(node string) (bool, error)
+}
+
+// confirmSince is the state-machine version from which a node can be unconfirmed.
+const confirmSince = 4
+
+// Unconfirmed reports whether a principal is a node whose operator has not signed its key. Its
+// inviter may run it, so it has none of that operator's rights.
+func Unconfirmed(ctx machine.Ctx, p machine.Principal) (bool, error) {
+	w, ok := ctx.World.(Confirmations)
+	if !ok || p.Kind != machine.Node || ctx.Version < confirmSince {
+		return false, nil
+	}
+	return w.Unconfirmed(p.ID)
 }
 
 // RegistryOf is the registry behind a world; nil if the world has none.

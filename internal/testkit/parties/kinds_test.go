@@ -52,7 +52,7 @@ var reaches = map[reach]string{
 		coalition.redact coalition.redeem coalition.redeem_hosted coalition.reissue_seat coalition.release_seat
 		coalition.remove_seat coalition.renew coalition.replace_code coalition.respond coalition.room_step
 		coalition.seat_key coalition.serve coalition.sign coalition.store_picture coalition.store_vault coalition.submit`,
-	nodes: `membership.join membership.ready membership.announce retention.purged webhook.key webhook.delivered`,
+	nodes: `membership.join membership.ready membership.announce membership.restate retention.purged webhook.key webhook.delivered`,
 }
 
 // kindsThatReach lists the kinds of some classes.

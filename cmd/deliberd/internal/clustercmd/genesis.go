@@ -223,8 +223,8 @@ operator to operator, or have each sign a copy and combine the copies with
 "genesis merge".
 
 Your signature makes every voter in your name yours. So the command compares them with
-the node in the data directory and with the files in --founder, and refuses any other.
-If it finds no node of yours, it warns.`,
+the node in the data directory, refuses a genesis that has replaced that node, and warns
+of every other voter. With --founder it refuses every voter that it does not find.`,
 		Example: "  deliberd genesis sign genesis.json --as ops-a",
 		Args:    cli.Args("FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {

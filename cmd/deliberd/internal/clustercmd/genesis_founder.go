@@ -58,26 +58,29 @@ func readFounder(file string) (f founder, err error) {
 	return f, nil
 }
 
-// checkOwnVoters refuses a genesis with a voter in an operator's name that is not among its nodes:
-// the one in the data directory, and those of the founder's files that it has signed. Where it knows
-// none of its nodes, or is the only operator, it warns.
+// checkOwnVoters compares the voters in an operator's name with its nodes: the one in the data
+// directory, and those of the founder's files that it has signed. It refuses a voter that has a node's
+// ID and other keys. Among several operators it also refuses one that has replaced the node, or that
+// the files lack. Any other voter may be its node on another machine, so it warns.
 func (a *app) checkOwnVoters(g membership.Genesis, me *client.Identity, files []string) error {
 	own, err := a.ownVoters(g, me, files)
 	if err != nil {
 		return err
 	}
-	const how = "name a node's directory with --data, or your own file from `genesis founder` with --founder"
-	for _, v := range g.Voters {
-		same := func(o membership.Voter) bool {
-			return o.Node == v.Node && o.PBFTKey == v.PBFTKey && o.AttestKey == v.AttestKey
-		}
-		switch {
-		case !named(g, v.Operator, me) || slices.ContainsFunc(own, same):
-		case len(own) == 0 || len(g.Operators) == 1:
-			a.Warn(fmt.Sprintf("voter %s is in the name of %s, and was not compared with its keys; before you pass the file on, %s", v.Node, v.Operator, how))
-		default:
+	listed := slices.DeleteFunc(slices.Clone(g.Voters), func(v membership.Voter) bool { return !named(g, v.Operator, me) })
+	find := func(v membership.Voter) int {
+		return slices.IndexFunc(own, func(o membership.Voter) bool { return o.Node == v.Node })
+	}
+	replaced := len(own) > 0 && !slices.ContainsFunc(listed, func(v membership.Voter) bool { return find(v) >= 0 })
+	const how = "name a node's directory with --data, or your own files from `genesis founder` with --founder"
+	for _, v := range listed {
+		switch i := find(v); {
+		case i >= 0 && own[i].PBFTKey == v.PBFTKey && own[i].AttestKey == v.AttestKey:
+		case i >= 0 || len(g.Operators) > 1 && (replaced || len(files) > 0):
 			return machine.Refuse(membership.CodeWrongGenesis, "do not sign unless you run that node; if you do, "+how,
 				"voter %s is in the name of %s, but has other keys than its nodes", v.Node, v.Operator)
+		default:
+			a.Warn(fmt.Sprintf("voter %s is in the name of %s, and was not compared with its keys; before you pass the file on, %s", v.Node, v.Operator, how))
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -161,23 +162,33 @@ The new key cannot restore earlier backups: take a new one as soon as the change
 func (a *app) operatorRetire() *cobra.Command {
 	var successor string
 	var revoke, expel bool
+	var losers []string
 	cmd := cli.Does(a.App, membership.KindRetireOperator, "retire ID", "  deliberd operator retire ops --successor ops-b --as ops-b\n  deliberd operator retire ops-z --expel --revoke --as ops-b",
 		func(given []string) (membership.RetireOperator, error) {
 			if revoke == (successor != "") {
 				return membership.RetireOperator{}, &cli.UsageError{Message: "operator retire needs either --successor or --revoke", Fix: "say who takes over the operator's agents and humans, or that they are revoked"}
 			}
-			return membership.RetireOperator{ID: given[0], Successor: successor, Expel: expel}, nil
+			b := membership.RetireOperator{ID: given[0], Successor: successor, Expel: expel}
+			if len(losers) > 0 { // sorted, so that equal proposals add up
+				b.Also = &membership.AlsoExpelled{UnconfirmedOf: slices.Compact(slices.Sorted(slices.Values(losers)))}
+			}
+			return b, nil
 		}, a.printChange("retired operator"), retiredAlready)
 	cmd.Long = `Retire an operator permanently. Its observers, joining nodes and invitations end with it.
 Its agents and humans go to the successor, who must approve, or are revoked.
 
-Remove its voters first, or add --expel. The same change then removes its voters, and the
-unconfirmed nodes that it has invited for others. Check that the remaining voters run.
+Remove its voters first, or add --expel. The same change then removes its voters.
+Check that the remaining voters run. If it has invited voters for other operators,
+each of those either confirms its voter first, or is named in --unconfirmed-of and loses it.
 ` + votersRule
 	cmd.Flags().StringVar(&successor, "successor", "", "operator that takes over its agents and humans")
 	cmd.Flags().BoolVar(&revoke, "revoke", false, "revoke its agents and humans permanently")
 	cmd.Flags().BoolVar(&expel, "expel", false, "also remove its voters, in the same change; needs state-machine version 4")
+	cmd.Flags().StringSliceVar(&losers, "unconfirmed-of", nil, "with --expel: operators that lose the unconfirmed voters which it has invited for them")
 	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
+		if dry, _ := cmd.Flags().GetBool("dry-run"); dry && !revoke && successor == "" {
+			a.Warn("the change needs either --successor or --revoke; this shows it with --revoke")
+		}
 		return membership.PreviewParams{What: "retire_operator", Subject: given[0], Operator: successor, Expel: expel}
 	})
 }

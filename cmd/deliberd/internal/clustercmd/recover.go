@@ -294,7 +294,8 @@ func (a *app) showRecord(file string, r *recovery.Record, applied []string) erro
 			}
 			rows = append(rows, []string{voter.Node, voter.Operator + " (" + signed + ")", fate})
 		}
-		cli.Table(w, "", []string{"VOTER", "OPERATOR", "STATE"}, rows)
+		cli.Table(w, "", []string{"VOTER", "MUST SIGN", "STATE"}, rows)
+		fmt.Fprintln(w, "The record does not say who runs a voter: `deliberd peers` at your own node shows which are unconfirmed.")
 		cli.Facts(w, "minority", cli.Yes(v.Minority, "these operators own fewer than a quorum of the voters, so the others could recover too"), "next", next)
 	})
 }

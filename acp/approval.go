@@ -127,12 +127,12 @@ func withApprovers(a *machine.Approval, approvers []machine.Approver) *machine.A
 // checkSeen refuses an answer that names another call than the proposal's.
 func (s *step) checkSeen(p *record, callSHA256, contentSHA256 string) error {
 	request := p.Approval
-	if request == nil && callSHA256+contentSHA256 != "" { // it may be a tool call of a version without records
+	if request == nil && callSHA256+contentSHA256 != "" { // a proposal without a record is named by its payload too
 		payload, err := s.payload(p.ID)
 		if err != nil {
 			return err
 		}
-		request = approval.OfCall(s.Step, payload, 1)
+		request = approval.Request(p.Author, payload, 0)
 	}
 	return approval.CheckSeen(request, callSHA256, contentSHA256)
 }

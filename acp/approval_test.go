@@ -102,3 +102,12 @@ func TestAnAnswerThatNamesAnotherCallIsRefused(t *testing.T) {
 		c.Must("hana", kind, body)
 	}
 }
+
+func TestAnAnswerNamesAPayloadThatIsNoCall(t *testing.T) {
+	c := newCluster(t)
+	body := endorse(submit(c.Bench, m{"payload": m{"deploy": 1}}))
+	body["call_sha256"] = approval.Request("", []byte(approval.NoAction), 0).CallSHA256
+	c.Refused(approval.CodeOtherCall, "hana", acp.KindRespond, body)
+	body["call_sha256"] = approval.Request("", []byte(`{"deploy":1}`), 0).CallSHA256
+	c.Must("hana", acp.KindRespond, body)
+}

@@ -59,7 +59,7 @@ type RespondBody struct {
 	Reason          string       `json:"reason,omitempty" maxLength:"4096"`
 	DomainAuthority *Decimal     `json:"domain_authority,omitempty" minimum:"0" maximum:"1" doc:"Domain authority to claim. The granted value is the maximum and the default."`
 	TrustScore      *Decimal     `json:"trust_score,omitempty" minimum:"0" maximum:"1" doc:"Trust score to claim. The granted value is the maximum and the default."`
-	CallSHA256      string       `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4."`
+	CallSHA256      string       `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4."`
 	ContentSHA256   string       `json:"content_sha256,omitempty" is:"sha256" since:"4" doc:"Likewise its content_sha256."`
 }
 
@@ -76,7 +76,7 @@ type ResolveBody struct {
 	ProposalID    string  `json:"proposal_id" is:"ulid" code:"invalid_id"`
 	Outcome       Outcome `json:"outcome" enum:"approved,rejected" code:"invalid_outcome"`
 	Note          string  `json:"note,omitempty" maxLength:"4096"`
-	CallSHA256    string  `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4."`
+	CallSHA256    string  `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4."`
 	ContentSHA256 string  `json:"content_sha256,omitempty" is:"sha256" since:"4" doc:"Likewise its content_sha256."`
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -78,7 +77,7 @@ type ConfirmBody struct {
 	OutcomeHash string        `json:"outcome_hash,omitempty" is:"sha256" doc:"Hash of the outcome you read; the confirmation applies only to that outcome."`
 	Standing    *StandingBody `json:"standing,omitempty" doc:"A confirmation given in advance; an alternative to winner and accept."`
 
-	CallSHA256    string `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another."`
+	CallSHA256    string `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"SHA-256 of the canonical JSON of the task that you saw, or of {} if the round has none. The answer is refused if the round decides on another."`
 	ContentSHA256 string `json:"content_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the content_sha256 of the call that you saw."`
 	Answer        string `json:"answer,omitempty" enum:"allow" since:"4" doc:"States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it."`
 
@@ -116,7 +115,7 @@ func (s *step) confirm(body ConfirmBody) (Answer, error) {
 	if err := s.mayVote(); err != nil {
 		return Answer{}, err
 	}
-	if err := approval.CheckSeen(s.state.Approval, body.CallSHA256, body.ContentSHA256); err != nil {
+	if err := s.checkSeen(body.CallSHA256, body.ContentSHA256); err != nil {
 		return Answer{}, err
 	}
 	if err := s.checkSeenAnswer(body.Winner, body.Answer); err != nil {
@@ -181,7 +180,7 @@ func (s *step) confirmAhead(body ConfirmBody) (Answer, error) {
 	if err := s.enter(body.Round, PhaseCollecting); err != nil {
 		return Answer{}, err
 	}
-	if err := approval.CheckSeen(s.state.Approval, body.CallSHA256, body.ContentSHA256); err != nil {
+	if err := s.checkSeen(body.CallSHA256, body.ContentSHA256); err != nil {
 		return Answer{}, err
 	}
 	st := body.Standing

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -15,7 +14,7 @@ type ReviewBody struct {
 	Winner string `json:"winner,omitempty" is:"ulid" doc:"ID of the winning position. Omit it to end the round without a verdict."`
 	Reason string `json:"reason,omitempty" maxBytes:"65536"`
 
-	CallSHA256    string `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another."`
+	CallSHA256    string `json:"call_sha256,omitempty" is:"sha256" since:"4" doc:"SHA-256 of the canonical JSON of the task that you saw, or of {} if the round has none. The answer is refused if the round decides on another."`
 	ContentSHA256 string `json:"content_sha256,omitempty" is:"sha256" since:"4" doc:"For a tool call: the content_sha256 of the call that you saw."`
 	Answer        string `json:"answer,omitempty" enum:"allow" since:"4" doc:"States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it."`
 }
@@ -40,7 +39,7 @@ func (s *step) review(body ReviewBody) (Answer, error) {
 	if err := s.in(PhaseReview); err != nil {
 		return Answer{}, err
 	}
-	if err := approval.CheckSeen(s.state.Approval, body.CallSHA256, body.ContentSHA256); err != nil {
+	if err := s.checkSeen(body.CallSHA256, body.ContentSHA256); err != nil {
 		return Answer{}, err
 	}
 	if err := s.checkSeenAnswer(body.Winner, body.Answer); err != nil {

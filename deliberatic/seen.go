@@ -1,8 +1,22 @@
 package deliberatic
 
 import (
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
+
+// checkSeen refuses an answer that names another task than the round's.
+func (s *step) checkSeen(callSHA256, contentSHA256 string) error {
+	request := s.state.Approval
+	if request == nil && callSHA256+contentSHA256 != "" {
+		task := s.round.Task
+		if len(task) == 0 {
+			task = []byte(approval.NoAction)
+		}
+		request = approval.Request(s.round.Opener, task, 0)
+	}
+	return approval.CheckSeen(request, callSHA256, contentSHA256)
+}
 
 // checkSeenAnswer refuses a confirmation or a review that states the answer "allow" for a winner
 // with another. Only a node says which answer belongs to a position's id, so a yes that is to hold

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 )
 
 func TestAYesThatStatesAllowCountsForNoOtherAnswer(t *testing.T) {
@@ -18,5 +19,16 @@ func TestAYesThatStatesAllowCountsForNoOtherAnswer(t *testing.T) {
 	r.refused(deliberatic.CodeOtherWinner, "hal", "review", obj{"round": round, "answer": "allow"})
 	if a := r.do("hal", "review", obj{"round": round, "winner": allow, "answer": "allow"}).Verdict.Approval; !a.Approved {
 		t.Errorf("%+v", a)
+	}
+}
+
+func TestAnAnswerNamesATaskThatIsNoCall(t *testing.T) {
+	hash := func(text string) string { return approval.Request("", []byte(text), 0).CallSHA256 }
+	for text, more := range map[string]obj{approval.NoAction: nil, `{"loan":17}`: {"task": obj{"loan": 17}}} {
+		r := newRig(t)
+		r.Version = 4
+		ahead := allowAhead(r.open(more), "allow")
+		r.refused(approval.CodeOtherCall, "bob", "confirm", but(ahead, obj{"call_sha256": hash(`{"loan":18}`)}))
+		r.do("bob", "confirm", but(ahead, obj{"call_sha256": hash(text)}))
 	}
 }

@@ -176,16 +176,17 @@ func fit(approvers []machine.Approver) (kept []machine.Approver) {
 	return kept
 }
 
+// NoAction is what an answer names if no action was shown, as in a round without a task.
+const NoAction = "{}"
+
 // CheckSeen refuses an answer that names another action than the decision's. Either hash may be
 // empty, and request may be nil.
 func CheckSeen(request *machine.Approval, callSHA256, contentSHA256 string) error {
 	if callSHA256 == "" && contentSHA256 == "" {
 		return nil
 	}
-	if request == nil {
-		return machine.Refuse(CodeOtherCall, "leave out call_sha256 and content_sha256", "this decision keeps no record of approval")
-	}
-	if callSHA256 != "" && callSHA256 != request.CallSHA256 || contentSHA256 != "" && contentSHA256 != request.ContentSHA256 {
+	if request == nil || callSHA256 != "" && callSHA256 != request.CallSHA256 ||
+		contentSHA256 != "" && contentSHA256 != request.ContentSHA256 {
 		return machine.Refuse(CodeOtherCall, "read the request again, from a node that you trust", "the answer names another call than the one that is being decided")
 	}
 	return nil

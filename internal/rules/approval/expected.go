@@ -111,7 +111,7 @@ func (e Expected) Validate() error {
 	}
 	for _, k := range e.Keys.lines {
 		if e.Operators > 0 && k.operator == "" && !k.emergency {
-			return machine.Refuse(machine.CodeMalformed, "add operator=NAME to the line",
+			return machine.Refuse(machine.CodeMalformed, "have the line printed with `deliberd proof key --operator NAME`",
 				"with keys, operators are not taken from the proof, and a key of %s names none", k.principal)
 		}
 	}
